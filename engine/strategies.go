@@ -149,11 +149,12 @@ func first(cs []model.Candidate, ok func(*model.Candidate) bool) int32 {
 	return model.NoLeader
 }
 
-func keep(ids []int32, ok func(int32) bool) []int32 {
-	out := make([]int32, 0, len(ids))
-	for _, id := range ids {
-		if ok(id) {
-			out = append(out, id)
+// keep returns a new list with the entries that meet a condition.
+func keep[T any](list []T, ok func(T) bool) []T {
+	out := make([]T, 0, len(list))
+	for _, x := range list {
+		if ok(x) {
+			out = append(out, x)
 		}
 	}
 	return out
