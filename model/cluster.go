@@ -351,6 +351,9 @@ func (v *View) OnOfflineDir(broker int32, tp TopicPartition) bool {
 	return r.OfflineDir
 }
 
+// OnOfflineDirs is how many replicas of the broker are on failed log directories.
+func (v *View) OnOfflineDirs(broker int32) int { return v.offlineDirs[broker] }
+
 // IsQueued: member of topicsToBeDeleted.
 func (v *View) IsQueued(topic string) bool {
 	return v.TopicsToBeDeleted.Len() > 0 && v.TopicsToBeDeleted.Has(topic)

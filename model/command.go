@@ -22,6 +22,8 @@ type (
 	StartBroker struct{ Broker int32 }
 	// ShutDownBroker stops a lab broker by controlled shutdown.
 	ShutDownBroker struct{ Broker int32 }
+	// RestartBroker shuts a lab broker down if it is up, and starts it again.
+	RestartBroker struct{ Broker int32 }
 	// CreateTopic creates a topic. Without an Assignment the replicas are spread over the
 	// live brokers.
 	CreateTopic struct {
@@ -65,8 +67,13 @@ type (
 	Inspect struct{ Subject Subject }
 	// Explain chooses what Frame.Explanation explains; NoSubject ends it.
 	Explain struct{ Subject Subject }
-	// ResetLab starts the lab again from the beginning.
-	ResetLab struct{}
+	// ResetLab starts the lab again from the beginning, or with one of Frame.Scenarios.
+	ResetLab struct{ Scenario string }
+	// Rehearse copies an observed cluster into a lab, and shows that. Without On it throws the
+	// copy away, and shows the cluster again.
+	Rehearse struct{ On bool }
+	// Sequence gives commands to a lab, each when the one before is done. A refusal ends it.
+	Sequence struct{ Commands []Command }
 
 	// RunUntil runs until a step whose line contains the pattern. The step before which the
 	// controller is paused already does not count.
@@ -175,6 +182,9 @@ func (RunElection) command()       {}
 func (PreviewElection) command()   {}
 func (Inspect) command()           {}
 func (Explain) command()           {}
+func (RestartBroker) command()     {}
+func (Rehearse) command()          {}
+func (Sequence) command()          {}
 func (ResetLab) command()          {}
 func (RunUntil) command()          {}
 func (InjectFault) command()       {}

@@ -20,6 +20,8 @@ func CommandText(c Command) string {
 		return fmt.Sprintf("start broker %d", c.Broker)
 	case ShutDownBroker:
 		return fmt.Sprintf("shut down broker %d", c.Broker)
+	case RestartBroker:
+		return fmt.Sprintf("restart broker %d", c.Broker)
 	case CreateTopic:
 		return "create topic " + topicText(c)
 	case AddPartitions:

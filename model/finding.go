@@ -21,6 +21,8 @@ type Remedy struct {
 	Command string   `json:"command,omitempty"`    // of kstate, without the cluster's address
 	Loses   []string `json:"loses,omitempty"`      // partitions that lose records by it
 	More    int      `json:"loses_more,omitempty"` // how many others do
+	// Act are the commands that do it from the screen, in order; empty if there are none.
+	Act []Command `json:"-"`
 }
 
 // Text says how to do it, and what it costs. flags name the cluster, for the command.
@@ -61,6 +63,7 @@ type Finding struct {
 	// empty if this one is a cause itself.
 	Because string   `json:"because,omitempty"`
 	Fix     []Remedy `json:"fix,omitempty"` // what helps: each was tried on a copy
+	Try     []Remedy `json:"-"`             // what may help, and can't be tried there
 
 	Partition  string   `json:"partition,omitempty"` // as in orders-0
 	Topic      string   `json:"topic,omitempty"`

@@ -128,6 +128,27 @@ func (c *Channel) Silent(now int64) int64 {
 	return now - c.HeadSince
 }
 
+// SilentDeleter is the connection to a broker that should delete a replica of the topic and
+// does not answer; nil if there is none. The controller waits for it as long as it is up.
+func (f *Frame) SilentDeleter(topic string) *Channel {
+	t := f.View.Topic(topic)
+	if t == nil || t.ReplicaCounts[ReplicaDeletionStarted] == 0 {
+		return nil
+	}
+	for i := range f.Channels {
+		c := &f.Channels[i]
+		if c.Silent(f.Now) == 0 {
+			continue
+		}
+		for _, p := range t.Partitions() {
+			if p.replicaState(c.Broker) == ReplicaDeletionStarted {
+				return c
+			}
+		}
+	}
+	return nil
+}
+
 // BrokerState is what is known of a broker. The last three exist only in a lab, which
 // knows its processes.
 type BrokerState string
@@ -326,6 +347,8 @@ type Frame struct {
 
 	View    *View // the controller's memory, or in observe mode what the znodes show
 	Brokers []BrokerStatus
+	// Attention is made beside the frames, and may be a moment older; nil until it is ready.
+	Attention *Attention
 
 	Event    *QueuedEvent  // the running one
 	Queue    []QueuedEvent // the first ones
@@ -333,6 +356,7 @@ type Frame struct {
 	At       Step // the next step; nil if there is none
 	Edges    Edges
 	History  HistoryView
+	Resets   int // how often the history has begun anew
 	Open     *OpenRequests
 	Channels []Channel
 
@@ -344,11 +368,13 @@ type Frame struct {
 	Outcome     *PlanProgress // of that plan; nil before the operator has agreed
 	Notices     []Notice      // the last few, oldest first
 
-	Settings []SettingValue // of the controller, for the operator to change
-	Faults   []ArmedFault   // in the order in which they were armed
-	NoFaults string         // why no faults may be injected; empty if they may
-	Held     []HeldAnswer   // by broker
-	Scenario *Scenario      // of the lab; nil if there is none
+	Settings  []SettingValue // of the controller, for the operator to change
+	Faults    []ArmedFault   // in the order in which they were armed
+	NoFaults  string         // why no faults may be injected; empty if they may
+	Held      []HeldAnswer   // by broker
+	Scenario  *Scenario      // of the lab; nil if there is none
+	Scenarios []Scenario     // those that ResetLab can start, with name and title
+	Rehearsal bool           // this lab is a copy that the command Rehearse has made
 	// Term is nil if the controller is not kstate's own.
 	Term *Term
 }
@@ -368,6 +394,7 @@ type Scenario struct {
 	Hints       []string
 	Solution    []string // its lines
 	Goals       []GoalCheck
+	Ready       bool   // the situation is set up, so the goal may count as reached
 	Reached     bool   // all goals were true at the same time
 	Failed      string // the line of the setup that failed
 	Doing       string // the line that is being carried out; empty if it is the operator's turn

@@ -21,6 +21,7 @@ type History struct {
 	dropped int // records dropped so far
 	n       int
 	max     int
+	folded  episodes
 }
 
 // NewHistory keeps at least the last max records.
@@ -33,6 +34,7 @@ func (h *History) Append(r Record) {
 	}
 	k := len(h.chunks) - 1
 	h.chunks[k] = append(h.chunks[k], r)
+	h.folded.note(&r, h.dropped+h.n)
 	h.n++
 	if h.n >= h.max+historyChunk {
 		h.dropped += historyChunk
@@ -60,15 +62,16 @@ func (h *History) SetResult(res Result) {
 
 // Snapshot is the history as it is now.
 func (h *History) Snapshot() HistoryView {
-	return HistoryView{chunks: append([][]Record(nil), h.chunks...), First: h.dropped, N: h.n}
+	return HistoryView{chunks: append([][]Record(nil), h.chunks...), First: h.dropped, N: h.n, Episodes: h.folded.snapshot()}
 }
 
 // HistoryView is a history that does not change. First is how many records were dropped
 // before, and N how many there are.
 type HistoryView struct {
-	chunks [][]Record
-	First  int
-	N      int
+	chunks   [][]Record
+	First    int
+	N        int
+	Episodes Episodes
 }
 
 // At is the i-th kept record, 0 the oldest.

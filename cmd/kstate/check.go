@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/runner"
-	"kstate/internal/tree"
 	"kstate/model"
 )
 
@@ -35,7 +34,7 @@ type checked struct {
 	Healthy bool                   `json:"healthy"`
 	Verdict string                 `json:"verdict"`
 	Found   map[model.Severity]int `json:"findings"`
-	Health  tree.Health            `json:"health"`
+	Health  model.Health           `json:"health"`
 	IfDown  *runner.Outage         `json:"if_down,omitempty"`
 }
 

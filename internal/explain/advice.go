@@ -41,6 +41,19 @@ func startBroker(id int32) advice {
 	return try(fmt.Sprintf("start broker %d", id), model.Change{Do: "broker_up", Broker: id})
 }
 
+// startEmpty looks like any start to the controller. But where that broker is the last replica in sync,
+// it then leads with an empty log. The screen has no command for it.
+func (c *Cluster) startEmpty(id int32) advice {
+	a := startBroker(id)
+	a.Do, a.Act = fmt.Sprintf("if broker %d is gone for good, start an empty broker with its id", id), []model.Command{}
+	for _, tp := range c.work(id).offline {
+		if c.view.Leadership(tp) != nil {
+			a.Loses = append(a.Loses, tp.String())
+		}
+	}
+	return a
+}
+
 // restart ends a broker that is up, and starts it again.
 func (c *Cluster) restart(id int32, do string) advice {
 	steps := []model.Change{{Do: "broker_down", Broker: id}, {Do: "broker_up", Broker: id}}

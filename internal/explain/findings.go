@@ -99,6 +99,12 @@ var kinds = []struct {
 	{"no-permission", model.SeverityWarning, "kstate has no permission to read that znode, so it does not know what is there", "znodes cannot be read without permission"},
 	{"empty-cluster", model.SeverityWarning, "there are no brokers and no topics", ""},
 	{"wrong-chroot", model.SeverityError, "there are no brokers and no topics here, but under other chroots", ""},
+	// what the znodes don't show
+	{"controller-not-answering", model.SeverityError, "only on the screen: the cluster's controller does not react, or none can start", ""},
+	{BrokerNotAnswering, model.SeverityWarning, "only on the screen: a broker has not answered kstate's own controller for 10 s", ""},
+	{OfflineLogDir, model.SeverityError, "only on the screen: a broker has told kstate's own controller that a log directory has failed", ""},
+	{"controller-rival", model.SeverityError, "only on the screen: in the lab, another process is the controller, and does nothing", ""},
+	{"lab-failure", model.SeverityWarning, "only on the screen: you or a scenario have broken something in the lab", ""},
 }
 
 var severities = func() map[string]model.Severity {
@@ -127,6 +133,12 @@ type audit struct {
 // uses only the znodes. elsewhere are other chroots that have a cluster, and stops are the
 // znodes that would keep a controller from starting.
 func Findings(s *tree.Survey, elsewhere []string, stops []tree.Trouble) []model.Finding {
+	return FindingsExcept(map[string]bool{}, s, elsewhere, stops)
+}
+
+// FindingsExcept is like Findings, but does not look into the topics that are known to be sound. It
+// adds those in which it finds nothing.
+func FindingsExcept(sound map[string]bool, s *tree.Survey, elsewhere []string, stops []tree.Trouble) []model.Finding {
 	a := newAudit(OfTree(s, stops...))
 	if a.nothingHere(elsewhere) {
 		return a.list
@@ -144,7 +156,7 @@ func Findings(s *tree.Survey, elsewhere []string, stops []tree.Trouble) []model.
 	}
 	a.brokers()
 	a.znodes()
-	a.topics()
+	a.topics(sound)
 	a.sort()
 	return a.list
 }

@@ -24,6 +24,8 @@ func causeOf(f *model.Finding) string {
 	switch f.Kind {
 	case "broker-down", "broker-znode-unparsable":
 		return because(*f.Broker)
+	case BrokerNotAnswering, OfflineLogDir:
+		return f.Kind + because(*f.Broker)
 	case "no-follower-in-sync":
 		return noFollower
 	}
@@ -165,32 +167,51 @@ const atOnce = 1_000_000
 // keyOf tells remedies apart.
 func keyOf(r *model.Remedy) string { return cmp.Or(r.Command, r.Do) }
 
-// lines are the findings of a paragraph, without the cause. A replica on a broker that is
-// down gets none below that broker, which says how many it has.
-func (p *paragraph) lines(names int) []string {
-	var out []string
-	for _, k := range kinds {
-		var same []*model.Finding
-		for _, f := range p.effects {
-			if f.Kind == k.kind && !(p.cause != nil && f.Kind == "replica-on-missing-broker") {
-				same = append(same, f)
-			}
+// bundle is findings of one kind that share a line.
+type bundle struct {
+	same []*model.Finding
+	many string // as in kinds
+}
+
+// bundles are the findings of a paragraph, without the cause. Up to few of a kind get a line each.
+// A replica on a broker that is down gets none below that broker, which says how many it has.
+func (p *paragraph) bundles(few int) []bundle {
+	byKind := map[string][]*model.Finding{}
+	for _, f := range p.effects {
+		if p.cause == nil || f.Kind != "replica-on-missing-broker" {
+			byKind[f.Kind] = append(byKind[f.Kind], f)
 		}
-		if len(same) <= fewLines || k.many == "" {
-			for _, f := range same {
-				out = append(out, model.Printable(f.Text))
-			}
+	}
+	var out []bundle
+	for _, k := range kinds {
+		same := byKind[k.kind]
+		if len(same) > few && k.many != "" {
+			out = append(out, bundle{same, k.many})
 			continue
 		}
-		subjects := make([]string, len(same))
-		for i, f := range same {
-			subjects[i] = subjectOf(f)
+		for i := range same {
+			out = append(out, bundle{same[i : i+1], k.many})
 		}
-		n := names
-		if n == 0 {
-			n = len(subjects)
-		}
-		out = append(out, fmt.Sprintf("%d %s: %s", len(same), k.many, model.Printable(model.FirstOf(subjects, n, ", "))))
+	}
+	return out
+}
+
+// text is the line. names is how many subjects it names (0: all).
+func (b bundle) text(names int) string {
+	if len(b.same) == 1 {
+		return model.Printable(b.same[0].Text)
+	}
+	subjects := make([]string, len(b.same))
+	for i, f := range b.same {
+		subjects[i] = subjectOf(f)
+	}
+	return fmt.Sprintf("%d %s: %s", len(subjects), b.many, model.Printable(model.FirstOf(subjects, cmp.Or(names, len(subjects)), ", ")))
+}
+
+func (p *paragraph) lines(names int) []string {
+	var out []string
+	for _, b := range p.bundles(fewLines) {
+		out = append(out, b.text(names))
 	}
 	return out
 }

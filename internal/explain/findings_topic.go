@@ -14,7 +14,7 @@ import (
 func sorted[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
 
 // topics looks at each topic, and then at what topics have in common.
-func (a *audit) topics() {
+func (a *audit) topics(sound map[string]bool) {
 	byMetric, byID := map[string][]string{}, map[model.Uuid][]string{}
 	var without []string
 	for status := range a.s.Topics() {
@@ -38,7 +38,10 @@ func (a *audit) topics() {
 		} else {
 			byID[t.ID] = append(byID[t.ID], name)
 		}
-		a.topic(t)
+		if before := len(a.list); !sound[name] {
+			a.topic(t)
+			sound[name] = len(a.list) == before
+		}
 	}
 	if len(byID) > 0 && a.c.protocol().TopicIDs() {
 		for _, name := range without {

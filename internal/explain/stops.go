@@ -14,7 +14,7 @@ func (c *Cluster) stopText(t *tree.Trouble) string {
 	if c.status().Status != model.ControllerActive {
 		return "no " + at
 	}
-	return "no other " + at + ". Don't restart the present controller before you have corrected that"
+	return "no other " + at + ". If the present controller works, don't restart it before you have corrected that"
 }
 
 // stopped has a cause for each znode that would keep every controller from starting; with a

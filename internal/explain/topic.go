@@ -264,9 +264,7 @@ func (c *Cluster) absentReplicas(name string) []model.Cause {
 			x.Evidence = append(x.Evidence, c.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
 			x.Evidence = append(x.Evidence, c.replicaStates(name, id, list)...)
 			if what == BrokerNotRegistered {
-				empty := startBroker(id)
-				empty.Do = fmt.Sprintf("if broker %d is gone for good, start an empty broker with its id", id)
-				x.Resumes = append(x.Resumes, empty, then(c.rewrite(fmt.Sprintf("remove broker %d from %s", id, model.TopicPath(name)), name,
+				x.Resumes = append(x.Resumes, c.startEmpty(id), then(c.rewrite(fmt.Sprintf("remove broker %d from %s", id, model.TopicPath(name)), name,
 					func(_ int32, a *model.ReplicaAssignment) { a.Replicas = model.Without(a.Replicas, []int32{id}) }), moveController()))
 			}
 			if what == BrokerNotRegistered {

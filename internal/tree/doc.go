@@ -6,7 +6,7 @@
 // controller has in memory. For example, a partition is OnlinePartition if its state znode
 // names a live leader, whatever the real controller thinks.
 //
-// It may import model, engine (previews of elections) and the standard library.
+// It may import model, engine (previews of elections), internal/query and the standard library.
 //
 // What the caller must do:
 //   - Use a Survey from one goroutine at a time. Freeze gives a view that others may keep.

@@ -8,58 +8,35 @@ import (
 	"kstate/model"
 )
 
-// Health counts the partitions that need attention. Those of topics that are being deleted
-// are not among them.
-type Health struct {
-	Offline         int `json:"offline"`              // without a leader that is up
-	UnderReplicated int `json:"under_replicated"`     // online, but with replicas that are out of sync
-	UnderMinISR     int `json:"under_min_isr"`        // online, but producers with acks=all are refused
-	NotPreferred    int `json:"leader_not_preferred"` // online, but led by another replica than the first
-}
-
-func (h *Health) add(o Health) {
-	h.Offline += o.Offline
-	h.UnderReplicated += o.UnderReplicated
-	h.UnderMinISR += o.UnderMinISR
-	h.NotPreferred += o.NotPreferred
-}
-
 // Health counts over all topics.
-func (s *Survey) Health() Health {
-	var sum Health
+func (s *Survey) Health() (sum model.Health) {
 	least := s.MinISR()
 	for t := range s.View().Topics() {
-		sum.add(s.topicHealth(t, least))
+		s.addHealth(&sum, t, least)
 	}
 	return sum
 }
 
-func (s *Survey) topicHealth(t *model.Topic, least func(topic string, p *model.Partition) int) Health {
-	var h Health
-	if s.View().IsQueued(t.Name) {
-		return h
-	}
-	for _, p := range t.Partitions() {
-		h.add(healthOf(p, func() int { return least(t.Name, p) }))
-	}
+func (s *Survey) topicHealth(t *model.Topic, least func(topic string, p *model.Partition) int) (h model.Health) {
+	s.addHealth(&h, t, least)
 	return h
 }
 
-func healthOf(p *model.Partition, least func() int) Health {
-	one := func(on bool) int {
+func (s *Survey) addHealth(h *model.Health, t *model.Topic, least func(topic string, p *model.Partition) int) {
+	if s.View().IsQueued(t.Name) {
+		return
+	}
+	count := func(n *int, on bool) {
 		if on {
-			return 1
+			*n++
 		}
-		return 0
 	}
-	switch {
-	case IsUnknown(p):
-		return Health{}
-	case p.State != model.OnlinePartition:
-		return Health{Offline: 1}
+	for _, p := range t.Partitions() {
+		count(&h.Offline, p.IsOffline())
+		count(&h.UnderReplicated, p.IsUnderReplicated())
+		count(&h.UnderMinISR, p.IsOnline() && len(p.ISR()) < least(t.Name, p))
+		count(&h.NotPreferred, p.IsNotPreferred())
 	}
-	return Health{UnderReplicated: one(underReplicated(p)), UnderMinISR: one(len(p.Leadership.ISR) < least()),
-		NotPreferred: one(len(p.Assignment.Replicas) > 0 && !model.HasPreferredLeader(p.Assignment, p.Leadership))}
 }
 
 const minISRSetting = "min.insync.replicas"

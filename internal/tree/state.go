@@ -18,7 +18,7 @@ type State struct {
 	Controller Controller
 	Brokers    []Broker
 	Counts     Counts
-	Health     Health
+	Health     model.Health
 	Deletion   Deletion
 	Unreadable []Unreadable
 
@@ -109,15 +109,10 @@ const UnreadablePartition = "unreadable"
 // not show it.
 const unknownState = "unknown"
 
-// IsUnknown tells whether ZooKeeper does not show how the partition is.
-func IsUnknown(p *model.Partition) bool {
-	return p.State == model.NoPartitionState && p.Unreadable == ""
-}
-
 // PartitionStateName is the name of a partition's state in kstate's output.
 func PartitionStateName(p *model.Partition) string {
 	switch {
-	case IsUnknown(p):
+	case p.IsUnknown():
 		return unknownState
 	case p.State == model.NoPartitionState:
 		return UnreadablePartition
@@ -172,7 +167,7 @@ func unknownPartitions(v *model.View) (n int) {
 	}
 	for t := range v.Topics() {
 		for _, p := range t.Partitions() {
-			if IsUnknown(p) {
+			if p.IsUnknown() {
 				n++
 			}
 		}

@@ -183,7 +183,7 @@ func (st *State) partitionsText(t *textReport, limit int) {
 	p := st.Counts.Partitions
 	problems := p.Offline + p.New + p.NonExistent + p.Unreadable
 	t.section("partitions not online: %d", problems)
-	shown := st.listPartitions(t, limit, func(p *model.Partition) bool { return p.State != model.OnlinePartition && !IsUnknown(p) })
+	shown := st.listPartitions(t, limit, func(p *model.Partition) bool { return p.State != model.OnlinePartition && !p.IsUnknown() })
 	if shown < problems {
 		t.more(problems - shown)
 	}
@@ -199,7 +199,7 @@ func (st *State) partitionsText(t *textReport, limit int) {
 	}
 	if p.Unknown > 0 {
 		t.section("partitions of which ZooKeeper does not show the state: %d", p.Unknown)
-		rest(p.Unknown, IsUnknown)
+		rest(p.Unknown, (*model.Partition).IsUnknown)
 	}
 	t.section("partitions online: %d", p.Online)
 	rest(p.Online, func(p *model.Partition) bool { return p.State == model.OnlinePartition })

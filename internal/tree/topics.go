@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/query"
 	"kstate/model"
 )
 
@@ -17,20 +18,25 @@ type TopicFilter struct {
 	ExcludeInternal bool
 	Unavailable     bool // only partitions that are not OnlinePartition
 	UnderReplicated bool // only partitions with fewer in-sync replicas than replicas
+	// Where selects among the remaining partitions; nil for all.
+	Where func(query.Partition) bool
 }
 
 func (f TopicFilter) topic(name string) bool {
 	return (f.Match == nil || f.Match(name)) && !(f.ExcludeInternal && model.IsInternalTopic(name))
 }
 
-func (f TopicFilter) narrows() bool { return f.Unavailable || f.UnderReplicated }
+func (f TopicFilter) narrows() bool { return f.Unavailable || f.UnderReplicated || f.Where != nil }
 
 // partition accepts a partition if one of the two conditions is true, like Kafka's tool.
-func (f TopicFilter) partition(p *model.Partition) bool {
-	if !f.narrows() {
+func (f TopicFilter) partition(topic TopicStatus, n int32, p *model.Partition) bool {
+	if f.Where != nil && !f.Where(query.Partition{Partition: p, Name: model.TP(topic.Name, n), Deleting: topic.Deleting}) {
+		return false
+	}
+	if !f.Unavailable && !f.UnderReplicated {
 		return true
 	}
-	return f.Unavailable && p.State != model.OnlinePartition && !IsUnknown(p) || f.UnderReplicated && underReplicated(p)
+	return f.Unavailable && p.State != model.OnlinePartition && !p.IsUnknown() || f.UnderReplicated && underReplicated(p)
 }
 
 // underReplicated compares the ISR with the replica list, without the replicas that are
@@ -132,7 +138,7 @@ func (f TopicFilter) chosen(s *Survey, yield func(TopicStatus, *model.Topic) boo
 			continue
 		}
 		t := s.View().Topic(status.Name)
-		if f.narrows() && !f.anyPartition(t) {
+		if f.narrows() && !f.anyPartition(status, t) {
 			continue
 		}
 		if !yield(status, t) {
@@ -141,9 +147,9 @@ func (f TopicFilter) chosen(s *Survey, yield func(TopicStatus, *model.Topic) boo
 	}
 }
 
-func (f TopicFilter) anyPartition(t *model.Topic) bool {
-	for _, p := range t.Partitions() {
-		if f.partition(p) {
+func (f TopicFilter) anyPartition(status TopicStatus, t *model.Topic) bool {
+	for n, p := range t.Partitions() {
+		if f.partition(status, n, p) {
 			return true
 		}
 	}
@@ -167,7 +173,7 @@ func DescribeTopicsJSON(w io.Writer, s *Survey, f TopicFilter) (int, error) {
 		topic := jsonText(t.Name)
 		o.list("partitions", func(next func()) {
 			for n, p := range t.Partitions() {
-				if f.partition(p) {
+				if f.partition(status, n, p) {
 					next()
 					o.partition(topic, n, p, s.Why(model.TP(t.Name, n)))
 				}
@@ -218,10 +224,10 @@ func DescribeTopics(w io.Writer, s *Survey, f TopicFilter) (int, error) {
 	f.chosen(s, func(status TopicStatus, t *model.Topic) bool {
 		written++
 		if !f.narrows() {
-			fmt.Fprintln(out, s.describeHead(status)+s.topicHealth(t, least).text())
+			fmt.Fprintln(out, s.describeHead(status)+healthText(s.topicHealth(t, least)))
 		}
 		for n, p := range t.Partitions() {
-			if f.partition(p) {
+			if f.partition(status, n, p) {
 				fmt.Fprintln(out, s.describePartition(t.Name, n, p))
 			}
 		}
@@ -254,8 +260,8 @@ func (s *Survey) describeHead(status TopicStatus) string {
 	return strings.Join(fields, "\t")
 }
 
-// text has the counts that are not zero, as further fields.
-func (h Health) text() string {
+// healthText has the counts that are not zero, as further fields.
+func healthText(h model.Health) string {
 	out := ""
 	for _, c := range []namedCount{{"Offline", h.Offline}, {"UnderReplicated", h.UnderReplicated}, {"UnderMinIsr", h.UnderMinISR}, {"NotPreferred", h.NotPreferred}} {
 		if c.n > 0 {

@@ -42,7 +42,7 @@ func (s *Survey) Why(tp model.TopicPartition) []string {
 // whether unclean.leader.election.enable is on for a topic.
 func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool) []string {
 	p := v.Partition(tp)
-	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || IsUnknown(p) {
+	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() {
 		return nil
 	}
 	var why []string

@@ -9,6 +9,7 @@
 //   - Stops: which znodes would keep every broker from becoming the controller?
 //   - Explain and Try: what is wrong with a topic, a partition, a broker, and which advice helps?
 //   - Remedies: what would help against a finding of kstate audit?
+//   - Monitor: the same for the screen, kept up to date while the cluster changes.
 //
 // It writes nothing outside the copy. It is not a lab: no time passes, and only the caller
 // changes the tree.

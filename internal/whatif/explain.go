@@ -61,6 +61,9 @@ func try(t *trial, e *model.Explanation) {
 				lost := append(a.Loses, r.lost...) // the rule knows what the engine can't
 				a.Tried, a.Loses = true, lost[:min(len(lost), mostLosses)]
 				a.More = len(lost) - len(a.Loses)
+				if a.Act == nil {
+					a.Act = commandsOf(t.file, a.Steps)
+				}
 				x.Fix = append(x.Fix, a.Remedy)
 			}
 			kept = append(kept, a)
@@ -229,16 +232,20 @@ func endangered(s *tree.Survey) (out []string) {
 	return out
 }
 
-// inSyncTopic finds a topic for which the broker is in sync with another one.
-func inSyncTopic(s *tree.Survey, broker int32) string {
+// inSyncTopic finds a topic for which the broker is in sync with another one, or else any that
+// has a replica on it.
+func inSyncTopic(s *tree.Survey, broker int32) (hosted string) {
 	for t := range s.View().Topics() {
 		for _, p := range t.Partitions() {
 			if p.Leadership != nil && len(p.Leadership.ISR) > 1 && slices.Contains(p.Leadership.ISR, broker) {
 				return t.Name
 			}
+			if hosted == "" && slices.Contains(p.Assignment.Replicas, broker) {
+				hosted = t.Name
+			}
 		}
 	}
-	return ""
+	return hosted
 }
 
 // helps tells whether a cause is gone, and nothing else has become wrong instead.

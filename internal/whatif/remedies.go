@@ -21,10 +21,11 @@ type attempt struct {
 	words   string
 	command func(f *model.Finding) string // nil if there is none
 	act     func(c *Copy) error
-	only    []string // kinds of findings that it can help with; nil for all
-	each    bool     // the command is for one partition, although all are tried together
-	many    bool     // it is more than one thing, so it is only for what nothing else helps with
-	cures   []string // kinds that go if it succeeds: the copy has them never
+	screen  func(about model.Subject) []model.Command // the same for the cluster itself
+	only    []string                                  // kinds of findings that it can help with; nil for all
+	each    bool                                      // the command is for one partition, although all are tried together
+	many    bool                                      // it is more than one thing, so it is only for what nothing else helps with
+	cures   []string                                  // kinds that go if it succeeds: the copy has them never
 }
 
 // Remedies finds out what helps. It does each thing on a copy, and notes with each finding
@@ -56,6 +57,7 @@ func together(f *tree.File, list []model.Finding) {
 			continue
 		}
 		lost := Names(Compare(now, after).Lost)
+		loses := setOf(lost)
 		for i := range list {
 			x := &list[i]
 			harmless := slices.ContainsFunc(x.Fix, func(r model.Remedy) bool { return len(r.Loses) == 0 })
@@ -66,9 +68,11 @@ func together(f *tree.File, list []model.Finding) {
 			if !cured && (!reached(after, x, least) || reached(now, x, least)) {
 				continue
 			}
-			r := model.Remedy{Do: a.words, Loses: lost[:min(len(lost), mostLosses)], More: max(0, len(lost)-mostLosses)}
+			r := model.Remedy{Do: a.words, Act: a.screen(x.About()), Loses: lost[:min(len(lost), mostLosses)], More: max(0, len(lost)-mostLosses)}
 			if a.each {
-				r.Loses, r.More = slices.DeleteFunc(slices.Clone(lost), func(name string) bool { return name != x.Partition }), 0
+				if r.Loses, r.More = nil, 0; loses[x.Partition] {
+					r.Loses = []string{x.Partition}
+				}
 			}
 			if a.command != nil {
 				r.Command = a.command(x)
@@ -178,32 +182,43 @@ func attempts(list []model.Finding) []attempt {
 	do := func(steps ...model.Change) func(*Copy) error {
 		return func(c *Copy) error { return c.Change(steps...) }
 	}
+	always := func(c ...model.Command) func(model.Subject) []model.Command {
+		return func(model.Subject) []model.Command { return c }
+	}
 	for _, s := range down[:min(len(down), mostStarts)] {
-		out = append(out, attempt{words: fmt.Sprintf("start broker %d", s.Broker), act: do(s)})
+		out = append(out, attempt{words: fmt.Sprintf("start broker %d", s.Broker), act: do(s), screen: always(model.StartBroker{Broker: s.Broker})})
 	}
 	if len(down) > 1 {
 		var ids []int32
 		for _, s := range down {
 			ids = append(ids, s.Broker)
 		}
-		out = append(out, attempt{words: "start brokers " + model.FirstOf(ids, mostStarts, ","), act: do(down...), many: true})
+		out = append(out, attempt{words: "start brokers " + model.FirstOf(ids, mostStarts, ","), act: do(down...), screen: always(commandsOf(nil, down)...), many: true})
 	}
 	if tps := has["leader-not-preferred"]; tps != nil && has["preferred-election-pending"] == nil && has["preferred-election-unparsable"] == nil {
 		out = append(out, attempt{words: "elect the preferred leaders", act: elect(model.PreferredElection, tps), only: []string{"leader-not-preferred"},
+			screen:  always(model.RunElection{Strategy: model.PreferredStrategy}),
 			command: func(*model.Finding) string { return "kstate elect run --strategy preferred --all" }})
 	}
 	if has["topic-id-missing"] == nil && has["topic-znode-will-be-overwritten"] == nil && has["controller-cannot-start"] == nil { // otherwise the new controller does harm, or there is none
 		out = append(out, attempt{words: "move the controller to another broker", act: do(model.Change{Do: "delete", Path: model.ControllerPath}),
+			screen:  always(model.MoveController{}),
 			command: func(*model.Finding) string { return "kstate controller move" }, cures: []string{"controller-not-draining", "controller-watch-lost", "reassignment-complete-in-isr"}})
 	}
 	if tps := has["reassignment-target-missing"]; tps != nil {
 		out = append(out, attempt{words: "cancel the move", act: cancel(tps), only: []string{"reassignment-target-missing"}, each: true,
+			screen: func(s model.Subject) []model.Command {
+				return []model.Command{model.Reassign{TopicPartition: model.TP(s.Topic, s.Partition), Cancel: true}}
+			},
 			command: func(x *model.Finding) string {
 				return "kstate reassign --cancel" + flagsOf(x) + " --bootstrap-server ..."
 			}})
 	}
 	if tps := has["offline-partition"]; tps != nil {
 		out = append(out, attempt{words: "run an unclean election", act: elect(model.UncleanElection, tps), only: []string{"offline-partition"}, each: true,
+			screen: func(s model.Subject) []model.Command {
+				return []model.Command{model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: s}}}
+			},
 			command: func(x *model.Finding) string {
 				return "kstate elect run --strategy unclean" + flagsOf(x) + " --bootstrap-server ..."
 			}})

@@ -23,17 +23,9 @@ func Stops(f *tree.File, s *tree.Survey) ([]tree.Trouble, error) {
 		return nil, nil
 	}
 	l := &leaver{file: f, at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
-	asked := requested(s)
-	ids := map[model.Uuid]int{}
-	for t := range s.View().Topics() {
-		ids[t.ID]++
-	}
-	for status := range s.Topics() {
-		t := s.View().Topic(status.Name)
-		if !healthy(t, status) || !t.ID.IsZero() && ids[t.ID] > 1 || asked[status.Name] || ofLaterEpoch(t, s.View().Epoch) {
-			l.at[status.Name] = len(l.topics)
-			l.topics = append(l.topics, status.Name)
-		}
+	l.topics = doubtful(s)
+	for i, name := range l.topics {
+		l.at[name] = i
 	}
 	var stops []tree.Trouble
 	for len(stops) < mostStops {
@@ -52,6 +44,22 @@ func Stops(f *tree.File, s *tree.Survey) ([]tree.Trouble, error) {
 		l.out[path] = true
 	}
 	return stops, nil
+}
+
+// doubtful are the topics that may keep a controller from starting, by name.
+func doubtful(s *tree.Survey) (topics []string) {
+	asked := requested(s)
+	ids := map[model.Uuid]int{}
+	for t := range s.View().Topics() {
+		ids[t.ID]++
+	}
+	for status := range s.Topics() {
+		t := s.View().Topic(status.Name)
+		if !healthy(t, status) || !t.ID.IsZero() && ids[t.ID] > 1 || asked[status.Name] || ofLaterEpoch(t, s.View().Epoch) {
+			topics = append(topics, status.Name)
+		}
+	}
+	return topics
 }
 
 // healthy topics are of no interest to a controller that starts. Partitions without a leader

@@ -203,8 +203,11 @@ func (t *Tree) Remove(path string) (parent *Node) {
 
 // Below counts all descendants.
 func (n *Node) Below() int {
+	if n.kids == nil {
+		return 0
+	}
 	total := n.Len()
-	for _, child := range n.Children() {
+	for _, child := range n.kids.All() {
 		total += child.Below()
 	}
 	return total

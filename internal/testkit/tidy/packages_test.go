@@ -19,9 +19,9 @@ var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow"}},
 	"zkwatch": {own: []string{"model"}, modules: []string{zookeeper}},
-	"ui": {own: []string{"model"}, modules: []string{
+	"ui": {own: []string{"model", "internal/query"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
-		"github.com/alecthomas/chroma/v2",
+		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
 		"github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"golang.org/x/sys/unix",           // dup2, to keep other output off the screen
@@ -39,7 +39,8 @@ var packages = map[string]rule{
 	"internal/settings": {own: []string{"model", "engine", "internal/security"}},
 
 	"internal/testkit/testcert": {}, // only for tests
-	"internal/tree":             {own: []string{"model", "engine"}},
+	"internal/tree":             {own: []string{"model", "engine", "internal/query"}},
+	"internal/query":            {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/explain":          {own: []string{"model", "engine", "internal/tree"}},
 	"internal/migrate":          {own: []string{"model", "internal/tree", "internal/admin"}, modules: []string{kmsg}},
 	"internal/wire":             {own: []string{"model", "internal/security"}, modules: []string{kmsg}},

@@ -1,0 +1,63 @@
+package query
+
+import (
+	"slices"
+	"strings"
+)
+
+// Field is something that rows of type R have. Exactly one of the functions is set.
+type Field[R any] struct {
+	Name  string
+	About string // for the help
+
+	Text    func(R) string
+	Number  func(R) int
+	Brokers func(R) []int32 // compared by their number
+	Flag    func(R) bool
+
+	One bool // the name stands for any one of the Brokers: broker=3 is not about three of them
+}
+
+// Fields are those of one kind of row. The first one is a text, in which plain words are looked for.
+type Fields[R any] []Field[R]
+
+// Find returns the field of that name, or nil.
+func (fs Fields[R]) Find(name string) *Field[R] {
+	i := slices.IndexFunc(fs, func(f Field[R]) bool { return strings.EqualFold(f.Name, name) })
+	if i < 0 {
+		return nil
+	}
+	return &fs[i]
+}
+
+// Names lists the names.
+func (fs Fields[R]) Names() []string {
+	names := make([]string, len(fs))
+	for i := range fs {
+		names[i] = fs[i].Name
+	}
+	return names
+}
+
+// Key is what rows are sorted by: a number or a text. A flag has none.
+func (f *Field[R]) Key(r R) (int, string) {
+	switch {
+	case f.Number != nil:
+		return f.Number(r), ""
+	case f.Brokers != nil:
+		return len(f.Brokers(r)), ""
+	}
+	return 0, f.Text(r)
+}
+
+func (f *Field[R]) value(r R) any {
+	switch {
+	case f.Number != nil:
+		return f.Number(r)
+	case f.Brokers != nil:
+		return f.Brokers(r)
+	case f.Flag != nil:
+		return f.Flag(r)
+	}
+	return f.Text(r)
+}

@@ -1,0 +1,53 @@
+package query
+
+import (
+	"strings"
+
+	"kstate/model"
+)
+
+// Partition is an assigned partition as a row.
+type Partition struct {
+	*model.Partition
+	Name     model.TopicPartition
+	Deleting bool // its topic is to be deleted
+}
+
+// StateName is the state without the word Partition.
+func (p Partition) StateName() string {
+	switch {
+	case p.Unreadable != "":
+		return "unreadable"
+	case p.IsUnknown():
+		return "unknown"
+	}
+	return strings.TrimSuffix(p.State.String(), "Partition")
+}
+
+func (p Partition) replicas() []int32 { return p.Assignment.Replicas }
+
+func (p Partition) epoch() int {
+	if p.Leadership == nil {
+		return -1
+	}
+	return int(p.Leadership.LeaderEpoch)
+}
+
+// Partitions are the fields of partitions. The flags agree with model.Health.
+var Partitions = Fields[Partition]{
+	{Name: "name", About: "as in orders-0", Text: func(p Partition) string { return p.Name.String() }},
+	{Name: "offline", About: "it does not serve, and is not being deleted", Flag: func(p Partition) bool { return p.IsOffline() && !p.Deleting }},
+	{Name: "under-replicated", About: "not all replicas are in sync", Flag: func(p Partition) bool { return p.IsUnderReplicated() && !p.Deleting }},
+	{Name: "not-preferred", About: "the leader is not the first replica", Flag: func(p Partition) bool { return p.IsNotPreferred() && !p.Deleting }},
+	{Name: "online", About: "it serves producers and consumers", Flag: Partition.IsOnline},
+	{Name: "reassigning", About: "it is being moved", Flag: func(p Partition) bool { return p.Reassigning }},
+	{Name: "deleting", About: "its topic is being deleted", Flag: func(p Partition) bool { return p.Deleting }},
+	{Name: "topic", About: "its topic", Text: func(p Partition) string { return p.Name.Topic }},
+	{Name: "partition", About: "its number", Number: func(p Partition) int { return int(p.Name.Partition) }},
+	{Name: "state", About: "New, Online, Offline or NonExistent", Text: Partition.StateName},
+	{Name: "leader", About: "its leader, or -1", Number: func(p Partition) int { return int(p.Leader()) }},
+	{Name: "epoch", About: "its leader epoch", Number: Partition.epoch},
+	{Name: "isr", About: "the replicas in sync", Brokers: Partition.ISR},
+	{Name: "replicas", About: "all replicas", Brokers: Partition.replicas},
+	{Name: "broker", About: "one of its replicas: = is the same as :", Brokers: Partition.replicas, One: true},
+}

@@ -1,0 +1,172 @@
+package query
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/expr-lang/expr"
+	"github.com/expr-lang/expr/vm"
+)
+
+// Compile returns a function that tells whether a row matches a query. An empty query matches every
+// row. The error says what is wrong with the query, for the operator.
+func (fs Fields[R]) Compile(query string) (func(R) bool, error) {
+	t := translation[R]{fields: fs, used: map[string]*Field[R]{}}
+	code, err := t.translate(strings.TrimSpace(query))
+	if err != nil {
+		return nil, err
+	}
+	if code == "" {
+		return func(R) bool { return true }, nil
+	}
+	program, err := expr.Compile(code, expr.AsBool())
+	if err != nil { // its message is about the translation, which the operator has never seen
+		return nil, errors.New(`a bracket is missing, or a word beside "and", "or" or "not"`)
+	}
+	var machine vm.VM
+	env := map[string]any{}
+	return func(r R) bool {
+		for name, f := range t.used {
+			env[name] = f.value(r)
+		}
+		out, _ := machine.Run(program, env) // can't fail: term has checked the types
+		return out == true
+	}, nil
+}
+
+// translation turns a query into an expression.
+type translation[R any] struct {
+	fields Fields[R]
+	used   map[string]*Field[R] // by the name of its variable
+}
+
+var (
+	connective = regexp.MustCompile(`^(?i:([()!]|&&|\|\|)|(and|or|not)(?:[\s(!]|$))`)
+	comparison = regexp.MustCompile(`^([a-zA-Z][a-zA-Z-]*)\s*(<=|>=|!=|==|[<>=:~])\s*`)
+)
+
+func (t *translation[R]) translate(rest string) (string, error) {
+	var code []string
+	complete := false // what is there could be the end
+	for ; rest != ""; rest = strings.TrimSpace(rest) {
+		part := ""
+		if m := connective.FindStringSubmatch(rest); m != nil {
+			part = strings.ToLower(m[1] + m[2])
+		}
+		begins, ends := part == "" || part == "(" || part == "!" || part == "not", part == "" || part == ")"
+		if rest = rest[len(part):]; part == "" {
+			var err error
+			if part, rest, err = t.term(rest); err != nil {
+				return "", err
+			}
+			part = "(" + part + ")"
+		}
+		if complete && begins {
+			code = append(code, "and")
+		}
+		code, complete = append(code, part), ends
+	}
+	return strings.Join(code, " "), nil
+}
+
+// term translates the comparison, flag or word at the beginning of a text.
+func (t *translation[R]) term(text string) (code, rest string, err error) {
+	m := comparison.FindStringSubmatch(text)
+	if m == nil {
+		value, rest := word(text)
+		if f := t.fields.Find(value); f != nil && f.Flag != nil && text[0] != '"' {
+			return t.variable(f), rest, nil
+		}
+		code, err = t.compareText(&t.fields[0], ":", value)
+		return code, rest, err
+	}
+	f, op := t.fields.Find(m[1]), m[2]
+	value, rest := word(text[len(m[0]):])
+	if op == "=" {
+		op = "=="
+	}
+	switch {
+	case f == nil:
+		err = fmt.Errorf("there is no field %s; put text in quotes, or use: %s", m[1], strings.Join(t.fields.Names(), ", "))
+	case f.Flag != nil:
+		err = fmt.Errorf("write %s or !%s, without a value", f.Name, f.Name)
+	case value == "":
+		err = fmt.Errorf("%s%s needs a value", f.Name, m[2])
+	case f.Text != nil:
+		code, err = t.compareText(f, op, value)
+	default:
+		code, err = t.compareNumber(f, op, value)
+	}
+	return code, rest, err
+}
+
+// word cuts off what is in quotes, or else everything up to a space or a bracket that it has not opened.
+func word(text string) (value, rest string) {
+	if quoted, ok := strings.CutPrefix(text, `"`); ok {
+		value, rest, _ = strings.Cut(quoted, `"`)
+		return value, rest
+	}
+	depth := 0
+	for i, r := range text {
+		switch {
+		case r == ' ', r == ')' && depth == 0:
+			return text[:i], text[i:]
+		case r == '(':
+			depth++
+		case r == ')':
+			depth--
+		}
+	}
+	return text, ""
+}
+
+// variable has a prefix, because a field may be called like a word of the expressions.
+func (t *translation[R]) variable(f *Field[R]) string {
+	name := "_" + strings.ReplaceAll(f.Name, "-", "_")
+	t.used[name] = f
+	return name
+}
+
+func (t *translation[R]) compareText(f *Field[R], op, value string) (string, error) {
+	switch op {
+	case "~":
+		if _, err := regexp.Compile(value); err != nil {
+			return "", fmt.Errorf("%s is no regular expression", value)
+		}
+		return fmt.Sprintf("%s matches %q", t.variable(f), value), nil
+	case ":":
+		op = "contains"
+	}
+	return fmt.Sprintf("lower(%s) %s %q", t.variable(f), op, strings.ToLower(value)), nil
+}
+
+func (t *translation[R]) compareNumber(f *Field[R], op, value string) (string, error) {
+	if other := t.fields.Find(value); other != nil && op != "~" && (other.Number != nil || other.Brokers != nil) {
+		value = t.number(other)
+	} else if n, err := strconv.ParseInt(value, 10, 63); err == nil && op != "~" {
+		value = strconv.FormatInt(n, 10)
+	} else {
+		return "", fmt.Errorf("%s needs a number, as in %s:3 or %s<3", f.Name, f.Name, f.Name)
+	}
+	switch {
+	case op == ":" && f.Brokers != nil:
+		return value + " in " + t.variable(f), nil
+	case f.One && op == "!=":
+		return value + " not in " + t.variable(f), nil
+	case f.One:
+		return fmt.Sprintf("any(%s, # %s %s)", t.variable(f), op, value), nil
+	case op == ":":
+		op = "=="
+	}
+	return t.number(f) + " " + op + " " + value, nil
+}
+
+func (t *translation[R]) number(f *Field[R]) string {
+	if f.Brokers != nil {
+		return "len(" + t.variable(f) + ")"
+	}
+	return t.variable(f)
+}

@@ -1,0 +1,62 @@
+package znodes
+
+import (
+	"bytes"
+
+	"kstate/model"
+)
+
+// Diff calls changed for each znode that is new, different or gone in now. It skips what the two
+// trees share, so between forks of one tree it looks only at what has changed, and at its siblings.
+// A change of its children alone is no change of a znode.
+func Diff(before, now *Tree, changed func(model.Znode)) { diff("", before.root, now.root, changed) }
+
+func diff(path string, a, b *Node, changed func(model.Znode)) {
+	if a == b {
+		return
+	}
+	if a != nil {
+		for name, child := range a.Children() {
+			if b == nil || b.Child(name) == nil {
+				diff(path+"/"+name, child, nil, changed)
+			}
+		}
+	}
+	if b == nil {
+		changed(model.Znode{Path: path, Missing: true})
+		return
+	}
+	if path != "" && (a == nil || a.Czxid != b.Czxid || a.Version != b.Version || a.Owner != b.Owner || a.Code != b.Code || !bytes.Equal(a.Data, b.Data)) {
+		changed(b.znode(path))
+	}
+	for name, child := range b.Children() {
+		var old *Node
+		if a != nil {
+			old = a.Child(name)
+		}
+		if old != child {
+			diff(path+"/"+name, old, child, changed)
+		}
+	}
+}
+
+func (n *Node) znode(path string) model.Znode {
+	z := model.Znode{Path: path, Data: n.Data, Stat: model.Stat{Czxid: n.Czxid, Mzxid: n.Mzxid, Ctime: n.Ctime, Mtime: n.Mtime, Version: n.Version, EphemeralOwner: n.Owner}}
+	if n.Code != model.CodeOK {
+		z.Err = n.Code.String()
+	}
+	return z
+}
+
+// Apply makes the tree show a znode as it was read. Missing parents are added.
+func (t *Tree) Apply(z *model.Znode) {
+	if z.Missing {
+		t.Remove(z.Path)
+		return
+	}
+	n, s := t.Make(z.Path), &z.Stat
+	n.Data, n.Czxid, n.Mzxid, n.Ctime, n.Mtime, n.Owner, n.Version = z.Data, s.Czxid, s.Mzxid, s.Ctime, s.Mtime, s.EphemeralOwner, s.Version
+	if n.Code = model.CodeOK; z.Err != "" {
+		n.Code = model.CodeNoAuth
+	}
+}

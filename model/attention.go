@@ -1,0 +1,76 @@
+package model
+
+import "slices"
+
+// Attention is what is wrong with a cluster, ready for the screen: counted, grouped by cause, and
+// with what helps. It never changes; a newer one replaces it.
+type Attention struct {
+	Health
+	BrokersDown      int
+	DeletionsWaiting int
+	// Unknown says why the counts can't be trusted; empty if they can.
+	Unknown  string
+	Concerns []Concern // worst first
+	Trying   bool      // remedies are still being tried
+}
+
+// Concern is one line of what needs attention: a finding, or several of one kind.
+type Concern struct {
+	Key      string // stays the same as long as the concern is there
+	Kind     string // as in Finding
+	Severity Severity
+	Text     string
+	Count    int    // of its findings
+	First    string // the text of the first one, if there are several
+	About    Subject
+	// Since is when it began, in ms since 1970. Earlier: it was there by then, and nobody knows
+	// how long before.
+	Since   int64
+	Earlier bool
+
+	Partitions []TopicPartition // sorted; nil if it is not about partitions
+	Topics     []string         // sorted; nil if it is not about topics
+	Fix        []Fix            // the most harmless first
+	Effects    []Concern        // what follows from it
+}
+
+// Fix is a remedy for a concern.
+type Fix struct {
+	Remedy
+	Tried bool      // on a copy, where it helps
+	Helps []Subject // of the findings that it helps with
+}
+
+// Has tells whether the concern is about a partition.
+func (c *Concern) Has(tp TopicPartition) bool {
+	_, ok := slices.BinarySearchFunc(c.Partitions, tp, TopicPartition.Compare)
+	return ok
+}
+
+// All yields each concern, followed by its effects. A nil Attention has none.
+func (a *Attention) All(yield func(*Concern) bool) {
+	if a == nil {
+		return
+	}
+	for i := range a.Concerns {
+		c := &a.Concerns[i]
+		if !yield(c) {
+			return
+		}
+		for j := range c.Effects {
+			if !yield(&c.Effects[j]) {
+				return
+			}
+		}
+	}
+}
+
+// Find returns the concern with that key, or nil.
+func (a *Attention) Find(key string) *Concern {
+	for c := range a.All {
+		if c.Key == key {
+			return c
+		}
+	}
+	return nil
+}

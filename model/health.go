@@ -1,0 +1,40 @@
+package model
+
+// Health counts the partitions that need attention. Those of topics that are being deleted
+// are not among them.
+type Health struct {
+	Offline         int `json:"offline"`              // without a leader that is up
+	UnderReplicated int `json:"under_replicated"`     // online, but with replicas that are out of sync
+	UnderMinISR     int `json:"under_min_isr"`        // online, but producers with acks=all are refused
+	NotPreferred    int `json:"leader_not_preferred"` // online, but led by another replica than the first
+}
+
+// The following are for assigned partitions.
+
+// IsUnknown tells that nothing shows the partition's state, as under a KRaft controller.
+func (p *Partition) IsUnknown() bool { return p.State == NoPartitionState && p.Unreadable == "" }
+
+// IsOnline tells that the partition serves producers and consumers.
+func (p *Partition) IsOnline() bool { return p.State == OnlinePartition && p.Leadership != nil }
+
+// IsOffline tells that it is known not to serve them.
+func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() }
+
+// IsUnderReplicated tells that it is online, with fewer replicas in sync than it has. Those that
+// are still being added don't count.
+func (p *Partition) IsUnderReplicated() bool {
+	return p.IsOnline() && len(p.Leadership.ISR) < len(p.Assignment.Replicas) && len(p.Leadership.ISR) < len(p.Assignment.Origin())
+}
+
+// IsNotPreferred tells that it is online, and led by another replica than its first.
+func (p *Partition) IsNotPreferred() bool {
+	return p.IsOnline() && len(p.Assignment.Replicas) > 0 && !HasPreferredLeader(p.Assignment, p.Leadership)
+}
+
+// ISR lists the replicas in sync; nil if that is not known.
+func (p *Partition) ISR() []int32 {
+	if p.Leadership == nil {
+		return nil
+	}
+	return p.Leadership.ISR
+}
