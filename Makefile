@@ -2,7 +2,7 @@ list:
 	@sed -n 's/^\([a-z]*\): ## /make \1	/p' Makefile | expand -t 14
 run: ## start kstate, on a cluster of its own
 	go run ./cmd/kstate
-test: ## run the tests (minutes; `go test ./ui` takes seconds)
+test: ## run the tests (minutes; `go test ./ui` takes less than one)
 	go test ./...
 check: ## run every check that a change has to pass (half an hour; installs what is missing)
 	bash .ci/run

@@ -2,8 +2,11 @@ package ui
 
 import (
 	"fmt"
+	"strings"
 	"testing"
+	"time"
 
+	"kstate/internal/testkit/cost"
 	"kstate/model"
 )
 
@@ -65,5 +68,41 @@ func BenchmarkPartitions200000(b *testing.B) {
 				s.draw()
 			}
 		})
+	}
+}
+
+// At 200,000 partitions, a frame should take less than 16 ms, and a key less than 50 ms.
+func TestCostOfFramesAndKeys(t *testing.T) {
+	cost.Needed(t)
+	trouble := troubleFrame()
+	frame := func() *model.Frame {
+		f := many()
+		f.Attention, f.History = trouble.Attention, trouble.History
+		return f
+	}
+	var slowestKey, slowestFrame time.Duration
+	for _, keys := range []string{"1", "2|n", "3|G", "3|n", "3|s|j|enter", "3|/|7|7", "9|pgdown", "!", "7", ":|t|1", "0|l|l|l|enter"} {
+		bestKey, bestFrame := time.Hour, time.Hour // of several runs, because other programs disturb some
+		for range 5 {
+			s := &screen{dashboard: newDashboard(func(model.Command) {}, time.UTC, func() {})}
+			s.resize(160, 50)
+			s.setFrame(frame())
+			var key time.Duration
+			for k := range strings.SplitSeq(keys, "|") {
+				began := time.Now()
+				s.typed(k).draw()
+				key = max(key, time.Since(began))
+			}
+			began := time.Now()
+			s.setFrame(frame())
+			s.draw()
+			bestKey, bestFrame = min(bestKey, key), min(bestFrame, time.Since(began))
+			s.partitions.finish()
+		}
+		slowestKey, slowestFrame = max(slowestKey, bestKey), max(slowestFrame, bestFrame)
+	}
+	t.Logf("the slowest key takes %v, the slowest frame %v", slowestKey, slowestFrame)
+	if slowestKey > cost.Limit(t, 100*time.Millisecond) || slowestFrame > cost.Limit(t, 32*time.Millisecond) {
+		t.Error("that is more than twice what it should be")
 	}
 }

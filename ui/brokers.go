@@ -1,57 +1,61 @@
 package ui
 
 import (
-	"slices"
+	"cmp"
 	"strings"
 
+	"kstate/internal/query"
 	"kstate/model"
 )
 
 // brokerList is the view of brokers.
-type brokerList struct {
-	list[model.BrokerStatus]
-	text string // the filter
+type brokerList struct{ finder[int32, *brokerRow] }
+
+type brokerRow = model.BrokerStatus
+
+var brokerRows = &rowKind[int32, *brokerRow]{
+	noun: "broker",
+	fields: query.Fields[*brokerRow]{
+		{Name: "text", About: "its id, state and endpoints", Text: func(b *brokerRow) string { return itoa(b.ID) + " " + brokerState(b) + " " + endpoints(b) }},
+		{Name: "down", About: "it is not running", Flag: func(b *brokerRow) bool { return brokerStyle(b.State) == bad }},
+		{Name: "broker", About: "its id", Number: func(b *brokerRow) int { return int(b.ID) }},
+		{Name: "state", About: "live, dead, shutting-down, ...", Text: brokerState},
+		{Name: "epoch", About: "its broker epoch", Number: func(b *brokerRow) int { return int(b.Epoch) }},
+		{Name: "leads", About: "how many partitions it leads", Number: func(b *brokerRow) int { return b.Leads }},
+		{Name: "replicas", About: "how many replicas it has", Number: func(b *brokerRow) int { return b.Replicas }},
+		{Name: "endpoints", About: "its addresses", Text: endpoints},
+	},
+	columns: []gridColumn[*brokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", nil},
+		{"EPOCH", "epoch", func(b *brokerRow) string { return numberIf(b.Epoch != 0, b.Epoch) }},
+		{"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ENDPOINTS", "endpoints", nil}},
+	source: func(f *model.Frame) source[int32] {
+		ids := make([]int32, len(f.Brokers))
+		for i := range ids {
+			ids[i] = f.Brokers[i].ID
+		}
+		return few[int32]{ids, cmp.Compare[int32]}
+	},
+	row: brokerOf,
+	bad: func(b *brokerRow) bool { return b.State != model.BrokerLive || b.Behavior != "" },
 }
 
-func (l *brokerList) source(f *model.Frame) few[model.BrokerStatus] {
-	rows := f.Brokers
-	if l.text != "" {
-		rows = slices.DeleteFunc(slices.Clone(rows), func(b model.BrokerStatus) bool {
-			return !strings.Contains(itoa(b.ID), l.text) && !strings.Contains(string(b.State), l.text) && !strings.Contains(strings.Join(b.Endpoints, " "), l.text)
-		})
-	}
-	return few[model.BrokerStatus]{rows, func(a, b model.BrokerStatus) int { return int(a.ID) - int(b.ID) }}
+func brokerState(b *brokerRow) string {
+	return strings.TrimSuffix(string(b.State)+", "+b.Behavior, ", ")
 }
+
+func endpoints(b *brokerRow) string { return strings.Join(b.Endpoints, " ") }
 
 func (l *brokerList) keys() []binding { return nil }
 
-func (l *brokerList) move(f *model.Frame, m movement) { l.list.move(l.source(f), m) }
-
-func (l *brokerList) filterText() string { return l.text }
-
-func (l *brokerList) setFilter(_ *model.Frame, text string) { l.text = text }
-
 func (l *brokerList) chosen(f *model.Frame) model.Subject {
-	if !l.settle(l.source(f)) {
-		return model.Subject{}
+	if b, ok := l.current(f); ok {
+		return model.Subject{Kind: model.BrokerSubject, Broker: b.ID}
 	}
-	return model.Subject{Kind: model.BrokerSubject, Broker: l.cursor.ID}
+	return model.Subject{}
 }
 
-var brokerTable = table{{title: "BROKER", width: 6, right: true}, {title: "STATE", width: 13}, {title: "EPOCH", width: 18, right: true},
-	{title: "LEADS", width: 5, right: true}, {title: "REPL", width: 5, right: true}, {title: "ENDPOINTS", weight: 1}}
-
 func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
-	a = a.title("Brokers", focused, listInfo(len(f.Brokers), "broker", l.text, false))
-	a = brokerTable.header(a)
-	l.drawRows(a, l.source(f), focused, func(y int, b model.BrokerStatus) {
-		epoch := "-"
-		if b.Epoch != 0 {
-			epoch = itoa(b.Epoch)
-		}
-		brokerTable.row(a, y, brokerStyle(b.State), itoa(b.ID), string(b.State), epoch, itoa(b.Leads), itoa(b.Replicas), strings.Join(b.Endpoints, " "))
-	})
-	noRows(a, len(l.visible), l.text, false, "no brokers")
+	l.drawGrid(a, f, focused, "Brokers", len(f.Brokers), func(b *brokerRow, _ []string) style { return brokerStyle(b.State) })
 }
 
 // brokerOf finds a broker by its id. It is nil if there is none.

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"strings"
 
 	"charm.land/bubbles/v2/key"
@@ -21,11 +22,19 @@ type canvas struct {
 	w, h  int
 	cells []cell
 	out   strings.Builder
+
+	theme *theme
+	ascii bool
+
+	spots   []spot
+	drawing view // the view that is being drawn
+	front   area // of the view or dialog that has the keyboard
 }
 
 // reset clears the canvas and sets its size.
 func (c *canvas) reset(w, h int) {
-	c.w, c.h = w, h
+	clear(c.spots)
+	c.w, c.h, c.spots, c.front = w, h, c.spots[:0], area{}
 	if cap(c.cells) < w*h {
 		c.cells = make([]cell, w*h)
 	}
@@ -75,14 +84,31 @@ func (c *canvas) encodeRow(row []cell) {
 			if at != plain {
 				c.out.WriteString(resetSequence)
 			}
-			c.out.WriteString(sequences[k.style])
+			c.out.WriteString(c.theme[k.style])
 			at = k.style
+		}
+		if c.ascii && len(k.text) != 1 {
+			k.text = cmp.Or(asciiOf[k.text], "?")
 		}
 		c.out.WriteString(k.text)
 	}
 	if at != plain {
 		c.out.WriteString(resetSequence)
 	}
+}
+
+// text returns the canvas without styles.
+func (c *canvas) text() string {
+	var b strings.Builder
+	for y := range c.h {
+		var row strings.Builder
+		for _, k := range c.cells[y*c.w : (y+1)*c.w] {
+			row.WriteString(k.text)
+		}
+		b.WriteString(strings.TrimRight(row.String(), " "))
+		b.WriteByte('\n')
+	}
+	return b.String()
 }
 
 // area is a rectangle of a canvas with its own origin. Nothing can be written outside

@@ -20,10 +20,13 @@ type dashboard struct {
 	common []binding // the keys of every view
 	keys   []binding // the keys of the current view
 	view   view
-	from   view // the view from which the inspector was opened
-	side   view // beside the graphs on a wide screen
-	aside  view // side when the inspector was opened
+	trail  []place // the way back
+	zoomed bool    // the view has the whole screen
+	mouse  bool    // kstate gets the clicks, not the terminal
 
+	home       home
+	episodes   episodeList
+	replicas   replicaMap
 	graphs     graphs
 	topics     topicList
 	partitions partitionList
@@ -48,15 +51,25 @@ type dashboard struct {
 	dirty   bool
 }
 
-func newDashboard(give func(model.Command), zone *time.Location) *dashboard {
+// newDashboard opens on Home. wake is that of a finder.
+func newDashboard(give func(model.Command), zone *time.Location, wake func()) *dashboard {
 	if zone == nil {
 		zone = time.Local
 	}
-	d := &dashboard{give: give, zone: zone, log: history{zone: zone}, dirty: true}
+	d := &dashboard{give: give, zone: zone, log: history{zone: zone}, episodes: episodeList{zone: zone}, canvas: canvas{theme: newTheme("", false)}, dirty: true}
+	d.home.init(concernRows, wake)
+	d.topics.init(topicRows, wake)
+	d.partitions.init(partitionRows, wake)
+	d.replicas.init(partitionRows, wake)
+	d.brokers.init(brokerRows, wake)
+	d.deletion.init(deletionRows, wake)
+	d.requests.init(requestRows, wake)
+	d.episodes.init(episodeRows, wake)
+	d.log.init(recordRows, wake)
+	d.episodes.follows, d.log.follows = true, true
 	d.tabs = tabTable(d)
 	d.common = keyTable(d)
-	d.side = &d.topics
-	d.show(&d.graphs)
+	d.focus(&d.home)
 	return d
 }
 
@@ -71,6 +84,9 @@ func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
 
 // setFrame shows a newer frame.
 func (d *dashboard) setFrame(f *model.Frame) {
+	if d.frame != nil && (d.frame.Rehearsal != f.Rehearsal || d.frame.Resets != f.Resets) {
+		d.changeCluster()
+	}
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
 	d.inspector.held = d.pace.held
@@ -84,16 +100,42 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.notice.expire(f.Now)
 }
 
+// changeCluster keeps the view and the selection between a cluster and its copy, or over a reset.
+// It closes the dialogs: what was begun for one must not be done to the other.
+func (d *dashboard) changeCluster() {
+	d.dialogs, d.sent, d.trail, d.episodes.moved = nil, nil, nil, false
+	d.log.narrow(nil)
+	for _, t := range d.tabs {
+		if v, ok := t.view.(searchable); ok {
+			v.forget()
+		}
+	}
+	d.look(d.inspector.subject, d.inspector.why)
+}
+
 // press handles a key: a dialog gets it first, then the filter prompt, then the view.
 func (d *dashboard) press(k tea.KeyPressMsg) tea.Cmd {
 	d.dirty = true
 	d.notice, d.sent = notice{}, nil
-	if n := len(d.dialogs); n > 0 {
-		if k.String() == "ctrl+c" {
-			d.dialogs = nil
+	switch s := k.String(); {
+	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()):
+		if d.frame == nil || d.frame.Mode != model.ControlMode {
+			return tea.Quit
+		}
+		d.dialogs = nil
+		return d.quit()
+	case d.tooSmall() && !d.quitting(): // nobody would see what a key does
+		if s == "q" {
 			return d.quit()
 		}
-		return d.settle(d.dialogs[n-1].press(d, k))
+		return nil
+	}
+	if n := len(d.dialogs); n > 0 {
+		o := d.dialogs[n-1].press(d, k)
+		if f, ok := d.dialogs[n-1].(*form); ok && o.command != nil {
+			d.sent = &sentForm{f, d.frame.Now, d.seen}
+		}
+		return d.settle(o)
 	}
 	if d.prompt != nil {
 		d.pressPrompt(k)
@@ -104,31 +146,43 @@ func (d *dashboard) press(k tea.KeyPressMsg) tea.Cmd {
 		d.say(model.Info, shownKey(k.String())+" does nothing here; ? lists all keys")
 		return nil
 	}
-	if why := b.why(d); why != "" {
-		d.say(model.Warn, b.Help().Key+": "+why)
-		return nil
+	if v, ok := d.view.(searchable); ok && d.frame != nil && b.group != viewGroup && k.String() != "esc" {
+		v.await(d.frame)
 	}
-	return b.run(d)
+	return b.try(d)
 }
 
-// paste puts text into the field that has the keyboard.
+// paste puts text into the field that has the keyboard. It never counts as keys.
 func (d *dashboard) paste(text string) {
 	d.dirty = true
-	if n := len(d.dialogs); n > 0 {
-		if g, ok := d.dialogs[n-1].(pasted); ok {
-			g.paste(text)
-		}
-	} else if d.prompt != nil {
+	switch g, takes := d.topDialog().(pasted); {
+	case d.tooSmall():
+	case takes:
+		g.paste(text)
+	case d.prompt != nil:
 		d.prompt.insert(text)
 		d.setFilter(d.prompt.value())
+	default:
+		d.say(model.Info, "the pasted text was ignored; press / or : first")
 	}
+}
+
+// topDialog is the one that has the keyboard, or nil.
+func (d *dashboard) topDialog() dialog {
+	if len(d.dialogs) == 0 {
+		return nil
+	}
+	return d.dialogs[len(d.dialogs)-1]
+}
+
+// quitting tells that kstate asks whether to quit.
+func (d *dashboard) quitting() bool {
+	q, ok := d.topDialog().(*question)
+	return ok && q.do.quit
 }
 
 // settle does what a dialog asks for.
 func (d *dashboard) settle(o outcome) tea.Cmd {
-	if f, ok := d.dialogs[len(d.dialogs)-1].(*form); ok && o.command != nil {
-		d.sent = &sentForm{f, d.frame.Now, d.seen}
-	}
 	if o.close > 0 {
 		d.dialogs = d.dialogs[:max(0, len(d.dialogs)-o.close)]
 	}
@@ -139,6 +193,9 @@ func (d *dashboard) settle(o outcome) tea.Cmd {
 	if o.open != nil {
 		d.dialogs = append(d.dialogs, o.open)
 	}
+	if o.then != nil {
+		return o.then(d)
+	}
 	if o.quit {
 		return tea.Quit
 	}
@@ -146,7 +203,7 @@ func (d *dashboard) settle(o outcome) tea.Cmd {
 }
 
 func (d *dashboard) quit() tea.Cmd {
-	if d.frame != nil && d.frame.Mode == model.ControlMode {
+	if d.frame != nil && !d.frame.Mode.Beside() {
 		d.dialogs = append(d.dialogs, newQuit(d))
 		return nil
 	}
@@ -164,23 +221,30 @@ func (d *dashboard) togglePause() tea.Cmd {
 
 // isFiltered tells whether a filter hides rows of the current view.
 func isFiltered(d *dashboard) bool {
-	v, ok := d.view.(filtered)
-	return ok && v.filterText() != ""
+	text, _ := d.filter()
+	return text != ""
 }
 
-func (d *dashboard) setFilter(text string) {
-	if v, ok := d.view.(filtered); ok {
-		v.setFilter(d.frame, text)
+// filter is that of the current view.
+func (d *dashboard) filter() (text string, invalid error) {
+	if v, ok := d.view.(searchable); ok {
+		return v.filter()
 	}
+	return "", nil
 }
 
-func (d *dashboard) clearFilter() tea.Cmd {
-	d.setFilter("")
+func (d *dashboard) setFilter(text string) { d.view.(searchable).setFilter(text) }
+
+func (d *dashboard) nextBad() tea.Cmd {
+	if !d.view.(searchable).nextBad(d.frame) {
+		d.say(model.Info, "nothing in this list is bad")
+	}
 	return nil
 }
 
 func (d *dashboard) openPrompt() tea.Cmd {
-	in := newInput(d.view.(filtered).filterText())
+	text, _ := d.filter()
+	in := newInput(text)
 	d.prompt = &in
 	return nil
 }
@@ -189,7 +253,9 @@ func (d *dashboard) openPrompt() tea.Cmd {
 func (d *dashboard) pressPrompt(k tea.KeyPressMsg) {
 	switch k.String() {
 	case "enter", "up", "down", "tab":
-		d.prompt = nil
+		if _, invalid := d.filter(); invalid == nil {
+			d.prompt = nil
+		}
 	case "esc", "ctrl+c":
 		d.setFilter("")
 		d.prompt = nil

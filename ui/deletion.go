@@ -4,14 +4,28 @@ import (
 	"fmt"
 	"strings"
 
+	"kstate/internal/query"
 	"kstate/model"
 )
 
 // deletionList is the view of the controller's three deletion sets, one below the other.
 type deletionList struct {
-	list[deletionRow]
-	moved bool // the operator moved the cursor since the view was opened
+	finder[deletionRow, deletionRow]
 }
+
+var deletionRows = &rowKind[deletionRow, deletionRow]{
+	noun: "topic",
+	fields: query.Fields[deletionRow]{
+		{Name: "topic", About: "its name", Text: func(k deletionRow) string { return k.topic }},
+		{Name: "stuck", About: "it is in topicsIneligibleForDeletion", Flag: deletionRow.stuck},
+	},
+	source:  func(f *model.Frame) source[deletionRow] { return deletionSource{clusterOf(f)} },
+	row:     func(_ *model.Frame, k deletionRow) deletionRow { return k },
+	bad:     deletionRow.stuck,
+	heading: func(k deletionRow) bool { return k.topic == "" },
+}
+
+func (k deletionRow) stuck() bool { return k.topic != "" && k.set == model.IneligibleForDeletion }
 
 // deletionRow is a topic in a set. Without a topic it is the heading of the set.
 type deletionRow struct {
@@ -74,50 +88,58 @@ func (s deletionSource) before(k deletionRow) (deletionRow, bool) {
 // enter is called when the view is opened. It moves the cursor from a heading to the
 // topic below, because only topics can be inspected.
 func (l *deletionList) enter(f *model.Frame) {
-	s := deletionSource{clusterOf(f)}
+	s, _ := l.shown(f)
 	l.moved = false
 	if l.settle(s) && l.cursor.topic == "" {
 		if next, ok := s.after(l.cursor); ok && next.topic != "" {
-			l.choose(next)
+			l.cursor = next
 		}
 	}
 }
 
 // follow moves the cursor to the first queued topic, if there was none when the view
 // was opened.
-func (l *deletionList) follow(s deletionSource) {
+func (l *deletionList) follow(f *model.Frame) {
+	s, _ := l.shown(f)
 	if !l.settle(s) || l.moved || l.cursor.topic != "" {
 		return
 	}
 	heading, _ := s.first()
 	if next, ok := s.after(heading); ok && next.topic != "" {
-		l.choose(next)
+		l.cursor = next
 	}
 }
 
 func (l *deletionList) keys() []binding { return nil }
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {
-	if l.follow(deletionSource{clusterOf(f)}); l.cursor.topic == "" {
+	if l.follow(f); l.cursor.topic == "" {
 		return model.Subject{}
 	}
 	return model.Subject{Kind: model.TopicSubject, Topic: l.cursor.topic}
 }
 
 func (l *deletionList) move(f *model.Frame, m movement) {
-	s := deletionSource{clusterOf(f)}
-	l.follow(s)
-	l.list.move(s, m)
-	l.moved = true
+	l.follow(f)
+	l.finder.move(f, m)
 }
 
+// setsHeight is enough for the three sets with a topic in each.
+const setsHeight = 6
+
 func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
-	s := deletionSource{clusterOf(f)}
-	if focused {
-		l.follow(s)
+	l.follow(f)
+	rows, f := l.shown(f)
+	s, info := deletionSource{clusterOf(f)}, "nothing to delete"
+	if n := s.v.TopicsToBeDeleted.Len(); n > 0 || l.query != "" {
+		info = l.info(n)
 	}
-	a = a.title("Deletion", focused, deletionInfo(s.v))
-	l.drawRows(a, s, focused, func(y int, k deletionRow) {
+	a = a.title("Deletion", focused, info)
+	if t, h := s.v.Topic(l.cursor.topic), max(setsHeight, a.h/2); t != nil && a.h-h > 2 {
+		drawReplicaTree(a.below(h), f, t)
+		a = a.sub(0, 0, a.w, h)
+	}
+	l.drawRows(a, rows, focused, func(y int, k deletionRow) {
 		if k.topic != "" {
 			drawDeletion(a, y, f, k)
 			return
@@ -129,38 +151,46 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 }
 
 func drawDeletion(a area, y int, f *model.Frame, k deletionRow) {
-	a.putIn(2, y, a.w/2-2, plain, k.topic) // leave room for what follows
+	a.put(2, y, plain, shortMiddle(k.topic, a.w/2-2)) // leave room for what follows
 	x := min(2+width(k.topic), a.w/2)
 	switch k.set {
 	case model.IneligibleForDeletion:
 		x = a.put(x+2, y, warn, clusterOf(f).IneligibleReason(k.topic).Text())
 	case model.DeletionStarted:
-		if c := silentDeleter(f, k.topic); c != nil {
+		if c := f.SilentDeleter(k.topic); c != nil {
 			x = a.put(x+2, y, warn, fmt.Sprintf("broker %d has not answered for %d s", c.Broker, c.Silent(f.Now)/1000))
 		}
 	}
 	a.put(x+2, y, faint, progressOf(f, k, a.w-x-2))
 }
 
-// silentDeleter is the connection to a broker that should delete a replica of the topic and
-// does not answer; nil if there is none. The controller waits for it as long as it is up.
-func silentDeleter(f *model.Frame, topic string) *model.Channel {
-	t := clusterOf(f).Topic(topic)
-	if t == nil || t.ReplicaCounts[model.ReplicaDeletionStarted] == 0 {
-		return nil
+// drawReplicaTree shows what has to go before a topic can: its partitions, and their replicas.
+func drawReplicaTree(a area, f *model.Frame, t *model.Topic) {
+	info := "its partitions, and their replicas by broker"
+	if f.Mode.Beside() {
+		info = "as the znodes show it, without what is deleted already"
 	}
-	for i := range f.Channels {
-		c := &f.Channels[i]
-		if c.Silent(f.Now) == 0 {
-			continue
+	a = a.title(shortMiddle(t.Name, a.w/3), false, info)
+	y := 0
+	for n, p := range t.Partitions() {
+		left, branch := t.PartitionCount()-y, "├ "
+		if left == 1 {
+			branch = "╰ "
+		} else if y == a.h-1 {
+			a.put(1, y, faint, "╰ and "+itoa(left)+" more; the replica map has all")
+			return
 		}
-		for n := range t.Partitions() {
-			if clusterOf(f).ReplicaState(model.Replica{TopicPartition: model.TP(topic, n), Broker: c.Broker}) == model.ReplicaDeletionStarted {
-				return c
+		l := line{{faint, " " + branch}, {plain, itoa(n) + " " + stateWords.Replace(p.State.String()) + " ─"}}
+		for _, r := range p.Replicas {
+			st := warn
+			if r.State == model.ReplicaDeletionSuccessful {
+				st = good
 			}
+			l = append(l, span{faint, " @" + itoa(r.Broker) + " "}, span{st, strings.TrimPrefix(stateWords.Replace(r.State.String()), "Deletion")})
 		}
+		a.putLine(y, l, 0)
+		y++
 	}
-	return nil
 }
 
 // progressOf says how far the deletion of a topic is. If another controller deletes it,
@@ -193,13 +223,6 @@ var deletionSetMeanings = map[model.DeletionSet]string{
 	model.ToBeDeleted:           "waiting",
 	model.DeletionStarted:       "replicas are being deleted",
 	model.IneligibleForDeletion: "stuck, with the reason",
-}
-
-func deletionInfo(v *model.View) string {
-	if v.TopicsToBeDeleted.Len() == 0 {
-		return "nothing to delete"
-	}
-	return listInfo(v.TopicsToBeDeleted.Len(), "topic", "", false)
 }
 
 // replicasByState counts a topic's replicas: "OnlineReplica 2 OfflineReplica 1". If that

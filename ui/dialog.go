@@ -28,6 +28,7 @@ type outcome struct {
 	close   int
 	command model.Command
 	open    dialog
+	then    func(*dashboard) tea.Cmd // anything else, at the end
 	quit    bool
 }
 
@@ -39,8 +40,9 @@ func drawDialog(a area, d *dashboard, g dialog) {
 	w = max(w, width(g.title())+2, keysWidth(g.keys())+2)
 	w, h = min(w+frameWidth, a.w), min(h+2, a.h)
 	x, y := (a.w-w)/2, (a.h-h)/2
-	a.sub(max(x-1, 0), y, w+2, h).clear() // half a word beside a border is hard to read
-	g.draw(a.sub(x, y, w, h).frame(g.title(), g.keys()), d)
+	a.sub(max(x-1, 0), y, w+2, h).clear()                                    // half a word beside a border is hard to read
+	a.c.spots, a.c.front = nil, a.sub(x, y, w, h).frame(g.title(), g.keys()) // no click reaches what is behind it
+	g.draw(a.c.front, d)
 }
 
 // question asks before something that cannot be undone.
@@ -53,18 +55,21 @@ type question struct {
 
 func (q *question) title() string { return q.name }
 
-func (q *question) size(*dashboard) (w, h int) {
+func (q *question) size(d *dashboard) (w, h int) {
 	for _, l := range q.lines {
 		w = max(w, width(l))
 	}
-	return w, len(q.lines)
+	return w, len(q.broken(d.w - frameWidth))
 }
 
-func (q *question) draw(a area, _ *dashboard) {
-	for y, l := range q.lines {
-		a.put(0, y, plain, l)
+func (q *question) broken(w int) (out []line) {
+	for _, l := range q.lines {
+		out = append(out, wrapText(plain, l, w, 0)...)
 	}
+	return out
 }
+
+func (q *question) draw(a area, _ *dashboard) { drawLines(a, q.broken(a.w), scroll{}) }
 
 func (q *question) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kstate/model"
 )
 
@@ -95,4 +97,15 @@ func firstDown(d *dashboard) string {
 		}
 	}
 	return "new"
+}
+
+// restartBroker restarts the selected broker at once, or asks for one.
+func restartBroker(d *dashboard) tea.Cmd {
+	restart := func(id int32) model.Command { return model.RestartBroker{Broker: id} }
+	if s := d.row(); s.Kind == model.BrokerSubject {
+		d.say(model.Info, "restarting broker "+itoa(s.Broker)+" …")
+		return d.settle(outcome{command: restart(s.Broker)})
+	}
+	return d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restarts", about: []string{"The broker hands over its leaders, stops, and starts again."}},
+		"there is none", func(*model.BrokerStatus) bool { return true }, restart)})
 }

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -34,7 +35,7 @@ func newElection(d *dashboard) dialog {
 		e.strategy = slices.Index(model.Strategies, model.PreferredStrategy)
 	}
 	add := func(s model.Subject) { e.scopes = append(e.scopes, model.Scope{Subject: s}) }
-	s := d.chosen()
+	s := d.row()
 	switch s.Kind {
 	case model.ReplicaSubject, model.PartitionSubject:
 		add(model.Subject{Kind: model.PartitionSubject, Topic: s.Topic, Partition: s.Partition})
@@ -96,11 +97,11 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case "1", "2", "3", "4", "5":
 		e.strategy = int(s[0] - '1')
 	case "enter":
+		run := model.RunElection{Strategy: model.Strategies[e.strategy], Scope: e.scopes[e.scope]}
 		if e.plans {
-			return outcome{close: 1, command: model.RunElection{Strategy: model.Strategies[e.strategy], Scope: e.scopes[e.scope]}}
+			return outcome{close: 1, command: run}
 		}
-		p := &preview{strategy: model.Strategies[e.strategy], scope: e.scopes[e.scope], before: d.frame.Preview, seen: d.seen}
-		return outcome{open: p, command: model.PreviewElection{Strategy: p.strategy, Scope: p.scope}}
+		return previewOf(d, run)
 	}
 	return outcome{}
 }
@@ -124,7 +125,13 @@ type preview struct {
 	before   *model.ElectionPreview // the previous preview
 	seen     uint64                 // the newest notice when the dialog opened
 	at       int                    // the selected row
+	placed   bool                   // the cursor was put on the first change
 	scroll   scroll
+}
+
+// previewOf asks for the preview of an election, and opens it.
+func previewOf(d *dashboard, e model.RunElection) outcome {
+	return outcome{open: &preview{strategy: e.Strategy, scope: e.Scope, before: d.frame.Preview, seen: d.seen}, command: model.PreviewElection(e)}
 }
 
 // answer is the result of the preview, nil until it is ready.
@@ -165,6 +172,9 @@ func (p *preview) draw(a area, d *dashboard) {
 	previewTable.header(a.below(2))
 	foot := min(previewFoot, max(2, a.h-previewHead-2))
 	body := a.sub(0, previewHead, a.w, a.h-previewHead-foot)
+	if !p.placed {
+		p.at, p.placed = slices.IndexFunc(r.Results, func(x model.PreviewResult) bool { return x.Error == model.ErrNone }), true
+	}
 	p.at = max(0, min(p.at, len(r.Results)-1))
 	p.scroll.y, p.scroll.page = window(p.scroll.y, p.at, len(r.Results), body.h), body.h
 	for y := 0; y < body.h && p.scroll.y+y < len(r.Results); y++ {
@@ -264,7 +274,8 @@ func (p *preview) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		}
 		run := model.RunElection{Strategy: p.strategy, Scope: p.scope}
 		if lost := losers(r); len(lost) > 0 {
-			return outcome{close: 2, open: newLosses(run, lost)}
+			what := "The new leaders lack records of " + model.FirstOf(lost, 3, ", ") + "."
+			return outcome{close: 2, open: newLosses(run, "run the election", cmp.Or(p.scope.Subject.Name(), "all"), what)}
 		}
 		return outcome{close: 2, command: run}
 	}
@@ -288,19 +299,15 @@ func losers(r *model.ElectionPreview) (out []model.TopicPartition) {
 	return out
 }
 
-// newLosses asks for the name of what loses records, before an election runs.
-func newLosses(run model.RunElection, lost []model.TopicPartition) dialog {
-	name := "all"
-	if run.Scope.Subject.Kind != model.NoSubject {
-		name = clean(run.Scope.Subject.Name())
-	}
-	const shown = 3
-	return &form{name: "Records are lost", yes: "runs the election", fields: []formField{newField("name", "", "")},
-		about: []string{"The new leaders lack records of " + clean(model.FirstOf(lost, shown, ", ")) + ".", "To run the election, type " + name + "."},
+// newLosses asks for the name of what loses records, before a command is given.
+func newLosses(c model.Command, deed, name, what string) dialog {
+	name = clean(name)
+	return &form{name: "Records are lost", yes: "does it", fields: []formField{newField("name", "", "")},
+		about: []string{what, "To " + deed + ", type " + name + "."},
 		build: func(_ *dashboard, v []string) (model.Command, error) {
 			if v[0] != name {
-				return nil, fmt.Errorf("type %s to run the election", name)
+				return nil, fmt.Errorf("type %s to %s", name, deed)
 			}
-			return run, nil
+			return c, nil
 		}}
 }

@@ -14,11 +14,7 @@ func newFailure(d *dashboard) dialog {
 	chosen := brokerChosen(d)
 	add := func(c model.Command, note string) { m.add(model.CommandText(c), note, c) }
 	broker := func(b *model.BrokerStatus) {
-		about := string(b.State)
-		if b.Behavior != "" {
-			about += ", " + b.Behavior
-		}
-		m.head(fmt.Sprintf("broker %d: %s", b.ID, about))
+		m.head(fmt.Sprintf("broker %d: %s", b.ID, brokerState(b)))
 		if b.Behavior != "" {
 			add(model.HealBroker{Broker: b.ID}, "reachable and answering again")
 		}

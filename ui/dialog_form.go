@@ -146,7 +146,7 @@ func (f *form) keys() []key.Help {
 }
 
 // topicChosen is the topic of the selected row, if it has one.
-func topicChosen(d *dashboard) string { return d.chosen().Topic }
+func topicChosen(d *dashboard) string { return d.row().Topic }
 
 // knownTopic checks that a topic exists.
 func knownTopic(d *dashboard, topic string) error {

@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"cmp"
+
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
@@ -22,6 +24,8 @@ type menu struct {
 // menuItem is a command, or a heading.
 type menuItem struct {
 	text, note string
+	more       string // shown below the menu while it is selected; all items of a menu have it, or none
+	yes        string // what enter does, if not what the menu says
 	do         outcome
 	heading    bool
 }
@@ -43,7 +47,14 @@ func (m *menu) size(*dashboard) (w, h int) {
 	if len(m.about) > 0 {
 		h++
 	}
-	return menuWidth, h
+	return menuWidth, h + m.moreRows()
+}
+
+func (m *menu) moreRows() int {
+	if len(m.items) > 0 && m.items[0].more != "" {
+		return 5
+	}
+	return 0
 }
 
 func (m *menu) draw(a area, _ *dashboard) {
@@ -60,7 +71,8 @@ func (m *menu) draw(a area, _ *dashboard) {
 		return
 	}
 	m.settle()
-	m.shown = max(1, a.h-y)
+	m.shown = max(1, a.h-y-m.moreRows())
+	drawLines(a.below(y+m.shown+1), wrapText(plain, m.items[m.at].more, a.w, 0), scroll{})
 	m.top = window(m.top, m.at, len(m.items), m.shown)
 	if m.at == 1 && m.items[0].heading {
 		m.top = 0
@@ -79,6 +91,7 @@ func (m *menu) draw(a area, _ *dashboard) {
 		} else {
 			end := a.put(2, y, plain, x.text)
 			a.put(max(end+2, notes), y, faint, x.note)
+			a.sub(0, y, a.w, 1).onRow(i == m.at, func() { m.at = i })
 		}
 		if i == m.at && !x.heading {
 			a.mark(y)
@@ -150,5 +163,5 @@ func (m *menu) keys() []key.Help {
 	if len(m.items) == 0 {
 		return []key.Help{cancelKey}
 	}
-	return []key.Help{{Key: "enter", Desc: m.yes}, {Key: "↑ ↓", Desc: "choose"}, cancelKey}
+	return []key.Help{{Key: "enter", Desc: cmp.Or(m.items[m.at].yes, m.yes)}, {Key: "↑ ↓", Desc: "choose"}, cancelKey}
 }

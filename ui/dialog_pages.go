@@ -36,10 +36,14 @@ func (h *pages) size(d *dashboard) (int, int) {
 
 func (h *pages) draw(a area, _ *dashboard) { h.scroll.draw(a, columns{left: h.broken(a.w)}) }
 
-func (h *pages) press(_ *dashboard, k tea.KeyPressMsg) outcome {
+func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
 	case "esc", "q", "?", "N", "enter":
 		return outcome{close: 1}
+	case "o":
+		if d.frame != nil {
+			return outcome{open: newNames(d)}
+		}
 	}
 	h.scroll.move(movementOf(k))
 	return outcome{}

@@ -13,7 +13,7 @@ const detailWidth = 110
 
 // newRecordDetail shows the selected record of the log in full.
 func newRecordDetail(d *dashboard) dialog {
-	r := d.log.record(d.frame.History)
+	r, _ := d.log.current(d.frame)
 	p := &pages{name: "Record " + itoa(r.Position), indent: ownIndent, width: detailWidth}
 	at := time.UnixMilli(r.At).In(d.zone).Format("2006-01-02 15:04:05.000")
 	if r.EventSeq > 0 {
@@ -92,14 +92,10 @@ func (s *stepDetail) size(d *dashboard) (w, h int) {
 
 func (s *stepDetail) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	b := d.bindingOf(k)
-	if b == nil || b.group != runGroup || k.String() == "space" { // space scrolls, as in other dialogs
+	if b == nil || b.group != runGroup {
 		return s.pages.press(d, k)
 	}
-	if why := b.why(d); why != "" {
-		d.say(model.Warn, b.Help().Key+" "+b.word(d)+": "+why)
-		return outcome{}
-	}
-	b.run(d)
+	b.try(d)
 	return outcome{}
 }
 

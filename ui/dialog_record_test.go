@@ -53,7 +53,7 @@ func TestRecordDetail(t *testing.T) {
 	f := recordsFrame()
 	var b strings.Builder
 	for i := range f.History.N {
-		s := newScreen(f, 100, 40).typed("7", "home")
+		s := newScreen(f, 100, 40).typed("v", "home")
 		for range i {
 			s.typed("down")
 		}
@@ -113,13 +113,13 @@ func TestListsWithinAnEntry(t *testing.T) {
 
 // Enter in the graphs shows the next step in full, and why the controller is paused.
 func TestStepDetail(t *testing.T) {
-	s := newScreen(paused(), 80, 24).typed("1", "enter")
+	s := newScreen(paused(), 80, 24).typed("0", "enter")
 	if text := s.text(); !strings.Contains(text, "Not taken yet: stepped to the next transition") || !strings.Contains(text, "broker 2 has deleted it") || !strings.Contains(text, "Not taken yet") {
 		t.Errorf("the step at hand is not shown whole:\n%s", text)
 	}
 	// Of a call that writes, the znodes before and after.
 	s.setFrame(inspectedFrame())
-	if text := newScreen(inspectedFrame(), 120, 60).typed("1", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "deleted") {
+	if text := newScreen(inspectedFrame(), 120, 60).typed("0", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "deleted") {
 		t.Errorf("the znodes are not shown:\n%s", text)
 	}
 	s.setFrame(paused())
@@ -140,7 +140,7 @@ func TestStepDetail(t *testing.T) {
 	if s.typed("esc"); len(s.dialogs) != 0 {
 		t.Error("esc does not close it")
 	}
-	s = newScreen(labFrame(), 80, 24).typed("enter")
+	s = newScreen(labFrame(), 80, 24).typed("0", "enter")
 	if len(s.dialogs) != 0 || !strings.Contains(s.text(), "there is no next step") {
 		t.Errorf("without a step:\n%s", s.text())
 	}

@@ -29,7 +29,9 @@ func newReset(*dashboard) dialog {
 
 func newQuit(d *dashboard) dialog {
 	means := "kstate is waiting to become the controller. If you quit, nothing changes."
-	if d.frame.Controller.Self {
+	if d.frame.Mode == model.LabMode {
+		means = "If you quit, the lab ends."
+	} else if d.frame.Controller.Self {
 		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
 	}
 	return &question{name: "Quit", yes: "quits", lines: []string{means}, do: outcome{close: 1, quit: true}}
@@ -40,3 +42,20 @@ func newMoveController(d *dashboard) dialog {
 		lines: []string{"Now: " + controllerText(d.frame) + ".", "kstate deletes /controller, and the brokers elect a new controller."},
 		do:    outcome{close: 1, command: model.MoveController{}}}
 }
+
+var rehearseKey = binding{Binding: bind("rehearse", "L"), does: "rehearse on a copy / go back: a live cluster is copied into the lab, where you can break it and step it; the same key throws the copy away", footer: holding,
+	label: func(d *dashboard) string {
+		return map[bool]string{false: "rehearse", true: "back to live"}[d.frame.Rehearsal]
+	},
+	disabled: func(d *dashboard) string {
+		switch f := d.frame; {
+		case f == nil || f.Progress != nil:
+			return "kstate is still reading the cluster"
+		case !f.Mode.Beside() && !f.Rehearsal:
+			return "works only in observe and admin mode"
+		case isStale(f):
+			return "the connection is lost, so a copy would be out of date"
+		}
+		return ""
+	},
+	run: command(func(d *dashboard) model.Command { return model.Rehearse{On: !d.frame.Rehearsal} })}

@@ -10,8 +10,11 @@ import (
 )
 
 // drawBanner draws one row with the goal of the scenario, or what it is doing.
-func drawBanner(a area, s *model.Scenario) {
-	const more = "H more"
+func drawBanner(a area, f *model.Frame) {
+	s, more := f.Scenario, "H more"
+	if s.Reached && f.Scenarios != nil {
+		more = "P next"
+	}
 	a.fill(0, 0, a.w, plain, " ")
 	room := a.sub(0, 0, a.w-width(more)-1, 1)
 	switch {
@@ -31,7 +34,7 @@ func drawBanner(a area, s *model.Scenario) {
 		x := room.put(0, 0, heading, "Goal: ")
 		room.put(x, 0, strong, s.Goal)
 	}
-	a.put(a.w-width(more), 0, keyName, "H")
+	a.put(a.w-width(more), 0, keyName, more[:1])
 	a.put(a.w-width(more)+1, 0, faint, more[1:])
 }
 
@@ -112,4 +115,27 @@ func (e *exercise) press(d *dashboard, k tea.KeyPressMsg) outcome {
 
 func (e *exercise) keys() []key.Help {
 	return []key.Help{{Key: "h", Desc: "a hint"}, {Key: "s", Desc: "the solution"}, {Key: "↑ ↓", Desc: "scroll"}, {Key: "esc", Desc: "closes"}}
+}
+
+// newPicker lists the scenarios. After a goal was reached, the next one is selected.
+func newPicker(d *dashboard) dialog {
+	f := d.frame
+	m := &menu{name: "Scenarios", yes: "starts it", about: []line{{{faint, "A scenario replaces everything in the lab."}}}}
+	for i, s := range f.Scenarios {
+		m.add(s.Title, "", model.ResetLab{Scenario: s.Name})
+		m.items[i].do.then = show(&d.home)
+		if f.Scenario != nil && f.Scenario.Name == s.Name {
+			if m.at = i; f.Scenario.Reached {
+				m.items[i].note, m.at = "✓", (i+1)%len(f.Scenarios)
+			}
+		}
+	}
+	return m
+}
+
+func noScenarios(d *dashboard) string {
+	if why := labOnly(d); why != "" || d.frame.Scenarios != nil {
+		return why
+	}
+	return "this lab has data of its own; for scenarios, start kstate lab"
 }

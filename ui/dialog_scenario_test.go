@@ -48,7 +48,7 @@ func TestTheGoalTakesNothingsPlace(t *testing.T) {
 				text := s.text()
 				rows := strings.Split(text, "\n")
 				names := strings.FieldsFunc(strings.TrimSpace(rows[1]), func(r rune) bool { return r == ' ' || r >= '0' && r <= '9' })
-				if len(names) != len(viewNames()) || strings.Contains(rows[1], ellipsis) || !strings.HasPrefix(rows[2], said) || !strings.HasSuffix(rows[2], "H more") {
+				if len(names) != len(s.tabs) || strings.Contains(rows[1], ellipsis) || !strings.HasPrefix(rows[2], said) || !strings.HasSuffix(rows[2], "H more") {
 					t.Errorf("%dx%d, view %s: the views, or %q, are not there:\n%s", size.w, size.h, v, said, text)
 				}
 				if v == "Graphs" && size.w >= 80 {

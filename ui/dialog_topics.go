@@ -162,7 +162,7 @@ func newDeleteTopic(d *dashboard) dialog {
 }
 
 func newReassign(d *dashboard) dialog {
-	s := d.chosen()
+	s := d.row()
 	name, target := "", ""
 	f := &form{name: "Reassign a partition", yes: enterDoes(d, "moves"), build: buildReassign,
 		about: []string{"Leave brokers empty to cancel the running move."}}

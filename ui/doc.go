@@ -1,17 +1,20 @@
 // Package ui is the screen: it draws frames and turns keys into commands. It decides
 // nothing about a cluster.
 //
-// The dashboard (dashboard.go) is the only Bubble Tea model. It shows views: the graphs,
+// The dashboard (dashboard.go) is the only Bubble Tea model. It shows views: Home, the graphs,
 // lists of topics, partitions and brokers, the log, the inspector, and so on. Each view
 // has a file of its own and a row in the table in views.go. Over them lie dialogs
 // (dialog_*.go), whose answer is a command. The footer, the help and docs/keys.md are
 // made from the table of keys (keys.go) and from the keys of each view.
 //
+// Each list is a finder (finder.go), which filters and sorts it. layout.go puts the views on the
+// screen, and navigate.go remembers the way back.
+//
 // Everything is drawn into a canvas of cells (canvas.go). That is why only the text
 // fields and key bindings are from Bubbles: the rest of it draws text. The state graphs
 // are read from their drawings (graphs_pictures.go).
 //
-// Package ui may import model and modules for terminals, and never engine or
+// Package ui may import model, internal/query and modules for terminals, and never engine or
 // internal/debugger.
 //
 // The caller of Run must know:

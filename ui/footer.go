@@ -10,14 +10,26 @@ import (
 func (d *dashboard) drawFooter(a area) {
 	switch {
 	case d.prompt != nil:
-		x := a.put(0, 0, keyName, "/")
-		d.prompt.draw(a.sub(x, 0, 40, 1), true)
-		a.put(x+42, 0, faint, "enter keeps, esc clears")
+		d.drawPrompt(a)
 	case d.notice.text != "":
 		d.drawNotice(a)
 	case len(d.dialogs) == 0:
 		d.drawKeys(a)
 	}
+}
+
+// drawPrompt shows the filter being typed, and what is wrong with it or which fields there are.
+func (d *dashboard) drawPrompt(a area) {
+	x, w := a.put(0, 0, keyName, "/"), min(max(width(d.prompt.value())+1, 20), a.w*2/3)
+	d.prompt.draw(a.sub(x, 0, w, 1), true)
+	hint := span{faint, "enter keeps, esc clears; fields:"}
+	for _, f := range d.view.(searchable).fieldHelp()[1:] {
+		hint.text += " " + f[0]
+	}
+	if _, invalid := d.filter(); invalid != nil {
+		hint = span{warn, invalid.Error()}
+	}
+	a.put(x+w+1, 0, hint.st, hint.text)
 }
 
 const keyGap = 2 // columns between two keys

@@ -22,9 +22,9 @@ func TestFooterByView(t *testing.T) {
 		{"Partitions", nil, []string{"enter inspect", "/ filter", "e b t i step"}},
 		{"Brokers", nil, []string{"enter inspect", "space continue", "e b t i step"}},
 		{"Deletion", []string{"down"}, []string{"enter inspect", "e b t i step"}},
-		{"Requests", nil, []string{"w why", "e event", "b batch", "t transition", "i step"}},
-		{"Log", nil, []string{"enter record", "w why", "→ sideways", "e b t i step"}},
-		{"Log", []string{"up"}, []string{"enter record", "w why", "end follow", "e b t i step"}},
+		{"Requests", nil, []string{"w why", "esc back", "e b t i step"}},
+		{"Log", nil, []string{"enter unfold", "w why", "/ filter", "e b t i step"}},
+		{"Records", nil, []string{"enter record", "w why", "/ filter", "e b t i step"}},
 		{"Inspector", nil, []string{"esc back", "→ sideways", "e b t i step"}},
 	} {
 		s := newScreen(paused(), 80, 24)
@@ -72,9 +72,9 @@ func TestFooterNamesWhatMatters(t *testing.T) {
 // Every view has a tab, however many there are and however narrow the screen is.
 func TestTabsFit(t *testing.T) {
 	s := newScreen(labFrame(), 60, 16)
-	for key := '9'; key < '?'; key++ {
+	for key := 'a'; key < 'e'; key++ {
 		s.tabs = append(s.tabs, tab{key: string(key), name: "Something", short: "Something"})
-		holds(t, "the tabs", strings.Split(s.text(), "\n")[1], "1Gr", "8In", string(key)+"So")
+		holds(t, "the tabs", strings.Split(s.text(), "\n")[1], "1Ho", "8In", string(key)+"So")
 		s.dirty = true
 	}
 }
@@ -150,4 +150,11 @@ func TestObserveCannotHold(t *testing.T) {
 	if text := s.typed("F").text(); strings.Contains(text, "running") {
 		t.Errorf("the faults of a paused controller:\n%s", text)
 	}
+}
+
+// The next step keeps its states and the number of its partition, however long its name is.
+func TestTheNextStepIsWhole(t *testing.T) {
+	f := paused()
+	f.At.(*model.MoveReplica).Topic = oddNames[0]
+	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: an.extremely", "x-0@2 DeletionStarted → DeletionSuccessful\n")
 }

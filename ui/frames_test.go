@@ -245,7 +245,7 @@ type screen struct {
 
 func newScreen(f *model.Frame, w, h int) *screen {
 	s := &screen{}
-	s.dashboard = newDashboard(func(c model.Command) { s.commands = append(s.commands, c) }, time.UTC)
+	s.dashboard = newDashboard(func(c model.Command) { s.commands = append(s.commands, c) }, time.UTC, nil)
 	s.resize(w, h)
 	if f != nil {
 		s.setFrame(f)
@@ -253,10 +253,15 @@ func newScreen(f *model.Frame, w, h int) *screen {
 	return s
 }
 
+// allViews are the tabs, and the records, which have none.
+func (d *dashboard) allViews() []tab {
+	return append(slices.Clip(d.tabs), tab{name: "Records", view: &d.log})
+}
+
 // viewNames are the names of all views.
 func viewNames() []string {
 	var names []string
-	for _, t := range newDashboard(nil, nil).tabs {
+	for _, t := range newDashboard(nil, nil, nil).allViews() {
 		names = append(names, t.name)
 	}
 	return names
@@ -264,12 +269,13 @@ func viewNames() []string {
 
 // at shows a view by its name.
 func (s *screen) at(name string) *screen {
-	s.show(s.tabs[slices.Index(viewNames(), name)].view)
+	s.show(s.allViews()[slices.Index(viewNames(), name)].view)
+	s.dirty = true
 	return s
 }
 
 func (s *screen) viewName(v view) string {
-	return s.tabs[slices.IndexFunc(s.tabs, func(t tab) bool { return t.view == v })].name
+	return viewNames()[slices.IndexFunc(s.allViews(), func(t tab) bool { return t.view == v })]
 }
 
 // typed presses keys, and types a text that begins with a single quote. It draws the screen
@@ -325,7 +331,11 @@ func (s *screen) text() string {
 // golden compares a text with a file in testdata.
 func golden(t *testing.T, name, got string) {
 	t.Helper()
-	path := filepath.Join("testdata", name+".txt")
+	goldenFile(t, filepath.Join("testdata", name+".txt"), got)
+}
+
+func goldenFile(t *testing.T, path, got string) {
+	t.Helper()
 	if *update {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)
@@ -365,18 +375,4 @@ func differingLines(got, want string) string {
 		}
 	}
 	return fmt.Sprintf("%s%d lines differ", b.String(), differ)
-}
-
-// text returns the canvas without styles.
-func (c *canvas) text() string {
-	var b strings.Builder
-	for y := range c.h {
-		var row strings.Builder
-		for _, k := range c.cells[y*c.w : (y+1)*c.w] {
-			row.WriteString(k.text)
-		}
-		b.WriteString(strings.TrimRight(row.String(), " "))
-		b.WriteByte('\n')
-	}
-	return b.String()
 }

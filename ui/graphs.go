@@ -1,62 +1,99 @@
 package ui
 
-import "kstate/model"
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
 
 // graphs is the view of both state graphs. The row between them says which partition
 // or replica takes the highlighted edges.
-type graphs struct{}
+type graphs struct {
+	state, edge int // the selected one of graphItems; state counts from 1, and is 0 if none is
+}
 
 func (g *graphs) keys() []binding {
-	return []binding{{Binding: bind("next step", "enter"), does: "show the next step in full", footer: viewing, disabled: noStep, run: open(newStepDetail)}}
+	return []binding{
+		{Binding: bind("next step", "enter"), does: "open the next step, or list the members of the selected state or edge", footer: viewing,
+			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
+		{Binding: bind("state", "left", "h"), does: "select the previous state", disabled: noFrame, run: move(moveLeft)},
+		{Binding: bind("state", "right", "l"), does: "select the next state", footer: changing, disabled: noFrame, run: move(moveRight)},
+		{Binding: bind("edge", "down", "j"), does: "select an edge of that state", footer: changing, disabled: noFrame, run: move(moveDown)},
+	}
+}
+
+func graphsEnterLabel(d *dashboard) string {
+	if d.graphs.item() != nil {
+		return "members"
+	}
+	return "next step"
+}
+
+func graphsEnter(d *dashboard) tea.Cmd {
+	if item := d.graphs.item(); item != nil {
+		return d.listMembers(item)
+	}
+	return open(newStepDetail)(d)
 }
 
 func noStep(d *dashboard) string {
-	if d.frame != nil && d.frame.At == nil {
+	if d.frame != nil && d.frame.At == nil && d.graphs.item() == nil {
 		return "there is no next step: the controller is idle"
 	}
 	return noFrame(d)
 }
 
-func (g *graphs) move(*model.Frame, movement) {}
-
 func (g *graphs) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
-// size tells whether the large drawings fit, and whether any do.
-func (g *graphs) size(w, h int) (large, ok bool) {
-	if w >= largeReplicas.w && h >= graphsHeight(true) {
-		return true, true
-	}
-	return false, w >= smallReplicas.w && h >= graphsHeight(false)
+// graphPair is both drawings in one size.
+type graphPair struct {
+	partitions *picture[model.PartitionState]
+	replicas   *picture[model.ReplicaState]
+	legend     int // rows between them
 }
 
-func graphsHeight(large bool) int {
-	if large {
-		return largePartitions.h + 1 + largeReplicas.h
+var (
+	largeGraphs = &graphPair{largePartitions, largeReplicas, 1}
+	smallGraphs = &graphPair{smallPartitions, smallReplicas, 1}
+	tinyGraphs  = &graphPair{tinyPartitions, tinyReplicas, 0}
+)
+
+func (p *graphPair) width() int  { return max(p.partitions.w, p.replicas.w) }
+func (p *graphPair) height() int { return p.partitions.h + p.legend + p.replicas.h }
+
+// graphsFor are the largest drawings that fit, or nil.
+func graphsFor(a area) *graphPair {
+	for _, p := range []*graphPair{largeGraphs, smallGraphs, tinyGraphs} {
+		if a.w >= p.width() && a.h >= p.height() {
+			return p
+		}
 	}
-	return smallPartitions.h + 1 + smallReplicas.h
+	return nil
 }
 
 // draw shows the graphs, or only the counts if the graphs do not fit.
-func (g *graphs) draw(a area, f *model.Frame, _ bool) {
-	large, ok := g.size(a.w, a.h)
-	if !ok {
+func (g *graphs) draw(a area, f *model.Frame, focused bool) {
+	p := graphsFor(a)
+	if p == nil {
 		g.drawCounts(a, f)
 		return
 	}
-	partitions, replicas := smallPartitions, smallReplicas
-	if large {
-		partitions, replicas = largePartitions, largeReplicas
+	var chosen any
+	if focused {
+		chosen = g.item()
 	}
 	e := &f.Edges
-	partitions.draw(a, func(s model.PartitionState) (string, style) { return partitionCount(f, s) })
-	lightBoth(a, partitions, edgeOf(e.LastPartition), edgeOf(e.ProposedPartition))
+	p.partitions.draw(a, func(s model.PartitionState) (string, style) { return partitionCount(f, s) })
+	lightBoth(a, p.partitions, edgeOf(e.LastPartition), edgeOf(e.ProposedPartition))
+	p.partitions.offer(a, chosen)
 	a.sub(0, 0, 29, 1).put(0, 0, heading, partitionTitle(clusterOf(f)))
-	g.drawLegend(a.sub(0, partitions.h, a.w, 1), e)
+	g.drawLegend(a.sub(0, p.partitions.h, a.w, p.legend), e)
 
-	a = a.below(partitions.h + 1)
-	replicas.draw(a, func(s model.ReplicaState) (string, style) { return replicaStateCount(f, s) })
-	lightBoth(a, replicas, replicaEdgeOf(e.LastReplica), replicaEdgeOf(e.ProposedReplica))
-	a.sub(0, 0, 29, 1).put(0, 0, heading, "Replicas")
+	a = a.below(p.partitions.h + p.legend)
+	p.replicas.draw(a, func(s model.ReplicaState) (string, style) { return replicaStateCount(f, s) })
+	lightBoth(a, p.replicas, replicaEdgeOf(e.LastReplica), replicaEdgeOf(e.ProposedReplica))
+	p.replicas.offer(a, chosen)
+	a.put(0, 0, heading, "Replicas")
 }
 
 var noView = &model.View{}
@@ -101,7 +138,7 @@ func partitionTitle(v *model.View) string {
 func countStyle(n int, isBad, isWarn bool) style {
 	switch {
 	case n == 0:
-		return plain
+		return faint
 	case isBad:
 		return bad
 	case isWarn:
@@ -197,7 +234,7 @@ func (g *graphs) drawCounts(a area, f *model.Frame) {
 	y := 2
 	for _, s := range model.PartitionStates {
 		n, st := partitionCount(f, s)
-		a.put(0, y, st, s.String()+" "+n)
+		a.put(0, y, st|g.marks(s), s.String()+" "+n)
 		y++
 	}
 	if _, n := clusterOf(f).UnreadableCounts(); n > 0 {
@@ -207,6 +244,14 @@ func (g *graphs) drawCounts(a area, f *model.Frame) {
 	}
 	for i, s := range model.ReplicaStates {
 		n, st := replicaStateCount(f, s)
-		a.put(replicaColumn, 2+i, st, s.String()+" "+n)
+		a.put(replicaColumn, 2+i, st|g.marks(s), s.String()+" "+n)
 	}
+}
+
+// marks is the style to add for a state in the counts.
+func (g *graphs) marks(state any) style {
+	if g.state > 0 && graphItems[g.state-1][0] == state {
+		return selected
+	}
+	return plain
 }

@@ -1,7 +1,7 @@
 package ui
 
 import (
-	"maps"
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -19,11 +19,14 @@ var (
 
 func (p point) plus(d point) point { return point{p.x + d.x, p.y + d.y} }
 
-// node is a box with its border.
+// node is a box with its border, or in the tiny drawings two rows without one.
 type node[S comparable] struct {
 	state      S
 	x, y, w, h int
 }
+
+// inside is the place of the name and the count.
+func (n *node[S]) inside(a area) area { return a.sub(n.x+1, n.y+(n.h-2)/2, n.w-2, 2) }
 
 func (n *node[S]) contains(p point) bool {
 	return p.x >= n.x && p.x < n.x+n.w && p.y >= n.y && p.y < n.y+n.h
@@ -117,22 +120,38 @@ var (
 `)
 )
 
-// partitionNames and replicaNames are the names that the drawings use.
+// The tiny drawings leave room for the findings at 80x24. A state is a name in brackets, which are
+// not drawn, and an edge runs from its side to an arrowhead beside another. They leave out the loops,
+// New to Offline, and Ineligible to Online.
 var (
-	partitionNames = namesOf(model.PartitionStates, nil)
-	replicaNames   = namesOf(model.ReplicaStates, map[string]model.ReplicaState{
-		"DeletionStarted":    model.ReplicaDeletionStarted,
-		"DeletionSuccessful": model.ReplicaDeletionSuccessful,
-		"DeletionIneligible": model.ReplicaDeletionIneligible,
-	})
+	tinyPartitions = readPicture(partitionNames, `
+           ╭──────────────────────────────────────────────╮
+           ╰►[NonExistent]─►[New   ]─►[Online]─►[Offline]─╯
+                                              ◄─
+`)
+
+	tinyReplicas = readPicture(replicaNames, `
+         ╭───────────────────────────────────────────────────────────────╮
+         ╰►[NonExistent]─►[New   ]─►[Online]─►[Offline]─►[Started]─►[Successful]
+                                            ◄─
+                                               ▲╰►[Ineligible]◄─╯
+                                               ╰──
+`)
 )
 
-func namesOf[S interface{ String() string }](states []S, short map[string]S) map[string]S {
+// partitionNames and replicaNames are the names that the drawings use.
+var (
+	partitionNames = namesOf(model.PartitionStates)
+	replicaNames   = namesOf(model.ReplicaStates)
+)
+
+func namesOf[S interface{ String() string }](states []S) map[string]S {
 	names := map[string]S{}
 	for _, s := range states {
 		names[s.String()] = s
+		short := stateWords.Replace(s.String())
+		names[short], names[strings.TrimPrefix(short, "Deletion")] = s, s
 	}
-	maps.Copy(names, short)
 	return names
 }
 
@@ -162,6 +181,11 @@ func (p *picture[S]) at(q point) string {
 func (p *picture[S]) findNodes(names map[string]S) {
 	for y, row := range p.rows {
 		for x, g := range row {
+			if g == "[" {
+				end := x + slices.Index(row[x:], "]")
+				p.nodes = append(p.nodes, node[S]{names[strings.TrimSpace(strings.Join(row[x+1:end], ""))], x, y, end - x + 1, 2})
+				row[x], row[end] = " ", " "
+			}
 			if g != "┌" {
 				continue
 			}
@@ -185,10 +209,16 @@ func (p *picture[S]) findEdges(from *node[S]) {
 	for y := from.y; y < from.y+from.h; y++ {
 		for x := from.x; x < from.x+from.w; x++ {
 			at := point{x, y}
-			if d, ok := ports[p.at(at)]; ok {
+			for port, d := range ports {
 				path := p.follow(at, d)
-				to := p.node(path[len(path)-1])
-				if to != nil {
+				end := path[len(path)-1]
+				head, arrives := heads[p.at(end)]
+				if from.h == 2 { // it has no border
+					path, end = path[1:], end.plus(head)
+				} else if p.at(at) != port {
+					continue
+				}
+				if to := p.node(end); to != nil && arrives {
 					p.edges[model.Edge[S]{From: from.state, To: to.state}] = path
 				}
 			}
@@ -233,18 +263,18 @@ func (p *picture[S]) draw(a area, count func(S) (string, style)) {
 	for y, row := range p.rows {
 		for x, g := range row {
 			if g != " " && x < a.w && y < a.h {
-				a.c.set(a.x+x, a.y+y, cell{g, plain})
+				a.c.set(a.x+x, a.y+y, cell{g, faint})
 			}
 		}
 	}
 	for i := range p.nodes {
 		n := &p.nodes[i]
-		inside := a.sub(n.x+1, n.y+1, n.w-2, n.h-2)
+		box := a.sub(n.x, n.y, n.w, n.h)
 		text, st := count(n.state)
-		for y := range inside.h {
-			inside.restyle(y, st)
+		for y := range box.h {
+			box.restyle(y, st)
 		}
-		inside.put(indent(p.rows[n.y+1][n.x+1:]), 1, st, text)
+		n.inside(a).put(indent(p.rows[n.y+(n.h-2)/2][n.x+1:]), 1, st, text)
 	}
 }
 

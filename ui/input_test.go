@@ -67,7 +67,7 @@ func TestProposedText(t *testing.T) {
 		}
 	}
 	in := newProposal("12")
-	if in.insert("7"); in.value() != "7" {
+	if in.insert("v"); in.value() != "v" {
 		t.Errorf("after a paste the field holds %q", in.value())
 	}
 	if in := newProposal(""); in.proposed {

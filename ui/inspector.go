@@ -33,9 +33,7 @@ func (in *inspector) keys() []binding {
 	return []binding{
 		{Binding: bind("why", "w"), does: "explain what is wrong, with evidence and fixes; press it again to go back",
 			footer: viewing, label: turnOverLabel, disabled: nothingInspected, run: (*dashboard).turnOver},
-		{Binding: bind("back", "esc"), does: "go back to the previous view",
-			footer: viewing, run: (*dashboard).leaveInspector},
-		{Binding: bind("controller", "8"), does: "show the controller instead", footer: changing, idle: isControllerShown, run: (*dashboard).inspectNothing},
+		{Binding: bind("controller", "8"), does: "show the controller instead", footer: viewing, idle: isControllerShown, run: (*dashboard).inspectNothing},
 		scrollLeft, scrollRight,
 	}
 }
@@ -59,30 +57,28 @@ func (in *inspector) chosen(*model.Frame) model.Subject { return in.subject }
 // inspect shows the selected row in the inspector.
 func (d *dashboard) inspect() tea.Cmd {
 	s := d.chosen()
-	d.stopExplaining()
-	d.inspector.choose(s)
 	d.show(&d.inspector)
-	d.do(model.Inspect{Subject: s})
+	d.look(s, false)
 	return nil
 }
 
 // inspectNothing shows the controller in the inspector.
 func (d *dashboard) inspectNothing() tea.Cmd {
-	d.stopExplaining()
-	d.inspector.choose(model.Subject{})
-	d.do(model.Inspect{})
+	d.look(model.Subject{}, false)
 	return nil
 }
 
-// leaveInspector goes back to the previous view. The inspector keeps its subject, but not an
-// explanation.
-func (d *dashboard) leaveInspector() tea.Cmd {
-	if d.inspector.why {
-		d.inspectNothing()
+// look gives the inspector a subject, and asks for its explanation or its znodes.
+func (d *dashboard) look(s model.Subject, why bool) {
+	if d.inspector.why && !why {
+		d.do(model.Explain{})
 	}
-	d.side = d.aside
-	d.show(d.from)
-	return nil
+	d.inspector.choose(s)
+	if d.inspector.why = why; why {
+		d.do(model.Explain{Subject: s})
+	} else {
+		d.do(model.Inspect{Subject: s})
+	}
 }
 
 func (in *inspector) draw(a area, f *model.Frame, focused bool) {

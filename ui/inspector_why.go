@@ -39,7 +39,7 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 		return []line{{{faint, "looking for the cause …"}}}
 	}
 	var out []line
-	for _, l := range e.Lines(causesShown) {
+	for _, l := range withFlags(e, f).Lines(causesShown) {
 		st := whyStyle(l.Kind, e)
 		if l.Kind == model.TableLine || l.Kind == model.HeadingLine {
 			out = append(out, line{{st, l.Text}})
@@ -88,7 +88,8 @@ func (d *dashboard) turnOver() tea.Cmd {
 	case !d.inspector.why:
 		return d.explainSubject(d.inspector.subject)
 	case onlyExplained(d.inspector.subject):
-		return d.leaveInspector()
+		d.leave()
+		return nil
 	}
 	return d.inspect()
 }
@@ -114,17 +115,14 @@ func (d *dashboard) explainLeadership() tea.Cmd {
 }
 
 func (d *dashboard) explainSubject(s model.Subject) tea.Cmd {
-	d.inspector.choose(s)
-	d.inspector.why = true
 	d.show(&d.inspector)
-	d.do(model.Explain{Subject: s})
+	d.look(s, true)
 	return nil
 }
 
-// stopExplaining says that the explanation is no longer needed.
-func (d *dashboard) stopExplaining() {
-	if d.inspector.why {
-		d.inspector.why = false
-		d.do(model.Explain{})
-	}
+// withFlags names the cluster in the commands of an explanation.
+func withFlags(e *model.Explanation, f *model.Frame) *model.Explanation {
+	named := *e
+	named.Flags = clusterFlags(f)
+	return &named
 }

@@ -15,7 +15,7 @@ import (
 // common keys below and the keys of each view.
 type binding struct {
 	key.Binding        // with a word or two for the footer
-	does        string // what it does, for the help
+	does        string // what it does; the help shows it up to the first comma or colon
 	group       string
 	footer      rank
 	near        view // the view whose rows it changes; there it comes earlier in the footer
@@ -32,6 +32,9 @@ const (
 	runGroup     = "Run"
 	clusterGroup = "Cluster"
 	lookGroup    = "Look"
+	viewGroup    = "Views"
+	moveGroup    = "Move"
+	screenGroup  = "Screen"
 )
 
 // bind names some keys that do the same.
@@ -55,9 +58,9 @@ func keyTable(d *dashboard) []binding {
 	add(runGroup, runKeys())
 	add(clusterGroup, clusterKeys(d))
 	add(lookGroup, lookKeys(d))
-	add(lookGroup, viewKeys(d.tabs))
-	add(lookGroup, moveKeys())
-	add(lookGroup, screenKeys())
+	add(viewGroup, viewKeys(d.tabs))
+	add(moveGroup, moveKeys())
+	add(screenGroup, screenKeys())
 	return all
 }
 
@@ -85,28 +88,28 @@ func keysIn(v view, common []binding) []binding {
 
 func runKeys() []binding {
 	return []binding{
-		{Binding: bind("pause", "space"), does: "pause at the next step, or continue", footer: holding,
+		{Binding: bind("pause", "space"), does: "pause or continue", footer: holding,
 			label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
 		{Binding: bind("continue", "c"), does: "continue",
 			disabled: isRunning, run: command(func(*dashboard) model.Command { return model.Continue{} })},
 		{Binding: bind("event", "e"), does: "step to the next event", footer: stepping,
 			disabled: cannotStep, run: stepBy(model.EventGrain)},
-		{Binding: bind("batch", "b"), does: "step to the next request batch", footer: stepping,
+		{Binding: bind("batch", "b"), does: "step to the next batch: where requests to brokers are collected or sent", footer: stepping,
 			disabled: cannotStep, run: stepBy(model.BatchGrain)},
 		{Binding: bind("transition", "t"), does: "step to the next transition", footer: stepping,
 			disabled: cannotStep, run: stepBy(model.TransitionGrain)},
 		{Binding: bind("step", "i"), does: "take one step", footer: stepping,
 			disabled: cannotStep, run: stepBy(model.IOGrain)},
-		{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one", footer: seldom,
+		{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one", footer: often,
 			disabled: noFaults, run: open(newFault)},
-		{Binding: bind("until", "U"), does: "run until a step contains some text", footer: seldom,
+		{Binding: bind("until", "U"), does: "run until a certain step: one that contains some text", footer: seldom,
 			disabled: cannotHold, run: open(newUntil)},
 	}
 }
 
 func clusterKeys(d *dashboard) []binding {
 	return []binding{
-		{Binding: bind("elect", "E"), does: "elect leaders by one of five strategies, after a preview", footer: often, near: &d.partitions,
+		{Binding: bind("elect", "E"), does: "elect leaders, by one of five strategies, after a preview", footer: often, near: &d.partitions,
 			disabled: cannotKnow, run: open(newElection)},
 		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: open(newCreateTopic)},
@@ -114,38 +117,57 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: cannotWrite, run: open(newAddPartitions)},
 		{Binding: bind("delete", "D"), does: "delete a topic; you type its name to confirm", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: open(newDeleteTopic)},
-		{Binding: bind("reassign", "R"), does: "move a partition to other brokers, or cancel a running move", footer: seldom, near: &d.partitions,
+		{Binding: bind("reassign", "R"), does: "move a partition: to other brokers, or cancel a running move", footer: seldom, near: &d.partitions,
 			disabled: cannotWrite, run: open(newReassign)},
-		{Binding: bind("move controller", "M"), does: "make another broker the controller; only in admin mode", footer: seldom,
+		{Binding: bind("move controller", "M"), does: "move the controller: another broker becomes it; only in admin mode", footer: seldom,
 			disabled: adminOnly, run: open(newMoveController)},
 		{Binding: bind("kill", "K"), does: "kill a broker of the lab, as kill -9 does", footer: often, near: &d.brokers,
 			disabled: labOnly, run: open(newKill)},
-		{Binding: bind("start", "S"), does: "start a broker of the lab that is down, or add a new one", footer: seldom, near: &d.brokers,
+		{Binding: bind("start", "S"), does: "start a broker of the lab: one that is down, or a new one", footer: seldom, near: &d.brokers,
 			disabled: labOnly, run: open(newStart)},
-		{Binding: bind("shut down", "T"), does: "shut down a broker of the lab with a controlled shutdown", footer: seldom, near: &d.brokers,
+		{Binding: bind("shut down", "T"), does: "shut down a broker of the lab, with a controlled shutdown", footer: seldom, near: &d.brokers,
 			disabled: labOnly, run: open(newShutDown)},
-		{Binding: bind("break", "Z"), does: "break or repair something in the lab: a log directory, a connection, a session, the controller, a znode, ...", footer: seldom, near: &d.brokers,
+		{Binding: bind("restart", "r"), does: "restart a broker of the lab; the selected one at once", near: &d.brokers, disabled: labOnly, run: restartBroker},
+		{Binding: bind("break", "Z"), does: "break or repair something: in the lab, a log directory, a connection, a session, the controller, a znode, ...", footer: seldom, near: &d.brokers,
 			disabled: labOnly, run: open(newFailure)},
-		{Binding: bind("settings", "O"), does: "change a setting of the lab's brokers and controller, or of a topic", footer: seldom,
+		{Binding: bind("settings", "O"), does: "change a setting: of the lab's brokers and controller, or of a topic", footer: seldom,
 			disabled: labOnly, run: open(newSettings)},
-		{Binding: bind("reset", "X"), does: "restart the lab from its initial state", footer: seldom,
+		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state", footer: seldom,
 			disabled: labOnly, run: open(newReset)},
+		{Binding: bind("scenarios", "P"), does: "pick a scenario", footer: seldom, disabled: noScenarios, run: open(newPicker)},
+		rehearseKey,
 	}
 }
 
 func lookKeys(d *dashboard) []binding {
 	return []binding{
-		{Binding: bind("inspect", "enter"), does: "show what the controller remembers of the selected row, and its znodes", footer: viewing,
+		{Binding: bind("inspect", "enter"), does: "inspect the row: what the controller remembers, and the znodes", footer: viewing,
 			disabled: nothingChosen, idle: isInspected, run: (*dashboard).inspect},
-		{Binding: bind("why", "w"), does: "explain what is wrong with the selected row, with evidence and fixes; if none is selected, with the controller", footer: viewing,
+		{Binding: bind("why", "w"), does: "explain what is wrong: with the selected row, with evidence and fixes; if none is selected, with the controller", footer: viewing,
 			disabled: noFrame, run: (*dashboard).explain},
-		{Binding: bind("balance", "W"), does: "show how leaders are spread over the brokers, and what the automatic balancer would do", near: &d.brokers,
+		{Binding: bind("fix", "f"), does: "fix it: choose among the remedies for the selected finding or row", footer: viewing, disabled: noFix, run: open(newFix)},
+		countKey,
+		{Binding: bind("balance", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
 			disabled: noFrame, run: (*dashboard).explainLeadership},
-		{Binding: bind("filter", "/"), does: "show only rows that contain some text; topic-12 finds one partition", footer: viewing,
+		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
 			disabled: noFilter, idle: isFiltered, run: (*dashboard).openPrompt},
-		{Binding: bind("show all", "esc"), does: "clear the filter", footer: viewing,
-			disabled: noFilterSet, run: (*dashboard).clearFilter},
+		{Binding: bind("back", "esc"), does: "go back one step: clear the filter, end the zoom, or return to the last view", footer: viewing,
+			label: backLabel, disabled: nowhereBack, run: (*dashboard).back},
+		{Binding: bind("palette", ":"), does: "find a command or a name: any key, view, topic or broker", footer: changing, disabled: noFrame, run: open(newPalette)},
+		{Binding: bind("next bad", "n"), does: "go to the next bad row", footer: seldom, disabled: noFilter, run: (*dashboard).nextBad},
+		{Binding: bind("sort", "s"), does: "sort by a column", footer: seldom, disabled: noColumns, run: open(newSort)},
+		{Binding: bind("go to name", "o"), does: "go to a name in this view", disabled: noFrame, run: open(newNames)},
+		{Binding: bind("records", "v"), does: "show every record, and the event queue", near: &d.episodes, run: show(&d.log)},
+		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", footer: seldom, run: func(d *dashboard) tea.Cmd { d.zoomed = !d.zoomed; return nil }},
+		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", footer: seldom, disabled: noFrame, run: open(newCopy)},
 	}
+}
+
+func backLabel(d *dashboard) string {
+	if isFiltered(d) {
+		return "show all"
+	}
+	return "back"
 }
 
 func viewKeys(tabs []tab) []binding {
@@ -177,7 +199,7 @@ var movements = []struct {
 func moveKeys() []binding {
 	var keys []binding
 	for _, m := range movements {
-		keys = append(keys, binding{Binding: m.Binding, does: m.does, disabled: cannotMove, run: move(m.movement)})
+		keys = append(keys, binding{Binding: m.Binding, does: m.does, disabled: noFrame, run: move(m.movement)})
 	}
 	return keys
 }
@@ -197,14 +219,15 @@ func movementOf(k tea.KeyPressMsg) movement {
 
 func screenKeys() []binding {
 	return []binding{
-		{Binding: bind("help", "?"), does: "list all keys, and say why some do nothing now", footer: always, run: open(newHelp)},
+		{Binding: bind("help", "?"), does: "list the keys of this view", footer: always, run: open(newHelp)},
 		{Binding: bind("scenario", "H"), does: "show the scenario's goal, what is left to do, hints and the solution",
 			disabled: noScenario, run: open(newExercise)},
-		{Binding: bind("messages", "N"), does: "list the messages that were shown at the bottom of the screen", run: open(newNotices)},
+		{Binding: bind("messages", "N"), does: "list the last messages: those at the bottom of the screen", run: open(newNotices)},
+		{Binding: bind("mouse", "m"), does: "free the mouse to select text, or take it back", run: (*dashboard).toggleMouse},
 		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: func(*dashboard) tea.Cmd { return tea.ClearScreen }},
 		{Binding: bind("suspend", "ctrl+z"), does: "suspend kstate; not in control mode",
 			disabled: cannotSuspend, run: func(*dashboard) tea.Cmd { return tea.Suspend }},
-		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; in control mode kstate asks first, because it is the controller", footer: always, run: (*dashboard).quit},
+		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; kstate asks first in control mode, and after q in the lab", footer: always, run: (*dashboard).quit},
 	}
 }
 
@@ -224,6 +247,15 @@ func (b *binding) why(d *dashboard) string {
 		return ""
 	}
 	return b.disabled(d)
+}
+
+// try does what the key does, or says why not.
+func (b *binding) try(d *dashboard) tea.Cmd {
+	if why := b.why(d); why != "" {
+		d.say(model.Warn, b.Help().Key+": "+why)
+		return nil
+	}
+	return b.run(d)
 }
 
 // word says in the footer what the key would do now.
@@ -332,22 +364,15 @@ func nothingChosen(d *dashboard) string {
 }
 
 func noFilter(d *dashboard) string {
-	if _, ok := d.view.(filtered); !ok {
-		return "this view has no filter"
+	if _, ok := d.view.(searchable); !ok {
+		return "this view is no list"
 	}
 	return noFrame(d)
 }
 
-func noFilterSet(d *dashboard) string {
-	if !isFiltered(d) {
-		return "no filter is set"
-	}
-	return ""
-}
-
-func cannotMove(d *dashboard) string {
-	if d.view == &d.graphs {
-		return "the graphs do not scroll"
+func noColumns(d *dashboard) string {
+	if v, ok := d.view.(searchable); !ok || v.titles() == nil {
+		return "this view has no columns to sort by"
 	}
 	return noFrame(d)
 }

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -11,21 +10,7 @@ import (
 )
 
 // docs/keys.md is up to date.
-func TestKeysDocument(t *testing.T) {
-	const path = "../docs/keys.md"
-	if *update {
-		if err := os.WriteFile(path, []byte(keysMarkdown()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != keysMarkdown() {
-		t.Errorf("%s is not what the table of keys says: go test ./ui -run TestKeysDocument -update", path)
-	}
-}
+func TestKeysDocument(t *testing.T) { goldenFile(t, "../docs/keys.md", keysMarkdown()) }
 
 func TestNoKeyTwice(t *testing.T) {
 	for _, view := range viewNames() {
@@ -36,6 +21,9 @@ func TestNoKeyTwice(t *testing.T) {
 					t.Errorf("in %s %s is both %s and %s", view, k, other, b.Help().Desc)
 				}
 				seen[k] = b.Help().Desc
+			}
+			if b.group != viewGroup && width(b.brief()) >= helpColumn-helpKey {
+				t.Errorf("%q is too long for the help", b.brief())
 			}
 			if b.does == "" || b.group == "" || b.Help().Desc == "" {
 				t.Errorf("%v has no name, group or description", b.Keys())
@@ -187,7 +175,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 	for _, c := range []struct {
 		frame *model.Frame
 		view  string
-	}{{nil, "Graphs"}, {observe, "Graphs"}, {observe, "Topics"}, {control, "Graphs"}, {control, "Requests"}, {labFrame(), "Log"}} {
+	}{{nil, "Home"}, {nil, "Graphs"}, {observe, "Graphs"}, {observe, "Topics"}, {control, "Graphs"}, {control, "Requests"}, {labFrame(), "Log"}} {
 		probe := newScreen(c.frame, 80, 24).at(c.view)
 		for i := range probe.keys {
 			for _, key := range probe.keys[i].Keys() {
@@ -206,7 +194,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 			}
 		}
 	}
-	for _, b := range newDashboard(nil, nil).common {
+	for _, b := range newDashboard(nil, nil, nil).common {
 		for _, k := range b.Keys() {
 			if b.disabled != nil && !tested[k] {
 				t.Errorf("%s is never disabled in this test", k)
@@ -260,14 +248,14 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		key    string
 		has    string
 	}{
-		{"graphs", []string{"2"}, "1", "NonExistentReplica"},
+		{"graphs", []string{"2"}, "0", "NonExistentReplica"},
 		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, "3", "─ Partitions ─"}, {"brokers", nil, "4", "─ Brokers ─"},
 		{"deletion", nil, "5", "topicsIneligibleForDeletion"}, {"requests", nil, "6", "request batch of ReplicaStateMachine"},
-		{"log", nil, "7", "─ Log ─"}, {"inspector", nil, "8", "Select a topic"},
-		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "NonExistentReplica"},
-		{"help", nil, "?", "pause at the next step, or continue"},
-		{"messages", []string{"y"}, "N", "y does nothing here"},
-		{"back from the help", []string{"?"}, "esc", "NonExistentReplica"},
+		{"log", nil, "7", "├ orders"}, {"records", nil, "v", "─ Records ─"}, {"inspector", nil, "8", "Select a topic"},
+		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
+		{"help", nil, "?", "filter the list"},
+		{"messages", []string{"x"}, "N", "x does nothing here"},
+		{"back from the help", []string{"?"}, "esc", "Needs attention"},
 		{"back from the inspector", []string{"2", "enter"}, "esc", "─ Topics ─"},
 		{"clear a filter", []string{"2", "/", "'ord", "enter"}, "esc", "clicks"},
 		{"filter", []string{"2"}, "/", "enter keeps, esc clears"},
@@ -275,14 +263,14 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"right in partitions", []string{"3"}, "right", "replica 1"},
 		{"l in partitions", []string{"3", "right"}, "l", "replica 2"},
 		{"left in partitions", []string{"3", "right", "right"}, "left", "replica 1"},
-		{"h in the log", []string{"7", "right", "right"}, "h", "┌ picDeletion"},
-		{"home in the log", []string{"7"}, "home", "     1 »"},
-		{"g in the log", []string{"7"}, "g", "     1 »"},
-		{"up in the log", []string{"7"}, "up", "scrolled back"},
-		{"k in the log", []string{"7"}, "k", "scrolled back"},
-		{"pgup in the log", []string{"7"}, "pgup", "scrolled back"},
-		{"ctrl+b in the log", []string{"7"}, "ctrl+b", "scrolled back"},
-		{"an unknown key", nil, "y", "does nothing here"},
+		{"h in the log", []string{"v", "right", "right"}, "h", "┌ picDeletion"},
+		{"home in the log", []string{"v"}, "home", "     1 »"},
+		{"g in the log", []string{"v"}, "g", "     1 »"},
+		{"up in the log", []string{"v"}, "up", "scrolled back"},
+		{"k in the log", []string{"v"}, "k", "scrolled back"},
+		{"pgup in the log", []string{"v"}, "pgup", "scrolled back"},
+		{"ctrl+b in the log", []string{"v"}, "ctrl+b", "scrolled back"},
+		{"an unknown key", nil, "x", "does nothing here"},
 		{"create asks for a name", []string{"C"}, "enter", "topic name is empty"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -314,7 +302,7 @@ func TestListMovement(t *testing.T) {
 
 func TestQuitKeys(t *testing.T) {
 	for _, key := range []string{"q", "ctrl+c"} {
-		if s := newScreen(labFrame(), 80, 24); s.press(keyPress(key)) == nil {
+		if s := newScreen(besideFrame(), 80, 24); s.press(keyPress(key)) == nil {
 			t.Errorf("%s does not quit", key)
 		}
 		f := labFrame()
@@ -330,6 +318,9 @@ func TestQuitKeys(t *testing.T) {
 		if s.press(keyPress("enter")) == nil {
 			t.Errorf("%s and enter do not quit control mode", key)
 		}
+	}
+	if s := newScreen(labFrame(), 80, 24); s.press(keyPress("q")) != nil || s.press(keyPress("y")) == nil {
+		t.Error("q does not ask before it ends the lab")
 	}
 	// From within a dialog, too.
 	if s := newScreen(labFrame(), 80, 24).typed("C"); s.press(keyPress("ctrl+c")) == nil {
@@ -402,14 +393,14 @@ func TestPasteIntoAForm(t *testing.T) {
 	}
 	s = newScreen(labFrame(), 80, 24).typed("2", "/")
 	s.paste("ord")
-	if s.text(); s.topics.filter.text != "ord" {
-		t.Errorf("the filter is %q", s.topics.filter.text)
+	if s.text(); s.topics.query != "ord" {
+		t.Errorf("the filter is %q", s.topics.query)
 	}
 }
 
 // Keys do no harm before the first frame.
 func TestKeysWithoutAFrame(t *testing.T) {
-	for _, b := range newDashboard(nil, nil).common {
+	for _, b := range newDashboard(nil, nil, nil).common {
 		for _, k := range b.Keys() {
 			s := newScreen(nil, 80, 24).typed("5", k, "esc")
 			if len(s.commands) != 0 {
@@ -437,14 +428,14 @@ func keysMarkdown() string {
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(keys, " "), k.Help().Desc, k.does)
 	}
-	d := newDashboard(nil, nil)
+	d := newDashboard(nil, nil, nil)
 	for i := range d.common {
 		put(&d.common[i])
 	}
-	for i := range d.tabs {
-		own := d.tabs[i].view.keys()
+	for _, t := range d.allViews() {
+		own := t.view.keys()
 		for j := range own {
-			own[j].group = "Only in " + d.tabs[i].name
+			own[j].group = "Only in " + t.name
 			put(&own[j])
 		}
 	}

@@ -2,8 +2,6 @@ package ui
 
 import (
 	"slices"
-
-	"kstate/model"
 )
 
 // source is the rows of a list, in order. There may be very many, so a list asks only
@@ -61,12 +59,17 @@ func (s few[K]) before(k K) (K, bool) {
 type list[K any] struct {
 	cursor, top K
 	set         bool // cursor and top are valid
+	moved       bool // by the operator
+	follows     bool // the cursor stays on the last row, unless it was moved away
 	page        int  // height of the window
 	visible     []K  // the rows in the window
 }
 
 // settle puts the cursor on a row that exists. It is false if there is none.
 func (l *list[K]) settle(s source[K]) bool {
+	if last, ok := s.last(); ok && l.follows && (!l.moved || !l.set) {
+		l.cursor, l.top, l.set, l.moved = last, last, true, false
+	}
 	if l.set && s.has(l.cursor) {
 		return true
 	}
@@ -79,7 +82,6 @@ func (l *list[K]) settle(s source[K]) bool {
 		}
 	}
 	if !ok {
-		l.set = false
 		return false
 	}
 	if !l.set {
@@ -117,9 +119,47 @@ func (l *list[K]) rows(s source[K], h int) []K {
 func (l *list[K]) drawRows(a area, s source[K], focused bool, row func(y int, k K)) {
 	for y, k := range l.rows(s, a.h) {
 		row(y, k)
-		if focused && s.compare(k, l.cursor) == 0 {
-			a.mark(y)
+		l.offer(a.sub(0, y, a.w, 1), k, focused && s.compare(k, l.cursor) == 0)
+	}
+}
+
+// offer lets the mouse choose a row, and marks the chosen one.
+func (l *list[K]) offer(a area, k K, chosen bool) {
+	if a.onRow(chosen, func() { l.choose(k) }); chosen {
+		a.mark(0)
+	}
+}
+
+// drawBlocks is drawRows for rows of any number of lines.
+func (l *list[K]) drawBlocks(a area, s source[K], focused bool, block func(K) []line) {
+	if l.visible = l.visible[:0]; !l.settle(s) {
+		return
+	}
+	l.visible = append(l.visible, l.cursor)
+	blocks := [][]line{block(l.cursor)}
+	room := a.h - len(blocks[0])
+	above := func(wanted func(k K, h int) bool) {
+		for k, ok := s.before(l.visible[0]); ok && room > 0; k, ok = s.before(k) {
+			b := block(k)
+			if !wanted(k, len(b)) {
+				return
+			}
+			b = b[max(0, len(b)-room):]
+			l.visible, blocks, room = slices.Insert(l.visible, 0, k), slices.Insert(blocks, 0, b), room-len(b)
 		}
+	}
+	above(func(k K, h int) bool { return s.compare(k, l.top) >= 0 && h <= room })
+	for k, ok := s.after(l.cursor); ok && room > 0; k, ok = s.after(k) {
+		b := block(k)
+		l.visible, blocks, room = append(l.visible, k), append(blocks, b), room-len(b)
+	}
+	above(func(K, int) bool { return true })
+	l.top, l.page = l.visible[0], len(l.visible)
+	for i, k := range l.visible {
+		part := a.sub(0, 0, a.w, len(blocks[i]))
+		drawLines(part, blocks[i], scroll{})
+		l.offer(part, k, focused && s.compare(k, l.cursor) == 0)
+		a = a.below(len(blocks[i]))
 	}
 }
 
@@ -161,6 +201,10 @@ func (l *list[K]) move(s source[K], m movement) {
 	if !l.settle(s) {
 		return
 	}
+	defer func() {
+		_, more := s.after(l.cursor)
+		l.moved = more || !l.follows
+	}()
 	step, n := s.after, 1
 	switch m {
 	case moveUp:
@@ -191,30 +235,24 @@ func (l *list[K]) choose(k K) {
 	if !l.set {
 		l.top = k
 	}
-	l.cursor, l.set = k, true
+	l.cursor, l.set, l.moved = k, true, true
 }
 
-// listInfo is the text in the title of a list: its length, and its filter.
-func listInfo(n int, noun, filter string, searching bool) string {
-	info := model.Plural(n, noun)
-	if filter != "" {
-		info += ", filter " + filter
+// scrolledBack is for the title of a list that follows.
+func (l *list[K]) scrolledBack() string {
+	if l.moved {
+		return ", scrolled back (end: follow)"
 	}
-	if searching {
-		info += " (searching)"
-	}
-	return info
+	return ""
 }
 
-// noRows explains an empty list.
-func noRows(a area, n int, filter string, searching bool, why string) {
-	switch {
-	case n > 0:
-	case searching:
-		a.put(1, 0, faint, "searching …")
-	case filter != "":
-		a.put(1, 0, faint, "nothing matches "+filter+" (esc clears the filter)")
-	default:
-		a.put(1, 0, faint, why)
-	}
-}
+// numbers is a source with the numbers from one up to before another.
+type numbers struct{ from, to int }
+
+func (s numbers) compare(a, b int) int     { return a - b }
+func (s numbers) has(k int) bool           { return k >= s.from && k < s.to }
+func (s numbers) at(k int) (int, bool)     { return k, s.has(k) }
+func (s numbers) first() (int, bool)       { return s.at(s.from) }
+func (s numbers) last() (int, bool)        { return s.at(s.to - 1) }
+func (s numbers) after(k int) (int, bool)  { return s.at(max(k+1, s.from)) }
+func (s numbers) before(k int) (int, bool) { return s.at(min(k, s.to) - 1) }

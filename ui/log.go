@@ -4,110 +4,146 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/query"
 	"kstate/model"
 )
 
-// history is the view of events and of everything that happened. The cursor follows the
+// history is the view of the event queue and of every record. The cursor follows the
 // newest record until the operator moves it back.
 type history struct {
-	back bool // the cursor was moved back, and at and top are valid
-	at   int  // the selected record, counted from the first one ever
-	top  int  // the record in the first row, counted in the same way
-	x    int  // columns scrolled to the right
-	page int
+	finder[int, recordRow]
+	x    int // columns scrolled to the right
 	zone *time.Location
 
 	outcomes map[*model.Result]string // what went wrong in the records shown
 }
 
+type recordRow struct {
+	*model.Record
+	number int // counted from the first one ever
+}
+
+// records is how many there have been.
+func records(f *model.Frame) int { return f.History.First + f.History.N }
+
+var recordRows = &rowKind[int, recordRow]{
+	noun: "record",
+	fields: query.Fields[recordRow]{
+		{Name: "text", About: "the line", Text: recordRow.text},
+		{Name: "bad", About: "something failed or went offline", Flag: recordRow.bad},
+		{Name: "write", About: "it writes to ZooKeeper", Flag: recordRow.writes},
+		{Name: "inferred", About: "it is not certain", Flag: func(r recordRow) bool { return r.Inferred }},
+		{Name: "topic", About: "of a transition, an election or a mark", Text: func(r recordRow) string { return r.subject().Topic }},
+		{Name: "broker", About: "of a replica, a request or a response", Number: func(r recordRow) int { return int(r.subject().Broker) }},
+		{Name: "event", About: "the number of its event", Number: func(r recordRow) int { return int(r.EventSeq) }},
+		{Name: "position", About: "its own number", Number: func(r recordRow) int { return int(r.Position) }},
+	},
+	source: func(f *model.Frame) source[int] { return numbers{f.History.First, records(f)} },
+	row:    func(f *model.Frame, n int) recordRow { return recordRow{f.History.At(n - f.History.First), n} },
+	bad:    recordRow.bad,
+}
+
+func (r recordRow) text() string {
+	if r.Result != nil {
+		return recordLine(r.Record).text + " " + outcomeOf(r.Result)
+	}
+	return recordLine(r.Record).text
+}
+
+func (r recordRow) writes() bool {
+	c, ok := r.Step.(*model.Call)
+	return ok && c.Writes()
+}
+
+func (r recordRow) bad() bool {
+	return isBadStep(r.Step) || r.Result != nil && r.writes() && outcomeOf(r.Result) != ""
+}
+
+// subject has the topic and the broker of a record, as far as it has them.
+func (r recordRow) subject() model.Replica {
+	x := model.Replica{Broker: model.NoBroker}
+	switch s := r.Step.(type) {
+	case *model.MoveReplica:
+		x = s.Replica
+	case *model.RefuseReplica:
+		x = s.Replica
+	case *model.MovePartition:
+		x.Topic = s.Topic
+	case *model.RefusePartition:
+		x.Topic = s.Topic
+	case *model.Elect:
+		x.Topic, x.Broker = s.Topic, s.Verdict.Leader
+	case *model.Mark:
+		x.Topic = s.Topic
+	case *model.Send:
+		x.Broker = s.Broker
+	case *model.Link:
+		x.Broker = s.Broker.ID
+	}
+	if in, ok := r.Input.(*model.Responded); ok {
+		x.Broker = in.Broker
+	}
+	return x
+}
+
 func (h *history) keys() []binding {
 	return []binding{
 		{Binding: bind("record", "enter"), does: "show the record in full", footer: viewing, disabled: noRecord, run: open(newRecordDetail)},
-		{Binding: bind("follow", "end", "G"), does: "go to the newest record, and follow new ones", footer: viewing, disabled: noFrame, idle: follows, run: move(moveEnd)},
-		scrollLeft, scrollRight,
+		followKey(&h.list), scrollLeft, scrollRight,
 	}
 }
 
+func followKey(l *list[int]) binding {
+	return binding{Binding: bind("follow", "end", "G"), does: "go to the end and follow", footer: viewing, disabled: noFrame,
+		idle: func(*dashboard) bool { return !l.moved }, run: move(moveEnd)}
+}
+
 func noRecord(d *dashboard) string {
-	if d.frame != nil && d.frame.History.N == 0 {
-		return "nothing has happened yet"
+	if d.frame != nil && d.view.(searchable).cells(d.frame) == nil {
+		return "there is nothing in this list"
 	}
 	return noFrame(d)
 }
 
-func follows(d *dashboard) bool { return !d.log.back }
-
 func (h *history) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
-// move moves the cursor. At the end it follows new records again.
 func (h *history) move(f *model.Frame, m movement) {
-	v := f.History
-	first, last := v.First, v.First+v.N-1
-	h.settle(v)
 	switch m {
-	case moveUp:
-		h.at--
-	case moveDown:
-		h.at++
-	case movePageUp:
-		h.at, h.top = h.at-h.page, h.top-h.page
-	case movePageDown:
-		h.at, h.top = h.at+h.page, h.top+h.page
-	case moveHome:
-		h.at, h.x = first, 0
-	case moveEnd:
-		h.at, h.x = last, 0
 	case moveLeft:
 		h.x = max(0, h.x-sideStep)
 		return
 	case moveRight:
 		h.x += sideStep
 		return
+	case moveHome, moveEnd:
+		h.x = 0
 	}
-	h.back = h.at < last
-	h.settle(v)
+	h.finder.move(f, m)
 }
 
-// settle keeps the cursor on a record that still exists, and in the window.
-func (h *history) settle(v model.HistoryView) {
-	first, last := v.First, max(v.First, v.First+v.N-1)
-	h.page = max(h.page, 1)
-	if !h.back {
-		h.at, h.top = last, last
-	}
-	h.at = min(max(h.at, first), last)
-	h.top = first + window(h.top-first, h.at-first, v.N, h.page)
-	h.back = h.at < last
-}
-
-// record is the one under the cursor, nil if there is none.
-func (h *history) record(v model.HistoryView) *model.Record {
-	if v.N == 0 {
-		return nil
-	}
-	h.settle(v)
-	return v.At(h.at - v.First)
-}
-
-// draw shows the current event and the queue, then the log.
+// draw shows the current event and the queue, then the records.
 func (h *history) draw(a area, f *model.Frame, focused bool) {
-	a = a.title("Log", focused, h.info(f))
-	known := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0 // the queue of another controller is unknown
-	if a.h >= 8 && known {
-		a = h.drawQueue(a, f)
-	}
-	h.drawLog(a, f.History, focused)
-}
-
-func (h *history) info(f *model.Frame) string {
-	info := itoa(f.History.First+f.History.N) + " records"
+	s, of := h.shown(f)
+	h.settle(s)
+	info := h.info(records(f))
 	if f.History.First > 0 {
 		info += ", the first " + itoa(f.History.First) + " dropped"
 	}
-	if h.back {
-		info += ", scrolled back (end: follow)"
+	a = a.title("Records", focused, info+h.scrolledBack())
+	known := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0 // the queue of another controller is unknown
+	if a.h >= 8 && known && h.scope == nil {
+		a = h.drawQueue(a, f)
 	}
-	return info
+	if h.x > 0 {
+		longest := 0
+		for _, n := range h.rows(s, a.h) {
+			r := h.kind.row(of, n)
+			longest = max(longest, width(recordLine(r.Record).text)+1+width(h.outcome(r.Result)))
+		}
+		h.x = max(0, min(h.x, longest-(a.w-recordMargin)))
+	}
+	h.drawRows(a, s, focused, func(y, n int) { h.drawRecord(a, y, h.kind.row(of, n).Record) })
+	h.drawEmpty(a, "nothing has happened yet")
 }
 
 // drawQueue shows the current event and the first ones in the queue, and returns the
@@ -149,42 +185,17 @@ func eventOrigin(e *model.QueuedEvent, now int64) string {
 	return s
 }
 
-// drawLog shows the records around the cursor.
-func (h *history) drawLog(a area, v model.HistoryView, focused bool) {
-	h.page = max(a.h, 1)
-	h.settle(v)
-	from := h.top - v.First
-	if h.x > 0 {
-		longest := 0
-		for i := from; i < min(from+a.h, v.N); i++ {
-			r := v.At(i)
-			_, text := recordLine(r)
-			longest = max(longest, width(text)+1+width(h.outcome(r.Result)))
-		}
-		h.x = max(0, min(h.x, longest-(a.w-recordMargin)))
-	}
-	for y := 0; y < a.h && from+y < v.N; y++ {
-		h.drawRecord(a, y, v.At(from+y))
-		if focused && h.top+y == h.at {
-			a.mark(y)
-		}
-	}
-	if v.N == 0 {
-		a.put(1, 0, faint, "nothing has happened yet")
-	}
-}
-
 // recordMargin is the width of the time, the position and the mark before a record.
 const recordMargin = 23
 
-func recordLine(r *model.Record) (style, string) {
+func recordLine(r *model.Record) span {
 	switch {
 	case r.Step != nil:
-		return stepStyle(r.Step), r.Step.String()
+		return span{stepStyle(r.Step), r.Step.String()}
 	case r.Input != nil:
-		return good, r.Input.String()
+		return span{good, r.Input.String()}
 	}
-	return good, ""
+	return span{}
 }
 
 func (h *history) drawRecord(a area, y int, r *model.Record) {
@@ -194,17 +205,14 @@ func (h *history) drawRecord(a area, y int, r *model.Record) {
 	if r.Step != nil {
 		mark = stepMark(r)
 	}
-	st, text := recordLine(r)
+	l := recordLine(r)
 	if r.Inferred {
 		mark = "~"
 	}
 	x = a.putNumber(x+1, y, 7, faint, r.Position)
 	x = a.put(x+1, y, faint, mark)
 	rest := a.sub(x+1, y, a.w-x-1, 1)
-	if h.x > 0 {
-		text = cutLeft(text, h.x)
-	}
-	x = rest.put(0, 0, st, text)
+	x = rest.put(0, 0, l.st, cutLeft(l.text, h.x))
 	if s := h.outcome(r.Result); s != "" {
 		rest.put(x+1, 0, outcomeStyle(r), s)
 	}

@@ -35,7 +35,7 @@ func TestAFollowedController(t *testing.T) {
 	for _, size := range sizes {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
-		holds(t, "the graphs", newScreen(f, size.w, size.h).text(), "last ~ "+topic+"-0@1", "~ is inferred")
+		holds(t, "the graphs", newScreen(f, size.w, size.h).typed("0").text(), "last ~ "+topic+"-0@1", "~ is inferred")
 		holds(t, "the deletion", newScreen(f, size.w, size.h).typed("5").text(), "waiting ~ ", "DeletionSuccessful 6")
 		f.Following.Diverged = 2
 		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 not as expected")

@@ -1,116 +1,137 @@
 package ui
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
+	"kstate/internal/query"
 	"kstate/model"
 )
 
 // partitionList is the view of partitions. Left and right also select a replica of the
-// partition: replica is its place in the assignment plus one.
+// partition.
 type partitionList struct {
-	list[model.TopicPartition]
-	filter
-	replica int
+	finder[model.TopicPartition, query.Partition]
+	replica *model.Replica // counts only while the cursor is on its partition
 }
 
-func (l *partitionList) source(v *model.View) partitionSource { return partitionSource{v, &l.filter} }
+const replicasColumn = 6
+
+var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
+	noun: "partition",
+	fields: slices.Concat(query.Partitions, query.Fields[query.Partition]{
+		{Name: "serves", About: "yes if it is online; only on the screen", Text: serves},
+		{Name: "notes", About: "the last column; only on the screen", Text: partitionNotes}}),
+	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
+		{"LEADER", "leader", func(p query.Partition) string { return numberIf(p.Leadership != nil, p.Leader()) }},
+		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
+	source: func(f *model.Frame) source[model.TopicPartition] { return partitionSource{clusterOf(f)} },
+	row: func(f *model.Frame, tp model.TopicPartition) query.Partition {
+		return query.Partition{Partition: f.View.Partition(tp), Name: tp, Deleting: f.View.IsQueued(tp.Topic)}
+	},
+	all: allPartitions,
+	bad: func(p query.Partition) bool { return partitionStyle(p) != plain },
+}
+
+func allPartitions(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
+	return func(yield func(model.TopicPartition, query.Partition) bool) {
+		for t := range clusterOf(f).Topics() {
+			deleting := f.View.IsQueued(t.Name)
+			for n, p := range t.Partitions() {
+				if tp := model.TP(t.Name, n); !yield(tp, query.Partition{Partition: p, Name: tp, Deleting: deleting}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func serves(p query.Partition) string {
+	if p.State == model.NoPartitionState || p.Deleting && p.IsOnline() { // znodes don't show whether it was stopped
+		return "?"
+	}
+	return model.YesNo(p.IsOnline())
+}
+
+func leaderEpoch(p query.Partition) string {
+	if p.Leadership == nil {
+		return "-"
+	}
+	return itoa(p.Leadership.LeaderEpoch)
+}
+
+func partitionStyle(p query.Partition) style {
+	switch {
+	case p.Deleting:
+	case p.IsOffline():
+		return bad
+	case p.IsUnderReplicated():
+		return warn
+	}
+	return plain
+}
 
 func (l *partitionList) keys() []binding {
 	return []binding{
 		{Binding: bind("replica", "left", "h"), does: "select the previous replica, or the whole partition", disabled: noRow, run: chooseReplica(-1)},
-		{Binding: bind("replica", "right", "l"), does: "select the next replica of the partition", footer: viewing, disabled: noRow, run: chooseReplica(+1)},
+		{Binding: bind("replica", "right", "l"), does: "select the next replica", footer: viewing, disabled: noRow, run: chooseReplica(+1)},
 	}
 }
 
 func chooseReplica(by int) func(*dashboard) tea.Cmd {
 	return func(d *dashboard) tea.Cmd {
 		l := &d.partitions
-		n := len(clusterOf(d.frame).Assignment(l.cursor).Replicas)
-		l.replica = min(max(l.replica+by, 0), n)
+		p, _ := l.current(d.frame)
+		at := min(l.replicaOf(p)+by, len(p.Assignment.Replicas)-1)
+		if l.replica = nil; at >= 0 {
+			l.replica = &model.Replica{TopicPartition: p.Name, Broker: p.Assignment.Replicas[at]}
+		}
 		return nil
 	}
 }
 
-func (l *partitionList) move(f *model.Frame, m movement) {
-	l.replica = 0
-	l.list.move(l.source(clusterOf(f)), m)
+// replicaOf is the place of the selected replica in a partition's assignment, or -1.
+func (l *partitionList) replicaOf(p query.Partition) int {
+	if l.replica == nil || l.replica.TopicPartition != p.Name || p.Name != l.cursor {
+		return -1
+	}
+	return slices.Index(p.Assignment.Replicas, l.replica.Broker)
 }
 
-func (l *partitionList) setFilter(f *model.Frame, text string) {
-	l.replica = 0
-	l.filter.setFilter(f, text)
+func (l *partitionList) move(f *model.Frame, m movement) {
+	l.replica = nil
+	l.finder.move(f, m)
 }
 
 func (l *partitionList) chosen(f *model.Frame) model.Subject {
-	v := clusterOf(f)
-	if !l.settle(l.source(v)) {
-		return model.Subject{}
-	}
-	s := model.Subject{Kind: model.PartitionSubject, Topic: l.cursor.Topic, Partition: l.cursor.Partition}
-	if b, ok := l.chosenReplica(v.Partition(l.cursor)); ok {
-		s.Kind, s.Broker = model.ReplicaSubject, b
+	p, ok := l.current(f)
+	s := partitionSubject(p, ok)
+	if ok && l.replicaOf(p) >= 0 {
+		s.Kind, s.Broker = model.ReplicaSubject, l.replica.Broker
 	}
 	return s
 }
 
-// chosenReplica is the broker of the selected replica, if one is selected.
-func (l *partitionList) chosenReplica(p *model.Partition) (int32, bool) {
-	if p == nil || p.Assignment == nil || l.replica == 0 || l.replica > len(p.Assignment.Replicas) {
-		return 0, false
+func partitionSubject(p query.Partition, ok bool) model.Subject {
+	if !ok {
+		return model.Subject{}
 	}
-	return p.Assignment.Replicas[l.replica-1], true
+	return model.Subject{Kind: model.PartitionSubject, Topic: p.Name.Topic, Partition: p.Name.Partition}
 }
-
-const replicasColumn = 5
-
-var partitionTable = table{{title: "PARTITION", weight: 2}, {title: "STATE", width: 11}, {title: "LEADER", width: 6, right: true},
-	{title: "EPOCH", width: 5, right: true}, {title: "ISR", width: 9}, replicasColumn: {title: "REPLICAS", width: 9}, {title: "NOTES", weight: 1}}
 
 func (l *partitionList) draw(a area, f *model.Frame, focused bool) {
-	v := clusterOf(f)
-	l.advance(v, filterOnFrame)
-	a = a.title("Partitions", focused, listInfo(v.PartitionCount(), "partition", l.text, l.searching()))
-	a = partitionTable.header(a)
-	l.drawRows(a, l.source(v), focused, func(y int, tp model.TopicPartition) { drawPartition(a, y, v.Partition(tp), tp) })
-	noRows(a, len(l.visible), l.text, l.searching(), "no partitions")
-	if b, ok := l.chosenReplica(v.Partition(l.cursor)); ok && focused {
-		partitionTable.place(a.w, func(i, x, w int) {
-			if i == replicasColumn {
-				cell := a.sub(x, slices.Index(l.visible, l.cursor), w, 1)
-				cell.clear()
-				cell.put(0, 0, strong, "replica "+itoa(b))
-			}
-		})
-	}
+	l.drawGrid(a, f, focused, "Partitions", clusterOf(f).PartitionCount(), func(p query.Partition, cells []string) style {
+		if l.replicaOf(p) >= 0 {
+			cells[replicasColumn] = "replica " + itoa(l.replica.Broker)
+		}
+		return partitionStyle(p)
+	})
 }
 
-func drawPartition(a area, y int, p *model.Partition, tp model.TopicPartition) {
-	leader, epoch, isr := "-", "-", "-"
-	if r := p.Leadership; r != nil {
-		leader, epoch, isr = itoa(r.Leader), itoa(r.LeaderEpoch), model.JoinIDs(r.ISR)
-	}
-	st := plain
-	if p.State == model.OfflinePartition || p.Unreadable != "" {
-		st = bad
-	}
-	partitionTable.row(a, y, st, tp.String(), shortState(p), leader, epoch, isr, model.JoinIDs(p.Assignment.Replicas), partitionNotes(p))
-}
-
-func shortState(p *model.Partition) string {
-	if p.Unreadable != "" {
-		return "unreadable"
-	}
-	if p.State == model.NoPartitionState {
-		return "unknown"
-	}
-	return strings.TrimSuffix(p.State.String(), "Partition")
-}
-
-func partitionNotes(p *model.Partition) string {
+func partitionNotes(p query.Partition) string {
 	var notes []string
 	if p.Reassigning {
 		notes = append(notes, "reassigning")
@@ -123,53 +144,36 @@ func partitionNotes(p *model.Partition) string {
 	if p.Unreadable != "" {
 		notes = append(notes, p.Unreadable)
 	}
+	switch {
+	case p.Deleting:
+		notes = append(notes, "being deleted")
+	case p.IsUnderReplicated():
+		notes = append(notes, "under-replicated")
+	case p.IsNotPreferred():
+		notes = append(notes, "not preferred")
+	}
 	return strings.Join(notes, ", ")
 }
 
-// partitionSource is the partitions that match the filter.
-type partitionSource struct {
-	v *model.View
-	f *filter
-}
+// partitionSource is all partitions.
+type partitionSource struct{ v *model.View }
 
 func (s partitionSource) topics() topicSource { return topicSource(s) }
 
 func (s partitionSource) compare(a, b model.TopicPartition) int { return a.Compare(b) }
 
 func (s partitionSource) has(k model.TopicPartition) bool {
-	if !s.topics().has(k.Topic) {
-		return false
-	}
-	if only := s.only(k.Topic); only != allPartitions && only != k.Partition {
-		return false
-	}
 	p := s.v.Partition(k)
-	return p != nil && p.Assignment != nil
-}
-
-func (s partitionSource) only(topic string) int32 {
-	if s.f.on() {
-		if i, ok := s.f.find(topic); ok {
-			return s.f.hits[i].only
-		}
-	}
-	return allPartitions
+	return p != nil && p.Assignment != nil && s.v.KnowsTopic(k.Topic)
 }
 
 // within is the partition after or before number n in a topic.
 func (s partitionSource) within(topic string, n int32, forth bool) (model.TopicPartition, bool) {
-	t := s.v.Topic(topic)
-	var p *model.Partition
-	if only := s.only(topic); only != allPartitions {
-		if p = t.Partition(only); forth == (n >= only) || n == only || p != nil && p.Assignment == nil {
-			p = nil
-		}
-		n = only
-	} else if forth {
-		n, p = t.PartitionAfter(n)
-	} else {
-		n, p = t.PartitionBefore(n)
+	next := s.v.Topic(topic).PartitionBefore
+	if forth {
+		next = s.v.Topic(topic).PartitionAfter
 	}
+	n, p := next(n)
 	return model.TP(topic, n), p != nil
 }
 

@@ -1,18 +1,80 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 
+	"kstate/internal/query"
 	"kstate/model"
 )
 
 // requests is the view of what goes to the brokers: the queue of each, and the request
 // batch that the controller is filling.
-type requests struct{ scroll }
+type requests struct{ finder[int, requestRow] }
+
+// requestRow is the queue of a broker, an entry of the batch, or else a heading.
+type requestRow struct {
+	channel *model.Channel
+	entry   *model.BatchEntry
+	heading span
+	bad     bool
+}
+
+func (r requestRow) broker() int {
+	switch {
+	case r.channel != nil:
+		return int(r.channel.Broker)
+	case r.entry != nil:
+		return int(r.entry.Broker)
+	}
+	return -1
+}
+
+func (r requestRow) text() string {
+	switch {
+	case r.channel != nil:
+		return "broker " + itoa(r.channel.Broker) + " " + r.channel.Head
+	case r.entry != nil:
+		return r.entry.Kind.String() + " " + r.entry.Text
+	}
+	return r.heading.text
+}
+
+var requestRows = &rowKind[int, requestRow]{
+	noun: "broker",
+	fields: query.Fields[requestRow]{
+		{Name: "text", About: "the request", Text: requestRow.text},
+		{Name: "bad", About: "the broker is not connected, or does not answer", Flag: func(r requestRow) bool { return r.bad }},
+		{Name: "broker", About: "who gets it; -1 for all", Number: requestRow.broker},
+		{Name: "queued", About: "how many requests wait", Number: func(r requestRow) int { return cmp.Or(r.channel, &model.Channel{}).Depth }},
+		{Name: "sent", About: "how many there have been", Number: func(r requestRow) int { return int(cmp.Or(r.channel, &model.Channel{}).Sent) }},
+	},
+	source: func(f *model.Frame) source[int] {
+		return numbers{0, len(f.Channels) + 1 + len(cmp.Or(f.Open, &model.OpenRequests{}).Entries)}
+	},
+	row:     requestAt,
+	bad:     func(r requestRow) bool { return r.bad },
+	heading: func(r requestRow) bool { return r.heading.text != "" },
+}
+
+func requestAt(f *model.Frame, i int) requestRow {
+	switch n := len(f.Channels); {
+	case i < n:
+		c := &f.Channels[i]
+		return requestRow{channel: c, bad: !c.Connected || c.Silent(f.Now) > 0}
+	case i > n:
+		return requestRow{entry: &f.Open.Entries[i-n-1]}
+	case f.Open == nil:
+		return requestRow{heading: span{faint, "no open request batch"}}
+	}
+	text := fmt.Sprintf("request batch of %s: %d entries", f.Open.Machine, f.Open.Total)
+	if n := len(f.Open.Entries); n < f.Open.Total {
+		text += ", the first " + itoa(n)
+	}
+	return requestRow{heading: span{strong, text}}
+}
 
 func (r *requests) keys() []binding { return nil }
-
-func (r *requests) move(_ *model.Frame, m movement) { r.scroll.move(m) }
 
 func (r *requests) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
@@ -20,40 +82,22 @@ var channelTable = table{{title: "BROKER", width: 6, right: true}, {title: "LINK
 	{title: "AGE", width: 6, right: true}, {title: "SENT", width: 7, right: true}, {title: "FIRST IN QUEUE", weight: 1}}
 
 func (r *requests) draw(a area, f *model.Frame, focused bool) {
-	a = a.title("Requests", focused, requestInfo(f))
-	rows := []func(area){func(a area) { channelTable.header(a) }}
-	for i := range f.Channels {
-		rows = append(rows, func(a area) { drawChannel(a, &f.Channels[i], f.Now) })
-	}
-	rows = append(append(rows, func(area) {}), batchRows(f.Open)...)
-	r.fit(len(rows), a.h)
-	for y := range min(a.h, len(rows)) {
-		rows[r.y+y](a.sub(0, y, a.w, 1))
-	}
-}
-
-func requestInfo(f *model.Frame) string {
+	s, f := r.shown(f)
 	queued := 0
 	for i := range f.Channels {
 		queued += f.Channels[i].Depth
 	}
-	return itoa(queued) + " queued to " + itoa(len(f.Channels)) + " brokers"
-}
-
-// batchRows draws the open request batch, an entry in each row.
-func batchRows(open *model.OpenRequests) []func(area) {
-	text := func(x int, st style, text string) func(area) { return func(a area) { a.put(x, 0, st, text) } }
-	if open == nil {
-		return []func(area){text(0, faint, "no open request batch")}
-	}
-	rows := []func(area){text(0, strong, fmt.Sprintf("request batch of %s: %d entries", open.Machine, open.Total))}
-	for i := range open.Entries {
-		rows = append(rows, func(a area) { drawBatchEntry(a, &open.Entries[i]) })
-	}
-	if more := open.Total - len(open.Entries); more > 0 {
-		rows = append(rows, text(1, faint, fmt.Sprintf("and %d more", more)))
-	}
-	return rows
+	a = channelTable.header(a.title("Requests", focused, itoa(queued)+" queued to "+r.info(len(f.Channels))))
+	r.drawRows(a, s, focused, func(y, i int) {
+		switch row, a := requestAt(f, i), a.sub(0, y, a.w, 1); {
+		case row.channel != nil:
+			drawChannel(a, row.channel, f.Now)
+		case row.entry != nil:
+			drawBatchEntry(a, row.entry)
+		default:
+			a.putLine(0, line{row.heading}, 0)
+		}
+	})
 }
 
 func drawBatchEntry(a area, e *model.BatchEntry) {

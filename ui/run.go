@@ -23,8 +23,12 @@ type Options struct {
 	Frames <-chan model.Frame
 	Do     func(model.Command)
 
-	NoColor bool           // also set by NO_COLOR in the environment
-	Zone    *time.Location // for the times on the screen; nil: local time
+	NoColor    bool           // also set by NO_COLOR in the environment
+	Palette    string         // one of Palettes; empty for the first
+	Background string         // dark or light; if empty, the terminal is asked
+	ASCII      bool           // draw with nothing else
+	NoMouse    bool           // leave the mouse to the terminal
+	Zone       *time.Location // for the times on the screen; nil: local time
 
 	// In and Out are for tests. Without them kstate uses its own terminal. Width and
 	// Height are the size of Out.
@@ -104,13 +108,23 @@ type program struct {
 	done     <-chan struct{} // closed at the end
 	frames   <-chan model.Frame
 	captured <-chan string
+	found    chan struct{} // a search has ended
+	options  Options
 
 	drawn   time.Time // when the screen was last drawn
 	waiting bool      // it is drawn at the next redrawMsg
 }
 
 func newProgram(ctx context.Context, o Options, captured <-chan string) *program {
-	return &program{dashboard: newDashboard(o.Do, o.Zone), done: ctx.Done(), frames: o.Frames, captured: captured}
+	p := &program{done: ctx.Done(), frames: o.Frames, captured: captured, found: make(chan struct{}, 1), options: o}
+	p.dashboard = newDashboard(o.Do, o.Zone, func() {
+		select {
+		case p.found <- struct{}{}:
+		default:
+		}
+	})
+	p.mouse, p.canvas.ascii, p.canvas.theme = !o.NoMouse, o.ASCII, newTheme(o.Palette, o.Background == "light")
+	return p
 }
 
 // Our own messages to Bubble Tea.
@@ -118,6 +132,7 @@ type (
 	frameMsg     model.Frame
 	framesEndMsg struct{}
 	strayLineMsg string
+	foundMsg     struct{}
 	redrawMsg    struct{}
 )
 
@@ -126,7 +141,12 @@ type (
 const keyPause = time.Second / 30
 
 // Init waits for the first frame and for other output.
-func (p *program) Init() tea.Cmd { return tea.Batch(p.nextFrame, p.nextStray) }
+func (p *program) Init() tea.Cmd {
+	if p.options.Background != "" || p.options.NoColor || p.options.ASCII {
+		return tea.Batch(p.nextFrame, p.nextStray)
+	}
+	return tea.Batch(p.nextFrame, p.nextStray, tea.RequestBackgroundColor)
+}
 
 func (p *program) nextFrame() tea.Msg {
 	select {
@@ -135,6 +155,8 @@ func (p *program) nextFrame() tea.Msg {
 			return frameMsg(f)
 		}
 		return framesEndMsg{}
+	case <-p.found:
+		return foundMsg{}
 	case <-p.done:
 		return nil
 	}
@@ -156,6 +178,20 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 		f := model.Frame(m)
 		p.setFrame(&f)
 		return p, p.nextFrame
+	case foundMsg:
+		p.setFrame(new(*p.frame)) // lists take their results with a new frame
+		return p, p.nextFrame
+	case tea.BackgroundColorMsg:
+		p.canvas.theme, p.dirty = newTheme(p.options.Palette, !m.IsDark()), true
+	case tea.MouseClickMsg:
+		if m.Button == tea.MouseLeft {
+			return p, p.click(m.X, m.Y)
+		}
+	case tea.MouseWheelMsg:
+		if m.Button == tea.MouseWheelUp || m.Button == tea.MouseWheelDown {
+			p.wheel(m.X, m.Y, m.Button == tea.MouseWheelUp)
+			return p, p.postpone()
+		}
 	case framesEndMsg:
 		return p, tea.Quit
 	case strayLineMsg:
@@ -190,6 +226,9 @@ func (p *program) View() tea.View {
 	}
 	v := tea.NewView(p.content)
 	v.AltScreen = true
+	if p.mouse {
+		v.MouseMode = tea.MouseModeCellMotion
+	}
 	v.WindowTitle = p.windowTitle()
 	return v
 }

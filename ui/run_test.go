@@ -129,16 +129,19 @@ func (r *running) end() error {
 func TestRunDrawsAndGivesCommands(t *testing.T) {
 	r := start(t, context.Background())
 	r.send(paused())
-	r.drawn("│DeletionSuccessful│", "│NonExistentPartition├──►NewPartition")
+	r.drawn("Needs attention", "NonExistent")
 	r.press("t")
 	if c := r.command(); c != (model.StepBy{Grain: model.TransitionGrain, Position: 4711}) {
 		t.Errorf("t gives %#v", c)
 	}
+	r.press("\x1b[200~K1\r\x1b[201~") // a paste
+	r.press("\x1b[<0;9;2M")           // a click on the second tab
+	r.drawn("LEADERLESS")
 	r.press("Dclicks\r")
 	if c := r.command(); c != (model.DeleteTopic{Topic: "clicks"}) {
 		t.Errorf("D gives %#v", c)
 	}
-	r.press("q")
+	r.press("qy")
 	if err := r.end(); err != nil {
 		t.Errorf("q ends with %v", err)
 	}

@@ -78,6 +78,20 @@ func TestScreens(t *testing.T) {
 	}
 }
 
+// Every view of a real controller's trouble, from the least size to a very large one.
+func TestEverySize(t *testing.T) {
+	f := troubleFrame()
+	for _, size := range [][2]int{{60, 16}, {80, 24}, {100, 30}, {160, 50}, {240, 70}} {
+		var b strings.Builder
+		for _, v := range viewNames() {
+			s := newScreen(f, size[0], size[1])
+			s.inspector.choose(ordersOne)
+			fmt.Fprintf(&b, "%s\n%s\n", v, s.at(v).text())
+		}
+		golden(t, fmt.Sprintf("screens/trouble_%dx%d", size[0], size[1]), b.String())
+	}
+}
+
 // Every dialog, at the smallest size and at larger ones.
 func TestDialogs(t *testing.T) {
 	for _, size := range []struct{ w, h int }{{60, 16}, {80, 24}, {160, 50}} {
@@ -85,6 +99,9 @@ func TestDialogs(t *testing.T) {
 		for _, key := range []string{"E", "C", "A", "D", "R", "K", "S", "T", "X", "?"} {
 			s := newScreen(offlineFrame(), size.w, size.h).typed("3", "down", "down", "right", key)
 			fmt.Fprintf(&b, "%s\n%s\n", key, s.text())
+		}
+		for _, key := range []string{"f", ":", "y", "o", "s"} {
+			fmt.Fprintf(&b, "%s\n%s\n", key, newScreen(troubleFrame(), size.w, size.h).typed("3", key).text())
 		}
 		s := newScreen(offlineFrame(), size.w, size.h).typed("3", "E", "enter")
 		fmt.Fprintf(&b, "E enter\n%s\n", s.text())
@@ -169,7 +186,7 @@ func checkOutside(t *testing.T, what, content string, w, h int) {
 // Escape sequences in names do not reach the terminal.
 func TestForeignSequencesStayOut(t *testing.T) {
 	known := map[string]bool{resetSequence: true}
-	for _, s := range sequences {
+	for _, s := range newTheme("", false) {
 		known[s] = true
 	}
 	for _, v := range viewNames() {
@@ -302,43 +319,6 @@ func TestDeletionOffIsInTheStatusLine(t *testing.T) {
 			row, _, _ := strings.Cut(newScreen(f, w, 24).text(), "\n")
 			if strings.Contains(row, " delete off ") != (value == "false") || !strings.Contains(row, "connected") || !strings.Contains(row, "(self) epoch") {
 				t.Errorf("delete.topic.enable=%s, width %d: %q", value, w, row)
-			}
-		}
-	}
-}
-
-// No order of keys, sizes and frames causes a panic or draws outside of the terminal.
-func TestAnyKeysInAnyOrder(t *testing.T) {
-	r := rand.New(rand.NewPCG(5, 6))
-	frames := []*model.Frame{labFrame(), emptyFrame(), deletionFrame(), offlineFrame(), oddFrame(), loadingFrame(), disconnectedFrame(), inspectedFrame(), recordsFrame()}
-	var keys []string
-	for _, b := range newDashboard(nil, nil).common {
-		for _, k := range b.Keys() {
-			if k != "q" && k != "ctrl+c" && k != "ctrl+z" {
-				keys = append(keys, k)
-			}
-		}
-	}
-	keys = append(keys, "enter", "enter", "esc", "backspace", "y", "n", "'1", "'orders", "'字\u202e")
-	for range rounds(100) {
-		s := newScreen(nil, 80, 24)
-		var pressed []string
-		for range 40 {
-			switch r.IntN(12) {
-			case 0:
-				s.resize(minWidth+r.IntN(120), minHeight+r.IntN(40))
-			case 1:
-				f := *frames[r.IntN(len(frames))]
-				s.setFrame(&f)
-			case 2:
-				s.paste(oddNames[r.IntN(len(oddNames))])
-			default:
-				k := keys[r.IntN(len(keys))]
-				pressed = append(pressed, k)
-				s.typed(k)
-			}
-			if s.draw(); r.IntN(4) == 0 {
-				checkOutside(t, fmt.Sprintf("view %s keys %v", s.viewName(s.view), pressed), s.draw(), s.w, s.h)
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 // To the right, the log and the inspector stop at the end of their longest line, and one step
 // to the left goes back at once.
 func TestSidewaysStopsAtTheEnd(t *testing.T) {
-	for name, keys := range map[string][]string{"the log": {"7"}, "the inspector": {"2", "enter"}, "the controller": {"8"}} {
+	for name, keys := range map[string][]string{"the log": {"v"}, "the inspector": {"2", "enter"}, "the controller": {"8"}} {
 		s := newScreen(deletionFrame(), 80, 24).typed(keys...)
 		before := s.text()
 		for range 100 {

@@ -39,7 +39,7 @@ func (d *dashboard) drawStepRow(a area) {
 		if f.Run == model.Paused {
 			x = a.put(x, 0, faint, "next: ")
 		}
-		x = a.put(x, 0, stepStyle(f.At), f.At.String())
+		x = a.put(x, 0, stepStyle(f.At), stepIn(f.At, a.w-x))
 	case f.QueueLen > 0:
 		x = a.put(x, 0, faint, fmt.Sprintf("between events, %d queued", f.QueueLen))
 	case f.Run == model.Paused && !onStandby(f):
@@ -57,6 +57,24 @@ func (d *dashboard) drawStepRow(a area) {
 	if w := width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.w {
 		a.put(a.w-w, 0, warn, f.StopReason)
 	}
+}
+
+// stepIn says a step in w columns. A transition loses its reason first, then words, then the middle of
+// its name, but never its states.
+func stepIn(s model.Step, w int) string {
+	text := s.String()
+	switch s.(type) {
+	case *model.MovePartition, *model.MoveReplica, *model.RefusePartition, *model.RefuseReplica:
+	default:
+		return shortMiddle(text, max(w, 1))
+	}
+	name, what, why := stepParts(s)
+	for _, text := range []string{text, strings.TrimSuffix(text, " ("+why+")")} {
+		if width(text) <= w {
+			return text
+		}
+	}
+	return shortMiddle(name, max(w-width(what)-1, leastShare)) + " " + what
 }
 
 // followingText says whether the cluster's own controller can be followed.

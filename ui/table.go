@@ -7,6 +7,7 @@ type column struct {
 	width  int
 	right  bool
 	weight int
+	gap    int // cells behind it, besides the usual one
 }
 
 // table draws rows of text under titles.
@@ -29,7 +30,7 @@ func (t table) place(w int, put func(i, x, w int)) {
 			rest, weights = rest-cw, weights-c.weight
 		}
 		put(i, x, cw)
-		x += cw + 1
+		x += cw + 1 + c.gap
 	}
 }
 
@@ -43,6 +44,9 @@ func (t table) header(a area) area {
 func (t table) row(a area, y int, st style, values ...string) {
 	t.place(a.w, func(i, x, w int) {
 		if i < len(values) {
+			if i == 0 { // a name: its end has the number of the partition
+				values[0] = shortMiddle(values[0], w)
+			}
 			t.put(a, i, x, y, w, st, values[i])
 		}
 	})
@@ -59,14 +63,14 @@ func (t table) put(a area, i, x, y, w int, st style, s string) {
 
 // title draws the title of a view and returns the area below.
 func (a area) title(name string, focused bool, info string) area {
-	st := faint
+	st := plain
 	if focused {
 		st = heading
 	}
 	a.fill(0, 0, a.w, border, "─")
 	x := a.put(1, 0, st, " "+name+" ")
 	if info != "" {
-		a.sub(x+1, 0, a.w-x-2, 1).put(0, 0, plain, " "+info+" ")
+		a.sub(x+1, 0, a.w-x-2, 1).put(0, 0, faint, " "+info+" ")
 	}
 	return a.below(1)
 }

@@ -5,57 +5,83 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kstate/internal/query"
 	"kstate/model"
 )
 
 // topicList is the view of topics.
-type topicList struct {
-	list[string]
-	filter
+type topicList struct{ finder[string, topicRow] }
+
+type topicRow struct {
+	*model.Topic
+	view *model.View
 }
 
-func (l *topicList) source(v *model.View) topicSource { return topicSource{v, &l.filter} }
+// any tells whether something is true of one of the topic's partitions.
+func (t topicRow) any(is func(*model.Partition) bool) bool {
+	for _, p := range t.Partitions() {
+		if is(p) {
+			return true
+		}
+	}
+	return false
+}
+
+func (t topicRow) deleting() bool { return t.view.IsQueued(t.Name) }
+func (t topicRow) offline() bool  { return !t.deleting() && t.any((*model.Partition).IsOffline) }
+func (t topicRow) underReplicated() bool {
+	return !t.deleting() && t.any((*model.Partition).IsUnderReplicated)
+}
+
+var topicRows = &rowKind[string, topicRow]{
+	noun: "topic",
+	fields: query.Fields[topicRow]{
+		{Name: "topic", About: "its name", Text: func(t topicRow) string { return t.Name }},
+		{Name: "offline", About: "one of its partitions is", Flag: topicRow.offline},
+		{Name: "under-replicated", About: "one of its partitions is", Flag: topicRow.underReplicated},
+		{Name: "reassigning", About: "one of its partitions is being moved", Flag: func(t topicRow) bool { return t.Reassigning > 0 }},
+		{Name: "deleting", About: "it is being deleted", Flag: topicRow.deleting},
+		{Name: "partitions", About: "how many it has", Number: topicRow.PartitionCount},
+		{Name: "leaderless", About: "how many are in OfflinePartition", Number: func(t topicRow) int { return t.PartitionCounts[model.OfflinePartition] }},
+		{Name: "replicas", About: "how many it has", Number: func(t topicRow) int { return replicaCount(t.Topic) }},
+		{Name: "down", About: "how many are in OfflineReplica", Number: func(t topicRow) int { return t.ReplicaCounts[model.OfflineReplica] }},
+		{Name: "notes", About: "the last column", Text: func(t topicRow) string { return topicNotes(t.view, t.Topic) }},
+		{Name: "broker", About: "a broker with one of its replicas", One: true, Brokers: func(t topicRow) (ids []int32) {
+			for _, p := range t.Partitions() {
+				ids = append(ids, p.Assignment.Replicas...)
+			}
+			return ids
+		}},
+	},
+	columns: []gridColumn[topicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
+		{"REPLICAS", "replicas", nil}, {"DOWN", "down", nil}, {"NOTES", "notes", nil}},
+	source: func(f *model.Frame) source[string] { return topicSource{clusterOf(f)} },
+	row:    func(f *model.Frame, name string) topicRow { return topicRow{f.View.Topic(name), f.View} },
+	bad: func(t topicRow) bool {
+		return t.Unreadable != "" || t.view.TopicsIneligibleForDeletion.Has(t.Name) || t.offline() || t.underReplicated()
+	},
+}
 
 func (l *topicList) keys() []binding {
-	return []binding{{Binding: bind("parts", "right", "l"), does: "show the partitions of the selected topic", footer: viewing, disabled: noRow, run: showPartitions}}
+	return []binding{{Binding: bind("parts", "right", "l"), does: "show the topic's partitions", footer: viewing, disabled: noRow, run: showPartitions}}
 }
 
-func (l *topicList) move(f *model.Frame, m movement) { l.list.move(l.source(clusterOf(f)), m) }
-
 func (l *topicList) chosen(f *model.Frame) model.Subject {
-	if !l.settle(l.source(clusterOf(f))) {
-		return model.Subject{}
+	if t, ok := l.current(f); ok {
+		return model.Subject{Kind: model.TopicSubject, Topic: t.Name}
 	}
-	return model.Subject{Kind: model.TopicSubject, Topic: l.cursor}
+	return model.Subject{}
 }
 
 // showPartitions goes from a topic to its partitions.
 func showPartitions(d *dashboard) tea.Cmd {
-	v, topic := clusterOf(d.frame), d.topics.cursor
-	d.partitions.setFilter(d.frame, "")
-	d.show(&d.partitions)
-	if n, p := v.Topic(topic).PartitionAfter(-1); p != nil {
-		tp := model.TP(topic, n)
-		d.partitions.choose(tp)
-		d.partitions.top = tp
-	}
-	return nil
+	t, _ := d.topics.current(d.frame)
+	n, _ := t.PartitionAfter(-1)
+	return d.reveal(model.Subject{Kind: model.PartitionSubject, Topic: t.Name, Partition: n})
 }
 
-var topicTable = table{{title: "TOPIC", weight: 1}, {title: "PARTS", width: 6, right: true}, {title: "OFFL", width: 5, right: true},
-	{title: "REPL", width: 6, right: true}, {title: "OFFL", width: 5, right: true}, {title: "NOTES", weight: 1}}
-
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {
-	v := clusterOf(f)
-	l.advance(v, filterOnFrame)
-	a = a.title("Topics", focused, listInfo(v.TopicCount, "topic", l.text, l.searching()))
-	a = topicTable.header(a)
-	l.drawRows(a, l.source(v), focused, func(y int, name string) {
-		t := v.Topic(name)
-		topicTable.row(a, y, topicStyle(t), name, itoa(t.PartitionCount()), itoa(t.PartitionCounts[model.OfflinePartition]),
-			itoa(replicaCount(t)), itoa(t.ReplicaCounts[model.OfflineReplica]), topicNotes(v, t))
-	})
-	noRows(a, len(l.visible), l.text, l.searching(), "no topics")
+	l.drawGrid(a, f, focused, "Topics", clusterOf(f).TopicCount, func(t topicRow, _ []string) style { return topicStyle(t.Topic) })
 }
 
 func replicaCount(t *model.Topic) int {
@@ -90,64 +116,15 @@ func topicNotes(v *model.View, t *model.Topic) string {
 	return strings.Join(notes, ", ")
 }
 
-// topicSource is the topics that match the filter.
-type topicSource struct {
-	v *model.View
-	f *filter
-}
+// topicSource is all topics.
+type topicSource struct{ v *model.View }
 
-func (s topicSource) compare(a, b string) int { return strings.Compare(a, b) }
-
-func (s topicSource) has(k string) bool {
-	if s.f.on() {
-		if _, ok := s.f.find(k); !ok {
-			return false
-		}
-	}
-	return s.v.KnowsTopic(k)
-}
-
-func (s topicSource) first() (string, bool) { return s.after("") }
-
-func (s topicSource) after(k string) (string, bool) {
-	if !s.f.on() {
-		return nameOf(s.v.TopicAfter(k))
-	}
-	i, ok := s.f.find(k)
-	if ok {
-		i++
-	}
-	for ; i < len(s.f.hits); i++ {
-		if s.v.KnowsTopic(s.f.hits[i].topic) {
-			return s.f.hits[i].topic, true
-		}
-	}
-	return "", false
-}
-
-func (s topicSource) last() (string, bool) {
-	if !s.f.on() {
-		return nameOf(s.v.LastTopic())
-	}
-	return s.backFrom(len(s.f.hits))
-}
-
-func (s topicSource) before(k string) (string, bool) {
-	if !s.f.on() {
-		return nameOf(s.v.TopicBefore(k))
-	}
-	i, _ := s.f.find(k)
-	return s.backFrom(i)
-}
-
-func (s topicSource) backFrom(i int) (string, bool) {
-	for i--; i >= 0; i-- {
-		if s.v.KnowsTopic(s.f.hits[i].topic) {
-			return s.f.hits[i].topic, true
-		}
-	}
-	return "", false
-}
+func (s topicSource) compare(a, b string) int        { return strings.Compare(a, b) }
+func (s topicSource) has(k string) bool              { return s.v.KnowsTopic(k) }
+func (s topicSource) first() (string, bool)          { return s.after("") }
+func (s topicSource) last() (string, bool)           { return nameOf(s.v.LastTopic()) }
+func (s topicSource) after(k string) (string, bool)  { return nameOf(s.v.TopicAfter(k)) }
+func (s topicSource) before(k string) (string, bool) { return nameOf(s.v.TopicBefore(k)) }
 
 func nameOf(t *model.Topic) (string, bool) {
 	if t == nil {

@@ -10,6 +10,9 @@ import (
 // about the cluster, and an empty list would look like an empty cluster.
 func onStandby(f *model.Frame) bool { return f.Mode == model.ControlMode && !f.Controller.Self }
 
+// isStale tells that the findings may be old, because they come over a connection that is lost.
+func isStale(f *model.Frame) bool { return f.Mode != model.LabMode && !f.Connection.Connected }
+
 func standbyText(f *model.Frame) string {
 	who := "There is no controller"
 	if f.Controller.ID >= 0 {
@@ -21,7 +24,7 @@ func standbyText(f *model.Frame) string {
 // unknown says why a view can't show what there is. It is empty if the view can.
 func (d *dashboard) unknown(v view) string {
 	switch v {
-	case &d.graphs, &d.log, &d.inspector:
+	case &d.home, &d.episodes, &d.graphs, &d.log, &d.inspector:
 		return ""
 	case &d.requests:
 		if d.frame.Mode.Beside() {

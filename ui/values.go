@@ -84,3 +84,11 @@ func duration(ms int64) string {
 }
 
 func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
+
+// numberIf is a number, or a dash if there is none.
+func numberIf[N int32 | int64](known bool, n N) string {
+	if !known {
+		return "-"
+	}
+	return itoa(n)
+}

@@ -1,6 +1,10 @@
 package ui
 
-import "kstate/model"
+import (
+	"slices"
+
+	"kstate/model"
+)
 
 // view is something that the screen can show: a list, a picture, a log. To add one, write
 // its type in a file of its own (brokers.go is a good example) and add a row to tabTable.
@@ -16,12 +20,6 @@ type view interface {
 	keys() []binding
 }
 
-// filtered is a view that / can filter.
-type filtered interface {
-	filterText() string
-	setFilter(f *model.Frame, text string)
-}
-
 // tab is a view with its key and its names.
 type tab struct {
 	key, name string
@@ -34,14 +32,16 @@ type tab struct {
 // to reach is a field of the dashboard; others can be created here.
 func tabTable(d *dashboard) []tab {
 	return []tab{
-		{"1", "Graphs", "Graphs", "both state graphs, with counts and the next transition", &d.graphs},
+		{"1", "Home", "Home", "what needs attention, the graphs, and what just happened", &d.home},
 		{"2", "Topics", "Topics", "all topics", &d.topics},
 		{"3", "Partitions", "Parts", "all partitions", &d.partitions},
 		{"4", "Brokers", "Brokers", "all brokers", &d.brokers},
 		{"5", "Deletion", "Delete", "the topics that are being deleted, and what they wait for", &d.deletion},
 		{"6", "Requests", "Reqs", "the requests to each broker, and the open request batch", &d.requests},
-		{"7", "Log", "Log", "the current event, the event queue, and everything that happened", &d.log},
+		{"7", "Log", "Log", "what happened: each cause with its effects", &d.episodes},
 		{"8", "Inspector", "Inspect", "what the controller remembers, the znodes, and what the next step writes", &d.inspector},
+		{"9", "Map", "Map", "the replica map: each partition on each broker", &d.replicas},
+		{"0", "Graphs", "Graphs", "both state graphs, with counts and the next transition", &d.graphs},
 	}
 }
 
@@ -49,20 +49,16 @@ func tabTable(d *dashboard) []tab {
 // short, or cut.
 func (d *dashboard) tabNames(w int) []string {
 	names := make([]string, len(d.tabs))
-	fit := func(name func(t *tab) string) bool {
-		rest := w
-		for i := range d.tabs {
-			names[i] = name(&d.tabs[i])
-			rest -= len(d.tabs[i].key) + len(names[i]) + 1
-		}
-		return rest >= 0
+	over := -1 - w
+	for i, t := range d.tabs {
+		names[i] = t.name
+		over += len(t.key) + len(t.name) + 1
 	}
-	if fit(func(t *tab) string { return t.name }) || fit(func(t *tab) string { return t.short }) {
-		return names
-	}
-	for n := 6; n > 0; n-- {
-		if fit(func(t *tab) string { return t.short[:min(n, len(t.short))] }) {
-			break
+	for most := 7; most > 0; most-- {
+		for i, t := range slices.Backward(d.tabs) {
+			if short := t.short[:min(most, len(t.short))]; over > 0 {
+				over, names[i] = over-len(names[i])+len(short), short
+			}
 		}
 	}
 	return names
@@ -70,38 +66,34 @@ func (d *dashboard) tabNames(w int) []string {
 
 // drawTabs shows the views and their keys.
 func (d *dashboard) drawTabs(a area) {
-	x := 0
+	x, gap := 0, 0
+	if a.w > roomy+len(d.tabs) {
+		gap = 1
+	}
 	for i, name := range d.tabNames(a.w) {
 		t := &d.tabs[i]
 		st := plain
-		if t.view == d.view {
+		if t.view == d.tabbed() {
 			st = current
 		}
-		x = a.put(x, 0, keyName, t.key)
-		x = a.put(x, 0, st, name) + 1
+		end := a.put(a.put(x, 0, keyName, t.key)+gap, 0, st, name)
+		a.sub(x, 0, end-x, 1).onClick(show(t.view))
+		x = end + 1 + gap
 	}
 }
 
-// show goes to a view. On a wide screen the view appears beside the graphs, unless
-// it has its own place there.
-func (d *dashboard) show(v view) {
-	if v == &d.inspector && d.view != v {
-		d.from, d.aside = d.view, d.side
+// tabbed is the view of the current tab. The records belong to the log.
+func (d *dashboard) tabbed() view {
+	if d.view == &d.log {
+		return &d.episodes
 	}
-	d.view = v
-	d.keys = keysIn(v, d.common)
-	if !d.hasPlace(v) {
-		d.side = v
-	}
-	if v == &d.deletion && d.frame != nil {
-		d.deletion.enter(d.frame)
-	}
+	return d.view
 }
 
 // showNext goes by some tabs to the right, and around at the end.
 func (d *dashboard) showNext(by int) {
 	for i := range d.tabs {
-		if d.tabs[i].view == d.view {
+		if d.tabs[i].view == d.tabbed() {
 			d.show(d.tabs[(i+by+len(d.tabs))%len(d.tabs)].view)
 			return
 		}
@@ -110,3 +102,12 @@ func (d *dashboard) showNext(by int) {
 
 // chosen is what the cursor of the focused view is on.
 func (d *dashboard) chosen() model.Subject { return d.view.chosen(d.frame) }
+
+// row is the chosen subject for keys that change something. Home has none: a finding can be about
+// many, and comes under the cursor by itself.
+func (d *dashboard) row() model.Subject {
+	if d.view == &d.home {
+		return model.Subject{}
+	}
+	return d.chosen()
+}

@@ -20,6 +20,7 @@ func TestChangesByKeys(t *testing.T) {
 	d.Up()
 	log := filepath.Join(t.TempDir(), "audit.log")
 	p := openPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log, "--journal", filepath.Join(t.TempDir(), "session.journal"))
+	p.graphs()
 	p.await(patience, "the dashboard", func(text string) bool {
 		return strings.Contains(text, "ADMIN") && strings.Contains(text, "connected") && !strings.Contains(text, "READ-ONLY") && nodeCount(text, "OnlinePartition") == 6
 	})

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/tree"
 	"kstate/model"
 )
 
@@ -182,4 +184,16 @@ func sameAsKafka(t *testing.T, want any, args ...string) {
 	if o := kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.out), &have) != nil || !holds(want, have) {
 		t.Errorf("%v: %s\nwant %v", args, o.out, want)
 	}
+}
+
+func TestDescribeWhere(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "tree.json")
+	f := &tree.File{Config: tree.DefaultConfig(), Znodes: []tree.Znode{{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`)}}}
+	if err := writeFile(name, func(w io.Writer) error { return tree.Write(w, f) }); err != nil {
+		t.Fatal(err)
+	}
+	if o := kstate(t, "topics", "describe", "--tree", name, "--where", "offline broker:3"); !strings.Contains(o.out, "Partition: 1") || strings.Contains(o.out, "Partition: 0") {
+		t.Errorf("%+v", o)
+	}
+	kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").check(t, exitUsage, "", "isr< needs a value")
 }

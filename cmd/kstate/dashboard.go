@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"regexp"
 	"slices"
 	"syscall"
 
@@ -20,7 +21,11 @@ import (
 func dashboardFlags() flags {
 	return slices.Concat(
 		toggle("headless", "run without a terminal"),
-		toggle("no-color", "use no colours; setting NO_COLOR does the same"))
+		toggle("no-color", "use no colours; setting NO_COLOR does the same"),
+		word("colors", "PALETTE", ui.Palettes, "normal, or red-green or blue-yellow if you confuse these colours"),
+		word("background", "SHADE", []string{"dark", "light"}, "dark or light (default: ask the terminal)"),
+		toggle("ascii", "draw with ASCII only; the default if TERM is vt100 or the like"),
+		toggle("no-mouse", "leave the mouse to the terminal"))
 }
 
 // runInChild runs a command with a dashboard in a child process, so that the terminal stays
@@ -45,21 +50,20 @@ func needTerminal(inv *invocation) error {
 	return inv.misuse("standard output is not a terminal: give --headless to run without one")
 }
 
-// show runs the dashboard until the operator or a signal ends it. With --headless it only
-// waits. Ctrl-C is a key on the dashboard, but ends the command without one.
+// show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.
 func show(inv *invocation, s runner.Screen) error {
-	if inv.has("headless") {
-		<-inv.ctx.Done()
-		return nil
-	}
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM)
 	defer stop()
 	return draw(ctx, inv, s)
 }
 
+// onlyASCII matches the terminals that have no Unicode.
+var onlyASCII = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
+
 // draw runs the dashboard until the operator quits or ctx ends.
 func draw(ctx context.Context, inv *invocation, s runner.Screen) error {
-	err := ui.Run(ctx, ui.Options{Frames: s.Frames(), Do: s.Do, NoColor: inv.has("no-color")})
+	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
+		ASCII: inv.has("ascii") || onlyASCII.MatchString(os.Getenv("TERM")), NoMouse: inv.has("no-mouse")})
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}

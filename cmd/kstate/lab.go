@@ -111,7 +111,11 @@ func runLab(inv *invocation) error {
 	}
 	defer func() { warn(inv, l.Close()) }()
 	fmt.Fprintf(inv.console.err, "kstate: the lab's ZooKeeper is at %s\n", l.Cluster().Addr())
-	return show(inv, l.Session())
+	if inv.has("headless") {
+		<-inv.ctx.Done()
+		return nil
+	}
+	return show(inv, l.Screen(inv.ctx))
 }
 
 // serveZooKeeper runs only the ZooKeeper, for --brokers 0.

@@ -72,9 +72,7 @@ func fork(inv *invocation) (znodes []zkserver.Znode, source string, err error) {
 	}
 	secrets := f.DropSecrets()
 	znodes = runner.LabZnodes(f)
-	// If the line is too narrow, the screen leaves out the address but keeps the rest
-	// (ui/status.go).
-	source = fmt.Sprintf("FORK of %s at %s", conn.Address(), began.UTC().Format("2006-01-02 15:04:05Z"))
+	source = runner.ForkName(conn.Address().String(), began)
 	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", source, model.Plural(len(f.Znodes), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
 	return znodes, source, unreadable(inv.console.err, f)
 }

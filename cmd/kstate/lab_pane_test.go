@@ -89,6 +89,7 @@ func stateCounts(st *clusterState) map[string]int {
 func openLab(t *testing.T, width, height int, args ...string) (*pane, string) {
 	t.Helper()
 	p := openPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
+	p.graphs()
 	p.await(patience, "the cluster", func(text string) bool {
 		n := graphCounts(text)
 		return n["OnlinePartition"] == 6 && n["OnlineReplica"] == 15
@@ -131,7 +132,7 @@ func (p *pane) sound(width, height int) {
 			p.t.Errorf("line %d is %d wide: %s", i+1, w, l)
 		}
 	}
-	if !strings.HasPrefix(lines[0], " LAB ") || !strings.HasPrefix(lines[1], "1Graphs 2Topics") || graphCounts(last) == nil {
+	if !strings.HasPrefix(lines[0], " LAB ") || !strings.HasPrefix(strings.ReplaceAll(lines[1], " ", ""), "1Home2Topics") || graphCounts(last) == nil {
 		p.t.Errorf("the picture is torn:\n%s", last)
 	}
 }
@@ -191,7 +192,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.asked("K", "Kill a broker", clear, "3", "Enter")
 			check("kill broker 3", online(6, 11))
 			p.asked("S", "Start a broker", clear, "3", "Enter")
-			check("start broker 3", online(6, 15))
+			check("start broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3 })
 			p.asked("C", "Create a topic", "fresh", "Tab", clear, "4", "Tab", clear, "2", "Enter")
 			check("create a topic", online(10, 23))
 			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter")
@@ -199,7 +200,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.asked("E", "Elect leaders", "4", "Enter")
 			p.await(patience, "the preview", holding("Preview: preferred", "would change"))
 			p.keys("y")
-			p.await(patience, "the election", holding("preferred election of 12 partitions is queued"))
+			p.await(patience, "the election", holding("orders-2: leader 1 -> 3"))
 			check("elect", online(12, 27))
 			p.asked("R", "Reassign a partition", clear, "unclean-0", "Tab", clear, "1,2,3", "Enter")
 			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "unclean", 0)) == 3 })
@@ -267,7 +268,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			p.await(patience, "the difference", func(text string) bool {
 				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
 			})
-			p.keys("1")
+			p.keys("0")
 			p.asked("S", "Start a broker", clear, "3", "Enter")
 			p.agrees(addr, "the end of the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 		})
@@ -363,7 +364,7 @@ func TestAnElectionByKeys(t *testing.T) {
 		}
 		return false
 	})
-	p.keys("1")
+	p.keys("0")
 	p.await(patience, "the graphs", func(text string) bool { return graphCounts(text)["OfflinePartition"] == 1 })
 }
 
@@ -383,7 +384,7 @@ func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
 		n := graphCounts(text)
 		return strings.Contains(text, "epoch 2") && n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6
 	})
-	p.keys("7") // the log with its steps
+	p.keys("v") // the log with its steps
 	p.await(patience, "the steps of the failover", func(text string) bool {
 		if strings.Contains(text, "begin Reelect") {
 			return true
@@ -419,6 +420,7 @@ func openShell(t *testing.T, width, height int, env ...string) *pane {
 // labUp waits for the dashboard of a lab.
 func (p *pane) labUp() {
 	p.t.Helper()
+	p.graphs()
 	p.await(patience, "the dashboard", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
 }
 
@@ -426,8 +428,8 @@ func (p *pane) labUp() {
 // a crash.
 func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 	t.Parallel()
-	key := func(name string) func(*pane, int) error {
-		return func(p *pane, _ int) error { p.keys(name); return nil }
+	key := func(names ...string) func(*pane, int) error {
+		return func(p *pane, _ int) error { p.keys(names...); return nil }
 	}
 	toParent := func(s syscall.Signal) func(*pane, int) error {
 		return func(_ *pane, pid int) error { return syscall.Kill(pid, s) }
@@ -449,7 +451,7 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 		end  func(p *pane, pid int) error
 		says []string
 	}{
-		"q":                       {key("q"), []string{"\nended 0"}},
+		"q":                       {key("q", "y"), []string{"\nended 0"}},
 		"ctrl-c":                  {key("C-c"), []string{"\nended 0"}},
 		"SIGTERM":                 {toParent(syscall.SIGTERM), []string{"\nended 0"}},
 		"SIGINT":                  {toParent(syscall.SIGINT), []string{"\nended 0"}},
@@ -540,7 +542,7 @@ func TestATerminalWithoutColour(t *testing.T) {
 		if got := colour.MatchString(p.tmux("capture-pane", "-e", "-p")); got != c.want {
 			t.Errorf("with %v%s there are colours: %v, want %v", c.env, c.args, got, c.want)
 		}
-		p.keys("q")
+		p.keys("q", "y")
 		p.await(patience, "the shell", func(text string) bool { return graphCounts(text) == nil })
 	}
 }

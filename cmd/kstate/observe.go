@@ -46,7 +46,7 @@ func runObserve(inv *invocation) error {
 // runObserver shows a cluster until the operator quits. log gets the state changes, and may
 // be nil.
 func runObserver(inv *invocation, conn *zkwatch.Conn, admin observe.Administrator, log io.Writer) error {
-	spareMemory(50)
+	spareMemory(observerGrowth)
 	opt := runner.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Admin: admin, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
 	if inv.has("headless") {
 		signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly
@@ -55,6 +55,9 @@ func runObserver(inv *invocation, conn *zkwatch.Conn, admin observe.Administrato
 	}
 	return runner.Observe(inv.ctx, opt, func(s runner.Screen) error { return show(inv, s) })
 }
+
+// observerGrowth is for spareMemory. An observer makes little garbage once it has read the cluster.
+const observerGrowth = 30
 
 // spareMemory makes the garbage collector run before the heap has grown by that percentage;
 // Go's own is 100. kstate often runs for days beside other programs, and most of what it

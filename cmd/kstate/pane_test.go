@@ -136,6 +136,13 @@ func (p *pane) await(limit time.Duration, what string, shows func(text string) b
 	p.t.Fatalf("the pane did not show %s within %v:\n%s", what, limit, text)
 }
 
+// graphs waits for the first screen, and goes to the graphs.
+func (p *pane) graphs() {
+	p.t.Helper()
+	p.await(patience, "the first screen", holding("Needs attention"))
+	p.keys("0")
+}
+
 // quiet waits until the terminal shows these words and has stopped changing.
 func (p *pane) quiet(words ...string) {
 	p.t.Helper()
@@ -148,6 +155,8 @@ func (p *pane) quiet(words ...string) {
 	})
 }
 
+var dialogCorner = regexp.MustCompile(`╭─ [A-Z]|enter keeps`)
+
 // leaveDialogs presses Escape until no dialog is open. It waits after each one, because a
 // key that follows at once would count as one key together with Escape.
 func (p *pane) leaveDialogs() {
@@ -157,7 +166,7 @@ func (p *pane) leaveDialogs() {
 		if text != last {
 			quiet, last = 0, text
 		}
-		if quiet++; quiet > 3 && !strings.Contains(text, "? help") && !strings.Contains(text, "no filter is set") {
+		if quiet++; quiet > 3 && dialogCorner.MatchString(text) {
 			quiet = 0
 			p.keys("Escape")
 		}

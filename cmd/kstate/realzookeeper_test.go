@@ -278,7 +278,7 @@ func TestRealReadOnly(t *testing.T) {
 	p := openPane(t, 160, 50, "observe", "--zookeeper", r.addr)
 	p.await(10*time.Second, "the dashboard", holding("OBSERVE", "connected", "orders"))
 	for k := '!'; k <= '~'; k++ {
-		if k == 'q' || k >= '1' && k <= '8' {
+		if k == 'q' || k == 'L' || k >= '1' && k <= '8' {
 			continue
 		}
 		key := string(k)
@@ -288,6 +288,12 @@ func TestRealReadOnly(t *testing.T) {
 		p.keys("3", key, "Enter", "Escape")
 		p.leaveDialogs()
 	}
+	p.keys("1", "L")
+	p.await(patience, "the copy", holding(" LAB ", "FORK of"))
+	p.asked("C", "Create a topic", "rehearsed", "Enter")
+	p.await(patience, "the topic in the copy", holding("topic rehearsed created"))
+	p.keys("L")
+	p.await(patience, "the cluster again", holding("OBSERVE"))
 	p.keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
 	p.await(10*time.Second, "that it lives", holding("OBSERVE", "connected"))
 	for _, args := range []string{"state --json", "state", "topics list", "topics describe", "export --out -"} {

@@ -23,6 +23,7 @@ import (
 
 	"kstate/internal/lab/zkserver"
 	"kstate/internal/observe"
+	"kstate/internal/runner"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/tree"
@@ -68,7 +69,7 @@ type observed struct {
 	FirstMillis  int64   // until the screen showed progress
 	WholeMillis  int64   // until a frame had the whole cluster
 	Frames       int     // until then
-	FollowMillis int64   // until the shadow had taken over the whole cluster
+	FollowMillis int64   // until the shadow had taken over the whole cluster, and a screen had its findings
 	PeakMB       int     // memory of the process
 	Idle         float64 // share of a core when nothing happens any more
 	Partitions   int
@@ -182,15 +183,22 @@ func serveRole() error {
 // given.
 func observeRole(addr string, w, h int) error {
 	began := time.Now()
-	spareMemory(50)
+	spareMemory(observerGrowth)
 	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		return err
 	}
-	o := observe.New(observe.Options{Conn: conn, Source: addr, Config: tree.DefaultConfig()})
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
+	if w > 0 {
+		return runner.Observe(ctx, runner.ObserveOptions{Conn: conn, Source: addr}, func(s runner.Screen) error { return measureObserver(ctx, s, began, w, h) })
+	}
+	o := observe.New(observe.Options{Conn: conn, Source: addr, Config: tree.DefaultConfig()})
 	go o.Run(ctx)
+	return measureObserver(ctx, runner.Screen{Frames: o.Frames()}, began, w, h)
+}
+
+func measureObserver(ctx context.Context, o runner.Screen, began time.Time, w, h int) (err error) {
 	var report observed
 	whole, follows := make(chan struct{}), make(chan struct{})
 	followed := sync.OnceFunc(func() { report.FollowMillis = time.Since(began).Milliseconds(); close(follows) })
@@ -199,7 +207,7 @@ func observeRole(addr string, w, h int) error {
 	terminal := &progressTerminal{seen: firstFrame}
 	go func() {
 		done := false
-		for f := range o.Frames() {
+		for f := range o.Frames {
 			if w == 0 && f.Progress != nil && f.Progress.Done > 0 {
 				firstFrame()
 			}
@@ -208,7 +216,7 @@ func observeRole(addr string, w, h int) error {
 				report.WholeMillis, report.Partitions = time.Since(began).Milliseconds(), f.View.PartitionCounts[model.OnlinePartition]
 				close(whole)
 			}
-			if f.Following != nil && f.Following.On {
+			if f.Following != nil && f.Following.On && (w == 0 || f.Attention != nil && !f.Attention.Trying) {
 				followed()
 			}
 			if w == 0 {

@@ -11,6 +11,7 @@ func TestAScenarioInATerminal(t *testing.T) {
 	t.Parallel()
 	for _, size := range sizes() {
 		p := openPane(t, size[0], size[1], "lab", "badversion-race")
+		p.graphs()
 		p.await(patience, "the situation", func(text string) bool {
 			return holding("Goal: ", "next: call set /brokers/topics/orders")(text) && !strings.Contains(text, "Setting up")
 		})
@@ -24,7 +25,7 @@ func TestAScenarioInATerminal(t *testing.T) {
 		if text, _ := p.capture(); strings.Contains(text, "faults: 1") {
 			t.Errorf("a spent fault still counts:\n%s", text)
 		}
-		p.keys("q")
+		p.keys("q", "y")
 	}
 }
 
@@ -43,6 +44,7 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	p.await(patience, "the controller again", holding("(self) epoch 2"))
 	p.keys("2")
 	p.asked("D", "Delete a topic", "clicks", "Enter")
+	p.keys("v")
 	p.await(patience, "that the marker is dropped", holding("removing topics [clicks] since delete topic is disab"))
-	p.keys("q")
+	p.keys("q", "y")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/query"
 	"kstate/internal/tree"
 )
 
@@ -53,6 +54,7 @@ func topicsDescribeCommand() *cobra.Command {
 	}, sourceFlags(), topicFlags(),
 		toggle("unavailable-partitions", "only partitions that are not online"),
 		toggle("under-replicated-partitions", "only partitions with replicas that are out of sync"),
+		text("where", "FILTER", "only partitions that match, as in 'isr<3 broker:2'; the screen has the same filters (docs/filters.md)"),
 		jsonFlag())
 }
 
@@ -99,6 +101,12 @@ func allThere(s *tree.Survey, names []string) error {
 func topicFilter(inv *invocation) (tree.TopicFilter, error) {
 	f := tree.TopicFilter{ExcludeInternal: inv.has("exclude-internal"), Unavailable: inv.has("unavailable-partitions"),
 		UnderReplicated: inv.has("under-replicated-partitions")}
+	if text := inv.text("where"); text != "" {
+		var err error
+		if f.Where, err = query.Partitions.Compile(text); err != nil {
+			return f, inv.misuse("--where: %v", err)
+		}
+	}
 	var expression *regexp.Regexp
 	if text := inv.text("topic"); text != "" {
 		e, err := regexp.Compile("^(?:" + strings.ReplaceAll(strings.TrimSpace(text), ",", "|") + ")$")

@@ -41,6 +41,15 @@ func (s *Session) Carry(ctx context.Context, c model.Command) (string, error) {
 	}
 }
 
+// carryAll carries out commands one after the other, until one is refused.
+func (s *Session) carryAll(ctx context.Context, o order, list []model.Command) {
+	var err error
+	for i := 0; err == nil && i < len(list); i++ {
+		_, err = s.Carry(ctx, list[i])
+	}
+	o.answer("", err)
+}
+
 // Look is the present picture. It includes all inputs that came before.
 func (s *Session) Look(ctx context.Context) (model.Frame, error) {
 	seen := make(chan model.Frame, 1)

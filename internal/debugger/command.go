@@ -15,6 +15,7 @@ func (s *Session) command(ctx context.Context, o order) {
 	s.dirty, s.commandedAt = true, s.opt.Clock()
 	switch o.command.(type) {
 	case model.Inspect, model.Explain, model.PreviewElection: // these change nothing
+	case model.Sequence: // its commands come here one by one
 	default:
 		s.opt.Journal.Command(s.commandedAt, o.command)
 	}
@@ -65,6 +66,9 @@ func (s *Session) carryOut(ctx context.Context, o order) bool {
 		s.runElection(c)
 	case model.Reassign:
 		s.reassign(c)
+	case model.Sequence:
+		go s.carryAll(ctx, o, c.Commands)
+		return true
 	case model.ResetLab:
 		return s.reset(ctx, o)
 	case model.RestartController:
@@ -191,6 +195,7 @@ func (s *Session) reset(ctx context.Context, o order) bool {
 			s.notice(model.Error, "the lab could not be reset: "+err.Error())
 			return
 		}
+		s.resets++
 		s.start()
 		s.notice(model.Info, "the lab was reset")
 	})

@@ -41,7 +41,7 @@ func (s *Session) updateExplanation() {
 	var e *model.Explanation
 	s.aside(func() {
 		if e = explained(memory, subject); s.opt.Try != nil {
-			s.opt.Try(e, &memory.Config)
+			s.opt.Try(e)
 		}
 	}, func() {
 		s.why.busy = false

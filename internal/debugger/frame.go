@@ -41,7 +41,7 @@ func (s *Session) frame() model.Frame {
 	channels, alert := s.channels()
 	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Now: s.opt.Clock(),
 		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Edges: model.Edges{LastPartition: partitionEdge(s.partitionMove), LastReplica: replicaEdge(s.replicaMove)},
-		History: s.history.Snapshot(), Open: e.OpenRequests(batchShown), Term: e.Term(),
+		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		Inspection: s.inspection, Explanation: s.why.explanation, StepZnodes: s.stepZnodes, Preview: s.preview, Notices: s.notices}
 	switch {
 	case s.inFlight != nil:
@@ -60,7 +60,7 @@ func (s *Session) frame() model.Frame {
 	f.Channels, f.Alert = channels, alert
 	f.Settings = settings.Shown(e.Config())
 	f.Faults, f.Held = s.faults.snapshot()
-	f.NoFaults = s.opt.NoFaults
+	f.NoFaults, f.Scenarios = s.opt.NoFaults, s.opt.Scenarios
 	if lab := labOf(s.opt.Env); lab != nil {
 		f.Scenario = lab.Scenario(&f)
 	}

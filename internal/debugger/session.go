@@ -24,7 +24,9 @@ type Options struct {
 	Journal        *journal.Writer      // may be nil; who opened it closes it
 
 	// Try tries the advice of an explanation on a copy of the cluster. It may be nil.
-	Try func(*model.Explanation, *engine.Config)
+	Try func(*model.Explanation)
+
+	Scenarios []model.Scenario // that a lab can start
 
 	NoFaults string        // why no faults may be injected; empty if they may
 	DeadMan  time.Duration // how long a pause may last without a command; 0 for no limit
@@ -84,8 +86,10 @@ type Session struct {
 	subject        model.Subject
 	stepZnodes     *model.StepZnodes
 	preview        *model.ElectionPreview
+	beforeElection *model.View // while an election of the operator runs
 	why            explaining
 	resetting      bool
+	resets         int
 	gone           bool // the engine was closed, and there is no new one
 	dirty          bool
 	lastFrame      time.Time
@@ -448,6 +452,7 @@ func (s *Session) callWorker(ctx context.Context) {
 }
 
 func (s *Session) settle(at model.Step, r model.Result) {
+	s.noteElection(at)
 	s.opt.Engine.Settle(r)
 	s.taken++
 	end, ok := at.(*model.End)

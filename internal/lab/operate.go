@@ -31,6 +31,8 @@ func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 		return l.startBroker(ctx, c.Broker)
 	case model.ShutDownBroker:
 		return l.shutDown(ctx, c.Broker)
+	case model.RestartBroker:
+		return l.restartBroker(ctx, c.Broker)
 	case model.CreateTopic:
 		return l.createTopic(c)
 	case model.AddPartitions:
@@ -78,6 +80,21 @@ func (l *Lab) shutDown(ctx context.Context, id int32) (string, error) {
 		return "", fmt.Errorf("broker %d shut down, but the controller did not agree in %d attempts: %w", id, how.Attempts, how.Err)
 	}
 	return fmt.Sprintf("broker %d shut down", id), nil
+}
+
+// restartBroker starts the broker even if the controller did not agree to its shutdown.
+func (l *Lab) restartBroker(ctx context.Context, id int32) (string, error) {
+	b, err := l.broker(id)
+	if err == nil && running(b) {
+		_, err = b.Stop(ctx)
+	}
+	if err == nil {
+		_, err = l.startBroker(ctx, id)
+	}
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("broker %d restarted", id), nil
 }
 
 func (l *Lab) topics() []string {

@@ -44,9 +44,9 @@ func (o *Observer) updateExplanation(ctx context.Context) {
 		return
 	}
 	w.began = time.Now()
-	subject, news, follow, dualWrite := w.subject, w.news, o.following.shadow, o.survey.Config().DualWrite
+	subject, news := w.subject, w.news
 	go func() {
-		t, ok := follow.Tree(ctx)
+		t, dualWrite, ok := o.Tree(ctx)
 		if !ok {
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"kstate/engine"
@@ -58,6 +59,8 @@ type Observer struct {
 	progressMu sync.Mutex
 	progress   *model.Progress
 
+	dualWrite atomic.Bool // as in the survey
+
 	// only for the loop
 	survey    *tree.Survey
 	history   *model.History
@@ -109,6 +112,13 @@ func (o *Observer) Do(c model.Command) {
 	case o.cmds <- c:
 	case <-o.done:
 	}
+}
+
+// Tree returns the znodes that have been read so far, and DualWrite of tree.Config. ok is false if
+// ctx ends first. Any goroutine may call it.
+func (o *Observer) Tree(ctx context.Context) (t znodes.Tree, dualWrite, ok bool) {
+	t, ok = o.following.shadow.Tree(ctx)
+	return t, o.dualWrite.Load(), ok
 }
 
 // Run follows the cluster until ctx ends, which is no error, or the connection is closed.

@@ -75,6 +75,7 @@ func (o *Observer) takeOffset(offset int64, now time.Time) {
 func (o *Observer) setDualWrite(on bool) {
 	if o.survey.Config().DualWrite != on {
 		o.survey.SetDualWrite(on)
+		o.dualWrite.Store(on)
 		o.dirty, o.brokers, o.why.stale = true, nil, true
 	}
 }

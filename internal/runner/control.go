@@ -104,14 +104,18 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 		c.opt.Say(fmt.Sprintf("anyone who can reach %s can create, change and delete topics: there is no authentication and no authorization (docs/security.md)", strings.Join(open, ", ")))
 	}
 	c.opt.Say("recording to " + status.Path)
-	session := c.start(self, cancel)
+	var now snapshot // only a screen needs it
+	if !c.headless {
+		now = mirrored(ctx, c.opt.ZooKeeper, c.opt.Settings.Engine)
+	}
+	session := c.start(self, cancel, now)
 	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign
 	defer stop()
 	var err error
 	if c.headless {
 		newStatusPrinter(c.opt.Say, self).print(ctx, session.Frames())
 	} else {
-		err = show(ctx, session)
+		err = show(ctx, Screen{attend(ctx, session.Frames(), now), session.Do})
 	}
 	c.resign(session)
 	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) {
@@ -144,7 +148,7 @@ func (c *Control) connect(ctx context.Context) error {
 	return nil
 }
 
-func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debugger.Session {
+func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc, now snapshot) *debugger.Session {
 	cfg := c.opt.Settings.Engine
 	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers, cfg.TakeOver = c.id, c.brokerConfig, &self, true, c.opt.TakeOver
 	eng := engine.New(cfg)
@@ -152,6 +156,9 @@ func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debu
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
+	}
+	if now != nil {
+		options.Try = now.try
 	}
 	s := debugger.NewSession(options)
 	c.session.Store(s)

@@ -7,6 +7,7 @@ import (
 	"net"
 	"strconv"
 	"sync"
+	"sync/atomic"
 
 	"kstate/engine"
 	"kstate/internal/debugger"
@@ -16,7 +17,7 @@ import (
 	"kstate/internal/live"
 	"kstate/internal/settings"
 	"kstate/internal/tree"
-	"kstate/internal/whatif"
+	"kstate/internal/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -46,19 +47,21 @@ type Lab struct {
 	journal *journal.Writer
 	stop    func() // stops the controller
 
-	mu       sync.Mutex
-	cluster  *lab.Lab
-	outside  *live.Outside
-	scenario *scenarioRunner // nil without a scenario
-	ended    bool
+	scenario atomic.Pointer[scenarioRunner] // nil without a scenario
+
+	mu      sync.Mutex
+	cluster *lab.Lab
+	outside *live.Outside
+	running engine.Config // of the present controller, without the settings in ZooKeeper
+	ended   bool
 }
 
 // StartLab starts a cluster and its controller. If there is a scenario, its situation is
 // set up in the background.
 func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
 	l, err := startLab(ctx, opt, nil)
-	if err == nil && l.scenario != nil {
-		l.scenario.begin(ctx)
+	if err == nil && opt.Scenario != nil {
+		l.scenario.Load().begin(ctx)
 	}
 	return l, err
 }
@@ -74,10 +77,9 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 		}
 	}
 	if opt.Scenario != nil {
-		if err := l.prepare(opt.Scenario); err != nil {
+		if err := l.prepare(opt.Scenario, report); err != nil {
 			return nil, err
 		}
-		l.scenario = newScenarioRunner(l, opt.Scenario, report)
 	}
 	eng, env, err := l.start(ctx)
 	if err == nil {
@@ -87,24 +89,26 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 		return nil, errors.Join(err, l.Close())
 	}
 	session := debugger.NewSession(debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
-		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Try: l.try})
+		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Try: snapshot(l.snapshot).try, Scenarios: l.offered()})
 	l.session.Store(session)
 	l.stop = runSession(ctx, session)
 	return l, nil
 }
 
-// try tries advice on a copy of the lab.
-func (l *Lab) try(e *model.Explanation, cfg *engine.Config) {
+// Screen shows the lab until ctx ends. It takes the frames of the Session.
+func (l *Lab) Screen(ctx context.Context) Screen {
+	return Screen{attend(ctx, l.Session().Frames(), l.snapshot), l.Session().Do}
+}
+
+func (l *Lab) snapshot(context.Context) (znodes.Tree, tree.Config, error) {
 	l.mu.Lock()
-	cluster := l.cluster
+	cluster, cfg := l.cluster, l.running
 	l.mu.Unlock()
-	if cluster == nil { // it has ended
-		return
+	if cluster == nil {
+		return znodes.Tree{}, tree.Config{}, errors.New("the lab is not running")
 	}
-	c := tree.DefaultConfig()
-	c.DeleteTopicEnable, c.InterBrokerProtocol, c.InterBrokerListener = cfg.DeleteTopicEnable, cfg.IBP.String(), cfg.InterBrokerListener
-	c.UncleanLeaderElectionEnable = model.IsOn(cfg.BrokerConfig[model.UncleanSetting])
-	whatif.Try(whatif.FileOf(cluster.Store().Znodes(), c), e)
+	t := cluster.Store().Znodes()
+	return t, treeConfig(&cfg, &t), nil
 }
 
 // runSession runs a session in the background. stop ends it and waits until it has ended.
@@ -139,8 +143,8 @@ func (l *Lab) Cluster() *lab.Lab {
 // incomplete.
 func (l *Lab) Close() error {
 	l.stop()
-	if l.scenario != nil {
-		l.scenario.stop()
+	if s := l.scenario.Load(); s != nil {
+		s.stop()
 	}
 	l.mu.Lock()
 	l.ended = true
@@ -158,8 +162,8 @@ func (l *Lab) source() string {
 }
 
 func (l *Lab) recorded(r model.Record) {
-	if l.scenario != nil {
-		l.scenario.record(r)
+	if s := l.scenario.Load(); s != nil {
+		s.record(r)
 	}
 }
 
@@ -183,10 +187,10 @@ func (e *labEnvironment) LoseConnection(op model.Op, after bool) {
 
 // Scenario implements debugger.Lab.
 func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
-	if e.runner.scenario == nil {
-		return nil
+	if s := e.runner.scenario.Load(); s != nil {
+		return s.status(f)
 	}
-	return e.runner.scenario.status(f)
+	return nil
 }
 
 // Restart implements debugger.Lab.
@@ -194,7 +198,7 @@ func (e *labEnvironment) Restart(ctx context.Context, c model.Command) (*engine.
 	l := e.runner
 	switch c := c.(type) {
 	case model.ResetLab:
-		return l.reset(ctx)
+		return l.reset(ctx, c.Scenario)
 	case model.ChangeSetting:
 		if _, err := settings.Change(&l.config, c); err != nil {
 			return nil, nil, err
@@ -240,26 +244,36 @@ func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, de
 		return nil, nil, err
 	}
 	l.mu.Lock()
-	l.outside = out
+	l.outside, l.running = out, l.config
+	l.running.InterBrokerListener = cluster.Listener()
 	l.mu.Unlock()
 	self := out.Self()
 	cfg.ID, cfg.InterBrokerListener, cfg.Self = id, cluster.Listener(), &self
 	return engine.New(cfg), &labEnvironment{out, cluster, l}, nil
 }
 
-// reset starts a new cluster on the same port.
-func (l *Lab) reset(ctx context.Context) (*engine.Engine, debugger.Environment, error) {
-	if l.scenario != nil {
-		l.scenario.stop()
-		l.scenario.reset()
+// reset starts a new cluster on the same port, for another scenario if one is named.
+func (l *Lab) reset(ctx context.Context, scenario string) (*engine.Engine, debugger.Environment, error) {
+	if s := l.scenario.Load(); s != nil {
+		s.stop()
+		s.reset()
 	}
 	if err := l.takeDown(); err != nil {
 		return nil, nil, err
 	}
+	if scenario != "" {
+		s, err := script.Shipped(scenario)
+		if err == nil {
+			err = l.prepare(s, nil)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+	}
 	l.opt.Cluster.Wipe = true
 	eng, env, err := l.start(ctx)
-	if err == nil && l.scenario != nil {
-		l.scenario.begin(ctx)
+	if s := l.scenario.Load(); err == nil && s != nil {
+		s.begin(ctx)
 	}
 	return eng, env, err
 }

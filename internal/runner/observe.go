@@ -16,12 +16,6 @@ import (
 	"kstate/zkwatch"
 )
 
-// Screen is what a dashboard needs: frames to draw, and a place for commands.
-type Screen interface {
-	Frames() <-chan model.Frame
-	Do(model.Command)
-}
-
 // ObserveOptions says which cluster to observe.
 type ObserveOptions struct {
 	Conn           *zkwatch.Conn
@@ -74,7 +68,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		for f := range o.Frames() {
 			n.see(&f)
 		}
-	} else if err := show(o); err != nil {
+	} else if err := show(observedScreen(ctx, o)); err != nil {
 		cancel(nil)
 		<-ended // before its recording is closed
 		return err
@@ -85,16 +79,22 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 
 // explainTree explains a subject of a live cluster.
 func explainTree(t znodes.Tree, dualWrite bool, subject model.Subject) (*model.Explanation, error) {
-	f := whatif.FileOf(t, tree.DefaultConfig())
-	f.Config = configOf(func(yield func(string, []byte) bool) {
-		for i := range f.Znodes {
-			if !yield(f.Znodes[i].Path, f.Znodes[i].Data) {
-				return
-			}
-		}
-	})
+	f := whatif.FileOf(t, guessConfig(&t))
 	f.Config.DualWrite = dualWrite
 	return whatif.Explain(f, tree.SurveyFile(f), subject)
+}
+
+func observedScreen(ctx context.Context, o *observe.Observer) Screen {
+	now := func(ctx context.Context) (znodes.Tree, tree.Config, error) {
+		t, dualWrite, ok := o.Tree(ctx)
+		if !ok {
+			return t, tree.Config{}, ctx.Err()
+		}
+		config := guessConfig(&t)
+		config.DualWrite = dualWrite
+		return t, config, nil
+	}
+	return withRehearsals(ctx, Screen{attend(ctx, o.Frames(), now), o.Do}, now)
 }
 
 // Watch passes every event of a live cluster to tell, until ctx ends or tell fails.

@@ -24,7 +24,7 @@ func TestTheScreenShowsAdviceThatWasTried(t *testing.T) {
 		s.Do(model.Explain{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "payments"}})
 		for {
 			select {
-			case f := <-s.Frames():
+			case f := <-s.Frames:
 				if e := f.Explanation; e != nil && len(e.Causes) > 0 && len(e.Causes[0].Fix) > 0 {
 					if fix := e.Causes[0].Fix[0].Do; fix != "start broker 2" {
 						t.Errorf("the fix is %q", fix)

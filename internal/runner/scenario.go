@@ -34,7 +34,7 @@ func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report Sce
 		parts = append(parts, s.Solution, eventually(s.Reached))
 	}
 	for _, lines := range parts {
-		n, err := l.scenario.play(ctx, lines)
+		n, err := l.scenario.Load().play(ctx, lines)
 		failed += n
 		if err != nil {
 			return failed, err
@@ -75,7 +75,9 @@ func applySettings(s *script.Scenario, cfg *engine.Config) error {
 }
 
 // prepare configures the cluster and the controller for the scenario.
-func (l *Lab) prepare(s *script.Scenario) error {
+func (l *Lab) prepare(s *script.Scenario, report ScenarioReport) error {
+	l.config = engine.DefaultConfig(labControllerID)
+	l.config.Fix = l.opt.Fix
 	l.config.AutoRebalance = false // it would interfere; a scenario that needs it turns it on
 	if err := applySettings(s, &l.config); err != nil {
 		return err
@@ -84,7 +86,21 @@ func (l *Lab) prepare(s *script.Scenario) error {
 	c.Brokers, c.Topics, c.NoTopics = s.Brokers, s.Topics, s.Topics == nil
 	c.SessionTimeout, c.BuryAfter = s.Time(script.SessionTime), s.Time(script.BuryTime)
 	c.Setup = func(id int32, set *broker.Settings) { setBroker(s, id, set) }
+	l.scenario.Store(newScenarioRunner(l, s, report))
 	return nil
+}
+
+// offered are the scenarios that the operator can start. A lab with data of its own has none.
+func (l *Lab) offered() (list []model.Scenario) {
+	if l.opt.Cluster.Znodes != nil || l.opt.Cluster.DataDir != "" {
+		return nil
+	}
+	for _, name := range script.Names() {
+		if s, err := script.Shipped(name); err == nil {
+			list = append(list, model.Scenario{Name: name, Title: s.Title})
+		}
+	}
+	return list
 }
 
 func setBroker(s *script.Scenario, id int32, set *broker.Settings) {
@@ -117,7 +133,6 @@ type scenarioRunner struct {
 	mu      sync.Mutex
 	witness *script.Witness
 	now     model.Scenario // without the goals
-	ready   bool           // the situation is set up, so the goal may count as reached
 }
 
 func newScenarioRunner(l *Lab, s *script.Scenario, report ScenarioReport) *scenarioRunner {
@@ -131,7 +146,7 @@ func (r *scenarioRunner) reset() {
 	s := r.scenario
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.witness, r.ready = script.NewWitness(s), false
+	r.witness = script.NewWitness(s)
 	r.now = model.Scenario{Name: s.Name, Title: s.Title, Goal: s.Goal, Teaches: s.Teaches, Hints: s.Hints}
 	for _, l := range s.Solution {
 		r.now.Solution = append(r.now.Solution, l.Do.String())
@@ -147,7 +162,7 @@ func (r *scenarioRunner) begin(ctx context.Context) {
 			return
 		}
 		failed, err := r.play(ctx, r.scenario.Start) // r.now has the failures
-		r.note(func() { r.ready = failed == 0 && err == nil && ctx.Err() == nil })
+		r.note(func() { r.now.Ready = failed == 0 && err == nil && ctx.Err() == nil })
 	})
 }
 
@@ -206,7 +221,7 @@ func (r *scenarioRunner) status(f *model.Frame) *model.Scenario {
 	goals, all := script.Goals(r.scenario.Reached, f, r)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.now.Reached = r.now.Reached || r.ready && all
+	r.now.Reached = r.now.Reached || r.now.Ready && all
 	out := r.now
 	out.Goals = goals
 	return &out

@@ -120,8 +120,13 @@ var actions = map[string]func(*tokens) model.Command{
 		t.must("over")
 		return model.RivalTakesOver{}
 	},
-	"move":    func(t *tokens) model.Command { t.must("controller"); return model.MoveController{} },
-	"restart": func(t *tokens) model.Command { t.must("controller"); return model.RestartController{} },
+	"move": func(t *tokens) model.Command { t.must("controller"); return model.MoveController{} },
+	"restart": func(t *tokens) model.Command {
+		if t.one("controller", "broker") == "broker" {
+			return model.RestartBroker{Broker: t.broker()}
+		}
+		return model.RestartController{}
+	},
 	"set": func(t *tokens) model.Command {
 		return ofTopic(t, model.ChangeSetting{Name: t.text("the name of a setting"), Value: t.text("its value")})
 	},

@@ -398,12 +398,7 @@ func (f *follower) apply(c Change) {
 		f.tree.Remove(path)
 		f.fire(path, model.NodeDeleted)
 	}
-	z := f.tree.Make(path)
-	z.Data, z.Czxid, z.Mzxid, z.Owner, z.Version = c.Znode.Data, stat.Czxid, stat.Mzxid, stat.EphemeralOwner, stat.Version
-	z.Code = model.CodeOK
-	if c.Znode.Err != "" {
-		z.Code = model.CodeNoAuth
-	}
+	f.tree.Apply(&c.Znode)
 	if was == stat.Czxid && was != 0 {
 		f.fire(path, model.NodeDataChanged)
 		return

@@ -109,6 +109,17 @@ func (q *changes) any(holds func(*pending) bool) bool {
 	return slices.ContainsFunc(q.list, func(p *pending) bool { return !p.taken && holds(p) })
 }
 
+// newest is the shadow's tree with the pending changes.
+func (f *follower) newest() znodes.Tree {
+	t := f.tree.Fork()
+	for _, p := range f.changes.list {
+		if !p.taken {
+			t.Apply(&p.Znode)
+		}
+	}
+	return t
+}
+
 // byController tells whether the controller makes such a change, and not a broker, an
 // admin or a tool. before is the znode as it was.
 func byController(p *pending, before *znodes.Node) bool {

@@ -102,20 +102,24 @@ func (s *Shadow) Run(ctx context.Context) {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
+		var reply chan<- znodes.Tree
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.wake:
 		case <-timer.C:
-		case reply := <-s.trees:
-			reply <- f.tree.Fork()
-			continue
+		case reply = <-s.trees:
 		}
 		s.mu.Lock()
 		list := s.inbox
 		s.inbox, f.suspect = nil, s.suspect
 		s.mu.Unlock()
 		f.feed(list, s.opt.Clock())
+		if reply != nil {
+			if reply <- f.newest(); len(list) == 0 {
+				continue
+			}
+		}
 		next := f.advance(s.opt.Clock())
 		s.publish(f)
 		wait := time.Hour

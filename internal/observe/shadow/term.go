@@ -184,7 +184,7 @@ func (f *follower) note(at model.Step) {
 		r.Inferred = f.inferred(s.TopicPartition) || s.To == model.ReplicaDeletionSuccessful
 	case *model.Mark:
 		r.Inferred = r.Inferred || f.early[s.Topic]
-	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica:
+	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica, *model.Link:
 	case *model.Call:
 		if !s.Writes() {
 			return

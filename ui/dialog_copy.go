@@ -1,0 +1,55 @@
+package ui
+
+import (
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// newCopy lists what can be copied here, the most likely first.
+func newCopy(d *dashboard) dialog {
+	f, m := d.frame, &menu{name: "Copy", yes: "copies it"}
+	add := func(what, text string) {
+		if first, _, _ := strings.Cut(text, "\n"); text != "" {
+			m.items = append(m.items, menuItem{text: what, note: first, do: outcome{close: 1, then: copyText(text)}})
+		}
+	}
+	if e := d.inspector.explanation(f); e != nil && d.view == &d.inspector && d.inspector.why {
+		var lines []string
+		for _, l := range withFlags(e, f).Lines(0) {
+			lines = append(lines, clean(l.Text))
+		}
+		add("explanation", strings.Join(lines, "\n"))
+	}
+	add("name", clean(d.chosen().Name()))
+	if v, ok := d.view.(searchable); ok {
+		cells := v.cells(f)
+		add("row", clean(strings.TrimSpace(strings.Join(cells, "  "))))
+		for i, title := range v.titles() {
+			if i > 0 && cells != nil {
+				add(title, clean(cells[i]))
+			}
+		}
+	}
+	if c := d.fixable(); c != nil {
+		for i := range c.Fix {
+			add("command", clean(commandLine(f, &c.Fix[i].Remedy)))
+		}
+	}
+	if f.At != nil {
+		add("next step", clean(f.At.String()))
+	}
+	d.render()
+	add("screen", d.canvas.text())
+	return m
+}
+
+// copyText uses OSC 52, which also works over ssh. The terminal does not say whether it has worked.
+func copyText(text string) func(*dashboard) tea.Cmd {
+	return func(d *dashboard) tea.Cmd {
+		d.say(model.Info, "sent to your terminal's clipboard; if it has none, press m and select the text")
+		return tea.SetClipboard(text)
+	}
+}

@@ -1,0 +1,188 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// fixable is what f is about: the explanation that is shown, the worst concern of the selected row, or
+// the one that Home has selected. It is nil if that has no remedy.
+func (d *dashboard) fixable() *model.Concern {
+	f, s := d.frame, d.chosen()
+	if e := d.inspector.explanation(f); e != nil && d.view == &d.inspector && d.inspector.why {
+		if c := advised(e); c.Fix != nil {
+			return c
+		}
+	}
+	if d.view == &d.home {
+		c := d.home.concern(f)
+		if c == nil || len(c.Fix) > 0 {
+			return c
+		}
+		return ownFixes(f.Attention, c, c.About)
+	}
+	for c := range f.Attention.All {
+		if !isAbout(c, s) {
+			continue
+		}
+		if own := ownFixes(f.Attention, c, s); own != nil {
+			return own
+		}
+	}
+	return nil
+}
+
+// ownFixes is a concern with only those remedies that help one subject, or else its cause with those
+// that help that. It is nil if there are none.
+func ownFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Concern {
+	if s.Kind == model.ReplicaSubject {
+		s.Kind, s.Broker = model.PartitionSubject, 0
+	}
+	own := *c
+	own.Fix = nil
+	for _, x := range c.Fix {
+		if slices.ContainsFunc(x.Helps, func(h model.Subject) bool { return h == s || s.Kind == model.TopicSubject && h.Topic == s.Topic }) {
+			own.Fix = append(own.Fix, x)
+		}
+	}
+	if own.Fix != nil {
+		return &own
+	}
+	if cause := causeOf(a, c); cause != c {
+		return ownFixes(a, cause, cause.About)
+	}
+	return nil
+}
+
+func isAbout(c *model.Concern, s model.Subject) bool {
+	switch s.Kind {
+	case model.PartitionSubject, model.ReplicaSubject:
+		return c.Has(model.TP(s.Topic, s.Partition))
+	case model.TopicSubject:
+		_, itself := slices.BinarySearch(c.Topics, s.Topic)
+		_, part := slices.BinarySearchFunc(c.Partitions, s.Topic, func(tp model.TopicPartition, t string) int { return strings.Compare(tp.Topic, t) })
+		return itself || part
+	}
+	return c.About == s
+}
+
+// advised has the remedies of an explanation that were tried.
+func advised(e *model.Explanation) *model.Concern {
+	c := &model.Concern{Text: e.Answer}
+	for i := range min(len(e.Causes), causesShown) {
+		for _, r := range e.Causes[i].Fix {
+			if !slices.ContainsFunc(c.Fix, func(x model.Fix) bool { return x.Do == r.Do }) {
+				c.Fix = append(c.Fix, model.Fix{Remedy: r, Tried: true})
+			}
+		}
+	}
+	slices.SortStableFunc(c.Fix, func(a, b model.Fix) int { return min(len(a.Loses), 1) - min(len(b.Loses), 1) })
+	return c
+}
+
+func noFix(d *dashboard) string {
+	if d.frame != nil && d.fixable() == nil {
+		return "kstate has no remedy for this; w says more"
+	}
+	return noFrame(d)
+}
+
+// fixCost says what a remedy loses, and how far it helps.
+func fixCost(x *model.Fix, c *model.Concern) span {
+	switch {
+	case len(x.Loses) > 0:
+		text := "loses records of " + x.Loses[0]
+		if more := len(x.Loses) + x.More - 1; more > 0 {
+			text += fmt.Sprintf(" and %d more", more)
+		}
+		return span{bad, text}
+	case !x.Tried:
+		return span{warn, "could not be tried on a copy"}
+	case len(x.Helps) < c.Count:
+		return span{good, fmt.Sprintf("helped %d of %d on a copy; nothing is lost", len(x.Helps), c.Count)}
+	}
+	return span{good, "tried on a copy; nothing is lost"}
+}
+
+// newFix lists the remedies. What this mode can't do is copied instead.
+func newFix(d *dashboard) dialog {
+	c, w := d.fixable(), min(menuWidth, d.w-frameWidth)
+	m := &menu{name: "Fix", yes: "does it", about: wrapText(plain, c.Text, w, 0)}
+	m.about = m.about[:min(len(m.about), 3)]
+	for i := range c.Fix {
+		x := &c.Fix[i]
+		cost := fixCost(x, c).text
+		item := menuItem{text: shortMiddle(x.Do, max(w-width(cost)-4, w/3)), note: cost, more: x.Text(clusterFlags(d.frame))}
+		if len(x.Loses) == 0 {
+			item.more += " (" + item.note + ")"
+		}
+		if why := cannotAct(d, x.Act); why != "" {
+			item.more, item.yes = item.more+". "+why, "copies it"
+			item.do = outcome{close: 1, then: copyText(cmp.Or(commandLine(d.frame, &x.Remedy), x.Do))}
+		} else {
+			item.do = outcome{close: 1, then: func(d *dashboard) tea.Cmd { return d.settle(d.applyFix(c.Key, x)) }}
+		}
+		m.items = append(m.items, item)
+	}
+	return m
+}
+
+// cannotAct says why this mode can't give the commands of a remedy; empty if it can.
+func cannotAct(d *dashboard, act []model.Command) string {
+	f := d.frame
+	switch {
+	case len(act) > 0 && f.Mode == model.LabMode:
+		return ""
+	case len(act) != 1 || !model.IsPlanned(act[0]) || f.Mode == model.ControlMode && act[0] == model.Command(model.MoveController{}):
+		return "kstate can't do this for you."
+	case cannotWrite(d) != "":
+		return "Not from here: " + cannotWrite(d) + "."
+	}
+	return ""
+}
+
+// applyFix takes the same way as the key for that command would: an election has its preview, a change
+// of a live cluster its plan, and a loss of records needs a name typed.
+func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
+	now := d.frame.Attention.Find(key)
+	if key == "" { // of an explanation
+		now = d.fixable()
+	}
+	if now == nil || !slices.ContainsFunc(now.Fix, func(y model.Fix) bool { return reflect.DeepEqual(y.Remedy, x.Remedy) }) {
+		d.say(model.Warn, "nothing was done, because the cluster has changed; look again")
+		return outcome{}
+	}
+	c := x.Act[0]
+	if len(x.Act) > 1 {
+		c = model.Sequence{Commands: x.Act}
+	}
+	switch e, elects := c.(model.RunElection); {
+	case planned(d, c):
+	case elects:
+		return previewOf(d, e)
+	case len(x.Loses) > 0:
+		return outcome{open: newLosses(c, "go on", x.Loses[0], "This "+fixCost(x, now).text+".")}
+	}
+	return outcome{command: c}
+}
+
+// clusterFlags name the cluster on the screen to a command. That of a fork is the copy.
+func clusterFlags(f *model.Frame) string {
+	_, copied, _ := strings.Cut(f.Source, ", here ")
+	return " --zookeeper " + cmp.Or(copied, f.Source)
+}
+
+// commandLine is the remedy for a shell; empty if it has no command.
+func commandLine(f *model.Frame, r *model.Remedy) string {
+	if r.Command == "" {
+		return ""
+	}
+	return r.Command + clusterFlags(f)
+}

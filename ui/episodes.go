@@ -1,0 +1,137 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// episodeList is the folded log: a line for each cause, with its effects below it.
+type episodeList struct {
+	finder[int, episodeRow] // by the first record
+	zone                    *time.Location
+}
+
+type episodeRow struct {
+	*model.Episode
+	history *model.HistoryView
+}
+
+var episodeRows = &rowKind[int, episodeRow]{
+	noun: "cause",
+	fields: query.Fields[episodeRow]{
+		{Name: "text", About: "the cause, its effects, and its records", Text: episodeRow.searched},
+		{Name: "bad", About: "something failed or went offline", Flag: episodeRow.bad},
+		{Name: "broker", About: "a broker that had a part in it", One: true, Brokers: func(e episodeRow) (ids []int32) {
+			for i := range e.Effects {
+				ids = append(ids, e.Effects[i].Brokers...)
+			}
+			return ids
+		}},
+	},
+	source: func(f *model.Frame) source[int] {
+		keys := make([]int, f.History.Episodes.Len())
+		for i := range keys {
+			keys[i] = f.History.Episodes.At(i).First
+		}
+		return few[int]{keys, cmp.Compare[int]}
+	},
+	row: func(f *model.Frame, first int) episodeRow {
+		all := f.History.Episodes
+		return episodeRow{all.At(sort.Search(all.Len(), func(i int) bool { return all.At(i).First >= first })), &f.History}
+	},
+	bad: episodeRow.bad,
+}
+
+func (e episodeRow) bad() bool {
+	return slices.ContainsFunc(e.Effects, func(x model.Effect) bool { return isBadStep(x.Step) })
+}
+
+// summary is the cause and its effects in one line.
+func (e episodeRow) summary() line {
+	l := line{{strong, episodeTitle(e.Episode)}}
+	for i, x := range effectLines(e.Episode) {
+		l = append(l, span{faint, [...]string{": ", "; "}[min(i, 1)]}, x[0])
+	}
+	return l
+}
+
+// searched also has the records, because an effect names only the first of its partitions.
+func (e episodeRow) searched() string {
+	var b strings.Builder
+	b.WriteString(e.summary().text())
+	for i := max(e.First, e.history.First); i <= e.Last; i++ {
+		b.WriteString("\n" + recordLine(e.history.At(i-e.history.First)).text)
+	}
+	return b.String()
+}
+
+func (l *episodeList) cells(f *model.Frame) []string {
+	if e, ok := l.current(f); ok {
+		return []string{e.summary().text()}
+	}
+	return nil
+}
+
+func (l *episodeList) keys() []binding {
+	return []binding{
+		{Binding: bind("unfold", "enter"), does: "show the cause's records: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
+		followKey(&l.list),
+	}
+}
+
+func unfold(d *dashboard) tea.Cmd {
+	e, _ := d.episodes.current(d.frame)
+	name := episodeTitle(e.Episode)
+	if e.First < d.frame.History.First {
+		name += " (records were dropped)"
+	}
+	d.goTo(&d.log, d.log.narrow(&scope[recordRow]{name, func(f *model.Frame) func(recordRow) bool {
+		last := e.Last
+		if episodeRows.source(f).has(e.First) { // it may have gone on
+			last = episodeRows.row(f, e.First).Last
+		}
+		return func(r recordRow) bool { return r.number >= e.First && r.number <= last }
+	}}))
+	d.log.choose(e.First)
+	return nil
+}
+
+func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{} }
+
+// effectsHeight is the least height at which effects have rows of their own.
+const effectsHeight = 10
+
+func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
+	s, f := l.shown(f)
+	l.settle(s)
+	info := l.info(f.History.Episodes.Len())
+	if f.History.Episodes.Dropped > 0 {
+		info += ", " + itoa(f.History.Episodes.Dropped) + " older ones dropped"
+	}
+	a = a.title("What happened", focused, info+l.scrolledBack())
+	l.drawBlocks(a, s, focused, func(first int) []line {
+		e := l.kind.row(f, first)
+		clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}
+		if a.h < effectsHeight {
+			return []line{append(line{clock}, e.summary()...)}
+		}
+		out, effects := []line{{clock, {strong, episodeTitle(e.Episode)}}}, effectLines(e.Episode)
+		for i, x := range effects {
+			branch := "├ "
+			if i == len(effects)-1 {
+				branch = "╰ "
+			}
+			out = append(out, append(line{{faint, pad("", len(clock.text)) + branch}}, x...))
+		}
+		return out
+	})
+	l.drawEmpty(a, "nothing has happened yet")
+}

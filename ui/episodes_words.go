@@ -1,0 +1,159 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// episodeTitle says what has caused an episode.
+func episodeTitle(e *model.Episode) string {
+	text := "outside of the controller's events"
+	switch _, seen := e.Input.(*model.ZnodeSeen); {
+	case seen && e.Last > e.First:
+		text = e.Input.String() + ", and " + model.Plural(e.Last-e.First, "more change")
+	case e.Input != nil:
+		text = e.Input.String()
+	case e.Event != nil:
+		text = eventTitle(e)
+	}
+	return marked(text, e.Inferred)
+}
+
+func eventTitle(e *model.Episode) string {
+	switch ev := e.Event.(type) {
+	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect:
+		return "election of the controller"
+	case *model.Expire:
+		return "the controller's session expired"
+	case *model.BrokerChange:
+		return brokerChange(e)
+	case *model.TopicChange:
+		return "the list of topics changed"
+	case *model.PartitionModifications:
+		return "the partitions of " + ev.Topic + " changed"
+	case *model.TopicDeletion:
+		return "the requests to delete topics changed"
+	case *model.TopicDeletionStopReplicaResponseReceived:
+		return "broker " + itoa(ev.Broker) + " answered the deletion of " + model.Plural(len(ev.Partitions), "replica")
+	case *model.ControlledShutdownEvent:
+		return "broker " + itoa(ev.Request.BrokerID) + " wants to shut down"
+	case *model.AlterPartitionReceived:
+		return "broker " + itoa(ev.Request.BrokerID) + " asked to change " + model.Plural(len(ev.Request.Partitions), "ISR")
+	case *model.ApiPartitionReassignment, *model.ZkPartitionReassignment:
+		return "a reassignment was requested"
+	case *model.ReplicaLeaderElection:
+		return "an election was requested"
+	case *model.OperatorElection:
+		return ev.Strategy.String() + " election"
+	case *model.AutoPreferredReplicaLeaderElection:
+		return "the balancer checked the leaders"
+	case *model.LogDirEventNotification:
+		return "a broker reported a failed log directory"
+	}
+	return e.Event.String()
+}
+
+func brokerChange(e *model.Episode) string {
+	var parts []string
+	for _, x := range e.Effects {
+		if link, ok := x.Step.(*model.Link); ok {
+			parts = append(parts, brokersText(x.Brokers)+map[bool]string{true: " came up", false: " went away"}[link.Up])
+		}
+	}
+	return cmp.Or(strings.Join(parts, ", "), "the list of brokers changed")
+}
+
+func brokersText(ids []int32) string {
+	if len(ids) == 1 {
+		return "broker " + itoa(ids[0])
+	}
+	return "brokers " + model.FirstOf(ids, 8, ",")
+}
+
+// effectLines has a line for each effect: what happened, then why it did to the first subject. Writes
+// and requests share the last line.
+func effectLines(e *model.Episode) (out []line) {
+	var io []string
+	for i := range e.Effects {
+		x := &e.Effects[i]
+		switch s := x.Step.(type) {
+		case *model.Link:
+		case *model.Call:
+			io = slices.Insert(io, 0, model.Plural(x.Count, "write")+" to ZooKeeper")
+		case *model.Send:
+			io = append(io, model.Plural(x.Count, "request")+" to "+brokersText(x.Brokers))
+		default:
+			name, what, why := stepParts(s)
+			if x.Count > 1 {
+				name += " and " + itoa(x.Count-1) + " more"
+			}
+			st := plain
+			if isBadStep(s) {
+				st = warn
+			}
+			out = append(out, line{{st, name + " " + what}, {faint, "  " + why}})
+		}
+	}
+	if io != nil {
+		out = append(out, line{{faint, strings.Join(io, ", ")}})
+	}
+	return out
+}
+
+// stepParts says a step in few words: its subject, what happens to that, and why. what is empty if
+// the step has no such form.
+func stepParts(s model.Step) (name, what, why string) {
+	switch s := s.(type) {
+	case *model.MovePartition:
+		return s.TopicPartition.String(), edgeText(s.From, s.To), s.Reason
+	case *model.MoveReplica:
+		return s.Replica.String(), edgeText(s.From, s.To), s.Reason
+	case *model.RefusePartition:
+		return s.TopicPartition.String(), "can't go " + edgeText(s.From, s.To), s.Reason
+	case *model.RefuseReplica:
+		return s.Replica.String(), "can't go " + edgeText(s.From, s.To), s.Reason
+	case *model.Elect:
+		switch v := &s.Verdict; {
+		case v.Leader == model.NoLeader:
+			return s.TopicPartition.String(), "found no leader", v.Why
+		case v.Unclean:
+			what = "UNCLEAN: "
+		}
+		return s.TopicPartition.String(), what + "elected a leader", s.TopicPartition.String() + ": broker " + itoa(s.Verdict.Leader)
+	case *model.Mark:
+		return s.Topic, map[bool]string{true: "into ", false: "out of "}[s.On] + s.Set.String(), s.Reason
+	case *model.Log:
+		return s.Level.String(), s.Text, ""
+	}
+	return "", "", ""
+}
+
+var stateWords = strings.NewReplacer("Partition", "", "Replica", "")
+
+// edgeText is "Online → Offline".
+func edgeText(from, to fmt.Stringer) string {
+	return stateWords.Replace(from.String() + " → " + to.String())
+}
+
+// isBadStep tells that something fails, goes offline, or loses records.
+func isBadStep(s model.Step) bool {
+	switch s := s.(type) {
+	case *model.RefusePartition, *model.RefuseReplica:
+		return true
+	case *model.MovePartition:
+		return s.To == model.OfflinePartition
+	case *model.Elect:
+		return s.Verdict.Unclean || s.Verdict.Leader == model.NoLeader
+	case *model.Mark:
+		return s.On && s.Set == model.IneligibleForDeletion
+	case *model.Log:
+		return s.Level >= model.Warn
+	case *model.End:
+		return s.Err != nil
+	}
+	return false
+}

@@ -1,0 +1,145 @@
+package ui
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// Each row: keys, then what the screen must show, and after ! what it must not.
+func TestFindingAndGoingBack(t *testing.T) {
+	f := troubleFrame()
+	for _, c := range [][]string{
+		{"3|/|'offline|enter", "1 of 6 partitions", "audit-0", "!orders", "!clicks"},
+		{"3|/|'isr<3 topic~^or leader:2|enter", "orders-1", "!orders-0"},
+		{"3|/|'isr<|enter", "isr< needs a value"},
+		{"2|/|'deleting|enter", "clicks", "!orders"},
+		{"4|/|'down|enter", "1 of 3 brokers"},
+		{"5|/|'x|enter", "topicsToBeDeleted", "!clicks"},
+		{"6|/|'broker:2|enter", " 2 up", "! 1 up"},
+		{"7|/|'orders-1@3 bad|enter", "broker 3 went away", "!clicks into"},
+		{"v|/|'topic=audit bad|enter", "audit-0 OnlinePartition -> Offline", "!orders"},
+		{"9|/|'broker=1|enter", "clicks-0   ✓  ·  ✗", "orders-2   ●  ○  ✗", "!audit"},
+		{"/|'deletion|enter", "1 of 5 findings", "!is offline"},
+		{"!", "1 of 6 partitions: offline"},
+		{"!|!", "3 of 6 partitions: under-replicated"},
+		{"!|!|esc", "partitions: offline"},
+		{"!|!|esc|esc", "Needs attention"},
+		{"!|3", "─ 6 partitions ─"},
+		{"3|/|'clicks|enter|!|esc", "filter clicks"},
+		{"j|j|enter", "3 of 6 partitions: under-replicated, because of broker 3"},
+		{"j|enter", "Why ─ partition audit-0"},
+		{"j|enter|4|w|esc|esc", "Why ─ partition audit-0"},
+		{"z", "!What happened"},
+		{"z|esc", "What happened"},
+		{"0|right|right|right|enter", "3 of 6 partitions: OnlinePartition"},
+		{"0|left|left|enter", "2 of 6 partitions: with ReplicaDeletionSuccessful"},
+		{"0|l|l|l|down|down|enter", "partitions Online → Offline", "audit-0", "!replica "},
+		{"7|g|j|enter", "records: broker 3 went away", "begin BrokerChange"},
+		{"7|g|n|enter", "records: broker 3 went away"},
+		{":|'kill|enter", "Kill a broker"},
+		{":|'zzzz|enter", "nothing matches"},
+		{"r", "Restart a broker"},
+		{"m", "the mouse clicks"},
+	} {
+		text := newScreen(f, 80, 24).typed(strings.Split(c[0], "|")...).text()
+		for _, want := range c[1:] {
+			if part, absent := strings.CutPrefix(want, "!"); strings.Contains(text, part) == absent {
+				t.Errorf("%s: want %q in\n%s", c[0], want, text)
+			}
+		}
+	}
+}
+
+func TestWhereTheCursorGoes(t *testing.T) {
+	f := troubleFrame()
+	for keys, want := range map[string]string{
+		"3|n": "orders-0", "3|G|n": "audit-0", "4|n": "3", "2|n": "clicks",
+		"3|s|enter": "orders-2", "3|s|enter|s|enter": "audit-0", "3|s|j|j|j|enter|s|j|j|j|enter": "orders-1", "2|s|j|enter|G": "orders",
+		"3|s|enter|n|n|n": "audit-0", "3|/|'orders-1|enter|esc": "orders-1",
+		":|'topic ordrs|enter": "orders", ":|'broker 2|enter": "2", ":|'orders-1@3|enter": "orders-1@3",
+		"o|enter": "3", "j|o|enter": "audit-0",
+	} {
+		if s := newScreen(f, 80, 24).typed(strings.Split(keys, "|")...); s.chosen().Name() != want {
+			t.Errorf("%s selects %q, want %q:\n%s", keys, s.chosen().Name(), want, s.text())
+		}
+	}
+}
+
+// A search of a large cluster runs beside the screen, but the next key acts on its result.
+func TestAKeyWaitsForTheSearch(t *testing.T) {
+	s := newScreen(many(), 80, 24)
+	s.partitions.wake = func() {}
+	s.typed("3", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
+	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); s.given() != model.Command(model.Inspect{Subject: want}) {
+		t.Errorf("enter gives %v", s.given())
+	}
+	holds(t, "the list", s.typed("esc").text(), "499 of 200000")
+}
+
+// clickOn clicks the first place with that text.
+func (s *screen) clickOn(t *testing.T, texts ...string) *screen {
+	t.Helper()
+	for _, text := range texts {
+		before, _, found := strings.Cut(s.text(), text)
+		if !found {
+			t.Fatalf("no %q in\n%s", text, s.text())
+		}
+		s.click(width(before[strings.LastIndex(before, "\n")+1:]), strings.Count(before, "\n"))
+	}
+	return s
+}
+
+func TestTheMouse(t *testing.T) {
+	f := troubleFrame()
+	for clicks, want := range map[string]string{
+		"4Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "3Partitions|orders-1|orders-1": "Inspector ─ partition orders-1",
+		"3Partitions|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
+		"Online": "partitions: OnlinePartition", "━": "partitions Offline → NonExistent", "0Graphs|OfflineReplica": "with OfflineReplica",
+	} {
+		holds(t, clicks, newScreen(f, 80, 24).clickOn(t, strings.Split(clicks, "|")...).text(), want)
+	}
+	s := newScreen(f, 80, 24).typed("3")
+	s.draw()
+	if s.wheel(10, 10, false); s.chosen().Name() != "orders-0" {
+		t.Errorf("the wheel goes to %s", s.chosen().Name())
+	}
+	if s.typed("K").clickOn(t, "4Brokers"); s.view != &s.partitions {
+		t.Error("a click reaches what is behind a dialog")
+	}
+}
+
+func TestCopy(t *testing.T) {
+	f := troubleFrame()
+	f.Attention.Concerns[0].Fix[0].Command = "kstate controller move"
+	f.Explanation = &model.Explanation{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}, Answer: "It is \x1bdown"}
+	for keys, want := range map[string]string{"3|y": "audit-0", "3|y|j": "audit-0  Offline  no  -1  1  3  3", "3|y|j|j": "Offline",
+		"y|j|j": "kstate controller move --zookeeper 127.0.0.1:42811", "w|y": "It is ␛down"} {
+		if got := fmt.Sprint(newScreen(f, 80, 24).typed(strings.Split(keys, "|")...).press(keyPress("enter"))()); got != want {
+			t.Errorf("%s copies %q, want %q", keys, got, want)
+		}
+	}
+}
+
+// docs/filters.md lists the fields of each view.
+func TestFiltersDocument(t *testing.T) {
+	const path, mark = "../docs/filters.md", "<!-- the rest is written by go test ./ui -update -->\n"
+	old, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, _, _ := strings.Cut(string(old), mark)
+	text += mark
+	for _, tab := range newDashboard(nil, nil, nil).allViews() {
+		if v, ok := tab.view.(searchable); ok && tab.name != "Map" {
+			text += "\n## " + tab.name + "\n\n| field | meaning |\n|---|---|\n"
+			for _, f := range v.fieldHelp() {
+				text += "| `" + f[0] + "` | " + f[1] + " |\n"
+			}
+		}
+	}
+	goldenFile(t, path, text)
+}

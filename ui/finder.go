@@ -1,0 +1,355 @@
+package ui
+
+import (
+	"cmp"
+	"iter"
+	"reflect"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// rowKind describes the rows of a list. K is the key of a row, which stays the same from frame to
+// frame, and R is what a frame says about it. The functions also run beside the screen, so they may
+// look at nothing but their arguments.
+type rowKind[K, R any] struct {
+	noun   string
+	fields query.Fields[R]
+	source func(*model.Frame) source[K]
+	row    func(*model.Frame, K) R // of a key that the source has
+	bad    func(R) bool            // n goes to the next such row
+
+	// The rest is optional.
+	all     func(*model.Frame) iter.Seq2[K, R] // quicker than walking the source
+	heading func(R) bool                       // no filter hides such a row
+	columns []gridColumn[R]
+}
+
+func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
+	if k.all != nil {
+		return k.all(f)
+	}
+	return func(yield func(K, R) bool) {
+		s := k.source(f)
+		for key, ok := s.first(); ok && yield(key, k.row(f, key)); {
+			key, ok = s.after(key)
+		}
+	}
+}
+
+// selection says which rows a list shows, and in which order.
+type selection[R any] struct {
+	query    string // a valid one
+	scope    *scope[R]
+	by       *query.Field[R] // nil for the order of the source
+	reversed bool
+}
+
+// scope limits a list to the members of something, such as a finding or a state.
+type scope[R any] struct {
+	name string
+	in   func(*model.Frame) func(R) bool
+}
+
+// finder is a list that can be filtered and sorted. Frames never change, so it searches them beside
+// the screen, and shows the last result meanwhile.
+type finder[K, R any] struct {
+	list[K]
+	selection[R]
+	kind *rowKind[K, R]
+	wake func() // draws the screen again; without it, the screen waits for each search
+
+	typed   string // the filter; while it is invalid, the last valid one applies
+	invalid error
+	found   *search[K, R]
+	running *search[K, R]
+	polled  *model.Frame // the rows change only with the frame or the selection
+	widths  []int        // that the columns have needed so far
+}
+
+func (l *finder[K, R]) init(kind *rowKind[K, R], wake func()) { l.kind, l.wake = kind, wake }
+
+// search is the rows of one frame for one selection.
+type search[K, R any] struct {
+	selection[R]
+	frame    *model.Frame
+	began    time.Time
+	given    atomic.Bool // given up
+	done     chan struct{}
+	few[K]   // when done
+	duration time.Duration
+}
+
+const (
+	searchWait  = 4 * time.Millisecond // for which the screen waits for a search
+	searchShare = 4                    // a slow search is repeated after that many times its duration
+)
+
+// shown returns the rows, and the frame to draw them from, which may be a little older than f.
+func (l *finder[K, R]) shown(f *model.Frame) (source[K], *model.Frame) {
+	if l.running != nil && l.running.selection != l.selection {
+		l.running.given.Store(true)
+		l.running = nil
+	}
+	if l.selection == (selection[R]{}) {
+		l.found = nil
+		return l.kind.source(f), f
+	}
+	if l.polled != f || l.running == nil && l.searching() { // not in the middle of a key
+		l.polled = f
+		if l.poll(); l.running == nil && l.stale(f) {
+			l.start(f)
+			l.poll()
+		}
+	}
+	if l.found == nil {
+		return few[K]{order: l.kind.source(f).compare}, f
+	}
+	return l.found.few, l.found.frame
+}
+
+// poll takes the result of a search that has ended.
+func (l *finder[K, R]) poll() {
+	if l.running == nil {
+		return
+	}
+	select {
+	case <-l.running.done:
+		l.finish()
+	default:
+	}
+}
+
+func (l *finder[K, R]) stale(f *model.Frame) bool {
+	s := l.found
+	switch {
+	case l.searching():
+		return true
+	case s.frame == f:
+		return false
+	case s.duration < searchWait || l.wake == nil:
+		return true
+	}
+	same := records(s.frame) == records(f) && s.frame.Position == f.Position && s.frame.Attention == f.Attention && s.frame.Progress == f.Progress && reflect.DeepEqual(s.frame.Brokers, f.Brokers)
+	return !same && time.Since(s.began) > searchShare*s.duration
+}
+
+// searching tells that the rows of the selection are not there yet.
+func (l *finder[K, R]) searching() bool {
+	return l.selection != (selection[R]{}) && (l.found == nil || l.found.selection != l.selection)
+}
+
+func (l *finder[K, R]) start(f *model.Frame) {
+	s, kind, wake := &search[K, R]{selection: l.selection, frame: f, began: time.Now(), done: make(chan struct{})}, l.kind, l.wake
+	l.running = s
+	if wake == nil {
+		s.run(kind)
+		return
+	}
+	go s.run(kind)
+	select {
+	case <-s.done:
+	case <-time.After(searchWait):
+		go func() { <-s.done; wake() }()
+	}
+}
+
+// finish waits for the search that is running.
+func (l *finder[K, R]) finish() {
+	if l.running != nil {
+		<-l.running.done
+		l.set = l.set && !(l.searching() && l.found != nil) // the cursor was on the rows of another selection
+		l.found, l.running = l.running, nil
+	}
+}
+
+// sortable is a row with what it is sorted by.
+type sortable[K any] struct {
+	key    K
+	number int
+	text   string
+}
+
+func (s *search[K, R]) run(kind *rowKind[K, R]) {
+	defer close(s.done)
+	matches, _ := kind.fields.Compile(s.query) // it is valid
+	in := func(R) bool { return true }
+	if s.scope != nil {
+		in = s.scope.in(s.frame)
+	}
+	for key, r := range kind.each(s.frame) {
+		if s.given.Load() {
+			return
+		}
+		if in(r) && matches(r) || kind.heading != nil && kind.heading(r) {
+			s.rows = append(s.rows, key)
+		}
+	}
+	if s.order = kind.source(s.frame).compare; s.by != nil {
+		s.sort(kind)
+	}
+	s.duration = time.Since(s.began)
+}
+
+func (s *search[K, R]) sort(kind *rowKind[K, R]) {
+	all := kind.source(s.frame)
+	of := func(key K) sortable[K] {
+		x := sortable[K]{key: key}
+		if s.by != &kind.fields[0] && all.has(key) { // the source is sorted by name, with 9 before 10
+			x.number, x.text = s.by.Key(kind.row(s.frame, key))
+		}
+		return x
+	}
+	order := func(a, b sortable[K]) int {
+		if s.reversed {
+			a, b = b, a
+		}
+		return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.text, b.text), all.compare(a.key, b.key))
+	}
+	list := make([]sortable[K], len(s.rows))
+	for i, key := range s.rows {
+		list[i] = of(key)
+	}
+	slices.SortFunc(list, order)
+	for i := range list {
+		s.rows[i] = list[i].key
+	}
+	s.order = func(a, b K) int { return order(of(a), of(b)) }
+}
+
+// searchable is what the keys can do with the finder of any view.
+type searchable interface {
+	filter() (text string, invalid error)
+	setFilter(text string)
+	await(f *model.Frame)
+	fieldHelp() [][2]string
+	titles() []string
+	sortBy(column int)
+	nextBad(f *model.Frame) bool
+	cells(f *model.Frame) []string
+	unscope() (undo func())
+	forget()
+}
+
+func (l *finder[K, R]) filter() (string, error) { return l.typed, l.invalid }
+
+func (l *finder[K, R]) setFilter(text string) {
+	l.typed = text
+	if _, l.invalid = l.kind.fields.Compile(text); l.invalid == nil {
+		l.query = text
+	}
+}
+
+// await waits for the rows of a new selection, so that the next key acts on them.
+func (l *finder[K, R]) await(f *model.Frame) {
+	if l.shown(f); l.searching() {
+		l.finish()
+	}
+}
+
+// forget drops what was found, because the screen shows another cluster now.
+func (l *finder[K, R]) forget() { l.found, l.running, l.polled = nil, nil, nil }
+
+func (l *finder[K, R]) fieldHelp() (out [][2]string) {
+	for _, f := range l.kind.fields {
+		out = append(out, [2]string{f.Name, f.About})
+	}
+	return out
+}
+
+// narrow shows all rows of a scope, or with nil all rows. undo brings back what was shown before.
+func (l *finder[K, R]) narrow(s *scope[R]) (undo func()) {
+	before := *l
+	before.forget()
+	*l = finder[K, R]{list: list[K]{follows: l.follows}, kind: l.kind, wake: l.wake, selection: selection[R]{scope: s}}
+	return func() { *l = before }
+}
+
+func (l *finder[K, R]) unscope() (undo func()) {
+	if l.scope == nil {
+		return nil
+	}
+	return l.narrow(nil)
+}
+
+func (l *finder[K, R]) move(f *model.Frame, m movement) {
+	s, _ := l.shown(f)
+	l.list.move(s, m)
+}
+
+// current is the row under the cursor.
+func (l *finder[K, R]) current(f *model.Frame) (r R, ok bool) {
+	s, f := l.shown(f)
+	if !l.settle(s) {
+		return r, false
+	}
+	return l.kind.row(f, l.cursor), true
+}
+
+// nextBad moves the cursor to the next bad row, and around at the end. It is false if there is none.
+func (l *finder[K, R]) nextBad(f *model.Frame) bool {
+	s, f := l.shown(f)
+	if !l.settle(s) {
+		return false
+	}
+	if l.found != nil {
+		at, _ := l.found.find(l.cursor)
+		for i := range l.found.rows {
+			if key := l.found.rows[(at+1+i)%len(l.found.rows)]; l.kind.bad(l.kind.row(f, key)) {
+				l.choose(key)
+				return true
+			}
+		}
+		return false
+	}
+	from, any := l.cursor, false
+	for key, r := range l.kind.each(f) {
+		if !l.kind.bad(r) {
+			continue
+		}
+		later := s.compare(key, from) > 0
+		if later || !any {
+			l.choose(key)
+		}
+		if any = true; later {
+			break
+		}
+	}
+	return any
+}
+
+// info is the text in the title of a list of n rows: how many are shown, and why.
+func (l *finder[K, R]) info(n int) string {
+	info := model.Plural(n, l.kind.noun)
+	if l.found != nil && l.kind.heading == nil && (l.scope != nil || l.query != "") {
+		info = itoa(len(l.found.rows)) + " of " + info
+	}
+	if l.scope != nil {
+		info += ": " + l.scope.name
+	}
+	if l.query != "" {
+		info += ", filter " + l.query
+	}
+	if l.searching() {
+		info += " (searching)"
+	}
+	return info
+}
+
+// drawEmpty explains a list without rows. why is for one that has none at all.
+func (l *finder[K, R]) drawEmpty(a area, why string) {
+	switch {
+	case len(l.visible) > 0:
+		return
+	case l.searching():
+		why = "searching …"
+	case l.query != "":
+		why = "nothing matches " + l.query + " (esc clears the filter)"
+	case l.scope != nil:
+		why = "there are none now (esc goes back)"
+	}
+	a.put(1, 0, faint, why)
+}

@@ -1,0 +1,112 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// gridColumn is a column of a list. It is as wide as its texts need.
+type gridColumn[R any] struct {
+	title string
+	field string         // that it shows, and is sorted by
+	text  func(R) string // if not simply the field
+}
+
+func (k *rowKind[K, R]) cells(r R) []string {
+	if k.columns == nil {
+		return []string{k.fields[0].Text(r)}
+	}
+	out := make([]string, len(k.columns))
+	for i, c := range k.columns {
+		switch f := k.fields.Find(c.field); {
+		case c.text != nil:
+			out[i] = c.text(r)
+		case f.Number != nil:
+			out[i] = itoa(f.Number(r))
+		case f.Brokers != nil:
+			out[i] = cmp.Or(model.JoinIDs(f.Brokers(r)), "-")
+		default:
+			out[i] = f.Text(r)
+		}
+	}
+	return out
+}
+
+// cells are the texts of the selected row.
+func (l *finder[K, R]) cells(f *model.Frame) []string {
+	if r, ok := l.current(f); ok {
+		return l.kind.cells(r)
+	}
+	return nil
+}
+
+func (l *finder[K, R]) titles() (out []string) {
+	for _, c := range l.kind.columns {
+		out = append(out, c.title)
+	}
+	return out
+}
+
+// sortBy sorts by a column, or the other way round if the list is sorted by it already.
+func (l *finder[K, R]) sortBy(column int) {
+	first, by := &l.kind.fields[0], l.kind.fields.Find(l.kind.columns[column].field)
+	l.by, l.reversed, l.set = by, by == cmp.Or(l.by, first) && !l.reversed, false
+	if by == first && !l.reversed {
+		l.by = nil
+	}
+}
+
+// drawGrid draws the list with its title and columns. n is the number of all rows, and dress gives a
+// row its style; it may also change the texts.
+func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name string, n int, dress func(R, []string) style) {
+	s, f := l.shown(f)
+	a = a.title(name, focused, l.info(n))
+	var texts [][]string
+	var styles []style
+	for _, key := range l.rows(s, a.h-1) {
+		r := l.kind.row(f, key)
+		cells := l.kind.cells(r)
+		texts, styles = append(texts, cells), append(styles, dress(r, cells))
+	}
+	t := l.fit(texts, a.w)
+	t.place(a.w, func(i, x, w int) {
+		a.sub(x, 0, w, 1).onClick(func(*dashboard) tea.Cmd { l.sortBy(i); return nil })
+	})
+	a = t.header(a)
+	l.drawRows(a, s, focused, func(y int, _ K) { t.row(a, y, styles[y], texts[y]...) })
+	l.drawEmpty(a, "no "+l.kind.noun+"s")
+}
+
+// fit shares w cells among the columns. They only grow, so that they don't jump while the list
+// scrolls. If there is not enough room, the widest ones give way.
+func (l *finder[K, R]) fit(rows [][]string, w int) table {
+	t := make(table, len(l.kind.columns))
+	if l.widths == nil {
+		l.widths = make([]int, len(t))
+	}
+	over := len(t) - 1 - w
+	for i, c := range l.kind.columns {
+		field := l.kind.fields.Find(c.field)
+		t[i] = column{title: c.title, right: field.Number != nil}
+		if field == l.by {
+			t[i].title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
+		}
+		l.widths[i] = max(l.widths[i], width(t[i].title))
+		for _, row := range rows {
+			l.widths[i] = max(l.widths[i], min(width(row[i]), w))
+		}
+		over += l.widths[i]
+	}
+	widths := slices.Clone(l.widths)
+	for ; over > 0; over-- {
+		widths[slices.Index(widths, slices.Max(widths))]--
+	}
+	for i := range t {
+		t[i].width, t[i].gap = widths[i], min(-over/len(t), 2)
+	}
+	return t
+}

@@ -1,0 +1,231 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
+type home struct {
+	finder[string, *model.Concern]
+}
+
+var concernRows = &rowKind[string, *model.Concern]{
+	noun: "finding",
+	fields: query.Fields[*model.Concern]{
+		{Name: "text", About: "what is wrong", Text: func(c *model.Concern) string { return c.Text }},
+		{Name: "kind", About: "as in kstate audit --json", Text: func(c *model.Concern) string { return c.Kind }},
+		{Name: "severity", About: "error, warning or info", Text: func(c *model.Concern) string { return string(c.Severity) }},
+	},
+	source: func(f *model.Frame) source[string] {
+		var keys []string
+		place := map[string]int{} // 0 for one that is gone, so that the cursor returns to the worst
+		for c := range f.Attention.All {
+			if place[c.Key] == 0 {
+				keys = append(keys, c.Key)
+				place[c.Key] = len(keys)
+			}
+		}
+		return few[string]{keys, func(a, b string) int { return place[a] - place[b] }}
+	},
+	row: func(f *model.Frame, key string) *model.Concern { return f.Attention.Find(key) },
+	bad: func(c *model.Concern) bool { return c.Severity != model.SeverityInfo },
+}
+
+func (h *home) keys() []binding {
+	return []binding{{Binding: bind("open", "enter"), does: "open the finding: list what it is about, or explain it", footer: viewing, disabled: noRow, run: openConcern}}
+}
+
+// concern is the selected one, or nil.
+func (h *home) concern(f *model.Frame) *model.Concern {
+	h.set = h.set && h.moved
+	c, _ := h.current(f)
+	return c
+}
+
+func (h *home) chosen(f *model.Frame) model.Subject {
+	if c := h.concern(f); c != nil {
+		return c.About
+	}
+	return model.Subject{}
+}
+
+func openConcern(d *dashboard) tea.Cmd {
+	c := d.home.concern(d.frame)
+	name, _, _ := strings.Cut(c.Text, ":")
+	if _, what, ok := strings.Cut(name, " "); ok {
+		name = strings.TrimPrefix(strings.TrimPrefix(what, "partitions "), "are ") // without the number, which changes
+	}
+	switch {
+	case len(c.Partitions) > 1:
+		if cause := causeOf(d.frame.Attention, c); cause != c {
+			name += ", because of " + subjectName(cause.About)
+		}
+		d.listConcerned(name, func(x *model.Concern) bool { return x.Key == c.Key })
+	case len(c.Topics) > 1:
+		d.goTo(&d.topics, d.topics.narrow(&scope[topicRow]{name, func(f *model.Frame) func(topicRow) bool {
+			now := cmp.Or(f.Attention.Find(c.Key), &model.Concern{})
+			return func(t topicRow) bool { _, ok := slices.BinarySearch(now.Topics, t.Name); return ok }
+		}}))
+	default:
+		return d.explainSubject(c.About)
+	}
+	return nil
+}
+
+// listConcerned lists the partitions of some concerns.
+func (d *dashboard) listConcerned(name string, wanted func(*model.Concern) bool) {
+	d.goTo(&d.partitions, d.partitions.narrow(&scope[query.Partition]{name, func(f *model.Frame) func(query.Partition) bool {
+		list := slices.DeleteFunc(slices.Collect(f.Attention.All), func(c *model.Concern) bool { return !wanted(c) })
+		return func(p query.Partition) bool {
+			return slices.ContainsFunc(list, func(c *model.Concern) bool { return c.Has(p.Name) })
+		}
+	}}))
+}
+
+// causeOf is the concern that c follows from, or else c itself.
+func causeOf(a *model.Attention, c *model.Concern) *model.Concern {
+	for i := range a.Concerns {
+		for j := range a.Concerns[i].Effects {
+			if a.Concerns[i].Effects[j].Key == c.Key {
+				return &a.Concerns[i]
+			}
+		}
+	}
+	return c
+}
+
+// selectedRows is about how many rows the selected concern needs besides its first.
+const selectedRows = 2
+
+func (h *home) draw(a area, f *model.Frame, focused bool) {
+	s, f := h.shown(f)
+	h.set = h.set && h.moved
+	h.settle(s)
+	open := f.Attention.Find(h.cursor)
+	n := len(slices.Collect(f.Attention.All))
+	if n == 0 {
+		a = a.title("Needs attention", focused, "")
+		st, text := allClear(f)
+		drawLines(a.sub(1, 0, a.w-1, a.h), wrapText(st, text, a.w-1, 0), scroll{})
+		return
+	}
+	a = a.title("Needs attention", focused, h.info(n)+", worst first")
+	tight := n+selectedRows > a.h && h.query == ""   // then only the selected cause shows its effects
+	spare := max(1, a.h-len(f.Attention.Concerns)-1) // and only so many that the other causes stay in sight
+	h.drawBlocks(a, s, focused, func(key string) []line {
+		c := f.Attention.Find(key)
+		cause := causeOf(f.Attention, c)
+		folded := tight && cause != causeOf(f.Attention, open)
+		place := slices.IndexFunc(cause.Effects, func(x model.Concern) bool { return x.Key == key })
+		if folded && place >= 0 || tight && cause.Key == open.Key && place >= spare {
+			return nil
+		}
+		b := concernBlock{Concern: c, frame: f, w: a.w, whole: key == open.Key || 2*(n+selectedRows) <= a.h, folded: folded, focused: focused}
+		if cause != c {
+			b.margin = "  "
+		}
+		if key == open.Key {
+			return append(b.head(), b.details()...)
+		}
+		return b.head()
+	})
+	a.offerKeys()
+	h.drawEmpty(a, "")
+}
+
+// allClear says why there are no findings.
+func allClear(f *model.Frame) (style, string) {
+	switch {
+	case f.Attention == nil:
+		return faint, "Looking at the cluster …"
+	case f.Attention.Unknown != "":
+		return warn, "Not known: " + f.Attention.Unknown + "."
+	case isStale(f):
+		return warn, "Nothing was wrong when the connection was lost."
+	case f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil:
+		return good, "✓ Nothing is wrong. Press K to kill a broker, or P to pick a scenario."
+	}
+	return good, "✓ Nothing is wrong."
+}
+
+// concernBlock makes the lines of a concern.
+type concernBlock struct {
+	*model.Concern
+	frame   *model.Frame
+	w       int
+	margin  string
+	whole   bool // it may take several rows
+	focused bool // the keys are about it
+	folded  bool // its effects have no rows of their own
+}
+
+var severitySigns = map[model.Severity]span{model.SeverityError: {bad, "✗ "}, model.SeverityWarning: {warn, "! "}, model.SeverityInfo: {faint, "· "}}
+
+func (b *concernBlock) head() []line {
+	age := ageText(b.frame.Now - b.Since)
+	if isStale(b.frame) {
+		age = ageText(b.frame.Connection.Since - b.Since)
+	}
+	if b.Earlier {
+		age = ">" + age
+	}
+	text, sign, w := b.Text, severitySigns[b.Severity], b.w-len(" >59m59s")
+	sign.text = " " + b.margin + sign.text
+	if b.folded && b.Effects != nil {
+		worst, _, _ := strings.Cut(b.Effects[0].Text, ":")
+		text, _, _ = strings.Cut(text, ";")
+		text += " ▸ " + worst
+	}
+	if room := w - width(sign.text); !b.whole && width(text) > room {
+		text = cutRight(text, room-1) + ellipsis
+	}
+	lines := wrap(line{sign, {plain, text}}, w, width(sign.text))
+	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-width(lines[0].text())-len(age))) + age})
+	return lines
+}
+
+// details are the cause of the first finding, and the best remedy.
+func (b *concernBlock) details() []line {
+	margin := span{plain, b.margin + "   "}
+	var out []line
+	if b.First != "" {
+		out = wrap(line{margin, {faint, b.First}}, b.w, len(margin.text))
+	}
+	l := line{margin, {keyName, "w "}, {faint, "says more"}}
+	switch {
+	case len(b.Fix) > 0:
+		x := &b.Fix[0]
+		l = line{margin, {keyName, "f "}, {strong, x.Do + "  "}, fixCost(x, b.Concern)}
+	case b.frame.Attention.Trying:
+		l = line{margin, {faint, "trying on a copy what helps …"}}
+	}
+	if !b.focused && len(b.Fix) == 0 {
+		return out
+	}
+	if !b.focused {
+		l[1] = span{faint, "fix: "}
+	}
+	return append(out, wrap(l, b.w, len(margin.text)+2)...)
+}
+
+// ageText is 12s, 2m10s, 5h3m or 12d.
+func ageText(ms int64) string {
+	switch s := max(ms, 0) / 1000; {
+	case s < 60:
+		return itoa(s) + "s"
+	case s < 3600:
+		return fmt.Sprintf("%dm%02ds", s/60, s%60)
+	case s < 48*3600:
+		return fmt.Sprintf("%dh%02dm", s/3600, s/60%60)
+	default:
+		return itoa(s/(24*3600)) + "d"
+	}
+}

@@ -1,0 +1,164 @@
+package ui
+
+import (
+	"context"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/lab/script"
+	"kstate/internal/runner"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// operator sits before the screen of a running cluster.
+type operator struct {
+	*screen
+	t  *testing.T
+	of runner.Screen
+}
+
+func newOperator(t *testing.T, of runner.Screen) *operator {
+	o := &operator{newScreen(nil, 80, 24), t, of}
+	o.give = of.Do
+	return o
+}
+
+func openScenario(t *testing.T, name, text string) (*operator, *runner.Lab) {
+	t.Helper()
+	s, err := script.Parse(name, text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := runner.StartLab(t.Context(), runner.LabOptions{Scenario: s})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() })
+	o := newOperator(t, l.Screen(t.Context()))
+	o.until("the situation", func() bool { return o.frame != nil && o.frame.Scenario.Ready })
+	return o, l
+}
+
+func (o *operator) until(what string, holds func() bool) {
+	o.t.Helper()
+	for late := time.After(2 * deadline); !holds(); {
+		select {
+		case f := <-o.of.Frames:
+			o.setFrame(&f)
+		case <-late:
+			o.t.Fatalf("the screen does not show %s:\n%s", what, o.text())
+		}
+	}
+}
+
+// play presses keys, which are separated by |, and counts them. A text counts as one. After ~ comes a
+// regular expression that the operator waits to see; "in sync" waits for the replicas of orders.
+func (o *operator) play(steps string) (keys int) {
+	o.t.Helper()
+	for step := range strings.SplitSeq(steps, "|") {
+		if text, ok := strings.CutPrefix(step, "~"); ok {
+			wanted := regexp.MustCompile("(?s)" + text)
+			o.until(text, func() bool { return wanted.MatchString(o.text()) })
+			continue
+		}
+		if step == "in sync" {
+			o.until(step, func() bool { return !topicRows.bad(topicRows.row(o.frame, "orders")) })
+			continue
+		}
+		o.typed(step)
+		keys++
+	}
+	return keys
+}
+
+// Each scenario is solved with what the screen offers.
+func TestScenariosTakeTenKeysAtMost(t *testing.T) {
+	const inSync = "~restarted|in sync"
+	ways := map[string]string{
+		"delete-topic":                 "D|'orders|enter",
+		"deletion-dead-broker":         "~f start broker 3|f|enter",
+		"deletion-failed-log-dir":      "~f repair or remove|f|enter",
+		"deletion-silent-broker":       "~f repair broker 2|f|enter",
+		"deletion-during-reassignment": "~f repair broker 4|f|enter",
+		"deletion-failover":            ":|'restart c|enter|~was restarted|space",
+		"deletion-partitions-added":    "~f start broker 3|f|enter",
+		"recreation":                   "~f start broker 2|f|enter|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
+		"offline-restart":              "~1 offline.*f start broker 1|f|enter",
+		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~would change|y|'orders-0|enter|~orders-0: leader none -> 2",
+		"offline-unclean-setting":      "2|:|'unclean.leader.election.enable: true|enter",
+		"unclean-loses":                "~f repair broker 2|f|enter|~f start broker 1|f|enter",
+		"preferred-election":           "~f elect the preferred|f|enter|~would change|y|~orders-0: leader 2 -> 1",
+		"balancer":                     ":|'auto|enter",
+		"reassignment":                 "3|R|'3,4|enter",
+		"rolling-restart":              "4|r|" + inSync + "|down|r|" + inSync + "|down|r",
+		"zombie-controller":            "space|~f stop the other|f|enter",
+		"badversion-race":              "F|enter|~faults: 1|space",
+		"lost-reply":                   "~missed that.*f move the controller|f|enter",
+		"session-expires":              "space",
+		"half-deleted-topic":           "~f remove adding|f|enter|~set /brokers|space",
+	}
+	for _, name := range script.Names() {
+		t.Run(name, func(t *testing.T) {
+			text, _ := script.Text(name)
+			o, _ := openScenario(t, name, text)
+			if keys := o.play(ways[name] + "|~Goal reached"); keys > 10 {
+				t.Errorf("%d keys", keys)
+			}
+		})
+	}
+}
+
+func TestOfflinePartitionsAmongMany(t *testing.T) {
+	o, _ := openScenario(t, "many", "brokers 20\ntopic orders 600x3\ntopic audit 100x1\nstart:\n wait idle\n kill broker 3\n kill broker 7\n kill broker 11\n")
+	o.play("~15 offline  270 under-replicated  3 brokers down|~broker 3 is down.*broker 7 is down.*broker 11 is down")
+	o.play("down|~audit-2 is offline: its only in-sync replica is on broker 3|~f start broker 3")
+	o.play("!|~15 of 700 partitions: offline|~audit-2 .*audit-90")
+	o.play("f|enter|~10 of 700 partitions: offline")
+}
+
+func TestTheNextScenario(t *testing.T) {
+	text, _ := script.Text("delete-topic")
+	o, _ := openScenario(t, "delete-topic", text)
+	o.play("D|'orders|enter|~Goal reached.*P next|7|enter|P|enter|~Goal: Unblock the deletion|esc|~1 deletion waits|~f start broker 3|f|enter|~Goal reached")
+}
+
+// What is done to the copy of an observed cluster never reaches the cluster.
+func TestARehearsal(t *testing.T) {
+	text, _ := script.Text("deletion-dead-broker")
+	_, live := openScenario(t, "live", text)
+	conn, err := runner.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = runner.Observe(t.Context(), runner.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s runner.Screen) error {
+		o := newOperator(t, s)
+		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copies it|esc|2|down|L|~LAB  FORK.*1 deletion waits`)
+		if got := o.chosen().Topic; got != "orders" {
+			t.Errorf("the copy has %q selected", got)
+		}
+		o.play("w|~from the controller's memory.*Fix: start broker 3|f|enter|~there is no topic orders")
+		o.play("L|~OBSERVE.*1 deletion waits.*topic orders, from the znodes")
+		return nil
+	})
+	if _, code := live.Cluster().Store().Exists("/brokers/topics/orders"); err != nil || code != model.CodeOK {
+		t.Errorf("the topic of the live cluster: %s, %v", code, err)
+	}
+}
+
+// docs/tour.md, key by key.
+func TestTheTour(t *testing.T) {
+	text, err := os.ReadFile("../docs/tour.kstate")
+	if err != nil {
+		t.Fatal(err)
+	}
+	o, _ := openScenario(t, "tour", string(text))
+	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|3|/|'isr<2|enter|~3 of 6")
+	o.play("0|space|~PAUSED|D|'clicks|enter|~next: begin|space|5|~@1 Successful @3 Offline")
+	o.play("w|~Fix: start broker 3|f|~if broker 3 is gone.*loses records of audit-0|down|~enter copies it|esc")
+	o.play("1|~f start broker 3|f|enter|~2 topics.*f elect the preferred|f|enter|~would change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
+}

@@ -1,0 +1,183 @@
+package ui
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// place is where esc goes back to.
+type place struct {
+	view    view
+	zoomed  bool
+	subject model.Subject // of the inspector
+	why     bool
+	undo    func() // restores the list that was narrowed on leaving; may be nil
+}
+
+const placesKept = 50
+
+// show goes to a view, as its tab does.
+func (d *dashboard) show(v view) {
+	var undo func()
+	if s, ok := v.(searchable); ok {
+		undo = s.unscope()
+	}
+	if v != d.view || undo != nil {
+		d.goTo(v, undo)
+	}
+	if v == &d.deletion && d.frame != nil {
+		d.deletion.enter(d.frame)
+	}
+}
+
+// goTo goes to a view, and remembers the way back.
+func (d *dashboard) goTo(v view, undo func()) {
+	if len(d.trail) == placesKept {
+		d.trail = slices.Delete(d.trail, 0, 1)
+	}
+	d.trail = append(d.trail, place{d.view, d.zoomed, d.inspector.subject, d.inspector.why, undo})
+	d.focus(v)
+}
+
+func (d *dashboard) focus(v view) { d.view, d.keys, d.zoomed = v, keysIn(v, d.common), false }
+
+// back takes one step back: it clears the filter or the selection, ends the zoom, or returns to the
+// last place.
+func (d *dashboard) back() tea.Cmd {
+	switch {
+	case isFiltered(d):
+		d.setFilter("")
+	case d.view == &d.graphs && d.graphs.state > 0:
+		d.graphs = graphs{}
+	case d.zoomed:
+		d.zoomed = false
+	default:
+		d.leave()
+	}
+	return nil
+}
+
+func (d *dashboard) leave() {
+	p := place{view: &d.home}
+	if n := len(d.trail) - 1; n >= 0 {
+		p, d.trail = d.trail[n], d.trail[:n]
+	}
+	if p.undo != nil {
+		p.undo()
+	}
+	if p.view == &d.inspector {
+		d.look(p.subject, p.why)
+	} else if d.inspector.why { // an explanation is work for as long as it is wanted
+		d.look(model.Subject{}, false)
+	}
+	d.focus(p.view)
+	d.zoomed = p.zoomed
+}
+
+func nowhereBack(d *dashboard) string {
+	if len(d.trail) == 0 && d.view == &d.home && !d.zoomed && !isFiltered(d) {
+		return "this is the first screen; q quits"
+	}
+	return ""
+}
+
+// reveal shows a subject in its list.
+func (d *dashboard) reveal(s model.Subject) tea.Cmd {
+	switch s.Kind {
+	case model.TopicSubject:
+		d.goTo(&d.topics, d.topics.narrow(nil))
+		d.topics.choose(s.Topic)
+	case model.BrokerSubject:
+		d.goTo(&d.brokers, d.brokers.narrow(nil))
+		d.brokers.choose(s.Broker)
+	default:
+		tp := model.TP(s.Topic, s.Partition)
+		d.goTo(&d.partitions, d.partitions.narrow(nil))
+		d.partitions.choose(tp)
+		if d.partitions.replica = nil; s.Kind == model.ReplicaSubject {
+			d.partitions.replica = &model.Replica{TopicPartition: tp, Broker: s.Broker}
+		}
+	}
+	return nil
+}
+
+// subjectNamed is the topic, partition or replica of that name, or no subject.
+func subjectNamed(v *model.View, name string) model.Subject {
+	if v.KnowsTopic(name) {
+		return model.Subject{Kind: model.TopicSubject, Topic: name}
+	}
+	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject} {
+		if s, err := model.ParseSubject(kind, name); err == nil && (partitionSource{v}).has(model.TP(s.Topic, s.Partition)) {
+			return s
+		}
+	}
+	return model.Subject{}
+}
+
+// mention is a name on the screen.
+type mention struct {
+	area
+	subject model.Subject
+}
+
+var nameOrBrokers = regexp.MustCompile(`(?i:brokers? |leader |/ids/)(\d[\d,]*)|[\w.@-]*\w`)
+
+// mentions finds the names in what was drawn, so that no view has to mark them.
+func mentions(a area, f *model.Frame) (out []mention) {
+	for y := range a.h {
+		row := make([]byte, a.w) // a byte for each cell
+		for x := range row {
+			switch text := a.c.cells[(a.y+y)*a.c.w+a.x+x].text; {
+			case len(text) == 1:
+				row[x] = text[0]
+			case text == ellipsis: // what is left of a name may be another one
+				row[x] = '_'
+			}
+		}
+		for _, m := range nameOrBrokers.FindAllSubmatchIndex(row, -1) {
+			if m[2] < 0 {
+				if s := subjectNamed(clusterOf(f), string(row[m[0]:m[1]])); s.Kind != model.NoSubject {
+					out = append(out, mention{a.sub(m[0], y, m[1]-m[0], 1), s})
+				}
+				continue
+			}
+			from, end := m[0], m[2]
+			for number := range strings.SplitSeq(string(row[m[2]:m[3]]), ",") {
+				end += len(number) + 1
+				if id, ok := model.ParseID(number); ok && brokerOf(f, id) != nil {
+					out = append(out, mention{a.sub(from, y, end-1-from, 1), model.Subject{Kind: model.BrokerSubject, Broker: id}})
+				}
+				from = end
+			}
+		}
+	}
+	return out
+}
+
+// newNames lists the names in the view, or in the text that lies over it. Those of the selected row
+// come first.
+func newNames(d *dashboard) dialog {
+	d.render()
+	var first, rest []mention
+	for _, x := range mentions(d.canvas.front, d.frame) {
+		if x.c.cells[x.y*x.c.w+x.x].style&selected != 0 {
+			first = append(first, x)
+		} else {
+			rest = append(rest, x)
+		}
+	}
+	m := &menu{name: "Go to a name", yes: "goes there", empty: "no topic, partition or broker is named here"}
+	seen := map[model.Subject]bool{}
+	for _, x := range append(first, rest...) {
+		if item := subjectItem(x.subject); !seen[x.subject] {
+			item.do.close = len(d.dialogs) + 1
+			seen[x.subject], m.items = true, append(m.items, item)
+		}
+	}
+	return m
+}

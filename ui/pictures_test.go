@@ -1,0 +1,106 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"html"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/engine"
+	"kstate/internal/tree"
+	"kstate/internal/whatif"
+	"kstate/model"
+)
+
+// The pictures of README.md and docs/tour.md are what the screen draws.
+func TestPictures(t *testing.T) {
+	picture := func(name string, screens ...*screen) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(screens)) }
+	picture("home", newScreen(troubleFrame(), 80, 24))
+	picture("home-wide", newScreen(troubleFrame(), 160, 50))
+
+	s := newStage()
+	defer s.engine.Close()
+	f := s.kill(3).run(nil)
+	file := whatif.FileOf(s.Store.Znodes(), tree.DefaultConfig())
+	var err error
+	if f.Explanation, err = whatif.Explain(file, tree.SurveyFile(file), model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
+		t.Fatal(err)
+	}
+	picture("broker-down", newScreen(f, 80, 24))
+	picture("why", newScreen(f, 80, 24).typed("down", "w"))
+
+	var film []*screen
+	last := ""
+	shoot := func(f *model.Frame) { // once for each edge
+		if name, edge, _ := stepParts(f.At); edge != last && strings.HasPrefix(name, "clicks") || f.At == nil {
+			film, last = append(film, newScreen(f, 80, 24).typed("0")), edge
+		}
+	}
+	shoot(s.deleteTopic("clicks").run(shoot))
+	shoot(s.start(3).run(shoot))
+	picture("deletion", film...)
+
+	for n, p := range s.engine.View().Topic("orders").Partitions() { // broker 3 catches up
+		l := p.Leadership
+		s.Push(&model.Asked{ID: uint64(n + 1), Request: &model.AlterPartition{Version: 1, BrokerID: l.Leader, BrokerEpoch: s.engine.View().Broker(l.Leader).Epoch,
+			Partitions: []model.AlterPartitionEntry{{TopicPartition: model.TP("orders", n), ISR: p.Assignment.Replicas, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}}})
+	}
+	election := newScreen(s.run(nil), 80, 24).typed("f", "enter")
+	f = s.frame()
+	f.Preview = engine.PreviewScope(f.View, model.NoIBP, election.given().(model.PreviewElection), nil)
+	election.setFrame(f)
+	picture("election", election)
+}
+
+const (
+	cellWidth, cellHeight = 9, 18
+	filmSeconds           = 2 // for each picture
+	paper, pen            = "#15171c", "#d8dae0"
+)
+
+// svg draws screens of one size. If there are several, it shows them in turn.
+func svg(screens []*screen) string {
+	var b strings.Builder
+	w, h := (screens[0].w+2)*cellWidth, (screens[0].h+1)*cellHeight
+	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" font-family="'DejaVu Sans Mono',Menlo,Consolas,monospace" font-size="15">`+"\n", w, h)
+	if n := len(screens); n > 1 {
+		fmt.Fprintf(&b, "<style>#film{animation:film %ds steps(%d) infinite}@keyframes film{to{transform:translateY(-%dpx)}}</style>\n", n*filmSeconds, n, n*h)
+	}
+	fmt.Fprintf(&b, `<rect width="100%%" height="100%%" rx="6" fill="%s"/><g id="film">`+"\n", paper)
+	for i, s := range screens {
+		s.draw()
+		for y := range s.h {
+			svgRow(&b, s.canvas.theme, s.canvas.cells[y*s.w:(y+1)*s.w], i*h+y*cellHeight+cellHeight/2)
+		}
+	}
+	return b.String() + "</g></svg>\n"
+}
+
+// svgRow gives each run of cells its exact width, so that any font keeps the columns.
+func svgRow(b *strings.Builder, theme *theme, row []cell, top int) {
+	colours := map[string]string{"2": "#868b96", "31": "#ff6b6b", "32": "#7ecb83", "33": "#e5c76b", "35": "#d694f0", "36": "#63c9d8"}
+	for from, to := 0, 0; from < len(row); from = to {
+		text, look := "", theme[row[from].style]
+		for ; to < len(row) && theme[row[to].style] == look; to++ {
+			text += row[to].text
+		}
+		fill, more, codes := pen, "", strings.Split(strings.Trim(look, "\x1b[m"), ";")
+		for _, code := range codes {
+			fill = cmp.Or(colours[code], fill)
+		}
+		x, w := (from+1)*cellWidth, (to-from)*cellWidth
+		if slices.Contains(codes, "7") {
+			fmt.Fprintf(b, `<rect x="%d" y="%d" width="%d" height="%d" fill="%s"/>`, x, top, w, cellHeight, fill)
+			fill = paper
+		}
+		if slices.Contains(codes, "1") {
+			more = ` font-weight="bold"`
+		}
+		if strings.TrimSpace(text) != "" {
+			fmt.Fprintf(b, `<text x="%d" y="%d" textLength="%d" fill="%s"%s>%s</text>`, x, top+14, w, fill, more, strings.ReplaceAll(html.EscapeString(text), " ", "\u00a0"))
+		}
+	}
+	b.WriteByte('\n')
+}

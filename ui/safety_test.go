@@ -1,0 +1,168 @@
+package ui
+
+import (
+	"image/color"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+func TestNoKeyActsUnseen(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24).typed("4", "K")
+	s.resize(59, 24)
+	s.typed("enter", "esc", "r", "space").paste("2")
+	if len(s.commands) > 0 {
+		t.Errorf("commands %v", s.commands)
+	}
+	holds(t, "q", s.typed("q").text(), "Quit? y or n")
+	if s.press(keyPress("y")) == nil {
+		t.Error("y does not quit")
+	}
+}
+
+func TestAPasteRunsNothing(t *testing.T) {
+	for _, key := range []string{"4", ":", "/", "K", "X", "f", "Z", "q"} {
+		s := newScreen(troubleFrame(), 80, 24).typed(key)
+		if s.paste("1\ny\rK1\rrestart controller\n"); len(s.commands) > 0 {
+			t.Errorf("after %s: %v", key, s.commands)
+		}
+	}
+}
+
+// A remedy takes no short cut past what guards its command.
+func TestRemediesAreGuarded(t *testing.T) {
+	fix := func(mode model.Mode, loses ...string) *screen {
+		f := troubleFrame()
+		f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
+		f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Loses: loses, Act: []model.Command{model.MoveController{}}}
+		return newScreen(f, 80, 24).typed("f")
+	}
+	lossy, late := fix(model.LabMode, "audit-0").typed("enter", "enter"), fix(model.LabMode)
+	late.setFrame(lossy.frame)
+	for want, s := range map[string]*screen{"type audit-0 to go on": lossy, "the cluster has changed": late.typed("enter"), "clipboard": fix(model.ObserveMode).typed("enter")} {
+		if holds(t, "a remedy", s.text(), want); len(s.commands) > 0 {
+			t.Errorf("%s: %v", want, s.commands)
+		}
+	}
+	if lossy.typed("'audit-0", "enter"); len(lossy.commands) != 1 {
+		t.Errorf("with the name: %v", lossy.commands)
+	}
+	holds(t, "admin mode", fix(model.AdminMode).typed("enter").text(), "making a plan")
+}
+
+// No order of keys, clicks, sizes and frames causes a panic, draws outside of the terminal, or asks an
+// observer to write.
+func TestAnyInputInAnyOrder(t *testing.T) {
+	frames := []*model.Frame{labFrame(), emptyFrame(), deletionFrame(), offlineFrame(), oddFrame(), loadingFrame(), disconnectedFrame(), inspectedFrame(), recordsFrame(), scenarioFrame(), troubleFrame(), troubleFrame()}
+	keys := []string{"left", "right", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}
+	for i, b := range newDashboard(nil, nil, nil).common {
+		keys = append(keys, b.Keys()...)
+		if i%6 == 0 {
+			keys = append(keys, "enter", "esc")
+		}
+	}
+	for i, mode := range []model.Mode{model.LabMode, model.ObserveMode, model.AdminMode, model.ControlMode} {
+		r := rand.New(rand.NewPCG(5, uint64(i)))
+		for range rounds(200) {
+			s := newScreen(nil, 80, 24)
+			for range 100 {
+				switch r.IntN(16) {
+				case 0:
+					s.resize(minWidth-5+r.IntN(130), minHeight-2+r.IntN(42))
+				case 1, 2:
+					f := *frames[r.IntN(len(frames))]
+					f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
+					s.setFrame(&f)
+				case 3:
+					s.paste(oddNames[r.IntN(len(oddNames))])
+				case 4, 5:
+					s.click(r.IntN(s.w+1), r.IntN(s.h+1))
+				case 6:
+					s.wheel(r.IntN(s.w), r.IntN(s.h), r.IntN(2) == 0)
+				default:
+					s.typed(keys[r.IntN(len(keys))])
+				}
+				if s.draw(); r.IntN(20) == 0 {
+					checkOutside(t, string(mode)+", "+s.viewName(s.view), s.draw(), s.w, s.h)
+				}
+			}
+			for _, c := range s.commands {
+				switch c.(type) {
+				case model.Inspect, model.Explain, model.PreviewElection, model.Rehearse:
+				default:
+					if mode == model.ObserveMode {
+						t.Fatalf("an observer gets %#v", c)
+					}
+				}
+			}
+		}
+	}
+}
+
+// Each of kstate's own symbols has one in ASCII.
+func TestASCII(t *testing.T) {
+	for _, f := range []*model.Frame{troubleFrame(), deletionFrame(), scenarioFrame()} {
+		for _, key := range strings.Split("1234567890v?", "") {
+			s := newScreen(f, 160, 70)
+			s.canvas.ascii = true
+			out := s.typed(key).draw()
+			if strings.ContainsFunc(out, func(r rune) bool { return r > '~' }) || strings.Count(out, "?") != strings.Count(s.text(), "?") {
+				t.Errorf("after %s:\n%s", key, out)
+			}
+		}
+	}
+}
+
+// Colours on white have the contrast that WCAG asks of text.
+func TestColoursAreReadableOnWhite(t *testing.T) {
+	linear := func(v uint32) float64 { return math.Pow((float64(v)/0xffff+0.055)/1.055, 2.4) }
+	for _, name := range Palettes {
+		c := palettes[name][1]
+		for _, ink := range []color.Color{c.good, c.warn, c.bad, c.accent, c.next} {
+			r, g, b, _ := ink.RGBA()
+			if contrast := 1.05 / (0.2126*linear(r) + 0.7152*linear(g) + 0.0722*linear(b) + 0.05); contrast < 4.5 {
+				t.Errorf("%s: colour %v has a contrast of %.1f", name, ink, contrast)
+			}
+		}
+	}
+}
+
+// On a row, f offers nothing that is for another partition of the same finding.
+func TestARowGetsItsOwnRemedy(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	for id := range int32(3) {
+		s.kill(id + 1).run(nil)
+	}
+	screen := newScreen(s.start(1).run(nil), 80, 24).typed("!", "G", "f", "down", "enter")
+	if got := screen.given().(model.PreviewElection); got.Scope.Subject.Name() != "orders-2" {
+		t.Errorf("f previews %+v", got)
+	}
+}
+
+func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
+	f := disconnectedFrame()
+	f.Attention = troubleFrame().Attention
+	s := newScreen(f, 80, 24).typed("L")
+	if holds(t, "without a connection", s.text(), "health not known", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
+		t.Errorf("commands %v", s.commands)
+	}
+}
+
+// A preview of very many partitions does not hide the last one, which loses records.
+func TestALargePreviewShowsWhatIsLost(t *testing.T) {
+	c := labCluster()
+	c.Epoch = 1
+	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
+	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
+	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
+	s, f := newScreen(labFrame(), 80, 24).typed("E", "2", "enter"), labFrame()
+	f.Preview = engine.PreviewScope(c.Freeze(), model.NoIBP, s.given().(model.PreviewElection), nil)
+	s.setFrame(f)
+	holds(t, "y", s.typed("y").text(), "lack records of wide-2999")
+}

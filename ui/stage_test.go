@@ -1,0 +1,127 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/lab/zkserver"
+	"kstate/internal/tree"
+	"kstate/internal/whatif"
+	"kstate/internal/whatif/world"
+	"kstate/model"
+)
+
+// stage is the real controller on a cluster in memory, with a clock that only the test moves. Its
+// frames have real findings and records, and are the same in each run.
+type stage struct {
+	*world.World
+	engine  *engine.Engine
+	history *model.History
+	monitor whatif.Monitor
+	edges   model.Edges
+	found   *model.Attention
+	brokers int64 // their session
+	steps   uint64
+}
+
+// newStage has brokers 1 to 3, and the topics audit, clicks and orders.
+func newStage() *stage {
+	cfg := engine.DefaultConfig(1000)
+	cfg.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
+	s := &stage{engine: engine.New(cfg), history: model.NewHistory(5000)}
+	store := zkserver.NewStore(zkserver.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
+	s.World = world.New(world.Options{Store: store, Respond: world.Obey})
+	s.Now = testNow - 600_000
+	s.brokers, _ = store.CreateSession(time.Hour)
+	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
+		s.write(zkserver.Create(path, nil, 0))
+	}
+	for id := range int32(3) {
+		s.start(id + 1)
+	}
+	s.topic("audit", []int32{3})
+	s.topic("clicks", []int32{1, 3}, []int32{2, 3})
+	s.topic("orders", []int32{1, 2, 3}, []int32{2, 3, 1}, []int32{3, 1, 2})
+	s.Push(&model.Started{Session: s.Session})
+	s.run(nil)
+	s.Now = testNow - 130_000
+	return s
+}
+
+func (s *stage) write(op zkserver.Op) *stage {
+	if r, _ := s.Store.Apply(s.brokers, op); r.Code != zkserver.OK {
+		panic(fmt.Sprint(op.Path, ": ", r.Code))
+	}
+	return s
+}
+
+func (s *stage) topic(name string, replicas ...[]int32) {
+	a := model.TopicAssignment{Version: 3, ID: model.Uuid{name[0]}}
+	for n, ids := range replicas {
+		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment{Replicas: ids}})
+	}
+	s.write(zkserver.Create(model.TopicPath(name), model.EncodeTopic(a), 0))
+}
+
+func (s *stage) start(id int32) *stage {
+	b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}}}
+	return s.write(zkserver.Create(model.BrokerIDPath(id), model.EncodeBroker(b, 5, -1, 0), zkserver.Ephemeral))
+}
+
+func (s *stage) kill(id int32) *stage { return s.write(zkserver.Delete(model.BrokerIDPath(id), -1)) }
+
+func (s *stage) deleteTopic(name string) *stage {
+	return s.write(zkserver.Create(model.DeleteTopicPath(name), nil, 0))
+}
+
+// run lets the controller come to rest. paused gets a frame before each transition; it may be nil.
+func (s *stage) run(paused func(*model.Frame)) *model.Frame {
+	for {
+		switch m := s.engine.At().(type) {
+		case *model.MovePartition:
+			s.edges.ProposedPartition = &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: m.From, To: m.To}, Subject: m.TopicPartition}
+		case *model.MoveReplica:
+			s.edges.ProposedReplica = &model.ReplicaEdge{Edge: model.Edge[model.ReplicaState]{From: m.From, To: m.To}, Subject: m.Replica}
+		}
+		e := s.edges
+		if paused != nil && (e.ProposedPartition != nil || e.ProposedReplica != nil) {
+			paused(s.frame())
+		}
+		s.edges = model.Edges{LastPartition: cmp.Or(e.ProposedPartition, e.LastPartition), LastReplica: cmp.Or(e.ProposedReplica, e.LastReplica)}
+		step, result := s.TakeStep(s.engine)
+		if step == nil {
+			return s.frame()
+		}
+		s.steps++
+		s.history.Append(model.Record{Position: s.steps, At: s.Now, EventSeq: s.engine.EventSeq(), Step: step, Result: &result})
+	}
+}
+
+func (s *stage) frame() *model.Frame {
+	f := labFrame()
+	f.Now, f.View, f.History, f.Edges, f.At, f.Position = s.Now, s.engine.View(), s.history.Snapshot(), s.edges, s.engine.At(), s.steps+1
+	if f.At != nil {
+		f.Run = model.Paused
+	}
+	for i := range f.Brokers {
+		f.Brokers[i] = f.View.BrokerStatus(int32(i + 1))
+	}
+	if s.monitor.Look(s.Store.Znodes(), tree.DefaultConfig(), f) != nil {
+		s.found = s.monitor.Try()
+	}
+	f.Attention = s.found
+	return f
+}
+
+// troubleFrame has lost broker 3: audit-0 is offline, and the deletion of clicks waits.
+func troubleFrame() *model.Frame {
+	s := newStage()
+	defer s.engine.Close()
+	s.kill(3).run(nil)
+	s.Now += 8000
+	f := s.deleteTopic("clicks").run(nil)
+	f.Now = testNow
+	return f
+}

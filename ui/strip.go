@@ -1,0 +1,124 @@
+package ui
+
+import (
+	"slices"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// healthCount is one number of the health strip.
+type healthCount struct {
+	n           int
+	st          style
+	text, short string
+	kinds       []string // of the findings that name its partitions
+	view        view     // that lists it, if it does not count partitions
+}
+
+// healthCounts are those that are not zero, worst first.
+func (d *dashboard) healthCounts() []healthCount {
+	a := d.frame.Attention
+	if a == nil {
+		return nil
+	}
+	brokers, deletions := "brokers down", "deletions wait"
+	if a.BrokersDown == 1 {
+		brokers = "broker down"
+	}
+	if a.DeletionsWaiting == 1 {
+		deletions = "deletion waits"
+	}
+	return slices.DeleteFunc([]healthCount{
+		{a.Offline, bad, "offline", "offline", []string{"offline-partition", "partition-not-initialized", "state-znode-unparsable"}, nil},
+		{a.UnderMinISR, bad, "under min ISR", "<min ISR", []string{"under-min-isr"}, nil},
+		{a.UnderReplicated, warn, "under-replicated", "under-repl.", []string{"under-replicated"}, nil},
+		{a.BrokersDown, warn, brokers, "down", nil, &d.brokers},
+		{a.DeletionsWaiting, warn, deletions, "to delete", nil, &d.deletion},
+		{a.NotPreferred, plain, "not preferred", "not pref.", []string{"leader-not-preferred"}, nil},
+	}, func(c healthCount) bool { return c.n == 0 })
+}
+
+// open lists what is counted.
+func (c healthCount) open(d *dashboard) tea.Cmd {
+	if c.view != nil {
+		d.show(c.view)
+	} else {
+		d.listConcerned(c.text, func(x *model.Concern) bool { return slices.Contains(c.kinds, x.Kind) })
+	}
+	return nil
+}
+
+// nextCount is the count of partitions after the one that is listed, or the first.
+func (d *dashboard) nextCount() (c healthCount, ok bool) {
+	list := slices.DeleteFunc(d.healthCounts(), func(c healthCount) bool { return c.view != nil })
+	if len(list) == 0 {
+		return c, false
+	}
+	at := -1
+	if s := d.partitions.scope; s != nil && d.view == &d.partitions {
+		at = slices.IndexFunc(list, func(c healthCount) bool { return c.text == s.name })
+	}
+	return list[(at+1)%len(list)], true
+}
+
+var countKey = binding{Binding: bind("list trouble", "!"), does: "list all offline partitions; again for the next count in the health strip", footer: changing,
+	label: func(d *dashboard) string { c, _ := d.nextCount(); return c.short },
+	disabled: func(d *dashboard) string {
+		if d.frame != nil {
+			if _, ok := d.nextCount(); !ok {
+				return "the health strip counts no partitions"
+			}
+		}
+		return cannotKnow(d)
+	},
+	run: func(d *dashboard) tea.Cmd { c, _ := d.nextCount(); return c.open(d) }}
+
+// drawStrip says in one row how the cluster is.
+func (d *dashboard) drawStrip(a area) {
+	f, counts := d.frame, d.healthCounts()
+	x := 1
+	switch {
+	case f.Attention == nil:
+		x = a.put(x, 0, faint, "health: not known yet")
+	case isStale(f):
+		x, counts = a.put(x, 0, warn, "health not known: this is how it was at "+d.clock(f.Connection.Since)), nil
+	case f.Attention.Unknown != "":
+		x, counts = a.put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil
+	case len(counts) == 0:
+		x = a.put(x, 0, faint, "0 offline  0 under-replicated  ")
+		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
+			x = a.put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
+		}
+	}
+	over := x - keyGap - a.w
+	for _, c := range counts {
+		over += len(itoa(c.n)) + 1 + len(c.text) + keyGap
+	}
+	texts := make([]string, len(counts))
+	for i, c := range slices.Backward(counts) {
+		if texts[i] = c.text; over > 0 {
+			texts[i], over = c.short, over-len(c.text)+len(c.short)
+		}
+	}
+	for i, c := range counts {
+		end := a.put(x, 0, c.st, itoa(c.n)+" "+texts[i])
+		a.sub(x, 0, end-x, 1).onClick(c.open)
+		x = end + keyGap
+	}
+	if size := sizeText(f); x+width(size) < a.w {
+		a.putRight(a.w, 0, faint, size)
+	}
+}
+
+func sizeText(f *model.Frame) string {
+	if f.View == nil || !f.Mode.Beside() && !f.Controller.Self {
+		return ""
+	}
+	text := model.Plural(len(f.Brokers), "broker") + ", " + model.Plural(f.View.TopicCount, "topic") + ", " + model.Plural(f.View.PartitionCount(), "partition")
+	if !f.Mode.Beside() {
+		text += ", queue " + itoa(f.QueueLen)
+	}
+	return text
+}
