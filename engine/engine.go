@@ -179,6 +179,9 @@ func (e *Engine) clearAndPut(ev model.Event, cause string) {
 // View is the controller's present memory. The view never changes.
 func (e *Engine) View() *model.View { return e.ctx.Freeze() }
 
+// Digest is that of the present memory, which it does not freeze; see model.View.Digest.
+func (e *Engine) Digest() uint32 { return e.ctx.Digest() }
+
 // Queue returns the first max waiting events, and the number of all of them.
 func (e *Engine) Queue(max int) ([]model.QueuedEvent, int) {
 	return slices.Clone(e.queue[:min(max, len(e.queue))]), len(e.queue)

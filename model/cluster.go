@@ -203,6 +203,10 @@ type View struct {
 	shares                       uint64        // generation of leads and hosts
 	reassigning                  int
 	unreadableTopics, unreadable int
+
+	frozen uint64 // the generation that Freeze ended
+	copied int64  // bytes that changes have copied, estimated
+	edits  uint32 // changes of partitions
 }
 
 // IneligibleReason says why the deletion of a topic is stuck.

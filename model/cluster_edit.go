@@ -24,6 +24,7 @@ func NewCluster() *Cluster { return &Cluster{gen: 1} }
 // Freeze returns the cluster as it is now; later writes do not show in it.
 func (c *Cluster) Freeze() *View {
 	v := c.View
+	v.frozen = c.gen
 	c.gen++
 	c.last = nil
 	return &v
@@ -84,6 +85,9 @@ func (c *Cluster) editTopic(name string) *Topic {
 		return c.last
 	}
 	t, ok := c.topics.Get(name)
+	if !ok || t.gen != c.gen {
+		c.copied += 208 + c.topics.Cost(c.gen, name)
+	}
 	switch {
 	case !ok:
 		t = &Topic{Name: strings.Clone(name), gen: c.gen}
@@ -92,6 +96,7 @@ func (c *Cluster) editTopic(name string) *Topic {
 		copied := *t
 		t = &copied
 		t.gen, t.pages = c.gen, slices.Clone(t.pages)
+		c.copied += 8 * int64(len(t.pages))
 		c.topics.Put(c.gen, t.Name, t)
 	}
 	c.last = t
@@ -99,6 +104,7 @@ func (c *Cluster) editTopic(name string) *Topic {
 }
 
 func (c *Cluster) edit(tp TopicPartition) (*Topic, *Partition) {
+	c.edits++
 	t := c.editTopic(tp.Topic)
 	key, slot := pageOf(tp.Partition)
 	i, ok := t.page(key)
@@ -109,6 +115,7 @@ func (c *Cluster) edit(tp TopicPartition) (*Topic, *Partition) {
 	if pg.gen != c.gen {
 		pg = &page{gen: c.gen, key: key, slots: slices.Clone(pg.slots)}
 		t.pages[i] = pg
+		c.copied += 48 + 8*int64(len(pg.slots))
 	}
 	for len(pg.slots) <= slot {
 		pg.slots = append(pg.slots, nil)
@@ -119,6 +126,7 @@ func (c *Cluster) edit(tp TopicPartition) (*Topic, *Partition) {
 		p = &Partition{gen: c.gen}
 		pg.slots[slot] = p
 	case p.gen != c.gen:
+		c.copied += 180
 		copied := *p
 		p = &copied
 		p.gen, p.Replicas = c.gen, slices.Clone(p.Replicas)
@@ -304,6 +312,7 @@ func (c *Cluster) ownShares() {
 	if c.shares == c.gen {
 		return
 	}
+	c.copied += 400 + 40*int64(len(c.hosts))
 	c.leads, c.hosts, c.shares = maps.Clone(c.leads), maps.Clone(c.hosts), c.gen
 	if c.leads == nil {
 		c.leads = map[int32]int{}

@@ -1,20 +1,41 @@
 package model
 
+import "math"
+
 // Command is what an operator wants kstate to do. The result is in the next frame; a
 // refusal is a Notice.
 type Command interface{ command() }
 
 type (
 	// Pause pauses before the next step.
-	Pause struct{}
+	Pause struct {
+		Why string `json:",omitempty"`
+	} // empty if the operator asks for it
 	// Continue runs until something pauses it.
 	Continue struct{}
-	// StepBy takes the next step, and pauses before the following one of that grain or
-	// coarser. Position is the step that the operator saw: the command is refused if the
+	// StepBy takes the next step, and pauses before the following one of that grain (see
+	// Grain.StopsAt). Position is the step that the operator saw: the command is refused if the
 	// engine has moved on.
 	StepBy struct {
 		Grain    Grain
 		Position uint64
+	}
+	// ChangePace chooses the next slower or faster Pace.
+	ChangePace struct{ Slower bool }
+	// Travel moves the screen through the past by a grain. The controller goes on.
+	Travel struct {
+		Grain Grain
+		Back  bool
+	}
+	// LookAt shows the moment before a record, counted from the first one ever; or Now.
+	LookAt struct {
+		Record int
+		Time   int64 // ms since 1970, if a time between that record and the one before is meant
+	}
+	// SetBreakpoint adds a breakpoint, or with an ID replaces or removes one.
+	SetBreakpoint struct {
+		Breakpoint
+		Remove bool
 	}
 	// KillBroker kills a lab broker, like kill -9.
 	KillBroker struct{ Broker int32 }
@@ -69,7 +90,7 @@ type (
 	Explain struct{ Subject Subject }
 	// ResetLab starts the lab again from the beginning, or with one of Frame.Scenarios.
 	ResetLab struct{ Scenario string }
-	// Rehearse copies an observed cluster into a lab, and shows that. Without On it throws the
+	// Rehearse copies the moment on the screen into a lab, and shows that. Without On it throws the
 	// copy away, and shows the cluster again.
 	Rehearse struct{ On bool }
 	// Sequence gives commands to a lab, each when the one before is done. A refusal ends it.
@@ -90,6 +111,9 @@ type (
 	// faults hold.
 	ReleaseAnswers struct{ Broker int32 }
 )
+
+// Now is the present, for LookAt.
+const Now = math.MaxInt
 
 // Commands that only a lab can carry out.
 type (
@@ -168,6 +192,10 @@ type Scope struct {
 
 func (Pause) command()             {}
 func (Continue) command()          {}
+func (ChangePace) command()        {}
+func (Travel) command()            {}
+func (LookAt) command()            {}
+func (SetBreakpoint) command()     {}
 func (StepBy) command()            {}
 func (KillBroker) command()        {}
 func (StartBroker) command()       {}

@@ -2,6 +2,7 @@ package model
 
 import (
 	"slices"
+	"sort"
 )
 
 // Episode is a cause with its effects: an event in which the controller changed something, or
@@ -11,7 +12,7 @@ type Episode struct {
 	First, Last int   // its records, counted from the first one ever
 	At          int64 // ms since 1970
 	Event       Event // nil outside of events
-	Input       Input // outside of events: a Remarked, or the first of some ZnodeSeen
+	Input       Input // outside of events: a Remarked, or the first of some changes of znodes
 	Inferred    bool  // some of it is not certain
 	Effects     []Effect
 }
@@ -113,7 +114,7 @@ func (h *episodes) note(r *Record, n int) {
 		return
 	}
 	_, remark := r.Input.(*Remarked)
-	_, seen := r.Input.(*ZnodeSeen)
+	seen := r.ChangesZnodes()
 	k, broker := effectOf(r.Step)
 	switch {
 	case remark:
@@ -144,11 +145,15 @@ func (h *episodes) start(next Episode) {
 	if !h.open.empty() {
 		h.done = append(h.done, h.open)
 	}
-	if h.done = append(h.done, h.remarks...); len(h.done) > 2*episodesKept {
-		h.dropped += len(h.done) - episodesKept
-		h.done = slices.Clone(h.done[len(h.done)-episodesKept:])
-	}
+	h.done = append(h.done, h.remarks...)
 	h.open, h.remarks = next, nil
+}
+
+// dropBefore forgets episodes whose records are gone, except for the newest ones.
+func (h *episodes) dropBefore(record int) {
+	for len(h.done) > episodesKept && h.done[0].Last < record {
+		h.done, h.dropped = h.done[1:], h.dropped+1
+	}
 }
 
 // Episodes are the last episodes of a history, in the order of their first records.
@@ -176,4 +181,18 @@ func (v Episodes) At(i int) *Episode {
 		return &v.done[i]
 	}
 	return &v.rest[i-len(v.done)]
+}
+
+// Search is the index of the first one that begins at a record or later, or Len.
+func (v Episodes) Search(record int) int {
+	return sort.Search(v.Len(), func(i int) bool { return v.At(i).First >= record })
+}
+
+// Done is the record before which all of it has happened. For an event that is its end: the next record
+// may come much later, with the next cause.
+func (e *Episode) Done() int {
+	if e.Event != nil {
+		return e.Last
+	}
+	return e.Last + 1
 }

@@ -335,3 +335,8 @@ func (l *explanationLines) table(rows [][]string) {
 		l.add(kind, 2, strings.TrimRight(b.String(), " "))
 	}
 }
+
+// NoExplanation says why a subject can't be explained.
+func NoExplanation(s Subject, why string) *Explanation {
+	return &Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Answer: why}
+}

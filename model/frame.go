@@ -1,5 +1,10 @@
 package model
 
+import (
+	"cmp"
+	"slices"
+)
+
 // Mode says who answers the controller (docs/modes.md).
 type Mode string
 
@@ -8,11 +13,15 @@ const (
 	ObserveMode Mode = "observe"
 	AdminMode   Mode = "admin"
 	ControlMode Mode = "control"
-	ReplayMode  Mode = "replay"
+	ReplayMode  Mode = "replay" // of the journal of kstate's own controller
+	TraceMode   Mode = "trace"  // a replay of what another controller has left behind
 )
 
 // Beside tells that the controller is the cluster's own, and kstate only watches it.
-func (m Mode) Beside() bool { return m == ObserveMode || m == AdminMode }
+func (m Mode) Beside() bool { return m == ObserveMode || m == AdminMode || m == TraceMode }
+
+// Replays tells that there is no present, only a past.
+func (m Mode) Replays() bool { return m == ReplayMode || m == TraceMode }
 
 // RunState is what the debugger's loop is doing.
 type RunState uint8
@@ -86,6 +95,37 @@ type ReplicaEdge struct {
 type Edges struct {
 	LastPartition, ProposedPartition *PartitionEdge
 	LastReplica, ProposedReplica     *ReplicaEdge
+}
+
+// Take notes a step, if it is a transition.
+func (e *Edges) Take(r *Record) {
+	e.LastPartition, e.LastReplica = cmp.Or(partitionEdge(r), e.LastPartition), cmp.Or(replicaEdge(r), e.LastReplica)
+}
+
+// Before adds the next step.
+func (e Edges) Before(r *Record) Edges {
+	e.ProposedPartition, e.ProposedReplica = partitionEdge(r), replicaEdge(r)
+	return e
+}
+
+func partitionEdge(r *Record) *PartitionEdge {
+	switch m := r.Step.(type) {
+	case *MovePartition:
+		return &PartitionEdge{Edge: Edge[PartitionState]{From: m.From, To: m.To}, Inferred: r.Inferred, Subject: m.TopicPartition}
+	case *RefusePartition:
+		return &PartitionEdge{Edge: Edge[PartitionState]{From: m.From, To: m.To}, Inferred: r.Inferred, Subject: m.TopicPartition, Refused: true}
+	}
+	return nil
+}
+
+func replicaEdge(r *Record) *ReplicaEdge {
+	switch m := r.Step.(type) {
+	case *MoveReplica:
+		return &ReplicaEdge{Edge: Edge[ReplicaState]{From: m.From, To: m.To}, Inferred: r.Inferred, Subject: m.Replica}
+	case *RefuseReplica:
+		return &ReplicaEdge{Edge: Edge[ReplicaState]{From: m.From, To: m.To}, Inferred: r.Inferred, Subject: m.Replica, Refused: true}
+	}
+	return nil
 }
 
 // OpenRequests are the requests in the open batch.
@@ -195,6 +235,16 @@ func (v *View) BrokerStatus(id int32) BrokerStatus {
 	return s
 }
 
+// BrokerStatuses lists the brokers that are registered or have replicas, by id.
+func (v *View) BrokerStatuses() (out []BrokerStatus) {
+	ids := append(v.LiveOrShuttingDown(), v.Assigned()...)
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		out = append(out, v.BrokerStatus(id))
+	}
+	return out
+}
+
 // LogDir is a log directory of a broker, as its disk has it.
 type LogDir struct {
 	Path     string
@@ -298,6 +348,34 @@ type Notice struct {
 	Text  string
 }
 
+// Notices are the last few, oldest first. Frames may share them.
+type Notices []Notice
+
+const noticesKept = 8
+
+// Seq is that of the newest one, or 0.
+func (l Notices) Seq() uint64 {
+	if len(l) == 0 {
+		return 0
+	}
+	return l[len(l)-1].Seq
+}
+
+// Add adds one, at a time in ms since 1970.
+func (l *Notices) Add(at int64, level Level, text string) {
+	*l = append(slices.Clip((*l)[max(0, len(*l)+1-noticesKept):]), Notice{l.Seq() + 1, at, level, text})
+}
+
+// Take adds those of another list that are newer than seen, and moves seen on.
+func (l *Notices) Take(other []Notice, seen *uint64) {
+	for _, n := range other {
+		if n.Seq > *seen {
+			*seen = n.Seq
+			l.Add(n.At, n.Level, n.Text)
+		}
+	}
+}
+
 // JournalStatus is the state of the recording.
 type JournalStatus struct {
 	Lost    uint64 // records that are missing
@@ -325,12 +403,15 @@ type DeletionProgress struct {
 // Frame is all that a screen needs for one picture. It never changes after it was sent,
 // and a newer one replaces it.
 type Frame struct {
-	Mode       Mode
-	ReadOnly   bool
-	Source     string // ZooKeeper's address with the chroot, or a file
-	Now        int64  // ms since 1970
-	Run        RunState
-	StopReason string // why it is paused
+	Mode        Mode
+	ReadOnly    bool
+	Source      string // ZooKeeper's address with the chroot, or a file
+	Now         int64  // ms since 1970
+	Run         RunState
+	StopReason  string // why it is paused
+	Pace        Pace
+	Breakpoints []Breakpoint
+	Past        *Past // nil if this is the present
 	// ContinuesAt is when a paused controller continues by itself if no command comes, in
 	// ms since 1970; 0 if it does not.
 	ContinuesAt int64
@@ -366,7 +447,7 @@ type Frame struct {
 	Preview     *ElectionPreview
 	Plan        *Plan         // the last one; nil before the first
 	Outcome     *PlanProgress // of that plan; nil before the operator has agreed
-	Notices     []Notice      // the last few, oldest first
+	Notices     Notices
 
 	Settings  []SettingValue // of the controller, for the operator to change
 	Faults    []ArmedFault   // in the order in which they were armed
@@ -374,7 +455,8 @@ type Frame struct {
 	Held      []HeldAnswer   // by broker
 	Scenario  *Scenario      // of the lab; nil if there is none
 	Scenarios []Scenario     // those that ResetLab can start, with name and title
-	Rehearsal bool           // this lab is a copy that the command Rehearse has made
+	Original  *Frame         // if this lab is a copy that Rehearse has made: the newest frame of what was copied
+	ForkedAt  int            // the record of the Original before which the copy was made
 	// Term is nil if the controller is not kstate's own.
 	Term *Term
 }

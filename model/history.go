@@ -1,5 +1,10 @@
 package model
 
+import (
+	"cmp"
+	"sort"
+)
+
 // Record is one line of history: an input or a step, never both. Result is set when a
 // Call was answered.
 type Record struct {
@@ -9,52 +14,86 @@ type Record struct {
 	Input    Input
 	Step     Step
 	Result   *Result
-	Inferred bool // not certain, because it was observed from outside
+	Inferred bool    // not certain, because it was observed from outside
+	Stop     bool    // the controller was paused before it
+	Digest   uint32  // of the controller's memory before it (View.Digest); 0 if not known
+	Before   *Moment // nil if it has to be rebuilt, see HistoryView.Moment
+}
+
+// ChangesZnodes tells that it is a change that was seen from outside.
+func (r *Record) ChangesZnodes() bool {
+	switch r.Input.(type) {
+	case *ZnodeSeen, *Written:
+		return true
+	}
+	return false
 }
 
 const historyChunk = 256
 
-// History is a list of records that drops the oldest ones over a limit. Snapshot shares
+// History is a list of records that drops the oldest ones over a limit in bytes. Snapshot shares
 // the records, so that a reader can keep one while the history grows.
 type History struct {
 	chunks  [][]Record
 	dropped int // records dropped so far
 	n       int
-	max     int
 	folded  episodes
+
+	most, bytes int64   // the limit, and the sum of weights
+	added       int64   // see Added
+	weights     []int64 // of the chunks, estimated
+	last        *Moment // the newest one
+	run         int     // how many records in a row are like the newest
 }
 
-// NewHistory keeps at least the last max records.
-func NewHistory(max int) *History { return &History{max: max} }
+// NewHistory keeps as many records and moments as fit into about that many bytes, but 256 at least.
+// With 0, it has room for a log without moments.
+func NewHistory(bytes int64) *History { return &History{most: cmp.Or(bytes, 16<<20)} }
 
 // Append adds a record.
 func (h *History) Append(r Record) {
+	if h.run++; !h.continues(&r) {
+		h.run = 0
+	}
 	if k := len(h.chunks); k == 0 || len(h.chunks[k-1]) == historyChunk {
 		h.chunks = append(h.chunks, make([]Record, 0, historyChunk))
+		h.weights = append(h.weights, 0)
 	}
 	k := len(h.chunks) - 1
 	h.chunks[k] = append(h.chunks[k], r)
 	h.folded.note(&r, h.dropped+h.n)
 	h.n++
-	if h.n >= h.max+historyChunk {
-		h.dropped += historyChunk
-		h.n -= historyChunk
-		h.chunks = append([][]Record(nil), h.chunks[1:]...)
+	h.charge(k, r.weight()+h.share(r.Before))
+}
+
+// Added is about how many bytes have been added, including those that were dropped.
+func (h *History) Added() int64 { return h.added }
+
+// charge adds to the weight of a chunk, and drops the oldest ones if that is too much.
+func (h *History) charge(chunk int, bytes int64) {
+	h.weights[chunk] += bytes
+	h.added += bytes
+	for h.bytes += bytes; h.bytes > h.most && len(h.chunks) > 2; {
+		h.bytes, h.dropped, h.n = h.bytes-h.weights[0], h.dropped+historyChunk, h.n-historyChunk
+		h.chunks[0] = nil
+		h.chunks, h.weights = h.chunks[1:], h.weights[1:]
+		h.folded.dropBefore(h.dropped)
 	}
 }
 
-// SetResult sets the result of the newest step; inputs may have come after it. It copies
+// SetResult sets the result of a call; other records may have come after it. It copies
 // the chunk, because a snapshot may share it.
-func (h *History) SetResult(res Result) {
+func (h *History) SetResult(call Step, res Result) {
 	for k := len(h.chunks) - 1; k >= 0; k-- {
 		for i := len(h.chunks[k]) - 1; i >= 0; i-- {
-			if h.chunks[k][i].Step == nil {
+			if h.chunks[k][i].Step != call {
 				continue
 			}
 			fresh := make([]Record, len(h.chunks[k]), historyChunk)
 			copy(fresh, h.chunks[k])
 			fresh[i].Result = &res
 			h.chunks[k] = fresh
+			h.charge(k, res.weight())
 			return
 		}
 	}
@@ -76,3 +115,14 @@ type HistoryView struct {
 
 // At is the i-th kept record, 0 the oldest.
 func (v HistoryView) At(i int) *Record { return &v.chunks[i/historyChunk][i%historyChunk] }
+
+// End is how many records there have been.
+func (v HistoryView) End() int { return v.First + v.N }
+
+// Record is a kept record, counted from the first one ever.
+func (v HistoryView) Record(n int) *Record { return v.At(n - v.First) }
+
+// After is the number of the first kept record after a time in ms since 1970, or End.
+func (v HistoryView) After(at int64) int {
+	return v.First + sort.Search(v.N, func(i int) bool { return v.At(i).At > at })
+}

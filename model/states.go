@@ -1,6 +1,9 @@
 package model
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // PartitionState is a state of the partition state machine. The values are Kafka's plus
 // one, so that zero means "not known". Kafka: kafka.controller.PartitionState.
@@ -100,4 +103,14 @@ var ReplicaGraph = &Graph[ReplicaState]{
 		{ReplicaDeletionSuccessful, NonExistentReplica},
 		{ReplicaDeletionIneligible, OnlineReplica}, {ReplicaDeletionIneligible, OfflineReplica},
 	},
+}
+
+// Parse finds a state by Kafka's name of it.
+func (g *Graph[S]) Parse(name string) (state S, ok bool) {
+	for _, s := range g.States {
+		if any(s).(fmt.Stringer).String() == name {
+			return s, true
+		}
+	}
+	return state, false
 }

@@ -5,22 +5,6 @@ import (
 	"strings"
 )
 
-// Grain says how large the steps of the debugger are. It pauses before steps of this
-// grain and of all coarser ones.
-type Grain uint8
-
-const (
-	EventGrain Grain = iota + 1
-	BatchGrain
-	TransitionGrain
-	IOGrain
-)
-
-var grainNames = [...]string{"", "event", "batch", "transition", "I/O"}
-
-// String is event, batch, transition or I/O.
-func (g Grain) String() string { return grainNames[g] }
-
 // Step is what the controller is about to do. The environment does it and answers with a
 // Result. Steps are pointers, and what they point to never changes.
 type Step interface {
@@ -219,13 +203,13 @@ func (*Begin) Grain() Grain           { return EventGrain }
 func (*End) Grain() Grain             { return EventGrain }
 func (*OpenBatch) Grain() Grain       { return BatchGrain }
 func (*CloseBatch) Grain() Grain      { return BatchGrain }
-func (*Elect) Grain() Grain           { return TransitionGrain }
+func (*Elect) Grain() Grain           { return NoteGrain }
 func (*MovePartition) Grain() Grain   { return TransitionGrain }
 func (*MoveReplica) Grain() Grain     { return TransitionGrain }
 func (*RefusePartition) Grain() Grain { return TransitionGrain }
 func (*RefuseReplica) Grain() Grain   { return TransitionGrain }
-func (*Mark) Grain() Grain            { return TransitionGrain }
-func (*Log) Grain() Grain             { return TransitionGrain }
+func (*Mark) Grain() Grain            { return NoteGrain }
+func (*Log) Grain() Grain             { return NoteGrain }
 func (*Watch) Grain() Grain           { return IOGrain }
 func (*Call) Grain() Grain            { return IOGrain }
 func (*Send) Grain() Grain            { return IOGrain }
@@ -378,4 +362,43 @@ type Result struct {
 type Aside struct {
 	ID   uint64
 	Step Step
+}
+
+// IsBadStep tells that something fails, goes offline, or loses records.
+func IsBadStep(s Step) bool {
+	switch s := s.(type) {
+	case *RefusePartition, *RefuseReplica:
+		return true
+	case *MovePartition:
+		return s.To == OfflinePartition
+	case *Elect:
+		return s.Verdict.Unclean || s.Verdict.Leader == NoLeader
+	case *Mark:
+		return s.On && s.Set == IneligibleForDeletion
+	case *Log:
+		return s.Level >= Warn
+	case *End:
+		return s.Err != nil
+	}
+	return false
+}
+
+// Failure says what went wrong in a call; empty if nothing did.
+func (r *Result) Failure() string {
+	if r.Code != CodeOK {
+		return r.Code.String()
+	}
+	for i := range r.Ops {
+		o := &r.Ops[i]
+		if o.Check != CodeOK {
+			return "fenced: " + o.Check.String()
+		}
+		if o.Code != CodeOK {
+			if len(r.Ops) == 1 {
+				return o.Code.String()
+			}
+			return fmt.Sprintf("op %d: %s", i+1, o.Code)
+		}
+	}
+	return ""
 }

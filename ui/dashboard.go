@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -11,18 +12,19 @@ import (
 // dashboard is the state of the screen. What the cluster looks like comes from
 // outside, in frames.
 type dashboard struct {
-	give   func(model.Command)
-	zone   *time.Location
-	w, h   int
-	frame  *model.Frame // nil until the first one arrives
-	pace   pace
-	tabs   []tab
-	common []binding // the keys of every view
-	keys   []binding // the keys of the current view
-	view   view
-	trail  []place // the way back
-	zoomed bool    // the view has the whole screen
-	mouse  bool    // kstate gets the clicks, not the terminal
+	give    func(model.Command)
+	zone    *time.Location
+	w, h    int
+	frame   *model.Frame // nil until the first one arrives
+	pace    pace
+	tabs    []tab
+	common  []binding // the keys of every view
+	keys    []binding // the keys of the current view
+	view    view
+	trail   []place // the way back
+	leading view    // the log whose cursor has chosen the moment; nil if the cursors follow it
+	zoomed  bool    // the view has the whole screen
+	mouse   bool    // kstate gets the clicks, not the terminal
 
 	home       home
 	episodes   episodeList
@@ -75,18 +77,23 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 
 // do passes a command on, if there is one.
 func (d *dashboard) do(c model.Command) {
-	if c != nil {
-		d.give(c)
+	switch c.(type) {
+	case nil:
+		return
+	case model.Travel, model.LookAt, model.Continue:
+		d.leading = nil
 	}
+	d.give(c)
 }
 
 func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
 
 // setFrame shows a newer frame.
 func (d *dashboard) setFrame(f *model.Frame) {
-	if d.frame != nil && (d.frame.Rehearsal != f.Rehearsal || d.frame.Resets != f.Resets) {
+	if d.frame != nil && ((d.frame.Original == nil) != (f.Original == nil) || d.frame.Resets != f.Resets) {
 		d.changeCluster()
 	}
+	d.followMoment(f)
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
 	d.inspector.held = d.pace.held
@@ -97,7 +104,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 		}
 	}
 	d.reopenRefused()
-	d.notice.expire(f.Now)
+	d.notice.expire(f.Present().Now)
 }
 
 // changeCluster keeps the view and the selection between a cluster and its copy, or over a reset.
@@ -119,7 +126,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) tea.Cmd {
 	d.notice, d.sent = notice{}, nil
 	switch s := k.String(); {
 	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()):
-		if d.frame == nil || d.frame.Mode != model.ControlMode {
+		if !d.controls() {
 			return tea.Quit
 		}
 		d.dialogs = nil
@@ -133,7 +140,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) tea.Cmd {
 	if n := len(d.dialogs); n > 0 {
 		o := d.dialogs[n-1].press(d, k)
 		if f, ok := d.dialogs[n-1].(*form); ok && o.command != nil {
-			d.sent = &sentForm{f, d.frame.Now, d.seen}
+			d.sent = &sentForm{f, d.frame.Present().Now, d.seen}
 		}
 		return d.settle(o)
 	}
@@ -175,6 +182,11 @@ func (d *dashboard) topDialog() dialog {
 	return d.dialogs[len(d.dialogs)-1]
 }
 
+// controls tells that kstate runs in control mode, even if the screen shows a copy.
+func (d *dashboard) controls() bool {
+	return d.frame != nil && cmp.Or(d.frame.Original, d.frame).Mode == model.ControlMode
+}
+
 // quitting tells that kstate asks whether to quit.
 func (d *dashboard) quitting() bool {
 	q, ok := d.topDialog().(*question)
@@ -203,7 +215,7 @@ func (d *dashboard) settle(o outcome) tea.Cmd {
 }
 
 func (d *dashboard) quit() tea.Cmd {
-	if d.frame != nil && !d.frame.Mode.Beside() {
+	if d.frame != nil && !d.frame.Mode.Beside() && !d.frame.Mode.Replays() {
 		d.dialogs = append(d.dialogs, newQuit(d))
 		return nil
 	}
@@ -238,6 +250,8 @@ func (d *dashboard) setFilter(text string) { d.view.(searchable).setFilter(text)
 func (d *dashboard) nextBad() tea.Cmd {
 	if !d.view.(searchable).nextBad(d.frame) {
 		d.say(model.Info, "nothing in this list is bad")
+	} else {
+		d.lookAtCursor(d.view)
 	}
 	return nil
 }

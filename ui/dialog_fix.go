@@ -138,6 +138,8 @@ func newFix(d *dashboard) dialog {
 func cannotAct(d *dashboard, act []model.Command) string {
 	f := d.frame
 	switch {
+	case f.Past != nil:
+		return "Not from here: " + inPast(d) + "."
 	case len(act) > 0 && f.Mode == model.LabMode:
 		return ""
 	case len(act) != 1 || !model.IsPlanned(act[0]) || f.Mode == model.ControlMode && act[0] == model.Command(model.MoveController{}):
@@ -175,6 +177,9 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 
 // clusterFlags name the cluster on the screen to a command. That of a fork is the copy.
 func clusterFlags(f *model.Frame) string {
+	if f.Mode.Replays() {
+		return " --zookeeper ..."
+	}
 	_, copied, _ := strings.Cut(f.Source, ", here ")
 	return " --zookeeper " + cmp.Or(copied, f.Source)
 }

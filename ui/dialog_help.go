@@ -16,11 +16,11 @@ func (b *binding) brief() string {
 // newHelp lists the keys that work here in two columns, then the filters and the symbols.
 func newHelp(d *dashboard) dialog {
 	entry := func(key, does string) line { return line{{keyName, pad(key, helpKey)}, {plain, does}} }
-	keys := []line{entry("0-9 tab", "go to a view"), entry("↑↓ g G", "move; first and last row")}
-	for _, group := range []string{lookGroup, runGroup, clusterGroup, screenGroup} {
+	keys := []line{entry("0-9 tab", "go to a view"), entry("↑↓ g G", "move; first and last row"), entry("shift", "with a key that steps: back")}
+	for _, group := range []string{lookGroup, runGroup, pastGroup, clusterGroup, screenGroup} {
 		for i := range d.keys {
 			b := &d.keys[i]
-			if b.group == group && (b.why(d) == "" || b.footer == stepping && cannotHold(d) == "") {
+			if b.group == group && b.footer != steppingBack && (b.why(d) == "" || b.footer == stepping && cannotHold(d) == "") {
 				keys = append(keys, entry(shownKey(b.Keys()[0]), b.brief()))
 			}
 		}

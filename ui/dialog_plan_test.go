@@ -127,8 +127,8 @@ func TestAdminKeys(t *testing.T) {
 		{[]string{"C", "'new", "tab", "'2", "enter"}, model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 1}},
 		{[]string{"2", "down", "A", "enter"}, model.AddPartitions{Topic: "orders", Total: 4}},
 		{[]string{"3", "R", "'3,1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}}},
-		{[]string{"3", "E", "enter"}, model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: partition}}},
-		{[]string{"E", "2", "enter"}, model.RunElection{Strategy: model.OfflineUncleanStrategy}},
+		{[]string{"3", "V", "enter"}, model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: partition}}},
+		{[]string{"V", "2", "enter"}, model.RunElection{Strategy: model.OfflineUncleanStrategy}},
 		{[]string{"M", "enter"}, model.MoveController{}},
 	} {
 		f := adminFrame()
@@ -157,7 +157,7 @@ func TestAdminKeys(t *testing.T) {
 // If a plan cannot be made, the dialog says why.
 func TestNoPlanComes(t *testing.T) {
 	f := adminFrame()
-	s := newScreen(f, 80, 24).typed("E", "1", "enter")
+	s := newScreen(f, 80, 24).typed("V", "1", "enter")
 	g := *f
 	g.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: an offline election cannot be asked for"}}
 	s.setFrame(&g)

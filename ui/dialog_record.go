@@ -92,7 +92,7 @@ func (s *stepDetail) size(d *dashboard) (w, h int) {
 
 func (s *stepDetail) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	b := d.bindingOf(k)
-	if b == nil || b.group != runGroup {
+	if b == nil || b.group != runGroup && b.group != pastGroup {
 		return s.pages.press(d, k)
 	}
 	b.try(d)
@@ -100,5 +100,5 @@ func (s *stepDetail) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (s *stepDetail) keys() []key.Help {
-	return append([]key.Help{{Key: "e b t i", Desc: "step"}}, s.pages.keys()...)
+	return append([]key.Help{{Key: "e b p t i", Desc: "step"}}, s.pages.keys()...)
 }

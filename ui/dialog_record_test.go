@@ -10,7 +10,7 @@ import (
 
 // recordsFrame has one record of each kind that has details.
 func recordsFrame() *model.Frame {
-	h := model.NewHistory(100)
+	h := model.NewHistory(0)
 	seq := uint64(0)
 	add := func(r model.Record) {
 		seq++

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 
 	"kstate/model"
@@ -29,9 +30,9 @@ func newReset(*dashboard) dialog {
 
 func newQuit(d *dashboard) dialog {
 	means := "kstate is waiting to become the controller. If you quit, nothing changes."
-	if d.frame.Mode == model.LabMode {
+	if !d.controls() {
 		means = "If you quit, the lab ends."
-	} else if d.frame.Controller.Self {
+	} else if cmp.Or(d.frame.Original, d.frame.Present()).Controller.Self {
 		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
 	}
 	return &question{name: "Quit", yes: "quits", lines: []string{means}, do: outcome{close: 1, quit: true}}
@@ -43,19 +44,18 @@ func newMoveController(d *dashboard) dialog {
 		do:    outcome{close: 1, command: model.MoveController{}}}
 }
 
-var rehearseKey = binding{Binding: bind("rehearse", "L"), does: "rehearse on a copy / go back: a live cluster is copied into the lab, where you can break it and step it; the same key throws the copy away", footer: holding,
+var rehearseKey = binding{Binding: bind("rehearse", "L"), does: "rehearse on a copy / go back: the moment on the screen is copied into a lab, where you can break it and step it; the same key throws the copy away", footer: holding,
 	label: func(d *dashboard) string {
-		return map[bool]string{false: "rehearse", true: "back to live"}[d.frame.Rehearsal]
+		return map[bool]string{false: "rehearse", true: "leave the copy"}[d.frame.Original != nil]
 	},
+	idle: func(d *dashboard) bool { f := d.frame; return !f.Mode.Beside() && f.Past == nil && f.Original == nil },
 	disabled: func(d *dashboard) string {
 		switch f := d.frame; {
 		case f == nil || f.Progress != nil:
 			return "kstate is still reading the cluster"
-		case !f.Mode.Beside() && !f.Rehearsal:
-			return "works only in observe and admin mode"
 		case isStale(f):
 			return "the connection is lost, so a copy would be out of date"
 		}
 		return ""
 	},
-	run: command(func(d *dashboard) model.Command { return model.Rehearse{On: !d.frame.Rehearsal} })}
+	run: command(func(d *dashboard) model.Command { return model.Rehearse{On: d.frame.Original == nil} })}

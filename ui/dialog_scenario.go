@@ -13,7 +13,7 @@ import (
 func drawBanner(a area, f *model.Frame) {
 	s, more := f.Scenario, "H more"
 	if s.Reached && f.Scenarios != nil {
-		more = "P next"
+		more = "x next"
 	}
 	a.fill(0, 0, a.w, plain, " ")
 	room := a.sub(0, 0, a.w-width(more)-1, 1)

@@ -1,9 +1,7 @@
 package ui
 
 import (
-	"cmp"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -36,22 +34,33 @@ var episodeRows = &rowKind[int, episodeRow]{
 			return ids
 		}},
 	},
-	source: func(f *model.Frame) source[int] {
-		keys := make([]int, f.History.Episodes.Len())
-		for i := range keys {
-			keys[i] = f.History.Episodes.At(i).First
-		}
-		return few[int]{keys, cmp.Compare[int]}
-	},
+	source: func(f *model.Frame) source[int] { return episodeSource{f.History.Episodes} },
 	row: func(f *model.Frame, first int) episodeRow {
 		all := f.History.Episodes
-		return episodeRow{all.At(sort.Search(all.Len(), func(i int) bool { return all.At(i).First >= first })), &f.History}
+		return episodeRow{all.At(all.Search(first)), &f.History}
 	},
 	bad: episodeRow.bad,
 }
 
+// episodeSource has the first record of each episode.
+type episodeSource struct{ model.Episodes }
+
+func (s episodeSource) at(i int) (int, bool) {
+	if i < 0 || i >= s.Len() {
+		return 0, false
+	}
+	return s.At(i).First, true
+}
+
+func (s episodeSource) compare(a, b int) int     { return a - b }
+func (s episodeSource) has(k int) bool           { n, ok := s.at(s.Search(k)); return ok && n == k }
+func (s episodeSource) first() (int, bool)       { return s.at(0) }
+func (s episodeSource) last() (int, bool)        { return s.at(s.Len() - 1) }
+func (s episodeSource) after(k int) (int, bool)  { return s.at(s.Search(k + 1)) }
+func (s episodeSource) before(k int) (int, bool) { return s.at(s.Search(k) - 1) }
+
 func (e episodeRow) bad() bool {
-	return slices.ContainsFunc(e.Effects, func(x model.Effect) bool { return isBadStep(x.Step) })
+	return slices.ContainsFunc(e.Effects, func(x model.Effect) bool { return model.IsBadStep(x.Step) })
 }
 
 // summary is the cause and its effects in one line.
@@ -98,7 +107,7 @@ func unfold(d *dashboard) tea.Cmd {
 		if episodeRows.source(f).has(e.First) { // it may have gone on
 			last = episodeRows.row(f, e.First).Last
 		}
-		return func(r recordRow) bool { return r.number >= e.First && r.number <= last }
+		return func(r recordRow) bool { return r.Number >= e.First && r.Number <= last }
 	}}))
 	d.log.choose(e.First)
 	return nil
@@ -110,6 +119,7 @@ func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{
 const effectsHeight = 10
 
 func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
+	shown := f
 	s, f := l.shown(f)
 	l.settle(s)
 	info := l.info(f.History.Episodes.Len())
@@ -120,6 +130,9 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 	l.drawBlocks(a, s, focused, func(first int) []line {
 		e := l.kind.row(f, first)
 		clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}
+		if ahead(shown, first) {
+			return []line{{clock, {faint, "later: " + episodeTitle(e.Episode)}}}
+		}
 		if a.h < effectsHeight {
 			return []line{append(line{clock}, e.summary()...)}
 		}

@@ -12,8 +12,8 @@ import (
 // episodeTitle says what has caused an episode.
 func episodeTitle(e *model.Episode) string {
 	text := "outside of the controller's events"
-	switch _, seen := e.Input.(*model.ZnodeSeen); {
-	case seen && e.Last > e.First:
+	switch {
+	case e.Input != nil && e.Last > e.First:
 		text = e.Input.String() + ", and " + model.Plural(e.Last-e.First, "more change")
 	case e.Input != nil:
 		text = e.Input.String()
@@ -92,7 +92,7 @@ func effectLines(e *model.Episode) (out []line) {
 				name += " and " + itoa(x.Count-1) + " more"
 			}
 			st := plain
-			if isBadStep(s) {
+			if model.IsBadStep(s) {
 				st = warn
 			}
 			out = append(out, line{{st, name + " " + what}, {faint, "  " + why}})
@@ -137,23 +137,4 @@ var stateWords = strings.NewReplacer("Partition", "", "Replica", "")
 // edgeText is "Online → Offline".
 func edgeText(from, to fmt.Stringer) string {
 	return stateWords.Replace(from.String() + " → " + to.String())
-}
-
-// isBadStep tells that something fails, goes offline, or loses records.
-func isBadStep(s model.Step) bool {
-	switch s := s.(type) {
-	case *model.RefusePartition, *model.RefuseReplica:
-		return true
-	case *model.MovePartition:
-		return s.To == model.OfflinePartition
-	case *model.Elect:
-		return s.Verdict.Unclean || s.Verdict.Leader == model.NoLeader
-	case *model.Mark:
-		return s.On && s.Set == model.IneligibleForDeletion
-	case *model.Log:
-		return s.Level >= model.Warn
-	case *model.End:
-		return s.Err != nil
-	}
-	return false
 }

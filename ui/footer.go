@@ -38,14 +38,15 @@ const keyGap = 2 // columns between two keys
 type rank uint8
 
 const (
-	unseen   rank = iota // only in the help
-	viewing              // shows more of what this view shows; comes first
-	holding              // pauses or continues the controller
-	stepping             // steps the controller; one entry for all if space is short
-	changing             // changes what this view shows
-	often                // anything else, if there is room
-	seldom               // after that
-	always               // on the right, always there
+	unseen       rank = iota // only in the help
+	viewing                  // shows more of what this view shows; comes first
+	holding                  // pauses or continues the controller
+	stepping                 // steps the controller; one entry for all if space is short
+	steppingBack             // the same backwards; one entry
+	changing                 // changes what this view shows
+	often                    // anything else, if there is room
+	seldom                   // after that
+	always                   // on the right, always there
 	rankEnd
 )
 
@@ -76,6 +77,10 @@ func (d *dashboard) ranked() *[rankEnd][]key.Help {
 // drawKeys shows the keys that matter in this view, as many as fit.
 func (d *dashboard) drawKeys(a area) {
 	keys := d.ranked()
+	if d.frame != nil && d.frame.Past != nil { // how to move and how to leave matters more than what the view offers
+		keys[holding] = slices.Concat([]key.Help{{Key: "[ ]", Desc: "stops"}, {Key: "T t", Desc: "back, on"}}, keys[holding])
+		keys[stepping], keys[steppingBack] = nil, nil
+	}
 	room := a.w - keysWidth(keys[always])
 	x := 0
 	for _, h := range inFooter(keys, room) {
@@ -89,18 +94,25 @@ func (d *dashboard) drawKeys(a area) {
 	}
 }
 
+// roomForMore is what the keys after the steps need.
+const roomForMore = 48
+
 // inFooter returns the keys in the order of the footer. If they are too wide, the
 // steps become one entry, and then the viewing keys are cut.
 func inFooter(keys *[rankEnd][]key.Help, room int) []key.Help {
+	var back []key.Help
+	if keys[steppingBack] != nil {
+		back = append(back, oneOf(keys[steppingBack], "back"))
+	}
 	all := slices.Concat(keys[viewing], keys[holding], keys[stepping])
-	if keysWidth(all)+keyGap > room {
+	if keysWidth(all)+roomForMore > room {
 		run := keys[holding]
 		if len(keys[stepping]) > 0 {
-			run = append(run, oneOf(keys[stepping], "step"))
+			run = append(run, oneOf(slices.DeleteFunc(keys[stepping], func(h key.Help) bool { return h.Key == "b" && room < roomy }), "step"))
 		}
 		all = slices.Concat(fitting(keys[viewing], room-keysWidth(run)-keyGap), run)
 	}
-	return slices.Concat(all, keys[changing], keys[often], keys[seldom])
+	return slices.Concat(all, back, keys[changing], keys[often], keys[seldom])
 }
 
 // fitting returns the first keys, as many as fit.

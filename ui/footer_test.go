@@ -16,16 +16,16 @@ func TestFooterByView(t *testing.T) {
 		keys []string // pressed before
 		has  []string
 	}{
-		{"Graphs", nil, []string{"enter next step", "w why", "space continue", "e b t i step"}},
-		{"Topics", nil, []string{"enter inspect", "w why", "/ filter", "space continue", "e b t i step"}},
+		{"Graphs", nil, []string{"enter next step", "w why", "space continue", "e p t i step"}},
+		{"Topics", nil, []string{"enter inspect", "w why", "/ filter", "space continue", "e p t i step"}},
 		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter inspect", "esc show all", "space continue"}},
-		{"Partitions", nil, []string{"enter inspect", "/ filter", "e b t i step"}},
-		{"Brokers", nil, []string{"enter inspect", "space continue", "e b t i step"}},
-		{"Deletion", []string{"down"}, []string{"enter inspect", "e b t i step"}},
-		{"Requests", nil, []string{"w why", "esc back", "e b t i step"}},
-		{"Log", nil, []string{"enter unfold", "w why", "/ filter", "e b t i step"}},
-		{"Records", nil, []string{"enter record", "w why", "/ filter", "e b t i step"}},
-		{"Inspector", nil, []string{"esc back", "→ sideways", "e b t i step"}},
+		{"Partitions", nil, []string{"enter inspect", "/ filter", "e p t i step"}},
+		{"Brokers", nil, []string{"enter inspect", "space continue", "e p t i step"}},
+		{"Deletion", []string{"down"}, []string{"enter inspect", "e p t i step"}},
+		{"Requests", nil, []string{"w why", "esc back", "e p t i step"}},
+		{"Log", nil, []string{"enter unfold", "w why", "/ filter", "e p t i step"}},
+		{"Records", nil, []string{"enter record", "w why", "/ filter", "e p t i step"}},
+		{"Inspector", nil, []string{"esc back", "→ sideways", "e p t i step"}},
 	} {
 		s := newScreen(paused(), 80, 24)
 		s.at(c.view)
@@ -146,7 +146,7 @@ func TestObserveCannotHold(t *testing.T) {
 	f = labFrame()
 	f.Run = model.Paused
 	s = newScreen(f, 80, 24)
-	holds(t, "a paused controller without events", s.text(), "PAUSED  idle; will pause at the next event")
+	holds(t, "a paused controller without events", s.text(), "PAUSED  idle; will pause when there is work")
 	if text := s.typed("F").text(); strings.Contains(text, "running") {
 		t.Errorf("the faults of a paused controller:\n%s", text)
 	}

@@ -116,7 +116,7 @@ func deletionFrame() *model.Frame {
 
 // sampleHistory has inputs, steps of several kinds, and a call that failed.
 func sampleHistory(n int) *model.History {
-	h := model.NewHistory(5000)
+	h := model.NewHistory(1 << 20)
 	for i := range n {
 		r := model.Record{Position: uint64(i + 1), At: testNow - int64(n-i)*37, EventSeq: uint64(i/6 + 1)}
 		tp := model.TP("orders", int32(i%3))
@@ -204,7 +204,7 @@ func oddFrame() *model.Frame {
 	f.Run, f.StopReason = model.Paused, "break\x1b[7mpoint"
 	f.At = &model.MovePartition{TopicPartition: model.TP(oddNames[1], 0), From: model.OnlinePartition, To: model.OfflinePartition, Reason: oddNames[2]}
 	f.Edges.ProposedPartition = &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: model.OnlinePartition, To: model.OfflinePartition}, Subject: model.TP(oddNames[1], 0)}
-	h := model.NewHistory(100)
+	h := model.NewHistory(0)
 	for i, name := range oddNames {
 		h.Append(model.Record{Position: uint64(i + 1), At: testNow, Step: &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true, Reason: name}})
 	}

@@ -151,7 +151,7 @@ func allClear(f *model.Frame) (style, string) {
 	case isStale(f):
 		return warn, "Nothing was wrong when the connection was lost."
 	case f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil:
-		return good, "✓ Nothing is wrong. Press K to kill a broker, or P to pick a scenario."
+		return good, "✓ Nothing is wrong. Press K to kill a broker, or x to pick a scenario."
 	}
 	return good, "✓ Nothing is wrong."
 }

@@ -30,6 +30,7 @@ type binding struct {
 
 const (
 	runGroup     = "Run"
+	pastGroup    = "Look back"
 	clusterGroup = "Cluster"
 	lookGroup    = "Look"
 	viewGroup    = "Views"
@@ -56,6 +57,7 @@ func keyTable(d *dashboard) []binding {
 		}
 	}
 	add(runGroup, runKeys())
+	add(pastGroup, pastKeys())
 	add(clusterGroup, clusterKeys(d))
 	add(lookGroup, lookKeys(d))
 	add(viewGroup, viewKeys(d.tabs))
@@ -86,30 +88,9 @@ func keysIn(v view, common []binding) []binding {
 	return all
 }
 
-func runKeys() []binding {
-	return []binding{
-		{Binding: bind("pause", "space"), does: "pause or continue", footer: holding,
-			label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
-		{Binding: bind("continue", "c"), does: "continue",
-			disabled: isRunning, run: command(func(*dashboard) model.Command { return model.Continue{} })},
-		{Binding: bind("event", "e"), does: "step to the next event", footer: stepping,
-			disabled: cannotStep, run: stepBy(model.EventGrain)},
-		{Binding: bind("batch", "b"), does: "step to the next batch: where requests to brokers are collected or sent", footer: stepping,
-			disabled: cannotStep, run: stepBy(model.BatchGrain)},
-		{Binding: bind("transition", "t"), does: "step to the next transition", footer: stepping,
-			disabled: cannotStep, run: stepBy(model.TransitionGrain)},
-		{Binding: bind("step", "i"), does: "take one step", footer: stepping,
-			disabled: cannotStep, run: stepBy(model.IOGrain)},
-		{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one", footer: often,
-			disabled: noFaults, run: open(newFault)},
-		{Binding: bind("until", "U"), does: "run until a certain step: one that contains some text", footer: seldom,
-			disabled: cannotHold, run: open(newUntil)},
-	}
-}
-
 func clusterKeys(d *dashboard) []binding {
 	return []binding{
-		{Binding: bind("elect", "E"), does: "elect leaders, by one of five strategies, after a preview", footer: often, near: &d.partitions,
+		{Binding: bind("elect", "V"), does: "elect leaders, by one of five strategies, after a preview", footer: often, near: &d.partitions,
 			disabled: cannotKnow, run: open(newElection)},
 		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: open(newCreateTopic)},
@@ -125,7 +106,7 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: labOnly, run: open(newKill)},
 		{Binding: bind("start", "S"), does: "start a broker of the lab: one that is down, or a new one", footer: seldom, near: &d.brokers,
 			disabled: labOnly, run: open(newStart)},
-		{Binding: bind("shut down", "T"), does: "shut down a broker of the lab, with a controlled shutdown", footer: seldom, near: &d.brokers,
+		{Binding: bind("shut down", "d"), does: "shut down a broker of the lab, with a controlled shutdown", footer: seldom, near: &d.brokers,
 			disabled: labOnly, run: open(newShutDown)},
 		{Binding: bind("restart", "r"), does: "restart a broker of the lab; the selected one at once", near: &d.brokers, disabled: labOnly, run: restartBroker},
 		{Binding: bind("break", "Z"), does: "break or repair something: in the lab, a log directory, a connection, a session, the controller, a znode, ...", footer: seldom, near: &d.brokers,
@@ -134,8 +115,8 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: labOnly, run: open(newSettings)},
 		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state", footer: seldom,
 			disabled: labOnly, run: open(newReset)},
-		{Binding: bind("scenarios", "P"), does: "pick a scenario", footer: seldom, disabled: noScenarios, run: open(newPicker)},
-		rehearseKey,
+		{Binding: bind("scenarios", "x"), does: "pick a scenario", footer: seldom, disabled: noScenarios, run: open(newPicker)},
+		rehearseKey, compareKey,
 	}
 }
 
@@ -166,6 +147,9 @@ func lookKeys(d *dashboard) []binding {
 func backLabel(d *dashboard) string {
 	if isFiltered(d) {
 		return "show all"
+	}
+	if d.returnsToNow() {
+		return "now"
 	}
 	return "back"
 }
@@ -267,6 +251,9 @@ func (b *binding) word(d *dashboard) string {
 }
 
 func holdLabel(d *dashboard) string {
+	if d.frame != nil && d.frame.Run == model.Paused && d.frame.Past != nil {
+		return "play"
+	}
 	if d.frame != nil && d.frame.Run == model.Paused {
 		return "continue"
 	}
@@ -283,7 +270,7 @@ func noFrame(d *dashboard) string {
 }
 
 func cannotHold(d *dashboard) string {
-	if d.frame != nil && d.frame.Mode.Beside() {
+	if d.frame != nil && d.frame.Mode.Beside() && d.frame.Past == nil {
 		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", d.frame.Mode)
 	}
 	return noFrame(d)
@@ -303,14 +290,14 @@ func cannotStep(d *dashboard) string {
 	if why := cannotHold(d); why != "" {
 		return why
 	}
-	if d.frame.Run == model.Running {
+	if d.frame.Run == model.Running && d.frame.Past == nil && d.frame.Pace == 0 {
 		return "the controller is running; press space to pause it"
 	}
 	return ""
 }
 
 func cannotWrite(d *dashboard) string {
-	if d.frame != nil && d.frame.ReadOnly {
+	if d.frame != nil && d.frame.Past == nil && d.frame.ReadOnly {
 		return fmt.Sprintf("%s mode is read-only", d.frame.Mode)
 	}
 	return cannotKnow(d)
@@ -320,18 +307,18 @@ func cannotKnow(d *dashboard) string {
 	if d.frame != nil && onStandby(d.frame) {
 		return standbyText(d.frame) + "; to change the cluster now, run kstate admin"
 	}
-	return noFrame(d)
+	return inPast(d)
 }
 
 func adminOnly(d *dashboard) string {
-	if d.frame != nil && d.frame.Mode != model.AdminMode {
+	if d.frame != nil && d.frame.Past == nil && d.frame.Mode != model.AdminMode {
 		return fmt.Sprintf("works only in admin mode; this is %s mode", d.frame.Mode)
 	}
 	return cannotWrite(d)
 }
 
 func labOnly(d *dashboard) string {
-	if d.frame != nil && d.frame.Mode != model.LabMode {
+	if d.frame != nil && d.frame.Past == nil && d.frame.Mode != model.LabMode {
 		return fmt.Sprintf("works only in the lab; this is %s mode", d.frame.Mode)
 	}
 	return cannotWrite(d)
@@ -341,8 +328,8 @@ func labOnly(d *dashboard) string {
 // started with them.
 func noFaults(d *dashboard) string {
 	switch {
-	case d.frame == nil:
-		return noFrame(d)
+	case inPast(d) != "":
+		return inPast(d)
 	case d.frame.Mode != model.LabMode && d.frame.Mode != model.ControlMode:
 		return "faults can be injected only in lab and control mode"
 	}
@@ -386,7 +373,7 @@ func noRow(d *dashboard) string {
 }
 
 func cannotSuspend(d *dashboard) string {
-	if d.frame != nil && d.frame.Mode == model.ControlMode {
+	if d.controls() {
 		return "the cluster would be left without a working controller; quit instead"
 	}
 	if d.unattended {
@@ -402,10 +389,6 @@ func command(of func(*dashboard) model.Command) func(*dashboard) tea.Cmd {
 		d.do(of(d))
 		return nil
 	}
-}
-
-func stepBy(g model.Grain) func(*dashboard) tea.Cmd {
-	return command(func(d *dashboard) model.Command { return model.StepBy{Grain: g, Position: d.frame.Position} })
 }
 
 func open(of func(*dashboard) dialog) func(*dashboard) tea.Cmd {
@@ -432,6 +415,9 @@ func showNext(by int) func(*dashboard) tea.Cmd {
 func move(m movement) func(*dashboard) tea.Cmd {
 	return func(d *dashboard) tea.Cmd {
 		d.view.move(d.frame, m)
+		if m != moveLeft && m != moveRight {
+			d.lookAtCursor(d.view)
+		}
 		return nil
 	}
 }

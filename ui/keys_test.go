@@ -59,7 +59,7 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"kill a typed broker", running, []string{"K", "'3", "enter"}, model.KillBroker{Broker: 3}},
 		{"start the broker that is down", offlineFrame(), []string{"S", "enter"}, model.StartBroker{Broker: 2}},
 		{"start a new broker", running, []string{"S", "enter"}, model.StartBroker{Broker: -1}},
-		{"shut down", running, []string{"4", "end", "T", "enter"}, model.ShutDownBroker{Broker: 3}},
+		{"shut down", running, []string{"4", "end", "d", "enter"}, model.ShutDownBroker{Broker: 3}},
 		{"create", running, []string{"C", "'pay.ments", "tab", "backspace", "'12", "tab", "backspace", "'3", "enter"}, model.CreateTopic{Topic: "pay.ments", Partitions: 12, ReplicationFactor: 3}},
 		{"create with an assignment", running, []string{"C", "'a", "up", "'k=v, x = y", "up", "'1,2;2,3", "enter"}, model.CreateTopic{Topic: "a", Partitions: 2, ReplicationFactor: 2,
 			Assignment: [][]int32{{1, 2}, {2, 3}}, Config: map[string]string{"k": "v", "x": "y"}}},
@@ -75,11 +75,11 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"inspect a replica", running, []string{"3", "end", "right", "right", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.ReplicaSubject, Topic: "unclean", Broker: 2}}},
 		{"inspect a broker", running, []string{"4", "end", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}}},
 		{"inspect a queued topic", paused(), []string{"5", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}},
-		{"preview on all", running, []string{"E", "enter"}, model.PreviewElection{Strategy: model.OfflineStrategy}},
-		{"preview on a topic", running, []string{"2", "E", "down", "enter"}, model.PreviewElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
-		{"preview on a partition's topic", running, []string{"3", "E", "3", "right", "enter"}, model.PreviewElection{Strategy: model.ReassignStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
-		{"preview on a broker", running, []string{"4", "E", "5", "enter"}, model.PreviewElection{Strategy: model.ControlledShutdownStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}}},
-		{"preview on all from a partition", running, []string{"3", "E", "4", "left", "enter"}, model.PreviewElection{Strategy: model.PreferredStrategy}},
+		{"preview on all", running, []string{"V", "enter"}, model.PreviewElection{Strategy: model.OfflineStrategy}},
+		{"preview on a topic", running, []string{"2", "V", "down", "enter"}, model.PreviewElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
+		{"preview on a partition's topic", running, []string{"3", "V", "3", "right", "enter"}, model.PreviewElection{Strategy: model.ReassignStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
+		{"preview on a broker", running, []string{"4", "V", "5", "enter"}, model.PreviewElection{Strategy: model.ControlledShutdownStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}}},
+		{"preview on all from a partition", running, []string{"3", "V", "4", "left", "enter"}, model.PreviewElection{Strategy: model.PreferredStrategy}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScreen(c.frame, 80, 24).typed(c.keys...)
@@ -96,7 +96,7 @@ func TestKeysGiveCommands(t *testing.T) {
 // Enter opens the preview, and y runs it, but only the one that was asked for. If records are
 // lost, the operator has to type the name.
 func TestElectionIsPreviewedFirst(t *testing.T) {
-	s := newScreen(offlineFrame(), 80, 24).typed("3", "E", "4", "enter")
+	s := newScreen(offlineFrame(), 80, 24).typed("3", "V", "4", "enter")
 	p := s.dialogs[1].(*preview)
 	s.typed("enter", "y")
 	if len(s.commands) != 1 {
@@ -128,7 +128,7 @@ func TestElectionIsPreviewedFirst(t *testing.T) {
 		t.Errorf("commands %#v, want the second to be %#v", s.commands, want)
 	}
 	// The same preview asked for again must not take the old answer.
-	s.typed("E", "4", "enter", "y")
+	s.typed("V", "4", "enter", "y")
 	if len(s.commands) != 3 {
 		t.Errorf("an election ran on an old preview: %#v", s.commands)
 	}
@@ -138,7 +138,7 @@ func TestElectionIsPreviewedFirst(t *testing.T) {
 func TestRefusedPreview(t *testing.T) {
 	f := offlineFrame()
 	f.Notices = []model.Notice{{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}}
-	s := newScreen(f, 80, 24).typed("E", "enter")
+	s := newScreen(f, 80, 24).typed("V", "enter")
 	if strings.Contains(dialogText(s), "an older notice") {
 		t.Errorf("an older notice is taken for the refusal:\n%s", s.text())
 	}
@@ -155,7 +155,7 @@ func TestRefusedPreview(t *testing.T) {
 func TestPreviewInReadOnlyMode(t *testing.T) {
 	f := offlineFrame()
 	f.Mode, f.ReadOnly = model.ObserveMode, true
-	s := newScreen(f, 80, 24).typed("E", "enter")
+	s := newScreen(f, 80, 24).typed("V", "enter")
 	g := previewFrame(s.dialogs[1].(*preview))
 	g.Mode, g.ReadOnly = model.ObserveMode, true
 	s.setFrame(g)
@@ -254,7 +254,7 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"log", nil, "7", "├ orders"}, {"records", nil, "v", "─ Records ─"}, {"inspector", nil, "8", "Select a topic"},
 		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
 		{"help", nil, "?", "filter the list"},
-		{"messages", []string{"x"}, "N", "x does nothing here"},
+		{"messages", []string{"Y"}, "N", "Y does nothing here"},
 		{"back from the help", []string{"?"}, "esc", "Needs attention"},
 		{"back from the inspector", []string{"2", "enter"}, "esc", "─ Topics ─"},
 		{"clear a filter", []string{"2", "/", "'ord", "enter"}, "esc", "clicks"},
@@ -270,7 +270,7 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"k in the log", []string{"v"}, "k", "scrolled back"},
 		{"pgup in the log", []string{"v"}, "pgup", "scrolled back"},
 		{"ctrl+b in the log", []string{"v"}, "ctrl+b", "scrolled back"},
-		{"an unknown key", nil, "x", "does nothing here"},
+		{"an unknown key", nil, "Y", "does nothing here"},
 		{"create asks for a name", []string{"C"}, "enter", "topic name is empty"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -123,7 +123,7 @@ func TestOfflinePartitionsAmongMany(t *testing.T) {
 func TestTheNextScenario(t *testing.T) {
 	text, _ := script.Text("delete-topic")
 	o, _ := openScenario(t, "delete-topic", text)
-	o.play("D|'orders|enter|~Goal reached.*P next|7|enter|P|enter|~Goal: Unblock the deletion|esc|~1 deletion waits|~f start broker 3|f|enter|~Goal reached")
+	o.play("D|'orders|enter|~Goal reached.*x next|7|enter|x|enter|~Goal: Unblock the deletion|esc|~1 deletion waits|~f start broker 3|f|enter|~Goal reached")
 }
 
 // What is done to the copy of an observed cluster never reaches the cluster.

@@ -40,6 +40,10 @@ func (d *dashboard) render() {
 			d.drawStrip(body.sub(0, 0, a.w, 1))
 			body = body.below(1)
 		}
+		if d.frame.Past != nil && (d.view != &d.graphs || body.h != smallGraphs.height()) {
+			body = body.sub(0, 0, body.w, body.h-1)
+			d.drawTimeline(a.sub(0, a.h-3, a.w, 1))
+		}
 		d.drawBody(body)
 		d.drawStepRow(a.sub(0, a.h-2, a.w, 1))
 	}
@@ -107,7 +111,7 @@ func (d *dashboard) drawHome(a area) {
 	case a.w < minGraphsWidth:
 	case a.h >= smallGraphs.height()+2*attentionHeight+logHeight:
 		graphs = smallGraphs.height()
-	case a.h >= tinyGraphs.height()+attentionHeight+logHeight:
+	case a.h >= tinyGraphs.height()+attentionHeight+logHeight-d.timelineRows():
 		graphs = tinyGraphs.height()
 	}
 	log := max(logHeight, (a.h-graphs)/3)

@@ -18,72 +18,17 @@ type history struct {
 	outcomes map[*model.Result]string // what went wrong in the records shown
 }
 
-type recordRow struct {
-	*model.Record
-	number int // counted from the first one ever
-}
+type recordRow = query.Record
 
 // records is how many there have been.
-func records(f *model.Frame) int { return f.History.First + f.History.N }
+func records(f *model.Frame) int { return f.History.End() }
 
 var recordRows = &rowKind[int, recordRow]{
-	noun: "record",
-	fields: query.Fields[recordRow]{
-		{Name: "text", About: "the line", Text: recordRow.text},
-		{Name: "bad", About: "something failed or went offline", Flag: recordRow.bad},
-		{Name: "write", About: "it writes to ZooKeeper", Flag: recordRow.writes},
-		{Name: "inferred", About: "it is not certain", Flag: func(r recordRow) bool { return r.Inferred }},
-		{Name: "topic", About: "of a transition, an election or a mark", Text: func(r recordRow) string { return r.subject().Topic }},
-		{Name: "broker", About: "of a replica, a request or a response", Number: func(r recordRow) int { return int(r.subject().Broker) }},
-		{Name: "event", About: "the number of its event", Number: func(r recordRow) int { return int(r.EventSeq) }},
-		{Name: "position", About: "its own number", Number: func(r recordRow) int { return int(r.Position) }},
-	},
+	noun:   "record",
+	fields: query.Records,
 	source: func(f *model.Frame) source[int] { return numbers{f.History.First, records(f)} },
-	row:    func(f *model.Frame, n int) recordRow { return recordRow{f.History.At(n - f.History.First), n} },
-	bad:    recordRow.bad,
-}
-
-func (r recordRow) text() string {
-	if r.Result != nil {
-		return recordLine(r.Record).text + " " + outcomeOf(r.Result)
-	}
-	return recordLine(r.Record).text
-}
-
-func (r recordRow) writes() bool {
-	c, ok := r.Step.(*model.Call)
-	return ok && c.Writes()
-}
-
-func (r recordRow) bad() bool {
-	return isBadStep(r.Step) || r.Result != nil && r.writes() && outcomeOf(r.Result) != ""
-}
-
-// subject has the topic and the broker of a record, as far as it has them.
-func (r recordRow) subject() model.Replica {
-	x := model.Replica{Broker: model.NoBroker}
-	switch s := r.Step.(type) {
-	case *model.MoveReplica:
-		x = s.Replica
-	case *model.RefuseReplica:
-		x = s.Replica
-	case *model.MovePartition:
-		x.Topic = s.Topic
-	case *model.RefusePartition:
-		x.Topic = s.Topic
-	case *model.Elect:
-		x.Topic, x.Broker = s.Topic, s.Verdict.Leader
-	case *model.Mark:
-		x.Topic = s.Topic
-	case *model.Send:
-		x.Broker = s.Broker
-	case *model.Link:
-		x.Broker = s.Broker.ID
-	}
-	if in, ok := r.Input.(*model.Responded); ok {
-		x.Broker = in.Broker
-	}
-	return x
+	row:    func(f *model.Frame, n int) recordRow { return recordRow{Record: f.History.Record(n), Number: n} },
+	bad:    recordRow.Bad,
 }
 
 func (h *history) keys() []binding {
@@ -142,7 +87,7 @@ func (h *history) draw(a area, f *model.Frame, focused bool) {
 		}
 		h.x = max(0, min(h.x, longest-(a.w-recordMargin)))
 	}
-	h.drawRows(a, s, focused, func(y, n int) { h.drawRecord(a, y, h.kind.row(of, n).Record) })
+	h.drawRows(a, s, focused, func(y, n int) { h.drawRecord(a, y, h.kind.row(of, n).Record, ahead(f, n)) })
 	h.drawEmpty(a, "nothing has happened yet")
 }
 
@@ -160,6 +105,9 @@ func (h *history) drawQueue(a area, f *model.Frame) area {
 	a.put(x, 1, countStyle(f.QueueLen, false, f.QueueLen > 100), itoa(f.QueueLen))
 	y := 2
 	shown := a.h / 5
+	if f.Past != nil { // the records must not jump while the cursor moves through time
+		return h.drawPastQueue(a, x, f)
+	}
 	for i := range f.Queue {
 		if i == shown {
 			break
@@ -175,6 +123,15 @@ func (h *history) drawQueue(a area, f *model.Frame) area {
 	}
 	a.fill(0, y, a.w, border, "╌")
 	return a.below(y + 1)
+}
+
+func (h *history) drawPastQueue(a area, x int, f *model.Frame) area {
+	x += len(itoa(f.QueueLen))
+	for i := range f.Queue {
+		x = a.put(x+2, 1, plain, f.Queue[i].Event.String())
+	}
+	a.fill(0, 2, a.w, border, "╌")
+	return a.below(3)
 }
 
 func eventOrigin(e *model.QueuedEvent, now int64) string {
@@ -198,7 +155,7 @@ func recordLine(r *model.Record) span {
 	return span{}
 }
 
-func (h *history) drawRecord(a area, y int, r *model.Record) {
+func (h *history) drawRecord(a area, y int, r *model.Record, ahead bool) {
 	var clock [16]byte
 	x := a.put(0, y, faint, string(time.UnixMilli(r.At).In(h.zone).AppendFormat(clock[:0], "15:04:05.000")))
 	mark := "»"
@@ -208,6 +165,9 @@ func (h *history) drawRecord(a area, y int, r *model.Record) {
 	l := recordLine(r)
 	if r.Inferred {
 		mark = "~"
+	}
+	if ahead {
+		l.st = faint
 	}
 	x = a.putNumber(x+1, y, 7, faint, r.Position)
 	x = a.put(x+1, y, faint, mark)
@@ -251,7 +211,7 @@ func (h *history) outcome(r *model.Result) string {
 		if h.outcomes == nil || len(h.outcomes) >= outcomesKept {
 			h.outcomes = map[*model.Result]string{}
 		}
-		s = outcomeOf(r)
+		s = r.Failure()
 		h.outcomes[r] = s
 	}
 	return s
@@ -263,23 +223,4 @@ func outcomeStyle(r *model.Record) style {
 		return faint
 	}
 	return warn
-}
-
-func outcomeOf(r *model.Result) string {
-	if r.Code != model.CodeOK {
-		return r.Code.String()
-	}
-	for i := range r.Ops {
-		o := &r.Ops[i]
-		if o.Check != model.CodeOK {
-			return "fenced: " + o.Check.String()
-		}
-		if o.Code != model.CodeOK {
-			if len(r.Ops) == 1 {
-				return o.Code.String()
-			}
-			return fmt.Sprintf("op %d: %s", i+1, o.Code)
-		}
-	}
-	return ""
 }

@@ -29,8 +29,12 @@ func (a area) onRow(chosen bool, choose func()) {
 		if chosen {
 			return d.press(tea.KeyPressMsg{Code: tea.KeyEnter})
 		}
+		log, episode := d.log.cursor, d.episodes.cursor
 		if choose(); v != nil && v != d.view {
 			d.goTo(v, nil)
+		}
+		if log != d.log.cursor || episode != d.episodes.cursor {
+			d.lookAtCursor(v)
 		}
 		return nil
 	})
@@ -94,6 +98,7 @@ func (d *dashboard) wheel(x, y int, up bool) {
 		for range wheelRows {
 			v.move(d.frame, m)
 		}
+		d.lookAtCursor(v)
 		d.dirty = true
 	}
 }

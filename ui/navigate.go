@@ -56,6 +56,8 @@ func (d *dashboard) back() tea.Cmd {
 		d.graphs = graphs{}
 	case d.zoomed:
 		d.zoomed = false
+	case d.returnsToNow():
+		d.do(model.LookAt{Record: model.Now})
 	default:
 		d.leave()
 	}
@@ -80,7 +82,7 @@ func (d *dashboard) leave() {
 }
 
 func nowhereBack(d *dashboard) string {
-	if len(d.trail) == 0 && d.view == &d.home && !d.zoomed && !isFiltered(d) {
+	if len(d.trail) == 0 && d.view == &d.home && !d.zoomed && !isFiltered(d) && !d.returnsToNow() {
 		return "this is the first screen; q quits"
 	}
 	return ""

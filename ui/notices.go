@@ -65,7 +65,7 @@ func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 func (d *dashboard) say(l model.Level, text string) {
 	d.notice, d.dirty = notice{level: l, text: text}, true
 	if d.frame != nil {
-		d.notice.since = d.frame.Now
+		d.notice.since = d.frame.Present().Now
 	}
 	if len(d.told) == noticesKept {
 		d.told = append(d.told[:0], d.told[1:]...)

@@ -66,6 +66,8 @@ func requestAt(f *model.Frame, i int) requestRow {
 		return requestRow{entry: &f.Open.Entries[i-n-1]}
 	case f.Open == nil:
 		return requestRow{heading: span{faint, "no open request batch"}}
+	case f.Open.Total == model.NotKept:
+		return requestRow{heading: span{faint, "the open request batch of this moment was not kept"}}
 	}
 	text := fmt.Sprintf("request batch of %s: %d entries", f.Open.Machine, f.Open.Total)
 	if n := len(f.Open.Entries); n < f.Open.Total {

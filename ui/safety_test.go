@@ -93,7 +93,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 			}
 			for _, c := range s.commands {
 				switch c.(type) {
-				case model.Inspect, model.Explain, model.PreviewElection, model.Rehearse:
+				case model.Travel, model.LookAt, model.SetBreakpoint, model.Inspect, model.Explain, model.PreviewElection, model.Rehearse:
 				default:
 					if mode == model.ObserveMode {
 						t.Fatalf("an observer gets %#v", c)
@@ -161,7 +161,7 @@ func TestALargePreviewShowsWhatIsLost(t *testing.T) {
 	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
-	s, f := newScreen(labFrame(), 80, 24).typed("E", "2", "enter"), labFrame()
+	s, f := newScreen(labFrame(), 80, 24).typed("V", "2", "enter"), labFrame()
 	f.Preview = engine.PreviewScope(c.Freeze(), model.NoIBP, s.given().(model.PreviewElection), nil)
 	s.setFrame(f)
 	holds(t, "y", s.typed("y").text(), "lack records of wide-2999")

@@ -96,17 +96,17 @@ func TestEverySize(t *testing.T) {
 func TestDialogs(t *testing.T) {
 	for _, size := range []struct{ w, h int }{{60, 16}, {80, 24}, {160, 50}} {
 		var b strings.Builder
-		for _, key := range []string{"E", "C", "A", "D", "R", "K", "S", "T", "X", "?"} {
+		for _, key := range []string{"V", "C", "A", "D", "R", "K", "S", "d", "X", "?"} {
 			s := newScreen(offlineFrame(), size.w, size.h).typed("3", "down", "down", "right", key)
 			fmt.Fprintf(&b, "%s\n%s\n", key, s.text())
 		}
 		for _, key := range []string{"f", ":", "y", "o", "s"} {
 			fmt.Fprintf(&b, "%s\n%s\n", key, newScreen(troubleFrame(), size.w, size.h).typed("3", key).text())
 		}
-		s := newScreen(offlineFrame(), size.w, size.h).typed("3", "E", "enter")
-		fmt.Fprintf(&b, "E enter\n%s\n", s.text())
+		s := newScreen(offlineFrame(), size.w, size.h).typed("3", "V", "enter")
+		fmt.Fprintf(&b, "V enter\n%s\n", s.text())
 		s.setFrame(previewFrame(s.dialogs[1].(*preview)))
-		fmt.Fprintf(&b, "E enter, answered\n%s\n", s.text())
+		fmt.Fprintf(&b, "V enter, answered\n%s\n", s.text())
 		f := labFrame()
 		f.Mode = model.ControlMode
 		fmt.Fprintf(&b, "q in control mode\n%s\n", newScreen(f, size.w, size.h).typed("q").text())
@@ -143,7 +143,7 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	all := scenes()
 	names := []string{"empty", "lab", "deletion", "offline", "many", "odd", "loading", "disconnected", "inspected"}
-	keys := []string{"", "E", "C", "A", "D", "R", "K", "S", "T", "X", "?", "/", "enter", "end", "right", "left", "pgdown"}
+	keys := []string{"", "V", "C", "A", "D", "R", "K", "S", "d", "X", "?", "/", "enter", "end", "right", "left", "pgdown"}
 	for range rounds(1500) {
 		w, h := 1+r.IntN(200), 1+r.IntN(60)
 		if r.IntN(2) == 0 {

@@ -30,7 +30,7 @@ type stage struct {
 func newStage() *stage {
 	cfg := engine.DefaultConfig(1000)
 	cfg.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
-	s := &stage{engine: engine.New(cfg), history: model.NewHistory(5000)}
+	s := &stage{engine: engine.New(cfg), history: model.NewHistory(0)}
 	store := zkserver.NewStore(zkserver.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
 	s.World = world.New(world.Options{Store: store, Respond: world.Obey})
 	s.Now = testNow - 600_000

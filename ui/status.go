@@ -13,8 +13,12 @@ import (
 // connection.
 func (d *dashboard) drawStatus(a area) {
 	f := d.frame
-	x := a.put(0, 0, badge, " "+strings.ToUpper(string(f.Mode))+" ")
-	if f.ReadOnly {
+	mode := f.Mode
+	if mode.Replays() {
+		mode = model.ReplayMode
+	}
+	x := a.put(0, 0, badge, " "+strings.ToUpper(string(mode))+" ")
+	if f.ReadOnly && !mode.Replays() {
 		x = a.put(x, 0, alarm, " READ-ONLY ")
 	}
 	if f.Journal != nil {
@@ -26,6 +30,9 @@ func (d *dashboard) drawStatus(a area) {
 	link, st := "connected"+age(f), good
 	if !f.Connection.Connected {
 		link, st = " STALE since "+d.clock(f.Connection.Since)+" ", alarm
+	}
+	if f.Past != nil {
+		link, st = d.pastText(), alarm
 	}
 	controller := controllerText(f)
 	crowded := func() bool { return x+width(f.Source)+width(controller)+width(link)+4 > a.w }
@@ -103,6 +110,9 @@ func (d *dashboard) clock(ms int64) string { return time.UnixMilli(ms).In(d.zone
 
 func controllerText(f *model.Frame) string {
 	c := &f.Controller
+	if c.Status == "" && f.Past != nil {
+		return "controller not known"
+	}
 	who := "no controller"
 	switch {
 	case c.ID >= 0 && c.Self:

@@ -21,9 +21,18 @@ func (d *dashboard) drawStepRow(a area) {
 	if onStandby(f) && f.Run == model.Running && f.At == nil {
 		run, st = "standby", alarm
 	}
-	x := a.put(0, 0, st, " "+strings.ToUpper(run)+" ") + 1
-	if f.Run == model.Paused && f.ContinuesAt > 0 {
+	if f.Past != nil {
+		run = map[bool]string{true: "playing", false: "past"}[f.Run == model.Running]
+	}
+	if f.Pace > 0 && (f.Past == nil || f.Run == model.Running) {
+		run += " " + itoa(int(f.Pace)) + "/s"
+	}
+	x := a.put(0, 0, st, " "+strings.Replace(strings.ToUpper(run), "/S", "/s", 1)+" ") + 1
+	if f := f.Present(); f.ContinuesAt > 0 {
 		x = a.put(x, 0, alarm, fmt.Sprintf(" continues in %d s ", max(0, f.ContinuesAt-f.Now+999)/1000)) + 1
+	}
+	if n := armed(f); n > 0 {
+		x = a.put(x, 0, warn, "*"+itoa(n)) + 1
 	}
 	if text := faultCount(f); text != "" {
 		x = a.put(x, 0, alarm, text) + 1
@@ -35,6 +44,10 @@ func (d *dashboard) drawStepRow(a area) {
 		x = a.put(x, 0, warn, progressText(p)) + 1
 	}
 	switch {
+	case f.Past != nil && f.Past.Differs != "":
+		x = a.put(x, 0, bad, f.Past.Differs)
+	case f.Past != nil && f.At == nil:
+		x = a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(f.History.Record(f.Past.Record)).text)
 	case f.At != nil:
 		if f.Run == model.Paused {
 			x = a.put(x, 0, faint, "next: ")
@@ -43,7 +56,7 @@ func (d *dashboard) drawStepRow(a area) {
 	case f.QueueLen > 0:
 		x = a.put(x, 0, faint, fmt.Sprintf("between events, %d queued", f.QueueLen))
 	case f.Run == model.Paused && !onStandby(f):
-		x = a.put(x, 0, faint, "idle; will pause at the next event")
+		x = a.put(x, 0, faint, "idle; will pause when there is work")
 	case !f.Connection.Connected || f.Progress != nil: // nothing to add
 	case f.Alert != "":
 		x = a.put(x, 0, alarm, " "+f.Alert+" ")

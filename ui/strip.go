@@ -71,6 +71,9 @@ var countKey = binding{Binding: bind("list trouble", "!"), does: "list all offli
 				return "the health strip counts no partitions"
 			}
 		}
+		if d.frame != nil && d.frame.Past != nil {
+			return ""
+		}
 		return cannotKnow(d)
 	},
 	run: func(d *dashboard) tea.Cmd { c, _ := d.nextCount(); return c.open(d) }}

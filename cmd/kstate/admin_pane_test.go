@@ -52,10 +52,10 @@ func TestChangesByKeys(t *testing.T) {
 	d.Online(6, 17)
 	p.leaveDialogs()
 
-	p.asked("E", "Elect leaders", "1", "Enter")
+	p.asked("V", "Elect leaders", "1", "Enter")
 	p.await(patience, "why not", holding("you cannot ask for an offline election"))
 	p.leaveDialogs()
-	p.asked("E", "Elect leaders", "Enter")
+	p.asked("V", "Elect leaders", "Enter")
 	p.await(patience, "that there is nothing to do", holding("There is nothing to do.", "led by its preferred replica already"))
 	p.leaveDialogs()
 

@@ -23,8 +23,9 @@ func commands() *cobra.Command {
 			observeCommand(), stateCommand(), auditCommand(), checkCommand(), whyCommand(),
 			newGroup("topics", "List, describe, create, extend and delete topics",
 				topicsListCommand(), topicsDescribeCommand(), topicsCreateCommand(), topicsAlterCommand(), topicsDeleteCommand()),
-			watchCommand(), replayCommand(), failoverCommand(), exportCommand(),
+			watchCommand(), failoverCommand(), exportCommand(),
 		}},
+		{"Look at the past", []*cobra.Command{replayCommand(), historyCommand(), bundleCommand()}},
 		{"Change a cluster", []*cobra.Command{
 			adminCommand(), controlCommand(), reassignCommand(),
 			newGroup("elect", "Elect leaders, or preview an election", electPreviewCommand(), electRunCommand()),

@@ -59,6 +59,9 @@ func runControl(inv *invocation) error {
 	}
 	opt := runner.ControlOptions{Settings: s, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
 		DeadMan: time.Duration(inv.number("dead-man", deadManSeconds)) * time.Second, Journal: journalOptions(inv), Say: inv.say}
+	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
+		return err
+	}
 	if opt.Listeners, err = listeners(inv, s); err != nil {
 		return err
 	}

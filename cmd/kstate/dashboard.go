@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +14,9 @@ import (
 
 	terminals "github.com/charmbracelet/x/term"
 
+	"kstate/internal/debugger"
 	"kstate/internal/runner"
+	"kstate/model"
 	"kstate/ui"
 )
 
@@ -21,6 +24,9 @@ import (
 func dashboardFlags() flags {
 	return slices.Concat(
 		toggle("headless", "run without a terminal"),
+		repeated(text("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition")),
+		file("breakpoints", "FILE", "load the breakpoints from this file, and save them there"),
+		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for looking back (default %d; in a replay %d)", historyMB, replayMB)),
 		toggle("no-color", "use no colours; setting NO_COLOR does the same"),
 		word("colors", "PALETTE", ui.Palettes, "normal, or red-green or blue-yellow if you confuse these colours"),
 		word("background", "SHADE", []string{"dark", "light"}, "dark or light (default: ask the terminal)"),
@@ -28,10 +34,34 @@ func dashboardFlags() flags {
 		toggle("no-mouse", "leave the mouse to the terminal"))
 }
 
+const historyMB, replayMB = 128, 512
+
+// timeOptions reads the flags for looking back. saved is the default of --breakpoints, or empty.
+func timeOptions(inv *invocation, megabytes int, saved string) (opt runner.TimeOptions, err error) {
+	if inv.has("headless") {
+		if inv.has("break") || inv.has("breakpoints") {
+			err = inv.misuse("breakpoints need the screen: nobody could continue")
+		}
+		return opt, err
+	}
+	opt = runner.TimeOptions{HistoryBytes: int64(inv.number("history-size", megabytes)) << 20, Breakpoints: &debugger.Breakpoints{}}
+	if saved = cmp.Or(inv.text("breakpoints"), saved); saved != "" {
+		if err := opt.Breakpoints.Keep(saved); err != nil {
+			return opt, err
+		}
+	}
+	for _, when := range inv.given["break"] {
+		if err := opt.Breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); err != nil {
+			return opt, inv.misuse("--break %s: %v", when, err)
+		}
+	}
+	return opt, nil
+}
+
 // runInChild runs a command with a dashboard in a child process, so that the terminal stays
 // usable if that crashes or is killed. If ended is false, this process has to run it.
 func runInChild(inv *invocation) (ended bool, err error) {
-	if inv.command.Flags().Lookup("headless") == nil || inv.has("headless") || !isTerminal(inv.console.out) {
+	if inv.command.Flags().Lookup("headless") == nil || inv.has("headless") || inv.has("json") || !isTerminal(inv.console.out) {
 		return false, nil
 	}
 	code, ended, err := ui.RunInChild()

@@ -48,7 +48,7 @@ With a scenario (a name from --list, or a file) the lab sets up a situation, sho
 		text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster, which is only read; simulated brokers replace the real ones"),
 		number("zookeeper-port", "N", 0, 65535, "port of the built-in ZooKeeper (default 0: any free port)"),
 		number("zookeeper-tick", "MS", 0, mostTick, "tickTime of the built-in ZooKeeper (default 2000)"),
-		dir("zookeeper-data", "DIR", "keep the ZooKeeper's data in this directory, and continue from it at the next start"),
+		dir("zookeeper-data", "DIR", "keep the ZooKeeper's data and the breakpoints in this directory, and continue from it at the next start"),
 		fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
 }
 
@@ -83,6 +83,13 @@ func runLab(inv *invocation) error {
 		return err
 	}
 	if opt.Fix, err = fixes(inv); err != nil {
+		return err
+	}
+	saved := ""
+	if cluster.DataDir != "" {
+		saved = filepath.Join(cluster.DataDir, "breakpoints.json")
+	}
+	if opt.Time, err = timeOptions(inv, historyMB, saved); err != nil {
 		return err
 	}
 	log, closeLog, err := openLog(inv)

@@ -197,14 +197,14 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			check("create a topic", online(10, 23))
 			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter")
 			check("add partitions", online(12, 27))
-			p.asked("E", "Elect leaders", "4", "Enter")
+			p.asked("V", "Elect leaders", "4", "Enter")
 			p.await(patience, "the preview", holding("Preview: preferred", "would change"))
 			p.keys("y")
 			p.await(patience, "the election", holding("orders-2: leader 1 -> 3"))
 			check("elect", online(12, 27))
 			p.asked("R", "Reassign a partition", clear, "unclean-0", "Tab", clear, "1,2,3", "Enter")
 			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "unclean", 0)) == 3 })
-			p.asked("T", "Shut a broker down", clear, "2", "Enter")
+			p.asked("d", "Shut a broker down", clear, "2", "Enter")
 			check("shut broker 2 down", func(st *clusterState) bool {
 				return len(isrOf(st, "unclean", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
 			})
@@ -353,7 +353,7 @@ func TestAnElectionByKeys(t *testing.T) {
 	p.keys("3")
 	p.await(patience, "the partitions", holding("clicks-0"))
 	p.keys("Home")
-	p.asked("E", "Elect leaders", "2", "Enter")
+	p.asked("V", "Elect leaders", "2", "Enter")
 	p.await(patience, "the preview", holding("Preview: unclean", "clicks-0", "none → 2", "UNCLEAN"))
 	p.asked("y", "Records are lost", "clicks-0", "Enter")
 	awaitState(t, addr, "that clicks-0 is led by 2", func(st *clusterState) bool {

@@ -67,7 +67,7 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 		{"state --tree a --zookeeper b:1", "give only one of --zookeeper, --tree and --zookeeper-data"},
 		{"state --tree a --at 03:12", "--at and --chroot need --zookeeper-data"},
 		{"state --zookeeper-data a --chroot b", "--chroot b: not a path"},
-		{"replay", "which data? Give --zookeeper-data"},
+		{"replay", "which past?"},
 		{"state --tree", "--tree needs a value: FILE"},
 		{"state --tree --json", "--tree needs a value: FILE"},
 		{"state --tree a --tree b", "--tree is given twice"},

@@ -48,6 +48,10 @@ func runObserve(inv *invocation) error {
 func runObserver(inv *invocation, conn *zkwatch.Conn, admin observe.Administrator, log io.Writer) error {
 	spareMemory(observerGrowth)
 	opt := runner.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Admin: admin, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
+	var err error
+	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
+		return err
+	}
 	if inv.has("headless") {
 		signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly
 		defer signal.Reset(syscall.SIGPIPE)

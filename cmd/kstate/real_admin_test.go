@@ -139,7 +139,7 @@ func byKeysOnReal(t *testing.T, c *realkafka.Cluster, ch *changer) {
 	p.await(patience, "the filter", holding("enter keeps"))
 	p.keys("changed", "Enter")
 	p.await(patience, "one topic", func(text string) bool { return strings.Contains(text, "changed") && !strings.Contains(text, "clicks") })
-	p.asked("E", "Elect leaders", "Enter")
+	p.asked("V", "Elect leaders", "Enter")
 	p.await(patience, "the exact write", holding("Confirm", "create /admin/preferred_replica_election", "type changed"))
 	p.keys("changed", "Enter")
 	p.await(patience, "its end", holding("done: 1 of 1 partition led by the preferred replica"))

@@ -2,78 +2,156 @@ package main
 
 import (
 	"bufio"
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"time"
+	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"kstate/internal/replay"
 	"kstate/internal/runner"
 	"kstate/internal/zkdata"
 	"kstate/model"
 )
 
 func replayCommand() *cobra.Command {
-	c := withFlags(&cobra.Command{
-		Use:   "replay",
-		Short: "List what happened on a cluster, from ZooKeeper's own transaction logs",
-		Long: `Each line is a transaction: when, which one, who, and what changed. Who is the broker that the session belongs to, or else the session: ZooKeeper records no hosts and no users. Requests through a broker, such as those of Kafka's admin tools, are that broker's.
+	return withFlags(&cobra.Command{
+		Use:   "replay [FILE...]",
+		Short: "Go through the past: a journal, a bundle, ZooKeeper's data or Kafka's logs",
+		Long: `FILE is a journal of kstate's, or a bundle. On a terminal the past opens on the dashboard: [ and ] go from cause to cause, the keys that step go forwards and, shifted, backwards, and L goes on from any moment in a lab. docs/time.md says what each source knows.
 
-Requests that ZooKeeper refused changed nothing; they are only counted, and listed with --json. Lines that begin with ! say what is damaged, missing or uncertain. The last transactions in the log of one server of an ensemble may never have taken effect.
+With --headless, with --json or in a pipe, the records are listed. Lines that begin with ! say what is damaged, missing or uncertain, and ~ marks what is inferred. As JSON each has at (milliseconds since 1970), type and what; a transition also subject, from and to; and where they apply who, zxid, session, event, reason, leader, leader_epoch, isr, inferred and doubt.
 
-With --json, each line is an object. Transactions have zxid, at (milliseconds since 1970), session, cxid, type, what, and where they apply broker, path, ops, deleted (ephemeral znodes of a session that ended), failed and doubt. Other lines have doubt, what, and where they apply file, offset, from and to.
+Of ZooKeeper's data, unless you give --transitions, each line is a transaction: when, which one, who, and what changed. Who is the broker that the session belongs to, or else the session: ZooKeeper records no hosts and no users. Requests through a broker, such as those of Kafka's admin tools, are that broker's. Requests that ZooKeeper refused changed nothing; they are only counted, and listed with --json. The last transactions in the log of one server of an ensemble may never have taken effect. As JSON, transactions have zxid, at, session, cxid, type, what, and where they apply broker, path, ops, deleted (ephemeral znodes of a session that ended), failed and doubt. Other lines have doubt, what, and where they apply file, offset, from and to.
 
 Exit codes: 0 everything is known; 3 something is damaged, missing or uncertain. A record that was cut off at the end of a file, as after a crash, does not count.`,
-		Example: `  kstate replay --zookeeper-data /var/lib/zookeeper --chroot /kafka --from 03:10 --to 03:15
+		Example: `  kstate replay incident.journal
+  kstate replay --zookeeper-data /var/lib/zookeeper --chroot /kafka --at 03:12
+  kstate replay --from-state-change-log broker-*/state-change.log* broker-*/controller.log*
   kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
-		RunE: running(replay),
-	}, dataFlag(),
-		text("chroot", "/PATH", "list only what concerns the cluster below this path (default: everything)"),
-		moment("from", "begin here: "+runner.MomentHelp+" (default: the beginning of the data)"),
-		moment("to", "end here (default: the end of the data)"),
-		jsonFlag())
-	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		if e, ok := errors.AsType[*pflag.NotExistError](err); ok && e.GetSpecifiedName() == "at" {
-			return misuse(c, "replay has no flag --at: give --from and --to, or one of them")
-		}
-		return flagMisuse(c, err)
-	})
-	return c
+		RunE: running(runReplay),
+	}, recordedFlags(),
+		moment("at", "open the screen at this moment (default: the end)"),
+		toggle("transitions", "list of ZooKeeper's data only the cluster's changes, with the controller's steps that are derived from them"),
+		jsonFlag(), dashboardFlags())
 }
 
-func replay(inv *invocation) error {
-	if !inv.has("zookeeper-data") {
-		return inv.misuse("which data? Give --zookeeper-data")
+// recordedFlags say which past to read, together with the files in the arguments.
+func recordedFlags() flags {
+	return slices.Concat(dataFlag(),
+		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
+		repeated(file("from-state-change-log", "FILE...", "read Kafka's state-change.log and controller.log, of any brokers, also rotated and gzipped (-: standard input); their times count as local, so set TZ to the brokers' zone")),
+		moment("from", "begin here: "+runner.MomentHelp+" (default: the beginning of the data)"),
+		moment("to", "end here (default: the end of the data)"))
+}
+
+// pastOptions reads them.
+func pastOptions(inv *invocation, files []string) (runner.PastOptions, error) {
+	opt := runner.PastOptions{Data: inv.given["zookeeper-data"], At: inv.text("at"), Derive: inv.has("transitions"),
+		ReplayOptions: runner.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
+	logs := inv.given["from-state-change-log"]
+	switch {
+	case opt.Data != nil && len(logs)+len(files) == 0:
+		return opt, checkChroot(inv)
+	case opt.Data != nil || logs == nil && len(files) != 1:
+		return opt, inv.misuse("which past? Give one journal or bundle, or --zookeeper-data, or --from-state-change-log")
+	case inv.has("chroot"):
+		return opt, inv.misuse("--chroot needs --zookeeper-data")
+	case logs == nil:
+		opt.File = files[0]
+		return opt, nil
 	}
-	if err := checkChroot(inv); err != nil {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(logs, files)))) {
+		log := replay.Log{Name: name, Open: func() (io.ReadCloser, error) { return inv.open(name) }}
+		if info, err := os.Stat(name); name == "-" || err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+			in, err := log.Open()
+			if err != nil {
+				return opt, err
+			}
+			data, err := io.ReadAll(in)
+			if in.Close(); err != nil {
+				return opt, err
+			}
+			log.Open = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(data)), nil }
+		}
+		if name == "-" {
+			log.Name = "standard input"
+		}
+		opt.Logs = append(opt.Logs, log)
+	}
+	return opt, nil
+}
+
+func runReplay(inv *invocation) error {
+	opt, err := pastOptions(inv, inv.args)
+	switch {
+	case err != nil:
+		return err
+	case !inv.has("headless") && !inv.has("json") && isTerminal(inv.console.out):
+		return showReplay(inv, opt)
+	case inv.has("at"):
+		return inv.misuse("--at is for the screen: for a list, give --from and --to, or one of them")
+	case opt.Data != nil && !opt.Derive:
+		return listTransactions(inv, opt)
+	}
+	return printLines(inv, opt, func(r *runner.Recording, print func(*replay.Line) error) error { return r.Lines(r.Span, print) })
+}
+
+func showReplay(inv *invocation, opt runner.PastOptions) error {
+	t, err := timeOptions(inv, replayMB, "")
+	if err != nil {
 		return err
 	}
-	dir, err := runner.OpenData(inv.given["zookeeper-data"])
+	spareMemory(observerGrowth)
+	s, err := runner.ReplayScreen(inv.ctx, opt, t)
 	if err != nil {
-		return fmt.Errorf("--zookeeper-data: %w", err)
+		return rangeMisuse(inv, err)
 	}
-	out := bufio.NewWriter(inv.console.out)
-	p := &replayPrinter{out: out, lines: json.NewEncoder(model.JSONWriter(out)), json: inv.has("json")}
-	p.lines.SetEscapeHTML(false)
-	opt := runner.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}
-	err = runner.Replay(dir, opt, p.print)
+	return show(inv, s)
+}
+
+func rangeMisuse(inv *invocation, err error) error {
 	if empty, ok := errors.AsType[*runner.EmptyRangeError](err); ok {
 		return inv.misuse("%v", empty)
 	}
-	if flushErr := out.Flush(); err == nil {
-		err = flushErr
-	}
+	return err
+}
+
+// printLines prints what list finds in a past.
+func printLines(inv *invocation, opt runner.PastOptions, list func(*runner.Recording, func(*replay.Line) error) error) error {
+	r, err := runner.OpenRecording(inv.ctx, opt)
 	if err != nil {
-		return err
+		return rangeMisuse(inv, err)
+	}
+	p := newReplayPrinter(inv)
+	err = cmp.Or(list(r, func(l *replay.Line) error { return p.line(l, l) }), p.out.Flush())
+	if err == nil && p.unknown {
+		return &exitCode{code: exitUnknown}
+	} else if err == nil && !p.any {
+		inv.say(r.Name + " has no records of that time")
+	}
+	return err
+}
+
+func listTransactions(inv *invocation, opt runner.PastOptions) error {
+	dir, err := runner.OpenData(opt.Data)
+	if err != nil {
+		return fmt.Errorf("--zookeeper-data: %w", err)
+	}
+	p := newReplayPrinter(inv)
+	if err := cmp.Or(runner.Replay(dir, opt.ReplayOptions, p.print), p.out.Flush()); err != nil {
+		return rangeMisuse(inv, err)
 	}
 	if !p.any && !p.unknown {
 		if dir.First.Zxid == 0 {
 			return &runner.UnknownError{Err: fmt.Errorf("%s has no transaction logs, only snapshots. %s", dir, zkdata.LogsApart)}
 		}
-		inv.say(fmt.Sprintf("no transactions%s; the data ends at %s", runner.ReplayRange(dir, opt), dir.Last))
+		inv.say(fmt.Sprintf("no transactions%s; the data ends at %s", runner.ReplayRange(dir, opt.ReplayOptions), dir.Last))
 	}
 	if p.refused > 0 && !p.json {
 		inv.say(model.Plural(p.refused, "refused request") + " not listed")
@@ -86,7 +164,7 @@ func replay(inv *invocation) error {
 
 // replayPrinter prints a replay.
 type replayPrinter struct {
-	out     io.Writer
+	out     *bufio.Writer
 	lines   *json.Encoder
 	json    bool
 	any     bool // transaction was passed
@@ -94,34 +172,32 @@ type replayPrinter struct {
 	unknown bool // something could not be read
 }
 
-func (p *replayPrinter) print(x *runner.Replayed, doubt *runner.ReplayedDoubt) error {
-	if doubt != nil {
-		p.unknown = p.unknown || doubt.Doubt != string(zkdata.Torn)
-		if p.json {
-			return p.lines.Encode(doubt)
-		}
-		_, err := fmt.Fprintln(p.out, "! "+model.Printable(doubt.What))
-		return err
-	}
-	p.any = true
+func newReplayPrinter(inv *invocation) *replayPrinter {
+	out := bufio.NewWriter(inv.console.out)
+	p := &replayPrinter{out: out, lines: json.NewEncoder(model.JSONWriter(out)), json: inv.has("json")}
+	p.lines.SetEscapeHTML(false)
+	return p
+}
+
+// line prints a line, or with --json the object.
+func (p *replayPrinter) line(l *replay.Line, object any) error {
+	p.any = p.any || l.Doubt == ""
+	p.unknown = p.unknown || l.Doubt != "" && l.Doubt != string(zkdata.Torn)
 	if p.json {
-		return p.lines.Encode(x)
+		return p.lines.Encode(object)
 	}
-	if x.Failed {
+	_, err := fmt.Fprintln(p.out, l)
+	return err
+}
+
+func (p *replayPrinter) print(x *runner.Replayed, doubt *runner.ReplayedDoubt) error {
+	switch {
+	case doubt != nil:
+		return p.line(&replay.Line{Doubt: doubt.Doubt, What: doubt.What}, doubt)
+	case x.Failed && !p.json:
+		p.any = true
 		p.refused++
 		return nil
 	}
-	who := "session " + x.Session
-	switch {
-	case x.Broker != nil:
-		who = fmt.Sprintf("broker %d", *x.Broker)
-	case x.Session == "0x0":
-		who = "ZooKeeper"
-	}
-	mark := ""
-	if x.Doubt != "" {
-		mark = "(" + x.Doubt + ") "
-	}
-	_, err := fmt.Fprintf(p.out, "%s  %s  %s  %s%s\n", time.UnixMilli(x.At).Format("2006-01-02 15:04:05.000"), x.Zxid, who, mark, model.Printable(x.What))
-	return err
+	return p.line(&replay.Line{At: x.At, Zxid: x.Zxid, Who: x.Who(), What: x.Text()}, x)
 }

@@ -93,7 +93,7 @@ func (p *printer) put(x printed, text string) {
 }
 
 // indents are the indentations that show the structure of the steps.
-var indents = map[model.Grain]string{model.EventGrain: "  ", model.BatchGrain: "    ", model.TransitionGrain: "      ", model.IOGrain: "      "}
+var indents = map[model.Grain]string{model.EventGrain: "  ", model.BatchGrain: "    ", model.TransitionGrain: "      ", model.NoteGrain: "      ", model.IOGrain: "      "}
 
 // Record prints a step of the controller, or a remark.
 func (p *printer) Record(r model.Record) {

@@ -179,3 +179,23 @@ func (m *Map[V]) back(c, i int) (k string, v V, ok bool) {
 	}
 	return m.chunks[c].keys[i-1], m.chunks[c].vals[i-1], true
 }
+
+// Shares tells that neither of two copies was changed since one was made from the other.
+func (m *Map[V]) Shares(o *Map[V]) bool {
+	return m.n == o.n && (m.n == 0 || &m.chunks[0] == &o.chunks[0])
+}
+
+// Cost is about how many bytes a change of that key would copy, if the values are pointers.
+func (m *Map[V]) Cost(gen uint64, key string) (bytes int64) {
+	if m.n == 0 {
+		return 0
+	}
+	if m.gen != gen {
+		bytes = 8 * int64(len(m.chunks))
+	}
+	c, _, _ := m.find(key)
+	if ch := m.chunks[min(c, len(m.chunks)-1)]; ch.gen != gen {
+		bytes += 64 + 26*int64(len(ch.keys))
+	}
+	return bytes
+}

@@ -1,6 +1,7 @@
 package debugger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,18 +13,21 @@ import (
 
 // command handles one command of the operator, in the loop.
 func (s *Session) command(ctx context.Context, o order) {
-	s.dirty, s.commandedAt = true, s.opt.Clock()
+	s.dirty = true
+	if p, ok := o.command.(model.Pause); !ok || p.Why == "" { // a breakpoint is no sign that somebody is there
+		s.commandedAt = s.opt.Clock()
+	}
 	switch o.command.(type) {
 	case model.Inspect, model.Explain, model.PreviewElection: // these change nothing
 	case model.Sequence: // its commands come here one by one
 	default:
-		s.opt.Journal.Command(s.commandedAt, o.command)
+		s.opt.Journal.Command(s.opt.Clock(), o.command)
 	}
 	if s.resigning {
 		o.answer("", errors.New("kstate is ending"))
 		return
 	}
-	told := s.noticeSeq
+	told := s.notices.Seq()
 	if _, anew := o.command.(model.ResetLab); s.gone && !anew {
 		s.notice(model.Error, "the lab could not be restarted: reset it")
 	} else if s.carryOut(ctx, o) {
@@ -40,10 +44,13 @@ func (s *Session) carryOut(ctx context.Context, o order) bool {
 			s.notice(model.Info, "no longer running until a step with: "+string(s.until)+"; press U to go on")
 		}
 		if s.mode != paused {
-			s.pause("paused on request")
+			s.pause(cmp.Or(c.Why, "paused on request"))
 		}
 	case model.Continue:
 		s.mode, s.stopReason, s.stepZnodes = running, "", nil
+	case model.ChangePace:
+		s.pace = s.pace.Changed(c)
+		s.notice(model.Info, "pace: "+s.pace.String())
 	case model.StepBy:
 		s.stepBy(ctx, c)
 	case model.RunUntil:
@@ -85,17 +92,15 @@ func (s *Session) carryOut(ctx context.Context, o order) bool {
 	return false
 }
 
-// stepBy takes the step that the operator saw, and pauses at the next one of that grain or
-// coarser. It refuses if the engine has moved on.
+// stepBy takes the step that the operator saw, and pauses at the next one of that grain.
+// It refuses if the engine has moved on.
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	at := s.opt.Engine.At()
 	switch {
 	case s.inFlight != nil:
 		s.notice(model.Warn, "not stepped: the last step still waits for ZooKeeper")
 	case at == nil:
-		if s.mode != paused {
-			s.pause("paused on request")
-		}
+		s.mode, s.grain = stepping, c.Grain
 		s.notice(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.taken+1:
 		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.taken+1, c.Position))

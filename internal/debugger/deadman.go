@@ -8,10 +8,10 @@ import (
 	"kstate/model"
 )
 
-// holding tells whether the controller is paused before a step. The cluster then has no
+// holding tells whether the controller is paused or slowed down. The cluster then has no
 // controller that acts.
 func (s *Session) holding() bool {
-	return s.mode == paused && s.inFlight == nil && !s.resetting && !s.gone && s.opt.Engine.At() != nil
+	return (s.mode == paused && s.inFlight == nil || s.pace > 0) && !s.resetting && !s.gone && s.opt.Engine.At() != nil
 }
 
 // deadMan continues if the pause lasted too long without a command. It returns how long it
@@ -29,7 +29,11 @@ func (s *Session) deadMan() time.Duration {
 		return left
 	}
 	s.mode, s.stopReason, s.stepZnodes, s.heldSince = running, "", nil, 0
-	s.notice(model.Warn, fmt.Sprintf("paused for %s without a command: the controller continues, because the cluster needs it", s.opt.DeadMan))
+	text := fmt.Sprintf("paused for %s without a command: the controller continues, because the cluster needs it", s.opt.DeadMan)
+	if s.opt.Breakpoints.disarm() || s.pace > 0 { // they would hold it again at once
+		s.pace, text = 0, text+"; breakpoints and slow motion are off"
+	}
+	s.notice(model.Warn, text)
 	return 0
 }
 

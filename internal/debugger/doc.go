@@ -7,7 +7,7 @@
 // from any goroutine.
 //
 // It may import kstate/model, kstate/engine, kstate/internal/explain,
-// kstate/internal/settings and kstate/internal/journal.
+// kstate/internal/settings, kstate/internal/query and kstate/internal/journal.
 //
 // Not obvious:
 //   - A position counts the steps that were taken, not the inputs. While the controller is

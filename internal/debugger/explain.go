@@ -40,7 +40,7 @@ func (s *Session) updateExplanation() {
 	subject, memory := w.subject, s.memory()
 	var e *model.Explanation
 	s.aside(func() {
-		if e = explained(memory, subject); s.opt.Try != nil {
+		if e = Explained(memory, subject); s.opt.Try != nil {
 			s.opt.Try(e)
 		}
 	}, func() {
@@ -51,8 +51,8 @@ func (s *Session) updateExplanation() {
 	})
 }
 
-// explained is the explanation, or one that says why there is none.
-func explained(m explain.Memory, sub model.Subject) *model.Explanation {
+// Explained is the explanation, or one that says why there is none.
+func Explained(m explain.Memory, sub model.Subject) *model.Explanation {
 	e, err := explain.OfMemory(m).Explain(sub)
 	if err != nil {
 		return &model.Explanation{Subject: sub, Kind: sub.Kind.String(), Name: sub.Name(), Answer: err.Error(), Memory: true}
@@ -68,5 +68,5 @@ func (s *Session) memory() explain.Memory {
 	if e.Current() != nil {
 		queued++
 	}
-	return explain.Memory{View: e.View(), Controller: s.controllerStatus(), Config: e.Config(), Channels: s.opt.Env.Channels(), Now: s.opt.Clock(), Queued: queued, Peek: s.opt.Env.Peek}
+	return explain.Memory{View: e.View(), Controller: controllerStatus(e), Config: e.Config(), Channels: s.opt.Env.Channels(), Now: s.opt.Clock(), Queued: queued, Peek: s.opt.Env.Peek}
 }

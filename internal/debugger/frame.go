@@ -3,6 +3,7 @@ package debugger
 import (
 	"time"
 
+	"kstate/engine"
 	"kstate/internal/settings"
 	"kstate/model"
 )
@@ -40,12 +41,14 @@ func (s *Session) frame() model.Frame {
 	v := e.View()
 	channels, alert := s.channels()
 	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Now: s.opt.Clock(),
-		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Edges: model.Edges{LastPartition: partitionEdge(s.partitionMove), LastReplica: replicaEdge(s.replicaMove)},
+		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Pace: s.pace,
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		Inspection: s.inspection, Explanation: s.why.explanation, StepZnodes: s.stepZnodes, Preview: s.preview, Notices: s.notices}
 	switch {
 	case s.inFlight != nil:
 		f.Run = model.Waiting
+	case s.resting():
+		f.Run, f.StopReason = model.Paused, "the event queue is empty"
 	case s.mode == paused:
 		f.Run, f.StopReason = model.Paused, s.stopReason
 	default:
@@ -53,8 +56,10 @@ func (s *Session) frame() model.Frame {
 	}
 	f.ContinuesAt = s.continuesAt()
 	f.Queue, f.QueueLen = e.Queue(queueShown)
-	f.Edges.ProposedPartition, f.Edges.ProposedReplica = partitionEdge(f.At), replicaEdge(f.At)
-	f.Controller = s.controllerStatus()
+	f.Edges.Take(&model.Record{Step: s.partitionMove})
+	f.Edges.Take(&model.Record{Step: s.replicaMove})
+	f.Edges = f.Edges.Before(&model.Record{Step: f.At})
+	f.Controller = controllerStatus(e)
 	f.Journal = s.journalStatus()
 	f.Connection, f.Brokers = s.opt.Env.Connection(), s.opt.Env.Brokers(v)
 	f.Channels, f.Alert = channels, alert
@@ -67,9 +72,15 @@ func (s *Session) frame() model.Frame {
 	return f
 }
 
+// MomentOf is the part of a moment that the engine knows.
+func MomentOf(e *engine.Engine) *model.Moment {
+	m := &model.Moment{View: e.View(), Controller: controllerStatus(e), Event: e.Current(), Open: e.OpenRequests(momentShown)}
+	m.Queue, m.QueueLen = e.Queue(momentShown)
+	return m
+}
+
 // controllerStatus is who the controller is, as far as the engine knows.
-func (s *Session) controllerStatus() model.ControllerStatus {
-	e := s.opt.Engine
+func controllerStatus(e *engine.Engine) model.ControllerStatus {
 	st := model.ControllerStatus{Status: model.ControllerAbsent, ID: e.ActiveController(), Epoch: -1}
 	if st.ID >= 0 {
 		st.Status = model.ControllerActive
@@ -93,11 +104,7 @@ func (s *Session) peekStep() {
 	s.stepZnodes = &model.StepZnodes{Position: position}
 	env, out := s.opt.Env, &model.StepZnodes{Position: position}
 	s.aside(func() {
-		for i := range call.Ops {
-			if call.Ops[i].Kind.Writes() && len(out.Changes) < znodesPeeked {
-				out.Changes = append(out.Changes, model.ZnodeChange{Op: call.Ops[i], Before: env.Peek(call.Ops[i].Path)})
-			}
-		}
+		out.Changes = Overwrites(call, env.Peek)
 	}, func() {
 		if s.stepZnodes != nil && s.stepZnodes.Position == position {
 			s.stepZnodes = out
@@ -128,4 +135,14 @@ func (s *Session) peekSubject() {
 			s.inspection = in
 		}
 	})
+}
+
+// Overwrites lists the first writes of a call, each with the znode as it is before.
+func Overwrites(call *model.Call, peek func(path string) model.Znode) (changes []model.ZnodeChange) {
+	for i := range call.Ops {
+		if call.Ops[i].Kind.Writes() && len(changes) < znodesPeeked {
+			changes = append(changes, model.ZnodeChange{Op: call.Ops[i], Before: peek(call.Ops[i].Path)})
+		}
+	}
+	return changes
 }

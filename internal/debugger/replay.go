@@ -15,6 +15,9 @@ type Replay struct {
 	Engine *engine.Engine // nil until its record has come
 	// Each, if set, gets every step when its record comes, before its result.
 	Each func(s model.Step)
+	// Before, if set, gets each input and step before the engine does, and Settled the result of each call.
+	Before  func(model.Record)
+	Settled func(*model.Call, model.Result)
 
 	in    *journal.Reader
 	sends map[uint64]model.ControlRequest // by the number of the Send
@@ -89,6 +92,7 @@ func (p *Replay) feed(rec *journal.Record) error {
 func (p *Replay) input(rec *journal.Record) error {
 	switch r := rec.Input.(type) {
 	case *model.Remarked, *model.ZnodeSeen: // they are not for the engine
+		p.tell(rec, nil)
 		return nil
 	case *model.Responded:
 		if r.Request = p.sends[rec.Of]; r.Request == nil {
@@ -96,8 +100,15 @@ func (p *Replay) input(rec *journal.Record) error {
 		}
 		delete(p.sends, rec.Of)
 	}
+	p.tell(rec, nil)
 	p.Engine.Accept(model.TimedInput{At: rec.At, Of: rec.Input})
 	return nil
+}
+
+func (p *Replay) tell(rec *journal.Record, s model.Step) {
+	if p.Before != nil {
+		p.Before(model.Record{At: rec.At, EventSeq: p.Engine.EventSeq(), Input: rec.Input, Step: s})
+	}
 }
 
 // at is the next step of the event thread, or of an admin request.
@@ -119,6 +130,7 @@ func (p *Replay) take(rec *journal.Record, i int) error {
 	if err := rec.Matches(at, i); err != nil {
 		return fmt.Errorf("the engine takes another step than the journal has: %w", err)
 	}
+	p.tell(rec, at)
 	if p.Each != nil {
 		p.Each(at)
 	}
@@ -134,6 +146,9 @@ func (p *Replay) take(rec *journal.Record, i int) error {
 }
 
 func (p *Replay) settle(aside uint64, r model.Result) {
+	if call, ok := p.at(aside).(*model.Call); ok && p.Settled != nil {
+		p.Settled(call, r)
+	}
 	if aside == 0 {
 		p.Engine.Settle(r)
 	} else {

@@ -1,6 +1,7 @@
 package debugger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -26,6 +27,11 @@ type Options struct {
 	// Try tries the advice of an explanation on a copy of the cluster. It may be nil.
 	Try func(*model.Explanation)
 
+	Breakpoints  *Breakpoints // may be nil
+	HistoryBytes int64        // the memory for looking back; with 0, the history has no moments
+	// Znodes forks the cluster's znodes, or returns nil. It must be quick. HistoryBytes needs it.
+	Znodes func() model.Znodes
+
 	Scenarios []model.Scenario // that a lab can start
 
 	NoFaults string        // why no faults may be injected; empty if they may
@@ -36,10 +42,9 @@ type Options struct {
 }
 
 const (
-	historyMax    = 65_536                 // records kept for scrolling back
+	momentShown   = 12                     // events and entries in a moment of the past
 	queueShown    = 200                    // events of the queue in a frame
 	batchShown    = 200                    // entries of the open batch in a frame
-	noticesKept   = 8                      // notices in a frame
 	framesPerSec  = 30                     // at most
 	inspectPeriod = 250 * time.Millisecond // between two reads of the inspector's znodes
 	znodesPeeked  = 32                     // znodes read for the next step
@@ -63,6 +68,10 @@ type Session struct {
 	// only for the loop
 	mode           runMode
 	grain          model.Grain
+	pace           model.Pace
+	next           model.Record  // the next step, once the breakpoints have seen it
+	phase          model.Phase   // of the last transition
+	movedAt        int64         // its time
 	until          model.Pattern // of seeking
 	heldAt         uint64        // the step at which the controller last paused; 0 if none
 	faults         faultTable
@@ -77,8 +86,7 @@ type Session struct {
 	history        *model.History
 	partitionMove  model.Step // the last one
 	replicaMove    model.Step // the last one
-	notices        []model.Notice
-	noticeSeq      uint64
+	notices        model.Notices
 	asked          uint64 // requests of the operator
 	takeoverFailed string // why the last takeover failed, as reported
 	inspection     *model.Inspection
@@ -124,6 +132,7 @@ func NewSession(opt Options) *Session {
 	if opt.Clock == nil {
 		opt.Clock = func() int64 { return time.Now().UnixMilli() }
 	}
+	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
 	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1), calls: make(chan callJob, 1), resigned: make(chan struct{})}
 	if opt.StateChangeLog != nil {
 		s.log = &StateChangeLog{W: opt.StateChangeLog}
@@ -134,8 +143,8 @@ func NewSession(opt Options) *Session {
 
 // start begins with a new engine and an empty history.
 func (s *Session) start() {
-	s.history, s.positions = model.NewHistory(historyMax), 0
-	s.mode, s.stopReason, s.partitionMove, s.replicaMove = running, "", nil, nil
+	s.history, s.positions = model.NewHistory(s.opt.HistoryBytes), 0
+	s.mode, s.stopReason, s.partitionMove, s.replicaMove, s.pace = running, "", nil, nil, 0
 	if s.opt.Paused {
 		s.mode, s.stopReason = paused, "started paused"
 	}
@@ -229,9 +238,12 @@ func (s *Session) Run(ctx context.Context) {
 				break
 			}
 		}
-		s.restWhenIdle()
+
 		left := s.deadMan()
 		wait := s.showFrame()
+		if slow := s.paceWait(); slow > 0 {
+			wait = min(wait, slow)
+		}
 		if left > 0 {
 			wait = min(wait, left)
 		}
@@ -244,14 +256,6 @@ func (s *Session) Run(ctx context.Context) {
 		case <-s.wake:
 		case <-timer.C:
 		}
-	}
-}
-
-// restWhenIdle ends stepping if there is nothing left to step. The next event then pauses
-// at its begin.
-func (s *Session) restWhenIdle() {
-	if s.mode == stepping && s.inFlight == nil && !s.resetting && s.opt.Engine.At() == nil {
-		s.pause("the event queue is empty")
 	}
 }
 
@@ -301,28 +305,9 @@ func (s *Session) accept(in model.TimedInput) {
 		s.record(model.Record{At: in.At, Input: in.Of})
 		return
 	}
+	r := s.record(model.Record{At: in.At, Input: in.Of})
 	s.opt.Engine.Accept(in)
-	s.record(model.Record{At: in.At, Input: in.Of})
-}
-
-// mayTake is the step that may be taken now; nil if the engine rests or waits.
-func (s *Session) mayTake() model.Step {
-	if s.inFlight != nil || s.resetting || s.gone {
-		return nil
-	}
-	at := s.opt.Engine.At()
-	if at == nil || s.mode == paused {
-		return nil
-	}
-	if s.mode == stepping && at.Grain() <= s.grain {
-		s.pause(stepped(s.grain))
-		return nil
-	}
-	if s.found(at) {
-		s.pause("ran until " + string(s.until))
-		return nil
-	}
-	return at
+	s.checkBreakpoints(&r)
 }
 
 // takeStep takes the next step if it may be taken; true if more may follow.
@@ -402,7 +387,7 @@ func (s *Session) takeAsides(ctx context.Context) (more bool) {
 		if s.asideAt[a.ID] == a.Step {
 			continue
 		}
-		s.record(model.Record{At: s.opt.Clock(), Step: a.Step})
+		s.checkBreakpoints(new(s.record(model.Record{At: s.opt.Clock(), Step: a.Step})))
 		s.dirty = true
 		call, ok := a.Step.(*model.Call)
 		if !ok {
@@ -424,6 +409,7 @@ func (s *Session) callAside(ctx context.Context, id uint64, call *model.Call) {
 		s.inLoop(func() {
 			if s.generation == job.generation {
 				delete(s.asideAt, id)
+				s.history.SetResult(call, r)
 				s.opt.Journal.Settled(n, call, r)
 				s.opt.Engine.SettleAside(id, r)
 			}
@@ -442,7 +428,7 @@ func (s *Session) callWorker(ctx context.Context) {
 			s.inLoop(func() {
 				if s.generation == job.generation {
 					s.inFlight = nil
-					s.history.SetResult(r)
+					s.history.SetResult(job.call, r)
 					s.opt.Journal.Settled(s.inFlightAt, job.call, r)
 					s.settle(job.call, r)
 				}
@@ -487,7 +473,10 @@ func (s *Session) noteTakeover() {
 
 // note records a step before it is performed, and shows its transition.
 func (s *Session) note(at model.Step) {
-	s.record(model.Record{At: s.opt.Clock(), Step: at})
+	if r := s.record(model.Record{At: s.opt.Clock(), Step: at, Stop: s.next.Stop}); r.IsTransition() {
+		s.phase, s.movedAt = r.Phase(), r.At
+	}
+	s.next = model.Record{}
 	switch at.(type) {
 	case *model.MovePartition, *model.RefusePartition:
 		s.partitionMove = at
@@ -496,61 +485,30 @@ func (s *Session) note(at model.Step) {
 	}
 }
 
-func (s *Session) record(r model.Record) {
+func (s *Session) record(r model.Record) model.Record {
 	s.positions++
 	r.Position, r.EventSeq = s.positions, s.opt.Engine.EventSeq()
 	s.recordedAt = r.At
-	s.history.Append(r)
+	kept := r
+	if s.opt.HistoryBytes > 0 {
+		if kept.Digest = s.opt.Engine.Digest(); s.history.NeedsMoment(&r) {
+			m := MomentOf(s.opt.Engine)
+			m.Znodes, m.Brokers, m.Channels = s.opt.Znodes(), s.opt.Env.Brokers(m.View), s.opt.Env.Channels()
+			kept.Before = m
+		}
+	}
+	s.history.Append(kept)
 	if s.log != nil {
 		s.log.Record(s.opt.Engine.Config().ID, s.opt.Engine.Epoch(), r)
 	}
 	for _, tell := range s.opt.Recorded {
 		tell(r)
 	}
-}
-
-// stepped is why the controller is paused after a step.
-func stepped(g model.Grain) string {
-	if g == model.IOGrain {
-		return "took one step"
-	}
-	return "stepped to the next " + g.String()
-}
-
-func (s *Session) pause(reason string) {
-	s.mode, s.stopReason, s.dirty = paused, reason, true
-	s.stepZnodes, s.heldAt = nil, 0
-	if s.inFlight == nil && s.opt.Engine.At() != nil {
-		s.heldAt = s.taken + 1
-	}
+	return r
 }
 
 func (s *Session) notice(l model.Level, text string) {
-	s.noticeSeq++
 	s.opt.Journal.Notice(s.opt.Clock(), l, text)
-	s.notices = append(s.notices, model.Notice{Seq: s.noticeSeq, At: s.opt.Clock(), Level: l, Text: text})
-	if len(s.notices) > noticesKept {
-		s.notices = append([]model.Notice(nil), s.notices[1:]...)
-	}
+	s.notices.Add(s.opt.Clock(), l, text)
 	s.dirty = true
-}
-
-func partitionEdge(s model.Step) *model.PartitionEdge {
-	switch m := s.(type) {
-	case *model.MovePartition:
-		return &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: m.From, To: m.To}, Subject: m.TopicPartition}
-	case *model.RefusePartition:
-		return &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: m.From, To: m.To}, Subject: m.TopicPartition, Refused: true}
-	}
-	return nil
-}
-
-func replicaEdge(s model.Step) *model.ReplicaEdge {
-	switch m := s.(type) {
-	case *model.MoveReplica:
-		return &model.ReplicaEdge{Edge: model.Edge[model.ReplicaState]{From: m.From, To: m.To}, Subject: m.Replica}
-	case *model.RefuseReplica:
-		return &model.ReplicaEdge{Edge: model.Edge[model.ReplicaState]{From: m.From, To: m.To}, Subject: m.Replica, Refused: true}
-	}
-	return nil
 }

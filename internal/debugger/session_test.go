@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -264,7 +265,7 @@ func TestPauseHoldsAndContinueRuns(t *testing.T) {
 	}
 }
 
-// Each grain holds at the steps of it and of coarser ones, and at no other.
+// Each grain holds at the steps of it and of coarser ones, and at no other. Transitions stand alone.
 func TestStepsByGrain(t *testing.T) {
 	for _, grain := range []model.Grain{model.EventGrain, model.BatchGrain, model.TransitionGrain, model.IOGrain} {
 		o := newOutside(1)
@@ -288,6 +289,10 @@ func TestStepsByGrain(t *testing.T) {
 				t.Fatalf("a step by I/O went from %d to %d", at, x.Position)
 			}
 		}
+		if grain == model.TransitionGrain {
+			stops[model.EventGrain]-- // where it started
+			maps.DeleteFunc(stops, func(_ model.Grain, n int) bool { return n == 0 })
+		}
 		for g := range stops {
 			if g > grain {
 				t.Errorf("by %s it held %d times at %s", grain, stops[g], g)
@@ -299,7 +304,7 @@ func TestStepsByGrain(t *testing.T) {
 		// Every step of the grain and coarser was held at.
 		want := map[model.Grain]int{}
 		for i := range x.History.N {
-			if s := x.History.At(i).Step; s != nil && s.Grain() <= grain {
+			if s := x.History.At(i).Step; s != nil && (s.Grain() == grain || s.Grain() < grain && grain != model.TransitionGrain) {
 				want[s.Grain()]++
 			}
 		}

@@ -111,3 +111,33 @@ func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 	}
 	return slices.DeleteFunc(slices.Concat(ofFrame, ofZnodes), func(f model.Finding) bool { return f.Kind == "deletion-not-blocked" && held[f.Topic] })
 }
+
+// OfTransitions lists what is wrong with a cluster that is known only from logs. They name only what has
+// changed, so there may be more.
+func OfTransitions(f *model.Frame) *model.Attention {
+	a := &audit{v: f.View}
+	for _, b := range f.Brokers {
+		if b.State == model.BrokerDead {
+			a.say("broker-down", model.Finding{Broker: &b.ID}, "broker %d is down", b.ID)
+		}
+	}
+	for t := range a.v.Topics() {
+		if a.v.TopicsIneligibleForDeletion.Has(t.Name) {
+			a.say("deletion-blocked", model.Finding{Topic: t.Name}, "the deletion of %s is stuck: %s", t.Name, a.v.IneligibleReason(t.Name).Text())
+		}
+		for n, p := range t.Partitions() {
+			switch tp := model.TP(t.Name, n); {
+			case a.v.IsQueued(t.Name):
+			case p.State == model.OfflinePartition:
+				a.say("offline-partition", model.Finding{Partition: tp.String()}, "%s is offline", tp)
+			case p.IsUnderReplicated():
+				a.say("under-replicated", model.Finding{Partition: tp.String()}, "%s was last logged with only %s in sync", tp, model.JoinIDs(p.ISR()))
+			}
+		}
+	}
+	out := &model.Attention{Unknown: "only what the logs name is shown", Concerns: Concerns(a.list)}
+	for c := range out.All {
+		c.Since, c.Earlier = f.Now, true
+	}
+	return out
+}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -319,14 +318,7 @@ func (o *Outside) Channels() []model.Channel { return o.channels.Snapshot() }
 
 // Brokers describes the brokers that are registered or have replicas.
 func (o *Outside) Brokers(v *model.View) []model.BrokerStatus {
-	ids := append(v.LiveOrShuttingDown(), v.Assigned()...)
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
-	out := make([]model.BrokerStatus, 0, len(ids))
-	for _, id := range ids {
-		out = append(out, v.BrokerStatus(id))
-	}
-	return out
+	return v.BrokerStatuses()
 }
 
 // Close ends the session, the channels and the listeners.

@@ -45,11 +45,8 @@ func (o *Observer) updateExplanation(ctx context.Context) {
 	}
 	w.began = time.Now()
 	subject, news := w.subject, w.news
+	t, dualWrite := o.tree.Fork(), o.dualWrite.Load()
 	go func() {
-		t, dualWrite, ok := o.Tree(ctx)
-		if !ok {
-			return
-		}
 		e, err := o.opt.Explain(t, dualWrite, subject)
 		select {
 		case news <- answered(e, err, subject):
@@ -60,7 +57,7 @@ func (o *Observer) updateExplanation(ctx context.Context) {
 
 func answered(e *model.Explanation, err error, subject model.Subject) *model.Explanation {
 	if err != nil {
-		return &model.Explanation{Subject: subject, Kind: subject.Kind.String(), Name: subject.Name(), Answer: err.Error()}
+		return model.NoExplanation(subject, err.Error())
 	}
 	return e
 }

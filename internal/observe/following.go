@@ -9,7 +9,6 @@ import (
 
 	"kstate/internal/observe/shadow"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // lookPeriod is how often checks run that depend on the time.
@@ -47,21 +46,6 @@ func (f *following) start(ctx context.Context) (stop func()) {
 	return func() { cancel(); <-ended }
 }
 
-func (f *following) feed(changes []zkwatch.Change) {
-	list := make([]shadow.Change, len(changes))
-	for i := range changes {
-		c := &changes[i]
-		list[i] = shadow.Change{Znode: c.Znode(), Zxid: c.Zxid}
-		switch c.Mark {
-		case zkwatch.Synced:
-			list[i].Mark = shadow.Synced
-		case zkwatch.Lost:
-			list[i].Mark = shadow.Lost
-		}
-	}
-	f.shadow.Feed(list)
-}
-
 // takeShadowNews takes over what the shadow has found out.
 func (o *Observer) takeShadowNews() {
 	news, status := o.following.shadow.Take()
@@ -79,12 +63,7 @@ func (o *Observer) takeShadowNews() {
 	o.following.status, o.dirty = status, true
 	for i := range news.Records {
 		r := &news.Records[i]
-		switch m := r.Step.(type) {
-		case *model.MovePartition:
-			o.following.edges.LastPartition = &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: m.From, To: m.To}, Subject: m.TopicPartition, Inferred: r.Inferred}
-		case *model.MoveReplica:
-			o.following.edges.LastReplica = &model.ReplicaEdge{Edge: model.Edge[model.ReplicaState]{From: m.From, To: m.To}, Subject: m.Replica, Inferred: r.Inferred}
-		}
+		o.following.edges.Take(r)
 		o.record(*r)
 		o.tellRecord(r)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/observe/shadow"
 	"kstate/internal/tree"
 	"kstate/internal/znodes"
 	"kstate/model"
@@ -16,12 +17,10 @@ import (
 )
 
 const (
-	historyMax  = 65_536
 	framePeriod = time.Second / 30 // the shortest time between two frames
 	// loadingPeriod is the same while the tree is read: after each frame, the survey has
 	// to copy what it changes.
 	loadingPeriod = 100 * time.Millisecond
-	noticesKept   = 8
 	// sliceChanges is how many changes are applied before the next frame: a first picture
 	// of 300,000 znodes must not stop the screen.
 	sliceChanges = 4096
@@ -35,6 +34,8 @@ type Options struct {
 	Conn   *zkwatch.Conn
 	Source string // the cluster, as the operator named it
 	Config tree.Config
+	// HistoryBytes is the memory for looking back. With 0, the history has no moments.
+	HistoryBytes int64
 	// Recorded get every record, in order, from the loop: changes of the tree, and what
 	// the controller's shadow did.
 	Recorded []func(model.Record)
@@ -59,18 +60,20 @@ type Observer struct {
 	progressMu sync.Mutex
 	progress   *model.Progress
 
-	dualWrite atomic.Bool // as in the survey
+	shownTree atomic.Pointer[znodes.Tree] // of the last frame; nil until all is read
+	dualWrite atomic.Bool                 // as in the survey
 
 	// only for the loop
 	survey    *tree.Survey
+	tree      znodes.Tree
+	moment    *model.Moment // of the present tree; nil until a record needs it
 	history   *model.History
 	positions uint64
 	synced    bool // the whole tree has been read
 	lost      *lost
 	alarm     alarm
 	brokers   []model.BrokerStatus // nil if they must be listed again
-	notices   []model.Notice
-	noticeSeq uint64
+	notices   model.Notices
 	dirty     bool
 	shown     time.Time // the last frame
 
@@ -97,7 +100,7 @@ type lost struct {
 // New makes an observer; Run starts it.
 func New(opt Options) *Observer {
 	return &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), done: make(chan struct{}),
-		survey: tree.NewSurvey(opt.Config), history: model.NewHistory(historyMax), dirty: true,
+		survey: tree.NewSurvey(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
 		progress: &model.Progress{What: "connecting"}, inspector: newInspector(opt.Conn),
 		why: explaining{news: make(chan *model.Explanation)}, following: newFollowing(), deletions: newDeletions(), silence: newSilence(), upkeep: newUpkeep(), admin: newAdministration(opt.Admin)}
 }
@@ -114,10 +117,12 @@ func (o *Observer) Do(c model.Command) {
 	}
 }
 
-// Tree returns the znodes that have been read so far, and DualWrite of tree.Config. ok is false if
-// ctx ends first. Any goroutine may call it.
-func (o *Observer) Tree(ctx context.Context) (t znodes.Tree, dualWrite, ok bool) {
-	t, ok = o.following.shadow.Tree(ctx)
+// Tree returns the znodes of the last frame, and DualWrite of tree.Config. ok is false until all have
+// been read. Any goroutine may call it.
+func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
+	if shown := o.shownTree.Load(); shown != nil {
+		t, ok = new(*shown).Fork(), true
+	}
 	return t, o.dualWrite.Load(), ok
 }
 
@@ -144,7 +149,7 @@ func (o *Observer) Run(ctx context.Context) error {
 			}
 			for part := range slices.Chunk(changes, sliceChanges) {
 				o.apply(part)
-				o.following.feed(part)
+
 				o.sendIfDue()
 			}
 		case <-o.following.bell:
@@ -188,6 +193,8 @@ func (o *Observer) loadingNow() *model.Progress {
 }
 
 func (o *Observer) apply(changes []zkwatch.Change) {
+	var fed []shadow.Change
+	defer func() { o.following.shadow.Feed(fed) }()
 	now := time.Now().UnixMilli()
 	o.dirty, o.brokers, o.why.stale = true, nil, true
 	for i := range changes {
@@ -195,7 +202,9 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 		switch c.Mark {
 		case zkwatch.Synced:
 			o.treeComplete(now)
+			fed = append(fed, shadow.Change{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
 		case zkwatch.Lost:
+			fed = append(fed, shadow.Change{Mark: shadow.Lost})
 			o.lost = &lost{since: now}
 			if c.Err != nil {
 				o.lost.why = c.Err.Error()
@@ -203,7 +212,9 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 			o.notice(model.Error, "kstate misses changes: "+o.lost.why)
 			o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: o.lost.why})
 		default:
-			o.applyZnode(c, now)
+			if o.applyZnode(c, now); o.synced && o.lost == nil {
+				fed = append(fed, shadow.Change{Znode: c.Znode(), Zxid: c.Zxid})
+			}
 		}
 	}
 }
@@ -239,7 +250,12 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.goes(o, ref.Topic, now)
 	}
+	if o.synced {
+		o.record(model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}})
+	}
 	o.survey.Apply(z)
+	o.tree.Apply(&z)
+	o.moment = nil
 	o.inspector.changed(c.Path)
 	var is *model.LeaderIsrAndControllerEpoch
 	if !z.Missing {
@@ -256,7 +272,6 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		o.tellController(now)
 	}
 	o.deletions.seen(o, ref, z.Missing, now)
-	o.record(model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}})
 	if t, ok := o.survey.Trouble(c.Path); ok {
 		o.trouble(&t, now)
 		o.notice(model.Warn, model.Printable(t.Err))
@@ -266,7 +281,14 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 func (o *Observer) record(r model.Record) {
 	o.positions++
 	r.Position = o.positions
-	o.history.Append(r)
+	kept := r
+	if o.opt.HistoryBytes > 0 && o.history.NeedsMoment(&r) {
+		if o.moment == nil {
+			o.moment = &model.Moment{View: o.survey.Freeze(), Znodes: new(o.tree.Fork()), Controller: o.role(), Brokers: o.survey.Brokers()}
+		}
+		kept.Before = o.moment
+	}
+	o.history.Append(kept)
 	for _, tell := range o.opt.Recorded {
 		tell(r)
 	}
@@ -312,11 +334,7 @@ func (o *Observer) command(c model.Command) {
 }
 
 func (o *Observer) notice(l model.Level, text string) {
-	o.noticeSeq++
-	o.notices = append(o.notices, model.Notice{Seq: o.noticeSeq, At: time.Now().UnixMilli(), Level: l, Text: text})
-	if len(o.notices) > noticesKept { // frames hold the old slice
-		o.notices = slices.Clone(o.notices[1:])
-	}
+	o.notices.Add(time.Now().UnixMilli(), l, text)
 	o.dirty = true
 }
 
@@ -354,6 +372,9 @@ func (o *Observer) sendIfDue() {
 // send sends a frame in place of one that nobody took.
 func (o *Observer) send() {
 	o.alarm.raise(o)
+	if o.synced {
+		o.shownTree.Store(new(o.tree.Fork()))
+	}
 	f := o.frame()
 	o.dirty, o.shown = false, time.Now()
 	select {

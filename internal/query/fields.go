@@ -11,6 +11,7 @@ type Field[R any] struct {
 	About string // for the help
 
 	Text    func(R) string
+	Texts   func(R) []string // it is enough if one of them matches; no column can be sorted by them
 	Number  func(R) int
 	Brokers func(R) []int32 // compared by their number
 	Flag    func(R) bool
@@ -58,6 +59,8 @@ func (f *Field[R]) value(r R) any {
 		return f.Brokers(r)
 	case f.Flag != nil:
 		return f.Flag(r)
+	case f.Texts != nil:
+		return f.Texts(r)
 	}
 	return f.Text(r)
 }

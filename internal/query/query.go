@@ -95,7 +95,7 @@ func (t *translation[R]) term(text string) (code, rest string, err error) {
 		err = fmt.Errorf("write %s or !%s, without a value", f.Name, f.Name)
 	case value == "":
 		err = fmt.Errorf("%s%s needs a value", f.Name, m[2])
-	case f.Text != nil:
+	case f.Text != nil || f.Texts != nil:
 		code, err = t.compareText(f, op, value)
 	default:
 		code, err = t.compareNumber(f, op, value)
@@ -131,16 +131,28 @@ func (t *translation[R]) variable(f *Field[R]) string {
 }
 
 func (t *translation[R]) compareText(f *Field[R], op, value string) (string, error) {
+	if f.Texts == nil {
+		return textComparison(t.variable(f), op, value)
+	}
+	quantifier := "any"
+	if op == "!=" {
+		quantifier = "all"
+	}
+	code, err := textComparison("#", op, value)
+	return fmt.Sprintf("%s(%s, %s)", quantifier, t.variable(f), code), err
+}
+
+func textComparison(variable, op, value string) (string, error) {
 	switch op {
 	case "~":
 		if _, err := regexp.Compile(value); err != nil {
 			return "", fmt.Errorf("%s is no regular expression", value)
 		}
-		return fmt.Sprintf("%s matches %q", t.variable(f), value), nil
+		return fmt.Sprintf("%s matches %q", variable, value), nil
 	case ":":
 		op = "contains"
 	}
-	return fmt.Sprintf("lower(%s) %s %q", t.variable(f), op, strings.ToLower(value)), nil
+	return fmt.Sprintf("lower(%s) %s %q", variable, op, strings.ToLower(value)), nil
 }
 
 func (t *translation[R]) compareNumber(f *Field[R], op, value string) (string, error) {

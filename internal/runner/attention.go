@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"kstate/engine"
@@ -154,12 +154,15 @@ func guessConfig(t *znodes.Tree) tree.Config {
 
 // mirrored keeps a copy of a cluster's znodes until ctx ends. It has a read-only connection of its own,
 // so that it never delays a controller.
-func mirrored(ctx context.Context, opt zkwatch.Options, cfg engine.Config) snapshot {
-	var mu sync.Mutex
+func mirrored(ctx context.Context, opt zkwatch.Options, cfg engine.Config) (snapshot, func() model.Znodes) {
+	type picture struct {
+		tree  znodes.Tree
+		state error
+	}
+	var last atomic.Pointer[picture]
 	t, state := znodes.New(), errLoading
 	take := func(changes ...zkwatch.Change) {
-		mu.Lock()
-		defer mu.Unlock()
+		defer func() { last.Store(&picture{t.Fork(), state}) }()
 		for i := range changes {
 			switch c := &changes[i]; c.Mark {
 			case zkwatch.Synced:
@@ -171,12 +174,17 @@ func mirrored(ctx context.Context, opt zkwatch.Options, cfg engine.Config) snaps
 			}
 		}
 	}
+	take()
 	go func() { take(zkwatch.Change{Mark: zkwatch.Lost, Err: mirror(ctx, opt, take)}) }()
 	return func(context.Context) (znodes.Tree, tree.Config, error) {
-		mu.Lock()
-		defer mu.Unlock()
-		return t.Fork(), treeConfig(&cfg, &t), state
-	}
+			p := *last.Load()
+			return p.tree.Fork(), treeConfig(&cfg, &p.tree), p.state
+		}, func() model.Znodes {
+			if p := last.Load(); p.state == nil {
+				return &p.tree
+			}
+			return nil
+		}
 }
 
 // mirror passes on the changes of a cluster, and returns why that has ended.

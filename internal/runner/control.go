@@ -39,6 +39,7 @@ type ControlOptions struct {
 	TakeOver       bool            // become controller even if there is one
 	Paused         bool            // pause at the first step
 	AllowFaults    bool
+	Time           TimeOptions   // only with a screen
 	DeadMan        time.Duration // how long the controller may be paused without a command
 	StateChangeLog io.Writer
 	Journal        journal.Options // the default Path is a file in StateDir; the Header is set here
@@ -56,6 +57,7 @@ type Control struct {
 	journal      *journal.Writer
 	outside      *live.Outside
 	headless     bool
+	znodes       func() model.Znodes // nil if headless
 
 	mu       sync.Mutex
 	failures map[string]bool // the kinds of failures that were reported
@@ -106,7 +108,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	c.opt.Say("recording to " + status.Path)
 	var now snapshot // only a screen needs it
 	if !c.headless {
-		now = mirrored(ctx, c.opt.ZooKeeper, c.opt.Settings.Engine)
+		now, c.znodes = mirrored(ctx, c.opt.ZooKeeper, c.opt.Settings.Engine)
 	}
 	session := c.start(self, cancel, now)
 	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign
@@ -115,7 +117,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	if c.headless {
 		newStatusPrinter(c.opt.Say, self).print(ctx, session.Frames())
 	} else {
-		err = show(ctx, Screen{attend(ctx, session.Frames(), now), session.Do})
+		err = show(ctx, withTime(ctx, Screen{attend(ctx, session.Frames(), now), session.Do}, now, c.opt.Time))
 	}
 	c.resign(session)
 	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) {
@@ -158,7 +160,7 @@ func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc, now s
 		options.NoFaults = ""
 	}
 	if now != nil {
-		options.Try = now.try
+		options.Try, options.Znodes, options.HistoryBytes, options.Breakpoints = now.try, c.znodes, c.opt.Time.HistoryBytes, c.opt.Time.Breakpoints
 	}
 	s := debugger.NewSession(options)
 	c.session.Store(s)

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -33,6 +34,8 @@ type LabOptions struct {
 	Scenario       *script.Scenario
 	Source         string // what the cluster is a copy of, or empty
 	Fix            engine.Fixes
+	Settings       []model.SettingValue // of the controller that is copied
+	Time           TimeOptions
 	KeepLeaders    bool // don't balance leaders automatically
 	Paused         bool // pause at the controller's first step
 	StateChangeLog io.Writer
@@ -68,6 +71,8 @@ func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
 
 func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab, error) {
 	l := &Lab{opt: opt, config: engine.DefaultConfig(labControllerID), stop: func() {}}
+	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
+	settings.Restore(&l.config, opt.Settings)
 	l.config.Fix, l.config.AutoRebalance = opt.Fix, !opt.KeepLeaders
 	tell := opt.Cluster.Log
 	l.opt.Cluster.Log = func(text string) { // for the screen, too
@@ -89,7 +94,8 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 		return nil, errors.Join(err, l.Close())
 	}
 	session := debugger.NewSession(debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
-		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Try: snapshot(l.snapshot).try, Scenarios: l.offered()})
+		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Try: snapshot(l.snapshot).try, Scenarios: l.offered(),
+		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes})
 	l.session.Store(session)
 	l.stop = runSession(ctx, session)
 	return l, nil
@@ -97,6 +103,17 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 
 // Screen shows the lab until ctx ends. It takes the frames of the Session.
 func (l *Lab) Screen(ctx context.Context) Screen {
+	return withTime(ctx, l.present(ctx), l.snapshot, l.opt.Time)
+}
+
+func (l *Lab) znodes() model.Znodes {
+	if c := l.Cluster(); c != nil {
+		return new(c.Store().Znodes())
+	}
+	return nil
+}
+
+func (l *Lab) present(ctx context.Context) Screen {
 	return Screen{attend(ctx, l.Session().Frames(), l.snapshot), l.Session().Do}
 }
 

@@ -40,7 +40,7 @@ func noteTopic(f *model.Frame, topic string, partitions passed[model.TopicPartit
 	}
 }
 
-// Steps through a deletion and checks what the frame shows at each transition.
+// Steps through a deletion and checks what the frame shows at each step.
 func TestADeletionStepByStep(t *testing.T) {
 	t.Parallel()
 	d := labtest.Start(t, lab.Options{Brokers: 3})
@@ -61,10 +61,7 @@ func TestADeletionStepByStep(t *testing.T) {
 			marked = append(marked, m.String())
 		}
 		started = started || f.View.TopicsWithDeletionStarted.Has("orders")
-		if f.At.Grain() > model.TransitionGrain {
-			t.Fatalf("it holds at %s, which is finer than a transition", f.At)
-		}
-		last = d.Step(model.TransitionGrain)
+		last = d.Step(model.IOGrain)
 	}
 	noteTopic(&last, "orders", partitions, replicas, 1, 2, 3)
 	wantPartition := []model.PartitionState{model.OnlinePartition, model.OfflinePartition, model.NonExistentPartition}

@@ -54,7 +54,7 @@ func TestRanges(t *testing.T) {
 		}
 	}
 	for _, c := range [][2]string{{"0x9", "0x7"}, {"2001-12-17T14:00", "2001-12-17T13:00"}} {
-		_, _, err := limits(dir, c[0], c[1])
+		_, _, err := limits(latestIn(dir), c[0], c[1])
 		if _, empty := errors.AsType[*EmptyRangeError](err); !empty {
 			t.Errorf("--from %s --to %s: %v", c[0], c[1], err)
 		}

@@ -21,6 +21,7 @@ type ObserveOptions struct {
 	Conn           *zkwatch.Conn
 	Source         string                // the name of the cluster on the screen
 	Admin          observe.Administrator // makes changes in admin mode; nil if there may be none
+	Time           TimeOptions
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
 	Say            func(string)    // gets the messages for an operator who doesn't see the screen
@@ -45,7 +46,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: tree.DefaultConfig(), Admin: opt.Admin, Explain: explainTree}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: tree.DefaultConfig(), Admin: opt.Admin, Explain: explainTree, HistoryBytes: opt.Time.HistoryBytes}
 	if w != nil {
 		options.Journal = w.Shown
 		options.Recorded = append(options.Recorded, w.Seen)
@@ -68,7 +69,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		for f := range o.Frames() {
 			n.see(&f)
 		}
-	} else if err := show(observedScreen(ctx, o)); err != nil {
+	} else if err := show(observedScreen(ctx, o, opt.Time)); err != nil {
 		cancel(nil)
 		<-ended // before its recording is closed
 		return err
@@ -84,17 +85,17 @@ func explainTree(t znodes.Tree, dualWrite bool, subject model.Subject) (*model.E
 	return whatif.Explain(f, tree.SurveyFile(f), subject)
 }
 
-func observedScreen(ctx context.Context, o *observe.Observer) Screen {
+func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) Screen {
 	now := func(ctx context.Context) (znodes.Tree, tree.Config, error) {
-		t, dualWrite, ok := o.Tree(ctx)
+		t, dualWrite, ok := o.Tree()
 		if !ok {
-			return t, tree.Config{}, ctx.Err()
+			return t, tree.Config{}, errLoading
 		}
 		config := guessConfig(&t)
 		config.DualWrite = dualWrite
 		return t, config, nil
 	}
-	return withRehearsals(ctx, Screen{attend(ctx, o.Frames(), now), o.Do}, now)
+	return withTime(ctx, Screen{attend(ctx, o.Frames(), now), o.Do}, now, opt)
 }
 
 // Watch passes every event of a live cluster to tell, until ctx ends or tell fails.

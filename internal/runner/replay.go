@@ -25,6 +25,25 @@ type Replayed struct {
 	Doubt   string       `json:"doubt,omitempty"` // undecided or lost
 }
 
+// Who is the broker behind the session, or else the session.
+func (x *Replayed) Who() string {
+	switch {
+	case x.Broker != nil:
+		return fmt.Sprintf("broker %d", *x.Broker)
+	case x.Session == "0x0":
+		return "ZooKeeper"
+	}
+	return "session " + x.Session
+}
+
+// Text is What, after the doubt if there is one.
+func (x *Replayed) Text() string {
+	if x.Doubt != "" {
+		return "(" + x.Doubt + ") " + x.What
+	}
+	return x.What
+}
+
 // ReplayedOp is a part of a transaction.
 type ReplayedOp struct {
 	Type  string `json:"type"`

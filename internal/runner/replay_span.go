@@ -24,7 +24,7 @@ type span struct {
 // ReplayRange says which times or transactions ReplayOptions mean, such as "from 2026-12-17
 // 23:59:00 to 2026-12-18 00:05:00". Without limits, it is "".
 func ReplayRange(dir *zkdata.Dir, opt ReplayOptions) (text string) {
-	from, to, err := limits(dir, opt.From, opt.To)
+	from, to, err := limits(latestIn(dir), opt.From, opt.To)
 	if err == nil && from != nil {
 		text = " from " + from.String()
 	}
@@ -36,7 +36,7 @@ func ReplayRange(dir *zkdata.Dir, opt ReplayOptions) (text string) {
 
 // limits reads the ends of a range, which are nil if they are not given. A time of day gets the
 // day that is next to the other end.
-func limits(dir *zkdata.Dir, first, last string) (from, to *moment, err error) {
+func limits(latest time.Time, first, last string) (from, to *moment, err error) {
 	for _, end := range []struct {
 		text string
 		m    **moment
@@ -51,7 +51,7 @@ func limits(dir *zkdata.Dir, first, last string) (from, to *moment, err error) {
 		*end.m = &m
 	}
 	if from != nil {
-		limit := latestIn(dir)
+		limit := latest
 		if to != nil && !to.isZxid && !to.daily {
 			limit = to.time
 		}
@@ -61,7 +61,7 @@ func limits(dir *zkdata.Dir, first, last string) (from, to *moment, err error) {
 		if from != nil && !from.isZxid {
 			to.after(from.time)
 		}
-		to.before(latestIn(dir))
+		to.before(latest)
 	}
 	if from != nil && to != nil && from.isZxid == to.isZxid && (to.zxid < from.zxid || to.time.Before(from.time)) {
 		return nil, nil, &EmptyRangeError{*from, *to}
@@ -73,7 +73,7 @@ func limits(dir *zkdata.Dir, first, last string) (from, to *moment, err error) {
 // that missing transactions there are noticed.
 func spanOf(dir *zkdata.Dir, first, last string) (s span, err error) {
 	s = span{from: 1, to: math.MaxInt64}
-	from, to, err := limits(dir, first, last)
+	from, to, err := limits(latestIn(dir), first, last)
 	if err != nil {
 		return s, err
 	}

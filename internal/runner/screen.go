@@ -1,14 +1,14 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
-	"kstate/internal/lab"
-	"kstate/internal/whatif"
+	"kstate/internal/debugger"
+	"kstate/internal/timeline"
+	"kstate/internal/tree"
 	"kstate/model"
 )
 
@@ -18,11 +18,11 @@ type Screen struct {
 	Do     func(model.Command) // returns at once
 }
 
-// rehearsals shows an observed cluster, or on request a lab that is a copy of it. The cluster is
-// still observed meanwhile.
+// rehearsals shows a cluster, or on request a lab that is a copy of it. The cluster goes on meanwhile.
 type rehearsals struct {
 	live Screen
 	now  snapshot
+	time TimeOptions
 	out  chan model.Frame
 
 	last    model.Frame // of the cluster
@@ -30,40 +30,67 @@ type rehearsals struct {
 	copying bool
 	copied  chan rehearsal
 
-	notices  []model.Notice // of both, numbered anew
+	notices  model.Notices // of both, numbered anew
 	seenLive uint64
 }
 
 // rehearsal is a running copy, or why there is none.
 type rehearsal struct {
 	Screen
-	stop func()
-	seen uint64 // the newest of its notices
-	err  error
+	stop     func()
+	seen     uint64 // the newest of its notices
+	greeting string
+	from     int // see Frame.ForkedAt
+	err      error
 }
 
-const (
-	commandsWaiting = 1024
-	noticesKept     = 8
-)
+const commandsWaiting = 1024
 
-// withRehearsals adds the command Rehearse to the screen of an observed cluster.
-func withRehearsals(ctx context.Context, live Screen, now snapshot) Screen {
-	r := &rehearsals{live: live, now: now, out: make(chan model.Frame, 1), copied: make(chan rehearsal, 1)}
+// TimeOptions are for looking back and for breakpoints. The zero value keeps no past.
+type TimeOptions struct {
+	HistoryBytes int64
+	Breakpoints  *debugger.Breakpoints
+	start        model.LookAt // see timeline.Options
+}
+
+// sender gives commands to a goroutine that runs until ctx ends.
+func sender(ctx context.Context) (<-chan model.Command, func(model.Command)) {
 	commands := make(chan model.Command, commandsWaiting)
-	go r.run(ctx, commands)
-	return Screen{r.out, func(c model.Command) {
+	return commands, func(c model.Command) {
 		select {
 		case commands <- c:
 		case <-ctx.Done():
 		}
-	}}
+	}
+}
+
+// withPast lets a screen look back.
+func withPast(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
+	out := make(chan model.Frame, 1)
+	commands, do := sender(ctx)
+	go func() {
+		defer close(out)
+		timeline.Run(ctx, timeline.Options{Frames: s.Frames, Do: s.Do, Commands: commands, Show: func(f model.Frame) { replace(out, f) },
+			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start,
+			Config: func() tree.Config { _, c, _ := now(ctx); return cmp.Or(c, tree.DefaultConfig()) }})
+	}()
+	return Screen{out, do}
+}
+
+// withTime lets a screen look back, and go on from any moment on a copy.
+func withTime(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
+	r := &rehearsals{live: withPast(ctx, s, now, opt), now: now, time: opt, out: make(chan model.Frame, 1), copied: make(chan rehearsal, 1)}
+	commands, do := sender(ctx)
+	go r.run(ctx, commands)
+	return Screen{r.out, do}
 }
 
 func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 	defer close(r.out)
 	for {
 		select {
+		case <-ctx.Done():
+			return
 		case f, open := <-r.live.Frames:
 			if !open {
 				return
@@ -75,13 +102,13 @@ func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 			if !open {
 				return
 			}
-			f.Rehearsal = true
+			f.Original, f.ForkedAt = new(*r.last.Present()), r.copy.from
 			r.show(f, &r.copy.seen)
 		case r.copy = <-r.copied:
 			if r.copying = false; r.copy.err != nil {
 				r.say(model.Error, "the cluster could not be copied: "+r.copy.err.Error())
 			} else {
-				r.note(model.Info, "this is a copy with simulated brokers; kstate is its new controller")
+				r.note(model.Info, r.copy.greeting)
 			}
 		case c := <-commands:
 			r.command(ctx, c)
@@ -102,33 +129,22 @@ func (r *rehearsals) command(ctx context.Context, c model.Command) {
 	case inLab:
 		r.copy.stop()
 		r.copy = rehearsal{}
-		r.say(model.Info, "this is the live cluster again")
+		r.say(model.Info, "the copy is thrown away")
 	default:
 		r.copying = true
 		r.say(model.Info, "copying the cluster into the lab ...")
-		source := r.last.Source
-		go func() { r.copied <- rehearse(ctx, r.now, source) }()
+		shown := r.last
+		go func() { r.copied <- rehearse(ctx, r.now, &shown, r.time) }()
 	}
 }
 
 func (r *rehearsals) show(f model.Frame, seen *uint64) {
-	for _, n := range f.Notices {
-		if n.Seq > *seen {
-			*seen = n.Seq
-			r.note(n.Level, n.Text)
-		}
-	}
+	r.notices.Take(f.Notices, seen)
 	f.Notices = r.notices
 	replace(r.out, f)
 }
 
-func (r *rehearsals) note(l model.Level, text string) {
-	n := model.Notice{Seq: 1, At: time.Now().UnixMilli(), Level: l, Text: text}
-	if k := len(r.notices); k > 0 {
-		n.Seq += r.notices[k-1].Seq
-	}
-	r.notices = append(slices.Clip(r.notices[max(0, len(r.notices)-noticesKept):]), n)
-}
+func (r *rehearsals) note(l model.Level, text string) { r.notices.Add(time.Now().UnixMilli(), l, text) }
 
 // say shows the live cluster with a notice.
 func (r *rehearsals) say(l model.Level, text string) {
@@ -140,34 +156,4 @@ func (r *rehearsals) say(l model.Level, text string) {
 // address but keeps the rest (ui/status.go).
 func ForkName(address string, at time.Time) string {
 	return fmt.Sprintf("FORK of %s at %s", address, at.UTC().Format("2006-01-02 15:04:05Z"))
-}
-
-// rehearse starts a lab on a copy without secrets. It waits until the controller has read it, so that
-// the operator's selection is still there.
-func rehearse(ctx context.Context, now snapshot, source string) rehearsal {
-	t, config, err := now(ctx)
-	if err != nil {
-		return rehearsal{err: err}
-	}
-	f := whatif.FileOf(t, config)
-	f.DropSecrets()
-	for i := range f.Znodes {
-		if z := &f.Znodes[i]; z.Error != "" && !strings.HasPrefix(z.Path, model.ConfigBrokersPath) {
-			return rehearsal{err: fmt.Errorf("kstate may not read %s", z.Path)}
-		}
-	}
-	ctx, stop := context.WithCancel(ctx)
-	l, err := StartLab(ctx, LabOptions{Cluster: lab.Options{Brokers: 1, Znodes: LabZnodes(f)}, Source: ForkName(source, time.Now()), KeepLeaders: true})
-	if err != nil {
-		stop()
-		return rehearsal{err: err}
-	}
-	context.AfterFunc(ctx, func() { _ = l.Close() }) // it has no recording that could fail
-	s := l.Screen(ctx)
-	for f := range s.Frames {
-		if f.Position > 1 && (f.Event == nil || f.Event.Seq > 1) {
-			break
-		}
-	}
-	return rehearsal{Screen: s, stop: stop}
 }

@@ -51,3 +51,10 @@ func Change(cfg *engine.Config, c model.ChangeSetting) (atStart bool, err error)
 	*cfg = s.Engine
 	return all[i].AtStart, nil
 }
+
+// Restore is the opposite of Shown.
+func Restore(cfg *engine.Config, shown []model.SettingValue) {
+	for _, x := range shown {
+		_, _ = Change(cfg, model.ChangeSetting{Name: x.Name, Value: x.Value}) // a controller has had them, so they are valid
+	}
+}

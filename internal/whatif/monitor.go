@@ -29,7 +29,7 @@ type Monitor struct {
 func (m *Monitor) Look(t znodes.Tree, config tree.Config, f *model.Frame) *model.Attention {
 	changed := m.update(t, config)
 	ofFrame := explain.OfFrame(f, m.survey)
-	if !changed && reflect.DeepEqual(ofFrame, m.ofFrame) {
+	if !changed && m.last != nil && reflect.DeepEqual(ofFrame, m.ofFrame) {
 		return nil
 	}
 	m.ofFrame = ofFrame
@@ -38,6 +38,9 @@ func (m *Monitor) Look(t znodes.Tree, config tree.Config, f *model.Frame) *model
 	m.list = explain.FindingsExcept(m.sound, m.survey, nil, stops)
 	return m.attention(f.Now, true)
 }
+
+// Jump says that the next look is at another time, so that nothing is carried over from the last one.
+func (m *Monitor) Jump() { m.last = nil }
 
 // Try tries on copies what helps. Call it once after each Look that has found a change.
 func (m *Monitor) Try() *model.Attention {

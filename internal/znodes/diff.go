@@ -55,8 +55,25 @@ func (t *Tree) Apply(z *model.Znode) {
 		return
 	}
 	n, s := t.Make(z.Path), &z.Stat
+	t.copied += int64(max(0, len(n.Data)-128))
 	n.Data, n.Czxid, n.Mzxid, n.Ctime, n.Mtime, n.Owner, n.Version = z.Data, s.Czxid, s.Mzxid, s.Ctime, s.Mtime, s.EphemeralOwner, s.Version
 	if n.Code = model.CodeOK; z.Err != "" {
 		n.Code = model.CodeNoAuth
 	}
+}
+
+// Znode implements model.Znodes.
+func (t *Tree) Znode(path string) model.Znode {
+	if n := t.Find(path); n != nil {
+		return n.znode(path)
+	}
+	return model.Znode{Path: path, Missing: true}
+}
+
+// Of is a fork of the znodes of a moment; false if it has none. Any goroutine may call it.
+func Of(m *model.Moment) (Tree, bool) {
+	if t, ok := m.Znodes.(*Tree); ok {
+		return new(*t).Fork(), true
+	}
+	return Tree{}, false
 }

@@ -73,9 +73,10 @@ func (n *Node) Children() iter.Seq2[string, *Node] {
 
 // Tree is a tree of znodes. Copy it only with Fork.
 type Tree struct {
-	root *Node
-	gen  uint64
-	n    int
+	root   *Node
+	gen    uint64
+	n      int
+	copied int64 // see Copied
 }
 
 // New returns a tree that consists of its root.
@@ -90,6 +91,9 @@ func (t *Tree) Fork() Tree {
 // Gen is the generation of the tree. Maps of internal/cow that are forked together with the
 // tree can be written with it.
 func (t *Tree) Gen() uint64 { return t.gen }
+
+// Copied implements model.Znodes.
+func (t *Tree) Copied() int64 { return t.copied }
 
 // Len is the number of znodes, including the root.
 func (t *Tree) Len() int { return t.n }
@@ -131,6 +135,7 @@ func (t *Tree) Edit(path string) *Node {
 		}
 		if child.gen != t.gen {
 			child = t.own(child)
+			t.copied += n.kids.Cost(t.gen, name)
 			n.kids.Put(t.gen, name, child)
 		}
 		if !found {
@@ -145,6 +150,7 @@ func (t *Tree) own(n *Node) *Node {
 	if n.gen == t.gen {
 		return n
 	}
+	t.copied += 160 + int64(min(len(n.Data), 128)) // large data is mostly that of a parent, which stays shared
 	c := *n
 	c.gen = t.gen
 	if n.kids != nil {
@@ -166,6 +172,7 @@ func (t *Tree) Add(path string, n *Node) (parent *Node) {
 		parent.kids = &cow.Map[*Node]{}
 	}
 	before := parent.kids.Len()
+	t.copied += parent.kids.Cost(t.gen, model.ChildName(path))
 	parent.kids.Put(t.gen, model.ChildName(path), n)
 	t.n += parent.kids.Len() - before
 	return parent
@@ -193,6 +200,7 @@ func (t *Tree) Remove(path string) (parent *Node) {
 		return nil
 	}
 	parent = t.Edit(model.ParentPath(path))
+	t.copied += 160 + int64(len(n.Data)) + parent.kids.Cost(t.gen, model.ChildName(path))
 	parent.kids.Remove(t.gen, model.ChildName(path))
 	if parent.kids.Len() == 0 {
 		parent.kids = nil

@@ -55,8 +55,8 @@ func statement(t *tokens) Statement {
 }
 
 func stepBy(t *tokens) model.Command {
-	grains := map[string]model.Grain{"event": model.EventGrain, "batch": model.BatchGrain, "transition": model.TransitionGrain, "io": model.IOGrain}
-	return model.StepBy{Grain: grains[t.one("event", "batch", "transition", "io")]}
+	grains := map[string]model.Grain{"event": model.EventGrain, "batch": model.BatchGrain, "transition": model.TransitionGrain, "phase": model.PhaseGrain, "note": model.NoteGrain, "io": model.IOGrain}
+	return model.StepBy{Grain: grains[t.one("event", "batch", "phase", "transition", "note", "io")]}
 }
 
 // actions are the commands that change the cluster.

@@ -24,6 +24,7 @@ type Change struct {
 	Mark  Mark
 	Znode model.Znode
 	Zxid  int64
+	Tree  *znodes.Tree // with Synced, in place of the changes before it; may be nil
 }
 
 // pending is a change that has not entered the shadow's tree.
@@ -107,17 +108,6 @@ func (q *changes) take(p *pending) {
 // any tells whether a condition holds for a pending change.
 func (q *changes) any(holds func(*pending) bool) bool {
 	return slices.ContainsFunc(q.list, func(p *pending) bool { return !p.taken && holds(p) })
-}
-
-// newest is the shadow's tree with the pending changes.
-func (f *follower) newest() znodes.Tree {
-	t := f.tree.Fork()
-	for _, p := range f.changes.list {
-		if !p.taken {
-			t.Apply(&p.Znode)
-		}
-	}
-	return t
 }
 
 // byController tells whether the controller makes such a change, and not a broker, an

@@ -112,7 +112,9 @@ func (f *follower) feed(list []Change, now int64) {
 		switch {
 		case c.Mark == Synced:
 			f.letIn()
-			f.synced = true
+			if f.synced = true; c.Tree != nil {
+				f.tree = *c.Tree
+			}
 		case c.Mark == Lost:
 			f.stop()
 			f.synced, f.began, f.broken = false, false, ""

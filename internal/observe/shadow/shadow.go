@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/znodes"
+	"kstate/model"
 )
 
 // Options of a Shadow.
@@ -20,9 +21,8 @@ type Options struct {
 
 // Shadow follows a controller beside its caller, who never waits for it.
 type Shadow struct {
-	opt   Options
-	wake  chan struct{}
-	trees chan chan<- znodes.Tree
+	opt  Options
+	wake chan struct{}
 
 	mu      sync.Mutex
 	inbox   []Change
@@ -49,7 +49,7 @@ func New(opt Options) *Shadow {
 	if opt.Bell == nil {
 		opt.Bell = func() {}
 	}
-	return &Shadow{opt: opt, wake: make(chan struct{}, 1), trees: make(chan chan<- znodes.Tree), status: Status{Why: "the cluster is being read"}}
+	return &Shadow{opt: opt, wake: make(chan struct{}, 1), status: Status{Why: "the cluster is being read"}}
 }
 
 // Feed adds changes, oldest first. They belong to the shadow afterwards.
@@ -84,17 +84,6 @@ func (s *Shadow) Take() (News, Status) {
 	return n, s.status
 }
 
-// Tree returns the cluster's znodes as they are now. It returns false if ctx ends first.
-func (s *Shadow) Tree(ctx context.Context) (t znodes.Tree, ok bool) {
-	reply := make(chan znodes.Tree, 1)
-	select {
-	case s.trees <- reply:
-		return <-reply, true
-	case <-ctx.Done():
-		return t, false
-	}
-}
-
 // Run follows until ctx ends.
 func (s *Shadow) Run(ctx context.Context) {
 	f := newFollower()
@@ -102,24 +91,17 @@ func (s *Shadow) Run(ctx context.Context) {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
-		var reply chan<- znodes.Tree
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.wake:
 		case <-timer.C:
-		case reply = <-s.trees:
 		}
 		s.mu.Lock()
 		list := s.inbox
 		s.inbox, f.suspect = nil, s.suspect
 		s.mu.Unlock()
 		f.feed(list, s.opt.Clock())
-		if reply != nil {
-			if reply <- f.newest(); len(list) == 0 {
-				continue
-			}
-		}
 		next := f.advance(s.opt.Clock())
 		s.publish(f)
 		wait := time.Hour
@@ -177,3 +159,29 @@ func (f *follower) state() Status {
 	}
 	return st
 }
+
+// Trail follows a controller of the past, on a clock that its caller moves.
+type Trail struct{ f *follower }
+
+// NewTrail begins with a tree, which belongs to it afterwards, at a time in ms since 1970. Close it.
+func NewTrail(t znodes.Tree, at int64) Trail {
+	f := newFollower()
+	f.feed([]Change{{Mark: Synced, Tree: &t}}, at)
+	f.advance(at)
+	return Trail{f}
+}
+
+// Advance lets the time pass, then adds changes. It returns what the controller has done before them.
+func (t Trail) Advance(at int64, changes []Change) []model.Record {
+	for t.f.wakeAt != 0 && t.f.wakeAt < at && t.f.now < at {
+		t.f.advance(max(t.f.wakeAt, t.f.now+1))
+	}
+	records := t.f.news.Records
+	t.f.news = News{}
+	t.f.feed(changes, at)
+	t.f.wake(t.f.now)
+	return records
+}
+
+// Close ends its engine.
+func (t Trail) Close() { t.f.stop() }

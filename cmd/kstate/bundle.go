@@ -1,0 +1,69 @@
+package main
+
+import (
+	"cmp"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/replay"
+	"kstate/internal/runner"
+)
+
+func bundleCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "bundle",
+		Short: "Pack a cluster and its last minutes into one file for a colleague",
+		Long: `A bundle is a zip file with the tree, the findings, the versions, and what happened in the last minutes of --journal or --zookeeper-data. kstate replay opens it. All of it is text, so you can read what you give away.
+
+Secret settings, users, tokens and access control lists are never in it. --mask also replaces names: hosts and racks by host1, rack2, ..., topics by topic1, .... A masked bundle has no free text, and only settings that are numbers or switches.`,
+		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
+  kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
+		RunE: running(bundle),
+	}, sourceFlags(),
+		file("journal", "FILE", "take the past from this recording; without a cluster, also the tree"),
+		number("minutes", "N", 1, 1<<20, "how much of the past, up to its last record (default 15)"),
+		word("mask", "NAMES", []string{"hosts", "topics", "hosts,topics", "topics,hosts"}, "replace these names"),
+		file("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
+}
+
+func bundle(inv *invocation) (err error) {
+	now := time.Now()
+	opt := runner.BundleOptions{Last: time.Duration(inv.number("minutes", 15)) * time.Minute,
+		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: strings.FieldsFunc(inv.text("mask"), unicode.IsPunct)}}
+	switch {
+	case inv.has("zookeeper-data") && !inv.has("journal"):
+		err = cmp.Or(oneSource(inv), checkChroot(inv))
+		opt.Past = &runner.PastOptions{Data: inv.given["zookeeper-data"], ReplayOptions: runner.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
+	case sources(inv) > 0 || !inv.has("journal") || inv.has("at"):
+		opt.Cluster, err = sourceOf(inv)
+	}
+	if err != nil {
+		return err
+	}
+	if inv.has("journal") {
+		opt.Past = &runner.PastOptions{File: inv.text("journal")}
+	}
+	b, err := runner.Bundle(inv.ctx, opt)
+	if err != nil {
+		return err
+	}
+	name := cmp.Or(inv.text("out"), now.Format("kstate-bundle-20060102-150405.zip"))
+	if name == "-" {
+		return b.Write(inv.console.out)
+	}
+	if err := writeFile(name, b.Write); err != nil {
+		return err
+	}
+	if b.Past == nil {
+		inv.say("the bundle has no past; give --journal or --zookeeper-data for one")
+	} else {
+		for _, n := range b.Past.Frame.Notices {
+			inv.say(n.Text)
+		}
+	}
+	inv.say("written; open it with: kstate replay " + name)
+	return nil
+}

@@ -1,0 +1,75 @@
+package debugger
+
+import (
+	"time"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// mayTake is the step that may be taken now; nil if the engine rests or waits.
+func (s *Session) mayTake() model.Step {
+	if s.inFlight != nil || s.resetting || s.gone {
+		return nil
+	}
+	at := s.opt.Engine.At()
+	if at == nil || s.resigning {
+		return at
+	}
+	if s.next.Step != at {
+		s.next = model.Record{Position: s.positions + 1, EventSeq: s.opt.Engine.EventSeq(), Step: at}
+		s.checkBreakpoints(&s.next)
+	}
+	switch {
+	case s.mode == paused:
+	case s.mode == stepping && s.grain.StopsAt(&s.next, s.phase):
+		s.pause(stepped(s.grain))
+	case s.found(at):
+		s.pause("ran until " + string(s.until))
+	case s.paceWait() == 0:
+		return at
+	}
+	s.next.Stop = s.next.Stop || s.mode == paused
+	return nil
+}
+
+func (s *Session) checkBreakpoints(r *model.Record) {
+	stop, logged := s.opt.Breakpoints.Hit(query.Record{Record: r})
+	for _, text := range logged {
+		s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: text}})
+	}
+	if stop != "" && s.mode != paused {
+		s.pause(stop)
+		s.notice(model.Info, "stopped at "+stop)
+	}
+}
+
+// paceWait is how long the next step has to wait because of slow motion.
+func (s *Session) paceWait() time.Duration {
+	if s.pace == 0 || s.mode == paused || s.mode == stepping || !s.next.IsTransition() {
+		return 0
+	}
+	return time.Duration(max(0, s.movedAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond
+}
+
+// resting tells that a step by a grain has run out of events. It goes on with the next one, which may
+// be a broker's answer that is already on its way.
+func (s *Session) resting() bool {
+	return s.mode == stepping && s.inFlight == nil && s.opt.Engine.At() == nil
+}
+
+// stepped is why the controller is paused after a step.
+func stepped(g model.Grain) string {
+	if g == model.IOGrain {
+		return "took one step"
+	}
+	return "stepped to the next " + g.String()
+}
+
+func (s *Session) pause(reason string) {
+	s.mode, s.stopReason, s.dirty = paused, reason, true
+	s.stepZnodes, s.heldAt = nil, 0
+	if s.inFlight == nil && s.opt.Engine.At() != nil {
+		s.heldAt = s.taken + 1
+	}
+}

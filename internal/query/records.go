@@ -1,0 +1,168 @@
+package query
+
+import (
+	"cmp"
+	"strings"
+
+	"kstate/model"
+)
+
+// Record is a record of the log as a row. For a breakpoint it may be a finding instead, with an empty record.
+type Record struct {
+	*model.Record
+	Number  int // counted from the first one ever
+	Finding *model.Concern
+}
+
+// Records are the fields of records, for the log's filter and for breakpoints.
+var Records = Fields[Record]{
+	{Name: "text", About: "the line", Text: Record.Text},
+	{Name: "bad", About: "something failed or went offline", Flag: Record.Bad},
+	{Name: "state", About: "that a transition leads to, as in OfflinePartition", Text: func(r Record) string { return r.Parts().To }},
+	{Name: "from", About: "the state that it leaves", Text: func(r Record) string { return r.Parts().From }},
+	{Name: "topic", About: "of a transition, an election, a mark or a znode", Texts: func(r Record) []string { return r.names(model.TopicSubject) }},
+	{Name: "partition", About: "the same for a partition, as in orders-0", Texts: func(r Record) []string { return r.names(model.PartitionSubject) }},
+	{Name: "broker", About: "of a replica, a request, a response or a registration", Number: Record.broker},
+	{Name: "znode", About: "a path that is read or written", Texts: Record.Paths},
+	{Name: "read", About: "it reads from ZooKeeper", Flag: func(r Record) bool { return r.Paths() != nil && !r.Writes() }},
+	{Name: "write", About: "it writes to ZooKeeper", Flag: Record.Writes},
+	{Name: "request", About: "that is sent or comes in, as in StopReplica", Text: Record.Request},
+	{Name: "event", About: "that begins, as in TopicDeletion", Text: Record.Event},
+	{Name: "finding", About: "for breakpoints: its kind, as in offline-partition", Text: func(r Record) string { return cmp.Or(r.Finding, &model.Concern{}).Kind }},
+	{Name: "inferred", About: "it is not certain", Flag: func(r Record) bool { return r.Inferred }},
+	{Name: "seq", About: "the number of its event", Number: func(r Record) int { return int(r.EventSeq) }},
+	{Name: "position", About: "its own number", Number: func(r Record) int { return int(r.Position) }},
+}
+
+// Text is the line, with what went wrong in a call.
+func (r Record) Text() string {
+	switch {
+	case r.Finding != nil:
+		return r.Finding.Text
+	case r.Input != nil:
+		return r.Input.String()
+	case r.Result != nil:
+		return strings.TrimSpace(r.Step.String() + " " + r.Result.Failure())
+	}
+	return r.Step.String()
+}
+
+// Writes tells that it changes znodes.
+func (r Record) Writes() bool {
+	c, ok := r.Step.(*model.Call)
+	return ok && c.Writes() || r.ChangesZnodes()
+}
+
+// Bad tells that something failed or went offline.
+func (r Record) Bad() bool {
+	return r.Finding != nil || model.IsBadStep(r.Step) || r.Result != nil && r.Writes() && r.Result.Failure() != ""
+}
+
+// Paths are the znodes that it reads or writes.
+func (r Record) Paths() (paths []string) {
+	switch in := r.Input.(type) {
+	case *model.ZnodeSeen:
+		return []string{in.Path}
+	case *model.Written:
+		return in.Paths
+	}
+	if c, ok := r.Step.(*model.Call); ok {
+		for i := range c.Ops {
+			paths = append(paths, c.Ops[i].Path)
+		}
+	}
+	return paths
+}
+
+// Request is the name of the request that is sent or comes in, or empty.
+func (r Record) Request() string {
+	if s, ok := r.Step.(*model.Send); ok {
+		return s.Request.Kind().String()
+	}
+	if in, ok := r.Input.(*model.Asked); ok {
+		return in.Request.RequestName()
+	}
+	return ""
+}
+
+// Event is the name of the event that begins, or empty.
+func (r Record) Event() (name string) {
+	if s, ok := r.Step.(*model.Begin); ok {
+		name, _, _ = strings.Cut(s.Event.Event.String(), "(")
+	}
+	return name
+}
+
+// Parts are what a step is about. Numbers that it lacks are -1.
+type Parts struct {
+	model.Replica
+	From, To string
+}
+
+// Parts are those of its step.
+func (r Record) Parts() Parts {
+	p := Parts{Replica: model.Replica{TopicPartition: model.TP("", -1), Broker: model.NoBroker}}
+	switch s := r.Step.(type) {
+	case *model.MoveReplica:
+		p = Parts{s.Replica, s.From.String(), s.To.String()}
+	case *model.RefuseReplica:
+		p.Replica = s.Replica
+	case *model.MovePartition:
+		p.TopicPartition, p.From, p.To = s.TopicPartition, s.From.String(), s.To.String()
+	case *model.RefusePartition:
+		p.TopicPartition = s.TopicPartition
+	case *model.Elect:
+		p.TopicPartition, p.Broker = s.TopicPartition, s.Verdict.Leader
+	case *model.Mark:
+		p.Topic = s.Topic
+	case *model.Send:
+		p.Broker = s.Broker
+	case *model.Link:
+		p.Broker = s.Broker.ID
+	}
+	return p
+}
+
+func (r Record) broker() int {
+	if in, ok := r.Input.(*model.Responded); ok {
+		return int(in.Broker)
+	}
+	if r.Finding != nil && r.Finding.About.Kind == model.BrokerSubject {
+		return int(r.Finding.About.Broker)
+	}
+	if r.ChangesZnodes() {
+		for _, path := range r.Paths() {
+			if ref := model.ParsePath(path); ref.Kind == model.BrokerZnode {
+				return int(ref.Broker)
+			}
+		}
+	}
+	return int(r.Parts().Broker)
+}
+
+// names are its topics, or its partitions.
+func (r Record) names(kind model.SubjectKind) (names []string) {
+	add := func(topic string, partition int32) {
+		if topic != "" && (partition >= 0 || kind == model.TopicSubject) {
+			names = append(names, model.Subject{Kind: kind, Topic: topic, Partition: partition}.Name())
+		}
+	}
+	p := r.Parts()
+	add(p.Topic, p.Partition)
+	for _, path := range r.Paths() {
+		if ref := model.ParsePath(path); ref.Kind == model.PartitionStateZnode {
+			add(ref.Topic, ref.Partition)
+		} else {
+			add(ref.Topic, -1)
+		}
+	}
+	if c := r.Finding; c != nil {
+		for _, tp := range c.Partitions {
+			add(tp.Topic, tp.Partition)
+		}
+		for _, topic := range c.Topics {
+			add(topic, -1)
+		}
+	}
+	return names
+}

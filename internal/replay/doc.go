@@ -1,0 +1,13 @@
+// Package replay turns what is left of a cluster's past into records and moments, which the screen and
+// the command line show. A Source is a journal of kstate's, Kafka's own logs, a bundle, or ZooKeeper's
+// transactions (internal/runner reads those, and gives them to Znodes).
+//
+// Sources know different things. A journal has the controller's memory, and the znodes that it has read.
+// ZooKeeper's files have all znodes; the transitions are derived as in observe mode. Kafka's logs have the
+// transitions, no znodes, and only the partitions that they name.
+//
+// It may import kstate/model, and of kstate/internal: debugger, journal, observe/shadow, query, settings,
+// tree, whatif and znodes.
+//
+// Duties of the caller: show the doubts. They say what is damaged or missing.
+package replay

@@ -1,0 +1,154 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// Line is a record as it is printed, and as a bundle keeps it.
+type Line struct {
+	At          int64   `json:"at"`   // ms since 1970
+	Type        string  `json:"type"` // transition, event, input, step, write, leadership or doubt
+	What        string  `json:"what"`
+	Who         string  `json:"who,omitempty"`
+	Zxid        string  `json:"zxid,omitempty"`
+	Session     string  `json:"session,omitempty"`
+	Event       uint64  `json:"event,omitempty"`
+	Subject     string  `json:"subject,omitempty"` // orders-0, or the replica orders-0@3
+	From        string  `json:"from,omitempty"`
+	To          string  `json:"to,omitempty"`
+	Reason      string  `json:"reason,omitempty"`
+	Leader      *int32  `json:"leader,omitempty"`
+	LeaderEpoch *int32  `json:"leader_epoch,omitempty"`
+	ISR         []int32 `json:"isr,omitempty"`
+	Inferred    bool    `json:"inferred,omitempty"`
+	Doubt       string  `json:"doubt,omitempty"`
+}
+
+func lineOf(e *Entry) *Line {
+	l := &Line{At: e.At, Type: "step", What: query.Record{Record: &e.Record}.Text(), Who: e.Who, Event: e.EventSeq, Inferred: e.Inferred, Doubt: e.Doubt}
+	switch s := e.Step.(type) {
+	case nil:
+		l.Type = "input"
+	case *model.Begin:
+		l.Type = "event"
+	case *model.MovePartition:
+		l.Type, l.Subject, l.From, l.To, l.Reason = "transition", s.TopicPartition.String(), s.From.String(), s.To.String(), s.Reason
+		l.lead(s.Leadership)
+	case *model.MoveReplica:
+		l.Type, l.Subject, l.From, l.To, l.Reason = "transition", s.Replica.String(), s.From.String(), s.To.String(), s.Reason
+		l.lead(s.Leadership)
+	case *model.Log:
+		if e.Doubt != "" {
+			l.Type, l.What = "doubt", s.Text
+		}
+	}
+	if w, ok := e.Input.(*model.Written); ok {
+		l.Type, l.What, l.Who, l.Zxid, l.Session = "write", w.What, w.Who, w.Zxid, w.Session
+	}
+	return l
+}
+
+func (l *Line) lead(x *model.LeaderIsrAndControllerEpoch) {
+	if x != nil {
+		l.Leader, l.LeaderEpoch, l.ISR = &x.Leader, &x.LeaderEpoch, x.ISR
+	}
+}
+
+// String is the line for people, with the local time. ! begins a doubt, and ~ marks what is inferred.
+func (l *Line) String() string {
+	what := l.What
+	if l.Doubt != "" {
+		return "! " + model.Printable(what)
+	} else if l.Inferred {
+		what = "~ " + what
+	}
+	parts := []string{time.UnixMilli(l.At).Format("2006-01-02 15:04:05.000"), l.Zxid, l.Who, what}
+	return model.Printable(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "  "))
+}
+
+// transition makes the step of a partition or replica from names; nil if one of them is invalid.
+func transition(subject, from, to, reason string) model.Step {
+	if s, err := model.ParseSubject(model.ReplicaSubject, subject); err == nil {
+		a, okA := model.ReplicaGraph.Parse(from)
+		if b, okB := model.ReplicaGraph.Parse(to); okA && okB {
+			return &model.MoveReplica{Replica: model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker}, From: a, To: b, Reason: reason}
+		}
+	}
+	tp, err := model.ParseTopicPartition(subject)
+	a, okA := model.PartitionGraph.Parse(from)
+	if b, okB := model.PartitionGraph.Parse(to); err == nil && okA && okB {
+		return &model.MovePartition{TopicPartition: tp, From: a, To: b, Reason: reason}
+	}
+	return nil
+}
+
+// Leadership passes each change of a partition's leader or ISR within a span, after how they were at its
+// beginning, and all doubts. found is false if the source does not know the partition then.
+func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line) error) (found bool, err error) {
+	var was *model.LeaderIsrAndControllerEpoch
+	var cause *Entry // the one before; nil at the beginning
+	p := &Player{to: span.To}
+	look := func() error {
+		is := p.stage.leadership(tp)
+		if is == was || is != nil && was != nil && is.Leader == was.Leader && is.LeaderEpoch == was.LeaderEpoch && slices.Equal(is.ISR, was.ISR) {
+			return nil
+		}
+		l := &Line{At: cmp.Or(span.From, p.began, p.at), Type: "leadership", Subject: tp.String(), What: leadershipChange(was, is)}
+		if cause == nil {
+			l.What = "at the beginning: " + l.What
+		} else {
+			by := lineOf(cause)
+			l.At, l.Who, l.Zxid, l.Session, l.Inferred = by.At, by.Who, by.Zxid, by.Session, by.Inferred
+		}
+		l.lead(is)
+		was, found = is, true
+		return print(l)
+	}
+	p.settled = func(step model.Step, r model.Result) { // other records may have come while it waited
+		if cause != nil && p.err == nil {
+			cause = &Entry{Record: model.Record{At: r.At, Step: step}, Who: map[bool]string{true: "the controller", false: "read by the controller"}[step.(*model.Call).Writes()]}
+		}
+	}
+	p.visit = func(e *Entry) (err error) {
+		if e.At >= span.From && (cause != nil || e.Doubt == "") {
+			err = look()
+			cause = e
+		}
+		if e.Doubt != "" {
+			return cmp.Or(err, print(lineOf(e)))
+		}
+		return err
+	}
+	if err = p.play(s); err == nil {
+		err = look()
+	}
+	return found, err
+}
+
+func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
+	if is == nil {
+		return "its state is gone"
+	}
+	leader, isr := model.LeaderName(is.Leader), model.IDsOrNone(is.ISR)
+	if was != nil && was.Leader != is.Leader {
+		leader = model.LeaderName(was.Leader) + " -> " + leader
+		if is.Leader >= 0 && !slices.Contains(was.ISR, is.Leader) && is.PartitionEpoch == was.PartitionEpoch+1 { // no change of the ISR was missed
+			leader += " (UNCLEAN)"
+		}
+	}
+	if was != nil && !slices.Equal(was.ISR, is.ISR) {
+		isr = model.IDsOrNone(was.ISR) + " -> " + isr
+	}
+	text := fmt.Sprintf("leader %s, ISR %s, leader epoch %d", leader, isr, is.LeaderEpoch)
+	if was != nil && is.LeaderEpoch > was.LeaderEpoch+1 {
+		text += " (epochs are missing, so this may have happened earlier)"
+	}
+	return text
+}

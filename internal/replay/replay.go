@@ -1,0 +1,167 @@
+package replay
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// Source is a past that can be played, any number of times.
+type Source struct {
+	Name    string
+	Mode    model.Mode // ReplayMode or TraceMode
+	Play    func(*Player) error
+	GivenUp func() error // ends a play if it returns an error; may be nil
+}
+
+// Entry is a record of a past.
+type Entry struct {
+	model.Record
+	Who   string // empty if that is not known
+	Doubt string // the kind, if the record says what is damaged or missing: torn, damaged, missing, ...
+}
+
+// stage is the cluster while a source is played.
+type stage interface {
+	// note adds to a record its moment if that is needed, and its digest.
+	note(r *model.Record, needed bool)
+	leadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
+}
+
+// Player takes the entries of a source.
+type Player struct {
+	visit   func(*Entry) error             // gets each one before it has changed the stage
+	settled func(model.Step, model.Result) // may be nil
+	to      int64                          // ms since 1970; 0 for no limit
+
+	stage    stage
+	settings []model.SettingValue
+	at       int64 // of the last entry
+	began    int64 // the time of the first tree, if there is one
+	count    uint64
+	err      error
+}
+
+var errEnough = errors.New("the rest is not wanted")
+
+// Err is not nil if the source should stop, and return it.
+func (p *Player) Err() error { return p.err }
+
+func (p *Player) emit(e Entry) {
+	if p.to != 0 && e.At > p.to {
+		p.err = cmp.Or(p.err, errEnough)
+	}
+	if p.err == nil {
+		p.count++
+		p.at, e.Position = e.At, p.count
+		p.err = p.visit(&e)
+	}
+}
+
+// Doubt reports what is damaged or missing at this place.
+func (p *Player) Doubt(kind, text string) {
+	p.emit(Entry{Record: model.Record{At: p.at, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: text}}, Doubt: kind})
+}
+
+func (p *Player) play(s *Source) error {
+	p.stage = newSketch()
+	if visit := p.visit; s.GivenUp != nil {
+		p.visit = func(e *Entry) error { return cmp.Or(s.GivenUp(), visit(e)) }
+	}
+	if err := cmp.Or(s.Play(p), p.err); !errors.Is(err, errEnough) {
+		return err
+	}
+	return nil
+}
+
+// Span is a part of a past, in ms since 1970; 0 for no limit.
+type Span struct{ From, To int64 }
+
+// Ends is the time of the last record, in ms since 1970.
+func (s *Source) Ends() (int64, error) {
+	p := &Player{visit: func(*Entry) error { return nil }}
+	err := p.play(s)
+	return p.at, err
+}
+
+// Lines passes the records of a span as they are printed, and all doubts up to its end.
+func (s *Source) Lines(span Span, print func(*Line) error) error {
+	p := &Player{to: span.To, visit: func(e *Entry) error {
+		if e.At < span.From && e.Doubt == "" {
+			return nil
+		}
+		return print(lineOf(e))
+	}}
+	p.settled = func(step model.Step, r model.Result) {
+		if x := (query.Record{Record: &model.Record{At: r.At, Step: step, Result: &r}}); x.Bad() {
+			p.emit(Entry{Record: *x.Record})
+		}
+	}
+	return p.play(s)
+}
+
+// Loaded is a past in memory.
+type Loaded struct {
+	Frame model.Frame // has the mode, the name, the history and the doubts as notices
+	Start int         // the record at which to open it
+	Last  int         // the last one at which the cluster is known: a controller forgets it when it resigns
+}
+
+// Load keeps as much of a span as fits into that many bytes: the part around the first entry for which
+// opens is true, or else the end.
+func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded, error) {
+	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1}
+	p := &Player{to: span.To}
+	var n int
+	var limit int64
+	add := func(r model.Record) {
+		p.stage.note(&r, h.NeedsMoment(&r) || n == l.Start)
+		h.Append(r)
+		n++
+	}
+	p.settled = h.SetResult
+	p.visit = func(e *Entry) error {
+		if e.Doubt != "" {
+			l.Frame.Notices.Add(e.At, model.Warn, e.Step.(*model.Log).Text)
+		}
+		_, stops := e.Input.(*model.Stopping)
+		switch {
+		case e.At < span.From || e.Doubt != "" && n == 0:
+			return nil
+		case l.Start >= 0 && h.Added() > limit:
+			l.Frame.Notices.Add(e.At, model.Warn, "the end of this past is not in memory; give a later --at, or a larger --history-size")
+			return errEnough
+		case stops:
+			l.Last = n
+		}
+		if l.Start < 0 && opens(e) {
+			l.Start, limit = n, h.Added()+bytes/2
+		}
+		add(e.Record)
+		return nil
+	}
+	if err := p.play(s); err != nil {
+		return nil, err
+	}
+	if n == 0 {
+		return nil, fmt.Errorf("%s has no records of that time", s.Name)
+	}
+	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.Remarked{Text: "the replay ends here"}})
+	l.Frame.History, l.Frame.Settings = h.Snapshot(), p.settings
+	if l.Frame.History.First > 0 {
+		l.Frame.Notices.Add(p.at, model.Warn, Earlier)
+	}
+	if l.Last < l.Frame.History.First {
+		l.Last = n - 1
+	}
+	if l.Start < 0 {
+		l.Start = l.Last
+	}
+	return l, nil
+}
+
+// Earlier says that a past was too long.
+const Earlier = "the beginning of this past is not in memory; give an earlier --at, or a larger --history-size"

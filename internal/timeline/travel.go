@@ -1,0 +1,168 @@
+package timeline
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"time"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// searchLimit is how long a search may keep the screen waiting. The next key goes on from there.
+const searchLimit = 2 * time.Second
+
+// seek goes to the nearest place for which stops gives a reason. It is false if there is none.
+func (t *timeline) seek(back bool, stops func(n int) string) bool {
+	by, began := 1, time.Now()
+	if back {
+		by = -1
+	}
+	for n := t.at() + by; n >= t.history.First && n < t.history.End(); n += by {
+		why := stops(n)
+		if why == "" && time.Since(began) > searchLimit {
+			why = "no stop so far; press the key again to search on"
+			t.say(model.Info, why)
+		}
+		if why != "" {
+			t.goTo(n, why)
+			return true
+		}
+	}
+	return false
+}
+
+func (t *timeline) travel(c model.Travel) {
+	armed := slices.ContainsFunc(t.Breakpoints.List(), model.Breakpoint.Stops)
+	broke := ""
+	found := t.seek(c.Back, func(n int) string {
+		switch {
+		case c.Grain != model.StopGrain:
+			if t.stopsAt(c.Grain, n) {
+				return "stepped by " + c.Grain.String()
+			}
+		case armed:
+			broke = t.breakpointAt(n)
+		case t.causeEndsAt(n) >= 0:
+			return "a cause has had its effects"
+		}
+		if c.Grain == model.StopGrain && t.history.Record(n).Stop {
+			return cmp.Or(broke, "the controller paused here")
+		}
+		return broke
+	})
+	switch {
+	case broke != "":
+		t.say(model.Info, "stopped at "+broke)
+	case found:
+	case !c.Back:
+		t.arrive()
+	case t.history.First > 0:
+		t.say(model.Info, "there is no earlier "+c.Grain.String()+" in memory; --history-size keeps more")
+	default:
+		t.say(model.Info, "there is no earlier "+c.Grain.String())
+	}
+}
+
+// arrive ends a way forwards.
+func (t *timeline) arrive() {
+	if t.goTo(model.Now, ""); t.past == nil {
+		t.say(model.Info, "this is the present")
+	} else {
+		t.say(model.Info, "this is the end; [ and the shifted keys go back")
+	}
+}
+
+// play goes on by a transition, or at full speed to a breakpoint.
+func (t *timeline) play() {
+	t.playing = nil
+	broke := ""
+	found := t.seek(false, func(n int) string {
+		if broke = t.breakpointAt(n); broke == "" && t.pace > 0 && t.history.Record(n).IsTransition() {
+			t.playing = time.After(time.Second / time.Duration(t.pace))
+			return "paused on request"
+		}
+		return broke
+	})
+	if !found {
+		t.arrive()
+	} else if broke != "" {
+		t.say(model.Info, "stopped at "+broke)
+	}
+}
+
+// stopsAt is Grain.StopsAt for the past. Of another controller, what was seen counts as a step, too.
+func (t *timeline) stopsAt(g model.Grain, n int) bool {
+	h := t.history
+	r := h.Record(n)
+	if t.present.Mode.Beside() {
+		if i := h.Episodes.Search(n); g == model.IOGrain || g <= model.BatchGrain && i < h.Episodes.Len() && h.Episodes.At(i).First == n {
+			return true
+		}
+	}
+	for i := n - 1; g == model.PhaseGrain && r.IsTransition() && i >= h.First; i-- {
+		if h.Record(i).IsTransition() {
+			return g.StopsAt(r, h.Record(i).Phase())
+		}
+	}
+	return g.StopsAt(r, model.Phase{})
+}
+
+// causeEndsAt is the index of the episode that is done at a record, or -1.
+func (t *timeline) causeEndsAt(n int) int {
+	all := t.history.Episodes
+	i := all.Search(n) - 1
+	for k := i; k >= 0 && i-k < 8; k-- { // remarks that were made during an event follow it
+		if all.At(k).Done() == n {
+			return k
+		}
+	}
+	return -1
+}
+
+// breakpointAt names a breakpoint that matches a record, or a finding that the cause before it has brought.
+func (t *timeline) breakpointAt(n int) string {
+	h := t.history
+	stop := t.Breakpoints.Match(query.Record{Record: h.Record(n), Number: n})
+	if stop != "" || !t.Breakpoints.OnFindings() {
+		return stop
+	}
+	i, before := t.causeEndsAt(n), h.First
+	if i < 0 {
+		return ""
+	} else if i > 0 {
+		before = max(before, min(n, h.Episodes.At(i-1).Done()))
+	}
+	look := func(n int) *model.Attention {
+		f := FrameAt(&t.present, h, n)
+		if f == nil {
+			return nil
+		}
+		return findings(&t.searching, f, Znodes(f), t.Config())
+	}
+	for r := range appeared(look(before), look(n)) {
+		stop = cmp.Or(stop, t.Breakpoints.Match(r))
+	}
+	return stop
+}
+
+// appeared yields the findings that are new, each with only its new partitions and topics.
+func appeared(before, after *model.Attention) iter.Seq[query.Record] {
+	return func(yield func(query.Record) bool) {
+		for c := range after.All {
+			fresh, known := *c, false
+			for old := range before.All {
+				if old.Kind == c.Kind {
+					known = known || old.About == c.About
+					fresh.Partitions = slices.DeleteFunc(slices.Clone(fresh.Partitions), old.Has)
+					fresh.Topics = slices.DeleteFunc(slices.Clone(fresh.Topics), func(name string) bool { _, has := slices.BinarySearch(old.Topics, name); return has })
+				}
+			}
+			isNew := len(fresh.Partitions)+len(fresh.Topics) > 0 || !known && len(c.Partitions)+len(c.Topics) == 0
+			if isNew && !yield(query.Record{Record: &model.Record{}, Finding: &fresh}) {
+				return
+			}
+		}
+	}
+}

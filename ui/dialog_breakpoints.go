@@ -1,0 +1,157 @@
+package ui
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// breakpoints offers breakpoints on what is selected, and lists those that there are.
+type breakpoints struct {
+	menu
+	offers []string
+	rows   []model.Breakpoint // of the items; those that are only offered have no ID
+}
+
+func newBreakpoints(d *dashboard) dialog {
+	b := &breakpoints{menu: menu{name: "Breakpoints"}, offers: d.conditions()}
+	b.follow(d.frame)
+	return b
+}
+
+// armed counts the breakpoints that are on.
+func armed(f *model.Frame) (n int) {
+	for _, b := range f.Breakpoints {
+		if !b.Off {
+			n++
+		}
+	}
+	return n
+}
+
+// conditions are the breakpoints that fit the selection.
+func (d *dashboard) conditions() (out []string) {
+	add := func(field string, value any, more string) {
+		if text := fmt.Sprint(value); strings.ContainsAny(text, " ()") {
+			out = append(out, field+`="`+text+`"`+more)
+		} else if text != "" {
+			out = append(out, field+"="+text+more)
+		}
+	}
+	s := d.chosen()
+	paths := s.Paths()
+	switch d.view {
+	case &d.graphs:
+		switch x := d.graphs.item().(type) {
+		case model.PartitionState, model.ReplicaState:
+			add("state", x, "")
+		case model.Edge[model.PartitionState]:
+			add("from", x.From, " state="+x.To.String())
+		case model.Edge[model.ReplicaState]:
+			add("from", x.From, " state="+x.To.String())
+		}
+	case &d.home:
+		add("finding", cmp.Or(d.home.concern(d.frame), &model.Concern{}).Kind, "")
+	case &d.requests:
+		out = append(out, "request=LeaderAndIsr", "request=UpdateMetadata", "request=StopReplica")
+	case &d.episodes:
+		if e, ok := d.episodes.current(d.frame); ok && e.Event != nil {
+			add("event", strings.Split(e.Event.String(), "(")[0], "")
+		}
+	case &d.log:
+		if r, ok := d.log.current(d.frame); ok {
+			add("event", r.Event(), "")
+			add("request", r.Request(), "")
+			add("from", r.Parts().From, " state="+r.Parts().To)
+			s.Topic, paths = r.Parts().Topic, r.Paths()
+		}
+	}
+	switch s.Kind {
+	case model.ReplicaSubject:
+		add("partition", model.TP(s.Topic, s.Partition), " broker="+itoa(s.Broker))
+	case model.PartitionSubject, model.BrokerSubject:
+		add(s.Kind.String(), s.Name(), "")
+	}
+	add("topic", s.Topic, "")
+	for _, path := range paths[:min(len(paths), 3)] {
+		if add("znode", path, " write"); d.view == &d.inspector || d.view == &d.log {
+			add("znode", path, " read")
+		}
+	}
+	return out
+}
+
+func (b *breakpoints) follow(f *model.Frame) {
+	b.items, b.rows = nil, nil
+	add := func(x model.Breakpoint, item menuItem) { b.rows, b.items = append(b.rows, x), append(b.items, item) }
+	for _, when := range b.offers {
+		x := model.Breakpoint{When: when}
+		add(x, menuItem{text: "stop at " + shortMiddle(when, menuWidth-10), yes: "sets it", do: outcome{close: 1, command: model.SetBreakpoint{Breakpoint: x}}})
+	}
+	add(model.Breakpoint{}, menuItem{text: "stop at any condition ...", yes: "asks for it", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
+	for _, x := range f.Breakpoints {
+		state, note := "on ", model.Plural(x.Hits, "hit")
+		if x.Off {
+			state = "off"
+		}
+		if x.Count > 1 {
+			note += ", from hit " + itoa(x.Count)
+		}
+		if x.LogOnly {
+			note += ", log only"
+		}
+		switched := x
+		switched.Off = !x.Off
+		add(x, menuItem{text: fmt.Sprintf("%d %s %s", x.ID, state, shortMiddle(x.When, menuWidth-12-len(note))), note: note, yes: "on or off", do: outcome{command: model.SetBreakpoint{Breakpoint: switched}}})
+	}
+	b.at = min(b.at, len(b.items)-1)
+}
+
+func (b *breakpoints) size(d *dashboard) (w, h int) {
+	b.follow(d.frame)
+	return b.menu.size(d)
+}
+
+func (b *breakpoints) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	b.follow(d.frame)
+	switch x, s := b.rows[b.at], k.String(); {
+	case s == "e":
+		return outcome{close: 1, open: breakpointForm(x)}
+	case x.ID != 0 && (s == "d" || s == "delete"):
+		return outcome{command: model.SetBreakpoint{Breakpoint: x, Remove: true}}
+	}
+	return b.menu.press(d, k)
+}
+
+func (b *breakpoints) keys() []key.Help {
+	keys := []key.Help{b.menu.keys()[0], {Key: "e", Desc: "edits"}}
+	if b.rows[b.at].ID != 0 {
+		keys = append(keys, key.Help{Key: "d", Desc: "removes"})
+	}
+	return append(keys, key.Help{Key: "esc", Desc: "closes"})
+}
+
+func breakpointForm(x model.Breakpoint) dialog {
+	return &form{name: "Breakpoint", yes: "sets it",
+		about:  []string{"state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline"},
+		fields: []formField{{label: "condition", input: newInput(x.When), hint: "as in a filter"}, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: it never stops")},
+		build: func(_ *dashboard, v []string) (model.Command, error) {
+			_, invalid := query.Records.Compile(v[0])
+			count, err := number("from hit", v[1], 1)
+			if v[0] == "" {
+				invalid = errors.New("enter a condition")
+			}
+			if !slices.Contains([]string{"yes", "y", "no", "n"}, v[2]) {
+				err = errors.New("log only must be yes or no")
+			}
+			return model.SetBreakpoint{Breakpoint: model.Breakpoint{ID: x.ID, When: v[0], Count: count, LogOnly: strings.HasPrefix(v[2], "y")}}, cmp.Or(invalid, err)
+		}}
+}

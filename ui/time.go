@@ -1,0 +1,206 @@
+package ui
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// grainKeys step forwards, and shifted backwards.
+var grainKeys = []struct {
+	grain              model.Grain
+	name, key, shifted string
+	what               string
+}{
+	{model.EventGrain, "event", "e", "E", "event"},
+	{model.BatchGrain, "batch", "b", "B", "batch: where requests to brokers are collected or sent"},
+	{model.PhaseGrain, "phase", "p", "P", "phase: all that go to one state together"},
+	{model.TransitionGrain, "transition", "t", "T", "transition"},
+	{model.IOGrain, "step", "i", "I", "step: every read, write and request"},
+	{model.NoteGrain, "note", ",", "<", "note: a log line, a mark or an election"},
+}
+
+func gives(c model.Command) func(*dashboard) tea.Cmd {
+	return command(func(*dashboard) model.Command { return c })
+}
+
+func runKeys() []binding {
+	keys := []binding{
+		{Binding: bind("pause", "space"), does: "pause or continue", footer: holding, label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
+		{Binding: bind("continue", "c"), does: "continue", disabled: isRunning, run: gives(model.Continue{})},
+	}
+	for _, g := range grainKeys {
+		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, footer: stepping, disabled: cannotStep,
+			idle: func(*dashboard) bool { return g.grain == model.NoteGrain },
+			run: command(func(d *dashboard) model.Command {
+				if d.frame.Past != nil {
+					return model.Travel{Grain: g.grain}
+				}
+				return model.StepBy{Grain: g.grain, Position: d.frame.Position}
+			})})
+	}
+	return append(keys,
+		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", footer: seldom, disabled: cannotHold, run: gives(model.ChangePace{Slower: true})},
+		binding{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: gives(model.ChangePace{})},
+		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition", footer: seldom,
+			disabled: noFrame, run: open(newBreakpoints)},
+		binding{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one", footer: often,
+			disabled: noFaults, run: open(newFault)},
+		binding{Binding: bind("until", "U"), does: "run until a certain step: one that contains some text", footer: seldom,
+			disabled: func(d *dashboard) string { return cmp.Or(inPast(d), cannotHold(d)) }, run: open(newUntil)})
+}
+
+func pastKeys() (keys []binding) {
+	for _, g := range grainKeys {
+		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "back to the last " + g.name, footer: steppingBack, disabled: noFrame,
+			idle: func(d *dashboard) bool {
+				return cannotStep(d) != "" || g.grain != model.PhaseGrain && g.grain != model.TransitionGrain
+			},
+			run: gives(model.Travel{Grain: g.grain, Back: true})})
+	}
+	return append(keys,
+		binding{Binding: bind("look back", "["), does: "back to the last stop: a pause or a breakpoint; without breakpoints, also the end of a cause", footer: often, idle: func(d *dashboard) bool { return d.frame.Past != nil },
+			disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain, Back: true})},
+		binding{Binding: bind("next stop", "]"), does: "on to the next stop", disabled: inPresent, run: gives(model.Travel{Grain: model.StopGrain})},
+		binding{Binding: bind("go to a time", "@"), does: "go to a time", disabled: noFrame, run: open(newGoToTime)},
+		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: holding, disabled: inPresent,
+			idle: func(d *dashboard) bool { return d.frame.Mode.Replays() }, run: gives(model.LookAt{Record: model.Now})})
+}
+
+func inPast(d *dashboard) string {
+	switch {
+	case d.frame == nil || d.frame.Past == nil:
+		return noFrame(d)
+	case d.frame.Mode.Replays():
+		return "this is a replay; L goes on from here on a copy"
+	}
+	return "this is the past; . returns to now, and L goes on from here on a copy"
+}
+
+func inPresent(d *dashboard) string {
+	if d.frame != nil && d.frame.Past == nil {
+		return "this is the present; [ looks back"
+	}
+	return noFrame(d)
+}
+
+// returnsToNow tells that the past is the last thing that esc can leave.
+func (d *dashboard) returnsToNow() bool {
+	return inPresent(d) == "" && !d.frame.Mode.Replays() && len(d.trail) == 0 && d.view == &d.home && !d.zoomed
+}
+
+// ahead tells that a record has not happened yet at the moment on the screen.
+func ahead(f *model.Frame, record int) bool { return f.Past != nil && record >= f.Past.Record }
+
+// lookAtCursor moves the screen to the moment under the cursor of a log. The last row of a whole log is now.
+func (d *dashboard) lookAtCursor(v view) {
+	n := model.Now
+	switch v {
+	case &d.log:
+		if r, ok := d.log.current(d.frame); ok && (d.log.moved || d.log.found != nil) {
+			n = r.Number
+		}
+	case &d.episodes:
+		if e, ok := d.episodes.current(d.frame); ok && (d.episodes.moved || d.episodes.found != nil) {
+			n = e.Done()
+		}
+	default:
+		return
+	}
+	if n < d.frame.History.First {
+		d.say(model.Warn, "that moment is no longer in memory; this is the oldest one that is")
+	}
+	d.do(model.LookAt{Record: n})
+	d.leading = v
+}
+
+// followMoment moves the cursors of the logs to the moment of a new frame.
+func (d *dashboard) followMoment(f *model.Frame) {
+	record := func(f *model.Frame) int {
+		if f == nil || f.Past == nil {
+			return model.Now
+		}
+		return f.Past.Record
+	}
+	n := record(f)
+	if n == record(d.frame) {
+		return
+	}
+	episode, _ := episodeSource{f.History.Episodes}.before(n)
+	if d.leading != &d.log {
+		d.log.choose(min(n, records(f)))
+		d.log.moved = f.Past != nil
+	}
+	if d.leading != &d.episodes {
+		d.episodes.choose(episode)
+		d.episodes.moved = f.Past != nil
+	}
+}
+
+// pastText says in the first row which time the screen shows.
+func (d *dashboard) pastText() string {
+	f := d.frame
+	at := time.UnixMilli(f.Now).In(d.zone)
+	if f.Mode.Replays() {
+		return at.Format(" 2006-01-02 15:04:05.000 ")
+	}
+	return at.Format(" 15:04:05, ") + duration(f.Present().Now-f.Now) + " ago "
+}
+
+func (d *dashboard) timelineRows() int {
+	if d.frame.Past == nil {
+		return 0
+	}
+	return 1
+}
+
+// drawTimeline shows where the moment is among the records. A click goes there.
+func (d *dashboard) drawTimeline(a area) {
+	const textWidth = 26
+	p, h := d.frame.Past, d.frame.History
+	a.putRight(a.w, 0, warn, model.Plural(p.Behind, "record")+" behind")
+	x := a.put(0, 0, faint, d.clock(h.At(0).At)+" ")
+	w := a.w - x - textWidth - 5
+	at := (p.Record - h.First) * (w - 1) / max(h.N-1, 1)
+	a.fill(x, 0, w, border, "─")
+	a.fill(x, 0, at, warn, "━")
+	a.put(x+at, 0, strong, "►")
+	a.put(x+w+1, 0, faint, d.clock(h.At(h.N-1).At))
+	for i := range w {
+		a.sub(x+i, 0, 1, 1).onClick(gives(model.LookAt{Record: h.First + (i*(h.N-1)+w-2)/(w-1)}))
+	}
+}
+
+func newGoToTime(d *dashboard) dialog {
+	return &form{name: "Go to a time", yes: "goes there", fields: []formField{newField("time", "", "03:12:05, -1s or +2m")},
+		about: []string{"A time of day, with or without its date, or how far to go from here."},
+		build: func(d *dashboard, v []string) (model.Command, error) {
+			h := d.frame.History
+			at, err := timeNear(v[0], time.UnixMilli(d.frame.Now).In(d.zone))
+			if err == nil && h.N > 0 && at.Unix() < h.At(0).At/1000 {
+				err = errors.New("the past begins at " + time.UnixMilli(h.At(0).At).In(d.zone).Format(time.DateTime))
+			}
+			return model.LookAt{Record: h.After(at.UnixMilli()), Time: at.UnixMilli()}, err
+		}}
+}
+
+// timeNear reads a time. One without a date is the nearest such time.
+func timeNear(text string, near time.Time) (time.Time, error) {
+	if by, err := time.ParseDuration(text); err == nil {
+		return near.Add(by), nil
+	}
+	for _, layout := range []string{time.DateTime, "2006-01-02 15:04"} {
+		if at, err := time.ParseInLocation(layout, text, near.Location()); err == nil {
+			return at, nil
+		}
+		if at, err := time.ParseInLocation(layout, near.Format("2006-01-02 ")+text, near.Location()); err == nil {
+			return at.AddDate(0, 0, int(math.Round(near.Sub(at).Hours()/24))), nil
+		}
+	}
+	return near, errors.New("write a time like 03:12:05 or 2026-12-17 03:12, or -1s")
+}
