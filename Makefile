@@ -8,6 +8,7 @@ check: ## run every check that a change has to pass (half an hour; installs what
 	bash .ci/run
 golden: ## write the expected screens and the generated documents again; then read the diff
 	go test ./ui ./model ./internal/tree ./internal/explain ./internal/whatif -update
+	go test ./engine -run TestMirrors -update
 	go test ./cmd/kstate -run TestTheReferenceIsUpToDate -update
 real: ## run the tests with a real ZooKeeper and real Kafka brokers (needs Java and Maven)
 	KSTATE_REAL=1 go test -count=1 -p=1 -timeout=40m -run='^TestReal' ./...

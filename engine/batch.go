@@ -54,8 +54,8 @@ func (b *batch) clearMetadata() {
 // open starts to collect. If there are requests from an earlier time, that is an illegal
 // state.
 // Kafka: AbstractControllerBrokerRequestBatch.newBatch.
-func (b *batch) open(target string, subjects int) error {
-	b.e.step(&model.OpenBatch{Machine: b.machine, Target: target, Subjects: subjects})
+func (b *batch) open(target string, subjects int, reason string, groups ...model.Group) error {
+	b.e.step(&model.OpenBatch{Machine: b.machine, Target: target, Subjects: subjects, Reason: reason, Groups: groups})
 	b.expect = subjects
 	switch {
 	case len(b.leaderAndIsr) > 0:
@@ -322,4 +322,9 @@ func (b *batch) show(max int) *model.OpenRequests {
 		}
 	}
 	return out
+}
+
+// logf logs a line of a state machine, with the prefix that Kafka gives it.
+func (b *batch) logf(level model.Level, format string, args ...any) {
+	b.e.logf(controllerLogger, level, fmt.Sprintf("[%s controllerId=%d] ", b.machine, b.e.cfg.ID)+format, args...)
 }

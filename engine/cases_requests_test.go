@@ -51,7 +51,7 @@ func RunRequestCase(t *testing.T, text []byte) {
 	}
 	b := c.bench(t)
 	thrown := b.run(func() error {
-		if err := b.e.own.open("", 0); err != nil {
+		if err := b.e.own.open("", 0, ""); err != nil {
 			return err
 		}
 		for _, a := range c.Additions {
@@ -119,7 +119,7 @@ func (b *bench) add(a addition) error {
 			b.e.own.addStopReplica(id, b.partition(a.TP), a.Delete)
 		}
 	case "new_batch":
-		return b.e.own.open("", 0)
+		return b.e.own.open("", 0, "")
 	default:
 		return fmt.Errorf("no addition %q", a.Type)
 	}

@@ -332,7 +332,7 @@ func (e *Engine) sendUpdateMetadata(brokers []int32, tps []model.TopicPartition)
 // withOwnBatch fills the controller's own batch and sends it. If that leads to an illegal
 // state, the controller resigns.
 func (e *Engine) withOwnBatch(fill func()) error {
-	err := e.own.open("", 0)
+	err := e.own.open("", 0, "")
 	if err == nil {
 		fill()
 		err = e.own.flush()
@@ -350,6 +350,7 @@ func (e *Engine) processTopicDeletion() error {
 	if err != nil {
 		return err
 	}
+	e.logf(controllerLogger, model.Debug, "the watch on %s brought the topics %v", model.DeleteTopicsPath, markers)
 	var known, unknown []string
 	for _, t := range markers {
 		if e.ctx.KnowsTopic(t) {

@@ -81,6 +81,9 @@ type Engine struct {
 	rebalancing   bool              // the timer for the next check of preferred leaders is set
 	scheduling    bool              // the timers were started since the last failover
 
+	origins map[callers]*model.Origin // nil unless they are traced
+	unclean int                       // elections since the process started
+
 	takeoverErr  error            // why the last attempt to take over failed
 	disqualified error            // why it no longer tries to become the controller
 	finalized    map[string]int16 // feature levels in /feature

@@ -21,7 +21,7 @@ func TestAForkHasEveryField(t *testing.T) {
 		b.e = e
 	}
 	f := e.Fork()
-	own(t, e, f, "at", "turn", "running", "asides") // only within an event
+	own(t, e, f, "at", "turn", "running", "asides", "origins") // only within an event, or for a screen
 	own(t, e.psm, f.psm)
 	own(t, e.rsm, f.rsm)
 	own(t, e.own, f.own)

@@ -93,6 +93,22 @@ func UncleanAllowed(broker map[string]string, config model.Znode) (bool, error) 
 	return model.IsOn(value), err
 }
 
+// UncleanOrigin says what UncleanAllowed finds, and where.
+func UncleanOrigin(broker map[string]string, config model.Znode) string {
+	on, err := UncleanAllowed(broker, config)
+	own, _ := model.DecodeConfig(config.Path, config.Data)
+	from := "Kafka's default"
+	switch {
+	case err != nil:
+		return model.UncleanSetting + " cannot be read"
+	case own[model.UncleanSetting] != "":
+		from = "set for the topic"
+	case broker[model.UncleanSetting] != "":
+		from = "set for the controller's broker"
+	}
+	return fmt.Sprintf("%s=%t, %s", model.UncleanSetting, on, from)
+}
+
 // WithDynamicSettings returns a broker's settings with the value of
 // unclean.leader.election.enable that is set in ZooKeeper, for this broker or else for
 // all; see model.FindSetting.

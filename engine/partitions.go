@@ -3,6 +3,7 @@ package engine
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -30,7 +31,7 @@ func (o outcomes) anyElected() bool {
 // the New and Offline ones online.
 // Kafka: PartitionStateMachine.startup.
 func (e *Engine) startPartitions() error {
-	e.logf(controllerLogger, model.Info, "initializing partition state")
+	e.psm.logf(model.Info, "initializing partition state")
 	for t := range e.ctx.Entries() {
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
@@ -44,10 +45,26 @@ func (e *Engine) startPartitions() error {
 			}
 		}
 	}
-	e.logf(controllerLogger, model.Debug, "initial states of partitions: %s", countsByState(model.PartitionStates, e.ctx.PartitionCounts[:]))
-	e.logf(controllerLogger, model.Info, "triggering online partition state changes")
-	_, err := e.triggerOnlinePartitionStateChange("controller startup")
-	return err
+	e.psm.logf(model.Debug, "initial states of partitions: %s", countsByState(model.PartitionStates, e.ctx.PartitionCounts[:]))
+	e.psm.logf(model.Info, "triggering online partition state changes")
+	if _, err := e.triggerOnlinePartitionStateChange("controller startup"); err != nil {
+		return err
+	}
+	e.psm.logf(model.Debug, "started with the states [%s]", strings.Join(e.firstStates(), ", "))
+	return nil
+}
+
+// firstStates names the first partitions with their states.
+func (e *Engine) firstStates() (out []string) {
+	for t := range e.ctx.Topics() {
+		for n, p := range t.Partitions() {
+			if len(out) == model.MembersKept {
+				return append(out, fmt.Sprintf("and %d more", e.ctx.PartitionCount()-len(out)))
+			}
+			out = append(out, fmt.Sprintf("%s: %s", model.TP(t.Name, n), p.State))
+		}
+	}
+	return out
 }
 
 // countsByState lists how many are in each state.
@@ -110,7 +127,7 @@ func (e *Engine) changePartitions(tps []model.TopicPartition, to model.Partition
 	if err == nil {
 		return results, nil
 	}
-	e.logf(controllerLogger, model.Error, "error while moving some partitions to %s state: %v", to, err)
+	e.psm.logf(model.Error, "error while moving some partitions to %s state: %v", to, err)
 	if moved(err) {
 		return nil, err
 	}
@@ -122,7 +139,7 @@ func (e *Engine) changePartitions(tps []model.TopicPartition, to model.Partition
 }
 
 func (e *Engine) tryChangePartitions(tps []model.TopicPartition, to model.PartitionState, s model.Strategy, reason string) (outcomes, error) {
-	if err := e.psm.open(to.String(), len(tps)); err != nil {
+	if err := e.psm.open(to.String(), len(tps), reason, e.groupsOf(tps, to, s)...); err != nil {
 		return nil, err
 	}
 	results, err := e.doChangePartitions(tps, to, s, reason)
@@ -130,6 +147,28 @@ func (e *Engine) tryChangePartitions(tps []model.TopicPartition, to model.Partit
 		return nil, err
 	}
 	return results, e.psm.flush()
+}
+
+// groupsOf says how a batch is going to split its partitions. An election reads the ISRs again, so it may
+// find others than those in memory.
+func (e *Engine) groupsOf(tps []model.TopicPartition, to model.PartitionState, s model.Strategy) []model.Group {
+	groups := []model.Group{{Name: "partitions"}}
+	if to == model.OnlinePartition {
+		groups = []model.Group{{Name: "new, to initialize"}, {Name: "to elect"}}
+	}
+	if to == model.OnlinePartition && (s == model.OfflineStrategy || s == model.OfflineUncleanStrategy) {
+		groups = append(groups[:1], model.Group{Name: "to elect, with an online replica in the ISR"}, model.Group{Name: "to elect, without one: only uncleanly"})
+	}
+	for _, tp := range tps {
+		i := len(groups) - 1
+		if p := e.ctx.Partition(tp); p != nil && p.State == model.NewPartition {
+			i = 0
+		} else if p != nil && i == 2 && anyOnline(e.ctx, tp, p.ISR()) {
+			i = 1
+		}
+		groups[i].Add(model.Replica{TopicPartition: tp, Broker: model.NoBroker})
+	}
+	return groups
 }
 
 // doChangePartitions. Kafka: ZkPartitionStateMachine.doHandleStateChanges.
@@ -235,7 +274,7 @@ func (e *Engine) initializeLeaderAndIsr(tps []model.TopicPartition) ([]model.Top
 	}
 	results, err := e.createStates(create, records)
 	if moved(err) {
-		e.logf(controllerLogger, model.Error, "controller moved to another broker when trying to create the partition states: %v", err)
+		e.psm.logf(model.Error, "controller moved to another broker when trying to create the partition states: %v", err)
 		return nil, err
 	}
 	if err != nil {
@@ -278,7 +317,7 @@ func (e *Engine) electLeaders(tps []model.TopicPartition, s model.Strategy) (out
 			}
 		}
 		if len(retry) > 0 {
-			e.logf(controllerLogger, model.Info, "retrying leader election with strategy %s for %d partitions: %s, ...", s, len(retry), retry[0])
+			e.psm.logf(model.Info, "retrying leader election with strategy %s for %d partitions: %s, ...", s, len(retry), retry[0])
 		}
 		remaining = retry
 	}
@@ -329,7 +368,10 @@ func (e *Engine) writeElected(valid []candidacy, s model.Strategy, out outcomes)
 	recipients := map[model.TopicPartition][]int32{}
 	for _, c := range valid {
 		v := elect(e.ctx, s, c)
-		e.step(&model.Elect{TopicPartition: c.tp, Verdict: v})
+		e.step(&model.Elect{TopicPartition: c.tp, Verdict: v, Setting: c.setting})
+		if v.Unclean {
+			e.unclean++
+		}
 		if v.New == nil {
 			out[c.tp] = outcome{err: failedf("failed to elect leader for partition %s under strategy %s: %s", c.tp, s, v.Why)}
 			continue
@@ -352,6 +394,9 @@ func (e *Engine) writeElected(valid []candidacy, s model.Strategy, out outcomes)
 			e.psm.addLeaderAndIsr(recipients[w.tp], w.tp, l, e.assignmentPtr(w.tp), false)
 		}
 		out[w.tp] = r
+	}
+	for _, tp := range retry {
+		e.psm.logf(model.Debug, "the new leader of %s was not written: its state znode has another version by now", tp)
 	}
 	return out, retry, nil
 }
@@ -382,7 +427,7 @@ func (e *Engine) collectUnclean(valid []candidacy, always bool) ([]candidacy, er
 	}
 	if always {
 		for i := range lost {
-			lost[i].unclean = true
+			lost[i].unclean, lost[i].setting = true, "this election may be unclean, whatever the settings say"
 		}
 		return slices.Concat(lost, rest), nil
 	}
@@ -398,7 +443,7 @@ func (e *Engine) collectUnclean(valid []candidacy, always bool) ([]candidacy, er
 			lost[i].record = nil
 			continue
 		}
-		lost[i].unclean = c.unclean
+		lost[i].unclean, lost[i].setting = c.unclean, c.setting
 	}
 	return slices.Concat(lost, rest), nil
 }

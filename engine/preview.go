@@ -31,15 +31,21 @@ func PartitionsOf(v *model.View, sub model.Subject) []model.TopicPartition {
 const previewShown = 2000 // how many results of a preview are shown
 
 // PreviewScope is Preview for the partitions that somebody has chosen on the screen. If there are too
-// many to show, those that lose records come first, then the others that would change.
-func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, unclean func(topic string) (bool, error)) *model.ElectionPreview {
+// many to show, those that lose records come first, then the others that would change. broker are the controller's
+// own settings, and read gets those of a topic.
+func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
 	tps := PartitionsOf(v, c.Scope.Subject)
-	results := Preview(v, ibp, c.Strategy, tps, unclean)
+	settings := map[string]string{}
+	results := Preview(v, ibp, c.Strategy, tps, func(topic string) (bool, error) {
+		config := read(model.TopicConfigPath(topic))
+		settings[topic] = UncleanOrigin(broker, config)
+		return UncleanAllowed(broker, config)
+	})
 	if len(results) > previewShown {
 		losing := keep(results, func(r model.PreviewResult) bool { return r.Verdict.Unclean })
 		changing := keep(results, func(r model.PreviewResult) bool { return !r.Verdict.Unclean && r.Error == model.ErrNone })
 		staying := keep(results[:previewShown], func(r model.PreviewResult) bool { return !r.Verdict.Unclean && r.Error != model.ErrNone })
 		results = slices.Clone(slices.Concat(losing, changing, staying)[:previewShown])
 	}
-	return &model.ElectionPreview{Strategy: c.Strategy, Scope: c.Scope, Total: len(tps), Results: results}
+	return &model.ElectionPreview{Strategy: c.Strategy, Scope: c.Scope, Total: len(tps), Results: results, Settings: settings}
 }

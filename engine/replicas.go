@@ -11,7 +11,7 @@ import (
 // brokers hear of them, and the others to Offline.
 // Kafka: ReplicaStateMachine.startup.
 func (e *Engine) startReplicas() error {
-	e.logf(controllerLogger, model.Info, "initializing replica state")
+	e.rsm.logf(model.Info, "initializing replica state")
 	total := 0
 	for _, b := range e.ctx.Brokers() {
 		total += e.ctx.Hosts(b.ID)
@@ -33,12 +33,12 @@ func (e *Engine) startReplicas() error {
 			}
 		}
 	}
-	e.logf(controllerLogger, model.Debug, "initial states of replicas: %s", countsByState(model.ReplicaStates, e.ctx.ReplicaCounts[:]))
-	e.logf(controllerLogger, model.Info, "triggering online replica state changes")
+	e.rsm.logf(model.Debug, "initial states of replicas: %s", countsByState(model.ReplicaStates, e.ctx.ReplicaCounts[:]))
+	e.rsm.logf(model.Info, "triggering online replica state changes")
 	if err := e.changeReplicas(online, model.OnlineReplica, "controller startup: its broker is live"); err != nil {
 		return err
 	}
-	e.logf(controllerLogger, model.Info, "triggering offline replica state changes")
+	e.rsm.logf(model.Info, "triggering offline replica state changes")
 	return e.changeReplicas(offline, model.OfflineReplica, "controller startup: its broker is not live")
 }
 
@@ -54,7 +54,7 @@ func (e *Engine) changeReplicas(rs []model.Replica, to model.ReplicaState, reaso
 	if err == nil {
 		return nil
 	}
-	e.logf(controllerLogger, model.Error, "error while moving some replicas to %s state: %v", to, err)
+	e.rsm.logf(model.Error, "error while moving some replicas to %s state: %v", to, err)
 	if moved(err) {
 		return err
 	}
@@ -62,7 +62,8 @@ func (e *Engine) changeReplicas(rs []model.Replica, to model.ReplicaState, reaso
 }
 
 func (e *Engine) tryChangeReplicas(rs []model.Replica, to model.ReplicaState, reason string) error {
-	if err := e.rsm.open(to.String(), len(rs)); err != nil {
+	members := model.Group{Name: "replicas", Total: len(rs), First: slices.Clone(rs[:min(len(rs), model.MembersKept)])}
+	if err := e.rsm.open(to.String(), len(rs), reason, members); err != nil {
 		return err
 	}
 	counts := map[int32]int{}
@@ -164,7 +165,7 @@ func (e *Engine) toOnline(rs []model.Replica, reason string) {
 	for _, r := range rs {
 		if e.ctx.ReplicaState(r) == model.NewReplica {
 			if a := e.ctx.Assignment(r.TopicPartition); !slices.Contains(a.Replicas, r.Broker) {
-				e.logf(controllerLogger, model.Error, "adding replica %s that is not part of the assignment [%s]", r, model.JoinIDs(a.Replicas))
+				e.rsm.logf(model.Error, "adding replica %s that is not part of the assignment [%s]", r, model.JoinIDs(a.Replicas))
 				a.Replicas = append(slices.Clone(a.Replicas), r.Broker)
 				e.ctx.UpdateAssignment(r.TopicPartition, a)
 			}

@@ -187,7 +187,8 @@ func (e *Engine) updateLeaderAndIsr(writes []stateWrite) (outcomes, []model.Topi
 // topicConfig is the part of a topic's config that elections need.
 type topicConfig struct {
 	unclean bool
-	err     error // the znode could not be read
+	setting string // see model.Elect
+	err     error  // the znode could not be read
 }
 
 // topicConfigs reads the configs of topics. The broker's own settings are the defaults.
@@ -216,7 +217,7 @@ func (e *Engine) topicConfigs(topics []string) (map[string]topicConfig, error) {
 		if err != nil {
 			return nil, err
 		}
-		out[t] = topicConfig{unclean: unclean}
+		out[t] = topicConfig{unclean: unclean, setting: UncleanOrigin(e.cfg.BrokerConfig, z)}
 	}
 	return out, nil
 }

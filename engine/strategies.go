@@ -12,8 +12,9 @@ type candidacy struct {
 	tp         model.TopicPartition
 	record     *model.LeaderAndIsr // from the state znode; nil: nobody can be elected
 	assignment model.ReplicaAssignment
-	unclean    bool // unclean election is allowed
-	recovery   bool // the inter-broker protocol has the recovery state
+	unclean    bool   // unclean election is allowed
+	setting    string // see model.Elect
+	recovery   bool   // the inter-broker protocol has the recovery state
 }
 
 // electorate tells which brokers can be elected. *model.View implements it.

@@ -30,7 +30,7 @@ var watchGroups = []struct {
 // so the list is short even for a large cluster.
 func (e *Engine) Term() *model.Term {
 	c := &e.cfg
-	out := &model.Term{Settings: []string{
+	out := &model.Term{UncleanElections: e.unclean, Settings: []string{
 		"delete.topic.enable=" + fmt.Sprint(c.DeleteTopicEnable),
 		"auto.leader.rebalance.enable=" + fmt.Sprint(c.AutoRebalance),
 		fmt.Sprintf("leader.imbalance.per.broker.percentage=%d", c.ImbalancePercentage),

@@ -14,6 +14,7 @@ type turn struct {
 	event  model.QueuedEvent
 	yield  func(model.Step) bool
 	result model.Result
+	origin *model.Origin // of its next step
 	next   func() (model.Step, bool)
 	stop   func()
 }
@@ -57,6 +58,9 @@ func (e *Engine) resume(t *turn) model.Step {
 // step proposes a step and waits for its result.
 func (e *Engine) step(s model.Step) model.Result {
 	t := e.running
+	if e.origins != nil {
+		t.origin = e.originHere()
+	}
 	if !t.yield(s) {
 		panic(unwound{})
 	}

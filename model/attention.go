@@ -9,9 +9,10 @@ type Attention struct {
 	BrokersDown      int
 	DeletionsWaiting int
 	// Unknown says why the counts can't be trusted; empty if they can.
-	Unknown  string
-	Concerns []Concern // worst first
-	Trying   bool      // remedies are still being tried
+	Unknown   string
+	Concerns  []Concern  // worst first
+	Migration *Migration // nil if there is none
+	Trying    bool       // remedies are still being tried
 }
 
 // Concern is one line of what needs attention: a finding, or several of one kind.

@@ -275,6 +275,8 @@ type Inspection struct {
 type Term struct {
 	Settings []string // key=value, those that influence what it does
 	Watches  []WatchGroup
+	// UncleanElections counts them since the process started. Kafka: UncleanLeaderElectionsPerSec.
+	UncleanElections int
 }
 
 // WatchGroup are the controller's watches on one path, or on one kind of path. When they
@@ -326,7 +328,8 @@ type ElectionPreview struct {
 	Strategy Strategy
 	Scope    Scope
 	Results  []PreviewResult
-	Total    int // partitions in the scope; Results may be fewer
+	Total    int               // partitions in the scope; Results may be fewer
+	Settings map[string]string // as Elect.Setting, by topic; only where it has mattered
 }
 
 // PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would
@@ -408,7 +411,8 @@ type Frame struct {
 	Source      string // ZooKeeper's address with the chroot, or a file
 	Now         int64  // ms since 1970
 	Run         RunState
-	StopReason  string // why it is paused
+	StopReason  string  // why it is paused
+	Origin      *Origin // of At; nil if not known
 	Pace        Pace
 	Breakpoints []Breakpoint
 	Past        *Past // nil if this is the present
@@ -424,6 +428,7 @@ type Frame struct {
 	Alert string
 	// Following is nil if the controller is kstate's own.
 	Following *Following
+	Migration *Migration     // as an observer has seen it, for Attention; nil if there is none
 	Journal   *JournalStatus // nil if nothing is recorded
 
 	View    *View // the controller's memory, or in observe mode what the znodes show

@@ -17,6 +17,7 @@ type Record struct {
 	Inferred bool    // not certain, because it was observed from outside
 	Stop     bool    // the controller was paused before it
 	Digest   uint32  // of the controller's memory before it (View.Digest); 0 if not known
+	Origin   *Origin // of a step; nil if not known
 	Before   *Moment // nil if it has to be rebuilt, see HistoryView.Moment
 }
 
@@ -39,11 +40,12 @@ type History struct {
 	n       int
 	folded  episodes
 
-	most, bytes int64   // the limit, and the sum of weights
-	added       int64   // see Added
-	weights     []int64 // of the chunks, estimated
-	last        *Moment // the newest one
-	run         int     // how many records in a row are like the newest
+	most, bytes int64                // the limit, and the sum of weights
+	added       int64                // see Added
+	weights     []int64              // of the chunks, estimated
+	last        *Moment              // the newest one
+	metadata    *UpdateMetadataEntry // the first of the last list that was weighed
+	run         int                  // how many records in a row are like the newest
 }
 
 // NewHistory keeps as many records and moments as fit into about that many bytes, but 256 at least.
@@ -63,7 +65,7 @@ func (h *History) Append(r Record) {
 	h.chunks[k] = append(h.chunks[k], r)
 	h.folded.note(&r, h.dropped+h.n)
 	h.n++
-	h.charge(k, r.weight()+h.share(r.Before))
+	h.charge(k, h.weight(&r)+h.share(r.Before))
 }
 
 // Added is about how many bytes have been added, including those that were dropped.
@@ -126,3 +128,14 @@ func (v HistoryView) Record(n int) *Record { return v.At(n - v.First) }
 func (v HistoryView) After(at int64) int {
 	return v.First + sort.Search(v.N, func(i int) bool { return v.At(i).At > at })
 }
+
+// Written is an Input of replays: somebody changed znodes in one transaction. No engine or
+// journal gets it.
+type Written struct {
+	Who, What     string
+	Zxid, Session string // as in 0x1f; empty if not known
+	Paths         []string
+}
+
+// String says who did what.
+func (s *Written) String() string { return s.Who + ": " + s.What }

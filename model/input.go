@@ -51,12 +51,6 @@ type (
 		Gone    bool
 		Zxid    int64
 	}
-	// Written: in a replay, somebody changed znodes in one transaction. Engines do not get it.
-	Written struct {
-		Who, What     string
-		Zxid, Session string // as in 0x1f; empty if not known
-		Paths         []string
-	}
 	// UncleanEnabled: unclean election was switched on for a topic, or without Topic for
 	// all brokers.
 	UncleanEnabled struct{ Topic string }
@@ -89,7 +83,7 @@ func (s *ZnodeSeen) String() string {
 	}
 	return fmt.Sprintf("znode %s v%d", s.Path, s.Version)
 }
-func (s *Written) String() string      { return s.Who + ": " + s.What }
+
 func (*SessionExpired) String() string { return "ZooKeeper session expired" }
 func (*SessionRenewed) String() string { return "new ZooKeeper session" }
 func (s *Responded) String() string {

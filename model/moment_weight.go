@@ -7,15 +7,22 @@ import (
 
 // What a history keeps in memory is estimated; TestAHistoryKeepsToItsBytes compares that with the heap.
 
-func (r *Record) weight() int64 {
+func (h *History) weight(r *Record) int64 {
 	n := 170
 	switch s := r.Step.(type) {
 	case *Elect:
 		n += 200
+	case *OpenBatch:
+		n += 200 + 48*min(s.Subjects, MembersKept)
 	case *Log:
 		n += len(s.Text)
 	case *Send:
-		n += 100 + 64*s.Request.Size()
+		n += 200
+		if m, ok := s.Request.(*UpdateMetadataRequest); !ok {
+			n += 80 * s.Request.Size()
+		} else if len(m.Entries) > 0 && &m.Entries[0] != h.metadata { // all brokers get the same list
+			n, h.metadata = n+120*len(m.Entries), &m.Entries[0]
+		}
 	case *Call:
 		for i := range s.Ops {
 			n += 64 + len(s.Ops[i].Path) + cap(s.Ops[i].Data)

@@ -41,7 +41,29 @@ type OpenBatch struct {
 	Machine  Machine
 	Target   string // the new state; empty for the controller's own batch
 	Subjects int
+	Reason   string
+	Groups   []Group // its members
 }
+
+// Group is the members of a batch that are treated alike.
+type Group struct {
+	Name  string
+	Total int
+	First []Replica // at most MembersKept; a partition has NoBroker
+}
+
+// MembersKept is how many members of a group are named. The steps that follow name all.
+const MembersKept = 200
+
+// Add adds a member.
+func (g *Group) Add(r Replica) {
+	if g.Total++; len(g.First) < MembersKept {
+		g.First = append(g.First, r)
+	}
+}
+
+// Origin is the call stack that Kafka's own controller has at a step, innermost first.
+type Origin []string
 
 // CloseBatch: the collected requests are about to be queued.
 type CloseBatch struct {
@@ -54,6 +76,7 @@ type CloseBatch struct {
 type Elect struct {
 	TopicPartition
 	Verdict Verdict
+	Setting string // whether an unclean election is allowed, and where that comes from; empty if it does not matter
 }
 
 // MovePartition: a partition is about to change state.
@@ -243,6 +266,9 @@ func (s *CloseBatch) String() string {
 func (s *Elect) String() string { return fmt.Sprintf("elect %s %s", s.TopicPartition, &s.Verdict) }
 
 func (s *MovePartition) String() string {
+	if s.Assignment != nil {
+		return move("move partition "+s.TopicPartition.String(), s.From, s.To, s.Reason) + " with assigned replicas " + JoinIDs(s.Assignment.Replicas)
+	}
 	return move("move partition "+s.TopicPartition.String(), s.From, s.To, s.Reason)
 }
 

@@ -3,6 +3,7 @@ package ui
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -20,7 +21,7 @@ const differencesShown = 1000
 
 // newComparison lists how a copy differs from what has become of its original.
 func newComparison(d *dashboard) dialog {
-	const nameWidth, sideWidth = 18, 29
+	const nameWidth, sideWidth = 21, 27
 	a, b := d.frame.Original, d.frame
 	p := &pages{name: "Two futures", indent: nameWidth, width: nameWidth + 2*sideWidth}
 	for _, f := range []*model.Frame{a, b} {
@@ -41,8 +42,16 @@ func newComparison(d *dashboard) dialog {
 	p.lines = []line{{{heading, pad("", nameWidth) + pad("the original, "+d.clock(a.Now), sideWidth) + "this copy"}}}
 	row("unclean elections", itoa(uncleanSince(a, b.ForkedAt)), itoa(uncleanSince(b, 0)))
 	compareViews(clusterOf(a), clusterOf(b), row)
+	if !a.Mode.Beside() { // znodes don't show the states of a deletion
+		for _, s := range model.PartitionStates {
+			row(s.String(), itoa(clusterOf(a).PartitionCounts[s]), itoa(clusterOf(b).PartitionCounts[s]))
+		}
+		for _, s := range model.ReplicaStates {
+			row(strings.TrimPrefix(s.String(), "Replica"), itoa(clusterOf(a).ReplicaCounts[s]), itoa(clusterOf(b).ReplicaCounts[s]))
+		}
+	}
 	if n == 0 {
-		p.lines = append(p.lines, line{{good, "Brokers, topics, leaders and replicas are the same."}})
+		p.lines = append(p.lines, line{{good, "Brokers, topics, leaders and ISRs are the same."}})
 	} else if n > differencesShown {
 		p.lines = append(p.lines, line{{faint, "and " + itoa(n-differencesShown) + " more"}})
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -184,7 +185,7 @@ func (p *preview) draw(a area, d *dashboard) {
 		}
 	}
 	if len(r.Results) > 0 {
-		drawPreviewReasons(a.sub(0, a.h-foot, a.w, foot-1), &r.Results[p.at])
+		drawPreviewReasons(a.sub(0, a.h-foot, a.w, foot-1), &r.Results[p.at], settingOf(d.frame, r, p.at))
 	}
 	if why := cannotWrite(d); why != "" {
 		a.put(0, a.h-1, warn, "cannot run: "+why)
@@ -232,8 +233,18 @@ func failedElection(r *model.PreviewResult) string {
 	return r.Error.String()
 }
 
+// settingOf says whether a partition may be elected uncleanly, if the strategy asks for that.
+func settingOf(f *model.Frame, p *model.ElectionPreview, i int) string {
+	r := &p.Results[i]
+	text := cmp.Or(noUncleanNeeded(&r.Verdict), p.Settings[r.Topic])
+	if f.Mode.Beside() { // ZooKeeper does not show that file
+		text = strings.Replace(text, "Kafka's default", "unless server.properties has it", 1)
+	}
+	return text
+}
+
 // drawPreviewReasons explains the result for one partition.
-func drawPreviewReasons(a area, r *model.PreviewResult) {
+func drawPreviewReasons(a area, r *model.PreviewResult, setting string) {
 	a.fill(0, 0, a.w, border, "─")
 	a.put(1, 0, faint, " "+r.TopicPartition.String()+" ")
 	var lines []line
@@ -244,6 +255,9 @@ func drawPreviewReasons(a area, r *model.PreviewResult) {
 		lines = append(lines, line{{warn, r.Error.String() + ": " + orNone(r.Why)}})
 	case r.Verdict.Why != "":
 		lines = append(lines, line{{plain, r.Verdict.Why}})
+	}
+	if setting != "" {
+		lines = append(lines, line{{faint, setting}})
 	}
 	lines = append(lines, candidateLines(&r.Verdict)...)
 	if r.Verdict.New != nil {

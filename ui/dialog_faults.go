@@ -84,13 +84,13 @@ func (a *armer) call(c *model.Call) {
 func codesOf(k model.OpKind) []model.Code {
 	switch k {
 	case model.OpCreate:
-		return []model.Code{model.CodeNodeExists, model.CodeNoNode, model.CodeNoAuth}
+		return []model.Code{model.CodeNodeExists, model.CodeNoNode, model.CodeNoAuth, model.CodeAuthFailed}
 	case model.OpSet:
-		return []model.Code{model.CodeBadVersion, model.CodeNoNode, model.CodeNoAuth}
+		return []model.Code{model.CodeBadVersion, model.CodeNoNode, model.CodeNoAuth, model.CodeAuthFailed}
 	case model.OpDelete:
-		return []model.Code{model.CodeBadVersion, model.CodeNoNode, model.CodeNotEmpty, model.CodeNoAuth}
+		return []model.Code{model.CodeBadVersion, model.CodeNoNode, model.CodeNotEmpty, model.CodeNoAuth, model.CodeAuthFailed}
 	}
-	return []model.Code{model.CodeNoNode, model.CodeNoAuth}
+	return []model.Code{model.CodeNoNode, model.CodeNoAuth, model.CodeAuthFailed}
 }
 
 // send offers faults for a request and its response.

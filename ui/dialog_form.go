@@ -19,6 +19,7 @@ type form struct {
 	fields []formField
 	yes    string // what enter does
 	build  func(d *dashboard, values []string) (model.Command, error)
+	below  func(d *dashboard, values []string) []line // what the values come to; may be nil
 	at     int
 	err    string
 }
@@ -33,6 +34,7 @@ const (
 	labelWidth = 20
 	inputWidth = 26
 	errorRows  = 3
+	belowRows  = 6
 )
 
 // sentForm is a form that was closed by its command, the time, and the newest notice then.
@@ -81,10 +83,13 @@ func (f *form) size(*dashboard) (w, h int) {
 	for i := range f.fields {
 		w = max(w, labelWidth+inputWidth+2+width(f.fields[i].hint))
 	}
-	return w, len(f.about) + len(f.fields) + errorRows + 1
+	if f.below != nil {
+		h = belowRows - errorRows
+	}
+	return w, h + len(f.about) + len(f.fields) + errorRows + 1
 }
 
-func (f *form) draw(a area, _ *dashboard) {
+func (f *form) draw(a area, d *dashboard) {
 	y := 0
 	for _, l := range f.about {
 		a.put(0, y, plain, l)
@@ -102,6 +107,9 @@ func (f *form) draw(a area, _ *dashboard) {
 		a.put(labelWidth+inputWidth+2, y, faint, x.hint)
 		y++
 	}
+	if f.err == "" && f.below != nil {
+		drawLines(a.below(y+1), f.below(d, f.values()), scroll{})
+	}
 	for i, l := range wrapText(bad, f.err, a.w, 0) {
 		if i < errorRows {
 			a.putLine(y+i, l, 0)
@@ -118,11 +126,7 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case "shift+tab", "up":
 		f.at = (f.at + len(f.fields) - 1) % len(f.fields)
 	case "enter":
-		values := make([]string, len(f.fields))
-		for i := range f.fields {
-			values[i] = strings.TrimSpace(f.fields[i].input.value())
-		}
-		c, err := f.build(d, values)
+		c, err := f.build(d, f.values())
 		if err != nil {
 			f.err = err.Error()
 			return outcome{}
@@ -133,6 +137,14 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		f.fields[f.at].input.press(k)
 	}
 	return outcome{}
+}
+
+func (f *form) values() []string {
+	values := make([]string, len(f.fields))
+	for i := range f.fields {
+		values[i] = strings.TrimSpace(f.fields[i].input.value())
+	}
+	return values
 }
 
 func (f *form) paste(text string) { f.fields[f.at].input.insert(text) }

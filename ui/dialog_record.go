@@ -35,7 +35,7 @@ func newRecordDetail(d *dashboard) dialog {
 			p.lines = append(p.lines, line{{warn, "no response yet"}})
 		}
 	}
-	p.lines = append(p.lines, stepLines(r.Step, r.Result, &d.inspector.payloads)...)
+	p.lines = append(p.lines, withOrigin(stepLines(r.Step, r.Result, &d.inspector.payloads), r.Origin)...)
 	return p
 }
 
@@ -75,7 +75,7 @@ func (s *stepDetail) follow(d *dashboard) {
 	case f.StopReason != "":
 		about += ": " + f.StopReason
 	}
-	s.lines = append([]line{{{faint, about + "."}}, nil}, stepLines(f.At, nil, &d.inspector.payloads)...)
+	s.lines = append([]line{{{faint, about + "."}}, nil}, withOrigin(stepLines(f.At, nil, &d.inspector.payloads), f.Origin)...)
 	if z := f.StepZnodes; z != nil && z.Position == f.Position {
 		one := inspector{payloads: d.inspector.payloads, narrow: true, lineWidth: detailWidth}
 		s.lines = append(s.lines, nil, line{{heading, "Before and after"}})

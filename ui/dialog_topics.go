@@ -41,7 +41,51 @@ func newCreateTopic(d *dashboard) dialog {
 	return &form{name: "Create a topic", yes: enterDoes(d, "creates"),
 		fields: []formField{newField("name", "", ""), newField("partitions", "1", ""), newField("replication factor", "1", ""),
 			newField("assignment", "", "or brokers: 1,2;2,3"), newField("config", "", "key=value,...")},
-		build: buildCreateTopic}
+		build: buildCreateTopic, below: layoutLines}
+}
+
+// mostPlaced is the most partitions that are placed while one types. The controller places more.
+const mostPlaced = 10_000
+
+// placeable are the brokers that can get replicas. For old brokers, kstate registers as one.
+func placeable(f *model.Frame) []model.Broker {
+	return slices.DeleteFunc(slices.Clone(clusterOf(f).Brokers()), func(b model.Broker) bool {
+		return f.Controller.Self && f.Mode == model.ControlMode && b.ID == f.Controller.ID
+	})
+}
+
+// layoutOf chooses the brokers as Kafka does, so that what is shown is what is created. Kafka begins with a
+// random broker; this begins with the one that leads least. In admin mode the plan has the layout.
+func layoutOf(f *model.Frame, c model.CreateTopic) [][]int32 {
+	if f.Mode == model.AdminMode || c.Partitions > mostPlaced {
+		return nil
+	}
+	brokers, v, start := placeable(f), clusterOf(f), 0
+	for i := range brokers {
+		if v.Leads(brokers[i].ID) < v.Leads(brokers[start].ID) {
+			start = i
+		}
+	}
+	return model.Place(brokers, c.Partitions, c.ReplicationFactor, 0, start, v.TopicCount)
+}
+
+// layoutLines shows where the replicas would go.
+func layoutLines(d *dashboard, v []string) (out []line) {
+	const shown = 8
+	v[0], v[4] = "a-name-is-not-needed-yet", ""
+	c, _ := buildCreateTopic(d, v)
+	topic, _ := c.(model.CreateTopic)
+	if topic.Assignment == nil {
+		return nil
+	}
+	for _, figure := range model.Balance(topic.Assignment, placeable(d.frame)) {
+		out = append(out, line{{good, figure}})
+	}
+	var parts []string
+	for i, replicas := range topic.Assignment {
+		parts = append(parts, itoa(i)+"→"+model.JoinIDs(replicas))
+	}
+	return append(out, wrapText(plain, "layout: "+model.FirstOf(parts, shown, "  "), minWidth-frameWidth, 0)...)
 }
 
 func buildCreateTopic(d *dashboard, v []string) (model.Command, error) {
@@ -58,6 +102,7 @@ func buildCreateTopic(d *dashboard, v []string) (model.Command, error) {
 	} else if err == nil {
 		if c.Partitions, err = number("partitions", v[1], 1); err == nil {
 			c.ReplicationFactor, err = number("replication factor", v[2], 1)
+			c.Assignment = layoutOf(d.frame, c)
 		}
 	}
 	if err == nil {

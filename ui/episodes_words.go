@@ -11,7 +11,7 @@ import (
 
 // episodeTitle says what has caused an episode.
 func episodeTitle(e *model.Episode) string {
-	text := "outside of the controller's events"
+	text := "changes"
 	switch {
 	case e.Input != nil && e.Last > e.First:
 		text = e.Input.String() + ", and " + model.Plural(e.Last-e.First, "more change")

@@ -117,7 +117,7 @@ func (in *inspector) draw(a area, f *model.Frame, focused bool) {
 }
 
 func (in *inspector) drawSubject(a area, f *model.Frame) {
-	if in.subject.Kind == model.NoSubject && f.Term != nil && f.View != nil {
+	if in.subject.Kind == model.NoSubject && (f.Term != nil || f.Past != nil && !f.Mode.Beside()) && f.View != nil {
 		in.scroll.draw(a, columns{left: in.controllerFacts(f)})
 		return
 	}

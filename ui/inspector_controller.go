@@ -15,6 +15,12 @@ func (in *inspector) controllerFacts(f *model.Frame) []line {
 		fs.note(warn, standbyText(f))
 	} else {
 		fs.memory(f.View)
+		if f.Past == nil {
+			fs.plainFact("unclean", model.Plural(f.Term.UncleanElections, "election")+" (UncleanLeaderElectionsPerSec)")
+		}
+	}
+	if f.Past != nil {
+		return fs.lines
 	}
 	fs.note(faint, "settings")
 	for _, s := range f.Term.Settings {

@@ -60,7 +60,7 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"start the broker that is down", offlineFrame(), []string{"S", "enter"}, model.StartBroker{Broker: 2}},
 		{"start a new broker", running, []string{"S", "enter"}, model.StartBroker{Broker: -1}},
 		{"shut down", running, []string{"4", "end", "d", "enter"}, model.ShutDownBroker{Broker: 3}},
-		{"create", running, []string{"C", "'pay.ments", "tab", "backspace", "'12", "tab", "backspace", "'3", "enter"}, model.CreateTopic{Topic: "pay.ments", Partitions: 12, ReplicationFactor: 3}},
+		{"create", running, []string{"C", "'pay.ments", "tab", "backspace", "'2", "tab", "backspace", "'3", "enter"}, model.CreateTopic{Topic: "pay.ments", Partitions: 2, ReplicationFactor: 3, Assignment: [][]int32{{3, 2, 1}, {1, 3, 2}}}},
 		{"create with an assignment", running, []string{"C", "'a", "up", "'k=v, x = y", "up", "'1,2;2,3", "enter"}, model.CreateTopic{Topic: "a", Partitions: 2, ReplicationFactor: 2,
 			Assignment: [][]int32{{1, 2}, {2, 3}}, Config: map[string]string{"k": "v", "x": "y"}}},
 		{"add partitions", running, []string{"2", "down", "A", "backspace", "'6", "enter"}, model.AddPartitions{Topic: "orders", Total: 6}},

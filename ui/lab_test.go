@@ -33,7 +33,7 @@ func openScenario(t *testing.T, name, text string) (*operator, *runner.Lab) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := runner.StartLab(t.Context(), runner.LabOptions{Scenario: s})
+	l, err := runner.StartLab(t.Context(), runner.LabOptions{Scenario: s, Time: runner.TimeOptions{HistoryBytes: 64 << 20}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,6 +98,8 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"zombie-controller":            "space|~f stop the other|f|enter",
 		"badversion-race":              "F|enter|~faults: 1|space",
 		"lost-reply":                   "~missed that.*f move the controller|f|enter",
+		"migration-left-behind":        "~f remove /migration|f|enter",
+		"migration-back-by-hand":       "~1 offline.*f write 9|3|w|~Fix: write 9|f|enter",
 		"session-expires":              "space",
 		"half-deleted-topic":           "~f remove adding|f|enter|~set /brokers|space",
 	}
@@ -159,6 +161,6 @@ func TestTheTour(t *testing.T) {
 	o, _ := openScenario(t, "tour", string(text))
 	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|3|/|'isr<2|enter|~3 of 6")
 	o.play("0|space|~PAUSED|D|'clicks|enter|~next: begin|space|5|~@1 Successful @3 Offline")
-	o.play("w|~Fix: start broker 3|f|~if broker 3 is gone.*loses records of audit-0|down|~enter copies it|esc")
+	o.play("w|~Fix: start broker 3|f|~if broker 3 is gone.*loses records of audit-0|G|~enter copies it|esc")
 	o.play("1|~f start broker 3|f|enter|~2 topics.*f elect the preferred|f|enter|~would change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
 }

@@ -65,6 +65,7 @@ func (d *dashboard) drawTooSmall(a area) {
 
 // drawBody shows the view, and others around it as far as there is room.
 func (d *dashboard) drawBody(a area) {
+	a = d.drawMigration(a)
 	g := smallGraphs // the findings beside them need the room more
 	if a.w > largeGraphs.width()+minGraphsWidth {
 		g = largeGraphs

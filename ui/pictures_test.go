@@ -49,7 +49,7 @@ func TestPictures(t *testing.T) {
 	}
 	election := newScreen(s.run(nil), 80, 24).typed("f", "enter")
 	f = s.frame()
-	f.Preview = engine.PreviewScope(f.View, model.NoIBP, election.given().(model.PreviewElection), nil)
+	f.Preview = engine.PreviewScope(f.View, model.NoIBP, election.given().(model.PreviewElection), nil, nil)
 	election.setFrame(f)
 	picture("election", election)
 }

@@ -59,6 +59,9 @@ func TestRemediesAreGuarded(t *testing.T) {
 // observer to write.
 func TestAnyInputInAnyOrder(t *testing.T) {
 	frames := []*model.Frame{labFrame(), emptyFrame(), deletionFrame(), offlineFrame(), oddFrame(), loadingFrame(), disconnectedFrame(), inspectedFrame(), recordsFrame(), scenarioFrame(), troubleFrame(), troubleFrame()}
+	past := replayed(t, "0xa1")
+	past.play("~tried on a copy")
+	frames[1].Original = troubleFrame()
 	keys := []string{"left", "right", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}
 	for i, b := range newDashboard(nil, nil, nil).common {
 		keys = append(keys, b.Keys()...)
@@ -66,7 +69,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 			keys = append(keys, "enter", "esc")
 		}
 	}
-	for i, mode := range []model.Mode{model.LabMode, model.ObserveMode, model.AdminMode, model.ControlMode} {
+	for i, mode := range []model.Mode{model.LabMode, model.ObserveMode, model.AdminMode, model.ControlMode, model.TraceMode} {
 		r := rand.New(rand.NewPCG(5, uint64(i)))
 		for range rounds(200) {
 			s := newScreen(nil, 80, 24)
@@ -76,6 +79,9 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 					s.resize(minWidth-5+r.IntN(130), minHeight-2+r.IntN(42))
 				case 1, 2:
 					f := *frames[r.IntN(len(frames))]
+					if mode.Replays() || mode != model.ObserveMode && r.IntN(4) == 0 {
+						f = *past.frame
+					}
 					f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
 					s.setFrame(&f)
 				case 3:
@@ -162,7 +168,7 @@ func TestALargePreviewShowsWhatIsLost(t *testing.T) {
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
 	s, f := newScreen(labFrame(), 80, 24).typed("V", "2", "enter"), labFrame()
-	f.Preview = engine.PreviewScope(c.Freeze(), model.NoIBP, s.given().(model.PreviewElection), nil)
+	f.Preview = engine.PreviewScope(c.Freeze(), model.NoIBP, s.given().(model.PreviewElection), nil, nil)
 	s.setFrame(f)
 	holds(t, "y", s.typed("y").text(), "lack records of wide-2999")
 }

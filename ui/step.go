@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -16,6 +17,8 @@ func stepLines(s model.Step, r *model.Result, p *payloads) []line {
 	case *model.Call:
 		out[0] = line{{strong, ""}, {strong, callTitle(s)}}
 		return append(out, callLines(s, r, p)...)
+	case *model.OpenBatch:
+		return append(out, batchLines(s)...)
 	case *model.Send:
 		return append(out, fieldLines(s.Request)...)
 	case *model.Begin:
@@ -31,6 +34,36 @@ func stepLines(s model.Step, r *model.Result, p *payloads) []line {
 		return out[:1]
 	}
 	return append(out, fieldLines(s)...)
+}
+
+func batchLines(s *model.OpenBatch) (out []line) {
+	if s.Reason != "" {
+		out = append(out, line{{faint, "because: "}, {plain, s.Reason}})
+	}
+	for _, g := range s.Groups {
+		var names []string
+		for _, r := range g.First {
+			names = append(names, strings.TrimSuffix(r.String(), "@"+itoa(model.NoBroker)))
+		}
+		if more := g.Total - len(names); more > 0 {
+			names = append(names, "and "+itoa(more)+" more")
+		}
+		out = append(out, line{{strong, g.Name + " (" + itoa(g.Total) + ")"}}, line{{plain, "  "}, {plain, orNone(strings.Join(names, ", "))}})
+	}
+	return out
+}
+
+// withOrigin adds to the lines of a step Kafka's function above them, and its callers below.
+func withOrigin(lines []line, o *model.Origin) []line {
+	if o == nil || len(*o) == 0 {
+		return lines
+	}
+	lines = slices.Insert(lines, 1, line{{faint, "in Kafka: "}, {plain, (*o)[0]}})
+	lines = append(lines, nil)
+	for _, name := range (*o)[1:] {
+		lines = append(lines, line{{faint, "called by "}, {plain, name}})
+	}
+	return lines
 }
 
 func eventLines(e *model.QueuedEvent) []line {

@@ -1,6 +1,10 @@
 package ui
 
-import "kstate/model"
+import (
+	"cmp"
+
+	"kstate/model"
+)
 
 // electLines shows an election: its outcome, the candidates, and what will be written.
 func electLines(s *model.Elect) []line {
@@ -15,6 +19,9 @@ func electLines(s *model.Elect) []line {
 	out := []line{
 		{{strong, "elect " + s.TopicPartition.String()}, {faint, " by strategy "}, {plain, v.Strategy.String()}},
 		{{st, ""}, {st, outcome}},
+	}
+	if text := cmp.Or(s.Setting, noUncleanNeeded(v)); text != "" {
+		out = append(out, line{{faint, text}})
 	}
 	out = append(out, candidateLines(v)...)
 	if v.New != nil {
@@ -39,4 +46,12 @@ func candidateLines(v *model.Verdict) []line {
 		out = append(out, line{{st, mark + c.String()}})
 	}
 	return out
+}
+
+// noUncleanNeeded says so if an election that could be unclean has not looked at the setting.
+func noUncleanNeeded(v *model.Verdict) string {
+	if v.Strategy == model.OfflineStrategy && v.New != nil && !v.Unclean {
+		return "its ISR has an online replica, so the unclean setting is not read"
+	}
+	return ""
 }

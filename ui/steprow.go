@@ -31,6 +31,9 @@ func (d *dashboard) drawStepRow(a area) {
 	if f := f.Present(); f.ContinuesAt > 0 {
 		x = a.put(x, 0, alarm, fmt.Sprintf(" continues in %d s ", max(0, f.ContinuesAt-f.Now+999)/1000)) + 1
 	}
+	if o := f.Original; o != nil && o.Mode == model.ControlMode && (o.Run == model.Paused || o.Pace > 0) {
+		x = a.put(x, 0, alarm, " the real controller is held: L ") + 1
+	}
 	if n := armed(f); n > 0 {
 		x = a.put(x, 0, warn, "*"+itoa(n)) + 1
 	}
@@ -49,7 +52,9 @@ func (d *dashboard) drawStepRow(a area) {
 	case f.Past != nil && f.At == nil:
 		x = a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(f.History.Record(f.Past.Record)).text)
 	case f.At != nil:
-		if f.Run == model.Paused {
+		if f.Mode.Beside() && f.Origin != nil { // derived from writes that the picture has already
+			x = a.put(x, 0, faint, "it did: ")
+		} else if f.Run == model.Paused {
 			x = a.put(x, 0, faint, "next: ")
 		}
 		x = a.put(x, 0, stepStyle(f.At), stepIn(f.At, a.w-x))
@@ -82,7 +87,7 @@ func stepIn(s model.Step, w int) string {
 		return shortMiddle(text, max(w, 1))
 	}
 	name, what, why := stepParts(s)
-	for _, text := range []string{text, strings.TrimSuffix(text, " ("+why+")")} {
+	for _, text := range []string{text, strings.Replace(text, " ("+why+")", "", 1)} {
 		if width(text) <= w {
 			return text
 		}

@@ -66,10 +66,10 @@ func pastKeys() (keys []binding) {
 	return append(keys,
 		binding{Binding: bind("look back", "["), does: "back to the last stop: a pause or a breakpoint; without breakpoints, also the end of a cause", footer: often, idle: func(d *dashboard) bool { return d.frame.Past != nil },
 			disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain, Back: true})},
-		binding{Binding: bind("next stop", "]"), does: "on to the next stop", disabled: inPresent, run: gives(model.Travel{Grain: model.StopGrain})},
+		binding{Binding: bind("next stop", "]"), does: "on to the next stop", disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain})},
 		binding{Binding: bind("go to a time", "@"), does: "go to a time", disabled: noFrame, run: open(newGoToTime)},
-		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: holding, disabled: inPresent,
-			idle: func(d *dashboard) bool { return d.frame.Mode.Replays() }, run: gives(model.LookAt{Record: model.Now})})
+		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: holding, disabled: noFrame,
+			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: gives(model.LookAt{Record: model.Now})})
 }
 
 func inPast(d *dashboard) string {
@@ -82,16 +82,9 @@ func inPast(d *dashboard) string {
 	return "this is the past; . returns to now, and L goes on from here on a copy"
 }
 
-func inPresent(d *dashboard) string {
-	if d.frame != nil && d.frame.Past == nil {
-		return "this is the present; [ looks back"
-	}
-	return noFrame(d)
-}
-
 // returnsToNow tells that the past is the last thing that esc can leave.
 func (d *dashboard) returnsToNow() bool {
-	return inPresent(d) == "" && !d.frame.Mode.Replays() && len(d.trail) == 0 && d.view == &d.home && !d.zoomed
+	return d.frame != nil && d.frame.Past != nil && !d.frame.Mode.Replays() && len(d.trail) == 0 && d.view == &d.home && !d.zoomed
 }
 
 // ahead tells that a record has not happened yet at the moment on the screen.

@@ -47,11 +47,11 @@ type MirrorOptions struct {
 	OnProgress func(Progress)
 }
 
-// DefaultPaths are the subtrees that Kafka's controller watches or reads, and the cluster
-// id.
+// DefaultPaths are the subtrees that Kafka's controller watches or reads, the cluster id,
+// and the state of a migration.
 func DefaultPaths() []string {
 	return []string{model.ControllerPath, model.ControllerEpochPath, model.BrokersPath, model.AdminPath, model.ConfigTopicsPath,
-		model.ConfigBrokersPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath, model.FeaturePath, model.ClusterPath}
+		model.ConfigBrokersPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath, model.FeaturePath, model.ClusterPath, model.MigrationPath}
 }
 
 // Mirror follows subtrees of a cluster. First it delivers all znodes, then their changes.

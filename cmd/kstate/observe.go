@@ -20,10 +20,10 @@ func observeCommand() *cobra.Command {
 		Short: "Watch a live cluster on the dashboard, read-only",
 		Long: `Everything on the screen comes from ZooKeeper. The memory of the cluster's controller cannot be seen from outside, so kstate runs a second controller, which writes nothing and follows the first one by what it writes. What is inferred this way is marked: ~ on the screen, (inferred) in the log.
 
-A controller that has not reacted to a change for 10 seconds is reported as not answering.`,
+A controller that has not reacted to a change for 10 seconds is reported as not answering. During a migration to KRaft, the screen shows how far it is; with --bootstrap-server also the mode of each broker.`,
 		Example: `  kstate observe --zookeeper zk1:2181,zk2:2181/kafka`,
 		RunE:    running(runObserve),
-	}, zookeeperFlags(), recordingFlags(), dashboardFlags())
+	}, zookeeperFlags(), brokerFlags(), recordingFlags(), dashboardFlags())
 }
 
 func runObserve(inv *invocation) error {
@@ -51,6 +51,11 @@ func runObserver(inv *invocation, conn *zkwatch.Conn, admin observe.Administrato
 	var err error
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err
+	}
+	if opt.Brokers, err = askedBrokers(inv); err != nil {
+		return err
+	} else if opt.Brokers != nil {
+		defer opt.Brokers.Client.Close()
 	}
 	if inv.has("headless") {
 		signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly

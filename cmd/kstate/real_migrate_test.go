@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -21,6 +22,7 @@ import (
 type migration struct {
 	t *testing.T
 	c *realkafka.Cluster
+	p *pane // of kstate observe
 }
 
 func (m *migration) run(command string, args ...string) output {
@@ -51,6 +53,8 @@ func (m *migration) is(phase migrate.Phase, mode migrate.Mode, finalizable bool)
 	if len(st.Phases) != 1 || st.Phases[0] != phase || len(st.Brokers(mode)) != 3 || *st.Finalize.Safe != finalizable || len(st.Dangers) > 0 {
 		m.t.Errorf("%+v, want %s, all brokers in mode %s, finalizable %v", st, phase, mode, finalizable)
 	}
+	boxes := map[migrate.Mode]string{migrate.ZooKeeperMode: `3  brokers.* 0 .* 0 `, migrate.HybridMode: ` 0 .*3  brokers.* 0 `, migrate.KRaftMode: ` 0 .* 0 .*3  brokers`}
+	m.p.await(time.Minute, "the same on the screen", regexp.MustCompile(`Migration to KRaft ─ `+string(phase)+` (for|─)(?s:.*)`+boxes[mode]).MatchString)
 }
 
 // shows checks how kstate state shows the brokers and the partitions of orders. A broker that has
@@ -114,7 +118,7 @@ func (m *migration) writes() {
 // Three brokers go to dual write, back to ZooKeeper mode, and then all the way to KRaft.
 func TestRealMigration(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{})
-	m := &migration{t, c}
+	m := &migration{t, c, openPane(t, 80, 24, "observe", "--zookeeper", c.Connect(), "--bootstrap-server", c.Bootstrap())}
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}}, nil)
 	m.run("check").check(t, exitOK, "The migration goes through.\n", "")
 
@@ -128,6 +132,7 @@ func TestRealMigration(t *testing.T) {
 	q.Stop()
 	m.run("back", "--yes").check(t, exitOK, "every partition has a leader", "")
 	m.writes()
+	m.p.await(time.Minute, "no migration", func(text string) bool { return !strings.Contains(text, "Migration") })
 	m.restart(realkafka.ZooKeeperMode)
 	m.writes()
 	m.run("check").check(t, exitOK, "The migration goes through.\n", "")

@@ -94,6 +94,8 @@ func runReplay(inv *invocation) error {
 		return err
 	case !inv.has("headless") && !inv.has("json") && isTerminal(inv.console.out):
 		return showReplay(inv, opt)
+	case inv.has("break") || inv.has("breakpoints"):
+		return inv.misuse("breakpoints are for the screen")
 	case inv.has("at"):
 		return inv.misuse("--at is for the screen: for a list, give --from and --to, or one of them")
 	case opt.Data != nil && !opt.Derive:

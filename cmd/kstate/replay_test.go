@@ -169,3 +169,17 @@ func TestReplayFromBeforeTheLogs(t *testing.T) {
 	kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x50").check(t, exitUnknown, "! the logs begin only at 0x55 (", "")
 	kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x55").check(t, exitOK, "  0x55  ", "")
 }
+
+func TestHistoryAndBundle(t *testing.T) {
+	const change, logs = "0x57  broker 2  leader none -> 2", "../../internal/replay/testdata/kafka-3.9.2/broker-1/"
+	file := filepath.Join(t.TempDir(), "bundle.zip")
+	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).check(t, exitOK, change, "")
+	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past, "--from", "0x57").check(t, exitOK, "at the beginning: leader none", "")
+	kstate(t, "history", "partition", "orders-9", "--zookeeper-data", past).check(t, exitError, "", "nothing about the leader of orders-9")
+	kstate(t, "bundle", "--zookeeper-data", past, "--out", file).check(t, exitOK, "", "kstate replay "+file)
+	kstate(t, "bundle", "--journal", file, "--out", file).check(t, exitUsage, "", "would replace")
+	kstate(t, "history", "partition", "unclean-0", "--zookeeper-data", logs+"../zookeeper", "--from", "2026-12-17T14:25:12Z", "--to", "2026-12-17T14:25:14Z").check(t, exitOK, "at the beginning: leader 2", "")
+	kstate(t, "history", "partition", "orders-0", file).check(t, exitOK, change, "")
+	kstate(t, "replay", "--json", "--from-state-change-log", logs+"state-change.log.gz", logs+"controller.log.gz").check(t, exitOK, `"subject":"orders-0@2","from":"OfflineReplica","to":"ReplicaDeletionIneligible"`, "")
+	kstate(t, "replay", logs+"controller.log.gz").check(t, exitError, "", "not a recording of kstate")
+}

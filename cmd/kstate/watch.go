@@ -25,17 +25,24 @@ func watchCommand() *cobra.Command {
 - not_answering: what is on or off; reason says what the controller has not reacted to.
 - connection: what is lost or synced.
 - following: what is on or off; transitions are reported only while it is on.
+- migration: what is the phase in words; migration has phases, brokers by mode, next and dangers, and is missing once nothing is left of it. The modes need --bootstrap-server.
 - notice: anything else.
 
 Ctrl-C ends it, and so does the end of the program that reads it. Nothing is written to the cluster.`,
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    running(runWatch),
-	}, zookeeperFlags())
+	}, zookeeperFlags(), brokerFlags())
 }
 
 func runWatch(inv *invocation) error {
 	signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly
 	defer signal.Reset(syscall.SIGPIPE)
+	brokers, err := askedBrokers(inv)
+	if err != nil {
+		return err
+	} else if brokers != nil {
+		defer brokers.Client.Close()
+	}
 	conn, err := openObserved(inv)
 	if err != nil {
 		return err
@@ -44,5 +51,5 @@ func runWatch(inv *invocation) error {
 	spareMemory(50)
 	lines := json.NewEncoder(model.JSONWriter(inv.console.out))
 	lines.SetEscapeHTML(false)
-	return runner.Watch(inv.ctx, conn, inv.text("zookeeper"), func(e observe.Event) error { return lines.Encode(e) })
+	return runner.Watch(inv.ctx, conn, inv.text("zookeeper"), brokers, func(e observe.Event) error { return lines.Encode(e) })
 }

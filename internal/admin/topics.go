@@ -35,6 +35,9 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	for i := range a.Partitions {
 		d.expect("%s: replicas %s", model.TP(c.Topic, a.Partitions[i].Partition), model.JoinIDs(a.Partitions[i].Replicas))
 	}
+	for _, figure := range model.Balance(assignment, brokers) {
+		d.expect("%s", figure)
+	}
 	d.parents(config.Path)
 	if config.Missing {
 		d.create(config.Path, model.EncodeConfig(c.Config))

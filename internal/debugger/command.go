@@ -117,9 +117,7 @@ func (s *Session) previewElection(c model.PreviewElection) {
 	env := s.opt.Env
 	var p *model.ElectionPreview
 	s.aside(func() {
-		p = engine.PreviewScope(v, cfg.IBP, c, func(topic string) (bool, error) {
-			return engine.UncleanAllowed(cfg.BrokerConfig, env.Peek(model.TopicConfigPath(topic)))
-		})
+		p = engine.PreviewScope(v, cfg.IBP, c, cfg.BrokerConfig, env.Peek)
 	}, func() { s.preview = p })
 }
 

@@ -41,7 +41,7 @@ func (s *Session) frame() model.Frame {
 	v := e.View()
 	channels, alert := s.channels()
 	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Now: s.opt.Clock(),
-		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Pace: s.pace,
+		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		Inspection: s.inspection, Explanation: s.why.explanation, StepZnodes: s.stepZnodes, Preview: s.preview, Notices: s.notices}
 	switch {

@@ -107,7 +107,7 @@ func (p *Replay) input(rec *journal.Record) error {
 
 func (p *Replay) tell(rec *journal.Record, s model.Step) {
 	if p.Before != nil {
-		p.Before(model.Record{At: rec.At, EventSeq: p.Engine.EventSeq(), Input: rec.Input, Step: s})
+		p.Before(model.Record{At: rec.At, EventSeq: p.Engine.EventSeq(), Input: rec.Input, Step: s, Origin: p.Engine.Origin(rec.Aside)})
 	}
 }
 

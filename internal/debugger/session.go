@@ -161,6 +161,9 @@ func (s *Session) begin() {
 	s.faults.lab = labOf(s.opt.Env)
 	s.faults.release(model.AnyBroker)
 	s.faults.mu.Unlock()
+	if s.opt.HistoryBytes > 0 {
+		s.opt.Engine.TraceOrigins()
+	}
 	s.asideAt = map[uint64]model.Step{}
 	s.opt.Journal.Engine(s.opt.Clock(), Settings(s.opt.Engine.Config()))
 	if s.opt.Begun {
@@ -387,7 +390,7 @@ func (s *Session) takeAsides(ctx context.Context) (more bool) {
 		if s.asideAt[a.ID] == a.Step {
 			continue
 		}
-		s.checkBreakpoints(new(s.record(model.Record{At: s.opt.Clock(), Step: a.Step})))
+		s.checkBreakpoints(new(s.record(model.Record{At: s.opt.Clock(), Step: a.Step, Origin: s.opt.Engine.Origin(a.ID)})))
 		s.dirty = true
 		call, ok := a.Step.(*model.Call)
 		if !ok {
@@ -473,7 +476,7 @@ func (s *Session) noteTakeover() {
 
 // note records a step before it is performed, and shows its transition.
 func (s *Session) note(at model.Step) {
-	if r := s.record(model.Record{At: s.opt.Clock(), Step: at, Stop: s.next.Stop}); r.IsTransition() {
+	if r := s.record(model.Record{At: s.opt.Clock(), Step: at, Stop: s.next.Stop, Origin: s.opt.Engine.Origin(0)}); r.IsTransition() {
 		s.phase, s.movedAt = r.Phase(), r.At
 	}
 	s.next = model.Record{}

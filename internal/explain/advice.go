@@ -88,7 +88,7 @@ func remove(paths ...string) advice {
 
 // write gives a znode new data, whether it exists or not.
 func (c *Cluster) write(do, path string, data []byte) advice {
-	if c.survey == nil {
+	if c.survey == nil && c.memory.Peek == nil {
 		return try(do)
 	}
 	text := string(data)

@@ -39,8 +39,11 @@ func Concerns(list []model.Finding) []model.Concern {
 // harm orders concerns of one severity: first those of the controller, since nothing heals without it,
 // and what the lab has broken. Then those with the most findings of that severity.
 func harm(c *model.Concern) int {
-	if strings.Contains(c.Kind, "controller") || c.Kind == "lab-failure" {
+	if c.Kind == "copy-skipped" { // there are only seconds
 		return math.MaxInt32
+	}
+	if strings.Contains(c.Kind, "controller") || c.Kind == "lab-failure" {
+		return math.MaxInt32 - 1
 	}
 	n := c.Count
 	for i := range c.Effects {

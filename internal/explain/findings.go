@@ -104,6 +104,10 @@ var kinds = []struct {
 	{BrokerNotAnswering, model.SeverityWarning, "only on the screen: a broker has not answered kstate's own controller for 10 s", ""},
 	{OfflineLogDir, model.SeverityError, "only on the screen: a broker has told kstate's own controller that a log directory has failed", ""},
 	{"controller-rival", model.SeverityError, "only on the screen: in the lab, another process is the controller, and does nothing", ""},
+	{"migration-left-behind", model.SeverityError, "only on the screen, like the next three: a danger of a [migration](migration.md). The next one would delete all topics", ""},
+	{"copy-skipped", model.SeverityError, "a migration has copied nothing, and is about to delete all topics", ""},
+	{"state-epoch-above-controller-epoch", model.SeverityError, "after the way back from a migration, the controller can't change some partitions (warning before that)", ""},
+	{"broker-cut-off", model.SeverityError, "a migration was finalized while a broker ran in ZooKeeper mode", ""},
 	{"lab-failure", model.SeverityWarning, "only on the screen: you or a scenario have broken something in the lab", ""},
 }
 

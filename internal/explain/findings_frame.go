@@ -135,7 +135,7 @@ func OfTransitions(f *model.Frame) *model.Attention {
 			}
 		}
 	}
-	out := &model.Attention{Unknown: "only what the logs name is shown", Concerns: Concerns(a.list)}
+	out := &model.Attention{Unknown: "this past has no znodes, only what it names", Concerns: Concerns(a.list)}
 	for c := range out.All {
 		c.Since, c.Earlier = f.Now, true
 	}

@@ -43,11 +43,7 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 		fmt.Fprintf(out, "\nNot known: %s\n", model.Printable(what))
 	}
 	for _, d := range st.Dangers {
-		danger := dangerTexts[d]
-		if d == EpochAbove && !st.byKRaft {
-			danger = epochAboveNow
-		}
-		fmt.Fprintf(out, "\nDanger: %s\n", danger)
+		fmt.Fprintf(out, "\nDanger: %s\n", st.dangerText(d))
 		if d == CopySkipped && st.Deletes != nil {
 			fmt.Fprintf(out, "        It begins in %v at the earliest.\n", time.Duration(*st.Deletes)*time.Second)
 		}
@@ -72,6 +68,13 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 		fmt.Fprintf(out, "\nNext: %s\n", next)
 	}
 	return out.Flush()
+}
+
+func (st *Status) dangerText(d Danger) string {
+	if d == EpochAbove && !st.byKRaft {
+		return epochAboveNow
+	}
+	return dangerTexts[d]
 }
 
 func (v *Verdict) text() string {

@@ -17,6 +17,7 @@ const (
 	DeletionEvent     = "deletion"      // how far the deletion of a topic is
 	ConnectionEvent   = "connection"    // what: lost, synced
 	FollowingEvent    = "following"     // what: on, off; there are transitions only while it is on
+	MigrationEvent    = "migration"     // the phase, a broker's mode or a danger of a migration to KRaft has changed
 	NoticeEvent       = "notice"        // any other message for the operator
 )
 
@@ -46,6 +47,8 @@ type Event struct {
 	Subject    string   `json:"subject,omitempty"`
 	Reason     string   `json:"reason,omitempty"`
 	Evidence   string   `json:"evidence,omitempty"`
+
+	Migration *model.Migration `json:"migration,omitempty"`
 }
 
 func evidence(inferred bool) string {

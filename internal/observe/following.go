@@ -95,6 +95,7 @@ func (o *Observer) checkRegularly() {
 	o.forgetDeletions()
 	o.checkElections(now)
 	o.checkSilence(now)
+	o.checkMigration(now)
 }
 
 // followed is the part of a frame that says how well the controller can be followed.

@@ -43,7 +43,10 @@ type Options struct {
 	Journal func() *model.JournalStatus
 	// Reported gets every event, in order, from the loop.
 	Reported func(e Event)
-	Admin    Administrator // plans changes; nil in observe mode
+	// Migration says how far a migration to KRaft is, or returns nil. The loop calls it each second, so it
+	// must not wait. It may be nil.
+	Migration func(*tree.Survey) *model.Migration
+	Admin     Administrator // plans changes; nil in observe mode
 	// Explain explains a subject, and tries its advice. Without it, no advice is tried.
 	// dualWrite is that of tree.Config.
 	Explain func(t znodes.Tree, dualWrite bool, s model.Subject) (*model.Explanation, error)
@@ -85,6 +88,7 @@ type Observer struct {
 	deletions  deletions
 	silence    silence
 	upkeep     upkeep
+	migration  *model.Migration
 	elections  elections
 	controller model.ControllerStatus // as last reported
 	zxid       int64                  // the newest transaction seen
@@ -102,7 +106,7 @@ func New(opt Options) *Observer {
 	return &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), done: make(chan struct{}),
 		survey: tree.NewSurvey(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
 		progress: &model.Progress{What: "connecting"}, inspector: newInspector(opt.Conn),
-		why: explaining{news: make(chan *model.Explanation)}, following: newFollowing(), deletions: newDeletions(), silence: newSilence(), upkeep: newUpkeep(), admin: newAdministration(opt.Admin)}
+		why: explaining{news: make(chan *model.Explanation)}, following: newFollowing(), deletions: newDeletions(), silence: newSilence(), admin: newAdministration(opt.Admin)}
 }
 
 // Frames sends the newest frame; older ones that nobody took are dropped. It is closed
@@ -163,12 +167,10 @@ func (o *Observer) Run(ctx context.Context) error {
 			o.explained(e)
 		case n := <-o.admin.news:
 			o.adminDone(n)
-		case offset := <-o.upkeep.news:
-			o.takeOffset(offset, time.Now())
 		case <-tick.C:
 			o.inspector.look(o.lost == nil)
 			o.updateExplanation(ctx)
-			o.watchUpkeep(ctx, time.Now())
+			o.watchUpkeep(time.Now())
 			o.checkRegularly()
 			o.followChanges()
 			o.sendIfDue()
@@ -246,6 +248,10 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	z := c.Znode()
 	o.zxid = max(o.zxid, c.Zxid, c.Stat.Mzxid)
 	ref := model.ParsePath(z.Path)
+	if ref.Kind == model.MigrationZnode && o.takeOffset(&z, time.UnixMilli(now)) {
+		o.survey.Apply(z)
+		return
+	}
 	was := o.survey.View().Leadership(ref.TopicPartition())
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.goes(o, ref.Topic, now)
@@ -321,7 +327,8 @@ func (o *Observer) command(c model.Command) {
 		o.dirty = true
 		return
 	case model.PreviewElection:
-		o.preview = engine.PreviewScope(o.survey.Freeze(), model.NoIBP, c, func(topic string) (bool, error) { return o.survey.UncleanElectionEnabled(topic), nil })
+		broker := engine.WithDynamicSettings(nil, o.survey.Controller().ID, func(path string) []byte { return o.tree.Znode(path).Data })
+		o.preview = engine.PreviewScope(o.survey.Freeze(), model.NoIBP, c, broker, o.tree.Znode)
 		o.dirty = true
 		return
 	case model.Explain:
@@ -391,7 +398,7 @@ func (o *Observer) frame() model.Frame {
 	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Now: time.Now().UnixMilli(), Run: model.Running,
 		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.survey.Freeze(), Brokers: o.brokers,
 		History: o.history.Snapshot(), Notices: o.notices, Inspection: o.inspector.inspection, Explanation: o.why.explanation,
-		Alert: o.alert(), Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome, Preview: o.preview}
+		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome, Preview: o.preview}
 	if o.opt.Journal != nil {
 		f.Journal = o.opt.Journal()
 	}

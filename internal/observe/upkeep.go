@@ -1,75 +1,66 @@
 package observe
 
 import (
-	"context"
+	"cmp"
+	"reflect"
 	"time"
 
 	"kstate/model"
 )
 
-const (
-	upkeepPeriod = 250 * time.Millisecond
-	// upkeepLimit is how long the offset may stand still: the longest pause between two writes of
-	// a working controller was 0.8 s.
-	upkeepLimit = 2 * time.Second
-)
+// upkeepLimit is how long the offset may stand still: the longest pause between two writes of
+// a working controller was 0.8 s.
+const upkeepLimit = 2 * time.Second
 
 // upkeep watches whether a KRaft controller that owns the cluster keeps ZooKeeper up to date. Then
-// it writes a new offset to /migration twice a second. Without such a controller, nothing is read.
+// it writes a new offset to /migration twice a second.
 type upkeep struct {
-	news    chan int64 // an offset that was read; -1 if there is none
-	reading bool
-	next    time.Time
-	offset  int64     // the highest one
-	rose    time.Time // when it last rose, or when watching began; zero if nothing is watched
+	written *model.MigrationState // nil if there is none, or it can't be read
+	rose    time.Time             // when the offset last rose, or when watching began; zero if nothing is watched
 }
 
-func newUpkeep() upkeep { return upkeep{news: make(chan int64), offset: -1} }
-
-// watchUpkeep reads the offset if that is due, and notes if it has stood still for too long.
-func (o *Observer) watchUpkeep(ctx context.Context, now time.Time) {
+// watchUpkeep notes if the offset has stood still for too long.
+func (o *Observer) watchUpkeep(now time.Time) {
 	u := &o.upkeep
 	switch {
 	case !o.synced || !o.survey.View().KRaft:
-		u.rose, u.offset = time.Time{}, -1
+		u.rose = time.Time{}
 		o.setDualWrite(false)
-		return
 	case u.rose.IsZero() || o.lost != nil:
 		u.rose = now // nothing can be seen, or not yet
 	case now.Sub(u.rose) > upkeepLimit:
 		o.setDualWrite(false)
 	}
-	if u.reading || o.lost != nil || now.Before(u.next) {
-		return
-	}
-	u.reading, u.next = true, now.Add(upkeepPeriod)
-	conn, news := o.opt.Conn, u.news
-	go func() {
-		offset := int64(-1)
-		if z, err := model.ReadZnodes(conn.Do, "watch the migration", model.MigrationPath); err == nil {
-			if m, err := model.DecodeMigration(model.MigrationPath, z[0].Data); err == nil {
-				offset = m.KRaftMetadataOffset
-			}
-		}
-		select {
-		case news <- offset:
-		case <-ctx.Done():
-		}
-	}()
 }
 
-// takeOffset takes an offset that was read.
-func (o *Observer) takeOffset(offset int64, now time.Time) {
-	u := &o.upkeep
-	u.reading = false
-	if offset <= u.offset {
-		return
+// takeOffset takes a change of /migration. It is true if that is only a sign of life, which would drown the log.
+func (o *Observer) takeOffset(z *model.Znode, now time.Time) (routine bool) {
+	u, was := &o.upkeep, o.upkeep.written
+	m, err := model.DecodeMigration(z.Path, z.Data)
+	if u.written = &m; err != nil {
+		u.written = nil
 	}
-	if u.offset >= 0 {
+	if err != nil || was == nil || was.KRaftMetadataOffset < 0 || o.lost != nil {
+		return false
+	}
+	if m.KRaftMetadataOffset > was.KRaftMetadataOffset {
 		u.rose = now
 		o.setDualWrite(o.survey.View().KRaft)
 	}
-	u.offset = offset
+	return o.survey.View().KRaft && m.KRaftControllerEpoch == was.KRaftControllerEpoch && was.KRaftMetadataOffset > 0 && m.KRaftMetadataOffset >= was.KRaftMetadataOffset
+}
+
+// checkMigration reports a change of a migration, once it is clear whether the offset moves.
+func (o *Observer) checkMigration(now int64) {
+	if o.opt.Migration == nil || o.survey.View().KRaft && !o.survey.Config().DualWrite && time.Since(o.upkeep.rose) <= upkeepLimit {
+		return
+	}
+	m := o.opt.Migration(o.survey)
+	if reflect.DeepEqual(m, o.migration) {
+		return
+	}
+	o.migration, o.dirty = m, true
+	o.tell(Event{Type: MigrationEvent, At: now, What: cmp.Or(m, &model.Migration{Text: "no migration is under way"}).Text, Migration: m})
 }
 
 func (o *Observer) setDualWrite(on bool) {

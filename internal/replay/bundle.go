@@ -30,11 +30,12 @@ const (
 
 // Versions say what has made a bundle, and of what.
 type Versions struct {
-	Format   int      `json:"kstate_bundle"`
-	Kstate   string   `json:"kstate"`
-	Made     int64    `json:"made"`                  // ms since 1970
-	Protocol string   `json:"inter_broker_protocol"` // as far as the znodes show it
-	Masked   []string `json:"masked"`
+	Format   int                  `json:"kstate_bundle"`
+	Kstate   string               `json:"kstate"`
+	Made     int64                `json:"made"`                  // ms since 1970
+	Protocol string               `json:"inter_broker_protocol"` // as far as the znodes show it
+	Settings []model.SettingValue `json:"settings"`              // that the znodes don't show
+	Masked   []string             `json:"masked"`
 }
 
 // bundleLine is a record, with the znodes that have changed since the one before. The first has all znodes.
@@ -71,6 +72,7 @@ func (b *Bundle) Write(w io.Writer) error {
 	}
 	file := whatif.FileOf(shown, b.Config)
 	b.Versions.Format, b.Versions.Protocol = bundleFormat, b.Config.InterBrokerProtocol
+	b.Versions.Settings = []model.SettingValue{{Name: "delete.topic.enable", Value: fmt.Sprint(b.Config.DeleteTopicEnable)}, {Name: model.UncleanSetting, Value: fmt.Sprint(b.Config.UncleanLeaderElectionEnable)}}
 	out := zip.NewWriter(w)
 	add := func(name string, write func(io.Writer) error) error {
 		w, err := out.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.UnixMilli(b.Versions.Made)})
@@ -101,7 +103,7 @@ func (b *Bundle) writePast(out *json.Encoder, m *mask) (err error) {
 	if b.Past != nil {
 		h := b.Past.Frame.History
 		for _, n := range b.Past.Frame.Notices {
-			put(m.line(&Entry{Record: model.Record{At: h.At(0).At, Step: &model.Log{Text: n.Text}}, Doubt: "missing"}), nil)
+			put(m.line(&Entry{Record: model.Record{At: h.At(0).At, Step: &model.Log{Text: n.Text}}, Doubt: cmp.Or(b.Past.doubts[n.Text], "missing")}), nil)
 		}
 		for n := h.First; n < b.Past.Last; n++ {
 			t, _ := cmp.Or(h.Record(n).Before, &model.Moment{}).Znodes.(*znodes.Tree)
@@ -129,7 +131,11 @@ func Open(path string) (*Source, error) {
 	defer f.Close()
 	var magic [2]byte
 	if _, _ = f.Read(magic[:]); string(magic[:]) != "PK" {
-		return Journal(path)
+		s, err := Journal(path)
+		if err != nil {
+			err = fmt.Errorf("%w. For Kafka's logs give --from-state-change-log, for ZooKeeper's files --zookeeper-data", err)
+		}
+		return s, err
 	}
 	return &Source{Name: path, Mode: model.TraceMode, Play: func(p *Player) error {
 		if err := playBundle(p, path); err != nil {
@@ -157,7 +163,7 @@ func playBundle(p *Player, path string) error {
 	defer in.Close()
 	var z *Znodes
 	before := newSketch() // until there are znodes
-	p.stage = before
+	p.stage, p.settings = before, v.Settings
 	for lines := json.NewDecoder(in); p.err == nil; {
 		var l bundleLine
 		if err := lines.Decode(&l); err != nil {

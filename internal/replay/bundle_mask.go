@@ -58,6 +58,9 @@ func (m *mask) path(path string) string {
 		if ref.Entity != model.ConfigTypeTopics && ref.Entity != model.ConfigTypeBrokers || strings.Count(path, "/") > 3 {
 			return ""
 		}
+		if _, id := model.ParseID(model.ChildName(path)); m.on() && ref.Topic == "" && !id && path != model.BrokerDefaultConfigPath() {
+			return ""
+		}
 	}
 	if ref.Topic == "" {
 		return path
@@ -78,6 +81,12 @@ func (m *mask) changes(before, after *znodes.Tree) (out []bundleZnode) {
 
 // harmless are values of settings that can't be a name or an address.
 var harmless = regexp.MustCompile(`^(?i:true|false|(?:compact|delete|,)+|[-\d:,* ]*|\d\.\d+)$`)
+
+// Tools may add fields of their own to a znode. Kafka's have simple names, and nothing but numbers in them.
+var (
+	kafkaFields = regexp.MustCompile(`^\w+$`)
+	numeric     = regexp.MustCompile(`^(?:null|true|false|[-\d\s",:{}\[\]])*$`)
+)
 
 // data is that of a znode. What can't be decoded stays undecodable.
 func (m *mask) data(path string, data []byte) []byte {
@@ -120,9 +129,19 @@ func (m *mask) data(path string, data []byte) []byte {
 			list[i].Topic = m.topic(list[i].Topic)
 		}
 		data = model.EncodeIsrChange(list)
-	case model.TopicZnode, model.PartitionStateZnode, model.ControllerZnode, model.ControllerEpochZnode, model.LogDirEventZnode,
-		model.FeatureZnode, model.ProducerIDBlockZnode, model.MigrationZnode, model.ClusterIDZnode: // numbers and ids
-		err = json.Unmarshal(data, new(json.RawMessage))
+	case model.TopicZnode, model.PartitionStateZnode, model.ControllerZnode, model.LogDirEventZnode,
+		model.FeatureZnode, model.ProducerIDBlockZnode, model.MigrationZnode: // numbers and ids
+		var fields map[string]json.RawMessage
+		if err = json.Unmarshal(data, &fields); err == nil {
+			maps.DeleteFunc(fields, func(name string, value json.RawMessage) bool {
+				return !kafkaFields.MatchString(name) || !numeric.Match(value) && name != "topic_id"
+			})
+			data, err = json.Marshal(fields)
+		}
+	case model.ControllerEpochZnode:
+		_, err = model.DecodeControllerEpoch(path, data)
+	case model.ClusterIDZnode:
+		data = model.EncodeClusterID("masked")
 	default: // some clients put their address into znodes that need no data
 		return nil
 	}

@@ -128,6 +128,7 @@ func (c *controller) play() (*journal.Record, error) {
 			return rec, err
 		case rec.Kind == journal.Engine:
 			c.informed, c.channels, c.queues = false, nil, map[int32][]model.ControlRequest{}
+			c.Engine.TraceOrigins()
 			c.p.stage, c.p.settings = c, settings.Shown(c.Engine.Config())
 		case rec.Kind != journal.Command:
 		case strings.HasPrefix(rec.Text, "ResetLab"):

@@ -149,6 +149,8 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 	text := fmt.Sprintf("leader %s, ISR %s, leader epoch %d", leader, isr, is.LeaderEpoch)
 	if was != nil && is.LeaderEpoch > was.LeaderEpoch+1 {
 		text += " (epochs are missing, so this may have happened earlier)"
+	} else if was != nil && was.PartitionEpoch >= 0 && is.PartitionEpoch > was.PartitionEpoch+1 {
+		text += " (a write before it is missing, so the ISR may have been another)"
 	}
 	return text
 }

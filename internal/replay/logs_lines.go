@@ -36,6 +36,7 @@ var lineRules = []struct {
 	{"List of topics to be deleted: ", regexp.MustCompile(`^([\w.,-]+)`), (*kafka).deletionsQueued},
 	{"Halted deletion of topics ", regexp.MustCompile(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted},
 	{"Deletion of topic ", regexp.MustCompile(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
+	{"eleted partition ", regexp.MustCompile(`^` + partitionName + ` from metadata cache`), (*kafka).uncached},
 	{"Shutting down broker ", regexp.MustCompile(`^\d`), (*kafka).remark},
 	{"New topics: ", regexp.MustCompile(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
 	{"replica leader election ", regexp.MustCompile(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
@@ -46,6 +47,7 @@ var lineRules = []struct {
 
 var (
 	author           = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manager) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
+	failedElection   = regexp.MustCompile(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
 	leaderField      = regexp.MustCompile(`(?:Leader:|leader=|"leader":)(-?\d+)`)
 	leaderEpochField = regexp.MustCompile(`(?:LeaderEpoch:|leaderEpoch=|"leader_epoch":)(\d+)`)
 	versionField     = regexp.MustCompile(`(?:ZkVersion:|zkVersion=|partitionEpoch=)(\d+)`)
@@ -77,6 +79,10 @@ func (k *kafka) read(l *logLine) {
 	}
 	if l.level >= model.Warn {
 		k.step(&model.Log{Logger: "kafka", Level: l.level, Text: shortened(text)})
+		if name := field(failedElection, text); name != "" { // below TRACE, nothing else says that it is offline
+			k.meet(partitionOf(name))
+			k.PutPartitionState(partitionOf(name), model.OfflinePartition)
+		}
 		return
 	}
 	for _, rule := range lineRules {
@@ -228,11 +234,18 @@ func (k *kafka) leadershipNamed(text string, m []string) {
 	}
 	known := k.Leadership(tp)
 	if isNewer(l, known) {
+		if known != nil && l.LeaderEpoch == known.LeaderEpoch && strings.HasPrefix(k.entry.Who, "controller") && !strings.HasPrefix(text, "ISR for") {
+			k.entry.Who = "seen by " + k.entry.Who // the leader may have written it long before
+		}
 		k.step(&model.Log{Logger: "kafka", Level: model.Info, Text: tp.String() + ": " + leadershipChange(known, l)})
 		k.meet(tp, l.ISR...)
 		k.PutLeadership(tp, l)
-		if !k.IsQueued(tp.Topic) { // the transition may be in a log that is missing, or not logged at this level
-			k.PutPartitionState(tp, map[bool]model.PartitionState{true: model.OnlinePartition, false: model.OfflinePartition}[l.Leader >= 0])
+		switch { // the transition may be in a log that is missing, or not logged at this level
+		case k.IsQueued(tp.Topic):
+		case l.Leader >= 0:
+			k.PutPartitionState(tp, model.OnlinePartition)
+		case k.PartitionState(tp) != model.OfflinePartition: // it may as well be deleted
+			k.PutPartitionState(tp, model.NoPartitionState)
 		}
 	}
 	if (known == nil || !isNewer(known, l)) && !k.IsQueued(tp.Topic) {
@@ -276,4 +289,11 @@ func (k *kafka) deletionDone(text string, m []string) {
 	k.remark(text, nil)
 	k.deleted[m[1]] = true
 	k.DropTopic(m[1])
+}
+
+// uncached is all that a broker's own log says of a deletion.
+func (k *kafka) uncached(text string, m []string) {
+	if topic := partitionOf(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
+		k.deletionDone(text, []string{text, topic})
+	}
 }

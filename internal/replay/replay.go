@@ -108,17 +108,25 @@ type Loaded struct {
 	Frame model.Frame // has the mode, the name, the history and the doubts as notices
 	Start int         // the record at which to open it
 	Last  int         // the last one at which the cluster is known: a controller forgets it when it resigns
+
+	doubts map[string]string // their kinds, by text
 }
 
 // Load keeps as much of a span as fits into that many bytes: the part around the first entry for which
 // opens is true, or else the end.
 func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded, error) {
-	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1}
+	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1, doubts: map[string]string{}}
 	p := &Player{to: span.To}
 	var n int
 	var limit int64
+	var resigned bool
 	add := func(r model.Record) {
 		p.stage.note(&r, h.NeedsMoment(&r) || n == l.Start)
+		if _, ends := r.Step.(*model.End); ends && r.Before.Controller.Self && r.Before.View.Epoch > 0 {
+			l.Last, resigned = n, false
+		} else if ends {
+			resigned = true
+		}
 		h.Append(r)
 		n++
 	}
@@ -126,16 +134,14 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 	p.visit = func(e *Entry) error {
 		if e.Doubt != "" {
 			l.Frame.Notices.Add(e.At, model.Warn, e.Step.(*model.Log).Text)
+			l.doubts[e.Step.(*model.Log).Text] = e.Doubt
 		}
-		_, stops := e.Input.(*model.Stopping)
 		switch {
 		case e.At < span.From || e.Doubt != "" && n == 0:
 			return nil
 		case l.Start >= 0 && h.Added() > limit:
 			l.Frame.Notices.Add(e.At, model.Warn, "the end of this past is not in memory; give a later --at, or a larger --history-size")
 			return errEnough
-		case stops:
-			l.Last = n
 		}
 		if l.Start < 0 && opens(e) {
 			l.Start, limit = n, h.Added()+bytes/2
@@ -154,7 +160,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 	if l.Frame.History.First > 0 {
 		l.Frame.Notices.Add(p.at, model.Warn, Earlier)
 	}
-	if l.Last < l.Frame.History.First {
+	if !resigned || l.Last < l.Frame.History.First {
 		l.Last = n - 1
 	}
 	if l.Start < 0 {

@@ -79,7 +79,7 @@ func replace[T any](c chan T, v T) {
 
 // monitor looks at the cluster after frames, and reports what has changed.
 func monitor(ctx context.Context, frames <-chan model.Frame, now snapshot, news chan *model.Attention) {
-	var m whatif.Monitor
+	m := whatif.Monitor{Migration: migrationByZnodes}
 	for {
 		var f model.Frame
 		select {
@@ -94,7 +94,7 @@ func monitor(ctx context.Context, frames <-chan model.Frame, now snapshot, news 
 		switch t, config, err := now(ctx); {
 		case errors.Is(err, errLoading):
 		case err != nil:
-			m = whatif.Monitor{}
+			m = whatif.Monitor{Migration: migrationByZnodes}
 			replace(news, &model.Attention{Unknown: err.Error()})
 		default:
 			report(&m, m.Look(t, config, &f), news)

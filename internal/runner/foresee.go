@@ -9,6 +9,7 @@ import (
 	"kstate/internal/tree"
 	"kstate/internal/whatif"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 const namesShown = 12
@@ -124,7 +125,7 @@ func (a *Administrator) concerned(p *admin.Plan) (*tree.File, error) {
 		saved := *a.Saved
 		f = &saved
 	} else {
-		paths := controllerPaths()
+		paths := zkwatch.DefaultPaths()
 		if few {
 			paths = slices.DeleteFunc(paths, func(path string) bool { return path == model.BrokersPath || path == model.ConfigTopicsPath })
 			paths = append(paths, model.BrokerIDsPath)

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -106,7 +107,7 @@ func MigrateStatus(ctx context.Context, from Source, brokers *Wire) (*migrate.St
 // lookAt reads what ZooKeeper shows of a migration. If a KRaft controller owns the cluster, it
 // takes up to two seconds to see whether that one is at work.
 func lookAt(ctx context.Context, conn *zkwatch.Conn) (seen migrate.Seen, err error) {
-	znodes, err := conn.ReadTree(ctx, controllerPaths(), nil)
+	znodes, err := conn.ReadTree(ctx, zkwatch.DefaultPaths(), nil)
 	if err != nil {
 		return seen, unknown(err)
 	}
@@ -123,7 +124,11 @@ func lookAt(ctx context.Context, conn *zkwatch.Conn) (seen migrate.Seen, err err
 }
 
 // askAll adds what the brokers and the KRaft controllers say. brokers may be nil.
-func askAll(ctx context.Context, brokers *Wire, seen *migrate.Seen) (err error) {
+func askAll(ctx context.Context, brokers *Wire, seen *migrate.Seen) error {
+	return ask(ctx, brokers, seen, seen.Survey.View().TopicCount == 0)
+}
+
+func ask(ctx context.Context, brokers *Wire, seen *migrate.Seen, noTopics bool) (err error) {
 	if brokers == nil {
 		return nil
 	}
@@ -131,7 +136,7 @@ func askAll(ctx context.Context, brokers *Wire, seen *migrate.Seen) (err error) 
 		return unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
 	}
 	seen.Quorum = migrate.AskQuorum(ctx, brokers.Client, seen.Nodes)
-	if seen.Survey.View().TopicCount == 0 {
+	if noTopics {
 		seen.Lost = len(migrate.AskTopicIDs(ctx, brokers.Client, seen.Nodes))
 	}
 	return nil
@@ -193,4 +198,49 @@ func dualWrite(ctx context.Context, conn *zkwatch.Conn, s *tree.Survey) (bool, e
 		}
 	}
 	return false, nil
+}
+
+func migrationByZnodes(s *tree.Survey) *model.Migration {
+	return migrate.Shown(migrate.Seen{Survey: s}, "only live brokers can say in which mode they run")
+}
+
+// askLimit is how long the brokers may take for one round of questions.
+const askLimit = 20 * time.Second
+
+// followMigration is observe.Options.Migration. The brokers are asked beside the observer's loop, and only
+// while there is a migration; brokers may be nil.
+func followMigration(ctx context.Context, brokers *Wire) func(*tree.Survey) *model.Migration {
+	type answer struct {
+		seen migrate.Seen
+		why  string // there is none
+	}
+	none := answer{why: "kstate is asking the brokers"}
+	if brokers == nil {
+		none.why = "give --bootstrap-server, so that kstate can ask the brokers"
+	}
+	last := none
+	var asking chan answer
+	return func(s *tree.Survey) *model.Migration {
+		select {
+		case last = <-asking:
+			asking = nil
+		default:
+		}
+		if !migrate.Traces(s) {
+			last, asking = none, nil
+		} else if asking == nil && brokers != nil {
+			asking = make(chan answer, 1)
+			go func(done chan<- answer, noTopics bool) {
+				ctx, cancel := context.WithTimeout(ctx, askLimit)
+				defer cancel()
+				var a answer
+				if err := cmp.Or(ask(ctx, brokers, &a.seen, noTopics), ctx.Err()); err != nil {
+					a = answer{why: err.Error()}
+				}
+				done <- a
+			}(asking, s.View().TopicCount == 0)
+		}
+		last.seen.Survey = s
+		return migrate.Shown(last.seen, last.why)
+	}
 }

@@ -21,6 +21,7 @@ type ObserveOptions struct {
 	Conn           *zkwatch.Conn
 	Source         string                // the name of the cluster on the screen
 	Admin          observe.Administrator // makes changes in admin mode; nil if there may be none
+	Brokers        *Wire                 // asked during a migration; may be nil
 	Time           TimeOptions
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
@@ -46,7 +47,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: tree.DefaultConfig(), Admin: opt.Admin, Explain: explainTree, HistoryBytes: opt.Time.HistoryBytes}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: tree.DefaultConfig(), Admin: opt.Admin, Explain: explainTree, Migration: followMigration(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
 	if w != nil {
 		options.Journal = w.Shown
 		options.Recorded = append(options.Recorded, w.Seen)
@@ -98,11 +99,11 @@ func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) S
 	return withTime(ctx, Screen{attend(ctx, o.Frames(), now), o.Do}, now, opt)
 }
 
-// Watch passes every event of a live cluster to tell, until ctx ends or tell fails.
-func Watch(ctx context.Context, conn *zkwatch.Conn, source string, tell func(observe.Event) error) error {
+// Watch passes every event of a live cluster to tell, until ctx ends or tell fails. brokers may be nil.
+func Watch(ctx context.Context, conn *zkwatch.Conn, source string, brokers *Wire, tell func(observe.Event) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	o := observe.New(observe.Options{Conn: conn, Source: source, Config: tree.DefaultConfig(), Reported: func(e observe.Event) {
+	o := observe.New(observe.Options{Conn: conn, Source: source, Config: tree.DefaultConfig(), Migration: followMigration(ctx, brokers), Reported: func(e observe.Event) {
 		if ctx.Err() != nil {
 			return
 		}

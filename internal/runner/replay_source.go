@@ -106,6 +106,8 @@ func ReplayScreen(ctx context.Context, opt PastOptions, t TimeOptions) (Screen, 
 		} else {
 			t.start.Time = at
 		}
+	} else if r.at != nil && l.Start > h.First {
+		t.start.Time = h.Record(l.Start - 1).At
 	}
 	if l.Frame.Notices == nil {
 		l.Frame.Notices.Add(0, model.Info, "[ and ] go from cause to cause, 7 lists them, and @ goes to a time")

@@ -27,6 +27,9 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 	}
 	dir, chroot, opens := p.Dir, p.chroot, p.Moment.Zxid
 	r := &Recording{Source: &replay.Source{Name: dir.String(), Mode: model.TraceMode, GivenUp: ctx.Err}}
+	if from, _, _ := limits(latestIn(dir), opt.From, opt.To); opt.Only != "" && from != nil && !from.isZxid {
+		span.from, r.Span.From = max(1, span.from-1), from.time.UnixMilli() // the span itself may have no transaction to begin with
+	}
 	r.Play = func(player *replay.Player) error {
 		t := &transactions{replayer: replayer{chroot: chroot, brokers: map[int64]int32{}}, player: player, derive: opt.Derive, only: opt.Only}
 		return t.play(dir, span, opens, opt.most)

@@ -71,7 +71,7 @@ func withPast(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Scre
 	go func() {
 		defer close(out)
 		timeline.Run(ctx, timeline.Options{Frames: s.Frames, Do: s.Do, Commands: commands, Show: func(f model.Frame) { replace(out, f) },
-			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start,
+			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Migration: migrationByZnodes,
 			Config: func() tree.Config { _, c, _ := now(ctx); return cmp.Or(c, tree.DefaultConfig()) }})
 	}()
 	return Screen{out, do}
@@ -97,6 +97,12 @@ func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 			}
 			if r.last = f; r.copy.Frames == nil {
 				r.show(f, &r.seenLive)
+			} else if f.Mode == model.ControlMode { // a real cluster depends on it
+				var news model.Notices
+				news.Take(f.Notices, &r.seenLive)
+				for _, n := range news {
+					r.note(n.Level, "the real controller: "+n.Text)
+				}
 			}
 		case f, open := <-r.copy.Frames:
 			if !open {

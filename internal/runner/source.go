@@ -55,7 +55,7 @@ func (l Live) Survey(ctx context.Context) (*tree.Survey, error) {
 		return nil, err
 	}
 	defer conn.Close()
-	znodes, err := conn.ReadTree(ctx, controllerPaths(), nil)
+	znodes, err := conn.ReadTree(ctx, zkwatch.DefaultPaths(), nil)
 	if err != nil {
 		return nil, unknown(err)
 	}
@@ -100,7 +100,7 @@ func elections(ctx context.Context, conn *zkwatch.Conn, s *tree.Survey) int {
 
 // File implements Source.
 func (l Live) File(ctx context.Context, all bool) (*tree.File, error) {
-	connect, paths := Connect, controllerPaths()
+	connect, paths := Connect, zkwatch.DefaultPaths()
 	if all {
 		connect, paths = dial, nil // somebody may want to save an empty cluster, too
 	}
@@ -151,10 +151,6 @@ func readRights(ctx context.Context, conn *zkwatch.Conn, f *tree.File) error {
 	}
 	return nil
 }
-
-// controllerPaths are the paths that a controller and a Survey need. /consumers, tokens and
-// ACLs are not among them.
-func controllerPaths() []string { return append(zkwatch.DefaultPaths(), model.MigrationPath) }
 
 // ReadFile reads the subtrees at paths, or everything below the chroot if paths is nil.
 // progress may be nil.

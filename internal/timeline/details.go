@@ -48,8 +48,7 @@ func (t *timeline) ask() {
 }
 
 // answer works beside the timeline. It gives a question up if there is a newer one.
-func answer(ctx context.Context, questions <-chan question, answers chan<- details, config func() tree.Config) {
-	var m whatif.Monitor
+func answer(ctx context.Context, questions <-chan question, answers chan<- details, m whatif.Monitor, config func() tree.Config) {
 	send := func(d details) (wanted bool) {
 		select {
 		case answers <- d:

@@ -19,8 +19,9 @@ type Options struct {
 	Show     func(model.Frame)
 
 	Breakpoints *debugger.Breakpoints
-	Config      func() tree.Config // the settings that znodes don't show
-	Start       model.LookAt       // where a replay opens
+	Config      func() tree.Config                  // the settings that znodes don't show
+	Migration   func(*tree.Survey) *model.Migration // see whatif.Monitor
+	Start       model.LookAt                        // where a replay opens
 }
 
 const (
@@ -54,7 +55,8 @@ func Run(ctx context.Context, opt Options) {
 	t := &timeline{Options: opt, pace: playPace, questions: make(chan question, 1), answers: make(chan details)}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go answer(ctx, t.questions, t.answers, opt.Config)
+	t.searching.Migration = opt.Migration
+	go answer(ctx, t.questions, t.answers, whatif.Monitor{Migration: opt.Migration}, opt.Config)
 	var commands <-chan model.Command // they wait for the first frame
 	for {
 		select {
@@ -238,7 +240,7 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 	return &model.Frame{Mode: present.Mode, ReadOnly: present.ReadOnly, Source: present.Source, Settings: present.Settings, Resets: present.Resets,
 		Now: r.At, Run: model.Paused, Position: notAStep + uint64(n), Connection: model.Connection{Connected: true}, Past: &model.Past{Record: n, Differs: differs},
 		View: m.View, Controller: m.Controller, Brokers: m.Brokers, Event: m.Event, Queue: m.Queue, QueueLen: m.QueueLen, Open: m.Open, Channels: m.Channels,
-		At: r.Step, Edges: h.Edges(n), History: h}
+		At: r.Step, Origin: r.Origin, Edges: h.Edges(n), History: h}
 }
 
 func (t *timeline) frame() model.Frame {

@@ -40,7 +40,7 @@ func (t *timeline) travel(c model.Travel) {
 		switch {
 		case c.Grain != model.StopGrain:
 			if t.stopsAt(c.Grain, n) {
-				return "stepped by " + c.Grain.String()
+				return "stepped"
 			}
 		case armed:
 			broke = t.breakpointAt(n)

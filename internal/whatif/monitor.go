@@ -14,13 +14,17 @@ import (
 // changed, and runs the rules only for topics that have changed or have findings. The zero value
 // is ready for use, by one goroutine.
 type Monitor struct {
-	tree    znodes.Tree
-	survey  *tree.Survey
-	sound   map[string]bool // topics without findings that have not changed since
-	list    []model.Finding // of the znodes, until their remedies were tried
-	ofFrame []model.Finding
-	failed  error // of a copy
-	last    *model.Attention
+	// Migration judges a migration by the znodes alone. It may be nil.
+	Migration func(*tree.Survey) *model.Migration
+
+	migration *model.Migration
+	tree      znodes.Tree
+	survey    *tree.Survey
+	sound     map[string]bool // topics without findings that have not changed since
+	list      []model.Finding // of the znodes, until their remedies were tried
+	ofFrame   []model.Finding
+	failed    error // of a copy
+	last      *model.Attention
 }
 
 // Look finds what is wrong now. t must not change afterwards, and f is the frame of about that
@@ -29,13 +33,27 @@ type Monitor struct {
 func (m *Monitor) Look(t znodes.Tree, config tree.Config, f *model.Frame) *model.Attention {
 	changed := m.update(t, config)
 	ofFrame := explain.OfFrame(f, m.survey)
-	if !changed && m.last != nil && reflect.DeepEqual(ofFrame, m.ofFrame) {
+	was := m.migration
+	if f.Mode.Beside() && f.Past == nil || m.Migration == nil { // an observer knows more than the znodes
+		m.migration = f.Migration
+	} else if changed {
+		m.migration = m.Migration(m.survey)
+	}
+	if m.migration != nil {
+		ofFrame = append(ofFrame, m.migration.Dangers...)
+	}
+	if !changed && m.last != nil && m.migration == was && reflect.DeepEqual(ofFrame, m.ofFrame) {
 		return nil
 	}
 	m.ofFrame = ofFrame
 	var stops []tree.Trouble
 	stops, m.failed = Stops(m.file(setOf(doubtful(m.survey))), m.survey)
 	m.list = explain.FindingsExcept(m.sound, m.survey, nil, stops)
+	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
+		if x := &m.list[i]; x.Kind == "kraft-controller" && x.Severity == model.SeverityError { // in a known phase, that is intended
+			x.Severity, x.Text = model.SeverityWarning, "KRaft controllers own the cluster: "+m.migration.Text
+		}
+	}
 	return m.attention(f.Now, true)
 }
 
@@ -112,7 +130,7 @@ func (m *Monitor) worthTrying() map[string]bool {
 }
 
 func (m *Monitor) attention(now int64, trying bool) *model.Attention {
-	a := &model.Attention{Health: m.survey.Health(), Unknown: m.survey.Outdated(), Concerns: explain.Concerns(explain.Join(m.list, m.ofFrame)), Trying: trying}
+	a := &model.Attention{Health: m.survey.Health(), Unknown: m.survey.Outdated(), Concerns: explain.Concerns(explain.Join(m.list, m.ofFrame)), Trying: trying, Migration: m.migration}
 	if blind := m.survey.Blind(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
 	} else if m.failed != nil {

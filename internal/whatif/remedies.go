@@ -88,7 +88,7 @@ const mostExplained = 20
 
 // takesAll are the findings that a whole explanation is about: each of its causes is a cause of
 // the finding.
-var takesAll = map[string]bool{"deletion-blocked": true, "offline-partition": true, "partition-not-initialized": true, "broker-down": true}
+var takesAll = map[string]bool{"deletion-blocked": true, "offline-partition": true, "partition-not-initialized": true, "broker-down": true, "state-from-newer-controller-epoch": true}
 
 // oneByOne takes what kstate why advises, for those findings that nothing has helped with.
 func oneByOne(f *tree.File, s *tree.Survey, list []model.Finding) {

@@ -206,7 +206,9 @@ func (f *follower) idle() bool {
 	case !f.adopting && f.deliverHeld(), f.rereadStates():
 		return true
 	case f.quiet:
-		f.quiet = false
+		if f.quiet = false; !f.adopting {
+			f.eng.TraceOrigins()
+		}
 		return true
 	case f.mismatched():
 		f.planRestart()

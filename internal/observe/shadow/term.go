@@ -176,7 +176,7 @@ func (f *follower) note(at model.Step) {
 	if f.quiet {
 		return
 	}
-	r := model.Record{At: f.now, EventSeq: f.eng.EventSeq(), Step: at, Inferred: f.event.assumed}
+	r := model.Record{At: f.now, EventSeq: f.eng.EventSeq(), Step: at, Origin: f.eng.Origin(0), Inferred: f.event.assumed}
 	switch s := at.(type) {
 	case *model.MovePartition:
 		r.Inferred = f.inferred(s.TopicPartition)

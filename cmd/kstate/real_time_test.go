@@ -1,0 +1,46 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/realkafka"
+)
+
+// A deletion hangs on a dead broker. Its journal is replayed, stepped back to the cause, and forked into
+// the future in which the broker returns.
+func TestRealHangIsReplayedAndForked(t *testing.T) {
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true})
+	journal := filepath.Join(t.TempDir(), "journal")
+	r := takeControl(t, c, "--journal", journal)
+	r.says(time.Minute, "is the controller, epoch 1")
+	c.StartAll()
+	logged := func(text string, times int) {
+		await(t, text, func() bool { data, _ := os.ReadFile(r.log); return strings.Count(string(data), text) >= times })
+	}
+	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
+	logged("to OnlineReplica", 9)
+	c.KillBroker(3)
+	logged("to OfflineReplica", 3)
+	c.Put("/admin/delete_topics/orders", "")
+	logged("from ReplicaDeletionIneligible to OfflineReplica", 3)
+	r.signal(syscall.SIGTERM)
+	if err := r.ends(); err != nil {
+		t.Fatal(err)
+	}
+	kstate(t, "history", "partition", "orders-2", journal).check(t, exitOK, "the controller  leader 3 -> 1", "")
+
+	p := openPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
+	p.await(patience, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
+	for _, step := range [][]string{
+		{"[", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"}, {"[", "next: link down broker 3"}, {"]", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"},
+		{"L", "FORK", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"Enter", "0 topics"}, {"=", "is being deleted", "does not exist"},
+	} {
+		p.keys(step[0])
+		p.await(patience, "after "+step[0], holding(step[1:]...))
+	}
+}

@@ -1,0 +1,113 @@
+package ui
+
+import (
+	"slices"
+	"testing"
+
+	"kstate/internal/runner"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+const deadBroker = "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 3\n expect eventually broker 3 down\n wait idle\n"
+
+// nextIs waits for a text in the row of the next step.
+func nextIs(badge, text string) string { return `~ ` + badge + ` [^\n]*next: [^\n]*` + text }
+
+func TestADeletionByPhasesAndBack(t *testing.T) {
+	o, _ := openScenario(t, "phases", deadBroker)
+	o.play("space|~PAUSED|D|'orders|enter|~next: begin|0")
+	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "→ DeletionSuccessful"}
+	for _, phase := range phases {
+		o.play("p|" + nextIs("PAUSED", phase))
+	}
+	for _, phase := range slices.Backward(phases[:5]) {
+		o.play("P|" + nextIs("PAST", phase))
+	}
+	if o.frame.View.PartitionCounts[model.OnlinePartition] != 3 {
+		t.Errorf("before the first phase: %v", o.frame.View.PartitionCounts)
+	}
+	for _, x := range [][2]string{{"t", "orders-1 Online"}, {"T", "orders-0 Online"}, {"B", "open batch"}, {"<", "log "}, {"E", "begin TopicDeletion"}, {"i", "call children"},
+		{"I", "begin"}, {",", "brought the topics|<|~ PAST"}} {
+		o.play(x[0] + "|" + nextIs("PAST", x[1]))
+	}
+	o.play("K|~this is the past|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "@1 OnlineReplica") + "|]|" + nextIs("PAST", "Started"))
+	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
+	o.play("L|~FORK|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~0 topics|=|~broker 3 +down +up.*orders +is being deleted +does not exist|esc")
+	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s +idle")
+}
+
+func TestTheLogMovesTheWholeScreen(t *testing.T) {
+	o, l := openScenario(t, "log", deadBroker)
+	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.*records behind|3|G|enter|~\"leader\": ?3")
+	o.give(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
+	o.play("~nothing was done, because this is the past")
+	l.Session().Do(model.StartBroker{Broker: 3})
+	o.until("that the controller goes on", func() bool { return o.frame.Past.Present.View.IsLive(3) })
+	o.play(".|~RUNNING.*|~\"leader\": ?1")
+	if o.frame.View.IsQueued("orders") {
+		t.Error("a command from the past has reached the cluster")
+	}
+}
+
+func TestBreakpointsFromWhereOneLooks(t *testing.T) {
+	o, _ := openScenario(t, "stops", deadBroker)
+	o.play(`0|right|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
+	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
+	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
+}
+
+// What the user's documents want to see of a batch and of an election.
+func TestBatchesAndElectionsSayWhy(t *testing.T) {
+	o, _ := openScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
+	o.resize(100, 40)
+	o.play(`0|~next: open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
+	o.play(",|~elect b-0.*enable=true, set for the topic|,|~elect a-0.*setting is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean +0 elections")
+}
+
+func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
+	_, live := openScenario(t, "live", deadBroker)
+	conn, err := runner.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = runner.Observe(t.Context(), runner.ObserveOptions{Conn: conn, Time: runner.TimeOptions{HistoryBytes: 1 << 20}}, func(s runner.Screen) error {
+		o := newOperator(t, s)
+		o.play(`~1 broker down|4|G|*|enter|~\*1`)
+		live.Session().Do(model.StartBroker{Broker: 3})
+		o.play(nextIs("PAST", "/brokers/ids/3") + "|~1 broker down|i|~3 +live")
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+func replayed(t *testing.T, at string) *operator {
+	s, err := runner.ReplayScreen(t.Context(), runner.PastOptions{Data: []string{"../internal/replay/testdata/kafka-3.9.2/zookeeper"}, At: at}, runner.TimeOptions{HistoryBytes: 64 << 20})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return newOperator(t, s)
+}
+
+// When did a partition lose its leader, who wrote it, and how was the cluster a second before?
+func TestAReplayOfZooKeepersData(t *testing.T) {
+	o := replayed(t, "2026-12-17T14:25:25Z")
+	o.play("~14:25:25.000.*2 offline.*tried on a copy")
+	text := o.text()
+	o.resize(160, 50)
+	golden(t, "replay", text+"\n"+o.text())
+	o.play("v|/|'partition=unclean-0 none write|enter|g|" + nextIs("PAST", "broker 1: unclean-0: leader 2 -> none") + "|@|'-1s|enter|~14:25:19.133.*1 broker down")
+	o.play(`1|*|G|enter|'finding=deletion-blocked|enter|~\*1|[|~1 deletion waits.*stopped at breakpoint 1`)
+	o.click(9, 47)
+	o.play("~14:24:13")
+}
+
+func TestACopySaysThatTheRealControllerIsHeld(t *testing.T) {
+	f := labFrame()
+	f.Original = labFrame()
+	f.Original.Mode, f.Original.Run = model.ControlMode, model.Paused
+	holds(t, "a copy", newScreen(f, 80, 24).typed("ctrl+c").text(), "the real controller is held", "it resigns")
+}
