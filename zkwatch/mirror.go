@@ -106,6 +106,7 @@ type seen struct {
 	code         model.Code
 	reads        uint16 // reads without an answer yet
 	present      bool
+	armed        bool // a visit has set all its one-shot watches, and it has not been missing since
 }
 
 // Mirror starts to follow subtrees. A Conn can have only one Mirror, and none if it has an
@@ -297,10 +298,11 @@ func (m *Mirror) path(r read) string {
 }
 
 // visit reads a znode, once in each pass. seq is when we learned that it exists. If an
-// older read says that it doesn't, it must be read again.
+// older read says that it doesn't, it must be read again. So it must after an older one-shot event:
+// events and answers come through separate queues, and no second event would follow.
 func (m *Mirror) visit(path string, seq uint64) {
-	if e := m.known[path]; e.gen == m.gen {
-		if !e.present {
+	if e := m.known[path]; e.gen == m.gen && (m.recursive || e.armed) {
+		if !e.present || !m.recursive {
 			e.want = max(e.want, seq)
 			m.known[path] = e
 		}
@@ -325,7 +327,7 @@ func (m *Mirror) ask(path string) {
 
 func (m *Mirror) visited(path string) {
 	e := m.known[path]
-	e.gen = m.gen
+	e.gen, e.armed = m.gen, true
 	m.known[path] = e
 }
 

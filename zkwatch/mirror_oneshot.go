@@ -51,10 +51,12 @@ func (m *Mirror) oneShotEvent(n mirrorNews) {
 	data, _ := holds(n.path)
 	switch {
 	case n.kind == model.NodeDeleted:
-		if e := m.known[n.path]; n.seq > e.seq {
+		e := m.known[n.path]
+		if n.seq > e.seq {
 			m.deleted(n.path, e, n.seq, n.zxid)
 		}
-		if slices.Contains(m.roots, n.path) {
+		// The watches are gone with it, even if a later answer has shown that it is back.
+		if back := max(e.want, e.seq) > n.seq; back || slices.Contains(m.roots, n.path) {
 			m.visitOneShot(n.path)
 		}
 	case n.kind == model.NodeChildrenChanged:
@@ -71,7 +73,8 @@ func (m *Mirror) oneShotEvent(n mirrorNews) {
 func (m *Mirror) landedOneShot(r read, v *value) {
 	path := m.path(r)
 	e := m.known[path]
-	e.reads-- // don't set gen: if the znode was deleted, only a visit arms all its watches
+	e.reads--
+	e.gen, e.armed = m.gen, e.armed && v.code != model.CodeNoNode
 	data, _ := holds(path)
 	switch {
 	case r.kind == readExists && v.code == model.CodeOK:
@@ -94,7 +97,7 @@ func (m *Mirror) landedOneShot(r read, v *value) {
 		m.readBoth(path)
 	case r.kind != readExists && v.code == model.CodeNoNode && slices.Contains(m.roots, path):
 		m.add(path, read{kind: readExists, watch: true})
-	case !e.present && e.reads == 0 && e.want > v.seq:
+	case !e.present && e.reads == 0 && e.want > e.seq:
 		m.readBoth(path)
 	case r.kind == readChildren && v.code == model.CodeOK:
 		m.visitAll(path, v)
