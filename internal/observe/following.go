@@ -86,7 +86,7 @@ func (o *Observer) takeShadowNews() {
 
 // checkRegularly runs the checks that depend on the time, at most once a second.
 func (o *Observer) checkRegularly() {
-	if !o.synced || o.lost != nil || time.Since(o.following.looked) < o.following.period {
+	if !o.synced || o.lost != nil || time.Since(o.following.looked) < o.following.period*9/10 { // tickers are not exact
 		return
 	}
 	o.following.looked = time.Now()

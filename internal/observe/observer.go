@@ -27,6 +27,8 @@ const (
 	// beatPeriod is the longest time between two frames: the ages on the screen grow even
 	// if nothing changes.
 	beatPeriod = time.Second
+	// restPeriod is the time between two ticks once nothing has happened for that long.
+	restPeriod = beatPeriod / 2
 )
 
 // Options of an Observer. Conn, Source and Config are required.
@@ -143,7 +145,7 @@ func (o *Observer) Run(ctx context.Context) error {
 	defer o.following.start(ctx)()
 	tick := time.NewTicker(framePeriod)
 	defer tick.Stop()
-	for {
+	for stirred, resting := time.Now(), false; ; {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -174,6 +176,15 @@ func (o *Observer) Run(ctx context.Context) error {
 			o.checkRegularly()
 			o.followChanges()
 			o.sendIfDue()
+			if !resting && o.synced && time.Since(stirred) > restPeriod {
+				resting = true
+				tick.Reset(restPeriod)
+			}
+			continue
+		}
+		if stirred = time.Now(); resting {
+			resting = false
+			tick.Reset(framePeriod)
 		}
 	}
 }
@@ -371,7 +382,7 @@ func (o *Observer) sendIfDue() {
 	switch {
 	case loading && age >= loadingPeriod,
 		!loading && o.dirty && age >= framePeriod*9/10, // tickers are not exact
-		age > beatPeriod:
+		age > beatPeriod*9/10:
 		o.send()
 	}
 }

@@ -138,7 +138,7 @@ func (f *follower) state() Status {
 	case f.broken != "":
 		st.Why = f.broken
 	case f.eng == nil:
-		st.Why = "there is no controller"
+		st.Why = "no broker is the controller"
 	case f.quiet:
 		st.Why = "it is catching up with the controller"
 	}
