@@ -7,7 +7,7 @@ test: ## run the tests (minutes; `go test ./ui` takes less than one)
 check: ## run every check that a change has to pass (half an hour; installs what is missing)
 	bash .ci/run
 golden: ## write the expected screens and the generated documents again; then read the diff
-	go test ./ui ./model ./internal/tree ./internal/explain ./internal/whatif -update
+	go test ./ui ./model ./internal/tree ./internal/explain ./internal/whatif ./internal/migrate -update
 	go test ./engine -run TestMirrors -update
 	go test ./cmd/kstate -run TestTheReferenceIsUpToDate -update
 real: ## run the tests with a real ZooKeeper and real Kafka brokers (needs Java and Maven)

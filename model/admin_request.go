@@ -275,6 +275,13 @@ type FeatureResult struct {
 	Message string
 }
 
+// RequestNames are those of the requests that the controller sends, and of each Request.
+var RequestNames = []string{
+	"LeaderAndIsr", "UpdateMetadata", "StopReplica", "AlterPartition", "ControlledShutdown", "ElectLeaders",
+	"AlterPartitionReassignments", "ListPartitionReassignments", "AllocateProducerIds", "UpdateFeatures", "CreateTopics",
+	"DeleteTopics", "CreatePartitions",
+}
+
 func (*AlterPartition) RequestName() string              { return "AlterPartition" }
 func (*ControlledShutdown) RequestName() string          { return "ControlledShutdown" }
 func (*ElectLeaders) RequestName() string                { return "ElectLeaders" }

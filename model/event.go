@@ -131,6 +131,17 @@ type (
 	}
 )
 
+// EventNames are how the String of each event begins.
+var EventNames = []string{
+	"Startup", "ControllerChange", "Reelect", "RegisterBrokerAndReelect", "Expire", "ShutdownEventThread", "BrokerChange",
+	"BrokerModifications", "TopicChange", "PartitionModifications", "TopicDeletion", "TopicDeletionStopReplicaResponseReceived",
+	"ZkPartitionReassignment", "ApiPartitionReassignment", "PartitionReassignmentIsrChange", "ListPartitionReassignments",
+	"AutoPreferredReplicaLeaderElection", "ReplicaLeaderElection", "UncleanLeaderElectionEnable", "TopicUncleanLeaderElectionEnable",
+	"ControlledShutdown", "LeaderAndIsrResponseReceived", "UpdateMetadataResponseReceived", "LogDirEventNotification",
+	"IsrChangeNotification", "AlterPartitionReceived", "UpdateFeatures", "AllocateProducerIds", "ProtocolSettled",
+	"OperatorTransition", "OperatorElection",
+}
+
 // ElectionTrigger is who requested an election.
 type ElectionTrigger uint8
 

@@ -214,6 +214,7 @@ type BrokerStatus struct {
 	// Behavior of a lab's broker in words: silent, cut off from zookeeper, ...; empty if it
 	// behaves as it should.
 	Behavior string
+	BrokenBy []Command // give another lab's broker that behavior
 }
 
 // BrokerStatus is a broker as the controller remembers it: live, shutting-down or dead. In a
@@ -443,6 +444,7 @@ type Frame struct {
 	Edges    Edges
 	History  HistoryView
 	Resets   int // how often the history has begun anew
+	Doubts   int // how many parts of a replayed past are damaged or missing
 	Open     *OpenRequests
 	Channels []Channel
 

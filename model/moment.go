@@ -25,10 +25,11 @@ type Znodes interface {
 
 // Past says which moment a frame shows.
 type Past struct {
-	Record  int    // it is the one before this record, counted from the first one ever
-	Behind  int    // records since then
-	Present *Frame // what the screen would show otherwise
-	Differs string // how the picture differs from what was there; empty if it does not
+	Record   int    // it is the one before this record, counted from the first one ever
+	Behind   int    // records since then
+	Present  *Frame // what the screen would show otherwise
+	Differs  string // how the picture differs from what was there; empty if it does not
+	NoZnodes bool   // they are not known at this moment
 }
 
 // A long run of like records has a moment for each of its first ones, and then only now and then.

@@ -19,7 +19,7 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		{Name: "text", About: "its id, state and endpoints", Text: func(b *brokerRow) string { return itoa(b.ID) + " " + brokerState(b) + " " + endpoints(b) }},
 		{Name: "down", About: "it is not running", Flag: func(b *brokerRow) bool { return brokerStyle(b.State) == bad }},
 		{Name: "broker", About: "its id", Number: func(b *brokerRow) int { return int(b.ID) }},
-		{Name: "state", About: "live, dead, shutting-down, ...", Text: brokerState},
+		{Name: "state", About: "live, shutting-down or dead; in the lab, killed and then down", Text: brokerState},
 		{Name: "epoch", About: "its broker epoch", Number: func(b *brokerRow) int { return int(b.Epoch) }},
 		{Name: "leads", About: "how many partitions it leads", Number: func(b *brokerRow) int { return b.Leads }},
 		{Name: "replicas", About: "how many replicas it has", Number: func(b *brokerRow) int { return b.Replicas }},

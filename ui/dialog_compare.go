@@ -36,7 +36,7 @@ func newComparison(d *dashboard) dialog {
 			return
 		}
 		if n++; n <= differencesShown {
-			p.lines = append(p.lines, line{{strong, pad(name+" ", nameWidth)}, {plain, pad(was+" ", sideWidth)}, {warn, is}})
+			p.lines = append(p.lines, line{{strong, pad(shortMiddle(name, nameWidth), nameWidth)}, {plain, pad(was, sideWidth)}, {warn, is}})
 		}
 	}
 	p.lines = []line{{{heading, pad("", nameWidth) + pad("the original, "+d.clock(a.Now), sideWidth) + "this copy"}}}
@@ -86,8 +86,8 @@ func compareViews(a, b *model.View, row func(name, inA, inB string)) {
 		}
 		return model.Plural(v.Topic(name).PartitionCount(), "partition")
 	}
-	partition := func(p *model.Partition) string {
-		return fmt.Sprintf("leader %s, ISR %s of %s", model.LeaderName(p.Leader()), model.IDsOrNone(slices.Sorted(slices.Values(p.ISR()))), model.JoinIDs(p.Assignment.Replicas))
+	leadership := func(p *model.Partition) string {
+		return fmt.Sprintf("leader %s, ISR %s", model.LeaderName(p.Leader()), model.IDsOrNone(slices.Sorted(slices.Values(p.ISR()))))
 	}
 	for t := range b.Topics() {
 		if !a.KnowsTopic(t.Name) {
@@ -102,7 +102,9 @@ func compareViews(a, b *model.View, row func(name, inA, inB string)) {
 		for n, p := range t.Partitions() {
 			q := other.Partition(n)
 			if q != nil && q.Assignment != nil && (p.Leader() != q.Leader() || !slices.Equal(p.ISR(), q.ISR()) || !slices.Equal(p.Assignment.Replicas, q.Assignment.Replicas)) {
-				row(model.TP(t.Name, n).String(), partition(p), partition(q))
+				name := model.TP(t.Name, n).String()
+				row(name, leadership(p), leadership(q))
+				row(name, "replicas "+model.JoinIDs(p.Assignment.Replicas), "replicas "+model.JoinIDs(q.Assignment.Replicas))
 			}
 		}
 	}

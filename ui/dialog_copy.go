@@ -28,7 +28,7 @@ func newCopy(d *dashboard) dialog {
 		cells := v.cells(f)
 		add("row", clean(strings.TrimSpace(strings.Join(cells, "  "))))
 		for i, title := range v.titles() {
-			if i > 0 && cells != nil {
+			if i > 0 && i < len(cells) {
 				add(title, clean(cells[i]))
 			}
 		}

@@ -74,6 +74,9 @@ func brokersText(ids []int32) string {
 	return "brokers " + model.FirstOf(ids, 8, ",")
 }
 
+// nameInLine is the width of a name that shares its line with what is said about it.
+const nameInLine = 28
+
 // effectLines has a line for each effect: what happened, then why it did to the first subject. Writes
 // and requests share the last line.
 func effectLines(e *model.Episode) (out []line) {
@@ -88,6 +91,7 @@ func effectLines(e *model.Episode) (out []line) {
 			io = append(io, model.Plural(x.Count, "request")+" to "+brokersText(x.Brokers))
 		default:
 			name, what, why := stepParts(s)
+			name = shortMiddle(name, nameInLine)
 			if x.Count > 1 {
 				name += " and " + itoa(x.Count-1) + " more"
 			}

@@ -3,6 +3,7 @@ package ui
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -142,4 +143,13 @@ func TestFiltersDocument(t *testing.T) {
 		}
 	}
 	goldenFile(t, path, text)
+}
+
+func TestQueuesAreSortedAboveTheBatch(t *testing.T) {
+	f := labFrame()
+	f.Open, f.Channels = nil, []model.Channel{{Broker: 1, Depth: 7, Head: "longer"}, {Broker: 2, Depth: 3, Head: "shorter"}}
+	text := newScreen(f, 80, 24).typed("6", "s", "down", "enter", "g").text()
+	if !regexp.MustCompile(`(?s)shorter.*longer.*no open request batch`).MatchString(text) {
+		t.Error(text)
+	}
 }

@@ -23,9 +23,10 @@ type rowKind[K, R any] struct {
 	bad    func(R) bool            // n goes to the next such row
 
 	// The rest is optional.
-	all     func(*model.Frame) iter.Seq2[K, R] // quicker than walking the source
-	heading func(R) bool                       // no filter hides such a row
-	columns []gridColumn[R]
+	all      func(*model.Frame) iter.Seq2[K, R] // quicker than walking the source
+	heading  func(R) bool                       // no filter hides such a row
+	unsorted func(R) bool                       // such rows stay at the end, in their order
+	columns  []gridColumn[R]
 }
 
 func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
@@ -168,9 +169,10 @@ func (l *finder[K, R]) finish() {
 
 // sortable is a row with what it is sorted by.
 type sortable[K any] struct {
-	key    K
-	number int
-	text   string
+	unsorted int // 1 or 0
+	key      K
+	number   int
+	text     string
 }
 
 func (s *search[K, R]) run(kind *rowKind[K, R]) {
@@ -198,12 +200,17 @@ func (s *search[K, R]) sort(kind *rowKind[K, R]) {
 	all := kind.source(s.frame)
 	of := func(key K) sortable[K] {
 		x := sortable[K]{key: key}
-		if s.by != &kind.fields[0] && all.has(key) { // the source is sorted by name, with 9 before 10
+		if kind.unsorted != nil && all.has(key) && kind.unsorted(kind.row(s.frame, key)) {
+			x.unsorted = 1
+		} else if s.by != &kind.fields[0] && all.has(key) { // the source is sorted by name, with 9 before 10
 			x.number, x.text = s.by.Key(kind.row(s.frame, key))
 		}
 		return x
 	}
 	order := func(a, b sortable[K]) int {
+		if a.unsorted+b.unsorted > 0 {
+			return cmp.Or(a.unsorted-b.unsorted, all.compare(a.key, b.key))
+		}
 		if s.reversed {
 			a, b = b, a
 		}

@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"fmt"
+
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
@@ -148,14 +150,14 @@ func countStyle(n int, isBad, isWarn bool) style {
 }
 
 func edgeOf(e *model.PartitionEdge) *model.Edge[model.PartitionState] {
-	if e == nil {
+	if e == nil || e.Refused {
 		return nil
 	}
 	return &e.Edge
 }
 
 func replicaEdgeOf(e *model.ReplicaEdge) *model.Edge[model.ReplicaState] {
-	if e == nil {
+	if e == nil || e.Refused {
 		return nil
 	}
 	return &e.Edge
@@ -179,19 +181,24 @@ func (g *graphs) drawLegend(a area, e *model.Edges) {
 		a.put(x+3, 0, nextEdge, "══ next transition")
 		return
 	}
+	room := a.w / 2
+	if e.ProposedPartition != nil || e.ProposedReplica != nil {
+		room /= 2
+	}
+	name := func(s fmt.Stringer) string { return shortMiddle(s.String(), room-width("━ last ")-1) }
 	x := 0
 	if p := e.LastPartition; p != nil {
-		x = legendLast(a, x, marked(p.Subject.String(), p.Inferred), p.Refused, p.Edge, smallPartitions)
+		x = legendLast(a, x, marked(name(p.Subject), p.Inferred), p.Refused, p.Edge, smallPartitions)
 	}
 	if p := e.ProposedPartition; p != nil {
-		x = legendNext(a, x, p.Subject.String())
+		x = legendNext(a, x, name(p.Subject))
 	}
 	x = max(x, a.w/2)
 	if p := e.LastReplica; p != nil {
-		x = legendLast(a, x, marked(p.Subject.String(), p.Inferred), p.Refused, p.Edge, smallReplicas)
+		x = legendLast(a, x, marked(name(p.Subject), p.Inferred), p.Refused, p.Edge, smallReplicas)
 	}
 	if p := e.ProposedReplica; p != nil {
-		legendNext(a, x, p.Subject.String())
+		legendNext(a, x, name(p.Subject))
 	}
 }
 
@@ -205,8 +212,8 @@ func marked(text string, inferred bool) string {
 
 const legendGap = 2
 
-// legendLast says what took the last transition. An illegal one was refused and has no
-// edge in the graph, so its states are named.
+// legendLast says what took the last transition. One that was refused is not highlighted in the
+// graph, so its states are named.
 func legendLast[S interface {
 	comparable
 	String() string
@@ -217,6 +224,8 @@ func legendLast[S interface {
 	text := "✗ refused " + subject
 	if p.edges[e] == nil {
 		text += " " + e.From.String() + " to " + e.To.String()
+	} else {
+		text += " " + edgeText(e.From, e.To)
 	}
 	return a.put(x, 0, bad, text) + legendGap
 }

@@ -174,10 +174,12 @@ func (b *concernBlock) head() []line {
 	if isStale(b.frame) {
 		age = ageText(b.frame.Connection.Since - b.Since)
 	}
-	if b.Earlier {
+	if b.Earlier && age == ageText(0) { // that would say nothing
+		age = ""
+	} else if b.Earlier {
 		age = ">" + age
 	}
-	text, sign, w := b.Text, severitySigns[b.Severity], b.w-len(" >59m59s")
+	text, sign, w := b.Text, severitySigns[b.Severity], b.w-len(" >47h59m")
 	sign.text = " " + b.margin + sign.text
 	if b.folded && b.Effects != nil {
 		worst, _, _ := strings.Cut(b.Effects[0].Text, ":")
@@ -216,13 +218,13 @@ func (b *concernBlock) details() []line {
 	return append(out, wrap(l, b.w, len(margin.text)+2)...)
 }
 
-// ageText is 12s, 2m10s, 5h3m or 12d.
+// ageText is 12s, 2m, 5h03m or 12d. After the first minute, the screen can rest.
 func ageText(ms int64) string {
 	switch s := max(ms, 0) / 1000; {
 	case s < 60:
 		return itoa(s) + "s"
 	case s < 3600:
-		return fmt.Sprintf("%dm%02ds", s/60, s%60)
+		return itoa(s/60) + "m"
 	case s < 48*3600:
 		return fmt.Sprintf("%dh%02dm", s/3600, s/60%60)
 	default:

@@ -13,9 +13,9 @@ const causesShown = 200
 
 func (in *inspector) title(a area, f *model.Frame, focused bool) area {
 	if !in.why {
-		return a.title("Inspector", focused, subjectName(in.subject))
+		return a.title("Inspector", focused, shortMiddle(subjectName(in.subject), a.w*2/3))
 	}
-	info := subjectName(in.subject)
+	info := shortMiddle(subjectName(in.subject), a.w*2/3)
 	if e := in.explanation(f); e != nil && e.Memory {
 		info += ", from the controller's memory"
 	} else if e != nil {

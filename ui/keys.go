@@ -68,8 +68,8 @@ func keyTable(d *dashboard) []binding {
 
 // scrollLeft and scrollRight are for views with long lines.
 var (
-	scrollLeft  = binding{Binding: bind("sideways", "left", "h"), does: "scroll to the left", disabled: noFrame, run: move(moveLeft)}
-	scrollRight = binding{Binding: bind("sideways", "right", "l"), does: "scroll to the right", footer: viewing, disabled: noFrame, run: move(moveRight)}
+	scrollLeft  = binding{Binding: bind("sideways", "left", "h"), does: "scroll to the left", disabled: noFrame, run: sideways(moveLeft)}
+	scrollRight = binding{Binding: bind("sideways", "right", "l"), does: "scroll to the right", footer: viewing, disabled: noFrame, run: sideways(moveRight)}
 )
 
 // keysIn lists the keys that work in a view. The view's own keys replace common
@@ -359,7 +359,7 @@ func noFilter(d *dashboard) string {
 
 func noColumns(d *dashboard) string {
 	if v, ok := d.view.(searchable); !ok || v.titles() == nil {
-		return "this view has no columns to sort by"
+		return "this view can't be sorted"
 	}
 	return noFrame(d)
 }
@@ -417,6 +417,19 @@ func move(m movement) func(*dashboard) tea.Cmd {
 		d.view.move(d.frame, m)
 		if m != moveLeft && m != moveRight {
 			d.lookAtCursor(d.view)
+		}
+		return nil
+	}
+}
+
+// sideways scrolls, or says why nothing has moved. How far a view goes is known only once it is drawn.
+func sideways(m movement) func(*dashboard) tea.Cmd {
+	return func(d *dashboard) tea.Cmd {
+		d.render()
+		before := d.canvas.text()
+		d.view.move(d.frame, m)
+		if d.render(); d.canvas.text() == before {
+			d.say(model.Info, "there is nothing more on that side")
 		}
 		return nil
 	}

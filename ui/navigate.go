@@ -110,6 +110,9 @@ func (d *dashboard) reveal(s model.Subject) tea.Cmd {
 
 // subjectNamed is the topic, partition or replica of that name, or no subject.
 func subjectNamed(v *model.View, name string) model.Subject {
+	if head, tail, cut := strings.Cut(name, cutMark); cut {
+		return subjectCut(v, head, tail)
+	}
 	if v.KnowsTopic(name) {
 		return model.Subject{Kind: model.TopicSubject, Topic: name}
 	}
@@ -121,13 +124,38 @@ func subjectNamed(v *model.View, name string) model.Subject {
 	return model.Subject{}
 }
 
+// cutMark stands for an ellipsis in a name.
+const cutMark = "\x01"
+
+var partitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)
+
+// subjectCut finds a name that has lost its middle, unless several fit.
+func subjectCut(v *model.View, head, tail string) (only model.Subject) {
+	if head == "" || tail == "" {
+		return only
+	}
+	suffixes := slices.Compact([]string{"", partitionSuffix.FindString(tail)})
+	for t := range v.Topics() {
+		for _, suffix := range suffixes {
+			if !strings.HasPrefix(t.Name, head) || !strings.HasSuffix(t.Name, strings.TrimSuffix(tail, suffix)) {
+				continue
+			}
+			if only.Kind != model.NoSubject {
+				return model.Subject{}
+			}
+			only = subjectNamed(v, t.Name+suffix)
+		}
+	}
+	return only
+}
+
 // mention is a name on the screen.
 type mention struct {
 	area
 	subject model.Subject
 }
 
-var nameOrBrokers = regexp.MustCompile(`(?i:brokers? |leader |/ids/)(\d[\d,]*)|[\w.@-]*\w`)
+var nameOrBrokers = regexp.MustCompile(`(?i:brokers? |leader |/ids/)(\d[\d,]*)|[\w.@\x01-]*[\w\x01]`)
 
 // mentions finds the names in what was drawn, so that no view has to mark them.
 func mentions(a area, f *model.Frame) (out []mention) {
@@ -137,8 +165,8 @@ func mentions(a area, f *model.Frame) (out []mention) {
 			switch text := a.c.cells[(a.y+y)*a.c.w+a.x+x].text; {
 			case len(text) == 1:
 				row[x] = text[0]
-			case text == ellipsis: // what is left of a name may be another one
-				row[x] = '_'
+			case text == ellipsis:
+				row[x] = cutMark[0]
 			}
 		}
 		for _, m := range nameOrBrokers.FindAllSubmatchIndex(row, -1) {

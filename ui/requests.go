@@ -52,9 +52,11 @@ var requestRows = &rowKind[int, requestRow]{
 	source: func(f *model.Frame) source[int] {
 		return numbers{0, len(f.Channels) + 1 + len(cmp.Or(f.Open, &model.OpenRequests{}).Entries)}
 	},
-	row:     requestAt,
-	bad:     func(r requestRow) bool { return r.bad },
-	heading: func(r requestRow) bool { return r.heading.text != "" },
+	row:      requestAt,
+	columns:  []gridColumn[requestRow]{{"BROKER", "broker", nil}, {"QUEUED", "queued", nil}, {"SENT", "sent", nil}},
+	unsorted: func(r requestRow) bool { return r.channel == nil },
+	bad:      func(r requestRow) bool { return r.bad },
+	heading:  func(r requestRow) bool { return r.heading.text != "" },
 }
 
 func requestAt(f *model.Frame, i int) requestRow {
@@ -121,4 +123,12 @@ func drawChannel(a area, c *model.Channel, now int64) {
 		age = duration(now - c.HeadSince)
 	}
 	channelTable.row(a, 0, st, itoa(c.Broker), link, itoa(c.Depth), age, itoa(c.Sent), c.Head)
+}
+
+// cells is the request: the columns are only for sorting.
+func (r *requests) cells(f *model.Frame) []string {
+	if row, ok := r.current(f); ok {
+		return []string{row.text()}
+	}
+	return nil
 }

@@ -298,11 +298,11 @@ func TestALongSourceIsShortenedInTheMiddle(t *testing.T) {
 
 // The first row says how old the data is.
 func TestTheAgeOfTheDataIsInTheStatusLine(t *testing.T) {
-	for w, want := range map[int]string{80: "connected, 3s", 160: "connected, 3 s old"} {
+	for w, want := range map[int]string{80: "connected, <10s", 160: "connected, 13 s old"} {
 		f := labFrame()
 		f.Mode, f.ReadOnly, f.Source = model.ObserveMode, true, "zookeeper-1.example.org:2181/kafka"
 		f.Controller = model.ControllerStatus{Status: "active", ID: 1, Epoch: 3}
-		f.Connection.Heard = f.Now - 3_900
+		f.Connection.Heard = f.Now - map[int]int64{80: 3_900, 160: 13_900}[w]
 		row, _, _ := strings.Cut(newScreen(f, w, 24).text(), "\n")
 		if !strings.HasSuffix(strings.TrimRight(row, " "), want) {
 			t.Errorf("width %d: %q, want %q at its end", w, row, want)

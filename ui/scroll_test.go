@@ -10,15 +10,16 @@ import (
 func TestSidewaysStopsAtTheEnd(t *testing.T) {
 	for name, keys := range map[string][]string{"the log": {"v"}, "the inspector": {"2", "enter"}, "the controller": {"8"}} {
 		s := newScreen(deletionFrame(), 80, 24).typed(keys...)
-		before := s.text()
+		view := func() string { return strings.Join(strings.Split(s.text(), "\n")[:23], "\n") } // the last row says that it is the end
+		before := view()
 		for range 100 {
 			s.typed("right")
 		}
-		end := s.text()
+		end := view()
 		if body := strings.Join(strings.Split(end, "\n")[3:20], ""); len(strings.TrimSpace(body)) < 200 {
 			t.Errorf("%s is empty at the end:\n%s", name, end)
 		}
-		if end != before && s.typed("left").text() == end {
+		if s.typed("left"); end != before && view() == end {
 			t.Errorf("%s went past its end:\n%s", name, end)
 		}
 	}

@@ -24,6 +24,9 @@ func (d *dashboard) drawStatus(a area) {
 	if f.Journal != nil {
 		x = drawJournal(a, x, f.Journal)
 	}
+	if f.Doubts > 0 {
+		x = a.put(x, 0, alarm, " INCOMPLETE ")
+	}
 	if deletionOff(f) {
 		x = a.put(x+1, 0, warn, "delete off")
 	}
@@ -80,7 +83,11 @@ func age(f *model.Frame) string {
 	if f.Connection.Heard == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", %d s old", max(0, f.Now-f.Connection.Heard)/1000)
+	const usual = 10 // seconds; counting from one ping to the next would keep a quiet screen busy
+	if seconds := (f.Now - f.Connection.Heard) / 1000; seconds >= usual {
+		return fmt.Sprintf(", %d s old", seconds)
+	}
+	return fmt.Sprintf(", <%d s old", usual)
 }
 
 // deletionOff tells that delete.topic.enable is false: no topic can be deleted.

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/runner"
@@ -110,4 +111,90 @@ func TestACopySaysThatTheRealControllerIsHeld(t *testing.T) {
 	f.Original = labFrame()
 	f.Original.Mode, f.Original.Run = model.ControlMode, model.Paused
 	holds(t, "a copy", newScreen(f, 80, 24).typed("ctrl+c").text(), "the real controller is held", "it resigns")
+}
+
+func TestACopyPausesBeforeTheSameStep(t *testing.T) {
+	const unbalanced = "kill broker 1\n expect eventually broker 1 down\n start broker 1\n expect eventually isr orders-0 1,2,3\n"
+	orders := []model.TopicPartition{model.TP("orders", 0)}
+	for name, c := range map[string]struct {
+		before string
+		cause  model.Command
+		step   model.Pattern
+	}{
+		"the end of a deletion": {"", model.DeleteTopic{Topic: "orders"}, "orders-1@2 *NonExistentReplica"},
+		"a shutdown":            {"", model.ShutDownBroker{Broker: 1}, "elect orders-0"},
+		"a move":                {"", model.Reassign{TopicPartition: orders[0], Target: []int32{2, 3}}, "orders-0@1 *OfflineReplica"},
+		"an election":           {unbalanced, model.RunElection{Strategy: model.PreferredStrategy}, "elect orders-0"},
+		"an election by znode":  {unbalanced, model.WriteZnode{Path: model.PreferredReplicaElectionPath, Data: model.EncodeIsrChange(orders)}, "elect orders-0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o, _ := openScenario(t, "copy", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n"+c.before+"wait idle\n")
+			o.give(model.RunUntil{Step: c.step})
+			o.give(c.cause)
+			o.play("~PAUSED|L|~FORK.*paused before the same step|=|~are the same")
+			if !c.step.In(o.frame.At.String()) {
+				t.Errorf("it is before %v", o.frame.At)
+			}
+		})
+	}
+}
+
+// A copy in which the trouble is gone by itself would make any remedy look good.
+func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
+	for failure, shown := range map[model.Command]string{
+		model.SetBehavior{Broker: 3, Behavior: model.Silent}: "broker 3 is silent",
+		model.FailLogDir{Broker: 3}:                          "log directory of broker 3 has failed",
+	} {
+		o, _ := openScenario(t, "failed", "brokers 3\nbroker 3 dirs 2\ntopic orders 3x3\nstart:\n wait idle\n")
+		o.give(failure)
+		hangs := func() bool {
+			return o.frame.At == nil && o.frame.View.ReplicaCounts[model.ReplicaDeletionSuccessful] >= 6
+		}
+		o.play("~" + shown + "|D|'orders|enter")
+		o.until("the deletion", hangs)
+		o.play("L|~FORK.*" + shown)
+		o.until("the deletion in the copy", hangs)
+		o.give(model.HealBroker{Broker: 3})
+		o.give(model.Sequence{Commands: []model.Command{model.RepairLogDirs{Broker: 3}, model.RestartBroker{Broker: 3}}})
+		o.play("~0 topics|=|~is being deleted +does not exist")
+	}
+}
+
+func TestAReplaySaysWhatItLacks(t *testing.T) {
+	o := replayed(t, "")
+	o.play("~REPLAY")
+	o.frame.Doubts, o.frame.Past.NoZnodes = 1, true
+	holds(t, "damaged logs", o.typed("L").text(), "INCOMPLETE", "no znodes to copy")
+}
+
+func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
+	const deleting = "kill broker 3\n expect eventually broker 3 down\n delete topic orders\n expect eventually replica orders-0@1 ReplicaDeletionSuccessful\n wait idle\n"
+	for name, c := range map[string][2]string{
+		"a deletion":                 {deleting, "1 deletion waits"},
+		"without its marker":         {deleting + "delete znode /admin/delete_topics/orders", "1 offline"},
+		"a move to a cut-off broker": {"cut broker 4 from controller\n reassign orders-0 to 1,2,4\n expect eventually replica orders-0@4 New", "broker 4 is cut off"},
+		"at the end of an event":     {"pause\n delete topic orders\n until \"end TopicDeletion\"", "PAUSED"},
+		"with a broker just killed":  {"kill broker 3\n pause\n delete topic orders\n until \"move replica\"", "1 broker down"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o, _ := openScenario(t, "stuck", "brokers 4\nbury 3s\ntopic orders assignment 1,2,3\nstart:\n wait idle\n"+c[0]+"\n")
+			o.play("L|~FORK.*" + c[1])
+			o.until("the same states", func() bool { return o.frame.View.ReplicaCounts == o.frame.Original.View.ReplicaCounts })
+		})
+	}
+}
+
+func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
+	o, _ := openScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n make broker 2 lagging\n write znode /brokers/topics/orders/partitions/0/state {}\n")
+	o.play("L|~FORK|N|~cannot take over")
+}
+
+func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
+	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
+	o.play(`7|~…\S*v2-0@3 and 2 more Online → Offline|0|~last \S*v2-2 .*last \S*v2-2@3|2|o|~Go to a name.*payments|enter|3|w|~Why[^\n]*v2-0`)
+}
+
+func TestKeysThatChangeNothingSayWhy(t *testing.T) {
+	o, _ := openScenario(t, "keys", deadBroker)
+	o.play("9|right|~there is nothing more on that side|3|/|'state=OfflinePartition|~try Offline")
 }

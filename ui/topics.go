@@ -63,7 +63,7 @@ var topicRows = &rowKind[string, topicRow]{
 }
 
 func (l *topicList) keys() []binding {
-	return []binding{{Binding: bind("parts", "right", "l"), does: "show the topic's partitions", footer: viewing, disabled: noRow, run: showPartitions}}
+	return []binding{{Binding: bind("parts", "right", "l"), does: "go to the topic's partitions", footer: viewing, disabled: noRow, run: showPartitions}}
 }
 
 func (l *topicList) chosen(f *model.Frame) model.Subject {

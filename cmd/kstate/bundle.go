@@ -19,7 +19,7 @@ func bundleCommand() *cobra.Command {
 		Short: "Pack a cluster and its last minutes into one file for a colleague",
 		Long: `A bundle is a zip file with the tree, the findings, the versions, and what happened in the last minutes of --journal or --zookeeper-data. kstate replay opens it. All of it is text, so you can read what you give away.
 
-Secret settings, users, tokens and access control lists are never in it. --mask also replaces names: hosts and racks by host1, rack2, ..., topics by topic1, .... A masked bundle has no free text, and only settings that are numbers or switches. Findings are those of what is in the bundle. Names of listeners and of settings are not masked.`,
+Secret settings, users, tokens and access control lists are never in it. --mask also replaces names: hosts, racks and listeners by host1, rack2, ..., topics by topic1, .... A masked bundle has no free text, and only settings that are numbers or switches. Findings are those of what is in the bundle. Names of settings are not masked.`,
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: running(bundle),

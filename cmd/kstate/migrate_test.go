@@ -112,7 +112,7 @@ Next: see whether a migration would go through: kstate migrate check
   "rolled-back",
   "waiting"
  ],`},
-		{"fine-migration-begun-never-copied", nil, exitOK, "The new controllers wait until all brokers are ready\n"},
+		{"fine-migration-begun-never-copied", nil, exitOK, "The new controllers wait until all brokers are ready, if they are still running\n"},
 		{"healthy-one-broker", []string{"--until", "dual-write"}, exitUsage, ""},
 	} {
 		args := append([]string{"migrate", "status", "--tree", migrationTrees + c.tree + ".json"}, c.args...)

@@ -36,10 +36,32 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 
 	p := openPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
 	p.await(patience, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
-	for _, step := range [][]string{
+	p.follow([][]string{
 		{"[", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"}, {"[", "next: link down broker 3"}, {"]", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"},
 		{"L", "FORK", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"Enter", "0 topics"}, {"=", "is being deleted", "does not exist"},
-	} {
+	})
+}
+
+// A deletion on real brokers stops at a breakpoint, is stepped in both directions, and ends in slow motion.
+func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true})
+	p := openPane(t, 160, 50, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")
+	p.await(time.Minute, "that it is the controller", holding("(self)"))
+	c.StartAll()
+	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
+	p.await(time.Minute, "the topic", holding("3 partitions", "Nothing is wrong"))
+	c.Put("/admin/delete_topics/orders", "")
+	p.await(time.Minute, "the breakpoint", holding("PAUSED", "stopped at breakpoint 1"))
+	p.follow([][]string{
+		{"p", "PAUSED", "orders-0@1 OnlineReplica -> OfflineReplica"}, {"P", "PAST", "orders-0 OfflinePartition -> NonExistentPartition"},
+		{"L", "FORK", "paused before the same step; F", "the real controller is held"}, {"L", "PAST"}, {".", "PAUSED"},
+		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "0 topics"}, {"T", "PAST", "ReplicaDeletionSuccessful -> NonExistentReplica"},
+	})
+}
+
+// follow presses the key that each step begins with, and waits for its texts.
+func (p *pane) follow(steps [][]string) {
+	for _, step := range steps {
 		p.keys(step[0])
 		p.await(patience, "after "+step[0], holding(step[1:]...))
 	}

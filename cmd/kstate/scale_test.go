@@ -118,7 +118,7 @@ func observeLarge(t *testing.T, addr string) {
 		what string
 		w, h int
 		idle float64
-	}{{"the dashboard at 160x50", 160, 50, 0.04}, {"--headless", 0, 0, 0.01}} {
+	}{{"the dashboard at 160x50", 160, 50, 0.01}, {"--headless", 0, 0, 0.01}} {
 		var o observed
 		runRole(t, fmt.Sprintf("observe %d %d %s", c.w, c.h, addr), &o)
 		whole := time.Duration(o.WholeMillis) * time.Millisecond

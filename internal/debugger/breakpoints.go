@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"kstate/internal/explain"
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -31,6 +32,13 @@ type breakpoint struct {
 	matches   func(query.Record) bool
 	onFinding bool
 }
+
+// conditions are the fields of records, which know the kinds of findings here.
+var conditions = func() query.Fields[query.Record] {
+	fields := slices.Clone(query.Records)
+	fields.Find("finding").Values = explain.Kinds()
+	return fields
+}()
 
 var namesFinding = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
 
@@ -56,7 +64,7 @@ func (t *Breakpoints) Keep(file string) error {
 // Set adds, replaces or removes one. A new one replaces one with the same condition. The error says what
 // is wrong with the condition, or that the list could not be saved.
 func (t *Breakpoints) Set(c model.SetBreakpoint) error {
-	matches, err := query.Records.Compile(c.When)
+	matches, err := conditions.Compile(c.When)
 	if err != nil || strings.TrimSpace(c.When) == "" {
 		return cmp.Or(err, errors.New("a breakpoint needs a condition, such as state=OfflinePartition"))
 	}

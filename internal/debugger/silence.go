@@ -26,6 +26,7 @@ func (s *Session) channels() (all []model.Channel, alert string) {
 		}
 		if !s.silent[c.Broker] {
 			s.notice(model.Warn, text+silenceMeans(c))
+			s.Remark(text) // otherwise a replay would end before the silence shows
 		}
 	}
 	for i := range all {

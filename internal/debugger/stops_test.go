@@ -2,6 +2,7 @@ package debugger_test
 
 import (
 	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -77,5 +78,17 @@ func TestBreakpointsAreSaved(t *testing.T) {
 	}
 	if first.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "colour=red"}}) == nil {
 		t.Error("an unknown field is accepted")
+	}
+}
+
+func TestABreakpointThatCouldNeverStopIsRefused(t *testing.T) {
+	for when, advice := range map[string]string{
+		"state=Offline": "try OfflinePartition, OfflineReplica", "from:onlime": "try OnlinePartition", "event=BrokerChanged": "try BrokerChange",
+		"request!=StopReplicas": "try StopReplica", "finding=offline-partitions": "try offline-partition",
+		"state:offline": "<nil>", "event=brokerchange": "<nil>", "request~^Stop": "<nil>", "topic=later": "<nil>",
+	} {
+		if err := new(debugger.Breakpoints).Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); !strings.Contains(fmt.Sprint(err), advice) {
+			t.Errorf("%s: %v, want %s", when, err, advice)
+		}
 	}
 }

@@ -290,6 +290,9 @@ func (c *Cluster) setting(topic string, broker int32, key, byDefault string) (va
 		if v, ok := c.memory.Config.BrokerConfig[key]; ok {
 			return v, remembers("%s=%s in the controller's settings", key, v)
 		}
+		if key == model.UncleanSetting { // only the controller reads it, and that is kstate
+			return byDefault, remembers("%s=%s by default", key, byDefault)
+		}
 	}
 	says := key + " is not set here, and kstate cannot see server.properties; taken as " + byDefault
 	return byDefault, c.at(model.TopicConfigPath(topic), says, says)

@@ -123,6 +123,9 @@ func (c *Cluster) migration() []model.Cause {
 	case err != nil:
 	case c.dualWrite():
 		x.Subject, x.Resumes = "/migration exists, because a migration to KRaft is under way", seeMigration()
+	case m.KRaftMetadataOffset > 0 && c.status().Status == model.ControllerActive:
+		x.Subject = "/migration was left behind by an earlier migration: the next one would copy nothing, and delete all topics"
+		x.Resumes = advise("stop all KRaft controllers, then run kstate migrate back --clean")
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
 		x.Subject = "/migration exists, but has only -1: KRaft controllers are there, and none has taken over. They wait until every broker has registered with them"
 		x.Resumes = advise("restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")

@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"kstate/internal/tree"
@@ -118,6 +119,9 @@ var severities = func() map[string]model.Severity {
 	}
 	return m
 }()
+
+// Kinds lists the kinds of findings, sorted.
+func Kinds() []string { return slices.Sorted(maps.Keys(severities)) }
 
 // audit collects findings.
 type audit struct {

@@ -106,10 +106,13 @@ func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 		return ofZnodes
 	}
 	held := map[string]bool{}
+	leftBehind := slices.ContainsFunc(ofFrame, func(f model.Finding) bool { return f.Kind == "migration-left-behind" })
 	for i := range ofFrame {
 		held[ofFrame[i].Topic] = ofFrame[i].Kind == "deletion-blocked"
 	}
-	return slices.DeleteFunc(slices.Concat(ofFrame, ofZnodes), func(f model.Finding) bool { return f.Kind == "deletion-not-blocked" && held[f.Topic] })
+	return slices.DeleteFunc(slices.Concat(ofFrame, ofZnodes), func(f model.Finding) bool {
+		return f.Kind == "deletion-not-blocked" && held[f.Topic] || f.Kind == "migration-state-present" && leftBehind
+	})
 }
 
 // OfTransitions lists what is wrong with a cluster that is known only from logs. They name only what has

@@ -134,19 +134,19 @@ func (l *Lab) behave(id int32, text string, change func(*broker.Behavior)) (stri
 	return fmt.Sprintf("broker %d %s", id, text), nil
 }
 
-// behaviorOf says what is wrong with a broker, or returns "" if nothing is.
-func behaviorOf(x broker.Behavior) string {
+// behaviorOf says what is wrong with a broker, and which commands cause that. Both are empty if nothing is.
+func behaviorOf(id int32, x broker.Behavior) (text string, by []model.Command) {
 	var out []string
 	if x.ZooKeeperCut {
-		out = append(out, "cut off from zookeeper")
+		out, by = append(out, "cut off from zookeeper"), append(by, model.CutBroker{Broker: id, From: model.ZooKeeperSide})
 	}
 	if x.ControllerCut {
-		out = append(out, "cut off from controller")
+		out, by = append(out, "cut off from controller"), append(by, model.CutBroker{Broker: id, From: model.ControllerSide})
 	}
 	if x.Mode != "" && x.Mode != model.Well {
-		out = append(out, string(x.Mode))
+		out, by = append(out, string(x.Mode)), append(by, model.SetBehavior{Broker: id, Behavior: x.Mode})
 	}
-	return strings.Join(out, ", ")
+	return strings.Join(out, ", "), by
 }
 
 // expireSession ends a session as if its client had been silent for too long. A negative

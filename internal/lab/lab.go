@@ -416,7 +416,7 @@ func (l *Lab) Brokers(v *model.View) []model.BrokerStatus {
 			case !up:
 				s.State = model.BrokerDown
 			}
-			s.Behavior = behaviorOf(b.Behavior())
+			s.Behavior, s.BrokenBy = behaviorOf(id, b.Behavior())
 		}
 		out = append(out, s)
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/internal/lab/broker"
 	"kstate/internal/lab/zkserver"
 	"kstate/model"
 )
@@ -84,4 +85,21 @@ func (l *Lab) ClusterID() string {
 		}
 	}
 	return ClusterID
+}
+
+// DisksOf is an Options.Setup. It gives brokers the failed log directories that a controller knows of.
+func DisksOf(v *model.View) func(int32, *broker.Settings) {
+	return func(id int32, s *broker.Settings) {
+		if v.OnOfflineDirs(id) == 0 {
+			return
+		}
+		s.Logs = map[model.TopicPartition]bool{}
+		for t := range v.Topics() {
+			for n, p := range t.Partitions() {
+				if r, ok := p.Replica(id); ok {
+					s.Logs[model.TP(t.Name, n)] = !r.OfflineDir
+				}
+			}
+		}
+	}
 }

@@ -90,7 +90,7 @@ var rules = []rule{
 	{"stale-migration-znode", Error, deletion, "path",
 		"%s was left behind by an earlier migration", "",
 		"The new controllers take this for a migration that is under way: they copy nothing, and then delete every topic that they don't know, which is all of them.",
-		"Stop all KRaft controllers, then remove it: kstate migrate back."},
+		"Stop all KRaft controllers, then remove it: kstate migrate back --clean."},
 	{"duplicate-topic-id", Error, lost, "topic",
 		"Topic %s has the same id as another one", "Topics have the same id as another one: %s",
 		"KRaft keeps only one of them.",

@@ -20,9 +20,6 @@ func Shown(seen Seen, unasked string) *model.Migration {
 	}
 	st := Judge(seen)
 	m := &model.Migration{Text: st.PhaseText(), Exists: !slices.Contains(st.Phases, RolledBack), Since: st.Since, Brokers: map[string][]int32{}, Dangers: []model.Finding{}}
-	if st.Is(Waiting) && (seen.Quorum == nil || !seen.Quorum.Answers) {
-		m.Text += ", if they are still running"
-	}
 	for _, p := range st.Phases {
 		m.Phases = append(m.Phases, string(p))
 	}

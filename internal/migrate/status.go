@@ -78,6 +78,7 @@ type Status struct {
 
 	highest, epoch int32 // of the controller: the highest one in a partition's state, and the present one
 	byKRaft        bool  // a KRaft controller has /controller
+	unheard        bool  // no KRaft controller has answered
 }
 
 // judge has what the verdicts depend on.
@@ -98,6 +99,7 @@ func Judge(seen Seen) *Status { return newJudge(seen).st }
 func newJudge(seen Seen) *judge {
 	j := &judge{Seen: seen, st: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
 	began := j.read()
+	j.st.unheard = seen.Quorum == nil || !seen.Quorum.Answers
 	j.st.Phases = j.phases()
 	j.modes()
 	j.epochs()
@@ -135,6 +137,9 @@ func (j *judge) phases() []Phase {
 		case j.Quorum != nil && j.Quorum.Ready:
 			return []Phase{Waiting}
 		case j.Nodes != nil:
+			if j.Quorum == nil {
+				j.notKnown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
+			}
 			return []Phase{RolledBack}
 		}
 		return []Phase{RolledBack, Waiting}
@@ -344,6 +349,8 @@ func (j *judge) back() Verdict {
 		return verdict(false, "it may be finalized already: start a KRaft controller to find out")
 	case len(kraft) > 0:
 		return verdict(true, "restart %s in ZooKeeper mode first", naming(kraft))
+	case slices.Equal(j.st.Dangers, []Danger{LeftBehind}):
+		return verdict(true, "stop all KRaft controllers, then run kstate migrate back --clean")
 	case j.maybe(Finalized):
 		return verdict(true, "unless you have finalized it already. Stop the KRaft controllers, then run kstate migrate back")
 	}
@@ -377,6 +384,9 @@ func (st *Status) PhaseText() string {
 	texts := st.phaseTexts()
 	if len(texts) > 1 {
 		return "either " + strings.Join(texts, "; or ")
+	}
+	if st.Is(Waiting) && st.unheard {
+		return texts[0] + ", if they are still running"
 	}
 	return texts[0]
 }

@@ -162,3 +162,12 @@ func TestWhomAMigrationWaitsFor(t *testing.T) {
 		t.Errorf("%q", st.WaitsFor)
 	}
 }
+
+// New controllers leave an old /migration as it is, and only brokers with the flag know where they are.
+func TestASecondTryCannotBeRuledOut(t *testing.T) {
+	seen := watched(t, `/migration {"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":5,"kraft_metadata_offset":99,"kraft_metadata_epoch":5}`)
+	seen.Nodes = map[int32]*Node{1: {Mode: ZooKeeperMode}}
+	if st := Judge(seen); st.Known() || !slices.Contains(st.Dangers, LeftBehind) {
+		t.Errorf("%+v", st)
+	}
+}

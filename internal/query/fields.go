@@ -1,8 +1,11 @@
 package query
 
 import (
+	"fmt"
 	"slices"
 	"strings"
+
+	"kstate/model"
 )
 
 // Field is something that rows of type R have. Exactly one of the functions is set.
@@ -16,7 +19,8 @@ type Field[R any] struct {
 	Brokers func(R) []int32 // compared by their number
 	Flag    func(R) bool
 
-	One bool // the name stands for any one of the Brokers: broker=3 is not about three of them
+	Values []string // all that its Text can be; nil if it can be anything
+	One    bool     // the name stands for any one of the Brokers: broker=3 is not about three of them
 }
 
 // Fields are those of one kind of row. The first one is a text, in which plain words are looked for.
@@ -63,4 +67,22 @@ func (f *Field[R]) value(r R) any {
 		return f.Texts(r)
 	}
 	return f.Text(r)
+}
+
+// checkValue refuses a value that no row can have. A breakpoint with a typo would never stop.
+func (f *Field[R]) checkValue(op, value string) error {
+	if f.Values == nil || !slices.Contains([]string{":", "==", "!="}, op) {
+		return nil
+	}
+	with := func(part string) []string {
+		return slices.DeleteFunc(slices.Clone(f.Values), func(v string) bool { return !strings.Contains(strings.ToLower(v), strings.ToLower(part)) })
+	}
+	if slices.ContainsFunc(with(value), func(v string) bool { return op == ":" || strings.EqualFold(v, value) }) {
+		return nil
+	}
+	n := 0 // the longest beginning that some values have
+	for n < len(value) && len(with(value[:n+1])) > 0 {
+		n++
+	}
+	return fmt.Errorf("there is no %s %s; try %s", f.Name, value, model.FirstOf(with(value[:n]), 2, ", "))
 }

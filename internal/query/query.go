@@ -131,6 +131,9 @@ func (t *translation[R]) variable(f *Field[R]) string {
 }
 
 func (t *translation[R]) compareText(f *Field[R], op, value string) (string, error) {
+	if err := f.checkValue(op, value); err != nil {
+		return "", err
+	}
 	if f.Texts == nil {
 		return textComparison(t.variable(f), op, value)
 	}

@@ -18,21 +18,31 @@ type Record struct {
 var Records = Fields[Record]{
 	{Name: "text", About: "the line", Text: Record.Text},
 	{Name: "bad", About: "something failed or went offline", Flag: Record.Bad},
-	{Name: "state", About: "that a transition leads to, as in OfflinePartition", Text: func(r Record) string { return r.Parts().To }},
-	{Name: "from", About: "the state that it leaves", Text: func(r Record) string { return r.Parts().From }},
+	{Name: "state", About: "that a transition leads to, as in OfflinePartition", Values: stateNames, Text: func(r Record) string { return r.Parts().To }},
+	{Name: "from", About: "the state that it leaves", Values: stateNames, Text: func(r Record) string { return r.Parts().From }},
 	{Name: "topic", About: "of a transition, an election, a mark or a znode", Texts: func(r Record) []string { return r.names(model.TopicSubject) }},
 	{Name: "partition", About: "the same for a partition, as in orders-0", Texts: func(r Record) []string { return r.names(model.PartitionSubject) }},
 	{Name: "broker", About: "of a replica, a request, a response or a registration", Number: Record.broker},
 	{Name: "znode", About: "a path that is read or written", Texts: Record.Paths},
 	{Name: "read", About: "it reads from ZooKeeper", Flag: func(r Record) bool { return r.Paths() != nil && !r.Writes() }},
 	{Name: "write", About: "it writes to ZooKeeper", Flag: Record.Writes},
-	{Name: "request", About: "that is sent or comes in, as in StopReplica", Text: Record.Request},
-	{Name: "event", About: "that begins, as in TopicDeletion", Text: Record.Event},
+	{Name: "request", About: "that is sent or comes in, as in StopReplica", Values: model.RequestNames, Text: Record.Request},
+	{Name: "event", About: "that begins, as in TopicDeletion", Values: model.EventNames, Text: Record.Event},
 	{Name: "finding", About: "for breakpoints: its kind, as in offline-partition", Text: func(r Record) string { return cmp.Or(r.Finding, &model.Concern{}).Kind }},
 	{Name: "inferred", About: "it is not certain", Flag: func(r Record) bool { return r.Inferred }},
 	{Name: "seq", About: "the number of its event", Number: func(r Record) int { return int(r.EventSeq) }},
 	{Name: "position", About: "its own number", Number: func(r Record) int { return int(r.Position) }},
 }
+
+var stateNames = func() (names []string) {
+	for _, s := range model.PartitionStates {
+		names = append(names, s.String())
+	}
+	for _, s := range model.ReplicaStates {
+		names = append(names, s.String())
+	}
+	return names
+}()
 
 // Text is the line, with what went wrong in a call.
 func (r Record) Text() string {

@@ -71,6 +71,7 @@ func (b *Bundle) Write(w io.Writer) error {
 		shown.Apply(new(z.znode()))
 	}
 	file := whatif.FileOf(shown, b.Config)
+	file.Config.InterBrokerListener = m.listener(b.Config.InterBrokerListener)
 	b.Versions.Format, b.Versions.Protocol = bundleFormat, b.Config.InterBrokerProtocol
 	b.Versions.Settings = []model.SettingValue{{Name: "delete.topic.enable", Value: fmt.Sprint(b.Config.DeleteTopicEnable)}, {Name: model.UncleanSetting, Value: fmt.Sprint(b.Config.UncleanLeaderElectionEnable)}}
 	out := zip.NewWriter(w)

@@ -17,7 +17,7 @@ import (
 // mask decides what a bundle has. It does not search texts for names. It keeps only what it understands,
 // and writes that anew.
 type mask struct {
-	hosts, topics aliases // nil if they are not masked
+	hosts, listeners, topics aliases // nil if they are not masked
 }
 
 type aliases map[string]string
@@ -25,7 +25,7 @@ type aliases map[string]string
 func newMask(what []string) *mask {
 	m := &mask{}
 	if slices.Contains(what, "hosts") {
-		m.hosts = aliases{}
+		m.hosts, m.listeners = aliases{}, aliases{}
 	}
 	if slices.Contains(what, "topics") {
 		m.topics = aliases{}
@@ -46,6 +46,14 @@ func (a aliases) of(prefix, name string) string {
 }
 
 func (m *mask) topic(name string) string { return m.topics.of("topic", name) }
+
+// listener masks a name that the operator has chosen: it may be that of a site.
+func (m *mask) listener(name string) string {
+	if protocol := strings.TrimPrefix(name, "SASL_"); protocol == "PLAINTEXT" || protocol == "SSL" {
+		return name
+	}
+	return m.listeners.of("LISTENER", name)
+}
 
 // path is empty for a znode that is left out: users, tokens, access control lists, consumers, and whatever
 // is not Kafka's.
@@ -104,14 +112,15 @@ func (m *mask) data(path string, data []byte) []byte {
 			return []byte("masked")
 		}
 		maps.DeleteFunc(config, func(name, value string) bool {
-			return slices.Contains(secret, name) || m.on() && !harmless.MatchString(value)
+			return slices.Contains(secret, name) || m.on() && (!harmless.MatchString(value) || strings.HasPrefix(name, "listener.name."))
 		})
 		return model.EncodeConfig(config)
 	case model.BrokerZnode:
 		var b model.BrokerRegistration
 		b, err = model.DecodeBroker(path, data)
 		for i := range b.Endpoints {
-			b.Endpoints[i].Host = m.hosts.of("host", b.Endpoints[i].Host)
+			e := &b.Endpoints[i]
+			e.Host, e.Listener = m.hosts.of("host", e.Host), m.listener(e.Listener)
 		}
 		b.Rack = m.hosts.of("rack", b.Rack)
 		data = model.EncodeBroker(&b.Broker, max(b.Version, 4), b.JMXPort, 0)
@@ -134,7 +143,7 @@ func (m *mask) data(path string, data []byte) []byte {
 		var fields map[string]json.RawMessage
 		if err = json.Unmarshal(data, &fields); err == nil {
 			maps.DeleteFunc(fields, func(name string, value json.RawMessage) bool {
-				return !kafkaFields.MatchString(name) || !numeric.Match(value) && name != "topic_id"
+				return !kafkaFields.MatchString(name) || !numeric.Match(value) && name != "topic_id" && string(value) != `"kstate"` // see EncodeOutsider
 			})
 			data, err = json.Marshal(fields)
 		}

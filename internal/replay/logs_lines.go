@@ -46,7 +46,7 @@ var lineRules = []struct {
 }
 
 var (
-	author           = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manager) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
+	author           = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
 	failedElection   = regexp.MustCompile(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
 	leaderField      = regexp.MustCompile(`(?:Leader:|leader=|"leader":)(-?\d+)`)
 	leaderEpochField = regexp.MustCompile(`(?:LeaderEpoch:|leaderEpoch=|"leader_epoch":)(\d+)`)

@@ -126,6 +126,8 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 			l.Last, resigned = n, false
 		} else if ends {
 			resigned = true
+		} else if _, remark := r.Input.(*model.Remarked); remark && !resigned && r.EventSeq == 0 {
+			l.Last = n // by then, a broker may have been silent for long
 		}
 		h.Append(r)
 		n++
@@ -133,6 +135,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 	p.settled = h.SetResult
 	p.visit = func(e *Entry) error {
 		if e.Doubt != "" {
+			l.Frame.Doubts++
 			l.Frame.Notices.Add(e.At, model.Warn, e.Step.(*model.Log).Text)
 			l.doubts[e.Step.(*model.Log).Text] = e.Doubt
 		}

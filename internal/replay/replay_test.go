@@ -163,6 +163,9 @@ func TestFragmentsOfLogs(t *testing.T) {
 	if got := lines(t, logsOf(string(whole[:len(whole)/2]))); len(got) < 40 || got[len(got)-1].Doubt != "damaged" {
 		t.Errorf("half a file: %v", got)
 	}
+	if l := must(logsOf(string(whole[:len(whole)/2])).Load(replay.Span{}, 1<<20, func(*replay.Entry) bool { return false })); l.Frame.Doubts != 1 {
+		t.Errorf("the screen would count %d doubts", l.Frame.Doubts)
+	}
 }
 
 // Neither one broker's log nor one without TRACE makes a deleted topic serve, or an outage of it.
@@ -239,20 +242,56 @@ func TestABundleHasNoSecrets(t *testing.T) {
 	cluster := znodes.New()
 	for path, data := range map[string]string{
 		"/brokers/ids/1":             `{"version":1,"host":"name.example","port":9092}`,
+		"/brokers/ids/3":             `{"version":4,"endpoints":["NAME://h:1"],"listener_security_protocol_map":{"NAME":"SSL"}}`,
+		"/controller":                string(model.EncodeOutsider(1000, 0)),
 		"/brokers/ids/2":             `name.example`,
 		"/brokers/topics/name":       `{"version":1,"partitions":{"0":[1]},"by":"name.example"}`,
 		"/admin/reassign_partitions": `{"version":1,"partitions":[{"topic":"name","partition":0,"replicas":[2]}]}`,
-		"/config/brokers/1":          `{"version":1,"config":{"ssl.key.password":"hunter2","advertised.listeners":"A://name.example:1"}}`,
+		"/config/brokers/1":          `{"version":1,"config":{"listener.name.site.max.connections":"9","ssl.key.password":"hunter2","advertised.listeners":"A://name.example:1"}}`,
 		"/config/brokers/2":          `password hunter2`,
 		"/config/users/hunter2":      `{"version":1,"config":{"SCRAM-SHA-256":"hunter2"}}`,
 		"/delegation_token/tokens/a": `hunter2`,
 	} {
-		cluster.Apply(&model.Znode{Path: path, Data: []byte(data)})
+		cluster.Apply(&model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{EphemeralOwner: 1}})
 	}
-	for forbidden, mask := range map[string][]string{`hunter2`: nil, `hunter2|\bname\b`: {"hosts", "topics"}} {
+	for forbidden, mask := range map[string][]string{`hunter2`: nil, `hunter2|NAME|\bname\b`: {"hosts", "topics"}} {
 		s, text := bundled(t, runner.BundleOptions{Cluster: runner.Saved{Tree: whatif.FileOf(cluster, tree.DefaultConfig())}, Versions: replay.Versions{Masked: mask}})
 		if found := regexp.MustCompile(".{30}(" + forbidden + ")").FindString(text); found != "" || end(s).View.PartitionCount() != 1 {
 			t.Errorf("mask %v: %q, %d partitions", mask, found, end(s).View.PartitionCount())
+		}
+		if c := end(s).Controller; c.Status != model.ControllerActive {
+			t.Errorf("mask %v: the controller is %s", mask, c.Status)
+		}
+	}
+}
+
+// The logs of the oldest releases tell of the same leaders as their ZooKeeper, and every transition is found.
+func TestTheOldestReleases(t *testing.T) {
+	for _, dir := range []string{"testdata/kafka-0.11.0.3", "testdata/kafka-1.1.1"} {
+		var texts []string
+		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
+			texts = append(texts, string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile(name)))))))))
+		}
+		logs, data := logsOf(texts...), must(runner.OpenRecording(t.Context(), runner.PastOptions{Data: []string{dir + "/zookeeper"}})).Source
+		logged := regexp.MustCompile(`[Cc]hanged (state of replica|partition)`).FindAllString(strings.Join(texts, ""), -1)
+		if got := transitions(t, logs); len(got) != len(logged) {
+			t.Errorf("%s: %d of %d transitions", dir, len(got), len(logged))
+		}
+		for _, name := range []string{"orders-0", "orders-1", "orders-2", "solo-0", "gone-0", "moved-0"} {
+			changes := func(s *replay.Source) (out []string) {
+				for _, l := range leaders(s, name) {
+					if l.Leader != nil {
+						out = append(out, fmt.Sprint(*l.Leader, " in epoch ", *l.LeaderEpoch))
+					}
+					if l.Who == "" {
+						t.Errorf("%s: nobody did this: %v", dir, l)
+					}
+				}
+				return slices.Compact(out)
+			}
+			if got, want := changes(logs), changes(data); len(want) < 2 || !slices.Equal(got, want) {
+				t.Errorf("%s, %s: the logs have %q, ZooKeeper has %q", dir, name, got, want)
+			}
 		}
 	}
 }

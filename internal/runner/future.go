@@ -2,7 +2,6 @@ package runner
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,98 +9,9 @@ import (
 
 	"kstate/internal/debugger"
 	"kstate/internal/lab"
-	"kstate/internal/timeline"
 	"kstate/internal/whatif"
-	"kstate/internal/znodes"
 	"kstate/model"
 )
-
-// origin is where another future begins. A lab can't have the controller's memory, because its brokers
-// are others. So a new controller takes over the znodes; see decision 015.
-type origin struct {
-	tree   znodes.Tree
-	record int
-	// causes make the event happen again in which the controller was. The tree is from before them.
-	causes []model.Command
-	step   model.Step // of that event, before which the lab pauses
-	busy   bool       // the controller was at work
-}
-
-// originOf is that of a frame. present are the znodes of the present.
-func originOf(f *model.Frame, present znodes.Tree) (o origin, err error) {
-	h, at := f.History, f.History.End()
-	moment := func(n int) (*model.Frame, *znodes.Tree) {
-		if n == h.End() {
-			return f, new(present.Fork())
-		}
-		if f := timeline.FrameAt(f, h, n); f != nil {
-			return f, timeline.Znodes(f)
-		}
-		return nil, nil
-	}
-	if f.Past != nil {
-		at = f.Past.Record
-	}
-	_, t := moment(at)
-	if t == nil {
-		return o, errors.New("this past has no znodes")
-	}
-	_, ends := f.At.(*model.End)
-	if o = (origin{tree: *t, record: at, busy: f.At != nil && !ends && !f.Mode.Beside()}); !o.busy {
-		return o, nil
-	}
-	begin, end := at, at
-	for f.Event != nil && begin > h.First && (begin == h.End() || h.Record(begin).EventSeq == f.Event.Seq) {
-		begin--
-	}
-	for end+1 < h.End() && h.Record(end+1).EventSeq != 0 {
-		end++
-	}
-	before, base := moment(begin)
-	if _, after := moment(end); base != nil && after != nil {
-		if b, ok := before.At.(*model.Begin); ok {
-			if o.causes = undoCause(b.Event.Event, before.View, base, after); o.causes != nil {
-				o.tree, o.step = *base, f.At
-			}
-		}
-	}
-	return o, nil
-}
-
-// undoCause takes out of a tree what an event was about to find, and returns the commands that bring it
-// back. known is the controller's memory before the event, and after are the znodes at its end.
-func undoCause(e model.Event, known *model.View, t, after *znodes.Tree) (causes []model.Command) {
-	switch e.(type) {
-	case *model.TopicDeletion:
-		for _, topic := range after.Make(model.DeleteTopicsPath).Names() {
-			if !known.IsQueued(topic) && known.KnowsTopic(topic) {
-				t.Remove(model.DeleteTopicPath(topic))
-				causes = append(causes, model.DeleteTopic{Topic: topic})
-			}
-		}
-	case *model.TopicChange:
-		for topic, n := range after.Make(model.TopicsPath).Children() {
-			if !known.KnowsTopic(topic) {
-				t.Remove(model.TopicPath(topic))
-				causes = append(causes, model.WriteZnode{Path: model.TopicPath(topic), Data: n.Data})
-			}
-		}
-	case *model.BrokerChange:
-		for _, b := range known.Brokers() {
-			if path := model.BrokerIDPath(b.ID); after.Find(path) == nil {
-				t.Apply(&model.Znode{Path: path, Data: model.EncodeBroker(&b, 5, -1, 0), Stat: model.Stat{EphemeralOwner: 1}})
-				causes = append(causes, model.KillBroker{Broker: b.ID}, model.WriteZnode{Path: path, Delete: true})
-			}
-		}
-		for _, name := range after.Make(model.BrokerIDsPath).Names() {
-			if id, ok := model.ParseID(name); ok && known.Broker(id) == nil {
-				t.Remove(model.BrokerIDPath(id))
-				causes = append(causes, model.StartBroker{Broker: id})
-			}
-		}
-	}
-	return causes
-}
 
 // rehearse starts a lab on a copy of what a frame shows, without secrets.
 func rehearse(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOptions) rehearsal {
@@ -122,8 +32,8 @@ func rehearse(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOpt
 	}
 	ctx, stop := context.WithCancel(ctx)
 	source, _, _ := strings.Cut(strings.TrimPrefix(shown.Source, "FORK of "), " at ")
-	l, err := StartLab(ctx, LabOptions{Cluster: lab.Options{Brokers: 1, Znodes: LabZnodes(f)}, Source: ForkName(source, time.UnixMilli(shown.Now)),
-		Settings: shown.Settings, KeepLeaders: true, Paused: o.busy && o.causes == nil, Time: TimeOptions{HistoryBytes: opt.HistoryBytes}})
+	l, err := StartLab(ctx, LabOptions{Cluster: lab.Options{Brokers: 1, Znodes: LabZnodes(f), Setup: lab.DisksOf(o.view)}, Source: ForkName(source, time.UnixMilli(shown.Now)),
+		Settings: shown.Settings, KeepLeaders: true, Paused: o.waits(), Time: TimeOptions{HistoryBytes: opt.HistoryBytes}})
 	if err != nil {
 		stop()
 		return rehearsal{err: err}
@@ -139,50 +49,118 @@ func rehearse(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOpt
 		_ = l.opt.Time.Breakpoints.Set(model.SetBreakpoint{Breakpoint: b}) // it is valid, and not saved
 	}
 	last, _ := l.Session().Look(ctx)
-	return rehearsal{Screen: withPast(ctx, l.present(ctx), l.snapshot, l.opt.Time), stop: stop, greeting: greeting, from: o.record, seen: uint64(len(last.Notices))}
+	return rehearsal{Screen: withPast(ctx, l.present(ctx), l.snapshot, l.opt.Time), stop: stop, greeting: greeting, from: o.record, seen: last.Notices.Seq()}
 }
 
-// reachLimit is how long a copy may take to come to its origin.
-const reachLimit = time.Minute
+const (
+	reachLimit = time.Minute // how long a copy may take to come to its origin
+	// restLimit is for how many ms its controller must have rested before nothing more is expected.
+	restLimit = 3000
+)
 
 // reach brings the lab's controller to the origin, and says where it is.
 func (o *origin) reach(ctx context.Context, s *debugger.Session) (greeting string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, reachLimit)
 	defer cancel()
-	await := func(holds func(*model.Frame) bool) (f model.Frame) {
-		for err == nil {
-			if f, err = s.Look(ctx); err != nil || holds(&f) {
-				break
-			}
-			select {
-			case <-s.Frames():
-			case <-ctx.Done():
-			}
-		}
-		return f
+	d := &driver{ctx: ctx, s: s}
+	if o.waits() {
+		d.carry(model.Sequence{Commands: o.failures})
+		return "this is a copy; its new controller takes over when you press space", d.err
 	}
+	if !d.await(settled) {
+		return "this is a copy, but its new controller cannot take over", d.err
+	}
+	o.redo(d)
 	switch {
-	case !o.busy: // the operator's selection is kept if the controller knows it
-		await(func(f *model.Frame) bool { return f.Position > 1 && (f.Event == nil || f.Event.Seq > 1) })
-		return "this is a copy with simulated brokers and a new controller; = compares", err
-	case o.causes == nil:
-		return "this is a copy; its new controller takes over when you press space", nil
+	case o.cause != nil:
+	case d.differs(o.shown):
+		return "this is a copy, but its new controller has other states; = compares", d.err
+	default:
+		return "this is a copy with simulated brokers and a new controller; = compares", d.err
 	}
-	await(func(f *model.Frame) bool {
-		return f.Position > 1 && f.At == nil && !slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 })
+	for i := range o.passed + 1 {
+		if d.carry(model.RunUntil{Step: o.step}); i == 0 {
+			o.cause(s)
+		}
+		if !d.await(func(f *model.Frame) bool { return f.Run == model.Paused }) {
+			d.carry(model.Continue{})
+			return "this is a copy; the same cause has not led to the same step in it", d.err
+		}
+	}
+	if d.differs(o.shown) {
+		return "this is a copy, paused before the same step, but some states differ", d.err
+	}
+	return "this is a copy, paused before the same step; F answers it differently", d.err
+}
+
+// redo does what a takeover does not bring back.
+func (o *origin) redo(d *driver) {
+	d.carry(model.Sequence{Commands: o.failures})
+	for _, move := range o.moves {
+		d.carry(move)
+	}
+	for _, topic := range o.deletions {
+		d.carry(model.WriteZnode{Path: model.DeleteTopicPath(topic)})
+	}
+	d.await(func(f *model.Frame) bool {
+		return settled(f) && !slices.ContainsFunc(o.deletions, func(topic string) bool { return f.View.KnowsTopic(topic) && !f.View.IsQueued(topic) })
 	})
-	if err == nil {
-		_, err = s.Carry(ctx, model.Sequence{Commands: append([]model.Command{model.Pause{}}, o.causes...)})
+	for _, topic := range o.unmarked {
+		if d.err == nil && d.seen.View.IsQueued(topic) {
+			d.carry(model.WriteZnode{Path: model.DeleteTopicPath(topic), Delete: true})
+		}
 	}
-	f := await(func(f *model.Frame) bool { return f.At != nil })
-	if err == nil && f.At.String() != o.step.String() {
-		s.Do(model.RunUntil{Step: model.Pattern(o.step.String())})
-		from := f.Position
-		f = await(func(f *model.Frame) bool { return f.Position > from && (f.Run == model.Paused || f.At == nil) })
+}
+
+// settled tells that the controller has taken over, and that every broker has answered that can.
+func settled(f *model.Frame) bool {
+	return f.Position > 1 && f.At == nil && !slices.ContainsFunc(f.Channels, func(c model.Channel) bool {
+		return c.Depth > 0 && c.Silent(f.Now) == 0 && slices.ContainsFunc(f.Brokers, func(b model.BrokerStatus) bool {
+			return b.ID == c.Broker && b.State == model.BrokerLive && b.Behavior == ""
+		})
+	})
+}
+
+// driver steers a controller that has no screen yet. After an error it does nothing more.
+type driver struct {
+	ctx  context.Context
+	s    *debugger.Session
+	seen model.Frame // at the last look
+	err  error
+}
+
+func (d *driver) carry(c model.Command) {
+	if d.err == nil {
+		_, d.err = d.s.Carry(d.ctx, c)
 	}
-	if f.Run != model.Paused {
-		s.Do(model.Continue{})
-		return "this is a copy; the same cause has not led to the same step in it", err
+}
+
+// differs tells that the controller counts other states than the original did, if that is known.
+func (d *driver) differs(original *model.View) bool {
+	v := d.seen.View
+	return v != nil && original != nil && (v.ReplicaCounts != original.ReplicaCounts || v.PartitionCounts != original.PartitionCounts)
+}
+
+// await is false if the controller has come to rest instead, or has reported an error.
+func (d *driver) await(holds func(*model.Frame) bool) bool {
+	f, since := &d.seen, model.Frame{}
+	for d.err == nil {
+		*f, d.err = d.s.Look(d.ctx)
+		if slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return n.Level == model.Error }) {
+			return false
+		}
+		if d.err != nil || holds(f) {
+			break
+		}
+		if f.Position != since.Position || !settled(f) {
+			since = *f
+		} else if f.Now-since.Now >= restLimit {
+			return false
+		}
+		select {
+		case <-d.s.Frames():
+		case <-d.ctx.Done():
+		}
 	}
-	return "this is a copy, paused before the same step; F answers it differently", err
+	return d.err == nil
 }

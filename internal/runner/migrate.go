@@ -201,7 +201,7 @@ func dualWrite(ctx context.Context, conn *zkwatch.Conn, s *tree.Survey) (bool, e
 }
 
 func migrationByZnodes(s *tree.Survey) *model.Migration {
-	return migrate.Shown(migrate.Seen{Survey: s}, "only live brokers can say in which mode they run")
+	return migrate.Shown(migrate.Seen{Survey: s}, "only real brokers can say in which mode they run")
 }
 
 // askLimit is how long the brokers may take for one round of questions.

@@ -73,6 +73,7 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 	}
 	b := &Broker{c: c, id: id, set: s, port: s.Port,
 		disk: NewDisk(fmt.Sprintf("/lab/broker-%d", id), s.LogDirs)}
+	b.disk.fill(s.Logs)
 	c.do(func() {
 		switch {
 		case c.closed:

@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"time"
 
@@ -42,6 +43,22 @@ func NewDisk(dir string, n int) *Disk {
 		d.dirs = append(d.dirs, &logDir{path: fmt.Sprintf("%s/%d", dir, i), logs: map[model.TopicPartition]*log{}})
 	}
 	return d
+}
+
+// fill puts Settings.Logs on a new disk.
+func (d *Disk) fill(logs map[model.TopicPartition]bool) {
+	good := d.dirs[0]
+	failed := &logDir{path: fmt.Sprintf("%s/%d", path.Dir(good.path), len(d.dirs)), failed: true, logs: map[model.TopicPartition]*log{}}
+	for tp, readable := range logs {
+		dir := failed
+		if readable {
+			dir = good
+		}
+		dir.logs[tp] = &log{dir: dir}
+	}
+	if len(failed.logs) > 0 {
+		d.dirs = append(d.dirs, failed)
+	}
 }
 
 // Repair makes a failed directory good from the next mount on, with what was in

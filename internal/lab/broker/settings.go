@@ -23,6 +23,8 @@ type Settings struct {
 	Aliases  []string // further names under which it is registered
 	Rack     string   // default: none
 	LogDirs  int      // number of log directories; default 1
+	// Logs are on its disk from the beginning. Those that are false are in a further directory, which has failed.
+	Logs map[model.TopicPartition]bool
 
 	SessionTimeout time.Duration // zookeeper.session.timeout.ms; default 18s
 	// AwaitOldRegistration: at a start, wait for a registration that an earlier
