@@ -3,6 +3,8 @@ package engine
 import (
 	"maps"
 	"slices"
+
+	"kstate/model"
 )
 
 // Fork returns a second engine that is in the same state and goes on independently, with
@@ -64,4 +66,42 @@ func (s *entries[T]) fork() *entries[T] {
 		out.topics[topic] = &places{slices.Clone(p.at), maps.Clone(p.sparse)}
 	}
 	return out
+}
+
+// UseSession tells a fork which ZooKeeper session has taken the place of the original's.
+func (e *Engine) UseSession(id int64) {
+	if e.registeredIn == e.session {
+		e.registeredIn = id
+	}
+	e.session = id
+}
+
+// Unanswered are the requests of clients and brokers that wait for their response, by number.
+func (e *Engine) Unanswered() map[uint64]model.Request { return maps.Clone(e.asks) }
+
+// Recap sums up what a controller with that memory has told one of its live brokers. It is for a
+// simulated broker that takes the place of that one.
+func Recap(cfg Config, v *model.View, broker int32) (requests []model.ControlRequest) {
+	e := New(cfg)
+	e.ctx, e.channels[broker] = v.Thaw(), true
+	t, b, to := &turn{}, e.own, []int32{broker}
+	tell := func() {
+		b.addMetadata(to, PartitionsOf(v, model.Subject{}))
+		b.flushMetadata() // first, since a broker follows only a leader that it knows
+		for topic := range v.Topics() {
+			for n, p := range topic.Partitions() {
+				r, _ := p.Replica(broker)
+				if p.Leadership != nil && p.Assignment != nil && (r.State == model.OnlineReplica || r.State == model.NewReplica || r.OfflineDir) {
+					b.addLeaderAndIsr(to, model.TP(topic.Name, n), p.Leadership, p.Assignment, r.State == model.NewReplica && !r.OfflineDir)
+				}
+			}
+		}
+		_ = b.flushLeaderAndIsr() // then it has failed for the original, too
+	}
+	for s := e.run(t, tell); s != nil; s = e.resume(t) {
+		if send, ok := s.(*model.Send); ok {
+			requests = append(requests, send.Request)
+		}
+	}
+	return requests
 }

@@ -214,7 +214,8 @@ type BrokerStatus struct {
 	// Behavior of a lab's broker in words: silent, cut off from zookeeper, ...; empty if it
 	// behaves as it should.
 	Behavior string
-	BrokenBy []Command // give another lab's broker that behavior
+	BrokenBy []Command        // give another lab's broker that behavior
+	Lost     []TopicPartition // what a lab's broker has in failed log directories, even if the controller does not know
 }
 
 // BrokerStatus is a broker as the controller remembers it: live, shutting-down or dead. In a
@@ -464,6 +465,7 @@ type Frame struct {
 	Scenarios []Scenario     // those that ResetLab can start, with name and title
 	Original  *Frame         // if this lab is a copy that Rehearse has made: the newest frame of what was copied
 	ForkedAt  int            // the record of the Original before which the copy was made
+	Znodes    Znodes         // for such a copy; nil in the past, or if the controller is not kstate's own
 	// Term is nil if the controller is not kstate's own.
 	Term *Term
 }

@@ -6,19 +6,21 @@ import (
 )
 
 // Record is one line of history: an input or a step, never both. Result is set when a
-// Call was answered.
+// Call or a Draw was answered.
 type Record struct {
-	Position uint64 // counts inputs and steps from 1
-	At       int64  // ms since 1970
-	EventSeq uint64 // the running event, 0 between events
-	Input    Input
-	Step     Step
-	Result   *Result
-	Inferred bool    // not certain, because it was observed from outside
-	Stop     bool    // the controller was paused before it
-	Digest   uint32  // of the controller's memory before it (View.Digest); 0 if not known
-	Origin   *Origin // of a step; nil if not known
-	Before   *Moment // nil if it has to be rebuilt, see HistoryView.Moment
+	Position  uint64 // counts inputs and steps from 1
+	At        int64  // ms since 1970
+	EventSeq  uint64 // the running event, 0 between events
+	Input     Input
+	Step      Step
+	Result    *Result
+	Inferred  bool    // not certain, because it was observed from outside
+	Stop      bool    // the controller was paused before it
+	Digest    uint32  // of the controller's memory before it (View.Digest); 0 if not known
+	Origin    *Origin // of a step; nil if not known
+	Before    *Moment // nil if it has to be rebuilt, see HistoryView.Moment
+	Aside     uint64  // the admin request whose step it is, or 0
+	Overtaken int     // by how many records, until its Result came
 }
 
 // ChangesZnodes tells that it is a change that was seen from outside.
@@ -93,7 +95,7 @@ func (h *History) SetResult(call Step, res Result) {
 			}
 			fresh := make([]Record, len(h.chunks[k]), historyChunk)
 			copy(fresh, h.chunks[k])
-			fresh[i].Result = &res
+			fresh[i].Result, fresh[i].Overtaken = &res, h.n-1-(k*historyChunk+i)
 			h.chunks[k] = fresh
 			h.charge(k, res.weight())
 			return

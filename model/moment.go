@@ -14,6 +14,7 @@ type Moment struct {
 	QueueLen   int
 	Open       *OpenRequests
 	Channels   []Channel
+	Checkpoint any // from which package debugger can run the controller again; most moments have none
 }
 
 // Znodes is a frozen tree of znodes.

@@ -8,7 +8,7 @@ import (
 // What a history keeps in memory is estimated; TestAHistoryKeepsToItsBytes compares that with the heap.
 
 func (h *History) weight(r *Record) int64 {
-	n := 170
+	n := 186
 	switch s := r.Step.(type) {
 	case *Elect:
 		n += 200
@@ -56,7 +56,7 @@ func (h *History) share(m *Moment) int64 {
 	}
 	last := cmp.Or(h.last, m)
 	h.last = m
-	n := int64(224 + 48*len(m.Queue))
+	n := int64(240 + 48*len(m.Queue))
 	if m.View.same(last.View) {
 		m.View = last.View
 	} else {
@@ -75,6 +75,9 @@ func (h *History) share(m *Moment) int64 {
 	} else {
 		n += 100 * int64(len(m.Channels))
 	}
+	if m.Checkpoint != nil {
+		n += 6000 + 48*int64(m.QueueLen)
+	}
 	if m.Open != nil {
 		n += 100 * int64(len(m.Open.Entries))
 	}
@@ -82,7 +85,8 @@ func (h *History) share(m *Moment) int64 {
 }
 
 func (b BrokerStatus) same(o BrokerStatus) bool {
-	return b.ID == o.ID && b.Epoch == o.Epoch && b.State == o.State && b.Leads == o.Leads && b.Replicas == o.Replicas && b.Behavior == o.Behavior && slices.Equal(b.Endpoints, o.Endpoints)
+	return b.ID == o.ID && b.Epoch == o.Epoch && b.State == o.State && b.Leads == o.Leads && b.Replicas == o.Replicas && b.Behavior == o.Behavior && slices.Equal(b.Endpoints, o.Endpoints) &&
+		len(b.Lost) == len(o.Lost) && len(b.BrokenBy) == len(o.BrokenBy)
 }
 
 // same tells that nothing was changed between two frozen views. All counts follow from the topics.

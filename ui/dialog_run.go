@@ -55,7 +55,7 @@ var rehearseKey = binding{Binding: bind("rehearse", "L"), does: "rehearse on a c
 			return "kstate is still reading the cluster"
 		case isStale(f):
 			return "the connection is lost, so a copy would be out of date"
-		case f.Original == nil && f.Past != nil && f.Past.NoZnodes:
+		case f.Original == nil && f.Past != nil && f.Past.NoZnodes && f.Mode.Beside(): // our own controller is about to read them
 			return "this past has no znodes to copy"
 		}
 		return ""

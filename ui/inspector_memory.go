@@ -323,6 +323,9 @@ func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
 			epoch, endpoints, rack = d.broker.Epoch, d.broker.Endpoints, d.broker.Rack
 		}
 		fs.fact("broker epoch", itoa(b.Epoch), itoa(epoch), d.broker != nil)
+		if f.Original != nil && d.broker != nil { // a copy reaches the stand-in, whatever it remembers
+			b = &model.Broker{Endpoints: endpoints, Rack: b.Rack}
+		}
 		fs.fact("endpoints", endpointText(b.Endpoints), endpointText(endpoints), d.broker != nil)
 		fs.fact("rack", orNone(b.Rack), orNone(rack), d.broker != nil)
 	}

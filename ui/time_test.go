@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/query"
 	"kstate/internal/runner"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -185,8 +186,46 @@ func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 }
 
 func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
-	o, _ := openScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n make broker 2 lagging\n write znode /brokers/topics/orders/partitions/0/state {}\n")
-	o.play("L|~FORK|N|~cannot take over")
+	o, live := openScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n write znode /brokers/topics/orders/partitions/0/state {}\n")
+	o.play("L|~FORK|N|~with simulated brokers; =") // its own controller needs no takeover
+	conn, err := runner.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = runner.Observe(t.Context(), runner.ObserveOptions{Conn: conn}, func(s runner.Screen) error {
+		newOperator(t, s).play("~1 topic|L|~FORK|N|~cannot take over")
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+func TestACopyHasTheFaultsOnTheScreen(t *testing.T) {
+	o, _ := openScenario(t, "held", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n fault StopReplica answered by broker 2 held\n fault delete /admin/delete_topics/orders fence fails\n delete topic orders\n")
+	o.until("the held answer", func() bool { return len(o.frame.Held) == 1 })
+	o.play("L|~FORK")
+	if len(o.frame.Held) != 1 || !o.frame.View.IsQueued("orders") {
+		t.Errorf("held: %v", o.frame.Held)
+	}
+	o.give(model.ClearFault{ID: 1})
+	o.until("the second fault", func() bool { return o.frame.View.Epoch == 2 || o.frame.Faults[len(o.frame.Faults)-1].Hit == 1 })
+}
+
+func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
+	o, _ := openScenario(t, "isr", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually broker 2 down\n start broker 2\n expect eventually isr orders-0 1,2\n wait idle\n")
+	n := o.frame.History.End() - 1
+	for !(query.Record{Record: o.frame.History.Record(n)}).Writes() {
+		n--
+	}
+	o.give(model.LookAt{Record: n})
+	o.play("~ PAST |L|~FORK.*paused before the same step|F|~BADVERSION")
+	o.play("enter|space|~RUNNING|=|~orders-0")
+	o.until("the refusal", func() bool { return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1 })
+	if isr := o.frame.View.Leadership(model.TP("orders", 0)).ISR; len(isr) != 1 {
+		t.Errorf("the ISR is %v", isr)
+	}
 }
 
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {

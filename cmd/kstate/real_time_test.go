@@ -54,7 +54,7 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	p.await(time.Minute, "the breakpoint", holding("PAUSED", "stopped at breakpoint 1"))
 	p.follow([][]string{
 		{"p", "PAUSED", "orders-0@1 OnlineReplica -> OfflineReplica"}, {"P", "PAST", "orders-0 OfflinePartition -> NonExistentPartition"},
-		{"L", "FORK", "paused before the same step; F", "the real controller is held"}, {"L", "PAST"}, {".", "PAUSED"},
+		{"L", "FORK", "paused before the same step; F", "the real controller is held"}, {"Space", "FORK", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
 		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "0 topics"}, {"T", "PAST", "ReplicaDeletionSuccessful -> NonExistentReplica"},
 	})
 }

@@ -52,9 +52,6 @@ func (s *Session) ask(a model.Request) {
 	s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Asked{ID: operatorAsk | s.asked, From: "operator", Request: a}})
 }
 
-// Ask sends the controller a request of the operator. It may be called from any goroutine and never blocks.
-func (s *Session) Ask(r model.Request) { s.inLoop(func() { s.ask(r) }) }
-
 // reassign sends the controller the request for a reassignment.
 func (s *Session) reassign(c model.Reassign) {
 	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}})

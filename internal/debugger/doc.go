@@ -6,7 +6,9 @@
 // also kill brokers, create topics and so on. What happens there comes in through Input,
 // from any goroutine.
 //
-// It may import kstate/model, kstate/engine, kstate/internal/explain,
+// ForkAt makes a second controller from any record of a history.
+//
+// It may import kstate/model, kstate/engine, kstate/internal/cow, kstate/internal/explain,
 // kstate/internal/settings, kstate/internal/query and kstate/internal/journal.
 //
 // Not obvious:

@@ -31,7 +31,8 @@ type faultTable struct {
 
 type heldAnswer struct {
 	model.HeldAnswer
-	free chan struct{}
+	free      chan struct{}
+	inherited bool // from the original of a fork: the answer is still to come
 }
 
 // opHit is a fault that strikes one operation of a call.
@@ -56,6 +57,19 @@ func (t *faultTable) arm(f model.Fault) uint64 {
 	t.armed = append(t.armed, &model.ArmedFault{ID: t.last, Fault: f})
 	t.recount()
 	return t.last
+}
+
+// inherit takes the faults of another session.
+func (t *faultTable) inherit(armed []model.ArmedFault, held []model.HeldAnswer) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, a := range armed {
+		t.armed, t.last = append(t.armed, &a), a.ID
+	}
+	for _, h := range held {
+		t.held = append(t.held, &heldAnswer{h, make(chan struct{}), true})
+	}
+	t.recount()
 }
 
 // clear removes a fault, or all with 0, and releases the answers that it held.
@@ -137,6 +151,12 @@ func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
 func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (hits []model.Fault, hold chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	for _, h := range t.held {
+		if h.inherited && h.Broker == broker {
+			h.inherited = false
+			return nil, h.free
+		}
+	}
 	if t.points[model.AtAnswer] == 0 {
 		return nil, nil
 	}
@@ -147,7 +167,7 @@ func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (
 		hits = append(hits, a.Fault)
 		if a.Fault.Effect.Kind == model.HoldAnswer && hold == nil {
 			hold = make(chan struct{})
-			t.held = append(t.held, &heldAnswer{model.HeldAnswer{Broker: broker, Request: r.String(), Since: now}, hold})
+			t.held = append(t.held, &heldAnswer{model.HeldAnswer{Broker: broker, Request: r.String(), Since: now}, hold, false})
 		}
 	}
 	return hits, hold
@@ -239,6 +259,9 @@ func (s *Session) before(ctx context.Context, at model.Step) bool {
 		}
 	}, func() {
 		s.inFlight = nil
+		if !hasResult(at) {
+			s.history.SetResult(at, model.Result{At: s.recordedAt})
+		} // a fork must know what has overtaken it
 		s.performHeld(at)
 	})
 	return true

@@ -61,6 +61,9 @@ func (s *Session) frame() model.Frame {
 	f.Edges = f.Edges.Before(&model.Record{Step: f.At})
 	f.Controller = controllerStatus(e)
 	f.Journal = s.journalStatus()
+	if s.ties != nil {
+		f.Znodes = s.opt.Znodes()
+	}
 	f.Connection, f.Brokers = s.opt.Env.Connection(), s.opt.Env.Brokers(v)
 	f.Channels, f.Alert = channels, alert
 	f.Settings = settings.Shown(e.Config())

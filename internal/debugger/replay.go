@@ -15,9 +15,9 @@ type Replay struct {
 	Engine *engine.Engine // nil until its record has come
 	// Each, if set, gets every step when its record comes, before its result.
 	Each func(s model.Step)
-	// Before, if set, gets each input and step before the engine does, and Settled the result of each call.
+	// Before, if set, gets each input and step before the engine does, and Settled the result of each Call and Draw.
 	Before  func(model.Record)
-	Settled func(*model.Call, model.Result)
+	Settled func(model.Step, model.Result)
 
 	in    *journal.Reader
 	sends map[uint64]model.ControlRequest // by the number of the Send
@@ -107,26 +107,13 @@ func (p *Replay) input(rec *journal.Record) error {
 
 func (p *Replay) tell(rec *journal.Record, s model.Step) {
 	if p.Before != nil {
-		p.Before(model.Record{At: rec.At, EventSeq: p.Engine.EventSeq(), Input: rec.Input, Step: s, Origin: p.Engine.Origin(rec.Aside)})
+		p.Before(model.Record{At: rec.At, EventSeq: p.Engine.EventSeq(), Input: rec.Input, Step: s, Aside: rec.Aside, Origin: p.Engine.Origin(rec.Aside)})
 	}
-}
-
-// at is the next step of the event thread, or of an admin request.
-func (p *Replay) at(aside uint64) model.Step {
-	if aside == 0 {
-		return p.Engine.At()
-	}
-	for _, a := range p.Engine.Asides() {
-		if a.ID == aside {
-			return a.Step
-		}
-	}
-	return nil
 }
 
 // take takes the i-th step of a record.
 func (p *Replay) take(rec *journal.Record, i int) error {
-	at := p.at(rec.Aside)
+	at := nextStep(p.Engine, rec.Aside)
 	if err := rec.Matches(at, i); err != nil {
 		return fmt.Errorf("the engine takes another step than the journal has: %w", err)
 	}
@@ -146,14 +133,10 @@ func (p *Replay) take(rec *journal.Record, i int) error {
 }
 
 func (p *Replay) settle(aside uint64, r model.Result) {
-	if call, ok := p.at(aside).(*model.Call); ok && p.Settled != nil {
-		p.Settled(call, r)
+	if s := nextStep(p.Engine, aside); hasResult(s) && p.Settled != nil {
+		p.Settled(s, r)
 	}
-	if aside == 0 {
-		p.Engine.Settle(r)
-	} else {
-		p.Engine.SettleAside(aside, r)
-	}
+	settleStep(p.Engine, aside, r)
 }
 
 // Close closes the engine. The caller closes the Reader.

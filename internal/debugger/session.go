@@ -39,6 +39,7 @@ type Options struct {
 	Clock    func() int64  // ms since 1970; nil for the real time
 	Paused   bool          // pause at the first step
 	Begun    bool          // the engine has already had its Started input
+	Fork     *Fork         // if the engine is that of a fork; it needs Begun
 }
 
 const (
@@ -84,6 +85,7 @@ type Session struct {
 	positions      uint64         // records made
 	recordedAt     int64          // when the last one was made
 	history        *model.History
+	ties           *Ties      // nil if the history has no checkpoints
 	partitionMove  model.Step // the last one
 	replicaMove    model.Step // the last one
 	notices        model.Notices
@@ -138,6 +140,9 @@ func NewSession(opt Options) *Session {
 		s.log = &StateChangeLog{W: opt.StateChangeLog}
 	}
 	s.start()
+	if opt.Fork != nil {
+		s.resume(opt.Fork)
+	}
 	return s
 }
 
@@ -163,6 +168,7 @@ func (s *Session) begin() {
 	s.faults.mu.Unlock()
 	if s.opt.HistoryBytes > 0 {
 		s.opt.Engine.TraceOrigins()
+		s.ties = NewTies()
 	}
 	s.asideAt = map[uint64]model.Step{}
 	s.opt.Journal.Engine(s.opt.Clock(), Settings(s.opt.Engine.Config()))
@@ -368,7 +374,7 @@ func (s *Session) performNow(at model.Step, event, aside uint64) model.Result {
 	} else {
 		r = s.opt.Env.Perform(at)
 	}
-	j.Settled(n, at, r)
+	s.noteResult(n, at, r)
 	return r
 }
 
@@ -390,7 +396,7 @@ func (s *Session) takeAsides(ctx context.Context) (more bool) {
 		if s.asideAt[a.ID] == a.Step {
 			continue
 		}
-		s.checkBreakpoints(new(s.record(model.Record{At: s.opt.Clock(), Step: a.Step, Origin: s.opt.Engine.Origin(a.ID)})))
+		s.checkBreakpoints(new(s.record(model.Record{At: s.opt.Clock(), Step: a.Step, Aside: a.ID, Origin: s.opt.Engine.Origin(a.ID)})))
 		s.dirty = true
 		call, ok := a.Step.(*model.Call)
 		if !ok {
@@ -412,8 +418,7 @@ func (s *Session) callAside(ctx context.Context, id uint64, call *model.Call) {
 		s.inLoop(func() {
 			if s.generation == job.generation {
 				delete(s.asideAt, id)
-				s.history.SetResult(call, r)
-				s.opt.Journal.Settled(n, call, r)
+				s.noteResult(n, call, r)
 				s.opt.Engine.SettleAside(id, r)
 			}
 		})
@@ -431,8 +436,7 @@ func (s *Session) callWorker(ctx context.Context) {
 			s.inLoop(func() {
 				if s.generation == job.generation {
 					s.inFlight = nil
-					s.history.SetResult(job.call, r)
-					s.opt.Journal.Settled(s.inFlightAt, job.call, r)
+					s.noteResult(s.inFlightAt, job.call, r)
 					s.settle(job.call, r)
 				}
 			})
@@ -488,6 +492,17 @@ func (s *Session) note(at model.Step) {
 	}
 }
 
+// noteResult records the result of the step that has that number in the journal.
+func (s *Session) noteResult(n uint64, at model.Step, r model.Result) {
+	s.opt.Journal.Settled(n, at, r)
+	if hasResult(at) {
+		s.history.SetResult(at, r)
+	}
+	if s.ties != nil {
+		s.ties.Settled(at, &r)
+	}
+}
+
 func (s *Session) record(r model.Record) model.Record {
 	s.positions++
 	r.Position, r.EventSeq = s.positions, s.opt.Engine.EventSeq()
@@ -499,6 +514,12 @@ func (s *Session) record(r model.Record) model.Record {
 			m.Znodes, m.Brokers, m.Channels = s.opt.Znodes(), s.opt.Env.Brokers(m.View), s.opt.Env.Channels()
 			kept.Before = m
 		}
+	}
+	if s.ties != nil {
+		if kept.Before != nil && s.inFlight == nil {
+			s.ties.Checkpoint(kept.Before, s.opt.Engine)
+		}
+		s.ties.Take(&r, s.opt.Engine)
 	}
 	s.history.Append(kept)
 	if s.log != nil {

@@ -21,12 +21,15 @@ import (
 
 // Options configure a Lab. The zero value is a ZooKeeper server without brokers.
 type Options struct {
-	Brokers  int  // ids are 1 to n; 0: only the ZooKeeper server
-	NoTopics bool // start without the default topics
+	Brokers   int     // ids are 1 to n; 0: only the ZooKeeper server
+	NoTopics  bool    // start without the default topics
+	Spare     []int32 // further brokers, which are not started
+	NoBrokers []int32 // ids that get no broker even if replicas are assigned to them
 	// Znodes, if not nil, are loaded instead of creating topics. Simulated brokers
 	// replace the registered ones and keep their ids. If Brokers is 0, the znodes are
 	// served unchanged.
 	Znodes        []zkserver.Znode
+	Listener      string        // with Znodes: the one for the controller; empty: one that all brokers have
 	Port          int           // of the ZooKeeper server; 0: any
 	TickTime      time.Duration // 0: 2 s
 	DataDir       string        // where the ZooKeeper server keeps its log; empty: in memory only
@@ -235,7 +238,10 @@ func (l *Lab) populate(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, id := range l.assigned() {
+	for _, id := range model.Without(append(l.assigned(), l.opt.Spare...), l.opt.NoBrokers) {
+		if id < 0 {
+			continue
+		}
 		if err := l.add(id); err != nil {
 			return err
 		}
@@ -291,11 +297,7 @@ func (l *Lab) assigned() []int32 {
 			continue
 		}
 		for i := range a.Partitions {
-			for _, id := range a.Partitions[i].Replicas {
-				if id >= 0 {
-					ids = append(ids, id)
-				}
-			}
+			ids = append(ids, a.Partitions[i].Replicas...)
 		}
 	}
 	slices.Sort(ids)
@@ -417,6 +419,11 @@ func (l *Lab) Brokers(v *model.View) []model.BrokerStatus {
 				s.State = model.BrokerDown
 			}
 			s.Behavior, s.BrokenBy = behaviorOf(id, b.Behavior())
+			s.BrokenBy = append(s.BrokenBy, l.lifeOf(id, b)...)
+			var repaired bool
+			if s.Lost, repaired = b.Lost(); repaired {
+				s.BrokenBy = append(s.BrokenBy, model.RepairLogDirs{Broker: id})
+			}
 		}
 		out = append(out, s)
 	}

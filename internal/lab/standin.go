@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -43,7 +44,7 @@ func (l *Lab) takeOver(znodes []zkserver.Znode) (ids []int32, kept []zkserver.Zn
 		}
 	}
 	slices.Sort(ids)
-	l.listener = sharedListener(names)
+	l.listener = cmp.Or(l.opt.Listener, sharedListener(names))
 	for id, own := range l.standIns {
 		own.aliases = slices.DeleteFunc(names[id], func(name string) bool { return name == l.listener })
 		l.standIns[id] = own
@@ -87,19 +88,57 @@ func (l *Lab) ClusterID() string {
 	return ClusterID
 }
 
-// DisksOf is an Options.Setup. It gives brokers the failed log directories that a controller knows of.
-func DisksOf(v *model.View) func(int32, *broker.Settings) {
-	return func(id int32, s *broker.Settings) {
-		if v.OnOfflineDirs(id) == 0 {
-			return
-		}
-		s.Logs = map[model.TopicPartition]bool{}
-		for t := range v.Topics() {
-			for n, p := range t.Partitions() {
-				if r, ok := p.Replica(id); ok {
-					s.Logs[model.TP(t.Name, n)] = !r.OfflineDir
-				}
-			}
+// Resume makes the brokers of a copy the same processes as those whose place they take, for a
+// controller that goes on with its memory: they get their epochs, and what they knew. No controller
+// may watch yet. Brokers that register later get an epoch above newest.
+func (l *Lab) Resume(memories map[int32]*broker.Memory, newest int64) error {
+	same := []zkserver.Znode{{Path: model.BrokerIDsPath, Czxid: newest}}
+	for _, z := range l.opt.Znodes {
+		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
+			data, st, _ := l.store.Get(z.Path)
+			z.Data, z.Owner = data, st.EphemeralOwner
+			same = append(same, z)
 		}
 	}
+	if err := l.store.Load(same); err != nil {
+		return err
+	}
+	return l.brokers.Resume(memories, func(tp model.TopicPartition) *model.LeaderAndIsr {
+		path := model.TopicPartitionStatePath(tp)
+		data, st, _ := l.store.Get(path)
+		s, present, err := model.DecodePartitionState(path, data)
+		if err != nil || !present {
+			return nil
+		}
+		s.PartitionEpoch = st.Version
+		return &s.LeaderAndIsr
+	})
+}
+
+// RivalSession begins the session of another controller, which RivalLeaves ends.
+func (l *Lab) RivalSession() int64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.rival, _ = l.store.CreateSession(0)
+	return l.rival
+}
+
+// Like are the options that a copy of the lab keeps: its times, and the settings of its brokers.
+func (l *Lab) Like() Options {
+	return Options{TickTime: l.opt.TickTime, SessionTimeout: l.opt.SessionTimeout, BuryAfter: l.opt.BuryAfter, Setup: l.opt.Setup}
+}
+
+// lifeOf are the commands for a stand-in whose original is not what its registration says.
+func (l *Lab) lifeOf(id int32, b *broker.Broker) []model.Command {
+	if running(b) {
+		return nil
+	}
+	session := b.SessionID()
+	if session == 0 {
+		return []model.Command{model.KillBroker{Broker: id}}
+	}
+	if st, code := l.store.Exists(model.BrokerIDPath(id)); code == zkserver.OK && st.EphemeralOwner != session { // it waits for that to go
+		return []model.Command{model.KillBroker{Broker: id}, model.StartBroker{Broker: id}}
+	}
+	return nil
 }

@@ -39,6 +39,7 @@ type Options struct {
 	OnInput    func(model.Input)
 	Intercept  wire.Interceptor // can change or hold brokers' answers; may be nil
 	Random     io.Reader        // for topic ids; by default that of the system
+	NextID     func() uint64    // see wire.ServerOptions
 	// QueuedBytes bounds the memory for clients' requests; see wire.ServerOptions.
 	QueuedBytes int64
 	OnFailure   func(error) // gets each failed or broken connection; may be nil
@@ -98,7 +99,7 @@ func Dial(ctx context.Context, opt Options) (*Outside, error) {
 		OnFailure: func(broker int32, err error) { failed(fmt.Sprintf("broker %d", broker), err) }})
 	do := func(c *model.Call) model.Result { return o.Conn.Do(c) } // Conn is set last
 	o.scram = scramUsers{do}
-	server := wire.ServerOptions{OnInput: opt.OnInput, QueuedBytes: opt.QueuedBytes, Cluster: o.cluster, OnFailure: func(from string, err error) { failed("connection of "+from, err) }}
+	server := wire.ServerOptions{OnInput: opt.OnInput, QueuedBytes: opt.QueuedBytes, NextID: opt.NextID, Cluster: o.cluster, OnFailure: func(from string, err error) { failed("connection of "+from, err) }}
 	if opt.Relay {
 		server.Relay = &wire.Relay{Versions: o.brokers.versions, Dial: o.brokers.dialAny}
 		server.Quota = o.quota

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"kstate/internal/debugger"
@@ -108,26 +107,27 @@ type controller struct {
 	p        *Player
 	informed bool // it has read the cluster
 	paused   bool // before the next step
-	session  int64
-	channels []model.Channel
-	queues   map[int32][]model.ControlRequest
+	ties     *debugger.Ties
 }
 
 // play returns the error that ends it, and the record if the engine disagrees with that.
 func (c *controller) play() (*journal.Record, error) {
 	c.Before = c.take
-	c.Settled = func(call *model.Call, r model.Result) {
+	c.Settled = func(s model.Step, r model.Result) {
 		if c.p.settled != nil {
-			c.p.settled(call, r)
+			c.p.settled(s, r)
 		}
-		c.tree.Learn(call, &r, c.session)
+		c.ties.Settled(s, &r)
+		if call, ok := s.(*model.Call); ok {
+			c.tree.Learn(call, &r, c.ties.Session)
+		}
 	}
 	for c.p.err == nil {
 		switch rec, err := c.Next(); {
 		case err != nil:
 			return rec, err
 		case rec.Kind == journal.Engine:
-			c.informed, c.channels, c.queues = false, nil, map[int32][]model.ControlRequest{}
+			c.informed, c.ties = false, debugger.NewTies()
 			c.Engine.TraceOrigins()
 			c.p.stage, c.p.settings = c, settings.Shown(c.Engine.Config())
 		case rec.Kind != journal.Command:
@@ -148,42 +148,7 @@ func (c *controller) take(r model.Record) {
 		r.Stop, c.paused = c.paused, false
 	}
 	c.p.emit(Entry{Record: r})
-	switch x := cmp.Or[any](r.Step, r.Input).(type) {
-	case *model.Started:
-		c.session = x.Session
-	case *model.SessionRenewed:
-		c.session = x.Session
-	case *model.Link:
-		delete(c.queues, x.Broker.ID)
-		c.channels = slices.DeleteFunc(c.channels, func(o model.Channel) bool { return o.Broker == x.Broker.ID })
-		if x.Up {
-			c.channels = append(c.channels, model.Channel{Broker: x.Broker.ID, Connected: true})
-			slices.SortFunc(c.channels, func(a, b model.Channel) int { return cmp.Compare(a.Broker, b.Broker) })
-		}
-	case *model.Send:
-		c.setQueue(x.Broker, append(c.queues[x.Broker], x.Request), r.At)
-	case *model.Responded:
-		if i := slices.Index(c.queues[x.Broker], x.Request); i >= 0 {
-			c.setQueue(x.Broker, c.queues[x.Broker][i+1:], r.At)
-		}
-	}
-}
-
-func (c *controller) setQueue(broker int32, queue []model.ControlRequest, at int64) {
-	i := slices.IndexFunc(c.channels, func(o model.Channel) bool { return o.Broker == broker })
-	if i < 0 {
-		return
-	}
-	x := &c.channels[i]
-	if len(queue) > x.Depth {
-		x.Sent++
-	}
-	if len(queue) == 0 {
-		x.Head, x.HeadSince = "", 0
-	} else if x.Depth == 0 || len(queue) < x.Depth {
-		x.Head, x.HeadSince = queue[0].String(), at
-	}
-	c.queues[broker], x.Depth = queue, len(queue)
+	c.ties.Take(&r, c.Engine)
 }
 
 func (c *controller) note(r *model.Record, needed bool) {
@@ -191,8 +156,9 @@ func (c *controller) note(r *model.Record, needed bool) {
 		return
 	}
 	m := debugger.MomentOf(c.Engine)
-	if m.Brokers, m.Channels = m.View.BrokerStatuses(), slices.Clone(c.channels); c.informed {
+	if m.Brokers, m.Channels = m.View.BrokerStatuses(), c.ties.Channels(); c.informed {
 		m.Znodes = new(c.tree.Fork())
 	}
+	c.ties.Checkpoint(m, c.Engine)
 	r.Before = m
 }

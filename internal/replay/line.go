@@ -112,8 +112,8 @@ func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line
 		return print(l)
 	}
 	p.settled = func(step model.Step, r model.Result) { // other records may have come while it waited
-		if cause != nil && p.err == nil {
-			cause = &Entry{Record: model.Record{At: r.At, Step: step}, Who: map[bool]string{true: "the controller", false: "read by the controller"}[step.(*model.Call).Writes()]}
+		if call, ok := step.(*model.Call); ok && cause != nil && p.err == nil {
+			cause = &Entry{Record: model.Record{At: r.At, Step: step}, Who: map[bool]string{true: "the controller", false: "read by the controller"}[call.Writes()]}
 		}
 	}
 	p.visit = func(e *Entry) (err error) {

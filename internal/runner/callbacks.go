@@ -15,12 +15,17 @@ import (
 // created later than the connections; messages that come before that are dropped.
 type callbacks struct {
 	session atomic.Pointer[debugger.Session]
+	// knowsExpiry drops one SessionExpired: a fork has heard that from its original's ZooKeeper.
+	knowsExpiry atomic.Bool
 }
 
 // Session is the controller's session. A restarted controller keeps it.
 func (c *callbacks) Session() *debugger.Session { return c.session.Load() }
 
 func (c *callbacks) input(in model.Input) {
+	if _, expired := in.(*model.SessionExpired); expired && c.knowsExpiry.Swap(false) {
+		return
+	}
 	if s := c.Session(); s != nil {
 		s.Input(in)
 	}

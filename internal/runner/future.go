@@ -9,13 +9,15 @@ import (
 
 	"kstate/internal/debugger"
 	"kstate/internal/lab"
+	"kstate/internal/lab/broker"
+	"kstate/internal/tree"
 	"kstate/internal/whatif"
 	"kstate/model"
 )
 
 // rehearse starts a lab on a copy of what a frame shows, without secrets.
 func rehearse(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOptions) rehearsal {
-	t, config, err := now(ctx)
+	t, _, err := now(ctx)
 	if err != nil {
 		return rehearsal{err: err}
 	}
@@ -23,144 +25,123 @@ func rehearse(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOpt
 	if err != nil {
 		return rehearsal{err: err}
 	}
-	f := whatif.FileOf(o.tree, config)
-	f.DropSecrets()
-	for i := range f.Znodes {
-		if z := &f.Znodes[i]; z.Error != "" && !strings.HasPrefix(z.Path, model.ConfigBrokersPath) {
-			return rehearsal{err: fmt.Errorf("kstate may not read %s", z.Path)}
-		}
-	}
+	greeting := o.greeting()
 	ctx, stop := context.WithCancel(ctx)
-	source, _, _ := strings.Cut(strings.TrimPrefix(shown.Source, "FORK of "), " at ")
-	l, err := StartLab(ctx, LabOptions{Cluster: lab.Options{Brokers: 1, Znodes: LabZnodes(f), Setup: lab.DisksOf(o.view)}, Source: ForkName(source, time.UnixMilli(shown.Now)),
-		Settings: shown.Settings, KeepLeaders: true, Paused: o.waits(), Time: TimeOptions{HistoryBytes: opt.HistoryBytes}})
+	l, err := o.start(ctx, opt)
 	if err != nil {
 		stop()
 		return rehearsal{err: err}
 	}
 	context.AfterFunc(ctx, func() { _ = l.Close() }) // it has no recording that could fail
-	greeting, err := o.reach(ctx, l.Session())
-	if err != nil {
-		stop()
-		return rehearsal{err: err}
-	}
-	for _, b := range shown.Breakpoints {
-		b.ID, b.Hits = 0, 0
-		_ = l.opt.Time.Breakpoints.Set(model.SetBreakpoint{Breakpoint: b}) // it is valid, and not saved
+	if o.fork == nil {
+		if !awaitTakeover(ctx, l.Session()) {
+			greeting = "this is a copy, but its new controller cannot take over"
+		}
+		o.breakBrokers(ctx, l.Cluster())
+		o.copyBreakpoints(l.opt.Time.Breakpoints)
 	}
 	last, _ := l.Session().Look(ctx)
 	return rehearsal{Screen: withPast(ctx, l.present(ctx), l.snapshot, l.opt.Time), stop: stop, greeting: greeting, from: o.record, seen: last.Notices.Seq()}
 }
 
-const (
-	reachLimit = time.Minute // how long a copy may take to come to its origin
-	// restLimit is for how many ms its controller must have rested before nothing more is expected.
-	restLimit = 3000
-)
-
-// reach brings the lab's controller to the origin, and says where it is.
-func (o *origin) reach(ctx context.Context, s *debugger.Session) (greeting string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, reachLimit)
-	defer cancel()
-	d := &driver{ctx: ctx, s: s}
-	if o.waits() {
-		d.carry(model.Sequence{Commands: o.failures})
-		return "this is a copy; its new controller takes over when you press space", d.err
-	}
-	if !d.await(settled) {
-		return "this is a copy, but its new controller cannot take over", d.err
-	}
-	o.redo(d)
+func (o *origin) greeting() string {
 	switch {
-	case o.cause != nil:
-	case d.differs(o.shown):
-		return "this is a copy, but its new controller has other states; = compares", d.err
-	default:
-		return "this is a copy with simulated brokers and a new controller; = compares", d.err
+	case o.noFork != nil:
+		return "this copy has a new controller: " + o.noFork.Error()
+	case o.fork == nil:
+		return "this is a copy with simulated brokers and a new controller; = compares"
+	case !o.paused():
+		return "this is a copy with simulated brokers; = compares"
+	case o.fork.Record < o.record:
+		return "this is a copy, paused before the step that was under way"
 	}
-	for i := range o.passed + 1 {
-		if d.carry(model.RunUntil{Step: o.step}); i == 0 {
-			o.cause(s)
+	return "this is a copy, paused before the same step; F answers it differently"
+}
+
+// start starts the lab, which then owns the fork.
+func (o *origin) start(ctx context.Context, t TimeOptions) (l *Lab, err error) {
+	source, _, _ := strings.Cut(strings.TrimPrefix(o.shown.Source, "FORK of "), " at ")
+	opt := LabOptions{Source: ForkName(source, time.UnixMilli(o.shown.Now)), Settings: o.shown.Settings, KeepLeaders: true, Paused: o.paused(),
+		Time: TimeOptions{HistoryBytes: t.HistoryBytes, Breakpoints: &debugger.Breakpoints{}}}
+	if t.like != nil {
+		opt.Cluster = t.like()
+	}
+	if o.fork != nil {
+		opt.origin = o
+		o.copyBreakpoints(opt.Time.Breakpoints)
+	}
+	if err = o.describe(&opt.Cluster); err == nil {
+		l, err = StartLab(ctx, opt)
+	}
+	if err != nil && o.fork != nil {
+		o.fork.Engine.Close()
+	}
+	return l, err
+}
+
+// describe says what the cluster of the copy is like.
+func (o *origin) describe(c *lab.Options) error {
+	t, protocol := o.tree.Fork(), model.NoIBP
+	if o.fork != nil {
+		cfg := o.fork.Engine.Config()
+		c.Listener, c.NoBrokers, protocol = cfg.InterBrokerListener, []int32{cfg.ID}, cfg.IBP
+		t.Remove(model.BrokerIDPath(cfg.ID)) // no broker takes its place
+	}
+	f := whatif.FileOf(t, tree.Config{})
+	f.DropSecrets()
+	for i := range f.Znodes {
+		if z := &f.Znodes[i]; z.Error != "" && !strings.HasPrefix(z.Path, model.ConfigBrokersPath) {
+			return fmt.Errorf("kstate may not read %s", z.Path)
 		}
-		if !d.await(func(f *model.Frame) bool { return f.Run == model.Paused }) {
-			d.carry(model.Continue{})
-			return "this is a copy; the same cause has not led to the same step in it", d.err
+	}
+	logs, setup := o.logs(), c.Setup
+	c.Brokers, c.Znodes = 1, LabZnodes(f)
+	c.Setup = func(id int32, s *broker.Settings) {
+		if s.InterBrokerProtocol = protocol; setup != nil {
+			setup(id, s)
 		}
+		s.Logs = logs[id]
 	}
-	if d.differs(o.shown) {
-		return "this is a copy, paused before the same step, but some states differ", d.err
+	for _, b := range o.shown.Brokers {
+		c.Spare = append(c.Spare, b.ID)
 	}
-	return "this is a copy, paused before the same step; F answers it differently", d.err
+	return nil
 }
 
-// redo does what a takeover does not bring back.
-func (o *origin) redo(d *driver) {
-	d.carry(model.Sequence{Commands: o.failures})
-	for _, move := range o.moves {
-		d.carry(move)
-	}
-	for _, topic := range o.deletions {
-		d.carry(model.WriteZnode{Path: model.DeleteTopicPath(topic)})
-	}
-	d.await(func(f *model.Frame) bool {
-		return settled(f) && !slices.ContainsFunc(o.deletions, func(topic string) bool { return f.View.KnowsTopic(topic) && !f.View.IsQueued(topic) })
-	})
-	for _, topic := range o.unmarked {
-		if d.err == nil && d.seen.View.IsQueued(topic) {
-			d.carry(model.WriteZnode{Path: model.DeleteTopicPath(topic), Delete: true})
+// breakBrokers does what its failures say. The brokers' view shows what has come of it.
+func (o *origin) breakBrokers(ctx context.Context, l *lab.Lab) {
+	for _, c := range o.failures() {
+		if start, ok := c.(model.StartBroker); ok {
+			go func() { _ = l.Cluster().Start(ctx, start.Broker) }() // as soon as it can register
+		} else {
+			_, _ = l.Operate(ctx, c)
 		}
 	}
 }
 
-// settled tells that the controller has taken over, and that every broker has answered that can.
-func settled(f *model.Frame) bool {
-	return f.Position > 1 && f.At == nil && !slices.ContainsFunc(f.Channels, func(c model.Channel) bool {
-		return c.Depth > 0 && c.Silent(f.Now) == 0 && slices.ContainsFunc(f.Brokers, func(b model.BrokerStatus) bool {
-			return b.ID == c.Broker && b.State == model.BrokerLive && b.Behavior == ""
-		})
-	})
-}
-
-// driver steers a controller that has no screen yet. After an error it does nothing more.
-type driver struct {
-	ctx  context.Context
-	s    *debugger.Session
-	seen model.Frame // at the last look
-	err  error
-}
-
-func (d *driver) carry(c model.Command) {
-	if d.err == nil {
-		_, d.err = d.s.Carry(d.ctx, c)
+func (o *origin) copyBreakpoints(to *debugger.Breakpoints) {
+	for _, b := range o.shown.Breakpoints {
+		b.ID, b.Hits = 0, 0
+		_ = to.Set(model.SetBreakpoint{Breakpoint: b}) // it is valid, and not saved
 	}
 }
 
-// differs tells that the controller counts other states than the original did, if that is known.
-func (d *driver) differs(original *model.View) bool {
-	v := d.seen.View
-	return v != nil && original != nil && (v.ReplicaCounts != original.ReplicaCounts || v.PartitionCounts != original.PartitionCounts)
-}
-
-// await is false if the controller has come to rest instead, or has reported an error.
-func (d *driver) await(holds func(*model.Frame) bool) bool {
-	f, since := &d.seen, model.Frame{}
-	for d.err == nil {
-		*f, d.err = d.s.Look(d.ctx)
-		if slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return n.Level == model.Error }) {
+// awaitTakeover waits until all brokers have answered a new controller. It is false if that reports an
+// error instead, or takes more than a minute.
+func awaitTakeover(ctx context.Context, s *debugger.Session) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for {
+		f, err := s.Look(ctx)
+		if err != nil || slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return n.Level == model.Error }) {
 			return false
 		}
-		if d.err != nil || holds(f) {
-			break
-		}
-		if f.Position != since.Position || !settled(f) {
-			since = *f
-		} else if f.Now-since.Now >= restLimit {
-			return false
+		if f.Position > 1 && f.At == nil && !slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 }) {
+			return true
 		}
 		select {
-		case <-d.s.Frames():
-		case <-d.ctx.Done():
+		case <-s.Frames():
+		case <-ctx.Done():
 		}
 	}
-	return d.err == nil
 }

@@ -3,8 +3,8 @@ package runner
 import (
 	"cmp"
 	"errors"
+	"math"
 	"slices"
-	"strings"
 
 	"kstate/internal/debugger"
 	"kstate/internal/timeline"
@@ -12,223 +12,207 @@ import (
 	"kstate/model"
 )
 
-// origin is where another future begins. A lab can't have the controller's memory, because its brokers
-// are others. So a new controller takes over the znodes, and the rest is done again; see decision 015.
+// origin is where another future begins; see decision 015.
 type origin struct {
+	shown  *model.Frame
+	record int // before which that is
 	tree   znodes.Tree
-	view   *model.View // of the same moment as the tree
-	shown  *model.View // the controller's memory on the screen; nil if it is not known
-	record int
-	busy   bool // the controller was at work
-
-	// What is done after the takeover, in this order. The tree is from before that.
-	failures  []model.Command // break brokers as they were broken
-	moves     []model.Reassign
-	deletions []string
-	unmarked  []string // of these, the ones whose marker somebody has removed
-
-	// cause sets off again what the controller was doing; nil if it can't. The tree is from before it.
-	cause  func(*debugger.Session)
-	step   model.Pattern // before which the lab pauses
-	passed int           // how many like steps come before it
+	fork   *debugger.Fork // nil if a new controller has to take over
+	noFork error          // why, unless that is plain from the mode
+	// lost are the replicas in failed log directories that the controller may not have heard of yet.
+	lost map[model.Replica]bool
 }
 
 // originOf is that of a frame. present are the znodes of the present.
 func originOf(f *model.Frame, present znodes.Tree) (*origin, error) {
-	moment := func(n int) (*model.Frame, *znodes.Tree) {
-		if n == f.History.End() {
-			return f, new(present.Fork())
-		}
-		if f := timeline.FrameAt(f, f.History, n); f != nil {
-			return f, timeline.Znodes(f)
-		}
-		return nil, nil
-	}
-	_, ends := f.At.(*model.End)
-	o := &origin{view: f.View, record: f.History.End(), busy: f.At != nil && !ends && !f.Mode.Beside()}
-	if f.Controller.Self {
-		o.shown = f.View
-	}
+	o := &origin{shown: f, record: f.History.End(), lost: map[model.Replica]bool{}}
+	t := &present
 	if f.Past != nil {
-		o.record = f.Past.Record
+		o.record, t = f.Past.Record, timeline.Znodes(f)
 	}
-	_, t := moment(o.record)
+	for _, b := range f.Brokers {
+		for _, tp := range b.Lost {
+			o.lost[model.Replica{TopicPartition: tp, Broker: b.ID}] = true
+		}
+	}
+	standsBy := f.Mode != model.LabMode && !f.Controller.Self && f.At == nil && f.Controller.ID >= 0
+	if !f.Mode.Beside() && !standsBy {
+		o.fork, o.noFork = debugger.ForkAt(f.History, o.record)
+	}
+	if o.fork != nil {
+		o.fork.Faults, o.fork.Held = f.Faults, f.Held
+		if o.noFork = o.findZnodes(); o.noFork == nil {
+			return o, nil
+		}
+		o.fork.Engine.Close()
+		o.fork = nil
+	}
 	if t == nil {
-		return nil, errors.New("this past has no znodes")
+		return nil, errNoZnodes
 	}
-	goesOn := f.QueueLen > 0 || slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 })
-	if o.tree = t.Fork(); o.busy || ends && goesOn {
-		o.findCause(f, moment)
-	}
-	broken := o.findFailures(f, t)
-	if !o.waits() && !f.Mode.Beside() {
-		o.findMoves(broken)
-		o.findDeletions()
-	}
+	o.tree = t.Fork()
 	return o, nil
 }
 
-// findCause goes back to the last event that was not a broker's response.
-func (o *origin) findCause(f *model.Frame, moment func(int) (*model.Frame, *znodes.Tree)) {
-	h, begin, step := f.History, o.record, f.At
-	text := step.String()
-	if _, logs := step.(*model.Log); logs { // the rest may have epochs, which are others in the copy
-		text, _, _ = strings.Cut(text, ":")
-	}
-	for o.step = model.Pattern(text); !beginsWork(step); {
-		if begin--; begin < h.First {
-			return
-		}
-		step = h.Record(begin).Step
-		if step != nil && (step != f.At || f.Run != model.Waiting) && o.step.In(step.String()) { // a call that waits is recorded already
-			o.passed++
-		}
-	}
-	end := begin
-	for end+1 < h.End() && h.Record(end+1).EventSeq != 0 {
-		end++
-	}
-	before, base := moment(begin)
-	if _, after := moment(end); base != nil && after != nil {
-		if o.cause = causeOf(step.(*model.Begin).Event.Event, before.View, base, after); o.cause != nil {
-			o.tree, o.view = *base, before.View
-		}
-	}
-}
+var errNoZnodes = errors.New("this past has no znodes")
 
-func beginsWork(s model.Step) bool {
-	b, ok := s.(*model.Begin)
-	if !ok {
-		return false
+// findZnodes finds those of the fork's moment.
+func (o *origin) findZnodes() error {
+	f, h, n := o.shown, o.shown.History, o.fork.Record
+	if o.fork.Engine.Config().Self == nil {
+		return errors.New("the recorded controller is a broker")
 	}
-	switch b.Event.Event.(type) {
-	case *model.LeaderAndIsrResponseReceived, *model.UpdateMetadataResponseReceived, *model.TopicDeletionStopReplicaResponseReceived:
-		return false
+	m := &model.Moment{Znodes: f.Znodes}
+	if n < h.End() {
+		m, _ = h.Moment(n)
 	}
-	return true
-}
-
-// causeOf is how to make an event happen again, or nil. The other arguments are those of undo.
-func causeOf(e model.Event, known *model.View, t, after *znodes.Tree) func(*debugger.Session) {
-	switch e := e.(type) {
-	case *model.OperatorElection:
-		return func(s *debugger.Session) {
-			s.Input(&model.OperatorElects{Strategy: e.Strategy, Partitions: e.Partitions})
-		}
-	case *model.ApiPartitionReassignment:
-		return func(s *debugger.Session) { s.Ask(e.Request) }
-	case *model.ReplicaLeaderElection:
-		if e.Request != nil {
-			return func(s *debugger.Session) { s.Ask(e.Request) }
+	var known bool
+	from := n
+	if o.tree, known = znodes.Of(m); !known {
+		o.tree, from = znodes.New(), o.fork.From // a takeover reads all that matters
+	} else if f.Mode == model.ControlMode {
+		timeline.CatchUp(&o.tree, h, n, f.Now, o.fork.Session)
+	}
+	for i := from; i < n; i++ {
+		if call, ok := h.Record(i).Step.(*model.Call); ok {
+			o.tree.Learn(call, h.Record(i).Result, o.fork.Session)
 		}
 	}
-	if commands := undo(e, known, t, after); commands != nil {
-		return func(s *debugger.Session) { s.Do(model.Sequence{Commands: commands}) }
+	if f.Mode != model.LabMode {
+		o.readAhead()
+	}
+	if o.tree.Find(model.TopicsPath) == nil {
+		return errNoZnodes
 	}
 	return nil
 }
 
-// undo takes out of a tree what an event was about to find, and returns the commands that bring it
-// back. known is the controller's memory before the event, and after are the znodes at its end.
-func undo(e model.Event, known *model.View, t, after *znodes.Tree) (redo []model.Command) {
-	rewrite := func(path string) {
-		if n := cmp.Or(t.Find(path), after.Find(path)); n != nil {
-			redo = append(redo, model.WriteZnode{Path: path, Data: n.Data})
-			t.Remove(path)
+// readAhead adds what the running and the queued events were about to find. A journal has a znode only
+// once it is read, and the mirror of a live cluster may be late.
+func (o *origin) readAhead() {
+	h, e := o.shown.History, o.fork.Engine
+	last := e.EventSeq()
+	if queue, n := e.Queue(math.MaxInt); n > 0 {
+		last = queue[n-1].Seq
+	}
+	end := h.End()
+	if o.shown.Mode == model.ControlMode {
+		end = h.After(o.shown.Now + timeline.MirrorLag)
+	}
+	seen, sent := map[string]bool{}, map[model.ControlRequest]bool{}
+	for _, l := range o.fork.Links {
+		for _, r := range l.Waiting {
+			sent[r] = true
 		}
 	}
-	switch e := e.(type) {
-	case *model.ControlledShutdownEvent:
-		redo = append(redo, model.ShutDownBroker{Broker: e.Request.BrokerID})
-	case *model.ReplicaLeaderElection:
-		rewrite(model.PreferredReplicaElectionPath)
-	case *model.ZkPartitionReassignment:
-		rewrite(model.ReassignPartitionsPath)
-	case *model.TopicDeletion:
-		for _, topic := range after.Make(model.DeleteTopicsPath).Names() {
-			if !known.IsQueued(topic) && known.KnowsTopic(topic) {
-				rewrite(model.DeleteTopicPath(topic))
+	for n := o.fork.Record; n < end; n++ {
+		r := h.Record(n)
+		due := r.EventSeq != 0 && r.EventSeq <= last || o.tree.Find(model.TopicsPath) == nil
+		switch x := cmp.Or[any](r.Step, r.Input).(type) {
+		case *model.Started:
+			return
+		case *model.Call:
+			if due {
+				last = max(last, r.EventSeq)
 			}
-		}
-	case *model.TopicChange:
-		for _, topic := range after.Make(model.TopicsPath).Names() {
-			if !known.KnowsTopic(topic) {
-				rewrite(model.TopicPath(topic))
+			if due || x.Writes() {
+				o.learnReads(x, r.Result, seen)
 			}
-		}
-	case *model.BrokerChange:
-		for _, b := range known.Brokers() {
-			if path := model.BrokerIDPath(b.ID); after.Find(path) == nil {
-				t.Apply(&model.Znode{Path: path, Data: model.EncodeBroker(&b, 5, -1, 0), Stat: model.Stat{EphemeralOwner: 1}})
-				redo = append(redo, model.KillBroker{Broker: b.ID}, model.WriteZnode{Path: path, Delete: true})
+		case *model.Send:
+			if due {
+				sent[x.Request] = true
 			}
-		}
-		for _, name := range after.Make(model.BrokerIDsPath).Names() {
-			if id, ok := model.ParseID(name); ok && known.Broker(id) == nil {
-				t.Remove(model.BrokerIDPath(id))
-				redo = append(redo, model.StartBroker{Broker: id})
+		case *model.Responded:
+			for _, p := range x.Response.Partitions {
+				if p.Error == model.ErrKafkaStorageError && sent[x.Request] {
+					o.lost[model.Replica{TopicPartition: p.TopicPartition, Broker: x.Broker}] = true
+				}
 			}
 		}
 	}
-	return redo
 }
 
-// waits tells that the new controller does not take over until the operator lets it.
-func (o *origin) waits() bool { return o.busy && o.cause == nil }
-
-// findFailures lists what is wrong with the registered brokers. The takeover comes before that, since it tells
-// them what they have.
-func (o *origin) findFailures(f *model.Frame, shown *znodes.Tree) (broken []int32) {
-	for _, b := range f.Brokers {
-		switch path := model.BrokerIDPath(b.ID); {
-		case o.tree.Find(path) == nil || shown.Find(path) == nil:
-			continue
-		case b.State == model.BrokerKilled:
-			o.failures = append(o.failures, model.KillBroker{Broker: b.ID})
-		case b.BrokenBy != nil:
-			o.failures = append(o.failures, b.BrokenBy...)
-		case slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Broker == b.ID && c.Silent(f.Now) > 0 }):
-			o.failures = append(o.failures, model.SetBehavior{Broker: b.ID, Behavior: model.Silent})
-		default:
-			continue
-		}
-		broken = append(broken, b.ID)
-	}
-	return broken
-}
-
-// findMoves takes back the moves to broken brokers, which would hear of them in the takeover.
-func (o *origin) findMoves(broken []int32) {
-	if broken == nil || o.tree.Find(model.ReassignPartitionsPath) != nil {
+// learnReads takes from a later call what has been neither read nor written since the origin. seen
+// has those paths, with a slash at the end for the children.
+func (o *origin) learnReads(call *model.Call, r *model.Result, seen map[string]bool) {
+	if r == nil || len(r.Ops) != len(call.Ops) {
 		return
 	}
-	for t := range o.view.Topics() {
-		z, found := o.tree.Znode(model.TopicPath(t.Name)), len(o.moves)
-		a, _, err := model.DecodeTopic(z.Path, z.Data)
-		if err != nil || o.view.IsQueued(t.Name) { // only the move keeps that topic from being deleted
+	for i, op := range call.Ops {
+		key := op.Path
+		switch {
+		case op.Kind == model.OpExists || op.Kind == model.OpCheck:
 			continue
+		case op.Kind == model.OpChildren:
+			key += "/"
+		case op.Kind == model.OpGet:
+		case r.Ops[i].Code != model.CodeOK: // a write that has changed nothing
+			continue
+		case op.Kind != model.OpSet && !slices.Contains(persistentPaths, op.Path):
+			seen[model.ParentPath(op.Path)+"/"], seen[op.Path+"/"] = true, true
 		}
-		for i := range a.Partitions {
-			if p := &a.Partitions[i]; len(p.Adding) > 0 && len(model.Without(p.Adding, broken)) == 0 {
-				o.moves = append(o.moves, model.Reassign{TopicPartition: model.TP(t.Name, p.Partition), Target: model.Without(p.Replicas, p.Removing)})
-				p.ReplicaAssignment = model.ReplicaAssignment{Replicas: model.Without(p.Replicas, p.Adding)}
-			}
+		if !op.Kind.Writes() && !seen[key] {
+			o.tree.Learn(&model.Call{Ops: call.Ops[i : i+1]}, &model.Result{At: r.At, Ops: r.Ops[i : i+1]}, 0)
 		}
-		if len(o.moves) > found {
-			z.Data = model.EncodeTopic(a)
-			o.tree.Apply(&z)
-		}
+		seen[key] = true
 	}
 }
 
-// findDeletions lists those that have begun. A takeover would not know how far they are, and would finish
-// those that wait for a broken broker.
-func (o *origin) findDeletions() {
-	for topic := range o.view.TopicsWithDeletionStarted.All() {
-		if o.tree.Find(model.DeleteTopicPath(topic)) == nil {
-			o.unmarked = append(o.unmarked, topic)
-		}
-		o.tree.Remove(model.DeleteTopicPath(topic))
-		o.deletions = append(o.deletions, topic)
+// persistentPaths are in every lab.
+var persistentPaths = model.PersistentPaths()
+
+// paused tells whether the copy begins paused: if its original was, and has something to do.
+func (o *origin) paused() bool {
+	f := o.shown
+	if o.fork == nil || o.fork.Engine.At() == nil || f.Past == nil && f.Run != model.Paused {
+		return false
 	}
+	_, ends := o.fork.Engine.At().(*model.End)
+	return !ends || f.QueueLen > 0 || slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 })
+}
+
+// failures break the brokers of the copy as the original's are broken.
+func (o *origin) failures() (commands []model.Command) {
+	f := o.shown
+	for _, b := range f.Brokers {
+		commands = append(commands, b.BrokenBy...)
+		switch registered := o.tree.Find(model.BrokerIDPath(b.ID)) != nil; {
+		case !registered && f.Mode == model.LabMode && (b.State == model.BrokerRunning || b.State == model.BrokerLive):
+			commands = append(commands, model.StartBroker{Broker: b.ID}) // it has lost its session
+		case !registered || f.Mode == model.LabMode:
+		case f.Held == nil && slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Broker == b.ID && c.Silent(f.Now) > 0 }):
+			commands = append(commands, model.SetBehavior{Broker: b.ID, Behavior: model.Silent})
+		}
+	}
+	return commands
+}
+
+// logs are those on each broker's disk; see broker.Settings.
+func (o *origin) logs() map[int32]map[model.TopicPartition]bool {
+	all := map[int32]map[model.TopicPartition]bool{}
+	put := func(id int32, tp model.TopicPartition, readable bool) {
+		if all[id] == nil {
+			all[id] = map[model.TopicPartition]bool{}
+		}
+		all[id][tp] = readable
+	}
+	for topic, n := range o.tree.Make(model.TopicsPath).Children() {
+		a, _, _ := model.DecodeTopic(model.TopicPath(topic), n.Data)
+		for _, p := range a.Partitions {
+			tp := model.TP(topic, p.Partition)
+			if o.tree.Find(model.TopicPartitionStatePath(tp)) == nil {
+				continue
+			}
+			known := cmp.Or(o.shown.View.Partition(tp), &model.Partition{})
+			for _, id := range p.Replicas {
+				if r, _ := known.Replica(id); r.OfflineDir || r.State != model.ReplicaDeletionSuccessful && r.State != model.NewReplica {
+					put(id, tp, !r.OfflineDir)
+				}
+			}
+		}
+	}
+	for r := range o.lost {
+		put(r.Broker, r.TopicPartition, false)
+	}
+	return all
 }

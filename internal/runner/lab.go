@@ -40,6 +40,8 @@ type LabOptions struct {
 	Paused         bool // pause at the controller's first step
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
+
+	origin *origin // if the first controller is its fork
 }
 
 // Lab is a simulated cluster in this process, with kstate as its controller.
@@ -51,6 +53,7 @@ type Lab struct {
 	stop    func() // stops the controller
 
 	scenario atomic.Pointer[scenarioRunner] // nil without a scenario
+	requests atomic.Uint64                  // the number of the last one to a controller
 
 	mu      sync.Mutex
 	cluster *lab.Lab
@@ -74,6 +77,10 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
 	settings.Restore(&l.config, opt.Settings)
 	l.config.Fix, l.config.AutoRebalance = opt.Fix, !opt.KeepLeaders
+	if opt.origin != nil {
+		l.opt.origin = nil // it holds the original's history
+		l.adopt(opt.origin)
+	}
 	tell := opt.Cluster.Log
 	l.opt.Cluster.Log = func(text string) { // for the screen, too
 		l.input(&model.Remarked{Text: text})
@@ -93,17 +100,52 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
-	session := debugger.NewSession(debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
+	err = l.run(ctx, opt.origin, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
 		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Try: snapshot(l.snapshot).try, Scenarios: l.offered(),
 		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes})
-	l.session.Store(session)
-	l.stop = runSession(ctx, session)
+	if err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
 	return l, nil
+}
+
+// adopt gives the lab's controllers the settings of a fork.
+func (l *Lab) adopt(o *origin) {
+	static := l.config.BrokerConfig
+	l.config = o.fork.Engine.Config()
+	l.config.BrokerConfig, l.config.Registration, l.config.TakeOver = static, nil, false
+	l.requests.Store(1 << 48) // above those that the fork has yet to answer
+}
+
+// run starts the session: with the fork of an origin, if there is one.
+func (l *Lab) run(ctx context.Context, o *origin, opt debugger.Options) error {
+	env := &forkEnvironment{labEnvironment: opt.Env.(*labEnvironment)}
+	if o != nil {
+		opt.Engine, opt.Env, opt.Fork, opt.Begun = o.fork.Engine, env, o.fork, true
+	}
+	l.session.Store(debugger.NewSession(opt))
+	if o != nil {
+		if err := env.resume(ctx, o); err != nil {
+			return err
+		}
+	}
+	l.stop = runSession(ctx, l.Session())
+	return nil
 }
 
 // Screen shows the lab until ctx ends. It takes the frames of the Session.
 func (l *Lab) Screen(ctx context.Context) Screen {
-	return withTime(ctx, l.present(ctx), l.snapshot, l.opt.Time)
+	opt := l.opt.Time
+	opt.like = l.like
+	return withTime(ctx, l.present(ctx), l.snapshot, opt)
+}
+
+// like is what a copy keeps of the lab's settings.
+func (l *Lab) like() lab.Options {
+	if c := l.Cluster(); c != nil {
+		return c.Like()
+	}
+	return lab.Options{}
 }
 
 func (l *Lab) znodes() model.Znodes {
@@ -254,9 +296,13 @@ func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, de
 		data, _, _ := cluster.Store().Get(path)
 		return data
 	})
-	out, err := live.Dial(ctx, live.Options{ControllerID: id, Listener: cluster.Listener(), ClusterID: cluster.ClusterID(), OnInput: l.input,
+	gate := zkwatch.Controller()
+	if cfg.RegisterForOldBrokers {
+		gate = zkwatch.Outsider(id)
+	}
+	out, err := live.Dial(ctx, live.Options{ControllerID: id, Listener: cluster.Listener(), ClusterID: cluster.ClusterID(), OnInput: l.input, NextID: func() uint64 { return l.requests.Add(1) },
 		Configs: true, Unclean: model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(l.config.BrokerConfig[model.UncleanSetting]), Intercept: answerFaults{&l.callbacks}, Random: cluster.Random(),
-		ZooKeeper: zkwatch.Options{Servers: cluster.Addr(), SessionTimeout: cluster.SessionTimeout(), Gate: zkwatch.Controller(), OnResend: l.resent}})
+		ZooKeeper: zkwatch.Options{Servers: cluster.Addr(), SessionTimeout: cluster.SessionTimeout(), Gate: gate, OnResend: l.resent}})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/debugger"
+	"kstate/internal/lab"
 	"kstate/internal/timeline"
 	"kstate/internal/tree"
 	"kstate/model"
@@ -50,7 +51,8 @@ const commandsWaiting = 1024
 type TimeOptions struct {
 	HistoryBytes int64
 	Breakpoints  *debugger.Breakpoints
-	start        model.LookAt // see timeline.Options
+	start        model.LookAt       // see timeline.Options
+	like         func() lab.Options // of a lab: what its copies keep of it
 }
 
 // sender gives commands to a goroutine that runs until ctx ends.

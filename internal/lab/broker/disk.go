@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"time"
@@ -14,7 +15,8 @@ import (
 // them. A log holds no records, only what a controller can find out about it.
 type Disk struct {
 	dirs    []*logDir
-	renamed int // makes the names of logs under deletion unique
+	lost    []model.TopicPartition // in failed directories; replaced, never changed
+	renamed int                    // makes the names of logs under deletion unique
 }
 
 type logDir struct {
@@ -47,17 +49,29 @@ func NewDisk(dir string, n int) *Disk {
 
 // fill puts Settings.Logs on a new disk.
 func (d *Disk) fill(logs map[model.TopicPartition]bool) {
-	good := d.dirs[0]
-	failed := &logDir{path: fmt.Sprintf("%s/%d", path.Dir(good.path), len(d.dirs)), failed: true, logs: map[model.TopicPartition]*log{}}
+	first := d.dirs[0]
 	for tp, readable := range logs {
-		dir := failed
-		if readable {
-			dir = good
+		if !readable {
+			first.logs[tp], first.failed = &log{dir: first}, true
 		}
-		dir.logs[tp] = &log{dir: dir}
 	}
-	if len(failed.logs) > 0 {
-		d.dirs = append(d.dirs, failed)
+	if d.allFailed() {
+		d.dirs = append(d.dirs, &logDir{path: path.Dir(first.path) + "/1", logs: map[model.TopicPartition]*log{}})
+	}
+	for _, tp := range slices.SortedFunc(maps.Keys(logs), model.TopicPartition.Compare) {
+		if logs[tp] {
+			d.create(tp, model.Uuid{})
+		}
+	}
+	d.findLost()
+}
+
+func (d *Disk) findLost() {
+	d.lost = nil
+	for _, dir := range d.dirs {
+		if dir.failed {
+			d.lost = append(d.lost, slices.SortedFunc(maps.Keys(dir.logs), model.TopicPartition.Compare)...)
+		}
 	}
 }
 
@@ -81,6 +95,7 @@ func (d *Disk) Mount(now time.Time) {
 			dir.failed, dir.repaired = false, false
 		}
 	}
+	d.findLost()
 	d.purge(now)
 }
 

@@ -294,6 +294,7 @@ func (r *Replicas) FailDir(path string) (failed, fatal bool) {
 			}
 		}
 		dir.failed = true
+		r.disk.findLost()
 		return true, r.disk.allFailed()
 	}
 	return false, false

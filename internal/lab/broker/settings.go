@@ -23,7 +23,7 @@ type Settings struct {
 	Aliases  []string // further names under which it is registered
 	Rack     string   // default: none
 	LogDirs  int      // number of log directories; default 1
-	// Logs are on its disk from the beginning. Those that are false are in a further directory, which has failed.
+	// Logs are on its disk from the beginning. Those that are false are in the first directory, which has failed; a second is added if need be.
 	Logs map[model.TopicPartition]bool
 
 	SessionTimeout time.Duration // zookeeper.session.timeout.ms; default 18s

@@ -33,7 +33,7 @@ var packages = map[string]rule{
 	"internal/cow":      {},
 	"internal/znodes":   {own: []string{"model", "internal/cow"}},
 	"internal/zkdata":   {own: []string{"model", "internal/znodes"}, modules: []string{"github.com/klauspost/compress"}},
-	"internal/debugger": {own: []string{"model", "engine", "internal/journal", "internal/explain", "internal/settings", "internal/query"}},
+	"internal/debugger": {own: []string{"model", "engine", "internal/cow", "internal/journal", "internal/explain", "internal/settings", "internal/query"}},
 	"internal/replay":   {own: []string{"model", "internal/debugger", "internal/journal", "internal/observe/shadow", "internal/query", "internal/settings", "internal/tree", "internal/whatif", "internal/znodes"}},
 	"internal/timeline": {own: []string{"model", "engine", "internal/debugger", "internal/explain", "internal/query", "internal/settings", "internal/tree", "internal/whatif", "internal/znodes"}},
 	"internal/journal":  {own: []string{"model"}, modules: []string{"github.com/klauspost/compress"}},

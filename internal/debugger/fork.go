@@ -1,0 +1,144 @@
+package debugger
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// checkpointRecords is how many records lie between two checkpoints at least.
+const checkpointRecords = 256
+
+// checkpoint is a controller between two events, in a model.Moment.
+type checkpoint struct {
+	mu     sync.Mutex // forking changes both
+	engine *engine.Engine
+	ties   *Ties
+}
+
+// Checkpoint gives a moment its checkpoint, if one is due and the engine can be forked.
+func (t *Ties) Checkpoint(m *model.Moment, e *engine.Engine) {
+	if t.untilCheckpoint > 0 {
+		return
+	}
+	if fork := e.Fork(); fork != nil {
+		m.Checkpoint = &checkpoint{engine: fork, ties: t.fork()}
+		t.untilCheckpoint = checkpointRecords + m.QueueLen // the queue is copied
+	}
+}
+
+// Fork is a second controller that is where a recorded one was, even inside an event. Its engine must
+// be closed, or given to a Session.
+type Fork struct {
+	Engine *engine.Engine
+	*Ties
+	From, Record int // it has taken the records from the one up to before the other
+
+	// The caller may set these. A Session begins with them.
+	Faults []model.ArmedFault
+	Held   []model.HeldAnswer
+}
+
+// ErrNoCheckpoint means that a history does not have the controller as it was before a record.
+var ErrNoCheckpoint = errors.New("the history has no earlier state of the controller")
+
+// ForkAt runs a controller again up to before a record of its history, or its End. If it was waiting for
+// ZooKeeper then, the fork is from before that call, since nobody knows whether it had taken effect.
+func ForkAt(h model.HistoryView, n int) (*Fork, error) {
+	if n < h.End() {
+		if _, first := h.Record(n).Input.(*model.Started); first {
+			n++
+		}
+	}
+	for from := min(n, h.End()-1); from >= h.First; from-- {
+		r := h.Record(from)
+		if hasResult(r.Step) && r.Result == nil || from+r.Overtaken >= n {
+			n = from
+		}
+		if r.Before == nil || r.Before.Checkpoint == nil {
+			continue
+		}
+		c := r.Before.Checkpoint.(*checkpoint)
+		c.mu.Lock()
+		f := &Fork{Engine: c.engine.Fork(), Ties: c.ties.fork(), From: from, Record: n}
+		c.mu.Unlock()
+		if err := f.run(h); err != nil {
+			f.Engine.Close()
+			return nil, err
+		}
+		return f, nil
+	}
+	return nil, ErrNoCheckpoint
+}
+
+// run gives the engine the recorded inputs and results, in their order.
+func (f *Fork) run(h model.HistoryView) error {
+	e := f.Engine
+	e.TraceOrigins()
+	due := map[int][]*model.Record{} // steps, by the record after which they were settled
+	for n := f.From; n < f.Record; n++ {
+		r := h.Record(n)
+		if e.Digest() != r.Digest || r.Step != nil && reflect.TypeOf(nextStep(e, r.Aside)) != reflect.TypeOf(r.Step) {
+			return fmt.Errorf("the controller does not take the same steps again (record %d)", r.Position)
+		}
+		f.Take(r, e)
+		if r.Step != nil {
+			due[n+r.Overtaken] = append(due[n+r.Overtaken], r)
+		} else if _, remark := r.Input.(*model.Remarked); !remark {
+			e.Accept(model.TimedInput{At: r.At, Of: r.Input})
+		}
+		for _, r := range slices.Backward(due[n]) { // a step that needs no waiting is first
+			result := cmp.Or(r.Result, &model.Result{At: r.At})
+			f.Settled(r.Step, result)
+			settleStep(e, r.Aside, *result)
+		}
+		delete(due, n)
+	}
+	return nil
+}
+
+// nextStep is that of the event thread, or of an admin request.
+func nextStep(e *engine.Engine, aside uint64) model.Step {
+	if aside == 0 {
+		return e.At()
+	}
+	for _, a := range e.Asides() {
+		if a.ID == aside {
+			return a.Step
+		}
+	}
+	return nil
+}
+
+func settleStep(e *engine.Engine, aside uint64, r model.Result) {
+	if aside == 0 {
+		e.Settle(r)
+	} else {
+		e.SettleAside(aside, r)
+	}
+}
+
+// hasResult tells that the engine needs more from a step than that it was taken.
+func hasResult(s model.Step) bool {
+	switch s.(type) {
+	case *model.Call, *model.Draw:
+		return true
+	}
+	return false
+}
+
+// resume goes on where a fork is.
+func (s *Session) resume(f *Fork) {
+	s.opt.Begun, s.opt.Paused, s.opt.Fork = false, false, nil // for the engines after this one
+	s.ties, s.beforeElection, s.stopReason = nil, f.begun, "copied here"
+	for id := range f.Engine.Unanswered() {
+		s.asked = max(s.asked, id&^operatorAsk)
+	}
+	s.faults.inherit(f.Faults, f.Held)
+}

@@ -1,0 +1,99 @@
+package broker
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// Memory is what a broker takes over from the one whose place it takes.
+type Memory struct {
+	Epoch int64    // of that one's registration
+	Told  [][]byte // the controller's requests that it has carried out; see Replicas.HandleFrame
+
+	asked []*Proposal // see Broker.Await
+}
+
+// Resume gives brokers that have just started their memories, all at once, so that none seems to lag.
+// state reads a partition's state znode, or returns nil: a leader knows its own changes of the ISR.
+func (c *Cluster) Resume(memories map[int32]*Memory, state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
+	c.do(func() {
+		for b := range c.running() {
+			if m := memories[b.id]; m != nil {
+				err = errors.Join(err, b.resume(m, state))
+			}
+		}
+	})
+	return err
+}
+
+func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.LeaderAndIsr) error {
+	r := b.run.replicas
+	r.Registered(m.Epoch)
+	for _, frame := range m.Told {
+		if _, err := r.HandleFrame(b.c.clock.Now(), b.set.Release, frame); err != nil {
+			return fmt.Errorf("tell broker %d what it knew: %w", b.id, err)
+		}
+	}
+	for tp, p := range r.parts {
+		if p.leader != b.id {
+			continue
+		}
+		if s := state(tp); s != nil && s.LeaderEpoch == p.leaderEpoch && s.PartitionEpoch > p.partitionEpoch {
+			p.isr, p.partitionEpoch = s.ISR, s.PartitionEpoch
+		}
+	}
+	for _, x := range m.asked {
+		if p := r.leads(x.TopicPartition); p != nil && p.leaderEpoch == x.To.LeaderEpoch {
+			p.pending = x
+		}
+	}
+	return nil
+}
+
+// Await adds to the broker's memory that it has sent a request, and returns what takes the response.
+// With nil for that, it asks again. v has the names of the topics.
+func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(model.Response) {
+	names := map[model.Uuid]string{}
+	for t := range v.Topics() {
+		names[t.ID] = t.Name
+	}
+	var batch []*Proposal
+	got := map[model.TopicPartition]Decision{}
+	for _, p := range r.Partitions {
+		tp := model.TP(cmp.Or(p.Topic, names[p.TopicID]), p.Partition)
+		batch = append(batch, &Proposal{TopicPartition: tp, TopicID: p.TopicID,
+			To: model.LeaderAndIsr{Leader: b.id, LeaderEpoch: p.LeaderEpoch, ISR: p.ISR, Recovery: p.Recovery, PartitionEpoch: p.PartitionEpoch}})
+		got[tp] = Decision{Code: codeNotController}
+	}
+	m.asked = append(m.asked, batch...)
+	return func(response model.Response) {
+		if a, ok := response.(*model.AlterPartitionResponse); ok {
+			for _, p := range a.Partitions {
+				d := Decision{Code: int16(p.Error)}
+				if p.Leadership != nil {
+					d.State = p.Leadership.LeaderAndIsr
+				}
+				got[model.TP(cmp.Or(p.Topic, names[p.TopicID]), p.Partition)] = d
+			}
+		}
+		b.c.do(func() {
+			if b.run != nil {
+				_, rolledBack := b.run.replicas.Decided(batch, got)
+				b.c.touched = append(b.c.touched, rolledBack...)
+			}
+		})
+	}
+}
+
+// Lost lists the logs in failed directories, and tells whether they will be back after a restart. It is
+// quick. Do not change the list.
+func (b *Broker) Lost() (logs []model.TopicPartition, repaired bool) {
+	b.c.look(func() {
+		logs, repaired = b.disk.lost, slices.ContainsFunc(b.disk.dirs, func(dir *logDir) bool { return dir.repaired })
+	})
+	return logs, repaired
+}
