@@ -1,0 +1,66 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+// twoOffline has two partitions whose only live replica is not in sync.
+const twoOffline = `brokers 2
+topic u assignment 1,2;1,2
+start:
+ wait idle
+ kill broker 2
+ expect eventually isr u-1 1
+ kill broker 1
+ expect eventually broker 1 down
+ start broker 2
+ expect eventually replica u-1@2 Online
+ wait idle
+`
+
+// electUncleanly pauses the original before a step of the election, and copies it.
+func electUncleanly(t *testing.T, step model.Pattern) (copied *operator, original func(model.Command)) {
+	o, l := openScenario(t, "unclean", twoOffline)
+	o.give(model.RunUntil{Step: step})
+	o.give(model.RunElection{Strategy: model.OfflineUncleanStrategy})
+	o.play("~PAUSED|L|~FORK.*paused before the same step")
+	return o, l.Session().Do
+}
+
+// Each future finishes the same election, wherever in it the copy is made.
+func TestTheSameLossesAreNoDifference(t *testing.T) {
+	for _, step := range []model.Pattern{"elect u-0", "elect u-1", "u-1 OfflinePartition -> OnlinePartition"} {
+		o, original := electUncleanly(t, step)
+		o.play("=|~are the same.*The original is in the middle of.*This copy is in the middle of")
+		original(model.Continue{})
+		o.play(`~lost records +in \d partitions? +none seen.*u-1 +has LOST records +no loss seen`)
+		o.give(model.Continue{})
+		o.until("both at rest", func() bool { return o.frame.At == nil && o.frame.Original.At == nil })
+		holds(t, string(step), o.text(), "are the same")
+	}
+}
+
+func TestAnElectionThatIsNotWrittenLosesNothing(t *testing.T) {
+	o, original := electUncleanly(t, "elect u-1")
+	original(model.Continue{})
+	o.give(model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1},
+		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth}}})
+	o.play("space|=|~lost records +in 2 partitions +in 1 partition.*offline +0 partitions +1 partition.*u-1 +leader 2, ISR 2 +offline, ISR 1.*u-1 +has LOST records +no loss seen")
+}
+
+func TestAComparisonSaysWhoIsTheController(t *testing.T) {
+	o, _ := openScenario(t, "rival", deadBroker)
+	o.play("L|~FORK|=")
+	o.give(model.MoveController{})
+	o.play("~controller +works, epoch 1 +works, epoch 2")
+	o.give(model.RivalTakesOver{})
+	o.play(`~controller +works, epoch 1 +broker \d+.*This copy can't be compared further`)
+}
+
+func TestTroubleComesFirstInALongComparison(t *testing.T) {
+	o, _ := openScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
+	o.play("L|~FORK|K|'3|enter|=")
+	o.play(`~offline +0 partitions +1 partition.*under-replicated +0 partitions +1200 partitions.*single-0 +leader 3, ISR 3 +offline.*orders-0 |G|~and 200 more like these`)
+}
