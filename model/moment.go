@@ -14,7 +14,8 @@ type Moment struct {
 	QueueLen   int
 	Open       *OpenRequests
 	Channels   []Channel
-	Checkpoint any // from which package debugger can run the controller again; most moments have none
+	Settings   []SettingValue // nil if the controller is not kstate's own
+	Checkpoint any            // from which package debugger can run the controller again; most moments have none
 }
 
 // Znodes is a frozen tree of znodes.

@@ -56,7 +56,7 @@ func (h *History) share(m *Moment) int64 {
 	}
 	last := cmp.Or(h.last, m)
 	h.last = m
-	n := int64(240 + 48*len(m.Queue))
+	n := int64(264 + 48*len(m.Queue))
 	if m.View.same(last.View) {
 		m.View = last.View
 	} else {
@@ -74,6 +74,9 @@ func (h *History) share(m *Moment) int64 {
 		m.Channels = last.Channels
 	} else {
 		n += 100 * int64(len(m.Channels))
+	}
+	if slices.Equal(m.Settings, last.Settings) {
+		m.Settings = last.Settings
 	}
 	if m.Checkpoint != nil {
 		n += 6000 + 48*int64(m.QueueLen)

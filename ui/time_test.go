@@ -237,3 +237,25 @@ func TestKeysThatChangeNothingSayWhy(t *testing.T) {
 	o, _ := openScenario(t, "keys", deadBroker)
 	o.play("9|right|~there is nothing more on that side|3|/|'state=OfflinePartition|~try Offline")
 }
+
+// A copy with the setting of the present would lose records that its original had kept.
+func TestThePastHasItsOwnSettings(t *testing.T) {
+	o, _ := openScenario(t, "settings", twoOffline)
+	before := o.frame.History.End() - 1
+	o.give(model.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
+	o.play("~have lost records")
+	o.give(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
+	o.play("~delete off")
+	o.give(model.LookAt{Record: before})
+	o.play("~ PAST |~2 offline|3|w|~Fix: start broker 1")
+	if text := o.text(); strings.Contains(text, "delete off") || strings.Contains(text, "next election") {
+		t.Errorf("the past has the settings of the present:\n%s", text)
+	}
+	o.play("L|~FORK")
+	o.give(model.Continue{})
+	o.give(model.RestartController{})
+	o.until("the next term", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
+	if n := o.frame.View.PartitionCounts[model.OfflinePartition]; n != 2 {
+		t.Errorf("%d partitions are still offline", n)
+	}
+}

@@ -77,7 +77,7 @@ func (s *Session) frame() model.Frame {
 
 // MomentOf is the part of a moment that the engine knows.
 func MomentOf(e *engine.Engine) *model.Moment {
-	m := &model.Moment{View: e.View(), Controller: controllerStatus(e), Event: e.Current(), Open: e.OpenRequests(momentShown)}
+	m := &model.Moment{View: e.View(), Controller: controllerStatus(e), Event: e.Current(), Open: e.OpenRequests(momentShown), Settings: settings.Shown(e.Config())}
 	m.Queue, m.QueueLen = e.Queue(momentShown)
 	return m
 }

@@ -142,7 +142,17 @@ func findings(m *whatif.Monitor, f *model.Frame, t *znodes.Tree, config tree.Con
 		return a
 	}
 	m.Jump()
-	return m.Look(t.Fork(), config, f)
+	return m.Look(t.Fork(), configAt(f, config), f)
+}
+
+// configAt takes back what the operator has changed in the controller's settings since a moment.
+func configAt(f *model.Frame, present tree.Config) tree.Config {
+	if !f.Mode.Beside() {
+		then := engine.DefaultConfig(0)
+		settings.Restore(&then, f.Settings)
+		present.DeleteTopicEnable, present.UncleanLeaderElectionEnable = then.DeleteTopicEnable, model.IsOn(then.BrokerConfig[model.UncleanSetting])
+	}
+	return present
 }
 
 func (q *question) why(t *znodes.Tree, config tree.Config) *model.Explanation {
@@ -153,7 +163,7 @@ func (q *question) why(t *znodes.Tree, config tree.Config) *model.Explanation {
 	case t == nil:
 		return model.NoExplanation(s, "Not known: "+noZnodes+". The log (v) has what the controller wrote about it.")
 	}
-	file := whatif.FileOf(*t, config)
+	file := whatif.FileOf(*t, configAt(f, config))
 	if f.Mode.Beside() {
 		e, err := whatif.Explain(file, tree.SurveyFile(file), s)
 		if err != nil {
