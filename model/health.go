@@ -9,19 +9,6 @@ type Health struct {
 	NotPreferred    int `json:"leader_not_preferred"` // online, but led by another replica than the first
 }
 
-// Count adds an assigned partition. UnderMinISR is left to the caller, who knows the settings.
-func (h *Health) Count(p *Partition) {
-	if p.IsOffline() {
-		h.Offline++
-	}
-	if p.IsUnderReplicated() {
-		h.UnderReplicated++
-	}
-	if p.IsNotPreferred() {
-		h.NotPreferred++
-	}
-}
-
 // The following are for assigned partitions.
 
 // IsUnknown tells that nothing shows the partition's state, as under a KRaft controller.

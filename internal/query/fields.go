@@ -2,6 +2,7 @@ package query
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -71,8 +72,16 @@ func (f *Field[R]) value(r R) any {
 
 // checkValue refuses a value that no row can have. A breakpoint with a typo would never stop.
 func (f *Field[R]) checkValue(op, value string) error {
-	if f.Values == nil || !slices.Contains([]string{":", "==", "!="}, op) {
+	switch {
+	case f.Values == nil:
 		return nil
+	case op == "~":
+		if re, err := regexp.Compile(value); err == nil && !slices.ContainsFunc(f.Values, re.MatchString) {
+			return fmt.Errorf("no %s matches %s; try %s", f.Name, value, model.FirstOf(f.Values, 2, ", "))
+		}
+		return nil
+	case op[0] == '<' || op[0] == '>':
+		return fmt.Errorf("%s has no order; write %s=%s", f.Name, f.Name, f.Values[0])
 	}
 	with := func(part string) []string {
 		return slices.DeleteFunc(slices.Clone(f.Values), func(v string) bool { return !strings.Contains(strings.ToLower(v), strings.ToLower(part)) })

@@ -23,6 +23,7 @@ func TestQueries(t *testing.T) {
 		"not(offline)": "02", "ISR<3": "12", "Offline OR(orders)": "12",
 		"pay online": "0", "offline or leader:2 isr:9": "1", "(offline or leader:2) not pay": "2", "offline || orders": "12",
 		"isr<": "isr< needs a value", "isr<x": "isr needs a number", "isr~1": "isr needs a number", "isr~replicas": "isr needs a number", "nope:1": "there is no field nope", "offline:1": "write offline or",
+		"state~^Off": "1", "state~zzz": "no state matches zzz", "state>3": "state has no order",
 		"topic~[": "[ is no regular", "(pay": "a bracket is missing", "pay or": "a bracket is missing",
 	} {
 		matches, err := Partitions.Compile(query)

@@ -53,7 +53,7 @@ func TestRanges(t *testing.T) {
 			t.Errorf("--from %q --to %q: have%s, want%s", c.from, c.to, have, c.want)
 		}
 	}
-	for _, c := range [][2]string{{"0x9", "0x7"}, {"2001-12-17T14:00", "2001-12-17T13:00"}} {
+	for _, c := range [][2]string{{"0x9", "0x7"}, {"2001-12-17T14:00", "2001-12-17T13:00"}, {"00:00:10", "00:00:05"}} {
 		_, _, err := limits(latestIn(dir), c[0], c[1])
 		if _, empty := errors.AsType[*EmptyRangeError](err); !empty {
 			t.Errorf("--from %s --to %s: %v", c[0], c[1], err)

@@ -59,7 +59,10 @@ func limits(latest time.Time, first, last string) (from, to *moment, err error) 
 	}
 	if to != nil {
 		if from != nil && !from.isZxid {
-			to.after(from.time)
+			daily := to.daily
+			if to.after(from.time); daily && to.time.After(latest) && to.time.Sub(from.time) > 12*time.Hour {
+				to.time = to.time.AddDate(0, 0, -1) // the two are swapped; nobody means tomorrow
+			}
 		}
 		to.before(latest)
 	}

@@ -26,10 +26,16 @@ func (s *Survey) addHealth(h *model.Health, t *model.Topic, least func(topic str
 	if s.View().IsQueued(t.Name) {
 		return
 	}
-	for _, p := range t.Partitions() {
-		if h.Count(p); p.IsOnline() && len(p.ISR()) < least(t.Name, p) {
-			h.UnderMinISR++
+	count := func(n *int, on bool) {
+		if on {
+			*n++
 		}
+	}
+	for _, p := range t.Partitions() {
+		count(&h.Offline, p.IsOffline())
+		count(&h.UnderReplicated, p.IsUnderReplicated())
+		count(&h.UnderMinISR, p.IsOnline() && len(p.ISR()) < least(t.Name, p))
+		count(&h.NotPreferred, p.IsNotPreferred())
 	}
 }
 
