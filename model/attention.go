@@ -12,6 +12,7 @@ type Attention struct {
 	Unknown   string
 	Concerns  []Concern  // worst first
 	Migration *Migration // nil if there is none
+	View      *View      // what the znodes show, from which all this follows; nil if there are none
 	Trying    bool       // remedies are still being tried
 }
 

@@ -9,8 +9,8 @@ type Command interface{ command() }
 type (
 	// Pause pauses before the next step.
 	Pause struct {
-		Why string `json:",omitempty"`
-	} // empty if the operator asks for it
+		Why string `json:",omitempty"` // empty if the operator asks for it
+	}
 	// Continue runs until something pauses it.
 	Continue struct{}
 	// StepBy takes the next step, and pauses before the following one of that grain (see

@@ -38,7 +38,7 @@ func TestTheSameLossesAreNoDifference(t *testing.T) {
 		o.play(`~lost records +in \d partitions? +none seen.*u-1 +has LOST records +no loss seen`)
 		o.give(model.Continue{})
 		o.until("both at rest", func() bool { return o.frame.At == nil && o.frame.Original.At == nil })
-		holds(t, string(step), o.text(), "are the same")
+		o.play("~are the same")
 	}
 }
 
@@ -56,11 +56,29 @@ func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 	o.give(model.MoveController{})
 	o.play("~controller +works, epoch 1 +works, epoch 2")
 	o.give(model.RivalTakesOver{})
-	o.play(`~controller +works, epoch 1 +broker \d+.*This copy can't be compared further`)
+	o.play(`~controller +works, epoch 1 +broker \d+`)
 }
 
 func TestTroubleComesFirstInALongComparison(t *testing.T) {
 	o, _ := openScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
 	o.play("L|~FORK|K|'3|enter|=")
 	o.play(`~offline +0 partitions +1 partition.*under-replicated +0 partitions +1200 partitions.*single-0 +leader 3, ISR 3 +offline.*orders-0 |G|~and 200 more like these`)
+}
+
+// A paused controller does not know yet what has happened to its cluster.
+func TestAComparisonShowsTheClusterNotTheMemory(t *testing.T) {
+	o, _ := openScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
+	o.play("L|~FORK|space|~PAUSED|K|'1|enter|=|~offline +0 partitions +1 partition.*broker 1 +up +down.*orders-0 +leader 1, ISR 1 +offline.*This copy is ")
+}
+
+func TestAComparisonKeepsItsColumns(t *testing.T) {
+	const topic = "payments.eu.orders.settled.and.reconciled.v1"
+	o, _ := openScenario(t, "long", "brokers 12\ntopic "+topic+" assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n")
+	o.play(`L|~FORK|K|'2|enter|=|~│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│\s+│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`)
+	o.resize(160, 50)
+	o.play("~" + topic + "-0 +leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12 +leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12")
+}
+
+func TestACopyIsComparedWithTheEndOfAReplay(t *testing.T) {
+	replayed(t, "2026-12-17T14:25:25Z").play("~2 offline|L|~FORK|=|~offline +0 partitions +2 partitions")
 }

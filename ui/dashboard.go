@@ -90,7 +90,9 @@ func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
 
 // setFrame shows a newer frame.
 func (d *dashboard) setFrame(f *model.Frame) {
-	if d.frame != nil && ((d.frame.Original == nil) != (f.Original == nil) || d.frame.Resets != f.Resets) {
+	switched := d.frame != nil && (d.frame.Original == nil) != (f.Original == nil)
+	begun := d.topDialog()
+	if switched || d.frame != nil && d.frame.Resets != f.Resets {
 		d.changeCluster()
 	}
 	d.followMoment(f)
@@ -102,6 +104,9 @@ func (d *dashboard) setFrame(f *model.Frame) {
 			d.seen = n.Seq
 			d.say(n.Level, n.Text)
 		}
+	}
+	if switched && begun != nil {
+		d.say(model.Warn, `"`+begun.title()+`" was closed, because the screen has switched between copy and original`)
 	}
 	d.reopenRefused()
 	d.notice.expire(f.Present().Now)

@@ -22,17 +22,24 @@ func newUntil(d *dashboard) dialog {
 		}}
 }
 
-func newReset(*dashboard) dialog {
+func newReset(d *dashboard) dialog {
+	means := "The lab restarts from its initial state."
+	if d.frame.Original != nil {
+		means = "The copy is made again, of the same moment."
+	}
 	return &question{name: "Reset the lab", yes: "resets",
-		lines: []string{"The lab restarts from its initial state.", "You lose everything in it, and the log."},
+		lines: []string{means, "You lose everything in it, and the log."},
 		do:    outcome{close: 1, command: model.ResetLab{}}}
 }
 
 func newQuit(d *dashboard) dialog {
 	means := "kstate is waiting to become the controller. If you quit, nothing changes."
-	if !d.controls() {
+	switch {
+	case !d.controls() && d.frame.Original != nil:
+		means = "If you quit, kstate ends. To leave only the copy, press esc and L."
+	case !d.controls():
 		means = "If you quit, the lab ends."
-	} else if cmp.Or(d.frame.Original, d.frame.Present()).Controller.Self {
+	case cmp.Or(d.frame.Original, d.frame.Present()).Controller.Self:
 		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
 	}
 	return &question{name: "Quit", yes: "quits", lines: []string{means}, do: outcome{close: 1, quit: true}}

@@ -137,5 +137,8 @@ func noScenarios(d *dashboard) string {
 	if why := labOnly(d); why != "" || d.frame.Scenarios != nil {
 		return why
 	}
+	if d.frame.Original != nil {
+		return "a copy has no scenarios; L leaves it"
+	}
 	return "this lab has data of its own; for scenarios, start kstate lab"
 }

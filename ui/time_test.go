@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/lab/script"
 	"kstate/internal/query"
 	"kstate/internal/runner"
 	"kstate/model"
@@ -257,5 +258,37 @@ func TestThePastHasItsOwnSettings(t *testing.T) {
 	o.until("the next term", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
 	if n := o.frame.View.PartitionCounts[model.OfflinePartition]; n != 2 {
 		t.Errorf("%d partitions are still offline", n)
+	}
+}
+
+// Whoever resets a copy wants to try another fix, so the trouble must be back.
+func TestAResetMakesTheSameCopyAgain(t *testing.T) {
+	text, _ := script.Text("deletion-silent-broker")
+	o, _ := openScenario(t, "silent", text)
+	o.play("L|~FORK.*f repair broker 2|f|enter|~0 topics")
+	o.give(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
+	o.play(`~\*1|X|~of the same moment|enter|~FORK.*epoch 1.*f repair broker 2.*\*1|f|enter|~0 topics|L|~thrown away`)
+	if !o.frame.View.IsQueued("orders") {
+		t.Error("the original has changed")
+	}
+}
+
+func TestACopyOfASlowedLabBeginsPaused(t *testing.T) {
+	o, _ := openScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
+	o.play("-|-|-|-|~RUNNING 1/s|D|'orders|enter|~1/s +move partition|L|~FORK.*PAUSED")
+}
+
+func TestADialogThatACopyClosesSaysSo(t *testing.T) {
+	s, f := newScreen(labFrame(), 80, 24).typed("C"), labFrame()
+	f.Original = labFrame()
+	s.setFrame(f)
+	holds(t, "the copy", s.text(), "was closed, because")
+}
+
+func TestAShutdownWithoutConsentIsNoRefusal(t *testing.T) {
+	o, _ := openScenario(t, "last", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1\n")
+	o.play("d|'1|enter|~broker 1 shut down, but")
+	if g := o.topDialog(); g != nil {
+		t.Errorf("%s is open again", g.title())
 	}
 }

@@ -174,6 +174,9 @@ func (s *Session) operate(ctx context.Context, o order) bool {
 		s.inLoop(func() {
 			switch {
 			case s.generation != generation: // it was for the controller before this one, but somebody still waits for the answer
+			case err != nil && text != "": // an error would mean that it was refused
+				s.notice(model.Warn, err.Error())
+				s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: err.Error()}})
 			case err != nil:
 				s.notice(model.Error, err.Error())
 			case text != "":

@@ -30,7 +30,7 @@ type Environment interface {
 type Lab interface {
 	Environment
 	// Operate carries out a command on the cluster, such as killing a broker. It may take
-	// long. The text says what was done.
+	// long. The text says what was done; with an error, it was done, but not as it should be.
 	Operate(ctx context.Context, c model.Command) (string, error)
 	// Restart ends the controller and returns a new one with its environment: on a new
 	// cluster for a ResetLab, else on the same one. With a ChangeSetting it changes the

@@ -259,9 +259,9 @@ func (s *Session) before(ctx context.Context, at model.Step) bool {
 		}
 	}, func() {
 		s.inFlight = nil
-		if !hasResult(at) {
+		if !hasResult(at) { // a fork must know what has overtaken it
 			s.history.SetResult(at, model.Result{At: s.recordedAt})
-		} // a fork must know what has overtaken it
+		}
 		s.performHeld(at)
 	})
 	return true

@@ -77,9 +77,9 @@ func (l *Lab) shutDown(ctx context.Context, id int32) (string, error) {
 	case err != nil:
 		return "", err
 	case !how.Controlled:
-		return "", fmt.Errorf("broker %d shut down, but the controller did not agree in %d attempts: %w", id, how.Attempts, how.Err)
+		err = fmt.Errorf("broker %d shut down, but the controller did not agree in %d attempts: %w", id, how.Attempts, how.Err)
 	}
-	return fmt.Sprintf("broker %d shut down", id), nil
+	return fmt.Sprintf("broker %d shut down", id), err
 }
 
 // restartBroker starts the broker even if the controller did not agree to its shutdown.

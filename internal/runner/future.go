@@ -12,50 +12,74 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/tree"
 	"kstate/internal/whatif"
+	"kstate/internal/znodes"
 	"kstate/model"
 )
 
 // rehearse starts a lab on a copy of what a frame shows, without secrets.
 func rehearse(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOptions) rehearsal {
-	t, _, err := now(ctx)
+	t, config, err := now(ctx)
 	if err != nil {
 		return rehearsal{err: err}
 	}
-	o, err := originOf(shown, t)
+	o, err := originOf(shown, t.Fork())
 	if err != nil {
 		return rehearsal{err: err}
 	}
-	greeting := o.greeting()
-	ctx, stop := context.WithCancel(ctx)
+	r := o.rehearse(ctx, opt)
+	r.again = func(breakpoints []model.Breakpoint) rehearsal {
+		same := *shown
+		same.Breakpoints = breakpoints
+		return rehearse(ctx, func(context.Context) (znodes.Tree, tree.Config, error) { return t.Fork(), config, nil }, &same, opt)
+	}
+	switch {
+	case !shown.Mode.Replays():
+	case t.Find(model.TopicsPath) == nil:
+		r.ending = &model.Attention{Unknown: "its last moment has no znodes"}
+	default:
+		r.ending = (&whatif.Monitor{Migration: migrationByZnodes}).Look(t.Fork(), config, shown.Present())
+	}
+	return r
+}
+
+func (o *origin) rehearse(ctx context.Context, opt TimeOptions) rehearsal {
+	r := rehearsal{from: o.record, breakpoints: o.shown.Breakpoints}
+	r.level, r.greeting = o.greeting()
+	ctx, r.stop = context.WithCancel(ctx)
 	l, err := o.start(ctx, opt)
 	if err != nil {
-		stop()
+		r.stop()
 		return rehearsal{err: err}
 	}
 	context.AfterFunc(ctx, func() { _ = l.Close() }) // it has no recording that could fail
 	if o.fork == nil {
 		if !awaitTakeover(ctx, l.Session()) {
-			greeting = "this is a copy, but its new controller cannot take over"
+			r.greeting = "this is a copy, but its new controller cannot take over"
 		}
 		o.breakBrokers(ctx, l.Cluster())
 		o.copyBreakpoints(l.opt.Time.Breakpoints)
 	}
 	last, _ := l.Session().Look(ctx)
-	return rehearsal{Screen: withPast(ctx, l.present(ctx), l.snapshot, l.opt.Time), stop: stop, greeting: greeting, from: o.record, seen: last.Notices.Seq()}
+	r.Screen, r.seen = withPast(ctx, l.present(ctx), l.snapshot, l.opt.Time), last.Notices.Seq()
+	return r
 }
 
-func (o *origin) greeting() string {
+func (o *origin) greeting() (model.Level, string) {
+	text, hint := "this is a copy, paused before the same step", "; F answers it differently"
 	switch {
 	case o.noFork != nil:
-		return "this copy has a new controller: " + o.noFork.Error()
+		return model.Info, "this copy has a new controller: " + o.noFork.Error()
 	case o.fork == nil:
-		return "this is a copy with simulated brokers and a new controller; = compares"
+		text, hint = "this is a copy with simulated brokers and a new controller", "; = compares"
 	case !o.paused():
-		return "this is a copy with simulated brokers; = compares"
+		text, hint = "this is a copy with simulated brokers", "; = compares"
 	case o.fork.Record < o.record:
-		return "this is a copy, paused before the step that was under way"
+		text, hint = "this is a copy, paused before the step that was under way", ""
 	}
-	return "this is a copy, paused before the same step; F answers it differently"
+	if names := o.withoutSettings(); names != nil { // they decide whether records are lost
+		return model.Warn, text + "; topic settings are defaults for " + model.FirstOf(names, namesShown, ", ") + ", because the journal lacks them; O changes them"
+	}
+	return model.Info, text + hint
 }
 
 // start starts the lab, which then owns the fork.

@@ -205,8 +205,8 @@ func (e *forkEnvironment) resumeBrokers(ctx context.Context, o *origin) error {
 	for _, id := range e.Cluster().IDs() {
 		l, m := o.fork.Links[id], &broker.Memory{Epoch: o.tree.Znode(model.BrokerIDPath(id)).Stat.Czxid}
 		if memories[id], newest = m, max(newest, l.Broker.Epoch); l.Broker.Epoch != m.Epoch {
-			continue
-		} // it has gone, or started again
+			continue // it has gone, or started again
+		}
 		var told []model.ControlRequest
 		if l.Knows != nil {
 			told = engine.Recap(o.fork.Engine.Config(), l.Knows, id)

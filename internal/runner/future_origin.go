@@ -117,6 +117,8 @@ func (o *origin) readAhead() {
 			}
 			if due || x.Writes() {
 				o.learnReads(x, r.Result, seen)
+			} else {
+				o.learnSettings(x, r.Result)
 			}
 		case *model.Send:
 			if due {
@@ -152,19 +154,48 @@ func (o *origin) learnReads(call *model.Call, r *model.Result, seen map[string]b
 			seen[model.ParentPath(op.Path)+"/"], seen[op.Path+"/"] = true, true
 		}
 		if !op.Kind.Writes() && !seen[key] {
-			o.tree.Learn(&model.Call{Ops: call.Ops[i : i+1]}, &model.Result{At: r.At, Ops: r.Ops[i : i+1]}, 0)
+			o.learn(call, r, i)
 		}
 		seen[key] = true
 	}
 }
 
+// learnSettings takes from a later call the settings of topics that were written before the origin.
+func (o *origin) learnSettings(call *model.Call, r *model.Result) {
+	if r == nil || len(r.Ops) != len(call.Ops) {
+		return
+	}
+	for i, op := range call.Ops {
+		if op.Kind == model.OpGet && model.ParentPath(op.Path) == model.ConfigTopicsPath && r.Ops[i].Code == model.CodeOK && r.Ops[i].Stat.Mtime <= o.shown.Now {
+			o.learn(call, r, i)
+		}
+	}
+}
+
+// learn takes one operation of a call.
+func (o *origin) learn(call *model.Call, r *model.Result, i int) {
+	o.tree.Learn(&model.Call{Ops: call.Ops[i : i+1]}, &model.Result{At: r.At, Ops: r.Ops[i : i+1]}, 0)
+}
+
+// withoutSettings are the topics of a journal whose settings its controller has never read.
+func (o *origin) withoutSettings() (names []string) {
+	if topics := o.tree.Find(model.TopicsPath); topics != nil && o.shown.Mode == model.ReplayMode {
+		for _, name := range topics.Names() {
+			if o.tree.Find(model.TopicConfigPath(name)) == nil {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
 // persistentPaths are in every lab.
 var persistentPaths = model.PersistentPaths()
 
-// paused tells whether the copy begins paused: if its original was, and has something to do.
+// paused tells whether the copy begins paused: if its original was paused or slowed, and has something to do.
 func (o *origin) paused() bool {
 	f := o.shown
-	if o.fork == nil || o.fork.Engine.At() == nil || f.Past == nil && f.Run != model.Paused {
+	if o.fork == nil || o.fork.Engine.At() == nil || f.Past == nil && f.Run != model.Paused && f.Pace == 0 {
 		return false
 	}
 	_, ends := o.fork.Engine.At().(*model.End)

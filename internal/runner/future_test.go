@@ -78,7 +78,8 @@ func (s story) play(t *testing.T, file string) (*Lab, model.Frame, int) {
 		return look(t, l)
 	}
 	from := play(scenario.Start).History.End()
-	end := play(scenario.Solution[:1], eventually(scenario.Reached), scenario.Solution[1:])
+	last := len(scenario.Solution) - 1
+	end := play(scenario.Solution[:last], eventually(scenario.Reached), scenario.Solution[last:])
 	for !is[*model.Begin](end.History.Record(from).Step) {
 		from++
 	}
@@ -265,4 +266,25 @@ func metadataAt(t *testing.T, port int32) *kmsg.MetadataResponse {
 		t.Fatal(err)
 	}
 	return r
+}
+
+// The controller reads a topic's settings only when it needs them, so a journal has few.
+func TestACopyOfAJournalHasTheSettingsThatWereReadLater(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "journal")
+	l, _, from := story{name: "settings", head: "topic u assignment 1 config unclean.leader.election.enable=true", cause: "create topic new assignment 2|expect eventually leader new-0 2|wait idle|kill broker 1", end: "broker 1 down"}.play(t, file)
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	f := replayed(t, file)
+	o, err := originOf(timeline.FrameAt(f, f.History, from), znodes.Tree{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer o.fork.Engine.Close()
+	if z := o.tree.Znode(model.TopicConfigPath("u")); !strings.Contains(string(z.Data), model.UncleanSetting) {
+		t.Errorf("the settings of u are %q", z.Data)
+	}
+	if level, text := o.greeting(); level != model.Warn || !strings.Contains(text, "defaults for new, orders, because") {
+		t.Errorf("%v: %s", level, text)
+	}
 }

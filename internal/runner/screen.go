@@ -28,6 +28,7 @@ type rehearsals struct {
 
 	last    model.Frame // of the cluster
 	copy    rehearsal   // zero if the cluster is shown
+	resets  int         // how often a copy was made again
 	copying bool
 	copied  chan rehearsal
 
@@ -38,11 +39,15 @@ type rehearsals struct {
 // rehearsal is a running copy, or why there is none.
 type rehearsal struct {
 	Screen
-	stop     func()
-	seen     uint64 // the newest of its notices
-	greeting string
-	from     int // see Frame.ForkedAt
-	err      error
+	stop        func()
+	seen        uint64 // the newest of its notices
+	greeting    string
+	level       model.Level                        // of the greeting
+	from        int                                // see Frame.ForkedAt
+	ending      *model.Attention                   // of a replay's last moment, whose frame has none
+	breakpoints []model.Breakpoint                 // they survive a reset, as in any lab
+	again       func([]model.Breakpoint) rehearsal // makes it once more, with those
+	err         error
 }
 
 const commandsWaiting = 1024
@@ -111,12 +116,14 @@ func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 				return
 			}
 			f.Original, f.ForkedAt = new(*r.last.Present()), r.copy.from
+			f.Original.Attention = cmp.Or(f.Original.Attention, r.copy.ending)
+			r.copy.breakpoints = f.Breakpoints
 			r.show(f, &r.copy.seen)
 		case r.copy = <-r.copied:
 			if r.copying = false; r.copy.err != nil {
 				r.say(model.Error, "the cluster could not be copied: "+r.copy.err.Error())
 			} else {
-				r.note(model.Info, r.copy.greeting)
+				r.note(r.copy.level, r.copy.greeting)
 			}
 		case c := <-commands:
 			r.command(ctx, c)
@@ -126,9 +133,15 @@ func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 
 func (r *rehearsals) command(ctx context.Context, c model.Command) {
 	want, switches := c.(model.Rehearse)
+	_, resets := c.(model.ResetLab)
 	switch inLab := r.copy.Frames != nil; {
 	case r.copying: // the operator may think that this is the lab already
 		r.say(model.Warn, "nothing was done: the cluster is still being copied")
+	case resets && inLab: // the lab's own reset would bring a new controller, and repair the brokers
+		old := r.copy
+		old.stop()
+		r.resets++
+		r.startCopy(func() rehearsal { return old.again(old.breakpoints) })
 	case !switches && inLab:
 		r.copy.Do(c)
 	case !switches:
@@ -139,16 +152,20 @@ func (r *rehearsals) command(ctx context.Context, c model.Command) {
 		r.copy = rehearsal{}
 		r.say(model.Info, "the copy is thrown away")
 	default:
-		r.copying = true
-		r.say(model.Info, "copying the cluster into the lab ...")
 		shown := r.last
-		go func() { r.copied <- rehearse(ctx, r.now, &shown, r.time) }()
+		r.startCopy(func() rehearsal { return rehearse(ctx, r.now, &shown, r.time) })
 	}
+}
+
+func (r *rehearsals) startCopy(copier func() rehearsal) {
+	r.copy, r.copying = rehearsal{}, true
+	r.say(model.Info, "copying the cluster into the lab ...")
+	go func() { r.copied <- copier() }()
 }
 
 func (r *rehearsals) show(f model.Frame, seen *uint64) {
 	r.notices.Take(f.Notices, seen)
-	f.Notices = r.notices
+	f.Notices, f.Resets = r.notices, f.Resets+r.resets
 	replace(r.out, f)
 }
 

@@ -130,7 +130,7 @@ func (m *Monitor) worthTrying() map[string]bool {
 }
 
 func (m *Monitor) attention(now int64, trying bool) *model.Attention {
-	a := &model.Attention{Health: m.survey.Health(), Unknown: m.survey.Outdated(), Concerns: explain.Concerns(explain.Join(m.list, m.ofFrame)), Trying: trying, Migration: m.migration}
+	a := &model.Attention{Health: m.survey.Health(), Unknown: m.survey.Outdated(), Concerns: explain.Concerns(explain.Join(m.list, m.ofFrame)), View: m.survey.Freeze(), Trying: trying, Migration: m.migration}
 	if blind := m.survey.Blind(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
 	} else if m.failed != nil {

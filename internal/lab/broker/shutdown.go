@@ -73,7 +73,7 @@ func (r *run) controlledShutdown(ctx context.Context) (out Shutdown) {
 			return out
 		}
 		if out.Err == nil {
-			out.Err = fmt.Errorf("%d partitions are still led by broker %d", len(out.Remaining), r.b.id)
+			out.Err = fmt.Errorf("broker %d still leads %s", r.b.id, model.Plural(len(out.Remaining), "partition"))
 		}
 	}
 	return out

@@ -1,0 +1,231 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// The ranks of differences. In a large cluster, the few that matter would drown among the others.
+const (
+	ofCluster = iota
+	ofTrouble // a partition is offline, or has lost records
+	ofTopics
+	ofLeaders
+	ofStates
+	ranks
+)
+
+// differencesKept is the most of each rank.
+const differencesKept = 1000
+
+// difference is a subject, how it is in the original, and how in the copy.
+type difference [3]string
+
+// differences are those between two futures. Side 0 is the original, and side 1 the copy.
+type differences struct {
+	frames [2]*model.Frame
+	views  [2]*model.View // of the znodes: a controller that is paused or has resigned doesn't know them
+	lost   [2]*model.Losses
+
+	known   bool // there are both views
+	rows    [ranks][]difference
+	counts  [ranks]int
+	caveats []string // what the rows can't say
+}
+
+func differencesOf(original, copied *model.Frame) *differences {
+	x := &differences{frames: [2]*model.Frame{original, copied}, known: true}
+	x.lost[0], x.lost[1] = copied.Losses()
+	x.read(0, "The original")
+	x.read(1, "This copy")
+	x.controllers()
+	x.losses()
+	if x.known {
+		x.health()
+		x.brokers()
+		x.topics()
+	}
+	if remembersAll(original) && remembersAll(copied) {
+		x.states()
+	}
+	return x
+}
+
+// read takes the view of one side, and says what is uncertain about it.
+func (x *differences) read(side int, who string) {
+	f, say := x.frames[side], func(text string) { x.caveats = append(x.caveats, who+text+".") }
+	switch a := f.Attention; {
+	case a != nil && a.Unknown != "":
+		x.known = false
+		say(" can't be compared: " + a.Unknown)
+	case a == nil || a.View == nil:
+		x.known = false
+		say(" has not been read yet")
+	default:
+		x.views[side] = a.View
+	}
+	switch {
+	case midEvent(f):
+		say(" is in the middle of " + f.Event.Event.String())
+	case f.Run == model.Paused && f.QueueLen > 0:
+		say(" is paused, and has " + model.Plural(f.QueueLen, "event") + " in its queue")
+	}
+	if x.lost[side].Partial {
+		say(" may have lost more: the beginning of its history is not in memory")
+	}
+}
+
+// midEvent tells that kstate's own controller has begun an event, and has more to do in it.
+func midEvent(f *model.Frame) bool {
+	_, ends := f.At.(*model.End)
+	return f.Event != nil && !ends && !f.Mode.Beside()
+}
+
+// remembersAll tells that the view of a frame is the memory of a controller that has read the cluster.
+func remembersAll(f *model.Frame) bool {
+	takesOver := midEvent(f) && f.Event.Event.State() == model.StateControllerChange
+	return !f.Mode.Beside() && f.Controller.Self && !takesOver
+}
+
+// add makes a row if the two sides differ.
+func (x *differences) add(rank int, name string, of func(side int) string) {
+	row := difference{name, of(0), of(1)}
+	if row[1] == row[2] {
+		return
+	}
+	if x.counts[rank]++; x.counts[rank] <= differencesKept {
+		x.rows[rank] = append(x.rows[rank], row)
+	}
+}
+
+func (x *differences) controllers() {
+	x.add(ofCluster, "controller", func(side int) string {
+		switch f, c := x.frames[side], x.frames[side].Controller; {
+		case c.Status == model.ControllerKRaft:
+			return "KRaft"
+		case c.ID < 0 || c.Status != model.ControllerActive && c.Status != model.ControllerNotRegistered:
+			return "none"
+		case !f.Mode.Beside() && !c.Self:
+			return "broker " + itoa(c.ID)
+		case !f.Mode.Beside() && !remembersAll(f):
+			return "is changing"
+		case x.frames[0].Mode.Beside(): // the copy has a new one in any case
+			return "works"
+		default:
+			return "works, epoch " + itoa(c.Epoch)
+		}
+	})
+}
+
+func (x *differences) losses() {
+	x.add(ofCluster, "lost records", func(side int) string {
+		if n := len(x.lost[side].Records); n > 0 {
+			return "in " + model.Plural(n, "partition")
+		}
+		return "none seen"
+	})
+	if !x.frames[0].Mode.Beside() { // a new controller deletes again what is gone already
+		x.add(ofCluster, "deleted since", func(side int) string { return model.Plural(len(x.lost[side].Replicas), "replica") })
+	}
+}
+
+// health compares what the strips above the two screens say.
+func (x *differences) health() {
+	a := [2]*model.Attention{x.frames[0].Attention, x.frames[1].Attention}
+	x.add(ofCluster, "a new controller", func(side int) string {
+		for c := range a[side].All {
+			if c.Kind == "controller-cannot-start" {
+				return "cannot start"
+			}
+		}
+		return "can start"
+	})
+	x.add(ofCluster, "offline", func(side int) string { return model.Plural(a[side].Offline, "partition") })
+	x.add(ofCluster, "refuse acks=all", func(side int) string { return model.Plural(a[side].UnderMinISR, "partition") })
+	x.add(ofCluster, "under-replicated", func(side int) string { return model.Plural(a[side].UnderReplicated, "partition") })
+	x.add(ofCluster, "waiting", func(side int) string { return model.Plural(a[side].DeletionsWaiting, "deletion") })
+}
+
+// states compares the counts in the graphs.
+func (x *differences) states() {
+	for _, s := range model.PartitionStates {
+		x.add(ofStates, s.String(), func(side int) string { return itoa(x.frames[side].View.PartitionCounts[s]) })
+	}
+	for _, s := range model.ReplicaStates {
+		x.add(ofStates, strings.TrimPrefix(s.String(), "Replica"), func(side int) string { return itoa(x.frames[side].View.ReplicaCounts[s]) })
+	}
+}
+
+func (x *differences) brokers() {
+	ids := slices.Concat(x.views[0].LiveOrShuttingDown(), x.views[1].LiveOrShuttingDown())
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		x.add(ofCluster, "broker "+itoa(id), func(side int) string {
+			if x.views[side].IsLiveOrShuttingDown(id) {
+				return "up"
+			}
+			return "down"
+		})
+	}
+}
+
+func (x *differences) topics() {
+	a, b := x.views[0], x.views[1]
+	for t := range b.Topics() {
+		if !a.KnowsTopic(t.Name) {
+			x.topic(t.Name)
+		}
+	}
+	for t := range a.Topics() {
+		if x.topic(t.Name); a.IsQueued(t.Name) || b.IsQueued(t.Name) {
+			continue
+		}
+		other := b.Topic(t.Name)
+		for n, p := range t.Partitions() {
+			if q := other.Partition(n); q != nil && q.Assignment != nil {
+				x.partition(model.TP(t.Name, n), [2]*model.Partition{p, q})
+			}
+		}
+	}
+}
+
+func (x *differences) topic(name string) {
+	x.add(ofTopics, name, func(side int) string {
+		switch v := x.views[side]; {
+		case !v.KnowsTopic(name):
+			return "does not exist"
+		case v.IsQueued(name):
+			return "is being deleted"
+		default:
+			return model.Plural(v.Topic(name).PartitionCount(), "partition")
+		}
+	})
+}
+
+func (x *differences) partition(tp model.TopicPartition, p [2]*model.Partition) {
+	rank := ofLeaders
+	switch {
+	case p[0].IsOffline() != p[1].IsOffline() || x.lost[0].Records[tp] != x.lost[1].Records[tp]:
+		rank = ofTrouble
+	case p[0].Leader() == p[1].Leader() && slices.Equal(p[0].ISR(), p[1].ISR()) && slices.Equal(p[0].Assignment.Replicas, p[1].Assignment.Replicas):
+		return // the usual case, without making texts
+	}
+	name := tp.String()
+	x.add(rank, name, func(side int) string {
+		isr := model.IDsOrNone(slices.Sorted(slices.Values(p[side].ISR())))
+		if p[side].IsOffline() {
+			return "offline, ISR " + isr
+		}
+		return fmt.Sprintf("leader %s, ISR %s", model.LeaderName(p[side].Leader()), isr)
+	})
+	x.add(rank, name, func(side int) string {
+		if x.lost[side].Records[tp] {
+			return "has LOST records"
+		}
+		return "no loss seen"
+	})
+	x.add(rank, name, func(side int) string { return "replicas " + model.JoinIDs(p[side].Assignment.Replicas) })
+}
