@@ -198,13 +198,16 @@ func (r *logReader) nonzero(offset int64) int64 {
 		if b == nil {
 			return -1
 		}
-		if rest := bytes.TrimLeft(b, "\x00"); len(rest) > 0 {
-			return offset + int64(len(b)-len(rest))
+		if !allZero(b) {
+			return offset + int64(len(b)-len(bytes.TrimLeft(b, "\x00")))
 		}
 		offset += int64(len(b))
 	}
 	return -1
 }
+
+// allZero counts, which is many times faster than a search: each log ends with up to 64 MB of zeros.
+func allZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }
 
 // open opens a log. It may be compressed: ZooKeeper doesn't do that, but people do.
 func (f *file) open(padded func(last int64) bool) (r *logReader, doubt *Doubt, err error) {
@@ -274,7 +277,7 @@ type sparseWriter struct {
 }
 
 func (w *sparseWriter) Write(b []byte) (n int, err error) {
-	if len(bytes.TrimLeft(b, "\x00")) > 0 {
+	if !allZero(b) {
 		n, err = w.file.WriteAt(b, w.size)
 	} else {
 		n = len(b)
