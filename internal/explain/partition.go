@@ -36,6 +36,11 @@ func (c *Cluster) partition(e *model.Explanation, tp model.TopicPartition) bool 
 		e.Answer = "It is not known whether " + tp.String() + " is online: " + see.Err
 		return true
 	}
+	if p.State != model.OnlinePartition && len(c.why(tp)) == 0 { // a takeover or a new topic, between two steps
+		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
+		e.Answer = "It is not known yet whether " + tp.String() + " is online: the controller has not decided its state"
+		return true
+	}
 	if e.Availability == available {
 		c.remarks(e, tp, p)
 		for _, x := range c.stopped(tp.Topic) {
