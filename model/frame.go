@@ -457,15 +457,16 @@ type Frame struct {
 	Outcome     *PlanProgress // of that plan; nil before the operator has agreed
 	Notices     Notices
 
-	Settings  []SettingValue // of the controller, for the operator to change
-	Faults    []ArmedFault   // in the order in which they were armed
-	NoFaults  string         // why no faults may be injected; empty if they may
-	Held      []HeldAnswer   // by broker
-	Scenario  *Scenario      // of the lab; nil if there is none
-	Scenarios []Scenario     // those that ResetLab can start, with name and title
-	Original  *Frame         // if this lab is a copy that Rehearse has made: the newest frame of what was copied
-	ForkedAt  int            // the record of the Original before which the copy was made
-	Znodes    Znodes         // for such a copy; nil in the past, or if the controller is not kstate's own
+	Settings   []SettingValue // of the controller, for the operator to change
+	Faults     []ArmedFault   // in the order in which they were armed
+	NoFaults   string         // why no faults may be injected; empty if they may
+	Held       []HeldAnswer   // by broker
+	Scenario   *Scenario      // of the lab; nil if there is none
+	Scenarios  []Scenario     // those that ResetLab can start, with name and title
+	Original   *Frame         // if this lab is a copy that Rehearse has made: the newest frame of what was copied
+	ForkedAt   int            // the record of the Original before which the copy was made
+	ForkedView *View          // the View of the Original then
+	Znodes     Znodes         // for such a copy; nil in the past, or if the controller is not kstate's own
 	// Term is nil if the controller is not kstate's own.
 	Term *Term
 }

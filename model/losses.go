@@ -7,45 +7,51 @@ type Losses struct {
 	Replicas map[Replica]bool        // these were deleted
 	Partial  bool                    // the history has dropped some of the way, so there may be more
 
-	elected map[TopicPartition]bool // uncleanly, but that is not written yet
+	before  *View                    // the cluster when it was copied
+	elected map[TopicPartition]int32 // uncleanly; that loses nothing until it is written
 }
 
 // Losses are those of a copy and of its Original, from the moment of the copy up to that of each frame.
 func (f *Frame) Losses() (original, copied *Losses) {
-	was, is := f.Original.History, f.History
-	begin := f.ForkedAt // of the event that both have finished in their own way
-	for begin > was.First && begin <= was.End() && was.Record(begin-1).EventSeq != 0 {
+	was := f.Original.History
+	begin := min(f.ForkedAt, was.End()) // of the event that each has finished in its own way
+	for begin > was.First && was.Record(begin-1).EventSeq != 0 {
 		begin--
 		if _, ok := was.Record(begin).Step.(*Begin); ok {
 			break
 		}
 	}
-	since := func(h HistoryView, from, to int) *Losses {
-		l := &Losses{Records: map[TopicPartition]bool{}, Replicas: map[Replica]bool{}, Partial: h.First > from, elected: map[TopicPartition]bool{}}
+	since := func(side *Frame, from int) *Losses {
+		l := &Losses{Records: map[TopicPartition]bool{}, Replicas: map[Replica]bool{}, Partial: side.History.First > from,
+			before: f.ForkedView, elected: map[TopicPartition]int32{}}
 		l.follow(was, begin, f.ForkedAt)
-		clear(l.Records)
 		clear(l.Replicas)
-		l.follow(h, from, to)
+		if side.Past != nil {
+			l.follow(side.History, from, side.Past.Record)
+		} else {
+			l.follow(side.History, from, side.History.End())
+		}
+		for tp := range l.elected { // a controller may end between the write and the transition
+			if a := side.Attention; a != nil && a.View != nil {
+				l.leads(tp, a.View.Leadership(tp))
+			}
+		}
 		return l
 	}
-	end := is.End()
-	if f.Past != nil {
-		end = f.Past.Record
-	}
-	return since(was, f.ForkedAt, was.End()), since(is, 0, end)
+	return since(f.Original, f.ForkedAt), since(f, 0)
 }
 
 // follow takes the records from one up to before another, as far as they are kept.
 func (l *Losses) follow(h HistoryView, from, to int) {
 	for n := max(from, h.First); n < min(to, h.End()); n++ {
 		switch s := h.Record(n).Step.(type) {
-		case *Begin:
-			clear(l.elected)
 		case *Elect:
-			l.elected[s.TopicPartition] = s.Verdict.Unclean
-		case *MovePartition: // it follows the write; an election whose write fails loses nothing
-			if s.To == OnlinePartition && l.elected[s.TopicPartition] {
-				l.Records[s.TopicPartition] = true
+			if s.Verdict.Unclean && !l.inherits(s) {
+				l.elected[s.TopicPartition] = s.Verdict.Leader
+			}
+		case *MovePartition:
+			if s.To == OnlinePartition {
+				l.leads(s.TopicPartition, s.Leadership)
 			}
 		case *MoveReplica:
 			if s.To == ReplicaDeletionSuccessful {
@@ -53,4 +59,22 @@ func (l *Losses) follow(h HistoryView, from, to int) {
 			}
 		}
 	}
+}
+
+// inherits tells that an election was written before the copy was made. The steps of an observed
+// controller come after their writes.
+func (l *Losses) inherits(s *Elect) bool {
+	if l.before == nil || s.Verdict.New == nil {
+		return false
+	}
+	had := l.before.Leadership(s.TopicPartition)
+	return had != nil && had.Leader == s.Verdict.Leader && had.LeaderEpoch == s.Verdict.New.LeaderEpoch
+}
+
+// leads settles the unclean election of a partition, if there is one, by who has become its leader.
+func (l *Losses) leads(tp TopicPartition, now *LeaderIsrAndControllerEpoch) {
+	if leader, ok := l.elected[tp]; ok && now != nil && now.Leader == leader {
+		l.Records[tp] = true
+	}
+	delete(l.elected, tp)
 }

@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -31,11 +33,13 @@ func electUncleanly(t *testing.T, step model.Pattern) (copied *operator, origina
 
 // Each future finishes the same election, wherever in it the copy is made.
 func TestTheSameLossesAreNoDifference(t *testing.T) {
-	for _, step := range []model.Pattern{"elect u-0", "elect u-1", "u-1 OfflinePartition -> OnlinePartition"} {
+	const notWritten = "lost records +in 2 partitions +none seen.*u-1 +has LOST records +no loss seen"
+	for step, meanwhile := range map[model.Pattern]string{"elect u-0": notWritten, "elect u-1": notWritten,
+		"u-1 OfflinePartition -> OnlinePartition": `this copy, \S+ +│[^\n]*\n[^\n]*│ OnlinePartition +2 +1 `} { // that is the first row
 		o, original := electUncleanly(t, step)
 		o.play("=|~are the same.*The original is in the middle of.*This copy is in the middle of")
 		original(model.Continue{})
-		o.play(`~lost records +in \d partitions? +none seen.*u-1 +has LOST records +no loss seen`)
+		o.play("~" + meanwhile)
 		o.give(model.Continue{})
 		o.until("both at rest", func() bool { return o.frame.At == nil && o.frame.Original.At == nil })
 		o.play("~are the same")
@@ -81,4 +85,37 @@ func TestAComparisonKeepsItsColumns(t *testing.T) {
 
 func TestACopyIsComparedWithTheEndOfAReplay(t *testing.T) {
 	replayed(t, "2026-12-17T14:25:25Z").play("~2 offline|L|~FORK|=|~offline +0 partitions +2 partitions")
+}
+
+// The controller elects once more then, and cleanly, since it finds its own write.
+func TestAnElectionWhoseReplyIsLostLosesRecords(t *testing.T) {
+	o, _ := electUncleanly(t, "elect u-1")
+	o.give(model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1},
+		Effect: model.FaultEffect{Kind: model.LostAfter}}})
+	o.play("space|=|~lost records +none seen +in 2 partitions")
+}
+
+// The steps of another controller are derived from its writes, so they come after them.
+func TestALossThatACopyInheritsIsNoDifference(t *testing.T) {
+	o := replayed(t, "")
+	o.play("~REPLAY")
+	h := o.frame.History
+	n := h.End() - 1
+	for !strings.Contains(fmt.Sprint(h.Record(n).Step), "UNCLEAN") {
+		n--
+	}
+	o.give(model.LookAt{Record: n})
+	o.play("~it did: elect unclean-0|L|~FORK|=|~where its recording ends")
+	if a, b := o.frame.Losses(); len(a.Records)+len(b.Records) > 0 {
+		t.Errorf("the original has lost %v, and the copy %v", a.Records, b.Records)
+	}
+}
+
+func TestACopyOfAStandbyHasNoOtherControllerThanItsOriginal(t *testing.T) {
+	original, copied := labFrame(), labFrame()
+	original.Mode, original.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: -1}
+	copied.Original, copied.Event = original, nil
+	if rows := differencesOf(original, copied).rows[ofCluster]; rows != nil {
+		t.Error(rows)
+	}
 }

@@ -49,16 +49,21 @@ func (c *comparison) size(d *dashboard) (int, int) {
 
 // lay makes the lines: a table that is at most room columns wide, and the caveats.
 func (c *comparison) lay(x *differences, head difference, room int) {
-	const gap, narrowest = 2, 20
+	const gap, narrowest = 2, 13
 	widths := [3]int{narrowest, narrowest, narrowest}
-	for _, row := range append(slices.Concat(x.rows[:]...), head) {
+	for _, row := range slices.Concat(x.rows[:]...) {
 		for i, cell := range row {
 			widths[i] = max(widths[i], width(cell))
 		}
 	}
-	for c.width = widths[0] + widths[1] + widths[2] + 2*gap + 1; c.width > room+1; c.width-- {
+	spare := func() int { return room - widths[0] - widths[1] - widths[2] - 2*gap }
+	for spare() < 0 {
 		widths[slices.Index(widths[:], slices.Max(widths[:]))]--
 	}
+	for i, cell := range head { // it is broken rather than a name
+		widths[i] += min(spare(), max(0, width(cell)-widths[i]))
+	}
+	c.width = room - spare() + 1
 	c.lines, c.rows = nil, nil
 	put := func(row difference, styles ...style) { // a cell that is too long is broken within its column
 		top, x := len(c.lines), 0

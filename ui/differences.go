@@ -30,6 +30,7 @@ type differences struct {
 	views  [2]*model.View // of the znodes: a controller that is paused or has resigned doesn't know them
 	lost   [2]*model.Losses
 
+	adopted bool // the original's controller is not kstate's, so the copy has a new one
 	known   bool // there are both views
 	rows    [ranks][]difference
 	counts  [ranks]int
@@ -37,7 +38,7 @@ type differences struct {
 }
 
 func differencesOf(original, copied *model.Frame) *differences {
-	x := &differences{frames: [2]*model.Frame{original, copied}, known: true}
+	x := &differences{frames: [2]*model.Frame{original, copied}, known: true, adopted: original.Mode.Beside() || onStandby(original) && original.Controller.ID >= 0}
 	x.lost[0], x.lost[1] = copied.Losses()
 	x.read(0, "The original")
 	x.read(1, "This copy")
@@ -68,6 +69,8 @@ func (x *differences) read(side int, who string) {
 		x.views[side] = a.View
 	}
 	switch {
+	case f.Mode.Replays():
+		say(" is shown where its recording ends")
 	case midEvent(f):
 		say(" is in the middle of " + f.Event.Event.String())
 	case f.Run == model.Paused && f.QueueLen > 0:
@@ -108,12 +111,12 @@ func (x *differences) controllers() {
 			return "KRaft"
 		case c.ID < 0 || c.Status != model.ControllerActive && c.Status != model.ControllerNotRegistered:
 			return "none"
-		case !f.Mode.Beside() && !c.Self:
-			return "broker " + itoa(c.ID)
-		case !f.Mode.Beside() && !remembersAll(f):
-			return "is changing"
-		case x.frames[0].Mode.Beside(): // the copy has a new one in any case
+		case x.adopted && (side == 0 || remembersAll(f)):
 			return "works"
+		case !c.Self:
+			return "broker " + itoa(c.ID)
+		case !remembersAll(f):
+			return "is changing"
 		default:
 			return "works, epoch " + itoa(c.Epoch)
 		}
@@ -127,7 +130,7 @@ func (x *differences) losses() {
 		}
 		return "none seen"
 	})
-	if !x.frames[0].Mode.Beside() { // a new controller deletes again what is gone already
+	if !x.adopted { // a new controller deletes again what is gone already
 		x.add(ofCluster, "deleted since", func(side int) string { return model.Plural(len(x.lost[side].Replicas), "replica") })
 	}
 }
@@ -146,7 +149,6 @@ func (x *differences) health() {
 	x.add(ofCluster, "offline", func(side int) string { return model.Plural(a[side].Offline, "partition") })
 	x.add(ofCluster, "refuse acks=all", func(side int) string { return model.Plural(a[side].UnderMinISR, "partition") })
 	x.add(ofCluster, "under-replicated", func(side int) string { return model.Plural(a[side].UnderReplicated, "partition") })
-	x.add(ofCluster, "waiting", func(side int) string { return model.Plural(a[side].DeletionsWaiting, "deletion") })
 }
 
 // states compares the counts in the graphs.
@@ -197,6 +199,8 @@ func (x *differences) topic(name string) {
 		switch v := x.views[side]; {
 		case !v.KnowsTopic(name):
 			return "does not exist"
+		case v.TopicsIneligibleForDeletion.Has(name):
+			return "is being deleted: stuck"
 		case v.IsQueued(name):
 			return "is being deleted"
 		default:

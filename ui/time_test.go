@@ -36,7 +36,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 	}
 	o.play("K|~this is the past|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "@1 OnlineReplica") + "|]|" + nextIs("PAST", "Started"))
 	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
-	o.play("L|~FORK|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~0 topics|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted +does not exist|esc")
+	o.play("L|~FORK|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~0 topics|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s +idle")
 }
 

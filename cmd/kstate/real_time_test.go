@@ -38,7 +38,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	p.await(patience, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
 	p.follow([][]string{
 		{"[", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"}, {"[", "next: link down broker 3"}, {"]", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"},
-		{"L", "FORK", "paused before the same step", "defaults for orders"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"Enter", "0 topics"}, {"=", "is being deleted", "does not exist"},
+		{"L", "FORK", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"Enter", "0 topics"}, {"=", "is being deleted", "does not exist"},
 	})
 }
 

@@ -43,7 +43,7 @@ func rehearse(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOpt
 }
 
 func (o *origin) rehearse(ctx context.Context, opt TimeOptions) rehearsal {
-	r := rehearsal{from: o.record, breakpoints: o.shown.Breakpoints}
+	r := rehearsal{from: o.record, view: o.shown.View, breakpoints: o.shown.Breakpoints}
 	r.level, r.greeting = o.greeting()
 	ctx, r.stop = context.WithCancel(ctx)
 	l, err := o.start(ctx, opt)
@@ -65,21 +65,21 @@ func (o *origin) rehearse(ctx context.Context, opt TimeOptions) rehearsal {
 }
 
 func (o *origin) greeting() (model.Level, string) {
-	text, hint := "this is a copy, paused before the same step", "; F answers it differently"
+	text := "this is a copy, paused before the same step; F answers it differently"
 	switch {
 	case o.noFork != nil:
-		return model.Info, "this copy has a new controller: " + o.noFork.Error()
+		text = "this copy has a new controller: " + o.noFork.Error()
 	case o.fork == nil:
-		text, hint = "this is a copy with simulated brokers and a new controller", "; = compares"
+		text = "this is a copy with simulated brokers and a new controller; = compares"
 	case !o.paused():
-		text, hint = "this is a copy with simulated brokers", "; = compares"
+		text = "this is a copy with simulated brokers; = compares"
 	case o.fork.Record < o.record:
-		text, hint = "this is a copy, paused before the step that was under way", ""
+		text = "this is a copy, paused before the step that was under way"
 	}
 	if names := o.withoutSettings(); names != nil { // they decide whether records are lost
-		return model.Warn, text + "; topic settings are defaults for " + model.FirstOf(names, namesShown, ", ") + ", because the journal lacks them; O changes them"
+		return model.Warn, "the journal lacks the settings of " + model.FirstOf(names, 3, ", ") + ", so defaults are used; " + text
 	}
-	return model.Info, text + hint
+	return model.Info, text
 }
 
 // start starts the lab, which then owns the fork.

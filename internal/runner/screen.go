@@ -44,6 +44,7 @@ type rehearsal struct {
 	greeting    string
 	level       model.Level                        // of the greeting
 	from        int                                // see Frame.ForkedAt
+	view        *model.View                        // see Frame.ForkedView
 	ending      *model.Attention                   // of a replay's last moment, whose frame has none
 	breakpoints []model.Breakpoint                 // they survive a reset, as in any lab
 	again       func([]model.Breakpoint) rehearsal // makes it once more, with those
@@ -115,7 +116,7 @@ func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 			if !open {
 				return
 			}
-			f.Original, f.ForkedAt = new(*r.last.Present()), r.copy.from
+			f.Original, f.ForkedAt, f.ForkedView = new(*r.last.Present()), r.copy.from, r.copy.view
 			f.Original.Attention = cmp.Or(f.Original.Attention, r.copy.ending)
 			r.copy.breakpoints = f.Breakpoints
 			r.show(f, &r.copy.seen)
