@@ -36,7 +36,11 @@ func run(ctx context.Context, args []string, c console) int {
 	root.SetOut(c.out)
 	root.SetErr(c.err)
 	root.SetArgs(complete(root, args))
-	return report(root.ExecuteContext(ctx), c.err)
+	ran, err := root.ExecuteContextC(ctx)
+	if err != nil && nameOf(ran) == "check" {
+		err = tellMonitor(c.out, args, err)
+	}
+	return report(err, c.err)
 }
 
 // complete fills in what a command line leaves out. Without a command, it adds "lab".
