@@ -60,7 +60,7 @@ func hiddenSettings(inv *invocation) (func(*tree.Config), error) {
 			c.DeleteTopicEnable = s.Engine.DeleteTopicEnable
 		}
 		if s.Engine.IBP != model.NoIBP {
-			c.InterBrokerProtocol = s.Engine.IBP.String()
+			c.SetProtocol(s.Engine.IBP)
 		}
 	}, nil
 }

@@ -124,17 +124,18 @@ func treeConfig(cfg *engine.Config, t *znodes.Tree) tree.Config {
 	c.DeleteTopicEnable, c.InterBrokerListener = cfg.DeleteTopicEnable, cfg.InterBrokerListener
 	c.UncleanLeaderElectionEnable = model.IsOn(cfg.BrokerConfig[model.UncleanSetting])
 	if cfg.IBP != model.NoIBP {
-		c.InterBrokerProtocol = cfg.IBP.String()
+		c.SetProtocol(cfg.IBP)
 	}
 	return c
 }
 
-// guessConfig is configOf for a tree in memory. It is called each second, so it leaves out the topics
+// guessConfig is tree.Infer for a tree in memory. It is called each second, so it leaves out the topics
 // that can't have an id, except for one.
 func guessConfig(t *znodes.Tree) tree.Config {
-	return configOf(func(yield func(string, []byte) bool) {
+	return tree.Infer(func(yield func(string, []byte) bool) {
 		visit := func(path string, n *znodes.Node) bool { return yield(path, n.Data) }
 		t.Walk(model.FeaturePath, visit)
+		t.Walk(model.ControllerPath, visit)
 		t.Walk(model.BrokerIDsPath, visit)
 		topics, first := t.Find(model.TopicsPath), true
 		if topics == nil {

@@ -110,7 +110,7 @@ func (p *Past) File(_ context.Context, all bool) (*tree.File, error) {
 	if !all && !slices.Contains(p.roots, p.chroot) && len(p.roots) > 0 {
 		return nil, fmt.Errorf("%s has no cluster under %s%s: give --chroot", p, max(p.chroot, "/"), p.elsewhere())
 	}
-	f := &tree.File{Chroot: p.chroot, Config: configOf(p.data())}
+	f := &tree.File{Chroot: p.chroot, Config: tree.Infer(p.data())}
 	from := "/"
 	if p.given || !all {
 		from = max(p.chroot, "/")

@@ -59,7 +59,7 @@ func (l Live) Survey(ctx context.Context) (*tree.Survey, error) {
 	if err != nil {
 		return nil, unknown(err)
 	}
-	survey := tree.NewSurvey(configOf(dataOf(znodes)))
+	survey := tree.NewSurvey(tree.Infer(dataOf(znodes)))
 	for i := range znodes {
 		survey.Apply(znodes[i].Model())
 	}
@@ -160,7 +160,7 @@ func ReadFile(ctx context.Context, conn *zkwatch.Conn, paths []string, progress 
 		return nil, unknown(err)
 	}
 	chroot := conn.Address().Chroot
-	f := &tree.File{Chroot: chroot, Config: configOf(dataOf(znodes)), Znodes: make([]tree.Znode, len(znodes))}
+	f := &tree.File{Chroot: chroot, Config: tree.Infer(dataOf(znodes)), Znodes: make([]tree.Znode, len(znodes))}
 	for i := range znodes {
 		z := znodes[i].Model()
 		f.Znodes[i] = tree.Znode{Path: model.JoinChroot(chroot, z.Path), Data: z.Data, Ephemeral: z.Stat.EphemeralOwner != 0,
@@ -195,30 +195,6 @@ func dataOf(znodes []zkwatch.Znode) iter.Seq2[string, []byte] {
 			}
 		}
 	}
-}
-
-// configOf has the settings of a cluster, as far as its znodes show them. Their paths are
-// without the chroot.
-func configOf(znodes iter.Seq2[string, []byte]) tree.Config {
-	topics, withID, features := false, false, false
-	var brokers []model.Broker
-	for path, data := range znodes {
-		switch kind := model.ParsePath(path).Kind; {
-		case kind == model.BrokerZnode:
-			if reg, err := model.DecodeBroker(path, data); err == nil {
-				brokers = append(brokers, reg.Broker)
-			}
-		case path == model.FeaturePath:
-			features = true
-		case !withID && kind == model.TopicZnode:
-			a, _, err := model.DecodeTopic(path, data)
-			topics, withID = true, err == nil && !a.ID.IsZero()
-		}
-	}
-	c := tree.DefaultConfig()
-	c.InterBrokerListener = model.CommonListener(brokers)
-	c.InterBrokerProtocol = model.GuessProtocol(topics, withID, features).String()
-	return c
 }
 
 // dial connects to a cluster, and gives up after the session timeout. It returns an error

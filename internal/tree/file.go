@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kstate/model"
@@ -47,58 +47,6 @@ type ACL struct {
 	Scheme string `json:"scheme"`
 	ID     string `json:"id"`
 	Perms  string `json:"perms"`
-}
-
-// Config has settings of the brokers that can't be seen in ZooKeeper.
-type Config struct {
-	ControllerID                int32 // the broker that becomes controller; -1 if not given
-	DeleteTopicEnable           bool
-	UncleanLeaderElectionEnable bool
-	InterBrokerProtocol         string
-	InterBrokerListener         string
-	MinInSyncReplicas           int // min.insync.replicas, if ZooKeeper has none; 0 if not known
-
-	// DualWrite tells that a KRaft controller was seen at work: it keeps the znodes up to date.
-	// One look at the tree does not show that.
-	DualWrite bool
-}
-
-// DefaultConfig applies if a file gives no config, and to a live cluster unless the
-// operator says otherwise.
-func DefaultConfig() Config {
-	return Config{ControllerID: -1, DeleteTopicEnable: true, InterBrokerProtocol: "3.9", InterBrokerListener: "PLAINTEXT"}
-}
-
-// BrokerConfig are the settings that a topic's config overrides.
-func (c Config) BrokerConfig() map[string]string {
-	return map[string]string{model.UncleanSetting: strconv.FormatBool(c.UncleanLeaderElectionEnable)}
-}
-
-// configJSON is the config object in a file. All fields are optional.
-type configJSON struct {
-	ControllerID                *int32  `json:"controller_id,omitempty"`
-	DeleteTopicEnable           *bool   `json:"delete_topic_enable,omitempty"`
-	UncleanLeaderElectionEnable *bool   `json:"unclean_leader_election_enable,omitempty"`
-	InterBrokerProtocol         *string `json:"ibp,omitempty"`
-	InterBrokerListener         *string `json:"inter_broker_listener,omitempty"`
-	DualWrite                   *bool   `json:"dual_write,omitempty"`
-}
-
-func (j configJSON) config() Config {
-	c := DefaultConfig()
-	orDefault(&c.ControllerID, j.ControllerID)
-	orDefault(&c.DeleteTopicEnable, j.DeleteTopicEnable)
-	orDefault(&c.UncleanLeaderElectionEnable, j.UncleanLeaderElectionEnable)
-	orDefault(&c.InterBrokerProtocol, j.InterBrokerProtocol)
-	orDefault(&c.InterBrokerListener, j.InterBrokerListener)
-	orDefault(&c.DualWrite, j.DualWrite)
-	return c
-}
-
-func orDefault[T any](field *T, given *T) {
-	if given != nil {
-		*field = *given
-	}
 }
 
 // znodeJSON is an element of znodes in a file.
@@ -318,7 +266,19 @@ func (l *loader) finish() error {
 		return fmt.Errorf("field chroot %q: %w", chroot, err)
 	}
 	f.Chroot = chroot
+	f.Config.Release = Infer(f.data()).Release.Since(f.Config.Release.Oldest)
 	return f.arrange()
+}
+
+// data yields the paths and the data of the znodes below the chroot.
+func (f *File) data() iter.Seq2[string, []byte] {
+	return func(yield func(string, []byte) bool) {
+		for i := range f.Znodes {
+			if path, ok := model.StripChroot(f.Chroot, f.Znodes[i].Path); ok && !yield(path, f.Znodes[i].Data) {
+				return
+			}
+		}
+	}
 }
 
 func cleanChroot(chroot string) (string, error) {

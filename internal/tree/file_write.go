@@ -86,23 +86,3 @@ func (z *Znode) json() znodeJSON {
 	}
 	return j
 }
-
-// json leaves out the settings that have their default.
-func (c Config) json() configJSON {
-	d := DefaultConfig()
-	return configJSON{
-		ControllerID:                unlessDefault(c.ControllerID, d.ControllerID),
-		DeleteTopicEnable:           unlessDefault(c.DeleteTopicEnable, d.DeleteTopicEnable),
-		UncleanLeaderElectionEnable: unlessDefault(c.UncleanLeaderElectionEnable, d.UncleanLeaderElectionEnable),
-		InterBrokerProtocol:         unlessDefault(c.InterBrokerProtocol, d.InterBrokerProtocol),
-		InterBrokerListener:         unlessDefault(c.InterBrokerListener, d.InterBrokerListener),
-		DualWrite:                   unlessDefault(c.DualWrite, d.DualWrite),
-	}
-}
-
-func unlessDefault[T comparable](v, byDefault T) *T {
-	if v == byDefault {
-		return nil
-	}
-	return &v
-}

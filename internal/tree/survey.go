@@ -215,6 +215,9 @@ func (s *Survey) Freeze() *model.View { return s.cluster.Freeze() }
 // Config has the settings that can't be seen in ZooKeeper.
 func (s *Survey) Config() Config { return s.config }
 
+// Release is the range of releases that the brokers may run.
+func (s *Survey) Release() model.Release { return s.config.Release }
+
 // Znode finds a znode that is kept unchanged. That is everything except topics, what is
 // below them, and a few other kinds that can occur by the thousands.
 func (s *Survey) Znode(path string) (model.Znode, bool) {

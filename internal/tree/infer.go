@@ -1,0 +1,74 @@
+package tree
+
+import (
+	"iter"
+
+	"kstate/model"
+)
+
+// Infer returns the settings and the release of a cluster, as far as its znodes show them. Their
+// paths are without the chroot. It needs /controller, /feature, the brokers and some topics.
+func Infer(znodes iter.Seq2[string, []byte]) Config {
+	var seen formats
+	for path, data := range znodes {
+		seen.add(path, data)
+	}
+	c := DefaultConfig()
+	c.InterBrokerListener = model.CommonListener(seen.brokers)
+	c.InterBrokerProtocol = model.GuessProtocol(seen.topics, seen.topicID, seen.features).String()
+	c.Release = seen.release()
+	return c
+}
+
+// formats has what the formats of znodes tell about those who wrote them.
+type formats struct {
+	brokers                   []model.Broker
+	topics, topicID, features bool
+	controller                int32 // the version of a broker's /controller; 0 if there is none
+	since                     model.InterBrokerProtocol
+}
+
+func (f *formats) add(path string, data []byte) {
+	switch kind := model.ParsePath(path).Kind; {
+	case kind == model.BrokerZnode:
+		if reg, err := model.DecodeBroker(path, data); err == nil {
+			f.brokers = append(f.brokers, reg.Broker)
+			f.needs(reg.Version >= 5, model.IBP_2_7_IV0)
+		}
+	case path == model.FeaturePath:
+		features, err := model.DecodeFeatures(path, data)
+		f.features = true
+		f.needs(true, model.IBP_2_7_IV0)
+		f.needs(err == nil && features.Version >= 2, model.IBP_3_3_IV0)
+	case path == model.ControllerPath:
+		if reg, err := model.DecodeControllerRegistration(path, data); err == nil && !reg.Outsider {
+			f.controller = reg.Version
+			f.needs(reg.Version >= 2, model.IBP_3_4_IV0)
+		}
+	case kind == model.TopicZnode && !f.topicID:
+		a, _, err := model.DecodeTopic(path, data)
+		f.topics, f.topicID = true, err == nil && !a.ID.IsZero()
+		f.needs(a.Version >= 2, model.IBP_2_4_IV0)
+		f.needs(a.Version >= 3 || f.topicID, model.IBP_2_8_IV0)
+	}
+}
+
+// needs notes a format that no release before v writes.
+func (f *formats) needs(seen bool, v model.InterBrokerProtocol) {
+	if seen {
+		f.since = max(f.since, v)
+	}
+}
+
+// release has an upper bound only by what the present controller has written: with any protocol,
+// one of 2.7 or newer creates /feature, and one of 3.4 or newer registers with version 2.
+func (f *formats) release() model.Release {
+	r := model.Release{}.Since(f.since)
+	if f.controller == 1 {
+		r = r.Until(model.IBP_3_3_IV0)
+		if !f.features {
+			r = r.Until(model.IBP_2_6_IV0)
+		}
+	}
+	return r
+}
