@@ -57,6 +57,23 @@ func TestSkipKeepsItsReason(t *testing.T) {
 	}
 }
 
+func TestTheSlowestTestsAreListed(t *testing.T) {
+	s := &stream{}
+	took := func(test string, seconds float64) event {
+		return event{Action: "pass", Package: "p", Test: test, Elapsed: seconds}
+	}
+	feed(t, s, took("TestQuick", 0.9), took("TestSlow", 2), took("TestParallel/a", 7.5), took("TestParallel", 0))
+	if got, want := slowest(s.results), "     7.5 s  p TestParallel, in stage\n     2.0 s  p TestSlow, in stage\n"; got != want {
+		t.Errorf("listed\n%s\nwant\n%s", got, want)
+	}
+	for i := range 30 {
+		feed(t, s, took(fmt.Sprint("Test", i), float64(10+i)))
+	}
+	if got := slowest(s.results); strings.Count(got, "\n") != 20 || !strings.HasPrefix(got, "    39.0 s  p Test29,") {
+		t.Errorf("listed\n%s", got)
+	}
+}
+
 func TestMustRun(t *testing.T) {
 	real := regexp.MustCompile("^TestReal")
 	for name, c := range map[string]struct {
@@ -201,7 +218,7 @@ func TestModule(t *testing.T) {
 	}
 	want := "Skipped:\n  m/bad TestNever, in first: never here\n  m/good TestShort, in second: too long (it ran in first)\n" +
 		"Failed:\n  m/bad TestTable, in first:\n    no output\n  m/bad TestTable/a, in first:\n    bad_test.go:6: wrong\n  m/broken, in first:\n    no output\n3 passed, 3 failed, 1 skipped\n"
-	if out.String() != want {
+	if !strings.HasSuffix(out.String(), want) { // on a busy machine, slow tests come before it
 		t.Errorf("summary\n%s\nwant\n%s", out.String(), want)
 	}
 }
@@ -245,6 +262,7 @@ func TestWhatPassesWhenRepeated(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := regexp.MustCompile(`(?s)    goroutine .*?    it did not end\n`).ReplaceAllString(out.String(), "    ...\n")
+	text = regexp.MustCompile(`^Slowest:\n(  .*\n)*`).ReplaceAllString(text, "") // only on a busy machine
 	const want = `Passed only when repeated:
   m/busy TestPanics, in two:
     panic: no more

@@ -16,7 +16,8 @@
 // fail without a failed test, nor skipped tests that match -must-run. If a panic or the
 // timeout ends a package, its remaining tests run without the test that caused it.
 //
-// summary lists every skipped test, with the reason and the stages in which it did run.
+// summary lists the 20 slowest tests, and every skipped test with the reason and the stages
+// in which it did run.
 // Then come the tests that passed only when they were repeated, and the failed ones, each
 // with its output: often only the end of a long log is kept. The last line is
 // `N passed, N failed, N skipped`. Each test counts once: as failed if it failed in any

@@ -85,14 +85,14 @@ func (s *stream) event(e event) {
 		if e.Test == "" {
 			s.packageDone(e)
 		} else {
-			s.testDone(n, e.Action)
+			s.testDone(n, e.Action, e.Elapsed)
 		}
 		delete(s.output, n)
 	}
 }
 
-func (s *stream) testDone(n name, action string) {
-	r := result{Stage: s.stage, Package: n.pkg, Test: n.test, Result: action}
+func (s *stream) testDone(n name, action string, seconds float64) {
+	r := result{Stage: s.stage, Package: n.pkg, Test: n.test, Result: action, Seconds: seconds}
 	text := ""
 	if b := s.output[n]; b != nil {
 		text = b.String()
@@ -153,7 +153,7 @@ func (s *stream) unfinished(pkg string) {
 	for _, n := range left {
 		if guilty[top(n.test)] || !s.broke[pkg] && !s.paused[n] {
 			s.output[n].WriteString("it did not end\n")
-			s.testDone(n, "fail")
+			s.testDone(n, "fail", 0)
 		}
 		delete(s.output, n)
 	}

@@ -23,6 +23,8 @@ type result struct {
 	Reason  string `json:"reason,omitempty"`
 	First   string `json:"first,omitempty"`  // the output of the first attempt, if the test passed only when repeated
 	Output  string `json:"output,omitempty"` // only of failed tests
+
+	Seconds float64 `json:"seconds,omitempty"`
 }
 
 func (r result) failed() bool { return r.Result == "fail" }
@@ -117,6 +119,30 @@ func ending(output string) string {
 	return strings.Join(lines, "") + "\n"
 }
 
+// slowest lists the tests that took longest, if they took a second or more. A test
+// stands for its subtests.
+func slowest(results []result) string {
+	const maxListed = 20
+	var tests []result
+	index := map[[2]string]int{} // by stage and test
+	for _, r := range results {
+		r.Test = top(r.Test)
+		key := [2]string{r.Stage, r.key()}
+		if i, ok := index[key]; ok { // go test does not count parallel subtests as their parent's time
+			tests[i].Seconds = max(tests[i].Seconds, r.Seconds)
+		} else {
+			index[key], tests = len(tests), append(tests, r)
+		}
+	}
+	tests = slices.DeleteFunc(tests, func(r result) bool { return r.Seconds < 1 })
+	slices.SortStableFunc(tests, func(a, b result) int { return cmp.Compare(b.Seconds, a.Seconds) })
+	var list strings.Builder
+	for _, r := range tests[:min(len(tests), maxListed)] {
+		fmt.Fprintf(&list, "  %6.1f s  %s, in %s\n", r.Seconds, r.key(), r.Stage)
+	}
+	return list.String()
+}
+
 func summarize(file string, out io.Writer) error {
 	rs, err := readResults(file)
 	if err != nil {
@@ -160,7 +186,7 @@ func summarize(file string, out io.Writer) error {
 			skips.WriteByte('\n')
 		}
 	}
-	for _, part := range []struct{ title, text string }{{"Skipped", skips.String()}, {"Passed only when repeated", repeated.String()}, {"Failed", failures.String()}} {
+	for _, part := range []struct{ title, text string }{{"Slowest", slowest(rs)}, {"Skipped", skips.String()}, {"Passed only when repeated", repeated.String()}, {"Failed", failures.String()}} {
 		if part.text != "" {
 			fmt.Fprintf(out, "%s:\n%s", part.title, part.text)
 		}
