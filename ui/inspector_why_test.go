@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -163,7 +164,7 @@ func TestWhyStaysInside(t *testing.T) {
 	}
 	partition, leadership := tables()
 	r := rand.New(rand.NewPCG(3, 4))
-	for range rounds(300) {
+	for range rounds.Of(30, 300) {
 		w, h := minWidth+r.IntN(140), minHeight+r.IntN(45)
 		for _, e := range []*model.Explanation{odd, partition, leadership} {
 			f := deletionFrame()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -144,7 +145,7 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 	all := scenes()
 	names := []string{"empty", "lab", "deletion", "offline", "many", "odd", "loading", "disconnected", "inspected"}
 	keys := []string{"", "V", "C", "A", "D", "R", "K", "S", "d", "X", "?", "/", "enter", "end", "right", "left", "pgdown"}
-	for range rounds(1500) {
+	for range rounds.Of(150, 1500) {
 		w, h := 1+r.IntN(200), 1+r.IntN(60)
 		if r.IntN(2) == 0 {
 			w, h = minWidth+r.IntN(110), minHeight+r.IntN(40)
@@ -322,12 +323,4 @@ func TestDeletionOffIsInTheStatusLine(t *testing.T) {
 			}
 		}
 	}
-}
-
-// rounds is n, or a tenth of it under -short, with which the race detector runs.
-func rounds(n int) int {
-	if testing.Short() {
-		return n / 10
-	}
-	return n
 }
