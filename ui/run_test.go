@@ -19,7 +19,7 @@ import (
 // These tests run the whole program over pipes. They wait for what it does, never for time to
 // pass.
 
-const deadline = 30 * time.Second
+const deadline = time.Minute
 
 // output remembers what the program writes. After each write, wrote holds a value.
 type output struct {

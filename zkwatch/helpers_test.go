@@ -16,7 +16,7 @@ import (
 
 // limit is how long a test waits for something that must happen. It can be long, because
 // only a failing test waits to the end.
-const limit = 20 * time.Second
+const limit = time.Minute
 
 // lab is an embedded ZooKeeper server with a hook for each request.
 type lab struct {

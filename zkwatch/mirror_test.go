@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kstate/internal/lab/zkserver"
@@ -398,16 +399,18 @@ func TestMirrorReadsFewTimes(t *testing.T) {
 }
 
 func TestReadRateBounds(t *testing.T) {
-	p := pace{perSecond: 1000}
-	if d := p.take(500); d != 0 {
-		t.Errorf("the first batch waits %v", d)
-	}
-	if d := p.take(1000); d < 400*time.Millisecond || d > 500*time.Millisecond {
-		t.Errorf("the second batch waits %v, want about 0.5 s", d)
-	}
-	if d := p.take(1); d < 1400*time.Millisecond {
-		t.Errorf("the third batch waits %v, want about 1.5 s", d)
-	}
+	synctest.Test(t, func(t *testing.T) { // its clock stands still
+		p := pace{perSecond: 1000}
+		if d := p.take(500); d != 0 {
+			t.Errorf("the first batch waits %v", d)
+		}
+		if d := p.take(1000); d != 500*time.Millisecond {
+			t.Errorf("the second batch waits %v, want 0.5 s", d)
+		}
+		if d := p.take(1); d != 1500*time.Millisecond {
+			t.Errorf("the third batch waits %v, want 1.5 s", d)
+		}
+	})
 	l := newLab(t)
 	seedCluster(l, "")
 	c := l.connect(Options{ReadRate: 200})

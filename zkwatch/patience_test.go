@@ -76,7 +76,7 @@ func TestCallsEndWithAUselessServer(t *testing.T) {
 func TestTheRateLimitCostsNoPatience(t *testing.T) {
 	l := newLab(t)
 	l.seed("/a", "/b")
-	c := l.connect(Options{SessionTimeout: 300 * time.Millisecond, ReadRate: 4})
+	c := l.connect(Options{SessionTimeout: 600 * time.Millisecond, ReadRate: 2})
 	within(t, "ReadTree", func() {
 		for range 2 {
 			if _, err := c.ReadTree(context.Background(), []string{"/a", "/b"}, nil); err != nil {

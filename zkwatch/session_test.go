@@ -260,7 +260,7 @@ func TestStuckSessionIsGivenUp(t *testing.T) {
 	var at atomic.Int32
 	in := newStream[string]()
 	log := newStream[string]()
-	c := dialTest(t, Options{Servers: "lab", SessionTimeout: 150 * time.Millisecond, Log: log.put,
+	c := dialTest(t, Options{Servers: "lab", SessionTimeout: time.Second, Log: log.put,
 		Dialer:  func(context.Context, string, string) (net.Conn, error) { return servers[at.Load()].Dial("") },
 		OnInput: func(s model.Input) { in.put(s.String()) }})
 	wantCodes(t, c.Do(call(exists("/"))), "OK")
@@ -270,7 +270,7 @@ func TestStuckSessionIsGivenUp(t *testing.T) {
 	if got := in.next(t, "the expiry"); got != "ZooKeeper session expired" {
 		t.Fatalf("input %q", got)
 	}
-	if d := time.Since(began); d < 300*time.Millisecond {
+	if d := time.Since(began); d < 2*time.Second {
 		t.Errorf("given up after %v already", d)
 	}
 	if err := c.State().Err; err == nil || !strings.Contains(err.Error(), "opens a new session") {

@@ -95,7 +95,7 @@ func TestTLSWithClientCertificate(t *testing.T) {
 		"certificate": {RootCAs: ca.pool},            // the server requires one
 		"authority":   {RootCAs: x509.NewCertPool()}, // doesn't know the server's authority
 	} {
-		ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
+		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 		_, err := Dial(ctx, Options{Servers: address, TLS: cfg})
 		cancel()
 		if err == nil || !strings.Contains(err.Error(), what) && !strings.Contains(err.Error(), "tls") {

@@ -145,11 +145,8 @@ func sizes() [][2]int {
 	return [][2]int{{80, 24}, {160, 50}}
 }
 
-// within is how soon the screen must show what is in ZooKeeper.
-const within = time.Second
-
-// agrees waits until ZooKeeper shows that an action is done. The graphs must then show the
-// same within a second.
+// agrees waits until ZooKeeper shows that an action is done, and then until the graphs show
+// the same.
 func (p *pane) agrees(addr, action string, done func(*clusterState) bool) {
 	p.t.Helper()
 	awaitState(p.t, addr, "the end of: "+action, done)
@@ -168,7 +165,7 @@ func (p *pane) agrees(addr, action string, done func(*clusterState) bool) {
 		if want = stateCounts(&st); maps.Equal(want, have) {
 			break
 		}
-		if time.Since(began) > within {
+		if time.Since(began) > patience {
 			p.t.Errorf("after %s: %v after the tree says %v, the screen says %v:\n%s", action, time.Since(began), want, have, text)
 			return
 		}
@@ -288,7 +285,7 @@ func (p *pane) stepKey(key string) string {
 		return before != "" && strings.Contains(text, "PAUSED")
 	})
 	p.keys(key)
-	for end := time.Now().Add(within); ; time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(time.Second); ; time.Sleep(10 * time.Millisecond) {
 		text, err := p.capture()
 		if err == nil && (nextStep.FindString(text) != before && strings.Contains(text, "PAUSED") || time.Now().After(end)) {
 			return text

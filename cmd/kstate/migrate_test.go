@@ -154,6 +154,7 @@ func TestMigrateStatusUntil(t *testing.T) {
 
 // The way back is one transaction, and only what was confirmed is written.
 func TestMigrateBack(t *testing.T) {
+	t.Parallel()
 	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
 	store, addr := labtest.ServeTree(t, f)
 	back := func(args ...string) output {

@@ -31,20 +31,21 @@ func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
 	}
 	addr := serve(t, f)
-	observeHeadless(t, 300*time.Millisecond, "--zookeeper", addr+"/a/b").check(t, exitOK, "", "")
-	observeHeadless(t, 30*time.Second, "--zookeeper", addr).check(t, exitError, "", "there is one under /a/b")
-	observeHeadless(t, 30*time.Second, "--zookeeper", addr+"/nowhere").check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
-	observeHeadless(t, 30*time.Second, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).check(t, exitError, "", "there are Kafka trees under /")
-	observeHeadless(t, 30*time.Second, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").check(t, exitUnknown, "", "127.0.0.1:1")
-	observeHeadless(t, 30*time.Second).check(t, exitUsage, "", "which cluster?")
+	observeHeadless(t, 2*time.Second, "--zookeeper", addr+"/a/b").check(t, exitOK, "", "")
+	observeHeadless(t, patience, "--zookeeper", addr).check(t, exitError, "", "there is one under /a/b")
+	observeHeadless(t, patience, "--zookeeper", addr+"/nowhere").check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
+	observeHeadless(t, patience, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).check(t, exitError, "", "there are Kafka trees under /")
+	observeHeadless(t, patience, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").check(t, exitUnknown, "", "127.0.0.1:1")
+	observeHeadless(t, patience).check(t, exitUsage, "", "which cluster?")
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
-	observeHeadless(t, 30*time.Second, "--zookeeper", serve(t, f)+"/a/b").check(t, exitUnknown, "", "NOAUTH")
+	observeHeadless(t, patience, "--zookeeper", serve(t, f)+"/a/b").check(t, exitUnknown, "", "NOAUTH")
 }
 
 // A new cluster without brokers and topics is also valid.
 func TestObserveOfAFreshCluster(t *testing.T) {
+	t.Parallel()
 	store := zkserver.NewStore(zkserver.Options{})
 	if err := store.Load([]zkserver.Znode{{Path: "/kafka/brokers/ids"}, {Path: "/kafka/brokers/topics"}}); err != nil {
 		t.Fatal(err)
@@ -55,7 +56,7 @@ func TestObserveOfAFreshCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	observeHeadless(t, 300*time.Millisecond, "--zookeeper", addr.String()+"/kafka").check(t, exitOK, "", "")
+	observeHeadless(t, 2*time.Second, "--zookeeper", addr.String()+"/kafka").check(t, exitOK, "", "")
 	kstate(t, "state", "--json", "--zookeeper", addr.String()+"/kafka").check(t, exitOK, `"partitions": []`, "")
 }
 

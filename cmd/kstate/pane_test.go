@@ -162,7 +162,7 @@ var dialogCorner = regexp.MustCompile(`╭─ [A-Z]|enter keeps`)
 func (p *pane) leaveDialogs() {
 	p.t.Helper()
 	quiet, last := 0, ""
-	p.await(20*time.Second, "a screen without a dialog", func(text string) bool {
+	p.await(patience, "a screen without a dialog", func(text string) bool {
 		if text != last {
 			quiet, last = 0, text
 		}

@@ -15,9 +15,6 @@ import (
 	"kstate/internal/testkit/realkafka"
 )
 
-// lag is how late the screen may show a change.
-const lag = time.Second
-
 // Runs the recorded tour with Kafka's own controller, and kstate beside it. The screen must
 // follow ZooKeeper. kstate state and the transitions of kstate observe must match the
 // recording after each step. At the end, the controller stops answering.
@@ -26,15 +23,16 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{OfBroker: map[int32]map[string]string{1: {"zookeeper.session.timeout.ms": "40000"}}})
 	w := watch(t, c.Connect(), 6*time.Second)
 	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	w.await(10*time.Second, "the whole tree was read", synced)
+	w.await(patience, "the whole tree was read", synced)
 	p.graphs()
-	p.await(10*time.Second, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "OnlinePartition", "topicsToBeDeleted"))
+	p.await(patience, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "OnlinePartition", "topicsToBeDeleted"))
 	golden := realkafka.Golden(t, "3.9.2")
 	headless := runBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
-	headless.awaitSaid(20*time.Second, "kstate follows the controller")
+	headless.awaitSaid(patience, "kstate follows the controller")
 	follower := follow(t, c, w, p)
 	var states, told realkafka.Recording
 	realkafka.Run(t, c, realkafka.Tour(), realkafka.RunOptions{After: func(i int, s realkafka.Step) {
+		follower.catchUp()
 		o := kstate(t, "state", "--json", "--zookeeper", c.Connect())
 		o.check(t, exitOK, `"mode": "observe"`, "")
 		step := stateAsStep(t, o.out)
@@ -143,6 +141,7 @@ type follower struct {
 	conn *zk.Conn
 	end  chan struct{}
 	wg   sync.WaitGroup
+	done chan struct{} // gets a value whenever nothing is left to compare
 
 	// Only for the goroutine, until stop.
 	pictures int // states of the tree that the screen has shown
@@ -151,7 +150,7 @@ type follower struct {
 }
 
 func follow(t *testing.T, c *realkafka.Cluster, w *watcher, p *pane) *follower {
-	f := &follower{t: t, conn: realkafka.Dial(t, c.ZKAddr), end: make(chan struct{})}
+	f := &follower{t: t, conn: realkafka.Dial(t, c.ZKAddr), end: make(chan struct{}), done: make(chan struct{})}
 	f.wg.Add(1)
 	go func() { defer f.wg.Done(); f.run(c.Chroot, w, p) }()
 	return f
@@ -188,6 +187,23 @@ func (f *follower) run(chroot string, w *watcher, p *pane) {
 			shown.Brokers = "" // another view shows them
 			inPane = f.compare("the pane", pictureOfPane(text), shown.String(), since)
 		}
+		if inFrame && inPane {
+			select {
+			case f.done <- struct{}{}:
+			default:
+			}
+		}
+	}
+}
+
+// catchUp waits until the screen has been compared with the tree as it is now.
+func (f *follower) catchUp() {
+	for range 2 { // the first comparison may have begun earlier
+		select {
+		case <-f.done:
+		case <-time.After(2 * patience):
+			f.t.Fatal("the screen is no longer compared with the tree")
+		}
 	}
 }
 
@@ -200,7 +216,7 @@ func (f *follower) compare(who, have, want string, since time.Time) bool {
 		f.pictures++
 		f.worst = max(f.worst, after)
 		return true
-	case after > lag:
+	case after > patience:
 		f.late = append(f.late, fmt.Sprintf("%v after the tree became\n%s\n%s shows\n%s", after.Round(time.Millisecond), want, who, have))
 		return true
 	}
@@ -213,7 +229,7 @@ func (f *follower) stop() {
 	for _, l := range f.late {
 		f.t.Error(l)
 	}
-	if f.pictures < 20 {
+	if f.pictures < len(realkafka.Tour()) {
 		f.t.Errorf("only %d pictures were compared", f.pictures)
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"kstate/model"
 )
 
-const patience = 20 * time.Second
+const patience = time.Minute
 
 // outside is a cluster in memory whose brokers answer everything with success.
 type outside struct {

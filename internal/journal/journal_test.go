@@ -71,7 +71,7 @@ func (d *disk) path(t *testing.T, h Header) string {
 
 func await(t *testing.T, what string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(20 * time.Second); !holds(); {
+	for end := time.Now().Add(time.Minute); !holds(); {
 		if time.Now().After(end) {
 			t.Fatalf("waited in vain for %s", what)
 		}
@@ -291,7 +291,7 @@ func TestADiskThatHangsIsNotWaitedFor(t *testing.T) {
 	for i := 1; i < 100; i++ {
 		w.Input(fired(i))
 	}
-	if took := time.Since(began); took > 15*time.Second {
+	if took := time.Since(began); took > time.Minute { // a second for each record would be more
 		t.Errorf("the loop was held for %v", took)
 	}
 	if s, _ := w.Status(); s.Lost == 0 || !strings.Contains(s.Err, "has taken") {

@@ -48,7 +48,7 @@ func withController(t *testing.T) (*stage, *listener) {
 	l := &listener{}
 	s := newStageWith(t, func(o *Observer) {
 		o.opt.Reported = l.told
-		o.silence.limit, o.following.period = 400*time.Millisecond, 20*time.Millisecond
+		o.silence.limit, o.following.period = time.Second, 20*time.Millisecond
 	})
 	session, _ := s.store.CreateSession(time.Hour)
 	if r, _ := s.store.Apply(session, zkserver.Create("/controller", []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), zkserver.Ephemeral)); r.Code != zkserver.OK {

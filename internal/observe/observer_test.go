@@ -17,7 +17,7 @@ import (
 )
 
 // limit is how long a test waits for what must come; only tests that fail need it.
-const limit = 20 * time.Second
+const limit = time.Minute
 
 // stage is an observer of an embedded server, reached through a pipe.
 type stage struct {

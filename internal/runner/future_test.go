@@ -175,7 +175,7 @@ func copyEndsAs(t *testing.T, shown *model.Frame, opt TimeOptions, want *model.V
 	}
 	defer l.Close()
 	l.Session().Do(model.Continue{})
-	for giveUp := time.After(30 * time.Second); ; {
+	for giveUp := time.After(time.Minute); ; {
 		f := look(t, l)
 		if memoryOf(f.View) == memoryOf(want) && f.At == nil && !slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 }) {
 			return

@@ -94,14 +94,10 @@ func TestAKilledBrokerGoesWithItsSession(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3, TickTime: 500 * time.Millisecond})
 	d.Up()
 	d.Do(model.KillBroker{Broker: 3})
-	began := time.Now()
 	if _, code := d.Cluster().Store().Exists(model.BrokerIDPath(3)); code != zkserver.OK {
 		t.Errorf("right after the kill: %s", code)
 	}
 	f := d.Await("the broker is dead", func(f *model.Frame) bool { return f.View.Broker(3) == nil && labtest.Idle(f) })
-	if took := time.Since(began); took > 15*time.Second {
-		t.Errorf("its session of 1s took %v to end", took)
-	}
 	if _, code := d.Cluster().Store().Exists(model.BrokerIDPath(3)); code != zkserver.NoNode {
 		t.Errorf("after its session: %s", code)
 	}

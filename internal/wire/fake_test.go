@@ -14,7 +14,7 @@ import (
 )
 
 // deadline is how long a test waits for something that is bound to happen.
-const deadline = 20 * time.Second
+const deadline = time.Minute
 
 // take waits for the next value.
 func take[T any](t *testing.T, ch <-chan T, what string) T {

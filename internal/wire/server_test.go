@@ -466,7 +466,7 @@ func TestHostileFramesCloseTheirConnectionOnly(t *testing.T) {
 }
 
 func TestAnIdleConnectionIsClosedUnlessItWaits(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.Idle = 20 * time.Millisecond })
+	ts := newTestServer(t, func(o *ServerOptions) { o.Idle = time.Second })
 	waits := ts.connect()
 	waits.send(kmsg.NewPtrControlledShutdownRequest(), 3, 1)
 	q := take(t, ts.asked, "question")
@@ -474,7 +474,7 @@ func TestAnIdleConnectionIsClosedUnlessItWaits(t *testing.T) {
 	if f := idle.read(); f != nil {
 		t.Errorf("the idle connection got %x", f)
 	}
-	if err := take(t, ts.failures, "failure"); !strings.Contains(err.Error(), "no requests for 20ms") {
+	if err := take(t, ts.failures, "failure"); !strings.Contains(err.Error(), "no requests for 1s") {
 		t.Errorf("failure %v", err)
 	}
 	ts.Reply(&model.Reply{RequestID: q.ID, Response: &model.ControlledShutdownResponse{}})

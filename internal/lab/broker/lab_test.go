@@ -22,7 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-const patience = 20 * time.Second
+const patience = time.Minute
 
 type lab struct {
 	t     *testing.T

@@ -26,7 +26,7 @@ type rawClient struct {
 }
 
 // patience is how long a test waits for something that must happen.
-const patience = 20 * time.Second
+const patience = time.Minute
 
 // serveStore starts a server for a store.
 func serveStore(t testing.TB, store *Store, change ...func(*ServerOptions)) *Server {

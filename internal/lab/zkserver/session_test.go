@@ -120,13 +120,13 @@ func TestASilentSessionExpiresAndIsToldSo(t *testing.T) {
 	addr := a.String()
 	w := connected(t, addr)
 	silent := rawDial(t, addr)
-	silent.connect(0, 300, 0, nil)
+	silent.connect(0, 1500, 0, nil)
 	silent.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
 	w.want(OK, OpExists, watchBody("/e", true))
 	heard := time.Now()
 	silent.quiet()
 	silent.wantClosed()
-	if after := time.Since(heard); after < 300*time.Millisecond {
+	if after := time.Since(heard); after < 1500*time.Millisecond {
 		t.Errorf("expired %v after its last frame: early", after)
 	}
 	w.wantEvents("NodeDeleted /e")

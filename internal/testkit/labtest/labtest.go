@@ -19,7 +19,7 @@ import (
 )
 
 // Patience is how long a test waits for something that must happen.
-const Patience = 30 * time.Second
+const Patience = time.Minute
 
 // Lab is a lab with its controller. A test uses it like a dashboard: it sends commands
 // and gets frames.
