@@ -3,9 +3,7 @@ package engine_test
 import (
 	"fmt"
 	"math"
-	"runtime"
 	"testing"
-	"time"
 
 	"kstate/internal/testkit/cost"
 	"kstate/model"
@@ -98,22 +96,34 @@ func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 	}
 }
 
-// TestCostOfALongQueue: an event must not cost more because many others wait behind it.
-func TestCostOfALongQueue(t *testing.T) {
-	cost.Needed(t)
-	took := func(events int) time.Duration {
-		c := newCluster(t, 1)
-		for id := range events {
-			c.world.Push(&model.Asked{ID: uint64(id), Request: &model.ListPartitionReassignments{}})
-		}
-		runtime.GC()
-		start := time.Now()
-		c.run()
-		return time.Since(start)
+// queued is a controller with that many events in its queue.
+func queued(t testing.TB, events int) *cluster {
+	c := newCluster(t, 1)
+	for id := range events {
+		c.world.Push(&model.Asked{ID: uint64(id), Request: &model.ListPartitionReassignments{}})
 	}
-	few, many := took(10_000), took(100_000)
-	t.Logf("10,000 events took %v, 100,000 took %v", few, many)
-	if many > 40*few {
-		t.Errorf("100,000 queued events took %v, 10,000 only %v", many, few)
+	return c
+}
+
+// An event must not cost more because many others wait behind it.
+func TestALongQueueIsNotCopied(t *testing.T) {
+	_, few := cost.Allocations(queued(t, 1000).run)
+	_, many := cost.Allocations(queued(t, 10_000).run)
+	if many > 20*few {
+		t.Errorf("10,000 queued events allocate %d bytes, 1,000 only %d", many, few)
+	}
+}
+
+func BenchmarkLongQueue(b *testing.B) {
+	for _, events := range []int{10_000, 100_000} {
+		b.Run(fmt.Sprint(events, " events"), func(b *testing.B) {
+			for b.Loop() {
+				b.StopTimer()
+				c := queued(b, events)
+				b.StartTimer()
+				c.run()
+			}
+			b.ReportMetric(float64(b.Elapsed())/float64(b.N*events), "ns/event")
+		})
 	}
 }

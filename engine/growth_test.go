@@ -2,13 +2,13 @@ package engine_test
 
 import (
 	"fmt"
-	"runtime"
 	"slices"
 	"testing"
 
 	"kstate/engine"
 	"kstate/internal/lab/zkserver"
 	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/rounds"
 	"kstate/internal/whatif/world"
 	"kstate/model"
 )
@@ -105,23 +105,15 @@ func (w *wide) cost(do func(w *wide, n int)) (allocations, steps int) {
 	var a, s []int
 	for n := range 5 {
 		do(w, n)
-		var before, after runtime.MemStats
 		w.steps = 0
-		runtime.ReadMemStats(&before)
-		w.run()
-		runtime.ReadMemStats(&after)
-		a, s = append(a, int(after.Mallocs-before.Mallocs)), append(s, w.steps)
+		objects, _ := cost.Allocations(w.run)
+		a, s = append(a, objects), append(s, w.steps)
 	}
 	return slices.Min(a), slices.Min(s)
 }
 
-// TestEventsDoNotGrowWithTheCluster compares with a cluster of 10,000 partitions.
-func TestEventsDoNotGrowWithTheCluster(t *testing.T) { checkGrowth(t, 1000) }
-
-// TestCostOfEventsInAWideCluster compares with a cluster of 100,000 partitions.
-func TestCostOfEventsInAWideCluster(t *testing.T) {
-	cost.Needed(t)
-	checkGrowth(t, 10_000)
+func TestEventsDoNotGrowWithTheCluster(t *testing.T) {
+	checkGrowth(t, int32(rounds.Of(1000, 10_000)))
 }
 
 // checkGrowth compares ten topics of 100 partitions with ten larger ones. An event for

@@ -13,7 +13,7 @@ import (
 // cluster is a controller with a ZooKeeper in memory, and with brokers that answer every
 // request with success.
 type cluster struct {
-	t       *testing.T
+	t       testing.TB
 	store   *zkserver.Store
 	world   *world.World
 	engine  *engine.Engine
@@ -21,7 +21,7 @@ type cluster struct {
 	session map[int32]int64
 }
 
-func newCluster(t *testing.T, brokers ...int32) *cluster {
+func newCluster(t testing.TB, brokers ...int32) *cluster {
 	c := &cluster{t: t, store: zkserver.NewStore(zkserver.Options{FirstZxid: 1}), session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
 		c.put(p, nil)

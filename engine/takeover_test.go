@@ -5,11 +5,11 @@ import (
 	"os"
 	"runtime"
 	"testing"
-	"time"
 
 	"kstate/engine"
 	"kstate/internal/lab/zkserver"
 	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/rounds"
 	"kstate/internal/whatif/world"
 	"kstate/model"
 )
@@ -64,55 +64,83 @@ func takeOver(t testing.TB, store *zkserver.Store) (*engine.Engine, int) {
 	return e, steps
 }
 
-// It takes 0.6 s and 250 MB to take over 1,000 topics of 100 partitions. The test fails
-// if it takes more than twice as much. The best of three runs counts.
-func TestCostOfTakingOver(t *testing.T) {
-	cost.Needed(t)
-	best := time.Hour
-	for range 3 {
-		store := wideStore(t, 1000)
-		tree := residentMB(t)
-		runtime.GC()
-		began := time.Now()
-		e, steps := takeOver(t, store)
-		took, resident := time.Since(began), residentMB(t)
-		t.Logf("100,000 partitions: %v, %d steps; peak %d MB, before it %d MB with the tree in memory", took.Round(time.Millisecond), steps, resident, tree)
-		if n := e.View().PartitionCounts[model.OnlinePartition]; n != 100_000 {
+// A takeover reads each partition's state once, in round trips whose number does not grow
+// with the cluster, and allocates a few objects for each partition.
+func TestWhatATakeoverCosts(t *testing.T) {
+	count := func(topics int) (roundTrips, operations, objects int) {
+		w := world.New(world.Options{Store: wideStore(t, topics)})
+		e := engine.New(engine.DefaultConfig(1000))
+		defer e.Close()
+		w.Push(&model.Started{})
+		objects, _ = cost.Allocations(func() {
+			for s, _ := w.TakeStep(e); s != nil; s, _ = w.TakeStep(e) {
+				if call, ok := s.(*model.Call); ok {
+					roundTrips++
+					operations += len(call.Ops)
+				}
+			}
+		})
+		if n := e.View().PartitionCounts[model.OnlinePartition]; n != 100*topics {
 			t.Fatalf("%d partitions online", n)
 		}
-		if best == time.Hour && resident > 500 { // only in the first run is the peak that of one cluster
-			t.Errorf("the process grew to %d MB, more than 500", resident)
-		}
-		e.Close()
-		best = min(best, took)
+		t.Logf("%d partitions: %d round trips, %d operations, %d allocations", 100*topics, roundTrips, operations, objects)
+		return roundTrips, operations, objects
 	}
-	if limit := cost.Limit(t, 1200*time.Millisecond); best > limit {
-		t.Errorf("the take-over took %v, more than %v", best, limit)
+	const partitions = 10_000
+	fewTrips, _, _ := count(10)
+	roundTrips, operations, objects := count(partitions / 100)
+	if roundTrips > fewTrips {
+		t.Errorf("%d round trips to ZooKeeper, in a tenth of the cluster %d", roundTrips, fewTrips)
+	}
+	if operations > partitions*11/10 {
+		t.Errorf("%d operations in ZooKeeper for %d partitions", operations, partitions)
+	}
+	if objects > 20*partitions {
+		t.Errorf("%d allocations for %d partitions", objects, partitions)
 	}
 }
 
-// A fork takes some microseconds, and as many allocations in a small cluster as in a large
-// one. The first partition that changes afterwards is copied with its neighbours.
-func TestCostOfAFork(t *testing.T) {
-	cost.Needed(t)
-	allocations := map[int]float64{}
-	for _, topics := range []int{10, 2000} {
-		e, _ := takeOver(t, wideStore(t, topics))
-		allocations[topics] = testing.AllocsPerRun(100, func() { e.Fork() })
-		best := time.Hour
-		for range 100 {
-			began := time.Now()
-			e.Fork()
-			best = min(best, time.Since(began))
+// The aim for 1,000 topics of 100 partitions is 0.6 s and 250 MB.
+func BenchmarkTakeover(b *testing.B) {
+	peak := 0
+	for b.Loop() {
+		b.StopTimer()
+		store := wideStore(b, 1000)
+		runtime.GC()
+		b.StartTimer()
+		e, _ := takeOver(b, store)
+		if n := e.View().PartitionCounts[model.OnlinePartition]; n != 100_000 {
+			b.Fatalf("%d partitions online", n)
 		}
-		t.Logf("%d partitions: %v, %v allocations", 100*topics, best, allocations[topics])
-		if limit := 100 * time.Microsecond; best > limit {
-			t.Errorf("a fork took %v, more than %v", best, limit)
+		if peak == 0 { // only in the first run is the peak that of one cluster
+			peak = residentMB(b)
 		}
 		e.Close()
 	}
-	if allocations[2000] > allocations[10] {
-		t.Errorf("the large cluster needs more allocations: %v", allocations)
+	b.ReportMetric(float64(peak), "peak-MB")
+}
+
+func TestAForkDoesNotGrowWithTheCluster(t *testing.T) {
+	allocations := func(topics int) float64 {
+		e, _ := takeOver(t, wideStore(t, topics))
+		defer e.Close()
+		return testing.AllocsPerRun(100, func() { e.Fork() })
+	}
+	if small, large := allocations(1), allocations(rounds.Of(50, 2000)); large > small {
+		t.Errorf("%v allocations in the large cluster, %v in the small one", large, small)
+	}
+}
+
+func BenchmarkFork(b *testing.B) {
+	for _, topics := range []int{10, 2000} {
+		b.Run(fmt.Sprint(100*topics, " partitions"), func(b *testing.B) {
+			e, _ := takeOver(b, wideStore(b, topics))
+			defer e.Close()
+			b.ReportAllocs()
+			for b.Loop() {
+				e.Fork()
+			}
+		})
 	}
 }
 

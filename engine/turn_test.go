@@ -7,28 +7,31 @@ import (
 	"kstate/model"
 )
 
-// A step costs less than 1 µs if nobody watches. The test fails if it costs more than
-// twice as much.
-func TestStepIsCheap(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a benchmark")
-	}
-	r := testing.Benchmark(func(b *testing.B) {
-		e := New(DefaultConfig(1))
-		defer e.Close()
-		line := &model.Log{Logger: controllerLogger, Text: "a step"}
-		e.at = e.start(model.QueuedEvent{Event: &model.Startup{}}, func() error {
-			for {
-				e.step(line)
-			}
-		})
-		for b.Loop() {
-			e.Settle(model.Result{At: 1})
+// stepping is an engine in an event that never ends.
+func stepping(t testing.TB) *Engine {
+	e := New(DefaultConfig(1))
+	t.Cleanup(e.Close)
+	line := &model.Log{Logger: controllerLogger, Text: "a step"}
+	e.at = e.start(model.QueuedEvent{Event: &model.Startup{}}, func() error {
+		for {
+			e.step(line)
 		}
 	})
-	t.Logf("%d ns a step", r.NsPerOp())
-	if r.NsPerOp() > 2000 {
-		t.Errorf("a step costs %d ns", r.NsPerOp())
+	return e
+}
+
+func TestAStepAllocatesNothing(t *testing.T) {
+	e := stepping(t)
+	if n := testing.AllocsPerRun(1000, func() { e.Settle(model.Result{At: 1}) }); n > 0 {
+		t.Errorf("%v allocations for a step", n)
+	}
+}
+
+// A step should cost less than 1 µs if nobody watches.
+func BenchmarkStep(b *testing.B) {
+	e := stepping(b)
+	for b.Loop() {
+		e.Settle(model.Result{At: 1})
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/testkit/cost"
 	"kstate/model"
 )
 
@@ -71,16 +70,38 @@ func BenchmarkPartitions200000(b *testing.B) {
 	}
 }
 
+// A frame must not do anything for each of 200,000 partitions, in any view.
+func TestAFrameDoesNotGrowWithTheCluster(t *testing.T) {
+	s := newScreen(many(), 160, 50)
+	for _, v := range viewNames() {
+		s.at(v)
+		allocations := testing.AllocsPerRun(2, func() {
+			s.setFrame(many())
+			s.draw()
+		})
+		if t.Logf("%s: %.0f allocations", v, allocations); allocations > 4000 {
+			t.Errorf("a frame of %s allocates too much", v)
+		}
+	}
+}
+
 // At 200,000 partitions, a frame should take less than 16 ms, and a key less than 50 ms.
-func TestCostOfFramesAndKeys(t *testing.T) {
-	cost.Needed(t)
+func BenchmarkFramesAndKeys(b *testing.B) {
+	var key, frame time.Duration
+	for b.Loop() {
+		key, frame = slowestKeyAndFrame()
+	}
+	b.ReportMetric(key.Seconds()*1000, "ms/slowest-key")
+	b.ReportMetric(frame.Seconds()*1000, "ms/slowest-frame")
+}
+
+func slowestKeyAndFrame() (slowestKey, slowestFrame time.Duration) {
 	trouble := troubleFrame()
 	frame := func() *model.Frame {
 		f := many()
 		f.Attention, f.History = trouble.Attention, trouble.History
 		return f
 	}
-	var slowestKey, slowestFrame time.Duration
 	for _, keys := range []string{"1", "2|n", "3|G", "3|n", "3|s|j|enter", "3|/|7|7", "9|pgdown", "!", "7", ":|t|1", "0|l|l|l|enter"} {
 		bestKey, bestFrame := time.Hour, time.Hour // of several runs, because other programs disturb some
 		for range 5 {
@@ -101,8 +122,5 @@ func TestCostOfFramesAndKeys(t *testing.T) {
 		}
 		slowestKey, slowestFrame = max(slowestKey, bestKey), max(slowestFrame, bestFrame)
 	}
-	t.Logf("the slowest key takes %v, the slowest frame %v", slowestKey, slowestFrame)
-	if slowestKey > cost.Limit(t, 100*time.Millisecond) || slowestFrame > cost.Limit(t, 32*time.Millisecond) {
-		t.Error("that is more than twice what it should be")
-	}
+	return slowestKey, slowestFrame
 }

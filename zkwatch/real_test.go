@@ -180,11 +180,11 @@ func TestRealMirror(t *testing.T) {
 
 // Mirrors 100,000 partitions and compares the time with that of a plain multiRead of the
 // same znodes.
-func TestRealMirrorAtScale(t *testing.T) {
-	z := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
-	other := realkafka.Dial(t, z.Addr)
+func BenchmarkRealMirror100k(b *testing.B) {
+	z := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2"))
+	other := realkafka.Dial(b, z.Addr)
 	const topics, partitions = 1000, 100
-	plant(t, other, "/brokers/topics")
+	plant(b, other, "/brokers/topics")
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, 16)
 	for i := range topics {
@@ -207,11 +207,13 @@ func TestRealMirrorAtScale(t *testing.T) {
 				ops = add(add(ops, p, ""), p+"/state", `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2,3]}`)
 			}
 			if _, err := other.Multi(ops...); err != nil {
-				t.Error(err)
+				b.Error(err)
 			}
 		}()
 	}
 	wg.Wait()
-	c := dialTest(t, Options{Servers: z.Addr, SessionTimeout: 18 * time.Second})
-	measureScale(t, c, topics*(2+2*partitions)+1)
+	c := dialTest(b, Options{Servers: z.Addr, SessionTimeout: 18 * time.Second})
+	for b.Loop() {
+		measureScale(b, c, topics*(2+2*partitions)+1)
+	}
 }

@@ -21,13 +21,12 @@ import (
 	"kstate/engine"
 	"kstate/internal/debugger"
 	"kstate/internal/lab/zkserver"
-	"kstate/internal/testkit/cost"
 	"kstate/internal/whatif/world"
 	"kstate/model"
 	"kstate/ui"
 )
 
-// These tests measure the CPU time of the screen. Each measurement runs in its own process,
+// These benchmarks measure the CPU time of the screen. Each measurement runs in its own process,
 // so that other tests and a busy machine don't count. One process takes 1,000 steps a
 // second and drops the frames, one draws them, and one draws a screen of the same size with
 // Bubble Tea alone.
@@ -58,37 +57,31 @@ func (c screenCost) String() string {
 	return fmt.Sprintf("%5.1f%% of a core, %4.0f steps/s, %4.1f frames/s, %6.0f bytes/s", 100*c.CPU, c.Steps, c.Frames, c.Bytes)
 }
 
-func TestCostOfTheScreen(t *testing.T) {
-	cost.Needed(t)
-	without := measure(t, "steps", 80, 24)
-	slow := cost.Slowdown(t)
-	t.Logf("engine alone         %v", without)
-	for _, c := range []struct {
-		w, h  int
-		limit float64 // share of a core
-	}{{80, 24, 0.10}, {160, 50, 0.20}} {
-		bare, with := measure(t, "bare", c.w, c.h), measure(t, "screen", c.w, c.h)
-		with.CPU -= without.CPU
-		size := fmt.Sprintf("%dx%d", c.w, c.h)
-		t.Logf("Bubble Tea alone %6s  %v", size, bare)
-		t.Logf("the dashboard    %6s  %v; aim %.0f%%, limit %.0f%%", size, with, 100*c.limit, 200*c.limit)
-		if with.CPU > slow*2*c.limit {
-			t.Errorf("the dashboard at %s costs %.1f%% of a core, more than twice the %.0f%% that it should", size, 100*with.CPU, 100*c.limit)
-		}
-		if with.Frames > frameRate+1 {
-			t.Errorf("the dashboard at %s draws %.1f frames a second, more than %d", size, with.Frames, frameRate)
-		}
-		if with.Frames < 5 {
-			t.Errorf("the dashboard at %s draws only %.1f frames a second: nothing was measured", size, with.Frames)
-		}
-		if with.Steps < stepRate*3/4 || without.Steps < stepRate*3/4 {
-			t.Errorf("%.0f steps a second with the dashboard and %.0f without, want %d", with.Steps, without.Steps, stepRate)
+func BenchmarkScreen(b *testing.B) {
+	for b.Loop() {
+		without := measure(b, "steps", 80, 24)
+		b.Logf("engine alone         %v", without)
+		for _, c := range []struct {
+			w, h int
+			aim  float64 // share of a core
+		}{{80, 24, 0.10}, {160, 50, 0.20}} {
+			bare, with := measure(b, "bare", c.w, c.h), measure(b, "screen", c.w, c.h)
+			with.CPU -= without.CPU
+			size := fmt.Sprintf("%dx%d", c.w, c.h)
+			b.Logf("Bubble Tea alone %6s  %v", size, bare)
+			b.Logf("the dashboard    %6s  %v; aim %.0f%%", size, with, 100*c.aim)
+			if with.Frames > frameRate+1 {
+				b.Errorf("the dashboard at %s draws %.1f frames a second, more than %d", size, with.Frames, frameRate)
+			}
+			if with.Frames == 0 || with.Steps == 0 || without.Steps == 0 {
+				b.Errorf("no frames or no steps at %s: nothing was measured", size)
+			}
 		}
 	}
 }
 
 // measure runs a process and returns its cost.
-func measure(t *testing.T, role string, w, h int) screenCost {
+func measure(t testing.TB, role string, w, h int) screenCost {
 	t.Helper()
 	var c screenCost
 	runRole(t, fmt.Sprintf("%s %d %d", role, w, h), &c)
@@ -97,7 +90,7 @@ func measure(t *testing.T, role string, w, h int) screenCost {
 
 // roleCommand runs this test binary as such a process. It makes the process use colours and
 // everything else, as in a real terminal.
-func roleCommand(t *testing.T, role string) *exec.Cmd {
+func roleCommand(t testing.TB, role string) *exec.Cmd {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -109,7 +102,7 @@ func roleCommand(t *testing.T, role string) *exec.Cmd {
 }
 
 // runRole runs such a process and decodes its result.
-func runRole(t *testing.T, role string, into any) {
+func runRole(t testing.TB, role string, into any) {
 	t.Helper()
 	cmd := roleCommand(t, role)
 	var errs strings.Builder

@@ -27,7 +27,7 @@ import (
 	"kstate/ui"
 )
 
-// The sizes and time limits of the default lab and of a large one.
+// The sizes and aims of the default lab and of a large one.
 const (
 	labFirstFrame    = 300 * time.Millisecond
 	labBrokers       = 20
@@ -51,35 +51,31 @@ type labCost struct {
 }
 
 // The first frame of the default lab must come at once.
-func TestCostOfTheFirstFrameOfTheLab(t *testing.T) {
-	cost.Needed(t)
-	best := bestOf(3, func(c labCost) int64 { return c.ScreenMillis }, func() labCost { return runLabRole(t, "lab 160 50") })
-	t.Logf("first frame of the lab after %d ms (aim %v, limit %v), %d ms of CPU, peak %d MB", best.ScreenMillis, labFirstFrame, 2*labFirstFrame, best.CPUMillis, best.PeakMB)
-	if got := time.Duration(best.ScreenMillis) * time.Millisecond; got > cost.Limit(t, 2*labFirstFrame) {
-		t.Errorf("the first frame of the lab takes %v, more than twice the %v that it should", got, labFirstFrame)
+func BenchmarkFirstFrameOfTheLab(b *testing.B) {
+	var best labCost
+	for b.Loop() {
+		best = bestOf(3, func(c labCost) int64 { return c.ScreenMillis }, func() labCost { return runLabRole(b, "lab 160 50") })
 	}
+	b.Logf("first frame of the lab after %d ms (aim %v), %d ms of CPU, peak %d MB", best.ScreenMillis, labFirstFrame, best.CPUMillis, best.PeakMB)
 }
 
 // Starts 20 brokers with 10,000 partitions, and measures until all are online and every
 // broker has handled its requests. It runs once with state znodes, like a copy of a live
 // cluster, and once without, so that the controller must create them.
-func TestCostOfALargeLab(t *testing.T) {
-	cost.Needed(t)
+func BenchmarkLargeLab(b *testing.B) {
 	for _, states := range []bool{true, false} {
-		file := filepath.Join(t.TempDir(), "tree.json")
-		if err := writeFile(file, func(w io.Writer) error { return tree.Write(w, largeLab(states)) }); err != nil {
-			t.Fatal(err)
-		}
-		c := bestOf(2, func(c labCost) int64 { return c.WholeMillis }, func() labCost { return runLabRole(t, "lab 0 0 "+file) })
-		what := map[bool]string{true: "with their states", false: "without states"}[states]
-		t.Logf("a lab of %d brokers and %d partitions %s: online after %d ms, told after %d ms (aim %v, limit %v), %d ms of CPU, peak %d MB (aim %d, limit %d)", labBrokers,
-			labTopics*labPartitions, what, c.OnlineMillis, c.WholeMillis, labWhole, 2*labWhole, c.CPUMillis, c.PeakMB, labPeakMB, 2*labPeakMB)
-		if got := time.Duration(c.WholeMillis) * time.Millisecond; got > cost.Limit(t, 2*labWhole) {
-			t.Errorf("a large lab %s takes %v, more than twice the %v that it should", what, got, labWhole)
-		}
-		if c.PeakMB > 2*labPeakMB {
-			t.Errorf("a large lab %s takes %d MB, more than twice the %d that it should", what, c.PeakMB, labPeakMB)
-		}
+		b.Run(map[bool]string{true: "with states", false: "without states"}[states], func(b *testing.B) {
+			file := filepath.Join(b.TempDir(), "tree.json")
+			if err := writeFile(file, func(w io.Writer) error { return tree.Write(w, largeLab(states)) }); err != nil {
+				b.Fatal(err)
+			}
+			var c labCost
+			for b.Loop() {
+				c = bestOf(2, func(c labCost) int64 { return c.WholeMillis }, func() labCost { return runLabRole(b, "lab 0 0 "+file) })
+			}
+			b.Logf("a lab of %d brokers and %d partitions: online after %d ms, told after %d ms (aim %v), %d ms of CPU, peak %d MB (aim %d)", labBrokers,
+				labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, labWhole, c.CPUMillis, c.PeakMB, labPeakMB)
+		})
 	}
 }
 
@@ -95,20 +91,18 @@ func bestOf(n int, figure func(labCost) int64, run func() labCost) labCost {
 	return best
 }
 
-// Copies the same cluster from a ZooKeeper. The test prints the extra time, but only fails
-// if something is missing.
-func TestCostOfALargeFork(t *testing.T) {
-	cost.Needed(t)
-	addr := serve(t, largeLab(true))
-	c := runLabRole(t, "lab 0 0 fork:"+addr)
-	t.Logf("a copy of %d brokers and %d partitions: online after %d ms, told after %d ms, %d ms of CPU, peak %d MB (aim %d, limit %d)", labBrokers,
-		labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, c.CPUMillis, c.PeakMB, labPeakMB, 2*labPeakMB)
-	if c.PeakMB > 2*labPeakMB {
-		t.Errorf("a large copy takes %d MB, more than twice the %d that it should", c.PeakMB, labPeakMB)
+// Copies the same cluster from a ZooKeeper.
+func BenchmarkLargeFork(b *testing.B) {
+	addr := serve(b, largeLab(true))
+	var c labCost
+	for b.Loop() {
+		c = runLabRole(b, "lab 0 0 fork:"+addr)
 	}
+	b.Logf("a copy of %d brokers and %d partitions: online after %d ms, told after %d ms, %d ms of CPU, peak %d MB (aim %d)", labBrokers,
+		labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, c.CPUMillis, c.PeakMB, labPeakMB)
 }
 
-func runLabRole(t *testing.T, role string) (c labCost) {
+func runLabRole(t testing.TB, role string) (c labCost) {
 	t.Helper()
 	t.Setenv(labBegan, strconv.FormatInt(time.Now().UnixNano(), 10))
 	runRole(t, role, &c)

@@ -22,7 +22,6 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/internal/lab"
-	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -188,27 +187,16 @@ func onlineIn(st *clusterState, partitions, replicas int) bool {
 	return st.Counts.Partitions["OnlinePartition"] == partitions && st.Counts.Replicas["OnlineReplica"] == replicas
 }
 
-// Measures from the start of the process until the cluster works. That takes less than a
-// second on an idle machine, and must never take more than two.
-func TestCostOfStartingALab(t *testing.T) {
-	cost.Needed(t)
-	best := time.Hour
-	for range 4 { // take the best, because the machine may be busy
-		began := time.Now()
-		p := launch(t, "lab", "--headless")
-		printed := time.Since(began)
-		awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })
-		up := time.Since(began)
-		t.Logf("the address was printed after %v, all was online after %v", printed.Round(time.Millisecond), up.Round(time.Millisecond))
+// Measures from the start of the process until the cluster works. The aim is a second.
+func BenchmarkStartingALab(b *testing.B) {
+	for b.Loop() {
+		p := launch(b, "lab", "--headless")
+		awaitState(b, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })
+		b.StopTimer()
 		if err := p.end(syscall.SIGTERM); err != nil {
-			t.Errorf("SIGTERM: %v: %s", err, p.said())
+			b.Errorf("SIGTERM: %v: %s", err, p.said())
 		}
-		if best = min(best, up); best < time.Second {
-			break
-		}
-	}
-	if best > cost.Limit(t, 2*time.Second) {
-		t.Errorf("the lab takes %v to start", best)
+		b.StartTimer()
 	}
 }
 

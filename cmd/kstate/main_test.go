@@ -32,12 +32,12 @@ type output struct {
 	out, err string
 }
 
-func kstate(t *testing.T, args ...string) output {
+func kstate(t testing.TB, args ...string) output {
 	t.Helper()
 	return kstateWith(t, "", args...)
 }
 
-func kstateWith(t *testing.T, in string, args ...string) output {
+func kstateWith(t testing.TB, in string, args ...string) output {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
@@ -334,7 +334,7 @@ func sameState(t *testing.T, a, b output) {
 
 // serve loads a tree file into an embedded ZooKeeper and returns its address. The ephemeral
 // znodes belong to a session of the server.
-func serve(t *testing.T, f *tree.File) string {
+func serve(t testing.TB, f *tree.File) string {
 	t.Helper()
 	_, addr := labtest.ServeTree(t, f)
 	return addr

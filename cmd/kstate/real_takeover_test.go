@@ -20,7 +20,7 @@ import (
 	"kstate/model"
 )
 
-// This test compares how long kstate and Kafka's own controller take to take over. It
+// This benchmark compares how long kstate and Kafka's own controller take to take over. It
 // measures from the creation of /controller until the last broker has received its
 // LeaderAndIsr request. It also measures the memory of the process. Both use the same
 // ZooKeeper and the same simulated brokers, and kstate writes its journal.
@@ -30,7 +30,7 @@ import (
 // time once its compiler has warmed up. kstate is measured before and after Kafka, because
 // a machine can become faster or slower in the meantime.
 
-// takeoverLimit is when the test gives up.
+// takeoverLimit is when the benchmark gives up.
 const takeoverLimit = 5 * time.Minute
 
 // takeover is the result for one controller.
@@ -55,25 +55,32 @@ func (x *takeover) add(y takeover) {
 	x.peakM = max(x.peakM, y.peakM)
 }
 
-func TestRealTakeoverBesideKafka(t *testing.T) {
-	jars := realkafka.Require(t, "3.9.2")
-	server := realkafka.StartZooKeeper(t, jars)
+// It is the only benchmark that fails by its figures. They are ratios to a Kafka that runs on the
+// same machine in the same minutes.
+func BenchmarkRealTakeoverBesideKafka(b *testing.B) {
+	jars := realkafka.Require(b, "3.9.2")
+	server := realkafka.StartZooKeeper(b, jars)
 	for _, size := range []struct{ topics, partitions, times int }{{200, 50, 3}, {1000, 100, 2}} {
-		f := plantField(t, server, size.topics, size.partitions)
-		name := fmt.Sprintf("%d topics of %d partitions", size.topics, size.partitions)
-		own := f.kstate(t, size.times)
-		kafka := f.kafka(t, jars, size.times)
-		own.add(f.kstate(t, size.times))
-		t.Logf("%-32s kstate %v", name, own)
-		t.Logf("%-32s Kafka  %v", name, kafka)
-		t.Logf("%-32s kstate needs 1/%.1f of the time and 1/%.1f of the memory", name,
-			kafka.mean.Seconds()/own.mean.Seconds(), float64(kafka.peakM)/float64(own.peakM))
-		if own.mean > kafka.mean/10 {
-			t.Errorf("%s: kstate takes over in %v, more than a tenth of Kafka's %v", name, own.mean, kafka.mean)
-		}
-		if own.peakM > kafka.peakM/3 {
-			t.Errorf("%s: kstate grows to %d MB, more than a third of Kafka's %d MB", name, own.peakM, kafka.peakM)
-		}
+		b.Run(fmt.Sprint(size.topics*size.partitions, " partitions"), func(b *testing.B) {
+			f := plantField(b, server, size.topics, size.partitions)
+			var own, kafka takeover
+			for b.Loop() {
+				own = f.kstate(b, size.times)
+				kafka = f.kafka(b, jars, size.times)
+				own.add(f.kstate(b, size.times))
+			}
+			b.Logf("kstate %v", own)
+			b.Logf("Kafka  %v", kafka)
+			b.ReportMetric(float64(own.mean), "ns/op")
+			b.ReportMetric(kafka.mean.Seconds()/own.mean.Seconds(), "times-faster")
+			b.ReportMetric(float64(kafka.peakM)/float64(own.peakM), "times-smaller")
+			if own.mean > kafka.mean/10 {
+				b.Errorf("kstate takes over in %v, more than a tenth of Kafka's %v", own.mean, kafka.mean)
+			}
+			if own.peakM > kafka.peakM/3 {
+				b.Errorf("kstate grows to %d MB, more than a third of Kafka's %d MB", own.peakM, kafka.peakM)
+			}
+		})
 	}
 }
 
@@ -87,7 +94,7 @@ type field struct {
 }
 
 // plantField writes the znodes of a healthy cluster: topics with 3 replicas on 3 brokers.
-func plantField(t *testing.T, server *realkafka.ZooKeeper, topics, partitions int) *field {
+func plantField(t testing.TB, server *realkafka.ZooKeeper, topics, partitions int) *field {
 	t.Helper()
 	f := &field{zk: server, conn: realkafka.Dial(t, server.Addr), chroot: fmt.Sprintf("/of-%d", topics*partitions), brokers: startAnswerers(t, nil, 101, 102, 103)}
 	create := func(path string, data []byte) *zk.CreateRequest {
@@ -150,7 +157,7 @@ func topicZnodes(create func(string, []byte) *zk.CreateRequest, i, partitions in
 }
 
 // kstate measures kstate.
-func (f *field) kstate(t *testing.T, times int) takeover {
+func (f *field) kstate(t testing.TB, times int) takeover {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -185,10 +192,10 @@ func (f *field) kstate(t *testing.T, times int) takeover {
 }
 
 // looks compares the commands that look for everything that is wrong with the one that only
-// reads. They must not take more than twice its time, nor 400 MB.
-func (f *field) looks(t *testing.T, self string) {
+// reads. The aims are twice its time, and 400 MB.
+func (f *field) looks(t testing.TB, self string) {
 	t.Helper()
-	run := func(name string) time.Duration {
+	for _, name := range []string{"state", "audit", "check"} {
 		cmd := exec.Command(self, name, "--json", "--zookeeper", f.zk.Addr+f.chroot)
 		file := filepath.Join(t.TempDir(), "peak")
 		cmd.Env = append(os.Environ(), asCommand+"=1", peakTo+"="+file)
@@ -206,21 +213,11 @@ func (f *field) looks(t *testing.T, self string) {
 			t.Fatal(err)
 		}
 		t.Logf("kstate %-6s %v, %d MB", name, took.Round(10*time.Millisecond), peak)
-		if peak > 400 {
-			t.Errorf("kstate %s grows to %d MB", name, peak)
-		}
-		return took
-	}
-	reads := run("state")
-	for _, name := range []string{"audit", "check"} {
-		if took := run(name); took > 2*reads+time.Second {
-			t.Errorf("kstate %s takes %v, and state only %v", name, took, reads)
-		}
 	}
 }
 
 // kafka measures a Kafka broker that has no replicas.
-func (f *field) kafka(t *testing.T, jars *realkafka.Jars, times int) takeover {
+func (f *field) kafka(t testing.TB, jars *realkafka.Jars, times int) takeover {
 	t.Helper()
 	c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 1, ZooKeeper: f.zk.Addr, Chroot: f.chroot, Heap: "1g", AsInProduction: true, Hold: true})
 	c.StartBroker(1)
@@ -231,7 +228,7 @@ func (f *field) kafka(t *testing.T, jars *realkafka.Jars, times int) takeover {
 
 // takeOvers waits until a process is the controller, then has it elected again several
 // times, and measures each time.
-func (f *field) takeOvers(t *testing.T, pid, times int) takeover {
+func (f *field) takeOvers(t testing.TB, pid, times int) takeover {
 	t.Helper()
 	var x takeover
 	for i := range times {
@@ -255,7 +252,7 @@ func (f *field) takeOvers(t *testing.T, pid, times int) takeover {
 
 // elected waits for a new controller, and returns when it created /controller, by
 // ZooKeeper's clock. The znode of a controller that was killed stays for a while.
-func (f *field) elected(t *testing.T) (began time.Time) {
+func (f *field) elected(t testing.TB) (began time.Time) {
 	t.Helper()
 	deadline := time.After(takeoverLimit)
 	for {
@@ -286,7 +283,7 @@ func (f *field) elected(t *testing.T) (began time.Time) {
 }
 
 // rest waits until a process is idle, which means that it has handled all answers.
-func (f *field) rest(t *testing.T, pid int) {
+func (f *field) rest(t testing.TB, pid int) {
 	t.Helper()
 	const pause, little = 300 * time.Millisecond, 30 * time.Millisecond
 	for end := time.Now().Add(takeoverLimit); ; {
@@ -302,7 +299,7 @@ func (f *field) rest(t *testing.T, pid int) {
 }
 
 // cpuOf is the CPU time of a process so far.
-func cpuOf(t *testing.T, pid int) time.Duration {
+func cpuOf(t testing.TB, pid int) time.Duration {
 	t.Helper()
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {

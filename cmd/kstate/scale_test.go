@@ -32,7 +32,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// The size and limits for observing a large cluster.
+// The size of a large cluster.
 const (
 	scaleTopics     = 1000
 	scalePartitions = 100 // per topic, with 3 replicas each
@@ -40,12 +40,14 @@ const (
 )
 
 // largeCluster returns the znodes of that cluster, parents first.
-func largeCluster() []zkserver.Znode {
+func largeCluster() []zkserver.Znode { return clusterOfTopics(scaleTopics) }
+
+func clusterOfTopics(topics int32) []zkserver.Znode {
 	out := []zkserver.Znode{{Path: "/brokers"}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}, {Path: "/admin"}, {Path: model.DeleteTopicsPath}, {Path: model.ControllerEpochPath, Data: []byte("1")}}
 	for id := int32(1); id <= scaleBrokers; id++ {
 		out = append(out, zkserver.Znode{Path: model.BrokerIDPath(id), Data: registration(id)})
 	}
-	for i := range int32(scaleTopics) {
+	for i := range topics {
 		topic := fmt.Sprintf("orders-of-the-day-%04d", i)
 		var a model.TopicAssignment
 		states := []zkserver.Znode{{Path: model.TopicPath(topic) + "/partitions"}}
@@ -76,36 +78,40 @@ type observed struct {
 }
 
 // Observes 100,000 partitions on an embedded server.
-func TestCostOfObservingALargeCluster(t *testing.T) {
-	cost.Needed(t)
-	server, addr := serveLarge(t)
-	defer server()
-	observeLarge(t, addr)
+func BenchmarkObservingALargeCluster(b *testing.B) {
+	stop, addr := serveLarge(b)
+	defer stop()
+	for b.Loop() {
+		observeLarge(b, addr)
+	}
 }
 
 // The same with a real ZooKeeper.
-func TestRealCostOfObservingALargeCluster(t *testing.T) {
-	z := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
-	conn := realkafka.Dial(t, z.Addr)
+func BenchmarkRealObservingALargeCluster(b *testing.B) {
+	z := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2"))
+	conn := realkafka.Dial(b, z.Addr)
 	znodes := largeCluster()
 	var ops []any
 	for i := range znodes {
 		ops = append(ops, &zk.CreateRequest{Path: znodes[i].Path, Data: znodes[i].Data, Acl: zk.WorldACL(zk.PermAll)})
 		if len(ops) == 1000 || i == len(znodes)-1 {
 			if _, err := conn.Multi(ops...); err != nil {
-				t.Fatal(err)
+				b.Fatal(err)
 			}
 			ops = nil
 		}
 	}
 	if _, err := conn.Create(model.ControllerPath, roleHolder(), zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
-		t.Fatal(err)
+		b.Fatal(err)
 	}
-	observeLarge(t, z.Addr)
+	for b.Loop() {
+		observeLarge(b, z.Addr)
+	}
 }
 
-// observeLarge measures and checks the limits.
-func observeLarge(t *testing.T, addr string) {
+// observeLarge prints the figures. The aims: the first screen in 1 s, the whole picture in the
+// time of five bare multiReads, 300 MB, and 1% of a core when nothing happens.
+func observeLarge(t testing.TB, addr string) {
 	t.Helper()
 	var paths []string
 	for _, z := range largeCluster() {
@@ -117,8 +123,7 @@ func observeLarge(t *testing.T, addr string) {
 	for _, c := range []struct {
 		what string
 		w, h int
-		idle float64
-	}{{"the dashboard at 160x50", 160, 50, 0.01}, {"--headless", 0, 0, 0.01}} {
+	}{{"the dashboard at 160x50", 160, 50}, {"--headless", 0, 0}} {
 		var o observed
 		runRole(t, fmt.Sprintf("observe %d %d %s", c.w, c.h, addr), &o)
 		whole := time.Duration(o.WholeMillis) * time.Millisecond
@@ -127,18 +132,11 @@ func observeLarge(t *testing.T, addr string) {
 		if o.Partitions != scaleTopics*scalePartitions {
 			t.Errorf("%s: %d partitions online", c.what, o.Partitions)
 		}
-		slow := cost.Slowdown(t)
-		if float64(o.FirstMillis) > slow*2000 || o.PeakMB > 400 || o.Idle > slow*2*c.idle {
-			t.Errorf("%s: more than twice what it should be: first screen in 1 s, 300 MB, idle at %.0f%% of a core", c.what, 100*c.idle)
-		}
-		if whole > 10*bare && whole > 15*time.Second {
-			t.Errorf("%s: the whole picture takes more than twice the five bare multiReads that it should", c.what)
-		}
 	}
 }
 
 // serveLarge runs an embedded server in its own process.
-func serveLarge(t *testing.T) (stop func(), addr string) {
+func serveLarge(t testing.TB) (stop func(), addr string) {
 	t.Helper()
 	cmd := roleCommand(t, "serve 0 0")
 	in, err := cmd.StdinPipe()
@@ -266,7 +264,7 @@ func (p *progressTerminal) Write(b []byte) (int, error) {
 
 // bareMultiRead reads znodes with multiRead, 1,000 at a time and with four requests in
 // flight. It ignores the answers except for their length.
-func bareMultiRead(t *testing.T, addr string, paths []string) time.Duration {
+func bareMultiRead(t testing.TB, addr string, paths []string) time.Duration {
 	t.Helper()
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -321,12 +319,11 @@ func bareMultiRead(t *testing.T, addr string, paths []string) time.Duration {
 	return time.Since(began)
 }
 
-// An audit of a large cluster may take twice as long as its state, also if a broker is down
-// that leads one partition in many.
-func TestCostOfAnAudit(t *testing.T) {
-	cost.Needed(t)
+// treeWithADeadBroker writes a cluster in which a broker is down that leads one partition in
+// many, and returns the file's name.
+func treeWithADeadBroker(t testing.TB, topics int32) string {
 	f := &tree.File{Config: tree.DefaultConfig()}
-	for _, z := range largeCluster() {
+	for _, z := range clusterOfTopics(topics) {
 		if z.Path != model.BrokerIDPath(2) {
 			f.Znodes = append(f.Znodes, tree.Znode{Path: z.Path, Data: z.Data, Ephemeral: strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")})
 		}
@@ -335,20 +332,36 @@ func TestCostOfAnAudit(t *testing.T) {
 	if err := writeFile(name, func(w io.Writer) error { return tree.Write(w, f) }); err != nil {
 		t.Fatal(err)
 	}
-	took := func(args ...string) time.Duration {
-		best := time.Hour
-		for range 3 {
-			began := time.Now()
-			if o := kstate(t, append(args, "--tree", name)...); !strings.Contains(o.out, "artition") {
-				t.Fatalf("%+v", o)
-			}
-			best = min(best, time.Since(began))
-		}
-		return best
+	return name
+}
+
+func readTreeWith(t testing.TB, command, file string) {
+	t.Helper()
+	if o := kstate(t, command, "--tree", file); !strings.Contains(o.out, "artition") {
+		t.Fatalf("%+v", o)
 	}
-	state, audit := took("state"), took("audit")
-	t.Logf("state takes %v, audit %v", state, audit)
-	if audit > 2*state {
-		t.Errorf("an audit takes %v, more than twice the %v of kstate state", audit, state)
+}
+
+func TestAnAuditGrowsLikeTheCluster(t *testing.T) {
+	allocations := func(topics int32) int {
+		file := treeWithADeadBroker(t, topics)
+		objects, _ := cost.Allocations(func() { readTreeWith(t, "audit", file) })
+		return objects
+	}
+	small, large := allocations(5), allocations(50)
+	if t.Logf("%d allocations for 500 partitions, %d for 5,000", small, large); large > 12*small || large > 100*5000 {
+		t.Error("that is too much")
+	}
+}
+
+// An audit should take at most twice as long as kstate state.
+func BenchmarkAudit(b *testing.B) {
+	file := treeWithADeadBroker(b, scaleTopics)
+	for _, command := range []string{"state", "audit"} {
+		b.Run(command, func(b *testing.B) {
+			for b.Loop() {
+				readTreeWith(b, command, file)
+			}
+		})
 	}
 }

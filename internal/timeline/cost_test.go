@@ -23,7 +23,7 @@ type stage struct {
 	events  int
 }
 
-func newStage(t *testing.T, brokers, topics, partitions int, bytes int64) *stage {
+func newStage(t testing.TB, brokers, topics, partitions int, bytes int64) *stage {
 	s := &stage{World: world.New(world.Options{Store: zkserver.NewStore(zkserver.Options{FirstZxid: 1}), Respond: world.Obey}), engine: engine.New(engine.DefaultConfig(1)), history: model.NewHistory(bytes)}
 	t.Cleanup(s.engine.Close)
 	s.session, _ = s.Store.CreateSession(time.Hour)
@@ -106,35 +106,63 @@ func TestAHistoryKeepsToItsBytes(t *testing.T) {
 	}
 }
 
-func TestCostOfLookingBack(t *testing.T) {
-	cost.Needed(t)
-	look := func(what string, s *stage, from int) {
+// A moment is rebuilt from the last view before it, not from the beginning of its event.
+func TestLookingBackDoesNotGrowWithTheEvent(t *testing.T) {
+	dearest := func(topics int) (allocations int) {
+		s := newStage(t, 5, topics, 100, 128<<20)
+		from := s.history.Snapshot().End()
+		s.kill(3)
+		s.run()
+		h := s.history.Snapshot()
+		for n := from; n < h.End(); n += 1 + (h.End()-from)/300 {
+			objects, _ := cost.Allocations(func() { FrameAt(&model.Frame{}, h, n) })
+			allocations = max(allocations, objects)
+		}
+		return allocations
+	}
+	small, large := dearest(10), dearest(100)
+	if t.Logf("at most %d allocations with 1,000 partitions, %d with 10,000", small, large); large > 2*small {
+		t.Error("that grows with the cluster")
+	}
+}
+
+// The aim for the slowest moment is 100 ms.
+func BenchmarkLookingBack(b *testing.B) {
+	look := func(b *testing.B, s *stage, from int) {
 		h, slowest := s.history.Snapshot(), time.Duration(0)
 		if h.First > from {
-			t.Fatalf("%s: the first %d records are dropped", what, h.First-from)
+			b.Fatalf("the first %d records are dropped", h.First-from)
 		}
-		for n := from; n < h.End(); n += 1 + (h.End()-from)/300 {
-			best := time.Hour
-			for range 3 {
-				began := time.Now()
-				if f := FrameAt(&model.Frame{}, h, n); f.Past.Differs != "" {
-					t.Fatal(f.At, f.Past.Differs)
+		for b.Loop() {
+			for n := from; n < h.End(); n += 1 + (h.End()-from)/300 {
+				best := time.Hour
+				for range 3 {
+					began := time.Now()
+					if f := FrameAt(&model.Frame{}, h, n); f.Past.Differs != "" {
+						b.Fatal(f.At, f.Past.Differs)
+					}
+					best = min(best, time.Since(began))
 				}
-				best = min(best, time.Since(began))
+				slowest = max(slowest, best)
 			}
-			slowest = max(slowest, best)
 		}
-		if t.Logf("%s: %d records, the slowest moment takes %v", what, h.End()-from, slowest); slowest > cost.Limit(t, 200*time.Millisecond) {
-			t.Error("that is too slow")
+		b.ReportMetric(slowest.Seconds()*1000, "ms/slowest-moment")
+		b.ReportMetric(float64(h.End()-from), "records")
+	}
+	b.Run("a broker's death at 200,000 partitions", func(b *testing.B) {
+		s := newStage(b, 20, 2000, 100, 128<<20)
+		from, bytes := s.history.Snapshot().End(), s.history.Added()
+		s.kill(3)
+		s.run()
+		look(b, s, from)
+		b.ReportMetric(float64((s.history.Added()-bytes)>>20), "history-MB")
+	})
+	b.Run("100,000 events", func(b *testing.B) {
+		s := newStage(b, 3, 2, 3, 768<<20)
+		for s.events < 100_000 {
+			s.bounce()
 		}
-	}
-	s := newStage(t, 20, 2000, 100, 128<<20)
-	from, bytes := s.history.Snapshot().End(), s.history.Added()
-	s.kill(3)
-	s.run()
-	look(fmt.Sprintf("a broker's death at 200,000 partitions, %d MB", (s.history.Added()-bytes)>>20), s, from)
-	for s = newStage(t, 3, 2, 3, 768<<20); s.events < 100_000; {
-		s.bounce()
-	}
-	look(fmt.Sprintf("100,000 events, %d MB", s.history.Added()>>20), s, 0)
+		look(b, s, 0)
+		b.ReportMetric(float64(s.history.Added()>>20), "history-MB")
+	})
 }

@@ -3,6 +3,7 @@ package tree
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"iter"
 	"maps"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 
 	"pgregory.net/rapid"
@@ -394,42 +396,45 @@ func largeTree(t testing.TB, topics, partitions int) string {
 	return b.String()
 }
 
-// On an idle machine this takes much less than a second. On a busy one the time says
-// little, so the limit is much higher.
-func TestALargeTreeIsReadQuickly(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it writes and reads a tree of 200,000 znodes")
-	}
-	text := largeTree(t, 1000, 100)
+// The garbage collector may let the heap double, and 100,000 partitions should stay below 300 MB.
+func TestALargeTreeHoldsLittle(t *testing.T) {
+	topics := rounds.Of(100, 1000)
+	text := largeTree(t, topics, 100)
 	before := liveHeap()
-	start := time.Now()
 	f, err := Load(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	loaded := time.Since(start)
 	s := SurveyFile(f)
-	surveyed := time.Since(start)
 	heap := liveHeap() - before
-	equal(t, "online", s.View().PartitionCounts[model.OnlinePartition], 100_000)
-	equal(t, "replicas online", s.View().ReplicaCounts[model.OnlineReplica], 300_000)
-	t.Logf("%d znodes, %d MB of text: read after %v, surveyed after %v, %d MB live", len(f.Znodes), len(text)>>20, loaded, surveyed, heap)
-	if surveyed > 90*time.Second {
-		t.Errorf("it took %v", surveyed)
-	}
-	if heap > 140 { // the garbage collector may let the heap double, and it should stay below 300
-		t.Errorf("file and survey hold %d MB", heap)
+	equal(t, "online", s.View().PartitionCounts[model.OnlinePartition], 100*topics)
+	equal(t, "replicas online", s.View().ReplicaCounts[model.OnlineReplica], 300*topics)
+	if heap > 140*topics/1000 {
+		t.Errorf("file and survey of %d partitions hold %d MB", 100*topics, heap)
 	}
 	runtime.KeepAlive(f)
-	start = time.Now()
-	var n countingWriter
-	if err := BuildState(s, "tree", "x").WriteJSON(&n); err != nil {
+	if err := BuildState(s, "tree", "x").WriteJSON(io.Discard); err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("state of %d MB written in %v", n>>20, time.Since(start))
-	start = time.Now()
-	s.Apply(model.Znode{Path: model.BrokerIDPath(1), Missing: true})
-	t.Logf("a broker of 12 goes: %v", time.Since(start))
+}
+
+func BenchmarkStateAndABrokersDeath(b *testing.B) {
+	f, err := Load(strings.NewReader(largeTree(b, 1000, 100)))
+	if err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		s := SurveyFile(f)
+		start := time.Now()
+		var n countingWriter
+		if err := BuildState(s, "tree", "x").WriteJSON(&n); err != nil {
+			b.Fatal(err)
+		}
+		b.Logf("state of %d MB written in %v", n>>20, time.Since(start))
+		start = time.Now()
+		s.Apply(model.Znode{Path: model.BrokerIDPath(1), Missing: true})
+		b.Logf("a broker of 12 goes: %v", time.Since(start))
+	}
 }
 
 // liveHeap is the memory in use after a garbage collection, in MB.

@@ -105,9 +105,30 @@ func TestSinceWhen(t *testing.T) {
 	}
 }
 
+// After one change, the monitor must not read the whole cluster again.
+func TestAMonitorReadsOnlyWhatChanged(t *testing.T) {
+	now, setISR := grid(100)
+	var m Monitor
+	look := func() { m.Look(now.Fork(), tree.DefaultConfig(), &model.Frame{}) }
+	first, _ := cost.Allocations(look)
+	setISR(model.TP("t7", 0), 0, 1)
+	second, _ := cost.Allocations(look)
+	if t.Logf("%d allocations for the first look, %d after one znode has changed", first, second); second > first/3 {
+		t.Error("the second look is too dear")
+	}
+	if a := m.Try(); a.UnderReplicated != 1 {
+		t.Errorf("%+v", a.Health)
+	}
+}
+
 // At 200,000 partitions, the findings should follow a change within a second.
-func TestCostOfAMonitor(t *testing.T) {
-	cost.Needed(t)
+func BenchmarkMonitor(b *testing.B) {
+	for b.Loop() {
+		measureMonitor(b)
+	}
+}
+
+func measureMonitor(b *testing.B) {
 	now, setISR := grid(2000)
 	var m Monitor
 	look := func(what string, aim time.Duration) *model.Attention {
@@ -115,19 +136,16 @@ func TestCostOfAMonitor(t *testing.T) {
 		m.Look(now.Fork(), tree.DefaultConfig(), &model.Frame{})
 		found := time.Since(began)
 		a := m.Try()
-		t.Logf("%s: findings after %v, remedies after %v", what, found, time.Since(began))
-		if found > cost.Limit(t, 2*aim) {
-			t.Errorf("that is more than twice the %v that it should be", aim)
-		}
+		b.Logf("%s: findings after %v (aim %v), remedies after %v", what, found, aim, time.Since(began))
 		return a
 	}
 	look("the first look", 3*time.Second)
 	setISR(model.TP("t7", 0), 0, 1)
 	if a := look("one znode", time.Second/2); a.UnderReplicated != 1 {
-		t.Errorf("%+v", a.Health)
+		b.Errorf("%+v", a.Health)
 	}
 	now.Remove(model.BrokerIDPath(7))
 	if a := look("a broker dies", time.Second); a.Offline != 16_000 || a.Concerns[0].Fix[0].Do != "start broker 7" {
-		t.Errorf("%+v, %+v", a.Health, a.Concerns[0].Fix)
+		b.Errorf("%+v, %+v", a.Health, a.Concerns[0].Fix)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 	"unsafe"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -106,21 +105,20 @@ func bigRequest(n int) *model.LeaderAndIsrRequest {
 	return r
 }
 
-// The best of a few rounds counts. The limit is for what grows faster than the request.
-func TestCostOfEncoding(t *testing.T) {
-	cost.Needed(t)
-	r := bigRequest(100_000)
-	best := time.Hour
-	for range 5 {
-		start := time.Now()
-		if _, err := EncodeRequest(r, 1); err != nil {
-			t.Fatal(err)
-		}
-		best = min(best, time.Since(start))
+func TestEncodingGrowsLikeTheRequest(t *testing.T) {
+	allocated := func(entries int) (objects, bytes int) {
+		r := bigRequest(entries)
+		return cost.Allocations(func() {
+			if _, err := EncodeRequest(r, 1); err != nil {
+				t.Fatal(err)
+			}
+		})
 	}
-	t.Logf("100,000 entries in %v", best)
-	if best > cost.Limit(t, 100*time.Millisecond) { // 12 ms on an idle machine
-		t.Errorf("100,000 entries took %v", best)
+	_, few := allocated(2000)
+	objects, many := allocated(20_000)
+	t.Logf("20,000 entries: %d allocations, %d bytes; 2,000 entries: %d bytes", objects, many, few)
+	if many > 20*few || objects > 200 {
+		t.Error("that is too much")
 	}
 }
 

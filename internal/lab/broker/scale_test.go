@@ -13,7 +13,7 @@ import (
 
 // TestScale: 20 brokers learn of 10,000 partitions with three replicas each, as
 // after a failover: one UpdateMetadata and one LeaderAndIsr to each. How long the
-// lab as a whole may take is a matter of TestCostOf...; here it is printed. Under
+// lab as a whole may take is a matter of BenchmarkLargeLab. Under
 // -short, with which the race detector runs, a tenth of the partitions do.
 func TestScale(t *testing.T) {
 	const brokers = 20

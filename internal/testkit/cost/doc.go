@@ -1,6 +1,5 @@
-// Package cost helps tests that measure time and hold it against a limit. They run only
-// with KSTATE_COST=1, because nothing else may run beside them; .ci/run has a stage for
-// them, and finds them by their names, TestCost...
+// Package cost measures allocations for tests, and memory for benchmarks. Tests hold
+// counts, which are the same on every machine; times are only printed, by benchmarks.
 //
 // Only tests use it. It imports only the standard library.
 package cost

@@ -208,8 +208,10 @@ func TestNamesOfRealKafkaTests(t *testing.T) {
 		}
 		for _, d := range s.ast.Decls {
 			f, ok := d.(*ast.FuncDecl)
-			if ok && strings.HasPrefix(f.Name.Name, "Test") && !strings.HasPrefix(f.Name.Name, "TestReal") && calls(f, pkg, "Require") != token.NoPos {
-				t.Errorf("%s: %s needs real Kafka: name it TestReal..., or .ci/run never runs it", at(f.Pos()), f.Name.Name)
+			for _, kind := range []string{"Test", "Benchmark"} {
+				if ok && strings.HasPrefix(f.Name.Name, kind) && !strings.HasPrefix(f.Name.Name, kind+"Real") && calls(f, pkg, "Require") != token.NoPos {
+					t.Errorf("%s: %s needs real Kafka: name it %sReal..., or .ci/run never runs it", at(f.Pos()), f.Name.Name, kind)
+				}
 			}
 		}
 	}
