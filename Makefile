@@ -2,17 +2,21 @@ list:
 	@sed -n 's/^\([a-z]*\): ## /make \1	/p' Makefile | expand -t 14
 run: ## start kstate, on a cluster of its own
 	go run ./cmd/kstate
-test: ## run the tests (minutes; `go test ./ui` takes less than one)
+test: ## run the tests (under three minutes; one package takes seconds)
 	go test ./...
-check: ## run every check that a change has to pass (half an hour; installs what is missing)
+check: ## run every check that a change has to pass (under 20 minutes; installs what is missing)
 	bash .ci/run
+full: ## run every check that a release has to pass, or some: make full STAGES='sweep real-other'
+	bash .ci/run full $(STAGES)
+bench: ## measure speed and memory (with real Kafka: make full STAGES=bench-real)
+	bash .ci/run full bench
 golden: ## write the expected screens and the generated documents again; then read the diff
 	go test ./ui ./model ./internal/tree ./internal/explain ./internal/whatif ./internal/migrate -update
 	go test ./engine -run TestMirrors -update
 	go test ./cmd/kstate -run TestTheReferenceIsUpToDate -update
-real: ## run the tests with a real ZooKeeper and real Kafka brokers (needs Java and Maven)
-	KSTATE_REAL=1 go test -count=1 -p=1 -timeout=40m -run='^TestReal' ./...
+real: ## run the tests with a real ZooKeeper and real Kafka brokers (installs Java and Maven)
+	bash .ci/run full real
 sim: ## play 100 random clusters with faults
 	go run ./internal/testkit/sim/cmd
 
-.PHONY: list run test check golden real sim
+.PHONY: list run test check full bench golden real sim

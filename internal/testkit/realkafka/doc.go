@@ -9,8 +9,8 @@
 // It imports go-zookeeper/zk and franz-go, but nothing from this module.
 //
 // Duties of the caller:
-//   - Name a test that uses it TestReal...: .ci/run runs those in a stage of
-//     their own and fails there if one of them is skipped.
+//   - Name a test that uses it TestReal..., and a benchmark BenchmarkReal...:
+//     `.ci/run full` finds them by that, and fails if one of them is skipped.
 //   - Call Require first. It skips the test unless KSTATE_REAL=1, so that a
 //     plain `go test ./...` needs neither Java nor minutes.
 //   - Call the methods from the goroutine of the test: they end the test with

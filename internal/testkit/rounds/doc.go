@@ -1,5 +1,5 @@
 // Package rounds decides how often a test repeats something with random data: a few times
-// for a developer, and many times in .ci/run, which sets KSTATE_SWEEP=1.
+// in `go test`, and many times in `.ci/run full`, which sets KSTATE_SWEEP=1.
 //
 // Only tests use it. It imports only the standard library.
 package rounds
