@@ -194,9 +194,16 @@ func (e *Engine) validateTopicCreate(c *creation, t *model.NewTopic, a []model.P
 			return failKafka(model.ErrInvalidReplicaAssignment, "partitions should be a consecutive 0-based integer sequence")
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(t.Config)) {
-		if err := CheckTopicConfig(key, t.Config[key]); err != nil {
-			return failKafka(model.ErrInvalidConfig, "%v", err)
+	return e.validateTopicConfig(t.Config)
+}
+
+// validateTopicConfig also refuses what only may keep brokers from starting, because a client
+// can't be warned.
+func (e *Engine) validateTopicConfig(config map[string]string) error {
+	brokers := BrokerTraits{Protocol: e.cfg.IBP, Settings: e.cfg.BrokerConfig}
+	for _, p := range TopicConfigProblems(config, brokers) {
+		if p.Invalid == Certainly || p.StopsBrokers != CertainlyNot {
+			return failKafka(model.ErrInvalidConfig, "%s", p.Text)
 		}
 	}
 	return nil

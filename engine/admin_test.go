@@ -73,6 +73,7 @@ func TestCreateTopicsRefusals(t *testing.T) {
 		{model.NewTopic{Topic: "gap", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {1}, 2: {1}}}, model.ErrInvalidReplicaAssignment},
 		{model.NewTopic{Topic: "conf", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"no.such": "1"}}, model.ErrInvalidConfig},
 		{model.NewTopic{Topic: "conf2", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"retention.ms": "soon"}}, model.ErrInvalidConfig},
+		{model.NewTopic{Topic: "tiered", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"remote.storage.enable": "true"}}, model.ErrInvalidConfig},
 		{model.NewTopic{Topic: "null", Partitions: 1, ReplicationFactor: 1, NullConfig: true}, model.ErrInvalidRequest},
 	}
 	for i, x := range cases {

@@ -46,7 +46,7 @@ func oneOf(kind settingKind, words ...string) logSetting {
 }
 
 var throttled = logSetting{kind: listSetting, valid: func(v string) bool {
-	return strings.Join(splitList(v), "") == "*" || !slices.ContainsFunc(splitList(v), func(s string) bool { return !throttledReplica.MatchString(strings.TrimSpace(s)) })
+	return strings.Join(splitList(v), "") == "*" || !slices.ContainsFunc(splitList(v), func(s string) bool { return !throttledReplica.MatchString(s) })
 }}
 
 var throttledReplica = regexp.MustCompile(`^([0-9]+:[0-9]+)?$`)
@@ -62,10 +62,13 @@ var logSettings = map[string]logSetting{
 	"max.compaction.lag.ms": atLeast(longSetting, 1), "file.delete.delay.ms": atLeast(longSetting, 0),
 	"min.cleanable.dirty.ratio": between(doubleSetting, 0, 1), "cleanup.policy": oneOf(listSetting, "compact", "delete"), model.UncleanSetting: {},
 	"min.insync.replicas": atLeast(intSetting, 1), "compression.type": oneOf(textSetting, "uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
-	"compression.gzip.level": {kind: intSetting, min: -1, max: 9, valid: func(v string) bool { return strings.TrimSpace(v) != "0" }},
-	"compression.lz4.level":  between(intSetting, 1, 17), "compression.zstd.level": between(intSetting, -131072, 22), "preallocate": {},
+	"compression.gzip.level": {kind: intSetting, min: -1, max: 9, valid: func(v string) bool {
+		n, _ := strconv.Atoi(v)
+		return n != 0
+	}},
+	"compression.lz4.level": between(intSetting, 1, 17), "compression.zstd.level": between(intSetting, -131072, 22), "preallocate": {},
 	"message.format.version": {kind: textSetting, valid: func(v string) bool {
-		_, err := model.ParseInterBrokerProtocol(strings.TrimSpace(v))
+		_, err := model.ParseInterBrokerProtocol(v)
 		return err == nil
 	}},
 	"message.timestamp.type": oneOf(textSetting, "CreateTime", "LogAppendTime"), "message.timestamp.difference.max.ms": atLeast(longSetting, 0),
@@ -146,8 +149,9 @@ func effectiveSetting(key string, broker, overrides map[string]string) (string, 
 }
 
 // CheckTopicConfig tells what is wrong with a topic's setting: Kafka 3.9 does not know
-// it, or its value is invalid. It returns nil if the setting is fine.
-// Kafka: LogConfig.validate.
+// it, or its value is invalid. It returns nil if the setting is fine by itself; see
+// TopicConfigProblems for all settings of a topic in a certain cluster.
+// Kafka: LogConfig.validateNames, ConfigDef.parse.
 func CheckTopicConfig(key, value string) error {
 	if _, known := logSettings[key]; !known {
 		return fmt.Errorf("unknown topic config name: %s", key)
@@ -161,7 +165,7 @@ func parseSetting(key, value string) error {
 	if !ok {
 		return nil
 	}
-	if why := s.refuse(strings.TrimSpace(value)); why != "" {
+	if why := s.refuse(javaTrim(value)); why != "" {
 		return fmt.Errorf("topic config %s has the value %q: %s", key, value, why)
 	}
 	return nil
@@ -181,7 +185,7 @@ func (s *logSetting) refuse(v string) string {
 		i, err = strconv.ParseInt(v, 10, map[settingKind]int{intSetting: 32, longSetting: 64}[s.kind])
 		n = float64(i)
 	case doubleSetting:
-		n, err = strconv.ParseFloat(v, 64)
+		n, err = parseJavaDouble(v)
 	}
 	words := []string{v}
 	if s.kind == listSetting {
@@ -204,13 +208,29 @@ func (s *logSetting) refuse(v string) string {
 
 // splitList splits a list in a setting as Kafka does. An empty text is an empty list.
 func splitList(v string) []string {
-	v = strings.TrimSpace(v)
+	v = javaTrim(v)
 	if v == "" {
 		return nil
 	}
 	out := strings.Split(v, ",")
 	for i := range out {
-		out[i] = strings.TrimSpace(out[i])
+		out[i] = strings.Trim(out[i], " \t\n\v\f\r")
 	}
 	return out
+}
+
+// javaTrim trims as Java does. strings.TrimSpace would also take away a no-break space, which
+// comes with values that are copied from a web page, and on which brokers fail.
+func javaTrim(v string) string { return strings.TrimFunc(v, func(r rune) bool { return r <= ' ' }) }
+
+// parseJavaDouble reads a number as Java does: 0.5d and NaN are numbers, nan and 0_1 are not.
+func parseJavaDouble(v string) (float64, error) {
+	if v != "" && strings.ContainsAny(v[len(v)-1:], "dDfF") {
+		v = v[:len(v)-1]
+	}
+	n, err := strconv.ParseFloat(v, 64)
+	if strings.Contains(v, "_") || math.IsNaN(n) && v != "NaN" {
+		return 0, strconv.ErrSyntax
+	}
+	return n, err
 }

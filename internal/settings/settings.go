@@ -43,7 +43,7 @@ var known = map[string]setting{
 	"num.partitions":                          atLeast(1, func(c *Controller, n int64) { c.Engine.NumPartitions = int32(n) }),
 	"default.replication.factor":              atLeast(1, func(c *Controller, n int64) { c.Engine.ReplicationFactor = int16(n) }),
 	"controller.quota.window.num":             atLeast(1, func(c *Controller, n int64) { c.Engine.QuotaWindows = int(n) }),
-	model.UncleanSetting:                      uncleanSetting,
+	model.UncleanSetting:                      switchOfBrokers(model.UncleanSetting),
 	"zookeeper.connect":                       func(c *Controller, v string) error { c.ZooKeeper = v; return nil },
 	"zookeeper.session.timeout.ms":            atLeast(1, func(c *Controller, n int64) { c.SessionTimeout = time.Duration(n) * time.Millisecond }),
 	"zookeeper.max.in.flight.requests":        atLeast(1, func(c *Controller, n int64) { c.Window = int(n) }),
@@ -51,6 +51,7 @@ var known = map[string]setting{
 	"controller.socket.timeout.ms":            atLeast(1, func(c *Controller, n int64) { c.RequestTimeout = time.Duration(n) * time.Millisecond }),
 	"broker.rack":                             func(c *Controller, v string) error { c.Rack = v; return nil },
 	"inter.broker.protocol.version":           protocolSetting,
+	engine.TieredStorageSetting:               switchOfBrokers(engine.TieredStorageSetting),
 	"queued.max.request.bytes": func(c *Controller, v string) (err error) {
 		if c.QueuedBytes, err = strconv.ParseInt(strings.TrimSpace(v), 10, 64); err != nil {
 			err = errors.New("must be a number of bytes, or -1 for no limit")
@@ -108,13 +109,24 @@ func atLeast(least int64, put func(*Controller, int64)) setting {
 	}
 }
 
-func uncleanSetting(c *Controller, v string) error {
-	var on bool
-	if err := boolean(func(*Controller) *bool { return &on })(c, v); err != nil {
-		return err
+// switchOfBrokers is a setting that is true or false, and that the settings of topics depend on.
+func switchOfBrokers(name string) setting {
+	return func(c *Controller, v string) error {
+		var on bool
+		if err := boolean(func(*Controller) *bool { return &on })(c, v); err != nil {
+			return err
+		}
+		c.setOfBrokers(name, strconv.FormatBool(on))
+		return nil
 	}
-	c.Engine.BrokerConfig = engine.WithUnclean(c.Engine.BrokerConfig, strconv.FormatBool(on))
-	return nil
+}
+
+// setOfBrokers makes a new map, because others may still read the old one.
+func (c *Controller) setOfBrokers(name, value string) {
+	all := map[string]string{}
+	maps.Copy(all, c.Engine.BrokerConfig)
+	all[name] = value
+	c.Engine.BrokerConfig = all
 }
 
 func protocolSetting(c *Controller, v string) (err error) {
@@ -195,6 +207,9 @@ func Read(values map[string]string) (*Controller, error) {
 
 // Set parses one setting. Settings that don't matter to a controller are ignored.
 func (c *Controller) Set(name, value string) error {
+	if engine.IsTopicDefault(name) {
+		c.setOfBrokers(name, value)
+	}
 	read, ok := known[name]
 	if !ok {
 		return nil
