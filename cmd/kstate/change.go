@@ -21,7 +21,7 @@ const followMillis = 60_000
 func writeFlags() flags {
 	return slices.Concat(
 		file("audit-log", "FILE", "record every change here, as JSON lines (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); without this record nothing is changed"),
-		file("properties", "FILE", "a broker's server.properties, for settings that ZooKeeper does not show: delete.topic.enable, inter.broker.protocol.version, zookeeper.set.acl"),
+		file("properties", "FILE", "a broker's server.properties, for settings that ZooKeeper does not show: delete.topic.enable, inter.broker.protocol.version, remote.log.storage.system.enable, zookeeper.set.acl"),
 		overrideFlag())
 }
 
@@ -171,7 +171,7 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 	if err != nil {
 		return admin.Settings{}, err
 	}
-	out := admin.Settings{Protocol: s.Engine.IBP, SetACL: s.SetACL, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}
+	out := admin.Settings{Protocol: s.Engine.IBP, Broker: s.Engine.BrokerConfig, SetACL: s.SetACL, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}
 	for _, key := range []string{"inter.broker.protocol.version", "delete.topic.enable"} {
 		if from, ok := given[key]; ok {
 			out.From = from

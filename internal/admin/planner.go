@@ -23,6 +23,7 @@ type Source interface {
 type Settings struct {
 	DeleteTopicEnable *bool                     // nil if not given
 	Protocol          model.InterBrokerProtocol // NoIBP if not given
+	Broker            map[string]string         // what the settings of topics depend on; see engine.BrokerTraits
 	SetACL            bool                      // zookeeper.set.acl
 	Identity          bool                      // the session has authenticated to ZooKeeper
 	From              string                    // where they come from, as in --properties FILE

@@ -1,11 +1,8 @@
 package admin
 
 import (
-	"maps"
 	"slices"
-	"strings"
 
-	"kstate/engine"
 	"kstate/model"
 )
 
@@ -81,18 +78,6 @@ func (d *draft) checkNewName(topic string) {
 	}
 	if model.TopicNameMayCollide(topic) {
 		d.warn("metrics do not distinguish '.' from '_' in the names of topics: use only one of them in all your topics")
-	}
-}
-
-func (d *draft) checkConfig(config map[string]string) {
-	for _, key := range slices.Sorted(maps.Keys(config)) {
-		if err := engine.CheckTopicConfig(key, config[key]); err != nil {
-			d.check("the settings are valid", false, "%v", err)
-			return
-		}
-	}
-	if len(config) > 0 {
-		d.check("the settings are valid", true, "%s", strings.Join(slices.Sorted(maps.Keys(config)), ", "))
 	}
 }
 
