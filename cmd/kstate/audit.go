@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/engine"
 	"kstate/internal/explain"
 	"kstate/internal/runner"
 	"kstate/internal/tree"
@@ -35,7 +36,7 @@ Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or
 // hiddenFlags give settings that ZooKeeper does not show.
 func hiddenFlags() flags {
 	return slices.Concat(
-		file("properties", "FILE", "a broker's server.properties, for settings that ZooKeeper does not show: min.insync.replicas, unclean.leader.election.enable, delete.topic.enable, inter.broker.protocol.version"),
+		file("properties", "FILE", "a broker's server.properties, for settings that ZooKeeper does not show: min.insync.replicas, unclean.leader.election.enable, delete.topic.enable, inter.broker.protocol.version, remote.log.storage.system.enable"),
 		overrideFlag())
 }
 
@@ -58,6 +59,9 @@ func hiddenSettings(inv *invocation) (func(*tree.Config), error) {
 		}
 		if _, ok := given["delete.topic.enable"]; ok {
 			c.DeleteTopicEnable = s.Engine.DeleteTopicEnable
+		}
+		if on, ok := s.All[engine.TieredStorageSetting]; ok || inv.has("properties") { // off, unless the file has it
+			c.TieredStorage = new(model.IsOn(on))
 		}
 		if s.Engine.IBP != model.NoIBP {
 			c.SetProtocol(s.Engine.IBP)

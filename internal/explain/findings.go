@@ -49,6 +49,8 @@ var kinds = []struct {
 	{"partition-number-missing", model.SeverityWarning, "a topic's partitions are not numbered from 0 without a gap. Kafka then adds no partitions, or writes over existing ones", "topics lack a partition between others"},
 	{"replica-counts-differ", model.SeverityInfo, "the partitions of a topic have different numbers of replicas", "topics have partitions with different numbers of replicas"},
 	{"topic-setting-invalid", model.SeverityError, "a topic's setting is invalid. While no in-sync replica of one of its partitions is up, the controller elects no leader for any partition", "topics have an invalid setting"},
+	{settingStopsBrokers, model.SeverityError, "no broker can start while a topic has this setting, not even one without a replica of it. Brokers that run go on", "topics have a setting with which no broker starts"},
+	{settingMayStopBrokers, model.SeverityInfo, "the same, if the brokers' release or `server.properties` does not allow the setting: `--properties` tells. It is a warning while a broker is down", "topics have a setting that may keep brokers from starting"},
 	{"topic-id-missing", model.SeverityWarning, "a topic has no id, and others have one. The next controller invents one, and brokers then refuse to serve the topic", "topics have lost their id"},
 	{"topic-id-duplicate", model.SeverityError, "topics have the same id", "topic ids belong to several topics"},
 	{"topic-name-invalid", model.SeverityWarning, "Kafka would refuse to create a topic with this name", "topics have names that Kafka would refuse"},

@@ -225,6 +225,7 @@ func (a *audit) config(ref model.ZnodeRef, z *model.Znode) {
 	case model.ConfigTypeTopics:
 		if see := a.s.Look(model.TopicPath(ref.Topic)); !see.Exists && see.Err == "" {
 			a.say("orphan-topic-config", model.Finding{Path: z.Path}, "there are settings for %s, but no such topic", ref.Topic)
+			a.fatalLeftovers(z)
 		}
 	case model.ConfigTypeBrokers:
 		if id, ok := model.ParseID(model.ChildName(z.Path)); ok && !a.v.IsLiveOrShuttingDown(id) {

@@ -156,6 +156,7 @@ func (a *audit) topic(t *model.Topic) {
 	a.partitionList(t)
 	config := a.s.Configs(t.Name)
 	if len(config) > 0 {
+		a.fatalSettings(t.Name, config)
 		z, _ := a.s.Znode(model.TopicConfigPath(t.Name))
 		if _, err := engine.UncleanAllowed(nil, z); err != nil {
 			a.fix["topic-setting-invalid"] = advise("correct the setting in " + z.Path)

@@ -13,7 +13,8 @@ type Config struct {
 	UncleanLeaderElectionEnable bool
 	InterBrokerProtocol         string // of the controller on a copy; may be a guess, so judge the cluster by Release
 	InterBrokerListener         string
-	MinInSyncReplicas           int // min.insync.replicas, if ZooKeeper has none; 0 if not known
+	MinInSyncReplicas           int   // min.insync.replicas, if ZooKeeper has none; 0 if not known
+	TieredStorage               *bool // remote.log.storage.system.enable; nil if not known
 	Release                     model.Release
 
 	// DualWrite tells that a KRaft controller was seen at work: it keeps the znodes up to date.
