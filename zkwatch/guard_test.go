@@ -3,7 +3,6 @@ package zkwatch
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -288,8 +287,7 @@ func TestSessionIsNotSwapped(t *testing.T) {
 	go func() { done <- c.Do(call(get("/a"))) }()
 	deadline := time.Now().Add(limit)
 	for time.Now().Before(deadline) {
-		var pe *ProtocolError
-		if err := c.State().Err; errors.As(err, &pe) && strings.Contains(pe.What, "asked for session 0x1234") {
+		if err := c.State().Err; err != nil && strings.Contains(err.Error(), "asked for session 0x1234") {
 			break
 		}
 		time.Sleep(time.Millisecond)
