@@ -105,6 +105,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 	}
 	for _, name := range script.Names() {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			text, _ := script.Text(name)
 			o, _ := openScenario(t, name, text)
 			if keys := o.play(ways[name] + "|~Goal reached"); keys > 10 {

@@ -287,12 +287,12 @@ func TestSessionIsNotSwapped(t *testing.T) {
 	go func() { done <- c.Do(call(get("/a"))) }()
 	deadline := time.Now().Add(limit)
 	for time.Now().Before(deadline) {
-		if err := c.State().Err; err != nil && strings.Contains(err.Error(), "asked for session 0x1234") {
+		if err := c.State().Err; err != nil && strings.Contains(err.Error(), "asked for session 0x63") {
 			break
 		}
 		time.Sleep(time.Millisecond)
 	}
-	if err := c.State().Err; err == nil || !strings.Contains(err.Error(), "0x63") {
+	if err := c.State().Err; err == nil || !strings.Contains(err.Error(), "asked for session 0x63, but the server opened 0x1234") {
 		t.Errorf("error %v", err)
 	}
 	c.Close()

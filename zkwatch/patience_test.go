@@ -23,6 +23,7 @@ func (l *lab) becomes(v zkserver.Verdict) {
 }
 
 func TestNoSessionWithAUselessServer(t *testing.T) {
+	t.Parallel()
 	for _, u := range useless {
 		t.Run(u.name, func(t *testing.T) {
 			l := newLab(t)
@@ -39,6 +40,7 @@ func TestNoSessionWithAUselessServer(t *testing.T) {
 }
 
 func TestCallsEndWithAUselessServer(t *testing.T) {
+	t.Parallel()
 	for _, u := range useless {
 		t.Run(u.name, func(t *testing.T) {
 			l := newLab(t)

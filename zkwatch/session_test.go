@@ -251,6 +251,7 @@ func TestObserverRenewsByItself(t *testing.T) {
 // lost its quorum, but that one may recover. So the session is given up only after twice
 // its timeout.
 func TestStuckSessionIsGivenUp(t *testing.T) {
+	t.Parallel()
 	stores := [2]*zkserver.Store{zkserver.NewStore(zkserver.Options{FirstZxid: 1 << 40}), zkserver.NewStore(zkserver.Options{FirstZxid: 1})}
 	var servers [2]*zkserver.Server
 	for i, s := range stores {
@@ -414,6 +415,7 @@ func TestCloseLeavesNothing(t *testing.T) {
 
 // If something else listens on the port, it may accept the connection and never answer.
 func TestAServerThatSaysNothing(t *testing.T) {
+	t.Parallel()
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -60,6 +60,7 @@ func (a *authority) issue(t *testing.T, name string) tls.Certificate {
 
 // Uses a real socket and a server that requires a client certificate.
 func TestTLSWithClientCertificate(t *testing.T) {
+	t.Parallel()
 	l := newLab(t)
 	l.seed("/k/a=1")
 	ca := newAuthority(t)

@@ -206,6 +206,7 @@ func TestAReadOfTheInspectorHoldsNothingUp(t *testing.T) {
 
 // Nothing is asked again as long as nothing changes, whatever is looked at.
 func TestNothingIsPolled(t *testing.T) {
+	t.Parallel()
 	s := newStage(t)
 	s.o.Do(model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}})
 	s.await("the inspection", func(f *model.Frame) bool { return f.Inspection != nil })

@@ -11,6 +11,7 @@ import (
 // Brokers in KRaft mode are not registered. While the KRaft controller writes to ZooKeeper, the
 // partitions' states show that they are up, and afterwards nothing does.
 func TestAMigrationIsNoOutage(t *testing.T) {
+	t.Parallel()
 	s := newStage(t)
 	offset := 7
 	migration := func() string {
