@@ -26,6 +26,7 @@ const (
 	CodeNoWatcher               Code = -121
 	CodeReconfigDisabled        Code = -123
 	CodeQuotaExceeded           Code = -125
+	CodeThrottledOp             Code = -127
 	// CodeReadOnlyMode is kstate's own: the write gate is closed.
 	CodeReadOnlyMode Code = -1001
 )
@@ -36,7 +37,8 @@ var codeNames = map[Code]string{
 	CodeNoNode: "NONODE", CodeNoAuth: "NOAUTH", CodeBadVersion: "BADVERSION",
 	CodeNoChildrenForEphemerals: "NOCHILDRENFOREPHEMERALS", CodeNodeExists: "NODEEXISTS", CodeNotEmpty: "NOTEMPTY",
 	CodeSessionExpired: "SESSIONEXPIRED", CodeInvalidACL: "INVALIDACL", CodeAuthFailed: "AUTHFAILED",
-	CodeSessionMoved: "SESSIONMOVED", CodeNoWatcher: "NOWATCHER", CodeReconfigDisabled: "RECONFIGDISABLED", CodeQuotaExceeded: "QUOTAEXCEEDED", CodeReadOnlyMode: "READONLYMODE",
+	CodeSessionMoved: "SESSIONMOVED", CodeNoWatcher: "NOWATCHER", CodeReconfigDisabled: "RECONFIGDISABLED", CodeQuotaExceeded: "QUOTAEXCEEDED",
+	CodeThrottledOp: "THROTTLEDOP", CodeReadOnlyMode: "READONLYMODE",
 }
 
 // String is ZooKeeper's name of the code.

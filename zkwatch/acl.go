@@ -2,6 +2,7 @@ package zkwatch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +17,20 @@ type Grant struct{ Scheme, ID, Perms string }
 // Grants reads the access control list of a znode. It is empty if the znode doesn't exist, or if
 // its list may not be read.
 func (c *Conn) Grants(ctx context.Context, path string) ([]Grant, error) {
+	for try := 1; ; try++ {
+		grants, err := c.grants(ctx, path)
+		if _, again := errors.AsType[*PathError](err); !again {
+			return grants, err
+		}
+		if try == maxReadTries {
+			return nil, c.keepsFailing(err)
+		}
+		sleep(ctx, c.retryPause(try))
+	}
+}
+
+// grants is one try of Grants.
+func (c *Conn) grants(ctx context.Context, path string) ([]Grant, error) {
 	l := c.session().ready(ctx)
 	if l == nil {
 		return nil, fmt.Errorf("ZooKeeper %s: cannot read who may change %s: there is no connection", c.address, path)
@@ -29,6 +44,8 @@ func (c *Conn) Grants(ctx context.Context, path string) ([]Grant, error) {
 		switch {
 		case a.lost:
 			found <- list{err: fmt.Errorf("ZooKeeper %s: the connection broke while reading who may change %s", c.address, path)}
+		case failed(a.code):
+			found <- list{err: &PathError{Op: "getACL", Path: model.JoinChroot(c.address.Chroot, path), Code: a.code}}
 		case a.code != model.CodeOK:
 			found <- list{}
 		default:

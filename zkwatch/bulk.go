@@ -129,11 +129,7 @@ func (b *bulk) pump(l *link) time.Duration {
 			b.queue, b.head = nil, 0
 		}
 		b.flying++
-		if l.multiRead && !b.single {
-			b.byMultiRead(l, reads)
-		} else {
-			go b.onePerRequest(reads)
-		}
+		b.fetch(l, reads, 1, func(values []value) { b.done.post(batch{reads, values}) })
 	}
 	return 0
 }
@@ -157,7 +153,7 @@ func (b *bulk) pumpWait(l *link, p *patience) {
 	}
 }
 
-func (b *bulk) byMultiRead(l *link, reads []read) {
+func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
 	l.send(opMultiRead, func(e *encoder) {
 		size := 32
 		for i := range reads {
@@ -182,7 +178,7 @@ func (b *bulk) byMultiRead(l *link, reads []read) {
 		}
 		if err != nil || a.lost || a.code != model.CodeOK {
 			for i := range values {
-				values[i] = value{lost: a.lost || err != nil, code: a.code}
+				values[i] = value{lost: a.lost || err != nil, code: a.code, zxid: a.zxid, seq: a.seq}
 			}
 			if a.code == model.CodeUnimplemented {
 				b.c.abilities.learn(l.server, a)
@@ -193,7 +189,7 @@ func (b *bulk) byMultiRead(l *link, reads []read) {
 		} else {
 			b.measure(len(a.body), len(reads))
 		}
-		b.done.post(batch{reads, values})
+		done(values)
 	})
 }
 
@@ -254,7 +250,7 @@ func decodeMultiRead(a answer, reads []read, values []value) error {
 }
 
 // onePerRequest reads a batch through go-zookeeper, with many requests in flight.
-func (b *bulk) onePerRequest(reads []read) {
+func (b *bulk) onePerRequest(reads []read, done func([]value)) {
 	flights := make([]*flight, len(reads))
 	for i, r := range reads {
 		switch r.kind {
@@ -283,5 +279,5 @@ func (b *bulk) onePerRequest(reads []read) {
 		}
 		values[i] = v
 	}
-	b.done.post(batch{reads, values})
+	done(values)
 }

@@ -2,6 +2,7 @@ package zkwatch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -138,7 +139,12 @@ func (c *Conn) awaitSession(ctx context.Context) error {
 // answers reports whether the server answers requests, and doesn't only open sessions. If it
 // has multiRead, it has already answered one.
 func (c *Conn) answers(ctx context.Context, l *link) bool {
-	return l.multiRead || c.crawl(ctx, []read{{path: "/"}}, func(read, *value) []read { return nil }) == nil
+	if l.multiRead {
+		return true
+	}
+	err := c.crawl(ctx, []read{{path: "/"}}, func(read, *value) []read { return nil })
+	_, answered := errors.AsType[*PathError](err)
+	return err == nil || answered
 }
 
 func (c *Conn) session() *session {

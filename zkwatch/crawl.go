@@ -33,7 +33,8 @@ func (e *PathError) Error() string {
 // crawl reads the znodes in todo. land gets each answer and returns what else to read. If
 // the connection breaks, crawl waits for it and reads again what was lost. It fails if
 // ZooKeeper answers nothing for the session timeout, or if the session ends and the Conn
-// doesn't open a new one by itself.
+// doesn't open a new one by itself. It also fails if a read keeps failing, so land sees only
+// OK, NONODE and NOAUTH.
 func (c *Conn) crawl(ctx context.Context, todo []read, land func(read, *value) []read) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -50,13 +51,21 @@ func (c *Conn) crawl(ctx context.Context, todo []read, land func(read, *value) [
 		case l == nil:
 			continue
 		}
-		todo = c.crawlOnce(ctx, p, s, l, todo, land)
+		var err error
+		if todo, err = c.crawlOnce(ctx, p, s, l, todo, land); err != nil {
+			return c.keepsFailing(err)
+		}
 	}
 	return nil
 }
 
+// keepsFailing is the error of a read that has failed at every try.
+func (c *Conn) keepsFailing(err error) error {
+	return fmt.Errorf("cannot read from %s, after %d tries: %w", c.address, maxReadTries, err)
+}
+
 // crawlOnce crawls through one link and returns the reads that were lost with it.
-func (c *Conn) crawlOnce(ctx context.Context, p *patience, s *session, l *link, todo []read, land func(read, *value) []read) (lost []read) {
+func (c *Conn) crawlOnce(ctx context.Context, p *patience, s *session, l *link, todo []read, land func(read, *value) []read) (lost []read, err error) {
 	b := newBulk(c, s)
 	for _, r := range todo {
 		b.add(r)
@@ -72,7 +81,7 @@ func (c *Conn) crawlOnce(ctx context.Context, p *patience, s *session, l *link, 
 		}
 		batches, _ := b.done.wait(ctx)
 		if ctx.Err() != nil {
-			return todo
+			return todo, nil
 		}
 		for _, batch := range batches {
 			b.flying--
@@ -80,7 +89,11 @@ func (c *Conn) crawlOnce(ctx context.Context, p *patience, s *session, l *link, 
 				p.answered()
 			}
 			for i, r := range batch.reads {
-				if v := &batch.values[i]; v.lost {
+				v := &batch.values[i]
+				if err := r.failure(v); err != nil {
+					return nil, err
+				}
+				if v.lost {
 					lost = append(lost, r)
 				} else {
 					for _, more := range land(r, v) {
@@ -90,7 +103,7 @@ func (c *Conn) crawlOnce(ctx context.Context, p *patience, s *session, l *link, 
 			}
 		}
 	}
-	return append(lost, b.abandon()...)
+	return append(lost, b.abandon()...), nil
 }
 
 // guess is the only child that Kafka creates under a path (without the chroot), or "".
@@ -110,7 +123,7 @@ type Znode struct {
 	Path string
 	Data []byte // nil for null data
 	Stat model.Stat
-	Err  error // a *PathError if the znode exists but can't be read
+	Err  error // a *PathError with NOAUTH if the znode exists but may not be read
 }
 
 // Model converts the znode for frames and surveys. Of an error it keeps only the code.
@@ -127,7 +140,8 @@ func (z *Znode) Model() model.Znode {
 
 // ReadTree reads the subtrees at paths, or everything below the chroot if paths is nil. The
 // result is sorted by path. Missing znodes are left out. It is not a snapshot: while it
-// reads, the cluster can change. progress may be nil.
+// reads, the cluster can change. A read that fails with another code than NONODE or NOAUTH is
+// repeated; if it keeps failing, the error wraps a *PathError. progress may be nil.
 func (c *Conn) ReadTree(ctx context.Context, paths []string, progress func(Progress)) ([]Znode, error) {
 	if paths == nil {
 		paths = []string{"/"}
@@ -193,6 +207,9 @@ func (w *treeWalk) path(r read) string {
 func (w *treeWalk) land(r read, v *value) []read {
 	path := w.path(r)
 	if r.kind == readChildren {
+		if v.code == model.CodeNoAuth {
+			w.seen[path] = &Znode{Path: path, Err: &PathError{Op: "children", Path: r.path, Code: v.code}}
+		}
 		var more []read
 		for _, name := range v.children {
 			more = append(more, w.visit(model.ChildPath(path, name))...)

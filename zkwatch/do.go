@@ -17,9 +17,10 @@ const maxRequest = 1048575
 
 // unit is what goes into one request: an op, a fenced write, or a transaction.
 type unit struct {
-	lo, hi int // its ops in the call: lo to hi-1
-	flight *flight
-	tries  int
+	lo, hi   int // its ops in the call: lo to hi-1
+	flight   *flight
+	tries    int
+	failures int // how many answers to this read were failures
 }
 
 // Do carries out a call and waits for all results; see model.Call. The ops are sent in
@@ -31,7 +32,8 @@ type unit struct {
 // If the connection breaks before an answer comes, the request is sent again in the same
 // session, as often as needed. Only an Admin gate's writes are not repeated. If the session
 // ends, the result is SESSIONEXPIRED. If the gate refuses a write, it is not sent, and the
-// result is READONLYMODE.
+// result is READONLYMODE. In a call that only reads, a read that fails with another code than
+// NONODE or NOAUTH is repeated a few times before that code is its result.
 //
 // For a fenced write, Check is the result of the fence. If the session ended, both Check
 // and Code are SESSIONEXPIRED. After a create, Stat has no times, because ZooKeeper's
@@ -174,7 +176,7 @@ func (d *doing) sendAll(units []*unit) []*unit {
 			break
 		}
 		u.tries++
-		if u.tries > 1 && d.c.opt.OnResend != nil {
+		if u.flight != nil && u.flight.lost && d.c.opt.OnResend != nil {
 			d.c.opt.OnResend(Resend{Purpose: d.call.Purpose, Ops: d.call.Ops[u.lo:u.hi], Attempt: u.tries})
 		}
 		u.flight = d.flight(u)
@@ -182,9 +184,15 @@ func (d *doing) sendAll(units []*unit) []*unit {
 		launched = append(launched, u)
 	}
 	var lost []*unit
+	var pause time.Duration
+	readsOnly := !d.call.Writes() && !d.call.Atomic
 	for _, u := range launched {
 		<-u.flight.done
 		switch {
+		case readsOnly && !u.flight.lost && failed(u.flight.code) && u.failures+1 < maxReadTries:
+			u.failures++
+			pause = max(pause, d.c.retryPause(u.failures))
+			lost = append(lost, u)
 		case !u.flight.lost:
 			d.answered()
 			d.settle(u)
@@ -193,6 +201,9 @@ func (d *doing) sendAll(units []*unit) []*unit {
 		default:
 			lost = append(lost, u)
 		}
+	}
+	if pause > 0 {
+		sleep(d.sess.ctx, pause)
 	}
 	return append(lost, again...)
 }

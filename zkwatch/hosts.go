@@ -44,12 +44,7 @@ func (h *hosts) Len() int { return len(h.servers) }
 func (h *hosts) Next() (string, bool) {
 	pause, server := h.advance()
 	if pause > 0 {
-		t := time.NewTimer(pause)
-		defer t.Stop()
-		select {
-		case <-t.C:
-		case <-h.s.ctx.Done():
-		}
+		sleep(h.s.ctx, pause)
 	}
 	return server, h.s.ctx.Err() != nil
 }

@@ -14,8 +14,8 @@ import (
 type Mark uint8
 
 // Synced: with the changes up to here, the copy is complete, as of Zxid. Lost: the
-// connection is lost, and the copy gets old until the next Synced. After ErrEndless
-// there is none.
+// connection is lost or a read keeps failing, and the copy gets old until the next Synced.
+// After ErrEndless there is none.
 const (
 	NoMark Mark = iota
 	Synced
@@ -29,7 +29,7 @@ type Change struct {
 	Data    []byte // nil for null data, and if Deleted or Err is set. The receiver may keep it
 	Stat    model.Stat
 	Deleted bool
-	Err     error // a *PathError if the znode exists but can't be read; for Lost, the reason
+	Err     error // a *PathError if the znode exists but may not be read; for Lost, the reason
 	Zxid    int64 // the server's last transaction when it was read
 }
 
@@ -149,8 +149,8 @@ func (s *session) currentLink() *link {
 // Changes delivers the changes, oldest first. If the receiver is late, it gets only the
 // newest change of each path. Apply each slice as a whole: then everything that belongs to
 // a Synced is there, too. The channel is closed when the Mirror or its Conn is closed, or if
-// ZooKeeper answers nothing for the session timeout before the first copy is complete.
-// Later, the Mirror waits as long as it takes.
+// ZooKeeper answers nothing for the session timeout or a read keeps failing before the first
+// copy is complete. Later, the Mirror tries as long as it takes.
 func (m *Mirror) Changes() <-chan []Change { return m.out.out }
 
 // Err is why Changes was closed.
@@ -219,14 +219,19 @@ func (m *Mirror) hear(n mirrorNews) {
 		m.linkUp(n.up)
 	case n.down != nil:
 		m.link = nil
-		if m.synced {
-			m.synced = false
-			m.out.post(Change{Mark: Lost, Err: n.down, Zxid: m.sess.zxid()})
-		}
+		m.fallBehind(n.down)
 	case m.recursive:
 		m.event(n)
 	case m.sess != nil:
 		m.oneShotEvent(n)
+	}
+}
+
+// fallBehind tells that the copy misses changes from now on.
+func (m *Mirror) fallBehind(why error) {
+	if m.synced {
+		m.synced = false
+		m.out.post(Change{Mark: Lost, Err: why, Zxid: m.sess.zxid()})
 	}
 }
 
@@ -282,10 +287,13 @@ func (m *Mirror) arm(l *link) {
 			e.str(path)
 			e.int32(recursiveMode)
 		}, func(a answer) {
-			if !a.lost && a.code != model.CodeOK {
-				m.c.abilities.learn(l.server, answer{code: model.CodeUnimplemented})
-				l.close(&PathError{Op: "addWatch", Path: path, Code: a.code})
+			if a.lost || a.code == model.CodeOK {
+				return
 			}
+			if a.code != model.CodeThrottledOp { // a busy server gets the same request on the next link
+				m.c.abilities.learn(l.server, answer{code: model.CodeUnimplemented})
+			}
+			l.close(&PathError{Op: "addWatch", Path: path, Code: a.code})
 		})
 	}
 }
@@ -387,7 +395,13 @@ func (m *Mirror) land() {
 		}
 		for i, r := range b.reads {
 			v := &b.values[i]
-			switch {
+			switch err := r.failure(v); {
+			case err != nil:
+				if m.first {
+					m.end(m.c.keepsFailing(err))
+				}
+				m.fallBehind(m.c.keepsFailing(err))
+				m.bulk.add(r) // so the copy does not count as complete
 			case v.lost:
 				m.bulk.add(r) // only with one-shot watches; a new pass has a new bulk
 			case m.recursive:
@@ -408,6 +422,9 @@ func (m *Mirror) landed(r read, v *value) {
 	e.reads--
 	e.gen = m.gen
 	if r.kind == readChildren {
+		if v.code == model.CodeNoAuth && v.seq > e.seq {
+			e = m.apply(path, e, v)
+		}
 		m.keep(path, e)
 		m.visitAll(path, v)
 		return

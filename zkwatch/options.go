@@ -68,7 +68,8 @@ type Options struct {
 	// go-zookeeper.
 	Log func(string)
 
-	mostZnodes int // after how many a tree has no end; 0 for mostZnodes
+	mostZnodes    int           // after how many a tree has no end; 0 for mostZnodes
+	maxRetryPause time.Duration // 0 for a part of the session timeout
 }
 
 // Resend is a request that is sent again.

@@ -33,13 +33,16 @@ var asking = []string{
 func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 	t.Parallel()
 	cut, mute := zkserver.Verdict{Cut: zkserver.CutBefore}, zkserver.Verdict{DropReply: true}
+	busy := zkserver.Verdict{Code: model.CodeThrottledOp}
 	for name, listen := range map[string]func(*testing.T) string{
-		"it says nothing":                func(t *testing.T) string { return listenWith(t, func(c net.Conn) { io.Copy(io.Discard, c) }) },
-		"it talks nonsense":              func(t *testing.T) string { return listenWith(t, talkNonsense) },
-		"it closes at every request":     func(t *testing.T) string { return failingServer(t, 0, cut) },
-		"it closes after some requests":  func(t *testing.T) string { return failingServer(t, 2, cut) },
-		"it answers only pings":          func(t *testing.T) string { return failingServer(t, 0, mute) },
-		"it answers only pings any more": func(t *testing.T) string { return failingServer(t, 2, mute) },
+		"it says nothing":                  func(t *testing.T) string { return listenWith(t, func(c net.Conn) { io.Copy(io.Discard, c) }) },
+		"it talks nonsense":                func(t *testing.T) string { return listenWith(t, talkNonsense) },
+		"it closes at every request":       func(t *testing.T) string { return failingServer(t, 0, cut) },
+		"it closes after some requests":    func(t *testing.T) string { return failingServer(t, 2, cut) },
+		"it throttles every request":       func(t *testing.T) string { return failingServer(t, 0, busy) },
+		"it throttles after some requests": func(t *testing.T) string { return failingServer(t, 3, busy) },
+		"it answers only pings":            func(t *testing.T) string { return failingServer(t, 0, mute) },
+		"it answers only pings any more":   func(t *testing.T) string { return failingServer(t, 2, mute) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -99,6 +99,7 @@ var kinds = []struct {
 	{"leftover-throttle", model.SeverityWarning, "a topic's replication is throttled, but it is not being reassigned", "topics are throttled without being reassigned"},
 	{"isr-notifications-pending", model.SeverityWarning, "the controller has not read the notifications about in-sync replicas", ""},
 	{"config-changes-pending", model.SeverityInfo, "there are many notifications about changed settings", ""},
+	{"read-failed", model.SeverityWarning, "ZooKeeper answered with an error when the tree was exported, so kstate does not know what is in that znode", "znodes could not be read"},
 	{"no-permission", model.SeverityWarning, "kstate has no permission to read that znode, so it does not know what is there", "znodes cannot be read without permission"},
 	{"empty-cluster", model.SeverityWarning, "there are no brokers and no topics", ""},
 	{"wrong-chroot", model.SeverityError, "there are no brokers and no topics here, but under other chroots", ""},

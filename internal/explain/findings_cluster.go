@@ -160,6 +160,10 @@ func areReplicas(n int) string {
 // znodes looks at everything that is neither a topic nor a partition.
 func (a *audit) znodes() {
 	for _, t := range a.s.Troubles() {
+		if t.Failed {
+			a.say("read-failed", model.Finding{Path: t.Path}, "%s", t.Err)
+			continue
+		}
 		a.trouble(t.Path, t.Refused, t.NotJSON)
 	}
 	notifications := map[string]int{}

@@ -68,7 +68,11 @@ func (l Live) Survey(ctx context.Context) (*tree.Survey, error) {
 		return nil, unknown(err)
 	}
 	survey.SetDualWrite(dual)
-	survey.NoteElections(elections(ctx, conn, survey))
+	elected, err := elections(ctx, conn, survey)
+	if err != nil {
+		return nil, err
+	}
+	survey.NoteElections(elected)
 	return survey, nil
 }
 
@@ -82,7 +86,7 @@ const (
 
 // elections counts the controllers that were elected since the tree was read. Unless there is
 // an old one, it waits a moment for more.
-func elections(ctx context.Context, conn *zkwatch.Conn, s *tree.Survey) int {
+func elections(ctx context.Context, conn *zkwatch.Conn, s *tree.Survey) (int, error) {
 	role, held := s.Znode(model.ControllerPath)
 	if !held || time.Since(time.UnixMilli(role.Stat.Ctime)) < settledAfter {
 		select {
@@ -91,11 +95,27 @@ func elections(ctx context.Context, conn *zkwatch.Conn, s *tree.Survey) int {
 		}
 	}
 	before, there := s.Znode(model.ControllerEpochPath)
-	r := conn.Do(&model.Call{Purpose: "count elections", Ops: []model.Op{{Kind: model.OpExists, Path: model.ControllerEpochPath}}})
-	if !there || len(r.Ops) != 1 || r.Ops[0].Code != model.CodeOK {
-		return 0
+	now, err := stats(conn, "count elections", model.ControllerEpochPath)
+	if err != nil || !there || now[0].Code != model.CodeOK {
+		return 0, err
 	}
-	return int(r.Ops[0].Stat.Version - before.Stat.Version)
+	return int(now[0].Stat.Version - before.Stat.Version), nil
+}
+
+// stats reads the Stat of znodes. Each code is OK, NONODE or NOAUTH: any other one is an
+// UnknownError.
+func stats(conn *zkwatch.Conn, purpose string, paths ...string) ([]model.OpResult, error) {
+	call := &model.Call{Purpose: purpose}
+	for _, path := range paths {
+		call.Ops = append(call.Ops, model.Op{Kind: model.OpExists, Path: path})
+	}
+	results := conn.Do(call).Ops
+	for i := range results {
+		if code := results[i].Code; code != model.CodeOK && code != model.CodeNoNode && code != model.CodeNoAuth {
+			return nil, unknown(cmp.Or(conn.GaveUp(), fmt.Errorf("ZooKeeper %s: cannot read %s: %s", conn.Address(), paths[i], code)))
+		}
+	}
+	return results, nil
 }
 
 // File implements Source.
@@ -232,10 +252,12 @@ func Connect(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 }
 
 func notElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
-	r := conn.Do(&model.Call{Purpose: "look for a cluster", Ops: []model.Op{
-		{Kind: model.OpExists, Path: model.BrokerIDsPath}, {Kind: model.OpExists, Path: model.TopicsPath}}})
-	for i := range r.Ops {
-		if r.Ops[i].Code != model.CodeNoNode && r.Ops[i].Stat.NumChildren > 0 {
+	parents, err := stats(conn, "look for a cluster", model.BrokerIDsPath, model.TopicsPath)
+	if err != nil {
+		return err
+	}
+	for i := range parents {
+		if parents[i].Stat.NumChildren > 0 {
 			return nil
 		}
 	}
@@ -253,8 +275,13 @@ func notElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
 }
 
 // Unreadable returns an UnknownError if kstate has no permission to read what every answer
-// needs. source is the name of the cluster.
+// needs, or if any read has failed for another reason. source is the name of the cluster.
 func Unreadable(source string, s *tree.Survey) error {
+	for _, t := range s.Troubles() {
+		if t.Failed {
+			return unknown(fmt.Errorf("%s: %s, so the answer is incomplete", source, t.Err))
+		}
+	}
 	if s.Refused() {
 		return unknown(fmt.Errorf("%s: no permission to read anything; perhaps only the brokers may read it", source))
 	}

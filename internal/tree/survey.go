@@ -41,6 +41,7 @@ type Trouble struct {
 	Path    string
 	Err     string // what failed and why, with the path
 	Refused bool   // reading it failed, for example with NoAuth
+	Failed  bool   // Refused, but not for lack of permission; only a tree file has such znodes
 	Version int32  // data version of the znode, unless Refused
 	NotJSON bool   // Kafka often ignores such content, as if the znode were empty
 }
@@ -154,7 +155,8 @@ func (s *Survey) note(kind model.ZnodeKind, z *model.Znode) {
 	case z.Missing:
 	case z.Err != "":
 		s.refused++
-		s.troubles[z.Path] = Trouble{Path: z.Path, Err: "znode " + z.Path + " cannot be read: " + z.Err, Refused: true}
+		s.troubles[z.Path] = Trouble{Path: z.Path, Err: "znode " + z.Path + " cannot be read: " + z.Err, Refused: true,
+			Failed: !strings.Contains(strings.ToUpper(z.Err), model.CodeNoAuth.String())}
 	case !isContainer(kind):
 		s.answered = true
 	}

@@ -1,0 +1,78 @@
+package zkwatch
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"kstate/model"
+)
+
+// A read that fails is repeated, with growing pauses. A busy server answers THROTTLEDOP if it
+// has zookeeper.throttled_op_wait_time (ZooKeeper: RequestThrottler).
+const (
+	maxReadTries    = 10
+	firstRetryPause = 25 * time.Millisecond
+)
+
+// failed reports whether the code of a read says nothing about the znode.
+func failed(code model.Code) bool {
+	return code != model.CodeOK && code != model.CodeNoNode && code != model.CodeNoAuth
+}
+
+// retryPause is how long to wait after so many tries. All pauses together stay well below the
+// session timeout, after which a caller gives up without knowing the code.
+func (c *Conn) retryPause(tries int) time.Duration {
+	return min(firstRetryPause<<(tries-1), cmp.Or(c.opt.maxRetryPause, c.opt.SessionTimeout/16))
+}
+
+// sleep waits for a time, or until ctx ends.
+func sleep(ctx context.Context, d time.Duration) {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+	case <-ctx.Done():
+	}
+}
+
+// failure is the error of a read whose answer says nothing about the znode, or nil.
+func (r read) failure(v *value) error {
+	if v.lost || !failed(v.code) {
+		return nil
+	}
+	op := [...]string{readData: "get", readChildren: "children", readExists: "exists"}[r.kind]
+	return &PathError{Op: op, Path: r.path, Code: v.code}
+}
+
+// fetch sends a batch, and then again those of its reads that fail. done gets the last answer
+// to each. try is 1 at first.
+func (b *bulk) fetch(l *link, reads []read, try int, done func([]value)) {
+	answered := func(values []value) {
+		var again []read
+		var at []int
+		for i, r := range reads {
+			if r.failure(&values[i]) != nil {
+				again, at = append(again, r), append(at, i)
+			}
+		}
+		if len(again) == 0 || try == maxReadTries {
+			done(values)
+			return
+		}
+		go func() {
+			sleep(b.s.ctx, b.c.retryPause(try))
+			b.fetch(l, again, try+1, func(repeated []value) {
+				for k, i := range at {
+					values[i] = repeated[k]
+				}
+				done(values)
+			})
+		}()
+	}
+	if l.multiRead && !b.single {
+		b.byMultiRead(l, reads, answered)
+	} else {
+		go b.onePerRequest(reads, answered)
+	}
+}

@@ -1,0 +1,163 @@
+package zkwatch
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+
+	"kstate/internal/lab/zkserver"
+	"kstate/model"
+)
+
+// failReads answers the next reads of a path with a code, after it has let some pass. Other
+// requests go to the hook that was there before.
+func failReads(l *lab, path string, code model.Code, skip, times int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	before := l.intercept
+	l.intercept = func(r zkserver.Request) (v zkserver.Verdict) {
+		if before != nil {
+			v = before(r)
+		}
+		if v.Code != zkserver.OK || times == 0 || r.Op == zkserver.OpAddWatch || !slices.Contains(r.Paths, path) {
+			return v
+		}
+		if skip--; skip < 0 {
+			times--
+			v.Code = code
+		}
+		return v
+	}
+}
+
+// readers read the topics of a cluster in each way, and return an error unless they saw topic a.
+var readers = map[string]func(*Conn) error{
+	"ReadTree": func(c *Conn) error {
+		znodes, err := c.ReadTree(context.Background(), []string{model.TopicsPath}, nil)
+		if err == nil && (len(znodes) != 2 || znodes[0].Err != nil) {
+			return errIncomplete
+		}
+		return err
+	},
+	"Mirror": func(c *Conn) error {
+		m, err := c.Mirror(MirrorOptions{Paths: []string{model.TopicsPath}})
+		if err != nil {
+			return err
+		}
+		defer m.Close()
+		result := errIncomplete
+		for changes := range m.Changes() {
+			if slices.ContainsFunc(changes, func(ch Change) bool { return ch.Path == model.TopicPath("a") }) {
+				result = nil
+			}
+			if slices.ContainsFunc(changes, func(ch Change) bool { return ch.Mark == Synced }) {
+				return result
+			}
+		}
+		return m.Err()
+	},
+	"Do":      func(c *Conn) error { return errorOf(c.Do(call(children(model.TopicsPath)))) },
+	"Do many": func(c *Conn) error { return errorOf(c.Do(call(get(model.TopicsPath), get(model.TopicPath("a"))))) },
+	"Grants": func(c *Conn) error {
+		grants, err := c.Grants(context.Background(), model.TopicsPath)
+		if err == nil && len(grants) == 0 {
+			return errIncomplete
+		}
+		return err
+	},
+}
+
+var errIncomplete = errors.New("the result is incomplete, and there is no error")
+
+func errorOf(r model.Result) error {
+	if code := r.Ops[0].Code; code != model.CodeOK {
+		return &PathError{Code: code}
+	}
+	return nil
+}
+
+func TestFailedReadsAreRepeated(t *testing.T) {
+	for name, read := range readers {
+		for skip := range 2 { // the second read of a parent lists its children
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				ways(t, func(t *testing.T, l *lab) {
+					l.seed("/brokers/topics/a=1")
+					failReads(l, model.TopicsPath, model.CodeThrottledOp, skip, 3)
+					if err := read(l.connect(Options{SessionTimeout: limit})); err != nil {
+						t.Error(err)
+					}
+				})
+			})
+		}
+	}
+}
+
+// hurried has short pauses between its tries, and no timeout that a slow machine could reach.
+func hurried(l *lab) *Conn {
+	return l.connect(Options{SessionTimeout: limit, maxRetryPause: 1})
+}
+
+func TestAReadThatKeepsFailingIsAnError(t *testing.T) {
+	for name, read := range readers {
+		for _, code := range []model.Code{model.CodeThrottledOp, model.CodeSystemError} {
+			t.Run(name, func(t *testing.T) {
+				ways(t, func(t *testing.T, l *lab) {
+					l.seed("/brokers/topics/a=1")
+					failReads(l, model.TopicsPath, code, 0, -1)
+					err := read(hurried(l))
+					if e, ok := errors.AsType[*PathError](err); !ok || e.Code != code {
+						t.Errorf("error %v, want %s", err, code)
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestAListWithoutPermissionIsNotEmpty(t *testing.T) {
+	ways(t, func(t *testing.T, l *lab) {
+		l.seed("/brokers/topics/a=1")
+		failReads(l, model.TopicsPath, model.CodeNoAuth, 1, -1)
+		znodes, err := hurried(l).ReadTree(context.Background(), []string{model.TopicsPath}, nil)
+		if err != nil || len(znodes) != 1 || znodes[0].Model().Err != "NOAUTH" {
+			t.Errorf("%+v, %v", znodes, err)
+		}
+	})
+}
+
+func TestMirrorSaysThatItIsBehindWhileAReadFails(t *testing.T) {
+	ways(t, func(t *testing.T, l *lab) {
+		l.seed("/controller=1")
+		m, err := hurried(l).Mirror(MirrorOptions{Paths: []string{model.ControllerPath}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var data string
+		until := func(mark Mark) {
+			within(t, "the wait for a mark", func() {
+				for changes := range m.Changes() {
+					for _, ch := range changes {
+						if ch.Mark == NoMark {
+							data = string(ch.Data)
+						}
+					}
+					if slices.ContainsFunc(changes, func(ch Change) bool { return ch.Mark == mark }) {
+						return
+					}
+				}
+			})
+		}
+		until(Synced)
+		failReads(l, model.ControllerPath, model.CodeThrottledOp, 0, -1)
+		l.set(model.ControllerPath, "2")
+		if until(Lost); data != "1" {
+			t.Errorf("data %q while it can't be read", data)
+		}
+		l.onRequest(nil)
+		if until(Synced); data != "2" {
+			t.Errorf("data %q afterwards", data)
+		}
+	})
+}
