@@ -87,7 +87,7 @@ type znodeReader struct{ conn *zkwatch.Conn }
 func (zr *znodeReader) get(paths ...string) (map[string]model.Znode, error) {
 	znodes, err := model.ReadZnodes(zr.conn.Do, "look", paths...)
 	if err != nil {
-		return nil, unknown(err)
+		return nil, unknown(fmt.Errorf("%s: %w", zr.conn.Address(), err))
 	}
 	out := map[string]model.Znode{}
 	for _, z := range znodes {
@@ -113,7 +113,7 @@ func (zr *znodeReader) children(path string) ([]string, error) {
 	case len(r.Ops) == 1 && (r.Ops[0].Code == model.CodeOK || r.Ops[0].Code == model.CodeNoNode):
 		return r.Ops[0].Children, nil
 	case len(r.Ops) == 1:
-		return nil, unknown(fmt.Errorf("children of %s: ZooKeeper answered %s", path, r.Ops[0].Code))
+		return nil, unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Ops[0].Code))
 	}
 	return nil, unknown(fmt.Errorf("children of %s: ZooKeeper answered %s", path, r.Code))
 }
