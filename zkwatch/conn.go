@@ -1,6 +1,7 @@
 package zkwatch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,6 +51,7 @@ type State struct {
 type Conn struct {
 	opt       Options
 	address   Address
+	route     route
 	abilities abilities
 	pace      pace
 	seq       atomic.Uint64 // counts the frames of all sessions, to tell what came first
@@ -83,6 +85,7 @@ func Dial(ctx context.Context, opt Options) (*Conn, error) {
 	c := &Conn{opt: opt, address: address, window: make(chan struct{}, opt.Window), states: newInbox[State](),
 		failed: make(chan error, 1), done: make(chan struct{})}
 	c.abilities = abilities{able: map[string]bool{}, silent: map[string]int{}}
+	c.route.names = map[string]*rotation{}
 	c.pace.perSecond = opt.ReadRate
 	c.state = State{Phase: Connecting, Since: time.Now()}
 	go c.tellStates()
@@ -131,7 +134,7 @@ func (c *Conn) awaitSession(ctx context.Context) error {
 		return fmt.Errorf("ZooKeeper %s has not answered within %v (%w)", c.address, took, ctx.Err())
 	}
 	if len(c.address.Servers) > 1 {
-		return fmt.Errorf("no connection to %s within %v; the last error: %w", c.address, took, st.Err)
+		return fmt.Errorf("no connection to %s within %v; the last error: %w", c.address, took, cmp.Or(c.route.lastClose(), st.Err))
 	}
 	return fmt.Errorf("%w; gave up after %v", st.Err, took)
 }

@@ -12,8 +12,8 @@
 // It may import model, go-zookeeper/zk and the standard library.
 //
 // What the caller must do:
-//   - The callbacks OnInput, OnState, OnResend, OnProgress and Log run on goroutines of the
-//     connection, or on the caller's own. They must return at once, must not call the Conn,
+//   - The callbacks OnInput, OnState, OnReadOnly, OnResend, OnProgress and Log run on goroutines
+//     of the connection, or on the caller's own. They must return at once, must not call the Conn,
 //     and must not take a lock that is held during a call of the Conn.
 //   - If OnInput is set, call Proceed once the controller has handled the SessionExpired
 //     input. No new session is opened before that.

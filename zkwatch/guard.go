@@ -32,6 +32,7 @@ const (
 type handshake struct {
 	timeoutMillis int32
 	session       int64 // 0 if the session that we asked for has expired
+	readOnly      bool  // the server has no quorum
 }
 
 func parseHandshake(body []byte) (handshake, error) {
@@ -39,6 +40,7 @@ func parseHandshake(body []byte) (handshake, error) {
 	d.int32() // protocol version
 	h := handshake{timeoutMillis: d.int32(), session: d.int64()}
 	password := d.buffer()
+	h.readOnly = len(d.b) > 0 && d.bool() // old servers don't send it
 	switch {
 	case d.err != nil:
 		return h, fmt.Errorf("the handshake has %w", d.err)

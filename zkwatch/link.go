@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,9 +24,9 @@ import (
 // is ready.
 type link struct {
 	net.Conn
-	s      *session
-	server string
-	in     *bufio.Reader
+	attempt
+	s  *session
+	in *bufio.Reader
 
 	// For writing.
 	wmu       sync.Mutex
@@ -70,14 +71,18 @@ type answer struct {
 type tap struct{ l *link }
 
 func (t tap) Read(p []byte) (int, error) {
-	if err := t.l.Conn.SetReadDeadline(time.Now().Add(t.l.readLimit)); err != nil {
+	deadline := t.l.deadline
+	if t.l.shook {
+		deadline = time.Now().Add(t.l.readLimit)
+	}
+	if err := t.l.Conn.SetReadDeadline(deadline); err != nil {
 		return 0, err
 	}
 	return t.l.Conn.Read(p)
 }
 
-func newLink(s *session, conn net.Conn, server string) *link {
-	l := &link{Conn: conn, s: s, server: server, nextXid: privateXids, pending: map[int32]*request{}}
+func newLink(s *session, conn net.Conn, try attempt) *link {
+	l := &link{Conn: conn, s: s, attempt: try, nextXid: privateXids, pending: map[int32]*request{}}
 	l.readLimit = max(s.c.opt.SessionTimeout*2/3, time.Second)
 	l.in = bufio.NewReaderSize(tap{l}, 64<<10)
 	return l
@@ -141,12 +146,22 @@ func (l *link) Write(p []byte) (int, error) {
 		if err := l.s.mayGreet(p[4:]); err != nil {
 			return 0, err
 		}
+		if l.readOnly {
+			return len(p), l.put(acceptingReadOnly(p))
+		}
 		return len(p), l.put(p)
 	}
 	if err := l.forward(p); err != nil {
 		return 0, err
 	}
 	return len(p), nil
+}
+
+// acceptingReadOnly adds the last field of a connect request, which go-zookeeper doesn't know.
+func acceptingReadOnly(p []byte) []byte {
+	e := &encoder{b: slices.Clone(p)}
+	e.bool(true)
+	return e.frame()
 }
 
 // forward sends a frame of go-zookeeper, if the gate allows it. If the link is dead, it
@@ -318,6 +333,10 @@ func (l *link) readFrame() ([]byte, error) {
 	return l.buf[4:], nil
 }
 
+// closedCauses are the usual reasons why a server closes a connection instead of granting a session.
+const closedCauses = "It may have no quorum, too many connections from this host (maxClientCnxns), or a port for TLS only. " +
+	"Without a quorum, --zookeeper-data reads its files"
+
 // cut closes the link after a failed read, and explains the error.
 func (l *link) cut(err error) error {
 	l.mu.Lock()
@@ -335,7 +354,8 @@ func (l *link) cut(err error) error {
 		return err
 	}
 	if !l.shook {
-		err = fmt.Errorf("ZooKeeper %s closed the connection without an answer (%w)", l.server, err)
+		err = fmt.Errorf("ZooKeeper %s closed the connection without an answer (%w). "+closedCauses, l.server, err)
+		l.s.c.route.closed(l.server, err)
 		l.close(err)
 		l.s.turnedAway(err)
 		return err
@@ -349,6 +369,9 @@ func (l *link) cut(err error) error {
 // preamble, because the server may wait until this one reads.
 func (l *link) shake(body []byte) error {
 	h, err := parseHandshake(body)
+	if err == nil && h.readOnly && !l.readOnly {
+		err = errors.New("a read-only session, which kstate did not ask for")
+	}
 	if err == nil {
 		err = l.s.shook(h)
 	}
@@ -358,6 +381,10 @@ func (l *link) shake(body []byte) error {
 	if h.session == 0 {
 		l.close(nil)
 		return nil // this frame tells go-zookeeper that the session has expired
+	}
+	l.s.c.route.granted()
+	if h.readOnly {
+		l.s.c.opt.OnReadOnly(l.server)
 	}
 	granted := time.Duration(h.timeoutMillis) * time.Millisecond
 	l.readLimit = granted * 2 / 3

@@ -61,6 +61,11 @@ type Options struct {
 	OnInput func(model.Input)
 	// OnState is called after each change of State.
 	OnState func(State)
+	// OnReadOnly, if set, lets a Conn with a ReadOnly gate accept a read-only session after no
+	// server has granted a normal one. A server without a quorum grants it if it has
+	// readonlymode.enabled. Its data may be stale, and the Conn stays with it even if the quorum
+	// comes back. OnReadOnly is called before anything is read from such a server.
+	OnReadOnly func(server string)
 	// OnResend is called for each request that is sent again because the connection broke
 	// before the answer came.
 	OnResend func(Resend)
@@ -68,8 +73,9 @@ type Options struct {
 	// go-zookeeper.
 	Log func(string)
 
-	mostZnodes    int           // after how many a tree has no end; 0 for mostZnodes
-	maxRetryPause time.Duration // 0 for a part of the session timeout
+	mostZnodes    int                                                      // after how many a tree has no end; 0 for mostZnodes
+	maxRetryPause time.Duration                                            // 0 for a part of the session timeout
+	lookupHost    func(ctx context.Context, host string) ([]string, error) // nil for the system's resolver
 }
 
 // Resend is a request that is sent again.

@@ -88,7 +88,7 @@ func TestOwnDialerAndTLSNameTheServer(t *testing.T) {
 		}()
 		return near, nil
 	}}}
-	if _, err := c.dialSocket(context.Background(), "tcp", "zk.example:2281"); err == nil || !strings.Contains(err.Error(), "TLS") {
+	if _, err := c.dialSocket(context.Background(), "tcp", &attempt{server: "zk.example:2281"}); err == nil || !strings.Contains(err.Error(), "TLS") {
 		t.Errorf("error %v", err)
 	}
 	if name := <-seen; name != "zk.example" {

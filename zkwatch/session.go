@@ -2,7 +2,6 @@ package zkwatch
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -79,19 +78,18 @@ func (l clientLog) Printf(format string, args ...any) {
 // dial opens a connection for go-zookeeper. It ignores go-zookeeper's time limit of one
 // second, which is too short for TLS over a long distance.
 func (s *session) dial(network, address string, _ time.Duration) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(s.ctx, dialLimit(s.c.opt.SessionTimeout))
-	defer cancel()
 	if s.isOver() {
 		return nil, errOver
 	}
-	s.c.noteServer(address)
-	conn, err := s.c.dialSocket(ctx, network, address)
+	try := s.c.nextAttempt(address)
+	s.c.noteServer(try.server)
+	conn, err := s.c.dialSocket(s.ctx, network, &try)
 	if err != nil {
-		err = fmt.Errorf("cannot connect to ZooKeeper %s: %w", address, err)
+		err = fmt.Errorf("cannot connect to ZooKeeper %s: %w", try.server, err)
 		s.c.noteError(err)
 		return nil, err
 	}
-	l := newLink(s, conn, address)
+	l := newLink(s, conn, try)
 	s.mu.Lock()
 	s.socket = l
 	over := s.over
@@ -101,33 +99,6 @@ func (s *session) dial(network, address string, _ time.Duration) (net.Conn, erro
 		return nil, errOver
 	}
 	return l, nil
-}
-
-// dialLimit is the time limit for one attempt to connect.
-func dialLimit(sessionTimeout time.Duration) time.Duration {
-	return min(max(sessionTimeout/3, time.Second), 10*time.Second)
-}
-
-func (c *Conn) dialSocket(ctx context.Context, network, address string) (net.Conn, error) {
-	dial := c.opt.Dialer
-	if dial == nil {
-		dial = (&net.Dialer{}).DialContext
-	}
-	conn, err := dial(ctx, network, address)
-	if err != nil || c.opt.TLS == nil {
-		return conn, err
-	}
-	cfg := c.opt.TLS
-	if cfg.ServerName == "" && !cfg.InsecureSkipVerify {
-		cfg = cfg.Clone()
-		cfg.ServerName, _, _ = net.SplitHostPort(address)
-	}
-	secure := tls.Client(conn, cfg)
-	if err := secure.HandshakeContext(ctx); err != nil {
-		conn.Close()
-		return nil, fmt.Errorf("TLS: %w", err)
-	}
-	return secure, nil
 }
 
 // mayGreet checks a connect request of go-zookeeper. Only the first one may ask for a new

@@ -83,7 +83,7 @@ type invocation struct {
 	command *cobra.Command
 	args    []string
 	given   map[string][]string // values by flag name, in their order
-	unsure  []string            // why the cluster that was read may have been another; see openPast
+	unsure  []string            // why the cluster that was read may have been another; see openPast and readsStaleData
 }
 
 func invocationOf(c *cobra.Command, args []string) *invocation {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/runner"
+	"kstate/internal/security"
 	"kstate/internal/tree"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -45,10 +46,11 @@ func zookeeperFlags() flags {
 	return slices.Concat(
 		text("zookeeper", "HOST:PORT[,...]/CHROOT", "the cluster's ZooKeeper; the port defaults to 2181, and the chroot is written once, at the end"),
 		number("zookeeper-timeout", "MS", 100, 3600000, "session timeout, and how long to try to connect (default 18000)"),
-		toggle("zookeeper-tls", "connect with TLS; implied by the three flags below"),
+		toggle("zookeeper-tls", "connect with TLS; implied by the four flags below"),
 		file("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
 		file("zookeeper-tls-cert", "PEM", "client certificate"),
 		file("zookeeper-tls-key", "PEM", "private key of the client certificate"),
+		repeated(text("zookeeper-tls-server-name", "NAME", "accept a server's certificate for this name instead of the host's; its common name counts if it has no other names")),
 		text("zookeeper-digest", "USER:PASSWORD", "log in with the digest scheme; @FILE reads the value from a file, which is safer: other users can see command lines"),
 		number("read-rate", "N", 0, unbounded, "read at most N znodes per second (default 0: no limit)"))
 }
@@ -93,7 +95,18 @@ func sourceOf(inv *invocation) (runner.Source, error) {
 		return openPast(inv)
 	}
 	opt, err := zookeeperOptions(inv)
+	opt.OnReadOnly = inv.readsStaleData
 	return runner.Live{ZooKeeper: opt}, err
+}
+
+// readsStaleData warns of a server that has no quorum. The command then ends with exit code 3,
+// unless it finds something worse.
+func (inv *invocation) readsStaleData(server string) {
+	why := fmt.Sprintf("ZooKeeper %s has no quorum and is in read-only mode, so its data may be stale", server)
+	if !slices.Contains(inv.unsure, why) {
+		inv.unsure = append(inv.unsure, why)
+		inv.say(why)
+	}
 }
 
 // fileOf reads the cluster that the flags name; see runner.Source.
@@ -231,7 +244,8 @@ func tlsConfig(inv *invocation) (*tls.Config, error) {
 	if (cert == "") != (key == "") {
 		return nil, inv.misuse("give both --zookeeper-tls-cert and --zookeeper-tls-key, or neither")
 	}
-	if ca == "" && cert == "" && !inv.has("zookeeper-tls") {
+	names := inv.given["zookeeper-tls-server-name"]
+	if ca == "" && cert == "" && len(names) == 0 && !inv.has("zookeeper-tls") {
 		return nil, nil
 	}
 	config := &tls.Config{}
@@ -251,6 +265,9 @@ func tlsConfig(inv *invocation) (*tls.Config, error) {
 			return nil, fmt.Errorf("--zookeeper-tls-cert %s, --zookeeper-tls-key %s: %w", cert, key, err)
 		}
 		config.Certificates = []tls.Certificate{pair}
+	}
+	if len(names) > 0 {
+		security.ExpectNames(config, names)
 	}
 	return config, nil
 }

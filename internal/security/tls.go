@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -87,6 +88,34 @@ func withoutNames(config *tls.Config) {
 		}
 		_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
 		return err
+	}
+}
+
+// ExpectNames makes a client accept a server's certificate only for one of these names, whatever
+// host it has connected to. Set RootCAs first. Unlike Go, it takes the common name of a
+// certificate that has no other names.
+// ZooKeeper: ZKHostnameVerifier.
+func ExpectNames(config *tls.Config, names []string) {
+	withoutNames(config)
+	verifyChain := config.VerifyConnection
+	config.VerifyConnection = func(s tls.ConnectionState) error {
+		if err := verifyChain(s); err != nil {
+			return err
+		}
+		cert := s.PeerCertificates[0]
+		has := slices.Clone(cert.DNSNames)
+		for _, ip := range cert.IPAddresses {
+			has = append(has, ip.String())
+		}
+		for _, name := range names {
+			if cert.VerifyHostname(name) == nil || len(has) == 0 && strings.EqualFold(cert.Subject.CommonName, name) {
+				return nil
+			}
+		}
+		if len(has) == 0 {
+			has = []string{cert.Subject.CommonName}
+		}
+		return fmt.Errorf("the certificate is for %s, not for %s", strings.Join(has, ", "), strings.Join(names, " or "))
 	}
 }
 
