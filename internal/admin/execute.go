@@ -182,10 +182,13 @@ type Watcher struct {
 	survey *tree.Survey
 }
 
+// alwaysWatched is what every survey needs: it takes a znode that it never got for one that is missing.
+var alwaysWatched = []string{model.ControllerPath, model.ControllerEpochPath, model.BrokerIDsPath, model.DeleteTopicsPath}
+
 // Watch begins to watch. Call it before Execute, so that nothing is missed. The Conn must
 // have no other mirror.
 func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {
-	m, err := conn.Mirror(zkwatch.MirrorOptions{Paths: p.Watch})
+	m, err := conn.Mirror(zkwatch.MirrorOptions{Paths: slices.Concat(alwaysWatched, p.Watch)})
 	if err != nil {
 		return nil, err
 	}

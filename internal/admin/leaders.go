@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/engine"
+	"kstate/internal/tree"
 	"kstate/model"
 )
 
@@ -32,7 +32,7 @@ func byZnode(topic string) func(*draft, []model.TopicPartition) {
 		d.create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list))
 		d.checkSize()
 		d.plan.Follow = "the request until the controller has removed it, and then the leaders"
-		d.plan.Watch = []string{model.PreferredReplicaElectionPath, model.BrokerIDsPath, model.ControllerPath}
+		d.plan.Watch = []string{model.PreferredReplicaElectionPath}
 		if topic != "" {
 			d.plan.Watch = append(d.plan.Watch, model.TopicPath(topic))
 		} else {
@@ -62,7 +62,7 @@ func (p *Planner) electOf(what, topic string, partitions []int32, wanted func([]
 		return d.done()
 	}
 	if len(list) == 0 {
-		d.plan.Nothing = fmt.Sprintf("every partition is led by its preferred replica already (%d)", total)
+		d.plan.Nothing = fmt.Sprintf("%s is led by its preferred replica already (%d)", d.every(), total)
 		return d.done()
 	}
 	d.plan.Topics = topicsOf(list)
@@ -100,18 +100,40 @@ func (d *draft) toElect(s model.Strategy, topic string, partitions []int32, want
 		all = candidates(topic, &a, partitions)
 	}
 	total = len(all)
-	all = slices.DeleteFunc(all, func(c candidate) bool { return len(c.replicas) == 0 || wanted != nil && !wanted(c.replicas) })
-	for _, r := range d.preview(s, all) {
-		if r.Error != model.ErrElectionNotNeeded {
-			list = append(list, r.TopicPartition)
-			d.expect("%s: %s", r.TopicPartition, outcome(&r))
-		}
+	all = slices.DeleteFunc(all, func(c candidate) bool { return wanted != nil && !wanted(c.replicas) })
+	needed, stateless := d.preview(s, all)
+	for i := range needed {
+		list = append(list, needed[i].TopicPartition)
+		d.expect("%s: %s", needed[i].TopicPartition, outcome(&needed[i]))
 	}
-	return list, total
+	if len(stateless) > 0 {
+		d.leaveOut(stateless, len(partitions) > 0 || len(stateless) == total)
+	}
+	return list, total - len(stateless)
+}
+
+// leaveOut says why partitions get no election. If the operator meant just these, the plan is refused.
+func (d *draft) leaveOut(stateless []model.TopicPartition, meant bool) {
+	why := fmt.Sprintf("Kafka cannot hold an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why partition %s",
+		model.FirstOf(stateless, listed, ", "), stateless[0])
+	if meant {
+		d.check("the partitions have a state", false, "%s", why)
+		return
+	}
+	d.note("%s left out. %s", model.Plural(len(stateless), "partition"), why)
+	d.leftOut = len(stateless)
+}
+
+// every names the partitions that were looked at, for a plan that has nothing to do.
+func (d *draft) every() string {
+	if d.leftOut > 0 {
+		return "every partition that can have an election"
+	}
+	return "every partition"
 }
 
 // preview has the engine elect on what was read.
-func (d *draft) preview(s model.Strategy, all []candidate) []model.PreviewResult {
+func (d *draft) preview(s model.Strategy, all []candidate) (needed []model.PreviewResult, stateless []model.TopicPartition) {
 	known := model.NewCluster()
 	epoch := d.get(model.ControllerEpochPath)
 	known.Epoch, _ = model.DecodeControllerEpoch(epoch.Path, epoch.Data)
@@ -131,8 +153,7 @@ func (d *draft) preview(s model.Strategy, all []candidate) []model.PreviewResult
 			known.PutLeadership(tps[i], &l)
 		}
 	}
-	never := func(string) (bool, error) { return false, nil } // neither strategy asks
-	return engine.Preview(known.Freeze(), model.NoIBP, s, tps, never)
+	return tree.ToElect(known.Freeze(), s, tps)
 }
 
 // outcome is what an election that is needed comes to.

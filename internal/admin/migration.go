@@ -104,7 +104,7 @@ func (d *draft) raiseEpoch(controller, epoch model.Znode, to int32) {
 		d.delete(controller)
 	}
 	d.plan.Follow = "until a broker is the controller and every partition has a leader"
-	d.plan.Watch = []string{model.ControllerPath, model.ControllerEpochPath, model.BrokerIDsPath, model.TopicsPath}
+	d.plan.Watch = []string{model.TopicsPath}
 	d.plan.follower = func() Follower { return &takenBack{epoch: to} }
 }
 

@@ -139,7 +139,7 @@ func TestWhatIsWritten(t *testing.T) {
 			if c.want == "" != (p.Nothing != "") {
 				t.Errorf("nothing to do: %q", p.Nothing)
 			}
-			if c.want != "" && (p.ClusterID != "cluster-of-tests-000000" || p.Confirm == "" || p.Follow == "" || p.Follower() == nil || len(p.Watch) == 0) {
+			if c.want != "" && (p.ClusterID != "cluster-of-tests-000000" || p.Confirm == "" || p.Follow == "" || p.Follower() == nil) {
 				t.Errorf("the plan lacks something: %+v", p)
 			}
 		})
@@ -237,7 +237,7 @@ func TestWhatIsSaidWithAPlan(t *testing.T) {
 		"deletion":  {dead, deletes("t"), []string{"ZooKeeper does not show delete.topic.enable"}},
 		"ignored":   {world("/config/brokers/<default>", `{"version":1,"config":{"delete.topic.enable":"false"}}`), deletes("t"), []string{"ZooKeeper does not show delete.topic.enable"}},
 		"election":  {world(), elects("t"), []string{"t-0: leader 2 -> 1"}},
-		"dead":      {dead, elects("t"), []string{"t-0: leader 2 stays: broker 1 is down", "t-1: leader none stays: its state znode is missing"}},
+		"dead":      {dead, elects("t"), []string{"t-0: leader 2 stays: broker 1 is down", "1 partition left out"}},
 		"out of it": {world("/brokers/topics/t/partitions/0/state", `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2]}`), elects("t"), []string{"broker 1 is not in sync"}},
 		"creation":  {world("/controller", absent), creates(model.CreateTopic{Topic: "n.w", Assignment: [][]int32{{3}}}), []string{"n.w-0: replicas 3", "topic id: yes, because 2 of 2 topics", "do not distinguish", "no controller at the moment"}},
 		"moves":     {world(), moves(to("t", 0, 2, 3)), []string{"t-0: 1,2 -> 2,3, adding 3, removing 1"}},

@@ -27,6 +27,7 @@ type Settings struct {
 	SetACL            bool                      // zookeeper.set.acl
 	Identity          bool                      // the session has authenticated to ZooKeeper
 	From              string                    // where they come from, as in --properties FILE
+	Configure         func(*tree.Config)        // applies them to a copy of the cluster; may be nil
 }
 
 // Planner makes plans from what a Source answers.
@@ -44,7 +45,7 @@ type Plan struct {
 	model.Plan
 	Topics   []string      // which the change concerns; nil: all
 	Ask      model.Request // of the controller, instead of Writes; nil if there is none
-	Watch    []string      // subtrees that its Follower needs
+	Watch    []string      // subtrees that its Follower needs, besides those that are always watched
 	follower func() Follower
 }
 
@@ -83,6 +84,8 @@ type draft struct {
 	plan *Plan
 	err  error
 	live []model.Broker // see brokers; nil until they have been read
+
+	leftOut int // partitions that can have no election
 }
 
 // start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator

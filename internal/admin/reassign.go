@@ -42,7 +42,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 // followMoves follows the reassignments of these topics until they have finished.
 func (d *draft) followMoves(what string, moves []model.PartitionReassignment, topics []string) {
 	d.plan.Follow = what
-	d.plan.Watch = []string{model.ReassignPartitionsPath, model.BrokerIDsPath, model.ControllerPath}
+	d.plan.Watch = []string{model.ReassignPartitionsPath}
 	for _, name := range topics {
 		d.plan.Watch = append(d.plan.Watch, model.TopicPath(name))
 	}

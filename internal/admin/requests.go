@@ -34,7 +34,7 @@ func (p *Planner) AskElection(kind model.ElectionType, topic string, partitions 
 		return plan, nil, err
 	}
 	if len(list) == 0 {
-		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: every partition has a live leader (%d)", total)
+		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.every(), total)
 		plan, err = d.done()
 		return plan, nil, err
 	}

@@ -46,7 +46,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.create(model.TopicPath(c.Topic), encode(a))
 	d.checkSize()
 	d.plan.Follow = "each partition, until it has a leader"
-	d.plan.Watch = []string{model.TopicPath(c.Topic), model.DeleteTopicPath(c.Topic)}
+	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
 	return d.done()
 }
@@ -274,7 +274,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.checkSize()
 	d.warn("records with keys will go to other partitions than before; the topic cannot shrink again")
 	d.plan.Follow = "each new partition, until it has a leader"
-	d.plan.Watch = []string{model.TopicPath(c.Topic), model.DeleteTopicPath(c.Topic)}
+	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower {
 		return &leaderWait{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(have), to: int32(c.Total)}
 	}
@@ -313,7 +313,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.create(model.DeleteTopicPath(topic), nil)
 	d.warn("all records of the topic are lost; you cannot undo this once the controller has begun")
 	d.plan.Follow = "the deletion, until the topic is gone or the deletion is refused"
-	d.plan.Watch = []string{model.ControllerPath, model.ControllerEpochPath, model.BrokerIDsPath, model.TopicPath(topic), model.DeleteTopicsPath, model.ReassignPartitionsPath}
+	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
 	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
 	return d.done()
 }

@@ -32,7 +32,7 @@ func (a *Administrator) Planned(p *admin.Plan, err error) (*Change, error) {
 		return nil, err
 	}
 	if p.Refused() == "" && p.Nothing == "" {
-		if err := a.foresee(p); err != nil {
+		if err := a.preflight(p); err != nil {
 			return nil, err
 		}
 	}

@@ -266,12 +266,12 @@ func (l *loader) finish() error {
 		return fmt.Errorf("field chroot %q: %w", chroot, err)
 	}
 	f.Chroot = chroot
-	f.Config.Release = Infer(f.data()).Release.Since(f.Config.Release.Oldest)
+	f.Config.Release = Infer(f.Data()).Release.Since(f.Config.Release.Oldest)
 	return f.arrange()
 }
 
-// data yields the paths and the data of the znodes below the chroot.
-func (f *File) data() iter.Seq2[string, []byte] {
+// Data yields the paths and the data of the znodes below the chroot.
+func (f *File) Data() iter.Seq2[string, []byte] {
 	return func(yield func(string, []byte) bool) {
 		for i := range f.Znodes {
 			if path, ok := model.StripChroot(f.Chroot, f.Znodes[i].Path); ok && !yield(path, f.Znodes[i].Data) {

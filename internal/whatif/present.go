@@ -118,6 +118,18 @@ func (c *Copy) Write(ops []model.Op) error {
 	return c.rest()
 }
 
+// Written returns a tree as it is after a write, before any controller has seen that.
+func Written(f *tree.File, ops []model.Op) (*tree.File, error) {
+	c, _, err := load(f, true)
+	for i := 0; err == nil && i < len(ops); i++ {
+		err = c.apply(zkserver.OpOf(&ops[i]))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return c.File(), nil
+}
+
 // Ask sends a request to the controller, and then lets the cluster come to rest. The response
 // is nil if the controller has failed at it.
 func (c *Copy) Ask(r model.Request) (model.Response, error) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/engine"
 	"kstate/internal/tree"
 	"kstate/model"
 )
@@ -195,8 +196,8 @@ func attempts(list []model.Finding) []attempt {
 		}
 		out = append(out, attempt{words: "start brokers " + model.FirstOf(ids, mostStarts, ","), act: do(down...), screen: always(commandsOf(nil, down)...), many: true})
 	}
-	if tps := has["leader-not-preferred"]; tps != nil && has["preferred-election-pending"] == nil && has["preferred-election-unparsable"] == nil {
-		out = append(out, attempt{words: "elect the preferred leaders", act: elect(model.PreferredElection, tps), only: []string{"leader-not-preferred"},
+	if has["leader-not-preferred"] != nil && has["preferred-election-pending"] == nil && has["preferred-election-unparsable"] == nil {
+		out = append(out, attempt{words: "elect the preferred leaders", act: electAllPreferred, only: []string{"leader-not-preferred"},
 			screen:  always(model.RunElection{Strategy: model.PreferredStrategy}),
 			command: func(*model.Finding) string { return "kstate elect run --strategy preferred --all" }})
 	}
@@ -224,6 +225,17 @@ func attempts(list []model.Finding) []attempt {
 			}})
 	}
 	return out
+}
+
+// electAllPreferred writes what kstate elect run --strategy preferred --all writes.
+func electAllPreferred(c *Copy) error {
+	v := c.engine.View()
+	needed, _ := tree.ToElect(v, model.PreferredStrategy, engine.PartitionsOf(v, model.Subject{}))
+	var tps []model.TopicPartition
+	for i := range needed {
+		tps = append(tps, needed[i].TopicPartition)
+	}
+	return c.Write([]model.Op{{Kind: model.OpCreate, Path: model.PreferredReplicaElectionPath, Data: model.EncodePreferredReplicaElection(tps)}})
 }
 
 func elect(kind model.ElectionType, tps []model.TopicPartition) func(*Copy) error {

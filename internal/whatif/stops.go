@@ -88,18 +88,9 @@ func ofLaterEpoch(t *model.Topic, epoch int32) bool {
 
 // requested are the topics of which a request in /admin moves or elects partitions.
 func requested(s *tree.Survey) map[string]bool {
-	out := map[string]bool{}
-	z, _ := s.Znode(model.ReassignPartitionsPath)
-	moves, _ := model.DecodeReassignPartitions(z.Path, z.Data)
-	for i := range moves {
-		out[moves[i].Topic] = true
-	}
-	z, _ = s.Znode(model.PreferredReplicaElectionPath)
-	elections, _ := model.DecodePreferredReplicaElection(z.Path, z.Data)
-	for _, tp := range elections {
-		out[tp.Topic] = true
-	}
-	return out
+	moves, _ := s.Znode(model.ReassignPartitionsPath)
+	elections, _ := s.Znode(model.PreferredReplicaElectionPath)
+	return tree.RequestedTopics(moves, elections)
 }
 
 // Unsettled tells which topics a new controller does something about. For the others, it only

@@ -1,0 +1,21 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+)
+
+// The reason why a leader stays must come from znodes that were read.
+func TestAnElectionThatChangesNothingNamesTheTrueReason(t *testing.T) {
+	t.Parallel()
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	d.Cut(3)
+	r := newChanger(t, d.Cluster().Addr()).json(exitFound, "elect run --strategy preferred --topic orders")
+	if text := r.Outcome.Text; !strings.Contains(text, "broker 3") || strings.Contains(text, "epoch") {
+		t.Errorf("the outcome is %q", text)
+	}
+}

@@ -1,0 +1,30 @@
+package admin
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// A request that names a partition without a state keeps every controller from starting.
+func TestElectionsLeaveOutPartitionsWithoutAState(t *testing.T) {
+	for name, state := range map[string]string{"missing": absent, "empty": "", "not JSON": "{"} {
+		f := world("/brokers/topics/u/partitions/0/state", state, "/brokers/ids/3", absent,
+			"/brokers/topics/t/partitions/1/state", `{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":[3]}`)
+		preferred, err := planner(f, Settings{}).Elect("", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if w := written(preferred); !strings.Contains(w, `"topic":"t"`) || strings.Contains(w, `"topic":"u"`) || !strings.Contains(strings.Join(preferred.Notes, "\n"), "u-0") {
+			t.Errorf("%s: writes %s with the notes %q", name, w, preferred.Notes)
+		}
+		_, list, err := planner(f, Settings{}).AskElection(model.UncleanElection, "", nil, "a broker")
+		if err != nil || len(list) != 1 || list[0] != model.TP("t", 1) {
+			t.Errorf("%s: an unclean election for %v, %v; want only t-1", name, list, err)
+		}
+		if meant, _ := planner(f, Settings{}).Elect("u", nil); !strings.Contains(meant.Refused(), "u-0") {
+			t.Errorf("%s: an election for u alone is not refused: %q", name, meant.Nothing)
+		}
+	}
+}
