@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/tree"
 	"kstate/internal/whatif"
 	"kstate/model"
 )
@@ -17,7 +18,7 @@ func electPreviewCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "preview",
 		Short: "Show who would be elected, and why",
-		Long: `kstate copies the tree, lets a controller take over the copy, and runs the election there. The cluster is not touched. Below each partition, you see which replicas could lead it, and why the others cannot.
+		Long: `kstate copies the tree, lets a controller take over the copy, and runs the election there. The cluster is not touched. Below each partition, you see which replicas could lead it, and why the others cannot. For a partition without a leader, you see what the next election does by itself, and whether that loses records (in JSON: pending).
 
 Exit codes: 0 every partition gets a new leader; 2 some do not, or need no election.`,
 		Example: `  kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
@@ -64,7 +65,11 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	c, t, err := takeOver(inv)
+	f, err := fileOf(inv, false)
+	if err != nil {
+		return err
+	}
+	c, t, err := takeOver(f)
 	if err != nil {
 		return err
 	}
@@ -83,6 +88,7 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
+	whatif.NotePending(elections, tree.SurveyFile(f), tps)
 	if inv.has("json") {
 		err = writeJSON(inv.console.out, map[string]any{"strategy": strategy.String(), "elections": elections})
 	} else {
@@ -97,29 +103,44 @@ func electPreview(inv *invocation) error {
 func writeElections(w io.Writer, elections map[string]*whatif.Election) error {
 	for _, name := range slices.Sorted(maps.Keys(elections)) {
 		e := elections[name]
-		text := ""
-		switch {
-		case e.Error != nil && *e.Error == model.ErrElectionNotNeeded.String():
-			text = "needs no election"
-		case e.Error != nil:
-			text = "no new leader: " + *e.Error
-			if e.Why != "" {
-				text += ": " + e.Why
-			}
-		default:
-			text = fmt.Sprintf("leader %d, ISR %s", *e.Leader, model.JoinIDs(e.ISR))
-			if e.Unclean {
-				text += " (unclean: records that it lacks are lost)"
-			}
+		text, candidates := electionText(e), e.Candidates
+		if e.Pending != nil {
+			text, candidates = pendingText(e), e.Pending.Candidates
 		}
 		if _, err := fmt.Fprintf(w, "%s  %s\n", model.Printable(name), model.Printable(text)); err != nil {
 			return err
 		}
-		for _, c := range e.Candidates {
+		for _, c := range candidates {
 			if _, err := fmt.Fprintf(w, "    %s\n", &c); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+func electionText(e *whatif.Election) string {
+	switch {
+	case e.Error != nil && *e.Error == model.ErrElectionNotNeeded.String():
+		return "needs no election"
+	case e.Error != nil && e.Why != "":
+		return "no new leader: " + *e.Error + ": " + e.Why
+	case e.Error != nil:
+		return "no new leader: " + *e.Error
+	case e.Unclean:
+		return fmt.Sprintf("leader %d, ISR %s (unclean: records that it lacks are lost)", *e.Leader, model.JoinIDs(e.ISR))
+	}
+	return fmt.Sprintf("leader %d, ISR %s", *e.Leader, model.JoinIDs(e.ISR))
+}
+
+// pendingText describes a partition that has no leader now, and gets one without being asked.
+func pendingText(e *whatif.Election) string {
+	text := fmt.Sprintf("has no leader now. The controller's next election picks broker %d", e.Pending.Leader)
+	if e.Pending.LosesRecords {
+		text += ", which is not in sync: records that it lacks are LOST"
+	}
+	if e.Error == nil {
+		text += ". After that: " + electionText(e)
+	}
+	return text
 }

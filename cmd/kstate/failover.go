@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/runner"
+	"kstate/internal/tree"
 	"kstate/internal/whatif"
 	"kstate/model"
 )
@@ -41,7 +42,11 @@ func failover(inv *invocation) error {
 			return err
 		}
 	}
-	c, t, err := takeOver(inv)
+	f, err := fileOf(inv, false)
+	if err != nil {
+		return err
+	}
+	c, t, err := takeOver(f)
 	if err != nil {
 		return err
 	}
@@ -68,11 +73,7 @@ func failover(inv *invocation) error {
 
 // takeOver lets a controller take over a copy of the cluster. It fails if the controller
 // needs a znode that kstate may not read. The caller must close the copy.
-func takeOver(inv *invocation) (*whatif.Copy, *whatif.Takeover, error) {
-	f, err := fileOf(inv, false)
-	if err != nil {
-		return nil, nil, err
-	}
+func takeOver(f *tree.File) (*whatif.Copy, *whatif.Takeover, error) {
 	c, err := whatif.NewCopy(f)
 	if err != nil {
 		return nil, nil, fmt.Errorf("copy of the tree: %w", err)

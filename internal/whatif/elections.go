@@ -2,9 +2,11 @@ package whatif
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/engine"
 	"kstate/internal/lab/zkserver"
+	"kstate/internal/tree"
 	"kstate/model"
 )
 
@@ -18,6 +20,31 @@ type Election struct {
 	OldLeader  *int32            `json:"old_leader"`
 	Unclean    bool              `json:"unclean,omitempty"`
 	Candidates []model.Candidate `json:"candidates"`
+	// Pending is the election that the takeover has already held, if the partition has no leader now.
+	Pending *PendingElection `json:"pending,omitempty"`
+}
+
+// PendingElection is what a controller does by itself, at its next election, with a partition that has
+// no leader.
+type PendingElection struct {
+	Leader       int32             `json:"leader"`
+	LosesRecords bool              `json:"loses_records"`
+	Candidates   []model.Candidate `json:"candidates"` // as they are now
+}
+
+// NotePending adds to elections on a copy what the takeover before them has changed. now is the
+// cluster as it is.
+func NotePending(elections map[string]*Election, now *tree.Survey, tps []model.TopicPartition) {
+	unclean := func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil }
+	offline := slices.DeleteFunc(slices.Clone(tps), func(tp model.TopicPartition) bool {
+		p := now.View().Partition(tp)
+		return p == nil || p.State == model.OnlinePartition
+	})
+	for _, r := range engine.Preview(now.View(), model.NoIBP, model.OfflineStrategy, offline, unclean) {
+		if e := elections[r.TopicPartition.String()]; r.Error == model.ErrNone && r.Verdict.New != nil {
+			e.Pending = &PendingElection{Leader: r.Verdict.New.Leader, LosesRecords: r.Verdict.Unclean, Candidates: r.Verdict.Candidates}
+		}
+	}
 }
 
 // NoAnswer is the error of a partition if the controller's event has failed. A real
