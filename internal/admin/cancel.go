@@ -74,7 +74,7 @@ func (d *draft) keep(topic string, a *model.TopicAssignment) {
 				continue
 			}
 			l.ISR = down
-			d.set(z, model.EncodePartitionState(l))
+			d.rewrite(z, model.EncodePartitionState(l))
 		}
 	}
 	if untouched > 0 {

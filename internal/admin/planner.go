@@ -26,6 +26,7 @@ type Settings struct {
 	Broker            map[string]string         // what the settings of topics depend on; see engine.BrokerTraits
 	SetACL            bool                      // zookeeper.set.acl
 	Identity          bool                      // the session has authenticated to ZooKeeper
+	CreateTopicPolicy string                    // create.topic.policy.class.name
 	From              string                    // where they come from, as in --properties FILE
 	Configure         func(*tree.Config)        // applies them to a copy of the cluster; may be nil
 }
@@ -141,6 +142,9 @@ func (d *draft) done() (*Plan, error) {
 	p := d.plan
 	if p.Refused() != "" || p.Nothing != "" {
 		p.drop()
+	}
+	if len(p.Writes) > 0 {
+		d.note("kstate writes to ZooKeeper itself, so the brokers' policies and Kafka's ACLs are not asked")
 	}
 	return p, nil
 }

@@ -3,6 +3,7 @@ package admin
 import (
 	"slices"
 
+	"kstate/internal/tree"
 	"kstate/model"
 )
 
@@ -45,6 +46,9 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.parents(model.TopicPath(c.Topic))
 	d.create(model.TopicPath(c.Topic), encode(a))
 	d.checkSize()
+	if policy := p.Settings.CreateTopicPolicy; policy != "" {
+		d.warn("the brokers have the policy %s for new topics, and kstate cannot ask it. To keep to it, use kafka-topics --bootstrap-server", policy)
+	}
 	d.plan.Follow = "each partition, until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
@@ -57,10 +61,17 @@ func (d *draft) checkCount(partitions int) {
 	}
 }
 
+// clusterMetadataTopic is the name that brokers refuse for a new topic. Kafka: KafkaApis.handleCreateTopicsRequest.
+const clusterMetadataTopic = "__cluster_metadata"
+
 // checkNewName checks that a topic with this name can be created.
 func (d *draft) checkNewName(topic string) {
 	if err := model.ValidateTopicName(topic); err != nil {
 		d.check("the name is valid", false, "%v", err)
+		return
+	}
+	if topic == clusterMetadataTopic {
+		d.check("the name is valid", false, "Kafka reserves %s for the metadata log of KRaft: choose another name", topic)
 		return
 	}
 	d.check("the name is valid", true, "%s", topic)
@@ -215,6 +226,12 @@ func (d *draft) formatOfTopics() (f topicFormats) {
 	return f
 }
 
+// hashedByPartitions says what Kafka's own topics keep in a partition that follows from their number.
+var hashedByPartitions = map[string]string{
+	model.GroupMetadataTopic:    "the offsets of its consumer groups",
+	model.TransactionStateTopic: "the state of its transactions",
+}
+
 // AddPartitions plans more partitions for a topic.
 // Kafka: AdminZkClient.addPartitions.
 func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
@@ -225,10 +242,10 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 		return d.done()
 	}
 	d.notDeleted(c.Topic)
-	d.notReassigned(&a)
+	d.notReassigned(c.Topic, &a)
 	have := len(a.Partitions)
-	if c.Topic == model.GroupMetadataTopic {
-		d.check("its number of partitions may change", false, "%s cannot get more partitions: Kafka would no longer find the offsets of its consumer groups", c.Topic)
+	if hashed, internal := hashedByPartitions[c.Topic]; internal {
+		d.check("its number of partitions may change", false, "%s cannot get more partitions: Kafka would no longer find %s", c.Topic, hashed)
 	}
 	first, hasFirst := a.Assignment(0)
 	switch {
@@ -270,7 +287,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	for i := have; i < len(grown.Partitions); i++ {
 		d.expect("%s: replicas %s", model.TP(c.Topic, int32(i)), model.JoinIDs(grown.Partitions[i].Replicas))
 	}
-	d.set(before, encoderOf(a.Version)(grown))
+	d.rewrite(before, encoderOf(a.Version)(grown))
 	d.checkSize()
 	d.warn("records with keys will go to other partitions than before; the topic cannot shrink again")
 	d.plan.Follow = "each new partition, until it has a leader"
@@ -281,12 +298,15 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	return d.done()
 }
 
-func (d *draft) notReassigned(a *model.TopicAssignment) bool {
+func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
 	const what = "its partitions are not being reassigned"
 	for i := range a.Partitions {
 		if q := &a.Partitions[i]; q.IsBeingReassigned() {
 			return d.check(what, false, "partition %d is being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or cancel it", q.Partition, model.JoinIDs(q.Replicas), model.IDsOrNone(q.Adding), model.IDsOrNone(q.Removing))
 		}
+	}
+	if request := d.get(model.ReassignPartitionsPath); tree.RequestedTopics(request, model.Znode{})[topic] { // before Kafka 2.4, nothing else shows a move
+		return d.check(what, false, "topic %s is being reassigned: %s names it. Wait until that is done", topic, request.Path)
 	}
 	return d.check(what, true, "%s", model.Plural(len(a.Partitions), "partition"))
 }

@@ -1,0 +1,29 @@
+package admin
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// rewrite plans new data for a JSON znode. It keeps the fields that kstate does not write, because
+// other distributions of Kafka add their own.
+func (d *draft) rewrite(before model.Znode, data []byte) {
+	var old, written map[string]json.RawMessage
+	if json.Unmarshal(before.Data, &old) != nil || json.Unmarshal(data, &written) != nil {
+		d.set(before, data)
+		return
+	}
+	maps.DeleteFunc(old, func(name string, _ json.RawMessage) bool { return written[name] != nil })
+	if len(old) > 0 {
+		kept, _ := json.Marshal(old) // it was JSON before
+		data = slices.Concat(bytes.TrimSuffix(data, []byte("}")), []byte(","), kept[1:])
+		d.warn("%s has fields that kstate does not write, and leaves as they are: %s. If they belong to another distribution of Kafka, prefer its own tool",
+			before.Path, strings.Join(slices.Sorted(maps.Keys(old)), ", "))
+	}
+	d.set(before, data)
+}

@@ -1,0 +1,50 @@
+package admin
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+func TestWhatKafkaRefusesForItsOwnTopics(t *testing.T) {
+	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
+		f := world(model.TopicPath(topic), `{"version":1,"partitions":{"0":[1]}}`)
+		if p, _ := planner(f, Settings{}).AddPartitions(model.AddPartitions{Topic: topic, Total: 2}); !strings.Contains(p.Refused(), "cannot get more partitions") {
+			t.Errorf("%s may grow: %q", topic, p.Refused())
+		}
+	}
+	if p, _ := planner(world(), Settings{}).CreateTopic(model.CreateTopic{Topic: "__cluster_metadata", Partitions: 1, ReplicationFactor: 1}); !strings.Contains(p.Refused(), "KRaft") {
+		t.Errorf("__cluster_metadata may be created: %q", p.Refused())
+	}
+}
+
+func TestAPlanSaysThatTheBrokersRulesAreNotAsked(t *testing.T) {
+	create := model.CreateTopic{Topic: "x", Partitions: 1, ReplicationFactor: 1}
+	p, _ := planner(world(), Settings{}).CreateTopic(create)
+	if notes := strings.Join(p.Notes, "\n"); len(p.Warnings) > 0 || !strings.Contains(notes, "policies and Kafka's ACLs are not asked") {
+		t.Errorf("warnings %q, notes %q", p.Warnings, notes)
+	}
+	p, _ = planner(world(), Settings{CreateTopicPolicy: "com.example.Rules"}).CreateTopic(create)
+	if warnings := strings.Join(p.Warnings, "\n"); !strings.Contains(warnings, "policy com.example.Rules") {
+		t.Errorf("warnings %q", warnings)
+	}
+}
+
+func TestMorePartitionsKeepForeignFields(t *testing.T) {
+	f := world("/brokers/topics/u", `{"version":2,"partitions":{"0":[3]},"adding_replicas":{},"removing_replicas":{},"observers":{"0":[2]}}`)
+	p, _ := planner(f, Settings{}).AddPartitions(model.AddPartitions{Topic: "u", Total: 2, Assignment: [][]int32{{1}}})
+	const want = `{"version":2,"partitions":{"0":[3],"1":[1]},"adding_replicas":{},"removing_replicas":{},"observers":{"0":[2]}}`
+	if !strings.Contains(written(p), want) || !strings.Contains(strings.Join(p.Warnings, "\n"), "observers") {
+		t.Errorf("writes %s, warns of %q", written(p), p.Warnings)
+	}
+}
+
+// Before Kafka 2.4, only the request shows a move.
+func TestNoMorePartitionsWhileAMoveIsRequested(t *testing.T) {
+	f := world("/brokers/topics/u", `{"version":1,"partitions":{"0":[1,3]}}`,
+		model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`)
+	if p, _ := planner(f, Settings{}).AddPartitions(model.AddPartitions{Topic: "u", Total: 2}); !strings.Contains(p.Refused(), "being reassigned") {
+		t.Errorf("refused: %q", p.Refused())
+	}
+}
