@@ -257,7 +257,17 @@ func (a *audit) reassignments(z *model.Znode) {
 		a.say("reassignment-unparsable", f, "the request for a reassignment cannot be read")
 		return
 	}
-	a.say("reassignment-znode-present", f, "a reassignment of %s has been requested and not begun", model.Plural(len(list), "partition"))
+	waiting := 0
+	for i := range list {
+		if !a.v.Assignment(list[i].TopicPartition).IsBeingReassigned() {
+			waiting++
+		}
+	}
+	if waiting > 0 || len(list) == 0 {
+		a.say("reassignment-znode-present", f, "a reassignment of %s has been requested and not begun", model.Plural(waiting, "partition"))
+	} else {
+		a.say("reassignment-znode-present", f, "the request to move %s stays in ZooKeeper until that is done", model.Plural(len(list), "partition"))
+	}
 	for i := range list {
 		e := &list[i]
 		f := model.Finding{Partition: e.TopicPartition.String()}

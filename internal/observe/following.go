@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/observe/shadow"
+	"kstate/internal/tree"
 	"kstate/model"
 )
 
@@ -72,16 +73,25 @@ func (o *Observer) takeShadowNews() {
 	}
 	if n := len(news.Divergences); n > 0 {
 		d := news.Divergences[n-1]
-		text := "~ the controller did something unexpected with " + d.Subject + ": " + d.Text
+		level, text := model.Warn, "~ the controller did something unexpected with "+d.Subject+": "+d.Text
+		if o.mayPredate24() {
+			level, text = model.Info, "~ this controller may be older than Kafka 2.4, and handles "+d.Subject+" in its own way: "+d.Text
+		}
 		if n > 1 {
 			text += fmt.Sprintf(" (and %d more)", n-1)
 		}
-		o.notice(model.Warn, text)
+		o.notice(level, text)
 	}
 	for _, n := range news.Notices {
 		o.notice(n.Level, "~ "+n.Text)
 		o.tell(Event{Type: NoticeEvent, At: n.At, What: n.Text, Evidence: "inferred"})
 	}
+}
+
+// mayPredate24 tells whether nothing shows that the cluster has Kafka 2.4 or newer. Older controllers
+// move and delete in other steps than the shadow does.
+func (o *Observer) mayPredate24() bool {
+	return !tree.InferTree(&o.tree).Release.Has(model.IBP_2_4_IV0)
 }
 
 // checkRegularly runs the checks that depend on the time, at most once a second.

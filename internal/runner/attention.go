@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -120,37 +119,13 @@ func report(m *whatif.Monitor, found *model.Attention, news chan *model.Attentio
 
 // treeConfig are the settings of kstate's own controller, for a copy of its cluster.
 func treeConfig(cfg *engine.Config, t *znodes.Tree) tree.Config {
-	c := guessConfig(t)
+	c := tree.InferTree(t)
 	c.DeleteTopicEnable, c.InterBrokerListener = cfg.DeleteTopicEnable, cfg.InterBrokerListener
 	c.UncleanLeaderElectionEnable = model.IsOn(cfg.BrokerConfig[model.UncleanSetting])
 	if cfg.IBP != model.NoIBP {
 		c.SetProtocol(cfg.IBP)
 	}
 	return c
-}
-
-// guessConfig is tree.Infer for a tree in memory. It is called each second, so it leaves out the topics
-// that can't have an id, except for one.
-func guessConfig(t *znodes.Tree) tree.Config {
-	return tree.Infer(func(yield func(string, []byte) bool) {
-		visit := func(path string, n *znodes.Node) bool { return yield(path, n.Data) }
-		t.Walk(model.FeaturePath, visit)
-		t.Walk(model.ControllerPath, visit)
-		t.Walk(model.BrokerIDsPath, visit)
-		topics, first := t.Find(model.TopicsPath), true
-		if topics == nil {
-			return
-		}
-		for name, n := range topics.Children() {
-			if first || bytes.Contains(n.Data, []byte("topic_id")) {
-				visit(model.TopicPath(name), n)
-				if a, _, _ := model.DecodeTopic("", n.Data); !a.ID.IsZero() {
-					return
-				}
-			}
-			first = false
-		}
-	})
 }
 
 // mirrored keeps a copy of a cluster's znodes until ctx ends. It has a read-only connection of its own,

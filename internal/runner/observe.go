@@ -81,7 +81,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 
 // explainTree explains a subject of a live cluster.
 func explainTree(t znodes.Tree, dualWrite bool, subject model.Subject) (*model.Explanation, error) {
-	f := whatif.FileOf(t, guessConfig(&t))
+	f := whatif.FileOf(t, tree.InferTree(&t))
 	f.Config.DualWrite = dualWrite
 	return whatif.Explain(f, tree.SurveyFile(f), subject)
 }
@@ -92,7 +92,7 @@ func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) S
 		if !ok {
 			return t, tree.Config{}, errLoading
 		}
-		config := guessConfig(&t)
+		config := tree.InferTree(&t)
 		config.DualWrite = dualWrite
 		return t, config, nil
 	}

@@ -125,7 +125,7 @@ func ReplayScreen(ctx context.Context, opt PastOptions, t TimeOptions) (Screen, 
 // recordedConfig has the settings of a recorded controller, as far as they are known.
 func recordedConfig(f *model.Frame, t *znodes.Tree) tree.Config {
 	cfg := engine.DefaultConfig(0)
-	cfg.IBP, cfg.InterBrokerListener = model.NoIBP, guessConfig(t).InterBrokerListener
+	cfg.IBP, cfg.InterBrokerListener = model.NoIBP, tree.InferTree(t).InterBrokerListener
 	settings.Restore(&cfg, f.Settings)
 	return treeConfig(&cfg, t)
 }

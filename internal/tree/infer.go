@@ -1,8 +1,10 @@
 package tree
 
 import (
+	"bytes"
 	"iter"
 
+	"kstate/internal/znodes"
 	"kstate/model"
 )
 
@@ -18,6 +20,31 @@ func Infer(znodes iter.Seq2[string, []byte]) Config {
 	c.InterBrokerProtocol = model.GuessProtocol(seen.topics, seen.topicID, seen.features).String()
 	c.Release = seen.release()
 	return c
+}
+
+// InferTree is Infer for a tree in memory. It is called each second, so it leaves out the topics
+// that can show neither an id nor a format of 2.4, except for one.
+func InferTree(t *znodes.Tree) Config {
+	return Infer(func(yield func(string, []byte) bool) {
+		visit := func(path string, n *znodes.Node) bool { return yield(path, n.Data) }
+		t.Walk(model.FeaturePath, visit)
+		t.Walk(model.ControllerPath, visit)
+		t.Walk(model.BrokerIDsPath, visit)
+		topics, first, seen24 := t.Find(model.TopicsPath), true, false
+		if topics == nil {
+			return
+		}
+		for name, n := range topics.Children() {
+			since24 := !seen24 && bytes.Contains(n.Data, []byte("adding_replicas"))
+			if first || since24 || bytes.Contains(n.Data, []byte("topic_id")) {
+				visit(model.TopicPath(name), n)
+				if a, _, _ := model.DecodeTopic("", n.Data); !a.ID.IsZero() {
+					return
+				}
+			}
+			first, seen24 = false, seen24 || since24
+		}
+	})
 }
 
 // formats has what the formats of znodes tell about those who wrote them.

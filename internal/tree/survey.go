@@ -26,6 +26,8 @@ type Survey struct {
 	registered map[int32]model.Broker // by /brokers/ids
 	serving    map[int32]int          // see serves
 
+	moveTargets map[model.TopicPartition][]int32 // see applyMoveRequest
+
 	controller *model.Znode // nil if there is no /controller
 	epochKnown bool         // /controller_epoch exists and is valid
 	elections  int          // see NoteElections
@@ -55,6 +57,8 @@ type topic struct {
 	marked  bool            // it is in /admin/delete_topics
 	znodes  []int32         // partitions that have a znode, ascending
 	strays  map[int32]stray // state znodes of partitions that are not assigned
+
+	oldFormat bool // see isOldFormat
 }
 
 // stray is the content of a state znode. It is kept here as long as its partition is not
@@ -118,6 +122,8 @@ func (s *Survey) Apply(z model.Znode) {
 		s.applyEpoch(&z)
 	case model.ConfigEntityZnode:
 		s.applyConfig(ref, &z)
+	case model.ReassignPartitionsZnode:
+		s.applyMoveRequest(&z)
 	case model.UnknownZnode:
 		s.applyUnknown(&z)
 	}

@@ -44,6 +44,7 @@ func (s *Survey) applyTopic(name string, z *model.Znode) {
 	if err != nil {
 		why = err.Error()
 	}
+	te.oldFormat = isOldFormat(&assignment)
 	s.assign(te, assignment.Partitions)
 	s.cluster.PutTopicID(te.name, assignment.ID)
 	if s.cluster.Topic(te.name).Unreadable != why {
@@ -119,6 +120,7 @@ func (s *Survey) assignPartition(te *topic, listed *model.PartitionAssignment) {
 		delete(te.strays, listed.Partition)
 		s.putStray(tp, st)
 	}
+	s.markOldMove(tp)
 	s.settle(tp)
 	s.reindex(te, listed.Partition, before)
 }
@@ -171,6 +173,10 @@ func (s *Survey) applyState(tp model.TopicPartition, z *model.Znode) {
 	}
 	before := membersOf(p)
 	s.putStray(tp, st)
+	if s.moveTargets[tp] != nil {
+		s.markOldMove(tp)
+		s.judge(te)
+	}
 	s.settle(tp)
 	s.reindex(te, tp.Partition, before)
 }

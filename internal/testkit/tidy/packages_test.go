@@ -41,7 +41,7 @@ var packages = map[string]rule{
 	"internal/settings": {own: []string{"model", "engine", "internal/security"}},
 
 	"internal/testkit/testcert": {}, // only for tests
-	"internal/tree":             {own: []string{"model", "engine", "internal/query"}},
+	"internal/tree":             {own: []string{"model", "engine", "internal/query", "internal/znodes"}},
 	"internal/query":            {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/explain":          {own: []string{"model", "engine", "internal/tree"}},
 	"internal/migrate":          {own: []string{"model", "internal/tree", "internal/admin"}, modules: []string{kmsg}},
