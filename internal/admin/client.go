@@ -49,7 +49,7 @@ func (e *Refusal) Error() string {
 func NewClient(bootstrap []string, how security.Channel) (*Client, error) {
 	// Older brokers know ElectLeaders without a type, which means preferred.
 	oldest := new(kversion.Versions)
-	oldest.SetMaxKeyVersion(kmsg.ElectLeaders.Int16(), 1)
+	oldest.SetMaxKeyVersion(kmsg.ElectLeaders.Int16(), minElectLeaders)
 	cl, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.ClientID("kstate"), kgo.MinVersions(oldest),
 		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
 			ctx, cancel := context.WithTimeout(ctx, dialLimit)
@@ -69,11 +69,16 @@ func (c *Client) failed(request string, err error) error {
 	return fmt.Errorf("%s via %s: %w", request, c.via, err)
 }
 
+// brokers asks for the brokers and the controller, without topics.
+func (c *Client) brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
+	req := kmsg.NewPtrMetadataRequest()
+	req.Topics = []kmsg.MetadataRequestTopic{}
+	return req.RequestWith(ctx, c.cl)
+}
+
 // ClusterID is the id that the brokers know.
 func (c *Client) ClusterID(ctx context.Context) (string, error) {
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{} // brokers only
-	resp, err := req.RequestWith(ctx, c.cl)
+	resp, err := c.brokers(ctx)
 	if err != nil {
 		return "", c.failed("Metadata", err)
 	}
@@ -106,10 +111,11 @@ func (c *Client) ElectLeaders(ctx context.Context, kind model.ElectionType, list
 		}
 		req.Topics[i].Partitions = append(req.Topics[i].Partitions, tp.Partition)
 	}
-	resp, err := req.RequestWith(ctx, c.cl)
+	answer, err := c.sendOnce(ctx, req)
 	if err != nil {
 		return nil, c.failed("ElectLeaders", err)
 	}
+	resp := answer.(*kmsg.ElectLeadersResponse)
 	if resp.ErrorCode != 0 {
 		return nil, &Refusal{"ElectLeaders", model.KafkaError(resp.ErrorCode), ""}
 	}
@@ -162,10 +168,11 @@ func (c *Client) Reassign(ctx context.Context, list []model.ReassignmentTarget, 
 		}
 		req.Topics[k].Partitions = append(req.Topics[k].Partitions, p)
 	}
-	resp, err := req.RequestWith(ctx, c.cl)
+	answer, err := c.sendOnce(ctx, req)
 	if err != nil {
 		return nil, c.failed("AlterPartitionReassignments", err)
 	}
+	resp := answer.(*kmsg.AlterPartitionAssignmentsResponse)
 	if resp.ErrorCode != 0 {
 		return nil, &Refusal{"AlterPartitionReassignments", model.KafkaError(resp.ErrorCode), text(resp.ErrorMessage)}
 	}
