@@ -102,6 +102,9 @@ func ParseServers(s string) (Address, error) {
 		if at := strings.LastIndex(s, "@"); at >= 0 { // what is before it may be a password
 			return Address{}, fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. Write HOST:PORT[,HOST:PORT...][/CHROOT], and give a login with --zookeeper-digest", model.Printable(s[at:]))
 		}
+		if before, _, found := strings.Cut(s, "="); found { // zookeeper.connect may have swallowed the next setting
+			return Address{}, fmt.Errorf("ZooKeeper address %q is not valid. Write HOST:PORT[,HOST:PORT...][/CHROOT]", before+"=...")
+		}
 		return Address{}, fmt.Errorf("ZooKeeper address %q: %s. Write HOST:PORT[,HOST:PORT...][/CHROOT]", s, fmt.Sprintf(format, args...))
 	}
 	hosts, chroot, _ := strings.Cut(s, "/")

@@ -95,3 +95,9 @@ func TestOwnDialerAndTLSNameTheServer(t *testing.T) {
 		t.Errorf("server name %q", name)
 	}
 }
+
+func TestABadAddressDoesNotRepeatTheNextSetting(t *testing.T) {
+	if _, err := ParseServers("zk:2181 ssl.key.password=hunter2"); err == nil || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("error %v", err)
+	}
+}

@@ -108,6 +108,8 @@ func (inv *invocation) check() error {
 	switch {
 	case twice != "":
 		return inv.misuse("--%s is given twice", twice)
+	case !strings.Contains(c.Use, " ") && len(inv.args) > 0 && inv.has("override"): // it may be part of a password
+		return inv.misuse("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", nameOf(c))
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0:
 		return inv.misuse("%s takes no arguments, but got %q", nameOf(c), inv.args[0])
 	case c.ValidArgs != nil:

@@ -210,7 +210,7 @@ func ReadSuperUsers(text string) ([]string, error) {
 			continue
 		}
 		if kind, name, ok := strings.Cut(part, ":"); !ok || kind == "" || name == "" {
-			return nil, fmt.Errorf("super users must be TYPE:NAME, separated by semicolons, not %q", part)
+			return nil, fmt.Errorf("super users must be TYPE:NAME, separated by semicolons, not %q", Excerpt(part))
 		}
 		out = append(out, part)
 	}

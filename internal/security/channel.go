@@ -22,7 +22,7 @@ func ParseProtocol(s string) (Protocol, error) {
 	case Plaintext, SSL, SASLPlaintext, SASLSSL:
 		return p, nil
 	}
-	return "", fmt.Errorf("%q is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", s)
+	return "", fmt.Errorf("%q is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", Excerpt(s))
 }
 
 // TLS tells whether the protocol encrypts.
@@ -46,7 +46,7 @@ func parseMechanism(s string) (Mechanism, error) {
 	case Plain, ScramSHA256, ScramSHA512:
 		return m, nil
 	}
-	return "", fmt.Errorf("%q is not supported: use PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512", s)
+	return "", fmt.Errorf("%q is not supported: use PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512", Excerpt(s))
 }
 
 // Credential is how a client proves who it is.
@@ -119,7 +119,7 @@ func clientCredential(settings map[string]string) (*Credential, error) {
 		return nil, bad("sasl.jaas.config", "%v", err)
 	}
 	if want := loginModules[m]; j.Module != want {
-		return nil, bad("sasl.jaas.config", "the login module is %s, but %s needs %s", j.Module, m, want)
+		return nil, bad("sasl.jaas.config", "%s needs the login module %s", m, want)
 	}
 	c := &Credential{Mechanism: m, User: j.Options["username"], Password: j.Options["password"]}
 	switch {

@@ -86,7 +86,7 @@ func number(s map[string]string, name string, otherwise, least int) (int, error)
 	}
 	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
 	if err != nil || int(n) < least {
-		return 0, bad(name, "%q is not a number of at least %d", text, least)
+		return 0, bad(name, "%q is not a number of at least %d", Excerpt(text), least)
 	}
 	return int(n), nil
 }
@@ -104,7 +104,7 @@ func plainUsers(listener string, s map[string]string) (map[string]string, error)
 		return nil, bad(setting, "%v", err)
 	}
 	if !strings.HasSuffix(j.Module, ".PlainLoginModule") {
-		return nil, bad(setting, "the login module is not PlainLoginModule: %s", j.Module)
+		return nil, bad(setting, "the login module is not PlainLoginModule")
 	}
 	out := map[string]string{}
 	for name, password := range j.Options {

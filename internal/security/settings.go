@@ -2,7 +2,9 @@ package security
 
 import (
 	"maps"
+	"regexp"
 	"strings"
+	"unicode"
 
 	"kstate/model"
 )
@@ -68,5 +70,29 @@ func Redacted(name, value string) string {
 	if model.IsSecretBrokerSetting(name) {
 		return "[hidden]"
 	}
-	return value
+	return Excerpt(value)
 }
+
+// maxExcerpt is the most bytes of a value that an error repeats.
+const maxExcerpt = 120
+
+// firstWord matches what a name, a number or a path consists of.
+var firstWord = regexp.MustCompile(`^[\pL\pN./_-]*`)
+
+// Excerpt is as much of a setting's value as an error may repeat. A value can hold other
+// settings, and so passwords: after a lost line end, or a stray backslash. Such a value is cut
+// after its first word.
+func Excerpt(value string) string {
+	value = strings.TrimSpace(value)
+	if len(value) <= maxExcerpt && !strings.ContainsFunc(value, mayEndKey) && !model.IsSecret(value) {
+		return value
+	}
+	word := firstWord.FindString(value[:min(len(value), maxExcerpt)])
+	if word == value {
+		return value
+	}
+	return word + "..."
+}
+
+// mayEndKey finds the characters between a key and its value, except the colon of addresses.
+func mayEndKey(r rune) bool { return r == '=' || unicode.IsSpace(r) || unicode.IsControl(r) }

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -37,7 +38,7 @@ func ClientTLS(settings map[string]string) (*tls.Config, error) {
 			withoutNames(config)
 		}
 	default:
-		return nil, bad("ssl.endpoint.identification.algorithm", "%q is neither https nor empty", algorithm)
+		return nil, bad("ssl.endpoint.identification.algorithm", "%q is neither https nor empty", Excerpt(algorithm))
 	}
 	return config, nil
 }
@@ -69,7 +70,7 @@ func serverTLS(settings map[string]string) (*tls.Config, error) {
 	case "required":
 		config.ClientAuth = tls.RequireAndVerifyClientCert
 	default:
-		return nil, bad("ssl.client.auth", "%q is not none, requested or required", how)
+		return nil, bad("ssl.client.auth", "%q is not none, requested or required", Excerpt(how))
 	}
 	if rules := strings.TrimSpace(settings["ssl.principal.mapping.rules"]); config.ClientAuth != tls.NoClientCert && rules != "" && !strings.EqualFold(rules, "DEFAULT") {
 		return nil, bad("ssl.principal.mapping.rules", "only DEFAULT is supported, the whole distinguished name")
@@ -136,7 +137,7 @@ func versions(settings map[string]string) (*tls.Config, error) {
 	for name := range strings.SplitSeq(text, ",") {
 		v, known := tlsVersions[strings.TrimSpace(name)]
 		if !known {
-			return nil, bad("ssl.enabled.protocols", "%q is not one of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3", strings.TrimSpace(name))
+			return nil, bad("ssl.enabled.protocols", "%q is not one of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3", Excerpt(name))
 		}
 		if config.MinVersion == 0 || v < config.MinVersion {
 			config.MinVersion = v
@@ -151,7 +152,7 @@ func ciphers(config *tls.Config, settings map[string]string) error {
 	for _, name := range words(settings["ssl.cipher.suites"]) {
 		i := slices.IndexFunc(tls.CipherSuites(), func(c *tls.CipherSuite) bool { return c.Name == name })
 		if i < 0 {
-			return bad("ssl.cipher.suites", "%q is unknown or not secure", name)
+			return bad("ssl.cipher.suites", "%q is unknown or not secure", Excerpt(name))
 		}
 		config.CipherSuites = append(config.CipherSuites, tls.CipherSuites()[i].ID)
 	}
@@ -222,14 +223,14 @@ func store(settings map[string]string, inline, location, kind string) (text []by
 	case path == "":
 		return nil, "", nil
 	case is != "PEM":
-		if is == "" {
+		if is = Excerpt(is); is == "" {
 			is = "JKS (Kafka's default)"
 		}
 		return nil, "", bad(kind, "%s is not supported: convert the store (keytool -importkeystore -deststoretype pkcs12, then openssl pkcs12 -nodes) and set %s=PEM", is, kind)
 	}
 	text, err = os.ReadFile(path)
 	if err != nil {
-		return nil, "", bad(location, "%v", err)
+		return nil, "", bad(location, "cannot read %s: %v", Excerpt(path), errors.Unwrap(err)) // err has the whole path
 	}
 	return text, location, nil
 }

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -14,11 +15,12 @@ import (
 // ReadProperties reads a properties file like Java: KEY=VALUE, KEY:VALUE or KEY VALUE.
 // Comments begin with # or !. A backslash at the end of a line continues it on the next,
 // and \t \n \r \f \uXXXX stand for characters. If a key occurs twice, the last value
-// counts. Java: java.util.Properties.load.
+// counts. A line ends with LF, CR or CRLF. Java: java.util.Properties.load.
 func ReadProperties(r io.Reader) (map[string]string, error) {
 	out := map[string]string{}
 	in := bufio.NewScanner(r)
 	in.Buffer(nil, 16<<20)
+	in.Split(scanLines)
 	for n := 1; in.Scan(); n++ {
 		line := strings.TrimLeft(in.Text(), " \t\f")
 		if line == "" || line[0] == '#' || line[0] == '!' {
@@ -42,6 +44,15 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 		out[k] = value
 	}
 	return out, in.Err()
+}
+
+// scanLines is bufio.ScanLines, but a CR alone also ends a line.
+func scanLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	i := bytes.IndexAny(data, "\r\n")
+	if i < 0 || data[i] == '\n' || i+1 == len(data) || data[i+1] == '\n' {
+		return bufio.ScanLines(data, atEOF) // after a CR at the end, it waits for what follows
+	}
+	return i + 1, data[:i], nil
 }
 
 // continued reports whether the line ends with an odd number of backslashes.
