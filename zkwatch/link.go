@@ -318,6 +318,9 @@ func (l *link) readFrame() ([]byte, error) {
 	if _, err := io.ReadFull(l.in, head[:]); err != nil {
 		return nil, l.cut(err)
 	}
+	if l.readOnly && !l.shook && binary.BigEndian.Uint32(head[:]) == replyHeaderSize {
+		return nil, l.turnedAway(fmt.Errorf("ZooKeeper %s has no quorum, and grants no read-only session: that needs localSessionsEnabled. --zookeeper-data reads its files", l.server))
+	}
 	n, err := frameLength(head[:], !l.shook)
 	if err != nil {
 		return nil, l.broken(err)
@@ -354,14 +357,18 @@ func (l *link) cut(err error) error {
 		return err
 	}
 	if !l.shook {
-		err = fmt.Errorf("ZooKeeper %s closed the connection without an answer (%w). "+closedCauses, l.server, err)
-		l.s.c.route.closed(l.server, err)
-		l.close(err)
-		l.s.turnedAway(err)
-		return err
+		return l.turnedAway(fmt.Errorf("ZooKeeper %s closed the connection without an answer (%w). "+closedCauses, l.server, err))
 	}
 	err = fmt.Errorf("lost the connection to ZooKeeper %s: %w", l.server, err)
 	l.close(err)
+	return err
+}
+
+// turnedAway closes the link to a server that is alive, but grants no session.
+func (l *link) turnedAway(err error) error {
+	l.s.c.route.closed(l.server, err)
+	l.close(err)
+	l.s.turnedAway(err)
 	return err
 }
 

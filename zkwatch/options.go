@@ -63,8 +63,8 @@ type Options struct {
 	OnState func(State)
 	// OnReadOnly, if set, lets a Conn with a ReadOnly gate accept a read-only session after no
 	// server has granted a normal one. A server without a quorum grants it if it has
-	// readonlymode.enabled. Its data may be stale, and the Conn stays with it even if the quorum
-	// comes back. OnReadOnly is called before anything is read from such a server.
+	// readonlymode.enabled and localSessionsEnabled. Its data may be stale, and the Conn does not
+	// look for a better server. OnReadOnly is called before anything is read from such a server.
 	OnReadOnly func(server string)
 	// OnResend is called for each request that is sent again because the connection broke
 	// before the answer came.

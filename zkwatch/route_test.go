@@ -114,3 +114,32 @@ func TestAReadOnlySessionIsTheLastResort(t *testing.T) {
 		}
 	}
 }
+
+// Without local sessions, ZooKeeper 3.8.4 in read-only mode answers the handshake with an error.
+func TestReadOnlyModeWithoutLocalSessions(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
+	defer cancel()
+	const want = "needs localSessionsEnabled"
+	dial := func(context.Context, string, string) (net.Conn, error) {
+		near, far := net.Pipe()
+		go func() {
+			defer far.Close()
+			hello := make([]byte, 256)
+			if n, err := far.Read(hello); err == nil && hello[n-1] == 1 {
+				refusal := newFrame(0, 0)
+				refusal.int32(0)
+				refusal.int32(-119) // NOTREADONLY
+				_, _ = far.Write(refusal.frame())
+			}
+		}()
+		return near, nil
+	}
+	_, err := Dial(ctx, Options{Servers: "a", Dialer: dial, OnReadOnly: func(string) {}, OnState: func(st State) {
+		if st.Err != nil && strings.Contains(st.Err.Error(), want) {
+			cancel()
+		}
+	}})
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("error %v", err)
+	}
+}
