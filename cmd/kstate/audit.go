@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -94,6 +95,10 @@ func audit(inv *invocation) error {
 	from, a, err := audited(inv)
 	if err != nil {
 		return err
+	}
+	if len(a.Findings) == 0 && len(inv.unsure) > 0 && !inv.has("json") {
+		fmt.Fprintln(inv.console.out, explain.Size(a.Survey))
+		return inv.uncertain()
 	}
 	a.Remedies()
 	if inv.has("json") {

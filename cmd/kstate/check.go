@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -53,7 +52,7 @@ func check(inv *invocation) error {
 		}
 	}
 	if c.passed() && len(inv.unsure) > 0 {
-		return &runner.UnknownError{Err: errors.New("nothing is wrong in what can be read, but that is not certain: " + inv.unsure[0])}
+		return inv.uncertain()
 	}
 	if err := c.write(inv); err != nil {
 		return err

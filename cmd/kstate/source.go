@@ -3,6 +3,7 @@ package main
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -107,6 +108,11 @@ func (inv *invocation) readsStaleData(server string) {
 		inv.unsure = append(inv.unsure, why)
 		inv.say(why)
 	}
+}
+
+// uncertain stands in for "nothing is wrong" if inv.unsure is not empty.
+func (inv *invocation) uncertain() error {
+	return &runner.UnknownError{Err: errors.New("nothing is wrong in what can be read, but that is not certain: " + inv.unsure[0])}
 }
 
 // fileOf reads the cluster that the flags name; see runner.Source.

@@ -77,9 +77,11 @@ func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
 	})
 	const stale = "has no quorum and is in read-only mode, so its data may be stale"
 	kstate(t, "topics", "list", "--zookeeper", address).check(t, exitUnknown, "\n", stale)
-	r := kstate(t, "check", "--zookeeper", address)
-	if r.check(t, exitUnknown, "", stale); r.out != "" {
-		t.Errorf("check says %q", r.out)
+	for _, command := range []string{"check", "audit"} {
+		r := kstate(t, command, "--zookeeper", address)
+		if r.check(t, exitUnknown, "", "that is not certain: ZooKeeper"); strings.Contains(r.out, "healthy") || strings.Contains(r.out, "Nothing is wrong") {
+			t.Errorf("%s says %q", command, r.out)
+		}
 	}
 	kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).check(t, exitUnknown, "KSTATE UNKNOWN", stale)
 }

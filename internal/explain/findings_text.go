@@ -78,16 +78,21 @@ func paragraphs(list []model.Finding) []*paragraph {
 	return out
 }
 
+// Size counts the brokers, topics and partitions, for the first line of an audit.
+func Size(s *tree.Survey) string {
+	partitions := 0
+	for _, n := range s.View().PartitionCounts {
+		partitions += n
+	}
+	return fmt.Sprintf("%s, %s, %s", model.Plural(len(s.View().Brokers()), "broker"), model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
+}
+
 // WriteFindings writes findings as text, worst first. What follows from a cause is below it.
 // names is how many subjects are named on a line (0: all). flags are those that name the
 // cluster, for commands.
 func WriteFindings(w io.Writer, s *tree.Survey, list []model.Finding, names int, flags string) error {
 	out := bufio.NewWriter(w)
-	partitions := 0
-	for _, n := range s.View().PartitionCounts {
-		partitions += n
-	}
-	fmt.Fprintf(out, "%s, %s, %s\n", model.Plural(len(s.View().Brokers()), "broker"), model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
+	fmt.Fprintln(out, Size(s))
 	if len(list) == 0 {
 		fmt.Fprintln(out, "Nothing is wrong.")
 	}
