@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-zookeeper/zk"
+
 	"kstate/model"
 )
 
@@ -17,8 +19,31 @@ type Grant struct{ Scheme, ID, Perms string }
 // Grants reads the access control list of a znode. It is empty if the znode doesn't exist, or if
 // its list may not be read.
 func (c *Conn) Grants(ctx context.Context, path string) ([]Grant, error) {
+	list, err := c.readACL(ctx, path)
+	var grants []Grant
+	for _, a := range list {
+		grants = append(grants, grantOf(a))
+	}
+	return grants, err
+}
+
+func grantOf(a zk.ACL) Grant {
+	g := Grant{Scheme: a.Scheme, ID: a.ID}
+	if g.Scheme == "digest" {
+		g.ID, _, _ = strings.Cut(g.ID, ":")
+	}
+	for i, letter := range "rwcda" { // in the order of their bits
+		if a.Perms&(1<<i) != 0 {
+			g.Perms += string(letter)
+		}
+	}
+	return g
+}
+
+// readACL is Grants, with the entries as the server has sent them.
+func (c *Conn) readACL(ctx context.Context, path string) ([]zk.ACL, error) {
 	for try := 1; ; try++ {
-		grants, err := c.grants(ctx, path)
+		grants, err := c.tryReadACL(ctx, path)
 		if _, again := errors.AsType[*PathError](err); !again {
 			return grants, err
 		}
@@ -29,14 +54,13 @@ func (c *Conn) Grants(ctx context.Context, path string) ([]Grant, error) {
 	}
 }
 
-// grants is one try of Grants.
-func (c *Conn) grants(ctx context.Context, path string) ([]Grant, error) {
+func (c *Conn) tryReadACL(ctx context.Context, path string) ([]zk.ACL, error) {
 	l := c.session().ready(ctx)
 	if l == nil {
 		return nil, fmt.Errorf("ZooKeeper %s: cannot read who may change %s: there is no connection", c.address, path)
 	}
 	type list struct {
-		grants []Grant
+		grants []zk.ACL
 		err    error
 	}
 	found := make(chan list, 1)
@@ -81,20 +105,10 @@ func (c *Conn) Identities(ctx context.Context, paths ...string) ([]string, error
 }
 
 // decodeACL reads the entries in an answer.
-func decodeACL(body []byte) (out []Grant, err error) {
+func decodeACL(body []byte) (out []zk.ACL, err error) {
 	d := decoder{b: body}
 	for range d.count(12) {
-		perms := d.int32()
-		g := Grant{Scheme: d.str(), ID: d.str()}
-		if g.Scheme == "digest" {
-			g.ID, _, _ = strings.Cut(g.ID, ":")
-		}
-		for i, letter := range "rwcda" { // in the order of their bits
-			if perms&(1<<i) != 0 {
-				g.Perms += string(letter)
-			}
-		}
-		out = append(out, g)
+		out = append(out, zk.ACL{Perms: d.int32(), Scheme: d.str(), ID: d.str()})
 	}
 	if d.err != nil {
 		return nil, errAnswer(opGetACL, d.err)

@@ -38,8 +38,11 @@ type unit struct {
 // For a fenced write, Check is the result of the fence. If the session ended, both Check
 // and Code are SESSIONEXPIRED. After a create, Stat has no times, because ZooKeeper's
 // answer has none.
-func (c *Conn) Do(call *model.Call) model.Result {
-	d := &doing{c: c, call: call, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
+func (c *Conn) Do(call *model.Call) model.Result { return c.do(call, nil) }
+
+// do is Do. acls has the lists of those new znodes that don't get the usual one.
+func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL) model.Result {
+	d := &doing{c: c, call: call, acls: acls, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
 	d.patience = c.patience(d.giveUp)
 	defer d.patience.stop()
 	for lo := 0; lo < len(call.Ops); {
@@ -64,6 +67,7 @@ func (c *Conn) Do(call *model.Call) model.Result {
 type doing struct {
 	c       *Conn
 	call    *model.Call
+	acls    map[string][]zk.ACL
 	sess    *session // all ops run in this session
 	results []model.OpResult
 	*patience
@@ -234,7 +238,7 @@ func (d *doing) flight(u *unit) *flight {
 		return childrenFlight(path, d.watches(op))
 	case model.OpCreate:
 		return newFlight(opCreate, path, false, func(conn *zk.Conn, _ *flight) error {
-			_, err := conn.Create(path, op.Data, createFlags(op), d.c.acl(op.Path))
+			_, err := conn.Create(path, op.Data, createFlags(op), d.acl(op.Path))
 			return err
 		})
 	case model.OpSet:
@@ -268,7 +272,7 @@ func (d *doing) requests(u *unit, list []any) []any {
 		path := model.JoinChroot(d.c.address.Chroot, op.Path)
 		switch op.Kind {
 		case model.OpCreate:
-			list = append(list, &zk.CreateRequest{Path: path, Data: op.Data, Acl: d.c.acl(op.Path), Flags: createFlags(op)})
+			list = append(list, &zk.CreateRequest{Path: path, Data: op.Data, Acl: d.acl(op.Path), Flags: createFlags(op)})
 		case model.OpSet:
 			list = append(list, &zk.SetDataRequest{Path: path, Data: op.Data, Version: op.Version})
 		case model.OpDelete:
@@ -290,7 +294,14 @@ func createFlags(op *model.Op) int32 {
 	return 0
 }
 
-// acl is the access control list for a new znode. The path is without the chroot.
+func (d *doing) acl(path string) []zk.ACL {
+	if list, ok := d.acls[path]; ok {
+		return list
+	}
+	return d.c.acl(path)
+}
+
+// acl is the usual access control list for a new znode. The path is without the chroot.
 // Kafka: ZkData.defaultAcls.
 func (c *Conn) acl(path string) []zk.ACL {
 	if !c.opt.SetACL || path == model.ConsumersPath {
