@@ -3,12 +3,9 @@ package main
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"kstate/engine"
 	"kstate/internal/explain"
 	"kstate/internal/runner"
 	"kstate/internal/tree"
@@ -41,45 +38,16 @@ func hiddenFlags() flags {
 		overrideFlag())
 }
 
-// hiddenSettings reads them.
-func hiddenSettings(inv *invocation) (func(*tree.Config), error) {
-	s, given, err := readSettings(inv)
-	if err != nil {
-		return nil, err
-	}
-	least := 0
-	if text, ok := s.All["min.insync.replicas"]; ok {
-		if least, err = strconv.Atoi(strings.TrimSpace(text)); err != nil || least < 1 {
-			return nil, inv.misuse("%s: min.insync.replicas must be a number from 1 up", given["min.insync.replicas"])
-		}
-	}
-	return func(c *tree.Config) {
-		c.MinInSyncReplicas = least
-		if _, ok := given[model.UncleanSetting]; ok {
-			c.UncleanLeaderElectionEnable = model.IsOn(s.All[model.UncleanSetting])
-		}
-		if _, ok := given["delete.topic.enable"]; ok {
-			c.DeleteTopicEnable = s.Engine.DeleteTopicEnable
-		}
-		if on, ok := s.All[engine.TieredStorageSetting]; ok || inv.has("properties") { // off, unless the file has it
-			c.TieredStorage = new(model.IsOn(on))
-		}
-		if s.Engine.IBP != model.NoIBP {
-			c.SetProtocol(s.Engine.IBP)
-		}
-	}, nil
-}
-
 // audited looks for everything that is wrong with the cluster that the flags name.
 func audited(inv *invocation) (from runner.Source, a *runner.Audited, err error) {
 	if from, err = sourceOf(inv); err != nil {
 		return nil, nil, err
 	}
-	set, err := hiddenSettings(inv)
+	given, err := brokerSettings(inv)
 	if err != nil {
 		return nil, nil, err
 	}
-	a, err = runner.Audit(inv.ctx, from, set)
+	a, err = runner.Audit(inv.ctx, from, given)
 	return from, a, err
 }
 

@@ -167,20 +167,8 @@ func connectAdmin(inv *invocation, a *runner.Administrator, s admin.Settings) er
 
 // adminSettings are the settings from --properties and --override that a change needs.
 func adminSettings(inv *invocation) (admin.Settings, error) {
-	s, given, err := readSettings(inv)
-	if err != nil {
-		return admin.Settings{}, err
-	}
-	out := admin.Settings{Protocol: s.Engine.IBP, Broker: s.Engine.BrokerConfig, SetACL: s.SetACL, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}
-	for _, key := range []string{"inter.broker.protocol.version", "delete.topic.enable"} {
-		if from, ok := given[key]; ok {
-			out.From = from
-		}
-	}
-	if _, ok := given["delete.topic.enable"]; ok {
-		out.DeleteTopicEnable = &s.Engine.DeleteTopicEnable
-	}
-	return out, nil
+	given, err := brokerSettings(inv)
+	return admin.Settings{Broker: given, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}, err
 }
 
 // change prints how a change goes.

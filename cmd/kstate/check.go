@@ -13,13 +13,13 @@ func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
 		Short: "Say in one line whether the cluster is healthy, or whether a broker may be stopped",
-		Long: `This is for monitors and scripts. With --if-down, kstate stops the broker on a copy in memory and looks at what the controller then does. If the brokers' server.properties have min.insync.replicas or unclean.leader.election.enable, give --properties or --override: ZooKeeper does not show these.
+		Long: `This is for monitors and scripts. With --if-down, kstate stops the broker on a copy in memory and looks at what the controller then does. Give a broker's server.properties with --properties: ZooKeeper does not show min.insync.replicas. Without it, the answer says what it assumes, and there is none if a partition would be left with one replica in sync.
 
 Exit codes: 0 healthy, or safe to stop; 1 there is no such broker; 2 not healthy, or not safe; 3 kstate could not find out.
 
 With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are only warnings; 2 CRITICAL; 3 UNKNOWN, for every error and bad flag. With --format prometheus, a check that fails writes kstate_up 0, and 0 for kstate_healthy or kstate_may_stop_broker.`,
 		Example: `  kstate check --zookeeper zk1:2181/kafka
-  kstate check --if-down 3 --zookeeper zk1:2181/kafka && ssh broker3 systemctl restart kafka`,
+  kstate check --if-down 3 --zookeeper zk1:2181/kafka --properties server.properties && ssh broker3 systemctl restart kafka`,
 		RunE: running(check),
 	}, sourceFlags(), hiddenFlags(),
 		completed(number("if-down", "BROKER", 0, unbounded, "what would happen if this broker stopped"), brokerNames),
@@ -32,6 +32,7 @@ With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are onl
 type checked struct {
 	Healthy bool                   `json:"healthy"`
 	Verdict string                 `json:"verdict"`
+	Assumed string                 `json:"assumed,omitempty"` // what Healthy rests on, and kstate was not told
 	Found   map[model.Severity]int `json:"findings"`
 	Health  model.Health           `json:"health"`
 	IfDown  *runner.Outage         `json:"if_down,omitempty"`
@@ -80,6 +81,9 @@ func healthOf(a *runner.Audited, errorsOnly bool) *checked {
 	}
 	if c.Healthy = len(counts) == 0; c.Healthy {
 		c.Verdict = "healthy"
+		if c.Assumed = a.Survey.Assumed(); c.Assumed != "" {
+			c.Verdict += ", assuming that " + c.Assumed
+		}
 		return c
 	}
 	c.Verdict = counts[0].Text

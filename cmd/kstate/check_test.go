@@ -1,9 +1,15 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/tree"
+	"kstate/model"
 )
 
 // treeFile finds a report's tree by its number, or one of testdata/trees by its name.
@@ -28,7 +34,7 @@ func TestCheck(t *testing.T) {
 	}{
 		{"52", nil, exitOK, "healthy\n", ""},
 		{"20", nil, exitFound, "payments-0 is offline: its only in-sync replica is on broker 2, which is down (and 6 more: kstate audit)\n", ""},
-		{"35", []string{"--severity", "error"}, exitOK, "healthy\n", ""},
+		{"35", []string{"--severity", "error"}, exitOK, "healthy, assuming that min.insync.replicas is 1 (give --properties)\n", ""},
 		{"35", nil, exitFound, "t-9 has only 1 of 2 replicas in sync", ""},
 		{"52", []string{"--if-down", "2"}, exitOK, "broker 2 may be stopped: every partition that has a leader keeps one", ""},
 		{"20", []string{"--if-down", "3"}, exitFound, "do not stop broker 3: 1 partition would go offline: payments-1\n", ""},
@@ -44,7 +50,9 @@ func TestCheck(t *testing.T) {
 		{"registration-stays", []string{"--if-down", "3"}, exitFound, "nobody would notice, because the registration of broker 3 belongs to no session", ""},
 		{"watch-lost", []string{"--if-down", "2"}, exitFound, "does not notice brokers that start or stop", ""},
 		{"state-from-later-epochs", []string{"--if-down", "2"}, exitFound, "4 partitions would refuse producers with acks=all", ""},
-		{"two-of-three-in-sync", []string{"--if-down", "2"}, exitOK, "may be stopped", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2"}, exitUnknown, "", "would be left with one replica in sync (t-0), and ZooKeeper does not show min.insync.replicas. Give --properties"},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=1"}, exitOK, "may be stopped: every partition that has a leader keeps one, and enough replicas in sync\n", ""},
+		{"two-of-three-in-sync", []string{"--severity", "error"}, exitOK, "healthy, assuming that min.insync.replicas is at most 2", ""},
 		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=2"}, exitFound, "1 partition would refuse producers with acks=all: t-0", ""},
 		{"negative-partition", []string{"--if-down", "2"}, exitOK, "may be stopped", ""},
 		{"no-permission", []string{"--format", "nagios"}, exitUnknown, "KSTATE UNKNOWN - ", ""},
@@ -60,6 +68,31 @@ func TestCheck(t *testing.T) {
 	} {
 		kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, c.args...)...).check(t, c.code, c.out, c.in)
 	}
+}
+
+// A command that only reads takes any broker's file, and it stands in for /config/brokers.
+func TestCheckWithABrokersProperties(t *testing.T) {
+	properties := filepath.Join(t.TempDir(), "server.properties")
+	text := "min.insync.replicas=2\nauthorizer.class.name=com.example.Authorizer\nzookeeper.metadata.migration.enable=true\n"
+	if err := os.WriteFile(properties, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	kstate(t, "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties).check(t, exitFound, "would refuse producers", "")
+
+	f := labtest.LoadTree(t, treeFile(t, "52"))
+	f.Znodes = slices.DeleteFunc(f.Znodes, func(z tree.Znode) bool { return strings.HasPrefix(z.Path, f.Chroot+model.ConfigBrokersPath) })
+	f.Znodes = append(f.Znodes, tree.Znode{Path: f.Chroot + model.ConfigBrokersPath, Error: "NoAuth"})
+	var secured strings.Builder
+	if err := tree.Write(&secured, f); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	kstateWith(t, secured.String(), "check", "--tree", "-").check(t, exitFound, "no permission to read /config/brokers", "")
+	kstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).check(t, exitOK, "healthy", "")
+	kstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2").check(t, exitUnknown, "", "min.insync.replicas")
+	kstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).check(t, exitOK, "may be stopped", "")
 }
 
 // Each change is tried on a copy first. The plan says what comes of it.

@@ -53,7 +53,7 @@ Settings: ` + strings.Join(settings.Names(), ", ") + `; and those of TLS and SAS
 }
 
 func runControl(inv *invocation) error {
-	s, _, err := readSettings(inv)
+	s, err := controllerSettings(inv)
 	if err != nil {
 		return err
 	}

@@ -459,7 +459,7 @@ func TestOverride(t *testing.T) {
 		t.Fatal(err)
 	}
 	inv := &invocation{command: controlCommand(), given: map[string][]string{"properties": {file}, "override": {"num.partitions=8", "anything=else"}}}
-	s, _, err := readSettings(inv)
+	s, err := controllerSettings(inv)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"strings"
 
 	"kstate/engine"
@@ -17,40 +16,48 @@ func propertiesOf(inv *invocation, flag string) (map[string]string, error) {
 	return readFile(inv, flag, settings.ReadProperties)
 }
 
-// readSettings reads --properties, and then --override, which wins. given tells which of
-// the two flags has set a setting.
-func readSettings(inv *invocation) (s *settings.Controller, given map[string]string, err error) {
-	values, err := propertiesOf(inv, "properties")
-	if err != nil {
-		return nil, nil, err
-	}
-	given = map[string]string{}
-	for k := range values {
-		given[k] = "--properties " + inv.text("properties")
+// brokerSettings reads --properties, and then --override, which wins. It is nil without these flags.
+func brokerSettings(inv *invocation) (b *settings.Broker, err error) {
+	if inv.has("properties") {
+		values, err := propertiesOf(inv, "properties")
+		if err != nil {
+			return nil, err
+		}
+		b = settings.OfFile("--properties "+inv.text("properties"), values)
 	}
 	for _, o := range inv.given["override"] {
 		k, v, ok := strings.Cut(o, "=")
 		if k = strings.TrimSpace(k); !ok || k == "" { // don't repeat the text, because it may contain a password
 			k, _, _ = strings.Cut(strings.ReplaceAll(k, ":", " "), " ")
-			return nil, nil, inv.misuse("--override %s...: must be KEY=VALUE", k)
+			return nil, inv.misuse("--override %s...: must be KEY=VALUE", k)
 		}
-		values[k], given[k] = v, "--override"
+		b = b.With("--override", k, v)
 	}
-	if s, err = settings.Read(values); err != nil {
-		if e, ok := errors.AsType[*settings.Error](err); ok {
-			err = inv.misuse("%s: %v", given[e.Name], e)
-		}
-		return nil, nil, err
+	if err := b.Check(); err != nil {
+		return nil, inv.misuse("%v", err)
+	}
+	return b, nil
+}
+
+// controllerSettings reads the same flags for a controller of kstate's.
+func controllerSettings(inv *invocation) (*settings.Controller, error) {
+	b, err := brokerSettings(inv)
+	if err != nil {
+		return nil, err
+	}
+	s, err := b.Controller()
+	if err != nil {
+		return nil, inv.misuse("%v", err)
 	}
 	if s.Engine.Fix, err = fixes(inv); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if v := inv.text("inter-broker-protocol"); v != "" {
 		if err := s.Set("inter.broker.protocol.version", v); err != nil {
-			return nil, nil, inv.misuse("--inter-broker-protocol: %v", err)
+			return nil, inv.misuse("--inter-broker-protocol: %v", err)
 		}
 	}
-	return s, given, nil
+	return s, nil
 }
 
 // fixFlag says which known bugs of Kafka's controller to fix.

@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -60,7 +62,13 @@ func write(conn *zkwatch.Conn, p *Plan) error {
 		return err
 	}
 	since := conn.Zxid()
-	r := conn.Do(&model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1})
+	r, err := conn.DoCopyingACLs(context.Background(), &model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1}, p.ACLs)
+	if refused, ok := errors.AsType[*zkwatch.PathError](err); ok && refused.Code == model.CodeNoAuth {
+		return &WriteError{Op: writes[0], Code: refused.Code, Why: whyNot(model.OpCreate, refused.Code)}
+	}
+	if err != nil {
+		return fmt.Errorf("nothing was written: %w", err)
+	}
 	if len(r.Ops) != len(ops) {
 		return &WriteError{ops[0], r.Code, true, "ZooKeeper gave no result: check the cluster before you try again"}
 	}
@@ -94,7 +102,7 @@ func whyNot(kind model.OpKind, code model.Code) string {
 		}
 		return "somebody else has deleted it in the meantime" + nothing
 	case model.CodeNoAuth:
-		return "no permission" + nothing + "; if the brokers have zookeeper.set.acl, log in as they do (--zookeeper-digest, --zookeeper-tls-cert)"
+		return "no permission" + nothing + "; if the brokers have zookeeper.set.acl, kstate must log in. " + howToLogIn
 	case model.CodeReadOnlyMode:
 		return "kstate's write gate refused it" + nothing
 	case model.CodeQuotaExceeded:

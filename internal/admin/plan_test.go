@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/settings"
 	"kstate/internal/tree"
 	"kstate/model"
 )
@@ -59,6 +60,11 @@ func planner(f *tree.File, s Settings) *Planner {
 	return &Planner{Source: OfFile(f), Name: "a tree", Settings: s, Draw: func() model.Uuid { return model.Uuid{15: 9} }}
 }
 
+// given are the settings of a server.properties that has only this one.
+func given(name, value string) Settings {
+	return Settings{Broker: settings.OfFile("--properties x", map[string]string{name: value})}
+}
+
 // written is what a plan writes, an operation a line.
 func written(p *Plan) string {
 	var b strings.Builder
@@ -91,7 +97,7 @@ func to(topic string, n int32, replicas ...int32) model.PartitionReassignment {
 }
 
 func TestWhatIsWritten(t *testing.T) {
-	off := Settings{Protocol: model.IBP_2_3_IV1, From: "--properties x"}
+	off := given(settings.Protocol, "2.3")
 	for name, c := range map[string]struct {
 		tree     *tree.File
 		settings Settings
@@ -147,7 +153,6 @@ func TestWhatIsWritten(t *testing.T) {
 }
 
 func TestWhatIsRefused(t *testing.T) {
-	no, yes := false, true
 	moving := `{"partitions":{"0":[1,2,3],"1":[2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{},"version":3}`
 	valid := model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1}
 	for name, c := range map[string]struct {
@@ -182,7 +187,7 @@ func TestWhatIsRefused(t *testing.T) {
 		"deletion of no topic":      {world(), Settings{}, deletes("T"), "did you mean t?"},
 		"deletion twice":            {world("/admin/delete_topics/t", ""), Settings{}, deletes("t"), "topic t is being deleted"},
 		"deletion of Kafka's own":   {world("/brokers/topics/__consumer_offsets", `{"version":1,"partitions":{"0":[1]}}`), Settings{}, deletes("__consumer_offsets"), "one of Kafka's own topics"},
-		"deletion off, said so":     {world(), Settings{DeleteTopicEnable: &no, From: "--properties x"}, deletes("t"), "false in --properties x"},
+		"deletion off, said so":     {world(), given(settings.DeleteTopicEnable, "false"), deletes("t"), "false in --properties x"},
 		"an election of no topic":   {world(), Settings{}, elects("x"), "there is no topic x"},
 		"an election of no part":    {world(), Settings{}, elects("t", 7), "there is no partition t-7"},
 		"an election while deleted": {world("/admin/delete_topics/t", ""), Settings{}, elects("t"), "topic t is being deleted"},
@@ -197,7 +202,7 @@ func TestWhatIsRefused(t *testing.T) {
 		"a move while moving":       {world("/brokers/topics/t", moving), Settings{}, moves(to("t", 0, 2, 3)), "already being reassigned"},
 		"a move of nothing":         {world(), Settings{}, moves(), "the list of partitions is empty"},
 		"no controller to move":     {world("/controller", absent), Settings{}, (*Planner).MoveController, "there is no controller"},
-		"deletion on, but twice":    {world("/admin/delete_topics/t", ""), Settings{DeleteTopicEnable: &yes}, deletes("t"), "topic t is being deleted"},
+		"deletion on, but twice":    {world("/admin/delete_topics/t", ""), given(settings.DeleteTopicEnable, "true"), deletes("t"), "topic t is being deleted"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, err := c.plan(planner(c.tree, c.settings))
@@ -258,11 +263,11 @@ func TestWhatIsSaidWithAPlan(t *testing.T) {
 
 func TestACLsOfNewZnodes(t *testing.T) {
 	for set, want := range map[bool]string{false: "world:anyone:cdrwa", true: "auth::cdrwa, world:anyone:r"} {
-		p, err := planner(world(), Settings{SetACL: set}).DeleteTopic("t")
+		p, err := planner(world(), given(settings.SetACL, fmt.Sprint(set))).DeleteTopic("t")
 		if err != nil || p.Writes[len(p.Writes)-1].ACL != want {
 			t.Errorf("zookeeper.set.acl=%v: %+v, %v", set, p, err)
 		}
-		p, err = planner(world(), Settings{SetACL: set, Identity: true}).DeleteTopic("t")
+		p, err = planner(world(), Settings{Broker: given(settings.SetACL, fmt.Sprint(set)).Broker, Identity: true}).DeleteTopic("t")
 		if err != nil || strings.Contains(strings.Join(p.Warnings, "\n"), "everybody may change") == set {
 			t.Errorf("zookeeper.set.acl=%v with an identity: %q, %v", set, p.Warnings, err)
 		}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"fmt"
@@ -10,25 +11,21 @@ import (
 	"sync/atomic"
 
 	"kstate/engine"
-	"kstate/internal/tree"
+	"kstate/internal/settings"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
-// Source answers reads (get, exists, children). A *zkwatch.Conn is one.
+// Source answers reads (get, exists, children) and tells who may change a znode. A *zkwatch.Conn is one.
 type Source interface {
 	Do(*model.Call) model.Result
+	Grants(ctx context.Context, path string) ([]zkwatch.Grant, error)
 }
 
-// Settings are what ZooKeeper does not show. The operator may give them.
+// Settings are what ZooKeeper does not show.
 type Settings struct {
-	DeleteTopicEnable *bool                     // nil if not given
-	Protocol          model.InterBrokerProtocol // NoIBP if not given
-	Broker            map[string]string         // what the settings of topics depend on; see engine.BrokerTraits
-	SetACL            bool                      // zookeeper.set.acl
-	Identity          bool                      // the session has authenticated to ZooKeeper
-	CreateTopicPolicy string                    // create.topic.policy.class.name
-	From              string                    // where they come from, as in --properties FILE
-	Configure         func(*tree.Config)        // applies them to a copy of the cluster; may be nil
+	Broker   *settings.Broker // as far as the operator has given them
+	Identity bool             // the session has authenticated to ZooKeeper
 }
 
 // Planner makes plans from what a Source answers.
@@ -44,9 +41,10 @@ type Planner struct {
 // Plan is a plan for the operator, with what kstate needs to follow it.
 type Plan struct {
 	model.Plan
-	Topics   []string      // which the change concerns; nil: all
-	Ask      model.Request // of the controller, instead of Writes; nil if there is none
-	Watch    []string      // subtrees that its Follower needs, besides those that are always watched
+	Topics   []string          // which the change concerns; nil: all
+	Ask      model.Request     // of the controller, instead of Writes; nil if there is none
+	Watch    []string          // subtrees that its Follower needs, besides those that are always watched
+	ACLs     map[string]string // for a new znode, the one whose access control list it gets
 	follower func() Follower
 }
 
@@ -208,11 +206,7 @@ func (d *draft) children(path string) []string {
 // create plans a new znode. Its parents must exist or be planned.
 func (d *draft) create(path string, data []byte) {
 	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpCreate, Path: path, Data: data},
-		Before: model.Znode{Path: path, Missing: true}, ACL: d.acl(path)})
-	const open = "everybody may change the znodes that kstate creates: if the brokers have zookeeper.set.acl, give --override zookeeper.set.acl=true"
-	if s := &d.p.Settings; s.Identity && !s.SetACL && !slices.Contains(d.plan.Warnings, open) {
-		d.warn(open)
-	}
+		Before: model.Znode{Path: path, Missing: true}, ACL: d.aclFor(path)})
 }
 
 // set plans new data for a znode that still has the version that was read.
@@ -228,17 +222,6 @@ func (d *draft) delete(z model.Znode) {
 // hold lets the whole plan fail if the znode has changed.
 func (d *draft) hold(z model.Znode) {
 	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpCheck, Path: z.Path, Version: z.Stat.Version}, Before: z})
-}
-
-// acl is what the connection gives a new znode, see zkwatch.Options.SetACL.
-func (d *draft) acl(path string) string {
-	switch {
-	case !d.p.Settings.SetACL:
-		return "world:anyone:cdrwa"
-	case model.IsSensitivePath(path):
-		return "auth::cdrwa"
-	}
-	return "auth::cdrwa, world:anyone:r"
 }
 
 // parents plans the missing parents of a path. Brokers create them when they start.
@@ -369,46 +352,4 @@ func (d *draft) spread(brokers []model.Broker, n, factor, first, start, shift in
 	}
 	d.check("the replicas can be placed", true, "on brokers %s", model.JoinIDs(model.BrokerIDs(brokers)))
 	return lists
-}
-
-// FileSource answers from a tree file.
-type FileSource struct {
-	znodes   map[string]*tree.Znode
-	children map[string][]string
-}
-
-// OfFile makes a Source of a tree file, below its chroot.
-func OfFile(f *tree.File) *FileSource {
-	s := &FileSource{znodes: map[string]*tree.Znode{}, children: map[string][]string{}}
-	for i := range f.Znodes {
-		path, ok := model.StripChroot(f.Chroot, f.Znodes[i].Path)
-		if !ok {
-			continue
-		}
-		s.znodes[path] = &f.Znodes[i]
-		if parent := model.ParentPath(path); parent != "" {
-			s.children[parent] = append(s.children[parent], model.ChildName(path))
-		}
-	}
-	return s
-}
-
-// Do answers reads, and refuses writes.
-func (s *FileSource) Do(c *model.Call) model.Result {
-	r := model.Result{Ops: make([]model.OpResult, len(c.Ops))}
-	for i := range c.Ops {
-		z, there := s.znodes[c.Ops[i].Path]
-		switch {
-		case c.Ops[i].Kind.Writes():
-			r.Ops[i].Code = model.CodeReadOnlyMode
-		case !there:
-			r.Ops[i].Code = model.CodeNoNode
-		case z.Error != "":
-			r.Ops[i].Code = model.CodeNoAuth
-		default:
-			r.Ops[i] = model.OpResult{Data: z.Data, Stat: z.Stat(), Children: s.children[c.Ops[i].Path]}
-			r.Ops[i].Stat.NumChildren = int32(len(r.Ops[i].Children))
-		}
-	}
-	return r
 }

@@ -17,8 +17,8 @@ func (d *draft) checkConfig(config map[string]string) {
 	if len(config) == 0 {
 		return
 	}
-	s, release := &d.p.Settings, d.release()
-	problems := engine.TopicConfigProblems(config, engine.BrokerTraits{Release: release, Protocol: s.Protocol, Settings: s.Broker})
+	release := d.release()
+	problems := engine.TopicConfigProblems(config, d.p.Settings.Broker.Traits(release))
 	for _, p := range problems {
 		if p.Invalid == engine.Certainly {
 			d.check(what, false, "%s%s", p.Text, harmOf(p))
@@ -51,7 +51,7 @@ func (d *draft) release() model.Release {
 			znodes[z.Path] = z.Data
 		}
 	}
-	return tree.Infer(maps.All(znodes)).Release.Since(d.p.Settings.Protocol)
+	return tree.Infer(maps.All(znodes)).Release.Since(d.p.Settings.Broker.Protocol())
 }
 
 // harmOf is the sentence that follows a problem which is more than a setting without effect.

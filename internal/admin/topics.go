@@ -3,6 +3,7 @@ package admin
 import (
 	"slices"
 
+	"kstate/internal/settings"
 	"kstate/internal/tree"
 	"kstate/model"
 )
@@ -46,8 +47,8 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.parents(model.TopicPath(c.Topic))
 	d.create(model.TopicPath(c.Topic), encode(a))
 	d.checkSize()
-	if policy := p.Settings.CreateTopicPolicy; policy != "" {
-		d.warn("the brokers have the policy %s for new topics, and kstate cannot ask it. To keep to it, use kafka-topics --bootstrap-server", policy)
+	if policy, _ := p.Settings.Broker.Lookup(settings.CreateTopicPolicy); policy.Text != "" {
+		d.warn("the brokers have the policy %s for new topics, and kstate cannot ask it. To keep to it, use kafka-topics --bootstrap-server", policy.Text)
 	}
 	d.plan.Follow = "each partition, until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
@@ -159,13 +160,14 @@ const topicsLookedAt = 20
 // id. If in doubt it gets none: a controller that uses ids adds one.
 func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []byte {
 	withID, version := false, int32(0)
-	switch found := d.formatOfTopics(); {
-	case d.p.Settings.Protocol != model.NoIBP:
-		withID, version = d.p.Settings.Protocol.TopicIDs(), 3
-		if d.p.Settings.Protocol < model.IBP_2_4_IV0 {
+	switch found, protocol := d.formatOfTopics(), d.p.Settings.Broker.Protocol(); {
+	case protocol != model.NoIBP:
+		given, _ := d.p.Settings.Broker.Lookup(settings.Protocol)
+		withID, version = protocol.TopicIDs(), 3
+		if protocol < model.IBP_2_4_IV0 {
 			version = 1
 		}
-		d.note("topic id: %s, by inter-broker protocol %s of %s", model.YesNo(withID), d.p.Settings.Protocol, d.p.Settings.From)
+		d.note("topic id: %s, by inter-broker protocol %s of %s", model.YesNo(withID), protocol, given.Source)
 	case found.seen > 0:
 		withID, version = found.withID > 0, found.version
 		d.note("topic id: %s, because %d of %d topics have one; the newest format of a topic znode here is version %d", model.YesNo(withID), found.withID, found.seen, version)
@@ -338,16 +340,19 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	return d.done()
 }
 
-const deleteEnable = "delete.topic.enable"
-
 // checkDeletion looks at delete.topic.enable. Brokers read it only from server.properties,
 // which ZooKeeper does not show, and ignore it in ZooKeeper.
 // Kafka: DynamicConfig.Broker.nonDynamicProps.
 func (d *draft) checkDeletion() {
 	const what = "topics may be deleted"
-	if s := d.p.Settings.DeleteTopicEnable; s != nil {
-		d.check(what, *s, "%s is %v in %s", deleteEnable, *s, d.p.Settings.From)
+	if given, known := d.p.Settings.Broker.Lookup(settings.DeleteTopicEnable); known {
+		on := model.IsOn(given.Text)
+		d.check(what, on, "%s is %v in %s", settings.DeleteTopicEnable, on, given.Source)
 		return
 	}
-	d.warn("ZooKeeper does not show %s. If it is false, the controller ignores the request and keeps the topic. Give --properties, and kstate checks it", deleteEnable)
+	if d.p.Settings.Broker.Complete() && d.release().Has(model.IBP_1_0_IV0) {
+		d.check(what, true, "%s is not set, and true by default since Kafka 1.0", settings.DeleteTopicEnable)
+		return
+	}
+	d.warn("ZooKeeper does not show %s. If it is false, the controller ignores the request and keeps the topic. Give it with --properties or --override, and kstate checks it", settings.DeleteTopicEnable)
 }

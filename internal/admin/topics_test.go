@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/settings"
 	"kstate/model"
 )
 
@@ -25,7 +26,7 @@ func TestAPlanSaysThatTheBrokersRulesAreNotAsked(t *testing.T) {
 	if notes := strings.Join(p.Notes, "\n"); len(p.Warnings) > 0 || !strings.Contains(notes, "policies and Kafka's ACLs are not asked") {
 		t.Errorf("warnings %q, notes %q", p.Warnings, notes)
 	}
-	p, _ = planner(world(), Settings{CreateTopicPolicy: "com.example.Rules"}).CreateTopic(create)
+	p, _ = planner(world(), given(settings.CreateTopicPolicy, "com.example.Rules")).CreateTopic(create)
 	if warnings := strings.Join(p.Warnings, "\n"); !strings.Contains(warnings, "policy com.example.Rules") {
 		t.Errorf("warnings %q", warnings)
 	}

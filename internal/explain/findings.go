@@ -62,7 +62,7 @@ var kinds = []struct {
 	{"unclean-election-imminent", model.SeverityError, "the next election loses records: only replicas that are out of sync are up, and unclean election is enabled", "partitions lose records in the next election"},
 	{"under-min-isr", model.SeverityError, "fewer replicas are in sync than `min.insync.replicas` asks for, so producers with acks=all are refused", "partitions refuse producers with acks=all"},
 	{"under-replicated", model.SeverityWarning, "not all replicas are in sync", "partitions are under-replicated"},
-	{"min-isr-above-replicas", model.SeverityInfo, "`min.insync.replicas` is greater than the number of replicas. Before Kafka 3.7, producers with acks=all are refused", "partitions have fewer replicas than min.insync.replicas"},
+	{"min-isr-above-replicas", model.SeverityWarning, "`min.insync.replicas` is greater than the number of replicas. Before Kafka 3.7, producers with acks=all are refused (info if the brokers are known to be newer)", "partitions have fewer replicas than min.insync.replicas"},
 	{"leader-not-preferred", model.SeverityInfo, "the leader is not the first replica in the list", "partitions are not led by their preferred broker"},
 	{"leader-recovering", model.SeverityWarning, "an unclean election has lost records", "partitions have lost records in an unclean election"},
 	{"leader-not-in-isr", model.SeverityError, "the leader is not among the in-sync replicas", "partitions have a leader that is not in sync"},
@@ -100,7 +100,7 @@ var kinds = []struct {
 	{"isr-notifications-pending", model.SeverityWarning, "the controller has not read the notifications about in-sync replicas", ""},
 	{"config-changes-pending", model.SeverityInfo, "there are many notifications about changed settings", ""},
 	{"read-failed", model.SeverityWarning, "ZooKeeper answered with an error when the tree was exported, so kstate does not know what is in that znode", "znodes could not be read"},
-	{"no-permission", model.SeverityWarning, "kstate has no permission to read that znode, so it does not know what is there", "znodes cannot be read without permission"},
+	{"no-permission", model.SeverityWarning, "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers`, if `--properties` stands in for it)", "znodes cannot be read without permission"},
 	{"empty-cluster", model.SeverityWarning, "there are no brokers and no topics", ""},
 	{"wrong-chroot", model.SeverityError, "there are no brokers and no topics here, but under other chroots", ""},
 	// what the znodes don't show
@@ -135,7 +135,7 @@ type audit struct {
 	fix  map[string][]advice // by kind, for those that no other rule of this package explains
 
 	minISR    func(topic string, p *model.Partition) int
-	wantedISR func(topic string, leader int32) int
+	wantedISR func(topic string, leader int32) (n int, known bool)
 	common    string         // noFollower if that was found
 	below     map[string]int // number of znodes below a path, for those that are kept unchanged; see children
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kstate/engine"
@@ -61,11 +60,7 @@ func (a *audit) fatalLeftovers(z *model.Znode) {
 
 // worstSettings returns the problems that stop brokers certainly or, if there are none, perhaps.
 func (a *audit) worstSettings(config map[string]string) ([]engine.TopicConfigProblem, engine.Certainty) {
-	brokers := engine.BrokerTraits{Release: a.s.Release()}
-	if on := a.s.Config().TieredStorage; on != nil {
-		brokers.Settings = map[string]string{engine.TieredStorageSetting: strconv.FormatBool(*on)}
-	}
-	problems := engine.TopicConfigProblems(config, brokers)
+	problems := engine.TopicConfigProblems(config, a.s.Config().Given.Traits(a.s.Release()))
 	worst := engine.CertainlyNot
 	for _, p := range problems {
 		worst = max(worst, p.StopsBrokers)

@@ -93,6 +93,9 @@ func Size(s *tree.Survey) string {
 func WriteFindings(w io.Writer, s *tree.Survey, list []model.Finding, names int, flags string) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprintln(out, Size(s))
+	if assumed := s.Assumed(); assumed != "" {
+		fmt.Fprintln(out, "Assuming that "+assumed+".")
+	}
 	if len(list) == 0 {
 		fmt.Fprintln(out, "Nothing is wrong.")
 	}

@@ -338,9 +338,12 @@ func (a *audit) online(tp model.TopicPartition, p *model.Partition) {
 		}
 		a.say("under-replicated", f, "%s has only %d of %s in sync%s", tp, len(l.ISR), model.Plural(len(wanted), "replica"), text)
 	}
-	if wanted := a.wantedISR(tp.Topic, l.Leader); wanted > len(replicas) && len(replicas) > 0 {
+	if wanted, _ := a.wantedISR(tp.Topic, l.Leader); wanted > len(replicas) && len(replicas) > 0 {
 		a.fix["min-isr-above-replicas"] = advise("lower min.insync.replicas of the topic, or add replicas")
-		a.say("min-isr-above-replicas", model.Finding{Partition: tp.String()}, "%s has %s, but min.insync.replicas is %d: before Kafka 3.7, producers with acks=all are refused", tp, model.Plural(len(replicas), "replica"), wanted)
+		a.say("min-isr-above-replicas", model.Finding{Partition: tp.String()}, "%s has only %s for min.insync.replicas=%d: before Kafka 3.7, producers with acks=all are refused", tp, model.Plural(len(replicas), "replica"), wanted)
+		if a.s.Release().Has(model.IBP_3_7_IV0) {
+			a.list[len(a.list)-1].Severity = model.SeverityInfo
+		}
 	}
 	if least := a.minISR(tp.Topic, p); len(l.ISR) < least {
 		f.Because = a.downed(out)

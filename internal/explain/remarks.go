@@ -59,7 +59,7 @@ func (c *Cluster) replication(tp model.TopicPartition, p *model.Partition, say f
 	}
 	text, from := c.setting(tp.Topic, l.Leader, minISRConfig, "1")
 	least, err := strconv.Atoi(strings.TrimSpace(text))
-	if c.protocol() >= model.IBP_3_7_IV0 {
+	if c.survey == nil || !c.survey.Release().Lacks(model.IBP_3_7_IV0) {
 		least = min(least, len(p.Assignment.Replicas))
 	}
 	if err == nil && len(l.ISR) < least {

@@ -130,9 +130,10 @@ func TestAnUnreadableEpochExplainsNoPartition(t *testing.T) {
 
 // Before Kafka 3.7, a topic with fewer replicas than min.insync.replicas refuses producers.
 func TestMinISRAboveTheReplicas(t *testing.T) {
-	for protocol, refused := range map[string]bool{"3.4": true, "3.7": false} {
+	var unknown model.Release
+	for release, refused := range map[model.Release]bool{unknown.Until(model.IBP_3_3_IV0): true, unknown: false, unknown.Since(model.IBP_3_7_IV0): false} {
 		c := tree.DefaultConfig()
-		c.InterBrokerProtocol = protocol
+		c.Release = release
 		s := tree.NewSurvey(c)
 		for path, data := range map[string]string{
 			"/brokers/ids/1":                       `{"version":4,"host":"a","port":9092,"endpoints":["PLAINTEXT://a:9092"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"jmx_port":-1,"timestamp":"1"}`,
@@ -146,7 +147,13 @@ func TestMinISRAboveTheReplicas(t *testing.T) {
 		e := explain(t, OfTree(s), model.PartitionSubject, "t-0")
 		has := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == "under-min-isr" })
 		if n := s.MinISR()("t", s.View().Partition(model.TP("t", 0))); has != refused || (n > 1) != refused {
-			t.Errorf("protocol %s: refused is %v, and %d replicas are wanted: %s", protocol, has, n, e.Answer)
+			t.Errorf("Kafka %s: refused is %v, and %d replicas are wanted: %s", release, has, n, e.Answer)
+		}
+		warns := func(f model.Finding) bool {
+			return f.Kind == "min-isr-above-replicas" && f.Severity == model.SeverityWarning
+		}
+		if warned := slices.ContainsFunc(Findings(s, nil, nil), warns); warned == release.Has(model.IBP_3_7_IV0) {
+			t.Errorf("Kafka %s: there is a warning: %v", release, warned)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/admin"
 	"kstate/internal/observe"
+	"kstate/internal/settings"
 	"kstate/internal/tree"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -25,7 +26,7 @@ type Administrator struct {
 
 // Connect connects to the cluster that is to be changed. With dryRun, it can only be read.
 func (a *Administrator) Connect(opt zkwatch.Options, s admin.Settings, dryRun bool) (err error) {
-	if opt.SetACL = s.SetACL; !dryRun {
+	if opt.SetACL, _ = s.Broker.Switch(settings.SetACL); !dryRun {
 		opt.Gate = zkwatch.Admin()
 	}
 	if a.Conn, err = Connect(a.Ctx, opt); err != nil {

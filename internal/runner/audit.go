@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"kstate/internal/explain"
+	"kstate/internal/settings"
 	"kstate/internal/tree"
 	"kstate/internal/whatif"
 	"kstate/model"
@@ -17,14 +18,14 @@ type Audited struct {
 }
 
 // Audit reads a cluster and looks for everything that is wrong. It also lets a controller
-// take over a copy, as far as anything makes that doubtful. set can add settings that ZooKeeper
-// does not show.
-func Audit(ctx context.Context, from Source, set func(*tree.Config)) (*Audited, error) {
+// take over a copy, as far as anything makes that doubtful. given are the settings that
+// ZooKeeper does not show.
+func Audit(ctx context.Context, from Source, given *settings.Broker) (*Audited, error) {
 	f, err := from.File(ctx, false)
 	if err != nil {
 		return nil, err
 	}
-	set(&f.Config)
+	f.Config.Apply(given)
 	s := tree.SurveyFile(f)
 	stops, err := whatif.Stops(f, s)
 	if err != nil {

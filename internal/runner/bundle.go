@@ -28,7 +28,7 @@ const bundleBytes = 512 << 20
 func Bundle(ctx context.Context, opt BundleOptions) (*replay.Bundle, error) {
 	b := &replay.Bundle{Versions: opt.Versions, At: opt.Versions.Made, Tree: znodes.New()}
 	b.Audit = func(w io.Writer, f *tree.File) error {
-		a, err := Audit(ctx, Saved{Tree: f}, func(*tree.Config) {})
+		a, err := Audit(ctx, Saved{Tree: f}, nil)
 		if err != nil {
 			return err
 		}

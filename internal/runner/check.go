@@ -1,10 +1,13 @@
 package runner
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 
+	"kstate/internal/settings"
+	"kstate/internal/tree"
 	"kstate/internal/whatif"
 	"kstate/model"
 )
@@ -15,6 +18,8 @@ type Outage struct {
 	Safe   bool  `json:"safe"` // nothing of what follows happens
 	// Reason says why it is not safe, or that nothing can change.
 	Reason string `json:"reason"`
+	// Assumed is what Safe rests on, and kstate was not told.
+	Assumed string `json:"assumed,omitempty"`
 	// Offline partitions lose their last leader, Refusing ones refuse producers with acks=all or
 	// let them wait, and Lost ones elect a leader that was not in sync.
 	Offline  []string `json:"offline"`
@@ -57,14 +62,40 @@ func (a *Audited) IfDown(broker int32) (*Outage, error) {
 	if path := after.Needed(); path != "" {
 		return nil, unknown(fmt.Errorf("no permission to read %s, which the next controller needs", path))
 	}
-	o.judge(whatif.Compare(now, after))
+	d := whatif.Compare(now, after)
+	o.judge(d)
 	if o.Safe {
 		a.onlyCandidate(o)
 	}
-	if err := a.unseen(broker); o.Safe && err != nil {
+	if !o.Safe {
+		return o, nil
+	}
+	if err := cmp.Or(a.unseen(broker), o.assume(d.Unsure)); err != nil {
 		return nil, unknown(err)
 	}
 	return o, nil
+}
+
+// assume says in the reason how many in-sync replicas it takes to be enough. If one would have to be,
+// there is no answer: most clusters ask for two.
+func (o *Outage) assume(unsure []whatif.Shrunk) error {
+	if len(unsure) == 0 {
+		return nil
+	}
+	fewest := slices.MinFunc(unsure, func(a, b whatif.Shrunk) int { return a.InSync - b.InSync }).InSync
+	if fewest > 1 {
+		o.Assumed = tree.AssumedMinISR(fewest)
+		o.Reason += ", assuming that " + o.Assumed
+		return nil
+	}
+	var alone []model.TopicPartition
+	for _, p := range unsure {
+		if p.InSync == 1 {
+			alone = append(alone, p.TopicPartition)
+		}
+	}
+	return fmt.Errorf("cannot tell whether broker %d may be stopped: %s would be left with one replica in sync (%s), and ZooKeeper does not show %s. Give --properties, or --override %[4]s=N",
+		o.Broker, model.Plural(len(alone), "partition"), model.FirstOf(alone, namesShown, ", "), settings.MinISR)
 }
 
 // onlyCandidate looks for partitions without a leader that only this broker could lead.
@@ -98,6 +129,10 @@ func (a *Audited) unseen(broker int32) error {
 	}
 	for _, t := range a.Survey.Troubles() {
 		switch ref := model.ParsePath(t.Path); {
+		case t.Refused && t.Path == model.ConfigBrokersPath:
+			if _, given := a.Survey.Config().Given.MinISR(); !given {
+				return fmt.Errorf("%s cannot be read, and it may have %s: give --properties instead", t.Path, settings.MinISR)
+			}
 		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "",
 			t.Refused && (ref.Kind == model.ConfigTypeZnode || ref.Kind == model.ConfigZnode):
 			return fmt.Errorf("%s cannot be read, and it may need broker %d", t.Path, broker)

@@ -24,9 +24,7 @@ func (a *Administrator) preflight(p *admin.Plan) error {
 	if err != nil {
 		return err
 	}
-	if configure := a.Planner.Settings.Configure; configure != nil {
-		configure(&f.Config)
-	}
+	f.Config.Apply(a.Planner.Settings.Broker)
 	if wrote(p, model.OpDelete, model.ControllerPath) {
 		s := tree.SurveyFile(f)
 		if err := checkFailover(p, f, s); err != nil || p.Refused() != "" {

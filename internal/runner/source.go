@@ -130,7 +130,7 @@ func (l Live) File(ctx context.Context, all bool) (*tree.File, error) {
 	}
 	defer conn.Close()
 	f, err := ReadFile(ctx, conn, paths, nil)
-	if err == nil && !all {
+	if err == nil {
 		err = readRights(ctx, conn, f)
 	}
 	return f, err
@@ -139,8 +139,11 @@ func (l Live) File(ctx context.Context, all bool) (*tree.File, error) {
 // mostGuarded is for how many partitions without a leader the access control lists are read.
 const mostGuarded = 100
 
-// readRights reads who may write the states of partitions without a leader: perhaps the
-// controller may not.
+// guardedParents are the znodes below which changes create others, with the same list.
+var guardedParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
+
+// readRights reads who may write the states of partitions without a leader (perhaps the controller
+// may not), /controller, and the guardedParents. It leaves out lists that allow everything.
 func readRights(ctx context.Context, conn *zkwatch.Conn, f *tree.File) error {
 	up := map[int32]bool{}
 	for i := range f.Znodes {
@@ -158,12 +161,15 @@ func readRights(ctx context.Context, conn *zkwatch.Conn, f *tree.File) error {
 				continue
 			}
 			left--
-		} else if kind != model.ControllerZnode {
+		} else if kind != model.ControllerZnode && !slices.Contains(guardedParents, path) {
 			continue
 		}
 		grants, err := conn.Grants(ctx, path)
 		if err != nil {
 			return unknown(err)
+		}
+		if slices.Equal(grants, []zkwatch.Grant{{Scheme: "world", ID: "anyone", Perms: "rwcda"}}) {
+			continue
 		}
 		for _, g := range grants {
 			z.ACL = append(z.ACL, tree.ACL{Scheme: g.Scheme, ID: g.ID, Perms: g.Perms})

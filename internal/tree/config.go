@@ -3,6 +3,7 @@ package tree
 import (
 	"strconv"
 
+	"kstate/internal/settings"
 	"kstate/model"
 )
 
@@ -13,8 +14,7 @@ type Config struct {
 	UncleanLeaderElectionEnable bool
 	InterBrokerProtocol         string // of the controller on a copy; may be a guess, so judge the cluster by Release
 	InterBrokerListener         string
-	MinInSyncReplicas           int   // min.insync.replicas, if ZooKeeper has none; 0 if not known
-	TieredStorage               *bool // remote.log.storage.system.enable; nil if not known
+	Given                       *settings.Broker // what the operator has said; the fields above follow it
 	Release                     model.Release
 
 	// DualWrite tells that a KRaft controller was seen at work: it keeps the znodes up to date.
@@ -26,6 +26,20 @@ type Config struct {
 // operator says otherwise.
 func DefaultConfig() Config {
 	return Config{ControllerID: -1, DeleteTopicEnable: true, InterBrokerProtocol: "3.9", InterBrokerListener: "PLAINTEXT"}
+}
+
+// Apply lets the settings that the operator has given replace defaults and guesses.
+func (c *Config) Apply(given *settings.Broker) {
+	c.Given = given
+	if on, known := given.Switch(model.UncleanSetting); known {
+		c.UncleanLeaderElectionEnable = on
+	}
+	if on, known := given.Switch(settings.DeleteTopicEnable); known {
+		c.DeleteTopicEnable = on
+	}
+	if v := given.Protocol(); v != model.NoIBP {
+		c.SetProtocol(v)
+	}
 }
 
 // SetProtocol notes the brokers' inter.broker.protocol.version. They may run any release that has it.

@@ -2,9 +2,11 @@ package tree
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"strings"
 
+	"kstate/internal/settings"
 	"kstate/model"
 )
 
@@ -39,17 +41,14 @@ func (s *Survey) addHealth(h *model.Health, t *model.Topic, least func(topic str
 	}
 }
 
-const minISRSetting = "min.insync.replicas"
-
 // MinISR returns a function that tells how many replicas must be in sync for producers with
-// acks=all. The topic's own setting counts, or else that of the leader's broker in ZooKeeper;
-// server.properties can't be seen. From Kafka 3.7 on, it is at most the number of replicas.
+// acks=all. From Kafka 3.7 on, that is at most the number of replicas, and so it is here unless the
+// brokers are known to be older. Kafka: Partition.effectiveMinIsr.
 func (s *Survey) MinISR() func(topic string, p *model.Partition) int {
-	ibp, err := model.ParseInterBrokerProtocol(s.config.InterBrokerProtocol)
-	capped := err == nil && ibp >= model.IBP_3_7_IV0
+	capped := !s.Release().Lacks(model.IBP_3_7_IV0)
 	wanted := s.WantedISR()
 	return func(topic string, p *model.Partition) int {
-		n := wanted(topic, p.Leader())
+		n, _ := wanted(topic, p.Leader())
 		if capped {
 			n = min(n, len(p.Assignment.Replicas))
 		}
@@ -57,30 +56,61 @@ func (s *Survey) MinISR() func(topic string, p *model.Partition) int {
 	}
 }
 
-// WantedISR is like MinISR, but the function returns the setting as it is.
-func (s *Survey) WantedISR() func(topic string, leader int32) int {
+// WantedISR returns a function that finds min.insync.replicas: the topic's own, or else that of the
+// leader's broker in ZooKeeper, or else that of server.properties. If it is not known, n is
+// Kafka's default.
+func (s *Survey) WantedISR() func(topic string, leader int32) (n int, known bool) {
 	number := func(text string) int {
 		n, err := strconv.Atoi(strings.TrimSpace(text))
 		if err != nil {
 			return 0
 		}
-		return n
+		return max(n, 0)
 	}
+	given, _ := s.config.Given.MinISR()
 	brokers := map[int32]int{}
 	last, own := "", 0
-	return func(topic string, leader int32) int {
+	return func(topic string, leader int32) (int, bool) {
 		if topic != last { // most calls are for the same topic as the one before
-			last, own = topic, number(s.Configs(topic)[minISRSetting])
+			last, own = topic, number(s.Configs(topic)[settings.MinISR])
 		}
 		if own > 0 {
-			return own
+			return own, true
 		}
-		n, known := brokers[leader]
-		if !known {
-			value, _ := model.FindSetting(minISRSetting, "", leader, s.data)
-			n = max(cmp.Or(number(value), s.config.MinInSyncReplicas), 1)
+		n, seen := brokers[leader]
+		if !seen {
+			value, _ := model.FindSetting(settings.MinISR, "", leader, s.data)
+			n = cmp.Or(number(value), given)
 			brokers[leader] = n
 		}
-		return n
+		return max(n, 1), n > 0
 	}
+}
+
+// Assumed says which unknown setting kstate had to assume to call the partitions writable, and how
+// to give it. It is empty if no partition has lost a replica whose setting is unknown.
+func (s *Survey) Assumed() string {
+	wanted, fewest := s.WantedISR(), 0
+	for t := range s.View().Topics() {
+		for _, p := range t.Partitions() {
+			if !p.IsOnline() || !p.IsUnderReplicated() || s.View().IsQueued(t.Name) {
+				continue
+			}
+			if _, known := wanted(t.Name, p.Leader()); !known && (fewest == 0 || len(p.ISR()) < fewest) {
+				fewest = len(p.ISR())
+			}
+		}
+	}
+	return AssumedMinISR(fewest)
+}
+
+// AssumedMinISR words the assumption that this many in-sync replicas are enough; empty for 0.
+func AssumedMinISR(n int) string {
+	switch n {
+	case 0:
+		return ""
+	case 1:
+		return settings.MinISR + " is 1 (give --properties)"
+	}
+	return fmt.Sprintf("%s is at most %d (give --properties)", settings.MinISR, n)
 }

@@ -16,8 +16,16 @@ type Difference struct {
 	Refusing []model.TopicPartition // refuse producers with acks=all, or let them wait for a broker that is down
 	Lost     []model.TopicPartition // have lost records in an unclean election
 	Gone     []string               // topics that have been deleted
+	// Unsure partitions have fewer replicas in sync than before, and nobody knows how many they need.
+	Unsure []Shrunk
 	// NoController says why no controller works any more. It is nil if one does.
 	NoController error
+}
+
+// Shrunk is a partition with the number of replicas that are still in sync.
+type Shrunk struct {
+	model.TopicPartition
+	InSync int
 }
 
 // Compare returns what has changed from one copy to a fork of it that has gone on.
@@ -28,7 +36,7 @@ func Compare(before, after *Copy) *Difference {
 		d.NoController = cmp.Or(after.engine.TakeoverError(), after.failed, errors.New("no broker becomes the controller"))
 		return d
 	}
-	least := before.present.settings.MinISR()
+	least, wanted := before.present.settings.MinISR(), before.present.settings.WantedISR()
 	refuses := func(v *model.View, topic string, p *model.Partition) bool {
 		gone := func(id int32) bool { return !v.IsLiveOrShuttingDown(id) }
 		return len(p.Leadership.ISR) < least(topic, p) || slices.ContainsFunc(p.Leadership.ISR, gone)
@@ -58,6 +66,9 @@ func Compare(before, after *Copy) *Difference {
 			}
 			if after && refuses(is, t.Name, q) && !(before && refuses(was, t.Name, p)) {
 				d.Refusing = append(d.Refusing, tp)
+			}
+			if _, known := wanted(t.Name, q.Leader()); before && after && !known && len(q.ISR()) < len(p.ISR()) {
+				d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR())})
 			}
 		}
 	}

@@ -41,14 +41,14 @@ var packages = map[string]rule{
 	"internal/settings": {own: []string{"model", "engine", "internal/security"}},
 
 	"internal/testkit/testcert": {}, // only for tests
-	"internal/tree":             {own: []string{"model", "engine", "internal/query", "internal/znodes"}},
+	"internal/tree":             {own: []string{"model", "engine", "internal/query", "internal/settings", "internal/znodes"}},
 	"internal/query":            {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/explain":          {own: []string{"model", "engine", "internal/tree"}},
 	"internal/migrate":          {own: []string{"model", "internal/tree", "internal/admin"}, modules: []string{kmsg}},
 	"internal/wire":             {own: []string{"model", "internal/security"}, modules: []string{kmsg}},
 	"internal/observe":          {own: []string{"model", "engine", "zkwatch", "internal/znodes", "internal/tree", "internal/explain", "internal/observe/shadow"}},
 	"internal/observe/shadow":   {own: []string{"model", "engine", "internal/znodes"}},
-	"internal/admin": {own: []string{"model", "engine", "zkwatch", "internal/tree", "internal/observe", "internal/security"}, modules: []string{kmsg,
+	"internal/admin": {own: []string{"model", "engine", "zkwatch", "internal/tree", "internal/observe", "internal/security", "internal/settings"}, modules: []string{kmsg,
 		"github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
 	"internal/whatif":       {own: []string{"model", "engine", "internal/observe/shadow", "internal/whatif/world", "internal/tree", "internal/explain", "internal/znodes", "internal/lab/zkserver"}},
 	"internal/live":         {own: []string{"model", "zkwatch", "internal/wire", "internal/security"}},

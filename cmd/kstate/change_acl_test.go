@@ -1,0 +1,40 @@
+package main
+
+import (
+	"testing"
+
+	"kstate/internal/lab/zkserver"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// An operator may have another identity than the brokers, which must still be able to write below a
+// new topic.
+func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
+	t.Parallel()
+	operator := zkserver.ACL{Perms: zkserver.PermAll, Scheme: "digest", ID: zkserver.Digest("ops:other")}
+	everybody := zkserver.ACL{Perms: zkserver.PermRead, Scheme: "world", ID: "anyone"}
+	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, treeFile(t, "52")), operator, everybody)
+	c := newChanger(t, addr)
+	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
+	c.with("", create).check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "not by SASL")
+	c.with("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true").check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", "")
+	for _, path := range []string{model.TopicPath("x"), model.TopicConfigPath("x")} {
+		if _, code := store.Exists(path); code != zkserver.OK {
+			t.Fatalf("%s: %s", path, code)
+		}
+	}
+	brokers, err := zkwatch.Dial(t.Context(), zkwatch.Options{Servers: addr, Digest: "kafka:secret", Gate: zkwatch.Admin()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer brokers.Close()
+	op := model.Op{Kind: model.OpCreate, Path: model.TopicPath("x") + "/partitions"}
+	if err := brokers.Gate().Permit(op); err != nil {
+		t.Fatal(err)
+	}
+	if r := brokers.Do(&model.Call{Ops: []model.Op{op}}); r.Ops[0].Code != model.CodeOK {
+		t.Errorf("the brokers cannot create the partitions: %s", r.Ops[0].Code)
+	}
+}
