@@ -33,6 +33,9 @@ func (t *Ties) Checkpoint(m *model.Moment, e *engine.Engine) {
 	}
 }
 
+// NoCheckpoint, as the Checkpoint of a moment, says why the controller can't be run again from there.
+type NoCheckpoint struct{ Why error }
+
 // Fork is a second controller that is where a recorded one was, even inside an event. Its engine must
 // be closed, or given to a Session.
 type Fork struct {
@@ -63,6 +66,9 @@ func ForkAt(h model.HistoryView, n int) (*Fork, error) {
 		}
 		if r.Before == nil || r.Before.Checkpoint == nil {
 			continue
+		}
+		if none, ok := r.Before.Checkpoint.(*NoCheckpoint); ok {
+			return nil, none.Why
 		}
 		c := r.Before.Checkpoint.(*checkpoint)
 		c.mu.Lock()

@@ -21,11 +21,17 @@ func Settings(cfg engine.Config) []byte {
 
 // engineOf makes an engine with the settings from a journal.
 func engineOf(settings []byte) (*engine.Engine, error) {
-	var cfg engine.Config
+	var cfg struct {
+		engine.Config
+		Mend *engine.Fixes // the name of Fix in the first release
+	}
 	if err := json.Unmarshal(settings, &cfg); err != nil {
 		return nil, fmt.Errorf("read the engine's settings in the journal: %w", err)
 	}
-	return engine.New(cfg), nil
+	if cfg.Mend != nil {
+		cfg.Fix = *cfg.Mend
+	}
+	return engine.New(cfg.Config), nil
 }
 
 // journalStatus is the state of the journal, for the screen. A change is also reported as a

@@ -48,10 +48,15 @@ func (p *Replay) Next() (*journal.Record, error) {
 	if err != nil {
 		return nil, err
 	}
+	return rec, p.Feed(rec)
+}
+
+// Feed is Next for a caller that reads the records itself. After an error, only an Engine record may follow.
+func (p *Replay) Feed(rec *journal.Record) error {
 	if err := p.feed(rec); err != nil {
-		return rec, fmt.Errorf("record %d: %w", rec.N, err)
+		return fmt.Errorf("record %d: %w", rec.N, err)
 	}
-	return rec, nil
+	return nil
 }
 
 func (p *Replay) feed(rec *journal.Record) error {
@@ -95,9 +100,11 @@ func (p *Replay) input(rec *journal.Record) error {
 		p.tell(rec, nil)
 		return nil
 	case *model.Responded:
-		if r.Request = p.sends[rec.Of]; r.Request == nil {
+		sent := p.sends[rec.Of]
+		if sent == nil {
 			return fmt.Errorf("broker %d answers request %d, which was not sent", r.Broker, rec.Of)
 		}
+		r.Request = sent
 		delete(p.sends, rec.Of)
 	}
 	p.tell(rec, nil)

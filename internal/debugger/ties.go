@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/engine"
 	"kstate/internal/cow"
 	"kstate/model"
 )
@@ -83,8 +82,11 @@ func (t *Ties) fork() *Ties {
 	return &f
 }
 
-// Take follows a record, before the engine gets it.
-func (t *Ties) Take(r *model.Record, e *engine.Engine) {
+// Memory is that of a controller, such as an engine.
+type Memory interface{ View() *model.View }
+
+// Take follows a record, before the controller gets it.
+func (t *Ties) Take(r *model.Record, m Memory) {
 	t.untilCheckpoint--
 	switch x := cmp.Or[any](r.Step, r.Input).(type) {
 	case *model.Started:
@@ -109,7 +111,7 @@ func (t *Ties) Take(r *model.Record, e *engine.Engine) {
 	case *model.ProtocolLearned:
 		t.Probe = nil
 	case *model.Begin:
-		t.begin(e.View())
+		t.begin(m.View())
 	case *model.End:
 		if _, ok := x.Event.Event.(*model.Expire); ok {
 			t.Ended = t.Expired

@@ -40,6 +40,7 @@ type rawLine struct {
 	Total    int        `json:"total"`
 	Ops      []rawOp    `json:"ops"`
 	Result   *rawResult `json:"result"`
+	rawDetails
 
 	ResultOf uint64 `json:"result_of"`
 	rawAnswer
@@ -51,6 +52,21 @@ type rawLine struct {
 	Notice  string          `json:"notice"`
 	Gap     *Lost           `json:"gap"`
 	Engine  json.RawMessage `json:"engine"`
+}
+
+// rawDetails are the fields that only some steps have.
+type rawDetails struct {
+	Cause      string `json:"cause"`
+	EnqueuedAt int64  `json:"enqueued_at"`
+
+	Fence  *int32 `json:"fence"`
+	Atomic bool   `json:"atomic"`
+
+	Request         string   `json:"request"`
+	Version         int16    `json:"version"`
+	ControllerEpoch int32    `json:"controller_epoch"`
+	BrokerEpoch     int64    `json:"broker_epoch"`
+	Entries         []string `json:"entries"`
 }
 
 type rawResult struct {
@@ -95,7 +111,7 @@ func (r *Reader) take(x *rawLine) (*Record, error) {
 	if r.next > 0 && x.N != r.next {
 		return nil, fmt.Errorf("%s: record %d follows where %d should: records are missing, and no gap record says why", r.paths[r.at], x.N, r.next)
 	}
-	rec := &Record{N: x.N, To: max(x.N, x.To), At: x.At, Event: x.Event, Aside: x.Aside, Text: x.Text}
+	rec := &Record{N: x.N, To: max(x.N, x.To), At: x.At, Event: x.Event, Aside: x.Aside, Text: x.Text, raw: x}
 	if x.Gap != nil {
 		rec.To = x.Gap.To
 	}
@@ -290,7 +306,7 @@ func (rec *Record) fillInput(x *rawLine) error {
 	v := reflect.New(t)
 	switch s := v.Interface().(type) {
 	case *model.Responded:
-		rec.Of = x.Send
+		rec.Of, s.Request = x.Send, &Request{Of: requestKind(x.Request)}
 		s.Broker, s.Response.Error = x.Broker, model.KafkaError(x.Error)
 		if err := fillPartitions(&s.Response, x.Answers); err != nil {
 			return err

@@ -2,8 +2,8 @@
 // their results, and the operator's commands. A recording consists of JSON lines in
 // compressed blocks, each with its own checksum. docs/journal.md describes the format.
 //
-// The package doesn't run a controller. Package debugger does that when it plays a
-// recording again.
+// The package doesn't run a controller, and needs none to read a step: see Record.StepAt.
+// Package debugger runs one when it plays a recording again.
 //
 // It may import kstate/model, and klauspost/compress for the blocks.
 //

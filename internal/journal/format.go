@@ -59,7 +59,7 @@ type Record struct {
 	Aside uint64 // number of the client's request that this step belongs to, or 0
 	Text  string // one line
 
-	Input model.Input // a Responded has no Request; see Of
+	Input model.Input // of the request that a Responded answers, it has only the kind; see Of
 	Of    uint64      // number of the step that a Result belongs to, or of the Send that a Responded answers
 
 	Step     string     // the name of the step
@@ -75,6 +75,8 @@ type Record struct {
 
 	Gap      *Lost
 	Settings json.RawMessage // Engine: its configuration, without secrets
+
+	raw *rawLine // its first line
 }
 
 // Lost says which records are missing and why.

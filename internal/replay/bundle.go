@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/journal"
 	"kstate/internal/tree"
 	"kstate/internal/whatif"
 	"kstate/internal/znodes"
@@ -204,22 +205,13 @@ func (l *bundleLine) entry() Entry {
 	case "doubt":
 		e.Step, e.Doubt = &model.Log{Logger: "kstate", Level: model.Warn, Text: l.What}, l.Doubt
 	default:
-		e.Step = cmp.Or[model.Step](transition(l.Subject, l.From, l.To, l.Reason), &model.Log{Logger: "bundle", Level: model.Info, Text: l.What})
+		e.Step = cmp.Or[model.Step](journal.Transition(l.Subject, l.From, l.To, l.Reason), &model.Log{Logger: "bundle", Level: model.Info, Text: l.What})
 	}
 	return e
 }
 
-// namedEvent is an event of which only the name is known.
-type namedEvent string
-
 // named is the event in the line of its begin or end.
 func named(line string) model.QueuedEvent {
-	_, name, _ := strings.Cut(line, " ")
-	return model.QueuedEvent{Event: namedEvent(name)}
+	_, text, _ := strings.Cut(line, " ")
+	return model.QueuedEvent{Event: journal.ParseEvent(text)}
 }
-
-// String implements model.Event.
-func (e namedEvent) String() string { return string(e) }
-
-// State implements model.Event.
-func (namedEvent) State() model.ControllerState { return model.StateIdle }

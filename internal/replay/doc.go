@@ -2,7 +2,7 @@
 // the command line show. A Source is a journal of kstate's, Kafka's own logs, a bundle, or ZooKeeper's
 // transactions (internal/runner reads those, and gives them to Znodes).
 //
-// Sources know different things. A journal has the controller's memory, and the znodes that it has read.
+// Sources know different things. A journal has every step, the znodes that were read, and so the memory.
 // ZooKeeper's files have all znodes; the transitions are derived as in observe mode. Kafka's logs have the
 // transitions, no znodes, and only the partitions that they name.
 //

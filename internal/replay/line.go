@@ -73,22 +73,6 @@ func (l *Line) String() string {
 	return model.Printable(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "  "))
 }
 
-// transition makes the step of a partition or replica from names; nil if one of them is invalid.
-func transition(subject, from, to, reason string) model.Step {
-	if s, err := model.ParseSubject(model.ReplicaSubject, subject); err == nil {
-		a, okA := model.ReplicaGraph.Parse(from)
-		if b, okB := model.ReplicaGraph.Parse(to); okA && okB {
-			return &model.MoveReplica{Replica: model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker}, From: a, To: b, Reason: reason}
-		}
-	}
-	tp, err := model.ParseTopicPartition(subject)
-	a, okA := model.PartitionGraph.Parse(from)
-	if b, okB := model.PartitionGraph.Parse(to); err == nil && okA && okB {
-		return &model.MovePartition{TopicPartition: tp, From: a, To: b, Reason: reason}
-	}
-	return nil
-}
-
 // Leadership passes each change of a partition's leader or ISR within a span, after how they were at its
 // beginning, and all doubts. found is false if the source does not know the partition then.
 func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line) error) (found bool, err error) {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/journal"
 	"kstate/model"
 )
 
@@ -166,14 +167,14 @@ func (k *kafka) remark(text string, _ []string) {
 func (k *kafka) replicaMoved(_ string, m []string) {
 	tp := partitionOf(m[2])
 	known := k.KnowsTopic(tp.Topic)
-	if k.step(transition(tp.String()+"@"+m[1], m[3], m[4], "")); !known && m[4] == model.NonExistentReplica.String() && k.deleted[tp.Topic] {
+	if k.step(journal.Transition(tp.String()+"@"+m[1], m[3], m[4], "")); !known && m[4] == model.NonExistentReplica.String() && k.deleted[tp.Topic] {
 		k.DropTopic(tp.Topic) // the other log was quicker to say that the deletion is complete
 	}
 }
 
 func (k *kafka) partitionMoved(text string, m []string) {
 	tp := partitionOf(m[1])
-	move, ok := transition(tp.String(), m[2], m[3], "").(*model.MovePartition)
+	move, ok := journal.Transition(tp.String(), m[2], m[3], "").(*model.MovePartition)
 	if !ok {
 		return
 	}

@@ -39,6 +39,7 @@ type Player struct {
 
 	stage    stage
 	settings []model.SettingValue
+	remark   string
 	at       int64 // of the last entry
 	began    int64 // the time of the first tree, if there is one
 	count    uint64
@@ -108,6 +109,8 @@ type Loaded struct {
 	Frame model.Frame // has the mode, the name, the history and the doubts as notices
 	Start int         // the record at which to open it
 	Last  int         // the last one at which the cluster is known: a controller forgets it when it resigns
+	// Remark is what an operator should know of this past, although nothing is missing in it; may be empty.
+	Remark string
 
 	doubts map[string]string // their kinds, by text
 }
@@ -159,7 +162,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 		return nil, fmt.Errorf("%s has no records of that time", s.Name)
 	}
 	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.Remarked{Text: "the replay ends here"}})
-	l.Frame.History, l.Frame.Settings = h.Snapshot(), p.settings
+	l.Frame.History, l.Frame.Settings, l.Remark = h.Snapshot(), p.settings, p.remark
 	if l.Frame.History.First > 0 {
 		l.Frame.Notices.Add(p.at, model.Warn, Earlier)
 	}

@@ -226,15 +226,9 @@ func TestJournals(t *testing.T) {
 	}
 
 	whole := must(os.ReadFile(path))
-	var other bytes.Buffer // as another version would have written it
-	z := gzip.NewWriter(&other)
-	must(z.Write(bytes.Replace(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(whole))))), []byte("starting topic deletion"), []byte("other words"), 1)))
-	z.Close()
-	for doubt, data := range map[string][]byte{"differs": other.Bytes(), "torn": append(whole, whole[:30]...)} {
-		must(0, os.WriteFile(path, data, 0o600))
-		if !slices.ContainsFunc(lines(t, s), func(l *replay.Line) bool { return l.Doubt == doubt }) || !slices.Equal(transitions(t, s), want) {
-			t.Errorf("%s is not reported, or transitions are missing", doubt)
-		}
+	must(0, os.WriteFile(path, append(whole, whole[:30]...), 0o600))
+	if !slices.ContainsFunc(lines(t, s), func(l *replay.Line) bool { return l.Doubt == "torn" }) || !slices.Equal(transitions(t, s), want) {
+		t.Error("the tear is not reported, or transitions are missing")
 	}
 }
 

@@ -39,11 +39,12 @@ func (s *sketch) meet(tp model.TopicPartition, brokers ...int32) {
 	}
 }
 
-// take passes an entry on, and does what it says. Before a transition, its subject was in the state that it leaves.
-func (s *sketch) take(p *Player, e Entry) {
+// pass passes an entry on, and takes its transition. Before that, the subject was in the state that it
+// leaves. It is false if the entry is later than what is wanted.
+func (s *sketch) pass(p *Player, e Entry) bool {
 	if p.to != 0 && e.At > p.to {
 		p.emit(e)
-		return
+		return false
 	}
 	switch m := e.Step.(type) {
 	case *model.MovePartition:
@@ -59,6 +60,14 @@ func (s *sketch) take(p *Player, e Entry) {
 	p.emit(e)
 	s.Apply(e.Step)
 	s.expected = s.Digest()
+	return true
+}
+
+// take is pass for a source without the marks of deletions: they are concluded from the transitions.
+func (s *sketch) take(p *Player, e Entry) {
+	if !s.pass(p, e) {
+		return
+	}
 	switch m := e.Step.(type) {
 	case *model.MovePartition:
 		if m.To == model.NonExistentPartition { // only a deletion does that

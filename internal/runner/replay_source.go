@@ -109,6 +109,9 @@ func ReplayScreen(ctx context.Context, opt PastOptions, t TimeOptions) (Screen, 
 	} else if r.at != nil && l.Start > h.First {
 		t.start.Time = h.Record(l.Start - 1).At
 	}
+	if l.Remark != "" {
+		l.Frame.Notices.Add(0, model.Info, l.Remark)
+	}
 	if l.Frame.Notices == nil {
 		l.Frame.Notices.Add(0, model.Info, "[ and ] go from cause to cause, 7 lists them, and @ goes to a time")
 	}

@@ -1,0 +1,51 @@
+package journal
+
+import (
+	"strings"
+
+	"kstate/model"
+)
+
+// ParseEvent is the event that has this text. If the text does not tell all of it, the event has no fields.
+func ParseEvent(text string) model.Event {
+	name, subject, _ := strings.Cut(strings.TrimSuffix(text, ")"), "(")
+	tp, _ := model.ParseTopicPartition(subject)
+	whole := named[model.Event](text, &model.Startup{}, &model.ControllerChange{}, &model.Reelect{}, &model.RegisterBrokerAndReelect{},
+		&model.Expire{}, &model.ShutdownEventThread{}, &model.BrokerChange{}, &model.TopicChange{}, &model.TopicDeletion{},
+		&model.ZkPartitionReassignment{}, &model.AutoPreferredReplicaLeaderElection{}, &model.UncleanLeaderElectionEnable{},
+		&model.LogDirEventNotification{}, &model.IsrChangeNotification{},
+		&model.BrokerModifications{Broker: int32(number(subject))}, &model.PartitionModifications{Topic: subject},
+		&model.PartitionReassignmentIsrChange{TopicPartition: tp}, &model.TopicUncleanLeaderElectionEnable{Topic: subject})
+	if whole != nil {
+		return whole
+	}
+	return &namedEvent{Text: text, During: eventStates[name]}
+}
+
+// eventStates are those of the events whose text tells only a part. Others count as idle.
+var eventStates = map[string]model.ControllerState{
+	"TopicDeletionStopReplicaResponseReceived": model.StateTopicDeletion,
+	"ApiPartitionReassignment":                 model.StateAlterPartitionReassignment,
+	"ListPartitionReassignments":               model.StateListPartitionReassignment,
+	"ReplicaLeaderElection":                    model.StateManualLeaderBalance,
+	"ControlledShutdown":                       model.StateControlledShutdown,
+	"LeaderAndIsrResponseReceived":             model.StateLeaderAndIsrResponseReceived,
+	"UpdateMetadataResponseReceived":           model.StateUpdateMetadataResponseReceived,
+	"AlterPartitionReceived":                   model.StateIsrChange,
+	"UpdateFeatures":                           model.StateUpdateFeatures,
+	"ProtocolSettled":                          model.StateBrokerChange,
+	"OperatorTransition":                       model.StateManualLeaderBalance,
+	"OperatorElection":                         model.StateManualLeaderBalance,
+}
+
+// namedEvent is an event of which only the text is known.
+type namedEvent struct {
+	Text   string
+	During model.ControllerState
+}
+
+// String implements model.Event.
+func (e *namedEvent) String() string { return e.Text }
+
+// State implements model.Event.
+func (e *namedEvent) State() model.ControllerState { return e.During }

@@ -1,0 +1,236 @@
+package journal
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/model"
+)
+
+// StepAt is the i-th step of a record, made from the record alone. Fields that a journal does not have,
+// such as the candidates of an election, are empty. A step that this kstate can't read is a *Line.
+func (rec *Record) StepAt(i int) model.Step {
+	if rec.Subjects != nil {
+		if s := rec.transition(rec.Subjects[i]); s != nil {
+			return s
+		}
+		return &Line{Text: fmt.Sprintf("%s %s %s -> %s (%s)", rec.Step, rec.Subjects[i], rec.From, rec.Into, rec.Text)}
+	}
+	if s := rec.fromFields(); s != nil {
+		return s
+	}
+	if s := rec.fromText(); s != nil && s.String() == rec.Text {
+		return s
+	}
+	return &Line{Text: rec.Text}
+}
+
+// Line is a step of which only the text is known.
+type Line struct{ Text string }
+
+// Grain implements model.Step.
+func (*Line) Grain() model.Grain { return model.NoteGrain }
+
+// String implements model.Step.
+func (l *Line) String() string { return l.Text }
+
+// Request is what a journal has of a request to a broker.
+type Request struct {
+	Of              model.RequestKind
+	Text            string
+	Version         int16
+	ControllerEpoch int32
+	BrokerEpoch     int64
+	Partitions      int
+	Entries         []string // the first ones
+}
+
+// Kind implements model.ControlRequest.
+func (r *Request) Kind() model.RequestKind { return r.Of }
+
+// Size implements model.ControlRequest.
+func (r *Request) Size() int { return r.Partitions }
+
+// String implements model.ControlRequest.
+func (r *Request) String() string { return r.Text }
+
+// Transition is the step of a partition, or of a replica as in orders-0@3; nil if a name is invalid.
+func Transition(subject, from, to, reason string) model.Step {
+	if s, err := model.ParseSubject(model.ReplicaSubject, subject); err == nil {
+		a, okA := model.ReplicaGraph.Parse(from)
+		if b, okB := model.ReplicaGraph.Parse(to); okA && okB {
+			return &model.MoveReplica{Replica: model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker}, From: a, To: b, Reason: reason}
+		}
+	}
+	tp, err := model.ParseTopicPartition(subject)
+	a, okA := model.PartitionGraph.Parse(from)
+	if b, okB := model.PartitionGraph.Parse(to); err == nil && okA && okB {
+		return &model.MovePartition{TopicPartition: tp, From: a, To: b, Reason: reason}
+	}
+	return nil
+}
+
+func (rec *Record) transition(subject string) model.Step {
+	step := Transition(subject, rec.From, rec.Into, rec.Text)
+	if strings.HasPrefix(rec.Step, "Move") {
+		return step
+	}
+	invalid := strings.HasPrefix(rec.Step, refusal(true))
+	switch s := step.(type) {
+	case *model.MovePartition:
+		return &model.RefusePartition{TopicPartition: s.TopicPartition, From: s.From, To: s.To, Invalid: invalid, Reason: s.Reason}
+	case *model.MoveReplica:
+		return &model.RefuseReplica{Replica: s.Replica, From: s.From, To: s.To, Invalid: invalid, Reason: s.Reason}
+	}
+	return nil
+}
+
+// fromFields reads the steps that have more than a text; it is nil for the others.
+func (rec *Record) fromFields() model.Step {
+	x := rec.raw
+	switch rec.Step {
+	case "Call":
+		c := &model.Call{Purpose: rec.Purpose, Ops: rec.Ops, Atomic: x.Atomic}
+		if x.Fence != nil {
+			c.Fenced, c.Epoch = true, *x.Fence
+		}
+		return c
+	case "Send":
+		text := strings.TrimPrefix(rec.Text, fmt.Sprintf("send to broker %d ", x.Broker))
+		return &model.Send{Broker: x.Broker, Request: &Request{Of: requestKind(x.Request), Text: text, Version: x.Version,
+			ControllerEpoch: x.ControllerEpoch, BrokerEpoch: x.BrokerEpoch, Partitions: x.Total, Entries: x.Entries}}
+	case "Reply":
+		return rec.reply()
+	}
+	t, ok := wholeSteps[rec.Step]
+	if !ok {
+		return nil
+	}
+	s := reflect.New(t).Interface().(model.Step)
+	if json.Unmarshal(x.Of, s) != nil {
+		return nil
+	}
+	return s
+}
+
+// wholeSteps are recorded with all their fields. responses are by the name of their request.
+var (
+	wholeSteps = byName[model.Step](&model.Link{}, &model.Alarm{}, &model.Draw{}, &model.Probe{})
+	responses  = map[string]reflect.Type{
+		"AlterPartition":              reflect.TypeFor[model.AlterPartitionResponse](),
+		"ControlledShutdown":          reflect.TypeFor[model.ControlledShutdownResponse](),
+		"ElectLeaders":                reflect.TypeFor[model.ElectLeadersResponse](),
+		"AlterPartitionReassignments": reflect.TypeFor[model.AlterPartitionReassignmentsResponse](),
+		"ListPartitionReassignments":  reflect.TypeFor[model.ListPartitionReassignmentsResponse](),
+		"AllocateProducerIds":         reflect.TypeFor[model.AllocateProducerIDsResponse](),
+		"UpdateFeatures":              reflect.TypeFor[model.UpdateFeaturesResponse](),
+		"CreateTopics":                reflect.TypeFor[model.CreateTopicsResponse](),
+		"DeleteTopics":                reflect.TypeFor[model.DeleteTopicsResponse](),
+		"CreatePartitions":            reflect.TypeFor[model.CreatePartitionsResponse](),
+	}
+)
+
+func (rec *Record) reply() model.Step {
+	s := &model.Reply{Name: rec.Text[strings.LastIndexByte(rec.Text, ' ')+1:]}
+	t, ok := responses[s.Name]
+	if !ok {
+		return nil
+	}
+	s.Response = reflect.New(t).Interface().(model.Response)
+	if errors.Join(json.Unmarshal(rec.raw.Ask, &s.RequestID), json.Unmarshal(rec.raw.Of, s.Response)) != nil {
+		return nil
+	}
+	return s
+}
+
+func requestKind(name string) model.RequestKind {
+	return named(name, model.LeaderAndIsrKind, model.UpdateMetadataKind, model.StopReplicaKind)
+}
+
+// named is the value that has this name, or the zero value.
+func named[T fmt.Stringer](name string, values ...T) (found T) {
+	if i := slices.IndexFunc(values, func(v T) bool { return v.String() == name }); i >= 0 {
+		return values[i]
+	}
+	return found
+}
+
+// stepTexts are the forms of the steps that are recorded as text. They belong to the format: if a
+// String of model changes, the form of the old text has to stay readable.
+var stepTexts = map[string]*regexp.Regexp{
+	"Begin":      regexp.MustCompile(`(?s)^begin (.*)$`),
+	"End":        regexp.MustCompile(`(?s)^end (.*?)(?:: (.*))?$`),
+	"OpenBatch":  regexp.MustCompile(`^open batch (\w+)(?: -> (\w+) \((\d+)\))?$`),
+	"CloseBatch": regexp.MustCompile(`^close batch (\w+): LeaderAndIsr to (\d+), UpdateMetadata to (\d+), StopReplica to (\d+) brokers$`),
+	"Elect":      regexp.MustCompile(`(?s)^elect (\S+) (\S+): (?:no leader|leader (\d+)( UNCLEAN)?)(?: isr (\S*) epoch (-?\d+))?(?: \((.*)\))?$`),
+	"Mark":       regexp.MustCompile(`(?s)^mark (.*?) ([+-])(\w+) \((.*)\)$`),
+	"Log":        regexp.MustCompile(`(?s)^log (\S+) (\w+) (.*)$`),
+	"Watch":      regexp.MustCompile(`(?s)^(un)?watch (node|children) (.*)$`),
+}
+
+// fromText reads the steps that have only a text. The caller checks that the result has the same text.
+func (rec *Record) fromText() model.Step {
+	form, ok := stepTexts[rec.Step]
+	if !ok {
+		return nil
+	}
+	m := form.FindStringSubmatch(rec.Text)
+	if m == nil {
+		return nil
+	}
+	switch rec.Step {
+	case "Begin":
+		return &model.Begin{Event: model.QueuedEvent{Seq: rec.Event, Event: ParseEvent(m[1]), EnqueuedAt: rec.raw.EnqueuedAt, Cause: rec.raw.Cause}}
+	case "End":
+		s := &model.End{Event: model.QueuedEvent{Seq: rec.Event, Event: ParseEvent(m[1])}}
+		if m[2] != "" {
+			s.Err = errors.New(m[2])
+		}
+		return s
+	case "OpenBatch":
+		return &model.OpenBatch{Machine: machine(m[1]), Target: m[2], Subjects: number(m[3])}
+	case "CloseBatch":
+		return &model.CloseBatch{Machine: machine(m[1]), LeaderAndIsr: number(m[2]), UpdateMetadata: number(m[3]), StopReplica: number(m[4])}
+	case "Elect":
+		return election(m)
+	case "Mark":
+		return &model.Mark{Topic: m[1], On: m[2] == "+", Set: named(m[3], model.ToBeDeleted, model.DeletionStarted, model.IneligibleForDeletion), Reason: m[4]}
+	case "Log":
+		return &model.Log{Logger: m[1], Level: named(m[2], model.Trace, model.Debug, model.Info, model.Warn, model.Error), Text: m[3]}
+	}
+	return &model.Watch{On: m[1] == "", Child: m[2] == "children", Path: m[3]}
+}
+
+func election(m []string) model.Step {
+	tp, err := model.ParseTopicPartition(m[1])
+	if err != nil {
+		return nil
+	}
+	v := model.Verdict{Strategy: named(m[2], model.Strategies...), Leader: model.NoLeader, Unclean: m[4] != "", Why: m[7]}
+	if m[3] != "" {
+		v.Leader = int32(number(m[3]))
+	}
+	if m[6] != "" {
+		v.New = &model.LeaderAndIsr{Leader: v.Leader, LeaderEpoch: int32(number(m[6]))}
+		for id := range strings.SplitSeq(m[5], ",") {
+			v.New.ISR = append(v.New.ISR, int32(number(id)))
+		}
+	}
+	return &model.Elect{TopicPartition: tp, Verdict: v}
+}
+
+func machine(name string) model.Machine {
+	return named(name, model.PartitionStateMachine, model.ReplicaStateMachine, model.ControllerItself)
+}
+
+// number is 0 for what is none.
+func number(text string) int {
+	n, _ := strconv.Atoi(text)
+	return n
+}

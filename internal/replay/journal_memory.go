@@ -1,0 +1,272 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// memory is what a recorded controller knew, as far as its steps and their results show it. It decides
+// nothing, so it follows the controller of any release.
+type memory struct {
+	*sketch
+	event    *model.QueuedEvent // nil between events
+	ended    uint64             // the number of the last event
+	whole    bool               // it has been followed since it became the controller
+	starting bool               // it has not given partitions and replicas their first states yet
+	lastMove *model.MoveReplica
+
+	candidate model.ControllerStatus // what it has tried to become
+	version   int32                  // of /controller_epoch, if that succeeds
+
+	answers   []*model.Responded          // to LeaderAndIsr, whose events have not begun yet
+	shutdowns []*model.ControlledShutdown // whose events have not begun yet
+}
+
+func newMemory() *memory { return &memory{sketch: newSketch()} }
+
+// View implements debugger.Memory.
+func (m *memory) View() *model.View { return m.Freeze() }
+
+func (m *memory) eventSeq() uint64 {
+	if m.event == nil {
+		return 0
+	}
+	return m.event.Seq
+}
+
+// take passes an entry on, and does what it says. It is false if the entry is later than what is wanted.
+func (m *memory) take(p *Player, e Entry) bool {
+	if _, opens := e.Step.(*model.OpenBatch); opens {
+		m.giveFirstStates()
+	}
+	if m.event != nil && m.event.Seq != e.EventSeq && e.EventSeq != 0 { // events before it were dropped
+		m.event.Seq = e.EventSeq
+	}
+	if !m.pass(p, e) {
+		return false
+	}
+	switch x := cmp.Or[any](e.Step, e.Input).(type) {
+	case *model.Started:
+		m.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: -1}
+	case *model.Asked:
+		if r, ok := x.Request.(*model.ControlledShutdown); ok {
+			m.shutdowns = append(m.shutdowns, r)
+		}
+	case *model.Responded:
+		m.answered(x)
+	case *model.Begin:
+		m.event = &x.Event
+		m.begin(x.Event.Event)
+	case *model.End:
+		m.event, m.ended = nil, e.EventSeq
+	case *model.MoveReplica:
+		m.lastMove = x
+	case *model.Mark:
+		m.mark(x)
+	case *model.Link:
+		m.link(x)
+	case *model.Watch:
+		if x.Child && x.Path == model.BrokerIDsPath { // only the controller watches the brokers
+			m.rule(x.On)
+		}
+	}
+	return true
+}
+
+// rule begins or ends a term.
+func (m *memory) rule(on bool) {
+	m.Reset()
+	m.whole, m.starting, m.listed = on, on, true
+	if on {
+		m.elected()
+	} else if m.controller.Self {
+		m.sees(model.NoBroker)
+	}
+}
+
+func (m *memory) elected() {
+	m.controller, m.Epoch, m.EpochZkVersion = m.candidate, m.candidate.Epoch, m.version
+}
+
+// sees notes who is registered as the controller.
+func (m *memory) sees(id int32) {
+	switch {
+	case m.controller.Self && id == m.controller.ID:
+	case id == model.NoBroker:
+		m.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: id, Epoch: -1}
+	default:
+		m.controller = model.ControllerStatus{Status: model.ControllerActive, ID: id, Epoch: -1}
+	}
+}
+
+// giveFirstStates does what a new controller does without a step.
+// Kafka: PartitionStateMachine.initializePartitionState, ReplicaStateMachine.initializeReplicaState.
+func (m *memory) giveFirstStates() {
+	if !m.starting {
+		return
+	}
+	m.starting = false
+	for t := range m.Entries() {
+		for n, p := range t.Partitions() {
+			tp, state := model.TP(t.Name, n), model.OfflinePartition
+			if p.Leadership == nil {
+				state = model.NewPartition
+			} else if m.IsLive(p.Leadership.Leader) {
+				state = model.OnlinePartition
+			}
+			m.PutPartitionState(tp, state)
+			for _, id := range p.Assignment.Replicas {
+				state := model.ReplicaDeletionIneligible
+				if m.IsLive(id) {
+					state = model.OnlineReplica
+				}
+				m.PutReplicaState(model.Replica{TopicPartition: tp, Broker: id}, state)
+			}
+		}
+	}
+}
+
+func (m *memory) link(s *model.Link) {
+	if id := s.Broker.ID; s.Up {
+		m.PutBroker(s.Broker)
+	} else {
+		m.RemoveBroker(id)
+		m.SetShuttingDown(id, false)
+		m.ClearOfflineDirs(id)
+	}
+}
+
+func (m *memory) mark(s *model.Mark) {
+	switch {
+	case s.Set == model.ToBeDeleted && s.On:
+		m.QueueTopicDeletion(s.Topic)
+	case s.Set == model.ToBeDeleted:
+		m.RemoveTopic(s.Topic)
+	case s.Set == model.DeletionStarted:
+		m.BeginTopicDeletion(s.Topic)
+	case s.On:
+		m.MarkIneligible(s.Topic, s.Why)
+	default:
+		m.ClearIneligible(s.Topic)
+	}
+}
+
+func (m *memory) answered(a *model.Responded) {
+	if a.Request.Kind() == model.LeaderAndIsrKind {
+		m.answers = append(m.answers, a)
+		return
+	}
+	for _, p := range a.Response.Partitions {
+		r := model.Replica{TopicPartition: p.TopicPartition, Broker: a.Broker}
+		if code := cmp.Or(a.Response.Error, p.Error); code != model.ErrNone && m.ReplicaState(r) == model.ReplicaDeletionStarted {
+			m.SetDeletionError(r, code)
+		}
+	}
+}
+
+// begin does what an event changes without a step. Events begin in the order of their inputs, unless the
+// queue is cleared because the session has expired.
+func (m *memory) begin(e model.Event) {
+	if _, expired := e.(*model.Expire); expired {
+		m.sees(model.NoBroker)
+	}
+	switch e.State() {
+	case model.StateLeaderAndIsrResponseReceived:
+		a := next(&m.answers, func(a *model.Responded) bool { return strings.HasSuffix(e.String(), fmt.Sprintf(" %d)", a.Broker)) })
+		if a == nil || a.Response.Error != model.ErrNone || m.Broker(a.Broker) == nil {
+			return
+		}
+		for _, p := range a.Response.Partitions {
+			if p.Error == model.ErrNone || p.Error == model.ErrKafkaStorageError {
+				m.SetOfflineDir(model.Replica{TopicPartition: p.TopicPartition, Broker: a.Broker}, p.Error != model.ErrNone)
+			}
+		}
+	case model.StateControlledShutdown:
+		r := next(&m.shutdowns, func(r *model.ControlledShutdown) bool {
+			return strings.HasSuffix(e.String(), fmt.Sprintf("(%d)", r.BrokerID))
+		})
+		if r == nil {
+			return
+		}
+		if b := m.Broker(r.BrokerID); b != nil && (r.BrokerEpoch == -1 || r.BrokerEpoch >= b.Epoch) {
+			m.SetShuttingDown(b.ID, true)
+		}
+	}
+}
+
+// next takes the first that fits from a queue, and drops those before it. It is nil if none fits.
+func next[T any](queue *[]*T, fits func(*T) bool) *T {
+	i := slices.IndexFunc(*queue, fits)
+	if i < 0 {
+		return nil
+	}
+	found := (*queue)[i]
+	*queue = (*queue)[i+1:]
+	return found
+}
+
+// complete adds to a step that was read from a journal what the memory knows about it.
+func (m *memory) complete(step model.Step) {
+	switch s := step.(type) {
+	case *model.Begin: // a journal has the number only with the next step
+		s.Event.Seq = cmp.Or(s.Event.Seq, m.ended+1)
+	case *model.End:
+		if m.event != nil {
+			s.Event.EnqueuedAt, s.Event.Cause = m.event.EnqueuedAt, m.event.Cause
+		}
+	case *model.MovePartition:
+		if p := m.Partition(s.TopicPartition); p != nil && s.To == model.NewPartition {
+			s.Assignment = p.Assignment
+		} else if s.To == model.OnlinePartition {
+			s.Leadership = m.Leadership(s.TopicPartition)
+		}
+	case *model.MoveReplica:
+		if s.To == model.OfflineReplica {
+			s.Leadership = m.Leadership(s.TopicPartition)
+		}
+	case *model.Elect:
+		if s.Verdict.New != nil {
+			s.Verdict.Recipients = m.recipients(s)
+		}
+	case *model.Mark:
+		if s.On && s.Set == model.IneligibleForDeletion {
+			s.Why = m.whyIneligible(s)
+		}
+	}
+}
+
+// recipients are the brokers that are told of a new leader. Kafka: Election.leaderForOffline and its siblings.
+func (m *memory) recipients(s *model.Elect) []int32 {
+	a := m.Assignment(s.TopicPartition)
+	switch s.Verdict.Strategy {
+	case model.PreferredStrategy:
+		return a.Replicas
+	case model.ReassignStrategy:
+		return model.Without(a.Replicas, a.Removing)
+	}
+	return slices.DeleteFunc(slices.Clone(a.Replicas), func(id int32) bool {
+		return !m.IsReplicaOnline(id, s.TopicPartition, s.Verdict.Strategy == model.ControlledShutdownStrategy)
+	})
+}
+
+// whyIneligible concludes the kind of reason: a journal has only the sentence.
+func (m *memory) whyIneligible(s *model.Mark) model.IneligibleReason {
+	switch last := m.lastMove; {
+	case strings.Contains(s.Reason, "reassignment"):
+		return model.ReassignmentInProgress
+	case last != nil && last.From == model.ReplicaDeletionStarted && last.To == model.ReplicaDeletionIneligible && !strings.Contains(s.Reason, "offline"):
+		return model.ReplicaDeletionFailed
+	case !m.starting:
+		return model.OfflineReplicas
+	}
+	for _, p := range m.Topic(s.Topic).Partitions() {
+		if slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return !m.IsLive(id) }) {
+			return model.OfflineReplicas
+		}
+	}
+	return model.ReassignmentInProgress
+}

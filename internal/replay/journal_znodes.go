@@ -1,0 +1,119 @@
+package replay
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// What a recorded controller has learned from ZooKeeper.
+
+// settle takes the result of a call of the event thread.
+func (m *memory) settle(call *model.Call, r *model.Result) {
+	m.stands(call)
+	if len(r.Ops) != len(call.Ops) || call.Atomic && r.Failure() != "" {
+		return
+	}
+	for i := range call.Ops {
+		op, x := &call.Ops[i], &r.Ops[i]
+		switch ref := model.ParsePath(op.Path); {
+		case x.Code == model.CodeNoNode && op.Kind == model.OpGet && ref.Kind == model.ControllerZnode:
+			m.sees(model.NoBroker)
+		case x.Code != model.CodeOK || x.Check != model.CodeOK:
+		case op.Kind == model.OpSet && ref.Kind == model.ControllerEpochZnode:
+			m.elected()
+		case op.Kind == model.OpChildren && ref.Kind == model.TopicsZnode:
+			m.listTopics(x.Children)
+		case op.Kind == model.OpGet:
+			m.learn(ref, &model.Znode{Path: op.Path, Data: x.Data, Stat: x.Stat}, false)
+		case (op.Kind == model.OpCreate || op.Kind == model.OpSet) && ref.Kind != model.ControllerZnode:
+			m.learn(ref, &model.Znode{Path: op.Path, Data: op.Data, Stat: x.Stat}, true)
+		}
+	}
+}
+
+// stands notes what a controller tries to become. It may have succeeded even if the answer is lost.
+func (m *memory) stands(call *model.Call) {
+	for i := range call.Ops {
+		switch op := &call.Ops[i]; {
+		case op.Path == model.ControllerPath && op.Kind == model.OpCreate:
+			id, _, _ := model.DecodeController(op.Path, op.Data)
+			m.candidate.Status, m.candidate.Self, m.candidate.ID = model.ControllerActive, true, id
+		case op.Path == model.ControllerEpochPath && op.Kind == model.OpSet:
+			m.candidate.Epoch, _ = model.DecodeControllerEpoch(op.Path, op.Data)
+			m.version = op.Version + 1
+		}
+	}
+}
+
+// sawWrites takes the writes of a controller that was observed.
+func (m *memory) sawWrites(call *model.Call) {
+	for _, op := range call.Ops {
+		if ref := model.ParsePath(op.Path); ref.Kind == model.PartitionStateZnode {
+			if l, present, err := model.DecodePartitionState(op.Path, op.Data); present && err == nil {
+				m.meet(ref.TopicPartition(), l.ISR...)
+				m.PutLeadership(ref.TopicPartition(), &l)
+			}
+		}
+	}
+}
+
+// listTopics takes the names of all topics, which are sorted.
+func (m *memory) listTopics(names []string) {
+	var gone []string
+	for t := range m.Entries() {
+		if _, there := slices.BinarySearch(names, t.Name); t.Known && !there {
+			gone = append(gone, t.Name)
+		}
+	}
+	for _, name := range gone {
+		m.RemoveTopic(name)
+	}
+	for _, name := range names {
+		m.AddTopic(name)
+	}
+}
+
+// learn takes a znode that was read or written. One that can't be decoded has told the controller nothing.
+func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
+	switch ref.Kind {
+	case model.ControllerZnode:
+		if id, present, err := model.DecodeController(z.Path, z.Data); present && err == nil {
+			m.sees(id)
+		}
+	case model.BrokerZnode:
+		known := m.Broker(ref.Broker)
+		if b, err := model.DecodeBroker(z.Path, z.Data); err == nil && known != nil && known.Epoch == z.Stat.Czxid {
+			b.ID, b.Epoch = known.ID, known.Epoch
+			m.PutBroker(b.Broker)
+		}
+	case model.TopicZnode:
+		if t, present, err := model.DecodeTopic(z.Path, z.Data); present && err == nil {
+			m.assign(ref.Topic, &t, written)
+		}
+	case model.PartitionStateZnode:
+		if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
+			if l.PartitionEpoch = z.Stat.Version; !m.whole {
+				m.meet(ref.TopicPartition(), l.ISR...)
+			}
+			m.PutLeadership(ref.TopicPartition(), &l)
+		}
+	}
+}
+
+// assign takes a topic. What others write can only add partitions, and none to a topic that is being deleted.
+// Kafka: KafkaController.processPartitionModifications.
+func (m *memory) assign(topic string, t *model.TopicAssignment, written bool) {
+	if !written && m.IsQueued(topic) {
+		return
+	}
+	m.AddTopic(topic)
+	m.PutTopicID(topic, t.ID)
+	for _, p := range t.Partitions {
+		tp := model.TP(topic, p.Partition)
+		if written || !m.whole || len(m.Assignment(tp).Replicas) == 0 {
+			m.UpdateAssignment(tp, p.ReplicaAssignment)
+			m.SetReassigning(tp, p.IsBeingReassigned())
+		}
+	}
+}
