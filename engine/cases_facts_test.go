@@ -76,8 +76,8 @@ func (c *factCase) checkState(t *testing.T) {
 		timer = *c.Timer
 	}
 	s := model.ControllerState(c.Value)
-	if s.String() != c.State || timerOf(s) != timer {
-		t.Errorf("state %d is %s with timer %q, want %s with %q", c.Value, s, timerOf(s), c.State, timer)
+	if s.String() != c.State || s.Timer() != timer {
+		t.Errorf("state %d is %s with timer %q, want %s with %q", c.Value, s, s.Timer(), c.State, timer)
 	}
 }
 
@@ -290,11 +290,11 @@ func (c *factCase) checkLoop(t *testing.T) {
 		t.Fatalf("ends %v", ends)
 	}
 	state := ends[0].Event.Event.State()
-	if c.Timer != nil && (timerOf(state) != *c.Timer || c.TimerDelta != 1) {
-		t.Errorf("timer %s, want %s", timerOf(state), *c.Timer)
+	if c.Timer != nil && (state.Timer() != *c.Timer || c.TimerDelta != 1) {
+		t.Errorf("timer %s, want %s", state.Timer(), *c.Timer)
 	}
-	if c.Handled && timerOf(state) != "" {
-		t.Errorf("timer %s, want none", timerOf(state))
+	if c.Handled && state.Timer() != "" {
+		t.Errorf("timer %s, want none", state.Timer())
 	}
 	if c.StateAfter != "" && b.e.Gauges()["ControllerState"] != int(model.StateIdle) {
 		t.Errorf("not idle afterwards")

@@ -1,3 +1,5 @@
+//lint:file-ignore SA1019 deprecated names still have to agree with Kafka
+
 package engine_test
 
 import (

@@ -83,19 +83,6 @@ func neverLedf(tp model.TopicPartition, format string, args ...any) error {
 	return &neverLed{missingValue{fmt.Sprintf(format, args...)}, tp}
 }
 
-// NeverLed returns the partition that a failure is about, if the controller failed because
-// that partition never had a leader. That happens when it is reassigned before its first
-// election.
-func NeverLed(err error) (tp model.TopicPartition, ok bool) {
-	if e, is := errors.AsType[*stateMissing](err); is {
-		return e.tp, true
-	}
-	if e, is := errors.AsType[*neverLed](err); is {
-		return e.tp, true
-	}
-	return tp, false
-}
-
 // outOfBounds means that the name of a notification is shorter than the prefix that Kafka
 // cuts off. Kafka throws a StringIndexOutOfBoundsException then.
 type outOfBounds struct{ path string }

@@ -25,7 +25,7 @@ func TestParseInterBrokerProtocol(t *testing.T) {
 }
 
 func TestInterBrokerProtocolNames(t *testing.T) {
-	all := interBrokerProtocols()
+	all := InterBrokerProtocols()
 	if len(all) != 56 || all[0] != IBP_0_8_0 || all[55] != IBP_4_0_IV0 || LatestIBP != IBP_3_9_IV0 {
 		t.Fatalf("%d versions, %v to %v", len(all), all[0], all[len(all)-1])
 	}
@@ -74,7 +74,7 @@ func TestInterBrokerProtocolSteps(t *testing.T) {
 	for _, c := range cases {
 		var steps []string
 		last := -1
-		for _, v := range interBrokerProtocols() {
+		for _, v := range InterBrokerProtocols() {
 			if n := c.of(v); n != last {
 				steps = append(steps, v.String()+":"+itoa(int32(n)))
 				last = n
@@ -84,13 +84,4 @@ func TestInterBrokerProtocolSteps(t *testing.T) {
 			t.Errorf("%s: %s, want %s", c.what, got, c.want)
 		}
 	}
-}
-
-// interBrokerProtocols lists all known versions, oldest first.
-func interBrokerProtocols() []InterBrokerProtocol {
-	out := make([]InterBrokerProtocol, 0, len(ibpNames)-1)
-	for i := range ibpNames[1:] {
-		out = append(out, InterBrokerProtocol(i+1))
-	}
-	return out
 }

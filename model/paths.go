@@ -148,14 +148,6 @@ func ConfigChangePath(sequence string) string {
 	return ConfigChangesPath + "/" + configChangePrefix + sequence
 }
 
-// ConsumerOffsetPath is the offset of an old (pre-0.9) consumer group.
-func ConsumerOffsetPath(group string, tp TopicPartition) string {
-	return ConsumersPath + "/" + group + "/offsets/" + tp.Topic + "/" + itoa(tp.Partition)
-}
-
-// DelegationTokenInfoPath is a delegation token.
-func DelegationTokenInfoPath(tokenID string) string { return DelegationTokensPath + "/" + tokenID }
-
 func itoa(n int32) string { return strconv.FormatInt(int64(n), 10) }
 
 // ParentPath is the path above; "" for "/" and for a text that is not a path.

@@ -1,6 +1,9 @@
 package model
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // Pattern is a text in which * stands for any characters, or none.
 type Pattern string
@@ -23,6 +26,13 @@ func (p Pattern) Is(text string) bool {
 func (p Pattern) In(text string) bool {
 	_, ok := inOrder(text, strings.Split(string(p), "*"))
 	return ok
+}
+
+// InLine tells whether the pattern matches a part of the line of a step or an input, also in the words of
+// an earlier release.
+func (p Pattern) InLine(x fmt.Stringer) bool {
+	former := formerLine(x)
+	return p.In(x.String()) || former != "" && p.In(former)
 }
 
 // inOrder finds the parts one after the other, and returns the rest of the text.

@@ -26,28 +26,3 @@ func ACLTypePath(pattern, resourceType string) string {
 	}
 	return root + "/" + resourceType
 }
-
-// ACLResourcePath is the list of one resource.
-func ACLResourcePath(pattern, resourceType, name string) string {
-	return ACLTypePath(pattern, resourceType) + "/" + name
-}
-
-// ACLChangePath is the notification of a change to a list; see IsrChangePath.
-func ACLChangePath(pattern, sequence string) string {
-	root := ACLChangesPath
-	if pattern != LiteralPattern {
-		root = ExtendedACLChangesPath
-	}
-	return root + "/" + aclChangePrefix + sequence
-}
-
-// EncodeACLChange writes the notification of a change to a list: plain text for
-// literal patterns, else JSON.
-// Kafka: LiteralAclChangeStore.encode, ExtendedAclChangeStore.encode.
-func EncodeACLChange(pattern, resourceType, name string) []byte {
-	if pattern == LiteralPattern {
-		return []byte(resourceType + ":" + name)
-	}
-	var w jsonWriter
-	return w.open('{').int("version", 1).str("resourceType", resourceType).str("name", name).str("patternType", pattern).close('}').b
-}

@@ -27,7 +27,7 @@ func fuzzDecoder(f *testing.F, decode func(path string, data []byte) error, seed
 			if !errors.As(err, &bad) {
 				t.Fatalf("%q: %v is no DecodeError", data, err)
 			}
-			if bad.Path != path || !strings.Contains(err.Error(), path) || !slices.Contains(decodeCategories, bad.Category) {
+			if bad.Path != path || !strings.Contains(err.Error(), path) || !slices.Contains(DecodeCategories, bad.Category) {
 				t.Fatalf("%q: %v, category %q, path %q", data, err, bad.Category, bad.Path)
 			}
 			if text := err.Error(); len(text) > 1600 {
@@ -140,7 +140,3 @@ func FuzzParsePath(f *testing.F) {
 		}
 	})
 }
-
-// decodeCategories lists all categories.
-var decodeCategories = []DecodeCategory{MissingField, UnknownField, WrongType, NotObject, NotJSON, UnsupportedVersion,
-	InvalidValue, NotANumber, OutOfRange, NullPayload}

@@ -253,11 +253,6 @@ func newScreen(f *model.Frame, w, h int) *screen {
 	return s
 }
 
-// allViews are the tabs, and the records, which have none.
-func (d *dashboard) allViews() []tab {
-	return append(slices.Clip(d.tabs), tab{name: "Records", view: &d.log})
-}
-
 // viewNames are the names of all views.
 func viewNames() []string {
 	var names []string

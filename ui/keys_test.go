@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -10,7 +9,7 @@ import (
 )
 
 // docs/keys.md is up to date.
-func TestKeysDocument(t *testing.T) { goldenFile(t, "../docs/keys.md", keysMarkdown()) }
+func TestKeysDocument(t *testing.T) { goldenFile(t, "../docs/keys.md", KeysMarkdown()) }
 
 func TestNoKeyTwice(t *testing.T) {
 	for _, view := range viewNames() {
@@ -409,37 +408,6 @@ func TestKeysWithoutAFrame(t *testing.T) {
 			s.draw()
 		}
 	}
-}
-
-// keysMarkdown is docs/keys.md.
-func keysMarkdown() string {
-	var b strings.Builder
-	b.WriteString("# Keys\n\nGenerated from the source by `go test ./ui -run TestKeysDocument -update`.\n" +
-		"If a key does nothing at the moment, kstate says why when you press it.\n")
-	group := ""
-	put := func(k *binding) {
-		if k.group != group {
-			group = k.group
-			fmt.Fprintf(&b, "\n## %s\n\n| Key | Name | Does |\n|---|---|---|\n", group)
-		}
-		keys := make([]string, len(k.Keys()))
-		for j, name := range k.Keys() {
-			keys[j] = "`" + shownKey(name) + "`"
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(keys, " "), k.Help().Desc, k.does)
-	}
-	d := newDashboard(nil, nil, nil)
-	for i := range d.common {
-		put(&d.common[i])
-	}
-	for _, t := range d.allViews() {
-		own := t.view.keys()
-		for j := range own {
-			own[j].group = "Only in " + t.name
-			put(&own[j])
-		}
-	}
-	return b.String()
 }
 
 // A form comes back with what was typed if its command is refused, but not over something else.

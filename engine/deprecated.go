@@ -1,0 +1,120 @@
+package engine
+
+import (
+	"errors"
+
+	"kstate/model"
+)
+
+// Names that kstate itself no longer uses. They stay because programs were written against them: see
+// docs/compatibility.md.
+
+// Aside is the former name of model.Aside.
+//
+// Deprecated: Use model.Aside.
+type Aside = model.Aside
+
+// Mends is the former name of Fixes.
+//
+// Deprecated: Use Fixes.
+type Mends = Fixes
+
+// MendNames is the former name of FixNames.
+//
+// Deprecated: Use FixNames.
+var MendNames = FixNames
+
+// ParseMends is the former name of ParseFixes.
+//
+// Deprecated: Use ParseFixes.
+func ParseMends(list string) (Fixes, error) { return ParseFixes(list) }
+
+// EffectiveUnclean tells whether a topic with these overrides allows unclean elections.
+//
+// Deprecated: Use UncleanAllowed.
+func EffectiveUnclean(broker, overrides map[string]string) (bool, error) {
+	value, err := effectiveSetting(model.UncleanSetting, broker, overrides)
+	return model.IsOn(value), err
+}
+
+// Barred is why this process no longer tries to become the controller; nil while it does.
+//
+// Deprecated: Use TakeoverError.
+func (e *Engine) Barred() error { return e.disqualified }
+
+// UncleanElections counts unclean elections as Kafka's meter does, which includes failed attempts.
+//
+// Deprecated: Count the steps model.Elect whose verdict is Unclean.
+func (e *Engine) UncleanElections() int { return e.unclean }
+
+// NeverLed returns the partition that a failure is about, if the controller failed because
+// that partition never had a leader. That happens when it is reassigned before its first
+// election.
+//
+// Deprecated: It only tells kstate's simulation of a dead end of Kafka's.
+func NeverLed(err error) (tp model.TopicPartition, ok bool) {
+	if e, is := errors.AsType[*stateMissing](err); is {
+		return e.tp, true
+	}
+	if e, is := errors.AsType[*neverLed](err); is {
+		return e.tp, true
+	}
+	return tp, false
+}
+
+// zkMigrationState is the value of ZkMigrationState.ZK: the cluster uses ZooKeeper.
+const zkMigrationState = 4
+
+// Gauges are the metrics by name. Kafka updates the counts at the end of each event. They
+// are zero while this engine is not the active controller.
+// Kafka: KafkaController.updateMetrics.
+//
+// Deprecated: Read the counts of View.
+func (e *Engine) Gauges() map[string]int {
+	g := map[string]int{"ZkMigrationState": zkMigrationState, "ActiveControllerCount": 0, "ControllerState": int(e.state()),
+		"OfflinePartitionsCount": 0, "PreferredReplicaImbalanceCount": 0, "GlobalTopicCount": 0, "GlobalPartitionCount": 0,
+		"TopicsToDeleteCount": 0, "ReplicasToDeleteCount": 0, "TopicsIneligibleToDeleteCount": 0, "ReplicasIneligibleToDeleteCount": 0,
+		"ActiveBrokerCount": 0, "FencedBrokerCount": 0}
+	if !e.IsActive() {
+		return g
+	}
+	v := e.ctx
+	g["ActiveControllerCount"] = 1
+	g["OfflinePartitionsCount"] = v.OfflinePartitionCount
+	g["PreferredReplicaImbalanceCount"] = v.PreferredReplicaImbalanceCount
+	g["GlobalTopicCount"] = v.TopicCount
+	for t := range v.Entries() {
+		for _, p := range t.Entries() {
+			if p.Leadership != nil {
+				g["GlobalPartitionCount"]++
+			}
+		}
+	}
+	g["TopicsToDeleteCount"] = v.TopicsToBeDeleted.Len()
+	g["TopicsIneligibleToDeleteCount"] = v.TopicsIneligibleForDeletion.Len()
+	g["ActiveBrokerCount"] = len(v.Brokers())
+	for topic := range v.TopicsToBeDeleted.All() {
+		for _, p := range v.Topic(topic).Partitions() {
+			for _, b := range p.Assignment.Replicas {
+				switch r, _ := p.Replica(b); r.State {
+				case model.ReplicaDeletionSuccessful:
+				case model.ReplicaDeletionIneligible:
+					g["ReplicasIneligibleToDeleteCount"]++
+					g["ReplicasToDeleteCount"]++
+				default:
+					g["ReplicasToDeleteCount"]++
+				}
+			}
+		}
+	}
+	return g
+}
+
+// state is the state that belongs to the current event, or Idle.
+// Kafka: ControllerEventManager.state.
+func (e *Engine) state() model.ControllerState {
+	if e.turn == nil {
+		return model.StateIdle
+	}
+	return e.turn.event.Event.State()
+}

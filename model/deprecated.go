@@ -1,0 +1,287 @@
+package model
+
+import "fmt"
+
+// Names that kstate itself no longer uses. They stay because programs were written against them: see
+// docs/compatibility.md.
+
+// Stimulus is the former name of Input.
+//
+// Deprecated: Use Input.
+type Stimulus = Input
+
+// Ask is the former name of Request.
+//
+// Deprecated: Use Request.
+type Ask = Request
+
+// Answer is the former name of Response.
+//
+// Deprecated: Use Response.
+type Answer = Response
+
+// Conduct is the former name of Behavior.
+//
+// Deprecated: Use Behavior.
+type Conduct = Behavior
+
+// SetConduct is the former name of SetBehavior.
+//
+// Deprecated: Use SetBehavior.
+type SetConduct = SetBehavior
+
+// Conducts is the former name of Behaviors.
+//
+// Deprecated: Use Behaviors.
+var Conducts = Behaviors
+
+// AllocateProducerIDsAnswer is the former name of AllocateProducerIDsResponse.
+//
+// Deprecated: Use AllocateProducerIDsResponse.
+type AllocateProducerIDsAnswer = AllocateProducerIDsResponse
+
+// AlterPartitionAnswer is the former name of AlterPartitionResponse.
+//
+// Deprecated: Use AlterPartitionResponse.
+type AlterPartitionAnswer = AlterPartitionResponse
+
+// AlterPartitionReassignmentsAnswer is the former name of AlterPartitionReassignmentsResponse.
+//
+// Deprecated: Use AlterPartitionReassignmentsResponse.
+type AlterPartitionReassignmentsAnswer = AlterPartitionReassignmentsResponse
+
+// ControlledShutdownAnswer is the former name of ControlledShutdownResponse.
+//
+// Deprecated: Use ControlledShutdownResponse.
+type ControlledShutdownAnswer = ControlledShutdownResponse
+
+// CreatePartitionsAnswer is the former name of CreatePartitionsResponse.
+//
+// Deprecated: Use CreatePartitionsResponse.
+type CreatePartitionsAnswer = CreatePartitionsResponse
+
+// CreateTopicsAnswer is the former name of CreateTopicsResponse.
+//
+// Deprecated: Use CreateTopicsResponse.
+type CreateTopicsAnswer = CreateTopicsResponse
+
+// DeleteTopicsAnswer is the former name of DeleteTopicsResponse.
+//
+// Deprecated: Use DeleteTopicsResponse.
+type DeleteTopicsAnswer = DeleteTopicsResponse
+
+// ElectLeadersAnswer is the former name of ElectLeadersResponse.
+//
+// Deprecated: Use ElectLeadersResponse.
+type ElectLeadersAnswer = ElectLeadersResponse
+
+// ListPartitionReassignmentsAnswer is the former name of ListPartitionReassignmentsResponse.
+//
+// Deprecated: Use ListPartitionReassignmentsResponse.
+type ListPartitionReassignmentsAnswer = ListPartitionReassignmentsResponse
+
+// UpdateFeaturesAnswer is the former name of UpdateFeaturesResponse.
+//
+// Deprecated: Use UpdateFeaturesResponse.
+type UpdateFeaturesAnswer = UpdateFeaturesResponse
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *AllocateProducerIDs) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *AlterPartition) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *AlterPartitionReassignments) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *ControlledShutdown) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *CreatePartitions) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *CreateTopics) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *DeleteTopics) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *ElectLeaders) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *ListPartitionReassignments) AskName() string { return r.RequestName() }
+
+// AskName is the former name of RequestName.
+//
+// Deprecated: Use RequestName.
+func (r *UpdateFeatures) AskName() string { return r.RequestName() }
+
+// QueueSize is how many requests wait behind the first. Kafka: ControllerChannelManager, gauge QueueSize.
+//
+// Deprecated: Use Depth, which counts the first one too.
+func (c *Channel) QueueSize() int { return max(0, c.Depth-1) }
+
+// Timer is the name of the metric that measures the events of a state, or empty.
+//
+// Deprecated: kstate does not use it.
+func (s ControllerState) Timer() string {
+	switch s {
+	case StateIdle, StateUpdateMetadataResponseReceived:
+		return ""
+	case StateBrokerChange:
+		return "LeaderElectionRateAndTimeMs"
+	case StateAlterPartitionReassignment:
+		return "PartitionReassignmentRateAndTimeMs"
+	}
+	return s.String() + "RateAndTimeMs"
+}
+
+// String is disabled or enabled.
+//
+// Deprecated: Compare with FeaturesEnabled.
+func (s FeatureStatus) String() string {
+	if s == FeaturesEnabled {
+		return "enabled"
+	}
+	return "disabled"
+}
+
+// AllocateProducerIDs tells that the controller hands out blocks of producer ids.
+// Kafka: MetadataVersion.isAllocateProducerIdsSupported.
+//
+// Deprecated: Use AtLeast(IBP_3_0_IV0).
+func (v InterBrokerProtocol) AllocateProducerIDs() bool { return v.AtLeast(IBP_3_0_IV0) }
+
+// InterBrokerProtocols lists all known versions, oldest first.
+//
+// Deprecated: kstate does not use it.
+func InterBrokerProtocols() []InterBrokerProtocol {
+	out := make([]InterBrokerProtocol, 0, len(ibpNames)-1)
+	for i := range ibpNames[1:] {
+		out = append(out, InterBrokerProtocol(i+1))
+	}
+	return out
+}
+
+// DecodeCategories lists all categories.
+//
+// Deprecated: kstate does not use it.
+var DecodeCategories = []DecodeCategory{MissingField, UnknownField, WrongType, NotObject, NotJSON, UnsupportedVersion,
+	InvalidValue, NotANumber, OutOfRange, NullPayload}
+
+// PeekedZnode is the znode that a call with one read has found at path.
+//
+// Deprecated: kstate does not use it.
+func PeekedZnode(path string, r Result) Znode {
+	z := Znode{Path: path}
+	switch {
+	case len(r.Ops) == 0:
+		z.Err = fmt.Sprintf("get %s: %s", path, r.Code)
+	case r.Ops[0].Code == CodeOK:
+		z.Data, z.Stat = r.Ops[0].Data, r.Ops[0].Stat
+	case r.Ops[0].Code == CodeNoNode:
+		z.Missing = true
+	default:
+		z.Err = fmt.Sprintf("get %s: %s", path, r.Ops[0].Code)
+	}
+	return z
+}
+
+// ConfigTypePath is the parent of the entities of a config type.
+//
+// Deprecated: kstate does not use it.
+func ConfigTypePath(entityType string) string { return ConfigPath + "/" + entityType }
+
+// DelegationTokenChangePath is the notification of a change to a token; see IsrChangePath.
+//
+// Deprecated: kstate does not use it.
+func DelegationTokenChangePath(sequence string) string {
+	return DelegationTokenChangesPath + "/token_change_" + sequence
+}
+
+// ConsumerOffsetPath is the offset of an old (pre-0.9) consumer group.
+//
+// Deprecated: kstate does not use it.
+func ConsumerOffsetPath(group string, tp TopicPartition) string {
+	return ConsumersPath + "/" + group + "/offsets/" + tp.Topic + "/" + itoa(tp.Partition)
+}
+
+// DelegationTokenInfoPath is a delegation token.
+//
+// Deprecated: kstate does not use it.
+func DelegationTokenInfoPath(tokenID string) string { return DelegationTokensPath + "/" + tokenID }
+
+// ACLResourcePath is the list of one resource.
+//
+// Deprecated: kstate does not use it.
+func ACLResourcePath(pattern, resourceType, name string) string {
+	return ACLTypePath(pattern, resourceType) + "/" + name
+}
+
+// ACLChangePath is the notification of a change to a list; see IsrChangePath.
+//
+// Deprecated: kstate does not use it.
+func ACLChangePath(pattern, sequence string) string {
+	root := ACLChangesPath
+	if pattern != LiteralPattern {
+		root = ExtendedACLChangesPath
+	}
+	return root + "/" + aclChangePrefix + sequence
+}
+
+// EncodeACLChange writes the notification of a change to a list: plain text for
+// literal patterns, else JSON.
+// Kafka: LiteralAclChangeStore.encode, ExtendedAclChangeStore.encode.
+//
+// Deprecated: kstate does not use it.
+func EncodeACLChange(pattern, resourceType, name string) []byte {
+	if pattern == LiteralPattern {
+		return []byte(resourceType + ":" + name)
+	}
+	var w jsonWriter
+	return w.open('{').int("version", 1).str("resourceType", resourceType).str("name", name).str("patternType", pattern).close('}').b
+}
+
+// EncodeMigration writes /migration. Kafka: MigrationZNode.encode.
+//
+// Deprecated: Only a KRaft controller should write that znode.
+func EncodeMigration(m MigrationState) []byte {
+	var w jsonWriter
+	return w.open('{').int("version", 0).int("kraft_metadata_offset", m.KRaftMetadataOffset).
+		int("kraft_controller_id", int64(m.KRaftControllerID)).int("kraft_metadata_epoch", int64(m.KRaftMetadataEpoch)).
+		int("kraft_controller_epoch", int64(m.KRaftControllerEpoch)).close('}').b
+}
+
+// formerLine is the line that the first release had for a step or an input, which scenarios look for. It
+// is empty if that is no other one.
+func formerLine(x fmt.Stringer) string {
+	switch x := x.(type) {
+	case *AlarmRang:
+		return "alarm " + x.Name
+	case *Alarm:
+		if x.Cancel {
+			return "cancel alarm " + x.Name
+		}
+		return fmt.Sprintf("alarm %s in %d ms", x.Name, x.AfterMillis)
+	}
+	return ""
+}

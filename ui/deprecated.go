@@ -1,0 +1,48 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Names that kstate itself no longer uses. They stay because programs were written against them: see
+// docs/compatibility.md.
+
+// KeysMarkdown is docs/keys.md.
+//
+// Deprecated: Read that file.
+func KeysMarkdown() string {
+	var b strings.Builder
+	b.WriteString("# Keys\n\nGenerated from the source by `go test ./ui -run TestKeysDocument -update`.\n" +
+		"If a key does nothing at the moment, kstate says why when you press it.\n")
+	group := ""
+	put := func(k *binding) {
+		if k.group != group {
+			group = k.group
+			fmt.Fprintf(&b, "\n## %s\n\n| Key | Name | Does |\n|---|---|---|\n", group)
+		}
+		keys := make([]string, len(k.Keys()))
+		for j, name := range k.Keys() {
+			keys[j] = "`" + shownKey(name) + "`"
+		}
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(keys, " "), k.Help().Desc, k.does)
+	}
+	d := newDashboard(nil, nil, nil)
+	for i := range d.common {
+		put(&d.common[i])
+	}
+	for _, t := range d.allViews() {
+		own := t.view.keys()
+		for j := range own {
+			own[j].group = "Only in " + t.name
+			put(&own[j])
+		}
+	}
+	return b.String()
+}
+
+// allViews are the tabs, and the records, which have none.
+func (d *dashboard) allViews() []tab {
+	return append(slices.Clip(d.tabs), tab{name: "Records", view: &d.log})
+}
