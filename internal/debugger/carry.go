@@ -98,5 +98,5 @@ func (s *Session) runUntil(c model.RunUntil) {
 
 // found tells whether this is the step to run until.
 func (s *Session) found(at model.Step) bool {
-	return s.mode == seeking && s.taken+1 != s.heldAt && s.until.In(at.String())
+	return s.mode == seeking && s.taken+1 != s.heldAt && s.until.InLine(at)
 }

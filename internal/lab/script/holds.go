@@ -116,7 +116,7 @@ func (c at) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	if f.At == nil {
 		return false, "no step is at hand"
 	}
-	return c.step.In(f.At.String()), f.At.String()
+	return c.step.InLine(f.At), f.At.String()
 }
 
 // Holds reports whether the pattern has been seen since the start.

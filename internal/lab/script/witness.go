@@ -37,26 +37,24 @@ func (w *Witness) Record(r model.Record) {
 	if w.open == 0 {
 		return
 	}
-	happened, event, log := "", "", ""
-	switch {
-	case r.Input != nil:
-		happened = r.Input.String()
-	case r.Step != nil:
-		happened = r.Step.String()
-		switch s := r.Step.(type) {
-		case *model.Begin:
-			event = s.Event.Event.String()
-		case *model.Log:
-			log = s.Text
-		}
-	}
-	texts := map[string]string{"happened": happened, "event": event, "log": log}
 	for q, seen := range w.seen {
-		if text := texts[q.Kind]; !seen && text != "" && q.Pattern.In(text) {
+		if !seen && q.answeredBy(&r) {
 			w.seen[q] = true
 			w.open--
 		}
 	}
+}
+
+func (q Question) answeredBy(r *model.Record) bool {
+	switch q.Kind {
+	case "event":
+		begin, ok := r.Step.(*model.Begin)
+		return ok && q.Pattern.In(begin.Event.Event.String())
+	case "log":
+		log, ok := r.Step.(*model.Log)
+		return ok && q.Pattern.In(log.Text)
+	}
+	return r.Input != nil && q.Pattern.InLine(r.Input) || r.Step != nil && q.Pattern.InLine(r.Step)
 }
 
 // Seen reports whether the answer to a question is yes.
