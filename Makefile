@@ -17,6 +17,6 @@ golden: ## write the expected screens and the generated documents again; then re
 real: ## run the tests with a real ZooKeeper and real Kafka brokers (installs Java and Maven)
 	bash .ci/run full real
 sim: ## play 100 random clusters with faults
-	go run ./internal/testkit/sim/cmd
+	go run ./cmd/kstate sim
 
 .PHONY: list run test check full bench golden real sim

@@ -42,6 +42,8 @@ func commands() *cobra.Command {
 		}
 		root.AddCommand(g.commands...)
 	}
+	root.AddCommand(simCommand())
+	root.SetGlobalNormalizationFunc(currentFlagName)
 	root.SetHelpCommand(helpCommand())
 	root.SetHelpCommandGroupID("Tools")
 	root.InitDefaultHelpCmd()

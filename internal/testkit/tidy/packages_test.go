@@ -65,7 +65,6 @@ var packages = map[string]rule{
 
 	// Packages for tests.
 	"internal/testkit/invariants": {own: []string{"model", "engine"}},
-	"internal/testkit/sim/cmd":    {anything: true},
 	"internal/testkit/realkafka":  {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
 	"internal/testkit/cireport":   {},
 	"internal/testkit/rounds":     {},

@@ -1,58 +1,53 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"sync"
 
 	"kstate/internal/debugger"
+	"kstate/internal/runner"
 	"kstate/internal/testkit/sim"
 	"kstate/model"
-	"kstate/ui"
 )
 
 // stepsBefore is how many steps before the failure the dashboard holds the controller.
 const stepsBefore = 12
 
-// open opens the dashboard for one controller of a seed.
-func open(ctx context.Context, opt sim.Options) error {
-	if code, ended, err := ui.RunInChild(); ended {
-		if err == nil && code != 0 {
-			os.Exit(code)
-		}
+// showSeed opens the dashboard for one controller of a seed.
+func showSeed(inv *invocation, opt sim.Options) error {
+	if err := needTerminal(inv); err != nil {
 		return err
 	}
-	id, step := int32(cmp.Or(*controller, 1000)), cmp.Or(*at, 1)
+	if inv.has("break") || inv.has("breakpoints") || inv.has("history-size") {
+		return inv.misuse("the dashboard of a seed has no breakpoints and no past: choose the step with --at")
+	}
+	id, step := int32(inv.number("controller", 1000)), 1
 	if f := sim.Play(opt).Failure; f != nil {
-		fmt.Fprintln(os.Stderr, f)
-		if *controller == 0 {
-			id = f.Controller
-		}
-		if *at == 0 && id == f.Controller {
+		fmt.Fprintln(inv.console.err, f)
+		if id = int32(inv.number("controller", int(f.Controller))); id == f.Controller {
 			step = max(1, f.Own-stepsBefore)
 		}
 	}
-	held, err := sim.Hold(opt, id, step)
+	held, err := sim.Hold(opt, id, inv.number("at", step))
 	if err != nil {
 		return err
 	}
 	defer held.Close()
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(inv.ctx)
 	session := debugger.NewSession(held.Options())
 	held.Attach(session.Input)
 	frames := make(chan model.Frame, 1)
 	var loops sync.WaitGroup
 	loops.Go(func() { session.Run(ctx) })
 	loops.Go(func() { passTime(ctx, session, held, frames) })
-	err = ui.Run(ctx, ui.Options{Frames: frames, Do: session.Do})
+	if inv.has("headless") {
+		<-ctx.Done()
+	} else {
+		err = show(inv, runner.Screen{Frames: frames, Do: session.Do})
+	}
 	cancel()
 	loops.Wait()
-	if errors.Is(err, context.Canceled) {
-		return nil
-	}
 	return err
 }
 
