@@ -25,8 +25,10 @@ func electLines(s *model.Elect) []line {
 	}
 	out = append(out, candidateLines(v)...)
 	if v.New != nil {
-		out = append(out, line{{faint, "writes "}, {plain, "leader " + model.LeaderName(v.New.Leader) + "  ISR " + model.IDsOrNone(v.New.ISR) + "  leader epoch " + itoa(v.New.LeaderEpoch)}},
-			line{{faint, "LeaderAndIsr goes to "}, {plain, model.IDsOrNone(v.Recipients)}})
+		out = append(out, line{{faint, "writes "}, {plain, "leader " + model.LeaderName(v.New.Leader) + "  ISR " + model.IDsOrNone(v.New.ISR) + "  leader epoch " + itoa(v.New.LeaderEpoch)}})
+	}
+	if v.New != nil && v.Recipients != nil { // a journal does not have them
+		out = append(out, line{{faint, "LeaderAndIsr goes to "}, {plain, model.IDsOrNone(v.Recipients)}})
 	}
 	return out
 }

@@ -17,7 +17,6 @@ type memory struct {
 	ended    uint64             // the number of the last event
 	whole    bool               // it has been followed since it became the controller
 	starting bool               // it has not given partitions and replicas their first states yet
-	lastMove *model.MoveReplica
 
 	candidate model.ControllerStatus // what it has tried to become
 	version   int32                  // of /controller_epoch, if that succeeds
@@ -63,8 +62,8 @@ func (m *memory) take(p *Player, e Entry) bool {
 		m.begin(x.Event.Event)
 	case *model.End:
 		m.event, m.ended = nil, e.EventSeq
-	case *model.MoveReplica:
-		m.lastMove = x
+	case *model.RefuseReplica:
+		m.PutReplicaState(x.Replica, x.From) // it may have had none
 	case *model.Mark:
 		m.mark(x)
 	case *model.Link:
@@ -228,10 +227,6 @@ func (m *memory) complete(step model.Step) {
 		if s.To == model.OfflineReplica {
 			s.Leadership = m.Leadership(s.TopicPartition)
 		}
-	case *model.Elect:
-		if s.Verdict.New != nil {
-			s.Verdict.Recipients = m.recipients(s)
-		}
 	case *model.Mark:
 		if s.On && s.Set == model.IneligibleForDeletion {
 			s.Why = m.whyIneligible(s)
@@ -239,29 +234,15 @@ func (m *memory) complete(step model.Step) {
 	}
 }
 
-// recipients are the brokers that are told of a new leader. Kafka: Election.leaderForOffline and its siblings.
-func (m *memory) recipients(s *model.Elect) []int32 {
-	a := m.Assignment(s.TopicPartition)
-	switch s.Verdict.Strategy {
-	case model.PreferredStrategy:
-		return a.Replicas
-	case model.ReassignStrategy:
-		return model.Without(a.Replicas, a.Removing)
-	}
-	return slices.DeleteFunc(slices.Clone(a.Replicas), func(id int32) bool {
-		return !m.IsReplicaOnline(id, s.TopicPartition, s.Verdict.Strategy == model.ControlledShutdownStrategy)
-	})
-}
-
 // whyIneligible concludes the kind of reason: a journal has only the sentence.
 func (m *memory) whyIneligible(s *model.Mark) model.IneligibleReason {
-	switch last := m.lastMove; {
+	switch {
 	case strings.Contains(s.Reason, "reassignment"):
 		return model.ReassignmentInProgress
-	case last != nil && last.From == model.ReplicaDeletionStarted && last.To == model.ReplicaDeletionIneligible && !strings.Contains(s.Reason, "offline"):
-		return model.ReplicaDeletionFailed
-	case !m.starting:
+	case s.Reason == "offline replicas":
 		return model.OfflineReplicas
+	case !m.starting:
+		return model.ReplicaDeletionFailed
 	}
 	for _, p := range m.Topic(s.Topic).Partitions() {
 		if slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return !m.IsLive(id) }) {

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -63,10 +62,7 @@ func picture(m *model.Moment) []string {
 		}
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
-			out = append(out, fmt.Sprintf("%s %s %v", tp, p.State, *p.Assignment))
-			if p.Leadership != nil {
-				out = append(out, fmt.Sprintf("%s %+v", tp, p.Leadership.LeaderAndIsr))
-			}
+			out = append(out, fmt.Sprint(tp, p.State, p.Assignment.Replicas, p.Leadership != nil))
 			for _, id := range p.Assignment.Replicas {
 				out = append(out, fmt.Sprint(tp, id, v.ReplicaState(model.Replica{TopicPartition: tp, Broker: id}), v.OnOfflineDir(id, tp)))
 			}
@@ -76,6 +72,23 @@ func picture(m *model.Moment) []string {
 		}
 	}
 	return out
+}
+
+// checkLeaders allows for what a controller has read without keeping it.
+func checkLeaders(t *testing.T, what string, got, want *model.Moment) {
+	t.Helper()
+	for topic := range want.View.Entries() {
+		for n, p := range topic.Partitions() {
+			tp := model.TP(topic.Name, n)
+			l := got.View.Leadership(tp)
+			if l == nil || p.Leadership == nil || fmt.Sprint(l.LeaderAndIsr) == fmt.Sprint(p.Leadership.LeaderAndIsr) {
+				continue
+			}
+			if got.Znodes == nil || l.PartitionEpoch != got.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Version {
+				t.Fatalf("%s: %s has %v, want %v", what, tp, l, p.Leadership)
+			}
+		}
+	}
 }
 
 func sameLines(t *testing.T, what string, got, want []string) bool {
@@ -112,15 +125,15 @@ func TestAJournalShowsTheSameWhateverTheEngineDoes(t *testing.T) {
 			if fmt.Sprintf("%T %T", a.Step, a.Input) != fmt.Sprintf("%T %T", b.Step, b.Input) || (a.Result == nil) != (b.Result == nil) || differs != "" {
 				t.Fatalf("seed %d, record %d is %+v, want %+v; %s", seed, n, a, b, differs)
 			}
-			if e, ok := a.Step.(*model.Elect); ok && e.Verdict.New != nil && !slices.Equal(e.Verdict.Recipients, b.Step.(*model.Elect).Verdict.Recipients) {
-				t.Errorf("seed %d, record %d: %s goes to %v", seed, n, e, e.Verdict.Recipients)
-			}
 			if m.QueueLen > 0 && b.Before != nil && (m.QueueLen > b.Before.QueueLen || m.Queue[0].EnqueuedAt < b.Before.Queue[0].EnqueuedAt) {
 				t.Errorf("seed %d, record %d: the queue is %v, want %v", seed, n, m.Queue, b.Before.Queue)
 				break
 			}
-			if _, ends := a.Step.(*model.End); ends && !sameLines(t, fmt.Sprintf("seed %d, record %d, %s", seed, n, a.Step), picture(m), picture(b.Before)) {
-				break
+			if _, ends := a.Step.(*model.End); ends {
+				what := fmt.Sprintf("seed %d, record %d, %s", seed, n, a.Step)
+				if checkLeaders(t, what, m, b.Before); !sameLines(t, what, picture(m), picture(b.Before)) {
+					break
+				}
 			}
 		}
 	}
