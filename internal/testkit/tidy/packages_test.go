@@ -69,6 +69,7 @@ var packages = map[string]rule{
 	"internal/testkit/cireport":   {},
 	"internal/testkit/rounds":     {},
 	"internal/testkit/cost":       {},
+	"internal/testkit/compat":     {},
 	"internal/testkit/labtest":    {own: []string{"model", "internal/runner", "internal/tree", "internal/lab", "internal/lab/broker", "internal/lab/zkserver"}, modules: []string{kmsg, zookeeper}},
 	"internal/testkit/tidy":       {},
 }

@@ -1,0 +1,199 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"kstate/internal/lab"
+	"kstate/internal/testkit/compat"
+	"kstate/internal/testkit/labtest"
+)
+
+// These tests guard the promises of docs/compatibility.md.
+
+const promised = "testdata/promised/"
+
+func checkPromises(t *testing.T, list string, facts []string) {
+	t.Helper()
+	if err := (compat.List{Path: promised + list, Update: *update}).Check(facts); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestPromisedCommands(t *testing.T) {
+	var facts []string
+	for _, e := range exitMeanings {
+		facts = append(facts, fmt.Sprintf("exit code %d", e.code))
+	}
+	for _, c := range runnable(commands()) {
+		facts = append(facts, c.CommandPath())
+		describe := func(name string, f *pflag.Flag) {
+			fact, v := c.CommandPath()+" --"+name, f.Value.(*value)
+			if v.kind != isSwitch {
+				fact += " VALUE"
+			}
+			if facts = append(facts, fact); v.repeat {
+				facts = append(facts, fact+", repeated")
+			}
+		}
+		c.Flags().VisitAll(func(f *pflag.Flag) { describe(f.Name, f) })
+		for name := range formerFlags {
+			if f := c.Flags().Lookup(name); f != nil {
+				describe(name, f)
+			}
+		}
+	}
+	for line := range strings.Lines(kstate(t, "lab", "--list").out) {
+		facts = append(facts, "kstate run "+strings.Fields(line)[0])
+	}
+	checkPromises(t, "commands.txt", facts)
+}
+
+// Each of these runs on each tree in testdata/promised. What follows the comma is left out of the list.
+var onEachTree = []string{
+	"state --json", "audit --json", "check --json", "check --json, --if-down 2", "export, --out -",
+	"failover --json", "failover --json, --steps " + promised + "steps.json", "topics list --json", "topics describe --json",
+	"why --json, topic orders", "why --json, partition orders-0", "why --json, replica orders-0@3", "why --json, broker 3",
+	"why --json, leadership", "why --json, controller", "reassign --list --json",
+	"elect preview --json, --strategy preferred --all", "elect preview --json, --strategy unclean --all",
+	"elect run --dry-run --json, --strategy preferred --all", "controller move --dry-run --json",
+	"topics create --dry-run --json, --topic new --replica-assignment 1:2", "topics delete --dry-run --json, --topic orders",
+	"topics alter --dry-run --json, --topic orders --partitions 3 --replica-assignment 1:2:3",
+	"reassign --dry-run --json, --topic orders --partition 0 --replicas 2,1",
+	"migrate check --json", "migrate status --json", "migrate back --dry-run --json",
+}
+
+var onThePast = []string{
+	"replay --json, " + releases + "2847ee3/lab.journal",
+	"replay --json, " + releases + "2847ee3/observe.journal",
+	"replay --zookeeper-data --json, ../../internal/replay/testdata/kafka-3.9.2/zookeeper",
+	"history partition --json, kept-0 " + releases + "2847ee3/lab.journal",
+	"run --json, " + releases + "2847ee3/scenario.kstate",
+}
+
+// commandLine puts the arguments after the comma in: before --json, which may follow anything.
+func commandLine(line string) (name string, args []string) {
+	name, rest, _ := strings.Cut(line, ", ")
+	words := strings.Fields(name)
+	args = slices.DeleteFunc(slices.Clone(words), func(w string) bool { return w == "--json" })
+	if args = append(args, strings.Fields(rest)...); slices.Contains(words, "--json") {
+		args = append(args, "--json")
+	}
+	return name, args
+}
+
+func TestPromisedFields(t *testing.T) {
+	var facts []string
+	for _, line := range onEachTree {
+		name, args := commandLine(line)
+		for _, tree := range []string{"healthy", "offline", "stuck", "damaged"} {
+			facts = append(facts, fields(t, name, kstate(t, append(args, "--tree", promised+tree+".json")...).out)...)
+		}
+	}
+	for _, line := range onThePast {
+		name, args := commandLine(line)
+		facts = append(facts, fields(t, name, kstate(t, args...).out)...)
+	}
+	for _, tree := range []string{"healthy", "offline"} {
+		for _, m := range regexp.MustCompile(`(?m)^kstate_\w+`).FindAllString(kstate(t, "check", "--format", "prometheus", "--tree", promised+tree+".json").out, -1) {
+			facts = append(facts, "check --format prometheus: "+m)
+		}
+	}
+	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
+	simulated.check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
+	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAChange(t)))
+}
+
+// fieldsOfAChange are those that need a live cluster.
+func fieldsOfAChange(t *testing.T) []string {
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	addr, log := d.Cluster().Addr(), filepath.Join(t.TempDir(), "audit")
+	watching := runBeside(t, "watch", "--zookeeper", addr)
+	watched := func() string { return string(contents(t, watching.out)) }
+	await(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
+	change := kstate(t, "topics", "create", "--topic", "new", "--replica-assignment", "1:2", "--zookeeper", addr, "--yes", "--json", "--audit-log", log)
+	await(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
+	watching.end()
+	var ofTheTopic string // what else it reports depends on timing
+	for line := range strings.Lines(watched()) {
+		if strings.Contains(line, `"type":"znode"`) && strings.Contains(line, "/brokers/topics/new") || strings.Contains(line, `"type":"transition"`) {
+			ofTheTopic += line
+		}
+	}
+	return slices.Concat(fields(t, "topics create --json", change.out), fields(t, "the audit log", string(contents(t, log))), fields(t, "watch", ofTheTopic))
+}
+
+// keyedByData matches objects whose keys are data, not fields.
+var keyedByData = regexp.MustCompile(`\.figures\.(faults|elections|excluded)$`)
+
+// fields lists the paths in JSON or JSON lines, each with its type. A null says nothing about that.
+func fields(t *testing.T, name, text string) (facts []string) {
+	t.Helper()
+	var walk func(path string, v any)
+	walk = func(path string, v any) {
+		switch v := v.(type) {
+		case map[string]any:
+			if keyedByData.MatchString(path) {
+				facts = append(facts, name+": "+path+" object")
+				return
+			}
+			for key, x := range v {
+				walk(path+"."+key, x)
+			}
+		case []any:
+			facts = append(facts, name+": "+path+" array")
+			for _, x := range v {
+				walk(path+"[]", x)
+			}
+		case float64:
+			facts = append(facts, name+": "+path+" number")
+		case string, bool:
+			facts = append(facts, fmt.Sprintf("%s: %s %T", name, path, v))
+		}
+	}
+	for _, v := range jsonValues[any](t, text) {
+		walk("", v)
+	}
+	return facts
+}
+
+func jsonValues[T any](t *testing.T, text string) (all []T) {
+	t.Helper()
+	for in := json.NewDecoder(strings.NewReader(text)); ; {
+		var v T
+		if err := in.Decode(&v); err == io.EOF {
+			return all
+		} else if err != nil {
+			t.Fatalf("%v in %.300s", err, text)
+		}
+		all = append(all, v)
+	}
+}
+
+func contents(t *testing.T, path string) []byte {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+func TestFormerWordsWorkAndAreHidden(t *testing.T) {
+	kstate(t, "lab", "--headless", "--mend", "nothing").check(t, exitUsage, "", `there is no fix "nothing"`)
+	kstate(t, "sim", "--seeds", "2").check(t, exitOK, "2 seeds", "")
+	kstate(t, "sim", "--seed", "1", "--seeds", "2").check(t, exitUsage, "", "--seed plays one seed")
+	if help := kstate(t, "help").out + kstate(t, "help", "lab").out; regexp.MustCompile(`(?m)--mend|^  sim `).MatchString(help) {
+		t.Errorf("the help shows a former word:\n%s", help)
+	}
+}
