@@ -62,8 +62,9 @@ func (m *memory) take(p *Player, e Entry) bool {
 		m.begin(x.Event.Event)
 	case *model.End:
 		m.event, m.ended = nil, e.EventSeq
-	case *model.RefuseReplica:
-		m.PutReplicaState(x.Replica, x.From) // it may have had none
+		if _, expired := x.Event.Event.(*model.Expire); expired {
+			m.rule(false)
+		}
 	case *model.Mark:
 		m.mark(x)
 	case *model.Link:

@@ -81,6 +81,11 @@ func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 		if id, present, err := model.DecodeController(z.Path, z.Data); present && err == nil {
 			m.sees(id)
 		}
+	case model.ControllerEpochZnode: // after a lost answer, a controller looks whether it has been elected
+		epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
+		if c := m.candidate; err == nil && c.Self && c.Epoch == epoch && c.ID == m.controller.ID {
+			m.elected()
+		}
 	case model.BrokerZnode:
 		known := m.Broker(ref.Broker)
 		if b, err := model.DecodeBroker(z.Path, z.Data); err == nil && known != nil && known.Epoch == z.Stat.Czxid {
