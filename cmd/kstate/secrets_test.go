@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/security"
+	"kstate/internal/settings"
 )
 
 const password = "hunter2"
@@ -37,6 +38,16 @@ func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 				t.Fatalf("%s=%q: %v", name, value, err)
 			}
 			keepsTheSecret(t, name, err.Error())
+		}
+	}
+}
+
+func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
+	for _, name := range settings.Names() {
+		for _, value := range swallowed {
+			if _, err := settings.Read(map[string]string{name: value}); err != nil {
+				keepsTheSecret(t, name, err.Error())
+			}
 		}
 	}
 }

@@ -130,7 +130,7 @@ func (c *Controller) setOfBrokers(name, value string) {
 }
 
 func protocolSetting(c *Controller, v string) (err error) {
-	c.Engine.IBP, err = model.ParseInterBrokerProtocol(strings.TrimSpace(v))
+	c.Engine.IBP, err = model.ParseInterBrokerProtocol(security.Excerpt(v)) // its error quotes the text, and no version is cut
 	if err == nil && c.Engine.IBP > model.LatestIBP {
 		return fmt.Errorf("the last version with a ZooKeeper controller is %s", model.LatestIBP)
 	}
@@ -145,7 +145,7 @@ func protocolMapSetting(c *Controller, v string) error {
 		}
 		name, protocol, ok := strings.Cut(part, ":")
 		if !ok {
-			return fmt.Errorf("%q is not NAME:PROTOCOL", part)
+			return fmt.Errorf("%q is not NAME:PROTOCOL", security.Excerpt(part))
 		}
 		c.SecurityProtocols[strings.ToUpper(strings.TrimSpace(name))] = strings.ToUpper(strings.TrimSpace(protocol))
 	}
