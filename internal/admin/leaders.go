@@ -102,9 +102,16 @@ func (d *draft) toElect(s model.Strategy, topic string, partitions []int32, want
 	total = len(all)
 	all = slices.DeleteFunc(all, func(c candidate) bool { return wanted != nil && !wanted(c.replicas) })
 	needed, stateless := d.preview(s, all)
+	var failing []model.TopicPartition
 	for i := range needed {
+		if needed[i].Error != model.ErrNone {
+			failing = append(failing, needed[i].TopicPartition)
+		}
 		list = append(list, needed[i].TopicPartition)
 		d.expect("%s: %s", needed[i].TopicPartition, outcome(&needed[i]))
+	}
+	if len(failing) > 0 {
+		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), model.FirstOf(failing, listed, ", "))
 	}
 	if len(stateless) > 0 {
 		d.leaveOut(stateless, len(partitions) > 0 || len(stateless) == total)
