@@ -34,7 +34,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	d.parents(model.ReassignPartitionsPath)
 	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
 	d.checkSize()
-	d.warn("the data is copied at full speed; kafka-reassign-partitions --throttle can limit it")
+	d.warnOfLoad(list)
 	d.followMoves("the request and each partition, until the controller has removed the old replicas", list, names)
 	return d.done()
 }
@@ -70,8 +70,7 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 		a := assignments[e.Topic]
 		now, there := a.Assignment(e.Partition)
 		switch {
-		case seen[e.TopicPartition]:
-			d.check("each partition is in the list once", false, "%s is in the list twice", e.TopicPartition)
+		case !d.listedOnce(e.TopicPartition, seen):
 		case !there:
 			d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
 		case len(e.Replicas) == 0:
@@ -84,18 +83,77 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 			if slices.Equal(now.Replicas, e.Replicas) {
 				same++
 			}
-			d.expect("%s: %s -> %s%s", e.TopicPartition, model.JoinIDs(now.Replicas), model.JoinIDs(e.Replicas), changeOf(now.Replicas, e.Replicas))
-			if len(now.Replicas) != len(e.Replicas) {
-				d.warn("%s has %s and will have %d", e.TopicPartition, model.Plural(len(now.Replicas), "replica"), len(e.Replicas))
-			}
+			d.expectMove(e.TopicPartition, now, e.Replicas)
 		}
-		seen[e.TopicPartition] = true
 		targets = append(targets, e.Replicas)
 	}
 	d.checkLive(targets, d.brokers())
 	if same == len(list) {
 		d.plan.Nothing = "every partition already has this assignment"
 	}
+}
+
+// listedOnce checks that a partition was not seen before, and notes it.
+func (d *draft) listedOnce(tp model.TopicPartition, seen map[model.TopicPartition]bool) bool {
+	if seen[tp] {
+		return d.check("each partition is in the list once", false, "%s is in the list twice", tp)
+	}
+	seen[tp] = true
+	return true
+}
+
+// expectMove says where a partition goes.
+func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment, to []int32) {
+	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(now.Replicas), model.JoinIDs(to), changeOf(now.Replicas, to))
+	if have := len(now.Origin()); have != len(to) {
+		d.warn("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to))
+	}
+}
+
+// warnOfLoad says what the copying of these moves does to the brokers. While other moves run,
+// Kafka's tool starts none without --additional.
+func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
+	d.warn("the data is copied at full speed; kafka-reassign-partitions --throttle can limit it")
+	own := map[model.TopicPartition]bool{}
+	for i := range moves {
+		own[moves[i].TopicPartition] = true
+	}
+	running, unread := d.runningMoves()
+	if others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] }); len(others) > 0 {
+		d.warn("other partitions are being reassigned, and these moves add to their load: %s", model.FirstOf(others, listed, ", "))
+	}
+	if len(unread) > 0 {
+		d.note("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, listed, ", "))
+	}
+}
+
+// runningMoves reads all topics. One that cannot be read does not fail the plan, which is not
+// about it.
+func (d *draft) runningMoves() (running []model.TopicPartition, unread []string) {
+	names := d.children(model.TopicsPath)
+	if len(names) == 0 {
+		return nil, nil
+	}
+	ops := make([]model.Op, len(names))
+	for i, name := range names {
+		ops[i] = model.Op{Kind: model.OpGet, Path: model.TopicPath(name)}
+	}
+	results := d.p.Source.Do(&model.Call{Purpose: "plan", Ops: ops}).Ops
+	if len(results) != len(ops) {
+		return nil, names
+	}
+	for i, name := range names {
+		a, _, err := model.DecodeTopic(ops[i].Path, results[i].Data)
+		if code := results[i].Code; code != model.CodeNoNode && (code != model.CodeOK || err != nil) {
+			unread = append(unread, name)
+		}
+		for _, p := range a.Partitions {
+			if p.IsBeingReassigned() {
+				running = append(running, model.TP(name, p.Partition))
+			}
+		}
+	}
+	return running, unread
 }
 
 // changeOf says which replicas are added and removed.

@@ -79,13 +79,14 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		what += " of topic " + subject
 	}
 	d := p.start(what, subject)
+	seen := map[model.TopicPartition]bool{}
 	for _, name := range topics {
 		_, a, ok := d.existing(name)
 		if !ok || !d.notDeleted(name) {
 			break
 		}
 		for i := range list {
-			if e := &list[i]; e.Topic == name {
+			if e := &list[i]; e.Topic == name && d.listedOnce(e.TopicPartition, seen) {
 				if to, ok := d.askedMove(e, &a); ok {
 					moves = append(moves, model.PartitionReassignment{TopicPartition: e.TopicPartition, Replicas: to})
 				}
@@ -94,6 +95,9 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	}
 	if d.refused() {
 		return d.done()
+	}
+	if cancels < len(list) {
+		d.warnOfLoad(moves)
 	}
 	d.ask("AlterPartitionReassignments: "+what, via, tps, &model.AlterPartitionReassignments{Partitions: list})
 	d.followMoves("each partition, until it has been moved", moves, topics)
@@ -126,7 +130,7 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 	if now.IsBeingReassigned() {
 		d.warn("%s is being reassigned already (to %s): the new reassignment replaces that", e.TopicPartition, model.JoinIDs(now.Target()))
 	}
-	d.expect("%s: %s -> %s%s", e.TopicPartition, model.JoinIDs(now.Replicas), model.JoinIDs(e.Target), changeOf(now.Replicas, e.Target))
+	d.expectMove(e.TopicPartition, now, e.Target)
 	d.checkLive([][]int32{e.Target}, d.brokers())
 	return e.Target, true
 }

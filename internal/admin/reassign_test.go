@@ -1,0 +1,54 @@
+package admin
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// TestMovesAreJudgedAlikeBothWays plans the same moves as a znode and as a request.
+func TestMovesAreJudgedAlikeBothWays(t *testing.T) {
+	const moving = `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`
+	for _, x := range []struct {
+		name    string
+		other   string // the znode of the topic u
+		targets [][]int32
+		refused bool
+		says    string
+	}{
+		{"a partition twice", absent, [][]int32{{2, 3}, {3, 1}}, true, "t-0 is in the list twice"},
+		{"no throttle", absent, [][]int32{{2, 3}}, false, "full speed"},
+		{"fewer replicas", absent, [][]int32{{3}}, false, "t-0 has 2 replicas and will have 1"},
+		{"another move runs", moving, [][]int32{{2, 3}}, false, "add to their load: u-0"},
+		{"another topic is closed", "NOAUTH", [][]int32{{2, 3}}, false, "cannot read them: u"},
+	} {
+		var list []model.PartitionReassignment
+		var asked []model.ReassignmentTarget
+		for _, to := range x.targets {
+			list = append(list, model.PartitionReassignment{TopicPartition: model.TP("t", 0), Replicas: to})
+			asked = append(asked, model.ReassignmentTarget{TopicPartition: model.TP("t", 0), Target: to})
+		}
+		p := planner(world("/brokers/topics/u", x.other), Settings{})
+		for way, plan := range map[string]func() (*Plan, error){
+			"znode":   func() (*Plan, error) { return p.Reassign(list) },
+			"request": func() (*Plan, error) { return p.AskReassignment(asked, "a broker") },
+		} {
+			got, err := plan()
+			if err != nil {
+				t.Fatalf("%s, %s: %v", x.name, way, err)
+			}
+			said := got.Refused() + strings.Join(got.Warnings, "\n") + strings.Join(got.Notes, "\n")
+			if (got.Refused() != "") != x.refused || !strings.Contains(said, x.says) {
+				t.Errorf("%s, %s: want %q, have %q", x.name, way, x.says, said)
+			}
+		}
+	}
+}
+
+func TestAnElectionThatFailsIsWarnedOf(t *testing.T) {
+	plan, err := planner(world("/brokers/ids/1", absent), Settings{}).Elect("t", nil)
+	if err != nil || !strings.Contains(strings.Join(plan.Warnings, "\n"), "cannot be elected now: t-0") {
+		t.Errorf("%+v, %v", plan, err)
+	}
+}
