@@ -163,10 +163,7 @@ func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []b
 	switch found, protocol := d.formatOfTopics(), d.p.Settings.Broker.Protocol(); {
 	case protocol != model.NoIBP:
 		given, _ := d.p.Settings.Broker.Lookup(settings.Protocol)
-		withID, version = protocol.TopicIDs(), 3
-		if protocol < model.IBP_2_4_IV0 {
-			version = 1
-		}
+		withID, version = protocol.TopicIDs(), topicVersion(model.Release{}.Since(protocol))
 		d.note("topic id: %s, by inter-broker protocol %s of %s", model.YesNo(withID), protocol, given.Source)
 	case found.seen > 0:
 		withID, version = found.withID > 0, found.version
@@ -174,9 +171,8 @@ func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []b
 	default:
 		z := d.get(model.FeaturePath)
 		f, err := model.DecodeFeatures(z.Path, z.Data)
-		version = 2
+		version = topicVersion(d.release())
 		if withID = !z.Missing && err == nil && f.Version >= 2; withID {
-			version = 3
 			d.note("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on", model.FeaturePath)
 		} else {
 			d.note("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a controller that uses ids adds one", model.FeaturePath)
@@ -190,6 +186,18 @@ func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []b
 		}
 	}
 	return encoderOf(version)
+}
+
+// topicVersion is the newest version of topic znodes that all these releases write. A newer one
+// would do the brokers no harm, but would later be taken for a sign of a newer release.
+func topicVersion(r model.Release) int32 {
+	switch {
+	case r.Has(model.IBP_2_8_IV0):
+		return 3
+	case r.Has(model.IBP_2_4_IV0):
+		return 2
+	}
+	return 1
 }
 
 // encoderOf returns the encoder for a version of topic znodes.

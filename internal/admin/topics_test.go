@@ -49,3 +49,16 @@ func TestNoMorePartitionsWhileAMoveIsRequested(t *testing.T) {
 		t.Errorf("refused: %q", p.Refused())
 	}
 }
+
+// The version of a topic znode is later read as a sign of the brokers' release.
+func TestANewTopicClaimsNoNewerRelease(t *testing.T) {
+	for protocol, want := range map[model.InterBrokerProtocol]string{model.IBP_2_3_IV1: `"version":1`, model.IBP_2_4_IV1: `"version":2`, model.IBP_2_7_IV2: `"version":2`, model.IBP_2_8_IV0: `"version":3`} {
+		plan, err := planner(world(), given(settings.Protocol, protocol.String())).CreateTopic(model.CreateTopic{Topic: "n", Partitions: 1, ReplicationFactor: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if topic := string(plan.Writes[len(plan.Writes)-1].Op.Data); !strings.Contains(topic, want) {
+			t.Errorf("protocol %s: %s has no %s", protocol, topic, want)
+		}
+	}
+}

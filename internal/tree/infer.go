@@ -76,7 +76,7 @@ func (f *formats) add(path string, data []byte) {
 		a, _, err := model.DecodeTopic(path, data)
 		f.topics, f.topicID = true, err == nil && !a.ID.IsZero()
 		f.needs(a.Version >= 2, model.IBP_2_4_IV0)
-		f.needs(a.Version >= 3 || f.topicID, model.IBP_2_8_IV0)
+		f.needs(f.topicID, model.IBP_2_8_IV0) // version 3 without an id may be the work of a tool
 	}
 }
 
