@@ -60,7 +60,8 @@ func TestSettingsOfANewTopic(t *testing.T) {
 		{false, "min.compaction.lag.ms=5000 --config max.compaction.lag.ms=1000", exitError, "goes beyond"},
 		{false, "compression.lz4.level=3", exitOK, "WARNING: brokers older than Kafka 3.8 do not know compression.lz4.level"},
 		{true, "compression.lz4.level=3", exitError, "do not know compression.lz4.level"},
-		{true, "compression.type=zstd", exitOK, "WARNING: compression.type=zstd needs Kafka 2.1"},
+		{true, "compression.type=zstd", exitError, "older brokers would not start again"},
+		{true, "compression.type=zstd --override inter.broker.protocol.version=2.1", exitOK, "nothing was written"},
 		{true, "compression.type=zstd --override inter.broker.protocol.version=1.1", exitError, "2.1 or newer, not 1.1"},
 	} {
 		args := strings.Fields("topics create --topic x --partitions 1 --replication-factor 1 --dry-run --config " + x.flags)

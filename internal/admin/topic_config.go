@@ -11,7 +11,8 @@ import (
 )
 
 // checkConfig checks the settings of a new topic. No broker sees them before they are stored, and
-// some keep every broker from starting. What depends on something unknown gets a warning.
+// some keep every broker from starting: those are refused unless they are known to be safe. A
+// harmless problem that depends on something unknown gets a warning.
 func (d *draft) checkConfig(config map[string]string) {
 	const what = "the settings are valid"
 	if len(config) == 0 {
@@ -24,6 +25,10 @@ func (d *draft) checkConfig(config map[string]string) {
 			d.check(what, false, "%s%s", p.Text, harmOf(p))
 			return
 		}
+		if p.StopsBrokers == engine.Perhaps {
+			d.check(what, false, "%s, and older brokers would not start again. Yours run Kafka %s: show that they are new enough with --properties or --override inter.broker.protocol.version=...", p.Text, release)
+			return
+		}
 	}
 	saw := strings.Join(slices.Sorted(maps.Keys(config)), ", ")
 	if len(problems) > 0 {
@@ -31,7 +36,7 @@ func (d *draft) checkConfig(config map[string]string) {
 	}
 	d.check(what, true, "%s", saw)
 	for _, p := range problems {
-		d.warn("%s%s. kstate knows only that the brokers run Kafka %s: check them, or give --properties", p.Text, harmOf(p), release)
+		d.warn("%s. Yours run Kafka %s: check them, or give --properties", p.Text, release)
 	}
 }
 
