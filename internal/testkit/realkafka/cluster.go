@@ -191,6 +191,16 @@ func (c *Cluster) KillBroker(id int32) { c.t.Helper(); c.procs[id].stop(c.t, sig
 // until the process has ended.
 func (c *Cluster) TermBroker(id int32) { c.t.Helper(); c.procs[id].stop(c.t, sigTerm) }
 
+// WaitBrokerExit waits until a broker ends by itself, as one does that fails to start.
+func (c *Cluster) WaitBrokerExit(id int32) {
+	c.t.Helper()
+	select {
+	case <-c.procs[id].exited:
+	case <-time.After(brokerStartLimit):
+		c.t.Fatalf("broker %d still runs after %v", id, brokerStartLimit)
+	}
+}
+
 // PauseBroker stops a broker's process (SIGSTOP). Its connections stay open, but it
 // answers nothing, and its session expires.
 func (c *Cluster) PauseBroker(id int32) { c.t.Helper(); c.procs[id].pause(c.t) }

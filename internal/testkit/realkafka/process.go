@@ -65,8 +65,8 @@ type process struct {
 	exited chan struct{} // closed when the process has ended and cmd.ProcessState is set
 }
 
-// launch starts a program in its own process group and appends its output to log. The
-// program is killed at the end of the test.
+// launch starts a program in its own process group and appends its output to log, unless
+// cmd sends it elsewhere. The program is killed at the end of the test.
 func launch(t testing.TB, name, log string, cmd *exec.Cmd) *process {
 	t.Helper()
 	out, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
@@ -74,7 +74,9 @@ func launch(t testing.TB, name, log string, cmd *exec.Cmd) *process {
 		t.Fatalf("start %s: open its log: %v", name, err)
 	}
 	defer out.Close()
-	cmd.Stdout, cmd.Stderr = out, out
+	if cmd.Stderr = out; cmd.Stdout == nil {
+		cmd.Stdout = out
+	}
 	cmd.SysProcAttr = ownGroup()
 	if err := spawn(cmd); err != nil {
 		t.Fatalf("start %s: %v", name, err)
