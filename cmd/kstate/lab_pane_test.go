@@ -174,6 +174,7 @@ func (p *pane) agrees(addr, action string, done func(*clusterState) bool) {
 }
 
 func TestTheScreenAgreesWithTheTree(t *testing.T) {
+	t.Parallel()
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
@@ -186,6 +187,12 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 				return func(st *clusterState) bool { return onlineIn(st, partitions, replicas) }
 			}
 			check("start", online(6, 15))
+			// The balancer's first check comes after 5 s. It could take away the election below.
+			p.keys(":", "auto.leader.rebalance")
+			p.await(patience, "the setting", holding("auto.leader.rebalance.enable"))
+			p.keys("Enter")
+			p.await(patience, "a controller without the balancer", holding("epoch 2", "idle"))
+			check("restart", online(6, 15))
 			p.asked("K", "Kill a broker", clear, "3", "Enter")
 			check("kill broker 3", online(6, 11))
 			p.asked("S", "Start a broker", clear, "3", "Enter")
@@ -223,6 +230,7 @@ func isrOf(st *clusterState, topic string, partition int32) []int32 {
 // If a deletion is stuck, the controller's memory differs from ZooKeeper. The screen must
 // show the memory, and kstate state ZooKeeper. The inspector must mark the difference.
 func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
+	t.Parallel()
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
