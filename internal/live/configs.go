@@ -60,35 +60,42 @@ func (c *settings) look() {
 		newest = max(newest, seq)
 		changed = append(changed, model.ConfigChangesPath+"/"+name)
 	}
-	c.last = newest
 	if !c.started { // earlier changes are in the settings, which are read anyway
-		c.started = true
+		c.last, c.started = newest, true
 		return
 	}
 	slices.Sort(changed)
 	for _, path := range changed {
-		c.changed(path)
+		if !c.changed(path) {
+			return // the next look reads these announcements again
+		}
 	}
+	c.last = newest
 }
 
-// get returns the data of a znode, or nil.
-func (c *settings) get(path string) []byte {
-	z, _ := model.ReadZnodes(c.do, "get_config", path)
-	return z[0].Data
-}
-
-func (c *settings) changed(path string) {
-	change, present, err := model.DecodeConfigChange(path, c.get(path))
+// changed follows one announcement. It is false if a read has failed that may succeed later.
+func (c *settings) changed(path string) (read bool) {
+	read = true
+	get := func(path string) []byte {
+		r := c.do(&model.Call{Purpose: "get_config", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
+		if len(r.Ops) != 1 || !slices.Contains([]model.Code{model.CodeOK, model.CodeNoNode, model.CodeNoAuth}, r.Ops[0].Code) {
+			read = false
+			return nil
+		}
+		return r.Ops[0].Data
+	}
+	change, present, err := model.DecodeConfigChange(path, get(path))
 	if err != nil || !present {
-		return // brokers delete old announcements
+		return read // brokers delete old announcements
 	}
 	of := model.ParsePath(model.ConfigPath + "/" + change.EntityPath)
-	news := model.UncleanChange(of, c.controller, c.unclean, c.static, c.get)
-	if news == nil {
-		return
+	news := model.UncleanChange(of, c.controller, c.unclean, c.static, get)
+	if news == nil || !read {
+		return read
 	}
 	c.tell(news)
 	if of.Entity == model.ConfigTypeBrokers {
 		c.unclean = !c.unclean
 	}
+	return true
 }

@@ -56,3 +56,29 @@ func TestTheControllerLearnsOfItsDefault(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedReadIsNoSetting(t *testing.T) {
+	var changes []string
+	failing := true
+	do := func(c *model.Call) model.Result {
+		switch op := c.Ops[0]; {
+		case op.Kind == model.OpChildren:
+			return model.Result{Ops: []model.OpResult{{Children: changes}}}
+		case op.Path != model.TopicConfigPath("t"):
+			return model.Result{Ops: []model.OpResult{{Data: model.EncodeConfigChange("topics/t")}}}
+		case failing:
+			return model.Result{Ops: []model.OpResult{{Code: model.CodeThrottledOp}}}
+		}
+		return model.Result{Ops: []model.OpResult{{Data: model.EncodeConfig(map[string]string{model.UncleanSetting: "true"})}}}
+	}
+	var told []model.Input
+	c := newSettings(do, &Options{OnInput: func(in model.Input) { told = append(told, in) }})
+	c.look()
+	changes = []string{"config_change_0000000000"}
+	c.look()
+	failing = false
+	c.look()
+	if want := []model.Input{&model.UncleanEnabled{Topic: "t"}}; !reflect.DeepEqual(told, want) {
+		t.Errorf("told %v, want %v", told, want)
+	}
+}

@@ -94,6 +94,8 @@ func (a *Administrator) elected(kind model.ElectionType, results []model.Electio
 		path := model.TopicPartitionStatePath(r.TopicPartition)
 		if l, present, err := model.DecodePartitionState(path, a.look(path)); present && err == nil {
 			o.Leader, o.ISR = l.Leader, l.ISR
+		} else if r.Error == model.ErrNone {
+			o.Why = "the controller says so; its state znode cannot be read, so the leader is not known"
 		}
 		if r.Error == model.ErrRequestTimedOut && a.ledAsWanted(kind, r.TopicPartition, o.Leader) {
 			r.Error, o.Why = model.ErrNone, "the state znode says so; the controller did not answer in time"
