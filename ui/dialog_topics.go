@@ -135,12 +135,22 @@ func configPairs(text string) (map[string]string, error) {
 		return nil, nil
 	}
 	m := map[string]string{}
+	last := ""
 	for part := range strings.SplitSeq(text, ",") {
+		if last != "" && !strings.Contains(part, "=") { // the value is a list
+			m[last] += "," + strings.TrimSpace(part)
+			continue
+		}
 		k, v, err := model.ParseSetting(part)
 		if err != nil {
 			return nil, err
 		}
-		m[k] = v
+		m[k], last = v, k
+	}
+	for k, v := range m {
+		if strings.HasPrefix(v, "[") && strings.HasSuffix(v, "]") { // as kafka-configs takes a list
+			m[k] = v[1 : len(v)-1]
+		}
 	}
 	return m, nil
 }
