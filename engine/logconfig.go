@@ -20,6 +20,7 @@ type logSetting struct {
 	min, max float64  // of numbers
 	words    []string // that a text or a list may have; nil: any
 	valid    func(string) bool
+	form     string // what valid accepts, in words
 }
 
 type settingKind byte
@@ -45,7 +46,7 @@ func oneOf(kind settingKind, words ...string) logSetting {
 	return logSetting{kind: kind, words: words}
 }
 
-var throttled = logSetting{kind: listSetting, valid: func(v string) bool {
+var throttled = logSetting{kind: listSetting, form: "* or a list of PARTITION:BROKER, such as 0:1,1:2", valid: func(v string) bool {
 	return strings.Join(splitList(v), "") == "*" || !slices.ContainsFunc(splitList(v), func(s string) bool { return !throttledReplica.MatchString(s) })
 }}
 
@@ -62,12 +63,12 @@ var logSettings = map[string]logSetting{
 	"max.compaction.lag.ms": atLeast(longSetting, 1), "file.delete.delay.ms": atLeast(longSetting, 0),
 	"min.cleanable.dirty.ratio": between(doubleSetting, 0, 1), "cleanup.policy": oneOf(listSetting, "compact", "delete"), model.UncleanSetting: {},
 	"min.insync.replicas": atLeast(intSetting, 1), "compression.type": oneOf(textSetting, "uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
-	"compression.gzip.level": {kind: intSetting, min: -1, max: 9, valid: func(v string) bool {
+	"compression.gzip.level": {kind: intSetting, min: -1, max: 9, form: "-1, or from 1 to 9", valid: func(v string) bool {
 		n, _ := strconv.Atoi(v)
 		return n != 0
 	}},
 	"compression.lz4.level": between(intSetting, 1, 17), "compression.zstd.level": between(intSetting, -131072, 22), "preallocate": {},
-	"message.format.version": {kind: textSetting, valid: func(v string) bool {
+	"message.format.version": {kind: textSetting, form: "a version of Kafka, such as 2.8", valid: func(v string) bool {
 		_, err := model.ParseInterBrokerProtocol(v)
 		return err == nil
 	}},
@@ -192,8 +193,12 @@ func (s *logSetting) refuse(v string) string {
 		words = splitList(v)
 	}
 	switch {
+	case err != nil && s.kind == intSetting:
+		return "it must be a whole number up to 2147483647, without a unit"
+	case err != nil && s.kind == longSetting:
+		return "it must be a whole number of 64 bits, without a unit"
 	case err != nil:
-		return "it is not a number of this kind"
+		return "it must be a number, such as 0.5"
 	case n < s.min:
 		return fmt.Sprintf("it is less than %v", s.min)
 	case n > s.max && s.kind != textSetting && s.kind != listSetting:
@@ -201,7 +206,7 @@ func (s *logSetting) refuse(v string) string {
 	case s.words != nil && slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(s.words, w) }):
 		return "it must be one of " + strings.Join(s.words, ", ")
 	case s.valid != nil && !s.valid(v):
-		return "such a setting has another form"
+		return "it must be " + s.form
 	}
 	return ""
 }
