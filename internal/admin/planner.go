@@ -84,7 +84,8 @@ type draft struct {
 	err  error
 	live []model.Broker // see brokers; nil until they have been read
 
-	leftOut int // partitions that can have no election
+	leftOut int  // partitions that can have no election
+	copies  bool // a move adds a replica
 }
 
 // start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator

@@ -105,6 +105,7 @@ func (d *draft) listedOnce(tp model.TopicPartition, seen map[model.TopicPartitio
 // expectMove says where a partition goes.
 func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment, to []int32) {
 	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(now.Replicas), model.JoinIDs(to), changeOf(now.Replicas, to))
+	d.copies = d.copies || len(model.Without(to, now.Origin())) > 0
 	if have := len(now.Origin()); have != len(to) {
 		d.warn("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to))
 	}
@@ -113,7 +114,9 @@ func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment,
 // warnOfLoad says what the copying of these moves does to the brokers. While other moves run,
 // Kafka's tool starts none without --additional.
 func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
-	d.warn("the data is copied at full speed; kafka-reassign-partitions --throttle can limit it")
+	if d.copies {
+		d.warn("the data is copied at full speed; kafka-reassign-partitions --throttle can limit it")
+	}
 	own := map[model.TopicPartition]bool{}
 	for i := range moves {
 		own[moves[i].TopicPartition] = true

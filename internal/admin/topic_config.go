@@ -35,8 +35,12 @@ func (d *draft) checkConfig(config map[string]string) {
 		saw += ", as far as kstate knows the brokers"
 	}
 	d.check(what, true, "%s", saw)
+	advice := "check them, or give --properties"
+	if d.p.Settings.Broker.Complete() {
+		advice = "check which release it is"
+	}
 	for _, p := range problems {
-		d.warn("%s. Yours run Kafka %s: check them, or give --properties", p.Text, release)
+		d.warn("%s. Yours run Kafka %s: %s", p.Text, release, advice)
 	}
 }
 
