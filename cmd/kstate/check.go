@@ -80,10 +80,7 @@ func healthOf(a *runner.Audited, errorsOnly bool) *checked {
 		}
 	}
 	if c.Healthy = len(counts) == 0; c.Healthy {
-		c.Verdict = "healthy"
-		if c.Assumed = a.Survey.Assumed(); c.Assumed != "" {
-			c.Verdict += ", assuming that " + c.Assumed
-		}
+		c.Verdict, c.Assumed = "healthy", a.Survey.Assumed()
 		return c
 	}
 	c.Verdict = counts[0].Text
@@ -104,6 +101,9 @@ func (c *checked) passed() bool {
 func (c *checked) write(inv *invocation) error {
 	out := inv.console.out
 	verdict := c.Verdict
+	if c.Assumed != "" {
+		verdict += ", assuming that " + c.Assumed
+	}
 	if o := c.IfDown; o != nil {
 		verdict = fmt.Sprintf("do not stop broker %d: %s", o.Broker, o.Reason)
 		if o.Safe {

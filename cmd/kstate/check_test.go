@@ -78,6 +78,7 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 		t.Fatal(err)
 	}
 	kstate(t, "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties).check(t, exitFound, "would refuse producers", "")
+	kstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", "-").check(t, exitUnknown, "", "is not a broker's server.properties")
 
 	f := labtest.LoadTree(t, treeFile(t, "52"))
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z tree.Znode) bool { return strings.HasPrefix(z.Path, f.Chroot+model.ConfigBrokersPath) })

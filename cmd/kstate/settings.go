@@ -16,8 +16,18 @@ func propertiesOf(inv *invocation, flag string) (map[string]string, error) {
 	return readFile(inv, flag, settings.ReadProperties)
 }
 
-// brokerSettings reads --properties, and then --override, which wins. It is nil without these flags.
-func brokerSettings(inv *invocation) (b *settings.Broker, err error) {
+// brokerSettings reads --properties and --override for a command that judges a cluster. It is nil
+// without these flags.
+func brokerSettings(inv *invocation) (*settings.Broker, error) {
+	b, err := readSettings(inv)
+	if err == nil && inv.has("properties") && !b.Says() {
+		inv.say("--properties " + inv.text("properties") + " is not a broker's server.properties, so the brokers' settings are still not known")
+	}
+	return b, err
+}
+
+// readSettings reads --properties, and then --override, which wins.
+func readSettings(inv *invocation) (b *settings.Broker, err error) {
 	if inv.has("properties") {
 		values, err := propertiesOf(inv, "properties")
 		if err != nil {
@@ -41,7 +51,7 @@ func brokerSettings(inv *invocation) (b *settings.Broker, err error) {
 
 // controllerSettings reads the same flags for a controller of kstate's.
 func controllerSettings(inv *invocation) (*settings.Controller, error) {
-	b, err := brokerSettings(inv)
+	b, err := readSettings(inv)
 	if err != nil {
 		return nil, err
 	}

@@ -62,7 +62,7 @@ func planner(f *tree.File, s Settings) *Planner {
 
 // given are the settings of a server.properties that has only this one.
 func given(name, value string) Settings {
-	return Settings{Broker: settings.OfFile("--properties x", map[string]string{name: value})}
+	return Settings{Broker: settings.OfFile("--properties x", map[string]string{"broker.id": "1", name: value})}
 }
 
 // written is what a plan writes, an operation a line.

@@ -32,11 +32,18 @@ type Broker struct {
 // Value is the value of a setting, and where it comes from, as in --properties FILE.
 type Value struct{ Text, Source string }
 
-// OfFile returns the settings of a whole server.properties. What that lacks has Kafka's default.
+// signsOfABroker are settings of which every broker's file has one, and no file of a client or of ZooKeeper.
+var signsOfABroker = []string{"zookeeper.connect", "broker.id", "node.id", "log.dirs", "log.dir"}
+
+// OfFile returns the settings of a file. If that is a broker's server.properties, what it lacks has
+// Kafka's default. Any other file says nothing about what it lacks.
 func OfFile(source string, values map[string]string) *Broker {
-	b := &Broker{values: map[string]Value{}, file: source}
+	b := &Broker{values: map[string]Value{}}
 	for name, text := range values {
 		b.values[name] = Value{text, source}
+		if slices.Contains(signsOfABroker, name) {
+			b.file = source
+		}
 	}
 	return b
 }
@@ -71,6 +78,11 @@ func (b *Broker) Lookup(name string) (v Value, known bool) {
 func (b *Broker) Switch(name string) (on, known bool) {
 	v, known := b.Lookup(name)
 	return model.IsOn(v.Text), known
+}
+
+// Says tells whether anything is known by which kstate judges a cluster.
+func (b *Broker) Says() bool {
+	return b.Complete() || slices.ContainsFunc(append([]string{MinISR, CreateTopicPolicy}, judged...), func(name string) bool { _, known := b.Lookup(name); return known })
 }
 
 // Complete tells whether a whole server.properties was given.
@@ -114,6 +126,9 @@ func (b *Broker) texts() map[string]string {
 	return out
 }
 
+// judged are the settings that a controller has, too, and by which kstate judges a cluster.
+var judged = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
+
 // Check checks the settings by which kstate judges a cluster. All others may have any value, also
 // those with which kstate could not be the controller.
 func (b *Broker) Check() error {
@@ -122,7 +137,6 @@ func (b *Broker) Check() error {
 			return fmt.Errorf("%s: %s must be a number from 1 up", v.Source, MinISR)
 		}
 	}
-	judged := []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
 	values := b.texts()
 	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(judged, name) })
 	_, err := b.read(values)

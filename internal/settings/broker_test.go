@@ -15,6 +15,7 @@ func TestASettingIsUnknownUntilItIsGiven(t *testing.T) {
 	}{
 		"nothing":             {nothing, 0, false},
 		"another setting":     {nothing.With("a flag", DeleteTopicEnable, "true"), 0, false},
+		"ZooKeeper's file":    {OfFile("a file", map[string]string{"clientPort": "2181"}), 0, false},
 		"a file without it":   {file, 1, true},
 		"a file, then a flag": {file.With("a flag", MinISR, " 2"), 2, true},
 	} {

@@ -88,12 +88,14 @@ func (s *Survey) WantedISR() func(topic string, leader int32) (n int, known bool
 }
 
 // Assumed says which unknown setting kstate had to assume to call the partitions writable, and how
-// to give it. It is empty if no partition has lost a replica whose setting is unknown.
+// to give it. It is empty unless a partition whose setting is unknown has lost a replica, or has
+// only one on a release that may refuse writes for that.
 func (s *Survey) Assumed() string {
-	wanted, fewest := s.WantedISR(), 0
+	wanted, fewest, capped := s.WantedISR(), 0, s.Release().Has(model.IBP_3_7_IV0)
 	for t := range s.View().Topics() {
 		for _, p := range t.Partitions() {
-			if !p.IsOnline() || !p.IsUnderReplicated() || s.View().IsQueued(t.Name) {
+			doubtful := p.IsUnderReplicated() || len(p.ISR()) == 1 && !capped
+			if !p.IsOnline() || !doubtful || s.View().IsQueued(t.Name) {
 				continue
 			}
 			if _, known := wanted(t.Name, p.Leader()); !known && (fewest == 0 || len(p.ISR()) < fewest) {
