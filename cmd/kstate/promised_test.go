@@ -108,9 +108,10 @@ func TestPromisedFields(t *testing.T) {
 			facts = append(facts, "check --format prometheus: "+m)
 		}
 	}
-	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
+	traces := t.TempDir()
+	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "300", "--traces", traces)
 	simulated.check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
-	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAChange(t)))
+	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fields(t, "a journal", unzipped(t, traces+"/kstate-sim-1.journal")), fieldsOfAChange(t)))
 }
 
 // fieldsOfAChange are those that need a live cluster.
@@ -134,7 +135,7 @@ func fieldsOfAChange(t *testing.T) []string {
 }
 
 // keyedByData matches objects whose keys are data, not fields.
-var keyedByData = regexp.MustCompile(`\.figures\.(faults|elections|excluded)$`)
+var keyedByData = regexp.MustCompile(`^\.(figures\.(faults|elections|excluded)|engine\.BrokerConfig|of\.Broker\.Features)$`)
 
 // fields lists the paths in JSON or JSON lines, each with its type. A null says nothing about that.
 func fields(t *testing.T, name, text string) (facts []string) {

@@ -64,8 +64,7 @@ func TestStoredTreeFiles(t *testing.T) {
 	})
 }
 
-// recordedSteps has a text for each input and step of a journal, which its line in a replay must contain.
-func recordedSteps(t *testing.T, path string) (texts []string) {
+func unzipped(t *testing.T, path string) string {
 	z, err := gzip.NewReader(bytes.NewReader(contents(t, path)))
 	if err != nil {
 		t.Fatal(err)
@@ -74,13 +73,18 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return string(text)
+}
+
+// recordedSteps has a text for each input and step of a journal, which its line in a replay must contain.
+func recordedSteps(t *testing.T, path string) (texts []string) {
 	type line struct {
 		Input, Step, Text, Into string
 		From                    any
 		Moves                   int
 		Ops                     []struct{ Op, Path string }
 	}
-	for _, l := range jsonValues[line](t, string(text)) {
+	for _, l := range jsonValues[line](t, unzipped(t, path)) {
 		switch {
 		case l.Moves > 0:
 			texts = append(texts, slices.Repeat([]string{fmt.Sprint(l.From, " -> ", l.Into)}, l.Moves)...)

@@ -9,10 +9,16 @@ import (
 	"kstate/model"
 )
 
+// recordedConfig has Fix under its former name too, which programs may read. The first release has only that.
+type recordedConfig struct {
+	engine.Config
+	Mend *engine.Fixes
+}
+
 // Settings are those of an engine as a journal keeps them, without secrets.
 func Settings(cfg engine.Config) []byte {
 	cfg.BrokerConfig = journal.MaskSettings(cfg.BrokerConfig)
-	text, err := json.Marshal(cfg)
+	text, err := json.Marshal(recordedConfig{cfg, &cfg.Fix})
 	if err != nil { // a Config always has a JSON form
 		return []byte("null")
 	}
@@ -21,10 +27,7 @@ func Settings(cfg engine.Config) []byte {
 
 // engineOf makes an engine with the settings from a journal.
 func engineOf(settings []byte) (*engine.Engine, error) {
-	var cfg struct {
-		engine.Config
-		Mend *engine.Fixes // the name of Fix in the first release
-	}
+	var cfg recordedConfig
 	if err := json.Unmarshal(settings, &cfg); err != nil {
 		return nil, fmt.Errorf("read the engine's settings in the journal: %w", err)
 	}
