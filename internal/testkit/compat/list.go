@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// UpdateCommand adds to all lists what is new.
-const UpdateCommand = "go test ./internal/testkit/compat ./cmd/kstate -run TestPromised -update"
+// updateCommand adds to all lists what is new.
+const updateCommand = "go test ./internal/testkit/compat ./cmd/kstate -run TestPromised -update"
 
 // List is a file of promises.
 type List struct {
@@ -34,15 +34,18 @@ func (l List) Check(facts []string) error {
 		return holds[line] || l.Today != nil && slices.ContainsFunc(l.Today(line), func(other string) bool { return holds[other] })
 	})
 	added := sorted(slices.DeleteFunc(slices.Clone(facts), func(line string) bool { return listed[line] }))
+	var errs []error
 	if len(broken) > 0 {
-		err = fmt.Errorf("%s promises what is gone or has changed; keep it working (docs/compatibility.md):\n%s", l.Path, strings.Join(broken, "\n"))
-	} else {
-		err = nil
+		errs = append(errs, fmt.Errorf("%s promises what is gone or has changed; keep it working (docs/compatibility.md):\n%s", l.Path, strings.Join(broken, "\n")))
 	}
-	if len(added) > 0 && l.Update {
-		return errors.Join(err, os.WriteFile(l.Path, []byte(strings.Join(sorted(append(promised, added...)), "\n")+"\n"), 0o644))
+	switch {
+	case len(added) == 0:
+	case l.Update:
+		errs = append(errs, os.WriteFile(l.Path, []byte(strings.Join(sorted(append(promised, added...)), "\n")+"\n"), 0o644))
+	default:
+		errs = append(errs, fmt.Errorf("%s lacks what is new. If it is to be kept for ever, run %s\n%s", l.Path, updateCommand, strings.Join(added, "\n")))
 	}
-	return err
+	return errors.Join(errs...)
 }
 
 func set(lines []string) map[string]bool {
