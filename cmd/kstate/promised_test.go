@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kstate/internal/lab"
+	"kstate/internal/runner"
 	"kstate/internal/testkit/compat"
 	"kstate/internal/testkit/labtest"
 )
@@ -108,10 +109,20 @@ func TestPromisedFields(t *testing.T) {
 			facts = append(facts, "check --format prometheus: "+m)
 		}
 	}
-	traces := t.TempDir()
-	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "300", "--traces", traces)
+	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
 	simulated.check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
-	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fields(t, "a journal", unzipped(t, traces+"/kstate-sim-1.journal")), fieldsOfAChange(t)))
+	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAJournal(t), fieldsOfAChange(t)))
+}
+
+// fieldsOfAJournal are those of its header, its settings and its steps. What else it has depends on timing.
+func fieldsOfAJournal(t *testing.T) []string {
+	path := filepath.Join(t.TempDir(), "journal")
+	t.Run("record", func(t *testing.T) {
+		labtest.Start(t, lab.Options{Brokers: 3}, func(o *runner.LabOptions) { o.Journal.Path = path }).Up()
+	})
+	lines := regexp.MustCompile(`(?m)^.*"(kstate_journal|engine|step)":.*$`).FindAllString(unzipped(t, path), -1)
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, `"step":"Reply"`) })
+	return fields(t, "a journal", strings.Join(lines, "\n"))
 }
 
 // fieldsOfAChange are those that need a live cluster.
