@@ -1,5 +1,3 @@
-//lint:file-ignore SA1019 deprecated names still have to agree with Kafka
-
 package engine_test
 
 import (

@@ -299,7 +299,7 @@ func (c *controller) ended(end *model.End) {
 	if _, expire := end.Event.Event.(*model.Expire); expire {
 		c.renew()
 	}
-	if _, ok := neverLedBy(end.Err); ok {
+	if _, ok := engine.NeverLed(end.Err); ok {
 		c.excuses[anyTopic] = neverLed // the event has stopped halfway, so anything may be missing
 	}
 	if c.eng.Epoch() == 0 { // the controller has given up its role and forgotten everything

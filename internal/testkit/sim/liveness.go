@@ -331,7 +331,7 @@ func (s *Sim) checkBrokers(v *model.View, add func(topic, format string, args ..
 // controller, which has just read all znodes.
 func (s *Sim) checkMemory(c *controller, v *model.View, add func(topic, format string, args ...any)) {
 	fresh, err := s.failover(c)
-	if _, ok := neverLedBy(err); ok {
+	if _, ok := engine.NeverLed(err); ok {
 		s.leaveOut(cannotStart)
 		return
 	}

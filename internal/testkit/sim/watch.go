@@ -177,15 +177,9 @@ func (w *watch) took(c *controller, step model.Step) {
 	}
 }
 
-// neverLedBy is the partition that an error is about, if its cause is that it never had a leader.
-func neverLedBy(err error) (model.TopicPartition, bool) {
-	//lint:ignore SA1019 it is kept for the simulation
-	return engine.NeverLed(err)
-}
-
 // failed looks whether a failure that a controller logs is one of Kafka's dead ends.
 func (w *watch) failed(c *controller, err error) {
-	tp, ok := neverLedBy(err)
+	tp, ok := engine.NeverLed(err)
 	switch {
 	case !ok:
 	case err == c.eng.TakeoverError():
