@@ -113,6 +113,7 @@ func (c *controller) play(rec *journal.Record) {
 		c.settle(rec.Of, rec.Result)
 	case journal.Engine:
 		c.restart()
+		c.memory.dropsGhosts = c.agrees && c.replay.Engine.Config().Fix.GhostStates
 	case journal.Gap:
 		c.p.Doubt("missing", rec.Text)
 		c.informed, c.memory.whole = false, false

@@ -13,10 +13,11 @@ import (
 // nothing, so it follows the controller of any release.
 type memory struct {
 	*sketch
-	event    *model.QueuedEvent // nil between events
-	ended    uint64             // the number of the last event
-	whole    bool               // it has been followed since it became the controller
-	starting bool               // it has not given partitions and replicas their first states yet
+	event       *model.QueuedEvent // nil between events
+	ended       uint64             // the number of the last event
+	whole       bool               // it has been followed since it became the controller
+	starting    bool               // it has not given partitions and replicas their first states yet
+	dropsGhosts bool               // see engine.Fixes.GhostStates
 
 	candidate model.ControllerStatus // what it has tried to become
 	version   int32                  // of /controller_epoch, if that succeeds
@@ -62,9 +63,6 @@ func (m *memory) take(p *Player, e Entry) bool {
 		m.begin(x.Event.Event)
 	case *model.End:
 		m.event, m.ended = nil, e.EventSeq
-		if _, expired := x.Event.Event.(*model.Expire); expired {
-			m.rule(false)
-		}
 	case *model.Mark:
 		m.mark(x)
 	case *model.Link:
@@ -172,6 +170,7 @@ func (m *memory) answered(a *model.Responded) {
 // queue is cleared because the session has expired.
 func (m *memory) begin(e model.Event) {
 	if _, expired := e.(*model.Expire); expired {
+		m.rule(false)
 		m.sees(model.NoBroker)
 	}
 	switch e.State() {

@@ -70,6 +70,9 @@ func (m *memory) listTopics(names []string) {
 		m.RemoveTopic(name)
 	}
 	for _, name := range names {
+		if m.dropsGhosts && !m.KnowsTopic(name) {
+			m.DropTopic(name)
+		}
 		m.AddTopic(name)
 	}
 }
