@@ -54,8 +54,11 @@ func loaded(s *replay.Source) *replay.Loaded {
 func picture(m *model.Moment) []string {
 	v := m.View
 	out := []string{fmt.Sprintf("controller %+v in %v, epoch %d", m.Controller, m.Event.Event, v.Epoch), fmt.Sprint("state ", m.Event.Event.State()),
-		fmt.Sprintf("brokers %+v", m.Brokers), fmt.Sprintf("channels %+v", m.Channels), fmt.Sprint("settings ", m.Settings),
+		fmt.Sprintf("brokers %+v", m.Brokers), fmt.Sprint("settings ", m.Settings),
 		fmt.Sprint("counts ", v.TopicCount, v.PartitionCounts, v.ReplicaCounts[:model.NonExistentReplica], v.OfflinePartitionCount), fmt.Sprint("znodes ", m.Znodes != nil)}
+	for _, c := range m.Channels {
+		out = append(out, fmt.Sprint("channel ", c.Broker, c.Depth, c.Head, c.HeadSince))
+	}
 	for t := range v.Entries() {
 		if t.Known {
 			out = append(out, fmt.Sprint(t.Name, t.ID, v.IsQueued(t.Name), v.TopicsWithDeletionStarted.Has(t.Name), v.IneligibleReason(t.Name)))
