@@ -3,7 +3,7 @@ package engine_test
 import (
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -18,7 +18,7 @@ func TestDeniedTopicsAreRefused(t *testing.T) {
 	if a := c.answer(2).(*model.CreateTopicsResponse).Topics; a[0].Error != model.ErrTopicAuthorizationFailed || a[1].Error != model.ErrNone {
 		t.Errorf("creation: %+v", a)
 	}
-	if _, code := c.store.Exists(model.TopicPath("denied")); code != zkserver.NoNode {
+	if _, code := c.store.Exists(model.TopicPath("denied")); code != server.NoNode {
 		t.Error("a denied topic was created")
 	}
 	c.ask(3, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.GrownTopic{{Topic: "a", Count: 2, Denied: true}, {Topic: "b", Count: 2}}})
@@ -40,7 +40,7 @@ func TestDeniedTopicsAreRefused(t *testing.T) {
 		}
 	}
 	for _, topic := range []string{"a", "b", "c", "d"} {
-		if _, code := c.store.Exists(model.DeleteTopicPath(topic)); code != zkserver.NoNode {
+		if _, code := c.store.Exists(model.DeleteTopicPath(topic)); code != server.NoNode {
 			t.Errorf("a marker for %s", topic)
 		}
 	}

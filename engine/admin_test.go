@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -82,7 +82,7 @@ func TestCreateTopicsRefusals(t *testing.T) {
 		if got := c.answer(id).(*model.CreateTopicsResponse).Topics[0]; got.Error != x.want {
 			t.Errorf("%s: %v %q, want %v", x.topic.Topic, got.Error, got.Message, x.want)
 		}
-		if _, code := c.store.Exists(model.TopicPath(x.topic.Topic)); x.topic.Topic != "here" && code == zkserver.OK {
+		if _, code := c.store.Exists(model.TopicPath(x.topic.Topic)); x.topic.Topic != "here" && code == server.OK {
 			t.Errorf("%s was created", x.topic.Topic)
 		}
 	}
@@ -100,10 +100,10 @@ func TestValidateOnlyWritesNothing(t *testing.T) {
 	if r := c.answer(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrNone {
 		t.Fatal(r.Error)
 	}
-	if _, code := c.store.Exists(model.TopicPath("a")); code != zkserver.NoNode {
+	if _, code := c.store.Exists(model.TopicPath("a")); code != server.NoNode {
 		t.Fatal("the topic was created")
 	}
-	if _, code := c.store.Exists(model.TopicConfigPath("a")); code != zkserver.NoNode {
+	if _, code := c.store.Exists(model.TopicConfigPath("a")); code != server.NoNode {
 		t.Fatal("the config was created")
 	}
 }
@@ -158,7 +158,7 @@ func TestDeleteTopicsAnswersWhenTheMetadataIsGone(t *testing.T) {
 			t.Errorf("%+v, want %v", r, want[i])
 		}
 	}
-	if _, code := c.store.Exists(model.DeleteTopicPath("a")); code != zkserver.OK {
+	if _, code := c.store.Exists(model.DeleteTopicPath("a")); code != server.OK {
 		t.Error("the deletion is complete although a broker is down")
 	}
 }
@@ -200,8 +200,8 @@ func TestCreatePartitions(t *testing.T) {
 
 func TestAnIdleControllerAnswersNotController(t *testing.T) {
 	c := newCluster(t, 1)
-	c.store.Apply(0, zkserver.Delete(model.ControllerPath, -1))
-	c.store.Apply(0, zkserver.Create(model.ControllerPath, model.EncodeController(2, 1, 1, -1), 0))
+	c.store.Apply(0, server.Delete(model.ControllerPath, -1))
+	c.store.Apply(0, server.Create(model.ControllerPath, model.EncodeController(2, 1, 1, -1), 0))
 	c.run()
 	c.ask(1, &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}})
 	c.ask(2, &model.DeleteTopics{Version: 6, Topics: []model.TopicOrID{{Topic: "a"}}})
@@ -239,7 +239,7 @@ func TestMutationQuota(t *testing.T) {
 // Requests for topics go on while the controller is held in the middle of an event.
 func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 	c := newCluster(t, 1)
-	c.store.Apply(0, zkserver.Create(model.IsrChangeNotificationPath+"/isr_change_0000000000", nil, 0))
+	c.store.Apply(0, server.Create(model.IsrChangeNotificationPath+"/isr_change_0000000000", nil, 0))
 	for { // take the input, and hold at the event's first step
 		in, ok := c.world.Next()
 		if !ok {
@@ -262,7 +262,7 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 	if c.answer(1) == nil {
 		t.Fatal("no answer")
 	}
-	if _, code := c.store.Exists(model.TopicPath("a")); code != zkserver.OK {
+	if _, code := c.store.Exists(model.TopicPath("a")); code != server.OK {
 		t.Fatal("no topic znode")
 	}
 }
@@ -273,7 +273,7 @@ func TestPlacementByRack(t *testing.T) {
 	for b, rack := range map[int32]string{1: "a", 2: "a", 3: "b", 4: "b", 5: "c", 6: "c"} {
 		s, _ := c.store.CreateSession(1 << 40)
 		data := model.EncodeBroker(&model.Broker{ID: b, Rack: rack, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: b}}}, 5, -1, 1)
-		c.store.Multi(s, []zkserver.Op{zkserver.Create(model.BrokerIDPath(b), nil, zkserver.Ephemeral), zkserver.Set(model.BrokerIDPath(b), data, 0)})
+		c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
 	}
 	c.run()
 	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 12, 3)}})

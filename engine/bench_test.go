@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/whatif/world"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -15,7 +15,7 @@ import (
 type bench struct {
 	t     *testing.T
 	e     *Engine
-	store *zkserver.Store
+	store *server.Store
 	world *world.World
 	steps []model.Step
 	// If call is set, it may answer a call instead of ZooKeeper.
@@ -24,7 +24,7 @@ type bench struct {
 
 func newBench(t *testing.T, cfg Config) *bench {
 	b := &bench{t: t, e: New(cfg)}
-	b.store = zkserver.NewStore(zkserver.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
+	b.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	for _, p := range model.PersistentPaths() {
 		b.create(p, nil)
 	}
@@ -60,7 +60,7 @@ func (b *bench) run(f func() error) error {
 // plant creates a znode with this data version, and its parents.
 func (b *bench) plant(path string, data []byte, version int32) {
 	b.t.Helper()
-	if err := b.store.Load([]zkserver.Znode{{Path: path, Data: data, Version: version}}); err != nil {
+	if err := b.store.Load([]server.Znode{{Path: path, Data: data, Version: version}}); err != nil {
 		b.t.Fatal(err)
 	}
 }

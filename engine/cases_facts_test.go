@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/whatif/world"
+	"kstate/internal/diagnose/whatif/world"
 	"kstate/model"
 )
 

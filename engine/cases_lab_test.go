@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/whatif/world"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -21,7 +21,7 @@ type lab struct {
 	t          tester
 	patience   int                                                // after so many steps, a controller will not come to rest any more
 	onCall     func(c *candidate, call *model.Call) *model.Result // may answer a call instead of ZooKeeper; can be nil
-	store      *zkserver.Store
+	store      *server.Store
 	config     map[string]string // of controllers that start later
 	candidates []*candidate      // in the order of their start
 	stubs      map[int32]*stub
@@ -95,7 +95,7 @@ type tester interface {
 
 func newLab(t tester) *lab {
 	l := &lab{t: t, patience: 1_000_000, config: map[string]string{}, stubs: map[int32]*stub{}, epochs: map[int32]int64{}, received: map[int32][]received{}}
-	l.store = zkserver.NewStore(zkserver.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
+	l.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	for _, p := range model.PersistentPaths() {
 		l.create(p, nil)
 	}
@@ -112,14 +112,14 @@ func (l *lab) create(path string, data []byte) {
 	l.t.Helper()
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
-			l.store.Apply(0, zkserver.Create(path[:i], nil, 0))
+			l.store.Apply(0, server.Create(path[:i], nil, 0))
 		}
 	}
-	r, _ := l.store.Apply(0, zkserver.Create(path, data, 0))
-	if r.Code == zkserver.NodeExists {
-		r, _ = l.store.Apply(0, zkserver.Set(path, data, zkserver.AnyVersion))
+	r, _ := l.store.Apply(0, server.Create(path, data, 0))
+	if r.Code == server.NodeExists {
+		r, _ = l.store.Apply(0, server.Set(path, data, server.AnyVersion))
 	}
-	if r.Code != zkserver.OK {
+	if r.Code != server.OK {
 		l.t.Fatalf("write %s: %v", path, r.Code)
 	}
 }
@@ -155,7 +155,7 @@ func (l *lab) active() *candidate {
 // holder is the id in /controller.
 func (l *lab) holder() (int32, bool) {
 	data, _, code := l.store.Get(model.ControllerPath)
-	if code != zkserver.OK {
+	if code != server.OK {
 		return 0, false
 	}
 	id, ok, err := model.DecodeController(model.ControllerPath, data)
@@ -195,8 +195,8 @@ func (s *stub) registration() []byte {
 // register creates and sets the broker's znode in one transaction, as Kafka does.
 func (l *lab) register(s *stub, session int64) {
 	path := model.BrokerIDPath(s.id)
-	rs, _ := l.store.Multi(session, []zkserver.Op{zkserver.Create(path, nil, zkserver.Ephemeral), zkserver.Set(path, s.registration(), zkserver.AnyVersion)})
-	if rs[0].Code != zkserver.OK {
+	rs, _ := l.store.Multi(session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, s.registration(), server.AnyVersion)})
+	if rs[0].Code != server.OK {
 		l.t.Fatalf("register broker %d: %v", s.id, rs[0].Code)
 	}
 	s.session, s.up = session, true
@@ -205,7 +205,7 @@ func (l *lab) register(s *stub, session int64) {
 
 // noteEpoch saves the epoch of a broker's registration, if there is one.
 func (l *lab) noteEpoch(id int32) int64 {
-	if stat, code := l.store.Exists(model.BrokerIDPath(id)); code == zkserver.OK {
+	if stat, code := l.store.Exists(model.BrokerIDPath(id)); code == server.OK {
 		l.epochs[id] = stat.Czxid
 	}
 	return l.epochs[id]
@@ -400,7 +400,7 @@ func (l *lab) writeState(tp model.TopicPartition, isr []int32) {
 	if isr != nil {
 		state.ISR = isr
 	}
-	l.store.Apply(0, zkserver.Set(path, model.EncodePartitionState(state), zkserver.AnyVersion))
+	l.store.Apply(0, server.Set(path, model.EncodePartitionState(state), server.AnyVersion))
 }
 
 // deliver sends the next requests to a broker, unless it is down or delays an answer.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -197,7 +197,7 @@ func (c *machineCase) faults(b *bench) func(*model.Call) *model.Result {
 func (b *bench) interfere(f machineFault) {
 	path := model.TopicPartitionStatePath(b.partition(f.Partition))
 	if f.Error == "CONCURRENT_DELETE" {
-		b.store.Apply(0, zkserver.Delete(path, zkserver.AnyVersion))
+		b.store.Apply(0, server.Delete(path, server.AnyVersion))
 		return
 	}
 	data, _, _ := b.store.Get(path)
@@ -211,7 +211,7 @@ func (b *bench) interfere(f machineFault) {
 	if f.ControllerEpoch != nil {
 		l.ControllerEpoch = *f.ControllerEpoch
 	}
-	b.store.Apply(0, zkserver.Set(path, model.EncodePartitionState(l), zkserver.AnyVersion))
+	b.store.Apply(0, server.Set(path, model.EncodePartitionState(l), server.AnyVersion))
 }
 
 var caseStrategies = map[string]model.Strategy{"": 0, "offline": model.OfflineStrategy, "reassign": model.ReassignStrategy,
@@ -323,7 +323,7 @@ func (b *bench) states() (partitions, replicas, cached Object) {
 func (b *bench) stateZnode(tp model.TopicPartition) any {
 	path := model.TopicPartitionStatePath(tp)
 	data, stat, code := b.store.Get(path)
-	if code != zkserver.OK {
+	if code != server.OK {
 		return nil
 	}
 	l, ok, err := model.DecodePartitionState(path, data)

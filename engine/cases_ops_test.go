@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -139,7 +139,7 @@ func updateBrokerInfo(l *lab, s *step) error {
 	if s.Rack != nil {
 		b.rack = *s.Rack
 	}
-	l.store.Apply(b.session, zkserver.Set(model.BrokerIDPath(s.Broker), b.registration(), zkserver.AnyVersion))
+	l.store.Apply(b.session, server.Set(model.BrokerIDPath(s.Broker), b.registration(), server.AnyVersion))
 	return nil
 }
 
@@ -241,7 +241,7 @@ func deleteZnode(l *lab, s *step) error {
 		l.deleteTree(s.Path)
 		return nil
 	}
-	if r, _ := l.store.Apply(0, zkserver.Delete(s.Path, zkserver.AnyVersion)); r.Code != zkserver.OK {
+	if r, _ := l.store.Apply(0, server.Delete(s.Path, server.AnyVersion)); r.Code != server.OK {
 		return fmt.Errorf("delete %s: %v", s.Path, r.Code)
 	}
 	return nil
@@ -252,7 +252,7 @@ func (l *lab) deleteTree(path string) {
 	for _, n := range names {
 		l.deleteTree(path + "/" + n)
 	}
-	l.store.Apply(0, zkserver.Delete(path, zkserver.AnyVersion))
+	l.store.Apply(0, server.Delete(path, server.AnyVersion))
 }
 
 func zkPreferred(l *lab, s *step) error {
@@ -290,13 +290,13 @@ func isrChange(l *lab, s *step) error {
 		tps = append(tps, t.TopicPartition)
 	}
 	if s.Notify == nil || *s.Notify {
-		l.store.Apply(0, zkserver.Create(model.IsrChangePath(""), model.EncodeIsrChange(tps), zkserver.Sequential))
+		l.store.Apply(0, server.Create(model.IsrChangePath(""), model.EncodeIsrChange(tps), server.Sequential))
 	}
 	return nil
 }
 
 func logDirEvent(l *lab, s *step) error {
-	l.store.Apply(0, zkserver.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(s.Broker), zkserver.Sequential))
+	l.store.Apply(0, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(s.Broker), server.Sequential))
 	return nil
 }
 
@@ -333,12 +333,12 @@ func controllerMovesElsewhere(l *lab, s *step) error {
 	if err != nil {
 		return err
 	}
-	rs, _ := l.store.Multi(session, []zkserver.Op{
-		zkserver.Delete(model.ControllerPath, zkserver.AnyVersion),
-		zkserver.Create(model.ControllerPath, model.EncodeController(2, s.Broker, 1, -1), zkserver.Ephemeral),
-		zkserver.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), zkserver.AnyVersion)})
+	rs, _ := l.store.Multi(session, []server.Op{
+		server.Delete(model.ControllerPath, server.AnyVersion),
+		server.Create(model.ControllerPath, model.EncodeController(2, s.Broker, 1, -1), server.Ephemeral),
+		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion)})
 	for _, r := range rs {
-		if r.Code != zkserver.OK {
+		if r.Code != server.OK {
 			return fmt.Errorf("move the controller to %d: %v", s.Broker, r.Code)
 		}
 	}

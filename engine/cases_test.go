@@ -55,7 +55,7 @@ func runTraceCase(t *testing.T, s *scenario) {
 
 // caseRoots are the folders with cases. They have what Kafka's own controller did, or
 // what its source says if that was not recorded.
-var caseRoots = []string{"testdata", "../internal/tree/testdata", "testdata/derived"}
+var caseRoots = []string{"testdata", "../internal/cluster/state/testdata", "testdata/derived"}
 
 // TestCases runs all cases: those in the folders scenarios, and the reports in the
 // folders reports. If KSTATE_CASES is set, it names the only folder to use instead of

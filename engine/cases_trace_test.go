@@ -219,7 +219,7 @@ func (p *picture) states(wanted engine.Object) any {
 	out := engine.Object{}
 	for name := range wanted {
 		if v, ok := p.tree[statePath(name)]; ok {
-			out[name] = state(v)
+			out[name] = stateObject(v)
 		} else {
 			out[name] = nil
 		}

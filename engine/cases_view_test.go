@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -18,17 +18,17 @@ import (
 
 // picture is the state of a lab after a step.
 type picture struct {
-	tree       map[string]zkserver.Value
+	tree       map[string]server.Value
 	engine     engine.Object // nil: no active controller
 	controller engine.Object
 	unclean    int
 }
 
 func (l *lab) look() *picture {
-	p := &picture{tree: map[string]zkserver.Value{}, controller: engine.Object{"id": nil, "epoch": nil}, unclean: l.unclean}
-	l.store.Walk("/", func(path string, data []byte, stat zkserver.Stat) bool {
+	p := &picture{tree: map[string]server.Value{}, controller: engine.Object{"id": nil, "epoch": nil}, unclean: l.unclean}
+	l.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if !strings.HasPrefix(path, "/zookeeper") && path != "/" {
-			p.tree[path] = zkserver.Value{Data: slices.Clone(data), Stat: stat}
+			p.tree[path] = server.Value{Data: slices.Clone(data), Stat: stat}
 		}
 		return true
 	})
@@ -113,8 +113,8 @@ func blank(part any) bool {
 	return false
 }
 
-// state is the content of a state znode, or nil if it does not exist.
-func state(v zkserver.Value) engine.Object {
+// stateObject is the content of a state znode, or nil if it does not exist.
+func stateObject(v server.Value) engine.Object {
 	l, ok, err := model.DecodePartitionState("", v.Data)
 	if !ok || err != nil {
 		return engine.Object{"raw": string(v.Data), "version": v.Stat.Version}
@@ -171,7 +171,7 @@ func changedStates(before, after *picture) engine.Object {
 	for path, v := range after.tree {
 		if tp, ok := isState(path); ok {
 			if old, had := before.tree[path]; !had || old.Stat.Mzxid != v.Stat.Mzxid {
-				out[tp.String()] = state(v)
+				out[tp.String()] = stateObject(v)
 			}
 		}
 	}

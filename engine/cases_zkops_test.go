@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -171,7 +171,7 @@ func (e *adminFailure) Error() string { return e.name }
 
 func (b *bench) has(path string) bool {
 	_, code := b.store.Exists(path)
-	return code == zkserver.OK
+	return code == server.OK
 }
 
 func (b *bench) names(parent string) []string {
@@ -203,7 +203,7 @@ func opDeleteNotifications(b *bench, g *operationGiven) (Object, error) {
 func opListNotifications(b *bench, g *operationGiven) (Object, error) {
 	const parent = model.IsrChangeNotificationPath
 	if g.ParentExists != nil && !*g.ParentExists {
-		b.store.Apply(0, zkserver.Delete(parent, zkserver.AnyVersion))
+		b.store.Apply(0, server.Delete(parent, server.AnyVersion))
 	}
 	names, err := b.e.notifications(parent)
 	if err != nil {
@@ -419,7 +419,7 @@ func opSetStates(b *bench, g *operationGiven) (Object, error) {
 			}
 		}
 		if s == fmt.Sprintf("set expecting version %d from another client", version) {
-			r, _ := b.store.Apply(0, zkserver.Set(path, model.EncodePartitionState(someState), int32(version)))
+			r, _ := b.store.Apply(0, server.Set(path, model.EncodePartitionState(someState), int32(version)))
 			codes = append(codes, codeText(model.Code(r.Code), r.Stat.Version))
 			continue
 		}
@@ -484,7 +484,7 @@ func opCreateControllerEpoch(b *bench, g *operationGiven) (Object, error) {
 // writeControllerEpoch writes the epoch twice.
 func writeControllerEpoch(b *bench, g *operationGiven, kind model.OpKind, show func(model.OpResult) string) (Object, error) {
 	if !g.exists() {
-		b.store.Apply(0, zkserver.Delete(model.ControllerEpochPath, zkserver.AnyVersion))
+		b.store.Apply(0, server.Delete(model.ControllerEpochPath, server.AnyVersion))
 	}
 	codes := []string{}
 	for range 2 {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -16,7 +16,7 @@ import (
 func opRegisterController(b *bench, g *operationGiven) (Object, error) {
 	b.e.cfg.ID = g.ID
 	if g.Epoch == nil {
-		b.store.Apply(0, zkserver.Delete(model.ControllerEpochPath, zkserver.AnyVersion))
+		b.store.Apply(0, server.Delete(model.ControllerEpochPath, server.AnyVersion))
 	} else {
 		b.plant(model.ControllerEpochPath, model.EncodeControllerEpoch(*g.Epoch), g.EpochVersion)
 	}
@@ -79,7 +79,7 @@ func opRegisterBroker(b *bench, g *operationGiven) (Object, error) {
 		default:
 			return nil, fmt.Errorf("no owner %q", g.Owner)
 		}
-		if err := b.store.Load([]zkserver.Znode{{Path: path, Data: []byte("before"), Owner: owner}}); err != nil {
+		if err := b.store.Load([]server.Znode{{Path: path, Data: []byte("before"), Owner: owner}}); err != nil {
 			return nil, err
 		}
 	}
@@ -105,7 +105,7 @@ func opUpdateBroker(b *bench, g *operationGiven) (Object, error) {
 	path := model.BrokerIDPath(1)
 	if g.exists() {
 		owner, _ := b.store.CreateSession(time.Hour)
-		if err := b.store.Load([]zkserver.Znode{{Path: path, Data: []byte("before"), Owner: owner}}); err != nil {
+		if err := b.store.Load([]server.Znode{{Path: path, Data: []byte("before"), Owner: owner}}); err != nil {
 			return nil, err
 		}
 	}
@@ -168,7 +168,7 @@ func opGetDataAndVersion(b *bench, g *operationGiven) (Object, error) {
 		b.create(path, nil)
 	}
 	for range g.Writes {
-		b.store.Apply(0, zkserver.Set(path, nil, zkserver.AnyVersion))
+		b.store.Apply(0, server.Set(path, nil, server.AnyVersion))
 	}
 	data, stat, present, err := b.e.get("get", path)
 	out := Object{"data": nil, "version": unknownVersion}
@@ -223,7 +223,7 @@ func opListTopics(b *bench, g *operationGiven) (Object, error) {
 	if _, err := b.e.children(model.TopicsPath, g.Watch); err != nil {
 		return nil, err
 	}
-	b.store.Apply(0, zkserver.Create(model.TopicPath("new"), nil, 0))
+	b.store.Apply(0, server.Create(model.TopicPath("new"), nil, 0))
 	return Object{"notified": b.notified()}, nil
 }
 
@@ -237,9 +237,9 @@ func opWatchExists(b *bench, g *operationGiven) (Object, error) {
 		return nil, err
 	}
 	if g.exists() {
-		b.store.Apply(0, zkserver.Set(path, nil, zkserver.AnyVersion))
+		b.store.Apply(0, server.Set(path, nil, server.AnyVersion))
 	} else {
-		b.store.Apply(0, zkserver.Create(path, nil, 0))
+		b.store.Apply(0, server.Create(path, nil, 0))
 	}
 	return Object{"notified": b.notified()}, nil
 }

@@ -17,7 +17,7 @@
 // send). No other line can. Where Kafka throws an exception, there is an error value here.
 // Don't use defer around a step: an abandoned event ends with the private panic of turn.go.
 //
-// Duties of the caller (package internal/debugger):
+// Duties of the caller (package internal/debug/debugger):
 //   - Use an Engine from one goroutine at a time.
 //   - Settle only the step that At returns. The time in the Result must never go back.
 //   - Give the Result of a Call one result for each op, in order, or none and a Code.

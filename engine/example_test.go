@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/whatif/world"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -14,8 +14,8 @@ import (
 //
 // Here ZooKeeper is a small tree in memory. orders-0 is led by broker 2, which is down.
 func Example() {
-	zookeeper := zkserver.NewStore(zkserver.Options{})
-	err := zookeeper.Load([]zkserver.Znode{
+	zookeeper := server.NewStore(server.Options{})
+	err := zookeeper.Load([]server.Znode{
 		{Path: "/brokers/ids/1", Data: []byte(`{"version":4,"host":"a","port":9092,"jmx_port":-1,"timestamp":"0",
 			"endpoints":["PLAINTEXT://a:9092"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`)},
 		{Path: "/brokers/topics/orders", Data: []byte(`{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{},"removing_replicas":{}}`)},

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -131,7 +131,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 				t.Fatal(err)
 			}
 			l.ISR = []int32{1}
-			s.apply(zkserver.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l), stat.Version))
+			s.apply(server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l), stat.Version))
 			return nil
 		}})
 		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
@@ -168,18 +168,18 @@ func TestProducerIDsBesideOthers(t *testing.T) {
 		return s.answers[id].(*model.AllocateProducerIDsResponse)
 	}
 	s.arm(&injection{purpose: "set_producer_id_block", act: func(*model.Call) *model.Result { // somebody else takes the block
-		s.apply(zkserver.Set(model.ProducerIDBlockPath, model.EncodeProducerIDBlock(model.ProducerIDBlock{Broker: 9, Size: model.ProducerIDBlockSize}), -1))
+		s.apply(server.Set(model.ProducerIDBlockPath, model.EncodeProducerIDBlock(model.ProducerIDBlock{Broker: 9, Size: model.ProducerIDBlockSize}), -1))
 		return nil
 	}})
 	if a := ask(); a.Error != model.ErrNone || a.Start != 1000 || a.Len != 1000 {
 		t.Errorf("beside another: %+v", a)
 	}
-	s.apply(zkserver.Set(model.ControllerEpochPath, []byte("7"), -1))
+	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), -1))
 	s.inv.Fault("the epoch was raised by hand")
 	if a := ask(); a.Error != model.ErrNone || a.Start != 2000 {
 		t.Errorf("behind a raised epoch: %+v", a)
 	}
-	s.apply(zkserver.Set(model.ProducerIDBlockPath, []byte{}, -1))
+	s.apply(server.Set(model.ProducerIDBlockPath, []byte{}, -1))
 	if a := ask(); a.Error != model.ErrUnknownServerError {
 		t.Errorf("of empty data: %+v", a)
 	}
@@ -285,7 +285,7 @@ func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 func TestLeftoversAreNamed(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	s.inv.Fault("a flush fails")
-	s.apply(zkserver.Set(model.BrokerIDPath(2), registration(2, model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}, "", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(2), registration(2, model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}, "", nil), -1))
 	s.run()
 	s.create("a", []int32{2})
 	s.run()
@@ -301,7 +301,7 @@ func TestLeftoversAreNamed(t *testing.T) {
 func TestADeletedParentIsNoEvent(t *testing.T) {
 	s := newStage(t, nil, 1)
 	mark := len(s.taken)
-	s.apply(zkserver.Delete(model.DeleteTopicsPath, -1))
+	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
 	if n := s.begun("TopicDeletion", mark); n != 0 {
 		t.Errorf("%d events", n)
@@ -368,7 +368,7 @@ func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 			t.Fatal(err)
 		}
 		l.ControllerEpoch++
-		s.apply(zkserver.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l), stat.Version))
+		s.apply(server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l), stat.Version))
 		s.inv.Fault("a newer controller wrote")
 		happen(s)
 		s.run()

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -137,7 +137,7 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 // but all its writes fail.
 func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	s.apply(zkserver.Set(model.ControllerEpochPath, []byte("7"), -1))
+	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), -1))
 	s.inv.Fault("the epoch was raised by hand")
 	for _, topic := range []string{"orders", "payments"} {
 		s.create(topic, []int32{1, 2})
@@ -181,12 +181,12 @@ func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
 func TestARackAloneIsIgnored(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	mark := len(s.taken)
-	s.apply(zkserver.Set(model.BrokerIDPath(1), registration(1, plain(1), "r1", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(1), registration(1, plain(1), "r1", nil), -1))
 	s.run()
 	if s.sends(mark) > 0 || s.engine.View().Broker(1).Rack != "" {
 		t.Fatal("the rack was noticed")
 	}
-	s.apply(zkserver.Set(model.BrokerIDPath(1), registration(1, plain(100), "r1", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(1), registration(1, plain(100), "r1", nil), -1))
 	s.run()
 	if s.sends(mark) != 2 || s.said("link", mark) {
 		t.Fatalf("%d requests", s.sends(mark))
@@ -355,7 +355,7 @@ func TestFeatureUpdates(t *testing.T) {
 	}
 	s.put(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
 	session, _ := s.store.CreateSession(1 << 40)
-	s.store.Apply(session, zkserver.Create(model.BrokerIDPath(1), registration(1, plain(1), "", map[string]model.VersionRange{"f": {Min: 1, Max: 3}}), zkserver.Ephemeral))
+	s.store.Apply(session, server.Create(model.BrokerIDPath(1), registration(1, plain(1), "", map[string]model.VersionRange{"f": {Min: 1, Max: 3}}), server.Ephemeral))
 	s.begin()
 	refused := []model.FeatureUpdate{
 		{Feature: "", MaxLevel: 1, Type: model.Upgrade},
@@ -438,7 +438,7 @@ func TestALeaderWithoutTheListener(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	foreign := model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}
 	session, _ := s.store.CreateSession(1 << 40)
-	s.store.Apply(session, zkserver.Create(model.BrokerIDPath(4), registration(4, foreign, "", nil), zkserver.Ephemeral))
+	s.store.Apply(session, server.Create(model.BrokerIDPath(4), registration(4, foreign, "", nil), server.Ephemeral))
 	s.run()
 	if len(s.failed) != 1 || s.engine.View().Broker(4) != nil {
 		t.Fatalf("failed: %v", s.failed)
@@ -446,7 +446,7 @@ func TestALeaderWithoutTheListener(t *testing.T) {
 	s.store.Expire(session)
 	s.run()
 	s.inv.Fault("a flush fails")
-	s.apply(zkserver.Set(model.BrokerIDPath(2), registration(2, foreign, "", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(2), registration(2, foreign, "", nil), -1))
 	s.run()
 	mark := len(s.taken)
 	s.create("a", []int32{1})

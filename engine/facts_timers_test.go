@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -118,7 +118,7 @@ func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 func TestADeletedParentEndsItsWatch(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	orders(s)
-	s.apply(zkserver.Delete(model.DeleteTopicsPath, -1))
+	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
 	s.put(model.DeleteTopicsPath, nil)
 	s.mark("orders")

@@ -6,17 +6,17 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // wide is a controller at rest, in a cluster whose brokers answer.
 type wide struct {
 	t     *testing.T
-	store *zkserver.Store
+	store *server.Store
 	world *world.World
 	e     *engine.Engine
 	asks  uint64
@@ -49,8 +49,8 @@ func (w *wide) ask(a model.Request) {
 	w.world.Push(&model.Asked{ID: w.asks, From: "a test", Request: a})
 }
 
-func (w *wide) write(op zkserver.Op) {
-	if r, _ := w.store.Apply(0, op); r.Code != zkserver.OK {
+func (w *wide) write(op server.Op) {
+	if r, _ := w.store.Apply(0, op); r.Code != server.OK {
 		w.t.Fatalf("%s: %v", op.Path, r.Code)
 	}
 }
@@ -63,7 +63,7 @@ var narrowEvents = []struct {
 }{
 	{"creation of a topic", func(w *wide, n int) {
 		a := model.TopicAssignment{Version: 3, ID: model.Uuid{2, byte(n)}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}}}}
-		w.write(zkserver.Create(model.TopicPath(fmt.Sprintf("small-%d", n)), model.EncodeTopic(a), 0))
+		w.write(server.Create(model.TopicPath(fmt.Sprintf("small-%d", n)), model.EncodeTopic(a), 0))
 	}},
 	{"AlterPartition", func(w *wide, n int) { w.alter(model.TP(fmt.Sprintf("small-%d", n), 0), []int32{1, 2}) }},
 	{"AlterPartition of a wide topic", func(w *wide, n int) {
@@ -71,7 +71,7 @@ var narrowEvents = []struct {
 		w.alter(tp, w.e.View().Leadership(tp).ISR[:2])
 	}},
 	{"notice of an ISR", func(w *wide, n int) {
-		w.write(zkserver.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{model.TP("topic-00001", int32(n))}), zkserver.Sequential))
+		w.write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{model.TP("topic-00001", int32(n))}), server.Sequential))
 	}},
 	{"preferred election of one partition", func(w *wide, n int) {
 		w.ask(&model.ElectLeaders{Partitions: []model.TopicPartition{model.TP("topic-00002", int32(n))}})
@@ -88,7 +88,7 @@ var narrowEvents = []struct {
 		w.world.Push(&model.Responded{Broker: 1, Request: &model.UpdateMetadataRequest{}})
 	}},
 	{"deletion of a topic", func(w *wide, n int) {
-		w.write(zkserver.Create(model.DeleteTopicPath(fmt.Sprintf("small-%d", n)), nil, 0))
+		w.write(server.Create(model.DeleteTopicPath(fmt.Sprintf("small-%d", n)), nil, 0))
 	}},
 }
 

@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -81,7 +81,7 @@ var moves = map[string]func(*stage, move){
 	},
 	"endpoint": func(s *stage, m move) {
 		if s.up(m.broker()) {
-			s.apply(zkserver.Set(model.BrokerIDPath(m.broker()), brokerData(m.broker(), int32(10_000+m.z)), -1))
+			s.apply(server.Set(model.BrokerIDPath(m.broker()), brokerData(m.broker(), int32(10_000+m.z)), -1))
 		}
 	},
 	"shutdown": func(s *stage, m move) {
@@ -159,7 +159,7 @@ var moves = map[string]func(*stage, move){
 	"release all": func(s *stage, m move) { s.releaseAll() },
 	"new session": func(s *stage, m move) { s.renew() },
 	"move the controller": func(s *stage, m move) {
-		s.apply(zkserver.Delete(model.ControllerPath, -1))
+		s.apply(server.Delete(model.ControllerPath, -1))
 	},
 	"create by request": func(s *stage, m move) {
 		s.ask(&model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 100}, Topics: []model.NewTopic{{Topic: m.topic(), Partitions: int32(1 + m.x%3), ReplicationFactor: int16(1 + m.z%4)}}})
@@ -189,7 +189,7 @@ var troubles = map[string]func(*stage, move){
 		if ok && there && present && err == nil {
 			l.Leader, l.ISR, l.LeaderEpoch = 1, []int32{1, 2}, l.LeaderEpoch+10
 			l.ControllerEpoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, epoch)
-			s.apply(zkserver.Set(path, model.EncodePartitionState(l), -1))
+			s.apply(server.Set(path, model.EncodePartitionState(l), -1))
 		}
 	},
 	"another controller": func(s *stage, m move) { s.usurp() },
@@ -371,7 +371,7 @@ func (s *stage) deleted() {
 // knows only the znodes.
 func (s *stage) sameAsFailover() {
 	other := bareStage(s.t, func(c *engine.Config) { *c = s.engine.Config(); c.ID = 2000 })
-	var tree []zkserver.Znode
+	var tree []server.Znode
 	for _, z := range s.tree() {
 		if z.Path != model.ControllerPath {
 			tree = append(tree, z)

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/whatif/world"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -14,7 +14,7 @@ import (
 // request with success.
 type cluster struct {
 	t       testing.TB
-	store   *zkserver.Store
+	store   *server.Store
 	world   *world.World
 	engine  *engine.Engine
 	steps   []model.Step
@@ -22,7 +22,7 @@ type cluster struct {
 }
 
 func newCluster(t testing.TB, brokers ...int32) *cluster {
-	c := &cluster{t: t, store: zkserver.NewStore(zkserver.Options{FirstZxid: 1}), session: map[int32]int64{}}
+	c := &cluster{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
 		c.put(p, nil)
 	}
@@ -61,7 +61,7 @@ func (c *cluster) put(path string, data []byte) {
 		if i == len(path) {
 			d = data
 		}
-		if r, _ := c.store.Apply(0, zkserver.Create(path[:i], d, 0)); r.Code != zkserver.OK && i == len(path) && r.Code != zkserver.NodeExists {
+		if r, _ := c.store.Apply(0, server.Create(path[:i], d, 0)); r.Code != server.OK && i == len(path) && r.Code != server.NodeExists {
 			c.t.Fatalf("create %s: %v", path, r.Code)
 		}
 	}
@@ -71,7 +71,7 @@ func (c *cluster) start(b int32) {
 	s, _ := c.store.CreateSession(1 << 40)
 	c.session[b] = s
 	data := model.EncodeBroker(&model.Broker{ID: b, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}}}, 5, -1, 1)
-	c.store.Multi(s, []zkserver.Op{zkserver.Create(model.BrokerIDPath(b), nil, zkserver.Ephemeral), zkserver.Set(model.BrokerIDPath(b), data, 0)})
+	c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
 }
 
 func (c *cluster) kill(b int32) { c.store.Expire(c.session[b]) }
@@ -108,10 +108,10 @@ func TestTopicIsCreatedAndDeleted(t *testing.T) {
 	c.steps = nil
 	c.put(model.DeleteTopicPath("orders"), nil)
 	c.run()
-	if _, code := c.store.Exists(model.TopicPath("orders")); code != zkserver.NoNode {
+	if _, code := c.store.Exists(model.TopicPath("orders")); code != server.NoNode {
 		t.Fatalf("the topic is still there: %v\n%s", code, c.lines(""))
 	}
-	if _, code := c.store.Exists(model.DeleteTopicPath("orders")); code != zkserver.NoNode {
+	if _, code := c.store.Exists(model.DeleteTopicPath("orders")); code != server.NoNode {
 		t.Fatal("the marker is still there")
 	}
 	if c.engine.View().KnowsTopic("orders") {
@@ -122,13 +122,13 @@ func TestTopicIsCreatedAndDeleted(t *testing.T) {
 // If /controller is from an earlier session of this process, the process is not the
 // controller. It waits until the znode is gone, as it would for any other controller.
 func TestAnEarlierSessionsRoleIsNotOurs(t *testing.T) {
-	store := zkserver.NewStore(zkserver.Options{FirstZxid: 1})
+	store := server.NewStore(server.Options{FirstZxid: 1})
 	c := &cluster{t: t, store: store, session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
 		c.put(p, nil)
 	}
 	old, _ := store.CreateSession(1 << 40)
-	store.Apply(old, zkserver.Create(model.ControllerPath, model.EncodeController(2, 1000, 1, -1), zkserver.Ephemeral))
+	store.Apply(old, server.Create(model.ControllerPath, model.EncodeController(2, 1000, 1, -1), server.Ephemeral))
 	c.put(model.ControllerEpochPath, model.EncodeControllerEpoch(7))
 	c.world = world.New(world.Options{Store: store, Respond: world.Obey})
 	c.engine = engine.New(engine.DefaultConfig(1000))

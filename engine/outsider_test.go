@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/whatif/world"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // newOutsider is a controller that is not a broker, with id 1000. There is a registered
 // broker for each id. before runs when the brokers are there.
 func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster), brokers ...int32) *cluster {
-	c := &cluster{t: t, store: zkserver.NewStore(zkserver.Options{FirstZxid: 1}), session: map[int32]int64{}}
+	c := &cluster{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
 		c.put(p, nil)
 	}
@@ -43,7 +43,7 @@ func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster
 func (c *cluster) topic(name string) model.TopicAssignment {
 	c.t.Helper()
 	data, _, code := c.store.Get(model.TopicPath(name))
-	if code != zkserver.OK {
+	if code != server.OK {
 		c.t.Fatalf("topic %s: %v", name, code)
 	}
 	a, _, err := model.DecodeTopic(model.TopicPath(name), data)
@@ -90,7 +90,7 @@ func TestAControllerThatIsNoBrokerHoldsNoReplica(t *testing.T) {
 	// The same must happen with added partitions.
 	grown := c.topic("t")
 	grown.Partitions = append(grown.Partitions, model.PartitionAssignment{Partition: 5, ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1000, 2}}})
-	c.store.Apply(0, zkserver.Set(model.TopicPath("t"), model.EncodeTopic(grown), zkserver.AnyVersion))
+	c.store.Apply(0, server.Set(model.TopicPath("t"), model.EncodeTopic(grown), server.AnyVersion))
 	c.run()
 	if got := replicasOf(c.topic("t"))[5]; slices.Contains(got, 1000) || len(got) != 2 || c.engine.View().PartitionCounts[model.OnlinePartition] != 6 {
 		t.Errorf("the added partition is on %v", got)
@@ -114,7 +114,7 @@ func TestLeavingOutMeetsAnotherWriter(t *testing.T) {
 			raced = true
 			a := c.topic("t")
 			a.Partitions[0].Replicas = []int32{1000, 1}
-			c.store.Apply(0, zkserver.Set(model.TopicPath("t"), model.EncodeTopic(a), zkserver.AnyVersion))
+			c.store.Apply(0, server.Set(model.TopicPath("t"), model.EncodeTopic(a), server.AnyVersion))
 		}
 		return nil
 	}
@@ -129,7 +129,7 @@ func TestLeavingOutMeetsAnotherWriter(t *testing.T) {
 // answered, it sends them no requests.
 func TestTheProtocolIsWhatBrokersSpeak(t *testing.T) {
 	c := newOutsider(t, func(cfg *engine.Config) { cfg.IBP, cfg.RegisterForOldBrokers = model.NoIBP, true }, nil)
-	if _, code := c.store.Exists(model.FeaturePath); code != zkserver.NoNode || !c.engine.IsActive() {
+	if _, code := c.store.Exists(model.FeaturePath); code != server.NoNode || !c.engine.IsActive() {
 		t.Fatalf("active %v, %s: %v", c.engine.IsActive(), model.FeaturePath, code)
 	}
 	c.start(1)
@@ -152,7 +152,7 @@ func TestTheProtocolIsWhatBrokersSpeak(t *testing.T) {
 	// Such old brokers look for the controller among the registered brokers.
 	data, st, code := c.store.Get(model.BrokerIDPath(1000))
 	reg, err := model.DecodeBroker(model.BrokerIDPath(1000), data)
-	if code != zkserver.OK || err != nil || st.EphemeralOwner != c.world.Session || reg.Version != 4 || reg.Endpoints[0].Port != 9999 {
+	if code != server.OK || err != nil || st.EphemeralOwner != c.world.Session || reg.Version != 4 || reg.Endpoints[0].Port != 9999 {
 		t.Fatalf("registration %v %v %+v", code, err, reg)
 	}
 	if ids := c.engine.View().LiveOrShuttingDown(); !slices.Equal(ids, []int32{1, 2}) {
@@ -168,7 +168,7 @@ func TestTheProtocolIsWhatBrokersSpeak(t *testing.T) {
 	c.run()
 	c.world.Renew()
 	c.run()
-	if _, st, code := c.store.Get(model.BrokerIDPath(1000)); code != zkserver.OK || st.EphemeralOwner != c.world.Session || !c.engine.IsActive() {
+	if _, st, code := c.store.Get(model.BrokerIDPath(1000)); code != server.OK || st.EphemeralOwner != c.world.Session || !c.engine.IsActive() {
 		t.Errorf("after the new session: %v, owner %d, active %v", code, st.EphemeralOwner, c.engine.IsActive())
 	}
 }
@@ -195,7 +195,7 @@ func TestABrokerTakesTheControllersID(t *testing.T) {
 	if c.engine.IsActive() || c.engine.Disqualified() == nil {
 		t.Fatalf("active %v, disqualified %v", c.engine.IsActive(), c.engine.Disqualified())
 	}
-	if _, code := c.store.Exists(model.ControllerPath); code != zkserver.NoNode {
+	if _, code := c.store.Exists(model.ControllerPath); code != server.NoNode {
 		t.Errorf("/controller: %v", code)
 	}
 	if err := c.engine.Disqualified().Error(); !strings.Contains(err, "a broker with id 1000 has registered") {
@@ -208,7 +208,7 @@ func TestTakingOver(t *testing.T) {
 		return func(c *cluster) {
 			c.put(model.ControllerEpochPath, []byte("7"))
 			s, _ := c.store.CreateSession(time.Hour)
-			c.store.Apply(s, zkserver.Create(model.ControllerPath, data, zkserver.Ephemeral))
+			c.store.Apply(s, server.Create(model.ControllerPath, data, server.Ephemeral))
 		}
 	}
 	broker := hold(model.EncodeController(2, 1, 1, -1))

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/testkit/invariants"
-	"kstate/internal/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -23,7 +23,7 @@ type failer interface {
 // test lets them. It checks the invariants all the time. Everything is deterministic.
 type stage struct {
 	t       failer
-	store   *zkserver.Store
+	store   *server.Store
 	world   *world.World
 	engine  *engine.Engine
 	began   engine.Config // of the engine
@@ -90,7 +90,7 @@ func newStage(t failer, change func(*engine.Config), brokers ...int32) *stage {
 // bareStage has an empty ZooKeeper and a controller that has not started.
 func bareStage(t failer, change func(*engine.Config)) *stage {
 	s := &stage{t: t, session: map[int32]int64{}, broken: map[int32]model.KafkaError{}, badDirs: map[model.Replica]bool{}, answered: map[uint64]int{}, answers: map[uint64]model.Response{}}
-	s.store = zkserver.NewStore(zkserver.Options{FirstZxid: 1, Now: func() time.Time { return stageClock }, Random: counting{}})
+	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return stageClock }, Random: counting{}})
 	s.world = world.New(world.Options{Store: s.store, Respond: s.respond, Fault: s.strike})
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
@@ -108,11 +108,11 @@ func (s *stage) begin() {
 }
 
 // tree is everything that is in ZooKeeper now.
-func (s *stage) tree() []zkserver.Znode {
-	var out []zkserver.Znode
-	s.store.Walk("/", func(path string, data []byte, stat zkserver.Stat) bool {
+func (s *stage) tree() []server.Znode {
+	var out []server.Znode
+	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if path != "/" && !strings.HasPrefix(path, "/zookeeper") {
-			out = append(out, zkserver.Znode{Path: path, Data: slices.Clone(data), Owner: stat.EphemeralOwner, Version: stat.Version, Czxid: stat.Czxid})
+			out = append(out, server.Znode{Path: path, Data: slices.Clone(data), Owner: stat.EphemeralOwner, Version: stat.Version, Czxid: stat.Czxid})
 		}
 		return true
 	})
@@ -121,7 +121,7 @@ func (s *stage) tree() []zkserver.Znode {
 
 func (s *stage) read(path string) ([]byte, model.Stat, bool) {
 	data, stat, code := s.store.Get(path)
-	return data, stat.Stat, code == zkserver.OK
+	return data, stat.Stat, code == server.OK
 }
 
 func (s *stage) strike(c *model.Call) *model.Result {
@@ -315,7 +315,7 @@ func (s *stage) check(doing string) {
 
 // The functions below are what others do: brokers, clients and operators.
 
-func (s *stage) apply(op zkserver.Op) zkserver.Code {
+func (s *stage) apply(op server.Op) server.Code {
 	r, _ := s.store.Apply(0, op)
 	return r.Code
 }
@@ -323,17 +323,17 @@ func (s *stage) apply(op zkserver.Op) zkserver.Code {
 func (s *stage) put(path string, data []byte) {
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
-			s.apply(zkserver.Create(path[:i], nil, 0))
+			s.apply(server.Create(path[:i], nil, 0))
 		}
 	}
-	if s.apply(zkserver.Create(path, data, 0)) == zkserver.NodeExists && data != nil {
-		s.apply(zkserver.Set(path, data, -1))
+	if s.apply(server.Create(path, data, 0)) == server.NodeExists && data != nil {
+		s.apply(server.Set(path, data, -1))
 	}
 }
 
 func (s *stage) has(path string) bool {
 	_, code := s.store.Exists(path)
-	return code == zkserver.OK
+	return code == server.OK
 }
 
 func (s *stage) remove(path string) {
@@ -341,7 +341,7 @@ func (s *stage) remove(path string) {
 	for _, k := range kids {
 		s.remove(path + "/" + k)
 	}
-	s.apply(zkserver.Delete(path, -1))
+	s.apply(server.Delete(path, -1))
 }
 
 func (s *stage) up(b int32) bool { return s.session[b] != 0 }
@@ -349,7 +349,7 @@ func (s *stage) up(b int32) bool { return s.session[b] != 0 }
 func (s *stage) start(b int32) {
 	id, _ := s.store.CreateSession(1 << 40)
 	s.session[b] = id
-	s.store.Multi(id, []zkserver.Op{zkserver.Create(model.BrokerIDPath(b), nil, zkserver.Ephemeral), zkserver.Set(model.BrokerIDPath(b), brokerData(b, 9092), 0)})
+	s.store.Multi(id, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), brokerData(b, 9092), 0)})
 }
 
 func brokerData(b, port int32) []byte {
@@ -392,7 +392,7 @@ func (s *stage) grow(topic string, replicas ...[]int32) {
 	for _, r := range replicas {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(len(a.Partitions)), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
 	}
-	s.apply(zkserver.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
+	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
 }
 
 func (s *stage) mark(topic string) { s.put(model.DeleteTopicPath(topic), nil) }
@@ -435,7 +435,7 @@ func (s *stage) follow(tp model.TopicPartition, isr []int32) {
 	}
 	if l, present, err := model.DecodePartitionState(path, data); err == nil && present && slices.Contains(isr, l.Leader) {
 		l.ISR = isr
-		s.apply(zkserver.Set(path, model.EncodePartitionState(l), stat.Version))
+		s.apply(server.Set(path, model.EncodePartitionState(l), stat.Version))
 		s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{tp}))
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -22,7 +22,7 @@ type play struct {
 	change func(*engine.Config)
 	before func(*stage)
 	happen func(*stage)
-	found  []zkserver.Znode // what before leaves in ZooKeeper, for a controller that takes over
+	found  []server.Znode // what before leaves in ZooKeeper, for a controller that takes over
 }
 
 func old(c *engine.Config) { c.IBP = model.IBP_2_6_IV0 }
@@ -34,7 +34,7 @@ func asOutsider(c *engine.Config) {
 }
 
 // emptyTree has the znodes that the first broker creates.
-func emptyTree() []zkserver.Znode {
+func emptyTree() []server.Znode {
 	s := bareStage(giveUp{}, nil)
 	for _, p := range model.PersistentPaths() {
 		s.put(p, nil)
@@ -147,7 +147,7 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "broker endpoint", before: orders, happen: func(s *stage) {
-		s.apply(zkserver.Set(model.BrokerIDPath(1), brokerData(1, 19092), -1))
+		s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), -1))
 		s.run()
 	}},
 	{name: "controlled shutdown", before: orders, happen: func(s *stage) {
@@ -277,7 +277,7 @@ func lost(s *stage) {
 }
 
 // everythingPending is a tree with all kinds of unfinished work for a new controller.
-func everythingPending(change func(*engine.Config)) []zkserver.Znode {
+func everythingPending(change func(*engine.Config)) []server.Znode {
 	s := newStage(giveUp{}, change, 1, 2, 3, 4)
 	ledElsewhere(s)
 	s.create("doomed", []int32{1, 2}, []int32{4})
@@ -415,12 +415,12 @@ func spoil(s *stage, c *model.Call, hit func(int) bool, with model.OpResult) *mo
 // usurp makes another process the controller.
 func (s *stage) usurp() {
 	s.usurper, _ = s.store.CreateSession(1 << 40)
-	s.apply(zkserver.Delete(model.ControllerPath, -1))
-	s.store.Apply(s.usurper, zkserver.Create(model.ControllerPath, model.EncodeController(2, 77, 1, -1), zkserver.Ephemeral))
+	s.apply(server.Delete(model.ControllerPath, -1))
+	s.store.Apply(s.usurper, server.Create(model.ControllerPath, model.EncodeController(2, 77, 1, -1), server.Ephemeral))
 	epoch := int32(0)
 	if data, _, ok := s.read(model.ControllerEpochPath); ok {
 		epoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, data)
-		s.apply(zkserver.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), -1))
+		s.apply(server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), -1))
 	}
 }
 

@@ -7,28 +7,28 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // wideStore is a tree with topics of 100 partitions each.
-func wideStore(t testing.TB, topics int) *zkserver.Store { return wideTopics(t, topics, 100) }
+func wideStore(t testing.TB, topics int) *server.Store { return wideTopics(t, topics, 100) }
 
 // wideTopics is a tree with topics of that many partitions. There are 6 registered
 // brokers, 3 replicas of each partition, and every state znode.
-func wideTopics(t testing.TB, topics int, partitions int32) *zkserver.Store {
-	store := zkserver.NewStore(zkserver.Options{FirstZxid: 1})
-	var znodes []zkserver.Znode
-	add := func(path string, data []byte) { znodes = append(znodes, zkserver.Znode{Path: path, Data: data}) }
+func wideTopics(t testing.TB, topics int, partitions int32) *server.Store {
+	store := server.NewStore(server.Options{FirstZxid: 1})
+	var znodes []server.Znode
+	add := func(path string, data []byte) { znodes = append(znodes, server.Znode{Path: path, Data: data}) }
 	for _, p := range model.PersistentPaths() {
 		add(p, nil)
 	}
 	add(model.ControllerEpochPath, []byte("1"))
 	for b := int32(1); b <= 6; b++ {
-		znodes = append(znodes, zkserver.Znode{Path: model.BrokerIDPath(b), Owner: int64(100 + b), Czxid: int64(b), Data: model.EncodeBroker(&model.Broker{ID: b,
+		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(b), Owner: int64(100 + b), Czxid: int64(b), Data: model.EncodeBroker(&model.Broker{ID: b,
 			Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}}}, 5, -1, 1)})
 	}
 	for i := range topics {
@@ -49,7 +49,7 @@ func wideTopics(t testing.TB, topics int, partitions int32) *zkserver.Store {
 }
 
 // takeOver runs a controller on this tree until it is at rest.
-func takeOver(t testing.TB, store *zkserver.Store) (*engine.Engine, int) {
+func takeOver(t testing.TB, store *server.Store) (*engine.Engine, int) {
 	world := world.New(world.Options{Store: store})
 	cfg := engine.DefaultConfig(1000)
 	e := engine.New(cfg)

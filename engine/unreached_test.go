@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -70,7 +70,7 @@ func TestTopicIDsOverwriteWhatCameBetween(t *testing.T) {
 			return err
 		}
 		two := append(slices.Clone(one), model.PartitionAssignment{Partition: 1, ReplicaAssignment: one[0].ReplicaAssignment})
-		b.store.Apply(0, zkserver.Set(model.TopicPath("t"), model.EncodeTopic(model.TopicAssignment{Version: 3, Partitions: two}), zkserver.AnyVersion))
+		b.store.Apply(0, server.Set(model.TopicPath("t"), model.EncodeTopic(model.TopicAssignment{Version: 3, Partitions: two}), server.AnyVersion))
 		return b.e.assignTopicIDs(ts)
 	}); err != nil {
 		t.Fatal(err)

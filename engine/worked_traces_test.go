@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -187,7 +187,7 @@ func TestWorkedTraceOfADeletionAmidAReassignment(t *testing.T) {
 		R1:DeletionStarted R2:DeletionStarted R3:DeletionStarted R4:DeletionStarted D1(-2) D2(-2) D3(-2) D4(-2)
 		R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful R4:DeletionSuccessful
 		R1:NonExistent R2:NonExistent R3:NonExistent R4:NonExistent`, func() { s.mark("T") })
-	if _, code := s.store.Exists(model.TopicPath("T")); code != zkserver.NoNode || !s.engine.View().IsBeingReassigned(tp0("T")) {
+	if _, code := s.store.Exists(model.TopicPath("T")); code != server.NoNode || !s.engine.View().IsBeingReassigned(tp0("T")) {
 		t.Error("S12: the topic is left, or its mark is not")
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kstate/internal/debugger"
-	"kstate/internal/journal"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/sim"
 	"kstate/model"

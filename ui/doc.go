@@ -15,7 +15,7 @@
 // are read from their drawings (graphs_pictures.go).
 //
 // Package ui may import model, internal/query and modules for terminals, and never engine or
-// internal/debugger.
+// internal/debug/debugger.
 //
 // The caller of Run must know:
 //   - A frame must not change after it was sent. A newer frame replaces older ones, so

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/app"
 	"kstate/internal/lab/script"
-	"kstate/internal/runner"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -18,22 +18,22 @@ import (
 type operator struct {
 	*screen
 	t  *testing.T
-	of runner.Screen
+	of app.Screen
 }
 
-func newOperator(t *testing.T, of runner.Screen) *operator {
+func newOperator(t *testing.T, of app.Screen) *operator {
 	o := &operator{newScreen(nil, 80, 24), t, of}
 	o.give = of.Do
 	return o
 }
 
-func openScenario(t *testing.T, name, text string) (*operator, *runner.Lab) {
+func openScenario(t *testing.T, name, text string) (*operator, *app.Lab) {
 	t.Helper()
 	s, err := script.Parse(name, text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := runner.StartLab(t.Context(), runner.LabOptions{Scenario: s, Time: runner.TimeOptions{HistoryBytes: 64 << 20}})
+	l, err := app.StartLab(t.Context(), app.LabOptions{Scenario: s, Time: app.TimeOptions{HistoryBytes: 64 << 20}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,12 +133,12 @@ func TestTheNextScenario(t *testing.T) {
 func TestARehearsal(t *testing.T) {
 	text, _ := script.Text("deletion-dead-broker")
 	_, live := openScenario(t, "live", text)
-	conn, err := runner.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	conn, err := app.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	err = runner.Observe(t.Context(), runner.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s runner.Screen) error {
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
 		o := newOperator(t, s)
 		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copies it|esc|2|down|L|~LAB  FORK.*1 deletion waits`)
 		if got := o.chosen().Topic; got != "orders" {

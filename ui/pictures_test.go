@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/tree"
-	"kstate/internal/whatif"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -23,9 +23,9 @@ func TestPictures(t *testing.T) {
 	s := newStage()
 	defer s.engine.Close()
 	f := s.kill(3).run(nil)
-	file := whatif.FileOf(s.Store.Znodes(), tree.DefaultConfig())
+	file := whatif.FileOf(s.Store.Znodes(), state.DefaultConfig())
 	var err error
-	if f.Explanation, err = whatif.Explain(file, tree.SurveyFile(file), model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
+	if f.Explanation, err = whatif.Explain(file, state.SurveyFile(file), model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
 		t.Fatal(err)
 	}
 	picture("broker-down", newScreen(f, 80, 24))

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/tree"
-	"kstate/internal/whatif"
-	"kstate/internal/whatif/world"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -31,12 +31,12 @@ func newStage() *stage {
 	cfg := engine.DefaultConfig(1000)
 	cfg.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
 	s := &stage{engine: engine.New(cfg), history: model.NewHistory(0)}
-	store := zkserver.NewStore(zkserver.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
+	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
 	s.World = world.New(world.Options{Store: store, Respond: world.Obey})
 	s.Now = testNow - 600_000
 	s.brokers, _ = store.CreateSession(time.Hour)
 	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
-		s.write(zkserver.Create(path, nil, 0))
+		s.write(server.Create(path, nil, 0))
 	}
 	for id := range int32(3) {
 		s.start(id + 1)
@@ -50,8 +50,8 @@ func newStage() *stage {
 	return s
 }
 
-func (s *stage) write(op zkserver.Op) *stage {
-	if r, _ := s.Store.Apply(s.brokers, op); r.Code != zkserver.OK {
+func (s *stage) write(op server.Op) *stage {
+	if r, _ := s.Store.Apply(s.brokers, op); r.Code != server.OK {
 		panic(fmt.Sprint(op.Path, ": ", r.Code))
 	}
 	return s
@@ -62,18 +62,18 @@ func (s *stage) topic(name string, replicas ...[]int32) {
 	for n, ids := range replicas {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment{Replicas: ids}})
 	}
-	s.write(zkserver.Create(model.TopicPath(name), model.EncodeTopic(a), 0))
+	s.write(server.Create(model.TopicPath(name), model.EncodeTopic(a), 0))
 }
 
 func (s *stage) start(id int32) *stage {
 	b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}}}
-	return s.write(zkserver.Create(model.BrokerIDPath(id), model.EncodeBroker(b, 5, -1, 0), zkserver.Ephemeral))
+	return s.write(server.Create(model.BrokerIDPath(id), model.EncodeBroker(b, 5, -1, 0), server.Ephemeral))
 }
 
-func (s *stage) kill(id int32) *stage { return s.write(zkserver.Delete(model.BrokerIDPath(id), -1)) }
+func (s *stage) kill(id int32) *stage { return s.write(server.Delete(model.BrokerIDPath(id), -1)) }
 
 func (s *stage) deleteTopic(name string) *stage {
-	return s.write(zkserver.Create(model.DeleteTopicPath(name), nil, 0))
+	return s.write(server.Create(model.DeleteTopicPath(name), nil, 0))
 }
 
 // run lets the controller come to rest. paused gets a frame before each transition; it may be nil.
@@ -108,7 +108,7 @@ func (s *stage) frame() *model.Frame {
 	for i := range f.Brokers {
 		f.Brokers[i] = f.View.BrokerStatus(int32(i + 1))
 	}
-	if s.monitor.Look(s.Store.Znodes(), tree.DefaultConfig(), f) != nil {
+	if s.monitor.Look(s.Store.Znodes(), state.DefaultConfig(), f) != nil {
 		s.found = s.monitor.Try()
 	}
 	f.Attention = s.found

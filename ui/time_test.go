@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/app"
 	"kstate/internal/lab/script"
 	"kstate/internal/query"
-	"kstate/internal/runner"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -70,12 +70,12 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 
 func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 	_, live := openScenario(t, "live", deadBroker)
-	conn, err := runner.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	conn, err := app.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	err = runner.Observe(t.Context(), runner.ObserveOptions{Conn: conn, Time: runner.TimeOptions{HistoryBytes: 1 << 20}}, func(s runner.Screen) error {
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 1 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
 		o.play(`~1 broker down|4|G|*|enter|~\*1`)
 		live.Session().Do(model.StartBroker{Broker: 3})
@@ -88,7 +88,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 }
 
 func replayed(t *testing.T, at string) *operator {
-	s, err := runner.ReplayScreen(t.Context(), runner.PastOptions{Data: []string{"../internal/replay/testdata/kafka-3.9.2/zookeeper"}, At: at}, runner.TimeOptions{HistoryBytes: 64 << 20})
+	s, err := app.ReplayScreen(t.Context(), app.PastOptions{Data: []string{"../internal/debug/replay/testdata/kafka-3.9.2/zookeeper"}, At: at}, app.TimeOptions{HistoryBytes: 64 << 20})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -189,12 +189,12 @@ func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
 	o, live := openScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n write znode /brokers/topics/orders/partitions/0/state {}\n")
 	o.play("L|~FORK|N|~with simulated brokers; =") // its own controller needs no takeover
-	conn, err := runner.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	conn, err := app.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	err = runner.Observe(t.Context(), runner.ObserveOptions{Conn: conn}, func(s runner.Screen) error {
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn}, func(s app.Screen) error {
 		newOperator(t, s).play("~1 topic|L|~FORK|N|~cannot take over")
 		return nil
 	})

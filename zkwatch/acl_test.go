@@ -5,15 +5,15 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 )
 
 func TestIdentities(t *testing.T) {
 	l := newLab(t)
 	l.seed("/k/open")
-	ann, everybody := zkserver.ACL{Perms: zkserver.PermAll, Scheme: "digest", ID: "ann:x"}, zkserver.ACL{Perms: zkserver.PermRead, Scheme: "world", ID: "anyone"}
-	for path, acl := range map[string][]zkserver.ACL{"/k/a": {ann, everybody}, "/k/b": {ann, everybody}} {
-		if r, _ := l.store.Apply(0, zkserver.Op{Kind: zkserver.OpCreate, Path: path, ACL: acl}); r.Code != 0 {
+	ann, everybody := server.ACL{Perms: server.PermAll, Scheme: "digest", ID: "ann:x"}, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
+	for path, acl := range map[string][]server.ACL{"/k/a": {ann, everybody}, "/k/b": {ann, everybody}} {
+		if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: path, ACL: acl}); r.Code != 0 {
 			t.Fatal(r)
 		}
 	}

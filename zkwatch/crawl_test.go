@@ -7,24 +7,24 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 func TestReadTree(t *testing.T) {
 	ways(t, func(t *testing.T, l *lab) {
 		seedCluster(l, "/k")
-		if r, _ := l.store.Apply(0, zkserver.Op{Kind: zkserver.OpCreate, Path: "/k/hidden", ACL: []zkserver.ACL{{Perms: zkserver.PermAll, Scheme: "digest", ID: zkserver.Digest("a:b")}}}); r.Code != 0 {
+		if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: "/k/hidden", ACL: []server.ACL{{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("a:b")}}}); r.Code != 0 {
 			t.Fatal(r.Code)
 		}
 		c := l.connect(Options{Servers: "lab/k"})
 		n := 0
-		l.onRequest(func(r zkserver.Request) zkserver.Verdict {
+		l.onRequest(func(r server.Request) server.Verdict {
 			if n++; n == 5 { // the caller must not notice that the connection broke
-				return zkserver.Verdict{Cut: zkserver.CutAfter}
+				return server.Verdict{Cut: server.CutAfter}
 			}
 			if c.State().MultiRead {
-				return zkserver.Verdict{}
+				return server.Verdict{}
 			}
 			return oldServer(r)
 		})
@@ -71,7 +71,7 @@ func TestReadTreeEndsWithItsContext(t *testing.T) {
 	c := l.connect(Options{})
 	release := make(chan struct{})
 	defer close(release)
-	l.onRequest(func(zkserver.Request) zkserver.Verdict { return zkserver.Verdict{Hold: release} })
+	l.onRequest(func(server.Request) server.Verdict { return server.Verdict{Hold: release} })
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	within(t, "ReadTree", func() {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -90,7 +90,7 @@ func TestElectionIsOneTransaction(t *testing.T) {
 		return c.Do(k)
 	}
 	wantCodes(t, elect(5), "OK BADVERSION")
-	if _, _, code := l.store.Get("/controller"); code != zkserver.NoNode {
+	if _, _, code := l.store.Get("/controller"); code != server.NoNode {
 		t.Fatalf("/controller after a refused election: %v", code)
 	}
 	r := elect(0)
@@ -185,16 +185,16 @@ func TestManyReadsAreBatched(t *testing.T) {
 // ZooKeeper has multiRead only since 3.6. An older server says so and closes the
 // connection, or just closes it. The client must find out once, at the start.
 func TestOldServerIsReadOneByOne(t *testing.T) {
-	for name, verdict := range map[string]zkserver.Verdict{
-		"refused": {Code: zkserver.Unimplemented}, "closed": {Cut: zkserver.CutBefore},
+	for name, verdict := range map[string]server.Verdict{
+		"refused": {Code: server.Unimplemented}, "closed": {Cut: server.CutBefore},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
-			l.onRequest(func(r zkserver.Request) zkserver.Verdict {
-				if r.Op == zkserver.OpMultiRead || r.Op == zkserver.OpAddWatch {
+			l.onRequest(func(r server.Request) server.Verdict {
+				if r.Op == server.OpMultiRead || r.Op == server.OpAddWatch {
 					return verdict
 				}
-				return zkserver.Verdict{}
+				return server.Verdict{}
 			})
 			k := &model.Call{}
 			for i := range 200 {
@@ -224,22 +224,22 @@ func TestLostAnswersAreAskedForAgain(t *testing.T) {
 	c := l.connect(Options{Gate: Controller(), OnResend: resent.put})
 	session := c.State().SessionID
 	for _, tc := range []struct {
-		cut  zkserver.Cut
+		cut  server.Cut
 		op   model.Op
 		want string
 	}{
-		{zkserver.CutBefore, create("/brokers/topics/n1", "x"), "OK"},
-		{zkserver.CutAfter, create("/brokers/topics/n2", "x"), "NODEEXISTS"},
-		{zkserver.CutBefore, set("/brokers/topics/t", "x", 0), "OK"},
-		{zkserver.CutAfter, set("/brokers/topics/u", "x", 0), "BADVERSION"},
+		{server.CutBefore, create("/brokers/topics/n1", "x"), "OK"},
+		{server.CutAfter, create("/brokers/topics/n2", "x"), "NODEEXISTS"},
+		{server.CutBefore, set("/brokers/topics/t", "x", 0), "OK"},
+		{server.CutAfter, set("/brokers/topics/u", "x", 0), "BADVERSION"},
 	} {
 		done := false
-		l.onRequest(func(r zkserver.Request) zkserver.Verdict {
-			if r.Op == zkserver.OpMulti && !done {
+		l.onRequest(func(r server.Request) server.Verdict {
+			if r.Op == server.OpMulti && !done {
 				done = true
-				return zkserver.Verdict{Cut: tc.cut}
+				return server.Verdict{Cut: tc.cut}
 			}
-			return zkserver.Verdict{}
+			return server.Verdict{}
 		})
 		k := call(tc.op)
 		k.Fenced = true
@@ -261,11 +261,11 @@ func TestCutAmidAPipeline(t *testing.T) {
 	again := map[string]bool{}
 	c := l.connect(Options{Gate: Controller(), OnResend: func(r Resend) { again[r.Ops[0].Path] = true }})
 	n := 0
-	l.onRequest(func(r zkserver.Request) zkserver.Verdict {
+	l.onRequest(func(r server.Request) server.Verdict {
 		if n++; n == 20 || n == 70 {
-			return zkserver.Verdict{Cut: zkserver.CutBefore}
+			return server.Verdict{Cut: server.CutBefore}
 		}
-		return zkserver.Verdict{}
+		return server.Verdict{}
 	})
 	k := &model.Call{Fenced: true}
 	for i := range 200 {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -21,40 +21,40 @@ const limit = time.Minute
 // lab is an embedded ZooKeeper server with a hook for each request.
 type lab struct {
 	t      testing.TB
-	store  *zkserver.Store
-	server *zkserver.Server
+	store  *server.Store
+	server *server.Server
 
 	mu        sync.Mutex
-	intercept func(zkserver.Request) zkserver.Verdict
-	requests  []zkserver.Request
-	txns      []zkserver.Txn
+	intercept func(server.Request) server.Verdict
+	requests  []server.Request
+	txns      []server.Txn
 }
 
 func newLab(t testing.TB) *lab {
 	l := &lab{t: t}
-	l.store = zkserver.NewStore(zkserver.Options{
-		Intercept: func(r zkserver.Request) zkserver.Verdict {
+	l.store = server.NewStore(server.Options{
+		Intercept: func(r server.Request) server.Verdict {
 			l.mu.Lock()
 			defer l.mu.Unlock()
 			l.requests = append(l.requests, r)
 			if l.intercept == nil {
-				return zkserver.Verdict{}
+				return server.Verdict{}
 			}
 			return l.intercept(r)
 		},
-		OnTxn: func(x zkserver.Txn) {
+		OnTxn: func(x server.Txn) {
 			l.mu.Lock()
 			defer l.mu.Unlock()
 			l.txns = append(l.txns, x)
 		},
 	})
-	l.server = zkserver.NewServer(l.store, zkserver.ServerOptions{TickTime: 100 * time.Millisecond})
+	l.server = server.NewServer(l.store, server.ServerOptions{TickTime: 100 * time.Millisecond})
 	t.Cleanup(func() { l.server.Close() })
 	return l
 }
 
 // onRequest sets the hook.
-func (l *lab) onRequest(f func(zkserver.Request) zkserver.Verdict) {
+func (l *lab) onRequest(f func(server.Request) server.Verdict) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.intercept = f
@@ -90,14 +90,14 @@ func (l *lab) seed(znodes ...string) {
 		path, data, hasData := strings.Cut(z, "=")
 		for i := 1; i < len(path); i++ {
 			if path[i] == '/' {
-				l.store.Apply(0, zkserver.Create(path[:i], nil, 0))
+				l.store.Apply(0, server.Create(path[:i], nil, 0))
 			}
 		}
 		var payload []byte
 		if hasData {
 			payload = []byte(data)
 		}
-		if r, _ := l.store.Apply(0, zkserver.Create(path, payload, 0)); r.Code != zkserver.OK {
+		if r, _ := l.store.Apply(0, server.Create(path, payload, 0)); r.Code != server.OK {
 			l.t.Fatalf("seed %s: %s", path, r.Code)
 		}
 	}
@@ -105,14 +105,14 @@ func (l *lab) seed(znodes ...string) {
 
 func (l *lab) set(path, data string) {
 	l.t.Helper()
-	if r, _ := l.store.Apply(0, zkserver.Set(path, []byte(data), -1)); r.Code != zkserver.OK {
+	if r, _ := l.store.Apply(0, server.Set(path, []byte(data), -1)); r.Code != server.OK {
 		l.t.Fatalf("set %s: %s", path, r.Code)
 	}
 }
 
 func (l *lab) remove(path string) {
 	l.t.Helper()
-	if r, _ := l.store.Apply(0, zkserver.Delete(path, -1)); r.Code != zkserver.OK {
+	if r, _ := l.store.Apply(0, server.Delete(path, -1)); r.Code != server.OK {
 		l.t.Fatalf("delete %s: %s", path, r.Code)
 	}
 }
@@ -236,15 +236,15 @@ func wantCodes(t testing.TB, r model.Result, want string) {
 // carries it out.
 func cutOnce(l *lab, op string, after bool) {
 	done := false
-	l.onRequest(func(r zkserver.Request) zkserver.Verdict {
+	l.onRequest(func(r server.Request) server.Verdict {
 		if done || r.Op.String() != op {
-			return zkserver.Verdict{}
+			return server.Verdict{}
 		}
 		done = true
 		if after {
-			return zkserver.Verdict{Cut: zkserver.CutAfter}
+			return server.Verdict{Cut: server.CutAfter}
 		}
-		return zkserver.Verdict{Cut: zkserver.CutBefore}
+		return server.Verdict{Cut: server.CutBefore}
 	})
 }
 

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 )
 
 // picture is the copy of the tree that a receiver of changes has.
@@ -79,7 +79,7 @@ func (p *picture) untilSynced() {
 }
 
 // untilSame receives changes until the copy is synced and equal to the store's tree.
-func (p *picture) untilSame(store *zkserver.Store, chroot string, roots []string) {
+func (p *picture) untilSame(store *server.Store, chroot string, roots []string) {
 	p.t.Helper()
 	defer func() {
 		p.t.Helper()
@@ -102,14 +102,14 @@ func (p *picture) untilSame(store *zkserver.Store, chroot string, roots []string
 }
 
 // equals reports whether the copy equals the store's tree below the roots.
-func (p *picture) equals(store *zkserver.Store, chroot string, roots []string) bool {
+func (p *picture) equals(store *server.Store, chroot string, roots []string) bool {
 	return maps.Equal(p.znodes, treeOf(store, chroot, roots))
 }
 
-func treeOf(store *zkserver.Store, chroot string, roots []string) map[string]string {
+func treeOf(store *server.Store, chroot string, roots []string) map[string]string {
 	want := map[string]string{}
 	for _, root := range roots {
-		store.Walk(chroot+root, func(path string, data []byte, st zkserver.Stat) bool {
+		store.Walk(chroot+root, func(path string, data []byte, st server.Stat) bool {
 			want[strings.TrimPrefix(path, chroot)] = shown(data, st.Version, st.Czxid)
 			return true
 		})
@@ -128,11 +128,11 @@ func ways(t *testing.T, f func(t *testing.T, l *lab)) {
 	})
 }
 
-func oldServer(r zkserver.Request) zkserver.Verdict {
-	if r.Op == zkserver.OpMultiRead || r.Op == zkserver.OpAddWatch {
-		return zkserver.Verdict{Code: zkserver.Unimplemented}
+func oldServer(r server.Request) server.Verdict {
+	if r.Op == server.OpMultiRead || r.Op == server.OpAddWatch {
+		return server.Verdict{Code: server.Unimplemented}
 	}
-	return zkserver.Verdict{}
+	return server.Verdict{}
 }
 
 func seedCluster(l *lab, chroot string) {
@@ -209,15 +209,15 @@ func TestMirrorEndsWithTheSameTree(t *testing.T) {
 			path := paths[rng.IntN(len(paths))]
 			switch rng.IntN(3) {
 			case 0:
-				l.store.Apply(0, zkserver.Create(path, fmt.Appendf(nil, "%d", rng.IntN(99)), 0))
+				l.store.Apply(0, server.Create(path, fmt.Appendf(nil, "%d", rng.IntN(99)), 0))
 			case 1:
 				// Leave out znodes that Kafka uses only as parents: nobody changes their
 				// data.
 				if data, _ := holds(path); data {
-					l.store.Apply(0, zkserver.Set(path, fmt.Appendf(nil, "%d", rng.IntN(99)), -1))
+					l.store.Apply(0, server.Set(path, fmt.Appendf(nil, "%d", rng.IntN(99)), -1))
 				}
 			default:
-				l.store.Apply(0, zkserver.Delete(path, -1))
+				l.store.Apply(0, server.Delete(path, -1))
 			}
 		}
 		c := l.connect(Options{})
@@ -280,9 +280,9 @@ func TestMirrorResyncs(t *testing.T) {
 func TestMirrorShowsWhatItMayNotRead(t *testing.T) {
 	ways(t, func(t *testing.T, l *lab) {
 		seedCluster(l, "")
-		owner := []zkserver.ACL{{Perms: zkserver.PermAll, Scheme: "digest", ID: zkserver.Digest("a:b")}}
+		owner := []server.ACL{{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("a:b")}}
 		for _, path := range []string{"/brokers/topics/hidden", "/brokers/topics/b/partitions/9"} {
-			if r, _ := l.store.Apply(0, zkserver.Op{Kind: zkserver.OpCreate, Path: path, Data: []byte("x"), ACL: owner}); r.Code != 0 {
+			if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: path, Data: []byte("x"), ACL: owner}); r.Code != 0 {
 				t.Fatal(r.Code)
 			}
 		}

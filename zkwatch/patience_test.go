@@ -6,20 +6,20 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 )
 
 // useless lists what a server may do that opens sessions and yet answers no request.
 var useless = []struct {
 	name    string
-	verdict zkserver.Verdict
+	verdict server.Verdict
 }{
-	{"it closes the connection at every request", zkserver.Verdict{Cut: zkserver.CutBefore}},
-	{"it answers only pings", zkserver.Verdict{DropReply: true}},
+	{"it closes the connection at every request", server.Verdict{Cut: server.CutBefore}},
+	{"it answers only pings", server.Verdict{DropReply: true}},
 }
 
-func (l *lab) becomes(v zkserver.Verdict) {
-	l.onRequest(func(zkserver.Request) zkserver.Verdict { return v })
+func (l *lab) becomes(v server.Verdict) {
+	l.onRequest(func(server.Request) server.Verdict { return v })
 }
 
 func TestNoSessionWithAUselessServer(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -16,11 +16,11 @@ func failReads(l *lab, path string, code model.Code, skip, times int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	before := l.intercept
-	l.intercept = func(r zkserver.Request) (v zkserver.Verdict) {
+	l.intercept = func(r server.Request) (v server.Verdict) {
 		if before != nil {
 			v = before(r)
 		}
-		if v.Code != zkserver.OK || times == 0 || r.Op == zkserver.OpAddWatch || !slices.Contains(r.Paths, path) {
+		if v.Code != server.OK || times == 0 || r.Op == server.OpAddWatch || !slices.Contains(r.Paths, path) {
 			return v
 		}
 		if skip--; skip < 0 {

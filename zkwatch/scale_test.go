@@ -8,19 +8,19 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // loadTopics creates topics in a lab.
 func loadTopics(l *lab, topics, partitions int) (znodes int) {
-	list := []zkserver.Znode{{Path: "/brokers"}, {Path: "/brokers/topics"}, {Path: "/controller_epoch", Data: []byte("1")}}
+	list := []server.Znode{{Path: "/brokers"}, {Path: "/brokers/topics"}, {Path: "/controller_epoch", Data: []byte("1")}}
 	for i := range topics {
 		topic := fmt.Sprintf("/brokers/topics/topic-%04d", i)
-		list = append(list, zkserver.Znode{Path: topic, Data: []byte(strings.Repeat("x", 30*partitions))}, zkserver.Znode{Path: topic + "/partitions"})
+		list = append(list, server.Znode{Path: topic, Data: []byte(strings.Repeat("x", 30*partitions))}, server.Znode{Path: topic + "/partitions"})
 		for j := range partitions {
 			p := fmt.Sprintf("%s/partitions/%d", topic, j)
-			list = append(list, zkserver.Znode{Path: p}, zkserver.Znode{Path: p + "/state", Data: []byte(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2,3]}`)})
+			list = append(list, server.Znode{Path: p}, server.Znode{Path: p + "/state", Data: []byte(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2,3]}`)})
 		}
 	}
 	if err := l.store.Load(list); err != nil {
@@ -80,7 +80,7 @@ func TestObserverWritesNothing(t *testing.T) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		for _, x := range l.txns {
-			if x.Kind != zkserver.TxnCreateSession && x.Kind != zkserver.TxnCloseSession {
+			if x.Kind != server.TxnCreateSession && x.Kind != server.TxnCloseSession {
 				t.Errorf("transaction %+v", x)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -252,10 +252,10 @@ func TestObserverRenewsByItself(t *testing.T) {
 // its timeout.
 func TestStuckSessionIsGivenUp(t *testing.T) {
 	t.Parallel()
-	stores := [2]*zkserver.Store{zkserver.NewStore(zkserver.Options{FirstZxid: 1 << 40}), zkserver.NewStore(zkserver.Options{FirstZxid: 1})}
-	var servers [2]*zkserver.Server
+	stores := [2]*server.Store{server.NewStore(server.Options{FirstZxid: 1 << 40}), server.NewStore(server.Options{FirstZxid: 1})}
+	var servers [2]*server.Server
 	for i, s := range stores {
-		servers[i] = zkserver.NewServer(s, zkserver.ServerOptions{TickTime: 50 * time.Millisecond})
+		servers[i] = server.NewServer(s, server.ServerOptions{TickTime: 50 * time.Millisecond})
 		defer servers[i].Close()
 	}
 	var at atomic.Int32
@@ -359,7 +359,7 @@ func TestStatesAreToldInOrder(t *testing.T) {
 
 func TestDigestIsSentAgain(t *testing.T) {
 	l := newLab(t)
-	if r, _ := l.store.Apply(0, zkserver.Op{Kind: zkserver.OpCreate, Path: "/secret", Data: []byte("s"), ACL: []zkserver.ACL{{Perms: zkserver.PermAll, Scheme: "digest", ID: zkserver.Digest("u:p")}}}); r.Code != zkserver.OK {
+	if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: "/secret", Data: []byte("s"), ACL: []server.ACL{{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("u:p")}}}); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
 	stranger := l.connect(Options{Digest: "u:wrong"})

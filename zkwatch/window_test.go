@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -100,9 +100,9 @@ func TestAsManyRequestsAreInFlightAsTheWindowHas(t *testing.T) {
 			l.seed("/controller_epoch=1", "/brokers/topics")
 			// This server has long ticks: while requests are held back, pings can't pass
 			// either.
-			server := zkserver.NewServer(l.store, zkserver.ServerOptions{TickTime: limit})
-			t.Cleanup(func() { server.Close() })
-			address, err := server.Listen("127.0.0.1:0")
+			srv := server.NewServer(l.store, server.ServerOptions{TickTime: limit})
+			t.Cleanup(func() { srv.Close() })
+			address, err := srv.Listen("127.0.0.1:0")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -115,11 +115,11 @@ func TestAsManyRequestsAreInFlightAsTheWindowHas(t *testing.T) {
 				}})
 			other := l.connect(Options{})
 			holder := c.State().SessionID
-			l.onRequest(func(r zkserver.Request) zkserver.Verdict {
+			l.onRequest(func(r server.Request) server.Verdict {
 				if r.Session == holder {
-					return zkserver.Verdict{Hold: goOn} // and so do the requests behind it
+					return server.Verdict{Hold: goOn} // and so do the requests behind it
 				}
-				return zkserver.Verdict{}
+				return server.Verdict{}
 			})
 			k := &model.Call{Purpose: "test", Fenced: true}
 			for i := range requests {

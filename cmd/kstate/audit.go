@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/explain"
-	"kstate/internal/runner"
-	"kstate/internal/tree"
+	"kstate/internal/app"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -39,7 +39,7 @@ func hiddenFlags() flags {
 }
 
 // audited looks for everything that is wrong with the cluster that the flags name.
-func audited(inv *invocation) (from runner.Source, a *runner.Audited, err error) {
+func audited(inv *invocation) (from app.Source, a *app.Audited, err error) {
 	if from, err = sourceOf(inv); err != nil {
 		return nil, nil, err
 	}
@@ -47,13 +47,13 @@ func audited(inv *invocation) (from runner.Source, a *runner.Audited, err error)
 	if err != nil {
 		return nil, nil, err
 	}
-	a, err = runner.Audit(inv.ctx, from, given)
+	a, err = app.Audit(inv.ctx, from, given)
 	return from, a, err
 }
 
 // clusterFlags name a live cluster, for the commands that kstate suggests.
-func clusterFlags(from runner.Source) string {
-	if _, live := from.(runner.Live); live {
+func clusterFlags(from app.Source) string {
+	if _, live := from.(app.Live); live {
 		return " --zookeeper " + from.String()
 	}
 	return " --zookeeper ..."
@@ -65,17 +65,17 @@ func audit(inv *invocation) error {
 		return err
 	}
 	if len(a.Findings) == 0 && len(inv.unsure) > 0 && !inv.has("json") {
-		fmt.Fprintln(inv.console.out, explain.Size(a.Survey))
+		fmt.Fprintln(inv.console.out, rules.Size(a.Survey))
 		return inv.uncertain()
 	}
 	a.Remedies()
 	if inv.has("json") {
-		err = tree.WriteAudit(inv.console.out, a.Survey, a.Findings)
+		err = state.WriteAudit(inv.console.out, a.Survey, a.Findings)
 	} else {
-		err = explain.WriteFindings(inv.console.out, a.Survey, a.Findings, inv.number("limit", defaultNames), clusterFlags(from))
+		err = rules.WriteFindings(inv.console.out, a.Survey, a.Findings, inv.number("limit", defaultNames), clusterFlags(from))
 	}
 	if err == nil {
-		err = runner.Doubtful(from.String(), a.Survey)
+		err = app.Doubtful(from.String(), a.Survey)
 	}
 	if err == nil && slices.ContainsFunc(a.Findings, func(f model.Finding) bool { return f.Severity != model.SeverityInfo }) {
 		err = &exitCode{code: exitFound}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/tree"
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -188,8 +188,8 @@ func sameAsKafka(t *testing.T, want any, args ...string) {
 
 func TestDescribeWhere(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "tree.json")
-	f := &tree.File{Config: tree.DefaultConfig(), Znodes: []tree.Znode{{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`)}}}
-	if err := writeFile(name, func(w io.Writer) error { return tree.Write(w, f) }); err != nil {
+	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`)}}}
+	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
 		t.Fatal(err)
 	}
 	if o := kstate(t, "topics", "describe", "--tree", name, "--where", "offline broker:3"); !strings.Contains(o.out, "Partition: 1") || strings.Contains(o.out, "Partition: 0") {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/admin"
-	"kstate/internal/runner"
-	"kstate/internal/security"
+	"kstate/internal/app"
+	"kstate/internal/kafka/security"
+	"kstate/internal/ops/admin"
 )
 
 // bootstrapFlags say how to reach the brokers. They are for requests that can't be made by
@@ -22,7 +22,7 @@ func bootstrapFlags() flags {
 }
 
 // openWire reads the settings. It doesn't connect yet.
-func openWire(inv *invocation) (*runner.Wire, error) {
+func openWire(inv *invocation) (*app.Wire, error) {
 	var servers []string
 	if _, after, login := strings.Cut(inv.text("bootstrap-server"), "@"); login { // don't repeat what may be a password
 		return nil, inv.misuse("--bootstrap-server ...@%s: must be HOST:PORT[,...], and a login stands in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
@@ -51,7 +51,7 @@ func openWire(inv *invocation) (*runner.Wire, error) {
 		via += ", " + how.Credential.String()
 	}
 	limit := time.Duration(inv.number("timeout", followMillis)) * time.Millisecond
-	return &runner.Wire{Client: client, Via: via, Limit: max(limit, time.Second)}, nil
+	return &app.Wire{Client: client, Via: via, Limit: max(limit, time.Second)}, nil
 }
 
 func splitPort(address string) (host string, port int, err error) {

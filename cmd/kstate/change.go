@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/admin"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/ops/admin"
 	"kstate/model"
 )
 
@@ -102,12 +102,12 @@ func planAsJSON(p *model.Plan) *planJSON {
 // runChange makes one change by writing znodes: it plans, asks, writes and follows the
 // outcome.
 func runChange(inv *invocation, plan func(*admin.Planner) (*admin.Plan, error)) error {
-	return changing(inv, func(a *runner.Administrator) (*runner.Change, error) { return a.Planned(plan(a.Planner)) })
+	return changing(inv, func(a *app.Administrator) (*app.Change, error) { return a.Planned(plan(a.Planner)) })
 }
 
 // changing connects to the cluster, carries out a change, and prints the report.
-func changing(inv *invocation, plan func(*runner.Administrator) (*runner.Change, error)) error {
-	a := &runner.Administrator{Ctx: inv.ctx}
+func changing(inv *invocation, plan func(*app.Administrator) (*app.Change, error)) error {
+	a := &app.Administrator{Ctx: inv.ctx}
 	defer a.Close()
 	if err := openPlanner(inv, a); err != nil {
 		return err
@@ -127,7 +127,7 @@ func changing(inv *invocation, plan func(*runner.Administrator) (*runner.Change,
 }
 
 // openPlanner connects to the cluster in the flags, or reads the tree file.
-func openPlanner(inv *invocation, a *runner.Administrator) error {
+func openPlanner(inv *invocation, a *app.Administrator) error {
 	if err := oneSource(inv); err != nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func openPlanner(inv *invocation, a *runner.Administrator) error {
 	return err
 }
 
-func connectAdmin(inv *invocation, a *runner.Administrator, s admin.Settings) error {
+func connectAdmin(inv *invocation, a *app.Administrator, s admin.Settings) error {
 	opt, err := zookeeperOptions(inv)
 	if err != nil {
 		return err
@@ -178,8 +178,8 @@ type change struct {
 }
 
 // run carries out a change and decides on the exit code.
-func (c *change) run(ch *runner.Change) error {
-	opt := runner.ChangeOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"), Ask: c.ask,
+func (c *change) run(ch *app.Change) error {
+	opt := app.ChangeOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"), Ask: c.ask,
 		Limit: time.Duration(c.inv.number("timeout", followMillis)) * time.Millisecond,
 		Wrote: func() {
 			if c.report.Written = true; len(ch.Plan().Request) == 0 {

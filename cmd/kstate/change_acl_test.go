@@ -3,8 +3,8 @@ package main
 import (
 	"testing"
 
-	"kstate/internal/lab/zkserver"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -13,15 +13,15 @@ import (
 // new topic.
 func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	t.Parallel()
-	operator := zkserver.ACL{Perms: zkserver.PermAll, Scheme: "digest", ID: zkserver.Digest("ops:other")}
-	everybody := zkserver.ACL{Perms: zkserver.PermRead, Scheme: "world", ID: "anyone"}
+	operator := server.ACL{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("ops:other")}
+	everybody := server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
 	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, treeFile(t, "52")), operator, everybody)
 	c := newChanger(t, addr)
 	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
 	c.with("", create).check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "not by SASL")
 	c.with("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true").check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", "")
 	for _, path := range []string{model.TopicPath("x"), model.TopicConfigPath("x")} {
-		if _, code := store.Exists(path); code != zkserver.OK {
+		if _, code := store.Exists(path); code != server.OK {
 			t.Fatalf("%s: %s", path, code)
 		}
 	}

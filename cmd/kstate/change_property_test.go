@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/explain"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/tree"
-	"kstate/internal/whatif"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -127,8 +127,8 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 	session := brokers.Broker(victim).SessionID()
 	brokers.Broker(victim).Kill()
 	zookeeper.Store().Expire(session)
-	p.awaitExport("the broker leads nothing", func(f *tree.File) bool {
-		return !slices.ContainsFunc(explain.Findings(tree.SurveyFile(f), nil, nil), func(x model.Finding) bool {
+	p.awaitExport("the broker leads nothing", func(f *state.File) bool {
+		return !slices.ContainsFunc(rules.Findings(state.SurveyFile(f), nil, nil), func(x model.Finding) bool {
 			return x.Kind == "offline-partition" || x.Kind == "isr-member-down"
 		})
 	})
@@ -136,7 +136,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 		if err := brokers.Broker(victim).Start(soon(t)); err != nil {
 			t.Fatal(err)
 		}
-		p.awaitExport("all replicas are in sync", func(f *tree.File) bool { return tree.SurveyFile(f).Health().UnderReplicated == 0 })
+		p.awaitExport("all replicas are in sync", func(f *state.File) bool { return state.SurveyFile(f).Health().UnderReplicated == 0 })
 		return p
 	}
 	p.live = model.Without(p.live, []int32{victim})
@@ -144,7 +144,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 	if protocol.TopicIDs() {
 		assignment.ID = model.Uuid{15: 9}
 	}
-	if r, _ := zookeeper.Store().Apply(0, zkserver.Create("/kafka"+model.TopicPath("never-led"), model.EncodeTopic(assignment), zkserver.Persistent)); r.Code != zkserver.OK {
+	if r, _ := zookeeper.Store().Apply(0, server.Create("/kafka"+model.TopicPath("never-led"), model.EncodeTopic(assignment), server.Persistent)); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
 	return p
@@ -162,7 +162,7 @@ func (p *planProperty) replicas(n int, separator string) string {
 	return strings.ReplaceAll(model.JoinIDs(p.pick(n)), ",", separator)
 }
 
-func (p *planProperty) awaitExport(what string, holds func(*tree.File) bool) {
+func (p *planProperty) awaitExport(what string, holds func(*state.File) bool) {
 	p.t.Helper()
 	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
 		_, f := p.export()
@@ -175,7 +175,7 @@ func (p *planProperty) awaitExport(what string, holds func(*tree.File) bool) {
 	}
 }
 
-func (p *planProperty) export() (path string, f *tree.File) {
+func (p *planProperty) export() (path string, f *state.File) {
 	p.t.Helper()
 	path = filepath.Join(p.t.TempDir(), "tree.json")
 	kstate(p.t, "export", "--zookeeper", p.addr, "--out", path).check(p.t, exitOK, "", "")
@@ -204,7 +204,7 @@ func (p *planProperty) check(c writingCommand) {
 		p.written++
 	}
 	want := standingAfter(t, before, c, live)
-	p.awaitExport(line+" has led to\n"+want, func(f *tree.File) bool { return standingOf(f) == want })
+	p.awaitExport(line+" has led to\n"+want, func(f *state.File) bool { return standingOf(f) == want })
 }
 
 func reportOf(t *testing.T, o output) (r changeReport) {
@@ -227,7 +227,7 @@ func planText(plan *planJSON) string {
 }
 
 // standingAfter is the cluster after a command, on a copy of all of it.
-func standingAfter(t *testing.T, before *tree.File, command writingCommand, r changeReport) string {
+func standingAfter(t *testing.T, before *state.File, command writingCommand, r changeReport) string {
 	t.Helper()
 	kinds := map[string]model.OpKind{"create": model.OpCreate, "set": model.OpSet, "delete": model.OpDelete}
 	var ops []model.Op
@@ -246,7 +246,7 @@ func standingAfter(t *testing.T, before *tree.File, command writingCommand, r ch
 	}
 	defer c.Close()
 	if command.ask != nil && r.Written {
-		_, err = c.Ask(command.ask(tree.SurveyFile(before).View()))
+		_, err = c.Ask(command.ask(state.SurveyFile(before).View()))
 	} else {
 		err = c.Write(ops)
 	}
@@ -257,8 +257,8 @@ func standingAfter(t *testing.T, before *tree.File, command writingCommand, r ch
 }
 
 // standingOf has the controller's epoch, the requests that wait, and each partition.
-func standingOf(f *tree.File) string {
-	s := tree.SurveyFile(f)
+func standingOf(f *state.File) string {
+	s := state.SurveyFile(f)
 	var b strings.Builder
 	fmt.Fprintln(&b, "epoch", s.Controller().Epoch, s.Controller().ID, len(s.Children(model.AdminPath)), len(s.Children(model.DeleteTopicsPath)))
 	for t := range s.View().Topics() {

@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/tree"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -132,7 +132,7 @@ func TestADeletionThatWaitsByCommand(t *testing.T) {
 }
 
 // plainCluster is a ZooKeeper with the tree of a report, but without controller or brokers.
-func plainCluster(t *testing.T, open ...zkserver.ACL) (*zkserver.Store, *changer) {
+func plainCluster(t *testing.T, open ...server.ACL) (*server.Store, *changer) {
 	t.Helper()
 	f := loadReport(t, "35-auto-rebalance-imbalance.json")
 	store, addr := labtest.ServeTree(t, f, open...)
@@ -143,7 +143,7 @@ func plainCluster(t *testing.T, open ...zkserver.ACL) (*zkserver.Store, *changer
 func topicOf(t *testing.T) (name, path string) {
 	t.Helper()
 	f := loadReport(t, "35-auto-rebalance-imbalance.json")
-	for st := range tree.SurveyFile(f).Topics() {
+	for st := range state.SurveyFile(f).Topics() {
 		return st.Name, model.JoinChroot(f.Chroot, model.DeleteTopicPath(st.Name))
 	}
 	t.Fatal("no topic")
@@ -153,7 +153,7 @@ func topicOf(t *testing.T) (name, path string) {
 func TestConsent(t *testing.T) {
 	store, c := plainCluster(t)
 	topic, marker := topicOf(t)
-	there := func() bool { _, code := store.Exists(marker); return code == zkserver.OK }
+	there := func() bool { _, code := store.Exists(marker); return code == server.OK }
 	before := store.Zxid()
 	c.with("", "topics delete --topic "+topic+" --dry-run").check(t, exitOK, "--dry-run: nothing was written", "")
 	if n := store.Zxid() - before; n != 2 || c.records() != 0 {
@@ -177,10 +177,10 @@ func TestConsent(t *testing.T) {
 }
 
 func TestWithoutPermission(t *testing.T) {
-	store, c := plainCluster(t, zkserver.ACL{Perms: zkserver.PermRead, Scheme: "world", ID: "anyone"})
+	store, c := plainCluster(t, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
 	topic, marker := topicOf(t)
 	c.with("", "topics delete --topic "+topic+" --yes").check(t, exitUnknown, "", "NOAUTH: no permission; nothing was written")
-	if _, code := store.Exists(marker); code != zkserver.NoNode || c.records() != 2 {
+	if _, code := store.Exists(marker); code != server.NoNode || c.records() != 2 {
 		t.Errorf("the marker: %v; %d records", code, c.records())
 	}
 	c.with("", "topics delete --topic "+topic+" --yes --timeout 0 --zookeeper-digest kafka:secret").check(t, exitOK, "written", "")
@@ -263,7 +263,7 @@ func TestChangesOverTheWire(t *testing.T) {
 		t.Errorf("an unclean election that nobody needs: %+v", r.Plan)
 	}
 	brokers.Broker(2).Kill()
-	await(t, "broker 2 is gone", func() bool { _, code := l.Store().Exists("/kafka/brokers/ids/2"); return code == zkserver.NoNode })
+	await(t, "broker 2 is gone", func() bool { _, code := l.Store().Exists("/kafka/brokers/ids/2"); return code == server.NoNode })
 	var led model.LeaderIsrAndControllerEpoch
 	await(t, "t-1 is led by broker 3", func() bool {
 		path := "/kafka" + model.TopicPartitionStatePath(model.TP("t", 1))
@@ -339,7 +339,7 @@ func TestConsentIsInterrupted(t *testing.T) {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
 	fmt.Fprintln(typing, topic)
-	if _, code := store.Exists(marker); code != zkserver.NoNode || c.records() != 0 {
+	if _, code := store.Exists(marker); code != server.NoNode || c.records() != 0 {
 		t.Errorf("the marker: %v; %d records", code, c.records())
 	}
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/runner"
+	"kstate/internal/app"
 	"kstate/model"
 )
 
@@ -35,7 +35,7 @@ type checked struct {
 	Assumed string                 `json:"assumed,omitempty"` // what Healthy rests on, and kstate was not told
 	Found   map[model.Severity]int `json:"findings"`
 	Health  model.Health           `json:"health"`
-	IfDown  *runner.Outage         `json:"if_down,omitempty"`
+	IfDown  *app.Outage            `json:"if_down,omitempty"`
 }
 
 func check(inv *invocation) error {
@@ -43,7 +43,7 @@ func check(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if err := runner.Doubtful(from.String(), a.Survey); err != nil {
+	if err := app.Doubtful(from.String(), a.Survey); err != nil {
 		return err
 	}
 	c := healthOf(a, inv.text("severity") == string(model.SeverityError))
@@ -68,7 +68,7 @@ func check(inv *invocation) error {
 }
 
 // healthOf judges the findings. With errorsOnly, warnings don't count.
-func healthOf(a *runner.Audited, errorsOnly bool) *checked {
+func healthOf(a *app.Audited, errorsOnly bool) *checked {
 	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Survey.Health()}
 	var counts []model.Finding
 	for _, f := range a.Findings {

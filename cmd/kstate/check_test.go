@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/tree"
 	"kstate/model"
 )
 
@@ -81,10 +81,10 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	kstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", "-").check(t, exitUnknown, "", "is not a broker's server.properties")
 
 	f := labtest.LoadTree(t, treeFile(t, "52"))
-	f.Znodes = slices.DeleteFunc(f.Znodes, func(z tree.Znode) bool { return strings.HasPrefix(z.Path, f.Chroot+model.ConfigBrokersPath) })
-	f.Znodes = append(f.Znodes, tree.Znode{Path: f.Chroot + model.ConfigBrokersPath, Error: "NoAuth"})
+	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return strings.HasPrefix(z.Path, f.Chroot+model.ConfigBrokersPath) })
+	f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + model.ConfigBrokersPath, Error: "NoAuth"})
 	var secured strings.Builder
-	if err := tree.Write(&secured, f); err != nil {
+	if err := state.Write(&secured, f); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/admin"
 	"kstate/internal/lab/script"
+	"kstate/internal/ops/admin"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -14,10 +14,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/live"
-	"kstate/internal/runner"
-	"kstate/internal/security"
-	"kstate/internal/settings"
+	"kstate/internal/app"
+	"kstate/internal/config"
+	"kstate/internal/debug/env"
+	"kstate/internal/kafka/security"
 	"kstate/zkwatch"
 )
 
@@ -34,7 +34,7 @@ kstate always records what it learns and does. It prints the name of the recordi
 
 While you pause the controller, it does not react when a broker fails. When you quit, or lose the terminal, another broker becomes the controller.
 
-Settings: ` + strings.Join(settings.Names(), ", ") + `; and those of TLS and SASL: ssl.*, sasl.*, listener.name.* (docs/security.md). Others are ignored.`,
+Settings: ` + strings.Join(config.Names(), ", ") + `; and those of TLS and SASL: ssl.*, sasl.*, listener.name.* (docs/security.md). Others are ignored.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: running(runControl),
@@ -57,7 +57,7 @@ func runControl(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	opt := runner.ControlOptions{Settings: s, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
+	opt := app.ControlOptions{Settings: s, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
 		DeadMan: time.Duration(inv.number("dead-man", deadManSeconds)) * time.Second, Journal: journalOptions(inv), Say: inv.say}
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err
@@ -80,8 +80,8 @@ func runControl(inv *invocation) error {
 	}
 	defer closeLog()
 	opt.StateChangeLog = log
-	c, err := runner.NewControl(inv.ctx, opt)
-	if taken, ok := errors.AsType[*runner.TakenError](err); ok {
+	c, err := app.NewControl(inv.ctx, opt)
+	if taken, ok := errors.AsType[*app.TakenError](err); ok {
 		return inv.misuse("--id %v", taken)
 	}
 	if err != nil {
@@ -95,12 +95,12 @@ func runControl(inv *invocation) error {
 	}
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM, syscall.SIGHUP) // Ctrl-C is a key on the screen, and SIGHUP means that the terminal is lost
 	defer stop()
-	return c.Run(ctx, func(ctx context.Context, s runner.Screen) error { return draw(ctx, inv, s) })
+	return c.Run(ctx, func(ctx context.Context, s app.Screen) error { return draw(ctx, inv, s) })
 }
 
 // listeners reads --listener.
-func listeners(inv *invocation, s *settings.Controller) ([]live.Listener, error) {
-	var out []live.Listener
+func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
+	var out []env.Listener
 	names := []string{}
 	for _, text := range inv.given["listener"] {
 		name, address, named := strings.Cut(text, "://")
@@ -123,7 +123,7 @@ func listeners(inv *invocation, s *settings.Controller) ([]live.Listener, error)
 			return nil, inv.misuse("--listener %s: the name %s is given twice", text, name)
 		}
 		names = append(names, name)
-		out = append(out, live.Listener{Name: name, Address: address, Protocol: protocol})
+		out = append(out, env.Listener{Name: name, Address: address, Protocol: protocol})
 	}
 	if len(out) == 0 {
 		return nil, inv.misuse("where can brokers and clients reach kstate? Give --listener")
@@ -136,7 +136,7 @@ func listeners(inv *invocation, s *settings.Controller) ([]live.Listener, error)
 
 // listenerProtocol is the security protocol of a listener.
 // Kafka: listener.security.protocol.map.
-func listenerProtocol(s *settings.Controller, name string) (security.Protocol, error) {
+func listenerProtocol(s *config.Controller, name string) (security.Protocol, error) {
 	if s.SecurityProtocols == nil {
 		if p, err := security.ParseProtocol(name); err == nil {
 			return p, nil
@@ -155,7 +155,7 @@ func listenerProtocol(s *settings.Controller, name string) (security.Protocol, e
 
 // checkSecurity checks the TLS and SASL settings of all listeners, and those for
 // connections to brokers, before anything starts.
-func checkSecurity(inv *invocation, s *settings.Controller, listeners []live.Listener) error {
+func checkSecurity(inv *invocation, s *config.Controller, listeners []env.Listener) error {
 	unasked := func(string, security.Mechanism) (security.ScramCredential, bool, error) {
 		return security.ScramCredential{}, false, nil
 	}
@@ -174,7 +174,7 @@ func checkSecurity(inv *invocation, s *settings.Controller, listeners []live.Lis
 
 // authorization reads --authorization. It returns nil without that flag, and then the
 // settings apply.
-func authorization(inv *invocation, s *settings.Controller) (*security.Rules, error) {
+func authorization(inv *invocation, s *config.Controller) (*security.Rules, error) {
 	name := inv.text("authorization")
 	if name == "" {
 		return nil, nil
@@ -194,7 +194,7 @@ func authorization(inv *invocation, s *settings.Controller) (*security.Rules, er
 }
 
 // controlledZooKeeper says how to reach the cluster. Flags win over settings.
-func controlledZooKeeper(inv *invocation, s *settings.Controller) (zkwatch.Options, error) {
+func controlledZooKeeper(inv *invocation, s *config.Controller) (zkwatch.Options, error) {
 	if !inv.has("zookeeper") {
 		if s.ZooKeeper == "" {
 			return zkwatch.Options{}, inv.misuse("which cluster? Give --zookeeper, or zookeeper.connect with --properties or --override")

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -27,7 +27,7 @@ func TestFaultsInControlMode(t *testing.T) {
 	create := func(topic string) {
 		t.Helper()
 		a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, topic[0]}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}}}}
-		if r, _ := l.Store().Apply(0, zkserver.Create("/kafka"+model.TopicPath(topic), model.EncodeTopic(a), 0)); r.Code != zkserver.OK {
+		if r, _ := l.Store().Apply(0, server.Create("/kafka"+model.TopicPath(topic), model.EncodeTopic(a), 0)); r.Code != server.OK {
 			t.Fatal(topic, r.Code)
 		}
 	}

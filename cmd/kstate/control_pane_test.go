@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -40,7 +40,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	}
 	put := func(path string, data []byte) {
 		t.Helper()
-		if r, _ := l.Store().Apply(0, zkserver.Create("/kafka"+path, data, 0)); r.Code != zkserver.OK {
+		if r, _ := l.Store().Apply(0, server.Create("/kafka"+path, data, 0)); r.Code != server.OK {
 			t.Fatal(path, r.Code)
 		}
 	}
@@ -54,12 +54,12 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	p.await(patience, "the event, held", holding("next: begin TopicDeletion"))
 	p.keys("b")
 	p.await(patience, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
-	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != zkserver.OK {
+	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
 		t.Errorf("it did not hold: %v", code)
 	}
 	await(t, "the topic is gone", func() bool {
 		_, code := l.Store().Exists("/kafka" + model.TopicPath("orders"))
-		return code == zkserver.NoNode
+		return code == server.NoNode
 	})
 	p.await(patience, "that it went on by itself", holding("RUNNING", "without a command"))
 	pid, err := strconv.Atoi(strings.TrimSpace(p.tmux("display-message", "-p", "#{pane_pid}")))
@@ -71,7 +71,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	}
 	await(t, "the role is given up", func() bool {
 		_, code := l.Store().Exists("/kafka" + model.ControllerPath)
-		return code == zkserver.NoNode
+		return code == server.NoNode
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -29,7 +29,7 @@ func TestControlHeedsQuotas(t *testing.T) {
 		t.Fatal(err)
 	}
 	data := model.EncodeConfig(map[string]string{"controller_mutation_rate": "1.0"})
-	if r, _ := l.Store().Apply(0, zkserver.Create(model.ConfigEntityPath(model.ConfigTypeClients, "slow%20one"), data, 0)); r.Code != zkserver.OK {
+	if r, _ := l.Store().Apply(0, server.Create(model.ConfigEntityPath(model.ConfigTypeClients, "slow%20one"), data, 0)); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
 	awaitState(t, l.Addr(), "the broker", func(st *clusterState) bool { return len(st.Brokers) == 1 })

@@ -14,11 +14,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/security"
 	"kstate/internal/testkit/testcert"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -40,7 +40,7 @@ func putUser(t testing.TB, l *lab.Lab, user, password string) {
 		t.Fatal(err)
 	}
 	data := model.EncodeConfig(map[string]string{string(security.ScramSHA512): c.Encode()})
-	if r, _ := l.Store().Apply(0, zkserver.Create(model.ConfigEntityPath(model.ConfigTypeUsers, user), data, 0)); r.Code != zkserver.OK {
+	if r, _ := l.Store().Apply(0, server.Create(model.ConfigEntityPath(model.ConfigTypeUsers, user), data, 0)); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
 }
@@ -127,7 +127,7 @@ func TestControlAuthorizes(t *testing.T) {
 			l := keeper(t)
 			put := func(path, data string) {
 				t.Helper()
-				if r, _ := l.Store().Apply(0, zkserver.Create(path, []byte(data), 0)); r.Code != zkserver.OK {
+				if r, _ := l.Store().Apply(0, server.Create(path, []byte(data), 0)); r.Code != server.OK {
 					t.Fatal(path, r.Code)
 				}
 			}
@@ -173,7 +173,7 @@ func TestControlAuthorizes(t *testing.T) {
 			if a, err := adm.ElectLeaders(soon(t), kadm.ElectPreferredReplica, nil); !errors.Is(err, kerr.ClusterAuthorizationFailed) {
 				t.Errorf("election: %+v, %v", a, err)
 			}
-			if _, code := l.Store().Exists(model.DeleteTopicPath("kept")); code != zkserver.NoNode {
+			if _, code := l.Store().Exists(model.DeleteTopicPath("kept")); code != server.NoNode {
 				t.Errorf("a marker: %v", code)
 			}
 			if name == "ZooKeeper" {

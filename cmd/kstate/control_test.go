@@ -19,7 +19,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -130,11 +130,11 @@ func TestControl(t *testing.T) {
 			address := c.says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
 			c.says(`is the controller, epoch 1`)
 			for _, path := range model.PersistentPaths() {
-				if _, code := l.Store().Exists("/kafka" + path); code != zkserver.OK {
+				if _, code := l.Store().Exists("/kafka" + path); code != server.OK {
 					t.Errorf("%s: %v", path, code)
 				}
 			}
-			if _, code := l.Store().Exists("/kafka" + model.ClusterIDPath); code != zkserver.NoNode {
+			if _, code := l.Store().Exists("/kafka" + model.ClusterIDPath); code != server.NoNode {
 				t.Errorf("a cluster id was made up: %v", code)
 			}
 			brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
@@ -152,7 +152,7 @@ func TestControl(t *testing.T) {
 				t.Errorf("broker 3 stopped %+v, %v", how, err)
 			}
 			_, code := l.Store().Exists("/kafka" + model.BrokerIDPath(1000))
-			if registered := code == zkserver.OK; registered != (release < model.IBP_3_0_IV0) {
+			if registered := code == server.OK; registered != (release < model.IBP_3_0_IV0) {
 				t.Errorf("the controller is registered: %v", registered)
 			}
 			c.cancel()
@@ -160,7 +160,7 @@ func TestControl(t *testing.T) {
 				t.Errorf("exit code %d", code)
 			}
 			c.says("kstate is not the controller")
-			if _, code := l.Store().Exists("/kafka" + model.ControllerPath); code != zkserver.NoNode {
+			if _, code := l.Store().Exists("/kafka" + model.ControllerPath); code != server.NoNode {
 				t.Errorf("/controller after the end: %v", code)
 			}
 			written, err := os.ReadFile(log)
@@ -254,7 +254,7 @@ func TestControlFollowsSettings(t *testing.T) {
 	}
 	put := func(path string, data []byte) {
 		t.Helper()
-		if r, _ := l.Store().Apply(0, zkserver.Create(path, data, 0)); r.Code != zkserver.OK {
+		if r, _ := l.Store().Apply(0, server.Create(path, data, 0)); r.Code != server.OK {
 			t.Fatal(path, r.Code)
 		}
 	}
@@ -344,14 +344,14 @@ func TestControlMakesWayForABroker(t *testing.T) {
 	c.says(`is the controller`)
 	session, _ := l.Store().CreateSession(time.Minute)
 	data := model.EncodeBroker(&model.Broker{ID: 7, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 1}}}, 5, -1, 1)
-	if r, _ := l.Store().Apply(session, zkserver.Create(model.BrokerIDPath(7), data, zkserver.Ephemeral)); r.Code != zkserver.OK {
+	if r, _ := l.Store().Apply(session, server.Create(model.BrokerIDPath(7), data, server.Ephemeral)); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
 	if code := c.end(); code != exitError {
 		t.Errorf("exit code %d", code)
 	}
 	c.says(`a broker with id 7 has registered`)
-	if _, code := l.Store().Exists(model.ControllerPath); code != zkserver.NoNode {
+	if _, code := l.Store().Exists(model.ControllerPath); code != server.NoNode {
 		t.Errorf("/controller: %v", code)
 	}
 }
@@ -362,11 +362,11 @@ func TestControlRefuses(t *testing.T) {
 		t.Helper()
 		for i := 1; i <= len(path); i++ {
 			if i == len(path) {
-				if r, _ := l.Store().Apply(0, zkserver.Create(path, data, 0)); r.Code != zkserver.OK {
+				if r, _ := l.Store().Apply(0, server.Create(path, data, 0)); r.Code != server.OK {
 					t.Fatal(path, r.Code)
 				}
 			} else if path[i] == '/' {
-				l.Store().Apply(0, zkserver.Create(path[:i], nil, 0))
+				l.Store().Apply(0, server.Create(path[:i], nil, 0))
 			}
 		}
 	}
@@ -432,7 +432,7 @@ func TestControlRefuses(t *testing.T) {
 	}
 	kstate(t, "control", "--headless", "--zookeeper", l.Addr()).check(t, exitUsage, "", "Give --listener")
 	kstate(t, "control", "--headless", "--listener", "127.0.0.1:0").check(t, exitUsage, "", "Give --zookeeper")
-	if _, code := l.Store().Exists("/x"); code != zkserver.NoNode {
+	if _, code := l.Store().Exists("/x"); code != server.NoNode {
 		t.Error("a command line that means nothing made the chroot")
 	}
 }
@@ -445,9 +445,9 @@ func TestControlChoosesAnID(t *testing.T) {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
 	}
 	for _, p := range []string{"/brokers", "/brokers/topics"} {
-		l.Store().Apply(0, zkserver.Create(p, nil, 0))
+		l.Store().Apply(0, server.Create(p, nil, 0))
 	}
-	l.Store().Apply(0, zkserver.Create(model.TopicPath("t"), model.EncodeTopic(a), 0))
+	l.Store().Apply(0, server.Create(model.TopicPath("t"), model.EncodeTopic(a), 0))
 	c := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	c.says(`id 1002, listening`)
 }
@@ -473,9 +473,9 @@ func TestOverride(t *testing.T) {
 func TestControlEndsWithoutZooKeeper(t *testing.T) {
 	t.Parallel()
 	var silent atomic.Bool
-	server := zkserver.NewServer(zkserver.NewStore(zkserver.Options{Intercept: func(r zkserver.Request) zkserver.Verdict {
-		return zkserver.Verdict{DropReply: silent.Load() && slices.Equal(r.Paths, []string{"/kafka" + model.ControllerEpochPath})}
-	}}), zkserver.ServerOptions{})
+	server := server.NewServer(server.NewStore(server.Options{Intercept: func(r server.Request) server.Verdict {
+		return server.Verdict{DropReply: silent.Load() && slices.Equal(r.Paths, []string{"/kafka" + model.ControllerEpochPath})}
+	}}), server.ServerOptions{})
 	addr, err := server.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

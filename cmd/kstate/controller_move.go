@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"kstate/internal/admin"
+	"kstate/internal/ops/admin"
 )
 
 func controllerMoveCommand() *cobra.Command {

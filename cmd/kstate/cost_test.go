@@ -19,9 +19,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/engine"
-	"kstate/internal/debugger"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/whatif/world"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui"
 )
@@ -273,12 +273,12 @@ type busyWorld struct {
 }
 
 func newBusyWorld() *busyWorld {
-	store := zkserver.NewStore(zkserver.Options{})
+	store := server.NewStore(server.Options{})
 	b := &busyWorld{world: world.New(world.Options{Store: store}), here: true}
 	b.owner, _ = store.CreateSession(time.Hour)
-	znodes := []zkserver.Znode{{Path: model.DeleteTopicsPath}, {Path: model.IsrChangeNotificationPath}, {Path: model.LogDirEventNotificationPath}}
+	znodes := []server.Znode{{Path: model.DeleteTopicsPath}, {Path: model.IsrChangeNotificationPath}, {Path: model.LogDirEventNotificationPath}}
 	for id := int32(1); id <= 3; id++ {
-		znodes = append(znodes, zkserver.Znode{Path: model.BrokerIDPath(id), Owner: b.owner, Data: registration(id)})
+		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Owner: b.owner, Data: registration(id)})
 	}
 	for i := range 4 {
 		topic := fmt.Sprintf("orders-%d", i)
@@ -287,7 +287,7 @@ func newBusyWorld() *busyWorld {
 			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{n%3 + 1, (n+1)%3 + 1}}})
 		}
-		znodes = append(znodes, zkserver.Znode{Path: model.TopicPath(topic), Data: model.EncodeTopic(a)})
+		znodes = append(znodes, server.Znode{Path: model.TopicPath(topic), Data: model.EncodeTopic(a)})
 	}
 	if err := store.Load(znodes); err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -345,9 +345,9 @@ func (b *busyWorld) Brokers(v *model.View) []model.BrokerStatus {
 func (b *busyWorld) toggle() []model.Input {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	op := zkserver.Delete(model.BrokerIDPath(3), -1)
+	op := server.Delete(model.BrokerIDPath(3), -1)
 	if !b.here {
-		op = zkserver.Create(model.BrokerIDPath(3), registration(3), zkserver.Ephemeral)
+		op = server.Create(model.BrokerIDPath(3), registration(3), server.Ephemeral)
 	}
 	b.here = !b.here
 	b.world.Store.Apply(b.owner, op)

@@ -14,8 +14,8 @@ import (
 
 	terminals "github.com/charmbracelet/x/term"
 
-	"kstate/internal/debugger"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/debug/debugger"
 	"kstate/model"
 	"kstate/ui"
 )
@@ -37,14 +37,14 @@ func dashboardFlags() flags {
 const historyMB, replayMB = 128, 512
 
 // timeOptions reads the flags for looking back. saved is the default of --breakpoints, or empty.
-func timeOptions(inv *invocation, megabytes int, saved string) (opt runner.TimeOptions, err error) {
+func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOptions, err error) {
 	if inv.has("headless") {
 		if inv.has("break") || inv.has("breakpoints") {
 			err = inv.misuse("breakpoints need the screen: nobody could continue")
 		}
 		return opt, err
 	}
-	opt = runner.TimeOptions{HistoryBytes: int64(inv.number("history-size", megabytes)) << 20, Breakpoints: &debugger.Breakpoints{}}
+	opt = app.TimeOptions{HistoryBytes: int64(inv.number("history-size", megabytes)) << 20, Breakpoints: &debugger.Breakpoints{}}
 	if saved = cmp.Or(inv.text("breakpoints"), saved); saved != "" {
 		if err := opt.Breakpoints.Keep(saved); err != nil {
 			return opt, err
@@ -81,7 +81,7 @@ func needTerminal(inv *invocation) error {
 }
 
 // show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.
-func show(inv *invocation, s runner.Screen) error {
+func show(inv *invocation, s app.Screen) error {
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM)
 	defer stop()
 	return draw(ctx, inv, s)
@@ -91,7 +91,7 @@ func show(inv *invocation, s runner.Screen) error {
 var onlyASCII = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
 
 // draw runs the dashboard until the operator quits or ctx ends.
-func draw(ctx context.Context, inv *invocation, s runner.Screen) error {
+func draw(ctx context.Context, inv *invocation, s app.Screen) error {
 	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
 		ASCII: inv.has("ascii") || onlyASCII.MatchString(os.Getenv("TERM")), NoMouse: inv.has("no-mouse")})
 	if errors.Is(err, context.Canceled) {

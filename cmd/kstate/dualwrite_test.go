@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/tree"
+	"kstate/internal/zk/server"
 )
 
 const dualWrite = "testdata/trees/dual-write.json"
@@ -40,7 +40,7 @@ func TestAMigrationIsExplained(t *testing.T) {
 	finalized := filepath.Join(t.TempDir(), "finalized.json")
 	out, err := os.Create(finalized)
 	if err == nil {
-		err = tree.Write(out, f)
+		err = state.Write(out, f)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -66,7 +66,7 @@ func TestAMigrationOfALiveCluster(t *testing.T) {
 			case <-time.After(100 * time.Millisecond):
 			}
 			data := fmt.Sprintf(`{"version":0,"kraft_metadata_offset":%d,"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`, offset)
-			store.Apply(0, zkserver.Set("/migration", []byte(data), -1))
+			store.Apply(0, server.Set("/migration", []byte(data), -1))
 		}
 	}()
 	defer func() { close(stop); <-stopped }()

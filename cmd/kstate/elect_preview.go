@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/tree"
-	"kstate/internal/whatif"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -88,7 +88,7 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	whatif.NotePending(elections, tree.SurveyFile(f), tps)
+	whatif.NotePending(elections, state.SurveyFile(f), tps)
 	if inv.has("json") {
 		err = writeJSON(inv.console.out, map[string]any{"strategy": strategy.String(), "elections": elections})
 	} else {

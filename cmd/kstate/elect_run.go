@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/admin"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/ops/admin"
 	"kstate/model"
 )
 
@@ -54,5 +54,5 @@ func electRun(inv *invocation) error {
 	if strategy == model.OfflineUncleanStrategy {
 		kind = model.UncleanElection
 	}
-	return changing(inv, func(a *runner.Administrator) (*runner.Change, error) { return a.AskElection(kind, topic, partitions) })
+	return changing(inv, func(a *app.Administrator) (*app.Change, error) { return a.AskElection(kind, topic, partitions) })
 }

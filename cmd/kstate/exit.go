@@ -4,9 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"kstate/internal/runner"
-	"kstate/model"
 	"strings"
+
+	"kstate/internal/app"
+	"kstate/model"
 )
 
 // The exit codes. Don't change them: scripts rely on them.
@@ -64,7 +65,7 @@ func report(err error, stderr io.Writer) int {
 		return exitUsage
 	}
 	code := exitError
-	if _, ok := errors.AsType[*runner.UnknownError](err); ok {
+	if _, ok := errors.AsType[*app.UnknownError](err); ok {
 		code = exitUnknown
 	}
 	if e, ok := errors.AsType[*exitCode](err); ok {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/tree"
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -28,9 +28,9 @@ func exportCommand() *cobra.Command {
 			}
 			secrets := f.DropSecrets()
 			if inv.text("out") == "-" {
-				return tree.Write(inv.console.out, f)
+				return state.Write(inv.console.out, f)
 			}
-			if err := writeFile(inv.text("out"), func(w io.Writer) error { return tree.Write(w, f) }); err != nil {
+			if err := writeFile(inv.text("out"), func(w io.Writer) error { return state.Write(w, f) }); err != nil {
 				return err
 			}
 			fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), inv.text("out"), withoutSecrets(secrets))

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/runner"
-	"kstate/internal/tree"
-	"kstate/internal/whatif"
+	"kstate/internal/app"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -73,14 +73,14 @@ func failover(inv *invocation) error {
 
 // takeOver lets a controller take over a copy of the cluster. It fails if the controller
 // needs a znode that kstate may not read. The caller must close the copy.
-func takeOver(f *tree.File) (*whatif.Copy, *whatif.Takeover, error) {
+func takeOver(f *state.File) (*whatif.Copy, *whatif.Takeover, error) {
 	c, err := whatif.NewCopy(f)
 	if err != nil {
 		return nil, nil, fmt.Errorf("copy of the tree: %w", err)
 	}
 	t, err := c.TakeOver()
 	if path := c.Needed(); err == nil && path != "" {
-		err = &runner.UnknownError{Err: fmt.Errorf("no permission to read %s, which a controller needs", path)}
+		err = &app.UnknownError{Err: fmt.Errorf("no permission to read %s, which a controller needs", path)}
 	}
 	if err != nil {
 		c.Close()

@@ -3,7 +3,7 @@ package main
 import (
 	"slices"
 
-	"kstate/internal/journal"
+	"kstate/internal/debug/journal"
 )
 
 // recordingFlags say where to record what happens.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/debugger"
-	"kstate/internal/journal"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/journal"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -116,8 +116,8 @@ func TestObserveRecords(t *testing.T) {
 	// recorded.
 	marker := "/kafka" + model.DeleteTopicPath("nothing")
 	await(t, "a change is in the journal", func() bool {
-		l.Store().Apply(0, zkserver.Create(marker, nil, 0))
-		l.Store().Apply(0, zkserver.Delete(marker, -1))
+		l.Store().Apply(0, server.Create(marker, nil, 0))
+		l.Store().Apply(0, server.Delete(marker, -1))
 		in, err := journal.Open(path, false)
 		if err != nil {
 			return false

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
-	"kstate/internal/runner"
 )
 
 // leastTick is the shortest allowed tickTime. A session may end after two ticks of silence.
@@ -67,7 +67,7 @@ func runLab(inv *invocation) error {
 	if inv.has("journal") && cluster.Brokers == 0 {
 		return inv.misuse("--journal: without brokers there is no controller to record")
 	}
-	opt := runner.LabOptions{Paused: inv.has("paused"), Journal: journalOptions(inv)}
+	opt := app.LabOptions{Paused: inv.has("paused"), Journal: journalOptions(inv)}
 	if err := forkMisuse(inv); err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func runLab(inv *invocation) error {
 		if err != nil {
 			return err
 		}
-		cluster.Znodes = runner.LabZnodes(f)
+		cluster.Znodes = app.LabZnodes(f)
 	}
 	var err error
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
@@ -112,7 +112,7 @@ func runLab(inv *invocation) error {
 	if cluster.Brokers == 0 {
 		return serveZooKeeper(inv, cluster)
 	}
-	l, err := runner.StartLab(inv.ctx, opt)
+	l, err := app.StartLab(inv.ctx, opt)
 	if err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func loadScenario(inv *invocation, what string) (*script.Scenario, error) {
 	}
 	s, err := script.Parse(name, text)
 	if err == nil {
-		err = runner.CheckScenario(s)
+		err = app.CheckScenario(s)
 	}
 	if err != nil {
 		return nil, &exitCode{exitUsage, err}

@@ -18,11 +18,11 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/app"
+	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	"kstate/internal/runner"
 	"kstate/internal/testkit/cost"
-	"kstate/internal/tree"
 	"kstate/model"
 	"kstate/ui"
 )
@@ -66,7 +66,7 @@ func BenchmarkLargeLab(b *testing.B) {
 	for _, states := range []bool{true, false} {
 		b.Run(map[bool]string{true: "with states", false: "without states"}[states], func(b *testing.B) {
 			file := filepath.Join(b.TempDir(), "tree.json")
-			if err := writeFile(file, func(w io.Writer) error { return tree.Write(w, largeLab(states)) }); err != nil {
+			if err := writeFile(file, func(w io.Writer) error { return state.Write(w, largeLab(states)) }); err != nil {
 				b.Fatal(err)
 			}
 			var c labCost
@@ -110,9 +110,9 @@ func runLabRole(t testing.TB, role string) (c labCost) {
 }
 
 // largeLab is the tree of the large lab.
-func largeLab(states bool) *tree.File {
-	f := &tree.File{Config: tree.DefaultConfig()}
-	put := func(path string, data []byte) { f.Znodes = append(f.Znodes, tree.Znode{Path: path, Data: data}) }
+func largeLab(states bool) *state.File {
+	f := &state.File{Config: state.DefaultConfig()}
+	put := func(path string, data []byte) { f.Znodes = append(f.Znodes, state.Znode{Path: path, Data: data}) }
 	for id := int32(1); id <= labBrokers; id++ {
 		put(model.BrokerIDPath(id), registration(id))
 	}
@@ -162,9 +162,9 @@ func labRole(w, h int, file string) error {
 			opt.Znodes, _, err = fork(inv)
 		} else {
 			inv.given = map[string][]string{"tree": {file}}
-			var f *tree.File
+			var f *state.File
 			if f, err = loadTree(inv); err == nil {
-				opt.Znodes = runner.LabZnodes(f)
+				opt.Znodes = app.LabZnodes(f)
 			}
 		}
 		if err != nil {
@@ -173,7 +173,7 @@ func labRole(w, h int, file string) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), labStartPatience)
 	defer cancel()
-	l, err := runner.StartLab(ctx, runner.LabOptions{Cluster: opt})
+	l, err := app.StartLab(ctx, app.LabOptions{Cluster: opt})
 	if err != nil {
 		return err
 	}

@@ -5,9 +5,9 @@ import (
 	"io"
 	"time"
 
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/runner"
-	"kstate/internal/tree"
+	"kstate/internal/app"
+	"kstate/internal/cluster/state"
+	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -54,25 +54,25 @@ func forkMisuse(inv *invocation) error {
 
 // fork copies a live cluster's tree, without its secrets. source says which cluster it was,
 // and when. The connection can't write, and is closed before the lab starts.
-func fork(inv *invocation) (znodes []zkserver.Znode, source string, err error) {
+func fork(inv *invocation) (znodes []server.Znode, source string, err error) {
 	opt, err := optionsOf(inv, "fork")
 	if err != nil {
 		return nil, "", err
 	}
 	opt.ReadRate = inv.number("read-rate", forkReadRate)
-	conn, err := runner.Connect(inv.ctx, opt)
+	conn, err := app.Connect(inv.ctx, opt)
 	if err != nil {
 		return nil, "", err
 	}
 	defer conn.Close()
 	began := time.Now()
-	f, err := runner.ReadFile(inv.ctx, conn, nil, progressTo(inv.console.err, conn.Address().String()))
+	f, err := app.ReadFile(inv.ctx, conn, nil, progressTo(inv.console.err, conn.Address().String()))
 	if err != nil {
 		return nil, "", err
 	}
 	secrets := f.DropSecrets()
-	znodes = runner.LabZnodes(f)
-	source = runner.ForkName(conn.Address().String(), began)
+	znodes = app.LabZnodes(f)
+	source = app.ForkName(conn.Address().String(), began)
 	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", source, model.Plural(len(f.Znodes), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
 	return znodes, source, unreadable(inv.console.err, f)
 }
@@ -93,7 +93,7 @@ const mostUnreadable = 10
 
 // unreadable prints which znodes are missing in the copy. It returns an error if a
 // controller can't work without them.
-func unreadable(w io.Writer, f *tree.File) error {
+func unreadable(w io.Writer, f *state.File) error {
 	n := 0
 	for i := range f.Znodes {
 		z := &f.Znodes[i]
@@ -108,7 +108,7 @@ func unreadable(w io.Writer, f *tree.File) error {
 		switch {
 		case path == "/", path == model.BrokersPath, // then everything below it is missing, too
 			kind == model.BrokerIDsZnode, kind == model.TopicsZnode:
-			return &runner.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", z.Path)}
+			return &app.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", z.Path)}
 		}
 	}
 	if n > mostUnreadable {

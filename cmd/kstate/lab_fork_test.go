@@ -13,18 +13,18 @@ import (
 	"syscall"
 	"testing"
 
+	"kstate/internal/app"
+	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/runner"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/tree"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // liveSource is a ZooKeeper with a cluster's tree under /kafka. The brokers' endpoints are
 // listeners that count connections.
 type liveSource struct {
-	store   *zkserver.Store
+	store   *server.Store
 	addr    string // with the chroot
 	callers atomic.Int32
 	writes  atomic.Int32
@@ -54,8 +54,8 @@ func (s *liveSource) endpoint(t *testing.T) string {
 func serveSource(t *testing.T) *liveSource {
 	t.Helper()
 	s := &liveSource{}
-	s.store = zkserver.NewStore(zkserver.Options{OnTxn: func(x zkserver.Txn) {
-		if x.Kind == zkserver.TxnRequest {
+	s.store = server.NewStore(server.Options{OnTxn: func(x server.Txn) {
+		if x.Kind == server.TxnRequest {
 			s.writes.Add(1)
 		}
 	}})
@@ -64,7 +64,7 @@ func serveSource(t *testing.T) *liveSource {
 		return fmt.Appendf(nil, `{"version":5,"host":"x","port":1,"jmx_port":-1,"timestamp":"1","rack":%q,"features":{},"endpoints":["CLIENT://%s","INTERNAL://%s"],`+
 			`"listener_security_protocol_map":{"CLIENT":"SASL_SSL","INTERNAL":"SSL"}}`, rack, s.endpoint(t), s.endpoint(t))
 	}
-	err := s.store.Load([]zkserver.Znode{
+	err := s.store.Load([]server.Znode{
 		{Path: "/kafka/brokers/ids/5", Data: registration("east"), Owner: owner, Czxid: 71},
 		{Path: "/kafka/brokers/ids/7", Data: registration("west"), Owner: owner, Czxid: 72},
 		{Path: "/kafka/cluster/id", Data: []byte(`{"version":"1","id":"the-real-cluster-id-22"}`)},
@@ -84,7 +84,7 @@ func serveSource(t *testing.T) *liveSource {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := zkserver.NewServer(s.store, zkserver.ServerOptions{})
+	server := server.NewServer(s.store, server.ServerOptions{})
 	t.Cleanup(func() { server.Close() })
 	addr, err := server.Listen("127.0.0.1:0")
 	if err != nil {
@@ -95,7 +95,7 @@ func serveSource(t *testing.T) *liveSource {
 }
 
 // forkOf copies a source like --fork does, and returns the copy and the output.
-func forkOf(t *testing.T, s *liveSource) (znodes []zkserver.Znode, source, said string) {
+func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source, said string) {
 	t.Helper()
 	var errs bytes.Buffer
 	inv := &invocation{ctx: context.Background(), command: labCommand(), given: map[string][]string{"fork": {s.addr}}, console: console{err: &errs}}
@@ -120,8 +120,8 @@ func TestADeletionIsRehearsedOnAFork(t *testing.T) {
 			t.Errorf("%s %q is in the copy", z.Path, z.Data)
 		}
 	}
-	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *runner.LabOptions) { o.Source = source })
-	store := func() *zkserver.Store { return d.Cluster().Store() }
+	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.Source = source })
+	store := func() *server.Store { return d.Cluster().Store() }
 	f := d.Await("its controller is there", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
 	})
@@ -160,10 +160,10 @@ func TestADeletionIsRehearsedOnAFork(t *testing.T) {
 	d.Await("the topic is gone", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.View.TopicCount == 0 && f.View.TopicsToBeDeleted.Len() == 0
 	})
-	if _, code := store().Exists(model.TopicPath("orders")); code != zkserver.NoNode {
+	if _, code := store().Exists(model.TopicPath("orders")); code != server.NoNode {
 		t.Errorf("the topic's znode: %v", code)
 	}
-	if _, code := src.store.Exists("/kafka" + model.TopicPath("orders")); code != zkserver.OK {
+	if _, code := src.store.Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
 		t.Errorf("the source's topic: %v", code)
 	}
 	if src.writes.Load() != 0 || src.callers.Load() != 0 {
@@ -210,13 +210,13 @@ func TestACopyThatWouldNotBeTheCluster(t *testing.T) {
 				z = "/"
 			}
 			var said bytes.Buffer
-			err := unreadable(&said, &tree.File{Chroot: chroot, Znodes: []tree.Znode{{Path: z, Error: "NoAuth"}}})
+			err := unreadable(&said, &state.File{Chroot: chroot, Znodes: []state.Znode{{Path: z, Error: "NoAuth"}}})
 			if (err != nil) != stops || !strings.Contains(said.String(), z+" is not in the copy: NoAuth") {
 				t.Errorf("%s: %v, it said %s", z, err, said.String())
 			}
 		}
 	}
-	if err := unreadable(io.Discard, &tree.File{Chroot: "/kafka", Znodes: []tree.Znode{{Path: "/", Error: "NoAuth"}}}); err != nil {
+	if err := unreadable(io.Discard, &state.File{Chroot: "/kafka", Znodes: []state.Znode{{Path: "/", Error: "NoAuth"}}}); err != nil {
 		t.Errorf("what lies above the chroot: %v", err)
 	}
 }

@@ -15,13 +15,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/tree"
 	"kstate/model"
 )
 
-const reports = "../../internal/tree/testdata/reports/"
+const reports = "../../internal/cluster/state/testdata/reports/"
 
 // patience is how long a test waits for something that must happen.
 const patience = labtest.Patience
@@ -334,13 +334,13 @@ func sameState(t *testing.T, a, b output) {
 
 // serve loads a tree file into an embedded ZooKeeper and returns its address. The ephemeral
 // znodes belong to a session of the server.
-func serve(t testing.TB, f *tree.File) string {
+func serve(t testing.TB, f *state.File) string {
 	t.Helper()
 	_, addr := labtest.ServeTree(t, f)
 	return addr
 }
 
-func loadReport(t *testing.T, name string) *tree.File {
+func loadReport(t *testing.T, name string) *state.File {
 	t.Helper()
 	return labtest.LoadTree(t, reports+name)
 }

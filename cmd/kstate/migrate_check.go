@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/migrate"
-	"kstate/internal/runner"
-	"kstate/internal/settings"
+	"kstate/internal/app"
+	"kstate/internal/config"
+	"kstate/internal/ops/migrate"
 )
 
 func migrateCheckCommand() *cobra.Command {
@@ -43,7 +43,7 @@ func migrateCheck(inv *invocation) error {
 	if brokers != nil {
 		defer brokers.Client.Close()
 	}
-	r, err := runner.MigrateCheck(inv.ctx, from, files, brokers)
+	r, err := app.MigrateCheck(inv.ctx, from, files, brokers)
 	if err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func brokerFlags() flags {
 }
 
 // askedBrokers is nil without --bootstrap-server.
-func askedBrokers(inv *invocation) (*runner.Wire, error) {
+func askedBrokers(inv *invocation) (*app.Wire, error) {
 	if !inv.has("bootstrap-server") {
 		return nil, nil
 	}
@@ -85,7 +85,7 @@ func processes(inv *invocation) (list []migrate.Process, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("--properties: %w", err)
 		}
-		values, err := settings.ReadProperties(in)
+		values, err := config.ReadProperties(in)
 		in.Close()
 		if err != nil {
 			return nil, fmt.Errorf("--properties %s: %w", name, err)

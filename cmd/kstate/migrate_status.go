@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/migrate"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/ops/migrate"
 )
 
 // milestones are what --until can wait for. A finalized migration has passed them.
@@ -48,12 +48,12 @@ func migrateStatus(inv *invocation) error {
 		defer brokers.Client.Close()
 	}
 	until := inv.text("until")
-	if _, live := from.(runner.Live); until != "" && (!live || brokers == nil) {
+	if _, live := from.(app.Live); until != "" && (!live || brokers == nil) {
 		return inv.misuse("--until needs --zookeeper and --bootstrap-server")
 	}
 	var st *migrate.Status
 	if until == "" {
-		st, err = runner.MigrateStatus(inv.ctx, from, brokers)
+		st, err = app.MigrateStatus(inv.ctx, from, brokers)
 	} else {
 		st, err = awaitStep(inv, until, from, brokers)
 	}
@@ -86,7 +86,7 @@ func statusCode(st *migrate.Status, waited bool) int {
 
 // awaitStep waits until the migration has reached a step. It gives up if topics are about to be
 // deleted. Errors on the way are normal: brokers restart.
-func awaitStep(inv *invocation, until string, from runner.Source, brokers *runner.Wire) (*migrate.Status, error) {
+func awaitStep(inv *invocation, until string, from app.Source, brokers *app.Wire) (*migrate.Status, error) {
 	ctx, cancel := inv.ctx, context.CancelFunc(func() {})
 	if limit := inv.number("timeout", 0); limit > 0 {
 		ctx, cancel = context.WithTimeout(ctx, time.Duration(limit)*time.Millisecond)
@@ -94,11 +94,11 @@ func awaitStep(inv *invocation, until string, from runner.Source, brokers *runne
 	defer cancel()
 	var last *migrate.Status
 	for said := ""; ; {
-		st, err := runner.MigrateStatus(ctx, from, brokers)
+		st, err := app.MigrateStatus(ctx, from, brokers)
 		text := ""
 		switch {
 		case ctx.Err() != nil:
-			return last, &runner.UnknownError{Err: fmt.Errorf("%s was not reached in time", until)}
+			return last, &app.UnknownError{Err: fmt.Errorf("%s was not reached in time", until)}
 		case err != nil:
 			text = err.Error()
 		case milestones[until](st) || len(st.Dangers) > 0 && st.Dangers[0] == migrate.CopySkipped:

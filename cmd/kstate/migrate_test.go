@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/migrate"
+	"kstate/internal/ops/migrate"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/zk/server"
 )
 
-const migrationTrees = "../../internal/migrate/testdata/trees/"
+const migrationTrees = "../../internal/ops/migrate/testdata/trees/"
 
 func TestMigrateCheck(t *testing.T) {
 	for _, c := range []struct {
@@ -53,7 +53,7 @@ error    A quota in /config/users/alice is not a number: producer_byte_rate
 // A live cluster also shows to whom its znodes belong.
 func TestMigrateCheckOfASecuredCluster(t *testing.T) {
 	f := labtest.LoadTree(t, migrationTrees+"healthy-one-broker.json")
-	_, addr := labtest.ServeTree(t, f, zkserver.ACL{Perms: zkserver.PermRead, Scheme: "world", ID: "anyone"})
+	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
 	kstate(t, "migrate", "check", "--zookeeper", addr+f.Chroot).check(t, exitOK, "note     Znodes belong to digest:kafka\n", "")
 }
 
@@ -163,7 +163,7 @@ func TestMigrateBack(t *testing.T) {
 	}
 	back("--dry-run").check(t, exitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n", "")
 	back("--clean", "--yes").check(t, exitError, "", "/controller belongs to KRaft controller 3000: leave out --clean")
-	there := func(path string) bool { _, code := store.Exists(f.Chroot + path); return code == zkserver.OK }
+	there := func(path string) bool { _, code := store.Exists(f.Chroot + path); return code == server.OK }
 	if !there("/migration") {
 		t.Fatal("it was written without consent")
 	}

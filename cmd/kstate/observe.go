@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/observe"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/cluster/observe"
 	"kstate/zkwatch"
 )
 
@@ -47,7 +47,7 @@ func runObserve(inv *invocation) error {
 // be nil.
 func runObserver(inv *invocation, conn *zkwatch.Conn, admin observe.Administrator, log io.Writer) error {
 	spareMemory(observerGrowth)
-	opt := runner.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Admin: admin, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
+	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Admin: admin, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
 	var err error
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err
@@ -60,9 +60,9 @@ func runObserver(inv *invocation, conn *zkwatch.Conn, admin observe.Administrato
 	if inv.has("headless") {
 		signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly
 		defer signal.Reset(syscall.SIGPIPE)
-		return runner.Observe(inv.ctx, opt, nil)
+		return app.Observe(inv.ctx, opt, nil)
 	}
-	return runner.Observe(inv.ctx, opt, func(s runner.Screen) error { return show(inv, s) })
+	return app.Observe(inv.ctx, opt, func(s app.Screen) error { return show(inv, s) })
 }
 
 // observerGrowth is for spareMemory. An observer makes little garbage once it has read the cluster.
@@ -86,5 +86,5 @@ func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return runner.Connect(inv.ctx, opt)
+	return app.Connect(inv.ctx, opt)
 }

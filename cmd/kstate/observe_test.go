@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -46,11 +46,11 @@ func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 // A new cluster without brokers and topics is also valid.
 func TestObserveOfAFreshCluster(t *testing.T) {
 	t.Parallel()
-	store := zkserver.NewStore(zkserver.Options{})
-	if err := store.Load([]zkserver.Znode{{Path: "/kafka/brokers/ids"}, {Path: "/kafka/brokers/topics"}}); err != nil {
+	store := server.NewStore(server.Options{})
+	if err := store.Load([]server.Znode{{Path: "/kafka/brokers/ids"}, {Path: "/kafka/brokers/topics"}}); err != nil {
 		t.Fatal(err)
 	}
-	server := zkserver.NewServer(store, zkserver.ServerOptions{})
+	server := server.NewServer(store, server.ServerOptions{})
 	t.Cleanup(func() { server.Close() })
 	addr, err := server.Listen("127.0.0.1:0")
 	if err != nil {

@@ -76,7 +76,7 @@ var onEachTree = []string{
 var onThePast = []string{
 	"replay --json, " + releases + "2847ee3/lab.journal",
 	"replay --json, " + releases + "2847ee3/observe.journal",
-	"replay --zookeeper-data --json, ../../internal/replay/testdata/kafka-3.9.2/zookeeper",
+	"replay --zookeeper-data --json, ../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper",
 	"history partition --json, kept-0 " + releases + "2847ee3/lab.journal",
 	"run --json, " + releases + "2847ee3/scenario.kstate",
 }

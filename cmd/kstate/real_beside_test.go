@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/observe"
+	"kstate/internal/cluster/observe"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )

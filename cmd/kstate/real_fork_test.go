@@ -5,8 +5,8 @@ import (
 	"context"
 	"testing"
 
+	"kstate/internal/app"
 	"kstate/internal/lab"
-	"kstate/internal/runner"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
@@ -24,7 +24,7 @@ func rehearse(t *testing.T, c *realkafka.Cluster) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *runner.LabOptions) { o.Source = source })
+	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.Source = source })
 	d.Await("every partition is online, broker 3 is down", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 3 && !f.View.IsLive(3)
 	})

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"kstate/internal/security"
+	"kstate/internal/kafka/security"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/testcert"
 	"kstate/model"

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/debugger"
-	"kstate/internal/journal"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/journal"
+	"kstate/internal/debug/replay"
 	"kstate/internal/lab"
-	"kstate/internal/replay"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )

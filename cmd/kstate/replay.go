@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/replay"
-	"kstate/internal/runner"
-	"kstate/internal/zkdata"
+	"kstate/internal/app"
+	"kstate/internal/debug/replay"
+	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
 
@@ -46,14 +46,14 @@ func recordedFlags() flags {
 	return slices.Concat(dataFlag(),
 		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
 		repeated(file("from-state-change-log", "FILE...", "read Kafka's state-change.log and controller.log, of any brokers, also rotated and gzipped (-: standard input); their times count as local, so set TZ to the brokers' zone")),
-		moment("from", "begin here: "+runner.MomentHelp+" (default: the beginning of the data)"),
+		moment("from", "begin here: "+app.MomentHelp+" (default: the beginning of the data)"),
 		moment("to", "end here (default: the end of the data)"))
 }
 
 // pastOptions reads them.
-func pastOptions(inv *invocation, files []string) (runner.PastOptions, error) {
-	opt := runner.PastOptions{Data: inv.given["zookeeper-data"], At: inv.text("at"), Derive: inv.has("transitions"),
-		ReplayOptions: runner.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
+func pastOptions(inv *invocation, files []string) (app.PastOptions, error) {
+	opt := app.PastOptions{Data: inv.given["zookeeper-data"], At: inv.text("at"), Derive: inv.has("transitions"),
+		ReplayOptions: app.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
 	logs := inv.given["from-state-change-log"]
 	switch {
 	case opt.Data != nil && len(logs)+len(files) == 0:
@@ -101,16 +101,16 @@ func runReplay(inv *invocation) error {
 	case opt.Data != nil && !opt.Derive:
 		return listTransactions(inv, opt)
 	}
-	return printLines(inv, opt, func(r *runner.Recording, print func(*replay.Line) error) error { return r.Lines(r.Span, print) })
+	return printLines(inv, opt, func(r *app.Recording, print func(*replay.Line) error) error { return r.Lines(r.Span, print) })
 }
 
-func showReplay(inv *invocation, opt runner.PastOptions) error {
+func showReplay(inv *invocation, opt app.PastOptions) error {
 	t, err := timeOptions(inv, replayMB, "")
 	if err != nil {
 		return err
 	}
 	spareMemory(observerGrowth)
-	s, err := runner.ReplayScreen(inv.ctx, opt, t)
+	s, err := app.ReplayScreen(inv.ctx, opt, t)
 	if err != nil {
 		return rangeMisuse(inv, err)
 	}
@@ -118,15 +118,15 @@ func showReplay(inv *invocation, opt runner.PastOptions) error {
 }
 
 func rangeMisuse(inv *invocation, err error) error {
-	if empty, ok := errors.AsType[*runner.EmptyRangeError](err); ok {
+	if empty, ok := errors.AsType[*app.EmptyRangeError](err); ok {
 		return inv.misuse("%v", empty)
 	}
 	return err
 }
 
 // printLines prints what list finds in a past.
-func printLines(inv *invocation, opt runner.PastOptions, list func(*runner.Recording, func(*replay.Line) error) error) error {
-	r, err := runner.OpenRecording(inv.ctx, opt)
+func printLines(inv *invocation, opt app.PastOptions, list func(*app.Recording, func(*replay.Line) error) error) error {
+	r, err := app.OpenRecording(inv.ctx, opt)
 	if err != nil {
 		return rangeMisuse(inv, err)
 	}
@@ -140,20 +140,20 @@ func printLines(inv *invocation, opt runner.PastOptions, list func(*runner.Recor
 	return err
 }
 
-func listTransactions(inv *invocation, opt runner.PastOptions) error {
-	dir, err := runner.OpenData(opt.Data)
+func listTransactions(inv *invocation, opt app.PastOptions) error {
+	dir, err := app.OpenData(opt.Data)
 	if err != nil {
 		return fmt.Errorf("--zookeeper-data: %w", err)
 	}
 	p := newReplayPrinter(inv)
-	if err := cmp.Or(runner.Replay(dir, opt.ReplayOptions, p.print), p.out.Flush()); err != nil {
+	if err := cmp.Or(app.Replay(dir, opt.ReplayOptions, p.print), p.out.Flush()); err != nil {
 		return rangeMisuse(inv, err)
 	}
 	if !p.any && !p.unknown {
 		if dir.First.Zxid == 0 {
-			return &runner.UnknownError{Err: fmt.Errorf("%s has no transaction logs, only snapshots. %s", dir, zkdata.LogsApart)}
+			return &app.UnknownError{Err: fmt.Errorf("%s has no transaction logs, only snapshots. %s", dir, datadir.LogsApart)}
 		}
-		inv.say(fmt.Sprintf("no transactions%s; the data ends at %s", runner.ReplayRange(dir, opt.ReplayOptions), dir.Last))
+		inv.say(fmt.Sprintf("no transactions%s; the data ends at %s", app.ReplayRange(dir, opt.ReplayOptions), dir.Last))
 	}
 	if p.refused > 0 && !p.json {
 		inv.say(model.Plural(p.refused, "refused request") + " not listed")
@@ -184,7 +184,7 @@ func newReplayPrinter(inv *invocation) *replayPrinter {
 // line prints a line, or with --json the object.
 func (p *replayPrinter) line(l *replay.Line, object any) error {
 	p.any = p.any || l.Doubt == ""
-	p.unknown = p.unknown || l.Doubt != "" && l.Doubt != string(zkdata.Torn)
+	p.unknown = p.unknown || l.Doubt != "" && l.Doubt != string(datadir.Torn)
 	if p.json {
 		return p.lines.Encode(object)
 	}
@@ -192,7 +192,7 @@ func (p *replayPrinter) line(l *replay.Line, object any) error {
 	return err
 }
 
-func (p *replayPrinter) print(x *runner.Replayed, doubt *runner.ReplayedDoubt) error {
+func (p *replayPrinter) print(x *app.Replayed, doubt *app.ReplayedDoubt) error {
 	switch {
 	case doubt != nil:
 		return p.line(&replay.Line{Doubt: doubt.Doubt, What: doubt.What}, doubt)

@@ -10,7 +10,7 @@ import (
 )
 
 // past is what a real cluster left behind: broker 1 died at 0x4e.
-const past = "../../internal/runner/testdata/past"
+const past = "../../internal/app/testdata/past"
 
 // Every command that reads a cluster can look at ZooKeeper's own files.
 func TestCommandsReadThePast(t *testing.T) {
@@ -171,7 +171,7 @@ func TestReplayFromBeforeTheLogs(t *testing.T) {
 }
 
 func TestHistoryAndBundle(t *testing.T) {
-	const change, logs = "0x57  broker 2  leader none -> 2", "../../internal/replay/testdata/kafka-3.9.2/broker-1/"
+	const change, logs = "0x57  broker 2  leader none -> 2", "../../internal/debug/replay/testdata/kafka-3.9.2/broker-1/"
 	file := filepath.Join(t.TempDir(), "bundle.zip")
 	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).check(t, exitOK, change, "")
 	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past, "--from", "0x57").check(t, exitOK, "at the beginning: leader none", "")

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
-	"kstate/internal/runner"
 	"kstate/model"
 )
 
@@ -42,8 +42,8 @@ func runScript(inv *invocation) error {
 	}
 	out := bufio.NewWriter(inv.console.out)
 	p := &printer{out: out, json: inv.has("json"), quiet: inv.has("quiet")}
-	opt := runner.LabOptions{Scenario: s, Cluster: lab.Options{Seed: uint64(inv.number("seed", 1))}}
-	failed, err := runner.PlayScenario(inv.ctx, opt, inv.has("solution"), p)
+	opt := app.LabOptions{Scenario: s, Cluster: lab.Options{Seed: uint64(inv.number("seed", 1))}}
+	failed, err := app.PlayScenario(inv.ctx, opt, inv.has("solution"), p)
 	p.sum(failed, err)
 	if flushErr := out.Flush(); err == nil && flushErr != nil {
 		err = flushErr
@@ -57,7 +57,7 @@ func runScript(inv *invocation) error {
 	return nil
 }
 
-// printer prints a scenario while it runs. It implements runner.ScenarioReport.
+// printer prints a scenario while it runs. It implements app.ScenarioReport.
 type printer struct {
 	out   io.Writer
 	json  bool

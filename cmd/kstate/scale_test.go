@@ -21,12 +21,12 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/observe"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/realkafka"
-	"kstate/internal/tree"
+	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui"
 	"kstate/zkwatch"
@@ -40,25 +40,25 @@ const (
 )
 
 // largeCluster returns the znodes of that cluster, parents first.
-func largeCluster() []zkserver.Znode { return clusterOfTopics(scaleTopics) }
+func largeCluster() []server.Znode { return clusterOfTopics(scaleTopics) }
 
-func clusterOfTopics(topics int32) []zkserver.Znode {
-	out := []zkserver.Znode{{Path: "/brokers"}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}, {Path: "/admin"}, {Path: model.DeleteTopicsPath}, {Path: model.ControllerEpochPath, Data: []byte("1")}}
+func clusterOfTopics(topics int32) []server.Znode {
+	out := []server.Znode{{Path: "/brokers"}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}, {Path: "/admin"}, {Path: model.DeleteTopicsPath}, {Path: model.ControllerEpochPath, Data: []byte("1")}}
 	for id := int32(1); id <= scaleBrokers; id++ {
-		out = append(out, zkserver.Znode{Path: model.BrokerIDPath(id), Data: registration(id)})
+		out = append(out, server.Znode{Path: model.BrokerIDPath(id), Data: registration(id)})
 	}
 	for i := range topics {
 		topic := fmt.Sprintf("orders-of-the-day-%04d", i)
 		var a model.TopicAssignment
-		states := []zkserver.Znode{{Path: model.TopicPath(topic) + "/partitions"}}
+		states := []server.Znode{{Path: model.TopicPath(topic) + "/partitions"}}
 		for n := range int32(scalePartitions) {
 			replicas := []int32{(n+i)%scaleBrokers + 1, (n+i+1)%scaleBrokers + 1, (n+i+2)%scaleBrokers + 1}
 			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
 			tp := model.TP(topic, n)
-			states = append(states, zkserver.Znode{Path: model.TopicPartitionPath(tp)}, zkserver.Znode{Path: model.TopicPartitionStatePath(tp),
+			states = append(states, server.Znode{Path: model.TopicPartitionPath(tp)}, server.Znode{Path: model.TopicPartitionStatePath(tp),
 				Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: replicas[0], ISR: replicas}, ControllerEpoch: 1})})
 		}
-		out = append(append(out, zkserver.Znode{Path: model.TopicPath(topic), Data: model.EncodeTopic(a)}), states...)
+		out = append(append(out, server.Znode{Path: model.TopicPath(topic), Data: model.EncodeTopic(a)}), states...)
 	}
 	return out
 }
@@ -159,15 +159,15 @@ func serveLarge(t testing.TB) (stop func(), addr string) {
 
 // serveRole runs the server until its standard input ends.
 func serveRole() error {
-	store := zkserver.NewStore(zkserver.Options{})
+	store := server.NewStore(server.Options{})
 	if err := store.Load(largeCluster()); err != nil {
 		return err
 	}
 	session, _ := store.CreateSession(time.Hour)
-	if r, _ := store.Apply(session, zkserver.Create(model.ControllerPath, roleHolder(), zkserver.Ephemeral)); r.Code != zkserver.OK {
+	if r, _ := store.Apply(session, server.Create(model.ControllerPath, roleHolder(), server.Ephemeral)); r.Code != server.OK {
 		return fmt.Errorf("create %s: %s", model.ControllerPath, r.Code)
 	}
-	server := zkserver.NewServer(store, zkserver.ServerOptions{})
+	server := server.NewServer(store, server.ServerOptions{})
 	addr, err := server.Listen("127.0.0.1:0")
 	if err != nil {
 		return err
@@ -189,14 +189,14 @@ func observeRole(addr string, w, h int) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if w > 0 {
-		return runner.Observe(ctx, runner.ObserveOptions{Conn: conn, Source: addr}, func(s runner.Screen) error { return measureObserver(ctx, s, began, w, h) })
+		return app.Observe(ctx, app.ObserveOptions{Conn: conn, Source: addr}, func(s app.Screen) error { return measureObserver(ctx, s, began, w, h) })
 	}
-	o := observe.New(observe.Options{Conn: conn, Source: addr, Config: tree.DefaultConfig()})
+	o := observe.New(observe.Options{Conn: conn, Source: addr, Config: state.DefaultConfig()})
 	go o.Run(ctx)
-	return measureObserver(ctx, runner.Screen{Frames: o.Frames()}, began, w, h)
+	return measureObserver(ctx, app.Screen{Frames: o.Frames()}, began, w, h)
 }
 
-func measureObserver(ctx context.Context, o runner.Screen, began time.Time, w, h int) (err error) {
+func measureObserver(ctx context.Context, o app.Screen, began time.Time, w, h int) (err error) {
 	var report observed
 	whole, follows := make(chan struct{}), make(chan struct{})
 	followed := sync.OnceFunc(func() { report.FollowMillis = time.Since(began).Milliseconds(); close(follows) })
@@ -322,14 +322,14 @@ func bareMultiRead(t testing.TB, addr string, paths []string) time.Duration {
 // treeWithADeadBroker writes a cluster in which a broker is down that leads one partition in
 // many, and returns the file's name.
 func treeWithADeadBroker(t testing.TB, topics int32) string {
-	f := &tree.File{Config: tree.DefaultConfig()}
+	f := &state.File{Config: state.DefaultConfig()}
 	for _, z := range clusterOfTopics(topics) {
 		if z.Path != model.BrokerIDPath(2) {
-			f.Znodes = append(f.Znodes, tree.Znode{Path: z.Path, Data: z.Data, Ephemeral: strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")})
+			f.Znodes = append(f.Znodes, state.Znode{Path: z.Path, Data: z.Data, Ephemeral: strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")})
 		}
 	}
 	name := filepath.Join(t.TempDir(), "tree.json")
-	if err := writeFile(name, func(w io.Writer) error { return tree.Write(w, f) }); err != nil {
+	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
 		t.Fatal(err)
 	}
 	return name

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/security"
-	"kstate/internal/settings"
+	"kstate/internal/config"
+	"kstate/internal/kafka/security"
 )
 
 const password = "hunter2"
@@ -43,9 +43,9 @@ func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 }
 
 func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
-	for _, name := range settings.Names() {
+	for _, name := range config.Names() {
 		for _, value := range swallowed {
-			if _, err := settings.Read(map[string]string{name: value}); err != nil {
+			if _, err := config.Read(map[string]string{name: value}); err != nil {
 				keepsTheSecret(t, name, err.Error())
 			}
 		}

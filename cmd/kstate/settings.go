@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"kstate/engine"
-	"kstate/internal/settings"
+	"kstate/internal/config"
 )
 
 // propertiesOf reads the properties file that a flag names. Without the flag it returns
@@ -13,12 +13,12 @@ func propertiesOf(inv *invocation, flag string) (map[string]string, error) {
 	if !inv.has(flag) {
 		return map[string]string{}, nil
 	}
-	return readFile(inv, flag, settings.ReadProperties)
+	return readFile(inv, flag, config.ReadProperties)
 }
 
 // brokerSettings reads --properties and --override for a command that judges a cluster. It is nil
 // without these flags.
-func brokerSettings(inv *invocation) (*settings.Broker, error) {
+func brokerSettings(inv *invocation) (*config.Broker, error) {
 	b, err := readSettings(inv)
 	if err == nil && inv.has("properties") && !b.Says() {
 		inv.say("--properties " + inv.text("properties") + " is not a broker's server.properties, so the brokers' settings are still not known")
@@ -27,13 +27,13 @@ func brokerSettings(inv *invocation) (*settings.Broker, error) {
 }
 
 // readSettings reads --properties, and then --override, which wins.
-func readSettings(inv *invocation) (b *settings.Broker, err error) {
+func readSettings(inv *invocation) (b *config.Broker, err error) {
 	if inv.has("properties") {
 		values, err := propertiesOf(inv, "properties")
 		if err != nil {
 			return nil, err
 		}
-		b = settings.OfFile("--properties "+inv.text("properties"), values)
+		b = config.OfFile("--properties "+inv.text("properties"), values)
 	}
 	for _, o := range inv.given["override"] {
 		k, v, ok := strings.Cut(o, "=")
@@ -50,7 +50,7 @@ func readSettings(inv *invocation) (b *settings.Broker, err error) {
 }
 
 // controllerSettings reads the same flags for a controller of kstate's.
-func controllerSettings(inv *invocation) (*settings.Controller, error) {
+func controllerSettings(inv *invocation) (*config.Controller, error) {
 	b, err := readSettings(inv)
 	if err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/journal"
+	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/sim"
 	"kstate/model"
 )

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"sync"
 
-	"kstate/internal/debugger"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/debug/debugger"
 	"kstate/internal/testkit/sim"
 	"kstate/model"
 )
@@ -44,7 +44,7 @@ func showSeed(inv *invocation, opt sim.Options) error {
 	if inv.has("headless") {
 		<-ctx.Done()
 	} else {
-		err = show(inv, runner.Screen{Frames: frames, Do: session.Do})
+		err = show(inv, app.Screen{Frames: frames, Do: session.Do})
 	}
 	cancel()
 	loops.Wait()

@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/runner"
-	"kstate/internal/security"
-	"kstate/internal/tree"
+	"kstate/internal/app"
+	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/security"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -29,7 +29,7 @@ func sourceFlags() flags {
 // pastFlags say which past to read.
 func pastFlags() flags {
 	return slices.Concat(dataFlag(), text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree (default: the only one)"),
-		moment("at", "with --zookeeper-data: the cluster as it was then: "+runner.MomentHelp+" (default: the end of the data)"))
+		moment("at", "with --zookeeper-data: the cluster as it was then: "+app.MomentHelp+" (default: the end of the data)"))
 }
 
 // dataFlag says where ZooKeeper's own files are.
@@ -39,7 +39,7 @@ func dataFlag() flags {
 
 // moment is a flag for a moment in ZooKeeper's data.
 func moment(name, usage string) flags {
-	return newFlag(name, usage, value{kind: "TIME", check: runner.CheckMoment, complete: cobra.NoFileCompletions})
+	return newFlag(name, usage, value{kind: "TIME", check: app.CheckMoment, complete: cobra.NoFileCompletions})
 }
 
 // zookeeperFlags say how to reach a live cluster.
@@ -58,7 +58,7 @@ func zookeeperFlags() flags {
 
 // source is a cluster that a command has read.
 type source struct {
-	survey *tree.Survey
+	survey *state.Survey
 	mode   string // observe or tree
 	name   string // the address or the file
 	stderr io.Writer
@@ -72,9 +72,9 @@ func openSource(inv *invocation) (*source, error) {
 	}
 	mode := "tree"
 	switch saved := from.(type) {
-	case runner.Live:
+	case app.Live:
 		mode = string(model.ObserveMode)
-	case runner.Saved:
+	case app.Saved:
 		if f := saved.Tree; f.Outside > 0 {
 			fmt.Fprintf(inv.console.err, "kstate: tree file %s: ignored outside the chroot %s: %s\n", from, f.Chroot, model.Plural(f.Outside, "znode"))
 		}
@@ -84,20 +84,20 @@ func openSource(inv *invocation) (*source, error) {
 }
 
 // sourceOf is the cluster in --zookeeper, --tree or --zookeeper-data.
-func sourceOf(inv *invocation) (runner.Source, error) {
+func sourceOf(inv *invocation) (app.Source, error) {
 	if err := oneSource(inv); err != nil {
 		return nil, err
 	}
 	if inv.has("tree") {
 		f, err := loadTree(inv)
-		return runner.Saved{Name: inv.text("tree"), Tree: f}, err
+		return app.Saved{Name: inv.text("tree"), Tree: f}, err
 	}
 	if inv.has("zookeeper-data") {
 		return openPast(inv)
 	}
 	opt, err := zookeeperOptions(inv)
 	opt.OnReadOnly = inv.readsStaleData
-	return runner.Live{ZooKeeper: opt}, err
+	return app.Live{ZooKeeper: opt}, err
 }
 
 // readsStaleData warns of a server that has no quorum. The command then ends with exit code 3,
@@ -112,11 +112,11 @@ func (inv *invocation) readsStaleData(server string) {
 
 // uncertain stands in for "nothing is wrong" if inv.unsure is not empty.
 func (inv *invocation) uncertain() error {
-	return &runner.UnknownError{Err: errors.New("nothing is wrong in what can be read, but that is not certain: " + inv.unsure[0])}
+	return &app.UnknownError{Err: errors.New("nothing is wrong in what can be read, but that is not certain: " + inv.unsure[0])}
 }
 
-// fileOf reads the cluster that the flags name; see runner.Source.
-func fileOf(inv *invocation, all bool) (*tree.File, error) {
+// fileOf reads the cluster that the flags name; see app.Source.
+func fileOf(inv *invocation, all bool) (*state.File, error) {
 	from, err := sourceOf(inv)
 	if err != nil {
 		return nil, err
@@ -150,11 +150,11 @@ func oneSource(inv *invocation) error {
 
 // openPast reads ZooKeeper's data directory, and prints what is wrong with it. If the tree may
 // not be that of the cluster, the command ends with exit code 3 unless it finds something worse.
-func openPast(inv *invocation) (*runner.Past, error) {
+func openPast(inv *invocation) (*app.Past, error) {
 	if err := checkChroot(inv); err != nil {
 		return nil, err
 	}
-	p, err := runner.OpenPast(inv.given["zookeeper-data"], inv.text("chroot"), inv.text("at"))
+	p, err := app.OpenPast(inv.given["zookeeper-data"], inv.text("chroot"), inv.text("at"))
 	if err != nil {
 		return nil, fmt.Errorf("--zookeeper-data: %w", err)
 	}
@@ -196,14 +196,14 @@ func readFile[T any](inv *invocation, flag string, parse func(io.Reader) (T, err
 	return out, nil
 }
 
-func loadTree(inv *invocation) (*tree.File, error) {
+func loadTree(inv *invocation) (*state.File, error) {
 	name := inv.text("tree")
 	in, err := inv.open(name)
 	if err != nil {
 		return nil, fmt.Errorf("tree file: %w", err)
 	}
 	defer in.Close()
-	f, err := tree.Load(in)
+	f, err := state.Load(in)
 	if err != nil {
 		return nil, fmt.Errorf("tree file %s: %w", name, err)
 	}
@@ -287,5 +287,5 @@ func (src *source) close(err error) error {
 	for _, t := range src.survey.Troubles() {
 		fmt.Fprintf(src.stderr, "kstate: %s\n", model.Printable(t.Err))
 	}
-	return runner.Doubtful(src.name, src.survey)
+	return app.Doubtful(src.name, src.survey)
 }

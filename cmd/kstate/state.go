@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"kstate/internal/tree"
+	"kstate/internal/cluster/state"
 )
 
 // defaultLimit is how many partitions and queued topics the text output shows.
@@ -30,7 +30,7 @@ Znodes that cannot be read are listed on standard error. They do not change the 
 			if err != nil {
 				return err
 			}
-			st := tree.BuildState(src.survey, src.mode, src.name)
+			st := state.BuildState(src.survey, src.mode, src.name)
 			if inv.has("json") {
 				err = st.WriteJSON(inv.console.out)
 			} else {

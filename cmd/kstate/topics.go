@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/query"
-	"kstate/internal/tree"
 )
 
 // topicFlags select topics.
@@ -33,11 +33,11 @@ func topicsListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			list := tree.TopicList(src.survey, filter)
+			list := state.TopicList(src.survey, filter)
 			if inv.has("json") {
-				return src.close(tree.WriteTopicListJSON(inv.console.out, list))
+				return src.close(state.WriteTopicListJSON(inv.console.out, list))
 			}
-			return src.close(tree.WriteTopicList(inv.console.out, list))
+			return src.close(state.WriteTopicList(inv.console.out, list))
 		}),
 	}, sourceFlags(), topicFlags(), jsonFlag())
 }
@@ -72,16 +72,16 @@ func describeTopics(inv *invocation) error {
 			return src.close(err)
 		}
 	}
-	describe := tree.DescribeTopics
+	describe := state.DescribeTopics
 	if inv.has("json") {
-		describe = tree.DescribeTopicsJSON
+		describe = state.DescribeTopicsJSON
 	}
 	_, err = describe(inv.console.out, src.survey, filter)
 	return src.close(err)
 }
 
 // allThere returns an error if a topic that was given by name doesn't exist.
-func allThere(s *tree.Survey, names []string) error {
+func allThere(s *state.Survey, names []string) error {
 	there := map[string]bool{}
 	for status := range s.Topics() {
 		there[status.Name] = status.Exists
@@ -98,8 +98,8 @@ func allThere(s *tree.Survey, names []string) error {
 	return fmt.Errorf("no such topic: %s", strings.Join(missing, ", "))
 }
 
-func topicFilter(inv *invocation) (tree.TopicFilter, error) {
-	f := tree.TopicFilter{ExcludeInternal: inv.has("exclude-internal"), Unavailable: inv.has("unavailable-partitions"),
+func topicFilter(inv *invocation) (state.TopicFilter, error) {
+	f := state.TopicFilter{ExcludeInternal: inv.has("exclude-internal"), Unavailable: inv.has("unavailable-partitions"),
 		UnderReplicated: inv.has("under-replicated-partitions")}
 	if text := inv.text("where"); text != "" {
 		var err error

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/admin"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/ops/admin"
 	"kstate/model"
 )
 
@@ -128,7 +128,7 @@ func deletable(inv *invocation) error {
 	if len(inv.given["topic"]) < 2 {
 		return nil
 	}
-	a := &runner.Administrator{Ctx: inv.ctx}
+	a := &app.Administrator{Ctx: inv.ctx}
 	defer a.Close()
 	if err := openPlanner(inv, a); err != nil {
 		return err

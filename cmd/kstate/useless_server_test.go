@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -32,8 +32,8 @@ var asking = []string{
 // A server that accepts connections, but gives no useful answer, must not hold up a command.
 func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 	t.Parallel()
-	cut, mute := zkserver.Verdict{Cut: zkserver.CutBefore}, zkserver.Verdict{DropReply: true}
-	busy := zkserver.Verdict{Code: model.CodeThrottledOp}
+	cut, mute := server.Verdict{Cut: server.CutBefore}, server.Verdict{DropReply: true}
+	busy := server.Verdict{Code: model.CodeThrottledOp}
 	for name, listen := range map[string]func(*testing.T) string{
 		"it says nothing":                  func(t *testing.T) string { return listenWith(t, func(c net.Conn) { io.Copy(io.Discard, c) }) },
 		"it talks nonsense":                func(t *testing.T) string { return listenWith(t, talkNonsense) },
@@ -82,18 +82,18 @@ func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 
 // failingServer is a ZooKeeper with an empty Kafka cluster. After some requests, it treats
 // all others in the same way.
-func failingServer(t *testing.T, after int32, v zkserver.Verdict) string {
+func failingServer(t *testing.T, after int32, v server.Verdict) string {
 	var requests atomic.Int32
-	store := zkserver.NewStore(zkserver.Options{Intercept: func(zkserver.Request) zkserver.Verdict {
+	store := server.NewStore(server.Options{Intercept: func(server.Request) server.Verdict {
 		if requests.Add(1) <= after {
-			return zkserver.Verdict{}
+			return server.Verdict{}
 		}
 		return v
 	}})
-	if err := store.Load([]zkserver.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}}); err != nil {
+	if err := store.Load([]server.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}}); err != nil {
 		t.Fatal(err)
 	}
-	server := zkserver.NewServer(store, zkserver.ServerOptions{TickTime: 100 * time.Millisecond})
+	server := server.NewServer(store, server.ServerOptions{TickTime: 100 * time.Millisecond})
 	address, err := server.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

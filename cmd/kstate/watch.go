@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/observe"
-	"kstate/internal/runner"
+	"kstate/internal/app"
+	"kstate/internal/cluster/observe"
 	"kstate/model"
 )
 
@@ -51,5 +51,5 @@ func runWatch(inv *invocation) error {
 	spareMemory(50)
 	lines := json.NewEncoder(model.JSONWriter(inv.console.out))
 	lines.SetEscapeHTML(false)
-	return runner.Watch(inv.ctx, conn, inv.text("zookeeper"), brokers, func(e observe.Event) error { return lines.Encode(e) })
+	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), brokers, func(e observe.Event) error { return lines.Encode(e) })
 }

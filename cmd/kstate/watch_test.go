@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/cluster/observe"
 	"kstate/internal/lab"
-	"kstate/internal/observe"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/observe"
-	"kstate/internal/tree"
+	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -41,7 +41,7 @@ func watchAs(t testing.TB, servers string, sessionTimeout time.Duration, digest 
 		t.Fatal(err)
 	}
 	w := &watcher{t: t, conn: conn, next: make(chan struct{}),
-		o: observe.New(observe.Options{Conn: conn, Source: servers, Config: tree.DefaultConfig()})}
+		o: observe.New(observe.Options{Conn: conn, Source: servers, Config: state.DefaultConfig()})}
 	ctx, cancel := context.WithCancel(context.Background())
 	failed := make(chan error, 1)
 	go func() { failed <- w.o.Run(ctx) }()

@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/explain"
-	"kstate/internal/tree"
-	"kstate/internal/whatif"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -59,14 +59,14 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	src := &source{survey: tree.SurveyFile(f), name: from.String(), stderr: inv.console.err}
+	src := &source{survey: state.SurveyFile(f), name: from.String(), stderr: inv.console.err}
 	e, explainErr := whatif.Explain(f, src.survey, subject)
 	if explainErr == nil {
 		e.Flags = clusterFlags(from)
 		if inv.has("json") {
-			err = explain.WriteJSON(inv.console.out, e)
+			err = rules.WriteJSON(inv.console.out, e)
 		} else {
-			err = explain.WriteText(inv.console.out, e, inv.number("limit", defaultCauses))
+			err = rules.WriteText(inv.console.out, e, inv.number("limit", defaultCauses))
 		}
 	}
 	if err := errors.Join(err, src.close(nil)); err != nil { // if the tree can't be read, we can't tell whether the name exists

@@ -3,10 +3,7 @@
 // creates a topic, and so on. The controller itself is not part of it.
 //
 // The lab must not repeat the controller's mistakes, so it imports neither the engine nor
-// kstate/internal/wire.
-//
-// It may import kstate/model, kstate/internal/lab/zkserver and
-// kstate/internal/lab/broker.
+// kstate/internal/kafka/wire.
 //
 // Duties of the caller: Close a Lab. Its brokers and its ZooKeeper listen on loopback
 // ports until then.

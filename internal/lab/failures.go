@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -45,16 +45,16 @@ func (l *Lab) injectFailure(c model.Command) (string, error) {
 // makes sense.
 func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
 	if c.Delete {
-		if r, _ := l.store.Apply(0, zkserver.Delete(c.Path, zkserver.AnyVersion)); r.Code != zkserver.OK {
+		if r, _ := l.store.Apply(0, server.Delete(c.Path, server.AnyVersion)); r.Code != server.OK {
 			return "", fmt.Errorf("delete %s: %s", c.Path, r.Code)
 		}
 		return "deleted " + c.Path, nil
 	}
-	r, _ := l.store.Apply(0, zkserver.Set(c.Path, c.Data, zkserver.AnyVersion))
+	r, _ := l.store.Apply(0, server.Set(c.Path, c.Data, server.AnyVersion))
 	switch r.Code {
-	case zkserver.OK:
+	case server.OK:
 		return "set " + c.Path, nil
-	case zkserver.NoNode:
+	case server.NoNode:
 		if err := l.create(c.Path, c.Data); err != nil {
 			return "", err
 		}
@@ -172,7 +172,7 @@ func (l *Lab) Expire(session int64) error {
 }
 
 func (l *Lab) moveController() (string, error) {
-	if r, _ := l.store.Apply(0, zkserver.Delete(model.ControllerPath, zkserver.AnyVersion)); r.Code != zkserver.OK {
+	if r, _ := l.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion)); r.Code != server.OK {
 		return "", fmt.Errorf("delete %s: %s", model.ControllerPath, r.Code)
 	}
 	return "deleted " + model.ControllerPath + ": a new controller is elected", nil
@@ -192,7 +192,7 @@ func (l *Lab) rivalTakesOver() (string, error) {
 	}
 	session, _ := l.store.CreateSession(0)
 	data, st, code := l.store.Get(model.ControllerEpochPath)
-	if code != zkserver.OK {
+	if code != server.OK {
 		l.store.CloseSession(session)
 		return "", fmt.Errorf("get %s: %s: no controller was there yet to take over from", model.ControllerEpochPath, code)
 	}
@@ -201,15 +201,15 @@ func (l *Lab) rivalTakesOver() (string, error) {
 		l.store.CloseSession(session)
 		return "", err
 	}
-	var ops []zkserver.Op
-	if _, code := l.store.Exists(model.ControllerPath); code == zkserver.OK {
-		ops = append(ops, zkserver.Delete(model.ControllerPath, zkserver.AnyVersion))
+	var ops []server.Op
+	if _, code := l.store.Exists(model.ControllerPath); code == server.OK {
+		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
 	}
-	ops = append(ops, zkserver.Create(model.ControllerPath, model.EncodeController(1, id, time.Now().UnixMilli(), model.NoEpoch), zkserver.Ephemeral),
-		zkserver.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), st.Version))
+	ops = append(ops, server.Create(model.ControllerPath, model.EncodeController(1, id, time.Now().UnixMilli(), model.NoEpoch), server.Ephemeral),
+		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), st.Version))
 	results, _ := l.store.Multi(session, ops)
 	for i, r := range results {
-		if r.Code != zkserver.OK {
+		if r.Code != server.OK {
 			l.store.CloseSession(session)
 			return "", fmt.Errorf("rival: %s: %s", ops[i].Path, r.Code)
 		}
@@ -235,14 +235,14 @@ func (l *Lab) rivalLeaves() (string, error) {
 func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
 	kind, name := model.ConfigTypeBrokers, model.DefaultEntity
 	if c.Topic != "" {
-		if _, code := l.store.Exists(model.TopicPath(c.Topic)); code != zkserver.OK {
+		if _, code := l.store.Exists(model.TopicPath(c.Topic)); code != server.OK {
 			return "", fmt.Errorf("topic %s does not exist", c.Topic)
 		}
 		kind, name = model.ConfigTypeTopics, c.Topic
 	}
 	path := model.ConfigEntityPath(kind, name)
 	settings := map[string]string{}
-	if data, _, code := l.store.Get(path); code == zkserver.OK {
+	if data, _, code := l.store.Get(path); code == server.OK {
 		var err error
 		if settings, err = model.DecodeConfig(path, data); err != nil {
 			return "", err
@@ -262,7 +262,7 @@ func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
 		return "", err
 	}
 	change := model.EncodeConfigChange(kind + "/" + name)
-	if r, _ := l.store.Apply(0, zkserver.Create(model.ConfigChangePath(""), change, zkserver.Sequential)); r.Code != zkserver.OK {
+	if r, _ := l.store.Apply(0, server.Create(model.ConfigChangePath(""), change, server.Sequential)); r.Code != server.OK {
 		return "", fmt.Errorf("announce the change of %s: %s", path, r.Code)
 	}
 	return model.CommandText(c) + ": written to " + path + " and announced", nil

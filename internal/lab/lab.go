@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -28,7 +28,7 @@ type Options struct {
 	// Znodes, if not nil, are loaded instead of creating topics. Simulated brokers
 	// replace the registered ones and keep their ids. If Brokers is 0, the znodes are
 	// served unchanged.
-	Znodes        []zkserver.Znode
+	Znodes        []server.Znode
 	Listener      string        // with Znodes: the one for the controller; empty: one that all brokers have
 	Port          int           // of the ZooKeeper server; 0: any
 	TickTime      time.Duration // 0: 2 s
@@ -61,8 +61,8 @@ const ClusterID = "a3N0YXRlLWxhYi1jbHVzdA"
 // Lab is a running ZooKeeper server with brokers.
 type Lab struct {
 	opt     Options
-	store   *zkserver.Store
-	server  *zkserver.Server
+	store   *server.Store
+	server  *server.Server
 	brokers *broker.Cluster
 	addr    string
 	losses  losses
@@ -86,7 +86,7 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 	if err := l.openStore(); err != nil {
 		return nil, err
 	}
-	l.server = zkserver.NewServer(l.store, zkserver.ServerOptions{TickTime: opt.TickTime})
+	l.server = server.NewServer(l.store, server.ServerOptions{TickTime: opt.TickTime})
 	addr, err := l.server.Listen("127.0.0.1:" + strconv.Itoa(opt.Port))
 	if err != nil {
 		l.server.Close()
@@ -147,18 +147,18 @@ func (l *Lab) heard(e broker.Event) {
 
 // expireOwner ends the session that owns a znode. The code tells whether the znode
 // exists; ended is false if no session has ended.
-func (l *Lab) expireOwner(path string) (session int64, code zkserver.Code, ended bool) {
+func (l *Lab) expireOwner(path string) (session int64, code server.Code, ended bool) {
 	st, code := l.store.Exists(path)
-	ended = code == zkserver.OK && st.EphemeralOwner != 0 && l.store.Expire(st.EphemeralOwner)
+	ended = code == server.OK && st.EphemeralOwner != 0 && l.store.Expire(st.EphemeralOwner)
 	return st.EphemeralOwner, code, ended
 }
 
 func (l *Lab) openStore() (err error) {
 	if l.opt.DataDir == "" {
-		l.store = zkserver.NewStore(zkserver.Options{Intercept: l.intercept})
+		l.store = server.NewStore(server.Options{Intercept: l.intercept})
 		return nil
 	}
-	if l.store, err = zkserver.Open(l.opt.DataDir, zkserver.Options{Intercept: l.intercept, Log: l.opt.Log}); err != nil {
+	if l.store, err = server.Open(l.opt.DataDir, server.Options{Intercept: l.intercept, Log: l.opt.Log}); err != nil {
 		return fmt.Errorf("the lab's ZooKeeper data in %s: %w", l.opt.DataDir, err)
 	}
 	l.buryDead()
@@ -184,14 +184,14 @@ func (l *Lab) buryDead() {
 // wipe deletes all znodes except ZooKeeper's own.
 func (l *Lab) wipe() error {
 	var paths []string
-	l.store.Walk("/", func(path string, _ []byte, _ zkserver.Stat) bool {
+	l.store.Walk("/", func(path string, _ []byte, _ server.Stat) bool {
 		if path != "/" && path != "/zookeeper" && !strings.HasPrefix(path, "/zookeeper/") {
 			paths = append(paths, path)
 		}
 		return true
 	})
 	for _, path := range slices.Backward(paths) { // children first
-		if r, _ := l.store.Apply(0, zkserver.Delete(path, zkserver.AnyVersion)); r.Code != zkserver.OK {
+		if r, _ := l.store.Apply(0, server.Delete(path, server.AnyVersion)); r.Code != server.OK {
 			return fmt.Errorf("delete %s: %s", path, r.Code)
 		}
 	}
@@ -202,7 +202,7 @@ func (l *Lab) wipe() error {
 // and starts the brokers.
 func (l *Lab) populate(ctx context.Context) error {
 	_, code := l.store.Exists(model.TopicsPath)
-	fresh := code != zkserver.OK
+	fresh := code != server.OK
 	if l.opt.Brokers == 0 {
 		if !fresh {
 			return nil
@@ -217,7 +217,7 @@ func (l *Lab) populate(ctx context.Context) error {
 		if !fresh {
 			return fmt.Errorf("the data directory %s already has a cluster; choose an empty one for the copy", l.opt.DataDir)
 		}
-		var znodes []zkserver.Znode
+		var znodes []server.Znode
 		ids, znodes = l.takeOver(l.opt.Znodes)
 		if err := l.store.Load(znodes); err != nil {
 			return err
@@ -374,7 +374,7 @@ func (l *Lab) defaultTopics(brokers int) error {
 func (l *Lab) Addr() string { return l.addr }
 
 // Store is the ZooKeeper server's tree, for tests and tools.
-func (l *Lab) Store() *zkserver.Store { return l.store }
+func (l *Lab) Store() *server.Store { return l.store }
 
 // Cluster is the set of simulated brokers.
 func (l *Lab) Cluster() *broker.Cluster { return l.brokers }

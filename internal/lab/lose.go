@@ -5,7 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -22,24 +22,24 @@ type loss struct {
 	after   bool
 }
 
-var opCodes = map[model.OpKind][]zkserver.OpCode{
-	model.OpGet:      {zkserver.OpGetData, zkserver.OpMultiRead},
-	model.OpExists:   {zkserver.OpExists},
-	model.OpChildren: {zkserver.OpGetChildren, zkserver.OpGetChildren2, zkserver.OpMultiRead},
-	model.OpCreate:   {zkserver.OpCreate, zkserver.OpCreate2},
-	model.OpSet:      {zkserver.OpSetData},
-	model.OpDelete:   {zkserver.OpDelete},
-	model.OpCheck:    {zkserver.OpCheck},
+var opCodes = map[model.OpKind][]server.OpCode{
+	model.OpGet:      {server.OpGetData, server.OpMultiRead},
+	model.OpExists:   {server.OpExists},
+	model.OpChildren: {server.OpGetChildren, server.OpGetChildren2, server.OpMultiRead},
+	model.OpCreate:   {server.OpCreate, server.OpCreate2},
+	model.OpSet:      {server.OpSetData},
+	model.OpDelete:   {server.OpDelete},
+	model.OpCheck:    {server.OpCheck},
 }
 
 // is tells whether a request contains the operation.
-func (x *loss) is(r *zkserver.Request) bool {
+func (x *loss) is(r *server.Request) bool {
 	codes := opCodes[x.op.Kind]
 	switch {
 	case r.Session != x.session:
 		return false
 	case x.op.Kind >= model.OpCreate:
-		return slices.ContainsFunc(r.Ops, func(op zkserver.Op) bool { return op.Path == x.op.Path && slices.Contains(codes, op.Kind) })
+		return slices.ContainsFunc(r.Ops, func(op server.Op) bool { return op.Path == x.op.Path && slices.Contains(codes, op.Kind) })
 	}
 	return slices.Contains(codes, r.Op) && slices.Contains(r.Paths, x.op.Path)
 }
@@ -56,21 +56,21 @@ func (l *Lab) Lose(session int64, op model.Op, after bool) {
 
 // intercept decides, for each request to the ZooKeeper server, whether to break its
 // connection.
-func (l *Lab) intercept(r zkserver.Request) zkserver.Verdict {
+func (l *Lab) intercept(r server.Request) server.Verdict {
 	if l.losses.armed.Load() == 0 {
-		return zkserver.Verdict{}
+		return server.Verdict{}
 	}
 	l.losses.mu.Lock()
 	defer l.losses.mu.Unlock()
 	i := slices.IndexFunc(l.losses.list, func(x loss) bool { return x.is(&r) })
 	if i < 0 {
-		return zkserver.Verdict{}
+		return server.Verdict{}
 	}
-	cut := zkserver.CutBefore
+	cut := server.CutBefore
 	if l.losses.list[i].after {
-		cut = zkserver.CutAfter
+		cut = server.CutAfter
 	}
 	l.losses.list = slices.Delete(l.losses.list, i, i+1)
 	l.losses.armed.Add(-1)
-	return zkserver.Verdict{Cut: cut}
+	return server.Verdict{Cut: cut}
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -128,7 +128,7 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 			return "", fmt.Errorf("topic %s collides with topic %s", c.Topic, other)
 		}
 	}
-	if _, code := l.store.Exists(model.DeleteTopicPath(c.Topic)); code == zkserver.OK {
+	if _, code := l.store.Exists(model.DeleteTopicPath(c.Topic)); code == server.OK {
 		return "", fmt.Errorf("topic %s is marked for deletion", c.Topic)
 	}
 	if c.Assignment == nil {
@@ -150,7 +150,7 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 	if err := l.create(model.TopicConfigPath(c.Topic), model.EncodeConfig(c.Config)); err != nil {
 		return "", err
 	}
-	if r, _ := l.store.Apply(0, zkserver.Create(model.TopicPath(c.Topic), model.EncodeTopic(a), 0)); r.Code != zkserver.OK {
+	if r, _ := l.store.Apply(0, server.Create(model.TopicPath(c.Topic), model.EncodeTopic(a), 0)); r.Code != server.OK {
 		return "", fmt.Errorf("create %s: %s", model.TopicPath(c.Topic), r.Code)
 	}
 	return fmt.Sprintf("topic %s created with %s", c.Topic, model.Plural(len(a.Partitions), "partition")), nil
@@ -182,8 +182,8 @@ func (l *Lab) readTopic(topic string) (model.TopicAssignment, error) {
 	path := model.TopicPath(topic)
 	data, _, code := l.store.Get(path)
 	switch code {
-	case zkserver.OK:
-	case zkserver.NoNode:
+	case server.OK:
+	case server.NoNode:
 		return model.TopicAssignment{}, fmt.Errorf("topic %s does not exist", topic)
 	default:
 		return model.TopicAssignment{}, fmt.Errorf("get %s: %s", path, code)
@@ -216,21 +216,21 @@ func (l *Lab) addPartitions(c model.AddPartitions) (string, error) {
 	for i, replicas := range more {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(have + i), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
 	}
-	if r, _ := l.store.Apply(0, zkserver.Set(model.TopicPath(c.Topic), model.EncodeTopic(a), zkserver.AnyVersion)); r.Code != zkserver.OK {
+	if r, _ := l.store.Apply(0, server.Set(model.TopicPath(c.Topic), model.EncodeTopic(a), server.AnyVersion)); r.Code != server.OK {
 		return "", fmt.Errorf("set %s: %s", model.TopicPath(c.Topic), r.Code)
 	}
 	return fmt.Sprintf("topic %s has %d partitions now", c.Topic, c.Total), nil
 }
 
 func (l *Lab) deleteTopic(topic string) (string, error) {
-	if _, code := l.store.Exists(model.TopicPath(topic)); code != zkserver.OK {
+	if _, code := l.store.Exists(model.TopicPath(topic)); code != server.OK {
 		return "", fmt.Errorf("topic %s does not exist", topic)
 	}
-	r, _ := l.store.Apply(0, zkserver.Create(model.DeleteTopicPath(topic), nil, 0))
+	r, _ := l.store.Apply(0, server.Create(model.DeleteTopicPath(topic), nil, 0))
 	switch r.Code {
-	case zkserver.OK:
+	case server.OK:
 		return "delete marker of " + topic + " created", nil
-	case zkserver.NodeExists:
+	case server.NodeExists:
 		return "", fmt.Errorf("topic %s is already marked for deletion", topic)
 	}
 	return "", fmt.Errorf("create %s: %s", model.DeleteTopicPath(topic), r.Code)
@@ -246,7 +246,7 @@ func (l *Lab) create(path string, data []byte) error {
 		if i == len(path) {
 			d = data
 		}
-		if r, _ := l.store.Apply(0, zkserver.Create(path[:i], d, 0)); r.Code != zkserver.OK && r.Code != zkserver.NodeExists {
+		if r, _ := l.store.Apply(0, server.Create(path[:i], d, 0)); r.Code != server.OK && r.Code != server.NodeExists {
 			return fmt.Errorf("create %s: %s", strings.Clone(path[:i]), r.Code)
 		}
 	}

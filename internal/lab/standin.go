@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -23,7 +23,7 @@ type standIn struct {
 // brokers, and the znodes without the registrations and without /controller: the
 // processes that own these are not here. The simulated brokers keep the ids, racks and
 // listener names. If a registration cannot be read, only its id is kept.
-func (l *Lab) takeOver(znodes []zkserver.Znode) (ids []int32, kept []zkserver.Znode) {
+func (l *Lab) takeOver(znodes []server.Znode) (ids []int32, kept []server.Znode) {
 	names := map[int32][]string{}
 	l.standIns = map[int32]standIn{}
 	for _, z := range znodes {
@@ -80,7 +80,7 @@ func (l *Lab) Listener() string { return l.listener }
 
 // ClusterID is the id in /cluster/id, or the one that the lab's brokers will write there.
 func (l *Lab) ClusterID() string {
-	if data, _, code := l.store.Get(model.ClusterIDPath); code == zkserver.OK {
+	if data, _, code := l.store.Get(model.ClusterIDPath); code == server.OK {
 		if id, err := model.DecodeClusterID(model.ClusterIDPath, data); err == nil {
 			return id
 		}
@@ -92,7 +92,7 @@ func (l *Lab) ClusterID() string {
 // controller that goes on with its memory: they get their epochs, and what they knew. No controller
 // may watch yet. Brokers that register later get an epoch above newest.
 func (l *Lab) Resume(memories map[int32]*broker.Memory, newest int64) error {
-	same := []zkserver.Znode{{Path: model.BrokerIDsPath, Czxid: newest}}
+	same := []server.Znode{{Path: model.BrokerIDsPath, Czxid: newest}}
 	for _, z := range l.opt.Znodes {
 		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
 			data, st, _ := l.store.Get(z.Path)
@@ -137,7 +137,7 @@ func (l *Lab) lifeOf(id int32, b *broker.Broker) []model.Command {
 	if session == 0 {
 		return []model.Command{model.KillBroker{Broker: id}}
 	}
-	if st, code := l.store.Exists(model.BrokerIDPath(id)); code == zkserver.OK && st.EphemeralOwner != session { // it waits for that to go
+	if st, code := l.store.Exists(model.BrokerIDPath(id)); code == server.OK && st.EphemeralOwner != session { // it waits for that to go
 		return []model.Command{model.KillBroker{Broker: id}, model.StartBroker{Broker: id}}
 	}
 	return nil

@@ -5,7 +5,5 @@
 // each word into an expression of github.com/expr-lang/expr, which combines and runs them. Fields
 // says what a row has; the screen also sorts by them.
 //
-// It may import model and that module.
-//
 // Duties of the caller: use the function that Compile returns from one goroutine at a time.
 package query

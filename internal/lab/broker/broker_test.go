@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -179,7 +179,7 @@ func TestStrangerTakesTheRegistration(t *testing.T) {
 	b.SetBehavior(Behavior{ZooKeeperCut: true})
 	l.store.Expire(b.SessionID())
 	stranger, _ := l.store.CreateSession(time.Hour)
-	if res, _ := l.store.Apply(stranger, zkserver.Create("/brokers/ids/1", nil, 1)); res.Code != 0 {
+	if res, _ := l.store.Apply(stranger, server.Create("/brokers/ids/1", nil, 1)); res.Code != 0 {
 		t.Fatalf("create: %v", res.Code)
 	}
 	b.SetBehavior(Behavior{})

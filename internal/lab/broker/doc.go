@@ -13,8 +13,7 @@
 //
 // A broker can misbehave: see Behavior.
 //
-// It may import model (names, paths, codecs), kmsg, go-zookeeper/zk and the
-// standard library. It never imports engine or internal/wire: an opponent must
+// It never imports engine or internal/kafka/wire: an opponent must
 // not share the controller's mistakes, so framing and decoding here are its own.
 //
 // Duties of the caller:

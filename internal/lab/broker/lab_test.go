@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -27,7 +27,7 @@ const patience = time.Minute
 type lab struct {
 	t     *testing.T
 	ctx   context.Context
-	store *zkserver.Store
+	store *server.Store
 	zk    string
 	c     *Cluster
 	ctl   *ctl
@@ -39,7 +39,7 @@ type lab struct {
 type labOptions struct {
 	clock     Clock
 	chroot    string
-	intercept func(zkserver.Request) zkserver.Verdict
+	intercept func(server.Request) server.Verdict
 	set       Settings
 	brokers   []int32
 	unseen    bool // no observer, which keeps all requests
@@ -51,8 +51,8 @@ func newLab(t *testing.T, o labOptions) *lab {
 	before := goroutines()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	t.Cleanup(cancel)
-	l := &lab{t: t, ctx: ctx, store: zkserver.NewStore(zkserver.Options{Intercept: o.intercept})}
-	server := zkserver.NewServer(l.store, zkserver.ServerOptions{})
+	l := &lab{t: t, ctx: ctx, store: server.NewStore(server.Options{Intercept: o.intercept})}
+	server := server.NewServer(l.store, server.ServerOptions{})
 	addr, err := server.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -144,7 +144,7 @@ func (l *lab) count(id int32, kind Kind, api int16) (n int) {
 func (l *lab) broker(id int32) *Broker { return l.c.Broker(id) }
 
 // get reads a znode from the server's own store.
-func (l *lab) get(path string) (string, zkserver.Stat, bool) {
+func (l *lab) get(path string) (string, server.Stat, bool) {
 	data, stat, code := l.store.Get(path)
 	return string(data), stat, code == 0
 }

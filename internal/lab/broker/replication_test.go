@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -179,12 +179,12 @@ const stateOfT0 = `{"controller_epoch":5,"leader":1,"version":1,"leader_epoch":4
 // plant makes the state znode of t-0, and sets it until it has a version.
 func (l *lab) plant(version int32) {
 	for _, path := range []string{"/brokers/topics/t", "/brokers/topics/t/partitions", "/brokers/topics/t/partitions/0", "/brokers/topics/t/partitions/0/state"} {
-		if res, _ := l.store.Apply(0, zkserver.Create(path, []byte(stateOfT0), 0)); res.Code != 0 {
+		if res, _ := l.store.Apply(0, server.Create(path, []byte(stateOfT0), 0)); res.Code != 0 {
 			l.t.Fatalf("create %s: %v", path, res.Code)
 		}
 	}
 	for range version {
-		l.store.Apply(0, zkserver.Op{Kind: zkserver.OpSetData, Path: "/brokers/topics/t/partitions/0/state", Data: []byte(stateOfT0), Version: -1})
+		l.store.Apply(0, server.Op{Kind: server.OpSetData, Path: "/brokers/topics/t/partitions/0/state", Data: []byte(stateOfT0), Version: -1})
 	}
 }
 
@@ -292,11 +292,11 @@ func TestISRConflictInZooKeeperIsStuck(t *testing.T) {
 // write meets a conflict with equal content, which is success (fact 11.02).
 func TestLostReplyOfAnISRWrite(t *testing.T) {
 	var cut atomic.Int32
-	l := newLab(t, labOptions{set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}, intercept: func(r zkserver.Request) zkserver.Verdict {
-		if r.Op == zkserver.OpSetData && r.Session != 0 && cut.Add(1) == 1 {
-			return zkserver.Verdict{Cut: zkserver.CutAfter}
+	l := newLab(t, labOptions{set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}, intercept: func(r server.Request) server.Verdict {
+		if r.Op == server.OpSetData && r.Session != 0 && cut.Add(1) == 1 {
+			return server.Verdict{Cut: server.CutAfter}
 		}
-		return zkserver.Verdict{}
+		return server.Verdict{}
 	}})
 	l.plant(3)
 	l.metadata(1, 2, 3)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -131,7 +131,7 @@ func TestOldReleasesFindTheControllerInZooKeeper(t *testing.T) {
 			"/controller":    `{"version":1,"brokerid":9,"timestamp":"1"}`,
 			"/brokers/ids/9": `{"version":4,"host":"127.0.0.1","port":` + port + `,"jmx_port":-1,"endpoints":["PLAINTEXT://127.0.0.1:` + port + `"],"timestamp":"1"}`,
 		} {
-			if res, _ := l.store.Apply(0, zkserver.Create(path, []byte(data), 0)); res.Code != 0 {
+			if res, _ := l.store.Apply(0, server.Create(path, []byte(data), 0)); res.Code != 0 {
 				t.Fatalf("create %s: %v", path, res.Code)
 			}
 		}
@@ -151,7 +151,7 @@ func TestOldReleasesFindTheControllerInZooKeeper(t *testing.T) {
 func TestOldReleaseMissesAnUnregisteredController(t *testing.T) {
 	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{Release: model.IBP_2_8_IV1, InterBrokerProtocol: model.IBP_2_8_IV1, ControlledShutdownRetries: 1}})
 	l.call(1, request{7, 5, -1}.updateMetadata(9, []int32{9}))
-	if res, _ := l.store.Apply(0, zkserver.Create("/controller", []byte(`{"version":1,"brokerid":9,"timestamp":"1"}`), 0)); res.Code != 0 {
+	if res, _ := l.store.Apply(0, server.Create("/controller", []byte(`{"version":1,"brokerid":9,"timestamp":"1"}`), 0)); res.Code != 0 {
 		t.Fatal(res.Code)
 	}
 	if s := <-l.stopping(); s.Controlled || s.Err == nil {

@@ -7,8 +7,6 @@
 // which is a lab with a controller; the caller provides it. This package also contains
 // the scenarios that come with kstate.
 //
-// It may import kstate/model.
-//
 // Duties of the caller:
 //   - Pass every record to the Witness, in order, from the start.
 //   - Stage.Carry must not return before the command has been carried out or has

@@ -11,10 +11,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/runner"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -24,7 +24,7 @@ const Patience = time.Minute
 // Lab is a lab with its controller. A test uses it like a dashboard: it sends commands
 // and gets frames.
 type Lab struct {
-	*runner.Lab
+	*app.Lab
 	T testing.TB
 
 	mu     sync.Mutex
@@ -35,16 +35,16 @@ type Lab struct {
 
 // Start starts a lab, which ends with the test. Its controller does not move leadership
 // back to preferred replicas by itself.
-func Start(t testing.TB, cluster lab.Options, change ...func(*runner.LabOptions)) *Lab {
+func Start(t testing.TB, cluster lab.Options, change ...func(*app.LabOptions)) *Lab {
 	t.Helper()
 	d := &Lab{T: t, next: make(chan struct{})}
 	cluster.OnBrokerEvent = d.noteEvent
-	opt := runner.LabOptions{Cluster: cluster, KeepLeaders: true}
+	opt := app.LabOptions{Cluster: cluster, KeepLeaders: true}
 	for _, f := range change {
 		f(&opt)
 	}
 	var err error
-	if d.Lab, err = runner.StartLab(context.Background(), opt); err != nil {
+	if d.Lab, err = app.StartLab(context.Background(), opt); err != nil {
 		t.Fatal(err)
 	}
 	ended := make(chan struct{})
@@ -310,7 +310,7 @@ func (d *Lab) State(tp model.TopicPartition) model.LeaderIsrAndControllerEpoch {
 	d.T.Helper()
 	path := model.TopicPartitionStatePath(tp)
 	data, st, code := d.Cluster().Store().Get(path)
-	if code != zkserver.OK {
+	if code != server.OK {
 		d.T.Fatalf("get %s: %s", path, code)
 	}
 	l, ok, err := model.DecodePartitionState(path, data)
@@ -327,8 +327,8 @@ type Deletions struct {
 	paths []string
 }
 
-// Notify receives the events. It implements zkserver.Watcher.
-func (n *Deletions) Notify(e zkserver.Event) {
+// Notify receives the events. It implements server.Watcher.
+func (n *Deletions) Notify(e server.Event) {
 	if e.Type == model.NodeDeleted {
 		n.mu.Lock()
 		n.paths = append(n.paths, e.Path)
@@ -348,7 +348,7 @@ func (d *Lab) WatchDeletions(paths ...string) *Deletions {
 	d.T.Helper()
 	n := &Deletions{}
 	for _, p := range paths {
-		if code := d.Cluster().Store().Watch(n, p); code != zkserver.OK {
+		if code := d.Cluster().Store().Watch(n, p); code != server.OK {
 			d.T.Fatalf("watch %s: %s", p, code)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 )
 
 // The tour with Kafka's own controller and brokers must have the same result on the
@@ -32,7 +32,7 @@ func TestRealKafkasOwnControllerOnTheEmbeddedZooKeeper(t *testing.T) {
 // StartZooKeeper. It returns its address. The server ends with the test.
 func embeddedZooKeeper(t *testing.T) string {
 	t.Helper()
-	server := zkserver.NewServer(zkserver.NewStore(zkserver.Options{}), zkserver.ServerOptions{TickTime: zkTickMillis * time.Millisecond})
+	server := server.NewServer(server.NewStore(server.Options{}), server.ServerOptions{TickTime: zkTickMillis * time.Millisecond})
 	t.Cleanup(func() { server.Close() })
 	addr, err := server.Listen("127.0.0.1:0")
 	if err != nil {

@@ -3,7 +3,7 @@ package sim
 import (
 	"slices"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -50,7 +50,7 @@ func (s *Sim) registeredNow() int32 { return s.watch.holder }
 // registeredController returns the id in /controller, or NoLeader if there is none.
 func (s *Sim) registeredController() int32 {
 	data, _, code := s.store.Get(model.ControllerPath)
-	if code != zkserver.OK {
+	if code != server.OK {
 		return model.NoLeader
 	}
 	id, present, err := model.DecodeController(model.ControllerPath, data)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/wire"
+	"kstate/internal/kafka/wire"
 	"kstate/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"kstate/engine"
-	"kstate/internal/debugger"
-	"kstate/internal/journal"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/invariants"
 	"kstate/model"
 )

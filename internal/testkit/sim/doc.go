@@ -1,6 +1,6 @@
 // Package sim simulates a whole cluster in one goroutine, with virtual time and a random
 // seed. Two or three controllers (engines) compete for the role. There are a ZooKeeper
-// (zkserver.Store, called directly), brokers (broker.Replicas, which get real request
+// (server.Store, called directly), brokers (broker.Replicas, which get real request
 // frames), a network that delays and loses messages, operators, and many kinds of faults.
 // After a while all faults end. Then the cluster must come to rest, in good order.
 //
@@ -21,10 +21,6 @@
 // encoding of requests, and the tree of the embedded ZooKeeper. It does not test sockets,
 // zkwatch, or how zkserver expires sessions: here, the simulation decides when a session
 // ends.
-//
-// It may import model, engine, internal/debugger, internal/journal, internal/whatif,
-// internal/whatif/world, internal/wire, lab/zkserver, lab/broker, testkit/invariants and the
-// standard library.
 //
 // Duties of the caller:
 //   - Use a Sim from one goroutine at a time, and Close it.

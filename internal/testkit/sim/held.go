@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"kstate/engine"
-	"kstate/internal/debugger"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -167,7 +167,7 @@ func (h *Held) Peek(path string) model.Znode {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	data, stat, code := h.s.store.Get(path)
-	return model.Znode{Path: path, Data: slices.Clone(data), Stat: stat.Stat, Missing: code == zkserver.NoNode}
+	return model.Znode{Path: path, Data: slices.Clone(data), Stat: stat.Stat, Missing: code == server.NoNode}
 }
 
 // Channels returns nil: the screen does not show the channels of a simulation.

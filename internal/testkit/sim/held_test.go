@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/debugger"
-	"kstate/internal/journal"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/journal"
 	"kstate/model"
 )
 

@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -28,8 +28,8 @@ func (s *Sim) open(owner *controller) *session {
 	return x
 }
 
-// Notify receives watch events from the store. It implements zkserver.Watcher.
-func (x *session) Notify(e zkserver.Event) {
+// Notify receives watch events from the store. It implements server.Watcher.
+func (x *session) Notify(e server.Event) {
 	kinds := [...]model.WatchKind{model.NodeCreated: model.NodeCreated, model.NodeDeleted: model.NodeDeleted,
 		model.NodeDataChanged: model.NodeDataChanged, model.NodeChildrenChanged: model.NodeChildrenChanged}
 	if e.Path == model.ControllerPath && e.Type == model.NodeDeleted {
@@ -285,9 +285,9 @@ func (f *flight) perform(lo, hi int) {
 	x.s.watch.call = f.call
 	defer x.s.watch.nobody()
 	if f.call.Atomic {
-		ops := make([]zkserver.Op, hi-lo)
+		ops := make([]server.Op, hi-lo)
 		for i := range ops {
-			ops[i] = zkserver.OpOf(&f.call.Ops[lo+i])
+			ops[i] = server.OpOf(&f.call.Ops[lo+i])
 		}
 		rs, _ := store.Multi(x.id, ops)
 		for i, r := range rs {
@@ -302,7 +302,7 @@ func (f *flight) perform(lo, hi int) {
 	case f.call.Fenced:
 		f.results[lo] = f.fenced(x.s.opt.Plant.alter(f, op))
 	default:
-		r, _ := store.Apply(x.id, zkserver.OpOf(op))
+		r, _ := store.Apply(x.id, server.OpOf(op))
 		f.results[lo] = r.Model()
 	}
 	f.results[lo] = x.s.opt.Plant.answer(x.s, op, f.results[lo])
@@ -312,24 +312,24 @@ func (f *flight) perform(lo, hi int) {
 // fenced carries out a write, but only if the controller epoch has not changed.
 func (f *flight) fenced(op *model.Op) model.OpResult {
 	if f.x.s.opt.Plant == FenceSkipped {
-		r, _ := f.x.s.store.Apply(f.x.id, zkserver.OpOf(op))
+		r, _ := f.x.s.store.Apply(f.x.id, server.OpOf(op))
 		return r.Model()
 	}
-	rs, _ := f.x.s.store.Multi(f.x.id, []zkserver.Op{zkserver.Check(model.ControllerEpochPath, f.call.Epoch), zkserver.OpOf(op)})
-	if rs[0].Code != zkserver.OK {
+	rs, _ := f.x.s.store.Multi(f.x.id, []server.Op{server.Check(model.ControllerEpochPath, f.call.Epoch), server.OpOf(op)})
+	if rs[0].Code != server.OK {
 		return model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.Code(rs[0].Code)}
 	}
 	return rs[1].Model()
 }
 
 func (x *session) read(op *model.Op) model.OpResult {
-	var watcher zkserver.Watcher
+	var watcher server.Watcher
 	if op.Watch {
 		watcher = x
 	}
 	var r model.OpResult
-	var stat zkserver.Stat
-	var code zkserver.Code
+	var stat server.Stat
+	var code server.Code
 	switch op.Kind {
 	case model.OpGet:
 		r.Data, stat, code = x.s.store.GetW(watcher, op.Path)

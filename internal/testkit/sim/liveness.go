@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
-	"kstate/internal/whatif/world"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -109,7 +109,7 @@ func (s *Sim) disqualified(topic string) {
 		if repaired {
 			s.tracef("somebody repairs the znode of %s", topic)
 			s.leaveOut(cannotStart)
-			s.apply(zkserver.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
+			s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
 		}
 	})
 }
@@ -361,11 +361,11 @@ func (s *Sim) checkMemory(c *controller, v *model.View, add func(topic, format s
 
 // failover starts a new controller on a copy of the tree. Its brokers never answer.
 func (s *Sim) failover(c *controller) (*model.View, error) {
-	store := zkserver.NewStore(zkserver.Options{FirstZxid: 1, Now: s.clock, Random: &words{1}})
-	var tree []zkserver.Znode
-	s.store.Walk("/", func(path string, data []byte, stat zkserver.Stat) bool {
+	store := server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &words{1}})
+	var tree []server.Znode
+	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if path != "/" && path != model.ControllerPath && !strings.HasPrefix(path, "/zookeeper") {
-			tree = append(tree, zkserver.Znode{Path: path, Data: data, Owner: stat.EphemeralOwner, Version: stat.Version, Czxid: stat.Czxid})
+			tree = append(tree, server.Znode{Path: path, Data: data, Owner: stat.EphemeralOwner, Version: stat.Version, Czxid: stat.Czxid})
 		}
 		return true
 	})

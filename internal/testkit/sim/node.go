@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -96,8 +96,8 @@ func (n *node) register() {
 	b := model.Broker{ID: n.id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: listener, Host: "127.0.0.1", Port: 9_000 + n.id}}}
 	path := model.BrokerIDPath(n.id)
 	data := model.EncodeBroker(&b, n.s.plan.ibp.BrokerZnodeVersion(), -1, n.s.ms())
-	rs, _ := n.s.store.Multi(n.session, []zkserver.Op{zkserver.Create(path, nil, zkserver.Ephemeral), zkserver.Set(path, data, 0)})
-	if rs[0].Code != zkserver.OK {
+	rs, _ := n.s.store.Multi(n.session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, data, 0)})
+	if rs[0].Code != server.OK {
 		n.later(registerTry, n.register)
 		return
 	}
@@ -305,10 +305,10 @@ func (n *node) writeISR() {
 			return
 		}
 		record := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: x.To, ControllerEpoch: x.ControllerEpoch}
-		r, _ := n.s.store.Apply(n.session, zkserver.Set(model.TopicPartitionStatePath(x.TopicPartition), model.EncodePartitionState(record), x.To.PartitionEpoch))
+		r, _ := n.s.store.Apply(n.session, server.Set(model.TopicPartitionStatePath(x.TopicPartition), model.EncodePartitionState(record), x.To.PartitionEpoch))
 		n.s.moved()
 		n.later(n.s.latency(), func() {
-			written := r.Code == zkserver.OK
+			written := r.Code == server.OK
 			n.replicas.Written(x, r.Stat.Version, written)
 			if written && n.isr.Add(x.TopicPartition, n.s.clock()) {
 				n.later(isrCheck, n.announceISR)
@@ -337,7 +337,7 @@ func (n *node) announce(path string, data []byte) {
 		n.later(lookPause, func() { n.announce(path, data) })
 		return
 	}
-	n.s.store.Apply(n.session, zkserver.Create(path, data, zkserver.Sequential))
+	n.s.store.Apply(n.session, server.Create(path, data, server.Sequential))
 	n.s.moved()
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -132,7 +132,7 @@ func (o *operator) delete() bool {
 	}
 	o.did("marks %s for deletion", t)
 	born := o.born(t)
-	if o.s.put(model.DeleteTopicPath(t), nil) == zkserver.OK && o.s.plan.deletion {
+	if o.s.put(model.DeleteTopicPath(t), nil) == server.OK && o.s.plan.deletion {
 		o.acknowledged(t, born)
 	}
 	return true
@@ -158,7 +158,7 @@ func (o *operator) recreate() bool {
 	}
 	o.did("marks %s for deletion, to create it anew", t)
 	born := o.born(t)
-	if o.s.put(model.DeleteTopicPath(t), nil) == zkserver.OK {
+	if o.s.put(model.DeleteTopicPath(t), nil) == server.OK {
 		o.acknowledged(t, born)
 	}
 	var look func()
@@ -190,7 +190,7 @@ func (o *operator) grow() bool {
 	next := a.Partitions[len(a.Partitions)-1].Partition + 1
 	a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: next, ReplicaAssignment: model.ReplicaAssignment{Replicas: o.replicas()}})
 	o.did("grows %s", t)
-	o.s.apply(zkserver.Set(model.TopicPath(t), model.EncodeTopic(a), -1))
+	o.s.apply(server.Set(model.TopicPath(t), model.EncodeTopic(a), -1))
 	return true
 }
 
@@ -262,8 +262,8 @@ func (o *operator) configure() bool {
 	o.did("sets unclean.leader.election.enable of %s to %t", t, allow)
 	path := model.TopicConfigPath(t)
 	data := model.EncodeConfig(map[string]string{model.UncleanSetting: fmt.Sprint(allow)})
-	if o.s.put(path, data) == zkserver.NodeExists {
-		o.s.apply(zkserver.Set(path, data, -1))
+	if o.s.put(path, data) == server.NodeExists {
+		o.s.apply(server.Set(path, data, -1))
 	}
 	if allow {
 		for _, c := range o.s.controllers {
@@ -315,10 +315,10 @@ func (o *operator) overwrite() bool {
 	}
 	path := model.TopicPartitionStatePath(tp)
 	data, _, code := o.s.store.Get(path)
-	if code != zkserver.OK {
+	if code != server.OK {
 		return false
 	}
 	o.did("writes %s over", path)
-	o.s.apply(zkserver.Set(path, slices.Clone(data), -1))
+	o.s.apply(server.Set(path, slices.Clone(data), -1))
 	return true
 }

@@ -3,7 +3,7 @@ package sim
 import (
 	"slices"
 
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -44,7 +44,7 @@ func (p Plant) alter(f *flight, op *model.Op) *model.Op {
 		return &changed
 	case p == MarkerFirst && f.call.Purpose == "delete" && ref.Topic != "":
 		path := model.DeleteTopicPath(ref.Topic)
-		f.x.s.store.Multi(f.x.id, []zkserver.Op{zkserver.Check(model.ControllerEpochPath, f.call.Epoch), zkserver.Delete(path, -1)})
+		f.x.s.store.Multi(f.x.id, []server.Op{server.Check(model.ControllerEpochPath, f.call.Epoch), server.Delete(path, -1)})
 	}
 	return op
 }

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/journal"
+	"kstate/internal/debug/journal"
 	"kstate/internal/lab/broker"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -66,7 +66,7 @@ type Sim struct {
 	rng   *rand.Rand
 	now   int64 // µs since the beginning
 	todo  agenda
-	store *zkserver.Store
+	store *server.Store
 
 	controllers []*controller
 	nodes       []*node
@@ -116,7 +116,7 @@ func New(opt Options) *Sim {
 	s := &Sim{opt: opt, plan: draw(rand.New(rand.NewPCG(opt.Seed, 1))), rng: rand.New(rand.NewPCG(opt.Seed, 2))}
 	s.stats, s.lost = NewStats(), map[string]string{}
 	s.watch = newWatch(s)
-	s.store = zkserver.NewStore(zkserver.Options{FirstZxid: 1, Now: s.clock, Random: &words{opt.Seed}, OnTxn: s.watch.txn})
+	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &words{opt.Seed}, OnTxn: s.watch.txn})
 	s.tracef("seed %d: %s", opt.Seed, &s.plan)
 	for _, p := range model.PersistentPaths() {
 		s.put(p, nil)
@@ -252,24 +252,24 @@ func (s *Sim) moved() { s.active = s.now }
 
 // The next functions change ZooKeeper as somebody from outside would.
 
-func (s *Sim) apply(op zkserver.Op) zkserver.Code {
+func (s *Sim) apply(op server.Op) server.Code {
 	r, _ := s.store.Apply(0, op)
 	return r.Code
 }
 
 // put creates a znode and its missing parents.
-func (s *Sim) put(path string, data []byte) zkserver.Code {
+func (s *Sim) put(path string, data []byte) server.Code {
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' && !s.has(path[:i]) {
-			s.apply(zkserver.Create(path[:i], nil, 0))
+			s.apply(server.Create(path[:i], nil, 0))
 		}
 	}
-	return s.apply(zkserver.Create(path, data, 0))
+	return s.apply(server.Create(path, data, 0))
 }
 
 func (s *Sim) has(path string) bool {
 	_, code := s.store.Exists(path)
-	return code == zkserver.OK
+	return code == server.OK
 }
 
 // remove deletes a znode and everything below it.
@@ -278,14 +278,14 @@ func (s *Sim) remove(path string) {
 	for _, k := range kids {
 		s.remove(path + "/" + k)
 	}
-	s.apply(zkserver.Delete(path, -1))
+	s.apply(server.Delete(path, -1))
 }
 
 // state reads a state znode.
-func (s *Sim) state(tp model.TopicPartition) (l model.LeaderIsrAndControllerEpoch, stat zkserver.Stat, ok bool) {
+func (s *Sim) state(tp model.TopicPartition) (l model.LeaderIsrAndControllerEpoch, stat server.Stat, ok bool) {
 	path := model.TopicPartitionStatePath(tp)
 	data, stat, code := s.store.Get(path)
-	if code != zkserver.OK {
+	if code != server.OK {
 		return l, stat, false
 	}
 	l, present, err := model.DecodePartitionState(path, data)
@@ -297,7 +297,7 @@ func (s *Sim) state(tp model.TopicPartition) (l model.LeaderIsrAndControllerEpoc
 func (s *Sim) assignment(topic string) (model.TopicAssignment, bool) {
 	path := model.TopicPath(topic)
 	data, _, code := s.store.Get(path)
-	if code != zkserver.OK {
+	if code != server.OK {
 		return model.TopicAssignment{}, false
 	}
 	a, present, err := model.DecodeTopic(path, data)

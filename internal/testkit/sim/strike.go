@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -114,7 +114,7 @@ func (s *Sim) strikeBroker(f Fault, n *node, c *controller) bool {
 func (s *Sim) strikeZnodes(f Fault) bool {
 	switch f {
 	case RoleTaken:
-		return s.apply(zkserver.Delete(model.ControllerPath, -1)) == zkserver.OK
+		return s.apply(server.Delete(model.ControllerPath, -1)) == server.OK
 	case OutsideWrite:
 		return s.operator.overwrite()
 	case HalfDeletion:

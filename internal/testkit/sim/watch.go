@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kstate/engine"
-	"kstate/internal/lab/zkserver"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -55,7 +55,7 @@ func newWatch(s *Sim) *watch {
 func (w *watch) nobody() { w.by, w.call = nil, nil }
 
 // txn is called for each ZooKeeper transaction. It must not call the store.
-func (w *watch) txn(t zkserver.Txn) {
+func (w *watch) txn(t server.Txn) {
 	w.zxid = t.Zxid
 	if len(t.Changes) > 0 {
 		w.s.moved()
@@ -64,7 +64,7 @@ func (w *watch) txn(t zkserver.Txn) {
 		w.traceChange(&t, &c)
 		w.change(&c)
 	}
-	if t.Code == zkserver.OK && len(t.Changes) > 0 && w.by != nil && w.call.Fenced && t.Kind == zkserver.TxnRequest {
+	if t.Code == server.OK && len(t.Changes) > 0 && w.by != nil && w.call.Fenced && t.Kind == server.TxnRequest {
 		if w.call.Epoch != w.epoch {
 			w.s.fail("SIM1: %s wrote under fence %d, the controller epoch's version is %d: %s", w.by, w.call.Epoch, w.epoch, w.call)
 		}
@@ -73,7 +73,7 @@ func (w *watch) txn(t zkserver.Txn) {
 		}
 		w.writer[w.call.Epoch] = t.Session
 	}
-	if t.Code == zkserver.OK { // only now, because a fence is compared with the version before the transaction
+	if t.Code == server.OK { // only now, because a fence is compared with the version before the transaction
 		for _, c := range t.Changes {
 			if c.Path == model.ControllerEpochPath && c.After != nil {
 				w.epoch = c.After.Stat.Version
@@ -86,7 +86,7 @@ func (w *watch) txn(t zkserver.Txn) {
 }
 
 // change checks the change of one znode.
-func (w *watch) change(c *zkserver.Change) {
+func (w *watch) change(c *server.Change) {
 	ref := model.ParsePath(c.Path)
 	switch {
 	case ref.Kind == model.ControllerZnode && c.After == nil:
@@ -263,7 +263,7 @@ func (x seen) look(s *Sim, call *model.Call, lo, hi int) {
 		for _, path := range []string{model.TopicPath(ref.Topic), model.TopicConfigPath(ref.Topic)} {
 			stat, code := s.store.Exists(path)
 			gone, known := w.gone[path]
-			x[path] = code == zkserver.OK && !(known && stat.Czxid > gone) && !w.maimed[ref.Topic]
+			x[path] = code == server.OK && !(known && stat.Czxid > gone) && !w.maimed[ref.Topic]
 		}
 	}
 }
@@ -271,7 +271,7 @@ func (x seen) look(s *Sim, call *model.Call, lo, hi int) {
 // znode reads a znode for the invariants.
 func (c *controller) znode(path string) ([]byte, model.Stat, bool) {
 	data, stat, code := c.s.store.Get(path)
-	out, there := stat.Stat, code == zkserver.OK
+	out, there := stat.Stat, code == server.OK
 	if c.current == nil {
 		return data, out, there
 	}
@@ -368,7 +368,7 @@ func (w *watch) replied(c *controller, r *model.Reply) {
 	w.replies[r.RequestID] = true
 }
 
-func (w *watch) traceChange(t *zkserver.Txn, c *zkserver.Change) {
+func (w *watch) traceChange(t *server.Txn, c *server.Change) {
 	if w.s.opt.Trace == nil {
 		return
 	}

@@ -5,6 +5,6 @@
 // It does not look for bugs: vet and staticcheck do that. It contains only tests. They
 // parse the files without building them, so they also check packages that do not compile.
 //
-// It imports only the standard library. When you add a package, list it in
-// packages_test.go, with what it may import. Until then, a test fails.
+// It imports only the standard library. A package outside the groups of internal/ must be
+// listed in packages_test.go, with what it may import.
 package tidy

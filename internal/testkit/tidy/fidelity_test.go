@@ -87,7 +87,7 @@ func declared(t *testing.T) (tests, functions map[string]bool) {
 // caseIDs returns the names of the subtests of TestCases.
 func caseIDs(t *testing.T) []string {
 	var ids []string
-	for _, dir := range []string{"engine/testdata", "internal/tree/testdata", "engine/testdata/derived"} {
+	for _, dir := range []string{"engine/testdata", "internal/cluster/state/testdata", "engine/testdata/derived"} {
 		ids = append(ids, caseIDsIn(t, filepath.Join(root, dir))...)
 	}
 	return ids

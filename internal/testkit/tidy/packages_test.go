@@ -1,9 +1,16 @@
 package tidy
 
+// groups are the folders of internal/, from the top down. A package imports only from its own group
+// and from those below it.
+var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
+
+// foundation are the packages below all groups.
+var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow"}
+
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
 type rule struct {
-	own      []string // packages of this module, by their path in it
+	own      []string // packages of this module, by their path in it; in a group, nil stands for all below
 	modules  []string // modules or packages of them, including everything below
 	anything bool
 }
@@ -13,8 +20,8 @@ const (
 	zookeeper = "github.com/go-zookeeper/zk"
 )
 
-// packages lists what each package may import. This is the only place where that is
-// written down. A package may be listed before it exists.
+// packages has the rules of packages outside the groups, and of those in a group that use other
+// modules or may import less than their group.
 var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow"}},
@@ -27,50 +34,36 @@ var packages = map[string]rule{
 		"golang.org/x/sys/unix",           // dup2, to keep other output off the screen
 	}},
 	"cmd/kstate": {anything: true},
-	"internal/runner": {own: []string{"model", "engine", "zkwatch", "internal/debugger", "internal/journal", "internal/live", "internal/wire", "internal/security", "internal/settings", "internal/tree", "internal/explain", "internal/whatif", "internal/observe", "internal/admin", "internal/migrate", "internal/zkdata", "internal/znodes",
-		"internal/replay", "internal/timeline", "internal/lab", "internal/lab/script", "internal/lab/broker", "internal/lab/zkserver"}},
 
-	"internal/cow":      {},
-	"internal/znodes":   {own: []string{"model", "internal/cow"}},
-	"internal/zkdata":   {own: []string{"model", "internal/znodes"}, modules: []string{"github.com/klauspost/compress"}},
-	"internal/debugger": {own: []string{"model", "engine", "internal/cow", "internal/journal", "internal/explain", "internal/settings", "internal/query"}},
-	"internal/replay":   {own: []string{"model", "internal/debugger", "internal/journal", "internal/observe/shadow", "internal/query", "internal/settings", "internal/tree", "internal/whatif", "internal/znodes"}},
-	"internal/timeline": {own: []string{"model", "engine", "internal/debugger", "internal/explain", "internal/query", "internal/settings", "internal/tree", "internal/whatif", "internal/znodes"}},
-	"internal/journal":  {own: []string{"model"}, modules: []string{"github.com/klauspost/compress"}},
-	"internal/security": {own: []string{"model"}, modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl"}},
-	"internal/settings": {own: []string{"model", "engine", "internal/security"}},
+	"internal/cow":   {},
+	"internal/query": {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
 
-	"internal/testkit/testcert": {}, // only for tests
-	"internal/tree":             {own: []string{"model", "engine", "internal/query", "internal/settings", "internal/znodes"}},
-	"internal/query":            {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
-	"internal/explain":          {own: []string{"model", "engine", "internal/tree"}},
-	"internal/migrate":          {own: []string{"model", "internal/tree", "internal/admin"}, modules: []string{kmsg}},
-	"internal/wire":             {own: []string{"model", "internal/security"}, modules: []string{kmsg}},
-	"internal/observe":          {own: []string{"model", "engine", "zkwatch", "internal/znodes", "internal/tree", "internal/explain", "internal/observe/shadow"}},
-	"internal/observe/shadow":   {own: []string{"model", "engine", "internal/znodes"}},
-	"internal/admin": {own: []string{"model", "engine", "zkwatch", "internal/tree", "internal/observe", "internal/security", "internal/settings"}, modules: []string{kmsg,
-		"github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
-	"internal/whatif":       {own: []string{"model", "engine", "internal/observe/shadow", "internal/whatif/world", "internal/tree", "internal/explain", "internal/znodes", "internal/lab/zkserver"}},
-	"internal/live":         {own: []string{"model", "zkwatch", "internal/wire", "internal/security"}},
-	"internal/whatif/world": {own: []string{"model", "internal/znodes", "internal/lab/zkserver"}},
+	"internal/debug/journal":   {own: []string{"model"}, modules: []string{"github.com/klauspost/compress"}},
+	"internal/ops/admin":       {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
+	"internal/ops/migrate":     {modules: []string{kmsg}},
+	"internal/cluster/observe": {own: []string{"model", "engine", "zkwatch", "internal/zk/znodes", "internal/cluster/state", "internal/cluster/shadow", "internal/diagnose/rules"}},
+	"internal/kafka/wire":      {modules: []string{kmsg}},
+	"internal/kafka/security":  {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl"}},
+	"internal/zk/datadir":      {modules: []string{"github.com/klauspost/compress"}},
 
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.
-	"internal/lab":          {own: []string{"model", "internal/lab/zkserver", "internal/lab/broker"}, modules: []string{kmsg}},
-	"internal/lab/zkserver": {own: []string{"model", "internal/cow", "internal/znodes"}},
-	"internal/lab/broker":   {own: []string{"model"}, modules: []string{kmsg, zookeeper}},
-	"internal/testkit/sim": {own: []string{"model", "engine", "internal/debugger", "internal/journal", "internal/whatif/world", "internal/whatif", "internal/wire",
-		"internal/lab", "internal/lab/zkserver", "internal/lab/broker", "internal/testkit/invariants"}, modules: []string{kmsg}},
+	"internal/lab":        {own: []string{"model", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
+	"internal/zk/server":  {own: []string{"model", "internal/cow", "internal/zk/znodes"}},
+	"internal/lab/broker": {own: []string{"model"}, modules: []string{kmsg, zookeeper}},
+	"internal/testkit/sim": {own: []string{"model", "engine", "internal/debug/debugger", "internal/debug/journal", "internal/diagnose/whatif/world", "internal/diagnose/whatif", "internal/kafka/wire",
+		"internal/lab", "internal/zk/server", "internal/lab/broker", "internal/testkit/invariants"}, modules: []string{kmsg}},
 	"internal/lab/script": {own: []string{"model"}},
 
 	// Packages for tests.
 	"internal/testkit/invariants": {own: []string{"model", "engine"}},
 	"internal/testkit/realkafka":  {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
+	"internal/testkit/testcert":   {},
 	"internal/testkit/cireport":   {},
 	"internal/testkit/rounds":     {},
 	"internal/testkit/cost":       {},
 	"internal/testkit/compat":     {},
-	"internal/testkit/labtest":    {own: []string{"model", "internal/runner", "internal/tree", "internal/lab", "internal/lab/broker", "internal/lab/zkserver"}, modules: []string{kmsg, zookeeper}},
+	"internal/testkit/labtest":    {own: []string{"model", "internal/app", "internal/cluster/state", "internal/lab", "internal/lab/broker", "internal/zk/server"}, modules: []string{kmsg, zookeeper}},
 	"internal/testkit/tidy":       {},
 }
 
@@ -86,5 +79,5 @@ var clock = map[string]bool{"Now": true, "Since": true, "Until": true, "Sleep": 
 // recovers lists the files outside the engine that may call recover, each with the
 // reason.
 var recovers = map[string]string{
-	"internal/lab/zkserver/conn.go": "a panic in one connection's request must not take the server's other clients with it",
+	"internal/zk/server/conn.go": "a panic in one connection's request must not take the server's other clients with it",
 }

@@ -25,16 +25,15 @@ func itoa(n int) string { return strconv.Itoa(n) }
 
 func TestImportDirections(t *testing.T) {
 	for _, s := range files(t) {
-		r, listed := packages[s.pkg()]
-		if !listed {
-			t.Errorf("%s: package %s is not listed in internal/testkit/tidy/packages_test.go: say there what it may import", s.path, s.pkg())
+		if _, listed := packages[s.pkg()]; !listed && groupOf(s.pkg()) < 0 {
+			t.Errorf("%s: package %s is in no group, and not listed in internal/testkit/tidy/packages_test.go", s.path, s.pkg())
 			continue
 		}
 		if s.test() {
 			continue
 		}
 		for _, path := range imports(s) {
-			if !r.allows(path) {
+			if !allows(s.pkg(), path) {
 				t.Errorf("%s imports %s, which %s must not", s.path, path, s.pkg())
 			}
 		}
@@ -50,11 +49,25 @@ func imports(s source) []string {
 	return out
 }
 
-func (r rule) allows(path string) bool {
+// groupOf is the place of a package's group, counted from the top; -1 if it is in none.
+func groupOf(pkg string) int {
+	rest, internal := strings.CutPrefix(pkg, "internal/")
+	if !internal {
+		return -1
+	}
+	group, _, _ := strings.Cut(rest, "/")
+	return slices.Index(groups, group)
+}
+
+func allows(pkg, path string) bool {
+	r := packages[pkg]
 	if r.anything {
 		return true
 	}
 	if own, ok := strings.CutPrefix(path, module+"/"); ok {
+		if group := groupOf(pkg); group >= 0 && r.own == nil {
+			return groupOf(own) >= group || slices.Contains(foundation, own)
+		}
 		return slices.Contains(r.own, own)
 	}
 	first, _, _ := strings.Cut(path, "/")
@@ -70,12 +83,14 @@ func TestRules(t *testing.T) {
 		want      bool
 	}{
 		{"engine", "iter", true}, {"engine", "kstate/model", true}, {"engine", "kstate/ui", false}, {"engine", zookeeper, false},
-		{"ui", "kstate/engine", false}, {"ui", "kstate/internal/debugger", false}, {"ui", "charm.land/lipgloss/v2/table", true},
-		{"internal/lab/broker", "kstate/internal/wire", false}, {"internal/lab/zkserver", "kstate/engine", false}, {"internal/lab/zkserver", zookeeper, false},
-		{"internal/wire", "github.com/twmb/franz-go/pkg/kmsg", true}, {"internal/wire", "github.com/twmb/franz-go/pkg/kgo", false},
+		{"ui", "kstate/engine", false}, {"ui", "kstate/internal/debug/debugger", false}, {"ui", "charm.land/lipgloss/v2/table", true},
+		{"internal/lab/broker", "kstate/internal/kafka/wire", false}, {"internal/zk/server", "kstate/engine", false}, {"internal/zk/server", zookeeper, false},
+		{"internal/kafka/wire", "github.com/twmb/franz-go/pkg/kmsg", true}, {"internal/kafka/wire", "github.com/twmb/franz-go/pkg/kgo", false},
+		{"internal/ops/admin", "kstate/internal/diagnose/whatif", true}, {"internal/diagnose/whatif", "kstate/internal/ops/admin", false},
+		{"internal/app", "kstate/ui", false}, {"internal/app", "kstate/internal/testkit/labtest", false},
 		{"cmd/kstate", "kstate/engine", true}, {"model", "kstate/engine", false},
 	} {
-		if got := packages[c.pkg].allows(c.path); got != c.want {
+		if got := allows(c.pkg, c.path); got != c.want {
 			t.Errorf("%s may import %s: %v, want %v", c.pkg, c.path, got, c.want)
 		}
 	}

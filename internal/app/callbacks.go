@@ -1,0 +1,57 @@
+package app
+
+import (
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"kstate/internal/debug/debugger"
+	"kstate/internal/kafka/wire"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// callbacks passes messages from a controller's connections to its session. The session is
+// created later than the connections; messages that come before that are dropped.
+type callbacks struct {
+	session atomic.Pointer[debugger.Session]
+	// knowsExpiry drops one SessionExpired: a fork has heard that from its original's ZooKeeper.
+	knowsExpiry atomic.Bool
+}
+
+// Session is the controller's session. A restarted controller keeps it.
+func (c *callbacks) Session() *debugger.Session { return c.session.Load() }
+
+func (c *callbacks) input(in model.Input) {
+	if _, expired := in.(*model.SessionExpired); expired && c.knowsExpiry.Swap(false) {
+		return
+	}
+	if s := c.Session(); s != nil {
+		s.Input(in)
+	}
+}
+
+// resent shows that a request was sent again.
+func (c *callbacks) resent(r zkwatch.Resend) {
+	text := r.Purpose
+	if len(r.Ops) > 0 {
+		text = r.Ops[len(r.Ops)-1].String()
+	}
+	c.input(&model.Remarked{Text: fmt.Sprintf("the connection broke before the answer came; sent again (attempt %d): %s", r.Attempt, text)})
+}
+
+// answerFaults changes the brokers' answers if the operator has injected a fault.
+type answerFaults struct{ *callbacks }
+
+// Request implements wire.Interceptor.
+func (answerFaults) Request(int32, model.ControlRequest) wire.Fault { return wire.Fault{} }
+
+// Response implements wire.Interceptor.
+func (f answerFaults) Response(broker int32, r model.ControlRequest, a *model.ControlResponse) wire.Fault {
+	s := f.Session()
+	if s == nil {
+		return wire.Fault{}
+	}
+	i := s.Answered(broker, r, a)
+	return wire.Fault{Delay: time.Duration(i.Millis) * time.Millisecond, Hold: i.Hold, Drop: i.Drop, Answer: i.Answer}
+}

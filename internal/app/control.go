@@ -1,0 +1,313 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/config"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/env"
+	"kstate/internal/debug/journal"
+	"kstate/internal/kafka/security"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// resignLimit is how long the controller may take to resign properly. After that, closing
+// the session has the same effect.
+const resignLimit = 5 * time.Second
+
+// noFaults explains why faults can't be injected without AllowFaults.
+const noFaults = "to inject faults into a live cluster, start kstate control with --allow-faults"
+
+// ControlOptions says which cluster kstate controls, and how.
+type ControlOptions struct {
+	ZooKeeper      zkwatch.Options // how to connect; Gate is set here
+	Settings       *config.Controller
+	Listeners      []env.Listener  // where brokers and clients reach the controller
+	Rules          *security.Rules // who may do what; nil to use the authorizer from Settings
+	ID             int32           // if negative, the first free id from 1000 on
+	TakeOver       bool            // become controller even if there is one
+	Paused         bool            // pause at the first step
+	AllowFaults    bool
+	Time           TimeOptions   // only with a screen
+	DeadMan        time.Duration // how long the controller may be paused without a command
+	StateChangeLog io.Writer
+	Journal        journal.Options // the default Path is a file in StateDir; the Header is set here
+	// Say gets the messages for an operator who doesn't see the screen, for example before
+	// it opens.
+	Say func(string)
+}
+
+// Control runs kstate as the controller of real brokers.
+type Control struct {
+	callbacks
+	opt          ControlOptions
+	id           int32
+	brokerConfig map[string]string // with what ZooKeeper has for this id
+	journal      *journal.Writer
+	outside      *env.Outside
+	headless     bool
+	znodes       func() model.Znodes // nil if headless
+
+	mu       sync.Mutex
+	failures map[string]bool // the kinds of failures that were reported
+}
+
+// NewControl checks whether the cluster may have a ZooKeeper controller, chooses an id for
+// it, and creates the recording. Call Run next.
+func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
+	c := &Control{opt: opt}
+	clusterID, err := c.prepare(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if opt.Journal.Path == "" {
+		if opt.Journal.Path, err = controlJournal(opt.ZooKeeper.Servers, c.id); err != nil {
+			return nil, err
+		}
+	}
+	c.journal, err = record(opt.Journal, journal.Header{Mode: model.ControlMode, Source: opt.ZooKeeper.Servers, ClusterID: clusterID})
+	if err != nil {
+		return nil, fmt.Errorf("a controller always records what it does: %w", err)
+	}
+	return c, nil
+}
+
+// Run tries to become the controller, and stays it until ctx ends or show returns. Then it
+// resigns. It returns an error if it can't go on. Without a show, it reports changes with
+// Say.
+func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) error) error {
+	defer func() {
+		if err := c.journal.Close(); err != nil {
+			c.opt.Say(err.Error())
+		}
+	}()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	c.headless = show == nil
+	if err := c.connect(ctx); err != nil {
+		return err
+	}
+	defer c.outside.Close()
+	self := c.outside.Self()
+	status, _ := c.journal.Status()
+	c.opt.Say(fmt.Sprintf("id %d, listening on %s", c.id, endpoints(self)))
+	if open := c.outside.Unprotected(); len(open) > 0 {
+		c.opt.Say(fmt.Sprintf("anyone who can reach %s can create, change and delete topics: there is no authentication and no authorization (docs/security.md)", strings.Join(open, ", ")))
+	}
+	c.opt.Say("recording to " + status.Path)
+	var now snapshot // only a screen needs it
+	if !c.headless {
+		now, c.znodes = mirrored(ctx, c.opt.ZooKeeper, c.opt.Settings.Engine)
+	}
+	session := c.start(self, cancel, now)
+	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign
+	defer stop()
+	var err error
+	if c.headless {
+		newStatusPrinter(c.opt.Say, self).print(ctx, session.Frames())
+	} else {
+		err = show(ctx, withTime(ctx, Screen{attend(ctx, session.Frames(), now), session.Do}, now, c.opt.Time))
+	}
+	c.resign(session)
+	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) {
+		err = why
+	}
+	return err
+}
+
+// connect connects to ZooKeeper and opens the listeners.
+func (c *Control) connect(ctx context.Context) error {
+	s := c.opt.Settings
+	zk := c.opt.ZooKeeper
+	zk.Gate, zk.OnResend = zkwatch.Outsider(c.id), c.resent
+	opt := env.Options{ZooKeeper: zk, ControllerID: c.id, Listener: s.Engine.InterBrokerListener, Listeners: c.opt.Listeners, BrokerConfig: s.All, Rules: c.opt.Rules,
+		Rack: s.Rack, QueuedBytes: s.QueuedBytes, Relay: true, Configs: true, Unclean: model.IsOn(c.brokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(s.Engine.BrokerConfig[model.UncleanSetting]), RequestTimeout: s.RequestTimeout, OnInput: c.input, OnFailure: c.failed}
+	if c.opt.Rules == nil && s.Authorizer != "" {
+		opt.Authorizer = &env.Authorizer{SuperUsers: s.SuperUsers, EveryoneIfNone: s.EveryoneIfNone}
+	}
+	if c.opt.AllowFaults {
+		opt.Intercept = answerFaults{&c.callbacks}
+	}
+	var err error
+	if c.outside, err = env.Dial(ctx, opt); err != nil {
+		return unknown(err)
+	}
+	if err := makePersistentPaths(c.outside.Conn); err != nil {
+		c.outside.Close()
+		return err
+	}
+	return nil
+}
+
+func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc, now snapshot) *debugger.Session {
+	cfg := c.opt.Settings.Engine
+	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers, cfg.TakeOver = c.id, c.brokerConfig, &self, true, c.opt.TakeOver
+	eng := engine.New(cfg)
+	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, eng, cancel}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers,
+		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
+	if c.opt.AllowFaults {
+		options.NoFaults = ""
+	}
+	if now != nil {
+		options.Try, options.Znodes, options.HistoryBytes, options.Breakpoints = now.try, c.znodes, c.opt.Time.HistoryBytes, c.opt.Time.Breakpoints
+	}
+	s := debugger.NewSession(options)
+	c.session.Store(s)
+	return s
+}
+
+// controlEnvironment ends control mode if the controller can't go on.
+type controlEnvironment struct {
+	*env.Outside
+	engine *engine.Engine
+	end    context.CancelCauseFunc
+}
+
+// EventEnded implements debugger.Environment.
+func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bool) {
+	e.Outside.EventEnded(ev, v, active)
+	if why := hopeless(e.engine); why != nil {
+		e.end(why)
+	}
+}
+
+// hopeless returns why the controller can't go on, or nil.
+func hopeless(e *engine.Engine) error {
+	if err := e.Disqualified(); err != nil {
+		return fmt.Errorf("gave up the role: %w", err)
+	}
+	err := e.TakeoverError()
+	switch engine.ExceptionClass(err) {
+	case "", "ControllerMovedException", "SessionExpiredException", "ConnectionLossException":
+		return nil
+	}
+	return fmt.Errorf("no controller can start on this tree, so kstate gave up the role: %w", err)
+}
+
+// mostFailures is how many kinds of failures are reported.
+const mostFailures = 50
+
+var digits = regexp.MustCompile(`[0-9]+`)
+
+// failed reports a problem with a connection to a broker or client. It reports each kind
+// only once, because failing attempts can repeat many times a second.
+func (c *Control) failed(err error) {
+	text := err.Error()
+	kind := digits.ReplaceAllString(text, "#")
+	c.mu.Lock()
+	said := c.failures[kind] || len(c.failures) >= mostFailures
+	if !said {
+		if c.failures == nil {
+			c.failures = map[string]bool{}
+		}
+		c.failures[kind] = true
+	}
+	c.mu.Unlock()
+	if said {
+		return
+	}
+	c.input(&model.Remarked{Text: text})
+	if c.headless {
+		c.opt.Say(text)
+	}
+}
+
+// resign gives up the controller's role. If that takes too long, closing the session has
+// the same effect.
+func (c *Control) resign(s *debugger.Session) {
+	ctx, cancel := context.WithTimeout(context.Background(), resignLimit)
+	defer cancel()
+	if err := s.Resign(ctx); err != nil {
+		c.opt.Say(fmt.Sprintf("the controller did not stop within %s; its session is closed anyway", resignLimit))
+		return
+	}
+	left := make(chan error, 1)
+	go func() { left <- c.leave() }() // if the connection is lost, this waits until it is closed
+	var err error
+	select {
+	case err = <-left:
+	case <-ctx.Done():
+		err = fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, resignLimit)
+	}
+	if err != nil {
+		c.opt.Say(err.Error() + "; it will disappear with the session")
+		return
+	}
+	c.opt.Say("stopped; kstate is not the controller")
+}
+
+// leave deletes /controller if it belongs to this session, so that the brokers elect a new
+// controller at once. ZooKeeper might notice the end of the session only later. The check
+// of the epoch makes sure that we don't delete the znode of a successor.
+func (c *Control) leave() error {
+	conn := c.outside.Conn
+	if st := conn.State(); st.Phase != zkwatch.Connected {
+		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", model.ControllerPath, st.Phase)
+	}
+	r := conn.Do(&model.Call{Purpose: "leave", Ops: []model.Op{{Kind: model.OpGet, Path: model.ControllerEpochPath}, {Kind: model.OpExists, Path: model.ControllerPath}}})
+	if len(r.Ops) != 2 || r.Ops[1].Code != model.CodeOK || r.Ops[1].Stat.EphemeralOwner != conn.State().SessionID {
+		return nil // there is none, or it belongs to somebody else
+	}
+	r = conn.Do(&model.Call{Purpose: "leave", Atomic: true, Ops: []model.Op{
+		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: r.Ops[0].Stat.Version},
+		{Kind: model.OpDelete, Path: model.ControllerPath, Version: r.Ops[1].Stat.Version}}})
+	if len(r.Ops) != 2 {
+		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, r.Code)
+	}
+	if code := r.Ops[1].Code; code != model.CodeOK {
+		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, code)
+	}
+	return nil
+}
+
+func endpoints(b model.Broker) string {
+	var out []string
+	for _, e := range b.Endpoints {
+		out = append(out, e.String())
+	}
+	return strings.Join(out, ",")
+}
+
+// StateDir is the directory for kstate's files: $XDG_STATE_HOME/kstate, by default
+// ~/.local/state/kstate.
+func StateDir() (string, error) {
+	dir := os.Getenv("XDG_STATE_HOME")
+	if !filepath.IsAbs(dir) { // the XDG specification says to ignore relative paths
+		home, err := os.UserHomeDir()
+		if err != nil {
+			return "", err
+		}
+		dir = filepath.Join(home, ".local", "state")
+	}
+	return filepath.Join(dir, "kstate"), nil
+}
+
+// controlJournal is the default path of a controller's recording. It depends on the cluster
+// and the id.
+func controlJournal(cluster string, id int32) (string, error) {
+	dir, err := StateDir()
+	if err != nil {
+		return "", errors.New("a controller always records what it does, but XDG_STATE_HOME and HOME are not set: give --journal FILE")
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", fmt.Errorf("a controller always records what it does: %w; give another place with --journal FILE", err)
+	}
+	name := strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-' {
+			return r
+		}
+		return '_'
+	}, cluster)
+	return filepath.Join(dir, fmt.Sprintf("control-%s-%d.journal", name[:min(len(name), 150)], id)), nil
+}

@@ -1,0 +1,351 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"kstate/engine"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// firstOwnID is the first id to try. Kafka's automatic broker ids begin right after it, so
+// the next ones may be taken.
+const firstOwnID = 1000
+
+// TakenError means that a broker already has the id.
+type TakenError struct {
+	ID  int32
+	Why string
+}
+
+func (e *TakenError) Error() string { return fmt.Sprintf("%d: %s", e.ID, e.Why) }
+
+// prepare checks whether the cluster may have a ZooKeeper controller, chooses an id, and
+// creates the chroot if it is missing. Its connection can only read.
+func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
+	opt := c.opt.ZooKeeper
+	opt.Gate = zkwatch.ReadOnly()
+	ctx, cancel := context.WithTimeout(ctx, opt.SessionTimeout)
+	defer cancel()
+	conn, err := zkwatch.Dial(ctx, opt)
+	if err != nil {
+		return "", unknown(err)
+	}
+	defer conn.Close()
+	defer func() {
+		if why := conn.GaveUp(); err != nil && why != nil {
+			err = unknown(why)
+		}
+	}()
+	if err := c.makeChroot(ctx, conn); err != nil {
+		return "", err
+	}
+	zr := &znodeReader{conn}
+	if err := zr.refuseKRaft(); err != nil {
+		return "", err
+	}
+	if c.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener); err != nil {
+		return "", err
+	}
+	if c.brokerConfig, err = zr.dynamicSettings(c.opt.Settings.Engine.BrokerConfig, c.id); err != nil {
+		return "", err
+	}
+	return zr.clusterID()
+}
+
+// chooseID returns the wanted id if it is free. If that is negative, it returns the first
+// free one.
+func (zr *znodeReader) chooseID(wanted int32, interBrokerListener string) (int32, error) {
+	taken, err := zr.takenIDs(interBrokerListener)
+	if err != nil {
+		return 0, err
+	}
+	if wanted >= 0 {
+		if why := taken[wanted]; why != "" {
+			return 0, &TakenError{wanted, why}
+		}
+		return wanted, nil
+	}
+	holder, err := zr.holder()
+	if err != nil {
+		return 0, err
+	}
+	id := int32(firstOwnID)
+	for taken[id] != "" || id == holder {
+		id++
+	}
+	return id, nil
+}
+
+// znodeReader reads the znodes that a controller needs at its start.
+type znodeReader struct{ conn *zkwatch.Conn }
+
+// get reads znodes. Missing ones are not in the result.
+func (zr *znodeReader) get(paths ...string) (map[string]model.Znode, error) {
+	znodes, err := model.ReadZnodes(zr.conn.Do, "look", paths...)
+	if err != nil {
+		return nil, unknown(fmt.Errorf("%s: %w", zr.conn.Address(), err))
+	}
+	out := map[string]model.Znode{}
+	for _, z := range znodes {
+		if !z.Missing {
+			out[z.Path] = z
+		}
+	}
+	return out, nil
+}
+
+// clusterID is empty if the cluster has no id yet.
+func (zr *znodeReader) clusterID() (string, error) {
+	z, err := zr.get(model.ClusterIDPath)
+	if err != nil || z[model.ClusterIDPath].Data == nil {
+		return "", err
+	}
+	return model.DecodeClusterID(model.ClusterIDPath, z[model.ClusterIDPath].Data)
+}
+
+func (zr *znodeReader) children(path string) ([]string, error) {
+	r := zr.conn.Do(&model.Call{Purpose: "look", Ops: []model.Op{{Kind: model.OpChildren, Path: path}}})
+	switch {
+	case len(r.Ops) == 1 && (r.Ops[0].Code == model.CodeOK || r.Ops[0].Code == model.CodeNoNode):
+		return r.Ops[0].Children, nil
+	case len(r.Ops) == 1:
+		return nil, unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Ops[0].Code))
+	}
+	return nil, unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Code))
+}
+
+// refuseKRaft returns an error if a KRaft controller has the cluster or is taking it over,
+// because it must not have a ZooKeeper controller then. It also checks that a controller
+// can read the znodes.
+func (zr *znodeReader) refuseKRaft() error {
+	z, err := zr.get(model.ControllerPath, model.MigrationPath, model.ControllerEpochPath, model.FeaturePath)
+	if err != nil {
+		return err
+	}
+	if r, ok := z[model.ControllerPath]; ok {
+		reg, err := model.DecodeControllerRegistration(model.ControllerPath, r.Data)
+		if err == nil && reg.IsKRaft() {
+			return fmt.Errorf("KRaft controller %d leads this cluster (%s, epoch %d), so it has no ZooKeeper controller any more", reg.Broker, model.ControllerPath, reg.KRaftEpoch)
+		}
+	}
+	if r, ok := z[model.MigrationPath]; ok && r.Data != nil {
+		m, err := model.DecodeMigration(model.MigrationPath, r.Data)
+		if err != nil {
+			return unstartable(err)
+		}
+		if m.KRaftControllerID >= 0 {
+			return fmt.Errorf("KRaft controller %d is migrating this cluster (%s): kstate cannot take part in that", m.KRaftControllerID, model.MigrationPath)
+		}
+	}
+	if r, ok := z[model.ControllerEpochPath]; ok {
+		if _, err := model.DecodeControllerEpoch(model.ControllerEpochPath, r.Data); err != nil {
+			return unstartable(err)
+		}
+	}
+	if r, ok := z[model.FeaturePath]; ok {
+		if _, err := model.DecodeFeatures(model.FeaturePath, r.Data); err != nil {
+			return unstartable(err)
+		}
+	}
+	return nil
+}
+
+// holder is the id of the current controller. If that is another kstate, its id is in no
+// other znode.
+func (zr *znodeReader) holder() (int32, error) {
+	z, err := zr.get(model.ControllerPath)
+	if err != nil {
+		return engine.NoController, err
+	}
+	r, ok := z[model.ControllerPath]
+	if !ok {
+		return engine.NoController, nil
+	}
+	reg, err := model.DecodeControllerRegistration(model.ControllerPath, r.Data)
+	if err != nil {
+		return engine.NoController, nil // the content is invalid, so it takes no id
+	}
+	return reg.Broker, nil
+}
+
+// dynamicSettings adds what ZooKeeper has for this broker or for all. A broker can't start
+// if one of these znodes can't be decoded.
+// Kafka: DynamicBrokerConfig.initialize.
+func (zr *znodeReader) dynamicSettings(static map[string]string, id int32) (map[string]string, error) {
+	z, err := zr.get(model.BrokerConfigPath(id), model.BrokerDefaultConfigPath())
+	if err != nil {
+		return nil, err
+	}
+	for path, r := range z {
+		if _, err := model.DecodeConfig(path, r.Data); err != nil {
+			return nil, unstartable(err)
+		}
+	}
+	return engine.WithDynamicSettings(static, id, func(path string) []byte { return z[path].Data }), nil
+}
+
+func unstartable(err error) error {
+	return fmt.Errorf("no controller can start on this tree: %w", err)
+}
+
+// takenIDs returns the ids that are not free, because a live broker has them or replicas
+// are assigned to them, each with the reason. If a znode is so broken that no controller
+// could start, it returns an error.
+func (zr *znodeReader) takenIDs(interBrokerListener string) (map[int32]string, error) {
+	out := map[int32]string{}
+	topics, err := zr.children(model.TopicsPath)
+	if err != nil {
+		return nil, err
+	}
+	paths := make([]string, len(topics))
+	for i, t := range topics {
+		paths[i] = model.TopicPath(t)
+	}
+	z, err := zr.get(paths...)
+	if err != nil {
+		return nil, err
+	}
+	for i, path := range paths {
+		r, ok := z[path]
+		if !ok {
+			continue
+		}
+		a, _, err := model.DecodeTopic(path, r.Data)
+		if err != nil {
+			return nil, unstartable(err)
+		}
+		for _, p := range a.Partitions {
+			for _, b := range p.Replicas {
+				out[b] = fmt.Sprintf("a broker with this id has replicas, for example of %s-%d", topics[i], p.Partition)
+			}
+		}
+	}
+	return out, zr.registeredIDs(out, interBrokerListener)
+}
+
+func (zr *znodeReader) registeredIDs(out map[int32]string, interBrokerListener string) error {
+	names, err := zr.children(model.BrokerIDsPath)
+	if err != nil {
+		return err
+	}
+	paths := make([]string, len(names))
+	for i, n := range names {
+		paths[i] = model.BrokerIDsPath + "/" + n
+	}
+	z, err := zr.get(paths...)
+	if err != nil {
+		return err
+	}
+	for i, path := range paths {
+		r, ok := z[path]
+		if !ok {
+			continue
+		}
+		id, ok := model.ParseID(names[i])
+		if !ok {
+			return unstartable(fmt.Errorf("%s: %q is not a broker id", path, names[i]))
+		}
+		reg, err := model.DecodeBroker(path, r.Data)
+		if err != nil {
+			return unstartable(err)
+		}
+		if _, ok := reg.Endpoint(interBrokerListener); !ok {
+			return unstartable(fmt.Errorf("broker %d has no listener %s (inter.broker.listener.name), only %s", id, interBrokerListener, endpoints(reg.Broker)))
+		}
+		out[id] = "a broker with this id is registered"
+	}
+	return nil
+}
+
+// makeChroot creates the chroot, as the first broker of a cluster does. It uses a
+// connection that may write nothing else.
+func (c *Control) makeChroot(ctx context.Context, conn *zkwatch.Conn) error {
+	address := conn.Address()
+	if address.Chroot == "" {
+		return nil
+	}
+	r := conn.Do(&model.Call{Purpose: "look", Ops: []model.Op{{Kind: model.OpExists, Path: "/"}}})
+	if len(r.Ops) == 1 && r.Ops[0].Code == model.CodeOK {
+		return nil
+	}
+	if len(r.Ops) != 1 || r.Ops[0].Code != model.CodeNoNode {
+		return unknown(fmt.Errorf("exists %s: ZooKeeper answered %s", address.Chroot, r.Ops[0].Code))
+	}
+	if others, err := conn.FindChroots(ctx); err == nil && len(others) > 0 {
+		c.opt.Say(fmt.Sprintf("creating %s, which is not there yet; there are Kafka trees under %s", address.Chroot, strings.Join(others, ", ")))
+	}
+	opt := c.opt.ZooKeeper
+	opt.Servers, opt.Gate = strings.Join(address.Servers, ","), zkwatch.Admin()
+	above, err := zkwatch.Dial(ctx, opt)
+	if err != nil {
+		return unknown(err)
+	}
+	defer above.Close()
+	for i := 1; i <= len(address.Chroot); i++ {
+		if i < len(address.Chroot) && address.Chroot[i] != '/' {
+			continue
+		}
+		if err := createOnce(ctx, above, address.Chroot[:i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// createOnce creates a znode without data, unless it exists.
+func createOnce(ctx context.Context, conn *zkwatch.Conn, path string) error {
+	op := model.Op{Kind: model.OpCreate, Path: path}
+	for {
+		if err := conn.Gate().Permit(op); err != nil {
+			return err
+		}
+		r := conn.Do(&model.Call{Purpose: "create_chroot", Ops: []model.Op{op}})
+		if len(r.Ops) != 1 {
+			return unknown(fmt.Errorf("create %s: ZooKeeper answered %s", path, r.Code))
+		}
+		switch code := r.Ops[0].Code; code {
+		case model.CodeOK, model.CodeNodeExists:
+			return nil
+		case model.CodeConnectionLoss: // try again: if it was created after all, that is fine
+			if ctx.Err() == nil {
+				continue
+			}
+			fallthrough
+		default:
+			return unknown(fmt.Errorf("create %s: ZooKeeper answered %s", path, code))
+		}
+	}
+}
+
+// makePersistentPaths creates the paths that every broker creates at its start. Parents
+// come first, and are finished before their children begin: after a broken connection,
+// requests may be repeated out of order.
+func makePersistentPaths(conn *zkwatch.Conn) error {
+	var levels [2][]model.Op
+	for _, path := range model.PersistentPaths() {
+		parent := model.ParentPath(path)
+		if parent == "/" {
+			levels[0] = append(levels[0], model.Op{Kind: model.OpCreate, Path: path})
+			continue
+		}
+		levels[0] = append(levels[0], model.Op{Kind: model.OpCreate, Path: parent})
+		levels[1] = append(levels[1], model.Op{Kind: model.OpCreate, Path: path})
+	}
+	var failed []error
+	for _, ops := range levels {
+		r := conn.Do(&model.Call{Purpose: "create_persistent_paths", Ops: ops})
+		if len(r.Ops) != len(ops) {
+			return unknown(fmt.Errorf("creating the paths of a cluster: ZooKeeper answered %s", r.Code))
+		}
+		for i := range r.Ops {
+			if code := r.Ops[i].Code; code != model.CodeOK && code != model.CodeNodeExists {
+				failed = append(failed, fmt.Errorf("create %s: ZooKeeper answered %s", ops[i].Path, code))
+			}
+		}
+	}
+	return errors.Join(failed...)
+}

@@ -1,0 +1,366 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"strconv"
+	"sync"
+	"sync/atomic"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/env"
+	"kstate/internal/debug/journal"
+	"kstate/internal/lab"
+	"kstate/internal/lab/script"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// labControllerID is the id of the lab's controller. If a broker has it, the next free one
+// is used.
+const labControllerID = 1000
+
+// LabOptions says what the lab is like.
+type LabOptions struct {
+	Cluster lab.Options
+	// Scenario, if set, brings its own cluster and settings, and sets up a situation.
+	Scenario       *script.Scenario
+	Source         string // what the cluster is a copy of, or empty
+	Fix            engine.Fixes
+	Settings       []model.SettingValue // of the controller that is copied
+	Time           TimeOptions
+	KeepLeaders    bool // don't balance leaders automatically
+	Paused         bool // pause at the controller's first step
+	StateChangeLog io.Writer
+	Journal        journal.Options // without a Path, there is no recording; the Header is set here
+
+	origin *origin // if the first controller is its fork
+}
+
+// Lab is a simulated cluster in this process, with kstate as its controller.
+type Lab struct {
+	callbacks
+	opt     LabOptions
+	config  engine.Config // for the next controller
+	journal *journal.Writer
+	stop    func() // stops the controller
+
+	scenario atomic.Pointer[scenarioRunner] // nil without a scenario
+	requests atomic.Uint64                  // the number of the last one to a controller
+
+	mu      sync.Mutex
+	cluster *lab.Lab
+	outside *env.Outside
+	running engine.Config // of the present controller, without the settings in ZooKeeper
+	ended   bool
+}
+
+// StartLab starts a cluster and its controller. If there is a scenario, its situation is
+// set up in the background.
+func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
+	l, err := startLab(ctx, opt, nil)
+	if err == nil && opt.Scenario != nil {
+		l.scenario.Load().begin(ctx)
+	}
+	return l, err
+}
+
+func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab, error) {
+	l := &Lab{opt: opt, config: engine.DefaultConfig(labControllerID), stop: func() {}}
+	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
+	config.Restore(&l.config, opt.Settings)
+	l.config.Fix, l.config.AutoRebalance = opt.Fix, !opt.KeepLeaders
+	if opt.origin != nil {
+		l.opt.origin = nil // it holds the original's history
+		l.adopt(opt.origin)
+	}
+	tell := opt.Cluster.Log
+	l.opt.Cluster.Log = func(text string) { // for the screen, too
+		l.input(&model.Remarked{Text: text})
+		if tell != nil {
+			tell(text)
+		}
+	}
+	if opt.Scenario != nil {
+		if err := l.prepare(opt.Scenario, report); err != nil {
+			return nil, err
+		}
+	}
+	eng, env, err := l.start(ctx)
+	if err == nil {
+		l.journal, err = record(opt.Journal, journal.Header{Mode: model.LabMode, Source: l.source(), ClusterID: l.cluster.ClusterID()})
+	}
+	if err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+	err = l.run(ctx, opt.origin, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
+		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Try: snapshot(l.snapshot).try, Scenarios: l.offered(),
+		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes})
+	if err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+	return l, nil
+}
+
+// adopt gives the lab's controllers the settings of a fork.
+func (l *Lab) adopt(o *origin) {
+	static := l.config.BrokerConfig
+	l.config = o.fork.Engine.Config()
+	l.config.BrokerConfig, l.config.Registration, l.config.TakeOver = static, nil, false
+	l.requests.Store(1 << 48) // above those that the fork has yet to answer
+}
+
+// run starts the session: with the fork of an origin, if there is one.
+func (l *Lab) run(ctx context.Context, o *origin, opt debugger.Options) error {
+	env := &forkEnvironment{labEnvironment: opt.Env.(*labEnvironment)}
+	if o != nil {
+		opt.Engine, opt.Env, opt.Fork, opt.Begun = o.fork.Engine, env, o.fork, true
+	}
+	l.session.Store(debugger.NewSession(opt))
+	if o != nil {
+		if err := env.resume(ctx, o); err != nil {
+			return err
+		}
+	}
+	l.stop = runSession(ctx, l.Session())
+	return nil
+}
+
+// Screen shows the lab until ctx ends. It takes the frames of the Session.
+func (l *Lab) Screen(ctx context.Context) Screen {
+	opt := l.opt.Time
+	opt.like = l.like
+	return withTime(ctx, l.present(ctx), l.snapshot, opt)
+}
+
+// like is what a copy keeps of the lab's settings.
+func (l *Lab) like() lab.Options {
+	if c := l.Cluster(); c != nil {
+		return c.Like()
+	}
+	return lab.Options{}
+}
+
+func (l *Lab) znodes() model.Znodes {
+	if c := l.Cluster(); c != nil {
+		return new(c.Store().Znodes())
+	}
+	return nil
+}
+
+func (l *Lab) present(ctx context.Context) Screen {
+	return Screen{attend(ctx, l.Session().Frames(), l.snapshot), l.Session().Do}
+}
+
+func (l *Lab) snapshot(context.Context) (znodes.Tree, state.Config, error) {
+	l.mu.Lock()
+	cluster, cfg := l.cluster, l.running
+	l.mu.Unlock()
+	if cluster == nil {
+		return znodes.Tree{}, state.Config{}, errors.New("the lab is not running")
+	}
+	t := cluster.Store().Znodes()
+	return t, treeConfig(&cfg, &t), nil
+}
+
+// runSession runs a session in the background. stop ends it and waits until it has ended.
+func runSession(ctx context.Context, s *debugger.Session) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var loop sync.WaitGroup
+	loop.Go(func() { s.Run(ctx) })
+	return func() {
+		cancel()
+		loop.Wait()
+	}
+}
+
+// record creates a recording, or returns nil if no file is given.
+func record(opt journal.Options, h journal.Header) (*journal.Writer, error) {
+	if opt.Path == "" {
+		return nil, nil
+	}
+	h.Kstate = opt.Header.Kstate
+	opt.Header = h
+	return journal.Create(opt)
+}
+
+// Cluster is the current cluster, or nil while the lab restarts.
+func (l *Lab) Cluster() *lab.Lab {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.cluster
+}
+
+// Close stops the controller and the cluster. It returns an error if the recording is
+// incomplete.
+func (l *Lab) Close() error {
+	l.stop()
+	if s := l.scenario.Load(); s != nil {
+		s.stop()
+	}
+	l.mu.Lock()
+	l.ended = true
+	l.mu.Unlock()
+	_ = l.takeDown()
+	return l.journal.Close()
+}
+
+// source is the name of the cluster on the screen.
+func (l *Lab) source() string {
+	if l.opt.Source == "" {
+		return l.cluster.Addr()
+	}
+	return l.opt.Source + ", here " + l.cluster.Addr()
+}
+
+func (l *Lab) recorded(r model.Record) {
+	if s := l.scenario.Load(); s != nil {
+		s.record(r)
+	}
+}
+
+// labEnvironment is a lab's cluster and the controller's connections to it.
+type labEnvironment struct {
+	*env.Outside
+	*lab.Lab
+	runner *Lab
+}
+
+// Brokers implements debugger.Environment.
+func (e *labEnvironment) Brokers(v *model.View) []model.BrokerStatus { return e.Lab.Brokers(v) }
+
+// ExpireSession implements debugger.Environment.
+func (e *labEnvironment) ExpireSession() error { return e.Lab.Expire(e.Connection().Session) }
+
+// LoseConnection implements debugger.Lab.
+func (e *labEnvironment) LoseConnection(op model.Op, after bool) {
+	e.Lab.Lose(e.Connection().Session, op, after)
+}
+
+// Scenario implements debugger.Lab.
+func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
+	if s := e.runner.scenario.Load(); s != nil {
+		return s.status(f)
+	}
+	return nil
+}
+
+// Restart implements debugger.Lab.
+func (e *labEnvironment) Restart(ctx context.Context, c model.Command) (*engine.Engine, debugger.Environment, error) {
+	l := e.runner
+	switch c := c.(type) {
+	case model.ResetLab:
+		return l.reset(ctx, c.Scenario)
+	case model.ChangeSetting:
+		if _, err := config.Change(&l.config, c); err != nil {
+			return nil, nil, err
+		}
+	}
+	l.disconnect()
+	return l.connect(ctx, e.Lab)
+}
+
+// start starts the cluster and connects a new controller to it. It remembers the port, so
+// that clients find the cluster again after a reset.
+func (l *Lab) start(ctx context.Context) (*engine.Engine, debugger.Environment, error) {
+	cluster, err := lab.Start(ctx, l.opt.Cluster)
+	if err != nil {
+		return nil, nil, err
+	}
+	_, port, _ := net.SplitHostPort(cluster.Addr())
+	l.opt.Cluster.Port, _ = strconv.Atoi(port) // can't fail: a listener's address always has a port
+	l.mu.Lock()
+	ended := l.ended
+	if !ended {
+		l.cluster = cluster
+	}
+	l.mu.Unlock()
+	if ended {
+		return nil, nil, errors.Join(errors.New("kstate is ending"), cluster.Close())
+	}
+	return l.connect(ctx, cluster)
+}
+
+// connect connects a new controller to the cluster.
+func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, debugger.Environment, error) {
+	id := cluster.ReserveID(l.config.ID)
+	cfg := l.config
+	cfg.BrokerConfig = engine.WithDynamicSettings(cfg.BrokerConfig, id, func(path string) []byte {
+		data, _, _ := cluster.Store().Get(path)
+		return data
+	})
+	gate := zkwatch.Controller()
+	if cfg.RegisterForOldBrokers {
+		gate = zkwatch.Outsider(id)
+	}
+	out, err := env.Dial(ctx, env.Options{ControllerID: id, Listener: cluster.Listener(), ClusterID: cluster.ClusterID(), OnInput: l.input, NextID: func() uint64 { return l.requests.Add(1) },
+		Configs: true, Unclean: model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(l.config.BrokerConfig[model.UncleanSetting]), Intercept: answerFaults{&l.callbacks}, Random: cluster.Random(),
+		ZooKeeper: zkwatch.Options{Servers: cluster.Addr(), SessionTimeout: cluster.SessionTimeout(), Gate: gate, OnResend: l.resent}})
+	if err != nil {
+		return nil, nil, err
+	}
+	l.mu.Lock()
+	l.outside, l.running = out, l.config
+	l.running.InterBrokerListener = cluster.Listener()
+	l.mu.Unlock()
+	self := out.Self()
+	cfg.ID, cfg.InterBrokerListener, cfg.Self = id, cluster.Listener(), &self
+	return engine.New(cfg), &labEnvironment{out, cluster, l}, nil
+}
+
+// reset starts a new cluster on the same port, for another scenario if one is named.
+func (l *Lab) reset(ctx context.Context, scenario string) (*engine.Engine, debugger.Environment, error) {
+	if s := l.scenario.Load(); s != nil {
+		s.stop()
+		s.reset()
+	}
+	if err := l.takeDown(); err != nil {
+		return nil, nil, err
+	}
+	if scenario != "" {
+		s, err := script.Shipped(scenario)
+		if err == nil {
+			err = l.prepare(s, nil)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	l.opt.Cluster.Wipe = true
+	eng, env, err := l.start(ctx)
+	if s := l.scenario.Load(); err == nil && s != nil {
+		s.begin(ctx)
+	}
+	return eng, env, err
+}
+
+// takeDown closes the controller's connections and the cluster.
+func (l *Lab) takeDown() error {
+	l.disconnect()
+	l.mu.Lock()
+	cluster := l.cluster
+	l.cluster = nil
+	l.mu.Unlock()
+	if cluster == nil {
+		return nil
+	}
+	return cluster.Close()
+}
+
+// disconnect closes the controller's connections.
+func (l *Lab) disconnect() {
+	l.mu.Lock()
+	out := l.outside
+	l.outside = nil
+	l.mu.Unlock()
+	if out != nil {
+		out.Close()
+	}
+}

@@ -1,0 +1,131 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"io"
+	"syscall"
+
+	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/journal"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// ObserveOptions says which cluster to observe.
+type ObserveOptions struct {
+	Conn           *zkwatch.Conn
+	Source         string                // the name of the cluster on the screen
+	Admin          observe.Administrator // makes changes in admin mode; nil if there may be none
+	Brokers        *Wire                 // asked during a migration; may be nil
+	Time           TimeOptions
+	StateChangeLog io.Writer
+	Journal        journal.Options // without a Path, there is no recording; the Header is set here
+	Say            func(string)    // gets the messages for an operator who doesn't see the screen
+}
+
+// Observe observes a live cluster until ctx ends or show returns. Without a show, it
+// reports what happens with Say.
+func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	mode := model.ObserveMode
+	if opt.Admin != nil {
+		mode = model.AdminMode
+	}
+	w, err := record(opt.Journal, journal.Header{Mode: mode, Source: opt.Source})
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err := w.Close(); err != nil {
+			opt.Say(err.Error())
+		}
+	}()
+	var o *observe.Observer
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: state.DefaultConfig(), Admin: opt.Admin, Explain: explainTree, Migration: followMigration(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
+	if w != nil {
+		options.Journal = w.Shown
+		options.Recorded = append(options.Recorded, w.Seen)
+	}
+	if opt.StateChangeLog != nil {
+		log := &debugger.StateChangeLog{W: opt.StateChangeLog}
+		options.Recorded = append(options.Recorded, func(r model.Record) {
+			c := o.Holder()
+			log.Record(c.ID, c.Epoch, r)
+			if err := log.Err(); err != nil {
+				cancel(err)
+			}
+		})
+	}
+	o = observe.New(options)
+	ended := make(chan error, 1)
+	go func() { ended <- o.Run(ctx) }()
+	if show == nil {
+		n := notices{say: opt.Say}
+		for f := range o.Frames() {
+			n.see(&f)
+		}
+	} else if err := show(observedScreen(ctx, o, opt.Time)); err != nil {
+		cancel(nil)
+		<-ended // before its recording is closed
+		return err
+	}
+	cancel(nil)
+	return reason(ctx, lost(<-ended))
+}
+
+// explainTree explains a subject of a live cluster.
+func explainTree(t znodes.Tree, dualWrite bool, subject model.Subject) (*model.Explanation, error) {
+	f := whatif.FileOf(t, state.InferTree(&t))
+	f.Config.DualWrite = dualWrite
+	return whatif.Explain(f, state.SurveyFile(f), subject)
+}
+
+func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) Screen {
+	now := func(ctx context.Context) (znodes.Tree, state.Config, error) {
+		t, dualWrite, ok := o.Tree()
+		if !ok {
+			return t, state.Config{}, errLoading
+		}
+		config := state.InferTree(&t)
+		config.DualWrite = dualWrite
+		return t, config, nil
+	}
+	return withTime(ctx, Screen{attend(ctx, o.Frames(), now), o.Do}, now, opt)
+}
+
+// Watch passes every event of a live cluster to tell, until ctx ends or tell fails. brokers may be nil.
+func Watch(ctx context.Context, conn *zkwatch.Conn, source string, brokers *Wire, tell func(observe.Event) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig(), Migration: followMigration(ctx, brokers), Reported: func(e observe.Event) {
+		if ctx.Err() != nil {
+			return
+		}
+		if err := tell(e); err != nil {
+			cancel(err)
+		}
+	}})
+	return reason(ctx, lost(o.Run(ctx)))
+}
+
+// lost is the error of an observer that has lost its cluster.
+func lost(err error) error {
+	if err == nil {
+		return nil
+	}
+	return unknown(err)
+}
+
+// reason returns the error that ended something. It is nil if somebody just stopped it.
+func reason(ctx context.Context, err error) error {
+	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) && !errors.Is(why, context.DeadlineExceeded) && !errors.Is(why, syscall.EPIPE) {
+		return why
+	}
+	return err
+}

@@ -1,0 +1,42 @@
+package app_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+)
+
+// On the screen too, advice is tried on a copy: only what helps is called a fix.
+func TestTheScreenShowsAdviceThatWasTried(t *testing.T) {
+	live := liveOf(t, report(t, "20-isr-only-member-dead.json"))
+	conn, err := app.Connect(context.Background(), live.ZooKeeper)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	ctx, cancel := context.WithTimeout(context.Background(), labtest.Patience)
+	defer cancel()
+	err = app.Observe(ctx, app.ObserveOptions{Conn: conn, Source: live.String(), Say: func(string) {}}, func(s app.Screen) error {
+		s.Do(model.Explain{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "payments"}})
+		for {
+			select {
+			case f := <-s.Frames:
+				if e := f.Explanation; e != nil && len(e.Causes) > 0 && len(e.Causes[0].Fix) > 0 {
+					if fix := e.Causes[0].Fix[0].Do; fix != "start broker 2" {
+						t.Errorf("the fix is %q", fix)
+					}
+					return nil
+				}
+			case <-ctx.Done():
+				return errors.New("no advice was tried")
+			}
+		}
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}

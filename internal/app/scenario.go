@@ -1,0 +1,259 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"kstate/engine"
+	"kstate/internal/config"
+	"kstate/internal/lab/broker"
+	"kstate/internal/lab/script"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// ScenarioReport follows a scenario. It gets one call at a time.
+type ScenarioReport interface {
+	Record(model.Record) // from the controller's history
+	Begin(script.Line)
+	End(script.Outcome)
+}
+
+// PlayScenario runs a lab's scenario and returns how many expectations failed. With
+// solution, it also runs the solution and expects to reach the goal.
+func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report ScenarioReport) (failed int, err error) {
+	l, err := startLab(ctx, opt, report)
+	if err != nil {
+		return 0, err
+	}
+	defer l.Close()
+	s := opt.Scenario
+	parts := [][]script.Line{s.Start}
+	if solution {
+		parts = append(parts, s.Solution, eventually(s.Reached))
+	}
+	for _, lines := range parts {
+		n, err := l.scenario.Load().play(ctx, lines)
+		failed += n
+		if err != nil {
+			return failed, err
+		}
+	}
+	return failed, nil
+}
+
+// eventually makes the expectations of a goal wait until they are true.
+func eventually(lines []script.Line) []script.Line {
+	var out []script.Line
+	for _, l := range lines {
+		if e, ok := l.Do.(*script.Expect); ok {
+			x := *e
+			x.Eventually = true
+			l.Do = &x
+		}
+		out = append(out, l)
+	}
+	return out
+}
+
+// CheckScenario checks the settings of a scenario.
+func CheckScenario(s *script.Scenario) error { return applySettings(s, &engine.Config{}) }
+
+func applySettings(s *script.Scenario, cfg *engine.Config) error {
+	for i, c := range s.Settings {
+		if _, err := config.Change(cfg, c); err != nil {
+			return fmt.Errorf("%s:%d: set: %w", s.Name, s.SettingLine(i), err)
+		}
+	}
+	if s.Protocol == "" {
+		return nil
+	}
+	ibp, err := model.ParseInterBrokerProtocol(s.Protocol)
+	cfg.IBP = ibp
+	return err
+}
+
+// prepare configures the cluster and the controller for the scenario.
+func (l *Lab) prepare(s *script.Scenario, report ScenarioReport) error {
+	l.config = engine.DefaultConfig(labControllerID)
+	l.config.Fix = l.opt.Fix
+	l.config.AutoRebalance = false // it would interfere; a scenario that needs it turns it on
+	if err := applySettings(s, &l.config); err != nil {
+		return err
+	}
+	c := &l.opt.Cluster
+	c.Brokers, c.Topics, c.NoTopics = s.Brokers, s.Topics, s.Topics == nil
+	c.SessionTimeout, c.BuryAfter = s.Time(script.SessionTime), s.Time(script.BuryTime)
+	c.Setup = func(id int32, set *broker.Settings) { setBroker(s, id, set) }
+	l.scenario.Store(newScenarioRunner(l, s, report))
+	return nil
+}
+
+// offered are the scenarios that the operator can start. A lab with data of its own has none.
+func (l *Lab) offered() (list []model.Scenario) {
+	if l.opt.Cluster.Znodes != nil || l.opt.Cluster.DataDir != "" {
+		return nil
+	}
+	for _, name := range script.Names() {
+		if s, err := script.Shipped(name); err == nil {
+			list = append(list, model.Scenario{Name: name, Title: s.Title})
+		}
+	}
+	return list
+}
+
+func setBroker(s *script.Scenario, id int32, set *broker.Settings) {
+	set.CatchUp, set.ReplicaLagTime, set.FileDeleteDelay = s.Time(script.CatchUpTime), s.Time(script.LagTime), s.Time(script.FileDeleteTime)
+	set.CatchUpJitter = set.CatchUp / 4
+	protocol := s.Protocol
+	for _, x := range s.Special {
+		if x.Broker != id {
+			continue
+		}
+		set.Rack, set.LogDirs = x.Rack, x.LogDirs
+		if x.Protocol != "" {
+			protocol = x.Protocol
+		}
+	}
+	if protocol != "" {
+		set.InterBrokerProtocol, _ = model.ParseInterBrokerProtocol(protocol) // the parser has already checked it
+	}
+}
+
+// scenarioRunner runs a scenario in a lab and follows its progress.
+type scenarioRunner struct {
+	lab      *Lab
+	scenario *script.Scenario
+	report   ScenarioReport // may be nil
+	telling  sync.Mutex     // held while the report gets a call
+	setup    sync.WaitGroup // running while the situation is set up
+	cancel   context.CancelFunc
+
+	mu      sync.Mutex
+	witness *script.Witness
+	now     model.Scenario // without the goals
+}
+
+func newScenarioRunner(l *Lab, s *script.Scenario, report ScenarioReport) *scenarioRunner {
+	r := &scenarioRunner{lab: l, scenario: s, report: report, cancel: func() {}}
+	r.reset()
+	return r
+}
+
+// reset forgets all progress.
+func (r *scenarioRunner) reset() {
+	s := r.scenario
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.witness = script.NewWitness(s)
+	r.now = model.Scenario{Name: s.Name, Title: s.Title, Goal: s.Goal, Teaches: s.Teaches, Hints: s.Hints}
+	for _, l := range s.Solution {
+		r.now.Solution = append(r.now.Solution, l.Do.String())
+	}
+}
+
+// begin sets up the situation in the background.
+func (r *scenarioRunner) begin(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	r.note(func() { r.cancel = cancel }) // the lab may be closed during a reset
+	r.setup.Go(func() {
+		if _, err := r.lab.Session().Carry(ctx, model.ClearFault{}); err != nil { // returns only when a reset has finished
+			return
+		}
+		failed, err := r.play(ctx, r.scenario.Start) // r.now has the failures
+		r.note(func() { r.now.Ready = failed == 0 && err == nil && ctx.Err() == nil })
+	})
+}
+
+// stop stops setting up the situation and waits until that has ended.
+func (r *scenarioRunner) stop() {
+	r.note(func() { r.cancel() })
+	r.setup.Wait()
+}
+
+func (r *scenarioRunner) note(change func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change()
+}
+
+// play runs some lines and returns how many expectations failed.
+func (r *scenarioRunner) play(ctx context.Context, lines []script.Line) (failed int, err error) {
+	defer r.note(func() { r.now.Doing = "" })
+	p := script.Runner{Stage: r.lab.Session(), See: r, Patience: r.scenario.Time(script.PatienceTime),
+		Begin: func(l script.Line) {
+			r.note(func() { r.now.Doing = l.Do.String() })
+			r.tell(func() { r.report.Begin(l) })
+		},
+		Tell: func(o script.Outcome) {
+			if o.Failed {
+				r.note(func() { r.now.Failed = fmt.Sprintf("line %d: %s: %s", o.Line.Number, o.Line.Do, o.Text) })
+			}
+			r.tell(func() { r.report.End(o) })
+		}}
+	return p.Run(ctx, lines)
+}
+
+func (r *scenarioRunner) tell(what func()) {
+	if r.report == nil {
+		return
+	}
+	r.telling.Lock()
+	defer r.telling.Unlock()
+	what()
+}
+
+// record gets every record of the session.
+func (r *scenarioRunner) record(x model.Record) {
+	r.seen().Record(x)
+	r.tell(func() { r.report.Record(x) })
+}
+
+func (r *scenarioRunner) seen() *script.Witness {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.witness
+}
+
+// status is the progress of the scenario, as far as a frame shows it.
+func (r *scenarioRunner) status(f *model.Frame) *model.Scenario {
+	goals, all := script.Goals(r.scenario.Reached, f, r)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.now.Reached = r.now.Reached || r.now.Ready && all
+	out := r.now
+	out.Goals = goals
+	return &out
+}
+
+// Seen implements script.Surroundings.
+func (r *scenarioRunner) Seen(q script.Question) bool { return r.seen().Seen(q) }
+
+// Znode implements script.Surroundings.
+func (r *scenarioRunner) Znode(path string) model.Znode {
+	z := model.Znode{Path: path}
+	cluster := r.lab.Cluster()
+	if cluster == nil {
+		z.Err = "there is no lab just now"
+		return z
+	}
+	data, st, code := cluster.Store().Get(path)
+	switch code {
+	case server.OK:
+		z.Data, z.Stat.Version = data, st.Version
+	case server.NoNode:
+		z.Missing = true
+	default:
+		z.Err = fmt.Sprintf("get %s: %s", path, code)
+	}
+	return z
+}
+
+// Disk implements script.Surroundings.
+func (r *scenarioRunner) Disk(id int32) []model.LogDir {
+	if cluster := r.lab.Cluster(); cluster != nil {
+		return cluster.Disk(id)
+	}
+	return nil
+}

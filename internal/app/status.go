@@ -1,0 +1,86 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/engine"
+	"kstate/internal/kafka/wire"
+	"kstate/model"
+)
+
+// notices prints each message of a session once.
+type notices struct {
+	say  func(string)
+	last uint64
+}
+
+func (n *notices) see(f *model.Frame) {
+	for _, x := range f.Notices {
+		if x.Seq > n.last {
+			n.last = x.Seq
+			n.say(x.Text)
+		}
+	}
+}
+
+// statusPrinter prints what an operator without a screen must know.
+type statusPrinter struct {
+	notices
+	self    model.Broker
+	status  model.ControllerStatus
+	linked  bool
+	missing []string
+}
+
+func newStatusPrinter(say func(string), self model.Broker) *statusPrinter {
+	return &statusPrinter{notices: notices{say: say}, self: self, linked: true, status: model.ControllerStatus{ID: engine.NoController}}
+}
+
+// print prints the changes in the frames until ctx ends.
+func (p *statusPrinter) print(ctx context.Context, frames <-chan model.Frame) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case f := <-frames:
+			p.see(&f)
+		}
+	}
+}
+
+func (p *statusPrinter) see(f *model.Frame) {
+	if c := f.Controller; c.ID != p.status.ID || c.Self != p.status.Self || c.Self && c.Epoch != p.status.Epoch {
+		switch {
+		case c.Self:
+			p.say(fmt.Sprintf("is the controller, epoch %d", c.Epoch))
+		case p.status.Self:
+			p.say("lost the role: " + p.holder(c))
+		default:
+			p.say("waiting: " + p.holder(c))
+		}
+		p.status = c
+	}
+	if f.Connection.Connected != p.linked {
+		p.linked = f.Connection.Connected
+		p.say("ZooKeeper: " + f.Connection.Text)
+	}
+	p.notices.see(f)
+	missing := wire.Missing(f.View.Brokers(), p.self)
+	if !slices.Equal(missing, p.missing) && len(missing) > 0 {
+		p.say(fmt.Sprintf("clients on these listeners cannot find the controller: %s; give kstate a --listener for each", strings.Join(missing, ", ")))
+	}
+	p.missing = missing
+}
+
+func (p *statusPrinter) holder(c model.ControllerStatus) string {
+	switch c.ID {
+	case engine.NoController:
+		return "there is no controller"
+	case p.self.ID:
+		return fmt.Sprintf("the controller is %d: another kstate with this id, or an earlier one whose session has not ended yet; give this one another --id", c.ID)
+	}
+	return fmt.Sprintf("the controller is %d", c.ID)
+}

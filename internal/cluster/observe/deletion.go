@@ -1,0 +1,240 @@
+package observe
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// DeletionState is how far the deletion of a topic is, as seen from outside.
+type DeletionState string
+
+const (
+	DeletionQueued    DeletionState = "queued"    // requested, and nothing done yet
+	DeletionRunning   DeletionState = "running"   // the controller works on it
+	DeletionWaiting   DeletionState = "waiting"   // for a broker or a reassignment, see BlockedBy, or for a broker that does not answer
+	DeletionRetrying  DeletionState = "retrying"  // nothing blocks it any more, but it has not finished
+	DeletionDone      DeletionState = "done"      // the topic and the request are gone
+	DeletionRefused   DeletionState = "refused"   // the controller removed the request
+	DeletionWithdrawn DeletionState = "withdrawn" // somebody else removed the request
+	DeletionDropped   DeletionState = "dropped"   // one of the two, see WhyDropped
+)
+
+// Over tells that the deletion has ended.
+func (s DeletionState) Over() bool {
+	return s == DeletionDone || s == DeletionRefused || s == DeletionWithdrawn || s == DeletionDropped
+}
+
+const (
+	// refusalLimit: a controller with delete.topic.enable=false removes every request at once.
+	// If one was there for longer, somebody else removed it.
+	refusalLimit = 5_000
+	// retryLimit is how many ms nothing may change and nothing block the deletion,
+	// until a broker is suspected.
+	retryLimit = 15_000
+)
+
+// WhyDropped explains a request that went early, without a trace of who removed it.
+const WhyDropped = "the request was removed and the topic is still there; either the controller's delete.topic.enable is false, or somebody removed the request: ZooKeeper does not show which"
+
+// DeletionStatus is a deletion at one moment.
+type DeletionStatus struct {
+	Topic     string
+	State     DeletionState
+	Reasons   []model.IneligibleReason // while it is waiting
+	BlockedBy []string                 // while it is waiting: broker:2, reassignment:t-0, ...; empty if the tree does not show for what
+	Why       string                   // one sentence
+	Inferred  bool                     // the tree does not show the state: it follows from earlier changes, or from the time
+}
+
+// Text is the state and the reason as one sentence.
+func (s DeletionStatus) Text() string {
+	text := fmt.Sprintf("deletion of %s is %s", s.Topic, s.State)
+	if s.Why != "" {
+		text += ": " + s.Why
+	}
+	return text
+}
+
+func (s DeletionStatus) equal(o DeletionStatus) bool {
+	return s.State == o.State && s.Why == o.Why && slices.Equal(s.BlockedBy, o.BlockedBy) && slices.Equal(s.Reasons, o.Reasons)
+}
+
+// Deletion follows the deletion of one topic. Call Look after each change of the tree,
+// and about every second, because some states depend on the time. Look reads only what
+// the survey has of this topic.
+type Deletion struct {
+	status  DeletionStatus
+	since   int64 // since when the request and the present controller are there, as far as it was seen
+	epochs  map[int32]int32
+	czxid   int64 // of the topic's znode
+	existed bool  // the topic and the request were there together
+	gone    bool  // the topic has gone since
+	waited  bool
+	request int64 // when the request was created, by ZooKeeper's clock; 0 if it was never seen
+	term    int32 // epoch of the present controller
+	able    int32 // epoch of the last controller that was seen to delete topics
+	begun   bool  // the controller was seen to work on it
+	stirred int64 // when anything last changed
+	trace   int   // see traces
+}
+
+// FollowDeletion begins with a topic whose deletion is requested in the tree. czxid is
+// that of the topic's znode (see state.Survey.TopicCzxid), which may be gone already; 0 if
+// it is not known. at is in ms since 1970, as in Look.
+func FollowDeletion(topic string, czxid int64, s *state.Survey, at int64) *Deletion {
+	d := &Deletion{since: at, stirred: at, epochs: map[int32]int32{}, czxid: czxid, existed: czxid != 0}
+	d.status = DeletionStatus{Topic: topic, State: DeletionQueued}
+	if t := s.View().Topic(topic); t != nil && t.Known {
+		for n, p := range t.Partitions() {
+			if p.Leadership != nil {
+				d.epochs[n] = p.Leadership.LeaderEpoch
+			}
+		}
+	}
+	d.Look(s, at)
+	return d
+}
+
+// Status is the state at the last look.
+func (d *Deletion) Status() DeletionStatus { return d.status }
+
+// Look judges the tree at that time, in ms since 1970, and tells whether the status has
+// changed. After the end nothing changes.
+func (d *Deletion) Look(s *state.Survey, at int64) (DeletionStatus, bool) {
+	if d.status.State.Over() {
+		return d.status, false
+	}
+	now := d.judge(s, at)
+	changed := !now.equal(d.status)
+	d.status = now
+	return now, changed
+}
+
+func (d *Deletion) judge(s *state.Survey, at int64) DeletionStatus {
+	topic := d.status.Topic
+	t := s.View().Topic(topic)
+	exists := t != nil && t.Known
+	if exists && !d.existed {
+		d.existed, d.czxid = true, s.TopicCzxid(topic)
+	}
+	if d.existed && (!exists || s.TopicCzxid(topic) != d.czxid) {
+		d.gone = true
+	}
+	if term := s.Controller().Epoch; term != d.term {
+		d.term, d.since = term, at
+	}
+	if !s.View().IsQueued(topic) {
+		return d.vanished(s, at)
+	}
+	if z, ok := s.Znode(model.DeleteTopicPath(topic)); ok {
+		d.request = z.Stat.Ctime
+	}
+	trace := d.traces(s.View(), t)
+	if trace != d.trace {
+		d.trace, d.stirred, d.begun = trace, at, d.begun || trace > 0
+	}
+	out := DeletionStatus{Topic: topic, State: DeletionQueued}
+	if reasons := s.IneligibleReasons(topic); len(reasons) > 0 && !d.gone {
+		d.waited, d.stirred = true, at
+		out.State, out.Reasons, out.BlockedBy = DeletionWaiting, reasons, s.BlockedBy(topic)
+		out.Why = blockers(out.BlockedBy)
+		return out
+	}
+	if d.status.Reasons != nil { // there was no look while it was waiting
+		d.stirred = at
+	}
+	switch {
+	case d.gone:
+		out.State, out.Why = DeletionRunning, "the topic is gone; its config and the request go next"
+	case !d.existed:
+		out.Why = "there is no such topic"
+	case d.waited:
+		out.State, out.Inferred, out.Why = DeletionRetrying, true, "nothing blocks it any more"
+	case d.begun:
+		out.State, out.Why = DeletionRunning, "the brokers are deleting the replicas"
+	}
+	if d.existed && !d.gone && d.begun && at-d.stirred >= retryLimit {
+		out.State, out.Inferred = DeletionWaiting, true
+		out.Why = "a broker has not deleted its replica for a long time; perhaps it does not answer"
+	}
+	return out
+}
+
+// traces counts the partitions that the controller has taken offline, although a broker
+// of their ISR is live. It does that first when it deletes a topic.
+func (d *Deletion) traces(v *model.View, t *model.Topic) int {
+	n := 0
+	if t == nil {
+		return n
+	}
+	for number, p := range t.Partitions() {
+		l := p.Leadership
+		if l == nil || l.Leader != model.NoLeader {
+			continue
+		}
+		was, known := d.epochs[number]
+		if known && l.LeaderEpoch > was || slices.ContainsFunc(l.ISR, v.IsLive) {
+			n += 1 + int(l.LeaderEpoch)
+			d.able = max(d.able, l.ControllerEpoch)
+		}
+	}
+	return n
+}
+
+// deletes: the controller can't have removed the request, because it deletes topics, or
+// because there is none.
+func (d *Deletion) deletes(s *state.Survey) bool {
+	if s.Controller().Status == model.ControllerAbsent || d.able != 0 && d.able == d.term {
+		return true
+	}
+	role, _ := s.Znode(model.ControllerPath)
+	for topic := range s.View().TopicsToBeDeleted.All() {
+		other, ok := s.Znode(model.DeleteTopicPath(topic))
+		if ok && d.request-max(other.Stat.Ctime, role.Stat.Ctime) >= refusalLimit { // it would have removed this one, too
+			return true
+		}
+	}
+	return false
+}
+
+// vanished explains why the request is no longer there.
+func (d *Deletion) vanished(s *state.Survey, at int64) DeletionStatus {
+	out := DeletionStatus{Topic: d.status.Topic}
+	switch {
+	case d.gone:
+		out.State, out.Why = DeletionDone, "the topic is gone"
+	case !d.existed:
+		out.State, out.Why = DeletionRefused, "there is no such topic"
+	case d.status.Reasons != nil && d.status.Reasons[0] == model.DeleteTopicDisabled:
+		out.State, out.Why = DeletionRefused, "the controller's delete.topic.enable is false"
+	case at-d.since < refusalLimit && !d.deletes(s):
+		out.State, out.Inferred, out.Why = DeletionDropped, true, WhyDropped
+	default:
+		out.State, out.Inferred, out.Why = DeletionWithdrawn, true, "somebody removed the request, and the topic is still there"
+		if d.begun {
+			out.Why += "; its partitions have no leader until you move the controller to another broker"
+		}
+	}
+	return out
+}
+
+// blockers says in words what BlockedBy lists.
+func blockers(list []string) string {
+	words := make([]string, len(list))
+	for i, b := range list {
+		kind, name, _ := strings.Cut(b, ":")
+		switch kind {
+		case "broker":
+			words[i] = "broker " + name + " is down"
+		case "reassignment":
+			words[i] = name + " is being reassigned"
+		default:
+			words[i] = name + " is false"
+		}
+	}
+	return strings.Join(words, ", ")
+}

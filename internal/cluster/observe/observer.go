@@ -1,0 +1,435 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/cluster/shadow"
+	"kstate/internal/cluster/state"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+const (
+	framePeriod = time.Second / 30 // the shortest time between two frames
+	// loadingPeriod is the same while the tree is read: after each frame, the survey has
+	// to copy what it changes.
+	loadingPeriod = 100 * time.Millisecond
+	// sliceChanges is how many changes are applied before the next frame: a first picture
+	// of 300,000 znodes must not stop the screen.
+	sliceChanges = 4096
+	// beatPeriod is the longest time between two frames: the ages on the screen grow even
+	// if nothing changes.
+	beatPeriod = time.Second
+	// restPeriod is the time between two ticks once nothing has happened for that long.
+	restPeriod = beatPeriod / 2
+)
+
+// Options of an Observer. Conn, Source and Config are required.
+type Options struct {
+	Conn   *zkwatch.Conn
+	Source string // the cluster, as the operator named it
+	Config state.Config
+	// HistoryBytes is the memory for looking back. With 0, the history has no moments.
+	HistoryBytes int64
+	// Recorded get every record, in order, from the loop: changes of the tree, and what
+	// the controller's shadow did.
+	Recorded []func(model.Record)
+	// Journal is the state of the recording, for the screen; nil if there is none.
+	Journal func() *model.JournalStatus
+	// Reported gets every event, in order, from the loop.
+	Reported func(e Event)
+	// Migration says how far a migration to KRaft is, or returns nil. The loop calls it each second, so it
+	// must not wait. It may be nil.
+	Migration func(*state.Survey) *model.Migration
+	Admin     Administrator // plans changes; nil in observe mode
+	// Explain explains a subject, and tries its advice. Without it, no advice is tried.
+	// dualWrite is that of state.Config.
+	Explain func(t znodes.Tree, dualWrite bool, s model.Subject) (*model.Explanation, error)
+}
+
+// Observer follows one cluster. It sends frames, of which only the newest is kept, and
+// takes commands.
+type Observer struct {
+	opt    Options
+	frames chan model.Frame
+	cmds   chan model.Command
+	done   chan struct{} // closed when Run has ended
+
+	progressMu sync.Mutex
+	progress   *model.Progress
+
+	shownTree atomic.Pointer[znodes.Tree] // of the last frame; nil until all is read
+	dualWrite atomic.Bool                 // as in the survey
+
+	// only for the loop
+	survey    *state.Survey
+	tree      znodes.Tree
+	moment    *model.Moment // of the present tree; nil until a record needs it
+	history   *model.History
+	positions uint64
+	synced    bool // the whole tree has been read
+	lost      *lost
+	alarm     alarm
+	brokers   []model.BrokerStatus // nil if they must be listed again
+	notices   model.Notices
+	dirty     bool
+	shown     time.Time // the last frame
+
+	inspector inspector
+	why       explaining
+	preview   *model.ElectionPreview
+
+	following  following
+	deletions  deletions
+	silence    silence
+	upkeep     upkeep
+	migration  *model.Migration
+	elections  elections
+	controller model.ControllerStatus // as last reported
+	zxid       int64                  // the newest transaction seen
+	admin      administration
+}
+
+// lost says since when changes are missed, and why.
+type lost struct {
+	since int64 // ms since 1970
+	why   string
+}
+
+// New makes an observer; Run starts it.
+func New(opt Options) *Observer {
+	return &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), done: make(chan struct{}),
+		survey: state.NewSurvey(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
+		progress: &model.Progress{What: "connecting"}, inspector: newInspector(opt.Conn),
+		why: explaining{news: make(chan *model.Explanation)}, following: newFollowing(), deletions: newDeletions(), silence: newSilence(), admin: newAdministration(opt.Admin)}
+}
+
+// Frames sends the newest frame; older ones that nobody took are dropped. It is closed
+// when Run ends.
+func (o *Observer) Frames() <-chan model.Frame { return o.frames }
+
+// Do gives a command.
+func (o *Observer) Do(c model.Command) {
+	select {
+	case o.cmds <- c:
+	case <-o.done:
+	}
+}
+
+// Tree returns the znodes of the last frame, and DualWrite of state.Config. ok is false until all have
+// been read. Any goroutine may call it.
+func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
+	if shown := o.shownTree.Load(); shown != nil {
+		t, ok = new(*shown).Fork(), true
+	}
+	return t, o.dualWrite.Load(), ok
+}
+
+// Run follows the cluster until ctx ends, which is no error, or the connection is closed.
+func (o *Observer) Run(ctx context.Context) error {
+	defer close(o.frames)
+	defer close(o.done)
+	o.send()
+	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: o.loading})
+	if err != nil {
+		return err
+	}
+	defer mirror.Close()
+	defer o.following.start(ctx)()
+	tick := time.NewTicker(framePeriod)
+	defer tick.Stop()
+	for stirred, resting := time.Now(), false; ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case changes, open := <-mirror.Changes():
+			if !open {
+				return mirror.Err()
+			}
+			for part := range slices.Chunk(changes, sliceChanges) {
+				o.apply(part)
+
+				o.sendIfDue()
+			}
+		case <-o.following.bell:
+			o.takeShadowNews()
+		case c := <-o.cmds:
+			o.command(c)
+		case in := <-o.inspector.read:
+			o.inspector.take(in)
+			o.dirty = true
+		case e := <-o.why.news:
+			o.explained(e)
+		case n := <-o.admin.news:
+			o.adminDone(n)
+		case <-tick.C:
+			o.inspector.look(o.lost == nil)
+			o.updateExplanation(ctx)
+			o.watchUpkeep(time.Now())
+			o.checkRegularly()
+			o.followChanges()
+			o.sendIfDue()
+			if !resting && o.synced && time.Since(stirred) > restPeriod {
+				resting = true
+				tick.Reset(restPeriod)
+			}
+			continue
+		}
+		if stirred = time.Now(); resting {
+			resting = false
+			tick.Reset(framePeriod)
+		}
+	}
+}
+
+func (o *Observer) loading(p zkwatch.Progress) {
+	o.setProgress(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
+}
+
+func (o *Observer) setProgress(p *model.Progress) {
+	o.progressMu.Lock()
+	defer o.progressMu.Unlock()
+	o.progress = p
+}
+
+func (o *Observer) loadingNow() *model.Progress {
+	o.progressMu.Lock()
+	defer o.progressMu.Unlock()
+	return o.progress
+}
+
+func (o *Observer) apply(changes []zkwatch.Change) {
+	var fed []shadow.Change
+	defer func() { o.following.shadow.Feed(fed) }()
+	now := time.Now().UnixMilli()
+	o.dirty, o.brokers, o.why.stale = true, nil, true
+	for i := range changes {
+		c := &changes[i]
+		switch c.Mark {
+		case zkwatch.Synced:
+			o.treeComplete(now)
+			fed = append(fed, shadow.Change{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
+		case zkwatch.Lost:
+			fed = append(fed, shadow.Change{Mark: shadow.Lost})
+			o.lost = &lost{since: now}
+			if c.Err != nil {
+				o.lost.why = c.Err.Error()
+			}
+			o.notice(model.Error, "kstate misses changes: "+o.lost.why)
+			o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: o.lost.why})
+		default:
+			if o.applyZnode(c, now); o.synced && o.lost == nil {
+				fed = append(fed, shadow.Change{Znode: c.Znode(), Zxid: c.Zxid})
+			}
+		}
+	}
+}
+
+// treeComplete notes that the whole tree has been read, at first or after a lost
+// connection.
+func (o *Observer) treeComplete(now int64) {
+	o.setProgress(nil)
+	if !o.synced {
+		o.firstTroubles(now)
+	}
+	if o.lost != nil {
+		o.notice(model.Info, fmt.Sprintf("the screen is up to date again after %v", (time.Duration(now-o.lost.since)*time.Millisecond).Round(100*time.Millisecond)))
+		o.inspector.stale = true
+	}
+	first := !o.synced
+	o.synced, o.lost = true, nil
+	o.alarm = alarm{}
+	o.tell(Event{Type: ConnectionEvent, At: now, What: "synced"})
+	if first {
+		o.silence.begin(o.survey)
+		o.deletions.begin(o, now)
+	}
+	o.silence.moved = now
+	o.tellController(now)
+}
+
+func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
+	z := c.Znode()
+	o.zxid = max(o.zxid, c.Zxid, c.Stat.Mzxid)
+	ref := model.ParsePath(z.Path)
+	if ref.Kind == model.MigrationZnode && o.takeOffset(&z, time.UnixMilli(now)) {
+		o.survey.Apply(z)
+		return
+	}
+	was := o.survey.View().Leadership(ref.TopicPartition())
+	if ref.Kind == model.TopicZnode && z.Missing {
+		o.deletions.goes(o, ref.Topic, now)
+	}
+	if o.synced {
+		o.record(model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}})
+	}
+	o.survey.Apply(z)
+	o.tree.Apply(&z)
+	o.moment = nil
+	o.inspector.changed(c.Path)
+	var is *model.LeaderIsrAndControllerEpoch
+	if !z.Missing {
+		is = o.survey.View().Leadership(ref.TopicPartition())
+	}
+	o.silence.seen(ref, &z, was, is, now)
+	if !o.synced {
+		return
+	}
+	o.tellZnode(&z, ref, now, z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid)
+	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
+		o.silence.takeover(o.survey.View().PartitionCount(), now)
+		o.checkElections(now)
+		o.tellController(now)
+	}
+	o.deletions.seen(o, ref, z.Missing, now)
+	if t, ok := o.survey.Trouble(c.Path); ok {
+		o.trouble(&t, now)
+		o.notice(model.Warn, model.Printable(t.Err))
+	}
+}
+
+func (o *Observer) record(r model.Record) {
+	o.positions++
+	r.Position = o.positions
+	kept := r
+	if o.opt.HistoryBytes > 0 && o.history.NeedsMoment(&r) {
+		if o.moment == nil {
+			o.moment = &model.Moment{View: o.survey.Freeze(), Znodes: new(o.tree.Fork()), Controller: o.role(), Brokers: o.survey.Brokers()}
+		}
+		kept.Before = o.moment
+	}
+	o.history.Append(kept)
+	for _, tell := range o.opt.Recorded {
+		tell(r)
+	}
+}
+
+// trouble records a znode that cannot be read.
+func (o *Observer) trouble(t *state.Trouble, now int64) {
+	o.record(model.Record{At: now, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(t.Err)}})
+}
+
+// firstTroubles records the znodes of the first picture that cannot be read.
+func (o *Observer) firstTroubles(now int64) {
+	all := o.survey.Troubles()
+	for i := range all {
+		o.trouble(&all[i], now)
+	}
+	switch len(all) {
+	case 0:
+	case 1:
+		o.notice(model.Warn, model.Printable(all[0].Err))
+	default:
+		o.notice(model.Warn, fmt.Sprintf("%d znodes cannot be read; the log lists them, the first is %s", len(all), model.Printable(all[0].Err)))
+	}
+}
+
+func (o *Observer) command(c model.Command) {
+	switch c := c.(type) {
+	case model.Inspect:
+		o.inspector.choose(c.Subject)
+		o.dirty = true
+		return
+	case model.PreviewElection:
+		broker := engine.WithDynamicSettings(nil, o.survey.Controller().ID, func(path string) []byte { return o.tree.Znode(path).Data })
+		o.preview = engine.PreviewScope(o.survey.Freeze(), model.NoIBP, c, broker, o.tree.Znode)
+		o.dirty = true
+		return
+	case model.Explain:
+		o.why.subject, o.why.explanation, o.why.stale, o.why.next, o.dirty = c.Subject, nil, true, time.Time{}, true
+		return
+	}
+	if !o.administer(c) {
+		o.notice(model.Warn, o.refusal(c))
+	}
+}
+
+func (o *Observer) notice(l model.Level, text string) {
+	o.notices.Add(time.Now().UnixMilli(), l, text)
+	o.dirty = true
+}
+
+// refusal explains why a command does nothing here.
+func (o *Observer) refusal(c model.Command) string {
+	mode := o.mode()
+	switch c.(type) {
+	case model.Pause, model.Continue, model.StepBy:
+		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", mode)
+	}
+	if mode == model.AdminMode {
+		return "this is not possible on a live cluster"
+	}
+	return "observe mode only reads"
+}
+
+func (o *Observer) mode() model.Mode {
+	if o.admin.by != nil {
+		return model.AdminMode
+	}
+	return model.ObserveMode
+}
+
+// sendIfDue sends a frame if there is something new, or if the last one is old.
+func (o *Observer) sendIfDue() {
+	age, loading := time.Since(o.shown), o.loadingNow() != nil
+	switch {
+	case loading && age >= loadingPeriod,
+		!loading && o.dirty && age >= framePeriod*9/10, // tickers are not exact
+		age > beatPeriod*9/10:
+		o.send()
+	}
+}
+
+// send sends a frame in place of one that nobody took.
+func (o *Observer) send() {
+	o.alarm.raise(o)
+	if o.synced {
+		o.shownTree.Store(new(o.tree.Fork()))
+	}
+	f := o.frame()
+	o.dirty, o.shown = false, time.Now()
+	select {
+	case <-o.frames:
+	default:
+	}
+	o.frames <- f
+}
+
+func (o *Observer) frame() model.Frame {
+	if o.brokers == nil {
+		o.brokers = o.survey.Brokers()
+	}
+	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Now: time.Now().UnixMilli(), Run: model.Running,
+		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.survey.Freeze(), Brokers: o.brokers,
+		History: o.history.Snapshot(), Notices: o.notices, Inspection: o.inspector.inspection, Explanation: o.why.explanation,
+		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome, Preview: o.preview}
+	if o.opt.Journal != nil {
+		f.Journal = o.opt.Journal()
+	}
+	return f
+}
+
+// connection counts as lost until the missed changes have been read: until then, the
+// screen is old.
+func (o *Observer) connection() model.Connection {
+	state := o.opt.Conn.State()
+	c := model.Connection{Connected: state.Phase == zkwatch.Connected && o.lost == nil, Since: state.Since.UnixMilli(), Heard: o.opt.Conn.Heard(), Text: state.Phase.String()}
+	if state.Err != nil && state.Phase != zkwatch.Connected {
+		c.Text += ": " + state.Err.Error()
+	}
+	if o.lost == nil {
+		return c
+	}
+	c.Since = o.lost.since
+	if state.Phase == zkwatch.Connected {
+		c.Text = "connected again, reading what was missed"
+	}
+	return c
+}

@@ -1,0 +1,45 @@
+package shadow
+
+import (
+	"errors"
+
+	"kstate/engine"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Adopted is an engine that is the controller of a tree, as if it had been for long.
+type Adopted struct {
+	Engine  *engine.Engine
+	Watches znodes.Watches
+	Gen     uint64 // see znodes.Watches
+	// Unanswered are requests to delete replicas. Whether the brokers have carried them out
+	// can't be seen.
+	Unanswered []model.Send
+}
+
+// Adopt returns an engine that remembers what the controller in the tree must remember, and
+// has changed nothing. The config is that of the controller. The tree must have a controller
+// and its epoch. An error says why no engine can follow it.
+//
+// It can't know what the real controller has seen that the tree does not show: failed log
+// directories, brokers that are shutting down, events that wait in its queue.
+func Adopt(t znodes.Tree, cfg engine.Config) (*Adopted, error) {
+	f := newFollower()
+	f.tree, f.synced, f.adopting = t, true, true
+	_, epoch, ok := f.role()
+	if !ok {
+		return nil, errors.New("there is no controller")
+	}
+	f.begin(cfg, epoch, true)
+	for f.eng != nil && f.quiet && f.step() {
+	}
+	if f.eng == nil {
+		return nil, errors.New(f.broken)
+	}
+	a := &Adopted{Engine: f.eng, Watches: f.watches, Gen: f.tree.Gen()}
+	for _, h := range f.held {
+		a.Unanswered = append(a.Unanswered, model.Send{Broker: h.broker, Request: h.request})
+	}
+	return a, nil
+}

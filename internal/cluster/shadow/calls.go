@@ -1,0 +1,419 @@
+package shadow
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// phantomPath is a notification that exists only for the engine: it makes the engine read
+// the state znodes of some partitions again.
+const phantomPath = model.IsrChangeNotificationPath + "/isr_change_9999999999"
+
+// refusal answers a write that the real controller has not made.
+const refusal = model.CodeNoAuth
+
+// divergencesTold is how many divergences of one call are reported: they have one cause.
+const divergencesTold = 20
+
+// await is a call of the engine whose writes wait for those of the real controller.
+type await struct {
+	call    *model.Call
+	results []model.OpResult
+	left    map[string][]int // operations without a result, by path
+	fresh   []string         // paths that have changed since the last look
+	since   int64            // when the last result came
+	seen    bool             // the controller made one of the writes
+}
+
+// call answers reads at once, and writes when the real controller has made them.
+func (f *follower) call(c *model.Call) {
+	f.note(c)
+	results := make([]model.OpResult, len(c.Ops))
+	if c.Atomic {
+		f.settle(model.Result{Ops: f.elected(c, results)})
+		return
+	}
+	if !c.Writes() {
+		for i := range c.Ops {
+			results[i] = f.read(&c.Ops[i])
+		}
+		f.settle(model.Result{Ops: results})
+		return
+	}
+	if f.quiet {
+		for i := range c.Ops {
+			results[i] = f.assume(&c.Ops[i])
+		}
+		f.settle(model.Result{Ops: results})
+		return
+	}
+	w := &await{call: c, results: results, since: f.now, left: map[string][]int{}}
+	for i := range c.Ops {
+		path := c.Ops[i].Path
+		w.left[path] = append(w.left[path], i)
+		if len(w.left[path]) == 1 {
+			w.fresh = append(w.fresh, path)
+		}
+	}
+	f.await = w
+}
+
+// elected makes the engine the controller, as the real one is.
+func (f *follower) elected(c *model.Call, results []model.OpResult) []model.OpResult {
+	f.electing = false
+	for i := range c.Ops {
+		if z := f.tree.Find(c.Ops[i].Path); z != nil {
+			results[i].Stat = statOf(z)
+		}
+	}
+	return results
+}
+
+// read answers from the shadow's tree and sets the watch.
+func (f *follower) read(op *model.Op) model.OpResult {
+	z := f.tree.Find(op.Path)
+	if f.electing && op.Path == model.ControllerPath || f.removed[op.Path] {
+		z = nil
+	}
+	if op.Path == phantomPath {
+		if f.phantom == nil {
+			return model.OpResult{Code: model.CodeNoNode}
+		}
+		return model.OpResult{Data: f.phantom}
+	}
+	if z == nil {
+		if op.Watch && op.Kind == model.OpExists {
+			f.watch(op)
+		}
+		return model.OpResult{Code: model.CodeNoNode}
+	}
+	if z.Code != model.CodeOK && op.Kind == model.OpGet {
+		return model.OpResult{Code: z.Code}
+	}
+	r := model.OpResult{Stat: statOf(z)}
+	switch op.Kind {
+	case model.OpChildren:
+		r.Children = z.Names()
+		if op.Path == model.IsrChangeNotificationPath && f.phantom != nil {
+			r.Children = append(r.Children, phantomPath[len(model.IsrChangeNotificationPath)+1:])
+		}
+	case model.OpGet:
+		r.Data = z.Data
+		if f.electing && op.Path == model.ControllerEpochPath {
+			r.Data = model.EncodeControllerEpoch(f.term - 1)
+			r.Stat.Version--
+		}
+	}
+	if op.Watch {
+		f.watch(op)
+	}
+	return r
+}
+
+func (f *follower) watch(op *model.Op) { f.watches.Add(f.tree.Gen(), op.Path, op.Kind) }
+
+// assume answers a write of a start from the tree: the real controller made it long ago,
+// or decided otherwise. Only a new leader is refused.
+func (f *follower) assume(op *model.Op) model.OpResult {
+	z := f.tree.Find(op.Path)
+	ref := model.ParsePath(op.Path)
+	if ref.Kind == model.PartitionStateZnode && op.Kind != model.OpDelete {
+		if z == nil {
+			return model.OpResult{Code: refusal}
+		}
+		want, _, err := model.DecodePartitionState(op.Path, op.Data)
+		have, _, badly := model.DecodePartitionState(op.Path, z.Data)
+		if err != nil || badly != nil || want.Leader >= 0 && want.Leader != have.Leader {
+			return model.OpResult{Code: refusal}
+		}
+		f.reread = append(f.reread, ref.TopicPartition())
+	}
+	if op.Path == phantomPath {
+		f.phantom = nil
+	}
+	if z == nil {
+		return model.OpResult{}
+	}
+	if op.Kind == model.OpDelete { // otherwise a request that is still there would be done again and again
+		f.removed[op.Path] = true
+	}
+	return model.OpResult{Stat: statOf(z)}
+}
+
+// answerAwaited looks whether the awaited writes have been made.
+func (f *follower) answerAwaited() bool {
+	if f.roleAhead() {
+		f.stop()
+		return true
+	}
+	w := f.await
+	fresh := w.fresh
+	w.fresh = nil
+	for _, path := range fresh {
+		for list := w.left[path]; len(list) > 0; list = w.left[path] {
+			r, ok := f.match(&w.call.Ops[list[0]])
+			if !ok {
+				break
+			}
+			w.results[list[0]], w.since, w.seen = r, f.now, true
+			if w.left[path] = list[1:]; len(list) == 1 {
+				delete(w.left, path)
+			}
+		}
+	}
+	if len(w.left) > 0 {
+		limit := w.since + awaitMillis
+		if f.suspect {
+			limit = w.since + silentMillis
+		}
+		if f.now < limit {
+			f.wake(limit)
+			return false
+		}
+		f.abandon(w)
+	}
+	f.await = nil
+	if w.seen && !f.event.abandoned {
+		f.publish()
+	}
+	f.settle(model.Result{Ops: w.results})
+	return true
+}
+
+// abandon refuses the writes that the real controller has not made in time.
+func (f *follower) abandon(w *await) {
+	n := 0
+	for i := range w.call.Ops {
+		op := &w.call.Ops[i]
+		if !slices.Contains(w.left[op.Path], i) {
+			continue
+		}
+		w.results[i] = model.OpResult{Code: refusal}
+		if n++; n <= divergencesTold {
+			ref := model.ParsePath(op.Path)
+			subject := op.Path
+			if ref.Kind == model.PartitionStateZnode {
+				subject = ref.TopicPartition().String()
+			}
+			f.diverge(ref.Topic, subject, "expected "+describe(op)+", which it did not write")
+		}
+	}
+	f.event.abandoned = true
+	f.event.records = nil
+}
+
+// describe says in words what is written.
+func describe(op *model.Op) string {
+	if model.ParsePath(op.Path).Kind == model.PartitionStateZnode && op.Data != nil {
+		return content(op.Path, op.Data)
+	}
+	return op.Kind.String() + " " + op.Path
+}
+
+// content says in words what a state znode holds.
+func content(path string, data []byte) string {
+	l, present, err := model.DecodePartitionState(path, data)
+	if err != nil || !present {
+		return "no leader"
+	}
+	return fmt.Sprintf("leader %d, ISR %s, leader epoch %d", l.Leader, model.JoinIDs(l.ISR), l.LeaderEpoch)
+}
+
+// match finds the real controller's write for a proposed one.
+func (f *follower) match(op *model.Op) (model.OpResult, bool) {
+	if op.Path == phantomPath {
+		f.phantom = nil
+		return model.OpResult{}, true
+	}
+	z, p := f.tree.Find(op.Path), f.changes.of(op.Path)
+	switch op.Kind {
+	case model.OpCreate:
+		if z != nil {
+			return model.OpResult{Code: model.CodeNodeExists}, true
+		}
+		return f.matchCreate(op, p)
+	case model.OpSet:
+		if z == nil {
+			return model.OpResult{Code: model.CodeNoNode}, true
+		}
+		if op.Version != model.AnyVersion && op.Version != z.Version {
+			return model.OpResult{Code: model.CodeBadVersion}, true
+		}
+		return f.matchSet(op, z, p)
+	case model.OpDelete:
+		if z == nil {
+			return model.OpResult{Code: model.CodeNoNode}, true
+		}
+		return f.matchDelete(op)
+	}
+	return model.OpResult{}, true
+}
+
+// matchCreate: if the znode has changed since it was created, the engine's first content
+// is taken for it, because nobody read the real one.
+func (f *follower) matchCreate(op *model.Op, p *pending) (model.OpResult, bool) {
+	if p == nil {
+		return model.OpResult{}, false
+	}
+	st := model.Stat{Czxid: p.Znode.Stat.Czxid, Mzxid: p.Znode.Stat.Czxid}
+	switch {
+	case p.Znode.Missing: // created and deleted again
+		f.put(op.Path, op.Data, st)
+		return model.OpResult{Stat: st}, true
+	case same(op.Path, op.Data, p.Znode.Data):
+		f.confirm(p)
+		return model.OpResult{Stat: p.Znode.Stat}, true
+	case p.Znode.Stat.Version > 0:
+		f.put(op.Path, op.Data, st)
+		return model.OpResult{Stat: st}, true
+	}
+	f.adoptFor(op, p)
+	return model.OpResult{Stat: p.Znode.Stat}, true
+}
+
+func (f *follower) matchSet(op *model.Op, z *znodes.Node, p *pending) (model.OpResult, bool) {
+	if p == nil {
+		return model.OpResult{}, false
+	}
+	switch {
+	case p.Znode.Missing: // written, then deleted before it was read
+	case same(op.Path, op.Data, p.Znode.Data):
+		f.confirm(p)
+		return model.OpResult{Stat: p.Znode.Stat}, true
+	case p.Znode.Stat.Version > z.Version+1: // written again before it was read
+	case byLeader(op.Path, z.Data, p.Znode.Data): // a leader wrote first: the engine has to read again
+		f.enter(p)
+		return model.OpResult{Code: model.CodeBadVersion}, true
+	default:
+		f.adoptFor(op, p)
+		return model.OpResult{Stat: p.Znode.Stat}, true
+	}
+	st := statOf(z)
+	st.Version++
+	f.put(op.Path, op.Data, st)
+	return model.OpResult{Stat: st}, true
+}
+
+// matchDelete applies the deletion, and what came before it.
+func (f *follower) matchDelete(op *model.Op) (model.OpResult, bool) {
+	list := f.changes.byPath[op.Path]
+	gone := slices.IndexFunc(list, func(p *pending) bool { return p.Znode.Missing })
+	if gone < 0 {
+		return model.OpResult{}, false
+	}
+	for _, p := range slices.Clone(list[:gone+1]) {
+		f.enter(p)
+	}
+	return model.OpResult{}, true
+}
+
+// put is a write that was never read, because another one followed.
+func (f *follower) put(path string, data []byte, st model.Stat) {
+	f.apply(Change{Znode: model.Znode{Path: path, Data: data, Stat: st}})
+}
+
+// confirm applies a change that was made as proposed.
+func (f *follower) confirm(p *pending) {
+	f.enter(p)
+	f.event.confirmed[p.Znode.Path] = true
+	if p.ref.Kind == model.PartitionStateZnode {
+		delete(f.diverged, p.ref.TopicPartition().String())
+	}
+}
+
+// adoptFor applies a change that was made instead of the proposed one.
+func (f *follower) adoptFor(op *model.Op, p *pending) {
+	f.enter(p)
+	if p.ref.Kind != model.PartitionStateZnode {
+		f.diverge(p.ref.Topic, p.Znode.Path, "it wrote something else than expected")
+		f.planRestart()
+		return
+	}
+	tp := p.ref.TopicPartition()
+	f.diverge(tp.Topic, tp.String(), "expected "+content(op.Path, op.Data)+", but it wrote "+content(op.Path, p.Znode.Data))
+	f.reread = append(f.reread, tp)
+}
+
+// same tells whether two contents of a znode mean the same. The order of an ISR, fields of
+// other releases and random topic ids do not matter.
+func same(path string, want, have []byte) bool {
+	if bytes.Equal(want, have) {
+		return true
+	}
+	switch model.ParsePath(path).Kind {
+	case model.PartitionStateZnode:
+		a, okA, errA := model.DecodePartitionState(path, want)
+		b, okB, errB := model.DecodePartitionState(path, have)
+		return errA == nil && errB == nil && okA && okB && a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch &&
+			a.ControllerEpoch == b.ControllerEpoch && sameIDs(a.ISR, b.ISR)
+	case model.TopicZnode:
+		a, okA, errA := model.DecodeTopic(path, want)
+		b, okB, errB := model.DecodeTopic(path, have)
+		return errA == nil && errB == nil && okA && okB && slices.EqualFunc(a.Partitions, b.Partitions, func(x, y model.PartitionAssignment) bool {
+			return x.Partition == y.Partition && x.Equal(y.ReplicaAssignment)
+		})
+	case model.ReassignPartitionsZnode:
+		a, errA := model.DecodeReassignPartitions(path, want)
+		b, errB := model.DecodeReassignPartitions(path, have)
+		return errA == nil && errB == nil && len(a) == len(b)
+	}
+	return len(want) == 0 && len(have) == 0
+}
+
+func sameIDs(a, b []int32) bool {
+	return len(a) == len(b) && !slices.ContainsFunc(a, func(id int32) bool { return !slices.Contains(b, id) })
+}
+
+// byLeader: the change looks like one that a leader asks for, by AlterPartition.
+func byLeader(path string, before, after []byte) bool {
+	if !strings.HasSuffix(path, "/state") {
+		return false
+	}
+	a, okA, errA := model.DecodePartitionState(path, before)
+	b, okB, errB := model.DecodePartitionState(path, after)
+	return errA == nil && errB == nil && okA && okB && a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch
+}
+
+// apply changes the shadow's tree and fires the engine's watches.
+func (f *follower) apply(c Change) {
+	path := c.Znode.Path
+	delete(f.removed, path)
+	if c.Znode.Missing {
+		if f.tree.Remove(path) != nil {
+			f.fire(path, model.NodeDeleted)
+			f.fire(model.ParentPath(path), model.NodeChildrenChanged)
+		}
+		return
+	}
+	stat, was := &c.Znode.Stat, int64(0) // 0 as well if only its children are known so far
+	if z := f.tree.Find(path); z != nil {
+		was = z.Czxid
+	}
+	if was != 0 && was != stat.Czxid { // it was deleted and created again
+		f.tree.Remove(path)
+		f.fire(path, model.NodeDeleted)
+	}
+	f.tree.Apply(&c.Znode)
+	if was == stat.Czxid && was != 0 {
+		f.fire(path, model.NodeDataChanged)
+		return
+	}
+	f.fire(path, model.NodeCreated)
+	f.fire(model.ParentPath(path), model.NodeChildrenChanged)
+}
+
+// statOf has what a controller looks at. The other fields are not known.
+func statOf(z *znodes.Node) model.Stat {
+	return model.Stat{Czxid: z.Czxid, Mzxid: z.Mzxid, Version: z.Version, EphemeralOwner: z.Owner, NumChildren: int32(z.Len())}
+}
+
+func (f *follower) fire(path string, kind model.WatchKind) {
+	if f.eng != nil && f.watches.Fire(f.tree.Gen(), path, kind) {
+		f.eng.Accept(model.TimedInput{At: f.now, Of: &model.WatchFired{Path: path, Kind: kind}})
+	}
+}

@@ -1,0 +1,141 @@
+package shadow
+
+import (
+	"bytes"
+	"slices"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Mark is a change that concerns the whole tree: Synced if all of it has been fed, Lost
+// if changes are missed until the next Synced.
+type Mark uint8
+
+const (
+	NoMark Mark = iota
+	Synced
+	Lost
+)
+
+// Change is one znode as it now is, or a mark. The Zxid of a deletion may be unknown (0 or
+// less).
+type Change struct {
+	Mark  Mark
+	Znode model.Znode
+	Zxid  int64
+	Tree  *znodes.Tree // with Synced, in place of the changes before it; may be nil
+}
+
+// pending is a change that has not entered the shadow's tree.
+type pending struct {
+	Change
+	ref   model.ZnodeRef
+	key   int64 // a zxid that gives its place in the order, as far as known
+	at    int64 // when it was seen
+	taken bool  // it has entered the tree
+	tried bool  // the engine got a request for it, and did not propose it
+}
+
+// changes are the pending ones in the order of their zxids. They do not come in order:
+// the mirror reports a deletion at once, but any other change only when it has read it.
+type changes struct {
+	list   []*pending
+	byPath map[string][]*pending
+	last   int64 // the highest key so far
+}
+
+func newChanges() *changes { return &changes{byPath: map[string][]*pending{}} }
+
+// add queues a change. known is the czxid of the znode in the shadow's tree, 0 if it is
+// not there.
+func (q *changes) add(c Change, known, at int64) *pending {
+	p := &pending{Change: c, ref: model.ParsePath(c.Znode.Path), at: at, key: c.Znode.Stat.Mzxid}
+	before := q.byPath[c.Znode.Path]
+	if n := len(before); n > 0 {
+		known = before[n-1].Znode.Stat.Czxid
+	}
+	switch {
+	case c.Znode.Missing:
+		p.key = max(c.Zxid, q.last)
+	case c.Znode.Stat.Czxid != known: // a new znode counts from its creation
+		p.key = c.Znode.Stat.Czxid
+	}
+	if n := len(before); n > 0 {
+		p.key = max(p.key, before[n-1].key)
+	}
+	q.last = max(q.last, p.key)
+	i := len(q.list)
+	for i > 0 && q.list[i-1].key > p.key {
+		i--
+	}
+	q.list = slices.Insert(q.list, i, p)
+	q.byPath[c.Znode.Path] = append(before, p)
+	return p
+}
+
+// head is the oldest pending change; nil if there is none.
+func (q *changes) head() *pending {
+	for len(q.list) > 0 && q.list[0].taken {
+		q.list = q.list[1:]
+	}
+	if len(q.list) == 0 {
+		q.list = nil
+		return nil
+	}
+	return q.list[0]
+}
+
+// of is the oldest pending change of a path; nil if there is none.
+func (q *changes) of(path string) *pending {
+	if l := q.byPath[path]; len(l) > 0 {
+		return l[0]
+	}
+	return nil
+}
+
+// take removes a change, which must be the oldest of its path.
+func (q *changes) take(p *pending) {
+	p.taken = true
+	path := p.Znode.Path
+	if l := q.byPath[path]; len(l) == 1 {
+		delete(q.byPath, path)
+	} else {
+		q.byPath[path] = l[1:]
+	}
+}
+
+// any tells whether a condition holds for a pending change.
+func (q *changes) any(holds func(*pending) bool) bool {
+	return slices.ContainsFunc(q.list, func(p *pending) bool { return !p.taken && holds(p) })
+}
+
+// byController tells whether the controller makes such a change, and not a broker, an
+// admin or a tool. before is the znode as it was.
+func byController(p *pending, before *znodes.Node) bool {
+	switch p.ref.Kind {
+	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode:
+		return true
+	case model.TopicZnode:
+		return p.Znode.Missing || before != nil && !grows(p.Znode.Path, before.Data, p.Znode.Data)
+	case model.DeleteTopicZnode, model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode:
+		return p.Znode.Missing
+	case model.ReassignPartitionsZnode:
+		return p.Znode.Missing || before != nil
+	case model.FeatureZnode:
+		return true
+	case model.ConfigEntityZnode: // a topic's config goes with the topic
+		return p.Znode.Missing && p.ref.Topic != ""
+	}
+	return false
+}
+
+// grows: the change adds partitions to the topic. Tools write that, not the controller.
+func grows(path string, before, after []byte) bool {
+	if bytes.Equal(before, after) {
+		return false
+	}
+	old, _, errOld := model.DecodeTopic(path, before)
+	now, _, errNow := model.DecodeTopic(path, after)
+	return errOld != nil || errNow != nil || len(now.Partitions) > len(old.Partitions)
+}

@@ -1,0 +1,26 @@
+// Package shadow infers what a live cluster's controller has in its memory. It runs a
+// second controller, kstate's engine, on what the real one has read. The engine writes
+// nothing: each write that it proposes is answered by what the real controller wrote.
+//
+// For that the shadow has a tree of its own, which is a little behind the real one.
+// Changes by others (a broker registers, a topic is to be deleted) enter this tree in
+// order, and the engine learns of them by its watches. A change by the controller (a
+// state znode is written) waits until the engine proposes the same. So the engine decides
+// on the data on which the real controller decided.
+//
+//   - The real controller does not write what was proposed within 5 s: the write is
+//     refused, the event is not reported, and the engine starts again from the tree.
+//   - It writes something else: that is accepted, and the partition counts as diverged.
+//   - It writes what nobody proposed: then it got a request that cannot be seen. The
+//     shadow works out which one, and gives it to the engine.
+//   - It deletes replicas: the shadow assumes that the brokers confirm. If the topic is
+//     still there after 15 s, it takes that back.
+//
+// Records that rest on such an assumption are marked as inferred.
+//
+// Leaders, ISRs and counts do not come from here, but from the real tree.
+//
+// Duties of the caller:
+//   - Feed every change of the mirror, in order, with its marks.
+//   - Call Take when Options.Bell rings.
+package shadow

@@ -1,0 +1,187 @@
+package shadow
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Options of a Shadow.
+type Options struct {
+	// Bell is called when there is something to take. It must not block.
+	Bell  func()
+	Clock func() int64 // ms since 1970; nil for the real time
+}
+
+// Shadow follows a controller beside its caller, who never waits for it.
+type Shadow struct {
+	opt  Options
+	wake chan struct{}
+
+	mu      sync.Mutex
+	inbox   []Change
+	suspect bool
+	news    News
+	status  Status
+}
+
+// Status tells whether the controller can be followed, and how well.
+type Status struct {
+	Following bool   // an engine follows the controller
+	Why       string // why not
+	Epoch     int32  // of the controller that is followed
+	Diverged  []Divergence
+	// Deleting counts the replicas of each topic that is being deleted, by state.
+	Deleting map[string][8]int
+}
+
+// New makes a shadow; Run starts it.
+func New(opt Options) *Shadow {
+	if opt.Clock == nil {
+		opt.Clock = func() int64 { return time.Now().UnixMilli() }
+	}
+	if opt.Bell == nil {
+		opt.Bell = func() {}
+	}
+	return &Shadow{opt: opt, wake: make(chan struct{}, 1), status: Status{Why: "the cluster is being read"}}
+}
+
+// Feed adds changes, oldest first. They belong to the shadow afterwards.
+func (s *Shadow) Feed(list []Change) {
+	s.mu.Lock()
+	s.inbox = append(s.inbox, list...)
+	s.mu.Unlock()
+	s.signal()
+}
+
+// Suspect says that the controller does not seem to answer. The shadow then waits longer
+// for its writes.
+func (s *Shadow) Suspect(on bool) {
+	s.mu.Lock()
+	s.suspect = on
+	s.mu.Unlock()
+}
+
+func (s *Shadow) signal() {
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Take returns what is new since the last call, and the status.
+func (s *Shadow) Take() (News, Status) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	n := s.news
+	s.news = News{}
+	return n, s.status
+}
+
+// Run follows until ctx ends.
+func (s *Shadow) Run(ctx context.Context) {
+	f := newFollower()
+	defer func() { f.stop() }()
+	timer := time.NewTimer(time.Hour)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.wake:
+		case <-timer.C:
+		}
+		s.mu.Lock()
+		list := s.inbox
+		s.inbox, f.suspect = nil, s.suspect
+		s.mu.Unlock()
+		f.feed(list, s.opt.Clock())
+		next := f.advance(s.opt.Clock())
+		s.publish(f)
+		wait := time.Hour
+		if next != 0 {
+			wait = time.Duration(max(next-s.opt.Clock(), 1)) * time.Millisecond
+		}
+		timer.Reset(wait)
+	}
+}
+
+// publish hands over what the follower has found out.
+func (s *Shadow) publish(f *follower) {
+	st := f.state()
+	s.mu.Lock()
+	n := f.news
+	ring := len(n.Records)+len(n.Notices)+len(n.Divergences) > 0 || st.Following != s.status.Following || st.Why != s.status.Why
+	s.news.Records = append(s.news.Records, n.Records...)
+	s.news.Notices = append(s.news.Notices, n.Notices...)
+	s.news.Divergences = append(s.news.Divergences, n.Divergences...)
+	s.status = st
+	s.mu.Unlock()
+	f.news = News{}
+	if ring {
+		s.opt.Bell()
+	}
+}
+
+// state is the status of a follower.
+func (f *follower) state() Status {
+	st := Status{Following: f.eng != nil && !f.quiet, Epoch: f.term}
+	switch {
+	case !f.synced:
+		st.Why = "the cluster is being read"
+	case f.broken != "":
+		st.Why = f.broken
+	case f.eng == nil:
+		st.Why = "no broker is the controller"
+	case f.quiet:
+		st.Why = "it is catching up with the controller"
+	}
+	st.Diverged = slices.SortedFunc(maps.Values(f.diverged), func(a, b Divergence) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Subject, b.Subject))
+	})
+	if !st.Following {
+		return st
+	}
+	v := f.eng.View()
+	for topic := range v.TopicsToBeDeleted.All() {
+		if t := v.Topic(topic); t != nil {
+			if st.Deleting == nil {
+				st.Deleting = map[string][8]int{}
+			}
+			st.Deleting[topic] = t.ReplicaCounts
+		}
+	}
+	return st
+}
+
+// Trail follows a controller of the past, on a clock that its caller moves.
+type Trail struct{ f *follower }
+
+// NewTrail begins with a tree, which belongs to it afterwards, at a time in ms since 1970. Close it.
+func NewTrail(t znodes.Tree, at int64) Trail {
+	f := newFollower()
+	f.feed([]Change{{Mark: Synced, Tree: &t}}, at)
+	f.advance(at)
+	return Trail{f}
+}
+
+// Advance lets the time pass, then adds changes. It returns what the controller has done before them.
+func (t Trail) Advance(at int64, changes []Change) []model.Record {
+	for t.f.wakeAt != 0 && t.f.wakeAt < at && t.f.now < at {
+		t.f.advance(max(t.f.wakeAt, t.f.now+1))
+	}
+	records := t.f.news.Records
+	t.f.news = News{}
+	t.f.feed(changes, at)
+	t.f.wake(t.f.now)
+	return records
+}
+
+// Close ends its engine.
+func (t Trail) Close() { t.f.stop() }

@@ -1,0 +1,245 @@
+package shadow
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"kstate/engine"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// This file is the life of an engine: it takes over, with the tree as it is, and ends when
+// the cluster has another controller.
+
+// start lets an engine take over. It is quiet if the real controller took over long ago;
+// if that one has just taken over, what the engine does is reported.
+func (f *follower) start(quiet bool) bool {
+	id, epoch, _ := f.role()
+	cfg := engine.DefaultConfig(id)
+	cfg.AutoRebalance, cfg.DeleteTopicEnable, cfg.IBP, cfg.InterBrokerListener = false, !f.deleteOff, f.protocol(), f.listener()
+	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, f.data)
+	f.begin(cfg, epoch, quiet)
+	return true
+}
+
+func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
+	f.eng = engine.New(cfg)
+	f.term, f.began, f.quiet, f.electing, f.broken, f.restartAt, f.started = epoch, true, quiet, true, "", 0, f.now
+	f.early, f.removed = map[string]bool{}, map[string]bool{}
+	if markers := f.tree.Find(model.DeleteTopicsPath); quiet && markers != nil {
+		for topic := range markers.Children() {
+			f.early[topic] = true
+		}
+	}
+	f.eng.Accept(model.TimedInput{At: f.now, Of: &model.Started{}})
+}
+
+// stop ends the engine, and all that it waits for.
+func (f *follower) stop() {
+	if f.eng == nil {
+		return
+	}
+	f.eng.Close()
+	f.eng, f.await, f.quiet, f.held, f.reread, f.verify, f.phantom, f.restartAt = nil, nil, false, nil, nil, nil, nil, 0
+	f.event = currentEvent{}
+	f.watches = znodes.Watches{}
+	f.restartAt = f.now + 1_000 // unless there is a new controller before
+}
+
+// planRestart lets the engine start again when its event has ended.
+func (f *follower) planRestart() {
+	if f.restartAt != 0 {
+		return
+	}
+	if f.now-f.started > 10*f.pause {
+		f.pause = restartMillis
+	}
+	f.restartAt = f.now
+	if soon := f.started + f.pause; f.now < soon {
+		f.restartAt = soon
+		f.pause = min(2*f.pause, maxRestartMillis)
+	}
+}
+
+func (f *follower) restart() {
+	f.stop()
+	f.start(true)
+}
+
+// breakOff ends an engine that could not take over or that resigned. Another one is tried
+// later.
+func (f *follower) breakOff() {
+	why := "the engine resigned"
+	if err := f.eng.TakeoverError(); err != nil {
+		why = err.Error()
+	}
+	f.stop()
+	f.broken = why
+	f.restartAt = f.now + max(f.pause, 1_000)
+	f.pause = min(2*f.pause, maxRestartMillis)
+	f.tell(model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
+}
+
+// protocol is what the controller probably has.
+func (f *follower) protocol() model.InterBrokerProtocol {
+	withID, names := false, []string(nil)
+	if topics := f.tree.Find(model.TopicsPath); topics != nil {
+		names = topics.Names()
+		for _, name := range names[max(0, len(names)-20):] {
+			a, _, err := model.DecodeTopic(model.TopicPath(name), topics.Child(name).Data)
+			withID = withID || err == nil && !a.ID.IsZero()
+		}
+	}
+	return model.GuessProtocol(len(names) > 0, withID, f.tree.Find(model.FeaturePath) != nil)
+}
+
+// listener is one that most brokers have. Nobody is called on it.
+func (f *follower) listener() string {
+	var brokers []model.Broker
+	if ids := f.tree.Find(model.BrokerIDsPath); ids != nil {
+		for name, b := range ids.Children() {
+			if reg, err := model.DecodeBroker(model.BrokerIDsPath+"/"+name, b.Data); err == nil {
+				brokers = append(brokers, reg.Broker)
+			}
+		}
+	}
+	return model.CommonListener(brokers)
+}
+
+// settings tells the engine what the real controller learns from a changed config. Nobody
+// sees the server.properties of that one.
+func (f *follower) settings(p *pending) {
+	if p.ref.Kind != model.ConfigEntityZnode {
+		return
+	}
+	cfg := f.eng.Config()
+	if news := model.UncleanChange(p.ref, cfg.ID, model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), false, f.data); news != nil {
+		f.eng.Accept(model.TimedInput{At: f.now, Of: news})
+	}
+}
+
+// data is that of a znode as last seen, or nil.
+func (f *follower) data(path string) []byte {
+	if z := f.tree.Find(path); z != nil {
+		return z.Data
+	}
+	return nil
+}
+
+// perform carries out one step of the engine.
+func (f *follower) perform(at model.Step) {
+	switch s := at.(type) {
+	case *model.Begin:
+		f.event = currentEvent{assumed: assumed(s.Event.Event), confirmed: map[string]bool{}}
+	case *model.Call:
+		f.call(s)
+		return
+	case *model.Send:
+		f.hold(s)
+	case *model.Link:
+		if !s.Up {
+			f.unhold(s.Broker.ID)
+		}
+	}
+	f.note(at)
+	r := model.Result{}
+	if _, ok := at.(*model.Draw); ok {
+		f.draws++
+		binary.BigEndian.PutUint64(r.ID[8:], f.draws) // topics without an id must get different ones
+	}
+	f.settle(r)
+	if _, ok := at.(*model.End); ok {
+		f.endEvent()
+	}
+}
+
+func (f *follower) settle(r model.Result) {
+	r.At = f.now
+	f.eng.Settle(r)
+}
+
+// assumed tells whether an event comes from an input that cannot be seen.
+func assumed(e model.Event) bool {
+	switch e := e.(type) {
+	case *model.AlterPartitionReceived, *model.ControlledShutdownEvent, *model.ApiPartitionReassignment, *model.OperatorElection, *model.OperatorTransition,
+		*model.TopicDeletionStopReplicaResponseReceived:
+		return true
+	case *model.ReplicaLeaderElection:
+		return e.Request != nil
+	}
+	return false
+}
+
+// note keeps a step until it is certain that the real controller did the same.
+func (f *follower) note(at model.Step) {
+	if f.quiet {
+		return
+	}
+	r := model.Record{At: f.now, EventSeq: f.eng.EventSeq(), Step: at, Origin: f.eng.Origin(0), Inferred: f.event.assumed}
+	switch s := at.(type) {
+	case *model.MovePartition:
+		r.Inferred = f.inferred(s.TopicPartition)
+	case *model.MoveReplica:
+		r.Inferred = f.inferred(s.TopicPartition) || s.To == model.ReplicaDeletionSuccessful
+	case *model.Mark:
+		r.Inferred = r.Inferred || f.early[s.Topic]
+	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica, *model.Link:
+	case *model.Call:
+		if !s.Writes() {
+			return
+		}
+	case *model.Send:
+		if s.Request.Kind() != model.StopReplicaKind { // the others come all the time
+			return
+		}
+		r.Inferred = true
+	default:
+		return
+	}
+	f.event.records = append(f.event.records, r)
+	switch at.(type) {
+	case *model.Begin, *model.End:
+	default:
+		f.event.stirred = true
+	}
+}
+
+// inferred: nothing in the tree confirms what the engine does with the partition. If its
+// state znode was written as proposed, that is confirmation enough.
+func (f *follower) inferred(tp model.TopicPartition) bool {
+	if f.event.confirmed[model.TopicPartitionStatePath(tp)] {
+		return false
+	}
+	_, diverged := f.diverged[tp.String()]
+	return f.event.assumed || f.early[tp.Topic] || diverged
+}
+
+// publish reports the steps that were kept.
+func (f *follower) publish() {
+	f.news.Records = append(f.news.Records, f.event.records...)
+	f.event.records = nil
+}
+
+// endEvent reports an event, unless the real controller did something else.
+func (f *follower) endEvent() {
+	if f.event.abandoned {
+		f.event = currentEvent{}
+		f.planRestart()
+		return
+	}
+	if f.event.stirred {
+		f.publish()
+	}
+	f.event = currentEvent{}
+}
+
+// moved reports a transition that follows from the tree, without the engine.
+func (f *follower) moved(r model.Replica, from, to model.ReplicaState, reason string) {
+	f.news.Records = append(f.news.Records, model.Record{At: f.now, Inferred: true, Step: &model.MoveReplica{Replica: r, From: from, To: to, Reason: reason}})
+}
+
+// String is for messages.
+func (f *follower) String() string {
+	return fmt.Sprintf("term %d, quiet %v, awaits %v", f.term, f.quiet, f.await != nil)
+}

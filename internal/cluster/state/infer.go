@@ -1,0 +1,101 @@
+package state
+
+import (
+	"bytes"
+	"iter"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Infer returns the settings and the release of a cluster, as far as its znodes show them. Their
+// paths are without the chroot. It needs /controller, /feature, the brokers and some topics.
+func Infer(znodes iter.Seq2[string, []byte]) Config {
+	var seen formats
+	for path, data := range znodes {
+		seen.add(path, data)
+	}
+	c := DefaultConfig()
+	c.InterBrokerListener = model.CommonListener(seen.brokers)
+	c.InterBrokerProtocol = model.GuessProtocol(seen.topics, seen.topicID, seen.features).String()
+	c.Release = seen.release()
+	return c
+}
+
+// InferTree is Infer for a tree in memory. It is called each second, so it leaves out the topics
+// that can show neither an id nor a format of 2.4, except for one.
+func InferTree(t *znodes.Tree) Config {
+	return Infer(func(yield func(string, []byte) bool) {
+		visit := func(path string, n *znodes.Node) bool { return yield(path, n.Data) }
+		t.Walk(model.FeaturePath, visit)
+		t.Walk(model.ControllerPath, visit)
+		t.Walk(model.BrokerIDsPath, visit)
+		topics, first, seen24 := t.Find(model.TopicsPath), true, false
+		if topics == nil {
+			return
+		}
+		for name, n := range topics.Children() {
+			since24 := !seen24 && bytes.Contains(n.Data, []byte("adding_replicas"))
+			if first || since24 || bytes.Contains(n.Data, []byte("topic_id")) {
+				visit(model.TopicPath(name), n)
+				if a, _, _ := model.DecodeTopic("", n.Data); !a.ID.IsZero() {
+					return
+				}
+			}
+			first, seen24 = false, seen24 || since24
+		}
+	})
+}
+
+// formats has what the formats of znodes tell about those who wrote them.
+type formats struct {
+	brokers                   []model.Broker
+	topics, topicID, features bool
+	controller                int32 // the version of a broker's /controller; 0 if there is none
+	since                     model.InterBrokerProtocol
+}
+
+func (f *formats) add(path string, data []byte) {
+	switch kind := model.ParsePath(path).Kind; {
+	case kind == model.BrokerZnode:
+		if reg, err := model.DecodeBroker(path, data); err == nil {
+			f.brokers = append(f.brokers, reg.Broker)
+			f.needs(reg.Version >= 5, model.IBP_2_7_IV0)
+		}
+	case path == model.FeaturePath:
+		features, err := model.DecodeFeatures(path, data)
+		f.features = true
+		f.needs(true, model.IBP_2_7_IV0)
+		f.needs(err == nil && features.Version >= 2, model.IBP_3_3_IV0)
+	case path == model.ControllerPath:
+		if reg, err := model.DecodeControllerRegistration(path, data); err == nil && !reg.Outsider {
+			f.controller = reg.Version
+			f.needs(reg.Version >= 2, model.IBP_3_4_IV0)
+		}
+	case kind == model.TopicZnode && !f.topicID:
+		a, _, err := model.DecodeTopic(path, data)
+		f.topics, f.topicID = true, err == nil && !a.ID.IsZero()
+		f.needs(a.Version >= 2, model.IBP_2_4_IV0)
+		f.needs(f.topicID, model.IBP_2_8_IV0) // version 3 without an id may be the work of a tool
+	}
+}
+
+// needs notes a format that no release before v writes.
+func (f *formats) needs(seen bool, v model.InterBrokerProtocol) {
+	if seen {
+		f.since = max(f.since, v)
+	}
+}
+
+// release has an upper bound only by what the present controller has written: with any protocol,
+// one of 2.7 or newer creates /feature, and one of 3.4 or newer registers with version 2.
+func (f *formats) release() model.Release {
+	r := model.Release{}.Since(f.since)
+	if f.controller == 1 {
+		r = r.Until(model.IBP_3_3_IV0)
+		if !f.features {
+			r = r.Until(model.IBP_2_6_IV0)
+		}
+	}
+	return r
+}

@@ -1,0 +1,374 @@
+package state
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"io"
+	"strconv"
+
+	"kstate/model"
+)
+
+// State is what `kstate state` prints: a summary of the tree and what follows from it. The
+// long lists are not in it; WriteJSON and WriteText read them from the survey.
+type State struct {
+	Mode       string // observe for a live cluster, tree for a file
+	Source     string // the address with the chroot, or the file
+	Controller Controller
+	Brokers    []Broker
+	Counts     Counts
+	Health     model.Health
+	Deletion   Deletion
+	Unreadable []Unreadable
+
+	survey *Survey
+}
+
+// Controller is the current controller. A null field is unknown.
+type Controller struct {
+	Status model.RoleState `json:"status"`
+	ID     *int32          `json:"id"`
+	Epoch  *int32          `json:"epoch"`
+}
+
+// Broker is a live broker, or a dead one that still has partitions.
+type Broker struct {
+	ID        int32             `json:"id"`
+	Epoch     *int64            `json:"epoch"`
+	State     model.BrokerState `json:"state"`
+	Endpoints []string          `json:"endpoints"`
+	Replicas  int               `json:"replicas"` // assigned to it
+	Leads     int               `json:"leads"`    // partitions whose state znode says that it leads
+}
+
+// Counts has the number of partitions and replicas in each state.
+type Counts struct {
+	Partitions PartitionCounts `json:"partitions"`
+	Replicas   ReplicaCounts   `json:"replicas"`
+}
+
+// PartitionCounts counts the assigned partitions by state.
+type PartitionCounts struct {
+	Online      int `json:"OnlinePartition"`
+	Offline     int `json:"OfflinePartition"`
+	New         int `json:"NewPartition"`
+	NonExistent int `json:"NonExistentPartition"`
+	Unreadable  int `json:"unreadable"`
+	Unknown     int `json:"unknown,omitempty"` // only under a KRaft controller
+}
+
+// ReplicaCounts counts the replicas of known topics by state.
+type ReplicaCounts struct {
+	New                int `json:"NewReplica"`
+	Online             int `json:"OnlineReplica"`
+	Offline            int `json:"OfflineReplica"`
+	DeletionStarted    int `json:"ReplicaDeletionStarted"`
+	DeletionSuccessful int `json:"ReplicaDeletionSuccessful"`
+	DeletionIneligible int `json:"ReplicaDeletionIneligible"`
+	NonExistent        int `json:"NonExistentReplica"`
+}
+
+// Deletion is the queue of topics to delete. Started is empty if no engine runs.
+type Deletion struct {
+	Enabled    bool            `json:"enabled"`
+	Queued     []string        `json:"queued"`
+	Started    []string        `json:"started"`
+	Ineligible []string        `json:"ineligible"`
+	Topics     []TopicDeletion `json:"topics"`
+}
+
+// TopicDeletion is a topic in that queue. Its state is waiting if something prevents the
+// deletion, otherwise queued.
+type TopicDeletion struct {
+	Topic             string                   `json:"topic"`
+	State             string                   `json:"state"`
+	IneligibleReasons []model.IneligibleReason `json:"ineligible_reasons"`
+	BlockedBy         []string                 `json:"blocked_by"`
+	Replicas          map[string]int           `json:"replicas"` // by state, without zeros
+}
+
+// States of a deletion, as far as a tree shows them.
+const (
+	DeletionQueued  = "queued"
+	DeletionWaiting = "waiting"
+)
+
+// Unreadable is a znode that could not be read or decoded.
+type Unreadable struct {
+	Path  string `json:"path"`
+	Error string `json:"error"`
+}
+
+// UnreadablePartition is the state of a partition whose state znode exists, but can't be
+// read or is not valid. If the znode is not even a JSON object, the state is NewPartition
+// instead, because Kafka ignores such a znode.
+const UnreadablePartition = "unreadable"
+
+// unknownState is the state of a partition or replica under a KRaft controller, if ZooKeeper does
+// not show it.
+const unknownState = "unknown"
+
+// PartitionStateName is the name of a partition's state in kstate's output.
+func PartitionStateName(p *model.Partition) string {
+	switch {
+	case p.IsUnknown():
+		return unknownState
+	case p.State == model.NoPartitionState:
+		return UnreadablePartition
+	}
+	return p.State.String()
+}
+
+// BuildState summarizes a survey. Don't change the survey before the State is written.
+func BuildState(s *Survey, mode, source string) *State {
+	st := &State{Mode: mode, Source: source, Controller: describeController(s.role()), Counts: countsOf(s.View()), Health: s.Health(),
+		Deletion: s.deletion(), Brokers: []Broker{}, Unreadable: []Unreadable{}, survey: s}
+	for _, b := range s.Brokers() {
+		entry := Broker{ID: b.ID, State: b.State, Endpoints: b.Endpoints, Replicas: b.Replicas, Leads: b.Leads}
+		if _, ok := s.registered[b.ID]; ok {
+			entry.Epoch = &b.Epoch
+		}
+		if entry.Endpoints == nil {
+			entry.Endpoints = []string{}
+		}
+		st.Brokers = append(st.Brokers, entry)
+	}
+	for _, t := range s.Troubles() {
+		st.Unreadable = append(st.Unreadable, Unreadable{t.Path, t.Err})
+	}
+	return st
+}
+
+func describeController(c model.ControllerStatus) Controller {
+	out := Controller{Status: c.Status}
+	if c.Status != model.ControllerAbsent && c.Status != model.ControllerUnparsable && c.Status != model.ControllerUnstable {
+		out.ID = &c.ID
+	}
+	if c.Epoch >= 0 {
+		out.Epoch = &c.Epoch
+	}
+	return out
+}
+
+func countsOf(v *model.View) Counts {
+	p, r := &v.PartitionCounts, &v.ReplicaCounts
+	unknown := unknownPartitions(v)
+	return Counts{
+		PartitionCounts{p[model.OnlinePartition], p[model.OfflinePartition], p[model.NewPartition], p[model.NonExistentPartition], p[model.NoPartitionState] - unknown, unknown},
+		ReplicaCounts{r[model.NewReplica], r[model.OnlineReplica], r[model.OfflineReplica], r[model.ReplicaDeletionStarted],
+			r[model.ReplicaDeletionSuccessful], r[model.ReplicaDeletionIneligible], r[model.NonExistentReplica]},
+	}
+}
+
+func unknownPartitions(v *model.View) (n int) {
+	if !v.KRaft {
+		return 0
+	}
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			if p.IsUnknown() {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+func (s *Survey) deletion() Deletion {
+	v := s.View()
+	d := Deletion{Enabled: s.config.DeleteTopicEnable, Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
+		Ineligible: v.TopicsIneligibleForDeletion.Slice(), Topics: []TopicDeletion{}}
+	for _, topic := range d.Queued {
+		d.Topics = append(d.Topics, s.topicDeletion(topic))
+	}
+	return d
+}
+
+func (s *Survey) topicDeletion(topic string) TopicDeletion {
+	td := TopicDeletion{Topic: topic, State: DeletionQueued, IneligibleReasons: s.IneligibleReasons(topic),
+		BlockedBy: s.BlockedBy(topic), Replicas: map[string]int{}}
+	if len(td.IneligibleReasons) > 0 {
+		td.State = DeletionWaiting
+	} else {
+		td.IneligibleReasons, td.BlockedBy = []model.IneligibleReason{}, []string{}
+	}
+	if t := s.View().Topic(topic); t != nil {
+		for state, n := range t.ReplicaCounts {
+			if n > 0 {
+				td.Replicas[model.ReplicaState(state).String()] = n
+			}
+		}
+	}
+	return td
+}
+
+// WriteJSON writes the state as a JSON object, with one line for each partition and
+// replica.
+func (st *State) WriteJSON(w io.Writer) error {
+	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
+	o.text("{")
+	o.field("mode", st.Mode)
+	o.text(", ")
+	o.field("source", st.Source)
+	for _, f := range []struct {
+		name string
+		v    any
+	}{{"controller", st.Controller}, {"brokers", st.Brokers}, {"counts", st.Counts}, {"health", st.Health}} {
+		o.text(",\n ")
+		o.field(f.name, f.v)
+	}
+	o.list("partitions", func(next func()) { st.partitions(o, next) })
+	o.list("replicas", func(next func()) { st.replicas(o, next) })
+	o.text(",\n ")
+	o.field("deletion", st.Deletion)
+	o.text(",\n ")
+	o.field("unreadable", st.Unreadable)
+	o.text("}\n")
+	return o.flush()
+}
+
+func (st *State) partitions(o *jsonStream, next func()) {
+	for t := range st.survey.View().Topics() {
+		topic := jsonText(t.Name)
+		for n, p := range t.Partitions() {
+			next()
+			o.partition(topic, n, p, st.survey.Why(model.TP(t.Name, n)))
+		}
+	}
+}
+
+// partition writes an element of partitions. topic is already JSON. Without a valid state
+// znode, the fields that come from it are null.
+func (o *jsonStream) partition(topic []byte, n int32, p *model.Partition, why []string) {
+	o.head(topic, n)
+	o.text(", ")
+	o.partitionFields(p, why)
+}
+
+// partitionFields writes the rest of an object about a partition, with its end.
+func (o *jsonStream) partitionFields(p *model.Partition, why []string) {
+	o.text(`"state": "` + PartitionStateName(p) + `"`)
+	l := p.Leadership
+	if l == nil {
+		o.text(`, "leader": null, "leader_epoch": null, "isr": null`)
+	} else {
+		o.int(`, "leader": `, l.Leader)
+		o.int(`, "leader_epoch": `, l.LeaderEpoch)
+		o.ints(`, "isr": `, l.ISR)
+	}
+	o.ints(`, "replicas": `, p.Assignment.Replicas)
+	o.ints(`, "adding": `, p.Assignment.Adding)
+	o.ints(`, "removing": `, p.Assignment.Removing)
+	if l == nil {
+		o.text(`, "controller_epoch": null, "version": null`)
+	} else {
+		o.int(`, "controller_epoch": `, l.ControllerEpoch)
+		o.int(`, "version": `, l.PartitionEpoch)
+	}
+	if len(why) > 0 {
+		o.text(", ")
+		o.field("why", why)
+	}
+	o.text("}")
+}
+
+func (st *State) replicas(o *jsonStream, next func()) {
+	for t := range st.survey.View().Topics() {
+		topic := jsonText(t.Name)
+		for n, p := range t.Partitions() {
+			for _, r := range p.Replicas {
+				next()
+				o.head(topic, n)
+				o.int(`, "broker": `, r.Broker)
+				if r.State == model.NoReplicaState {
+					o.text(`, "state": "` + unknownState + `"}`)
+					continue
+				}
+				o.text(`, "state": "` + r.State.String() + `", "evidence": "observed"}`)
+			}
+		}
+	}
+}
+
+func (o *jsonStream) head(topic []byte, n int32) {
+	o.text(`{"topic": `)
+	o.bytes(topic)
+	o.int(`, "partition": `, n)
+}
+
+// jsonStream writes JSON piece by piece and keeps the first error.
+type jsonStream struct {
+	w   *bufio.Writer
+	num []byte
+	err error
+}
+
+func (o *jsonStream) bytes(b []byte) {
+	if o.err == nil {
+		_, o.err = o.w.Write(b)
+	}
+}
+
+func (o *jsonStream) text(s string) {
+	if o.err == nil {
+		_, o.err = o.w.WriteString(s)
+	}
+}
+
+func (o *jsonStream) int(name string, n int32) {
+	o.text(name)
+	o.num = strconv.AppendInt(o.num[:0], int64(n), 10)
+	o.bytes(o.num)
+}
+
+func (o *jsonStream) ints(name string, list []int32) {
+	o.text(name)
+	b := append(o.num[:0], '[')
+	for i, n := range list {
+		if i > 0 {
+			b = append(b, ", "...)
+		}
+		b = strconv.AppendInt(b, int64(n), 10)
+	}
+	o.num = append(b, ']')
+	o.bytes(o.num)
+}
+
+func (o *jsonStream) field(name string, v any) {
+	o.text(`"` + name + `": `)
+	o.bytes(jsonText(v))
+}
+
+// list writes a field with a list. each must call next before every element.
+func (o *jsonStream) list(name string, each func(next func())) {
+	o.text(",\n \"" + name + `": [`)
+	first := true
+	each(func() {
+		if !first {
+			o.text(",")
+		}
+		first = false
+		o.text("\n  ")
+	})
+	o.text("]")
+}
+
+func (o *jsonStream) flush() error {
+	if o.err == nil {
+		o.err = o.w.Flush()
+	}
+	return o.err
+}
+
+// jsonText encodes v without escaping < and &. It ignores errors, because the types of this
+// package always encode.
+func jsonText(v any) []byte {
+	var b bytes.Buffer
+	enc := json.NewEncoder(&b)
+	enc.SetEscapeHTML(false)
+	if err := enc.Encode(v); err != nil {
+		panic("tree: a value of its own does not encode: " + err.Error())
+	}
+	return model.PrintableJSON(bytes.TrimSuffix(b.Bytes(), []byte("\n")))
+}

@@ -1,0 +1,161 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// Why a partition is not OnlinePartition. There are no other values.
+const (
+	NoStateZnode            = "no-state-znode"            // there is no state znode
+	StateZnodeUnparsable    = "state-znode-unparsable"    // it exists but can't be read
+	AssignmentEmpty         = "assignment-empty"          // the replica list is []
+	NoLiveReplica           = "no-live-replica"           // there are replicas, but none on a live broker
+	LeaderNone              = "leader-none"               // the state znode has leader -1
+	LeaderNotLive           = "leader-not-live"           // the leader in the state znode is not live
+	IsrEmpty                = "isr-empty"                 // isr is []
+	NoLiveIsrMember         = "no-live-isr-member"        // isr is not empty, but none of its members is live
+	LiveIsrNotAssigned      = "live-isr-not-assigned"     // isr has live members, but none of them is assigned
+	NewerControllerEpoch    = "newer-controller-epoch"    // written with a higher epoch than /controller_epoch
+	ElectableNow            = "electable-now"             // a controller could elect an in-sync replica now
+	UncleanElectionDisabled = "unclean-election-disabled" // there are live replicas, but none in sync, and unclean election is off
+	TopicDeleting           = "topic-deleting"            // the topic has a deletion marker
+)
+
+// dependsOnBrokers are the reasons that need to know which brokers are down, and what a
+// controller in ZooKeeper mode would do.
+var dependsOnBrokers = map[string]bool{NoLiveReplica: true, NoLiveIsrMember: true, LiveIsrNotAssigned: true, NewerControllerEpoch: true,
+	ElectableNow: true, UncleanElectionDisabled: true}
+
+// Why returns the reasons why a partition is not online, as far as the tree shows them. It
+// is nil if the partition is online or not assigned, or if its state is not known.
+func (s *Survey) Why(tp model.TopicPartition) []string {
+	return Why(s.View(), tp, s.UncleanElectionEnabled)
+}
+
+// Why does the same for any view, also for a controller's memory. There, a replica is not
+// live if its broker is shutting down or its log directory has failed. unclean tells
+// whether unclean.leader.election.enable is on for a topic.
+func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool) []string {
+	p := v.Partition(tp)
+	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() {
+		return nil
+	}
+	var why []string
+	say := func(on bool, word string) {
+		if on && !(v.KRaft && dependsOnBrokers[word]) {
+			why = append(why, word)
+		}
+	}
+	live := func(id int32) bool { return v.IsReplicaOnline(id, tp, false) }
+	elected := engine.Preview(v, model.NoIBP, model.OfflineStrategy, []model.TopicPartition{tp}, func(topic string) (bool, error) { return unclean(topic), nil })[0]
+	candidate := func(ok func(c model.Candidate) bool) bool { return slices.ContainsFunc(elected.Verdict.Candidates, ok) }
+	liveReplica := candidate(func(c model.Candidate) bool { return c.Online })
+
+	l, assigned := p.Leadership, len(p.Assignment.Replicas) > 0
+	say(l == nil && p.Unreadable == "", NoStateZnode)
+	say(l == nil && p.Unreadable != "", StateZnodeUnparsable)
+	say(l != nil && l.Leader == model.NoLeader, LeaderNone)
+	say(l != nil && l.Leader != model.NoLeader && !live(l.Leader), LeaderNotLive)
+	say(!assigned, AssignmentEmpty)
+	say(assigned && !liveReplica, NoLiveReplica)
+	if l != nil {
+		liveISR := slices.ContainsFunc(l.ISR, live)
+		say(len(l.ISR) == 0, IsrEmpty)
+		say(len(l.ISR) > 0 && !liveISR, NoLiveIsrMember)
+		say(liveISR && !candidate(func(c model.Candidate) bool { return c.Electable() }), LiveIsrNotAssigned)
+		say(l.ControllerEpoch > v.Epoch, NewerControllerEpoch)
+		say(elected.Error == model.ErrNone && !elected.Verdict.Unclean, ElectableNow)
+		say(!liveISR && liveReplica && !unclean(tp.Topic), UncleanElectionDisabled)
+	}
+	say(v.IsQueued(tp.Topic), TopicDeleting)
+	return why
+}
+
+// UncleanElectionEnabled tells whether unclean.leader.election.enable is on for a topic, as
+// the controller sees it. It is off if the topic's config is invalid, since the election
+// fails then.
+func (s *Survey) UncleanElectionEnabled(topic string) bool {
+	z, ok := s.Znode(model.TopicConfigPath(topic))
+	z.Missing = !ok
+	on, err := engine.UncleanAllowed(engine.WithDynamicSettings(s.config.BrokerConfig(), s.Controller().ID, s.data), z)
+	return err == nil && on
+}
+
+// data is that of a znode that is kept, or nil.
+func (s *Survey) data(path string) []byte { return s.kept[path].Data }
+
+// applyConfig checks that the settings of a topic or a broker can be read.
+func (s *Survey) applyConfig(ref model.ZnodeRef, z *model.Znode) {
+	if z.Missing || z.Err != "" || ref.Entity != model.ConfigTypeTopics && ref.Entity != model.ConfigTypeBrokers {
+		return
+	}
+	_, err := model.DecodeConfig(z.Path, z.Data)
+	if err == nil && len(z.Data) > 0 {
+		err = model.WhyNotJSON(z.Path, z.Data) // Kafka takes it for no settings
+	}
+	if err != nil {
+		s.trouble(z.Path, err)
+	}
+}
+
+// IneligibleReasons returns why the deletion of a marked topic has to wait, as far as the
+// tree shows it. Failed log directories don't show there.
+func (s *Survey) IneligibleReasons(topic string) []model.IneligibleReason {
+	if te := s.topics[topic]; te != nil {
+		return s.ineligible(te)
+	}
+	return nil
+}
+
+func (s *Survey) ineligible(te *topic) []model.IneligibleReason {
+	if !te.marked || !te.exists {
+		return nil
+	}
+	if !s.config.DeleteTopicEnable {
+		return []model.IneligibleReason{model.DeleteTopicDisabled} // Kafka removes the marker without any further check
+	}
+	var reasons []model.IneligibleReason
+	t := s.cluster.Topic(te.name)
+	if t.ReplicaCounts[model.OfflineReplica] > 0 {
+		reasons = append(reasons, model.OfflineReplicas)
+	}
+	if t.Reassigning > 0 {
+		reasons = append(reasons, model.ReassignmentInProgress)
+	}
+	return reasons
+}
+
+// BlockedBy returns what blocks the deletion of a marked topic: broker:N, reassignment:T-P
+// or config:delete.topic.enable. Brokers come first, sorted by id.
+func (s *Survey) BlockedBy(topic string) []string {
+	te := s.topics[topic]
+	if te == nil || len(s.ineligible(te)) == 0 {
+		return nil
+	}
+	if !s.config.DeleteTopicEnable {
+		return []string{"config:delete.topic.enable"}
+	}
+	var missing []int32
+	var moves []string
+	for n, p := range s.cluster.Topic(topic).Partitions() {
+		for _, r := range p.Replicas {
+			if r.State == model.OfflineReplica {
+				missing = append(missing, r.Broker)
+			}
+		}
+		if p.Reassigning {
+			moves = append(moves, "reassignment:"+model.TP(topic, n).String())
+		}
+	}
+	slices.SortFunc(missing, cmp.Compare[int32])
+	var out []string
+	for _, id := range slices.Compact(missing) {
+		out = append(out, "broker:"+strconv.Itoa(int(id)))
+	}
+	return append(out, moves...)
+}

@@ -1,0 +1,157 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// The names of the settings by which kstate judges a cluster, besides model.UncleanSetting and
+// engine.TieredStorageSetting.
+const (
+	MinISR            = "min.insync.replicas"
+	DeleteTopicEnable = "delete.topic.enable"
+	Protocol          = "inter.broker.protocol.version"
+	SetACL            = "zookeeper.set.acl"
+	CreateTopicPolicy = "create.topic.policy.class.name"
+)
+
+// Broker has what kstate was told of the brokers' server.properties, which ZooKeeper does not show.
+// Each setting knows its source. A nil *Broker knows nothing. It never changes.
+type Broker struct {
+	values map[string]Value
+	file   string // the source that was a whole server.properties; empty if there was none
+}
+
+// Value is the value of a setting, and where it comes from, as in --properties FILE.
+type Value struct{ Text, Source string }
+
+// signsOfABroker are settings of which every broker's file has one, and no file of a client or of ZooKeeper.
+var signsOfABroker = []string{"zookeeper.connect", "broker.id", "node.id", "log.dirs", "log.dir"}
+
+// OfFile returns the settings of a file. If that is a broker's server.properties, what it lacks has
+// Kafka's default. Any other file says nothing about what it lacks.
+func OfFile(source string, values map[string]string) *Broker {
+	b := &Broker{values: map[string]Value{}}
+	for name, text := range values {
+		b.values[name] = Value{text, source}
+		if slices.Contains(signsOfABroker, name) {
+			b.file = source
+		}
+	}
+	return b
+}
+
+// With returns the same settings with one added or replaced.
+func (b *Broker) With(source, name, text string) *Broker {
+	out := &Broker{values: map[string]Value{}}
+	if b != nil {
+		out.file = b.file
+		maps.Copy(out.values, b.values)
+	}
+	out.values[name] = Value{text, source}
+	return out
+}
+
+// fileDefaults are the defaults that all releases from 0.11 to 3.9 have in common.
+var fileDefaults = map[string]string{MinISR: "1", model.UncleanSetting: "false", SetACL: "false", engine.TieredStorageSetting: "false"}
+
+// Lookup finds a setting. known is false if nobody has given it, and its default can't be assumed.
+func (b *Broker) Lookup(name string) (v Value, known bool) {
+	if b == nil {
+		return Value{}, false
+	}
+	if v, known = b.values[name]; known || b.file == "" {
+		return v, known
+	}
+	text, known := fileDefaults[name]
+	return Value{text, b.file}, known
+}
+
+// Switch is Lookup for a setting that is true or false.
+func (b *Broker) Switch(name string) (on, known bool) {
+	v, known := b.Lookup(name)
+	return model.IsOn(v.Text), known
+}
+
+// Says tells whether anything is known by which kstate judges a cluster.
+func (b *Broker) Says() bool {
+	return b.Complete() || slices.ContainsFunc(append([]string{MinISR, CreateTopicPolicy}, judged...), func(name string) bool { _, known := b.Lookup(name); return known })
+}
+
+// Complete tells whether a whole server.properties was given.
+func (b *Broker) Complete() bool { return b != nil && b.file != "" }
+
+// MinISR is min.insync.replicas.
+func (b *Broker) MinISR() (n int, known bool) {
+	v, _ := b.Lookup(MinISR)
+	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
+	return n, err == nil && n >= 1
+}
+
+// Protocol is inter.broker.protocol.version, or NoIBP if that is not known.
+func (b *Broker) Protocol() model.InterBrokerProtocol {
+	v, _ := b.Lookup(Protocol)
+	protocol, _ := model.ParseInterBrokerProtocol(strings.TrimSpace(v.Text))
+	return protocol
+}
+
+// Traits are what the validity of a topic's settings depends on.
+func (b *Broker) Traits(release model.Release) engine.BrokerTraits {
+	t := engine.BrokerTraits{Release: release, Protocol: b.Protocol(), Settings: map[string]string{}}
+	for name, text := range b.texts() {
+		if engine.IsTopicDefault(name) {
+			t.Settings[name] = text
+		}
+	}
+	if on, known := b.Switch(engine.TieredStorageSetting); known {
+		t.Settings[engine.TieredStorageSetting] = strconv.FormatBool(on)
+	}
+	return t
+}
+
+func (b *Broker) texts() map[string]string {
+	out := map[string]string{}
+	if b != nil {
+		for name, v := range b.values {
+			out[name] = v.Text
+		}
+	}
+	return out
+}
+
+// judged are the settings that a controller has, too, and by which kstate judges a cluster.
+var judged = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
+
+// Check checks the settings by which kstate judges a cluster. All others may have any value, also
+// those with which kstate could not be the controller.
+func (b *Broker) Check() error {
+	if v, given := b.Lookup(MinISR); given {
+		if _, valid := b.MinISR(); !valid {
+			return fmt.Errorf("%s: %s must be a number from 1 up", v.Source, MinISR)
+		}
+	}
+	values := b.texts()
+	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(judged, name) })
+	_, err := b.read(values)
+	return err
+}
+
+// Controller returns the settings for a controller of kstate's. It fails on those that kstate
+// can't honour.
+func (b *Broker) Controller() (*Controller, error) { return b.read(b.texts()) }
+
+// read is Read with an error that names the source.
+func (b *Broker) read(values map[string]string) (*Controller, error) {
+	c, err := Read(values)
+	if e, ok := errors.AsType[*Error](err); ok {
+		return nil, fmt.Errorf("%s: %w", b.values[e.Name].Source, e)
+	}
+	return c, err
+}

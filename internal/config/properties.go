@@ -1,0 +1,125 @@
+package config
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// ReadProperties reads a properties file like Java: KEY=VALUE, KEY:VALUE or KEY VALUE.
+// Comments begin with # or !. A backslash at the end of a line continues it on the next,
+// and \t \n \r \f \uXXXX stand for characters. If a key occurs twice, the last value
+// counts. A line ends with LF, CR or CRLF. Java: java.util.Properties.load.
+func ReadProperties(r io.Reader) (map[string]string, error) {
+	out := map[string]string{}
+	in := bufio.NewScanner(r)
+	in.Buffer(nil, 16<<20)
+	in.Split(scanLines)
+	for n := 1; in.Scan(); n++ {
+		line := strings.TrimLeft(in.Text(), " \t\f")
+		if line == "" || line[0] == '#' || line[0] == '!' {
+			continue
+		}
+		for continued(line) && in.Scan() {
+			n++
+			line = line[:len(line)-1] + strings.TrimLeft(in.Text(), " \t\f")
+		}
+		if continued(line) { // the file ends after a backslash
+			line = line[:len(line)-1]
+		}
+		key, value := splitProperty(line)
+		k, err := unescapeProperty(key)
+		if err == nil {
+			value, err = unescapeProperty(value)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", n, err)
+		}
+		out[k] = value
+	}
+	return out, in.Err()
+}
+
+// scanLines is bufio.ScanLines, but a CR alone also ends a line.
+func scanLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	i := bytes.IndexAny(data, "\r\n")
+	if i < 0 || data[i] == '\n' || i+1 == len(data) || data[i+1] == '\n' {
+		return bufio.ScanLines(data, atEOF) // after a CR at the end, it waits for what follows
+	}
+	return i + 1, data[:i], nil
+}
+
+// continued reports whether the line ends with an odd number of backslashes.
+func continued(line string) bool {
+	return (len(line)-len(strings.TrimRight(line, `\`)))%2 == 1
+}
+
+func splitProperty(line string) (key, value string) {
+	i := 0
+	for ; i < len(line) && !strings.ContainsRune("=: \t\f", rune(line[i])); i++ {
+		if line[i] == '\\' {
+			i++
+		}
+	}
+	i = min(i, len(line))
+	rest := strings.TrimLeft(line[i:], " \t\f")
+	if rest != "" && (rest[0] == '=' || rest[0] == ':') {
+		rest = strings.TrimLeft(rest[1:], " \t\f")
+	}
+	return line[:i], rest
+}
+
+// errUnicode doesn't quote the text, because it may be part of a password.
+var errUnicode = errors.New(`four hexadecimal digits must follow \u`)
+
+func unescapeProperty(s string) (string, error) {
+	if !strings.Contains(s, `\`) {
+		return s, nil
+	}
+	var b strings.Builder
+	var units []uint16 // consecutive \u values, which may be surrogate pairs
+	flush := func() {
+		b.WriteString(string(utf16.Decode(units)))
+		units = nil
+	}
+	for len(s) > 0 {
+		if s[0] != '\\' {
+			flush()
+			_, n := utf8.DecodeRuneInString(s)
+			b.WriteString(s[:n])
+			s = s[n:]
+			continue
+		}
+		if len(s) == 1 {
+			break
+		}
+		if s[1] == 'u' {
+			if len(s) < 6 {
+				return "", errUnicode
+			}
+			n, err := strconv.ParseUint(s[2:6], 16, 16)
+			if err != nil {
+				return "", errUnicode
+			}
+			units = append(units, uint16(n))
+			s = s[6:]
+			continue
+		}
+		flush()
+		_, n := utf8.DecodeRuneInString(s[1:])
+		c := s[1 : 1+n]
+		if escaped, ok := map[string]string{"t": "\t", "n": "\n", "r": "\r", "f": "\f"}[c]; ok {
+			c = escaped
+		}
+		b.WriteString(c)
+		s = s[1+n:]
+	}
+	flush()
+	return b.String(), nil
+}

@@ -1,0 +1,159 @@
+package debugger
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// Breakpoints is the list of breakpoints that a controller and its screen share. The zero value is
+// empty, and any goroutine may use it.
+type Breakpoints struct {
+	mu     sync.Mutex
+	list   []breakpoint
+	lastID int
+	file   string // where the list is kept; empty if nowhere
+}
+
+type breakpoint struct {
+	model.Breakpoint
+	matches   func(query.Record) bool
+	onFinding bool
+}
+
+// conditions are the fields of records, which know the kinds of findings here.
+var conditions = func() query.Fields[query.Record] {
+	fields := slices.Clone(query.Records)
+	fields.Find("finding").Values = rules.Kinds()
+	return fields
+}()
+
+var namesFinding = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
+
+// Keep adds the breakpoints in a file, if it exists, and writes the list there after each Set.
+func (t *Breakpoints) Keep(file string) error {
+	var saved []model.Breakpoint
+	data, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	} else if len(data) > 0 {
+		err = json.Unmarshal(data, &saved)
+	}
+	for _, b := range saved {
+		err = cmp.Or(err, t.Set(model.SetBreakpoint{Breakpoint: b}))
+	}
+	if err != nil {
+		return fmt.Errorf("read the breakpoints in %s: %w", file, err)
+	}
+	t.file = file
+	return nil
+}
+
+// Set adds, replaces or removes one. A new one replaces one with the same condition. The error says what
+// is wrong with the condition, or that the list could not be saved.
+func (t *Breakpoints) Set(c model.SetBreakpoint) error {
+	matches, err := conditions.Compile(c.When)
+	if err != nil || strings.TrimSpace(c.When) == "" {
+		return cmp.Or(err, errors.New("a breakpoint needs a condition, such as state=OfflinePartition"))
+	}
+	t.mu.Lock()
+	b := breakpoint{c.Breakpoint, matches, namesFinding.MatchString(c.When)}
+	switch i := slices.IndexFunc(t.list, func(x breakpoint) bool { return x.ID == c.ID || c.ID == 0 && x.When == c.When }); {
+	case i >= 0 && c.Remove:
+		t.list = slices.Delete(t.list, i, i+1)
+	case i >= 0:
+		b.ID = t.list[i].ID
+		t.list[i] = b
+	case c.ID == 0:
+		t.lastID++
+		b.ID = t.lastID
+		t.list = append(t.list, b)
+	}
+	t.mu.Unlock() // the controller must not wait for the disk
+	return t.save()
+}
+
+func (t *Breakpoints) save() error {
+	if t.file == "" {
+		return nil
+	}
+	data, _ := json.MarshalIndent(append([]model.Breakpoint{}, t.List()...), "", "  ") // can't fail
+	if err := cmp.Or(os.MkdirAll(filepath.Dir(t.file), 0o700), os.WriteFile(t.file, append(data, '\n'), 0o600)); err != nil {
+		return fmt.Errorf("the breakpoints are changed, but not saved: %w", err)
+	}
+	return nil
+}
+
+func (t *Breakpoints) each(visit func(*breakpoint)) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i := range t.list {
+		visit(&t.list[i])
+	}
+}
+
+// List is a copy of the list.
+func (t *Breakpoints) List() (list []model.Breakpoint) {
+	t.each(func(b *breakpoint) { list = append(list, b.Breakpoint) })
+	return list
+}
+
+// OnFindings tells whether one stops at findings.
+func (t *Breakpoints) OnFindings() (any bool) {
+	t.each(func(b *breakpoint) { any = any || b.onFinding && b.Stops() })
+	return any
+}
+
+func (b *breakpoint) fits(r query.Record) bool {
+	return !b.Off && b.onFinding == (r.Finding != nil) && b.matches(r)
+}
+
+// Hit counts a record or finding that has just come. stop names the first breakpoint that stops there,
+// and logged has a line for each that only reports.
+func (t *Breakpoints) Hit(r query.Record) (stop string, logged []string) {
+	t.each(func(b *breakpoint) {
+		if !b.fits(r) {
+			return
+		}
+		switch b.Hits++; {
+		case b.Hits < b.Count:
+		case b.LogOnly:
+			logged = append(logged, fmt.Sprintf("breakpoint %d, hit %d: %s", b.ID, b.Hits, r.Text()))
+		case stop == "":
+			stop = b.String()
+		}
+	})
+	return stop, logged
+}
+
+// Match names the first breakpoint that would stop at a record of the past, whatever its count; or is empty.
+func (t *Breakpoints) Match(r query.Record) (stop string) {
+	t.each(func(b *breakpoint) {
+		if stop == "" && b.Stops() && b.fits(r) {
+			stop = b.String()
+		}
+	})
+	return stop
+}
+
+// disarm switches off all that can stop a run, and tells whether there were any.
+func (t *Breakpoints) disarm() (any bool) {
+	t.each(func(b *breakpoint) {
+		if b.Stops() {
+			b.Off, any = true, true
+		}
+	})
+	return any
+}

@@ -1,0 +1,151 @@
+package debugger
+
+import (
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// showFrame sends a frame if something has changed and the last one is old enough. It
+// returns how long to wait for the next.
+func (s *Session) showFrame() time.Duration {
+	const period = time.Second / framesPerSec
+	since := time.Since(s.lastFrame)
+	if s.resetting {
+		return time.Second
+	}
+	if !s.dirty && since < time.Second { // connection and ages change by themselves
+		return time.Second - since
+	}
+	if since < period {
+		return period - since
+	}
+	s.peekStep()
+	s.peekSubject()
+	s.updateExplanation()
+	f := s.frame()
+	s.dirty, s.lastFrame = false, time.Now()
+	select { // the newest replaces one that nobody took
+	case <-s.frames:
+	default:
+	}
+	s.frames <- f
+	return time.Second
+}
+
+// frame is the whole picture for the screen.
+func (s *Session) frame() model.Frame {
+	e := s.opt.Engine
+	v := e.View()
+	channels, alert := s.channels()
+	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Now: s.opt.Clock(),
+		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
+		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
+		Inspection: s.inspection, Explanation: s.why.explanation, StepZnodes: s.stepZnodes, Preview: s.preview, Notices: s.notices}
+	switch {
+	case s.inFlight != nil:
+		f.Run = model.Waiting
+	case s.resting():
+		f.Run, f.StopReason = model.Paused, "the event queue is empty"
+	case s.mode == paused:
+		f.Run, f.StopReason = model.Paused, s.stopReason
+	default:
+		f.Run = model.Running
+	}
+	f.ContinuesAt = s.continuesAt()
+	f.Queue, f.QueueLen = e.Queue(queueShown)
+	f.Edges.Take(&model.Record{Step: s.partitionMove})
+	f.Edges.Take(&model.Record{Step: s.replicaMove})
+	f.Edges = f.Edges.Before(&model.Record{Step: f.At})
+	f.Controller = controllerStatus(e)
+	f.Journal = s.journalStatus()
+	if s.ties != nil {
+		f.Znodes = s.opt.Znodes()
+	}
+	f.Connection, f.Brokers = s.opt.Env.Connection(), s.opt.Env.Brokers(v)
+	f.Channels, f.Alert = channels, alert
+	f.Settings = config.Shown(e.Config())
+	f.Faults, f.Held = s.faults.snapshot()
+	f.NoFaults, f.Scenarios = s.opt.NoFaults, s.opt.Scenarios
+	if lab := labOf(s.opt.Env); lab != nil {
+		f.Scenario = lab.Scenario(&f)
+	}
+	return f
+}
+
+// MomentOf is the part of a moment that the engine knows.
+func MomentOf(e *engine.Engine) *model.Moment {
+	m := &model.Moment{View: e.View(), Controller: controllerStatus(e), Event: e.Current(), Open: e.OpenRequests(momentShown), Settings: config.Shown(e.Config())}
+	m.Queue, m.QueueLen = e.Queue(momentShown)
+	return m
+}
+
+// controllerStatus is who the controller is, as far as the engine knows.
+func controllerStatus(e *engine.Engine) model.ControllerStatus {
+	st := model.ControllerStatus{Status: model.ControllerAbsent, ID: e.ActiveController(), Epoch: -1}
+	if st.ID >= 0 {
+		st.Status = model.ControllerActive
+	}
+	if e.IsActive() {
+		st.Self, st.Epoch = true, e.Epoch()
+	}
+	return st
+}
+
+// peekStep reads what the next step would overwrite, once for each pause.
+func (s *Session) peekStep() {
+	call, ok := s.opt.Engine.At().(*model.Call)
+	if !ok || s.mode != paused || s.inFlight != nil || !call.Writes() {
+		return
+	}
+	position := s.taken + 1
+	if s.stepZnodes != nil && s.stepZnodes.Position == position {
+		return
+	}
+	s.stepZnodes = &model.StepZnodes{Position: position}
+	env, out := s.opt.Env, &model.StepZnodes{Position: position}
+	s.aside(func() {
+		out.Changes = Overwrites(call, env.Peek)
+	}, func() {
+		if s.stepZnodes != nil && s.stepZnodes.Position == position {
+			s.stepZnodes = out
+		}
+	})
+}
+
+// peekSubject reads the inspected subject's znodes, unless that has just been done.
+func (s *Session) peekSubject() {
+	now := s.opt.Clock()
+	if s.subject.Kind == model.NoSubject || s.inspecting ||
+		s.inspection != nil && now-s.inspection.At < inspectPeriod.Milliseconds() {
+		return
+	}
+	s.inspecting = true
+	subject, env := s.subject, s.opt.Env
+	in := &model.Inspection{Subject: subject, At: now}
+	s.aside(func() {
+		for _, path := range subject.Paths() {
+			in.Znodes = append(in.Znodes, env.Peek(path))
+		}
+		if lab := labOf(env); lab != nil && subject.Kind == model.BrokerSubject {
+			in.Dirs = lab.Disk(subject.Broker)
+		}
+	}, func() {
+		s.inspecting = false
+		if subject == s.subject {
+			s.inspection = in
+		}
+	})
+}
+
+// Overwrites lists the first writes of a call, each with the znode as it is before.
+func Overwrites(call *model.Call, peek func(path string) model.Znode) (changes []model.ZnodeChange) {
+	for i := range call.Ops {
+		if call.Ops[i].Kind.Writes() && len(changes) < znodesPeeked {
+			changes = append(changes, model.ZnodeChange{Op: call.Ops[i], Before: peek(call.Ops[i].Path)})
+		}
+	}
+	return changes
+}

@@ -1,0 +1,59 @@
+package debugger
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"kstate/engine"
+	"kstate/internal/debug/journal"
+	"kstate/model"
+)
+
+// recordedConfig has Fix under its former name too, which programs may read. The first release has only that.
+type recordedConfig struct {
+	engine.Config
+	Mend *engine.Fixes
+}
+
+// Settings are those of an engine as a journal keeps them, without secrets.
+func Settings(cfg engine.Config) []byte {
+	cfg.BrokerConfig = journal.MaskSettings(cfg.BrokerConfig)
+	text, err := json.Marshal(recordedConfig{cfg, &cfg.Fix})
+	if err != nil { // a Config always has a JSON form
+		return []byte("null")
+	}
+	return text
+}
+
+// engineOf makes an engine with the settings from a journal.
+func engineOf(settings []byte) (*engine.Engine, error) {
+	var cfg recordedConfig
+	if err := json.Unmarshal(settings, &cfg); err != nil {
+		return nil, fmt.Errorf("read the engine's settings in the journal: %w", err)
+	}
+	if cfg.Mend != nil {
+		cfg.Fix = *cfg.Mend
+	}
+	return engine.New(cfg.Config), nil
+}
+
+// journalStatus is the state of the journal, for the screen. A change is also reported as a
+// notice.
+func (s *Session) journalStatus() *model.JournalStatus {
+	st, ok := s.opt.Journal.Status()
+	if !ok {
+		return nil
+	}
+	if why := st.Err; why != "" && !s.journalFails {
+		s.journalFails = true
+		s.notice(model.Error, fmt.Sprintf("the journal %s cannot be written: %s. The controller continues, but records may be missing", st.Path, why))
+	} else if why == "" && s.journalFails {
+		s.journalFails = false
+		missing := "no records are missing"
+		if st.Lost > 0 {
+			missing = "missing: " + model.Plural(int(st.Lost), "record")
+		}
+		s.notice(model.Warn, fmt.Sprintf("the journal %s can be written again; %s", st.Path, missing))
+	}
+	return s.opt.Journal.Shown()
+}

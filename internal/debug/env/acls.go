@@ -1,0 +1,104 @@
+package env
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+// Authorizer are the settings of Kafka's AclAuthorizer, whose rules are in ZooKeeper.
+type Authorizer struct {
+	SuperUsers     []string // User:NAME
+	EveryoneIfNone bool     // allow.everyone.if.no.acl.found
+}
+
+// acls keeps the access control lists of ZooKeeper up to date. Until they have been read,
+// only super users are allowed anything. Kafka: AclAuthorizer, ZkAclChangeStore.
+type acls struct {
+	how  Authorizer
+	do   func(*model.Call) model.Result
+	fail func(error)
+	// ready is called once, when the lists have been read for the first time, or could not be.
+	ready func()
+	bell
+	set atomic.Pointer[security.Rules]
+}
+
+func newACLs(how Authorizer, do func(*model.Call) model.Result, fail func(error), ready func()) *acls {
+	a := &acls{how: how, do: do, fail: fail, ready: ready, bell: newBell()}
+	a.set.Store(security.NewRules(nil, how.SuperUsers, false))
+	return a
+}
+
+// run reads the lists again after each ring: a watch fired, or a new session has no
+// watches.
+func (a *acls) run(ctx context.Context) {
+	a.look()
+	a.ready()
+	a.each(ctx, a.look)
+}
+
+// watches tells whether the watch of this path belongs to the lists.
+func (a *acls) watches(path string) bool {
+	return path == model.ACLChangesPath || path == model.ExtendedACLChangesPath
+}
+
+// look sets the watches before it reads the lists, so that no change is missed. If that
+// fails, the old lists stay in force.
+func (a *acls) look() {
+	for _, path := range []string{model.ACLChangesPath, model.ExtendedACLChangesPath} {
+		r := a.do(&model.Call{Purpose: "get_acl_changes", Ops: []model.Op{{Kind: model.OpChildren, Path: path, Watch: true}}})
+		if codeOf(r) == model.CodeNoNode {
+			r = a.do(&model.Call{Purpose: "await_acl_changes", Ops: []model.Op{{Kind: model.OpExists, Path: path, Watch: true}}})
+			if codeOf(r) == model.CodeOK {
+				a.ring() // created meanwhile
+			}
+		}
+	}
+	rules, err := a.read()
+	if err != nil {
+		a.fail(fmt.Errorf("read the access control lists: %w", err))
+		return
+	}
+	a.set.Store(security.NewRules(rules, a.how.SuperUsers, a.how.EveryoneIfNone))
+}
+
+func (a *acls) read() ([]security.Rule, error) {
+	var out []security.Rule
+	var failed []error
+	for _, pattern := range []string{model.LiteralPattern, model.PrefixedPattern} {
+		for _, kind := range security.ResourceTypes {
+			parent := model.ACLTypePath(pattern, string(kind))
+			r := a.do(&model.Call{Purpose: "get_acl_resources", Ops: []model.Op{{Kind: model.OpChildren, Path: parent}}})
+			switch code := codeOf(r); {
+			case code == model.CodeNoNode:
+				continue
+			case code != model.CodeOK || len(r.Ops) != 1:
+				return nil, fmt.Errorf("children of %s: ZooKeeper answered %s", parent, code)
+			}
+			paths := make([]string, len(r.Ops[0].Children))
+			for i, name := range r.Ops[0].Children {
+				paths[i] = parent + "/" + name
+			}
+			lists, err := model.ReadZnodes(a.do, "get_acls", paths...)
+			if err != nil {
+				return nil, err
+			}
+			for i, z := range lists {
+				if z.Missing {
+					continue // deleted meanwhile, which comes with a notification of its own
+				}
+				rules, err := security.DecodeRules(z.Data, kind, pattern == model.PrefixedPattern, r.Ops[0].Children[i])
+				if err != nil {
+					failed = append(failed, fmt.Errorf("%s: %w", z.Path, err))
+				}
+				out = append(out, rules...)
+			}
+		}
+	}
+	return out, errors.Join(failed...)
+}

@@ -1,0 +1,125 @@
+package env
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"sync"
+
+	"kstate/internal/kafka/wire"
+	"kstate/model"
+)
+
+// brokers are those that the controller knows, with the protocol versions that they
+// support. Any of them can answer a request that is not only for the controller.
+type brokers struct {
+	dial     wire.Dialer
+	listener string // the listener for these questions
+	ctx      context.Context
+	cancel   context.CancelFunc
+	done     sync.WaitGroup
+
+	mu      sync.Mutex
+	known   map[int32]*known
+	next    int                // index of the next one to ask: they take turns
+	probing context.CancelFunc // ends the running Probe
+}
+
+type known struct {
+	broker   model.Broker
+	versions map[int16]model.VersionRange // nil until it has answered
+	cancel   context.CancelFunc
+}
+
+func newBrokers(dial wire.Dialer, listener string) *brokers {
+	b := &brokers{dial: dial, listener: listener, known: map[int32]*known{}, probing: func() {}}
+	b.ctx, b.cancel = context.WithCancel(context.Background())
+	return b
+}
+
+// beside runs work for which close waits.
+func (b *brokers) beside(work func(context.Context)) { b.done.Go(func() { work(b.ctx) }) }
+
+func (b *brokers) close() {
+	b.cancel()
+	b.done.Wait()
+}
+
+// linked asks a new broker for its versions, and forgets one that is gone.
+func (b *brokers) linked(s *model.Link) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if k := b.known[s.Broker.ID]; k != nil {
+		k.cancel()
+		delete(b.known, s.Broker.ID)
+	}
+	e, ok := s.Broker.Endpoint(b.listener)
+	if !s.Up || !ok {
+		return
+	}
+	ctx, cancel := context.WithCancel(b.ctx)
+	k := &known{broker: s.Broker, cancel: cancel}
+	b.known[s.Broker.ID] = k
+	b.done.Go(func() {
+		defer cancel()
+		versions, err := wire.AskUntilAnswered(ctx, b.dial, e)
+		if err != nil {
+			return // the broker is gone, or kstate ends
+		}
+		b.mu.Lock()
+		k.versions = versions
+		b.mu.Unlock()
+	})
+}
+
+// versions are those that all brokers support, as far as they have answered.
+func (b *brokers) versions() map[int16]model.VersionRange {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	var of []map[int16]model.VersionRange
+	for _, k := range b.known {
+		if k.versions != nil {
+			of = append(of, k.versions)
+		}
+	}
+	return wire.AllTake(of)
+}
+
+// dialAny connects to a broker's endpoint of a listener, to the next broker with each call.
+func (b *brokers) dialAny(ctx context.Context, listener string) (net.Conn, error) {
+	b.mu.Lock()
+	var choices []model.Endpoint
+	for _, id := range slices.Sorted(maps.Keys(b.known)) {
+		if e, ok := b.known[id].broker.Endpoint(listener); ok && b.known[id].versions != nil {
+			choices = append(choices, e)
+		}
+	}
+	b.next++
+	at := b.next
+	b.mu.Unlock()
+	if len(choices) == 0 {
+		return nil, fmt.Errorf("no registered broker has an endpoint for listener %s", listener)
+	}
+	return b.dial(ctx, choices[at%len(choices)])
+}
+
+// ask finds the newest protocol that fits all brokers. It replaces the call before.
+func (b *brokers) ask(endpoints []model.Endpoint, tell func(model.InterBrokerProtocol)) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.probing()
+	ctx, cancel := context.WithCancel(b.ctx)
+	b.probing = cancel
+	if len(endpoints) == 0 {
+		cancel()
+		return
+	}
+	b.done.Go(func() {
+		defer cancel()
+		if v, err := wire.AskProtocol(ctx, b.dial, endpoints); err == nil {
+			tell(v)
+		}
+	})
+}

@@ -1,0 +1,68 @@
+package env
+
+import (
+	"strconv"
+
+	"kstate/model"
+)
+
+const mutationRateKey = "controller_mutation_rate"
+
+// quotaLevel is a place where a quota can be set, and how its requests are counted.
+type quotaLevel struct{ path, from string }
+
+// quotaLevels are the places for one client, the one with the highest priority first.
+// Kafka: ClientQuotaManager, DefaultQuotaCallback.quotaLimit.
+func quotaLevels(user, client string) []quotaLevel {
+	path := func(kind, name string) string { return model.ConfigEntityPath(kind, name) }
+	both, all, byClient := "user "+user+", client "+client, "user "+user, "client "+client
+	const users, clients, byDefault = model.ConfigTypeUsers, model.ConfigTypeClients, model.DefaultEntity
+	return []quotaLevel{
+		{path(users, user+"/clients/"+client), both},
+		{path(users, user+"/clients/"+byDefault), both},
+		{path(users, user), all},
+		{path(users, byDefault+"/clients/"+client), both},
+		{path(users, byDefault+"/clients/"+byDefault), both},
+		{path(users, byDefault), all},
+		{path(clients, client), byClient},
+		{path(clients, byDefault), byClient},
+	}
+}
+
+// quota reads a client's controller_mutation_rate. One that cannot be read is no limit.
+func (o *Outside) quota(user, clientID string) (from string, rate float64) {
+	levels := quotaLevels(sanitize(user), sanitize(clientID))
+	paths := make([]string, len(levels))
+	for i := range levels {
+		paths[i] = levels[i].path
+	}
+	znodes, _ := model.ReadZnodes(o.Conn.Do, "get_quotas", paths...)
+	for i, z := range znodes {
+		config, err := model.DecodeConfig(z.Path, z.Data)
+		if err != nil {
+			continue
+		}
+		if n, err := strconv.ParseFloat(config[mutationRateKey], 64); err == nil && n > 0 {
+			return levels[i].from, n
+		}
+	}
+	return "", 0
+}
+
+// sanitize writes a name as it stands in a path: all but letters, digits, dots, dashes and
+// underscores become percent signs with hexadecimal digits.
+// Kafka: Sanitizer.sanitize.
+func sanitize(name string) string {
+	const hex = "0123456789ABCDEF"
+	var out []byte
+	for i := range len(name) {
+		c := name[i]
+		switch {
+		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', c == '.', c == '-', c == '_':
+			out = append(out, c)
+		default:
+			out = append(out, '%', hex[c>>4], hex[c&15])
+		}
+	}
+	return string(out)
+}

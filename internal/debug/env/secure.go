@@ -1,0 +1,65 @@
+package env
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strconv"
+	"sync"
+
+	"kstate/internal/kafka/security"
+	"kstate/internal/kafka/wire"
+	"kstate/model"
+)
+
+// callers are the settings for connections to brokers, by listener.
+type callers struct {
+	settings map[string]string // of a broker
+
+	mu    sync.Mutex
+	known map[string]*security.Channel
+}
+
+// dial connects to an endpoint with its security protocol.
+func (c *callers) dial(ctx context.Context, e model.Endpoint) (net.Conn, error) {
+	if security.Protocol(e.Protocol) == security.Plaintext {
+		return wire.DialPlain(ctx, e)
+	}
+	channel, err := c.channel(e)
+	if err != nil {
+		return nil, fmt.Errorf("connect to %s: %w", e, err)
+	}
+	return channel.Dial(ctx, net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))))
+}
+
+func (c *callers) channel(e model.Endpoint) (*security.Channel, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	key := e.Protocol + " " + e.Listener
+	if known := c.known[key]; known != nil {
+		return known, nil
+	}
+	p, err := security.ParseProtocol(e.Protocol)
+	if err != nil {
+		return nil, err
+	}
+	channel, err := security.BrokerChannel(c.settings, e.Listener, p)
+	if err != nil {
+		return nil, err
+	}
+	if c.known == nil {
+		c.known = map[string]*security.Channel{}
+	}
+	c.known[key] = &channel
+	return &channel, nil
+}
+
+// codeOf is the first code that is not OK.
+func codeOf(r model.Result) model.Code {
+	for i := range r.Ops {
+		if r.Ops[i].Code != model.CodeOK {
+			return r.Ops[i].Code
+		}
+	}
+	return r.Code
+}

@@ -1,0 +1,217 @@
+package replay
+
+import (
+	"archive/zip"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/journal"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// A bundle is a zip file with these files. It does not have the journal itself: the end of one can't be
+// played without its beginning, and nobody could be sure to find all names in it.
+const (
+	versionsFile = "versions.json"
+	treeFile     = "tree.json"     // a tree file of the end
+	findingsFile = "findings.json" // as kstate audit --json
+	pastFile     = "past.jsonl"
+
+	bundleFormat = 1
+)
+
+// Versions say what has made a bundle, and of what.
+type Versions struct {
+	Format   int                  `json:"kstate_bundle"`
+	Kstate   string               `json:"kstate"`
+	Made     int64                `json:"made"`                  // ms since 1970
+	Protocol string               `json:"inter_broker_protocol"` // as far as the znodes show it
+	Settings []model.SettingValue `json:"settings"`              // that the znodes don't show
+	Masked   []string             `json:"masked"`
+}
+
+// bundleLine is a record, with the znodes that have changed since the one before. The first has all znodes.
+type bundleLine struct {
+	Line
+	Paths  []string      `json:"paths,omitempty"` // of a write
+	Znodes []bundleZnode `json:"znodes,omitempty"`
+}
+
+type bundleZnode struct {
+	Path    string     `json:"path"`
+	Data    string     `json:"data,omitempty"` // as text, so that one can read what one gives away
+	Stat    model.Stat `json:"stat,omitzero"`
+	Missing bool       `json:"missing,omitempty"`
+	Err     string     `json:"error,omitempty"`
+}
+
+// Bundle is what goes into a bundle.
+type Bundle struct {
+	Versions Versions    // Masked may have "hosts" and "topics"
+	Past     *Loaded     // may be nil
+	Tree     znodes.Tree // at the end
+	At       int64       // the time of Tree, in ms since 1970
+	Config   state.Config
+	// Audit writes the findings of the tree, after that was masked.
+	Audit func(io.Writer, *state.File) error
+}
+
+// Write writes the bundle, without secrets.
+func (b *Bundle) Write(w io.Writer) error {
+	m, shown := newMask(b.Versions.Masked), znodes.New()
+	for _, z := range m.changes(new(znodes.New()), &b.Tree) {
+		shown.Apply(new(z.znode()))
+	}
+	file := whatif.FileOf(shown, b.Config)
+	file.Config.InterBrokerListener = m.listener(b.Config.InterBrokerListener)
+	b.Versions.Format, b.Versions.Protocol = bundleFormat, b.Config.InterBrokerProtocol
+	b.Versions.Settings = []model.SettingValue{{Name: "delete.topic.enable", Value: fmt.Sprint(b.Config.DeleteTopicEnable)}, {Name: model.UncleanSetting, Value: fmt.Sprint(b.Config.UncleanLeaderElectionEnable)}}
+	out := zip.NewWriter(w)
+	add := func(name string, write func(io.Writer) error) error {
+		w, err := out.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.UnixMilli(b.Versions.Made)})
+		if err != nil {
+			return err
+		}
+		return write(w)
+	}
+	return cmp.Or(
+		add(versionsFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(b.Versions) }),
+		add(treeFile, func(w io.Writer) error { return state.Write(w, file) }),
+		add(findingsFile, func(w io.Writer) error { return b.Audit(w, file) }),
+		add(pastFile, func(w io.Writer) error { return b.writePast(json.NewEncoder(w), m) }),
+		out.Close())
+}
+
+func (b *Bundle) writePast(out *json.Encoder, m *mask) (err error) {
+	out.SetEscapeHTML(false)
+	last := znodes.New()
+	put := func(l bundleLine, t *znodes.Tree) {
+		if t != nil {
+			l.Znodes, last = m.changes(&last, t), *t
+		}
+		if l.What != "" || l.Znodes != nil {
+			err = cmp.Or(err, out.Encode(l))
+		}
+	}
+	if b.Past != nil {
+		h := b.Past.Frame.History
+		for _, n := range b.Past.Frame.Notices {
+			put(m.line(&Entry{Record: model.Record{At: h.At(0).At, Step: &model.Log{Text: n.Text}}, Doubt: cmp.Or(b.Past.doubts[n.Text], "missing")}), nil)
+		}
+		for n := h.First; n < b.Past.Last; n++ {
+			t, _ := cmp.Or(h.Record(n).Before, &model.Moment{}).Znodes.(*znodes.Tree)
+			put(m.line(&Entry{Record: *h.Record(n)}), t)
+		}
+	}
+	put(bundleLine{Line: Line{At: b.At, Type: "remark", What: "the tree of the bundle was read"}}, &b.Tree)
+	return err
+}
+
+func (z *bundleZnode) znode() model.Znode {
+	x := model.Znode{Path: z.Path, Stat: z.Stat, Missing: z.Missing, Err: z.Err}
+	if z.Data != "" {
+		x.Data = []byte(z.Data)
+	}
+	return x
+}
+
+// Open opens a bundle or a journal.
+func Open(path string) (*Source, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	var magic [2]byte
+	if _, _ = f.Read(magic[:]); string(magic[:]) != "PK" {
+		s, err := Journal(path)
+		if err != nil {
+			err = fmt.Errorf("%w. For Kafka's logs give --from-state-change-log, for ZooKeeper's files --zookeeper-data", err)
+		}
+		return s, err
+	}
+	return &Source{Name: path, Mode: model.TraceMode, Play: func(p *Player) error {
+		if err := playBundle(p, path); err != nil {
+			return fmt.Errorf("%s is damaged, or no bundle of kstate: %w", path, err)
+		}
+		return nil
+	}}, nil
+}
+
+func playBundle(p *Player, path string) error {
+	files, err := zip.OpenReader(path)
+	if err != nil {
+		return err
+	}
+	defer files.Close()
+	var v Versions
+	data, err := fs.ReadFile(files, versionsFile)
+	if err = cmp.Or(err, json.Unmarshal(data, &v)); err != nil || v.Format != bundleFormat {
+		return cmp.Or(err, fmt.Errorf("it has format %d; use kstate %s or newer", v.Format, model.Printable(v.Kstate)))
+	}
+	in, err := files.Open(pastFile)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	var z *Znodes
+	before := newSketch() // until there are znodes
+	p.stage, p.settings = before, v.Settings
+	for lines := json.NewDecoder(in); p.err == nil; {
+		var l bundleLine
+		if err := lines.Decode(&l); err != nil {
+			if err != io.EOF {
+				p.Doubt("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, pastFile, err))
+			}
+			break
+		}
+		if z == nil && l.Znodes != nil {
+			z = p.Begin(znodes.New(), l.At, false)
+		}
+		for _, x := range l.Znodes {
+			if model.CheckPath(x.Path) == nil {
+				z.apply([]model.Znode{x.znode()})
+			}
+		}
+		if l.What != "" && z == nil {
+			before.take(p, l.entry())
+		} else if l.What != "" {
+			p.emit(l.entry())
+		}
+	}
+	return nil
+}
+
+func (l *bundleLine) entry() Entry {
+	e := Entry{Record: model.Record{At: l.At, EventSeq: l.Event, Inferred: l.Inferred}}
+	switch l.Type {
+	case "write":
+		e.Input = &model.Written{Who: l.Who, What: l.What, Zxid: l.Zxid, Session: l.Session, Paths: l.Paths}
+	case "remark":
+		e.Input = &model.Remarked{Text: l.What}
+	case "event":
+		e.Step = &model.Begin{Event: named(l.What)}
+	case "end":
+		e.Step = &model.End{Event: named(l.What)}
+	case "doubt":
+		e.Step, e.Doubt = &model.Log{Logger: "kstate", Level: model.Warn, Text: l.What}, l.Doubt
+	default:
+		e.Step = cmp.Or[model.Step](journal.Transition(l.Subject, l.From, l.To, l.Reason), &model.Log{Logger: "bundle", Level: model.Info, Text: l.What})
+	}
+	return e
+}
+
+// named is the event in the line of its begin or end.
+func named(line string) model.QueuedEvent {
+	_, text, _ := strings.Cut(line, " ")
+	return model.QueuedEvent{Event: journal.ParseEvent(text)}
+}

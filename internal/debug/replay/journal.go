@@ -1,0 +1,265 @@
+package replay
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"kstate/internal/config"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/journal"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Journal is a recording of kstate's. All that it has is shown from its records. As long as today's engine
+// takes the same steps, that engine adds what was not recorded, and a copy can go on with it.
+func Journal(path string) (*Source, error) {
+	in, err := journal.Open(path, false)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	s := &Source{Name: path, Mode: model.ReplayMode, Play: func(p *Player) error { return playJournal(p, path) }}
+	if _, err := debugger.NewReplay(in); err != nil {
+		s.Mode = model.TraceMode
+	}
+	return s, nil
+}
+
+func playJournal(p *Player, path string) error {
+	in, err := journal.Open(path, false)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	c := &controller{p: p, states: states{tree: znodes.New()}, queue: queue{path: path}}
+	defer c.queue.close()
+	c.restart()
+	if c.replay, _ = debugger.NewReplay(in); c.replay != nil {
+		defer c.replay.Close()
+		c.replay.Before = c.take
+	}
+	if p.stage = c; !in.Complete() {
+		p.Doubt("missing", fmt.Sprintf("%s begins with record %d; what was before is not known", in.Paths()[0], in.Header.From))
+	}
+	for p.err == nil {
+		rec, err := in.Read()
+		switch {
+		case err == nil:
+			c.play(rec)
+			continue
+		case errors.Is(err, io.ErrUnexpectedEOF):
+			p.Doubt("torn", err.Error())
+		case err != io.EOF:
+			p.Doubt("damaged", err.Error())
+		}
+		break
+	}
+	return nil
+}
+
+// controller is the one that a journal has recorded, with what it has learned of its surroundings.
+type controller struct {
+	states
+	p      *Player
+	memory *memory
+	ties   *debugger.Ties
+	queue  queue
+
+	replay   *debugger.Replay       // nil if no engine can play this journal
+	agrees   bool                   // its engine has taken all steps so far
+	lost     *debugger.NoCheckpoint // why not; nil if it has, or if there was none
+	settings []model.SettingValue
+
+	record   *journal.Record                 // the one that is played
+	taken    int                             // how many of its steps have been passed on
+	open     map[uint64]model.Record         // steps without a result, by their number
+	sent     map[uint64]model.ControlRequest // requests without an answer, by the number of the Send
+	informed bool                            // it has read the cluster
+	paused   bool                            // before the next step
+}
+
+// restart forgets all that a new process does not know.
+func (c *controller) restart() {
+	c.memory, c.ties, c.informed = newMemory(), debugger.NewTies(), false
+	c.open, c.sent = map[uint64]model.Record{}, map[uint64]model.ControlRequest{}
+}
+
+func (c *controller) play(rec *journal.Record) {
+	c.record, c.taken = rec, 0
+	if c.replay != nil && (c.agrees || rec.Kind == journal.Engine) {
+		c.feed(rec)
+	}
+	switch rec.Kind {
+	case journal.Input:
+		if answer, ok := rec.Input.(*model.Responded); ok && c.sent[rec.Of] != nil {
+			answer.Request = c.sent[rec.Of]
+			delete(c.sent, rec.Of)
+		}
+		if c.taken == 0 {
+			c.take(model.Record{At: rec.At, EventSeq: c.memory.eventSeq(), Input: rec.Input})
+		}
+	case journal.Taken:
+		for c.taken < rec.Moves {
+			c.takeRecorded(rec)
+		}
+		if rec.Settled {
+			c.settle(rec.N, rec.Result)
+		}
+	case journal.Result:
+		c.settle(rec.Of, rec.Result)
+	case journal.Engine:
+		c.restart()
+		c.memory.dropsGhosts = c.agrees && c.replay.Engine.Config().Fix.GhostStates
+	case journal.Gap:
+		c.p.Doubt("missing", rec.Text)
+		c.informed, c.memory.whole = false, false
+	case journal.Command:
+		c.command(rec.Text)
+	}
+}
+
+// feed gives a record to the engine, which calls take for each step that it agrees with.
+func (c *controller) feed(rec *journal.Record) {
+	err := c.replay.Feed(rec)
+	c.agrees, c.lost = err == nil, nil
+	switch {
+	case rec.Kind == journal.Gap:
+		c.lost = &debugger.NoCheckpoint{Why: errors.New("records of the journal are missing")}
+	case err != nil:
+		why := fmt.Errorf("this kstate takes other steps than the recorded one, from record %d on", rec.N)
+		c.lost = &debugger.NoCheckpoint{Why: why}
+		c.p.remark = why.Error() + "; all records are shown, but from there L starts a new controller"
+	case rec.Kind == journal.Engine:
+		c.replay.Engine.TraceOrigins()
+		c.settings = config.Shown(c.replay.Engine.Config())
+		c.p.settings = c.settings
+	}
+	if err != nil {
+		c.memory.expected = 0 // the next moment can't be rebuilt from one of the engine's
+	}
+}
+
+func (c *controller) command(text string) {
+	switch {
+	case strings.HasPrefix(text, "ResetLab"):
+		c.tree = znodes.New()
+	case strings.HasPrefix(text, "StepBy") || strings.HasPrefix(text, "Continue"):
+		c.paused = !c.agrees || c.replay.Engine.At() != nil
+	}
+}
+
+// takeRecorded takes the next step of a record without an engine.
+func (c *controller) takeRecorded(rec *journal.Record) {
+	r := model.Record{At: rec.At, EventSeq: rec.Event, Aside: rec.Aside, Inferred: rec.Inferred, Step: rec.StepAt(c.taken)}
+	if rec.Aside != 0 {
+		r.EventSeq = c.memory.eventSeq()
+	}
+	c.memory.complete(r.Step)
+	c.take(r)
+}
+
+// take passes an input or a step on.
+func (c *controller) take(r model.Record) {
+	c.taken++
+	switch s := r.Step.(type) {
+	case *model.End:
+		c.informed = c.memory.whole
+	case *model.Send:
+		c.sent[c.record.N] = s.Request
+	case *model.Call, *model.Draw:
+		c.open[c.record.N] = r
+	}
+	if r.Step != nil {
+		r.Stop, c.paused = c.paused, false
+	} else if !c.agrees && c.memory.event == nil { // it was idle, not paused
+		c.paused = false
+	}
+	if !c.memory.take(c.p, Entry{Record: r}) {
+		return
+	}
+	c.followSettings(r.Input)
+	if c.agrees {
+		c.ties.Take(&r, c.replay.Engine)
+	} else {
+		c.ties.Take(&r, c.memory)
+	}
+}
+
+// followSettings notes a change of the one setting that can change while a controller runs.
+func (c *controller) followSettings(in model.Input) {
+	enabled, on := in.(*model.UncleanEnabled)
+	if _, off := in.(*model.UncleanDisabled); !off && !(on && enabled.Topic == "") {
+		return
+	}
+	if i := slices.IndexFunc(c.settings, func(s model.SettingValue) bool { return s.Name == model.UncleanSetting }); i >= 0 {
+		c.settings = slices.Clone(c.settings)
+		c.settings[i].Value = fmt.Sprint(on)
+	}
+}
+
+// settle takes the result of the step that has this number.
+func (c *controller) settle(n uint64, r model.Result) {
+	s, aside := c.open[n].Step, c.open[n].Aside
+	if delete(c.open, n); s == nil || c.p.err != nil {
+		return
+	}
+	call, isCall := s.(*model.Call)
+	if isCall && r.Ops == nil && r.Code == model.CodeOK { // an observer records no results, and only writes that it has seen
+		c.memory.sawWrites(call)
+		return
+	}
+	if c.p.settled != nil {
+		c.p.settled(s, r)
+	}
+	if c.ties.Settled(s, &r); isCall {
+		c.tree.Learn(call, &r, c.ties.Session)
+	}
+	if isCall && aside == 0 { // the controller hears of an admin request's writes like of anybody's
+		c.memory.settle(call, &r)
+	}
+}
+
+func (c *controller) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	if l := c.states.leadership(tp); l != nil || c.replay != nil {
+		return l
+	}
+	return c.memory.leadership(tp)
+}
+
+func (c *controller) note(r *model.Record, needed bool) {
+	if c.agrees {
+		c.noteEngine(r, needed)
+	} else {
+		c.noteMemory(r, needed)
+	}
+	if r.Before != nil && c.informed {
+		r.Before.Znodes = new(c.tree.Fork())
+	}
+}
+
+func (c *controller) noteEngine(r *model.Record, needed bool) {
+	e := c.replay.Engine
+	if r.Digest = e.Digest(); !needed {
+		return
+	}
+	m := debugger.MomentOf(e)
+	m.Brokers, m.Channels = m.View.BrokerStatuses(), c.ties.Channels()
+	c.ties.Checkpoint(m, e)
+	r.Before = m
+}
+
+func (c *controller) noteMemory(r *model.Record, needed bool) {
+	if c.memory.note(r, needed); r.Before == nil || c.replay == nil {
+		return
+	}
+	m := r.Before
+	m.Event, m.Open, m.Channels, m.Settings = c.memory.event, &model.OpenRequests{Total: model.NotKept}, c.ties.Channels(), c.settings
+	m.Queue, m.QueueLen = c.queue.before(c.record.N, r.At)
+	if c.lost != nil {
+		m.Checkpoint = c.lost
+	}
+}

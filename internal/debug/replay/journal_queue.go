@@ -1,0 +1,67 @@
+package replay
+
+import (
+	"slices"
+	"sort"
+
+	"kstate/internal/debug/journal"
+	"kstate/model"
+)
+
+// queueShown is how many events of the queue a moment has.
+const queueShown = 12
+
+// queue tells which events were waiting. A journal says that only when they begin, so it reads ahead.
+type queue struct {
+	path   string
+	in     *journal.Reader // nil until it is needed
+	ended  bool
+	begins []uint64 // the numbers of the records that were read ahead
+	events []model.QueuedEvent
+}
+
+// before returns the first of the events that wait before a record, and how many there are. Those that were
+// queued in the very millisecond of now are left out: they may have come later.
+func (q *queue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
+	for len(q.begins) > 0 && q.begins[0] < record {
+		q.begins, q.events = q.begins[1:], q.events[1:]
+	}
+	for !q.ended && (len(q.events) < 2 || q.events[len(q.events)-1].EnqueuedAt < now) {
+		q.read(record)
+	}
+	n := sort.Search(len(q.events), func(i int) bool { return q.events[i].EnqueuedAt >= now })
+	if len(q.begins) > 0 && q.begins[0] == record {
+		n = max(n, 1)
+	}
+	return slices.Clone(q.events[:min(n, queueShown)]), n
+}
+
+// read reads one record. It is silent about errors, because the reader that plays the journal meets them too.
+func (q *queue) read(from uint64) {
+	var err error
+	if q.in == nil {
+		if q.in, err = journal.Open(q.path, false); err != nil {
+			q.ended = true
+			return
+		}
+	}
+	rec, err := q.in.Read()
+	if q.ended = err != nil; q.ended || rec.N < from {
+		return
+	}
+	if last := len(q.events) - 1; last >= 0 && q.events[last].Seq == 0 { // only the steps after its begin have its number
+		q.events[last].Seq = rec.Event
+	}
+	if rec.Step != "Begin" {
+		return
+	}
+	if begin, ok := rec.StepAt(0).(*model.Begin); ok {
+		q.begins, q.events = append(q.begins, rec.N), append(q.events, begin.Event)
+	}
+}
+
+func (q *queue) close() {
+	if q.in != nil {
+		_ = q.in.Close() // it was only read
+	}
+}

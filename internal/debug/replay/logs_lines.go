@@ -1,0 +1,300 @@
+package replay
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/debug/journal"
+	"kstate/model"
+)
+
+// kafka is a cluster as the logs of Kafka 0.11 to 3.9 tell of it.
+type kafka struct {
+	*sketch
+	p       *Player
+	entry   Entry           // of the line that is being read
+	deleted map[string]bool // topics whose leader epochs may begin at 0 again
+}
+
+// partitionName is orders-0, or before Kafka 1.0 [orders,0].
+const partitionName = `(\[[\w.-]+,\d+\]|[\w.-]+-\d+)`
+
+// lineRules are tried in this order. The word saves trying the expression, which gets the text from there on.
+var lineRules = []struct {
+	word string
+	*regexp.Regexp
+	read func(k *kafka, text string, m []string)
+}{
+	{"hanged state of replica ", regexp.MustCompile(`^(\d+) for partition ` + partitionName + ` from (\w+) to (\w+)`), (*kafka).replicaMoved},
+	{"hanged partition ", regexp.MustCompile(`^` + partitionName + `(?: state)? from (\w+) to (\w+)`), (*kafka).partitionMoved},
+	{"all live brokers: ", regexp.MustCompile(`^([\d,]*)`), (*kafka).brokersListed},
+	{"Currently active brokers in the cluster: ", regexp.MustCompile(`^\w*\(([\d, ]*)`), (*kafka).brokersListed},
+	{"successfully elected as the controller", regexp.MustCompile(`^(?:. Epoch incremented to (\d+))?`), (*kafka).elected},
+	{"Starting topic deletion for topics ", regexp.MustCompile(`^([\w.,-]+)`), (*kafka).deletionsQueued},
+	{"List of topics to be deleted: ", regexp.MustCompile(`^([\w.,-]+)`), (*kafka).deletionsQueued},
+	{"Halted deletion of topics ", regexp.MustCompile(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted},
+	{"Deletion of topic ", regexp.MustCompile(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
+	{"eleted partition ", regexp.MustCompile(`^` + partitionName + ` from metadata cache`), (*kafka).uncached},
+	{"Shutting down broker ", regexp.MustCompile(`^\d`), (*kafka).remark},
+	{"New topics: ", regexp.MustCompile(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
+	{"replica leader election ", regexp.MustCompile(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
+	{"updated assignment of partition ", regexp.MustCompile(`^` + partitionName), (*kafka).reassigned},
+	{"Partition ", regexp.MustCompile(`^` + partitionName + ` state changed to`), (*kafka).leadershipNamed},
+	{"for partition ", regexp.MustCompile(`^(?:being reassigned )?` + partitionName), (*kafka).leadershipNamed},
+}
+
+var (
+	author           = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
+	failedElection   = regexp.MustCompile(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
+	leaderField      = regexp.MustCompile(`(?:Leader:|leader=|"leader":)(-?\d+)`)
+	leaderEpochField = regexp.MustCompile(`(?:LeaderEpoch:|leaderEpoch=|"leader_epoch":)(\d+)`)
+	versionField     = regexp.MustCompile(`(?:ZkVersion:|zkVersion=|partitionEpoch=)(\d+)`)
+	isrField         = regexp.MustCompile(`(?:ISR:|isr=|"isr":)(?:\w*\(|\[)?([\d, ]*)`)
+	isrMember        = regexp.MustCompile(`brokerId=(\d+)`) // since Kafka 3.5
+	replicasField    = regexp.MustCompile(`(?:AllReplicas:|replicas=|assigned replicas )\[?([\d, ]*)`)
+)
+
+// longestText is how much of a line a record keeps.
+const longestText = 400
+
+func (k *kafka) read(l *logLine) {
+	k.entry = Entry{Record: model.Record{At: l.at}}
+	if k.p.to != 0 && l.at > k.p.to {
+		k.p.emit(k.entry)
+		return
+	}
+	text := l.text
+	if i := strings.LastIndex(text, " ("); i > 0 && !strings.Contains(text[i+1:], " ") { // the name of the logger
+		text = text[:i]
+	}
+	text, k.entry.Inferred = strings.CutSuffix(text, " (inferred)") // kstate's own --state-change-log has that
+	if m := author.FindStringSubmatch(text); m != nil {
+		if text, k.entry.Who = text[len(m[0]):], "controller "+m[2]; m[1] == "Broker" {
+			k.entry.Who = "seen by broker " + m[2]
+		} else if m[3] != "" && number(m[3]) >= k.controller.Epoch {
+			k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(m[2]), Epoch: number(m[3])}
+		}
+	}
+	if l.level >= model.Warn {
+		k.step(&model.Log{Logger: "kafka", Level: l.level, Text: shortened(text)})
+		if name := field(failedElection, text); name != "" { // below TRACE, nothing else says that it is offline
+			k.meet(partitionOf(name))
+			k.PutPartitionState(partitionOf(name), model.OfflinePartition)
+		}
+		return
+	}
+	for _, rule := range lineRules {
+		if _, rest, ok := strings.Cut(text, rule.word); ok {
+			if m := rule.FindStringSubmatch(rest); m != nil {
+				rule.read(k, text, m)
+				return
+			}
+		}
+	}
+}
+
+// secretValue is a setting that an exception may quote.
+var secretValue = regexp.MustCompile(`(?i)(password|secret|jaas|token|credential)[\w.]*["']? ?[=:].*`)
+
+func shortened(text string) string {
+	if len(text) > longestText {
+		text = text[:longestText] + " ..."
+	}
+	return secretValue.ReplaceAllString(text, "$1 ... (masked)")
+}
+
+// number is -1 if the text is none.
+func number(text string) int32 {
+	n, err := strconv.ParseInt(text, 10, 32)
+	if err != nil {
+		return -1
+	}
+	return int32(n)
+}
+
+func numbers(list string) (ids []int32) {
+	for _, text := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
+		ids = append(ids, number(text))
+	}
+	return ids
+}
+
+func field(x *regexp.Regexp, text string) string {
+	if m := x.FindStringSubmatch(text); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+func partitionOf(name string) model.TopicPartition {
+	name = strings.Trim(name, "[]")
+	i := strings.LastIndexAny(name, ",-")
+	return model.TP(strings.Clone(name[:i]), number(name[i+1:]))
+}
+
+// leadershipIn is nil if the text has no leader with its epoch and ISR. What else it lacks is -1.
+func leadershipIn(text string) *model.LeaderIsrAndControllerEpoch {
+	if !strings.Contains(text, "isr") && !strings.Contains(text, "ISR") {
+		return nil
+	}
+	leader := field(leaderField, text)
+	l := model.LeaderAndIsr{Leader: number(leader), LeaderEpoch: number(field(leaderEpochField, text)), PartitionEpoch: number(field(versionField, text)), ISR: numbers(field(isrField, text))}
+	for _, m := range isrMember.FindAllStringSubmatch(text, -1) {
+		l.ISR = append(l.ISR, number(m[1]))
+	}
+	if leader == "" || l.LeaderEpoch < 0 || l.ISR == nil {
+		return nil
+	}
+	return &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: l, ControllerEpoch: -1}
+}
+
+func (k *kafka) step(s model.Step) {
+	if e := k.entry; s != nil {
+		e.Step = s
+		k.take(k.p, e)
+	}
+}
+
+func (k *kafka) remark(text string, _ []string) {
+	e := k.entry
+	e.Input = &model.Remarked{Text: shortened(text)}
+	k.p.emit(e)
+}
+
+func (k *kafka) replicaMoved(_ string, m []string) {
+	tp := partitionOf(m[2])
+	known := k.KnowsTopic(tp.Topic)
+	if k.step(journal.Transition(tp.String()+"@"+m[1], m[3], m[4], "")); !known && m[4] == model.NonExistentReplica.String() && k.deleted[tp.Topic] {
+		k.DropTopic(tp.Topic) // the other log was quicker to say that the deletion is complete
+	}
+}
+
+func (k *kafka) partitionMoved(text string, m []string) {
+	tp := partitionOf(m[1])
+	move, ok := journal.Transition(tp.String(), m[2], m[3], "").(*model.MovePartition)
+	if !ok {
+		return
+	}
+	if move.To == model.NewPartition && k.IsQueued(tp.Topic) {
+		k.DropTopic(tp.Topic) // the end of its deletion was not logged
+	}
+	move.Leadership = leadershipIn(text)
+	k.step(move)
+	k.assign(tp, text)
+	switch {
+	case move.To == model.NonExistentPartition:
+		k.deleted[tp.Topic] = true
+	case move.To == model.NewPartition:
+		delete(k.deleted, tp.Topic)
+		k.PutLeadership(tp, nil)
+	case move.Leadership != nil && isNewer(move.Leadership, k.Leadership(tp)):
+		k.meet(tp, move.Leadership.ISR...)
+		k.PutLeadership(tp, move.Leadership)
+	}
+}
+
+func (k *kafka) assign(tp model.TopicPartition, text string) {
+	if replicas := numbers(field(replicasField, text)); replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
+		k.meet(tp)
+		k.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
+	}
+}
+
+func (k *kafka) reassigned(text string, m []string) {
+	k.remark(text, nil)
+	k.assign(partitionOf(m[1]), text)
+}
+
+// isNewer is needed because each record is logged many times, and by some brokers late.
+func isNewer(l, known *model.LeaderIsrAndControllerEpoch) bool {
+	switch {
+	case known == nil || l.LeaderEpoch != known.LeaderEpoch:
+		return known == nil || l.LeaderEpoch > known.LeaderEpoch
+	case l.PartitionEpoch >= 0 && known.PartitionEpoch >= 0:
+		return l.PartitionEpoch > known.PartitionEpoch
+	}
+	return !slices.Equal(l.ISR, known.ISR)
+}
+
+func (k *kafka) leadershipNamed(text string, m []string) {
+	tp, l := partitionOf(m[1]), leadershipIn(text)
+	switch {
+	case l == nil:
+		return
+	case l.Leader < model.NoLeader: // that tells brokers of a deletion
+		k.deleted[tp.Topic] = true
+		return
+	case k.deleted[tp.Topic] && l.LeaderEpoch == 0 && !k.IsQueued(tp.Topic): // it was created again
+		delete(k.deleted, tp.Topic)
+		k.DropTopic(tp.Topic)
+	case k.deleted[tp.Topic] && !k.KnowsTopic(tp.Topic):
+		return
+	}
+	known := k.Leadership(tp)
+	if isNewer(l, known) {
+		if known != nil && l.LeaderEpoch == known.LeaderEpoch && strings.HasPrefix(k.entry.Who, "controller") && !strings.HasPrefix(text, "ISR for") {
+			k.entry.Who = "seen by " + k.entry.Who // the leader may have written it long before
+		}
+		k.step(&model.Log{Logger: "kafka", Level: model.Info, Text: tp.String() + ": " + leadershipChange(known, l)})
+		k.meet(tp, l.ISR...)
+		k.PutLeadership(tp, l)
+		switch { // the transition may be in a log that is missing, or not logged at this level
+		case k.IsQueued(tp.Topic):
+		case l.Leader >= 0:
+			k.PutPartitionState(tp, model.OnlinePartition)
+		case k.PartitionState(tp) != model.OfflinePartition: // it may as well be deleted
+			k.PutPartitionState(tp, model.NoPartitionState)
+		}
+	}
+	if (known == nil || !isNewer(known, l)) && !k.IsQueued(tp.Topic) {
+		k.assign(tp, text)
+	}
+}
+
+func (k *kafka) brokersListed(text string, m []string) {
+	k.remark(text, nil)
+	for _, id := range k.LiveOrShuttingDown() {
+		k.RemoveBroker(id)
+	}
+	for _, id := range numbers(m[1]) {
+		k.PutBroker(model.Broker{ID: id})
+	}
+	k.listed = true
+}
+
+func (k *kafka) elected(text string, m []string) {
+	k.remark(text, nil)
+	k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(strings.Fields(text)[0]), Epoch: number(m[1])}
+}
+
+func (k *kafka) deletionsQueued(text string, m []string) {
+	k.remark(text, nil)
+	for topic := range strings.SplitSeq(m[1], ",") {
+		k.AddTopic(topic)
+		k.QueueTopicDeletion(topic)
+	}
+}
+
+func (k *kafka) deletionsHalted(text string, m []string) {
+	k.deletionsQueued(text, m)
+	why := cmp.Or(map[string]model.IneligibleReason{"offline": model.OfflineReplicas, "": model.ReplicaDeletionFailed}[m[2]], model.ReassignmentInProgress)
+	for topic := range strings.SplitSeq(m[1], ",") {
+		k.MarkIneligible(topic, why)
+	}
+}
+
+func (k *kafka) deletionDone(text string, m []string) {
+	k.remark(text, nil)
+	k.deleted[m[1]] = true
+	k.DropTopic(m[1])
+}
+
+// uncached is all that a broker's own log says of a deletion.
+func (k *kafka) uncached(text string, m []string) {
+	if topic := partitionOf(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
+		k.deletionDone(text, []string{text, topic})
+	}
+}

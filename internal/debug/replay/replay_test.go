@@ -1,0 +1,291 @@
+package replay_test
+
+import (
+	"archive/zip"
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/replay"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func lines(t *testing.T, s *replay.Source) (out []*replay.Line) {
+	t.Helper()
+	if err := s.Lines(replay.Span{}, func(l *replay.Line) error { out = append(out, l); return nil }); err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+func transitions(t *testing.T, s *replay.Source) (out []string) {
+	for _, l := range lines(t, s) {
+		if l.Type == "transition" {
+			out = append(out, l.Subject+" "+l.From+" "+l.To)
+		}
+	}
+	return slices.Sorted(slices.Values(out))
+}
+
+func leaders(s *replay.Source, name string) (out []*replay.Line) {
+	must(s.Leadership(must(model.ParseTopicPartition(name)), replay.Span{}, func(l *replay.Line) error { out = append(out, l); return nil }))
+	return out
+}
+
+func end(s *replay.Source) *model.Moment {
+	l := must(s.Load(replay.Span{}, 1<<30, func(*replay.Entry) bool { return false }))
+	m, _ := l.Frame.History.Moment(l.Last)
+	return m
+}
+
+func logsOf(texts ...string) *replay.Source {
+	var logs []replay.Log
+	for _, text := range texts {
+		logs = append(logs, replay.Log{Name: "log", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }})
+	}
+	return replay.Logs(logs, time.UTC)
+}
+
+// bundled writes a bundle, and returns it with all its text.
+func bundled(t *testing.T, opt app.BundleOptions) (s *replay.Source, text string) {
+	var data bytes.Buffer
+	path := filepath.Join(t.TempDir(), "bundle")
+	opt.Last = time.Hour
+	must(0, must(app.Bundle(t.Context(), opt)).Write(&data))
+	must(0, os.WriteFile(path, data.Bytes(), 0o600))
+	for _, f := range must(zip.NewReader(bytes.NewReader(data.Bytes()), int64(data.Len()))).File {
+		text += string(must(io.ReadAll(must(f.Open()))))
+	}
+	return must(replay.Open(path)), text
+}
+
+type recordedStep struct {
+	Transitions [][]string
+	Partitions  map[string]struct {
+		Leader int32
+		Epoch  int32 `json:"leader_epoch"`
+		ISR    []int32
+	}
+	Tree map[string]struct{ Data string }
+}
+
+// ZooKeeper's files, Kafka's logs and a bundle each tell what was recorded on the real cluster.
+func TestWhatRealClustersLeftBehind(t *testing.T) {
+	for _, dir := range []string{"testdata/kafka-2.4.1", "testdata/kafka-3.4.1", "testdata/kafka-3.9.2"} {
+		var steps []recordedStep
+		must(0, json.Unmarshal(must(os.ReadFile(dir+"/recording.json")), &steps))
+		var logs []string
+		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
+			logs = append(logs, string(must(os.ReadFile(name))))
+		}
+		data := app.PastOptions{Data: []string{dir + "/zookeeper"}, Derive: true}
+		bundle, _ := bundled(t, app.BundleOptions{Past: &data})
+		for name, s := range map[string]*replay.Source{"data": must(app.OpenRecording(t.Context(), data)).Source, "logs": logsOf(logs...), "bundle": bundle} {
+			t.Run(dir+"/"+name, func(t *testing.T) { tells(t, s, steps, name != "logs") })
+		}
+	}
+}
+
+func tells(t *testing.T, s *replay.Source, steps []recordedStep, hasZnodes bool) {
+	var want []string
+	changes := map[string][]*replay.Line{}
+	for _, step := range steps {
+		for _, x := range step.Transitions {
+			want = append(want, strings.Join(x[1:], " "))
+		}
+		for name, p := range step.Partitions {
+			if changes[name] == nil {
+				changes[name] = leaders(s, name)
+			}
+			if !slices.ContainsFunc(changes[name], func(l *replay.Line) bool {
+				return l.Leader != nil && *l.Leader == p.Leader && *l.LeaderEpoch == p.Epoch && l.At > 0 && l.Who != "" && (!hasZnodes || l.Session != "" && slices.Equal(l.ISR, p.ISR))
+			}) {
+				t.Errorf("%s: no change to %+v in %v", name, p, changes[name])
+			}
+		}
+	}
+	if got := transitions(t, s); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+		t.Errorf("%d transitions, want %d: %q", len(got), len(want), got)
+	}
+	m, last := end(s), steps[len(steps)-1]
+	if m.View.PartitionCounts[model.OnlinePartition] != len(last.Partitions) || m.View.TopicCount != 2 || !slices.Equal(m.View.Live(), []int32{1, 2}) {
+		t.Errorf("the end has %d topics, %v partitions, brokers %v", m.View.TopicCount, m.View.PartitionCounts, m.View.Live())
+	}
+	for path, z := range last.Tree {
+		if hasZnodes && string(m.Znodes.Znode(path).Data) != z.Data {
+			t.Errorf("%s is %s, want %s", path, m.Znodes.Znode(path).Data, z.Data)
+		}
+	}
+}
+
+// The first two are written after the format strings in Kafka's source.
+var fragments = map[string]string{
+	"0.11": `[2017-07-01 03:12:00,001] TRACE Controller 1 epoch 4 changed partition [a-b,3] from OfflinePartition to OnlinePartition with leader 2 (state.change.logger)
+[2017-07-01 03:12:00,002] TRACE Controller 1 epoch 4 sending become-leader LeaderAndIsr request (Leader:2,ISR:2,3,LeaderEpoch:7,ControllerEpoch:4) to broker 2 for partition [a-b,3] (state.change.logger)
+[2017-07-01 03:12:00,003] TRACE Broker 3 received LeaderAndIsr request PartitionState(controllerEpoch=4, leader=1, leaderEpoch=6, isr=1,2,3, zkVersion=8, replicas=1,2,3) correlation id 5 from controller 1 epoch 4 for partition [a-b,3] (state.change.logger)`,
+	"1.0":              `[2018-07-01 03:12:00,001] TRACE [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state {"leader":2,"leader_epoch":7,"isr":[2,3]} (state.change.logger)`,
+	"pasted from grep": "  at kafka.Foo(Foo.scala:1)\r\nb1/state-change.log:17:2026-12-17T03:12:00.001+01:00 INFO [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=2, leaderEpoch=7, isr=List(2, 3), zkVersion=9)\r\n[2026-12",
+}
+
+func TestFragmentsOfLogs(t *testing.T) {
+	for name, text := range fragments {
+		moves, changes := transitions(t, logsOf(text)), leaders(logsOf(text), "a-b-3")
+		if !slices.Equal(moves, []string{"a-b-3 OfflinePartition OnlinePartition"}) || len(changes) != 1 || !strings.HasSuffix(changes[0].String(), "controller 1  leader 2, ISR 2,3, leader epoch 7") {
+			t.Errorf("%s: %q, %v", name, moves, changes)
+		}
+		if b := end(logsOf(text)).Brokers; b[0].State != model.BrokerUnknown {
+			t.Errorf("%s: no line says that %+v", name, b)
+		}
+	}
+	whole := must(os.ReadFile("testdata/kafka-3.9.2/broker-1/state-change.log.gz"))
+	if got := lines(t, logsOf(string(whole[:len(whole)/2]))); len(got) < 40 || got[len(got)-1].Doubt != "damaged" {
+		t.Errorf("half a file: %v", got)
+	}
+	if l := must(logsOf(string(whole[:len(whole)/2])).Load(replay.Span{}, 1<<20, func(*replay.Entry) bool { return false })); l.Frame.Doubts != 1 {
+		t.Errorf("the screen would count %d doubts", l.Frame.Doubts)
+	}
+}
+
+// Neither one broker's log nor one without TRACE makes a deleted topic serve, or an outage of it.
+func TestADeletionInIncompleteLogs(t *testing.T) {
+	read := func(broker string) string {
+		return string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile("testdata/kafka-3.9.2/" + broker + "/state-change.log.gz"))))))))
+	}
+	for i, text := range []string{read("broker-2"), regexp.MustCompile(`.* TRACE .*`).ReplaceAllString(read("broker-1"), "")} {
+		if state := end(logsOf(text)).View.PartitionState(model.TP("orders", 0)); state != model.NoPartitionState {
+			t.Errorf("log %d: orders-0 is %s", i, state)
+		}
+	}
+}
+
+func FuzzLogs(f *testing.F) {
+	for _, text := range fragments {
+		f.Add(text)
+	}
+	f.Add("[2026-12-17 03:12:00,001] INFO Halted deletion of topics a, due to offline\n[2026-12-17 03:12:00,001] TRACE Changed state of replica 1 for partition a-0 from OfflineReplica to NonExistentReplica")
+	f.Fuzz(func(t *testing.T, text string) {
+		l, err := logsOf(text).Load(replay.Span{}, 1<<30, func(*replay.Entry) bool { return false })
+		for n := 0; err == nil && n < l.Frame.History.N; n++ {
+			if m, differs := l.Frame.History.Moment(n); m == nil || differs != "" {
+				t.Errorf("record %d: %s", n, differs)
+			}
+		}
+	})
+}
+
+// hangingDeletion records a lab in which the deletion of orders waits for broker 3.
+func hangingDeletion(t *testing.T) string {
+	path := filepath.Join(t.TempDir(), "journal")
+	t.Run("record", func(t *testing.T) {
+		d := labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path })
+		d.Up()
+		d.Cut(3)
+		d.Do(model.DeleteTopic{Topic: "orders"})
+		d.Await("it hangs", func(f *model.Frame) bool {
+			return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 6 && labtest.Idle(f)
+		})
+	})
+	return path
+}
+
+func TestJournals(t *testing.T) {
+	path := hangingDeletion(t)
+	s := must(replay.Open(path))
+	want := transitions(t, s)
+	if m := end(s); !m.View.TopicsIneligibleForDeletion.Has("orders") || m.Znodes.Znode("/admin/delete_topics/orders").Missing || !m.Znodes.Znode("/brokers/ids/3").Missing {
+		t.Error("the end does not show the deletion that waits")
+	}
+	if got := fmt.Sprint(leaders(s, "orders-2")); !strings.Contains(got, "the controller  leader 3 -> 1") {
+		t.Error(got)
+	}
+	masked, text := bundled(t, app.BundleOptions{Past: &app.PastOptions{File: path}, Versions: replay.Versions{Masked: []string{"hosts", "topics"}}})
+	if name := regexp.MustCompile(`.{20}(orders|clicks|127\.0)`).FindString(text); name != "" || len(transitions(t, masked)) != len(want) || !strings.Contains(text, "waits for broker 3") {
+		t.Errorf("the masked bundle has %q, and %d of %d transitions", name, len(transitions(t, masked)), len(want))
+	}
+
+	whole := must(os.ReadFile(path))
+	must(0, os.WriteFile(path, append(whole, whole[:30]...), 0o600))
+	if !slices.ContainsFunc(lines(t, s), func(l *replay.Line) bool { return l.Doubt == "torn" }) || !slices.Equal(transitions(t, s), want) {
+		t.Error("the tear is not reported, or transitions are missing")
+	}
+}
+
+func TestABundleHasNoSecrets(t *testing.T) {
+	cluster := znodes.New()
+	for path, data := range map[string]string{
+		"/brokers/ids/1":             `{"version":1,"host":"name.example","port":9092}`,
+		"/brokers/ids/3":             `{"version":4,"endpoints":["NAME://h:1"],"listener_security_protocol_map":{"NAME":"SSL"}}`,
+		"/controller":                string(model.EncodeOutsider(1000, 0)),
+		"/brokers/ids/2":             `name.example`,
+		"/brokers/topics/name":       `{"version":1,"partitions":{"0":[1]},"by":"name.example"}`,
+		"/admin/reassign_partitions": `{"version":1,"partitions":[{"topic":"name","partition":0,"replicas":[2]}]}`,
+		"/config/brokers/1":          `{"version":1,"config":{"listener.name.site.max.connections":"9","ssl.key.password":"hunter2","advertised.listeners":"A://name.example:1"}}`,
+		"/config/brokers/2":          `password hunter2`,
+		"/config/users/hunter2":      `{"version":1,"config":{"SCRAM-SHA-256":"hunter2"}}`,
+		"/delegation_token/tokens/a": `hunter2`,
+	} {
+		cluster.Apply(&model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{EphemeralOwner: 1}})
+	}
+	for forbidden, mask := range map[string][]string{`hunter2`: nil, `hunter2|NAME|\bname\b`: {"hosts", "topics"}} {
+		s, text := bundled(t, app.BundleOptions{Cluster: app.Saved{Tree: whatif.FileOf(cluster, state.DefaultConfig())}, Versions: replay.Versions{Masked: mask}})
+		if found := regexp.MustCompile(".{30}(" + forbidden + ")").FindString(text); found != "" || end(s).View.PartitionCount() != 1 {
+			t.Errorf("mask %v: %q, %d partitions", mask, found, end(s).View.PartitionCount())
+		}
+		if c := end(s).Controller; c.Status != model.ControllerActive {
+			t.Errorf("mask %v: the controller is %s", mask, c.Status)
+		}
+	}
+}
+
+// The logs of the oldest releases tell of the same leaders as their ZooKeeper, and every transition is found.
+func TestTheOldestReleases(t *testing.T) {
+	for _, dir := range []string{"testdata/kafka-0.11.0.3", "testdata/kafka-1.1.1"} {
+		var texts []string
+		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
+			texts = append(texts, string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile(name)))))))))
+		}
+		logs, data := logsOf(texts...), must(app.OpenRecording(t.Context(), app.PastOptions{Data: []string{dir + "/zookeeper"}})).Source
+		logged := regexp.MustCompile(`[Cc]hanged (state of replica|partition)`).FindAllString(strings.Join(texts, ""), -1)
+		if got := transitions(t, logs); len(got) != len(logged) {
+			t.Errorf("%s: %d of %d transitions", dir, len(got), len(logged))
+		}
+		for _, name := range []string{"orders-0", "orders-1", "orders-2", "solo-0", "gone-0", "moved-0"} {
+			changes := func(s *replay.Source) (out []string) {
+				for _, l := range leaders(s, name) {
+					if l.Leader != nil {
+						out = append(out, fmt.Sprint(*l.Leader, " in epoch ", *l.LeaderEpoch))
+					}
+					if l.Who == "" {
+						t.Errorf("%s: nobody did this: %v", dir, l)
+					}
+				}
+				return slices.Compact(out)
+			}
+			if got, want := changes(logs), changes(data); len(want) < 2 || !slices.Equal(got, want) {
+				t.Errorf("%s, %s: the logs have %q, ZooKeeper has %q", dir, name, got, want)
+			}
+		}
+	}
+}

@@ -1,0 +1,266 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// work is what one broker has to do with, in the whole cluster.
+type work struct {
+	hosts, leads, inSync, alone int                    // partitions; alone: it is the whole ISR
+	waiting                     []string               // topics whose deletion waits for it
+	moves                       []model.TopicPartition // reassignments that add it and wait
+	offline                     []model.TopicPartition // unavailable partitions that it could lead
+	lagging                     []model.TopicPartition // available partitions for which it is not in sync
+}
+
+func (c *Cluster) work(id int32) work {
+	var w work
+	for t := range c.view.Topics() {
+		hosts := false
+		for n, p := range t.Partitions() {
+			tp := model.TP(t.Name, n)
+			if p.Leader() == id {
+				w.leads++
+			}
+			if !slices.Contains(p.Assignment.Replicas, id) {
+				continue
+			}
+			hosts = true
+			w.add(tp, p, id, c.view.IsQueued(t.Name))
+		}
+		if hosts && c.view.IsQueued(t.Name) && c.deleteEnabled() && c.holdsDeletion(t.Name, id) {
+			w.waiting = append(w.waiting, t.Name)
+		}
+	}
+	return w
+}
+
+func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued bool) {
+	w.hosts++
+	in := p.Leadership != nil && slices.Contains(p.Leadership.ISR, id)
+	switch {
+	case in && len(p.Leadership.ISR) == 1:
+		w.alone++
+	case in:
+		w.inSync++
+	}
+	if p.Reassigning && !in && slices.Contains(p.Assignment.Target(), id) {
+		w.moves = append(w.moves, tp)
+	}
+	switch {
+	case queued:
+	case p.State != model.OnlinePartition && (in || p.Leadership == nil && p.Unreadable == ""):
+		w.offline = append(w.offline, tp)
+	case p.State == model.OnlinePartition && !in:
+		w.lagging = append(w.lagging, tp)
+	}
+}
+
+// holdsDeletion tells whether the deletion of a queued topic waits for a broker.
+func (c *Cluster) holdsDeletion(topic string, id int32) bool {
+	for n, p := range c.view.Topic(topic).Partitions() {
+		r, _ := p.Replica(id)
+		if slices.Contains(p.Assignment.Replicas, id) && (!c.view.IsReplicaOnline(id, model.TP(topic, n), false) || r.DeletionError != model.ErrNone) {
+			return true
+		}
+	}
+	return false
+}
+
+// deletingOn are the topics with replicas that a broker was told to delete, and has
+// not confirmed.
+func (c *Cluster) deletingOn(id int32) []string {
+	var out []string
+	for t := range c.view.Topics() {
+		for _, p := range t.Partitions() {
+			if r, ok := p.Replica(id); ok && r.State == model.ReplicaDeletionStarted {
+				out = append(out, t.Name)
+				break
+			}
+		}
+	}
+	return out
+}
+
+// broker explains what is wrong with a broker, and what waits for it; false if it is
+// neither registered nor has replicas.
+func (c *Cluster) broker(e *model.Explanation, id int32) bool {
+	b := c.view.Broker(id)
+	w := c.work(id)
+	see := c.look(model.BrokerIDPath(id))
+	if b == nil && w.hosts+w.leads == 0 && !see.Exists {
+		if see.Err == "" || c.survey == nil {
+			return false
+		}
+		e.Undecided, e.State, e.Answer = true, notKnown, fmt.Sprintf("It is not known whether broker %d is up: %s", id, see.Err)
+		return true
+	}
+	e.State = string(model.BrokerDead)
+	switch {
+	case b != nil && !c.view.IsLive(id):
+		e.State = string(model.BrokerShuttingDown)
+	case b != nil:
+		e.State = string(model.BrokerLive)
+	case see.Err != "" && !see.Exists && c.survey != nil:
+		e.State, e.Undecided = notKnown, true
+		e.NotKnown = append(e.NotKnown, "whether it is up: "+see.Err)
+	}
+	e.Facts = append(e.Facts, c.registration(id, b))
+	if st := c.status(); st.ID == id {
+		e.Facts = append(e.Facts, c.controllerEvidence())
+	}
+	c.brokerCauses(e, id, b, &w)
+	e.Found = !e.Undecided && slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
+	e.Answer = fmt.Sprintf("Broker %d has %s, leads %d and is in sync for %d", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+	switch {
+	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
+		e.Answer = sentence(e.Causes[0].Subject)
+	case len(e.Causes) > 0:
+		e.Answer += ", but " + e.Causes[0].Subject
+	case w.hosts+w.leads == 0:
+		e.Answer = fmt.Sprintf("Broker %d is up and has no replicas", id)
+	}
+	if c.memory == nil {
+		e.NotKnown = append(e.NotKnown, "whether it is shutting down, and whether a log directory has failed: ZooKeeper does not show that")
+	}
+	return true
+}
+
+func (c *Cluster) registration(id int32, b *model.Broker) model.Evidence {
+	says := "registered"
+	if b != nil {
+		var endpoints []string
+		for i := range b.Endpoints {
+			endpoints = append(endpoints, b.Endpoints[i].String())
+		}
+		says = fmt.Sprintf("registered, broker epoch %d", b.Epoch)
+		if endpoints != nil {
+			says += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
+		}
+	}
+	ev := c.at(model.BrokerIDPath(id), says, fmt.Sprintf("broker %d is not registered", id))
+	if b == nil && c.survey != nil {
+		if t, ok := c.survey.Trouble(model.BrokerIDPath(id)); ok {
+			ev.Says = unreadable(t.Path, t.Err)
+		}
+	}
+	return ev
+}
+
+func (c *Cluster) brokerCauses(e *model.Explanation, id int32, b *model.Broker, w *work) {
+	own := c.registration(id, b)
+	block := []string{because(id)}
+	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
+	fix, catchUp := startBroker(id), waitFor(id)
+	if b != nil {
+		fix = restartBroker(id)
+	}
+	elsewhere := advise("reassign its partitions to other brokers")
+	if len(w.offline) > 0 { // nobody could copy them
+		elsewhere = nil
+	}
+	switch {
+	case b == nil && c.look(model.BrokerIDPath(id)).Exists:
+		say(model.Cause{What: "broker-znode-unparsable", Subject: "its registration cannot be read, and no other broker can become the controller while it is there", Holds: true,
+			Evidence: []model.Evidence{own}, Resumes: []advice{remove(model.BrokerIDPath(id))}})
+	case b == nil:
+		catchUp = fix
+		say(model.Cause{What: BrokerNotRegistered, Subject: fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica")), Holds: true, BlockedBy: block,
+			Evidence: []model.Evidence{own}, Resumes: append([]advice{fix}, elsewhere...)})
+	case !c.view.IsLive(id):
+		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
+			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: []advice{startBroker(id)}})
+	}
+	if b != nil && w.hosts > w.alone && w.inSync == 0 {
+		say(model.Cause{What: "broker-in-no-isr", Subject: "it is not in sync with any other broker", Holds: true,
+			Evidence: append([]model.Evidence{own}, c.someStates(w.lagging)...), Resumes: []advice{catchUp, fix}})
+	}
+	c.brokerSilent(id, say)
+	if n := len(w.waiting); n > 0 {
+		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: []advice{fix}}
+		for _, t := range w.waiting[:min(n, numbersShown)] {
+			x.Evidence = append(x.Evidence, c.markerEvidence(t))
+		}
+		say(x)
+	}
+	if n := len(w.offline); n > 0 {
+		x := model.Cause{What: "offline-partition", Subject: fmt.Sprintf("it could lead %s: %s", model.Plural(n, "offline partition"), model.FirstOf(w.offline, numbersShown, ", ")), Holds: true, BlockedBy: block,
+			Evidence: c.someStates(w.offline), Resumes: []advice{fix}}
+		if b != nil {
+			x.Resumes = seePartition(w.offline[0])
+		}
+		say(x)
+	}
+	if n := len(w.moves); n > 0 {
+		say(model.Cause{What: "reassignment-in-progress", Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), model.FirstOf(w.moves, numbersShown, ", ")), Holds: b == nil,
+			Evidence: c.someStates(w.moves), Resumes: []advice{catchUp}})
+	}
+	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
+		say(model.Cause{What: "under-replicated", Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
+			Evidence: c.someStates(w.lagging), Resumes: []advice{catchUp}})
+	}
+	c.sameEndpoints(b, say)
+	if c.survey == nil {
+		return
+	}
+	for _, n := range c.dirFailures() {
+		if n.broker == id {
+			say(model.Cause{What: "log-dir-failure-notification", Subject: "it reported a failed log directory; which replicas were on it is not known",
+				Evidence: []model.Evidence{c.at(n.path, "an unread notification", "")}, Resumes: repairLogDir(id)})
+		}
+	}
+}
+
+// brokerSilent: a broker that does not answer holds up the deletion of its replicas.
+func (c *Cluster) brokerSilent(id int32, say func(model.Cause)) {
+	if c.memory == nil {
+		return
+	}
+	for i := range c.memory.Channels {
+		if ch := &c.memory.Channels[i]; ch.Broker == id && ch.Silent(c.memory.Now) > 0 {
+			x := c.silence(ch)
+			if topics := c.deletingOn(id); len(topics) > 0 {
+				x.Subject += "; " + deletionWaits(topics)
+			}
+			say(x)
+		}
+	}
+}
+
+func deletionWaits(topics []string) string {
+	return "the deletion of " + model.FirstOf(topics, numbersShown, ", ") + " waits for it"
+}
+
+// sameEndpoints: another broker advertises the same address.
+func (c *Cluster) sameEndpoints(b *model.Broker, say func(model.Cause)) {
+	if b == nil {
+		return
+	}
+	for _, o := range c.view.Brokers() {
+		if o.ID == b.ID {
+			continue
+		}
+		for _, x := range b.Endpoints {
+			for _, y := range o.Endpoints {
+				if x.Host == y.Host && x.Port == y.Port {
+					say(model.Cause{What: "duplicate-endpoint", Subject: fmt.Sprintf("broker %d has the same address, %s:%d, so requests for one reach the other", o.ID, x.Host, x.Port), Holds: true,
+						Evidence: []model.Evidence{c.registration(b.ID, b), c.registration(o.ID, &o)}, Resumes: advise("give each of the two an address of its own (advertised.listeners)")})
+					return
+				}
+			}
+		}
+	}
+}
+
+// someStates is the evidence for the first few of many partitions.
+func (c *Cluster) someStates(list []model.TopicPartition) []model.Evidence {
+	var out []model.Evidence
+	for _, tp := range list[:min(len(list), numbersShown)] {
+		out = append(out, c.stateEvidence(tp))
+	}
+	return out
+}

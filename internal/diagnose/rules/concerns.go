@@ -1,0 +1,98 @@
+package rules
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+const namesInConcern = 3
+
+// Concerns groups findings for the screen as WriteFindings does for a text: worst first, and what
+// follows from a cause below it. It does not know since when they are there.
+func Concerns(list []model.Finding) []model.Concern {
+	var out []model.Concern
+	for _, p := range paragraphs(list) {
+		var lines []model.Concern
+		for _, b := range p.bundles(1) {
+			lines = append(lines, b.concern())
+		}
+		if p.cause == nil {
+			out = append(out, lines...)
+			continue
+		}
+		c := bundle{same: []*model.Finding{p.cause}}.concern()
+		for i := range lines {
+			lines[i].Key += " by " + c.Key
+		}
+		slices.SortStableFunc(lines, func(x, y model.Concern) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) })
+		c.Severity, c.Effects, c.Fix = p.severity, lines, alternatives(append([]*model.Finding{p.cause}, p.effects...))
+		out = append(out, c)
+	}
+	slices.SortStableFunc(out, func(x, y model.Concern) int { return cmp.Or(worst[x.Severity]-worst[y.Severity], harm(&y)-harm(&x)) })
+	return out
+}
+
+// harm orders concerns of one severity: first those of the controller, since nothing heals without it,
+// and what the lab has broken. Then those with the most findings of that severity.
+func harm(c *model.Concern) int {
+	if c.Kind == "copy-skipped" { // there are only seconds
+		return math.MaxInt32
+	}
+	if strings.Contains(c.Kind, "controller") || c.Kind == "lab-failure" {
+		return math.MaxInt32 - 1
+	}
+	n := c.Count
+	for i := range c.Effects {
+		if c.Effects[i].Severity == c.Severity {
+			n += c.Effects[i].Count
+		}
+	}
+	return n
+}
+
+func (b bundle) concern() model.Concern {
+	first := b.same[0]
+	c := model.Concern{Key: first.Kind, Kind: first.Kind, Severity: first.Severity, Text: b.text(namesInConcern), Count: len(b.same), About: first.About(), Fix: alternatives(b.same)}
+	if b.many == "" {
+		c.Key += " " + subjectOf(first)
+	}
+	if len(b.same) > 1 {
+		c.First = model.Printable(first.Text)
+	}
+	for _, f := range b.same {
+		switch s := f.About(); s.Kind {
+		case model.PartitionSubject:
+			c.Partitions = append(c.Partitions, model.TP(s.Topic, s.Partition))
+		case model.TopicSubject:
+			c.Topics = append(c.Topics, s.Topic)
+		}
+	}
+	slices.SortFunc(c.Partitions, model.TopicPartition.Compare)
+	slices.Sort(c.Topics)
+	return c
+}
+
+// alternatives are the remedies of some findings, each once. What loses nothing comes first, then
+// what was tried.
+func alternatives(list []*model.Finding) []model.Fix {
+	var out []model.Fix
+	at := map[string]int{}
+	for _, f := range list {
+		for i, r := range slices.Concat(f.Fix, f.Try) {
+			j, known := at[keyOf(&r)]
+			if !known {
+				j, at[keyOf(&r)] = len(out), len(out)
+				out = append(out, model.Fix{Remedy: r, Tried: i < len(f.Fix)})
+			}
+			out[j].Helps = append(out[j].Helps, f.About())
+		}
+	}
+	slices.SortStableFunc(out, func(x, y model.Fix) int {
+		return cmp.Or(order(len(x.Loses) == 0)-order(len(y.Loses) == 0), order(x.Tried)-order(y.Tried))
+	})
+	return out
+}

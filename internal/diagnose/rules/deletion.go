@@ -1,0 +1,245 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// What only a controller's memory shows of a deletion.
+
+// tryAgain makes the controller try a failed deletion again: it has no timer for that.
+func tryAgain(brokers []int32) []advice {
+	return append(advise("restart a broker that has one of its replicas: "+model.IDsOrNone(brokers), "complete a reassignment of one of its partitions"), moveController())
+}
+
+func (c *Cluster) hosts(name string) []int32 {
+	var out []int32
+	for _, p := range c.view.Topic(name).Partitions() {
+		out = append(out, p.Assignment.Replicas...)
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// failedReplicas has a cause for each replica that its broker failed to delete.
+func (c *Cluster) failedReplicas(name string) []model.Cause {
+	var out []model.Cause
+	for n, p := range c.view.Topic(name).Partitions() {
+		for _, r := range p.Replicas {
+			if r.DeletionError != model.ErrNone && slices.Contains(p.Assignment.Replicas, r.Broker) {
+				out = append(out, c.failedReplica(model.TP(name, n), r))
+			}
+		}
+	}
+	return out
+}
+
+func (c *Cluster) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) model.Cause {
+	rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
+	x := model.Cause{What: string(model.ReplicaDeletionFailed), Subject: fmt.Sprintf("broker %d failed to delete replica %s: %s", r.Broker, rep, r.DeletionError),
+		Holds: true, BlockedBy: []string{because(r.Broker)},
+		Evidence: []model.Evidence{remembers("replica %s is %s; broker %d answered %s", rep, r.State, r.Broker, r.DeletionError), c.brokerEvidence(r.Broker)},
+		Resumes:  tryAgain(c.hosts(tp.Topic))}
+	if r.DeletionError == model.ErrKafkaStorageError {
+		x.BlockedBy = []string{fmt.Sprintf("log-dir:%d", r.Broker)}
+		x.Resumes = repairLogDir(r.Broker)
+	}
+	return x
+}
+
+// leftoverMark: the topic is marked as ineligible for deletion, and no cause found so
+// far is the reason.
+func (c *Cluster) leftoverMark(name string, found []model.Cause) []model.Cause {
+	if !c.view.TopicsIneligibleForDeletion.Has(name) {
+		return nil
+	}
+	reason := c.view.IneligibleReason(name)
+	if slices.ContainsFunc(found, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
+		return nil
+	}
+	x := model.Cause{What: string(reason), Subject: "the controller does not try again, though the reason is gone", Holds: true, Resumes: tryAgain(c.hosts(name)),
+		Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion: %s", name, reason)}}
+	if reason == "" {
+		x.What = TopicMarkedIneligible
+	}
+	if reason == model.ReplicaDeletionFailed {
+		for i := range found {
+			if y := &found[i]; y.What == string(model.OfflineReplicas) {
+				x.Subject = "replicas went offline while they were being deleted"
+				x.BlockedBy = append(x.BlockedBy, y.BlockedBy...)
+			}
+		}
+	}
+	return []model.Cause{x}
+}
+
+// stalled finds deletions that stopped without a mark: a broker refused the whole
+// request, or a state znode is gone.
+func (c *Cluster) stalled(name string) []model.Cause {
+	out := c.unansweredDeletions(name)
+	for n, p := range c.view.Topic(name).Partitions() {
+		tp := model.TP(name, n)
+		for _, r := range p.Replicas {
+			if r.State == model.ReplicaDeletionStarted && c.answeredAll(r.Broker) {
+				rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
+				out = append(out, model.Cause{What: ReplicaDeletionUnanswered, Subject: fmt.Sprintf("broker %d answered, but did not confirm that it deleted replica %s", r.Broker, rep), Holds: true,
+					Evidence: []model.Evidence{remembers("replica %s is %s, though no request or event is waiting; broker %d probably refused the request because of a stale epoch", rep, r.State, r.Broker)},
+					Resumes:  []advice{restartBroker(r.Broker), moveController()}})
+			}
+		}
+		if c.refusedOffline(name, p) && !c.look(model.TopicPartitionStatePath(tp)).Exists && c.look(model.TopicPartitionStatePath(tp)).Err == "" {
+			out = append(out, model.Cause{What: state.NoStateZnode, Subject: "the controller needs the state znode of " + tp.String() + ", which is gone", Holds: true,
+				Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"), remembers("replicas of %s: %s", tp, replicaStatesText(p))},
+				Resumes:  []advice{moveController()}})
+		}
+	}
+	return out
+}
+
+// unansweredDeletions has a cause for each silent broker that was told to delete
+// replicas of the topic: the controller waits for its answer forever.
+func (c *Cluster) unansweredDeletions(name string) []model.Cause {
+	started := map[int32]int{}
+	for _, p := range c.view.Topic(name).Partitions() {
+		for _, r := range p.Replicas {
+			if r.State == model.ReplicaDeletionStarted {
+				started[r.Broker]++
+			}
+		}
+	}
+	var out []model.Cause
+	for i := range c.memory.Channels {
+		ch := &c.memory.Channels[i]
+		if n := started[ch.Broker]; n > 0 && ch.Silent(c.memory.Now) > 0 {
+			x := c.silence(ch)
+			x.Subject += "; it has to delete " + model.Plural(n, "replica")
+			x.Evidence = append(x.Evidence, remembers("%s on broker %d in ReplicaDeletionStarted", model.Plural(n, "replica"), ch.Broker))
+			out = append(out, x)
+		}
+	}
+	return out
+}
+
+// silence is the cause that a broker does not answer.
+func (c *Cluster) silence(ch *model.Channel) model.Cause {
+	id := ch.Broker
+	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(c.memory.Now)/1000), Holds: true,
+		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), c.brokerEvidence(id)},
+		Resumes: []advice{try(fmt.Sprintf("restart broker %d, if it does not answer soon; the controller repeats the request until then", id))}}
+}
+
+func unanswered(ch *model.Channel) model.Evidence {
+	link := "connected"
+	if !ch.Connected {
+		link = "not connected"
+	}
+	return remembers("broker %d has not answered %s (%s), first %s", ch.Broker, model.Plural(ch.Depth, "request"), link, ch.Head)
+}
+
+// answeredAll: no request to the broker is waiting, and no answer is being handled.
+func (c *Cluster) answeredAll(id int32) bool {
+	if c.memory.Queued > 0 {
+		return false
+	}
+	for i := range c.memory.Channels {
+		if ch := &c.memory.Channels[i]; ch.Broker == id {
+			return ch.Connected && ch.Depth == 0
+		}
+	}
+	return false
+}
+
+// refusedOffline: the deletion has started, but the controller could not take the
+// replicas offline, and so deletes none.
+func (c *Cluster) refusedOffline(name string, p *model.Partition) bool {
+	if !c.view.TopicsWithDeletionStarted.Has(name) || c.view.TopicsIneligibleForDeletion.Has(name) || p.Leadership == nil || c.memory.Queued > 0 {
+		return false
+	}
+	stayed := false
+	for _, r := range p.Replicas {
+		switch r.State {
+		case model.ReplicaDeletionStarted:
+			return false
+		case model.OnlineReplica:
+			stayed = true
+		}
+	}
+	return stayed
+}
+
+func replicaStatesText(p *model.Partition) string {
+	text := ""
+	for i, r := range p.Replicas {
+		if i > 0 {
+			text += ", "
+		}
+		text += fmt.Sprintf("%d %s", r.Broker, r.State)
+	}
+	return text
+}
+
+// startFacts shows the three conditions under which the controller starts the
+// deletion, and what it tries again.
+// Kafka: TopicDeletionManager.isTopicEligibleForDeletion, resumeDeletions.
+func (c *Cluster) startFacts(e *model.Explanation, name string) {
+	v := c.view
+	if !v.TopicsToBeDeleted.Has(name) {
+		return
+	}
+	var started, ineligible int
+	for _, p := range v.Topic(name).Partitions() {
+		for _, r := range p.Replicas {
+			switch {
+			case !slices.Contains(p.Assignment.Replicas, r.Broker):
+			case r.State == model.ReplicaDeletionStarted:
+				started++
+			case r.State == model.ReplicaDeletionIneligible:
+				ineligible++
+			}
+		}
+	}
+	tick := map[bool]string{true: "✓", false: "✗"}
+	marked := v.TopicsIneligibleForDeletion.Has(name)
+	e.Facts = append(e.Facts, remembers("the deletion starts when all three are true: %s queued; %s no replica in ReplicaDeletionStarted (now %d); %s not in topicsIneligibleForDeletion",
+		tick[true], tick[started == 0], started, tick[!marked]))
+	if ineligible > 0 {
+		when := "at the next attempt"
+		if started > 0 {
+			when = "when no replica is in ReplicaDeletionStarted"
+		}
+		e.Facts = append(e.Facts, remembers("%s in ReplicaDeletionIneligible, back to OfflineReplica %s", model.Plural(ineligible, "replica"), when))
+	}
+}
+
+// memoryFacts are the controller's deletion sets and the states of the replicas.
+func (c *Cluster) memoryFacts(e *model.Explanation, name string) {
+	v := c.view
+	for _, set := range []struct {
+		which model.DeletionSet
+		has   bool
+	}{{model.ToBeDeleted, v.TopicsToBeDeleted.Has(name)}, {model.DeletionStarted, v.TopicsWithDeletionStarted.Has(name)},
+		{model.IneligibleForDeletion, v.TopicsIneligibleForDeletion.Has(name)}} {
+		is := "is not in"
+		if set.has {
+			is = "is in"
+		}
+		e.Facts = append(e.Facts, remembers("%s %s %s", name, is, set.which))
+	}
+	t := v.Topic(name)
+	if t == nil {
+		return
+	}
+	text := ""
+	for _, s := range model.ReplicaStates {
+		if n := t.ReplicaCounts[s]; n > 0 {
+			text += fmt.Sprintf(", %d %s", n, s)
+		}
+	}
+	if text != "" {
+		e.Facts = append(e.Facts, remembers("replicas: %s", text[2:]))
+	}
+	c.startFacts(e, name)
+}

@@ -1,0 +1,149 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// balance are the partitions whose preferred leader is one broker.
+type balance struct {
+	total     int
+	elsewhere []model.TopicPartition // those that it does not lead
+}
+
+// leadership explains how leaders are spread over the brokers, and what automatic
+// balancing would do at its next check.
+func (c *Cluster) leadership(e *model.Explanation) {
+	cfg := engine.DefaultConfig(0)
+	if c.memory != nil {
+		cfg = c.memory.Config
+	} else {
+		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether automatic balancing is on, and its limit (taken as %d%%): see auto.leader.rebalance.enable and leader.imbalance.per.broker.percentage in the brokers' server.properties", cfg.ImbalancePercentage))
+	}
+	preferring := map[int32]*balance{}
+	leads := map[int32]int{}
+	var unassigned []model.TopicPartition
+	queued, total := 0, 0
+	for t := range c.view.Topics() {
+		if c.view.IsQueued(t.Name) && c.deleteEnabled() {
+			queued++
+			continue
+		}
+		for n, p := range t.Partitions() {
+			tp := model.TP(t.Name, n)
+			if l := p.Leader(); l >= 0 {
+				leads[l]++
+			}
+			if len(p.Assignment.Replicas) == 0 {
+				unassigned = append(unassigned, tp)
+				continue
+			}
+			total++
+			head := p.Assignment.Replicas[0]
+			b := preferring[head]
+			if b == nil {
+				b = &balance{}
+				preferring[head] = b
+			}
+			b.total++
+			if p.Leadership != nil && p.Leadership.Leader != head {
+				b.elsewhere = append(b.elsewhere, tp)
+			}
+		}
+	}
+	for _, b := range c.view.Brokers() {
+		if preferring[b.ID] == nil {
+			preferring[b.ID] = &balance{}
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(preferring)) {
+		row := c.balanceOf(id, preferring[id], leads[id], cfg.ImbalancePercentage)
+		e.Balance = append(e.Balance, row)
+		if row.Acts {
+			e.Causes = append(e.Causes, c.imbalance(&row, preferring[id], &cfg))
+		}
+	}
+	if len(unassigned) > 0 {
+		e.Causes = append(e.Causes, model.Cause{What: "assignment-empty", Subject: "automatic balancing does nothing, because it fails at partitions without replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
+			Evidence: []model.Evidence{c.at(model.TopicPath(unassigned[0].Topic), fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
+			Resumes:  assignReplicas(unassigned[0])})
+	}
+	e.Causes = append(e.Causes, c.controllerCauses()...)
+	c.controllerUnread(e)
+	c.concludeLeadership(e, total, queued)
+}
+
+func (c *Cluster) concludeLeadership(e *model.Explanation, total, queued int) {
+	e.State = "balanced"
+	elsewhere, acts := 0, false
+	for i := range e.Balance {
+		elsewhere += e.Balance[i].Elsewhere
+		acts = acts || e.Balance[i].Acts
+	}
+	if acts {
+		e.State = "imbalanced"
+	}
+	e.Found = slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
+	e.Answer = fmt.Sprintf("%d of %s would prefer another leader", elsewhere, model.Plural(total, "partition"))
+	if elsewhere == 0 {
+		e.Answer = "Leaders are balanced"
+	}
+	if queued > 0 {
+		e.Answer += fmt.Sprintf(", not counting %s to be deleted", model.Plural(queued, "topic"))
+	}
+	switch {
+	case acts:
+		e.Answer += ": " + e.Causes[0].Subject
+	case e.Found:
+		e.Answer += ", but " + e.Causes[0].Subject
+	}
+	e.Facts = append(e.Facts, c.controllerEvidence())
+}
+
+func (c *Cluster) balanceOf(id int32, b *balance, leads, limit int) model.BrokerBalance {
+	row := model.BrokerBalance{Broker: id, Live: c.view.IsLive(id), Unknown: c.view.KRaft && !c.view.IsLive(id), Leads: leads, Preferring: b.total, Elsewhere: len(b.elsewhere),
+		Elects: []string{}, CannotBe: []model.NotElectable{}}
+	if b.total > 0 {
+		row.Percent = 100 * float64(len(b.elsewhere)) / float64(b.total)
+		row.Acts = float64(len(b.elsewhere))/float64(b.total) > float64(limit)/100
+	}
+	for _, tp := range b.elsewhere {
+		if why := c.notElectable(tp); why != "" {
+			row.CannotBe = append(row.CannotBe, model.NotElectable{Partition: tp.String(), Why: why})
+		} else if row.Acts {
+			row.Elects = append(row.Elects, tp.String())
+		}
+	}
+	return row
+}
+
+// imbalance is the cause for a broker over the limit.
+func (c *Cluster) imbalance(row *model.BrokerBalance, b *balance, cfg *engine.Config) model.Cause {
+	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: c.someStates(b.elsewhere),
+		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, cfg.ImbalancePercentage)}
+	if len(row.Elects) > 0 {
+		fix := "run a preferred election for " + model.FirstOf(row.Elects, numbersShown, ", ")
+		if !c.neverBalances() {
+			fix += fmt.Sprintf("; automatic balancing does that every %d s if it is on", cfg.ImbalanceCheckInterval/1000)
+		}
+		x.Resumes = append(x.Resumes, advise(fix)...)
+	}
+	waiting := map[string][]string{}
+	for _, n := range row.CannotBe {
+		waiting[n.Why] = append(waiting[n.Why], n.Partition)
+	}
+	for _, why := range slices.Sorted(maps.Keys(waiting)) {
+		x.Resumes = append(x.Resumes, advise("for "+model.FirstOf(waiting[why], numbersShown, ", ")+", first solve this: "+why)...)
+	}
+	if !row.Live && !row.Unknown {
+		x.BlockedBy = []string{because(row.Broker)}
+	}
+	if c.memory != nil && !cfg.AutoRebalance {
+		x.Evidence = append(x.Evidence, remembers("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
+	}
+	return x
+}

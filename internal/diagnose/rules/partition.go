@@ -1,0 +1,469 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Words of availability and leadership.
+const (
+	available    = "available"
+	unavailable  = "unavailable"
+	preferred    = "preferred"
+	notPreferred = "not-preferred"
+	noLeader     = "none"
+	notKnown     = "unknown"
+)
+
+// partition explains why a partition is unavailable, or what else is wrong with it;
+// false if there is no such partition.
+func (c *Cluster) partition(e *model.Explanation, tp model.TopicPartition) bool {
+	p := c.view.Partition(tp)
+	if p == nil || p.Assignment == nil {
+		return c.unassigned(e, tp)
+	}
+	e.State = state.PartitionStateName(p)
+	e.Availability, e.Leadership = c.verdict(p)
+	e.Replicas = c.candidates(tp, p)
+	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p), c.epochEvidence(), c.controllerEvidence())
+	if see := c.look(model.TopicPartitionStatePath(tp)); p.State == model.NoPartitionState && see.Err != "" && see.Version == nil {
+		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
+		e.Answer = "It is not known whether " + tp.String() + " is online: " + see.Err
+		return true
+	}
+	if p.State != model.OnlinePartition && len(c.why(tp)) == 0 { // a takeover or a new topic, between two steps
+		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
+		e.Answer = "It is not known yet whether " + tp.String() + " is online: the controller has not decided its state"
+		return true
+	}
+	if e.Availability == available {
+		c.remarks(e, tp, p)
+		for _, x := range c.stopped(tp.Topic) {
+			x.Holds = false // here: the partition itself is available
+			e.Causes = append(e.Causes, x)
+		}
+		e.Answer = fmt.Sprintf("%s is online, led by broker %d", tp, p.Leader())
+		if len(e.Causes) > 0 {
+			e.Answer += ", but " + e.Causes[0].Subject
+		}
+	} else {
+		c.unavailable(e, tp, p)
+	}
+	if c.memory == nil {
+		e.NotKnown = append(e.NotKnown, "whether a replica is on a failed log directory, and whether a broker is shutting down: ZooKeeper does not show that")
+		if p.State == model.NewPartition {
+			e.NotKnown = append(e.NotKnown, "whether the controller still tries to create the state znode: it does not if it remembers the partition as online")
+		}
+	}
+	return true
+}
+
+// rootFirst sorts the words of why: first what explains the others.
+var rootFirst = []string{state.TopicDeleting, state.StateZnodeUnparsable, state.AssignmentEmpty, state.NewerControllerEpoch, state.ElectableNow, state.NoLiveIsrMember,
+	state.IsrEmpty, state.LiveIsrNotAssigned, state.NoLiveReplica, state.NoStateZnode, state.UncleanElectionDisabled, state.LeaderNone, state.LeaderNotLive}
+
+// why is state.Why, without what only seems so because /controller_epoch can't be read.
+func (c *Cluster) why(tp model.TopicPartition) []string {
+	return slices.DeleteFunc(state.Why(c.view, tp, c.unclean), func(word string) bool { return word == state.NewerControllerEpoch && c.noEpoch() })
+}
+
+// whyNotOnline is the root cause in a few words.
+func (c *Cluster) whyNotOnline(tp model.TopicPartition, p *model.Partition) string {
+	why := c.why(tp)
+	i := slices.IndexFunc(rootFirst, func(word string) bool { return slices.Contains(why, word) })
+	return c.notOnline(tp, p, rootFirst[i]).Subject
+}
+
+func (c *Cluster) unavailable(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
+	e.Found = true
+	e.Why = c.why(tp)
+	for _, word := range rootFirst {
+		if slices.Contains(e.Why, word) {
+			e.Causes = append(e.Causes, c.notOnline(tp, p, word))
+		}
+	}
+	if p.State == model.OnlinePartition { // but without a leader, or it would be available
+		e.Why = append(e.Why, state.NoStateZnode)
+		e.Causes = append(e.Causes, c.rememberedOnline(tp))
+	}
+	fix := advise("elect a leader")
+	for i := range e.Causes {
+		if x := &e.Causes[i]; x.Resumes == nil {
+			x.Resumes = fix
+		} else if i == 0 {
+			fix = x.Resumes
+		}
+	}
+	e.Causes = slices.Insert(e.Causes, 1, c.uncleanImminent(tp, p)...)
+	if p.Reassigning {
+		e.Causes = append(e.Causes, c.moving(tp, p))
+	}
+	e.Causes = append(e.Causes, c.controllerCauses()...)
+	e.Answer = tp.String() + " is offline: " + e.Causes[0].Subject
+	if p.State == model.NewPartition {
+		e.Answer = tp.String() + " has no leader: " + e.Causes[0].Subject
+	}
+	c.controllerUnread(e)
+}
+
+// unassigned explains a partition that its topic does not list; false if the topic was
+// read and there is no such partition.
+func (c *Cluster) unassigned(e *model.Explanation, tp model.TopicPartition) bool {
+	see := c.look(model.TopicPath(tp.Topic))
+	state := c.look(model.TopicPartitionStatePath(tp))
+	switch why := c.unreadableTopic(tp.Topic); {
+	case why != "" && see.Version == nil:
+		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
+		e.Answer = "It is not known which partitions " + tp.Topic + " has: " + see.Err
+	case why != "":
+		e.Found, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
+		e.Causes = append(e.Causes, c.unparsable(tp.Topic, why))
+		e.Answer = tp.Topic + " is broken: " + e.Causes[0].Subject
+	case see.Err != "" && c.survey != nil:
+		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
+		e.Answer = "It is not known whether " + tp.String() + " exists: " + see.Err
+	case state.Exists && c.survey != nil:
+		e.Found, e.State, e.Availability, e.Leadership = true, "orphan", unavailable, noLeader
+		e.Causes = append(e.Causes, model.Cause{What: "orphan-partition-znode", Subject: "its topic does not list it", Holds: true,
+			Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "a state znode", ""), c.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")},
+			Resumes:  append([]advice{remove(model.TopicPartitionPath(tp))}, advise("if the partition is needed, add it to "+model.TopicPath(tp.Topic))...)})
+		e.Answer = tp.String() + " has a znode, but no broker serves it: " + e.Causes[0].Subject
+	default:
+		return false
+	}
+	return true
+}
+
+// verdict is the availability and the leadership of a partition, a word each.
+func (c *Cluster) verdict(p *model.Partition) (availability, leadership string) {
+	switch {
+	case p.State != model.OnlinePartition && p.Leadership == nil && p.Unreadable != "":
+		return unavailable, notKnown
+	case p.State != model.OnlinePartition || p.Leadership == nil:
+		return unavailable, noLeader
+	case len(p.Assignment.Replicas) > 0 && model.HasPreferredLeader(p.Assignment, p.Leadership):
+		return available, preferred
+	}
+	return available, notPreferred
+}
+
+// candidates tells of each replica whether it could be elected now.
+func (c *Cluster) candidates(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
+	inSync := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
+	out := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
+	for _, x := range c.preview(tp, model.OfflineStrategy).Verdict.Candidates {
+		r, _ := p.Replica(x.Broker)
+		v := model.ReplicaVerdict{Broker: x.Broker, Live: c.view.IsLive(x.Broker), InISR: x.InISR && p.Leadership != nil, Clean: x.Electable(), Unclean: x.Online && !inSync,
+			Leader: p.Leader() == x.Broker, Adding: slices.Contains(p.Assignment.Adding, x.Broker),
+			Removing: slices.Contains(p.Assignment.Removing, x.Broker), State: r.State.String()}
+		if c.memory != nil {
+			v.ShuttingDown, v.OfflineDir = new(x.ShuttingDown), new(x.OfflineDir)
+		} else if !v.Live {
+			v.ShuttingDown = new(false) // it has gone
+		}
+		out = append(out, v)
+	}
+	return out
+}
+
+// stateEvidence is the state znode as it was read, or as the controller remembers it.
+func (c *Cluster) stateEvidence(tp model.TopicPartition) model.Evidence {
+	path := model.TopicPartitionStatePath(tp)
+	p := c.view.Partition(tp)
+	if p == nil || p.Leadership == nil {
+		says := "the state of the partition"
+		if p != nil && p.Unreadable != "" {
+			says = unreadable(path, p.Unreadable)
+		}
+		return c.at(path, says, "the partition never had a leader, or its state was deleted")
+	}
+	l := p.Leadership
+	says := fmt.Sprintf("leader %d, leader epoch %d, ISR %s, controller epoch %d", l.Leader, l.LeaderEpoch, model.IDsOrNone(l.ISR), l.ControllerEpoch)
+	if l.Recovery == model.Recovering {
+		says += ", recovering from an unclean election"
+	}
+	ev := c.at(path, says, "in memory "+says)
+	if c.memory != nil && ev.Version != nil && *ev.Version != l.PartitionEpoch {
+		ev.Says = fmt.Sprintf("changed since the controller read version %d: %s", l.PartitionEpoch, says)
+	}
+	return ev
+}
+
+func (c *Cluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition) model.Evidence {
+	a := p.Assignment
+	says := fmt.Sprintf("partition %d has the replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
+	if a.IsBeingReassigned() {
+		says += fmt.Sprintf(", adding %s, removing %s", model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing))
+	}
+	return c.at(model.TopicPath(tp.Topic), says, "there is no such topic, but the controller remembers it")
+}
+
+// epochEvidence is the controller epoch in its znode. The one in memory differs if
+// another broker has become the controller since.
+func (c *Cluster) epochEvidence() model.Evidence {
+	ev := c.at(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "it counts as 0")
+	z, ok := c.data(model.ControllerEpochPath)
+	if c.memory == nil || !ok {
+		return ev
+	}
+	switch epoch, err := model.DecodeControllerEpoch(z.Path, z.Data); {
+	case err != nil:
+		ev.Says = fmt.Sprintf("cannot be read; in memory controller epoch %d", c.view.Epoch)
+	case epoch != c.view.Epoch:
+		ev.Says = fmt.Sprintf("controller epoch %d; in memory %d", epoch, c.view.Epoch)
+	}
+	return ev
+}
+
+// preview is what an election of a partition would give.
+func (c *Cluster) preview(tp model.TopicPartition, s model.Strategy) *model.PreviewResult {
+	return &engine.Preview(c.view, c.protocol(), s, []model.TopicPartition{tp}, func(topic string) (bool, error) { return c.unclean(topic), nil })[0]
+}
+
+// elected is whom an election would make the leader; nil if nobody.
+func (c *Cluster) elected(tp model.TopicPartition, s model.Strategy) *model.Verdict {
+	if r := c.preview(tp, s); r.Verdict.New != nil {
+		return &r.Verdict
+	}
+	return nil
+}
+
+// freshLeader is what follows if a state znode is deleted.
+const freshLeader = "; the first replica that is up then leads, and records that it lacks are lost"
+
+// notOnline is the cause for one word of why. One without Resumes follows from the
+// first cause and is fixed with it.
+func (c *Cluster) notOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
+	x := model.Cause{What: word, Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
+	switch word {
+	case state.NoStateZnode:
+		c.notCreated(&x, tp)
+	case state.StateZnodeUnparsable:
+		x.Subject = "its state znode cannot be read"
+		a := then(remove(model.TopicPartitionStatePath(tp)), moveController())
+		a.Do += freshLeader
+		a.Loses = []string{tp.String()}
+		x.Resumes = append(advise("write its leader and ISR into "+model.TopicPartitionStatePath(tp)+" again, then move the controller to another broker"), a)
+	case state.AssignmentEmpty:
+		x.Subject = "no broker has a replica of it"
+		x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
+		x.Resumes = assignReplicas(tp)
+	case state.NoLiveReplica:
+		x.Subject = "all its replicas are offline"
+		x.Evidence = append([]model.Evidence{c.assignmentEvidence(tp, p)}, c.offlineReplicas(tp, p.Assignment.Replicas)...)
+		x.BlockedBy, x.Resumes = c.mustStart(tp, c.returning(p))
+	case state.LeaderNone:
+		x.Subject = "it has no leader"
+	case state.LeaderNotLive:
+		x.Subject = fmt.Sprintf("its last leader, broker %d, is offline", p.Leadership.Leader)
+		x.Evidence = append(x.Evidence, c.offlineReplicas(tp, []int32{p.Leadership.Leader})...)
+	case state.IsrEmpty:
+		x.Subject = "no replica is in sync"
+		x.Resumes = append([]advice{c.electUnclean(tp, p)}, advise("write an ISR into "+model.TopicPartitionStatePath(tp)+", then move the controller to another broker")...)
+	case state.NoLiveIsrMember:
+		x.Subject = c.lostISR(p.Leadership.ISR)
+		x.Evidence = append(x.Evidence, c.offlineReplicas(tp, p.Leadership.ISR)...)
+		x.BlockedBy, x.Resumes = c.mustStart(tp, c.returning(p))
+	case state.LiveIsrNotAssigned:
+		x.Subject = "the brokers that are in sync have no replica of it by the assignment"
+		x.Evidence = append(x.Evidence, c.assignmentEvidence(tp, p))
+		x.BlockedBy, x.Resumes = c.mustStart(tp, c.returning(p))
+		x.Resumes = append(x.Resumes, advise("reassign the partition to one of the brokers that are in sync")...)
+	case state.NewerControllerEpoch:
+		c.newerEpoch(&x, p)
+	case state.ElectableNow:
+		c.electable(&x, tp)
+	case state.UncleanElectionDisabled:
+		c.uncleanOff(&x, tp, p)
+	case state.TopicDeleting:
+		x = c.topicDeleting(tp.Topic)
+		x.Holds = true
+	}
+	return x
+}
+
+func assignReplicas(tp model.TopicPartition) []advice {
+	return advise(fmt.Sprintf("write replicas for partition %d into %s, then move the controller to another broker", tp.Partition, model.TopicPath(tp.Topic)))
+}
+
+// lostISR says where the replicas are that could lead without losing records.
+func (c *Cluster) lostISR(isr []int32) string {
+	down := !slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown)
+	switch {
+	case slices.ContainsFunc(isr, c.illegible):
+		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", brokers(isr))
+	case len(isr) == 1 && down:
+		return fmt.Sprintf("its only in-sync replica is on broker %d, which is down", isr[0])
+	case len(isr) == 1:
+		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
+	case down:
+		return fmt.Sprintf("its in-sync replicas are on brokers %s, which are all down", model.IDsOrNone(isr))
+	}
+	return fmt.Sprintf("its in-sync replicas, on brokers %s, are all offline", model.IDsOrNone(isr))
+}
+
+// notCreated: a controller creates the state znode when it sees the topic, and tries
+// again when a broker starts or goes away.
+func (c *Cluster) notCreated(x *model.Cause, tp model.TopicPartition) {
+	x.Subject = "its state znode does not exist"
+	switch v := c.elected(tp, model.OfflineStrategy); {
+	case c.view.IsQueued(tp.Topic):
+		x.Subject += ", and nothing will create it while the topic is marked for deletion"
+	case v != nil:
+		x.Resumes = []advice{moveController(), c.restartAny(fmt.Sprintf("restart any broker; the controller then makes broker %d the leader", v.Leader))}
+		if c.memory != nil && c.look(model.TopicPartitionStatePath(tp)).Exists {
+			x.Subject = "the controller does not know its state znode, and fails to create it"
+			x.Evidence = append(x.Evidence, remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)))
+			x.Resumes = []advice{moveController()}
+		}
+	}
+}
+
+// rememberedOnline: a topic was deleted behind the controller's back and created
+// again. The partition is still online in memory, so the controller elects nobody.
+func (c *Cluster) rememberedOnline(tp model.TopicPartition) model.Cause {
+	return model.Cause{What: state.NoStateZnode, Subject: "the controller still remembers it as online, from an earlier topic of this name that was deleted behind its back", Holds: true,
+		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)), c.stateEvidence(tp)},
+		Resumes:  []advice{moveController()}}
+}
+
+// offlineReplicas says why the replicas on these brokers are offline.
+func (c *Cluster) offlineReplicas(tp model.TopicPartition, list []int32) []model.Evidence {
+	_, _, evidence := c.outages(tp, list)
+	return evidence
+}
+
+// returning are the brokers of which one has to come back for a clean election: those
+// in sync, or any with a replica if the partition never had a leader.
+func (c *Cluster) returning(p *model.Partition) []int32 {
+	var out []int32
+	for _, id := range p.Assignment.Replicas {
+		if !slices.Contains(out, id) && (p.Leadership == nil || slices.Contains(p.Leadership.ISR, id)) {
+			out = append(out, id)
+		}
+	}
+	return out
+}
+
+// mustStart says which brokers to start to bring a partition back.
+func (c *Cluster) mustStart(tp model.TopicPartition, brokers []int32) (blockedBy []string, resumes []advice) {
+	blockedBy, resumes, _ = c.outages(tp, brokers)
+	switch p := c.view.Partition(tp); {
+	case resumes != nil:
+	case len(p.Assignment.Replicas) == 0:
+		resumes = assignReplicas(tp)
+	default:
+		resumes = []advice{elect("run an unclean election, because no replica is in sync; it may lose records", model.OfflineUncleanStrategy, tp)}
+	}
+	return blockedBy, resumes
+}
+
+func (c *Cluster) newerEpoch(x *model.Cause, p *model.Partition) {
+	x.Subject = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it", p.Leadership.ControllerEpoch, c.view.Epoch)
+	x.Evidence = append(x.Evidence, c.epochEvidence())
+	x.Resumes = []advice{c.raiseEpoch(p.Leadership.ControllerEpoch)}
+	const few = 5
+	if n := int(p.Leadership.ControllerEpoch) - int(c.view.Epoch); 0 < n && n <= few {
+		x.Resumes = append(x.Resumes, try(fmt.Sprintf("move the controller %d times; each time adds 1 to the epoch", n), slices.Repeat(moveController().Steps, n)...))
+	}
+}
+
+// raiseEpoch lets the next controller change what one of a later epoch wrote.
+func (c *Cluster) raiseEpoch(epoch int32) advice {
+	a := c.write(fmt.Sprintf("write %d or more into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
+	if c.status().ID >= 0 {
+		a = then(a, moveController())
+	}
+	return a
+}
+
+func (c *Cluster) electable(x *model.Cause, tp model.TopicPartition) {
+	x.Subject = "a leader could be elected, but the controller has not done it"
+	x.Evidence = append(x.Evidence, c.controllerEvidence())
+	if v := c.elected(tp, model.OfflineStrategy); v != nil {
+		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
+	}
+	x.Resumes = []advice{moveController(), c.restartAny("restart any broker; the controller then elects a leader"), elect("ask for an election", model.OfflineUncleanStrategy, tp)}
+	if c.survey == nil {
+		return
+	}
+	path := model.TopicPartitionStatePath(tp)
+	if writers := c.survey.Writers(path); writers != nil {
+		x.Subject = fmt.Sprintf("the controller may not write its state: only %s may", strings.Join(writers, ", "))
+		x.Evidence = append(x.Evidence, c.at(path, "its access control list lets only "+strings.Join(writers, ", ")+" write", ""))
+		x.Resumes = advise("let all brokers write " + model.TopicPath(tp.Topic) + " and the znodes below it (access control list), then move the controller to another broker")
+		return
+	}
+	if other, err := c.failing(); err != nil {
+		config := model.TopicConfigPath(other.Topic)
+		x.Subject = fmt.Sprintf("the controller elects all offline partitions together, and that fails because of a setting of %s", other.Topic)
+		x.Evidence = append(x.Evidence, c.at(config, err.Error(), ""), c.stateEvidence(other))
+		x.Resumes = []advice{elect("elect a leader for "+tp.String()+" alone", model.OfflineUncleanStrategy, tp),
+			then(c.write("correct the setting in "+config, config, model.EncodeConfig(nil)), moveController())}
+	}
+}
+
+// failingElection finds a partition that lets each election of several partitions fail: no
+// replica in sync is up, so the controller has to read the topic's settings, and one of them
+// is invalid.
+func (c *Cluster) failingElection() (model.TopicPartition, error) {
+	for t := range c.view.Topics() {
+		if t.PartitionCounts[model.OfflinePartition] == 0 || c.view.IsQueued(t.Name) {
+			continue
+		}
+		config, _ := c.data(model.TopicConfigPath(t.Name))
+		_, err := engine.UncleanAllowed(nil, config)
+		if err == nil {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if p.State == model.OfflinePartition && !slices.ContainsFunc(p.Leadership.ISR, c.view.IsLive) {
+				return model.TP(t.Name, n), err
+			}
+		}
+	}
+	return model.TopicPartition{}, nil
+}
+
+func (c *Cluster) uncleanOff(x *model.Cause, tp model.TopicPartition, p *model.Partition) {
+	_, from := c.setting(tp.Topic, c.status().ID, model.UncleanSetting, "false")
+	x.Subject = "its other replicas are not in sync, and unclean election is off"
+	x.Evidence = append(x.Evidence, from)
+	x.Resumes = []advice{c.electUnclean(tp, p)}
+}
+
+func (c *Cluster) electUnclean(tp model.TopicPartition, p *model.Partition) advice {
+	return elect("run an unclean election"+c.loss(tp, p), model.OfflineUncleanStrategy, tp)
+}
+
+// loss is what an unclean election would cost.
+func (c *Cluster) loss(tp model.TopicPartition, p *model.Partition) string {
+	v := c.elected(tp, model.OfflineUncleanStrategy)
+	switch {
+	case v == nil:
+		return ""
+	case len(p.Leadership.ISR) == 0:
+		return fmt.Sprintf(": broker %d would lead, and records that it does not have are lost", v.Leader)
+	}
+	return fmt.Sprintf(": broker %d would lead, and records that are only on %s are lost", v.Leader, brokers(p.Leadership.ISR))
+}
+
+// uncleanImminent warns that the controller loses records when it next acts.
+func (c *Cluster) uncleanImminent(tp model.TopicPartition, p *model.Partition) []model.Cause {
+	v := c.elected(tp, model.OfflineStrategy)
+	if v == nil || !v.Unclean {
+		return nil
+	}
+	_, from := c.setting(tp.Topic, c.status().ID, model.UncleanSetting, "false")
+	fix := "set unclean.leader.election.enable=false for the topic"
+	if inSync := c.returning(p); len(inSync) > 0 {
+		fix = "start " + brokers(inSync)
+	}
+	return []model.Cause{{What: "unclean-election-imminent", Subject: "the next election loses records" + c.loss(tp, p), Holds: true,
+		Evidence: []model.Evidence{c.stateEvidence(tp), from}, Resumes: advise(fix + " before any other broker starts or stops, and before the controller changes")}}
+}

@@ -1,0 +1,385 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// States of a deletion.
+const (
+	deletionNone    = "not-deleting"
+	deletionQueued  = "queued"
+	deletionRunning = "running"
+	deletionWaiting = "waiting"
+	deletionRefused = "refused"
+)
+
+// topic explains why the deletion of a topic is stuck, or what is wrong with a topic
+// that nobody deletes; false if there is no such topic.
+func (c *Cluster) topic(e *model.Explanation, name string) bool {
+	marker := c.look(model.DeleteTopicPath(name))
+	exists := c.look(model.TopicPath(name))
+	known := exists.Exists || c.view.KnowsTopic(name)
+	queued := c.memory != nil && c.view.IsQueued(name)
+	if !known && !marker.Exists && !queued {
+		if exists.Err == "" && marker.Err == "" {
+			return false
+		}
+		e.Undecided, e.State, e.Answer = true, notKnown, "It is not known whether "+name+" exists: "+cmp.Or(exists.Err, marker.Err)
+		return true
+	}
+	e.Facts = append(e.Facts, c.markerEvidence(name))
+	switch {
+	case !marker.Exists && !queued && marker.Err != "":
+		e.Undecided, e.State = true, deletionNone
+		e.Answer = "It is not known whether " + name + " is to be deleted: " + marker.Err
+	case !marker.Exists && !queued:
+		c.notDeleting(e, name)
+	case !known && !queued:
+		c.staleMarker(e, name)
+	default:
+		c.deletion(e, name)
+	}
+	return true
+}
+
+// markerEvidence is the request to delete a topic, or that there is none.
+func (c *Cluster) markerEvidence(name string) model.Evidence {
+	missing := "nobody asked to delete the topic"
+	if c.memory != nil && c.view.IsQueued(name) {
+		missing = "the request is gone, but the controller still deletes the topic"
+	}
+	return c.at(model.DeleteTopicPath(name), "the request to delete the topic", missing)
+}
+
+// topicDeleting is the cause that the topic of a partition is to be deleted.
+func (c *Cluster) topicDeleting(name string) model.Cause {
+	return model.Cause{What: state.TopicDeleting, Subject: "its topic is marked for deletion", Evidence: []model.Evidence{c.markerEvidence(name)}, Resumes: seeTopic(name)}
+}
+
+// notDeleting says briefly how a topic is that nobody deletes.
+func (c *Cluster) notDeleting(e *model.Explanation, name string) {
+	e.State = deletionNone
+	c.topicFact(e, name)
+	if why := c.unreadableTopic(name); why != "" && c.look(model.TopicPath(name)).Version == nil {
+		e.Undecided = true
+		e.Answer = "It is not known which partitions " + name + " has: " + why
+		return
+	} else if why != "" {
+		e.Found = true
+		e.Causes = append(e.Causes, c.unparsable(name, why))
+		e.Answer = name + " is broken: " + e.Causes[0].Subject
+		return
+	}
+	var bad []int32
+	t := c.view.Topic(name)
+	for n, p := range t.Partitions() {
+		if p.State != model.OnlinePartition {
+			bad = append(bad, n)
+		}
+	}
+	e.Answer = name + " is not being deleted"
+	switch {
+	case len(bad) > 0:
+		e.Found = true
+		e.Causes = append(e.Causes, model.Cause{What: "offline-partition", Subject: fmt.Sprintf("no leader for %d of %s: %s", len(bad), model.Plural(t.PartitionCount(), "partition"), model.FirstOf(bad, numbersShown, ",")), Holds: true,
+			Evidence: []model.Evidence{c.stateEvidence(model.TP(name, bad[0]))}, Resumes: seePartition(model.TP(name, bad[0]))})
+		e.Answer = name + " has " + e.Causes[0].Subject
+	case t == nil || t.PartitionCount() == 0:
+		e.Answer += ", and has no partitions"
+	default:
+		e.Answer += ", and each partition has a leader"
+	}
+	if c.memory != nil && c.view.TopicsIneligibleForDeletion.Has(name) {
+		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
+			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: []advice{moveController()}})
+	}
+}
+
+func (c *Cluster) topicFact(e *model.Explanation, name string) {
+	if c.unreadableTopic(name) != "" {
+		return // the cause says so
+	}
+	n := 0
+	if t := c.view.Topic(name); t != nil {
+		n = t.PartitionCount()
+	}
+	e.Facts = append(e.Facts, c.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
+}
+
+func (c *Cluster) unreadableTopic(name string) string {
+	if t := c.view.Topic(name); t != nil {
+		return t.Unreadable
+	}
+	return ""
+}
+
+// unreadable is what is wrong with a znode, without its path.
+func unreadable(path, why string) string {
+	return model.Printable(strings.TrimPrefix(why, "znode "+path+": "))
+}
+
+func (c *Cluster) unparsable(name, why string) model.Cause {
+	return model.Cause{What: "topic-znode-unparsable", Subject: "its partitions cannot be read from " + model.TopicPath(name), Holds: true,
+		Evidence: []model.Evidence{c.at(model.TopicPath(name), unreadable(model.TopicPath(name), why), "")},
+		Resumes:  advise("write the znode again, with the replicas of each partition")}
+}
+
+// staleMarker: the topic is gone, but the request to delete it is still there.
+func (c *Cluster) staleMarker(e *model.Explanation, name string) {
+	e.Found, e.State = true, deletionQueued
+	e.Causes = append(e.Causes, model.Cause{What: "stale-delete-marker", Subject: "the request to delete it was left behind", Holds: true,
+		Evidence: []model.Evidence{c.markerEvidence(name), c.at(model.TopicPath(name), "", "there is no such topic")},
+		Resumes:  append(advise("wait until another topic is deleted; the controller then drops this request too"), moveController())})
+	e.Answer = name + " is gone, but " + e.Causes[0].Subject
+	if c.look(model.TopicConfigPath(name)).Exists {
+		e.Facts = append(e.Facts, c.at(model.TopicConfigPath(name), "its config was left behind too", ""))
+	}
+	e.Causes = append(e.Causes, c.markerChildren(name)...)
+	e.Causes = append(e.Causes, c.controllerCauses()...)
+	c.controllerUnread(e)
+}
+
+// markerChildren: ZooKeeper does not delete a znode that has children.
+func (c *Cluster) markerChildren(name string) []model.Cause {
+	path := model.DeleteTopicPath(name)
+	n := c.children(path)
+	if n <= 0 {
+		return nil
+	}
+	evidence := []model.Evidence{c.at(path, model.Plural(n, "znode")+" below it", "")}
+	below := try("delete all znodes below " + path)
+	if c.survey != nil {
+		for _, z := range c.survey.Children(path) {
+			evidence = append(evidence, c.at(z.Path, "it must be deleted first", ""))
+			below.Steps = append(below.Steps, remove(z.Path).Steps...)
+		}
+	}
+	return []model.Cause{{What: "delete-marker-not-removable", Subject: "the controller cannot remove the request to delete it, which has children", Holds: true,
+		Evidence: evidence, Resumes: []advice{below}}}
+}
+
+// deletion explains a topic that is to be deleted.
+func (c *Cluster) deletion(e *model.Explanation, name string) {
+	c.topicFact(e, name)
+	e.Facts = append(e.Facts, c.controllerEvidence())
+	if why := c.unreadableTopic(name); why != "" {
+		e.Causes = append(e.Causes, c.unparsable(name, why))
+	}
+	if !c.deleteEnabled() {
+		e.Causes = append(e.Causes, c.disabled(name))
+	} else {
+		e.Causes = append(e.Causes, c.absentReplicas(name)...)
+		e.Causes = append(e.Causes, c.moves(name)...)
+		if c.memory != nil {
+			e.Causes = append(e.Causes, c.failedReplicas(name)...)
+			e.Causes = append(e.Causes, c.leftoverMark(name, e.Causes)...)
+			e.Causes = append(e.Causes, c.stalled(name)...)
+			c.memoryFacts(e, name)
+		} else {
+			e.Causes = append(e.Causes, c.halfDeleted(name)...)
+			e.Causes = append(e.Causes, c.dirNotices(name)...)
+			e.NotKnown = append(e.NotKnown,
+				"how far the deletion is, and whether a broker failed to delete a replica: only the controller knows",
+				"whether a replica is on a failed log directory: ZooKeeper does not show that")
+			if t := c.view.Topic(name); t != nil && t.Reassigning > 0 {
+				e.NotKnown = append(e.NotKnown, "whether the controller waits for the reassignment: it does only if it became the controller after the deletion was requested")
+			}
+		}
+		e.Causes = append(e.Causes, c.markerChildren(name)...)
+	}
+	e.Causes = append(e.Causes, c.stopped(name)...)
+	e.Causes = append(e.Causes, c.controllerCauses()...)
+	c.controllerUnread(e)
+	c.concludeDeletion(e, name)
+}
+
+func (c *Cluster) concludeDeletion(e *model.Explanation, name string) {
+	for _, reason := range []model.IneligibleReason{model.DeleteTopicDisabled, model.OfflineReplicas, model.ReassignmentInProgress, model.ReplicaDeletionFailed} {
+		if slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
+			e.IneligibleReasons = append(e.IneligibleReasons, reason)
+		}
+	}
+	first := slices.IndexFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
+	e.Found = first >= 0
+	e.State = c.deletionState(e, name)
+	switch {
+	case e.State == deletionRefused:
+		e.Answer = name + " will not be deleted: " + e.Causes[first].Subject
+	case e.Found:
+		e.Answer = "Deletion of " + name + " is stuck: " + e.Causes[first].Subject
+	case e.State == deletionRunning:
+		e.Answer = "Deletion of " + name + " is running: some brokers have not answered yet"
+	case c.memory != nil:
+		e.Answer = "Deletion of " + name + " is queued, and nothing blocks it"
+	default:
+		e.Answer = "Deletion of " + name + " is requested, and nothing in ZooKeeper blocks it. If it takes more than a few seconds, see kstate why controller"
+	}
+}
+
+func (c *Cluster) deletionState(e *model.Explanation, name string) string {
+	silent := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == BrokerNotAnswering || x.What == ReplicaDeletionUnanswered })
+	switch t := c.view.Topic(name); {
+	case !c.deleteEnabled():
+		return deletionRefused
+	case c.memory != nil && t != nil && t.ReplicaCounts[model.ReplicaDeletionStarted] > 0 && !silent:
+		return deletionRunning
+	case e.Found:
+		return deletionWaiting
+	}
+	return deletionQueued
+}
+
+func (c *Cluster) disabled(name string) model.Cause {
+	return model.Cause{What: string(model.DeleteTopicDisabled), Subject: "delete.topic.enable is false", Holds: true,
+		BlockedBy: []string{"config:delete.topic.enable"}, Evidence: []model.Evidence{c.markerEvidence(name)},
+		Resumes: advise("set delete.topic.enable=true in server.properties of the controller, restart it, and delete the topic again")}
+}
+
+// absentReplicas has a cause for each broker that cannot delete its replicas now.
+func (c *Cluster) absentReplicas(name string) []model.Cause {
+	if c.view.KRaft {
+		return nil // nobody knows
+	}
+	partitions := map[string]map[int32][]int32{BrokerNotRegistered: {}, OfflineLogDir: {}, BrokerShuttingDown: {}}
+	for n, p := range c.view.Topic(name).Partitions() {
+		for i, id := range p.Assignment.Replicas {
+			if what := c.outage(id, model.TP(name, n)); what != "" && !slices.Contains(p.Assignment.Replicas[:i], id) {
+				partitions[what][id] = append(partitions[what][id], n)
+			}
+		}
+	}
+	var out []model.Cause
+	for _, what := range []string{BrokerNotRegistered, OfflineLogDir, BrokerShuttingDown} {
+		for _, id := range slices.Sorted(maps.Keys(partitions[what])) {
+			list := partitions[what][id]
+			x := c.offline(what, id)
+			x.What, x.Subject = string(model.OfflineReplicas), x.Subject+" and still has "+model.Plural(len(list), "replica")
+			x.Evidence = append(x.Evidence, c.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
+			x.Evidence = append(x.Evidence, c.replicaStates(name, id, list)...)
+			if what == BrokerNotRegistered {
+				x.Resumes = append(x.Resumes, c.startEmpty(id), then(c.rewrite(fmt.Sprintf("remove broker %d from %s", id, model.TopicPath(name)), name,
+					func(_ int32, a *model.ReplicaAssignment) { a.Replicas = model.Without(a.Replicas, []int32{id}) }), moveController()))
+			}
+			if what == BrokerNotRegistered {
+				x.Resumes = append(x.Resumes, advice{Remedy: model.Remedy{Do: "keep the topic, as far as it is still there", Command: "kstate topics delete --cancel --topic " + model.QuoteTopic(name)}})
+			}
+			out = append(out, x)
+		}
+	}
+	return out
+}
+
+// replicaStates is what the controller remembers of replicas on a broker.
+func (c *Cluster) replicaStates(name string, id int32, list []int32) []model.Evidence {
+	if c.memory == nil {
+		return nil
+	}
+	var out []model.Evidence
+	for _, n := range list[:min(len(list), numbersShown)] {
+		r := model.Replica{TopicPartition: model.TP(name, n), Broker: id}
+		out = append(out, remembers("replica %s is %s", r, c.view.ReplicaState(r)))
+	}
+	return out
+}
+
+// moves has a cause for each partition that is being reassigned. Only a controller
+// that took over after the deletion was requested waits for them.
+func (c *Cluster) moves(name string) []model.Cause {
+	var out []model.Cause
+	for n, p := range c.view.Topic(name).Partitions() {
+		if !p.Reassigning {
+			continue
+		}
+		tp := model.TP(name, n)
+		a := p.Assignment
+		x := model.Cause{What: string(model.ReassignmentInProgress), Subject: tp.String() + " is being reassigned",
+			Holds:     c.memory == nil || c.view.IneligibleReason(name) == model.ReassignmentInProgress,
+			BlockedBy: []string{"reassignment:" + tp.String()},
+			Evidence:  []model.Evidence{c.at(model.TopicPath(name), fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
+		x.Resumes = append(c.moveResumes(tp, p), then(c.withoutMove(tp), moveController()))
+		if !x.Holds {
+			x.BlockedBy = nil
+			x.Evidence = append(x.Evidence, remembers("the deletion does not wait for the reassignment"))
+			x.Resumes = nil
+		}
+		out = append(out, x)
+	}
+	return out
+}
+
+// withoutMove makes a new controller forget that the partition is being reassigned.
+func (c *Cluster) withoutMove(tp model.TopicPartition) advice {
+	return c.rewrite(fmt.Sprintf("remove adding_replicas and removing_replicas of partition %d from %s", tp.Partition, model.TopicPath(tp.Topic)), tp.Topic,
+		func(n int32, a *model.ReplicaAssignment) {
+			if n == tp.Partition {
+				a.Adding, a.Removing = nil, nil
+			}
+		})
+}
+
+// halfDeleted: state znodes of a topic that is to be deleted are gone, or never were.
+func (c *Cluster) halfDeleted(name string) []model.Cause {
+	var gone []int32
+	for n, p := range c.view.Topic(name).Partitions() {
+		if p.Leadership != nil || p.Unreadable != "" {
+			continue
+		}
+		gone = append(gone, n)
+	}
+	if len(gone) == 0 {
+		return nil
+	}
+	return []model.Cause{{What: state.NoStateZnode, Subject: "half deleted, or never created: " + partitionsWord(gone) + " " + model.FirstOf(gone, numbersShown, ","),
+		Evidence: []model.Evidence{c.stateEvidence(model.TP(name, gone[0]))},
+		Resumes:  []advice{moveController()}}}
+}
+
+// dirNotices: a broker that has replicas of the topic reported a failed log
+// directory, and the controller has not read that yet.
+func (c *Cluster) dirNotices(name string) []model.Cause {
+	hosts := map[int32]bool{}
+	for _, p := range c.view.Topic(name).Partitions() {
+		for _, id := range p.Assignment.Replicas {
+			hosts[id] = true
+		}
+	}
+	var out []model.Cause
+	for _, n := range c.dirFailures() {
+		if hosts[n.broker] {
+			out = append(out, model.Cause{What: "log-dir-failure-notification", Subject: fmt.Sprintf("broker %d reported a failed log directory, perhaps with a replica of the topic", n.broker),
+				Evidence: []model.Evidence{c.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")},
+				Resumes:  repairLogDir(n.broker)})
+		}
+	}
+	return out
+}
+
+// dirFailure is an unread notification that a log directory has failed.
+type dirFailure struct {
+	path   string
+	broker int32
+}
+
+func (c *Cluster) dirFailures() []dirFailure {
+	var out []dirFailure
+	for _, z := range c.survey.Children(model.LogDirEventNotificationPath) {
+		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
+			out = append(out, dirFailure{z.Path, id})
+		}
+	}
+	return out
+}
+
+func partitionsWord(list []int32) string {
+	if len(list) == 1 {
+		return "partition"
+	}
+	return "partitions"
+}

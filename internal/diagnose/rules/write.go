@@ -1,0 +1,27 @@
+package rules
+
+import (
+	"bufio"
+	"encoding/json"
+	"io"
+
+	"kstate/model"
+)
+
+// WriteText writes an explanation as text. At most limit causes and rows of each
+// table are shown (0: all).
+func WriteText(w io.Writer, e *model.Explanation, limit int) error {
+	out := bufio.NewWriter(w)
+	for _, l := range e.Lines(limit) {
+		out.WriteString(model.Printable(l.Text) + "\n")
+	}
+	return out.Flush()
+}
+
+// WriteJSON writes an explanation as one JSON object.
+func WriteJSON(w io.Writer, e *model.Explanation) error {
+	enc := json.NewEncoder(model.JSONWriter(w))
+	enc.SetEscapeHTML(false)
+	enc.SetIndent("", " ")
+	return enc.Encode(e)
+}

@@ -1,0 +1,200 @@
+package whatif
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/internal/cluster/shadow"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// present is what a copy needs to go on from the cluster as it is now: brokers that answer at
+// once, and a record of what has been lost on the way.
+type present struct {
+	settings *state.Survey          // of topics and brokers, as they were at first
+	behind   map[model.Replica]bool // up, but out of sync for a reason that is not known: they don't catch up
+	unclean  []model.TopicPartition // elected a leader that was not in sync
+}
+
+// Now returns a copy of a cluster as it is. Its controller is the present one: it remembers
+// what that one must remember, and has not changed anything. Brokers answer at once, and
+// replicas of brokers that start catch up. The error says why the present controller can't be
+// copied; then a new one may still be able to take over.
+func Now(f *state.File) (*Copy, error) {
+	c, cfg, err := load(f, true)
+	if err != nil {
+		return nil, err
+	}
+	if data, _, _ := c.store.Get(model.ControllerPath); data != nil {
+		reg, err := model.DecodeControllerRegistration(model.ControllerPath, data)
+		if _, up := c.store.Exists(model.BrokerIDPath(reg.Broker)); err == nil && !reg.Outsider && !reg.IsKRaft() && up != model.CodeOK {
+			return nil, fmt.Errorf("the controller, broker %d, is down", reg.Broker)
+		}
+	}
+	a, err := shadow.Adopt(c.store.Znodes(), cfg)
+	if err != nil {
+		return nil, err
+	}
+	c.engine = a.Engine
+	c.world.Adopt(a.Watches, a.Gen)
+	c.present = &present{settings: settingsOf(f), behind: map[model.Replica]bool{}}
+	c.world.Respond = world.Obey
+	for r := range c.outOfSync() {
+		c.present.behind[r] = true
+	}
+	for _, s := range a.Unanswered {
+		answer, _ := world.Obey(s.Broker, s.Request)
+		c.world.Push(&model.Responded{Broker: s.Broker, Request: s.Request, Response: answer})
+	}
+	return c, nil
+}
+
+// settingsOf returns a survey of the znodes with settings.
+func settingsOf(f *state.File) *state.Survey {
+	s := state.NewSurvey(f.Config)
+	for i := range f.Znodes {
+		z := &f.Znodes[i]
+		if path, ok := model.StripChroot(f.Chroot, z.Path); ok && model.ParsePath(path).Kind == model.ConfigEntityZnode {
+			s.Apply(model.Znode{Path: path, Data: z.Data, Stat: z.Stat(), Err: z.Error})
+		}
+	}
+	return s
+}
+
+// recovers lets the replicas on a broker catch up from now on.
+func (p *present) recovers(broker int32) {
+	if p != nil {
+		maps.DeleteFunc(p.behind, func(r model.Replica, _ bool) bool { return r.Broker == broker })
+	}
+}
+
+func (p *present) elected(s *model.Elect) {
+	if p != nil && s.Verdict.Unclean {
+		p.unclean = append(p.unclean, s.TopicPartition)
+	}
+}
+
+// Fork returns an independent copy in the same situation. It costs next to nothing. Call it
+// only when the copy is at rest: after Now, Change or another Fork.
+func (c *Copy) Fork() *Copy {
+	f := *c
+	f.world, f.engine, f.drawn = c.world.Fork(), c.engine.Fork(), maps.Clone(c.drawn)
+	f.store, f.world.Fault = f.world.Store, f.refuse
+	if c.present != nil {
+		p := *c.present
+		p.behind, p.unclean = maps.Clone(p.behind), slices.Clone(p.unclean)
+		f.present = &p
+	}
+	return &f
+}
+
+// Change lets something happen, and then lets the cluster come to rest: the controller acts,
+// the brokers answer, and their replicas catch up. The steps are those of tree files.
+func (c *Copy) Change(steps ...model.Change) error {
+	for i := range steps {
+		s := &steps[i]
+		if err := c.do(s, &After{}); err != nil {
+			return fmt.Errorf("step %s: %w", s.Do, err)
+		}
+		if err := c.rest(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Write lets somebody write to ZooKeeper, and then lets the cluster come to
+// rest. Paths are without the chroot.
+func (c *Copy) Write(ops []model.Op) error {
+	for i := range ops {
+		if err := c.apply(server.OpOf(&ops[i])); err != nil {
+			return err
+		}
+	}
+	return c.rest()
+}
+
+// Written returns a tree as it is after a write, before any controller has seen that.
+func Written(f *state.File, ops []model.Op) (*state.File, error) {
+	c, _, err := load(f, true)
+	for i := 0; err == nil && i < len(ops); i++ {
+		err = c.apply(server.OpOf(&ops[i]))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return c.File(), nil
+}
+
+// Ask sends a request to the controller, and then lets the cluster come to rest. The response
+// is nil if the controller has failed at it.
+func (c *Copy) Ask(r model.Request) (model.Response, error) {
+	response, err := c.ask(r)
+	if err == nil {
+		err = c.rest()
+	}
+	return response, err
+}
+
+// rest lets everything happen that now follows.
+func (c *Copy) rest() error {
+	for tried := map[model.Replica]bool{}; ; {
+		if err := c.run(); err != nil || !c.catchUp(tried) {
+			return err
+		}
+	}
+}
+
+// outOfSync yields the replicas that are up and not in sync, with their partitions.
+func (c *Copy) outOfSync() func(yield func(model.Replica, *model.Partition) bool) {
+	v := c.engine.View()
+	return func(yield func(model.Replica, *model.Partition) bool) {
+		for t := range v.Topics() {
+			if v.IsQueued(t.Name) {
+				continue
+			}
+			for n, p := range t.Partitions() {
+				if p.State != model.OnlinePartition || p.Leadership == nil || len(p.Leadership.ISR) >= len(p.Assignment.Replicas) {
+					continue
+				}
+				for _, id := range p.Assignment.Replicas {
+					if v.IsLive(id) && !slices.Contains(p.Leadership.ISR, id) && !yield(model.Replica{TopicPartition: model.TP(t.Name, n), Broker: id}, p) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// catchUp lets the leaders take replicas into the ISR, each only once. It returns false if
+// there are none.
+func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
+	if !c.engine.IsActive() {
+		return false
+	}
+	joined := map[int32][]model.AlterPartitionEntry{} // by leader
+	for r, p := range c.outOfSync() {
+		if c.present.behind[r] || tried[r] {
+			continue
+		}
+		tried[r] = true
+		l := p.Leadership
+		list := joined[l.Leader]
+		if n := len(list); n > 0 && list[n-1].TopicPartition == r.TopicPartition {
+			list[n-1].ISR = append(list[n-1].ISR, r.Broker)
+			continue
+		}
+		joined[l.Leader] = append(list, model.AlterPartitionEntry{TopicPartition: r.TopicPartition, ISR: append(slices.Clone(l.ISR), r.Broker),
+			LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch})
+	}
+	for _, leader := range slices.Sorted(maps.Keys(joined)) {
+		c.asked++
+		c.world.Push(&model.Asked{ID: c.asked, From: "a leader", Request: &model.AlterPartition{Version: 1, BrokerID: leader, BrokerEpoch: c.brokerEpoch(leader), Partitions: joined[leader]}})
+	}
+	return len(joined) > 0
+}

@@ -1,0 +1,230 @@
+package whatif
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// After is the situation after a step.
+type After struct {
+	Active bool `json:"active"` // false: the controller has resigned
+	*Memory
+	AlterPartitionError string            `json:"alter_partition_error,omitempty"`
+	ReassignResult      map[string]string `json:"reassign_result,omitempty"`
+	RemainingLeaders    *[]string         `json:"remaining_leaders,omitempty"`
+	Error               string            `json:"error,omitempty"` // of a controlled shutdown
+	Requests            []Request         `json:"requests,omitempty"`
+}
+
+// ReadSteps reads the field "steps" of a file and ignores the others.
+func ReadSteps(r io.Reader) ([]model.Change, error) {
+	var file struct {
+		Steps []model.Change `json:"steps"`
+	}
+	if err := json.NewDecoder(r).Decode(&file); err != nil {
+		return nil, fmt.Errorf("steps: %w", err)
+	}
+	return file.Steps, nil
+}
+
+// Do runs one step. Call TakeOver first.
+func (c *Copy) Do(s model.Change) (*After, error) {
+	a := &After{}
+	if err := c.do(&s, a); err != nil {
+		return nil, fmt.Errorf("step %s: %w", s.Do, err)
+	}
+	if err := c.run(); err != nil {
+		return nil, err
+	}
+	a.Active, a.Requests = c.engine.IsActive(), c.requests()
+	if a.Active {
+		a.Memory = c.memory()
+	}
+	return a, nil
+}
+
+func (c *Copy) do(s *model.Change, a *After) error {
+	switch s.Do {
+	case "stop_replica_response", "leader_and_isr_response":
+		return c.respond(s)
+	case "broker_down":
+		return c.apply(server.Delete(c.path(model.BrokerIDPath(s.Broker)), server.AnyVersion))
+	case "broker_up":
+		c.present.recovers(s.Broker)
+		return c.startBroker(s.Broker)
+	case "catch_up":
+		c.present.recovers(s.Broker)
+		return nil
+	case "elect":
+		return c.elect(s)
+	case "create":
+		return c.apply(server.Create(c.path(s.Path), dataOf(s), server.Persistent))
+	case "set":
+		return c.apply(server.Set(c.path(s.Path), dataOf(s), server.AnyVersion))
+	case "delete":
+		return c.deleteTree(c.path(s.Path))
+	case "alter_partition":
+		return c.alterPartition(s, a)
+	case "reassign":
+		return c.reassign(s, a)
+	case "controlled_shutdown":
+		return c.shutDown(s, a)
+	case "auto_rebalance":
+		c.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
+		return nil
+	}
+	return fmt.Errorf("no such step")
+}
+
+// deleteTree deletes a znode and everything below it.
+func (c *Copy) deleteTree(path string) error {
+	names, _, _ := c.store.Children(path)
+	for _, n := range names {
+		if err := c.deleteTree(path + "/" + n); err != nil {
+			return err
+		}
+	}
+	return c.apply(server.Delete(path, server.AnyVersion))
+}
+
+func dataOf(s *model.Change) []byte {
+	if s.Data == nil {
+		return nil
+	}
+	return []byte(*s.Data)
+}
+
+// respond lets a broker answer a request.
+func (c *Copy) respond(s *model.Change) error {
+	var errors map[string]string
+	if err := json.Unmarshal(s.Partitions, &errors); err != nil {
+		return err
+	}
+	answer := &model.Responded{Broker: s.Broker, Request: &model.LeaderAndIsrRequest{}}
+	stop := &model.StopReplicaRequest{Callback: true}
+	for _, name := range slices.Sorted(maps.Keys(errors)) {
+		tp, err := model.ParseTopicPartition(name)
+		if err != nil {
+			return err
+		}
+		code, err := model.ParseKafkaError(errors[name])
+		if err != nil {
+			return err
+		}
+		answer.Response.Partitions = append(answer.Response.Partitions, model.PartitionError{TopicPartition: tp, Error: code})
+		stop.Entries = append(stop.Entries, model.StopReplicaEntry{TopicPartition: tp, LeaderEpoch: model.EpochDuringDelete, Delete: true})
+	}
+	if s.Do == "stop_replica_response" {
+		slices.SortFunc(stop.Entries, func(a, b model.StopReplicaEntry) int { return a.Compare(b.TopicPartition) })
+		answer.Request = stop
+	}
+	c.world.Push(answer)
+	return nil
+}
+
+func (c *Copy) startBroker(id int32) error {
+	listener := c.file.Config.InterBrokerListener
+	b := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: "PLAINTEXT", Host: fmt.Sprintf("broker-%d.invalid", id), Port: 9092}}}
+	path := c.path(model.BrokerIDPath(id))
+	return c.apply(server.Create(path, model.EncodeBroker(b, 5, -1, 1), server.Ephemeral))
+}
+
+func (c *Copy) elect(s *model.Change) error {
+	tp, err := model.ParseTopicPartition(s.Partition)
+	if err != nil {
+		return err
+	}
+	kind := model.PreferredElection
+	if s.Strategy == model.OfflineUncleanStrategy.String() {
+		kind = model.UncleanElection
+	}
+	_, err = c.ask(&model.ElectLeaders{Type: kind, Partitions: []model.TopicPartition{tp}})
+	return err
+}
+
+// brokerEpoch is the broker's epoch in the controller's memory, or -1.
+func (c *Copy) brokerEpoch(id int32) int64 {
+	if b := c.engine.View().Broker(id); b != nil {
+		return b.Epoch
+	}
+	return -1
+}
+
+// alterPartition lets a leader propose an ISR. It uses the current epochs, unless the
+// step has another one.
+func (c *Copy) alterPartition(s *model.Change, a *After) error {
+	tp, err := model.ParseTopicPartition(s.Partition)
+	if err != nil {
+		return err
+	}
+	v := c.engine.View()
+	entry := model.AlterPartitionEntry{TopicPartition: tp, ISR: s.ISR}
+	if l := v.Leadership(tp); l != nil {
+		entry.LeaderEpoch, entry.PartitionEpoch = l.LeaderEpoch, l.PartitionEpoch
+	}
+	if s.PartitionEpoch != nil {
+		entry.PartitionEpoch = *s.PartitionEpoch
+	}
+	ask := &model.AlterPartition{Version: 3, BrokerID: s.Broker, BrokerEpoch: c.brokerEpoch(s.Broker)}
+	if t := v.Topic(tp.Topic); t != nil {
+		entry.TopicID = t.ID // version 3 of the request has only the id, not the name
+	}
+	ask.Partitions = []model.AlterPartitionEntry{entry}
+	answer, err := c.ask(ask)
+	if answer, ok := answer.(*model.AlterPartitionResponse); ok {
+		a.AlterPartitionError = answer.Error.String()
+		if answer.Error == model.ErrNone && len(answer.Partitions) > 0 {
+			a.AlterPartitionError = answer.Partitions[0].Error.String()
+		}
+	}
+	return err
+}
+
+func (c *Copy) reassign(s *model.Change, a *After) error {
+	var targets map[string][]int32
+	if err := json.Unmarshal(s.Partitions, &targets); err != nil {
+		return err
+	}
+	ask := &model.AlterPartitionReassignments{}
+	for _, name := range slices.Sorted(maps.Keys(targets)) {
+		tp, err := model.ParseTopicPartition(name)
+		if err != nil {
+			return err
+		}
+		ask.Partitions = append(ask.Partitions, model.ReassignmentTarget{TopicPartition: tp, Target: targets[name], Cancel: targets[name] == nil})
+	}
+	answer, err := c.ask(ask)
+	if answer, ok := answer.(*model.AlterPartitionReassignmentsResponse); ok {
+		a.ReassignResult = map[string]string{}
+		for _, p := range answer.Partitions {
+			a.ReassignResult[p.TopicPartition.String()] = p.Error.String()
+		}
+		if answer.Error != model.ErrNone {
+			a.Error = answer.Error.String()
+		}
+	}
+	return err
+}
+
+func (c *Copy) shutDown(s *model.Change, a *After) error {
+	answer, err := c.ask(&model.ControlledShutdown{BrokerID: s.Broker, BrokerEpoch: c.brokerEpoch(s.Broker)})
+	if answer, ok := answer.(*model.ControlledShutdownResponse); ok {
+		if answer.Error != model.ErrNone {
+			a.Error = answer.Error.String()
+			return err
+		}
+		left := []string{}
+		for _, tp := range answer.Remaining {
+			left = append(left, tp.String())
+		}
+		slices.Sort(left)
+		a.RemainingLeaders = &left
+	}
+	return err
+}

@@ -1,0 +1,27 @@
+package wire
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+// allocateProducerIDsAPI hands out blocks of producer ids.
+func allocateProducerIDsAPI() api {
+	return asked(0, 0,
+		func(c *call, q *kmsg.AllocateProducerIDsRequest) (model.Request, kmsg.Response) {
+			if !c.mayCluster(security.ClusterAction) {
+				return nil, refusal(q, clusterDenied, clusterDeniedText)
+			}
+			return &model.AllocateProducerIDs{BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}, nil
+		},
+		func(c *call, q *kmsg.AllocateProducerIDsRequest, a *model.AllocateProducerIDsResponse) kmsg.Response {
+			out := q.ResponseKind().(*kmsg.AllocateProducerIDsResponse)
+			out.ErrorCode = int16(a.Error)
+			if a.Error == model.ErrNone {
+				out.ProducerIDStart, out.ProducerIDLen = a.Start, a.Len
+			}
+			return out
+		})
+}

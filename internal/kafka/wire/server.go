@@ -1,0 +1,282 @@
+package wire
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+	"time"
+
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+// Defaults of ServerOptions. Kafka: connections.max.idle.ms.
+const (
+	DefaultMaxUnanswered = 64
+	DefaultIdle          = 10 * time.Minute
+	frameTimeout         = time.Minute // to receive the rest of a frame, and to send an answer
+	acceptPause          = 100 * time.Millisecond
+	closeLimit           = 5 * time.Second
+)
+
+// ServerOptions of a Server. OnInput and Cluster are required.
+type ServerOptions struct {
+	OnInput func(model.Input) // gets each *model.Asked, and a *model.ClientLeft if nobody waits for its Reply any more
+	Cluster func() Cluster    // the newest data; called on connections' goroutines
+	Relay   *Relay            // nil if nothing is passed on to brokers
+	// Quota says under which name a client's topic requests are counted, and its
+	// controller_mutation_rate, 0 for none. It may take long. Nil if there are no quotas.
+	Quota func(user, clientID string) (from string, rate float64)
+	// Rules are the present rules of who may do what; nil, or a nil result, allows
+	// everything. It must return at once.
+	Rules func() *security.Rules
+	// AlterScram sets a user's SCRAM credentials as in ZooKeeper, and deletes those that
+	// are "". It may take long. If it is nil, the request is not served.
+	AlterScram func(user string, credentials map[security.Mechanism]string) (_ model.KafkaError, text string)
+	NextID     func() uint64 // numbers for Asked, unique in the process; default 1, 2, ...
+	OnFailure  func(from string, _ error)
+	MaxFrame   int // bytes; default MaxFrameSize
+	// QueuedBytes is how many bytes the large requests of all clients together may have until
+	// they are answered; those that only brokers send have as many again. 0 or less for no
+	// limit. Kafka: queued.max.request.bytes.
+	QueuedBytes   int64
+	MaxUnanswered int           // requests of one connection, before reading pauses; default 64
+	Idle          time.Duration // after which an unused connection is closed; default 10 min
+	// Patience is how long an answer about topics waits until the view shows the change.
+	// A paused controller changes no view, and clients must not wait long for it. Default
+	// 1 s.
+	Patience  time.Duration
+	Handshake time.Duration // for TLS and SASL together; default 1 min
+	Leave     time.Duration // how long Close waits for answers that are being worked out; default 5 s
+}
+
+// Server accepts the requests of brokers and clients. What is for the controller goes to
+// OnInput with a number, and Reply answers it. The requests of one connection are
+// answered in order. A question is kept as long as its client is connected. If a frame is
+// not of Kafka's protocol, only its own connection is closed. Kafka: SocketServer,
+// KafkaApis.
+type Server struct {
+	opt  ServerOptions
+	apis map[int16]api
+
+	mu        sync.Mutex
+	nextID    uint64
+	pending   map[uint64]*question
+	held      map[uint64]*heldReply // replies that wait for the view to change
+	listeners map[net.Listener]bool
+	opened    []func() // each serves a listener when Start is called
+	conns     map[*serverConn]bool
+	closed    bool
+	stopping  chan struct{}
+	clients   memory // for large requests
+	brokers   memory // for those that only brokers send
+	done      sync.WaitGroup
+}
+
+// question is one Asked that has not been replied to.
+type question struct {
+	call  *call
+	api   api
+	ready chan<- reply
+}
+
+// NewServer makes a server without listeners.
+func NewServer(opt ServerOptions) *Server {
+	if opt.MaxFrame <= 0 {
+		opt.MaxFrame = MaxFrameSize
+	}
+	if opt.MaxUnanswered <= 0 {
+		opt.MaxUnanswered = DefaultMaxUnanswered
+	}
+	if opt.Idle <= 0 {
+		opt.Idle = DefaultIdle
+	}
+	if opt.Patience <= 0 {
+		opt.Patience = time.Second
+	}
+	if opt.Handshake <= 0 {
+		opt.Handshake = frameTimeout
+	}
+	if opt.Leave <= 0 {
+		opt.Leave = closeLimit
+	}
+	s := &Server{opt: opt, apis: map[int16]api{}, pending: map[uint64]*question{}, held: map[uint64]*heldReply{},
+		listeners: map[net.Listener]bool{}, conns: map[*serverConn]bool{}, stopping: make(chan struct{}),
+		clients: memory{limit: opt.QueuedBytes}, brokers: memory{limit: opt.QueuedBytes}}
+	apis := served()
+	if opt.AlterScram != nil {
+		apis = append(apis, alterUserScramCredentialsAPI())
+	}
+	for _, a := range apis {
+		s.apis[a.key] = a
+	}
+	return s
+}
+
+// Open opens a listener and returns its address; port 0 takes a free one. Clients can
+// connect at once, but are served only after Start. The listener name decides which
+// endpoints of the brokers a client gets. how is nil for plaintext.
+func (s *Server) Open(address, listener string, how *security.Listener) (net.Addr, error) {
+	ln, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("listen for brokers and clients on %s: %w", address, err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		ln.Close()
+		return nil, fmt.Errorf("listen on %s: %w", ln.Addr(), net.ErrClosed)
+	}
+	s.listeners[ln] = true
+	s.opened = append(s.opened, func() { s.accept(ln, listener, how) })
+	return ln.Addr(), nil
+}
+
+// Start begins to serve all open listeners, and returns at once.
+func (s *Server) Start() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return
+	}
+	for _, serve := range s.opened {
+		s.done.Go(serve)
+	}
+	s.opened = nil
+}
+
+func (s *Server) accept(ln net.Listener, listener string, how *security.Listener) {
+	for {
+		c, err := ln.Accept()
+		switch {
+		case err == nil:
+			s.start(c, listener, how)
+			continue
+		case errors.Is(err, net.ErrClosed):
+			return
+		}
+		s.failed(ln.Addr().String(), fmt.Errorf("accept a connection: %w", err))
+		select { // out of file descriptors, for example
+		case <-time.After(acceptPause):
+		case <-s.stopping:
+			return
+		}
+	}
+}
+
+func (s *Server) start(c net.Conn, listener string, how *security.Listener) {
+	sc := newServerConn(s, c, listener, how)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		c.Close()
+		return
+	}
+	s.conns[sc] = true
+	s.done.Go(func() {
+		sc.run()
+		s.forget(sc)
+	})
+}
+
+// forget drops a connection and its questions, and tells the controller which ones.
+func (s *Server) forget(sc *serverConn) {
+	var left []uint64
+	defer func() {
+		for _, id := range left {
+			s.opt.OnInput(&model.ClientLeft{ID: id})
+		}
+	}()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.conns, sc)
+	for id, q := range s.pending {
+		if q.call.conn == sc {
+			delete(s.pending, id)
+			left = append(left, id)
+		}
+	}
+	for id, h := range s.held {
+		if h.question.call.conn == sc {
+			h.timer.Stop()
+			delete(s.held, id)
+		}
+	}
+}
+
+// mutation is the common part of requests that count as mutations; nil for others.
+func mutation(ask model.Request) *model.Mutation {
+	switch a := ask.(type) {
+	case *model.CreateTopics:
+		return &a.Mutation
+	case *model.DeleteTopics:
+		return &a.Mutation
+	case *model.CreatePartitions:
+		return &a.Mutation
+	}
+	return nil
+}
+
+// ask passes on a question to the controller.
+func (s *Server) ask(c *call, a api, ask model.Request, ready chan<- reply) {
+	s.mu.Lock()
+	var id uint64
+	if s.opt.NextID != nil {
+		id = s.opt.NextID()
+	} else {
+		s.nextID++
+		id = s.nextID
+	}
+	s.pending[id] = &question{call: c, api: a, ready: ready}
+	s.mu.Unlock()
+	if m := mutation(ask); m != nil && s.opt.Quota != nil {
+		m.From, m.Rate = s.opt.Quota(c.conn.identity.user, c.clientID)
+	}
+	s.opt.OnInput(&model.Asked{ID: id, From: c.from(), Request: ask})
+}
+
+// Reply answers a question, without waiting for the network. It does nothing if the
+// client has gone or the question was already answered. A change of topics is answered
+// when the view shows it.
+func (s *Server) Reply(r *model.Reply) {
+	s.mu.Lock()
+	q := s.pending[r.RequestID]
+	delete(s.pending, r.RequestID)
+	s.mu.Unlock()
+	if q != nil {
+		s.answer(r.RequestID, q, r.Response)
+	}
+}
+
+// Close stops listening, closes all connections and waits until their goroutines have
+// ended. One that still works out a long answer is left behind after Leave.
+func (s *Server) Close() {
+	s.mu.Lock()
+	if !s.closed {
+		s.closed = true
+		close(s.stopping)
+		for ln := range s.listeners {
+			ln.Close()
+		}
+		for sc := range s.conns {
+			sc.close()
+		}
+	}
+	s.mu.Unlock()
+	ended := make(chan struct{})
+	go func() {
+		s.done.Wait()
+		close(ended)
+	}()
+	select {
+	case <-ended:
+	case <-time.After(s.opt.Leave):
+	}
+}
+
+func (s *Server) failed(from string, err error) {
+	if s.opt.OnFailure != nil {
+		s.opt.OnFailure(from, err)
+	}
+}

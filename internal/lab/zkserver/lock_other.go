@@ -1,9 +1,0 @@
-//go:build !unix
-
-package zkserver
-
-import "os"
-
-// lockFile does nothing, because this system has no flock. The user must make sure that
-// only one process uses a data directory.
-func lockFile(*os.File) error { return nil }

@@ -1,0 +1,102 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/config"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// aclFor decides on the access control list of a new znode, and returns it as text. Brokers must be
+// able to write below it, and kstate need not have their identity. So on a protected cluster the
+// znode gets the list of its parent.
+func (d *draft) aclFor(path string) string {
+	like := model.ParentPath(path)
+	for d.plans(like) {
+		like = model.ParentPath(like)
+	}
+	grants := d.grants(like)
+	if protects(grants) && !d.p.Settings.Identity && !slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == "ip" }) {
+		d.warnOnce("only %s may create these znodes, and kstate has not logged in. %s", writers(grants), howToLogIn)
+	}
+	setACL, _ := d.p.Settings.Broker.Switch(config.SetACL)
+	if !protects(grants) && setACL { // the brokers protect what they create, and the parents are older than that
+		like = model.ControllerPath
+		grants = d.grants(like)
+	}
+	switch {
+	case protects(grants):
+		if d.plan.ACLs == nil {
+			d.plan.ACLs = map[string]string{}
+		}
+		d.plan.ACLs[path] = like
+		return aclText(grants)
+	case setACL:
+		d.warnOnce("only kstate's own identity may change the new znodes: the brokers must log in to ZooKeeper with the same")
+		return "auth::cdrwa, world:anyone:r" // see zkwatch.Options.SetACL
+	case d.p.Settings.Identity:
+		d.warnOnce("everybody may change the znodes that kstate creates: if the brokers have zookeeper.set.acl, give --override zookeeper.set.acl=true")
+	}
+	return "world:anyone:cdrwa"
+}
+
+const howToLogIn = "It can log in with --zookeeper-digest or --zookeeper-tls-cert, but not by SASL: if the brokers use that, take ZooKeeper's super user, or Kafka's own tool"
+
+// plans tells whether the plan creates a znode.
+func (d *draft) plans(path string) bool {
+	return slices.ContainsFunc(d.plan.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind == model.OpCreate && w.Op.Path == path })
+}
+
+func (d *draft) grants(path string) []zkwatch.Grant {
+	if d.err != nil {
+		return nil
+	}
+	grants, err := d.p.Source.Grants(context.Background(), path)
+	if err != nil {
+		d.err = &ReadError{path, model.CodeConnectionLoss}
+	}
+	return grants
+}
+
+func (d *draft) warnOnce(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(d.plan.Warnings, text) {
+		d.plan.Warnings = append(d.plan.Warnings, text)
+	}
+}
+
+// protects tells whether a list keeps anybody from creating children.
+func protects(grants []zkwatch.Grant) bool {
+	return len(grants) > 0 && !slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == "world" && strings.Contains(g.Perms, "c") })
+}
+
+func writers(grants []zkwatch.Grant) string {
+	var names []string
+	for _, g := range grants {
+		if strings.Contains(g.Perms, "c") {
+			names = append(names, g.Scheme+":"+g.ID)
+		}
+	}
+	if names == nil {
+		return "ZooKeeper's super user"
+	}
+	return strings.Join(names, ", ")
+}
+
+// aclText is a list as zkCli takes it.
+func aclText(grants []zkwatch.Grant) string {
+	var entries []string
+	for _, g := range grants {
+		perms := strings.Map(func(letter rune) rune {
+			if strings.ContainsRune(g.Perms, letter) {
+				return letter
+			}
+			return -1
+		}, "cdrwa")
+		entries = append(entries, g.Scheme+":"+g.ID+":"+perms)
+	}
+	return strings.Join(entries, ", ")
+}

@@ -1,0 +1,16 @@
+// Package admin changes a live cluster as Kafka's own tools do, by writing znodes: it
+// creates, grows and deletes topics, elects preferred leaders, reassigns partitions and
+// moves the controller. Each change begins as a Plan, which is data: the exact write, the
+// versions that it expects, what was checked, and what will happen. Execute writes it in
+// one transaction, and a Follower then watches the tree until the change has finished.
+//
+// Some things cannot be requested by a znode: unclean elections, elections with a result
+// for each partition, and replacing or cancelling a reassignment. For these a Client sends
+// requests to the cluster's controller.
+//
+// Duties of the caller:
+//   - Call Execute only for a plan that the operator has seen and confirmed, with a
+//     connection whose gate is zkwatch.Admin.
+//   - Show a Follower the surveys in the order in which they were made.
+//   - Close a Client.
+package admin

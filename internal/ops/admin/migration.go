@@ -1,0 +1,125 @@
+package admin
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Migration is what is known of a migration to KRaft that is to be taken back.
+type Migration struct {
+	Highest  int32    // the highest controller epoch that is found anywhere
+	Hidden   string   // a znode that may have a higher one, but kstate may not read it; or empty
+	Lost     []string // topics that have lost their id
+	Against  string   // why it can't be taken back now, or empty
+	Warnings []string // what the operator must make sure of
+}
+
+// TakeBack plans the way back from a migration to KRaft: in one transaction, the controller's
+// epoch is raised above all others, and /controller and /migration are deleted, so that a broker
+// becomes the controller. What is in order already is left alone. With clean, it only deletes a
+// /migration that was left behind.
+func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
+	d := p.begin("go back to ZooKeeper mode", "back")
+	if clean {
+		d.plan.What = "remove what an earlier migration left behind"
+	}
+	controller, epoch, migration := d.get(model.ControllerPath), d.get(model.ControllerEpochPath), d.get(model.MigrationPath)
+	if d.err != nil {
+		return nil, d.err
+	}
+	if m.Hidden != "" && !clean {
+		return nil, &ReadError{m.Hidden, model.CodeNoAuth}
+	}
+	reg, err := model.DecodeControllerRegistration(controller.Path, controller.Data)
+	left := !controller.Missing && (err != nil || reg.IsKRaft())
+	now, _ := model.DecodeControllerEpoch(epoch.Path, epoch.Data) // 0 if there is none
+	highest := max(now, m.Highest)
+	raise := left || highest > now
+	d.check("no KRaft controller and no broker in KRaft mode is in the way", m.Against == "", "%s", cmp.Or(m.Against, "none was found"))
+	if clean {
+		d.check("a broker is the controller", !left, "%s", ownerText(controller, reg, err))
+		raise = false
+	} else {
+		d.check("no topic would be emptied", len(m.Lost) == 0, "%s", lostText(m.Lost))
+	}
+	if raise && highest >= maxEpoch {
+		d.check("the controller's epoch can be raised", false, "the highest epoch is %d, and Kafka can't count further. Correct it where it stands: in %s, %s, %s or the state of a partition", highest, epoch.Path, controller.Path, migration.Path)
+	}
+	if migration.Missing && !raise && !d.refused() {
+		d.plan.Nothing = "there is nothing to take back"
+	}
+	if d.refused() || d.plan.Nothing != "" {
+		return d.done()
+	}
+	d.plan.Warnings = append(d.plan.Warnings, m.Warnings...)
+	if raise {
+		d.raiseEpoch(controller, epoch, highest+1)
+	}
+	if !migration.Missing {
+		d.delete(migration)
+	}
+	if !clean {
+		d.note("afterwards, restart each broker without zookeeper.metadata.migration.enable and without the settings of the KRaft controllers")
+	}
+	return d.done()
+}
+
+// maxEpoch leaves room for kstate and for the next controller, each of which adds 1.
+const maxEpoch = math.MaxInt32 - 1
+
+// lostText says why a new controller must not be elected yet.
+func lostText(topics []string) string {
+	if len(topics) == 0 {
+		return "each has its id"
+	}
+	const shown = 12
+	return "these topics have lost their id: " + model.FirstOf(topics, shown, ", ") + ". The next controller would invent one, and the brokers would refuse to serve the topic. Write the old id back first, as topic_id in the znode below " + model.TopicsPath + ": kafka-topics.sh --describe shows it"
+}
+
+func ownerText(z model.Znode, reg model.ControllerRegistration, err error) string {
+	switch {
+	case z.Missing:
+		return "there is no controller at the moment"
+	case err != nil:
+		return fmt.Sprintf("%s names no broker: leave out --clean", z.Path)
+	case reg.IsKRaft():
+		return fmt.Sprintf("%s belongs to KRaft controller %d: leave out --clean", z.Path, reg.Broker)
+	}
+	return fmt.Sprintf("it is broker %d", reg.Broker)
+}
+
+// raiseEpoch plans that a new controller is elected, with an epoch above this one.
+func (d *draft) raiseEpoch(controller, epoch model.Znode, to int32) {
+	if epoch.Missing {
+		d.create(epoch.Path, model.EncodeControllerEpoch(to))
+	} else {
+		d.set(epoch, model.EncodeControllerEpoch(to))
+	}
+	if !controller.Missing {
+		d.delete(controller)
+	}
+	d.plan.Follow = "until a broker is the controller and every partition has a leader"
+	d.plan.Watch = []string{model.TopicsPath}
+	d.plan.follower = func() Follower { return &takenBack{epoch: to} }
+}
+
+// takenBack follows the way back until the brokers are in charge again.
+type takenBack struct{ epoch int32 }
+
+func (f *takenBack) Look(s *state.Survey, _ time.Time) Progress {
+	c, v := s.Controller(), s.View()
+	if c.Status != model.ControllerActive || c.Epoch <= f.epoch {
+		return Progress{State: "running", Text: "no broker is the controller yet"}
+	}
+	who := fmt.Sprintf("broker %d is the controller, epoch %d", c.ID, c.Epoch)
+	all := v.PartitionCount()
+	if led := v.PartitionCounts[model.OnlinePartition]; led < all {
+		return Progress{State: "running", Blocked: true, Text: fmt.Sprintf("%s; %d of %s have a leader that is up", who, led, model.Plural(all, "partition"))}
+	}
+	return Progress{State: "done", Result: Done, Text: who + "; every partition has a leader"}
+}

@@ -1,0 +1,78 @@
+package admin
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+const (
+	kraftOwner = `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":41}`
+	copied     = `{"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":41,"kraft_metadata_offset":94,"kraft_metadata_epoch":41}`
+)
+
+func TestTakingAMigrationBack(t *testing.T) {
+	both := world("/controller", kraftOwner, "/migration", copied)
+	for name, c := range map[string]struct {
+		tree  *state.File
+		m     Migration
+		clean bool
+		want  string // what is written, or why not
+	}{
+		"KRaft has taken over":     {both, Migration{Highest: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
+		"its epoch is lower":       {both, Migration{Highest: 3}, false, "set /controller_epoch v4 v4 8\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
+		"it waits for brokers":     {world("/migration", copied), Migration{Highest: 7}, false, "delete /migration v4 v4 \n"},
+		"somebody deleted znodes":  {world(), Migration{Highest: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \n"},
+		"the epoch is gone":        {world("/controller", kraftOwner, "/controller_epoch", absent), Migration{Highest: 41}, false, "create /controller_epoch v0 42\ndelete /controller v4 v4 \n"},
+		"no controller at all":     {world("/controller", absent, "/migration", copied), Migration{Highest: 41}, false, "set /controller_epoch v4 v4 42\ndelete /migration v4 v4 \n"},
+		"nothing is left":          {world(), Migration{Highest: 7}, false, "there is nothing to take back"},
+		"a quorum is alive":        {both, Migration{Against: "a KRaft controller is running"}, false, "a KRaft controller is running"},
+		"clean":                    {world("/migration", copied), Migration{Highest: 41}, true, "delete /migration v4 v4 \n"},
+		"clean, KRaft still there": {both, Migration{Highest: 41}, true, "/controller belongs to KRaft controller 3000: leave out --clean"},
+		"clean, broken":            {world("/controller", "x", "/migration", copied), Migration{}, true, "/controller names no broker: leave out --clean"},
+		"a topic has lost its id":  {both, Migration{Lost: []string{"t"}}, false, lostText([]string{"t"})},
+		"the same, clean":          {world("/migration", copied), Migration{Lost: []string{"t"}, Hidden: "/brokers/topics/t"}, true, "delete /migration v4 v4 \n"},
+		"the last epoch but one":   {both, Migration{Highest: 2147483645}, false, "set /controller_epoch v4 v4 2147483646\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
+		"the last epoch":           {both, Migration{Highest: 2147483646}, false, "the highest epoch is 2147483646, and Kafka can't count further. Correct it where it stands: in /controller_epoch, /controller, /migration or the state of a partition"},
+		"clean, nothing is left":   {world(), Migration{Highest: 41}, true, "there is nothing to take back"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, err := planner(c.tree, Settings{}).TakeBack(c.m, c.clean)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := written(p) + p.Refused() + p.Nothing; got != c.want {
+				t.Errorf("%s\nwant %s", got, c.want)
+			}
+		})
+	}
+}
+
+// An epoch that kstate may not read could be the highest.
+func TestNoWayBackWithHiddenEpochs(t *testing.T) {
+	const path = "/brokers/topics/t/partitions/0/state"
+	_, err := planner(world("/controller", kraftOwner), Settings{}).TakeBack(Migration{Hidden: path}, false)
+	if e, ok := errors.AsType[*ReadError](err); !ok || e.Path != path {
+		t.Errorf("%v", err)
+	}
+}
+
+func TestFollowingTheWayBack(t *testing.T) {
+	f := &takenBack{epoch: 42}
+	s := state.SurveyFile(world("/controller", kraftOwner, "/brokers/ids/3", absent))
+	for _, c := range []struct{ path, data, want string }{
+		{"/controller", absent, "running: no broker is the controller yet"},
+		{"/controller", `{"version":2,"brokerid":1,"timestamp":"1","kraftControllerEpoch":-1}`, "running: no broker is the controller yet"},
+		{"/controller_epoch", "43", "running: broker 1 is the controller, epoch 43; 2 of 3 partitions have a leader that is up"},
+		{model.TopicPartitionStatePath(model.TP("u", 0)), `{"controller_epoch":43,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`, "done: broker 1 is the controller, epoch 43; every partition has a leader"},
+	} {
+		change(s, c.path, c.data, 10)
+		if o := f.Look(s, time.Time{}); o.State+": "+o.Text != c.want || (o.Result == Done) != strings.HasPrefix(c.want, "done") {
+			t.Errorf("after %s: %+v, want %s", c.path, o, c.want)
+		}
+	}
+}

@@ -1,0 +1,356 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"kstate/engine"
+	"kstate/internal/config"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// Source answers reads (get, exists, children) and tells who may change a znode. A *zkwatch.Conn is one.
+type Source interface {
+	Do(*model.Call) model.Result
+	Grants(ctx context.Context, path string) ([]zkwatch.Grant, error)
+}
+
+// Settings are what ZooKeeper does not show.
+type Settings struct {
+	Broker   *config.Broker // as far as the operator has given them
+	Identity bool           // the session has authenticated to ZooKeeper
+}
+
+// Planner makes plans from what a Source answers.
+type Planner struct {
+	Source   Source
+	Name     string            // of the cluster, as the operator named it
+	Settings Settings          // what is not in the tree
+	Draw     func() model.Uuid // for topic ids, and for the first broker of a placement; nil for random ones
+
+	made atomic.Uint64
+}
+
+// Plan is a plan for the operator, with what kstate needs to follow it.
+type Plan struct {
+	model.Plan
+	Topics   []string          // which the change concerns; nil: all
+	Ask      model.Request     // of the controller, instead of Writes; nil if there is none
+	Watch    []string          // subtrees that its Follower needs, besides those that are always watched
+	ACLs     map[string]string // for a new znode, the one whose access control list it gets
+	follower func() Follower
+}
+
+// Follower returns a new follower of the change; nil if there is nothing to follow.
+func (p *Plan) Follower() Follower {
+	if p.follower == nil {
+		return nil
+	}
+	return p.follower()
+}
+
+// Check adds a condition to a finished plan. If it is not met, the plan is refused.
+func (p *Plan) Check(what string, ok bool, saw string) {
+	p.Checks = append(p.Checks, model.PlanCheck{What: what, OK: ok, Saw: saw})
+	if !ok {
+		p.drop()
+	}
+}
+
+// drop leaves nothing to carry out.
+func (p *Plan) drop() { p.Writes, p.Ask, p.Follow, p.Watch, p.follower = nil, nil, "", nil, nil }
+
+// ReadError is a znode that could not be read for a plan.
+type ReadError struct {
+	Path string
+	Code model.Code
+}
+
+func (e *ReadError) Error() string {
+	return fmt.Sprintf("cannot read %s (%s), which is needed to plan the change", e.Path, e.Code)
+}
+
+// draft is an unfinished plan. After a read has failed, it reads nothing more.
+type draft struct {
+	p    *Planner
+	plan *Plan
+	err  error
+	live []model.Broker // see brokers; nil until they have been read
+
+	leftOut int  // partitions that can have no election
+	copies  bool // a move adds a replica
+}
+
+// start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator
+// confirms it by typing the subject or, if that is empty, the cluster's id.
+func (p *Planner) start(what, subject string) *draft {
+	d := p.begin(what, subject)
+	d.checkController()
+	return d
+}
+
+// begin is start for a change that a cluster with a KRaft controller needs, too.
+func (p *Planner) begin(what, subject string) *draft {
+	d := &draft{p: p, plan: &Plan{}}
+	d.plan.Number, d.plan.What, d.plan.Source = p.made.Add(1), what, p.Name
+	if z := d.get(model.ClusterIDPath); !z.Missing {
+		if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
+			d.plan.ClusterID = id
+		} else {
+			d.warn("the cluster's id is unknown: %v", err)
+		}
+	}
+	d.plan.Confirm = cmp.Or(subject, d.plan.ClusterID, "cluster")
+	return d
+}
+
+// checkController refuses clusters that belong to a KRaft controller.
+func (d *draft) checkController() {
+	const what = "the cluster is not controlled by KRaft"
+	z := d.get(model.ControllerPath)
+	if d.err != nil {
+		return
+	}
+	if z.Missing {
+		d.check(what, true, "it has no controller at the moment")
+		d.warn("there is no controller at the moment: nothing happens until one is elected")
+	} else if reg, err := model.DecodeControllerRegistration(z.Path, z.Data); err != nil {
+		d.check(what, false, "%v", err)
+	} else if reg.IsKRaft() {
+		d.check(what, false, "KRaft controller %d (epoch %d) has taken over: it would ignore the change in ZooKeeper, or the migration would break. Use Kafka's own tools", reg.Broker, reg.KRaftEpoch)
+	} else {
+		d.check(what, true, "broker %d is the controller", reg.Broker)
+	}
+	if m := d.get(model.MigrationPath); !m.Missing && d.err == nil {
+		d.warn("a migration to KRaft has begun (%s exists)", model.MigrationPath)
+	}
+}
+
+// done is the finished plan.
+func (d *draft) done() (*Plan, error) {
+	if d.err != nil {
+		return nil, d.err
+	}
+	p := d.plan
+	if p.Refused() != "" || p.Nothing != "" {
+		p.drop()
+	}
+	if len(p.Writes) > 0 {
+		d.note("kstate writes to ZooKeeper itself, so the brokers' policies and Kafka's ACLs are not asked")
+	}
+	return p, nil
+}
+
+func (d *draft) refused() bool { return d.err != nil || d.plan.Refused() != "" }
+
+func (d *draft) check(what string, ok bool, saw string, args ...any) bool {
+	if d.err == nil {
+		d.plan.Checks = append(d.plan.Checks, model.PlanCheck{What: what, OK: ok, Saw: fmt.Sprintf(saw, args...)})
+	}
+	return ok && d.err == nil
+}
+
+func (d *draft) warn(format string, args ...any) {
+	d.plan.Warnings = append(d.plan.Warnings, fmt.Sprintf(format, args...))
+}
+
+func (d *draft) note(format string, args ...any) {
+	d.plan.Notes = append(d.plan.Notes, fmt.Sprintf(format, args...))
+}
+
+func (d *draft) call(ops ...model.Op) []model.OpResult {
+	if d.err != nil || len(ops) == 0 {
+		return make([]model.OpResult, len(ops))
+	}
+	r := d.p.Source.Do(&model.Call{Purpose: "plan", Ops: ops})
+	if len(r.Ops) != len(ops) {
+		d.err = &ReadError{ops[0].Path, r.Code}
+		return make([]model.OpResult, len(ops))
+	}
+	for i := range r.Ops {
+		if c := r.Ops[i].Code; c != model.CodeOK && c != model.CodeNoNode && d.err == nil {
+			d.err = &ReadError{ops[i].Path, c}
+		}
+	}
+	return r.Ops
+}
+
+// get reads one znode; it is Missing if there is none.
+func (d *draft) get(path string) model.Znode { return d.getAll(path)[0] }
+
+func (d *draft) getAll(paths ...string) []model.Znode {
+	ops := make([]model.Op, len(paths))
+	for i, path := range paths {
+		ops[i] = model.Op{Kind: model.OpGet, Path: path}
+	}
+	results := d.call(ops...)
+	out := make([]model.Znode, len(paths))
+	for i, path := range paths {
+		out[i] = model.Znode{Path: path, Data: results[i].Data, Stat: results[i].Stat, Missing: results[i].Code == model.CodeNoNode || d.err != nil}
+	}
+	return out
+}
+
+func (d *draft) children(path string) []string {
+	names := slices.Clone(d.call(model.Op{Kind: model.OpChildren, Path: path})[0].Children)
+	slices.Sort(names)
+	return names
+}
+
+// create plans a new znode. Its parents must exist or be planned.
+func (d *draft) create(path string, data []byte) {
+	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpCreate, Path: path, Data: data},
+		Before: model.Znode{Path: path, Missing: true}, ACL: d.aclFor(path)})
+}
+
+// set plans new data for a znode that still has the version that was read.
+func (d *draft) set(before model.Znode, data []byte) {
+	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpSet, Path: before.Path, Version: before.Stat.Version, Data: data}, Before: before})
+}
+
+// delete plans to delete a znode that still has the version that was read.
+func (d *draft) delete(z model.Znode) {
+	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpDelete, Path: z.Path, Version: z.Stat.Version}, Before: z})
+}
+
+// hold lets the whole plan fail if the znode has changed.
+func (d *draft) hold(z model.Znode) {
+	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpCheck, Path: z.Path, Version: z.Stat.Version}, Before: z})
+}
+
+// parents plans the missing parents of a path. Brokers create them when they start.
+func (d *draft) parents(path string) {
+	parent := model.ParentPath(path)
+	if parent == "/" || parent == "" || !d.get(parent).Missing || d.err != nil {
+		return
+	}
+	d.parents(parent)
+	d.create(parent, nil)
+}
+
+// maxRequest is what a ZooKeeper server accepts as one transaction by default, with room
+// for the frame.
+const maxRequest = 1_000_000
+
+func (d *draft) checkSize() {
+	size := 0
+	for i := range d.plan.Writes {
+		size += len(d.plan.Writes[i].Op.Data) + len(d.plan.Writes[i].Op.Path) + 128
+	}
+	if size > maxRequest {
+		d.check("ZooKeeper accepts it in one transaction", false, "the change has %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): split the change", size)
+	}
+}
+
+// brokers are the registered brokers, by id. If a registration cannot be read, the broker
+// has no rack.
+func (d *draft) brokers() []model.Broker {
+	if d.live != nil {
+		return d.live
+	}
+	var paths []string
+	var out []model.Broker
+	for _, name := range d.children(model.BrokerIDsPath) {
+		if id, ok := model.ParseID(name); ok {
+			paths = append(paths, model.BrokerIDPath(id))
+			out = append(out, model.Broker{ID: id})
+		}
+	}
+	for i, z := range d.getAll(paths...) {
+		if reg, err := model.DecodeBroker(z.Path, z.Data); err == nil && !z.Missing {
+			out[i].Rack = reg.Rack
+		}
+	}
+	slices.SortFunc(out, func(a, b model.Broker) int { return int(a.ID) - int(b.ID) })
+	d.live = out
+	return out
+}
+
+// existing reads a topic that must exist.
+func (d *draft) existing(topic string) (z model.Znode, a model.TopicAssignment, ok bool) {
+	z = d.get(model.TopicPath(topic))
+	if z.Missing {
+		return z, a, d.check("topic "+topic+" exists", false, "there is no topic %s%s", topic, d.near(topic))
+	}
+	a, present, err := model.DecodeTopic(z.Path, z.Data)
+	switch {
+	case err != nil:
+		return z, a, d.check("topic "+topic+" exists", false, "%v", err)
+	case !present:
+		return z, a, d.check("topic "+topic+" exists", false, "the controller sees no partitions of %s, because %s is not JSON", topic, z.Path)
+	}
+	return z, a, d.check("topic "+topic+" exists", true, "%s, %s at version %d", model.Plural(len(a.Partitions), "partition"), z.Path, z.Stat.Version)
+}
+
+// near names topics that the operator may have meant.
+func (d *draft) near(topic string) string {
+	var near []string
+	for _, name := range d.children(model.TopicsPath) {
+		if strings.EqualFold(name, topic) || model.TopicNamesCollide(name, topic) || len(topic) > 2 && strings.HasPrefix(name, topic[:3]) {
+			near = append(near, name)
+		}
+	}
+	if len(near) == 0 {
+		return ""
+	}
+	const shown = 5
+	return "; did you mean " + strings.Join(near[:min(len(near), shown)], ", ") + "?"
+}
+
+// notDeleted checks that the topic is not being deleted.
+func (d *draft) notDeleted(topic string) bool {
+	const what = "the topic is not being deleted"
+	z := d.get(model.DeleteTopicPath(topic))
+	if z.Missing {
+		return d.check(what, true, "%s does not exist", z.Path)
+	}
+	return d.check(what, false, "topic %s is being deleted. Wait until it is gone, or see what it waits for: kstate why topic %s", topic, topic)
+}
+
+func (p *Planner) draw() (id model.Uuid) {
+	if p.Draw != nil {
+		return p.Draw()
+	}
+	_, _ = rand.Read(id[:]) // never fails
+	return id
+}
+
+// drawPlaces returns two random numbers below n, for a placement as controllers make it.
+func (p *Planner) drawPlaces(n int) (start, shift int) {
+	if n == 0 {
+		return 0, 0
+	}
+	id := p.draw()
+	return int(binary.BigEndian.Uint32(id[0:4]) % uint32(n)), int(binary.BigEndian.Uint32(id[12:16]) % uint32(n))
+}
+
+func withRack(brokers []model.Broker) (n int) {
+	for i := range brokers {
+		if brokers[i].Rack != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// spread places new partitions on the registered brokers.
+func (d *draft) spread(brokers []model.Broker, n, factor, first, start, shift int) [][]int32 {
+	lists, err := engine.PlaceReplicas(brokers, n, factor, first, start, shift)
+	if racks := withRack(brokers); err != nil && 0 < racks && racks < len(brokers) {
+		d.check("the replicas can be placed", false, "only %d of %d brokers have a rack, and then Kafka cannot choose: choose the brokers yourself with --replica-assignment", racks, len(brokers))
+		return nil
+	}
+	if err != nil {
+		d.check("the replicas can be placed", false, "%v (brokers that are up: %s)", err, model.IDsOrNone(model.BrokerIDs(brokers)))
+		return nil
+	}
+	d.check("the replicas can be placed", true, "on brokers %s", model.JoinIDs(model.BrokerIDs(brokers)))
+	return lists
+}

@@ -1,0 +1,75 @@
+package admin
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// checkConfig checks the settings of a new topic. No broker sees them before they are stored, and
+// some keep every broker from starting: those are refused unless they are known to be safe. A
+// harmless problem that depends on something unknown gets a warning.
+func (d *draft) checkConfig(config map[string]string) {
+	const what = "the settings are valid"
+	if len(config) == 0 {
+		return
+	}
+	release := d.release()
+	problems := engine.TopicConfigProblems(config, d.p.Settings.Broker.Traits(release))
+	for _, p := range problems {
+		if p.Invalid == engine.Certainly {
+			d.check(what, false, "%s%s", p.Text, harmOf(p))
+			return
+		}
+		if p.StopsBrokers == engine.Perhaps {
+			d.check(what, false, "%s, and older brokers would not start again. Yours run Kafka %s: show that they are new enough with --properties or --override inter.broker.protocol.version=...", p.Text, release)
+			return
+		}
+	}
+	saw := strings.Join(slices.Sorted(maps.Keys(config)), ", ")
+	if len(problems) > 0 {
+		saw += ", as far as kstate knows the brokers"
+	}
+	d.check(what, true, "%s", saw)
+	advice := "check them, or give --properties"
+	if d.p.Settings.Broker.Complete() {
+		advice = "check which release it is"
+	}
+	for _, p := range problems {
+		d.warn("%s. Yours run Kafka %s: %s", p.Text, release, advice)
+	}
+}
+
+// release is the range of releases that the brokers may run.
+func (d *draft) release() model.Release {
+	paths := []string{model.ControllerPath, model.FeaturePath}
+	for _, id := range model.BrokerIDs(d.brokers()) {
+		paths = append(paths, model.BrokerIDPath(id))
+	}
+	topics := d.children(model.TopicsPath)
+	for _, name := range topics[:min(len(topics), topicsLookedAt)] {
+		paths = append(paths, model.TopicPath(name))
+	}
+	znodes := map[string][]byte{}
+	for _, z := range d.getAll(paths...) {
+		if !z.Missing {
+			znodes[z.Path] = z.Data
+		}
+	}
+	return state.Infer(maps.All(znodes)).Release.Since(d.p.Settings.Broker.Protocol())
+}
+
+// harmOf is the sentence that follows a problem which is more than a setting without effect.
+func harmOf(p engine.TopicConfigProblem) string {
+	switch p.StopsBrokers {
+	case engine.Certainly:
+		return ". No broker would start again"
+	case engine.Perhaps:
+		return ". Brokers may fail to start again"
+	}
+	return ""
+}

@@ -1,0 +1,366 @@
+package admin
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// CreateTopic plans a new topic: its config and its assignment, in one transaction.
+// Kafka: AdminZkClient.createTopicWithAssignment.
+func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
+	d := p.start("create topic "+c.Topic, c.Topic)
+	d.plan.Topics = []string{c.Topic}
+	d.checkNewName(c.Topic)
+	d.checkConfig(c.Config)
+	d.checkCount(c.Partitions)
+	brokers := d.brokers()
+	assignment := c.Assignment
+	if assignment == nil && !d.refused() {
+		start, shift := p.drawPlaces(len(brokers))
+		assignment = d.spread(brokers, c.Partitions, c.ReplicationFactor, 0, start, shift)
+	} else if !d.refused() {
+		d.checkAssignment(assignment, 0, nil)
+		d.checkLive(assignment, brokers)
+	}
+	a := model.TopicAssignment{Partitions: numbered(assignment, 0)}
+	encode := d.format(&a)
+	cfg := d.get(model.TopicConfigPath(c.Topic))
+	if d.refused() {
+		return d.done()
+	}
+	for i := range a.Partitions {
+		d.expect("%s: replicas %s", model.TP(c.Topic, a.Partitions[i].Partition), model.JoinIDs(a.Partitions[i].Replicas))
+	}
+	for _, figure := range model.Balance(assignment, brokers) {
+		d.expect("%s", figure)
+	}
+	d.parents(cfg.Path)
+	if cfg.Missing {
+		d.create(cfg.Path, model.EncodeConfig(c.Config))
+	} else {
+		d.note("%s is left over from an earlier topic with this name, and will be overwritten", cfg.Path)
+		d.set(cfg, model.EncodeConfig(c.Config))
+	}
+	d.parents(model.TopicPath(c.Topic))
+	d.create(model.TopicPath(c.Topic), encode(a))
+	d.checkSize()
+	if policy, _ := p.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
+		d.warn("the brokers have the policy %s for new topics, and kstate cannot ask it. To keep to it, use kafka-topics --bootstrap-server", policy.Text)
+	}
+	d.plan.Follow = "each partition, until it has a leader"
+	d.plan.Watch = []string{model.TopicPath(c.Topic)}
+	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
+	return d.done()
+}
+
+func (d *draft) checkCount(partitions int) {
+	if partitions > model.MostPartitions {
+		d.check("the topic znode can hold its partitions", false, "%d partitions do not fit into one znode (jute.maxbuffer): create fewer", partitions)
+	}
+}
+
+// clusterMetadataTopic is the name that brokers refuse for a new topic. Kafka: KafkaApis.handleCreateTopicsRequest.
+const clusterMetadataTopic = "__cluster_metadata"
+
+// checkNewName checks that a topic with this name can be created.
+func (d *draft) checkNewName(topic string) {
+	if err := model.ValidateTopicName(topic); err != nil {
+		d.check("the name is valid", false, "%v", err)
+		return
+	}
+	if topic == clusterMetadataTopic {
+		d.check("the name is valid", false, "Kafka reserves %s for the metadata log of KRaft: choose another name", topic)
+		return
+	}
+	d.check("the name is valid", true, "%s", topic)
+	if z := d.get(model.TopicPath(topic)); !z.Missing {
+		d.check("the name is free", false, "topic %s already exists", topic)
+		return
+	}
+	d.check("the name is free", true, "%s does not exist", model.TopicPath(topic))
+	d.notDeleted(topic)
+	for _, other := range d.children(model.TopicsPath) {
+		if model.TopicNamesCollide(other, topic) {
+			d.check("its metrics get names of their own", false, "topic %s already exists, and its metrics would have the same names, because they do not distinguish '.' from '_'. Choose another name", other)
+			return
+		}
+	}
+	if model.TopicNameMayCollide(topic) {
+		d.warn("metrics do not distinguish '.' from '_' in the names of topics: use only one of them in all your topics")
+	}
+}
+
+// checkAssignment checks the replica lists of new partitions, of which the first has the
+// number first. If the topic exists, like is the list of its partition 0.
+// Kafka: AdminZkClient.validateTopicCreate, validateReplicaAssignment.
+func (d *draft) checkAssignment(lists [][]int32, first int, like []int32) {
+	const what = "the assignment is valid"
+	if len(lists) == 0 {
+		d.check(what, false, "the assignment has no partitions")
+		return
+	}
+	if like == nil {
+		like = lists[0]
+	}
+	for i, l := range lists {
+		switch {
+		case len(l) == 0:
+			d.check(what, false, "partition %d has no replicas", first+i)
+			return
+		case model.Repeats(l):
+			d.check(what, false, "partition %d has the same broker twice: %s", first+i, model.JoinIDs(l))
+			return
+		case len(l) != len(like):
+			d.check(what, false, "partition %d has %s, but the others have %d: give all the same number", first+i, model.Plural(len(l), "replica"), len(like))
+			return
+		case slices.Min(l) < 0:
+			d.check(what, false, "partition %d has a negative broker id: %s", first+i, model.JoinIDs(l))
+			return
+		}
+	}
+	d.check(what, true, "%s with %s each", model.Plural(len(lists), "partition"), model.Plural(len(like), "replica"))
+}
+
+// checkLive checks that each of these brokers is up.
+func (d *draft) checkLive(lists [][]int32, brokers []model.Broker) {
+	live := model.BrokerIDs(brokers)
+	var unknown []int32
+	for _, l := range lists {
+		unknown = append(unknown, model.Without(l, live)...)
+	}
+	slices.Sort(unknown)
+	unknown = slices.Compact(unknown)
+	if len(unknown) > 0 {
+		are := "broker %s is down or does not exist; choose from %s"
+		if len(unknown) > 1 {
+			are = "brokers %s are down or do not exist; choose from %s"
+		}
+		d.check("the brokers are up", false, are, model.JoinIDs(unknown), model.IDsOrNone(live))
+		return
+	}
+	d.check("the brokers are up", true, "%s", model.IDsOrNone(live))
+}
+
+func numbered(lists [][]int32, first int) []model.PartitionAssignment {
+	out := make([]model.PartitionAssignment, len(lists))
+	for i, l := range lists {
+		out[i] = model.PartitionAssignment{Partition: int32(first + i), ReplicaAssignment: model.ReplicaAssignment{Replicas: l}}
+	}
+	return out
+}
+
+// topicsLookedAt is how many topics are read to see in which format the cluster writes
+// them.
+const topicsLookedAt = 20
+
+// format decides in which version the topic znode is written, and whether it gets a topic
+// id. If in doubt it gets none: a controller that uses ids adds one.
+func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []byte {
+	withID, version := false, int32(0)
+	switch found, protocol := d.formatOfTopics(), d.p.Settings.Broker.Protocol(); {
+	case protocol != model.NoIBP:
+		given, _ := d.p.Settings.Broker.Lookup(config.Protocol)
+		withID, version = protocol.TopicIDs(), topicVersion(model.Release{}.Since(protocol))
+		d.note("topic id: %s, by inter-broker protocol %s of %s", model.YesNo(withID), protocol, given.Source)
+	case found.seen > 0:
+		withID, version = found.withID > 0, found.version
+		d.note("topic id: %s, because %d of %d topics have one; the newest format of a topic znode here is version %d", model.YesNo(withID), found.withID, found.seen, version)
+	default:
+		z := d.get(model.FeaturePath)
+		f, err := model.DecodeFeatures(z.Path, z.Data)
+		version = topicVersion(d.release())
+		if withID = !z.Missing && err == nil && f.Version >= 2; withID {
+			d.note("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on", model.FeaturePath)
+		} else {
+			d.note("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a controller that uses ids adds one", model.FeaturePath)
+		}
+	}
+	a.Version = version
+	if withID {
+		a.ID = d.p.draw()
+		for a.ID.Reserved() {
+			a.ID = d.p.draw()
+		}
+	}
+	return encoderOf(version)
+}
+
+// topicVersion is the newest version of topic znodes that all these releases write. A newer one
+// would do the brokers no harm, but would later be taken for a sign of a newer release.
+func topicVersion(r model.Release) int32 {
+	switch {
+	case r.Has(model.IBP_2_8_IV0):
+		return 3
+	case r.Has(model.IBP_2_4_IV0):
+		return 2
+	}
+	return 1
+}
+
+// encoderOf returns the encoder for a version of topic znodes.
+func encoderOf(version int32) func(model.TopicAssignment) []byte {
+	switch {
+	case version <= 1:
+		return model.EncodeTopicV1
+	case version == 2:
+		return model.EncodeTopicV2
+	}
+	return model.EncodeTopic
+}
+
+type topicFormats struct {
+	seen, withID int
+	version      int32
+}
+
+func (d *draft) formatOfTopics() (f topicFormats) {
+	names := d.children(model.TopicsPath)
+	var paths []string
+	for _, name := range names[:min(len(names), topicsLookedAt)] {
+		paths = append(paths, model.TopicPath(name))
+	}
+	for _, z := range d.getAll(paths...) {
+		a, present, err := model.DecodeTopic(z.Path, z.Data)
+		if z.Missing || !present || err != nil {
+			continue
+		}
+		f.seen++
+		f.version = max(f.version, a.Version, 1)
+		if !a.ID.IsZero() {
+			f.withID++
+		}
+	}
+	return f
+}
+
+// hashedByPartitions says what Kafka's own topics keep in a partition that follows from their number.
+var hashedByPartitions = map[string]string{
+	model.GroupMetadataTopic:    "the offsets of its consumer groups",
+	model.TransactionStateTopic: "the state of its transactions",
+}
+
+// AddPartitions plans more partitions for a topic.
+// Kafka: AdminZkClient.addPartitions.
+func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
+	d := p.start("add partitions to topic "+c.Topic, c.Topic)
+	d.plan.Topics = []string{c.Topic}
+	before, a, ok := d.existing(c.Topic)
+	if !ok {
+		return d.done()
+	}
+	d.notDeleted(c.Topic)
+	d.notReassigned(c.Topic, &a)
+	have := len(a.Partitions)
+	if hashed, internal := hashedByPartitions[c.Topic]; internal {
+		d.check("its number of partitions may change", false, "%s cannot get more partitions: Kafka would no longer find %s", c.Topic, hashed)
+	}
+	first, hasFirst := a.Assignment(0)
+	switch {
+	case c.Total < have:
+		d.check("the topic grows", false, "topic %s has %s, and Kafka cannot remove any", c.Topic, model.Plural(have, "partition"))
+	case c.Total == have:
+		d.check("the topic grows", false, "topic %s already has %s", c.Topic, model.Plural(have, "partition"))
+	case !hasFirst || len(first.Replicas) == 0:
+		d.check("the topic grows", false, "new partitions get as many replicas as partition 0, but that is missing in %s", before.Path)
+	default:
+		d.check("the topic grows", true, "from %d to %d partitions", have, c.Total)
+	}
+	for i := range a.Partitions {
+		if n := a.Partitions[i].Partition; int(n) >= have { // a gap: new partitions would get the numbers of old ones
+			d.check("its partitions are numbered without a gap", false, "topic %s has %s, and one of them has the number %d: a new partition would get the same number", c.Topic, model.Plural(have, "partition"), n)
+			break
+		}
+	}
+	d.checkCount(c.Total)
+	brokers := d.brokers()
+	if d.refused() {
+		return d.done()
+	}
+	lists := c.Assignment
+	if lists == nil {
+		start := max(0, slices.IndexFunc(model.BrokerIDs(brokers), func(id int32) bool { return id >= first.Replicas[0] }))
+		lists = d.spread(brokers, c.Total-have, len(first.Replicas), have, start, start)
+	} else {
+		if d.check("each new partition has its replicas", len(lists) == c.Total-have, "you gave the replicas of %s, and %d will be new", model.Plural(len(lists), "partition"), c.Total-have) {
+			d.checkAssignment(lists, have, first.Replicas)
+		}
+		d.checkLive(lists, brokers)
+	}
+	if d.refused() {
+		return d.done()
+	}
+	grown := a
+	grown.Partitions = append(slices.Clone(a.Partitions), numbered(lists, have)...)
+	for i := have; i < len(grown.Partitions); i++ {
+		d.expect("%s: replicas %s", model.TP(c.Topic, int32(i)), model.JoinIDs(grown.Partitions[i].Replicas))
+	}
+	d.rewrite(before, encoderOf(a.Version)(grown))
+	d.checkSize()
+	d.warn("records with keys will go to other partitions than before; the topic cannot shrink again")
+	d.plan.Follow = "each new partition, until it has a leader"
+	d.plan.Watch = []string{model.TopicPath(c.Topic)}
+	d.plan.follower = func() Follower {
+		return &leaderWait{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(have), to: int32(c.Total)}
+	}
+	return d.done()
+}
+
+func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
+	const what = "its partitions are not being reassigned"
+	for i := range a.Partitions {
+		if q := &a.Partitions[i]; q.IsBeingReassigned() {
+			return d.check(what, false, "partition %d is being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or cancel it", q.Partition, model.JoinIDs(q.Replicas), model.IDsOrNone(q.Adding), model.IDsOrNone(q.Removing))
+		}
+	}
+	if request := d.get(model.ReassignPartitionsPath); state.RequestedTopics(request, model.Znode{})[topic] { // before Kafka 2.4, nothing else shows a move
+		return d.check(what, false, "topic %s is being reassigned: %s names it. Wait until that is done", topic, request.Path)
+	}
+	return d.check(what, true, "%s", model.Plural(len(a.Partitions), "partition"))
+}
+
+// DeleteTopic plans the deletion of a topic. It fails if the topic has changed meanwhile.
+// Kafka: AdminZkClient.deleteTopic.
+func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
+	d := p.start("delete topic "+topic, topic)
+	d.plan.Topics = []string{topic}
+	z, _, ok := d.existing(topic)
+	if !ok {
+		return d.done()
+	}
+	if model.IsInternalTopic(topic) {
+		d.check("the topic is not one of Kafka's own", false, "%s is one of Kafka's own topics, and kstate does not delete them", topic)
+	}
+	d.notDeleted(topic)
+	d.checkDeletion()
+	if d.refused() {
+		return d.done()
+	}
+	d.hold(z)
+	d.parents(model.DeleteTopicPath(topic))
+	d.create(model.DeleteTopicPath(topic), nil)
+	d.warn("all records of the topic are lost; you cannot undo this once the controller has begun")
+	d.plan.Follow = "the deletion, until the topic is gone or the deletion is refused"
+	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
+	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
+	return d.done()
+}
+
+// checkDeletion looks at delete.topic.enable. Brokers read it only from server.properties,
+// which ZooKeeper does not show, and ignore it in ZooKeeper.
+// Kafka: DynamicConfig.Broker.nonDynamicProps.
+func (d *draft) checkDeletion() {
+	const what = "topics may be deleted"
+	if given, known := d.p.Settings.Broker.Lookup(config.DeleteTopicEnable); known {
+		on := model.IsOn(given.Text)
+		d.check(what, on, "%s is %v in %s", config.DeleteTopicEnable, on, given.Source)
+		return
+	}
+	if d.p.Settings.Broker.Complete() && d.release().Has(model.IBP_1_0_IV0) {
+		d.check(what, true, "%s is not set, and true by default since Kafka 1.0", config.DeleteTopicEnable)
+		return
+	}
+	d.warn("ZooKeeper does not show %s. If it is false, the controller ignores the request and keeps the topic. Give it with --properties or --override, and kstate checks it", config.DeleteTopicEnable)
+}

@@ -1,0 +1,80 @@
+package migrate
+
+import (
+	"strconv"
+
+	"kstate/internal/ops/admin"
+	"kstate/model"
+)
+
+// Back says what a plan for the way back needs to know.
+func Back(seen Seen) admin.Migration {
+	j := newJudge(seen)
+	out := admin.Migration{Highest: max(j.st.highest, j.owner.KRaftEpoch), Hidden: j.hidden, Lost: j.lostIDs()}
+	if j.written != nil {
+		out.Highest = max(out.Highest, j.written.KRaftControllerEpoch)
+	}
+	switch kraft := j.brokers(KRaftMode); {
+	case j.is(Finalized):
+		out.Against = "the migration is finalized: there is no way back"
+	case seen.Survey.Config().DualWrite, seen.Quorum != nil && seen.Quorum.Answers:
+		out.Against = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
+	case len(kraft) > 0:
+		out.Against = "restart " + naming(kraft) + " in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper"
+	default:
+		out.Against = j.against()
+	}
+	if j.maybe(Finalized) {
+		out.Warnings = append(out.Warnings, "if you have finalized the migration, don't go back: what has changed since then is lost")
+	}
+	if seen.Quorum == nil {
+		out.Warnings = append(out.Warnings, "kstate can't see whether a KRaft controller is running: make sure that all of them are stopped")
+	}
+	if down := j.brokers(Down); len(down) > 0 {
+		out.Warnings = append(out.Warnings, naming(down)+" did not answer: start it in ZooKeeper mode only")
+	}
+	return out
+}
+
+// against is why there is no way back yet even if no KRaft controller is running, or empty.
+func (j *judge) against() string {
+	switch unregistered := j.unregistered(); {
+	case j.skipped() && (j.is(DualWrite) || j.Lost > 0):
+		return "the topics are gone from ZooKeeper: restore them first"
+	case j.byKRaft && j.Nodes == nil && len(unregistered) > 0:
+		return "not registered in ZooKeeper, and so either down or in KRaft mode: " + naming(unregistered) + ". Give --bootstrap-server to find out"
+	}
+	return ""
+}
+
+// lostIDs are the topics that had an id and have none now. If no topic has one, the cluster may
+// never have had any, unless a KRaft controller was in charge: that one needs them.
+func (j *judge) lostIDs() (lost []string) {
+	had := j.byKRaft || j.st.highest > j.st.epoch
+	for t := range j.Survey.Topics() {
+		if !t.Exists || t.Deleting || t.Why != "" {
+			continue
+		}
+		if j.Survey.View().Topic(t.Name).ID.IsZero() {
+			lost = append(lost, t.Name)
+		} else {
+			had = true
+		}
+	}
+	if !had {
+		return nil
+	}
+	return lost
+}
+
+// unregistered are the brokers that have replicas but are not registered in ZooKeeper.
+func (j *judge) unregistered() []string {
+	var out []string
+	v := j.Survey.View()
+	for _, id := range v.Assigned() {
+		if name := strconv.Itoa(int(id)); !j.Survey.Look(model.BrokerIDPath(id)).Exists && j.st.Modes[name] != "" {
+			out = append(out, name)
+		}
+	}
+	return out
+}

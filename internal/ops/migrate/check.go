@@ -1,0 +1,300 @@
+package migrate
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Finding is one thing that matters to a migration. The kinds are in docs/migration.md.
+type Finding struct {
+	Kind     string   `json:"kind"`
+	Subject  string   `json:"subject"` // a topic, a partition (orders-0), a broker id, or a path below the chroot
+	Severity Severity `json:"severity"`
+	Text     string   `json:"text"`            // what was found
+	Then     string   `json:"then"`            // what happens in the migration
+	First    string   `json:"first,omitempty"` // what to do before it
+
+	stage stage
+	rule  *rule
+}
+
+// Report is what a migration would come to if it were started now with a new KRaft quorum.
+type Report struct {
+	Outcome     Outcome   `json:"outcome"`
+	Begun       bool      `json:"begun,omitempty"` // a KRaft controller has taken over: a migration may be running, or finished
+	Findings    []Finding `json:"findings"`        // worst first
+	Controllers []int32   `json:"controller_ids"`  // ids that are free for the KRaft controllers
+	NotChecked  []string  `json:"not_checked"`     // what kstate could not look at, and how it could
+}
+
+// checker collects findings.
+type checker struct {
+	f       *state.File
+	s       *state.Survey
+	v       *model.View
+	list    []Finding
+	brokers map[int32]bool  // all registrations, readable or not
+	taken   map[int32]bool  // ids that a controller can't have
+	noted   map[string]bool // see once
+	begun   bool            // see Report
+}
+
+// Check predicts a migration from the znodes alone. The survey is that of the file, which must
+// have all znodes. What else is known may be empty.
+func Check(f *state.File, s *state.Survey, also Known) *Report {
+	c := &checker{f: f, s: s, v: s.View(), brokers: map[int32]bool{}, taken: map[int32]bool{}, noted: map[string]bool{}}
+	c.begun = c.takenOver()
+	c.controller()
+	c.registrations()
+	c.topics(also.TopicIDs)
+	c.znodes()
+	for _, name := range also.Identities {
+		c.once("secured-znodes", name)
+	}
+	c.processes(also.Processes)
+	c.keepControllers()
+	r := &Report{Begun: c.begun, Findings: c.list, Controllers: c.freeIDs()}
+	r.sort()
+	r.Outcome = outcome(r.Findings)
+	return r
+}
+
+// add notes a finding. The result is valid until the next call.
+func (c *checker) add(kind, subject string) *Finding {
+	c.list = append(c.list, c.finding(kind, subject))
+	return &c.list[len(c.list)-1]
+}
+
+// once is add for something that several znodes show.
+func (c *checker) once(kind, subject string) {
+	if key := kind + " " + subject; !c.noted[key] {
+		c.noted[key] = true
+		c.add(kind, subject)
+	}
+}
+
+func (c *checker) finding(kind, subject string) Finding {
+	r := ruleOf(kind)
+	if c.begun {
+		r = sinceTakeover[kind]
+	}
+	return Finding{Kind: kind, Subject: subject, Severity: r.severity, Text: r.text(subject), Then: r.then, First: r.first, stage: r.stage, rule: r}
+}
+
+// keepControllers says in the fixes that make another broker the controller that some topics have
+// to be mended before. Those that are being deleted don't matter.
+func (c *checker) keepControllers() {
+	if c.begun || !slices.ContainsFunc(c.list, func(f Finding) bool { return slices.Contains(emptied, f.Kind) && f.stage != backTopics }) {
+		return
+	}
+	for i := range c.list {
+		if f := &c.list[i]; f.First != "" && slices.Contains(elects, f.Kind) {
+			f.First = onlyThen + f.First
+		}
+	}
+}
+
+// at says that the fault strikes at another stage than usual.
+func (f *Finding) at(s stage) *Finding {
+	f.stage = s
+	return f
+}
+
+// because adds what exactly was seen.
+func (f *Finding) because(why string) *Finding {
+	f.Text += ": " + why
+	return f
+}
+
+// sort puts the findings into the order of the rules.
+func (r *Report) sort() {
+	order := map[string]int{}
+	for i := range rules {
+		order[rules[i].kind] = i
+	}
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(order[a.Kind], order[b.Kind]) })
+}
+
+// outcome is that of the fault that strikes first.
+func outcome(list []Finding) Outcome {
+	has := func(kind string) bool {
+		return slices.ContainsFunc(list, func(f Finding) bool { return f.Kind == kind })
+	}
+	skipped := has("stale-migration-znode")
+	first := harmless
+	for i := range list {
+		at := list[i].stage
+		switch {
+		case at == takeover: // it only delays the others
+			continue
+		case skipped && at == copyTopics:
+			at = backTopics // where topics are read for the first time
+		case skipped && at == copyRest:
+			continue
+		}
+		if at != harmless && (first == harmless || at < first) {
+			first = at
+		}
+	}
+	switch {
+	case first != harmless:
+		return strikes[first]
+	case has("kraft-controller-epoch-too-high"):
+		return strikes[takeover]
+	case has("no-permission"):
+		return Unknown
+	}
+	return GoesThrough
+}
+
+// seen is what is wrong with a znode, without its path.
+func seen(err error) string {
+	if bad, ok := errors.AsType[*model.DecodeError](err); ok {
+		return strings.TrimPrefix(bad.Error(), "znode "+model.Printable(bad.Path)+": ")
+	}
+	return err.Error()
+}
+
+// hidden tells whether it can't be known what a znode contains or whether it exists.
+func (c *checker) hidden(path string) bool {
+	if t, ok := c.s.Trouble(path); ok {
+		return t.Refused
+	}
+	return c.s.Look(path).Err != ""
+}
+
+// takenOver tells whether a KRaft controller has /controller, and /migration may be there. Then a
+// migration is running or finished, or somebody gave it up and has not cleaned up.
+func (c *checker) takenOver() bool {
+	z, _ := c.s.Znode(model.ControllerPath)
+	reg, err := model.DecodeControllerRegistration(z.Path, z.Data)
+	see := c.s.Look(model.MigrationPath)
+	return err == nil && reg.IsKRaft() && (see.Exists || see.Err != "")
+}
+
+// controller checks what the new controllers need to take over.
+func (c *checker) controller() {
+	if z, ok := c.s.Znode(model.MigrationPath); ok && z.Err == "" {
+		m, err := model.DecodeMigration(z.Path, z.Data)
+		switch {
+		case z.Data == nil:
+			c.add("migration-znode-empty", z.Path)
+		case err != nil:
+			c.add("migration-znode-unreadable", z.Path).because(seen(err))
+		case m.KRaftMetadataOffset > 0:
+			f := c.add("stale-migration-znode", z.Path).because(fmt.Sprintf("it says that metadata up to offset %d was copied", m.KRaftMetadataOffset))
+			if !c.keepsTopics() {
+				f.at(harmless)
+			}
+		}
+	}
+	byKRaft := false
+	if z, ok := c.s.Znode(model.ControllerPath); ok && z.Err == "" {
+		reg, err := model.DecodeControllerRegistration(z.Path, z.Data)
+		switch {
+		case err != nil:
+			c.add("controller-znode-unreadable", z.Path).because(seen(err))
+		case reg.IsKRaft():
+			c.add("kraft-controller-epoch-too-high", z.Path).because(fmt.Sprintf("id %d, epoch %d", reg.Broker, reg.KRaftEpoch))
+			c.taken[reg.Broker], byKRaft = true, true
+		}
+	}
+	if z, _ := c.s.Znode(model.ControllerEpochPath); !c.hidden(model.ControllerEpochPath) {
+		now, err := model.DecodeControllerEpoch(model.ControllerEpochPath, z.Data)
+		if err != nil {
+			c.add("controller-epoch-missing", model.ControllerEpochPath)
+		} else if highest := highestEpoch(c.v); highest > now && !byKRaft {
+			c.add("state-epoch-above-controller-epoch", model.ControllerEpochPath).because(fmt.Sprintf("it is %d, and they have epoch %d", now, highest))
+		}
+	}
+	if z, _ := c.s.Znode(model.ClusterIDPath); !c.hidden(model.ClusterIDPath) {
+		if _, err := model.DecodeClusterID(model.ClusterIDPath, z.Data); err != nil {
+			c.add("cluster-id-missing", model.ClusterIDPath)
+		}
+	}
+}
+
+// keepsTopics tells whether there are topics that nobody has asked to delete.
+func (c *checker) keepsTopics() bool {
+	for t := range c.s.Topics() {
+		if t.Exists && !t.Deleting {
+			return true
+		}
+	}
+	return false
+}
+
+// maxStaticID is the highest id that a broker can have in its server.properties, unless
+// reserved.broker.max.id is set.
+const maxStaticID = 1000
+
+// registrations checks /brokers/ids.
+func (c *checker) registrations() {
+	for _, z := range c.s.Children(model.BrokerIDsPath) {
+		id, ok := model.ParseID(model.ChildName(z.Path))
+		if !ok {
+			c.add("broker-id-not-a-number", z.Path)
+			continue
+		}
+		c.brokers[id], c.taken[id] = true, true
+		subject := strconv.Itoa(int(id))
+		if id > maxStaticID {
+			c.add("generated-broker-id", subject)
+		}
+		if z.Err != "" {
+			continue
+		}
+		if z.Stat.EphemeralOwner == 0 {
+			c.add("broker-registration-persistent", subject)
+		}
+		if names := listeners(&z); len(names) == 0 {
+			c.add("broker-znode-unreadable", subject)
+		} else if want := strings.ToUpper(c.s.Config().InterBrokerListener); !slices.Contains(names, want) {
+			c.add("broker-lacks-inter-broker-listener", subject).because("it has " + strings.Join(names, ", ") + ", but not " + want)
+		}
+	}
+	if len(c.brokers) == 0 && !c.hidden(model.BrokerIDsPath) {
+		c.add("no-broker-registered", model.BrokerIDsPath)
+	}
+}
+
+// listeners are the names of a broker's listeners. The migration itself doesn't read them, so
+// faults in the rest of the registration don't matter.
+func listeners(z *model.Znode) []string {
+	var names []string
+	if reg, err := model.DecodeBroker(z.Path, z.Data); err == nil {
+		for _, e := range reg.Endpoints {
+			names = append(names, e.Listener)
+		}
+		return names
+	}
+	var partly struct{ Endpoints []string }
+	if json.Unmarshal(z.Data, &partly) != nil {
+		return nil
+	}
+	for _, e := range partly.Endpoints {
+		if name, _, ok := strings.Cut(e, "://"); ok {
+			names = append(names, strings.ToUpper(name))
+		}
+	}
+	return names
+}
+
+// freeIDs suggests three ids for the KRaft controllers: they must not be those of brokers.
+func (c *checker) freeIDs() []int32 {
+	var out []int32
+	for id := int32(3000); len(out) < 3; id++ {
+		if !c.taken[id] {
+			out = append(out, id)
+		}
+	}
+	return out
+}

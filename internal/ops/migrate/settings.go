@@ -1,0 +1,245 @@
+package migrate
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Process is a broker or a KRaft controller with its settings, from itself or from its
+// server.properties.
+type Process struct {
+	Name     string // for people: Broker 3, or the name of the file
+	Settings map[string]string
+	Secrets  bool // Settings has the secrets, too
+}
+
+// Known is what the znodes don't show.
+type Known struct {
+	Processes  []Process
+	TopicIDs   map[string]model.Uuid // the ids that brokers use; nil if nobody asked
+	Identities []string              // who may change znodes, as scheme:id, if the file does not say so
+}
+
+// isController tells whether it is to be a KRaft controller.
+func (p *Process) isController() bool {
+	return strings.Contains(p.Settings["process.roles"], "controller")
+}
+
+// isKRaftBroker tells whether these are the settings of a broker for after the migration.
+func (p *Process) isKRaftBroker() bool {
+	return !p.isController() && strings.TrimSpace(p.Settings["process.roles"]) != ""
+}
+
+// id is -1 if it is not set.
+func (p *Process) id() int32 {
+	if id, ok := model.ParseID(strings.TrimSpace(cmp.Or(p.Settings["node.id"], p.Settings["broker.id"]))); ok {
+		return id
+	}
+	return -1
+}
+
+// voters are the ids in controller.quorum.voters, in order.
+func (p *Process) voters() (ids []int32) {
+	for _, voter := range listed(p.Settings["controller.quorum.voters"]) {
+		text, _, _ := strings.Cut(voter, "@")
+		if id, ok := model.ParseID(text); ok {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+// listed splits a list as Kafka does: empty entries don't count. Kafka: CoreUtils.parseCsvList
+func listed(value string) (out []string) {
+	for entry := range strings.SplitSeq(value, ",") {
+		if entry = strings.TrimSpace(entry); entry != "" {
+			out = append(out, entry)
+		}
+	}
+	return out
+}
+
+// missing are the settings of a list that have no value.
+func (p *Process) missing(names ...string) (out []string) {
+	for _, name := range names {
+		if strings.TrimSpace(p.Settings[name]) == "" {
+			out = append(out, name)
+		}
+	}
+	return out
+}
+
+// Configure takes over the brokers' settings on which the rules for znodes depend.
+func (k *Known) Configure(c *state.Config) {
+	for i := range k.Processes {
+		p := &k.Processes[i]
+		if p.isController() {
+			continue
+		}
+		if v := cmp.Or(p.Settings["inter.broker.listener.name"], p.Settings["security.inter.broker.protocol"]); v != "" {
+			c.InterBrokerListener = v
+		}
+		if p.Settings["delete.topic.enable"] != "" {
+			c.DeleteTopicEnable = isOn(p.Settings, "delete.topic.enable")
+		}
+	}
+}
+
+// processes checks the settings of all processes, one by one and against each other.
+func (c *checker) processes(list []Process) {
+	protocols := map[string]string{} // name of a broker by its protocol
+	for i := range list {
+		p := &list[i]
+		c.chroot(p)
+		if p.isController() {
+			c.kraftController(p)
+		} else if p.isKRaftBroker() {
+			c.quorumSettings(p)
+		} else {
+			c.broker(p)
+			if v, err := model.ParseInterBrokerProtocol(strings.TrimSpace(p.Settings["inter.broker.protocol.version"])); err == nil {
+				protocols[v.String()] = p.Name
+			}
+		}
+		for _, id := range p.voters() {
+			if c.taken[id] && c.isBroker(id) {
+				c.once("controller-id-taken", strconv.Itoa(int(id)))
+			}
+			c.taken[id] = true
+		}
+	}
+	c.sameVoters(list)
+	if len(protocols) > 1 {
+		for _, v := range slices.Sorted(maps.Keys(protocols)) {
+			c.add("protocols-differ", protocols[v]).because(v)
+		}
+	}
+	c.secrets(list, "password.encoder.secret", "encoded-secret")
+	c.secrets(list, "delegation.token.secret.key", "delegation-tokens")
+}
+
+func (c *checker) isBroker(id int32) bool { return c.brokers[id] || c.v.Hosts(id) > 0 }
+
+// broker checks a broker that still runs in ZooKeeper mode.
+func (c *checker) broker(p *Process) {
+	version, err := model.ParseInterBrokerProtocol(strings.TrimSpace(p.Settings["inter.broker.protocol.version"]))
+	directories := listed(cmp.Or(p.Settings["log.dirs"], p.Settings["log.dir"]))
+	switch {
+	case err != nil: // not set: the newest that the broker knows
+	case version < model.IBP_3_4_IV0:
+		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.4 is needed")
+	case len(directories) > 1 && version < model.IBP_3_7_IV2:
+		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.7-IV2 is needed with several log directories")
+	}
+	if id := p.id(); id >= 0 && (p.Settings["broker.id.generation.enable"] == "false" || reserved(p) >= int(id)) {
+		c.drop("generated-broker-id", strconv.Itoa(int(id)))
+	}
+	switch class := strings.TrimSpace(p.Settings["authorizer.class.name"]); class {
+	case "", "kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer":
+	default:
+		c.add("custom-authorizer", p.Name).because(class)
+	}
+	if !isOn(p.Settings, "zookeeper.metadata.migration.enable") {
+		c.add("no-migration-flag", p.Name)
+		if p.Settings["controller.listener.names"] != "" {
+			c.add("migration-settings-wrong", p.Name).because("controller.listener.names is set, but zookeeper.metadata.migration.enable is not true")
+		}
+		return
+	}
+	c.quorumSettings(p)
+}
+
+// quorumSettings checks whether a broker can find the KRaft controllers.
+func (c *checker) quorumSettings(p *Process) {
+	if missing := p.missing("controller.listener.names"); missing != nil || noQuorum(p) {
+		c.add("migration-settings-wrong", p.Name).because("controller.quorum.voters and controller.listener.names must be set")
+	}
+}
+
+// sameVoters compares all with the first that names the voters. Controllers come first.
+func (c *checker) sameVoters(list []Process) {
+	var first *Process
+	for _, controllers := range []bool{true, false} {
+		for i := range list {
+			p := &list[i]
+			voters := p.voters()
+			switch {
+			case len(voters) == 0 || p.isController() != controllers:
+				continue
+			case first == nil:
+				first = p
+			case !slices.Equal(voters, first.voters()):
+				c.add("migration-settings-wrong", p.Name).because(fmt.Sprintf("the ids in controller.quorum.voters are %s, but %s in %s", model.JoinIDs(voters), model.JoinIDs(first.voters()), first.Name))
+			}
+		}
+	}
+}
+
+// chroot checks whether a process looks for this cluster.
+func (c *checker) chroot(p *Process) {
+	connect := strings.TrimSpace(p.Settings["zookeeper.connect"])
+	if _, chroot, _ := strings.Cut(connect, "/"); connect != "" && "/"+strings.Trim(chroot, "/ ") != max("/", c.f.Chroot) {
+		c.add("controller-other-chroot", p.Name).because("its zookeeper.connect ends in /" + chroot)
+	}
+}
+
+func reserved(p *Process) int {
+	if n, err := strconv.Atoi(strings.TrimSpace(p.Settings["reserved.broker.max.id"])); err == nil {
+		return n
+	}
+	return maxStaticID
+}
+
+func noQuorum(p *Process) bool {
+	return len(p.missing("controller.quorum.voters", "controller.quorum.bootstrap.servers")) == 2
+}
+
+// kraftController checks a controller of the new quorum.
+func (c *checker) kraftController(p *Process) {
+	missing := p.missing("zookeeper.connect", "controller.listener.names")
+	if !isOn(p.Settings, "zookeeper.metadata.migration.enable") {
+		missing = append(missing, "zookeeper.metadata.migration.enable=true")
+	}
+	if noQuorum(p) {
+		missing = append(missing, "controller.quorum.voters")
+	}
+	if missing != nil {
+		c.add("migration-settings-wrong", p.Name).because("missing: " + strings.Join(missing, ", "))
+	}
+	if voters := p.voters(); len(voters) > 0 && !slices.Contains(voters, p.id()) {
+		c.add("migration-settings-wrong", p.Name).because(fmt.Sprintf("its node.id is %d, and controller.quorum.voters lists only %s", p.id(), model.JoinIDs(voters)))
+	}
+	if id := p.id(); c.isBroker(id) {
+		c.once("controller-id-taken", strconv.Itoa(int(id)))
+	} else {
+		c.taken[id] = true
+	}
+}
+
+// secrets drops a warning if all brokers and controllers have the same secret. It needs at least
+// one of each.
+func (c *checker) secrets(list []Process, setting, kind string) {
+	values := map[string]bool{}
+	roles := map[bool]bool{}
+	for i := range list {
+		if list[i].Secrets {
+			values[list[i].Settings[setting]] = true
+			roles[list[i].isController()] = true
+		}
+	}
+	if len(roles) == 2 && len(values) == 1 && !values[""] {
+		c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == kind })
+	}
+}
+
+func (c *checker) drop(kind, subject string) {
+	c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == kind && f.Subject == subject })
+}

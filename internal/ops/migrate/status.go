@@ -1,0 +1,401 @@
+package migrate
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Phase is how far a migration is.
+type Phase string
+
+const (
+	NotBegun    Phase = "not-begun"
+	Waiting     Phase = "waiting"      // the new controllers wait until all brokers are ready
+	Claimed     Phase = "claimed"      // a KRaft controller has just taken over /controller
+	Copying     Phase = "copying"      // from ZooKeeper to KRaft
+	WritingBack Phase = "writing-back" // from KRaft to ZooKeeper, before the brokers hear from the new controller
+	DualWrite   Phase = "dual-write"   // both are kept up to date
+	Finalized   Phase = "finalized"
+	RolledBack  Phase = "rolled-back"
+)
+
+// phaseTexts say what each phase means.
+var phaseTexts = map[Phase]string{
+	NotBegun:    "no migration is under way",
+	Waiting:     "the new controllers wait until all brokers are ready",
+	Claimed:     "a KRaft controller is taking over",
+	Copying:     "the metadata is being copied to KRaft",
+	WritingBack: "the copy is being written back to ZooKeeper",
+	DualWrite:   "KRaft controllers are in charge, and keep ZooKeeper up to date",
+	Finalized:   "the migration is finalized",
+	RolledBack:  "no migration is under way",
+}
+
+// Danger is something that strikes later unless somebody acts.
+type Danger string
+
+const (
+	LeftBehind  Danger = "migration-left-behind"              // the next migration would copy nothing, and delete all topics
+	CopySkipped Danger = "copy-skipped"                       // this migration has copied nothing, and deletes all topics
+	EpochAbove  Danger = "state-epoch-above-controller-epoch" // KAFKA-20488: the next ZooKeeper controller may not change some partitions
+	CutOff      Danger = "broker-cut-off"                     // KAFKA-20960: it hears nothing of the finalized cluster
+)
+
+// Seen is what can be seen of a migration from outside.
+type Seen struct {
+	Survey *state.Survey
+	Nodes  map[int32]*Node // what the brokers say; nil if nobody asked them
+	Quorum *Quorum         // what the KRaft controllers say; nil if nobody knows them
+	Lost   int             // topics that brokers know although ZooKeeper has none at all
+}
+
+// Verdict says whether a step is safe. Safe is nil if there is nothing to do.
+type Verdict struct {
+	Safe   *bool  `json:"safe"`
+	Reason string `json:"reason"`
+}
+
+func verdict(safe bool, format string, args ...any) Verdict {
+	return Verdict{&safe, fmt.Sprintf(format, args...)}
+}
+
+// Status is how far a migration is, and what can be done now.
+type Status struct {
+	Phases   []Phase         `json:"phases"` // all that fit what was seen
+	Modes    map[string]Mode `json:"modes"`  // by broker id
+	Finalize Verdict         `json:"finalize"`
+	Back     Verdict         `json:"back"`
+	Dangers  []Danger        `json:"dangers"`
+	WaitsFor []string        `json:"waits_for"`            // brokers that are not ready, while the new controllers wait
+	Since    int64           `json:"since,omitempty"`      // when the phase began, in ms since 1970; 0 if that is not known
+	Deletes  *int64          `json:"deletes_in,omitempty"` // seconds until topics are deleted, at least, if the copy was skipped
+	NotKnown []string        `json:"not_known"`            // what could not be found out, and why
+
+	highest, epoch int32 // of the controller: the highest one in a partition's state, and the present one
+	byKRaft        bool  // a KRaft controller has /controller
+	unheard        bool  // no KRaft controller has answered
+}
+
+// judge has what the verdicts depend on.
+type judge struct {
+	Seen
+	st      *Status
+	owner   model.ControllerRegistration // the KRaft controller in /controller; zero if there is none
+	byKRaft bool                         // there is one
+	written *model.MigrationState        // /migration; nil if there is none, or it can't be read
+	byOther bool                         // /controller belongs to a broker, or to nobody
+	unclear bool                         // /controller or /migration can't be read, or they contradict each other
+	hidden  string                       // a znode that kstate may not read, but needs for the way back; empty if there is none
+}
+
+// Judge says how far the migration is.
+func Judge(seen Seen) *Status { return newJudge(seen).st }
+
+func newJudge(seen Seen) *judge {
+	j := &judge{Seen: seen, st: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
+	began := j.read()
+	j.st.unheard = seen.Quorum == nil || !seen.Quorum.Answers
+	j.st.Phases = j.phases()
+	j.modes()
+	j.epochs()
+	j.dangers()
+	j.st.Finalize, j.st.Back = j.finalize(), j.back()
+	if j.is(Waiting) {
+		j.waitsFor()
+	}
+	if j.is(Waiting) || j.byKRaft {
+		j.st.Since = began
+	}
+	return j
+}
+
+// is tells whether this is the only possible phase.
+func (j *judge) is(p Phase) bool { return j.st.Is(p) }
+
+// Is tells whether this is the only possible phase.
+func (st *Status) Is(p Phase) bool { return len(st.Phases) == 1 && st.Phases[0] == p }
+
+func (j *judge) maybe(p Phase) bool { return slices.Contains(j.st.Phases, p) }
+
+// phases are those that fit /controller, /migration and what the controllers say.
+func (j *judge) phases() []Phase {
+	m := j.written
+	switch {
+	case j.unclear:
+		return j.unclearPhases()
+	case !j.byKRaft && m == nil:
+		return []Phase{NotBegun, RolledBack}
+	case !j.byKRaft && m.KRaftMetadataOffset < 0:
+		return []Phase{Waiting}
+	case !j.byKRaft: // an offset is left of an earlier migration
+		switch {
+		case j.Quorum != nil && j.Quorum.Ready:
+			return []Phase{Waiting}
+		case j.Nodes != nil:
+			if j.Quorum == nil {
+				j.notKnown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
+			}
+			return []Phase{RolledBack}
+		}
+		return []Phase{RolledBack, Waiting}
+	case m.KRaftControllerEpoch < j.owner.KRaftEpoch:
+		return []Phase{Claimed}
+	case m.KRaftMetadataOffset < 0:
+		return []Phase{Copying}
+	case j.Survey.Config().DualWrite:
+		return []Phase{DualWrite}
+	case j.Quorum != nil && j.Quorum.Ready:
+		return []Phase{WritingBack}
+	case j.Quorum != nil && j.Quorum.Answers:
+		return []Phase{Finalized}
+	case j.zooKeeperHasAll():
+		return []Phase{WritingBack, DualWrite}
+	}
+	return []Phase{WritingBack, DualWrite, Finalized}
+}
+
+// underway is how many records of the metadata log may not have reached ZooKeeper when the last
+// controller stopped.
+const underway = 2
+
+// zooKeeperHasAll tells whether brokers in KRaft mode know nothing newer than what was written to
+// ZooKeeper. After finalizing, the log grows by more than that within a second.
+func (j *judge) zooKeeperHasAll() bool {
+	asked := false
+	for _, n := range j.Nodes {
+		if n.Mode == KRaftMode {
+			if n.Offset > j.written.KRaftMetadataOffset+underway {
+				return false
+			}
+			asked = true
+		}
+	}
+	return asked
+}
+
+// unknownMode is for a broker that nobody asked.
+const unknownMode Mode = "unknown"
+
+// modes lists every broker of the cluster. One that is only the target of a move has never been
+// seen, and does not count.
+func (j *judge) modes() {
+	present := map[int32]bool{}
+	v := j.Survey.View()
+	for _, id := range v.LiveOrShuttingDown() {
+		present[id] = true
+	}
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			for _, id := range model.Without(p.Assignment.Replicas, p.Assignment.Adding) {
+				present[id] = true
+			}
+		}
+	}
+	for id, n := range j.Nodes {
+		j.st.Modes[strconv.Itoa(int(id))] = n.Mode
+	}
+	for id := range present {
+		name := strconv.Itoa(int(id))
+		switch {
+		case id < 0 || j.Nodes[id] != nil:
+		case j.Nodes == nil:
+			j.st.Modes[name] = unknownMode
+		default:
+			j.st.Modes[name] = Down
+		}
+	}
+}
+
+func (j *judge) brokers(modes ...Mode) []string { return j.st.Brokers(modes...) }
+
+// Brokers are the ids of the brokers in one of these modes.
+func (st *Status) Brokers(modes ...Mode) []string {
+	var out []string
+	for id, m := range st.Modes {
+		if slices.Contains(modes, m) {
+			out = append(out, id)
+		}
+	}
+	slices.SortFunc(out, func(a, b string) int { return compareNumbers(a, b) })
+	return out
+}
+
+func compareNumbers(a, b string) int {
+	x, _ := strconv.Atoi(a) // they were numbers
+	y, _ := strconv.Atoi(b)
+	return x - y
+}
+
+// naming is "broker 1" or "brokers 1, 2".
+func naming(ids []string) string {
+	if len(ids) == 1 {
+		return "broker " + ids[0]
+	}
+	return "brokers " + strings.Join(ids, ", ")
+}
+
+func (j *judge) epochs() {
+	j.st.epoch = max(0, j.Survey.Controller().Epoch)
+	j.st.highest = highestEpoch(j.Survey.View())
+}
+
+// highestEpoch is the highest controller epoch in the states of partitions, or 0.
+func highestEpoch(v *model.View) (highest int32) {
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			if p.Leadership != nil {
+				highest = max(highest, p.Leadership.ControllerEpoch)
+			}
+		}
+	}
+	return highest
+}
+
+func (j *judge) dangers() {
+	add := func(d Danger) { j.st.Dangers = append(j.st.Dangers, d) }
+	q := j.Quorum
+	switch {
+	case j.written == nil || j.written.KRaftMetadataOffset <= 0: // up to 0, the metadata is copied
+	case !j.byKRaft:
+		add(LeftBehind)
+	case j.is(Finalized), j.Lost == 0 && (q == nil || q.Copied == nil || *q.Copied):
+	default:
+		add(CopySkipped)
+		if j.is(WritingBack) && q != nil {
+			j.st.Deletes = j.countdown()
+		}
+	}
+	above := j.st.highest // must not be above the epoch of the controller that is in charge, or of the next one
+	if j.byKRaft {
+		above--
+	}
+	if !j.is(Finalized) && above > j.st.epoch {
+		add(EpochAbove)
+	}
+	if j.is(Finalized) && len(j.brokers(ZooKeeperMode, HybridMode)) > 0 {
+		add(CutOff)
+	}
+}
+
+// countdown is how many seconds the new quorum needs at least until its log has passed the offset
+// that an earlier one left in /migration. It grows by two records a second. An epoch above the old
+// one is enough, too.
+func (j *judge) countdown() *int64 {
+	left := int64(0)
+	if j.Quorum.Epoch <= j.written.KRaftMetadataEpoch {
+		left = max(0, (j.written.KRaftMetadataOffset-j.Quorum.Offset)/2)
+	}
+	return &left
+}
+
+func (j *judge) skipped() bool { return slices.Contains(j.st.Dangers, CopySkipped) }
+
+func (j *judge) finalize() Verdict {
+	switch old := j.brokers(ZooKeeperMode, HybridMode); {
+	case j.is(Finalized):
+		return verdict(false, "it is finalized already")
+	case j.skipped():
+		return verdict(false, "nothing was copied from ZooKeeper: KRaft knows no topics")
+	case !j.is(DualWrite) && j.maybe(DualWrite):
+		return verdict(false, "it is not known whether the copy is complete: the KRaft controllers don't answer, or nobody asked them")
+	case len(j.st.phaseTexts()) > 1:
+		return verdict(false, "it is not known how far the migration is")
+	case !j.is(DualWrite):
+		return verdict(false, "%s", j.st.PhaseText())
+	case len(old) > 0:
+		return verdict(false, "%s in ZooKeeper mode, and would be cut off", runs(old))
+	case len(j.brokers(Down, unknownMode)) > 0:
+		return verdict(false, "nobody knows the mode of %s", naming(j.brokers(Down, unknownMode)))
+	}
+	return verdict(true, "KRaft controllers are in charge, and every broker runs in KRaft mode")
+}
+
+func runs(ids []string) string {
+	if len(ids) == 1 {
+		return naming(ids) + " still runs"
+	}
+	return naming(ids) + " still run"
+}
+
+func (j *judge) back() Verdict {
+	kraft := j.brokers(KRaftMode)
+	switch {
+	case j.is(Finalized):
+		return verdict(false, "it is finalized: there is no way back")
+	case !j.byKRaft && !j.maybe(Waiting) && slices.Contains(j.st.Dangers, EpochAbove):
+		return Verdict{Reason: "you are back, but the controller's epoch is too low: run kstate migrate back"}
+	case !j.byKRaft && !j.maybe(Waiting):
+		return Verdict{Reason: "there is nothing to go back from"}
+	case j.hidden != "":
+		return verdict(false, "kstate may not read %s, which it needs for that", j.hidden)
+	}
+	if why := j.against(); why != "" {
+		return verdict(false, "%s", why)
+	}
+	if lost := j.lostIDs(); len(lost) > 0 {
+		return verdict(false, "the next controller would empty topics that have lost their id. kstate migrate back says what to do")
+	}
+	switch {
+	case j.skipped():
+		return verdict(true, "stop the KRaft controllers at once, before they delete the topics from ZooKeeper. Then run kstate migrate back")
+	case j.st.highest-1 > j.st.epoch:
+		return verdict(false, "not by deleting znodes: the next controller would have epoch %d, and could not change partitions of epoch %d (KAFKA-20488). kstate migrate back raises the epoch first", j.st.epoch+1, j.st.highest)
+	case j.maybe(Finalized) && len(kraft) > 0 && len(j.brokers(ZooKeeperMode, HybridMode)) == 0:
+		return verdict(false, "it may be finalized already: start a KRaft controller to find out")
+	case len(kraft) > 0:
+		return verdict(true, "restart %s in ZooKeeper mode first", naming(kraft))
+	case slices.Equal(j.st.Dangers, []Danger{LeftBehind}):
+		return verdict(true, "stop all KRaft controllers, then run kstate migrate back --clean")
+	case j.maybe(Finalized):
+		return verdict(true, "unless you have finalized it already. Stop the KRaft controllers, then run kstate migrate back")
+	}
+	return verdict(true, "stop the KRaft controllers, then run kstate migrate back")
+}
+
+// waitsFor lists the brokers that the new controllers still wait for.
+func (j *judge) waitsFor() {
+	for _, id := range j.brokers(ZooKeeperMode) {
+		j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": restart it with the migration flag")
+	}
+	if j.Quorum != nil && j.Quorum.Brokers != nil {
+		for _, id := range j.brokers(HybridMode) {
+			if n, ok := model.ParseID(id); ok && !slices.Contains(j.Quorum.Brokers, n) {
+				j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": it does not reach the KRaft controllers. Check controller.quorum.voters and the network")
+			}
+		}
+	}
+	for _, id := range j.brokers(Down) {
+		j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": it is down")
+	}
+	for _, id := range j.Survey.View().Assigned() {
+		if name := strconv.Itoa(int(id)); id >= 0 && j.st.Modes[name] == "" {
+			j.st.WaitsFor = append(j.st.WaitsFor, "broker "+name+": it never existed, but partitions are being moved to it. Cancel the move")
+		}
+	}
+}
+
+// PhaseText says in words what may be going on.
+func (st *Status) PhaseText() string {
+	texts := st.phaseTexts()
+	if len(texts) > 1 {
+		return "either " + strings.Join(texts, "; or ")
+	}
+	if st.Is(Waiting) && st.unheard {
+		return texts[0] + ", if they are still running"
+	}
+	return texts[0]
+}
+
+func (st *Status) phaseTexts() (texts []string) {
+	for _, p := range st.Phases {
+		if !slices.Contains(texts, phaseTexts[p]) {
+			texts = append(texts, phaseTexts[p])
+		}
+	}
+	return texts
+}

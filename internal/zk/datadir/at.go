@@ -1,0 +1,254 @@
+package datadir
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+)
+
+// gapError means that a tree is not known because transactions before it are missing.
+type gapError struct {
+	at    int64
+	gap   *Doubt
+	known Moment // the last tree before the gap
+	why   *Doubt // the log that can't be opened; nil if there is none
+}
+
+func (e *gapError) Error() string {
+	text := fmt.Sprintf("the tree at 0x%x is not known: %s. Known is the tree at %s", e.at, e.gap, e.known)
+	if e.why != nil {
+		text += ". " + e.why.String()
+	}
+	return text
+}
+
+// AtEnd returns the last tree that is known, and what makes it doubtful. If files are missing or
+// damaged, ZooKeeper itself would know no more. But if one can't be opened, there is an error:
+// an older tree, perhaps an empty one, would be taken for the cluster.
+func (d *Dir) AtEnd() (*State, []Doubt, error) {
+	if d.locked != nil {
+		return nil, nil, d.notOpened()
+	}
+	s, doubts, err := d.At(d.Last.Zxid)
+	if gap, ok := errors.AsType[*gapError](err); ok {
+		if gap.why != nil || slices.ContainsFunc(doubts, func(x Doubt) bool { return x.Kind == Unreadable }) {
+			return nil, nil, err
+		}
+		unread := doubts
+		s, doubts, err = d.At(gap.known.Zxid)
+		doubts = append(slices.Concat(unread, doubts), Doubt{Kind: Cut, From: gap.gap.From, To: gap.gap.To})
+	}
+	if len(d.logs) == 0 && err == nil {
+		doubts = append(doubts, Doubt{Kind: NoLogs, From: s.Zxid + 1})
+	}
+	return s, doubts, err
+}
+
+func (d *Dir) notOpened() error {
+	return fmt.Errorf("%s, so what happened after %s is not known", d.locked, d.Last)
+}
+
+// At returns the tree right after a transaction, and what makes it doubtful. An error means
+// that the data does not have that tree.
+func (d *Dir) At(zxid int64) (*State, []Doubt, error) {
+	if zxid > d.end {
+		return nil, nil, fmt.Errorf("%s ends at 0x%x", d.path, d.end)
+	}
+	var doubts []Doubt
+	var unsure *State // grown from a snapshot that may hold later changes
+	for i := len(d.snapshots) - 1; i >= 0; i-- {
+		if d.snapshots[i].zxid > zxid {
+			continue
+		}
+		s, damage := d.snapshots[i].load()
+		if damage != nil {
+			doubts = append(doubts, *damage)
+			continue
+		}
+		proven, err := d.grow(s, zxid)
+		switch {
+		case err != nil && len(doubts) > 0:
+			return nil, doubts, fmt.Errorf("%w. %s", err, doubts[0])
+		case err != nil:
+			return nil, nil, err // an older snapshot has the same gap before it
+		case proven || d.written(i, s) <= zxid:
+			s.until = zxid
+		case zxid == d.Last.Zxid: // ZooKeeper itself starts with this tree
+			s.until = s.latest(math.MaxInt64)
+		default:
+			unsure = cmp.Or(unsure, s)
+			continue
+		}
+		return s, append(doubts, d.about(s, zxid)...), nil
+	}
+	if d.Complete() {
+		s := emptyState()
+		_, err := d.grow(s, zxid)
+		return s, append(doubts, d.about(s, zxid)...), err
+	}
+	if unsure != nil {
+		return unsure, append(doubts, d.about(unsure, zxid)...), nil
+	}
+	if len(doubts) > 0 {
+		return nil, nil, fmt.Errorf("%s, and there is no older snapshot", doubts[0])
+	}
+	return nil, nil, fmt.Errorf("%s has no snapshot from before 0x%x", d.path, zxid)
+}
+
+// Complete tells whether the logs begin with the first transaction of all. Before
+// ZooKeeper 3.5.3, there is no snapshot of the empty tree.
+func (d *Dir) Complete() bool {
+	return d.First.Zxid == 1 || d.First.Zxid == 1<<32|1
+}
+
+// written is the last transaction that can be in snapshot i. ZooKeeper writes one snapshot
+// after the other, so the next one is a limit.
+func (d *Dir) written(i int, s *State) int64 {
+	switch {
+	case s.until == 0: // the server had not changed anything since it started
+		s.until = s.Zxid
+	case s.until < d.snapshots[i].zxid:
+		s.until = d.end
+		if i+1 < len(d.snapshots) {
+			s.until = d.snapshots[i+1].zxid
+		}
+	}
+	return s.until
+}
+
+// grow applies the transactions up to zxid. It tells whether ZooKeeper's digest proves that
+// the tree is right.
+func (d *Dir) grow(s *State, zxid int64) (proven bool, err error) {
+	behind := false // the logs go on behind zxid
+	var closed *Doubt
+	err = d.each(s.Zxid, func(t *Txn, doubt *Doubt, _ *logReader) error {
+		if doubt != nil && doubt.Kind == Unreadable {
+			closed = doubt
+		}
+		if t == nil || t.Doubt == Lost || t.Zxid <= s.Zxid {
+			return nil
+		}
+		if gap := gapBetween(s.Zxid, t.Zxid); gap != nil && zxid >= gap.From {
+			return &gapError{zxid, gap, Moment{s.Zxid, s.Time}, closed}
+		}
+		if behind = t.Zxid > zxid; behind {
+			return errStop
+		}
+		s.apply(t)
+		proven = t.hasDigest && t.digest == s.digest
+		return nil
+	})
+	if gap := gapBetween(s.Zxid, zxid+1); err == nil && !behind && gap != nil { // only a snapshot has what is missing
+		err = &gapError{zxid, gap, Moment{s.Zxid, s.Time}, closed}
+	}
+	return proven, err
+}
+
+// about lists the doubts that concern the tree at zxid itself.
+func (d *Dir) about(s *State, zxid int64) []Doubt {
+	var out []Doubt
+	if s.until > zxid {
+		out = append(out, Doubt{Kind: Later, To: s.until})
+	}
+	if doubt := d.undecidedAt(zxid); doubt != nil {
+		out = append(out, *doubt)
+	}
+	if zxid == d.Last.Zxid && d.hidden != nil && (d.end > zxid || d.blind) {
+		doubt := *d.hidden
+		if doubt.From = zxid + 1; d.end > zxid {
+			doubt.To = d.end
+		}
+		out = append(out, doubt)
+	}
+	return out
+}
+
+// undecidedAt finds the doubt whether a transaction ever took effect.
+func (d *Dir) undecidedAt(zxid int64) *Doubt {
+	epoch := zxid >> 32
+	for i := range d.snapshots {
+		if s := d.snapshots[i].zxid; epoch == 0 || s >= zxid && s>>32 == epoch {
+			return nil // it was applied
+		}
+	}
+	last := zxid
+	var found *Doubt
+	_ = d.each(zxid, func(t *Txn, doubt *Doubt, _ *logReader) error { // reading it again can't fail in a new way
+		switch {
+		case doubt != nil && doubt.Kind == Missing && doubt.From > zxid:
+			found = d.undecided(last, doubt.To)
+			return errStop
+		case t == nil || t.Doubt == Lost:
+		case t.Zxid>>32 > epoch:
+			return errStop
+		default:
+			last = max(last, t.Zxid)
+		}
+		return nil
+	})
+	if found != nil && found.From <= zxid && zxid <= found.To {
+		return found
+	}
+	return nil
+}
+
+// Around finds the last transaction that is not later than a time, and the next one. Either
+// is zero if there is none.
+func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
+	first := 0
+	for i := len(d.logs) - 1; i > 0 && first == 0; i-- {
+		if begins, ok := d.logs[i].begins(); ok && begins <= at.UnixMilli() {
+			first = i
+		}
+	}
+	start := int64(math.MinInt64)
+	if first > 0 {
+		start = d.logs[first].zxid
+	}
+	err = d.each(start, func(t *Txn, _ *Doubt, _ *logReader) error {
+		switch {
+		case t == nil || t.Doubt == Lost:
+		case t.Time > at.UnixMilli():
+			after = Moment{t.Zxid, t.Time}
+			return errStop
+		default:
+			before = Moment{t.Zxid, t.Time}
+		}
+		return nil
+	})
+	return before, after, err
+}
+
+// Find returns the transaction after which the tree was that of a time. An error means that
+// the data does not have that tree.
+func (d *Dir) Find(at time.Time) (Moment, error) {
+	before, after, err := d.Around(at)
+	switch {
+	case err != nil:
+		return before, err
+	case d.locked != nil && after.Zxid == 0:
+		return before, d.notOpened()
+	case d.First.Zxid == 0:
+		return before, fmt.Errorf("%s has no transactions with a time, only snapshots: name a zxid, such as %s", d.path, d.Last)
+	case before.Zxid == 0:
+		return before, fmt.Errorf("%s begins only at %s", d.path, d.First)
+	case after.Zxid != 0:
+		if gap := gapBetween(before.Zxid, after.Zxid); gap != nil {
+			return before, fmt.Errorf("the tree at that time is not known: %s. Known are the trees at %s and at %s", gap, before, after)
+		}
+	case before.Zxid > d.Last.Zxid:
+		return d.Last, nil
+	}
+	return before, nil
+}
+
+// String is the zxid with the local time.
+func (m Moment) String() string {
+	if m.Time == 0 {
+		return fmt.Sprintf("0x%x", m.Zxid)
+	}
+	return fmt.Sprintf("0x%x (%s)", m.Zxid, time.UnixMilli(m.Time).Format("2006-01-02 15:04:05.000"))
+}

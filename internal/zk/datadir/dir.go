@@ -1,0 +1,260 @@
+package datadir
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// file is a snapshot or a log.
+type file struct {
+	path   string
+	zxid   int64  // in its name
+	packed string // gz, snappy or ""
+	size   int64
+}
+
+// Moment is a transaction and its time.
+type Moment struct {
+	Zxid int64
+	Time int64 // ms since 1970; 0 if not known
+}
+
+// Dir is a data directory.
+type Dir struct {
+	First, Last Moment // of the transactions in the logs; Last is what ZooKeeper would start with
+	Ends        int64  // time of the last transaction in the logs, in ms since 1970; 0 if there is none
+
+	path            string
+	snapshots, logs []file // by zxid
+	end             int64  // the last transaction that can be read at all
+	hidden          *Doubt // the damage in the last log, where ZooKeeper would stop; nil if there is none
+	blind           bool   // more may follow in the last log, but it can't be read
+	locked          *Doubt // the last log can't be opened; nil if it can
+}
+
+var fileName = regexp.MustCompile(`^(log|snapshot)\.([0-9a-fA-F]{1,16})(?:\.(gz|snappy))?$`)
+
+// Open finds the snapshots and logs in a data directory. If a server keeps them apart, name
+// both directories. Each may be given with or without version-2. Old logs are not read yet:
+// ZooKeeper may have kept them for years.
+func Open(dirs ...string) (*Dir, error) {
+	d := &Dir{path: strings.Join(dirs, " and ")}
+	logsIn := map[string]bool{}
+	for _, dir := range dirs {
+		if _, err := os.ReadDir(dir); err != nil {
+			return nil, err
+		}
+		for _, in := range []string{dir, filepath.Join(dir, "version-2")} {
+			before := len(d.logs)
+			if err := d.list(in); err != nil {
+				return nil, err
+			}
+			if len(d.logs) > before {
+				logsIn[filepath.Clean(in)] = true
+			}
+		}
+	}
+	if len(d.logs)+len(d.snapshots) == 0 {
+		return nil, fmt.Errorf("%s: there are no snapshots and no logs of ZooKeeper; name its dataDir, which holds version-2", d.path)
+	}
+	if len(logsIn) > 1 {
+		return nil, fmt.Errorf("%s: both hold logs; name the directories of one server only", d.path)
+	}
+	d.logs, d.snapshots = arrange(d.logs), arrange(d.snapshots)
+	return d, d.limits()
+}
+
+// arrange sorts files by zxid. If somebody has packed a file and kept it, one is enough.
+func arrange(files []file) []file {
+	slices.SortFunc(files, func(a, b file) int { return cmp.Or(cmp.Compare(a.zxid, b.zxid), strings.Compare(a.packed, b.packed)) })
+	return slices.CompactFunc(files, func(a, b file) bool { return a.zxid == b.zxid })
+}
+
+func (d *Dir) String() string { return d.path }
+
+func (d *Dir) list(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	for _, e := range entries {
+		name := fileName.FindStringSubmatch(e.Name())
+		if name == nil || e.IsDir() {
+			continue
+		}
+		zxid, err := strconv.ParseUint(name[2], 16, 63)
+		if err != nil {
+			continue // not a name that ZooKeeper gives
+		}
+		f := file{path: filepath.Join(dir, e.Name()), zxid: int64(zxid), packed: name[3]}
+		info, err := os.Stat(f.path)
+		if err != nil {
+			return err
+		}
+		if f.size = info.Size(); name[1] == "log" {
+			d.logs = append(d.logs, f)
+		} else {
+			d.snapshots = append(d.snapshots, f)
+		}
+	}
+	return nil
+}
+
+// errStop ends each before the last log.
+var errStop = errors.New("stop")
+
+// each reads the logs that a snapshot of this zxid needs. It passes each transaction, and
+// each doubt before the transactions that follow it.
+func (d *Dir) each(snapshot int64, visit func(*Txn, *Doubt, *logReader) error) error {
+	first := 0
+	for i := range d.logs {
+		if d.logs[i].zxid <= snapshot {
+			first = i
+		}
+	}
+	last := int64(-1)
+	for i := first; i < len(d.logs); i++ {
+		next := int64(math.MaxInt64)
+		if i+1 < len(d.logs) {
+			next = d.logs[i+1].zxid
+		}
+		if err := d.eachIn(&d.logs[i], next, &last, visit); err == errStop {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// eachIn reads one log. next is the first transaction of the next one: what is there twice
+// was lost when ZooKeeper restarted.
+func (d *Dir) eachIn(f *file, next int64, last *int64, visit func(*Txn, *Doubt, *logReader) error) error {
+	r, doubt, err := f.open(func(last int64) bool { return last+1 == next })
+	if err != nil {
+		return visit(nil, unopened(f.path, err), nil)
+	}
+	defer r.close()
+	var end *Doubt // a place behind all transactions
+	if doubt != nil && doubt.rest {
+		end = doubt
+	} else if doubt != nil {
+		if err := visit(nil, doubt, r); err != nil {
+			return err
+		}
+	}
+	for {
+		t, doubt := r.next()
+		switch {
+		case t == nil && doubt == nil && end != nil:
+			return visit(nil, end, r)
+		case t == nil && doubt == nil:
+			return nil
+		case t == nil:
+		case t.Zxid >= next || t.Zxid <= *last:
+			t.Doubt = Lost
+		default:
+			if gap := gapBetween(*last, t.Zxid); gap != nil && *last >= 0 {
+				gap.File, gap.Offset = f.path, r.offset
+				if err := visit(nil, gap, r); err != nil {
+					return err
+				}
+			}
+			*last = t.Zxid
+		}
+		if err := visit(t, doubt, r); err != nil {
+			return err
+		}
+	}
+}
+
+// limits finds the first and the last transaction.
+func (d *Dir) limits() error {
+	if err := d.each(math.MinInt64, func(t *Txn, _ *Doubt, _ *logReader) error {
+		if t == nil || t.Doubt == Lost {
+			return nil
+		}
+		d.First = Moment{t.Zxid, t.Time}
+		return errStop
+	}); err != nil {
+		return err
+	}
+	newest := int64(math.MinInt64)
+	if n := len(d.snapshots); n > 0 {
+		newest = d.snapshots[n-1].zxid
+	}
+	err := d.readEnd(newest)
+	if err == nil && d.Ends == 0 { // its log has nothing that can be read
+		err = d.readEnd(math.MinInt64)
+	}
+	if newest > d.Last.Zxid {
+		d.Last = Moment{Zxid: newest}
+	}
+	d.end = max(d.end, d.Last.Zxid)
+	return err
+}
+
+// readEnd finds the last transaction in the logs that a snapshot needs.
+func (d *Dir) readEnd(snapshot int64) error {
+	read := false // something in the last log
+	err := d.each(snapshot, func(t *Txn, doubt *Doubt, r *logReader) error {
+		newest := d.logs[len(d.logs)-1].path
+		switch {
+		case doubt != nil && doubt.File == newest && doubt.Kind == Unreadable:
+			d.locked = doubt
+		case doubt != nil && doubt.File == newest && doubt.Kind == Damaged:
+			d.hidden = cmp.Or(d.hidden, doubt)
+			d.blind = d.blind || doubt.rest
+		case t != nil && t.Doubt != Lost:
+			last := r.name == newest
+			if d.end = t.Zxid; !r.hidden || !last {
+				d.Last, d.Ends = Moment{t.Zxid, t.Time}, t.Time
+			}
+			read = read || last
+		}
+		return nil
+	})
+	d.blind = d.blind || d.hidden != nil && !read
+	return err
+}
+
+// undecided finds the transactions at the end of an epoch that may never have taken effect:
+// a gap follows them, and no snapshot shows that this server or another one applied them.
+func (d *Dir) undecided(last, gapEnd int64) *Doubt {
+	epoch := last >> 32
+	if gapEnd>>32 == epoch {
+		return nil
+	}
+	agreed := epoch << 32
+	for i := len(d.snapshots) - 1; i >= 0; i-- {
+		f := &d.snapshots[i]
+		if f.zxid > last && i > 0 && d.snapshots[i-1].zxid > last {
+			continue // only the first one behind the gap is needed, and the last one before it
+		}
+		if f.zxid>>32 == epoch {
+			agreed = max(agreed, f.zxid)
+		}
+		if s, damage := f.load(); damage == nil {
+			agreed = max(agreed, s.latest(last))
+		}
+		if f.zxid <= last {
+			break
+		}
+	}
+	if agreed >= last {
+		return nil
+	}
+	return &Doubt{Kind: Undecided, From: agreed + 1, To: last}
+}

@@ -1,0 +1,234 @@
+package datadir
+
+import (
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// digestVersion is the only version of ZooKeeper's digest that there has been.
+const digestVersion = 2
+
+// State is the tree right after a transaction. Nodes are as ZooKeeper stores them: Created
+// is the stored cversion, and Owner may also mark a container or a znode with a lifetime;
+// see Session.
+type State struct {
+	Tree znodes.Tree
+	Zxid int64
+	Time int64 // ms since 1970, of the last transaction that was applied; 0 if there was none
+
+	owned  map[int64]map[string]bool // ephemeral znodes of each session
+	digest uint64                    // ZooKeeper's digest of the tree
+	lists  map[string]*znodes.ACL    // access control lists by their text
+	until  int64                     // when the snapshot had been written; -1 if not known
+
+	// partial says that the tree lacks what was there before. Znodes are then added when a
+	// transaction shows that they exist.
+	partial bool
+}
+
+var openACL = &znodes.ACL{Entries: []znodes.Permission{{Perms: 31, Scheme: "world", ID: "anyone"}}, Open: true}
+
+func newState() *State {
+	return &State{Tree: znodes.New(), owned: map[int64]map[string]bool{}, lists: map[string]*znodes.ACL{}, until: -1}
+}
+
+// emptyState is the tree of a new ZooKeeper. What its releases create below /zookeeper
+// differs, and no transaction says it.
+func emptyState() *State {
+	s := newState()
+	for _, path := range []string{"", "/zookeeper", "/zookeeper/quota"} {
+		s.plant(path, &znodes.Node{ACL: openACL, Data: []byte{}})
+	}
+	return s
+}
+
+// Session is the session that owns an ephemeral znode, or 0. ZooKeeper writes other things
+// into the same field: the highest bit alone marks a container, and a highest byte of 0xff
+// a znode with a lifetime.
+func Session(n *znodes.Node) int64 {
+	if n.Owner == math.MinInt64 || uint64(n.Owner)>>56 == 0xff {
+		return 0
+	}
+	return n.Owner
+}
+
+// acl returns one list for all equal ones.
+func (s *State) acl(list []znodes.Permission) *znodes.ACL {
+	if slices.Equal(list, openACL.Entries) {
+		return openACL
+	}
+	key := fmt.Sprint(list)
+	if s.lists[key] == nil {
+		s.lists[key] = &znodes.ACL{Entries: list}
+	}
+	return s.lists[key]
+}
+
+// plant adds a znode of a snapshot. The root's path is empty there.
+func (s *State) plant(path string, n *znodes.Node) error {
+	if path == "" {
+		root := s.Tree.Edit("/")
+		root.Data, root.ACL, root.Czxid, root.Mzxid, root.Pzxid = n.Data, n.ACL, n.Czxid, n.Mzxid, n.Pzxid
+		root.Ctime, root.Mtime, root.Owner = n.Ctime, n.Mtime, n.Owner
+		root.Version, root.AVersion, root.Created = n.Version, n.AVersion, n.Created
+		s.digest += digestOf("/", root)
+		return nil
+	}
+	if path[0] != '/' || s.Tree.Find(path) != nil || s.Tree.Add(path, n) == nil {
+		return fmt.Errorf("znode %q has no parent, or is there twice", path)
+	}
+	s.digest += digestOf(path, n)
+	s.own(path, n)
+	return nil
+}
+
+func (s *State) own(path string, n *znodes.Node) {
+	if id := Session(n); id != 0 {
+		if s.owned[id] == nil {
+			s.owned[id] = map[string]bool{}
+		}
+		s.owned[id][path] = true
+	}
+}
+
+// Owned lists the ephemeral znodes of a session, sorted by path.
+func (s *State) Owned(session int64) []string {
+	return slices.Sorted(maps.Keys(s.owned[session]))
+}
+
+// digestOf is a znode's part of the digest. Below /zookeeper/, nothing counts.
+// ZooKeeper: DigestCalculator.
+func digestOf(path string, n *znodes.Node) uint64 {
+	if strings.HasPrefix(path, "/zookeeper/") {
+		return 0
+	}
+	if path == "/" {
+		path = ""
+	}
+	b := make([]byte, 0, 64)
+	for _, v := range []int64{n.Czxid, n.Mzxid, n.Pzxid, n.Ctime, n.Mtime} {
+		b = binary.BigEndian.AppendUint64(b, uint64(v))
+	}
+	for _, v := range []int32{n.Version, n.Created, n.AVersion} {
+		b = binary.BigEndian.AppendUint32(b, uint32(v))
+	}
+	b = binary.BigEndian.AppendUint64(b, uint64(n.Owner))
+	sum := crc32.Update(0, crc32.IEEETable, []byte(path))
+	return uint64(crc32.Update(crc32.Update(sum, crc32.IEEETable, n.Data), crc32.IEEETable, b))
+}
+
+// edit changes a znode, if it is there.
+func (s *State) edit(path string, change func(*znodes.Node)) {
+	if n := s.Tree.Edit(path); n != nil {
+		s.digest -= digestOf(path, n)
+		change(n)
+		s.digest += digestOf(path, n)
+	}
+}
+
+// apply applies a transaction. The tree may already have some of its changes, because a
+// snapshot can hold later ones: what doesn't fit is ignored, as ZooKeeper does.
+// ZooKeeper: DataTree.processTxn.
+func (s *State) apply(t *Txn) {
+	s.Zxid, s.Time = t.Zxid, t.Time
+	if t.Failed {
+		return
+	}
+	if t.Type == CloseSession {
+		for _, path := range slices.Concat(t.Ephemeral, s.Owned(t.Session)) {
+			s.remove(t, path)
+		}
+		delete(s.owned, t.Session)
+	}
+	for i := range t.Ops {
+		s.change(t, &t.Ops[i])
+	}
+}
+
+func (s *State) change(t *Txn, op *Op) {
+	if parent := model.ParentPath(op.Path); s.partial && parent != "" {
+		s.Tree.Make(parent)
+		if op.Type == SetData {
+			s.Tree.Make(op.Path)
+		}
+	}
+	switch op.Type {
+	case Create, Create2, CreateContainer, CreateTTL:
+		s.create(t, op)
+	case Delete, DeleteContainer:
+		s.remove(t, op.Path)
+	case SetData, Reconfig:
+		s.edit(op.Path, func(n *znodes.Node) { n.Data, n.Version, n.Mzxid, n.Mtime = op.Data, op.Version, t.Zxid, t.Time })
+	case SetACL:
+		s.edit(op.Path, func(n *znodes.Node) { n.ACL, n.AVersion = s.acl(op.ACL), op.Version })
+	}
+}
+
+func (s *State) create(t *Txn, op *Op) {
+	parent := model.ParentPath(op.Path)
+	if parent == "" || s.Tree.Find(parent) == nil {
+		return
+	}
+	if s.Tree.Find(op.Path) == nil {
+		n := &znodes.Node{Data: op.Data, ACL: s.acl(op.ACL), Czxid: t.Zxid, Mzxid: t.Zxid, Pzxid: t.Zxid, Ctime: t.Time, Mtime: t.Time}
+		switch {
+		case op.Ephemeral:
+			n.Owner = t.Session
+		case op.Type == CreateContainer:
+			n.Owner = math.MinInt64
+		case op.Type == CreateTTL:
+			n.Owner = -1<<56 | op.TTL
+		}
+		s.Tree.Add(op.Path, n)
+		s.digest += digestOf(op.Path, n)
+		s.own(op.Path, n)
+	} else if op.Type != Create {
+		return
+	}
+	s.edit(parent, func(n *znodes.Node) {
+		created := op.Version
+		if created == -1 {
+			created = n.Created + 1
+		}
+		if created > n.Created {
+			n.Created, n.Pzxid = created, t.Zxid
+		}
+	})
+}
+
+// remove removes a znode. If a snapshot was written while that happened, it may lack the znode, but
+// have its parent as it was before: so the parent is always brought up to date.
+func (s *State) remove(t *Txn, path string) {
+	if path == "/" {
+		return
+	}
+	s.Tree.Walk(path, func(path string, n *znodes.Node) bool { // only a damaged log deletes more than one
+		s.digest -= digestOf(path, n)
+		delete(s.owned[Session(n)], path)
+		return true
+	})
+	s.Tree.Remove(path)
+	s.edit(model.ParentPath(path), func(n *znodes.Node) { n.Pzxid = max(n.Pzxid, t.Zxid) })
+}
+
+// latest is the last transaction up to a limit that left a trace in the tree, or 0.
+func (s *State) latest(limit int64) int64 {
+	var last int64
+	s.Tree.Walk("/", func(_ string, n *znodes.Node) bool {
+		for _, zxid := range []int64{n.Czxid, n.Mzxid, n.Pzxid} {
+			if zxid <= limit {
+				last = max(last, zxid)
+			}
+		}
+		return true
+	})
+	return last
+}

@@ -1,0 +1,393 @@
+package datadir
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"hash/adler32"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"kstate/internal/zk/znodes"
+)
+
+// unpackData unpacks a data directory of testdata.
+func unpackData(t testing.TB, name string) string {
+	t.Helper()
+	dir := t.TempDir()
+	in := tar.NewReader(bytes.NewReader(gunzip(t, filepath.Join("testdata", name, "data.tar.gz"))))
+	for {
+		h, err := in.Next()
+		if err == io.EOF {
+			return dir
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		path := filepath.Join(dir, h.Name)
+		if h.FileInfo().IsDir() {
+			continue
+		}
+		data, err := io.ReadAll(in)
+		if err == nil {
+			err = os.MkdirAll(filepath.Dir(path), 0o755)
+		}
+		if err == nil {
+			err = os.WriteFile(path, data, 0o644)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func gunzip(t testing.TB, name string) []byte {
+	t.Helper()
+	packed, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := io.ReadAll(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+// all lists the transactions in their order, except those that were lost, and the doubts.
+func all(t testing.TB, d *Dir) (txns []*Txn, doubts []Doubt) {
+	t.Helper()
+	if err := d.Replay(0, math.MaxInt64, nil, func(s Step) error {
+		if s.Doubt != nil {
+			doubts = append(doubts, *s.Doubt)
+		} else if s.Txn.Doubt != Lost {
+			txns = append(txns, s.Txn)
+		}
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return txns, doubts
+}
+
+func open(t testing.TB, dirs ...string) *Dir {
+	t.Helper()
+	d, err := Open(dirs...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d
+}
+
+// expected is what ZooKeeper's own classes read.
+type expected struct {
+	Transactions []map[string]any `json:"transactions"`
+	Tree         []expectedZnode  `json:"tree"`
+	States       []struct {
+		Zxid string          `json:"zxid"`
+		Tree []expectedZnode `json:"tree"`
+	} `json:"states"`
+}
+
+type expectedZnode struct {
+	Path           string   `json:"path"`
+	DataLength     int      `json:"dataLength"`
+	Version        int32    `json:"version"`
+	AVersion       int32    `json:"aversion"`
+	StoredOwner    string   `json:"storedOwner"`
+	StoredCversion int32    `json:"storedCversion"`
+	Czxid          string   `json:"czxid"`
+	Mzxid          string   `json:"mzxid"`
+	Pzxid          string   `json:"pzxid"`
+	Ctime          int64    `json:"ctime"`
+	Mtime          int64    `json:"mtime"`
+	ACL            []string `json:"acl"`
+}
+
+func hexOf(n int64) string { return fmt.Sprintf("0x%x", uint64(n)) }
+
+func fromHex(t testing.TB, s string) int64 {
+	t.Helper()
+	n, err := strconv.ParseUint(strings.TrimPrefix(s, "0x"), 16, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return int64(n)
+}
+
+func length(data []byte) int {
+	if data == nil {
+		return -1
+	}
+	return len(data)
+}
+
+func acl(list []znodes.Permission) []string {
+	var out []string
+	for _, p := range list {
+		out = append(out, fmt.Sprintf("%s:%s:%d", p.Scheme, p.ID, p.Perms))
+	}
+	return out
+}
+
+// znodesOf lists a tree as the expected one, without ZooKeeper's own znodes.
+func znodesOf(s *State) []expectedZnode {
+	var out []expectedZnode
+	s.Tree.Walk("/", func(path string, n *znodes.Node) bool {
+		out = append(out, expectedZnode{Path: path, DataLength: length(n.Data), Version: n.Version, AVersion: n.AVersion, StoredOwner: hexOf(n.Owner),
+			StoredCversion: n.Created, Czxid: hexOf(n.Czxid), Mzxid: hexOf(n.Mzxid), Pzxid: hexOf(n.Pzxid), Ctime: n.Ctime, Mtime: n.Mtime, ACL: acl(n.ACL.Entries)})
+		return true
+	})
+	return withoutOwn(out)
+}
+
+func withoutOwn(list []expectedZnode) []expectedZnode {
+	list = slices.DeleteFunc(list, func(z expectedZnode) bool { return strings.HasPrefix(z.Path, "/zookeeper") })
+	slices.SortFunc(list, func(a, b expectedZnode) int { return strings.Compare(a.Path, b.Path) })
+	return list
+}
+
+func checkTree(t *testing.T, d *Dir, zxid int64, want []expectedZnode) {
+	t.Helper()
+	s, _, err := d.At(zxid)
+	if err != nil {
+		t.Errorf("tree at 0x%x: %v", zxid, err)
+		return
+	}
+	have, want := znodesOf(s), withoutOwn(want)
+	if len(have) != len(want) {
+		t.Errorf("tree at 0x%x: %d znodes, want %d", zxid, len(have), len(want))
+		return
+	}
+	for i := range want {
+		if !reflect.DeepEqual(have[i], want[i]) {
+			t.Errorf("tree at 0x%x: have %+v\nwant %+v", zxid, have[i], want[i])
+			return
+		}
+	}
+}
+
+// fields is a transaction in the words of the expected ones.
+func fields(x *Txn) map[string]any {
+	m := map[string]any{"zxid": hexOf(x.Zxid), "time": float64(x.Time), "session": hexOf(x.Session), "cxid": float64(x.Cxid), "type": x.Type.String()}
+	switch {
+	case x.Type == CreateSession:
+		m["timeout"] = float64(x.Timeout)
+	case x.Type == Refused:
+		m["error"] = float64(x.Code)
+	case x.Type == Multi:
+		m["failed"] = x.Failed
+		ops := []any{}
+		for i := range x.Ops {
+			ops = append(ops, opFields(map[string]any{"type": x.Ops[i].Type.String()}, &x.Ops[i]))
+		}
+		m["ops"] = ops
+	case len(x.Ops) == 1:
+		opFields(m, &x.Ops[0])
+	}
+	return m
+}
+
+func opFields(m map[string]any, op *Op) map[string]any {
+	if op.Type == Refused {
+		m["error"] = float64(op.Code)
+		return m
+	}
+	m["path"] = op.Path
+	switch op.Type {
+	case Create, Create2, CreateContainer, CreateTTL:
+		m["dataLength"], m["parentCversion"] = float64(length(op.Data)), float64(op.Version)
+		if op.Type == CreateTTL {
+			m["ttl"] = float64(op.TTL)
+		}
+	case SetData, Reconfig:
+		m["dataLength"], m["version"] = float64(length(op.Data)), float64(op.Version)
+	case SetACL, Check:
+		m["version"] = float64(op.Version)
+	}
+	return m
+}
+
+func TestAsZooKeeperReadsIt(t *testing.T) {
+	folders, _ := filepath.Glob("testdata/*/expected.json.gz")
+	if len(folders) != 10 {
+		t.Fatal(folders)
+	}
+	for _, file := range folders {
+		name := filepath.Base(filepath.Dir(file))
+		t.Run(name, func(t *testing.T) {
+			var want expected
+			if err := json.Unmarshal(gunzip(t, file), &want); err != nil {
+				t.Fatal(err)
+			}
+			d := open(t, unpackData(t, name))
+			txns, _ := all(t, d)
+			if len(txns) != len(want.Transactions) {
+				t.Fatalf("%d transactions, want %d", len(txns), len(want.Transactions))
+			}
+			for i, w := range want.Transactions {
+				trim(w)
+				for _, op := range asList(w["ops"]) {
+					trim(op.(map[string]any))
+				}
+				if have := fields(txns[i]); !reflect.DeepEqual(have, w) {
+					t.Errorf("have %v\nwant %v", have, w)
+				}
+			}
+			checkTree(t, d, d.Last.Zxid, want.Tree)
+			for _, s := range want.States {
+				checkTree(t, d, fromHex(t, s.Zxid), s.Tree)
+			}
+		})
+	}
+}
+
+// trim removes the fields that are compared in the trees.
+func trim(fields map[string]any) {
+	for _, name := range []string{"acl", "data", "dataSha256", "ephemeral", "paths"} {
+		delete(fields, name)
+	}
+}
+
+func asList(v any) []any {
+	list, _ := v.([]any)
+	return list
+}
+
+// ZooKeeper 3.6 and later write a digest of the whole tree into each record. It proves each
+// step of a replay.
+func TestDigests(t *testing.T) {
+	for name, want := range map[string]int{"3.6.4": 600, "kafka-3.9.2": 90, "server-2": 100} {
+		d := open(t, unpackData(t, name))
+		equal := 0
+		var before *Txn
+		check := func(s *State) {
+			if before == nil || !before.hasDigest || s.Zxid != before.Zxid {
+				return
+			}
+			if equal++; s.digest != before.digest {
+				t.Errorf("%s: the tree after 0x%x has another digest", name, before.Zxid)
+			}
+		}
+		if err := d.Replay(0, math.MaxInt64, nil, func(s Step) error {
+			check(s.Before)
+			before = s.Txn
+			return nil
+		}); err != nil {
+			t.Error(err)
+		}
+		if equal < want {
+			t.Errorf("%s: only %d digests compared", name, equal)
+		}
+	}
+}
+
+// sealed appends the checksum of everything before it.
+func sealed(b []byte) []byte {
+	b = binary.BigEndian.AppendUint64(b, uint64(adler32.Checksum(b)))
+	return append(b, 0, 0, 0, 1, '/')
+}
+
+// From ZooKeeper 3.6 on, a snapshot says when it had been written: with the digest, and from
+// 3.9 on alone. Either may be switched off.
+func TestWhenASnapshotHadBeenWritten(t *testing.T) {
+	whole, err := os.ReadFile(filepath.Join(unpackData(t, "kafka-3.9.2"), "version-2", "snapshot.53"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	plain := whole[:len(whole)-33]
+	alone := func(b []byte) []byte { return sealed(binary.BigEndian.AppendUint64(bytes.Clone(b), 0x60)) }
+	for name, c := range map[string]struct {
+		data []byte
+		want int64
+	}{
+		"3.5": {plain, -1}, "3.6": {whole, 0x53}, "3.9": {alone(whole), 0x60}, "3.9 without digests": {alone(plain), 0x60}, "cut": {whole[:len(whole)-1], -1},
+	} {
+		s, err := readSnapshot(streamDecoder(bytes.NewReader(c.data)))
+		if err != nil || s.until != c.want {
+			t.Errorf("%s: %v, until 0x%x, want 0x%x", name, err, s.until, c.want)
+		}
+	}
+}
+
+// A server may keep its logs and its snapshots apart.
+func TestTwoDirectories(t *testing.T) {
+	dir := filepath.Join(unpackData(t, "kafka-3.9.2"), "version-2")
+	logs := t.TempDir()
+	for _, name := range []string{"log.1", "log.55"} {
+		if err := os.Rename(filepath.Join(dir, name), filepath.Join(logs, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if d := open(t, dir, logs); d.Last.Zxid != 0x88 || d.First.Zxid != 1 {
+		t.Errorf("from %v to %v", d.First, d.Last)
+	}
+	if d := open(t, dir); d.Last.Zxid != 0x53 {
+		t.Errorf("without the logs, the data ends at %v", d.Last)
+	}
+	if _, err := Open(logs, unpackData(t, "3.4.14")); err == nil || !strings.Contains(err.Error(), "one server only") {
+		t.Errorf("two servers: %v", err)
+	}
+}
+
+// The part of a log before the oldest snapshot has no tree to begin with. What is learned on
+// the way is remembered.
+func TestReplayWithoutABeginning(t *testing.T) {
+	dir := unpackData(t, "kafka-3.9.2")
+	for _, name := range []string{"log.1", "snapshot.0", "snapshot.53"} {
+		if err := os.Remove(filepath.Join(dir, "version-2", name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const path = "/kafka/brokers/topics/orders/partitions/0/state"
+	var before []string
+	if err := open(t, dir).Replay(0, 0x74, nil, func(s Step) error {
+		if s.Whole {
+			t.Error("the tree cannot be whole")
+		}
+		if s.Txn != nil && len(s.Txn.Ops) == 2 && s.Txn.Ops[1].Path == path {
+			n := s.Before.Tree.Find(path)
+			before = append(before, fmt.Sprintf("0x%x %v", s.Txn.Zxid, n != nil))
+		}
+		return nil
+	}); err != nil || !slices.Equal(before, []string{"0x57 false", "0x6f true", "0x74 true"}) {
+		t.Errorf("%v, %q", err, before)
+	}
+}
+
+// While a snapshot is written, a child can be deleted after its parent was written.
+func TestDeletedWhileTheSnapshotWasWritten(t *testing.T) {
+	gone := Op{Type: Delete, Path: "/topics/a"}
+	for name, txn := range map[string]*Txn{
+		"delete":           {Zxid: 9, Type: Delete, Ops: []Op{gone}},
+		"multi":            {Zxid: 9, Type: Multi, Ops: []Op{gone}},
+		"end of a session": {Zxid: 9, Type: CloseSession, Session: 1, Ephemeral: []string{gone.Path}},
+	} {
+		s := newState()
+		if err := s.plant("/topics", &znodes.Node{ACL: openACL, Czxid: 2, Mzxid: 2, Pzxid: 3, Created: 1}); err != nil {
+			t.Fatal(err)
+		}
+		s.apply(txn)
+		parent := s.Tree.Find("/topics")
+		if parent.Pzxid != 9 || parent.Created != 1 {
+			t.Errorf("%s: the parent has pzxid %d and cversion %d", name, parent.Pzxid, parent.Created)
+		}
+		if want := digestOf("/topics", parent); s.digest != want {
+			t.Errorf("%s: digest %x, want %x", name, s.digest, want)
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package server
+
+import (
+	"fmt"
+	"strconv"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Load adds znodes with the given versions and owners, in one txn and without events. It
+// is meant for tree files, before any client connects. Missing parents are created with
+// null data. An owner without a session gets one, which ends only by CloseSession or
+// Expire. Later txns get zxids above every given Czxid. A path that is invalid or given
+// twice is an error; the tree is then only partly loaded and must not be used.
+func (s *Store) Load(znodes []Znode) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.begin()
+	given := make(map[string]struct{}, len(znodes))
+	top := s.zxid
+	for i := range znodes {
+		z := &znodes[i]
+		if model.CheckPath(z.Path) != nil {
+			return fmt.Errorf("load znode %q: not a valid path", z.Path)
+		}
+		if _, twice := given[z.Path]; twice {
+			return fmt.Errorf("load znode %s: given twice", z.Path)
+		}
+		given[z.Path] = struct{}{}
+		if err := s.loadOne(z); err != nil {
+			return err
+		}
+		top = max(top, z.Czxid)
+	}
+	s.zxid = top
+	return s.logLoad(znodes)
+}
+
+func (s *Store) loadOne(z *Znode) error {
+	acl := s.acceptACL(inProcess, z.ACL)
+	if acl == nil {
+		return fmt.Errorf("load znode %s: its ACL is empty or malformed", z.Path)
+	}
+	if s.find(z.Path) == nil {
+		s.loadPath(z.Path, z.Czxid)
+	}
+	n := s.content.Edit(z.Path)
+	s.content.disown(z.Path, n.Owner)
+	s.content.own(z.Path, z.Owner)
+	s.content.bytes += int64(len(z.Data) - len(n.Data) + acl.Bytes - n.ACL.Bytes)
+	n.Data, n.ACL, n.Version, n.Owner = z.Data, acl, z.Version, z.Owner
+	if z.Czxid != 0 {
+		n.Czxid, n.Mzxid, n.Pzxid = z.Czxid, z.Czxid, max(z.Czxid, n.Pzxid)
+	}
+	if z.Owner != 0 && s.sessions[z.Owner] == nil {
+		s.sessions[z.Owner] = &session{id: z.Owner}
+		s.lastSession = max(s.lastSession, z.Owner)
+	}
+	return nil
+}
+
+// loadPath creates the znode and its missing parents, with null data. If a child's name
+// ends in a sequence number, the parent continues counting above it.
+func (s *Store) loadPath(path string, czxid int64) {
+	parentPath, name, _ := splitPath(path)
+	if s.find(parentPath) == nil {
+		s.loadPath(parentPath, czxid)
+	}
+	if czxid == 0 {
+		czxid = s.zxid
+	}
+	millis := s.now.UnixMilli()
+	parent := s.content.plant(path, &znodes.Node{ACL: s.internACL(OpenACL), Czxid: czxid, Mzxid: czxid, Pzxid: czxid, Ctime: millis, Mtime: millis})
+	parent.Created++
+	if number, ok := sequenceOf(name); ok && number >= parent.Created {
+		parent.Created = number + 1
+	}
+	parent.Pzxid = max(parent.Pzxid, czxid)
+}
+
+// sequenceOf returns the number in the last ten digits of a sequential znode's name.
+func sequenceOf(name string) (int32, bool) {
+	if len(name) < 10 {
+		return 0, false
+	}
+	digits := name[len(name)-10:]
+	for i := range digits {
+		if digits[i] < '0' || digits[i] > '9' {
+			return 0, false
+		}
+	}
+	n, err := strconv.ParseInt(digits, 10, 32)
+	return int32(n), err == nil
+}

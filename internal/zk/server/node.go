@@ -1,0 +1,94 @@
+package server
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/internal/cow"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// content is what txns change. It can be forked at any time, and costs nothing then: that is
+// how a failed txn is undone.
+type content struct {
+	znodes.Tree
+	bytes      int64             // size of paths, data and ACLs
+	ephemerals cow.Map[struct{}] // see ephemeralKey
+	timed      cow.Map[int64]    // containers and TTL znodes by path: how many milliseconds they live, 0 for a container
+}
+
+func (c *content) fork() content {
+	f := *c
+	f.Tree = c.Tree.Fork()
+	return f
+}
+
+// ephemeralKey makes a session's znodes neighbours in content.ephemerals.
+func ephemeralKey(session int64, path string) string {
+	return fmt.Sprintf("%016x", uint64(session)) + path
+}
+
+// owned lists the paths of a session's ephemeral znodes, in order.
+func (c *content) owned(session int64) []string {
+	var paths []string
+	prefix := ephemeralKey(session, "")
+	for key, _, ok := c.ephemerals.After(prefix); ok && strings.HasPrefix(key, prefix); key, _, ok = c.ephemerals.After(key) {
+		paths = append(paths, key[len(prefix):])
+	}
+	return paths
+}
+
+// plant adds a node without children.
+func (c *content) plant(path string, n *znodes.Node) (parent *znodes.Node) {
+	parent = c.Add(path, n)
+	c.bytes += weight(path, n)
+	c.own(path, n.Owner)
+	return parent
+}
+
+// own notes the owner of an ephemeral znode.
+func (c *content) own(path string, session int64) {
+	if session != 0 {
+		c.ephemerals.Put(c.Gen(), ephemeralKey(session, path), struct{}{})
+	}
+}
+
+// disown forgets it.
+func (c *content) disown(path string, session int64) {
+	if session != 0 {
+		c.ephemerals.Remove(c.Gen(), ephemeralKey(session, path))
+	}
+}
+
+// uproot removes a node without children.
+func (c *content) uproot(path string, n *znodes.Node) (parent *znodes.Node) {
+	c.bytes -= weight(path, n)
+	c.disown(path, n.Owner)
+	c.timed.Remove(c.Gen(), path)
+	return c.Remove(path)
+}
+
+// weight is how much a znode counts towards Limits.Bytes.
+func weight(path string, n *znodes.Node) int64 {
+	return int64(len(path) + len(n.Data) + n.ACL.Bytes)
+}
+
+func statOf(n *znodes.Node) Stat {
+	num := int32(n.Len())
+	return Stat{DataLength: int32(len(n.Data)), Stat: model.Stat{
+		Czxid: n.Czxid, Mzxid: n.Mzxid, Ctime: n.Ctime, Mtime: n.Mtime,
+		Version: n.Version, CVersion: 2*n.Created - num, AVersion: n.AVersion,
+		EphemeralOwner: n.Owner, NumChildren: num, Pzxid: n.Pzxid,
+	}}
+}
+
+// value returns what OnTxn learns of a znode, or nil if there is no such hook.
+func (s *Store) value(n *znodes.Node) *Value {
+	if s.opt.OnTxn == nil {
+		return nil
+	}
+	return &Value{Data: n.Data, Stat: statOf(n)}
+}
+
+func (s *Store) find(path string) *znodes.Node { return s.content.Find(path) }

@@ -1,0 +1,238 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"time"
+)
+
+// ServerOptions configure a Server. A zero field means the default.
+type ServerOptions struct {
+	// TickTime is ZooKeeper's tickTime, default 2 s. Session timeouts are at least 2 and
+	// at most 20 ticks. Sessions expire on time, not only at the next tick.
+	TickTime time.Duration
+	// HandshakeTimeout is how long a new client may take to send its first frame, and how
+	// long a client may take to read its last reply; default 5 s.
+	HandshakeTimeout time.Duration
+	// MaxConns is the maximum number of open connections; default 5,000.
+	MaxConns int
+	// MaxBacklog is how many bytes may wait for one client before the server closes its
+	// connection; default 64 MiB.
+	MaxBacklog int
+	// Log gets a line whenever a connection closes, with the reason. Many goroutines call
+	// it, some of them while they hold the store's lock, so it must not call the store.
+	Log func(line string)
+}
+
+// Server makes a Store available through ZooKeeper's client protocol.
+type Server struct {
+	store *Store
+	opt   ServerOptions
+	start time.Time
+	stats serverStats
+
+	mu        sync.Mutex
+	closed    bool
+	listeners []net.Listener
+	conns     map[*conn]struct{}
+	noSession map[int64]struct{} // sessions cut off by PartitionSession
+
+	stop chan struct{}
+	wg   sync.WaitGroup
+}
+
+// NewServer creates a server that does not listen yet. From now on, the store's sessions
+// expire when their clients are silent. The caller must Close the server.
+func NewServer(store *Store, o ServerOptions) *Server {
+	if o.TickTime <= 0 {
+		o.TickTime = 2 * time.Second
+	}
+	if o.HandshakeTimeout <= 0 {
+		o.HandshakeTimeout = 5 * time.Second
+	}
+	if o.MaxConns <= 0 {
+		o.MaxConns = 5000
+	}
+	if o.MaxBacklog <= 0 {
+		o.MaxBacklog = 64 << 20
+	}
+	s := &Server{
+		store: store, opt: o, start: time.Now(), conns: map[*conn]struct{}{},
+		noSession: map[int64]struct{}{}, stop: make(chan struct{}),
+	}
+	s.wg.Go(s.keepTime)
+	return s
+}
+
+// Store is the tree that the server serves.
+func (s *Server) Store() *Store { return s.store }
+
+func (s *Server) logf(format string, args ...any) {
+	if s.opt.Log != nil {
+		s.opt.Log(fmt.Sprintf(format, args...))
+	}
+}
+
+// clamp limits a requested session timeout to what the server allows.
+func (s *Server) clamp(asked time.Duration) time.Duration {
+	return min(max(asked, 2*s.opt.TickTime), 20*s.opt.TickTime)
+}
+
+var errClosed = errors.New("zkserver: the server is closed")
+
+// Listen accepts clients on a TCP address such as 127.0.0.1:0 and returns the actual
+// address. Use only loopback addresses: there is no TLS.
+func (s *Server) Listen(addr string) (net.Addr, error) {
+	l, err := net.Listen("tcp", addr)
+	if err != nil {
+		return nil, fmt.Errorf("zkserver: listen: %w", err)
+	}
+	if err := s.Serve(l); err != nil {
+		return nil, err
+	}
+	return l.Addr(), nil
+}
+
+// Serve accepts clients from a listener until the server closes. It returns at once. The
+// server closes the listener.
+func (s *Server) Serve(l net.Listener) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		l.Close()
+		return errClosed
+	}
+	s.listeners = append(s.listeners, l)
+	s.wg.Go(func() { s.accept(l) })
+	return nil
+}
+
+func (s *Server) accept(l net.Listener) {
+	for {
+		nc, err := l.Accept()
+		if err == nil {
+			s.serve(nc, nc.RemoteAddr().String())
+			continue
+		}
+		if errors.Is(err, net.ErrClosed) {
+			return
+		}
+		s.logf("accept on %s: %v", l.Addr(), err)
+		select { // probably too many open files: wait until some connections have closed
+		case <-time.After(50 * time.Millisecond):
+		case <-s.stop:
+			return
+		}
+	}
+}
+
+// Dial opens a connection in memory, for go-zookeeper's WithDialer. The name identifies
+// the client in Request.Peer.
+func (s *Server) Dial(name string) (net.Conn, error) {
+	client, server := net.Pipe()
+	if err := s.serve(server, name); err != nil {
+		client.Close()
+		return nil, err
+	}
+	return client, nil
+}
+
+// serve handles a connection in its own goroutine, or closes it if it must be refused.
+func (s *Server) serve(nc net.Conn, peer string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var err error
+	switch {
+	case s.closed:
+		err = errClosed
+	case len(s.conns) >= s.opt.MaxConns:
+		err = fmt.Errorf("zkserver: %d connections are open, no more are taken", len(s.conns))
+	}
+	if err != nil {
+		nc.Close()
+		s.logf("connection of %s refused: %v", peer, err)
+		return err
+	}
+	c := newConn(s, nc, peer)
+	s.conns[c] = struct{}{}
+	s.wg.Go(func() {
+		c.run()
+		s.mu.Lock()
+		delete(s.conns, c)
+		s.mu.Unlock()
+	})
+	return nil
+}
+
+// Close closes all connections and waits until all goroutines of the server have ended.
+// The sessions stay in the store.
+func (s *Server) Close() error {
+	s.mu.Lock()
+	if !s.closed {
+		s.closed = true
+		close(s.stop)
+		for _, l := range s.listeners {
+			l.Close()
+		}
+		for c := range s.conns {
+			c.shut("the server closes")
+		}
+	}
+	s.mu.Unlock()
+	s.wg.Wait()
+	return nil
+}
+
+// Cut closes the connection of a session, like a network failure. The session itself
+// stays alive. Cut returns false if the session has no connection.
+func (s *Server) Cut(session int64) bool {
+	s.store.mu.Lock()
+	defer s.store.mu.Unlock()
+	own := s.store.sessions[session]
+	if own == nil || own.conn == nil {
+		return false
+	}
+	c := own.conn
+	own.conn = nil
+	s.store.forget(c)
+	c.shut("session 0x%x was cut", session)
+	return true
+}
+
+// PartitionSession closes the connection of a session and refuses new ones until
+// HealSession. If that takes too long, the session expires.
+func (s *Server) PartitionSession(session int64) {
+	s.mu.Lock()
+	s.noSession[session] = struct{}{}
+	s.mu.Unlock()
+	s.Cut(session)
+}
+
+// HealSession lets the session connect again after PartitionSession.
+func (s *Server) HealSession(session int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.noSession, session)
+}
+
+func (s *Server) cutOff(session int64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, away := s.noSession[session]
+	return away
+}
+
+// connections lists the open connections, oldest first.
+func (s *Server) connections() []*conn {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var out []*conn
+	for c := range s.conns {
+		out = append(out, c)
+	}
+	slices.SortFunc(out, func(a, b *conn) int { return a.stats.since.Compare(b.stats.since) })
+	return out
+}

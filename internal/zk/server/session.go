@@ -1,0 +1,163 @@
+package server
+
+import (
+	"crypto/subtle"
+	"encoding/binary"
+	"io"
+	"maps"
+	"slices"
+	"time"
+)
+
+const passwdLen = 16
+
+// session is a client's ZooKeeper session. It can outlive its connection.
+type session struct {
+	id       int64
+	passwd   [passwdLen]byte
+	timeout  time.Duration // 0: the session never expires by itself
+	heard    time.Time     // when the last frame arrived
+	deadline time.Time
+	conn     *conn // the client's current connection; nil if there is none
+	held     int   // number of requests that an Intercept hook is holding back; the session can't expire meanwhile
+}
+
+// firstSession returns the number before the first session id. Ids are positive and their
+// top byte is 0. They come from the clock, so that they are above the ids of earlier
+// processes, or from Options.Random.
+func (s *Store) firstSession() int64 {
+	if s.opt.Random != nil {
+		var b [8]byte
+		if _, err := io.ReadFull(s.opt.Random, b[:]); err == nil {
+			return int64(binary.BigEndian.Uint64(b[:])&0x007f_ffff_ffff_0000 | 1<<32)
+		}
+	}
+	return int64(s.clock().Sub(epochStart)/time.Millisecond) << 17 & 0x00ff_ffff_ffff_ffff
+}
+
+// CreateSession starts a session and uses up a zxid. ExpireDue ends the session if it is
+// silent for longer than timeout; Touch counts as a sign of life. If timeout is 0, only
+// CloseSession or Expire end it. The id is 0 if the log could not be written.
+func (s *Store) CreateSession(timeout time.Duration) (id int64, passwd []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	own := s.createSession(timeout)
+	if own == nil {
+		return 0, nil
+	}
+	return own.id, slices.Clone(own.passwd[:])
+}
+
+func (s *Store) createSession(timeout time.Duration) *session {
+	s.begin()
+	s.lastSession++
+	own := &session{id: s.lastSession, timeout: timeout}
+	if _, err := io.ReadFull(s.random(), own.passwd[:]); err != nil {
+		binary.BigEndian.PutUint64(own.passwd[:], uint64(own.id)) // a seeded source has run out
+	}
+	s.touch(own)
+	s.sessions[own.id] = own
+	if !s.commit(&Txn{Kind: TxnCreateSession, Session: own.id}) {
+		delete(s.sessions, own.id)
+		return nil
+	}
+	return own
+}
+
+// Sessions lists the ids of the live sessions in ascending order.
+func (s *Store) Sessions() []int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Sorted(maps.Keys(s.sessions))
+}
+
+func (s *Store) touch(own *session) {
+	own.heard = s.clock()
+	own.deadline = own.heard.Add(own.timeout)
+}
+
+// CloseSession ends a session as if its client had closed it. One txn deletes all its
+// ephemeral znodes. It returns false if there is no such session.
+func (s *Store) CloseSession(id int64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.endSession(id, TxnCloseSession)
+}
+
+// Expire ends a session now, as if its client had been silent for too long, and closes
+// its connection. It returns false if there is no such session.
+func (s *Store) Expire(id int64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.endSession(id, TxnExpireSession)
+}
+
+// ExpireDue ends the sessions whose deadline has passed, in ascending order of their ids,
+// and returns these ids.
+func (s *Store) ExpireDue() []int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var due []int64
+	now := s.clock()
+	for id, own := range s.sessions {
+		if own.timeout > 0 && own.held == 0 && !now.Before(own.deadline) {
+			due = append(due, id)
+		}
+	}
+	slices.Sort(due)
+	for _, id := range due {
+		s.endSession(id, TxnExpireSession)
+	}
+	return due
+}
+
+// ExtendDeadlines gives more time to every session that has not been heard from after
+// since. It is for the time when the server itself was stopped.
+func (s *Store) ExtendDeadlines(since time.Time, gap time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, own := range s.sessions {
+		if !own.heard.After(since) {
+			own.deadline = own.deadline.Add(gap)
+		}
+	}
+}
+
+// nextDeadline returns the earliest deadline. ok is false if no session has one.
+func (s *Store) nextDeadline() (at time.Time, ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, own := range s.sessions {
+		if own.timeout > 0 && own.held == 0 && (!ok || own.deadline.Before(at)) {
+			at, ok = own.deadline, true
+		}
+	}
+	return at, ok
+}
+
+// endSession ends a session and deletes its ephemeral znodes, in the order of their
+// paths, in one txn.
+func (s *Store) endSession(id int64, kind TxnKind) bool {
+	own := s.sessions[id]
+	if own == nil {
+		return false
+	}
+	s.begin()
+	for _, path := range s.content.owned(id) {
+		s.removeNode(path)
+	}
+	if !s.commit(&Txn{Kind: kind, Session: id, Op: OpCloseSession}) {
+		return false
+	}
+	delete(s.sessions, id)
+	if c := own.conn; c != nil && kind == TxnExpireSession {
+		own.conn = nil
+		c.shut("its session 0x%x expired", id)
+	}
+	return true
+}
+
+// admits reports whether passwd is the session's password.
+func (own *session) admits(passwd []byte) bool {
+	return subtle.ConstantTimeCompare(own.passwd[:], passwd) == 1
+}

@@ -1,0 +1,266 @@
+package server
+
+import (
+	"crypto/rand"
+	"io"
+	"maps"
+	"sync"
+	"time"
+
+	"kstate/internal/zk/znodes"
+)
+
+// Limits say how much a Store may hold. A write beyond a limit is refused with
+// QuotaExceeded. A zero field means the default.
+type Limits struct {
+	Nodes   int   // znodes, default 5,000,000
+	Bytes   int64 // size of paths, data and ACLs together, default 4 GiB
+	Watches int   // paths that one session or Watcher may watch, default 2,000,000
+}
+
+// Options configure a Store. The zero value uses the real clock.
+type Options struct {
+	// Now is the clock; nil means time.Now. It determines when sessions expire, ctime and
+	// mtime, and where a new store begins to count.
+	Now func() time.Time
+	// FirstZxid is the zxid of the first txn. 0 means a number from the clock that is
+	// above the zxids of all earlier stores. Otherwise a client of an earlier store could
+	// have seen a higher zxid than this one has, and would be refused forever.
+	FirstZxid int64
+	// Random provides the first session id and the passwords; nil means that the id comes
+	// from the clock and the passwords from crypto/rand. With a seeded reader, a run can
+	// be repeated exactly.
+	Random io.Reader
+	// SuperDigest is user:base64(sha1(user:password)) of a user to whom no ACL applies;
+	// empty means that there is none.
+	SuperDigest string
+	Limits      Limits
+	// OnTxn is called for every txn in order, even for refused ones, before watchers get
+	// the events.
+	OnTxn func(Txn)
+	// Intercept can delay, fail or cut off requests, see Verdict.
+	Intercept func(Request) Verdict
+	// Log gets a line when Open repairs something, and when the log cannot be written.
+	Log func(line string)
+}
+
+// Store holds the znodes, the sessions and the watches. Any goroutine may call its
+// methods, and each call is atomic.
+type Store struct {
+	mu  sync.Mutex
+	opt Options
+
+	content content
+	zxid    int64 // of the last txn
+	now     time.Time
+
+	sessions    map[int64]*session
+	lastSession int64
+
+	watching  map[Watcher]*watching
+	watches   map[string][]*watching
+	recursive int    // how many watches in all are recursive
+	step      uint64 // number of the current event; marks the watchers that already get it
+
+	tx   tx
+	log  *txnLog
+	acls map[string]*znodes.ACL
+}
+
+// tx is the current txn. There is only one at a time, so the memory is reused.
+type tx struct {
+	zxid    int64
+	millis  int64
+	changes []change
+	before  *content // what to go back to if the txn fails; nil if it can't have changed anything
+}
+
+// NewStore creates a store in memory. It contains the znodes that every ZooKeeper has.
+func NewStore(o Options) *Store {
+	s := emptyStore(o)
+	first := o.FirstZxid
+	if first == 0 {
+		first = epochZxid(s.clock()) + 1
+	}
+	s.zxid = first - 1
+	return s
+}
+
+func emptyStore(o Options) *Store {
+	if o.Limits.Nodes == 0 {
+		o.Limits.Nodes = 5_000_000
+	}
+	if o.Limits.Bytes == 0 {
+		o.Limits.Bytes = 4 << 30
+	}
+	if o.Limits.Watches == 0 {
+		o.Limits.Watches = 2_000_000
+	}
+	s := &Store{
+		opt:      o,
+		content:  content{Tree: znodes.New()},
+		sessions: map[int64]*session{},
+		watching: map[Watcher]*watching{},
+		watches:  map[string][]*watching{},
+		acls:     map[string]*znodes.ACL{},
+	}
+	s.lastSession = s.firstSession()
+	s.plantBuiltins()
+	return s
+}
+
+// Fork returns an independent store with the same znodes and sessions. It costs next to
+// nothing, however large the tree is. Watchers, connections, hooks and the log stay with the
+// original; both share its clock.
+func (s *Store) Fork() *Store {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f := &Store{
+		opt:     Options{Now: s.opt.Now, Random: s.opt.Random, SuperDigest: s.opt.SuperDigest, Limits: s.opt.Limits},
+		content: s.content.fork(), zxid: s.zxid, now: s.now,
+		sessions: make(map[int64]*session, len(s.sessions)), lastSession: s.lastSession,
+		watching: map[Watcher]*watching{}, watches: map[string][]*watching{}, acls: maps.Clone(s.acls),
+	}
+	for id, own := range s.sessions {
+		f.sessions[id] = &session{id: id, passwd: own.passwd, timeout: own.timeout, heard: own.heard, deadline: own.deadline}
+	}
+	return f
+}
+
+// Znodes returns a fork of the tree.
+func (s *Store) Znodes() znodes.Tree {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.content.Tree.Fork()
+}
+
+// plantBuiltins creates the znodes that every ZooKeeper has. No txn has created them, so
+// they don't count in node.created.
+func (s *Store) plantBuiltins() {
+	open := s.internACL(OpenACL)
+	s.content.Edit("/").Data, s.content.Edit("/").ACL = []byte{}, open
+	for _, path := range []string{"/zookeeper", "/zookeeper/config", "/zookeeper/quota"} {
+		s.content.plant(path, &znodes.Node{Data: []byte{}, ACL: open})
+	}
+	config := s.content.Edit("/zookeeper/config")
+	config.ACL, config.AVersion = s.internACL([]ACL{{Perms: PermRead, Scheme: "world", ID: "anyone"}}), -1
+	s.content.bytes += int64(len("/") + config.ACL.Bytes)
+}
+
+var epochStart = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// epochZxid returns a zxid above those of all stores that were started earlier: a store
+// would need more than 1,024 txns per microsecond to reach it. A real ensemble counts its
+// epochs in the upper half. Whole seconds there would be too coarse, because a lab that
+// is reset starts its next store within the same second.
+func epochZxid(now time.Time) int64 {
+	return int64(now.Sub(epochStart)/time.Microsecond) << 10
+}
+
+func (s *Store) clock() time.Time {
+	if s.opt.Now != nil {
+		return s.opt.Now()
+	}
+	return time.Now()
+}
+
+func (s *Store) random() io.Reader {
+	if s.opt.Random != nil {
+		return s.opt.Random
+	}
+	return rand.Reader
+}
+
+// Zxid returns the zxid of the last txn.
+func (s *Store) Zxid() int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.zxid
+}
+
+// Len returns the number of znodes, including the root and ZooKeeper's own.
+func (s *Store) Len() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.content.Len()
+}
+
+// Get returns the data and Stat of a znode, or NoNode. Null data is nil.
+func (s *Store) Get(path string) ([]byte, Stat, Code) { return s.GetW(nil, path) }
+
+// GetW is like Get. If the znode exists, it also sets a one-time data watch for w.
+func (s *Store) GetW(w Watcher, path string) ([]byte, Stat, Code) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	n, code := s.read(inProcess, path)
+	if code != OK {
+		return nil, Stat{}, code
+	}
+	code = s.arm(w, inProcess, path, bitDataOnce)
+	return n.Data, statOf(n), code
+}
+
+// Exists returns the Stat of a znode, or NoNode.
+func (s *Store) Exists(path string) (Stat, Code) { return s.ExistsW(nil, path) }
+
+// ExistsW is like Exists. It also sets a one-time data watch for w, even if the znode
+// does not exist.
+func (s *Store) ExistsW(w Watcher, path string) (Stat, Code) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if hasNUL(path) {
+		return Stat{}, BadArguments
+	}
+	n, code := s.read(inProcess, path)
+	if code != OK && code != NoNode {
+		return Stat{}, code
+	}
+	if armed := s.arm(w, inProcess, path, bitDataOnce); armed != OK {
+		return Stat{}, armed
+	}
+	if n == nil {
+		return Stat{}, code
+	}
+	return statOf(n), OK
+}
+
+// Children returns the names of a znode's children in order, and its Stat.
+func (s *Store) Children(path string) ([]string, Stat, Code) { return s.ChildrenW(nil, path) }
+
+// ChildrenW is like Children. It also sets a one-time child watch for w.
+func (s *Store) ChildrenW(w Watcher, path string) ([]string, Stat, Code) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	n, code := s.read(inProcess, path)
+	if code != OK {
+		return nil, Stat{}, code
+	}
+	code = s.arm(w, inProcess, path, bitChildOnce)
+	return n.Names(), statOf(n), code
+}
+
+// Walk calls visit for path and all znodes below it, until visit returns false. Parents
+// come before their children, and children come in order. The tree does not change
+// meanwhile, and visit must not call the store. Walk returns NoNode if path does not
+// exist.
+func (s *Store) Walk(path string, visit func(path string, data []byte, stat Stat) bool) Code {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, code := s.read(inProcess, path); code != OK {
+		return code
+	}
+	s.content.Walk(path, func(path string, n *znodes.Node) bool { return visit(path, n.Data, statOf(n)) })
+	return OK
+}
+
+// read returns the node at path if the caller may read it.
+func (s *Store) read(c *caller, path string) (*znodes.Node, Code) {
+	n := s.find(path)
+	if n == nil {
+		return nil, NoNode
+	}
+	if !s.may(c, n.ACL, PermRead) {
+		return nil, NoAuth
+	}
+	return n, OK
+}

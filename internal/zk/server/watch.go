@@ -1,0 +1,293 @@
+package server
+
+import (
+	"slices"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Watcher receives events. The store calls Notify in the order of the changes, and before
+// anybody can read the change. It holds its lock meanwhile, so Notify must return at once
+// (put the event into a queue) and must not call the store. A Watcher must be comparable,
+// for example a pointer.
+type Watcher interface {
+	Notify(Event)
+}
+
+// What a watcher waits for at one path. One-time and persistent watches can exist side by
+// side. In ZooKeeper 3.8, one replaces the other (ZOOKEEPER-4466).
+const (
+	bitDataOnce uint8 = 1 << iota
+	bitChildOnce
+	bitDataStay
+	bitChildStay
+	bitRecursive // makes the persistent watch recursive
+)
+
+const (
+	bitsData = bitDataOnce | bitDataStay
+	bitsAll  = bitDataOnce | bitChildOnce | bitDataStay | bitChildStay
+)
+
+// watching lists all paths that one Watcher watches.
+type watching struct {
+	w     Watcher
+	who   *caller
+	paths map[string]uint8
+	step  uint64 // the last event that it got, see Store.step
+}
+
+// Watch sets a persistent recursive watch for w: it learns of each znode that is created,
+// changed or deleted, at the path or below it.
+func (s *Store) Watch(w Watcher, path string) Code {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.arm(w, inProcess, path, bitDataStay|bitChildStay|bitRecursive)
+}
+
+// Unwatch removes all watches of w.
+func (s *Store) Unwatch(w Watcher) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.forget(w)
+}
+
+// arm adds a watch for w at path. It does nothing if w is nil. A persistent and a
+// recursive watch at the same path replace each other.
+func (s *Store) arm(w Watcher, who *caller, path string, bits uint8) Code {
+	if w == nil {
+		return OK
+	}
+	wg := s.watching[w]
+	if wg == nil {
+		wg = &watching{w: w, who: who, paths: map[string]uint8{}}
+		s.watching[w] = wg
+	}
+	old := wg.paths[path]
+	if old == 0 {
+		if len(wg.paths) >= s.opt.Limits.Watches {
+			return QuotaExceeded
+		}
+		s.watches[path] = append(s.watches[path], wg)
+	}
+	if bits&bitDataStay != 0 {
+		old &^= bitDataStay | bitChildStay | bitRecursive
+	}
+	s.setBits(wg, path, old|bits)
+	return OK
+}
+
+// setBits stores what a watcher waits for at path. It removes the entry if that is
+// nothing.
+func (s *Store) setBits(wg *watching, path string, bits uint8) {
+	if bits&bitsAll == 0 {
+		bits = 0
+	}
+	old := wg.paths[path]
+	if old&bitRecursive != 0 {
+		s.recursive--
+	}
+	if bits&bitRecursive != 0 {
+		s.recursive++
+	}
+	if bits != 0 {
+		wg.paths[path] = bits
+		return
+	}
+	delete(wg.paths, path)
+	list := s.watches[path]
+	if i := slices.Index(list, wg); i >= 0 {
+		list = slices.Delete(list, i, i+1)
+	}
+	if len(list) == 0 {
+		delete(s.watches, path)
+	} else {
+		s.watches[path] = list
+	}
+}
+
+// forget removes a watcher and all its watches.
+func (s *Store) forget(w Watcher) {
+	wg := s.watching[w]
+	if wg == nil {
+		return
+	}
+	for path := range wg.paths {
+		s.setBits(wg, path, 0)
+	}
+	delete(s.watching, w)
+}
+
+// publish sends the events of a committed txn, in the order of its changes.
+func (s *Store) publish(changes []change) {
+	if len(s.watches) == 0 {
+		return
+	}
+	for i := range changes {
+		c := &changes[i]
+		switch c.kind {
+		case changeCreate:
+			s.fire(model.NodeCreated, c.path, c.node.ACL)
+		case changeDelete:
+			s.fire(model.NodeDeleted, c.path, c.node.ACL)
+		case changeData:
+			s.fire(model.NodeDataChanged, c.path, c.node.ACL)
+			continue
+		default:
+			continue
+		}
+		parent, _, _ := splitPath(c.path)
+		s.fire(model.NodeChildrenChanged, parent, c.parent.ACL)
+	}
+}
+
+// fire sends one event to all watchers that wait for it. Each gets it once, even if
+// several of its watches match. A watcher that may not read the znode gets nothing, but
+// its one-time watch is used up.
+func (s *Store) fire(t model.WatchKind, path string, acl *znodes.ACL) {
+	s.step++
+	var targets []*watching
+	collect := func(wg *watching) {
+		if wg.step != s.step {
+			wg.step = s.step
+			targets = append(targets, wg)
+		}
+	}
+	once := bitDataOnce
+	switch t {
+	case model.NodeDeleted:
+		once = bitDataOnce | bitChildOnce
+	case model.NodeChildrenChanged:
+		once = bitChildOnce
+	}
+	list := s.watches[path]
+	for i := 0; i < len(list); {
+		wg := list[i]
+		bits := wg.paths[path]
+		if fires(t, bits) {
+			collect(wg)
+		}
+		if bits&once != 0 {
+			s.setBits(wg, path, bits&^once)
+			if list = s.watches[path]; i < len(list) && list[i] == wg {
+				i++
+			}
+			continue
+		}
+		i++
+	}
+	if s.recursive > 0 && t != model.NodeChildrenChanged {
+		for at := path; at != "/"; {
+			at, _, _ = splitPath(at)
+			for _, wg := range s.watches[at] {
+				if recurses(t, wg.paths[at]) {
+					collect(wg)
+				}
+			}
+		}
+	}
+	for _, wg := range targets {
+		if s.may(wg.who, acl, PermRead) {
+			wg.w.Notify(Event{Type: t, Path: path, Zxid: s.zxid})
+		}
+	}
+}
+
+// recurses reports whether a watch at a path above the event's path matches the event.
+// removeWatches may have removed one of its two bits; a watch that has only bitChildStay
+// left sees deletions only.
+func recurses(t model.WatchKind, bits uint8) bool {
+	return bits&bitRecursive != 0 && (t == model.NodeDeleted || bits&bitDataStay != 0)
+}
+
+// fires reports whether a watch at the event's own path matches the event.
+func fires(t model.WatchKind, bits uint8) bool {
+	switch t {
+	case model.NodeDeleted:
+		return bits&bitsAll != 0
+	case model.NodeChildrenChanged:
+		return bits&bitChildOnce != 0 || bits&(bitChildStay|bitRecursive) == bitChildStay
+	}
+	return bits&bitsData != 0
+}
+
+// rearm carries out setWatches, which a client sends after a reconnect to get back its
+// one-time watches. For each path, the client gets either the event that it has missed
+// since the zxid, or a new watch. As in ZooKeeper, this ignores the ACLs.
+func (s *Store) rearm(w Watcher, who *caller, since int64, data, exist, child []string) Code {
+	for _, path := range data {
+		n := s.find(path)
+		switch {
+		case n == nil:
+			s.notifyMissed(w, model.NodeDeleted, path)
+		case n.Mzxid > since:
+			s.notifyMissed(w, model.NodeDataChanged, path)
+		default:
+			if code := s.arm(w, who, path, bitDataOnce); code != OK {
+				return code
+			}
+		}
+	}
+	for _, path := range exist {
+		if n := s.find(path); n == nil {
+			if code := s.arm(w, who, path, bitDataOnce); code != OK {
+				return code
+			}
+		} else {
+			s.notifyMissed(w, model.NodeCreated, path)
+		}
+	}
+	for _, path := range child {
+		n := s.find(path)
+		switch {
+		case n == nil:
+			s.notifyMissed(w, model.NodeDeleted, path)
+		case n.Pzxid > since:
+			s.notifyMissed(w, model.NodeChildrenChanged, path)
+		default:
+			if code := s.arm(w, who, path, bitChildOnce); code != OK {
+				return code
+			}
+		}
+	}
+	return OK
+}
+
+func (s *Store) notifyMissed(w Watcher, t model.WatchKind, path string) {
+	w.Notify(Event{Type: t, Path: path, Zxid: s.zxid})
+}
+
+// disarm removes watches of one type: 1 is child, 2 is data, 3 is both. If look is true,
+// it only checks whether there are any (checkWatches). As in ZooKeeper 3.8, that includes
+// the watches of other clients.
+func (s *Store) disarm(w Watcher, path string, kind int32, look bool) Code {
+	var mask uint8
+	switch kind {
+	case 1:
+		mask = bitChildOnce | bitChildStay
+	case 2:
+		mask = bitsData
+	case 3:
+		mask = bitsAll
+	default:
+		return MarshallingError
+	}
+	if look {
+		for _, any := range s.watches[path] {
+			if any.paths[path]&mask != 0 {
+				return OK
+			}
+		}
+		if s.recursive > 0 && path != "" && path[0] != '/' {
+			return MarshallingError // ZooKeeper also looks at the paths above, and fails if the path is not absolute
+		}
+		return NoWatcher
+	}
+	wg := s.watching[w]
+	if wg == nil || wg.paths[path]&mask == 0 {
+		return NoWatcher
+	}
+	s.setBits(wg, path, wg.paths[path]&^mask)
+	return OK
+}
