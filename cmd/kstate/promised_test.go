@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"kstate/internal/app"
 	"kstate/internal/lab"
-	"kstate/internal/runner"
 	"kstate/internal/testkit/compat"
 	"kstate/internal/testkit/labtest"
 )
@@ -118,7 +118,7 @@ func TestPromisedFields(t *testing.T) {
 func fieldsOfAJournal(t *testing.T) []string {
 	path := filepath.Join(t.TempDir(), "journal")
 	t.Run("record", func(t *testing.T) {
-		labtest.Start(t, lab.Options{Brokers: 3}, func(o *runner.LabOptions) { o.Journal.Path = path }).Up()
+		labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path }).Up()
 	})
 	lines := regexp.MustCompile(`(?m)^.*"(kstate_journal|engine|step)":.*$`).FindAllString(unzipped(t, path), -1)
 	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, `"step":"Reply"`) })
