@@ -28,7 +28,7 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 	columns: []gridColumn[*brokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", nil},
 		{"EPOCH", "epoch", func(b *brokerRow) string { return numberIf(b.Epoch != 0, b.Epoch) }},
 		{"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ENDPOINTS", "endpoints", nil}},
-	source: func(f *model.Frame) source[int32] {
+	source: func(f *model.Frame) rowSource[int32] {
 		ids := make([]int32, len(f.Brokers))
 		for i := range ids {
 			ids[i] = f.Brokers[i].ID

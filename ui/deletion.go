@@ -19,7 +19,7 @@ var deletionRows = &rowKind[deletionRow, deletionRow]{
 		{Name: "topic", About: "its name", Text: func(k deletionRow) string { return k.topic }},
 		{Name: "stuck", About: "it is in topicsIneligibleForDeletion", Flag: deletionRow.stuck},
 	},
-	source:  func(f *model.Frame) source[deletionRow] { return deletionSource{clusterOf(f)} },
+	source:  func(f *model.Frame) rowSource[deletionRow] { return deletionSource{clusterOf(f)} },
 	row:     func(_ *model.Frame, k deletionRow) deletionRow { return k },
 	bad:     deletionRow.stuck,
 	heading: func(k deletionRow) bool { return k.topic == "" },

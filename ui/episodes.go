@@ -34,7 +34,7 @@ var episodeRows = &rowKind[int, episodeRow]{
 			return ids
 		}},
 	},
-	source: func(f *model.Frame) source[int] { return episodeSource{f.History.Episodes} },
+	source: func(f *model.Frame) rowSource[int] { return episodeSource{f.History.Episodes} },
 	row: func(f *model.Frame, first int) episodeRow {
 		all := f.History.Episodes
 		return episodeRow{all.At(all.Search(first)), &f.History}

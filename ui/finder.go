@@ -18,7 +18,7 @@ import (
 type rowKind[K, R any] struct {
 	noun   string
 	fields query.Fields[R]
-	source func(*model.Frame) source[K]
+	source func(*model.Frame) rowSource[K]
 	row    func(*model.Frame, K) R // of a key that the source has
 	bad    func(R) bool            // n goes to the next such row
 
@@ -90,7 +90,7 @@ const (
 )
 
 // shown returns the rows, and the frame to draw them from, which may be a little older than f.
-func (l *finder[K, R]) shown(f *model.Frame) (source[K], *model.Frame) {
+func (l *finder[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
 	if l.running != nil && l.running.selection != l.selection {
 		l.running.given.Store(true)
 		l.running = nil

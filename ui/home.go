@@ -24,7 +24,7 @@ var concernRows = &rowKind[string, *model.Concern]{
 		{Name: "kind", About: "as in kstate audit --json", Text: func(c *model.Concern) string { return c.Kind }},
 		{Name: "severity", About: "error, warning or info", Text: func(c *model.Concern) string { return string(c.Severity) }},
 	},
-	source: func(f *model.Frame) source[string] {
+	source: func(f *model.Frame) rowSource[string] {
 		var keys []string
 		place := map[string]int{} // 0 for one that is gone, so that the cursor returns to the worst
 		for c := range f.Attention.All {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/lab/script"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -133,7 +134,7 @@ func TestTheNextScenario(t *testing.T) {
 func TestARehearsal(t *testing.T) {
 	text, _ := script.Text("deletion-dead-broker")
 	_, live := openScenario(t, "live", text)
-	conn, err := app.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	conn, err := source.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}

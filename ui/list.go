@@ -4,9 +4,9 @@ import (
 	"slices"
 )
 
-// source is the rows of a list, in order. There may be very many, so a list asks only
+// rowSource is the rows of a list, in order. There may be very many, so a list asks only
 // for neighbours, which must be quick to find.
-type source[K any] interface {
+type rowSource[K any] interface {
 	compare(a, b K) int
 	has(k K) bool
 	first() (K, bool)
@@ -66,7 +66,7 @@ type list[K any] struct {
 }
 
 // settle puts the cursor on a row that exists. It is false if there is none.
-func (l *list[K]) settle(s source[K]) bool {
+func (l *list[K]) settle(s rowSource[K]) bool {
 	if last, ok := s.last(); ok && l.follows && (!l.moved || !l.set) {
 		l.cursor, l.top, l.set, l.moved = last, last, true, false
 	}
@@ -93,7 +93,7 @@ func (l *list[K]) settle(s source[K]) bool {
 
 // rows returns the rows of a window of height h around the cursor. The slice is valid
 // until the next call.
-func (l *list[K]) rows(s source[K], h int) []K {
+func (l *list[K]) rows(s rowSource[K], h int) []K {
 	l.visible = l.visible[:0]
 	l.page = max(h, 1)
 	if h <= 0 || !l.settle(s) {
@@ -116,7 +116,7 @@ func (l *list[K]) rows(s source[K], h int) []K {
 }
 
 // drawRows calls row for each row in the window, and marks the cursor.
-func (l *list[K]) drawRows(a area, s source[K], focused bool, row func(y int, k K)) {
+func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, row func(y int, k K)) {
 	for y, k := range l.rows(s, a.h) {
 		row(y, k)
 		l.offer(a.sub(0, y, a.w, 1), k, focused && s.compare(k, l.cursor) == 0)
@@ -131,7 +131,7 @@ func (l *list[K]) offer(a area, k K, chosen bool) {
 }
 
 // drawBlocks is drawRows for rows of any number of lines.
-func (l *list[K]) drawBlocks(a area, s source[K], focused bool, block func(K) []line) {
+func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K) []line) {
 	if l.visible = l.visible[:0]; !l.settle(s) {
 		return
 	}
@@ -164,7 +164,7 @@ func (l *list[K]) drawBlocks(a area, s source[K], focused bool, block func(K) []
 }
 
 // walk fills visible from top on. It is false if the cursor is below the window.
-func (l *list[K]) walk(s source[K], h int) bool {
+func (l *list[K]) walk(s rowSource[K], h int) bool {
 	l.visible = l.visible[:0]
 	k, ok := l.top, false
 	// The row may have changed since it was put there: take it from the source again.
@@ -185,7 +185,7 @@ func (l *list[K]) walk(s source[K], h int) bool {
 	return seen
 }
 
-func (l *list[K]) stepBack(s source[K], k K, n int) K {
+func (l *list[K]) stepBack(s rowSource[K], k K, n int) K {
 	for range n {
 		prev, ok := s.before(k)
 		if !ok {
@@ -197,7 +197,7 @@ func (l *list[K]) stepBack(s source[K], k K, n int) K {
 }
 
 // move moves the cursor.
-func (l *list[K]) move(s source[K], m movement) {
+func (l *list[K]) move(s rowSource[K], m movement) {
 	if !l.settle(s) {
 		return
 	}

@@ -26,7 +26,7 @@ func records(f *model.Frame) int { return f.History.End() }
 var recordRows = &rowKind[int, recordRow]{
 	noun:   "record",
 	fields: query.Records,
-	source: func(f *model.Frame) source[int] { return numbers{f.History.First, records(f)} },
+	source: func(f *model.Frame) rowSource[int] { return numbers{f.History.First, records(f)} },
 	row:    func(f *model.Frame, n int) recordRow { return recordRow{Record: f.History.Record(n), Number: n} },
 	bad:    recordRow.Bad,
 }

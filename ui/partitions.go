@@ -28,7 +28,7 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
 		{"LEADER", "leader", func(p query.Partition) string { return numberIf(p.Leadership != nil, p.Leader()) }},
 		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
-	source: func(f *model.Frame) source[model.TopicPartition] { return partitionSource{clusterOf(f)} },
+	source: func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{clusterOf(f)} },
 	row: func(f *model.Frame, tp model.TopicPartition) query.Partition {
 		return query.Partition{Partition: f.View.Partition(tp), Name: tp, Deleting: f.View.IsQueued(tp.Topic)}
 	},

@@ -49,7 +49,7 @@ var requestRows = &rowKind[int, requestRow]{
 		{Name: "queued", About: "how many requests wait", Number: func(r requestRow) int { return cmp.Or(r.channel, &model.Channel{}).Depth }},
 		{Name: "sent", About: "how many there have been", Number: func(r requestRow) int { return int(cmp.Or(r.channel, &model.Channel{}).Sent) }},
 	},
-	source: func(f *model.Frame) source[int] {
+	source: func(f *model.Frame) rowSource[int] {
 		return numbers{0, len(f.Channels) + 1 + len(cmp.Or(f.Open, &model.OpenRequests{}).Entries)}
 	},
 	row:      requestAt,

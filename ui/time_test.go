@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/debug/replay"
 	"kstate/internal/lab/script"
 	"kstate/internal/query"
 	"kstate/model"
@@ -70,7 +72,7 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 
 func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 	_, live := openScenario(t, "live", deadBroker)
-	conn, err := app.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +90,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 }
 
 func replayed(t *testing.T, at string) *operator {
-	s, err := app.ReplayScreen(t.Context(), app.PastOptions{Data: []string{"../internal/debug/replay/testdata/kafka-3.9.2/zookeeper"}, At: at}, app.TimeOptions{HistoryBytes: 64 << 20})
+	s, err := app.ReplayScreen(t.Context(), replay.PastOptions{Data: []string{"../internal/debug/replay/testdata/kafka-3.9.2/zookeeper"}, At: at}, app.TimeOptions{HistoryBytes: 64 << 20})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -189,7 +191,7 @@ func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
 	o, live := openScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n write znode /brokers/topics/orders/partitions/0/state {}\n")
 	o.play("L|~FORK|N|~with simulated brokers; =") // its own controller needs no takeover
-	conn, err := app.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}

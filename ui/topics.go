@@ -55,7 +55,7 @@ var topicRows = &rowKind[string, topicRow]{
 	},
 	columns: []gridColumn[topicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
 		{"REPLICAS", "replicas", nil}, {"DOWN", "down", nil}, {"NOTES", "notes", nil}},
-	source: func(f *model.Frame) source[string] { return topicSource{clusterOf(f)} },
+	source: func(f *model.Frame) rowSource[string] { return topicSource{clusterOf(f)} },
 	row:    func(f *model.Frame, name string) topicRow { return topicRow{f.View.Topic(name), f.View} },
 	bad: func(t topicRow) bool {
 		return t.Unreadable != "" || t.view.TopicsIneligibleForDeletion.Has(t.Name) || t.offline() || t.underReplicated()

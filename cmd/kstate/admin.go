@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
+	"kstate/internal/ops/admin"
 )
 
 func adminCommand() *cobra.Command {
@@ -31,14 +31,14 @@ func runAdmin(inv *invocation) error {
 		return err
 	}
 	defer closeLog()
-	a := &app.Administrator{Ctx: inv.ctx}
+	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
 	if inv.has("bootstrap-server") {
-		if a.Wire, err = openWire(inv); err != nil {
+		if a.Brokers, err = openBrokers(inv); err != nil {
 			return err
 		}
 	}
-	if a.Audit, err = app.OpenAudit(inv.text("audit-log")); err != nil {
+	if a.Audit, err = admin.OpenAudit(inv.text("audit-log")); err != nil {
 		return err
 	}
 	if err := needTerminal(inv); err != nil {

@@ -6,8 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -26,7 +27,7 @@ Each fix was tried on a copy in memory. docs/findings.md explains the kinds of f
 Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or the topics could not be read, or what ZooKeeper shows may be old.`,
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
   kstate audit --tree tree.json --json`,
-		RunE: running(audit),
+		RunE: running(runAudit),
 	}, sourceFlags(), hiddenFlags(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12; 0: all)"))
 }
@@ -39,7 +40,7 @@ func hiddenFlags() flags {
 }
 
 // audited looks for everything that is wrong with the cluster that the flags name.
-func audited(inv *invocation) (from app.Source, a *app.Audited, err error) {
+func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
 	if from, err = sourceOf(inv); err != nil {
 		return nil, nil, err
 	}
@@ -47,19 +48,19 @@ func audited(inv *invocation) (from app.Source, a *app.Audited, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	a, err = app.Audit(inv.ctx, from, given)
+	a, err = audit.Run(inv.ctx, from, given)
 	return from, a, err
 }
 
 // clusterFlags name a live cluster, for the commands that kstate suggests.
-func clusterFlags(from app.Source) string {
-	if _, live := from.(app.Live); live {
+func clusterFlags(from source.Source) string {
+	if _, live := from.(source.Live); live {
 		return " --zookeeper " + from.String()
 	}
 	return " --zookeeper ..."
 }
 
-func audit(inv *invocation) error {
+func runAudit(inv *invocation) error {
 	from, a, err := audited(inv)
 	if err != nil {
 		return err
@@ -75,7 +76,7 @@ func audit(inv *invocation) error {
 		err = rules.WriteFindings(inv.console.out, a.Survey, a.Findings, inv.number("limit", defaultNames), clusterFlags(from))
 	}
 	if err == nil {
-		err = app.Doubtful(from.String(), a.Survey)
+		err = source.Doubtful(from.String(), a.Survey)
 	}
 	if err == nil && slices.ContainsFunc(a.Findings, func(f model.Finding) bool { return f.Severity != model.SeverityInfo }) {
 		err = &exitCode{code: exitFound}

@@ -8,9 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/app"
+	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
-	"kstate/internal/ops/admin"
 )
 
 // bootstrapFlags say how to reach the brokers. They are for requests that can't be made by
@@ -21,8 +20,8 @@ func bootstrapFlags() flags {
 		file("command-config", "FILE", "client settings for --bootstrap-server, as for Kafka's tools: security.protocol, sasl.mechanism, sasl.jaas.config, ssl.* with stores in PEM"))
 }
 
-// openWire reads the settings. It doesn't connect yet.
-func openWire(inv *invocation) (*app.Wire, error) {
+// openBrokers reads the settings. It doesn't connect yet.
+func openBrokers(inv *invocation) (*client.Client, error) {
 	var servers []string
 	if _, after, login := strings.Cut(inv.text("bootstrap-server"), "@"); login { // don't repeat what may be a password
 		return nil, inv.misuse("--bootstrap-server ...@%s: must be HOST:PORT[,...], and a login stands in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
@@ -42,16 +41,12 @@ func openWire(inv *invocation) (*app.Wire, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--command-config %s: %w", inv.text("command-config"), err)
 	}
-	client, err := admin.NewClient(servers, how)
+	c, err := client.New(servers, how)
 	if err != nil {
 		return nil, err
 	}
-	via := inv.text("bootstrap-server") + ", " + string(how.Protocol)
-	if how.Credential != nil {
-		via += ", " + how.Credential.String()
-	}
-	limit := time.Duration(inv.number("timeout", followMillis)) * time.Millisecond
-	return &app.Wire{Client: client, Via: via, Limit: max(limit, time.Second)}, nil
+	c.Timeout = max(time.Duration(inv.number("timeout", followMillis))*time.Millisecond, time.Second)
+	return c, nil
 }
 
 func splitPort(address string) (host string, port int, err error) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
 )
 
@@ -32,12 +32,12 @@ Secret settings, users, tokens and access control lists are never in it. --mask 
 
 func bundle(inv *invocation) (err error) {
 	now := time.Now()
-	opt := app.BundleOptions{Last: time.Duration(inv.number("minutes", 15)) * time.Minute,
+	opt := replay.BundleOptions{Last: time.Duration(inv.number("minutes", 15)) * time.Minute,
 		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: strings.FieldsFunc(inv.text("mask"), unicode.IsPunct)}}
 	switch {
 	case inv.has("zookeeper-data") && !inv.has("journal"):
 		err = cmp.Or(oneSource(inv), checkChroot(inv))
-		opt.Past = &app.PastOptions{Data: inv.given["zookeeper-data"], ReplayOptions: app.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
+		opt.Past = &replay.PastOptions{Data: inv.given["zookeeper-data"], ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
 	case sources(inv) > 0 || !inv.has("journal") || inv.has("at"):
 		opt.Cluster, err = sourceOf(inv)
 	}
@@ -45,9 +45,9 @@ func bundle(inv *invocation) (err error) {
 		return err
 	}
 	if inv.has("journal") {
-		opt.Past = &app.PastOptions{File: inv.text("journal")}
+		opt.Past = &replay.PastOptions{File: inv.text("journal")}
 	}
-	b, err := app.Bundle(inv.ctx, opt)
+	b, err := replay.CollectBundle(inv.ctx, opt)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/app"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 )
@@ -102,12 +101,12 @@ func planAsJSON(p *model.Plan) *planJSON {
 // runChange makes one change by writing znodes: it plans, asks, writes and follows the
 // outcome.
 func runChange(inv *invocation, plan func(*admin.Planner) (*admin.Plan, error)) error {
-	return changing(inv, func(a *app.Administrator) (*app.Change, error) { return a.Planned(plan(a.Planner)) })
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Planned(plan(a.Planner)) })
 }
 
 // changing connects to the cluster, carries out a change, and prints the report.
-func changing(inv *invocation, plan func(*app.Administrator) (*app.Change, error)) error {
-	a := &app.Administrator{Ctx: inv.ctx}
+func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation, error)) error {
+	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
 	if err := openPlanner(inv, a); err != nil {
 		return err
@@ -127,7 +126,7 @@ func changing(inv *invocation, plan func(*app.Administrator) (*app.Change, error
 }
 
 // openPlanner connects to the cluster in the flags, or reads the tree file.
-func openPlanner(inv *invocation, a *app.Administrator) error {
+func openPlanner(inv *invocation, a *admin.Administrator) error {
 	if err := oneSource(inv); err != nil {
 		return err
 	}
@@ -152,12 +151,12 @@ func openPlanner(inv *invocation, a *app.Administrator) error {
 		return err
 	}
 	if inv.has("bootstrap-server") {
-		a.Wire, err = openWire(inv)
+		a.Brokers, err = openBrokers(inv)
 	}
 	return err
 }
 
-func connectAdmin(inv *invocation, a *app.Administrator, s admin.Settings) error {
+func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) error {
 	opt, err := zookeeperOptions(inv)
 	if err != nil {
 		return err
@@ -178,8 +177,8 @@ type change struct {
 }
 
 // run carries out a change and decides on the exit code.
-func (c *change) run(ch *app.Change) error {
-	opt := app.ChangeOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"), Ask: c.ask,
+func (c *change) run(ch *admin.Operation) error {
+	opt := admin.RunOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"), Ask: c.ask,
 		Limit: time.Duration(c.inv.number("timeout", followMillis)) * time.Millisecond,
 		Wrote: func() {
 			if c.report.Written = true; len(ch.Plan().Request) == 0 {

@@ -5,7 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/diagnose/audit"
 	"kstate/model"
 )
 
@@ -35,7 +36,7 @@ type checked struct {
 	Assumed string                 `json:"assumed,omitempty"` // what Healthy rests on, and kstate was not told
 	Found   map[model.Severity]int `json:"findings"`
 	Health  model.Health           `json:"health"`
-	IfDown  *app.Outage            `json:"if_down,omitempty"`
+	IfDown  *audit.Outage          `json:"if_down,omitempty"`
 }
 
 func check(inv *invocation) error {
@@ -43,7 +44,7 @@ func check(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if err := app.Doubtful(from.String(), a.Survey); err != nil {
+	if err := source.Doubtful(from.String(), a.Survey); err != nil {
 		return err
 	}
 	c := healthOf(a, inv.text("severity") == string(model.SeverityError))
@@ -68,7 +69,7 @@ func check(inv *invocation) error {
 }
 
 // healthOf judges the findings. With errorsOnly, warnings don't count.
-func healthOf(a *app.Audited, errorsOnly bool) *checked {
+func healthOf(a *audit.Result, errorsOnly bool) *checked {
 	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Survey.Health()}
 	var counts []model.Finding
 	for _, f := range a.Findings {

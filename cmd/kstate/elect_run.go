@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 )
@@ -54,5 +53,5 @@ func electRun(inv *invocation) error {
 	if strategy == model.OfflineUncleanStrategy {
 		kind = model.UncleanElection
 	}
-	return changing(inv, func(a *app.Administrator) (*app.Change, error) { return a.AskElection(kind, topic, partitions) })
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.AskElection(kind, topic, partitions) })
 }

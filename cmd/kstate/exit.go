@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/model"
 )
 
@@ -65,7 +65,7 @@ func report(err error, stderr io.Writer) int {
 		return exitUsage
 	}
 	code := exitError
-	if _, ok := errors.AsType[*app.UnknownError](err); ok {
+	if _, ok := errors.AsType[*source.UnknownError](err); ok {
 		code = exitUnknown
 	}
 	if e, ok := errors.AsType[*exitCode](err); ok {

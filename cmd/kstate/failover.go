@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -80,7 +80,7 @@ func takeOver(f *state.File) (*whatif.Copy, *whatif.Takeover, error) {
 	}
 	t, err := c.TakeOver()
 	if path := c.Needed(); err == nil && path != "" {
-		err = &app.UnknownError{Err: fmt.Errorf("no permission to read %s, which a controller needs", path)}
+		err = &source.UnknownError{Err: fmt.Errorf("no permission to read %s, which a controller needs", path)}
 	}
 	if err != nil {
 		c.Close()

@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
 	"kstate/internal/debug/replay"
 	"kstate/model"
 )
@@ -38,7 +37,7 @@ func partitionHistory(inv *invocation) error {
 		return err
 	}
 	opt.Only = model.TopicPartitionStatePath(tp)
-	return printLines(inv, opt, func(r *app.Recording, print func(*replay.Line) error) error {
+	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) error {
 		found, err := r.Leadership(tp, r.Span, print)
 		if err == nil && !found {
 			err = fmt.Errorf("there is nothing about the leader of %s in %s", tp, r.Name)

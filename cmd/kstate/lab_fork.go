@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -54,27 +55,27 @@ func forkMisuse(inv *invocation) error {
 
 // fork copies a live cluster's tree, without its secrets. source says which cluster it was,
 // and when. The connection can't write, and is closed before the lab starts.
-func fork(inv *invocation) (znodes []server.Znode, source string, err error) {
+func fork(inv *invocation) (znodes []server.Znode, from string, err error) {
 	opt, err := optionsOf(inv, "fork")
 	if err != nil {
 		return nil, "", err
 	}
 	opt.ReadRate = inv.number("read-rate", forkReadRate)
-	conn, err := app.Connect(inv.ctx, opt)
+	conn, err := source.Connect(inv.ctx, opt)
 	if err != nil {
 		return nil, "", err
 	}
 	defer conn.Close()
 	began := time.Now()
-	f, err := app.ReadFile(inv.ctx, conn, nil, progressTo(inv.console.err, conn.Address().String()))
+	f, err := source.ReadFile(inv.ctx, conn, nil, progressTo(inv.console.err, conn.Address().String()))
 	if err != nil {
 		return nil, "", err
 	}
 	secrets := f.DropSecrets()
 	znodes = app.LabZnodes(f)
-	source = app.ForkName(conn.Address().String(), began)
-	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", source, model.Plural(len(f.Znodes), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
-	return znodes, source, unreadable(inv.console.err, f)
+	from = app.ForkName(conn.Address().String(), began)
+	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(len(f.Znodes), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
+	return znodes, from, unreadable(inv.console.err, f)
 }
 
 // progressTo prints the progress of a read once a second.
@@ -108,7 +109,7 @@ func unreadable(w io.Writer, f *state.File) error {
 		switch {
 		case path == "/", path == model.BrokersPath, // then everything below it is missing, too
 			kind == model.BrokerIDsZnode, kind == model.TopicsZnode:
-			return &app.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", z.Path)}
+			return &source.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", z.Path)}
 		}
 	}
 	if n > mostUnreadable {

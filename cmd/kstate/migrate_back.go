@@ -3,7 +3,8 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
+	"kstate/internal/ops/admin"
+	"kstate/internal/ops/migrate"
 )
 
 func migrateBackCommand() *cobra.Command {
@@ -16,7 +17,7 @@ It raises the controller's epoch above every other, and deletes /controller and 
 		Example: `  kstate migrate back --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate back --clean --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092`,
 		RunE: running(func(inv *invocation) error {
-			return changing(inv, func(a *app.Administrator) (*app.Change, error) { return a.TakeBack(inv.has("clean")) })
+			return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return migrate.PlanBack(a, inv.has("clean")) })
 		}),
 	}, toggle("clean", "only remove a /migration that an earlier migration left behind"), brokerFlags(), changeFlags())
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
 	"kstate/internal/config"
+	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
 )
 
@@ -41,9 +41,9 @@ func migrateCheck(inv *invocation) error {
 		return err
 	}
 	if brokers != nil {
-		defer brokers.Client.Close()
+		defer brokers.Close()
 	}
-	r, err := app.MigrateCheck(inv.ctx, from, files, brokers)
+	r, err := migrate.CheckCluster(inv.ctx, from, files, brokers)
 	if err != nil {
 		return err
 	}
@@ -71,11 +71,11 @@ func brokerFlags() flags {
 }
 
 // askedBrokers is nil without --bootstrap-server.
-func askedBrokers(inv *invocation) (*app.Wire, error) {
+func askedBrokers(inv *invocation) (*client.Client, error) {
 	if !inv.has("bootstrap-server") {
 		return nil, nil
 	}
-	return openWire(inv)
+	return openBrokers(inv)
 }
 
 // processes reads the files in --properties.

@@ -9,7 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
 )
 
@@ -45,15 +46,15 @@ func migrateStatus(inv *invocation) error {
 		return err
 	}
 	if brokers != nil {
-		defer brokers.Client.Close()
+		defer brokers.Close()
 	}
 	until := inv.text("until")
-	if _, live := from.(app.Live); until != "" && (!live || brokers == nil) {
+	if _, live := from.(source.Live); until != "" && (!live || brokers == nil) {
 		return inv.misuse("--until needs --zookeeper and --bootstrap-server")
 	}
 	var st *migrate.Status
 	if until == "" {
-		st, err = app.MigrateStatus(inv.ctx, from, brokers)
+		st, err = migrate.ReadStatus(inv.ctx, from, brokers)
 	} else {
 		st, err = awaitStep(inv, until, from, brokers)
 	}
@@ -86,7 +87,7 @@ func statusCode(st *migrate.Status, waited bool) int {
 
 // awaitStep waits until the migration has reached a step. It gives up if topics are about to be
 // deleted. Errors on the way are normal: brokers restart.
-func awaitStep(inv *invocation, until string, from app.Source, brokers *app.Wire) (*migrate.Status, error) {
+func awaitStep(inv *invocation, until string, from source.Source, brokers *client.Client) (*migrate.Status, error) {
 	ctx, cancel := inv.ctx, context.CancelFunc(func() {})
 	if limit := inv.number("timeout", 0); limit > 0 {
 		ctx, cancel = context.WithTimeout(ctx, time.Duration(limit)*time.Millisecond)
@@ -94,11 +95,11 @@ func awaitStep(inv *invocation, until string, from app.Source, brokers *app.Wire
 	defer cancel()
 	var last *migrate.Status
 	for said := ""; ; {
-		st, err := app.MigrateStatus(ctx, from, brokers)
+		st, err := migrate.ReadStatus(ctx, from, brokers)
 		text := ""
 		switch {
 		case ctx.Err() != nil:
-			return last, &app.UnknownError{Err: fmt.Errorf("%s was not reached in time", until)}
+			return last, &source.UnknownError{Err: fmt.Errorf("%s was not reached in time", until)}
 		case err != nil:
 			text = err.Error()
 		case milestones[until](st) || len(st.Dangers) > 0 && st.Dangers[0] == migrate.CopySkipped:

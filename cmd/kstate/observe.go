@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/source"
 	"kstate/zkwatch"
 )
 
@@ -55,7 +56,7 @@ func runObserver(inv *invocation, conn *zkwatch.Conn, admin observe.Administrato
 	if opt.Brokers, err = askedBrokers(inv); err != nil {
 		return err
 	} else if opt.Brokers != nil {
-		defer opt.Brokers.Client.Close()
+		defer opt.Brokers.Close()
 	}
 	if inv.has("headless") {
 		signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly
@@ -86,5 +87,5 @@ func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return app.Connect(inv.ctx, opt)
+	return source.Connect(inv.ctx, opt)
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 )
@@ -61,7 +60,7 @@ func reassign(inv *invocation) error {
 	for i := range list {
 		targets[i] = model.ReassignmentTarget{TopicPartition: list[i].TopicPartition, Target: list[i].Replicas, Cancel: inv.has("cancel")}
 	}
-	return changing(inv, func(a *app.Administrator) (*app.Change, error) { return a.AskReassignment(targets) })
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.AskReassignment(targets) })
 }
 
 // reassignmentList reads the partitions and their new replicas from the flags.

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
@@ -46,14 +47,14 @@ func recordedFlags() flags {
 	return slices.Concat(dataFlag(),
 		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
 		repeated(file("from-state-change-log", "FILE...", "read Kafka's state-change.log and controller.log, of any brokers, also rotated and gzipped (-: standard input); their times count as local, so set TZ to the brokers' zone")),
-		moment("from", "begin here: "+app.MomentHelp+" (default: the beginning of the data)"),
+		moment("from", "begin here: "+source.MomentHelp+" (default: the beginning of the data)"),
 		moment("to", "end here (default: the end of the data)"))
 }
 
 // pastOptions reads them.
-func pastOptions(inv *invocation, files []string) (app.PastOptions, error) {
-	opt := app.PastOptions{Data: inv.given["zookeeper-data"], At: inv.text("at"), Derive: inv.has("transitions"),
-		ReplayOptions: app.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
+func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
+	opt := replay.PastOptions{Data: inv.given["zookeeper-data"], At: inv.text("at"), Derive: inv.has("transitions"),
+		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
 	logs := inv.given["from-state-change-log"]
 	switch {
 	case opt.Data != nil && len(logs)+len(files) == 0:
@@ -101,10 +102,10 @@ func runReplay(inv *invocation) error {
 	case opt.Data != nil && !opt.Derive:
 		return listTransactions(inv, opt)
 	}
-	return printLines(inv, opt, func(r *app.Recording, print func(*replay.Line) error) error { return r.Lines(r.Span, print) })
+	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) error { return r.Lines(r.Span, print) })
 }
 
-func showReplay(inv *invocation, opt app.PastOptions) error {
+func showReplay(inv *invocation, opt replay.PastOptions) error {
 	t, err := timeOptions(inv, replayMB, "")
 	if err != nil {
 		return err
@@ -118,15 +119,15 @@ func showReplay(inv *invocation, opt app.PastOptions) error {
 }
 
 func rangeMisuse(inv *invocation, err error) error {
-	if empty, ok := errors.AsType[*app.EmptyRangeError](err); ok {
+	if empty, ok := errors.AsType[*source.EmptyRangeError](err); ok {
 		return inv.misuse("%v", empty)
 	}
 	return err
 }
 
 // printLines prints what list finds in a past.
-func printLines(inv *invocation, opt app.PastOptions, list func(*app.Recording, func(*replay.Line) error) error) error {
-	r, err := app.OpenRecording(inv.ctx, opt)
+func printLines(inv *invocation, opt replay.PastOptions, list func(*replay.Recording, func(*replay.Line) error) error) error {
+	r, err := replay.OpenRecording(inv.ctx, opt)
 	if err != nil {
 		return rangeMisuse(inv, err)
 	}
@@ -140,20 +141,20 @@ func printLines(inv *invocation, opt app.PastOptions, list func(*app.Recording, 
 	return err
 }
 
-func listTransactions(inv *invocation, opt app.PastOptions) error {
-	dir, err := app.OpenData(opt.Data)
+func listTransactions(inv *invocation, opt replay.PastOptions) error {
+	dir, err := source.OpenData(opt.Data)
 	if err != nil {
 		return fmt.Errorf("--zookeeper-data: %w", err)
 	}
 	p := newReplayPrinter(inv)
-	if err := cmp.Or(app.Replay(dir, opt.ReplayOptions, p.print), p.out.Flush()); err != nil {
+	if err := cmp.Or(replay.ListTransactions(dir, opt.ReplayOptions, p.print), p.out.Flush()); err != nil {
 		return rangeMisuse(inv, err)
 	}
 	if !p.any && !p.unknown {
 		if dir.First.Zxid == 0 {
-			return &app.UnknownError{Err: fmt.Errorf("%s has no transaction logs, only snapshots. %s", dir, datadir.LogsApart)}
+			return &source.UnknownError{Err: fmt.Errorf("%s has no transaction logs, only snapshots. %s", dir, datadir.LogsApart)}
 		}
-		inv.say(fmt.Sprintf("no transactions%s; the data ends at %s", app.ReplayRange(dir, opt.ReplayOptions), dir.Last))
+		inv.say(fmt.Sprintf("no transactions%s; the data ends at %s", source.ReplayRange(dir, opt.ReplayOptions), dir.Last))
 	}
 	if p.refused > 0 && !p.json {
 		inv.say(model.Plural(p.refused, "refused request") + " not listed")
@@ -192,7 +193,7 @@ func (p *replayPrinter) line(l *replay.Line, object any) error {
 	return err
 }
 
-func (p *replayPrinter) print(x *app.Replayed, doubt *app.ReplayedDoubt) error {
+func (p *replayPrinter) print(x *replay.Replayed, doubt *replay.ReplayedDoubt) error {
 	switch {
 	case doubt != nil:
 		return p.line(&replay.Line{Doubt: doubt.Doubt, What: doubt.What}, doubt)

@@ -10,7 +10,7 @@ import (
 )
 
 // past is what a real cluster left behind: broker 1 died at 0x4e.
-const past = "../../internal/app/testdata/past"
+const past = "../../internal/cluster/source/testdata/past"
 
 // Every command that reads a cluster can look at ZooKeeper's own files.
 func TestCommandsReadThePast(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/security"
 	"kstate/model"
@@ -29,7 +29,7 @@ func sourceFlags() flags {
 // pastFlags say which past to read.
 func pastFlags() flags {
 	return slices.Concat(dataFlag(), text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree (default: the only one)"),
-		moment("at", "with --zookeeper-data: the cluster as it was then: "+app.MomentHelp+" (default: the end of the data)"))
+		moment("at", "with --zookeeper-data: the cluster as it was then: "+source.MomentHelp+" (default: the end of the data)"))
 }
 
 // dataFlag says where ZooKeeper's own files are.
@@ -39,7 +39,7 @@ func dataFlag() flags {
 
 // moment is a flag for a moment in ZooKeeper's data.
 func moment(name, usage string) flags {
-	return newFlag(name, usage, value{kind: "TIME", check: app.CheckMoment, complete: cobra.NoFileCompletions})
+	return newFlag(name, usage, value{kind: "TIME", check: source.CheckMoment, complete: cobra.NoFileCompletions})
 }
 
 // zookeeperFlags say how to reach a live cluster.
@@ -56,8 +56,8 @@ func zookeeperFlags() flags {
 		number("read-rate", "N", 0, unbounded, "read at most N znodes per second (default 0: no limit)"))
 }
 
-// source is a cluster that a command has read.
-type source struct {
+// readCluster is a cluster that a command has read.
+type readCluster struct {
 	survey *state.Survey
 	mode   string // observe or tree
 	name   string // the address or the file
@@ -65,39 +65,39 @@ type source struct {
 }
 
 // openSource reads the cluster that the flags name.
-func openSource(inv *invocation) (*source, error) {
+func openSource(inv *invocation) (*readCluster, error) {
 	from, err := sourceOf(inv)
 	if err != nil {
 		return nil, err
 	}
 	mode := "tree"
 	switch saved := from.(type) {
-	case app.Live:
+	case source.Live:
 		mode = string(model.ObserveMode)
-	case app.Saved:
+	case source.File:
 		if f := saved.Tree; f.Outside > 0 {
 			fmt.Fprintf(inv.console.err, "kstate: tree file %s: ignored outside the chroot %s: %s\n", from, f.Chroot, model.Plural(f.Outside, "znode"))
 		}
 	}
 	survey, err := from.Survey(inv.ctx)
-	return &source{survey, mode, from.String(), inv.console.err}, err
+	return &readCluster{survey, mode, from.String(), inv.console.err}, err
 }
 
 // sourceOf is the cluster in --zookeeper, --tree or --zookeeper-data.
-func sourceOf(inv *invocation) (app.Source, error) {
+func sourceOf(inv *invocation) (source.Source, error) {
 	if err := oneSource(inv); err != nil {
 		return nil, err
 	}
 	if inv.has("tree") {
 		f, err := loadTree(inv)
-		return app.Saved{Name: inv.text("tree"), Tree: f}, err
+		return source.File{Name: inv.text("tree"), Tree: f}, err
 	}
 	if inv.has("zookeeper-data") {
 		return openPast(inv)
 	}
 	opt, err := zookeeperOptions(inv)
 	opt.OnReadOnly = inv.readsStaleData
-	return app.Live{ZooKeeper: opt}, err
+	return source.Live{ZooKeeper: opt}, err
 }
 
 // readsStaleData warns of a server that has no quorum. The command then ends with exit code 3,
@@ -112,10 +112,10 @@ func (inv *invocation) readsStaleData(server string) {
 
 // uncertain stands in for "nothing is wrong" if inv.unsure is not empty.
 func (inv *invocation) uncertain() error {
-	return &app.UnknownError{Err: errors.New("nothing is wrong in what can be read, but that is not certain: " + inv.unsure[0])}
+	return &source.UnknownError{Err: errors.New("nothing is wrong in what can be read, but that is not certain: " + inv.unsure[0])}
 }
 
-// fileOf reads the cluster that the flags name; see app.Source.
+// fileOf reads the cluster that the flags name; see source.Source.
 func fileOf(inv *invocation, all bool) (*state.File, error) {
 	from, err := sourceOf(inv)
 	if err != nil {
@@ -150,11 +150,11 @@ func oneSource(inv *invocation) error {
 
 // openPast reads ZooKeeper's data directory, and prints what is wrong with it. If the tree may
 // not be that of the cluster, the command ends with exit code 3 unless it finds something worse.
-func openPast(inv *invocation) (*app.Past, error) {
+func openPast(inv *invocation) (*source.DataDir, error) {
 	if err := checkChroot(inv); err != nil {
 		return nil, err
 	}
-	p, err := app.OpenPast(inv.given["zookeeper-data"], inv.text("chroot"), inv.text("at"))
+	p, err := source.OpenDataDir(inv.given["zookeeper-data"], inv.text("chroot"), inv.text("at"))
 	if err != nil {
 		return nil, fmt.Errorf("--zookeeper-data: %w", err)
 	}
@@ -280,12 +280,12 @@ func tlsConfig(inv *invocation) (*tls.Config, error) {
 
 // close ends a command that has read the source. It prints which znodes could not be read,
 // and decides on the exit code.
-func (src *source) close(err error) error {
+func (src *readCluster) close(err error) error {
 	if err != nil {
 		return err
 	}
 	for _, t := range src.survey.Troubles() {
 		fmt.Fprintf(src.stderr, "kstate: %s\n", model.Printable(t.Err))
 	}
-	return app.Doubtful(src.name, src.survey)
+	return source.Doubtful(src.name, src.survey)
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 )
@@ -128,7 +127,7 @@ func deletable(inv *invocation) error {
 	if len(inv.given["topic"]) < 2 {
 		return nil
 	}
-	a := &app.Administrator{Ctx: inv.ctx}
+	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
 	if err := openPlanner(inv, a); err != nil {
 		return err

@@ -41,7 +41,7 @@ func runWatch(inv *invocation) error {
 	if err != nil {
 		return err
 	} else if brokers != nil {
-		defer brokers.Client.Close()
+		defer brokers.Close()
 	}
 	conn, err := openObserved(inv)
 	if err != nil {

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/ops/migrate"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -78,7 +80,7 @@ func replace[T any](c chan T, v T) {
 
 // monitor looks at the cluster after frames, and reports what has changed.
 func monitor(ctx context.Context, frames <-chan model.Frame, now snapshot, news chan *model.Attention) {
-	m := whatif.Monitor{Migration: migrationByZnodes}
+	m := whatif.Monitor{Migration: migrate.SummaryByZnodes}
 	for {
 		var f model.Frame
 		select {
@@ -93,7 +95,7 @@ func monitor(ctx context.Context, frames <-chan model.Frame, now snapshot, news 
 		switch t, config, err := now(ctx); {
 		case errors.Is(err, errLoading):
 		case err != nil:
-			m = whatif.Monitor{Migration: migrationByZnodes}
+			m = whatif.Monitor{Migration: migrate.SummaryByZnodes}
 			replace(news, &model.Attention{Unknown: err.Error()})
 		default:
 			report(&m, m.Look(t, config, &f), news)
@@ -115,17 +117,6 @@ func report(m *whatif.Monitor, found *model.Attention, news chan *model.Attentio
 		replace(news, found)
 		replace(news, <-tried)
 	}
-}
-
-// treeConfig are the settings of kstate's own controller, for a copy of its cluster.
-func treeConfig(cfg *engine.Config, t *znodes.Tree) state.Config {
-	c := state.InferTree(t)
-	c.DeleteTopicEnable, c.InterBrokerListener = cfg.DeleteTopicEnable, cfg.InterBrokerListener
-	c.UncleanLeaderElectionEnable = model.IsOn(cfg.BrokerConfig[model.UncleanSetting])
-	if cfg.IBP != model.NoIBP {
-		c.SetProtocol(cfg.IBP)
-	}
-	return c
 }
 
 // mirrored keeps a copy of a cluster's znodes until ctx ends. It has a read-only connection of its own,
@@ -154,7 +145,7 @@ func mirrored(ctx context.Context, opt zkwatch.Options, cfg engine.Config) (snap
 	go func() { take(zkwatch.Change{Mark: zkwatch.Lost, Err: mirror(ctx, opt, take)}) }()
 	return func(context.Context) (znodes.Tree, state.Config, error) {
 			p := *last.Load()
-			return p.tree.Fork(), treeConfig(&cfg, &p.tree), p.state
+			return p.tree.Fork(), source.ControllerConfig(&cfg, &p.tree), p.state
 		}, func() model.Znodes {
 			if p := last.Load(); p.state == nil {
 				return &p.tree

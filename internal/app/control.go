@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/cluster/source"
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/env"
@@ -141,7 +142,7 @@ func (c *Control) connect(ctx context.Context) error {
 	}
 	var err error
 	if c.outside, err = env.Dial(ctx, opt); err != nil {
-		return unknown(err)
+		return source.Unknown(err)
 	}
 	if err := makePersistentPaths(c.outside.Conn); err != nil {
 		c.outside.Close()
@@ -279,24 +280,10 @@ func endpoints(b model.Broker) string {
 	return strings.Join(out, ",")
 }
 
-// StateDir is the directory for kstate's files: $XDG_STATE_HOME/kstate, by default
-// ~/.local/state/kstate.
-func StateDir() (string, error) {
-	dir := os.Getenv("XDG_STATE_HOME")
-	if !filepath.IsAbs(dir) { // the XDG specification says to ignore relative paths
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return "", err
-		}
-		dir = filepath.Join(home, ".local", "state")
-	}
-	return filepath.Join(dir, "kstate"), nil
-}
-
 // controlJournal is the default path of a controller's recording. It depends on the cluster
 // and the id.
 func controlJournal(cluster string, id int32) (string, error) {
-	dir, err := StateDir()
+	dir, err := config.StateDir()
 	if err != nil {
 		return "", errors.New("a controller always records what it does, but XDG_STATE_HOME and HOME are not set: give --journal FILE")
 	}

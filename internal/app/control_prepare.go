@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/engine"
+	"kstate/internal/cluster/source"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -32,12 +33,12 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 	defer cancel()
 	conn, err := zkwatch.Dial(ctx, opt)
 	if err != nil {
-		return "", unknown(err)
+		return "", source.Unknown(err)
 	}
 	defer conn.Close()
 	defer func() {
 		if why := conn.GaveUp(); err != nil && why != nil {
-			err = unknown(why)
+			err = source.Unknown(why)
 		}
 	}()
 	if err := c.makeChroot(ctx, conn); err != nil {
@@ -87,7 +88,7 @@ type znodeReader struct{ conn *zkwatch.Conn }
 func (zr *znodeReader) get(paths ...string) (map[string]model.Znode, error) {
 	znodes, err := model.ReadZnodes(zr.conn.Do, "look", paths...)
 	if err != nil {
-		return nil, unknown(fmt.Errorf("%s: %w", zr.conn.Address(), err))
+		return nil, source.Unknown(fmt.Errorf("%s: %w", zr.conn.Address(), err))
 	}
 	out := map[string]model.Znode{}
 	for _, z := range znodes {
@@ -113,9 +114,9 @@ func (zr *znodeReader) children(path string) ([]string, error) {
 	case len(r.Ops) == 1 && (r.Ops[0].Code == model.CodeOK || r.Ops[0].Code == model.CodeNoNode):
 		return r.Ops[0].Children, nil
 	case len(r.Ops) == 1:
-		return nil, unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Ops[0].Code))
+		return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Ops[0].Code))
 	}
-	return nil, unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Code))
+	return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Code))
 }
 
 // refuseKRaft returns an error if a KRaft controller has the cluster or is taking it over,
@@ -273,7 +274,7 @@ func (c *Control) makeChroot(ctx context.Context, conn *zkwatch.Conn) error {
 		return nil
 	}
 	if len(r.Ops) != 1 || r.Ops[0].Code != model.CodeNoNode {
-		return unknown(fmt.Errorf("exists %s: ZooKeeper answered %s", address.Chroot, r.Ops[0].Code))
+		return source.Unknown(fmt.Errorf("exists %s: ZooKeeper answered %s", address.Chroot, r.Ops[0].Code))
 	}
 	if others, err := conn.FindChroots(ctx); err == nil && len(others) > 0 {
 		c.opt.Say(fmt.Sprintf("creating %s, which is not there yet; there are Kafka trees under %s", address.Chroot, strings.Join(others, ", ")))
@@ -282,7 +283,7 @@ func (c *Control) makeChroot(ctx context.Context, conn *zkwatch.Conn) error {
 	opt.Servers, opt.Gate = strings.Join(address.Servers, ","), zkwatch.Admin()
 	above, err := zkwatch.Dial(ctx, opt)
 	if err != nil {
-		return unknown(err)
+		return source.Unknown(err)
 	}
 	defer above.Close()
 	for i := 1; i <= len(address.Chroot); i++ {
@@ -305,7 +306,7 @@ func createOnce(ctx context.Context, conn *zkwatch.Conn, path string) error {
 		}
 		r := conn.Do(&model.Call{Purpose: "create_chroot", Ops: []model.Op{op}})
 		if len(r.Ops) != 1 {
-			return unknown(fmt.Errorf("create %s: ZooKeeper answered %s", path, r.Code))
+			return source.Unknown(fmt.Errorf("create %s: ZooKeeper answered %s", path, r.Code))
 		}
 		switch code := r.Ops[0].Code; code {
 		case model.CodeOK, model.CodeNodeExists:
@@ -316,7 +317,7 @@ func createOnce(ctx context.Context, conn *zkwatch.Conn, path string) error {
 			}
 			fallthrough
 		default:
-			return unknown(fmt.Errorf("create %s: ZooKeeper answered %s", path, code))
+			return source.Unknown(fmt.Errorf("create %s: ZooKeeper answered %s", path, code))
 		}
 	}
 }
@@ -339,7 +340,7 @@ func makePersistentPaths(conn *zkwatch.Conn) error {
 	for _, ops := range levels {
 		r := conn.Do(&model.Call{Purpose: "create_persistent_paths", Ops: ops})
 		if len(r.Ops) != len(ops) {
-			return unknown(fmt.Errorf("creating the paths of a cluster: ZooKeeper answered %s", r.Code))
+			return source.Unknown(fmt.Errorf("creating the paths of a cluster: ZooKeeper answered %s", r.Code))
 		}
 		for i := range r.Ops {
 			if code := r.Ops[i].Code; code != model.CodeOK && code != model.CodeNodeExists {

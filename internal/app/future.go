@@ -12,6 +12,7 @@ import (
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	"kstate/internal/ops/migrate"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -37,7 +38,7 @@ func rehearse(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOpt
 	case t.Find(model.TopicsPath) == nil:
 		r.ending = &model.Attention{Unknown: "its last moment has no znodes"}
 	default:
-		r.ending = (&whatif.Monitor{Migration: migrationByZnodes}).Look(t.Fork(), config, shown.Present())
+		r.ending = (&whatif.Monitor{Migration: migrate.SummaryByZnodes}).Look(t.Fork(), config, shown.Present())
 	}
 	return r
 }

@@ -15,13 +15,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kstate/internal/app/sim"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/replay"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/testkit/sim"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

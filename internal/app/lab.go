@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"kstate/engine"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
@@ -167,7 +168,7 @@ func (l *Lab) snapshot(context.Context) (znodes.Tree, state.Config, error) {
 		return znodes.Tree{}, state.Config{}, errors.New("the lab is not running")
 	}
 	t := cluster.Store().Znodes()
-	return t, treeConfig(&cfg, &t), nil
+	return t, source.ControllerConfig(&cfg, &t), nil
 }
 
 // runSession runs a session in the background. stop ends it and waits until it has ended.

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/source"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
@@ -18,7 +19,7 @@ import (
 func TestWatchTellsOfAMigration(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
-	conn, err := app.Connect(t.Context(), zkwatch.Options{Servers: d.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: d.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,10 +7,13 @@ import (
 	"syscall"
 
 	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/kafka/client"
+	"kstate/internal/ops/migrate"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -21,7 +24,7 @@ type ObserveOptions struct {
 	Conn           *zkwatch.Conn
 	Source         string                // the name of the cluster on the screen
 	Admin          observe.Administrator // makes changes in admin mode; nil if there may be none
-	Brokers        *Wire                 // asked during a migration; may be nil
+	Brokers        *client.Client        // asked during a migration; may be nil
 	Time           TimeOptions
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
@@ -47,7 +50,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: state.DefaultConfig(), Admin: opt.Admin, Explain: explainTree, Migration: followMigration(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: state.DefaultConfig(), Admin: opt.Admin, Explain: explainTree, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
 	if w != nil {
 		options.Journal = w.Shown
 		options.Recorded = append(options.Recorded, w.Seen)
@@ -100,10 +103,10 @@ func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) S
 }
 
 // Watch passes every event of a live cluster to tell, until ctx ends or tell fails. brokers may be nil.
-func Watch(ctx context.Context, conn *zkwatch.Conn, source string, brokers *Wire, tell func(observe.Event) error) error {
+func Watch(ctx context.Context, conn *zkwatch.Conn, source string, brokers *client.Client, tell func(observe.Event) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig(), Migration: followMigration(ctx, brokers), Reported: func(e observe.Event) {
+	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig(), Migration: migrate.Follow(ctx, brokers), Reported: func(e observe.Event) {
 		if ctx.Err() != nil {
 			return
 		}
@@ -119,7 +122,7 @@ func lost(err error) error {
 	if err == nil {
 		return nil
 	}
-	return unknown(err)
+	return source.Unknown(err)
 }
 
 // reason returns the error that ended something. It is nil if somebody just stopped it.

@@ -6,14 +6,17 @@ import (
 	"testing"
 
 	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 // On the screen too, advice is tried on a copy: only what helps is called a fix.
 func TestTheScreenShowsAdviceThatWasTried(t *testing.T) {
-	live := liveOf(t, report(t, "20-isr-only-member-dead.json"))
-	conn, err := app.Connect(context.Background(), live.ZooKeeper)
+	_, addr := labtest.ServeTree(t, labtest.LoadTree(t, "../cluster/state/testdata/reports/20-isr-only-member-dead.json"))
+	live := source.Live{ZooKeeper: zkwatch.Options{Servers: addr}}
+	conn, err := source.Connect(context.Background(), live.ZooKeeper)
 	if err != nil {
 		t.Fatal(err)
 	}

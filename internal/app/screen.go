@@ -10,6 +10,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/lab"
+	"kstate/internal/ops/migrate"
 	"kstate/model"
 )
 
@@ -79,7 +80,7 @@ func withPast(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Scre
 	go func() {
 		defer close(out)
 		timeline.Run(ctx, timeline.Options{Frames: s.Frames, Do: s.Do, Commands: commands, Show: func(f model.Frame) { replace(out, f) },
-			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Migration: migrationByZnodes,
+			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Migration: migrate.SummaryByZnodes,
 			Config: func() state.Config { _, c, _ := now(ctx); return cmp.Or(c, state.DefaultConfig()) }})
 	}()
 	return Screen{out, do}

@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 	"testing"
 
+	"kstate/internal/app/sim"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/testkit/sim"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

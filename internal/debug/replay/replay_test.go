@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/replay"
 	"kstate/internal/diagnose/whatif"
@@ -69,11 +70,11 @@ func logsOf(texts ...string) *replay.Source {
 }
 
 // bundled writes a bundle, and returns it with all its text.
-func bundled(t *testing.T, opt app.BundleOptions) (s *replay.Source, text string) {
+func bundled(t *testing.T, opt replay.BundleOptions) (s *replay.Source, text string) {
 	var data bytes.Buffer
 	path := filepath.Join(t.TempDir(), "bundle")
 	opt.Last = time.Hour
-	must(0, must(app.Bundle(t.Context(), opt)).Write(&data))
+	must(0, must(replay.CollectBundle(t.Context(), opt)).Write(&data))
 	must(0, os.WriteFile(path, data.Bytes(), 0o600))
 	for _, f := range must(zip.NewReader(bytes.NewReader(data.Bytes()), int64(data.Len()))).File {
 		text += string(must(io.ReadAll(must(f.Open()))))
@@ -100,9 +101,9 @@ func TestWhatRealClustersLeftBehind(t *testing.T) {
 		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
 			logs = append(logs, string(must(os.ReadFile(name))))
 		}
-		data := app.PastOptions{Data: []string{dir + "/zookeeper"}, Derive: true}
-		bundle, _ := bundled(t, app.BundleOptions{Past: &data})
-		for name, s := range map[string]*replay.Source{"data": must(app.OpenRecording(t.Context(), data)).Source, "logs": logsOf(logs...), "bundle": bundle} {
+		data := replay.PastOptions{Data: []string{dir + "/zookeeper"}, Derive: true}
+		bundle, _ := bundled(t, replay.BundleOptions{Past: &data})
+		for name, s := range map[string]*replay.Source{"data": must(replay.OpenRecording(t.Context(), data)).Source, "logs": logsOf(logs...), "bundle": bundle} {
 			t.Run(dir+"/"+name, func(t *testing.T) { tells(t, s, steps, name != "logs") })
 		}
 	}
@@ -220,7 +221,7 @@ func TestJournals(t *testing.T) {
 	if got := fmt.Sprint(leaders(s, "orders-2")); !strings.Contains(got, "the controller  leader 3 -> 1") {
 		t.Error(got)
 	}
-	masked, text := bundled(t, app.BundleOptions{Past: &app.PastOptions{File: path}, Versions: replay.Versions{Masked: []string{"hosts", "topics"}}})
+	masked, text := bundled(t, replay.BundleOptions{Past: &replay.PastOptions{File: path}, Versions: replay.Versions{Masked: []string{"hosts", "topics"}}})
 	if name := regexp.MustCompile(`.{20}(orders|clicks|127\.0)`).FindString(text); name != "" || len(transitions(t, masked)) != len(want) || !strings.Contains(text, "waits for broker 3") {
 		t.Errorf("the masked bundle has %q, and %d of %d transitions", name, len(transitions(t, masked)), len(want))
 	}
@@ -249,7 +250,7 @@ func TestABundleHasNoSecrets(t *testing.T) {
 		cluster.Apply(&model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{EphemeralOwner: 1}})
 	}
 	for forbidden, mask := range map[string][]string{`hunter2`: nil, `hunter2|NAME|\bname\b`: {"hosts", "topics"}} {
-		s, text := bundled(t, app.BundleOptions{Cluster: app.Saved{Tree: whatif.FileOf(cluster, state.DefaultConfig())}, Versions: replay.Versions{Masked: mask}})
+		s, text := bundled(t, replay.BundleOptions{Cluster: source.File{Tree: whatif.FileOf(cluster, state.DefaultConfig())}, Versions: replay.Versions{Masked: mask}})
 		if found := regexp.MustCompile(".{30}(" + forbidden + ")").FindString(text); found != "" || end(s).View.PartitionCount() != 1 {
 			t.Errorf("mask %v: %q, %d partitions", mask, found, end(s).View.PartitionCount())
 		}
@@ -266,7 +267,7 @@ func TestTheOldestReleases(t *testing.T) {
 		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
 			texts = append(texts, string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile(name)))))))))
 		}
-		logs, data := logsOf(texts...), must(app.OpenRecording(t.Context(), app.PastOptions{Data: []string{dir + "/zookeeper"}})).Source
+		logs, data := logsOf(texts...), must(replay.OpenRecording(t.Context(), replay.PastOptions{Data: []string{dir + "/zookeeper"}})).Source
 		logged := regexp.MustCompile(`[Cc]hanged (state of replica|partition)`).FindAllString(strings.Join(texts, ""), -1)
 		if got := transitions(t, logs); len(got) != len(logged) {
 			t.Errorf("%s: %d of %d transitions", dir, len(got), len(logged))

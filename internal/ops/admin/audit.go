@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -21,7 +22,15 @@ type Audit struct {
 }
 
 // OpenAudit opens the file. If there is none, it creates it and its directory.
+// The default path is a file in config.StateDir.
 func OpenAudit(path string) (*Audit, error) {
+	if path == "" {
+		dir, err := config.StateDir()
+		if err != nil {
+			return nil, fmt.Errorf("there is no home directory for the audit log: %w; give --audit-log FILE", err)
+		}
+		path = filepath.Join(dir, "audit.log")
+	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("audit log %s: %w", path, err)
 	}

@@ -4,13 +4,16 @@
 // versions that it expects, what was checked, and what will happen. Execute writes it in
 // one transaction, and a Follower then watches the tree until the change has finished.
 //
+// An Administrator tries each plan on a copy (the preflight), and makes an Operation of it, which
+// is confirmed, recorded, written and followed.
+//
 // Some things cannot be requested by a znode: unclean elections, elections with a result
-// for each partition, and replacing or cancelling a reassignment. For these a Client sends
+// for each partition, and replacing or cancelling a reassignment. For these it sends
 // requests to the cluster's controller.
 //
 // Duties of the caller:
 //   - Call Execute only for a plan that the operator has seen and confirmed, with a
 //     connection whose gate is zkwatch.Admin.
 //   - Show a Follower the surveys in the order in which they were made.
-//   - Close a Client.
+//   - Close an Administrator.
 package admin

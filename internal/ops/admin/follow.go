@@ -8,6 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/client"
 	"kstate/model"
 )
 
@@ -26,9 +27,9 @@ type Progress struct {
 	State   string // in a word
 	Text    string // a sentence
 	Result  Result
-	Blocked bool              // it waits for an operator: a broker is to be started, or the like
-	Leads   []ElectionOutcome // of an election that is over, by partition
-	Denied  []ReassignResult  // partitions that the controller refused to move
+	Blocked bool                    // it waits for an operator: a broker is to be started, or the like
+	Leads   []ElectionOutcome       // of an election that is over, by partition
+	Denied  []client.ReassignResult // partitions that the controller refused to move
 }
 
 // ElectionOutcome is one partition of an election. Error is empty if its preferred replica

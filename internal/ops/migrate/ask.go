@@ -14,7 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/internal/ops/admin"
+	"kstate/internal/kafka/client"
 	"kstate/model"
 )
 
@@ -45,7 +45,7 @@ var describeQuorum = kmsg.DescribeQuorum.Int16()
 
 // AskBrokers asks every broker that the client's addresses know. Brokers that are down may be
 // missing. The error is only set if not one address answers.
-func AskBrokers(ctx context.Context, c *admin.Client) (map[int32]*Node, error) {
+func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) {
 	found := map[int32]string{}
 	var last error
 	for _, address := range c.Addresses() {
@@ -70,7 +70,7 @@ func AskBrokers(ctx context.Context, c *admin.Client) (map[int32]*Node, error) {
 }
 
 // knownBrokers are the brokers that one address knows, with their addresses.
-func knownBrokers(ctx context.Context, c *admin.Client, address string) (map[int32]string, error) {
+func knownBrokers(ctx context.Context, c *client.Client, address string) (map[int32]string, error) {
 	q := kmsg.NewPtrMetadataRequest()
 	q.Topics = []kmsg.MetadataRequestTopic{} // brokers only
 	r, err := askOne(ctx, c, address, q)
@@ -84,7 +84,7 @@ func knownBrokers(ctx context.Context, c *admin.Client, address string) (map[int
 	return out, nil
 }
 
-func askOne(ctx context.Context, c *admin.Client, address string, q kmsg.Request) (kmsg.Response, error) {
+func askOne(ctx context.Context, c *client.Client, address string, q kmsg.Request) (kmsg.Response, error) {
 	ctx, cancel := context.WithTimeout(ctx, nodeLimit)
 	defer cancel()
 	one, err := c.At(address)
@@ -96,7 +96,7 @@ func askOne(ctx context.Context, c *admin.Client, address string, q kmsg.Request
 }
 
 // askVersions asks a node which requests it knows. That needs no rights.
-func askVersions(ctx context.Context, c *admin.Client, address string) (*kmsg.ApiVersionsResponse, error) {
+func askVersions(ctx context.Context, c *client.Client, address string) (*kmsg.ApiVersionsResponse, error) {
 	q := kmsg.NewPtrApiVersionsRequest()
 	q.ClientSoftwareName, q.ClientSoftwareVersion = "kstate", "1" // Kafka refuses empty ones
 	r, err := askOne(ctx, c, address, q)
@@ -122,7 +122,7 @@ func modeOf(kraft, ready bool) Mode {
 }
 
 // ask fills in the mode and, where it is allowed, the settings.
-func (n *Node) ask(ctx context.Context, c *admin.Client) {
+func (n *Node) ask(ctx context.Context, c *client.Client) {
 	a, err := askVersions(ctx, c, n.Address)
 	if err != nil {
 		return
@@ -136,7 +136,7 @@ func (n *Node) ask(ctx context.Context, c *admin.Client) {
 
 // describe asks a node for its settings. It returns nil if it does not tell them. Secrets are
 // never among them.
-func describe(ctx context.Context, c *admin.Client, n *Node) map[string]string {
+func describe(ctx context.Context, c *client.Client, n *Node) map[string]string {
 	q := kmsg.NewPtrDescribeConfigsRequest()
 	which := kmsg.NewDescribeConfigsRequestResource()
 	which.ResourceType, which.ResourceName = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(n.ID))
@@ -162,7 +162,7 @@ func describe(ctx context.Context, c *admin.Client, n *Node) map[string]string {
 
 // AskTopicIDs asks a broker for all topics and their ids, which are zero before Kafka 2.8. It
 // takes the first one that knows any.
-func AskTopicIDs(ctx context.Context, c *admin.Client, nodes map[int32]*Node) map[string]model.Uuid {
+func AskTopicIDs(ctx context.Context, c *client.Client, nodes map[int32]*Node) map[string]model.Uuid {
 	for _, id := range slices.Sorted(maps.Keys(nodes)) {
 		if nodes[id].Mode == Down {
 			continue

@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
-	"kstate/internal/ops/admin"
 )
 
 // fakeNode answers requests as a broker or a controller would.
@@ -163,7 +163,7 @@ func TestAsking(t *testing.T) {
 				{Name: "controller.quorum.voters", Value: &voters}, {Name: "password.encoder.secret", Value: &secret, IsSensitive: true}}}}
 		}
 	})
-	c, err := admin.NewClient([]string{one.address}, security.Channel{Protocol: security.Plaintext})
+	c, err := client.New([]string{one.address}, security.Channel{Protocol: security.Plaintext})
 	if err != nil {
 		t.Fatal(err)
 	}

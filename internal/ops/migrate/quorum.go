@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/internal/ops/admin"
+	"kstate/internal/kafka/client"
 )
 
 // Quorum is what the KRaft controllers say.
@@ -25,7 +25,7 @@ type Quorum struct {
 
 // AskQuorum finds the KRaft controllers with the help of the brokers, and asks them. It returns
 // nil if no broker knows any controller.
-func AskQuorum(ctx context.Context, c *admin.Client, nodes map[int32]*Node) *Quorum {
+func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node) *Quorum {
 	known := map[string]bool{}
 	for _, n := range nodes {
 		for _, address := range controllers(n.Settings) {
@@ -69,7 +69,7 @@ const metadataName = "__cluster_metadata"
 
 // describe asks a controller about the quorum. Only the leader knows, and tells only clients that
 // may describe the cluster.
-func (q *Quorum) describe(ctx context.Context, c *admin.Client, address string) {
+func (q *Quorum) describe(ctx context.Context, c *client.Client, address string) {
 	req := kmsg.NewPtrDescribeQuorumRequest()
 	req.Topics = []kmsg.DescribeQuorumRequestTopic{{Topic: metadataName, Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}
 	r, err := askOne(ctx, c, address, req)
@@ -105,7 +105,7 @@ const logLimit = 15 * time.Second
 // readState reads the metadata log until it says that the metadata was copied from ZooKeeper. It
 // returns nil if that is not known: the client may not read the log, its beginning was replaced
 // by a snapshot, or it is too long.
-func (q *Quorum) readState(ctx context.Context, c *admin.Client, address string) *bool {
+func (q *Quorum) readState(ctx context.Context, c *client.Client, address string) *bool {
 	ctx, cancel := context.WithTimeout(ctx, logLimit)
 	defer cancel()
 	one, err := c.At(address)

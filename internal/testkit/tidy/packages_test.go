@@ -39,7 +39,7 @@ var packages = map[string]rule{
 	"internal/query": {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
 
 	"internal/debug/journal":   {own: []string{"model"}, modules: []string{"github.com/klauspost/compress"}},
-	"internal/ops/admin":       {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
+	"internal/kafka/client":    {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
 	"internal/ops/migrate":     {modules: []string{kmsg}},
 	"internal/cluster/observe": {own: []string{"model", "engine", "zkwatch", "internal/zk/znodes", "internal/cluster/state", "internal/cluster/shadow", "internal/diagnose/rules"}},
 	"internal/kafka/wire":      {modules: []string{kmsg}},
@@ -51,20 +51,18 @@ var packages = map[string]rule{
 	"internal/lab":        {own: []string{"model", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
 	"internal/zk/server":  {own: []string{"model", "internal/cow", "internal/zk/znodes"}},
 	"internal/lab/broker": {own: []string{"model"}, modules: []string{kmsg, zookeeper}},
-	"internal/testkit/sim": {own: []string{"model", "engine", "internal/debug/debugger", "internal/debug/journal", "internal/diagnose/whatif/world", "internal/diagnose/whatif", "internal/kafka/wire",
-		"internal/lab", "internal/zk/server", "internal/lab/broker", "internal/testkit/invariants"}, modules: []string{kmsg}},
+	"internal/app/sim":    {modules: []string{kmsg}},
 	"internal/lab/script": {own: []string{"model"}},
 
 	// Packages for tests.
-	"internal/testkit/invariants": {own: []string{"model", "engine"}},
-	"internal/testkit/realkafka":  {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
-	"internal/testkit/testcert":   {},
-	"internal/testkit/cireport":   {},
-	"internal/testkit/rounds":     {},
-	"internal/testkit/cost":       {},
-	"internal/testkit/compat":     {},
-	"internal/testkit/labtest":    {own: []string{"model", "internal/app", "internal/cluster/state", "internal/lab", "internal/lab/broker", "internal/zk/server"}, modules: []string{kmsg, zookeeper}},
-	"internal/testkit/tidy":       {},
+	"internal/testkit/realkafka": {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
+	"internal/testkit/testcert":  {},
+	"internal/testkit/cireport":  {},
+	"internal/testkit/rounds":    {},
+	"internal/testkit/cost":      {},
+	"internal/testkit/compat":    {},
+	"internal/testkit/labtest":   {own: []string{"model", "internal/app", "internal/cluster/source", "internal/cluster/state", "internal/lab", "internal/lab/broker", "internal/zk/server"}, modules: []string{kmsg, zookeeper}},
+	"internal/testkit/tidy":      {},
 }
 
 // engineBans are the standard packages that would give the engine a clock, random

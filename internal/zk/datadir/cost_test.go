@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/app"
+	"kstate/internal/debug/replay"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
@@ -17,7 +18,7 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 	runtime.GC()
 	var f model.Frame
 	for b.Loop() {
-		s, err := app.ReplayScreen(b.Context(), app.PastOptions{Data: []string{dir}}, app.TimeOptions{HistoryBytes: history})
+		s, err := app.ReplayScreen(b.Context(), replay.PastOptions{Data: []string{dir}}, app.TimeOptions{HistoryBytes: history})
 		if err != nil {
 			b.Fatal(err)
 		}

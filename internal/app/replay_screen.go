@@ -1,0 +1,50 @@
+package app
+
+import (
+	"cmp"
+	"context"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/replay"
+	"kstate/internal/debug/timeline"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// ReplayScreen reads a past, and shows it until ctx ends.
+func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (Screen, error) {
+	opt.Derive, opt.MaxTransactions = true, int(t.HistoryBytes/replay.TransactionBytes)
+	r, err := replay.OpenRecording(ctx, opt)
+	if err != nil {
+		return Screen{}, err
+	}
+	l, err := r.Load(r.Span, t.HistoryBytes, r.Opens)
+	if err != nil {
+		return Screen{}, err
+	}
+	h := l.Frame.History
+	if t.start.Record = l.Start; r.At != nil && !r.At.IsZxid {
+		if at := r.At.Time.UnixMilli(); at < h.At(0).At || at > h.At(h.N-1).At {
+			l.Frame.Notices.Add(at, model.Warn, "there are no records around "+r.At.String()+"; this is the nearest moment")
+		} else {
+			t.start.Time = at
+		}
+	} else if r.At != nil && l.Start > h.First {
+		t.start.Time = h.Record(l.Start - 1).At
+	}
+	if l.Remark != "" {
+		l.Frame.Notices.Add(0, model.Info, l.Remark)
+	}
+	if l.Frame.Notices == nil {
+		l.Frame.Notices.Add(0, model.Info, "[ and ] go from cause to cause, 7 lists them, and @ goes to a time")
+	}
+	end := timeline.FrameAt(&l.Frame, h, l.Last)
+	last := cmp.Or(timeline.Znodes(end), new(znodes.New()))
+	config := source.RecordedConfig(end, last)
+	end.Past, end.Notices = nil, l.Frame.Notices
+	frames := make(chan model.Frame, 1)
+	frames <- *end
+	now := func(context.Context) (znodes.Tree, state.Config, error) { return new(*last).Fork(), config, nil }
+	return withTime(ctx, Screen{frames, func(model.Command) {}}, now, t), nil
+}

@@ -1,0 +1,49 @@
+package source
+
+import (
+	"context"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+const (
+	dualWriteTimeout = 2 * time.Second // the longest pause between two writes of a working controller was 0.8 s
+	dualWritePoll    = 200 * time.Millisecond
+)
+
+// DetectDualWrite tells whether a KRaft controller keeps ZooKeeper up to date: then it writes new offsets
+// to /migration. If one owns the cluster, this takes up to two seconds.
+func DetectDualWrite(ctx context.Context, conn *zkwatch.Conn, s *state.Survey) (bool, error) {
+	if s.Controller().Status != model.ControllerKRaft {
+		return false, nil
+	}
+	offset := func() (int64, error) {
+		z, err := model.ReadZnodes(conn.Do, "watch the migration", model.MigrationPath)
+		if err != nil {
+			return -1, err
+		}
+		m, err := model.DecodeMigration(model.MigrationPath, z[0].Data)
+		if err != nil {
+			return -1, nil // there is none, or its content is reported elsewhere
+		}
+		return m.KRaftMetadataOffset, nil
+	}
+	first, err := offset()
+	if err != nil || first < 0 {
+		return false, err
+	}
+	for end := time.Now().Add(dualWriteTimeout); time.Now().Before(end); {
+		select {
+		case <-ctx.Done():
+			return false, ctx.Err()
+		case <-time.After(dualWritePoll):
+		}
+		if now, err := offset(); err != nil || now > first {
+			return now > first, err
+		}
+	}
+	return false, nil
+}

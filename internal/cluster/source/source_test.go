@@ -1,0 +1,125 @@
+package source_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+func report(t *testing.T, name string) *state.File {
+	t.Helper()
+	return labtest.LoadTree(t, "../state/testdata/reports/"+name)
+}
+
+func liveOf(t *testing.T, f *state.File) source.Live {
+	_, addr := labtest.ServeTree(t, f)
+	return source.Live{ZooKeeper: zkwatch.Options{Servers: addr + f.Chroot}}
+}
+
+// A live cluster and its saved tree must give the same answers.
+func TestSourcesAreAlike(t *testing.T) {
+	f := report(t, "35-auto-rebalance-imbalance.json")
+	f.Znodes = append(f.Znodes, state.Znode{Path: model.JoinChroot(f.Chroot, "/consumers/group")})
+	live := liveOf(t, f)
+	ctx := context.Background()
+	var counts []string
+	for _, from := range []source.Source{source.File{Name: "a file", Tree: f}, live} {
+		s, err := from.Survey(ctx)
+		if err != nil || source.Unreadable(from.String(), s) != nil {
+			t.Fatalf("%s: %v, %v", from, err, source.Unreadable(from.String(), s))
+		}
+		var text strings.Builder
+		for topic := range s.Topics() {
+			text.WriteString(topic.Name + " ")
+		}
+		counts = append(counts, text.String()+model.JoinIDs(model.BrokerIDs(s.View().Brokers())))
+	}
+	if counts[0] != counts[1] || len(counts[0]) < 5 {
+		t.Errorf("the file shows %q, the live cluster %q", counts[0], counts[1])
+	}
+	for _, all := range []bool{false, true} {
+		got, err := live.File(ctx, all)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if has := slices.ContainsFunc(got.Znodes, func(z state.Znode) bool { return strings.HasSuffix(z.Path, "/consumers/group") }); has != all {
+			t.Errorf("all %v: /consumers/group is in the file: %v", all, has)
+		}
+	}
+}
+
+// Brokers with different identities can lock each other out. A live cluster must show that.
+func TestWhoMayWriteALiveCluster(t *testing.T) {
+	f := report(t, "20-isr-only-member-dead.json")
+	for i := range f.Znodes {
+		only := func(user string) []state.ACL {
+			return []state.ACL{{Scheme: "digest", ID: user + ":x", Perms: "cdrwa"}, {Scheme: "world", ID: "anyone", Perms: "r"}}
+		}
+		switch f.Znodes[i].Path {
+		case model.JoinChroot(f.Chroot, model.ControllerPath):
+			f.Znodes[i].ACL = only("broker-1")
+		case model.JoinChroot(f.Chroot, model.TopicPartitionStatePath(model.TP("payments", 2))):
+			f.Znodes[i].ACL = only("broker-2")
+		}
+	}
+	got, err := liveOf(t, f).File(context.Background(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := whatif.Explain(got, state.SurveyFile(got), model.Subject{Kind: model.PartitionSubject, Topic: "payments", Partition: 2})
+	if err != nil || e.Answer != "payments-2 is offline: the controller may not write its state: only broker-2 may" {
+		t.Errorf("%q, %v", e.Answer, err)
+	}
+}
+
+// No controller can start on this tree: each is elected and resigns, up to 200 times a second.
+// Whom /controller names at the moment is chance.
+func TestAControllerThatDoesNotStayIsNotActive(t *testing.T) {
+	d := labtest.Start(t, lab.Options{Brokers: 1, Znodes: app.LabZnodes(report(t, "55-topic-znode-null-data.json"))})
+	d.Await("several elections", func(f *model.Frame) bool { return f.Controller.Epoch > 10 })
+	live := source.Live{ZooKeeper: zkwatch.Options{Servers: d.Cluster().Addr()}}
+	s, err := live.Survey(context.Background())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c := state.BuildState(s, "observe", "").Controller; c.Status != "unstable" || c.ID != nil {
+		t.Errorf("controller %+v", c)
+	}
+}
+
+// Scripts must be able to tell a wrong address from a cluster that doesn't answer.
+func TestWhyASourceCannotBeRead(t *testing.T) {
+	secret := report(t, "04-delete-decommissioned-broker.json")
+	for i := range secret.Znodes {
+		secret.Znodes[i].Error = "NoAuth"
+	}
+	chroot := liveOf(t, report(t, "04-delete-decommissioned-broker.json"))
+	chroot.ZooKeeper.Servers += "/nowhere"
+	for name, c := range map[string]struct {
+		from    source.Live
+		want    string
+		unknown bool
+	}{
+		"no server":         {source.Live{ZooKeeper: zkwatch.Options{Servers: "127.0.0.1:1", SessionTimeout: 300 * time.Millisecond}}, "127.0.0.1:1", true},
+		"no permission":     {liveOf(t, secret), "NOAUTH", true},
+		"no such chroot":    {chroot, "there is one under /", false},
+		"an unused cluster": {liveOf(t, report(t, "74-wrong-chroot.json")), "is the chroot wrong?", false},
+	} {
+		_, err := c.from.Survey(context.Background())
+		if _, unknown := errors.AsType[*source.UnknownError](err); err == nil || unknown != c.unknown || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: %v (unknown: %v), want %q", name, err, unknown, c.want)
+		}
+	}
+}

@@ -1,0 +1,119 @@
+package source
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"kstate/internal/zk/datadir"
+)
+
+// EmptyRangeError means that a range ends before it begins.
+type EmptyRangeError struct{ from, to Moment }
+
+func (e *EmptyRangeError) Error() string {
+	return fmt.Sprintf("--to %s is before --from %s", e.to, e.from)
+}
+
+// ReplayOptions choose what Replay reports.
+type ReplayOptions struct {
+	Chroot   string // only what is below it, and who did it; "" for everything
+	From, To string // see CheckMoment; "" for no limit
+}
+
+// Span is a part of the logs.
+type Span struct {
+	From, To int64
+	Late     bool // the logs begin only after its beginning
+}
+
+// ReplayRange says which times or transactions ReplayOptions mean, such as "from 2026-12-17
+// 23:59:00 to 2026-12-18 00:05:00". Without limits, it is "".
+func ReplayRange(dir *datadir.Dir, opt ReplayOptions) (text string) {
+	from, to, err := ParseRange(LatestIn(dir), opt.From, opt.To)
+	if err == nil && from != nil {
+		text = " from " + from.String()
+	}
+	if err == nil && to != nil {
+		text += " to " + to.String()
+	}
+	return text
+}
+
+// ParseRange reads the ends of a range, which are nil if they are not given. A time of day gets the
+// day that is next to the other end.
+func ParseRange(latest time.Time, first, last string) (from, to *Moment, err error) {
+	for _, end := range []struct {
+		text string
+		m    **Moment
+	}{{first, &from}, {last, &to}} {
+		if end.text == "" {
+			continue
+		}
+		m, err := ParseMoment(end.text)
+		if err != nil {
+			return nil, nil, err
+		}
+		*end.m = &m
+	}
+	if from != nil {
+		limit := latest
+		if to != nil && !to.IsZxid && !to.Daily {
+			limit = to.Time
+		}
+		from.before(limit)
+	}
+	if to != nil {
+		if from != nil && !from.IsZxid {
+			daily := to.Daily
+			if to.after(from.Time); daily && to.Time.After(latest) && to.Time.Sub(from.Time) > 12*time.Hour {
+				to.Time = to.Time.AddDate(0, 0, -1) // the two are swapped; nobody means tomorrow
+			}
+		}
+		to.before(latest)
+	}
+	if from != nil && to != nil && from.IsZxid == to.IsZxid && (to.Zxid < from.Zxid || to.Time.Before(from.Time)) {
+		return nil, nil, &EmptyRangeError{*from, *to}
+	}
+	return from, to, nil
+}
+
+// SpanOf finds the transactions of a range. Its ends reach as far as nothing else is known, so
+// that missing transactions there are noticed.
+func SpanOf(dir *datadir.Dir, first, last string) (s Span, err error) {
+	s = Span{From: 1, To: math.MaxInt64}
+	from, to, err := ParseRange(LatestIn(dir), first, last)
+	if err != nil {
+		return s, err
+	}
+	if from != nil {
+		if s.From = from.Zxid; !from.IsZxid {
+			before, _, err := dir.Around(from.Time.Add(-time.Millisecond))
+			if err != nil {
+				return s, err
+			}
+			s.From = before.Zxid + 1
+		}
+		s.Late = s.From < dir.First.Zxid && !dir.Complete()
+	}
+	switch {
+	case to == nil:
+		return s, nil
+	case to.IsZxid:
+		s.To = to.Zxid
+	default:
+		before, after, err := dir.Around(to.Time)
+		switch {
+		case err != nil:
+			return s, err
+		case before.Zxid == 0 && dir.First.Zxid != 0:
+			return s, Unknown(fmt.Errorf("%s begins only at %s", dir, dir.First))
+		case after.Zxid != 0:
+			s.To = after.Zxid - 1
+		}
+	}
+	if from != nil && from.IsZxid != to.IsZxid && s.To < s.From {
+		return s, &EmptyRangeError{*from, *to}
+	}
+	return s, nil
+}

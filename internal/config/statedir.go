@@ -1,0 +1,20 @@
+package config
+
+import (
+	"os"
+	"path/filepath"
+)
+
+// StateDir is the directory for kstate's files: $XDG_STATE_HOME/kstate, by default
+// ~/.local/state/kstate.
+func StateDir() (string, error) {
+	dir := os.Getenv("XDG_STATE_HOME")
+	if !filepath.IsAbs(dir) { // the XDG specification says to ignore relative paths
+		home, err := os.UserHomeDir()
+		if err != nil {
+			return "", err
+		}
+		dir = filepath.Join(home, ".local", "state")
+	}
+	return filepath.Join(dir, "kstate"), nil
+}

@@ -1,0 +1,83 @@
+package replay
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/model"
+)
+
+// PastOptions name a past: a File, Logs or Data.
+type PastOptions struct {
+	File string // a journal or a bundle
+	Logs []Log
+	Data []string // ZooKeeper's directories
+	source.ReplayOptions
+	At              string // see CheckMoment; where a screen opens
+	Derive          bool   // the transitions of Data
+	Only            string // the one znode of Data that matters; empty for all
+	MaxTransactions int    // transactions before At that are wanted; 0 for all
+}
+
+// Recording is a past that has been opened.
+type Recording struct {
+	*Source
+	Span Span
+	At   *source.Moment // nil for the end
+}
+
+// OpenRecording opens a past. An EmptyRangeError means that To is before From.
+func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err error) {
+	r = &Recording{}
+	switch {
+	case opt.Data != nil:
+		return openTransactions(ctx, opt)
+	case opt.Logs != nil:
+		r.Source = Logs(opt.Logs, time.Local)
+	default:
+		if r.Source, err = Open(opt.File); err != nil {
+			return nil, err
+		}
+	}
+	r.GivenUp = ctx.Err
+	var ends int64
+	for _, text := range []string{opt.From, opt.To, opt.At} {
+		if m, _ := source.ParseMoment(text); m.IsZxid {
+			return nil, fmt.Errorf("%s: only ZooKeeper's data can be searched by zxid; give a time", text)
+		} else if m.Daily && ends == 0 {
+			if ends, err = r.Ends(); err != nil {
+				return nil, err
+			}
+		}
+	}
+	last := source.Latest(time.UnixMilli(ends), time.Now())
+	from, to, err := source.ParseRange(last, opt.From, opt.To)
+	if from != nil {
+		r.Span.From = from.Time.UnixMilli()
+	}
+	if to != nil {
+		r.Span.To = to.Time.UnixMilli()
+	}
+	if err == nil {
+		r.At, _, err = source.ParseRange(last, opt.At, "")
+	}
+	return r, err
+}
+
+// Opens tells whether an entry is later than the moment at which a screen opens.
+func (r *Recording) Opens(e *Entry) bool {
+	if r.At == nil || !r.At.IsZxid {
+		return r.At != nil && e.At > r.At.Time.UnixMilli()
+	}
+	w, ok := e.Input.(*model.Written)
+	if !ok {
+		return false
+	}
+	m, _ := source.ParseMoment(w.Zxid)
+	return m.Zxid > r.At.Zxid
+}
+
+// TransactionBytes is about what a transaction takes in a history, with its moment and its transitions.
+const TransactionBytes = 10_000

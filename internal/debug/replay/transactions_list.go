@@ -1,0 +1,196 @@
+package replay
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/zk/datadir"
+	"kstate/model"
+)
+
+// Replayed is a transaction as kstate replay prints it. Znodes' data is not in it, because
+// it may hold secrets.
+type Replayed struct {
+	Zxid    string       `json:"zxid"`    // 0x3f
+	At      int64        `json:"at"`      // ms since 1970
+	Session string       `json:"session"` // 0x1000073e43b0001
+	Broker  *int32       `json:"broker,omitempty"`
+	Cxid    int32        `json:"cxid"`
+	Type    string       `json:"type"`
+	Path    string       `json:"path,omitempty"`
+	Ops     []ReplayedOp `json:"ops,omitempty"`
+	Deleted []string     `json:"deleted,omitempty"` // ephemeral znodes that a session's end deletes
+	Failed  bool         `json:"failed,omitempty"`
+	What    string       `json:"what"`
+	Doubt   string       `json:"doubt,omitempty"` // undecided or lost
+}
+
+// Who is the broker behind the session, or else the session.
+func (x *Replayed) Who() string {
+	switch {
+	case x.Broker != nil:
+		return fmt.Sprintf("broker %d", *x.Broker)
+	case x.Session == "0x0":
+		return "ZooKeeper"
+	}
+	return "session " + x.Session
+}
+
+// Text is What, after the doubt if there is one.
+func (x *Replayed) Text() string {
+	if x.Doubt != "" {
+		return "(" + x.Doubt + ") " + x.What
+	}
+	return x.What
+}
+
+// ReplayedOp is a part of a transaction.
+type ReplayedOp struct {
+	Type  string `json:"type"`
+	Path  string `json:"path,omitempty"`
+	Error string `json:"error,omitempty"`
+}
+
+// ReplayedDoubt is a place in the data that is damaged, missing or uncertain.
+type ReplayedDoubt struct {
+	Doubt  string `json:"doubt"`
+	File   string `json:"file,omitempty"`
+	Offset int64  `json:"offset,omitempty"`
+	From   string `json:"from,omitempty"` // zxid
+	To     string `json:"to,omitempty"`
+	What   string `json:"what"`
+}
+
+// ListTransactions reports what happened, in its order: transactions and doubts. An EmptyRangeError means
+// that To is before From.
+func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*Replayed, *ReplayedDoubt) error) error {
+	span, err := source.SpanOf(dir, opt.From, opt.To)
+	if err != nil {
+		return err
+	}
+	if span.Late {
+		if err := report(nil, &ReplayedDoubt{Doubt: string(datadir.Missing), What: fmt.Sprintf("the logs begin only at %s", dir.First)}); err != nil {
+			return err
+		}
+	}
+	r := &replayer{chroot: strings.TrimRight(opt.Chroot, "/"), brokers: map[int64]int32{}}
+	return dir.Replay(span.From, span.To, r.meet, func(s datadir.Step) error {
+		if s.Doubt != nil {
+			return report(nil, doubtOf(s.Doubt))
+		}
+		if x := r.transaction(&s); x != nil {
+			return report(x, nil)
+		}
+		return nil
+	})
+}
+
+func doubtOf(d *datadir.Doubt) *ReplayedDoubt {
+	out := &ReplayedDoubt{Doubt: string(d.Kind), File: d.File, Offset: d.Offset, What: d.String()}
+	if d.To != 0 {
+		out.From, out.To = source.Hex(d.From), source.Hex(d.To)
+	}
+	return out
+}
+
+// replayer tells who did what.
+type replayer struct {
+	chroot  string
+	brokers map[int64]int32 // by session
+}
+
+// inCluster is a path without the chroot. If no chroot is given, it is the end of the path
+// that looks like a znode of Kafka.
+func (r *replayer) inCluster(path string) (string, bool) {
+	if r.chroot != "" {
+		return model.StripChroot(r.chroot, path)
+	}
+	if _, own := model.StripChroot("/zookeeper", path); own {
+		return path, false
+	}
+	for rest := path; rest != ""; {
+		if model.ParsePath(rest).Kind > model.RootZnode {
+			return rest, true
+		}
+		next := strings.IndexByte(rest[1:], '/')
+		if next < 0 {
+			break
+		}
+		rest = rest[1+next:]
+	}
+	return path, false
+}
+
+// meet remembers the sessions that register brokers. They are then known from their
+// beginning on.
+func (r *replayer) meet(t *datadir.Txn) {
+	for i := range t.Ops {
+		if op := &t.Ops[i]; op.Ephemeral && !t.Failed {
+			r.register(t.Session, op.Path)
+		}
+	}
+}
+
+func (r *replayer) register(session int64, path string) bool {
+	rest, _ := r.inCluster(path)
+	ref := model.ParsePath(rest)
+	if ref.Kind == model.BrokerZnode {
+		r.brokers[session] = ref.Broker
+	}
+	return ref.Kind == model.BrokerZnode
+}
+
+// broker is the broker behind a session, or nil if the data does not tell.
+func (r *replayer) broker(s *datadir.Step) *int32 {
+	session := s.Txn.Session
+	if _, ok := r.brokers[session]; !ok {
+		for _, path := range s.Before.Owned(session) { // registered before the logs begin
+			if r.register(session, path) {
+				break
+			}
+		}
+	}
+	if id, ok := r.brokers[session]; ok {
+		return &id
+	}
+	return nil
+}
+
+// transaction describes a transaction, or returns nil if it has nothing to do with the
+// chroot.
+func (r *replayer) transaction(s *datadir.Step) *Replayed {
+	t := s.Txn
+	x := &Replayed{Zxid: source.Hex(t.Zxid), At: t.Time, Session: source.Hex(t.Session), Broker: r.broker(s), Cxid: t.Cxid, Type: t.Type.String(),
+		Deleted: t.Ephemeral, Failed: t.Failed, Doubt: string(t.Doubt)}
+	if r.chroot != "" && x.Broker == nil && !r.concerns(t) {
+		return nil
+	}
+	if t.Type == datadir.Multi {
+		for i := range t.Ops {
+			op := ReplayedOp{Type: t.Ops[i].Type.String(), Path: t.Ops[i].Path}
+			if t.Ops[i].Type == datadir.Refused {
+				op.Error = t.Ops[i].Code.String()
+			}
+			x.Ops = append(x.Ops, op)
+		}
+	} else if len(t.Ops) == 1 {
+		x.Path = t.Ops[0].Path
+	}
+	x.What = r.what(s)
+	return x
+}
+
+func (r *replayer) concerns(t *datadir.Txn) bool {
+	for i := range t.Ops {
+		if _, ok := r.inCluster(t.Ops[i].Path); ok {
+			return true
+		}
+	}
+	for _, path := range t.Ephemeral {
+		if _, ok := r.inCluster(path); ok {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,193 @@
+package audit
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+const outageNames = 12 // partitions that a reason names
+
+// Outage is what happens to a cluster if one of its brokers stops.
+type Outage struct {
+	Broker int32 `json:"broker"`
+	Safe   bool  `json:"safe"` // nothing of what follows happens
+	// Reason says why it is not safe, or that nothing can change.
+	Reason string `json:"reason"`
+	// Assumed is what Safe rests on, and kstate was not told.
+	Assumed string `json:"assumed,omitempty"`
+	// Offline partitions lose their last leader, Refusing ones refuse producers with acks=all or
+	// let them wait, and Lost ones elect a leader that was not in sync.
+	Offline  []string `json:"offline"`
+	Refusing []string `json:"under_min_isr"`
+	Lost     []string `json:"records_lost"`
+}
+
+// IfDown tells what happens if a broker stops. It stops the broker on a copy, where the
+// present controller goes on. The error is an UnknownError if nobody can tell.
+func (a *Result) IfDown(broker int32) (*Outage, error) {
+	o := &Outage{Broker: broker, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
+	switch see, hosts := a.Survey.Look(model.BrokerIDPath(broker)), a.Survey.View().Hosts(broker); {
+	case a.finding("kraft-controller") != nil:
+		return nil, source.Unknown(errors.New("a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"))
+	case see.Err != "":
+		return nil, source.Unknown(fmt.Errorf("nobody can tell whether broker %d is up: %s", broker, see.Err))
+	case !see.Exists && hosts == 0:
+		return nil, fmt.Errorf("there is no broker %d", broker)
+	case !see.Exists:
+		o.Safe, o.Reason = true, fmt.Sprintf("broker %d is down already", broker)
+		return o, nil
+	}
+	if o.Reason = a.nobodyActs(broker); o.Reason != "" {
+		return o, nil
+	}
+	now, err := whatif.Now(a.File)
+	if err != nil {
+		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
+	}
+	defer now.Close()
+	after := now.Fork()
+	defer after.Close()
+	steps := []model.Change{{Do: "broker_down", Broker: broker}}
+	if a.Survey.Controller().ID == broker {
+		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath}) // another one takes over
+	}
+	if err := after.Change(steps...); err != nil {
+		return nil, err
+	}
+	if path := after.Needed(); path != "" {
+		return nil, source.Unknown(fmt.Errorf("no permission to read %s, which the next controller needs", path))
+	}
+	d := whatif.Compare(now, after)
+	o.judge(d)
+	if o.Safe {
+		a.onlyCandidate(o)
+	}
+	if !o.Safe {
+		return o, nil
+	}
+	if err := cmp.Or(a.unseen(broker), o.assume(d.Unsure)); err != nil {
+		return nil, source.Unknown(err)
+	}
+	return o, nil
+}
+
+// assume says in the reason how many in-sync replicas it takes to be enough. If one would have to be,
+// there is no answer: most clusters ask for two.
+func (o *Outage) assume(unsure []whatif.Shrunk) error {
+	if len(unsure) == 0 {
+		return nil
+	}
+	fewest := slices.MinFunc(unsure, func(a, b whatif.Shrunk) int { return a.InSync - b.InSync }).InSync
+	if fewest > 1 {
+		o.Assumed = state.AssumedMinISR(fewest)
+		o.Reason += ", assuming that " + o.Assumed
+		return nil
+	}
+	var alone []model.TopicPartition
+	for _, p := range unsure {
+		if p.InSync == 1 {
+			alone = append(alone, p.TopicPartition)
+		}
+	}
+	return fmt.Errorf("cannot tell whether broker %d may be stopped: %s would be left with one replica in sync (%s), and ZooKeeper does not show %s. Give --properties, or --override %[4]s=N",
+		o.Broker, model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), config.MinISR)
+}
+
+// onlyCandidate looks for partitions without a leader that only this broker could lead.
+func (a *Result) onlyCandidate(o *Outage) {
+	v := a.Survey.View()
+	for t := range v.Topics() {
+		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if p.State != model.OfflinePartition {
+				continue
+			}
+			live := slices.DeleteFunc(slices.Clone(p.Leadership.ISR), func(id int32) bool { return !v.IsLive(id) })
+			if len(live) == 1 && live[0] == o.Broker {
+				o.Offline = append(o.Offline, model.TP(t.Name, n).String())
+			}
+		}
+	}
+	if len(o.Offline) > 0 {
+		o.Safe, o.Reason = false, "only broker "+fmt.Sprint(o.Broker)+" can lead partitions that have no leader: "+model.FirstOf(o.Offline, outageNames, ", ")
+	}
+}
+
+// unseen names what could change the answer, and can't be known.
+func (a *Result) unseen(broker int32) error {
+	for _, f := range a.Findings {
+		if f.Kind == "broker-znode-persistent" && *f.Broker != broker {
+			return fmt.Errorf("nobody can tell whether broker %d is up: its registration belongs to no session", *f.Broker)
+		}
+	}
+	for _, t := range a.Survey.Troubles() {
+		switch ref := model.ParsePath(t.Path); {
+		case t.Refused && t.Path == model.ConfigBrokersPath:
+			if _, given := a.Survey.Config().Given.MinISR(); !given {
+				return fmt.Errorf("%s cannot be read, and it may have %s: give --properties instead", t.Path, config.MinISR)
+			}
+		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "",
+			t.Refused && (ref.Kind == model.ConfigTypeZnode || ref.Kind == model.ConfigZnode):
+			return fmt.Errorf("%s cannot be read, and it may need broker %d", t.Path, broker)
+		}
+	}
+	return nil
+}
+
+// finding returns the first finding of one of these kinds, or nil.
+func (a *Result) finding(kinds ...string) *model.Finding {
+	if i := slices.IndexFunc(a.Findings, func(f model.Finding) bool { return slices.Contains(kinds, f.Kind) }); i >= 0 {
+		return &a.Findings[i]
+	}
+	return nil
+}
+
+// nobodyActs says why nobody would do the right thing if a broker stopped. It is empty if the
+// controller would.
+func (a *Result) nobodyActs(broker int32) string {
+	if f := a.finding("no-controller", "controller-not-registered", "controller-znode-persistent", "controller-znode-unparsable", "controller-epoch-missing",
+		"controller-epoch-unparsable", "controller-not-draining", "controller-watch-lost"); f != nil {
+		return "nobody would elect new leaders, because " + f.Text
+	}
+	for _, f := range a.Findings {
+		if f.Kind == "broker-znode-persistent" && f.Path == model.BrokerIDPath(broker) {
+			return "nobody would notice, because " + f.Text
+		}
+	}
+	if len(a.Survey.View().Brokers()) == 1 {
+		return "it is the only broker that is up"
+	}
+	if f := a.finding("topic-id-missing", "topic-znode-will-be-overwritten"); f != nil && a.Survey.Controller().ID == broker {
+		return "another broker would become the controller, and that does harm: " + f.Text
+	}
+	return ""
+}
+
+func (o *Outage) judge(d *whatif.Difference) {
+	o.Offline, o.Refusing, o.Lost = append(o.Offline, whatif.Names(d.Offline)...), append(o.Refusing, whatif.Names(d.Refusing)...), append(o.Lost, whatif.Names(d.Lost)...)
+	some := func(list []string, would string) string {
+		return fmt.Sprintf("%s would %s: %s", model.Plural(len(list), "partition"), would, model.FirstOf(list, outageNames, ", "))
+	}
+	switch {
+	case d.NoController != nil:
+		o.Reason = "no other broker could become the controller: " + d.NoController.Error()
+	case len(d.Lost) > 0:
+		o.Reason = some(o.Lost, "lose records")
+	case len(d.Offline) > 0:
+		o.Reason = some(o.Offline, "go offline")
+	case len(d.Refusing) > 0:
+		o.Reason = some(o.Refusing, "refuse producers with acks=all")
+	default:
+		o.Safe, o.Reason = true, "every partition that has a leader keeps one, and enough replicas in sync"
+	}
+}

@@ -1,0 +1,206 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+// dialLimit is the time for one connection, with its handshake.
+const dialLimit = 10 * time.Second
+
+// answerGrace is how much longer than the controller's own limit an answer may take: a
+// controller that waits in vain answers only then.
+const answerGrace = 5 * time.Second
+
+// Client sends requests to the controller of one cluster. It finds the controller by
+// itself, also after it has moved.
+type Client struct {
+	Via     string        // how it gets there, for the operator
+	Timeout time.Duration // how long the controller may take for a change
+
+	cl        *kgo.Client
+	bootstrap []string
+	how       security.Channel
+}
+
+// Refusal is an answer that refuses the whole request.
+type Refusal struct {
+	Request string
+	Code    model.KafkaError
+	Message string
+}
+
+func (e *Refusal) Error() string {
+	if e.Message == "" {
+		return fmt.Sprintf("%s: the controller answers %s", e.Request, e.Code)
+	}
+	return fmt.Sprintf("%s: the controller answers %s: %s", e.Request, e.Code, e.Message)
+}
+
+// New makes a client for the cluster to which these host:port names belong. It
+// connects at the first request.
+func New(bootstrap []string, how security.Channel) (*Client, error) {
+	// Older brokers know ElectLeaders without a type, which means preferred.
+	oldest := new(kversion.Versions)
+	oldest.SetMaxKeyVersion(kmsg.ElectLeaders.Int16(), minElectLeaders)
+	cl, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.ClientID("kstate"), kgo.MinVersions(oldest),
+		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
+			ctx, cancel := context.WithTimeout(ctx, dialLimit)
+			defer cancel()
+			return how.Dial(ctx, address)
+		}))
+	if err != nil {
+		return nil, fmt.Errorf("make a Kafka client for %v: %w", bootstrap, err)
+	}
+	via := strings.Join(bootstrap, ",") + ", " + string(how.Protocol)
+	if how.Credential != nil {
+		via += ", " + how.Credential.String()
+	}
+	return &Client{Via: via, cl: cl, bootstrap: bootstrap, how: how}, nil
+}
+
+// Close closes the connections.
+func (c *Client) Close() { c.cl.Close() }
+
+func (c *Client) failed(request string, err error) error {
+	return fmt.Errorf("%s via %v (%s): %w", request, c.bootstrap, c.how.Protocol, err)
+}
+
+// brokers asks for the brokers and the controller, without topics.
+func (c *Client) brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
+	req := kmsg.NewPtrMetadataRequest()
+	req.Topics = []kmsg.MetadataRequestTopic{}
+	return req.RequestWith(ctx, c.cl)
+}
+
+// ClusterID is the id that the brokers know.
+func (c *Client) ClusterID(ctx context.Context) (string, error) {
+	resp, err := c.brokers(ctx)
+	if err != nil {
+		return "", c.failed("Metadata", err)
+	}
+	if resp.ClusterID == nil {
+		return "", nil
+	}
+	return *resp.ClusterID, nil
+}
+
+// ElectLeaders requests elections and returns a result for each partition. For partitions
+// whose new leader is not in its metadata within limit, the controller answers
+// REQUEST_TIMED_OUT, elected or not.
+func (c *Client) ElectLeaders(ctx context.Context, kind model.ElectionType, list []model.TopicPartition, limit time.Duration) ([]model.ElectionResult, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
+	defer cancel()
+	req := kmsg.NewPtrElectLeadersRequest()
+	req.TimeoutMillis = int32(limit.Milliseconds())
+	if kind == model.UncleanElection {
+		req.ElectionType = 1
+	}
+	at := map[string]int{}
+	for _, tp := range list {
+		i, known := at[tp.Topic]
+		if !known {
+			i = len(req.Topics)
+			at[tp.Topic] = i
+			t := kmsg.NewElectLeadersRequestTopic()
+			t.Topic = tp.Topic
+			req.Topics = append(req.Topics, t)
+		}
+		req.Topics[i].Partitions = append(req.Topics[i].Partitions, tp.Partition)
+	}
+	answer, err := c.sendOnce(ctx, req)
+	if err != nil {
+		return nil, c.failed("ElectLeaders", err)
+	}
+	resp := answer.(*kmsg.ElectLeadersResponse)
+	if resp.ErrorCode != 0 {
+		return nil, &Refusal{"ElectLeaders", model.KafkaError(resp.ErrorCode), ""}
+	}
+	var out []model.ElectionResult
+	for i := range resp.Topics {
+		t := &resp.Topics[i]
+		for j := range t.Partitions {
+			p := &t.Partitions[j]
+			out = append(out, model.ElectionResult{TopicPartition: model.TP(t.Topic, p.Partition), Error: model.KafkaError(p.ErrorCode), Why: text(p.ErrorMessage)})
+		}
+	}
+	return out, nil
+}
+
+func text(s *string) string {
+	if s == nil {
+		return ""
+	}
+	return *s
+}
+
+// ReassignResult is the answer for one partition.
+type ReassignResult struct {
+	model.TopicPartition
+	Error   model.KafkaError
+	Message string
+}
+
+// Reassign starts, replaces or cancels reassignments, and returns a result for each
+// partition. No error means that the controller has accepted it, not that it is done.
+func (c *Client) Reassign(ctx context.Context, list []model.ReassignmentTarget, limit time.Duration) ([]ReassignResult, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
+	defer cancel()
+	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
+	req.TimeoutMillis = int32(limit.Milliseconds())
+	at := map[string]int{}
+	for i := range list {
+		e := &list[i]
+		k, known := at[e.Topic]
+		if !known {
+			k = len(req.Topics)
+			at[e.Topic] = k
+			t := kmsg.NewAlterPartitionAssignmentsRequestTopic()
+			t.Topic = e.Topic
+			req.Topics = append(req.Topics, t)
+		}
+		p := kmsg.NewAlterPartitionAssignmentsRequestTopicPartition()
+		if p.Partition = e.Partition; !e.Cancel {
+			p.Replicas = e.Target
+		}
+		req.Topics[k].Partitions = append(req.Topics[k].Partitions, p)
+	}
+	answer, err := c.sendOnce(ctx, req)
+	if err != nil {
+		return nil, c.failed("AlterPartitionReassignments", err)
+	}
+	resp := answer.(*kmsg.AlterPartitionAssignmentsResponse)
+	if resp.ErrorCode != 0 {
+		return nil, &Refusal{"AlterPartitionReassignments", model.KafkaError(resp.ErrorCode), text(resp.ErrorMessage)}
+	}
+	var out []ReassignResult
+	for i := range resp.Topics {
+		t := &resp.Topics[i]
+		for j := range t.Partitions {
+			p := &t.Partitions[j]
+			out = append(out, ReassignResult{model.TP(t.Topic, p.Partition), model.KafkaError(p.ErrorCode), text(p.ErrorMessage)})
+		}
+	}
+	return out, nil
+}
+
+// At is a client for one other address of the same cluster. The caller closes it, too.
+func (c *Client) At(address string) (*Client, error) { return New([]string{address}, c.how) }
+
+// Addresses are the host:port names for which the client was made.
+func (c *Client) Addresses() []string { return c.bootstrap }
+
+// AskNode sends a request to the first of the client's addresses, and not to any other broker.
+func (c *Client) AskNode(ctx context.Context, q kmsg.Request) (kmsg.Response, error) {
+	return c.cl.SeedBrokers()[0].Request(ctx, q)
+}

@@ -1,0 +1,132 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/kafka/client"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// Administrator plans changes of a cluster. It implements observe.Administrator, for the
+// dashboard in admin mode.
+type Administrator struct {
+	Ctx     context.Context
+	Conn    *zkwatch.Conn // nil if the Planner reads a saved tree, so that nothing can be written
+	Planner *Planner
+	Audit   *Audit         // Change.Run opens it if it is nil
+	Brokers *client.Client // nil if kstate can only write znodes
+	Saved   *state.File    // what the Planner reads if Conn is nil
+}
+
+// Connect connects to the cluster that is to be changed. With dryRun, it can only be read.
+func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (err error) {
+	if opt.SetACL, _ = s.Broker.Switch(config.SetACL); !dryRun {
+		opt.Gate = zkwatch.Admin()
+	}
+	if a.Conn, err = source.Connect(a.Ctx, opt); err != nil {
+		return err
+	}
+	a.Planner = &Planner{Source: a.Conn, Name: a.Conn.Address().String(), Settings: s}
+	return nil
+}
+
+// Close closes the connections and the audit log.
+func (a *Administrator) Close() {
+	if a.Conn != nil {
+		a.Conn.Close()
+	}
+	if a.Audit != nil {
+		a.Audit.Close()
+	}
+	if a.Brokers != nil {
+		a.Brokers.Close()
+	}
+}
+
+// Plan makes a plan for a command of the dashboard, without changing anything yet.
+func (a *Administrator) Plan(c model.Command) (observe.Change, error) {
+	switch c := c.(type) {
+	case model.CreateTopic:
+		return a.Planned(a.Planner.CreateTopic(c))
+	case model.AddPartitions:
+		return a.Planned(a.Planner.AddPartitions(c))
+	case model.DeleteTopic:
+		return a.Planned(a.Planner.DeleteTopic(c.Topic))
+	case model.CancelDeletion:
+		return a.Planned(a.Planner.CancelDeletion(c.Topic))
+	case model.MoveController:
+		return a.Planned(a.Planner.MoveController())
+	case model.Reassign:
+		return a.planReassignment(c)
+	case model.RunElection:
+		return a.planElection(c)
+	}
+	return nil, fmt.Errorf("only the controller itself can do that (%T)", c)
+}
+
+func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
+	if !c.Cancel {
+		return a.Planned(a.Planner.Reassign([]model.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}}))
+	}
+	if a.Brokers == nil {
+		return nil, errors.New(NoCancelFromOutside)
+	}
+	targets := []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Cancel: true}}
+	ch, err := a.AskReassignment(targets)
+	if err != nil {
+		return nil, err
+	}
+	ch.ask = func(ctx context.Context) (string, error) {
+		results, err := a.Brokers.Reassign(ctx, targets, a.Brokers.Timeout)
+		for _, r := range results {
+			if r.Error != model.ErrNone {
+				return "", fmt.Errorf("%s: %s %s", r.TopicPartition, r.Error, r.Message)
+			}
+		}
+		return "accepted", err
+	}
+	return ch, nil
+}
+
+func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
+	if why := NoWayFromOutside(c.Strategy, a.Brokers != nil); why != "" {
+		return nil, errors.New(why)
+	}
+	topic, partitions := "", []int32(nil)
+	switch s := c.Scope.Subject; s.Kind {
+	case model.TopicSubject:
+		topic = s.Topic
+	case model.PartitionSubject:
+		topic, partitions = s.Topic, []int32{s.Partition}
+	case model.BrokerSubject:
+		if c.Strategy != model.PreferredStrategy {
+			return nil, errors.New("an unclean election is for a partition, a topic or all partitions, not for a broker")
+		}
+		return a.Planned(a.Planner.ElectOnBroker(s.Broker))
+	}
+	if c.Strategy == model.PreferredStrategy {
+		return a.Planned(a.Planner.Elect(topic, partitions))
+	}
+	ch, err := a.AskElection(model.UncleanElection, topic, partitions)
+	if err != nil {
+		return nil, err
+	}
+	ask := ch.ask
+	ch.ask = func(ctx context.Context) (string, error) {
+		text, err := ask(ctx)
+		if err == nil {
+			if end := ch.answer(); end.Result != Done {
+				return "", errors.New(end.Text)
+			}
+		}
+		return text, err
+	}
+	return ch, nil
+}

@@ -1,0 +1,188 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/client"
+	"kstate/model"
+)
+
+// Operation is a planned change of a cluster. A command carries it out with Run. The screen
+// uses the methods of observe.Change: Plan, Write once the operator has agreed, and Look.
+type Operation struct {
+	a        *Administrator
+	plan     *Plan
+	ask      func(context.Context) (string, error) // if set, asks the controller over Kafka's protocol instead of writing znodes
+	answer   func() *Progress                      // if set, how the request has ended; nil if the znodes will show it
+	follower Follower
+}
+
+// Planned takes what a method of the Planner has returned, and tries the change on a copy.
+func (a *Administrator) Planned(p *Plan, err error) (*Operation, error) {
+	if _, ok := errors.AsType[*ReadError](err); ok {
+		err = source.Unknown(err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if p.Refused() == "" && p.Nothing == "" {
+		if err := a.preflight(p); err != nil {
+			return nil, err
+		}
+	}
+	return &Operation{a: a, plan: p}, nil
+}
+
+// RunOptions says how to carry out a change by a command.
+type RunOptions struct {
+	Show     func(*model.Plan) error                     // gets the plan before anything else happens
+	DryRun   bool                                        // only show the plan
+	AuditLog string                                      // see OpenAudit
+	Ask      func(name string) (typed string, err error) // asks the operator to type the name; nil to write without asking
+	Wrote    func()                                      // is called when the change was written or accepted
+	Limit    time.Duration                               // how long to follow the outcome; 0 for not at all
+	Tell     func(Progress)                              // gets each progress
+}
+
+// Run carries out a change: it shows the plan, asks for confirmation, writes it and follows
+// the outcome. end is the last progress, or nil if there is none. The error says why the
+// change was refused, has failed, or has not reached its goal in time. It is an
+// UnknownError if kstate can't tell what will become of the change.
+func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
+	p := c.Plan()
+	if err := opt.Show(p); err != nil {
+		return nil, err
+	}
+	switch {
+	case p.Refused() != "":
+		return nil, fmt.Errorf("cannot %s: %s", p.What, p.Refused())
+	case p.Nothing != "", opt.DryRun:
+		return nil, nil
+	}
+	if c.a.Audit == nil {
+		if c.a.Audit, err = OpenAudit(opt.AuditLog); err != nil {
+			return nil, err
+		}
+	}
+	if opt.Ask != nil {
+		typed, err := opt.Ask(p.Confirm)
+		if err != nil {
+			return nil, err
+		}
+		if strings.TrimSpace(typed) != p.Confirm {
+			return nil, fmt.Errorf("you did not type %s: nothing was written", p.Confirm)
+		}
+	}
+	return c.carryOut(&opt)
+}
+
+func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
+	var w *Watcher
+	if opt.Limit > 0 && c.plan.Follower() != nil {
+		var err error
+		if w, err = Watch(c.a.Conn, c.plan); err != nil {
+			return nil, err
+		}
+		defer w.Close()
+	}
+	if _, err := c.Write(); err != nil {
+		return nil, err
+	}
+	opt.Wrote()
+	if c.answer != nil {
+		if end := c.answer(); end != nil {
+			if end.Result != Done {
+				return end, errors.New(end.Text)
+			}
+			return end, nil
+		}
+	}
+	if w == nil {
+		return nil, nil
+	}
+	return c.follow(w, opt)
+}
+
+// follow reports the progress until the change has ended or the time is over.
+func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
+	ctx, cancel := context.WithTimeout(c.a.Ctx, opt.Limit)
+	defer cancel()
+	end, err := w.Follow(c.follower, ctx.Done(), opt.Tell)
+	if err != nil {
+		return nil, source.Unknown(err)
+	}
+	text := end.State + ": " + end.Text
+	switch {
+	case end.Result == Done:
+	case end.Result != Open:
+		err = errors.New(text)
+	case c.a.Ctx.Err() != nil:
+		err = fmt.Errorf("written, but kstate was stopped before it finished: %s", text)
+	default:
+		err = fmt.Errorf("written, but not finished within %v: %s", opt.Limit, text)
+	}
+	if end.Result == Open && !end.Blocked {
+		err = source.Unknown(err)
+	}
+	if failed := c.a.Audit.End(c.Plan(), c.a.Conn.State().SessionID, text); failed != nil {
+		err = errors.Join(err, failed)
+	}
+	return &end, err
+}
+
+// Plan is what the operator has to confirm.
+func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
+
+// Write records the plan and then carries it out, without asking. It returns a message for
+// the operator.
+func (c *Operation) Write() (string, error) {
+	c.follower = c.plan.Follower()
+	if c.ask == nil {
+		err := Execute(c.a.Conn, c.plan, c.a.Audit)
+		if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
+			err = source.Unknown(err)
+		}
+		return "written", err
+	}
+	session := c.a.Conn.State().SessionID
+	if err := c.a.Audit.Intent(c.Plan(), session); err != nil {
+		return "", fmt.Errorf("nothing was sent, because it could not be recorded first: %w", err)
+	}
+	text, err := c.ask(c.a.Ctx)
+	outcome := text
+	if err != nil {
+		outcome = err.Error()
+	}
+	if failed := c.a.Audit.Outcome(c.Plan(), session, outcome); failed != nil {
+		return text, errors.Join(err, fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", failed))
+	}
+	if _, refused := errors.AsType[*client.Refusal](err); err != nil && !refused {
+		err = source.Unknown(err)
+	}
+	return text, err
+}
+
+// Look tells how far the change is, as far as the znodes show it.
+func (c *Operation) Look(s *state.Survey, now time.Time) (state string, l model.PlanLine, done bool) {
+	if c.follower == nil {
+		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has answered"}, true
+	}
+	o := c.follower.Look(s, now)
+	l = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: o.State + ": " + o.Text}
+	switch o.Result {
+	case Partly, Refused:
+		l.Level = model.Warn
+	}
+	if o.Result != Open {
+		if err := c.a.Audit.End(c.Plan(), c.a.Conn.State().SessionID, l.Text); err != nil {
+			l.Level, l.Text = model.Error, l.Text+"; "+err.Error()
+		}
+	}
+	return o.State, l, o.Result != Open
+}

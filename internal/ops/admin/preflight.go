@@ -1,0 +1,191 @@
+package admin
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+const namesShown = 12
+
+const goesOn = "a controller works afterwards"
+
+// preflight lets a planned change happen on a copy of the cluster, and adds to the plan what is
+// wrong afterwards. A change is refused if the present controller would stop working, if no other
+// could take over because of it, or if a move would leave a partition without a replica that is up.
+func (a *Administrator) preflight(p *Plan) error {
+	f, err := a.concerned(p)
+	if err != nil {
+		return err
+	}
+	f.Config.Apply(a.Planner.Settings.Broker)
+	if wrote(p, model.OpDelete, model.ControllerPath) {
+		s := state.SurveyFile(f)
+		if err := checkFailover(p, f, s); err != nil || p.Refused() != "" {
+			return err
+		}
+		unsettled := whatif.Unsettled(s)
+		f = f.OnlyTopics(func(topic string) bool { return unsettled[topic] })
+	}
+	takeover := takeoverCheck{plan: p, before: f}
+	if p.Ask == nil { // the controller may fail before it has seen the write
+		written, err := whatif.Written(f, writesOf(p))
+		if err != nil {
+			return err
+		}
+		if err := takeover.try(written); err != nil || p.Refused() != "" {
+			return err
+		}
+	}
+	now, err := whatif.Now(f)
+	if err != nil {
+		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not try this on a copy, because nobody can tell what the controller does: %v", err))
+		return nil
+	}
+	defer now.Close()
+	after := now.Fork()
+	defer after.Close()
+	if p.Ask != nil {
+		_, err = after.Ask(p.Ask)
+	} else {
+		err = after.Write(writesOf(p))
+	}
+	if err != nil {
+		return err
+	}
+	d, end := whatif.Compare(now, after), after.File()
+	if refuseHarm(p, d); p.Refused() != "" {
+		return nil
+	}
+	if err := takeover.try(end); err != nil || p.Refused() != "" {
+		return err
+	}
+	takeover.report()
+	describe(p, d, now.File(), end)
+	return nil
+}
+
+// takeoverCheck finds out whether a change keeps other brokers from becoming the controller.
+type takeoverCheck struct {
+	plan    *Plan
+	before  *state.File
+	blocker string // a znode that did so before the change, and still does
+}
+
+// try lets a controller take over a tree that the change has led to. It refuses the plan if that
+// fails for a new reason.
+func (c *takeoverCheck) try(f *state.File) error {
+	c.blocker = ""
+	stops, err := whatif.Stops(f, state.SurveyFile(f))
+	if err != nil || len(stops) == 0 {
+		return err
+	}
+	old, err := whatif.Stops(c.before, state.SurveyFile(c.before))
+	if err != nil {
+		return err
+	}
+	for _, stop := range stops {
+		at := cmp.Or(stop.Path, stop.Err)
+		if !slices.ContainsFunc(old, func(t state.Trouble) bool { return t.Path == stop.Path }) {
+			c.plan.Check(goesOn, false, "afterwards no broker could become the controller: each would fail at "+at)
+			return nil
+		}
+		c.blocker = at
+	}
+	return nil
+}
+
+func (c *takeoverCheck) report() {
+	if c.blocker == "" {
+		c.plan.Check(goesOn, true, "tried on a copy of the topics concerned, also with a new controller")
+		return
+	}
+	c.plan.Check("the present controller works afterwards", true, "tried on a copy")
+	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: each fails at "+c.blocker+". See: kstate why controller")
+}
+
+// wrote tells whether a plan writes that.
+func wrote(p *Plan, kind model.OpKind, path string) bool {
+	return slices.ContainsFunc(p.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind == kind && w.Op.Path == path })
+}
+
+func writesOf(p *Plan) []model.Op {
+	var ops []model.Op
+	for i := range p.Writes {
+		ops = append(ops, p.Writes[i].Op)
+	}
+	return ops
+}
+
+// refuseHarm refuses a plan after which the cluster would not work.
+func refuseHarm(p *Plan, d *whatif.Difference) {
+	if d.NoController != nil {
+		p.Check(goesOn, false, "no other broker can become the controller: "+d.NoController.Error())
+		return
+	}
+	_, asksToMove := p.Ask.(*model.AlterPartitionReassignments)
+	if (asksToMove || wrote(p, model.OpCreate, model.ReassignPartitionsPath)) && len(d.Offline) > 0 {
+		p.Check("each partition keeps a leader", false, "the only replica in sync would be removed from "+model.FirstOf(d.Offline, namesShown, ", "))
+	}
+}
+
+// describe adds to a plan what has become of the cluster.
+func describe(p *Plan, d *whatif.Difference, before, after *state.File) {
+	if len(d.Lost) > 0 {
+		p.Warnings = append(p.Warnings, "leaders are elected that are not in sync, and records are LOST: "+model.FirstOf(d.Lost, namesShown, ", "))
+	}
+	if len(d.Online) > 0 {
+		p.Expect = append(p.Expect, "these partitions get a leader: "+model.FirstOf(d.Online, namesShown, ", "))
+	}
+	for _, topic := range d.Gone {
+		switch marker := model.DeleteTopicPath(topic); {
+		case wrote(p, model.OpCreate, marker):
+			p.Expect = append(p.Expect, "nothing holds the deletion up")
+		case wrote(p, model.OpDelete, marker):
+			p.Warnings = append(p.Warnings, "nothing holds the deletion of "+topic+" up: it may be over before you cancel it")
+		default:
+			p.Warnings = append(p.Warnings, "a deletion that was waiting goes on: "+topic+" is deleted")
+		}
+	}
+	said := map[string]bool{}
+	for _, name := range append(whatif.Names(d.Lost), whatif.Names(d.Online)...) {
+		said[name] = true
+	}
+	findings := func(f *state.File) []model.Finding {
+		return slices.DeleteFunc(rules.Findings(state.SurveyFile(f), nil, nil), func(f model.Finding) bool {
+			return said[f.Partition] || f.Kind == "controller-not-registered" // the lab's controller is no broker
+		})
+	}
+	for _, text := range rules.News(findings(before), findings(after), namesShown) {
+		p.Warnings = append(p.Warnings, "afterwards, "+text)
+	}
+}
+
+// checkFailover looks at a change that makes another broker the controller. It is refused if none
+// can start. What a new controller breaks is a warning.
+func checkFailover(p *Plan, f *state.File, s *state.Survey) error {
+	stops, err := whatif.Stops(f, s)
+	if err != nil {
+		return err
+	}
+	var harm []string
+	for _, x := range rules.Findings(s, nil, stops) {
+		switch x.Kind {
+		case "controller-cannot-start":
+			p.Check(goesOn, false, x.Text)
+			return nil
+		case "topic-id-missing", "topic-znode-will-be-overwritten":
+			harm = append(harm, x.Text)
+		}
+	}
+	p.Warnings = append(p.Warnings, harm[:min(len(harm), namesShown)]...)
+	if more := len(harm) - namesShown; more > 0 {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("and %d more like these: kstate audit lists them", more))
+	}
+	return nil
+}

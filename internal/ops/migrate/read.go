@@ -1,0 +1,210 @@
+package migrate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/client"
+	"kstate/internal/ops/admin"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// CheckCluster reads all znodes of a cluster, and predicts what a migration to KRaft comes to.
+// files are the settings of brokers and controllers. brokers may be nil; otherwise they are asked
+// for theirs.
+func CheckCluster(ctx context.Context, from source.Source, files []Process, brokers *client.Client) (*Report, error) {
+	f, err := from.File(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	also := Known{Processes: slices.Clone(files)}
+	var not []string // checked
+	if brokers == nil {
+		not = append(not, "what only the brokers know: their settings, and the topic ids that they use. Give --bootstrap-server")
+	} else {
+		nodes, err := AskBrokers(ctx, brokers)
+		if err != nil {
+			return nil, source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
+		}
+		also.TopicIDs = AskTopicIDs(ctx, brokers, nodes)
+		for _, id := range slices.Sorted(maps.Keys(nodes)) {
+			name := fmt.Sprintf("Broker %d", id)
+			if nodes[id].Settings == nil {
+				not = append(not, "the settings of "+strings.ToLower(name)+": it does not answer, or does not tell them")
+				continue
+			}
+			also.Processes = append(also.Processes, Process{Name: name, Settings: nodes[id].Settings})
+		}
+	}
+	if len(files) == 0 {
+		not = append(not, "secrets, and the settings of the KRaft controllers. Give --properties for each server.properties")
+	}
+	if live, ok := from.(source.Live); !ok {
+		not = append(not, "passwords, SCRAM credentials, delegation tokens and unknown settings of users, if the file is from kstate export, which leaves them out")
+	} else if also.Identities, err = identities(ctx, live); err != nil {
+		return nil, err
+	}
+	also.Configure(&f.Config)
+	r := Check(f, state.SurveyFile(f), also)
+	r.NotChecked = not
+	if past, ok := from.(*source.DataDir); ok {
+		if why := past.Unsure(); len(why) > 0 {
+			r.NotChecked = append(why, not...)
+			if r.Outcome == GoesThrough {
+				r.Outcome = Unknown
+			}
+		}
+	}
+	return r, nil
+}
+
+// identities are those that may change Kafka's znodes, if not everybody may.
+func identities(ctx context.Context, live source.Live) ([]string, error) {
+	conn, err := source.Dial(ctx, live.ZooKeeper)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	names, err := conn.Identities(ctx, model.SecureRootPaths()...)
+	if err != nil {
+		return nil, source.Unknown(err)
+	}
+	return names, nil
+}
+
+// ReadStatus says how far a migration is. brokers may be nil; otherwise they are asked, and
+// with their help the KRaft controllers.
+func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client) (*Status, error) {
+	var seen Seen
+	var err error
+	if live, ok := from.(source.Live); ok {
+		conn, err := source.Connect(ctx, live.ZooKeeper)
+		if err != nil {
+			return nil, err
+		}
+		defer conn.Close()
+		if seen, err = lookAt(ctx, conn); err != nil {
+			return nil, err
+		}
+	} else if seen.Survey, err = from.Survey(ctx); err != nil {
+		return nil, err
+	}
+	if err := source.Unreadable(from.String(), seen.Survey); err != nil {
+		return nil, err
+	}
+	if err := askAll(ctx, brokers, &seen); err != nil {
+		return nil, err
+	}
+	return Judge(seen), nil
+}
+
+// lookAt reads what ZooKeeper shows of a migration. If a KRaft controller owns the cluster, it
+// takes up to two seconds to see whether that one is at work.
+func lookAt(ctx context.Context, conn *zkwatch.Conn) (seen Seen, err error) {
+	znodes, err := conn.ReadTree(ctx, zkwatch.DefaultPaths(), nil)
+	if err != nil {
+		return seen, source.Unknown(err)
+	}
+	seen.Survey = state.NewSurvey(state.DefaultConfig())
+	for i := range znodes {
+		seen.Survey.Apply(znodes[i].Model())
+	}
+	dual, err := source.DetectDualWrite(ctx, conn, seen.Survey)
+	if err != nil {
+		return seen, source.Unknown(err)
+	}
+	seen.Survey.SetDualWrite(dual)
+	return seen, nil
+}
+
+// askAll adds what the brokers and the KRaft controllers say. brokers may be nil.
+func askAll(ctx context.Context, brokers *client.Client, seen *Seen) error {
+	return ask(ctx, brokers, seen, seen.Survey.View().TopicCount == 0)
+}
+
+func ask(ctx context.Context, brokers *client.Client, seen *Seen, noTopics bool) (err error) {
+	if brokers == nil {
+		return nil
+	}
+	if seen.Nodes, err = AskBrokers(ctx, brokers); err != nil {
+		return source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
+	}
+	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes)
+	if noTopics {
+		seen.Lost = len(AskTopicIDs(ctx, brokers, seen.Nodes))
+	}
+	return nil
+}
+
+// PlanBack plans the way back from a migration to KRaft, or with clean only the removal of what
+// an earlier one left behind.
+func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
+	var seen Seen
+	var err error
+	if a.Conn == nil {
+		seen.Survey = state.SurveyFile(a.Saved)
+	} else if seen, err = lookAt(a.Ctx, a.Conn); err != nil {
+		return nil, err
+	}
+	if err := source.Unreadable(a.Planner.Name, seen.Survey); err != nil {
+		return nil, err
+	}
+	if err := askAll(a.Ctx, a.Brokers, &seen); err != nil {
+		return nil, err
+	}
+	return a.Planned(a.Planner.TakeBack(Back(seen), clean))
+}
+
+// SummaryByZnodes is the status for the screen, as far as the znodes alone show it.
+func SummaryByZnodes(s *state.Survey) *model.Migration {
+	return Shown(Seen{Survey: s}, "only real brokers can say in which mode they run")
+}
+
+// askLimit is how long the brokers may take for one round of questions.
+const askLimit = 20 * time.Second
+
+// Follow is observe.Options.Migration. The brokers are asked beside the observer's loop, and only
+// while there is a migration; brokers may be nil.
+func Follow(ctx context.Context, brokers *client.Client) func(*state.Survey) *model.Migration {
+	type answer struct {
+		seen Seen
+		why  string // there is none
+	}
+	none := answer{why: "kstate is asking the brokers"}
+	if brokers == nil {
+		none.why = "give --bootstrap-server, so that kstate can ask the brokers"
+	}
+	last := none
+	var asking chan answer
+	return func(s *state.Survey) *model.Migration {
+		select {
+		case last = <-asking:
+			asking = nil
+		default:
+		}
+		if !Traces(s) {
+			last, asking = none, nil
+		} else if asking == nil && brokers != nil {
+			asking = make(chan answer, 1)
+			go func(done chan<- answer, noTopics bool) {
+				ctx, cancel := context.WithTimeout(ctx, askLimit)
+				defer cancel()
+				var a answer
+				if err := cmp.Or(ask(ctx, brokers, &a.seen, noTopics), ctx.Err()); err != nil {
+					a = answer{why: err.Error()}
+				}
+				done <- a
+			}(asking, s.View().TopicCount == 0)
+		}
+		last.seen.Survey = s
+		return Shown(last.seen, last.why)
+	}
+}
