@@ -79,7 +79,7 @@ func copyTakenOver(t *testing.T, text []byte) (*whatif.Copy, *whatif.Takeover) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := whatif.NewCopy(f)
+	c, err := whatif.NewFailover(f)
 	if err != nil {
 		t.Fatal(err)
 	}

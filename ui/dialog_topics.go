@@ -44,8 +44,8 @@ func newCreateTopic(d *dashboard) dialog {
 		build: buildCreateTopic, below: layoutLines}
 }
 
-// mostPlaced is the most partitions that are placed while one types. The controller places more.
-const mostPlaced = 10_000
+// maxPlaced is the most partitions that are placed while one types. The controller places more.
+const maxPlaced = 10_000
 
 // placeable are the brokers that can get replicas. For old brokers, kstate registers as one.
 func placeable(f *model.Frame) []model.Broker {
@@ -57,7 +57,7 @@ func placeable(f *model.Frame) []model.Broker {
 // layoutOf chooses the brokers as Kafka does, so that what is shown is what is created. Kafka begins with a
 // random broker; this begins with the one that leads least. In admin mode the plan has the layout.
 func layoutOf(f *model.Frame, c model.CreateTopic) [][]int32 {
-	if f.Mode == model.AdminMode || c.Partitions > mostPlaced {
+	if f.Mode == model.AdminMode || c.Partitions > maxPlaced {
 		return nil
 	}
 	brokers, v, start := placeable(f), clusterOf(f), 0

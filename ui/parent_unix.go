@@ -87,9 +87,9 @@ func startChild() (child *exec.Cmd, socket *os.File, err error) {
 	return child, socket, child.Start()
 }
 
-// mostOutput is how much of the child's output is kept, in bytes. The stacks of 10,000
+// maxOutput is how much of the child's output is kept, in bytes. The stacks of 10,000
 // goroutines fit into it.
-const mostOutput = 16 << 20
+const maxOutput = 16 << 20
 
 // echo sends the child's output back, because the screen shows it, and returns the newest of
 // it at the end. A child that crashes writes a long report and reads nothing any more, so
@@ -109,7 +109,7 @@ func echo(socket *os.File) (output []byte) {
 		if err != nil {
 			return output
 		}
-		if len(output)+n > mostOutput {
+		if len(output)+n > maxOutput {
 			output = output[len(output)/2:]
 		}
 		output = append(output, b[:n]...)

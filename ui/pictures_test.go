@@ -25,7 +25,7 @@ func TestPictures(t *testing.T) {
 	f := s.kill(3).run(nil)
 	file := whatif.FileOf(s.Store.Znodes(), state.DefaultConfig())
 	var err error
-	if f.Explanation, err = whatif.Explain(file, state.SurveyFile(file), model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
+	if f.Explanation, err = whatif.Explain(file, state.ClusterOf(file), model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
 		t.Fatal(err)
 	}
 	picture("broker-down", newScreen(f, 80, 24))

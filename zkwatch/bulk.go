@@ -136,7 +136,7 @@ func (b *bulk) pump(l *link) time.Duration {
 
 // pumpWait is pump, but if nothing is in flight, it waits until the rate limit lets it
 // send. That doesn't cost patience.
-func (b *bulk) pumpWait(l *link, p *patience) {
+func (b *bulk) pumpWait(l *link, p *watchdog) {
 	for {
 		wait := b.pump(l)
 		if wait == 0 || b.flying > 0 {

@@ -38,7 +38,7 @@ func (e *PathError) Error() string {
 func (c *Conn) crawl(ctx context.Context, todo []read, land func(read, *value) []read) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	p := c.patience(cancel)
+	p := c.newWatchdog(cancel)
 	defer p.stop()
 	for len(todo) > 0 {
 		s := c.session()
@@ -65,7 +65,7 @@ func (c *Conn) keepsFailing(err error) error {
 }
 
 // crawlOnce crawls through one link and returns the reads that were lost with it.
-func (c *Conn) crawlOnce(ctx context.Context, p *patience, s *session, l *link, todo []read, land func(read, *value) []read) (lost []read, err error) {
+func (c *Conn) crawlOnce(ctx context.Context, p *watchdog, s *session, l *link, todo []read, land func(read, *value) []read) (lost []read, err error) {
 	b := newBulk(c, s)
 	for _, r := range todo {
 		b.add(r)

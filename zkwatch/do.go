@@ -43,8 +43,8 @@ func (c *Conn) Do(call *model.Call) model.Result { return c.do(call, nil) }
 // do is Do. acls has the lists of those new znodes that don't get the usual one.
 func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL) model.Result {
 	d := &doing{c: c, call: call, acls: acls, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
-	d.patience = c.patience(d.giveUp)
-	defer d.patience.stop()
+	d.watchdog = c.newWatchdog(d.giveUp)
+	defer d.watchdog.stop()
 	for lo := 0; lo < len(call.Ops); {
 		hi := lo
 		for hi < len(call.Ops) && d.bulky(hi) {
@@ -70,7 +70,7 @@ type doing struct {
 	acls    map[string][]zk.ACL
 	sess    *session // all ops run in this session
 	results []model.OpResult
-	*patience
+	*watchdog
 }
 
 func (d *doing) giveUp(err error) {
@@ -399,7 +399,7 @@ func (d *doing) readOnce(l *link, reads []read) (lost []read) {
 	b := newBulk(d.c, d.sess)
 	b.queue = reads
 	for b.busy() {
-		b.pumpWait(l, d.patience)
+		b.pumpWait(l, d.watchdog)
 		batches, _ := b.done.wait(context.Background())
 		for _, batch := range batches {
 			b.landed(batch)

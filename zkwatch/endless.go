@@ -12,8 +12,8 @@ import (
 // The limits of a tree. Kafka's own paths have at most 7 names, and clusters with ZooKeeper
 // have at most some 200,000 partitions, with 2 znodes each.
 const (
-	mostZnodes = 5_000_000
-	mostNames  = 64
+	maxZnodes = 5_000_000
+	maxNames  = 64
 )
 
 // ErrEndless says that a server has more znodes than any cluster: it is broken, or invents
@@ -23,13 +23,13 @@ var ErrEndless = errors.New("the tree has no end; this server is broken or hosti
 // checkEnd returns ErrEndless if the tree is too large to be real. found is how many znodes
 // were found so far, the last at path.
 func (c *Conn) checkEnd(path string, found int) error {
-	most := cmp.Or(c.opt.mostZnodes, mostZnodes)
+	most := cmp.Or(c.opt.mostZnodes, maxZnodes)
 	why := ""
 	switch {
 	case found > most:
 		why = fmt.Sprintf("more than %d znodes", most)
-	case strings.Count(path, "/") > mostNames:
-		why = fmt.Sprintf("more than %d names in one path", mostNames)
+	case strings.Count(path, "/") > maxNames:
+		why = fmt.Sprintf("more than %d names in one path", maxNames)
 	default:
 		return nil
 	}

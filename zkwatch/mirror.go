@@ -82,7 +82,7 @@ type Mirror struct {
 	bulk      *bulk
 	synced    bool
 	first     bool // the first copy is not complete
-	patience  *patience
+	patience  *watchdog
 	progress  Progress
 	endless   error // ErrEndless: it follows nothing any more
 }
@@ -180,7 +180,7 @@ func (m *Mirror) end(err error) {
 func (m *Mirror) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
-	m.patience = m.c.patience(func(err error) { m.end(fmt.Errorf("ZooKeeper %s: %w", m.c.address, err)) })
+	m.patience = m.c.newWatchdog(func(err error) { m.end(fmt.Errorf("ZooKeeper %s: %w", m.c.address, err)) })
 	defer m.patience.stop()
 	for {
 		select {

@@ -21,53 +21,53 @@ func TestChangesByKeys(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "audit.log")
 	p := openPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log, "--journal", filepath.Join(t.TempDir(), "session.journal"))
 	p.graphs()
-	p.await(patience, "the dashboard", func(text string) bool {
+	p.await(testTimeout, "the dashboard", func(text string) bool {
 		return strings.Contains(text, "ADMIN") && strings.Contains(text, "connected") && !strings.Contains(text, "READ-ONLY") && nodeCount(text, "OnlinePartition") == 6
 	})
 	recorded := func() string { data, _ := os.ReadFile(log); return string(data) }
 
 	p.keys("2")
-	p.await(patience, "the topics", holding("clicks", "orders"))
+	p.await(testTimeout, "the topics", holding("clicks", "orders"))
 	p.asked("D", "Delete a topic", "Enter")
-	p.await(patience, "the exact write", holding("Confirm", "create /admin/delete_topics/clicks", "only if /brokers/topics/clicks has version 0", "on cluster "+lab.ClusterID, "type clicks"))
+	p.await(testTimeout, "the exact write", holding("Confirm", "create /admin/delete_topics/clicks", "only if /brokers/topics/clicks has version 0", "on cluster "+lab.ClusterID, "type clicks"))
 	p.keys("orders", "Enter")
-	p.await(patience, "that this is another name", holding("Type clicks to confirm."))
+	p.await(testTimeout, "that this is another name", holding("Type clicks to confirm."))
 	p.keys("Escape")
-	p.await(patience, "that it is withdrawn", holding("cancelled: delete topic clicks; nothing was written"))
+	p.await(testTimeout, "that it is withdrawn", holding("cancelled: delete topic clicks; nothing was written"))
 	if f := d.Frame(); f.View.IsQueued("clicks") || recorded() != "" {
 		t.Fatalf("it was written without consent; recorded: %s", recorded())
 	}
 
 	p.asked("D", "Delete a topic", "Enter")
-	p.await(patience, "the exact write", holding("Confirm", "type clicks"))
+	p.await(testTimeout, "the exact write", holding("Confirm", "type clicks"))
 	p.keys("clicks", "Enter")
-	p.await(patience, "its end", holding("Written", "done: the topic is gone"))
+	p.await(testTimeout, "its end", holding("Written", "done: the topic is gone"))
 	d.Await("the topic is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") })
 	p.leaveDialogs()
 
 	p.asked("C", "Create a topic", "new", "Tab", "2", "Tab", "3", "Enter")
-	p.await(patience, "the exact write", holding("Confirm", "create /config/topics/new", "create /brokers/topics/new", "type new"))
+	p.await(testTimeout, "the exact write", holding("Confirm", "create /config/topics/new", "create /brokers/topics/new", "type new"))
 	p.keys("new", "Enter")
-	p.await(patience, "its end", holding("done: 2 of 2 partitions with a leader"))
+	p.await(testTimeout, "its end", holding("done: 2 of 2 partitions with a leader"))
 	d.Online(6, 17)
 	p.leaveDialogs()
 
 	p.asked("V", "Elect leaders", "1", "Enter")
-	p.await(patience, "why not", holding("you cannot ask for an offline election"))
+	p.await(testTimeout, "why not", holding("you cannot ask for an offline election"))
 	p.leaveDialogs()
 	p.asked("V", "Elect leaders", "Enter")
-	p.await(patience, "that there is nothing to do", holding("There is nothing to do.", "led by its preferred replica already"))
+	p.await(testTimeout, "that there is nothing to do", holding("There is nothing to do.", "led by its preferred replica already"))
 	p.leaveDialogs()
 
 	epoch := d.Frame().Controller.Epoch
 	p.asked("M", "Move the controller", "Enter")
-	p.await(patience, "the exact write", holding("Confirm", "delete /controller", "type controller"))
+	p.await(testTimeout, "the exact write", holding("Confirm", "delete /controller", "type controller"))
 	p.keys("controller", "Enter")
-	p.await(patience, "its end", holding("is the controller again, epoch"))
+	p.await(testTimeout, "its end", holding("is the controller again, epoch"))
 	d.Await("another epoch", func(f *model.Frame) bool { return f.Controller.Epoch == epoch+1 })
 	p.leaveDialogs()
 	p.keys("q")
-	p.await(patience, "its end", func(text string) bool { return !strings.Contains(text, "ADMIN") })
+	p.await(testTimeout, "its end", func(text string) bool { return !strings.Contains(text, "ADMIN") })
 	if n := strings.Count(recorded(), "\n"); n != 9 || strings.Count(recorded(), `"stage":"intent"`) != 3 {
 		t.Errorf("%d records:\n%s", n, recorded())
 	}

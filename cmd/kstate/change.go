@@ -179,7 +179,7 @@ type change struct {
 // run carries out a change and decides on the exit code.
 func (c *change) run(ch *admin.Operation) error {
 	opt := admin.RunOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"), Ask: c.ask,
-		Limit: time.Duration(c.inv.number("timeout", followMillis)) * time.Millisecond,
+		Timeout: time.Duration(c.inv.number("timeout", followMillis)) * time.Millisecond,
 		Wrote: func() {
 			if c.report.Written = true; len(ch.Plan().Request) == 0 {
 				c.say("written")

@@ -128,7 +128,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 	brokers.Broker(victim).Kill()
 	zookeeper.Store().Expire(session)
 	p.awaitExport("the broker leads nothing", func(f *state.File) bool {
-		return !slices.ContainsFunc(rules.Findings(state.SurveyFile(f), nil, nil), func(x model.Finding) bool {
+		return !slices.ContainsFunc(rules.Findings(state.ClusterOf(f), nil, nil), func(x model.Finding) bool {
 			return x.Kind == "offline-partition" || x.Kind == "isr-member-down"
 		})
 	})
@@ -136,7 +136,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 		if err := brokers.Broker(victim).Start(soon(t)); err != nil {
 			t.Fatal(err)
 		}
-		p.awaitExport("all replicas are in sync", func(f *state.File) bool { return state.SurveyFile(f).Health().UnderReplicated == 0 })
+		p.awaitExport("all replicas are in sync", func(f *state.File) bool { return state.ClusterOf(f).Health().UnderReplicated == 0 })
 		return p
 	}
 	p.live = model.Without(p.live, []int32{victim})
@@ -164,7 +164,7 @@ func (p *planProperty) replicas(n int, separator string) string {
 
 func (p *planProperty) awaitExport(what string, holds func(*state.File) bool) {
 	p.t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); ; time.Sleep(20 * time.Millisecond) {
 		_, f := p.export()
 		if holds(f) {
 			return
@@ -240,13 +240,13 @@ func standingAfter(t *testing.T, before *state.File, command writingCommand, r c
 			ops = append(ops, op)
 		}
 	}
-	c, err := whatif.Now(before)
+	c, err := whatif.Adopt(before)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
 	if command.ask != nil && r.Written {
-		_, err = c.Ask(command.ask(state.SurveyFile(before).View()))
+		_, err = c.Ask(command.ask(state.ClusterOf(before).View()))
 	} else {
 		err = c.Write(ops)
 	}
@@ -258,7 +258,7 @@ func standingAfter(t *testing.T, before *state.File, command writingCommand, r c
 
 // standingOf has the controller's epoch, the requests that wait, and each partition.
 func standingOf(f *state.File) string {
-	s := state.SurveyFile(f)
+	s := state.ClusterOf(f)
 	var b strings.Builder
 	fmt.Fprintln(&b, "epoch", s.Controller().Epoch, s.Controller().ID, len(s.Children(model.AdminPath)), len(s.Children(model.DeleteTopicsPath)))
 	for t := range s.View().Topics() {

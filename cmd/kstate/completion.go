@@ -41,14 +41,14 @@ func completionCommand() *cobra.Command {
 	})
 }
 
-// completionPatience is how long the Tab key may wait for an answer of the cluster.
-const completionPatience = time.Second
+// completionTimeout is how long the Tab key may wait for an answer of the cluster.
+const completionTimeout = time.Second
 
 // childNames completes the names of a znode's children, in the cluster that the command
 // line names. It adds suffix to each. If the cluster doesn't answer, there are no names.
 func childNames(parent, suffix string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		ctx, cancel := context.WithTimeout(c.Context(), completionPatience)
+		ctx, cancel := context.WithTimeout(c.Context(), completionTimeout)
 		defer cancel()
 		inv := invocationOf(c, args)
 		inv.ctx = ctx

@@ -15,7 +15,7 @@ func TestFaultsInControlMode(t *testing.T) {
 	l := keeper(t)
 	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--allow-faults",
 		"--override", "auto.leader.rebalance.enable=false")
-	p.await(patience, "that it is the controller", holding("CONTROL", "controller 1000 (self) epoch 1"))
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller 1000 (self) epoch 1"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
@@ -32,16 +32,16 @@ func TestFaultsInControlMode(t *testing.T) {
 		}
 	}
 	p.asked("F", "Faults", "Down", "Down", "Down", "Enter") // end the session before the next write
-	p.await(patience, "the fault armed", holding("faults: 1"))
+	p.await(testTimeout, "the fault armed", holding("faults: 1"))
 	create("a")
-	p.await(patience, "the next term", holding("controller 1000 (self) epoch 2"))
+	p.await(testTimeout, "the next term", holding("controller 1000 (self) epoch 2"))
 	awaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *clusterState) bool { return onlineIn(st, 1, 1) })
 	p.asked("F", "Faults", "Down", "Down", "Down", "Down", "Enter") // hold back the next answer
-	p.await(patience, "the fault armed", holding("faults: 1"))
+	p.await(testTimeout, "the fault armed", holding("faults: 1"))
 	create("b")
-	p.await(patience, "the answer held", holding("held responses: 1"))
+	p.await(testTimeout, "the answer held", holding("held responses: 1"))
 	p.asked("F", "release those of broker 1", "End", "Up", "Up", "Enter") // the last two entries clear the faults
-	p.await(patience, "it released", holding("released 1 answer"))
+	p.await(testTimeout, "it released", holding("released 1 answer"))
 	p.keys("q")
 }
 
@@ -50,8 +50,8 @@ func TestNoFaultsWithoutTheFlag(t *testing.T) {
 	t.Parallel()
 	l := keeper(t)
 	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t))
-	p.await(patience, "that it is the controller", holding("CONTROL", "controller 1000 (self)"))
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller 1000 (self)"))
 	p.keys("F")
-	p.await(patience, "why not", holding("--allow-faults"))
+	p.await(testTimeout, "why not", holding("--allow-faults"))
 	p.keys("q")
 }

@@ -23,7 +23,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	l := keeper(t)
 	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "3",
 		"--override", "auto.leader.rebalance.enable=false")
-	p.await(patience, "that it is the controller", holding("CONTROL", "controller 1000 (self)"))
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller 1000 (self)"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	for id := int32(1); id <= 3; id++ {
@@ -46,14 +46,14 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	}
 	put(model.TopicPath("orders"), model.EncodeTopic(a))
 	awaitState(t, l.Addr()+"/kafka", "that all is online", func(st *clusterState) bool { return onlineIn(st, 3, 9) })
-	p.await(patience, "the findings", holding("0 offline", "Nothing is wrong"))
+	p.await(testTimeout, "the findings", holding("0 offline", "Nothing is wrong"))
 	p.quiet("RUNNING", "idle") // otherwise it might pause at a late answer
 	p.keys("Space")
-	p.await(patience, "that it is paused", holding("PAUSED"))
+	p.await(testTimeout, "that it is paused", holding("PAUSED"))
 	put(model.DeleteTopicPath("orders"), nil)
-	p.await(patience, "the event, held", holding("next: begin TopicDeletion"))
+	p.await(testTimeout, "the event, held", holding("next: begin TopicDeletion"))
 	p.keys("b")
-	p.await(patience, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
+	p.await(testTimeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
 	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
 		t.Errorf("it did not hold: %v", code)
 	}
@@ -61,7 +61,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 		_, code := l.Store().Exists("/kafka" + model.TopicPath("orders"))
 		return code == server.NoNode
 	})
-	p.await(patience, "that it went on by itself", holding("RUNNING", "without a command"))
+	p.await(testTimeout, "that it went on by itself", holding("RUNNING", "without a command"))
 	pid, err := strconv.Atoi(strings.TrimSpace(p.tmux("display-message", "-p", "#{pane_pid}")))
 	if err != nil {
 		t.Fatal(err)

@@ -70,12 +70,12 @@ func startControl(t testing.TB, args ...string) *controlled {
 func (c *controlled) says(pattern string) []string {
 	c.t.Helper()
 	re := regexp.MustCompile(pattern)
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		if m := re.FindStringSubmatch(c.errs.String()); m != nil {
 			return m
 		}
 	}
-	c.t.Fatalf("within %v it did not say %q:\n%s", patience, pattern, c.errs.String())
+	c.t.Fatalf("within %v it did not say %q:\n%s", testTimeout, pattern, c.errs.String())
 	return nil
 }
 
@@ -86,7 +86,7 @@ func (c *controlled) end() int {
 	case code := <-c.done:
 		c.done <- code
 		return code
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		c.t.Fatalf("it does not end:\n%s", c.errs.String())
 		return -1
 	}
@@ -104,16 +104,16 @@ func keeper(t testing.TB) *lab.Lab {
 }
 
 func soon(t testing.TB) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	t.Cleanup(cancel)
 	return ctx
 }
 
 func await(t testing.TB, what string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(patience); !holds(); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); !holds(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("%s: not within %v", what, patience)
+			t.Fatalf("%s: not within %v", what, testTimeout)
 		}
 	}
 }

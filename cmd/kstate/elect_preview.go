@@ -88,7 +88,7 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	whatif.NotePending(elections, state.SurveyFile(f), tps)
+	whatif.NotePending(elections, state.ClusterOf(f), tps)
 	if inv.has("json") {
 		err = writeJSON(inv.console.out, map[string]any{"strategy": strategy.String(), "elections": elections})
 	} else {

@@ -74,7 +74,7 @@ func failover(inv *invocation) error {
 // takeOver lets a controller take over a copy of the cluster. It fails if the controller
 // needs a znode that kstate may not read. The caller must close the copy.
 func takeOver(f *state.File) (*whatif.Copy, *whatif.Takeover, error) {
-	c, err := whatif.NewCopy(f)
+	c, err := whatif.NewFailover(f)
 	if err != nil {
 		return nil, nil, fmt.Errorf("copy of the tree: %w", err)
 	}

@@ -19,13 +19,13 @@ import (
 // With shorter ticks, a busy machine could cause that.
 const leastTick = 50 * time.Millisecond
 
-// mostTick is the longest allowed tickTime, in ms. The shortest session timeout is two
+// maxTick is the longest allowed tickTime, in ms. The shortest session timeout is two
 // ticks, and the lab's controller can't ask for more than an hour.
-const mostTick = 1800000
+const maxTick = 1800000
 
-// mostBrokers is the largest number of simulated brokers. Each needs a listener and several
+// maxBrokers is the largest number of simulated brokers. Each needs a listener and several
 // connections, and a process may only have so many open files.
-const mostBrokers = 200
+const maxBrokers = 200
 
 func labCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -40,14 +40,14 @@ With a scenario (a name from --list, or a file) the lab sets up a situation, sho
   kstate lab --fork zk1:2181/kafka    # rehearse on a copy of your cluster`,
 		RunE: running(runLab),
 	},
-		number("brokers", "N", 0, mostBrokers, "how many brokers to start (default 3); with 0 there is only the ZooKeeper"),
+		number("brokers", "N", 0, maxBrokers, "how many brokers to start (default 3); with 0 there is only the ZooKeeper"),
 		toggle("list", "list the built-in scenarios"),
 		number("seed", "N", 0, unbounded, "the same seed gives the same topic ids and speed of replication (default 0: random)"),
 		toggle("paused", "stop before the controller's first step"),
 		file("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
 		text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster, which is only read; simulated brokers replace the real ones"),
 		number("zookeeper-port", "N", 0, 65535, "port of the built-in ZooKeeper (default 0: any free port)"),
-		number("zookeeper-tick", "MS", 0, mostTick, "tickTime of the built-in ZooKeeper (default 2000)"),
+		number("zookeeper-tick", "MS", 0, maxTick, "tickTime of the built-in ZooKeeper (default 2000)"),
 		dir("zookeeper-data", "DIR", "keep the ZooKeeper's data and the breakpoints in this directory, and continue from it at the next start"),
 		fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
 }

@@ -29,16 +29,16 @@ import (
 
 // The sizes and aims of the default lab and of a large one.
 const (
-	labFirstFrame    = 300 * time.Millisecond
-	labBrokers       = 20
-	labTopics        = 100
-	labPartitions    = 100 // per topic
-	labReplicas      = 3   // per partition
-	labWhole         = 2 * time.Second
-	labPeakMB        = 300
-	labBegan         = "KSTATE_TEST_COST_BEGAN" // environment variable: when the process was started, in Unix nanoseconds
-	labProfile       = "KSTATE_COST_PROFILE"    // environment variable: file for a CPU profile of the large lab
-	labStartPatience = 2 * time.Minute
+	labFirstFrame   = 300 * time.Millisecond
+	labBrokers      = 20
+	labTopics       = 100
+	labPartitions   = 100 // per topic
+	labReplicas     = 3   // per partition
+	labWhole        = 2 * time.Second
+	labPeakMB       = 300
+	labBegan        = "KSTATE_TEST_COST_BEGAN" // environment variable: when the process was started, in Unix nanoseconds
+	labProfile      = "KSTATE_COST_PROFILE"    // environment variable: file for a CPU profile of the large lab
+	labStartTimeout = 2 * time.Minute
 )
 
 // labCost is the result of a process that runs a lab. All times are since its start.
@@ -171,7 +171,7 @@ func labRole(w, h int, file string) error {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), labStartPatience)
+	ctx, cancel := context.WithTimeout(context.Background(), labStartTimeout)
 	defer cancel()
 	l, err := app.StartLab(ctx, app.LabOptions{Cluster: opt})
 	if err != nil {

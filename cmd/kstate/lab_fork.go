@@ -89,8 +89,8 @@ func progressTo(w io.Writer, source string) func(zkwatch.Progress) {
 	}
 }
 
-// mostUnreadable is how many unreadable znodes are printed.
-const mostUnreadable = 10
+// maxUnreadable is how many unreadable znodes are printed.
+const maxUnreadable = 10
 
 // unreadable prints which znodes are missing in the copy. It returns an error if a
 // controller can't work without them.
@@ -101,7 +101,7 @@ func unreadable(w io.Writer, f *state.File) error {
 		if z.Error == "" {
 			continue
 		}
-		if n++; n <= mostUnreadable {
+		if n++; n <= maxUnreadable {
 			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(z.Path), z.Error)
 		}
 		path, _ := model.StripChroot(f.Chroot, z.Path)
@@ -112,8 +112,8 @@ func unreadable(w io.Writer, f *state.File) error {
 			return &source.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", z.Path)}
 		}
 	}
-	if n > mostUnreadable {
-		fmt.Fprintf(w, "kstate: and %s more\n", model.Plural(n-mostUnreadable, "znode"))
+	if n > maxUnreadable {
+		fmt.Fprintf(w, "kstate: and %s more\n", model.Plural(n-maxUnreadable, "znode"))
 	}
 	return nil
 }

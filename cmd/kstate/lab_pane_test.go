@@ -90,7 +90,7 @@ func openLab(t *testing.T, width, height int, args ...string) (*pane, string) {
 	t.Helper()
 	p := openPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
 	p.graphs()
-	p.await(patience, "the cluster", func(text string) bool {
+	p.await(testTimeout, "the cluster", func(text string) bool {
 		n := graphCounts(text)
 		return n["OnlinePartition"] == 6 && n["OnlineReplica"] == 15
 	})
@@ -109,7 +109,7 @@ const clear = "C-u"
 func (p *pane) asked(key, title string, keys ...string) {
 	p.t.Helper()
 	p.keys(key)
-	p.await(patience, "the dialog "+title, holding(title))
+	p.await(testTimeout, "the dialog "+title, holding(title))
 	p.keys(keys...)
 }
 
@@ -118,7 +118,7 @@ func (p *pane) asked(key, title string, keys ...string) {
 func (p *pane) sound(width, height int) {
 	p.t.Helper()
 	last := ""
-	p.await(patience, "a picture that stands still", func(text string) bool {
+	p.await(testTimeout, "a picture that stands still", func(text string) bool {
 		same := text == last
 		last = text
 		return same
@@ -165,7 +165,7 @@ func (p *pane) agrees(addr, action string, done func(*clusterState) bool) {
 		if want = stateCounts(&st); maps.Equal(want, have) {
 			break
 		}
-		if time.Since(began) > patience {
+		if time.Since(began) > testTimeout {
 			p.t.Errorf("after %s: %v after the tree says %v, the screen says %v:\n%s", action, time.Since(began), want, have, text)
 			return
 		}
@@ -189,9 +189,9 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			check("start", online(6, 15))
 			// The balancer's first check comes after 5 s. It could take away the election below.
 			p.keys(":", "auto.leader.rebalance")
-			p.await(patience, "the setting", holding("auto.leader.rebalance.enable"))
+			p.await(testTimeout, "the setting", holding("auto.leader.rebalance.enable"))
 			p.keys("Enter")
-			p.await(patience, "a controller without the balancer", holding("epoch 2", "idle"))
+			p.await(testTimeout, "a controller without the balancer", holding("epoch 2", "idle"))
 			check("restart", online(6, 15))
 			p.asked("K", "Kill a broker", clear, "3", "Enter")
 			check("kill broker 3", online(6, 11))
@@ -202,9 +202,9 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter")
 			check("add partitions", online(12, 27))
 			p.asked("V", "Elect leaders", "4", "Enter")
-			p.await(patience, "the preview", holding("Preview: preferred", "would change"))
+			p.await(testTimeout, "the preview", holding("Preview: preferred", "would change"))
 			p.keys("y")
-			p.await(patience, "the election", holding("orders-2: leader 1 -> 3"))
+			p.await(testTimeout, "the election", holding("orders-2: leader 1 -> 3"))
 			check("elect", online(12, 27))
 			p.asked("R", "Reassign a partition", clear, "unclean-0", "Tab", clear, "1,2,3", "Enter")
 			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "unclean", 0)) == 3 })
@@ -261,16 +261,16 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			want["NonExistentPartition"] += 3
 			want["ReplicaDeletionSuccessful"] += 6
 			want["OfflineReplica"] += 3
-			p.await(patience, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(graphCounts(text), want) })
+			p.await(testTimeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(graphCounts(text), want) })
 			p.sound(size[0], size[1])
 			p.keys("5")
-			p.await(patience, "the reason", holding("topicsIneligibleForDeletion 1", "a replica is offline"))
+			p.await(testTimeout, "the reason", holding("topicsIneligibleForDeletion 1", "a replica is offline"))
 			p.keys("2")
-			p.await(patience, "the topics", holding("TOPIC"))
+			p.await(testTimeout, "the topics", holding("TOPIC"))
 			p.keys("Home", "Down", "Right") // the partitions of orders
-			p.await(patience, "the partitions", holding("orders-0"))
+			p.await(testTimeout, "the partitions", holding("orders-0"))
 			p.keys("Enter")
-			p.await(patience, "the difference", func(text string) bool {
+			p.await(testTimeout, "the difference", func(text string) bool {
 				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
 			})
 			p.keys("0")
@@ -288,7 +288,7 @@ var nextStep = regexp.MustCompile(`next: .*\S`)
 func (p *pane) stepKey(key string) string {
 	p.t.Helper()
 	before := ""
-	p.await(patience, "a step at hand", func(text string) bool {
+	p.await(testTimeout, "a step at hand", func(text string) bool {
 		before = nextStep.FindString(text)
 		return before != "" && strings.Contains(text, "PAUSED")
 	})
@@ -306,7 +306,7 @@ func (p *pane) stepKey(key string) string {
 func TestADeletionByKeys(t *testing.T) {
 	p, addr := openLab(t, 80, 24)
 	p.keys("Space")
-	p.await(patience, "that it is paused", holding("PAUSED"))
+	p.await(testTimeout, "that it is paused", holding("PAUSED"))
 	p.asked("D", "Delete a topic", "orders", "Enter")
 	most := map[string]int{}
 	fewest := 15
@@ -346,20 +346,20 @@ func TestAnElectionByKeys(t *testing.T) {
 	kill := func(id string, replicas int) {
 		p.asked("K", "Kill a broker", clear, id, "Enter")
 		awaitState(t, addr, "broker "+id+" is gone", func(st *clusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
-		p.await(patience, "the same on the screen", func(text string) bool { return graphCounts(text)["OnlineReplica"] == replicas })
+		p.await(testTimeout, "the same on the screen", func(text string) bool { return graphCounts(text)["OnlineReplica"] == replicas })
 	}
 	kill("2", 9) // leaves only broker 1 in the ISR of clicks-0
 	kill("1", 4) // now none of the ISR is alive
 	p.asked("S", "Start a broker", clear, "2", "Enter")
-	p.await(patience, "the offline partitions", func(text string) bool {
+	p.await(testTimeout, "the offline partitions", func(text string) bool {
 		n := graphCounts(text)
 		return n["OfflinePartition"] == 2 && n["OnlineReplica"] == 10
 	})
 	p.keys("3")
-	p.await(patience, "the partitions", holding("clicks-0"))
+	p.await(testTimeout, "the partitions", holding("clicks-0"))
 	p.keys("Home")
 	p.asked("V", "Elect leaders", "2", "Enter")
-	p.await(patience, "the preview", holding("Preview: unclean", "clicks-0", "none → 2", "UNCLEAN"))
+	p.await(testTimeout, "the preview", holding("Preview: unclean", "clicks-0", "none → 2", "UNCLEAN"))
 	p.asked("y", "Records are lost", "clicks-0", "Enter")
 	awaitState(t, addr, "that clicks-0 is led by 2", func(st *clusterState) bool {
 		for i := range st.Partitions {
@@ -370,7 +370,7 @@ func TestAnElectionByKeys(t *testing.T) {
 		return false
 	})
 	p.keys("0")
-	p.await(patience, "the graphs", func(text string) bool { return graphCounts(text)["OfflinePartition"] == 1 })
+	p.await(testTimeout, "the graphs", func(text string) bool { return graphCounts(text)["OfflinePartition"] == 1 })
 }
 
 func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
@@ -378,19 +378,19 @@ func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
 	p, addr := openLab(t, 160, 50)
 	c := labtest.Client(t, addr)
 	labtest.CreateMarker(t, c, "orders")
-	p.await(patience, "the deletion", func(text string) bool {
+	p.await(testTimeout, "the deletion", func(text string) bool {
 		n := graphCounts(text)
 		return n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6 && strings.Contains(text, "last orders-2@3") && strings.Contains(text, "nothing to delete")
 	})
 	if err := c.Delete(model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}
-	p.await(patience, "the failover", func(text string) bool {
+	p.await(testTimeout, "the failover", func(text string) bool {
 		n := graphCounts(text)
 		return strings.Contains(text, "epoch 2") && n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6
 	})
 	p.keys("v") // the log with its steps
-	p.await(patience, "the steps of the failover", func(text string) bool {
+	p.await(testTimeout, "the steps of the failover", func(text string) bool {
 		if strings.Contains(text, "begin Reelect") {
 			return true
 		}
@@ -418,7 +418,7 @@ func openShell(t *testing.T, width, height int, env ...string) *pane {
 		}
 		_ = exec.Command("tmux", "-L", p.socket, "kill-server").Run()
 	})
-	p.await(patience, "a prompt", holding("$"))
+	p.await(testTimeout, "a prompt", holding("$"))
 	return p
 }
 
@@ -426,7 +426,7 @@ func openShell(t *testing.T, width, height int, env ...string) *pane {
 func (p *pane) labUp() {
 	p.t.Helper()
 	p.graphs()
-	p.await(patience, "the dashboard", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
+	p.await(testTimeout, "the dashboard", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
 }
 
 // The terminal must work normally afterwards, whether the operator or a signal ends kstate, or
@@ -483,9 +483,9 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 			if err := c.end(p, pid); err != nil {
 				t.Fatal(err)
 			}
-			p.await(patience, "how it has ended", holding(c.says...))
+			p.await(testTimeout, "how it has ended", holding(c.says...))
 			p.keys("test \"$before\" = \"$(stty -g)\" && echo sane", "Enter")
-			p.await(patience, "the terminal as it was", holding("\nsane"))
+			p.await(testTimeout, "the terminal as it was", holding("\nsane"))
 			if got := strings.TrimSpace(p.tmux("display-message", "-p", "#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{keypad_cursor_flag}")); got != "0 1 0 0" {
 				t.Errorf("alternate screen, cursor, mouse, keypad: %s, want 0 1 0 0", got)
 			}
@@ -502,7 +502,7 @@ func TestAHangupEndsTheLab(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.tmux("kill-server")
-	for end := time.Now().Add(patience); syscall.Kill(pid, 0) == nil; time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); syscall.Kill(pid, 0) == nil; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("the process lives on")
 		}
@@ -518,18 +518,18 @@ func TestTheTerminalIsResized(t *testing.T) {
 	p, _ := openLab(t, 80, 24)
 	for _, size := range [][2]int{{160, 50}, {100, 30}, {80, 24}, {200, 60}, {80, 24}} {
 		p.tmux("resize-window", "-x", strconv.Itoa(size[0]), "-y", strconv.Itoa(size[1]))
-		p.await(patience, "the graphs at that size", func(text string) bool {
+		p.await(testTimeout, "the graphs at that size", func(text string) bool {
 			lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 			return len(lines) == size[1] && graphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[0], "connected") && ansi.StringWidth(lines[0]) == size[0]
 		})
 		p.sound(size[0], size[1])
 	}
 	p.tmux("resize-window", "-x", "70", "-y", "20")
-	p.await(patience, "the counts without graphs", holding("OnlineReplica 15", "q quit"))
+	p.await(testTimeout, "the counts without graphs", holding("OnlineReplica 15", "q quit"))
 	p.tmux("resize-window", "-x", "40", "-y", "10")
-	p.await(patience, "that it is too small", holding("Terminal too small.", "this is 40x10"))
+	p.await(testTimeout, "that it is too small", holding("Terminal too small.", "this is 40x10"))
 	p.tmux("resize-window", "-x", "80", "-y", "24")
-	p.await(patience, "the graphs again", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
+	p.await(testTimeout, "the graphs again", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
 	p.sound(80, 24)
 }
 
@@ -548,6 +548,6 @@ func TestATerminalWithoutColour(t *testing.T) {
 			t.Errorf("with %v%s there are colours: %v, want %v", c.env, c.args, got, c.want)
 		}
 		p.keys("q", "y")
-		p.await(patience, "the shell", func(text string) bool { return graphCounts(text) == nil })
+		p.await(testTimeout, "the shell", func(text string) bool { return graphCounts(text) == nil })
 	}
 }

@@ -23,8 +23,8 @@ import (
 
 const reports = "../../internal/cluster/state/testdata/reports/"
 
-// patience is how long a test waits for something that must happen.
-const patience = labtest.Patience
+// testTimeout is how long a test waits for something that must happen.
+const testTimeout = labtest.Timeout
 
 // output is the result of a command line.
 type output struct {

@@ -32,15 +32,15 @@ func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 	}
 	addr := serve(t, f)
 	observeHeadless(t, 2*time.Second, "--zookeeper", addr+"/a/b").check(t, exitOK, "", "")
-	observeHeadless(t, patience, "--zookeeper", addr).check(t, exitError, "", "there is one under /a/b")
-	observeHeadless(t, patience, "--zookeeper", addr+"/nowhere").check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
-	observeHeadless(t, patience, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).check(t, exitError, "", "there are Kafka trees under /")
-	observeHeadless(t, patience, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").check(t, exitUnknown, "", "127.0.0.1:1")
-	observeHeadless(t, patience).check(t, exitUsage, "", "which cluster?")
+	observeHeadless(t, testTimeout, "--zookeeper", addr).check(t, exitError, "", "there is one under /a/b")
+	observeHeadless(t, testTimeout, "--zookeeper", addr+"/nowhere").check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
+	observeHeadless(t, testTimeout, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).check(t, exitError, "", "there are Kafka trees under /")
+	observeHeadless(t, testTimeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").check(t, exitUnknown, "", "127.0.0.1:1")
+	observeHeadless(t, testTimeout).check(t, exitUsage, "", "which cluster?")
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
-	observeHeadless(t, patience, "--zookeeper", serve(t, f)+"/a/b").check(t, exitUnknown, "", "NOAUTH")
+	observeHeadless(t, testTimeout, "--zookeeper", serve(t, f)+"/a/b").check(t, exitUnknown, "", "NOAUTH")
 }
 
 // A new cluster without brokers and topics is also valid.

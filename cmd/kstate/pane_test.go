@@ -139,7 +139,7 @@ func (p *pane) await(limit time.Duration, what string, shows func(text string) b
 // graphs waits for the first screen, and goes to the graphs.
 func (p *pane) graphs() {
 	p.t.Helper()
-	p.await(patience, "the first screen", holding("Needs attention"))
+	p.await(testTimeout, "the first screen", holding("Needs attention"))
 	p.keys("0")
 }
 
@@ -147,7 +147,7 @@ func (p *pane) graphs() {
 func (p *pane) quiet(words ...string) {
 	p.t.Helper()
 	looks, last := 0, ""
-	p.await(patience, fmt.Sprintf("%q at rest", words), func(text string) bool {
+	p.await(testTimeout, fmt.Sprintf("%q at rest", words), func(text string) bool {
 		if looks++; text != last || !holding(words...)(text) {
 			looks, last = 0, text
 		}
@@ -162,7 +162,7 @@ var dialogCorner = regexp.MustCompile(`╭─ [A-Z]|enter keeps`)
 func (p *pane) leaveDialogs() {
 	p.t.Helper()
 	quiet, last := 0, ""
-	p.await(patience, "a screen without a dialog", func(text string) bool {
+	p.await(testTimeout, "a screen without a dialog", func(text string) bool {
 		if text != last {
 			quiet, last = 0, text
 		}

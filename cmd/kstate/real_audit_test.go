@@ -50,17 +50,17 @@ func TestRealRemediesHelp(t *testing.T) {
 		c.CreateTopic(topic, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	}
 	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	p.await(patience, "a healthy cluster", holding("Nothing is wrong"))
+	p.await(testTimeout, "a healthy cluster", holding("Nothing is wrong"))
 	follow := func(f model.Finding, want string, do func()) {
 		t.Helper()
 		if !strings.HasPrefix(f.Fix[0].Do, want) {
 			t.Fatalf("the first remedy for %s is %q, want %q", f.Kind, f.Fix[0].Do, want)
 		}
 		p.keys("/", clear, "kind="+f.Kind, "Enter")
-		p.await(patience, "the same on the screen", holding("filter kind="+f.Kind, "f "+want))
+		p.await(testTimeout, "the same on the screen", holding("filter kind="+f.Kind, "f "+want))
 		do()
 		audits(t, c, f.Kind, false)
-		p.await(patience, "that it is gone", func(text string) bool { return !strings.Contains(text, "f "+want) })
+		p.await(testTimeout, "that it is gone", func(text string) bool { return !strings.Contains(text, "f "+want) })
 	}
 
 	c.KillBroker(3)

@@ -79,7 +79,7 @@ func (b *beside) awaitSaid(limit time.Duration, words string) {
 func (b *beside) transitions(want []realkafka.Transition) []realkafka.Transition {
 	b.t.Helper()
 	var got []realkafka.Transition
-	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); ; time.Sleep(50 * time.Millisecond) {
 		more, err := b.log.Next()
 		if err != nil {
 			b.t.Fatal(err)
@@ -149,29 +149,29 @@ func (b *beside) await(limit time.Duration, what string, holds func(observe.Even
 func silentController(t *testing.T, c *realkafka.Cluster, p *pane, headless *beside) {
 	t.Helper()
 	events := runBeside(t, "watch", "--zookeeper", c.Connect())
-	events.await(patience, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent })
+	events.await(testTimeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent })
 	c.CreateTopic("still", [][]int32{{1, 2}, {2, 1}}, nil)
 	c.PauseBroker(c.ControllerID())
 	stopped := time.Now()
 	c.Put("/admin/delete_topics/still", "")
 	const words = "NOT ANSWERING"
-	p.await(patience, "the alarm", holding(words))
-	events.await(patience, "alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "on" })
+	p.await(testTimeout, "the alarm", holding(words))
+	events.await(testTimeout, "alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "on" })
 	t.Logf("not answering was shown after %v", time.Since(stopped).Round(100*time.Millisecond))
 	time.Sleep(time.Until(stopped.Add(25 * time.Second))) // the controller must be away for that long in this test
 	c.ResumeBroker(c.ControllerID())
 	resumed := time.Now()
-	p.await(patience, "the end of the alarm", func(text string) bool { return !strings.Contains(text, words) })
-	events.await(patience, "end of the alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "off" })
+	p.await(testTimeout, "the end of the alarm", func(text string) bool { return !strings.Contains(text, words) })
+	events.await(testTimeout, "end of the alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "off" })
 	t.Logf("it was over %v after the controller went on", time.Since(resumed).Round(100*time.Millisecond))
-	events.await(patience, "end of the deletion", func(e observe.Event) bool {
+	events.await(testTimeout, "end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "still" && e.State == string(observe.DeletionDone)
 	})
-	events.await(patience, "transition after it", func(e observe.Event) bool {
+	events.await(testTimeout, "transition after it", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "still" && e.To == model.NonExistentReplica.String()
 	})
-	headless.awaitSaid(patience, "is not answering")
-	headless.awaitSaid(patience, "answers again")
+	headless.awaitSaid(testTimeout, "is not answering")
+	headless.awaitSaid(testTimeout, "answers again")
 	events.end()
 }
 
@@ -192,7 +192,7 @@ func newTerm(t *testing.T, c *realkafka.Cluster, headless *beside) {
 	c.TermBroker(old)
 	headless.awaitSaid(60*time.Second, "kstate follows the controller of epoch 2")
 	var want, got []realkafka.Transition
-	for deadline := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
 		more, err := log.Next()
 		if err != nil {
 			t.Fatal(err)

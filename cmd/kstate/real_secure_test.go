@@ -144,7 +144,7 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000")
 	p.await(time.Minute, "that it is the controller", holding("CONTROL", "(self)", "RUNNING", "idle"))
 	p.keys("Space")
-	p.await(patience, "that it is paused", holding("PAUSED"))
+	p.await(testTimeout, "that it is paused", holding("PAUSED"))
 	c.Put(model.DeleteTopicPath("held"), "")
 	seen := "" // the takeover may not be finished yet, so step through it first
 	p.await(time.Minute, "the event, held", func(text string) bool {
@@ -158,7 +158,7 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 		return false
 	})
 	p.keys("b")
-	p.await(patience, "the time that is left", func(text string) bool { return regexp.MustCompile(`continues in (20|1?[0-9]) s`).MatchString(text) })
+	p.await(testTimeout, "the time that is left", func(text string) bool { return regexp.MustCompile(`continues in (20|1?[0-9]) s`).MatchString(text) })
 	stopped := time.Now()
 	if there, _, err := c.Conn.Exists(c.Chroot + model.TopicPath("held")); err != nil || !there {
 		t.Errorf("it did not hold: %v, %v", there, err)
@@ -167,5 +167,5 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	if waited := time.Since(stopped); waited < (deadManSeconds-5)*time.Second {
 		t.Errorf("it went on after %v", waited)
 	}
-	p.await(patience, "that it went on by itself", holding("RUNNING", "without a command"))
+	p.await(testTimeout, "that it went on by itself", holding("RUNNING", "without a command"))
 }

@@ -30,8 +30,8 @@ import (
 // time once its compiler has warmed up. kstate is measured before and after Kafka, because
 // a machine can become faster or slower in the meantime.
 
-// takeoverLimit is when the benchmark gives up.
-const takeoverLimit = 5 * time.Minute
+// takeoverTimeout is when the benchmark gives up.
+const takeoverTimeout = 5 * time.Minute
 
 // takeover is the result for one controller.
 type takeover struct {
@@ -238,7 +238,7 @@ func (f *field) takeOvers(t testing.TB, pid, times int) takeover {
 			}
 		}
 		began := f.elected(t)
-		took := f.brokers.last(f.epoch, takeoverLimit).Sub(began)
+		took := f.brokers.last(f.epoch, takeoverTimeout).Sub(began)
 		x.all = append(x.all, took)
 		x.mean += took / time.Duration(times)
 		f.rest(t, pid)
@@ -254,7 +254,7 @@ func (f *field) takeOvers(t testing.TB, pid, times int) takeover {
 // ZooKeeper's clock. The znode of a controller that was killed stays for a while.
 func (f *field) elected(t testing.TB) (began time.Time) {
 	t.Helper()
-	deadline := time.After(takeoverLimit)
+	deadline := time.After(takeoverTimeout)
 	for {
 		there, st, change, err := f.conn.ExistsW(f.chroot + model.ControllerPath)
 		if err != nil {
@@ -286,7 +286,7 @@ func (f *field) elected(t testing.TB) (began time.Time) {
 func (f *field) rest(t testing.TB, pid int) {
 	t.Helper()
 	const pause, little = 300 * time.Millisecond, 30 * time.Millisecond
-	for end := time.Now().Add(takeoverLimit); ; {
+	for end := time.Now().Add(takeoverTimeout); ; {
 		before := cpuOf(t, pid)
 		time.Sleep(pause) // the measurement
 		if cpuOf(t, pid)-before < little {

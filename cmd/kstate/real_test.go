@@ -23,12 +23,12 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{OfBroker: map[int32]map[string]string{1: {"zookeeper.session.timeout.ms": "40000"}}})
 	w := watch(t, c.Connect(), 6*time.Second)
 	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	w.await(patience, "the whole tree was read", synced)
+	w.await(testTimeout, "the whole tree was read", synced)
 	p.graphs()
-	p.await(patience, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "OnlinePartition", "topicsToBeDeleted"))
+	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "OnlinePartition", "topicsToBeDeleted"))
 	golden := realkafka.Golden(t, "3.9.2")
 	headless := runBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
-	headless.awaitSaid(patience, "kstate follows the controller")
+	headless.awaitSaid(testTimeout, "kstate follows the controller")
 	follower := follow(t, c, w, p)
 	var states, told realkafka.Recording
 	realkafka.Run(t, c, realkafka.Tour(), realkafka.RunOptions{After: func(i int, s realkafka.Step) {
@@ -201,7 +201,7 @@ func (f *follower) catchUp() {
 	for range 2 { // the first comparison may have begun earlier
 		select {
 		case <-f.done:
-		case <-time.After(2 * patience):
+		case <-time.After(2 * testTimeout):
 			f.t.Fatal("the screen is no longer compared with the tree")
 		}
 	}
@@ -216,7 +216,7 @@ func (f *follower) compare(who, have, want string, since time.Time) bool {
 		f.pictures++
 		f.worst = max(f.worst, after)
 		return true
-	case after > patience:
+	case after > testTimeout:
 		f.late = append(f.late, fmt.Sprintf("%v after the tree became\n%s\n%s shows\n%s", after.Round(time.Millisecond), want, who, have))
 		return true
 	}

@@ -35,7 +35,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	kstate(t, "history", "partition", "orders-2", journal).check(t, exitOK, "the controller  leader 3 -> 1", "")
 
 	p := openPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
-	p.await(patience, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
+	p.await(testTimeout, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
 	p.follow([][]string{
 		{"[", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"}, {"[", "next: link down broker 3"}, {"]", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"},
 		{"L", "FORK", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"Enter", "0 topics"}, {"=", "is being deleted", "does not exist"},
@@ -63,6 +63,6 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 func (p *pane) follow(steps [][]string) {
 	for _, step := range steps {
 		p.keys(step[0])
-		p.await(patience, "after "+step[0], holding(step[1:]...))
+		p.await(testTimeout, "after "+step[0], holding(step[1:]...))
 	}
 }

@@ -139,7 +139,7 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 		w.t.Errorf("%s has changed nothing:\n%s", x.kstate, before)
 	}
 	var have, want string
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) { // Kafka's tools don't wait
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) { // Kafka's tools don't wait
 		if have, want = w.znodes(topic, x.anyBrokers), w.znodes("kafka-"+x.name, x.anyBrokers); have == want {
 			return
 		}

@@ -97,7 +97,7 @@ func (r *realTree) picture() string {
 func (r *realTree) shown(w *watcher) {
 	r.t.Helper()
 	want := r.picture()
-	w.await(patience, want, func(f *model.Frame) bool { return pictureOf(f).String() == want })
+	w.await(testTimeout, want, func(f *model.Frame) bool { return pictureOf(f).String() == want })
 }
 
 // ZooKeeper 3.8 has recursive watches and multiRead. With 3.5, one-shot watches and single
@@ -113,7 +113,7 @@ func TestRealObserveAcrossZooKeeperReleases(t *testing.T) {
 		t.Run("ZooKeeper of Kafka "+c.kafka, func(t *testing.T) {
 			r := plant(t, c.kafka, 0)
 			w := watch(t, r.addr, 4*time.Second)
-			w.await(patience, "the whole tree was read", synced)
+			w.await(testTimeout, "the whole tree was read", synced)
 			if w.conn.State().MultiRead != c.multiRead {
 				t.Errorf("multiRead: %v, want %v", w.conn.State().MultiRead, c.multiRead)
 			}
@@ -163,7 +163,7 @@ func sameAsState(t *testing.T, r *realTree, w *watcher) {
 func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 	notice := func(words ...string) {
 		t.Helper()
-		w.await(patience, fmt.Sprint("a notice tells of ", words), func(*model.Frame) bool { return holding(words...)(w.said()) })
+		w.await(testTimeout, fmt.Sprint("a notice tells of ", words), func(*model.Frame) bool { return holding(words...)(w.said()) })
 	}
 	r.set("/brokers/topics/clicks/partitions/1/state", `{"leader":1}`)
 	notice("/brokers/topics/clicks/partitions/1/state", "leader_epoch")
@@ -175,7 +175,7 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 		o.check(t, exitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
 	}
 	kstate(t, "state", "--json", "--zookeeper", r.addr).check(t, exitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
-	w.await(patience, "the partition is unreadable", func(f *model.Frame) bool {
+	w.await(testTimeout, "the partition is unreadable", func(f *model.Frame) bool {
 		topics, partitions := f.View.UnreadableCounts()
 		return topics == 1 && partitions == 1
 	})
@@ -185,8 +185,8 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 	kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").check(t, exitOK,
 		`"topic": "clicks", "partition": 0, "state": "OnlinePartition"`, "")
 	closed := watch(t, r.addr, 4*time.Second)
-	closed.await(patience, "the whole tree was read", synced)
-	closed.await(patience, "a notice tells of it", func(*model.Frame) bool { return strings.Contains(closed.said(), "3 znodes cannot be read") })
+	closed.await(testTimeout, "the whole tree was read", synced)
+	closed.await(testTimeout, "a notice tells of it", func(*model.Frame) bool { return strings.Contains(closed.said(), "3 znodes cannot be read") })
 	for _, path := range []string{"/brokers/ids/1", "/brokers/ids/3", "/brokers/ids", "/brokers/topics", "/brokers"} {
 		r.close(path)
 	}
@@ -202,41 +202,41 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 // survivesAbsence makes ZooKeeper hang, stop, and come back.
 func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 	digest := watchAs(t, r.addr, 4*time.Second, "kafka:secret")
-	digest.await(patience, "the whole tree was read", synced)
+	digest.await(testTimeout, "the whole tree was read", synced)
 	p := openPane(t, 80, 24, "observe", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret", "--zookeeper-timeout", "4000")
-	p.await(patience, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected"))
+	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected"))
 	p.keys("2")
-	p.await(patience, "the topics", holding("orders"))
+	p.await(testTimeout, "the topics", holding("orders"))
 	p.keys("Enter") // inspecting a topic must not hang
-	p.await(patience, "a topic's znode", holding("/brokers/topics/", "czxid"))
+	p.await(testTimeout, "a topic's znode", holding("/brokers/topics/", "czxid"))
 
 	before := time.Now()
 	r.zk.Pause()
-	digest.await(patience, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
+	digest.await(testTimeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
 	f := digest.frame()
 	if since := time.UnixMilli(f.Connection.Since); since.Before(before) || since.After(time.Now()) || f.Connection.Text == "" {
 		t.Errorf("stale since %v (%q), paused at %v", since, f.Connection.Text, before)
 	}
-	p.await(patience, "that it is stale", holding("STALE", "no connection"))
+	p.await(testTimeout, "that it is stale", holding("STALE", "no connection"))
 	p.keys("4", "Enter") // nor may changing to another view
-	p.await(patience, "the brokers' view", holding("Inspector", "broker"))
+	p.await(testTimeout, "the brokers' view", holding("Inspector", "broker"))
 	r.zk.Resume()
-	digest.await(patience, "it is up to date again", synced)
-	p.await(patience, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
+	digest.await(testTimeout, "it is up to date again", synced)
+	p.await(testTimeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
 	r.set("/controller_epoch", "7")
-	digest.await(patience, "the change after the pause is shown", func(f *model.Frame) bool { return f.Controller.Epoch == 7 })
+	digest.await(testTimeout, "the change after the pause is shown", func(f *model.Frame) bool { return f.Controller.Epoch == 7 })
 
 	r.zk.Stop()
-	digest.await(patience, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
+	digest.await(testTimeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
 	o := kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-timeout", "500")
 	o.check(t, exitUnknown, "", r.zk.Addr)
 	r.zk.Start()
 	if _, err := realkafka.Dial(t, r.zk.Addr).Create(realChroot+"/admin/delete_topics/unclean", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
 	}
-	digest.await(patience, "it is up to date again", synced)
-	digest.await(patience, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
-	p.await(patience, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
+	digest.await(testTimeout, "it is up to date again", synced)
+	digest.await(testTimeout, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
+	p.await(testTimeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
 }
 
 // If the chroot is wrong, every command must say so and name the right ones. observe must
@@ -265,9 +265,9 @@ func TestRealWrongPlaces(t *testing.T) {
 		kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).check(t, exitUnknown, "", "127.0.0.1:1")
 	}
 	p := openPane(t, 80, 24, "observe", "--zookeeper", addr+"/empty")
-	p.await(patience, "why it ended", holding("/empty/brokers/ids does not exist", "/kafka"))
+	p.await(testTimeout, "why it ended", holding("/empty/brokers/ids does not exist", "/kafka"))
 	small := openPane(t, 40, 10, "observe", "--zookeeper", addr+"/kafka")
-	small.await(patience, "that it is too small", holding("too small", "40x10"))
+	small.await(testTimeout, "that it is too small", holding("too small", "40x10"))
 }
 
 // Presses many keys. ZooKeeper's own log must then only contain the beginning and end of
@@ -276,7 +276,7 @@ func TestRealReadOnly(t *testing.T) {
 	r := plant(t, "3.9.2", 2)
 	before := r.lastZxid()
 	p := openPane(t, 160, 50, "observe", "--zookeeper", r.addr)
-	p.await(patience, "the dashboard", holding("OBSERVE", "connected", "orders"))
+	p.await(testTimeout, "the dashboard", holding("OBSERVE", "connected", "orders"))
 	for k := '!'; k <= '~'; k++ {
 		if k == 'q' || k == 'L' || k >= '1' && k <= '8' {
 			continue
@@ -289,13 +289,13 @@ func TestRealReadOnly(t *testing.T) {
 		p.leaveDialogs()
 	}
 	p.keys("1", "L")
-	p.await(patience, "the copy", holding(" LAB ", "FORK of"))
+	p.await(testTimeout, "the copy", holding(" LAB ", "FORK of"))
 	p.asked("C", "Create a topic", "rehearsed", "Enter")
-	p.await(patience, "the topic in the copy", holding("topic rehearsed created"))
+	p.await(testTimeout, "the topic in the copy", holding("topic rehearsed created"))
 	p.keys("L")
-	p.await(patience, "the cluster again", holding("OBSERVE"))
+	p.await(testTimeout, "the cluster again", holding("OBSERVE"))
 	p.keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
-	p.await(patience, "that it lives", holding("OBSERVE", "connected"))
+	p.await(testTimeout, "that it lives", holding("OBSERVE", "connected"))
 	for _, args := range []string{"state --json", "state", "topics list", "topics describe", "export --out -"} {
 		kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).check(t, exitOK, "", "")
 	}
@@ -307,7 +307,7 @@ func TestRealReadOnly(t *testing.T) {
 	}
 	p.leaveDialogs()
 	p.keys("q")
-	p.await(patience, "its end", func(s string) bool { return !strings.Contains(s, "OBSERVE") })
+	p.await(testTimeout, "its end", func(s string) bool { return !strings.Contains(s, "OBSERVE") })
 
 	own := uint64(r.conn.SessionID())
 	opened := 0

@@ -195,7 +195,7 @@ func (s *stagehand) step(name string) {
 	want := s.golden[s.at]
 	s.at++
 	asks, states := lines(want.Entries), standing(want.Partitions)
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		if missing := only(asks, s.lines()); len(missing) == 0 && slices.Equal(states, standing(s.states())) {
 			break
 		}

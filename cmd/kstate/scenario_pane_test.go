@@ -12,16 +12,16 @@ func TestAScenarioInATerminal(t *testing.T) {
 	for _, size := range sizes() {
 		p := openPane(t, size[0], size[1], "lab", "badversion-race")
 		p.graphs()
-		p.await(patience, "the situation", func(text string) bool {
+		p.await(testTimeout, "the situation", func(text string) bool {
 			return holding("Goal: ", "next: call set /brokers/topics/orders")(text) && !strings.Contains(text, "Setting up")
 		})
 		p.asked("H", "Scenario badversion-race", "h")
-		p.await(patience, "a hint", holding("Hint: Inject a fault"))
+		p.await(testTimeout, "a hint", holding("Hint: Inject a fault"))
 		p.leaveDialogs()
 		p.asked("F", "Faults", "Enter") // BADVERSION for the next write
-		p.await(patience, "the fault armed", holding("faults: 1"))
+		p.await(testTimeout, "the fault armed", holding("faults: 1"))
 		p.keys("Space")
-		p.await(patience, "the goal reached", holding("✓ Goal reached"))
+		p.await(testTimeout, "the goal reached", holding("✓ Goal reached"))
 		if text, _ := p.capture(); strings.Contains(text, "faults: 1") {
 			t.Errorf("a spent fault still counts:\n%s", text)
 		}
@@ -33,18 +33,18 @@ func TestAScenarioInATerminal(t *testing.T) {
 func TestSettingsAndDisksInATerminal(t *testing.T) {
 	t.Parallel()
 	p := openPane(t, 160, 50, "lab", "delete-topic")
-	p.await(patience, "the situation", func(text string) bool {
+	p.await(testTimeout, "the situation", func(text string) bool {
 		return strings.Contains(text, "Goal: ") && nodeCount(text, "OnlinePartition") == 3
 	})
 	p.keys("4")
 	p.keys("Enter")
-	p.await(patience, "the disk", holding("log directories", "/lab/broker-1/0", "orders-0"))
+	p.await(testTimeout, "the disk", holding("log directories", "/lab/broker-1/0", "orders-0"))
 	p.asked("O", "Settings", "Down", "Enter") // delete.topic.enable
-	p.await(patience, "the restart", holding("the controller was restarted, because Kafka"))
-	p.await(patience, "the controller again", holding("(self) epoch 2"))
+	p.await(testTimeout, "the restart", holding("the controller was restarted, because Kafka"))
+	p.await(testTimeout, "the controller again", holding("(self) epoch 2"))
 	p.keys("2")
 	p.asked("D", "Delete a topic", "clicks", "Enter")
 	p.keys("v")
-	p.await(patience, "that the marker is dropped", holding("removing topics [clicks] since delete topic is disab"))
+	p.await(testTimeout, "that the marker is dropped", holding("removing topics [clicks] since delete topic is disab"))
 	p.keys("q", "y")
 }

@@ -58,7 +58,7 @@ func zookeeperFlags() flags {
 
 // readCluster is a cluster that a command has read.
 type readCluster struct {
-	survey *state.Survey
+	survey *state.Cluster
 	mode   string // observe or tree
 	name   string // the address or the file
 	stderr io.Writer
@@ -161,7 +161,7 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 	if !p.Asked.IsZero() {
 		inv.say(fmt.Sprintf("this is the cluster on %s, after transaction %s", p.Asked.Format("2006-01-02 at 15:04:05"), p.Moment))
 	}
-	for _, doubt := range p.Doubts {
+	for _, doubt := range p.Anomalies {
 		inv.say(doubt.String())
 	}
 	inv.unsure = p.Unsure()
@@ -284,7 +284,7 @@ func (src *readCluster) close(err error) error {
 	if err != nil {
 		return err
 	}
-	for _, t := range src.survey.Troubles() {
+	for _, t := range src.survey.ZnodeErrors() {
 		fmt.Fprintf(src.stderr, "kstate: %s\n", model.Printable(t.Err))
 	}
 	return source.Doubtful(src.name, src.survey)

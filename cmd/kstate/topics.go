@@ -81,7 +81,7 @@ func describeTopics(inv *invocation) error {
 }
 
 // allThere returns an error if a topic that was given by name doesn't exist.
-func allThere(s *state.Survey, names []string) error {
+func allThere(s *state.Cluster, names []string) error {
 	there := map[string]bool{}
 	for status := range s.Topics() {
 		there[status.Name] = status.Exists

@@ -64,7 +64,7 @@ func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 					ended <- e
 				}()
 			}
-			limit := time.After(patience)
+			limit := time.After(testTimeout)
 			for len(running) > 0 {
 				select {
 				case e := <-ended:

@@ -26,9 +26,9 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	d.Up()
 	addr := d.Cluster().Addr()
 	log := runBeside(t, "observe", "--headless", "--zookeeper", addr, "--state-change-log", "-")
-	log.awaitSaid(patience, "kstate follows the controller")
+	log.awaitSaid(testTimeout, "kstate follows the controller")
 	events := runBeside(t, "watch", "--zookeeper", addr)
-	events.await(patience, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
+	events.await(testTimeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
 	from := d.Frame().History
 	begin := labtest.Records(&model.Frame{History: from})
 	d.Cut(2)
@@ -56,13 +56,13 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	for _, line := range log.unmarked() {
 		t.Errorf("not marked as inferred: %s", line)
 	}
-	events.await(patience, "end of the deletion", func(e observe.Event) bool {
+	events.await(testTimeout, "end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "clicks" && e.State == "done"
 	})
-	events.await(patience, "deletion that waits", func(e observe.Event) bool {
+	events.await(testTimeout, "deletion that waits", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:2"})
 	})
-	events.await(patience, "last transition", func(e observe.Event) bool {
+	events.await(testTimeout, "last transition", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "clicks" && e.To == "NonExistentReplica" && e.Evidence == "inferred"
 	})
 	log.end()

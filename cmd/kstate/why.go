@@ -59,7 +59,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	src := &readCluster{survey: state.SurveyFile(f), name: from.String(), stderr: inv.console.err}
+	src := &readCluster{survey: state.ClusterOf(f), name: from.String(), stderr: inv.console.err}
 	e, explainErr := whatif.Explain(f, src.survey, subject)
 	if explainErr == nil {
 		e.Flags = clusterFlags(from)

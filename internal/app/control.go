@@ -23,9 +23,9 @@ import (
 	"kstate/zkwatch"
 )
 
-// resignLimit is how long the controller may take to resign properly. After that, closing
+// resignTimeout is how long the controller may take to resign properly. After that, closing
 // the session has the same effect.
-const resignLimit = 5 * time.Second
+const resignTimeout = 5 * time.Second
 
 // noFaults explains why faults can't be injected without AllowFaults.
 const noFaults = "to inject faults into a live cluster, start kstate control with --allow-faults"
@@ -56,7 +56,7 @@ type Control struct {
 	id           int32
 	brokerConfig map[string]string // with what ZooKeeper has for this id
 	journal      *journal.Writer
-	outside      *env.Outside
+	outside      *env.Live
 	headless     bool
 	znodes       func() model.Znodes // nil if headless
 
@@ -118,7 +118,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	if c.headless {
 		newStatusPrinter(c.opt.Say, self).print(ctx, session.Frames())
 	} else {
-		err = show(ctx, withTime(ctx, Screen{attend(ctx, session.Frames(), now), session.Do}, now, c.opt.Time))
+		err = show(ctx, withForks(ctx, Screen{withFindings(ctx, session.Frames(), now), session.Do}, now, c.opt.Time))
 	}
 	c.resign(session)
 	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) {
@@ -170,14 +170,14 @@ func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc, now s
 
 // controlEnvironment ends control mode if the controller can't go on.
 type controlEnvironment struct {
-	*env.Outside
+	*env.Live
 	engine *engine.Engine
 	end    context.CancelCauseFunc
 }
 
 // EventEnded implements debugger.Environment.
 func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bool) {
-	e.Outside.EventEnded(ev, v, active)
+	e.Live.EventEnded(ev, v, active)
 	if why := hopeless(e.engine); why != nil {
 		e.end(why)
 	}
@@ -196,8 +196,8 @@ func hopeless(e *engine.Engine) error {
 	return fmt.Errorf("no controller can start on this tree, so kstate gave up the role: %w", err)
 }
 
-// mostFailures is how many kinds of failures are reported.
-const mostFailures = 50
+// maxFailures is how many kinds of failures are reported.
+const maxFailures = 50
 
 var digits = regexp.MustCompile(`[0-9]+`)
 
@@ -207,7 +207,7 @@ func (c *Control) failed(err error) {
 	text := err.Error()
 	kind := digits.ReplaceAllString(text, "#")
 	c.mu.Lock()
-	said := c.failures[kind] || len(c.failures) >= mostFailures
+	said := c.failures[kind] || len(c.failures) >= maxFailures
 	if !said {
 		if c.failures == nil {
 			c.failures = map[string]bool{}
@@ -227,10 +227,10 @@ func (c *Control) failed(err error) {
 // resign gives up the controller's role. If that takes too long, closing the session has
 // the same effect.
 func (c *Control) resign(s *debugger.Session) {
-	ctx, cancel := context.WithTimeout(context.Background(), resignLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), resignTimeout)
 	defer cancel()
 	if err := s.Resign(ctx); err != nil {
-		c.opt.Say(fmt.Sprintf("the controller did not stop within %s; its session is closed anyway", resignLimit))
+		c.opt.Say(fmt.Sprintf("the controller did not stop within %s; its session is closed anyway", resignTimeout))
 		return
 	}
 	left := make(chan error, 1)
@@ -239,7 +239,7 @@ func (c *Control) resign(s *debugger.Session) {
 	select {
 	case err = <-left:
 	case <-ctx.Done():
-		err = fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, resignLimit)
+		err = fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, resignTimeout)
 	}
 	if err != nil {
 		c.opt.Say(err.Error() + "; it will disappear with the session")

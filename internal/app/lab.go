@@ -42,7 +42,7 @@ type LabOptions struct {
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
 
-	origin *origin // if the first controller is its fork
+	forkPoint *forkPoint // if the first controller is its fork
 }
 
 // Lab is a simulated cluster in this process, with kstate as its controller.
@@ -58,7 +58,7 @@ type Lab struct {
 
 	mu      sync.Mutex
 	cluster *lab.Lab
-	outside *env.Outside
+	outside *env.Live
 	running engine.Config // of the present controller, without the settings in ZooKeeper
 	ended   bool
 }
@@ -78,9 +78,9 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
 	config.Restore(&l.config, opt.Settings)
 	l.config.Fix, l.config.AutoRebalance = opt.Fix, !opt.KeepLeaders
-	if opt.origin != nil {
-		l.opt.origin = nil // it holds the original's history
-		l.adopt(opt.origin)
+	if opt.forkPoint != nil {
+		l.opt.forkPoint = nil // it holds the original's history
+		l.adopt(opt.forkPoint)
 	}
 	tell := opt.Cluster.Log
 	l.opt.Cluster.Log = func(text string) { // for the screen, too
@@ -101,7 +101,7 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
-	err = l.run(ctx, opt.origin, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
+	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
 		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Try: snapshot(l.snapshot).try, Scenarios: l.offered(),
 		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes})
 	if err != nil {
@@ -111,7 +111,7 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 }
 
 // adopt gives the lab's controllers the settings of a fork.
-func (l *Lab) adopt(o *origin) {
+func (l *Lab) adopt(o *forkPoint) {
 	static := l.config.BrokerConfig
 	l.config = o.fork.Engine.Config()
 	l.config.BrokerConfig, l.config.Registration, l.config.TakeOver = static, nil, false
@@ -119,7 +119,7 @@ func (l *Lab) adopt(o *origin) {
 }
 
 // run starts the session: with the fork of an origin, if there is one.
-func (l *Lab) run(ctx context.Context, o *origin, opt debugger.Options) error {
+func (l *Lab) run(ctx context.Context, o *forkPoint, opt debugger.Options) error {
 	env := &forkEnvironment{labEnvironment: opt.Env.(*labEnvironment)}
 	if o != nil {
 		opt.Engine, opt.Env, opt.Fork, opt.Begun = o.fork.Engine, env, o.fork, true
@@ -138,7 +138,7 @@ func (l *Lab) run(ctx context.Context, o *origin, opt debugger.Options) error {
 func (l *Lab) Screen(ctx context.Context) Screen {
 	opt := l.opt.Time
 	opt.like = l.like
-	return withTime(ctx, l.present(ctx), l.snapshot, opt)
+	return withForks(ctx, l.present(ctx), l.snapshot, opt)
 }
 
 // like is what a copy keeps of the lab's settings.
@@ -157,7 +157,7 @@ func (l *Lab) znodes() model.Znodes {
 }
 
 func (l *Lab) present(ctx context.Context) Screen {
-	return Screen{attend(ctx, l.Session().Frames(), l.snapshot), l.Session().Do}
+	return Screen{withFindings(ctx, l.Session().Frames(), l.snapshot), l.Session().Do}
 }
 
 func (l *Lab) snapshot(context.Context) (znodes.Tree, state.Config, error) {
@@ -229,7 +229,7 @@ func (l *Lab) recorded(r model.Record) {
 
 // labEnvironment is a lab's cluster and the controller's connections to it.
 type labEnvironment struct {
-	*env.Outside
+	*env.Live
 	*lab.Lab
 	runner *Lab
 }

@@ -176,7 +176,7 @@ func TestALabLeavesNoGoroutine(t *testing.T) {
 			return strings.Contains(f.Notices[len(f.Notices)-1].Text, "the lab was reset")
 		})
 	})
-	for end := time.Now().Add(labtest.Patience); runtime.NumGoroutine() > before; runtime.Gosched() {
+	for end := time.Now().Add(labtest.Timeout); runtime.NumGoroutine() > before; runtime.Gosched() {
 		if time.Now().After(end) {
 			buf := make([]byte, 1<<18)
 			t.Fatalf("%d goroutines before, %d after:\n%s", before, runtime.NumGoroutine(), buf[:runtime.Stack(buf, true)])

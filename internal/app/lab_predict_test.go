@@ -76,7 +76,7 @@ func draw(d *labtest.Lab, r *rand.Rand) change {
 // picture is what a tree shows of its topics: a line for each partition.
 func picture(f *state.File) string {
 	var b strings.Builder
-	s := state.SurveyFile(f)
+	s := state.ClusterOf(f)
 	for t := range s.View().Topics() {
 		fmt.Fprintf(&b, "%s, to be deleted: %v\n", t.Name, s.View().IsQueued(t.Name))
 		for n, p := range t.Partitions() {
@@ -104,7 +104,7 @@ func TestPredictionsComeTrue(t *testing.T) {
 				d.Settled()
 				before := whatif.FileOf(d.Cluster().Store().Znodes(), config)
 				c := draw(d, r)
-				now, err := whatif.Now(before)
+				now, err := whatif.Adopt(before)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -86,7 +86,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 func explainTree(t znodes.Tree, dualWrite bool, subject model.Subject) (*model.Explanation, error) {
 	f := whatif.FileOf(t, state.InferTree(&t))
 	f.Config.DualWrite = dualWrite
-	return whatif.Explain(f, state.SurveyFile(f), subject)
+	return whatif.Explain(f, state.ClusterOf(f), subject)
 }
 
 func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) Screen {
@@ -99,7 +99,7 @@ func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) S
 		config.DualWrite = dualWrite
 		return t, config, nil
 	}
-	return withTime(ctx, Screen{attend(ctx, o.Frames(), now), o.Do}, now, opt)
+	return withForks(ctx, Screen{withFindings(ctx, o.Frames(), now), o.Do}, now, opt)
 }
 
 // Watch passes every event of a live cluster to tell, until ctx ends or tell fails. brokers may be nil.

@@ -21,7 +21,7 @@ func TestTheScreenShowsAdviceThatWasTried(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), labtest.Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), labtest.Timeout)
 	defer cancel()
 	err = app.Observe(ctx, app.ObserveOptions{Conn: conn, Source: live.String(), Say: func(string) {}}, func(s app.Screen) error {
 		s.Do(model.Explain{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "payments"}})

@@ -46,5 +46,5 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	frames := make(chan model.Frame, 1)
 	frames <- *end
 	now := func(context.Context) (znodes.Tree, state.Config, error) { return new(*last).Fork(), config, nil }
-	return withTime(ctx, Screen{frames, func(model.Command) {}}, now, t), nil
+	return withForks(ctx, Screen{frames, func(model.Command) {}}, now, t), nil
 }

@@ -158,7 +158,7 @@ func (r *scenarioRunner) begin(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	r.note(func() { r.cancel = cancel }) // the lab may be closed during a reset
 	r.setup.Go(func() {
-		if _, err := r.lab.Session().Carry(ctx, model.ClearFault{}); err != nil { // returns only when a reset has finished
+		if _, err := r.lab.Session().Execute(ctx, model.ClearFault{}); err != nil { // returns only when a reset has finished
 			return
 		}
 		failed, err := r.play(ctx, r.scenario.Start) // r.now has the failures

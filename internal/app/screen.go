@@ -20,35 +20,35 @@ type Screen struct {
 	Do     func(model.Command) // returns at once
 }
 
-// rehearsals shows a cluster, or on request a lab that is a copy of it. The cluster goes on meanwhile.
-type rehearsals struct {
+// forkSwitch shows a cluster, or on request a lab that is a copy of it. The cluster goes on meanwhile.
+type forkSwitch struct {
 	live Screen
 	now  snapshot
 	time TimeOptions
 	out  chan model.Frame
 
 	last    model.Frame // of the cluster
-	copy    rehearsal   // zero if the cluster is shown
+	fork    fork        // zero if the cluster is shown
 	resets  int         // how often a copy was made again
-	copying bool
-	copied  chan rehearsal
+	forking bool
+	forked  chan fork
 
 	notices  model.Notices // of both, numbered anew
 	seenLive uint64
 }
 
-// rehearsal is a running copy, or why there is none.
-type rehearsal struct {
+// fork is a running copy, or why there is none.
+type fork struct {
 	Screen
 	stop        func()
 	seen        uint64 // the newest of its notices
 	greeting    string
-	level       model.Level                        // of the greeting
-	from        int                                // see Frame.ForkedAt
-	view        *model.View                        // see Frame.ForkedView
-	ending      *model.Attention                   // of a replay's last moment, whose frame has none
-	breakpoints []model.Breakpoint                 // they survive a reset, as in any lab
-	again       func([]model.Breakpoint) rehearsal // makes it once more, with those
+	level       model.Level                   // of the greeting
+	from        int                           // see Frame.ForkedAt
+	view        *model.View                   // see Frame.ForkedView
+	ending      *model.Attention              // of a replay's last moment, whose frame has none
+	breakpoints []model.Breakpoint            // they survive a reset, as in any lab
+	again       func([]model.Breakpoint) fork // makes it once more, with those
 	err         error
 }
 
@@ -73,8 +73,8 @@ func sender(ctx context.Context) (<-chan model.Command, func(model.Command)) {
 	}
 }
 
-// withPast lets a screen look back.
-func withPast(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
+// withHistory lets a screen look back.
+func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
 	out := make(chan model.Frame, 1)
 	commands, do := sender(ctx)
 	go func() {
@@ -86,15 +86,15 @@ func withPast(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Scre
 	return Screen{out, do}
 }
 
-// withTime lets a screen look back, and go on from any moment on a copy.
-func withTime(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
-	r := &rehearsals{live: withPast(ctx, s, now, opt), now: now, time: opt, out: make(chan model.Frame, 1), copied: make(chan rehearsal, 1)}
+// withForks lets a screen look back, and go on from any moment on a copy.
+func withForks(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
+	r := &forkSwitch{live: withHistory(ctx, s, now, opt), now: now, time: opt, out: make(chan model.Frame, 1), forked: make(chan fork, 1)}
 	commands, do := sender(ctx)
 	go r.run(ctx, commands)
 	return Screen{r.out, do}
 }
 
-func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
+func (r *forkSwitch) run(ctx context.Context, commands <-chan model.Command) {
 	defer close(r.out)
 	for {
 		select {
@@ -104,7 +104,7 @@ func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 			if !open {
 				return
 			}
-			if r.last = f; r.copy.Frames == nil {
+			if r.last = f; r.fork.Frames == nil {
 				r.show(f, &r.seenLive)
 			} else if f.Mode == model.ControlMode { // a real cluster depends on it
 				var news model.Notices
@@ -113,19 +113,19 @@ func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 					r.note(n.Level, "the real controller: "+n.Text)
 				}
 			}
-		case f, open := <-r.copy.Frames:
+		case f, open := <-r.fork.Frames:
 			if !open {
 				return
 			}
-			f.Original, f.ForkedAt, f.ForkedView = new(*r.last.Present()), r.copy.from, r.copy.view
-			f.Original.Attention = cmp.Or(f.Original.Attention, r.copy.ending)
-			r.copy.breakpoints = f.Breakpoints
-			r.show(f, &r.copy.seen)
-		case r.copy = <-r.copied:
-			if r.copying = false; r.copy.err != nil {
-				r.say(model.Error, "the cluster could not be copied: "+r.copy.err.Error())
+			f.Original, f.ForkedAt, f.ForkedView = new(*r.last.Present()), r.fork.from, r.fork.view
+			f.Original.Attention = cmp.Or(f.Original.Attention, r.fork.ending)
+			r.fork.breakpoints = f.Breakpoints
+			r.show(f, &r.fork.seen)
+		case r.fork = <-r.forked:
+			if r.forking = false; r.fork.err != nil {
+				r.say(model.Error, "the cluster could not be copied: "+r.fork.err.Error())
 			} else {
-				r.note(r.copy.level, r.copy.greeting)
+				r.note(r.fork.level, r.fork.greeting)
 			}
 		case c := <-commands:
 			r.command(ctx, c)
@@ -133,48 +133,48 @@ func (r *rehearsals) run(ctx context.Context, commands <-chan model.Command) {
 	}
 }
 
-func (r *rehearsals) command(ctx context.Context, c model.Command) {
+func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 	want, switches := c.(model.Rehearse)
 	_, resets := c.(model.ResetLab)
-	switch inLab := r.copy.Frames != nil; {
-	case r.copying: // the operator may think that this is the lab already
+	switch inLab := r.fork.Frames != nil; {
+	case r.forking: // the operator may think that this is the lab already
 		r.say(model.Warn, "nothing was done: the cluster is still being copied")
 	case resets && inLab: // the lab's own reset would bring a new controller, and repair the brokers
-		old := r.copy
+		old := r.fork
 		old.stop()
 		r.resets++
-		r.startCopy(func() rehearsal { return old.again(old.breakpoints) })
+		r.switchTo(func() fork { return old.again(old.breakpoints) })
 	case !switches && inLab:
-		r.copy.Do(c)
+		r.fork.Do(c)
 	case !switches:
 		r.live.Do(c)
 	case want.On == inLab:
 	case inLab:
-		r.copy.stop()
-		r.copy = rehearsal{}
+		r.fork.stop()
+		r.fork = fork{}
 		r.say(model.Info, "the copy is thrown away")
 	default:
 		shown := r.last
-		r.startCopy(func() rehearsal { return rehearse(ctx, r.now, &shown, r.time) })
+		r.switchTo(func() fork { return startFork(ctx, r.now, &shown, r.time) })
 	}
 }
 
-func (r *rehearsals) startCopy(copier func() rehearsal) {
-	r.copy, r.copying = rehearsal{}, true
+func (r *forkSwitch) switchTo(copier func() fork) {
+	r.fork, r.forking = fork{}, true
 	r.say(model.Info, "copying the cluster into the lab ...")
-	go func() { r.copied <- copier() }()
+	go func() { r.forked <- copier() }()
 }
 
-func (r *rehearsals) show(f model.Frame, seen *uint64) {
+func (r *forkSwitch) show(f model.Frame, seen *uint64) {
 	r.notices.Take(f.Notices, seen)
 	f.Notices, f.Resets = r.notices, f.Resets+r.resets
 	replace(r.out, f)
 }
 
-func (r *rehearsals) note(l model.Level, text string) { r.notices.Add(time.Now().UnixMilli(), l, text) }
+func (r *forkSwitch) note(l model.Level, text string) { r.notices.Add(time.Now().UnixMilli(), l, text) }
 
 // say shows the live cluster with a notice.
-func (r *rehearsals) say(l model.Level, text string) {
+func (r *forkSwitch) say(l model.Level, text string) {
 	r.note(l, text)
 	r.show(r.last, &r.seenLive)
 }

@@ -86,7 +86,7 @@ func (w *watch) txn(t server.Txn) {
 }
 
 // change checks the change of one znode.
-func (w *watch) change(c *server.Change) {
+func (w *watch) change(c *server.Mutation) {
 	ref := model.ParsePath(c.Path)
 	switch {
 	case ref.Kind == model.ControllerZnode && c.After == nil:
@@ -368,7 +368,7 @@ func (w *watch) replied(c *controller, r *model.Reply) {
 	w.replies[r.RequestID] = true
 }
 
-func (w *watch) traceChange(t *server.Txn, c *server.Change) {
+func (w *watch) traceChange(t *server.Txn, c *server.Mutation) {
 	if w.s.opt.Trace == nil {
 		return
 	}

@@ -83,9 +83,9 @@ type Deletion struct {
 }
 
 // FollowDeletion begins with a topic whose deletion is requested in the tree. czxid is
-// that of the topic's znode (see state.Survey.TopicCzxid), which may be gone already; 0 if
+// that of the topic's znode (see state.Cluster.TopicCzxid), which may be gone already; 0 if
 // it is not known. at is in ms since 1970, as in Look.
-func FollowDeletion(topic string, czxid int64, s *state.Survey, at int64) *Deletion {
+func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Deletion {
 	d := &Deletion{since: at, stirred: at, epochs: map[int32]int32{}, czxid: czxid, existed: czxid != 0}
 	d.status = DeletionStatus{Topic: topic, State: DeletionQueued}
 	if t := s.View().Topic(topic); t != nil && t.Known {
@@ -104,7 +104,7 @@ func (d *Deletion) Status() DeletionStatus { return d.status }
 
 // Look judges the tree at that time, in ms since 1970, and tells whether the status has
 // changed. After the end nothing changes.
-func (d *Deletion) Look(s *state.Survey, at int64) (DeletionStatus, bool) {
+func (d *Deletion) Look(s *state.Cluster, at int64) (DeletionStatus, bool) {
 	if d.status.State.Over() {
 		return d.status, false
 	}
@@ -114,7 +114,7 @@ func (d *Deletion) Look(s *state.Survey, at int64) (DeletionStatus, bool) {
 	return now, changed
 }
 
-func (d *Deletion) judge(s *state.Survey, at int64) DeletionStatus {
+func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	topic := d.status.Topic
 	t := s.View().Topic(topic)
 	exists := t != nil && t.Known
@@ -187,7 +187,7 @@ func (d *Deletion) traces(v *model.View, t *model.Topic) int {
 
 // deletes: the controller can't have removed the request, because it deletes topics, or
 // because there is none.
-func (d *Deletion) deletes(s *state.Survey) bool {
+func (d *Deletion) deletes(s *state.Cluster) bool {
 	if s.Controller().Status == model.ControllerAbsent || d.able != 0 && d.able == d.term {
 		return true
 	}
@@ -202,7 +202,7 @@ func (d *Deletion) deletes(s *state.Survey) bool {
 }
 
 // vanished explains why the request is no longer there.
-func (d *Deletion) vanished(s *state.Survey, at int64) DeletionStatus {
+func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 	out := DeletionStatus{Topic: d.status.Topic}
 	switch {
 	case d.gone:

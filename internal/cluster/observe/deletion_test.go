@@ -10,9 +10,9 @@ import (
 )
 
 // deletionTree is the cluster of the stage, as a survey.
-func deletionTree(t *testing.T) *state.Survey {
+func deletionTree(t *testing.T) *state.Cluster {
 	t.Helper()
-	s := state.NewSurvey(state.DefaultConfig())
+	s := state.NewCluster(state.DefaultConfig())
 	for path, data := range cluster {
 		s.Apply(model.Znode{Path: path, Data: []byte(data)})
 	}
@@ -20,8 +20,8 @@ func deletionTree(t *testing.T) *state.Survey {
 	return s
 }
 
-func put(s *state.Survey, path, data string) { s.Apply(model.Znode{Path: path, Data: []byte(data)}) }
-func drop(s *state.Survey, path string)      { s.Apply(model.Znode{Path: path, Missing: true}) }
+func put(s *state.Cluster, path, data string) { s.Apply(model.Znode{Path: path, Data: []byte(data)}) }
+func drop(s *state.Cluster, path string)      { s.Apply(model.Znode{Path: path, Missing: true}) }
 
 const (
 	marker     = "/admin/delete_topics/t"
@@ -31,43 +31,43 @@ const (
 
 // Each row is a course of events and the states that must be seen, in order.
 func TestADeletionIsFollowedToItsEnd(t *testing.T) {
-	stopLeading := func(s *state.Survey) {
+	stopLeading := func(s *state.Cluster) {
 		for n := range 2 {
 			put(s, fmt.Sprintf("/brokers/topics/t/partitions/%d/state", n), leaderless)
 		}
 	}
 	type act struct {
 		at int64
-		do func(*state.Survey)
+		do func(*state.Cluster)
 	}
 	for name, c := range map[string]struct {
 		topic string
 		acts  []act
 		want  []string
 	}{
-		"done": {"t", []act{{10, stopLeading}, {20, func(s *state.Survey) { drop(s, "/brokers/topics/t") }}, {30, func(s *state.Survey) { drop(s, marker) }}},
+		"done": {"t", []act{{10, stopLeading}, {20, func(s *state.Cluster) { drop(s, "/brokers/topics/t") }}, {30, func(s *state.Cluster) { drop(s, marker) }}},
 			[]string{"queued", "running", "running", "done"}},
-		"its states go before it": {"t", []act{{10, stopLeading}, {20, func(s *state.Survey) {
+		"its states go before it": {"t", []act{{10, stopLeading}, {20, func(s *state.Cluster) {
 			drop(s, "/brokers/topics/t/partitions/0/state")
 			drop(s, "/brokers/topics/t/partitions/1/state")
-		}}, {30, func(s *state.Survey) { drop(s, "/brokers/topics/t") }}, {40, func(s *state.Survey) { drop(s, marker) }}},
+		}}, {30, func(s *state.Cluster) { drop(s, "/brokers/topics/t") }}, {40, func(s *state.Cluster) { drop(s, marker) }}},
 			[]string{"queued", "running", "running", "done"}},
-		"waiting for a broker": {"t", []act{{10, func(s *state.Survey) { drop(s, broker2) }}, {20, stopLeading}, {30_000, func(*state.Survey) {}}, {30_010, func(s *state.Survey) { put(s, broker2, cluster[broker2]) }},
-			{30_020, func(s *state.Survey) { drop(s, "/brokers/topics/t") }}, {30_030, func(s *state.Survey) { drop(s, marker) }}},
+		"waiting for a broker": {"t", []act{{10, func(s *state.Cluster) { drop(s, broker2) }}, {20, stopLeading}, {30_000, func(*state.Cluster) {}}, {30_010, func(s *state.Cluster) { put(s, broker2, cluster[broker2]) }},
+			{30_020, func(s *state.Cluster) { drop(s, "/brokers/topics/t") }}, {30_030, func(s *state.Cluster) { drop(s, marker) }}},
 			[]string{"queued", "waiting", "retrying", "running", "done"}},
-		"unknown topic":                  {"nope", []act{{10, func(s *state.Survey) { drop(s, "/admin/delete_topics/nope") }}}, []string{"queued", "refused"}},
-		"deletion is off, or withdrawn":  {"t", []act{{10, func(s *state.Survey) { drop(s, marker) }}}, []string{"queued", "dropped"}},
-		"withdrawn without a controller": {"t", []act{{10, func(s *state.Survey) { drop(s, "/controller"); drop(s, marker) }}}, []string{"queued", "withdrawn"}},
-		"withdrawn while nobody answers": {"t", []act{{60_000, func(s *state.Survey) { drop(s, marker) }}}, []string{"queued", "withdrawn"}},
-		"withdrawn while it waits":       {"t", []act{{1, func(s *state.Survey) { drop(s, broker2) }}, {60_000, func(s *state.Survey) { drop(s, marker) }}}, []string{"queued", "waiting", "withdrawn"}},
-		"a new controller finds it":      {"t", []act{{60_000, func(s *state.Survey) { put(s, "/controller_epoch", "4"); drop(s, marker) }}}, []string{"queued", "dropped"}},
-		"dropped while it waits":         {"t", []act{{1, func(s *state.Survey) { drop(s, broker2) }}, {10, func(s *state.Survey) { drop(s, marker) }}}, []string{"queued", "waiting", "dropped"}},
-		"a broker does not confirm": {"t", []act{{10, stopLeading}, {15_009, func(*state.Survey) {}}, {15_010, func(*state.Survey) {}}},
+		"unknown topic":                  {"nope", []act{{10, func(s *state.Cluster) { drop(s, "/admin/delete_topics/nope") }}}, []string{"queued", "refused"}},
+		"deletion is off, or withdrawn":  {"t", []act{{10, func(s *state.Cluster) { drop(s, marker) }}}, []string{"queued", "dropped"}},
+		"withdrawn without a controller": {"t", []act{{10, func(s *state.Cluster) { drop(s, "/controller"); drop(s, marker) }}}, []string{"queued", "withdrawn"}},
+		"withdrawn while nobody answers": {"t", []act{{60_000, func(s *state.Cluster) { drop(s, marker) }}}, []string{"queued", "withdrawn"}},
+		"withdrawn while it waits":       {"t", []act{{1, func(s *state.Cluster) { drop(s, broker2) }}, {60_000, func(s *state.Cluster) { drop(s, marker) }}}, []string{"queued", "waiting", "withdrawn"}},
+		"a new controller finds it":      {"t", []act{{60_000, func(s *state.Cluster) { put(s, "/controller_epoch", "4"); drop(s, marker) }}}, []string{"queued", "dropped"}},
+		"dropped while it waits":         {"t", []act{{1, func(s *state.Cluster) { drop(s, broker2) }}, {10, func(s *state.Cluster) { drop(s, marker) }}}, []string{"queued", "waiting", "dropped"}},
+		"a broker does not confirm": {"t", []act{{10, stopLeading}, {15_009, func(*state.Cluster) {}}, {15_010, func(*state.Cluster) {}}},
 			[]string{"queued", "running", "waiting"}},
-		"a broker confirms late": {"t", []act{{10, stopLeading}, {15_010, func(*state.Survey) {}}, {20_000, func(s *state.Survey) { drop(s, "/brokers/topics/t") }}, {20_010, func(s *state.Survey) { drop(s, marker) }}},
+		"a broker confirms late": {"t", []act{{10, stopLeading}, {15_010, func(*state.Cluster) {}}, {20_000, func(s *state.Cluster) { drop(s, "/brokers/topics/t") }}, {20_010, func(s *state.Cluster) { drop(s, marker) }}},
 			[]string{"queued", "running", "waiting", "running", "done"}},
-		"created again at once": {"t", []act{{10, func(s *state.Survey) { drop(s, "/brokers/topics/t") }}, {20, func(s *state.Survey) { put(s, "/brokers/topics/t", cluster["/brokers/topics/t"]) }},
-			{30, func(s *state.Survey) { drop(s, marker) }}}, []string{"queued", "running", "done"}},
+		"created again at once": {"t", []act{{10, func(s *state.Cluster) { drop(s, "/brokers/topics/t") }}, {20, func(s *state.Cluster) { put(s, "/brokers/topics/t", cluster["/brokers/topics/t"]) }},
+			{30, func(s *state.Cluster) { drop(s, marker) }}}, []string{"queued", "running", "done"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := deletionTree(t)
@@ -122,15 +122,15 @@ func TestAWaitingDeletionNamesWhatBlocksIt(t *testing.T) {
 func TestWhoRemovedARequest(t *testing.T) {
 	const other = "/admin/delete_topics/other"
 	for name, c := range map[string]struct {
-		before func(s *state.Survey)
+		before func(s *state.Cluster)
 		able   int32
 		want   DeletionState
 	}{
-		"nothing tells":                       {func(*state.Survey) {}, 0, DeletionDropped},
-		"an older request is there":           {func(s *state.Survey) { s.Apply(model.Znode{Path: other, Stat: model.Stat{Ctime: 40_000}}) }, 0, DeletionWithdrawn},
-		"another request came with it":        {func(s *state.Survey) { s.Apply(model.Znode{Path: other, Stat: model.Stat{Ctime: 49_999}}) }, 0, DeletionDropped},
-		"this controller has deleted a topic": {func(*state.Survey) {}, 3, DeletionWithdrawn},
-		"an earlier one has deleted one":      {func(*state.Survey) {}, 2, DeletionDropped},
+		"nothing tells":                       {func(*state.Cluster) {}, 0, DeletionDropped},
+		"an older request is there":           {func(s *state.Cluster) { s.Apply(model.Znode{Path: other, Stat: model.Stat{Ctime: 40_000}}) }, 0, DeletionWithdrawn},
+		"another request came with it":        {func(s *state.Cluster) { s.Apply(model.Znode{Path: other, Stat: model.Stat{Ctime: 49_999}}) }, 0, DeletionDropped},
+		"this controller has deleted a topic": {func(*state.Cluster) {}, 3, DeletionWithdrawn},
+		"an earlier one has deleted one":      {func(*state.Cluster) {}, 2, DeletionDropped},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := deletionTree(t)

@@ -33,7 +33,7 @@ func (o *Observer) updateExplanation(ctx context.Context) {
 		return
 	}
 	if w.explanation == nil || o.opt.Explain == nil {
-		e, err := rules.OfTree(o.survey).Explain(w.subject)
+		e, err := rules.OfCluster(o.survey).Explain(w.subject)
 		w.explanation, o.dirty = answered(e, err, w.subject), true
 	}
 	if !w.began.IsZero() {

@@ -191,7 +191,7 @@ func TestControllersThatDoNotStay(t *testing.T) {
 }
 
 func TestElectionsAreForgotten(t *testing.T) {
-	var e elections
+	var e crashLoopDetector
 	for i, c := range []struct {
 		at    int64
 		epoch int32

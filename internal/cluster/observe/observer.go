@@ -47,7 +47,7 @@ type Options struct {
 	Reported func(e Event)
 	// Migration says how far a migration to KRaft is, or returns nil. The loop calls it each second, so it
 	// must not wait. It may be nil.
-	Migration func(*state.Survey) *model.Migration
+	Migration func(*state.Cluster) *model.Migration
 	Admin     Administrator // plans changes; nil in observe mode
 	// Explain explains a subject, and tries its advice. Without it, no advice is tried.
 	// dualWrite is that of state.Config.
@@ -69,7 +69,7 @@ type Observer struct {
 	dualWrite atomic.Bool                 // as in the survey
 
 	// only for the loop
-	survey    *state.Survey
+	survey    *state.Cluster
 	tree      znodes.Tree
 	moment    *model.Moment // of the present tree; nil until a record needs it
 	history   *model.History
@@ -88,10 +88,10 @@ type Observer struct {
 
 	following  following
 	deletions  deletions
-	silence    silence
-	upkeep     upkeep
+	silence    stallDetector
+	upkeep     dualWriteDetector
 	migration  *model.Migration
-	elections  elections
+	elections  crashLoopDetector
 	controller model.ControllerStatus // as last reported
 	zxid       int64                  // the newest transaction seen
 	admin      administration
@@ -106,9 +106,9 @@ type lost struct {
 // New makes an observer; Run starts it.
 func New(opt Options) *Observer {
 	return &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), done: make(chan struct{}),
-		survey: state.NewSurvey(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
+		survey: state.NewCluster(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
 		progress: &model.Progress{What: "connecting"}, inspector: newInspector(opt.Conn),
-		why: explaining{news: make(chan *model.Explanation)}, following: newFollowing(), deletions: newDeletions(), silence: newSilence(), admin: newAdministration(opt.Admin)}
+		why: explaining{news: make(chan *model.Explanation)}, following: newFollowing(), deletions: newDeletions(), silence: newStallDetector(), admin: newAdministration(opt.Admin)}
 }
 
 // Frames sends the newest frame; older ones that nobody took are dropped. It is closed
@@ -206,7 +206,7 @@ func (o *Observer) loadingNow() *model.Progress {
 }
 
 func (o *Observer) apply(changes []zkwatch.Change) {
-	var fed []shadow.Change
+	var fed []shadow.Update
 	defer func() { o.following.shadow.Feed(fed) }()
 	now := time.Now().UnixMilli()
 	o.dirty, o.brokers, o.why.stale = true, nil, true
@@ -215,9 +215,9 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 		switch c.Mark {
 		case zkwatch.Synced:
 			o.treeComplete(now)
-			fed = append(fed, shadow.Change{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
+			fed = append(fed, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
 		case zkwatch.Lost:
-			fed = append(fed, shadow.Change{Mark: shadow.Lost})
+			fed = append(fed, shadow.Update{Mark: shadow.Lost})
 			o.lost = &lost{since: now}
 			if c.Err != nil {
 				o.lost.why = c.Err.Error()
@@ -226,7 +226,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 			o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: o.lost.why})
 		default:
 			if o.applyZnode(c, now); o.synced && o.lost == nil {
-				fed = append(fed, shadow.Change{Znode: c.Znode(), Zxid: c.Zxid})
+				fed = append(fed, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
 			}
 		}
 	}
@@ -289,7 +289,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		o.tellController(now)
 	}
 	o.deletions.seen(o, ref, z.Missing, now)
-	if t, ok := o.survey.Trouble(c.Path); ok {
+	if t, ok := o.survey.ZnodeError(c.Path); ok {
 		o.trouble(&t, now)
 		o.notice(model.Warn, model.Printable(t.Err))
 	}
@@ -312,13 +312,13 @@ func (o *Observer) record(r model.Record) {
 }
 
 // trouble records a znode that cannot be read.
-func (o *Observer) trouble(t *state.Trouble, now int64) {
+func (o *Observer) trouble(t *state.ZnodeError, now int64) {
 	o.record(model.Record{At: now, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(t.Err)}})
 }
 
 // firstTroubles records the znodes of the first picture that cannot be read.
 func (o *Observer) firstTroubles(now int64) {
-	all := o.survey.Troubles()
+	all := o.survey.ZnodeErrors()
 	for i := range all {
 		o.trouble(&all[i], now)
 	}

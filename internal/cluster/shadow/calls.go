@@ -314,7 +314,7 @@ func (f *follower) matchDelete(op *model.Op) (model.OpResult, bool) {
 
 // put is a write that was never read, because another one followed.
 func (f *follower) put(path string, data []byte, st model.Stat) {
-	f.apply(Change{Znode: model.Znode{Path: path, Data: data, Stat: st}})
+	f.apply(Update{Znode: model.Znode{Path: path, Data: data, Stat: st}})
 }
 
 // confirm applies a change that was made as proposed.
@@ -380,7 +380,7 @@ func byLeader(path string, before, after []byte) bool {
 }
 
 // apply changes the shadow's tree and fires the engine's watches.
-func (f *follower) apply(c Change) {
+func (f *follower) apply(c Update) {
 	path := c.Znode.Path
 	delete(f.removed, path)
 	if c.Znode.Missing {

@@ -18,9 +18,9 @@ const (
 	Lost
 )
 
-// Change is one znode as it now is, or a mark. The Zxid of a deletion may be unknown (0 or
+// Update is one znode as it now is, or a mark. The Zxid of a deletion may be unknown (0 or
 // less).
-type Change struct {
+type Update struct {
 	Mark  Mark
 	Znode model.Znode
 	Zxid  int64
@@ -29,7 +29,7 @@ type Change struct {
 
 // pending is a change that has not entered the shadow's tree.
 type pending struct {
-	Change
+	Update
 	ref   model.ZnodeRef
 	key   int64 // a zxid that gives its place in the order, as far as known
 	at    int64 // when it was seen
@@ -49,8 +49,8 @@ func newChanges() *changes { return &changes{byPath: map[string][]*pending{}} }
 
 // add queues a change. known is the czxid of the znode in the shadow's tree, 0 if it is
 // not there.
-func (q *changes) add(c Change, known, at int64) *pending {
-	p := &pending{Change: c, ref: model.ParsePath(c.Znode.Path), at: at, key: c.Znode.Stat.Mzxid}
+func (q *changes) add(c Update, known, at int64) *pending {
+	p := &pending{Update: c, ref: model.ParsePath(c.Znode.Path), at: at, key: c.Znode.Stat.Mzxid}
 	before := q.byPath[c.Znode.Path]
 	if n := len(before); n > 0 {
 		known = before[n-1].Znode.Stat.Czxid

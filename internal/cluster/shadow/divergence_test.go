@@ -121,7 +121,7 @@ func TestATreeOnWhichNoControllerStarts(t *testing.T) {
 		return true
 	})
 	s.see()
-	s.f.feed([]Change{{Mark: Synced}}, s.now)
+	s.f.feed([]Update{{Mark: Synced}}, s.now)
 	s.pass(500)
 	if st := s.f.state(); st.Following || !strings.Contains(st.Why, "nobody") {
 		t.Fatalf("status %+v", st)

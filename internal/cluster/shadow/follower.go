@@ -105,7 +105,7 @@ func newFollower() *follower {
 	return &follower{tree: znodes.New(), changes: newChanges(), pause: restartMillis, doubted: map[string]bool{}, early: map[string]bool{}, diverged: map[string]Divergence{}}
 }
 
-func (f *follower) feed(list []Change, now int64) {
+func (f *follower) feed(list []Update, now int64) {
 	f.now = max(f.now, now)
 	for i := range list {
 		c := &list[i]
@@ -127,7 +127,7 @@ func (f *follower) feed(list []Change, now int64) {
 	}
 }
 
-func (f *follower) queue(c Change) {
+func (f *follower) queue(c Update) {
 	known := int64(0)
 	if z := f.tree.Find(c.Znode.Path); z != nil {
 		known = z.Czxid
@@ -161,7 +161,7 @@ func (f *follower) enter(p *pending) {
 		delete(f.doubted, p.ref.Topic)
 		delete(f.early, p.ref.Topic)
 	}
-	f.apply(p.Change)
+	f.apply(p.Update)
 }
 
 // advance does all that can be done now. It returns when to call it again if nothing

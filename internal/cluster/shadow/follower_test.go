@@ -253,14 +253,14 @@ func TestALostConnectionBeginsAnew(t *testing.T) {
 	s := newScene(t, nil, 1, 2)
 	s.topic("t", []int32{1, 2})
 	s.attach()
-	s.f.feed([]Change{{Mark: Lost}}, s.now)
+	s.f.feed([]Update{{Mark: Lost}}, s.now)
 	s.advance()
 	if st := s.f.state(); st.Following {
 		t.Error("follows although changes are missed")
 	}
 	s.kill(2)
 	s.run()
-	s.f.feed([]Change{{Mark: Synced}}, s.now)
+	s.f.feed([]Update{{Mark: Synced}}, s.now)
 	s.pass(1_000)
 	if st := s.f.state(); !st.Following || s.f.eng.View().IsLive(2) {
 		t.Errorf("status %+v", st)

@@ -69,14 +69,14 @@ func (s *scene) attach() {
 	if c := s.store.Watch(s, "/"); c != server.OK {
 		s.t.Fatal(c)
 	}
-	var list []Change
+	var list []Update
 	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if path != "/" && !strings.HasPrefix(path, "/zookeeper") {
-			list = append(list, Change{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat}})
+			list = append(list, Update{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat}})
 		}
 		return true
 	})
-	s.f.feed(append(list, Change{Mark: Synced}), s.now)
+	s.f.feed(append(list, Update{Mark: Synced}), s.now)
 	s.pass(1_000)
 	if s.f.eng == nil || s.f.quiet {
 		s.t.Fatalf("no engine follows: %s; %v", s.f.broken, s.f)
@@ -131,10 +131,10 @@ func (s *scene) see() {
 	if len(s.paths) == 0 {
 		return
 	}
-	var list []Change
+	var list []Update
 	for _, path := range s.paths {
 		data, stat, code := s.store.Get(path)
-		list = append(list, Change{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}})
+		list = append(list, Update{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}})
 	}
 	s.paths = nil
 	s.f.feed(list, s.now)

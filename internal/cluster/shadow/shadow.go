@@ -25,7 +25,7 @@ type Shadow struct {
 	wake chan struct{}
 
 	mu      sync.Mutex
-	inbox   []Change
+	inbox   []Update
 	suspect bool
 	news    News
 	status  Status
@@ -53,7 +53,7 @@ func New(opt Options) *Shadow {
 }
 
 // Feed adds changes, oldest first. They belong to the shadow afterwards.
-func (s *Shadow) Feed(list []Change) {
+func (s *Shadow) Feed(list []Update) {
 	s.mu.Lock()
 	s.inbox = append(s.inbox, list...)
 	s.mu.Unlock()
@@ -166,13 +166,13 @@ type Trail struct{ f *follower }
 // NewTrail begins with a tree, which belongs to it afterwards, at a time in ms since 1970. Close it.
 func NewTrail(t znodes.Tree, at int64) Trail {
 	f := newFollower()
-	f.feed([]Change{{Mark: Synced, Tree: &t}}, at)
+	f.feed([]Update{{Mark: Synced, Tree: &t}}, at)
 	f.advance(at)
 	return Trail{f}
 }
 
 // Advance lets the time pass, then adds changes. It returns what the controller has done before them.
-func (t Trail) Advance(at int64, changes []Change) []model.Record {
+func (t Trail) Advance(at int64, changes []Update) []model.Record {
 	for t.f.wakeAt != 0 && t.f.wakeAt < at && t.f.now < at {
 		t.f.advance(max(t.f.wakeAt, t.f.now+1))
 	}

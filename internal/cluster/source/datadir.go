@@ -18,10 +18,10 @@ import (
 
 // DataDir is a cluster as ZooKeeper's own files show it, at one moment.
 type DataDir struct {
-	Dir    *datadir.Dir
-	Moment datadir.Moment
-	Asked  time.Time       // the day that a time of day was taken for; zero if none was given
-	Doubts []datadir.Doubt // what is wrong with the data; see Unsure
+	Dir       *datadir.Dir
+	Moment    datadir.Moment
+	Asked     time.Time         // the day that a time of day was taken for; zero if none was given
+	Anomalies []datadir.Anomaly // what is wrong with the data; see Unsure
 
 	Chroot string
 	given  bool // the operator has named the chroot
@@ -39,13 +39,13 @@ func OpenDataDir(dirs []string, chroot, at string) (*DataDir, error) {
 	}
 	p := &DataDir{Dir: dir, Chroot: strings.TrimRight(chroot, "/"), given: chroot != ""}
 	if at == "" {
-		p.tree, p.Doubts, err = dir.AtEnd()
+		p.tree, p.Anomalies, err = dir.AtEnd()
 	} else {
 		var m datadir.Moment
 		if m, p.Asked, err = findMoment(dir, at); err != nil {
 			return nil, err
 		}
-		p.tree, p.Doubts, err = dir.At(m.Zxid)
+		p.tree, p.Anomalies, err = dir.At(m.Zxid)
 	}
 	if err != nil {
 		return nil, Unknown(err)
@@ -73,7 +73,7 @@ func OpenData(dirs []string) (*datadir.Dir, error) {
 // Unsure lists why the tree may not be that of the cluster at the time. Then no answer about
 // it is certain.
 func (p *DataDir) Unsure() (why []string) {
-	for _, d := range p.Doubts {
+	for _, d := range p.Anomalies {
 		if d.AboutTree() {
 			why = append(why, d.String())
 		}
@@ -96,12 +96,12 @@ func (p *DataDir) Elsewhere() string {
 }
 
 // Survey implements Source.
-func (p *DataDir) Survey(ctx context.Context) (*state.Survey, error) {
+func (p *DataDir) Survey(ctx context.Context) (*state.Cluster, error) {
 	f, err := p.File(ctx, false)
 	if err != nil {
 		return nil, err
 	}
-	return state.SurveyFile(f), nil
+	return state.ClusterOf(f), nil
 }
 
 // File implements Source. Without a chroot, all includes what other programs have in the

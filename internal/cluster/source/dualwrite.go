@@ -16,7 +16,7 @@ const (
 
 // DetectDualWrite tells whether a KRaft controller keeps ZooKeeper up to date: then it writes new offsets
 // to /migration. If one owns the cluster, this takes up to two seconds.
-func DetectDualWrite(ctx context.Context, conn *zkwatch.Conn, s *state.Survey) (bool, error) {
+func DetectDualWrite(ctx context.Context, conn *zkwatch.Conn, s *state.Cluster) (bool, error) {
 	if s.Controller().Status != model.ControllerKRaft {
 		return false, nil
 	}

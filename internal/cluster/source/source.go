@@ -21,7 +21,7 @@ type Source interface {
 	// String is the cluster's address, or the name of the file.
 	String() string
 	// Survey reads what a Survey shows. Ask Unreadable whether that is enough.
-	Survey(context.Context) (*state.Survey, error)
+	Survey(context.Context) (*state.Cluster, error)
 	// File reads the znodes that a controller needs or, with all, every znode.
 	File(ctx context.Context, all bool) (*state.File, error)
 }
@@ -35,7 +35,7 @@ type File struct {
 func (s File) String() string { return s.Name }
 
 // Survey implements Source.
-func (s File) Survey(context.Context) (*state.Survey, error) { return state.SurveyFile(s.Tree), nil }
+func (s File) Survey(context.Context) (*state.Cluster, error) { return state.ClusterOf(s.Tree), nil }
 
 // File implements Source. It always returns the whole file.
 func (s File) File(context.Context, bool) (*state.File, error) { return s.Tree, nil }
@@ -49,7 +49,7 @@ func (l Live) String() string {
 }
 
 // Survey implements Source.
-func (l Live) Survey(ctx context.Context) (*state.Survey, error) {
+func (l Live) Survey(ctx context.Context) (*state.Cluster, error) {
 	conn, err := Connect(ctx, l.ZooKeeper)
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (l Live) Survey(ctx context.Context) (*state.Survey, error) {
 	if err != nil {
 		return nil, Unknown(err)
 	}
-	survey := state.NewSurvey(state.Infer(dataOf(znodes)))
+	survey := state.NewCluster(state.Infer(dataOf(znodes)))
 	for i := range znodes {
 		survey.Apply(znodes[i].Model())
 	}
@@ -86,7 +86,7 @@ const (
 
 // elections counts the controllers that were elected since the tree was read. Unless there is
 // an old one, it waits a moment for more.
-func elections(ctx context.Context, conn *zkwatch.Conn, s *state.Survey) (int, error) {
+func elections(ctx context.Context, conn *zkwatch.Conn, s *state.Cluster) (int, error) {
 	role, held := s.Znode(model.ControllerPath)
 	if !held || time.Since(time.UnixMilli(role.Stat.Ctime)) < settledAfter {
 		select {
@@ -131,27 +131,27 @@ func (l Live) File(ctx context.Context, all bool) (*state.File, error) {
 	defer conn.Close()
 	f, err := ReadFile(ctx, conn, paths, nil)
 	if err == nil {
-		err = ReadRights(ctx, conn, f)
+		err = ReadACLs(ctx, conn, f)
 	}
 	return f, err
 }
 
-// mostGuarded is for how many partitions without a leader the access control lists are read.
-const mostGuarded = 100
+// maxGuarded is for how many partitions without a leader the access control lists are read.
+const maxGuarded = 100
 
 // guardedParents are the znodes below which changes create others, with the same list.
 var guardedParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
 
-// ReadRights reads who may write the states of partitions without a leader (perhaps the controller
+// ReadACLs reads who may write the states of partitions without a leader (perhaps the controller
 // may not), /controller, and the guardedParents. It leaves out lists that allow everything.
-func ReadRights(ctx context.Context, conn *zkwatch.Conn, f *state.File) error {
+func ReadACLs(ctx context.Context, conn *zkwatch.Conn, f *state.File) error {
 	up := map[int32]bool{}
 	for i := range f.Znodes {
 		if path, _ := model.StripChroot(f.Chroot, f.Znodes[i].Path); model.ParsePath(path).Kind == model.BrokerZnode {
 			up[model.ParsePath(path).Broker] = true
 		}
 	}
-	left := mostGuarded
+	left := maxGuarded
 	for i := range f.Znodes {
 		z := &f.Znodes[i]
 		path, _ := model.StripChroot(f.Chroot, z.Path)
@@ -202,8 +202,8 @@ func ReadFile(ctx context.Context, conn *zkwatch.Conn, paths []string, progress 
 }
 
 // controllerOf is a survey that only knows the controller.
-func controllerOf(znodes []zkwatch.Znode) *state.Survey {
-	s := state.NewSurvey(state.DefaultConfig())
+func controllerOf(znodes []zkwatch.Znode) *state.Cluster {
+	s := state.NewCluster(state.DefaultConfig())
 	for i := range znodes {
 		if znodes[i].Path == model.ControllerPath {
 			s.Apply(znodes[i].Model())
@@ -282,8 +282,8 @@ func notElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
 
 // Unreadable returns an UnknownError if kstate has no permission to read what every answer
 // needs, or if any read has failed for another reason. source is the name of the cluster.
-func Unreadable(source string, s *state.Survey) error {
-	for _, t := range s.Troubles() {
+func Unreadable(source string, s *state.Cluster) error {
+	for _, t := range s.ZnodeErrors() {
 		if t.Failed {
 			return Unknown(fmt.Errorf("%s: %s, so the answer is incomplete", source, t.Err))
 		}
@@ -291,7 +291,7 @@ func Unreadable(source string, s *state.Survey) error {
 	if s.Refused() {
 		return Unknown(fmt.Errorf("%s: no permission to read anything; perhaps only the brokers may read it", source))
 	}
-	if blind := s.Blind(); len(blind) > 0 {
+	if blind := s.UnreadableRoots(); len(blind) > 0 {
 		return Unknown(fmt.Errorf("%s: no permission to read %s, so the answer is incomplete", source, strings.Join(blind, ", ")))
 	}
 	return nil
@@ -299,7 +299,7 @@ func Unreadable(source string, s *state.Survey) error {
 
 // Doubtful returns an UnknownError if the znodes don't show how the cluster is: kstate may not
 // read them, or nobody keeps them up to date.
-func Doubtful(source string, s *state.Survey) error {
+func Doubtful(source string, s *state.Cluster) error {
 	if err := Unreadable(source, s); err != nil {
 		return err
 	}

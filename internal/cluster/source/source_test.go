@@ -78,7 +78,7 @@ func TestWhoMayWriteALiveCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := whatif.Explain(got, state.SurveyFile(got), model.Subject{Kind: model.PartitionSubject, Topic: "payments", Partition: 2})
+	e, err := whatif.Explain(got, state.ClusterOf(got), model.Subject{Kind: model.PartitionSubject, Topic: "payments", Partition: 2})
 	if err != nil || e.Answer != "payments-2 is offline: the controller may not write its state: only broker-2 may" {
 		t.Errorf("%q, %v", e.Answer, err)
 	}

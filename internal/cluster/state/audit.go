@@ -49,7 +49,7 @@ type auditTopic struct {
 
 // WriteAudit writes what `kstate audit --json` prints: the controller, the live brokers, the
 // topics by name, the partitions by name, and the findings.
-func WriteAudit(w io.Writer, s *Survey, findings []model.Finding) error {
+func WriteAudit(w io.Writer, s *Cluster, findings []model.Finding) error {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
 	o.text("{")
 	o.field("controller", describeController(s.Controller()))
@@ -81,7 +81,7 @@ func WriteAudit(w io.Writer, s *Survey, findings []model.Finding) error {
 	return o.flush()
 }
 
-func (s *Survey) auditTopic(status TopicStatus) auditTopic {
+func (s *Cluster) auditTopic(status TopicStatus) auditTopic {
 	t := auditTopic{Exists: status.Exists, Deleting: status.Deleting}
 	if status.Exists {
 		readable := status.Why == ""

@@ -23,6 +23,6 @@ func BenchmarkSurvey(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		SurveyFile(f)
+		ClusterOf(f)
 	}
 }

@@ -107,7 +107,7 @@ func FuzzLoad(f *testing.F) {
 			return
 		}
 		var b strings.Builder
-		s := SurveyFile(file)
+		s := ClusterOf(file)
 		if err := BuildState(s, "tree", "fuzz").WriteJSON(&b); err != nil {
 			t.Fatal(err)
 		}

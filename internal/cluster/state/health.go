@@ -11,7 +11,7 @@ import (
 )
 
 // Health counts over all topics.
-func (s *Survey) Health() (sum model.Health) {
+func (s *Cluster) Health() (sum model.Health) {
 	least := s.MinISR()
 	for t := range s.View().Topics() {
 		s.addHealth(&sum, t, least)
@@ -19,12 +19,12 @@ func (s *Survey) Health() (sum model.Health) {
 	return sum
 }
 
-func (s *Survey) topicHealth(t *model.Topic, least func(topic string, p *model.Partition) int) (h model.Health) {
+func (s *Cluster) topicHealth(t *model.Topic, least func(topic string, p *model.Partition) int) (h model.Health) {
 	s.addHealth(&h, t, least)
 	return h
 }
 
-func (s *Survey) addHealth(h *model.Health, t *model.Topic, least func(topic string, p *model.Partition) int) {
+func (s *Cluster) addHealth(h *model.Health, t *model.Topic, least func(topic string, p *model.Partition) int) {
 	if s.View().IsQueued(t.Name) {
 		return
 	}
@@ -44,7 +44,7 @@ func (s *Survey) addHealth(h *model.Health, t *model.Topic, least func(topic str
 // MinISR returns a function that tells how many replicas must be in sync for producers with
 // acks=all. From Kafka 3.7 on, that is at most the number of replicas, and so it is here unless the
 // brokers are known to be older. Kafka: Partition.effectiveMinIsr.
-func (s *Survey) MinISR() func(topic string, p *model.Partition) int {
+func (s *Cluster) MinISR() func(topic string, p *model.Partition) int {
 	capped := !s.Release().Lacks(model.IBP_3_7_IV0)
 	wanted := s.WantedISR()
 	return func(topic string, p *model.Partition) int {
@@ -59,7 +59,7 @@ func (s *Survey) MinISR() func(topic string, p *model.Partition) int {
 // WantedISR returns a function that finds min.insync.replicas: the topic's own, or else that of the
 // leader's broker in ZooKeeper, or else that of server.properties. If it is not known, n is
 // Kafka's default.
-func (s *Survey) WantedISR() func(topic string, leader int32) (n int, known bool) {
+func (s *Cluster) WantedISR() func(topic string, leader int32) (n int, known bool) {
 	number := func(text string) int {
 		n, err := strconv.Atoi(strings.TrimSpace(text))
 		if err != nil {
@@ -90,7 +90,7 @@ func (s *Survey) WantedISR() func(topic string, leader int32) (n int, known bool
 // Assumed says which unknown setting kstate had to assume to call the partitions writable, and how
 // to give it. It is empty unless a partition whose setting is unknown has lost a replica, or has
 // only one on a release that may refuse writes for that.
-func (s *Survey) Assumed() string {
+func (s *Cluster) Assumed() string {
 	wanted, fewest, capped := s.WantedISR(), 0, s.Release().Has(model.IBP_3_7_IV0)
 	for t := range s.View().Topics() {
 		for _, p := range t.Partitions() {

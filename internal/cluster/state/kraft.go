@@ -13,7 +13,7 @@ import (
 // knows that the brokers are up that still have a session.
 
 // ownedByKRaft notes whether a KRaft controller owns the cluster.
-func (s *Survey) ownedByKRaft(on bool) {
+func (s *Cluster) ownedByKRaft(on bool) {
 	if s.cluster.KRaft != on {
 		s.cluster.KRaft = on
 		s.settleAll()
@@ -22,7 +22,7 @@ func (s *Survey) ownedByKRaft(on bool) {
 
 // SetDualWrite notes whether a KRaft controller was seen to write to ZooKeeper; see
 // Config.DualWrite.
-func (s *Survey) SetDualWrite(on bool) {
+func (s *Cluster) SetDualWrite(on bool) {
 	if s.config.DualWrite == on {
 		return
 	}
@@ -32,12 +32,12 @@ func (s *Survey) SetDualWrite(on bool) {
 }
 
 // outdated tells that the znodes may be older than the cluster.
-func (s *Survey) outdated() bool { return s.cluster.KRaft && !s.config.DualWrite }
+func (s *Cluster) outdated() bool { return s.cluster.KRaft && !s.config.DualWrite }
 
 // Outdated says why nobody can tell from the znodes how the cluster is. It is empty if they are up
 // to date, and as long as all brokers are registered and lead what they should: then the migration
 // has not got far enough to change anything elsewhere, or was taken back.
-func (s *Survey) Outdated() string {
+func (s *Cluster) Outdated() string {
 	if !s.outdated() || !s.hidden() {
 		return ""
 	}
@@ -45,7 +45,7 @@ func (s *Survey) Outdated() string {
 }
 
 // hidden tells whether a broker or a partition is in an unknown state, or no broker can be seen.
-func (s *Survey) hidden() bool {
+func (s *Cluster) hidden() bool {
 	for id := range s.brokers {
 		if _, ok := s.registered[id]; !ok && id >= 0 {
 			return true
@@ -55,7 +55,7 @@ func (s *Survey) hidden() bool {
 }
 
 // settleAll updates everything that depends on which brokers are live.
-func (s *Survey) settleAll() {
+func (s *Cluster) settleAll() {
 	for id := range s.serving {
 		s.updateBroker(id)
 	}
@@ -82,7 +82,7 @@ func (m members) serves(yield func(id int32)) {
 }
 
 // countServing counts for how many partitions each broker serves, after one of them has changed.
-func (s *Survey) countServing(before, after members) {
+func (s *Cluster) countServing(before, after members) {
 	after.serves(func(id int32) { s.serving[id]++ })
 	before.serves(func(id int32) {
 		if s.serving[id]--; s.serving[id] == 0 {

@@ -95,7 +95,7 @@ func TestReportTreesAreReadAsExpected(t *testing.T) {
 			if err := json.Unmarshal(text, &want); err != nil {
 				t.Fatal(err)
 			}
-			s := SurveyFile(loadFile(t, path))
+			s := ClusterOf(loadFile(t, path))
 			checkCluster(t, s, &want)
 			checkTopics(t, s, want.Expect.Topics)
 			if want.Expect.Summary != nil {
@@ -111,7 +111,7 @@ func TestReportTreesAreReadAsExpected(t *testing.T) {
 	}
 }
 
-func checkCluster(t *testing.T, s *Survey, want *report) {
+func checkCluster(t *testing.T, s *Cluster, want *report) {
 	t.Helper()
 	if want.Expect.Controller != nil {
 		equal(t, "controller", describeController(s.Controller()), Controller(*want.Expect.Controller))
@@ -121,7 +121,7 @@ func checkCluster(t *testing.T, s *Survey, want *report) {
 	}
 }
 
-func checkTopics(t *testing.T, s *Survey, want map[string]topicWanted) {
+func checkTopics(t *testing.T, s *Cluster, want map[string]topicWanted) {
 	t.Helper()
 	have := map[string]TopicStatus{}
 	for status := range s.Topics() {
@@ -154,7 +154,7 @@ func checkTopics(t *testing.T, s *Survey, want map[string]topicWanted) {
 	}
 }
 
-func checkPartitions(t *testing.T, s *Survey, want map[string]partitionWanted) {
+func checkPartitions(t *testing.T, s *Cluster, want map[string]partitionWanted) {
 	t.Helper()
 	n := 0
 	for topic := range s.View().Topics() {
@@ -181,7 +181,7 @@ func (w partitionWanted) withLists() partitionWanted {
 
 func listed(ids []int32) []int32 { return append([]int32{}, ids...) }
 
-func partitionSeen(s *Survey, tp model.TopicPartition) partitionWanted {
+func partitionSeen(s *Cluster, tp model.TopicPartition) partitionWanted {
 	p := s.View().Partition(tp)
 	if p == nil {
 		return partitionWanted{State: "unknown"}
@@ -195,7 +195,7 @@ func partitionSeen(s *Survey, tp model.TopicPartition) partitionWanted {
 	return have.withLists()
 }
 
-func checkSummary(t *testing.T, s *Survey, w *summaryWanted) {
+func checkSummary(t *testing.T, s *Cluster, w *summaryWanted) {
 	t.Helper()
 	v := s.View()
 	have := summaryWanted{Topics: v.TopicCount, Offline: v.PartitionCounts[model.OfflinePartition],
@@ -230,7 +230,7 @@ func equal[T any](t *testing.T, what string, have, want T) {
 }
 
 // checkStateJSON decodes what State writes and compares it with the survey.
-func checkStateJSON(t *testing.T, s *Survey) {
+func checkStateJSON(t *testing.T, s *Cluster) {
 	t.Helper()
 	var b strings.Builder
 	if err := BuildState(s, "tree", "x").WriteJSON(&b); err != nil {

@@ -22,7 +22,7 @@ type State struct {
 	Deletion   Deletion
 	Unreadable []Unreadable
 
-	survey *Survey
+	survey *Cluster
 }
 
 // Controller is the current controller. A null field is unknown.
@@ -121,8 +121,8 @@ func PartitionStateName(p *model.Partition) string {
 }
 
 // BuildState summarizes a survey. Don't change the survey before the State is written.
-func BuildState(s *Survey, mode, source string) *State {
-	st := &State{Mode: mode, Source: source, Controller: describeController(s.role()), Counts: countsOf(s.View()), Health: s.Health(),
+func BuildState(s *Cluster, mode, source string) *State {
+	st := &State{Mode: mode, Source: source, Controller: describeController(s.Role()), Counts: countsOf(s.View()), Health: s.Health(),
 		Deletion: s.deletion(), Brokers: []Broker{}, Unreadable: []Unreadable{}, survey: s}
 	for _, b := range s.Brokers() {
 		entry := Broker{ID: b.ID, State: b.State, Endpoints: b.Endpoints, Replicas: b.Replicas, Leads: b.Leads}
@@ -134,7 +134,7 @@ func BuildState(s *Survey, mode, source string) *State {
 		}
 		st.Brokers = append(st.Brokers, entry)
 	}
-	for _, t := range s.Troubles() {
+	for _, t := range s.ZnodeErrors() {
 		st.Unreadable = append(st.Unreadable, Unreadable{t.Path, t.Err})
 	}
 	return st
@@ -175,7 +175,7 @@ func unknownPartitions(v *model.View) (n int) {
 	return n
 }
 
-func (s *Survey) deletion() Deletion {
+func (s *Cluster) deletion() Deletion {
 	v := s.View()
 	d := Deletion{Enabled: s.config.DeleteTopicEnable, Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
 		Ineligible: v.TopicsIneligibleForDeletion.Slice(), Topics: []TopicDeletion{}}
@@ -185,7 +185,7 @@ func (s *Survey) deletion() Deletion {
 	return d
 }
 
-func (s *Survey) topicDeletion(topic string) TopicDeletion {
+func (s *Cluster) topicDeletion(topic string) TopicDeletion {
 	td := TopicDeletion{Topic: topic, State: DeletionQueued, IneligibleReasons: s.IneligibleReasons(topic),
 		BlockedBy: s.BlockedBy(topic), Replicas: map[string]int{}}
 	if len(td.IneligibleReasons) > 0 {

@@ -57,7 +57,7 @@ type TopicSummary struct {
 }
 
 // TopicList lists the topics that have a znode, by name.
-func TopicList(s *Survey, f TopicFilter) []TopicSummary {
+func TopicList(s *Cluster, f TopicFilter) []TopicSummary {
 	list := []TopicSummary{}
 	for status := range s.Topics() {
 		if status.Exists && f.topic(status.Name) {
@@ -67,7 +67,7 @@ func TopicList(s *Survey, f TopicFilter) []TopicSummary {
 	return list
 }
 
-func (s *Survey) topicSummary(status TopicStatus) TopicSummary {
+func (s *Cluster) topicSummary(status TopicStatus) TopicSummary {
 	t := s.View().Topic(status.Name)
 	sum := TopicSummary{Topic: t.Name, Readable: status.Why == "", Internal: model.IsInternalTopic(t.Name), Deleting: status.Deleting}
 	if !t.ID.IsZero() {
@@ -118,7 +118,7 @@ func WriteTopicList(w io.Writer, list []TopicSummary) error {
 
 // Configs are the topic's own settings. It is empty if they are missing or invalid;
 // Troubles has the error.
-func (s *Survey) Configs(topic string) map[string]string {
+func (s *Cluster) Configs(topic string) map[string]string {
 	z, ok := s.Znode(model.TopicConfigPath(topic))
 	if !ok || z.Err != "" {
 		return map[string]string{}
@@ -132,7 +132,7 @@ func (s *Survey) Configs(topic string) map[string]string {
 
 // chosen yields the topics to describe: those that have a znode and match the filter. If
 // the filter selects partitions, the topic needs at least one.
-func (f TopicFilter) chosen(s *Survey, yield func(TopicStatus, *model.Topic) bool) {
+func (f TopicFilter) chosen(s *Cluster, yield func(TopicStatus, *model.Topic) bool) {
 	for status := range s.Topics() {
 		if !status.Exists || !f.topic(status.Name) {
 			continue
@@ -159,7 +159,7 @@ func (f TopicFilter) anyPartition(status TopicStatus, t *model.Topic) bool {
 // DescribeTopicsJSON writes {"topics": [...]}. Each topic has the fields of a topic list,
 // its settings, what blocks its deletion, and its partitions as in State. It returns the
 // number of topics.
-func DescribeTopicsJSON(w io.Writer, s *Survey, f TopicFilter) (int, error) {
+func DescribeTopicsJSON(w io.Writer, s *Cluster, f TopicFilter) (int, error) {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
 	o.text(`{"topics": [`)
 	written, least := 0, s.MinISR()
@@ -186,7 +186,7 @@ func DescribeTopicsJSON(w io.Writer, s *Survey, f TopicFilter) (int, error) {
 	return written, o.flush()
 }
 
-func (o *jsonStream) topicHead(s *Survey, status TopicStatus) {
+func (o *jsonStream) topicHead(s *Cluster, status TopicStatus) {
 	sum := s.topicSummary(status)
 	o.text("\n {")
 	o.field("topic", sum.Topic)
@@ -218,7 +218,7 @@ func (o *jsonStream) topicHead(s *Survey, status TopicStatus) {
 // DescribeTopics writes topics in the format of kafka-topics --describe, with tabs between
 // the fields. It adds the state of each partition, and why it is not online. It returns the
 // number of topics.
-func DescribeTopics(w io.Writer, s *Survey, f TopicFilter) (int, error) {
+func DescribeTopics(w io.Writer, s *Cluster, f TopicFilter) (int, error) {
 	out := bufio.NewWriterSize(w, 1<<16)
 	written, least := 0, s.MinISR()
 	f.chosen(s, func(status TopicStatus, t *model.Topic) bool {
@@ -236,7 +236,7 @@ func DescribeTopics(w io.Writer, s *Survey, f TopicFilter) (int, error) {
 	return written, out.Flush()
 }
 
-func (s *Survey) describeHead(status TopicStatus) string {
+func (s *Cluster) describeHead(status TopicStatus) string {
 	sum := s.topicSummary(status)
 	fields := []string{"Topic: " + model.Printable(sum.Topic)}
 	if sum.TopicID != "" {
@@ -279,7 +279,7 @@ func joinConfigs(configs map[string]string) string {
 	return strings.Join(parts, ",")
 }
 
-func (s *Survey) describePartition(topic string, n int32, p *model.Partition) string {
+func (s *Cluster) describePartition(topic string, n int32, p *model.Partition) string {
 	leader, isr := "none", ""
 	if l := p.Leadership; l != nil {
 		isr = model.JoinIDs(l.ISR)

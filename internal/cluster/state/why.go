@@ -33,7 +33,7 @@ var dependsOnBrokers = map[string]bool{NoLiveReplica: true, NoLiveIsrMember: tru
 
 // Why returns the reasons why a partition is not online, as far as the tree shows them. It
 // is nil if the partition is online or not assigned, or if its state is not known.
-func (s *Survey) Why(tp model.TopicPartition) []string {
+func (s *Cluster) Why(tp model.TopicPartition) []string {
 	return Why(s.View(), tp, s.UncleanElectionEnabled)
 }
 
@@ -79,7 +79,7 @@ func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool
 // UncleanElectionEnabled tells whether unclean.leader.election.enable is on for a topic, as
 // the controller sees it. It is off if the topic's config is invalid, since the election
 // fails then.
-func (s *Survey) UncleanElectionEnabled(topic string) bool {
+func (s *Cluster) UncleanElectionEnabled(topic string) bool {
 	z, ok := s.Znode(model.TopicConfigPath(topic))
 	z.Missing = !ok
 	on, err := engine.UncleanAllowed(engine.WithDynamicSettings(s.config.BrokerConfig(), s.Controller().ID, s.data), z)
@@ -87,10 +87,10 @@ func (s *Survey) UncleanElectionEnabled(topic string) bool {
 }
 
 // data is that of a znode that is kept, or nil.
-func (s *Survey) data(path string) []byte { return s.kept[path].Data }
+func (s *Cluster) data(path string) []byte { return s.kept[path].Data }
 
 // applyConfig checks that the settings of a topic or a broker can be read.
-func (s *Survey) applyConfig(ref model.ZnodeRef, z *model.Znode) {
+func (s *Cluster) applyConfig(ref model.ZnodeRef, z *model.Znode) {
 	if z.Missing || z.Err != "" || ref.Entity != model.ConfigTypeTopics && ref.Entity != model.ConfigTypeBrokers {
 		return
 	}
@@ -99,20 +99,20 @@ func (s *Survey) applyConfig(ref model.ZnodeRef, z *model.Znode) {
 		err = model.WhyNotJSON(z.Path, z.Data) // Kafka takes it for no settings
 	}
 	if err != nil {
-		s.trouble(z.Path, err)
+		s.recordError(z.Path, err)
 	}
 }
 
 // IneligibleReasons returns why the deletion of a marked topic has to wait, as far as the
 // tree shows it. Failed log directories don't show there.
-func (s *Survey) IneligibleReasons(topic string) []model.IneligibleReason {
+func (s *Cluster) IneligibleReasons(topic string) []model.IneligibleReason {
 	if te := s.topics[topic]; te != nil {
 		return s.ineligible(te)
 	}
 	return nil
 }
 
-func (s *Survey) ineligible(te *topic) []model.IneligibleReason {
+func (s *Cluster) ineligible(te *topic) []model.IneligibleReason {
 	if !te.marked || !te.exists {
 		return nil
 	}
@@ -132,7 +132,7 @@ func (s *Survey) ineligible(te *topic) []model.IneligibleReason {
 
 // BlockedBy returns what blocks the deletion of a marked topic: broker:N, reassignment:T-P
 // or config:delete.topic.enable. Brokers come first, sorted by id.
-func (s *Survey) BlockedBy(topic string) []string {
+func (s *Cluster) BlockedBy(topic string) []string {
 	te := s.topics[topic]
 	if te == nil || len(s.ineligible(te)) == 0 {
 		return nil

@@ -12,7 +12,7 @@ import (
 )
 
 // command handles one command of the operator, in the loop.
-func (s *Session) command(ctx context.Context, o order) {
+func (s *Session) command(ctx context.Context, o pendingCommand) {
 	s.dirty = true
 	if p, ok := o.command.(model.Pause); !ok || p.Why == "" { // a breakpoint is no sign that somebody is there
 		s.commandedAt = s.opt.Clock()
@@ -37,7 +37,7 @@ func (s *Session) command(ctx context.Context, o order) {
 }
 
 // carryOut does what a command says; true if its result comes later.
-func (s *Session) carryOut(ctx context.Context, o order) bool {
+func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 	switch c := o.command.(type) {
 	case model.Pause:
 		if s.mode == seeking {
@@ -148,7 +148,7 @@ func (s *Session) runElection(c model.RunElection) {
 
 // changeSetting changes a setting at once, or restarts the controller if Kafka reads the
 // setting only at the start.
-func (s *Session) changeSetting(ctx context.Context, o order, c model.ChangeSetting) bool {
+func (s *Session) changeSetting(ctx context.Context, o pendingCommand, c model.ChangeSetting) bool {
 	cfg := s.opt.Engine.Config()
 	atStart, err := config.Change(&cfg, c)
 	switch {
@@ -162,7 +162,7 @@ func (s *Session) changeSetting(ctx context.Context, o order, c model.ChangeSett
 }
 
 // operate lets the lab carry out a command, outside the loop; true if it does.
-func (s *Session) operate(ctx context.Context, o order) bool {
+func (s *Session) operate(ctx context.Context, o pendingCommand) bool {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "this is possible only in the lab")
@@ -190,7 +190,7 @@ func (s *Session) operate(ctx context.Context, o order) bool {
 }
 
 // reset replaces the engine and its environment by new ones.
-func (s *Session) reset(ctx context.Context, o order) bool {
+func (s *Session) reset(ctx context.Context, o pendingCommand) bool {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "only the lab can be reset")
@@ -210,7 +210,7 @@ func (s *Session) reset(ctx context.Context, o order) bool {
 
 // restart replaces the engine by a new one on the same cluster. The history goes on, and a
 // paused controller stays paused.
-func (s *Session) restart(ctx context.Context, o order) bool {
+func (s *Session) restart(ctx context.Context, o pendingCommand) bool {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "only the lab's controller can be restarted")
@@ -237,7 +237,7 @@ func (s *Session) restart(ctx context.Context, o order) bool {
 }
 
 // replace closes the engine and continues with the one that the lab gives for a command.
-func (s *Session) replace(ctx context.Context, lab Lab, o order, then func(error)) {
+func (s *Session) replace(ctx context.Context, lab Lab, o pendingCommand, then func(error)) {
 	s.generation++
 	s.resetting, s.inspecting, s.inFlight = true, false, nil
 	s.opt.Engine.Close()

@@ -18,7 +18,7 @@ func carry(t *testing.T, f *front, c model.Command) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	_, err := f.Carry(ctx, c)
+	_, err := f.Execute(ctx, c)
 	return err
 }
 
@@ -26,7 +26,7 @@ func look(t *testing.T, f *front) model.Frame {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	x, err := f.Look(ctx)
+	x, err := f.Frame(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,7 +139,7 @@ func TestSomethingIsDoneBeforeAStep(t *testing.T) {
 	var done []string
 	var session *debugger.Session
 	options.Env = &aLab{Environment: o, operate: func(ctx context.Context, c model.Command) (string, error) {
-		x, err := session.Look(ctx)
+		x, err := session.Frame(ctx)
 		if err == nil && x.Run == model.Waiting && x.At != nil {
 			done = append(done, x.At.String())
 		}

@@ -19,11 +19,11 @@ const checkpointRecords = 256
 type checkpoint struct {
 	mu     sync.Mutex // forking changes both
 	engine *engine.Engine
-	ties   *Ties
+	ties   *ExternalState
 }
 
 // Checkpoint gives a moment its checkpoint, if one is due and the engine can be forked.
-func (t *Ties) Checkpoint(m *model.Moment, e *engine.Engine) {
+func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
 	if t.untilCheckpoint > 0 {
 		return
 	}
@@ -40,7 +40,7 @@ type NoCheckpoint struct{ Why error }
 // be closed, or given to a Session.
 type Fork struct {
 	Engine *engine.Engine
-	*Ties
+	*ExternalState
 	From, Record int // it has taken the records from the one up to before the other
 
 	// The caller may set these. A Session begins with them.
@@ -72,7 +72,7 @@ func ForkAt(h model.HistoryView, n int) (*Fork, error) {
 		}
 		c := r.Before.Checkpoint.(*checkpoint)
 		c.mu.Lock()
-		f := &Fork{Engine: c.engine.Fork(), Ties: c.ties.fork(), From: from, Record: n}
+		f := &Fork{Engine: c.engine.Fork(), ExternalState: c.ties.fork(), From: from, Record: n}
 		c.mu.Unlock()
 		if err := f.run(h); err != nil {
 			f.Engine.Close()

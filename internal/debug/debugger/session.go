@@ -63,7 +63,7 @@ type Session struct {
 
 	mu       sync.Mutex
 	inputs   []model.TimedInput
-	commands []order
+	commands []pendingCommand
 	jobs     []func() // what the loop has to run, such as results of work outside it
 
 	// only for the loop
@@ -85,9 +85,9 @@ type Session struct {
 	positions      uint64         // records made
 	recordedAt     int64          // when the last one was made
 	history        *model.History
-	ties           *Ties      // nil if the history has no checkpoints
-	partitionMove  model.Step // the last one
-	replicaMove    model.Step // the last one
+	ties           *ExternalState // nil if the history has no checkpoints
+	partitionMove  model.Step     // the last one
+	replicaMove    model.Step     // the last one
 	notices        model.Notices
 	asked          uint64 // requests of the operator
 	takeoverFailed string // why the last takeover failed, as reported
@@ -168,7 +168,7 @@ func (s *Session) begin() {
 	s.faults.mu.Unlock()
 	if s.opt.HistoryBytes > 0 {
 		s.opt.Engine.TraceOrigins()
-		s.ties = NewTies()
+		s.ties = NewExternalState()
 	}
 	s.asideAt = map[uint64]model.Step{}
 	s.opt.Journal.Engine(s.opt.Clock(), Settings(s.opt.Engine.Config()))
@@ -184,7 +184,7 @@ func (s *Session) Frames() <-chan model.Frame { return s.frames }
 // Do gives a command. It never blocks.
 func (s *Session) Do(c model.Command) {
 	s.mu.Lock()
-	s.commands = append(s.commands, order{command: c})
+	s.commands = append(s.commands, pendingCommand{command: c})
 	s.mu.Unlock()
 	s.signal()
 }
@@ -280,7 +280,7 @@ func (s *Session) drain(ctx context.Context) {
 	s.mu.Lock()
 	inputs, jobs := s.inputs, s.jobs
 	s.inputs, s.jobs = nil, nil
-	var commands []order
+	var commands []pendingCommand
 	if !s.resetting {
 		commands, s.commands = s.commands, nil
 	}

@@ -24,17 +24,17 @@ type acls struct {
 	fail func(error)
 	// ready is called once, when the lists have been read for the first time, or could not be.
 	ready func()
-	bell
+	notifier
 	set atomic.Pointer[security.Rules]
 }
 
 func newACLs(how Authorizer, do func(*model.Call) model.Result, fail func(error), ready func()) *acls {
-	a := &acls{how: how, do: do, fail: fail, ready: ready, bell: newBell()}
+	a := &acls{how: how, do: do, fail: fail, ready: ready, notifier: newNotifier()}
 	a.set.Store(security.NewRules(nil, how.SuperUsers, false))
 	return a
 }
 
-// run reads the lists again after each ring: a watch fired, or a new session has no
+// run reads the lists again after each notification: a watch fired, or a new session has no
 // watches.
 func (a *acls) run(ctx context.Context) {
 	a.look()
@@ -55,7 +55,7 @@ func (a *acls) look() {
 		if codeOf(r) == model.CodeNoNode {
 			r = a.do(&model.Call{Purpose: "await_acl_changes", Ops: []model.Op{{Kind: model.OpExists, Path: path, Watch: true}}})
 			if codeOf(r) == model.CodeOK {
-				a.ring() // created meanwhile
+				a.notify() // created meanwhile
 			}
 		}
 	}

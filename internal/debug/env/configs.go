@@ -16,7 +16,7 @@ type settings struct {
 	do         func(*model.Call) model.Result
 	tell       func(model.Input)
 	controller int32
-	bell
+	notifier
 
 	// only for the goroutine
 	last    int64 // the newest announcement that was read; -1 if none
@@ -26,12 +26,12 @@ type settings struct {
 }
 
 func newSettings(do func(*model.Call) model.Result, opt *Options) *settings {
-	c := &settings{do: do, tell: opt.OnInput, controller: opt.ControllerID, bell: newBell(), last: -1, unclean: opt.Unclean, static: opt.UncleanStatic}
-	c.ring()
+	c := &settings{do: do, tell: opt.OnInput, controller: opt.ControllerID, notifier: newNotifier(), last: -1, unclean: opt.Unclean, static: opt.UncleanStatic}
+	c.notify()
 	return c
 }
 
-// run checks again after each ring: the watch fired, or a new session has no watch.
+// run checks again after each notification: the watch fired, or a new session has no watch.
 func (c *settings) run(ctx context.Context) { c.each(ctx, c.look) }
 
 func (c *settings) watches(path string) bool { return path == model.ConfigChangesPath }
@@ -43,7 +43,7 @@ func (c *settings) look() {
 		c.started = true // there were no announcements before
 		r = c.do(&model.Call{Purpose: "await_config_changes", Ops: []model.Op{{Kind: model.OpExists, Path: model.ConfigChangesPath, Watch: true}}})
 		if len(r.Ops) == 1 && r.Ops[0].Code == model.CodeOK {
-			c.ring() // created meanwhile
+			c.notify() // created meanwhile
 		}
 		return
 	}

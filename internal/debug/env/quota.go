@@ -30,7 +30,7 @@ func quotaLevels(user, client string) []quotaLevel {
 }
 
 // quota reads a client's controller_mutation_rate. One that cannot be read is no limit.
-func (o *Outside) quota(user, clientID string) (from string, rate float64) {
+func (o *Live) quota(user, clientID string) (from string, rate float64) {
 	levels := quotaLevels(sanitize(user), sanitize(clientID))
 	paths := make([]string, len(levels))
 	for i := range levels {

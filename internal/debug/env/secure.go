@@ -12,8 +12,8 @@ import (
 	"kstate/model"
 )
 
-// callers are the settings for connections to brokers, by listener.
-type callers struct {
+// dialer are the settings for connections to brokers, by listener.
+type dialer struct {
 	settings map[string]string // of a broker
 
 	mu    sync.Mutex
@@ -21,7 +21,7 @@ type callers struct {
 }
 
 // dial connects to an endpoint with its security protocol.
-func (c *callers) dial(ctx context.Context, e model.Endpoint) (net.Conn, error) {
+func (c *dialer) dial(ctx context.Context, e model.Endpoint) (net.Conn, error) {
 	if security.Protocol(e.Protocol) == security.Plaintext {
 		return wire.DialPlain(ctx, e)
 	}
@@ -32,7 +32,7 @@ func (c *callers) dial(ctx context.Context, e model.Endpoint) (net.Conn, error) 
 	return channel.Dial(ctx, net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))))
 }
 
-func (c *callers) channel(e model.Endpoint) (*security.Channel, error) {
+func (c *dialer) channel(e model.Endpoint) (*security.Channel, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := e.Protocol + " " + e.Listener

@@ -164,7 +164,7 @@ func playBundle(p *Player, path string) error {
 	}
 	defer in.Close()
 	var z *Znodes
-	before := newSketch() // until there are znodes
+	before := newPartialCluster() // until there are znodes
 	p.stage, p.settings = before, v.Settings
 	for lines := json.NewDecoder(in); p.err == nil; {
 		var l bundleLine

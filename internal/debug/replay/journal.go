@@ -66,7 +66,7 @@ type controller struct {
 	states
 	p      *Player
 	memory *memory
-	ties   *debugger.Ties
+	ties   *debugger.ExternalState
 	queue  queue
 
 	replay   *debugger.Replay       // nil if no engine can play this journal
@@ -84,7 +84,7 @@ type controller struct {
 
 // restart forgets all that a new process does not know.
 func (c *controller) restart() {
-	c.memory, c.ties, c.informed = newMemory(), debugger.NewTies(), false
+	c.memory, c.ties, c.informed = newMemory(), debugger.NewExternalState(), false
 	c.open, c.sent = map[uint64]model.Record{}, map[uint64]model.ControlRequest{}
 }
 

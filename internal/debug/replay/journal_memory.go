@@ -12,7 +12,7 @@ import (
 // memory is what a recorded controller knew, as far as its steps and their results show it. It decides
 // nothing, so it follows the controller of any release.
 type memory struct {
-	*sketch
+	*partialCluster
 	event       *model.QueuedEvent // nil between events
 	ended       uint64             // the number of the last event
 	whole       bool               // it has been followed since it became the controller
@@ -26,7 +26,7 @@ type memory struct {
 	shutdowns []*model.ControlledShutdown // whose events have not begun yet
 }
 
-func newMemory() *memory { return &memory{sketch: newSketch()} }
+func newMemory() *memory { return &memory{partialCluster: newPartialCluster()} }
 
 // View implements debugger.Memory.
 func (m *memory) View() *model.View { return m.Freeze() }

@@ -27,7 +27,7 @@ func Logs(logs []Log, zone *time.Location) *Source {
 		s.Name = model.Plural(len(logs), "log") + " of Kafka"
 	}
 	s.Play = func(p *Player) error {
-		k := &kafka{sketch: newSketch(), p: p, deleted: map[string]bool{}}
+		k := &kafka{partialCluster: newPartialCluster(), p: p, deleted: map[string]bool{}}
 		p.stage = k
 		var readers []*logReader
 		for _, l := range logs {

@@ -13,7 +13,7 @@ import (
 
 // kafka is a cluster as the logs of Kafka 0.11 to 3.9 tell of it.
 type kafka struct {
-	*sketch
+	*partialCluster
 	p       *Player
 	entry   Entry           // of the line that is being read
 	deleted map[string]bool // topics whose leader epochs may begin at 0 again

@@ -24,8 +24,8 @@ type Entry struct {
 	Doubt string // the kind, if the record says what is damaged or missing: torn, damaged, missing, ...
 }
 
-// stage is the cluster while a source is played.
-type stage interface {
+// clusterState is the cluster while a source is played.
+type clusterState interface {
 	// note adds to a record its moment if that is needed, and its digest.
 	note(r *model.Record, needed bool)
 	leadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
@@ -37,7 +37,7 @@ type Player struct {
 	settled func(model.Step, model.Result) // may be nil
 	to      int64                          // ms since 1970; 0 for no limit
 
-	stage    stage
+	stage    clusterState
 	settings []model.SettingValue
 	remark   string
 	at       int64 // of the last entry
@@ -68,7 +68,7 @@ func (p *Player) Doubt(kind, text string) {
 }
 
 func (p *Player) play(s *Source) error {
-	p.stage = newSketch()
+	p.stage = newPartialCluster()
 	if visit := p.visit; s.GivenUp != nil {
 		p.visit = func(e *Entry) error { return cmp.Or(s.GivenUp(), visit(e)) }
 	}

@@ -86,7 +86,7 @@ func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*R
 	})
 }
 
-func doubtOf(d *datadir.Doubt) *ReplayedDoubt {
+func doubtOf(d *datadir.Anomaly) *ReplayedDoubt {
 	out := &ReplayedDoubt{Doubt: string(d.Kind), File: d.File, Offset: d.Offset, What: d.String()}
 	if d.To != 0 {
 		out.From, out.To = source.Hex(d.From), source.Hex(d.To)

@@ -48,12 +48,12 @@ func (r *replayer) what(s *datadir.Step) string {
 	if len(words) == 0 {
 		return "nothing changed"
 	}
-	return model.FirstOf(words, mostChanges, "; ") // --json lists all paths
+	return model.FirstOf(words, maxChanges, "; ") // --json lists all paths
 }
 
-// mostChanges is how many changes of one transaction are told in words: a session can own
+// maxChanges is how many changes of one transaction are told in words: a session can own
 // thousands of znodes, and a topic can have thousands of partitions.
-const mostChanges = 20
+const maxChanges = 20
 
 // refusal names the error, and in a transaction of several parts what was tried.
 func refusal(t *datadir.Txn) string {
@@ -238,7 +238,7 @@ func (c *change) topic() string {
 	if len(words) == 0 {
 		return "topic " + c.ref.Topic + " is written again, with the same replicas"
 	}
-	return model.FirstOf(words, mostChanges, "; ")
+	return model.FirstOf(words, maxChanges, "; ")
 }
 
 func (c *change) reassignment() string {
@@ -253,7 +253,7 @@ func (c *change) reassignment() string {
 	for i := range list {
 		words[i] = fmt.Sprintf("%s to %s", list[i].TopicPartition, model.IDsOrNone(list[i].Replicas))
 	}
-	return "a reassignment is requested: " + model.FirstOf(words, mostChanges, ", ")
+	return "a reassignment is requested: " + model.FirstOf(words, maxChanges, ", ")
 }
 
 func (c *change) settings() string {

@@ -14,9 +14,9 @@ import (
 type Znodes struct {
 	states
 	p      *Player
-	survey *state.Survey // nil until a moment is needed
-	moment *model.Moment // nil after a change
-	trail  *shadow.Trail // nil if no transitions are derived
+	survey *state.Cluster // nil until a moment is needed
+	moment *model.Moment  // nil after a change
+	trail  *shadow.Trail  // nil if no transitions are derived
 }
 
 // states is a tree in which the state of one partition is looked up again and again.
@@ -50,9 +50,9 @@ func (p *Player) Begin(t znodes.Tree, at int64, derive bool) *Znodes {
 
 // Write is a transaction, with the znodes as they are after it.
 func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
-	var fed []shadow.Change
+	var fed []shadow.Update
 	for i := 0; i < len(changes) && z.trail != nil; i++ {
-		fed = append(fed, shadow.Change{Znode: changes[i], Zxid: zxid})
+		fed = append(fed, shadow.Update{Znode: changes[i], Zxid: zxid})
 	}
 	z.derive(r.At, fed)
 	z.p.emit(Entry{Record: r})
@@ -68,7 +68,7 @@ func (z *Znodes) apply(changes []model.Znode) {
 	}
 }
 
-func (z *Znodes) derive(until int64, next []shadow.Change) {
+func (z *Znodes) derive(until int64, next []shadow.Update) {
 	if z.trail == nil {
 		return
 	}
@@ -92,7 +92,7 @@ func (z *Znodes) note(r *model.Record, needed bool) {
 		return
 	}
 	if z.survey == nil {
-		z.survey = state.NewSurvey(state.DefaultConfig())
+		z.survey = state.NewCluster(state.DefaultConfig())
 		znodes.Diff(new(znodes.New()), &z.tree, z.survey.Apply)
 	}
 	if z.moment == nil {

@@ -43,7 +43,7 @@ func (t *timeline) ask() {
 	default:
 	}
 	if t.questions <- t.asked; t.patience == nil {
-		t.patience = time.After(detailPatience)
+		t.patience = time.After(detailTimeout)
 	}
 }
 
@@ -165,7 +165,7 @@ func (q *question) why(t *znodes.Tree, cfg state.Config) *model.Explanation {
 	}
 	file := whatif.FileOf(*t, configAt(f, cfg))
 	if f.Mode.Beside() {
-		e, err := whatif.Explain(file, state.SurveyFile(file), s)
+		e, err := whatif.Explain(file, state.ClusterOf(file), s)
 		if err != nil {
 			return model.NoExplanation(s, err.Error())
 		}

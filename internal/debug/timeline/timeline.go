@@ -19,16 +19,16 @@ type Options struct {
 	Show     func(model.Frame)
 
 	Breakpoints *debugger.Breakpoints
-	Config      func() state.Config                  // the settings that znodes don't show
-	Migration   func(*state.Survey) *model.Migration // see whatif.Monitor
-	Start       model.LookAt                         // where a replay opens
+	Config      func() state.Config                   // the settings that znodes don't show
+	Migration   func(*state.Cluster) *model.Migration // see whatif.Monitor
+	Start       model.LookAt                          // where a replay opens
 }
 
 const (
 	// playPace is that of the past until the operator changes it.
 	playPace = 5
-	// detailPatience is how long a moment waits for its findings, so that the screen does not flicker.
-	detailPatience = 30 * time.Millisecond
+	// detailTimeout is how long a moment waits for its findings, so that the screen does not flicker.
+	detailTimeout = 30 * time.Millisecond
 )
 
 type timeline struct {

@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// searchLimit is how long a search may keep the screen waiting. The next key goes on from there.
-const searchLimit = 2 * time.Second
+// searchTimeout is how long a search may keep the screen waiting. The next key goes on from there.
+const searchTimeout = 2 * time.Second
 
 // seek goes to the nearest place for which stops gives a reason. It is false if there is none.
 func (t *timeline) seek(back bool, stops func(n int) string) bool {
@@ -21,7 +21,7 @@ func (t *timeline) seek(back bool, stops func(n int) string) bool {
 	}
 	for n := t.at() + by; n >= t.history.First && n < t.history.End(); n += by {
 		why := stops(n)
-		if why == "" && time.Since(began) > searchLimit {
+		if why == "" && time.Since(began) > searchTimeout {
 			why = "no stop so far; press the key again to search on"
 			t.say(model.Info, why)
 		}

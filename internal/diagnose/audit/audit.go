@@ -14,7 +14,7 @@ import (
 // Result is a cluster, and what is wrong with it.
 type Result struct {
 	File     *state.File
-	Survey   *state.Survey
+	Survey   *state.Cluster
 	Findings []model.Finding // worst first
 }
 
@@ -27,8 +27,8 @@ func Run(ctx context.Context, from source.Source, given *config.Broker) (*Result
 		return nil, err
 	}
 	f.Config.Apply(given)
-	s := state.SurveyFile(f)
-	stops, err := whatif.Stops(f, s)
+	s := state.ClusterOf(f)
+	stops, err := whatif.StartupBlockers(f, s)
 	if err != nil {
 		return nil, err
 	}

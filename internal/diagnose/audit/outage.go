@@ -34,7 +34,7 @@ type Outage struct {
 // present controller goes on. The error is an UnknownError if nobody can tell.
 func (a *Result) IfDown(broker int32) (*Outage, error) {
 	o := &Outage{Broker: broker, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
-	switch see, hosts := a.Survey.Look(model.BrokerIDPath(broker)), a.Survey.View().Hosts(broker); {
+	switch see, hosts := a.Survey.Lookup(model.BrokerIDPath(broker)), a.Survey.View().Hosts(broker); {
 	case a.finding("kraft-controller") != nil:
 		return nil, source.Unknown(errors.New("a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"))
 	case see.Err != "":
@@ -48,7 +48,7 @@ func (a *Result) IfDown(broker int32) (*Outage, error) {
 	if o.Reason = a.nobodyActs(broker); o.Reason != "" {
 		return o, nil
 	}
-	now, err := whatif.Now(a.File)
+	now, err := whatif.Adopt(a.File)
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
 	}
@@ -130,7 +130,7 @@ func (a *Result) unseen(broker int32) error {
 			return fmt.Errorf("nobody can tell whether broker %d is up: its registration belongs to no session", *f.Broker)
 		}
 	}
-	for _, t := range a.Survey.Troubles() {
+	for _, t := range a.Survey.ZnodeErrors() {
 		switch ref := model.ParsePath(t.Path); {
 		case t.Refused && t.Path == model.ConfigBrokersPath:
 			if _, given := a.Survey.Config().Given.MinISR(); !given {

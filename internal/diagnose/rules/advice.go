@@ -43,7 +43,7 @@ func startBroker(id int32) advice {
 
 // startEmpty looks like any start to the controller. But where that broker is the last replica in sync,
 // it then leads with an empty log. The screen has no command for it.
-func (c *Cluster) startEmpty(id int32) advice {
+func (c *Checker) startEmpty(id int32) advice {
 	a := startBroker(id)
 	a.Do, a.Act = fmt.Sprintf("if broker %d is gone for good, start an empty broker with its id", id), []model.Command{}
 	for _, tp := range c.work(id).offline {
@@ -55,7 +55,7 @@ func (c *Cluster) startEmpty(id int32) advice {
 }
 
 // restart ends a broker that is up, and starts it again.
-func (c *Cluster) restart(id int32, do string) advice {
+func (c *Checker) restart(id int32, do string) advice {
 	steps := []model.Change{{Do: "broker_down", Broker: id}, {Do: "broker_up", Broker: id}}
 	if c.status().ID == id {
 		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath})
@@ -66,7 +66,7 @@ func (c *Cluster) restart(id int32, do string) advice {
 func restartBroker(id int32) advice { return try(fmt.Sprintf("restart broker %d", id)) }
 
 // restartAny restarts the first broker that is up. It doesn't matter which one it is.
-func (c *Cluster) restartAny(do string) advice {
+func (c *Checker) restartAny(do string) advice {
 	for _, b := range c.view.Brokers() {
 		if b.ID != c.status().ID {
 			return c.restart(b.ID, do)
@@ -87,13 +87,13 @@ func remove(paths ...string) advice {
 }
 
 // write gives a znode new data, whether it exists or not.
-func (c *Cluster) write(do, path string, data []byte) advice {
-	if c.survey == nil && c.memory.Peek == nil {
+func (c *Checker) write(do, path string, data []byte) advice {
+	if c.znodes == nil && c.memory.Peek == nil {
 		return try(do)
 	}
 	text := string(data)
 	kind := "create"
-	if c.look(path).Exists {
+	if c.lookup(path).Exists {
 		kind = "set"
 	}
 	return try(do, model.Change{Do: kind, Path: path, Data: &text})
@@ -117,7 +117,7 @@ func cancelMove(do string, tp model.TopicPartition) advice {
 }
 
 // rewrite changes the assignment of a topic in its znode.
-func (c *Cluster) rewrite(do, topic string, change func(n int32, a *model.ReplicaAssignment)) advice {
+func (c *Checker) rewrite(do, topic string, change func(n int32, a *model.ReplicaAssignment)) advice {
 	t := c.view.Topic(topic)
 	out := model.TopicAssignment{ID: t.ID, Version: 3}
 	for n, p := range t.Partitions() {
@@ -129,7 +129,7 @@ func (c *Cluster) rewrite(do, topic string, change func(n int32, a *model.Replic
 }
 
 // setSetting changes a setting of a topic. An empty value removes it.
-func (c *Cluster) setSetting(do, topic, key, value string) advice {
+func (c *Checker) setSetting(do, topic, key, value string) advice {
 	path := model.TopicConfigPath(topic)
 	z, _ := c.data(path)
 	config, err := model.DecodeConfig(path, z.Data)

@@ -10,8 +10,8 @@ import (
 
 // wide is a tree of topics with 100 partitions of 3 replicas on 6 brokers, of
 // which the last is gone.
-func wide(topics int) *state.Survey {
-	s := state.NewSurvey(state.DefaultConfig())
+func wide(topics int) *state.Cluster {
+	s := state.NewCluster(state.DefaultConfig())
 	for id := range int32(5) {
 		s.Apply(model.Znode{Path: model.BrokerIDPath(id), Data: []byte(`{"version":1,"host":"h","port":1}`), Stat: model.Stat{EphemeralOwner: 1}})
 	}
@@ -33,7 +33,7 @@ func wide(topics int) *state.Survey {
 
 // BenchmarkExplain is what an explanation costs in a cluster of 100,000 partitions.
 func BenchmarkExplain(b *testing.B) {
-	c := OfTree(wide(1000))
+	c := OfCluster(wide(1000))
 	for _, s := range []model.Subject{{Kind: model.TopicSubject, Topic: "topic-0007"}, {Kind: model.PartitionSubject, Topic: "topic-0007", Partition: 5},
 		{Kind: model.BrokerSubject, Broker: 5}, {Kind: model.BrokerSubject, Broker: 1}, {Kind: model.LeadershipSubject}, {Kind: model.ControllerSubject}} {
 		b.Run(s.Kind.String()+s.Name(), func(b *testing.B) {

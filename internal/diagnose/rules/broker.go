@@ -17,7 +17,7 @@ type work struct {
 	lagging                     []model.TopicPartition // available partitions for which it is not in sync
 }
 
-func (c *Cluster) work(id int32) work {
+func (c *Checker) work(id int32) work {
 	var w work
 	for t := range c.view.Topics() {
 		hosts := false
@@ -61,7 +61,7 @@ func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued
 }
 
 // holdsDeletion tells whether the deletion of a queued topic waits for a broker.
-func (c *Cluster) holdsDeletion(topic string, id int32) bool {
+func (c *Checker) holdsDeletion(topic string, id int32) bool {
 	for n, p := range c.view.Topic(topic).Partitions() {
 		r, _ := p.Replica(id)
 		if slices.Contains(p.Assignment.Replicas, id) && (!c.view.IsReplicaOnline(id, model.TP(topic, n), false) || r.DeletionError != model.ErrNone) {
@@ -73,7 +73,7 @@ func (c *Cluster) holdsDeletion(topic string, id int32) bool {
 
 // deletingOn are the topics with replicas that a broker was told to delete, and has
 // not confirmed.
-func (c *Cluster) deletingOn(id int32) []string {
+func (c *Checker) deletingOn(id int32) []string {
 	var out []string
 	for t := range c.view.Topics() {
 		for _, p := range t.Partitions() {
@@ -88,12 +88,12 @@ func (c *Cluster) deletingOn(id int32) []string {
 
 // broker explains what is wrong with a broker, and what waits for it; false if it is
 // neither registered nor has replicas.
-func (c *Cluster) broker(e *model.Explanation, id int32) bool {
+func (c *Checker) broker(e *model.Explanation, id int32) bool {
 	b := c.view.Broker(id)
 	w := c.work(id)
-	see := c.look(model.BrokerIDPath(id))
+	see := c.lookup(model.BrokerIDPath(id))
 	if b == nil && w.hosts+w.leads == 0 && !see.Exists {
-		if see.Err == "" || c.survey == nil {
+		if see.Err == "" || c.znodes == nil {
 			return false
 		}
 		e.Undecided, e.State, e.Answer = true, notKnown, fmt.Sprintf("It is not known whether broker %d is up: %s", id, see.Err)
@@ -105,7 +105,7 @@ func (c *Cluster) broker(e *model.Explanation, id int32) bool {
 		e.State = string(model.BrokerShuttingDown)
 	case b != nil:
 		e.State = string(model.BrokerLive)
-	case see.Err != "" && !see.Exists && c.survey != nil:
+	case see.Err != "" && !see.Exists && c.znodes != nil:
 		e.State, e.Undecided = notKnown, true
 		e.NotKnown = append(e.NotKnown, "whether it is up: "+see.Err)
 	}
@@ -130,7 +130,7 @@ func (c *Cluster) broker(e *model.Explanation, id int32) bool {
 	return true
 }
 
-func (c *Cluster) registration(id int32, b *model.Broker) model.Evidence {
+func (c *Checker) registration(id int32, b *model.Broker) model.Evidence {
 	says := "registered"
 	if b != nil {
 		var endpoints []string
@@ -143,15 +143,15 @@ func (c *Cluster) registration(id int32, b *model.Broker) model.Evidence {
 		}
 	}
 	ev := c.at(model.BrokerIDPath(id), says, fmt.Sprintf("broker %d is not registered", id))
-	if b == nil && c.survey != nil {
-		if t, ok := c.survey.Trouble(model.BrokerIDPath(id)); ok {
+	if b == nil && c.znodes != nil {
+		if t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id)); ok {
 			ev.Says = unreadable(t.Path, t.Err)
 		}
 	}
 	return ev
 }
 
-func (c *Cluster) brokerCauses(e *model.Explanation, id int32, b *model.Broker, w *work) {
+func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, w *work) {
 	own := c.registration(id, b)
 	block := []string{because(id)}
 	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
@@ -164,7 +164,7 @@ func (c *Cluster) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		elsewhere = nil
 	}
 	switch {
-	case b == nil && c.look(model.BrokerIDPath(id)).Exists:
+	case b == nil && c.lookup(model.BrokerIDPath(id)).Exists:
 		say(model.Cause{What: "broker-znode-unparsable", Subject: "its registration cannot be read, and no other broker can become the controller while it is there", Holds: true,
 			Evidence: []model.Evidence{own}, Resumes: []advice{remove(model.BrokerIDPath(id))}})
 	case b == nil:
@@ -204,7 +204,7 @@ func (c *Cluster) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 			Evidence: c.someStates(w.lagging), Resumes: []advice{catchUp}})
 	}
 	c.sameEndpoints(b, say)
-	if c.survey == nil {
+	if c.znodes == nil {
 		return
 	}
 	for _, n := range c.dirFailures() {
@@ -216,7 +216,7 @@ func (c *Cluster) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 }
 
 // brokerSilent: a broker that does not answer holds up the deletion of its replicas.
-func (c *Cluster) brokerSilent(id int32, say func(model.Cause)) {
+func (c *Checker) brokerSilent(id int32, say func(model.Cause)) {
 	if c.memory == nil {
 		return
 	}
@@ -236,7 +236,7 @@ func deletionWaits(topics []string) string {
 }
 
 // sameEndpoints: another broker advertises the same address.
-func (c *Cluster) sameEndpoints(b *model.Broker, say func(model.Cause)) {
+func (c *Checker) sameEndpoints(b *model.Broker, say func(model.Cause)) {
 	if b == nil {
 		return
 	}
@@ -257,7 +257,7 @@ func (c *Cluster) sameEndpoints(b *model.Broker, say func(model.Cause)) {
 }
 
 // someStates is the evidence for the first few of many partitions.
-func (c *Cluster) someStates(list []model.TopicPartition) []model.Evidence {
+func (c *Checker) someStates(list []model.TopicPartition) []model.Evidence {
 	var out []model.Evidence
 	for _, tp := range list[:min(len(list), numbersShown)] {
 		out = append(out, c.stateEvidence(tp))

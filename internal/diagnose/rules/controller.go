@@ -8,7 +8,7 @@ import (
 )
 
 // controller explains who the controller is, and what waits for it.
-func (c *Cluster) controller(e *model.Explanation) {
+func (c *Checker) controller(e *model.Explanation) {
 	st := c.status()
 	e.State = string(st.Status)
 	e.Facts = append(e.Facts, c.controllerEvidence(), c.epochEvidence())
@@ -19,7 +19,7 @@ func (c *Cluster) controller(e *model.Explanation) {
 	e.Causes = append(append(e.Causes, trouble...), c.stopped("")...)
 	c.epochCauses(e)
 	c.pending(e)
-	if see := c.look(model.ControllerPath); c.survey != nil && see.Err != "" && see.Version == nil {
+	if see := c.lookup(model.ControllerPath); c.znodes != nil && see.Err != "" && see.Version == nil {
 		e.Undecided = true
 		c.controllerUnread(e)
 	}
@@ -49,23 +49,23 @@ func (c *Cluster) controller(e *model.Explanation) {
 
 // noEpoch: /controller_epoch has no valid number. Then nobody knows what the controller may
 // change.
-func (c *Cluster) noEpoch() bool {
-	if c.survey == nil {
+func (c *Checker) noEpoch() bool {
+	if c.znodes == nil {
 		return false
 	}
-	_, ok := c.survey.Trouble(model.ControllerEpochPath)
+	_, ok := c.znodes.ZnodeError(model.ControllerEpochPath)
 	return ok
 }
 
 const epochMissing = "/controller_epoch is missing: the next controller begins again at epoch 1, and may not change partitions of a later epoch"
 
-func (c *Cluster) epochMissing() bool {
-	see := c.look(model.ControllerEpochPath)
+func (c *Checker) epochMissing() bool {
+	see := c.lookup(model.ControllerEpochPath)
 	return !see.Exists && see.Err == "" && c.view.TopicCount > 0
 }
 
 // epochCauses: ZooKeeper and brokers refuse what a controller of an older epoch does.
-func (c *Cluster) epochCauses(e *model.Explanation) {
+func (c *Checker) epochCauses(e *model.Explanation) {
 	if c.epochMissing() {
 		e.Causes = append(e.Causes, model.Cause{What: "controller-epoch-missing", Subject: epochMissing, Holds: true,
 			Evidence: []model.Evidence{c.epochEvidence()}, Resumes: []advice{c.raiseEpoch(c.highestEpoch())}})
@@ -90,7 +90,7 @@ func (c *Cluster) epochCauses(e *model.Explanation) {
 }
 
 // pending lists the requests in ZooKeeper that wait for the controller.
-func (c *Cluster) pending(e *model.Explanation) {
+func (c *Checker) pending(e *model.Explanation) {
 	c.pendingElection(e)
 	c.pendingReassignment(e)
 	if n := c.children(model.DeleteTopicsPath); n > 0 {
@@ -106,8 +106,8 @@ func (c *Cluster) pending(e *model.Explanation) {
 }
 
 // migration says how far a migration to KRaft is, by its znode.
-func (c *Cluster) migration() []model.Cause {
-	if !c.look(model.MigrationPath).Exists {
+func (c *Checker) migration() []model.Cause {
+	if !c.lookup(model.MigrationPath).Exists {
 		return nil
 	}
 	x := model.Cause{What: "migration-state-present", Subject: "/migration exists: a migration to KRaft has begun",
@@ -133,7 +133,7 @@ func (c *Cluster) migration() []model.Cause {
 	return []model.Cause{x}
 }
 
-func (c *Cluster) pendingElection(e *model.Explanation) {
+func (c *Checker) pendingElection(e *model.Explanation) {
 	z, ok := c.data(model.PreferredReplicaElectionPath)
 	if !ok {
 		return
@@ -154,9 +154,9 @@ func (c *Cluster) pendingElection(e *model.Explanation) {
 
 // electionStops: a request that names a partition without a leader makes the event
 // fail, and a new controller cannot start.
-func (c *Cluster) electionStops(x *model.Cause, list []model.TopicPartition) {
+func (c *Checker) electionStops(x *model.Cause, list []model.TopicPartition) {
 	for _, tp := range list {
-		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !(c.view.IsQueued(tp.Topic) && c.survey == nil) {
+		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !(c.view.IsQueued(tp.Topic) && c.znodes == nil) {
 			x.Holds = true
 			x.Subject += "; a new controller cannot start, because " + tp.String() + " never had a leader"
 			x.Evidence = append(x.Evidence, c.stateEvidence(tp))
@@ -166,7 +166,7 @@ func (c *Cluster) electionStops(x *model.Cause, list []model.TopicPartition) {
 	}
 }
 
-func (c *Cluster) pendingReassignment(e *model.Explanation) {
+func (c *Checker) pendingReassignment(e *model.Explanation) {
 	z, ok := c.data(model.ReassignPartitionsPath)
 	if ok {
 		x := model.Cause{What: "reassignment-znode-present", Evidence: []model.Evidence{c.at(z.Path, "a request for reassignments", "")},

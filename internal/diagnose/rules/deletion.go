@@ -15,7 +15,7 @@ func tryAgain(brokers []int32) []advice {
 	return append(advise("restart a broker that has one of its replicas: "+model.IDsOrNone(brokers), "complete a reassignment of one of its partitions"), moveController())
 }
 
-func (c *Cluster) hosts(name string) []int32 {
+func (c *Checker) hosts(name string) []int32 {
 	var out []int32
 	for _, p := range c.view.Topic(name).Partitions() {
 		out = append(out, p.Assignment.Replicas...)
@@ -25,7 +25,7 @@ func (c *Cluster) hosts(name string) []int32 {
 }
 
 // failedReplicas has a cause for each replica that its broker failed to delete.
-func (c *Cluster) failedReplicas(name string) []model.Cause {
+func (c *Checker) failedReplicas(name string) []model.Cause {
 	var out []model.Cause
 	for n, p := range c.view.Topic(name).Partitions() {
 		for _, r := range p.Replicas {
@@ -37,7 +37,7 @@ func (c *Cluster) failedReplicas(name string) []model.Cause {
 	return out
 }
 
-func (c *Cluster) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) model.Cause {
+func (c *Checker) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) model.Cause {
 	rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
 	x := model.Cause{What: string(model.ReplicaDeletionFailed), Subject: fmt.Sprintf("broker %d failed to delete replica %s: %s", r.Broker, rep, r.DeletionError),
 		Holds: true, BlockedBy: []string{because(r.Broker)},
@@ -52,7 +52,7 @@ func (c *Cluster) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) 
 
 // leftoverMark: the topic is marked as ineligible for deletion, and no cause found so
 // far is the reason.
-func (c *Cluster) leftoverMark(name string, found []model.Cause) []model.Cause {
+func (c *Checker) leftoverMark(name string, found []model.Cause) []model.Cause {
 	if !c.view.TopicsIneligibleForDeletion.Has(name) {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (c *Cluster) leftoverMark(name string, found []model.Cause) []model.Cause {
 
 // stalled finds deletions that stopped without a mark: a broker refused the whole
 // request, or a state znode is gone.
-func (c *Cluster) stalled(name string) []model.Cause {
+func (c *Checker) stalled(name string) []model.Cause {
 	out := c.unansweredDeletions(name)
 	for n, p := range c.view.Topic(name).Partitions() {
 		tp := model.TP(name, n)
@@ -90,7 +90,7 @@ func (c *Cluster) stalled(name string) []model.Cause {
 					Resumes:  []advice{restartBroker(r.Broker), moveController()}})
 			}
 		}
-		if c.refusedOffline(name, p) && !c.look(model.TopicPartitionStatePath(tp)).Exists && c.look(model.TopicPartitionStatePath(tp)).Err == "" {
+		if c.refusedOffline(name, p) && !c.lookup(model.TopicPartitionStatePath(tp)).Exists && c.lookup(model.TopicPartitionStatePath(tp)).Err == "" {
 			out = append(out, model.Cause{What: state.NoStateZnode, Subject: "the controller needs the state znode of " + tp.String() + ", which is gone", Holds: true,
 				Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"), remembers("replicas of %s: %s", tp, replicaStatesText(p))},
 				Resumes:  []advice{moveController()}})
@@ -101,7 +101,7 @@ func (c *Cluster) stalled(name string) []model.Cause {
 
 // unansweredDeletions has a cause for each silent broker that was told to delete
 // replicas of the topic: the controller waits for its answer forever.
-func (c *Cluster) unansweredDeletions(name string) []model.Cause {
+func (c *Checker) unansweredDeletions(name string) []model.Cause {
 	started := map[int32]int{}
 	for _, p := range c.view.Topic(name).Partitions() {
 		for _, r := range p.Replicas {
@@ -124,7 +124,7 @@ func (c *Cluster) unansweredDeletions(name string) []model.Cause {
 }
 
 // silence is the cause that a broker does not answer.
-func (c *Cluster) silence(ch *model.Channel) model.Cause {
+func (c *Checker) silence(ch *model.Channel) model.Cause {
 	id := ch.Broker
 	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(c.memory.Now)/1000), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), c.brokerEvidence(id)},
@@ -140,7 +140,7 @@ func unanswered(ch *model.Channel) model.Evidence {
 }
 
 // answeredAll: no request to the broker is waiting, and no answer is being handled.
-func (c *Cluster) answeredAll(id int32) bool {
+func (c *Checker) answeredAll(id int32) bool {
 	if c.memory.Queued > 0 {
 		return false
 	}
@@ -154,7 +154,7 @@ func (c *Cluster) answeredAll(id int32) bool {
 
 // refusedOffline: the deletion has started, but the controller could not take the
 // replicas offline, and so deletes none.
-func (c *Cluster) refusedOffline(name string, p *model.Partition) bool {
+func (c *Checker) refusedOffline(name string, p *model.Partition) bool {
 	if !c.view.TopicsWithDeletionStarted.Has(name) || c.view.TopicsIneligibleForDeletion.Has(name) || p.Leadership == nil || c.memory.Queued > 0 {
 		return false
 	}
@@ -184,7 +184,7 @@ func replicaStatesText(p *model.Partition) string {
 // startFacts shows the three conditions under which the controller starts the
 // deletion, and what it tries again.
 // Kafka: TopicDeletionManager.isTopicEligibleForDeletion, resumeDeletions.
-func (c *Cluster) startFacts(e *model.Explanation, name string) {
+func (c *Checker) startFacts(e *model.Explanation, name string) {
 	v := c.view
 	if !v.TopicsToBeDeleted.Has(name) {
 		return
@@ -215,7 +215,7 @@ func (c *Cluster) startFacts(e *model.Explanation, name string) {
 }
 
 // memoryFacts are the controller's deletion sets and the states of the replicas.
-func (c *Cluster) memoryFacts(e *model.Explanation, name string) {
+func (c *Checker) memoryFacts(e *model.Explanation, name string) {
 	v := c.view
 	for _, set := range []struct {
 		which model.DeletionSet

@@ -4,7 +4,7 @@
 // seen (a znode, its version and content) and with the way to fix it. What the data
 // does not show is listed as not known, never guessed.
 //
-// The same rules explain a ZooKeeper tree (OfTree) and a controller's memory
+// The same rules explain a ZooKeeper tree (OfCluster) and a controller's memory
 // (OfMemory). For programs a cause also has a fixed word; most words come from the
 // lists of tree files, the others are constants of this package.
 //

@@ -128,8 +128,8 @@ func Kinds() []string { return slices.Sorted(maps.Keys(severities)) }
 
 // audit collects findings.
 type audit struct {
-	c    *Cluster
-	s    *state.Survey
+	c    *Checker
+	s    *state.Cluster
 	v    *model.View
 	list []model.Finding
 	fix  map[string][]advice // by kind, for those that no other rule of this package explains
@@ -143,14 +143,14 @@ type audit struct {
 // Findings lists what is wrong with a cluster, and what is worth knowing, worst first. It
 // uses only the znodes. elsewhere are other chroots that have a cluster, and stops are the
 // znodes that would keep a controller from starting.
-func Findings(s *state.Survey, elsewhere []string, stops []state.Trouble) []model.Finding {
+func Findings(s *state.Cluster, elsewhere []string, stops []state.ZnodeError) []model.Finding {
 	return FindingsExcept(map[string]bool{}, s, elsewhere, stops)
 }
 
 // FindingsExcept is like Findings, but does not look into the topics that are known to be sound. It
 // adds those in which it finds nothing.
-func FindingsExcept(sound map[string]bool, s *state.Survey, elsewhere []string, stops []state.Trouble) []model.Finding {
-	a := newAudit(OfTree(s, stops...))
+func FindingsExcept(sound map[string]bool, s *state.Cluster, elsewhere []string, stops []state.ZnodeError) []model.Finding {
+	a := newAudit(OfCluster(s, stops...))
 	if a.nothingHere(elsewhere) {
 		return a.list
 	}
@@ -175,21 +175,21 @@ func FindingsExcept(sound map[string]bool, s *state.Survey, elsewhere []string, 
 // blind: the usual rules would be misleading. Brokers that a KRaft controller has taken over are no
 // longer registered here, and a list that may not be read looks empty.
 func (a *audit) blind() bool {
-	if len(a.s.Blind()) == 0 && !a.v.KRaft {
+	if len(a.s.UnreadableRoots()) == 0 && !a.v.KRaft {
 		return false
 	}
 	a.znodes()
 	a.list = slices.DeleteFunc(a.list, func(f model.Finding) bool {
 		return slices.Contains([]string{"orphan-broker-config", "orphan-topic-config", "controller-not-registered"}, f.Kind)
 	})
-	if len(a.s.Blind()) == 0 && a.c.dualWrite() {
+	if len(a.s.UnreadableRoots()) == 0 && a.c.dualWrite() {
 		a.servedByKRaft()
 	}
 	return true
 }
 
-func newAudit(c *Cluster) *audit {
-	return &audit{c: c, s: c.survey, v: c.view, fix: map[string][]advice{}, minISR: c.survey.MinISR(), wantedISR: c.survey.WantedISR()}
+func newAudit(c *Checker) *audit {
+	return &audit{c: c, s: c.znodes, v: c.view, fix: map[string][]advice{}, minISR: c.znodes.MinISR(), wantedISR: c.znodes.WantedISR()}
 }
 
 // say adds a finding. Its subject is in f.
@@ -207,7 +207,7 @@ func (a *audit) sort() {
 
 // nothingHere finds a chroot without a cluster. Then there is nothing else to say.
 func (a *audit) nothingHere(elsewhere []string) bool {
-	if len(a.v.Brokers()) > 0 || len(a.s.Blind()) > 0 || a.v.KRaft {
+	if len(a.v.Brokers()) > 0 || len(a.s.UnreadableRoots()) > 0 || a.v.KRaft {
 		return false
 	}
 	for range a.s.Topics() {

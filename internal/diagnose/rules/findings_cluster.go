@@ -159,7 +159,7 @@ func areReplicas(n int) string {
 
 // znodes looks at everything that is neither a topic nor a partition.
 func (a *audit) znodes() {
-	for _, t := range a.s.Troubles() {
+	for _, t := range a.s.ZnodeErrors() {
 		if t.Failed {
 			a.say("read-failed", model.Finding{Path: t.Path}, "%s", t.Err)
 			continue
@@ -230,7 +230,7 @@ func (a *audit) trouble(path string, refused, notJSON bool) {
 func (a *audit) config(ref model.ZnodeRef, z *model.Znode) {
 	switch ref.Entity {
 	case model.ConfigTypeTopics:
-		if see := a.s.Look(model.TopicPath(ref.Topic)); !see.Exists && see.Err == "" {
+		if see := a.s.Lookup(model.TopicPath(ref.Topic)); !see.Exists && see.Err == "" {
 			a.say("orphan-topic-config", model.Finding{Path: z.Path}, "there are settings for %s, but no such topic", ref.Topic)
 			a.fatalLeftovers(z)
 		}

@@ -11,7 +11,7 @@ import (
 // OfFrame lists what is wrong although the znodes don't show it: what only kstate's own controller
 // knows, what the lab has broken, and what was seen over time. A copy of the znodes has none of that,
 // so the remedies can't be tried on it.
-func OfFrame(f *model.Frame, s *state.Survey) []model.Finding {
+func OfFrame(f *model.Frame, s *state.Cluster) []model.Finding {
 	a := &audit{s: s, v: f.View}
 	if f.Mode.Beside() && f.Alert != "" {
 		a.say("controller-not-answering", model.Finding{}, "%s", f.Alert)

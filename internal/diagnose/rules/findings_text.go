@@ -15,8 +15,8 @@ import (
 // fewLines is how many findings of a kind get a line each.
 const fewLines = 3
 
-// mostFixes is how many remedies a cause gets.
-const mostFixes = 3
+// maxFixes is how many remedies a cause gets.
+const maxFixes = 3
 
 // causeOf is the subject of a finding that others follow from, as in their field Because. It
 // is empty for all others.
@@ -79,7 +79,7 @@ func paragraphs(list []model.Finding) []*paragraph {
 }
 
 // Size counts the brokers, topics and partitions, for the first line of an audit.
-func Size(s *state.Survey) string {
+func Size(s *state.Cluster) string {
 	partitions := 0
 	for _, n := range s.View().PartitionCounts {
 		partitions += n
@@ -90,7 +90,7 @@ func Size(s *state.Survey) string {
 // WriteFindings writes findings as text, worst first. What follows from a cause is below it.
 // names is how many subjects are named on a line (0: all). flags are those that name the
 // cluster, for commands.
-func WriteFindings(w io.Writer, s *state.Survey, list []model.Finding, names int, flags string) error {
+func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, flags string) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprintln(out, Size(s))
 	if assumed := s.Assumed(); assumed != "" {
@@ -139,7 +139,7 @@ func (p *paragraph) fixes() (out []*model.Remedy, more int) {
 		left = []*model.Finding{p.cause}
 	}
 	left = slices.DeleteFunc(left, func(f *model.Finding) bool { return f.Fix == nil })
-	for len(out) < mostFixes {
+	for len(out) < maxFixes {
 		var best *model.Remedy
 		helps := map[string]int{}
 		for _, f := range left {

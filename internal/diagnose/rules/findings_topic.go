@@ -62,14 +62,14 @@ func (a *audit) topics(sound map[string]bool) {
 
 // HarmedByMove tells whether a new controller would harm a topic: it invents an id for one that has
 // lost its own, and overwrites a znode that is no JSON.
-func HarmedByMove(s *state.Survey) bool {
-	c := OfTree(s)
+func HarmedByMove(s *state.Cluster) bool {
+	c := OfCluster(s)
 	if !c.protocol().TopicIDs() {
 		return false
 	}
 	with, without := false, false
 	for t := range s.View().Topics() {
-		trouble, broken := s.Trouble(model.TopicPath(t.Name))
+		trouble, broken := s.ZnodeError(model.TopicPath(t.Name))
 		if broken && trouble.NotJSON {
 			return true
 		}

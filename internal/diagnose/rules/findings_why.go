@@ -8,7 +8,7 @@ import (
 )
 
 // shows is the evidence for a finding.
-func (c *Cluster) shows(f *model.Finding) []model.Evidence {
+func (c *Checker) shows(f *model.Finding) []model.Evidence {
 	if tp, err := model.ParseTopicPartition(f.Partition); err == nil && f.Partition != "" {
 		return []model.Evidence{c.stateEvidence(tp), c.assignmentEvidence(tp, c.view.Partition(tp))}
 	}
@@ -24,7 +24,7 @@ func (c *Cluster) shows(f *model.Finding) []model.Evidence {
 }
 
 // anyID tells whether the cluster uses topic ids.
-func (c *Cluster) anyID() bool {
+func (c *Checker) anyID() bool {
 	for t := range c.view.Topics() {
 		if !t.ID.IsZero() {
 			return true
@@ -35,8 +35,8 @@ func (c *Cluster) anyID() bool {
 
 // found adds to an explanation what an audit finds about the same subject, unless another
 // rule has said it already.
-func (c *Cluster) found(e *model.Explanation) {
-	if c.survey == nil || e.Undecided {
+func (c *Checker) found(e *model.Explanation) {
+	if c.znodes == nil || e.Undecided {
 		return
 	}
 	a := newAudit(c)

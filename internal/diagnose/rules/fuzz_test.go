@@ -36,7 +36,7 @@ func FuzzExplain(f *testing.F) {
 		changed := *r.tree
 		changed.Znodes = append([]state.Znode{}, r.tree.Znodes...)
 		changed.Znodes[int(at)%len(changed.Znodes)].Data = data
-		s := state.SurveyFile(&changed)
+		s := state.ClusterOf(&changed)
 		subjects := []model.Subject{{Kind: model.ControllerSubject}, {Kind: model.LeadershipSubject}}
 		n := 0
 		for topic := range s.View().Entries() {
@@ -51,7 +51,7 @@ func FuzzExplain(f *testing.F) {
 		for _, b := range s.View().Brokers() {
 			subjects = append(subjects, model.Subject{Kind: model.BrokerSubject, Broker: b.ID})
 		}
-		c := OfTree(s)
+		c := OfCluster(s)
 		for _, subject := range subjects {
 			e, err := c.Explain(subject)
 			if err != nil {

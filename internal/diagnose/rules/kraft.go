@@ -13,8 +13,8 @@ import (
 // harm.
 
 // dualWrite: a KRaft controller is in charge, and keeps the znodes up to date.
-func (c *Cluster) dualWrite() bool {
-	return c.survey != nil && c.view.KRaft && c.survey.Config().DualWrite
+func (c *Checker) dualWrite() bool {
+	return c.znodes != nil && c.view.KRaft && c.znodes.Config().DualWrite
 }
 
 func seeMigration() []advice {
@@ -24,8 +24,8 @@ func seeMigration() []advice {
 }
 
 // underKRaft explains a subject of such a cluster. It returns false if the usual rules apply.
-func (c *Cluster) underKRaft(e *model.Explanation) bool {
-	if c.survey == nil || len(c.survey.Blind()) > 0 || !c.dualWrite() && c.survey.Outdated() == "" {
+func (c *Checker) underKRaft(e *model.Explanation) bool {
+	if c.znodes == nil || len(c.znodes.UnreadableRoots()) > 0 || !c.dualWrite() && c.znodes.Outdated() == "" {
 		return false
 	}
 	s := e.Subject
@@ -39,7 +39,7 @@ func (c *Cluster) underKRaft(e *model.Explanation) bool {
 		c.replicaOfKRaft(e, tp, p)
 	case s.Kind == model.BrokerSubject && (c.view.Hosts(s.Broker)+c.view.Leads(s.Broker) > 0 || c.view.Broker(s.Broker) != nil):
 		c.brokerOfKRaft(e, s.Broker)
-	case s.Kind == model.TopicSubject && c.view.KnowsTopic(s.Topic) && !c.look(model.DeleteTopicPath(s.Topic)).Exists && !c.dualWrite():
+	case s.Kind == model.TopicSubject && c.view.KnowsTopic(s.Topic) && !c.lookup(model.DeleteTopicPath(s.Topic)).Exists && !c.dualWrite():
 		e.State = deletionNone
 		c.topicFact(e, s.Topic)
 		c.outdated(e, "how "+s.Topic+" is")
@@ -54,19 +54,19 @@ func (c *Cluster) underKRaft(e *model.Explanation) bool {
 }
 
 // outdated: the znodes may be old, so they answer nothing.
-func (c *Cluster) outdated(e *model.Explanation, what string) {
+func (c *Checker) outdated(e *model.Explanation, what string) {
 	e.Undecided = true
-	e.Answer = "It is not known " + what + ": " + c.survey.Outdated()
+	e.Answer = "It is not known " + what + ": " + c.znodes.Outdated()
 }
 
-func (c *Cluster) partitionOfKRaft(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
+func (c *Checker) partitionOfKRaft(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
 	e.State = state.PartitionStateName(p)
 	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p))
 	switch e.Availability, e.Leadership = c.verdict(p); {
 	case c.dualWrite():
 	case p.State == model.OnlinePartition:
 		e.Undecided = true
-		e.Answer = fmt.Sprintf("%s seems to be online: broker %d is up, and was its last leader. But %s", tp, p.Leader(), c.survey.Outdated())
+		e.Answer = fmt.Sprintf("%s seems to be online: broker %d is up, and was its last leader. But %s", tp, p.Leader(), c.znodes.Outdated())
 		return
 	default:
 		e.Availability, e.Leadership = notKnown, notKnown
@@ -97,7 +97,7 @@ func (c *Cluster) partitionOfKRaft(e *model.Explanation, tp model.TopicPartition
 
 // leaderless is the cause that the KRaft controller finds no leader for a partition. It elects one
 // as soon as a broker that is in sync is up.
-func (c *Cluster) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
+func (c *Checker) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
 	x := model.Cause{What: state.LeaderNone, Subject: "it has no leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
 		isr := brokers(p.Leadership.ISR)
@@ -107,7 +107,7 @@ func (c *Cluster) leaderless(tp model.TopicPartition, p *model.Partition) model.
 	return x
 }
 
-func (c *Cluster) replicaOfKRaft(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
+func (c *Checker) replicaOfKRaft(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
 	id := e.Subject.Broker
 	r, _ := p.Replica(id)
 	if e.State = r.State.String(); r.State == model.NoReplicaState {
@@ -132,11 +132,11 @@ func (c *Cluster) replicaOfKRaft(e *model.Explanation, tp model.TopicPartition, 
 	}
 }
 
-func (c *Cluster) brokerOfKRaft(e *model.Explanation, id int32) {
+func (c *Checker) brokerOfKRaft(e *model.Explanation, id int32) {
 	st := c.view.BrokerStatus(id)
 	e.State = string(st.State)
 	w := c.work(id)
-	registered := c.look(model.BrokerIDPath(id)).Exists
+	registered := c.lookup(model.BrokerIDPath(id)).Exists
 	serves := fmt.Sprintf("It has %s, leads %d and is in sync for %d", model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
 	switch {
 	case !c.dualWrite() && registered:

@@ -17,7 +17,7 @@ type balance struct {
 
 // leadership explains how leaders are spread over the brokers, and what automatic
 // balancing would do at its next check.
-func (c *Cluster) leadership(e *model.Explanation) {
+func (c *Checker) leadership(e *model.Explanation) {
 	cfg := engine.DefaultConfig(0)
 	if c.memory != nil {
 		cfg = c.memory.Config
@@ -77,7 +77,7 @@ func (c *Cluster) leadership(e *model.Explanation) {
 	c.concludeLeadership(e, total, queued)
 }
 
-func (c *Cluster) concludeLeadership(e *model.Explanation, total, queued int) {
+func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int) {
 	e.State = "balanced"
 	elsewhere, acts := 0, false
 	for i := range e.Balance {
@@ -104,7 +104,7 @@ func (c *Cluster) concludeLeadership(e *model.Explanation, total, queued int) {
 	e.Facts = append(e.Facts, c.controllerEvidence())
 }
 
-func (c *Cluster) balanceOf(id int32, b *balance, leads, limit int) model.BrokerBalance {
+func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.BrokerBalance {
 	row := model.BrokerBalance{Broker: id, Live: c.view.IsLive(id), Unknown: c.view.KRaft && !c.view.IsLive(id), Leads: leads, Preferring: b.total, Elsewhere: len(b.elsewhere),
 		Elects: []string{}, CannotBe: []model.NotElectable{}}
 	if b.total > 0 {
@@ -122,7 +122,7 @@ func (c *Cluster) balanceOf(id int32, b *balance, leads, limit int) model.Broker
 }
 
 // imbalance is the cause for a broker over the limit.
-func (c *Cluster) imbalance(row *model.BrokerBalance, b *balance, cfg *engine.Config) model.Cause {
+func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, cfg *engine.Config) model.Cause {
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: c.someStates(b.elsewhere),
 		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, cfg.ImbalancePercentage)}
 	if len(row.Elects) > 0 {

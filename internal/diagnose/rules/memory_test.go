@@ -151,7 +151,7 @@ func (b *bench) peek(path string) model.Znode {
 	return model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}
 }
 
-func (b *bench) cluster() *Cluster {
+func (b *bench) cluster() *Checker {
 	st := model.ControllerStatus{Status: "active", ID: b.engine.ActiveController(), Epoch: b.engine.Epoch(), Self: b.engine.IsActive()}
 	m := Memory{View: b.engine.View(), Controller: st, Config: b.engine.Config(), Peek: b.peek}
 	for _, br := range m.View.Brokers() {
@@ -316,7 +316,7 @@ func TestDeletionWaitsForASilentBroker(t *testing.T) {
 	b.create("t", 1, 2)
 	b.silent[2] = true
 	b.delete("t")
-	memory := func(now int64) *Cluster {
+	memory := func(now int64) *Checker {
 		return OfMemory(Memory{View: b.engine.View(), Controller: model.ControllerStatus{Status: "active", ID: 1000, Self: true, Epoch: 1}, Config: b.engine.Config(), Peek: b.peek, Now: now,
 			Channels: []model.Channel{{Broker: 1, Connected: true}, {Broker: 2, Connected: true, Depth: 3, Head: "StopReplica t-0 epoch=-2 delete", HeadSince: 1000}}})
 	}

@@ -22,7 +22,7 @@ const (
 
 // partition explains why a partition is unavailable, or what else is wrong with it;
 // false if there is no such partition.
-func (c *Cluster) partition(e *model.Explanation, tp model.TopicPartition) bool {
+func (c *Checker) partition(e *model.Explanation, tp model.TopicPartition) bool {
 	p := c.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
 		return c.unassigned(e, tp)
@@ -31,7 +31,7 @@ func (c *Cluster) partition(e *model.Explanation, tp model.TopicPartition) bool 
 	e.Availability, e.Leadership = c.verdict(p)
 	e.Replicas = c.candidates(tp, p)
 	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p), c.epochEvidence(), c.controllerEvidence())
-	if see := c.look(model.TopicPartitionStatePath(tp)); p.State == model.NoPartitionState && see.Err != "" && see.Version == nil {
+	if see := c.lookup(model.TopicPartitionStatePath(tp)); p.State == model.NoPartitionState && see.Err != "" && see.Version == nil {
 		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
 		e.Answer = "It is not known whether " + tp.String() + " is online: " + see.Err
 		return true
@@ -68,18 +68,18 @@ var rootFirst = []string{state.TopicDeleting, state.StateZnodeUnparsable, state.
 	state.IsrEmpty, state.LiveIsrNotAssigned, state.NoLiveReplica, state.NoStateZnode, state.UncleanElectionDisabled, state.LeaderNone, state.LeaderNotLive}
 
 // why is state.Why, without what only seems so because /controller_epoch can't be read.
-func (c *Cluster) why(tp model.TopicPartition) []string {
+func (c *Checker) why(tp model.TopicPartition) []string {
 	return slices.DeleteFunc(state.Why(c.view, tp, c.unclean), func(word string) bool { return word == state.NewerControllerEpoch && c.noEpoch() })
 }
 
 // whyNotOnline is the root cause in a few words.
-func (c *Cluster) whyNotOnline(tp model.TopicPartition, p *model.Partition) string {
+func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) string {
 	why := c.why(tp)
 	i := slices.IndexFunc(rootFirst, func(word string) bool { return slices.Contains(why, word) })
 	return c.notOnline(tp, p, rootFirst[i]).Subject
 }
 
-func (c *Cluster) unavailable(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
+func (c *Checker) unavailable(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
 	e.Found = true
 	e.Why = c.why(tp)
 	for _, word := range rootFirst {
@@ -113,9 +113,9 @@ func (c *Cluster) unavailable(e *model.Explanation, tp model.TopicPartition, p *
 
 // unassigned explains a partition that its topic does not list; false if the topic was
 // read and there is no such partition.
-func (c *Cluster) unassigned(e *model.Explanation, tp model.TopicPartition) bool {
-	see := c.look(model.TopicPath(tp.Topic))
-	state := c.look(model.TopicPartitionStatePath(tp))
+func (c *Checker) unassigned(e *model.Explanation, tp model.TopicPartition) bool {
+	see := c.lookup(model.TopicPath(tp.Topic))
+	state := c.lookup(model.TopicPartitionStatePath(tp))
 	switch why := c.unreadableTopic(tp.Topic); {
 	case why != "" && see.Version == nil:
 		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
@@ -124,10 +124,10 @@ func (c *Cluster) unassigned(e *model.Explanation, tp model.TopicPartition) bool
 		e.Found, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
 		e.Causes = append(e.Causes, c.unparsable(tp.Topic, why))
 		e.Answer = tp.Topic + " is broken: " + e.Causes[0].Subject
-	case see.Err != "" && c.survey != nil:
+	case see.Err != "" && c.znodes != nil:
 		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
 		e.Answer = "It is not known whether " + tp.String() + " exists: " + see.Err
-	case state.Exists && c.survey != nil:
+	case state.Exists && c.znodes != nil:
 		e.Found, e.State, e.Availability, e.Leadership = true, "orphan", unavailable, noLeader
 		e.Causes = append(e.Causes, model.Cause{What: "orphan-partition-znode", Subject: "its topic does not list it", Holds: true,
 			Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "a state znode", ""), c.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")},
@@ -140,7 +140,7 @@ func (c *Cluster) unassigned(e *model.Explanation, tp model.TopicPartition) bool
 }
 
 // verdict is the availability and the leadership of a partition, a word each.
-func (c *Cluster) verdict(p *model.Partition) (availability, leadership string) {
+func (c *Checker) verdict(p *model.Partition) (availability, leadership string) {
 	switch {
 	case p.State != model.OnlinePartition && p.Leadership == nil && p.Unreadable != "":
 		return unavailable, notKnown
@@ -153,7 +153,7 @@ func (c *Cluster) verdict(p *model.Partition) (availability, leadership string) 
 }
 
 // candidates tells of each replica whether it could be elected now.
-func (c *Cluster) candidates(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
+func (c *Checker) candidates(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
 	inSync := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
 	out := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
 	for _, x := range c.preview(tp, model.OfflineStrategy).Verdict.Candidates {
@@ -172,7 +172,7 @@ func (c *Cluster) candidates(tp model.TopicPartition, p *model.Partition) []mode
 }
 
 // stateEvidence is the state znode as it was read, or as the controller remembers it.
-func (c *Cluster) stateEvidence(tp model.TopicPartition) model.Evidence {
+func (c *Checker) stateEvidence(tp model.TopicPartition) model.Evidence {
 	path := model.TopicPartitionStatePath(tp)
 	p := c.view.Partition(tp)
 	if p == nil || p.Leadership == nil {
@@ -194,7 +194,7 @@ func (c *Cluster) stateEvidence(tp model.TopicPartition) model.Evidence {
 	return ev
 }
 
-func (c *Cluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition) model.Evidence {
+func (c *Checker) assignmentEvidence(tp model.TopicPartition, p *model.Partition) model.Evidence {
 	a := p.Assignment
 	says := fmt.Sprintf("partition %d has the replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
 	if a.IsBeingReassigned() {
@@ -205,7 +205,7 @@ func (c *Cluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition
 
 // epochEvidence is the controller epoch in its znode. The one in memory differs if
 // another broker has become the controller since.
-func (c *Cluster) epochEvidence() model.Evidence {
+func (c *Checker) epochEvidence() model.Evidence {
 	ev := c.at(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "it counts as 0")
 	z, ok := c.data(model.ControllerEpochPath)
 	if c.memory == nil || !ok {
@@ -221,12 +221,12 @@ func (c *Cluster) epochEvidence() model.Evidence {
 }
 
 // preview is what an election of a partition would give.
-func (c *Cluster) preview(tp model.TopicPartition, s model.Strategy) *model.PreviewResult {
+func (c *Checker) preview(tp model.TopicPartition, s model.Strategy) *model.PreviewResult {
 	return &engine.Preview(c.view, c.protocol(), s, []model.TopicPartition{tp}, func(topic string) (bool, error) { return c.unclean(topic), nil })[0]
 }
 
 // elected is whom an election would make the leader; nil if nobody.
-func (c *Cluster) elected(tp model.TopicPartition, s model.Strategy) *model.Verdict {
+func (c *Checker) elected(tp model.TopicPartition, s model.Strategy) *model.Verdict {
 	if r := c.preview(tp, s); r.Verdict.New != nil {
 		return &r.Verdict
 	}
@@ -238,7 +238,7 @@ const freshLeader = "; the first replica that is up then leads, and records that
 
 // notOnline is the cause for one word of why. One without Resumes follows from the
 // first cause and is fixed with it.
-func (c *Cluster) notOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
+func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
 	x := model.Cause{What: word, Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 	switch word {
 	case state.NoStateZnode:
@@ -292,7 +292,7 @@ func assignReplicas(tp model.TopicPartition) []advice {
 }
 
 // lostISR says where the replicas are that could lead without losing records.
-func (c *Cluster) lostISR(isr []int32) string {
+func (c *Checker) lostISR(isr []int32) string {
 	down := !slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown)
 	switch {
 	case slices.ContainsFunc(isr, c.illegible):
@@ -309,14 +309,14 @@ func (c *Cluster) lostISR(isr []int32) string {
 
 // notCreated: a controller creates the state znode when it sees the topic, and tries
 // again when a broker starts or goes away.
-func (c *Cluster) notCreated(x *model.Cause, tp model.TopicPartition) {
+func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
 	x.Subject = "its state znode does not exist"
 	switch v := c.elected(tp, model.OfflineStrategy); {
 	case c.view.IsQueued(tp.Topic):
 		x.Subject += ", and nothing will create it while the topic is marked for deletion"
 	case v != nil:
 		x.Resumes = []advice{moveController(), c.restartAny(fmt.Sprintf("restart any broker; the controller then makes broker %d the leader", v.Leader))}
-		if c.memory != nil && c.look(model.TopicPartitionStatePath(tp)).Exists {
+		if c.memory != nil && c.lookup(model.TopicPartitionStatePath(tp)).Exists {
 			x.Subject = "the controller does not know its state znode, and fails to create it"
 			x.Evidence = append(x.Evidence, remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)))
 			x.Resumes = []advice{moveController()}
@@ -326,21 +326,21 @@ func (c *Cluster) notCreated(x *model.Cause, tp model.TopicPartition) {
 
 // rememberedOnline: a topic was deleted behind the controller's back and created
 // again. The partition is still online in memory, so the controller elects nobody.
-func (c *Cluster) rememberedOnline(tp model.TopicPartition) model.Cause {
+func (c *Checker) rememberedOnline(tp model.TopicPartition) model.Cause {
 	return model.Cause{What: state.NoStateZnode, Subject: "the controller still remembers it as online, from an earlier topic of this name that was deleted behind its back", Holds: true,
 		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)), c.stateEvidence(tp)},
 		Resumes:  []advice{moveController()}}
 }
 
 // offlineReplicas says why the replicas on these brokers are offline.
-func (c *Cluster) offlineReplicas(tp model.TopicPartition, list []int32) []model.Evidence {
+func (c *Checker) offlineReplicas(tp model.TopicPartition, list []int32) []model.Evidence {
 	_, _, evidence := c.outages(tp, list)
 	return evidence
 }
 
 // returning are the brokers of which one has to come back for a clean election: those
 // in sync, or any with a replica if the partition never had a leader.
-func (c *Cluster) returning(p *model.Partition) []int32 {
+func (c *Checker) returning(p *model.Partition) []int32 {
 	var out []int32
 	for _, id := range p.Assignment.Replicas {
 		if !slices.Contains(out, id) && (p.Leadership == nil || slices.Contains(p.Leadership.ISR, id)) {
@@ -351,7 +351,7 @@ func (c *Cluster) returning(p *model.Partition) []int32 {
 }
 
 // mustStart says which brokers to start to bring a partition back.
-func (c *Cluster) mustStart(tp model.TopicPartition, brokers []int32) (blockedBy []string, resumes []advice) {
+func (c *Checker) mustStart(tp model.TopicPartition, brokers []int32) (blockedBy []string, resumes []advice) {
 	blockedBy, resumes, _ = c.outages(tp, brokers)
 	switch p := c.view.Partition(tp); {
 	case resumes != nil:
@@ -363,7 +363,7 @@ func (c *Cluster) mustStart(tp model.TopicPartition, brokers []int32) (blockedBy
 	return blockedBy, resumes
 }
 
-func (c *Cluster) newerEpoch(x *model.Cause, p *model.Partition) {
+func (c *Checker) newerEpoch(x *model.Cause, p *model.Partition) {
 	x.Subject = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it", p.Leadership.ControllerEpoch, c.view.Epoch)
 	x.Evidence = append(x.Evidence, c.epochEvidence())
 	x.Resumes = []advice{c.raiseEpoch(p.Leadership.ControllerEpoch)}
@@ -374,7 +374,7 @@ func (c *Cluster) newerEpoch(x *model.Cause, p *model.Partition) {
 }
 
 // raiseEpoch lets the next controller change what one of a later epoch wrote.
-func (c *Cluster) raiseEpoch(epoch int32) advice {
+func (c *Checker) raiseEpoch(epoch int32) advice {
 	a := c.write(fmt.Sprintf("write %d or more into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
 	if c.status().ID >= 0 {
 		a = then(a, moveController())
@@ -382,18 +382,18 @@ func (c *Cluster) raiseEpoch(epoch int32) advice {
 	return a
 }
 
-func (c *Cluster) electable(x *model.Cause, tp model.TopicPartition) {
+func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	x.Subject = "a leader could be elected, but the controller has not done it"
 	x.Evidence = append(x.Evidence, c.controllerEvidence())
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
 	}
 	x.Resumes = []advice{moveController(), c.restartAny("restart any broker; the controller then elects a leader"), elect("ask for an election", model.OfflineUncleanStrategy, tp)}
-	if c.survey == nil {
+	if c.znodes == nil {
 		return
 	}
 	path := model.TopicPartitionStatePath(tp)
-	if writers := c.survey.Writers(path); writers != nil {
+	if writers := c.znodes.Writers(path); writers != nil {
 		x.Subject = fmt.Sprintf("the controller may not write its state: only %s may", strings.Join(writers, ", "))
 		x.Evidence = append(x.Evidence, c.at(path, "its access control list lets only "+strings.Join(writers, ", ")+" write", ""))
 		x.Resumes = advise("let all brokers write " + model.TopicPath(tp.Topic) + " and the znodes below it (access control list), then move the controller to another broker")
@@ -411,7 +411,7 @@ func (c *Cluster) electable(x *model.Cause, tp model.TopicPartition) {
 // failingElection finds a partition that lets each election of several partitions fail: no
 // replica in sync is up, so the controller has to read the topic's settings, and one of them
 // is invalid.
-func (c *Cluster) failingElection() (model.TopicPartition, error) {
+func (c *Checker) failingElection() (model.TopicPartition, error) {
 	for t := range c.view.Topics() {
 		if t.PartitionCounts[model.OfflinePartition] == 0 || c.view.IsQueued(t.Name) {
 			continue
@@ -430,19 +430,19 @@ func (c *Cluster) failingElection() (model.TopicPartition, error) {
 	return model.TopicPartition{}, nil
 }
 
-func (c *Cluster) uncleanOff(x *model.Cause, tp model.TopicPartition, p *model.Partition) {
+func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition, p *model.Partition) {
 	_, from := c.setting(tp.Topic, c.status().ID, model.UncleanSetting, "false")
 	x.Subject = "its other replicas are not in sync, and unclean election is off"
 	x.Evidence = append(x.Evidence, from)
 	x.Resumes = []advice{c.electUnclean(tp, p)}
 }
 
-func (c *Cluster) electUnclean(tp model.TopicPartition, p *model.Partition) advice {
+func (c *Checker) electUnclean(tp model.TopicPartition, p *model.Partition) advice {
 	return elect("run an unclean election"+c.loss(tp, p), model.OfflineUncleanStrategy, tp)
 }
 
 // loss is what an unclean election would cost.
-func (c *Cluster) loss(tp model.TopicPartition, p *model.Partition) string {
+func (c *Checker) loss(tp model.TopicPartition, p *model.Partition) string {
 	v := c.elected(tp, model.OfflineUncleanStrategy)
 	switch {
 	case v == nil:
@@ -454,7 +454,7 @@ func (c *Cluster) loss(tp model.TopicPartition, p *model.Partition) string {
 }
 
 // uncleanImminent warns that the controller loses records when it next acts.
-func (c *Cluster) uncleanImminent(tp model.TopicPartition, p *model.Partition) []model.Cause {
+func (c *Checker) uncleanImminent(tp model.TopicPartition, p *model.Partition) []model.Cause {
 	v := c.elected(tp, model.OfflineStrategy)
 	if v == nil || !v.Unclean {
 		return nil

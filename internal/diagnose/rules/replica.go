@@ -9,7 +9,7 @@ import (
 
 // replica explains why a replica is offline or out of sync; false if there is no such
 // partition. That the broker has no replica of it is an answer.
-func (c *Cluster) replica(e *model.Explanation, r model.Replica) bool {
+func (c *Checker) replica(e *model.Explanation, r model.Replica) bool {
 	tp := r.TopicPartition
 	p := c.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
@@ -44,7 +44,7 @@ func (c *Cluster) replica(e *model.Explanation, r model.Replica) bool {
 	return true
 }
 
-func (c *Cluster) concludeReplica(e *model.Explanation, r model.Replica, p *model.Partition) {
+func (c *Checker) concludeReplica(e *model.Explanation, r model.Replica, p *model.Partition) {
 	e.Answer = fmt.Sprintf("The replica of %s on broker %d is ", r.TopicPartition, r.Broker)
 	switch {
 	case e.Found && e.Causes[0].What == NotInISR:
@@ -65,21 +65,21 @@ func (c *Cluster) concludeReplica(e *model.Explanation, r model.Replica, p *mode
 	}
 }
 
-func (c *Cluster) replicaOffline(e *model.Explanation, r model.Replica) {
+func (c *Checker) replicaOffline(e *model.Explanation, r model.Replica) {
 	id := r.Broker
 	what := c.outage(id, r.TopicPartition)
 	if what == "" {
 		return
 	}
 	e.Causes = append(e.Causes, c.offline(what, id))
-	if see := c.look(model.BrokerIDPath(id)); what == BrokerNotRegistered && c.survey != nil && see.Err != "" && !see.Exists {
+	if see := c.lookup(model.BrokerIDPath(id)); what == BrokerNotRegistered && c.znodes != nil && see.Err != "" && !see.Exists {
 		e.Undecided = true
 		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether broker %d is up: %s", id, see.Err))
 	}
 }
 
 // outage is the word for why a replica is offline; empty if it is online.
-func (c *Cluster) outage(id int32, tp model.TopicPartition) string {
+func (c *Checker) outage(id int32, tp model.TopicPartition) string {
 	switch {
 	case !c.view.IsLiveOrShuttingDown(id):
 		return BrokerNotRegistered
@@ -93,7 +93,7 @@ func (c *Cluster) outage(id int32, tp model.TopicPartition) string {
 
 // offline is the cause for an outage of replicas on a broker. Its last piece of evidence
 // shows the outage itself.
-func (c *Cluster) offline(outage string, id int32) model.Cause {
+func (c *Checker) offline(outage string, id int32) model.Cause {
 	x := model.Cause{What: outage, Subject: c.down(id), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}, Resumes: []advice{startBroker(id)}}
 	switch outage {
@@ -116,7 +116,7 @@ func (c *Cluster) offline(outage string, id int32) model.Cause {
 
 // outages are what blocks the replicas on these brokers, and how to bring them back. Those
 // that are online are passed over.
-func (c *Cluster) outages(tp model.TopicPartition, list []int32) (blockedBy []string, resumes []advice, evidence []model.Evidence) {
+func (c *Checker) outages(tp model.TopicPartition, list []int32) (blockedBy []string, resumes []advice, evidence []model.Evidence) {
 	for i, id := range list {
 		if what := c.outage(id, tp); what != "" && !slices.Contains(list[:i], id) {
 			x := c.offline(what, id)
@@ -126,7 +126,7 @@ func (c *Cluster) outages(tp model.TopicPartition, list []int32) (blockedBy []st
 	return blockedBy, resumes, evidence
 }
 
-func (c *Cluster) replicaOutOfSync(e *model.Explanation, r model.Replica, p *model.Partition) {
+func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *model.Partition) {
 	x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(r.TopicPartition)}}
 	switch l := p.Leadership; {
 	case l == nil:
@@ -158,7 +158,7 @@ func (c *Cluster) replicaOutOfSync(e *model.Explanation, r model.Replica, p *mod
 }
 
 // copies finds a partition of this leader for which the broker is in sync.
-func (c *Cluster) copies(broker, leader int32) (model.TopicPartition, bool) {
+func (c *Checker) copies(broker, leader int32) (model.TopicPartition, bool) {
 	for t := range c.view.Topics() {
 		for n, p := range t.Partitions() {
 			if p.Leader() == leader && p.State == model.OnlinePartition && broker != leader && slices.Contains(p.Leadership.ISR, broker) {

@@ -24,7 +24,7 @@ const reports = "../../cluster/state/testdata/reports/"
 type report struct {
 	file   string
 	tree   *state.File
-	survey *state.Survey
+	survey *state.Cluster
 	Expect struct {
 		Controller *struct{ Status string }
 		Topics     map[string]struct {
@@ -62,7 +62,7 @@ func loadReport(t testing.TB, file string) *report {
 	if r.tree, err = state.Load(bytes.NewReader(text)); err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	r.survey = state.SurveyFile(r.tree)
+	r.survey = state.ClusterOf(r.tree)
 	return r
 }
 
@@ -87,7 +87,7 @@ func eachReport(t *testing.T, test func(t *testing.T, r *report)) {
 	}
 }
 
-func explain(t *testing.T, c *Cluster, kind model.SubjectKind, name string) *model.Explanation {
+func explain(t *testing.T, c *Checker, kind model.SubjectKind, name string) *model.Explanation {
 	t.Helper()
 	s, err := model.ParseSubject(kind, name)
 	if err != nil {
@@ -114,7 +114,7 @@ func sameSet[T ~string](a, b []T) bool {
 
 func TestTopicsOfTheReports(t *testing.T) {
 	eachReport(t, func(t *testing.T, r *report) {
-		c := OfTree(r.survey)
+		c := OfCluster(r.survey)
 		for _, name := range slices.Sorted(maps.Keys(r.Expect.Topics)) {
 			w := r.Expect.Topics[name]
 			e := explain(t, c, model.TopicSubject, name)
@@ -150,7 +150,7 @@ func TestTopicsOfTheReports(t *testing.T) {
 
 func TestPartitionsOfTheReports(t *testing.T) {
 	eachReport(t, func(t *testing.T, r *report) {
-		c := OfTree(r.survey)
+		c := OfCluster(r.survey)
 		requested := map[string]bool{} // what a controller that takes over reassigns first
 		if z, ok := r.survey.Znode(model.ReassignPartitionsPath); ok {
 			list, _ := model.DecodeReassignPartitions(z.Path, z.Data)
@@ -238,7 +238,7 @@ func TestProblemsOfTheReports(t *testing.T) {
 		"reassignment-znode-present", "reassignment-unparsable"}
 	seen := map[string]bool{}
 	eachReport(t, func(t *testing.T, r *report) {
-		c := OfTree(r.survey)
+		c := OfCluster(r.survey)
 		for _, p := range r.Expect.Problems {
 			var e *model.Explanation
 			switch {
@@ -265,7 +265,7 @@ func TestProblemsOfTheReports(t *testing.T) {
 }
 
 // subjects lists everything in a tree that can be explained.
-func subjects(s *state.Survey) []model.Subject {
+func subjects(s *state.Cluster) []model.Subject {
 	out := []model.Subject{{Kind: model.LeadershipSubject}, {Kind: model.ControllerSubject}}
 	for t := range s.Topics() {
 		out = append(out, model.Subject{Kind: model.TopicSubject, Topic: t.Name})
@@ -312,13 +312,13 @@ func TestEvidenceOfBrokenTrees(t *testing.T) {
 				} else {
 					f.Znodes[i].Data, f.Znodes[i].Version = []byte(data), 7
 				}
-				checkEvidence(t, &f, state.SurveyFile(&f), func(*model.Explanation) {})
+				checkEvidence(t, &f, state.ClusterOf(&f), func(*model.Explanation) {})
 			}
 		}
 	})
 }
 
-func checkEvidence(t *testing.T, f *state.File, survey *state.Survey, also func(*model.Explanation)) {
+func checkEvidence(t *testing.T, f *state.File, survey *state.Cluster, also func(*model.Explanation)) {
 	t.Helper()
 	there := map[string]*state.Znode{}
 	for i := range f.Znodes {
@@ -326,7 +326,7 @@ func checkEvidence(t *testing.T, f *state.File, survey *state.Survey, also func(
 			there[path] = &f.Znodes[i]
 		}
 	}
-	c := OfTree(survey)
+	c := OfCluster(survey)
 	for _, s := range subjects(survey) {
 		e, err := c.Explain(s)
 		if err != nil {
@@ -391,7 +391,7 @@ func TestControllersOfTheReports(t *testing.T) {
 		if r.Expect.Controller == nil {
 			return
 		}
-		e := explain(t, OfTree(r.survey), model.ControllerSubject, "")
+		e := explain(t, OfCluster(r.survey), model.ControllerSubject, "")
 		if e.State != r.Expect.Controller.Status || e.State != string(model.ControllerActive) && !e.Found {
 			t.Errorf("%s, found %t, want %s", e.State, e.Found, r.Expect.Controller.Status)
 		}

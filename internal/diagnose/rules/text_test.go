@@ -28,10 +28,10 @@ func golden(t *testing.T, name, have string) {
 
 func TestJSON(t *testing.T) {
 	var b strings.Builder
-	if err := WriteJSON(&b, explain(t, OfTree(reportNamed(t, "69").survey), model.PartitionSubject, "t-0")); err != nil {
+	if err := WriteJSON(&b, explain(t, OfCluster(reportNamed(t, "69").survey), model.PartitionSubject, "t-0")); err != nil {
 		t.Fatal(err)
 	}
-	if err := WriteJSON(&b, explain(t, OfTree(reportNamed(t, "35").survey), model.LeadershipSubject, "")); err != nil {
+	if err := WriteJSON(&b, explain(t, OfCluster(reportNamed(t, "35").survey), model.LeadershipSubject, "")); err != nil {
 		t.Fatal(err)
 	}
 	golden(t, "explanations.json", b.String())
@@ -40,7 +40,7 @@ func TestJSON(t *testing.T) {
 // What is left out of a text is counted.
 func TestLimit(t *testing.T) {
 	var b strings.Builder
-	if err := WriteText(&b, explain(t, OfTree(reportNamed(t, "35").survey), model.LeadershipSubject, ""), 1); err != nil {
+	if err := WriteText(&b, explain(t, OfCluster(reportNamed(t, "35").survey), model.LeadershipSubject, ""), 1); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(b.String(), "... and 2 more") {
@@ -49,7 +49,7 @@ func TestLimit(t *testing.T) {
 }
 
 func TestNamesThatDoNotExist(t *testing.T) {
-	c := OfTree(reportNamed(t, "01").survey)
+	c := OfCluster(reportNamed(t, "01").survey)
 	for _, x := range []struct {
 		kind model.SubjectKind
 		name string
@@ -76,19 +76,19 @@ func TestNamesThatDoNotExist(t *testing.T) {
 
 // What may not be read is neither there nor missing.
 func TestWhatMayNotBeRead(t *testing.T) {
-	survey := func(znodes ...model.Znode) *Cluster {
-		s := state.NewSurvey(state.DefaultConfig())
+	survey := func(znodes ...model.Znode) *Checker {
+		s := state.NewCluster(state.DefaultConfig())
 		for _, z := range znodes {
 			s.Apply(z)
 		}
-		return OfTree(s)
+		return OfCluster(s)
 	}
 	topic := model.Znode{Path: "/brokers/topics/t", Data: []byte(`{"partitions":{"0":[1]}}`)}
 	broker := model.Znode{Path: "/brokers/ids/1", Data: []byte(`{"version":1,"host":"h","port":1}`), Stat: model.Stat{EphemeralOwner: 1}}
 	for _, x := range []struct {
 		kind    model.SubjectKind
 		name    string
-		cluster *Cluster
+		cluster *Checker
 	}{
 		{model.TopicSubject, "t", survey(topic, model.Znode{Path: "/admin/delete_topics", Err: "NoAuth"})},
 		{model.TopicSubject, "u", survey(topic, model.Znode{Path: "/brokers/topics", Err: "NoAuth"})},
@@ -107,12 +107,12 @@ func TestWhatMayNotBeRead(t *testing.T) {
 
 // A marker that has children is what no controller can drop.
 func TestMarkerWithChildren(t *testing.T) {
-	s := state.NewSurvey(state.DefaultConfig())
+	s := state.NewCluster(state.DefaultConfig())
 	for _, path := range []string{"/admin/delete_topics/t", "/admin/delete_topics/t/x"} {
 		s.Apply(model.Znode{Path: path})
 	}
 	s.Apply(model.Znode{Path: "/brokers/topics/t", Data: []byte(`{"partitions":{}}`)})
-	e := explain(t, OfTree(s), model.TopicSubject, "t")
+	e := explain(t, OfCluster(s), model.TopicSubject, "t")
 	if !e.Found || !slices.Contains(whats(e), "delete-marker-not-removable") || !slices.Contains(whats(e), "no-controller") {
 		t.Errorf("causes %v", whats(e))
 	}
@@ -122,7 +122,7 @@ func TestMarkerWithChildren(t *testing.T) {
 func TestAnUnreadableEpochExplainsNoPartition(t *testing.T) {
 	r := reportNamed(t, "20")
 	r.survey.Apply(model.Znode{Path: model.ControllerEpochPath, Data: []byte("x")})
-	e := explain(t, OfTree(r.survey), model.PartitionSubject, "payments-0")
+	e := explain(t, OfCluster(r.survey), model.PartitionSubject, "payments-0")
 	if want := "payments-0 is offline: its only in-sync replica is on broker 2, which is down"; e.Answer != want {
 		t.Errorf("%q, want %q", e.Answer, want)
 	}
@@ -134,7 +134,7 @@ func TestMinISRAboveTheReplicas(t *testing.T) {
 	for release, refused := range map[model.Release]bool{unknown.Until(model.IBP_3_3_IV0): true, unknown: false, unknown.Since(model.IBP_3_7_IV0): false} {
 		c := state.DefaultConfig()
 		c.Release = release
-		s := state.NewSurvey(c)
+		s := state.NewCluster(c)
 		for path, data := range map[string]string{
 			"/brokers/ids/1":                       `{"version":4,"host":"a","port":9092,"endpoints":["PLAINTEXT://a:9092"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"jmx_port":-1,"timestamp":"1"}`,
 			"/controller_epoch":                    "1",
@@ -144,7 +144,7 @@ func TestMinISRAboveTheReplicas(t *testing.T) {
 		} {
 			s.Apply(model.Znode{Path: path, Data: []byte(data)})
 		}
-		e := explain(t, OfTree(s), model.PartitionSubject, "t-0")
+		e := explain(t, OfCluster(s), model.PartitionSubject, "t-0")
 		has := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == "under-min-isr" })
 		if n := s.MinISR()("t", s.View().Partition(model.TP("t", 0))); has != refused || (n > 1) != refused {
 			t.Errorf("Kafka %s: refused is %v, and %d replicas are wanted: %s", release, has, n, e.Answer)

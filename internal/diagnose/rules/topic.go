@@ -22,9 +22,9 @@ const (
 
 // topic explains why the deletion of a topic is stuck, or what is wrong with a topic
 // that nobody deletes; false if there is no such topic.
-func (c *Cluster) topic(e *model.Explanation, name string) bool {
-	marker := c.look(model.DeleteTopicPath(name))
-	exists := c.look(model.TopicPath(name))
+func (c *Checker) topic(e *model.Explanation, name string) bool {
+	marker := c.lookup(model.DeleteTopicPath(name))
+	exists := c.lookup(model.TopicPath(name))
 	known := exists.Exists || c.view.KnowsTopic(name)
 	queued := c.memory != nil && c.view.IsQueued(name)
 	if !known && !marker.Exists && !queued {
@@ -50,7 +50,7 @@ func (c *Cluster) topic(e *model.Explanation, name string) bool {
 }
 
 // markerEvidence is the request to delete a topic, or that there is none.
-func (c *Cluster) markerEvidence(name string) model.Evidence {
+func (c *Checker) markerEvidence(name string) model.Evidence {
 	missing := "nobody asked to delete the topic"
 	if c.memory != nil && c.view.IsQueued(name) {
 		missing = "the request is gone, but the controller still deletes the topic"
@@ -59,15 +59,15 @@ func (c *Cluster) markerEvidence(name string) model.Evidence {
 }
 
 // topicDeleting is the cause that the topic of a partition is to be deleted.
-func (c *Cluster) topicDeleting(name string) model.Cause {
+func (c *Checker) topicDeleting(name string) model.Cause {
 	return model.Cause{What: state.TopicDeleting, Subject: "its topic is marked for deletion", Evidence: []model.Evidence{c.markerEvidence(name)}, Resumes: seeTopic(name)}
 }
 
 // notDeleting says briefly how a topic is that nobody deletes.
-func (c *Cluster) notDeleting(e *model.Explanation, name string) {
+func (c *Checker) notDeleting(e *model.Explanation, name string) {
 	e.State = deletionNone
 	c.topicFact(e, name)
-	if why := c.unreadableTopic(name); why != "" && c.look(model.TopicPath(name)).Version == nil {
+	if why := c.unreadableTopic(name); why != "" && c.lookup(model.TopicPath(name)).Version == nil {
 		e.Undecided = true
 		e.Answer = "It is not known which partitions " + name + " has: " + why
 		return
@@ -102,7 +102,7 @@ func (c *Cluster) notDeleting(e *model.Explanation, name string) {
 	}
 }
 
-func (c *Cluster) topicFact(e *model.Explanation, name string) {
+func (c *Checker) topicFact(e *model.Explanation, name string) {
 	if c.unreadableTopic(name) != "" {
 		return // the cause says so
 	}
@@ -113,7 +113,7 @@ func (c *Cluster) topicFact(e *model.Explanation, name string) {
 	e.Facts = append(e.Facts, c.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
 }
 
-func (c *Cluster) unreadableTopic(name string) string {
+func (c *Checker) unreadableTopic(name string) string {
 	if t := c.view.Topic(name); t != nil {
 		return t.Unreadable
 	}
@@ -125,20 +125,20 @@ func unreadable(path, why string) string {
 	return model.Printable(strings.TrimPrefix(why, "znode "+path+": "))
 }
 
-func (c *Cluster) unparsable(name, why string) model.Cause {
+func (c *Checker) unparsable(name, why string) model.Cause {
 	return model.Cause{What: "topic-znode-unparsable", Subject: "its partitions cannot be read from " + model.TopicPath(name), Holds: true,
 		Evidence: []model.Evidence{c.at(model.TopicPath(name), unreadable(model.TopicPath(name), why), "")},
 		Resumes:  advise("write the znode again, with the replicas of each partition")}
 }
 
 // staleMarker: the topic is gone, but the request to delete it is still there.
-func (c *Cluster) staleMarker(e *model.Explanation, name string) {
+func (c *Checker) staleMarker(e *model.Explanation, name string) {
 	e.Found, e.State = true, deletionQueued
 	e.Causes = append(e.Causes, model.Cause{What: "stale-delete-marker", Subject: "the request to delete it was left behind", Holds: true,
 		Evidence: []model.Evidence{c.markerEvidence(name), c.at(model.TopicPath(name), "", "there is no such topic")},
 		Resumes:  append(advise("wait until another topic is deleted; the controller then drops this request too"), moveController())})
 	e.Answer = name + " is gone, but " + e.Causes[0].Subject
-	if c.look(model.TopicConfigPath(name)).Exists {
+	if c.lookup(model.TopicConfigPath(name)).Exists {
 		e.Facts = append(e.Facts, c.at(model.TopicConfigPath(name), "its config was left behind too", ""))
 	}
 	e.Causes = append(e.Causes, c.markerChildren(name)...)
@@ -147,7 +147,7 @@ func (c *Cluster) staleMarker(e *model.Explanation, name string) {
 }
 
 // markerChildren: ZooKeeper does not delete a znode that has children.
-func (c *Cluster) markerChildren(name string) []model.Cause {
+func (c *Checker) markerChildren(name string) []model.Cause {
 	path := model.DeleteTopicPath(name)
 	n := c.children(path)
 	if n <= 0 {
@@ -155,8 +155,8 @@ func (c *Cluster) markerChildren(name string) []model.Cause {
 	}
 	evidence := []model.Evidence{c.at(path, model.Plural(n, "znode")+" below it", "")}
 	below := try("delete all znodes below " + path)
-	if c.survey != nil {
-		for _, z := range c.survey.Children(path) {
+	if c.znodes != nil {
+		for _, z := range c.znodes.Children(path) {
 			evidence = append(evidence, c.at(z.Path, "it must be deleted first", ""))
 			below.Steps = append(below.Steps, remove(z.Path).Steps...)
 		}
@@ -166,7 +166,7 @@ func (c *Cluster) markerChildren(name string) []model.Cause {
 }
 
 // deletion explains a topic that is to be deleted.
-func (c *Cluster) deletion(e *model.Explanation, name string) {
+func (c *Checker) deletion(e *model.Explanation, name string) {
 	c.topicFact(e, name)
 	e.Facts = append(e.Facts, c.controllerEvidence())
 	if why := c.unreadableTopic(name); why != "" {
@@ -200,7 +200,7 @@ func (c *Cluster) deletion(e *model.Explanation, name string) {
 	c.concludeDeletion(e, name)
 }
 
-func (c *Cluster) concludeDeletion(e *model.Explanation, name string) {
+func (c *Checker) concludeDeletion(e *model.Explanation, name string) {
 	for _, reason := range []model.IneligibleReason{model.DeleteTopicDisabled, model.OfflineReplicas, model.ReassignmentInProgress, model.ReplicaDeletionFailed} {
 		if slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
 			e.IneligibleReasons = append(e.IneligibleReasons, reason)
@@ -223,7 +223,7 @@ func (c *Cluster) concludeDeletion(e *model.Explanation, name string) {
 	}
 }
 
-func (c *Cluster) deletionState(e *model.Explanation, name string) string {
+func (c *Checker) deletionState(e *model.Explanation, name string) string {
 	silent := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == BrokerNotAnswering || x.What == ReplicaDeletionUnanswered })
 	switch t := c.view.Topic(name); {
 	case !c.deleteEnabled():
@@ -236,14 +236,14 @@ func (c *Cluster) deletionState(e *model.Explanation, name string) string {
 	return deletionQueued
 }
 
-func (c *Cluster) disabled(name string) model.Cause {
+func (c *Checker) disabled(name string) model.Cause {
 	return model.Cause{What: string(model.DeleteTopicDisabled), Subject: "delete.topic.enable is false", Holds: true,
 		BlockedBy: []string{"config:delete.topic.enable"}, Evidence: []model.Evidence{c.markerEvidence(name)},
 		Resumes: advise("set delete.topic.enable=true in server.properties of the controller, restart it, and delete the topic again")}
 }
 
 // absentReplicas has a cause for each broker that cannot delete its replicas now.
-func (c *Cluster) absentReplicas(name string) []model.Cause {
+func (c *Checker) absentReplicas(name string) []model.Cause {
 	if c.view.KRaft {
 		return nil // nobody knows
 	}
@@ -277,7 +277,7 @@ func (c *Cluster) absentReplicas(name string) []model.Cause {
 }
 
 // replicaStates is what the controller remembers of replicas on a broker.
-func (c *Cluster) replicaStates(name string, id int32, list []int32) []model.Evidence {
+func (c *Checker) replicaStates(name string, id int32, list []int32) []model.Evidence {
 	if c.memory == nil {
 		return nil
 	}
@@ -291,7 +291,7 @@ func (c *Cluster) replicaStates(name string, id int32, list []int32) []model.Evi
 
 // moves has a cause for each partition that is being reassigned. Only a controller
 // that took over after the deletion was requested waits for them.
-func (c *Cluster) moves(name string) []model.Cause {
+func (c *Checker) moves(name string) []model.Cause {
 	var out []model.Cause
 	for n, p := range c.view.Topic(name).Partitions() {
 		if !p.Reassigning {
@@ -315,7 +315,7 @@ func (c *Cluster) moves(name string) []model.Cause {
 }
 
 // withoutMove makes a new controller forget that the partition is being reassigned.
-func (c *Cluster) withoutMove(tp model.TopicPartition) advice {
+func (c *Checker) withoutMove(tp model.TopicPartition) advice {
 	return c.rewrite(fmt.Sprintf("remove adding_replicas and removing_replicas of partition %d from %s", tp.Partition, model.TopicPath(tp.Topic)), tp.Topic,
 		func(n int32, a *model.ReplicaAssignment) {
 			if n == tp.Partition {
@@ -325,7 +325,7 @@ func (c *Cluster) withoutMove(tp model.TopicPartition) advice {
 }
 
 // halfDeleted: state znodes of a topic that is to be deleted are gone, or never were.
-func (c *Cluster) halfDeleted(name string) []model.Cause {
+func (c *Checker) halfDeleted(name string) []model.Cause {
 	var gone []int32
 	for n, p := range c.view.Topic(name).Partitions() {
 		if p.Leadership != nil || p.Unreadable != "" {
@@ -343,7 +343,7 @@ func (c *Cluster) halfDeleted(name string) []model.Cause {
 
 // dirNotices: a broker that has replicas of the topic reported a failed log
 // directory, and the controller has not read that yet.
-func (c *Cluster) dirNotices(name string) []model.Cause {
+func (c *Checker) dirNotices(name string) []model.Cause {
 	hosts := map[int32]bool{}
 	for _, p := range c.view.Topic(name).Partitions() {
 		for _, id := range p.Assignment.Replicas {
@@ -367,9 +367,9 @@ type dirFailure struct {
 	broker int32
 }
 
-func (c *Cluster) dirFailures() []dirFailure {
+func (c *Checker) dirFailures() []dirFailure {
 	var out []dirFailure
-	for _, z := range c.survey.Children(model.LogDirEventNotificationPath) {
+	for _, z := range c.znodes.Children(model.LogDirEventNotificationPath) {
 		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
 			out = append(out, dirFailure{z.Path, id})
 		}

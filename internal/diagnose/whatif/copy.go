@@ -34,10 +34,10 @@ type Copy struct {
 	present *present // nil if a new controller takes over, and no broker answers
 }
 
-// NewCopy loads a tree, without its chroot. It leaves out an ephemeral /controller, because
+// NewFailover loads a tree, without its chroot. It leaves out an ephemeral /controller, because
 // that controller is the one that has failed. An error means that the config or a path of the
 // tree is invalid.
-func NewCopy(f *state.File) (*Copy, error) {
+func NewFailover(f *state.File) (*Copy, error) {
 	c, cfg, err := load(f, false)
 	if err == nil {
 		c.engine = engine.New(cfg)
@@ -83,7 +83,7 @@ func load(f *state.File, withController bool) (*Copy, engine.Config, error) {
 	if err != nil {
 		return nil, cfg, err
 	}
-	c.world = world.New(world.Options{Store: c.store, Fault: c.refuse, May: f.Rights().May})
+	c.world = world.New(world.Options{Store: c.store, Fault: c.refuse, May: f.ACLs().May})
 	return c, cfg, nil
 }
 

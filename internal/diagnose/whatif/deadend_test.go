@@ -42,7 +42,7 @@ func healthyCluster() *state.File {
 // killed is what a controller leaves behind that dies amid deletions and moves.
 func killed(t *testing.T, r *rand.Rand) *state.File {
 	t.Helper()
-	c, err := Now(healthyCluster())
+	c, err := Adopt(healthyCluster())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func killed(t *testing.T, r *rand.Rand) *state.File {
 func wayOut(t *testing.T, f *state.File, kind model.SubjectKind, name string) *state.File {
 	t.Helper()
 	subject, _ := model.ParseSubject(kind, name)
-	e, err := Explain(f, state.SurveyFile(f), subject)
+	e, err := Explain(f, state.ClusterOf(f), subject)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,8 +111,8 @@ func TestThereIsAWayOutOfEveryDeadEnd(t *testing.T) {
 			f = c.File()
 			c.Close()
 			stuck := ""
-			for topic := range state.SurveyFile(f).View().Topics() {
-				if topic.Reassigning > 0 || state.SurveyFile(f).View().IsQueued(topic.Name) {
+			for topic := range state.ClusterOf(f).View().Topics() {
+				if topic.Reassigning > 0 || state.ClusterOf(f).View().IsQueued(topic.Name) {
 					stuck = topic.Name
 				}
 			}
@@ -122,7 +122,7 @@ func TestThereIsAWayOutOfEveryDeadEnd(t *testing.T) {
 			ends["stuck"]++
 			f = wayOut(t, f, model.TopicSubject, stuck)
 		}
-		s := state.SurveyFile(f)
+		s := state.ClusterOf(f)
 		for topic := range s.View().Topics() {
 			if topic.PartitionCounts[model.OnlinePartition] != 2 || s.View().IsQueued(topic.Name) {
 				t.Errorf("seed %d: %s is not well: %s", seed, topic.Name, fmt.Sprint(topic.PartitionCounts))

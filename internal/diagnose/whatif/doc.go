@@ -1,7 +1,7 @@
 // Package whatif answers questions about what a controller would do. It runs the real engine
 // on a copy of the tree in memory.
 //
-//   - NewCopy and TakeOver: what if a controller took over this tree now? Brokers answer only
+//   - NewFailover and TakeOver: what if a controller took over this tree now? Brokers answer only
 //     when a step says so. kstate failover and kstate elect preview print the results, in the
 //     same notation as the expectations in tree files.
 //   - Now, Fork, Change and Compare: what if this happened to the cluster as it is? The
@@ -16,6 +16,6 @@
 //
 // Duties of the caller:
 //   - Use a Copy from one goroutine at a time, and close it.
-//   - After NewCopy, call TakeOver once, before steps and elections. A copy from Now has its
+//   - After NewFailover, call TakeOver once, before steps and elections. A copy from Now has its
 //     controller already.
 package whatif

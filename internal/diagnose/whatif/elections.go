@@ -34,7 +34,7 @@ type PendingElection struct {
 
 // NotePending adds to elections on a copy what the takeover before them has changed. now is the
 // cluster as it is.
-func NotePending(elections map[string]*Election, now *state.Survey, tps []model.TopicPartition) {
+func NotePending(elections map[string]*Election, now *state.Cluster, tps []model.TopicPartition) {
 	unclean := func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil }
 	offline := slices.DeleteFunc(slices.Clone(tps), func(tp model.TopicPartition) bool {
 		p := now.View().Partition(tp)

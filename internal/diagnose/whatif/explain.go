@@ -16,16 +16,16 @@ import (
 // Explain says what is wrong with a subject, as package explain does, and tries each advice on a
 // copy. What does not help is left out. The error is an rules.UnknownError if there is no such
 // subject.
-func Explain(f *state.File, s *state.Survey, subject model.Subject) (*model.Explanation, error) {
-	stops, err := Stops(f, s)
+func Explain(f *state.File, s *state.Cluster, subject model.Subject) (*model.Explanation, error) {
+	stops, err := StartupBlockers(f, s)
 	if err != nil {
 		return nil, err
 	}
 	return explainWith(f, s, stops, subject)
 }
 
-func explainWith(f *state.File, s *state.Survey, stops []state.Trouble, subject model.Subject) (*model.Explanation, error) {
-	e, err := rules.OfTree(s, stops...).Explain(subject)
+func explainWith(f *state.File, s *state.Cluster, stops []state.ZnodeError, subject model.Subject) (*model.Explanation, error) {
+	e, err := rules.OfCluster(s, stops...).Explain(subject)
 	if err == nil && !s.View().KRaft { // the copy has no KRaft controller
 		try(newTrial(f, s, stops, e), e)
 	}
@@ -35,8 +35,8 @@ func explainWith(f *state.File, s *state.Survey, stops []state.Trouble, subject 
 // Try tries the advice of an explanation that was not made from a tree, as far as the tree shows
 // the same causes. Advice that does not help is left out.
 func Try(f *state.File, e *model.Explanation) {
-	s := state.SurveyFile(f)
-	if stops, err := Stops(f, s); err == nil {
+	s := state.ClusterOf(f)
+	if stops, err := StartupBlockers(f, s); err == nil {
 		try(newTrial(f, s, stops, e), e)
 	}
 }
@@ -59,7 +59,7 @@ func try(t *trial, e *model.Explanation) {
 					continue
 				}
 				lost := append(a.Loses, r.lost...) // the rule knows what the engine can't
-				a.Tried, a.Loses = true, lost[:min(len(lost), mostLosses)]
+				a.Tried, a.Loses = true, lost[:min(len(lost), maxLosses)]
 				a.More = len(lost) - len(a.Loses)
 				if a.Act == nil {
 					a.Act = commandsOf(t.file, a.Steps)
@@ -94,7 +94,7 @@ type result struct {
 
 // newTrial returns nil if there is nothing to try. It takes only those topics that the
 // explanation is about, and those that matter to every new controller.
-func newTrial(f *state.File, s *state.Survey, stops []state.Trouble, e *model.Explanation) *trial {
+func newTrial(f *state.File, s *state.Cluster, stops []state.ZnodeError, e *model.Explanation) *trial {
 	topics := map[string]bool{e.Subject.Topic: true}
 	any := false
 	note := func(path string) { topics[model.ParsePath(path).Topic] = true }
@@ -132,7 +132,7 @@ func newTrial(f *state.File, s *state.Survey, stops []state.Trouble, e *model.Ex
 	for i := range before.Causes {
 		t.had[keyOf(&before.Causes[i])] = true
 	}
-	if t.now, err = Now(t.file); err != nil {
+	if t.now, err = Adopt(t.file); err != nil {
 		t.now = nil
 	}
 	return t
@@ -145,12 +145,12 @@ func (t *trial) close() {
 }
 
 func (t *trial) explain(f *state.File) (*model.Explanation, error) {
-	s := state.SurveyFile(f)
-	stops, err := Stops(f, s)
+	s := state.ClusterOf(f)
+	stops, err := StartupBlockers(f, s)
 	if err != nil {
 		return nil, err
 	}
-	return rules.OfTree(s, stops...).Explain(t.subject)
+	return rules.OfCluster(s, stops...).Explain(t.subject)
 }
 
 // try follows an advice on a copy. The same advice always has the same words.
@@ -202,7 +202,7 @@ func (t *trial) follow(steps []model.Change) (*Copy, error) {
 
 // successor carries out steps, and then lets a new controller take over.
 func successor(f *state.File, steps []model.Change) (*Copy, error) {
-	c, err := NewCopy(f)
+	c, err := NewFailover(f)
 	if err != nil {
 		return nil, err
 	}
@@ -223,9 +223,9 @@ func successor(f *state.File, steps []model.Change) (*Copy, error) {
 }
 
 // endangered lists the topics that lose records as soon as a new controller starts.
-func endangered(s *state.Survey) (out []string) {
+func endangered(s *state.Cluster) (out []string) {
 	for t := range s.View().Topics() {
-		if t.PartitionCounts[model.OfflinePartition] > 0 && len(out) < mostTried && s.UncleanElectionEnabled(t.Name) {
+		if t.PartitionCounts[model.OfflinePartition] > 0 && len(out) < maxTried && s.UncleanElectionEnabled(t.Name) {
 			out = append(out, t.Name)
 		}
 	}
@@ -234,7 +234,7 @@ func endangered(s *state.Survey) (out []string) {
 
 // inSyncTopic finds a topic for which the broker is in sync with another one, or else any that
 // has a replica on it.
-func inSyncTopic(s *state.Survey, broker int32) (hosted string) {
+func inSyncTopic(s *state.Cluster, broker int32) (hosted string) {
 	for t := range s.View().Topics() {
 		for _, p := range t.Partitions() {
 			if p.Leadership != nil && len(p.Leadership.ISR) > 1 && slices.Contains(p.Leadership.ISR, broker) {

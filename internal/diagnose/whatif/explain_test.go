@@ -26,7 +26,7 @@ func explained(t *testing.T, report string, kind model.SubjectKind, name string)
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := Explain(f, state.SurveyFile(f), subject)
+	e, err := Explain(f, state.ClusterOf(f), subject)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -86,7 +86,7 @@ func fuzzCopy(t *testing.T, data map[string][]byte) *Copy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := NewCopy(f)
+	c, err := NewFailover(f)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // subjects are all that can be explained of a tree.
-func subjects(s *state.Survey) []model.Subject {
+func subjects(s *state.Cluster) []model.Subject {
 	out := []model.Subject{{Kind: model.ControllerSubject}}
 	for t := range s.Topics() {
 		out = append(out, model.Subject{Kind: model.TopicSubject, Topic: t.Name})
@@ -43,7 +43,7 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 	tried := 0
 	for _, file := range append(trees, others...) {
 		f := loadFile(t, file)
-		s := state.SurveyFile(f)
+		s := state.ClusterOf(f)
 		check := func(what string, steps []model.Change, loses []string, more int) {
 			t.Helper()
 			tried++
@@ -72,7 +72,7 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 				}
 			}
 		}
-		stops, err := Stops(f, s)
+		stops, err := StartupBlockers(f, s)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,11 +15,11 @@ import (
 // is ready for use, by one goroutine.
 type Monitor struct {
 	// Migration judges a migration by the znodes alone. It may be nil.
-	Migration func(*state.Survey) *model.Migration
+	Migration func(*state.Cluster) *model.Migration
 
 	migration *model.Migration
 	tree      znodes.Tree
-	survey    *state.Survey
+	survey    *state.Cluster
 	sound     map[string]bool // topics without findings that have not changed since
 	list      []model.Finding // of the znodes, until their remedies were tried
 	ofFrame   []model.Finding
@@ -46,8 +46,8 @@ func (m *Monitor) Look(t znodes.Tree, config state.Config, f *model.Frame) *mode
 		return nil
 	}
 	m.ofFrame = ofFrame
-	var stops []state.Trouble
-	stops, m.failed = Stops(m.file(setOf(doubtful(m.survey))), m.survey)
+	var stops []state.ZnodeError
+	stops, m.failed = StartupBlockers(m.file(setOf(doubtful(m.survey))), m.survey)
 	m.list = rules.FindingsExcept(m.sound, m.survey, nil, stops)
 	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
 		if x := &m.list[i]; x.Kind == "kraft-controller" && x.Severity == model.SeverityError { // in a known phase, that is intended
@@ -73,7 +73,7 @@ func (m *Monitor) Try() *model.Attention {
 // update brings the survey up to date, and tells whether anything has changed.
 func (m *Monitor) update(t znodes.Tree, config state.Config) (changed bool) {
 	if m.survey == nil || m.survey.Config() != config {
-		m.tree, m.survey, m.sound, changed = znodes.New(), state.NewSurvey(config), map[string]bool{}, true
+		m.tree, m.survey, m.sound, changed = znodes.New(), state.NewCluster(config), map[string]bool{}, true
 	}
 	znodes.Diff(&m.tree, &t, func(z model.Znode) {
 		m.survey.Apply(z)
@@ -116,7 +116,7 @@ func (m *Monitor) file(topics map[string]bool) *state.File {
 // could harm.
 func (m *Monitor) worthTrying() map[string]bool {
 	topics := setOf(append(doubtful(m.survey), endangered(m.survey)...))
-	for i, left := 0, mostTried; i < len(m.list) && left > 0; i++ {
+	for i, left := 0, maxTried; i < len(m.list) && left > 0; i++ {
 		about := m.list[i].About()
 		if about.Kind == model.BrokerSubject {
 			about.Topic = inSyncTopic(m.survey, about.Broker)
@@ -131,7 +131,7 @@ func (m *Monitor) worthTrying() map[string]bool {
 
 func (m *Monitor) attention(now int64, trying bool) *model.Attention {
 	a := &model.Attention{Health: m.survey.Health(), Unknown: m.survey.Outdated(), Concerns: rules.Concerns(rules.Join(m.list, m.ofFrame)), View: m.survey.Freeze(), Trying: trying, Migration: m.migration}
-	if blind := m.survey.Blind(); blind != nil {
+	if blind := m.survey.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
 	} else if m.failed != nil {
 		a.Unknown = "kstate could not copy the cluster: " + m.failed.Error()

@@ -51,8 +51,8 @@ func TestAMonitorAgreesWithAnAudit(t *testing.T) {
 				got = m.Try()
 			}
 			whole := FileOf(now, f.Config)
-			s := state.SurveyFile(whole)
-			stops, _ := Stops(whole, s)
+			s := state.ClusterOf(whole)
+			stops, _ := StartupBlockers(whole, s)
 			list := rules.Findings(s, nil, stops)
 			Remedies(whole, s, list)
 			if have, want := concernsText(got.Concerns), concernsText(rules.Concerns(list)); have != want || got.Health != s.Health() {

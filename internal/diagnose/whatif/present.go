@@ -15,16 +15,16 @@ import (
 // present is what a copy needs to go on from the cluster as it is now: brokers that answer at
 // once, and a record of what has been lost on the way.
 type present struct {
-	settings *state.Survey          // of topics and brokers, as they were at first
+	settings *state.Cluster         // of topics and brokers, as they were at first
 	behind   map[model.Replica]bool // up, but out of sync for a reason that is not known: they don't catch up
 	unclean  []model.TopicPartition // elected a leader that was not in sync
 }
 
-// Now returns a copy of a cluster as it is. Its controller is the present one: it remembers
+// Adopt returns a copy of a cluster as it is. Its controller is the present one: it remembers
 // what that one must remember, and has not changed anything. Brokers answer at once, and
 // replicas of brokers that start catch up. The error says why the present controller can't be
 // copied; then a new one may still be able to take over.
-func Now(f *state.File) (*Copy, error) {
+func Adopt(f *state.File) (*Copy, error) {
 	c, cfg, err := load(f, true)
 	if err != nil {
 		return nil, err
@@ -54,8 +54,8 @@ func Now(f *state.File) (*Copy, error) {
 }
 
 // settingsOf returns a survey of the znodes with settings.
-func settingsOf(f *state.File) *state.Survey {
-	s := state.NewSurvey(f.Config)
+func settingsOf(f *state.File) *state.Cluster {
+	s := state.NewCluster(f.Config)
 	for i := range f.Znodes {
 		z := &f.Znodes[i]
 		if path, ok := model.StripChroot(f.Chroot, z.Path); ok && model.ParsePath(path).Kind == model.ConfigEntityZnode {

@@ -34,13 +34,13 @@ func TestNowIsWhatTheTreeShows(t *testing.T) {
 	copied := 0
 	for _, file := range files {
 		f := loadFile(t, file)
-		c, err := Now(f)
+		c, err := Adopt(f)
 		if err != nil {
 			t.Logf("%s: %v", filepath.Base(file), err)
 			continue
 		}
 		copied++
-		s := state.SurveyFile(f)
+		s := state.ClusterOf(f)
 		v := c.engine.View()
 		for topic := range s.View().Topics() {
 			for n, p := range topic.Partitions() {
@@ -91,7 +91,7 @@ func TestWhatWouldHelp(t *testing.T) {
 		{"69", up(4), ""},
 	} {
 		files, _ := filepath.Glob(reports + c.tree + "-*.json")
-		now, err := Now(loadFile(t, files[0]))
+		now, err := Adopt(loadFile(t, files[0]))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	mostTried   = 2000 // partitions on which remedies are tried
-	mostFixes   = 3    // remedies for one finding
+	maxTried    = 2000 // partitions on which remedies are tried
+	maxFixes    = 3    // remedies for one finding
 	manyNotices = 10   // that a working controller never leaves unread
-	mostStarts  = 50   // brokers of which the start is tried
-	mostLosses  = 10   // partitions that are named as losing records
+	maxStarts   = 50   // brokers of which the start is tried
+	maxLosses   = 10   // partitions that are named as losing records
 )
 
 // attempt is something that may help.
@@ -33,7 +33,7 @@ type attempt struct {
 // what reaches its goal: a partition is online, a topic is deleted, a request is done. What
 // loses nothing comes first. It tries that on a copy of the topics in question, and on at most
 // 2,000 partitions; the findings about others get no remedy.
-func Remedies(f *state.File, s *state.Survey, list []model.Finding) {
+func Remedies(f *state.File, s *state.Cluster, list []model.Finding) {
 	if !s.View().KRaft { // the copy has no KRaft controller
 		together(f, list)
 	}
@@ -45,7 +45,7 @@ func Remedies(f *state.File, s *state.Survey, list []model.Finding) {
 
 // together tries what can help with many findings at once.
 func together(f *state.File, list []model.Finding) {
-	now, err := Now(slice(f, list))
+	now, err := Adopt(slice(f, list))
 	if err != nil {
 		return // nobody can tell what the present controller would do
 	}
@@ -62,14 +62,14 @@ func together(f *state.File, list []model.Finding) {
 		for i := range list {
 			x := &list[i]
 			harmless := slices.ContainsFunc(x.Fix, func(r model.Remedy) bool { return len(r.Loses) == 0 })
-			if len(x.Fix) == mostFixes || a.many && harmless || a.only != nil && !slices.Contains(a.only, x.Kind) {
+			if len(x.Fix) == maxFixes || a.many && harmless || a.only != nil && !slices.Contains(a.only, x.Kind) {
 				continue
 			}
 			cured := slices.Contains(a.cures, x.Kind) && after.engine.IsActive()
 			if !cured && (!reached(after, x, least) || reached(now, x, least)) {
 				continue
 			}
-			r := model.Remedy{Do: a.words, Act: a.screen(x.About()), Loses: lost[:min(len(lost), mostLosses)], More: max(0, len(lost)-mostLosses)}
+			r := model.Remedy{Do: a.words, Act: a.screen(x.About()), Loses: lost[:min(len(lost), maxLosses)], More: max(0, len(lost)-maxLosses)}
 			if a.each {
 				if r.Loses, r.More = nil, 0; loses[x.Partition] {
 					r.Loses = []string{x.Partition}
@@ -84,22 +84,22 @@ func together(f *state.File, list []model.Finding) {
 	}
 }
 
-// mostExplained is how many findings are explained one by one.
-const mostExplained = 20
+// maxExplained is how many findings are explained one by one.
+const maxExplained = 20
 
 // takesAll are the findings that a whole explanation is about: each of its causes is a cause of
 // the finding.
 var takesAll = map[string]bool{"deletion-blocked": true, "offline-partition": true, "partition-not-initialized": true, "broker-down": true, "state-from-newer-controller-epoch": true}
 
 // oneByOne takes what kstate why advises, for those findings that nothing has helped with.
-func oneByOne(f *state.File, s *state.Survey, list []model.Finding) {
-	var stops []state.Trouble
+func oneByOne(f *state.File, s *state.Cluster, list []model.Finding) {
+	var stops []state.ZnodeError
 	for i := range list {
 		if list[i].Kind == "controller-cannot-start" {
-			stops = append(stops, state.Trouble{Path: list[i].Path})
+			stops = append(stops, state.ZnodeError{Path: list[i].Path})
 		}
 	}
-	left := mostExplained
+	left := maxExplained
 	for i := range list {
 		x := &list[i]
 		if x.Fix != nil || x.Severity == model.SeverityInfo && x.Kind != "reassignment-throttled" || x.Because != "" {
@@ -116,7 +116,7 @@ func oneByOne(f *state.File, s *state.Survey, list []model.Finding) {
 			c := &e.Causes[j]
 			same := c.What == x.Kind && (x.Path == "" || len(c.Evidence) > 0 && c.Evidence[0].Path == x.Path)
 			if x.Fix == nil && (same || c.Holds && takesAll[x.Kind]) {
-				x.Fix = c.Fix[:min(len(c.Fix), mostFixes)]
+				x.Fix = c.Fix[:min(len(c.Fix), maxFixes)]
 			}
 		}
 	}
@@ -150,7 +150,7 @@ func slice(f *state.File, list []model.Finding) *state.File {
 	}
 	out := *f
 	out.Znodes = nil
-	left := mostTried
+	left := maxTried
 	for _, z := range f.Znodes {
 		path, inside := model.StripChroot(f.Chroot, z.Path)
 		topic, ofTopic := topicOf(path)
@@ -186,7 +186,7 @@ func attempts(list []model.Finding) []attempt {
 	always := func(c ...model.Command) func(model.Subject) []model.Command {
 		return func(model.Subject) []model.Command { return c }
 	}
-	for _, s := range down[:min(len(down), mostStarts)] {
+	for _, s := range down[:min(len(down), maxStarts)] {
 		out = append(out, attempt{words: fmt.Sprintf("start broker %d", s.Broker), act: do(s), screen: always(model.StartBroker{Broker: s.Broker})})
 	}
 	if len(down) > 1 {
@@ -194,7 +194,7 @@ func attempts(list []model.Finding) []attempt {
 		for _, s := range down {
 			ids = append(ids, s.Broker)
 		}
-		out = append(out, attempt{words: "start brokers " + model.FirstOf(ids, mostStarts, ","), act: do(down...), screen: always(commandsOf(nil, down)...), many: true})
+		out = append(out, attempt{words: "start brokers " + model.FirstOf(ids, maxStarts, ","), act: do(down...), screen: always(commandsOf(nil, down)...), many: true})
 	}
 	if has["leader-not-preferred"] != nil && has["preferred-election-pending"] == nil && has["preferred-election-unparsable"] == nil {
 		out = append(out, attempt{words: "elect the preferred leaders", act: electAllPreferred, only: []string{"leader-not-preferred"},

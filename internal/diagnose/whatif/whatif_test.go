@@ -15,7 +15,7 @@ func copyOf(t *testing.T, text string) *Copy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := NewCopy(f)
+	c, err := NewFailover(f)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,8 +15,8 @@ import (
 	"kstate/model"
 )
 
-// dialLimit is the time for one connection, with its handshake.
-const dialLimit = 10 * time.Second
+// dialTimeout is the time for one connection, with its handshake.
+const dialTimeout = 10 * time.Second
 
 // answerGrace is how much longer than the controller's own limit an answer may take: a
 // controller that waits in vain answers only then.
@@ -55,7 +55,7 @@ func New(bootstrap []string, how security.Channel) (*Client, error) {
 	oldest.SetMaxKeyVersion(kmsg.ElectLeaders.Int16(), minElectLeaders)
 	cl, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.ClientID("kstate"), kgo.MinVersions(oldest),
 		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
-			ctx, cancel := context.WithTimeout(ctx, dialLimit)
+			ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 			defer cancel()
 			return how.Dial(ctx, address)
 		}))

@@ -125,15 +125,15 @@ func Protocol(versions map[int16]model.VersionRange) model.InterBrokerProtocol {
 	return model.IBP_0_11_0_IV2
 }
 
-// probePause and probePatience: a broker registers before it can answer, and one that is
+// probePause and probeTimeout: a broker registers before it can answer, and one that is
 // dead must not keep the others waiting for long.
 const (
-	probePause    = 100 * time.Millisecond
-	probePatience = 15 * time.Second
+	probePause   = 100 * time.Millisecond
+	probeTimeout = 15 * time.Second
 )
 
 // AskProtocol asks brokers for their versions and returns the newest protocol that fits
-// all. After probePatience it stops waiting if at least one has answered. The error is
+// all. After probeTimeout it stops waiting if at least one has answered. The error is
 // that of ctx.
 func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (model.InterBrokerProtocol, error) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -146,7 +146,7 @@ func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (
 			}
 		}()
 	}
-	patience := time.NewTimer(probePatience)
+	patience := time.NewTimer(probeTimeout)
 	defer patience.Stop()
 	over := false
 	var got []map[int16]model.VersionRange

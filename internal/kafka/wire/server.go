@@ -17,7 +17,7 @@ const (
 	DefaultIdle          = 10 * time.Minute
 	frameTimeout         = time.Minute // to receive the rest of a frame, and to send an answer
 	acceptPause          = 100 * time.Millisecond
-	closeLimit           = 5 * time.Second
+	closeTimeout         = 5 * time.Second
 )
 
 // ServerOptions of a Server. OnInput and Cluster are required.
@@ -43,10 +43,10 @@ type ServerOptions struct {
 	QueuedBytes   int64
 	MaxUnanswered int           // requests of one connection, before reading pauses; default 64
 	Idle          time.Duration // after which an unused connection is closed; default 10 min
-	// Patience is how long an answer about topics waits until the view shows the change.
+	// Timeout is how long an answer about topics waits until the view shows the change.
 	// A paused controller changes no view, and clients must not wait long for it. Default
 	// 1 s.
-	Patience  time.Duration
+	Timeout   time.Duration
 	Handshake time.Duration // for TLS and SASL together; default 1 min
 	Leave     time.Duration // how long Close waits for answers that are being worked out; default 5 s
 }
@@ -92,14 +92,14 @@ func NewServer(opt ServerOptions) *Server {
 	if opt.Idle <= 0 {
 		opt.Idle = DefaultIdle
 	}
-	if opt.Patience <= 0 {
-		opt.Patience = time.Second
+	if opt.Timeout <= 0 {
+		opt.Timeout = time.Second
 	}
 	if opt.Handshake <= 0 {
 		opt.Handshake = frameTimeout
 	}
 	if opt.Leave <= 0 {
-		opt.Leave = closeLimit
+		opt.Leave = closeTimeout
 	}
 	s := &Server{opt: opt, apis: map[int16]api{}, pending: map[uint64]*question{}, held: map[uint64]*heldReply{},
 		listeners: map[net.Listener]bool{}, conns: map[*serverConn]bool{}, stopping: make(chan struct{}),

@@ -41,7 +41,7 @@ func newTestServer(t *testing.T, change func(*ServerOptions)) *testServer {
 		},
 		Cluster:   goldenCluster,
 		OnFailure: func(_ string, err error) { ts.failures <- err },
-		Patience:  1, // the view of most tests never changes
+		Timeout:   1, // the view of most tests never changes
 	}
 	if change != nil {
 		change(&opt)

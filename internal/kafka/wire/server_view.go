@@ -72,7 +72,7 @@ func (s *Server) answer(id uint64, q *question, a model.Response) {
 		s.mu.Unlock()
 		return
 	}
-	h.timer = time.AfterFunc(s.opt.Patience, func() { s.release(id) })
+	h.timer = time.AfterFunc(s.opt.Timeout, func() { s.release(id) })
 	s.held[id] = h
 	s.mu.Unlock()
 	s.Viewed() // the view may have changed meanwhile

@@ -9,6 +9,6 @@
 //
 // Duties of the caller:
 //   - Pass every record to the Witness, in order, from the start.
-//   - Stage.Carry must not return before the command has been carried out or has
+//   - Stage.Execute must not return before the command has been carried out or has
 //     failed.
 package script

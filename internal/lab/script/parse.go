@@ -13,17 +13,17 @@ import (
 	"kstate/model"
 )
 
-// mostBytes is the maximum length of a script.
-const mostBytes = 1 << 20
+// maxBytes is the maximum length of a script.
+const maxBytes = 1 << 20
 
-// mostBrokers is the maximum number of simulated brokers in a scenario.
-const mostBrokers = 50
+// maxBrokers is the maximum number of simulated brokers in a scenario.
+const maxBrokers = 50
 
 // Parse reads a script. If there is an error, it is a *ParseError about the first line
 // that can't be understood.
 func Parse(name, text string) (*Scenario, error) {
-	if len(text) > mostBytes {
-		return nil, &ParseError{Name: name, Line: 1, Column: 1, Word: fmt.Sprintf("%d bytes", len(text)), Want: fmt.Sprintf("at most %d", mostBytes)}
+	if len(text) > maxBytes {
+		return nil, &ParseError{Name: name, Line: 1, Column: 1, Word: fmt.Sprintf("%d bytes", len(text)), Want: fmt.Sprintf("at most %d", maxBytes)}
 	}
 	p := &parser{s: &Scenario{Name: name, Brokers: 3}}
 	text = strings.TrimPrefix(text, "\ufeff") // some editors write a byte order mark
@@ -156,7 +156,7 @@ func (p *parser) head(t *tokens) {
 			t.fail(0, "brokers once")
 		}
 		p.brokers = true
-		s.Brokers = t.number("how many brokers", 1, mostBrokers)
+		s.Brokers = t.number("how many brokers", 1, maxBrokers)
 	case "broker":
 		p.special(t)
 	case "topic":
@@ -247,8 +247,8 @@ func topic(t *tokens) model.CreateTopic {
 			parts, replicas, _ := strings.Cut(s, "x")
 			n, err := strconv.Atoi(parts)
 			m, err2 := strconv.Atoi(replicas)
-			if err = errors.Join(err, err2); err != nil || n < 1 || m < 1 || n > 10000 || m > mostBrokers {
-				return [2]int{}, fmt.Errorf("up to 10000x%d", mostBrokers)
+			if err = errors.Join(err, err2); err != nil || n < 1 || m < 1 || n > 10000 || m > maxBrokers {
+				return [2]int{}, fmt.Errorf("up to 10000x%d", maxBrokers)
 			}
 			return [2]int{n, m}, nil
 		})

@@ -11,11 +11,11 @@ import (
 
 // Stage is where a scenario is played: a lab with its controller.
 type Stage interface {
-	// Carry waits until a command has been carried out. The error says why it could not
+	// Execute waits until a command has been carried out. The error says why it could not
 	// be.
-	Carry(ctx context.Context, c model.Command) (string, error)
-	// Look returns the current frame.
-	Look(ctx context.Context) (model.Frame, error)
+	Execute(ctx context.Context, c model.Command) (string, error)
+	// Frame returns the current frame.
+	Frame(ctx context.Context) (model.Frame, error)
 }
 
 // Outcome is the result of one line.
@@ -88,7 +88,7 @@ func (r *Runner) act(ctx context.Context, c model.Command) (string, error) {
 	held := false
 	switch x := c.(type) {
 	case model.StepBy:
-		f, err := r.Stage.Look(ctx)
+		f, err := r.Stage.Frame(ctx)
 		if err != nil {
 			return "", err
 		}
@@ -100,7 +100,7 @@ func (r *Runner) act(ctx context.Context, c model.Command) (string, error) {
 	case model.Pause, model.RunUntil:
 		held = true
 	}
-	text, err := r.Stage.Carry(ctx, c)
+	text, err := r.Stage.Execute(ctx, c)
 	if err != nil || !held {
 		return text, err
 	}
@@ -125,7 +125,7 @@ func (r *Runner) await(ctx context.Context, holds func(*model.Frame) bool) error
 	pause := time.NewTimer(0)
 	defer pause.Stop()
 	for {
-		f, err := r.Stage.Look(ctx)
+		f, err := r.Stage.Frame(ctx)
 		if err != nil {
 			return err
 		}
@@ -151,7 +151,7 @@ func (r *Runner) expect(ctx context.Context, e *Expect) (found string, failed bo
 		return holds
 	}
 	if !e.Eventually {
-		f, err := r.Stage.Look(ctx)
+		f, err := r.Stage.Frame(ctx)
 		if err != nil {
 			return "", true, err
 		}

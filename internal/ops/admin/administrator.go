@@ -51,7 +51,7 @@ func (a *Administrator) Close() {
 }
 
 // Plan makes a plan for a command of the dashboard, without changing anything yet.
-func (a *Administrator) Plan(c model.Command) (observe.Change, error) {
+func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 	switch c := c.(type) {
 	case model.CreateTopic:
 		return a.Planned(a.Planner.CreateTopic(c))

@@ -24,9 +24,9 @@ func (e *WriteError) Error() string {
 	return fmt.Sprintf("%s: %s: %s", e.Op.String(), e.Code, e.Why)
 }
 
-// verifyLimit is how long to find out whether a write was applied after its connection
+// verifyTimeout is how long to find out whether a write was applied after its connection
 // broke.
-const verifyLimit = 30 * time.Second
+const verifyTimeout = 30 * time.Second
 
 // Execute records a plan, then writes it once, in one transaction. If it returns an error,
 // nothing was written, unless the error is a *WriteError with Unknown set. The Conn's gate
@@ -119,7 +119,7 @@ func verify(conn *zkwatch.Conn, p *Plan, since int64, e *WriteError) error {
 	go func() { found <- applied(conn, p, since) }()
 	e.Unknown, e.Why = true, "the connection broke before the answer came, and ZooKeeper does not respond: it may have been written"
 	select {
-	case <-time.After(verifyLimit):
+	case <-time.After(verifyTimeout):
 		return e
 	case n := <-found:
 		switch n {
@@ -187,7 +187,7 @@ func applied(conn *zkwatch.Conn, p *Plan, since int64) int {
 // Watcher keeps a survey of that part of the tree that a plan changes.
 type Watcher struct {
 	mirror *zkwatch.Mirror
-	survey *state.Survey
+	survey *state.Cluster
 }
 
 // alwaysWatched is what every survey needs: it takes a znode that it never got for one that is missing.
@@ -200,7 +200,7 @@ func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Watcher{mirror: m, survey: state.NewSurvey(state.DefaultConfig())}, nil
+	return &Watcher{mirror: m, survey: state.NewCluster(state.DefaultConfig())}, nil
 }
 
 // Close stops watching.

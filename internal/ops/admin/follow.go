@@ -44,7 +44,7 @@ type ElectionOutcome struct {
 
 // Follower tells how far a change is, from one survey after the other.
 type Follower interface {
-	Look(s *state.Survey, now time.Time) Progress
+	Look(s *state.Cluster, now time.Time) Progress
 }
 
 const (
@@ -87,7 +87,7 @@ type leaderWait struct {
 	since    time.Time
 }
 
-func (w *leaderWait) Look(s *state.Survey, now time.Time) Progress {
+func (w *leaderWait) Look(s *state.Cluster, now time.Time) Progress {
 	czxid := s.TopicCzxid(w.topic)
 	if w.since.IsZero() {
 		w.since = now
@@ -128,7 +128,7 @@ type deletion struct {
 }
 
 // Look returns the states of observe.DeletionState.
-func (f *deletion) Look(s *state.Survey, now time.Time) Progress {
+func (f *deletion) Look(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
 	if f.d == nil {
 		marked := v.IsQueued(f.topic)
@@ -166,7 +166,7 @@ type election struct {
 	request
 }
 
-func (f *election) Look(s *state.Survey, now time.Time) Progress {
+func (f *election) Look(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
 	_, there := s.Znode(model.PreferredReplicaElectionPath)
 	over := f.over(there, now)
@@ -225,7 +225,7 @@ type reassignment struct {
 	request
 }
 
-func (f *reassignment) Look(s *state.Survey, now time.Time) Progress {
+func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
 	_, there := s.Znode(model.ReassignPartitionsPath)
 	over := f.over(there, now)
@@ -275,7 +275,7 @@ type controllerMove struct {
 	czxid       int64 // of /controller while that broker is the controller
 }
 
-func (f *controllerMove) Look(s *state.Survey, _ time.Time) Progress {
+func (f *controllerMove) Look(s *state.Cluster, _ time.Time) Progress {
 	c := s.Controller()
 	z, there := s.Znode(model.ControllerPath)
 	switch {

@@ -111,7 +111,7 @@ func (d *draft) raiseEpoch(controller, epoch model.Znode, to int32) {
 // takenBack follows the way back until the brokers are in charge again.
 type takenBack struct{ epoch int32 }
 
-func (f *takenBack) Look(s *state.Survey, _ time.Time) Progress {
+func (f *takenBack) Look(s *state.Cluster, _ time.Time) Progress {
 	c, v := s.Controller(), s.View()
 	if c.Status != model.ControllerActive || c.Epoch <= f.epoch {
 		return Progress{State: "running", Text: "no broker is the controller yet"}

@@ -14,7 +14,7 @@ import (
 )
 
 // Operation is a planned change of a cluster. A command carries it out with Run. The screen
-// uses the methods of observe.Change: Plan, Write once the operator has agreed, and Look.
+// uses the methods of observe.Operation: Plan, Write once the operator has agreed, and Look.
 type Operation struct {
 	a        *Administrator
 	plan     *Plan
@@ -46,7 +46,7 @@ type RunOptions struct {
 	AuditLog string                                      // see OpenAudit
 	Ask      func(name string) (typed string, err error) // asks the operator to type the name; nil to write without asking
 	Wrote    func()                                      // is called when the change was written or accepted
-	Limit    time.Duration                               // how long to follow the outcome; 0 for not at all
+	Timeout  time.Duration                               // how long to follow the outcome; 0 for not at all
 	Tell     func(Progress)                              // gets each progress
 }
 
@@ -84,7 +84,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 
 func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 	var w *Watcher
-	if opt.Limit > 0 && c.plan.Follower() != nil {
+	if opt.Timeout > 0 && c.plan.Follower() != nil {
 		var err error
 		if w, err = Watch(c.a.Conn, c.plan); err != nil {
 			return nil, err
@@ -111,7 +111,7 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 
 // follow reports the progress until the change has ended or the time is over.
 func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
-	ctx, cancel := context.WithTimeout(c.a.Ctx, opt.Limit)
+	ctx, cancel := context.WithTimeout(c.a.Ctx, opt.Timeout)
 	defer cancel()
 	end, err := w.Follow(c.follower, ctx.Done(), opt.Tell)
 	if err != nil {
@@ -125,7 +125,7 @@ func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
 	case c.a.Ctx.Err() != nil:
 		err = fmt.Errorf("written, but kstate was stopped before it finished: %s", text)
 	default:
-		err = fmt.Errorf("written, but not finished within %v: %s", opt.Limit, text)
+		err = fmt.Errorf("written, but not finished within %v: %s", opt.Timeout, text)
 	}
 	if end.Result == Open && !end.Blocked {
 		err = source.Unknown(err)
@@ -169,7 +169,7 @@ func (c *Operation) Write() (string, error) {
 }
 
 // Look tells how far the change is, as far as the znodes show it.
-func (c *Operation) Look(s *state.Survey, now time.Time) (state string, l model.PlanLine, done bool) {
+func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool) {
 	if c.follower == nil {
 		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has answered"}, true
 	}

@@ -92,7 +92,7 @@ func TestAChangeNeedsConsent(t *testing.T) {
 func TestAChangeIsFollowedToItsEnd(t *testing.T) {
 	d := newDeleting(t)
 	end := d.run("payments", "", func(o *admin.RunOptions) {
-		o.Ask, o.Limit = nil, labtest.Patience
+		o.Ask, o.Timeout = nil, labtest.Timeout
 		o.Tell = func(admin.Progress) {
 			if d.marked() {
 				d.store.Apply(0, server.Delete(model.DeleteTopicPath("payments"), -1))

@@ -25,7 +25,7 @@ func (a *Administrator) preflight(p *Plan) error {
 	}
 	f.Config.Apply(a.Planner.Settings.Broker)
 	if wrote(p, model.OpDelete, model.ControllerPath) {
-		s := state.SurveyFile(f)
+		s := state.ClusterOf(f)
 		if err := checkFailover(p, f, s); err != nil || p.Refused() != "" {
 			return err
 		}
@@ -42,7 +42,7 @@ func (a *Administrator) preflight(p *Plan) error {
 			return err
 		}
 	}
-	now, err := whatif.Now(f)
+	now, err := whatif.Adopt(f)
 	if err != nil {
 		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not try this on a copy, because nobody can tell what the controller does: %v", err))
 		return nil
@@ -81,17 +81,17 @@ type takeoverCheck struct {
 // fails for a new reason.
 func (c *takeoverCheck) try(f *state.File) error {
 	c.blocker = ""
-	stops, err := whatif.Stops(f, state.SurveyFile(f))
+	stops, err := whatif.StartupBlockers(f, state.ClusterOf(f))
 	if err != nil || len(stops) == 0 {
 		return err
 	}
-	old, err := whatif.Stops(c.before, state.SurveyFile(c.before))
+	old, err := whatif.StartupBlockers(c.before, state.ClusterOf(c.before))
 	if err != nil {
 		return err
 	}
 	for _, stop := range stops {
 		at := cmp.Or(stop.Path, stop.Err)
-		if !slices.ContainsFunc(old, func(t state.Trouble) bool { return t.Path == stop.Path }) {
+		if !slices.ContainsFunc(old, func(t state.ZnodeError) bool { return t.Path == stop.Path }) {
 			c.plan.Check(goesOn, false, "afterwards no broker could become the controller: each would fail at "+at)
 			return nil
 		}
@@ -157,7 +157,7 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.File) {
 		said[name] = true
 	}
 	findings := func(f *state.File) []model.Finding {
-		return slices.DeleteFunc(rules.Findings(state.SurveyFile(f), nil, nil), func(f model.Finding) bool {
+		return slices.DeleteFunc(rules.Findings(state.ClusterOf(f), nil, nil), func(f model.Finding) bool {
 			return said[f.Partition] || f.Kind == "controller-not-registered" // the lab's controller is no broker
 		})
 	}
@@ -168,8 +168,8 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.File) {
 
 // checkFailover looks at a change that makes another broker the controller. It is refused if none
 // can start. What a new controller breaks is a warning.
-func checkFailover(p *Plan, f *state.File, s *state.Survey) error {
-	stops, err := whatif.Stops(f, s)
+func checkFailover(p *Plan, f *state.File, s *state.Cluster) error {
+	stops, err := whatif.StartupBlockers(f, s)
 	if err != nil {
 		return err
 	}

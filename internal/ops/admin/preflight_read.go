@@ -38,7 +38,7 @@ func (a *Administrator) concerned(p *Plan) (f *state.File, err error) {
 		f, err = readTopics(a.Ctx, a.Conn, slices.Sorted(maps.Keys(topics)))
 	}
 	if err == nil && a.Saved == nil {
-		err = source.ReadRights(a.Ctx, a.Conn, f)
+		err = source.ReadACLs(a.Ctx, a.Conn, f)
 	}
 	if err != nil || whole {
 		return f, err

@@ -37,8 +37,8 @@ type Node struct {
 	Settings map[string]string // nil if it does not tell them
 }
 
-// nodeLimit is how long one node may take to answer.
-const nodeLimit = 5 * time.Second
+// nodeTimeout is how long one node may take to answer.
+const nodeTimeout = 5 * time.Second
 
 // describeQuorum is a request that only nodes in KRaft mode know.
 var describeQuorum = kmsg.DescribeQuorum.Int16()
@@ -85,7 +85,7 @@ func knownBrokers(ctx context.Context, c *client.Client, address string) (map[in
 }
 
 func askOne(ctx context.Context, c *client.Client, address string, q kmsg.Request) (kmsg.Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, nodeLimit)
+	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
 	one, err := c.At(address)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 )
 
 // Back says what a plan for the way back needs to know.
-func Back(seen Seen) admin.Migration {
+func Back(seen Observation) admin.Migration {
 	j := newJudge(seen)
 	out := admin.Migration{Highest: max(j.st.highest, j.owner.KRaftEpoch), Hidden: j.hidden, Lost: j.lostIDs()}
 	if j.written != nil {
@@ -72,7 +72,7 @@ func (j *judge) unregistered() []string {
 	var out []string
 	v := j.Survey.View()
 	for _, id := range v.Assigned() {
-		if name := strconv.Itoa(int(id)); !j.Survey.Look(model.BrokerIDPath(id)).Exists && j.st.Modes[name] != "" {
+		if name := strconv.Itoa(int(id)); !j.Survey.Lookup(model.BrokerIDPath(id)).Exists && j.st.Modes[name] != "" {
 			out = append(out, name)
 		}
 	}

@@ -102,7 +102,7 @@ func TestStatusAndPlanAgree(t *testing.T) {
 			if !asked {
 				seen.Nodes = nil
 			}
-			st, m := Judge(seen), Back(seen)
+			st, m := StatusOf(seen), Back(seen)
 			if st.Back.Safe != nil && *st.Back.Safe && !strings.HasPrefix(m.Against, st.Back.Reason) && m.Against != "" {
 				t.Errorf("%s: %s\nbut %s", steps[i].Step, st.Back.Reason, m.Against)
 			}

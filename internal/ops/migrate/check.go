@@ -38,7 +38,7 @@ type Report struct {
 // checker collects findings.
 type checker struct {
 	f       *state.File
-	s       *state.Survey
+	s       *state.Cluster
 	v       *model.View
 	list    []Finding
 	brokers map[int32]bool  // all registrations, readable or not
@@ -49,7 +49,7 @@ type checker struct {
 
 // Check predicts a migration from the znodes alone. The survey is that of the file, which must
 // have all znodes. What else is known may be empty.
-func Check(f *state.File, s *state.Survey, also Known) *Report {
+func Check(f *state.File, s *state.Cluster, also Inputs) *Report {
 	c := &checker{f: f, s: s, v: s.View(), brokers: map[int32]bool{}, taken: map[int32]bool{}, noted: map[string]bool{}}
 	c.begun = c.takenOver()
 	c.controller()
@@ -165,10 +165,10 @@ func seen(err error) string {
 
 // hidden tells whether it can't be known what a znode contains or whether it exists.
 func (c *checker) hidden(path string) bool {
-	if t, ok := c.s.Trouble(path); ok {
+	if t, ok := c.s.ZnodeError(path); ok {
 		return t.Refused
 	}
-	return c.s.Look(path).Err != ""
+	return c.s.Lookup(path).Err != ""
 }
 
 // takenOver tells whether a KRaft controller has /controller, and /migration may be there. Then a
@@ -176,7 +176,7 @@ func (c *checker) hidden(path string) bool {
 func (c *checker) takenOver() bool {
 	z, _ := c.s.Znode(model.ControllerPath)
 	reg, err := model.DecodeControllerRegistration(z.Path, z.Data)
-	see := c.s.Look(model.MigrationPath)
+	see := c.s.Lookup(model.MigrationPath)
 	return err == nil && reg.IsKRaft() && (see.Exists || see.Err != "")
 }
 

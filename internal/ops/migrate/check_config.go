@@ -39,7 +39,7 @@ func (c *checker) settings(path string, data []byte, readable bool, at stage) ma
 // before anybody reads them.
 func (c *checker) topicConfig(topic, path string, data []byte, readable bool) {
 	switch {
-	case c.s.Look(model.TopicPath(topic)).Exists:
+	case c.s.Lookup(model.TopicPath(topic)).Exists:
 		if !c.v.IsQueued(topic) {
 			c.settings(path, data, readable, copyRest)
 		}

@@ -62,5 +62,5 @@ func check(t *testing.T, data []byte) *Report {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Check(f, state.SurveyFile(f), Known{})
+	return Check(f, state.ClusterOf(f), Inputs{})
 }

@@ -158,7 +158,7 @@ func (c *checker) state(tp model.TopicPartition, p *model.Partition, deleting bo
 	if deleting {
 		read = backTopics
 	}
-	trouble, exists := c.s.Trouble(path)
+	trouble, exists := c.s.ZnodeError(path)
 	switch {
 	case exists && !trouble.NotJSON:
 		c.add("state-znode-unreadable", tp.String()).at(read)

@@ -53,7 +53,7 @@ func TestAMigrationIsNoOutage(t *testing.T) {
 }
 
 // summary is the state of each broker, and how many partitions are in each state.
-func summary(s *state.Survey) string {
+func summary(s *state.Cluster) string {
 	st := state.BuildState(s, "", "")
 	var out []string
 	for _, b := range st.Brokers {

@@ -99,14 +99,14 @@ const (
 	stateFinalized  = 3 // POST_MIGRATION
 )
 
-// logLimit is how long reading the metadata log may take.
-const logLimit = 15 * time.Second
+// logTimeout is how long reading the metadata log may take.
+const logTimeout = 15 * time.Second
 
 // readState reads the metadata log until it says that the metadata was copied from ZooKeeper. It
 // returns nil if that is not known: the client may not read the log, its beginning was replaced
 // by a snapshot, or it is too long.
 func (q *Quorum) readState(ctx context.Context, c *client.Client, address string) *bool {
-	ctx, cancel := context.WithTimeout(ctx, logLimit)
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	one, err := c.At(address)
 	if err != nil {

@@ -25,7 +25,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, brok
 	if err != nil {
 		return nil, err
 	}
-	also := Known{Processes: slices.Clone(files)}
+	also := Inputs{Processes: slices.Clone(files)}
 	var not []string // checked
 	if brokers == nil {
 		not = append(not, "what only the brokers know: their settings, and the topic ids that they use. Give --bootstrap-server")
@@ -53,7 +53,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, brok
 		return nil, err
 	}
 	also.Configure(&f.Config)
-	r := Check(f, state.SurveyFile(f), also)
+	r := Check(f, state.ClusterOf(f), also)
 	r.NotChecked = not
 	if past, ok := from.(*source.DataDir); ok {
 		if why := past.Unsure(); len(why) > 0 {
@@ -83,7 +83,7 @@ func identities(ctx context.Context, live source.Live) ([]string, error) {
 // ReadStatus says how far a migration is. brokers may be nil; otherwise they are asked, and
 // with their help the KRaft controllers.
 func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client) (*Status, error) {
-	var seen Seen
+	var seen Observation
 	var err error
 	if live, ok := from.(source.Live); ok {
 		conn, err := source.Connect(ctx, live.ZooKeeper)
@@ -103,17 +103,17 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 	if err := askAll(ctx, brokers, &seen); err != nil {
 		return nil, err
 	}
-	return Judge(seen), nil
+	return StatusOf(seen), nil
 }
 
 // lookAt reads what ZooKeeper shows of a migration. If a KRaft controller owns the cluster, it
 // takes up to two seconds to see whether that one is at work.
-func lookAt(ctx context.Context, conn *zkwatch.Conn) (seen Seen, err error) {
+func lookAt(ctx context.Context, conn *zkwatch.Conn) (seen Observation, err error) {
 	znodes, err := conn.ReadTree(ctx, zkwatch.DefaultPaths(), nil)
 	if err != nil {
 		return seen, source.Unknown(err)
 	}
-	seen.Survey = state.NewSurvey(state.DefaultConfig())
+	seen.Survey = state.NewCluster(state.DefaultConfig())
 	for i := range znodes {
 		seen.Survey.Apply(znodes[i].Model())
 	}
@@ -126,11 +126,11 @@ func lookAt(ctx context.Context, conn *zkwatch.Conn) (seen Seen, err error) {
 }
 
 // askAll adds what the brokers and the KRaft controllers say. brokers may be nil.
-func askAll(ctx context.Context, brokers *client.Client, seen *Seen) error {
+func askAll(ctx context.Context, brokers *client.Client, seen *Observation) error {
 	return ask(ctx, brokers, seen, seen.Survey.View().TopicCount == 0)
 }
 
-func ask(ctx context.Context, brokers *client.Client, seen *Seen, noTopics bool) (err error) {
+func ask(ctx context.Context, brokers *client.Client, seen *Observation, noTopics bool) (err error) {
 	if brokers == nil {
 		return nil
 	}
@@ -147,10 +147,10 @@ func ask(ctx context.Context, brokers *client.Client, seen *Seen, noTopics bool)
 // PlanBack plans the way back from a migration to KRaft, or with clean only the removal of what
 // an earlier one left behind.
 func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
-	var seen Seen
+	var seen Observation
 	var err error
 	if a.Conn == nil {
-		seen.Survey = state.SurveyFile(a.Saved)
+		seen.Survey = state.ClusterOf(a.Saved)
 	} else if seen, err = lookAt(a.Ctx, a.Conn); err != nil {
 		return nil, err
 	}
@@ -164,18 +164,18 @@ func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
 }
 
 // SummaryByZnodes is the status for the screen, as far as the znodes alone show it.
-func SummaryByZnodes(s *state.Survey) *model.Migration {
-	return Shown(Seen{Survey: s}, "only real brokers can say in which mode they run")
+func SummaryByZnodes(s *state.Cluster) *model.Migration {
+	return Summary(Observation{Survey: s}, "only real brokers can say in which mode they run")
 }
 
-// askLimit is how long the brokers may take for one round of questions.
-const askLimit = 20 * time.Second
+// askTimeout is how long the brokers may take for one round of questions.
+const askTimeout = 20 * time.Second
 
 // Follow is observe.Options.Migration. The brokers are asked beside the observer's loop, and only
 // while there is a migration; brokers may be nil.
-func Follow(ctx context.Context, brokers *client.Client) func(*state.Survey) *model.Migration {
+func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *model.Migration {
 	type answer struct {
-		seen Seen
+		seen Observation
 		why  string // there is none
 	}
 	none := answer{why: "kstate is asking the brokers"}
@@ -184,7 +184,7 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Survey) *mo
 	}
 	last := none
 	var asking chan answer
-	return func(s *state.Survey) *model.Migration {
+	return func(s *state.Cluster) *model.Migration {
 		select {
 		case last = <-asking:
 			asking = nil
@@ -195,7 +195,7 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Survey) *mo
 		} else if asking == nil && brokers != nil {
 			asking = make(chan answer, 1)
 			go func(done chan<- answer, noTopics bool) {
-				ctx, cancel := context.WithTimeout(ctx, askLimit)
+				ctx, cancel := context.WithTimeout(ctx, askTimeout)
 				defer cancel()
 				var a answer
 				if err := cmp.Or(ask(ctx, brokers, &a.seen, noTopics), ctx.Err()); err != nil {
@@ -205,6 +205,6 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Survey) *mo
 			}(asking, s.View().TopicCount == 0)
 		}
 		last.seen.Survey = s
-		return Shown(last.seen, last.why)
+		return Summary(last.seen, last.why)
 	}
 }

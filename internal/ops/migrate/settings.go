@@ -20,8 +20,8 @@ type Process struct {
 	Secrets  bool // Settings has the secrets, too
 }
 
-// Known is what the znodes don't show.
-type Known struct {
+// Inputs is what the znodes don't show.
+type Inputs struct {
 	Processes  []Process
 	TopicIDs   map[string]model.Uuid // the ids that brokers use; nil if nobody asked
 	Identities []string              // who may change znodes, as scheme:id, if the file does not say so
@@ -78,7 +78,7 @@ func (p *Process) missing(names ...string) (out []string) {
 }
 
 // Configure takes over the brokers' settings on which the rules for znodes depend.
-func (k *Known) Configure(c *state.Config) {
+func (k *Inputs) Configure(c *state.Config) {
 	for i := range k.Processes {
 		p := &k.Processes[i]
 		if p.isController() {

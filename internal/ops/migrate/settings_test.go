@@ -57,7 +57,7 @@ func TestSettings(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := Check(f, state.SurveyFile(f), Known{Processes: []Process{{"B", c.broker, true}, {"C", c.controller, true}}})
+			r := Check(f, state.ClusterOf(f), Inputs{Processes: []Process{{"B", c.broker, true}, {"C", c.controller, true}}})
 			var have []string
 			for _, f := range r.Findings {
 				have = append(have, f.Kind+" "+f.Subject)
@@ -79,10 +79,10 @@ func TestWhatBrokersKnow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	also := Known{TopicIDs: map[string]model.Uuid{"t": old, "u": old}, Processes: []Process{{Name: "Broker 1", Settings: map[string]string{
+	also := Inputs{TopicIDs: map[string]model.Uuid{"t": old, "u": old}, Processes: []Process{{Name: "Broker 1", Settings: map[string]string{
 		"broker.id": "1", "delete.topic.enable": "false", "inter.broker.listener.name": "INTERNAL", "zookeeper.metadata.migration.enable": "false"}}}}
 	also.Configure(&f.Config)
-	r := Check(f, state.SurveyFile(f), also)
+	r := Check(f, state.ClusterOf(f), also)
 	for _, want := range []string{
 		"Topic t has another id in ZooKeeper than on the brokers: xtfaipVqkKd8BeGcG_8VrQ on the brokers, fkLVZOomBwqA2buCC5ZTsA in ZooKeeper",
 		"Topic u has no id: the brokers use xtfaipVqkKd8BeGcG_8VrQ",

@@ -46,9 +46,9 @@ const (
 	CutOff      Danger = "broker-cut-off"                     // KAFKA-20960: it hears nothing of the finalized cluster
 )
 
-// Seen is what can be seen of a migration from outside.
-type Seen struct {
-	Survey *state.Survey
+// Observation is what can be seen of a migration from outside.
+type Observation struct {
+	Survey *state.Cluster
 	Nodes  map[int32]*Node // what the brokers say; nil if nobody asked them
 	Quorum *Quorum         // what the KRaft controllers say; nil if nobody knows them
 	Lost   int             // topics that brokers know although ZooKeeper has none at all
@@ -83,7 +83,7 @@ type Status struct {
 
 // judge has what the verdicts depend on.
 type judge struct {
-	Seen
+	Observation
 	st      *Status
 	owner   model.ControllerRegistration // the KRaft controller in /controller; zero if there is none
 	byKRaft bool                         // there is one
@@ -93,11 +93,11 @@ type judge struct {
 	hidden  string                       // a znode that kstate may not read, but needs for the way back; empty if there is none
 }
 
-// Judge says how far the migration is.
-func Judge(seen Seen) *Status { return newJudge(seen).st }
+// StatusOf says how far the migration is.
+func StatusOf(seen Observation) *Status { return newJudge(seen).st }
 
-func newJudge(seen Seen) *judge {
-	j := &judge{Seen: seen, st: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
+func newJudge(seen Observation) *judge {
+	j := &judge{Observation: seen, st: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
 	began := j.read()
 	j.st.unheard = seen.Quorum == nil || !seen.Quorum.Answers
 	j.st.Phases = j.phases()

@@ -44,13 +44,13 @@ func (s *recordedStep) znode(path string) model.Znode {
 	return z
 }
 
-func (s *recordedStep) seen() Seen {
-	survey := state.NewSurvey(state.DefaultConfig())
+func (s *recordedStep) seen() Observation {
+	survey := state.NewCluster(state.DefaultConfig())
 	for _, path := range slices.Sorted(maps.Keys(s.Znodes)) {
 		survey.Apply(s.znode(path))
 	}
 	survey.SetDualWrite(s.Rises)
-	seen := Seen{Survey: survey, Quorum: s.Quorum}
+	seen := Observation{Survey: survey, Quorum: s.Quorum}
 	for name, n := range s.Nodes {
 		if seen.Nodes == nil {
 			seen.Nodes = map[int32]*Node{}
@@ -78,7 +78,7 @@ func TestRecordedMigrations(t *testing.T) {
 	}
 	for _, s := range steps {
 		t.Run(s.Step, func(t *testing.T) {
-			have, w := Judge(s.seen()), s.Want
+			have, w := StatusOf(s.seen()), s.Want
 			if !slices.Contains(have.Phases, w.Phase) {
 				t.Errorf("phases %v, but it is %s", have.Phases, w.Phase)
 			}
@@ -131,7 +131,7 @@ func TestDangers(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			seen := (&recordedStep{Znodes: znodes}).seen()
 			seen.Quorum, seen.Lost, seen.Nodes = &c.quorum, c.lost, map[int32]*Node{3: &late}
-			st := Judge(seen)
+			st := StatusOf(seen)
 			if !slices.Equal(st.Dangers, []Danger{c.want}) || *st.Back.Safe != c.back || *st.Finalize.Safe {
 				t.Errorf("%+v", st)
 			}
@@ -158,7 +158,7 @@ func TestWhomAMigrationWaitsFor(t *testing.T) {
 		"broker 4: it is down",
 		"broker 7: it never existed, but partitions are being moved to it. Cancel the move",
 	}
-	if st := Judge(seen); !slices.Equal(st.WaitsFor, want) {
+	if st := StatusOf(seen); !slices.Equal(st.WaitsFor, want) {
 		t.Errorf("%q", st.WaitsFor)
 	}
 }
@@ -167,7 +167,7 @@ func TestWhomAMigrationWaitsFor(t *testing.T) {
 func TestASecondTryCannotBeRuledOut(t *testing.T) {
 	seen := watched(t, `/migration {"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":5,"kraft_metadata_offset":99,"kraft_metadata_epoch":5}`)
 	seen.Nodes = map[int32]*Node{1: {Mode: ZooKeeperMode}}
-	if st := Judge(seen); st.Known() || !slices.Contains(st.Dangers, LeftBehind) {
+	if st := StatusOf(seen); st.Known() || !slices.Contains(st.Dangers, LeftBehind) {
 		t.Errorf("%+v", st)
 	}
 }

@@ -63,13 +63,13 @@ func TestNoFixDoesHarm(t *testing.T) {
 }
 
 // watched is what can be seen in ZooKeeper alone, after some changes of the healthy cluster.
-func watched(t *testing.T, changes ...string) Seen {
+func watched(t *testing.T, changes ...string) Observation {
 	t.Helper()
 	f, err := state.Load(bytes.NewReader(changed(t, changes...)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Seen{Survey: state.SurveyFile(f)}
+	return Observation{Survey: state.ClusterOf(f)}
 }
 
 func TestStatusSaysWhatIsNotKnown(t *testing.T) {
@@ -93,7 +93,7 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 		"KAFKA-20488":                 {[]string{"/controller_epoch 1"}, true, "Danger: The controller can't change some partitions now|Run kstate migrate back|Go back:  you are back|not:|nothing to go back"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			st := Judge(watched(t, c.changes...))
+			st := StatusOf(watched(t, c.changes...))
 			var b strings.Builder
 			if err := st.WriteText(&b, time.Time{}); err != nil {
 				t.Fatal(err)

@@ -30,7 +30,7 @@ func (j *judge) read() (began int64) {
 			began = z.Stat.Mtime
 		}
 	}
-	for _, t := range j.Survey.Troubles() {
+	for _, t := range j.Survey.ZnodeErrors() {
 		if t.Refused && strings.HasPrefix(t.Path, model.TopicsPath+"/") {
 			j.hidden = t.Path
 			j.notKnown("the controller epochs of all partitions: kstate may not read %s", t.Path)

@@ -22,7 +22,7 @@ func Client(t testing.TB, addr string) *zk.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	deadline := time.After(Patience)
+	deadline := time.After(Timeout)
 	for {
 		select {
 		case e := <-events:

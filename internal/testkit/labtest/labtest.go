@@ -18,8 +18,8 @@ import (
 	"kstate/model"
 )
 
-// Patience is how long a test waits for something that must happen.
-const Patience = time.Minute
+// Timeout is how long a test waits for something that must happen.
+const Timeout = time.Minute
 
 // Lab is a lab with its controller. A test uses it like a dashboard: it sends commands
 // and gets frames.
@@ -150,7 +150,7 @@ func RecordText(r *model.Record) string {
 // Await waits until the condition is true for a frame, and returns that frame.
 func (d *Lab) Await(what string, holds func(f *model.Frame) bool) model.Frame {
 	d.T.Helper()
-	deadline := time.After(Patience)
+	deadline := time.After(Timeout)
 	for {
 		d.mu.Lock()
 		f, next := d.latest, d.next
@@ -161,7 +161,7 @@ func (d *Lab) Await(what string, holds func(f *model.Frame) bool) model.Frame {
 		select {
 		case <-next:
 		case <-deadline:
-			d.T.Fatalf("within %v no frame in which %s", Patience, what)
+			d.T.Fatalf("within %v no frame in which %s", Timeout, what)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	adminLimit = 60 * time.Second
+	adminTimeout = 60 * time.Second
 	// createMillis is how long the controller may wait until a new topic has leaders.
 	createMillis = 20000
 	// deleteMillis is short, because a topic with a dead replica is not deleted anyway.
@@ -42,7 +42,7 @@ func (c *Cluster) Client() *kgo.Client {
 // lists the brokers of partition 0, and so on.
 func (c *Cluster) CreateTopic(topic string, assignment [][]int32, config map[string]string) {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), adminLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
 	defer cancel()
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.TimeoutMillis = createMillis
@@ -73,7 +73,7 @@ func (c *Cluster) CreateTopic(topic string, assignment [][]int32, config map[str
 // kerr.RequestTimedOut. It also returns any other error from the controller.
 func (c *Cluster) DeleteTopic(topic string) error {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), adminLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
 	defer cancel()
 	req := kmsg.NewPtrDeleteTopicsRequest()
 	req.TimeoutMillis = deleteMillis
@@ -95,7 +95,7 @@ func (c *Cluster) DeleteTopic(topic string) error {
 // number of partitions. It returns the controller's error, if any.
 func (c *Cluster) AddPartitions(topic string, before int, assignment [][]int32) error {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), adminLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
 	defer cancel()
 	req := kmsg.NewPtrCreatePartitionsRequest()
 	req.TimeoutMillis = createMillis

@@ -17,10 +17,10 @@ import (
 )
 
 const (
-	brokerStartLimit = 120 * time.Second
-	// askLimit is how long one request to one broker may take while we wait for the
+	brokerStartTimeout = 120 * time.Second
+	// askTimeout is how long one request to one broker may take while we wait for the
 	// broker.
-	askLimit = 5 * time.Second
+	askTimeout = 5 * time.Second
 )
 
 // Options say which cluster to start. The zero value is three brokers under /kafka, with
@@ -196,8 +196,8 @@ func (c *Cluster) WaitBrokerExit(id int32) {
 	c.t.Helper()
 	select {
 	case <-c.procs[id].exited:
-	case <-time.After(brokerStartLimit):
-		c.t.Fatalf("broker %d still runs after %v", id, brokerStartLimit)
+	case <-time.After(brokerStartTimeout):
+		c.t.Fatalf("broker %d still runs after %v", id, brokerStartTimeout)
 	}
 }
 
@@ -218,7 +218,7 @@ func (c *Cluster) WaitBrokers(ids ...int32) {
 			ps = append(ps, c.procs[id])
 		}
 	}
-	await(c.t, brokerStartLimit, fmt.Sprintf("brokers %v", ids), ps, func() error {
+	await(c.t, brokerStartTimeout, fmt.Sprintf("brokers %v", ids), ps, func() error {
 		registered, _, err := c.Conn.Children(c.Chroot + "/brokers/ids")
 		if err != nil {
 			return fmt.Errorf("list %s/brokers/ids: %w", c.Chroot, err)
@@ -243,7 +243,7 @@ func (c *Cluster) WaitBrokers(ids ...int32) {
 // knows returns an error unless the broker's metadata, which comes from the controller,
 // contains all ids.
 func (c *Cluster) knows(id int32, ids []int32) error {
-	ctx, cancel := context.WithTimeout(context.Background(), askLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
 	defer cancel()
 	seeds := c.Client().SeedBrokers()
 	req := kmsg.NewPtrMetadataRequest()

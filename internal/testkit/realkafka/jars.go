@@ -25,7 +25,7 @@ const (
 	// skipped.
 	requireEnv = "KSTATE_REQUIRE_KAFKA"
 
-	fetchLimit = 10 * time.Minute
+	fetchTimeout = 10 * time.Minute
 	// marker is the last file written to a folder of jars. Without it, the folder is
 	// incomplete.
 	marker = "complete"
@@ -163,7 +163,7 @@ func fetchJars(version, into string) error {
 	if err := os.WriteFile(file, []byte(pom(version)), 0o644); err != nil {
 		return fmt.Errorf("write the Maven project: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), fetchLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, mvn, "-q", "-B", "-f", file, "dependency:copy-dependencies", "-DoutputDirectory="+into)
 	cmd.SysProcAttr = ownGroup()

@@ -24,7 +24,7 @@ const (
 // ControllerID is the id of the KRaft controller.
 const ControllerID = 3000
 
-const controllerStartLimit = time.Minute
+const controllerStartTimeout = time.Minute
 
 // Quorum is one KRaft controller beside a cluster that still has a ZooKeeper.
 type Quorum struct {
@@ -57,7 +57,7 @@ func (c *Cluster) NewQuorum() *Quorum {
 		c.t.Fatalf("format %s: %v", q.name, err)
 	}
 	q.Start(true)
-	await(c.t, controllerStartLimit, q.name+" to begin", []*process{q.proc}, func() error {
+	await(c.t, controllerStartTimeout, q.name+" to begin", []*process{q.proc}, func() error {
 		there, _, err := c.Conn.Exists(c.Chroot + "/migration")
 		if err == nil && !there {
 			err = errors.New("there is no /migration yet")
@@ -84,7 +84,7 @@ func (q *Quorum) settings(migrate bool) map[string]string {
 func (q *Quorum) Start(migrate bool) {
 	q.c.t.Helper()
 	q.proc = launchJava(q.c.t, q.c.jars, q.name, q.c.work, q.c.opts.Heap, "kafka.Kafka", q.settings(migrate), false)
-	await(q.c.t, controllerStartLimit, q.name, []*process{q.proc}, func() error { return listens(loopback(q.port)) })
+	await(q.c.t, controllerStartTimeout, q.name, []*process{q.proc}, func() error { return listens(loopback(q.port)) })
 }
 
 // Stop ends the controller.

@@ -22,8 +22,8 @@ const (
 	tailBytes = 64 << 10
 	// poll is how often we check whether a condition has come true.
 	poll = 50 * time.Millisecond
-	// exitLimit is how long a process may take to end.
-	exitLimit = 60 * time.Second
+	// exitTimeout is how long a process may take to end.
+	exitTimeout = 60 * time.Second
 )
 
 // log4j writes everything to stdout. The loggers of the controller and of the state
@@ -152,7 +152,7 @@ func (p *process) signal(t testing.TB, sig syscall.Signal) {
 func (p *process) pause(t testing.TB) {
 	t.Helper()
 	p.signal(t, sigStop)
-	await(t, exitLimit, p.name+" to stop", []*process{p}, func() error { return stopped(p.cmd.Process.Pid) })
+	await(t, exitTimeout, p.name+" to stop", []*process{p}, func() error { return stopped(p.cmd.Process.Pid) })
 }
 
 // stopped returns an error if a thread of the process is still running. On systems
@@ -178,8 +178,8 @@ func (p *process) stop(t testing.TB, sig syscall.Signal) {
 	p.signal(t, sig)
 	select {
 	case <-p.exited:
-	case <-time.After(exitLimit):
-		t.Fatalf("%s still runs %v after %v", p.name, exitLimit, sig)
+	case <-time.After(exitTimeout):
+		t.Fatalf("%s still runs %v after %v", p.name, exitTimeout, sig)
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// toolLimit is how long one of Kafka's own tools may run.
-const toolLimit = 2 * time.Minute
+// toolTimeout is how long one of Kafka's own tools may run.
+const toolTimeout = 2 * time.Minute
 
 // quietLog4j keeps a tool's log messages out of its normal output.
 const quietLog4j = `log4j.rootLogger=WARN, err
@@ -38,7 +38,7 @@ func (j *Jars) Run(t testing.TB, in, main string, args ...string) (stdout, stder
 	if err := os.WriteFile(logging, []byte(quietLog4j), 0o644); err != nil {
 		t.Fatalf("run %s: write its log4j settings: %v", main, err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), toolLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), toolTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, j.java, append([]string{"-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
 		"-Dlog4j.configuration=file:" + logging, "-cp", filepath.Join(j.Dir, "*"), main}, args...)...)

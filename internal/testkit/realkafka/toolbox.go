@@ -69,7 +69,7 @@ func (b *Toolbox) call(words []string) (int, string, error) {
 	if _, err := fmt.Fprintln(b.calls, strings.Join(words, "\t")); err != nil {
 		return 0, "", err
 	}
-	if err := b.pipe.SetReadDeadline(time.Now().Add(toolLimit)); err != nil {
+	if err := b.pipe.SetReadDeadline(time.Now().Add(toolTimeout)); err != nil {
 		return 0, "", err
 	}
 	line, err := b.answers.ReadString('\n')

@@ -16,8 +16,8 @@ const (
 	quiet = 1500 * time.Millisecond
 	// look is how often ZooKeeper is read during that time.
 	look = 100 * time.Millisecond
-	// stepLimit is how long a step may take, unless its action says otherwise.
-	stepLimit = 30 * time.Second
+	// stepTimeout is how long a step may take, unless its action says otherwise.
+	stepTimeout = 30 * time.Second
 )
 
 // Action is one entry of a script: something that an operator does or that happens to a
@@ -147,7 +147,7 @@ func Run(t testing.TB, c *Cluster, script []Action, opts RunOptions) Recording {
 
 func (a Action) limit() time.Duration {
 	if a.Limit == 0 {
-		return stepLimit
+		return stepTimeout
 	}
 	return a.Limit
 }

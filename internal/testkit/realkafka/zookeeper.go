@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	zkStartLimit = 60 * time.Second
-	zkHeap       = "512m"
+	zkStartTimeout = 60 * time.Second
+	zkHeap         = "512m"
 	// zkTickMillis is short because ZooKeeper checks its sessions only once per tick.
 	zkTickMillis = 1000
 )
@@ -64,7 +64,7 @@ func (z *ZooKeeper) Start() {
 	}
 	maps.Copy(conf, z.extra)
 	z.proc = launchJava(z.t, z.jars, "zookeeper", z.work, zkHeap, "org.apache.zookeeper.server.quorum.QuorumPeerMain", conf, false)
-	await(z.t, zkStartLimit, "ZooKeeper on "+z.Addr, []*process{z.proc}, func() error { return serves(z.Addr) })
+	await(z.t, zkStartTimeout, "ZooKeeper on "+z.Addr, []*process{z.proc}, func() error { return serves(z.Addr) })
 }
 
 // serves returns an error unless the server accepts sessions. "ruok" would not tell: the
@@ -103,7 +103,7 @@ type silent struct{}
 func (silent) Printf(string, ...any) {}
 
 const (
-	dialLimit   = 30 * time.Second
+	dialTimeout = 30 * time.Second
 	dialSession = 30 * time.Second
 )
 
@@ -117,7 +117,7 @@ func Dial(t testing.TB, addr string) *zk.Conn {
 		t.Fatalf("connect to ZooKeeper %s: %v", addr, err)
 	}
 	t.Cleanup(conn.Close)
-	limit := time.After(dialLimit)
+	limit := time.After(dialTimeout)
 	for {
 		select {
 		case e, ok := <-events:
@@ -128,7 +128,7 @@ func Dial(t testing.TB, addr string) *zk.Conn {
 				return conn
 			}
 		case <-limit:
-			t.Fatalf("connect to ZooKeeper %s: no session after %v", addr, dialLimit)
+			t.Fatalf("connect to ZooKeeper %s: no session after %v", addr, dialTimeout)
 		}
 	}
 }

@@ -12,9 +12,9 @@ import (
 // gapError means that a tree is not known because transactions before it are missing.
 type gapError struct {
 	at    int64
-	gap   *Doubt
-	known Moment // the last tree before the gap
-	why   *Doubt // the log that can't be opened; nil if there is none
+	gap   *Anomaly
+	known Moment   // the last tree before the gap
+	why   *Anomaly // the log that can't be opened; nil if there is none
 }
 
 func (e *gapError) Error() string {
@@ -28,21 +28,21 @@ func (e *gapError) Error() string {
 // AtEnd returns the last tree that is known, and what makes it doubtful. If files are missing or
 // damaged, ZooKeeper itself would know no more. But if one can't be opened, there is an error:
 // an older tree, perhaps an empty one, would be taken for the cluster.
-func (d *Dir) AtEnd() (*State, []Doubt, error) {
+func (d *Dir) AtEnd() (*State, []Anomaly, error) {
 	if d.locked != nil {
 		return nil, nil, d.notOpened()
 	}
 	s, doubts, err := d.At(d.Last.Zxid)
 	if gap, ok := errors.AsType[*gapError](err); ok {
-		if gap.why != nil || slices.ContainsFunc(doubts, func(x Doubt) bool { return x.Kind == Unreadable }) {
+		if gap.why != nil || slices.ContainsFunc(doubts, func(x Anomaly) bool { return x.Kind == Unreadable }) {
 			return nil, nil, err
 		}
 		unread := doubts
 		s, doubts, err = d.At(gap.known.Zxid)
-		doubts = append(slices.Concat(unread, doubts), Doubt{Kind: Cut, From: gap.gap.From, To: gap.gap.To})
+		doubts = append(slices.Concat(unread, doubts), Anomaly{Kind: Cut, From: gap.gap.From, To: gap.gap.To})
 	}
 	if len(d.logs) == 0 && err == nil {
-		doubts = append(doubts, Doubt{Kind: NoLogs, From: s.Zxid + 1})
+		doubts = append(doubts, Anomaly{Kind: NoLogs, From: s.Zxid + 1})
 	}
 	return s, doubts, err
 }
@@ -53,11 +53,11 @@ func (d *Dir) notOpened() error {
 
 // At returns the tree right after a transaction, and what makes it doubtful. An error means
 // that the data does not have that tree.
-func (d *Dir) At(zxid int64) (*State, []Doubt, error) {
+func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 	if zxid > d.end {
 		return nil, nil, fmt.Errorf("%s ends at 0x%x", d.path, d.end)
 	}
-	var doubts []Doubt
+	var doubts []Anomaly
 	var unsure *State // grown from a snapshot that may hold later changes
 	for i := len(d.snapshots) - 1; i >= 0; i-- {
 		if d.snapshots[i].zxid > zxid {
@@ -123,8 +123,8 @@ func (d *Dir) written(i int, s *State) int64 {
 // the tree is right.
 func (d *Dir) grow(s *State, zxid int64) (proven bool, err error) {
 	behind := false // the logs go on behind zxid
-	var closed *Doubt
-	err = d.each(s.Zxid, func(t *Txn, doubt *Doubt, _ *logReader) error {
+	var closed *Anomaly
+	err = d.each(s.Zxid, func(t *Txn, doubt *Anomaly, _ *logReader) error {
 		if doubt != nil && doubt.Kind == Unreadable {
 			closed = doubt
 		}
@@ -148,10 +148,10 @@ func (d *Dir) grow(s *State, zxid int64) (proven bool, err error) {
 }
 
 // about lists the doubts that concern the tree at zxid itself.
-func (d *Dir) about(s *State, zxid int64) []Doubt {
-	var out []Doubt
+func (d *Dir) about(s *State, zxid int64) []Anomaly {
+	var out []Anomaly
 	if s.until > zxid {
-		out = append(out, Doubt{Kind: Later, To: s.until})
+		out = append(out, Anomaly{Kind: Later, To: s.until})
 	}
 	if doubt := d.undecidedAt(zxid); doubt != nil {
 		out = append(out, *doubt)
@@ -167,7 +167,7 @@ func (d *Dir) about(s *State, zxid int64) []Doubt {
 }
 
 // undecidedAt finds the doubt whether a transaction ever took effect.
-func (d *Dir) undecidedAt(zxid int64) *Doubt {
+func (d *Dir) undecidedAt(zxid int64) *Anomaly {
 	epoch := zxid >> 32
 	for i := range d.snapshots {
 		if s := d.snapshots[i].zxid; epoch == 0 || s >= zxid && s>>32 == epoch {
@@ -175,8 +175,8 @@ func (d *Dir) undecidedAt(zxid int64) *Doubt {
 		}
 	}
 	last := zxid
-	var found *Doubt
-	_ = d.each(zxid, func(t *Txn, doubt *Doubt, _ *logReader) error { // reading it again can't fail in a new way
+	var found *Anomaly
+	_ = d.each(zxid, func(t *Txn, doubt *Anomaly, _ *logReader) error { // reading it again can't fail in a new way
 		switch {
 		case doubt != nil && doubt.Kind == Missing && doubt.From > zxid:
 			found = d.undecided(last, doubt.To)
@@ -208,7 +208,7 @@ func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 	if first > 0 {
 		start = d.logs[first].zxid
 	}
-	err = d.each(start, func(t *Txn, _ *Doubt, _ *logReader) error {
+	err = d.each(start, func(t *Txn, _ *Anomaly, _ *logReader) error {
 		switch {
 		case t == nil || t.Doubt == Lost:
 		case t.Time > at.UnixMilli():

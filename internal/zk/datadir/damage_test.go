@@ -45,7 +45,7 @@ func recordsOf(t testing.TB, path string) []record {
 	}
 }
 
-func zxids(t testing.TB, d *Dir) (list []int64, doubts []Doubt) {
+func zxids(t testing.TB, d *Dir) (list []int64, doubts []Anomaly) {
 	t.Helper()
 	txns, doubts := all(t, d)
 	for _, x := range txns {
@@ -86,7 +86,7 @@ func TestOneWrongByte(t *testing.T) {
 		if !slices.Equal(have, want) {
 			t.Fatalf("byte %d, in 0x%x: transactions %x, want %x", at, hit.zxid, have, want)
 		}
-		if n := slices.IndexFunc(doubts, func(x Doubt) bool {
+		if n := slices.IndexFunc(doubts, func(x Anomaly) bool {
 			return x.File == path && x.Offset == hit.from && (x.Kind == Damaged || x.Kind == Torn)
 		}); n < 0 {
 			t.Fatalf("byte %d: no doubt about byte %d: %v", at, hit.from, doubts)
@@ -328,7 +328,7 @@ func TestTheEndCannotBeRead(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, doubts, err := open(t, dir).AtEnd()
-		if err != nil || !slices.ContainsFunc(doubts, func(d Doubt) bool { return d.AboutTree() && strings.Contains(d.String(), c.want) }) {
+		if err != nil || !slices.ContainsFunc(doubts, func(d Anomaly) bool { return d.AboutTree() && strings.Contains(d.String(), c.want) }) {
 			t.Errorf("%s: %v, %v", name, doubts, err)
 		}
 	}

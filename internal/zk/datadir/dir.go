@@ -34,11 +34,11 @@ type Dir struct {
 	Ends        int64  // time of the last transaction in the logs, in ms since 1970; 0 if there is none
 
 	path            string
-	snapshots, logs []file // by zxid
-	end             int64  // the last transaction that can be read at all
-	hidden          *Doubt // the damage in the last log, where ZooKeeper would stop; nil if there is none
-	blind           bool   // more may follow in the last log, but it can't be read
-	locked          *Doubt // the last log can't be opened; nil if it can
+	snapshots, logs []file   // by zxid
+	end             int64    // the last transaction that can be read at all
+	hidden          *Anomaly // the damage in the last log, where ZooKeeper would stop; nil if there is none
+	blind           bool     // more may follow in the last log, but it can't be read
+	locked          *Anomaly // the last log can't be opened; nil if it can
 }
 
 var fileName = regexp.MustCompile(`^(log|snapshot)\.([0-9a-fA-F]{1,16})(?:\.(gz|snappy))?$`)
@@ -117,7 +117,7 @@ var errStop = errors.New("stop")
 
 // each reads the logs that a snapshot of this zxid needs. It passes each transaction, and
 // each doubt before the transactions that follow it.
-func (d *Dir) each(snapshot int64, visit func(*Txn, *Doubt, *logReader) error) error {
+func (d *Dir) each(snapshot int64, visit func(*Txn, *Anomaly, *logReader) error) error {
 	first := 0
 	for i := range d.logs {
 		if d.logs[i].zxid <= snapshot {
@@ -141,13 +141,13 @@ func (d *Dir) each(snapshot int64, visit func(*Txn, *Doubt, *logReader) error) e
 
 // eachIn reads one log. next is the first transaction of the next one: what is there twice
 // was lost when ZooKeeper restarted.
-func (d *Dir) eachIn(f *file, next int64, last *int64, visit func(*Txn, *Doubt, *logReader) error) error {
+func (d *Dir) eachIn(f *file, next int64, last *int64, visit func(*Txn, *Anomaly, *logReader) error) error {
 	r, doubt, err := f.open(func(last int64) bool { return last+1 == next })
 	if err != nil {
 		return visit(nil, unopened(f.path, err), nil)
 	}
 	defer r.close()
-	var end *Doubt // a place behind all transactions
+	var end *Anomaly // a place behind all transactions
 	if doubt != nil && doubt.rest {
 		end = doubt
 	} else if doubt != nil {
@@ -182,7 +182,7 @@ func (d *Dir) eachIn(f *file, next int64, last *int64, visit func(*Txn, *Doubt, 
 
 // limits finds the first and the last transaction.
 func (d *Dir) limits() error {
-	if err := d.each(math.MinInt64, func(t *Txn, _ *Doubt, _ *logReader) error {
+	if err := d.each(math.MinInt64, func(t *Txn, _ *Anomaly, _ *logReader) error {
 		if t == nil || t.Doubt == Lost {
 			return nil
 		}
@@ -209,7 +209,7 @@ func (d *Dir) limits() error {
 // readEnd finds the last transaction in the logs that a snapshot needs.
 func (d *Dir) readEnd(snapshot int64) error {
 	read := false // something in the last log
-	err := d.each(snapshot, func(t *Txn, doubt *Doubt, r *logReader) error {
+	err := d.each(snapshot, func(t *Txn, doubt *Anomaly, r *logReader) error {
 		newest := d.logs[len(d.logs)-1].path
 		switch {
 		case doubt != nil && doubt.File == newest && doubt.Kind == Unreadable:
@@ -232,7 +232,7 @@ func (d *Dir) readEnd(snapshot int64) error {
 
 // undecided finds the transactions at the end of an epoch that may never have taken effect:
 // a gap follows them, and no snapshot shows that this server or another one applied them.
-func (d *Dir) undecided(last, gapEnd int64) *Doubt {
+func (d *Dir) undecided(last, gapEnd int64) *Anomaly {
 	epoch := last >> 32
 	if gapEnd>>32 == epoch {
 		return nil
@@ -256,5 +256,5 @@ func (d *Dir) undecided(last, gapEnd int64) *Doubt {
 	if agreed >= last {
 		return nil
 	}
-	return &Doubt{Kind: Undecided, From: agreed + 1, To: last}
+	return &Anomaly{Kind: Undecided, From: agreed + 1, To: last}
 }

@@ -117,7 +117,7 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 
 // next returns the next transaction or the next place that can't be read. At the end, both
 // are nil.
-func (r *logReader) next() (*Txn, *Doubt) {
+func (r *logReader) next() (*Txn, *Anomaly) {
 	body, length, err := r.record(r.offset)
 	if err == errMark && body != nil && !r.hidden {
 		r.hidden = true // and read it next time
@@ -152,11 +152,11 @@ func (r *logReader) next() (*Txn, *Doubt) {
 	return nil, d
 }
 
-func (r *logReader) damage(why error) *Doubt {
+func (r *logReader) damage(why error) *Anomaly {
 	if r.err != nil {
 		why = r.err
 	}
-	return &Doubt{Kind: Damaged, File: r.name, Offset: r.offset, Why: why.Error(), rest: r.err != nil}
+	return &Anomaly{Kind: Damaged, File: r.name, Offset: r.offset, Why: why.Error(), rest: r.err != nil}
 }
 
 // resync finds the next intact record behind a damaged one, or the end of the file. If the
@@ -210,7 +210,7 @@ func (r *logReader) nonzero(offset int64) int64 {
 func allZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }
 
 // open opens a log. It may be compressed: ZooKeeper doesn't do that, but people do.
-func (f *file) open(padded func(last int64) bool) (r *logReader, doubt *Doubt, err error) {
+func (f *file) open(padded func(last int64) bool) (r *logReader, doubt *Anomaly, err error) {
 	in, err := os.Open(f.path)
 	if err != nil {
 		return nil, nil, err
@@ -218,7 +218,7 @@ func (f *file) open(padded func(last int64) bool) (r *logReader, doubt *Doubt, e
 	r = &logReader{name: f.path, in: in, size: f.size, padded: padded, last: -1, offset: logHeader}
 	if f.packed != "" {
 		if r.in, r.size, err = unpack(in, f.packed); err != nil {
-			doubt = &Doubt{Kind: Damaged, File: f.path, Offset: r.size, Why: "it cannot be unpacked further: " + err.Error(), rest: true}
+			doubt = &Anomaly{Kind: Damaged, File: f.path, Offset: r.size, Why: "it cannot be unpacked further: " + err.Error(), rest: true}
 		}
 		in.Close()
 		if r.in == nil {
@@ -226,7 +226,7 @@ func (f *file) open(padded func(last int64) bool) (r *logReader, doubt *Doubt, e
 		}
 	}
 	if head := r.bytes(0, logHeader); r.size > 0 && (head == nil || string(head[:4]) != logMagic || head[7] != 2) {
-		doubt = &Doubt{Kind: Damaged, File: f.path, Why: "it does not begin as a transaction log of ZooKeeper does"}
+		doubt = &Anomaly{Kind: Damaged, File: f.path, Why: "it does not begin as a transaction log of ZooKeeper does"}
 	}
 	r.offset = min(r.offset, r.size)
 	return r, doubt, nil

@@ -5,7 +5,7 @@ import "math"
 // Step is what Replay passes: a transaction, or a doubt.
 type Step struct {
 	Txn   *Txn
-	Doubt *Doubt
+	Doubt *Anomaly
 
 	// Before is the tree before the transaction. It is valid until visit returns. A tree that
 	// is not Whole lacks what was there before the first transaction or a gap.
@@ -19,8 +19,8 @@ type replay struct {
 	from, to int64
 	state    *State
 	whole    bool
-	tried    int     // so many of the snapshots are used or damaged
-	ranges   []Doubt // Undecided and Lost transactions, in their order
+	tried    int       // so many of the snapshots are used or damaged
+	ranges   []Anomaly // Undecided and Lost transactions, in their order
 	visit    func(Step) error
 }
 
@@ -42,7 +42,7 @@ func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) er
 		r.state, r.whole = emptyState(), true
 	}
 	r.state.partial = !r.whole
-	return d.each(start, func(t *Txn, doubt *Doubt, _ *logReader) error {
+	return d.each(start, func(t *Txn, doubt *Anomaly, _ *logReader) error {
 		if doubt != nil {
 			return r.doubt(doubt)
 		}
@@ -54,7 +54,7 @@ func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) er
 // lost: what comes later shows it.
 func (r *replay) look(meet func(*Txn)) error {
 	var last int64
-	return r.dir.each(r.from, func(t *Txn, doubt *Doubt, _ *logReader) error {
+	return r.dir.each(r.from, func(t *Txn, doubt *Anomaly, _ *logReader) error {
 		switch {
 		case doubt != nil && doubt.Kind == Missing:
 			if undecided := r.dir.undecided(last, doubt.To); undecided != nil {
@@ -65,7 +65,7 @@ func (r *replay) look(meet func(*Txn)) error {
 			if n := len(r.ranges); n > 0 && r.ranges[n-1].Kind == Lost && r.ranges[n-1].To+1 == t.Zxid {
 				r.ranges[n-1].To = t.Zxid
 			} else {
-				r.ranges = append(r.ranges, Doubt{Kind: Lost, From: t.Zxid, To: t.Zxid})
+				r.ranges = append(r.ranges, Anomaly{Kind: Lost, From: t.Zxid, To: t.Zxid})
 			}
 		case t.Zxid > r.to && (r.to>>32 == 0 || t.Zxid>>32 > r.to>>32):
 			return errStop // what follows decides nothing about the range
@@ -98,7 +98,7 @@ func (r *replay) restart(zxid int64) error {
 	return nil
 }
 
-func (r *replay) doubt(doubt *Doubt) error {
+func (r *replay) doubt(doubt *Anomaly) error {
 	if doubt.Kind == Missing && doubt.To > r.state.Zxid {
 		r.whole, r.state.partial = false, true
 	}

@@ -19,7 +19,7 @@ const (
 )
 
 // load reads a snapshot into a State, or says where the file is damaged.
-func (f *file) load() (*State, *Doubt) {
+func (f *file) load() (*State, *Anomaly) {
 	in, err := os.Open(f.path)
 	if err != nil {
 		return nil, unopened(f.path, err)
@@ -27,12 +27,12 @@ func (f *file) load() (*State, *Doubt) {
 	defer in.Close()
 	src, err := decompress(in, f.packed)
 	if err != nil {
-		return nil, &Doubt{Kind: Damaged, File: f.path, Why: err.Error()}
+		return nil, &Anomaly{Kind: Damaged, File: f.path, Why: err.Error()}
 	}
 	d := streamDecoder(src)
 	s, err := readSnapshot(d)
 	if err != nil {
-		return nil, &Doubt{Kind: Damaged, File: f.path, Offset: d.at(), Why: err.Error()}
+		return nil, &Anomaly{Kind: Damaged, File: f.path, Offset: d.at(), Why: err.Error()}
 	}
 	s.Zxid = f.zxid
 	return s, nil

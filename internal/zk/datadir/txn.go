@@ -61,7 +61,7 @@ type Txn struct {
 	Ephemeral []string
 
 	// Doubt says why the transaction may not be part of the cluster's history, or is "".
-	Doubt DoubtKind
+	Doubt AnomalyKind
 
 	digest    uint64 // of the whole tree after it
 	hasDigest bool

@@ -69,7 +69,7 @@ func gunzip(t testing.TB, name string) []byte {
 }
 
 // all lists the transactions in their order, except those that were lost, and the doubts.
-func all(t testing.TB, d *Dir) (txns []*Txn, doubts []Doubt) {
+func all(t testing.TB, d *Dir) (txns []*Txn, doubts []Anomaly) {
 	t.Helper()
 	if err := d.Replay(0, math.MaxInt64, nil, func(s Step) error {
 		if s.Doubt != nil {

@@ -35,9 +35,9 @@ type batch struct {
 	replies int
 }
 
-// readerPatience is how long the reading goroutine waits for a slow client. Then it
+// readerTimeout is how long the reading goroutine waits for a slow client. Then it
 // leaves the rest to the writer and continues to read requests.
-const readerPatience = 10 * time.Millisecond
+const readerTimeout = 10 * time.Millisecond
 
 // keepBuffer is the size of the largest buffer that is kept for reuse.
 const keepBuffer = 1 << 20
@@ -83,14 +83,14 @@ func (q *outQueue) nudge() {
 }
 
 // flush writes the waiting bytes, unless another goroutine is writing. If the client does
-// not take them within readerPatience, the writer does the rest.
+// not take them within readerTimeout, the writer does the rest.
 func (q *outQueue) flush() error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.writing || q.closed || len(q.pending.bytes) == 0 {
 		return nil
 	}
-	err := q.drain(q.swap(), readerPatience)
+	err := q.drain(q.swap(), readerTimeout)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		q.nudge()
 		return nil

@@ -16,9 +16,9 @@ import (
 const (
 	diffSequences = 120
 	diffSteps     = 60
-	// diffLimit is when the test stops starting new sequences. After a minute, each
+	// diffTimeout is when the test stops starting new sequences. After a minute, each
 	// server looks for empty containers, and not at the same moment.
-	diffLimit = 45 * time.Second
+	diffTimeout = 45 * time.Second
 	// diffLeast is how many steps the test must have compared by then.
 	diffLeast = 2000
 	// diffSeed is an environment variable. It selects one seed to play.
@@ -176,7 +176,7 @@ func TestRealDifferential(t *testing.T) {
 		first, last = seed, seed
 	}
 	failures := 0
-	for seed := first; seed <= last && failures < 5 && time.Since(began) < diffLimit; seed++ {
+	for seed := first; seed <= last && failures < 5 && time.Since(began) < diffTimeout; seed++ {
 		sequence := draw(seed, diffSteps)
 		difference := w.play(sequence)
 		if difference == "" {
@@ -195,6 +195,6 @@ func TestRealDifferential(t *testing.T) {
 	}
 	t.Logf("%d steps in %v; excepted: %v", w.steps, time.Since(began).Round(time.Millisecond), w.excused)
 	if first != last && w.steps < diffLeast {
-		t.Errorf("%d steps within %v, want %d at least", w.steps, diffLimit, diffLeast)
+		t.Errorf("%d steps within %v, want %d at least", w.steps, diffTimeout, diffLeast)
 	}
 }

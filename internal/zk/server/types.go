@@ -132,12 +132,12 @@ type Txn struct {
 	Code    Code       // OK, or why it was refused
 	Ops     []Op       // what was asked for
 	Results []OpResult // one for each operation in Ops
-	Changes []Change   // what was changed, in order; empty if refused
+	Changes []Mutation // what was changed, in order; empty if refused
 }
 
-// Change is what a txn did to one znode. Before is nil if the znode was created, After is
+// Mutation is what a txn did to one znode. Before is nil if the znode was created, After is
 // nil if it was deleted.
-type Change struct {
+type Mutation struct {
 	Path          string
 	Before, After *Value
 }

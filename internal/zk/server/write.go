@@ -162,7 +162,7 @@ func (s *Store) commit(info *Txn) bool {
 		info.Zxid, info.At = s.tx.zxid, s.now
 		for i := range s.tx.changes {
 			c := &s.tx.changes[i]
-			info.Changes = append(info.Changes, Change{Path: c.path, Before: c.before, After: c.after})
+			info.Changes = append(info.Changes, Mutation{Path: c.path, Before: c.before, After: c.after})
 		}
 		s.opt.OnTxn(*info)
 	}

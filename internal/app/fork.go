@@ -1,0 +1,172 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/lab"
+	"kstate/internal/lab/broker"
+	"kstate/internal/ops/migrate"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// startFork starts a lab on a copy of what a frame shows, without secrets.
+func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOptions) fork {
+	t, config, err := now(ctx)
+	if err != nil {
+		return fork{err: err}
+	}
+	o, err := forkPointOf(shown, t.Fork())
+	if err != nil {
+		return fork{err: err}
+	}
+	r := o.startFork(ctx, opt)
+	r.again = func(breakpoints []model.Breakpoint) fork {
+		same := *shown
+		same.Breakpoints = breakpoints
+		return startFork(ctx, func(context.Context) (znodes.Tree, state.Config, error) { return t.Fork(), config, nil }, &same, opt)
+	}
+	switch {
+	case !shown.Mode.Replays():
+	case t.Find(model.TopicsPath) == nil:
+		r.ending = &model.Attention{Unknown: "its last moment has no znodes"}
+	default:
+		r.ending = (&whatif.Monitor{Migration: migrate.SummaryByZnodes}).Look(t.Fork(), config, shown.Present())
+	}
+	return r
+}
+
+func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) fork {
+	r := fork{from: o.record, view: o.shown.View, breakpoints: o.shown.Breakpoints}
+	r.level, r.greeting = o.greeting()
+	ctx, r.stop = context.WithCancel(ctx)
+	l, err := o.start(ctx, opt)
+	if err != nil {
+		r.stop()
+		return fork{err: err}
+	}
+	context.AfterFunc(ctx, func() { _ = l.Close() }) // it has no recording that could fail
+	if o.fork == nil {
+		if !awaitTakeover(ctx, l.Session()) {
+			r.greeting = "this is a copy, but its new controller cannot take over"
+		}
+		o.breakBrokers(ctx, l.Cluster())
+		o.copyBreakpoints(l.opt.Time.Breakpoints)
+	}
+	last, _ := l.Session().Frame(ctx)
+	r.Screen, r.seen = withHistory(ctx, l.present(ctx), l.snapshot, l.opt.Time), last.Notices.Seq()
+	return r
+}
+
+func (o *forkPoint) greeting() (model.Level, string) {
+	text := "this is a copy, paused before the same step; F answers it differently"
+	switch {
+	case o.noFork != nil:
+		text = "this copy has a new controller: " + o.noFork.Error()
+	case o.fork == nil:
+		text = "this is a copy with simulated brokers and a new controller; = compares"
+	case !o.paused():
+		text = "this is a copy with simulated brokers; = compares"
+	case o.fork.Record < o.record:
+		text = "this is a copy, paused before the step that was under way"
+	}
+	if names := o.withoutSettings(); names != nil { // they decide whether records are lost
+		return model.Warn, "the journal lacks the settings of " + model.FirstOf(names, 3, ", ") + ", so defaults are used; " + text
+	}
+	return model.Info, text
+}
+
+// start starts the lab, which then owns the fork.
+func (o *forkPoint) start(ctx context.Context, t TimeOptions) (l *Lab, err error) {
+	source, _, _ := strings.Cut(strings.TrimPrefix(o.shown.Source, "FORK of "), " at ")
+	opt := LabOptions{Source: ForkName(source, time.UnixMilli(o.shown.Now)), Settings: o.shown.Settings, KeepLeaders: true, Paused: o.paused(),
+		Time: TimeOptions{HistoryBytes: t.HistoryBytes, Breakpoints: &debugger.Breakpoints{}}}
+	if t.like != nil {
+		opt.Cluster = t.like()
+	}
+	if o.fork != nil {
+		opt.forkPoint = o
+		o.copyBreakpoints(opt.Time.Breakpoints)
+	}
+	if err = o.describe(&opt.Cluster); err == nil {
+		l, err = StartLab(ctx, opt)
+	}
+	if err != nil && o.fork != nil {
+		o.fork.Engine.Close()
+	}
+	return l, err
+}
+
+// describe says what the cluster of the copy is like.
+func (o *forkPoint) describe(c *lab.Options) error {
+	t, protocol := o.tree.Fork(), model.NoIBP
+	if o.fork != nil {
+		cfg := o.fork.Engine.Config()
+		c.Listener, c.NoBrokers, protocol = cfg.InterBrokerListener, []int32{cfg.ID}, cfg.IBP
+		t.Remove(model.BrokerIDPath(cfg.ID)) // no broker takes its place
+	}
+	f := whatif.FileOf(t, state.Config{})
+	f.DropSecrets()
+	for i := range f.Znodes {
+		if z := &f.Znodes[i]; z.Error != "" && !strings.HasPrefix(z.Path, model.ConfigBrokersPath) {
+			return fmt.Errorf("kstate may not read %s", z.Path)
+		}
+	}
+	logs, setup := o.logs(), c.Setup
+	c.Brokers, c.Znodes = 1, LabZnodes(f)
+	c.Setup = func(id int32, s *broker.Settings) {
+		if s.InterBrokerProtocol = protocol; setup != nil {
+			setup(id, s)
+		}
+		s.Logs = logs[id]
+	}
+	for _, b := range o.shown.Brokers {
+		c.Spare = append(c.Spare, b.ID)
+	}
+	return nil
+}
+
+// breakBrokers does what its failures say. The brokers' view shows what has come of it.
+func (o *forkPoint) breakBrokers(ctx context.Context, l *lab.Lab) {
+	for _, c := range o.failures() {
+		if start, ok := c.(model.StartBroker); ok {
+			go func() { _ = l.Cluster().Start(ctx, start.Broker) }() // as soon as it can register
+		} else {
+			_, _ = l.Operate(ctx, c)
+		}
+	}
+}
+
+func (o *forkPoint) copyBreakpoints(to *debugger.Breakpoints) {
+	for _, b := range o.shown.Breakpoints {
+		b.ID, b.Hits = 0, 0
+		_ = to.Set(model.SetBreakpoint{Breakpoint: b}) // it is valid, and not saved
+	}
+}
+
+// awaitTakeover waits until all brokers have answered a new controller. It is false if that reports an
+// error instead, or takes more than a minute.
+func awaitTakeover(ctx context.Context, s *debugger.Session) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for {
+		f, err := s.Frame(ctx)
+		if err != nil || slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return n.Level == model.Error }) {
+			return false
+		}
+		if f.Position > 1 && f.At == nil && !slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 }) {
+			return true
+		}
+		select {
+		case <-s.Frames():
+		case <-ctx.Done():
+		}
+	}
+}

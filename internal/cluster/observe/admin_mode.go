@@ -1,0 +1,225 @@
+package observe
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Administrator plans changes of a cluster. With one, an Observer is in admin mode.
+type Administrator interface {
+	// Plan makes the plan for a command. It reads from ZooKeeper and may take long.
+	Plan(model.Command) (Operation, error)
+}
+
+// Operation is a planned change of a cluster.
+type Operation interface {
+	Plan() *model.Plan
+	// Write carries the plan out and may take long. Without an error it returns a
+	// message for the operator.
+	Write() (string, error)
+	// Look tells what the tree shows of a change that was written; done if nothing
+	// more will come.
+	Look(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool)
+}
+
+const (
+	// changePeriod is the time between two looks at the written changes: some look at
+	// many partitions.
+	changePeriod = 200 * time.Millisecond
+	// followTimeout ends the watching of a change: one that waits for a broker may never
+	// finish.
+	followTimeout = time.Hour
+)
+
+// administration is the state of admin mode: one plan, and the written changes that are
+// still watched.
+type administration struct {
+	by       Administrator // nil in observe mode
+	news     chan adminResult
+	busy     string    // what runs beside the loop; empty if nothing does
+	change   Operation // planned, but neither written nor withdrawn
+	plan     *model.Plan
+	outcome  *model.PlanProgress // of plan
+	followed []*followed
+	looked   time.Time
+	deleting map[string]bool // topics that are deleted from here: only the change reports on them
+}
+
+// followed is a written change that has not finished.
+type followed struct {
+	change   Operation
+	progress *model.PlanProgress // replaced, never changed: frames hold it
+	since    time.Time
+}
+
+// adminResult is what a goroutine brought: a plan, or the result of a write.
+type adminResult struct {
+	change Operation
+	wrote  bool
+	text   string
+	err    error
+}
+
+func newAdministration(by Administrator) administration {
+	return administration{by: by, news: make(chan adminResult, 4), deleting: map[string]bool{}}
+}
+
+// administer carries out a command of admin mode; false if it is not one.
+func (o *Observer) administer(c model.Command) bool {
+	a := &o.admin
+	if a.by == nil {
+		return false
+	}
+	switch c := c.(type) {
+	case model.Consent:
+		o.consent(c)
+		return true
+	case model.Withdraw:
+		if a.plan != nil && a.plan.Number == c.Number && a.outcome == nil && a.change != nil {
+			a.change = nil
+			o.notice(model.Info, "cancelled: "+a.plan.What+"; nothing was written")
+		}
+		return true
+	}
+	if !model.IsPlanned(c) {
+		return false
+	}
+	switch {
+	case a.busy != "":
+		o.notice(model.Warn, "wait: "+a.busy)
+	case !o.synced || o.lost != nil:
+		o.notice(model.Warn, "wait: kstate has lost the connection, or is still reading the cluster")
+	default:
+		a.busy, a.change = "a plan is being made", nil
+		by, news := a.by, a.news
+		go func() {
+			change, err := by.Plan(c)
+			news <- adminResult{change: change, err: err}
+		}()
+	}
+	return true
+}
+
+// consent writes the current plan, if the operator has agreed to that very plan.
+func (o *Observer) consent(c model.Consent) {
+	a := &o.admin
+	switch {
+	case a.busy != "":
+		o.notice(model.Warn, "wait: "+a.busy)
+	case a.change == nil || a.plan == nil || a.plan.Number != c.Number:
+		o.notice(model.Warn, "nothing was written: there is a newer plan")
+	case a.plan.Refused() != "":
+		o.notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
+	case a.plan.Nothing != "":
+		o.notice(model.Warn, model.Printable("there is nothing to do: "+a.plan.Nothing))
+	case c.Typed != a.plan.Confirm:
+		o.notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Confirm)+" to confirm")
+	default:
+		change := a.change
+		a.busy, a.change = "a change is being written", nil
+		a.noteDeletions(a.plan)
+		a.outcome = a.progress(a.plan.Number, nil, "writing", model.PlanLine{Text: "writing"}, false)
+		o.dirty = true
+		news := a.news
+		go func() {
+			text, err := change.Write()
+			news <- adminResult{change: change, wrote: true, text: text, err: err}
+		}()
+	}
+}
+
+// progress adds a line to the progress so far.
+func (a *administration) progress(number uint64, before *model.PlanProgress, state string, l model.PlanLine, done bool) *model.PlanProgress {
+	if l.At == 0 {
+		l.At = time.Now().UnixMilli()
+	}
+	p := &model.PlanProgress{Number: number, State: state, Done: done}
+	if before != nil {
+		p.Lines = before.Lines
+	}
+	p.Lines = append(slices.Clone(p.Lines), l)
+	return p
+}
+
+func (o *Observer) adminDone(n adminResult) {
+	a := &o.admin
+	a.busy, o.dirty = "", true
+	switch {
+	case !n.wrote && n.err != nil:
+		o.notice(model.Error, model.Printable(n.err.Error()))
+	case !n.wrote:
+		a.plan, a.outcome, a.change = n.change.Plan(), nil, n.change
+		if why := a.plan.Refused(); why != "" {
+			o.notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
+		}
+	case n.err != nil:
+		a.outcome = a.progress(a.plan.Number, a.outcome, "failed", model.PlanLine{Level: model.Error, Text: n.err.Error()}, true)
+		o.notice(model.Error, model.Printable(a.plan.What+": "+n.err.Error()))
+	default:
+		f := &followed{change: n.change, since: time.Now()}
+		f.progress = a.progress(a.plan.Number, a.outcome, "written", model.PlanLine{Text: n.text}, false)
+		a.followed = append(a.followed, f)
+		o.notice(model.Info, model.Printable(a.plan.What+": "+n.text))
+		o.show(f)
+	}
+}
+
+// noteDeletions notes the topics that a plan deletes.
+func (a *administration) noteDeletions(p *model.Plan) {
+	for i := range p.Writes {
+		op := &p.Writes[i].Op
+		if ref := model.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
+			a.deleting[ref.Topic] = true
+		}
+	}
+}
+
+// forgetDeletions forgets deletions that have ended: a later one is reported again.
+func (o *Observer) forgetDeletions() {
+	if a := &o.admin; a.busy == "" && len(a.followed) == 0 {
+		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return o.deletions.followed[topic] == nil })
+	}
+}
+
+// show puts the progress of the current plan into the frame.
+func (o *Observer) show(f *followed) {
+	if p := o.admin.plan; p != nil && p.Number == f.progress.Number {
+		o.admin.outcome = f.progress
+	}
+	o.dirty = true
+}
+
+// followChanges looks at the changes that were written.
+func (o *Observer) followChanges() {
+	a := &o.admin
+	now := time.Now()
+	if len(a.followed) == 0 || o.lost != nil || now.Sub(a.looked) < changePeriod {
+		return
+	}
+	a.looked = now
+	a.followed = slices.DeleteFunc(a.followed, func(f *followed) bool { return o.followChange(f, now) })
+}
+
+// followChange reports whether the change has finished.
+func (o *Observer) followChange(f *followed, now time.Time) (over bool) {
+	state, l, done := f.change.Look(o.survey, now)
+	last := f.progress.Lines[len(f.progress.Lines)-1]
+	what := f.change.Plan().What
+	if !done && now.Sub(f.since) > followTimeout {
+		done, l.Level, l.Text = true, model.Warn, fmt.Sprintf("no longer watched after %v; last seen: %s", followTimeout, l.Text)
+	}
+	if state == f.progress.State && l.Text == last.Text && !done {
+		return false
+	}
+	if done || state != f.progress.State {
+		o.notice(l.Level, model.Printable(what+": "+l.Text))
+	}
+	f.progress = o.admin.progress(f.progress.Number, f.progress, state, l, done)
+	o.show(f)
+	return done
+}

@@ -1,0 +1,80 @@
+package observe
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+const (
+	// electionPeriod is over how many ms elections are counted.
+	electionPeriod = 10_000
+	// maxElections is how many may be within that time. If no controller can start, there are
+	// up to 200 in a second.
+	maxElections = 5
+	// electionGrain is the least distance of two entries, in ms.
+	electionGrain = 100
+)
+
+// crashLoopDetector finds out that no controller stays: each is elected, fails to start and resigns.
+// /controller names one of them half of the time.
+type crashLoopDetector struct {
+	terms    []termAt // of the last electionPeriod, oldest first
+	unstable bool
+}
+
+type termAt struct {
+	at    int64
+	epoch int32
+}
+
+// note takes the present epoch, and forgets what is long ago.
+func (e *crashLoopDetector) note(epoch int32, at int64) {
+	if n := len(e.terms); epoch >= 0 && (n == 0 || epoch != e.terms[n-1].epoch && at-e.terms[n-1].at >= electionGrain) {
+		e.terms = append(e.terms, termAt{at, epoch})
+	}
+	e.terms = slices.DeleteFunc(e.terms, func(t termAt) bool { return at-t.at > electionPeriod })
+	e.unstable = e.count(epoch) >= maxElections
+}
+
+func (e *crashLoopDetector) count(epoch int32) int {
+	if len(e.terms) == 0 {
+		return 0
+	}
+	return int(epoch - e.terms[0].epoch)
+}
+
+// role is who the controller is.
+func (o *Observer) role() model.ControllerStatus {
+	c := o.survey.Controller()
+	if o.elections.unstable {
+		c.Status, c.ID = model.ControllerUnstable, model.NoLeader
+	}
+	return c
+}
+
+// checkElections reports that no controller stays, and when one does.
+func (o *Observer) checkElections(now int64) {
+	e := &o.elections
+	was, epoch := e.unstable, o.survey.Controller().Epoch
+	e.note(epoch, now)
+	if e.unstable == was {
+		return
+	}
+	o.dirty = true
+	if e.unstable {
+		o.notice(model.Error, fmt.Sprintf("no controller works: %d were elected one after the other; kstate failover shows why", e.count(epoch)))
+	} else {
+		o.notice(model.Info, "controllers are no longer elected one after the other")
+	}
+	o.tellController(now)
+}
+
+// alert is what is wrong with the controller now.
+func (o *Observer) alert() string {
+	if o.elections.unstable {
+		return fmt.Sprintf("NO CONTROLLER WORKS: %d elected within %d s", o.elections.count(o.survey.Controller().Epoch), electionPeriod/1000)
+	}
+	return o.silence.alert
+}

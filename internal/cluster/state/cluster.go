@@ -1,0 +1,333 @@
+package state
+
+import (
+	"cmp"
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/model"
+)
+
+// Cluster is a Kafka cluster as its znodes show it. It is updated one znode at a time. The
+// order of the znodes doesn't matter, only the last state of each. An update costs little:
+// a topic znode only concerns its own partitions, and a broker those that it hosts or
+// leads.
+type Cluster struct {
+	config  Config
+	acls    *ACLs // nil if nothing is known of them
+	cluster *model.Cluster
+	topics  map[string]*topic
+	brokers map[int32]*share
+
+	registered map[int32]model.Broker // by /brokers/ids
+	serving    map[int32]int          // see serves
+
+	moveTargets map[model.TopicPartition][]int32 // see applyMoveRequest
+
+	controller *model.Znode // nil if there is no /controller
+	epochKnown bool         // /controller_epoch exists and is valid
+	elections  int          // see NoteElections
+
+	kept        map[string]model.Znode // these znodes are kept unchanged
+	znodeErrors map[string]ZnodeError
+	answered    bool // at least one znode with content could be read
+	refused     int  // number of znodes that could not be read at all
+}
+
+// ZnodeError is a znode that can't be read or decoded.
+type ZnodeError struct {
+	Path    string
+	Err     string // what failed and why, with the path
+	Refused bool   // reading it failed, for example with NoAuth
+	Failed  bool   // Refused, but not for lack of permission; only a tree file has such znodes
+	Version int32  // data version of the znode, unless Refused
+	NotJSON bool   // Kafka often ignores such content, as if the znode were empty
+}
+
+// topic has what the Survey knows about a topic besides its assignment.
+type topic struct {
+	name    string
+	exists  bool            // its znode exists, readable or not
+	version int32           // data version of its znode
+	czxid   int64           // of its znode
+	marked  bool            // it is in /admin/delete_topics
+	znodes  []int32         // partitions that have a znode, ascending
+	strays  map[int32]stray // state znodes of partitions that are not assigned
+
+	oldFormat bool // see isOldFormat
+}
+
+// stray is the content of a state znode. It is kept here as long as its partition is not
+// assigned.
+type stray struct {
+	leadership *model.LeaderIsrAndControllerEpoch
+	unreadable string
+	noContent  bool // Kafka would ignore the content
+}
+
+// NewCluster returns the survey of an empty tree.
+func NewCluster(config Config) *Cluster {
+	return &Cluster{config: config, cluster: model.NewCluster(), topics: map[string]*topic{}, brokers: map[int32]*share{},
+		registered: map[int32]model.Broker{}, serving: map[int32]int{}, kept: map[string]model.Znode{}, znodeErrors: map[string]ZnodeError{}}
+}
+
+// ClusterOf returns the survey of a tree file, below its chroot.
+func ClusterOf(f *File) *Cluster {
+	s := NewCluster(f.Config)
+	s.acls = f.ACLs()
+	for i := range f.Znodes {
+		z := &f.Znodes[i]
+		path, ok := model.StripChroot(f.Chroot, z.Path)
+		if !ok {
+			continue
+		}
+		s.Apply(model.Znode{Path: path, Data: z.Data, Stat: z.Stat(), Err: z.Error})
+	}
+	return s
+}
+
+// Stat is the znode's Stat, as far as the file has it. Ephemeral znodes belong to session
+// 1.
+func (z *Znode) Stat() model.Stat {
+	stat := model.Stat{Version: z.Version, Czxid: z.Czxid}
+	if z.Ephemeral {
+		stat.EphemeralOwner = 1
+	}
+	return stat
+}
+
+// Apply updates the survey with one znode. The path is without the chroot. Missing means
+// that the znode is gone, Err that it exists but can't be read. Unknown paths are ignored.
+func (s *Cluster) Apply(z model.Znode) {
+	ref := model.ParsePath(z.Path)
+	s.recordRead(ref.Kind, &z)
+	switch ref.Kind {
+	case model.PartitionStateZnode:
+		s.applyState(ref.TopicPartition(), &z)
+	case model.TopicPartitionZnode:
+		s.applyPartitionZnode(ref.TopicPartition(), z.Missing)
+	case model.TopicZnode:
+		s.applyTopic(ref.Topic, &z)
+	case model.BrokerZnode:
+		s.applyBroker(ref.Broker, &z)
+	case model.DeleteTopicZnode:
+		s.applyMarker(ref.Topic, !z.Missing)
+	case model.ControllerZnode:
+		s.applyController(&z)
+	case model.ControllerEpochZnode:
+		s.applyEpoch(&z)
+	case model.ConfigEntityZnode:
+		s.applyConfig(ref, &z)
+	case model.ReassignPartitionsZnode:
+		s.applyMoveRequest(&z)
+	case model.UnknownZnode:
+		s.applyUnknown(&z)
+	}
+	if s.keeps(ref.Kind, z.Path) {
+		s.keep(&z)
+	}
+	if t, ok := s.znodeErrors[z.Path]; ok {
+		t.Version = z.Stat.Version
+		s.znodeErrors[z.Path] = t
+	}
+}
+
+// applyUnknown finds names below /brokers/ids that are not numbers. No controller can start
+// with one.
+func (s *Cluster) applyUnknown(z *model.Znode) {
+	name, ok := strings.CutPrefix(z.Path, model.BrokerIDsPath+"/")
+	if !ok || z.Missing || z.Err != "" || strings.Contains(name, "/") {
+		return
+	}
+	if _, err := strconv.ParseInt(name, 10, 32); err == nil {
+		return // Kafka reads 01 as 1
+	}
+	s.recordError(z.Path, errors.New("znode "+model.Printable(z.Path)+": its name is not a broker id. No controller can start until you delete it"))
+}
+
+// recordRead deletes the old trouble with this znode, and adds a new one if it could not be read.
+func (s *Cluster) recordRead(kind model.ZnodeKind, z *model.Znode) {
+	if old, ok := s.znodeErrors[z.Path]; ok {
+		if old.Refused {
+			s.refused--
+		}
+		delete(s.znodeErrors, z.Path)
+	}
+	switch {
+	case z.Missing:
+	case z.Err != "":
+		s.refused++
+		s.znodeErrors[z.Path] = ZnodeError{Path: z.Path, Err: "znode " + z.Path + " cannot be read: " + z.Err, Refused: true,
+			Failed: !strings.Contains(strings.ToUpper(z.Err), model.CodeNoAuth.String())}
+	case !isContainer(kind):
+		s.answered = true
+	}
+}
+
+// isContainer finds znodes that only have children. Being able to read them proves nothing,
+// because they often have looser permissions than their children.
+func isContainer(kind model.ZnodeKind) bool {
+	switch kind {
+	case model.UnknownZnode, model.RootZnode, model.ConsumersZnode, model.BrokersZnode, model.AdminZnode, model.ConfigZnode, model.ClusterZnode:
+		return true
+	}
+	return false
+}
+
+func (s *Cluster) recordError(path string, err error) {
+	bad, ok := errors.AsType[*model.DecodeError](err)
+	s.znodeErrors[path] = ZnodeError{Path: path, Err: err.Error(), NotJSON: ok && bad.Category == model.NotJSON}
+}
+
+// keeps tells which znodes are kept unchanged. Kinds that can occur by the thousands are
+// not: topics, partitions, consumers, tokens, ACLs.
+func (s *Cluster) keeps(kind model.ZnodeKind, path string) bool {
+	switch kind {
+	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode, model.TopicZnode,
+		model.ConsumersZnode, model.DelegationTokenZnode, model.ACLZnode, model.RootZnode:
+		return false
+	case model.UnknownZnode:
+		return underKafkaRoot(path)
+	}
+	return true
+}
+
+// underKafkaRoot finds unknown paths in the parts of the tree that belong to Kafka.
+func underKafkaRoot(path string) bool {
+	for _, root := range []string{model.BrokersPath, model.AdminPath, model.ConfigPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath} {
+		if _, ok := model.StripChroot(root, path); ok {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *Cluster) keep(z *model.Znode) {
+	if z.Missing {
+		delete(s.kept, z.Path)
+		return
+	}
+	s.kept[z.Path] = *z
+}
+
+// View is the current state. It changes with the next Apply.
+func (s *Cluster) View() *model.View { return &s.cluster.View }
+
+// Freeze is the current state, and doesn't change any more.
+func (s *Cluster) Freeze() *model.View { return s.cluster.Freeze() }
+
+// Config has the settings that can't be seen in ZooKeeper.
+func (s *Cluster) Config() Config { return s.config }
+
+// Release is the range of releases that the brokers may run.
+func (s *Cluster) Release() model.Release { return s.config.Release }
+
+// Znode finds a znode that is kept unchanged. That is everything except topics, what is
+// below them, and a few other kinds that can occur by the thousands.
+func (s *Cluster) Znode(path string) (model.Znode, bool) {
+	z, ok := s.kept[path]
+	return z, ok
+}
+
+// Znodes yields the znodes that are kept unchanged, sorted by path.
+func (s *Cluster) Znodes() iter.Seq[model.Znode] {
+	return func(yield func(model.Znode) bool) {
+		for _, path := range slices.Sorted(maps.Keys(s.kept)) {
+			if !yield(s.kept[path]) {
+				return
+			}
+		}
+	}
+}
+
+// Children lists the direct children of a path that are kept unchanged, sorted by path.
+func (s *Cluster) Children(path string) []model.Znode {
+	var out []model.Znode
+	for p, z := range s.kept {
+		if model.ParentPath(p) == path {
+			out = append(out, z)
+		}
+	}
+	slices.SortFunc(out, func(a, b model.Znode) int { return cmp.Compare(a.Path, b.Path) })
+	return out
+}
+
+// ZnodeErrors lists the znodes that can't be read or decoded, sorted by path.
+func (s *Cluster) ZnodeErrors() []ZnodeError {
+	return slices.SortedFunc(maps.Values(s.znodeErrors), func(a, b ZnodeError) int { return cmp.Compare(a.Path, b.Path) })
+}
+
+// ZnodeError returns the problem with one znode, if there is one.
+func (s *Cluster) ZnodeError(path string) (ZnodeError, bool) {
+	t, ok := s.znodeErrors[path]
+	return t, ok
+}
+
+// Refused reports that not one znode could be read, so that we know nothing about the
+// cluster.
+func (s *Cluster) Refused() bool { return s.refused > 0 && !s.answered }
+
+// UnreadableRoots lists the unreadable parents that we need most: without /brokers/ids we don't know
+// the live brokers, and without /brokers/topics we don't know the topics.
+func (s *Cluster) UnreadableRoots() []string {
+	var blind []string
+	for _, path := range []string{model.BrokersPath, model.BrokerIDsPath, model.TopicsPath} {
+		if t, ok := s.znodeErrors[path]; ok && t.Refused {
+			blind = append(blind, path)
+		}
+	}
+	return blind
+}
+
+// TopicStatus is what the tree says about a topic.
+type TopicStatus struct {
+	Name     string
+	Exists   bool   // its znode exists
+	Deleting bool   // it has a deletion marker
+	Why      string // why its znode can't be read, or empty
+}
+
+// Topics yields the topics by name, also those that have only a deletion marker.
+func (s *Cluster) Topics() iter.Seq[TopicStatus] {
+	return func(yield func(TopicStatus) bool) {
+		for _, name := range slices.Sorted(maps.Keys(s.topics)) {
+			te := s.topics[name]
+			st := TopicStatus{Name: name, Exists: te.exists, Deleting: te.marked}
+			if te.exists {
+				st.Why = s.cluster.Topic(name).Unreadable
+			}
+			if (te.exists || te.marked) && !yield(st) {
+				return
+			}
+		}
+	}
+}
+
+// Orphans lists the partitions that have a znode, and that the topic's assignment does not
+// list. If the assignment can't be read, there are none.
+func (s *Cluster) Orphans(topic string) []int32 {
+	te := s.topics[topic]
+	if te == nil || !te.exists || s.cluster.Topic(topic).Unreadable != "" {
+		return nil
+	}
+	var out []int32
+	for _, n := range te.znodes {
+		if p := s.cluster.Partition(model.TP(topic, n)); p == nil || p.Assignment == nil {
+			out = append(out, n)
+		}
+	}
+	return out
+}
+
+// TopicCzxid is the zxid that created the topic's znode, or 0. It distinguishes the topic
+// from an earlier or later one with the same name.
+func (s *Cluster) TopicCzxid(name string) int64 {
+	if te := s.topics[name]; te != nil && te.exists {
+		return te.czxid
+	}
+	return 0
+}

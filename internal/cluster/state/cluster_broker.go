@@ -1,0 +1,249 @@
+package state
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// share has the partitions that a broker hosts or leads, by topic.
+type share struct {
+	topics map[*topic][]int32 // ascending, never empty
+}
+
+// members are the brokers that a partition concerns: its replicas, and the leader and the ISR
+// in its state znode.
+type members struct {
+	replicas, isr []int32
+	leader        int32 // model.NoLeader if there is none
+}
+
+// membersOf is empty for a partition that is not assigned.
+func membersOf(p *model.Partition) members {
+	if p == nil || p.Assignment == nil {
+		return members{leader: model.NoLeader}
+	}
+	m := members{replicas: p.Assignment.Replicas, leader: p.Leader()}
+	if p.Leadership != nil {
+		m.isr = p.Leadership.ISR
+	}
+	return m
+}
+
+func (m members) leads(id int32) bool { return m.leader == id && id != model.NoLeader }
+
+func (m members) hosts(id int32) bool { return slices.Contains(m.replicas, id) }
+
+func (m members) concern(id int32) bool { return m.leads(id) || m.hosts(id) }
+
+// each calls yield once for each broker, even if the replica list has it twice.
+func (m members) each(yield func(id int32)) {
+	for i, id := range m.replicas {
+		if !slices.Contains(m.replicas[:i], id) {
+			yield(id)
+		}
+	}
+	if m.leader != model.NoLeader && !m.hosts(m.leader) {
+		yield(m.leader)
+	}
+}
+
+// reindex updates the shares of the brokers after a partition has changed. before has its
+// members before the change.
+func (s *Cluster) reindex(te *topic, n int32, before members) {
+	after := membersOf(s.cluster.Partition(model.TP(te.name, n)))
+	before.each(func(id int32) {
+		if after.concern(id) {
+			return
+		}
+		sh := s.share(id)
+		if sh.set(te, n, false); len(sh.topics) == 0 {
+			delete(s.brokers, id)
+		}
+	})
+	after.each(func(id int32) {
+		if !before.concern(id) {
+			s.share(id).set(te, n, true)
+		}
+	})
+	s.countServing(before, after)
+}
+
+func (s *Cluster) share(id int32) *share {
+	sh := s.brokers[id]
+	if sh == nil {
+		sh = &share{topics: map[*topic][]int32{}}
+		s.brokers[id] = sh
+	}
+	return sh
+}
+
+func (sh *share) set(te *topic, n int32, in bool) {
+	list := setMember(sh.topics[te], n, in)
+	if len(list) == 0 {
+		delete(sh.topics, te)
+		return
+	}
+	sh.topics[te] = list
+}
+
+// applyBroker handles a broker's znode. A broker whose znode can't be decoded doesn't count
+// as live. If the znode just may not be read, the broker is live, and only its endpoints
+// are unknown.
+func (s *Cluster) applyBroker(id int32, z *model.Znode) {
+	broker := model.Broker{ID: id, Epoch: z.Stat.Czxid}
+	present := !z.Missing
+	if present && z.Err == "" {
+		reg, err := model.DecodeBroker(z.Path, z.Data)
+		if err != nil {
+			s.recordError(z.Path, err)
+			present = false
+		}
+		reg.ID, reg.Epoch = id, z.Stat.Czxid
+		broker = reg.Broker
+	}
+	if present {
+		s.registered[id] = broker
+	} else {
+		delete(s.registered, id)
+	}
+	if s.updateBroker(id) {
+		s.resettle(id)
+	}
+}
+
+// updateBroker updates whether a broker counts as live, and tells whether that has changed.
+func (s *Cluster) updateBroker(id int32) bool {
+	was := s.cluster.IsLive(id)
+	broker, up := s.registered[id]
+	if !up && s.cluster.KRaft && s.config.DualWrite && s.serving[id] > 0 {
+		broker, up = model.Broker{ID: id}, true
+	}
+	if up {
+		s.cluster.PutBroker(broker)
+	} else if was {
+		s.cluster.RemoveBroker(id)
+	}
+	return was != up
+}
+
+// resettle updates the partitions of a broker that has come or gone.
+func (s *Cluster) resettle(id int32) {
+	sh := s.brokers[id]
+	if sh == nil {
+		return
+	}
+	topics := slices.SortedFunc(maps.Keys(sh.topics), func(a, b *topic) int { return cmp.Compare(a.name, b.name) })
+	for _, te := range topics {
+		for _, n := range sh.topics[te] {
+			s.settle(model.TP(te.name, n))
+		}
+		s.judge(te)
+	}
+}
+
+// Brokers lists the live brokers, and the dead ones that still have partitions, sorted by
+// id.
+func (s *Cluster) Brokers() []model.BrokerStatus {
+	ids := s.cluster.LiveOrShuttingDown()
+	for id := range s.brokers {
+		if id >= 0 && s.cluster.Broker(id) == nil { // a state znode may contain a negative id, but there is no such broker
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	var out []model.BrokerStatus
+	for _, id := range ids {
+		out = append(out, s.cluster.BrokerStatus(id))
+	}
+	return out
+}
+
+// applyController only stores /controller, because its meaning depends on which brokers are
+// live.
+func (s *Cluster) applyController(z *model.Znode) {
+	s.controller = nil
+	defer func() { s.ownedByKRaft(s.Controller().Status == model.ControllerKRaft) }()
+	if z.Missing {
+		return
+	}
+	kept := *z
+	s.controller = &kept
+	if z.Err == "" {
+		if _, err := model.DecodeControllerRegistration(z.Path, z.Data); err != nil {
+			s.recordError(z.Path, err)
+		}
+	}
+}
+
+// Controller returns the controller, as far as the tree shows it. ID is -1 if there is
+// none, and Epoch is -1 if /controller_epoch is missing or invalid.
+func (s *Cluster) Controller() model.ControllerStatus {
+	st := model.ControllerStatus{ID: model.NoLeader, Epoch: -1}
+	if s.epochKnown {
+		st.Epoch = s.cluster.Epoch
+	}
+	z := s.controller
+	if z == nil {
+		st.Status = model.ControllerAbsent
+		return st
+	}
+	reg, ok := decodeController(z)
+	if !ok {
+		st.Status = model.ControllerUnparsable
+		return st
+	}
+	st.ID = reg.Broker
+	switch {
+	case reg.IsKRaft():
+		st.Status = model.ControllerKRaft
+	case z.Stat.EphemeralOwner == 0:
+		st.Status = model.ControllerPersistent
+	case !s.cluster.IsLive(reg.Broker) && !reg.Outsider:
+		st.Status = model.ControllerNotRegistered
+	default:
+		st.Status = model.ControllerActive
+	}
+	return st
+}
+
+// NoteElections says how many controllers were elected while the tree was read.
+func (s *Cluster) NoteElections(n int) { s.elections = n }
+
+// Role is the controller, unless another one was elected all the time: whom the tree names
+// is chance then.
+func (s *Cluster) Role() model.ControllerStatus {
+	st := s.Controller()
+	if s.elections > 1 {
+		st.Status, st.ID = model.ControllerUnstable, model.NoLeader
+	}
+	return st
+}
+
+// decodeController reads /controller like a broker that wants to become controller. If only
+// the KRaft epoch is invalid, the id is still used.
+func decodeController(z *model.Znode) (reg model.ControllerRegistration, ok bool) {
+	if z.Err != "" {
+		return reg, false
+	}
+	if reg, err := model.DecodeControllerRegistration(z.Path, z.Data); err == nil {
+		return reg, true
+	}
+	id, present, err := model.DecodeController(z.Path, z.Data)
+	return model.ControllerRegistration{Broker: id}, present && err == nil
+}
+
+func (s *Cluster) applyEpoch(z *model.Znode) {
+	s.epochKnown, s.cluster.Epoch, s.cluster.EpochZkVersion = false, 0, 0
+	if z.Missing || z.Err != "" {
+		return
+	}
+	epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
+	if err != nil {
+		s.recordError(z.Path, err)
+		return
+	}
+	s.epochKnown, s.cluster.Epoch, s.cluster.EpochZkVersion = true, epoch, z.Stat.Version
+}

@@ -1,0 +1,65 @@
+package state
+
+import (
+	"maps"
+
+	"kstate/model"
+)
+
+// Before Kafka 2.4, a topic's znode has no adding and removing replicas. While a partition moves, it
+// has the old and the new replicas together, and the request stays in /admin/reassign_partitions.
+// The survey shows such a move as later releases would have written it.
+// Kafka 2.3: KafkaController.onPartitionReassignment.
+
+// applyMoveRequest handles /admin/reassign_partitions.
+func (s *Cluster) applyMoveRequest(z *model.Znode) {
+	if s.config.Release.Has(model.IBP_2_4_IV0) {
+		return
+	}
+	concerned := map[model.TopicPartition][]int32{}
+	maps.Copy(concerned, s.moveTargets)
+	s.moveTargets = map[model.TopicPartition][]int32{}
+	if !z.Missing {
+		list, _ := model.DecodeReassignPartitions(z.Path, z.Data)
+		for i := range list {
+			s.moveTargets[list[i].TopicPartition] = list[i].Replicas
+		}
+	}
+	maps.Copy(concerned, s.moveTargets)
+	for tp := range concerned {
+		if p := s.cluster.Partition(tp); p != nil && p.Assignment != nil {
+			s.markOldMove(tp)
+			s.judge(s.topics[tp.Topic])
+		}
+	}
+}
+
+// markOldMove works out the adding and removing replicas of an assigned partition. Which of the new
+// replicas it had before is not written down, so those that are in sync count as old ones.
+func (s *Cluster) markOldMove(tp model.TopicPartition) {
+	if !s.topics[tp.Topic].oldFormat {
+		return
+	}
+	p := s.cluster.Partition(tp)
+	a := model.ReplicaAssignment{Replicas: p.Assignment.Replicas}
+	if target := s.moveTargets[tp]; len(target) > 0 && len(model.Without(target, a.Replicas)) == 0 {
+		a.Removing = model.Without(a.Replicas, target)
+		if p.Leadership != nil {
+			a.Adding = model.Without(target, p.Leadership.ISR)
+		}
+	}
+	if !a.Equal(*p.Assignment) {
+		s.cluster.UpdateAssignment(tp, a)
+		s.cluster.SetReassigning(tp, a.IsBeingReassigned())
+	}
+}
+
+// isOldFormat tells whether a topic's znode is one that can't show a move.
+func isOldFormat(t *model.TopicAssignment) bool {
+	for i := range t.Partitions {
+		if t.Partitions[i].IsBeingReassigned() {
+			return false
+		}
+	}
+	return t.Version <= 1
+}

@@ -1,0 +1,312 @@
+package state
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// topic returns the entry of a topic, and creates it if needed. release removes an entry
+// that has become empty.
+func (s *Cluster) topic(name string) *topic {
+	te := s.topics[name]
+	if te == nil {
+		name = strings.Clone(name) // a part of the path would keep all of it in memory
+		te = &topic{name: name}
+		s.topics[name] = te
+	}
+	return te
+}
+
+func (s *Cluster) release(te *topic) {
+	if !te.exists && !te.marked && len(te.znodes) == 0 && len(te.strays) == 0 {
+		delete(s.topics, te.name)
+	}
+}
+
+// applyTopic handles a topic's znode, which has the partitions and their replicas. If it
+// can't be read, the topic has no partitions, and their state znodes become strays.
+func (s *Cluster) applyTopic(name string, z *model.Znode) {
+	te := s.topic(name)
+	defer s.release(te)
+	defer s.judge(te)
+	if z.Missing {
+		s.forgetTopic(te)
+		return
+	}
+	te.exists, te.version, te.czxid = true, z.Stat.Version, z.Stat.Czxid
+	s.cluster.AddTopic(te.name)
+	assignment, err := decodeTopic(z)
+	why := ""
+	if err != nil {
+		why = err.Error()
+	}
+	te.oldFormat = isOldFormat(&assignment)
+	s.assign(te, assignment.Partitions)
+	s.cluster.PutTopicID(te.name, assignment.ID)
+	if s.cluster.Topic(te.name).Unreadable != why {
+		s.cluster.SetTopicUnreadable(te.name, why)
+	}
+	if why != "" && z.Err == "" {
+		s.recordError(z.Path, err)
+	}
+}
+
+// decodeTopic decodes a topic's znode. Invalid JSON is an error here, while Kafka's
+// controller sees a topic without partitions.
+func decodeTopic(z *model.Znode) (model.TopicAssignment, error) {
+	if z.Err != "" {
+		return model.TopicAssignment{}, errors.New(z.Err)
+	}
+	assignment, present, err := model.DecodeTopic(z.Path, z.Data)
+	if err == nil && !present {
+		err = model.WhyNotJSON(z.Path, z.Data)
+	}
+	if err != nil {
+		return model.TopicAssignment{}, err
+	}
+	return assignment, nil
+}
+
+func (s *Cluster) forgetTopic(te *topic) {
+	if !te.exists {
+		return
+	}
+	te.exists = false
+	s.assign(te, nil)
+	s.cluster.DropTopic(te.name)
+	if te.marked {
+		s.cluster.QueueTopicDeletion(te.name)
+	}
+}
+
+// assign changes the topic's partitions to those that its znode lists (ascending).
+func (s *Cluster) assign(te *topic, listed []model.PartitionAssignment) {
+	var gone []int32
+	i := 0
+	for n := range s.cluster.Topic(te.name).Partitions() {
+		for i < len(listed) && listed[i].Partition < n {
+			i++
+		}
+		if i == len(listed) || listed[i].Partition != n {
+			gone = append(gone, n)
+		}
+	}
+	for _, n := range gone {
+		s.unassign(te, n)
+	}
+	for i := range listed {
+		s.assignPartition(te, &listed[i])
+	}
+}
+
+func (s *Cluster) assignPartition(te *topic, listed *model.PartitionAssignment) {
+	tp := model.TP(te.name, listed.Partition)
+	p := s.cluster.Partition(tp)
+	known := p != nil && p.Assignment != nil
+	if known && p.Assignment.Equal(listed.ReplicaAssignment) {
+		return
+	}
+	before := membersOf(p)
+	if known {
+		s.dropReplicas(tp, p, listed.Replicas)
+	}
+	s.cluster.UpdateAssignment(tp, listed.ReplicaAssignment)
+	s.cluster.SetReassigning(tp, listed.IsBeingReassigned())
+	if st, ok := te.strays[listed.Partition]; ok && !known {
+		delete(te.strays, listed.Partition)
+		s.putStray(tp, st)
+	}
+	s.markOldMove(tp)
+	s.settle(tp)
+	s.reindex(te, listed.Partition, before)
+}
+
+// dropReplicas removes the replicas that are no longer assigned.
+func (s *Cluster) dropReplicas(tp model.TopicPartition, p *model.Partition, replicas []int32) {
+	for _, r := range slices.Clone(p.Replicas) {
+		if !slices.Contains(replicas, r.Broker) {
+			s.cluster.RemoveReplicaState(model.Replica{TopicPartition: tp, Broker: r.Broker})
+		}
+	}
+}
+
+// unassign removes a partition, but keeps the content of its state znode as a stray.
+func (s *Cluster) unassign(te *topic, n int32) {
+	tp := model.TP(te.name, n)
+	p := s.cluster.Partition(tp)
+	before := membersOf(p)
+	st := stray{leadership: p.Leadership, unreadable: p.Unreadable, noContent: p.Unreadable != "" && p.State == model.NewPartition}
+	if st != (stray{}) {
+		te.putStray(n, st)
+	}
+	s.cluster.DropPartition(tp)
+	s.reindex(te, n, before)
+}
+
+func (te *topic) putStray(n int32, st stray) {
+	if te.strays == nil {
+		te.strays = map[int32]stray{}
+	}
+	te.strays[n] = st
+}
+
+// applyState handles a partition's state znode. If the partition is not assigned, it is
+// kept as a stray.
+func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
+	te := s.topic(tp.Topic)
+	tp.Topic = te.name
+	st, err := decodeState(z)
+	if err != nil && z.Err == "" {
+		s.recordError(z.Path, err)
+	}
+	p := s.cluster.Partition(tp)
+	if p == nil || p.Assignment == nil {
+		if delete(te.strays, tp.Partition); !z.Missing {
+			te.putStray(tp.Partition, st)
+		}
+		s.release(te)
+		return
+	}
+	before := membersOf(p)
+	s.putStray(tp, st)
+	if s.moveTargets[tp] != nil {
+		s.markOldMove(tp)
+		s.judge(te)
+	}
+	s.settle(tp)
+	s.reindex(te, tp.Partition, before)
+}
+
+// decodeState decodes a state znode. If it is missing, the result is empty. If it isn't a
+// JSON object, the partition is in NewPartition, because Kafka ignores such a znode. Only
+// an object with invalid fields counts as unreadable.
+func decodeState(z *model.Znode) (stray, error) {
+	switch {
+	case z.Missing:
+		return stray{}, nil
+	case z.Err != "":
+		return stray{unreadable: "it cannot be read: " + z.Err}, nil
+	}
+	l, present, err := model.DecodePartitionState(z.Path, z.Data)
+	if err == nil && !present {
+		err = model.WhyNotJSON(z.Path, z.Data)
+	}
+	if err != nil {
+		return stray{unreadable: err.Error(), noContent: isNoObject(err)}, err
+	}
+	l.PartitionEpoch = z.Stat.Version
+	return stray{leadership: &l}, nil
+}
+
+func isNoObject(err error) bool {
+	bad, ok := errors.AsType[*model.DecodeError](err)
+	return ok && (bad.Category == model.NotJSON || bad.Category == model.NotObject && bad.Field == "" || bad.Category == model.NullPayload)
+}
+
+// putStray gives an assigned partition the content of its state znode, and its state as far
+// as that doesn't depend on brokers.
+func (s *Cluster) putStray(tp model.TopicPartition, st stray) {
+	p := s.cluster.Partition(tp)
+	if p.Leadership != st.leadership {
+		s.cluster.PutLeadership(tp, st.leadership)
+	}
+	if p.Unreadable != st.unreadable {
+		s.cluster.SetUnreadable(tp, st.unreadable)
+	}
+	to := model.NewPartition
+	if st.unreadable != "" && !st.noContent {
+		to = model.NoPartitionState
+	}
+	if st.leadership == nil && p.State != to {
+		s.cluster.PutPartitionState(tp, to)
+	}
+}
+
+// settle updates the states of a partition and its replicas that depend on which brokers
+// are live.
+func (s *Cluster) settle(tp model.TopicPartition) {
+	p := s.cluster.Partition(tp)
+	for _, broker := range p.Assignment.Replicas {
+		to := model.OfflineReplica
+		switch {
+		case s.cluster.IsLive(broker):
+			to = model.OnlineReplica
+		case s.cluster.KRaft:
+			to = model.NoReplicaState
+		}
+		if r, ok := p.Replica(broker); !ok || r.State != to {
+			s.cluster.PutReplicaState(model.Replica{TopicPartition: tp, Broker: broker}, to)
+			p = s.cluster.Partition(tp)
+		}
+	}
+	to := p.State
+	switch {
+	case p.Leader() >= 0 && s.cluster.IsLive(p.Leader()):
+		to = model.OnlinePartition
+	case s.outdated() && p.Unreadable == "":
+		to = model.NoPartitionState
+	case p.Leadership == nil:
+		if to == model.NoPartitionState && p.Unreadable == "" {
+			to = model.NewPartition
+		}
+	default:
+		to = model.OfflinePartition
+	}
+	if p.State != to {
+		s.cluster.PutPartitionState(tp, to)
+	}
+}
+
+// applyPartitionZnode remembers which partitions have a znode.
+func (s *Cluster) applyPartitionZnode(tp model.TopicPartition, missing bool) {
+	te := s.topic(tp.Topic)
+	te.znodes = setMember(te.znodes, tp.Partition, !missing)
+	s.release(te)
+}
+
+// applyMarker handles a deletion marker. The topic is queued even if it doesn't exist.
+func (s *Cluster) applyMarker(name string, on bool) {
+	te := s.topic(name)
+	te.marked = on
+	if on {
+		s.cluster.QueueTopicDeletion(te.name)
+	} else {
+		s.cluster.DequeueTopicDeletion(te.name)
+	}
+	s.judge(te)
+	s.release(te)
+}
+
+// judge updates whether the topic's deletion has to wait. If there are several reasons, the
+// view has only the first.
+func (s *Cluster) judge(te *topic) {
+	reasons := s.ineligible(te)
+	if len(reasons) == 0 {
+		if s.cluster.TopicsIneligibleForDeletion.Has(te.name) {
+			s.cluster.ClearIneligible(te.name)
+		}
+		return
+	}
+	if s.cluster.IneligibleReason(te.name) != reasons[0] {
+		s.cluster.MarkIneligible(te.name, reasons[0])
+	}
+}
+
+// setMember adds n to an ascending list, or removes it.
+func setMember(list []int32, n int32, in bool) []int32 {
+	if k := len(list); in && (k == 0 || list[k-1] < n) {
+		return append(list, n) // usually they come in order
+	}
+	i, ok := slices.BinarySearchFunc(list, n, cmp.Compare[int32])
+	switch {
+	case in && !ok:
+		return slices.Insert(list, i, n)
+	case !in && ok:
+		return slices.Delete(list, i, i+1)
+	}
+	return list
+}

@@ -1,0 +1,59 @@
+package state
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// ZnodeInfo is what a survey knows about a znode.
+type ZnodeInfo struct {
+	Exists  bool
+	Version *int32 // data version; nil if the znode doesn't exist or the version is unknown
+	Err     string // why we don't know whether it exists, or what it contains; otherwise empty
+}
+
+// Lookup tells whether a znode exists, and its version. If a parent can't be read, we can't
+// know whether the znode exists, and Err says so.
+func (s *Cluster) Lookup(path string) ZnodeInfo {
+	see := s.lookup(path)
+	if t, ok := s.znodeErrors[path]; ok {
+		see = ZnodeInfo{Exists: true, Err: t.Err}
+		if !t.Refused {
+			see.Version = &t.Version
+		}
+	}
+	if see.Exists {
+		return see
+	}
+	for up := model.ParentPath(path); up != ""; up = model.ParentPath(up) {
+		if t, ok := s.znodeErrors[up]; ok && t.Refused {
+			return ZnodeInfo{Err: t.Err}
+		}
+	}
+	return see
+}
+
+func (s *Cluster) lookup(path string) ZnodeInfo {
+	ref := model.ParsePath(path)
+	te := s.topics[ref.Topic]
+	switch {
+	case ref.Kind == model.TopicZnode && te != nil && te.exists:
+		version := te.version
+		return ZnodeInfo{Exists: true, Version: &version}
+	case ref.Kind == model.TopicPartitionZnode && te != nil:
+		return ZnodeInfo{Exists: slices.Contains(te.znodes, ref.Partition)}
+	case ref.Kind == model.PartitionStateZnode && te != nil:
+		l := s.cluster.Leadership(ref.TopicPartition())
+		if l == nil {
+			l = te.strays[ref.Partition].leadership
+		}
+		if l != nil {
+			return ZnodeInfo{Exists: true, Version: &l.PartitionEpoch}
+		}
+	}
+	if z, ok := s.kept[path]; ok {
+		return ZnodeInfo{Exists: true, Version: &z.Stat.Version}
+	}
+	return ZnodeInfo{}
+}

@@ -1,0 +1,102 @@
+package debugger
+
+import (
+	"context"
+	"errors"
+
+	"kstate/model"
+)
+
+// pendingCommand is a command, with a channel for who waits for the result.
+type pendingCommand struct {
+	command model.Command
+	done    chan<- carried // nil if nobody waits
+}
+
+type carried struct {
+	text string
+	err  error
+}
+
+func (o pendingCommand) answer(text string, err error) {
+	if o.done != nil {
+		o.done <- carried{text, err}
+	}
+}
+
+// Execute gives a command like Do, but waits until it has been carried out or refused. It
+// does not wait for what the controller then does. The text says what was done; the error
+// is the refusal, or that of ctx.
+func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) {
+	done := make(chan carried, 1)
+	s.mu.Lock()
+	s.commands = append(s.commands, pendingCommand{c, done})
+	s.mu.Unlock()
+	s.signal()
+	select {
+	case r := <-done:
+		return r.text, r.err
+	case <-ctx.Done():
+		return "", ctx.Err()
+	}
+}
+
+// carryAll carries out commands one after the other, until one is refused.
+func (s *Session) carryAll(ctx context.Context, o pendingCommand, list []model.Command) {
+	var err error
+	for i := 0; err == nil && i < len(list); i++ {
+		_, err = s.Execute(ctx, list[i])
+	}
+	o.answer("", err)
+}
+
+// Frame is the present picture. It includes all inputs that came before.
+func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
+	seen := make(chan model.Frame, 1)
+	s.inLoop(func() {
+		if s.resetting || s.gone {
+			close(seen)
+			return
+		}
+		seen <- s.frame()
+	})
+	select {
+	case f, ok := <-seen:
+		if !ok {
+			return f, errors.New("there is no controller at the moment")
+		}
+		return f, nil
+	case <-ctx.Done():
+		return model.Frame{}, ctx.Err()
+	}
+}
+
+// Remark notes in the history what was done to the world around the controller. It may be
+// called from any goroutine and never blocks.
+func (s *Session) Remark(text string) { s.Input(&model.Remarked{Text: text}) }
+
+// refusalSince is the warning or error after a notice, if there is one.
+func (s *Session) refusalSince(seq uint64) error {
+	for i := range s.notices {
+		if n := &s.notices[i]; n.Seq > seq && n.Level >= model.Warn {
+			return errors.New(n.Text)
+		}
+	}
+	return nil
+}
+
+// runUntil runs until a step whose line contains the pattern. The step at which the
+// controller is paused already does not count.
+func (s *Session) runUntil(c model.RunUntil) {
+	if c.Step == "" {
+		s.notice(model.Warn, "say until which step to run")
+		return
+	}
+	s.mode, s.until, s.stopReason, s.stepZnodes = seeking, c.Step, "", nil
+	s.notice(model.Info, "running until a step with: "+string(c.Step))
+}
+
+// found tells whether this is the step to run until.
+func (s *Session) found(at model.Step) bool {
+	return s.mode == seeking && s.taken+1 != s.heldAt && s.until.InLine(at)
+}

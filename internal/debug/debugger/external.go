@@ -1,0 +1,183 @@
+package debugger
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"kstate/internal/cow"
+	"kstate/model"
+)
+
+// ExternalState are what a controller has set up outside itself: watches, timers and requests on their way. A
+// fork needs the same in its own environment. They follow from the records.
+type ExternalState struct {
+	Session int64            // with ZooKeeper
+	Expired bool             // that session has, and there is no new one yet
+	Ended   bool             // the controller has handled that
+	Watches cow.Map[*Watch]  // those that have not fired
+	Alarms  map[string]int64 // when they ring, in ms since 1970
+	Links   map[int32]Link
+	Probe   *model.Probe // that is not answered yet; may be nil
+
+	gen             uint64
+	begun           *model.View // the memory before the last event
+	untilCheckpoint int         // records
+}
+
+// Watch is a read that has left a watch, and what it has found.
+type Watch struct {
+	Op    model.Op
+	found model.OpResult
+}
+
+// Missed is the notification that is due if the same read finds this now, or nil.
+func (w *Watch) Missed(now *model.OpResult) *model.WatchFired {
+	fired := &model.WatchFired{Path: w.Op.Path}
+	switch {
+	case now.Code != w.found.Code && now.Code == model.CodeNoNode:
+		fired.Kind = model.NodeDeleted
+	case now.Code != w.found.Code:
+		fired.Kind = model.NodeCreated
+	case !slices.Equal(now.Children, w.found.Children):
+		fired.Kind = model.NodeChildrenChanged
+	case w.Op.Kind != model.OpChildren && now.Stat.Version != w.found.Stat.Version:
+		fired.Kind = model.NodeDataChanged
+	default:
+		return nil
+	}
+	return fired
+}
+
+func watchKey(path string, children bool) string {
+	if children {
+		return path + "/"
+	}
+	return path
+}
+
+// Link is the channel to a broker, and what the broker has been told. It still knows that after the
+// controller has resigned.
+type Link struct {
+	Broker            model.Broker
+	Up                bool
+	Knows             *model.View            // the controller's memory when the broker last had answered everything; may be nil
+	Answered, Waiting []model.ControlRequest // since then
+
+	sent  uint64
+	since int64 // when the first of Waiting became the first
+}
+
+// NewExternalState are those of a new engine.
+func NewExternalState() *ExternalState {
+	return &ExternalState{Alarms: map[string]int64{}, Links: map[int32]Link{}}
+}
+
+func (t *ExternalState) fork() *ExternalState {
+	t.gen++
+	f := *t
+	f.Alarms, f.Links = maps.Clone(t.Alarms), maps.Clone(t.Links)
+	for id, l := range f.Links {
+		l.Answered, l.Waiting = slices.Clip(l.Answered), slices.Clip(l.Waiting)
+		f.Links[id] = l
+	}
+	return &f
+}
+
+// Memory is that of a controller, such as an engine.
+type Memory interface{ View() *model.View }
+
+// Take follows a record, before the controller gets it.
+func (t *ExternalState) Take(r *model.Record, m Memory) {
+	t.untilCheckpoint--
+	switch x := cmp.Or[any](r.Step, r.Input).(type) {
+	case *model.Started:
+		t.Session = x.Session
+	case *model.SessionRenewed:
+		t.Session, t.Expired, t.Ended = x.Session, false, false
+	case *model.SessionExpired:
+		t.Expired, t.Watches = true, cow.Map[*Watch]{}
+	case *model.WatchFired:
+		t.Watches.Remove(t.gen, watchKey(x.Path, x.Kind == model.NodeChildrenChanged))
+		if x.Kind == model.NodeDeleted {
+			t.Watches.Remove(t.gen, watchKey(x.Path, true))
+		}
+	case *model.Alarm:
+		if t.Alarms[x.Name] = r.At + x.AfterMillis; x.Cancel {
+			delete(t.Alarms, x.Name)
+		}
+	case *model.AlarmRang:
+		delete(t.Alarms, x.Name)
+	case *model.Probe:
+		t.Probe = x
+	case *model.ProtocolLearned:
+		t.Probe = nil
+	case *model.Begin:
+		t.begin(m.View())
+	case *model.End:
+		if _, ok := x.Event.Event.(*model.Expire); ok {
+			t.Ended = t.Expired
+		}
+	case *model.Link:
+		l := t.Links[x.Broker.ID]
+		if x.Up && (l.sent == 0 || l.Broker.Epoch != x.Broker.Epoch) {
+			l = Link{Broker: x.Broker}
+		}
+		l.Up, l.Waiting = x.Up, nil
+		t.Links[x.Broker.ID] = l
+	case *model.Send:
+		l := t.Links[x.Broker]
+		if len(l.Waiting) == 0 {
+			l.since = r.At
+		}
+		l.Waiting, l.sent = append(l.Waiting, x.Request), l.sent+1
+		t.Links[x.Broker] = l
+	case *model.Responded:
+		if l := t.Links[x.Broker]; len(l.Waiting) > 0 && l.Waiting[0] == x.Request {
+			l.Answered, l.Waiting, l.since = append(l.Answered, x.Request), l.Waiting[1:], r.At
+			t.Links[x.Broker] = l
+		}
+	}
+}
+
+// begin forgets the requests that the memory before an event sums up.
+func (t *ExternalState) begin(v *model.View) {
+	t.begun = v
+	for id, l := range t.Links {
+		switch live := v.Broker(id) != nil; {
+		case l.Up && live && len(l.Waiting) == 0:
+			l.Knows, l.Answered, l.Waiting = v, nil, nil
+			t.Links[id] = l
+		case !l.Up && v.Epoch > 0:
+			delete(t.Links, id)
+		}
+	}
+}
+
+// Settled follows the result of a step.
+func (t *ExternalState) Settled(s model.Step, r *model.Result) {
+	call, ok := s.(*model.Call)
+	if !ok || len(r.Ops) != len(call.Ops) || t.Expired {
+		return
+	}
+	for i := range call.Ops {
+		if op, x := &call.Ops[i], &r.Ops[i]; op.Watch && (x.Code == model.CodeOK || x.Code == model.CodeNoNode && op.Kind == model.OpExists) {
+			t.Watches.Put(t.gen, watchKey(op.Path, op.Kind == model.OpChildren), &Watch{*op, model.OpResult{Code: x.Code, Stat: x.Stat, Children: x.Children}})
+		}
+	}
+}
+
+// Channels are the open links, for the screen.
+func (t *ExternalState) Channels() (all []model.Channel) {
+	for _, id := range slices.Sorted(maps.Keys(t.Links)) {
+		l := t.Links[id]
+		c := model.Channel{Broker: id, Connected: true, Depth: len(l.Waiting), Sent: l.sent}
+		if c.Depth > 0 {
+			c.Head, c.HeadSince = l.Waiting[0].String(), l.since
+		}
+		if l.Up {
+			all = append(all, c)
+		}
+	}
+	return all
+}

@@ -1,0 +1,339 @@
+package env
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"kstate/internal/kafka/security"
+	"kstate/internal/kafka/wire"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// Options of an Outside. ZooKeeper, ControllerID, Listener and OnInput are required.
+type Options struct {
+	ZooKeeper      zkwatch.Options // Dial sets its OnInput
+	ControllerID   int32
+	Listener       string     // name of the listener for requests to brokers
+	Listeners      []Listener // where to listen for brokers and clients; by default Listener on 127.0.0.1:0
+	ClusterID      string     // by default that of /cluster/id
+	Rack           string     // of this process, for brokers and clients
+	Relay          bool       // pass on to brokers what any of them can answer, and apply clients' quotas
+	RequestTimeout time.Duration
+	Configs        bool // tell the controller when unclean election is switched on
+	Unclean        bool // with Configs: whether the controller starts with it on by default
+	UncleanStatic  bool // with Configs: whether it is on by default if ZooKeeper does not say
+	// BrokerConfig are a broker's settings for connections that are not in plaintext. They
+	// contain secrets.
+	BrokerConfig map[string]string
+	// Rules say who may do what. Without them everybody may do everything, unless there
+	// is an Authorizer, whose rules are in ZooKeeper.
+	Rules      *security.Rules
+	Authorizer *Authorizer
+	OnInput    func(model.Input)
+	Intercept  wire.Interceptor // can change or hold brokers' answers; may be nil
+	Random     io.Reader        // for topic ids; by default that of the system
+	NextID     func() uint64    // see wire.ServerOptions
+	// QueuedBytes bounds the memory for clients' requests; see wire.ServerOptions.
+	QueuedBytes int64
+	OnFailure   func(error) // gets each failed or broken connection; may be nil
+}
+
+// Listener is an address for brokers and clients. With port 0 it is any free one.
+type Listener struct {
+	Name, Address string
+	Protocol      security.Protocol // by default PLAINTEXT
+}
+
+// Live carries out a controller's steps.
+type Live struct {
+	opt      Options
+	Conn     *zkwatch.Conn
+	channels *wire.Channels
+	Server   *wire.Server
+	self     model.Broker
+	open     []string // listeners where everybody may do everything
+
+	view      atomic.Pointer[seen]
+	clusterID atomic.Pointer[string]
+	brokers   *brokers
+	scram     scramUsers
+	followers []follower // of settings and access control lists, if these matter
+
+	mu     sync.Mutex
+	alarms map[string]*time.Timer
+	closed bool
+}
+
+// follower reads something in ZooKeeper again each time that it is rung.
+type follower interface {
+	watches(path string) bool // the watch is its own, not the controller's
+	notify()
+	run(context.Context)
+}
+
+type seen struct {
+	view       *model.View
+	controller int32
+}
+
+// Dial connects to ZooKeeper and opens the listener.
+func Dial(ctx context.Context, opt Options) (*Live, error) {
+	o := &Live{opt: opt, alarms: map[string]*time.Timer{}}
+	o.view.Store(&seen{controller: -1})
+	o.clusterID.Store(&opt.ClusterID)
+	calls := &dialer{settings: opt.BrokerConfig}
+	o.brokers = newBrokers(calls.dial, opt.Listener)
+	failed := func(about string, err error) {
+		if opt.OnFailure != nil {
+			opt.OnFailure(fmt.Errorf("%s: %w", about, err))
+		}
+	}
+	o.channels = wire.NewChannels(wire.Options{ControllerID: opt.ControllerID, Listener: opt.Listener, Dialer: calls.dial, OnInput: opt.OnInput, RequestTimeout: opt.RequestTimeout, Intercept: opt.Intercept,
+		OnFailure: func(broker int32, err error) { failed(fmt.Sprintf("broker %d", broker), err) }})
+	do := func(c *model.Call) model.Result { return o.Conn.Do(c) } // Conn is set last
+	o.scram = scramUsers{do}
+	server := wire.ServerOptions{OnInput: opt.OnInput, QueuedBytes: opt.QueuedBytes, NextID: opt.NextID, Cluster: o.cluster, OnFailure: func(from string, err error) { failed("connection of "+from, err) }}
+	if opt.Relay {
+		server.Relay = &wire.Relay{Versions: o.brokers.versions, Dial: o.brokers.dialAny}
+		server.Quota = o.quota
+		server.AlterScram = o.scram.alter
+	}
+	switch {
+	case opt.Authorizer != nil:
+		acls := newACLs(*opt.Authorizer, do, func(err error) { failed("authorizer", err) }, func() { o.Server.Start() })
+		server.Rules = acls.set.Load
+		o.followers = append(o.followers, acls)
+	case opt.Rules != nil:
+		server.Rules = func() *security.Rules { return opt.Rules }
+	}
+	o.Server = wire.NewServer(server)
+	if len(opt.Listeners) == 0 {
+		opt.Listeners = []Listener{{Name: opt.Listener, Address: "127.0.0.1:0"}}
+	}
+	o.self = model.Broker{ID: opt.ControllerID, Rack: opt.Rack}
+	for _, l := range opt.Listeners {
+		if err := o.listen(l); err != nil {
+			o.Server.Close()
+			return nil, err
+		}
+	}
+	zk := opt.ZooKeeper
+	zk.OnInput = o.onZooKeeperInput
+	if opt.Configs {
+		o.followers = append(o.followers, newSettings(do, &opt))
+	}
+	var err error
+	if o.Conn, err = zkwatch.Dial(ctx, zk); err != nil {
+		o.Server.Close()
+		return nil, err
+	}
+	for _, f := range o.followers {
+		o.brokers.beside(f.run)
+	}
+	if opt.Authorizer == nil { // or else the server starts when it knows who may do what
+		o.Server.Start()
+	}
+	return o, nil
+}
+
+// onZooKeeperInput passes on what ZooKeeper reports, except for the followers' own watches.
+func (o *Live) onZooKeeperInput(s model.Input) {
+	for _, f := range o.followers {
+		switch s := s.(type) {
+		case *model.WatchFired:
+			if f.watches(s.Path) {
+				f.notify()
+				return
+			}
+		case *model.SessionRenewed:
+			f.notify()
+		}
+	}
+	o.opt.OnInput(s)
+}
+
+// listen opens a listener. It is served once ZooKeeper is connected. Brokers and clients
+// get the host name as it was given.
+func (o *Live) listen(l Listener) error {
+	if l.Protocol == "" {
+		l.Protocol = security.Plaintext
+	}
+	how, err := security.NewListener(l.Name, l.Protocol, o.opt.BrokerConfig, o.scram.credential)
+	if err != nil {
+		return fmt.Errorf("listener %s: %w", l.Name, err)
+	}
+	host, _, err := net.SplitHostPort(l.Address)
+	if err != nil {
+		return err
+	}
+	ln, err := o.Server.Open(l.Address, l.Name, how)
+	if err != nil {
+		return err
+	}
+	if !how.Authenticates() && o.opt.Rules == nil && o.opt.Authorizer == nil {
+		o.open = append(o.open, l.Name)
+	}
+	port := ln.(*net.TCPAddr).Port
+	o.self.Endpoints = append(o.self.Endpoints, model.Endpoint{Listener: l.Name, Protocol: string(l.Protocol), Host: host, Port: int32(port)})
+	return nil
+}
+
+// Self is the address of this process for brokers and clients.
+func (o *Live) Self() model.Broker { return o.self }
+
+// Unprotected are the names of the listeners with neither authentication nor authorization.
+func (o *Live) Unprotected() []string { return o.open }
+
+func (o *Live) cluster() wire.Cluster {
+	s := o.view.Load()
+	return wire.Cluster{View: s.view, ControllerID: s.controller, ClusterID: *o.clusterID.Load(), Self: &o.self}
+}
+
+// EventEnded passes on the controller's memory, for metadata requests.
+func (o *Live) EventEnded(e model.Event, v *model.View, active bool) {
+	if _, expire := e.(*model.Expire); expire {
+		o.Conn.Proceed()
+	}
+	s := &seen{view: v, controller: -1}
+	if active {
+		s.controller = o.opt.ControllerID
+	}
+	o.view.Store(s)
+	o.Server.Viewed()
+}
+
+// Perform carries out one step. Only calls wait for an answer.
+func (o *Live) Perform(s model.Step) model.Result {
+	var r model.Result
+	switch s := s.(type) {
+	case *model.Call:
+		r = o.Conn.Do(s)
+	case *model.Send:
+		if err := o.channels.Send(s.Broker, s.Request); err != nil { // the link was closed by Close
+			r.Code = model.CodeConnectionLoss
+		}
+	case *model.Link:
+		if err := o.channels.Link(s.Broker, s.Up); err != nil {
+			r.Code = model.CodeConnectionLoss
+		}
+		o.linked(s)
+	case *model.Probe:
+		o.probe(s)
+	case *model.Reply:
+		o.Server.Reply(s)
+	case *model.Alarm:
+		o.alarm(s)
+	case *model.Draw:
+		r.ID = drawID(o.opt.Random)
+	}
+	r.At = time.Now().UnixMilli()
+	return r
+}
+
+// linked notes which brokers there are.
+func (o *Live) linked(s *model.Link) {
+	if o.opt.Relay {
+		o.brokers.linked(s)
+	}
+	if s.Up && *o.clusterID.Load() == "" {
+		o.brokers.beside(func(context.Context) {
+			z, _ := model.ReadZnodes(o.Conn.Do, "get_cluster_id", model.ClusterIDPath)
+			if id, err := model.DecodeClusterID(model.ClusterIDPath, z[0].Data); err == nil {
+				o.clusterID.Store(&id)
+			}
+		})
+	}
+}
+
+// probe asks the brokers for their versions, instead of those before.
+func (o *Live) probe(s *model.Probe) {
+	var endpoints []model.Endpoint
+	for i := range s.Brokers {
+		if e, ok := s.Brokers[i].Endpoint(o.opt.Listener); ok {
+			endpoints = append(endpoints, e)
+		}
+	}
+	o.brokers.ask(endpoints, func(v model.InterBrokerProtocol) { o.opt.OnInput(&model.ProtocolLearned{IBP: v}) })
+}
+
+// drawID is a random topic id, but none that Kafka reserves or whose text begins with a
+// dash.
+// Kafka: Uuid.randomUuid.
+func drawID(random io.Reader) model.Uuid {
+	if random == nil {
+		random = rand.Reader
+	}
+	for {
+		var id model.Uuid
+		_, _ = io.ReadFull(random, id[:]) // cannot fail: crypto/rand would end the process
+		id[6] = id[6]&0x0f | 0x40
+		id[8] = id[8]&0x3f | 0x80
+		if !id.Reserved() && id.String()[0] != '-' {
+			return id
+		}
+	}
+}
+
+func (o *Live) alarm(a *model.Alarm) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if t := o.alarms[a.Name]; t != nil {
+		t.Stop()
+	}
+	delete(o.alarms, a.Name)
+	if a.Cancel || o.closed {
+		return
+	}
+	name := a.Name
+	o.alarms[name] = time.AfterFunc(time.Duration(a.AfterMillis)*time.Millisecond, func() { o.opt.OnInput(&model.AlarmRang{Name: name}) })
+}
+
+// Peek reads a znode for the screen, without a watch.
+func (o *Live) Peek(path string) model.Znode {
+	z, _ := model.ReadZnodes(o.Conn.Do, "peek", path) // the screen shows why it failed
+	return z[0]
+}
+
+// Connection is the state of the connection to ZooKeeper.
+func (o *Live) Connection() model.Connection {
+	s := o.Conn.State()
+	c := model.Connection{Session: s.SessionID, Connected: s.Phase == zkwatch.Connected, Since: s.Since.UnixMilli(), Text: s.Phase.String()}
+	if s.Err != nil && !c.Connected {
+		c.Text += ": " + s.Err.Error()
+	}
+	return c
+}
+
+// ExpireSession closes the session as if it had expired.
+func (o *Live) ExpireSession() error { return o.Conn.EndSession() }
+
+// Channels is the state of the connections to brokers.
+func (o *Live) Channels() []model.Channel { return o.channels.Snapshot() }
+
+// Brokers describes the brokers that are registered or have replicas.
+func (o *Live) Brokers(v *model.View) []model.BrokerStatus {
+	return v.BrokerStatuses()
+}
+
+// Close ends the session, the channels and the listeners.
+func (o *Live) Close() {
+	o.mu.Lock()
+	o.closed = true
+	for _, t := range o.alarms {
+		t.Stop()
+	}
+	o.mu.Unlock()
+	var served sync.WaitGroup
+	served.Go(o.Server.Close) // it waits for clients' requests, which may wait for ZooKeeper
+	o.channels.Close()
+	o.Conn.Close()
+	served.Wait()
+	o.brokers.close()
+}

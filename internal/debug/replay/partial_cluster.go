@@ -1,0 +1,94 @@
+package replay
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// partialCluster is a cluster that is known only by what happens to it. A partition appears when it is first named.
+type partialCluster struct {
+	*model.Cluster
+	controller model.ControllerStatus // zero if it is not known
+	listed     bool                   // the live brokers are known
+	expected   uint32                 // the digest, if nothing but the last transition has changed the cluster
+}
+
+func newPartialCluster() *partialCluster { return &partialCluster{Cluster: model.NewCluster()} }
+
+func (s *partialCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	return s.Leadership(tp)
+}
+
+func (s *partialCluster) note(r *model.Record, needed bool) {
+	if r.Digest = s.Digest(); !needed && r.Digest == s.expected {
+		return
+	}
+	r.Before = &model.Moment{View: s.Freeze(), Controller: s.controller, Brokers: s.BrokerStatuses()}
+	for i := 0; i < len(r.Before.Brokers) && !s.listed; i++ {
+		r.Before.Brokers[i].State = model.BrokerUnknown
+	}
+}
+
+// meet makes a partition known, with replicas on these brokers at least.
+func (s *partialCluster) meet(tp model.TopicPartition, brokers ...int32) {
+	s.AddTopic(tp.Topic)
+	a := s.Assignment(tp)
+	if p, more := s.Partition(tp), model.Without(brokers, a.Replicas); p == nil || p.Assignment == nil || len(more) > 0 {
+		s.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: slices.Concat(a.Replicas, more)})
+	}
+}
+
+// pass passes an entry on, and takes its transition. Before that, the subject was in the state that it
+// leaves. It is false if the entry is later than what is wanted.
+func (s *partialCluster) pass(p *Player, e Entry) bool {
+	if p.to != 0 && e.At > p.to {
+		p.emit(e)
+		return false
+	}
+	switch m := e.Step.(type) {
+	case *model.MovePartition:
+		if s.meet(m.TopicPartition); s.PartitionState(m.TopicPartition) != m.From {
+			s.PutPartitionState(m.TopicPartition, m.From)
+		}
+	case *model.MoveReplica:
+		s.meet(m.TopicPartition, m.Broker)
+		if s.PutReplicaState(m.Replica, m.From); m.To == model.NonExistentReplica {
+			s.Unassign(m.Replica)
+		}
+	}
+	p.emit(e)
+	s.Apply(e.Step)
+	s.expected = s.Digest()
+	return true
+}
+
+// take is pass for a source without the marks of deletions: they are concluded from the transitions.
+func (s *partialCluster) take(p *Player, e Entry) {
+	if !s.pass(p, e) {
+		return
+	}
+	switch m := e.Step.(type) {
+	case *model.MovePartition:
+		if m.To == model.NonExistentPartition { // only a deletion does that
+			s.QueueTopicDeletion(m.Topic)
+			s.BeginTopicDeletion(m.Topic)
+		}
+	case *model.MoveReplica:
+		s.followDeletion(m)
+	}
+}
+
+func (s *partialCluster) followDeletion(m *model.MoveReplica) {
+	switch {
+	case !s.IsQueued(m.Topic):
+	case m.To == model.ReplicaDeletionIneligible && m.From == model.OfflineReplica:
+		s.MarkIneligible(m.Topic, model.OfflineReplicas)
+	case m.To == model.ReplicaDeletionIneligible:
+		s.MarkIneligible(m.Topic, model.ReplicaDeletionFailed)
+	case m.To == model.OnlineReplica || m.To == model.NonExistentReplica:
+		if s.ClearIneligible(m.Topic); s.Topic(m.Topic).ReplicaCounts == [8]int{} {
+			s.DropTopic(m.Topic)
+		}
+	}
+}

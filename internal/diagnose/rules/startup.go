@@ -1,0 +1,73 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+func (c *Checker) stopText(t *state.ZnodeError) string {
+	at := "broker can become the controller: each fails at " + cmp.Or(t.Path, "this: "+t.Err)
+	if c.status().Status != model.ControllerActive {
+		return "no " + at
+	}
+	return "no other " + at + ". If the present controller works, don't restart it before you have corrected that"
+}
+
+// stopped has a cause for each znode that would keep every controller from starting; with a
+// topic, only for those of the topic.
+func (c *Checker) stopped(topic string) []model.Cause {
+	var out []model.Cause
+	for i := range c.stops {
+		t := &c.stops[i]
+		ref := model.ParsePath(t.Path)
+		if topic != "" && ref.Topic != topic {
+			continue
+		}
+		x := model.Cause{What: "controller-cannot-start", Subject: c.stopText(t), Holds: true}
+		if t.Path != "" {
+			x.Evidence, x.Resumes = []model.Evidence{c.at(t.Path, strings.TrimPrefix(t.Err, "znode "+t.Path+": "), "")}, c.unstop(t.Path, ref)
+		}
+		out = append(out, x)
+	}
+	return out
+}
+
+// unstop is what may let a controller start again.
+func (c *Checker) unstop(path string, ref model.ZnodeRef) []advice {
+	switch ref.Kind {
+	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
+		return []advice{remove(path)}
+	case model.ControllerEpochZnode:
+		return []advice{c.raiseEpoch(max(c.highestEpoch(), 1))}
+	case model.TopicZnode, model.PartitionStateZnode:
+	default:
+		return advise("correct " + path)
+	}
+	var out []advice
+	name := ref.Topic
+	t := c.view.Topic(name)
+	if t != nil && t.Reassigning > 0 {
+		out = append(out, c.rewrite("remove adding_replicas and removing_replicas from "+model.TopicPath(name), name,
+			func(_ int32, a *model.ReplicaAssignment) { a.Adding, a.Removing = nil, nil }))
+	}
+	if ref.Kind == model.PartitionStateZnode {
+		a := remove(path)
+		a.Do += freshLeader
+		a.Loses = []string{ref.TopicPartition().String()}
+		out = append(out, advise("correct " + path)[0], a)
+	}
+	if c.view.IsQueued(name) && c.deleteEnabled() {
+		rest := slices.DeleteFunc([]string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)},
+			func(path string) bool { return !c.lookup(path).Exists })
+		out = append(out, remove(rest...))
+		out = append(out, advise("let kstate be the controller, which can pass over it: kstate control --fix half-deleted-topics")...)
+	}
+	if out == nil {
+		out = advise("correct " + path)
+	}
+	return out
+}

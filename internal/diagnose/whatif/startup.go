@@ -1,0 +1,187 @@
+package whatif
+
+import (
+	"cmp"
+	"errors"
+	"sort"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// maxStops is how many znodes Stops looks for.
+const maxStops = 10
+
+// StartupBlockers finds the znodes that would keep every broker from becoming the controller, and why.
+// It lets a controller take over a copy, without the topics that are healthy: those never
+// stop one. Then it leaves out one thing after the other, until a controller starts. If no
+// single znode is to blame, Path is empty. Without a broker or the permission to read what a
+// controller needs, and under a KRaft controller, it finds nothing.
+func StartupBlockers(f *state.File, s *state.Cluster) ([]state.ZnodeError, error) {
+	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || s.View().KRaft {
+		return nil, nil
+	}
+	l := &bisector{file: f, at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
+	l.topics = doubtful(s)
+	for i, name := range l.topics {
+		l.at[name] = i
+	}
+	var stops []state.ZnodeError
+	for len(stops) < maxStops {
+		why, err := l.try(len(l.topics))
+		if why == nil || err != nil {
+			return stops, err
+		}
+		path, err := l.blame(why)
+		if err != nil {
+			return stops, err
+		}
+		stops = append(stops, state.ZnodeError{Path: path, Err: why.Error()})
+		if path == "" {
+			break
+		}
+		l.out[path] = true
+	}
+	return stops, nil
+}
+
+// doubtful are the topics that may keep a controller from starting, by name.
+func doubtful(s *state.Cluster) (topics []string) {
+	asked := requested(s)
+	ids := map[model.Uuid]int{}
+	for t := range s.View().Topics() {
+		ids[t.ID]++
+	}
+	for status := range s.Topics() {
+		t := s.View().Topic(status.Name)
+		if !healthy(t, status) || !t.ID.IsZero() && ids[t.ID] > 1 || asked[status.Name] || ofLaterEpoch(t, s.View().Epoch) {
+			topics = append(topics, status.Name)
+		}
+	}
+	return topics
+}
+
+// healthy topics are of no interest to a controller that starts. Partitions without a leader
+// are: it only tries to elect one.
+func healthy(t *model.Topic, status state.TopicStatus) bool {
+	if !status.Exists || status.Deleting || status.Why != "" || t.PartitionCount() == 0 {
+		return false
+	}
+	for _, p := range t.Partitions() {
+		if p.Leadership == nil || len(p.Assignment.Target()) == 0 || model.Repeats(p.Assignment.Replicas) {
+			return false
+		}
+	}
+	return true
+}
+
+// ofLaterEpoch tells whether a controller with a higher epoch has written a partition's state.
+func ofLaterEpoch(t *model.Topic, epoch int32) bool {
+	for _, p := range t.Partitions() {
+		if p.Leadership != nil && p.Leadership.ControllerEpoch > epoch {
+			return true
+		}
+	}
+	return false
+}
+
+// requested are the topics of which a request in /admin moves or elects partitions.
+func requested(s *state.Cluster) map[string]bool {
+	moves, _ := s.Znode(model.ReassignPartitionsPath)
+	elections, _ := s.Znode(model.PreferredReplicaElectionPath)
+	return state.RequestedTopics(moves, elections)
+}
+
+// Unsettled tells which topics a new controller does something about. For the others, it only
+// tells the brokers who leads them.
+func Unsettled(s *state.Cluster) map[string]bool {
+	out := requested(s)
+	for status := range s.Topics() {
+		if t := s.View().Topic(status.Name); !healthy(t, status) || t.PartitionCounts[model.OfflinePartition]+t.Reassigning > 0 {
+			out[status.Name] = true
+		}
+	}
+	return out
+}
+
+// bisector lets controllers take over a tree from which something is left out.
+type bisector struct {
+	file   *state.File
+	topics []string        // the topics that matter, by name
+	at     map[string]int  // their places in that list
+	out    map[string]bool // what is left out, with everything below it
+}
+
+// try lets a controller take over with the first n topics. why is nil if it starts, or if
+// nobody can tell.
+func (l *bisector) try(n int) (why, err error) {
+	f := *l.file
+	f.Znodes = nil
+	for _, z := range l.file.Znodes {
+		path, inside := model.StripChroot(f.Chroot, z.Path)
+		if topic, ok := topicOf(path); ok {
+			if at, ok := l.at[topic]; !ok || at >= n {
+				continue
+			}
+		}
+		if inside && !l.leftOut(path) {
+			f.Znodes = append(f.Znodes, z)
+		}
+	}
+	c, err := NewFailover(&f)
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	t, err := c.TakeOver()
+	if err != nil || t.Starts || c.Needed() != "" {
+		return nil, err
+	}
+	return cmp.Or(c.engine.TakeoverError(), c.failed), nil
+}
+
+// topicOf is the topic at whose znode a path is, or below it.
+func topicOf(path string) (string, bool) {
+	rest, ok := strings.CutPrefix(path, model.TopicsPath+"/")
+	topic, _, _ := strings.Cut(rest, "/")
+	return topic, ok
+}
+
+func (l *bisector) leftOut(path string) bool {
+	for ; path != ""; path = model.ParentPath(path) {
+		if l.out[path] {
+			return true
+		}
+	}
+	return false
+}
+
+// blame finds the znode without which the controller would get further. It is empty if there
+// is no single one.
+func (l *bisector) blame(why error) (string, error) {
+	if bad, ok := errors.AsType[*model.DecodeError](why); ok {
+		return bad.Path, nil
+	}
+	for _, request := range []string{model.PreferredReplicaElectionPath, model.ReassignPartitionsPath} {
+		l.out[request] = true
+		other, err := l.try(len(l.topics))
+		delete(l.out, request)
+		if err != nil {
+			return "", err
+		}
+		if other == nil {
+			return request, nil
+		}
+	}
+	var failed error
+	n := sort.Search(len(l.topics)+1, func(n int) bool {
+		why, err := l.try(n)
+		failed = cmp.Or(failed, err)
+		return why != nil
+	})
+	if n == 0 || n > len(l.topics) || failed != nil {
+		return "", failed
+	}
+	return model.TopicPath(l.topics[n-1]), nil
+}

@@ -1,0 +1,67 @@
+package migrate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Traces tells whether the znodes show that there is a migration, or was one. It is quick.
+func Traces(s *state.Cluster) bool { return s.View().KRaft || s.Lookup(model.MigrationPath).Exists }
+
+// Summary is the status for the screen; nil without Traces. unasked says why there are no Nodes.
+func Summary(seen Observation, unasked string) *model.Migration {
+	if !Traces(seen.Survey) {
+		return nil
+	}
+	st := StatusOf(seen)
+	m := &model.Migration{Text: st.PhaseText(), Exists: !slices.Contains(st.Phases, RolledBack), Since: st.Since, Brokers: map[string][]int32{}, Dangers: []model.Finding{}}
+	for _, p := range st.Phases {
+		m.Phases = append(m.Phases, string(p))
+	}
+	for _, name := range st.Brokers(ZooKeeperMode, HybridMode, KRaftMode, Down, unknownMode) {
+		id, _ := model.ParseID(name)
+		m.Brokers[string(st.Modes[name])] = append(m.Brokers[string(st.Modes[name])], id)
+	}
+	for _, d := range st.Dangers {
+		m.Dangers = append(m.Dangers, st.finding(d))
+	}
+	switch {
+	case len(st.Dangers) > 0:
+		m.Next = "see to the danger first"
+	case len(st.WaitsFor) > 0:
+		m.Next = model.FirstOf(st.WaitsFor, 1, "")
+	case len(st.NotKnown) > 0:
+		m.Next = "not known: " + st.NotKnown[0]
+	case seen.Nodes == nil:
+		m.Next = "not known: " + unasked
+	default:
+		m.Next = cmp.Or(st.Next(), "do not finalize: "+st.Finalize.Reason)
+	}
+	return m
+}
+
+// finding has the remedy as untried: a copy has no KRaft controllers.
+func (st *Status) finding(d Danger) model.Finding {
+	f := model.Finding{Kind: string(d), Severity: model.SeverityError, Path: model.MigrationPath, Text: st.dangerText(d)}
+	switch {
+	case d == LeftBehind:
+		f.Try = []model.Remedy{{Do: "remove /migration while no KRaft controller runs", Command: "kstate migrate back --clean", Act: []model.Command{model.WriteZnode{Path: model.MigrationPath, Delete: true}}}}
+	case d == CopySkipped:
+		f.Try = []model.Remedy{{Do: "stop the KRaft controllers, then go back", Command: "kstate migrate back"}}
+		if st.Deletes != nil {
+			f.Text = fmt.Sprintf("At least %v are left. %s", time.Duration(*st.Deletes)*time.Second, f.Text)
+		}
+	case d == CutOff:
+		f.Try = []model.Remedy{{Do: "restart " + naming(st.Brokers(ZooKeeperMode, HybridMode)) + " in KRaft mode"}}
+	case st.byKRaft: // it matters only on the way back
+		f.Severity = model.SeverityWarning
+	default:
+		f.Try = []model.Remedy{{Do: "raise the controller's epoch", Command: "kstate migrate back"}}
+	}
+	return f
+}

@@ -1,0 +1,113 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+)
+
+// AnomalyKind is what is wrong with a part of the data.
+type AnomalyKind string
+
+const (
+	// Torn is an incomplete record at the end of a file, as after a crash.
+	Torn AnomalyKind = "torn"
+	// Damaged is a place in a file that can't be read. More can be read behind it.
+	Damaged AnomalyKind = "damaged"
+	// Unreadable is a file that can't be opened, for example without the permission.
+	Unreadable AnomalyKind = "unreadable"
+	// Missing transactions are in no file.
+	Missing AnomalyKind = "missing"
+	// Undecided transactions may never have taken effect: a leader wrote them, and was
+	// replaced before the ensemble had agreed.
+	Undecided AnomalyKind = "undecided"
+	// Lost transactions took effect, but ZooKeeper could not read them at its next start.
+	Lost AnomalyKind = "lost"
+	// Cut says that a tree is older than the end of the data, because of missing transactions.
+	Cut AnomalyKind = "cut"
+	// NoLogs says that there are only snapshots, so that a tree may be old.
+	NoLogs AnomalyKind = "no-logs"
+	// Later changes may be in a tree: the snapshot was still being written.
+	Later AnomalyKind = "later"
+)
+
+// LogsApart is what to do if there are no logs.
+const LogsApart = "If the server keeps its logs elsewhere (dataLogDir), name that directory, too"
+
+// Anomaly is a place in the data where something is damaged, missing or uncertain.
+type Anomaly struct {
+	Kind     AnomalyKind
+	File     string // "" if it isn't about one file
+	Offset   int64  // in the file
+	From, To int64  // the transactions that it is about; 0 if not known
+	Why      string // for damage
+
+	rest bool // nothing behind this place can be read
+}
+
+// AboutTree tells whether the tree itself is doubtful. It is not if only a snapshot can't be
+// read, and an older one has led to the same tree.
+func (d Anomaly) AboutTree() bool {
+	return d.Kind != Unreadable && (d.Kind != Damaged || d.From != 0)
+}
+
+// unopened is the doubt about a file that could not be opened.
+func unopened(path string, err error) *Anomaly {
+	if e, ok := errors.AsType[*fs.PathError](err); ok && e.Path == path {
+		return &Anomaly{Kind: Unreadable, File: path, Why: e.Err.Error(), rest: true}
+	}
+	return &Anomaly{Kind: Damaged, File: path, Why: err.Error(), rest: true}
+}
+
+func (d Anomaly) String() string {
+	at := fmt.Sprintf("%s, byte %d", filepath.Base(d.File), d.Offset)
+	switch d.Kind {
+	case Torn:
+		return fmt.Sprintf("%s: the last record is incomplete, as after a crash (%s)", at, d.Why)
+	case Damaged:
+		text := fmt.Sprintf("%s: damaged: %s", at, d.Why)
+		if d.To != 0 {
+			text += fmt.Sprintf(". This is the cluster before that; the log goes on to 0x%x", d.To)
+		} else if d.From != 0 {
+			text += fmt.Sprintf(". This is the cluster at 0x%x; what came later is not known", d.From-1)
+		}
+		return text
+	case Unreadable:
+		return fmt.Sprintf("%s cannot be read: %s", filepath.Base(d.File), d.Why)
+	case Missing:
+		return fmt.Sprintf("%s missing", span(d.From, d.To, "is", "are"))
+	case Undecided:
+		return span(d.From, d.To, "may never have taken effect: another leader took over",
+			"may never have taken effect: another leader took over")
+	case Lost:
+		return span(d.From, d.To, "was", "were") + " lost when ZooKeeper restarted from the damaged log"
+	case Cut:
+		return fmt.Sprintf("%s missing: this is the cluster before that", span(d.From, d.To, "is", "are"))
+	case NoLogs:
+		return fmt.Sprintf("there are no transaction logs, so this is the cluster at 0x%x; what came later is not known. %s", d.From-1, LogsApart)
+	case Later:
+		return fmt.Sprintf("the tree may hold some later changes, up to 0x%x: its snapshot was still being written", d.To)
+	}
+	return string(d.Kind)
+}
+
+func span(from, to int64, one, many string) string {
+	if from == to {
+		return fmt.Sprintf("transaction 0x%x %s", from, one)
+	}
+	return fmt.Sprintf("transactions 0x%x to 0x%x %s", from, to, many)
+}
+
+// gapBetween finds the transactions that are missing between two neighbours. Within an
+// epoch, the zxid goes up by 1, and a new epoch begins at 1.
+func gapBetween(before, after int64) *Anomaly {
+	first := before + 1
+	if after>>32 > before>>32 {
+		first = after>>32<<32 | 1
+	}
+	if after <= first {
+		return nil
+	}
+	return &Anomaly{Kind: Missing, From: first, To: after - 1}
+}
