@@ -12,7 +12,7 @@
 //
 // Everything is drawn into a canvas of cells (canvas.go). That is why only the text
 // fields and key bindings are from Bubbles: the rest of it draws text. The state graphs
-// are read from their drawings (graphs_pictures.go).
+// are read from their drawings (view_graphs_pictures.go).
 //
 // Package ui may import model, internal/query and modules for terminals, and never engine or
 // internal/debug/debugger.

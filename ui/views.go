@@ -7,7 +7,7 @@ import (
 )
 
 // view is something that the screen can show: a list, a picture, a log. To add one, write
-// its type in a file of its own (brokers.go is a good example) and add a row to tabTable.
+// its type in a file of its own (view_brokers.go is a good example) and add a row to tabTable.
 // Then run go test ./ui -update, which rewrites docs/keys.md and the frames in testdata.
 type view interface {
 	// draw fills the area. The focused view has the keyboard.

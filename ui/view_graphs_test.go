@@ -10,7 +10,7 @@ import (
 )
 
 // These tests read the screen as a person does: they find a box by its name and follow each
-// stroke. They share no code with graphs_pictures.go.
+// stroke. They share no code with view_graphs_pictures.go.
 
 // grid is a screen, with one rune for each cell.
 type grid [][]rune
