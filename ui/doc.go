@@ -3,9 +3,9 @@
 //
 // The dashboard (dashboard.go) is the only Bubble Tea model. It shows views: Home, the graphs,
 // lists of topics, partitions and brokers, the log, the inspector, and so on. Each view
-// has a file of its own and a row in the table in views.go. Over them lie dialogs
-// (dialog_*.go), whose answer is a command. The footer, the help and docs/keys.md are
-// made from the table of keys (keys.go) and from the keys of each view.
+// has a file of its own (view_*.go) and a row in the table in views.go.
+// Over them lie dialogs (dialog_*.go), whose answer is a command. The footer, the help and
+// docs/keys.md are made from the table of keys (keys.go) and from the keys of each view.
 //
 // Each list is a finder (finder.go), which filters and sorts it. layout.go puts the views on the
 // screen, and navigate.go remembers the way back.
@@ -14,8 +14,8 @@
 // fields and key bindings are from Bubbles: the rest of it draws text. The state graphs
 // are read from their drawings (view_graphs_pictures.go).
 //
-// Package ui may import model, internal/query and modules for terminals, and never engine or
-// internal/debug/debugger.
+// Package ui may import model, internal/query, internal/term and modules for terminals, and
+// never engine or internal/debug/debugger.
 //
 // The caller of Run must know:
 //   - A frame must not change after it was sent. A newer frame replaces older ones, so

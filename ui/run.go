@@ -12,6 +12,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -46,32 +47,32 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer cancel(nil)
 
 	out := o.Out
-	captured := make(chan string, capturedLines)
+	captured := make(chan string, term.CapturedLines)
 	var alone <-chan struct{}
 	if out == nil {
-		guard, err := guardOutput(captured)
+		guard, err := term.GuardOutput(captured)
 		if err != nil {
 			return fmt.Errorf("keep other output off the screen: %w", err)
 		}
-		defer guard.release()
-		out, alone = guard.terminal, guard.done
+		defer guard.Release()
+		out, alone = guard.Terminal(), guard.Done()
 	}
 	hangup := make(chan os.Signal, 1)
-	notifyHangup(hangup)
+	term.NotifyHangup(hangup)
 	defer signal.Stop(hangup)
 	go func() {
 		select {
 		case <-hangup:
 			cancel(ErrHangup)
 		case <-alone:
-			ignoreBackground()
+			term.IgnoreBackground()
 			cancel(errors.New("the parent process was killed"))
 		case <-ctx.Done():
 		}
 	}()
 
 	program := newProgram(ctx, o, captured)
-	program.unattended = unattended()
+	program.unattended = term.Unattended()
 	p := tea.NewProgram(program, o.teaOptions(ctx, out)...)
 	_, err = p.Run()
 	cause := context.Cause(ctx)
@@ -85,8 +86,14 @@ func Run(ctx context.Context, o Options) (err error) {
 	return nil
 }
 
-// capturedLines is the most lines of other output that wait to be shown.
-const capturedLines = 64
+// RunInChild runs this program again, as a child process that may call Run, and returns its
+// exit code. A process that crashes or is killed can't restore the terminal. So the parent
+// does that, before the shell takes the terminal back. The error says how such a child has
+// ended, and which file has the report of the crash.
+//
+// If ended is false, there was no child: this process is one, or none could be started. Then
+// the caller must do the work itself.
+func RunInChild() (code int, ended bool, err error) { return term.RunInChild() }
 
 func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOption {
 	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithOutput(out), tea.WithFPS(30)}

@@ -26,17 +26,19 @@ var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow"}},
 	"zkwatch": {own: []string{"model"}, modules: []string{zookeeper}},
-	"ui": {own: []string{"model", "internal/query"}, modules: []string{
+	"ui": {own: []string{"model", "internal/query", "internal/term"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
-		"github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
-		"golang.org/x/sys/unix",           // dup2, to keep other output off the screen
 	}},
 	"cmd/kstate": {anything: true},
 
 	"internal/cow":   {},
 	"internal/query": {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/term": {modules: []string{
+		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
+		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
+	}},
 
 	"internal/debug/journal":   {own: []string{"model"}, modules: []string{"github.com/klauspost/compress"}},
 	"internal/kafka/client":    {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},

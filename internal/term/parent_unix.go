@@ -1,6 +1,6 @@
 //go:build unix
 
-package ui
+package term
 
 import (
 	"fmt"
@@ -22,13 +22,8 @@ const childEnv = "KSTATE_SCREEN_CHILD"
 // parentFD is the file descriptor at which the child has its socket to the parent.
 const parentFD = 3
 
-// RunInChild runs this program again, as a child process that may call Run, and returns its
-// exit code. A process that crashes or is killed can't restore the terminal. So the parent
-// does that, before the shell takes the terminal back. The error says how such a child has
-// ended, and which file has the report of the crash.
-//
-// If ended is false, there was no child: this process is one, or none could be started. Then
-// the caller must do the work itself.
+// RunInChild runs this program again as a child process, and restores the terminal if that one
+// crashes or is killed. ui.RunInChild describes the results.
 func RunInChild() (code int, ended bool, err error) {
 	if os.Getenv(childEnv) != "" {
 		return 0, false, nil
@@ -95,7 +90,7 @@ const maxOutput = 16 << 20
 // it at the end. A child that crashes writes a long report and reads nothing any more, so
 // reading must never wait for writing.
 func echo(socket *os.File) (output []byte) {
-	back := make(chan []byte, capturedLines)
+	back := make(chan []byte, CapturedLines)
 	defer close(back)
 	go func() {
 		for b := range back {

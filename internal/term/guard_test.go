@@ -1,6 +1,6 @@
 //go:build unix
 
-package ui
+package term
 
 import (
 	"bytes"
@@ -12,14 +12,13 @@ import (
 	"os/exec"
 	"runtime/debug"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 )
 
 // The guard redirects the output of a whole process, so the tests run themselves again as that
 // process.
-const guardedEnv = "KSTATE_UI_TEST_GUARDED"
+const guardedEnv = "KSTATE_TERM_TEST_GUARDED"
 
 func TestMain(m *testing.M) {
 	what := os.Getenv(guardedEnv)
@@ -41,20 +40,20 @@ func TestMain(m *testing.M) {
 }
 
 func guardedWrites() {
-	lines := make(chan string, capturedLines)
-	g, err := guardOutput(lines)
+	lines := make(chan string, CapturedLines)
+	g, err := GuardOutput(lines)
 	if err != nil {
 		panic(err)
 	}
 	fmt.Println("stray line")
 	log.Print("logged line")
-	g.terminal.WriteString("screen:" + <-lines + "," + <-lines)
-	g.release()
+	g.Terminal().WriteString("screen:" + <-lines + "," + <-lines)
+	g.Release()
 	fmt.Println(";restored")
 }
 
 func guardedCrash() {
-	if _, err := guardOutput(make(chan string, capturedLines)); err != nil {
+	if _, err := GuardOutput(make(chan string, CapturedLines)); err != nil {
 		panic(err)
 	}
 	debug.SetTraceback("all")
@@ -71,7 +70,7 @@ func guarded(t *testing.T, what string) (stdout, stderr string, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), deadline)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, exe)
 	c.Env = append(os.Environ(), guardedEnv+"="+what, "TMPDIR="+t.TempDir())
@@ -108,16 +107,5 @@ func TestCrashIsStillReported(t *testing.T) {
 	report, err := os.ReadFile(name)
 	if n := strings.Count(string(report), "\ngoroutine "); err != nil || n < 3000 {
 		t.Errorf("the report has %d goroutines: %v", n, err)
-	}
-}
-
-func TestRunEndsWithTheTerminal(t *testing.T) {
-	r := start(t, context.Background())
-	r.send(labFrame())
-	if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.end(); !errors.Is(err, ErrHangup) {
-		t.Errorf("ended with %v", err)
 	}
 }

@@ -1,6 +1,6 @@
 //go:build unix
 
-package ui
+package term
 
 import (
 	"fmt"
@@ -11,27 +11,27 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// notifyHangup tells when the terminal was closed.
-func notifyHangup(c chan<- os.Signal) { signal.Notify(c, syscall.SIGHUP) }
+// NotifyHangup tells when the terminal was closed.
+func NotifyHangup(c chan<- os.Signal) { signal.Notify(c, syscall.SIGHUP) }
 
-// ignoreBackground allows this process to restore the terminal when the shell has already
+// IgnoreBackground allows this process to restore the terminal when the shell has already
 // taken it back.
-func ignoreBackground() { signal.Ignore(syscall.SIGTTOU) }
+func IgnoreBackground() { signal.Ignore(syscall.SIGTTOU) }
 
-// unattended tells that no shell would notice if this process stopped. That is so in the
+// Unattended tells that no shell would notice if this process stopped. That is so in the
 // process group of a session's leader, as in `ssh -t host kstate`. The system ignores ctrl+z
 // there, and Bubble Tea would wait forever for the shell.
-func unattended() bool {
+func Unattended() bool {
 	leader, err := unix.Getsid(0)
 	return err == nil && leader == unix.Getpgrp()
 }
 
-// guardOutput sends the standard output and error to the parent (see RunInChild), which sends
+// GuardOutput sends the standard output and error to the parent (see RunInChild), which sends
 // them back. These lines go to show. The screen gets the terminal as a file of its own.
 //
 // It must not be a pipe within this process. Go stops all goroutines and then writes the
 // report of a crash. If nobody else read it, this would wait forever.
-func guardOutput(show chan<- string) (*guard, error) {
+func GuardOutput(show chan<- string) (*Guard, error) {
 	socket := parent()
 	if socket == nil {
 		return guardLog(show), nil
@@ -44,7 +44,7 @@ func guardOutput(show chan<- string) (*guard, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &guard{terminal: stdout, stderr: stderr, done: make(chan struct{})}
+	g := &Guard{terminal: stdout, stderr: stderr, done: make(chan struct{})}
 	if err := redirect(socket, socket); err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func guardOutput(show chan<- string) (*guard, error) {
 		unix.Shutdown(int(socket.Fd()), unix.SHUT_WR) // then the parent sends the rest, and ends it, too
 		return err
 	}
-	go g.take(socket, show)
+	go g.read(socket, show)
 	return g, nil
 }
 

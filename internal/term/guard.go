@@ -1,4 +1,4 @@
-package ui
+package term
 
 import (
 	"bufio"
@@ -13,34 +13,44 @@ import (
 // keptOutput is the most output, in bytes, that is kept and written at the end.
 const keptOutput = 64 << 10
 
-// guard keeps other output off the screen.
-type guard struct {
+// CapturedLines is the most lines of other output that wait to be shown.
+const CapturedLines = 64
+
+// Guard keeps other output off the screen.
+type Guard struct {
 	terminal *os.File // for the screen
 	stderr   *os.File // where the kept output is written at the end
 	restore  func() error
-	done     chan struct{} // closed when there is no more output to take
+	done     chan struct{} // closed when there is no more output to read
 
 	mu      sync.Mutex
 	kept    bytes.Buffer
 	dropped int // lines that did not fit into kept
 }
 
+// Terminal is the file to draw the screen on.
+func (g *Guard) Terminal() *os.File { return g.terminal }
+
+// Done is closed when no more output can come. Before Release, that means that the parent
+// process is gone.
+func (g *Guard) Done() <-chan struct{} { return g.done }
+
 // guardLog keeps only what is logged off the screen.
-func guardLog(show chan<- string) *guard {
-	g := &guard{terminal: os.Stdout, stderr: os.Stderr, done: make(chan struct{})}
+func guardLog(show chan<- string) *Guard {
+	g := &Guard{terminal: os.Stdout, stderr: os.Stderr, done: make(chan struct{})}
 	r, w := io.Pipe()
 	log.SetOutput(w)
 	g.restore = func() error {
 		log.SetOutput(os.Stderr)
 		return w.Close()
 	}
-	go g.take(r, show)
+	go g.read(r, show)
 	return g
 }
 
-// take reads other output until its writers are gone. It keeps every line, also those
+// read reads other output until its writers are gone. It keeps every line, also those
 // that the screen has no time to show.
-func (g *guard) take(r io.Reader, show chan<- string) {
+func (g *Guard) read(r io.Reader, show chan<- string) {
 	defer close(g.done)
 	lines := bufio.NewReader(r)
 	for {
@@ -58,7 +68,7 @@ func (g *guard) take(r io.Reader, show chan<- string) {
 	}
 }
 
-func (g *guard) keep(s string) {
+func (g *Guard) keep(s string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.kept.Len()+len(s) > keptOutput {
@@ -68,8 +78,8 @@ func (g *guard) keep(s string) {
 	g.kept.WriteString(s + "\n")
 }
 
-// release restores the output and writes what was kept.
-func (g *guard) release() {
+// Release restores the output and writes what was kept.
+func (g *Guard) Release() {
 	if err := g.restore(); err != nil {
 		log.Printf("restore the standard output: %v", err)
 	}
