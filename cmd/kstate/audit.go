@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -71,7 +71,7 @@ func runAudit(inv *invocation) error {
 	}
 	a.Remedies()
 	if inv.has("json") {
-		err = state.WriteAudit(inv.console.out, a.Survey, a.Findings)
+		err = report.WriteAudit(inv.console.out, a.Survey, a.Findings)
 	} else {
 		err = rules.WriteFindings(inv.console.out, a.Survey, a.Findings, inv.number("limit", defaultNames), clusterFlags(from))
 	}

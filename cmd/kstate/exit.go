@@ -54,9 +54,9 @@ type usageError struct {
 
 func (e *usageError) Error() string { return e.text }
 
-// report prints an error and returns the exit code. Parts of the error may come from the
+// reportError prints an error and returns the exit code. Parts of the error may come from the
 // command line or a server, so it removes control characters.
-func report(err error, stderr io.Writer) int {
+func reportError(err error, stderr io.Writer) int {
 	if err == nil {
 		return exitOK
 	}

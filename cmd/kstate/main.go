@@ -40,7 +40,7 @@ func run(ctx context.Context, args []string, c console) int {
 	if err != nil && nameOf(ran) == "check" {
 		err = tellMonitor(c.out, args, err)
 	}
-	return report(err, c.err)
+	return reportError(err, c.err)
 }
 
 // complete fills in what a command line leaves out. Without a command, it adds "lab".

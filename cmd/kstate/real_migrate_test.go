@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kstate/internal/cluster/state"
+	"kstate/internal/cluster/report"
 	"kstate/internal/ops/migrate"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
@@ -62,7 +62,7 @@ func (m *migration) is(phase migrate.Phase, mode migrate.Mode, finalizable bool)
 func (m *migration) shows(code int, broker model.BrokerState, partition string) {
 	m.t.Helper()
 	var st struct {
-		Brokers    []state.Broker
+		Brokers    []report.Broker
 		Partitions []struct{ Topic, State string }
 	}
 	wrong := func() bool {
@@ -70,7 +70,7 @@ func (m *migration) shows(code int, broker model.BrokerState, partition string) 
 		if err := json.Unmarshal([]byte(o.out), &st); err != nil {
 			m.t.Fatal(err, o.err)
 		}
-		return o.code != code || len(st.Brokers) != 3 || slices.ContainsFunc(st.Brokers, func(b state.Broker) bool { return b.State != broker }) ||
+		return o.code != code || len(st.Brokers) != 3 || slices.ContainsFunc(st.Brokers, func(b report.Broker) bool { return b.State != broker }) ||
 			slices.ContainsFunc(st.Partitions, func(p struct{ Topic, State string }) bool { return p.Topic == "orders" && p.State != partition })
 	}
 	for end := time.Now().Add(time.Minute); wrong(); {

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"kstate/internal/cluster/state"
+	"kstate/internal/cluster/report"
 )
 
 // defaultLimit is how many partitions and queued topics the text output shows.
@@ -30,7 +30,7 @@ Znodes that cannot be read are listed on standard error. They do not change the 
 			if err != nil {
 				return err
 			}
-			st := state.BuildState(src.survey, src.mode, src.name)
+			st := report.BuildState(src.survey, src.mode, src.name)
 			if inv.has("json") {
 				err = st.WriteJSON(inv.console.out)
 			} else {

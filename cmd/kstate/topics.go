@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/state"
 	"kstate/internal/query"
 )
@@ -33,11 +34,11 @@ func topicsListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			list := state.TopicList(src.survey, filter)
+			list := report.TopicList(src.survey, filter)
 			if inv.has("json") {
-				return src.close(state.WriteTopicListJSON(inv.console.out, list))
+				return src.close(report.WriteTopicListJSON(inv.console.out, list))
 			}
-			return src.close(state.WriteTopicList(inv.console.out, list))
+			return src.close(report.WriteTopicList(inv.console.out, list))
 		}),
 	}, sourceFlags(), topicFlags(), jsonFlag())
 }
@@ -72,9 +73,9 @@ func describeTopics(inv *invocation) error {
 			return src.close(err)
 		}
 	}
-	describe := state.DescribeTopics
+	describe := report.DescribeTopics
 	if inv.has("json") {
-		describe = state.DescribeTopicsJSON
+		describe = report.DescribeTopicsJSON
 	}
 	_, err = describe(inv.console.out, src.survey, filter)
 	return src.close(err)
@@ -98,8 +99,8 @@ func allThere(s *state.Cluster, names []string) error {
 	return fmt.Errorf("no such topic: %s", strings.Join(missing, ", "))
 }
 
-func topicFilter(inv *invocation) (state.TopicFilter, error) {
-	f := state.TopicFilter{ExcludeInternal: inv.has("exclude-internal"), Unavailable: inv.has("unavailable-partitions"),
+func topicFilter(inv *invocation) (report.TopicFilter, error) {
+	f := report.TopicFilter{ExcludeInternal: inv.has("exclude-internal"), Unavailable: inv.has("unavailable-partitions"),
 		UnderReplicated: inv.has("under-replicated-partitions")}
 	if text := inv.text("where"); text != "" {
 		var err error

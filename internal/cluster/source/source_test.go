@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/app"
+	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
@@ -18,7 +19,7 @@ import (
 	"kstate/zkwatch"
 )
 
-func report(t *testing.T, name string) *state.File {
+func reportTree(t *testing.T, name string) *state.File {
 	t.Helper()
 	return labtest.LoadTree(t, "../state/testdata/reports/"+name)
 }
@@ -30,7 +31,7 @@ func liveOf(t *testing.T, f *state.File) source.Live {
 
 // A live cluster and its saved tree must give the same answers.
 func TestSourcesAreAlike(t *testing.T) {
-	f := report(t, "35-auto-rebalance-imbalance.json")
+	f := reportTree(t, "35-auto-rebalance-imbalance.json")
 	f.Znodes = append(f.Znodes, state.Znode{Path: model.JoinChroot(f.Chroot, "/consumers/group")})
 	live := liveOf(t, f)
 	ctx := context.Background()
@@ -62,7 +63,7 @@ func TestSourcesAreAlike(t *testing.T) {
 
 // Brokers with different identities can lock each other out. A live cluster must show that.
 func TestWhoMayWriteALiveCluster(t *testing.T) {
-	f := report(t, "20-isr-only-member-dead.json")
+	f := reportTree(t, "20-isr-only-member-dead.json")
 	for i := range f.Znodes {
 		only := func(user string) []state.ACL {
 			return []state.ACL{{Scheme: "digest", ID: user + ":x", Perms: "cdrwa"}, {Scheme: "world", ID: "anyone", Perms: "r"}}
@@ -87,25 +88,25 @@ func TestWhoMayWriteALiveCluster(t *testing.T) {
 // No controller can start on this tree: each is elected and resigns, up to 200 times a second.
 // Whom /controller names at the moment is chance.
 func TestAControllerThatDoesNotStayIsNotActive(t *testing.T) {
-	d := labtest.Start(t, lab.Options{Brokers: 1, Znodes: app.LabZnodes(report(t, "55-topic-znode-null-data.json"))})
+	d := labtest.Start(t, lab.Options{Brokers: 1, Znodes: app.LabZnodes(reportTree(t, "55-topic-znode-null-data.json"))})
 	d.Await("several elections", func(f *model.Frame) bool { return f.Controller.Epoch > 10 })
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: d.Cluster().Addr()}}
 	s, err := live.Survey(context.Background())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c := state.BuildState(s, "observe", "").Controller; c.Status != "unstable" || c.ID != nil {
+	if c := report.BuildState(s, "observe", "").Controller; c.Status != "unstable" || c.ID != nil {
 		t.Errorf("controller %+v", c)
 	}
 }
 
 // Scripts must be able to tell a wrong address from a cluster that doesn't answer.
 func TestWhyASourceCannotBeRead(t *testing.T) {
-	secret := report(t, "04-delete-decommissioned-broker.json")
+	secret := reportTree(t, "04-delete-decommissioned-broker.json")
 	for i := range secret.Znodes {
 		secret.Znodes[i].Error = "NoAuth"
 	}
-	chroot := liveOf(t, report(t, "04-delete-decommissioned-broker.json"))
+	chroot := liveOf(t, reportTree(t, "04-delete-decommissioned-broker.json"))
 	chroot.ZooKeeper.Servers += "/nowhere"
 	for name, c := range map[string]struct {
 		from    source.Live
@@ -115,7 +116,7 @@ func TestWhyASourceCannotBeRead(t *testing.T) {
 		"no server":         {source.Live{ZooKeeper: zkwatch.Options{Servers: "127.0.0.1:1", SessionTimeout: 300 * time.Millisecond}}, "127.0.0.1:1", true},
 		"no permission":     {liveOf(t, secret), "NOAUTH", true},
 		"no such chroot":    {chroot, "there is one under /", false},
-		"an unused cluster": {liveOf(t, report(t, "74-wrong-chroot.json")), "is the chroot wrong?", false},
+		"an unused cluster": {liveOf(t, reportTree(t, "74-wrong-chroot.json")), "is the chroot wrong?", false},
 	} {
 		_, err := c.from.Survey(context.Background())
 		if _, unknown := errors.AsType[*source.UnknownError](err); err == nil || unknown != c.unknown || !strings.Contains(err.Error(), c.want) {

@@ -161,6 +161,12 @@ func (s *Cluster) Brokers() []model.BrokerStatus {
 	return out
 }
 
+// IsRegistered tells whether a broker has a znode. One that is not valid does not count.
+func (s *Cluster) IsRegistered(id int32) bool {
+	_, ok := s.registered[id]
+	return ok
+}
+
 // applyController only stores /controller, because its meaning depends on which brokers are
 // live.
 func (s *Cluster) applyController(z *model.Znode) {

@@ -3,7 +3,6 @@ package state
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"iter"
 	"maps"
 	"os"
@@ -12,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -95,7 +93,8 @@ func checkRecorded(t *testing.T, r *recordedStep) {
 		live = append(live, fmt.Sprint(id))
 	}
 	equal(t, "brokers", live, r.Brokers)
-	equal(t, "controller", describeController(s.Controller()), Controller{model.ControllerActive, &r.Controller, &r.Epoch})
+	c := s.Controller()
+	equal(t, "controller", []any{c.Status, c.ID, c.Epoch}, []any{model.ControllerActive, r.Controller, r.Epoch})
 	equal(t, "deletion queue", v.TopicsToBeDeleted.Slice(), append([]string{}, r.DeleteTopics...))
 	assigned := 0
 	for name, topic := range r.Topics {
@@ -177,23 +176,20 @@ func drawTopic(t *rapid.T, ids *rapid.Generator[[]int32]) []byte {
 }
 
 // picture has all answers of a survey.
-func picture(t *rapid.T, s *Cluster) string {
+func picture(s *Cluster) string {
 	var b strings.Builder
-	st := BuildState(s, "tree", "x")
-	if err := st.WriteJSON(&b); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := DescribeTopicsJSON(&b, s, TopicFilter{}); err != nil {
-		t.Fatal(err)
-	}
 	v := s.View()
+	fmt.Fprintln(&b, s.Role(), s.Brokers(), s.Health(), s.ZnodeErrors(), v.PartitionCounts, v.ReplicaCounts, v.TopicsToBeDeleted.Slice(), v.TopicsWithDeletionStarted.Slice())
 	topics, partitions := v.UnreadableCounts()
 	fmt.Fprintf(&b, "offline %d imbalance %d reassigning %d unreadable %d %d refused %d\n", v.OfflinePartitionCount,
 		v.PreferredReplicaImbalanceCount, v.ReassigningCount(), topics, partitions, s.refused)
 	for topic := range v.Entries() {
-		fmt.Fprintf(&b, "%s %t %v %v %d %q\n", topic.Name, topic.Known, topic.PartitionCounts, topic.ReplicaCounts, topic.Reassigning, topic.Unreadable)
+		fmt.Fprintf(&b, "%s %s %t %v %v %d %q\n", topic.Name, topic.ID, topic.Known, topic.PartitionCounts, topic.ReplicaCounts, topic.Reassigning, topic.Unreadable)
 		for n, p := range topic.Entries() {
 			fmt.Fprintln(&b, n, p.Assignment, p.Leadership, p.State, p.Reassigning, p.Unreadable, p.Replicas)
+			if topic.Known && p.Assignment != nil {
+				fmt.Fprintln(&b, s.Why(model.TP(topic.Name, n)))
+			}
 		}
 	}
 	for tp := range s.orphans() {
@@ -203,7 +199,10 @@ func picture(t *rapid.T, s *Cluster) string {
 		fmt.Fprintln(&b, topic, v.IneligibleReason(topic))
 	}
 	for topic := range s.Topics() {
-		fmt.Fprintln(&b, topic, s.UncleanElectionEnabled(topic.Name))
+		fmt.Fprintln(&b, topic, s.UncleanElectionEnabled(topic.Name), s.Configs(topic.Name))
+		if topic.Deleting {
+			fmt.Fprintln(&b, s.IneligibleReasons(topic.Name), s.BlockedBy(topic.Name))
+		}
 	}
 	return b.String()
 }
@@ -232,7 +231,7 @@ func TestChangesInAnyOrderEndInTheSameSurvey(t *testing.T) {
 		for _, path := range rapid.Permutation(slices.Sorted(maps.Keys(tree))).Draw(t, "order") {
 			fresh.Apply(tree[path])
 		}
-		if have, want := picture(t, s), picture(t, fresh); have != want {
+		if have, want := picture(s), picture(fresh); have != want {
 			t.Fatalf("change by change:\n%s\nfrom scratch:\n%s", have, want)
 		}
 		for i, v := range frozen {
@@ -413,28 +412,6 @@ func TestALargeTreeHoldsLittle(t *testing.T) {
 		t.Errorf("file and survey of %d partitions hold %d MB", 100*topics, heap)
 	}
 	runtime.KeepAlive(f)
-	if err := BuildState(s, "tree", "x").WriteJSON(io.Discard); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func BenchmarkStateAndABrokersDeath(b *testing.B) {
-	f, err := Load(strings.NewReader(largeTree(b, 1000, 100)))
-	if err != nil {
-		b.Fatal(err)
-	}
-	for b.Loop() {
-		s := ClusterOf(f)
-		start := time.Now()
-		var n countingWriter
-		if err := BuildState(s, "tree", "x").WriteJSON(&n); err != nil {
-			b.Fatal(err)
-		}
-		b.Logf("state of %d MB written in %v", n>>20, time.Since(start))
-		start = time.Now()
-		s.Apply(model.Znode{Path: model.BrokerIDPath(1), Missing: true})
-		b.Logf("a broker of 12 goes: %v", time.Since(start))
-	}
 }
 
 // liveHeap is the memory in use after a garbage collection, in MB.
@@ -443,13 +420,6 @@ func liveHeap() int {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return int(m.HeapAlloc >> 20)
-}
-
-type countingWriter int
-
-func (n *countingWriter) Write(b []byte) (int, error) {
-	*n += countingWriter(len(b))
-	return len(b), nil
 }
 
 // orphans yields the partitions that have a znode but are not assigned.

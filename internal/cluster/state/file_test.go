@@ -97,22 +97,3 @@ func TestWriteIsReadBackTheSame(t *testing.T) {
 		}
 	}
 }
-
-func FuzzLoad(f *testing.F) {
-	f.Add(`{"format": 1, "chroot": "/a", "znodes": [{"path": "/a/brokers/ids/1", "data": "{}", "ephemeral": true}]}`)
-	f.Add(`{"format": 1, "znodes": [{"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"}]}`)
-	f.Fuzz(func(t *testing.T, text string) {
-		file, err := load(text)
-		if err != nil {
-			return
-		}
-		var b strings.Builder
-		s := ClusterOf(file)
-		if err := BuildState(s, "tree", "fuzz").WriteJSON(&b); err != nil {
-			t.Fatal(err)
-		}
-		if err := Write(&b, file); err != nil {
-			t.Fatal(err)
-		}
-	})
-}

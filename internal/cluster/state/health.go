@@ -19,7 +19,8 @@ func (s *Cluster) Health() (sum model.Health) {
 	return sum
 }
 
-func (s *Cluster) topicHealth(t *model.Topic, least func(topic string, p *model.Partition) int) (h model.Health) {
+// TopicHealth counts the partitions of one topic. least is the result of MinISR.
+func (s *Cluster) TopicHealth(t *model.Topic, least func(topic string, p *model.Partition) int) (h model.Health) {
 	s.addHealth(&h, t, least)
 	return h
 }

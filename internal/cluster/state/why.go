@@ -159,3 +159,37 @@ func (s *Cluster) BlockedBy(topic string) []string {
 	}
 	return append(out, moves...)
 }
+
+// UnreadablePartition is the state of a partition whose state znode exists, but can't be
+// read or is not valid. If the znode is not even a JSON object, the state is NewPartition
+// instead, because Kafka ignores such a znode.
+const UnreadablePartition = "unreadable"
+
+// UnknownState is the state of a partition or replica under a KRaft controller, if ZooKeeper does
+// not show it.
+const UnknownState = "unknown"
+
+// PartitionStateName is the name of a partition's state in kstate's output.
+func PartitionStateName(p *model.Partition) string {
+	switch {
+	case p.IsUnknown():
+		return UnknownState
+	case p.State == model.NoPartitionState:
+		return UnreadablePartition
+	}
+	return p.State.String()
+}
+
+// Configs are the topic's own settings. It is empty if they are missing or invalid;
+// ZnodeErrors has the error.
+func (s *Cluster) Configs(topic string) map[string]string {
+	z, ok := s.Znode(model.TopicConfigPath(topic))
+	if !ok || z.Err != "" {
+		return map[string]string{}
+	}
+	config, err := model.DecodeConfig(z.Path, z.Data)
+	if err != nil {
+		return map[string]string{}
+	}
+	return config
+}

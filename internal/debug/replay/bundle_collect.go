@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/timeline"
@@ -34,7 +35,7 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 			return err
 		}
 		a.Remedies()
-		return state.WriteAudit(w, a.Survey, a.Findings)
+		return report.WriteAudit(w, a.Survey, a.Findings)
 	}
 	if opt.Past != nil {
 		var err error

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -54,7 +55,7 @@ func TestAMigrationIsNoOutage(t *testing.T) {
 
 // summary is the state of each broker, and how many partitions are in each state.
 func summary(s *state.Cluster) string {
-	st := state.BuildState(s, "", "")
+	st := report.BuildState(s, "", "")
 	var out []string
 	for _, b := range st.Brokers {
 		out = append(out, fmt.Sprintf("%d %s", b.ID, b.State))

@@ -1,41 +1,12 @@
-package state
+package report
 
 import (
 	"bufio"
 	"io"
-	"maps"
-	"slices"
-	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
-
-// Chroots lists the other places in a tree file that have a cluster: paths with brokers/ids
-// below them, "/" for no chroot.
-func (f *File) Chroots() []string {
-	found := map[string]bool{}
-	for i := range f.Znodes {
-		if at, ok := strings.CutSuffix(f.Znodes[i].Path, model.BrokerIDsPath); ok && at != f.Chroot {
-			found[max(at, "/")] = true
-		}
-	}
-	return slices.Sorted(maps.Keys(found))
-}
-
-// OnlyTopics returns the tree without the other topics: their znodes, settings and requests to
-// delete them.
-func (f *File) OnlyTopics(keep func(topic string) bool) *File {
-	out := *f
-	out.Znodes = slices.DeleteFunc(slices.Clone(f.Znodes), func(z Znode) bool {
-		path, inside := model.StripChroot(f.Chroot, z.Path)
-		topic := model.ParsePath(path).Topic
-		if rest, ok := strings.CutPrefix(path, model.TopicsPath+"/"); ok { // at any depth
-			topic, _, _ = strings.Cut(rest, "/")
-		}
-		return inside && topic != "" && !keep(topic)
-	})
-	return &out
-}
 
 // auditTopic is a topic in `kstate audit --json`.
 type auditTopic struct {
@@ -49,7 +20,7 @@ type auditTopic struct {
 
 // WriteAudit writes what `kstate audit --json` prints: the controller, the live brokers, the
 // topics by name, the partitions by name, and the findings.
-func WriteAudit(w io.Writer, s *Cluster, findings []model.Finding) error {
+func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding) error {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
 	o.text("{")
 	o.field("controller", describeController(s.Controller()))
@@ -58,7 +29,7 @@ func WriteAudit(w io.Writer, s *Cluster, findings []model.Finding) error {
 	o.object("topics", func(next func(name string)) {
 		for status := range s.Topics() {
 			next(status.Name)
-			o.bytes(jsonText(s.auditTopic(status)))
+			o.bytes(jsonText(auditTopicOf(s, status)))
 		}
 	})
 	o.object("partitions", func(next func(name string)) {
@@ -81,7 +52,7 @@ func WriteAudit(w io.Writer, s *Cluster, findings []model.Finding) error {
 	return o.flush()
 }
 
-func (s *Cluster) auditTopic(status TopicStatus) auditTopic {
+func auditTopicOf(s *state.Cluster, status state.TopicStatus) auditTopic {
 	t := auditTopic{Exists: status.Exists, Deleting: status.Deleting}
 	if status.Exists {
 		readable := status.Why == ""

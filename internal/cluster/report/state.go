@@ -1,4 +1,4 @@
-package state
+package report
 
 import (
 	"bufio"
@@ -7,11 +7,12 @@ import (
 	"io"
 	"strconv"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
 // State is what `kstate state` prints: a summary of the tree and what follows from it. The
-// long lists are not in it; WriteJSON and WriteText read them from the survey.
+// long lists are not in it; WriteJSON and WriteText read them from the cluster.
 type State struct {
 	Mode       string // observe for a live cluster, tree for a file
 	Source     string // the address with the chroot, or the file
@@ -22,7 +23,7 @@ type State struct {
 	Deletion   Deletion
 	Unreadable []Unreadable
 
-	survey *Cluster
+	cluster *state.Cluster
 }
 
 // Controller is the current controller. A null field is unknown.
@@ -100,33 +101,13 @@ type Unreadable struct {
 	Error string `json:"error"`
 }
 
-// UnreadablePartition is the state of a partition whose state znode exists, but can't be
-// read or is not valid. If the znode is not even a JSON object, the state is NewPartition
-// instead, because Kafka ignores such a znode.
-const UnreadablePartition = "unreadable"
-
-// unknownState is the state of a partition or replica under a KRaft controller, if ZooKeeper does
-// not show it.
-const unknownState = "unknown"
-
-// PartitionStateName is the name of a partition's state in kstate's output.
-func PartitionStateName(p *model.Partition) string {
-	switch {
-	case p.IsUnknown():
-		return unknownState
-	case p.State == model.NoPartitionState:
-		return UnreadablePartition
-	}
-	return p.State.String()
-}
-
-// BuildState summarizes a survey. Don't change the survey before the State is written.
-func BuildState(s *Cluster, mode, source string) *State {
+// BuildState summarizes a cluster. Don't change the cluster before the State is written.
+func BuildState(s *state.Cluster, mode, source string) *State {
 	st := &State{Mode: mode, Source: source, Controller: describeController(s.Role()), Counts: countsOf(s.View()), Health: s.Health(),
-		Deletion: s.deletion(), Brokers: []Broker{}, Unreadable: []Unreadable{}, survey: s}
+		Deletion: deletionOf(s), Brokers: []Broker{}, Unreadable: []Unreadable{}, cluster: s}
 	for _, b := range s.Brokers() {
 		entry := Broker{ID: b.ID, State: b.State, Endpoints: b.Endpoints, Replicas: b.Replicas, Leads: b.Leads}
-		if _, ok := s.registered[b.ID]; ok {
+		if s.IsRegistered(b.ID) {
 			entry.Epoch = &b.Epoch
 		}
 		if entry.Endpoints == nil {
@@ -175,17 +156,17 @@ func unknownPartitions(v *model.View) (n int) {
 	return n
 }
 
-func (s *Cluster) deletion() Deletion {
+func deletionOf(s *state.Cluster) Deletion {
 	v := s.View()
-	d := Deletion{Enabled: s.config.DeleteTopicEnable, Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
+	d := Deletion{Enabled: s.Config().DeleteTopicEnable, Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
 		Ineligible: v.TopicsIneligibleForDeletion.Slice(), Topics: []TopicDeletion{}}
 	for _, topic := range d.Queued {
-		d.Topics = append(d.Topics, s.topicDeletion(topic))
+		d.Topics = append(d.Topics, topicDeletion(s, topic))
 	}
 	return d
 }
 
-func (s *Cluster) topicDeletion(topic string) TopicDeletion {
+func topicDeletion(s *state.Cluster, topic string) TopicDeletion {
 	td := TopicDeletion{Topic: topic, State: DeletionQueued, IneligibleReasons: s.IneligibleReasons(topic),
 		BlockedBy: s.BlockedBy(topic), Replicas: map[string]int{}}
 	if len(td.IneligibleReasons) > 0 {
@@ -229,11 +210,11 @@ func (st *State) WriteJSON(w io.Writer) error {
 }
 
 func (st *State) partitions(o *jsonStream, next func()) {
-	for t := range st.survey.View().Topics() {
+	for t := range st.cluster.View().Topics() {
 		topic := jsonText(t.Name)
 		for n, p := range t.Partitions() {
 			next()
-			o.partition(topic, n, p, st.survey.Why(model.TP(t.Name, n)))
+			o.partition(topic, n, p, st.cluster.Why(model.TP(t.Name, n)))
 		}
 	}
 }
@@ -248,7 +229,7 @@ func (o *jsonStream) partition(topic []byte, n int32, p *model.Partition, why []
 
 // partitionFields writes the rest of an object about a partition, with its end.
 func (o *jsonStream) partitionFields(p *model.Partition, why []string) {
-	o.text(`"state": "` + PartitionStateName(p) + `"`)
+	o.text(`"state": "` + state.PartitionStateName(p) + `"`)
 	l := p.Leadership
 	if l == nil {
 		o.text(`, "leader": null, "leader_epoch": null, "isr": null`)
@@ -274,7 +255,7 @@ func (o *jsonStream) partitionFields(p *model.Partition, why []string) {
 }
 
 func (st *State) replicas(o *jsonStream, next func()) {
-	for t := range st.survey.View().Topics() {
+	for t := range st.cluster.View().Topics() {
 		topic := jsonText(t.Name)
 		for n, p := range t.Partitions() {
 			for _, r := range p.Replicas {
@@ -282,7 +263,7 @@ func (st *State) replicas(o *jsonStream, next func()) {
 				o.head(topic, n)
 				o.int(`, "broker": `, r.Broker)
 				if r.State == model.NoReplicaState {
-					o.text(`, "state": "` + unknownState + `"}`)
+					o.text(`, "state": "` + state.UnknownState + `"}`)
 					continue
 				}
 				o.text(`, "state": "` + r.State.String() + `", "evidence": "observed"}`)
@@ -368,7 +349,7 @@ func jsonText(v any) []byte {
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(v); err != nil {
-		panic("tree: a value of its own does not encode: " + err.Error())
+		panic("report: a value of its own does not encode: " + err.Error())
 	}
 	return model.PrintableJSON(bytes.TrimSuffix(b.Bytes(), []byte("\n")))
 }

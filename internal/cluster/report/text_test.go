@@ -1,4 +1,4 @@
-package state
+package report
 
 import (
 	"encoding/json"
@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"kstate/internal/cluster/state"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files of this package")
@@ -34,7 +36,7 @@ func golden(t *testing.T, name, have string) {
 
 func TestOutputsForAReader(t *testing.T) {
 	for _, name := range []string{"04-delete-decommissioned-broker", "20-isr-only-member-dead", "56-topic-znode-malformed-json", "74-wrong-chroot"} {
-		s := ClusterOf(loadFile(t, "testdata/reports/"+name+".json"))
+		s := state.ClusterOf(loadFile(t, "../state/testdata/reports/"+name+".json"))
 		var b strings.Builder
 		if err := BuildState(s, "tree", name+".json").WriteText(&b, 0); err != nil {
 			t.Fatal(err)
@@ -52,7 +54,7 @@ func TestOutputsForAReader(t *testing.T) {
 }
 
 func TestStateJSONKeepsItsFields(t *testing.T) {
-	s := ClusterOf(loadFile(t, "testdata/reports/20-isr-only-member-dead.json"))
+	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json"))
 	var b strings.Builder
 	if err := BuildState(s, "tree", "20.json").WriteJSON(&b); err != nil {
 		t.Fatal(err)
@@ -66,7 +68,7 @@ func TestStateJSONKeepsItsFields(t *testing.T) {
 }
 
 func TestWhatIsLeftOutIsCounted(t *testing.T) {
-	s := ClusterOf(loadFile(t, "testdata/reports/45-wide-cluster-counts.json"))
+	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/45-wide-cluster-counts.json"))
 	var b strings.Builder
 	if err := BuildState(s, "tree", "45.json").WriteText(&b, 50); err != nil {
 		t.Fatal(err)
@@ -87,11 +89,11 @@ func TestWhatIsLeftOutIsCounted(t *testing.T) {
 }
 
 func TestNamesCannotSteerTheTerminal(t *testing.T) {
-	f := File{Config: DefaultConfig(), Znodes: []Znode{
+	f := state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
 		{Path: "/brokers/topics/a\x1b[2Jb", Data: []byte(`{"partitions":{"0":[1]}}`)},
 		{Path: "/admin/delete_topics/c\nd"},
 	}}
-	s := ClusterOf(&f)
+	s := state.ClusterOf(&f)
 	var b strings.Builder
 	if err := BuildState(s, "tree", "f\x07").WriteText(&b, 0); err != nil {
 		t.Fatal(err)
@@ -105,7 +107,7 @@ func TestNamesCannotSteerTheTerminal(t *testing.T) {
 }
 
 func TestTopicFilters(t *testing.T) {
-	s := ClusterOf(loadFile(t, "testdata/reports/20-isr-only-member-dead.json"))
+	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json"))
 	for _, c := range []struct {
 		name   string
 		filter TopicFilter

@@ -1,4 +1,4 @@
-package state
+package report
 
 import (
 	"bufio"
@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -29,7 +30,7 @@ func (f TopicFilter) topic(name string) bool {
 func (f TopicFilter) narrows() bool { return f.Unavailable || f.UnderReplicated || f.Where != nil }
 
 // partition accepts a partition if one of the two conditions is true, like Kafka's tool.
-func (f TopicFilter) partition(topic TopicStatus, n int32, p *model.Partition) bool {
+func (f TopicFilter) partition(topic state.TopicStatus, n int32, p *model.Partition) bool {
 	if f.Where != nil && !f.Where(query.Partition{Partition: p, Name: model.TP(topic.Name, n), Deleting: topic.Deleting}) {
 		return false
 	}
@@ -57,17 +58,17 @@ type TopicSummary struct {
 }
 
 // TopicList lists the topics that have a znode, by name.
-func TopicList(s *Cluster, f TopicFilter) []TopicSummary {
+func TopicList(s *state.Cluster, f TopicFilter) []TopicSummary {
 	list := []TopicSummary{}
 	for status := range s.Topics() {
 		if status.Exists && f.topic(status.Name) {
-			list = append(list, s.topicSummary(status))
+			list = append(list, topicSummary(s, status))
 		}
 	}
 	return list
 }
 
-func (s *Cluster) topicSummary(status TopicStatus) TopicSummary {
+func topicSummary(s *state.Cluster, status state.TopicStatus) TopicSummary {
 	t := s.View().Topic(status.Name)
 	sum := TopicSummary{Topic: t.Name, Readable: status.Why == "", Internal: model.IsInternalTopic(t.Name), Deleting: status.Deleting}
 	if !t.ID.IsZero() {
@@ -116,23 +117,9 @@ func WriteTopicList(w io.Writer, list []TopicSummary) error {
 	return out.Flush()
 }
 
-// Configs are the topic's own settings. It is empty if they are missing or invalid;
-// Troubles has the error.
-func (s *Cluster) Configs(topic string) map[string]string {
-	z, ok := s.Znode(model.TopicConfigPath(topic))
-	if !ok || z.Err != "" {
-		return map[string]string{}
-	}
-	config, err := model.DecodeConfig(z.Path, z.Data)
-	if err != nil {
-		return map[string]string{}
-	}
-	return config
-}
-
 // chosen yields the topics to describe: those that have a znode and match the filter. If
 // the filter selects partitions, the topic needs at least one.
-func (f TopicFilter) chosen(s *Cluster, yield func(TopicStatus, *model.Topic) bool) {
+func (f TopicFilter) chosen(s *state.Cluster, yield func(state.TopicStatus, *model.Topic) bool) {
 	for status := range s.Topics() {
 		if !status.Exists || !f.topic(status.Name) {
 			continue
@@ -147,7 +134,7 @@ func (f TopicFilter) chosen(s *Cluster, yield func(TopicStatus, *model.Topic) bo
 	}
 }
 
-func (f TopicFilter) anyPartition(status TopicStatus, t *model.Topic) bool {
+func (f TopicFilter) anyPartition(status state.TopicStatus, t *model.Topic) bool {
 	for n, p := range t.Partitions() {
 		if f.partition(status, n, p) {
 			return true
@@ -159,17 +146,17 @@ func (f TopicFilter) anyPartition(status TopicStatus, t *model.Topic) bool {
 // DescribeTopicsJSON writes {"topics": [...]}. Each topic has the fields of a topic list,
 // its settings, what blocks its deletion, and its partitions as in State. It returns the
 // number of topics.
-func DescribeTopicsJSON(w io.Writer, s *Cluster, f TopicFilter) (int, error) {
+func DescribeTopicsJSON(w io.Writer, s *state.Cluster, f TopicFilter) (int, error) {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
 	o.text(`{"topics": [`)
 	written, least := 0, s.MinISR()
-	f.chosen(s, func(status TopicStatus, t *model.Topic) bool {
+	f.chosen(s, func(status state.TopicStatus, t *model.Topic) bool {
 		if written++; written > 1 {
 			o.text(",")
 		}
 		o.topicHead(s, status)
 		o.text(", ")
-		o.field("health", s.topicHealth(t, least))
+		o.field("health", s.TopicHealth(t, least))
 		topic := jsonText(t.Name)
 		o.list("partitions", func(next func()) {
 			for n, p := range t.Partitions() {
@@ -186,8 +173,8 @@ func DescribeTopicsJSON(w io.Writer, s *Cluster, f TopicFilter) (int, error) {
 	return written, o.flush()
 }
 
-func (o *jsonStream) topicHead(s *Cluster, status TopicStatus) {
-	sum := s.topicSummary(status)
+func (o *jsonStream) topicHead(s *state.Cluster, status state.TopicStatus) {
+	sum := topicSummary(s, status)
 	o.text("\n {")
 	o.field("topic", sum.Topic)
 	if sum.TopicID != "" {
@@ -207,7 +194,7 @@ func (o *jsonStream) topicHead(s *Cluster, status TopicStatus) {
 		o.field("error", status.Why)
 	}
 	if status.Deleting {
-		td := s.topicDeletion(status.Name)
+		td := topicDeletion(s, status.Name)
 		o.text(", ")
 		o.field("ineligible_reasons", td.IneligibleReasons)
 		o.text(", ")
@@ -218,17 +205,17 @@ func (o *jsonStream) topicHead(s *Cluster, status TopicStatus) {
 // DescribeTopics writes topics in the format of kafka-topics --describe, with tabs between
 // the fields. It adds the state of each partition, and why it is not online. It returns the
 // number of topics.
-func DescribeTopics(w io.Writer, s *Cluster, f TopicFilter) (int, error) {
+func DescribeTopics(w io.Writer, s *state.Cluster, f TopicFilter) (int, error) {
 	out := bufio.NewWriterSize(w, 1<<16)
 	written, least := 0, s.MinISR()
-	f.chosen(s, func(status TopicStatus, t *model.Topic) bool {
+	f.chosen(s, func(status state.TopicStatus, t *model.Topic) bool {
 		written++
 		if !f.narrows() {
-			fmt.Fprintln(out, s.describeHead(status)+healthText(s.topicHealth(t, least)))
+			fmt.Fprintln(out, describeHead(s, status)+healthText(s.TopicHealth(t, least)))
 		}
 		for n, p := range t.Partitions() {
 			if f.partition(status, n, p) {
-				fmt.Fprintln(out, s.describePartition(t.Name, n, p))
+				fmt.Fprintln(out, describePartition(s, t.Name, n, p))
 			}
 		}
 		return true
@@ -236,8 +223,8 @@ func DescribeTopics(w io.Writer, s *Cluster, f TopicFilter) (int, error) {
 	return written, out.Flush()
 }
 
-func (s *Cluster) describeHead(status TopicStatus) string {
-	sum := s.topicSummary(status)
+func describeHead(s *state.Cluster, status state.TopicStatus) string {
+	sum := topicSummary(s, status)
 	fields := []string{"Topic: " + model.Printable(sum.Topic)}
 	if sum.TopicID != "" {
 		fields = append(fields, "TopicId: "+sum.TopicID)
@@ -253,7 +240,7 @@ func (s *Cluster) describeHead(status TopicStatus) string {
 		"Configs: "+model.Printable(joinConfigs(s.Configs(sum.Topic))))
 	if status.Deleting {
 		fields = append(fields, "MarkedForDeletion: true")
-		if td := s.topicDeletion(sum.Topic); td.State == DeletionWaiting {
+		if td := topicDeletion(s, sum.Topic); td.State == DeletionWaiting {
 			fields = append(fields, "BlockedBy: "+strings.Join(td.BlockedBy, ","))
 		}
 	}
@@ -279,7 +266,7 @@ func joinConfigs(configs map[string]string) string {
 	return strings.Join(parts, ",")
 }
 
-func (s *Cluster) describePartition(topic string, n int32, p *model.Partition) string {
+func describePartition(s *state.Cluster, topic string, n int32, p *model.Partition) string {
 	leader, isr := "none", ""
 	if l := p.Leadership; l != nil {
 		isr = model.JoinIDs(l.ISR)
@@ -291,7 +278,7 @@ func (s *Cluster) describePartition(topic string, n int32, p *model.Partition) s
 	if p.Assignment.IsBeingReassigned() {
 		line += fmt.Sprintf("\tAdding Replicas: %s\tRemoving Replicas: %s", model.JoinIDs(p.Assignment.Adding), model.JoinIDs(p.Assignment.Removing))
 	}
-	line += "\tState: " + PartitionStateName(p)
+	line += "\tState: " + state.PartitionStateName(p)
 	if why := s.Why(model.TP(topic, n)); len(why) > 0 {
 		line += " (" + whyText(why) + ")"
 	}

@@ -1,4 +1,4 @@
-package state
+package report
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -118,7 +119,7 @@ func (st *State) countsText(t *textReport) {
 	p, r := st.Counts.Partitions, st.Counts.Replicas
 	t.section("partitions: %d", p.Online+p.Offline+p.New+p.NonExistent+p.Unreadable+p.Unknown)
 	t.counts([]namedCount{{"OnlinePartition", p.Online}, {"OfflinePartition", p.Offline}, {"NewPartition", p.New},
-		{"NonExistentPartition", p.NonExistent}, {UnreadablePartition, p.Unreadable}, {unknownState, p.Unknown}})
+		{"NonExistentPartition", p.NonExistent}, {state.UnreadablePartition, p.Unreadable}, {state.UnknownState, p.Unknown}})
 	h := st.Health
 	t.counts([]namedCount{{"under-replicated", h.UnderReplicated}, {"under min.insync.replicas", h.UnderMinISR}, {"not led by the preferred replica", h.NotPreferred}})
 	t.section("replicas: %d", r.New+r.Online+r.Offline+r.DeletionStarted+r.DeletionSuccessful+r.DeletionIneligible+r.NonExistent)
@@ -209,7 +210,7 @@ func (st *State) partitionsText(t *textReport, limit int) {
 // returns how many.
 func (st *State) listPartitions(t *textReport, limit int, choose func(*model.Partition) bool) int {
 	shown := 0
-	for topic := range st.survey.View().Topics() {
+	for topic := range st.cluster.View().Topics() {
 		for n, p := range topic.Partitions() {
 			if !choose(p) {
 				continue
@@ -218,7 +219,7 @@ func (st *State) listPartitions(t *textReport, limit int, choose func(*model.Par
 				return shown
 			}
 			tp := model.TP(topic.Name, n)
-			why := st.survey.Why(tp)
+			why := st.cluster.Why(tp)
 			if shown++; shown == 1 {
 				t.line("  partition\tstate\tleader\tisr\treplicas\t%s", whyHeading(why))
 			}
@@ -242,24 +243,24 @@ func partitionLine(t *textReport, tp model.TopicPartition, p *model.Partition, w
 	if l := p.Leadership; l != nil {
 		leader, isr = strconv.Itoa(int(l.Leader)), "["+model.JoinIDs(l.ISR)+"]"
 	}
-	t.line("  %s\t%s\t%s\t%s\t[%s]\t%s", model.Printable(tp.String()), PartitionStateName(p), leader, isr,
+	t.line("  %s\t%s\t%s\t%s\t[%s]\t%s", model.Printable(tp.String()), state.PartitionStateName(p), leader, isr,
 		model.JoinIDs(p.Assignment.Replicas), whyText(why))
 }
 
 var whyTexts = map[string]string{
-	NoStateZnode:            "its state znode does not exist",
-	StateZnodeUnparsable:    "its state znode cannot be read",
-	AssignmentEmpty:         "it has no replicas",
-	NoLiveReplica:           "all replicas are down",
-	LeaderNone:              "it has no leader",
-	LeaderNotLive:           "its leader is down",
-	IsrEmpty:                "its ISR is empty",
-	NoLiveIsrMember:         "all in-sync replicas are down",
-	LiveIsrNotAssigned:      "the in-sync replicas that are up no longer belong to it",
-	NewerControllerEpoch:    "a newer controller has written its state",
-	ElectableNow:            "a leader can be elected now",
-	UncleanElectionDisabled: "unclean election is disabled",
-	TopicDeleting:           "the topic is being deleted",
+	state.NoStateZnode:            "its state znode does not exist",
+	state.StateZnodeUnparsable:    "its state znode cannot be read",
+	state.AssignmentEmpty:         "it has no replicas",
+	state.NoLiveReplica:           "all replicas are down",
+	state.LeaderNone:              "it has no leader",
+	state.LeaderNotLive:           "its leader is down",
+	state.IsrEmpty:                "its ISR is empty",
+	state.NoLiveIsrMember:         "all in-sync replicas are down",
+	state.LiveIsrNotAssigned:      "the in-sync replicas that are up no longer belong to it",
+	state.NewerControllerEpoch:    "a newer controller has written its state",
+	state.ElectableNow:            "a leader can be elected now",
+	state.UncleanElectionDisabled: "unclean election is disabled",
+	state.TopicDeleting:           "the topic is being deleted",
 }
 
 // whyText is the answer of Why for people.

@@ -1,4 +1,4 @@
-package state
+package report
 
 import (
 	"encoding/json"
@@ -12,13 +12,14 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
 // The trees for these tests contain the expected results, in a field that Load ignores.
 // Only those that don't need a controller are checked here.
 
-type report struct {
+type expectations struct {
 	Expect struct {
 		Controller  *controllerWanted          `json:"controller"`
 		LiveBrokers []int32                    `json:"live_brokers"`
@@ -63,21 +64,21 @@ type summaryWanted struct {
 
 func reportFiles(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob("testdata/reports/*.json")
+	files, err := filepath.Glob("../state/testdata/reports/*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d report trees found: %v", len(files), err)
 	}
 	return files
 }
 
-func loadFile(t testing.TB, path string) *File {
+func loadFile(t testing.TB, path string) *state.File {
 	t.Helper()
 	r, err := os.Open(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	f, err := Load(r)
+	f, err := state.Load(r)
 	if err != nil {
 		t.Fatalf("%s: %v", path, err)
 	}
@@ -91,11 +92,11 @@ func TestReportTreesAreReadAsExpected(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var want report
+			var want expectations
 			if err := json.Unmarshal(text, &want); err != nil {
 				t.Fatal(err)
 			}
-			s := ClusterOf(loadFile(t, path))
+			s := state.ClusterOf(loadFile(t, path))
 			checkCluster(t, s, &want)
 			checkTopics(t, s, want.Expect.Topics)
 			if want.Expect.Summary != nil {
@@ -111,7 +112,7 @@ func TestReportTreesAreReadAsExpected(t *testing.T) {
 	}
 }
 
-func checkCluster(t *testing.T, s *Cluster, want *report) {
+func checkCluster(t *testing.T, s *state.Cluster, want *expectations) {
 	t.Helper()
 	if want.Expect.Controller != nil {
 		equal(t, "controller", describeController(s.Controller()), Controller(*want.Expect.Controller))
@@ -121,9 +122,9 @@ func checkCluster(t *testing.T, s *Cluster, want *report) {
 	}
 }
 
-func checkTopics(t *testing.T, s *Cluster, want map[string]topicWanted) {
+func checkTopics(t *testing.T, s *state.Cluster, want map[string]topicWanted) {
 	t.Helper()
-	have := map[string]TopicStatus{}
+	have := map[string]state.TopicStatus{}
 	for status := range s.Topics() {
 		have[status.Name] = status
 	}
@@ -137,12 +138,12 @@ func checkTopics(t *testing.T, s *Cluster, want map[string]topicWanted) {
 		if !w.Exists {
 			continue
 		}
-		sum := s.topicSummary(status)
+		sum := topicSummary(s, status)
 		equal(t, name+" readable", sum.Readable, *w.Readable)
 		equal(t, name+" partitions", sum.Partitions, w.Partitions)
 		equal(t, name+" queued", s.View().IsQueued(name), w.Deleting)
 		if w.Reasons != nil {
-			td := s.topicDeletion(name)
+			td := topicDeletion(s, name)
 			reasons := []string{}
 			for _, r := range td.IneligibleReasons {
 				reasons = append(reasons, string(r))
@@ -154,7 +155,7 @@ func checkTopics(t *testing.T, s *Cluster, want map[string]topicWanted) {
 	}
 }
 
-func checkPartitions(t *testing.T, s *Cluster, want map[string]partitionWanted) {
+func checkPartitions(t *testing.T, s *state.Cluster, want map[string]partitionWanted) {
 	t.Helper()
 	n := 0
 	for topic := range s.View().Topics() {
@@ -181,13 +182,13 @@ func (w partitionWanted) withLists() partitionWanted {
 
 func listed(ids []int32) []int32 { return append([]int32{}, ids...) }
 
-func partitionSeen(s *Cluster, tp model.TopicPartition) partitionWanted {
+func partitionSeen(s *state.Cluster, tp model.TopicPartition) partitionWanted {
 	p := s.View().Partition(tp)
 	if p == nil {
 		return partitionWanted{State: "unknown"}
 	}
 	a := p.Assignment
-	have := partitionWanted{Replicas: a.Replicas, Adding: a.Adding, Removing: a.Removing, State: PartitionStateName(p), Why: s.Why(tp)}
+	have := partitionWanted{Replicas: a.Replicas, Adding: a.Adding, Removing: a.Removing, State: state.PartitionStateName(p), Why: s.Why(tp)}
 	if p.Leadership != nil {
 		leader := p.Leadership.Leader
 		have.Leader, have.ISR = &leader, listed(p.Leadership.ISR)
@@ -195,7 +196,7 @@ func partitionSeen(s *Cluster, tp model.TopicPartition) partitionWanted {
 	return have.withLists()
 }
 
-func checkSummary(t *testing.T, s *Cluster, w *summaryWanted) {
+func checkSummary(t *testing.T, s *state.Cluster, w *summaryWanted) {
 	t.Helper()
 	v := s.View()
 	have := summaryWanted{Topics: v.TopicCount, Offline: v.PartitionCounts[model.OfflinePartition],
@@ -209,7 +210,7 @@ func checkSummary(t *testing.T, s *Cluster, w *summaryWanted) {
 			if p.State == model.OnlinePartition && underReplicated(p) {
 				have.UnderReplicated++
 			}
-			if slices.Contains(s.Why(model.TP(topic.Name, n)), ElectableNow) {
+			if slices.Contains(s.Why(model.TP(topic.Name, n)), state.ElectableNow) {
 				have.OfflineElectable++
 			}
 		}
@@ -229,8 +230,8 @@ func equal[T any](t *testing.T, what string, have, want T) {
 	}
 }
 
-// checkStateJSON decodes what State writes and compares it with the survey.
-func checkStateJSON(t *testing.T, s *Cluster) {
+// checkStateJSON decodes what State writes and compares it with the cluster.
+func checkStateJSON(t *testing.T, s *state.Cluster) {
 	t.Helper()
 	var b strings.Builder
 	if err := BuildState(s, "tree", "x").WriteJSON(&b); err != nil {
