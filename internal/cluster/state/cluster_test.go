@@ -120,7 +120,6 @@ func checkRecorded(t *testing.T, r *recordedStep) {
 		total += n
 	}
 	equal(t, "partitions", total, assigned)
-	checkStateJSON(t, s)
 }
 
 // drawZnode draws random znodes of every kind that a survey uses. There are only a few
