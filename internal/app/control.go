@@ -111,14 +111,16 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	if !c.headless {
 		now, c.znodes = mirrored(ctx, c.opt.ZooKeeper, c.opt.Settings.Engine)
 	}
-	session := c.start(self, cancel, now)
+	session := c.start(self, cancel)
 	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign
 	defer stop()
 	var err error
 	if c.headless {
 		newStatusPrinter(c.opt.Say, self).print(ctx, session.Frames())
 	} else {
-		err = show(ctx, withForks(ctx, Screen{withFindings(ctx, session.Frames(), now), session.Do}, now, c.opt.Time))
+		opt := c.opt.Time
+		opt.controller = session.Config
+		err = show(ctx, withForks(ctx, Screen{session.Frames(), session.Do}, now, opt))
 	}
 	c.resign(session)
 	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) {
@@ -151,7 +153,7 @@ func (c *Control) connect(ctx context.Context) error {
 	return nil
 }
 
-func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc, now snapshot) *debugger.Session {
+func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debugger.Session {
 	cfg := c.opt.Settings.Engine
 	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers, cfg.TakeOver = c.id, c.brokerConfig, &self, true, c.opt.TakeOver
 	eng := engine.New(cfg)
@@ -160,8 +162,8 @@ func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc, now s
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
 	}
-	if now != nil {
-		options.Try, options.Znodes, options.HistoryBytes, options.Breakpoints = now.try, c.znodes, c.opt.Time.HistoryBytes, c.opt.Time.Breakpoints
+	if !c.headless {
+		options.Znodes, options.HistoryBytes, options.Breakpoints = c.znodes, c.opt.Time.HistoryBytes, c.opt.Time.Breakpoints
 	}
 	s := debugger.NewSession(options)
 	c.session.Store(s)

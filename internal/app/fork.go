@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	"kstate/internal/ops/migrate"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -38,7 +38,7 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 	case t.Find(model.TopicsPath) == nil:
 		r.ending = &model.Attention{Unknown: "its last moment has no znodes"}
 	default:
-		r.ending = (&whatif.Monitor{Migration: migrate.SummaryByZnodes}).Look(t.Fork(), config, shown.Present())
+		r.ending = new(analysis.Auditor).At(shown.Present(), analysis.Snapshot{Tree: t.Fork(), Config: config})
 	}
 	return r
 }
@@ -61,7 +61,7 @@ func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) fork {
 		o.copyBreakpoints(l.opt.Time.Breakpoints)
 	}
 	last, _ := l.Session().Frame(ctx)
-	r.Screen, r.seen = withHistory(ctx, l.present(ctx), l.snapshot, l.opt.Time), last.Notices.Seq()
+	r.Screen, r.seen = withHistory(ctx, l.present(), l.snapshot, l.timeOptions()), last.Notices.Seq()
 	return r
 }
 

@@ -102,7 +102,7 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 		return nil, errors.Join(err, l.Close())
 	}
 	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
-		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Try: snapshot(l.snapshot).try, Scenarios: l.offered(),
+		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Scenarios: l.offered(),
 		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes})
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
@@ -136,9 +136,20 @@ func (l *Lab) run(ctx context.Context, o *forkPoint, opt debugger.Options) error
 
 // Screen shows the lab until ctx ends. It takes the frames of the Session.
 func (l *Lab) Screen(ctx context.Context) Screen {
+	return withForks(ctx, l.present(), l.snapshot, l.timeOptions())
+}
+
+func (l *Lab) timeOptions() TimeOptions {
 	opt := l.opt.Time
-	opt.like = l.like
-	return withForks(ctx, l.present(ctx), l.snapshot, opt)
+	opt.like, opt.controller, opt.disk = l.like, l.Session().Config, l.disk
+	return opt
+}
+
+func (l *Lab) disk(broker int32) []model.LogDir {
+	if c := l.Cluster(); c != nil {
+		return c.Disk(broker)
+	}
+	return nil
 }
 
 // like is what a copy keeps of the lab's settings.
@@ -156,8 +167,8 @@ func (l *Lab) znodes() model.Znodes {
 	return nil
 }
 
-func (l *Lab) present(ctx context.Context) Screen {
-	return Screen{withFindings(ctx, l.Session().Frames(), l.snapshot), l.Session().Do}
+func (l *Lab) present() Screen {
+	return Screen{l.Session().Frames(), l.Session().Do}
 }
 
 func (l *Lab) snapshot(context.Context) (znodes.Tree, state.Config, error) {

@@ -24,7 +24,7 @@ func (d electing) preview(s model.Strategy, scope model.Scope) *model.ElectionPr
 	d.T.Helper()
 	f := d.Frame()
 	before := f.Preview
-	d.Session().Do(model.PreviewElection{Strategy: s, Scope: scope})
+	d.Press(model.PreviewElection{Strategy: s, Scope: scope})
 	f = d.Await("the preview is there", func(f *model.Frame) bool {
 		p := f.Preview
 		return p != nil && p != before && p.Strategy == s && p.Scope == scope
@@ -191,7 +191,7 @@ var orders0, orders1, clicks0, unclean0 = model.TP("orders", 0), model.TP("order
 
 func TestPreferredElection(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.Start(t, lab.Options{Brokers: 3})}
+	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
 	d.Up()
 	d.Cut(1)
 	d.passesOver(model.PreferredStrategy, orders0, model.ErrPreferredLeaderNotAvailable)
@@ -205,7 +205,7 @@ func TestPreferredElection(t *testing.T) {
 
 func TestOfflineElection(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.Start(t, lab.Options{Brokers: 3})}
+	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
 	d.Up()
 	d.Cut(1)
 	d.Back(1)
@@ -237,7 +237,7 @@ func (d electing) lose(model.TopicPartition) {
 
 func TestUncleanElection(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.Start(t, lab.Options{Brokers: 3})}
+	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
 	d.Up()
 	d.lose(clicks0)
 	d.passesOver(model.OfflineUncleanStrategy, orders1, model.ErrElectionNotNeeded)
@@ -246,7 +246,7 @@ func TestUncleanElection(t *testing.T) {
 }
 
 func TestReassignElection(t *testing.T) {
-	d := electing{labtest.Start(t, lab.Options{Brokers: 4})}
+	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 4})}
 	d.Up()
 	d.Cluster().Cluster().Broker(4).SetBehavior(broker.Behavior{Mode: model.Lagging})
 	d.Do(model.Reassign{TopicPartition: unclean0, Target: []int32{4, 3}})
@@ -259,7 +259,7 @@ func TestReassignElection(t *testing.T) {
 
 func TestControlledShutdownElection(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.Start(t, lab.Options{Brokers: 3})}
+	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
 	d.Up()
 	d.Pause()
 	d.Session().Do(model.ShutDownBroker{Broker: 1})
@@ -305,7 +305,7 @@ func TestControlledShutdownElection(t *testing.T) {
 
 func TestElectionOnATopicAndOnABroker(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.Start(t, lab.Options{Brokers: 3})}
+	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
 	d.Up()
 	d.Cut(1)
 	d.Back(1)

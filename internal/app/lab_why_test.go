@@ -14,10 +14,10 @@ import (
 // broker is back.
 func TestADeletionThatWaitsIsExplained(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
 	d.Up()
 	topic := model.Subject{Kind: model.TopicSubject, Topic: "orders"}
-	d.Session().Do(model.Explain{Subject: topic})
+	d.Press(model.Explain{Subject: topic})
 	d.Await("orders is explained", func(f *model.Frame) bool {
 		return f.Explanation != nil && f.Explanation.Subject == topic && f.Explanation.State == "not-deleting"
 	})

@@ -9,9 +9,9 @@ import (
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
-	"kstate/internal/diagnose/whatif"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
 	"kstate/internal/zk/znodes"
@@ -50,7 +50,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: state.DefaultConfig(), Admin: opt.Admin, Explain: explainTree, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: state.DefaultConfig(), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
 	if w != nil {
 		options.Journal = w.Shown
 		options.Recorded = append(options.Recorded, w.Seen)
@@ -82,24 +82,17 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 	return reason(ctx, lost(<-ended))
 }
 
-// explainTree explains a subject of a live cluster.
-func explainTree(t znodes.Tree, dualWrite bool, subject model.Subject) (*model.Explanation, error) {
-	f := whatif.FileOf(t, state.InferTree(&t))
-	f.Config.DualWrite = dualWrite
-	return whatif.Explain(f, state.ClusterOf(f), subject)
-}
-
 func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) Screen {
 	now := func(ctx context.Context) (znodes.Tree, state.Config, error) {
 		t, dualWrite, ok := o.Tree()
 		if !ok {
-			return t, state.Config{}, errLoading
+			return t, state.Config{}, analysis.ErrLoading
 		}
 		config := state.InferTree(&t)
 		config.DualWrite = dualWrite
 		return t, config, nil
 	}
-	return withForks(ctx, Screen{withFindings(ctx, o.Frames(), now), o.Do}, now, opt)
+	return withForks(ctx, Screen{o.Frames(), o.Do}, now, opt)
 }
 
 // Watch passes every event of a live cluster to tell, until ctx ends or tell fails. brokers may be nil.

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"time"
 
-	"kstate/internal/cluster/state"
+	"kstate/engine"
+	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/lab"
-	"kstate/internal/ops/migrate"
 	"kstate/model"
 )
 
@@ -58,8 +58,10 @@ const commandsWaiting = 1024
 type TimeOptions struct {
 	HistoryBytes int64
 	Breakpoints  *debugger.Breakpoints
-	start        model.LookAt       // see timeline.Options
-	like         func() lab.Options // of a lab: what its copies keep of it
+	start        model.LookAt                      // see timeline.Options
+	like         func() lab.Options                // of a lab: what its copies keep of it
+	controller   func() engine.Config              // nil unless the controller is kstate's own, and runs
+	disk         func(broker int32) []model.LogDir // of a lab
 }
 
 // sender gives commands to a goroutine that runs until ctx ends.
@@ -73,15 +75,32 @@ func sender(ctx context.Context) (<-chan model.Command, func(model.Command)) {
 	}
 }
 
-// withHistory lets a screen look back.
+// replace sends a value in place of one that nobody took. The channel has room for one, and no other
+// sender.
+func replace[T any](c chan T, v T) {
+	select {
+	case <-c:
+	default:
+	}
+	c <- v
+}
+
+// withHistory lets a screen look back, and adds findings and the other answers to its frames.
 func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
 	out := make(chan model.Frame, 1)
 	commands, do := sender(ctx)
+	present := func() analysis.Snapshot {
+		s := analysis.Snapshot{Disk: opt.disk}
+		s.Tree, s.Config, s.Err = now(ctx)
+		if opt.controller != nil {
+			s.Controller = opt.controller()
+		}
+		return s
+	}
 	go func() {
 		defer close(out)
 		timeline.Run(ctx, timeline.Options{Frames: s.Frames, Do: s.Do, Commands: commands, Show: func(f model.Frame) { replace(out, f) },
-			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Migration: migrate.SummaryByZnodes,
-			Config: func() state.Config { _, c, _ := now(ctx); return cmp.Or(c, state.DefaultConfig()) }})
+			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Snapshot: present})
 	}()
 	return Screen{out, do}
 }

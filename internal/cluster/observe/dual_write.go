@@ -67,7 +67,7 @@ func (o *Observer) setDualWrite(on bool) {
 	if o.survey.Config().DualWrite != on {
 		o.survey.SetDualWrite(on)
 		o.dualWrite.Store(on)
-		o.dirty, o.brokers, o.why.stale = true, nil, true
+		o.dirty, o.brokers = true, nil
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kstate/engine"
 	"kstate/internal/cluster/shadow"
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
@@ -49,9 +48,6 @@ type Options struct {
 	// must not wait. It may be nil.
 	Migration func(*state.Cluster) *model.Migration
 	Admin     Administrator // plans changes; nil in observe mode
-	// Explain explains a subject, and tries its advice. Without it, no advice is tried.
-	// dualWrite is that of state.Config.
-	Explain func(t znodes.Tree, dualWrite bool, s model.Subject) (*model.Explanation, error)
 }
 
 // Observer follows one cluster. It sends frames, of which only the newest is kept, and
@@ -82,10 +78,6 @@ type Observer struct {
 	dirty     bool
 	shown     time.Time // the last frame
 
-	inspector inspector
-	why       explaining
-	preview   *model.ElectionPreview
-
 	following  following
 	deletions  deletions
 	silence    stallDetector
@@ -107,8 +99,8 @@ type lost struct {
 func New(opt Options) *Observer {
 	return &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), done: make(chan struct{}),
 		survey: state.NewCluster(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
-		progress: &model.Progress{What: "connecting"}, inspector: newInspector(opt.Conn),
-		why: explaining{news: make(chan *model.Explanation)}, following: newFollowing(), deletions: newDeletions(), silence: newStallDetector(), admin: newAdministration(opt.Admin)}
+		progress:  &model.Progress{What: "connecting"},
+		following: newFollowing(), deletions: newDeletions(), silence: newStallDetector(), admin: newAdministration(opt.Admin)}
 }
 
 // Frames sends the newest frame; older ones that nobody took are dropped. It is closed
@@ -162,16 +154,9 @@ func (o *Observer) Run(ctx context.Context) error {
 			o.takeShadowNews()
 		case c := <-o.cmds:
 			o.command(c)
-		case in := <-o.inspector.read:
-			o.inspector.take(in)
-			o.dirty = true
-		case e := <-o.why.news:
-			o.explained(e)
 		case n := <-o.admin.news:
 			o.adminDone(n)
 		case <-tick.C:
-			o.inspector.look(o.lost == nil)
-			o.updateExplanation(ctx)
 			o.watchUpkeep(time.Now())
 			o.checkRegularly()
 			o.followChanges()
@@ -209,7 +194,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 	var fed []shadow.Update
 	defer func() { o.following.shadow.Feed(fed) }()
 	now := time.Now().UnixMilli()
-	o.dirty, o.brokers, o.why.stale = true, nil, true
+	o.dirty, o.brokers = true, nil
 	for i := range changes {
 		c := &changes[i]
 		switch c.Mark {
@@ -241,7 +226,6 @@ func (o *Observer) treeComplete(now int64) {
 	}
 	if o.lost != nil {
 		o.notice(model.Info, fmt.Sprintf("the screen is up to date again after %v", (time.Duration(now-o.lost.since)*time.Millisecond).Round(100*time.Millisecond)))
-		o.inspector.stale = true
 	}
 	first := !o.synced
 	o.synced, o.lost = true, nil
@@ -273,7 +257,6 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.survey.Apply(z)
 	o.tree.Apply(&z)
 	o.moment = nil
-	o.inspector.changed(c.Path)
 	var is *model.LeaderIsrAndControllerEpoch
 	if !z.Missing {
 		is = o.survey.View().Leadership(ref.TopicPartition())
@@ -332,18 +315,8 @@ func (o *Observer) firstTroubles(now int64) {
 }
 
 func (o *Observer) command(c model.Command) {
-	switch c := c.(type) {
-	case model.Inspect:
-		o.inspector.choose(c.Subject)
-		o.dirty = true
-		return
-	case model.PreviewElection:
-		broker := engine.WithDynamicSettings(nil, o.survey.Controller().ID, func(path string) []byte { return o.tree.Znode(path).Data })
-		o.preview = engine.PreviewScope(o.survey.Freeze(), model.NoIBP, c, broker, o.tree.Znode)
-		o.dirty = true
-		return
-	case model.Explain:
-		o.why.subject, o.why.explanation, o.why.stale, o.why.next, o.dirty = c.Subject, nil, true, time.Time{}, true
+	switch c.(type) {
+	case model.Inspect, model.Explain, model.PreviewElection: // they are answered from the frames and the Tree
 		return
 	}
 	if !o.administer(c) {
@@ -408,8 +381,8 @@ func (o *Observer) frame() model.Frame {
 	}
 	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Now: time.Now().UnixMilli(), Run: model.Running,
 		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.survey.Freeze(), Brokers: o.brokers,
-		History: o.history.Snapshot(), Notices: o.notices, Inspection: o.inspector.inspection, Explanation: o.why.explanation,
-		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome, Preview: o.preview}
+		History: o.history.Snapshot(), Notices: o.notices,
+		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome}
 	if o.opt.Journal != nil {
 		f.Journal = o.opt.Journal()
 	}

@@ -178,38 +178,10 @@ func TestTheTreeIsShownAndFollowed(t *testing.T) {
 	}
 }
 
-// An answer that does not come keeps nothing else from the screen.
-func TestAReadOfTheInspectorHoldsNothingUp(t *testing.T) {
-	s := newStage(t)
-	release := make(chan struct{})
-	s.onRequest(func(r server.Request) server.Verdict {
-		if r.Op == server.OpMultiRead {
-			return server.Verdict{Hold: release}
-		}
-		return server.Verdict{}
-	})
-	s.o.Do(model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "t"}})
-	s.await("a beat has come", func(f *model.Frame) bool { return f.Inspection == nil })
-	s.o.Do(model.Pause{})
-	s.await("a refusal is told", told("can pause the controller"))
-	if s.frame.Inspection != nil {
-		t.Error("an inspection without an answer")
-	}
-	close(release)
-	s.await("the inspection", func(f *model.Frame) bool { return f.Inspection != nil })
-	if in := s.frame.Inspection; in.Subject.Topic != "t" || len(in.Znodes) != 3 || !strings.Contains(string(in.Znodes[0].Data), `"partitions"`) || !in.Znodes[1].Missing || in.At == 0 {
-		t.Errorf("inspected: %+v", in)
-	}
-	s.set("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2],"1":[2,1],"2":[1]}}`)
-	s.await("the inspection is fresh", func(f *model.Frame) bool { return strings.Contains(string(f.Inspection.Znodes[0].Data), `"2"`) })
-}
-
-// Nothing is asked again as long as nothing changes, whatever is looked at.
+// Nothing is asked again as long as nothing changes.
 func TestNothingIsPolled(t *testing.T) {
 	t.Parallel()
 	s := newStage(t)
-	s.o.Do(model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}})
-	s.await("the inspection", func(f *model.Frame) bool { return f.Inspection != nil })
 	before := s.asked()
 	beats := 0
 	s.await("two more frames by the clock", func(*model.Frame) bool { beats++; return beats > 2 })
@@ -229,13 +201,11 @@ func TestALostConnectionAgesTheFrame(t *testing.T) {
 		t.Errorf("lost at %d: %+v, notices %+v", before, c, s.frame.Notices)
 	}
 	s.write(server.Delete("/brokers/ids/1", -1))
-	s.o.Do(model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}})
 	s.await("another frame", func(f *model.Frame) bool {
 		return !f.Connection.Connected && f.View.IsLive(1) && f.Connection.Since == c.Since
 	})
 	s.away.Store(false)
 	s.await("what was missed", func(f *model.Frame) bool { return f.Connection.Connected && !f.View.IsLive(1) })
-	s.await("the inspection", func(f *model.Frame) bool { return f.Inspection != nil && f.Inspection.Znodes[0].Missing })
 	if !told("up to date again")(&s.frame) {
 		t.Errorf("notices %+v", s.frame.Notices)
 	}

@@ -61,12 +61,7 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 		s.clearFault(c)
 	case model.ReleaseAnswers:
 		s.releaseAnswers(c)
-	case model.Inspect:
-		s.subject, s.inspection = c.Subject, nil
-	case model.Explain:
-		s.explain(c.Subject)
-	case model.PreviewElection:
-		s.previewElection(c)
+	case model.Inspect, model.Explain, model.PreviewElection: // an analysis.Worker answers them
 	case model.ForceMove:
 		s.forceMove(c)
 	case model.RunElection:
@@ -110,17 +105,6 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	}
 }
 
-// previewElection computes the result of an election from frozen memory, outside the loop.
-func (s *Session) previewElection(c model.PreviewElection) {
-	v := s.opt.Engine.View()
-	cfg := s.opt.Engine.Config()
-	env := s.opt.Env
-	var p *model.ElectionPreview
-	s.aside(func() {
-		p = engine.PreviewScope(v, cfg.IBP, c, cfg.BrokerConfig, env.Peek)
-	}, func() { s.preview = p })
-}
-
 // forceMove has the controller refuse an illegal transition.
 func (s *Session) forceMove(c model.ForceMove) {
 	switch v := s.opt.Engine.View(); {
@@ -136,7 +120,6 @@ func (s *Session) forceMove(c model.ForceMove) {
 
 // runElection queues the election as an event of the engine.
 func (s *Session) runElection(c model.RunElection) {
-	s.preview = nil
 	tps := engine.PartitionsOf(s.opt.Engine.View(), c.Scope.Subject)
 	if len(tps) == 0 {
 		s.notice(model.Warn, "there are no such partitions")
@@ -239,7 +222,7 @@ func (s *Session) restart(ctx context.Context, o pendingCommand) bool {
 // replace closes the engine and continues with the one that the lab gives for a command.
 func (s *Session) replace(ctx context.Context, lab Lab, o pendingCommand, then func(error)) {
 	s.generation++
-	s.resetting, s.inspecting, s.inFlight = true, false, nil
+	s.resetting, s.inFlight = true, nil
 	s.opt.Engine.Close()
 	var fresh *engine.Engine
 	var env Environment

@@ -17,7 +17,7 @@ type Environment interface {
 	EventEnded(e model.Event, v *model.View, active bool)
 	// ExpireSession ends the controller's ZooKeeper session, as a fault.
 	ExpireSession() error
-	// Peek reads a znode for the screen. It may take long.
+	// Peek reads a znode that the next step would overwrite. It may take long.
 	Peek(path string) model.Znode
 	// Connection, Channels and Brokers describe the present state. They must not block.
 	Connection() model.Connection
@@ -39,8 +39,6 @@ type Lab interface {
 	// LoseConnection breaks the controller's connection to ZooKeeper at its next request
 	// with that operation, before or after ZooKeeper has done it.
 	LoseConnection(op model.Op, after bool)
-	// Disk is what the log directories of a broker hold. It may take long.
-	Disk(broker int32) []model.LogDir
 	// Scenario is how far the exercise is, judged by the frame that is about to be shown;
 	// nil if there is none. It must not block.
 	Scenario(f *model.Frame) *model.Scenario

@@ -23,8 +23,7 @@ func (s *Session) showFrame() time.Duration {
 		return period - since
 	}
 	s.peekStep()
-	s.peekSubject()
-	s.updateExplanation()
+	s.shareConfig()
 	f := s.frame()
 	s.dirty, s.lastFrame = false, time.Now()
 	select { // the newest replaces one that nobody took
@@ -35,6 +34,20 @@ func (s *Session) showFrame() time.Duration {
 	return time.Second
 }
 
+// Config is that of the controller at the newest frame. Any goroutine may call it. It is not in the
+// frame, because it can hold passwords.
+func (s *Session) Config() engine.Config {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.config
+}
+
+func (s *Session) shareConfig() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.config = s.opt.Engine.Config()
+}
+
 // frame is the whole picture for the screen.
 func (s *Session) frame() model.Frame {
 	e := s.opt.Engine
@@ -43,7 +56,7 @@ func (s *Session) frame() model.Frame {
 	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Now: s.opt.Clock(),
 		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
-		Inspection: s.inspection, Explanation: s.why.explanation, StepZnodes: s.stepZnodes, Preview: s.preview, Notices: s.notices}
+		StepZnodes: s.stepZnodes, Notices: s.notices}
 	switch {
 	case s.inFlight != nil:
 		f.Run = model.Waiting
@@ -111,31 +124,6 @@ func (s *Session) peekStep() {
 	}, func() {
 		if s.stepZnodes != nil && s.stepZnodes.Position == position {
 			s.stepZnodes = out
-		}
-	})
-}
-
-// peekSubject reads the inspected subject's znodes, unless that has just been done.
-func (s *Session) peekSubject() {
-	now := s.opt.Clock()
-	if s.subject.Kind == model.NoSubject || s.inspecting ||
-		s.inspection != nil && now-s.inspection.At < inspectPeriod.Milliseconds() {
-		return
-	}
-	s.inspecting = true
-	subject, env := s.subject, s.opt.Env
-	in := &model.Inspection{Subject: subject, At: now}
-	s.aside(func() {
-		for _, path := range subject.Paths() {
-			in.Znodes = append(in.Znodes, env.Peek(path))
-		}
-		if lab := labOf(env); lab != nil && subject.Kind == model.BrokerSubject {
-			in.Dirs = lab.Disk(subject.Broker)
-		}
-	}, func() {
-		s.inspecting = false
-		if subject == s.subject {
-			s.inspection = in
 		}
 	})
 }

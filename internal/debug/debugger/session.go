@@ -24,9 +24,6 @@ type Options struct {
 	StateChangeLog io.Writer            // gets the transitions; may be nil
 	Journal        *journal.Writer      // may be nil; who opened it closes it
 
-	// Try tries the advice of an explanation on a copy of the cluster. It may be nil.
-	Try func(*model.Explanation)
-
 	Breakpoints  *Breakpoints // may be nil
 	HistoryBytes int64        // the memory for looking back; with 0, the history has no moments
 	// Znodes forks the cluster's znodes, or returns nil. It must be quick. HistoryBytes needs it.
@@ -43,13 +40,12 @@ type Options struct {
 }
 
 const (
-	momentShown   = 12                     // events and entries in a moment of the past
-	queueShown    = 200                    // events of the queue in a frame
-	batchShown    = 200                    // entries of the open batch in a frame
-	framesPerSec  = 30                     // at most
-	inspectPeriod = 250 * time.Millisecond // between two reads of the inspector's znodes
-	znodesPeeked  = 32                     // znodes read for the next step
-	stepsAtOnce   = 256                    // before inputs and commands are taken again
+	momentShown  = 12  // events and entries in a moment of the past
+	queueShown   = 200 // events of the queue in a frame
+	batchShown   = 200 // entries of the open batch in a frame
+	framesPerSec = 30  // at most
+	znodesPeeked = 32  // znodes read for the next step
+	stepsAtOnce  = 256 // before inputs and commands are taken again
 )
 
 // Session runs the loop of one engine. It sends frames, of which only the newest is kept,
@@ -64,7 +60,8 @@ type Session struct {
 	mu       sync.Mutex
 	inputs   []model.TimedInput
 	commands []pendingCommand
-	jobs     []func() // what the loop has to run, such as results of work outside it
+	jobs     []func()      // what the loop has to run, such as results of work outside it
+	config   engine.Config // at the newest frame
 
 	// only for the loop
 	mode           runMode
@@ -91,13 +88,8 @@ type Session struct {
 	notices        model.Notices
 	asked          uint64 // requests of the operator
 	takeoverFailed string // why the last takeover failed, as reported
-	inspection     *model.Inspection
-	inspecting     bool
-	subject        model.Subject
 	stepZnodes     *model.StepZnodes
-	preview        *model.ElectionPreview
 	beforeElection *model.View // while an election of the operator runs
-	why            explaining
 	resetting      bool
 	resets         int
 	gone           bool // the engine was closed, and there is no new one
@@ -159,8 +151,7 @@ func (s *Session) start() {
 
 // begin begins with a new engine.
 func (s *Session) begin() {
-	s.inFlight, s.stepZnodes, s.preview, s.inspection = nil, nil, nil, nil
-	s.why = explaining{subject: s.why.subject}
+	s.inFlight, s.stepZnodes = nil, nil
 	s.dirty = true // taken is not reset: a late command must not match a step of the new engine
 	s.faults.mu.Lock()
 	s.faults.lab = labOf(s.opt.Env)

@@ -1,7 +1,7 @@
 // Package timeline lets a screen look back. It stands between the screen and whatever sends frames: a
 // controller, an observer or a replay. In the present it passes frames and commands on. In the past it
 // makes frames from the moments in the history, and no command reaches the cluster. So looking back
-// never holds a controller.
+// never holds a controller. To the frames of both it adds the answers of an analysis.Worker.
 //
 // Duties of the caller: give it the Breakpoints that the controller has. The history of a replay must end
 // with a record that stands for its end.

@@ -4,9 +4,8 @@ import (
 	"context"
 	"time"
 
-	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
-	"kstate/internal/diagnose/whatif"
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -19,9 +18,8 @@ type Options struct {
 	Show     func(model.Frame)
 
 	Breakpoints *debugger.Breakpoints
-	Config      func() state.Config                   // the settings that znodes don't show
-	Migration   func(*state.Cluster) *model.Migration // see whatif.Monitor
-	Start       model.LookAt                          // where a replay opens
+	Snapshot    func() analysis.Snapshot // of the present; any goroutine may call it
+	Start       model.LookAt             // where a replay opens
 }
 
 const (
@@ -42,21 +40,20 @@ type timeline struct {
 	pace    model.Pace
 	playing <-chan time.Time // nil if the past stands still
 
-	asked     question
-	details   details
-	questions chan question
-	answers   chan details
-	patience  <-chan time.Time // nil unless the screen waits for details
-	searching whatif.Monitor   // for breakpoints on findings
+	// The present keeps its own worker while the screen looks back: breakpoints wait for its findings,
+	// and it knows since when they are there.
+	presentWorker, pastWorker *analysis.Worker
+	subjects                  analysis.Subjects
+	patience                  <-chan time.Time // nil unless the screen waits for the answers about a moment
+	searching                 analysis.Auditor // for breakpoints on findings
 }
 
 // Run works until ctx ends or the frames do.
 func Run(ctx context.Context, opt Options) {
-	t := &timeline{Options: opt, pace: playPace, questions: make(chan question, 1), answers: make(chan details)}
+	t := &timeline{Options: opt, pace: playPace}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	t.searching.Migration = opt.Migration
-	go answer(ctx, t.questions, t.answers, whatif.Monitor{Migration: opt.Migration}, opt.Config)
+	t.presentWorker, t.pastWorker = analysis.Start(ctx, opt.snapshot), analysis.Start(ctx, opt.snapshot)
 	var commands <-chan model.Command // they wait for the first frame
 	for {
 		select {
@@ -66,7 +63,7 @@ func Run(ctx context.Context, opt Options) {
 			if !open {
 				return
 			}
-			t.follow(f)
+			t.setPresent(f)
 			commands = opt.Commands
 		case c := <-commands:
 			if t.command(c) {
@@ -75,11 +72,11 @@ func Run(ctx context.Context, opt Options) {
 			}
 		case <-t.playing:
 			t.play()
-		case d := <-t.answers:
-			if d.serial == t.asked.serial {
-				if t.details = d; d.complete {
-					t.patience = nil
-				}
+		case <-t.presentWorker.Changed():
+			t.attachAnswers()
+		case <-t.pastWorker.Changed():
+			if _, complete := t.pastWorker.Answers(); complete {
+				t.patience = nil
 			}
 		case <-t.patience:
 			t.patience = nil
@@ -92,9 +89,10 @@ func Run(ctx context.Context, opt Options) {
 
 func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().UnixMilli(), l, text) }
 
-// follow takes a frame of the present.
-func (t *timeline) follow(f model.Frame) {
+// setPresent takes a frame of the present.
+func (t *timeline) setPresent(f model.Frame) {
 	was := t.present
+	f.Attention = was.Attention // until attachAnswers has compared it with the next
 	t.present = f
 	t.notices.Take(f.Notices, &t.seen)
 	if f.Resets != was.Resets {
@@ -112,11 +110,56 @@ func (t *timeline) follow(f model.Frame) {
 			t.hit(query.Record{Record: f.History.Record(n), Number: n})
 		}
 	}
-	if f.Attention != was.Attention && was.Attention != nil && t.Breakpoints.List() != nil {
-		for r := range appeared(was.Attention, f.Attention) {
-			r.Number = f.History.End() - 1
+	t.submitPresent()
+}
+
+// submitPresent gives the present to its worker. That has only findings to make while the screen looks back.
+func (t *timeline) submitPresent() {
+	if t.present.Mode.Replays() {
+		return
+	}
+	subjects := t.subjects
+	if t.past != nil {
+		subjects = analysis.Subjects{}
+	}
+	t.presentWorker.Submit(new(t.present), subjects)
+	t.attachAnswers()
+}
+
+// submit tells the workers that the screen shows another moment or subject.
+func (t *timeline) submit() {
+	if t.past != nil {
+		t.pastWorker.Submit(t.past, t.subjects)
+		if t.patience == nil {
+			t.patience = time.After(detailTimeout)
+		}
+	}
+	t.submitPresent()
+}
+
+// attachAnswers adds what its worker has found to the present, and checks the breakpoints on findings.
+func (t *timeline) attachAnswers() {
+	was := t.present.Attention
+	answers, _ := t.presentWorker.Answers()
+	answers.Attach(&t.present)
+	if is := answers.Attention; is != was && was != nil && t.Breakpoints.List() != nil {
+		for r := range appeared(was, is) {
+			r.Number = t.present.History.End() - 1
 			t.hit(r)
 		}
+	}
+}
+
+// preview asks what an election would come to at the moment on the screen.
+func (t *timeline) preview(c model.PreviewElection) {
+	switch {
+	case t.past == nil:
+		t.presentWorker.Preview(c)
+	case t.past.Past.NoZnodes:
+		t.say(model.Warn, "there is no preview: "+analysis.ErrNoZnodes.Error())
+	default:
+		t.playing = nil
+		t.pastWorker.Preview(c)
 	}
 }
 
@@ -137,7 +180,8 @@ func (t *timeline) hit(r query.Record) {
 	}
 }
 
-// command carries out a command, or tells that it is one for the present.
+// command carries out a command, or tells that it is one for the present. That gets the questions to the
+// workers, too: they tell a paused controller that the operator is still there.
 func (t *timeline) command(c model.Command) (pass bool) {
 	switch c := c.(type) {
 	case model.Travel:
@@ -151,12 +195,15 @@ func (t *timeline) command(c model.Command) (pass bool) {
 			t.say(model.Error, err.Error())
 		}
 	case model.Inspect:
-		t.asked.inspect = c.Subject
-		t.ask()
+		t.subjects.Inspect = c.Subject
+		t.submit()
 		return true
 	case model.Explain:
-		t.asked.explain = c.Subject
-		t.ask()
+		t.subjects.Explain = c.Subject
+		t.submit()
+		return true
+	case model.PreviewElection:
+		t.preview(c)
 		return true
 	default:
 		if t.past == nil {
@@ -206,7 +253,7 @@ func (t *timeline) lookAt(c model.LookAt) {
 	if t.goTo(c.Record, ""); c.Time != 0 && t.past != nil && t.at() < t.end(t.history) {
 		t.past = new(*t.past)
 		t.past.Now = c.Time
-		t.ask()
+		t.submit()
 	}
 }
 
@@ -215,6 +262,7 @@ func (t *timeline) goTo(n int, why string) {
 	h := t.history
 	if n = min(max(n, h.First), t.end(h)); n == h.End() {
 		t.past, t.playing, t.patience, t.history = nil, nil, nil, t.present.History
+		t.submit()
 		return
 	}
 	f := FrameAt(&t.present, h, n)
@@ -222,11 +270,8 @@ func (t *timeline) goTo(n int, why string) {
 		t.say(model.Warn, "this history has no moments to look back at")
 		return
 	}
-	if n != t.at() {
-		t.details = details{}
-	}
 	t.past, f.StopReason = f, why
-	t.ask()
+	t.submit()
 }
 
 // FrameAt is the frame of the moment before a record, without findings; nil if there are no moments.
@@ -249,11 +294,12 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 func (t *timeline) frame() model.Frame {
 	f := t.present
 	if t.past != nil {
-		past, d := *t.past.Past, &t.details
+		past := *t.past.Past
 		past.Behind, past.Present = t.end(f.History)-past.Record, new(f)
 		f = *t.past
 		f.Past, f.History, f.Pace, f.Journal, f.Scenario = &past, t.history, t.pace, t.present.Journal, t.present.Scenario
-		f.Attention, f.Inspection, f.Explanation, f.StepZnodes = d.attention, d.inspection, d.explanation, d.stepZnodes
+		answers, _ := t.pastWorker.Answers()
+		answers.Attach(&f)
 		if t.playing != nil {
 			f.Run = model.Running
 		}

@@ -134,14 +134,14 @@ func (t *timeline) breakpointAt(n int) string {
 	} else if i > 0 {
 		before = max(before, min(n, h.Episodes.At(i-1).Done()))
 	}
-	look := func(n int) *model.Attention {
+	findingsAt := func(n int) *model.Attention {
 		f := FrameAt(&t.present, h, n)
 		if f == nil {
 			return nil
 		}
-		return findings(&t.searching, f, Znodes(f), t.Config())
+		return t.searching.At(f, t.snapshot(f))
 	}
-	for r := range appeared(look(before), look(n)) {
+	for r := range appeared(findingsAt(before), findingsAt(n)) {
 		stop = cmp.Or(stop, t.Breakpoints.Match(r))
 	}
 	return stop

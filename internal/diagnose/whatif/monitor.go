@@ -57,6 +57,9 @@ func (m *Monitor) Look(t znodes.Tree, config state.Config, f *model.Frame) *mode
 	return m.attention(f.Now, true)
 }
 
+// Cluster is what the znodes showed at the last Look. It is valid until the next.
+func (m *Monitor) Cluster() *state.Cluster { return m.survey }
+
 // Jump says that the next look is at another time, so that nothing is carried over from the last one.
 func (m *Monitor) Jump() { m.last = nil }
 

@@ -26,6 +26,8 @@ const Timeout = time.Minute
 type Lab struct {
 	*app.Lab
 	T testing.TB
+	// Press gives a command as the screen does. It is nil unless the lab was started by StartWithScreen.
+	Press func(model.Command)
 
 	mu     sync.Mutex
 	latest model.Frame
@@ -37,6 +39,17 @@ type Lab struct {
 // back to preferred replicas by itself.
 func Start(t testing.TB, cluster lab.Options, change ...func(*app.LabOptions)) *Lab {
 	t.Helper()
+	return start(t, false, cluster, change)
+}
+
+// StartWithScreen is Start with the frames of a screen: they have findings, and the answers to Press.
+func StartWithScreen(t testing.TB, cluster lab.Options, change ...func(*app.LabOptions)) *Lab {
+	t.Helper()
+	return start(t, true, cluster, change)
+}
+
+func start(t testing.TB, screen bool, cluster lab.Options, change []func(*app.LabOptions)) *Lab {
+	t.Helper()
 	d := &Lab{T: t, next: make(chan struct{})}
 	cluster.OnBrokerEvent = d.noteEvent
 	opt := app.LabOptions{Cluster: cluster, KeepLeaders: true}
@@ -47,12 +60,20 @@ func Start(t testing.TB, cluster lab.Options, change ...func(*app.LabOptions)) *
 	if d.Lab, err = app.StartLab(context.Background(), opt); err != nil {
 		t.Fatal(err)
 	}
+	shown := d.Session().Frames()
+	if screen {
+		s := d.Screen(t.Context())
+		shown, d.Press = s.Frames, s.Do
+	}
 	ended := make(chan struct{})
 	var frames sync.WaitGroup
 	frames.Go(func() {
 		for {
 			select {
-			case f := <-d.Session().Frames():
+			case f, open := <-shown:
+				if !open {
+					return
+				}
 				d.take(f)
 			case <-ended:
 				return

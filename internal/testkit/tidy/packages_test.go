@@ -40,13 +40,12 @@ var packages = map[string]rule{
 		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
 	}},
 
-	"internal/debug/journal":   {own: []string{"model"}, modules: []string{"github.com/klauspost/compress"}},
-	"internal/kafka/client":    {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
-	"internal/ops/migrate":     {modules: []string{kmsg}},
-	"internal/cluster/observe": {own: []string{"model", "engine", "zkwatch", "internal/zk/znodes", "internal/cluster/state", "internal/cluster/shadow", "internal/diagnose/rules"}},
-	"internal/kafka/wire":      {modules: []string{kmsg}},
-	"internal/kafka/security":  {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl"}},
-	"internal/zk/datadir":      {modules: []string{"github.com/klauspost/compress"}},
+	"internal/debug/journal":  {own: []string{"model"}, modules: []string{"github.com/klauspost/compress"}},
+	"internal/kafka/client":   {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
+	"internal/ops/migrate":    {modules: []string{kmsg}},
+	"internal/kafka/wire":     {modules: []string{kmsg}},
+	"internal/kafka/security": {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl"}},
+	"internal/zk/datadir":     {modules: []string{"github.com/klauspost/compress"}},
 
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.

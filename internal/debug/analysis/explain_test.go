@@ -1,4 +1,4 @@
-package debugger_test
+package analysis_test
 
 import (
 	"io"
@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"kstate/internal/app/sim"
+	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -44,7 +44,7 @@ func TestWhyHasAnAnswerBeforeEveryStep(t *testing.T) {
 			last = p.Engine.Digest()
 			m := debugger.MomentOf(p.Engine)
 			for _, s := range subjectsOf(m.View) {
-				if e := debugger.Explained(rules.Memory{View: m.View, Controller: m.Controller, Config: p.Engine.Config(), Queued: 1, Peek: tree.Znode}, s); e.Answer == "" {
+				if e := analysis.Explain(&model.Frame{Mode: model.LabMode, View: m.View, Controller: m.Controller, QueueLen: 1}, analysis.Snapshot{Tree: tree, Controller: p.Engine.Config()}, s); e.Answer == "" {
 					t.Fatalf("seed %d, before %v: no answer about %v", seed+1, r.Step, s)
 				}
 			}

@@ -1,0 +1,101 @@
+package analysis
+
+import (
+	"errors"
+	"time"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+const (
+	explainPeriod = 500 * time.Millisecond // the shortest time between two explanations of a subject
+	explainShare  = 10                     // that time is at least so many times as long as the last one took
+	// explainMaxAge is in ms. A controller's memory has waiting times, which grow while nothing happens.
+	explainMaxAge = 3000
+)
+
+// explained is what the last explanation was made from.
+type explained struct {
+	records  int   // the end of the history
+	now      int64 // of the frame
+	outdated bool  // the znodes or the findings have changed since
+	next     time.Time
+}
+
+// due tells whether a job needs a new explanation.
+func (e *explained) due(j *job) bool {
+	f := j.frame
+	switch {
+	case j.Explain.Kind == model.NoSubject:
+		return false
+	case j.answers.Explanation == nil:
+		return true
+	case f.Past != nil || time.Now().Before(e.next):
+		return false
+	case f.Mode.Beside():
+		return e.outdated
+	}
+	return e.outdated || f.History.End() != e.records || f.Now-e.now >= explainMaxAge
+}
+
+func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
+	f, began := j.frame, time.Now()
+	if f.Mode.Beside() && errors.Is(s.Err, ErrLoading) {
+		return
+	}
+	var untried *model.Explanation
+	if j.answers.Explanation == nil {
+		untried = d.explain(f, s, j.Explain, false)
+	}
+	try := func() *model.Explanation { return d.explain(f, s, j.Explain, true) }
+	publishTried(f, untried, try, func(e *model.Explanation) {
+		d.worker.publish(j, func(newest *job) {
+			if newest.Explain == j.Explain {
+				newest.answers.Explanation = e
+			}
+		})
+	})
+	d.explained = explained{records: f.History.End(), now: f.Now, next: time.Now().Add(max(explainPeriod, explainShare*time.Since(began)))}
+}
+
+// explain makes every explanation of the screen: from the memory of kstate's own controller, or else
+// from the znodes. With try, its advice is tried on a copy. The monitor has seen the frame and the
+// snapshot, unless that has an error.
+func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, try bool) *model.Explanation {
+	var e *model.Explanation
+	var err error
+	switch {
+	case errors.Is(s.Err, ErrNoZnodes):
+		return model.NoExplanation(subject, "Not known: "+s.Err.Error()+". The log (v) has what the controller wrote about it.")
+	case !f.Mode.Beside():
+		if e, err = rules.OfMemory(memory(f, s)).Explain(subject); err != nil {
+			break
+		}
+		e.BalancingOff = !s.Controller.AutoRebalance
+		if try && s.Err == nil {
+			whatif.Try(whatif.FileOf(s.Tree, s.Config), e)
+		}
+	case s.Err != nil:
+		return model.NoExplanation(subject, "Not known: "+s.Err.Error()+".")
+	case try:
+		e, err = whatif.Explain(whatif.FileOf(s.Tree, s.Config), a.monitor.Cluster(), subject)
+	default:
+		e, err = rules.OfCluster(a.monitor.Cluster()).Explain(subject)
+	}
+	if err != nil {
+		e = model.NoExplanation(subject, err.Error())
+		e.Memory = !f.Mode.Beside()
+	}
+	return e
+}
+
+// memory is what kstate's own controller knows at a frame.
+func memory(f *model.Frame, s *Snapshot) rules.Memory {
+	m := rules.Memory{View: f.View, Controller: f.Controller, Config: s.Controller, Channels: f.Channels, Now: f.Now, Queued: f.QueueLen, Peek: s.reader(f)}
+	if f.Event != nil {
+		m.Queued++
+	}
+	return m
+}

@@ -1,0 +1,8 @@
+package analysis
+
+import "kstate/model"
+
+// Explain is the explanation of a frame of kstate's own controller, with advice that is not tried.
+func Explain(f *model.Frame, s Snapshot, subject model.Subject) *model.Explanation {
+	return new(Auditor).explain(f, &s, subject, false)
+}

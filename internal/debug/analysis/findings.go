@@ -1,0 +1,103 @@
+package analysis
+
+import (
+	"errors"
+	"time"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/ops/migrate"
+	"kstate/model"
+)
+
+// tryTimeout is how long an answer about the present waits for its remedies to be tried, so that both
+// usually appear together.
+const tryTimeout = 200 * time.Millisecond
+
+// Auditor finds what needs attention. It decodes only what differs from the last snapshot. The zero
+// value is ready for use, by one goroutine.
+type Auditor struct {
+	monitor whatif.Monitor
+}
+
+// At returns the findings of a moment that does not continue the last one. No remedy is tried.
+func (a *Auditor) At(f *model.Frame, s Snapshot) *model.Attention {
+	a.monitor.Jump()
+	return a.next(f, &s)
+}
+
+// next returns the findings of a frame that continues the last one; nil if there is nothing new.
+func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
+	switch {
+	case errors.Is(s.Err, ErrLoading):
+		return nil
+	case errors.Is(s.Err, ErrNoZnodes):
+		found := rules.OfTransitions(f)
+		if !f.Mode.Beside() {
+			found.Unknown = s.Err.Error()
+		}
+		return found
+	case s.Err != nil:
+		a.monitor = whatif.Monitor{}
+		return &model.Attention{Unknown: s.Err.Error()}
+	}
+	a.monitor.Migration = migrate.SummaryByZnodes
+	return a.monitor.Look(s.Tree.Fork(), s.Config, f)
+}
+
+// diagnosis is the lane of a Worker that runs the rules.
+type diagnosis struct {
+	Auditor
+	worker    *Worker
+	moment    int // of the last job
+	explained explained
+}
+
+func (d *diagnosis) update(j *job) {
+	if j.frame.Progress != nil {
+		return
+	}
+	if j.moment != d.moment {
+		d.moment = j.moment
+		d.monitor.Jump()
+	}
+	s := d.worker.snapshot(j.frame)
+	if found := d.next(j.frame, &s); found != nil {
+		d.explained.outdated = true
+		d.publishFindings(j, &s, found)
+	}
+	if d.explained.due(j) && !d.worker.abandoned(j) {
+		d.updateExplanation(j, &s)
+	}
+}
+
+func (d *diagnosis) publishFindings(j *job, s *Snapshot, found *model.Attention) {
+	publish := func(a *model.Attention) {
+		d.worker.publish(j, func(newest *job) { newest.answers.Attention = a })
+	}
+	if s.Err != nil || d.worker.abandoned(j) {
+		publish(found)
+		return
+	}
+	publishTried(j.frame, found, d.monitor.Try, publish)
+}
+
+// publishTried publishes the result of try. If that takes long, it publishes the untried answer
+// first, unless there is none. A moment of the past has nothing else to show, so it does not wait.
+func publishTried[T any](f *model.Frame, untried *T, try func() *T, publish func(*T)) {
+	timeout := tryTimeout
+	if f.Past != nil {
+		timeout = 0
+	}
+	tried := make(chan *T)
+	go func() { tried <- try() }()
+	select {
+	case answer := <-tried:
+		publish(answer)
+	case <-time.After(timeout):
+		if untried != nil {
+			publish(untried)
+		}
+		publish(<-tried)
+	}
+}

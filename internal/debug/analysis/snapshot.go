@@ -1,0 +1,45 @@
+package analysis
+
+import (
+	"errors"
+	"strings"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+var (
+	// ErrLoading is the error of a snapshot that is not complete yet.
+	ErrLoading = errors.New("kstate is still reading the cluster")
+	// ErrNoZnodes is the error of a moment whose znodes were not recorded.
+	ErrNoZnodes = errors.New("this moment has no znodes")
+)
+
+// Snapshot is the cluster of a frame.
+type Snapshot struct {
+	Tree   znodes.Tree
+	Config state.Config
+	Err    error // why the znodes are not known
+
+	Controller engine.Config                     // of kstate's own controller
+	Disk       func(broker int32) []model.LogDir // nil unless this is the present of a lab
+}
+
+// reader reads the znodes of the snapshot of a frame.
+func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
+	return func(path string) model.Znode {
+		if s.Err != nil {
+			return model.Znode{Path: path, Err: s.Err.Error()}
+		}
+		z := s.Tree.Znode(path)
+		switch n := s.Tree.Find(path); {
+		case n != nil:
+			z.Stat.NumChildren = int32(n.Len())
+		case f.Mode == model.ReplayMode && strings.HasPrefix(path, model.ConfigPath):
+			return model.Znode{Path: path, Err: "it is not in the journal"}
+		}
+		return z
+	}
+}

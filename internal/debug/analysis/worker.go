@@ -1,0 +1,207 @@
+package analysis
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"kstate/model"
+)
+
+const (
+	minRest   = 100 * time.Millisecond
+	maxRest   = 2 * time.Second
+	restShare = 3 // a rest is that many times as long as the work before it
+)
+
+// Subjects are what the operator has chosen. The zero value asks only for findings.
+type Subjects struct {
+	Inspect, Explain model.Subject
+}
+
+// Answers belong to the moment and the subjects that were submitted last. Each is nil until it is ready.
+type Answers struct {
+	Attention   *model.Attention
+	Explanation *model.Explanation
+	Inspection  *model.Inspection
+	Preview     *model.ElectionPreview
+	StepZnodes  *model.StepZnodes // only in the past: in the present, the debugger reads them from ZooKeeper
+}
+
+// Attach puts the answers into a frame.
+func (a Answers) Attach(f *model.Frame) {
+	f.Attention, f.Explanation, f.Inspection, f.Preview = a.Attention, a.Explanation, a.Inspection, a.Preview
+	if f.Past != nil {
+		f.StepZnodes = a.StepZnodes
+	}
+}
+
+// job is what is asked of a Worker, and what it has answered so far.
+type job struct {
+	Subjects
+	frame    *model.Frame
+	moment   int // one more for each frame that does not continue the one before
+	election *model.PreviewElection
+	answers  Answers
+}
+
+// Worker answers for one series of frames. Its methods never wait for its work.
+type Worker struct {
+	snapshot func(*model.Frame) Snapshot
+	changed  signal
+	lanes    [2]*lane
+
+	mu  sync.Mutex
+	job job
+}
+
+// lane is one goroutine of a Worker.
+type lane struct {
+	due    signal // there is a newer job
+	urgent signal // the operator waits for it
+	done   bool   // it has finished the newest job; guarded by Worker.mu
+}
+
+// signal wakes one goroutine. Signals that it has not taken yet count as one.
+type signal chan struct{}
+
+func newSignal() signal { return make(signal, 1) }
+
+func (s signal) raise() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+func (s signal) clear() {
+	select {
+	case <-s:
+	default:
+	}
+}
+
+// Start starts a Worker, which ends with ctx. snapshot returns the cluster of a frame; several
+// goroutines call it.
+func Start(ctx context.Context, snapshot func(*model.Frame) Snapshot) *Worker {
+	w := &Worker{snapshot: snapshot, changed: newSignal()}
+	d := &diagnosis{worker: w}
+	for i, work := range []func(*job){w.lookUp, d.update} {
+		w.lanes[i] = &lane{due: newSignal(), urgent: newSignal(), done: true}
+		go w.run(ctx, w.lanes[i], work)
+	}
+	return w
+}
+
+// Submit asks about a frame, in place of all that was asked before. The frame must not change afterwards.
+func (w *Worker) Submit(f *model.Frame, s Subjects) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	j := &w.job
+	urgent := s != j.Subjects
+	if !sameMoment(j.frame, f) {
+		*j, urgent = job{moment: j.moment + 1}, true
+	}
+	if s.Inspect != j.Inspect {
+		j.answers.Inspection = nil
+	}
+	if s.Explain != j.Explain {
+		j.answers.Explanation = nil
+	}
+	j.frame, j.Subjects = f, s
+	w.wake(urgent)
+}
+
+// Preview asks once for the result of an election, at the moment that was submitted last.
+func (w *Worker) Preview(c model.PreviewElection) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.job.election, w.job.answers.Preview = &c, nil
+	w.wake(true)
+}
+
+// Changed tells that Answers has something new.
+func (w *Worker) Changed() <-chan struct{} { return w.changed }
+
+// Answers returns what is ready, and whether that is all that will come.
+func (w *Worker) Answers() (a Answers, complete bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.job.answers, w.lanes[0].done && w.lanes[1].done
+}
+
+func sameMoment(a, b *model.Frame) bool {
+	switch {
+	case a == nil || a.Resets != b.Resets:
+		return false
+	case a.Past == nil || b.Past == nil:
+		return a.Past == b.Past
+	}
+	return a.Past.Record == b.Past.Record && a.Now == b.Now
+}
+
+// wake tells the lanes of a new job. The caller holds mu.
+func (w *Worker) wake(urgent bool) {
+	for _, l := range w.lanes {
+		l.done = false
+		l.due.raise()
+		if urgent {
+			l.urgent.raise()
+		}
+	}
+}
+
+func (w *Worker) run(ctx context.Context, l *lane, work func(*job)) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-l.due:
+		}
+		j, began := w.begin(l), time.Now()
+		if j.frame != nil {
+			work(&j)
+		}
+		w.finish(l)
+		select {
+		case <-ctx.Done():
+			return
+		case <-l.urgent:
+		case <-time.After(min(max(minRest, restShare*time.Since(began)), maxRest)):
+		}
+	}
+}
+
+func (w *Worker) begin(l *lane) job {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	l.due.clear()
+	l.urgent.clear()
+	return w.job
+}
+
+func (w *Worker) finish(l *lane) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	l.done = len(l.due) == 0
+	if l.done && w.job.frame != nil && w.job.frame.Past != nil { // the screen holds a moment back until it is complete
+		w.changed.raise()
+	}
+}
+
+// publish lets set change the answers of the newest job, unless that is about another moment than j.
+func (w *Worker) publish(j *job, set func(newest *job)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.job.moment == j.moment {
+		set(&w.job)
+		w.changed.raise()
+	}
+}
+
+// abandoned tells that the screen has left the moment of a job.
+func (w *Worker) abandoned(j *job) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.job.moment != j.moment
+}

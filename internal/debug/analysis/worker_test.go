@@ -1,0 +1,206 @@
+package analysis_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+var (
+	topicT    = model.Subject{Kind: model.TopicSubject, Topic: "t"}
+	brokerOne = model.Subject{Kind: model.BrokerSubject, Broker: 1}
+)
+
+// bench is a worker on a cluster with the brokers 1 and 2 and the topic t. It runs in a bubble of synctest.
+type bench struct {
+	*analysis.Worker
+	mode      model.Mode
+	snapshots atomic.Int32
+
+	mu      sync.Mutex
+	tree    znodes.Tree
+	cluster *state.Cluster
+	err     error
+	hold    chan struct{} // if it is not nil, a snapshot waits until it is closed
+}
+
+func newBench(t *testing.T, mode model.Mode) *bench {
+	b := &bench{mode: mode, tree: znodes.New(), cluster: state.NewCluster(state.DefaultConfig())}
+	for _, id := range []string{"1", "2"} {
+		b.set("/brokers/ids/"+id, `{"version":4,"jmx_port":-1,"endpoints":["PLAINTEXT://b`+id+`:9092"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`)
+	}
+	b.set("/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`)
+	b.set("/controller_epoch", "1")
+	b.set("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2]}}`)
+	b.set("/brokers/topics/t/partitions/0/state", `{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[1,2]}`)
+	b.Worker = analysis.Start(t.Context(), b.snapshot)
+	return b
+}
+
+func (b *bench) snapshot(*model.Frame) analysis.Snapshot {
+	b.snapshots.Add(1)
+	b.mu.Lock()
+	s, hold := analysis.Snapshot{Tree: b.tree.Fork(), Config: state.DefaultConfig(), Err: b.err, Controller: engine.DefaultConfig(1)}, b.hold
+	b.mu.Unlock()
+	if s.Controller.AutoRebalance = false; hold != nil {
+		<-hold
+	}
+	return s
+}
+
+func (b *bench) change(do func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	do()
+}
+
+func (b *bench) apply(z model.Znode) {
+	b.change(func() {
+		b.tree.Apply(&z)
+		b.cluster.Apply(z)
+	})
+}
+
+func (b *bench) set(path, data string) {
+	z := model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1}}
+	if path == model.ControllerPath || strings.HasPrefix(path, model.BrokerIDsPath) {
+		z.Stat.EphemeralOwner = 7
+	}
+	b.apply(z)
+}
+
+func (b *bench) frame(past *model.Past) *model.Frame {
+	c := b.cluster.Controller()
+	c.Self = !b.mode.Beside()
+	return &model.Frame{Mode: b.mode, View: b.cluster.Freeze(), Controller: c, Past: past}
+}
+
+// ask submits the present, and returns the answers once the worker has nothing more to do.
+func (b *bench) ask(s analysis.Subjects) analysis.Answers {
+	b.Submit(b.frame(nil), s)
+	return b.settled()
+}
+
+func (b *bench) settled() analysis.Answers {
+	time.Sleep(time.Minute)
+	a, _ := b.Answers()
+	return a
+}
+
+func TestAnswersFollowTheZnodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, subjects := newBench(t, model.ObserveMode), analysis.Subjects{Inspect: topicT, Explain: topicT}
+		a := b.ask(subjects)
+		if a.Explanation.State != "not-deleting" || a.Attention.BrokersDown != 0 || len(a.Inspection.Znodes) != 3 || !a.Inspection.Znodes[2].Missing {
+			t.Errorf("at first: %+v, %+v, %+v", a.Explanation, a.Attention, a.Inspection)
+		}
+		b.apply(model.Znode{Path: "/brokers/ids/2", Missing: true})
+		b.set("/admin/delete_topics/t", "")
+		a = b.ask(subjects)
+		if e := a.Explanation; e.Memory || !slices.Equal(e.BlockedBy, []string{"broker:2"}) || a.Attention.BrokersDown != 1 || a.Inspection.Znodes[2].Missing {
+			t.Errorf("while the deletion waits: %+v, %+v, %+v", e, a.Attention, a.Inspection)
+		}
+		if e := b.ask(analysis.Subjects{Explain: model.Subject{Kind: model.BrokerSubject, Broker: 9}}).Explanation; !strings.HasPrefix(e.Answer, "there is no broker 9") {
+			t.Errorf("about broker 9: %+v", e)
+		}
+		if a = b.ask(analysis.Subjects{}); a.Explanation != nil || a.Inspection != nil {
+			t.Errorf("nothing is chosen: %+v", a)
+		}
+	})
+}
+
+func TestIdleStaysIdle(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, subjects := newBench(t, model.ObserveMode), analysis.Subjects{Inspect: topicT, Explain: topicT}
+		first := b.ask(subjects)
+		<-b.Changed()
+		before := b.snapshots.Load()
+		if b.settled(); b.snapshots.Load() != before {
+			t.Error("it works without a frame")
+		}
+		if b.ask(subjects) != first || len(b.Changed()) > 0 {
+			t.Error("there are new answers about the same cluster")
+		}
+	})
+}
+
+func TestALateAnswerIsDropped(t *testing.T) {
+	for name, move := range map[string]func(*bench){
+		"another subject": func(b *bench) {
+			b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{Inspect: brokerOne, Explain: brokerOne})
+		},
+		"another moment": func(b *bench) {
+			b.Submit(b.frame(&model.Past{Record: 2}), analysis.Subjects{Inspect: topicT, Explain: topicT})
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b, first, second := newBench(t, model.ObserveMode), make(chan struct{}), make(chan struct{})
+			b.change(func() { b.hold = first })
+			b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{Inspect: topicT, Explain: topicT})
+			synctest.Wait()
+			b.change(func() { b.hold = second })
+			move(b)
+			close(first)
+			synctest.Wait()
+			if a, complete := b.Answers(); a.Inspection != nil || a.Explanation != nil || complete {
+				t.Errorf("%s: complete %t, with %+v", name, complete, a)
+			}
+			close(second)
+			synctest.Wait()
+			if a, complete := b.Answers(); a.Inspection == nil || a.Explanation == nil || a.Attention == nil || !complete {
+				t.Errorf("%s, at the end: complete %t, with %+v", name, complete, a)
+			}
+		})
+	}
+}
+
+func TestAPreviewBelongsToItsMoment(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t, model.ObserveMode)
+		b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{})
+		b.Preview(model.PreviewElection{Strategy: model.PreferredStrategy})
+		if p := b.settled().Preview; p == nil || len(p.Results) != 1 || p.Results[0].Verdict.New.Leader != 1 {
+			t.Errorf("the preview is %+v", p)
+		}
+		b.Submit(b.frame(&model.Past{Record: 2}), analysis.Subjects{})
+		if p := b.settled().Preview; p != nil {
+			t.Errorf("at the next moment it is %+v", p)
+		}
+	})
+}
+
+func TestMemoryIsExplainedWithoutZnodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t, model.ControlMode)
+		b.change(func() { b.err = errors.New("kstate misses changes") })
+		a := b.ask(analysis.Subjects{Inspect: brokerOne, Explain: brokerOne})
+		if a.Attention.Unknown != b.err.Error() || a.Inspection.Znodes[0].Err != b.err.Error() || !a.Explanation.Memory {
+			t.Errorf("%+v, %+v, %+v", a.Attention, a.Inspection, a.Explanation)
+		}
+	})
+}
+
+// The table of leaders does not promise what the balancer would do while it is off.
+func TestTheBalancerIsOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newBench(t, model.LabMode).ask(analysis.Subjects{Explain: model.Subject{Kind: model.LeadershipSubject}}).Explanation
+		text := ""
+		for _, l := range e.Lines(0) {
+			text += l.Text + "\n"
+		}
+		if !strings.Contains(text, "100.0%  is off") || strings.Contains(text, "elects") {
+			t.Errorf("the balancer is off:\n%s", text)
+		}
+	})
+}

@@ -1,0 +1,73 @@
+package timeline
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// MirrorLag is how far the mirror of a live cluster may be behind its controller, in ms.
+const MirrorLag = 5000
+
+// Znodes is a fork of the znodes of a frame of the past; nil if they are not known.
+func Znodes(f *model.Frame) *znodes.Tree {
+	h, n := f.History, f.Past.Record
+	m, _ := h.Moment(n)
+	t, ok := znodes.Of(m)
+	if !ok {
+		return nil
+	}
+	if f.Mode == model.ControlMode {
+		CatchUp(&t, h, n, f.Now, 0)
+	}
+	return &t
+}
+
+// CatchUp adds to a mirror what its controller had just written before a record, or read in the same
+// event. now is the time of that record; session owns the controller's ephemeral znodes.
+func CatchUp(t *znodes.Tree, h model.HistoryView, n int, now, session int64) {
+	for i := h.After(now - MirrorLag); i < n; i++ {
+		if call, ok := h.Record(i).Step.(*model.Call); ok && (call.Writes() || h.Record(i).EventSeq == h.Record(n-1).EventSeq) {
+			t.Learn(call, h.Record(i).Result, session)
+		}
+	}
+}
+
+// snapshot is the cluster of a frame. Any goroutine may call it.
+func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
+	present := o.Snapshot()
+	if f.Past == nil {
+		return present
+	}
+	s := analysis.Snapshot{Config: cmp.Or(present.Config, state.DefaultConfig()), Err: analysis.ErrNoZnodes}
+	if t := Znodes(f); t != nil {
+		s.Tree, s.Err = *t, nil
+	}
+	if f.Mode.Beside() {
+		return s
+	}
+	if f.Mode.Replays() {
+		present.Controller = engine.DefaultConfig(f.Controller.ID)
+	}
+	s.Controller = controllerAt(f, present.Controller)
+	s.Config.DeleteTopicEnable = s.Controller.DeleteTopicEnable
+	s.Config.UncleanLeaderElectionEnable = model.IsOn(s.Controller.BrokerConfig[model.UncleanSetting])
+	return s
+}
+
+// controllerAt takes back what has changed in the controller's settings since a moment.
+func controllerAt(f *model.Frame, present engine.Config) engine.Config {
+	now := config.Shown(present)
+	changed := slices.DeleteFunc(slices.Clone(f.Settings), func(v model.SettingValue) bool { return slices.Contains(now, v) })
+	then := present
+	then.BrokerConfig = maps.Clone(present.BrokerConfig)
+	config.Restore(&then, changed)
+	return then
+}
