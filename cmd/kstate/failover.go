@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -13,6 +12,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/jsonout"
 	"kstate/model"
 )
 
@@ -90,9 +90,7 @@ func takeOver(f *state.File) (*whatif.Copy, *whatif.Takeover, error) {
 }
 
 func writeJSON(w io.Writer, v any) error {
-	e := json.NewEncoder(model.JSONWriter(w))
-	e.SetIndent("", " ")
-	return e.Encode(v)
+	return jsonout.NewEncoder(w, jsonout.Indented|jsonout.EscapeHTML).Encode(v)
 }
 
 // writeTakeover prints the result as text. Each list has at most limit entries (0 for all),

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
+	"kstate/internal/jsonout"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
@@ -177,9 +178,7 @@ type replayPrinter struct {
 
 func newReplayPrinter(inv *invocation) *replayPrinter {
 	out := bufio.NewWriter(inv.console.out)
-	p := &replayPrinter{out: out, lines: json.NewEncoder(model.JSONWriter(out)), json: inv.has("json")}
-	p.lines.SetEscapeHTML(false)
-	return p
+	return &replayPrinter{out: out, lines: jsonout.NewEncoder(out, jsonout.Compact), json: inv.has("json")}
 }
 
 // line prints a line, or with --json the object.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"os/signal"
 	"syscall"
 
@@ -9,7 +8,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/observe"
-	"kstate/model"
+	"kstate/internal/jsonout"
 )
 
 func watchCommand() *cobra.Command {
@@ -49,7 +48,6 @@ func runWatch(inv *invocation) error {
 	}
 	defer conn.Close()
 	spareMemory(50)
-	lines := json.NewEncoder(model.JSONWriter(inv.console.out))
-	lines.SetEscapeHTML(false)
+	lines := jsonout.NewEncoder(inv.console.out, jsonout.Compact)
 	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), brokers, func(e observe.Event) error { return lines.Encode(e) })
 }

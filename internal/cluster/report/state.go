@@ -3,11 +3,11 @@ package report
 import (
 	"bufio"
 	"bytes"
-	"encoding/json"
 	"io"
 	"strconv"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/jsonout"
 	"kstate/model"
 )
 
@@ -342,14 +342,12 @@ func (o *jsonStream) flush() error {
 	return o.err
 }
 
-// jsonText encodes v without escaping < and &. It ignores errors, because the types of this
-// package always encode.
+// jsonText encodes v on one line. It returns no error, because the types of this package
+// always encode.
 func jsonText(v any) []byte {
 	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
+	if err := jsonout.NewEncoder(&b, jsonout.Compact).Encode(v); err != nil {
 		panic("report: a value of its own does not encode: " + err.Error())
 	}
-	return model.PrintableJSON(bytes.TrimSuffix(b.Bytes(), []byte("\n")))
+	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }

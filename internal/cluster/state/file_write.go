@@ -9,15 +9,14 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"kstate/model"
+	"kstate/internal/jsonout"
 )
 
 // Write writes a tree file with one znode on each line, in the order of f.Znodes. Load
 // reads the same File again, except that no parent is Implied any more.
 func Write(w io.Writer, f *File) error {
 	out := &fileWriter{w: bufio.NewWriterSize(w, 1<<16)}
-	out.json = json.NewEncoder(model.JSONWriter(&out.buf))
-	out.json.SetEscapeHTML(false)
+	out.json = jsonout.NewEncoder(&out.buf, jsonout.Compact)
 	out.line(`{"format": %d,`, Format)
 	out.field("chroot", f.Chroot)
 	if c := f.Config.json(); c != (configJSON{}) {

@@ -2,9 +2,9 @@ package rules
 
 import (
 	"bufio"
-	"encoding/json"
 	"io"
 
+	"kstate/internal/jsonout"
 	"kstate/model"
 )
 
@@ -20,8 +20,5 @@ func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 
 // WriteJSON writes an explanation as one JSON object.
 func WriteJSON(w io.Writer, e *model.Explanation) error {
-	enc := json.NewEncoder(model.JSONWriter(w))
-	enc.SetEscapeHTML(false)
-	enc.SetIndent("", " ")
-	return enc.Encode(e)
+	return jsonout.NewEncoder(w, jsonout.Indented).Encode(e)
 }

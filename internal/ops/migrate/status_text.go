@@ -2,12 +2,12 @@ package migrate
 
 import (
 	"bufio"
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
 	"time"
 
+	"kstate/internal/jsonout"
 	"kstate/model"
 )
 
@@ -24,10 +24,7 @@ const epochAboveNow = "The controller can't change some partitions now: they ref
 
 // WriteJSON writes what `kstate migrate status --json` prints.
 func (st *Status) WriteJSON(w io.Writer) error {
-	out := json.NewEncoder(model.JSONWriter(w))
-	out.SetEscapeHTML(false)
-	out.SetIndent("", " ")
-	return out.Encode(st)
+	return jsonout.NewEncoder(w, jsonout.Indented).Encode(st)
 }
 
 // WriteText writes the status for people. now is for how long it has been so.

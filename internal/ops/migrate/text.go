@@ -2,11 +2,11 @@ package migrate
 
 import (
 	"bufio"
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
 
+	"kstate/internal/jsonout"
 	"kstate/model"
 )
 
@@ -14,10 +14,7 @@ import (
 func (r *Report) WriteJSON(w io.Writer) error {
 	all := *r
 	all.Findings = append([]Finding{}, r.Findings...) // [], not null
-	out := json.NewEncoder(model.JSONWriter(w))
-	out.SetEscapeHTML(false)
-	out.SetIndent("", " ")
-	return out.Encode(&all)
+	return jsonout.NewEncoder(w, jsonout.Indented).Encode(&all)
 }
 
 // fewLines is how many findings of one kind get a line each.

@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -33,8 +33,9 @@ var packages = map[string]rule{
 	}},
 	"cmd/kstate": {anything: true},
 
-	"internal/cow":   {},
-	"internal/query": {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/cow":     {},
+	"internal/jsonout": {own: []string{"model"}},
+	"internal/query":   {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/term": {modules: []string{
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
@@ -50,7 +51,7 @@ var packages = map[string]rule{
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.
 	"internal/lab":        {own: []string{"model", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
-	"internal/zk/server":  {own: []string{"model", "internal/cow", "internal/zk/znodes"}},
+	"internal/zk/server":  {own: []string{"model", "internal/cow", "internal/zk/znodes", "internal/zk/jute"}},
 	"internal/lab/broker": {own: []string{"model"}, modules: []string{kmsg, zookeeper}},
 	"internal/app/sim":    {modules: []string{kmsg}},
 	"internal/lab/script": {own: []string{"model"}},
