@@ -8,6 +8,8 @@ import (
 	"hash/adler32"
 	"io"
 	"os"
+
+	"kstate/internal/zk/jute"
 )
 
 const (
@@ -88,7 +90,7 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 	switch {
 	case n == 0 && sum == 0:
 		return nil, 0, errEnd
-	case n < headerLength || n > maxLength:
+	case n < headerLength || n > jute.MaxLength:
 		return nil, 0, fmt.Errorf("a record cannot have %d bytes", n)
 	}
 	length = recordHead + int64(n) + 1

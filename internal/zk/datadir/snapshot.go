@@ -10,6 +10,7 @@ import (
 
 	"github.com/klauspost/compress/snappy"
 
+	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )
 
@@ -29,10 +30,10 @@ func (f *file) load() (*State, *Anomaly) {
 	if err != nil {
 		return nil, &Anomaly{Kind: Damaged, File: f.path, Why: err.Error()}
 	}
-	d := streamDecoder(src)
+	d := jute.NewStreamDecoder(src)
 	s, err := readSnapshot(d)
 	if err != nil {
-		return nil, &Anomaly{Kind: Damaged, File: f.path, Offset: d.at(), Why: err.Error()}
+		return nil, &Anomaly{Kind: Damaged, File: f.path, Offset: d.Offset(), Why: err.Error()}
 	}
 	s.Zxid = f.zxid
 	return s, nil
@@ -76,7 +77,7 @@ func (r *snappyReader) Read(out []byte) (int, error) {
 			return 0, err
 		}
 		size, err := snappy.DecodedLen(r.packed)
-		if err == nil && size > maxLength {
+		if err == nil && size > jute.MaxLength {
 			err = fmt.Errorf("a compressed block cannot hold %d bytes", size)
 		}
 		if err == nil {
@@ -92,45 +93,45 @@ func (r *snappyReader) Read(out []byte) (int, error) {
 	return n, nil
 }
 
-func readSnapshot(d *decoder) (*State, error) {
-	if head := d.take(16); d.err == nil && (string(head[:4]) != snapshotMagic || head[7] != 2) {
+func readSnapshot(d *jute.Decoder) (*State, error) {
+	if head := d.Bytes(16); d.Err() == nil && (string(head[:4]) != snapshotMagic || head[7] != 2) {
 		return nil, errors.New("it does not begin as a snapshot of ZooKeeper does")
 	}
-	for range d.count() { // sessions
-		if d.int64(); d.err != nil {
+	for range d.Count(1) { // sessions
+		if d.Int64(); d.Err() != nil {
 			break
 		}
-		d.int32()
+		d.Int32()
 	}
 	s := newState()
 	lists := map[int64]*znodes.ACL{-1: openACL}
-	for range d.count() {
-		id := d.int64()
-		list := d.permissions()
-		if d.err != nil {
+	for range d.Count(1) {
+		id := d.Int64()
+		list := d.ACL()
+		if d.Err() != nil {
 			break
 		}
 		lists[id] = s.acl(list)
 	}
-	for d.err == nil {
-		path := d.text()
+	for d.Err() == nil {
+		path := d.Text()
 		if path == sealedBy {
 			break
 		}
-		n := &znodes.Node{Data: d.buffer()}
-		n.ACL = lists[d.int64()]
-		n.Czxid, n.Mzxid, n.Ctime, n.Mtime = d.int64(), d.int64(), d.int64(), d.int64()
-		n.Version, n.Created, n.AVersion = d.int32(), d.int32(), d.int32()
-		n.Owner, n.Pzxid = d.int64(), d.int64()
-		if d.err == nil {
-			d.err = s.plant(path, n)
+		n := &znodes.Node{Data: d.Buffer()}
+		n.ACL = lists[d.Int64()]
+		n.Czxid, n.Mzxid, n.Ctime, n.Mtime = d.Int64(), d.Int64(), d.Int64(), d.Int64()
+		n.Version, n.Created, n.AVersion = d.Int32(), d.Int32(), d.Int32()
+		n.Owner, n.Pzxid = d.Int64(), d.Int64()
+		if d.Err() == nil {
+			d.Fail(s.plant(path, n))
 		}
 	}
-	if sum := d.checksum(); d.err == nil && (int64(sum) != d.int64() || d.text() != sealedBy) && d.err == nil {
-		d.err = errors.New("the checksum of the snapshot is wrong")
+	if sum := d.Checksum(); d.Err() == nil && (int64(sum) != d.Int64() || d.Text() != sealedBy) && d.Err() == nil {
+		d.Fail(errors.New("the checksum of the snapshot is wrong"))
 	}
-	if d.err != nil {
-		return nil, d.err
+	if d.Err() != nil {
+		return nil, d.Err()
 	}
 	s.until = writtenUntil(d)
 	return s, nil
@@ -139,19 +140,18 @@ func readSnapshot(d *decoder) (*State, error) {
 // writtenUntil is the last transaction when the snapshot had been written, or -1 if the
 // file does not say it. ZooKeeper adds it with the digest from 3.6 on, and once more alone
 // from 3.9 on.
-func writtenUntil(d *decoder) int64 {
+func writtenUntil(d *jute.Decoder) int64 {
 	const alone = 8 + 13
 	parts := []int{12, 0} // what follows the zxid: version and digest, or nothing
-	if d.fill(alone + 1); d.left() == alone {
+	if d.Available(alone+1) == alone {
 		parts = parts[1:]
 	}
-	d.err = nil // a snapshot may end here
 	until := int64(-1)
 	for _, more := range parts {
-		zxid := d.int64()
-		d.take(more)
-		sum := int64(d.checksum())
-		if d.int64() != sum || d.text() != sealedBy || d.err != nil {
+		zxid := d.Int64()
+		d.Bytes(more)
+		sum := int64(d.Checksum())
+		if d.Int64() != sum || d.Text() != sealedBy || d.Err() != nil {
 			break
 		}
 		until = max(until, zxid)

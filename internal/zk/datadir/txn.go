@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -86,62 +87,62 @@ const headerLength = 32
 
 // decodeTxn decodes the bytes of a record.
 func decodeTxn(b []byte) (*Txn, error) {
-	d := &decoder{buf: b}
-	t := &Txn{Session: d.int64(), Cxid: d.int32(), Zxid: d.int64(), Time: d.int64(), Type: Type(d.int32())}
+	d := jute.NewDecoder(b)
+	t := &Txn{Session: d.Int64(), Cxid: d.Int32(), Zxid: d.Int64(), Time: d.Int64(), Type: Type(d.Int32())}
 	switch t.Type {
 	case CreateSession:
-		t.Timeout = d.int32()
+		t.Timeout = d.Int32()
 	case CloseSession:
-		t.Ephemeral = d.closed()
+		t.Ephemeral = decodeClosed(d)
 	case Refused:
-		t.Failed, t.Code = true, model.Code(d.int32())
+		t.Failed, t.Code = true, model.Code(d.Int32())
 	case Multi:
-		d.multi(t)
+		decodeMulti(d, t)
 	default:
-		t.Ops = []Op{d.op(t.Type)}
+		t.Ops = []Op{decodeOp(d, t.Type)}
 	}
-	if d.err == nil && d.left() == 12 { // ZooKeeper 3.6 and later
-		version := d.int32()
-		t.digest, t.hasDigest = uint64(d.int64()), version == digestVersion
+	if d.Err() == nil && d.Left() == 12 { // ZooKeeper 3.6 and later
+		version := d.Int32()
+		t.digest, t.hasDigest = uint64(d.Int64()), version == digestVersion
 	}
-	if d.err == nil && d.left() != 0 {
-		d.err = errLength
+	if d.Left() != 0 {
+		d.Fail(jute.ErrLength)
 	}
-	if d.err != nil {
-		return nil, fmt.Errorf("transaction 0x%x (%s) cannot be decoded: %w", t.Zxid, t.Type, d.err)
+	if d.Err() != nil {
+		return nil, fmt.Errorf("transaction 0x%x (%s) cannot be decoded: %w", t.Zxid, t.Type, d.Err())
 	}
 	return t, nil
 }
 
-// closed reads the paths at the end of a session. Some releases and settings write none, so
+// decodeClosed reads the paths at the end of a session. Some releases and settings write none, so
 // bytes that are no list of paths are left for the digest.
-func (d *decoder) closed() []string {
-	list := &decoder{buf: d.buf[d.pos:]}
+func decodeClosed(d *jute.Decoder) []string {
+	list := jute.NewDecoder(d.Rest())
 	var paths []string
-	for range list.count() {
-		if paths = append(paths, list.path()); list.err != nil {
+	for range list.Count(1) {
+		if paths = append(paths, decodePath(list)); list.Err() != nil {
 			return nil
 		}
 	}
-	if left := list.left(); list.err != nil || list.pos == 0 || left != 0 && left != 12 {
+	if left := list.Left(); list.Err() != nil || list.Offset() == 0 || left != 0 && left != 12 {
 		return nil
 	}
-	d.pos += list.pos
+	d.Bytes(int(list.Offset()))
 	return paths
 }
 
-// multi reads the parts of a transaction. If one failed, none took effect.
-func (d *decoder) multi(t *Txn) {
-	for range d.count() {
-		kind := Type(d.int32())
-		body := d.take(int(d.int32()))
-		if d.err != nil {
+// decodeMulti reads the parts of a transaction. If one failed, none took effect.
+func decodeMulti(d *jute.Decoder, t *Txn) {
+	for range d.Count(1) {
+		kind := Type(d.Int32())
+		body := d.Bytes(int(d.Int32()))
+		if d.Err() != nil {
 			return
 		}
-		part := &decoder{buf: body}
-		op := part.op(kind)
-		if part.err != nil {
-			d.err = part.err
+		part := jute.NewDecoder(body)
+		op := decodeOp(part, kind)
+		if part.Err() != nil {
+			d.Fail(part.Err())
 			return
 		}
 		t.Ops = append(t.Ops, op)
@@ -149,38 +150,45 @@ func (d *decoder) multi(t *Txn) {
 	}
 }
 
-func (d *decoder) op(kind Type) Op {
+func decodeOp(d *jute.Decoder, kind Type) Op {
 	op := Op{Type: kind}
 	switch kind {
 	case Create, Create2, CreateContainer, CreateTTL:
-		op.Path, op.Data, op.ACL = d.path(), d.buffer(), d.permissions()
+		op.Path, op.Data, op.ACL = decodePath(d), d.Buffer(), d.ACL()
 		if kind == Create || kind == Create2 {
-			op.Ephemeral = d.bool()
+			op.Ephemeral = d.Bool()
 		}
 		op.Version = -1
-		if d.left() > 0 {
-			op.Version = d.int32()
+		if d.Left() > 0 {
+			op.Version = d.Int32()
 		}
 		if kind == CreateTTL {
-			op.TTL = d.int64()
+			op.TTL = d.Int64()
 		}
 	case Delete, DeleteContainer:
-		op.Path = d.path()
+		op.Path = decodePath(d)
 	case SetData, Reconfig:
-		op.Path, op.Data, op.Version = d.path(), d.buffer(), d.int32()
+		op.Path, op.Data, op.Version = decodePath(d), d.Buffer(), d.Int32()
 	case SetACL:
-		op.Path, op.ACL, op.Version = d.path(), d.permissions(), d.int32()
+		op.Path, op.ACL, op.Version = decodePath(d), d.ACL(), d.Int32()
 	case Check:
-		op.Path, op.Version = d.path(), d.int32()
+		op.Path, op.Version = decodePath(d), d.Int32()
 	case Refused:
-		op.Code = model.Code(d.int32())
+		op.Code = model.Code(d.Int32())
 	default:
-		if d.err == nil {
-			d.err = fmt.Errorf("%s is not known", kind)
-		}
+		d.Fail(fmt.Errorf("%s is not known", kind))
 	}
 	return op
 }
 
 // zxidOf reads the zxid of a record without decoding the rest.
 func zxidOf(b []byte) int64 { return int64(binary.BigEndian.Uint64(b[12:])) }
+
+// decodePath reads a znode's path, which must begin with a slash.
+func decodePath(d *jute.Decoder) string {
+	path := d.Text()
+	if path == "" || path[0] != '/' {
+		d.Fail(fmt.Errorf("%q is not a path", path))
+	}
+	return path
+}

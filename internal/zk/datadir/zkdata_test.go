@@ -18,6 +18,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )
 
@@ -317,7 +318,7 @@ func TestWhenASnapshotHadBeenWritten(t *testing.T) {
 	}{
 		"3.5": {plain, -1}, "3.6": {whole, 0x53}, "3.9": {alone(whole), 0x60}, "3.9 without digests": {alone(plain), 0x60}, "cut": {whole[:len(whole)-1], -1},
 	} {
-		s, err := readSnapshot(streamDecoder(bytes.NewReader(c.data)))
+		s, err := readSnapshot(jute.NewStreamDecoder(bytes.NewReader(c.data)))
 		if err != nil || s.until != c.want {
 			t.Errorf("%s: %v, until 0x%x, want 0x%x", name, err, s.until, c.want)
 		}

@@ -1,6 +1,10 @@
 package server
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/zk/jute"
+)
 
 func TestDigestACLs(t *testing.T) {
 	_, addr := listening(t)
@@ -12,8 +16,8 @@ func TestDigestACLs(t *testing.T) {
 	mine := []ACL{{Perms: PermAll, Scheme: "auth", ID: ""}, {Perms: PermAll, Scheme: "digest", ID: Digest("ann:secret")}}
 	owner.want(OK, OpCreate, createACLBody("/n", mine))
 	a := owner.want(OK, OpGetACL, pathBody("/n"))
-	d := &decoder{b: a.body}
-	if got := d.acl(); len(got) != 1 || got[0] != (ACL{Perms: PermAll, Scheme: "digest", ID: Digest("ann:secret")}) {
+	d := jute.NewDecoder(a.body)
+	if got := decodeACL(d); len(got) != 1 || got[0] != (ACL{Perms: PermAll, Scheme: "digest", ID: Digest("ann:secret")}) {
 		t.Errorf("auth becomes the caller's digest, once: %v", got)
 	}
 	for _, refused := range []part{
@@ -35,8 +39,8 @@ func TestAUserWithReadSeesNoHash(t *testing.T) {
 	_, addr := listening(t)
 	c := connected(t, addr)
 	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermRead, Scheme: "world", ID: "anyone"}, {Perms: PermAll, Scheme: "digest", ID: "ann:hash"}}))
-	d := &decoder{b: c.want(OK, OpGetACL, pathBody("/n")).body}
-	if got := d.acl(); got[1].ID != "ann:x" {
+	d := jute.NewDecoder(c.want(OK, OpGetACL, pathBody("/n")).body)
+	if got := decodeACL(d); got[1].ID != "ann:x" {
 		t.Errorf("%v", got)
 	}
 }

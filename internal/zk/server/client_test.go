@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/zk/jute"
 	"kstate/model"
 )
 
@@ -109,10 +110,10 @@ func (c *rawClient) connect(lastZxid int64, millis int32, id int64, passwd []byt
 	if err != nil {
 		c.t.Fatalf("handshake: %v", err)
 	}
-	d := &decoder{b: b}
-	d.int32()
-	c.millis, c.id, c.passwd = d.int32(), d.int64(), d.buffer()
-	if d.bad || len(b) != 36 {
+	d := jute.NewDecoder(b)
+	d.Int32()
+	c.millis, c.id, c.passwd = d.Int32(), d.Int64(), d.Buffer()
+	if d.Err() != nil || len(b) != 36 {
 		c.t.Fatalf("handshake reply %x", b)
 	}
 }
@@ -142,8 +143,8 @@ func (c *rawClient) next() answer {
 	if len(b) < 16 {
 		c.t.Fatalf("frame of %d bytes after the handshake: %x", len(b), b)
 	}
-	d := &decoder{b: b}
-	return answer{d.int32(), d.int64(), Code(d.int32()), d.b}
+	d := jute.NewDecoder(b)
+	return answer{d.Int32(), d.Int64(), Code(d.Int32()), d.Rest()}
 }
 
 // call sends a request and returns the reply. It fails the test if an event comes first.
@@ -174,9 +175,9 @@ func (c *rawClient) want(code Code, op OpCode, body []byte) answer {
 func (c *rawClient) event() string {
 	c.t.Helper()
 	a := c.next()
-	d := &decoder{b: a.body}
-	kind, state, path := model.WatchKind(d.int32()), d.int32(), d.path()
-	if a.xid != -1 || a.zxid != -1 || a.code != OK || state != 3 || d.bad || len(d.b) > 0 {
+	d := jute.NewDecoder(a.body)
+	kind, state, path := model.WatchKind(d.Int32()), d.Int32(), d.NonNullText()
+	if a.xid != -1 || a.zxid != -1 || a.code != OK || state != 3 || d.Err() != nil || len(d.Rest()) > 0 {
 		c.t.Fatalf("not an event: %+v", a)
 	}
 	return fmt.Sprint(kind, " ", path)
@@ -261,11 +262,11 @@ func multiBody(parts ...part) []byte {
 	return putMultiHeader(b, -1, true, -1)
 }
 
-// stat reads a Stat.
-func (d *decoder) stat() (s Stat) {
-	s.Czxid, s.Mzxid, s.Ctime, s.Mtime = d.int64(), d.int64(), d.int64(), d.int64()
-	s.Version, s.CVersion, s.AVersion, s.EphemeralOwner = d.int32(), d.int32(), d.int32(), d.int64()
-	s.DataLength, s.NumChildren, s.Pzxid = d.int32(), d.int32(), d.int64()
+// decodeStat reads a Stat.
+func decodeStat(d *jute.Decoder) (s Stat) {
+	s.Czxid, s.Mzxid, s.Ctime, s.Mtime = d.Int64(), d.Int64(), d.Int64(), d.Int64()
+	s.Version, s.CVersion, s.AVersion, s.EphemeralOwner = d.Int32(), d.Int32(), d.Int32(), d.Int64()
+	s.DataLength, s.NumChildren, s.Pzxid = d.Int32(), d.Int32(), d.Int64()
 	return s
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/zk/jute"
 	"kstate/model"
 )
 
@@ -63,10 +64,10 @@ func (p *diffPeer) dial(id int64, passwd []byte, millis int32, readOnly bool) (*
 	if err != nil {
 		return nil, err
 	}
-	d := &decoder{b: b}
-	version, timeout := d.int32(), d.int32()
-	c.id, c.passwd, c.timeout = d.int64(), d.buffer(), timeout
-	p.say("handshake: version %d timeout %d session %v password of %d, %d bytes, bad %v", version, timeout, c.id != 0, len(c.passwd), len(b), d.bad)
+	d := jute.NewDecoder(b)
+	version, timeout := d.Int32(), d.Int32()
+	c.id, c.passwd, c.timeout = d.Int64(), d.Buffer(), timeout
+	p.say("handshake: version %d timeout %d session %v password of %d, %d bytes, bad %v", version, timeout, c.id != 0, len(c.passwd), len(b), d.Err() != nil)
 	return c, nil
 }
 
@@ -94,14 +95,14 @@ func (p *diffPeer) await(c *diffConn, who string, op OpCode) (came bool, err err
 		if err != nil {
 			return false, err
 		}
-		d := &decoder{b: b}
-		xid, zxid, code := d.int32(), d.int64(), Code(d.int32())
+		d := jute.NewDecoder(b)
+		xid, zxid, code := d.Int32(), d.Int64(), Code(d.Int32())
 		p.zxid = max(p.zxid, zxid)
 		switch {
-		case d.bad:
+		case d.Err() != nil:
 			p.say("%s: a frame of %d bytes: %x", who, len(b), b)
 		case xid == -1:
-			p.say("%s: event %v state %d %q, zxid %d code %d%s", who, model.WatchKind(d.int32()), d.int32(), d.path(), zxid, code, rest(d))
+			p.say("%s: event %v state %d %q, zxid %d code %d%s", who, model.WatchKind(d.Int32()), d.Int32(), d.NonNullText(), zxid, code, rest(d))
 		case xid == -2:
 			if op != OpPing {
 				return false, nil
@@ -122,42 +123,42 @@ func (p *diffPeer) await(c *diffConn, who string, op OpCode) (came bool, err err
 	}
 }
 
-func rest(d *decoder) string {
+func rest(d *jute.Decoder) string {
 	switch {
-	case d.bad:
+	case d.Err() != nil:
 		return " SHORT"
-	case len(d.b) > 0:
-		return fmt.Sprintf(" and %x", d.b)
+	case len(d.Rest()) > 0:
+		return fmt.Sprintf(" and %x", d.Rest())
 	}
 	return ""
 }
 
 // render returns the body of a successful reply as text.
-func (p *diffPeer) render(op OpCode, d *decoder) string {
+func (p *diffPeer) render(op OpCode, d *jute.Decoder) string {
 	switch op {
 	case OpCreate, OpSync:
-		return fmt.Sprintf("%q", d.path())
+		return fmt.Sprintf("%q", d.NonNullText())
 	case OpCreate2, OpCreateContainer, OpCreateTTL:
-		return fmt.Sprintf("%q %s", d.path(), p.stat(d))
+		return fmt.Sprintf("%q %s", d.NonNullText(), p.stat(d))
 	case OpSetData, OpSetACL, OpExists:
 		return p.stat(d)
 	case OpGetData:
-		data := d.buffer()
+		data := d.Buffer()
 		return fmt.Sprintf("%q null %v %s", data, data == nil, p.stat(d))
 	case OpGetACL:
-		return fmt.Sprint(d.acl(), " ", p.stat(d))
+		return fmt.Sprint(decodeACL(d), " ", p.stat(d))
 	case OpGetChildren, OpGetEphemerals:
-		return fmt.Sprintf("%q", slices.Sorted(slices.Values(d.texts())))
+		return fmt.Sprintf("%q", slices.Sorted(slices.Values(decodeTexts(d))))
 	case OpGetChildren2:
-		return fmt.Sprintf("%q %s", slices.Sorted(slices.Values(d.texts())), p.stat(d))
+		return fmt.Sprintf("%q %s", slices.Sorted(slices.Values(decodeTexts(d))), p.stat(d))
 	case OpCountChildren, OpAddWatch:
-		return fmt.Sprint(d.int32())
+		return fmt.Sprint(d.Int32())
 	case OpSASL:
-		return fmt.Sprintf("%q", d.buffer())
+		return fmt.Sprintf("%q", d.Buffer())
 	case OpWhoAmI:
 		var ids []string
-		for range d.count(8) {
-			ids = append(ids, d.path()+":"+d.path())
+		for range d.Count(8) {
+			ids = append(ids, d.NonNullText()+":"+d.NonNullText())
 		}
 		slices.Sort(ids)
 		return fmt.Sprint(ids)
@@ -167,16 +168,16 @@ func (p *diffPeer) render(op OpCode, d *decoder) string {
 	return ""
 }
 
-func (p *diffPeer) entries(d *decoder) string {
+func (p *diffPeer) entries(d *jute.Decoder) string {
 	var out []string
-	for !d.bad {
-		op, done, code := OpCode(d.int32()), d.bool(), d.int32()
+	for d.Err() == nil {
+		op, done, code := OpCode(d.Int32()), d.Bool(), d.Int32()
 		if done {
 			out = append(out, fmt.Sprintf("end %d %d", op, code))
 			break
 		}
 		if op == -1 {
-			out = append(out, fmt.Sprintf("%d %d", code, d.int32()))
+			out = append(out, fmt.Sprintf("%d %d", code, d.Int32()))
 		} else {
 			out = append(out, fmt.Sprintf("%v %d %s", op, code, p.render(op, d)))
 		}
@@ -185,8 +186,8 @@ func (p *diffPeer) entries(d *decoder) string {
 }
 
 // stat returns a Stat as text. Of the times it says only whether they are set.
-func (p *diffPeer) stat(d *decoder) string {
-	st := d.stat()
+func (p *diffPeer) stat(d *jute.Decoder) string {
+	st := decodeStat(d)
 	owner := "0"
 	if st.EphemeralOwner != 0 {
 		owner = p.sessions[st.EphemeralOwner]
@@ -397,7 +398,7 @@ func (p *diffPeer) deleteAll(path string) error {
 	case code != OK:
 		return fmt.Errorf("%s: children of %q: %v", p.name, path, code)
 	}
-	for _, name := range slices.Sorted(slices.Values((&decoder{b: b[16:]}).texts())) {
+	for _, name := range slices.Sorted(slices.Values(decodeTexts(jute.NewDecoder(b[16:])))) {
 		if err := p.deleteAll(model.ChildPath(path, name)); err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )
 
@@ -15,9 +16,9 @@ const maxIdentities = 100
 // handle carries out one request and queues the reply. If it returns a reason, the
 // connection must end once the queued replies have been sent.
 func (c *conn) handle(frame []byte) (reason string) {
-	d := &decoder{b: frame}
-	r := &request{xid: d.int32(), op: OpCode(d.int32())}
-	code := decodeRequest(r, d.b)
+	d := jute.NewDecoder(frame)
+	r := &request{xid: d.Int32(), op: OpCode(d.Int32())}
+	code := decodeRequest(r, d.Rest())
 	var v Verdict
 	if c.store.opt.Intercept != nil && r.op != OpPing && code == OK {
 		v = c.store.intercept(r.question(c.who.session, c.peer))

@@ -10,6 +10,8 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"kstate/internal/zk/jute"
 )
 
 // seedRequests returns one complete request for each operation, without the length in
@@ -53,10 +55,10 @@ func FuzzDecodeRequest(f *testing.F) {
 			return
 		}
 		var before, after runtime.MemStats
-		d := &decoder{b: b}
-		r := &request{xid: d.int32(), op: OpCode(d.int32())}
+		d := jute.NewDecoder(b)
+		r := &request{xid: d.Int32(), op: OpCode(d.Int32())}
 		runtime.ReadMemStats(&before)
-		decodeRequest(r, d.b)
+		decodeRequest(r, d.Rest())
 		runtime.ReadMemStats(&after)
 		// A list element has at least 4 bytes, and becomes a string header of 16. Growing
 		// slices double that.

@@ -6,6 +6,8 @@ import (
 	"io"
 	"testing"
 	"time"
+
+	"kstate/internal/zk/jute"
 )
 
 // rawBytes reads exactly n bytes.
@@ -86,33 +88,33 @@ func TestGoldenMulti(t *testing.T) {
 		part{OpCreate, createBody("/m", nil, 0)}, part{OpSetData, setBody("/m", []byte("x"), 0)}, part{OpCheck, versionBody("/m", 1)},
 		part{OpCreate2, createBody("/m2", nil, 0)}, part{OpCreateContainer, createBody("/m3", nil, Container)},
 		part{OpCreateTTL, ttlBody("/m4", PersistentTTL, 9)}, part{OpDelete, versionBody("/m2", 0)}))
-	d := &decoder{b: a.body}
+	d := jute.NewDecoder(a.body)
 	next := func(want OpCode) {
 		t.Helper()
-		if op, more := d.multiHeader(); op != want || !more {
+		if op, more := decodeMultiHeader(d); op != want || !more {
 			t.Fatalf("entry of %v, want %v", op, want)
 		}
 	}
 	next(OpCreate)
-	if p := d.path(); p != "/m" {
+	if p := d.NonNullText(); p != "/m" {
 		t.Errorf("path %s", p)
 	}
 	next(OpSetData)
-	if st := d.stat(); st.Version != 1 || st.DataLength != 1 || st.Mzxid != a.zxid || st.Czxid != a.zxid {
+	if st := decodeStat(d); st.Version != 1 || st.DataLength != 1 || st.Mzxid != a.zxid || st.Czxid != a.zxid {
 		t.Errorf("stat %+v", st)
 	}
 	next(OpCheck)
 	for i := 2; i <= 4; i++ {
 		next(OpCreate2)
-		if p := d.path(); p != fmt.Sprintf("/m%d", i) {
+		if p := d.NonNullText(); p != fmt.Sprintf("/m%d", i) {
 			t.Errorf("path %s", p)
 		}
-		if st := d.stat(); st.Czxid != a.zxid {
+		if st := decodeStat(d); st.Czxid != a.zxid {
 			t.Errorf("stat %+v", st)
 		}
 	}
 	next(OpDelete)
-	wantBytes(t, "end of the multi", d.b, "ffffffff 01 ffffffff")
+	wantBytes(t, "end of the multi", d.Rest(), "ffffffff 01 ffffffff")
 }
 
 func TestGoldenUnknownOp(t *testing.T) {

@@ -3,6 +3,8 @@ package server
 import (
 	"fmt"
 	"time"
+
+	"kstate/internal/zk/jute"
 )
 
 // connectRequest is the first frame that a client sends.
@@ -15,12 +17,12 @@ type connectRequest struct {
 }
 
 func decodeConnect(frame []byte) (connectRequest, bool) {
-	d := &decoder{b: frame}
-	d.int32()
-	r := connectRequest{lastZxid: d.int64(), timeout: time.Duration(d.int32()) * time.Millisecond, session: d.int64()}
-	r.passwd = d.buffer()
-	r.hasReadOnly = !d.bad && len(d.b) > 0
-	return r, !d.bad
+	d := jute.NewDecoder(frame)
+	d.Int32()
+	r := connectRequest{lastZxid: d.Int64(), timeout: time.Duration(d.Int32()) * time.Millisecond, session: d.Int64()}
+	r.passwd = d.Buffer()
+	r.hasReadOnly = len(d.Rest()) > 0
+	return r, d.Err() == nil
 }
 
 // handshake connects the client to a new session, or to the one that it had, and queues

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"kstate/internal/zk/jute"
 	"kstate/model"
 )
 
@@ -260,24 +261,24 @@ func (s *Store) replay(payload []byte) error {
 	if len(payload) < 25 {
 		return errors.New("a txn is malformed")
 	}
-	d := &decoder{b: payload}
-	s.zxid = max(s.zxid, d.int64())
-	s.tx.zxid, s.tx.millis = s.zxid, d.int64()
+	d := jute.NewDecoder(payload)
+	s.zxid = max(s.zxid, d.Int64())
+	s.tx.zxid, s.tx.millis = s.zxid, d.Int64()
 	s.now = time.UnixMilli(s.tx.millis)
 	s.tx.changes = s.tx.changes[:0]
-	kind := TxnKind(d.take(1)[0])
-	id := d.int64()
+	kind := TxnKind(d.Bytes(1)[0])
+	id := d.Int64()
 	switch kind {
 	case TxnLoad:
 		return s.replayLoad(d)
 	case TxnCreateSession:
 		own := &session{id: id}
-		copy(own.passwd[:], d.take(passwdLen))
-		own.timeout = time.Duration(d.int64())
+		copy(own.passwd[:], d.Bytes(passwdLen))
+		own.timeout = time.Duration(d.Int64())
 		s.sessions[id] = own
 		s.lastSession = max(s.lastSession, id)
 	}
-	for n := d.count(5); n > 0; n-- {
+	for n := d.Count(5); n > 0; n-- {
 		if err := s.replayChange(d); err != nil {
 			return err
 		}
@@ -285,16 +286,16 @@ func (s *Store) replay(payload []byte) error {
 	if kind == TxnCloseSession || kind == TxnExpireSession {
 		delete(s.sessions, id)
 	}
-	if d.bad {
+	if d.Err() != nil {
 		return errors.New("a txn is malformed")
 	}
 	return nil
 }
 
-func (s *Store) replayChange(d *decoder) error {
-	kind := d.take(1)
-	path := d.path()
-	if d.bad {
+func (s *Store) replayChange(d *jute.Decoder) error {
+	kind := d.Bytes(1)
+	path := d.NonNullText()
+	if d.Err() != nil {
 		return errors.New("a txn is malformed")
 	}
 	parentPath, _, _ := splitPath(path)
@@ -303,10 +304,10 @@ func (s *Store) replayChange(d *decoder) error {
 	}
 	switch changeKind(kind[0]) {
 	case changeCreate:
-		data := d.buffer()
-		n := s.newNode(data, s.internACL(d.acl()))
-		n.Owner = d.int64()
-		timed, ttl := d.bool(), d.int64()
+		data := d.Buffer()
+		n := s.newNode(data, s.internACL(decodeACL(d)))
+		n.Owner = d.Int64()
+		timed, ttl := d.Bool(), d.Int64()
 		if n.Owner != 0 && s.sessions[n.Owner] == nil {
 			return fmt.Errorf("%s has an owner that is no session", path)
 		}
@@ -314,19 +315,19 @@ func (s *Store) replayChange(d *decoder) error {
 	case changeDelete:
 		s.removeNode(path)
 	case changeData:
-		s.writeData(path, d.buffer())
+		s.writeData(path, d.Buffer())
 	case changeACL:
-		s.writeACL(path, s.internACL(d.acl()))
+		s.writeACL(path, s.internACL(decodeACL(d)))
 	default:
 		return fmt.Errorf("unknown change %d of %s", kind[0], path)
 	}
 	return nil
 }
 
-func (s *Store) replayLoad(d *decoder) error {
-	for n := d.count(36); n > 0; n-- {
-		z := Znode{Path: d.path(), Data: d.buffer(), ACL: d.acl(), Owner: d.int64(), Version: d.int32(), Czxid: d.int64()}
-		if d.bad || model.CheckPath(z.Path) != nil {
+func (s *Store) replayLoad(d *jute.Decoder) error {
+	for n := d.Count(36); n > 0; n-- {
+		z := Znode{Path: d.NonNullText(), Data: d.Buffer(), ACL: decodeACL(d), Owner: d.Int64(), Version: d.Int32(), Czxid: d.Int64()}
+		if d.Err() != nil || model.CheckPath(z.Path) != nil {
 			return errors.New("a load is malformed")
 		}
 		if err := s.loadOne(&z); err != nil {

@@ -11,6 +11,7 @@ import (
 	"kstate/model"
 
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/zk/jute"
 )
 
 // The twin is a deliberately simple ZooKeeper: a map of paths and a list of watches. It
@@ -272,8 +273,8 @@ func (r *race) reply(client int, xid int32) answer {
 			}
 			return a
 		}
-		d := &decoder{b: a.body}
-		kind, _, path := model.WatchKind(d.int32()), d.int32(), d.path()
+		d := jute.NewDecoder(a.body)
+		kind, _, path := model.WatchKind(d.Int32()), d.Int32(), d.NonNullText()
 		got = append(got, fmt.Sprint(kind, " ", path))
 	}
 }
@@ -300,7 +301,7 @@ func (r *race) write(client int) {
 		r.check(fmt.Sprintf("code of %v", ops), a.code.String(), codes[0].String())
 		r.check("zxid", a.zxid, r.m.zxid)
 		if ops[0].Kind == OpCreate && codes[0] == OK {
-			r.check("created path", (&decoder{b: a.body}).path(), paths[0])
+			r.check("created path", jute.NewDecoder(a.body).NonNullText(), paths[0])
 		}
 		return
 	}
@@ -310,17 +311,17 @@ func (r *race) write(client int) {
 	}
 	a := r.reply(client, c.send(OpMulti, multiBody(parts...)))
 	r.check("zxid of a multi", a.zxid, r.m.zxid)
-	d := &decoder{b: a.body}
+	d := jute.NewDecoder(a.body)
 	for i, op := range ops {
-		kind, more := d.multiHeader()
+		kind, more := decodeMultiHeader(d)
 		r.check("entry", more, true)
 		switch {
 		case paths == nil:
-			r.check(fmt.Sprintf("code %d of %v", i, ops), Code(d.int32()).String(), codes[i].String())
+			r.check(fmt.Sprintf("code %d of %v", i, ops), Code(d.Int32()).String(), codes[i].String())
 		case kind == OpCreate:
-			r.check("path", d.path(), paths[i])
+			r.check("path", d.NonNullText(), paths[i])
 		case kind == OpSetData:
-			d.stat()
+			decodeStat(d)
 		default:
 			r.check("kind", kind, op.Kind)
 		}
@@ -345,19 +346,19 @@ func (r *race) read(client int) {
 		return
 	}
 	r.check("code of "+path, a.code.String(), OK.String())
-	d := &decoder{b: a.body}
+	d := jute.NewDecoder(a.body)
 	kids := r.m.children(path)
 	switch op {
 	case OpGetData:
-		data := d.buffer()
+		data := d.Buffer()
 		if path != "/" {
 			r.check("null", data == nil, n.data == nil)
 			r.check("data", data, n.data)
 		}
 	case OpGetChildren2:
-		r.check("children", d.texts(), kids)
+		r.check("children", decodeTexts(d), kids)
 	}
-	st := d.stat()
+	st := decodeStat(d)
 	want := Stat{Stat: model.Stat{Czxid: n.czxid, Mzxid: n.mzxid, Pzxid: n.pzxid, Version: n.version, CVersion: 2*n.created - int32(len(kids)),
 		NumChildren: int32(len(kids)), Ctime: st.Ctime, Mtime: st.Mtime}, DataLength: int32(len(n.data))}
 	if n.owner != 0 {

@@ -1,6 +1,10 @@
 package server
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/zk/jute"
+)
 
 // Each of these surprised us when random requests were sent to a real ZooKeeper 3.8.4
 // (TestRealDifferential).
@@ -25,13 +29,13 @@ func TestOddRequestsAreAnsweredAsZooKeeperDoes(t *testing.T) {
 
 	// In a multi, the flags decide what is created, not the operation.
 	multi := func(p part) []byte { t.Helper(); return c.want(OK, OpMulti, multiBody(p)).body }
-	if op, _ := (&decoder{b: multi(part{OpCreate, createBody("/m4", nil, Container)})}).multiHeader(); op != OpCreate2 || s.Store().content.timed.Len() != 2 {
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreate, createBody("/m4", nil, Container)}))); op != OpCreate2 || s.Store().content.timed.Len() != 2 {
 		t.Errorf("create with flags 4 in a multi: answered as %v, %d containers", op, s.Store().content.timed.Len())
 	}
-	if op, _ := (&decoder{b: multi(part{OpCreateContainer, createBody("/m0", nil, Persistent)})}).multiHeader(); op != OpCreate2 || s.Store().content.timed.Len() != 3 {
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreateContainer, createBody("/m0", nil, Persistent)}))); op != OpCreate2 || s.Store().content.timed.Len() != 3 {
 		t.Errorf("createContainer with flags 0 in a multi: answered as %v, %d containers", op, s.Store().content.timed.Len())
 	}
-	if op, _ := (&decoder{b: multi(part{OpCreateTTL, ttlBody("/m1", Persistent, 1000)})}).multiHeader(); op != OpCreate || s.Store().content.timed.Len() != 3 {
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreateTTL, ttlBody("/m1", Persistent, 1000)}))); op != OpCreate || s.Store().content.timed.Len() != 3 {
 		t.Errorf("createTTL with flags 0 in a multi: answered as %v, %d containers and TTL znodes", op, s.Store().content.timed.Len())
 	}
 	for _, flags := range []int32{-1, 7, PersistentTTL} { // the first two don't exist, the last one needs a time to live

@@ -1,5 +1,7 @@
 package server
 
+import "kstate/internal/zk/jute"
+
 // request is one decoded request of a client.
 type request struct {
 	xid    int32
@@ -24,82 +26,84 @@ type readOp struct {
 // Unimplemented if the operation is unknown, and MarshallingError if the body is too
 // short or malformed.
 func decodeRequest(r *request, body []byte) Code {
-	d := &decoder{b: body}
+	d := jute.NewDecoder(body)
 	switch r.op {
 	case OpPing, OpWhoAmI, OpCloseSession:
 	case OpCreate, OpCreate2, OpCreateContainer, OpCreateTTL, OpDelete, OpSetData, OpSetACL, OpCheck:
 		r.ops = []Op{decodeOp(d, r.op)}
 		r.path = r.ops[0].Path
 	case OpExists, OpGetData, OpGetChildren, OpGetChildren2:
-		r.path, r.watch = d.path(), d.bool()
+		r.path, r.watch = d.NonNullText(), d.Bool()
 	case OpGetACL, OpSync, OpCountChildren:
-		r.path = d.path()
+		r.path = d.NonNullText()
 	case OpGetEphemerals:
-		r.path = d.text()
+		r.path = d.Text()
 	case OpCheckWatches, OpRemoveWatches, OpAddWatch:
-		r.path, r.mode = d.path(), d.int32()
+		r.path, r.mode = d.NonNullText(), d.Int32()
 	case OpMulti:
 		decodeMulti(d, r)
 	case OpMultiRead:
 		decodeMultiRead(d, r)
 	case OpReconfig:
-		d.text()
-		d.text()
-		d.text()
-		d.int64()
+		d.Text()
+		d.Text()
+		d.Text()
+		d.Int64()
 	case OpAuth:
-		d.int32()
-		r.scheme, r.blob = d.path(), d.buffer()
+		d.Int32()
+		r.scheme, r.blob = d.NonNullText(), d.Buffer()
 	case OpSetWatches, OpSetWatches2:
-		r.since = d.int64()
+		r.since = d.Int64()
 		lists := 3
 		if r.op == OpSetWatches2 {
 			lists = 5
 		}
 		for range lists {
-			r.rearm = append(r.rearm, d.texts())
+			r.rearm = append(r.rearm, decodeTexts(d))
 		}
 	case OpSASL:
-		d.bad = d.buffer() == nil
+		if d.Buffer() == nil {
+			d.Fail(errMalformed)
+		}
 	default:
 		return Unimplemented
 	}
-	if d.bad {
+	if d.Err() != nil {
 		return MarshallingError
 	}
 	return OK
 }
 
 // decodeOp reads the body of a write.
-func decodeOp(d *decoder, kind OpCode) Op {
-	op := Op{Kind: kind, Path: d.path()}
+func decodeOp(d *jute.Decoder, kind OpCode) Op {
+	op := Op{Kind: kind, Path: d.NonNullText()}
 	switch kind {
 	case OpDelete, OpCheck:
-		op.Version = d.int32()
+		op.Version = d.Int32()
 	case OpSetData:
-		op.Data, op.Version = d.buffer(), d.int32()
+		op.Data, op.Version = d.Buffer(), d.Int32()
 	case OpSetACL:
-		op.ACL, op.Version = d.acl(), d.int32()
+		op.ACL, op.Version = decodeACL(d), d.Int32()
 	default:
-		op.Data, op.ACL, op.Flags = d.buffer(), d.acl(), d.int32()
+		op.Data, op.ACL, op.Flags = d.Buffer(), decodeACL(d), d.Int32()
 		if kind == OpCreateTTL {
-			op.TTLMillis = d.int64()
+			op.TTLMillis = d.Int64()
 		}
 	}
 	return op
 }
 
-// multiHeader reads the header of the next operation in a multi. It returns false at the
+// decodeMultiHeader reads the header of the next operation in a multi. It returns false at the
 // end.
-func (d *decoder) multiHeader() (OpCode, bool) {
-	op, done := OpCode(d.int32()), d.bool()
-	d.int32()
-	return op, !done && !d.bad
+func decodeMultiHeader(d *jute.Decoder) (OpCode, bool) {
+	op, done := OpCode(d.Int32()), d.Bool()
+	d.Int32()
+	return op, !done && d.Err() == nil
 }
 
-func decodeMulti(d *decoder, r *request) {
+func decodeMulti(d *jute.Decoder, r *request) {
 	for {
-		kind, more := d.multiHeader()
+		kind, more := decodeMultiHeader(d)
 		if !more {
 			return
 		}
@@ -107,7 +111,7 @@ func decodeMulti(d *decoder, r *request) {
 		case OpCreate, OpCreate2, OpCreateContainer, OpCreateTTL, OpDelete, OpSetData, OpCheck:
 			r.ops = append(r.ops, decodeMultiOp(d, kind))
 		default:
-			d.bad = true
+			d.Fail(errMalformed)
 			return
 		}
 	}
@@ -115,18 +119,22 @@ func decodeMulti(d *decoder, r *request) {
 
 // decodeMultiOp reads one write of a multi. Unlike in a single request, the flags decide
 // whether a create makes a container or a TTL znode, not the operation.
-func decodeMultiOp(d *decoder, kind OpCode) Op {
+func decodeMultiOp(d *jute.Decoder, kind OpCode) Op {
 	op := decodeOp(d, kind)
 	switch kind {
 	case OpCreate, OpCreate2, OpCreateContainer, OpCreateTTL:
 		switch {
 		case !knownFlags(op.Flags):
-			d.bad = d.bad || kind != OpCreateTTL // an unknown flag of createTTL is refused later, when its turn comes
+			if kind != OpCreateTTL { // an unknown flag of createTTL is refused later, when its turn comes
+				d.Fail(errMalformed)
+			}
 		case op.Flags == Container:
 			op.Kind = OpCreateContainer
 		case op.Flags == PersistentTTL || op.Flags == SequentialTTL:
 			op.Kind = OpCreateTTL
-			d.bad = d.bad || kind != OpCreateTTL
+			if kind != OpCreateTTL {
+				d.Fail(errMalformed)
+			}
 		case kind == OpCreateTTL:
 			op.Kind = OpCreate
 		}
@@ -134,18 +142,18 @@ func decodeMultiOp(d *decoder, kind OpCode) Op {
 	return op
 }
 
-func decodeMultiRead(d *decoder, r *request) {
+func decodeMultiRead(d *jute.Decoder, r *request) {
 	for {
-		kind, more := d.multiHeader()
+		kind, more := decodeMultiHeader(d)
 		if !more {
 			return
 		}
 		if kind != OpGetData && kind != OpGetChildren {
-			d.bad = true
+			d.Fail(errMalformed)
 			return
 		}
-		r.reads = append(r.reads, readOp{op: kind, path: d.path()})
-		d.bool()
+		r.reads = append(r.reads, readOp{op: kind, path: d.NonNullText()})
+		d.Bool()
 	}
 }
 

@@ -3,6 +3,8 @@ package server
 import (
 	"testing"
 	"time"
+
+	"kstate/internal/zk/jute"
 )
 
 // Ephemerals lists the paths of a session's ephemeral znodes, in order.
@@ -72,7 +74,7 @@ func TestReattachKeepsEphemeralsAndDropsWatches(t *testing.T) {
 	n := c.reconnected(addr) // the old connection still looks alive
 	c.wantClosed()
 	a := n.want(OK, OpExists, watchBody("/e", false))
-	if st := (&decoder{b: a.body}).stat(); st.EphemeralOwner != c.id {
+	if st := decodeStat(jute.NewDecoder(a.body)); st.EphemeralOwner != c.id {
 		t.Errorf("%+v", st)
 	}
 	n.want(OK, OpSetData, setBody("/e", nil, -1))

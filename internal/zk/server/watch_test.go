@@ -3,6 +3,8 @@ package server
 import (
 	"slices"
 	"testing"
+
+	"kstate/internal/zk/jute"
 )
 
 // WatchKind says which events a watch waits for.
@@ -147,7 +149,7 @@ func TestEventComesBeforeAnyReplyThatCouldShowIt(t *testing.T) {
 		read := w.send(OpGetData, watchBody("/n", false))
 		first := w.next()
 		if first.xid == read { // it has read the old version, so the event must come later
-			if v := (&decoder{b: first.body[4:]}).stat().Version; v != int32(i) {
+			if v := decodeStat(jute.NewDecoder(first.body[4:])).Version; v != int32(i) {
 				t.Fatalf("round %d: version %d before its event", i, v)
 			}
 			w.wantEvents("NodeDataChanged /n")

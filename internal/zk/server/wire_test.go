@@ -9,22 +9,24 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"kstate/internal/zk/jute"
 )
 
 func TestAllOpsAnswerOnTheWire(t *testing.T) {
 	_, addr := listening(t)
 	c := connected(t, addr)
-	stat := func(a answer, skip func(*decoder)) Stat {
-		d := &decoder{b: a.body}
+	stat := func(a answer, skip func(*jute.Decoder)) Stat {
+		d := jute.NewDecoder(a.body)
 		skip(d)
-		st := d.stat()
-		if d.bad || len(d.b) > 0 {
+		st := decodeStat(d)
+		if d.Err() != nil || len(d.Rest()) > 0 {
 			t.Errorf("body %x", a.body)
 		}
 		return st
 	}
-	none := func(*decoder) {}
-	path := func(d *decoder) { d.path() }
+	none := func(*jute.Decoder) {}
+	path := func(d *jute.Decoder) { d.NonNullText() }
 
 	a := c.want(OK, OpCreate, createBody("/a", []byte("xy"), 0))
 	wantBytes(t, "create", a.body, "00000002 2f61")
@@ -37,12 +39,12 @@ func TestAllOpsAnswerOnTheWire(t *testing.T) {
 		t.Errorf("exists %+v", st)
 	}
 	a = c.want(OK, OpGetData, watchBody("/a/b", false))
-	if data := (&decoder{b: a.body}).int32(); data != -1 {
+	if data := jute.NewDecoder(a.body).Int32(); data != -1 {
 		t.Errorf("null data has length %d", data)
 	}
 	c.want(OK, OpSetData, setBody("/a/b", []byte{}, 0))
 	a = c.want(OK, OpGetData, watchBody("/a/b", false))
-	if data := (&decoder{b: a.body}).int32(); data != 0 {
+	if data := jute.NewDecoder(a.body).Int32(); data != 0 {
 		t.Errorf("empty data has length %d", data)
 	}
 	a = c.want(OK, OpGetChildren, watchBody("/a", false))
@@ -78,11 +80,11 @@ func TestAllOpsAnswerOnTheWire(t *testing.T) {
 	wantBytes(t, "whoAmI", a.body, "00000001 00000002 6970 00000009 3132372e302e302e31")
 	a = c.want(OK, OpMultiRead, multiBody(part{OpGetData, watchBody("/a", true)}, part{OpGetChildren, watchBody("/none", false)},
 		part{OpGetChildren, watchBody("/a", true)}))
-	d := &decoder{b: a.body}
-	if op, _ := d.multiHeader(); op != OpGetData || string(d.buffer()) != "xy" || d.stat().AVersion != 1 {
+	d := jute.NewDecoder(a.body)
+	if op, _ := decodeMultiHeader(d); op != OpGetData || string(d.Buffer()) != "xy" || decodeStat(d).AVersion != 1 {
 		t.Errorf("multiRead %x", a.body)
 	}
-	wantBytes(t, "multiRead goes on after an error", d.b,
+	wantBytes(t, "multiRead goes on after an error", d.Rest(),
 		"ffffffff 00 ffffff9b ffffff9b"+"00000008 00 00000000 00000001 00000001 62"+"ffffffff 01 ffffffff")
 	c.want(OK, OpDelete, versionBody("/a/b", 1))
 	c.quiet() // the watch flags in a multiRead have no effect
@@ -432,7 +434,7 @@ func TestRepliesMayBeLargerThanRequests(t *testing.T) {
 	}
 	c := connected(t, addr)
 	a := c.want(OK, OpGetChildren, watchBody("/", false))
-	if got := (&decoder{b: a.body}).texts(); !slices.Equal(got, append(want, "zookeeper")) {
+	if got := decodeTexts(jute.NewDecoder(a.body)); !slices.Equal(got, append(want, "zookeeper")) {
 		t.Errorf("%d names", len(got))
 	}
 }

@@ -1,0 +1,193 @@
+package jute
+
+import (
+	"encoding/binary"
+	"errors"
+	"hash"
+	"hash/adler32"
+	"io"
+
+	"kstate/internal/zk/znodes"
+)
+
+// MaxLength is the longest record or value that is read. ZooKeeper's own limit is 1 MB,
+// unless it was raised. A damaged length must not cost more memory than this.
+const MaxLength = 128 << 20
+
+// ErrLength means that a length is negative or too large, or that a slice ends too early.
+var ErrLength = errors.New("a length in it is wrong")
+
+// Decoder reads values from a slice or from a stream. After its first error,
+// all further values are zero.
+type Decoder struct {
+	buf []byte
+	pos int // in buf: what is before it is decoded
+	err error
+
+	// Only for streams.
+	src    io.Reader
+	offset int64       // of buf[0]
+	sum    hash.Hash32 // of everything before buf[summed]
+	summed int
+}
+
+// NewDecoder reads from a slice.
+func NewDecoder(b []byte) *Decoder { return &Decoder{buf: b} }
+
+// NewStreamDecoder reads from a stream.
+func NewStreamDecoder(src io.Reader) *Decoder { return &Decoder{src: src, sum: adler32.New()} }
+
+// Err is the first error.
+func (d *Decoder) Err() error { return d.err }
+
+// Fail stops the decoder because of something that the caller found. It keeps an earlier error,
+// and does nothing if err is nil.
+func (d *Decoder) Fail(err error) {
+	if d.err == nil {
+		d.err = err
+	}
+}
+
+// Offset is the offset of the next value.
+func (d *Decoder) Offset() int64 { return d.offset + int64(d.pos) }
+
+// Left is how many bytes of a slice are not decoded yet.
+func (d *Decoder) Left() int { return len(d.buf) - d.pos }
+
+// Rest is the part of a slice that is not decoded yet, or nil after an error.
+func (d *Decoder) Rest() []byte {
+	if d.err != nil {
+		return nil
+	}
+	return d.buf[d.pos:]
+}
+
+// Available is how many more bytes a stream has, counted up to limit. Reaching its end is no error.
+func (d *Decoder) Available(limit int) int {
+	before := d.err
+	d.fill(limit)
+	d.err = before
+	return min(d.Left(), limit)
+}
+
+// Bytes returns the next n bytes. They are valid until the next call.
+func (d *Decoder) Bytes(n int) []byte {
+	if d.err != nil {
+		return nil
+	}
+	if n < 0 || n > MaxLength {
+		d.err = ErrLength
+		return nil
+	}
+	if n > d.Left() && !d.fill(n) {
+		return nil
+	}
+	d.pos += n
+	return d.buf[d.pos-n : d.pos]
+}
+
+// fill reads on until there are n bytes. The buffer grows only as bytes arrive.
+func (d *Decoder) fill(n int) bool {
+	if d.src == nil {
+		d.err = ErrLength
+		return false
+	}
+	d.Checksum()
+	d.offset += int64(d.pos)
+	d.buf = d.buf[:copy(d.buf, d.buf[d.pos:])]
+	d.pos, d.summed = 0, 0
+	for len(d.buf) < n {
+		if len(d.buf) == cap(d.buf) {
+			d.buf = append(make([]byte, 0, max(1<<16, 2*cap(d.buf))), d.buf...)
+		}
+		got, err := d.src.Read(d.buf[len(d.buf):cap(d.buf)])
+		d.buf = d.buf[:len(d.buf)+got]
+		if err != nil && len(d.buf) < n {
+			if d.err = err; err == io.EOF && len(d.buf) > 0 {
+				d.err = io.ErrUnexpectedEOF
+			}
+			return false
+		}
+	}
+	return true
+}
+
+// Checksum is the Adler-32 of everything that is decoded from a stream.
+func (d *Decoder) Checksum() uint32 {
+	d.sum.Write(d.buf[d.summed:d.pos])
+	d.summed = d.pos
+	return d.sum.Sum32()
+}
+
+// Int32 reads an int.
+func (d *Decoder) Int32() int32 {
+	if b := d.Bytes(4); b != nil {
+		return int32(binary.BigEndian.Uint32(b))
+	}
+	return 0
+}
+
+// Int64 reads a long.
+func (d *Decoder) Int64() int64 {
+	if b := d.Bytes(8); b != nil {
+		return int64(binary.BigEndian.Uint64(b))
+	}
+	return 0
+}
+
+// Bool reads a boolean.
+func (d *Decoder) Bool() bool {
+	b := d.Bytes(1)
+	return b != nil && b[0] != 0
+}
+
+// Buffer returns a copy of a byte buffer. A null buffer is nil, an empty one is not.
+func (d *Decoder) Buffer() []byte {
+	n := d.Int32()
+	if n == -1 {
+		return nil
+	}
+	b := d.Bytes(int(n))
+	if d.err != nil {
+		return nil
+	}
+	return append(make([]byte, 0, len(b)), b...)
+}
+
+// Text reads a string. A null string is read as "".
+func (d *Decoder) Text() string {
+	n := d.Int32()
+	if n == -1 {
+		return ""
+	}
+	return string(d.Bytes(int(n)))
+}
+
+// NonNullText reads a string that must not be null.
+func (d *Decoder) NonNullText() string { return string(d.Bytes(int(d.Int32()))) }
+
+// Count reads the length of a list whose elements have at least minSize bytes each. A null list
+// has length 0. In a stream nothing limits the length, so don't allocate by it.
+func (d *Decoder) Count(minSize int) int {
+	n := d.Int32()
+	if n < -1 || d.src == nil && int(n) > d.Left()/minSize {
+		d.Fail(ErrLength)
+	}
+	if d.err != nil {
+		return 0
+	}
+	return max(0, int(n))
+}
+
+// ACL reads an access control list. A null list and an empty one are nil.
+func (d *Decoder) ACL() []znodes.Permission {
+	var list []znodes.Permission
+	for range d.Count(12) {
+		p := znodes.Permission{Perms: d.Int32(), Scheme: d.Text(), ID: d.Text()}
+		if d.err != nil {
+			return nil
+		}
+		list = append(list, p)
+	}
+	return list
+}
