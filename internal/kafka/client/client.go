@@ -193,14 +193,3 @@ func (c *Client) Reassign(ctx context.Context, list []model.ReassignmentTarget, 
 	}
 	return out, nil
 }
-
-// At is a client for one other address of the same cluster. The caller closes it, too.
-func (c *Client) At(address string) (*Client, error) { return New([]string{address}, c.how) }
-
-// Addresses are the host:port names for which the client was made.
-func (c *Client) Addresses() []string { return c.bootstrap }
-
-// AskNode sends a request to the first of the client's addresses, and not to any other broker.
-func (c *Client) AskNode(ctx context.Context, q kmsg.Request) (kmsg.Response, error) {
-	return c.cl.SeedBrokers()[0].Request(ctx, q)
-}

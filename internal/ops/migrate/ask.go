@@ -1,16 +1,11 @@
 package migrate
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"maps"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -37,26 +32,15 @@ type Node struct {
 	Settings map[string]string // nil if it does not tell them
 }
 
-// nodeTimeout is how long one node may take to answer.
-const nodeTimeout = 5 * time.Second
-
 // describeQuorum is a request that only nodes in KRaft mode know.
 var describeQuorum = kmsg.DescribeQuorum.Int16()
 
 // AskBrokers asks every broker that the client's addresses know. Brokers that are down may be
 // missing. The error is only set if not one address answers.
 func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) {
-	found := map[int32]string{}
-	var last error
-	for _, address := range c.Addresses() {
-		known, err := knownBrokers(ctx, c, address)
-		last = cmp.Or(err, last)
-		for id, address := range known {
-			found[id] = address
-		}
-	}
+	found, err := c.FindBrokers(ctx)
 	if len(found) == 0 {
-		return nil, last
+		return nil, err
 	}
 	nodes := map[int32]*Node{}
 	var all sync.WaitGroup
@@ -67,47 +51,6 @@ func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) 
 	}
 	all.Wait()
 	return nodes, nil
-}
-
-// knownBrokers are the brokers that one address knows, with their addresses.
-func knownBrokers(ctx context.Context, c *client.Client, address string) (map[int32]string, error) {
-	q := kmsg.NewPtrMetadataRequest()
-	q.Topics = []kmsg.MetadataRequestTopic{} // brokers only
-	r, err := askOne(ctx, c, address, q)
-	if err != nil {
-		return nil, err
-	}
-	out := map[int32]string{}
-	for _, b := range r.(*kmsg.MetadataResponse).Brokers {
-		out[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
-	}
-	return out, nil
-}
-
-func askOne(ctx context.Context, c *client.Client, address string, q kmsg.Request) (kmsg.Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
-	defer cancel()
-	one, err := c.At(address)
-	if err != nil {
-		return nil, err
-	}
-	defer one.Close()
-	return one.AskNode(ctx, q)
-}
-
-// askVersions asks a node which requests it knows. That needs no rights.
-func askVersions(ctx context.Context, c *client.Client, address string) (*kmsg.ApiVersionsResponse, error) {
-	q := kmsg.NewPtrApiVersionsRequest()
-	q.ClientSoftwareName, q.ClientSoftwareVersion = "kstate", "1" // Kafka refuses empty ones
-	r, err := askOne(ctx, c, address, q)
-	if err != nil {
-		return nil, err
-	}
-	a := r.(*kmsg.ApiVersionsResponse)
-	if a.ErrorCode != 0 {
-		return nil, fmt.Errorf("ApiVersions to %s: %s", address, model.KafkaError(a.ErrorCode))
-	}
-	return a, nil
 }
 
 // modeOf is the mode of a broker that answers. ready is its migration flag.
@@ -123,7 +66,7 @@ func modeOf(kraft, ready bool) Mode {
 
 // ask fills in the mode and, where it is allowed, the settings.
 func (n *Node) ask(ctx context.Context, c *client.Client) {
-	a, err := askVersions(ctx, c, n.Address)
+	a, err := c.APIVersions(ctx, n.Address)
 	if err != nil {
 		return
 	}
@@ -131,33 +74,7 @@ func (n *Node) ask(ctx context.Context, c *client.Client) {
 	if n.Mode = modeOf(kraft, a.ZkMigrationReady); kraft {
 		n.Offset = a.FinalizedFeaturesEpoch
 	}
-	n.Settings = describe(ctx, c, n)
-}
-
-// describe asks a node for its settings. It returns nil if it does not tell them. Secrets are
-// never among them.
-func describe(ctx context.Context, c *client.Client, n *Node) map[string]string {
-	q := kmsg.NewPtrDescribeConfigsRequest()
-	which := kmsg.NewDescribeConfigsRequestResource()
-	which.ResourceType, which.ResourceName = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(n.ID))
-	q.Resources = append(q.Resources, which)
-	r, err := askOne(ctx, c, n.Address, q)
-	if err != nil {
-		return nil
-	}
-	var out map[string]string
-	for _, res := range r.(*kmsg.DescribeConfigsResponse).Resources {
-		if res.ErrorCode != 0 {
-			continue
-		}
-		out = map[string]string{}
-		for _, s := range res.Configs {
-			if s.Value != nil && !s.IsSensitive {
-				out[s.Name] = *s.Value
-			}
-		}
-	}
-	return out
+	n.Settings, _ = c.BrokerSettings(ctx, n.Address, n.ID) // it need not tell them
 }
 
 // AskTopicIDs asks a broker for all topics and their ids, which are zero before Kafka 2.8. It
@@ -167,18 +84,8 @@ func AskTopicIDs(ctx context.Context, c *client.Client, nodes map[int32]*Node) m
 		if nodes[id].Mode == Down {
 			continue
 		}
-		r, err := askOne(ctx, c, nodes[id].Address, kmsg.NewPtrMetadataRequest()) // all topics
-		if err != nil {
-			continue
-		}
-		out := map[string]model.Uuid{}
-		for _, t := range r.(*kmsg.MetadataResponse).Topics {
-			if t.Topic != nil {
-				out[*t.Topic] = model.Uuid(t.TopicID)
-			}
-		}
-		if len(out) > 0 {
-			return out
+		if ids, err := c.TopicIDs(ctx, nodes[id].Address); err == nil && len(ids) > 0 {
+			return ids
 		}
 	}
 	return nil

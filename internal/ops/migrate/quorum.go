@@ -37,7 +37,7 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node) *Qu
 	}
 	q := &Quorum{Offset: -1}
 	for _, address := range slices.Sorted(maps.Keys(known)) {
-		a, err := askVersions(ctx, c, address)
+		a, err := c.APIVersions(ctx, address)
 		if err != nil {
 			continue
 		}
@@ -72,7 +72,7 @@ const metadataName = "__cluster_metadata"
 func (q *Quorum) describe(ctx context.Context, c *client.Client, address string) {
 	req := kmsg.NewPtrDescribeQuorumRequest()
 	req.Topics = []kmsg.DescribeQuorumRequestTopic{{Topic: metadataName, Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}
-	r, err := askOne(ctx, c, address, req)
+	r, err := c.AskAt(ctx, address, req)
 	if err != nil {
 		return
 	}
