@@ -20,18 +20,20 @@ func CheckMoment(text string) error {
 	return err
 }
 
-// Moment is one that somebody has named: a transaction or a time.
+// Moment is a point in the past that the user has named: a transaction or a time.
 type Moment struct {
 	IsZxid bool
 	Zxid   int64
 	Time   time.Time
-	Daily  bool // the time has no day yet; see on and after
+	Daily  bool // the time has no day yet; see before and after
 }
 
 func cutHex(text string) (digits string, ok bool) {
 	return strings.CutPrefix(strings.ToLower(text), "0x")
 }
 
+// ParseMoment reads a text that CheckMoment accepts. A time of day has no day yet: ParseRange gives
+// it one.
 func ParseMoment(text string) (m Moment, err error) {
 	if digits, ok := cutHex(text); ok {
 		zxid, err := strconv.ParseInt(digits, 16, 64)
@@ -95,6 +97,7 @@ func Latest(end, now time.Time) time.Time {
 	return end.Add(time.Hour)
 }
 
+// LatestIn is Latest for the transactions in a data directory.
 func LatestIn(dir *datadir.Dir) time.Time { return Latest(time.UnixMilli(dir.Ends), time.Now()) }
 
 // findMoment finds the transaction after which the tree was that of a moment. asked is the time

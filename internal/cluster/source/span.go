@@ -11,20 +11,21 @@ import (
 // EmptyRangeError means that a range ends before it begins.
 type EmptyRangeError struct{ from, to Moment }
 
+// Error names both ends by their flags.
 func (e *EmptyRangeError) Error() string {
 	return fmt.Sprintf("--to %s is before --from %s", e.to, e.from)
 }
 
-// ReplayOptions choose what Replay reports.
+// ReplayOptions choose the part of a past that is replayed.
 type ReplayOptions struct {
 	Chroot   string // only what is below it, and who did it; "" for everything
 	From, To string // see CheckMoment; "" for no limit
 }
 
-// Span is a part of the logs.
+// Span is a range of transactions in the logs.
 type Span struct {
-	From, To int64
-	Late     bool // the logs begin only after its beginning
+	From, To int64 // zxids, both included
+	Late     bool  // the logs begin only after its beginning
 }
 
 // ReplayRange says which times or transactions ReplayOptions mean, such as "from 2026-12-17

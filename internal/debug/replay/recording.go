@@ -9,13 +9,13 @@ import (
 	"kstate/model"
 )
 
-// PastOptions name a past: a File, Logs or Data.
+// PastOptions say which past to open (one of File, Logs and Data), and which part of it.
 type PastOptions struct {
-	File string // a journal or a bundle
-	Logs []Log
+	File string   // a journal or a bundle
+	Logs []Log    // Kafka's own log files
 	Data []string // ZooKeeper's directories
 	source.ReplayOptions
-	At              string // see CheckMoment; where a screen opens
+	At              string // see source.CheckMoment; where a screen opens
 	Derive          bool   // the transitions of Data
 	Only            string // the one znode of Data that matters; empty for all
 	MaxTransactions int    // transactions before At that are wanted; 0 for all
@@ -24,11 +24,11 @@ type PastOptions struct {
 // Recording is a past that has been opened.
 type Recording struct {
 	*Source
-	Span Span
-	At   *source.Moment // nil for the end
+	Span Span           // the part that From and To choose
+	At   *source.Moment // where a screen opens; nil for the end
 }
 
-// OpenRecording opens a past. An EmptyRangeError means that To is before From.
+// OpenRecording opens a past. A source.EmptyRangeError means that To is before From.
 func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err error) {
 	r = &Recording{}
 	switch {
