@@ -271,3 +271,12 @@ func whyText(why []string) string {
 	}
 	return strings.Join(texts, ", ")
 }
+
+// LeaderChange words a partition's leader after a change: "leader 1 -> 2", or "leader 2" if it is
+// the same as before.
+func LeaderChange(before, after int32) string {
+	if before == after {
+		return "leader " + model.LeaderName(after)
+	}
+	return "leader " + model.LeaderName(before) + " -> " + model.LeaderName(after)
+}

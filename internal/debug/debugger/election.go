@@ -3,6 +3,7 @@ package debugger
 import (
 	"fmt"
 
+	"kstate/internal/cluster/report"
 	"kstate/model"
 )
 
@@ -28,7 +29,7 @@ func electionResult(e *model.OperatorElection, before, after *model.View) string
 	var moved []string
 	for _, tp := range e.Partitions {
 		if a, b := before.Partition(tp), after.Partition(tp); a != nil && b != nil && a.Leader() != b.Leader() {
-			moved = append(moved, fmt.Sprintf("%s: leader %s -> %s", tp, model.LeaderName(a.Leader()), model.LeaderName(b.Leader())))
+			moved = append(moved, fmt.Sprintf("%s: %s", tp, report.LeaderChange(a.Leader(), b.Leader())))
 		}
 	}
 	if moved == nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -120,9 +121,9 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if is == nil {
 		return "its state is gone"
 	}
-	leader, isr := model.LeaderName(is.Leader), model.IDsOrNone(is.ISR)
+	leader, isr := "leader "+model.LeaderName(is.Leader), model.IDsOrNone(is.ISR)
 	if was != nil && was.Leader != is.Leader {
-		leader = model.LeaderName(was.Leader) + " -> " + leader
+		leader = report.LeaderChange(was.Leader, is.Leader)
 		if is.Leader >= 0 && !slices.Contains(was.ISR, is.Leader) && is.PartitionEpoch == was.PartitionEpoch+1 { // no change of the ISR was missed
 			leader += " (UNCLEAN)"
 		}
@@ -130,7 +131,7 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if was != nil && !slices.Equal(was.ISR, is.ISR) {
 		isr = model.IDsOrNone(was.ISR) + " -> " + isr
 	}
-	text := fmt.Sprintf("leader %s, ISR %s, leader epoch %d", leader, isr, is.LeaderEpoch)
+	text := fmt.Sprintf("%s, ISR %s, leader epoch %d", leader, isr, is.LeaderEpoch)
 	if was != nil && is.LeaderEpoch > was.LeaderEpoch+1 {
 		text += " (epochs are missing, so this may have happened earlier)"
 	} else if was != nil && was.PartitionEpoch >= 0 && is.PartitionEpoch > was.PartitionEpoch+1 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
@@ -177,18 +178,18 @@ func (c *change) leadership() string {
 	if !ok || err != nil {
 		return tp + ": its state cannot be read"
 	}
-	leader, isr := model.LeaderName(now.Leader), model.IDsOrNone(now.ISR)
+	leader, isr := "leader "+model.LeaderName(now.Leader), model.IDsOrNone(now.ISR)
 	if old, ok, err := model.DecodePartitionState(c.in, c.old); c.old != nil && ok && err == nil {
 		switch before := model.IDsOrNone(old.ISR); {
 		case old.Leader != now.Leader:
-			leader = arrow(model.LeaderName(old.Leader), leader)
+			leader = report.LeaderChange(old.Leader, now.Leader)
 		case before != isr:
-			return fmt.Sprintf("%s: ISR %s -> %s, leader %s", tp, before, isr, leader)
+			return fmt.Sprintf("%s: ISR %s -> %s, %s", tp, before, isr, leader)
 		default:
-			return fmt.Sprintf("%s: leader %s, ISR %s, leader epoch %d -> %d", tp, leader, isr, old.LeaderEpoch, now.LeaderEpoch)
+			return fmt.Sprintf("%s: %s, ISR %s, leader epoch %d -> %d", tp, leader, isr, old.LeaderEpoch, now.LeaderEpoch)
 		}
 	}
-	return fmt.Sprintf("%s: leader %s, ISR %s", tp, leader, isr)
+	return fmt.Sprintf("%s: %s, ISR %s", tp, leader, isr)
 }
 
 func (c *change) controller() string {
