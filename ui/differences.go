@@ -46,8 +46,10 @@ func differencesOf(original, copied *model.Frame) *differences {
 	x.losses()
 	if x.known {
 		x.health()
-		x.brokers()
-		x.topics()
+		diff := model.DiffViews(x.views[0], x.views[1])
+		x.brokers(diff.Brokers)
+		x.topics(diff.Topics)
+		x.partitions(diff.Partitions)
 	}
 	if remembersAll(original) && remembersAll(copied) {
 		x.states()
@@ -161,10 +163,8 @@ func (x *differences) states() {
 	}
 }
 
-func (x *differences) brokers() {
-	ids := slices.Concat(x.views[0].LiveOrShuttingDown(), x.views[1].LiveOrShuttingDown())
-	slices.Sort(ids)
-	for _, id := range slices.Compact(ids) {
+func (x *differences) brokers(ids []int32) {
+	for _, id := range ids {
 		x.add(ofCluster, "broker "+itoa(id), func(side int) string {
 			if x.views[side].IsLiveOrShuttingDown(id) {
 				return "up"
@@ -174,22 +174,40 @@ func (x *differences) brokers() {
 	}
 }
 
-func (x *differences) topics() {
-	a, b := x.views[0], x.views[1]
-	for t := range b.Topics() {
-		if !a.KnowsTopic(t.Name) {
+// topics lists first those that only the copy has.
+func (x *differences) topics(list []model.TopicDiff) {
+	for _, t := range list {
+		if t.Before == nil {
 			x.topic(t.Name)
 		}
 	}
-	for t := range a.Topics() {
-		if x.topic(t.Name); a.IsQueued(t.Name) || b.IsQueued(t.Name) {
-			continue
+	for _, t := range list {
+		if t.Before != nil {
+			x.topic(t.Name)
 		}
-		other := b.Topic(t.Name)
-		for n, p := range t.Partitions() {
-			if q := other.Partition(n); q != nil && q.Assignment != nil {
-				x.partition(model.TP(t.Name, n), [2]*model.Partition{p, q})
+	}
+}
+
+// partitions adds those that have lost records on one side only: the views may not show that.
+func (x *differences) partitions(list []model.PartitionDiff) {
+	var names []model.TopicPartition
+	for _, p := range list {
+		names = append(names, p.TopicPartition)
+	}
+	for side, lost := range x.lost {
+		for tp := range lost.Records {
+			if !x.lost[1-side].Records[tp] {
+				names = append(names, tp)
 			}
+		}
+	}
+	slices.SortFunc(names, model.TopicPartition.Compare)
+	a, b := x.views[0], x.views[1]
+	for _, tp := range slices.Compact(names) {
+		p, q := a.Partition(tp), b.Partition(tp)
+		assigned := p != nil && p.Assignment != nil && q != nil && q.Assignment != nil
+		if assigned && !a.IsQueued(tp.Topic) && !b.IsQueued(tp.Topic) {
+			x.partition(tp, [2]*model.Partition{p, q})
 		}
 	}
 }
@@ -211,11 +229,8 @@ func (x *differences) topic(name string) {
 
 func (x *differences) partition(tp model.TopicPartition, p [2]*model.Partition) {
 	rank := ofLeaders
-	switch {
-	case p[0].IsOffline() != p[1].IsOffline() || x.lost[0].Records[tp] != x.lost[1].Records[tp]:
+	if p[0].IsOffline() != p[1].IsOffline() || x.lost[0].Records[tp] != x.lost[1].Records[tp] {
 		rank = ofTrouble
-	case p[0].Leader() == p[1].Leader() && slices.Equal(p[0].ISR(), p[1].ISR()) && slices.Equal(p[0].Assignment.Replicas, p[1].Assignment.Replicas):
-		return // the usual case, without making texts
 	}
 	name := tp.String()
 	x.add(rank, name, func(side int) string {

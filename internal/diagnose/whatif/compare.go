@@ -41,35 +41,26 @@ func Compare(before, after *Copy) *Difference {
 		gone := func(id int32) bool { return !v.IsLiveOrShuttingDown(id) }
 		return len(p.Leadership.ISR) < least(topic, p) || slices.ContainsFunc(p.Leadership.ISR, gone)
 	}
-	sameBrokers := slices.Equal(was.LiveOrShuttingDown(), is.LiveOrShuttingDown()) // otherwise an unchanged ISR may have one that is down
-	for t := range was.Topics() {
-		now := is.Topic(t.Name)
-		switch {
-		case now == t && sameBrokers: // unchanged: both share it
-			continue
-		case now == nil || !now.Known:
+	diff := model.DiffViews(was, is)
+	for _, t := range diff.Topics {
+		if t.After == nil {
 			d.Gone = append(d.Gone, t.Name)
-			continue
 		}
-		for n, p := range t.Partitions() {
-			q := now.Partition(n)
-			if q == p && sameBrokers || q == nil || q.Assignment == nil {
-				continue
-			}
-			tp := model.TP(t.Name, n)
-			before, after := led(was, p), led(is, q)
-			switch {
-			case before && !after:
-				d.Offline = append(d.Offline, tp)
-			case after && !before:
-				d.Online = append(d.Online, tp)
-			}
-			if after && refuses(is, t.Name, q) && !(before && refuses(was, t.Name, p)) {
-				d.Refusing = append(d.Refusing, tp)
-			}
-			if _, known := wanted(t.Name, q.Leader()); before && after && !known && len(q.ISR()) < len(p.ISR()) {
-				d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR())})
-			}
+	}
+	for _, x := range diff.Partitions {
+		tp, p, q := x.TopicPartition, x.Before, x.After
+		wasLed, isLed := led(was, p), led(is, q)
+		switch {
+		case wasLed && !isLed:
+			d.Offline = append(d.Offline, tp)
+		case isLed && !wasLed:
+			d.Online = append(d.Online, tp)
+		}
+		if isLed && refuses(is, tp.Topic, q) && !(wasLed && refuses(was, tp.Topic, p)) {
+			d.Refusing = append(d.Refusing, tp)
+		}
+		if _, known := wanted(tp.Topic, q.Leader()); wasLed && isLed && !known && len(q.ISR()) < len(p.ISR()) {
+			d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR())})
 		}
 	}
 	return d

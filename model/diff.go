@@ -1,0 +1,89 @@
+package model
+
+import "slices"
+
+// ViewDiff is where two views of a cluster differ.
+type ViewDiff struct {
+	Brokers    []int32         // that are up in only one of them, by id
+	Topics     []TopicDiff     // by name
+	Partitions []PartitionDiff // that both have, in order
+}
+
+// TopicDiff is a topic that only one view knows, or that differs in its number of partitions or in how
+// far its deletion is. A side that does not know it is nil.
+type TopicDiff struct {
+	Name          string
+	Before, After *Topic
+}
+
+// PartitionDiff is a partition that differs in its state, leader, ISR or replicas, or whose leader or ISR
+// is on a broker that is up in only one view.
+type PartitionDiff struct {
+	TopicPartition
+	Before, After *Partition
+}
+
+// DiffViews compares two views. It skips the topics that they share, unless the brokers differ.
+func DiffViews(before, after *View) *ViewDiff {
+	d := &ViewDiff{}
+	for _, id := range union(before.LiveOrShuttingDown(), after.LiveOrShuttingDown()) {
+		if before.IsLiveOrShuttingDown(id) != after.IsLiveOrShuttingDown(id) {
+			d.Brokers = append(d.Brokers, id)
+		}
+	}
+	for _, name := range union(before.knownTopicNames(), after.knownTopicNames()) {
+		was, is := before.knownTopic(name), after.knownTopic(name)
+		if was == nil || is == nil {
+			d.Topics = append(d.Topics, TopicDiff{name, was, is})
+			continue
+		}
+		sameDeletion := before.IsQueued(name) == after.IsQueued(name) &&
+			before.TopicsIneligibleForDeletion.Has(name) == after.TopicsIneligibleForDeletion.Has(name)
+		if !sameDeletion || was.PartitionCount() != is.PartitionCount() {
+			d.Topics = append(d.Topics, TopicDiff{name, was, is})
+		}
+		if was != is || d.Brokers != nil {
+			d.addPartitions(was, is)
+		}
+	}
+	return d
+}
+
+func (d *ViewDiff) addPartitions(before, after *Topic) {
+	changed := func(broker int32) bool { return slices.Contains(d.Brokers, broker) }
+	for n, p := range before.Partitions() {
+		q := after.Partition(n)
+		if q == nil || q.Assignment == nil {
+			continue
+		}
+		if !samePartition(p, q) || changed(p.Leader()) || slices.ContainsFunc(p.ISR(), changed) {
+			d.Partitions = append(d.Partitions, PartitionDiff{TP(before.Name, n), p, q})
+		}
+	}
+}
+
+func samePartition(p, q *Partition) bool {
+	return p == q || p.State == q.State && p.IsOffline() == q.IsOffline() && p.Leader() == q.Leader() &&
+		slices.Equal(p.ISR(), q.ISR()) && slices.Equal(p.Assignment.Replicas, q.Assignment.Replicas)
+}
+
+func (v *View) knownTopic(name string) *Topic {
+	if !v.KnowsTopic(name) {
+		return nil
+	}
+	return v.Topic(name)
+}
+
+func (v *View) knownTopicNames() (names []string) {
+	for t := range v.Topics() {
+		names = append(names, t.Name)
+	}
+	return names
+}
+
+// union is sorted.
+func union[T int32 | string](a, b []T) []T {
+	all := slices.Concat(a, b)
+	slices.Sort(all)
+	return slices.Compact(all)
+}
