@@ -99,18 +99,25 @@ func UncleanAllowed(broker map[string]string, config model.Znode) (bool, error) 
 
 // UncleanOrigin says what UncleanAllowed finds, and where.
 func UncleanOrigin(broker map[string]string, config model.Znode) string {
+	text, _ := uncleanOrigin(broker, config)
+	return text
+}
+
+func uncleanOrigin(broker map[string]string, config model.Znode) (text string, byDefault bool) {
 	on, err := UncleanAllowed(broker, config)
 	own, _ := model.DecodeConfig(config.Path, config.Data)
-	from := "Kafka's default"
+	var from string
 	switch {
 	case err != nil:
-		return model.UncleanSetting + " cannot be read"
+		return model.UncleanSetting + " cannot be read", false
 	case own[model.UncleanSetting] != "":
 		from = "set for the topic"
 	case broker[model.UncleanSetting] != "":
 		from = "set for the controller's broker"
+	default:
+		from, byDefault = "Kafka's default", true
 	}
-	return fmt.Sprintf("%s=%t, %s", model.UncleanSetting, on, from)
+	return fmt.Sprintf("%s=%t, %s", model.UncleanSetting, on, from), byDefault
 }
 
 // WithDynamicSettings returns a broker's settings with the value of

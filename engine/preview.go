@@ -35,10 +35,10 @@ const previewShown = 2000 // how many results of a preview are shown
 // own settings, and read gets those of a topic.
 func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
 	tps := PartitionsOf(v, c.Scope.Subject)
-	settings := map[string]string{}
+	settings, byDefault := map[string]string{}, map[string]bool{}
 	results := Preview(v, ibp, c.Strategy, tps, func(topic string) (bool, error) {
 		config := read(model.TopicConfigPath(topic))
-		settings[topic] = UncleanOrigin(broker, config)
+		settings[topic], byDefault[topic] = uncleanOrigin(broker, config)
 		return UncleanAllowed(broker, config)
 	})
 	if len(results) > previewShown {
@@ -47,5 +47,5 @@ func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewE
 		staying := keep(results[:previewShown], func(r model.PreviewResult) bool { return !r.Verdict.Unclean && r.Error != model.ErrNone })
 		results = slices.Clone(slices.Concat(losing, changing, staying)[:previewShown])
 	}
-	return &model.ElectionPreview{Strategy: c.Strategy, Scope: c.Scope, Total: len(tps), Results: results, Settings: settings}
+	return &model.ElectionPreview{Strategy: c.Strategy, Scope: c.Scope, Total: len(tps), Results: results, Settings: settings, ByDefault: byDefault}
 }

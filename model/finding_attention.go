@@ -22,6 +22,8 @@ type Concern struct {
 	Kind     string // as in Finding
 	Severity Severity
 	Text     string
+	Headline string // Text without its details: "5 partitions are offline"
+	Label    string // for the list of its partitions or topics, without their number: "offline"
 	Count    int    // of its findings
 	First    string // the text of the first one, if there are several
 	About    Subject
@@ -32,6 +34,7 @@ type Concern struct {
 
 	Partitions []TopicPartition // sorted; nil if it is not about partitions
 	Topics     []string         // sorted; nil if it is not about topics
+	Others     []string         // the names of its subjects that are neither partitions nor topics
 	Fix        []Fix            // the most harmless first
 	Effects    []Concern        // what follows from it
 }

@@ -327,11 +327,12 @@ type Subject struct {
 // ElectionPreview is the result of PreviewElection, with its Strategy and Scope. Each
 // result is a new ElectionPreview, so that a screen can tell it from the last one.
 type ElectionPreview struct {
-	Strategy Strategy
-	Scope    Scope
-	Results  []PreviewResult
-	Total    int               // partitions in the scope; Results may be fewer
-	Settings map[string]string // as Elect.Setting, by topic; only where it has mattered
+	Strategy  Strategy
+	Scope     Scope
+	Results   []PreviewResult
+	Total     int               // partitions in the scope; Results may be fewer
+	Settings  map[string]string // as Elect.Setting, by topic; only where it has mattered
+	ByDefault map[string]bool   // those of them for which neither the topic nor the broker has a value
 }
 
 // PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would
@@ -410,8 +411,10 @@ type DeletionProgress struct {
 type Frame struct {
 	Mode        Mode
 	ReadOnly    bool
-	Source      string // ZooKeeper's address with the chroot, or a file
-	Now         int64  // ms since 1970
+	Source      string      // the cluster's name: ZooKeeper's address with the chroot, a file, or that of a copy
+	ForkOf      *ForkOrigin // nil unless this lab is a copy
+	Address     string      // of ZooKeeper, for commands; empty if that is Source
+	Now         int64       // ms since 1970
 	Run         RunState
 	StopReason  string  // why it is paused
 	Origin      *Origin // of At; nil if not known

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -236,11 +235,11 @@ func failedElection(r *model.PreviewResult) string {
 // settingOf says whether a partition may be elected uncleanly, if the strategy asks for that.
 func settingOf(f *model.Frame, p *model.ElectionPreview, i int) string {
 	r := &p.Results[i]
-	text := cmp.Or(noUncleanNeeded(&r.Verdict), p.Settings[r.Topic])
-	if f.Mode.Beside() { // ZooKeeper does not show that file
-		text = strings.Replace(text, "Kafka's default", "unless server.properties has it", 1)
+	setting := p.Settings[r.Topic]
+	if f.Mode.Beside() && p.ByDefault[r.Topic] { // ZooKeeper does not show that file
+		setting = model.UncleanSetting + "=false, unless server.properties has it"
 	}
-	return text
+	return cmp.Or(noUncleanNeeded(&r.Verdict), setting)
 }
 
 // drawPreviewReasons explains the result for one partition.

@@ -180,8 +180,7 @@ func clusterFlags(f *model.Frame) string {
 	if f.Mode.Replays() {
 		return " --zookeeper ..."
 	}
-	_, copied, _ := strings.Cut(f.Source, ", here ")
-	return " --zookeeper " + cmp.Or(copied, f.Source)
+	return " --zookeeper " + cmp.Or(f.Address, f.Source)
 }
 
 // commandLine is the remedy for a shell; empty if it has no command.

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
@@ -273,27 +274,34 @@ func TestTheJournalIsInTheStatusLine(t *testing.T) {
 func TestALongSourceIsShortenedInTheMiddle(t *testing.T) {
 	const long, at = "zookeeper-1.example.org:2181,zookeeper-2.example.org:2181/kafka", "at 2026-11-30 03:45:50Z"
 	const fork = "FORK of " + long + " " + at + ", here 127.0.0.1:42811"
+	forkOf := func(source string) func(*model.Frame) {
+		return func(f *model.Frame) {
+			f.ForkOf = &model.ForkOrigin{Source: source, At: time.Date(2026, 11, 30, 3, 45, 50, 0, time.UTC).UnixMilli()}
+			f.Source = f.ForkOf.String() + ", here 127.0.0.1:42811"
+		}
+	}
+	named := func(f *model.Frame) { f.Source = long }
 	for _, c := range []struct {
 		width  int
-		source string
+		source func(*model.Frame)
 		change func(*model.Frame)
 		want   []string
 	}{
-		{80, long, func(*model.Frame) {}, []string{" zookeeper-1.", "…", ":2181/kafka "}},
-		{200, long, func(*model.Frame) {}, []string{" " + long + " "}},
-		{80, fork, func(*model.Frame) {}, []string{" FORK of zoo…fka " + at + " "}},
-		{120, fork, func(*model.Frame) {}, []string{" FORK of zookeeper-1.", "…", ":2181/kafka " + at + " "}},
-		{200, fork, func(*model.Frame) {}, []string{" " + fork + " "}},
-		{80, "FORK of 127.0.0.1:2181 " + at + ", here 127.0.0.1:42811", func(*model.Frame) {}, []string{" FORK of 127…181 " + at + " "}},
-		{100, "FORK of 127.0.0.1:2181 " + at + ", here 127.0.0.1:42811", func(*model.Frame) {}, []string{" FORK of 127.0.0.1:2181 " + at + " "}},
-		{80, fork, func(f *model.Frame) { f.Connection = model.Connection{Since: testNow} }, []string{" FORK " + at + " ", " STALE 18:"}},
-		{80, "FORK of 字字字字字字 " + at, func(f *model.Frame) { f.Journal = &model.JournalStatus{} }, []string{" FORK " + at + " ", " rec "}},
+		{80, named, func(*model.Frame) {}, []string{" zookeeper-1.", "…", ":2181/kafka "}},
+		{200, named, func(*model.Frame) {}, []string{" " + long + " "}},
+		{80, forkOf(long), func(*model.Frame) {}, []string{" FORK of zoo…fka " + at + " "}},
+		{120, forkOf(long), func(*model.Frame) {}, []string{" FORK of zookeeper-1.", "…", ":2181/kafka " + at + " "}},
+		{200, forkOf(long), func(*model.Frame) {}, []string{" " + fork + " "}},
+		{80, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" FORK of 127…181 " + at + " "}},
+		{100, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" FORK of 127.0.0.1:2181 " + at + " "}},
+		{80, forkOf(long), func(f *model.Frame) { f.Connection = model.Connection{Since: testNow} }, []string{" FORK " + at + " ", " STALE 18:"}},
+		{80, forkOf("字字字字字字"), func(f *model.Frame) { f.Journal = &model.JournalStatus{} }, []string{" FORK " + at + " ", " rec "}},
 	} {
 		f := labFrame()
-		f.Source = c.source
+		c.source(f)
 		c.change(f)
 		row, _, _ := strings.Cut(newScreen(f, c.width, 24).text(), "\n")
-		holds(t, fmt.Sprintf("%d columns, %s", c.width, c.source), row, append(c.want, "1000 (self) epoch 1 ")...)
+		holds(t, fmt.Sprintf("%d columns, %s", c.width, f.Source), row, append(c.want, "1000 (self) epoch 1 ")...)
 	}
 }
 

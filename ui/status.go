@@ -47,7 +47,7 @@ func (d *dashboard) drawStatus(a area) {
 	}
 	w := a.w - width(link)
 	a.put(w, 0, st, link)
-	source := shortSource(f.Source, w-width(controller)-x-4)
+	source := shortSource(f, w-width(controller)-x-4)
 	at := max(w-width(controller)-2, x+1+width(source)+1)
 	a.sub(0, 0, w-1, 1).put(at, 0, controllerStyle(&f.Controller), controller)
 	a.sub(0, 0, w-1, 1).put(x+1, 0, plain, source)
@@ -60,22 +60,19 @@ const leastSource = 12
 // shortSource cuts a source to n columns, in its middle, because it begins with the
 // server and ends with the chroot. Of "FORK of ADDRESS at TIME, here ADDRESS" the
 // second address goes first, and the time never.
-func shortSource(s string, n int) string {
-	s = clean(s)
+func shortSource(f *model.Frame, n int) string {
+	s := clean(f.Source)
 	if width(s) <= n {
 		return s
 	}
-	of, fork := strings.CutPrefix(s, "FORK of ")
-	addr, at, timed := strings.Cut(of, " at ")
-	if !fork || !timed {
+	if f.ForkOf == nil {
 		return shortMiddle(s, max(n, leastSource))
 	}
-	at, _, _ = strings.Cut(at, ", here ")
-	at = " at " + at
+	at := " at " + f.ForkOf.Time()
 	if n -= width("FORK of ") + width(at); n < leastSource/2 {
 		return "FORK" + at
 	}
-	return "FORK of " + shortMiddle(addr, n) + at
+	return "FORK of " + shortMiddle(clean(f.ForkOf.Source), n) + at
 }
 
 // age says how old the data may be, if the server is heard only now and then.

@@ -59,10 +59,7 @@ func (h *home) chosen(f *model.Frame) model.Subject {
 
 func openConcern(d *dashboard) tea.Cmd {
 	c := d.home.concern(d.frame)
-	name, _, _ := strings.Cut(c.Text, ":")
-	if _, what, ok := strings.Cut(name, " "); ok {
-		name = strings.TrimPrefix(strings.TrimPrefix(what, "partitions "), "are ") // without the number, which changes
-	}
+	name := c.Label
 	switch {
 	case len(c.Partitions) > 1:
 		if cause := causeOf(d.frame.Attention, c); cause != c {
@@ -182,9 +179,7 @@ func (b *concernBlock) head() []line {
 	text, sign, w := b.Text, severitySigns[b.Severity], b.w-len(" >47h59m")
 	sign.text = " " + b.margin + sign.text
 	if b.folded && b.Effects != nil {
-		worst, _, _ := strings.Cut(b.Effects[0].Text, ":")
-		text, _, _ = strings.Cut(text, ";")
-		text += " ▸ " + worst
+		text = b.Headline + " ▸ " + b.Effects[0].Headline
 	}
 	if room := w - width(sign.text); !b.whole && width(text) > room {
 		text = cutRight(text, room-1) + ellipsis

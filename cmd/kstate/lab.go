@@ -104,7 +104,7 @@ func runLab(inv *invocation) error {
 		}
 	}
 	if inv.has("fork") {
-		if cluster.Znodes, opt.Source, err = fork(inv); err != nil {
+		if cluster.Znodes, opt.ForkOf, err = fork(inv); err != nil {
 			return err
 		}
 	}

@@ -53,27 +53,27 @@ func forkMisuse(inv *invocation) error {
 	return nil
 }
 
-// fork copies a live cluster's tree, without its secrets. source says which cluster it was,
+// fork copies a live cluster's tree, without its secrets. from says which cluster it was,
 // and when. The connection can't write, and is closed before the lab starts.
-func fork(inv *invocation) (znodes []server.Znode, from string, err error) {
+func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err error) {
 	opt, err := optionsOf(inv, "fork")
 	if err != nil {
-		return nil, "", err
+		return nil, nil, err
 	}
 	opt.ReadRate = inv.number("read-rate", forkReadRate)
 	conn, err := source.Connect(inv.ctx, opt)
 	if err != nil {
-		return nil, "", err
+		return nil, nil, err
 	}
 	defer conn.Close()
 	began := time.Now()
 	f, err := source.ReadFile(inv.ctx, conn, nil, progressTo(inv.console.err, conn.Address().String()))
 	if err != nil {
-		return nil, "", err
+		return nil, nil, err
 	}
 	secrets := f.DropSecrets()
 	znodes = app.LabZnodes(f)
-	from = app.ForkName(conn.Address().String(), began)
+	from = &model.ForkOrigin{Source: conn.Address().String(), At: began.UnixMilli()}
 	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(len(f.Znodes), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
 	return znodes, from, unreadable(inv.console.err, f)
 }

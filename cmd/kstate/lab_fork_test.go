@@ -95,7 +95,7 @@ func serveSource(t *testing.T) *liveSource {
 }
 
 // forkOf copies a source like --fork does, and returns the copy and the output.
-func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source, said string) {
+func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source *model.ForkOrigin, said string) {
 	t.Helper()
 	var errs bytes.Buffer
 	inv := &invocation{ctx: context.Background(), command: labCommand(), given: map[string][]string{"fork": {s.addr}}, console: console{err: &errs}}
@@ -112,7 +112,7 @@ func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source, said st
 func TestADeletionIsRehearsedOnAFork(t *testing.T) {
 	src := serveSource(t)
 	znodes, source, said := forkOf(t, src)
-	if !strings.HasPrefix(source, "FORK of "+src.addr+" at 20") || !strings.Contains(said, source) || !strings.Contains(said, "secrets left out of 3 znodes") {
+	if !strings.HasPrefix(source.String(), "FORK of "+src.addr+" at 20") || !strings.Contains(said, source.String()) || !strings.Contains(said, "secrets left out of 3 znodes") {
 		t.Errorf("it is called %q, and it said\n%s", source, said)
 	}
 	for _, z := range znodes {
@@ -120,12 +120,12 @@ func TestADeletionIsRehearsedOnAFork(t *testing.T) {
 			t.Errorf("%s %q is in the copy", z.Path, z.Data)
 		}
 	}
-	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.Source = source })
+	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.ForkOf = source })
 	store := func() *server.Store { return d.Cluster().Store() }
 	f := d.Await("its controller is there", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
 	})
-	if !strings.Contains(f.Source, source) || !strings.Contains(f.Source, d.Cluster().Addr()) {
+	if !strings.Contains(f.Source, source.String()) || f.Address != d.Cluster().Addr() || !strings.Contains(f.Source, d.Cluster().Addr()) {
 		t.Errorf("the screen says %q", f.Source)
 	}
 	if f.Controller.Epoch != 42 {

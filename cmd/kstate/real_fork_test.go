@@ -24,7 +24,7 @@ func rehearse(t *testing.T, c *realkafka.Cluster) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.Source = source })
+	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.ForkOf = source })
 	d.Await("every partition is online, broker 3 is down", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 3 && !f.View.IsLive(3)
 	})

@@ -85,8 +85,11 @@ func (o *forkPoint) greeting() (model.Level, string) {
 
 // start starts the lab, which then owns the fork.
 func (o *forkPoint) start(ctx context.Context, t TimeOptions) (l *Lab, err error) {
-	source, _, _ := strings.Cut(strings.TrimPrefix(o.shown.Source, "FORK of "), " at ")
-	opt := LabOptions{Source: ForkName(source, time.UnixMilli(o.shown.Now)), Settings: o.shown.Settings, KeepLeaders: true, Paused: o.paused(),
+	origin := &model.ForkOrigin{Source: o.shown.Source, At: o.shown.Now}
+	if o.shown.ForkOf != nil {
+		origin.Source = o.shown.ForkOf.Source
+	}
+	opt := LabOptions{ForkOf: origin, Settings: o.shown.Settings, KeepLeaders: true, Paused: o.paused(),
 		Time: TimeOptions{HistoryBytes: t.HistoryBytes, Breakpoints: &debugger.Breakpoints{}}}
 	if t.like != nil {
 		opt.Cluster = t.like()

@@ -33,7 +33,7 @@ type LabOptions struct {
 	Cluster lab.Options
 	// Scenario, if set, brings its own cluster and settings, and sets up a situation.
 	Scenario       *script.Scenario
-	Source         string // what the cluster is a copy of, or empty
+	ForkOf         *model.ForkOrigin // nil unless the cluster is a copy
 	Fix            engine.Fixes
 	Settings       []model.SettingValue // of the controller that is copied
 	Time           TimeOptions
@@ -101,7 +101,7 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
-	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(),
+	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(), ForkOf: opt.ForkOf, Address: l.cluster.Addr(),
 		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Scenarios: l.offered(),
 		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes})
 	if err != nil {
@@ -226,10 +226,10 @@ func (l *Lab) Close() error {
 
 // source is the name of the cluster on the screen.
 func (l *Lab) source() string {
-	if l.opt.Source == "" {
+	if l.opt.ForkOf == nil {
 		return l.cluster.Addr()
 	}
-	return l.opt.Source + ", here " + l.cluster.Addr()
+	return l.opt.ForkOf.String() + ", here " + l.cluster.Addr()
 }
 
 func (l *Lab) recorded(r model.Record) {

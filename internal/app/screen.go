@@ -3,7 +3,6 @@ package app
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
 	"kstate/engine"
@@ -196,10 +195,4 @@ func (r *forkSwitch) note(l model.Level, text string) { r.notices.Add(time.Now()
 func (r *forkSwitch) say(l model.Level, text string) {
 	r.note(l, text)
 	r.show(r.last, &r.seenLive)
-}
-
-// ForkName is the name of a copy on the screen. If the line is too narrow, the screen leaves out the
-// address but keeps the rest (ui/status.go).
-func ForkName(address string, at time.Time) string {
-	return fmt.Sprintf("FORK of %s at %s", address, at.UTC().Format("2006-01-02 15:04:05Z"))
 }

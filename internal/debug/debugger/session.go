@@ -15,10 +15,12 @@ import (
 
 // Options of a Session. Engine, Env and Mode are required.
 type Options struct {
-	Engine *engine.Engine
-	Env    Environment // a Lab, if the operator can do something to the cluster
-	Mode   model.Mode
-	Source string // the cluster's name on the screen
+	Engine  *engine.Engine
+	Env     Environment // a Lab, if the operator can do something to the cluster
+	Mode    model.Mode
+	Source  string            // the cluster's name on the screen
+	ForkOf  *model.ForkOrigin // see model.Frame
+	Address string            // see model.Frame
 
 	Recorded       []func(model.Record) // get every record, in order, from the loop
 	StateChangeLog io.Writer            // gets the transitions; may be nil

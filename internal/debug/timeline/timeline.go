@@ -285,7 +285,8 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 	if settings == nil {
 		settings = present.Settings
 	}
-	return &model.Frame{Mode: present.Mode, ReadOnly: present.ReadOnly, Source: present.Source, Settings: settings, Resets: present.Resets, Doubts: present.Doubts,
+	return &model.Frame{Mode: present.Mode, ReadOnly: present.ReadOnly, Source: present.Source, ForkOf: present.ForkOf, Address: present.Address,
+		Settings: settings, Resets: present.Resets, Doubts: present.Doubts,
 		Now: r.At, Run: model.Paused, Position: notAStep + uint64(n), Connection: model.Connection{Connected: true}, Past: &model.Past{Record: n, Differs: differs, NoZnodes: m.Znodes == nil},
 		View: m.View, Controller: m.Controller, Brokers: m.Brokers, Event: m.Event, Queue: m.Queue, QueueLen: m.QueueLen, Open: m.Open, Channels: m.Channels,
 		At: r.Step, Origin: r.Origin, Edges: h.Edges(n), History: h}

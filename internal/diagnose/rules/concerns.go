@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -60,7 +61,10 @@ func (b bundle) concern() model.Concern {
 	if b.many == "" {
 		c.Key += " " + subjectOf(first)
 	}
+	c.Headline = firstClause(c.Text)
 	if len(b.same) > 1 {
+		c.Headline = fmt.Sprintf("%d %s", len(b.same), b.many)
+		c.Label = strings.TrimPrefix(strings.TrimPrefix(b.many, "partitions "), "are ")
 		c.First = model.Printable(first.Text)
 	}
 	for _, f := range b.same {
@@ -69,11 +73,20 @@ func (b bundle) concern() model.Concern {
 			c.Partitions = append(c.Partitions, model.TP(s.Topic, s.Partition))
 		case model.TopicSubject:
 			c.Topics = append(c.Topics, s.Topic)
+		default:
+			c.Others = append(c.Others, subjectOf(f))
 		}
 	}
 	slices.SortFunc(c.Partitions, model.TopicPartition.Compare)
 	slices.Sort(c.Topics)
 	return c
+}
+
+// firstClause is a text up to its details, which follow a colon or a semicolon.
+func firstClause(text string) string {
+	text, _, _ = strings.Cut(text, ": ")
+	text, _, _ = strings.Cut(text, "; ")
+	return text
 }
 
 // alternatives are the remedies of some findings, each once. What loses nothing comes first, then
