@@ -36,7 +36,7 @@ func runReport(t *testing.T, file string) {
 	if want.Expect == nil {
 		t.Fatal("the report expects nothing")
 	}
-	if _, err := state.Load(bytes.NewReader(text)); err != nil {
+	if _, err := state.ReadSnapshot(bytes.NewReader(text)); err != nil {
 		t.Fatalf("the report cannot be read: %v", err)
 	}
 	steps, err := whatif.ReadSteps(bytes.NewReader(text))
@@ -75,7 +75,7 @@ func runReport(t *testing.T, file string) {
 
 func copyTakenOver(t *testing.T, text []byte) (*whatif.Copy, *whatif.Takeover) {
 	t.Helper()
-	f, err := state.Load(bytes.NewReader(text))
+	f, err := state.ReadSnapshot(bytes.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}

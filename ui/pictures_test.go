@@ -23,7 +23,7 @@ func TestPictures(t *testing.T) {
 	s := newStage()
 	defer s.engine.Close()
 	f := s.kill(3).run(nil)
-	file := whatif.FileOf(s.Store.Znodes(), state.DefaultConfig())
+	file := state.SnapshotOf(s.Store.Znodes(), nil)
 	var err error
 	if f.Explanation, err = whatif.Explain(file, state.ClusterOf(file), model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
 		t.Fatal(err)

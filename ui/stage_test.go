@@ -108,7 +108,7 @@ func (s *stage) frame() *model.Frame {
 	for i := range f.Brokers {
 		f.Brokers[i] = f.View.BrokerStatus(int32(i + 1))
 	}
-	if s.monitor.Look(s.Store.Znodes(), state.DefaultConfig(), f) != nil {
+	if s.monitor.Look(state.SnapshotOf(s.Store.Znodes(), nil), f) != nil {
 		s.found = s.monitor.Try()
 	}
 	f.Attention = s.found

@@ -47,5 +47,5 @@ func runAdmin(inv *invocation) error {
 	if err := connectAdmin(inv, a, s); err != nil {
 		return err
 	}
-	return runObserver(inv, a.Conn, a, log)
+	return runObserver(inv, a.Conn, s.Broker, a, log)
 }

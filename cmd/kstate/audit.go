@@ -28,15 +28,8 @@ Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
   kstate audit --tree tree.json --json`,
 		RunE: running(runAudit),
-	}, sourceFlags(), hiddenFlags(), jsonFlag(),
+	}, sourceFlags(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12; 0: all)"))
-}
-
-// hiddenFlags give settings that ZooKeeper does not show.
-func hiddenFlags() flags {
-	return slices.Concat(
-		file("properties", "FILE", "a broker's server.properties, for settings that ZooKeeper does not show: min.insync.replicas, unclean.leader.election.enable, delete.topic.enable, inter.broker.protocol.version, remote.log.storage.system.enable"),
-		overrideFlag())
 }
 
 // audited looks for everything that is wrong with the cluster that the flags name.
@@ -44,11 +37,7 @@ func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
 	if from, err = sourceOf(inv); err != nil {
 		return nil, nil, err
 	}
-	given, err := brokerSettings(inv)
-	if err != nil {
-		return nil, nil, err
-	}
-	a, err = audit.Run(inv.ctx, from, given)
+	a, err = audit.Run(inv.ctx, from)
 	return from, a, err
 }
 

@@ -41,6 +41,9 @@ func bundle(inv *invocation) (err error) {
 	case sources(inv) > 0 || !inv.has("journal") || inv.has("at"):
 		opt.Cluster, err = sourceOf(inv)
 	}
+	if err == nil && opt.Cluster == nil {
+		opt.Given, err = brokerSettings(inv)
+	}
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 )
@@ -20,17 +21,12 @@ const followMillis = 60_000
 func writeFlags() flags {
 	return slices.Concat(
 		file("audit-log", "FILE", "record every change here, as JSON lines (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); without this record nothing is changed"),
-		file("properties", "FILE", "a broker's server.properties, for settings that ZooKeeper does not show: delete.topic.enable, inter.broker.protocol.version, remote.log.storage.system.enable, zookeeper.set.acl"),
-		overrideFlag())
-}
-
-func overrideFlag() flags {
-	return repeated(text("override", "KEY=VALUE", "one setting; it wins over --properties"))
+		settingsFlags())
 }
 
 // changeFlags are the flags of the commands that make one change.
 func changeFlags() flags {
-	return slices.Concat(sourceFlags(),
+	return slices.Concat(znodeFlags(),
 		toggle("dry-run", "print the exact write, but write nothing; needed with --tree and --zookeeper-data"),
 		toggle("yes", "do not ask for confirmation, for scripts"),
 		number("timeout", "MS", 0, unbounded, "how long to follow the outcome (default 60000; 0: not at all)"),
@@ -139,14 +135,15 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 		return err
 	}
 	if saved {
-		from, err := sourceOf(inv)
+		from, err := sourceWith(inv, s.Broker)
 		if err != nil {
 			return err
 		}
-		if a.Saved, err = from.File(inv.ctx, false); err != nil {
+		if a.Saved, err = from.Snapshot(inv.ctx, source.ControllerZnodes); err != nil {
 			return err
 		}
-		a.Planner = &admin.Planner{Source: admin.OfFile(a.Saved), Name: from.String(), Settings: s}
+		s.Broker = a.Saved.Config.Settings
+		a.Planner = &admin.Planner{Source: admin.OfSnapshot(a.Saved), Name: from.String(), Settings: s}
 	} else if err := connectAdmin(inv, a, s); err != nil {
 		return err
 	}

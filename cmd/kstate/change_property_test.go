@@ -127,7 +127,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 	session := brokers.Broker(victim).SessionID()
 	brokers.Broker(victim).Kill()
 	zookeeper.Store().Expire(session)
-	p.awaitExport("the broker leads nothing", func(f *state.File) bool {
+	p.awaitExport("the broker leads nothing", func(f *state.Snapshot) bool {
 		return !slices.ContainsFunc(rules.Findings(state.ClusterOf(f), nil, nil), func(x model.Finding) bool {
 			return x.Kind == "offline-partition" || x.Kind == "isr-member-down"
 		})
@@ -136,7 +136,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 		if err := brokers.Broker(victim).Start(soon(t)); err != nil {
 			t.Fatal(err)
 		}
-		p.awaitExport("all replicas are in sync", func(f *state.File) bool { return state.ClusterOf(f).Health().UnderReplicated == 0 })
+		p.awaitExport("all replicas are in sync", func(f *state.Snapshot) bool { return state.ClusterOf(f).Health().UnderReplicated == 0 })
 		return p
 	}
 	p.live = model.Without(p.live, []int32{victim})
@@ -162,7 +162,7 @@ func (p *planProperty) replicas(n int, separator string) string {
 	return strings.ReplaceAll(model.JoinIDs(p.pick(n)), ",", separator)
 }
 
-func (p *planProperty) awaitExport(what string, holds func(*state.File) bool) {
+func (p *planProperty) awaitExport(what string, holds func(*state.Snapshot) bool) {
 	p.t.Helper()
 	for deadline := time.Now().Add(testTimeout); ; time.Sleep(20 * time.Millisecond) {
 		_, f := p.export()
@@ -175,11 +175,11 @@ func (p *planProperty) awaitExport(what string, holds func(*state.File) bool) {
 	}
 }
 
-func (p *planProperty) export() (path string, f *state.File) {
+func (p *planProperty) export() (path string, f *state.Snapshot) {
 	p.t.Helper()
 	path = filepath.Join(p.t.TempDir(), "tree.json")
 	kstate(p.t, "export", "--zookeeper", p.addr, "--out", path).check(p.t, exitOK, "", "")
-	return path, labtest.LoadTree(p.t, path)
+	return path, labtest.LoadSnapshot(p.t, path)
 }
 
 func (p *planProperty) check(c writingCommand) {
@@ -204,7 +204,7 @@ func (p *planProperty) check(c writingCommand) {
 		p.written++
 	}
 	want := standingAfter(t, before, c, live)
-	p.awaitExport(line+" has led to\n"+want, func(f *state.File) bool { return standingOf(f) == want })
+	p.awaitExport(line+" has led to\n"+want, func(f *state.Snapshot) bool { return standingOf(f) == want })
 }
 
 func reportOf(t *testing.T, o output) (r changeReport) {
@@ -227,7 +227,7 @@ func planText(plan *planJSON) string {
 }
 
 // standingAfter is the cluster after a command, on a copy of all of it.
-func standingAfter(t *testing.T, before *state.File, command writingCommand, r changeReport) string {
+func standingAfter(t *testing.T, before *state.Snapshot, command writingCommand, r changeReport) string {
 	t.Helper()
 	kinds := map[string]model.OpKind{"create": model.OpCreate, "set": model.OpSet, "delete": model.OpDelete}
 	var ops []model.Op
@@ -253,11 +253,11 @@ func standingAfter(t *testing.T, before *state.File, command writingCommand, r c
 	if err != nil {
 		t.Fatal(err)
 	}
-	return standingOf(c.File())
+	return standingOf(c.Snapshot())
 }
 
 // standingOf has the controller's epoch, the requests that wait, and each partition.
-func standingOf(f *state.File) string {
+func standingOf(f *state.Snapshot) string {
 	s := state.ClusterOf(f)
 	var b strings.Builder
 	fmt.Fprintln(&b, "epoch", s.Controller().Epoch, s.Controller().ID, len(s.Children(model.AdminPath)), len(s.Children(model.DeleteTopicsPath)))

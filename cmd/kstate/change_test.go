@@ -143,7 +143,7 @@ func plainCluster(t *testing.T, open ...server.ACL) (*server.Store, *changer) {
 func topicOf(t *testing.T) (name, path string) {
 	t.Helper()
 	f := loadReport(t, "35-auto-rebalance-imbalance.json")
-	for st := range state.ClusterOf(f).Topics() {
+	for st := range state.ClusterOf(f.Snapshot()).Topics() {
 		return st.Name, model.JoinChroot(f.Chroot, model.DeleteTopicPath(st.Name))
 	}
 	t.Fatal("no topic")

@@ -22,7 +22,7 @@ With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are onl
 		Example: `  kstate check --zookeeper zk1:2181/kafka
   kstate check --if-down 3 --zookeeper zk1:2181/kafka --properties server.properties && ssh broker3 systemctl restart kafka`,
 		RunE: running(check),
-	}, sourceFlags(), hiddenFlags(),
+	}, sourceFlags(),
 		completed(number("if-down", "BROKER", 0, unbounded, "what would happen if this broker stopped"), brokerNames),
 		word("severity", "WORD", []string{string(model.SeverityError), string(model.SeverityWarning)}, "the least severity that counts (default warning)"),
 		word("format", "WORD", []string{"text", formatNagios, formatPrometheus}, "the output (default text)"),

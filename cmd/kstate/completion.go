@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/lab/script"
 	"kstate/internal/ops/admin"
 	"kstate/model"
@@ -81,11 +82,11 @@ func childrenOf(inv *invocation, parent string) []string {
 	switch {
 	case inv.has("tree") && inv.text("tree") != "-", inv.has("zookeeper-data"): // - is standard input, which is the terminal now
 		inv.console.err = io.Discard
-		f, err := fileOf(inv, false)
+		f, err := snapshotOf(inv, source.ControllerZnodes)
 		if err != nil {
 			return nil
 		}
-		from = admin.OfFile(f)
+		from = admin.OfSnapshot(f)
 	case inv.has("zookeeper"):
 		opt, err := zookeeperOptions(inv)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -65,7 +66,7 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	f, err := fileOf(inv, false)
+	f, err := snapshotOf(inv, source.ControllerZnodes)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -22,11 +23,12 @@ func exportCommand() *cobra.Command {
 			if !inv.has("out") {
 				return inv.misuse("which file? Give --out FILE")
 			}
-			f, err := fileOf(inv, true)
+			snap, err := snapshotOf(inv, source.AllZnodes)
 			if err != nil {
 				return err
 			}
-			secrets := f.DropSecrets()
+			snap, secrets := snap.WithoutSecrets()
+			f := snap.File()
 			if inv.text("out") == "-" {
 				return state.Write(inv.console.out, f)
 			}

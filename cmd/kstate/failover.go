@@ -42,7 +42,7 @@ func failover(inv *invocation) error {
 			return err
 		}
 	}
-	f, err := fileOf(inv, false)
+	f, err := snapshotOf(inv, source.ControllerZnodes)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func failover(inv *invocation) error {
 
 // takeOver lets a controller take over a copy of the cluster. It fails if the controller
 // needs a znode that kstate may not read. The caller must close the copy.
-func takeOver(f *state.File) (*whatif.Copy, *whatif.Takeover, error) {
+func takeOver(f *state.Snapshot) (*whatif.Copy, *whatif.Takeover, error) {
 	c, err := whatif.NewFailover(f)
 	if err != nil {
 		return nil, nil, fmt.Errorf("copy of the tree: %w", err)

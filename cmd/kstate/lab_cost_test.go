@@ -162,7 +162,7 @@ func labRole(w, h int, file string) error {
 			opt.Znodes, _, err = fork(inv)
 		} else {
 			inv.given = map[string][]string{"tree": {file}}
-			var f *state.File
+			var f *state.Snapshot
 			if f, err = loadTree(inv); err == nil {
 				opt.Znodes = app.LabZnodes(f)
 			}

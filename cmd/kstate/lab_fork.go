@@ -67,14 +67,14 @@ func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err e
 	}
 	defer conn.Close()
 	began := time.Now()
-	f, err := source.ReadFile(inv.ctx, conn, nil, progressTo(inv.console.err, conn.Address().String()))
+	f, err := source.ReadSnapshot(inv.ctx, conn, nil, progressTo(inv.console.err, conn.Address().String()))
 	if err != nil {
 		return nil, nil, err
 	}
-	secrets := f.DropSecrets()
+	f, secrets := f.WithoutSecrets()
 	znodes = app.LabZnodes(f)
 	from = &model.ForkOrigin{Source: conn.Address().String(), At: began.UnixMilli()}
-	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(len(f.Znodes), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
+	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(f.Znodes.Len(), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
 	return znodes, from, unreadable(inv.console.err, f)
 }
 
@@ -94,22 +94,21 @@ const maxUnreadable = 10
 
 // unreadable prints which znodes are missing in the copy. It returns an error if a
 // controller can't work without them.
-func unreadable(w io.Writer, f *state.File) error {
+func unreadable(w io.Writer, f *state.Snapshot) error {
 	n := 0
-	for i := range f.Znodes {
-		z := &f.Znodes[i]
-		if z.Error == "" {
+	for z := range f.All {
+		if z.Err == "" {
 			continue
 		}
+		whole := model.JoinChroot(f.Chroot, z.Path)
 		if n++; n <= maxUnreadable {
-			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(z.Path), z.Error)
+			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(whole), z.Err)
 		}
-		path, _ := model.StripChroot(f.Chroot, z.Path)
-		kind := model.ParsePath(path).Kind
+		kind := model.ParsePath(z.Path).Kind
 		switch {
-		case path == "/", path == model.BrokersPath, // then everything below it is missing, too
+		case z.Path == "/", z.Path == model.BrokersPath, // then everything below it is missing, too
 			kind == model.BrokerIDsZnode, kind == model.TopicsZnode:
-			return &source.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", z.Path)}
+			return &source.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", whole)}
 		}
 	}
 	if n > maxUnreadable {

@@ -210,13 +210,13 @@ func TestACopyThatWouldNotBeTheCluster(t *testing.T) {
 				z = "/"
 			}
 			var said bytes.Buffer
-			err := unreadable(&said, &state.File{Chroot: chroot, Znodes: []state.Znode{{Path: z, Error: "NoAuth"}}})
+			err := unreadable(&said, (&state.File{Chroot: chroot, Znodes: []state.Znode{{Path: z, Error: "NoAuth"}}}).Snapshot())
 			if (err != nil) != stops || !strings.Contains(said.String(), z+" is not in the copy: NoAuth") {
 				t.Errorf("%s: %v, it said %s", z, err, said.String())
 			}
 		}
 	}
-	if err := unreadable(io.Discard, &state.File{Chroot: "/kafka", Znodes: []state.Znode{{Path: "/", Error: "NoAuth"}}}); err != nil {
+	if err := unreadable(io.Discard, (&state.File{Chroot: "/kafka", Znodes: []state.Znode{{Path: "/", Error: "NoAuth"}}}).Snapshot()); err != nil {
 		t.Errorf("what lies above the chroot: %v", err)
 	}
 }

@@ -22,13 +22,16 @@ Exit codes: 0 it goes through, perhaps with warnings; 2 something stands in the 
   kstate migrate check --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --properties broker.properties --properties controller.properties
   kstate migrate check --tree tree.json --json`,
 		RunE: running(migrateCheck),
-	}, sourceFlags(), brokerFlags(),
+	}, znodeFlags(), brokerFlags(),
 		repeated(file("properties", "FILE", "the server.properties of a broker or of a new KRaft controller, to check its settings")), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12; 0: all)"))
 }
 
 func migrateCheck(inv *invocation) error {
-	from, err := sourceOf(inv)
+	if err := oneSource(inv); err != nil {
+		return err
+	}
+	from, err := sourceWith(inv, nil)
 	if err != nil {
 		return err
 	}

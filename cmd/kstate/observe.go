@@ -12,6 +12,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/source"
+	"kstate/internal/config"
 	"kstate/zkwatch"
 )
 
@@ -24,10 +25,14 @@ func observeCommand() *cobra.Command {
 A controller that has not reacted to a change for 10 seconds is reported as not answering. During a migration to KRaft, the screen shows how far it is; with --bootstrap-server also the mode of each broker.`,
 		Example: `  kstate observe --zookeeper zk1:2181,zk2:2181/kafka`,
 		RunE:    running(runObserve),
-	}, zookeeperFlags(), brokerFlags(), recordingFlags(), dashboardFlags())
+	}, zookeeperFlags(), settingsFlags(), brokerFlags(), recordingFlags(), dashboardFlags())
 }
 
 func runObserve(inv *invocation) error {
+	given, err := brokerSettings(inv)
+	if err != nil {
+		return err
+	}
 	if err := needTerminal(inv); err != nil {
 		return err
 	}
@@ -41,14 +46,14 @@ func runObserve(inv *invocation) error {
 		return err
 	}
 	defer conn.Close()
-	return runObserver(inv, conn, nil, log)
+	return runObserver(inv, conn, given, nil, log)
 }
 
 // runObserver shows a cluster until the operator quits. log gets the state changes, and may
 // be nil.
-func runObserver(inv *invocation, conn *zkwatch.Conn, admin observe.Administrator, log io.Writer) error {
+func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admin observe.Administrator, log io.Writer) error {
 	spareMemory(observerGrowth)
-	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Admin: admin, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
+	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Given: given, Admin: admin, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
 	var err error
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err

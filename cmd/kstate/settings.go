@@ -1,11 +1,23 @@
 package main
 
 import (
+	"slices"
 	"strings"
 
 	"kstate/engine"
 	"kstate/internal/config"
 )
+
+// settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
+func settingsFlags() flags {
+	return slices.Concat(
+		file("properties", "FILE", "a broker's server.properties, for settings that ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and inter.broker.protocol.version"),
+		overrideFlag())
+}
+
+func overrideFlag() flags {
+	return repeated(text("override", "KEY=VALUE", "one setting; it wins over --properties"))
+}
 
 // propertiesOf reads the properties file that a flag names. Without the flag it returns
 // nothing.

@@ -15,13 +15,17 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/kafka/security"
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-// sourceFlags say which cluster to read. Exactly one source must be given.
-func sourceFlags() flags {
+// sourceFlags say which cluster to read, and what its znodes don't show.
+func sourceFlags() flags { return slices.Concat(znodeFlags(), settingsFlags()) }
+
+// znodeFlags say where the znodes come from. Exactly one source must be given.
+func znodeFlags() flags {
 	return slices.Concat(zookeeperFlags(), file("tree", "FILE", "read a tree file written by kstate export (-: standard input)"),
 		pastFlags())
 }
@@ -75,29 +79,48 @@ func openSource(inv *invocation) (*readCluster, error) {
 	case source.Live:
 		mode = string(model.ObserveMode)
 	case source.File:
-		if f := saved.Tree; f.Outside > 0 {
-			fmt.Fprintf(inv.console.err, "kstate: tree file %s: ignored outside the chroot %s: %s\n", from, f.Chroot, model.Plural(f.Outside, "znode"))
+		if n := saved.Saved.Ignored(); n > 0 {
+			fmt.Fprintf(inv.console.err, "kstate: tree file %s: ignored outside the chroot %s: %s\n", from, saved.Saved.Chroot, model.Plural(n, "znode"))
 		}
 	}
-	survey, err := from.Survey(inv.ctx)
-	return &readCluster{survey, mode, from.String(), inv.console.err}, err
+	name := from.String() // so that the znodes of a file can be freed
+	survey, err := from.Cluster(inv.ctx)
+	return &readCluster{survey, mode, name, inv.console.err}, err
 }
 
-// sourceOf is the cluster in --zookeeper, --tree or --zookeeper-data.
+// sourceOf is the cluster in --zookeeper, --tree or --zookeeper-data, with the settings in
+// --properties and --override.
 func sourceOf(inv *invocation) (source.Source, error) {
 	if err := oneSource(inv); err != nil {
 		return nil, err
 	}
-	if inv.has("tree") {
-		f, err := loadTree(inv)
-		return source.File{Name: inv.text("tree"), Tree: f}, err
+	given, err := brokerSettings(inv)
+	if err != nil {
+		return nil, err
 	}
-	if inv.has("zookeeper-data") {
-		return openPast(inv)
+	return sourceWith(inv, given)
+}
+
+// sourceWith is the cluster in the flags, with these settings. Call oneSource first.
+func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
+	switch {
+	case inv.has("tree"):
+		snap, err := loadTree(inv)
+		if err != nil {
+			return nil, err
+		}
+		return source.File{Saved: snap.With(given)}, nil
+	case inv.has("zookeeper-data"):
+		past, err := openPast(inv)
+		if err != nil {
+			return nil, err
+		}
+		past.Given = given
+		return past, nil
 	}
 	opt, err := zookeeperOptions(inv)
 	opt.OnReadOnly = inv.readsStaleData
-	return source.Live{ZooKeeper: opt}, err
+	return source.Live{ZooKeeper: opt, Given: given}, err
 }
 
 // readsStaleData warns of a server that has no quorum. The command then ends with exit code 3,
@@ -115,13 +138,13 @@ func (inv *invocation) uncertain() error {
 	return &source.UnknownError{Err: errors.New("nothing is wrong in what can be read, but that is not certain: " + inv.unsure[0])}
 }
 
-// fileOf reads the cluster that the flags name; see source.Source.
-func fileOf(inv *invocation, all bool) (*state.File, error) {
+// snapshotOf reads the cluster that the flags name; see source.Source.
+func snapshotOf(inv *invocation, extent source.Extent) (*state.Snapshot, error) {
 	from, err := sourceOf(inv)
 	if err != nil {
 		return nil, err
 	}
-	return from.File(inv.ctx, all)
+	return from.Snapshot(inv.ctx, extent)
 }
 
 const whichCluster = "which cluster? Give --zookeeper, --tree or --zookeeper-data"
@@ -196,17 +219,18 @@ func readFile[T any](inv *invocation, flag string, parse func(io.Reader) (T, err
 	return out, nil
 }
 
-func loadTree(inv *invocation) (*state.File, error) {
+func loadTree(inv *invocation) (*state.Snapshot, error) {
 	name := inv.text("tree")
 	in, err := inv.open(name)
 	if err != nil {
 		return nil, fmt.Errorf("tree file: %w", err)
 	}
 	defer in.Close()
-	f, err := state.Load(in)
+	f, err := state.ReadSnapshot(in)
 	if err != nil {
 		return nil, fmt.Errorf("tree file %s: %w", name, err)
 	}
+	f.Source = name
 	return f, nil
 }
 

@@ -30,12 +30,16 @@ func watchCommand() *cobra.Command {
 Ctrl-C ends it, and so does the end of the program that reads it. Nothing is written to the cluster.`,
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    running(runWatch),
-	}, zookeeperFlags(), brokerFlags())
+	}, zookeeperFlags(), settingsFlags(), brokerFlags())
 }
 
 func runWatch(inv *invocation) error {
 	signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly
 	defer signal.Reset(syscall.SIGPIPE)
+	given, err := brokerSettings(inv)
+	if err != nil {
+		return err
+	}
 	brokers, err := askedBrokers(inv)
 	if err != nil {
 		return err
@@ -49,5 +53,5 @@ func runWatch(inv *invocation) error {
 	defer conn.Close()
 	spareMemory(50)
 	lines := jsonout.NewEncoder(inv.console.out, jsonout.Compact)
-	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), brokers, func(e observe.Event) error { return lines.Encode(e) })
+	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), given, brokers, func(e observe.Event) error { return lines.Encode(e) })
 }

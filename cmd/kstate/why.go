@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
@@ -55,7 +56,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	f, err := from.File(inv.ctx, false)
+	f, err := from.Snapshot(inv.ctx, source.ControllerZnodes)
 	if err != nil {
 		return err
 	}

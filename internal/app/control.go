@@ -109,7 +109,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	c.opt.Say("recording to " + status.Path)
 	var now snapshot // only a screen needs it
 	if !c.headless {
-		now, c.znodes = mirrored(ctx, c.opt.ZooKeeper, c.opt.Settings.Engine)
+		now, c.znodes = mirrored(ctx, c.opt.ZooKeeper, config.OfEngine(c.opt.Settings.Engine).Over(c.opt.Settings.Given))
 	}
 	session := c.start(self, cancel)
 	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign

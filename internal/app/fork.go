@@ -10,20 +10,18 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
-	"kstate/internal/diagnose/whatif"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
 // startFork starts a lab on a copy of what a frame shows, without secrets.
 func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOptions) fork {
-	t, config, err := now(ctx)
+	snap, err := now(ctx)
 	if err != nil {
 		return fork{err: err}
 	}
-	o, err := forkPointOf(shown, t.Fork())
+	o, err := forkPointOf(shown, snap.Fork().Znodes)
 	if err != nil {
 		return fork{err: err}
 	}
@@ -31,14 +29,14 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 	r.again = func(breakpoints []model.Breakpoint) fork {
 		same := *shown
 		same.Breakpoints = breakpoints
-		return startFork(ctx, func(context.Context) (znodes.Tree, state.Config, error) { return t.Fork(), config, nil }, &same, opt)
+		return startFork(ctx, func(context.Context) (*state.Snapshot, error) { return snap, nil }, &same, opt)
 	}
 	switch {
 	case !shown.Mode.Replays():
-	case t.Find(model.TopicsPath) == nil:
+	case snap.Znodes.Find(model.TopicsPath) == nil:
 		r.ending = &model.Attention{Unknown: "its last moment has no znodes"}
 	default:
-		r.ending = new(analysis.Auditor).At(shown.Present(), analysis.Snapshot{Tree: t.Fork(), Config: config})
+		r.ending = new(analysis.Auditor).At(shown.Present(), analysis.Snapshot{Snapshot: *snap})
 	}
 	return r
 }
@@ -115,10 +113,9 @@ func (o *forkPoint) describe(c *lab.Options) error {
 		c.Listener, c.NoBrokers, protocol = cfg.InterBrokerListener, []int32{cfg.ID}, cfg.IBP
 		t.Remove(model.BrokerIDPath(cfg.ID)) // no broker takes its place
 	}
-	f := whatif.FileOf(t, state.Config{})
-	f.DropSecrets()
-	for i := range f.Znodes {
-		if z := &f.Znodes[i]; z.Error != "" && !strings.HasPrefix(z.Path, model.ConfigBrokersPath) {
+	f, _ := state.SnapshotOf(t, nil).WithoutSecrets()
+	for z := range f.All {
+		if z.Err != "" && !strings.HasPrefix(z.Path, model.ConfigBrokersPath) {
 			return fmt.Errorf("kstate may not read %s", z.Path)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 
 	"kstate/engine"
-	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
@@ -19,7 +18,6 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -171,15 +169,14 @@ func (l *Lab) present() Screen {
 	return Screen{l.Session().Frames(), l.Session().Do}
 }
 
-func (l *Lab) snapshot(context.Context) (znodes.Tree, state.Config, error) {
+func (l *Lab) snapshot(context.Context) (*state.Snapshot, error) {
 	l.mu.Lock()
 	cluster, cfg := l.cluster, l.running
 	l.mu.Unlock()
 	if cluster == nil {
-		return znodes.Tree{}, state.Config{}, errors.New("the lab is not running")
+		return nil, errors.New("the lab is not running")
 	}
-	t := cluster.Store().Znodes()
-	return t, source.ControllerConfig(&cfg, &t), nil
+	return state.SnapshotOf(cluster.Store().Znodes(), config.OfEngine(cfg)), nil
 }
 
 // runSession runs a session in the background. stop ends it and waits until it has ended.

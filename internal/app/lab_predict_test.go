@@ -74,7 +74,7 @@ func draw(d *labtest.Lab, r *rand.Rand) change {
 }
 
 // picture is what a tree shows of its topics: a line for each partition.
-func picture(f *state.File) string {
+func picture(f *state.Snapshot) string {
 	var b strings.Builder
 	s := state.ClusterOf(f)
 	for t := range s.View().Topics() {
@@ -99,10 +99,9 @@ func TestPredictionsComeTrue(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			d := labtest.Start(t, lab.Options{Brokers: 4})
 			d.Up()
-			config := state.DefaultConfig()
 			for range 6 {
 				d.Settled()
-				before := whatif.FileOf(d.Cluster().Store().Znodes(), config)
+				before := state.SnapshotOf(d.Cluster().Store().Znodes(), nil)
 				c := draw(d, r)
 				now, err := whatif.Adopt(before)
 				if err != nil {
@@ -111,12 +110,12 @@ func TestPredictionsComeTrue(t *testing.T) {
 				if err := now.Change(c.copied); err != nil {
 					t.Fatalf("%s: %v", c.name, err)
 				}
-				want := picture(now.File())
+				want := picture(now.Snapshot())
 				now.Close()
 				c.real()
 				have := ""
 				holds := func(*model.Frame) bool {
-					have = picture(whatif.FileOf(d.Cluster().Store().Znodes(), config))
+					have = picture(state.SnapshotOf(d.Cluster().Store().Znodes(), nil))
 					return have == want
 				}
 				t.Log(c.name)

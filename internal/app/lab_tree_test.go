@@ -25,7 +25,7 @@ func TestALabOfEachReport(t *testing.T) {
 	for _, name := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".json"), func(t *testing.T) {
 			t.Parallel()
-			znodes := app.LabZnodes(labtest.LoadTree(t, name))
+			znodes := app.LabZnodes(labtest.LoadSnapshot(t, name))
 			ids, _ := registered(znodes)
 			d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes})
 			x := d.Await("the controller has tried", func(f *model.Frame) bool { return f.History.First > 0 || len(labtest.Steps[*model.End](f, 0)) > 1 })

@@ -6,18 +6,16 @@ import (
 	"kstate/model"
 )
 
-// LabZnodes returns the znodes of a tree that a lab can start with. Ephemeral znodes are
+// LabZnodes returns the znodes of a snapshot that a lab can start with. Ephemeral znodes are
 // left out, because their sessions are gone. Only those of the brokers stay: stand-ins take
 // their place.
-func LabZnodes(f *state.File) []server.Znode {
+func LabZnodes(snap *state.Snapshot) []server.Znode {
 	znodes := []server.Znode{}
-	for i := range f.Znodes {
-		z := &f.Znodes[i]
-		path, ok := model.StripChroot(f.Chroot, z.Path)
-		if !ok || path == "/" || z.Error != "" || z.Ephemeral && model.ParsePath(path).Kind != model.BrokerZnode {
+	for z := range snap.All {
+		if z.Path == "/" || z.Err != "" || z.Stat.EphemeralOwner != 0 && model.ParsePath(z.Path).Kind != model.BrokerZnode {
 			continue
 		}
-		znodes = append(znodes, server.Znode{Path: path, Data: z.Data, Version: z.Version, Czxid: z.Czxid})
+		znodes = append(znodes, server.Znode{Path: z.Path, Data: z.Data, Version: z.Stat.Version, Czxid: z.Stat.Czxid})
 	}
 	return znodes
 }

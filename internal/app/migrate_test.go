@@ -31,7 +31,7 @@ func TestWatchTellsOfAMigration(t *testing.T) {
 	want := []model.Pattern{`"what":"synced"`, `"phases":["waiting"]*"unknown":[1,2,3]*--bootstrap-server`, `"kind":"migration-left-behind"`, `"what":"no migration is under way"}`}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	err = app.Watch(ctx, conn, "", nil, func(e observe.Event) error {
+	err = app.Watch(ctx, conn, "", nil, nil, func(e observe.Event) error {
 		if e.Type != observe.MigrationEvent && e.Type != observe.ConnectionEvent {
 			return nil
 		}

@@ -5,22 +5,21 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"kstate/engine"
-	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-// snapshot returns a cluster's znodes as they are now, and the settings that they don't show. It
-// reads nothing from ZooKeeper.
-type snapshot func(context.Context) (znodes.Tree, state.Config, error)
+// snapshot returns a cluster as it is now. It reads nothing from ZooKeeper. With an error, the snapshot
+// is nil or incomplete.
+type snapshot func(context.Context) (*state.Snapshot, error)
 
 // mirrored keeps a copy of a cluster's znodes until ctx ends. It has a read-only connection of its own,
 // so that it never delays a controller.
-func mirrored(ctx context.Context, opt zkwatch.Options, cfg engine.Config) (snapshot, func() model.Znodes) {
+func mirrored(ctx context.Context, opt zkwatch.Options, settings *config.Broker) (snapshot, func() model.Znodes) {
 	type picture struct {
 		tree  znodes.Tree
 		state error
@@ -42,9 +41,9 @@ func mirrored(ctx context.Context, opt zkwatch.Options, cfg engine.Config) (snap
 	}
 	take()
 	go func() { take(zkwatch.Change{Mark: zkwatch.Lost, Err: mirror(ctx, opt, take)}) }()
-	return func(context.Context) (znodes.Tree, state.Config, error) {
+	return func(context.Context) (*state.Snapshot, error) {
 			p := *last.Load()
-			return p.tree.Fork(), source.ControllerConfig(&cfg, &p.tree), p.state
+			return state.SnapshotOf(p.tree, settings), p.state
 		}, func() model.Znodes {
 			if p := last.Load(); p.state == nil {
 				return &p.tree

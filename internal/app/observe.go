@@ -9,12 +9,12 @@ import (
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -25,6 +25,7 @@ type ObserveOptions struct {
 	Source         string                // the name of the cluster on the screen
 	Admin          observe.Administrator // makes changes in admin mode; nil if there may be none
 	Brokers        *client.Client        // asked during a migration; may be nil
+	Given          *config.Broker        // the settings that ZooKeeper does not show; may be nil
 	Time           TimeOptions
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
@@ -50,7 +51,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: state.DefaultConfig(), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
 	if w != nil {
 		options.Journal = w.Shown
 		options.Recorded = append(options.Recorded, w.Seen)
@@ -73,7 +74,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		for f := range o.Frames() {
 			n.see(&f)
 		}
-	} else if err := show(observedScreen(ctx, o, opt.Time)); err != nil {
+	} else if err := show(observedScreen(ctx, o, opt.Given, opt.Time)); err != nil {
 		cancel(nil)
 		<-ended // before its recording is closed
 		return err
@@ -82,24 +83,25 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 	return reason(ctx, lost(<-ended))
 }
 
-func observedScreen(ctx context.Context, o *observe.Observer, opt TimeOptions) Screen {
-	now := func(ctx context.Context) (znodes.Tree, state.Config, error) {
+func observedScreen(ctx context.Context, o *observe.Observer, given *config.Broker, opt TimeOptions) Screen {
+	now := func(ctx context.Context) (*state.Snapshot, error) {
 		t, dualWrite, ok := o.Tree()
 		if !ok {
-			return t, state.Config{}, analysis.ErrLoading
+			return nil, analysis.ErrLoading
 		}
-		config := state.InferTree(&t)
-		config.DualWrite = dualWrite
-		return t, config, nil
+		snap := state.SnapshotOf(t, given)
+		snap.Config.DualWrite = dualWrite
+		return snap, nil
 	}
 	return withForks(ctx, Screen{o.Frames(), o.Do}, now, opt)
 }
 
-// Watch passes every event of a live cluster to tell, until ctx ends or tell fails. brokers may be nil.
-func Watch(ctx context.Context, conn *zkwatch.Conn, source string, brokers *client.Client, tell func(observe.Event) error) error {
+// Watch passes every event of a live cluster to tell, until ctx ends or tell fails. given and
+// brokers may be nil.
+func Watch(ctx context.Context, conn *zkwatch.Conn, source string, given *config.Broker, brokers *client.Client, tell func(observe.Event) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig(), Migration: migrate.Follow(ctx, brokers), Reported: func(e observe.Event) {
+	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig().With(given), Migration: migrate.Follow(ctx, brokers), Reported: func(e observe.Event) {
 		if ctx.Err() != nil {
 			return
 		}

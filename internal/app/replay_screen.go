@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/debug/replay"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/znodes"
@@ -41,10 +41,10 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	}
 	end := timeline.FrameAt(&l.Frame, h, l.Last)
 	last := cmp.Or(timeline.Znodes(end), new(znodes.New()))
-	config := source.RecordedConfig(end, last)
+	snap := state.SnapshotOf(*last, config.OfShown(end.Settings))
 	end.Past, end.Notices = nil, l.Frame.Notices
 	frames := make(chan model.Frame, 1)
 	frames <- *end
-	now := func(context.Context) (znodes.Tree, state.Config, error) { return new(*last).Fork(), config, nil }
+	now := func(context.Context) (*state.Snapshot, error) { return snap, nil }
 	return withForks(ctx, Screen{frames, func(model.Command) {}}, now, t), nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
@@ -89,8 +90,8 @@ func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) S
 	out := make(chan model.Frame, 1)
 	commands, do := sender(ctx)
 	present := func() analysis.Snapshot {
-		s := analysis.Snapshot{Disk: opt.disk}
-		s.Tree, s.Config, s.Err = now(ctx)
+		snap, err := now(ctx)
+		s := analysis.Snapshot{Snapshot: *cmp.Or(snap, state.NewSnapshot("")), Err: err, Disk: opt.disk}
 		if opt.controller != nil {
 			s.Controller = opt.controller()
 		}

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -19,10 +20,12 @@ const (
 	DeleteTopicEnable = "delete.topic.enable"
 	Protocol          = "inter.broker.protocol.version"
 	SetACL            = "zookeeper.set.acl"
+	ListenerName      = "inter.broker.listener.name"
+	ListenerProtocol  = "security.inter.broker.protocol"
 	CreateTopicPolicy = "create.topic.policy.class.name"
 )
 
-// Broker has what kstate was told of the brokers' server.properties, which ZooKeeper does not show.
+// Broker has what is known of the brokers' server.properties, which ZooKeeper does not show.
 // Each setting knows its source. A nil *Broker knows nothing. It never changes.
 type Broker struct {
 	values map[string]Value
@@ -30,7 +33,10 @@ type Broker struct {
 }
 
 // Value is the value of a setting, and where it comes from, as in --properties FILE.
-type Value struct{ Text, Source string }
+type Value struct {
+	Text, Source string
+	recorded     bool // see WithRecorded
+}
 
 // signsOfABroker are settings of which every broker's file has one, and no file of a client or of ZooKeeper.
 var signsOfABroker = []string{"zookeeper.connect", "broker.id", "node.id", "log.dirs", "log.dir"}
@@ -40,7 +46,7 @@ var signsOfABroker = []string{"zookeeper.connect", "broker.id", "node.id", "log.
 func OfFile(source string, values map[string]string) *Broker {
 	b := &Broker{values: map[string]Value{}}
 	for name, text := range values {
-		b.values[name] = Value{text, source}
+		b.values[name] = Value{Text: text, Source: source}
 		if slices.Contains(signsOfABroker, name) {
 			b.file = source
 		}
@@ -50,13 +56,45 @@ func OfFile(source string, values map[string]string) *Broker {
 
 // With returns the same settings with one added or replaced.
 func (b *Broker) With(source, name, text string) *Broker {
+	out := b.clone()
+	out.values[name] = Value{Text: text, Source: source}
+	return out
+}
+
+func (b *Broker) clone() *Broker {
 	out := &Broker{values: map[string]Value{}}
 	if b != nil {
 		out.file = b.file
 		maps.Copy(out.values, b.values)
 	}
-	out.values[name] = Value{text, source}
 	return out
+}
+
+// Over returns these settings, and those of base about which they say nothing. A whole
+// server.properties replaces all that was given before.
+func (b *Broker) Over(base *Broker) *Broker {
+	if b == nil || base == nil {
+		return cmp.Or(b, base)
+	}
+	if b.Complete() {
+		base = base.Recorded()
+	}
+	out := b.clone()
+	out.file = cmp.Or(b.file, base.file)
+	for name, v := range base.values {
+		if _, known := b.Lookup(name); !known {
+			out.values[name] = v
+		}
+	}
+	return out
+}
+
+// Equal tells whether both have the same values from the same sources.
+func (b *Broker) Equal(other *Broker) bool {
+	if b == nil || other == nil {
+		return b == other
+	}
+	return b.file == other.file && maps.Equal(b.values, other.values)
 }
 
 // fileDefaults are the defaults that all releases from 0.11 to 3.9 have in common.
@@ -71,7 +109,7 @@ func (b *Broker) Lookup(name string) (v Value, known bool) {
 		return v, known
 	}
 	text, known := fileDefaults[name]
-	return Value{text, b.file}, known
+	return Value{Text: text, Source: b.file}, known
 }
 
 // Switch is Lookup for a setting that is true or false.
@@ -100,6 +138,18 @@ func (b *Broker) Protocol() model.InterBrokerProtocol {
 	v, _ := b.Lookup(Protocol)
 	protocol, _ := model.ParseInterBrokerProtocol(strings.TrimSpace(v.Text))
 	return protocol
+}
+
+// Listener is the listener that brokers use among themselves, or "" if that is not known.
+func (b *Broker) Listener() string {
+	v, named := b.Lookup(ListenerName)
+	if !named {
+		v, _ = b.Lookup(ListenerProtocol)
+	}
+	if v.recorded {
+		return v.Text
+	}
+	return strings.ToUpper(strings.TrimSpace(v.Text))
 }
 
 // Traits are what the validity of a topic's settings depends on.
@@ -145,7 +195,13 @@ func (b *Broker) Check() error {
 
 // Controller returns the settings for a controller of kstate's. It fails on those that kstate
 // can't honour.
-func (b *Broker) Controller() (*Controller, error) { return b.read(b.texts()) }
+func (b *Broker) Controller() (*Controller, error) {
+	c, err := b.read(b.texts())
+	if err == nil {
+		c.Given = b
+	}
+	return c, err
+}
 
 // read is Read with an error that names the source.
 func (b *Broker) read(values map[string]string) (*Controller, error) {

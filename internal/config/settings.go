@@ -28,6 +28,7 @@ type Controller struct {
 	Authorizer        string            // authorizer.class.name
 	SuperUsers        []string
 	EveryoneIfNone    bool              // allow.everyone.if.no.acl.found
+	Given             *Broker           // the same with their sources; nil if they are not from a Broker
 	All               map[string]string // all settings as given, including secrets
 }
 

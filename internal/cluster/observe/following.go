@@ -91,7 +91,7 @@ func (o *Observer) takeShadowNews() {
 // mayPredate24 tells whether nothing shows that the cluster has Kafka 2.4 or newer. Older controllers
 // move and delete in other steps than the shadow does.
 func (o *Observer) mayPredate24() bool {
-	return !state.InferTree(&o.tree).Release.Has(model.IBP_2_4_IV0)
+	return !state.InferTree(&o.tree).Release().Has(model.IBP_2_4_IV0)
 }
 
 // checkRegularly runs the checks that depend on the time, at most once a second.

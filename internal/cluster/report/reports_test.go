@@ -96,7 +96,7 @@ func TestReportTreesAreReadAsExpected(t *testing.T) {
 			if err := json.Unmarshal(text, &want); err != nil {
 				t.Fatal(err)
 			}
-			s := state.ClusterOf(loadFile(t, path))
+			s := state.ClusterOf(loadFile(t, path).Snapshot())
 			checkCluster(t, s, &want)
 			checkTopics(t, s, want.Expect.Topics)
 			if want.Expect.Summary != nil {

@@ -158,7 +158,7 @@ func unknownPartitions(v *model.View) (n int) {
 
 func deletionOf(s *state.Cluster) Deletion {
 	v := s.View()
-	d := Deletion{Enabled: s.Config().DeleteTopicEnable, Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
+	d := Deletion{Enabled: s.Config().DeleteTopicEnable(), Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
 		Ineligible: v.TopicsIneligibleForDeletion.Slice(), Topics: []TopicDeletion{}}
 	for _, topic := range d.Queued {
 		d.Topics = append(d.Topics, topicDeletion(s, topic))

@@ -36,7 +36,7 @@ func golden(t *testing.T, name, have string) {
 
 func TestOutputsForAReader(t *testing.T) {
 	for _, name := range []string{"04-delete-decommissioned-broker", "20-isr-only-member-dead", "56-topic-znode-malformed-json", "74-wrong-chroot"} {
-		s := state.ClusterOf(loadFile(t, "../state/testdata/reports/"+name+".json"))
+		s := state.ClusterOf(loadFile(t, "../state/testdata/reports/"+name+".json").Snapshot())
 		var b strings.Builder
 		if err := BuildState(s, "tree", name+".json").WriteText(&b, 0); err != nil {
 			t.Fatal(err)
@@ -54,7 +54,7 @@ func TestOutputsForAReader(t *testing.T) {
 }
 
 func TestStateJSONKeepsItsFields(t *testing.T) {
-	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json"))
+	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json").Snapshot())
 	var b strings.Builder
 	if err := BuildState(s, "tree", "20.json").WriteJSON(&b); err != nil {
 		t.Fatal(err)
@@ -68,7 +68,7 @@ func TestStateJSONKeepsItsFields(t *testing.T) {
 }
 
 func TestWhatIsLeftOutIsCounted(t *testing.T) {
-	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/45-wide-cluster-counts.json"))
+	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/45-wide-cluster-counts.json").Snapshot())
 	var b strings.Builder
 	if err := BuildState(s, "tree", "45.json").WriteText(&b, 50); err != nil {
 		t.Fatal(err)
@@ -93,7 +93,7 @@ func TestNamesCannotSteerTheTerminal(t *testing.T) {
 		{Path: "/brokers/topics/a\x1b[2Jb", Data: []byte(`{"partitions":{"0":[1]}}`)},
 		{Path: "/admin/delete_topics/c\nd"},
 	}}
-	s := state.ClusterOf(&f)
+	s := state.ClusterOf(f.Snapshot())
 	var b strings.Builder
 	if err := BuildState(s, "tree", "f\x07").WriteText(&b, 0); err != nil {
 		t.Fatal(err)
@@ -107,7 +107,7 @@ func TestNamesCannotSteerTheTerminal(t *testing.T) {
 }
 
 func TestTopicFilters(t *testing.T) {
-	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json"))
+	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json").Snapshot())
 	for _, c := range []struct {
 		name   string
 		filter TopicFilter

@@ -5,15 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"iter"
 	"slices"
 	"strings"
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/zk/datadir"
 	"kstate/internal/zk/znodes"
-	"kstate/model"
 )
 
 // DataDir is a cluster as ZooKeeper's own files show it, at one moment.
@@ -23,8 +22,10 @@ type DataDir struct {
 	Asked     time.Time         // the day that a time of day was taken for; zero if none was given
 	Anomalies []datadir.Anomaly // what is wrong with the data; see Unsure
 
+	Given *config.Broker // may be nil
+
 	Chroot string
-	given  bool // the operator has named the chroot
+	named  bool // the operator has named the chroot
 	Roots  []string
 	tree   *datadir.State
 }
@@ -37,7 +38,7 @@ func OpenDataDir(dirs []string, chroot, at string) (*DataDir, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &DataDir{Dir: dir, Chroot: strings.TrimRight(chroot, "/"), given: chroot != ""}
+	p := &DataDir{Dir: dir, Chroot: strings.TrimRight(chroot, "/"), named: chroot != ""}
 	if at == "" {
 		p.tree, p.Anomalies, err = dir.AtEnd()
 	} else {
@@ -51,11 +52,11 @@ func OpenDataDir(dirs []string, chroot, at string) (*DataDir, error) {
 		return nil, Unknown(err)
 	}
 	p.Moment = datadir.Moment{Zxid: p.tree.Zxid, Time: p.tree.Time}
-	p.Roots = clusterRoots(&p.tree.Tree)
-	if !p.given && len(p.Roots) == 1 {
+	p.Roots = state.FindChroots(&p.tree.Tree)
+	if !p.named && len(p.Roots) == 1 {
 		p.Chroot = p.Roots[0]
 	}
-	if p.given && p.tree.Tree.Find(max(p.Chroot, "/")) == nil {
+	if p.named && p.tree.Tree.Find(max(p.Chroot, "/")) == nil {
 		return nil, fmt.Errorf("%s has no znode %s%s", p, p.Chroot, p.Elsewhere())
 	}
 	return p, nil
@@ -95,60 +96,58 @@ func (p *DataDir) Elsewhere() string {
 	return "; there are Kafka trees under " + strings.Join(names, ", ")
 }
 
-// Survey implements Source.
-func (p *DataDir) Survey(ctx context.Context) (*state.Cluster, error) {
-	f, err := p.File(ctx, false)
+// Cluster implements Source.
+func (p *DataDir) Cluster(ctx context.Context) (*state.Cluster, error) {
+	snap, err := p.Snapshot(ctx, ControllerZnodes)
 	if err != nil {
 		return nil, err
 	}
-	return state.ClusterOf(f), nil
+	return state.ClusterOf(snap), nil
 }
 
-// File implements Source. Without a chroot, all includes what other programs have in the
-// tree. ZooKeeper's own znodes are left out.
-func (p *DataDir) File(_ context.Context, all bool) (*state.File, error) {
-	if !all && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
+// Snapshot implements Source. Unless the operator has named a chroot, AllZnodes include what other
+// programs have in the tree. ZooKeeper's own znodes are left out.
+func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
+	if extent != AllZnodes && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
 		return nil, fmt.Errorf("%s has no cluster under %s%s: give --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
 	}
-	f := &state.File{Chroot: p.Chroot, Config: state.Infer(p.data())}
-	from := "/"
-	if p.given || !all {
-		from = max(p.Chroot, "/")
+	snap := state.SnapshotAt(asClientsSee(&p.tree.Tree), p.Chroot)
+	if snap.Source = p.String(); p.named || extent != AllZnodes {
+		snap.Outside = nil
 	}
-	p.tree.Tree.Walk(from, func(path string, n *znodes.Node) bool {
-		if _, own := model.StripChroot("/zookeeper", path); !own {
-			f.Znodes = append(f.Znodes, state.Znode{Path: path, Data: n.Data, Ephemeral: datadir.Session(n) != 0, Version: n.Version, Czxid: n.Czxid})
+	return snap.With(p.Given), nil
+}
+
+// asClientsSee returns a tree without what only a server knows: its own znodes, the marks of
+// containers, and the hashes of passwords in access control lists.
+func asClientsSee(stored *znodes.Tree) znodes.Tree {
+	t := stored.Fork()
+	lists := map[*znodes.ACL]*znodes.ACL{}
+	stored.Walk("/", func(path string, n *znodes.Node) bool {
+		if lists[n.ACL] == nil {
+			lists[n.ACL] = withoutHashes(n.ACL)
+		}
+		if owner, acl := datadir.Session(n), lists[n.ACL]; owner != n.Owner || acl != n.ACL {
+			own := t.Edit(path)
+			own.Owner, own.ACL = owner, acl
 		}
 		return true
 	})
-	slices.SortFunc(f.Znodes, func(a, b state.Znode) int { return strings.Compare(a.Path, b.Path) })
-	return f, nil
+	t.Remove("/zookeeper")
+	return t
 }
 
-// data yields the znodes of the cluster.
-func (p *DataDir) data() iter.Seq2[string, []byte] {
-	return func(yield func(string, []byte) bool) {
-		p.tree.Tree.Walk(max(p.Chroot, "/"), func(path string, n *znodes.Node) bool {
-			path, _ = model.StripChroot(p.Chroot, path)
-			return yield(path, n.Data)
-		})
+// withoutHashes returns the list itself if it has no hash of a password.
+func withoutHashes(list *znodes.ACL) *znodes.ACL {
+	isDigest := func(p znodes.Permission) bool { return p.Scheme == "digest" }
+	if list == nil || !slices.ContainsFunc(list.Entries, isDigest) {
+		return list
 	}
-}
-
-// clusterRoots lists the chroots of the Kafka clusters in a tree; "" is none.
-func clusterRoots(t *znodes.Tree) []string {
-	var roots []string
-	var look func(path string, n *znodes.Node)
-	look = func(path string, n *znodes.Node) {
-		if brokers := n.Child("brokers"); brokers != nil && (brokers.Child("ids") != nil || brokers.Child("topics") != nil) {
-			roots = append(roots, path)
-		}
-		for name, child := range n.Children() {
-			if child.Len() > 0 && (path != "" || name != "zookeeper") && name != "brokers" && name != "consumers" {
-				look(path+"/"+name, child)
-			}
+	clean := &znodes.ACL{Entries: slices.Clone(list.Entries)}
+	for i, p := range clean.Entries {
+		if isDigest(p) {
+			clean.Entries[i].ID, _, _ = strings.Cut(p.ID, ":")
 		}
 	}
-	look("", t.Find("/"))
-	return roots
+	return clean
 }

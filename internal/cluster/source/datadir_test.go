@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -40,7 +41,7 @@ func TestThePastAsASource(t *testing.T) {
 		{death.Add(time.Second).Format("15:04:05"), 0x5a, "2", 2},
 	} {
 		p := openPast(t, "", c.at)
-		s, err := p.Survey(context.Background())
+		s, err := p.Cluster(context.Background())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -67,11 +68,17 @@ func TestMomentsThatThePastDoesNotHave(t *testing.T) {
 
 // Without a chroot, an export has the whole tree, except ZooKeeper's own znodes.
 func TestExportOfThePast(t *testing.T) {
-	f, err := openPast(t, "", "").File(context.Background(), true)
-	if err != nil || f.Chroot != "/kafka" || f.Znodes[0].Path != "/" || len(f.Znodes) != 43 {
-		t.Errorf("%v, chroot %q, %d znodes", err, f.Chroot, len(f.Znodes))
+	export := func(chroot string) *state.File {
+		snap, err := openPast(t, chroot, "").Snapshot(context.Background(), source.AllZnodes)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return snap.File()
 	}
-	if f, err = openPast(t, "/kafka/", "").File(context.Background(), true); err != nil || f.Znodes[0].Path != "/kafka" || len(f.Znodes) != 42 {
-		t.Errorf("%v, %d znodes below the chroot", err, len(f.Znodes))
+	if f := export(""); f.Chroot != "/kafka" || f.Znodes[0].Path != "/" || len(f.Znodes) != 43 {
+		t.Errorf("chroot %q, %d znodes", f.Chroot, len(f.Znodes))
+	}
+	if f := export("/kafka/"); f.Znodes[0].Path != "/kafka" || len(f.Znodes) != 42 {
+		t.Errorf("%d znodes below the chroot", len(f.Znodes))
 	}
 }

@@ -11,69 +11,89 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-// Source is a cluster that can be read: a live one, a saved tree, or one from ZooKeeper's
-// data directory.
+// Source is a cluster that can be read: a live one, a tree file, or one from ZooKeeper's
+// data directory. What it returns has the settings that the operator has given.
 type Source interface {
 	// String is the cluster's address, or the name of the file.
 	String() string
-	// Survey reads what a Survey shows. Ask Unreadable whether that is enough.
-	Survey(context.Context) (*state.Cluster, error)
-	// File reads the znodes that a controller needs or, with all, every znode.
-	File(ctx context.Context, all bool) (*state.File, error)
+	// Snapshot reads the cluster. Ask Unreadable whether that is enough.
+	Snapshot(context.Context, Extent) (*state.Snapshot, error)
+	// Cluster is state.ClusterOf(Snapshot) for those who need no copy and no access control lists. It
+	// may need less memory.
+	Cluster(context.Context) (*state.Cluster, error)
 }
 
-// File is a tree that was saved, for example by kstate export.
-type File struct {
-	Name string
-	Tree *state.File
-}
+// Extent says which znodes a snapshot must have.
+type Extent uint8
 
-func (s File) String() string { return s.Name }
+const (
+	ControllerZnodes Extent = iota // those that a controller needs
+	AllZnodes
+)
 
-// Survey implements Source.
-func (s File) Survey(context.Context) (*state.Cluster, error) { return state.ClusterOf(s.Tree), nil }
+// File is a cluster that was saved, for example by kstate export.
+type File struct{ Saved *state.Snapshot }
 
-// File implements Source. It always returns the whole file.
-func (s File) File(context.Context, bool) (*state.File, error) { return s.Tree, nil }
+func (s File) String() string { return s.Saved.Source }
+
+// Snapshot implements Source. It always has the whole file.
+func (s File) Snapshot(context.Context, Extent) (*state.Snapshot, error) { return s.Saved, nil }
+
+// Cluster implements Source.
+func (s File) Cluster(context.Context) (*state.Cluster, error) { return state.ClusterOf(s.Saved), nil }
 
 // Live is a cluster whose ZooKeeper is running. Each read has a connection of its own.
-type Live struct{ ZooKeeper zkwatch.Options }
+type Live struct {
+	ZooKeeper zkwatch.Options
+	Given     *config.Broker // may be nil
+}
 
 func (l Live) String() string {
 	address, _ := zkwatch.ParseServers(l.ZooKeeper.Servers) // if that fails, so does each read
 	return address.String()
 }
 
-// Survey implements Source.
-func (l Live) Survey(ctx context.Context) (*state.Cluster, error) {
+// Cluster implements Source.
+func (l Live) Cluster(ctx context.Context) (*state.Cluster, error) {
 	conn, err := Connect(ctx, l.ZooKeeper)
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
+	s, err := ReadCluster(ctx, conn, l.Given)
+	if err != nil {
+		return nil, err
+	}
+	elected, err := elections(ctx, conn, s)
+	if err != nil {
+		return nil, err
+	}
+	s.NoteElections(elected)
+	return s, nil
+}
+
+// ReadCluster reads the znodes that a controller needs, without building a tree of them. given may
+// be nil.
+func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) (*state.Cluster, error) {
 	znodes, err := conn.ReadTree(ctx, zkwatch.DefaultPaths(), nil)
 	if err != nil {
 		return nil, Unknown(err)
 	}
-	survey := state.NewCluster(state.Infer(dataOf(znodes)))
+	s := state.NewCluster(state.Infer(dataOf(znodes)).With(given))
 	for i := range znodes {
-		survey.Apply(znodes[i].Model())
+		s.Apply(znodes[i].Model())
 	}
-	dual, err := DetectDualWrite(ctx, conn, survey)
+	dual, err := DetectDualWrite(ctx, conn, s)
 	if err != nil {
 		return nil, Unknown(err)
 	}
-	survey.SetDualWrite(dual)
-	elected, err := elections(ctx, conn, survey)
-	if err != nil {
-		return nil, err
-	}
-	survey.NoteElections(elected)
-	return survey, nil
+	s.SetDualWrite(dual)
+	return s, nil
 }
 
 const (
@@ -118,10 +138,10 @@ func stats(conn *zkwatch.Conn, purpose string, paths ...string) ([]model.OpResul
 	return results, nil
 }
 
-// File implements Source.
-func (l Live) File(ctx context.Context, all bool) (*state.File, error) {
+// Snapshot implements Source.
+func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, error) {
 	connect, paths := Connect, zkwatch.DefaultPaths()
-	if all {
+	if extent == AllZnodes {
 		connect, paths = Dial, nil // somebody may want to save an empty cluster, too
 	}
 	conn, err := connect(ctx, l.ZooKeeper)
@@ -129,11 +149,17 @@ func (l Live) File(ctx context.Context, all bool) (*state.File, error) {
 		return nil, err
 	}
 	defer conn.Close()
-	f, err := ReadFile(ctx, conn, paths, nil)
-	if err == nil {
-		err = ReadACLs(ctx, conn, f)
+	snap, err := ReadSnapshot(ctx, conn, paths, nil)
+	if err != nil {
+		return nil, err
 	}
-	return f, err
+	if snap.Elections, err = elections(ctx, conn, controllerOf(snap)); err != nil {
+		return nil, err
+	}
+	if err := ReadACLs(ctx, conn, snap); err != nil {
+		return nil, err
+	}
+	return snap.With(l.Given), nil
 }
 
 // maxGuarded is for how many partitions without a leader the access control lists are read.
@@ -144,24 +170,9 @@ var guardedParents = []string{model.AdminPath, model.DeleteTopicsPath, model.Top
 
 // ReadACLs reads who may write the states of partitions without a leader (perhaps the controller
 // may not), /controller, and the guardedParents. It leaves out lists that allow everything.
-func ReadACLs(ctx context.Context, conn *zkwatch.Conn, f *state.File) error {
-	up := map[int32]bool{}
-	for i := range f.Znodes {
-		if path, _ := model.StripChroot(f.Chroot, f.Znodes[i].Path); model.ParsePath(path).Kind == model.BrokerZnode {
-			up[model.ParsePath(path).Broker] = true
-		}
-	}
-	left := maxGuarded
-	for i := range f.Znodes {
-		z := &f.Znodes[i]
-		path, _ := model.StripChroot(f.Chroot, z.Path)
-		if kind := model.ParsePath(path).Kind; kind == model.PartitionStateZnode {
-			l, present, err := model.DecodePartitionState(path, z.Data)
-			if !present || err != nil || up[l.Leader] || left == 0 {
-				continue
-			}
-			left--
-		} else if kind != model.ControllerZnode && !slices.Contains(guardedParents, path) {
+func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) error {
+	for _, path := range slices.Concat(guardedParents, []string{model.ControllerPath}, leaderless(snap)) {
+		if snap.Znodes.Find(path) == nil {
 			continue
 		}
 		grants, err := conn.Grants(ctx, path)
@@ -171,44 +182,59 @@ func ReadACLs(ctx context.Context, conn *zkwatch.Conn, f *state.File) error {
 		if slices.Equal(grants, []zkwatch.Grant{{Scheme: "world", ID: "anyone", Perms: "rwcda"}}) {
 			continue
 		}
+		var list []state.ACL
 		for _, g := range grants {
-			z.ACL = append(z.ACL, state.ACL{Scheme: g.Scheme, ID: g.ID, Perms: g.Perms})
+			list = append(list, state.ACL(g))
 		}
+		snap.SetACL(path, list)
 	}
 	return nil
 }
 
-// ReadFile reads the subtrees at paths, or everything below the chroot if paths is nil.
+// leaderless lists the state znodes of the first maxGuarded partitions whose leader is not registered.
+func leaderless(snap *state.Snapshot) (paths []string) {
+	for z := range snap.Below(model.TopicsPath) {
+		if model.ParsePath(z.Path).Kind != model.PartitionStateZnode {
+			continue
+		}
+		l, present, err := model.DecodePartitionState(z.Path, z.Data)
+		if !present || err != nil || snap.Znodes.Find(model.BrokerIDPath(l.Leader)) != nil {
+			continue
+		}
+		if paths = append(paths, z.Path); len(paths) == maxGuarded {
+			break
+		}
+	}
+	return paths
+}
+
+// ReadSnapshot reads the subtrees at paths, or everything below the chroot if paths is nil.
 // progress may be nil.
-func ReadFile(ctx context.Context, conn *zkwatch.Conn, paths []string, progress func(zkwatch.Progress)) (*state.File, error) {
+func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, paths []string, progress func(zkwatch.Progress)) (*state.Snapshot, error) {
 	znodes, err := conn.ReadTree(ctx, paths, progress)
 	if err != nil {
 		return nil, Unknown(err)
 	}
-	chroot := conn.Address().Chroot
-	f := &state.File{Chroot: chroot, Config: state.Infer(dataOf(znodes)), Znodes: make([]state.Znode, len(znodes))}
+	snap := state.NewSnapshot(conn.Address().Chroot)
 	for i := range znodes {
 		z := znodes[i].Model()
-		f.Znodes[i] = state.Znode{Path: model.JoinChroot(chroot, z.Path), Data: z.Data, Ephemeral: z.Stat.EphemeralOwner != 0,
-			Version: z.Stat.Version, Czxid: z.Stat.Czxid, Error: z.Err}
 		if z.Err == model.CodeNoAuth.String() {
-			f.Znodes[i].Error = "NoAuth" // tree files spell it this way
+			z.Err = "NoAuth" // tree files spell it this way
 		}
+		snap.Apply(z)
 	}
-	if f.Config.DualWrite, err = DetectDualWrite(ctx, conn, controllerOf(znodes)); err != nil {
+	snap.Source, snap.Config = conn.Address().String(), state.InferTree(&snap.Znodes)
+	if snap.Config.DualWrite, err = DetectDualWrite(ctx, conn, controllerOf(snap)); err != nil {
 		return nil, Unknown(err)
 	}
-	return f, nil
+	return snap, nil
 }
 
-// controllerOf is a survey that only knows the controller.
-func controllerOf(znodes []zkwatch.Znode) *state.Cluster {
-	s := state.NewCluster(state.DefaultConfig())
-	for i := range znodes {
-		if znodes[i].Path == model.ControllerPath {
-			s.Apply(znodes[i].Model())
-		}
-	}
+// controllerOf is a cluster that only knows the controller and its epoch.
+func controllerOf(snap *state.Snapshot) *state.Cluster {
+	s := state.NewCluster(snap.Config)
+	s.Apply(snap.Znodes.Znode(model.ControllerPath))
+	s.Apply(snap.Znodes.Znode(model.ControllerEpochPath))
 	return s
 }
 

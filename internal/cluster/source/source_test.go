@@ -3,7 +3,6 @@ package source_test
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -36,8 +35,10 @@ func TestSourcesAreAlike(t *testing.T) {
 	live := liveOf(t, f)
 	ctx := context.Background()
 	var counts []string
-	for _, from := range []source.Source{source.File{Name: "a file", Tree: f}, live} {
-		s, err := from.Survey(ctx)
+	saved := f.Snapshot()
+	saved.Source = "a file"
+	for _, from := range []source.Source{source.File{Saved: saved}, live} {
+		s, err := from.Cluster(ctx)
 		if err != nil || source.Unreadable(from.String(), s) != nil {
 			t.Fatalf("%s: %v, %v", from, err, source.Unreadable(from.String(), s))
 		}
@@ -50,12 +51,13 @@ func TestSourcesAreAlike(t *testing.T) {
 	if counts[0] != counts[1] || len(counts[0]) < 5 {
 		t.Errorf("the file shows %q, the live cluster %q", counts[0], counts[1])
 	}
-	for _, all := range []bool{false, true} {
-		got, err := live.File(ctx, all)
+	for _, extent := range []source.Extent{source.ControllerZnodes, source.AllZnodes} {
+		all := extent == source.AllZnodes
+		got, err := live.Snapshot(ctx, extent)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if has := slices.ContainsFunc(got.Znodes, func(z state.Znode) bool { return strings.HasSuffix(z.Path, "/consumers/group") }); has != all {
+		if has := got.Znodes.Find("/consumers/group") != nil; has != all {
 			t.Errorf("all %v: /consumers/group is in the file: %v", all, has)
 		}
 	}
@@ -75,7 +77,7 @@ func TestWhoMayWriteALiveCluster(t *testing.T) {
 			f.Znodes[i].ACL = only("broker-2")
 		}
 	}
-	got, err := liveOf(t, f).File(context.Background(), false)
+	got, err := liveOf(t, f).Snapshot(context.Background(), source.ControllerZnodes)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,10 +90,10 @@ func TestWhoMayWriteALiveCluster(t *testing.T) {
 // No controller can start on this tree: each is elected and resigns, up to 200 times a second.
 // Whom /controller names at the moment is chance.
 func TestAControllerThatDoesNotStayIsNotActive(t *testing.T) {
-	d := labtest.Start(t, lab.Options{Brokers: 1, Znodes: app.LabZnodes(reportTree(t, "55-topic-znode-null-data.json"))})
+	d := labtest.Start(t, lab.Options{Brokers: 1, Znodes: app.LabZnodes(reportTree(t, "55-topic-znode-null-data.json").Snapshot())})
 	d.Await("several elections", func(f *model.Frame) bool { return f.Controller.Epoch > 10 })
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: d.Cluster().Addr()}}
-	s, err := live.Survey(context.Background())
+	s, err := live.Cluster(context.Background())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +120,7 @@ func TestWhyASourceCannotBeRead(t *testing.T) {
 		"no such chroot":    {chroot, "there is one under /", false},
 		"an unused cluster": {liveOf(t, reportTree(t, "74-wrong-chroot.json")), "is the chroot wrong?", false},
 	} {
-		_, err := c.from.Survey(context.Background())
+		_, err := c.from.Cluster(context.Background())
 		if _, unknown := errors.AsType[*source.UnknownError](err); err == nil || unknown != c.unknown || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v (unknown: %v), want %q", name, err, unknown, c.want)
 		}

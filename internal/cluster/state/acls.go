@@ -1,28 +1,87 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
-// ACLs tell what the controller may do to the znodes of a tree file. Brokers with different
+// ACL is an entry of an access control list. Perms has some of the letters rwcda.
+type ACL struct {
+	Scheme string `json:"scheme"`
+	ID     string `json:"id"`
+	Perms  string `json:"perms"`
+}
+
+// permLetters are ZooKeeper's permissions, from the lowest bit up.
+const permLetters = "rwcda"
+
+// permissions converts a list for a tree.
+func permissions(list []ACL) (out []znodes.Permission) {
+	for _, a := range list {
+		p := znodes.Permission{Scheme: a.Scheme, ID: a.ID}
+		for bit, letter := range permLetters {
+			if strings.ContainsRune(a.Perms, letter) {
+				p.Perms |= 1 << bit
+			}
+		}
+		out = append(out, p)
+	}
+	return out
+}
+
+// entries is the opposite of permissions. It is nil for a list that is not known or restricts nothing.
+func entries(list *znodes.ACL) (out []ACL) {
+	if list == nil || list.Open {
+		return nil
+	}
+	for _, p := range list.Entries {
+		a := ACL{Scheme: p.Scheme, ID: p.ID}
+		for bit, letter := range permLetters {
+			if p.Perms&(1<<bit) != 0 {
+				a.Perms += string(letter)
+			}
+		}
+		out = append(out, a)
+	}
+	return out
+}
+
+// ACL is the access control list of a znode. It is nil if there is no such znode, and if the list is
+// not known or restricts nothing.
+func (s *Snapshot) ACL(path string) []ACL {
+	if n := s.Znodes.Find(path); n != nil {
+		return entries(cmp.Or(n.ACL, s.defaultACL))
+	}
+	return nil
+}
+
+// SetACL records the access control list of a znode that the snapshot has.
+func (s *Snapshot) SetACL(path string, list []ACL) {
+	if n := s.Znodes.Edit(path); n != nil {
+		n.ACL = &znodes.ACL{Entries: permissions(list)}
+	}
+}
+
+// ACLs tell what the controller may do to the znodes of a snapshot. Brokers with different
 // identities can lock each other out.
 type ACLs struct {
-	file *File
+	tree znodes.Tree
 	ids  []ACL // who the controller is; only Scheme and ID are set
 }
 
 // ACLs returns what a controller may do. The controller has the identity to which
 // /controller belongs or, without one, the one to which the registrations belong. It returns
 // nil if ZooKeeper restricts nothing, or if nobody can tell who the controller is.
-func (f *File) ACLs() *ACLs {
-	r := &ACLs{file: f}
+func (s *Snapshot) ACLs() *ACLs {
+	r := &ACLs{tree: s.Znodes}
 	at := []string{model.ControllerPath}
-	for i := range f.Znodes {
-		if path, ok := model.StripChroot(f.Chroot, f.Znodes[i].Path); ok && model.ParsePath(path).Kind == model.BrokerZnode {
-			at = append(at, path)
+	for z := range s.Below(model.BrokerIDsPath) {
+		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
+			at = append(at, z.Path)
 		}
 	}
 	for _, path := range at {
@@ -40,19 +99,14 @@ func (f *File) ACLs() *ACLs {
 
 // acl is the access control list of a znode, nil if it has none or does not exist.
 func (r *ACLs) acl(path string) []ACL {
-	full := model.JoinChroot(r.file.Chroot, path)
-	i, ok := slices.BinarySearchFunc(r.file.Znodes, full, func(z Znode, path string) int { return strings.Compare(z.Path, path) })
-	switch {
-	case !ok || r.file.Znodes[i].Implied:
-		return nil
-	case r.file.Znodes[i].ACL != nil:
-		return r.file.Znodes[i].ACL
+	if n := r.tree.Find(path); n != nil {
+		return entries(n.ACL)
 	}
-	return r.file.DefaultACL
+	return nil
 }
 
 // May tells whether the controller may do this. The controller may change every znode that
-// is not in the file, because then it has created it itself.
+// is not in the snapshot, because then it has created it itself.
 func (r *ACLs) May(op *model.Op) bool {
 	if r == nil {
 		return true

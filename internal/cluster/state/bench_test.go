@@ -23,6 +23,6 @@ func BenchmarkSurvey(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		ClusterOf(f)
+		ClusterOf(f.Snapshot())
 	}
 }

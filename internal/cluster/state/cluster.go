@@ -17,11 +17,13 @@ import (
 // a topic znode only concerns its own partitions, and a broker those that it hosts or
 // leads.
 type Cluster struct {
-	config  Config
-	acls    *ACLs // nil if nothing is known of them
-	cluster *model.Cluster
-	topics  map[string]*topic
-	brokers map[int32]*share
+	config   Config
+	releases model.Release // of the config
+	answers  BrokerAnswers
+	acls     *ACLs // nil if nothing is known of them
+	cluster  *model.Cluster
+	topics   map[string]*topic
+	brokers  map[int32]*share
 
 	registered map[int32]model.Broker // by /brokers/ids
 	serving    map[int32]int          // see serves
@@ -48,7 +50,7 @@ type ZnodeError struct {
 	NotJSON bool   // Kafka often ignores such content, as if the znode were empty
 }
 
-// topic has what the Survey knows about a topic besides its assignment.
+// topic has what a Cluster knows about a topic besides its assignment.
 type topic struct {
 	name    string
 	exists  bool            // its znode exists, readable or not
@@ -69,38 +71,13 @@ type stray struct {
 	noContent  bool // Kafka would ignore the content
 }
 
-// NewCluster returns the survey of an empty tree.
+// NewCluster returns a cluster without znodes.
 func NewCluster(config Config) *Cluster {
-	return &Cluster{config: config, cluster: model.NewCluster(), topics: map[string]*topic{}, brokers: map[int32]*share{},
+	return &Cluster{config: config, releases: config.Release(), cluster: model.NewCluster(), topics: map[string]*topic{}, brokers: map[int32]*share{},
 		registered: map[int32]model.Broker{}, serving: map[int32]int{}, kept: map[string]model.Znode{}, znodeErrors: map[string]ZnodeError{}}
 }
 
-// ClusterOf returns the survey of a tree file, below its chroot.
-func ClusterOf(f *File) *Cluster {
-	s := NewCluster(f.Config)
-	s.acls = f.ACLs()
-	for i := range f.Znodes {
-		z := &f.Znodes[i]
-		path, ok := model.StripChroot(f.Chroot, z.Path)
-		if !ok {
-			continue
-		}
-		s.Apply(model.Znode{Path: path, Data: z.Data, Stat: z.Stat(), Err: z.Error})
-	}
-	return s
-}
-
-// Stat is the znode's Stat, as far as the file has it. Ephemeral znodes belong to session
-// 1.
-func (z *Znode) Stat() model.Stat {
-	stat := model.Stat{Version: z.Version, Czxid: z.Czxid}
-	if z.Ephemeral {
-		stat.EphemeralOwner = 1
-	}
-	return stat
-}
-
-// Apply updates the survey with one znode. The path is without the chroot. Missing means
+// Apply updates the cluster with one znode. The path is without the chroot. Missing means
 // that the znode is gone, Err that it exists but can't be read. Unknown paths are ignored.
 func (s *Cluster) Apply(z model.Znode) {
 	ref := model.ParsePath(z.Path)
@@ -220,11 +197,14 @@ func (s *Cluster) View() *model.View { return &s.cluster.View }
 // Freeze is the current state, and doesn't change any more.
 func (s *Cluster) Freeze() *model.View { return s.cluster.Freeze() }
 
-// Config has the settings that can't be seen in ZooKeeper.
+// Config is what is known besides the znodes.
 func (s *Cluster) Config() Config { return s.config }
 
 // Release is the range of releases that the brokers may run.
-func (s *Cluster) Release() model.Release { return s.config.Release }
+func (s *Cluster) Release() model.Release { return s.releases }
+
+// BrokerAnswers is what the brokers say of themselves.
+func (s *Cluster) BrokerAnswers() BrokerAnswers { return s.answers }
 
 // Znode finds a znode that is kept unchanged. That is everything except topics, what is
 // below them, and a few other kinds that can occur by the thousands.

@@ -13,7 +13,7 @@ import (
 
 // applyMoveRequest handles /admin/reassign_partitions.
 func (s *Cluster) applyMoveRequest(z *model.Znode) {
-	if s.config.Release.Has(model.IBP_2_4_IV0) {
+	if s.releases.Has(model.IBP_2_4_IV0) {
 		return
 	}
 	concerned := map[model.TopicPartition][]int32{}

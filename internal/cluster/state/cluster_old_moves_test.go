@@ -17,7 +17,7 @@ func TestAMoveBeforeKafka24(t *testing.T) {
 		return fmt.Sprint(s.View().Assignment(model.TP("mv", 0)), s.View().Topic("mv").Reassigning)
 	}
 	for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		old, current := NewCluster(DefaultConfig()), NewCluster(Config{Release: model.Release{}.Since(model.IBP_2_4_IV0)})
+		old, current := NewCluster(DefaultConfig()), NewCluster(Config{Inferred: Inferred{Release: model.Release{}.Since(model.IBP_2_4_IV0)}})
 		for _, i := range order {
 			old.Apply(znodes[i])
 			current.Apply(znodes[i])

@@ -86,7 +86,7 @@ func TestRecordingsOfRealControllersAreReadAsRecorded(t *testing.T) {
 
 func checkRecorded(t *testing.T, r *recordedStep) {
 	t.Logf("%s", r.Step)
-	s := ClusterOf(r.file(t))
+	s := ClusterOf(r.file(t).Snapshot())
 	v := s.View()
 	live := []string{}
 	for _, id := range v.Live() {
@@ -265,7 +265,7 @@ func recountPartitions(t *rapid.T, v *model.View) {
 }
 
 func TestABrokerThatGoesTakesItsShareOffline(t *testing.T) {
-	s := ClusterOf(loadFile(t, "testdata/reports/45-wide-cluster-counts.json"))
+	s := ClusterOf(loadFile(t, "testdata/reports/45-wide-cluster-counts.json").Snapshot())
 	before := s.View().PartitionCounts
 	leads := map[int32]int{}
 	for _, b := range s.Brokers() {
@@ -403,7 +403,7 @@ func TestALargeTreeHoldsLittle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := ClusterOf(f)
+	s := ClusterOf(f.Snapshot())
 	heap := liveHeap() - before
 	equal(t, "online", s.View().PartitionCounts[model.OnlinePartition], 100*topics)
 	equal(t, "replicas online", s.View().ReplicaCounts[model.OnlineReplica], 300*topics)
@@ -439,7 +439,7 @@ func (s *Cluster) orphans() iter.Seq[model.TopicPartition] {
 // an election of a topic with an invalid setting fails.
 func TestUncleanElectionAsTheControllerSeesIt(t *testing.T) {
 	f := DefaultConfig()
-	f.UncleanLeaderElectionEnable = true
+	f.Settings = f.Settings.With("a test", model.UncleanSetting, "true")
 	s := NewCluster(f)
 	put := func(path, key, value string) {
 		s.Apply(model.Znode{Path: path, Data: model.EncodeConfig(map[string]string{key: value})})

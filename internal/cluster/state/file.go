@@ -6,28 +6,25 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"reflect"
-	"slices"
 	"strings"
 
+	"kstate/internal/config"
 	"kstate/model"
 )
 
-// Format is the version of the tree file format that Load reads and Write writes.
-const Format = 1
+// The versions of the format of tree files. A file has the lowest one that can hold it.
+const (
+	firstFormat    = 1
+	settingsFormat = 2 // has broker_settings
+)
 
-// File is the content of a tree file.
+// File is the content of a tree file. It is only the format: what judges a cluster takes a Snapshot.
 type File struct {
 	Chroot     string // "" for none, else /a/b
 	Config     Config
 	DefaultACL []ACL   // for znodes that have none of their own
-	Znodes     []Znode // sorted by path, without duplicates, with all parents
-
-	// Outside is how many Znodes have nothing to do with the Chroot: they are neither on
-	// its path nor below it. A survey ignores them, but a ZooKeeper server that loads the
-	// file has them.
-	Outside int
+	Znodes     []Znode // also those outside the chroot
 }
 
 // Znode is a znode in a tree file.
@@ -39,14 +36,6 @@ type Znode struct {
 	Czxid     int64  // zxid of its creation; a broker's epoch
 	ACL       []ACL
 	Error     string // the error when reading this znode, such as NoAuth
-	Implied   bool   // a parent that is missing in the file
-}
-
-// ACL is an entry of an access control list. Perms has some of the letters cdrwa.
-type ACL struct {
-	Scheme string `json:"scheme"`
-	ID     string `json:"id"`
-	Perms  string `json:"perms"`
 }
 
 // znodeJSON is an element of znodes in a file.
@@ -84,28 +73,37 @@ func (j *znodeJSON) znode() (Znode, error) {
 	return z, nil
 }
 
-// Load reads a tree file. Its errors name the znode and the field.
+// ReadSnapshot reads a tree file. Its errors name the znode and the field.
 //
 // It ignores unknown fields, accepts znodes in any order, and adds missing parents with
-// null data (Implied). Znodes outside the chroot are kept, and counted in Outside. These
-// are errors: an incomplete file, text after its end, another format version, a path that
-// occurs twice or that ZooKeeper would refuse, a znode with both data and data_b64, and a
-// field of the wrong type.
-func Load(r io.Reader) (*File, error) {
-	l := loader{dec: json.NewDecoder(r), file: &File{Config: DefaultConfig()}}
+// null data. These are errors: an incomplete file, text after its end, an unknown format
+// version, a path that occurs twice or that ZooKeeper would refuse, a znode with both data
+// and data_b64, an invalid setting, and a field of the wrong type.
+func ReadSnapshot(r io.Reader) (*Snapshot, error) {
+	l := loader{dec: json.NewDecoder(r), file: &File{Config: DefaultConfig()}, tree: newTreeBuilder()}
 	if err := l.root(); err != nil {
 		return nil, err
 	}
-	if err := l.finish(); err != nil {
+	return l.finish()
+}
+
+// Load is ReadSnapshot for those who want the list of znodes: sorted by path, with all parents.
+func Load(r io.Reader) (*File, error) {
+	s, err := ReadSnapshot(r)
+	if err != nil {
 		return nil, err
 	}
-	return l.file, nil
+	return s.File(), nil
 }
 
 // loader reads the file token by token, so that the text of only one znode is in memory.
 type loader struct {
 	dec       *json.Decoder
-	file      *File
+	file      *File // without its znodes
+	saved     *config.Saved
+	tree      *treeBuilder
+	count     int    // of the znodes so far
+	last      string // the path of the last one
 	hasFormat bool
 	hasZnodes bool
 }
@@ -142,8 +140,8 @@ func (l *loader) field(name string) error {
 		if err := l.dec.Decode(&format); err != nil {
 			return l.broken("field format: ", err)
 		}
-		if format != "1" {
-			return fmt.Errorf("the file has format %s, but this kstate reads format %d", format, Format)
+		if format != "1" && format != "2" {
+			return fmt.Errorf("the file has format %s, but this kstate reads format %d and %d", format, firstFormat, settingsFormat)
 		}
 		l.hasFormat = true
 	case "chroot":
@@ -154,6 +152,8 @@ func (l *loader) field(name string) error {
 			return l.broken("field config: ", err)
 		}
 		l.file.Config = c.config()
+	case "broker_settings":
+		return l.broken("field broker_settings: ", l.dec.Decode(&l.saved))
 	case "default_acl":
 		return l.broken("field default_acl: ", l.dec.Decode(&l.file.DefaultACL))
 	case "znodes":
@@ -189,7 +189,10 @@ func (l *loader) znodes() error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", l.entry(j.Path), err)
 		}
-		l.file.Znodes = append(l.file.Znodes, z)
+		if err := l.tree.add(&z); err != nil {
+			return err
+		}
+		l.count, l.last = l.count+1, z.Path
 	}
 	_, err = l.dec.Token()
 	return l.broken("field znodes: ", err)
@@ -198,9 +201,9 @@ func (l *loader) znodes() error {
 // entry describes the current znode for an error, even if it has no path yet.
 func (l *loader) entry(path string) string {
 	if path != "" {
-		return fmt.Sprintf("znode %q (entry %d)", path, len(l.file.Znodes)+1)
+		return fmt.Sprintf("znode %q (entry %d)", path, l.count+1)
 	}
-	return fmt.Sprintf("znode entry %d", len(l.file.Znodes)+1)
+	return fmt.Sprintf("znode entry %d", l.count+1)
 }
 
 func isTorn(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
@@ -244,41 +247,30 @@ func (l *loader) broken(where string, err error) error {
 		}
 		return fmt.Errorf("%s%w", where, typeError(err))
 	}
-	n := len(l.file.Znodes)
-	if n == 0 {
+	if l.count == 0 {
 		return fmt.Errorf("%sthe file is incomplete: it ends before its first znode", where)
 	}
-	return fmt.Errorf("%sthe file is incomplete: it ends after znode %d, %s; export it again", where, n, l.file.Znodes[n-1].Path)
+	return fmt.Errorf("%sthe file is incomplete: it ends after znode %d, %s; export it again", where, l.count, l.last)
 }
 
-// finish checks what needs the whole file, because its fields may come in any order. Then
-// it sorts the znodes.
-func (l *loader) finish() error {
-	f := l.file
+// finish checks what needs the whole file, because its fields may come in any order.
+func (l *loader) finish() (*Snapshot, error) {
 	if !l.hasFormat {
-		return fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d", Format)
+		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d or %d", firstFormat, settingsFormat)
 	}
 	if !l.hasZnodes {
-		return errors.New("the field znodes is missing")
+		return nil, errors.New("the field znodes is missing")
 	}
-	chroot, err := cleanChroot(f.Chroot)
+	chroot, err := cleanChroot(l.file.Chroot)
 	if err != nil {
-		return fmt.Errorf("field chroot %q: %w", chroot, err)
+		return nil, fmt.Errorf("field chroot %q: %w", chroot, err)
 	}
-	f.Chroot = chroot
-	f.Config.Release = Infer(f.Data()).Release.Since(f.Config.Release.Oldest)
-	return f.arrange()
-}
-
-// Data yields the paths and the data of the znodes below the chroot.
-func (f *File) Data() iter.Seq2[string, []byte] {
-	return func(yield func(string, []byte) bool) {
-		for i := range f.Znodes {
-			if path, ok := model.StripChroot(f.Chroot, f.Znodes[i].Path); ok && !yield(path, f.Znodes[i].Data) {
-				return
-			}
-		}
+	given, err := l.saved.Broker(treeFileSource)
+	if err != nil {
+		return nil, fmt.Errorf("field broker_settings: %w", err)
 	}
+	l.file.Chroot, l.file.Config = chroot, l.file.Config.With(given)
+	return l.tree.snapshot(l.file), nil
 }
 
 func cleanChroot(chroot string) (string, error) {
@@ -287,74 +279,4 @@ func cleanChroot(chroot string) (string, error) {
 	}
 	chroot = strings.TrimSuffix(chroot, "/")
 	return chroot, model.CheckPath(chroot)
-}
-
-// arrange sorts the znodes, adds the missing parents, and counts the znodes outside the
-// chroot.
-func (f *File) arrange() error {
-	byPath := func(a, b Znode) int { return strings.Compare(a.Path, b.Path) }
-	if !slices.IsSortedFunc(f.Znodes, byPath) {
-		slices.SortStableFunc(f.Znodes, byPath)
-	}
-	for i := 1; i < len(f.Znodes); i++ {
-		if f.Znodes[i].Path == f.Znodes[i-1].Path {
-			return fmt.Errorf("znode %q is in the file twice", f.Znodes[i].Path)
-		}
-	}
-	implied := f.impliedParents()
-	slices.SortFunc(implied, byPath)
-	f.Znodes = merged(f.Znodes, implied)
-	for i := range f.Znodes {
-		if !onTheWay(f.Chroot, f.Znodes[i].Path) {
-			f.Outside++
-		}
-	}
-	return nil
-}
-
-// merged merges two sorted lists that have no path in common.
-func merged(a, b []Znode) []Znode {
-	if len(b) == 0 {
-		return a
-	}
-	out := make([]Znode, 0, len(a)+len(b))
-	for _, z := range b {
-		n, _ := slices.BinarySearchFunc(a, z.Path, func(z Znode, path string) int { return strings.Compare(z.Path, path) })
-		out = append(append(out, a[:n]...), z)
-		a = a[n:]
-	}
-	return append(out, a...)
-}
-
-// impliedParents finds the parents that are missing in the file. Siblings usually follow
-// each other, so remembering the last parent saves most of the searches.
-func (f *File) impliedParents() []Znode {
-	var implied []Znode
-	seen := map[string]bool{}
-	last := ""
-	for i := range f.Znodes {
-		path := model.ParentPath(f.Znodes[i].Path)
-		for ; path != "" && path != last && !seen[path] && !f.has(path); path = model.ParentPath(path) {
-			seen[path] = true
-			implied = append(implied, Znode{Path: path, Implied: true})
-		}
-		if parent := model.ParentPath(f.Znodes[i].Path); parent != "" {
-			last = parent
-		}
-	}
-	return implied
-}
-
-func (f *File) has(path string) bool {
-	_, ok := slices.BinarySearchFunc(f.Znodes, path, func(z Znode, path string) int { return strings.Compare(z.Path, path) })
-	return ok
-}
-
-// onTheWay reports whether the path is the chroot, or above or below it.
-func onTheWay(chroot, path string) bool {
-	if _, ok := model.StripChroot(chroot, path); ok {
-		return true
-	}
-	_, above := model.StripChroot(path, chroot)
-	return above || path == "/"
 }

@@ -22,24 +22,24 @@ func TestLoadReadsWhatTheFormatSays(t *testing.T) {
 		t.Fatal(err)
 	}
 	config := DefaultConfig()
-	config.ControllerID, config.DeleteTopicEnable = 2, false
+	config.ControllerID, config.Settings = 2, config.Settings.WithRecorded(treeFileSource, "delete.topic.enable", "false")
 	equal(t, "chroot", f.Chroot, "/a/b")
-	equal(t, "config", f.Config, config)
-	equal(t, "outside the chroot", f.Outside, 2)
+	equal(t, "config is equal", f.Config.Equal(config), true)
+	equal(t, "outside the chroot", f.Snapshot().Ignored(), 2)
 	var have []string
 	for _, z := range f.Znodes {
-		have = append(have, fmt.Sprintf("%s %q null=%t eph=%t v%d c%d %s implied=%t", z.Path, z.Data, z.Data == nil, z.Ephemeral, z.Version, z.Czxid, z.Error, z.Implied))
+		have = append(have, fmt.Sprintf("%s %q null=%t eph=%t v%d c%d %s", z.Path, z.Data, z.Data == nil, z.Ephemeral, z.Version, z.Czxid, z.Error))
 	}
 	equal(t, "znodes", have, []string{
-		`/ "" null=true eph=false v0 c0  implied=true`,
-		`/a "" null=true eph=false v0 c0  implied=true`,
-		`/a/b "" null=true eph=false v0 c0  implied=true`,
-		`/a/b/c "" null=true eph=false v0 c0  implied=true`,
-		`/a/b/c/d "\x00\xff" null=false eph=false v0 c0  implied=false`,
-		`/a/b/empty "" null=false eph=false v0 c0  implied=false`,
-		`/a/b/z "ü" null=false eph=true v3 c71  implied=false`,
-		`/other "" null=true eph=false v0 c0  implied=true`,
-		`/other/x "" null=true eph=false v0 c0 NoAuth implied=false`,
+		`/ "" null=true eph=false v0 c0 `,
+		`/a "" null=true eph=false v0 c0 `,
+		`/a/b "" null=true eph=false v0 c0 `,
+		`/a/b/c "" null=true eph=false v0 c0 `,
+		`/a/b/c/d "\x00\xff" null=false eph=false v0 c0 `,
+		`/a/b/empty "" null=false eph=false v0 c0 `,
+		`/a/b/z "ü" null=false eph=true v3 c71 `,
+		`/other "" null=true eph=false v0 c0 `,
+		`/other/x "" null=true eph=false v0 c0 NoAuth`,
 	})
 }
 
@@ -49,7 +49,7 @@ func TestLoadSaysWhatIsWrong(t *testing.T) {
 		{``, "the file is incomplete: it ends before its first znode"},
 		{`[1]`, "not a JSON object"},
 		{`hello`, "invalid JSON at byte 1"},
-		{`{"format": 2, "znodes": []}`, "the file has format 2, but this kstate reads format 1"},
+		{`{"format": 3, "znodes": []}`, "the file has format 3, but this kstate reads format 1"},
 		{`{"format": "x"}`, "field format: "},
 		{`{"znodes": []}`, "the field format is missing"},
 		{`{"format": 1}`, "the field znodes is missing"},
@@ -81,9 +81,6 @@ func TestLoadSaysWhatIsWrong(t *testing.T) {
 func TestWriteIsReadBackTheSame(t *testing.T) {
 	for _, path := range reportFiles(t) {
 		f := loadFile(t, path)
-		for i := range f.Znodes {
-			f.Znodes[i].Implied = false // Write has written these znodes, too
-		}
 		var b strings.Builder
 		if err := Write(&b, f); err != nil {
 			t.Fatal(err)

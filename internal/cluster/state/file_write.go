@@ -12,15 +12,22 @@ import (
 	"kstate/internal/jsonout"
 )
 
-// Write writes a tree file with one znode on each line, in the order of f.Znodes. Load
-// reads the same File again, except that no parent is Implied any more.
+// Write writes a tree file with one znode on each line, in the order of f.Znodes. Of the
+// settings that were given, it writes only those by which kstate judges a cluster.
 func Write(w io.Writer, f *File) error {
 	out := &fileWriter{w: bufio.NewWriterSize(w, 1<<16)}
 	out.json = jsonout.NewEncoder(&out.buf, jsonout.Compact)
-	out.line(`{"format": %d,`, Format)
+	format, saved := firstFormat, f.Config.Settings.Saved()
+	if saved != nil {
+		format = settingsFormat
+	}
+	out.line(`{"format": %d,`, format)
 	out.field("chroot", f.Chroot)
 	if c := f.Config.json(); c != (configJSON{}) {
 		out.field("config", c)
+	}
+	if saved != nil {
+		out.field("broker_settings", saved)
 	}
 	if len(f.DefaultACL) > 0 {
 		out.field("default_acl", f.DefaultACL)

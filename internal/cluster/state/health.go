@@ -68,7 +68,7 @@ func (s *Cluster) WantedISR() func(topic string, leader int32) (n int, known boo
 		}
 		return max(n, 0)
 	}
-	given, _ := s.config.Given.MinISR()
+	given, _ := s.config.Settings.MinISR()
 	brokers := map[int32]int{}
 	last, own := "", 0
 	return func(topic string, leader int32) (int, bool) {

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Infer returns the settings and the release of a cluster, as far as its znodes show them. Their
+// Infer returns a config that has only what the formats of znodes suggest. Their
 // paths are without the chroot. It needs /controller, /feature, the brokers and some topics.
 func Infer(znodes iter.Seq2[string, []byte]) Config {
 	var seen formats
@@ -16,9 +16,8 @@ func Infer(znodes iter.Seq2[string, []byte]) Config {
 		seen.add(path, data)
 	}
 	c := DefaultConfig()
-	c.InterBrokerListener = model.CommonListener(seen.brokers)
-	c.InterBrokerProtocol = model.GuessProtocol(seen.topics, seen.topicID, seen.features).String()
-	c.Release = seen.release()
+	c.Inferred = Inferred{Release: seen.release(), Listener: model.CommonListener(seen.brokers),
+		Protocol: model.GuessProtocol(seen.topics, seen.topicID, seen.features).String()}
 	return c
 }
 

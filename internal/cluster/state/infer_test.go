@@ -28,7 +28,7 @@ func TestReleaseFromZnodes(t *testing.T) {
 				yield(path, []byte(data))
 			}
 		})
-		equal(t, "the release", got.Release.String(), want)
+		equal(t, "the release", got.Release().String(), want)
 	}
 }
 
@@ -41,7 +41,7 @@ func TestAGuessedProtocolStaysAGuess(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			equal(t, text+" shows Kafka 3.7", f.Config.Release.Has(model.IBP_3_7_IV0), known)
+			equal(t, text+" shows Kafka 3.7", f.Config.Release().Has(model.IBP_3_7_IV0), known)
 			var again bytes.Buffer
 			if err := Write(&again, f); err != nil {
 				t.Fatal(err)

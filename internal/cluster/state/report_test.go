@@ -16,7 +16,7 @@ func BenchmarkStateAndABrokersDeath(b *testing.B) {
 		b.Fatal(err)
 	}
 	for b.Loop() {
-		s := state.ClusterOf(f)
+		s := state.ClusterOf(f.Snapshot())
 		start := time.Now()
 		var n countingWriter
 		if err := report.BuildState(s, "tree", "x").WriteJSON(&n); err != nil {
@@ -45,7 +45,7 @@ func FuzzLoad(f *testing.F) {
 			return
 		}
 		var b strings.Builder
-		s := state.ClusterOf(file)
+		s := state.ClusterOf(file.Snapshot())
 		if err := report.BuildState(s, "tree", "fuzz").WriteJSON(&b); err != nil {
 			t.Fatal(err)
 		}

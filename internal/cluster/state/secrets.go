@@ -1,56 +1,56 @@
 package state
 
 import (
-	"cmp"
-	"slices"
 	"strings"
 
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
-// DropSecrets removes the secrets, so that the file can be copied. It removes delegation
-// tokens and the notifications about them. Below /config, it removes every setting that may
-// be a secret: SCRAM credentials, passwords, keys, and settings of brokers that Kafka
-// doesn't know. If such a config can't be decoded, its data becomes null. It returns how many
-// znodes it removed or changed.
-func (f *File) DropSecrets() int {
-	dropped := 0
-	kept := f.Znodes[:0]
-	roots := f.secretRoots()
-	for _, z := range f.Znodes {
-		path, ok := "", false
-		for i := 0; i < len(roots) && !ok; i++ {
-			path, ok = model.StripChroot(roots[i], z.Path)
+// WithoutSecrets returns a snapshot that can be copied. It has no delegation tokens and no
+// notifications about them. Below /config, it lacks every setting that may be a secret: SCRAM
+// credentials, passwords, keys, and settings of brokers that Kafka doesn't know. If such a config
+// can't be decoded, its data is null. dropped is how many znodes were removed or changed.
+func (s *Snapshot) WithoutSecrets() (clean *Snapshot, dropped int) {
+	clean = s.Fork()
+	dropped = dropSecrets(&clean.Znodes)
+	if clean.Outside != nil {
+		dropped += dropSecrets(clean.Outside)
+	}
+	return clean, dropped
+}
+
+// dropSecrets cleans every cluster in a tree. A znode belongs to the nearest one above it.
+func dropSecrets(t *znodes.Tree) (dropped int) {
+	var visit func(root, whole string, n *znodes.Node)
+	visit = func(root, whole string, n *znodes.Node) {
+		path := strings.TrimPrefix(whole, root)
+		if below(model.DelegationTokensPath, path) || below(model.DelegationTokenChangesPath, path) {
+			dropped += 1 + n.Below()
+			t.Remove(whole)
+			return
 		}
-		if ok && (below(model.DelegationTokensPath, path) || below(model.DelegationTokenChangesPath, path)) {
-			dropped++
-			continue
-		}
-		if ok && below(model.ConfigPath, path) && z.Data != nil {
-			if clean, changed := withoutSecrets(path, z.Data); changed {
-				z.Data = clean
+		if below(model.ConfigPath, path) && n.Data != nil {
+			if clean, changed := withoutSecrets(path, n.Data); changed {
+				t.Edit(whole).Data = clean
 				dropped++
 			}
 		}
-		kept = append(kept, z)
+		if mayHaveSecrets(n) && !below(model.ConfigPath, path) {
+			root = whole
+		}
+		for name, child := range n.Children() {
+			visit(root, whole+"/"+name, child)
+		}
 	}
-	f.Znodes = kept
+	before := t.Fork()
+	visit("", "", before.Find("/"))
 	return dropped
 }
 
-// secretRoots lists where clusters are that may have secrets. A file can hold more than the
-// one at its chroot. Longer roots come first, because one may be below another.
-func (f *File) secretRoots() []string {
-	roots := []string{f.Chroot}
-	for i := range f.Znodes {
-		for _, path := range []string{model.BrokerIDsPath, model.ConfigPath + "/users", model.ConfigPath + "/brokers", model.DelegationTokensPath} {
-			if root, ok := strings.CutSuffix(f.Znodes[i].Path, path); ok && !slices.Contains(roots, root) {
-				roots = append(roots, root)
-			}
-		}
-	}
-	slices.SortFunc(roots, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
-	return roots
+// mayHaveSecrets finds the root of a cluster, also if little is left of it.
+func mayHaveSecrets(n *znodes.Node) bool {
+	return isClusterRoot(n) || hasChild(n, "config", "users") || hasChild(n, "config", "brokers") || hasChild(n, "delegation_token", "tokens")
 }
 
 func below(root, path string) bool { return strings.HasPrefix(path, root+"/") }

@@ -21,15 +21,20 @@ func TestDropSecrets(t *testing.T) {
 		{Path: "/kafka/delegation_token/tokens/t", Data: []byte("hunter2")},
 		{Path: "/kafka/brokers/topics/password-resets", Data: []byte(`{"partitions":{}}`)},
 	}}
-	if n := f.DropSecrets(); n != 6 {
+	clean, n := f.Snapshot().WithoutSecrets()
+	if n != 6 {
 		t.Errorf("%d znodes left out or changed, want 6", n)
 	}
 	var got []string
-	for _, z := range f.Znodes {
+	for _, listed := range f.Znodes {
+		z := clean.Znodes.Znode(strings.TrimPrefix(listed.Path, "/kafka"))
+		if z.Missing {
+			continue
+		}
 		if strings.Contains(string(z.Data), "hunter2") {
 			t.Errorf("%s still holds %q", z.Path, z.Data)
 		}
-		got = append(got, strings.TrimPrefix(z.Path, "/kafka")+" "+string(z.Data))
+		got = append(got, z.Path+" "+string(z.Data))
 	}
 	want := []string{
 		`/config/brokers/1 {"version":1,"config":{"log.retention.ms":"1"}}`,
@@ -54,7 +59,14 @@ func TestDropSecretsOfEveryCluster(t *testing.T) {
 		{Path: "/a/delegation_token/tokens"},
 		{Path: "/a/delegation_token/tokens/t", Data: []byte("hunter2")},
 	}}
-	if n := f.DropSecrets(); n != 2 || len(f.Znodes) != 4 || string(f.Znodes[0].Data) != `{"leader":1}` || strings.Contains(string(f.Znodes[2].Data), "hunter2") {
-		t.Errorf("%d znodes left out or changed: %+v", n, f.Znodes)
+	for _, f.Chroot = range []string{"", "/a", "/b"} {
+		clean, n := f.Snapshot().WithoutSecrets()
+		var text strings.Builder
+		if err := Write(&text, clean.File()); err != nil {
+			t.Fatal(err)
+		}
+		if n != 2 || !strings.Contains(text.String(), `leader`) || strings.Contains(text.String(), "hunter2") {
+			t.Errorf("chroot %q: %d znodes left out or changed: %s", f.Chroot, n, &text)
+		}
 	}
 }

@@ -116,7 +116,7 @@ func (s *Cluster) ineligible(te *topic) []model.IneligibleReason {
 	if !te.marked || !te.exists {
 		return nil
 	}
-	if !s.config.DeleteTopicEnable {
+	if !s.config.DeleteTopicEnable() {
 		return []model.IneligibleReason{model.DeleteTopicDisabled} // Kafka removes the marker without any further check
 	}
 	var reasons []model.IneligibleReason
@@ -137,7 +137,7 @@ func (s *Cluster) BlockedBy(topic string) []string {
 	if te == nil || len(s.ineligible(te)) == 0 {
 		return nil
 	}
-	if !s.config.DeleteTopicEnable {
+	if !s.config.DeleteTopicEnable() {
 		return []string{"config:delete.topic.enable"}
 	}
 	var missing []int32

@@ -75,12 +75,12 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 		}
 		e.BalancingOff = !s.Controller.AutoRebalance
 		if try && s.Err == nil {
-			whatif.Try(whatif.FileOf(s.Tree, s.Config), e)
+			whatif.Try(&s.Snapshot, e)
 		}
 	case s.Err != nil:
 		return model.NoExplanation(subject, "Not known: "+s.Err.Error()+".")
 	case try:
-		e, err = whatif.Explain(whatif.FileOf(s.Tree, s.Config), a.monitor.Cluster(), subject)
+		e, err = whatif.Explain(&s.Snapshot, a.monitor.Cluster(), subject)
 	default:
 		e, err = rules.OfCluster(a.monitor.Cluster()).Explain(subject)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/app/sim"
+	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
@@ -44,7 +45,7 @@ func TestWhyHasAnAnswerBeforeEveryStep(t *testing.T) {
 			last = p.Engine.Digest()
 			m := debugger.MomentOf(p.Engine)
 			for _, s := range subjectsOf(m.View) {
-				if e := analysis.Explain(&model.Frame{Mode: model.LabMode, View: m.View, Controller: m.Controller, QueueLen: 1}, analysis.Snapshot{Tree: tree, Controller: p.Engine.Config()}, s); e.Answer == "" {
+				if e := analysis.Explain(&model.Frame{Mode: model.LabMode, View: m.View, Controller: m.Controller, QueueLen: 1}, analysis.Snapshot{Snapshot: state.Snapshot{Znodes: tree}, Controller: p.Engine.Config()}, s); e.Answer == "" {
 					t.Fatalf("seed %d, before %v: no answer about %v", seed+1, r.Step, s)
 				}
 			}

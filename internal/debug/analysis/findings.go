@@ -42,7 +42,7 @@ func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
 		return &model.Attention{Unknown: s.Err.Error()}
 	}
 	a.monitor.Migration = migrate.SummaryByZnodes
-	return a.monitor.Look(s.Tree.Fork(), s.Config, f)
+	return a.monitor.Look(s.Fork(), f)
 }
 
 // diagnosis is the lane of a Worker that runs the rules.

@@ -6,7 +6,6 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -19,9 +18,8 @@ var (
 
 // Snapshot is the cluster of a frame.
 type Snapshot struct {
-	Tree   znodes.Tree
-	Config state.Config
-	Err    error // why the znodes are not known
+	state.Snapshot
+	Err error // why the znodes are not known
 
 	Controller engine.Config                     // of kstate's own controller
 	Disk       func(broker int32) []model.LogDir // nil unless this is the present of a lab
@@ -33,8 +31,8 @@ func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
 		if s.Err != nil {
 			return model.Znode{Path: path, Err: s.Err.Error()}
 		}
-		z := s.Tree.Znode(path)
-		switch n := s.Tree.Find(path); {
+		z := s.Znodes.Znode(path)
+		switch n := s.Znodes.Find(path); {
 		case n != nil:
 			z.Stat.NumChildren = int32(n.Len())
 		case f.Mode == model.ReplayMode && strings.HasPrefix(path, model.ConfigPath):

@@ -51,7 +51,7 @@ func newBench(t *testing.T, mode model.Mode) *bench {
 func (b *bench) snapshot(*model.Frame) analysis.Snapshot {
 	b.snapshots.Add(1)
 	b.mu.Lock()
-	s, hold := analysis.Snapshot{Tree: b.tree.Fork(), Config: state.DefaultConfig(), Err: b.err, Controller: engine.DefaultConfig(1)}, b.hold
+	s, hold := analysis.Snapshot{Snapshot: *state.SnapshotOf(b.tree.Fork(), nil), Err: b.err, Controller: engine.DefaultConfig(1)}, b.hold
 	b.mu.Unlock()
 	if s.Controller.AutoRebalance = false; hold != nil {
 		<-hold

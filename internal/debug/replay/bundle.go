@@ -8,12 +8,13 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"strconv"
 	"strings"
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/debug/journal"
-	"kstate/internal/diagnose/whatif"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -25,8 +26,12 @@ const (
 	treeFile     = "tree.json"     // a tree file of the end
 	findingsFile = "findings.json" // as kstate audit --json
 	pastFile     = "past.jsonl"
+)
 
-	bundleFormat = 1
+// The versions of the format of bundles. A bundle has the lowest one that can hold it.
+const (
+	firstBundleFormat    = 1
+	settingsBundleFormat = 2 // has broker_settings, and a tree file of format 2
 )
 
 // Versions say what has made a bundle, and of what.
@@ -37,6 +42,19 @@ type Versions struct {
 	Protocol string               `json:"inter_broker_protocol"` // as far as the znodes show it
 	Settings []model.SettingValue `json:"settings"`              // that the znodes don't show
 	Masked   []string             `json:"masked"`
+	Given    *config.Saved        `json:"broker_settings,omitempty"` // by the operator
+}
+
+// describe fills in what depends on the cluster.
+func (v *Versions) describe(c state.Config) {
+	v.Format, v.Protocol, v.Given = firstBundleFormat, c.ProtocolName(), c.Settings.Saved()
+	if v.Given != nil {
+		v.Format = settingsBundleFormat
+	}
+	v.Settings = []model.SettingValue{
+		{Name: config.DeleteTopicEnable, Value: strconv.FormatBool(c.DeleteTopicEnable())},
+		{Name: model.UncleanSetting, Value: strconv.FormatBool(c.UncleanElection())},
+	}
 }
 
 // bundleLine is a record, with the znodes that have changed since the one before. The first has all znodes.
@@ -56,25 +74,25 @@ type bundleZnode struct {
 
 // Bundle is what goes into a bundle.
 type Bundle struct {
-	Versions Versions    // Masked may have "hosts" and "topics"
-	Past     *Loaded     // may be nil
-	Tree     znodes.Tree // at the end
-	At       int64       // the time of Tree, in ms since 1970
-	Config   state.Config
+	Versions Versions        // Masked may have "hosts" and "topics"
+	Past     *Loaded         // may be nil
+	Snapshot *state.Snapshot // at the end
+	At       int64           // the time of the Snapshot, in ms since 1970
 	// Audit writes the findings of the tree, after that was masked.
-	Audit func(io.Writer, *state.File) error
+	Audit func(io.Writer, *state.Snapshot) error
 }
 
 // Write writes the bundle, without secrets.
 func (b *Bundle) Write(w io.Writer) error {
-	m, shown := newMask(b.Versions.Masked), znodes.New()
-	for _, z := range m.changes(new(znodes.New()), &b.Tree) {
-		shown.Apply(new(z.znode()))
+	m, shown := newMask(b.Versions.Masked), state.NewSnapshot("")
+	for _, z := range m.changes(new(znodes.New()), &b.Snapshot.Znodes) {
+		shown.Apply(z.znode())
 	}
-	file := whatif.FileOf(shown, b.Config)
-	file.Config.InterBrokerListener = m.listener(b.Config.InterBrokerListener)
-	b.Versions.Format, b.Versions.Protocol = bundleFormat, b.Config.InterBrokerProtocol
-	b.Versions.Settings = []model.SettingValue{{Name: "delete.topic.enable", Value: fmt.Sprint(b.Config.DeleteTopicEnable)}, {Name: model.UncleanSetting, Value: fmt.Sprint(b.Config.UncleanLeaderElectionEnable)}}
+	var err error
+	if shown.Config, err = m.config(b.Snapshot.Config); err != nil {
+		return err
+	}
+	b.Versions.describe(shown.Config)
 	out := zip.NewWriter(w)
 	add := func(name string, write func(io.Writer) error) error {
 		w, err := out.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.UnixMilli(b.Versions.Made)})
@@ -85,8 +103,8 @@ func (b *Bundle) Write(w io.Writer) error {
 	}
 	return cmp.Or(
 		add(versionsFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(b.Versions) }),
-		add(treeFile, func(w io.Writer) error { return state.Write(w, file) }),
-		add(findingsFile, func(w io.Writer) error { return b.Audit(w, file) }),
+		add(treeFile, func(w io.Writer) error { return state.Write(w, shown.File()) }),
+		add(findingsFile, func(w io.Writer) error { return b.Audit(w, shown) }),
 		add(pastFile, func(w io.Writer) error { return b.writePast(json.NewEncoder(w), m) }),
 		out.Close())
 }
@@ -112,7 +130,7 @@ func (b *Bundle) writePast(out *json.Encoder, m *mask) (err error) {
 			put(m.line(&Entry{Record: *h.Record(n)}), t)
 		}
 	}
-	put(bundleLine{Line: Line{At: b.At, Type: "remark", What: "the tree of the bundle was read"}}, &b.Tree)
+	put(bundleLine{Line: Line{At: b.At, Type: "remark", What: "the tree of the bundle was read"}}, &b.Snapshot.Znodes)
 	return err
 }
 
@@ -155,7 +173,7 @@ func playBundle(p *Player, path string) error {
 	defer files.Close()
 	var v Versions
 	data, err := fs.ReadFile(files, versionsFile)
-	if err = cmp.Or(err, json.Unmarshal(data, &v)); err != nil || v.Format != bundleFormat {
+	if err = cmp.Or(err, json.Unmarshal(data, &v)); err != nil || v.Format != firstBundleFormat && v.Format != settingsBundleFormat {
 		return cmp.Or(err, fmt.Errorf("it has format %d; use kstate %s or newer", v.Format, model.Printable(v.Kstate)))
 	}
 	in, err := files.Open(pastFile)

@@ -9,10 +9,9 @@ import (
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/diagnose/audit"
-	"kstate/internal/zk/znodes"
-	"kstate/model"
 )
 
 // BundleOptions say what goes into a bundle. It needs a Cluster, a Past, or both.
@@ -21,6 +20,7 @@ type BundleOptions struct {
 	Past     *PastOptions
 	Last     time.Duration // how much of the past
 	Versions Versions
+	Given    *config.Broker // for the znodes of the past; may be nil
 }
 
 // bundleBytes is the memory for the past of a bundle.
@@ -28,9 +28,9 @@ const bundleBytes = 512 << 20
 
 // CollectBundle collects a bundle.
 func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
-	b := &Bundle{Versions: opt.Versions, At: opt.Versions.Made, Tree: znodes.New()}
-	b.Audit = func(w io.Writer, f *state.File) error {
-		a, err := audit.Run(ctx, source.File{Tree: f}, nil)
+	b := &Bundle{Versions: opt.Versions, At: opt.Versions.Made}
+	b.Audit = func(w io.Writer, f *state.Snapshot) error {
+		a, err := audit.Run(ctx, source.File{Saved: f})
 		if err != nil {
 			return err
 		}
@@ -49,22 +49,12 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 		if t == nil {
 			return nil, fmt.Errorf("%s has no znodes: give --zookeeper or --tree as well", end.Source)
 		}
-		b.Tree, b.At, b.Config = *t, end.Now, source.RecordedConfig(end, t)
+		b.Snapshot, b.At = state.SnapshotOf(*t, opt.Given.Over(config.OfShown(end.Settings))), end.Now
 		return b, nil
 	}
-	f, err := opt.Cluster.File(ctx, false)
-	if err != nil {
+	var err error
+	if b.Snapshot, err = opt.Cluster.Snapshot(ctx, source.ControllerZnodes); err != nil {
 		return nil, err
-	}
-	b.Config = f.Config
-	for _, z := range f.Znodes {
-		if path, ok := model.StripChroot(f.Chroot, z.Path); ok {
-			stat := model.Stat{Czxid: z.Czxid, Version: z.Version}
-			if z.Ephemeral {
-				stat.EphemeralOwner = 1 // a tree file has no sessions
-			}
-			b.Tree.Apply(&model.Znode{Path: path, Data: z.Data, Stat: stat, Err: z.Error})
-		}
 	}
 	return b, nil
 }

@@ -19,7 +19,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/replay"
-	"kstate/internal/diagnose/whatif"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/znodes"
@@ -250,7 +249,7 @@ func TestABundleHasNoSecrets(t *testing.T) {
 		cluster.Apply(&model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{EphemeralOwner: 1}})
 	}
 	for forbidden, mask := range map[string][]string{`hunter2`: nil, `hunter2|NAME|\bname\b`: {"hosts", "topics"}} {
-		s, text := bundled(t, replay.BundleOptions{Cluster: source.File{Tree: whatif.FileOf(cluster, state.DefaultConfig())}, Versions: replay.Versions{Masked: mask}})
+		s, text := bundled(t, replay.BundleOptions{Cluster: source.File{Saved: state.SnapshotOf(cluster, nil)}, Versions: replay.Versions{Masked: mask}})
 		if found := regexp.MustCompile(".{30}(" + forbidden + ")").FindString(text); found != "" || end(s).View.PartitionCount() != 1 {
 			t.Errorf("mask %v: %q, %d partitions", mask, found, end(s).View.PartitionCount())
 		}

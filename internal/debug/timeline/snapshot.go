@@ -46,9 +46,9 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 	if f.Past == nil {
 		return present
 	}
-	s := analysis.Snapshot{Config: cmp.Or(present.Config, state.DefaultConfig()), Err: analysis.ErrNoZnodes}
+	s := analysis.Snapshot{Snapshot: state.Snapshot{Config: cmp.Or(present.Config, state.DefaultConfig())}, Err: analysis.ErrNoZnodes}
 	if t := Znodes(f); t != nil {
-		s.Tree, s.Err = *t, nil
+		s.Znodes, s.Err = *t, nil
 	}
 	if f.Mode.Beside() {
 		return s
@@ -57,8 +57,7 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 		present.Controller = engine.DefaultConfig(f.Controller.ID)
 	}
 	s.Controller = controllerAt(f, present.Controller)
-	s.Config.DeleteTopicEnable = s.Controller.DeleteTopicEnable
-	s.Config.UncleanLeaderElectionEnable = model.IsOn(s.Controller.BrokerConfig[model.UncleanSetting])
+	s.Config = s.Config.With(config.OfShown(f.Settings))
 	return s
 }
 

@@ -48,7 +48,7 @@ func (a *Result) IfDown(broker int32) (*Outage, error) {
 	if o.Reason = a.nobodyActs(broker); o.Reason != "" {
 		return o, nil
 	}
-	now, err := whatif.Adopt(a.File)
+	now, err := whatif.Adopt(a.Snapshot)
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
 	}
@@ -133,7 +133,7 @@ func (a *Result) unseen(broker int32) error {
 	for _, t := range a.Survey.ZnodeErrors() {
 		switch ref := model.ParsePath(t.Path); {
 		case t.Refused && t.Path == model.ConfigBrokersPath:
-			if _, given := a.Survey.Config().Given.MinISR(); !given {
+			if _, given := a.Survey.Config().Settings.MinISR(); !given {
 				return fmt.Errorf("%s cannot be read, and it may have %s: give --properties instead", t.Path, config.MinISR)
 			}
 		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "",

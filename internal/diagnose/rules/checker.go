@@ -246,7 +246,7 @@ func (c *Checker) deleteEnabled() bool {
 	if c.memory != nil {
 		return c.memory.Config.DeleteTopicEnable
 	}
-	return c.znodes.Config().DeleteTopicEnable
+	return c.znodes.Config().DeleteTopicEnable()
 }
 
 func (c *Checker) status() model.ControllerStatus {
@@ -260,7 +260,7 @@ func (c *Checker) protocol() model.InterBrokerProtocol {
 	if c.memory != nil {
 		return c.memory.Config.IBP
 	}
-	if ibp, err := model.ParseInterBrokerProtocol(c.znodes.Config().InterBrokerProtocol); err == nil {
+	if ibp, err := c.znodes.Config().Protocol(); err == nil {
 		return ibp
 	}
 	return model.IBP_3_9_IV0

@@ -202,7 +202,7 @@ func (a *audit) trouble(path string, refused, notJSON bool) {
 	f := model.Finding{Path: path}
 	if refused {
 		a.say("no-permission", f, "kstate has no permission to read %s", path)
-		if path == model.ConfigBrokersPath && a.s.Config().Given.Complete() { // Kafka hides it, and the file stands in for it
+		if path == model.ConfigBrokersPath && a.s.Config().Settings.Complete() { // Kafka hides it, and the file stands in for it
 			a.list[len(a.list)-1].Severity = model.SeverityInfo
 		}
 		return

@@ -60,7 +60,7 @@ func (a *audit) fatalLeftovers(z *model.Znode) {
 
 // worstSettings returns the problems that stop brokers certainly or, if there are none, perhaps.
 func (a *audit) worstSettings(config map[string]string) ([]engine.TopicConfigProblem, engine.Certainty) {
-	problems := engine.TopicConfigProblems(config, a.s.Config().Given.Traits(a.s.Release()))
+	problems := engine.TopicConfigProblems(config, a.s.Config().Settings.Traits(a.s.Release()))
 	worst := engine.CertainlyNot
 	for _, p := range problems {
 		worst = max(worst, p.StopsBrokers)

@@ -36,7 +36,7 @@ func FuzzExplain(f *testing.F) {
 		changed := *r.tree
 		changed.Znodes = append([]state.Znode{}, r.tree.Znodes...)
 		changed.Znodes[int(at)%len(changed.Znodes)].Data = data
-		s := state.ClusterOf(&changed)
+		s := state.ClusterOf(changed.Snapshot())
 		subjects := []model.Subject{{Kind: model.ControllerSubject}, {Kind: model.LeadershipSubject}}
 		n := 0
 		for topic := range s.View().Entries() {

@@ -62,7 +62,7 @@ func loadReport(t testing.TB, file string) *report {
 	if r.tree, err = state.Load(bytes.NewReader(text)); err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	r.survey = state.ClusterOf(r.tree)
+	r.survey = state.ClusterOf(r.tree.Snapshot())
 	return r
 }
 
@@ -312,7 +312,7 @@ func TestEvidenceOfBrokenTrees(t *testing.T) {
 				} else {
 					f.Znodes[i].Data, f.Znodes[i].Version = []byte(data), 7
 				}
-				checkEvidence(t, &f, state.ClusterOf(&f), func(*model.Explanation) {})
+				checkEvidence(t, &f, state.ClusterOf(f.Snapshot()), func(*model.Explanation) {})
 			}
 		}
 	})

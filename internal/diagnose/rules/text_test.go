@@ -133,7 +133,7 @@ func TestMinISRAboveTheReplicas(t *testing.T) {
 	var unknown model.Release
 	for release, refused := range map[model.Release]bool{unknown.Until(model.IBP_3_3_IV0): true, unknown: false, unknown.Since(model.IBP_3_7_IV0): false} {
 		c := state.DefaultConfig()
-		c.Release = release
+		c.Inferred.Release = release
 		s := state.NewCluster(c)
 		for path, data := range map[string]string{
 			"/brokers/ids/1":                       `{"version":4,"host":"a","port":9092,"endpoints":["PLAINTEXT://a:9092"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"jmx_port":-1,"timestamp":"1"}`,

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -12,7 +11,7 @@ import (
 
 // commandsOf are the commands that do to a cluster what these steps have done to its copy. It is nil
 // if one of the steps has no command.
-func commandsOf(f *state.File, steps []model.Change) []model.Command {
+func commandsOf(f *state.Snapshot, steps []model.Change) []model.Command {
 	var out []model.Command
 	for i := range steps {
 		more := commandsOfStep(f, &steps[i])
@@ -24,7 +23,7 @@ func commandsOf(f *state.File, steps []model.Change) []model.Command {
 	return out
 }
 
-func commandsOfStep(f *state.File, s *model.Change) (out []model.Command) {
+func commandsOfStep(f *state.Snapshot, s *model.Change) (out []model.Command) {
 	switch s.Do {
 	case "broker_up":
 		return []model.Command{model.StartBroker{Broker: s.Broker}}
@@ -36,10 +35,8 @@ func commandsOfStep(f *state.File, s *model.Change) (out []model.Command) {
 		if s.Path == model.ControllerPath {
 			return []model.Command{model.MoveController{}}
 		}
-		for _, z := range slices.Backward(f.Znodes) { // children first
-			if path, _ := model.StripChroot(f.Chroot, z.Path); path == s.Path || strings.HasPrefix(path, s.Path+"/") {
-				out = append(out, model.WriteZnode{Path: path, Delete: true})
-			}
+		for _, z := range slices.Backward(slices.Collect(f.Below(s.Path))) { // children first
+			out = append(out, model.WriteZnode{Path: z.Path, Delete: true})
 		}
 	case "elect": // the copy has taken the step, so it can be read
 		strategy, _ := model.ParseStrategy(s.Strategy)

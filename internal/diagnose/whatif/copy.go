@@ -17,14 +17,13 @@ import (
 
 // Copy is a tree in memory, and a controller that works on it.
 type Copy struct {
-	file   *state.File
+	origin *state.Snapshot
 	store  *server.Store
 	owner  int64 // the session of all brokers
 	world  *world.World
 	engine *engine.Engine
 
-	loaded  map[string][]byte // by path without the chroot
-	refused []string          // paths, without the chroot, of znodes that could not be read
+	refused []string // paths, without the chroot, of znodes that could not be read
 	asked   uint64
 	failed  error // the first error of an event
 	needed  string
@@ -34,10 +33,10 @@ type Copy struct {
 	present *present // nil if a new controller takes over, and no broker answers
 }
 
-// NewFailover loads a tree, without its chroot. It leaves out an ephemeral /controller, because
-// that controller is the one that has failed. An error means that the config or a path of the
-// tree is invalid.
-func NewFailover(f *state.File) (*Copy, error) {
+// NewFailover copies a cluster. It leaves out an ephemeral /controller, because
+// that controller is the one that has failed. An error means that the config of a tree
+// file is invalid.
+func NewFailover(f *state.Snapshot) (*Copy, error) {
 	c, cfg, err := load(f, false)
 	if err == nil {
 		c.engine = engine.New(cfg)
@@ -46,55 +45,30 @@ func NewFailover(f *state.File) (*Copy, error) {
 }
 
 // load makes a copy without an engine, and returns the settings that its controller has.
-func load(f *state.File, withController bool) (*Copy, engine.Config, error) {
-	c := &Copy{file: f, loaded: map[string][]byte{}, drawn: map[model.Uuid]bool{}}
-	c.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
-	c.owner, _ = c.store.CreateSession(time.Hour)
-	znodes := make([]server.Znode, 0, len(f.Znodes))
-	controller := model.NoLeader // as /controller names it
-	for i := range f.Znodes {
-		z := &f.Znodes[i]
-		path, inside := model.StripChroot(f.Chroot, z.Path)
-		if !inside || path == "/" || strings.HasPrefix(path, "/zookeeper") {
-			continue
-		}
-		if path == model.ControllerPath {
-			if id, ok, err := model.DecodeController(path, z.Data); ok && err == nil {
-				controller = id
-			}
-			if z.Ephemeral && !withController {
-				continue
-			}
-		}
-		n := server.Znode{Path: path, Data: z.Data, Version: z.Version, Czxid: z.Czxid}
-		if z.Ephemeral {
-			n.Owner = c.owner
-		}
-		znodes = append(znodes, n)
-		if z.Error != "" {
+func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, error) {
+	c := &Copy{origin: snap, drawn: map[model.Uuid]bool{}}
+	t := snap.Fork().Znodes
+	role := t.Znode(model.ControllerPath)
+	controller := model.NoLeader
+	if id, ok, err := model.DecodeController(role.Path, role.Data); ok && err == nil {
+		controller = id
+	}
+	if role.Stat.EphemeralOwner != 0 && !withController {
+		t.Remove(model.ControllerPath)
+	}
+	t.Walk("/", func(path string, n *znodes.Node) bool {
+		if n.Code != model.CodeOK && path != "/" {
 			c.refused = append(c.refused, path)
 		}
-	}
-	if err := c.store.Load(znodes); err != nil {
-		return nil, engine.Config{}, err
-	}
-	c.walk(func(path string, data []byte) { c.loaded[path] = data })
+		return true
+	})
+	c.store, c.owner = server.NewStoreOf(t, server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	cfg, err := c.config(controller)
 	if err != nil {
 		return nil, cfg, err
 	}
-	c.world = world.New(world.Options{Store: c.store, Fault: c.refuse, May: f.ACLs().May})
+	c.world = world.New(world.Options{Store: c.store, Fault: c.refuse, May: snap.ACLs().May})
 	return c, cfg, nil
-}
-
-// walk visits the znodes of the cluster, except those of the controller and of brokers.
-func (c *Copy) walk(visit func(path string, data []byte)) {
-	c.store.Walk("/", func(path string, data []byte, _ server.Stat) bool {
-		if path != "/" && !strings.HasPrefix(path, "/zookeeper") && !passedOver(path) {
-			visit(path, data)
-		}
-		return true
-	})
 }
 
 // Close ends the controller, if there is one.
@@ -107,7 +81,7 @@ func (c *Copy) Close() {
 // config is the configuration of the controller that takes over. Its id is the one in the
 // file, or else the one in /controller, or else the lowest registered broker.
 func (c *Copy) config(controller int32) (engine.Config, error) {
-	f := c.file.Config
+	f := c.origin.Config
 	id := f.ControllerID
 	if id == -1 {
 		id = controller
@@ -125,11 +99,11 @@ func (c *Copy) config(controller int32) (engine.Config, error) {
 		}
 	}
 	cfg := engine.DefaultConfig(max(id, 0))
-	ibp, err := model.ParseInterBrokerProtocol(f.InterBrokerProtocol)
+	ibp, err := f.Protocol()
 	if err != nil {
 		return cfg, err
 	}
-	cfg.IBP, cfg.InterBrokerListener, cfg.DeleteTopicEnable, cfg.AutoRebalance = ibp, f.InterBrokerListener, f.DeleteTopicEnable, false
+	cfg.IBP, cfg.InterBrokerListener, cfg.DeleteTopicEnable, cfg.AutoRebalance = ibp, f.Listener(), f.DeleteTopicEnable(), false
 	cfg.BrokerConfig = engine.WithDynamicSettings(f.BrokerConfig(), id, func(path string) []byte {
 		data, _, _ := c.store.Get(path)
 		return data
@@ -206,43 +180,19 @@ func (c *Copy) apply(op server.Op) error {
 	return nil
 }
 
-// File returns the tree as it now is.
-func (c *Copy) File() *state.File {
-	f := FileOf(c.store.Znodes(), c.file.Config)
-	was := make(map[string]*state.Znode, len(c.file.Znodes))
-	for i := range c.file.Znodes {
-		was[c.path(c.file.Znodes[i].Path)] = &c.file.Znodes[i]
+// Snapshot returns the cluster as it now is.
+func (c *Copy) Snapshot() *state.Snapshot {
+	snap := c.origin.Fork()
+	snap.Znodes, snap.Elections = c.store.Znodes(), 0
+	if acl := c.origin.ACL(model.ControllerPath); acl != nil { // the next controller has the identity of the last
+		snap.SetACL(model.ControllerPath, acl)
 	}
-	for i := range f.Znodes {
-		if old := was[f.Znodes[i].Path]; old != nil {
-			f.Znodes[i].ACL, f.Znodes[i].Error, f.Znodes[i].Implied = old.ACL, old.Error, old.Implied
-		}
-	}
-	f.DefaultACL = c.file.DefaultACL
-	return f
-}
-
-// FileOf returns a tree in memory as a tree file. ZooKeeper's own znodes are left out.
-func FileOf(t znodes.Tree, config state.Config) *state.File {
-	f := &state.File{Config: config}
-	t.Walk("/", func(path string, n *znodes.Node) bool {
-		if strings.HasPrefix(path, "/zookeeper") {
-			return true
-		}
-		z := state.Znode{Path: path, Data: n.Data, Ephemeral: n.Owner != 0, Version: n.Version, Czxid: n.Czxid}
-		if n.Code != model.CodeOK {
-			z.Error = n.Code.String()
-		}
-		f.Znodes = append(f.Znodes, z)
-		return true
-	})
-	slices.SortFunc(f.Znodes, func(a, b state.Znode) int { return strings.Compare(a.Path, b.Path) })
-	return f
+	return snap
 }
 
 // path is the path of a step without the chroot, with which it may be written.
 func (c *Copy) path(p string) string {
-	if path, ok := model.StripChroot(c.file.Chroot, p); ok {
+	if path, ok := model.StripChroot(c.origin.Chroot, p); ok {
 		return path
 	}
 	return p

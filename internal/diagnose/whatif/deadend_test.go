@@ -12,7 +12,7 @@ import (
 )
 
 // healthyCluster has four brokers with three topics, of two partitions each.
-func healthyCluster() *state.File {
+func healthyCluster() *state.Snapshot {
 	f := &state.File{Config: state.DefaultConfig()}
 	add := func(path string, data []byte, ephemeral bool) {
 		f.Znodes = append(f.Znodes, state.Znode{Path: path, Data: data, Ephemeral: ephemeral, Czxid: 1})
@@ -36,11 +36,11 @@ func healthyCluster() *state.File {
 	}
 	add(model.ControllerPath, model.EncodeController(2, 1, 1, -1), true)
 	add(model.ControllerEpochPath, model.EncodeControllerEpoch(1), false)
-	return f
+	return f.Snapshot()
 }
 
 // killed is what a controller leaves behind that dies amid deletions and moves.
-func killed(t *testing.T, r *rand.Rand) *state.File {
+func killed(t *testing.T, r *rand.Rand) *state.Snapshot {
 	t.Helper()
 	c, err := Adopt(healthyCluster())
 	if err != nil {
@@ -66,11 +66,11 @@ func killed(t *testing.T, r *rand.Rand) *state.File {
 			break
 		}
 	}
-	return c.File()
+	return c.Snapshot()
 }
 
 // wayOut follows the first advice that kstate gives for a subject, and returns what is left.
-func wayOut(t *testing.T, f *state.File, kind model.SubjectKind, name string) *state.File {
+func wayOut(t *testing.T, f *state.Snapshot, kind model.SubjectKind, name string) *state.Snapshot {
 	t.Helper()
 	subject, _ := model.ParseSubject(kind, name)
 	e, err := Explain(f, state.ClusterOf(f), subject)
@@ -87,7 +87,7 @@ func wayOut(t *testing.T, f *state.File, kind model.SubjectKind, name string) *s
 				t.Fatalf("%s: %v", a.Do, err)
 			}
 			defer c.Close()
-			return c.File()
+			return c.Snapshot()
 		}
 	}
 	t.Fatalf("no way out for %s %s: %+v", kind, name, e)
@@ -108,7 +108,7 @@ func TestThereIsAWayOutOfEveryDeadEnd(t *testing.T) {
 				f = wayOut(t, f, model.ControllerSubject, "")
 				continue
 			}
-			f = c.File()
+			f = c.Snapshot()
 			c.Close()
 			stuck := ""
 			for topic := range state.ClusterOf(f).View().Topics() {

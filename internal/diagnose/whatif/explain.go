@@ -16,7 +16,7 @@ import (
 // Explain says what is wrong with a subject, as package explain does, and tries each advice on a
 // copy. What does not help is left out. The error is an rules.UnknownError if there is no such
 // subject.
-func Explain(f *state.File, s *state.Cluster, subject model.Subject) (*model.Explanation, error) {
+func Explain(f *state.Snapshot, s *state.Cluster, subject model.Subject) (*model.Explanation, error) {
 	stops, err := StartupBlockers(f, s)
 	if err != nil {
 		return nil, err
@@ -24,7 +24,7 @@ func Explain(f *state.File, s *state.Cluster, subject model.Subject) (*model.Exp
 	return explainWith(f, s, stops, subject)
 }
 
-func explainWith(f *state.File, s *state.Cluster, stops []state.ZnodeError, subject model.Subject) (*model.Explanation, error) {
+func explainWith(f *state.Snapshot, s *state.Cluster, stops []state.ZnodeError, subject model.Subject) (*model.Explanation, error) {
 	e, err := rules.OfCluster(s, stops...).Explain(subject)
 	if err == nil && !s.View().KRaft { // the copy has no KRaft controller
 		try(newTrial(f, s, stops, e), e)
@@ -34,7 +34,7 @@ func explainWith(f *state.File, s *state.Cluster, stops []state.ZnodeError, subj
 
 // Try tries the advice of an explanation that was not made from a tree, as far as the tree shows
 // the same causes. Advice that does not help is left out.
-func Try(f *state.File, e *model.Explanation) {
+func Try(f *state.Snapshot, e *model.Explanation) {
 	s := state.ClusterOf(f)
 	if stops, err := StartupBlockers(f, s); err == nil {
 		try(newTrial(f, s, stops, e), e)
@@ -75,7 +75,7 @@ func try(t *trial, e *model.Explanation) {
 
 // trial tries what may help against the causes of one explanation.
 type trial struct {
-	file    *state.File // the part of the tree that matters
+	file    *state.Snapshot // the part of the tree that matters
 	subject model.Subject
 	had     map[string]bool // the causes before
 	doomed  bool            // the subject is a topic that is to be deleted
@@ -94,7 +94,7 @@ type result struct {
 
 // newTrial returns nil if there is nothing to try. It takes only those topics that the
 // explanation is about, and those that matter to every new controller.
-func newTrial(f *state.File, s *state.Cluster, stops []state.ZnodeError, e *model.Explanation) *trial {
+func newTrial(f *state.Snapshot, s *state.Cluster, stops []state.ZnodeError, e *model.Explanation) *trial {
 	topics := map[string]bool{e.Subject.Topic: true}
 	any := false
 	note := func(path string) { topics[model.ParsePath(path).Topic] = true }
@@ -144,7 +144,7 @@ func (t *trial) close() {
 	}
 }
 
-func (t *trial) explain(f *state.File) (*model.Explanation, error) {
+func (t *trial) explain(f *state.Snapshot) (*model.Explanation, error) {
 	s := state.ClusterOf(f)
 	stops, err := StartupBlockers(f, s)
 	if err != nil {
@@ -169,7 +169,7 @@ func (t *trial) try(a *model.Advice) *result {
 	if c.present != nil {
 		r.lost = Names(c.present.unclean)
 	}
-	r.after, err = t.explain(c.File())
+	r.after, err = t.explain(c.Snapshot())
 	_, r.gone = errors.AsType[*rules.UnknownError](err)
 	return r
 }
@@ -201,7 +201,7 @@ func (t *trial) follow(steps []model.Change) (*Copy, error) {
 }
 
 // successor carries out steps, and then lets a new controller take over.
-func successor(f *state.File, steps []model.Change) (*Copy, error) {
+func successor(f *state.Snapshot, steps []model.Change) (*Copy, error) {
 	c, err := NewFailover(f)
 	if err != nil {
 		return nil, err

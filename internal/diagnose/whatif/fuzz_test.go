@@ -82,7 +82,7 @@ func fuzzCopy(t *testing.T, data map[string][]byte) *Copy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f, err := state.Load(strings.NewReader(string(text)))
+	f, err := state.ReadSnapshot(strings.NewReader(string(text)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,8 +109,8 @@ func reportZnodes(f *testing.F) []seedZnode {
 	seen := map[string]bool{}
 	for _, file := range files {
 		loaded := loadFile(f, file)
-		for _, z := range loaded.Znodes {
-			path, _ := model.StripChroot(loaded.Chroot, z.Path)
+		for z := range loaded.All {
+			path := z.Path
 			kind := model.ParsePath(path).Kind
 			for i, p := range fuzzPaths {
 				if model.ParsePath(p).Kind == kind && kind != model.UnknownZnode && !seen[kind.String()+string(z.Data)] {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kstate/engine"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -191,29 +192,24 @@ func passedOver(path string) bool {
 	return path == model.BrokerIDsPath || strings.HasPrefix(path, model.BrokerIDsPath+"/")
 }
 
-// differences compares the copy with the loaded tree.
+// differences compares the copy with the cluster that it was made of.
 func (c *Copy) differences() Znodes {
 	var z Znodes
-	now := map[string]bool{}
-	c.walk(func(path string, data []byte) {
-		now[path] = true
-		was, had := c.loaded[path]
-		switch {
-		case !had:
-			z.Created = append(z.Created, path)
-		case bytes.Equal(was, data) || model.ParsePath(path).Kind == model.PartitionStateZnode:
+	znodes.Diff(&c.origin.Znodes, new(c.store.Znodes()), func(now model.Znode) {
+		switch was := c.origin.Znodes.Find(now.Path); {
+		case passedOver(now.Path):
+		case now.Missing:
+			z.Deleted = append(z.Deleted, now.Path)
+		case was == nil:
+			z.Created = append(z.Created, now.Path)
+		case bytes.Equal(was.Data, now.Data) || model.ParsePath(now.Path).Kind == model.PartitionStateZnode:
 		default:
 			if z.Changed == nil {
 				z.Changed = map[string]json.RawMessage{}
 			}
-			z.Changed[path] = c.shown(data)
+			z.Changed[now.Path] = c.shown(now.Data)
 		}
 	})
-	for path := range c.loaded {
-		if !now[path] {
-			z.Deleted = append(z.Deleted, path)
-		}
-	}
 	slices.Sort(z.Created)
 	slices.Sort(z.Deleted)
 	return z

@@ -18,7 +18,7 @@ type Monitor struct {
 	Migration func(*state.Cluster) *model.Migration
 
 	migration *model.Migration
-	tree      znodes.Tree
+	snap      *state.Snapshot
 	survey    *state.Cluster
 	sound     map[string]bool // topics without findings that have not changed since
 	list      []model.Finding // of the znodes, until their remedies were tried
@@ -27,11 +27,11 @@ type Monitor struct {
 	last      *model.Attention
 }
 
-// Look finds what is wrong now. t must not change afterwards, and f is the frame of about that
+// Look finds what is wrong now. f is the frame of about that
 // moment. The result is nil if nothing has changed. Otherwise it still has the remedies of the last
 // time: call Try for the new ones.
-func (m *Monitor) Look(t znodes.Tree, config state.Config, f *model.Frame) *model.Attention {
-	changed := m.update(t, config)
+func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
+	changed := m.update(snap)
 	ofFrame := rules.OfFrame(f, m.survey)
 	was := m.migration
 	if f.Mode.Beside() && f.Past == nil || m.Migration == nil { // an observer knows more than the znodes
@@ -74,11 +74,11 @@ func (m *Monitor) Try() *model.Attention {
 }
 
 // update brings the survey up to date, and tells whether anything has changed.
-func (m *Monitor) update(t znodes.Tree, config state.Config) (changed bool) {
-	if m.survey == nil || m.survey.Config() != config {
-		m.tree, m.survey, m.sound, changed = znodes.New(), state.NewCluster(config), map[string]bool{}, true
+func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
+	if m.survey == nil || !m.survey.Config().Equal(snap.Config) {
+		m.snap, m.survey, m.sound, changed = state.NewSnapshot(""), state.NewCluster(snap.Config), map[string]bool{}, true
 	}
-	znodes.Diff(&m.tree, &t, func(z model.Znode) {
+	znodes.Diff(&m.snap.Znodes, &snap.Znodes, func(z model.Znode) {
 		m.survey.Apply(z)
 		changed = true
 		switch ref := model.ParsePath(z.Path); {
@@ -88,7 +88,7 @@ func (m *Monitor) update(t znodes.Tree, config state.Config) (changed bool) {
 			clear(m.sound)
 		}
 	})
-	m.tree = t
+	m.snap = snap
 	return changed
 }
 
@@ -100,19 +100,9 @@ func setOf(names []string) map[string]bool {
 	return set
 }
 
-// file is the tree with only these topics.
-func (m *Monitor) file(topics map[string]bool) *state.File {
-	t := m.tree.Fork()
-	for _, parent := range []string{model.TopicsPath, model.ConfigTopicsPath} {
-		if n := m.tree.Find(parent); n != nil {
-			for name := range n.Children() {
-				if !topics[name] {
-					t.Remove(parent + "/" + name)
-				}
-			}
-		}
-	}
-	return FileOf(t, m.survey.Config())
+// file is the snapshot with only these topics.
+func (m *Monitor) file(topics map[string]bool) *state.Snapshot {
+	return m.snap.OnlyTopics(func(topic string) bool { return topics[topic] })
 }
 
 // worthTrying are the topics that a copy needs: those of the worst findings, and those that a remedy
@@ -181,7 +171,7 @@ func (m *Monitor) before(c *model.Concern) *model.Concern {
 // znodes were last written, if nothing else has a part in it; a broker that goes leaves no time.
 func (m *Monitor) thereBy(c *model.Concern, now int64) int64 {
 	written := func(path string) int64 {
-		if n := m.tree.Find(path); n != nil && n.Mtime > 0 {
+		if n := m.snap.Znodes.Find(path); n != nil && n.Mtime > 0 {
 			return n.Mtime
 		}
 		return now

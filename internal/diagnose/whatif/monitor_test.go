@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,25 +33,25 @@ func TestAMonitorAgreesWithAnAudit(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for _, name := range files {
 		f, now := loadFile(t, name), znodes.New()
-		put := func(z state.Znode, missing bool) {
-			if path, ok := model.StripChroot(f.Chroot, z.Path); ok && path != "/" {
-				now.Apply(&model.Znode{Path: path, Data: z.Data, Stat: z.Stat(), Err: z.Error, Missing: missing})
-			}
+		all := slices.Collect(f.All)[1:] // without the root
+		put := func(z model.Znode, missing bool) {
+			z.Missing = missing
+			now.Apply(&z)
 		}
 		var m Monitor
 		var got *model.Attention
 		for round := range 7 {
 			if round%3 == 0 {
-				for _, z := range f.Znodes {
+				for _, z := range all {
 					put(z, false)
 				}
-			} else if len(f.Znodes) > 0 {
-				put(f.Znodes[r.IntN(len(f.Znodes))], true)
+			} else if len(all) > 0 {
+				put(all[r.IntN(len(all))], true)
 			}
-			if m.Look(now.Fork(), f.Config, &model.Frame{}) != nil {
+			whole := &state.Snapshot{Znodes: now.Fork(), Config: f.Config}
+			if m.Look(whole, &model.Frame{}) != nil {
 				got = m.Try()
 			}
-			whole := FileOf(now, f.Config)
 			s := state.ClusterOf(whole)
 			stops, _ := StartupBlockers(whole, s)
 			list := rules.Findings(s, nil, stops)
@@ -92,13 +93,13 @@ func TestSinceWhen(t *testing.T) {
 	now, setISR := grid(1)
 	setISR(model.TP("t0", 0), 0, 1)
 	var m Monitor
-	m.Look(now.Fork(), state.DefaultConfig(), &model.Frame{Now: 100})
+	m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 100})
 	m.Try()
-	if m.Look(now.Fork(), state.DefaultConfig(), &model.Frame{Now: 150}) != nil {
+	if m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 150}) != nil {
 		t.Error("news without a change")
 	}
 	now.Remove(model.BrokerIDPath(7))
-	m.Look(now.Fork(), state.DefaultConfig(), &model.Frame{Now: 200})
+	m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 200})
 	a := m.Try()
 	if old, fresh := a.Find("under-replicated"), a.Find("broker-down 7"); old.Since != 5 || !old.Earlier || fresh.Since != 200 || fresh.Earlier {
 		t.Errorf("%+v\n%+v", old, fresh)
@@ -109,7 +110,7 @@ func TestSinceWhen(t *testing.T) {
 func TestAMonitorReadsOnlyWhatChanged(t *testing.T) {
 	now, setISR := grid(100)
 	var m Monitor
-	look := func() { m.Look(now.Fork(), state.DefaultConfig(), &model.Frame{}) }
+	look := func() { m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{}) }
 	first, _ := cost.Allocations(look)
 	setISR(model.TP("t7", 0), 0, 1)
 	second, _ := cost.Allocations(look)
@@ -133,7 +134,7 @@ func measureMonitor(b *testing.B) {
 	var m Monitor
 	look := func(what string, aim time.Duration) *model.Attention {
 		began := time.Now()
-		m.Look(now.Fork(), state.DefaultConfig(), &model.Frame{})
+		m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{})
 		found := time.Since(began)
 		a := m.Try()
 		b.Logf("%s: findings after %v (aim %v), remedies after %v", what, found, aim, time.Since(began))

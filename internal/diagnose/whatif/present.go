@@ -24,7 +24,7 @@ type present struct {
 // what that one must remember, and has not changed anything. Brokers answer at once, and
 // replicas of brokers that start catch up. The error says why the present controller can't be
 // copied; then a new one may still be able to take over.
-func Adopt(f *state.File) (*Copy, error) {
+func Adopt(f *state.Snapshot) (*Copy, error) {
 	c, cfg, err := load(f, true)
 	if err != nil {
 		return nil, err
@@ -53,13 +53,12 @@ func Adopt(f *state.File) (*Copy, error) {
 	return c, nil
 }
 
-// settingsOf returns a survey of the znodes with settings.
-func settingsOf(f *state.File) *state.Cluster {
-	s := state.NewCluster(f.Config)
-	for i := range f.Znodes {
-		z := &f.Znodes[i]
-		if path, ok := model.StripChroot(f.Chroot, z.Path); ok && model.ParsePath(path).Kind == model.ConfigEntityZnode {
-			s.Apply(model.Znode{Path: path, Data: z.Data, Stat: z.Stat(), Err: z.Error})
+// settingsOf returns a cluster that has only the znodes with settings.
+func settingsOf(snap *state.Snapshot) *state.Cluster {
+	s := state.NewCluster(snap.Config)
+	for z := range snap.Below(model.ConfigPath) {
+		if model.ParsePath(z.Path).Kind == model.ConfigEntityZnode {
+			s.Apply(z)
 		}
 	}
 	return s
@@ -119,7 +118,7 @@ func (c *Copy) Write(ops []model.Op) error {
 }
 
 // Written returns a tree as it is after a write, before any controller has seen that.
-func Written(f *state.File, ops []model.Op) (*state.File, error) {
+func Written(f *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
 	c, _, err := load(f, true)
 	for i := 0; err == nil && i < len(ops); i++ {
 		err = c.apply(server.OpOf(&ops[i]))
@@ -127,7 +126,7 @@ func Written(f *state.File, ops []model.Op) (*state.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.File(), nil
+	return c.Snapshot(), nil
 }
 
 // Ask sends a request to the controller, and then lets the cluster come to rest. The response

@@ -14,14 +14,14 @@ import (
 
 const reports = "../../cluster/state/testdata/reports/"
 
-func loadFile(t testing.TB, file string) *state.File {
+func loadFile(t testing.TB, file string) *state.Snapshot {
 	t.Helper()
 	in, err := os.Open(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer in.Close()
-	f, err := state.Load(in)
+	f, err := state.ReadSnapshot(in)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ type attempt struct {
 // what reaches its goal: a partition is online, a topic is deleted, a request is done. What
 // loses nothing comes first. It tries that on a copy of the topics in question, and on at most
 // 2,000 partitions; the findings about others get no remedy.
-func Remedies(f *state.File, s *state.Cluster, list []model.Finding) {
+func Remedies(f *state.Snapshot, s *state.Cluster, list []model.Finding) {
 	if !s.View().KRaft { // the copy has no KRaft controller
 		together(f, list)
 	}
@@ -44,7 +44,7 @@ func Remedies(f *state.File, s *state.Cluster, list []model.Finding) {
 }
 
 // together tries what can help with many findings at once.
-func together(f *state.File, list []model.Finding) {
+func together(f *state.Snapshot, list []model.Finding) {
 	now, err := Adopt(slice(f, list))
 	if err != nil {
 		return // nobody can tell what the present controller would do
@@ -92,7 +92,7 @@ const maxExplained = 20
 var takesAll = map[string]bool{"deletion-blocked": true, "offline-partition": true, "partition-not-initialized": true, "broker-down": true, "state-from-newer-controller-epoch": true}
 
 // oneByOne takes what kstate why advises, for those findings that nothing has helped with.
-func oneByOne(f *state.File, s *state.Cluster, list []model.Finding) {
+func oneByOne(f *state.Snapshot, s *state.Cluster, list []model.Finding) {
 	var stops []state.ZnodeError
 	for i := range list {
 		if list[i].Kind == "controller-cannot-start" {
@@ -133,7 +133,7 @@ func Names(list []model.TopicPartition) []string {
 
 // slice leaves out the topics that no finding is about, those that keep every controller from
 // starting, and others if there are too many. It keeps each topic that can lose records.
-func slice(f *state.File, list []model.Finding) *state.File {
+func slice(f *state.Snapshot, list []model.Finding) *state.Snapshot {
 	wanted, risky, blamed := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for i := range list {
 		x := &list[i]
@@ -148,23 +148,22 @@ func slice(f *state.File, list []model.Finding) *state.File {
 		wanted[x.Topic] = true
 		wanted[model.ParsePath(x.Path).Topic] = true
 	}
-	out := *f
-	out.Znodes = nil
 	left := maxTried
-	for _, z := range f.Znodes {
-		path, inside := model.StripChroot(f.Chroot, z.Path)
-		topic, ofTopic := topicOf(path)
-		switch {
-		case path == model.TopicPath(topic) && (left <= 0 && !risky[topic] || blamed[path]):
-			wanted[topic] = false
-		case ofTopic && wanted[topic] && model.ParsePath(path).Kind == model.PartitionStateZnode:
-			left--
-		}
-		if inside && !blamed[path] && (!ofTopic || wanted[topic]) {
-			out.Znodes = append(out.Znodes, z)
+	if topics := f.Znodes.Find(model.TopicsPath); topics != nil {
+		for topic, n := range topics.Children() {
+			if left <= 0 && !risky[topic] || blamed[model.TopicPath(topic)] {
+				wanted[topic] = false
+			}
+			if partitions := n.Child("partitions"); wanted[topic] && partitions != nil {
+				left -= partitions.Len()
+			}
 		}
 	}
-	return &out
+	out := f.OnlyTopics(func(topic string) bool { return wanted[topic] })
+	for path := range blamed {
+		out.Znodes.Remove(path)
+	}
+	return out
 }
 
 // attempts lists what may help with these findings, the most harmless first.

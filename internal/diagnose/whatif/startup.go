@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"sort"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -18,15 +17,16 @@ const maxStops = 10
 // stop one. Then it leaves out one thing after the other, until a controller starts. If no
 // single znode is to blame, Path is empty. Without a broker or the permission to read what a
 // controller needs, and under a KRaft controller, it finds nothing.
-func StartupBlockers(f *state.File, s *state.Cluster) ([]state.ZnodeError, error) {
+func StartupBlockers(f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, error) {
 	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || s.View().KRaft {
 		return nil, nil
 	}
-	l := &bisector{file: f, at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
+	l := &bisector{at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
 	l.topics = doubtful(s)
 	for i, name := range l.topics {
 		l.at[name] = i
 	}
+	l.snap = f.OnlyTopics(func(topic string) bool { _, matters := l.at[topic]; return matters })
 	var stops []state.ZnodeError
 	for len(stops) < maxStops {
 		why, err := l.try(len(l.topics))
@@ -107,7 +107,7 @@ func Unsettled(s *state.Cluster) map[string]bool {
 
 // bisector lets controllers take over a tree from which something is left out.
 type bisector struct {
-	file   *state.File
+	snap   *state.Snapshot // with only the topics that matter
 	topics []string        // the topics that matter, by name
 	at     map[string]int  // their places in that list
 	out    map[string]bool // what is left out, with everything below it
@@ -116,20 +116,11 @@ type bisector struct {
 // try lets a controller take over with the first n topics. why is nil if it starts, or if
 // nobody can tell.
 func (l *bisector) try(n int) (why, err error) {
-	f := *l.file
-	f.Znodes = nil
-	for _, z := range l.file.Znodes {
-		path, inside := model.StripChroot(f.Chroot, z.Path)
-		if topic, ok := topicOf(path); ok {
-			if at, ok := l.at[topic]; !ok || at >= n {
-				continue
-			}
-		}
-		if inside && !l.leftOut(path) {
-			f.Znodes = append(f.Znodes, z)
-		}
+	snap := l.snap.OnlyTopics(func(topic string) bool { return l.at[topic] < n })
+	for path := range l.out {
+		snap.Znodes.Remove(path)
 	}
-	c, err := NewFailover(&f)
+	c, err := NewFailover(snap)
 	if err != nil {
 		return nil, err
 	}
@@ -139,22 +130,6 @@ func (l *bisector) try(n int) (why, err error) {
 		return nil, err
 	}
 	return cmp.Or(c.engine.TakeoverError(), c.failed), nil
-}
-
-// topicOf is the topic at whose znode a path is, or below it.
-func topicOf(path string) (string, bool) {
-	rest, ok := strings.CutPrefix(path, model.TopicsPath+"/")
-	topic, _, _ := strings.Cut(rest, "/")
-	return topic, ok
-}
-
-func (l *bisector) leftOut(path string) bool {
-	for ; path != ""; path = model.ParentPath(path) {
-		if l.out[path] {
-			return true
-		}
-	}
-	return false
 }
 
 // blame finds the znode without which the controller would get further. It is empty if there

@@ -129,7 +129,7 @@ func (c *Copy) respond(s *model.Change) error {
 }
 
 func (c *Copy) startBroker(id int32) error {
-	listener := c.file.Config.InterBrokerListener
+	listener := c.origin.Config.Listener()
 	b := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: "PLAINTEXT", Host: fmt.Sprintf("broker-%d.invalid", id), Port: 9092}}}
 	path := c.path(model.BrokerIDPath(id))
 	return c.apply(server.Create(path, model.EncodeBroker(b, 5, -1, 1), server.Ephemeral))

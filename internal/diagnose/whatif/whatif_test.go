@@ -11,7 +11,7 @@ import (
 
 func copyOf(t *testing.T, text string) *Copy {
 	t.Helper()
-	f, err := state.Load(strings.NewReader(text))
+	f, err := state.ReadSnapshot(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,9 +20,9 @@ type Administrator struct {
 	Ctx     context.Context
 	Conn    *zkwatch.Conn // nil if the Planner reads a saved tree, so that nothing can be written
 	Planner *Planner
-	Audit   *Audit         // Change.Run opens it if it is nil
-	Brokers *client.Client // nil if kstate can only write znodes
-	Saved   *state.File    // what the Planner reads if Conn is nil
+	Audit   *Audit          // Change.Run opens it if it is nil
+	Brokers *client.Client  // nil if kstate can only write znodes
+	Saved   *state.Snapshot // what the Planner reads if Conn is nil
 }
 
 // Connect connects to the cluster that is to be changed. With dryRun, it can only be read.

@@ -58,7 +58,7 @@ func TestFollowers(t *testing.T) {
 		"a deletion refused, fast":      {&deletion{topic: "t", czxid: 9}, []act{{0, "", ""}, {4 * second, "", ""}}, "refused", Refused},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := state.ClusterOf(world())
+			s := state.ClusterOf(world().Snapshot())
 			began, czxid := time.Unix(1_800_000_000, 0), int64(9)
 			last := c.follower.Look(s, began)
 			for _, a := range c.acts {
@@ -125,7 +125,7 @@ func TestWhatIsOverBeforeTheFirstLook(t *testing.T) {
 			if err != nil || p.Refused() != "" {
 				t.Fatal(err, p.Refused())
 			}
-			s, f, now := state.ClusterOf(world()), p.Follower(), time.Unix(1_800_000_000, 0)
+			s, f, now := state.ClusterOf(world().Snapshot()), p.Follower(), time.Unix(1_800_000_000, 0)
 			look := func(list changes, want string) {
 				for i := 0; i < len(list); i += 2 {
 					change(s, list[i], list[i+1], 10)
@@ -144,7 +144,7 @@ func TestWhatIsOverBeforeTheFirstLook(t *testing.T) {
 
 func TestElectionsByPartition(t *testing.T) {
 	f := &election{list: []model.TopicPartition{model.TP("t", 0), model.TP("t", 1), model.TP("x", 0)}}
-	s := state.ClusterOf(world("/brokers/ids/1", absent))
+	s := state.ClusterOf(world("/brokers/ids/1", absent).Snapshot())
 	f.Look(s, time.Unix(0, 0))
 	got := ""
 	for _, o := range f.Look(s, time.Unix(9, 0)).Leads {

@@ -32,7 +32,7 @@ func TestMovesThatAreNone(t *testing.T) {
 }
 
 func TestHowFarMovesAre(t *testing.T) {
-	v := state.ClusterOf(world("/brokers/topics/t", `{"partitions":{"0":[1,2,3],"1":[2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{"0":[1]},"version":3}`)).View()
+	v := state.ClusterOf(world("/brokers/topics/t", `{"partitions":{"0":[1,2,3],"1":[2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{"0":[1]},"version":3}`).Snapshot()).View()
 	if l := Moves(v); len(l) != 1 || l[0].String() != "t-0  replicas [1 2 3], adding [3], removing [1]" {
 		t.Errorf("being reassigned: %v", l)
 	}

@@ -57,7 +57,7 @@ func world(changes ...string) *state.File {
 }
 
 func planner(f *state.File, s Settings) *Planner {
-	return &Planner{Source: OfFile(f), Name: "a tree", Settings: s, Draw: func() model.Uuid { return model.Uuid{15: 9} }}
+	return &Planner{Source: OfSnapshot(f.Snapshot()), Name: "a tree", Settings: s, Draw: func() model.Uuid { return model.Uuid{15: 9} }}
 }
 
 // given are the settings of a server.properties that has only this one.

@@ -23,7 +23,7 @@ func (a *Administrator) preflight(p *Plan) error {
 	if err != nil {
 		return err
 	}
-	f.Config.Apply(a.Planner.Settings.Broker)
+	f = f.With(a.Planner.Settings.Broker)
 	if wrote(p, model.OpDelete, model.ControllerPath) {
 		s := state.ClusterOf(f)
 		if err := checkFailover(p, f, s); err != nil || p.Refused() != "" {
@@ -58,7 +58,7 @@ func (a *Administrator) preflight(p *Plan) error {
 	if err != nil {
 		return err
 	}
-	d, end := whatif.Compare(now, after), after.File()
+	d, end := whatif.Compare(now, after), after.Snapshot()
 	if refuseHarm(p, d); p.Refused() != "" {
 		return nil
 	}
@@ -66,20 +66,20 @@ func (a *Administrator) preflight(p *Plan) error {
 		return err
 	}
 	takeover.report()
-	describe(p, d, now.File(), end)
+	describe(p, d, now.Snapshot(), end)
 	return nil
 }
 
 // takeoverCheck finds out whether a change keeps other brokers from becoming the controller.
 type takeoverCheck struct {
 	plan    *Plan
-	before  *state.File
+	before  *state.Snapshot
 	blocker string // a znode that did so before the change, and still does
 }
 
 // try lets a controller take over a tree that the change has led to. It refuses the plan if that
 // fails for a new reason.
-func (c *takeoverCheck) try(f *state.File) error {
+func (c *takeoverCheck) try(f *state.Snapshot) error {
 	c.blocker = ""
 	stops, err := whatif.StartupBlockers(f, state.ClusterOf(f))
 	if err != nil || len(stops) == 0 {
@@ -135,7 +135,7 @@ func refuseHarm(p *Plan, d *whatif.Difference) {
 }
 
 // describe adds to a plan what has become of the cluster.
-func describe(p *Plan, d *whatif.Difference, before, after *state.File) {
+func describe(p *Plan, d *whatif.Difference, before, after *state.Snapshot) {
 	if len(d.Lost) > 0 {
 		p.Warnings = append(p.Warnings, "leaders are elected that are not in sync, and records are LOST: "+model.FirstOf(d.Lost, namesShown, ", "))
 	}
@@ -156,7 +156,7 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.File) {
 	for _, name := range append(whatif.Names(d.Lost), whatif.Names(d.Online)...) {
 		said[name] = true
 	}
-	findings := func(f *state.File) []model.Finding {
+	findings := func(f *state.Snapshot) []model.Finding {
 		return slices.DeleteFunc(rules.Findings(state.ClusterOf(f), nil, nil), func(f model.Finding) bool {
 			return said[f.Partition] || f.Kind == "controller-not-registered" // the lab's controller is no broker
 		})
@@ -168,7 +168,7 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.File) {
 
 // checkFailover looks at a change that makes another broker the controller. It is refused if none
 // can start. What a new controller breaks is a warning.
-func checkFailover(p *Plan, f *state.File, s *state.Cluster) error {
+func checkFailover(p *Plan, f *state.Snapshot, s *state.Cluster) error {
 	stops, err := whatif.StartupBlockers(f, s)
 	if err != nil {
 		return err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
@@ -19,7 +18,7 @@ const (
 
 // concerned reads the part of the cluster that a change concerns: its own topics, and those of
 // requests that wait, because the next controller handles all of them together.
-func (a *Administrator) concerned(p *Plan) (f *state.File, err error) {
+func (a *Administrator) concerned(p *Plan) (f *state.Snapshot, err error) {
 	requests, err := model.ReadZnodes(a.Planner.Source.Do, "preflight", model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
 	if err != nil {
 		return nil, source.Unknown(err)
@@ -31,9 +30,9 @@ func (a *Administrator) concerned(p *Plan) (f *state.File, err error) {
 	whole := len(p.Topics) == 0
 	switch {
 	case a.Saved != nil:
-		f = new(*a.Saved)
+		f = a.Saved
 	case whole || len(topics) > fewTopics:
-		f, err = source.ReadFile(a.Ctx, a.Conn, zkwatch.DefaultPaths(), nil)
+		f, err = source.ReadSnapshot(a.Ctx, a.Conn, zkwatch.DefaultPaths(), nil)
 	default:
 		f, err = readTopics(a.Ctx, a.Conn, slices.Sorted(maps.Keys(topics)))
 	}
@@ -46,9 +45,9 @@ func (a *Administrator) concerned(p *Plan) (f *state.File, err error) {
 	return f.OnlyTopics(func(topic string) bool { return topics[topic] }), nil
 }
 
-// readTopics reads a cluster without its other topics. The result is what File.OnlyTopics makes of
+// readTopics reads a cluster without its other topics. The result is what OnlyTopics makes of
 // the whole tree.
-func readTopics(ctx context.Context, conn *zkwatch.Conn, topics []string) (*state.File, error) {
+func readTopics(ctx context.Context, conn *zkwatch.Conn, topics []string) (*state.Snapshot, error) {
 	paths := slices.DeleteFunc(zkwatch.DefaultPaths(), func(path string) bool { return path == model.BrokersPath || path == model.ConfigTopicsPath })
 	paths = append(paths, model.BrokerIDsPath)
 	for _, topic := range topics {
@@ -56,7 +55,7 @@ func readTopics(ctx context.Context, conn *zkwatch.Conn, topics []string) (*stat
 			paths = append(paths, model.TopicPath(topic), model.TopicConfigPath(topic))
 		}
 	}
-	f, err := source.ReadFile(ctx, conn, paths, nil)
+	f, err := source.ReadSnapshot(ctx, conn, paths, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -77,10 +76,10 @@ func readTopics(ctx context.Context, conn *zkwatch.Conn, topics []string) (*stat
 	}
 	for _, z := range znodes {
 		if !z.Missing {
-			f.Znodes = append(f.Znodes, state.Znode{Path: model.JoinChroot(f.Chroot, z.Path), Data: z.Data, Version: z.Stat.Version, Czxid: z.Stat.Czxid})
+			z.Err = "" // what can't be read of a parent or a sample does not matter to the change
+			f.Apply(z)
 		}
 	}
-	slices.SortFunc(f.Znodes, func(a, b state.Znode) int { return strings.Compare(a.Path, b.Path) })
-	f.Config = state.Infer(f.Data())
+	f.Config.Inferred = state.InferTree(&f.Znodes).Inferred
 	return f.OnlyTopics(func(topic string) bool { return slices.Contains(topics, topic) }), nil
 }

@@ -30,11 +30,11 @@ func TestAWriteThatStopsTheNextControllerIsRefused(t *testing.T) {
 	}
 	plan.Topics, list = append(plan.Topics, "z-later"), append(list, model.TP("z-later", 0))
 	plan.Writes = []model.PlannedWrite{{Op: model.Op{Kind: model.OpCreate, Path: model.PreferredReplicaElectionPath, Data: model.EncodePreferredReplicaElection(list)}}}
-	f, err := state.Load(strings.NewReader(`{"format":1,"znodes":[` + strings.Join(znodes, ",") + `]}`))
+	f, err := state.ReadSnapshot(strings.NewReader(`{"format":1,"znodes":[` + strings.Join(znodes, ",") + `]}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := &admin.Administrator{Ctx: context.Background(), Saved: f, Planner: &admin.Planner{Source: admin.OfFile(f)}}
+	a := &admin.Administrator{Ctx: context.Background(), Saved: f, Planner: &admin.Planner{Source: admin.OfSnapshot(f)}}
 	if _, err := a.Planned(plan, nil); err != nil {
 		t.Fatal(err)
 	}

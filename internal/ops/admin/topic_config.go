@@ -60,7 +60,7 @@ func (d *draft) release() model.Release {
 			znodes[z.Path] = z.Data
 		}
 	}
-	return state.Infer(maps.All(znodes)).Release.Since(d.p.Settings.Broker.Protocol())
+	return state.Infer(maps.All(znodes)).With(d.p.Settings.Broker).Release()
 }
 
 // harmOf is the sentence that follows a problem which is more than a setting without effect.

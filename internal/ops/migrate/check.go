@@ -37,7 +37,7 @@ type Report struct {
 
 // checker collects findings.
 type checker struct {
-	f       *state.File
+	f       *state.Snapshot
 	s       *state.Cluster
 	v       *model.View
 	list    []Finding
@@ -47,9 +47,11 @@ type checker struct {
 	begun   bool            // see Report
 }
 
-// Check predicts a migration from the znodes alone. The survey is that of the file, which must
-// have all znodes. What else is known may be empty.
-func Check(f *state.File, s *state.Cluster, also Inputs) *Report {
+// Check predicts a migration from a snapshot, which must have all znodes. What else is known may be
+// empty.
+func Check(f *state.Snapshot, also Inputs) *Report {
+	f = f.With(also.brokerSettings())
+	s := state.ClusterOf(f)
 	c := &checker{f: f, s: s, v: s.View(), brokers: map[int32]bool{}, taken: map[int32]bool{}, noted: map[string]bool{}}
 	c.begun = c.takenOver()
 	c.controller()
@@ -257,7 +259,7 @@ func (c *checker) registrations() {
 		}
 		if names := listeners(&z); len(names) == 0 {
 			c.add("broker-znode-unreadable", subject)
-		} else if want := strings.ToUpper(c.s.Config().InterBrokerListener); !slices.Contains(names, want) {
+		} else if want := strings.ToUpper(c.s.Config().Listener()); !slices.Contains(names, want) {
 			c.add("broker-lacks-inter-broker-listener", subject).because("it has " + strings.Join(names, ", ") + ", but not " + want)
 		}
 	}

@@ -58,9 +58,9 @@ func TestOutcomesOfKafka(t *testing.T) {
 
 func check(t *testing.T, data []byte) *Report {
 	t.Helper()
-	f, err := state.Load(bytes.NewReader(data))
+	f, err := state.ReadSnapshot(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Check(f, state.ClusterOf(f), Inputs{})
+	return Check(f, Inputs{})
 }

@@ -53,7 +53,7 @@ func (c *checker) topics(known map[string]model.Uuid) {
 }
 
 func (c *checker) deletion(topic string) {
-	if c.s.Config().DeleteTopicEnable {
+	if c.s.Config().DeleteTopicEnable() {
 		c.add("pending-deletion", topic)
 	} else {
 		c.add("deletion-disabled", topic)

@@ -8,27 +8,16 @@ import (
 
 // znodes checks what is not a topic or a broker. It looks at every znode of the file once.
 func (c *checker) znodes() {
-	note := func(scheme, id string) {
-		if scheme != "world" {
-			c.once("secured-znodes", scheme+":"+id)
+	for z := range c.f.All {
+		for _, a := range c.f.ACL(z.Path) {
+			if a.Scheme != "world" {
+				c.once("secured-znodes", a.Scheme+":"+a.ID)
+			}
 		}
-	}
-	for _, a := range c.f.DefaultACL {
-		note(a.Scheme, a.ID)
-	}
-	for i := range c.f.Znodes {
-		z := &c.f.Znodes[i]
-		path, ok := model.StripChroot(c.f.Chroot, z.Path)
-		if !ok {
-			continue
+		if z.Err != "" {
+			c.add("no-permission", z.Path)
 		}
-		for _, a := range z.ACL {
-			note(a.Scheme, a.ID)
-		}
-		if z.Error != "" {
-			c.add("no-permission", path)
-		}
-		c.znode(path, z.Data, z.Error == "")
+		c.znode(z.Path, z.Data, z.Err == "")
 	}
 }
 

@@ -14,14 +14,13 @@ import (
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/admin"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // CheckCluster reads all znodes of a cluster, and predicts what a migration to KRaft comes to.
 // files are the settings of brokers and controllers. brokers may be nil; otherwise they are asked
 // for theirs.
 func CheckCluster(ctx context.Context, from source.Source, files []Process, brokers *client.Client) (*Report, error) {
-	f, err := from.File(ctx, true)
+	f, err := from.Snapshot(ctx, source.AllZnodes)
 	if err != nil {
 		return nil, err
 	}
@@ -52,8 +51,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, brok
 	} else if also.Identities, err = identities(ctx, live); err != nil {
 		return nil, err
 	}
-	also.Configure(&f.Config)
-	r := Check(f, state.ClusterOf(f), also)
+	r := Check(f, also)
 	r.NotChecked = not
 	if past, ok := from.(*source.DataDir); ok {
 		if why := past.Unsure(); len(why) > 0 {
@@ -91,10 +89,10 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 			return nil, err
 		}
 		defer conn.Close()
-		if seen, err = lookAt(ctx, conn); err != nil {
+		if seen.Survey, err = source.ReadCluster(ctx, conn, live.Given); err != nil {
 			return nil, err
 		}
-	} else if seen.Survey, err = from.Survey(ctx); err != nil {
+	} else if seen.Survey, err = from.Cluster(ctx); err != nil {
 		return nil, err
 	}
 	if err := source.Unreadable(from.String(), seen.Survey); err != nil {
@@ -104,25 +102,6 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 		return nil, err
 	}
 	return StatusOf(seen), nil
-}
-
-// lookAt reads what ZooKeeper shows of a migration. If a KRaft controller owns the cluster, it
-// takes up to two seconds to see whether that one is at work.
-func lookAt(ctx context.Context, conn *zkwatch.Conn) (seen Observation, err error) {
-	znodes, err := conn.ReadTree(ctx, zkwatch.DefaultPaths(), nil)
-	if err != nil {
-		return seen, source.Unknown(err)
-	}
-	seen.Survey = state.NewCluster(state.DefaultConfig())
-	for i := range znodes {
-		seen.Survey.Apply(znodes[i].Model())
-	}
-	dual, err := source.DetectDualWrite(ctx, conn, seen.Survey)
-	if err != nil {
-		return seen, source.Unknown(err)
-	}
-	seen.Survey.SetDualWrite(dual)
-	return seen, nil
 }
 
 // askAll adds what the brokers and the KRaft controllers say. brokers may be nil.
@@ -151,7 +130,7 @@ func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
 	var err error
 	if a.Conn == nil {
 		seen.Survey = state.ClusterOf(a.Saved)
-	} else if seen, err = lookAt(a.Ctx, a.Conn); err != nil {
+	} else if seen.Survey, err = source.ReadCluster(a.Ctx, a.Conn, a.Planner.Settings.Broker); err != nil {
 		return nil, err
 	}
 	if err := source.Unreadable(a.Planner.Name, seen.Survey); err != nil {

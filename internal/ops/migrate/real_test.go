@@ -20,7 +20,7 @@ func randomChange(r *rand.Rand) string {
 	name := one("alice", "<default>", "a%20b", "a+b", "a%", "%41", "a%zz", "b*c", "x@y", "a%2")
 	key := one("producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate", "connection_creation_rate", "SCRAM-SHA-256", "SCRAM-SHA-1", "cost")
 	value := one(`"5"`, `"-1"`, `"0.5"`, `"1.0E7"`, `""`, `"x"`, `"NaN"`, `"Infinity"`, `"5f"`, `"3000000000"`, `" 7 "`, `"`+scram+`"`, `"`+scram+`x"`, "5", "null")
-	settings := one(config(`"`+key+`":`+value), config(`"`+key+`":`+value), config(`"`+key+`":`+value), "", " ", " {", " []", ` {"config":[]}`)
+	settings := one(configData(`"`+key+`":`+value), configData(`"`+key+`":`+value), configData(`"`+key+`":`+value), "", " ", " {", " []", ` {"config":[]}`)
 	id := one("fkLVZOomBwqA2buCC5ZTsA", "XGuufBb9nPswqkTkkkw5pg", "XGuufBb9nPswqkTkkkw5pg", "XGuufBb9nPswqkTkkkw5pg==", "x")
 	partitions := one("", `"0":[1,2]`, `"0":[1,2],"1":[3]`, `"0":[]`, `"0":[1,1]`, `"a":[1]`, `"0":["1"]`)
 	topicData := one(topic(partitions, id), topic(partitions, id), topic(partitions, id), ` {"partitions":{`+partitions+`}}`, "", " ", " {", " []", " null")
@@ -28,8 +28,8 @@ func randomChange(r *rand.Rand) string {
 	acl := one(` {"version":1,"acls":[{"principal":"`+one("User:a", "a")+`","permissionType":"Allow","operation":"`+one("Read", "Any", "x")+`","host":"*"}]}`, ` {"version":1,"acls":[]}`, ` {"version":1}`, "", " ", " {", " []")
 	return one(
 		"/config/users/"+name+settings, "/config/clients/"+name+settings, "/config/ips/10.0.0.1"+settings, "/config/users/u/clients/"+name+settings,
-		"/config/topics/"+one("t", "u", "gone")+one(config(`"a":"b"`), config(`"a":1`), "", " {"),
-		"/config/brokers/"+one("1", "01", "+2", "<default>", "all", "1,2")+one(config(`"a":"b"`), config(`"a":1`), ""),
+		"/config/topics/"+one("t", "u", "gone")+one(configData(`"a":"b"`), configData(`"a":1`), "", " {"),
+		"/config/brokers/"+one("1", "01", "+2", "<default>", "all", "1,2")+one(configData(`"a":"b"`), configData(`"a":1`), ""),
 		"/brokers/topics/"+one("t", "u", "u")+topicData,
 		"/brokers/topics/"+one("t", "u")+"/partitions/"+one("0", "1")+"/state"+state,
 		"/admin/delete_topics/"+one("t", "u", "u", "gone"), "/admin/delete_topics/"+one("t", "gone")+"/x",

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -77,20 +77,22 @@ func (p *Process) missing(names ...string) (out []string) {
 	return out
 }
 
-// Configure takes over the brokers' settings on which the rules for znodes depend.
-func (k *Inputs) Configure(c *state.Config) {
+// brokerSettings are the settings of the brokers on which the rules for znodes depend. If they
+// differ, the last broker wins.
+func (k *Inputs) brokerSettings() (b *config.Broker) {
 	for i := range k.Processes {
 		p := &k.Processes[i]
 		if p.isController() {
 			continue
 		}
-		if v := cmp.Or(p.Settings["inter.broker.listener.name"], p.Settings["security.inter.broker.protocol"]); v != "" {
-			c.InterBrokerListener = v
+		if v := cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol]); v != "" {
+			b = b.With(p.Name, config.ListenerName, v)
 		}
-		if p.Settings["delete.topic.enable"] != "" {
-			c.DeleteTopicEnable = isOn(p.Settings, "delete.topic.enable")
+		if v := p.Settings[config.DeleteTopicEnable]; v != "" {
+			b = b.With(p.Name, config.DeleteTopicEnable, v)
 		}
 	}
+	return b
 }
 
 // processes checks the settings of all processes, one by one and against each other.

@@ -27,7 +27,7 @@ func TestSettings(t *testing.T) {
 	controller := map[string]string{"process.roles": "controller", "node.id": "3000", "zookeeper.connect": "zk:2181", "zookeeper.metadata.migration.enable": "true",
 		"controller.quorum.voters": "3000@c:9093", "controller.listener.names": "CONTROLLER", "password.encoder.secret": "s"}
 	later := with(map[string]string{}, "process.roles=broker", "node.id=1", "log.dirs=/a", "controller.quorum.voters=3000@c:9093", "controller.listener.names=CONTROLLER", "password.encoder.secret=s")
-	secret := "/config/brokers/1" + config(`"listener.name.a.ssl.key.password":"x"`)
+	secret := "/config/brokers/1" + configData(`"listener.name.a.ssl.key.password":"x"`)
 	for _, c := range []struct {
 		name               string
 		broker, controller map[string]string
@@ -53,11 +53,11 @@ func TestSettings(t *testing.T) {
 		{"another chroot", broker, with(controller, "zookeeper.connect=zk:2181/kafka"), "controller-other-chroot C"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			f, err := state.Load(bytes.NewReader(changed(t, secret)))
+			f, err := state.ReadSnapshot(bytes.NewReader(changed(t, secret)))
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := Check(f, state.ClusterOf(f), Inputs{Processes: []Process{{"B", c.broker, true}, {"C", c.controller, true}}})
+			r := Check(f, Inputs{Processes: []Process{{"B", c.broker, true}, {"C", c.controller, true}}})
 			var have []string
 			for _, f := range r.Findings {
 				have = append(have, f.Kind+" "+f.Subject)
@@ -71,7 +71,7 @@ func TestSettings(t *testing.T) {
 
 // The brokers know the ids that topics had, and the settings that ZooKeeper does not show.
 func TestWhatBrokersKnow(t *testing.T) {
-	f, err := state.Load(bytes.NewReader(changed(t, "/admin/delete_topics/gone", `/brokers/topics/u {"partitions":{}}`, "/brokers/topics/gone"+topic("", "XGuufBb9nPswqkTkkkw5pg"))))
+	f, err := state.ReadSnapshot(bytes.NewReader(changed(t, "/admin/delete_topics/gone", `/brokers/topics/u {"partitions":{}}`, "/brokers/topics/gone"+topic("", "XGuufBb9nPswqkTkkkw5pg"))))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,8 +81,7 @@ func TestWhatBrokersKnow(t *testing.T) {
 	}
 	also := Inputs{TopicIDs: map[string]model.Uuid{"t": old, "u": old}, Processes: []Process{{Name: "Broker 1", Settings: map[string]string{
 		"broker.id": "1", "delete.topic.enable": "false", "inter.broker.listener.name": "INTERNAL", "zookeeper.metadata.migration.enable": "false"}}}}
-	also.Configure(&f.Config)
-	r := Check(f, state.ClusterOf(f), also)
+	r := Check(f, also)
 	for _, want := range []string{
 		"Topic t has another id in ZooKeeper than on the brokers: xtfaipVqkKd8BeGcG_8VrQ on the brokers, fkLVZOomBwqA2buCC5ZTsA in ZooKeeper",
 		"Topic u has no id: the brokers use xtfaipVqkKd8BeGcG_8VrQ",

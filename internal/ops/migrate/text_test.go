@@ -65,7 +65,7 @@ func TestNoFixDoesHarm(t *testing.T) {
 // watched is what can be seen in ZooKeeper alone, after some changes of the healthy cluster.
 func watched(t *testing.T, changes ...string) Observation {
 	t.Helper()
-	f, err := state.Load(bytes.NewReader(changed(t, changes...)))
+	f, err := state.ReadSnapshot(bytes.NewReader(changed(t, changes...)))
 	if err != nil {
 		t.Fatal(err)
 	}

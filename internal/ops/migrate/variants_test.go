@@ -59,8 +59,8 @@ func changed(t *testing.T, changes ...string) []byte {
 	return data
 }
 
-// config is the data of a znode below /config.
-func config(settings string) string { return ` {"version":1,"config":{` + settings + `}}` }
+// configData is the data of a znode below /config.
+func configData(settings string) string { return ` {"version":1,"config":{` + settings + `}}` }
 
 // topic is the data of a topic's znode.
 func topic(partitions, id string) string {
@@ -96,10 +96,10 @@ func TestVariants(t *testing.T) {
 		{"a negative epoch is one", []string{"/controller_epoch -1"}, GoesThrough, "state-epoch-above-controller-epoch /controller_epoch"},
 		{"an unreadable epoch is not a missing one", []string{"?/controller_epoch"}, Unknown, "no-permission /controller_epoch"},
 		{"a hidden cluster id is not a missing one", []string{"?/cluster"}, Unknown, "no-permission /cluster"},
-		{"only the KRaft epoch, and a later fault", []string{kraft, "/config/users/a" + config(`"producer_byte_rate":"x"`)}, StopsControl, "kraft-controller-epoch-too-high /controller,quota-not-a-number /config/users/a"},
+		{"only the KRaft epoch, and a later fault", []string{kraft, "/config/users/a" + configData(`"producer_byte_rate":"x"`)}, StopsControl, "kraft-controller-epoch-too-high /controller,quota-not-a-number /config/users/a"},
 
 		// a skipped copy strikes elsewhere
-		{"copy skipped, bad quota", []string{stale, "/config/users/a" + config(`"producer_byte_rate":"x"`)}, DeletesTopics, "stale-migration-znode /migration,quota-not-a-number /config/users/a"},
+		{"copy skipped, bad quota", []string{stale, "/config/users/a" + configData(`"producer_byte_rate":"x"`)}, DeletesTopics, "stale-migration-znode /migration,quota-not-a-number /config/users/a"},
 		{"copy skipped, unreadable state", []string{stale, states + "0/state {}"}, Stuck, "stale-migration-znode /migration,state-znode-unreadable t-0"},
 		{"copy skipped, topic without id", []string{stale, `/brokers/topics/t {"partitions":{}}`}, Waits, "topic-without-id t,stale-migration-znode /migration"},
 
@@ -132,23 +132,23 @@ func TestVariants(t *testing.T) {
 		{"a marker with children, the topic is gone", []string{"/admin/delete_topics/gone/x/y", "/admin/delete_topics/gone/z"}, Stuck, "delete-marker-not-removable /admin/delete_topics/gone"},
 
 		// settings
-		{"settings of a topic that is deleted are never read", []string{marker, "/config/topics/t" + config(`"a":1`)}, GoesThrough, "pending-deletion t"},
-		{"settings of a topic that is gone are read late", []string{"/config/topics/gone" + config(`"a":null`)}, Stuck, "config-value-not-a-string /config/topics/gone,orphan-topic-config gone"},
-		{"a broker with leading zeros", []string{"/config/brokers/01" + config("")}, GoesThrough, ""},
-		{"several secrets in one znode", []string{"/config/brokers/1" + config(`"listener.name.a.ssl.key.password":"x","listener.name.a.scram-sha-256.sasl.jaas.config":"y"`)}, GoesThrough, "encoded-secret /config/brokers/1"},
-		{"the path of a key store is no secret", []string{"/config/brokers/1" + config(`"ssl.keystore.location":"x"`)}, GoesThrough, ""},
+		{"settings of a topic that is deleted are never read", []string{marker, "/config/topics/t" + configData(`"a":1`)}, GoesThrough, "pending-deletion t"},
+		{"settings of a topic that is gone are read late", []string{"/config/topics/gone" + configData(`"a":null`)}, Stuck, "config-value-not-a-string /config/topics/gone,orphan-topic-config gone"},
+		{"a broker with leading zeros", []string{"/config/brokers/01" + configData("")}, GoesThrough, ""},
+		{"several secrets in one znode", []string{"/config/brokers/1" + configData(`"listener.name.a.ssl.key.password":"x","listener.name.a.scram-sha-256.sasl.jaas.config":"y"`)}, GoesThrough, "encoded-secret /config/brokers/1"},
+		{"the path of a key store is no secret", []string{"/config/brokers/1" + configData(`"ssl.keystore.location":"x"`)}, GoesThrough, ""},
 
 		// quotas and users
-		{"odd numbers", []string{"/config/users/a" + config(`"producer_byte_rate":" 5 ","consumer_byte_rate":"9223372036854775807","request_percentage":"-0.5","controller_mutation_rate":"1e400"`)}, GoesThrough, ""},
-		{"a fraction", []string{"/config/clients/a" + config(`"producer_byte_rate":"0.5"`)}, Stuck, "quota-refused /config/clients/a"},
-		{"more than an address can have", []string{"/config/ips/10.0.0.1" + config(`"connection_creation_rate":"3000000000"`)}, Stuck, "quota-refused /config/ips/10.0.0.1"},
-		{"a user's quota for an address", []string{"/config/ips/10.0.0.1" + config(`"producer_byte_rate":"3"`)}, Stuck, "unknown-quota-key /config/ips/10.0.0.1"},
-		{"a client of a user", []string{"/config/users/a/clients/<default>" + config(`"producer_byte_rate":"-1"`)}, Stuck, "quota-refused /config/users/a/clients/<default>"},
-		{"a credential for a client of a user", []string{"/config/users/a/clients/b" + config(scram)}, StopsControl, "quota-not-a-number /config/users/a/clients/b"},
-		{"a good credential beside a bad quota", []string{"/config/users/a" + config(scram+`,"color":"blue"`)}, StopsControl, "quota-not-a-number /config/users/a"},
-		{"names as Kafka encodes them", []string{"/config/users/CN%3Da%2COU%3Db%20c" + config("")}, GoesThrough, ""},
+		{"odd numbers", []string{"/config/users/a" + configData(`"producer_byte_rate":" 5 ","consumer_byte_rate":"9223372036854775807","request_percentage":"-0.5","controller_mutation_rate":"1e400"`)}, GoesThrough, ""},
+		{"a fraction", []string{"/config/clients/a" + configData(`"producer_byte_rate":"0.5"`)}, Stuck, "quota-refused /config/clients/a"},
+		{"more than an address can have", []string{"/config/ips/10.0.0.1" + configData(`"connection_creation_rate":"3000000000"`)}, Stuck, "quota-refused /config/ips/10.0.0.1"},
+		{"a user's quota for an address", []string{"/config/ips/10.0.0.1" + configData(`"producer_byte_rate":"3"`)}, Stuck, "unknown-quota-key /config/ips/10.0.0.1"},
+		{"a client of a user", []string{"/config/users/a/clients/<default>" + configData(`"producer_byte_rate":"-1"`)}, Stuck, "quota-refused /config/users/a/clients/<default>"},
+		{"a credential for a client of a user", []string{"/config/users/a/clients/b" + configData(scram)}, StopsControl, "quota-not-a-number /config/users/a/clients/b"},
+		{"a good credential beside a bad quota", []string{"/config/users/a" + configData(scram+`,"color":"blue"`)}, StopsControl, "quota-not-a-number /config/users/a"},
+		{"names as Kafka encodes them", []string{"/config/users/CN%3Da%2COU%3Db%20c" + configData("")}, GoesThrough, ""},
 		{"a name that ends in a percent sign", []string{"/config/clients/50%"}, StopsControl, "name-not-encoded /config/clients/50%"},
-		{"a plus only leads elsewhere", []string{"/config/users/a+b" + config(scram)}, GoesThrough, "name-not-encoded /config/users/a+b"},
+		{"a plus only leads elsewhere", []string{"/config/users/a+b" + configData(scram)}, GoesThrough, "name-not-encoded /config/users/a+b"},
 
 		// the rest
 		{"producer ids: empty data", []string{"/latest_producer_id_block "}, StopsControl, "producer-id-block-malformed /latest_producer_id_block"},

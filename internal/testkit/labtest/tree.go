@@ -69,3 +69,9 @@ func perms(letters string) (bits int32) {
 	}
 	return bits
 }
+
+// LoadSnapshot reads the cluster in a tree file.
+func LoadSnapshot(t testing.TB, path string) *state.Snapshot {
+	t.Helper()
+	return LoadTree(t, path).Snapshot()
+}

@@ -138,7 +138,7 @@ func parseIP(id string) (netip.Prefix, bool) {
 
 // may reports whether the caller has at least one of the permissions in perms.
 func (s *Store) may(c *caller, l *znodes.ACL, perms int32) bool {
-	if l.Open || c.trusted {
+	if c.trusted || l.Open {
 		return true
 	}
 	for _, id := range c.ids {

@@ -1,8 +1,10 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
+	"time"
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -92,4 +94,29 @@ func sequenceOf(name string) (int32, bool) {
 	}
 	n, err := strconv.ParseInt(digits, 10, 32)
 	return int32(n), err == nil
+}
+
+// NewStoreOf creates a store with a fork of a tree, which must not change afterwards. It copies only
+// the few znodes that it must adjust, and is for callers in the same process: the znodes keep their
+// access control lists, also those that are not known. All ephemeral znodes belong to owner.
+func NewStoreOf(t znodes.Tree, o Options) (s *Store, owner int64) {
+	s = NewStore(o)
+	owner, _ = s.CreateSession(time.Hour)
+	first := s.zxid + 1
+	s.content, s.zxid = content{Tree: t.Fork()}, first
+	t.Walk("/", func(path string, n *znodes.Node) bool {
+		s.zxid = max(s.zxid, n.Czxid, n.Mzxid)
+		s.content.bytes += weight(path, n)
+		if n.Owner != 0 {
+			own := s.content.Edit(path)
+			own.Owner, own.Czxid = owner, cmp.Or(n.Czxid, first) // a broker's epoch is never 0
+			s.content.own(path, owner)
+		}
+		if number, ok := sequenceOf(model.ChildName(path)); ok {
+			parent := s.content.Edit(model.ParentPath(path))
+			parent.Created = max(parent.Created, number+1)
+		}
+		return true
+	})
+	return s, owner
 }

@@ -71,7 +71,11 @@ func (c *content) uproot(path string, n *znodes.Node) (parent *znodes.Node) {
 
 // weight is how much a znode counts towards Limits.Bytes.
 func weight(path string, n *znodes.Node) int64 {
-	return int64(len(path) + len(n.Data) + n.ACL.Bytes)
+	size := len(path) + len(n.Data)
+	if n.ACL != nil { // see NewStoreOf
+		size += n.ACL.Bytes
+	}
+	return int64(size)
 }
 
 func statOf(n *znodes.Node) Stat {

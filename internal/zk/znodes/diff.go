@@ -27,7 +27,7 @@ func diff(path string, a, b *Node, changed func(model.Znode)) {
 		return
 	}
 	if path != "" && (a == nil || a.Czxid != b.Czxid || a.Version != b.Version || a.Owner != b.Owner || a.Code != b.Code || !bytes.Equal(a.Data, b.Data)) {
-		changed(b.znode(path))
+		changed(b.Znode(path))
 	}
 	for name, child := range b.Children() {
 		var old *Node
@@ -40,7 +40,8 @@ func diff(path string, a, b *Node, changed func(model.Znode)) {
 	}
 }
 
-func (n *Node) znode(path string) model.Znode {
+// Znode describes the node at a path.
+func (n *Node) Znode(path string) model.Znode {
 	z := model.Znode{Path: path, Data: n.Data, Stat: model.Stat{Czxid: n.Czxid, Mzxid: n.Mzxid, Ctime: n.Ctime, Mtime: n.Mtime, Version: n.Version, EphemeralOwner: n.Owner}}
 	if n.Code != model.CodeOK {
 		z.Err = n.Code.String()
@@ -65,7 +66,7 @@ func (t *Tree) Apply(z *model.Znode) {
 // Znode implements model.Znodes.
 func (t *Tree) Znode(path string) model.Znode {
 	if n := t.Find(path); n != nil {
-		return n.znode(path)
+		return n.Znode(path)
 	}
 	return model.Znode{Path: path, Missing: true}
 }

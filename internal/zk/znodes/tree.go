@@ -88,6 +88,17 @@ func (t *Tree) Fork() Tree {
 	return *t
 }
 
+// Subtree returns a fork whose root is the node at path. It is empty if there is no such node.
+func (t *Tree) Subtree(path string) Tree {
+	n := t.Find(path)
+	if n == nil {
+		return New()
+	}
+	sub := t.Fork()
+	sub.root, sub.n = n, 1+n.Below()
+	return sub
+}
+
 // Gen is the generation of the tree. Maps of internal/cow that are forked together with the
 // tree can be written with it.
 func (t *Tree) Gen() uint64 { return t.gen }

@@ -1,0 +1,85 @@
+package state
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// fileSession owns the ephemeral znodes of a tree file, which has no sessions.
+const fileSession = 1
+
+// treeBuilder makes a snapshot of the znodes of a tree file, which come one by one and in any order.
+// The other fields of the file may come after them.
+type treeBuilder struct {
+	whole      znodes.Tree
+	defaultACL *znodes.ACL // a node without any list is a parent that the file has not named yet
+	readErrors map[string]string
+}
+
+func newTreeBuilder() *treeBuilder {
+	return &treeBuilder{whole: znodes.New(), defaultACL: &znodes.ACL{}, readErrors: map[string]string{}}
+}
+
+// add adds a znode, and its missing parents with null data.
+func (b *treeBuilder) add(z *Znode) error {
+	n := b.whole.Make(z.Path)
+	if n.ACL != nil {
+		return fmt.Errorf("znode %q is in the file twice", z.Path)
+	}
+	n.Data, n.Version, n.Czxid, n.ACL = z.Data, z.Version, z.Czxid, b.defaultACL
+	if z.ACL != nil {
+		n.ACL = &znodes.ACL{Entries: permissions(z.ACL)}
+	}
+	if z.Ephemeral {
+		n.Owner = fileSession
+	}
+	if z.Error != "" {
+		n.Code, b.readErrors[z.Path] = model.CodeNoAuth, z.Error
+	}
+	return nil
+}
+
+// snapshot ends the work. Of the file it needs all but the znodes.
+func (b *treeBuilder) snapshot(f *File) *Snapshot {
+	b.defaultACL.Entries = permissions(f.DefaultACL)
+	s := SnapshotAt(b.whole, f.Chroot)
+	release := s.Config.Inferred.Release
+	s.Config, s.defaultACL, s.readErrors = f.Config, b.defaultACL, b.readErrors
+	s.Config.Inferred.Release = release
+	return s
+}
+
+// Snapshot returns the cluster in a file. Of a path that is in it twice, the first znode counts.
+func (f *File) Snapshot() *Snapshot {
+	b := newTreeBuilder()
+	for i := range f.Znodes {
+		_ = b.add(&f.Znodes[i])
+	}
+	return b.snapshot(f)
+}
+
+// File returns what a tree file can hold of a snapshot. That is neither times nor sessions.
+func (s *Snapshot) File() *File {
+	f := &File{Chroot: s.Chroot, Config: s.Config, DefaultACL: entries(s.defaultACL), Znodes: make([]Znode, 0, s.Znodes.Len())}
+	add := func(chroot string, t *znodes.Tree) {
+		t.Walk("/", func(path string, n *znodes.Node) bool {
+			z := Znode{Path: model.JoinChroot(chroot, path), Data: n.Data, Ephemeral: n.Owner != 0, Version: n.Version, Czxid: n.Czxid,
+				Error: s.znode(chroot, path, n).Err}
+			if n.ACL != s.defaultACL {
+				z.ACL = entries(n.ACL)
+			}
+			f.Znodes = append(f.Znodes, z)
+			return true
+		})
+	}
+	add(s.Chroot, &s.Znodes)
+	if s.Outside != nil {
+		add("", s.Outside)
+	}
+	slices.SortFunc(f.Znodes, func(a, b Znode) int { return strings.Compare(a.Path, b.Path) })
+	return f
+}

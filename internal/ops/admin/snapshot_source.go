@@ -1,0 +1,46 @@
+package admin
+
+import (
+	"context"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// SnapshotSource is a Source that answers from a snapshot.
+type SnapshotSource struct{ snap *state.Snapshot }
+
+// OfSnapshot makes a Source of a snapshot.
+func OfSnapshot(snap *state.Snapshot) SnapshotSource { return SnapshotSource{snap} }
+
+// Do answers reads, and refuses writes.
+func (s SnapshotSource) Do(c *model.Call) model.Result {
+	r := model.Result{Ops: make([]model.OpResult, len(c.Ops))}
+	for i := range c.Ops {
+		switch n := s.snap.Znodes.Find(c.Ops[i].Path); {
+		case c.Ops[i].Kind.Writes():
+			r.Ops[i].Code = model.CodeReadOnlyMode
+		case n == nil:
+			r.Ops[i].Code = model.CodeNoNode
+		case n.Code != model.CodeOK:
+			r.Ops[i].Code = n.Code
+		default:
+			r.Ops[i] = model.OpResult{Data: n.Data, Stat: n.Znode(c.Ops[i].Path).Stat, Children: n.Names()}
+			r.Ops[i].Stat.NumChildren = int32(n.Len())
+		}
+	}
+	return r
+}
+
+// Grants implements Source.
+func (s SnapshotSource) Grants(_ context.Context, path string) (grants []zkwatch.Grant, _ error) {
+	for _, a := range s.snap.ACL(path) {
+		if a.Scheme == "digest" {
+			a.ID, _, _ = strings.Cut(a.ID, ":") // the rest is the hash of a password
+		}
+		grants = append(grants, zkwatch.Grant(a))
+	}
+	return grants, nil
+}
