@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -147,20 +148,11 @@ func (t *timeline) breakpointAt(n int) string {
 	return stop
 }
 
-// appeared yields the findings that are new, each with only its new partitions and topics.
+// appeared yields the findings that are new, as records for breakpoints.
 func appeared(before, after *model.Attention) iter.Seq[query.Record] {
 	return func(yield func(query.Record) bool) {
-		for c := range after.All {
-			fresh, known := *c, false
-			for old := range before.All {
-				if old.Kind == c.Kind {
-					known = known || old.About == c.About
-					fresh.Partitions = slices.DeleteFunc(slices.Clone(fresh.Partitions), old.Has)
-					fresh.Topics = slices.DeleteFunc(slices.Clone(fresh.Topics), func(name string) bool { _, has := slices.BinarySearch(old.Topics, name); return has })
-				}
-			}
-			isNew := len(fresh.Partitions)+len(fresh.Topics) > 0 || !known && len(c.Partitions)+len(c.Topics) == 0
-			if isNew && !yield(query.Record{Record: &model.Record{}, Finding: &fresh}) {
+		for c := range rules.NewConcerns(before, after) {
+			if !yield(query.Record{Record: &model.Record{}, Finding: c}) {
 				return
 			}
 		}

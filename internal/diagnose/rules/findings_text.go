@@ -239,27 +239,6 @@ func subjectOf(f *model.Finding) string {
 	return cmp.Or(f.Path, f.Endpoint)
 }
 
-// News says in a few lines which errors and warnings are new, and which moves do not end. names is
-// how many subjects are named on a line.
-func News(before, after []model.Finding, names int) []string {
-	key := func(f *model.Finding) string { return f.Kind + " " + subjectOf(f) }
-	had := map[string]bool{}
-	for i := range before {
-		had[key(&before[i])] = true
-	}
-	fresh := slices.DeleteFunc(slices.Clone(after), func(f model.Finding) bool {
-		return f.Severity == model.SeverityInfo && f.Kind != "reassignment-in-progress" || had[key(&f)]
-	})
-	var out []string
-	for _, p := range paragraphs(fresh) {
-		if p.cause != nil {
-			out = append(out, model.Printable(p.cause.Text))
-		}
-		out = append(out, p.lines(names)...)
-	}
-	return out
-}
-
 // whatToExplain are the arguments of kstate why.
 func whatToExplain(s model.Subject) string {
 	if s.Name() == "" {

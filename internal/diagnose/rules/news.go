@@ -1,0 +1,77 @@
+package rules
+
+import (
+	"iter"
+	"slices"
+
+	"kstate/model"
+)
+
+// seen are the findings of an earlier situation. A finding is new unless one of its kind was there about
+// the same subject. Its text and its cause may have changed meanwhile.
+type seen map[findingID]bool
+
+type findingID struct {
+	kind    string
+	subject string // see subjectOf
+}
+
+// News says in a few lines which errors and warnings are new, and which moves do not end. names is
+// how many subjects are named on a line.
+func News(before, after []model.Finding, names int) []string {
+	had := seen{}
+	for i := range before {
+		had[findingID{before[i].Kind, subjectOf(&before[i])}] = true
+	}
+	fresh := slices.DeleteFunc(slices.Clone(after), func(f model.Finding) bool {
+		return f.Severity == model.SeverityInfo && f.Kind != "reassignment-in-progress" || had[findingID{f.Kind, subjectOf(&f)}]
+	})
+	var out []string
+	for _, p := range paragraphs(fresh) {
+		if p.cause != nil {
+			out = append(out, model.Printable(p.cause.Text))
+		}
+		out = append(out, p.lines(names)...)
+	}
+	return out
+}
+
+// NewConcerns yields the concerns that have new findings, each with only the subjects of those.
+func NewConcerns(before, after *model.Attention) iter.Seq[*model.Concern] {
+	return func(yield func(*model.Concern) bool) {
+		had := seen{}
+		for c := range before.All {
+			had.add(c)
+		}
+		for c := range after.All {
+			if fresh := had.without(c); fresh != nil && !yield(fresh) {
+				return
+			}
+		}
+	}
+}
+
+func (s seen) add(c *model.Concern) {
+	for _, tp := range c.Partitions {
+		s[findingID{c.Kind, tp.String()}] = true
+	}
+	for _, name := range slices.Concat(c.Topics, c.Others) {
+		s[findingID{c.Kind, name}] = true
+	}
+}
+
+// without is a concern without the subjects that were seen; nil if none is left.
+func (s seen) without(c *model.Concern) *model.Concern {
+	known := func(subject string) bool { return s[findingID{c.Kind, subject}] }
+	fresh := *c
+	fresh.Partitions = slices.DeleteFunc(slices.Clone(c.Partitions), func(tp model.TopicPartition) bool { return known(tp.String()) })
+	fresh.Topics = slices.DeleteFunc(slices.Clone(c.Topics), known)
+	fresh.Others = slices.DeleteFunc(slices.Clone(c.Others), known)
+	if len(fresh.Partitions)+len(fresh.Topics)+len(fresh.Others) == 0 {
+		return nil
+	}
+	if len(c.Others) > 0 && known(c.Others[0]) { // About names the first
+		fresh.About = model.Subject{}
+	}
+	return &fresh
+}
