@@ -15,3 +15,16 @@ type Change struct {
 	PartitionEpoch *int32          `json:"partition_epoch"`
 	Partitions     json.RawMessage `json:"partitions"`
 }
+
+// EndsController tells whether the change takes the role from the controller with this id.
+func (c *Change) EndsController(controller int32) bool {
+	return c.Do == "delete" && c.Path == ControllerPath || c.Do == "broker_down" && c.Broker == controller
+}
+
+// Content is the data to write; nil if there is none.
+func (c *Change) Content() []byte {
+	if c.Data == nil {
+		return nil
+	}
+	return []byte(*c.Data)
+}

@@ -63,7 +63,9 @@ type Finding struct {
 	// empty if this one is a cause itself.
 	Because string   `json:"because,omitempty"`
 	Fix     []Remedy `json:"fix,omitempty"` // what helps: each was tried on a copy
-	Try     []Remedy `json:"-"`             // what may help, and can't be tried there
+	// Since is when it was there at the latest, in ms since 1970; 0 if the source does not show that.
+	Since int64    `json:"since,omitempty"`
+	Try   []Remedy `json:"-"` // what may help, and can't be tried there
 
 	Partition  string   `json:"partition,omitempty"` // as in orders-0
 	Topic      string   `json:"topic,omitempty"`
@@ -85,6 +87,10 @@ func (x *Finding) About() Subject {
 		return Subject{Kind: PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
 	case x.Topic != "":
 		return Subject{Kind: TopicSubject, Topic: x.Topic}
+	case len(x.Topics) > 0:
+		return Subject{Kind: TopicSubject, Topic: x.Topics[0]}
+	case len(x.Brokers) > 0:
+		return Subject{Kind: BrokerSubject, Broker: x.Brokers[0]}
 	case x.Broker != nil && !strings.HasPrefix(x.Kind, "controller-"):
 		return Subject{Kind: BrokerSubject, Broker: *x.Broker}
 	case ref.Kind == PartitionStateZnode || ref.Kind == TopicPartitionZnode:

@@ -28,6 +28,7 @@ type Explanation struct {
 	IneligibleReasons []IneligibleReason `json:"ineligible_reasons"` // of a topic whose deletion is stuck
 	BlockedBy         []string           `json:"blocked_by"`         // broker:N, reassignment:T-P, log-dir:N, config:delete.topic.enable
 
+	Problems []Finding        `json:"problems"` // the findings about the subject, as kstate audit has them
 	Causes   []Cause          `json:"causes"`   // those with Holds first
 	Facts    []Evidence       `json:"facts"`    // what else is known
 	Replicas []ReplicaVerdict `json:"replicas"` // of a partition, in the order of its assignment
