@@ -1,9 +1,7 @@
 package state
 
 import (
-	"cmp"
 	"slices"
-	"strconv"
 
 	"kstate/engine"
 	"kstate/model"
@@ -128,36 +126,6 @@ func (s *Cluster) ineligible(te *topic) []model.IneligibleReason {
 		reasons = append(reasons, model.ReassignmentInProgress)
 	}
 	return reasons
-}
-
-// BlockedBy returns what blocks the deletion of a marked topic: broker:N, reassignment:T-P
-// or config:delete.topic.enable. Brokers come first, sorted by id.
-func (s *Cluster) BlockedBy(topic string) []string {
-	te := s.topics[topic]
-	if te == nil || len(s.ineligible(te)) == 0 {
-		return nil
-	}
-	if !s.config.DeleteTopicEnable() {
-		return []string{"config:delete.topic.enable"}
-	}
-	var missing []int32
-	var moves []string
-	for n, p := range s.cluster.Topic(topic).Partitions() {
-		for _, r := range p.Replicas {
-			if r.State == model.OfflineReplica {
-				missing = append(missing, r.Broker)
-			}
-		}
-		if p.Reassigning {
-			moves = append(moves, "reassignment:"+model.TP(topic, n).String())
-		}
-	}
-	slices.SortFunc(missing, cmp.Compare[int32])
-	var out []string
-	for _, id := range slices.Compact(missing) {
-		out = append(out, "broker:"+strconv.Itoa(int(id)))
-	}
-	return append(out, moves...)
 }
 
 // UnreadablePartition is the state of a partition whose state znode exists, but can't be

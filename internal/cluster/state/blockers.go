@@ -1,0 +1,81 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// BlockerKind is what a deletion can wait for.
+type BlockerKind uint8
+
+// The kinds of blockers.
+const (
+	DownBroker       BlockerKind = iota // has a replica
+	MovingPartition                     // is being reassigned
+	DisabledDeletion                    // delete.topic.enable is false
+)
+
+// Blocker is one thing that holds the deletion of a topic up.
+type Blocker struct {
+	Kind      BlockerKind
+	Broker    int32                // of DownBroker
+	Partition model.TopicPartition // of MovingPartition
+}
+
+// String is the blocker in words.
+func (b Blocker) String() string {
+	switch b.Kind {
+	case DownBroker:
+		return fmt.Sprintf("broker %d", b.Broker)
+	case MovingPartition:
+		return "the reassignment of " + b.Partition.String()
+	}
+	return config.DeleteTopicEnable
+}
+
+// Code is the blocker for programs: broker:N, reassignment:T-P or config:delete.topic.enable.
+func (b Blocker) Code() string {
+	switch b.Kind {
+	case DownBroker:
+		return fmt.Sprintf("broker:%d", b.Broker)
+	case MovingPartition:
+		return "reassignment:" + b.Partition.String()
+	}
+	return "config:" + config.DeleteTopicEnable
+}
+
+// Blockers returns what blocks the deletion of a marked topic. Brokers come first, sorted by id.
+func (s *Cluster) Blockers(topic string) []Blocker {
+	te := s.topics[topic]
+	if te == nil || len(s.ineligible(te)) == 0 {
+		return nil
+	}
+	if !s.config.DeleteTopicEnable() {
+		return []Blocker{{Kind: DisabledDeletion}}
+	}
+	var brokers, moves []Blocker
+	for n, p := range s.cluster.Topic(topic).Partitions() {
+		for _, r := range p.Replicas {
+			if r.State == model.OfflineReplica {
+				brokers = append(brokers, Blocker{Kind: DownBroker, Broker: r.Broker})
+			}
+		}
+		if p.Reassigning {
+			moves = append(moves, Blocker{Kind: MovingPartition, Partition: model.TP(topic, n)})
+		}
+	}
+	slices.SortFunc(brokers, func(a, b Blocker) int { return cmp.Compare(a.Broker, b.Broker) })
+	return append(slices.Compact(brokers), moves...)
+}
+
+// BlockedBy returns the codes of the Blockers.
+func (s *Cluster) BlockedBy(topic string) (codes []string) {
+	for _, b := range s.Blockers(topic) {
+		codes = append(codes, b.Code())
+	}
+	return codes
+}
