@@ -10,7 +10,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/whatif"
+	"kstate/internal/diagnose/audit"
 	"kstate/model"
 )
 
@@ -25,7 +25,11 @@ func TestPictures(t *testing.T) {
 	f := s.kill(3).run(nil)
 	file := state.SnapshotOf(s.Store.Znodes(), nil)
 	var err error
-	if f.Explanation, err = whatif.Explain(file, state.ClusterOf(file), model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
+	audited, err := audit.New(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f.Explanation, err = audited.Explain(model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
 		t.Fatal(err)
 	}
 	picture("broker-down", newScreen(f, 80, 24))

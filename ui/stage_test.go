@@ -7,7 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/whatif"
+	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -19,7 +19,7 @@ type stage struct {
 	*world.World
 	engine  *engine.Engine
 	history *model.History
-	monitor whatif.Monitor
+	monitor audit.Monitor
 	edges   model.Edges
 	found   *model.Attention
 	brokers int64 // their session

@@ -55,17 +55,17 @@ func runAudit(inv *invocation) error {
 		return err
 	}
 	if len(a.Findings) == 0 && len(inv.unsure) > 0 && !inv.has("json") {
-		fmt.Fprintln(inv.console.out, rules.Size(a.Survey))
+		fmt.Fprintln(inv.console.out, rules.Size(a.Cluster))
 		return inv.uncertain()
 	}
-	a.Remedies()
+	a.AddRemedies(a.Findings)
 	if inv.has("json") {
-		err = report.WriteAudit(inv.console.out, a.Survey, a.Findings)
+		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings)
 	} else {
-		err = rules.WriteFindings(inv.console.out, a.Survey, a.Findings, inv.number("limit", defaultNames), clusterFlags(from))
+		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.number("limit", defaultNames), clusterFlags(from))
 	}
 	if err == nil {
-		err = source.Doubtful(from.String(), a.Survey)
+		err = source.Doubtful(from.String(), a.Cluster)
 	}
 	if err == nil && slices.ContainsFunc(a.Findings, func(f model.Finding) bool { return f.Severity != model.SeverityInfo }) {
 		err = &exitCode{code: exitFound}

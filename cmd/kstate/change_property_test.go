@@ -128,7 +128,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 	brokers.Broker(victim).Kill()
 	zookeeper.Store().Expire(session)
 	p.awaitExport("the broker leads nothing", func(f *state.Snapshot) bool {
-		return !slices.ContainsFunc(rules.Findings(state.ClusterOf(f), nil, nil), func(x model.Finding) bool {
+		return !slices.ContainsFunc(rules.OfCluster(state.ClusterOf(f)).Findings(), func(x model.Finding) bool {
 			return x.Kind == "offline-partition" || x.Kind == "isr-member-down"
 		})
 	})

@@ -44,7 +44,7 @@ func check(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if err := source.Doubtful(from.String(), a.Survey); err != nil {
+	if err := source.Doubtful(from.String(), a.Cluster); err != nil {
 		return err
 	}
 	c := healthOf(a, inv.text("severity") == string(model.SeverityError))
@@ -70,7 +70,7 @@ func check(inv *invocation) error {
 
 // healthOf judges the findings. With errorsOnly, warnings don't count.
 func healthOf(a *audit.Result, errorsOnly bool) *checked {
-	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Survey.Health()}
+	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Cluster.Health()}
 	var counts []model.Finding
 	for _, f := range a.Findings {
 		if _, ok := c.Found[f.Severity]; ok {
@@ -81,7 +81,7 @@ func healthOf(a *audit.Result, errorsOnly bool) *checked {
 		}
 	}
 	if c.Healthy = len(counts) == 0; c.Healthy {
-		c.Verdict, c.Assumed = "healthy", a.Survey.Assumed()
+		c.Verdict, c.Assumed = "healthy", a.Cluster.Assumed()
 		return c
 	}
 	c.Verdict = counts[0].Text

@@ -7,18 +7,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
 // defaultCauses is how many causes and table rows the text output shows.
 const defaultCauses = 40
 
-const whyDetail = `Each cause comes with its evidence (path, version and content of the znode) and with the way to fix it. kstate does not guess: it says what ZooKeeper cannot show.
+const whyDetail = `Each cause comes with its evidence (path, version and content of the znode) and with the way to fix it. What kstate audit finds about the subject is among the causes, and with --json also in "problems". kstate does not guess: it says what ZooKeeper cannot show.
 
-Exit codes: 0 nothing is wrong; 1 there is no such name; 2 something is blocked or unavailable; 3 the evidence could not be read.`
+Exit codes: 0 nothing is wrong; 1 there is no such name; 2 something is blocked or unavailable, or audit finds an error in the topic, the broker or the controller itself; 3 the evidence could not be read.`
 
 // whyCommand explains one subject, using only the znodes.
 func whyCommand() *cobra.Command {
@@ -60,11 +59,16 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	src := &readCluster{survey: state.ClusterOf(f), name: from.String(), stderr: inv.console.err}
-	e, explainErr := whatif.Explain(f, src.survey, subject)
+	a, err := audit.New(f)
+	if err != nil {
+		return err
+	}
+	src := &readCluster{survey: a.Cluster, name: from.String(), stderr: inv.console.err}
+	e, explainErr := a.Explain(subject)
 	if explainErr == nil {
 		e.Flags = clusterFlags(from)
 		if inv.has("json") {
+			a.AddRemedies(e.Problems)
 			err = rules.WriteJSON(inv.console.out, e)
 		} else {
 			err = rules.WriteText(inv.console.out, e, inv.number("limit", defaultCauses))

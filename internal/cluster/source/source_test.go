@@ -11,7 +11,7 @@ import (
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/whatif"
+	"kstate/internal/diagnose/audit"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
@@ -81,7 +81,11 @@ func TestWhoMayWriteALiveCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := whatif.Explain(got, state.ClusterOf(got), model.Subject{Kind: model.PartitionSubject, Topic: "payments", Partition: 2})
+	audited, err := audit.New(got)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := audited.Explain(model.Subject{Kind: model.PartitionSubject, Topic: "payments", Partition: 2})
 	if err != nil || e.Answer != "payments-2 is offline: the controller may not write its state: only broker-2 may" {
 		t.Errorf("%q, %v", e.Answer, err)
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -74,15 +73,13 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 			break
 		}
 		e.BalancingOff = !s.Controller.AutoRebalance
-		if try && s.Err == nil {
-			whatif.Try(&s.Snapshot, e)
+		if s.Err == nil {
+			a.monitor.Complete(e, try)
 		}
 	case s.Err != nil:
 		return model.NoExplanation(subject, "Not known: "+s.Err.Error()+".")
-	case try:
-		e, err = whatif.Explain(&s.Snapshot, a.monitor.Cluster(), subject)
 	default:
-		e, err = rules.OfCluster(a.monitor.Cluster()).Explain(subject)
+		e, err = a.monitor.Explain(subject, try)
 	}
 	if err != nil {
 		e = model.NoExplanation(subject, err.Error())
@@ -93,7 +90,7 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 
 // memory is what kstate's own controller knows at a frame.
 func memory(f *model.Frame, s *Snapshot) rules.Memory {
-	m := rules.Memory{View: f.View, Controller: f.Controller, Config: s.Controller, Channels: f.Channels, Now: f.Now, Queued: f.QueueLen, Peek: s.reader(f)}
+	m := rules.Memory{View: f.View, Controller: f.Controller, Config: s.Controller, Settings: s.Config.Settings, Channels: f.Channels, Now: f.Now, Queued: f.QueueLen, Peek: s.reader(f)}
 	if f.Event != nil {
 		m.Queued++
 	}

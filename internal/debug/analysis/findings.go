@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
+	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/diagnose/whatif"
 	"kstate/internal/ops/migrate"
 	"kstate/model"
 )
@@ -17,7 +17,7 @@ const tryTimeout = 200 * time.Millisecond
 // Auditor finds what needs attention. It decodes only what differs from the last snapshot. The zero
 // value is ready for use, by one goroutine.
 type Auditor struct {
-	monitor whatif.Monitor
+	monitor audit.Monitor
 }
 
 // At returns the findings of a moment that does not continue the last one. No remedy is tried.
@@ -38,7 +38,7 @@ func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
 		}
 		return found
 	case s.Err != nil:
-		a.monitor = whatif.Monitor{}
+		a.monitor = audit.Monitor{}
 		return &model.Attention{Unknown: s.Err.Error()}
 	}
 	a.monitor.Migration = migrate.SummaryByZnodes

@@ -34,8 +34,8 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 		if err != nil {
 			return err
 		}
-		a.Remedies()
-		return report.WriteAudit(w, a.Survey, a.Findings)
+		a.AddRemedies(a.Findings)
+		return report.WriteAudit(w, a.Cluster, a.Findings)
 	}
 	if opt.Past != nil {
 		var err error

@@ -10,27 +10,55 @@ import (
 	"kstate/model"
 )
 
+// Audit judges one snapshot.
+type Audit struct {
+	Snapshot *state.Snapshot
+	Cluster  *state.Cluster // what follows from it
+
+	blockers []state.ZnodeError
+	checker  *rules.Checker
+}
+
+// New prepares the audit of a snapshot. It lets a controller take over a copy, as far as anything
+// makes that doubtful.
+func New(snap *state.Snapshot) (*Audit, error) {
+	cluster := state.ClusterOf(snap)
+	blockers, err := whatif.StartupBlockers(snap, cluster)
+	if err != nil {
+		return nil, err
+	}
+	return newAudit(snap, cluster, blockers), nil
+}
+
+func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.ZnodeError) *Audit {
+	written := func(path string) int64 {
+		if n := snap.Znodes.Find(path); n != nil {
+			return n.Mtime
+		}
+		return 0
+	}
+	facts := rules.Facts{StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written}
+	return &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, checker: rules.OfCluster(cluster).With(facts)}
+}
+
+// Check runs all rules. The worst finding comes first.
+func (a *Audit) Check() []model.Finding { return a.checker.Findings() }
+
 // Result is a cluster, and what is wrong with it.
 type Result struct {
-	Snapshot *state.Snapshot
-	Survey   *state.Cluster
+	*Audit
 	Findings []model.Finding // worst first
 }
 
-// Run reads a cluster and looks for everything that is wrong. It also lets a controller
-// take over a copy, as far as anything makes that doubtful.
+// Run reads a cluster and looks for everything that is wrong.
 func Run(ctx context.Context, from source.Source) (*Result, error) {
-	f, err := from.Snapshot(ctx, source.ControllerZnodes)
+	snap, err := from.Snapshot(ctx, source.ControllerZnodes)
 	if err != nil {
 		return nil, err
 	}
-	s := state.ClusterOf(f)
-	stops, err := whatif.StartupBlockers(f, s)
+	a, err := New(snap)
 	if err != nil {
 		return nil, err
 	}
-	return &Result{f, s, rules.Findings(s, f.OtherChroots(), stops)}, nil
+	return &Result{a, a.Check()}, nil
 }
-
-// Remedies tries on copies what helps, and notes it with the findings.
-func (a *Result) Remedies() { whatif.Remedies(a.Snapshot, a.Survey, a.Findings) }

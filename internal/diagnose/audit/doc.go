@@ -1,2 +1,10 @@
-// Package audit takes a cluster, and returns what is wrong with it and what helps.
+// Package audit takes a snapshot of a cluster, and says what is wrong with it and what helps. Package
+// rules finds and proposes, package whatif carries out, and the judge here decides whether a remedy is shown.
+//
+//   - Audit.Check and AddRemedies: kstate audit.
+//   - Audit.Explain: kstate why. TryAdvice is for an explanation from a controller's memory.
+//   - Result.IfDown: kstate check --if-down.
+//   - Monitor: the findings of the screen, kept up to date while the cluster changes.
+//
+// Use each of them from one goroutine at a time.
 package audit

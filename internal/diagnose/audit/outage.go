@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
@@ -34,8 +35,8 @@ type Outage struct {
 // present controller goes on. The error is an UnknownError if nobody can tell.
 func (a *Result) IfDown(broker int32) (*Outage, error) {
 	o := &Outage{Broker: broker, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
-	switch see, hosts := a.Survey.Lookup(model.BrokerIDPath(broker)), a.Survey.View().Hosts(broker); {
-	case a.finding("kraft-controller") != nil:
+	switch see, hosts := a.Cluster.Lookup(model.BrokerIDPath(broker)), a.Cluster.View().Hosts(broker); {
+	case rules.First(a.Findings, rules.KRaftController) != nil:
 		return nil, source.Unknown(errors.New("a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"))
 	case see.Err != "":
 		return nil, source.Unknown(fmt.Errorf("nobody can tell whether broker %d is up: %s", broker, see.Err))
@@ -56,7 +57,7 @@ func (a *Result) IfDown(broker int32) (*Outage, error) {
 	after := now.Fork()
 	defer after.Close()
 	steps := []model.Change{{Do: "broker_down", Broker: broker}}
-	if a.Survey.Controller().ID == broker {
+	if a.Cluster.Controller().ID == broker {
 		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath}) // another one takes over
 	}
 	if err := after.Change(steps...); err != nil {
@@ -103,7 +104,7 @@ func (o *Outage) assume(unsure []whatif.Shrunk) error {
 
 // onlyCandidate looks for partitions without a leader that only this broker could lead.
 func (a *Result) onlyCandidate(o *Outage) {
-	v := a.Survey.View()
+	v := a.Cluster.View()
 	for t := range v.Topics() {
 		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) {
 			continue
@@ -126,14 +127,14 @@ func (a *Result) onlyCandidate(o *Outage) {
 // unseen names what could change the answer, and can't be known.
 func (a *Result) unseen(broker int32) error {
 	for _, f := range a.Findings {
-		if f.Kind == "broker-znode-persistent" && *f.Broker != broker {
+		if rules.KindOf(&f) == rules.BrokerZnodePersistent && *f.Broker != broker {
 			return fmt.Errorf("nobody can tell whether broker %d is up: its registration belongs to no session", *f.Broker)
 		}
 	}
-	for _, t := range a.Survey.ZnodeErrors() {
+	for _, t := range a.Cluster.ZnodeErrors() {
 		switch ref := model.ParsePath(t.Path); {
 		case t.Refused && t.Path == model.ConfigBrokersPath:
-			if _, given := a.Survey.Config().Settings.MinISR(); !given {
+			if _, given := a.Cluster.Config().Settings.MinISR(); !given {
 				return fmt.Errorf("%s cannot be read, and it may have %s: give --properties instead", t.Path, config.MinISR)
 			}
 		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "",
@@ -144,30 +145,21 @@ func (a *Result) unseen(broker int32) error {
 	return nil
 }
 
-// finding returns the first finding of one of these kinds, or nil.
-func (a *Result) finding(kinds ...string) *model.Finding {
-	if i := slices.IndexFunc(a.Findings, func(f model.Finding) bool { return slices.Contains(kinds, f.Kind) }); i >= 0 {
-		return &a.Findings[i]
-	}
-	return nil
-}
-
 // nobodyActs says why nobody would do the right thing if a broker stopped. It is empty if the
 // controller would.
 func (a *Result) nobodyActs(broker int32) string {
-	if f := a.finding("no-controller", "controller-not-registered", "controller-znode-persistent", "controller-znode-unparsable", "controller-epoch-missing",
-		"controller-epoch-unparsable", "controller-not-draining", "controller-watch-lost"); f != nil {
+	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
 		return "nobody would elect new leaders, because " + f.Text
 	}
 	for _, f := range a.Findings {
-		if f.Kind == "broker-znode-persistent" && f.Path == model.BrokerIDPath(broker) {
+		if rules.KindOf(&f) == rules.BrokerZnodePersistent && f.Path == model.BrokerIDPath(broker) {
 			return "nobody would notice, because " + f.Text
 		}
 	}
-	if len(a.Survey.View().Brokers()) == 1 {
+	if len(a.Cluster.View().Brokers()) == 1 {
 		return "it is the only broker that is up"
 	}
-	if f := a.finding("topic-id-missing", "topic-znode-will-be-overwritten"); f != nil && a.Survey.Controller().ID == broker {
+	if f := rules.First(a.Findings, rules.HarmByNextController...); f != nil && a.Cluster.Controller().ID == broker {
 		return "another broker would become the controller, and that does harm: " + f.Text
 	}
 	return ""

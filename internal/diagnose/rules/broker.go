@@ -119,10 +119,12 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 	switch {
 	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
 		e.Answer = sentence(e.Causes[0].Subject)
+	case w.hosts+w.leads == 0 && len(e.Causes) == 0:
+		e.Answer = fmt.Sprintf("Broker %d is up and has no replicas", id)
+	case w.hosts+w.leads == 0 && !e.Found:
+		e.Answer = fmt.Sprintf("Broker %d is up, but %s", id, e.Causes[0].Subject)
 	case len(e.Causes) > 0:
 		e.Answer += ", but " + e.Causes[0].Subject
-	case w.hosts+w.leads == 0:
-		e.Answer = fmt.Sprintf("Broker %d is up and has no replicas", id)
 	}
 	if c.memory == nil {
 		e.NotKnown = append(e.NotKnown, "whether it is shutting down, and whether a log directory has failed: ZooKeeper does not show that")
@@ -165,8 +167,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	}
 	switch {
 	case b == nil && c.lookup(model.BrokerIDPath(id)).Exists:
-		say(model.Cause{What: "broker-znode-unparsable", Subject: "its registration cannot be read, and no other broker can become the controller while it is there", Holds: true,
-			Evidence: []model.Evidence{own}, Resumes: []advice{remove(model.BrokerIDPath(id))}})
+		c.addCauses(e, BrokerZnodeUnparsable)
 	case b == nil:
 		catchUp = fix
 		say(model.Cause{What: BrokerNotRegistered, Subject: fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica")), Holds: true, BlockedBy: block,
@@ -175,10 +176,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
 			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: []advice{startBroker(id)}})
 	}
-	if b != nil && w.hosts > w.alone && w.inSync == 0 {
-		say(model.Cause{What: "broker-in-no-isr", Subject: "it is not in sync with any other broker", Holds: true,
-			Evidence: append([]model.Evidence{own}, c.someStates(w.lagging)...), Resumes: []advice{catchUp, fix}})
-	}
+	c.addCauses(e, BrokerInNoISR)
 	c.brokerSilent(id, say)
 	if n := len(w.waiting); n > 0 {
 		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: []advice{fix}}
@@ -188,7 +186,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		say(x)
 	}
 	if n := len(w.offline); n > 0 {
-		x := model.Cause{What: "offline-partition", Subject: fmt.Sprintf("it could lead %s: %s", model.Plural(n, "offline partition"), model.FirstOf(w.offline, numbersShown, ", ")), Holds: true, BlockedBy: block,
+		x := model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("it could lead %s: %s", model.Plural(n, "offline partition"), model.FirstOf(w.offline, numbersShown, ", ")), Holds: true, BlockedBy: block,
 			Evidence: c.someStates(w.offline), Resumes: []advice{fix}}
 		if b != nil {
 			x.Resumes = seePartition(w.offline[0])
@@ -196,23 +194,14 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		say(x)
 	}
 	if n := len(w.moves); n > 0 {
-		say(model.Cause{What: "reassignment-in-progress", Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), model.FirstOf(w.moves, numbersShown, ", ")), Holds: b == nil,
+		say(model.Cause{What: string(ReassignmentInProgress), Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), model.FirstOf(w.moves, numbersShown, ", ")), Holds: b == nil,
 			Evidence: c.someStates(w.moves), Resumes: []advice{catchUp}})
 	}
 	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
-		say(model.Cause{What: "under-replicated", Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
+		say(model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
 			Evidence: c.someStates(w.lagging), Resumes: []advice{catchUp}})
 	}
-	c.sameEndpoints(b, say)
-	if c.znodes == nil {
-		return
-	}
-	for _, n := range c.dirFailures() {
-		if n.broker == id {
-			say(model.Cause{What: "log-dir-failure-notification", Subject: "it reported a failed log directory; which replicas were on it is not known",
-				Evidence: []model.Evidence{c.at(n.path, "an unread notification", "")}, Resumes: repairLogDir(id)})
-		}
-	}
+	c.addCauses(e)
 }
 
 // brokerSilent: a broker that does not answer holds up the deletion of its replicas.
@@ -233,27 +222,6 @@ func (c *Checker) brokerSilent(id int32, say func(model.Cause)) {
 
 func deletionWaits(topics []string) string {
 	return "the deletion of " + model.FirstOf(topics, numbersShown, ", ") + " waits for it"
-}
-
-// sameEndpoints: another broker advertises the same address.
-func (c *Checker) sameEndpoints(b *model.Broker, say func(model.Cause)) {
-	if b == nil {
-		return
-	}
-	for _, o := range c.view.Brokers() {
-		if o.ID == b.ID {
-			continue
-		}
-		for _, x := range b.Endpoints {
-			for _, y := range o.Endpoints {
-				if x.Host == y.Host && x.Port == y.Port {
-					say(model.Cause{What: "duplicate-endpoint", Subject: fmt.Sprintf("broker %d has the same address, %s:%d, so requests for one reach the other", o.ID, x.Host, x.Port), Holds: true,
-						Evidence: []model.Evidence{c.registration(b.ID, b), c.registration(o.ID, &o)}, Resumes: advise("give each of the two an address of its own (advertised.listeners)")})
-					return
-				}
-			}
-		}
-	}
 }
 
 // someStates is the evidence for the first few of many partitions.

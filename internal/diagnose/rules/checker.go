@@ -1,13 +1,16 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -30,34 +33,70 @@ type Memory struct {
 	View       *model.View
 	Controller model.ControllerStatus
 	Config     engine.Config
+	Settings   *config.Broker // of the brokers; may be nil
 	Channels   []model.Channel
 	Now        int64                         // ms since 1970
 	Queued     int                           // events not finished, the running one included
 	Peek       func(path string) model.Znode // reads a znode; nil if none can be read
 }
 
-// Checker is what explanations are made from: a survey or a memory.
+// Checker applies the rules to a cluster: to what its znodes show, or to a controller's memory. It is for
+// one goroutine, and the cluster must not change while it is in use.
 type Checker struct {
 	view   *model.View
-	znodes *state.Cluster     // nil if there is a memory
-	stops  []state.ZnodeError // the znodes that would keep every controller from starting
+	znodes *state.Cluster // nil if there is a memory
+	facts  Facts
 	memory *Memory
 	peeked map[string]model.Znode
-	// failing is the result of failingElection, which is the same for all partitions.
-	failing func() (model.TopicPartition, error)
+	minISR *state.MinISR
+
+	// What several rules need is worked out once, when the first one asks.
+	kept              func() *keptZnodes
+	topics            func() []state.TopicStatus
+	topicsByID        func() map[model.Uuid][]string
+	replication       func() *replicationSeen
+	controllerTrouble func() Kind
+	failing           func() (model.TopicPartition, error) // see failingElection
+	harmByController  func() *model.Finding
+	harmToBrokers     func() *model.Finding
+	lastSettings      struct {
+		topic  string
+		values map[string]string
+	}
 }
 
-// OfCluster explains a ZooKeeper tree. stops are the znodes that would keep every controller from
-// starting; package whatif finds them.
-func OfCluster(s *state.Cluster, stops ...state.ZnodeError) *Checker {
-	c := &Checker{view: s.View(), znodes: s, stops: stops}
-	c.failing = sync.OnceValues(c.failingElection)
+// Facts are what the rules need besides the content of the znodes. Each may be missing.
+type Facts struct {
+	StartupBlockers []state.ZnodeError      // the znodes that would keep every controller from starting
+	Chroots         []string                // where else the source has a cluster
+	Written         func(path string) int64 // when a znode was last written, in ms since 1970; 0 if that is not known
+}
+
+// OfCluster checks what the znodes show.
+func OfCluster(s *state.Cluster) *Checker {
+	return (&Checker{view: s.View(), znodes: s, minISR: s.MinISR()}).prepared()
+}
+
+// With adds facts. Call it before anything else.
+func (c *Checker) With(facts Facts) *Checker {
+	c.facts = facts
 	return c
 }
 
-// OfMemory explains a controller's memory.
+// OfMemory checks a controller's memory.
 func OfMemory(m Memory) *Checker {
-	return &Checker{view: m.View, memory: &m, peeked: map[string]model.Znode{}}
+	c := &Checker{view: m.View, memory: &m, peeked: map[string]model.Znode{}}
+	c.minISR = state.NewMinISR(c.content, c.given(), c.release())
+	return c.prepared()
+}
+
+func (c *Checker) prepared() *Checker {
+	c.kept, c.topics = sync.OnceValue(c.indexZnodes), sync.OnceValue(c.listTopics)
+	c.topicsByID, c.replication = sync.OnceValue(c.groupTopicsByID), sync.OnceValue(c.measureReplication)
+	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
+	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
+	c.harmToBrokers = sync.OnceValue(func() *model.Finding { return c.firstOf(SettingStopsBrokers) })
+	return c
 }
 
 // UnknownError says that there is no such subject. Near lists names that exist and
@@ -79,6 +118,7 @@ func (e *UnknownError) Error() string {
 // is no such subject.
 func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 	e := &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.memory != nil}
+	e.Problems = c.FindingsAbout(s)
 	known := true
 	if c.memory != nil && !c.memory.Controller.Self && s.Kind != model.ControllerSubject && s.Kind != model.NoSubject {
 		e.Undecided, e.State = true, notKnown
@@ -88,6 +128,7 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 		return e, nil
 	}
 	if c.underKRaft(e) {
+		c.nameProblems(e)
 		complete(e)
 		return e, nil
 	}
@@ -107,10 +148,15 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 	default:
 		return nil, fmt.Errorf("no subject to explain")
 	}
-	if !known {
+	switch {
+	case known:
+	case len(e.Problems) == 0:
 		return nil, &UnknownError{s, c.near(s)}
+	default: // something is left of it, or names it
+		e.Found, e.State = true, notKnown
+		e.Answer = fmt.Sprintf("There is no %s %s", s.Kind, model.Printable(s.Name()))
 	}
-	c.found(e)
+	c.nameProblems(e)
 	c.blind(e)
 	complete(e)
 	return e, nil
@@ -153,6 +199,7 @@ func complete(e *model.Explanation) {
 			}
 		}
 	}
+	e.Problems = listed(e.Problems)
 	e.Why, e.IneligibleReasons, e.BlockedBy = listed(e.Why), listed(e.IneligibleReasons), listed(e.BlockedBy)
 	e.Causes, e.Facts, e.Replicas, e.Balance, e.NotKnown = listed(e.Causes), listed(e.Facts), listed(e.Replicas), listed(e.Balance), listed(e.NotKnown)
 }
@@ -169,77 +216,6 @@ func listed[T any](list []T) []T {
 		return []T{}
 	}
 	return list
-}
-
-// peek reads a znode, at most once.
-func (c *Checker) peek(path string) (model.Znode, bool) {
-	if c.memory == nil || c.memory.Peek == nil {
-		return model.Znode{}, false
-	}
-	z, ok := c.peeked[path]
-	if !ok {
-		z = c.memory.Peek(path)
-		c.peeked[path] = z
-	}
-	return z, true
-}
-
-// lookup tells whether a znode exists, and its version.
-func (c *Checker) lookup(path string) state.ZnodeInfo {
-	if c.znodes != nil {
-		return c.znodes.Lookup(path)
-	}
-	z, ok := c.peek(path)
-	switch {
-	case !ok:
-		return state.ZnodeInfo{Err: "it was not read"}
-	case z.Err != "":
-		return state.ZnodeInfo{Err: z.Err}
-	case z.Missing:
-		return state.ZnodeInfo{}
-	}
-	return state.ZnodeInfo{Exists: true, Version: &z.Stat.Version}
-}
-
-// at is the znode at path as evidence: what it says, or what it means that it is
-// missing.
-func (c *Checker) at(path, says, missing string) model.Evidence {
-	see := c.lookup(path)
-	e := model.Evidence{Path: path, Version: see.Version, Says: says}
-	switch {
-	case see.Exists && see.Err != "" && see.Version == nil, !see.Exists && see.Err != "":
-		e.Says = "not known: " + see.Err
-	case !see.Exists:
-		e.Missing, e.Says = true, missing
-	}
-	return e
-}
-
-// remembers is evidence from the controller's memory.
-func remembers(format string, args ...any) model.Evidence {
-	return model.Evidence{Says: fmt.Sprintf(format, args...)}
-}
-
-// data is a znode with its content; false if it is missing or cannot be read.
-func (c *Checker) data(path string) (model.Znode, bool) {
-	if c.znodes != nil {
-		z, ok := c.znodes.Znode(path)
-		return z, ok && z.Err == ""
-	}
-	z, ok := c.peek(path)
-	return z, ok && !z.Missing && z.Err == ""
-}
-
-// children counts the znodes directly below a path; -1 if that is not known.
-func (c *Checker) children(path string) int {
-	if see := c.lookup(path); see.Err != "" {
-		return -1
-	}
-	if c.znodes != nil {
-		return len(c.znodes.Children(path))
-	}
-	z, _ := c.peek(path)
-	return int(z.Stat.NumChildren)
 }
 
 func (c *Checker) deleteEnabled() bool {
@@ -266,8 +242,6 @@ func (c *Checker) protocol() model.InterBrokerProtocol {
 	return model.IBP_3_9_IV0
 }
 
-const minISRConfig = "min.insync.replicas"
-
 // unclean tells whether unclean election is allowed for a topic.
 func (c *Checker) unclean(topic string) bool {
 	if c.znodes != nil {
@@ -279,23 +253,60 @@ func (c *Checker) unclean(topic string) bool {
 	return err == nil && on
 }
 
-// setting is the value of a topic's setting and where it comes from: the topic, the
-// broker, all brokers, or a server.properties that kstate cannot see.
-func (c *Checker) setting(topic string, broker int32, key, byDefault string) (value string, evidence model.Evidence) {
-	value, path := model.FindSetting(key, topic, broker, func(path string) []byte { z, _ := c.data(path); return z.Data })
-	if path != "" {
-		return value, c.at(path, key+"="+value, "")
+// settingEvidence says which value of a setting counts for a topic, and where it comes from: the topic,
+// the broker, all brokers, or server.properties.
+func (c *Checker) settingEvidence(topic string, broker int32, key, byDefault string) model.Evidence {
+	if value, path := model.FindSetting(key, topic, broker, c.content); path != "" {
+		return c.at(path, key+"="+value, "")
 	}
 	if c.memory != nil {
 		if v, ok := c.memory.Config.BrokerConfig[key]; ok {
-			return v, remembers("%s=%s in the controller's settings", key, v)
+			return remembers("%s=%s in the controller's settings", key, v)
 		}
 		if key == model.UncleanSetting { // only the controller reads it, and that is kstate
-			return byDefault, remembers("%s=%s by default", key, byDefault)
+			return remembers("%s=%s by default", key, byDefault)
 		}
 	}
 	says := key + " is not set here, and kstate cannot see server.properties; taken as " + byDefault
-	return byDefault, c.at(model.TopicConfigPath(topic), says, says)
+	if v, known := c.given().Lookup(key); known {
+		says = fmt.Sprintf("%s is not set here; it is %s by %s", key, v.Text, v.Source)
+	}
+	return c.at(model.TopicConfigPath(topic), says, says)
+}
+
+// given are the brokers' settings, as far as they are known.
+func (c *Checker) given() *config.Broker {
+	if c.memory != nil {
+		return c.memory.Settings
+	}
+	return c.znodes.Config().Settings
+}
+
+// release is the range of releases that the brokers may run. A controller's memory does not show it.
+func (c *Checker) release() model.Release {
+	if c.memory != nil {
+		return model.Release{}.Since(c.memory.Config.IBP)
+	}
+	return c.znodes.Release()
+}
+
+func (c *Checker) traits() engine.BrokerTraits { return c.given().Traits(c.release()) }
+
+// topicSettings are a topic's own. Several rules ask for them, one after the other.
+func (c *Checker) topicSettings(topic string) map[string]string {
+	if last := &c.lastSettings; last.topic != topic {
+		last.topic, last.values = topic, c.znodes.Configs(topic)
+	}
+	return c.lastSettings.values
+}
+
+func sorted[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
+
+func is(n int) string {
+	if n == 1 {
+		return "is"
+	}
+	return "are"
 }
 
 // sentence begins with a capital letter. It is for texts that begin with a word of

@@ -13,7 +13,7 @@ import (
 const namesInConcern = 3
 
 // Concerns groups findings for the screen as WriteFindings does for a text: worst first, and what
-// follows from a cause below it. It does not know since when they are there.
+// follows from a cause below it. Since is that of the findings.
 func Concerns(list []model.Finding) []model.Concern {
 	var out []model.Concern
 	for _, p := range paragraphs(list) {
@@ -25,7 +25,7 @@ func Concerns(list []model.Finding) []model.Concern {
 			out = append(out, lines...)
 			continue
 		}
-		c := bundle{same: []*model.Finding{p.cause}}.concern()
+		c := bundle{[]*model.Finding{p.cause}, Of(p.cause)}.concern()
 		for i := range lines {
 			lines[i].Key += " by " + c.Key
 		}
@@ -37,13 +37,16 @@ func Concerns(list []model.Finding) []model.Concern {
 	return out
 }
 
+// urgent are the kinds of concerns that come before all others of their severity.
+var urgent = append([]Kind{ControllerCannotStart, ControllerRival, KRaftController, StateFromNewerEpoch, StateEpochAbove, LabFailure}, ControllerOutOfAction...)
+
 // harm orders concerns of one severity: first those of the controller, since nothing heals without it,
 // and what the lab has broken. Then those with the most findings of that severity.
 func harm(c *model.Concern) int {
-	if c.Kind == "copy-skipped" { // there are only seconds
+	if Kind(c.Kind) == CopySkipped { // there are only seconds
 		return math.MaxInt32
 	}
-	if strings.Contains(c.Kind, "controller") || c.Kind == "lab-failure" {
+	if slices.Contains(urgent, Kind(c.Kind)) {
 		return math.MaxInt32 - 1
 	}
 	n := c.Count
@@ -57,14 +60,14 @@ func harm(c *model.Concern) int {
 
 func (b bundle) concern() model.Concern {
 	first := b.same[0]
-	c := model.Concern{Key: first.Kind, Kind: first.Kind, Severity: first.Severity, Text: b.text(namesInConcern), Count: len(b.same), About: first.About(), Fix: alternatives(b.same)}
-	if b.many == "" {
+	c := model.Concern{Key: first.Kind, Kind: first.Kind, Severity: first.Severity, Text: b.text(namesInConcern), Count: len(b.same), Since: b.since(), About: first.About(), Fix: alternatives(b.same)}
+	if b.rule.Many == "" {
 		c.Key += " " + subjectOf(first)
 	}
 	c.Headline = firstClause(c.Text)
 	if len(b.same) > 1 {
-		c.Headline = fmt.Sprintf("%d %s", len(b.same), b.many)
-		c.Label = strings.TrimPrefix(strings.TrimPrefix(b.many, "partitions "), "are ")
+		c.Headline = fmt.Sprintf("%d %s", len(b.same), b.rule.Many)
+		c.Label = strings.TrimPrefix(strings.TrimPrefix(b.rule.Many, "partitions "), "are ")
 		c.First = model.Printable(first.Text)
 	}
 	for _, f := range b.same {

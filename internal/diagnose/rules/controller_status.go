@@ -10,54 +10,47 @@ import (
 // not work: normally it reads and deletes them as they come.
 const backlog = 10
 
-// controllerCauses says why no controller does what has to be done; nil if one does,
-// or if that is not known.
+// classifyController says why no controller does what has to be done. It is empty if one does, or if
+// that is not known.
+func (c *Checker) classifyController() Kind {
+	if see := c.lookup(model.ControllerPath); c.memory != nil || see.Err != "" && see.Version == nil {
+		return ""
+	}
+	if bad, ok := c.znodes.ZnodeError(model.ControllerEpochPath); ok && !bad.Refused {
+		return ControllerEpochUnparsable
+	}
+	switch c.znodes.Role().Status {
+	case model.ControllerUnstable:
+		return ControllerNotAnswering
+	case model.ControllerAbsent:
+		return NoController
+	case model.ControllerNotRegistered:
+		return ControllerNotRegistered
+	case model.ControllerPersistent:
+		return ControllerZnodePersistent
+	case model.ControllerKRaft:
+		return KRaftController
+	case model.ControllerUnparsable:
+		return ControllerZnodeUnparsable
+	}
+	switch {
+	case c.lostWatch() != nil:
+		return ControllerWatchLost
+	case c.children(model.IsrChangeNotificationPath) >= backlog, c.lookup(model.PreferredReplicaElectionPath).Exists && c.idleDeletion():
+		return ControllerNotDraining
+	}
+	return ""
+}
+
+// controllerCauses says the same for the explanation of something that waits for the controller.
 func (c *Checker) controllerCauses() []model.Cause {
 	if c.memory != nil {
 		return c.otherController()
 	}
-	if see := c.lookup(model.ControllerPath); see.Err != "" && see.Version == nil {
-		return nil
+	if kind := c.controllerTrouble(); kind != "" && c.applies(byKind[kind]) {
+		return []model.Cause{c.causeOf(c.firstOf(kind))}
 	}
-	if t, ok := c.znodes.ZnodeError(model.ControllerEpochPath); ok && !t.Refused {
-		return []model.Cause{{What: "controller-epoch-unparsable", Subject: "no broker can become the controller, because /controller_epoch cannot be read", Holds: true,
-			Evidence: []model.Evidence{c.at(t.Path, unreadable(t.Path, t.Err), "")},
-			Resumes:  []advice{c.raiseEpoch(max(c.highestEpoch(), 1))}}}
-	}
-	st := c.status()
-	x := model.Cause{Holds: true, Evidence: []model.Evidence{c.controllerEvidence()}}
-	switch st.Status {
-	case model.ControllerAbsent:
-		x.What, x.Subject = "no-controller", "there is no controller"
-		x.Resumes = advise("start a broker")
-		if len(c.view.Brokers()) > 0 {
-			x.Resumes = []advice{c.restartAny("restart a broker, which then becomes the controller")}
-		}
-	case model.ControllerNotRegistered:
-		x.What, x.Subject = "controller-not-registered", fmt.Sprintf("the controller, broker %d, is not registered", st.ID)
-		x.Evidence = append(x.Evidence, c.brokerEvidence(st.ID))
-		if c.illegible(st.ID) {
-			x.Subject = fmt.Sprintf("the controller, broker %d, has a registration that cannot be read", st.ID)
-			x.Resumes = correctRegistration(st.ID)
-			break
-		}
-		x.Resumes = []advice{startBroker(st.ID), moveController()}
-	case model.ControllerPersistent:
-		x.What, x.Subject = "controller-znode-persistent", "there is no controller, and an old /controller keeps every broker from becoming it"
-		x.Resumes = []advice{remove(model.ControllerPath)}
-	case model.ControllerKRaft:
-		x.What, x.Subject = "kraft-controller", fmt.Sprintf("the KRaft controller %d owns the cluster, so no broker can be its ZooKeeper controller", st.ID)
-		x.Resumes = seeMigration()
-		if c.dualWrite() {
-			x.Subject, x.Holds = fmt.Sprintf("a migration to KRaft is under way: KRaft controller %d is in charge, and keeps ZooKeeper up to date", st.ID), false
-		}
-	case model.ControllerUnparsable:
-		x.What, x.Subject = "controller-znode-unparsable", "/controller cannot be read, so it is not known who the controller is"
-		x.Resumes = []advice{remove(model.ControllerPath)}
-	default:
-		return c.controllerIdle()
-	}
-	return []model.Cause{x}
+	return nil
 }
 
 // otherController: only the memory of an active controller explains anything.
@@ -66,60 +59,25 @@ func (c *Checker) otherController() []model.Cause {
 	if st.Self {
 		return nil
 	}
-	return []model.Cause{{What: "no-controller", Subject: holder(st) + "; kstate knows nothing until it takes over", Holds: true,
+	return []model.Cause{{What: string(NoController), Subject: holder(st) + "; kstate knows nothing until it takes over", Holds: true,
 		Evidence: []model.Evidence{c.at(model.ControllerPath, holder(st), "there is no controller")}, Resumes: advise("restart kstate control with --take-over")}}
 }
 
-// highestEpoch is the highest controller epoch in any state znode.
-func (c *Checker) highestEpoch() int32 {
-	highest := int32(0)
-	for t := range c.view.Topics() {
-		for _, p := range t.Partitions() {
-			if p.Leadership != nil {
-				highest = max(highest, p.Leadership.ControllerEpoch)
-			}
-		}
-	}
-	return highest
-}
+// watchedZnode is one whose children every controller watches as long as it is one.
+type watchedZnode struct{ path, misses string }
 
-// watched are the znodes whose children every controller watches as long as it is one.
-var watched = []struct{ path, misses string }{{model.DeleteTopicsPath, "requests to delete topics"}, {model.TopicsPath, "new topics"}, {model.BrokerIDsPath, "brokers that start or stop"},
+var watched = []watchedZnode{{model.DeleteTopicsPath, "requests to delete topics"}, {model.TopicsPath, "new topics"}, {model.BrokerIDsPath, "brokers that start or stop"},
 	{model.IsrChangeNotificationPath, "changes of in-sync replicas"}, {model.LogDirEventNotificationPath, "failed log directories"}}
 
-// lostWatch: a watch goes with its znode. If that was deleted and created again, the
-// controller does not notice what happens below it.
-func (c *Checker) lostWatch() []model.Cause {
+// lostWatch finds a watched znode that was deleted and created again: a watch goes with its znode.
+func (c *Checker) lostWatch() *watchedZnode {
 	role, _ := c.data(model.ControllerPath)
-	for _, w := range watched {
-		if z, ok := c.data(w.path); ok && role.Stat.Czxid > 0 && z.Stat.Czxid > role.Stat.Czxid {
-			return []model.Cause{{What: "controller-watch-lost", Subject: fmt.Sprintf("the controller, broker %d, does not notice %s, because %s was deleted and created again", c.status().ID, w.misses, w.path), Holds: true,
-				Evidence: []model.Evidence{c.at(w.path, fmt.Sprintf("created by transaction 0x%x, after the controller took over (0x%x)", z.Stat.Czxid, role.Stat.Czxid), "")},
-				Resumes:  []advice{moveController()}}}
+	for i := range watched {
+		if z, ok := c.data(watched[i].path); ok && role.Stat.Czxid > 0 && z.Stat.Czxid > role.Stat.Czxid {
+			return &watched[i]
 		}
 	}
 	return nil
-}
-
-// controllerIdle: requests have piled up that a working controller would have read.
-func (c *Checker) controllerIdle() []model.Cause {
-	if lost := c.lostWatch(); lost != nil {
-		return lost
-	}
-	evidence := []model.Evidence{c.controllerEvidence()}
-	n := c.children(model.IsrChangeNotificationPath)
-	if n > 0 {
-		evidence = append(evidence, c.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), ""))
-	}
-	election := c.lookup(model.PreferredReplicaElectionPath).Exists
-	if election {
-		evidence = append(evidence, c.at(model.PreferredReplicaElectionPath, "a request for a preferred election", ""))
-	}
-	if n < backlog && !(election && c.idleDeletion()) {
-		return nil
-	}
-	return []model.Cause{{What: "controller-not-draining", Subject: fmt.Sprintf("the controller, broker %d, has stopped working", c.status().ID), Holds: true,
-		Evidence: evidence, Resumes: []advice{moveController()}}}
 }
 
 // idleDeletion: a topic is to be deleted, and nothing prevents that.

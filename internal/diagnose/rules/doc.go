@@ -1,16 +1,14 @@
-// Package rules answers why: why the deletion of a topic is stuck, why a
-// partition or a replica is unavailable, what waits for a broker, how leaders are
-// spread, and what the controller has still to do. Each cause comes with what was
-// seen (a znode, its version and content) and with the way to fix it. What the data
-// does not show is listed as not known, never guessed.
+// Package rules knows what can be wrong with a cluster, why, and what may help. Each kind of finding
+// is one Rule, in a file rules_*.go. A Checker applies the rules to what the znodes show (OfCluster) or to
+// a controller's memory (OfMemory).
 //
-// The same rules explain a ZooKeeper tree (OfCluster) and a controller's memory
-// (OfMemory). For programs a cause also has a fixed word; most words come from the
-// lists of tree files, the others are constants of this package.
+// Findings runs all rules. Explain answers why about one subject: it has the findings about it, and
+// tells their story, with causes that are more exact than a finding. Each cause comes with what was seen
+// (a znode, its version and content) and with the way to fix it. What the data does not show is listed as
+// not known, never guessed.
 //
-// Explain is about one subject, Findings about the whole cluster. The package never elects:
-// it asks engine.Preview who would be elected.
+// The package never elects: it asks engine.Preview who would be elected. And it only proposes remedies:
+// package audit tries them.
 //
-// Duties of the caller: the data must not change while Explain runs. With a Peek,
-// Explain waits for ZooKeeper.
+// Duties of the caller: the data must not change while a Checker is in use.
 package rules

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -18,16 +19,10 @@ const fewLines = 3
 // maxFixes is how many remedies a cause gets.
 const maxFixes = 3
 
-// causeOf is the subject of a finding that others follow from, as in their field Because. It
-// is empty for all others.
-func causeOf(f *model.Finding) string {
-	switch f.Kind {
-	case "broker-down", "broker-znode-unparsable":
-		return because(*f.Broker)
-	case BrokerNotAnswering, OfflineLogDir:
-		return f.Kind + because(*f.Broker)
-	case "no-follower-in-sync":
-		return noFollower
+// rootName is how other findings name this one in their field Because. It is empty if none can follow from it.
+func rootName(f *model.Finding) string {
+	if root := Of(f).Root; root != nil {
+		return root(f)
 	}
 	return ""
 }
@@ -56,13 +51,13 @@ func paragraphs(list []model.Finding) []*paragraph {
 		out = append(out, at[key])
 	}
 	for i := range list {
-		if subject := causeOf(&list[i]); subject != "" {
+		if subject := rootName(&list[i]); subject != "" {
 			start(subject, list[i].Severity, &list[i])
 		}
 	}
 	for i := range list {
 		f := &list[i]
-		if causeOf(f) != "" {
+		if rootName(f) != "" {
 			continue
 		}
 		key := f.Because
@@ -102,11 +97,11 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 	for _, p := range paragraphs(list) {
 		head := fmt.Sprintf("%-8s ", p.severity)
 		if p.cause != nil {
-			fmt.Fprintln(out, head+model.Printable(p.cause.Text))
+			fmt.Fprintln(out, head+model.Printable(p.cause.Text)+sinceText(p.cause.Since))
 			head = "           "
 		}
-		for _, line := range p.lines(names) {
-			fmt.Fprintln(out, head+line)
+		for _, b := range p.bundles(fewLines) {
+			fmt.Fprintln(out, head+b.text(names)+sinceText(b.since()))
 		}
 		fixes, more := p.fixes()
 		for i, r := range fixes {
@@ -178,7 +173,7 @@ func keyOf(r *model.Remedy) string { return cmp.Or(r.Command, r.Do) }
 // bundle is findings of one kind that share a line.
 type bundle struct {
 	same []*model.Finding
-	many string // as in kinds
+	rule *Rule
 }
 
 // bundles are the findings of a paragraph, without the cause. Up to few of a kind get a line each.
@@ -186,19 +181,20 @@ type bundle struct {
 func (p *paragraph) bundles(few int) []bundle {
 	byKind := map[string][]*model.Finding{}
 	for _, f := range p.effects {
-		if p.cause == nil || f.Kind != "replica-on-missing-broker" {
+		if p.cause == nil || KindOf(f) != ReplicaOnMissingBroker {
 			byKind[f.Kind] = append(byKind[f.Kind], f)
 		}
 	}
 	var out []bundle
-	for _, k := range kinds {
-		same := byKind[k.kind]
-		if len(same) > few && k.many != "" {
-			out = append(out, bundle{same, k.many})
+	for i := range all {
+		rule := &all[i]
+		same := byKind[string(rule.Kind)]
+		if len(same) > few && rule.Many != "" {
+			out = append(out, bundle{same, rule})
 			continue
 		}
 		for i := range same {
-			out = append(out, bundle{same[i : i+1], k.many})
+			out = append(out, bundle{same[i : i+1], rule})
 		}
 	}
 	return out
@@ -213,7 +209,24 @@ func (b bundle) text(names int) string {
 	for i, f := range b.same {
 		subjects[i] = subjectOf(f)
 	}
-	return fmt.Sprintf("%d %s: %s", len(subjects), b.many, model.Printable(model.FirstOf(subjects, cmp.Or(names, len(subjects)), ", ")))
+	return fmt.Sprintf("%d %s: %s", len(subjects), b.rule.Many, model.Printable(model.FirstOf(subjects, cmp.Or(names, len(subjects)), ", ")))
+}
+
+// since is the earliest time by which one of the findings was there; 0 if that is not known.
+func (b bundle) since() (at int64) {
+	for _, f := range b.same {
+		if f.Since != 0 && (at == 0 || f.Since < at) {
+			at = f.Since
+		}
+	}
+	return at
+}
+
+func sinceText(at int64) string {
+	if at == 0 {
+		return ""
+	}
+	return " (since " + time.UnixMilli(at).Format(time.DateTime) + " or earlier)"
 }
 
 func (p *paragraph) lines(names int) []string {
@@ -227,6 +240,8 @@ func (p *paragraph) lines(names int) []string {
 // subjectOf names what a finding is about.
 func subjectOf(f *model.Finding) string {
 	switch {
+	case Of(f).ByPath:
+		return f.Path
 	case f.Partition != "" && f.Broker != nil:
 		return fmt.Sprintf("%s@%d", f.Partition, *f.Broker)
 	case f.Partition+f.Topic != "":

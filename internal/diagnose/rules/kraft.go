@@ -40,7 +40,7 @@ func (c *Checker) underKRaft(e *model.Explanation) bool {
 	case s.Kind == model.BrokerSubject && (c.view.Hosts(s.Broker)+c.view.Leads(s.Broker) > 0 || c.view.Broker(s.Broker) != nil):
 		c.brokerOfKRaft(e, s.Broker)
 	case s.Kind == model.TopicSubject && c.view.KnowsTopic(s.Topic) && !c.lookup(model.DeleteTopicPath(s.Topic)).Exists && !c.dualWrite():
-		e.State = deletionNone
+		e.State = NotDeleting
 		c.topicFact(e, s.Topic)
 		c.outdated(e, "how "+s.Topic+" is")
 	case s.Kind == model.LeadershipSubject && !c.dualWrite():
@@ -80,18 +80,18 @@ func (c *Checker) partitionOfKRaft(e *model.Explanation, tp model.TopicPartition
 		return
 	}
 	e.Answer = fmt.Sprintf("%s is online, led by broker %d", tp, p.Leader())
-	a := newAudit(c)
-	a.online(tp, p)
-	for i := range a.list {
-		f := &a.list[i]
-		x := model.Cause{What: f.Kind, Subject: f.Text, Evidence: c.shows(f), Resumes: a.fix[f.Kind]}
-		if out := model.Without(p.Assignment.Origin(), p.Leadership.ISR); f.Kind != "leader-not-preferred" && len(out) > 0 {
+	if c.addCauses(e); len(e.Causes) > 0 {
+		e.Answer += ", but " + e.Causes[0].Subject
+	}
+}
+
+// adviseUnderKRaft stands in for Rule.Explain, whose advice is for a controller in ZooKeeper.
+func (c *Checker) adviseUnderKRaft(f *model.Finding, x *model.Cause) {
+	kind := KindOf(f)
+	if kind == UnderReplicated || kind == UnderMinISR {
+		if out := outOfSync(c.view.Partition(partitionOf(f))); len(out) > 0 {
 			x.Resumes = advise("start " + brokers(out) + ", or wait until all replicas have caught up")
 		}
-		e.Causes = append(e.Causes, x)
-	}
-	if len(a.list) > 0 {
-		e.Answer += ", but " + a.list[0].Text
 	}
 }
 
@@ -150,23 +150,5 @@ func (c *Checker) brokerOfKRaft(e *model.Explanation, id int32) {
 		e.Answer = fmt.Sprintf("Broker %d is up, still in ZooKeeper mode. %s", id, serves)
 	default:
 		e.Answer = fmt.Sprintf("Broker %d is up, in KRaft mode. %s", id, serves)
-	}
-}
-
-// servedByKRaft looks at the partitions during dual write.
-func (a *audit) servedByKRaft() {
-	for t := range a.v.Topics() {
-		if a.v.IsQueued(t.Name) {
-			continue
-		}
-		for n, p := range t.Partitions() {
-			tp := model.TP(t.Name, n)
-			switch p.State {
-			case model.OfflinePartition:
-				a.say("offline-partition", model.Finding{Partition: tp.String()}, "%s is offline: %s", tp, a.c.leaderless(tp, p).Subject)
-			case model.OnlinePartition:
-				a.online(tp, p)
-			}
-		}
 	}
 }

@@ -68,7 +68,7 @@ func (c *Checker) leadership(e *model.Explanation) {
 		}
 	}
 	if len(unassigned) > 0 {
-		e.Causes = append(e.Causes, model.Cause{What: "assignment-empty", Subject: "automatic balancing does nothing, because it fails at partitions without replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
+		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing does nothing, because it fails at partitions without replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
 			Evidence: []model.Evidence{c.at(model.TopicPath(unassigned[0].Topic), fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
 			Resumes:  assignReplicas(unassigned[0])})
 	}

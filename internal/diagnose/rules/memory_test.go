@@ -192,7 +192,7 @@ func (b *bench) expect(stage, state, reasons, blockedBy string) *model.Explanati
 func TestDeletionWithABrokerDown(t *testing.T) {
 	b := newBench(t, 1, 2, 3)
 	b.create("t", 1, 2, 3)
-	if e := b.why(model.TopicSubject, "t"); e.State != deletionNone || e.Found {
+	if e := b.why(model.TopicSubject, "t"); e.State != NotDeleting || e.Found {
 		t.Errorf("before: %s, %s", e.State, e.Answer)
 	}
 	b.kill(3)

@@ -24,7 +24,7 @@ func News(before, after []model.Finding, names int) []string {
 		had[findingID{before[i].Kind, subjectOf(&before[i])}] = true
 	}
 	fresh := slices.DeleteFunc(slices.Clone(after), func(f model.Finding) bool {
-		return f.Severity == model.SeverityInfo && f.Kind != "reassignment-in-progress" || had[findingID{f.Kind, subjectOf(&f)}]
+		return f.Severity == model.SeverityInfo && KindOf(&f) != ReassignmentInProgress || had[findingID{f.Kind, subjectOf(&f)}]
 	})
 	var out []string
 	for _, p := range paragraphs(fresh) {

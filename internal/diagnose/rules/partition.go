@@ -43,7 +43,7 @@ func (c *Checker) partition(e *model.Explanation, tp model.TopicPartition) bool 
 	}
 	if e.Availability == available {
 		c.remarks(e, tp, p)
-		for _, x := range c.stopped(tp.Topic) {
+		for _, x := range c.blockersIn(tp.Topic) {
 			x.Holds = false // here: the partition itself is available
 			e.Causes = append(e.Causes, x)
 		}
@@ -76,6 +76,9 @@ func (c *Checker) why(tp model.TopicPartition) []string {
 func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) string {
 	why := c.why(tp)
 	i := slices.IndexFunc(rootFirst, func(word string) bool { return slices.Contains(why, word) })
+	if i < 0 {
+		return "the controller has not decided its state" // between two of its steps
+	}
 	return c.notOnline(tp, p, rootFirst[i]).Subject
 }
 
@@ -99,9 +102,8 @@ func (c *Checker) unavailable(e *model.Explanation, tp model.TopicPartition, p *
 			fix = x.Resumes
 		}
 	}
-	e.Causes = slices.Insert(e.Causes, 1, c.uncleanImminent(tp, p)...)
-	if p.Reassigning {
-		e.Causes = append(e.Causes, c.moving(tp, p))
+	if f := First(e.Problems, UncleanElectionImminent); f != nil {
+		e.Causes = slices.Insert(e.Causes, 1, c.causeOf(f))
 	}
 	e.Causes = append(e.Causes, c.controllerCauses()...)
 	e.Answer = tp.String() + " is offline: " + e.Causes[0].Subject
@@ -129,14 +131,19 @@ func (c *Checker) unassigned(e *model.Explanation, tp model.TopicPartition) bool
 		e.Answer = "It is not known whether " + tp.String() + " exists: " + see.Err
 	case state.Exists && c.znodes != nil:
 		e.Found, e.State, e.Availability, e.Leadership = true, "orphan", unavailable, noLeader
-		e.Causes = append(e.Causes, model.Cause{What: "orphan-partition-znode", Subject: "its topic does not list it", Holds: true,
-			Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "a state znode", ""), c.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")},
-			Resumes:  append([]advice{remove(model.TopicPartitionPath(tp))}, advise("if the partition is needed, add it to "+model.TopicPath(tp.Topic))...)})
+		e.Causes = append(e.Causes, c.orphan(tp, model.TopicPartitionStatePath(tp)))
 		e.Answer = tp.String() + " has a znode, but no broker serves it: " + e.Causes[0].Subject
 	default:
 		return false
 	}
 	return true
+}
+
+// orphan is the cause that there is a znode at path for a partition that its topic does not list.
+func (c *Checker) orphan(tp model.TopicPartition, path string) model.Cause {
+	return model.Cause{What: string(OrphanPartitionZnode), Subject: "its topic does not list it", Holds: true,
+		Evidence: []model.Evidence{c.at(path, "a znode of the partition", ""), c.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")},
+		Resumes:  append([]advice{remove(model.TopicPartitionPath(tp))}, advise("if the partition is needed, add it to "+model.TopicPath(tp.Topic))...)}
 }
 
 // verdict is the availability and the leadership of a partition, a word each.
@@ -431,7 +438,7 @@ func (c *Checker) failingElection() (model.TopicPartition, error) {
 }
 
 func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition, p *model.Partition) {
-	_, from := c.setting(tp.Topic, c.status().ID, model.UncleanSetting, "false")
+	from := c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting, "false")
 	x.Subject = "its other replicas are not in sync, and unclean election is off"
 	x.Evidence = append(x.Evidence, from)
 	x.Resumes = []advice{c.electUnclean(tp, p)}
@@ -451,19 +458,4 @@ func (c *Checker) loss(tp model.TopicPartition, p *model.Partition) string {
 		return fmt.Sprintf(": broker %d would lead, and records that it does not have are lost", v.Leader)
 	}
 	return fmt.Sprintf(": broker %d would lead, and records that are only on %s are lost", v.Leader, brokers(p.Leadership.ISR))
-}
-
-// uncleanImminent warns that the controller loses records when it next acts.
-func (c *Checker) uncleanImminent(tp model.TopicPartition, p *model.Partition) []model.Cause {
-	v := c.elected(tp, model.OfflineStrategy)
-	if v == nil || !v.Unclean {
-		return nil
-	}
-	_, from := c.setting(tp.Topic, c.status().ID, model.UncleanSetting, "false")
-	fix := "set unclean.leader.election.enable=false for the topic"
-	if inSync := c.returning(p); len(inSync) > 0 {
-		fix = "start " + brokers(inSync)
-	}
-	return []model.Cause{{What: "unclean-election-imminent", Subject: "the next election loses records" + c.loss(tp, p), Holds: true,
-		Evidence: []model.Evidence{c.stateEvidence(tp), from}, Resumes: advise(fix + " before any other broker starts or stops, and before the controller changes")}}
 }

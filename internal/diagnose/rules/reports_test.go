@@ -118,7 +118,7 @@ func TestTopicsOfTheReports(t *testing.T) {
 		for _, name := range slices.Sorted(maps.Keys(r.Expect.Topics)) {
 			w := r.Expect.Topics[name]
 			e := explain(t, c, model.TopicSubject, name)
-			if (e.State != deletionNone) != w.Deleting {
+			if (e.State != NotDeleting) != w.Deleting {
 				t.Errorf("%s: state %s, deleting %t", name, e.State, w.Deleting)
 			}
 			if !w.Deleting {

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-func (c *Checker) stopText(t *state.ZnodeError) string {
+func (c *Checker) blockerText(t *state.ZnodeError) string {
 	at := "broker can become the controller: each fails at " + cmp.Or(t.Path, "this: "+t.Err)
 	if c.status().Status != model.ControllerActive {
 		return "no " + at
@@ -17,32 +17,31 @@ func (c *Checker) stopText(t *state.ZnodeError) string {
 	return "no other " + at + ". If the present controller works, don't restart it before you have corrected that"
 }
 
-// stopped has a cause for each znode that would keep every controller from starting; with a
-// topic, only for those of the topic.
-func (c *Checker) stopped(topic string) []model.Cause {
-	var out []model.Cause
-	for i := range c.stops {
-		t := &c.stops[i]
-		ref := model.ParsePath(t.Path)
-		if topic != "" && ref.Topic != topic {
-			continue
+// blockersIn has a cause for each znode of a topic that would keep every controller from starting.
+func (c *Checker) blockersIn(topic string) (out []model.Cause) {
+	for i := range c.facts.StartupBlockers {
+		if blocker := &c.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
+			out = append(out, c.blockerCause(blocker))
 		}
-		x := model.Cause{What: "controller-cannot-start", Subject: c.stopText(t), Holds: true}
-		if t.Path != "" {
-			x.Evidence, x.Resumes = []model.Evidence{c.at(t.Path, strings.TrimPrefix(t.Err, "znode "+t.Path+": "), "")}, c.unstop(t.Path, ref)
-		}
-		out = append(out, x)
 	}
 	return out
 }
 
-// unstop is what may let a controller start again.
-func (c *Checker) unstop(path string, ref model.ZnodeRef) []advice {
+func (c *Checker) blockerCause(t *state.ZnodeError) model.Cause {
+	x := model.Cause{What: string(ControllerCannotStart), Subject: c.blockerText(t), Holds: true}
+	if t.Path != "" {
+		x.Evidence, x.Resumes = []model.Evidence{c.at(t.Path, strings.TrimPrefix(t.Err, "znode "+t.Path+": "), "")}, c.unblock(t.Path, model.ParsePath(t.Path))
+	}
+	return x
+}
+
+// unblock is what may let a controller start again.
+func (c *Checker) unblock(path string, ref model.ZnodeRef) []advice {
 	switch ref.Kind {
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
 		return []advice{remove(path)}
 	case model.ControllerEpochZnode:
-		return []advice{c.raiseEpoch(max(c.highestEpoch(), 1))}
+		return []advice{c.raiseEpoch(max(HighestEpoch(c.view), 1))}
 	case model.TopicZnode, model.PartitionStateZnode:
 	default:
 		return advise("correct " + path)

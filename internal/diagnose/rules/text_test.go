@@ -146,13 +146,13 @@ func TestMinISRAboveTheReplicas(t *testing.T) {
 		}
 		e := explain(t, OfCluster(s), model.PartitionSubject, "t-0")
 		has := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == "under-min-isr" })
-		if n := s.MinISR()("t", s.View().Partition(model.TP("t", 0))); has != refused || (n > 1) != refused {
+		if n := s.MinISR().Effective("t", s.View().Partition(model.TP("t", 0))); has != refused || (n > 1) != refused {
 			t.Errorf("Kafka %s: refused is %v, and %d replicas are wanted: %s", release, has, n, e.Answer)
 		}
 		warns := func(f model.Finding) bool {
 			return f.Kind == "min-isr-above-replicas" && f.Severity == model.SeverityWarning
 		}
-		if warned := slices.ContainsFunc(Findings(s, nil, nil), warns); warned == release.Has(model.IBP_3_7_IV0) {
+		if warned := slices.ContainsFunc(OfCluster(s).Findings(), warns); warned == release.Has(model.IBP_3_7_IV0) {
 			t.Errorf("Kafka %s: there is a warning: %v", release, warned)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 // States of a deletion.
 const (
-	deletionNone    = "not-deleting"
+	NotDeleting     = "not-deleting"
 	deletionQueued  = "queued"
 	deletionRunning = "running"
 	deletionWaiting = "waiting"
@@ -37,7 +37,7 @@ func (c *Checker) topic(e *model.Explanation, name string) bool {
 	e.Facts = append(e.Facts, c.markerEvidence(name))
 	switch {
 	case !marker.Exists && !queued && marker.Err != "":
-		e.Undecided, e.State = true, deletionNone
+		e.Undecided, e.State = true, NotDeleting
 		e.Answer = "It is not known whether " + name + " is to be deleted: " + marker.Err
 	case !marker.Exists && !queued:
 		c.notDeleting(e, name)
@@ -65,7 +65,7 @@ func (c *Checker) topicDeleting(name string) model.Cause {
 
 // notDeleting says briefly how a topic is that nobody deletes.
 func (c *Checker) notDeleting(e *model.Explanation, name string) {
-	e.State = deletionNone
+	e.State = NotDeleting
 	c.topicFact(e, name)
 	if why := c.unreadableTopic(name); why != "" && c.lookup(model.TopicPath(name)).Version == nil {
 		e.Undecided = true
@@ -88,12 +88,10 @@ func (c *Checker) notDeleting(e *model.Explanation, name string) {
 	switch {
 	case len(bad) > 0:
 		e.Found = true
-		e.Causes = append(e.Causes, model.Cause{What: "offline-partition", Subject: fmt.Sprintf("no leader for %d of %s: %s", len(bad), model.Plural(t.PartitionCount(), "partition"), model.FirstOf(bad, numbersShown, ",")), Holds: true,
+		e.Causes = append(e.Causes, model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("no leader for %d of %s: %s", len(bad), model.Plural(t.PartitionCount(), "partition"), model.FirstOf(bad, numbersShown, ",")), Holds: true,
 			Evidence: []model.Evidence{c.stateEvidence(model.TP(name, bad[0]))}, Resumes: seePartition(model.TP(name, bad[0]))})
 		e.Answer = name + " has " + e.Causes[0].Subject
-	case t == nil || t.PartitionCount() == 0:
-		e.Answer += ", and has no partitions"
-	default:
+	case t != nil && t.PartitionCount() > 0:
 		e.Answer += ", and each partition has a leader"
 	}
 	if c.memory != nil && c.view.TopicsIneligibleForDeletion.Has(name) {
@@ -126,7 +124,7 @@ func unreadable(path, why string) string {
 }
 
 func (c *Checker) unparsable(name, why string) model.Cause {
-	return model.Cause{What: "topic-znode-unparsable", Subject: "its partitions cannot be read from " + model.TopicPath(name), Holds: true,
+	return model.Cause{What: string(TopicZnodeUnparsable), Subject: "its partitions cannot be read from " + model.TopicPath(name), Holds: true,
 		Evidence: []model.Evidence{c.at(model.TopicPath(name), unreadable(model.TopicPath(name), why), "")},
 		Resumes:  advise("write the znode again, with the replicas of each partition")}
 }
@@ -134,35 +132,20 @@ func (c *Checker) unparsable(name, why string) model.Cause {
 // staleMarker: the topic is gone, but the request to delete it is still there.
 func (c *Checker) staleMarker(e *model.Explanation, name string) {
 	e.Found, e.State = true, deletionQueued
-	e.Causes = append(e.Causes, model.Cause{What: "stale-delete-marker", Subject: "the request to delete it was left behind", Holds: true,
-		Evidence: []model.Evidence{c.markerEvidence(name), c.at(model.TopicPath(name), "", "there is no such topic")},
-		Resumes:  append(advise("wait until another topic is deleted; the controller then drops this request too"), moveController())})
+	e.Causes = append(e.Causes, c.staleMarkerCause(name))
 	e.Answer = name + " is gone, but " + e.Causes[0].Subject
 	if c.lookup(model.TopicConfigPath(name)).Exists {
 		e.Facts = append(e.Facts, c.at(model.TopicConfigPath(name), "its config was left behind too", ""))
 	}
-	e.Causes = append(e.Causes, c.markerChildren(name)...)
+	c.addCauses(e, DeleteMarkerNotRemovable)
 	e.Causes = append(e.Causes, c.controllerCauses()...)
 	c.controllerUnread(e)
 }
 
-// markerChildren: ZooKeeper does not delete a znode that has children.
-func (c *Checker) markerChildren(name string) []model.Cause {
-	path := model.DeleteTopicPath(name)
-	n := c.children(path)
-	if n <= 0 {
-		return nil
-	}
-	evidence := []model.Evidence{c.at(path, model.Plural(n, "znode")+" below it", "")}
-	below := try("delete all znodes below " + path)
-	if c.znodes != nil {
-		for _, z := range c.znodes.Children(path) {
-			evidence = append(evidence, c.at(z.Path, "it must be deleted first", ""))
-			below.Steps = append(below.Steps, remove(z.Path).Steps...)
-		}
-	}
-	return []model.Cause{{What: "delete-marker-not-removable", Subject: "the controller cannot remove the request to delete it, which has children", Holds: true,
-		Evidence: evidence, Resumes: []advice{below}}}
+func (c *Checker) staleMarkerCause(name string) model.Cause {
+	return model.Cause{What: string(StaleDeleteMarker), Subject: "the request to delete it was left behind", Holds: true,
+		Evidence: []model.Evidence{c.markerEvidence(name), c.at(model.TopicPath(name), "", "there is no such topic")},
+		Resumes:  append(advise("wait until another topic is deleted; the controller then drops this request too"), moveController())}
 }
 
 // deletion explains a topic that is to be deleted.
@@ -192,9 +175,9 @@ func (c *Checker) deletion(e *model.Explanation, name string) {
 				e.NotKnown = append(e.NotKnown, "whether the controller waits for the reassignment: it does only if it became the controller after the deletion was requested")
 			}
 		}
-		e.Causes = append(e.Causes, c.markerChildren(name)...)
+		c.addCauses(e, DeleteMarkerNotRemovable)
 	}
-	e.Causes = append(e.Causes, c.stopped(name)...)
+	e.Causes = append(e.Causes, c.blockersIn(name)...)
 	e.Causes = append(e.Causes, c.controllerCauses()...)
 	c.controllerUnread(e)
 	c.concludeDeletion(e, name)
@@ -353,7 +336,7 @@ func (c *Checker) dirNotices(name string) []model.Cause {
 	var out []model.Cause
 	for _, n := range c.dirFailures() {
 		if hosts[n.broker] {
-			out = append(out, model.Cause{What: "log-dir-failure-notification", Subject: fmt.Sprintf("broker %d reported a failed log directory, perhaps with a replica of the topic", n.broker),
+			out = append(out, model.Cause{What: string(LogDirFailureNotified), Subject: fmt.Sprintf("broker %d reported a failed log directory, perhaps with a replica of the topic", n.broker),
 				Evidence: []model.Evidence{c.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")},
 				Resumes:  repairLogDir(n.broker)})
 		}
@@ -369,7 +352,7 @@ type dirFailure struct {
 
 func (c *Checker) dirFailures() []dirFailure {
 	var out []dirFailure
-	for _, z := range c.znodes.Children(model.LogDirEventNotificationPath) {
+	for _, z := range c.znodesOf(model.LogDirEventZnode) {
 		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
 			out = append(out, dirFailure{z.Path, id})
 		}

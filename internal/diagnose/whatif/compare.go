@@ -36,10 +36,10 @@ func Compare(before, after *Copy) *Difference {
 		d.NoController = cmp.Or(after.engine.TakeoverError(), after.failed, errors.New("no broker becomes the controller"))
 		return d
 	}
-	least, wanted := before.present.settings.MinISR(), before.present.settings.WantedISR()
+	minISR := before.present.settings.MinISR()
 	refuses := func(v *model.View, topic string, p *model.Partition) bool {
 		gone := func(id int32) bool { return !v.IsLiveOrShuttingDown(id) }
-		return len(p.Leadership.ISR) < least(topic, p) || slices.ContainsFunc(p.Leadership.ISR, gone)
+		return len(p.Leadership.ISR) < minISR.Effective(topic, p) || slices.ContainsFunc(p.Leadership.ISR, gone)
 	}
 	diff := model.DiffViews(was, is)
 	for _, t := range diff.Topics {
@@ -59,7 +59,7 @@ func Compare(before, after *Copy) *Difference {
 		if isLed && refuses(is, tp.Topic, q) && !(wasLed && refuses(was, tp.Topic, p)) {
 			d.Refusing = append(d.Refusing, tp)
 		}
-		if _, known := wanted(tp.Topic, q.Leader()); wasLed && isLed && !known && len(q.ISR()) < len(p.ISR()) {
+		if _, known := minISR.Setting(tp.Topic, q.Leader()); wasLed && isLed && !known && len(q.ISR()) < len(p.ISR()) {
 			d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR())})
 		}
 	}
@@ -70,4 +70,13 @@ func Compare(before, after *Copy) *Difference {
 // replica that leads is removed, the partition stays in OnlinePartition.
 func led(v *model.View, p *model.Partition) bool {
 	return p.State == model.OnlinePartition && v.IsLiveOrShuttingDown(p.Leader())
+}
+
+// Names are the names of partitions, as in orders-0.
+func Names(list []model.TopicPartition) []string {
+	var out []string
+	for _, tp := range list {
+		out = append(out, tp.String())
+	}
+	return out
 }

@@ -197,3 +197,14 @@ func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 	}
 	return len(joined) > 0
 }
+
+// Active tells whether the copy has a controller at work.
+func (c *Copy) Active() bool { return c.engine != nil && c.engine.IsActive() }
+
+// Lost lists the partitions that have lost records in unclean elections on the copy.
+func (c *Copy) Lost() []model.TopicPartition {
+	if c.present == nil {
+		return nil
+	}
+	return c.present.unclean
+}

@@ -22,7 +22,7 @@ func StartupBlockers(f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, e
 		return nil, nil
 	}
 	l := &bisector{at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
-	l.topics = doubtful(s)
+	l.topics = Doubtful(s)
 	for i, name := range l.topics {
 		l.at[name] = i
 	}
@@ -46,9 +46,9 @@ func StartupBlockers(f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, e
 	return stops, nil
 }
 
-// doubtful are the topics that may keep a controller from starting, by name.
-func doubtful(s *state.Cluster) (topics []string) {
-	asked := requested(s)
+// Doubtful are the topics that may keep a controller from starting, by name.
+func Doubtful(s *state.Cluster) (topics []string) {
+	asked := Requested(s)
 	ids := map[model.Uuid]int{}
 	for t := range s.View().Topics() {
 		ids[t.ID]++
@@ -86,8 +86,8 @@ func ofLaterEpoch(t *model.Topic, epoch int32) bool {
 	return false
 }
 
-// requested are the topics of which a request in /admin moves or elects partitions.
-func requested(s *state.Cluster) map[string]bool {
+// Requested are the topics of which a request in /admin moves or elects partitions.
+func Requested(s *state.Cluster) map[string]bool {
 	moves, _ := s.Znode(model.ReassignPartitionsPath)
 	elections, _ := s.Znode(model.PreferredReplicaElectionPath)
 	return state.RequestedTopics(moves, elections)
@@ -96,7 +96,7 @@ func requested(s *state.Cluster) map[string]bool {
 // Unsettled tells which topics a new controller does something about. For the others, it only
 // tells the brokers who leads them.
 func Unsettled(s *state.Cluster) map[string]bool {
-	out := requested(s)
+	out := Requested(s)
 	for status := range s.Topics() {
 		if t := s.View().Topic(status.Name); !healthy(t, status) || t.PartitionCounts[model.OfflinePartition]+t.Reassigning > 0 {
 			out[status.Name] = true

@@ -64,9 +64,9 @@ func (c *Copy) do(s *model.Change, a *After) error {
 	case "elect":
 		return c.elect(s)
 	case "create":
-		return c.apply(server.Create(c.path(s.Path), dataOf(s), server.Persistent))
+		return c.apply(server.Create(c.path(s.Path), s.Content(), server.Persistent))
 	case "set":
-		return c.apply(server.Set(c.path(s.Path), dataOf(s), server.AnyVersion))
+		return c.apply(server.Set(c.path(s.Path), s.Content(), server.AnyVersion))
 	case "delete":
 		return c.deleteTree(c.path(s.Path))
 	case "alter_partition":
@@ -91,13 +91,6 @@ func (c *Copy) deleteTree(path string) error {
 		}
 	}
 	return c.apply(server.Delete(path, server.AnyVersion))
-}
-
-func dataOf(s *model.Change) []byte {
-	if s.Data == nil {
-		return nil
-	}
-	return []byte(*s.Data)
 }
 
 // respond lets a broker answer a request.
@@ -136,15 +129,24 @@ func (c *Copy) startBroker(id int32) error {
 }
 
 func (c *Copy) elect(s *model.Change) error {
-	tp, err := model.ParseTopicPartition(s.Partition)
-	if err != nil {
-		return err
+	names := []string{s.Partition}
+	if s.Partitions != nil {
+		if err := json.Unmarshal(s.Partitions, &names); err != nil {
+			return err
+		}
 	}
-	kind := model.PreferredElection
+	ask := &model.ElectLeaders{Type: model.PreferredElection}
+	for _, name := range names {
+		tp, err := model.ParseTopicPartition(name)
+		if err != nil {
+			return err
+		}
+		ask.Partitions = append(ask.Partitions, tp)
+	}
 	if s.Strategy == model.OfflineUncleanStrategy.String() {
-		kind = model.UncleanElection
+		ask.Type = model.UncleanElection
 	}
-	_, err = c.ask(&model.ElectLeaders{Type: kind, Partitions: []model.TopicPartition{tp}})
+	_, err := c.ask(ask)
 	return err
 }
 

@@ -157,8 +157,8 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.Snapshot) {
 		said[name] = true
 	}
 	findings := func(f *state.Snapshot) []model.Finding {
-		return slices.DeleteFunc(rules.Findings(state.ClusterOf(f), nil, nil), func(f model.Finding) bool {
-			return said[f.Partition] || f.Kind == "controller-not-registered" // the lab's controller is no broker
+		return slices.DeleteFunc(rules.OfCluster(state.ClusterOf(f)).Findings(), func(f model.Finding) bool {
+			return said[f.Partition] || rules.KindOf(&f) == rules.ControllerNotRegistered // the lab's controller is no broker
 		})
 	}
 	for _, text := range rules.News(findings(before), findings(after), namesShown) {
@@ -174,12 +174,12 @@ func checkFailover(p *Plan, f *state.Snapshot, s *state.Cluster) error {
 		return err
 	}
 	var harm []string
-	for _, x := range rules.Findings(s, nil, stops) {
-		switch x.Kind {
-		case "controller-cannot-start":
+	for _, x := range rules.OfCluster(s).With(rules.Facts{StartupBlockers: stops}).Findings() {
+		switch kind := rules.KindOf(&x); {
+		case kind == rules.ControllerCannotStart:
 			p.Check(goesOn, false, x.Text)
 			return nil
-		case "topic-id-missing", "topic-znode-will-be-overwritten":
+		case slices.Contains(rules.HarmByNextController, kind):
 			harm = append(harm, x.Text)
 		}
 	}

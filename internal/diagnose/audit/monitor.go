@@ -1,11 +1,13 @@
-package whatif
+package audit
 
 import (
+	"cmp"
 	"reflect"
 	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -19,7 +21,8 @@ type Monitor struct {
 
 	migration *model.Migration
 	snap      *state.Snapshot
-	survey    *state.Cluster
+	cluster   *state.Cluster
+	audit     *Audit          // of the last look
 	sound     map[string]bool // topics without findings that have not changed since
 	list      []model.Finding // of the znodes, until their remedies were tried
 	ofFrame   []model.Finding
@@ -32,12 +35,12 @@ type Monitor struct {
 // time: call Try for the new ones.
 func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	changed := m.update(snap)
-	ofFrame := rules.OfFrame(f, m.survey)
+	ofFrame := rules.OfCluster(m.cluster).OfFrame(f)
 	was := m.migration
 	if f.Mode.Beside() && f.Past == nil || m.Migration == nil { // an observer knows more than the znodes
 		m.migration = f.Migration
 	} else if changed {
-		m.migration = m.Migration(m.survey)
+		m.migration = m.Migration(m.cluster)
 	}
 	if m.migration != nil {
 		ofFrame = append(ofFrame, m.migration.Dangers...)
@@ -46,11 +49,12 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 		return nil
 	}
 	m.ofFrame = ofFrame
-	var stops []state.ZnodeError
-	stops, m.failed = StartupBlockers(m.file(setOf(doubtful(m.survey))), m.survey)
-	m.list = rules.FindingsExcept(m.sound, m.survey, nil, stops)
+	var blockers []state.ZnodeError
+	blockers, m.failed = whatif.StartupBlockers(m.part(setOf(whatif.Doubtful(m.cluster))), m.cluster)
+	m.audit = newAudit(m.snap, m.cluster, blockers)
+	m.list = m.audit.checker.FindingsExcept(m.sound)
 	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
-		if x := &m.list[i]; x.Kind == "kraft-controller" && x.Severity == model.SeverityError { // in a known phase, that is intended
+		if x := &m.list[i]; rules.KindOf(x) == rules.KRaftController && x.Severity == model.SeverityError { // in a known phase, that is intended
 			x.Severity, x.Text = model.SeverityWarning, "KRaft controllers own the cluster: "+m.migration.Text
 		}
 	}
@@ -58,7 +62,26 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 }
 
 // Cluster is what the znodes showed at the last Look. It is valid until the next.
-func (m *Monitor) Cluster() *state.Cluster { return m.survey }
+func (m *Monitor) Cluster() *state.Cluster { return m.cluster }
+
+// Explain explains a subject by the znodes of the last Look. With try, the advice is tried on a copy.
+func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, error) {
+	e, err := m.audit.checker.Explain(subject)
+	if err == nil {
+		m.Complete(e, try)
+	}
+	return e, err
+}
+
+// Complete gives an explanation, also one from a controller's memory, the problems that the last Look
+// has found with its subject. With try, the advice is tried on a copy.
+func (m *Monitor) Complete(e *model.Explanation, try bool) {
+	checker := m.audit.checker
+	checker.AddProblems(e, rules.Join(checker.FindingsAbout(e.Subject), rules.About(m.ofFrame, e.Subject)))
+	if try {
+		m.audit.TryAdvice(e)
+	}
+}
 
 // Jump says that the next look is at another time, so that nothing is carried over from the last one.
 func (m *Monitor) Jump() { m.last = nil }
@@ -66,20 +89,22 @@ func (m *Monitor) Jump() { m.last = nil }
 // Try tries on copies what helps. Call it once after each Look that has found a change.
 func (m *Monitor) Try() *model.Attention {
 	if len(m.list) > 0 {
-		Remedies(m.file(m.worthTrying()), m.survey, m.list)
+		part := *m.audit
+		part.Snapshot = m.part(m.worthTrying())
+		part.AddRemedies(m.list)
 	}
 	a := m.attention(0, false)
 	m.list = nil
 	return a
 }
 
-// update brings the survey up to date, and tells whether anything has changed.
+// update brings the cluster up to date, and tells whether anything has changed.
 func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
-	if m.survey == nil || !m.survey.Config().Equal(snap.Config) {
-		m.snap, m.survey, m.sound, changed = state.NewSnapshot(""), state.NewCluster(snap.Config), map[string]bool{}, true
+	if m.cluster == nil || !m.cluster.Config().Equal(snap.Config) {
+		m.snap, m.cluster, m.sound, changed = state.NewSnapshot(""), state.NewCluster(snap.Config), map[string]bool{}, true
 	}
 	znodes.Diff(&m.snap.Znodes, &snap.Znodes, func(z model.Znode) {
-		m.survey.Apply(z)
+		m.cluster.Apply(z)
 		changed = true
 		switch ref := model.ParsePath(z.Path); {
 		case ref.Topic != "":
@@ -100,21 +125,21 @@ func setOf(names []string) map[string]bool {
 	return set
 }
 
-// file is the snapshot with only these topics.
-func (m *Monitor) file(topics map[string]bool) *state.Snapshot {
+// part is the snapshot with only these topics.
+func (m *Monitor) part(topics map[string]bool) *state.Snapshot {
 	return m.snap.OnlyTopics(func(topic string) bool { return topics[topic] })
 }
 
 // worthTrying are the topics that a copy needs: those of the worst findings, and those that a remedy
 // could harm.
 func (m *Monitor) worthTrying() map[string]bool {
-	topics := setOf(append(doubtful(m.survey), endangered(m.survey)...))
+	topics := setOf(append(whatif.Doubtful(m.cluster), endangered(m.cluster)...))
 	for i, left := 0, maxTried; i < len(m.list) && left > 0; i++ {
 		about := m.list[i].About()
 		if about.Kind == model.BrokerSubject {
-			about.Topic = inSyncTopic(m.survey, about.Broker)
+			about.Topic = inSyncTopic(m.cluster, about.Broker)
 		}
-		if t := m.survey.View().Topic(about.Topic); t != nil && !topics[t.Name] {
+		if t := m.cluster.View().Topic(about.Topic); t != nil && !topics[t.Name] {
 			left -= t.PartitionCount()
 		}
 		topics[about.Topic] = true
@@ -123,22 +148,22 @@ func (m *Monitor) worthTrying() map[string]bool {
 }
 
 func (m *Monitor) attention(now int64, trying bool) *model.Attention {
-	a := &model.Attention{Health: m.survey.Health(), Unknown: m.survey.Outdated(), Concerns: rules.Concerns(rules.Join(m.list, m.ofFrame)), View: m.survey.Freeze(), Trying: trying, Migration: m.migration}
-	if blind := m.survey.UnreadableRoots(); blind != nil {
+	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(rules.Join(m.list, m.ofFrame)), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
+	if blind := m.cluster.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
 	} else if m.failed != nil {
 		a.Unknown = "kstate could not copy the cluster: " + m.failed.Error()
 	}
 	for i := range m.ofFrame {
-		if m.ofFrame[i].Kind == "partition-not-initialized" {
+		if rules.KindOf(&m.ofFrame[i]) == rules.PartitionNotInitialized {
 			a.Offline++
 		}
 	}
 	for c := range a.All {
-		switch c.Kind {
-		case "broker-down":
+		switch rules.Kind(c.Kind) {
+		case rules.BrokerDown:
 			a.BrokersDown++
-		case "deletion-blocked":
+		case rules.DeletionBlocked:
 			a.DeletionsWaiting += c.Count
 		}
 		switch was := m.before(c); {
@@ -148,7 +173,7 @@ func (m *Monitor) attention(now int64, trying bool) *model.Attention {
 				c.Fix = was.Fix
 			}
 		case m.last == nil:
-			c.Since, c.Earlier = m.thereBy(c, now), true
+			c.Since, c.Earlier = min(cmp.Or(c.Since, now), now), true // the znodes may prove an earlier time
 		default:
 			c.Since = now
 		}
@@ -165,27 +190,4 @@ func (m *Monitor) before(c *model.Concern) *model.Concern {
 		}
 	}
 	return m.last.Find(c.Key)
-}
-
-// thereBy is the earliest time at which the znodes prove that a concern was there. That is when its
-// znodes were last written, if nothing else has a part in it; a broker that goes leaves no time.
-func (m *Monitor) thereBy(c *model.Concern, now int64) int64 {
-	written := func(path string) int64 {
-		if n := m.snap.Znodes.Find(path); n != nil && n.Mtime > 0 {
-			return n.Mtime
-		}
-		return now
-	}
-	since := now
-	for _, tp := range c.Partitions {
-		if c.Kind == "under-replicated" || c.Kind == "leader-not-preferred" || c.Kind == "offline-partition" && m.survey.View().Partition(tp).Leader() == model.NoLeader {
-			since = min(since, max(written(model.TopicPartitionStatePath(tp)), written(model.TopicPath(tp.Topic))))
-		}
-	}
-	for _, topic := range c.Topics {
-		if strings.HasPrefix(c.Kind, "deletion-") {
-			since = min(since, written(model.DeleteTopicPath(topic)))
-		}
-	}
-	return since
 }

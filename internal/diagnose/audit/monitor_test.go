@@ -1,4 +1,4 @@
-package whatif
+package audit
 
 import (
 	"fmt"
@@ -52,10 +52,9 @@ func TestAMonitorAgreesWithAnAudit(t *testing.T) {
 			if m.Look(whole, &model.Frame{}) != nil {
 				got = m.Try()
 			}
-			s := state.ClusterOf(whole)
-			stops, _ := StartupBlockers(whole, s)
-			list := rules.Findings(s, nil, stops)
-			Remedies(whole, s, list)
+			a := auditOf(t, whole)
+			s, list := a.Cluster, a.Check()
+			a.AddRemedies(list)
 			if have, want := concernsText(got.Concerns), concernsText(rules.Concerns(list)); have != want || got.Health != s.Health() {
 				t.Fatalf("%s, round %d:\n%swant\n%s", name, round, have, want)
 			}

@@ -1,4 +1,4 @@
-package whatif
+package audit
 
 import (
 	"flag"
@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -26,7 +25,7 @@ func explained(t *testing.T, report string, kind model.SubjectKind, name string)
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := Explain(f, state.ClusterOf(f), subject)
+	e, err := auditOf(t, f).Explain(subject)
 	if err != nil {
 		t.Fatal(err)
 	}

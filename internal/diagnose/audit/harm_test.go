@@ -1,4 +1,4 @@
-package whatif
+package audit
 
 import (
 	"path/filepath"
@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -43,24 +43,25 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 	tried := 0
 	for _, file := range append(trees, others...) {
 		f := loadFile(t, file)
-		s := state.ClusterOf(f)
+		whole := auditOf(t, f)
+		s := whole.Cluster
 		check := func(what string, steps []model.Change, loses []string, more int) {
 			t.Helper()
 			tried++
-			c, err := successor(f, steps)
+			c, err := whatif.Successor(f, steps)
 			if err != nil {
 				t.Errorf("%s: %s leaves no controller: %v", filepath.Base(file), what, err)
 				return
 			}
 			defer c.Close()
-			for _, name := range Names(c.present.unclean) {
+			for _, name := range whatif.Names(c.Lost()) {
 				if more == 0 && !slices.Contains(loses, name) {
 					t.Errorf("%s: %s loses records of %s, and says %v", filepath.Base(file), what, name, loses)
 				}
 			}
 		}
 		for _, subject := range subjects(s) {
-			e, err := Explain(f, s, subject)
+			e, err := whole.Explain(subject)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -72,12 +73,8 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 				}
 			}
 		}
-		stops, err := StartupBlockers(f, s)
-		if err != nil {
-			t.Fatal(err)
-		}
-		findings := rules.Findings(s, nil, stops)
-		Remedies(f, s, findings)
+		findings := whole.Check()
+		whole.AddRemedies(findings)
 		for _, x := range findings {
 			for _, r := range x.Fix {
 				if r.Command == "kstate controller move" {

@@ -1,4 +1,4 @@
-package whatif
+package audit
 
 import (
 	"encoding/json"
@@ -30,7 +30,7 @@ func commandsOfStep(f *state.Snapshot, s *model.Change) (out []model.Command) {
 	case "broker_down":
 		return []model.Command{model.ShutDownBroker{Broker: s.Broker}}
 	case "create", "set":
-		return []model.Command{model.WriteZnode{Path: s.Path, Data: dataOf(s)}}
+		return []model.Command{model.WriteZnode{Path: s.Path, Data: s.Content()}}
 	case "delete":
 		if s.Path == model.ControllerPath {
 			return []model.Command{model.MoveController{}}

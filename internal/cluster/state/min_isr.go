@@ -1,0 +1,70 @@
+package state
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// MinISR works out how many replicas must be in sync for producers with acks=all. It remembers what it
+// has read, so it is for one goroutine and one state of a cluster.
+type MinISR struct {
+	read   func(path string) []byte
+	given  int // in server.properties; 0 if not known
+	capped bool
+
+	ofBroker map[int32]int
+	topic    string // most questions are about the same topic as the one before
+	ofTopic  int
+}
+
+// NewMinISR finds the setting in the znodes that read returns, or else in the brokers' settings.
+func NewMinISR(read func(path string) []byte, settings *config.Broker, release model.Release) *MinISR {
+	given, _ := settings.MinISR()
+	return &MinISR{read: read, given: given, capped: !release.Lacks(model.IBP_3_7_IV0), ofBroker: map[int32]int{}}
+}
+
+// MinISR is NewMinISR for the cluster as it is now.
+func (s *Cluster) MinISR() *MinISR { return NewMinISR(s.data, s.config.Settings, s.Release()) }
+
+// Setting finds min.insync.replicas: the topic's own, or else that of the leader's broker in ZooKeeper,
+// or else that of server.properties. If it is not known, n is Kafka's default.
+func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
+	if topic != m.topic {
+		path := model.TopicConfigPath(topic)
+		own, _ := model.DecodeConfig(path, m.read(path))
+		m.topic, m.ofTopic = topic, positive(own[config.MinISR])
+	}
+	if m.ofTopic > 0 {
+		return m.ofTopic, true
+	}
+	n, seen := m.ofBroker[leader]
+	if !seen {
+		value, _ := model.FindSetting(config.MinISR, "", leader, m.read)
+		n = cmp.Or(positive(value), m.given)
+		m.ofBroker[leader] = n
+	}
+	return max(n, 1), n > 0
+}
+
+// Effective is the number that a partition needs. From Kafka 3.7 on, that is at most the number of its
+// replicas, and so it is here unless the brokers are known to be older. Kafka: Partition.effectiveMinIsr.
+func (m *MinISR) Effective(topic string, p *model.Partition) int {
+	n, _ := m.Setting(topic, p.Leader())
+	if m.capped {
+		return min(n, len(p.Assignment.Replicas))
+	}
+	return n
+}
+
+// positive reads a number; anything but a positive one is 0.
+func positive(text string) int {
+	n, err := strconv.Atoi(strings.TrimSpace(text))
+	if err != nil {
+		return 0
+	}
+	return max(n, 0)
+}

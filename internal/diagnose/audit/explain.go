@@ -1,0 +1,167 @@
+package audit
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// Explain says what is wrong with a subject, and tries each advice on a copy. What does not help is
+// left out. The error is a rules.UnknownError if there is no such subject.
+func (a *Audit) Explain(subject model.Subject) (*model.Explanation, error) {
+	e, err := a.checker.Explain(subject)
+	if err == nil {
+		a.TryAdvice(e)
+	}
+	return e, err
+}
+
+// TryAdvice tries the advice of an explanation, as far as the znodes show the same causes. Advice that
+// does not help is left out.
+func (a *Audit) TryAdvice(e *model.Explanation) {
+	t := a.newTrial(e)
+	if t == nil {
+		return
+	}
+	defer t.close()
+	for i := range e.Causes {
+		x := &e.Causes[i]
+		if !t.had[keyOf(x)] {
+			continue
+		}
+		kept := []model.Advice{}
+		for _, advice := range x.Resumes {
+			if advice.Steps != nil {
+				v := t.verdict(advice.Steps)
+				if !t.helps(v, x) {
+					continue
+				}
+				advice = t.approve(advice, v.lost)
+				x.Fix = append(x.Fix, advice.Remedy)
+			}
+			kept = append(kept, advice)
+		}
+		slices.SortStableFunc(kept, func(a, b model.Advice) int { return harmlessFirst(a.Remedy, b.Remedy) })
+		x.Resumes = kept
+	}
+}
+
+// trial asks a judge about the causes of one explanation.
+type trial struct {
+	*judge
+	subject  model.Subject
+	had      map[string]bool // the causes before
+	doomed   bool            // the subject is a topic that is to be deleted
+	verdicts map[string]*verdict
+}
+
+// verdict is what an advice makes of the subject.
+type verdict struct {
+	after *model.Explanation // nil if nobody can tell
+	gone  bool               // the subject no longer exists
+	lost  []string           // partitions that lose records
+}
+
+// newTrial returns nil if there is nothing to try.
+func (a *Audit) newTrial(e *model.Explanation) *trial {
+	if a.Cluster.View().KRaft || !hasSteps(e) { // a copy has no KRaft controller
+		return nil
+	}
+	part := a.partFor(e)
+	before, err := explainUntried(part, e.Subject)
+	if err != nil {
+		return nil
+	}
+	t := &trial{judge: a.newJudge(part), subject: e.Subject, had: map[string]bool{}, verdicts: map[string]*verdict{}}
+	t.doomed = e.Subject.Kind == model.TopicSubject && before.State != rules.NotDeleting
+	for i := range before.Causes {
+		t.had[keyOf(&before.Causes[i])] = true
+	}
+	return t
+}
+
+func hasSteps(e *model.Explanation) bool {
+	return slices.ContainsFunc(e.Causes, func(x model.Cause) bool {
+		return slices.ContainsFunc(x.Resumes, func(a model.Advice) bool { return a.Steps != nil })
+	})
+}
+
+// partFor has only those topics that an explanation is about, and those that matter to every new controller.
+func (a *Audit) partFor(e *model.Explanation) *state.Snapshot {
+	topics := whatif.Requested(a.Cluster)
+	maps.Copy(topics, setOf(endangered(a.Cluster)))
+	topics[e.Subject.Topic] = true
+	note := func(path string) { topics[model.ParsePath(path).Topic] = true }
+	for i := range e.Causes {
+		for _, evidence := range e.Causes[i].Evidence {
+			note(evidence.Path)
+		}
+		for _, advice := range e.Causes[i].Resumes {
+			for _, step := range advice.Steps {
+				note(step.Path)
+			}
+		}
+	}
+	for _, blocker := range a.blockers {
+		note(blocker.Path)
+	}
+	if e.Subject.Kind == model.BrokerSubject {
+		topics[inSyncTopic(a.Cluster, e.Subject.Broker)] = true // or the broker would seem to be in sync with nobody
+	}
+	return a.Snapshot.OnlyTopics(func(topic string) bool { return topics[topic] })
+}
+
+func explainUntried(snap *state.Snapshot, subject model.Subject) (*model.Explanation, error) {
+	a, err := New(snap)
+	if err != nil {
+		return nil, err
+	}
+	return a.checker.Explain(subject)
+}
+
+func (t *trial) verdict(steps []model.Change) *verdict {
+	key := stepsKey(steps)
+	if v := t.verdicts[key]; v != nil {
+		return v
+	}
+	v := &verdict{}
+	t.verdicts[key] = v
+	if o, err := t.try(steps); err == nil {
+		v.lost = o.lost
+		v.after, err = explainUntried(o.after, t.subject)
+		_, v.gone = errors.AsType[*rules.UnknownError](err)
+	}
+	return v
+}
+
+// helps tells whether a cause is gone, and nothing else has become wrong instead.
+func (t *trial) helps(v *verdict, x *model.Cause) bool {
+	if v.gone { // that is the aim of a deletion, and of nothing else
+		return t.doomed
+	}
+	if v.after == nil || v.after.Undecided {
+		return false
+	}
+	for i := range v.after.Causes {
+		y := &v.after.Causes[i]
+		if keyOf(y) == keyOf(x) || y.Holds && !t.had[keyOf(y)] {
+			return false
+		}
+	}
+	return true
+}
+
+// keyOf tells causes of one subject apart.
+func keyOf(x *model.Cause) string {
+	key := x.What + " " + strings.Join(x.BlockedBy, " ")
+	if len(x.Evidence) > 0 {
+		key += " " + x.Evidence[0].Path
+	}
+	return key
+}

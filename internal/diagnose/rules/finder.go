@@ -1,0 +1,240 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// finder runs rules, and collects their findings.
+type finder struct {
+	*Checker
+	rule *Rule // that is running
+	list []model.Finding
+}
+
+// add notes a finding of the running rule. Its subject is in f. The result is valid until the next call.
+func (r *finder) add(f model.Finding, format string, args ...any) *model.Finding {
+	f.Kind, f.Severity, f.Text = string(r.rule.Kind), r.rule.Severity, fmt.Sprintf(format, args...)
+	r.list = append(r.list, f)
+	return &r.list[len(r.list)-1]
+}
+
+func ofPartition(tp model.TopicPartition) model.Finding { return model.Finding{Partition: tp.String()} }
+
+func ofReplica(tp model.TopicPartition, broker int32) model.Finding {
+	return model.Finding{Partition: tp.String(), Broker: &broker}
+}
+
+func ofBroker(id int32) model.Finding { return model.Finding{Broker: &id} }
+
+// ofZnode is a finding about a znode, and about the topic or the partition that it belongs to.
+func ofZnode(path string) model.Finding {
+	f, ref := model.Finding{Path: path}, model.ParsePath(path)
+	if ref.Kind == model.PartitionStateZnode || ref.Kind == model.TopicPartitionZnode {
+		f.Partition = ref.TopicPartition().String()
+	} else {
+		f.Topic = ref.Topic
+	}
+	return f
+}
+
+// Findings lists what is wrong with a cluster, and what is worth knowing, worst first.
+func (c *Checker) Findings() []model.Finding { return c.FindingsExcept(map[string]bool{}) }
+
+// FindingsExcept is like Findings, but does not look into the topics that are known to be sound. It
+// adds those in which it finds nothing.
+func (c *Checker) FindingsExcept(sound map[string]bool) []model.Finding {
+	r := c.checkCluster()
+	rules := c.topicChecks()
+	for t := range c.view.Topics() {
+		if before := len(r.list); !sound[t.Name] {
+			r.checkTopic(t, rules)
+			sound[t.Name] = len(r.list) == before
+		}
+	}
+	return r.result()
+}
+
+// FindingsAbout lists the findings about a subject, and looks into no other topic than its own.
+func (c *Checker) FindingsAbout(s model.Subject) []model.Finding {
+	if s.Kind == model.LeadershipSubject {
+		return About(c.Findings(), s)
+	}
+	r := c.checkCluster()
+	if t := c.view.Topic(s.Topic); s.Topic != "" && t != nil && t.Known {
+		r.checkTopic(t, c.topicChecks())
+	}
+	return About(r.result(), s)
+}
+
+// applies tells whether a rule tells the truth about this cluster.
+func (c *Checker) applies(rule *Rule) bool {
+	switch {
+	case c.znodes == nil:
+		return true
+	case c.isEmpty() && len(c.facts.Chroots) > 0:
+		return rule.Kind == WrongChroot // there is nothing else to say
+	case len(c.znodes.UnreadableRoots()) > 0:
+		return rule.Needs == AnyCluster
+	case c.view.KRaft:
+		return rule.Needs == AnyCluster || rule.Needs == CurrentStates && c.dualWrite()
+	}
+	return true
+}
+
+func (c *Checker) checkCluster() *finder {
+	r := &finder{Checker: c}
+	for i := range all {
+		if r.rule = &all[i]; r.rule.Cluster != nil && c.applies(r.rule) {
+			r.rule.Cluster(r)
+		}
+	}
+	return r
+}
+
+// topicChecks are the rules that look into topics.
+type topicChecks struct{ ofTopic, ofPartition []*Rule }
+
+func (c *Checker) topicChecks() (out topicChecks) {
+	for i := range all {
+		rule := &all[i]
+		if rule.Topic != nil && c.znodes != nil && c.applies(rule) { // a controller's memory has no settings and no stray znodes
+			out.ofTopic = append(out.ofTopic, rule)
+		}
+		if rule.Partition != nil && c.applies(rule) {
+			out.ofPartition = append(out.ofPartition, rule)
+		}
+	}
+	return out
+}
+
+func (r *finder) checkTopic(t *model.Topic, rules topicChecks) {
+	if t.Unreadable != "" {
+		return
+	}
+	for _, r.rule = range rules.ofTopic {
+		r.rule.Topic(r, t)
+	}
+	for n, p := range t.Partitions() {
+		if p.Assignment == nil {
+			continue
+		}
+		for _, r.rule = range rules.ofPartition {
+			r.rule.Partition(r, model.TP(t.Name, n), p)
+		}
+	}
+}
+
+var worst = map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 1, model.SeverityInfo: 2}
+
+// result dates the findings, and puts the worst first.
+func (r *finder) result() []model.Finding {
+	for i := range r.list {
+		if f := &r.list[i]; r.facts.Written != nil && Of(f).Since != nil {
+			f.Since = r.lastWritten(Of(f).Since(r.Checker, f))
+		}
+	}
+	sortBySeverity(r.list)
+	return r.list
+}
+
+func sortBySeverity(list []model.Finding) {
+	slices.SortStableFunc(list, func(x, y model.Finding) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) })
+}
+
+// lastWritten is when the last of these znodes was written; 0 if that is not known of one.
+func (c *Checker) lastWritten(paths []string) (at int64) {
+	for _, path := range paths {
+		written := c.facts.Written(path)
+		if written <= 0 {
+			return 0
+		}
+		at = max(at, written)
+	}
+	return at
+}
+
+// sinceItsZnode is Rule.Since for a finding that is all in the znode at its path.
+func sinceItsZnode(_ *Checker, f *model.Finding) []string { return []string{f.Path} }
+
+// sinceItsState is Rule.Since for a finding that follows from a partition's state and replicas.
+func sinceItsState(_ *Checker, f *model.Finding) []string {
+	tp := partitionOf(f)
+	return []string{model.TopicPartitionStatePath(tp), model.TopicPath(tp.Topic)}
+}
+
+// partitionOf is the partition of a finding that has one.
+func partitionOf(f *model.Finding) model.TopicPartition {
+	s := f.About()
+	return model.TP(s.Topic, s.Partition)
+}
+
+// OfFrame lists what is wrong although the znodes don't show it: what only kstate's own controller
+// knows, what the lab has broken, and what was seen over time. A copy of the znodes has none of that,
+// so the remedies can't be tried on it.
+func (c *Checker) OfFrame(f *model.Frame) []model.Finding {
+	r := &finder{Checker: c}
+	for i := range all {
+		if r.rule = &all[i]; r.rule.Frame != nil {
+			r.rule.Frame(r, f)
+		}
+	}
+	return r.list
+}
+
+// Join adds the findings of a frame to those of the znodes, which they correct.
+func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
+	held, said := map[string]bool{}, map[Kind]bool{}
+	for i := range ofFrame {
+		f := &ofFrame[i]
+		said[KindOf(f)] = true
+		held[f.Topic] = held[f.Topic] || KindOf(f) == DeletionBlocked
+	}
+	ofZnodes = slices.DeleteFunc(slices.Clone(ofZnodes), func(f model.Finding) bool {
+		switch kind := KindOf(&f); kind {
+		case DeletionNotBlocked:
+			return held[f.Topic]
+		case MigrationStatePresent:
+			return said[MigrationLeftBehind]
+		case MigrationLeftBehind, StateEpochAbove, ControllerNotAnswering:
+			return said[kind]
+		}
+		return false
+	})
+	return slices.Concat(ofFrame, ofZnodes)
+}
+
+// OfTransitions lists what is wrong with a cluster that is known only from logs. They name only what has
+// changed, so there may be more.
+func OfTransitions(f *model.Frame) *model.Attention {
+	r := &finder{Checker: &Checker{view: f.View}}
+	for i := range all {
+		if r.rule = &all[i]; r.rule.Logged != nil {
+			r.rule.Logged(r, f)
+		}
+	}
+	out := &model.Attention{Unknown: "this past has no znodes, only what it names", Concerns: Concerns(r.list)}
+	for c := range out.All {
+		c.Since, c.Earlier = f.Now, true
+	}
+	return out
+}
+
+// neededPartitions yields the partitions of the topics that are not being deleted.
+func neededPartitions(v *model.View) func(yield func(model.TopicPartition, *model.Partition) bool) {
+	return func(yield func(model.TopicPartition, *model.Partition) bool) {
+		for t := range v.Topics() {
+			if v.IsQueued(t.Name) {
+				continue
+			}
+			for n, p := range t.Partitions() {
+				if !yield(model.TP(t.Name, n), p) {
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,141 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// moveStage is what a move waits for.
+type moveStage uint8
+
+const (
+	toNobody       moveStage = iota // its target has no replicas
+	withoutLeader                   // nobody can copy the partition
+	targetsOffline                  // see move.offline
+	copying                         // see move.lagging
+	copied                          // only the controller has to notice
+)
+
+// move is how far the reassignment of a partition is.
+type move struct {
+	stage     moveStage
+	offline   []int32 // targets that are not in sync, and offline
+	lagging   []int32 // targets that are not in sync, and online
+	addedDown []int32 // new replicas whose brokers are not up
+}
+
+func (c *Checker) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
+	m.addedDown = slices.DeleteFunc(slices.Clone(p.Assignment.Adding), c.view.IsLive)
+	for _, id := range model.Without(p.Assignment.Target(), p.ISR()) {
+		if c.view.IsReplicaOnline(id, tp, false) {
+			m.lagging = append(m.lagging, id)
+		} else {
+			m.offline = append(m.offline, id)
+		}
+	}
+	switch {
+	case len(p.Assignment.Target()) == 0:
+		m.stage = toNobody
+	case p.State != model.OnlinePartition || p.Leadership == nil:
+		m.stage = withoutLeader
+	case len(m.offline) > 0:
+		m.stage = targetsOffline
+	case len(m.lagging) > 0:
+		m.stage = copying
+	default:
+		m.stage = copied
+	}
+	return m
+}
+
+// explainMove is Rule.Explain for every finding about a move. They all come to the same cause.
+func (c *Checker) explainMove(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+	x.What, x.Subject, x.Resumes = string(ReassignmentInProgress), "its move to "+brokers(p.Assignment.Target()), c.moveResumes(tp, p)
+	x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p), c.stateEvidence(tp)}
+	switch m := c.moveOf(tp, p); m.stage {
+	case toNobody:
+		x.Subject, x.Resumes = "it is being removed from all its brokers", []advice{c.withoutMove(tp)}
+	case withoutLeader:
+		x.Subject += " waits until the partition has a leader"
+	case targetsOffline:
+		blockedBy, _, outages := c.outages(tp, m.offline)
+		x.What, x.BlockedBy = string(ReassignmentTargetMissing), blockedBy
+		x.Subject += " is stuck without " + brokers(m.offline)
+		x.Evidence = append(x.Evidence, outages...)
+	case copying:
+		x.Subject += " waits for " + brokers(m.lagging) + " to catch up"
+		if limits := c.throttle(tp, p); limits != nil {
+			x.What = string(ReassignmentThrottled)
+			x.Subject += ", and the copying is throttled"
+			x.Evidence = append(x.Evidence, limits...)
+			x.Resumes = append(unthrottle(p, m.lagging), x.Resumes...)
+		}
+	case copied:
+		x.What = string(ReassignmentCompleteInISR)
+		x.Subject = "the controller has not noticed that " + x.Subject + " is done"
+	}
+}
+
+// throttle is the evidence that the copying of a partition to its new replicas is limited.
+// Kafka: ReplicationQuotaManager.
+func (c *Checker) throttle(tp model.TopicPartition, p *model.Partition) []model.Evidence {
+	z, ok := c.data(model.TopicConfigPath(tp.Topic))
+	topic, err := model.DecodeConfig(z.Path, z.Data)
+	if !ok || err != nil || p.Leadership == nil {
+		return nil
+	}
+	var out []model.Evidence
+	look := func(side string, broker int32) {
+		list := strings.Split(topic[side+".replication.throttled.replicas"], ",")
+		if !slices.Contains(list, "*") && !slices.Contains(list, fmt.Sprintf("%d:%d", tp.Partition, broker)) {
+			return
+		}
+		key := side + ".replication.throttled.rate"
+		rate, path := model.FindSetting(key, "", broker, c.content)
+		if path != "" {
+			out = append(out, c.at(path, fmt.Sprintf("broker %d copies at most %s bytes a second (%s)", broker, rate, key), ""))
+		}
+	}
+	look("leader", p.Leadership.Leader)
+	for _, id := range p.Assignment.Adding {
+		look("follower", id)
+	}
+	return out
+}
+
+// unthrottle removes the limits of a move. It never ends while more is produced than they allow.
+func unthrottle(p *model.Partition, lagging []int32) []advice {
+	ids := append([]int32{p.Leadership.Leader}, lagging...)
+	a := try("remove the limits: kafka-configs.sh --bootstrap-server ... --alter --entity-type brokers --entity-name N --delete-config leader.replication.throttled.rate,follower.replication.throttled.rate, for N = " + model.JoinIDs(ids))
+	for _, id := range lagging {
+		a.Steps = append(a.Steps, model.Change{Do: "catch_up", Broker: id})
+	}
+	return []advice{a}
+}
+
+// moveResumes is how to finish a reassignment, or to get rid of it.
+func (c *Checker) moveResumes(tp model.TopicPartition, p *model.Partition) []advice {
+	m := c.moveOf(tp, p)
+	missing, lagging := m.offline, m.lagging
+	var out []advice
+	switch {
+	case p.State != model.OnlinePartition: // nobody can copy it
+	case len(missing) > 0:
+		start := try("start " + brokers(missing))
+		for _, id := range missing {
+			start.Steps = append(start.Steps, startBroker(id).Steps...)
+		}
+		out = append(out, start)
+	case len(lagging) > 0:
+		out = advise("wait for " + brokers(lagging) + " to catch up")
+	default:
+		out = append([]advice{moveController()}, advise("restart one of these brokers; the controller then finishes the move: "+model.IDsOrNone(p.Assignment.Target()))...)
+	}
+	if !c.view.IsQueued(tp.Topic) {
+		out = append(out, cancelMove("cancel the move: the partition stays on "+model.IDsOrNone(p.Assignment.Origin()), tp))
+	}
+	return out
+}

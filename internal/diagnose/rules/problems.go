@@ -1,0 +1,211 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// About chooses the findings about a subject. Those of a topic include those of its partitions. The
+// controller has what concerns the whole cluster, or several brokers.
+func About(list []model.Finding, s model.Subject) []model.Finding {
+	out := []model.Finding{}
+	for i := range list {
+		if isAbout(&list[i], s) {
+			out = append(out, list[i])
+		}
+	}
+	return out
+}
+
+func isAbout(f *model.Finding, s model.Subject) bool {
+	about, itsBroker := f.About(), f.Broker != nil && *f.Broker == s.Broker
+	switch s.Kind {
+	case model.TopicSubject:
+		return about.Topic == s.Topic || slices.Contains(f.Topics, s.Topic)
+	case model.PartitionSubject:
+		return about == s
+	case model.ReplicaSubject:
+		return about.Kind == model.PartitionSubject && about.Topic == s.Topic && about.Partition == s.Partition && itsBroker
+	case model.BrokerSubject:
+		return f.Partition == "" && itsBroker || slices.Contains(f.Brokers, s.Broker)
+	case model.LeadershipSubject:
+		return KindOf(f) == LeaderNotPreferred
+	}
+	return about.Kind == model.ControllerSubject || len(f.Brokers) > 0
+}
+
+// AddProblems gives an explanation these findings about its subject, and a cause for each that it
+// does not name yet. It is for an explanation from a controller's memory, and for findings that the
+// znodes don't show.
+func (c *Checker) AddProblems(e *model.Explanation, problems []model.Finding) {
+	e.Problems = slices.Clone(problems)
+	sortBySeverity(e.Problems)
+	c.nameProblems(e)
+	complete(e)
+}
+
+// nameProblems adds the causes that are missing, and lets the answer and the verdict follow.
+func (c *Checker) nameProblems(e *model.Explanation) {
+	if e.Undecided || e.Subject.Kind == model.LeadershipSubject { // its table names them
+		return
+	}
+	nothingSoFar := len(e.Causes) == 0
+	c.addCauses(e)
+	if len(e.Problems) == 0 {
+		return
+	}
+	// For a partition, the verdict is about its availability alone.
+	e.Found = e.Found || slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Severity == model.SeverityError && f.Partition == "" })
+	switch {
+	case !nothingSoFar || len(e.Causes) == 0:
+	case e.Subject.Kind == model.TopicSubject && e.State != NotDeleting && e.State != notKnown: // the answer is about the deletion
+		e.Answer += ". Besides, " + e.Causes[0].Subject
+	default:
+		e.Answer += ", but " + e.Causes[0].Subject
+	}
+}
+
+// addCauses adds a cause for each problem that no cause stands for yet. With kinds, it adds only those.
+func (c *Checker) addCauses(e *model.Explanation, kinds ...Kind) {
+	problems := make([]*model.Finding, len(e.Problems))
+	for i := range problems {
+		problems[i] = &e.Problems[i]
+	}
+	for _, same := range GroupByKind(problems) {
+		rule := Of(same[0])
+		if kinds != nil && !slices.Contains(kinds, rule.Kind) || slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return rule.standsFor(&x) }) {
+			continue
+		}
+		if same[0].Partition != "" && e.Subject.Kind != model.PartitionSubject {
+			e.Causes = append(e.Causes, c.summary(same))
+			continue
+		}
+		for _, f := range same {
+			x := c.causeOf(f)
+			if x.Subject == f.Text {
+				x.Subject = withPronoun(f.Text, e)
+			}
+			if x.Subject != "" && !slices.ContainsFunc(e.Causes, func(y model.Cause) bool { return y.What == x.What && y.Subject == x.Subject }) {
+				e.Causes = append(e.Causes, x)
+			}
+		}
+	}
+}
+
+// standsFor tells whether a cause in the answer of kstate why is about the rule's findings.
+func (r *Rule) standsFor(x *model.Cause) bool {
+	return x.What == string(r.Kind) || r.Behind != nil && r.Behind(x)
+}
+
+// Explains tells whether a cause in the answer of kstate why is about this very finding.
+func Explains(x *model.Cause, f *model.Finding) bool {
+	if x.What == f.Kind {
+		return f.Path == "" || len(x.Evidence) > 0 && x.Evidence[0].Path == f.Path
+	}
+	return Of(f).standsFor(x)
+}
+
+// anyHolding is Rule.Behind for a finding that the whole explanation of its subject is about.
+func anyHolding(x *model.Cause) bool { return x.Holds }
+
+// causeWords is Rule.Behind for causes with other words than the finding's kind.
+func causeWords(words ...string) func(*model.Cause) bool {
+	return func(x *model.Cause) bool { return slices.Contains(words, x.What) }
+}
+
+// GroupByKind keeps the order in which the kinds first occur.
+func GroupByKind(list []*model.Finding) (out [][]*model.Finding) {
+	at := map[Kind]int{}
+	for _, f := range list {
+		kind := KindOf(f)
+		if _, seen := at[kind]; !seen {
+			at[kind], out = len(out), append(out, nil)
+		}
+		out[at[kind]] = append(out[at[kind]], f)
+	}
+	return out
+}
+
+// withPronoun writes "it" for the subject at the beginning of a text: the answer has named it.
+func withPronoun(text string, e *model.Explanation) string {
+	name := e.Name
+	if e.Subject.Kind == model.BrokerSubject {
+		name = "broker " + name
+	}
+	if rest, ok := strings.CutPrefix(text, name+" "); ok && e.Name != "" {
+		return "it " + rest
+	}
+	return text
+}
+
+// causeOf is a finding with its evidence and its advice.
+func (c *Checker) causeOf(f *model.Finding) model.Cause {
+	rule := Of(f)
+	x := model.Cause{What: f.Kind, Subject: f.Text, Evidence: c.evidenceOf(f)}
+	if rule.Advice != "" {
+		x.Resumes = advise(rule.Advice)
+	}
+	for _, r := range f.Try {
+		x.Resumes = append(x.Resumes, advice{Remedy: r})
+	}
+	switch {
+	case c.view.KRaft && f.Partition != "":
+		c.adviseUnderKRaft(f, &x)
+	case rule.Explain != nil && f.Try == nil:
+		rule.Explain(c, f, &x)
+	}
+	return x
+}
+
+// summary is one cause for findings of one kind about partitions, which have explanations of their own.
+func (c *Checker) summary(same []*model.Finding) model.Cause {
+	x := model.Cause{What: same[0].Kind, Subject: bundle{same, Of(same[0])}.text(numbersShown), Resumes: seePartition(partitionOf(same[0]))}
+	for _, f := range same[:min(len(same), fewLines)] {
+		x.Evidence = append(x.Evidence, c.evidenceOf(f)[0])
+	}
+	return x
+}
+
+// evidenceOf has the znodes of a finding's subject.
+func (c *Checker) evidenceOf(f *model.Finding) []model.Evidence {
+	switch s := f.About(); {
+	case model.ParsePath(f.Path).Kind == model.TopicPartitionZnode: // it has no content
+		return []model.Evidence{c.znodeEvidence(model.TopicPath(s.Topic))}
+	case f.Path != "":
+		return []model.Evidence{c.znodeEvidence(f.Path)}
+	case s.Kind == model.PartitionSubject:
+		tp := model.TP(s.Topic, s.Partition)
+		if p := c.view.Partition(tp); p != nil && p.Assignment != nil {
+			return []model.Evidence{c.stateEvidence(tp), c.assignmentEvidence(tp, p)}
+		}
+		return []model.Evidence{c.znodeEvidence(model.TopicPath(s.Topic))}
+	case s.Kind == model.TopicSubject:
+		return []model.Evidence{c.znodeEvidence(model.TopicPath(s.Topic))}
+	case s.Kind == model.BrokerSubject:
+		return []model.Evidence{c.registration(s.Broker, c.view.Broker(s.Broker))}
+	}
+	return []model.Evidence{c.controllerEvidence()}
+}
+
+// znodeEvidence says in a few words what is in any znode.
+func (c *Checker) znodeEvidence(path string) model.Evidence {
+	says := "it exists"
+	switch ref := model.ParsePath(path); ref.Kind {
+	case model.TopicZnode:
+		if t := c.view.Topic(ref.Topic); t != nil {
+			says = model.Plural(t.PartitionCount(), "partition")
+		}
+	case model.ConfigEntityZnode:
+		says = "the settings of " + model.ChildName(path)
+	case model.PartitionStateZnode:
+		return c.stateEvidence(ref.TopicPartition())
+	}
+	if c.znodes != nil {
+		if bad, ok := c.znodes.ZnodeError(path); ok {
+			says = unreadable(path, bad.Err)
+		}
+	}
+	return c.at(path, says, "there is no such znode")
+}

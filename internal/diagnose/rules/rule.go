@@ -1,0 +1,101 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// Kind names a kind of finding. It is in the JSON of findings, so it never changes.
+type Kind string
+
+// KindOf is the kind of a finding.
+func KindOf(f *model.Finding) Kind { return Kind(f.Kind) }
+
+// Rule is all that kstate knows about one kind of finding. It needs a kind, a severity, what it
+// means, and one check.
+type Rule struct {
+	Kind     Kind
+	Severity model.Severity // unless the check changes it
+	Means    string         // for docs/findings.md
+	Many     string         // for "5 ...", if there are too many for a line each; empty if there can't be many
+	ByPath   bool           // that line lists the paths, not the topics or partitions
+	Needs    Needs
+
+	// The checks. Cluster runs once, Topic for each topic whose partitions can be read, and Partition
+	// for each of these. A Topic or Partition check must not depend on other topics: the screen
+	// runs it again only when its topic has changed, or something outside all topics.
+	Cluster   func(r *finder)
+	Topic     func(r *finder, t *model.Topic)
+	Partition func(r *finder, tp model.TopicPartition, p *model.Partition)
+	Frame     func(r *finder, f *model.Frame) // for what only a running kstate sees
+	Logged    func(r *finder, f *model.Frame) // for a past that is known only from Kafka's logs
+
+	// Root names a finding that others follow from, as their field Because does.
+	Root func(f *model.Finding) string
+	// Since lists the znodes that alone make up a finding. It is there since the last of them was written.
+	Since func(c *Checker, f *model.Finding) (paths []string)
+
+	// Advice is what to do, if that can't be tried on a copy.
+	Advice string
+	// Explain improves the cause that kstate why shows for a finding. It gets one with the finding's
+	// text, its znode as evidence, and Advice. Without a Subject, the cause is left out.
+	Explain func(c *Checker, f *model.Finding, x *model.Cause)
+	// Behind recognises a more exact cause in the answer of kstate why, which then stands for the finding.
+	Behind func(x *model.Cause) bool
+
+	// Remedies may help. Each is tried on a copy, and shown if the Goal is reached there. A goal is
+	// more than the end of the finding, because that also comes if the topic is deleted.
+	Remedies []Proposer
+	Goal     func(after *Checker, f *model.Finding) bool
+}
+
+// Needs says on which clusters a rule tells the truth.
+type Needs uint8
+
+const (
+	// ZooKeeperController is a cluster that KRaft has not taken over, and whose brokers and topics
+	// may be read. On others, brokers would seem to be down.
+	ZooKeeperController Needs = iota
+	// CurrentStates includes a cluster whose KRaft controller keeps the znodes up to date.
+	CurrentStates
+	// AnyCluster is for rules about single znodes.
+	AnyCluster
+)
+
+var (
+	all    []Rule
+	byKind = map[Kind]*Rule{}
+)
+
+// The rules refer to functions that read the table, so it can't be the value of its declaration.
+func init() {
+	all = slices.Concat(controllerRules, migrationRules, brokerRules, topicRules, partitionRules, deletionRules, requestRules, settingRules, accessRules, screenRules)
+	for i := range all {
+		byKind[all[i].Kind] = &all[i]
+	}
+}
+
+// All lists the rules, in the order in which they run and in which their findings are shown.
+func All() []Rule { return slices.Clone(all) }
+
+// Of finds the rule of a finding.
+func Of(f *model.Finding) *Rule { return byKind[KindOf(f)] }
+
+// First returns the first finding of one of these kinds, or nil.
+func First(list []model.Finding, kinds ...Kind) *model.Finding {
+	for i := range list {
+		if slices.Contains(kinds, KindOf(&list[i])) {
+			return &list[i]
+		}
+	}
+	return nil
+}
+
+// Kinds lists the names of all kinds, sorted.
+func Kinds() (names []string) {
+	for _, kind := range sorted(byKind) {
+		names = append(names, string(kind))
+	}
+	return names
+}

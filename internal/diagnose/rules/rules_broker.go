@@ -1,0 +1,293 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// Kinds of findings about brokers.
+const (
+	BrokerDown            Kind = "broker-down"
+	BrokerZnodeUnparsable Kind = "broker-znode-unparsable"
+	BrokerIDNotInteger    Kind = "broker-id-not-integer"
+	BrokerZnodePersistent Kind = "broker-znode-persistent"
+	DuplicateEndpoint     Kind = "duplicate-endpoint"
+	ListenerMismatch      Kind = "listener-mismatch"
+	BrokerWithoutReplicas Kind = "broker-without-replicas"
+	BrokerInNoISR         Kind = "broker-in-no-isr"
+	NoFollowerInSync      Kind = "no-follower-in-sync"
+	BrokerIdle            Kind = "broker-idle"
+	RackMissing           Kind = "rack-missing"
+	LogDirFailureNotified Kind = "log-dir-failure-notification"
+)
+
+var brokerRules = []Rule{
+	{
+		Kind: BrokerDown, Severity: model.SeverityWarning,
+		Means: "a broker that has replicas is not registered",
+		Cluster: func(r *finder) {
+			for _, id := range r.downBrokers() {
+				r.add(ofBroker(id), "broker %d is down; it has %s", id, model.Plural(r.view.Hosts(id), "replica"))
+			}
+		},
+		Logged: func(r *finder, f *model.Frame) {
+			for _, b := range f.Brokers {
+				if b.State == model.BrokerDead {
+					r.add(ofBroker(b.ID), "broker %d is down", b.ID)
+				}
+			}
+		},
+		Root: brokerAsRoot, Behind: anyHolding,
+		Remedies: []Proposer{startBrokers},
+		Goal:     func(after *Checker, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
+	},
+	{
+		Kind: BrokerZnodeUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "a broker's registration can't be read", Many: "registrations cannot be read",
+		Cluster: func(r *finder) {
+			for _, bad := range r.undecodable(model.BrokerZnode) {
+				id := model.ParsePath(bad.Path).Broker
+				r.add(model.Finding{Path: bad.Path, Broker: &id}, "the registration of broker %d cannot be read, so the broker counts as down", id)
+			}
+		},
+		Root: brokerAsRoot, Since: sinceItsZnode,
+		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
+			x.Subject = "its registration cannot be read, and no other broker can become the controller while it is there"
+			x.Holds, x.Resumes = true, []advice{remove(f.Path)}
+		},
+	},
+	{
+		Kind: BrokerIDNotInteger, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "a znode below `/brokers/ids` is no broker id", Many: "registrations have no broker id",
+		Cluster: func(r *finder) {
+			for _, bad := range r.undecodable(model.UnknownZnode) {
+				if model.ParentPath(bad.Path) == model.BrokerIDsPath {
+					r.add(ofZnode(bad.Path), "%s is no broker id: no controller can start until you delete it", bad.Path)
+				}
+			}
+		},
+		Since: sinceItsZnode, Explain: adviseRemoval,
+	},
+	{
+		Kind: BrokerZnodePersistent, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "a registration belongs to no session, so it stays when the broker goes", Many: "registrations belong to no session",
+		Cluster: func(r *finder) {
+			for _, z := range r.znodesOf(model.BrokerZnode) {
+				if id := model.ParsePath(z.Path).Broker; z.Err == "" && z.Stat.EphemeralOwner == 0 {
+					r.add(model.Finding{Path: z.Path, Broker: &id}, "the registration of broker %d belongs to no session, and stays when the broker goes", id)
+				}
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
+			x.Resumes = advise("stop the broker, delete " + f.Path + ", and start it again")
+		},
+	},
+	{
+		Kind: DuplicateEndpoint, Severity: model.SeverityError,
+		Means: "two brokers have the same address", Many: "addresses belong to several brokers",
+		Cluster: func(r *finder) {
+			at := map[string][]int32{}
+			for _, b := range r.view.Brokers() {
+				for _, e := range b.Endpoints {
+					if address := fmt.Sprintf("%s:%d", e.Host, e.Port); !slices.Contains(at[address], b.ID) {
+						at[address] = append(at[address], b.ID)
+					}
+				}
+			}
+			for _, address := range sorted(at) {
+				if ids := at[address]; len(ids) > 1 {
+					r.add(model.Finding{Brokers: ids, Endpoint: address}, "%s have the same address, %s", brokers(ids), address)
+				}
+			}
+		},
+		Advice: "give each of them an address of its own (advertised.listeners)",
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Subject, x.Holds, x.Evidence = f.Text+", so requests for one reach the other", true, nil
+			for _, id := range f.Brokers {
+				x.Evidence = append(x.Evidence, c.registration(id, c.view.Broker(id)))
+			}
+		},
+	},
+	{
+		Kind: ListenerMismatch, Severity: model.SeverityError,
+		Means: "a broker lacks a listener that all others have", Many: "brokers lack a listener",
+		Cluster: func(r *finder) {
+			live, have := r.view.Brokers(), map[string][]int32{}
+			for _, b := range live {
+				for _, e := range b.Endpoints {
+					if !slices.Contains(have[e.Listener], b.ID) {
+						have[e.Listener] = append(have[e.Listener], b.ID)
+					}
+				}
+			}
+			for _, name := range sorted(have) {
+				for _, b := range live {
+					if len(have[name]) == len(live)-1 && len(b.Endpoints) > 0 && !slices.Contains(have[name], b.ID) {
+						r.add(ofBroker(b.ID), "broker %d has no listener %s, which all other brokers have", b.ID, name)
+					}
+				}
+			}
+		},
+		Advice: "add the listener to its server.properties, and restart it",
+	},
+	{
+		Kind: NoFollowerInSync, Severity: model.SeverityError,
+		Means: "no broker is in sync with any other, so all of them have the same problem",
+		Cluster: func(r *finder) {
+			if r.replication().nobodyInSync {
+				r.add(model.Finding{Brokers: r.view.Live()}, "no broker is in sync with any other")
+			}
+		},
+		Root:   func(*model.Finding) string { return replicationRoot },
+		Advice: "look for one common cause: the connections between the brokers; or the topics are younger than the brokers' data (compare topic_id in ZooKeeper with partition.metadata in the log directories)",
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{c.at(model.TopicsPath, "in each partition, the leader alone is in sync", "")}
+		},
+	},
+	{
+		Kind: BrokerInNoISR, Severity: model.SeverityWarning,
+		Means: "a broker is up, but out of sync with every leader on other brokers", Many: "brokers are in sync with nobody",
+		Cluster: func(r *finder) {
+			for _, id := range r.view.Live() {
+				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
+					n := seen.behind[id]
+					r.add(ofBroker(id), "broker %d is up, but none of its replicas is in sync with another broker; %s %s behind", id, model.Plural(n, "replica"), is(n)).Because = seen.root()
+				}
+			}
+		},
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Subject, x.Holds = "it is not in sync with any other broker", true
+			x.Evidence = append(x.Evidence, c.someStates(c.work(*f.Broker).lagging)...)
+			x.Resumes = []advice{waitFor(*f.Broker), restartBroker(*f.Broker)}
+		},
+	},
+	{
+		Kind: BrokerWithoutReplicas, Severity: model.SeverityInfo,
+		Means: "a broker has no replicas while others that have some are down: perhaps it came back with another id",
+		Many:  "brokers have no replicas, while others that have some are down",
+		Cluster: func(r *finder) {
+			for _, id := range r.idleBrokers() {
+				if down := r.downBrokers(); len(down) > 0 {
+					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: did it come back with another id?", id, brokers(down), is(len(down)))
+				}
+			}
+		},
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			if down := c.downBrokers(); len(down) == 1 {
+				x.Resumes = advise(fmt.Sprintf("if it is the same machine, start it again with broker.id=%d", down[0]))
+			}
+		},
+	},
+	{
+		Kind: BrokerIdle, Severity: model.SeverityInfo,
+		Means: "a broker has no replicas", Many: "brokers have no replicas",
+		Cluster: func(r *finder) {
+			for _, id := range r.idleBrokers() {
+				if len(r.downBrokers()) == 0 {
+					r.add(ofBroker(id), "broker %d has no replicas: Kafka moves no existing partitions to it", id)
+				}
+			}
+		},
+		Advice: "reassign partitions to it (kstate reassign)",
+	},
+	{
+		Kind: RackMissing, Severity: model.SeverityInfo,
+		Means: "a broker has no rack, and others have one. Kafka then can't choose brokers for new topics", Many: "brokers have no rack, and others have one",
+		Cluster: func(r *finder) {
+			live := r.view.Brokers()
+			racks := slices.ContainsFunc(live, func(b model.Broker) bool { return b.Rack != "" })
+			for _, b := range live {
+				if racks && b.Rack == "" {
+					r.add(ofBroker(b.ID), "broker %d has no rack, and other brokers have one: Kafka creates no topic or partition unless you choose the replicas", b.ID)
+				}
+			}
+		},
+		Advice: "set broker.rack for each broker that has none, and restart it",
+	},
+	{
+		Kind: LogDirFailureNotified, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Means: "a broker reported a failed log directory, and the controller has not read that yet",
+		Many:  "failed log directories were reported, and the controller has not read that yet",
+		Cluster: func(r *finder) {
+			for _, n := range r.dirFailures() {
+				r.add(model.Finding{Broker: &n.broker, Path: n.path}, "broker %d reported a failed log directory, and the controller has not read that yet", n.broker)
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Subject = "it reported a failed log directory; which replicas were on it is not known"
+			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, "an unread notification", "")}, repairLogDir(*f.Broker)
+		},
+	},
+}
+
+// because names the finding that a broker is down, for the field Because.
+func because(broker int32) string { return fmt.Sprintf("broker:%d", broker) }
+
+func brokerAsRoot(f *model.Finding) string { return because(*f.Broker) }
+
+// replicationRoot names the finding that all brokers are out of sync.
+const replicationRoot = "replication"
+
+// firstDown names the first of these brokers that is down, for the field Because; empty if none is.
+func (c *Checker) firstDown(ids []int32) string {
+	if c.view.KRaft {
+		return "" // nobody knows
+	}
+	for _, id := range ids {
+		if id >= 0 && !c.view.IsLiveOrShuttingDown(id) {
+			return because(id)
+		}
+	}
+	return ""
+}
+
+// downBrokers have replicas, and no registration.
+func (c *Checker) downBrokers() []int32 {
+	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) || c.illegible(id) })
+}
+
+// idleBrokers are up and have no replicas, although there are topics.
+func (c *Checker) idleBrokers() []int32 {
+	return slices.DeleteFunc(model.BrokerIDs(c.view.Brokers()), func(id int32) bool { return c.view.Hosts(id) > 0 || c.view.TopicCount == 0 })
+}
+
+// replicationSeen is how well the brokers copy from each other, by the partitions that are online.
+type replicationSeen struct {
+	synced       map[int32]bool // with any other broker
+	behind       map[int32]int  // replicas that are not in sync
+	nobodyInSync bool
+}
+
+func (c *Checker) measureReplication() *replicationSeen {
+	seen := &replicationSeen{synced: map[int32]bool{}, behind: map[int32]int{}}
+	for _, p := range neededPartitions(c.view) {
+		if p.Leadership == nil || p.State != model.OnlinePartition {
+			continue
+		}
+		if isr := p.Leadership.ISR; len(isr) > 1 {
+			for _, id := range isr {
+				seen.synced[id] = true
+			}
+		}
+		for _, id := range p.Assignment.Origin() {
+			if !slices.Contains(p.Leadership.ISR, id) {
+				seen.behind[id]++
+			}
+		}
+	}
+	live := c.view.Live()
+	seen.nobodyInSync = !c.view.KRaft && len(seen.synced) == 0 && len(live) > 1 && !slices.ContainsFunc(live, func(id int32) bool { return seen.behind[id] == 0 })
+	return seen
+}
+
+// root is the field Because of a finding about a replica that is behind.
+func (s *replicationSeen) root() string {
+	if s.nobodyInSync {
+		return replicationRoot
+	}
+	return ""
+}

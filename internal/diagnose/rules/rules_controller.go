@@ -1,0 +1,216 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Kinds of findings about the controller.
+const (
+	NoController              Kind = "no-controller"
+	ControllerNotRegistered   Kind = "controller-not-registered"
+	ControllerZnodePersistent Kind = "controller-znode-persistent"
+	ControllerZnodeUnparsable Kind = "controller-znode-unparsable"
+	ControllerCannotStart     Kind = "controller-cannot-start"
+	ControllerNotAnswering    Kind = "controller-not-answering"
+	ControllerNotDraining     Kind = "controller-not-draining"
+	ControllerWatchLost       Kind = "controller-watch-lost"
+	ControllerEpochUnparsable Kind = "controller-epoch-unparsable"
+	ControllerEpochMissing    Kind = "controller-epoch-missing"
+	KRaftController           Kind = "kraft-controller"
+	ISRNotificationsPending   Kind = "isr-notifications-pending"
+)
+
+// ControllerOutOfAction are the kinds of findings with which nobody elects leaders.
+var ControllerOutOfAction = []Kind{NoController, ControllerNotRegistered, ControllerZnodePersistent, ControllerZnodeUnparsable, ControllerNotAnswering,
+	ControllerNotDraining, ControllerWatchLost, ControllerEpochUnparsable, ControllerEpochMissing}
+
+var controllerRules = []Rule{
+	{
+		Kind: NoController, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "no broker is the controller",
+		Cluster: func(r *finder) {
+			if r.controllerTrouble() == NoController {
+				r.add(model.Finding{}, "there is no controller")
+			}
+		},
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			x.Holds, x.Resumes = true, advise("start a broker")
+			if len(c.view.Brokers()) > 0 {
+				x.Resumes = []advice{c.restartAny("restart a broker, which then becomes the controller")}
+			}
+		},
+	},
+	{
+		Kind: ControllerNotRegistered, Severity: model.SeverityError,
+		Means: "the broker in `/controller` is down",
+		Cluster: func(r *finder) {
+			switch id := r.status().ID; {
+			case r.controllerTrouble() != ControllerNotRegistered:
+			case r.illegible(id):
+				r.add(ofBroker(id), "the controller, broker %d, has a registration that cannot be read", id)
+			default:
+				r.add(ofBroker(id), "the controller, broker %d, is not registered", id)
+			}
+		},
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Holds, x.Evidence = true, append(x.Evidence, c.brokerEvidence(*f.Broker))
+			if x.Resumes = []advice{startBroker(*f.Broker), moveController()}; c.illegible(*f.Broker) {
+				x.Resumes = correctRegistration(*f.Broker)
+			}
+		},
+	},
+	{
+		Kind: ControllerZnodePersistent, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "`/controller` belongs to nobody and never expires, so no broker can become the controller",
+		Cluster: func(r *finder) {
+			if r.controllerTrouble() == ControllerZnodePersistent {
+				r.add(ofZnode(model.ControllerPath), "there is no controller, and an old /controller keeps every broker from becoming it")
+			}
+		},
+		Since: sinceItsZnode, Explain: removeControllerZnode,
+	},
+	{
+		Kind: ControllerZnodeUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "`/controller` names no broker",
+		Cluster: func(r *finder) {
+			if r.controllerTrouble() == ControllerZnodeUnparsable {
+				r.add(ofZnode(model.ControllerPath), "/controller cannot be read, so it is not known who the controller is")
+			}
+		},
+		Since: sinceItsZnode, Explain: removeControllerZnode,
+	},
+	{
+		Kind: ControllerNotAnswering, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "on a live cluster: one controller after the other is elected, and none stays. The screen also sees a controller that does not react",
+		Cluster: func(r *finder) {
+			if r.controllerTrouble() == ControllerNotAnswering {
+				r.add(model.Finding{}, "no controller stays: one broker after the other is elected, and resigns")
+			}
+		},
+		Frame: func(r *finder, f *model.Frame) {
+			if f.Mode.Beside() && f.Alert != "" {
+				r.add(model.Finding{}, "%s", f.Alert)
+			}
+		},
+		Advice: "look into controller.log of the broker that was last elected",
+	},
+	{
+		Kind: ControllerNotDraining, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "there are requests that a working controller would have handled long ago",
+		Cluster: func(r *finder) {
+			if id := r.status().ID; r.controllerTrouble() == ControllerNotDraining {
+				r.add(ofBroker(id), "the controller, broker %d, has stopped working", id)
+			}
+		},
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			x.Holds, x.Resumes = true, []advice{moveController()}
+			if n := c.children(model.IsrChangeNotificationPath); n > 0 {
+				x.Evidence = append(x.Evidence, c.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), ""))
+			}
+			if c.lookup(model.PreferredReplicaElectionPath).Exists {
+				x.Evidence = append(x.Evidence, c.at(model.PreferredReplicaElectionPath, "a request for a preferred election", ""))
+			}
+		},
+		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
+	},
+	{
+		Kind: ControllerWatchLost, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "the controller does not notice some changes, because a znode that it watches was deleted and created again",
+		Cluster: func(r *finder) {
+			if r.controllerTrouble() == ControllerWatchLost {
+				w := r.lostWatch()
+				r.add(ofZnode(w.path), "the controller, broker %d, does not notice %s, because %s was deleted and created again", r.status().ID, w.misses, w.path)
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			role, _ := c.data(model.ControllerPath)
+			z, _ := c.data(f.Path)
+			x.Holds, x.Resumes = true, []advice{moveController()}
+			x.Evidence = []model.Evidence{c.at(f.Path, fmt.Sprintf("created by transaction 0x%x, after the controller took over (0x%x)", z.Stat.Czxid, role.Stat.Czxid), "")}
+		},
+		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
+	},
+	{
+		Kind: ControllerEpochUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "no broker can become the controller, because `/controller_epoch` can't be read",
+		Cluster: func(r *finder) {
+			if r.controllerTrouble() == ControllerEpochUnparsable {
+				r.add(ofZnode(model.ControllerEpochPath), "no broker can become the controller, because /controller_epoch cannot be read")
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			x.Holds, x.Resumes = true, []advice{c.raiseEpoch(max(HighestEpoch(c.view), 1))}
+		},
+	},
+	{
+		Kind: KRaftController, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "a KRaft controller owns the cluster, or owned it and left `/controller` behind (info while it keeps ZooKeeper up to date)",
+		Cluster: func(r *finder) {
+			switch f, id := ofZnode(model.ControllerPath), r.status().ID; {
+			case r.controllerTrouble() != KRaftController:
+			case r.dualWrite():
+				r.add(f, "a migration to KRaft is under way: KRaft controller %d is in charge, and keeps ZooKeeper up to date", id).Severity = model.SeverityInfo
+			default:
+				r.add(f, "the KRaft controller %d owns the cluster, so no broker can be its ZooKeeper controller", id)
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			x.Holds, x.Evidence, x.Resumes = !c.dualWrite(), []model.Evidence{c.controllerEvidence()}, seeMigration()
+		},
+	},
+	{
+		Kind: ControllerEpochMissing, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "`/controller_epoch` is missing, so the next controller begins again at epoch 1",
+		Cluster: func(r *finder) {
+			if see := r.lookup(model.ControllerEpochPath); !see.Exists && see.Err == "" && r.view.TopicCount > 0 {
+				r.add(ofZnode(model.ControllerEpochPath), "/controller_epoch is missing: the next controller begins again at epoch 1, and may not change partitions of a later epoch")
+			}
+		},
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			x.Holds, x.Evidence, x.Resumes = true, []model.Evidence{c.epochEvidence()}, []advice{c.raiseEpoch(HighestEpoch(c.view))}
+		},
+	},
+	{
+		Kind: ControllerCannotStart, Severity: model.SeverityError, ByPath: true,
+		Means: "no controller could take over this cluster, because of that znode. This was tried on a copy",
+		Many:  "znodes keep every broker from becoming the controller",
+		Cluster: func(r *finder) {
+			for _, blocker := range r.facts.StartupBlockers {
+				if blocker.Path != model.ControllerEpochPath { // ControllerEpochUnparsable says so
+					r.add(model.Finding{Path: blocker.Path}, "%s", r.blockerText(&blocker))
+				}
+			}
+		},
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			i := slices.IndexFunc(c.facts.StartupBlockers, func(b state.ZnodeError) bool { return b.Path == f.Path })
+			*x = c.blockerCause(&c.facts.StartupBlockers[i])
+		},
+	},
+	{
+		Kind: ISRNotificationsPending, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Means: "the controller has not read the notifications about in-sync replicas",
+		Cluster: func(r *finder) {
+			if n := len(r.znodesOf(model.IsrChangeZnode)); n > 0 {
+				r.add(model.Finding{Path: model.IsrChangeNotificationPath, Count: n}, "the controller has not read %s about in-sync replicas", model.Plural(n, "notification"))
+			}
+		},
+		Behind:   causeWords(string(ControllerNotDraining)),
+		Remedies: usualRemedies,
+		Goal:     func(after *Checker, f *model.Finding) bool { return f.Count >= backlog && after.children(f.Path) == 0 }, // a few go by themselves
+	},
+}
+
+func removeControllerZnode(c *Checker, _ *model.Finding, x *model.Cause) {
+	x.Holds, x.Evidence, x.Resumes = true, []model.Evidence{c.controllerEvidence()}, []advice{remove(model.ControllerPath)}
+}
+
+// newControllerWorks is a goal that the move of the controller reaches by itself: a remedy counts only
+// if the copy has a controller afterwards, and a copy's controller never hangs or loses a watch.
+func newControllerWorks(*Checker, *model.Finding) bool { return true }

@@ -1,0 +1,143 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Kinds of findings about the deletion of topics.
+const (
+	DeletionBlocked          Kind = "deletion-blocked"
+	DeletionNotBlocked       Kind = "deletion-not-blocked"
+	DeletionDisabled         Kind = "deletion-disabled"
+	StaleDeleteMarker        Kind = "stale-delete-marker"
+	DeleteMarkerNotRemovable Kind = "delete-marker-not-removable"
+)
+
+var deletionRules = []Rule{
+	{
+		Kind: DeletionBlocked, Severity: model.SeverityWarning,
+		Means: "a topic is to be deleted, and something prevents that", Many: "deletions wait",
+		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
+			switch f := (model.Finding{Topic: name}); {
+			case len(blockers) == 0:
+			case blockers[0].Kind == state.DisabledDeletion:
+				r.add(f, "%s will not be deleted: delete.topic.enable is false", name)
+			default:
+				if blockers[0].Kind == state.DownBroker {
+					f.Because = because(blockers[0].Broker)
+				}
+				r.add(f, "the deletion of %s waits for %s", name, model.FirstOf(blockers, numbersShown, ", "))
+			}
+		}),
+		Frame: checkHeldDeletions,
+		Logged: func(r *finder, _ *model.Frame) {
+			for t := range r.view.Topics() {
+				if r.view.TopicsIneligibleForDeletion.Has(t.Name) {
+					r.add(model.Finding{Topic: t.Name}, "the deletion of %s is stuck: %s", t.Name, r.view.IneligibleReason(t.Name).Text())
+				}
+			}
+		},
+		Since: sinceRequested, Behind: anyHolding,
+		Remedies: usualRemedies,
+		Goal:     func(after *Checker, f *model.Finding) bool { return !after.view.KnowsTopic(f.Topic) },
+	},
+	{
+		Kind: DeletionNotBlocked, Severity: model.SeverityInfo,
+		Means: "a topic is being deleted", Many: "topics are being deleted",
+		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
+			if len(blockers) == 0 {
+				r.add(model.Finding{Topic: name}, "%s is being deleted; if that takes more than some seconds, look at the controller", name)
+			}
+		}),
+		Since:   sinceRequested,
+		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) { x.Subject = "" }, // the answer says so
+	},
+	{
+		Kind: DeletionDisabled, Severity: model.SeverityWarning,
+		Means: "a topic is to be deleted, but `delete.topic.enable` is false: it will be kept", Many: "topics will be kept, although they are to be deleted: delete.topic.enable is false",
+		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
+			if len(blockers) > 0 && blockers[0].Kind == state.DisabledDeletion {
+				r.add(model.Finding{Topic: name}, "the request to delete %s will be dropped: delete.topic.enable is false", name)
+			}
+		}),
+		Since: sinceRequested, Behind: causeWords(string(model.DeleteTopicDisabled)),
+	},
+	{
+		Kind: StaleDeleteMarker, Severity: model.SeverityWarning,
+		Means: "a request to delete a topic was left behind: the topic is gone", Many: "requests to delete a topic were left behind",
+		Cluster: func(r *finder) {
+			for _, t := range r.topics() {
+				if t.Deleting && !t.Exists {
+					r.add(ofZnode(model.DeleteTopicPath(t.Name)), "%s is gone, but the request to delete it was left behind", t.Name)
+				}
+			}
+		},
+		Explain:  func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.staleMarkerCause(f.Topic) },
+		Remedies: usualRemedies, Goal: znodeGone,
+	},
+	{
+		Kind: DeleteMarkerNotRemovable, Severity: model.SeverityError,
+		Means: "the controller can't remove a request to delete a topic, because it has children", Many: "requests to delete a topic cannot be removed",
+		Cluster: func(r *finder) {
+			for name := range r.view.TopicsToBeDeleted.All() {
+				if path := model.DeleteTopicPath(name); r.children(path) > 0 {
+					r.add(ofZnode(path), "the controller cannot remove the request to delete %s, because there are znodes below it", name)
+				}
+			}
+		},
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Subject, x.Holds = "the controller cannot remove the request to delete it, which has children", true
+			x.Evidence = []model.Evidence{c.at(f.Path, model.Plural(c.children(f.Path), "znode")+" below it", "")}
+			below := try("delete all znodes below " + f.Path)
+			for _, z := range c.kept().below[f.Path] {
+				x.Evidence = append(x.Evidence, c.at(z.Path, "it must be deleted first", ""))
+				below.Steps = append(below.Steps, remove(z.Path).Steps...)
+			}
+			x.Resumes = []advice{below}
+		},
+	},
+}
+
+// eachDeletion makes a Rule.Cluster of a check of each topic that exists and is to be deleted.
+func eachDeletion(check func(r *finder, topic string, blockers []state.Blocker)) func(*finder) {
+	return func(r *finder) {
+		for _, t := range r.topics() {
+			if t.Deleting && t.Exists {
+				check(r, t.Name, r.znodes.Blockers(t.Name))
+			}
+		}
+	}
+}
+
+func sinceRequested(_ *Checker, f *model.Finding) []string {
+	return []string{model.DeleteTopicPath(f.Topic)}
+}
+
+// checkHeldDeletions finds deletions that wait for a reason that only kstate's own controller knows.
+func checkHeldDeletions(r *finder, f *model.Frame) {
+	if !f.Controller.Self {
+		return
+	}
+	for name := range f.View.TopicsToBeDeleted.All() {
+		switch x, silent := (model.Finding{Topic: name}), f.SilentDeleter(name); {
+		case len(r.znodes.Blockers(name)) > 0:
+		case silent != nil:
+			r.add(x, "the deletion of %s waits for broker %d", name, silent.Broker).Because = rootOf(BrokerSilent, silent.Broker)
+		case f.View.TopicsIneligibleForDeletion.Has(name):
+			r.add(x, "the deletion of %s is stuck: %s", name, f.View.IneligibleReason(name).Text()).Because = failedDir(f.View.Topic(name))
+		}
+	}
+}
+
+// failedDir names the first failed log directory with a replica of the topic, for the field Because.
+func failedDir(t *model.Topic) string {
+	for _, p := range t.Partitions() {
+		if i := slices.IndexFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.OfflineDir }); i >= 0 {
+			return rootOf(LogDirOffline, p.Replicas[i].Broker)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,120 @@
+package rules
+
+import (
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Kinds of findings about a migration to KRaft. Package migrate reports the last four on the screen,
+// where it can also ask the brokers.
+const (
+	MigrationStatePresent Kind = "migration-state-present"
+	MigrationLeftBehind   Kind = "migration-left-behind"
+	CopySkipped           Kind = "copy-skipped"
+	StateEpochAbove       Kind = "state-epoch-above-controller-epoch"
+	BrokerCutOff          Kind = "broker-cut-off"
+)
+
+var migrationRules = []Rule{
+	{
+		Kind: MigrationLeftBehind, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "`/migration` was left behind by an earlier [migration](migration.md). The next one would delete all topics",
+		Cluster: func(r *finder) {
+			if r.leftBehind() {
+				r.add(ofZnode(model.MigrationPath), "/migration was left behind by an earlier migration: the next one would copy nothing, and delete all topics")
+			}
+		},
+		Advice: "stop all KRaft controllers, then run kstate migrate back --clean",
+	},
+	{
+		Kind: MigrationStatePresent, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Means: "`/migration` exists: a migration to KRaft may have begun (info while a KRaft controller keeps ZooKeeper up to date)",
+		Cluster: func(r *finder) {
+			if !r.lookup(model.MigrationPath).Exists {
+				return
+			}
+			text, _ := r.migrationState()
+			if f := r.add(ofZnode(model.MigrationPath), "%s", text); r.dualWrite() {
+				f.Severity = model.SeverityInfo // a migration that goes well
+			}
+		},
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{c.at(model.MigrationPath, "the state of a migration", "")}
+			_, x.Resumes = c.migrationState()
+		},
+	},
+	{
+		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "after the way back from a migration, the controller can't change some partitions (KAFKA-20488; a warning before that)",
+		Cluster: func(r *finder) {
+			switch f := ofZnode(model.MigrationPath); {
+			case r.znodes == nil || !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes):
+			case r.dualWrite():
+				r.add(f, "if you take the migration back by deleting znodes, the controller can't change some partitions (KAFKA-20488)").Severity = model.SeverityWarning
+			case !r.view.KRaft: // else the migration may be finalized, and then it does not matter
+				r.add(f, "the controller can't change some partitions since a migration was taken back (KAFKA-20488)")
+			}
+		},
+		Advice: "let kstate migrate back raise the controller's epoch",
+	},
+	{
+		Kind: CopySkipped, Severity: model.SeverityError,
+		Means: "only on the screen, with `--bootstrap-server`: a migration has copied nothing, and is about to delete all topics",
+	},
+	{
+		Kind: BrokerCutOff, Severity: model.SeverityError,
+		Means: "only on the screen, with `--bootstrap-server`: a migration was finalized while a broker ran in ZooKeeper mode",
+	},
+}
+
+// leftBehind: /migration says that metadata was copied, and no KRaft controller owns the cluster.
+func (c *Checker) leftBehind() bool {
+	z, ok := c.data(model.MigrationPath)
+	m, err := model.DecodeMigration(z.Path, z.Data)
+	status := c.status().Status
+	return ok && err == nil && m.KRaftMetadataOffset > 0 && status != model.ControllerKRaft && status != model.ControllerUnparsable
+}
+
+// EpochAboveController tells whether a partition's state is from a later epoch than that of the ZooKeeper
+// controller: of the present one or, while a KRaft controller owns the cluster, of the next one.
+func EpochAboveController(s *state.Cluster) bool {
+	epoch := max(0, s.Controller().Epoch)
+	if s.View().KRaft {
+		return HighestEpoch(s.View())-1 > epoch
+	}
+	return HighestEpoch(s.View()) > epoch
+}
+
+// HighestEpoch is the highest controller epoch in any state znode, or 0.
+func HighestEpoch(v *model.View) (highest int32) {
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			if p.Leadership != nil {
+				highest = max(highest, p.Leadership.ControllerEpoch)
+			}
+		}
+	}
+	return highest
+}
+
+// migrationState says how far a migration to KRaft is, by its znode.
+func (c *Checker) migrationState() (text string, todo []advice) {
+	z, ok := c.data(model.MigrationPath)
+	m, err := model.DecodeMigration(z.Path, z.Data)
+	switch {
+	case !ok:
+		return "/migration exists, but kstate cannot read how far the migration to KRaft is", seeMigration()
+	case len(z.Data) == 0:
+		return "/migration exists, but has no data: no migration has begun, and none can while it is there",
+			advise("delete /migration before you begin a migration to KRaft; kstate migrate check says what else is in the way")
+	case err != nil:
+	case c.dualWrite():
+		return "/migration exists, because a migration to KRaft is under way", seeMigration()
+	case c.leftBehind():
+		return "/migration exists, although no KRaft controller owns the cluster", seeMigration()
+	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
+		return "/migration exists, but has only -1: KRaft controllers are there, and none has taken over. They wait until every broker has registered with them",
+			advise("restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
+	}
+	return "/migration exists: a migration to KRaft has begun", seeMigration()
+}

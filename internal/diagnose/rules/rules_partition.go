@@ -1,0 +1,356 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// Kinds of findings about partitions.
+const (
+	OfflinePartition        Kind = "offline-partition"
+	PartitionNotInitialized Kind = "partition-not-initialized"
+	UncleanElectionImminent Kind = "unclean-election-imminent"
+	UnderMinISR             Kind = "under-min-isr"
+	UnderReplicated         Kind = "under-replicated"
+	MinISRAboveReplicas     Kind = "min-isr-above-replicas"
+	LeaderNotPreferred      Kind = "leader-not-preferred"
+	LeaderRecovering        Kind = "leader-recovering"
+	LeaderNotInISR          Kind = "leader-not-in-isr"
+	ISREmpty                Kind = "isr-empty"
+	ISRMemberDown           Kind = "isr-member-down"
+	ISRMemberNotAssigned    Kind = "isr-member-not-assigned"
+	StateZnodeUnparsable    Kind = "state-znode-unparsable"
+	StateFromNewerEpoch     Kind = "state-from-newer-controller-epoch"
+	ReplicaOnMissingBroker  Kind = "replica-on-missing-broker"
+	AssignmentEmpty         Kind = "assignment-empty"
+	InvalidReplicaID        Kind = "invalid-replica-id"
+	DuplicateReplica        Kind = "duplicate-replica"
+)
+
+var partitionRules = []Rule{
+	{
+		Kind: OfflinePartition, Severity: model.SeverityError, Needs: CurrentStates,
+		Means: "a partition has no leader that is up", Many: "partitions are offline",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			switch {
+			case !r.isNeeded(tp, p, model.OfflinePartition):
+			case r.view.KRaft:
+				r.add(ofPartition(tp), "%s is offline: %s", tp, r.leaderless(tp, p).Subject)
+			default:
+				r.add(ofPartition(tp), "%s is offline: %s", tp, r.whyNotOnline(tp, p)).Because = r.lastLeaderDown(p)
+			}
+		},
+		Logged: func(r *finder, _ *model.Frame) {
+			for tp, p := range neededPartitions(r.view) {
+				if p.State == model.OfflinePartition {
+					r.add(ofPartition(tp), "%s is offline", tp)
+				}
+			}
+		},
+		Since: func(c *Checker, f *model.Finding) []string {
+			if c.view.Partition(partitionOf(f)).Leader() != model.NoLeader {
+				return nil // a broker that goes leaves no time
+			}
+			return sinceItsState(c, f)
+		},
+		Behind:   anyHolding,
+		Remedies: []Proposer{startBrokers, anotherController, electUncleanly}, Goal: whenOnline(nil),
+	},
+	{
+		Kind: PartitionNotInitialized, Severity: model.SeverityError,
+		Means: "a partition never had a leader", Many: "partitions never had a leader",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if r.isNeeded(tp, p, model.NewPartition) {
+				r.add(ofPartition(tp), "%s has no leader: %s", tp, r.whyNotOnline(tp, p)).Because = r.firstDown(p.Assignment.Replicas)
+			}
+		},
+		Frame:    checkUntoldLeaders,
+		Behind:   anyHolding,
+		Remedies: usualRemedies, Goal: whenOnline(nil),
+	},
+	{
+		Kind: UncleanElectionImminent, Severity: model.SeverityError,
+		Means: "the next election loses records: only replicas that are out of sync are up, and unclean election is enabled", Many: "partitions lose records in the next election",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if !r.isNeeded(tp, p, model.OfflinePartition) {
+				return
+			}
+			if v := r.elected(tp, model.OfflineStrategy); v != nil && v.Unclean {
+				r.add(ofPartition(tp), "the next election makes broker %d the leader of %s, and loses records", v.New.Leader, tp).Because = r.lastLeaderDown(p)
+			}
+		},
+		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+			fix := "set unclean.leader.election.enable=false for the topic"
+			if inSync := c.returning(p); len(inSync) > 0 {
+				fix = "start " + brokers(inSync)
+			}
+			x.Subject, x.Holds = "the next election loses records"+c.loss(tp, p), true
+			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting, "false")}
+			x.Resumes = advise(fix + " before any other broker starts or stops, and before the controller changes")
+		}),
+		Remedies: usualRemedies, Goal: whenOnline(nil),
+	},
+	{
+		Kind: StateFromNewerEpoch, Severity: model.SeverityError,
+		Means: "a later controller epoch wrote a partition's state, so the controller may not change it",
+		Many:  "partitions were changed by a later controller epoch, so the controller may not change them",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if r.fromLaterEpoch(p) {
+				r.add(ofZnode(model.TopicPartitionStatePath(tp)), "the controller may not change %s: its state is from controller epoch %d, and /controller_epoch is %d", tp, p.Leadership.ControllerEpoch, r.view.Epoch)
+			}
+		},
+		Explain: ofItsPartition(func(c *Checker, _ model.TopicPartition, p *model.Partition, x *model.Cause) { c.newerEpoch(x, p) }),
+		Behind:  causeWords(state.NewerControllerEpoch),
+	},
+	{
+		Kind: UnderMinISR, Severity: model.SeverityError, Needs: CurrentStates,
+		Means: "fewer replicas are in sync than `min.insync.replicas` asks for, so producers with acks=all are refused", Many: "partitions refuse producers with acks=all",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if !r.isNeeded(tp, p, model.OnlinePartition) {
+				return
+			}
+			if least := r.minISR.Effective(tp.Topic, p); len(p.ISR()) < least {
+				r.add(ofPartition(tp), "%s refuses producers with acks=all: it has %s in sync and needs %d", tp, model.Plural(len(p.ISR()), "replica"), least).Because = r.firstDown(outOfSync(p))
+			}
+		},
+		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+			inSync := len(p.ISR())
+			x.Subject = fmt.Sprintf("producers with acks=all are refused: it has %s in sync and needs %d", model.Plural(inSync, "replica"), c.minISR.Effective(tp.Topic, p))
+			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR, "1")}
+			x.BlockedBy, x.Resumes, _ = c.catchUp(tp, p)
+			lower := fmt.Sprintf("set min.insync.replicas of the topic to %d; fewer copies then protect new records", inSync)
+			x.Resumes = append(x.Resumes, c.setSetting(lower, tp.Topic, config.MinISR, strconv.Itoa(inSync)))
+		}),
+		Remedies: usualRemedies,
+		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {
+			return len(p.ISR()) >= after.minISR.Effective(tp.Topic, p)
+		}),
+	},
+	{
+		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: CurrentStates,
+		Means: "not all replicas are in sync", Many: "partitions are under-replicated",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if !r.isNeeded(tp, p, model.OnlinePartition) || len(p.ISR()) >= len(p.Assignment.Origin()) {
+				return
+			}
+			out, without := outOfSync(p), ""
+			if len(out) > 0 {
+				without = ", without " + brokers(out)
+			}
+			f := r.add(ofPartition(tp), "%s has only %d of %s in sync%s", tp, len(p.ISR()), model.Plural(len(p.Assignment.Origin()), "replica"), without)
+			f.Because = cmp.Or(r.firstDown(out), r.replication().root())
+		},
+		Logged: func(r *finder, _ *model.Frame) {
+			for tp, p := range neededPartitions(r.view) {
+				if p.State != model.OfflinePartition && p.IsUnderReplicated() {
+					r.add(ofPartition(tp), "%s was last logged with only %s in sync", tp, model.JoinIDs(p.ISR()))
+				}
+			}
+		},
+		Since: sinceItsState,
+		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+			var outages []model.Evidence
+			x.BlockedBy, x.Resumes, outages = c.catchUp(tp, p)
+			x.Evidence = append([]model.Evidence{c.stateEvidence(tp)}, outages...)
+		}),
+		Remedies: usualRemedies,
+		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
+			return len(p.ISR()) >= len(p.Assignment.Origin())
+		}),
+	},
+	{
+		Kind: MinISRAboveReplicas, Severity: model.SeverityWarning, Needs: CurrentStates,
+		Means: "`min.insync.replicas` is greater than the number of replicas. Before Kafka 3.7, producers with acks=all are refused (info if the brokers are known to be newer)",
+		Many:  "partitions have fewer replicas than min.insync.replicas",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if !r.isNeeded(tp, p, model.OnlinePartition) {
+				return
+			}
+			have := len(p.Assignment.Replicas)
+			if wanted, _ := r.minISR.Setting(tp.Topic, p.Leader()); wanted > have && have > 0 {
+				f := r.add(ofPartition(tp), "%s has only %s for min.insync.replicas=%d: before Kafka 3.7, producers with acks=all are refused", tp, model.Plural(have, "replica"), wanted)
+				if r.release().Has(model.IBP_3_7_IV0) {
+					f.Severity = model.SeverityInfo
+				}
+			}
+		},
+		Advice: "lower min.insync.replicas of the topic, or add replicas",
+	},
+	{
+		Kind: LeaderRecovering, Severity: model.SeverityWarning,
+		Means: "an unclean election has lost records", Many: "partitions have lost records in an unclean election",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
+				r.add(ofPartition(tp), "%s has lost records in an unclean election", tp)
+			}
+		},
+		Since: sinceItsState, Advice: "wait until the leader has recovered",
+	},
+	{
+		Kind: LeaderNotInISR, Severity: model.SeverityError,
+		Means: "the leader is not among the in-sync replicas", Many: "partitions have a leader that is not in sync",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if len(p.ISR()) > 0 && p.Leader() >= 0 && !slices.Contains(p.ISR(), p.Leader()) {
+				r.add(ofPartition(tp), "the leader of %s, broker %d, is not in the ISR", tp, p.Leader())
+			}
+		},
+		Since: sinceItsState, Advice: "elect another leader",
+	},
+	{
+		Kind: ISREmpty, Severity: model.SeverityError,
+		Means: "no replica is in sync", Many: "partitions have no in-sync replica",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if p.Leadership != nil && len(p.ISR()) == 0 {
+				r.add(ofPartition(tp), "no replica of %s is in sync", tp)
+			}
+		},
+		Since:    sinceItsState,
+		Remedies: usualRemedies,
+		Goal:     whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return len(p.ISR()) > 0 }),
+	},
+	{
+		Kind: ISRMemberDown, Severity: model.SeverityWarning,
+		Means: "a replica counts as in sync, although its broker is down", Many: "partitions still count a broker as in sync that is down",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			for _, id := range p.ISR() {
+				if id != p.Leader() && p.State == model.OnlinePartition && !r.view.IsLiveOrShuttingDown(id) && slices.Contains(p.Assignment.Replicas, id) {
+					r.add(ofReplica(tp, id), "broker %d is down, but still counts as in sync for %s: the controller has not removed it", id, tp).Because = because(id)
+				}
+			}
+		},
+		Explain:  func(_ *Checker, _ *model.Finding, x *model.Cause) { x.Resumes = []advice{moveController()} },
+		Remedies: usualRemedies,
+		Goal: whenOnline(func(after *Checker, _ model.TopicPartition, p *model.Partition) bool {
+			return !slices.ContainsFunc(p.ISR(), func(id int32) bool { return !after.view.IsLive(id) })
+		}),
+	},
+	{
+		Kind: ISRMemberNotAssigned, Severity: model.SeverityError,
+		Means: "an in-sync replica does not belong to the partition", Many: "in-sync replicas do not belong to their partition",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			for _, id := range model.Without(p.ISR(), p.Assignment.Replicas) {
+				r.add(ofReplica(tp, id), "broker %d is in the ISR of %s, but has no replica of it", id, tp)
+			}
+		},
+		Since: sinceItsState,
+	},
+	{
+		Kind: StateZnodeUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "a partition's state can't be read", Many: "partitions have a state that cannot be read",
+		Cluster: func(r *finder) {
+			for _, bad := range r.undecodable(model.PartitionStateZnode) {
+				f := ofZnode(bad.Path)
+				r.add(f, "the state of %s cannot be read", f.Partition)
+			}
+		},
+		Since: sinceItsZnode,
+	},
+	{
+		Kind: ReplicaOnMissingBroker, Severity: model.SeverityWarning,
+		Means: "a replica is on a broker that is down", Many: "replicas are on brokers that are down",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			for i, id := range p.Assignment.Replicas {
+				if id >= 0 && !r.view.IsLiveOrShuttingDown(id) && !slices.Contains(p.Assignment.Replicas[:i], id) {
+					r.add(ofReplica(tp, id), "%s has a replica on broker %d, which is down", tp, id).Because = because(id)
+				}
+			}
+		},
+		Behind: causeWords(string(UnderReplicated), string(ISRMemberDown), string(OfflinePartition), string(ReassignmentTargetMissing), string(model.OfflineReplicas),
+			BrokerNotRegistered, state.NoLiveReplica, state.NoLiveIsrMember, state.LeaderNotLive),
+	},
+	{
+		Kind: AssignmentEmpty, Severity: model.SeverityError,
+		Means: "a partition has no replicas", Many: "partitions have no replicas",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			if len(p.Assignment.Replicas) == 0 {
+				r.add(ofPartition(tp), "%s has no replicas", tp)
+			}
+		},
+		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) { x.Resumes = assignReplicas(partitionOf(f)) },
+	},
+	{
+		Kind: InvalidReplicaID, Severity: model.SeverityError,
+		Means: "a replica has a negative broker id", Many: "replicas have a negative broker id",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			for i, id := range p.Assignment.Replicas {
+				if id < 0 && !slices.Contains(p.Assignment.Replicas[:i], id) {
+					r.add(ofReplica(tp, id), "%s has a replica on broker %d, which cannot exist", tp, id)
+				}
+			}
+		},
+		Advice: "reassign the partition to brokers that exist",
+	},
+	{
+		Kind: DuplicateReplica, Severity: model.SeverityError,
+		Means: "a partition has two replicas on one broker", Many: "partitions have two replicas on one broker",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			for i, id := range p.Assignment.Replicas {
+				if slices.Contains(p.Assignment.Replicas[:i], id) {
+					r.add(ofPartition(tp), "%s has two replicas on broker %d", tp, id)
+				}
+			}
+		},
+		Advice: "reassign the partition to different brokers",
+	},
+	{
+		Kind: LeaderNotPreferred, Severity: model.SeverityInfo, Needs: CurrentStates,
+		Means: "the leader is not the first replica in the list", Many: "partitions are not led by their preferred broker",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			replicas := p.Assignment.Replicas
+			if r.isNeeded(tp, p, model.OnlinePartition) && len(replicas) > 0 && p.Leader() != replicas[0] && !model.HasPreferredLeader(p.Assignment, p.Leadership) {
+				r.add(ofPartition(tp), "%s is led by broker %d, not by its preferred broker %d", tp, p.Leader(), replicas[0]).Because = r.firstDown(replicas[:1])
+			}
+		},
+		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainNotPreferred),
+		Remedies: []Proposer{startBrokers, electPreferred, anotherController},
+		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
+			return model.HasPreferredLeader(p.Assignment, p.Leadership)
+		}),
+	},
+}
+
+// ofItsPartition makes a Rule.Explain of a function that needs the finding's partition.
+func ofItsPartition(explain func(*Checker, model.TopicPartition, *model.Partition, *model.Cause)) func(*Checker, *model.Finding, *model.Cause) {
+	return func(c *Checker, f *model.Finding, x *model.Cause) {
+		tp := partitionOf(f)
+		explain(c, tp, c.view.Partition(tp), x)
+	}
+}
+
+// isNeeded tells whether a partition is in this state, and its topic is not being deleted. Between two
+// steps of a controller, a partition may be online or offline without a leader in its memory: no
+// rule judges that.
+func (c *Checker) isNeeded(tp model.TopicPartition, p *model.Partition, in model.PartitionState) bool {
+	return p.State == in && (p.Leadership != nil || in == model.NewPartition) && !c.view.IsQueued(tp.Topic)
+}
+
+func outOfSync(p *model.Partition) []int32 { return model.Without(p.Assignment.Origin(), p.ISR()) }
+
+// lastLeaderDown is the field Because of a finding about an offline partition.
+func (c *Checker) lastLeaderDown(p *model.Partition) string {
+	return c.firstDown(append([]int32{p.Leader()}, p.ISR()...))
+}
+
+// fromLaterEpoch tells whether the controller may not change a partition's state.
+func (c *Checker) fromLaterEpoch(p *model.Partition) bool {
+	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.noEpoch()
+}
+
+// checkUntoldLeaders finds partitions whose first leader was written without kstate's controller
+// knowing. No broker was told of them.
+func checkUntoldLeaders(r *finder, f *model.Frame) {
+	if !f.Controller.Self || f.At != nil || f.QueueLen > 0 || f.View.PartitionCounts[model.NewPartition] == 0 {
+		return
+	}
+	for tp, p := range neededPartitions(f.View) {
+		if p.State == model.NewPartition && r.view.PartitionState(tp) == model.OnlinePartition {
+			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp).Try = untried(moveController().Do, model.MoveController{})
+		}
+	}
+}

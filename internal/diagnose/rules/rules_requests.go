@@ -1,0 +1,221 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// Kinds of findings about elections and reassignments.
+const (
+	ElectionPending               Kind = "preferred-election-pending"
+	ElectionUnparsable            Kind = "preferred-election-unparsable"
+	ReassignmentInProgress        Kind = "reassignment-in-progress"
+	ReassignmentThrottled         Kind = "reassignment-throttled"
+	ReassignmentTargetMissing     Kind = "reassignment-target-missing"
+	ReassignmentCompleteInISR     Kind = "reassignment-complete-in-isr"
+	ReassignmentZnodePresent      Kind = "reassignment-znode-present"
+	ReassignmentUnparsable        Kind = "reassignment-unparsable"
+	ReassignmentEntryStale        Kind = "reassignment-entry-stale"
+	ReassignmentDuplicateReplicas Kind = "reassignment-duplicate-replicas"
+)
+
+var requestRules = []Rule{
+	{
+		Kind: ElectionPending, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Means: "a preferred election was requested and not done yet. No other is possible meanwhile",
+		Cluster: func(r *finder) {
+			if list, there, err := r.requestedElection(); there && err == nil {
+				r.add(ofZnode(model.PreferredReplicaElectionPath), "a preferred election of %s has not been done yet, and no other is possible before that", model.Plural(len(list), "partition"))
+			}
+		},
+		Since: sinceItsZnode, Advice: "wait until the controller has done it and deleted the znode", Explain: (*Checker).explainPendingElection,
+		Remedies: usualRemedies, Goal: znodeGone,
+	},
+	{
+		Kind: ElectionUnparsable, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Means: "a request for a preferred election can't be read",
+		Cluster: func(r *finder) {
+			if _, _, err := r.requestedElection(); err != nil {
+				r.add(ofZnode(model.PreferredReplicaElectionPath), "the request for a preferred election cannot be read, and no other is possible while it is there")
+			}
+		},
+		Since: sinceItsZnode, Explain: adviseRemoval,
+		Remedies: usualRemedies, Goal: znodeGone,
+	},
+	{
+		Kind: ReassignmentThrottled, Severity: model.SeverityInfo,
+		Means: "a partition is being moved, and the copying is limited", Many: "partitions are being moved, and the copying is throttled",
+		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
+			if limits := r.throttle(tp, p); m.stage == copying && len(limits) > 0 {
+				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says)
+			}
+		}),
+		Explain: ofItsPartition((*Checker).explainMove),
+	},
+	{
+		Kind: ReassignmentInProgress, Severity: model.SeverityInfo,
+		Means: "a partition is being moved", Many: "partitions are being moved",
+		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
+			switch to := brokers(p.Assignment.Target()); {
+			case len(m.addedDown) > 0: // ReassignmentTargetMissing says so
+			case m.stage == toNobody:
+				r.add(ofPartition(tp), "%s is being removed from all its brokers", tp)
+			case m.stage == withoutLeader:
+				r.add(ofPartition(tp), "%s is being moved to %s, and that waits until it has a leader", tp, to)
+			case m.stage == targetsOffline:
+				r.add(ofPartition(tp), "%s is being moved to %s, and that waits for %s, which %s down", tp, to, brokers(m.offline), is(len(m.offline))).Because = r.firstDown(m.offline)
+			case m.stage == copying:
+				r.add(ofPartition(tp), "%s is being moved to %s", tp, to)
+			}
+		}),
+		Since: sinceAssigned, Explain: ofItsPartition((*Checker).explainMove),
+	},
+	{
+		Kind: ReassignmentTargetMissing, Severity: model.SeverityError,
+		Means: "a partition is being moved to a broker that is down", Many: "partitions cannot be moved to a broker that is down",
+		Partition: eachMove(func(r *finder, tp model.TopicPartition, _ *model.Partition, m move) {
+			for _, id := range m.addedDown {
+				r.add(ofReplica(tp, id), "%s cannot be moved to broker %d, which is down", tp, id).Because = because(id)
+			}
+		}),
+		Explain:  ofItsPartition((*Checker).explainMove),
+		Remedies: []Proposer{startBrokers, anotherController, cancelMoves}, Goal: moveEnded,
+	},
+	{
+		Kind: ReassignmentCompleteInISR, Severity: model.SeverityWarning,
+		Means: "a partition has been moved, and the controller has not noticed", Many: "partitions have been moved, and the controller has not noticed",
+		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
+			if m.stage == copied && len(m.addedDown) == 0 {
+				r.add(ofPartition(tp), "%s has been moved to %s, and the controller has not noticed", tp, brokers(p.Assignment.Target()))
+			}
+		}),
+		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainMove),
+		Remedies: []Proposer{anotherController}, Goal: moveEnded,
+	},
+	{
+		Kind: ReassignmentZnodePresent, Severity: model.SeverityInfo, Needs: AnyCluster,
+		Means: "a reassignment was requested and not done yet",
+		Cluster: func(r *finder) {
+			list, there, err := r.requestedMoves()
+			waiting := slices.DeleteFunc(slices.Clone(list), func(e model.PartitionReassignment) bool {
+				return r.view.Assignment(e.TopicPartition).IsBeingReassigned()
+			})
+			switch f := ofZnode(model.ReassignPartitionsPath); {
+			case !there || err != nil:
+			case len(waiting) > 0 || len(list) == 0:
+				r.add(f, "a reassignment of %s has been requested and not begun", model.Plural(len(waiting), "partition"))
+			default:
+				r.add(f, "the request to move %s stays in ZooKeeper until that is done", model.Plural(len(list), "partition"))
+			}
+		},
+		Since:  sinceItsZnode,
+		Advice: "wait until the controller has finished and deleted the znode. Do not overwrite it: the controller reads it only when it is created",
+	},
+	{
+		Kind: ReassignmentUnparsable, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Means: "a request for a reassignment can't be read",
+		Cluster: func(r *finder) {
+			if _, _, err := r.requestedMoves(); err != nil {
+				r.add(ofZnode(model.ReassignPartitionsPath), "the request for a reassignment cannot be read, and no other is possible while it is there")
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			_, _, err := c.requestedMoves()
+			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, unreadable(f.Path, err.Error()), "")}, []advice{remove(f.Path)}
+		},
+	},
+	{
+		Kind: ReassignmentEntryStale, Severity: model.SeverityWarning, Needs: CurrentStates,
+		Means: "a requested reassignment has no effect", Many: "requested reassignments have no effect",
+		Cluster: func(r *finder) {
+			list, _, _ := r.requestedMoves()
+			for _, e := range list {
+				switch f, p := ofPartition(e.TopicPartition), r.view.Partition(e.TopicPartition); {
+				case p == nil || p.Assignment == nil:
+					r.add(f, "the reassignment of %s has no effect: there is no such partition", e.TopicPartition)
+				case r.view.IsQueued(e.Topic):
+					r.add(f, "the reassignment of %s has no effect: its topic is being deleted", e.TopicPartition)
+				case slices.Equal(p.Assignment.Target(), e.Replicas) && !p.Reassigning:
+					r.add(f, "the reassignment of %s has no effect: it already has these replicas", e.TopicPartition)
+				}
+			}
+		},
+		Explain: showRequestedMoves,
+	},
+	{
+		Kind: ReassignmentDuplicateReplicas, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "a requested reassignment lists a broker twice", Many: "requested reassignments list a broker twice",
+		Cluster: func(r *finder) {
+			list, _, _ := r.requestedMoves()
+			for _, e := range list {
+				if model.Repeats(e.Replicas) {
+					r.add(ofPartition(e.TopicPartition), "the reassignment of %s lists a broker twice: %s", e.TopicPartition, model.JoinIDs(e.Replicas))
+				}
+			}
+		},
+		Explain: showRequestedMoves,
+	},
+}
+
+// eachMove makes a Rule.Partition of a check of each partition that is being moved.
+func eachMove(check func(*finder, model.TopicPartition, *model.Partition, move)) func(*finder, model.TopicPartition, *model.Partition) {
+	return func(r *finder, tp model.TopicPartition, p *model.Partition) {
+		if p.Reassigning {
+			check(r, tp, p, r.moveOf(tp, p))
+		}
+	}
+}
+
+var moveEnded = whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return !p.Reassigning })
+
+func sinceAssigned(_ *Checker, f *model.Finding) []string {
+	return []string{model.TopicPath(partitionOf(f).Topic)}
+}
+
+// adviseRemoval is a Rule.Explain for a znode that only has to go.
+func adviseRemoval(_ *Checker, f *model.Finding, x *model.Cause) {
+	x.Resumes = []advice{remove(f.Path)}
+}
+
+func showRequestedMoves(c *Checker, _ *model.Finding, x *model.Cause) {
+	x.Evidence = []model.Evidence{c.at(model.ReassignPartitionsPath, "a request for reassignments", "")}
+}
+
+// requestedElection reads /admin/preferred_replica_election.
+func (c *Checker) requestedElection() (list []model.TopicPartition, there bool, err error) {
+	z, there := c.data(model.PreferredReplicaElectionPath)
+	if !there {
+		return nil, false, nil
+	}
+	if list, err = model.DecodePreferredReplicaElection(z.Path, z.Data); err == nil {
+		err = model.WhyNotJSON(z.Path, z.Data)
+	}
+	return list, true, err
+}
+
+// requestedMoves reads /admin/reassign_partitions.
+func (c *Checker) requestedMoves() (list []model.PartitionReassignment, there bool, err error) {
+	z, there := c.data(model.ReassignPartitionsPath)
+	if !there {
+		return nil, false, nil
+	}
+	list, err = model.DecodeReassignPartitions(z.Path, z.Data)
+	return list, true, err
+}
+
+// explainPendingElection: a request that names a partition without a leader makes the event fail, and
+// a new controller cannot start.
+func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
+	x.Evidence = []model.Evidence{c.at(f.Path, "a request for a preferred election", "")}
+	list, _, _ := c.requestedElection()
+	for _, tp := range list {
+		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !(c.view.IsQueued(tp.Topic) && c.znodes == nil) {
+			x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
+			x.Holds, x.Evidence, x.Resumes = true, append(x.Evidence, c.stateEvidence(tp)), []advice{remove(f.Path)}
+			return
+		}
+	}
+}

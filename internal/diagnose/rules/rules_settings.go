@@ -1,0 +1,211 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// Kinds of findings about settings.
+const (
+	TopicSettingInvalid   Kind = "topic-setting-invalid"
+	SettingStopsBrokers   Kind = "topic-setting-stops-brokers"
+	SettingMayStopBrokers Kind = "topic-setting-may-stop-brokers"
+	ConfigUnparsable      Kind = "config-unparsable"
+	OrphanTopicConfig     Kind = "orphan-topic-config"
+	OrphanBrokerConfig    Kind = "orphan-broker-config"
+	LeftoverThrottle      Kind = "leftover-throttle"
+	ConfigChangesPending  Kind = "config-changes-pending"
+)
+
+var settingRules = []Rule{
+	{
+		Kind: TopicSettingInvalid, Severity: model.SeverityError,
+		Means: "a topic's setting is invalid. While no in-sync replica of one of its partitions is up, the controller elects no leader for any partition",
+		Many:  "topics have an invalid setting",
+		Topic: func(r *finder, t *model.Topic) {
+			if len(r.topicSettings(t.Name)) == 0 {
+				return
+			}
+			z, _ := r.data(model.TopicConfigPath(t.Name))
+			if _, err := engine.UncleanAllowed(nil, z); err != nil {
+				r.add(ofZnode(z.Path), "a setting of %s is invalid: %v", t.Name, err)
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
+			x.Resumes = advise("correct the setting in " + f.Path)
+		},
+	},
+	{
+		Kind: SettingStopsBrokers, Severity: model.SeverityError,
+		Means: "no broker can start while a topic has this setting, not even one without a replica of it. Brokers that run go on",
+		Many:  "topics have a setting with which no broker starts",
+		Topic: func(r *finder, t *model.Topic) {
+			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Certainly {
+				r.add(ofZnode(model.TopicConfigPath(t.Name)), "no broker can start, because of a setting of %s: %s", t.Name, fatal.problems[0].Text)
+			}
+		},
+		Cluster: func(r *finder) {
+			for _, topic := range r.orphanedSettings() {
+				if fatal, path := r.fatalLeftovers(topic), model.TopicConfigPath(topic); fatal.certainty == engine.Certainly {
+					r.add(ofZnode(path), "no broker can start until you delete %s, which belongs to no topic: %s", path, fatal.problems[0].Text)
+				}
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			if !c.lookup(model.TopicPath(f.Topic)).Exists {
+				adviseRemoval(c, f, x)
+				return
+			}
+			fatal, rest := c.fatalSettings(f.Topic), maps.Clone(c.topicSettings(f.Topic))
+			for _, p := range fatal.problems {
+				delete(rest, p.Setting)
+			}
+			do := fatal.removal(f.Path)
+			if slices.ContainsFunc(fatal.problems, func(p engine.TopicConfigProblem) bool { return p.Setting == "remote.storage.enable" }) { // records in the remote tier would be out of reach
+				do = "switch tiered storage on again or, if the topic has never used it, " + do
+			}
+			x.Resumes = []advice{c.write(do, f.Path, model.EncodeConfig(rest))}
+		},
+	},
+	{
+		Kind: SettingMayStopBrokers, Severity: model.SeverityInfo,
+		Means: "the same, if the brokers' release or `server.properties` does not allow the setting: `--properties` tells. It is a warning while a broker is down",
+		Many:  "topics have a setting that may keep brokers from starting",
+		Topic: func(r *finder, t *model.Topic) {
+			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Perhaps {
+				path := model.TopicConfigPath(t.Name)
+				r.warnIfABrokerIsDown(r.add(ofZnode(path), "a setting of %s may keep brokers from starting: %s; if a broker fails on it, %s", t.Name, fatal.problems[0].Text, fatal.removal(path)))
+			}
+		},
+		Cluster: func(r *finder) {
+			for _, topic := range r.orphanedSettings() {
+				if fatal, path := r.fatalLeftovers(topic), model.TopicConfigPath(topic); fatal.certainty == engine.Perhaps {
+					r.warnIfABrokerIsDown(r.add(ofZnode(path), "brokers may fail to start until you delete %s, which belongs to no topic: %s", path, fatal.problems[0].Text))
+				}
+			}
+		},
+		Since: sinceItsZnode,
+	},
+	{
+		Kind: ConfigUnparsable, Severity: model.SeverityWarning, Needs: AnyCluster, ByPath: true,
+		Means: "settings can't be read", Many: "settings cannot be read",
+		Cluster: func(r *finder) {
+			for _, bad := range r.undecodable(model.ConfigEntityZnode) {
+				r.add(ofZnode(bad.Path), "the settings in %s cannot be read", bad.Path)
+			}
+		},
+		Since: sinceItsZnode, Advice: "write the settings again",
+	},
+	{
+		Kind: OrphanTopicConfig, Severity: model.SeverityWarning,
+		Means: "there are settings for a topic that does not exist; the next topic of that name gets them", Many: "settings are left of topics that do not exist",
+		Cluster: func(r *finder) {
+			for _, topic := range r.orphanedSettings() {
+				r.add(ofZnode(model.TopicConfigPath(topic)), "there are settings for %s, but no such topic", topic)
+			}
+		},
+		Advice: "delete that znode, unless the topic is just being created",
+	},
+	{
+		Kind: OrphanBrokerConfig, Severity: model.SeverityInfo,
+		Means: "there are settings for a broker that is down", Many: "settings belong to brokers that are down",
+		Cluster: func(r *finder) {
+			for _, z := range r.kept().below[model.ConfigBrokersPath] {
+				if id, ok := model.ParseID(model.ChildName(z.Path)); ok && !r.view.IsLiveOrShuttingDown(id) {
+					r.add(model.Finding{Path: z.Path, Broker: &id}, "there are settings for broker %d, which is down", id)
+				}
+			}
+		},
+	},
+	{
+		Kind: LeftoverThrottle, Severity: model.SeverityWarning,
+		Means: "a topic's replication is throttled, but it is not being reassigned", Many: "topics are throttled without being reassigned",
+		Topic: func(r *finder, t *model.Topic) {
+			if set := r.topicSettings(t.Name); t.Reassigning == 0 && set["leader.replication.throttled.replicas"]+set["follower.replication.throttled.replicas"] != "" {
+				r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
+			}
+		},
+		Advice: "remove leader.replication.throttled.replicas and follower.replication.throttled.replicas from the topic's settings",
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{c.znodeEvidence(model.TopicConfigPath(f.Topic))}
+		},
+	},
+	{
+		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: AnyCluster,
+		Means: "there are many notifications about changed settings",
+		Cluster: func(r *finder) {
+			if n := len(r.znodesOf(model.ConfigChangeZnode)); n >= backlog {
+				r.add(model.Finding{Path: model.ConfigChangesPath, Count: n}, "there are %d notifications about changed settings", n)
+			}
+		},
+	},
+}
+
+// orphanedSettings lists the topics that have settings, and do not exist.
+func (c *Checker) orphanedSettings() (topics []string) {
+	for _, z := range c.kept().below[model.ConfigTopicsPath] {
+		topic := model.ChildName(z.Path)
+		if c.view.KnowsTopic(topic) {
+			continue
+		}
+		if see := c.lookup(model.TopicPath(topic)); !see.Exists && see.Err == "" {
+			topics = append(topics, topic)
+		}
+	}
+	return topics
+}
+
+// fatalSettings are those stored settings of a topic that most certainly keep brokers from starting.
+// Brokers that run go on, so nobody notices before the next restart.
+type fatalSettings struct {
+	problems  []engine.TopicConfigProblem
+	certainty engine.Certainty
+}
+
+func (c *Checker) fatalSettings(topic string) (out fatalSettings) {
+	settings := c.topicSettings(topic)
+	if len(settings) == 0 {
+		return out
+	}
+	out.problems = engine.TopicConfigProblems(settings, c.traits())
+	for _, p := range out.problems {
+		out.certainty = max(out.certainty, p.StopsBrokers)
+	}
+	out.problems = slices.DeleteFunc(out.problems, func(p engine.TopicConfigProblem) bool { return p.StopsBrokers < out.certainty })
+	return out
+}
+
+// fatalLeftovers is fatalSettings for a topic that does not exist. Brokers read its settings from
+// Kafka 3.6 on. Kafka: LogManager.updateTopicConfig.
+func (c *Checker) fatalLeftovers(topic string) fatalSettings {
+	fatal := c.fatalSettings(topic)
+	switch release := c.release(); {
+	case release.Lacks(model.IBP_3_6_IV0):
+		return fatalSettings{}
+	case !release.Has(model.IBP_3_6_IV0):
+		fatal.certainty = min(fatal.certainty, engine.Perhaps)
+	}
+	return fatal
+}
+
+func (f fatalSettings) removal(path string) string {
+	var names []string
+	for _, p := range f.problems {
+		names = append(names, p.Setting)
+	}
+	return fmt.Sprintf("remove %s from %s", strings.Join(names, " and "), path)
+}
+
+// warnIfABrokerIsDown makes a warning of a finding that may be the reason for that.
+func (c *Checker) warnIfABrokerIsDown(f *model.Finding) {
+	if c.firstDown(c.view.Assigned()) != "" {
+		f.Severity = model.SeverityWarning
+	}
+}

@@ -1,0 +1,188 @@
+package rules
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// Kinds of findings about topics.
+const (
+	TopicZnodeUnparsable        Kind = "topic-znode-unparsable"
+	TopicZnodeWillBeOverwritten Kind = "topic-znode-will-be-overwritten"
+	TopicWithoutPartitions      Kind = "topic-without-partitions"
+	PartitionNumberMissing      Kind = "partition-number-missing"
+	ReplicaCountsDiffer         Kind = "replica-counts-differ"
+	TopicIDMissing              Kind = "topic-id-missing"
+	TopicIDDuplicate            Kind = "topic-id-duplicate"
+	TopicNameInvalid            Kind = "topic-name-invalid"
+	TopicNameCollision          Kind = "topic-name-collision"
+	OrphanPartitionZnode        Kind = "orphan-partition-znode"
+)
+
+var topicRules = []Rule{
+	{
+		Kind: TopicZnodeUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "a topic's partitions can't be read", Many: "topics cannot be read",
+		Cluster: func(r *finder) {
+			for _, bad := range r.undecodable(model.TopicZnode) {
+				f := ofZnode(bad.Path)
+				r.add(f, "the partitions of %s cannot be read", f.Topic)
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			*x = c.unparsable(f.Topic, c.unreadableTopic(f.Topic))
+		},
+	},
+	{
+		Kind: TopicZnodeWillBeOverwritten, Severity: model.SeverityError, Needs: AnyCluster,
+		Means: "the next controller replaces a topic's broken znode by one without partitions", Many: "topics lose their partitions when the controller changes",
+		Cluster: func(r *finder) {
+			for _, bad := range r.undecodable(model.TopicZnode) {
+				if f := ofZnode(bad.Path); bad.NotJSON && r.protocol().TopicIDs() {
+					r.add(f, "the next controller replaces the broken znode of %s by one without partitions", f.Topic)
+				}
+			}
+		},
+		Since: sinceItsZnode, Advice: "keep the present controller until you have written the znode again",
+	},
+	{
+		Kind: TopicWithoutPartitions, Severity: model.SeverityWarning,
+		Means: "a topic has no partitions", Many: "topics have no partitions",
+		Topic: func(r *finder, t *model.Topic) {
+			if t.PartitionCount() == 0 {
+				r.add(model.Finding{Topic: t.Name}, "%s has no partitions", t.Name)
+			}
+		},
+		Advice: "delete the topic, or write its partitions into its znode",
+	},
+	{
+		Kind: PartitionNumberMissing, Severity: model.SeverityWarning,
+		Means: "a topic's partitions are not numbered from 0 without a gap. Kafka then adds no partitions, or writes over existing ones",
+		Many:  "topics lack a partition between others",
+		Topic: func(r *finder, t *model.Topic) {
+			var gaps []int32
+			next := int32(0)
+			for n := range t.Partitions() {
+				for ; next < n && len(gaps) < numbersShown; next++ {
+					gaps = append(gaps, next)
+				}
+				next = n + 1
+			}
+			if len(gaps) > 0 {
+				r.add(model.Finding{Topic: t.Name}, "%s has no %s %s, although it has later ones: Kafka adds no partitions, or writes over existing ones", t.Name, partitionsWord(gaps), model.JoinIDs(gaps))
+			}
+		},
+		Advice: "do not add partitions to it",
+	},
+	{
+		Kind: ReplicaCountsDiffer, Severity: model.SeverityInfo,
+		Means: "the partitions of a topic have different numbers of replicas", Many: "topics have partitions with different numbers of replicas",
+		Topic:  checkReplicaCounts,
+		Advice: "reassign these partitions to as many brokers as the others",
+	},
+	{
+		Kind: TopicIDMissing, Severity: model.SeverityWarning,
+		Means: "a topic has no id, and others have one. The next controller invents one, and brokers then refuse to serve the topic", Many: "topics have lost their id",
+		Cluster: func(r *finder) {
+			byID := r.topicsByID()
+			if lost := byID[model.Uuid{}]; len(byID) > 1 && r.protocol().TopicIDs() {
+				for _, name := range lost {
+					r.add(model.Finding{Topic: name}, "%s has lost its topic id. The next controller invents one, and brokers then refuse to serve the topic", name)
+				}
+			}
+		},
+		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
+			x.Resumes = advise("write its topic_id into " + model.TopicPath(f.Topic) + " again; brokers have it in the file partition.metadata of each replica")
+		},
+	},
+	{
+		Kind: TopicIDDuplicate, Severity: model.SeverityError,
+		Means: "topics have the same id", Many: "topic ids belong to several topics",
+		Cluster: func(r *finder) {
+			shared := maps.Clone(r.topicsByID())
+			maps.DeleteFunc(shared, func(id model.Uuid, names []string) bool { return id.IsZero() || len(names) < 2 })
+			for _, names := range slices.SortedFunc(maps.Values(shared), slices.Compare) {
+				r.add(model.Finding{Topics: names}, "these topics have the same id: %s", strings.Join(names, ", "))
+			}
+		},
+		Advice: "write each topic's own topic_id into its znode; brokers have it in the file partition.metadata of each replica",
+	},
+	{
+		Kind: TopicNameInvalid, Severity: model.SeverityWarning,
+		Means: "Kafka would refuse to create a topic with this name", Many: "topics have names that Kafka would refuse",
+		Cluster: func(r *finder) {
+			for _, t := range r.topics() {
+				if t.Exists && model.ValidateTopicName(t.Name) != nil {
+					r.add(model.Finding{Topic: t.Name}, "Kafka would refuse this name for a new topic: %s", model.Printable(t.Name))
+				}
+			}
+		},
+	},
+	{
+		Kind: TopicNameCollision, Severity: model.SeverityWarning,
+		Means: "topics differ only in `.` and `_`, so their metrics have the same names", Many: "groups of topics have the same metrics",
+		Cluster: func(r *finder) {
+			byMetric := map[string][]string{}
+			for _, t := range r.topics() {
+				if metric := model.TopicMetricName(t.Name); t.Exists && model.TopicNameMayCollide(t.Name) {
+					byMetric[metric] = append(byMetric[metric], t.Name)
+				}
+			}
+			for _, metric := range sorted(byMetric) {
+				if names := byMetric[metric]; len(names) > 1 {
+					r.add(model.Finding{Topics: names}, "the metrics of these topics have the same names: %s", strings.Join(names, ", "))
+				}
+			}
+		},
+	},
+	{
+		Kind: OrphanPartitionZnode, Severity: model.SeverityWarning,
+		Means: "there is a znode for a partition that its topic does not have", Many: "znodes are left of partitions that do not exist",
+		Topic: func(r *finder, t *model.Topic) {
+			for _, n := range r.znodes.Orphans(t.Name) {
+				tp := model.TP(t.Name, n)
+				r.add(ofZnode(model.TopicPartitionPath(tp)), "there is a znode for %s, which the topic does not have", tp)
+			}
+		},
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.orphan(partitionOf(f), f.Path) },
+	},
+}
+
+func checkReplicaCounts(r *finder, t *model.Topic) {
+	var fewest []model.TopicPartition
+	low, high := math.MaxInt, 0
+	for _, p := range t.Partitions() {
+		count := len(p.Assignment.Origin())
+		low, high = min(low, count), max(high, count)
+	}
+	if low >= high {
+		return
+	}
+	for n, p := range t.Partitions() {
+		if len(p.Assignment.Origin()) == low {
+			fewest = append(fewest, model.TP(t.Name, n))
+		}
+	}
+	have := "have"
+	if len(fewest) == 1 {
+		have = "has"
+	}
+	r.add(model.Finding{Topic: t.Name}, "%s %s %s, and others of %s have up to %d", model.FirstOf(fewest, numbersShown, ", "), have, model.Plural(low, "replica"), t.Name, high)
+}
+
+// groupTopicsByID lists the topics whose znodes can be read. Those without an id are under the zero id.
+func (c *Checker) groupTopicsByID() map[model.Uuid][]string {
+	byID := map[model.Uuid][]string{}
+	for _, t := range c.topics() {
+		if t.Exists && t.Why == "" {
+			id := c.view.Topic(t.Name).ID
+			byID[id] = append(byID[id], t.Name)
+		}
+	}
+	return byID
+}
