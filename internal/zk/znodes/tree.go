@@ -4,7 +4,6 @@ import (
 	"iter"
 	"strings"
 
-	"kstate/internal/cow"
 	"kstate/model"
 )
 
@@ -20,8 +19,8 @@ type Node struct {
 	Created             int32      // number of children ever created: the next sequence number
 	Code                model.Code // why it can't be read, or CodeOK
 
-	kids *cow.Map[*Node] // nil if there are no children
-	gen  uint64          // the generation in which this copy was made
+	kids *children
+	gen  uint64 // the generation in which this copy was made
 }
 
 // ACL is an access control list. Znodes with equal lists share one.
@@ -39,37 +38,16 @@ type Permission struct {
 }
 
 // Len is the number of children.
-func (n *Node) Len() int {
-	if n.kids == nil {
-		return 0
-	}
-	return n.kids.Len()
-}
+func (n *Node) Len() int { return n.kids.len() }
 
 // Child returns the child of that name, or nil.
-func (n *Node) Child(name string) *Node {
-	if n.kids == nil {
-		return nil
-	}
-	child, _ := n.kids.Get(name)
-	return child
-}
+func (n *Node) Child(name string) *Node { return n.kids.get(name) }
 
 // Names lists the children in order.
-func (n *Node) Names() []string {
-	if n.kids == nil {
-		return nil
-	}
-	return n.kids.Keys()
-}
+func (n *Node) Names() []string { return n.kids.names() }
 
 // Children yields the children in order of their names.
-func (n *Node) Children() iter.Seq2[string, *Node] {
-	if n.kids == nil {
-		return func(func(string, *Node) bool) {}
-	}
-	return n.kids.All()
-}
+func (n *Node) Children() iter.Seq2[string, *Node] { return n.kids.all() }
 
 // Tree is a tree of znodes. Copy it only with Fork.
 type Tree struct {
@@ -146,8 +124,8 @@ func (t *Tree) Edit(path string) *Node {
 		}
 		if child.gen != t.gen {
 			child = t.own(child)
-			t.copied += n.kids.Cost(t.gen, name)
-			n.kids.Put(t.gen, name, child)
+			t.copied += n.kids.cost(t.gen, name)
+			n.kids = n.kids.with(t.gen, name, child)
 		}
 		if !found {
 			return child
@@ -163,11 +141,7 @@ func (t *Tree) own(n *Node) *Node {
 	}
 	t.copied += 160 + int64(min(len(n.Data), 128)) // large data is mostly that of a parent, which stays shared
 	c := *n
-	c.gen = t.gen
-	if n.kids != nil {
-		kids := *n.kids
-		c.kids = &kids
-	}
+	c.gen, c.kids = t.gen, n.kids.fork()
 	return &c
 }
 
@@ -179,13 +153,10 @@ func (t *Tree) Add(path string, n *Node) (parent *Node) {
 		return nil
 	}
 	n.gen, n.kids = t.gen, nil
-	if parent.kids == nil {
-		parent.kids = &cow.Map[*Node]{}
-	}
-	before := parent.kids.Len()
-	t.copied += parent.kids.Cost(t.gen, model.ChildName(path))
-	parent.kids.Put(t.gen, model.ChildName(path), n)
-	t.n += parent.kids.Len() - before
+	before := parent.Len()
+	t.copied += parent.kids.cost(t.gen, model.ChildName(path))
+	parent.kids = parent.kids.with(t.gen, model.ChildName(path), n)
+	t.n += parent.Len() - before
 	return parent
 }
 
@@ -211,22 +182,16 @@ func (t *Tree) Remove(path string) (parent *Node) {
 		return nil
 	}
 	parent = t.Edit(model.ParentPath(path))
-	t.copied += 160 + int64(len(n.Data)) + parent.kids.Cost(t.gen, model.ChildName(path))
-	parent.kids.Remove(t.gen, model.ChildName(path))
-	if parent.kids.Len() == 0 {
-		parent.kids = nil
-	}
+	t.copied += 160 + int64(len(n.Data)) + parent.kids.cost(t.gen, model.ChildName(path))
+	parent.kids = parent.kids.without(t.gen, model.ChildName(path))
 	t.n -= 1 + n.Below()
 	return parent
 }
 
 // Below counts all descendants.
 func (n *Node) Below() int {
-	if n.kids == nil {
-		return 0
-	}
 	total := n.Len()
-	for _, child := range n.kids.All() {
+	for _, child := range n.Children() {
 		total += child.Below()
 	}
 	return total

@@ -1,0 +1,107 @@
+package znodes
+
+import (
+	"iter"
+	"strings"
+
+	"kstate/internal/cow"
+)
+
+// children are those of one node; nil if it has none. Every partition's znode has exactly one, and
+// a map for it would be a quarter of the tree's memory. So a map is made only for the second.
+type children struct {
+	name string // of the only one
+	only *Node
+	many *cow.Map[*Node] // nil as long as there was only one
+}
+
+func (c *children) len() int {
+	switch {
+	case c == nil:
+		return 0
+	case c.many == nil:
+		return 1
+	}
+	return c.many.Len()
+}
+
+func (c *children) get(name string) *Node {
+	switch {
+	case c == nil:
+		return nil
+	case c.many != nil:
+		child, _ := c.many.Get(name)
+		return child
+	case c.name == name:
+		return c.only
+	}
+	return nil
+}
+
+func (c *children) names() []string {
+	switch {
+	case c == nil:
+		return nil
+	case c.many == nil:
+		return []string{c.name}
+	}
+	return c.many.Keys()
+}
+
+func (c *children) all() iter.Seq2[string, *Node] {
+	return func(yield func(string, *Node) bool) {
+		switch {
+		case c == nil:
+		case c.many == nil:
+			yield(c.name, c.only)
+		default:
+			c.many.All()(yield)
+		}
+	}
+}
+
+// fork returns a copy that can be changed in a later generation.
+func (c *children) fork() *children {
+	if c == nil {
+		return nil
+	}
+	f := *c
+	if c.many != nil {
+		f.many = new(*c.many)
+	}
+	return &f
+}
+
+// cost is how many bytes a change of that child copies.
+func (c *children) cost(gen uint64, name string) int64 {
+	if c == nil || c.many == nil {
+		return 0
+	}
+	return c.many.Cost(gen, name)
+}
+
+// with adds or replaces a child. Use the result from then on.
+func (c *children) with(gen uint64, name string, child *Node) *children {
+	switch {
+	case c == nil:
+		return &children{name: strings.Clone(name), only: child} // a name must not keep its path in memory
+	case c.many == nil && c.name == name:
+		c.only = child
+		return c
+	case c.many == nil:
+		many := &cow.Map[*Node]{}
+		many.Put(gen, c.name, c.only)
+		c = &children{many: many}
+	}
+	c.many.Put(gen, name, child)
+	return c
+}
+
+// without removes a child that is there. Use the result from then on.
+func (c *children) without(gen uint64, name string) *children {
+	if c.len() == 1 {
+		return nil
+	}
+	c.many.Remove(gen, name)
+	return c
+}
