@@ -17,7 +17,7 @@ func bundleCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "bundle",
 		Short: "Pack a cluster and its last minutes into one file for a colleague",
-		Long: `A bundle is a zip file with the tree, the findings, the versions, and what happened in the last minutes of --journal or --zookeeper-data. kstate replay opens it. All of it is text, so you can read what you give away.
+		Long: `A bundle is a zip file with the tree, the findings, the versions, and what happened in the last minutes of --journal or --zookeeper-data. The settings from --properties and --override by which kstate judges are in it, too. kstate replay opens it. All of it is text, so you can read what you give away.
 
 Secret settings, users, tokens and access control lists are never in it. --mask also replaces names: hosts, racks and listeners by host1, rack2, ..., topics by topic1, .... A masked bundle has no free text, and only settings that are numbers or switches. Findings are those of what is in the bundle. Names of settings are not masked.`,
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
@@ -41,14 +41,16 @@ func bundle(inv *invocation) (err error) {
 	case sources(inv) > 0 || !inv.has("journal") || inv.has("at"):
 		opt.Cluster, err = sourceOf(inv)
 	}
-	if err == nil && opt.Cluster == nil {
-		opt.Given, err = brokerSettings(inv)
-	}
 	if err != nil {
 		return err
 	}
 	if inv.has("journal") {
 		opt.Past = &replay.PastOptions{File: inv.text("journal")}
+	}
+	if opt.Cluster == nil {
+		if opt.Past.Given, err = brokerSettings(inv); err != nil {
+			return err
+		}
 	}
 	b, err := replay.CollectBundle(inv.ctx, opt)
 	if err != nil {

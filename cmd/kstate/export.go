@@ -15,9 +15,11 @@ import (
 
 func exportCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:     "export",
-		Short:   "Save the cluster's ZooKeeper tree to a file, for --tree",
-		Long:    `The file holds every znode under the chroot except delegation tokens. Secret settings (passwords, SCRAM credentials, JAAS, keys) are left out, and so are brokers' settings that Kafka does not know. Znodes that kstate has no permission to read are listed as such.`,
+		Use:   "export",
+		Short: "Save the cluster's ZooKeeper tree to a file, for --tree",
+		Long: `The file holds every znode under the chroot except delegation tokens. Secret settings (passwords, SCRAM credentials, JAAS, keys) are left out, and so are brokers' settings that Kafka does not know. Znodes that kstate has no permission to read are listed as such.
+
+Of --properties and --override, it saves the settings by which kstate judges a cluster, and no others. So whoever reads the file gets the same answers.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
 		RunE: running(func(inv *invocation) error {
 			if !inv.has("out") {

@@ -49,7 +49,7 @@ With a scenario (a name from --list, or a file) the lab sets up a situation, sho
 		number("zookeeper-port", "N", 0, 65535, "port of the built-in ZooKeeper (default 0: any free port)"),
 		number("zookeeper-tick", "MS", 0, maxTick, "tickTime of the built-in ZooKeeper (default 2000)"),
 		dir("zookeeper-data", "DIR", "keep the ZooKeeper's data and the breakpoints in this directory, and continue from it at the next start"),
-		fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
+		settingsFlags(), fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
 }
 
 func runLab(inv *invocation) error {
@@ -71,14 +71,20 @@ func runLab(inv *invocation) error {
 	if err := forkMisuse(inv); err != nil {
 		return err
 	}
+	given, err := brokerSettings(inv)
+	if err != nil {
+		return err
+	}
+	if opt.Given = given; given != nil && len(inv.args) > 0 {
+		return inv.misuse("--properties and --override: a scenario has its own settings")
+	}
 	if inv.has("tree") {
 		f, err := loadTree(inv)
 		if err != nil {
 			return err
 		}
-		cluster.Znodes = app.LabZnodes(f)
+		cluster.Znodes, opt.Given = app.LabZnodes(f), f.With(given).Config.Settings
 	}
-	var err error
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
 		return err
 	}

@@ -23,12 +23,16 @@ Exit codes: 0 it goes through, perhaps with warnings; 2 something stands in the 
   kstate migrate check --tree tree.json --json`,
 		RunE: running(migrateCheck),
 	}, znodeFlags(), brokerFlags(),
-		repeated(file("properties", "FILE", "the server.properties of a broker or of a new KRaft controller, to check its settings")), jsonFlag(),
+		repeated(file("properties", "FILE", "the server.properties of a broker or of a new KRaft controller, to check its settings")), overrideFlag(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12; 0: all)"))
 }
 
 func migrateCheck(inv *invocation) error {
 	if err := oneSource(inv); err != nil {
+		return err
+	}
+	overrides, err := withOverrides(inv, nil)
+	if err != nil {
 		return err
 	}
 	from, err := sourceWith(inv, nil)
@@ -46,7 +50,7 @@ func migrateCheck(inv *invocation) error {
 	if brokers != nil {
 		defer brokers.Close()
 	}
-	r, err := migrate.CheckCluster(inv.ctx, from, files, brokers)
+	r, err := migrate.CheckCluster(inv.ctx, from, files, overrides, brokers)
 	if err != nil {
 		return err
 	}

@@ -40,7 +40,7 @@ Exit codes: 0 everything is known; 3 something is damaged, missing or uncertain.
 	}, recordedFlags(),
 		moment("at", "open the screen at this moment (default: the end)"),
 		toggle("transitions", "list of ZooKeeper's data only the cluster's changes, with the controller's steps that are derived from them"),
-		jsonFlag(), dashboardFlags())
+		settingsFlags(), jsonFlag(), dashboardFlags())
 }
 
 // recordedFlags say which past to read, together with the files in the arguments.
@@ -98,6 +98,8 @@ func runReplay(inv *invocation) error {
 		return showReplay(inv, opt)
 	case inv.has("break") || inv.has("breakpoints"):
 		return inv.misuse("breakpoints are for the screen")
+	case inv.has("properties") || inv.has("override"):
+		return inv.misuse("--properties and --override are for the screen: a list judges nothing")
 	case inv.has("at"):
 		return inv.misuse("--at is for the screen: for a list, give --from and --to, or one of them")
 	case opt.Data != nil && !opt.Derive:
@@ -109,6 +111,9 @@ func runReplay(inv *invocation) error {
 func showReplay(inv *invocation, opt replay.PastOptions) error {
 	t, err := timeOptions(inv, replayMB, "")
 	if err != nil {
+		return err
+	}
+	if opt.Given, err = brokerSettings(inv); err != nil {
 		return err
 	}
 	spareMemory(observerGrowth)

@@ -47,6 +47,11 @@ func readSettings(inv *invocation) (b *config.Broker, err error) {
 		}
 		b = config.OfFile("--properties "+inv.text("properties"), values)
 	}
+	return withOverrides(inv, b)
+}
+
+// withOverrides adds --override to settings, which may be nil, and checks them all.
+func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 	for _, o := range inv.given["override"] {
 		k, v, ok := strings.Cut(o, "=")
 		if k = strings.TrimSpace(k); !ok || k == "" { // don't repeat the text, because it may contain a password

@@ -25,6 +25,7 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 	if err != nil {
 		return fork{err: err}
 	}
+	o.given = snap.Config.Settings
 	r := o.startFork(ctx, opt)
 	r.again = func(breakpoints []model.Breakpoint) fork {
 		same := *shown
@@ -87,7 +88,7 @@ func (o *forkPoint) start(ctx context.Context, t TimeOptions) (l *Lab, err error
 	if o.shown.ForkOf != nil {
 		origin.Source = o.shown.ForkOf.Source
 	}
-	opt := LabOptions{ForkOf: origin, Settings: o.shown.Settings, KeepLeaders: true, Paused: o.paused(),
+	opt := LabOptions{ForkOf: origin, Settings: o.shown.Settings, Given: o.given, KeepLeaders: true, Paused: o.paused(),
 		Time: TimeOptions{HistoryBytes: t.HistoryBytes, Breakpoints: &debugger.Breakpoints{}}}
 	if t.like != nil {
 		opt.Cluster = t.like()

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/znodes"
@@ -17,6 +18,7 @@ type forkPoint struct {
 	shown  *model.Frame
 	record int // before which that is
 	tree   znodes.Tree
+	given  *config.Broker // the settings of the cluster; may be nil
 	fork   *debugger.Fork // nil if a new controller has to take over
 	noFork error          // why, unless that is plain from the mode
 	// lost are the replicas in failed log directories that the controller may not have heard of yet.

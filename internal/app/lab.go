@@ -34,6 +34,7 @@ type LabOptions struct {
 	ForkOf         *model.ForkOrigin // nil unless the cluster is a copy
 	Fix            engine.Fixes
 	Settings       []model.SettingValue // of the controller that is copied
+	Given          *config.Broker       // the settings of the cluster that is copied; may be nil
 	Time           TimeOptions
 	KeepLeaders    bool // don't balance leaders automatically
 	Paused         bool // pause at the controller's first step
@@ -74,6 +75,7 @@ func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
 func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab, error) {
 	l := &Lab{opt: opt, config: engine.DefaultConfig(labControllerID), stop: func() {}}
 	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
+	opt.Given.Configure(&l.config)
 	config.Restore(&l.config, opt.Settings)
 	l.config.Fix, l.config.AutoRebalance = opt.Fix, !opt.KeepLeaders
 	if opt.forkPoint != nil {
@@ -176,7 +178,7 @@ func (l *Lab) snapshot(context.Context) (*state.Snapshot, error) {
 	if cluster == nil {
 		return nil, errors.New("the lab is not running")
 	}
-	return state.SnapshotOf(cluster.Store().Znodes(), config.OfEngine(cfg)), nil
+	return state.SnapshotOf(cluster.Store().Znodes(), config.OfEngine(cfg).Over(l.opt.Given)), nil
 }
 
 // runSession runs a session in the background. stop ends it and waits until it has ended.

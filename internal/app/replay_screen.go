@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/debug/replay"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/znodes"
@@ -41,7 +40,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	}
 	end := timeline.FrameAt(&l.Frame, h, l.Last)
 	last := cmp.Or(timeline.Znodes(end), new(znodes.New()))
-	snap := state.SnapshotOf(*last, config.OfShown(end.Settings))
+	snap := l.Snapshot(end, last, opt.Given)
 	end.Past, end.Notices = nil, l.Frame.Notices
 	frames := make(chan model.Frame, 1)
 	frames <- *end

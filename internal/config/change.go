@@ -58,3 +58,12 @@ func Restore(cfg *engine.Config, shown []model.SettingValue) {
 		_, _ = Change(cfg, model.ChangeSetting{Name: x.Name, Value: x.Value}) // a controller has had them, so they are valid
 	}
 }
+
+// Configure gives a controller of the lab those of the settings by which it decides differently.
+func (b *Broker) Configure(cfg *engine.Config) {
+	for _, name := range []string{model.UncleanSetting, DeleteTopicEnable} {
+		if v, known := b.Lookup(name); known {
+			Restore(cfg, []model.SettingValue{{Name: name, Value: v.Text}})
+		}
+	}
+}

@@ -104,6 +104,16 @@ func TestAControllerThatDoesNotStayIsNotActive(t *testing.T) {
 	if c := report.BuildState(s, "observe", "").Controller; c.Status != "unstable" || c.ID != nil {
 		t.Errorf("controller %+v", c)
 	}
+	snap, err := live.Snapshot(context.Background(), source.ControllerZnodes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c := report.BuildState(state.ClusterOf(snap), "observe", "").Controller; c.Status != "unstable" {
+		t.Errorf("controller of the snapshot %+v", c)
+	}
+	if snap.Znodes.Find(model.ControllerEpochPath).Mtime == 0 {
+		t.Error("the snapshot has no times")
+	}
 }
 
 // Scripts must be able to tell a wrong address from a cluster that doesn't answer.

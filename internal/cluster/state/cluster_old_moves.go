@@ -8,7 +8,7 @@ import (
 
 // Before Kafka 2.4, a topic's znode has no adding and removing replicas. While a partition moves, it
 // has the old and the new replicas together, and the request stays in /admin/reassign_partitions.
-// The survey shows such a move as later releases would have written it.
+// A Cluster shows such a move as later releases would have written it.
 // Kafka 2.3: KafkaController.onPartitionReassignment.
 
 // applyMoveRequest handles /admin/reassign_partitions.

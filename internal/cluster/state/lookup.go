@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// ZnodeInfo is what a survey knows about a znode.
+// ZnodeInfo is what a Cluster knows about a znode.
 type ZnodeInfo struct {
 	Exists  bool
 	Version *int32 // data version; nil if the znode doesn't exist or the version is unknown

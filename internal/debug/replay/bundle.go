@@ -176,6 +176,9 @@ func playBundle(p *Player, path string) error {
 	if err = cmp.Or(err, json.Unmarshal(data, &v)); err != nil || v.Format != firstBundleFormat && v.Format != settingsBundleFormat {
 		return cmp.Or(err, fmt.Errorf("it has format %d; use kstate %s or newer", v.Format, model.Printable(v.Kstate)))
 	}
+	if p.given, err = v.Given.Broker(bundleSource); err != nil {
+		return err
+	}
 	in, err := files.Open(pastFile)
 	if err != nil {
 		return err

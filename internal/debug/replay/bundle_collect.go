@@ -9,7 +9,6 @@ import (
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/diagnose/audit"
 )
@@ -20,7 +19,6 @@ type BundleOptions struct {
 	Past     *PastOptions
 	Last     time.Duration // how much of the past
 	Versions Versions
-	Given    *config.Broker // for the znodes of the past; may be nil
 }
 
 // bundleBytes is the memory for the past of a bundle.
@@ -49,7 +47,7 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 		if t == nil {
 			return nil, fmt.Errorf("%s has no znodes: give --zookeeper or --tree as well", end.Source)
 		}
-		b.Snapshot, b.At = state.SnapshotOf(*t, opt.Given.Over(config.OfShown(end.Settings))), end.Now
+		b.Snapshot, b.At = b.Past.Snapshot(end, t, opt.Past.Given), end.Now
 		return b, nil
 	}
 	var err error

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -15,10 +16,11 @@ type PastOptions struct {
 	Logs []Log    // Kafka's own log files
 	Data []string // ZooKeeper's directories
 	source.ReplayOptions
-	At              string // see source.CheckMoment; where a screen opens
-	Derive          bool   // the transitions of Data
-	Only            string // the one znode of Data that matters; empty for all
-	MaxTransactions int    // transactions before At that are wanted; 0 for all
+	Given           *config.Broker // the settings that the past does not show; may be nil
+	At              string         // see source.CheckMoment; where a screen opens
+	Derive          bool           // the transitions of Data
+	Only            string         // the one znode of Data that matters; empty for all
+	MaxTransactions int            // transactions before At that are wanted; 0 for all
 }
 
 // Recording is a past that has been opened.

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/query"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -39,6 +42,7 @@ type Player struct {
 
 	stage    clusterState
 	settings []model.SettingValue
+	given    *config.Broker // when a bundle was made
 	remark   string
 	at       int64 // of the last entry
 	began    int64 // the time of the first tree, if there is one
@@ -113,6 +117,17 @@ type Loaded struct {
 	Remark string
 
 	doubts map[string]string // their kinds, by text
+	given  *config.Broker    // when a bundle was made
+}
+
+// Snapshot is the cluster in a frame of this past, whose znodes are t. given, which may be nil, wins
+// over the settings in a bundle, but not over those that a recorded controller had.
+func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
+	snap := state.SnapshotOf(*t, config.OfShown(f.Settings)).With(l.given).With(given)
+	if !f.Mode.Beside() {
+		return snap.With(config.OfShown(f.Settings))
+	}
+	return snap
 }
 
 // Load keeps as much of a span as fits into that many bytes: the part around the first entry for which
@@ -162,6 +177,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 		return nil, fmt.Errorf("%s has no records of that time", s.Name)
 	}
 	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.Remarked{Text: "the replay ends here"}})
+	l.given = p.given
 	l.Frame.History, l.Frame.Settings, l.Remark = h.Snapshot(), p.settings, p.remark
 	if l.Frame.History.First > 0 {
 		l.Frame.Notices.Add(p.at, model.Warn, Earlier)

@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/admin"
 	"kstate/model"
@@ -18,13 +19,13 @@ import (
 
 // CheckCluster reads all znodes of a cluster, and predicts what a migration to KRaft comes to.
 // files are the settings of brokers and controllers. brokers may be nil; otherwise they are asked
-// for theirs.
-func CheckCluster(ctx context.Context, from source.Source, files []Process, brokers *client.Client) (*Report, error) {
+// for theirs. For overrides see Inputs.
+func CheckCluster(ctx context.Context, from source.Source, files []Process, overrides *config.Broker, brokers *client.Client) (*Report, error) {
 	f, err := from.Snapshot(ctx, source.AllZnodes)
 	if err != nil {
 		return nil, err
 	}
-	also := Inputs{Processes: slices.Clone(files)}
+	also := Inputs{Processes: slices.Clone(files), Overrides: overrides}
 	var not []string // checked
 	if brokers == nil {
 		not = append(not, "what only the brokers know: their settings, and the topic ids that they use. Give --bootstrap-server")

@@ -23,6 +23,7 @@ type Process struct {
 // Inputs is what the znodes don't show.
 type Inputs struct {
 	Processes  []Process
+	Overrides  *config.Broker        // the znodes are judged by these, whatever the Processes say; may be nil
 	TopicIDs   map[string]model.Uuid // the ids that brokers use; nil if nobody asked
 	Identities []string              // who may change znodes, as scheme:id, if the file does not say so
 }
@@ -92,7 +93,7 @@ func (k *Inputs) brokerSettings() (b *config.Broker) {
 			b = b.With(p.Name, config.DeleteTopicEnable, v)
 		}
 	}
-	return b
+	return k.Overrides.Over(b)
 }
 
 // processes checks the settings of all processes, one by one and against each other.
