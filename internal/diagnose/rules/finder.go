@@ -70,6 +70,31 @@ func (c *Checker) FindingsAbout(s model.Subject) []model.Finding {
 	return About(r.result(), s)
 }
 
+// FindingsOf runs only these rules, one after the other, and whatever they need: the caller must know
+// what their findings mean on a cluster that KRaft has taken over, or that can't be read in full.
+func (c *Checker) FindingsOf(kinds ...Kind) []model.Finding {
+	r := &finder{Checker: c}
+	for _, kind := range kinds {
+		rule := byKind[kind]
+		if r.rule = rule; rule.Cluster != nil {
+			rule.Cluster(r)
+		}
+		var checks topicChecks
+		if rule.Topic != nil {
+			checks.ofTopic = []*Rule{rule}
+		}
+		if rule.Partition != nil {
+			checks.ofPartition = []*Rule{rule}
+		}
+		if rule.Topic != nil || rule.Partition != nil {
+			for t := range c.view.Topics() {
+				r.checkTopic(t, checks)
+			}
+		}
+	}
+	return r.list
+}
+
 // applies tells whether a rule tells the truth about this cluster.
 func (c *Checker) applies(rule *Rule) bool {
 	switch {

@@ -112,18 +112,7 @@ var HarmByNextController = []Kind{TopicIDMissing, TopicZnodeWillBeOverwritten}
 
 // firstOf runs only these rules on the whole cluster, and returns their first finding.
 func (c *Checker) firstOf(kinds ...Kind) *model.Finding {
-	r := &finder{Checker: c}
-	for _, kind := range kinds {
-		if r.rule = byKind[kind]; r.rule.Cluster != nil {
-			r.rule.Cluster(r)
-		}
-		for t := range c.view.Topics() {
-			if r.rule.Topic != nil {
-				r.rule.Topic(r, t)
-			}
-		}
-	}
-	return First(r.list, kinds...)
+	return First(c.FindingsOf(kinds...), kinds...)
 }
 
 // whenOnline is a Rule.Goal: the finding's partition has a leader that is up, and also is true of it.

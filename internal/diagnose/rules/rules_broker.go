@@ -62,9 +62,9 @@ var brokerRules = []Rule{
 		Kind: BrokerIDNotInteger, Severity: model.SeverityError, Needs: AnyCluster,
 		Means: "a znode below `/brokers/ids` is no broker id", Many: "registrations have no broker id",
 		Cluster: func(r *finder) {
-			for _, bad := range r.undecodable(model.UnknownZnode) {
-				if model.ParentPath(bad.Path) == model.BrokerIDsPath {
-					r.add(ofZnode(bad.Path), "%s is no broker id: no controller can start until you delete it", bad.Path)
+			for _, z := range r.kept().below[model.BrokerIDsPath] {
+				if _, ok := model.ParseID(model.ChildName(z.Path)); !ok {
+					r.add(ofZnode(z.Path), "%s is no broker id: no controller can start until you delete it", z.Path)
 				}
 			}
 		},
@@ -245,9 +245,19 @@ func (c *Checker) firstDown(ids []int32) string {
 	return ""
 }
 
+// Unregistered lists the ids that have replicas and no znode below /brokers/ids. A broker in KRaft mode
+// may be up all the same.
+func (c *Checker) Unregistered() []int32 {
+	registered := c.view.IsLiveOrShuttingDown
+	if c.znodes != nil {
+		registered = c.znodes.IsRegistered
+	}
+	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return registered(id) || c.illegible(id) })
+}
+
 // downBrokers have replicas, and no registration.
 func (c *Checker) downBrokers() []int32 {
-	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) || c.illegible(id) })
+	return slices.DeleteFunc(c.Unregistered(), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
 }
 
 // idleBrokers are up and have no replicas, although there are topics.

@@ -83,7 +83,7 @@ var deletionRules = []Rule{
 		Means: "the controller can't remove a request to delete a topic, because it has children", Many: "requests to delete a topic cannot be removed",
 		Cluster: func(r *finder) {
 			for name := range r.view.TopicsToBeDeleted.All() {
-				if path := model.DeleteTopicPath(name); r.children(path) > 0 {
+				if path := model.DeleteTopicPath(name); r.MarkerHasChildren(name) {
 					r.add(ofZnode(path), "the controller cannot remove the request to delete %s, because there are znodes below it", name)
 				}
 			}
@@ -110,6 +110,12 @@ func eachDeletion(check func(r *finder, topic string, blockers []state.Blocker))
 			}
 		}
 	}
+}
+
+// MarkerHasChildren tells whether there are znodes below the request to delete a topic. Kafka does not
+// delete these, so it can't remove the request.
+func (c *Checker) MarkerHasChildren(topic string) bool {
+	return c.children(model.DeleteTopicPath(topic)) > 0
 }
 
 func sinceRequested(_ *Checker, f *model.Finding) []string {

@@ -72,8 +72,12 @@ func (c *Checker) leftBehind() bool {
 	z, ok := c.data(model.MigrationPath)
 	m, err := model.DecodeMigration(z.Path, z.Data)
 	status := c.status().Status
-	return ok && err == nil && m.KRaftMetadataOffset > 0 && status != model.ControllerKRaft && status != model.ControllerUnparsable
+	return ok && err == nil && SkipsCopy(&m) && status != model.ControllerKRaft && status != model.ControllerUnparsable
 }
+
+// SkipsCopy tells whether new KRaft controllers that find this in /migration copy nothing. Up to
+// offset 0, they copy the metadata.
+func SkipsCopy(m *model.MigrationState) bool { return m.KRaftMetadataOffset > 0 }
 
 // EpochAboveController tells whether a partition's state is from a later epoch than that of the ZooKeeper
 // controller: of the present one or, while a KRaft controller owns the cluster, of the next one.

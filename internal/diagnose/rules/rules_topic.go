@@ -175,7 +175,10 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 	r.add(model.Finding{Topic: t.Name}, "%s %s %s, and others of %s have up to %d", model.FirstOf(fewest, numbersShown, ", "), have, model.Plural(low, "replica"), t.Name, high)
 }
 
-// groupTopicsByID lists the topics whose znodes can be read. Those without an id are under the zero id.
+// TopicsByID lists the topics whose znodes can be read, by name. Those without an id are under the zero
+// id. Don't change the result.
+func (c *Checker) TopicsByID() map[model.Uuid][]string { return c.topicsByID() }
+
 func (c *Checker) groupTopicsByID() map[model.Uuid][]string {
 	byID := map[model.Uuid][]string{}
 	for _, t := range c.topics() {

@@ -3,6 +3,7 @@ package migrate
 import (
 	"strconv"
 
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 )
@@ -17,7 +18,7 @@ func Back(seen Observation) admin.Migration {
 	switch kraft := j.brokers(KRaftMode); {
 	case j.is(Finalized):
 		out.Against = "the migration is finalized: there is no way back"
-	case seen.Survey.Config().DualWrite, seen.Quorum != nil && seen.Quorum.Answers:
+	case seen.Cluster.Config().DualWrite, seen.Quorum != nil && seen.Quorum.Answers:
 		out.Against = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
 	case len(kraft) > 0:
 		out.Against = "restart " + naming(kraft) + " in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper"
@@ -51,14 +52,15 @@ func (j *judge) against() string {
 // never have had any, unless a KRaft controller was in charge: that one needs them.
 func (j *judge) lostIDs() (lost []string) {
 	had := j.byKRaft || j.st.highest > j.st.epoch
-	for t := range j.Survey.Topics() {
-		if !t.Exists || t.Deleting || t.Why != "" {
-			continue
-		}
-		if j.Survey.View().Topic(t.Name).ID.IsZero() {
-			lost = append(lost, t.Name)
-		} else {
-			had = true
+	for id, names := range rules.OfCluster(j.Cluster).TopicsByID() {
+		for _, name := range names {
+			switch {
+			case j.Cluster.Lookup(model.DeleteTopicPath(name)).Exists:
+			case id.IsZero():
+				lost = append(lost, name)
+			default:
+				had = true
+			}
 		}
 	}
 	if !had {
@@ -70,9 +72,8 @@ func (j *judge) lostIDs() (lost []string) {
 // unregistered are the brokers that have replicas but are not registered in ZooKeeper.
 func (j *judge) unregistered() []string {
 	var out []string
-	v := j.Survey.View()
-	for _, id := range v.Assigned() {
-		if name := strconv.Itoa(int(id)); !j.Survey.Lookup(model.BrokerIDPath(id)).Exists && j.st.Modes[name] != "" {
+	for _, id := range rules.OfCluster(j.Cluster).Unregistered() {
+		if name := strconv.Itoa(int(id)); j.st.Modes[name] != "" {
 			out = append(out, name)
 		}
 	}

@@ -98,7 +98,7 @@ func TestStatusAndPlanAgree(t *testing.T) {
 		for _, asked := range []bool{true, false} {
 			seen := steps[i].seen()
 			seen.Quorum = nil
-			seen.Survey.SetDualWrite(false)
+			seen.Cluster.SetDualWrite(false)
 			if !asked {
 				seen.Nodes = nil
 			}

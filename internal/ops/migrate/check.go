@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -37,14 +38,17 @@ type Report struct {
 
 // checker collects findings.
 type checker struct {
-	f       *state.Snapshot
-	s       *state.Cluster
-	v       *model.View
-	list    []Finding
-	brokers map[int32]bool  // all registrations, readable or not
-	taken   map[int32]bool  // ids that a controller can't have
-	noted   map[string]bool // see once
-	begun   bool            // see Report
+	f        *state.Snapshot
+	s        *state.Cluster
+	v        *model.View
+	audit    *rules.Checker // finds what is also wrong without a migration
+	list     []Finding
+	deleting map[string]bool // topics that are marked for deletion
+	orphans  map[string]bool // topics that have only settings
+	brokers  map[int32]bool  // all registrations, readable or not
+	taken    map[int32]bool  // ids that a controller can't have
+	noted    map[string]bool // see once
+	begun    bool            // see Report
 }
 
 // Check predicts a migration from a snapshot, which must have all znodes. What else is known may be
@@ -52,8 +56,13 @@ type checker struct {
 func Check(f *state.Snapshot, also Inputs) *Report {
 	f = f.With(also.brokerSettings())
 	s := state.ClusterOf(f)
-	c := &checker{f: f, s: s, v: s.View(), brokers: map[int32]bool{}, taken: map[int32]bool{}, noted: map[string]bool{}}
+	c := &checker{f: f, s: s, v: s.View(), audit: rules.OfCluster(s),
+		deleting: map[string]bool{}, orphans: map[string]bool{}, brokers: map[int32]bool{}, taken: map[int32]bool{}, noted: map[string]bool{}}
 	c.begun = c.takenOver()
+	for t := range s.Topics() {
+		c.deleting[t.Name] = t.Deleting
+	}
+	c.sharedRules()
 	c.controller()
 	c.registrations()
 	c.topics(also.TopicIDs)
@@ -116,11 +125,11 @@ func (f *Finding) because(why string) *Finding {
 	return f
 }
 
-// sort puts the findings into the order of the rules.
+// sort puts the findings into the order of the kinds.
 func (r *Report) sort() {
 	order := map[string]int{}
-	for i := range rules {
-		order[rules[i].kind] = i
+	for i := range kinds {
+		order[kinds[i].kind] = i
 	}
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(order[a.Kind], order[b.Kind]) })
 }
@@ -191,7 +200,7 @@ func (c *checker) controller() {
 			c.add("migration-znode-empty", z.Path)
 		case err != nil:
 			c.add("migration-znode-unreadable", z.Path).because(seen(err))
-		case m.KRaftMetadataOffset > 0:
+		case rules.SkipsCopy(&m):
 			f := c.add("stale-migration-znode", z.Path).because(fmt.Sprintf("it says that metadata up to offset %d was copied", m.KRaftMetadataOffset))
 			if !c.keepsTopics() {
 				f.at(harmless)
@@ -213,8 +222,8 @@ func (c *checker) controller() {
 		now, err := model.DecodeControllerEpoch(model.ControllerEpochPath, z.Data)
 		if err != nil {
 			c.add("controller-epoch-missing", model.ControllerEpochPath)
-		} else if highest := highestEpoch(c.v); highest > now && !byKRaft {
-			c.add("state-epoch-above-controller-epoch", model.ControllerEpochPath).because(fmt.Sprintf("it is %d, and they have epoch %d", now, highest))
+		} else if !byKRaft && rules.EpochAboveController(c.s) {
+			c.add("state-epoch-above-controller-epoch", model.ControllerEpochPath).because(fmt.Sprintf("it is %d, and they have epoch %d", now, rules.HighestEpoch(c.v)))
 		}
 	}
 	if z, _ := c.s.Znode(model.ClusterIDPath); !c.hidden(model.ClusterIDPath) {
@@ -243,7 +252,6 @@ func (c *checker) registrations() {
 	for _, z := range c.s.Children(model.BrokerIDsPath) {
 		id, ok := model.ParseID(model.ChildName(z.Path))
 		if !ok {
-			c.add("broker-id-not-a-number", z.Path)
 			continue
 		}
 		c.brokers[id], c.taken[id] = true, true
@@ -253,9 +261,6 @@ func (c *checker) registrations() {
 		}
 		if z.Err != "" {
 			continue
-		}
-		if z.Stat.EphemeralOwner == 0 {
-			c.add("broker-registration-persistent", subject)
 		}
 		if names := listeners(&z); len(names) == 0 {
 			c.add("broker-znode-unreadable", subject)

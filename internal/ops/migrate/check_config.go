@@ -43,8 +43,7 @@ func (c *checker) topicConfig(topic, path string, data []byte, readable bool) {
 		if !c.v.IsQueued(topic) {
 			c.settings(path, data, readable, copyRest)
 		}
-	case !c.hidden(model.TopicsPath):
-		c.add("orphan-topic-config", topic)
+	case c.orphans[topic]:
 		c.settings(path, data, readable, backRest)
 	}
 }

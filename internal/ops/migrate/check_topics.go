@@ -5,74 +5,68 @@ import (
 	"slices"
 	"strconv"
 
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
-// topics checks the topics and their partitions. Topics that are marked for deletion are not
-// copied, but read when the rest is written back. known are the ids that the brokers use.
+// topics checks the topics and their partitions. known are the ids that the brokers use.
 func (c *checker) topics(known map[string]model.Uuid) {
 	used := map[int32]bool{} // brokers with replicas that count
-	byID := map[model.Uuid]*sharing{}
-	for t := range c.s.Topics() {
-		if !t.Exists {
+	faults := stateFaults{unparsable: c.subjects(rules.StateZnodeUnparsable), noReplicas: c.subjects(rules.AssignmentEmpty)}
+	for t := range c.v.Topics() {
+		if t.Unreadable != "" {
 			continue
 		}
-		read := preparation
-		if t.Deleting {
-			c.deletion(t.Name)
-			read = backTopics
+		if id := known[t.Name]; !c.deleting[t.Name] && !id.IsZero() && !t.ID.IsZero() && id != t.ID {
+			c.add("topic-id-differs", t.Name).because(id.String() + " on the brokers, " + t.ID.String() + " in ZooKeeper")
 		}
-		path := model.TopicPath(t.Name)
-		if t.Why != "" {
-			if !c.hidden(path) {
-				c.add("topic-znode-unreadable", t.Name).at(read)
-			}
-			continue
-		}
-		topic := c.v.Topic(t.Name)
-		switch id := known[t.Name]; {
-		case topic.ID.IsZero():
-			f := c.add("topic-without-id", t.Name).at(read)
-			if !id.IsZero() {
-				f.because("the brokers use " + id.String())
-			}
-		case !t.Deleting && !id.IsZero() && id != topic.ID:
-			c.add("topic-id-differs", t.Name).because(id.String() + " on the brokers, " + topic.ID.String() + " in ZooKeeper")
-		}
-		if byID[topic.ID] == nil {
-			byID[topic.ID] = &sharing{}
-		}
-		byID[topic.ID].add(topic, t.Deleting)
-		c.partitions(topic, t.Deleting, used)
+		c.partitions(t, faults, used)
 	}
 	for id := range used {
 		c.taken[id] = true
 	}
+	c.deletions()
 	c.missingBrokers(used)
-	c.duplicateIDs(byID)
+	c.missingIDs(known)
+	c.duplicateIDs()
 }
 
-func (c *checker) deletion(topic string) {
-	if c.s.Config().DeleteTopicEnable() {
-		c.add("pending-deletion", topic)
-	} else {
-		c.add("deletion-disabled", topic)
+// deletions checks the requests to delete topics. What blocks one now does not matter: the migration
+// leaves the topic behind.
+func (c *checker) deletions() {
+	disabled := c.subjects(rules.DeletionDisabled)
+	for t := range c.s.Topics() {
+		if t.Deleting && c.audit.MarkerHasChildren(t.Name) {
+			c.add("delete-marker-not-removable", model.DeleteTopicPath(t.Name))
+		}
+		switch {
+		case disabled[t.Name]:
+			c.add("deletion-disabled", t.Name)
+		case t.Deleting && t.Exists:
+			c.add("pending-deletion", t.Name)
+		}
 	}
 }
 
+// missingBrokers finds the brokers that the new controllers would wait for.
 func (c *checker) missingBrokers(used map[int32]bool) {
 	if c.hidden(model.BrokerIDsPath) {
 		return
 	}
-	var missing []int32
-	for id := range used {
-		if !c.brokers[id] {
-			missing = append(missing, id)
+	for _, id := range c.audit.Unregistered() {
+		if used[id] {
+			c.add("broker-not-registered", strconv.Itoa(int(id)))
 		}
 	}
-	slices.Sort(missing)
-	for _, id := range missing {
-		c.add("broker-not-registered", strconv.Itoa(int(id)))
+}
+
+// missingIDs reports every topic without an id, also in a cluster that never had any.
+func (c *checker) missingIDs(known map[string]model.Uuid) {
+	for _, name := range c.audit.TopicsByID()[model.Uuid{}] {
+		f := c.add("topic-without-id", name).at(c.firstRead(name, preparation))
+		if id := known[name]; !id.IsZero() {
+			f.because("the brokers use " + id.String())
+		}
 	}
 }
 
@@ -87,12 +81,16 @@ func (s *sharing) add(t *model.Topic, deleting bool) {
 	}
 }
 
-// duplicateIDs finds topics that share an id. KRaft keeps one of them. Then Kafka fails to remove
+// duplicateIDs judges topics that share an id. KRaft keeps one of them. Then Kafka fails to remove
 // the partitions that only another one has, even if that one is to be deleted.
-func (c *checker) duplicateIDs(byID map[model.Uuid]*sharing) {
+func (c *checker) duplicateIDs() {
 	var twins []Finding
-	for id, s := range byID {
-		if id.IsZero() || len(s.kept) == 0 {
+	for _, found := range c.audit.FindingsOf(rules.TopicIDDuplicate) {
+		var s sharing
+		for _, name := range found.Topics {
+			s.add(c.v.Topic(name), c.deleting[name])
+		}
+		if len(s.kept) == 0 {
 			continue
 		}
 		first, at := s.kept[0], lost
@@ -127,19 +125,20 @@ func numbers(t *model.Topic) []int32 {
 	return out
 }
 
+// stateFaults are the partitions in which the rules found what keeps Kafka from reading or making up
+// a state.
+type stateFaults struct{ unparsable, noReplicas map[string]bool }
+
 // partitions checks the partitions of a topic. used collects the brokers that they are on.
-func (c *checker) partitions(t *model.Topic, deleting bool, used map[int32]bool) {
+func (c *checker) partitions(t *model.Topic, faults stateFaults, used map[int32]bool) {
 	for n, p := range t.Partitions() {
 		tp := model.TP(t.Name, n)
-		c.state(tp, p, deleting)
-		if deleting {
+		c.state(tp, p, faults)
+		if c.deleting[t.Name] {
 			continue
 		}
 		for _, id := range p.Assignment.Replicas {
 			used[id] = true
-		}
-		if model.Repeats(p.Assignment.Replicas) {
-			c.add("duplicate-replica", tp.String())
 		}
 		if p.Assignment.IsBeingReassigned() {
 			c.add("reassignment-in-flight", tp.String())
@@ -149,23 +148,20 @@ func (c *checker) partitions(t *model.Topic, deleting bool, used map[int32]bool)
 
 // state checks a partition's state znode. Kafka takes text that is no JSON for no state, and
 // makes one up from the replicas.
-func (c *checker) state(tp model.TopicPartition, p *model.Partition, deleting bool) {
+func (c *checker) state(tp model.TopicPartition, p *model.Partition, faults stateFaults) {
 	path := model.TopicPartitionStatePath(tp)
 	if p.Leadership != nil || c.hidden(path) {
 		return
 	}
-	read := copyTopics
-	if deleting {
-		read = backTopics
-	}
-	trouble, exists := c.s.ZnodeError(path)
+	read, broken := c.firstRead(tp.Topic, copyTopics), faults.unparsable[tp.String()]
+	trouble, _ := c.s.ZnodeError(path)
 	switch {
-	case exists && !trouble.NotJSON:
+	case broken && !trouble.NotJSON:
 		c.add("state-znode-unreadable", tp.String()).at(read)
-	case len(p.Assignment.Replicas) == 0:
+	case faults.noReplicas[tp.String()]:
 		c.add("assignment-empty", tp.String()).at(read)
-	case deleting:
-	case exists:
+	case c.deleting[tp.Topic]:
+	case broken:
 		c.add("partition-state-invented", tp.String())
 	default:
 		c.add("partition-without-state", tp.String())

@@ -14,9 +14,6 @@ func (c *checker) znodes() {
 				c.once("secured-znodes", a.Scheme+":"+a.ID)
 			}
 		}
-		if z.Err != "" {
-			c.add("no-permission", z.Path)
-		}
 		c.znode(z.Path, z.Data, z.Err == "")
 	}
 }
@@ -46,10 +43,6 @@ func (c *checker) znode(path string, data []byte, readable bool) {
 		}
 	case model.ACLZnode:
 		c.acl(path, data, readable)
-	case model.UnknownZnode:
-		if marker := model.ParentPath(path); model.ParentPath(marker) == model.DeleteTopicsPath {
-			c.once("delete-marker-not-removable", marker)
-		}
 	}
 }
 

@@ -6,6 +6,9 @@
 // date while the brokers are restarted. Each fault has a stage, which is where it strikes, so
 // the earliest one decides on the outcome.
 //
+// What is also wrong without a migration is detected by internal/diagnose/rules; Check only adds
+// what it means for one (kinds.go).
+//
 // What the znodes don't show, it asks the brokers themselves, with internal/kafka/client.
 //
 // What the caller must do: give Check a file with all znodes, not only those that a controller

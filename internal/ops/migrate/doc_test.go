@@ -39,7 +39,7 @@ func TestTheFindingsAreDocumented(t *testing.T) {
 func table() string {
 	var b strings.Builder
 	b.WriteString("| kind | subject | severity | what happens | what to do first |\n|---|---|---|---|---|\n")
-	for _, r := range rules {
+	for _, r := range kinds {
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", r.kind, r.subject, r.severity, r.then, r.first)
 	}
 	return b.String()

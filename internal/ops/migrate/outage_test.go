@@ -27,7 +27,7 @@ func TestAMigrationIsNoOutage(t *testing.T) {
 		if i == len(outages) || outages[i].step != s.Step {
 			t.Fatalf("step %q is not in the table", s.Step)
 		}
-		survey := s.seen().Survey
+		survey := s.seen().Cluster
 		live := summary(survey)
 		for path := range s.Znodes { // in any order
 			survey.Apply(model.Znode{Path: path, Missing: true})

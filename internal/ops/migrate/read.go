@@ -90,13 +90,13 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 			return nil, err
 		}
 		defer conn.Close()
-		if seen.Survey, err = source.ReadCluster(ctx, conn, live.Given); err != nil {
+		if seen.Cluster, err = source.ReadCluster(ctx, conn, live.Given); err != nil {
 			return nil, err
 		}
-	} else if seen.Survey, err = from.Cluster(ctx); err != nil {
+	} else if seen.Cluster, err = from.Cluster(ctx); err != nil {
 		return nil, err
 	}
-	if err := source.Unreadable(from.String(), seen.Survey); err != nil {
+	if err := source.Unreadable(from.String(), seen.Cluster); err != nil {
 		return nil, err
 	}
 	if err := askAll(ctx, brokers, &seen); err != nil {
@@ -107,7 +107,7 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 
 // askAll adds what the brokers and the KRaft controllers say. brokers may be nil.
 func askAll(ctx context.Context, brokers *client.Client, seen *Observation) error {
-	return ask(ctx, brokers, seen, seen.Survey.View().TopicCount == 0)
+	return ask(ctx, brokers, seen, seen.Cluster.View().TopicCount == 0)
 }
 
 func ask(ctx context.Context, brokers *client.Client, seen *Observation, noTopics bool) (err error) {
@@ -130,11 +130,11 @@ func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
 	var seen Observation
 	var err error
 	if a.Conn == nil {
-		seen.Survey = state.ClusterOf(a.Saved)
-	} else if seen.Survey, err = source.ReadCluster(a.Ctx, a.Conn, a.Planner.Settings.Broker); err != nil {
+		seen.Cluster = state.ClusterOf(a.Saved)
+	} else if seen.Cluster, err = source.ReadCluster(a.Ctx, a.Conn, a.Planner.Settings.Broker); err != nil {
 		return nil, err
 	}
-	if err := source.Unreadable(a.Planner.Name, seen.Survey); err != nil {
+	if err := source.Unreadable(a.Planner.Name, seen.Cluster); err != nil {
 		return nil, err
 	}
 	if err := askAll(a.Ctx, a.Brokers, &seen); err != nil {
@@ -145,7 +145,7 @@ func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
 
 // SummaryByZnodes is the status for the screen, as far as the znodes alone show it.
 func SummaryByZnodes(s *state.Cluster) *model.Migration {
-	return Summary(Observation{Survey: s}, "only real brokers can say in which mode they run")
+	return Summary(Observation{Cluster: s}, "only real brokers can say in which mode they run")
 }
 
 // askTimeout is how long the brokers may take for one round of questions.
@@ -184,7 +184,7 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *m
 				done <- a
 			}(asking, s.View().TopicCount == 0)
 		}
-		last.seen.Survey = s
+		last.seen.Cluster = s
 		return Summary(last.seen, last.why)
 	}
 }

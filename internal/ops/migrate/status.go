@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -40,18 +41,18 @@ var phaseTexts = map[Phase]string{
 type Danger string
 
 const (
-	LeftBehind  Danger = "migration-left-behind"              // the next migration would copy nothing, and delete all topics
-	CopySkipped Danger = "copy-skipped"                       // this migration has copied nothing, and deletes all topics
-	EpochAbove  Danger = "state-epoch-above-controller-epoch" // KAFKA-20488: the next ZooKeeper controller may not change some partitions
-	CutOff      Danger = "broker-cut-off"                     // KAFKA-20960: it hears nothing of the finalized cluster
+	LeftBehind  = Danger(rules.MigrationLeftBehind) // the next migration would copy nothing, and delete all topics
+	CopySkipped = Danger(rules.CopySkipped)         // this migration has copied nothing, and deletes all topics
+	EpochAbove  = Danger(rules.StateEpochAbove)     // KAFKA-20488: the next ZooKeeper controller may not change some partitions
+	CutOff      = Danger(rules.BrokerCutOff)        // KAFKA-20960: it hears nothing of the finalized cluster
 )
 
 // Observation is what can be seen of a migration from outside.
 type Observation struct {
-	Survey *state.Cluster
-	Nodes  map[int32]*Node // what the brokers say; nil if nobody asked them
-	Quorum *Quorum         // what the KRaft controllers say; nil if nobody knows them
-	Lost   int             // topics that brokers know although ZooKeeper has none at all
+	Cluster *state.Cluster
+	Nodes   map[int32]*Node // what the brokers say; nil if nobody asked them
+	Quorum  *Quorum         // what the KRaft controllers say; nil if nobody knows them
+	Lost    int             // topics that brokers know although ZooKeeper has none at all
 }
 
 // Verdict says whether a step is safe. Safe is nil if there is nothing to do.
@@ -147,7 +148,7 @@ func (j *judge) phases() []Phase {
 		return []Phase{Claimed}
 	case m.KRaftMetadataOffset < 0:
 		return []Phase{Copying}
-	case j.Survey.Config().DualWrite:
+	case j.Cluster.Config().DualWrite:
 		return []Phase{DualWrite}
 	case j.Quorum != nil && j.Quorum.Ready:
 		return []Phase{WritingBack}
@@ -185,7 +186,7 @@ const unknownMode Mode = "unknown"
 // seen, and does not count.
 func (j *judge) modes() {
 	present := map[int32]bool{}
-	v := j.Survey.View()
+	v := j.Cluster.View()
 	for _, id := range v.LiveOrShuttingDown() {
 		present[id] = true
 	}
@@ -240,27 +241,15 @@ func naming(ids []string) string {
 }
 
 func (j *judge) epochs() {
-	j.st.epoch = max(0, j.Survey.Controller().Epoch)
-	j.st.highest = highestEpoch(j.Survey.View())
-}
-
-// highestEpoch is the highest controller epoch in the states of partitions, or 0.
-func highestEpoch(v *model.View) (highest int32) {
-	for t := range v.Topics() {
-		for _, p := range t.Partitions() {
-			if p.Leadership != nil {
-				highest = max(highest, p.Leadership.ControllerEpoch)
-			}
-		}
-	}
-	return highest
+	j.st.epoch = max(0, j.Cluster.Controller().Epoch)
+	j.st.highest = rules.HighestEpoch(j.Cluster.View())
 }
 
 func (j *judge) dangers() {
 	add := func(d Danger) { j.st.Dangers = append(j.st.Dangers, d) }
 	q := j.Quorum
 	switch {
-	case j.written == nil || j.written.KRaftMetadataOffset <= 0: // up to 0, the metadata is copied
+	case j.written == nil || !rules.SkipsCopy(j.written):
 	case !j.byKRaft:
 		add(LeftBehind)
 	case j.is(Finalized), j.Lost == 0 && (q == nil || q.Copied == nil || *q.Copied):
@@ -270,11 +259,7 @@ func (j *judge) dangers() {
 			j.st.Deletes = j.countdown()
 		}
 	}
-	above := j.st.highest // must not be above the epoch of the controller that is in charge, or of the next one
-	if j.byKRaft {
-		above--
-	}
-	if !j.is(Finalized) && above > j.st.epoch {
+	if !j.is(Finalized) && rules.EpochAboveController(j.Cluster) {
 		add(EpochAbove)
 	}
 	if j.is(Finalized) && len(j.brokers(ZooKeeperMode, HybridMode)) > 0 {
@@ -372,7 +357,7 @@ func (j *judge) waitsFor() {
 	for _, id := range j.brokers(Down) {
 		j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": it is down")
 	}
-	for _, id := range j.Survey.View().Assigned() {
+	for _, id := range j.Cluster.View().Assigned() {
 		if name := strconv.Itoa(int(id)); id >= 0 && j.st.Modes[name] == "" {
 			j.st.WaitsFor = append(j.st.WaitsFor, "broker "+name+": it never existed, but partitions are being moved to it. Cancel the move")
 		}

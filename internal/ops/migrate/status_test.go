@@ -50,7 +50,7 @@ func (s *recordedStep) seen() Observation {
 		survey.Apply(s.znode(path))
 	}
 	survey.SetDualWrite(s.Rises)
-	seen := Observation{Survey: survey, Quorum: s.Quorum}
+	seen := Observation{Cluster: survey, Quorum: s.Quorum}
 	for name, n := range s.Nodes {
 		if seen.Nodes == nil {
 			seen.Nodes = map[int32]*Node{}

@@ -15,7 +15,7 @@ func Traces(s *state.Cluster) bool { return s.View().KRaft || s.Lookup(model.Mig
 
 // Summary is the status for the screen; nil without Traces. unasked says why there are no Nodes.
 func Summary(seen Observation, unasked string) *model.Migration {
-	if !Traces(seen.Survey) {
+	if !Traces(seen.Cluster) {
 		return nil
 	}
 	st := StatusOf(seen)

@@ -69,7 +69,7 @@ func watched(t *testing.T, changes ...string) Observation {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Observation{Survey: state.ClusterOf(f)}
+	return Observation{Cluster: state.ClusterOf(f)}
 }
 
 func TestStatusSaysWhatIsNotKnown(t *testing.T) {

@@ -11,14 +11,14 @@ import (
 // read finds out who has /controller, and what /migration says. It returns when a KRaft controller
 // took over or, before that, when /migration was written last, in ms since 1970.
 func (j *judge) read() (began int64) {
-	if z, ok := j.Survey.Znode(model.ControllerPath); !ok {
+	if z, ok := j.Cluster.Znode(model.ControllerPath); !ok {
 		j.byOther = true
 	} else if reg, err := model.DecodeControllerRegistration(z.Path, z.Data); j.known(&z, err) {
 		if j.byOther = !reg.IsKRaft(); !j.byOther {
 			j.owner, j.byKRaft, j.st.byKRaft, began = reg, true, true, z.Stat.Mtime
 		}
 	}
-	if z, ok := j.Survey.Znode(model.MigrationPath); !ok && j.byKRaft {
+	if z, ok := j.Cluster.Znode(model.MigrationPath); !ok && j.byKRaft {
 		j.unclear = true
 		j.notKnown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", j.owner.Broker)
 	} else if ok {
@@ -30,7 +30,7 @@ func (j *judge) read() (began int64) {
 			began = z.Stat.Mtime
 		}
 	}
-	for _, t := range j.Survey.ZnodeErrors() {
+	for _, t := range j.Cluster.ZnodeErrors() {
 		if t.Refused && strings.HasPrefix(t.Path, model.TopicsPath+"/") {
 			j.hidden = t.Path
 			j.notKnown("the controller epochs of all partitions: kstate may not read %s", t.Path)
@@ -61,7 +61,7 @@ func (j *judge) known(z *model.Znode, err error) bool {
 
 // unclearPhases are those that fit what little is known.
 func (j *judge) unclearPhases() []Phase {
-	_, there := j.Survey.Znode(model.MigrationPath)
+	_, there := j.Cluster.Znode(model.MigrationPath)
 	fit := []Phase{RolledBack, Waiting, Copying, WritingBack, DualWrite, Finalized}
 	switch {
 	case !there && !j.byKRaft:

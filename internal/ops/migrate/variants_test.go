@@ -174,7 +174,7 @@ func TestVariants(t *testing.T) {
 // Every kind has texts that fit.
 func TestRules(t *testing.T) {
 	seen := map[string]bool{}
-	for _, r := range rules {
+	for _, r := range kinds {
 		if seen[r.kind] {
 			t.Errorf("%s is listed twice", r.kind)
 		}

@@ -72,9 +72,9 @@ type rule struct {
 	first    string // what to do before it
 }
 
-// rules are all kinds of findings. docs/migration.md has a table that is made from them. Within
+// kinds are all kinds of findings. docs/migration.md has a table that is made from them. Within
 // a severity, they are in the order in which they are reported.
-var rules = []rule{
+var kinds = []rule{
 	{"topic-without-id", Error, preparation, "topic",
 		"Topic %s has no id", "Topics have no id: %s",
 		"The new controllers fail to read it, again and again.",
@@ -300,7 +300,7 @@ const onlyThen = "First write back what the topics above have lost, because this
 // change znodes then, so there are no fixes but one. In the table are the texts that would be wrong.
 var sinceTakeover = func() map[string]*rule {
 	m := map[string]*rule{}
-	for _, r := range rules {
+	for _, r := range kinds {
 		r.first = ""
 		m[r.kind] = &r
 	}
@@ -324,9 +324,9 @@ const askStatus = "See how far the migration is: kstate migrate status. Only if 
 
 // ruleOf finds the rule of a kind.
 func ruleOf(kind string) *rule {
-	for i := range rules {
-		if rules[i].kind == kind {
-			return &rules[i]
+	for i := range kinds {
+		if kinds[i].kind == kind {
+			return &kinds[i]
 		}
 	}
 	panic("migrate: no rule for " + kind) // a misspelt kind; the test of all rules finds it
