@@ -13,9 +13,6 @@ import (
 	"kstate/model"
 )
 
-// fewLines is how many findings of a kind get a line each.
-const fewLines = 3
-
 // maxFixes is how many remedies a cause gets.
 const maxFixes = 3
 
@@ -95,26 +92,31 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 		fmt.Fprintln(out, "Nothing is wrong.")
 	}
 	for _, p := range paragraphs(list) {
-		head := fmt.Sprintf("%-8s ", p.severity)
-		if p.cause != nil {
-			fmt.Fprintln(out, head+model.Printable(p.cause.Text)+sinceText(p.cause.Since))
-			head = "           "
-		}
-		for _, b := range p.bundles(fewLines) {
-			fmt.Fprintln(out, head+b.text(names)+sinceText(b.since()))
-		}
-		fixes, more := p.fixes()
-		for i, r := range fixes {
-			fmt.Fprintf(out, "         %s %s\n", [...]string{"Fix:", "and:"}[min(i, 1)], r.Text(flags))
-		}
-		if more > 0 {
-			fmt.Fprintf(out, "         and something else for %d more: --json has all\n", more)
-		}
-		if about := p.first().About(); len(fixes) == 0 && p.severity != model.SeverityInfo {
-			fmt.Fprintf(out, "         See: kstate why %s%s\n", model.Printable(whatToExplain(about)), flags)
-		}
+		p.block(names, flags).Print(out)
 	}
 	return out.Flush()
+}
+
+// block words a paragraph, with its remedies.
+func (p *paragraph) block(names int, flags string) *Block {
+	out := &Block{Severity: string(p.severity)}
+	if p.cause != nil {
+		out.Cause = model.Printable(p.cause.Text) + sinceText(p.cause.Since)
+	}
+	for _, b := range p.bundles(FewLines) {
+		out.Lines = append(out.Lines, b.text(names)+sinceText(b.since()))
+	}
+	fixes, more := p.fixes()
+	for i, r := range fixes {
+		out.Notes = append(out.Notes, [...]string{"Fix: ", "and: "}[min(i, 1)]+r.Text(flags))
+	}
+	if more > 0 {
+		out.Notes = append(out.Notes, fmt.Sprintf("and something else for %d more: --json has all", more))
+	}
+	if about := p.first().About(); len(fixes) == 0 && p.severity != model.SeverityInfo {
+		out.Notes = append(out.Notes, "See: kstate why "+model.Printable(whatToExplain(about))+flags)
+	}
+	return out
 }
 
 // first is the cause, or else the first finding.
@@ -209,7 +211,7 @@ func (b bundle) text(names int) string {
 	for i, f := range b.same {
 		subjects[i] = subjectOf(f)
 	}
-	return fmt.Sprintf("%d %s: %s", len(subjects), b.rule.Many, model.Printable(model.FirstOf(subjects, cmp.Or(names, len(subjects)), ", ")))
+	return fmt.Sprintf("%d %s: %s", len(subjects), b.rule.Many, NameSubjects(subjects, names))
 }
 
 // since is the earliest time by which one of the findings was there; 0 if that is not known.
@@ -231,7 +233,7 @@ func sinceText(at int64) string {
 
 func (p *paragraph) lines(names int) []string {
 	var out []string
-	for _, b := range p.bundles(fewLines) {
+	for _, b := range p.bundles(FewLines) {
 		out = append(out, b.text(names))
 	}
 	return out

@@ -162,7 +162,7 @@ func (c *Checker) causeOf(f *model.Finding) model.Cause {
 // summary is one cause for findings of one kind about partitions, which have explanations of their own.
 func (c *Checker) summary(same []*model.Finding) model.Cause {
 	x := model.Cause{What: same[0].Kind, Subject: bundle{same, Of(same[0])}.text(numbersShown), Resumes: seePartition(partitionOf(same[0]))}
-	for _, f := range same[:min(len(same), fewLines)] {
+	for _, f := range same[:min(len(same), FewLines)] {
 		x.Evidence = append(x.Evidence, c.evidenceOf(f)[0])
 	}
 	return x

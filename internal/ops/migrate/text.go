@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/jsonout"
 	"kstate/model"
 )
@@ -16,9 +17,6 @@ func (r *Report) WriteJSON(w io.Writer) error {
 	all.Findings = append([]Finding{}, r.Findings...) // [], not null
 	return jsonout.NewEncoder(w, jsonout.Indented).Encode(&all)
 }
-
-// fewLines is how many findings of one kind get a line each.
-const fewLines = 3
 
 // WriteText writes the report for people, worst first. names is how many subjects are named on a
 // line (0: all).
@@ -37,7 +35,8 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 		for n < len(rest) && rest[n].Kind == rest[0].Kind {
 			n++
 		}
-		writeKind(out, rest[:n], names)
+		fmt.Fprintln(out)
+		blockOf(rest[:n], names).Print(out)
 		rest = rest[n:]
 	}
 	fmt.Fprintf(out, "\nFree ids for the KRaft controllers: %s\n", model.JoinIDs(r.Controllers))
@@ -47,27 +46,20 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 	return out.Flush()
 }
 
-// writeKind writes the findings of one kind.
-func writeKind(out io.Writer, same []Finding, names int) {
-	head := fmt.Sprintf("\n%-8s ", same[0].Severity)
-	if len(same) <= fewLines {
-		for i := range same {
-			fmt.Fprintln(out, head+model.Printable(same[i].Text))
-			head = "         "
-		}
-	} else {
-		subjects := make([]string, len(same))
-		for i := range same {
-			subjects[i] = same[i].Subject
-		}
-		if names == 0 {
-			names = len(subjects)
-		}
-		list := model.Printable(model.FirstOf(subjects, names, ", "))
-		fmt.Fprintln(out, head+strings.Replace(same[0].rule.many, "%s", list, 1))
+// blockOf words the findings of one kind.
+func blockOf(same []Finding, names int) *rules.Block {
+	first := &same[0]
+	b := &rules.Block{Severity: string(first.Severity), Notes: []string{first.Then}}
+	var subjects []string
+	for i := range same {
+		subjects = append(subjects, same[i].Subject)
+		b.Lines = append(b.Lines, model.Printable(same[i].Text))
 	}
-	fmt.Fprintf(out, "         %s\n", same[0].Then)
-	if same[0].First != "" && same[0].First != askStatus { // that one is at the top
-		fmt.Fprintf(out, "         Fix: %s\n", same[0].First)
+	if len(same) > rules.FewLines {
+		b.Lines = []string{strings.Replace(first.rule.many, "%s", rules.NameSubjects(subjects, names), 1)}
 	}
+	if first.First != "" && first.First != askStatus { // that one is at the top
+		b.Notes = append(b.Notes, "Fix: "+first.First)
+	}
+	return b
 }
