@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
@@ -44,4 +45,37 @@ func TestADeletionThatWaitsIsExplained(t *testing.T) {
 	d.Await("the topic is gone", func(f *model.Frame) bool {
 		return f.Explanation != nil && strings.HasPrefix(f.Explanation.Answer, "there is no topic orders")
 	})
+}
+
+// Whatever the screen finds, w on its subject lists it.
+func TestWhyListsWhatTheScreenFinds(t *testing.T) {
+	t.Parallel()
+	for kind, breaks := range map[rules.Kind]func(d *labtest.Lab){
+		rules.DeletionBlocked: func(d *labtest.Lab) { d.Cut(3); d.Do(model.DeleteTopic{Topic: "orders"}) },
+		rules.LabFailure:      func(d *labtest.Lab) { d.Do(model.CutBroker{Broker: 2, From: model.FromController}) },
+		rules.LogDirOffline:   func(d *labtest.Lab) { d.Do(model.FailLogDir{Broker: 2}) },
+		rules.ControllerRival: func(d *labtest.Lab) { d.Do(model.RivalTakesOver{}) },
+		rules.LeftoverThrottle: func(d *labtest.Lab) {
+			d.Do(model.WriteZnode{Path: model.TopicConfigPath("orders"), Data: model.EncodeConfig(map[string]string{"leader.replication.throttled.replicas": "*"})})
+		},
+	} {
+		t.Run(string(kind), func(t *testing.T) {
+			t.Parallel()
+			d := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
+			d.Up()
+			breaks(d)
+			shown := func(f *model.Frame, kind string) bool {
+				return f.Attention != nil && slices.ContainsFunc(slices.Collect(f.Attention.All), func(c *model.Concern) bool { return c.Kind == kind })
+			}
+			f := d.Await("the screen finds it", func(f *model.Frame) bool { return shown(f, string(kind)) })
+			for c := range f.Attention.All {
+				d.Press(model.Explain{Subject: c.About})
+				d.Await("w lists "+c.Text, func(f *model.Frame) bool {
+					e := f.Explanation
+					passed := c.Kind != string(kind) && !slices.ContainsFunc(slices.Collect(f.Attention.All), func(now *model.Concern) bool { return now.Key == c.Key && now.About == c.About })
+					return passed || e != nil && e.Subject == c.About && rules.First(e.Problems, rules.Kind(c.Kind)) != nil
+				})
+			}
+		})
+	}
 }

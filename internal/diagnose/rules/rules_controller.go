@@ -211,6 +211,7 @@ func removeControllerZnode(c *Checker, _ *model.Finding, x *model.Cause) {
 	x.Holds, x.Evidence, x.Resumes = true, []model.Evidence{c.controllerEvidence()}, []advice{remove(model.ControllerPath)}
 }
 
-// newControllerWorks is a goal that the move of the controller reaches by itself: a remedy counts only
-// if the copy has a controller afterwards, and a copy's controller never hangs or loses a watch.
-func newControllerWorks(*Checker, *model.Finding) bool { return true }
+// newControllerWorks is a Rule.Goal.
+func newControllerWorks(after *Checker, f *model.Finding) bool {
+	return after.controllerTrouble() != KindOf(f)
+}

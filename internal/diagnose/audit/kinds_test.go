@@ -1,0 +1,218 @@
+package audit
+
+import (
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// damage is what raises a kind of finding in the cluster that healthy returns. The broken clusters in
+// the reports raise the kinds that are not here.
+var damage = map[rules.Kind]func(c *cluster){
+	rules.BrokerIDNotInteger:        func(c *cluster) { c.put("/brokers/ids/one", "") },
+	rules.BrokerZnodePersistent:     func(c *cluster) { c.put("/brokers/ids/3", registration(3)) },
+	rules.ConfigUnparsable:          func(c *cluster) { c.put("/config/topics/t", "{") },
+	rules.ControllerEpochUnparsable: func(c *cluster) { c.put("/controller_epoch", "x") },
+	rules.ControllerZnodeUnparsable: func(c *cluster) { c.putEphemeral("/controller", "{") },
+	rules.ControllerNotAnswering:    func(c *cluster) { c.Elections = 5 },
+	rules.DeleteMarkerNotRemovable:  func(c *cluster) { c.put("/admin/delete_topics/t/x", "") },
+	rules.ElectionUnparsable:        func(c *cluster) { c.put("/admin/preferred_replica_election", "{") },
+	rules.InvalidReplicaID:          func(c *cluster) { c.assign("t", 1, `"0":[1,2,3,-4]`) },
+	rules.LeaderNotInISR:            func(c *cluster) { c.lead("t", 1, 1, "2,3") },
+	rules.LeftoverThrottle:          func(c *cluster) { c.set("topics/t", "leader.replication.throttled.replicas", "*") },
+	rules.MigrationLeftBehind:       func(c *cluster) { c.put("/migration", copiedMigration) },
+	rules.NoFollowerInSync:          func(c *cluster) { c.lead("t", 1, 1, "1"); c.lead("u", 2, 1, "2") },
+	rules.OrphanBrokerConfig:        func(c *cluster) { c.set("brokers/9", "log.cleaner.threads", "2") },
+	rules.PartitionNumberMissing:    func(c *cluster) { c.assign("t", 1, `"0":[1,2,3],"2":[1,2,3]`) },
+	rules.SettingMayStopBrokers:     func(c *cluster) { c.set("topics/t", "remote.storage.enable", "true") },
+	rules.SettingStopsBrokers:       func(c *cluster) { c.set("topics/t", "retention.ms", "soon") },
+	rules.TopicIDDuplicate:          func(c *cluster) { c.assign("u", 1, `"0":[2,3,1]`) },
+	rules.TopicSettingInvalid:       func(c *cluster) { c.set("topics/t", "unclean.leader.election.enable", "perhaps") },
+	rules.EmptyCluster:              func(c *cluster) { c.Snapshot = state.NewSnapshot("") },
+	rules.ConfigChangesPending: func(c *cluster) {
+		for n := range 10 {
+			c.put(fmt.Sprintf("/config/changes/config_change_%010d", n), `{"version":2,"entity_path":"topics/t"}`)
+		}
+	},
+	rules.ControllerWatchLost: func(c *cluster) {
+		c.Apply(model.Znode{Path: "/admin/delete_topics", Stat: model.Stat{Czxid: 2}})
+	},
+	rules.ReadFailed: func(c *cluster) {
+		c.Apply(model.Znode{Path: "/config/topics/t", Err: model.CodeConnectionLoss.String()})
+	},
+	rules.ReassignmentEntryStale: func(c *cluster) {
+		c.put("/admin/reassign_partitions", `{"version":1,"partitions":[{"topic":"gone","partition":0,"replicas":[1]}]}`)
+	},
+	rules.ReassignmentThrottled: func(c *cluster) {
+		c.put("/brokers/topics/t", `{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+`","partitions":{"0":[1,2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{}}`)
+		c.lead("t", 1, 1, "1,2")
+		c.set("topics/t", "leader.replication.throttled.replicas", "*")
+		c.set("brokers/1", "leader.replication.throttled.rate", "10")
+	},
+	rules.StateEpochAbove: func(c *cluster) { c.put("/migration", copiedMigration); c.lead("t", 1, 9, "1,2,3") },
+}
+
+const copiedMigration = `{"version":0,"kraft_metadata_offset":40,"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`
+
+// beyondTheZnodes are the kinds that no snapshot shows, each with the test that raises it.
+var beyondTheZnodes = map[rules.Kind]string{
+	rules.LabFailure:      "app.TestWhyListsWhatTheScreenFinds",
+	rules.LogDirOffline:   "app.TestWhyListsWhatTheScreenFinds",
+	rules.ControllerRival: "app.TestWhyListsWhatTheScreenFinds",
+	rules.BrokerSilent:    "TestASilentBrokerIsFound",
+	rules.CopySkipped:     "migrate.TestDangersAreFindings",
+	rules.BrokerCutOff:    "migrate.TestDangersAreFindings",
+}
+
+// cluster builds a snapshot.
+type cluster struct{ *state.Snapshot }
+
+// healthy has the brokers 1 to 3, and the topics t and u with one partition each.
+func healthy() *cluster {
+	c := &cluster{state.NewSnapshot("")}
+	for _, path := range model.PersistentPaths() {
+		c.put(path, "")
+	}
+	for id := int32(1); id <= 3; id++ {
+		c.putEphemeral(model.BrokerIDPath(id), registration(id))
+	}
+	c.putEphemeral("/controller", string(model.EncodeController(2, 1, 1, -1)))
+	c.put("/controller_epoch", "1")
+	c.assign("t", 1, `"0":[1,2,3]`)
+	c.lead("t", 1, 1, "1,2,3")
+	c.assign("u", 2, `"0":[2,3,1]`)
+	c.lead("u", 2, 1, "2,3,1")
+	return c
+}
+
+func registration(id int32) string {
+	return string(model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}}}, 5, -1, 0))
+}
+
+func (c *cluster) put(path, data string) {
+	c.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1, Mtime: 5}})
+}
+
+func (c *cluster) putEphemeral(path, data string) {
+	c.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1, Mtime: 5, EphemeralOwner: 1}})
+}
+
+func (c *cluster) assign(topic string, id byte, partitions string) {
+	c.put(model.TopicPath(topic), fmt.Sprintf(`{"version":3,"topic_id":"%s","partitions":{%s},"adding_replicas":{},"removing_replicas":{}}`, model.Uuid{1, id}, partitions))
+}
+
+func (c *cluster) lead(topic string, leader, controllerEpoch int32, isr string) {
+	c.put(model.TopicPartitionStatePath(model.TP(topic, 0)), fmt.Sprintf(`{"controller_epoch":%d,"leader":%d,"version":1,"leader_epoch":0,"isr":[%s]}`, controllerEpoch, leader, isr))
+}
+
+func (c *cluster) set(entity, key, value string) {
+	c.put("/config/"+entity, string(model.EncodeConfig(map[string]string{key: value})))
+}
+
+func damaged(kind rules.Kind) *state.Snapshot {
+	c := healthy()
+	damage[kind](c)
+	return c.Snapshot
+}
+
+// brokenClusters are the reports and the damaged clusters, by name.
+func brokenClusters(t *testing.T) map[string]*state.Snapshot {
+	all := map[string]*state.Snapshot{}
+	files, _ := filepath.Glob(reports + "*.json")
+	others, _ := filepath.Glob("testdata/harm/*.json")
+	for _, file := range append(files, others...) {
+		all[filepath.Base(file)] = loadFile(t, file)
+	}
+	for kind := range damage {
+		all[string(kind)] = damaged(kind)
+	}
+	return all
+}
+
+func TestEveryKindIsRaised(t *testing.T) {
+	if list := auditOf(t, healthy().Snapshot).Check(); len(list) > 0 {
+		t.Fatalf("the healthy cluster has findings: %+v", list)
+	}
+	for kind := range damage {
+		if list := auditOf(t, damaged(kind)).Check(); rules.First(list, kind) == nil {
+			t.Errorf("%s is not found, only %+v", kind, list)
+		}
+	}
+	raised := map[rules.Kind]bool{}
+	for _, snap := range brokenClusters(t) {
+		for _, f := range auditOf(t, snap).Check() {
+			raised[rules.KindOf(&f)] = true
+		}
+	}
+	for _, rule := range rules.All() {
+		if !raised[rule.Kind] && beyondTheZnodes[rule.Kind] == "" {
+			t.Errorf("no test raises %s: add a row to damage", rule.Kind)
+		}
+	}
+}
+
+// For each finding, kstate why about its subject lists it as audit does, and names it in its text.
+func TestWhyKnowsWhatAuditKnows(t *testing.T) {
+	for name, snap := range brokenClusters(t) {
+		a := auditOf(t, snap)
+		for _, f := range a.Check() {
+			e, err := a.checker.Explain(f.About())
+			if err != nil {
+				t.Errorf("%s: %s: %v", name, f.Text, err)
+				continue
+			}
+			want, _ := json.Marshal(f)
+			if have, _ := json.Marshal(e.Problems); !strings.Contains(string(have), string(want)) {
+				t.Errorf("%s: why %s lacks %s", name, e.Subject.Name(), want)
+			}
+			named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == f.Kind || rules.Explains(&x, &f) })
+			if !named && !e.Undecided && f.Severity != model.SeverityInfo {
+				t.Errorf("%s: no cause of %q stands for %s", name, e.Answer, f.Text)
+			}
+		}
+	}
+}
+
+func TestASilentBrokerIsFound(t *testing.T) {
+	snap := healthy().Snapshot
+	f := &model.Frame{Now: 1 + model.SilentAfter, View: state.ClusterOf(snap).View(), Channels: []model.Channel{{Broker: 2, Depth: 1, HeadSince: 1}}}
+	f.Controller.Self = true
+	var m Monitor
+	m.Look(snap, f)
+	e, err := m.Explain(model.Subject{Kind: model.BrokerSubject, Broker: 2}, false)
+	if err != nil || rules.First(e.Problems, rules.BrokerSilent) == nil {
+		t.Errorf("%+v, %v", e, err)
+	}
+}
+
+// A remedy counts only if it reaches the rule's goal, and only if nothing in the whole cluster forbids it.
+func TestRemediesOfDamagedClusters(t *testing.T) {
+	fixes := func(snap *state.Snapshot, kind rules.Kind) (out []string) {
+		a := auditOf(t, snap)
+		list := a.Check()
+		a.AddRemedies(list)
+		for _, r := range rules.First(list, kind).Fix {
+			out = append(out, r.Do)
+		}
+		return out
+	}
+	if have := fixes(damaged(rules.ControllerWatchLost), rules.ControllerWatchLost); !slices.Equal(have, []string{"move the controller to another broker"}) {
+		t.Errorf("a lost watch: %q", have)
+	}
+	c := healthy()
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	if have := fixes(c.Fork(), rules.BrokerDown); !slices.Equal(have, []string{"start broker 3"}) {
+		t.Errorf("a broker that is down: %q", have)
+	}
+	damage[rules.SettingStopsBrokers](c)
+	if have := fixes(c.Snapshot, rules.BrokerDown); have != nil {
+		t.Errorf("a broker that would not start: %q", have)
+	}
+}
