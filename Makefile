@@ -11,7 +11,7 @@ full: ## run every check that a release has to pass, or some: make full STAGES='
 bench: ## measure speed and memory (with real Kafka: make full STAGES=bench-real)
 	bash .ci/run full bench
 golden: ## write the expected screens and the generated documents again; then read the diff
-	go test ./ui ./model ./internal/cluster/state ./internal/diagnose/rules ./internal/diagnose/whatif ./internal/ops/migrate -update
+	go test ./ui ./model ./internal/cluster/report ./internal/diagnose/rules ./internal/diagnose/audit ./internal/ops/migrate -update
 	go test ./engine -run TestMirrors -update
 	go test ./cmd/kstate -run TestTheReferenceIsUpToDate -update
 real: ## run the tests with a real ZooKeeper and real Kafka brokers (installs Java and Maven)

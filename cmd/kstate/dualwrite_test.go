@@ -26,7 +26,7 @@ var duringMigration = []struct {
 	{[]string{"check"}, exitFound, "audit-0 is offline: it has no leader, and only broker 1 could lead it without losing records (and 4 more: kstate audit)\n", ""},
 	{[]string{"audit"}, exitFound, "info     a migration to KRaft is under way", "error    the KRaft controller 3000 owns the cluster"},
 	{[]string{"why", "partition", "audit-0"}, exitFound, "audit-0 is offline: it has no leader", "It is not known whether audit-0 is online"},
-	{[]string{"why", "partition", "orders-0"}, exitOK, "orders-0 is online, led by broker 3, but orders-0 has only 1 of 3 replicas in sync", "It is not known whether orders-0 is online"},
+	{[]string{"why", "partition", "orders-0"}, exitOK, "orders-0 is online, led by broker 3, but it has only 1 of 3 replicas in sync", "It is not known whether orders-0 is online"},
 	{[]string{"why", "replica", "orders-0@1"}, exitFound, "The replica of orders-0 on broker 1 is not in sync", "It is not known how the replica of orders-0 on broker 1 is"},
 	{[]string{"why", "topic", "audit"}, exitFound, "audit has no leader for 1 of 2 partitions: 0", "It is not known how audit is"},
 	{[]string{"why", "broker", "3"}, exitOK, "Broker 3 is up, in KRaft mode.", "It is not known whether broker 3 is up"},

@@ -52,7 +52,7 @@ func TestWhyListsWhatTheScreenFinds(t *testing.T) {
 	t.Parallel()
 	for kind, breaks := range map[rules.Kind]func(d *labtest.Lab){
 		rules.DeletionBlocked: func(d *labtest.Lab) { d.Cut(3); d.Do(model.DeleteTopic{Topic: "orders"}) },
-		rules.LabFailure:      func(d *labtest.Lab) { d.Do(model.CutBroker{Broker: 2, From: model.FromController}) },
+		rules.LabFailure:      func(d *labtest.Lab) { d.Do(model.CutBroker{Broker: 2, From: model.ControllerSide}) },
 		rules.LogDirOffline:   func(d *labtest.Lab) { d.Do(model.FailLogDir{Broker: 2}) },
 		rules.ControllerRival: func(d *labtest.Lab) { d.Do(model.RivalTakesOver{}) },
 		rules.LeftoverThrottle: func(d *labtest.Lab) {

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// The rules of this package only propose what may help. Package whatif tries it on a copy, as far
+// The rules of this package only propose what may help. Package audit tries it on a copy, as far
 // as it has steps. The same advice has the same words everywhere, so that a text gives it once.
 
 type advice = model.Advice

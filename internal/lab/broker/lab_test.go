@@ -1,6 +1,6 @@
 package broker
 
-// Tests against a ZooKeeper server (lab/zkserver) and over sockets. The
+// Tests against a ZooKeeper server (zk/server) and over sockets. The
 // controller is played by the test: ctl sends control requests to brokers, and
 // listens where brokers look for it. Tests wait for what they want to see, never for a time.
 
