@@ -65,6 +65,7 @@ func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
 		{"20", "why partition payments-0", unclean, "the next election loses records"},
 		{"20", "failover --json", unclean, `"leader_recovery_state": 1`},
 		{"20", "state --json", "delete.topic.enable=false", `"enabled":false`},
+		{"two-of-three-in-sync", "why partition t-0", minISR, "acks=all"},
 		{"two-of-three-in-sync", "topics describe", minISR, "UnderMinIsr: 1"},
 	} {
 		file := treeFile(t, c.tree)

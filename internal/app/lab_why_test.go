@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/lab"
+	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -61,7 +62,8 @@ func TestWhyListsWhatTheScreenFinds(t *testing.T) {
 	} {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
-			d := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
+			twoDirs := func(_ int32, s *broker.Settings) { s.LogDirs = 2 } // or a broker ends when one fails
+			d := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Setup: twoDirs})
 			d.Up()
 			breaks(d)
 			shown := func(f *model.Frame, kind string) bool {

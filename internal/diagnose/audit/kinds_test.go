@@ -67,8 +67,8 @@ var beyondTheZnodes = map[rules.Kind]string{
 	rules.LogDirOffline:   "app.TestWhyListsWhatTheScreenFinds",
 	rules.ControllerRival: "app.TestWhyListsWhatTheScreenFinds",
 	rules.BrokerSilent:    "TestASilentBrokerIsFound",
-	rules.CopySkipped:     "migrate.TestDangersAreFindings",
-	rules.BrokerCutOff:    "migrate.TestDangersAreFindings",
+	rules.CopySkipped:     "migrate.TestDangers",
+	rules.BrokerCutOff:    "migrate.TestDangers",
 }
 
 // cluster builds a snapshot.

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -134,6 +135,9 @@ func TestDangers(t *testing.T) {
 			st := StatusOf(seen)
 			if !slices.Equal(st.Dangers, []Danger{c.want}) || *st.Back.Safe != c.back || *st.Finalize.Safe {
 				t.Errorf("%+v", st)
+			}
+			if rules.First(Summary(seen, "").Dangers, rules.Kind(c.want)) == nil {
+				t.Errorf("the screen does not show %s", c.want)
 			}
 			if (st.Deletes == nil) != (c.left < 0) || st.Deletes != nil && *st.Deletes != c.left {
 				t.Errorf("topics are deleted in %v s, want %d", st.Deletes, c.left)
