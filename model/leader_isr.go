@@ -187,7 +187,18 @@ func Distinct(list []int32) []int32 {
 }
 
 // Repeats tells whether an id is there more than once.
-func Repeats(list []int32) bool { return len(Distinct(list)) != len(list) }
+func Repeats(list []int32) bool {
+	const few = 16 // for so many, comparing all pairs is cheaper than a copy
+	if len(list) > few {
+		return len(Distinct(list)) != len(list)
+	}
+	for i, id := range list {
+		if slices.Contains(list[:i], id) {
+			return true
+		}
+	}
+	return false
+}
 
 // Endpoint is one advertised address of a broker.
 type Endpoint struct {
