@@ -25,6 +25,13 @@ func (a *Audit) Explain(subject model.Subject) (*model.Explanation, error) {
 // TryAdvice tries the advice of an explanation, as far as the znodes show the same causes. Advice that
 // does not help is left out.
 func (a *Audit) TryAdvice(e *model.Explanation) {
+	for i := range e.Causes {
+		advice := slices.Clone(e.Causes[i].Resumes) // causes may share it
+		for j := range advice {
+			advice[j] = a.checker.WithPrerequisites(advice[j])
+		}
+		e.Causes[i].Resumes = advice
+	}
 	t := a.newTrial(e)
 	if t == nil {
 		return

@@ -192,7 +192,7 @@ func TestASilentBrokerIsFound(t *testing.T) {
 	}
 }
 
-// A remedy counts only if it reaches the rule's goal, and only if nothing in the whole cluster forbids it.
+// A remedy counts only if it reaches the rule's goal, and it begins with what the whole cluster needs for it.
 func TestRemediesOfDamagedClusters(t *testing.T) {
 	fixes := func(snap *state.Snapshot, kind rules.Kind) (out []string) {
 		a := auditOf(t, snap)
@@ -212,7 +212,11 @@ func TestRemediesOfDamagedClusters(t *testing.T) {
 		t.Errorf("a broker that is down: %q", have)
 	}
 	damage[rules.SettingStopsBrokers](c)
-	if have := fixes(c.Snapshot, rules.BrokerDown); have != nil {
+	if have := fixes(c.Snapshot, rules.BrokerDown); !slices.Equal(have, []string{"remove retention.ms from /config/topics/t, then start broker 3"}) {
 		t.Errorf("a broker that would not start: %q", have)
+	}
+	files, _ := filepath.Glob(reports + "69-*.json")
+	if have := fixes(loadFile(t, files[0]), rules.LeaderNotPreferred); !slices.Contains(have, "elect the preferred leaders") {
+		t.Errorf("a preferred leader that a move has added: %q", have)
 	}
 }

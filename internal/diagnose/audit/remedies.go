@@ -48,6 +48,7 @@ func (a *Audit) addProposed(list []model.Finding) {
 	for _, same := range rules.GroupByKind(open) {
 		for _, propose := range rules.Of(same[0]).Remedies {
 			for _, p := range propose(a.checker, same) {
+				p.Advice = a.checker.WithPrerequisites(p.Advice)
 				key := stepsKey(p.Steps)
 				if effects[key] == nil {
 					effects[key] = j.effectOn(open, p.Steps)
@@ -132,7 +133,7 @@ func (a *Audit) addExplained(list []model.Finding) {
 }
 
 // partForFindings leaves out the topics that no finding is about, those that keep every controller from
-// starting, and others if there are too many. It keeps each topic that can lose records.
+// starting, and others if there are too many. It keeps each topic that can lose records or stops brokers.
 func partForFindings(f *state.Snapshot, list []model.Finding) *state.Snapshot {
 	wanted, risky, blamed := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for i := range list {
@@ -146,6 +147,7 @@ func partForFindings(f *state.Snapshot, list []model.Finding) *state.Snapshot {
 			risky[tp.Topic] = risky[tp.Topic] || rules.KindOf(x) == rules.UncleanElectionImminent
 		}
 		wanted[x.Topic] = true
+		risky[x.Topic] = risky[x.Topic] || rules.KindOf(x) == rules.SettingStopsBrokers
 		wanted[model.ParsePath(x.Path).Topic] = true
 	}
 	left := maxTried

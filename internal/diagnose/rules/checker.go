@@ -58,7 +58,7 @@ type Checker struct {
 	controllerTrouble func() Kind
 	failing           func() (model.TopicPartition, error) // see failingElection
 	harmByController  func() *model.Finding
-	harmToBrokers     func() *model.Finding
+	stoppingBrokers   func() []model.Finding
 	lastSettings      struct {
 		topic  string
 		values map[string]string
@@ -95,7 +95,7 @@ func (c *Checker) prepared() *Checker {
 	c.topicsByID, c.replication = sync.OnceValue(c.groupTopicsByID), sync.OnceValue(c.measureReplication)
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
-	c.harmToBrokers = sync.OnceValue(func() *model.Finding { return c.firstOf(SettingStopsBrokers) })
+	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	return c
 }
 

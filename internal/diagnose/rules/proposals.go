@@ -3,6 +3,7 @@ package rules
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
@@ -94,17 +95,36 @@ func cancelMoves(_ *Checker, same []*model.Finding) []Proposal {
 // Forbids says why a step must not be advised on this cluster, although a copy of a few topics would
 // carry it out well. It is nil if nothing speaks against it.
 func (c *Checker) Forbids(step *model.Change) error {
-	switch {
-	case step.EndsController(c.status().ID):
-		if f := c.harmByController(); f != nil {
-			return fmt.Errorf("another controller would do harm: %s", f.Text)
-		}
-	case step.Do == "broker_up":
-		if f := c.harmToBrokers(); f != nil {
-			return fmt.Errorf("the broker would not start: %s", f.Text)
-		}
+	if !step.EndsController(c.status().ID) {
+		return nil
+	}
+	if f := c.harmByController(); f != nil {
+		return fmt.Errorf("another controller would do harm: %s", f.Text)
 	}
 	return nil
+}
+
+// WithPrerequisites puts before an advice what a real cluster needs for it, and a copy does not: no broker
+// starts until the settings that stop it are gone.
+func (c *Checker) WithPrerequisites(a model.Advice) model.Advice {
+	if !slices.ContainsFunc(a.Steps, func(s model.Change) bool { return s.Do == "broker_up" }) {
+		return a
+	}
+	fatal := c.stoppingBrokers()
+	if len(fatal) == 0 {
+		return a
+	}
+	var first advice
+	for i := range fatal {
+		removal := c.causeOf(&fatal[i]).Resumes[0]
+		first.Do, first.Steps = removal.Do, append(first.Steps, removal.Steps...)
+	}
+	if len(fatal) > 1 {
+		first.Do = fmt.Sprintf("remove the settings of %d topics with which no broker starts (kstate audit lists them)", len(fatal))
+	}
+	both := then(first, a)
+	a.Do, a.Steps = both.Do, both.Steps
+	return a
 }
 
 // HarmByNextController are the kinds of findings that a change of the controller makes worse.

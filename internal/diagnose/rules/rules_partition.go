@@ -310,7 +310,7 @@ var partitionRules = []Rule{
 		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainNotPreferred),
 		Remedies: []Proposer{startBrokers, electPreferred, anotherController},
 		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
-			return model.HasPreferredLeader(p.Assignment, p.Leadership)
+			return p.Leader() == p.Assignment.Replicas[0] || model.HasPreferredLeader(p.Assignment, p.Leadership)
 		}),
 	},
 }
