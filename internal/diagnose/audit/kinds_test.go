@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -163,7 +164,11 @@ func TestWhyKnowsWhatAuditKnows(t *testing.T) {
 	for name, snap := range brokenClusters(t) {
 		a := auditOf(t, snap)
 		for _, f := range a.Check() {
-			e, err := a.checker.Explain(f.About())
+			subject := f.About()
+			if rules.KindOf(&f) == rules.ControllerCannotStart { // whichever znode is to blame
+				subject = model.Subject{Kind: model.ControllerSubject}
+			}
+			e, err := a.checker.Explain(subject)
 			if err != nil {
 				t.Errorf("%s: %s: %v", name, f.Text, err)
 				continue
@@ -218,5 +223,32 @@ func TestRemediesOfDamagedClusters(t *testing.T) {
 	files, _ := filepath.Glob(reports + "69-*.json")
 	if have := fixes(loadFile(t, files[0]), rules.LeaderNotPreferred); !slices.Contains(have, "elect the preferred leaders") {
 		t.Errorf("a preferred leader that a move has added: %q", have)
+	}
+}
+
+// Audit leaves out partitions that are about to go, but why still says how they are.
+func TestWhyExplainsAPartitionOfADoomedTopic(t *testing.T) {
+	c := healthy()
+	c.lead("t", 1, 1, "1,2")
+	c.put(model.DeleteTopicPath("t"), "")
+	e, err := auditOf(t, c.Snapshot).Explain(model.Subject{Kind: model.PartitionSubject, Topic: "t"})
+	if err != nil || !slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(rules.UnderReplicated) }) {
+		t.Errorf("%+v, %v", e, err)
+	}
+}
+
+func TestSinceNeedsEveryZnodeOfAFinding(t *testing.T) {
+	since := func(c *cluster) int64 {
+		c.lead("t", 1, 1, "1")
+		return rules.First(auditOf(t, c.Snapshot).Check(), rules.UnderMinISR).Since
+	}
+	c := healthy()
+	c.Apply(model.Znode{Path: model.TopicConfigPath("t"), Data: model.EncodeConfig(map[string]string{config.MinISR: "2"}), Stat: model.Stat{Mtime: 9}})
+	if at := since(c); at != 9 {
+		t.Errorf("with a setting from time 9: since %d", at)
+	}
+	given := healthy().With(new(config.Broker).With("--override", config.MinISR, "2"))
+	if at := since(&cluster{given}); at != 0 {
+		t.Errorf("with a setting of unknown age: since %d", at)
 	}
 }

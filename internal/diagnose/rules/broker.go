@@ -176,7 +176,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
 			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: []advice{startBroker(id)}})
 	}
-	c.addCauses(e, BrokerInNoISR)
+	c.addCauses(e, NoFollowerInSync, BrokerInNoISR)
 	c.brokerSilent(id, say)
 	if n := len(w.waiting); n > 0 {
 		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: []advice{fix}}

@@ -31,6 +31,8 @@ func (c *Checker) controller(e *model.Explanation) {
 		e.Answer = "It is not known who the controller is"
 	case len(trouble) > 0:
 		e.Answer = sentence(trouble[0].Subject)
+	case st.ID < 0 && len(e.Causes) > 0:
+		e.Answer = sentence(holder(st)) + ", and " + e.Causes[0].Subject
 	default:
 		e.Answer = sentence(holder(st))
 		if len(e.Causes) > 0 {

@@ -13,6 +13,8 @@ type finder struct {
 	*Checker
 	rule *Rule // that is running
 	list []model.Finding
+	// evenIfDoomed lets the rules look at partitions of topics that are being deleted.
+	evenIfDoomed bool
 }
 
 // add notes a finding of the running rule. Its subject is in f. The result is valid until the next call.
@@ -93,6 +95,15 @@ func (c *Checker) FindingsOf(kinds ...Kind) []model.Finding {
 		}
 	}
 	return r.list
+}
+
+// ofDoomed lists what would be wrong with a partition if its topic were to stay.
+func (c *Checker) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.Finding {
+	r := &finder{Checker: c, evenIfDoomed: true}
+	for _, r.rule = range c.topicChecks().ofPartition {
+		r.rule.Partition(r, tp, p)
+	}
+	return r.result()
 }
 
 // applies tells whether a rule tells the truth about this cluster.

@@ -16,7 +16,12 @@ func (c *Checker) remarks(e *model.Explanation, tp model.TopicPartition, p *mode
 		e.Causes = append(e.Causes, model.Cause{What: state.LeaderNotLive, Evidence: c.offlineReplicas(tp, []int32{leader}),
 			Subject: fmt.Sprintf("its leader, broker %d, is offline, and the controller has not replaced it yet", leader)})
 	}
-	c.addCauses(e)
+	found := e.Problems
+	if c.view.IsQueued(tp.Topic) { // audit says nothing of it, but whoever asks wants to know
+		found = c.ofDoomed(tp, p)
+	}
+	c.addCausesOf(found, e, LeaderRecovering) // lost records come first
+	c.addCausesOf(found, e)
 }
 
 // catchUp says what keeps the replicas of a partition out of sync, and how they come back.

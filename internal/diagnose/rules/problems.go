@@ -33,7 +33,7 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 	case model.LeadershipSubject:
 		return KindOf(f) == LeaderNotPreferred
 	}
-	return about.Kind == model.ControllerSubject || len(f.Brokers) > 0
+	return about.Kind == model.ControllerSubject || len(f.Brokers) > 0 || KindOf(f) == ControllerCannotStart
 }
 
 // AddProblems gives an explanation these findings about its subject, and a cause for each that it
@@ -69,9 +69,13 @@ func (c *Checker) nameProblems(e *model.Explanation) {
 
 // addCauses adds a cause for each problem that no cause stands for yet. With kinds, it adds only those.
 func (c *Checker) addCauses(e *model.Explanation, kinds ...Kind) {
-	problems := make([]*model.Finding, len(e.Problems))
+	c.addCausesOf(e.Problems, e, kinds...)
+}
+
+func (c *Checker) addCausesOf(list []model.Finding, e *model.Explanation, kinds ...Kind) {
+	problems := make([]*model.Finding, len(list))
 	for i := range problems {
-		problems[i] = &e.Problems[i]
+		problems[i] = &list[i]
 	}
 	for _, same := range GroupByKind(problems) {
 		rule := Of(same[0])
@@ -175,6 +179,12 @@ func (c *Checker) evidenceOf(f *model.Finding) []model.Evidence {
 		return []model.Evidence{c.znodeEvidence(model.TopicPath(s.Topic))}
 	case f.Path != "":
 		return []model.Evidence{c.znodeEvidence(f.Path)}
+	case len(f.Topics) > 0:
+		var all []model.Evidence
+		for _, topic := range f.Topics {
+			all = append(all, c.znodeEvidence(model.TopicPath(topic)))
+		}
+		return all
 	case s.Kind == model.PartitionSubject:
 		tp := model.TP(s.Topic, s.Partition)
 		if p := c.view.Partition(tp); p != nil && p.Assignment != nil {

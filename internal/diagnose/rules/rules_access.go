@@ -25,8 +25,9 @@ var accessRules = []Rule{
 	},
 	{
 		Kind: NoPermission, Severity: model.SeverityWarning, Needs: AnyCluster, ByPath: true,
-		Means: "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers`, if `--properties` stands in for it)",
-		Many:  "znodes cannot be read without permission",
+		Means:  "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers`, if `--properties` stands in for it)",
+		Many:   "znodes cannot be read without permission",
+		Advice: "log in to ZooKeeper with an identity that may read it",
 		Cluster: func(r *finder) {
 			for _, bad := range r.kept().errors {
 				if !bad.Refused || bad.Failed {

@@ -119,6 +119,14 @@ var partitionRules = []Rule{
 				r.add(ofPartition(tp), "%s refuses producers with acks=all: it has %s in sync and needs %d", tp, model.Plural(len(p.ISR()), "replica"), least).Because = r.firstDown(outOfSync(p))
 			}
 		},
+		Since: func(c *Checker, f *model.Finding) []string {
+			tp := partitionOf(f)
+			_, setting := model.FindSetting(config.MinISR, tp.Topic, c.view.Partition(tp).Leader(), c.content)
+			if setting == "" {
+				return nil // server.properties may have changed at any time
+			}
+			return append(sinceItsState(c, f), setting)
+		},
 		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 			inSync := len(p.ISR())
 			x.Subject = fmt.Sprintf("producers with acks=all are refused: it has %s in sync and needs %d", model.Plural(inSync, "replica"), c.minISR.Effective(tp.Topic, p))
@@ -326,8 +334,8 @@ func ofItsPartition(explain func(*Checker, model.TopicPartition, *model.Partitio
 // isNeeded tells whether a partition is in this state, and its topic is not being deleted. Between two
 // steps of a controller, a partition may be online or offline without a leader in its memory: no
 // rule judges that.
-func (c *Checker) isNeeded(tp model.TopicPartition, p *model.Partition, in model.PartitionState) bool {
-	return p.State == in && (p.Leadership != nil || in == model.NewPartition) && !c.view.IsQueued(tp.Topic)
+func (r *finder) isNeeded(tp model.TopicPartition, p *model.Partition, in model.PartitionState) bool {
+	return p.State == in && (p.Leadership != nil || in == model.NewPartition) && (r.evenIfDoomed || !r.view.IsQueued(tp.Topic))
 }
 
 func outOfSync(p *model.Partition) []int32 { return model.Without(p.Assignment.Origin(), p.ISR()) }

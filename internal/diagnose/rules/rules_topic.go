@@ -58,7 +58,11 @@ var topicRules = []Rule{
 				r.add(model.Finding{Topic: t.Name}, "%s has no partitions", t.Name)
 			}
 		},
-		Advice: "delete the topic, or write its partitions into its znode",
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			if !c.view.IsQueued(f.Topic) {
+				x.Resumes = advise("delete the topic, or write its partitions into its znode")
+			}
+		},
 	},
 	{
 		Kind: PartitionNumberMissing, Severity: model.SeverityWarning,
