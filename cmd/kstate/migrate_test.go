@@ -23,6 +23,7 @@ func TestMigrateCheck(t *testing.T) {
 		out  string
 	}{
 		{"healthy-one-broker", nil, exitOK, "The migration goes through.\n\nFree ids for the KRaft controllers: 3000,3001,3002\n"},
+		{"healthy-one-broker", []string{"--override", "inter.broker.protocol.version=2.3"}, exitFound, "but 3.4 is needed"},
 		{"deletion-pending", nil, exitOK, "warning  Topic clicks is being deleted\n"},
 		{"two-broker-gone-and-quota", nil, exitFound, `The migration would never begin: the new controllers wait, and the old one stays in charge.
 

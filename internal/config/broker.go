@@ -155,7 +155,7 @@ func (b *Broker) Listener() string {
 // Traits are what the validity of a topic's settings depends on.
 func (b *Broker) Traits(release model.Release) engine.BrokerTraits {
 	t := engine.BrokerTraits{Release: release, Protocol: b.Protocol(), Settings: map[string]string{}}
-	for name, text := range b.texts() {
+	for name, text := range b.Texts() {
 		if engine.IsTopicDefault(name) {
 			t.Settings[name] = text
 		}
@@ -166,7 +166,8 @@ func (b *Broker) Traits(release model.Release) engine.BrokerTraits {
 	return t
 }
 
-func (b *Broker) texts() map[string]string {
+// Texts are the values that were given, by name.
+func (b *Broker) Texts() map[string]string {
 	out := map[string]string{}
 	if b != nil {
 		for name, v := range b.values {
@@ -187,7 +188,7 @@ func (b *Broker) Check() error {
 			return fmt.Errorf("%s: %s must be a number from 1 up", v.Source, MinISR)
 		}
 	}
-	values := b.texts()
+	values := b.Texts()
 	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(judged, name) })
 	_, err := b.read(values)
 	return err
@@ -196,7 +197,7 @@ func (b *Broker) Check() error {
 // Controller returns the settings for a controller of kstate's. It fails on those that kstate
 // can't honour.
 func (b *Broker) Controller() (*Controller, error) {
-	c, err := b.read(b.texts())
+	c, err := b.read(b.Texts())
 	if err == nil {
 		c.Given = b
 	}

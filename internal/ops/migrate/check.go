@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -70,7 +71,10 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 	for _, name := range also.Identities {
 		c.once("secured-znodes", name)
 	}
-	c.processes(also.Processes)
+	c.processes(also.overridden())
+	if _, given := also.Overrides.Lookup(config.Protocol); given && !slices.ContainsFunc(also.Processes, func(p Process) bool { return p.isZooKeeperBroker() }) {
+		c.protocol(&Process{Name: "--override", Settings: also.Overrides.Texts()})
+	}
 	c.keepControllers()
 	r := &Report{Begun: c.begun, Findings: c.list, Controllers: c.freeIDs()}
 	r.sort()

@@ -23,7 +23,7 @@ type Process struct {
 // Inputs is what the znodes don't show.
 type Inputs struct {
 	Processes  []Process
-	Overrides  *config.Broker        // the znodes are judged by these, whatever the Processes say; may be nil
+	Overrides  *config.Broker        // win over the settings of each broker in ZooKeeper mode; may be nil
 	TopicIDs   map[string]model.Uuid // the ids that brokers use; nil if nobody asked
 	Identities []string              // who may change znodes, as scheme:id, if the file does not say so
 }
@@ -36,6 +36,22 @@ func (p *Process) isController() bool {
 // isKRaftBroker tells whether these are the settings of a broker for after the migration.
 func (p *Process) isKRaftBroker() bool {
 	return !p.isController() && strings.TrimSpace(p.Settings["process.roles"]) != ""
+}
+
+func (p *Process) isZooKeeperBroker() bool { return !p.isController() && !p.isKRaftBroker() }
+
+// overridden are the processes with the overrides.
+func (k *Inputs) overridden() []Process {
+	list := slices.Clone(k.Processes)
+	for i := range list {
+		if p := &list[i]; p.isZooKeeperBroker() {
+			settings := map[string]string{}
+			maps.Copy(settings, p.Settings)
+			maps.Copy(settings, k.Overrides.Texts())
+			p.Settings = settings
+		}
+	}
+	return list
 }
 
 // id is -1 if it is not set.
@@ -131,8 +147,8 @@ func (c *checker) processes(list []Process) {
 
 func (c *checker) isBroker(id int32) bool { return c.brokers[id] || c.v.Hosts(id) > 0 }
 
-// broker checks a broker that still runs in ZooKeeper mode.
-func (c *checker) broker(p *Process) {
+// protocol checks the inter-broker protocol of a broker in ZooKeeper mode.
+func (c *checker) protocol(p *Process) {
 	version, err := model.ParseInterBrokerProtocol(strings.TrimSpace(p.Settings["inter.broker.protocol.version"]))
 	directories := listed(cmp.Or(p.Settings["log.dirs"], p.Settings["log.dir"]))
 	switch {
@@ -142,6 +158,11 @@ func (c *checker) broker(p *Process) {
 	case len(directories) > 1 && version < model.IBP_3_7_IV2:
 		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.7-IV2 is needed with several log directories")
 	}
+}
+
+// broker checks a broker that still runs in ZooKeeper mode.
+func (c *checker) broker(p *Process) {
+	c.protocol(p)
 	if id := p.id(); id >= 0 && (p.Settings["broker.id.generation.enable"] == "false" || reserved(p) >= int(id)) {
 		c.drop("generated-broker-id", strconv.Itoa(int(id)))
 	}
