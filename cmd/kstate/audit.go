@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -41,12 +42,23 @@ func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
 	return from, a, err
 }
 
-// clusterFlags name a live cluster, for the commands that kstate suggests.
-func clusterFlags(from source.Source) string {
+// clusterFlags name a live cluster and the brokers' settings, for the commands that kstate suggests.
+// Without the settings, those would judge differently.
+func clusterFlags(inv *invocation, from source.Source) string {
+	flags := " --zookeeper ..."
 	if _, live := from.(source.Live); live {
-		return " --zookeeper " + from.String()
+		flags = " --zookeeper " + from.String()
 	}
-	return " --zookeeper ..."
+	if inv.has("properties") {
+		flags += " --properties " + model.QuoteTopic(inv.text("properties"))
+	}
+	for _, override := range inv.given["override"] {
+		key, value, _ := strings.Cut(override, "=")
+		if key = strings.TrimSpace(key); !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
+			flags += " --override " + key + "=" + model.QuoteTopic(value)
+		}
+	}
+	return flags
 }
 
 func runAudit(inv *invocation) error {
@@ -62,7 +74,7 @@ func runAudit(inv *invocation) error {
 	if inv.has("json") {
 		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings)
 	} else {
-		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.number("limit", defaultNames), clusterFlags(from))
+		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.number("limit", defaultNames), clusterFlags(inv, from))
 	}
 	if err == nil {
 		err = source.Doubtful(from.String(), a.Cluster)

@@ -145,3 +145,10 @@ func TestStoredSettings(t *testing.T) {
 		t.Errorf("the bundle has lost its settings: %+v", h)
 	}
 }
+
+func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
+	o := kstate(t, "audit", "--tree", treeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
+	if !strings.Contains(o.out, " --zookeeper ... --override min.insync.replicas=3") || strings.Contains(o.out, "hunter2") {
+		t.Error(o.out)
+	}
+}

@@ -66,7 +66,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	src := &readCluster{survey: a.Cluster, name: from.String(), stderr: inv.console.err}
 	e, explainErr := a.Explain(subject)
 	if explainErr == nil {
-		e.Flags = clusterFlags(from)
+		e.Flags = clusterFlags(inv, from)
 		if inv.has("json") {
 			a.AddRemedies(e.Problems)
 			err = rules.WriteJSON(inv.console.out, e)
