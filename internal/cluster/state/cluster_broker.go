@@ -118,6 +118,7 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 func (s *Cluster) updateBroker(id int32) bool {
 	was := s.cluster.IsLive(id)
 	broker, up := s.registered[id]
+	up = up && id != s.outsider()
 	if !up && s.cluster.KRaft && s.config.DualWrite && s.serving[id] > 0 {
 		broker, up = model.Broker{ID: id}, true
 	}
@@ -170,8 +171,16 @@ func (s *Cluster) IsRegistered(id int32) bool {
 // applyController only stores /controller, because its meaning depends on which brokers are
 // live.
 func (s *Cluster) applyController(z *model.Znode) {
+	was := s.outsider()
 	s.controller = nil
-	defer func() { s.ownedByKRaft(s.Controller().Status == model.ControllerKRaft) }()
+	defer func() {
+		s.ownedByKRaft(s.Controller().Status == model.ControllerKRaft)
+		for _, id := range []int32{was, s.outsider()} {
+			if id >= 0 && s.updateBroker(id) {
+				s.resettle(id)
+			}
+		}
+	}()
 	if z.Missing {
 		return
 	}
@@ -182,6 +191,17 @@ func (s *Cluster) applyController(z *model.Znode) {
 			s.recordError(z.Path, err)
 		}
 	}
+}
+
+// outsider is the id of kstate's own controller if that has the role, or -1. It registers as a broker
+// so that brokers before Kafka 3.0 find it, but it can't have replicas.
+func (s *Cluster) outsider() int32 {
+	if s.controller != nil {
+		if reg, ok := decodeController(s.controller); ok && reg.Outsider {
+			return reg.Broker
+		}
+	}
+	return model.NoLeader
 }
 
 // Controller returns the controller, as far as the tree shows it. ID is -1 if there is
