@@ -68,7 +68,11 @@ func draw(d *labtest.Lab, r *rand.Rand) change {
 			partitions, _ := json.Marshal(map[string][]int32{tp.String(): target})
 			return change{fmt.Sprintf("move %s to %v", tp, target), func() { d.Ask(model.Reassign{TopicPartition: tp, Target: target}) }, model.Change{Do: "reassign", Partitions: partitions}}
 		case n == 7:
-			return change{"move the controller", func() { d.Do(model.MoveController{}) }, model.Change{Do: "delete", Path: model.ControllerPath}}
+			move := func() {
+				d.Do(model.MoveController{})
+				d.Await("the next controller", func(now *model.Frame) bool { return now.View.Epoch > v.Epoch }) // the topics look the same meanwhile
+			}
+			return change{"move the controller", move, model.Change{Do: "delete", Path: model.ControllerPath}}
 		}
 	}
 }
