@@ -251,14 +251,17 @@ func (d *draft) checkSize() {
 
 // brokers are the registered brokers, by id. If a registration cannot be read, the broker
 // has no rack.
+// brokers are those that are up. kstate's own controller is none, although it may be registered.
 func (d *draft) brokers() []model.Broker {
 	if d.live != nil {
 		return d.live
 	}
 	var paths []string
 	var out []model.Broker
+	role := d.get(model.ControllerPath)
+	controller, _ := model.DecodeControllerRegistration(role.Path, role.Data) // checkController reports an error
 	for _, name := range d.children(model.BrokerIDsPath) {
-		if id, ok := model.ParseID(name); ok {
+		if id, ok := model.ParseID(name); ok && !(controller.Outsider && id == controller.Broker) {
 			paths = append(paths, model.BrokerIDPath(id))
 			out = append(out, model.Broker{ID: id})
 		}
