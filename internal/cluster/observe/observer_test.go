@@ -31,7 +31,6 @@ type stage struct {
 	away   atomic.Bool // the server cannot be reached
 
 	mu       sync.Mutex
-	verdict  func(server.Request) server.Verdict
 	requests int // of clients, pings left out
 }
 
@@ -55,14 +54,10 @@ func newStageWith(t *testing.T, change func(*Observer)) *stage {
 	s.store = server.NewStore(server.Options{Intercept: func(r server.Request) server.Verdict {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if r.Peer == "" {
-			return server.Verdict{}
+		if r.Peer != "" {
+			s.requests++
 		}
-		s.requests++
-		if s.verdict == nil {
-			return server.Verdict{}
-		}
-		return s.verdict(r)
+		return server.Verdict{}
 	}})
 	var znodes []server.Znode
 	for path, data := range cluster {
@@ -124,12 +119,6 @@ func (s *stage) write(op server.Op) {
 func (s *stage) set(path, data string) {
 	s.t.Helper()
 	s.write(server.Set(path, []byte(data), -1))
-}
-
-func (s *stage) onRequest(verdict func(server.Request) server.Verdict) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.verdict = verdict
 }
 
 func (s *stage) asked() int {

@@ -40,7 +40,5 @@ func equal[T any](t *testing.T, what string, have, want T) {
 	}
 }
 
-func listed(ids []int32) []int32 { return append([]int32{}, ids...) }
-
 // LargeTree is for the tests that also need package report.
 var LargeTree = largeTree
