@@ -56,6 +56,9 @@ func check(inv *invocation) error {
 	if c.passed() && len(inv.unsure) > 0 {
 		return inv.uncertain()
 	}
+	if c.Healthy && len(inv.unsure) > 0 { // the broker must not stop; the rest is not known
+		c.Healthy, c.Verdict, c.Assumed = false, inv.uncertain().Error(), ""
+	}
 	if err := c.write(inv); err != nil {
 		return err
 	}

@@ -84,6 +84,7 @@ func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
 		}
 	}
 	kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).check(t, exitUnknown, "KSTATE UNKNOWN", stale)
+	kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).check(t, exitFound, `"verdict": "nothing is wrong in what can be read, but`, stale)
 }
 
 // selfSigned makes a certificate with the common name zk1, and a file that has it.
