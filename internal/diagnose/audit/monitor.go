@@ -61,9 +61,6 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	return m.attention(f.Now, true)
 }
 
-// Cluster is what the znodes showed at the last Look. It is valid until the next.
-func (m *Monitor) Cluster() *state.Cluster { return m.cluster }
-
 // Explain explains a subject by the znodes of the last Look. With try, the advice is tried on a copy.
 func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, error) {
 	e, err := m.audit.checker.Explain(subject)
