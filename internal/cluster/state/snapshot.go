@@ -32,17 +32,6 @@ type Snapshot struct {
 	readErrors map[string]string // why znodes can't be read, in the source's words, by whole path
 }
 
-// BrokerAnswers is what the brokers say of themselves.
-type BrokerAnswers struct {
-	Status AskStatus
-}
-
-// AskStatus tells whether the brokers were asked.
-type AskStatus uint8
-
-// NotAsked means that nothing is known of the brokers but their znodes.
-const NotAsked AskStatus = iota
-
 // NewSnapshot returns the snapshot of a cluster without znodes.
 func NewSnapshot(chroot string) *Snapshot {
 	return &Snapshot{Chroot: chroot, Znodes: znodes.New(), Config: DefaultConfig()}
