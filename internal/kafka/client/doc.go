@@ -1,6 +1,6 @@
 // Package client sends requests to a cluster's brokers and to its controller, as Kafka's own tools do.
-// A request that changes something is sent at most once. What one node itself knows (its brokers,
-// requests, settings and topic ids) is asked at its address, with a timeout of its own (node.go).
+// A request that changes something is sent at most once. What one broker itself knows is asked through
+// a Node, whose connection lets only reading requests pass (gate.go).
 //
-// Duties of the caller: close a Client.
+// Duties of the caller: close a Client and a Node.
 package client

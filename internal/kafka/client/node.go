@@ -3,37 +3,131 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
+	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
+	"kstate/internal/kafka/security"
 	"kstate/model"
 )
 
 // nodeTimeout is how long one node may take to answer.
 const nodeTimeout = 5 * time.Second
 
-// At is a client for one other address of the same cluster. The caller closes it, too.
-func (c *Client) At(address string) (*Client, error) { return New([]string{address}, c.how) }
-
-// AskNode sends a request to the first of the client's addresses, and not to any other broker.
-func (c *Client) AskNode(ctx context.Context, q kmsg.Request) (kmsg.Response, error) {
-	return c.cl.SeedBrokers()[0].Request(ctx, q)
+// Node only reads, from one broker or KRaft controller. It connects at the first request.
+type Node struct {
+	cl      *kgo.Client
+	traffic atomic.Int64
 }
 
-// AskAt sends one request to one broker or KRaft controller, on a connection of its own.
-func (c *Client) AskAt(ctx context.Context, address string, q kmsg.Request) (kmsg.Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
-	defer cancel()
-	one, err := c.At(address)
+// NewNode makes a Node for one host:port. A connection with its handshake may take dialTimeout.
+func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
+	n := &Node{}
+	oldest := new(kversion.Versions)
+	oldest.SetMaxKeyVersion(kmsg.Metadata.Int16(), firstHarmlessMetadata)
+	cl, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ClientID("kstate"), kgo.MinVersions(oldest), kgo.DisableClientMetrics(),
+		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
+			ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+			defer cancel()
+			conn, err := how.Dial(ctx, address)
+			if err != nil {
+				return nil, err
+			}
+			return gatedConn{conn, &n.traffic}, nil
+		}))
+	if err != nil {
+		return nil, fmt.Errorf("make a Kafka client for %s: %w", address, err)
+	}
+	n.cl = cl
+	return n, nil
+}
+
+// Request sends a request to this node, and not to any other. It implements kmsg.Requestor.
+func (n *Node) Request(ctx context.Context, q kmsg.Request) (kmsg.Response, error) {
+	if m, ok := q.(*kmsg.MetadataRequest); ok && m.AllowAutoTopicCreation {
+		return nil, &NotReadingError{kmsg.Metadata}
+	}
+	return n.cl.SeedBrokers()[0].Request(ctx, q)
+}
+
+// Traffic is how many bytes were sent and received so far.
+func (n *Node) Traffic() int64 { return n.traffic.Load() }
+
+// Close closes the connections.
+func (n *Node) Close() { n.cl.Close() }
+
+// APIVersions asks which requests the node knows. That needs no rights.
+func (n *Node) APIVersions(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
+	q := kmsg.NewPtrApiVersionsRequest()
+	q.ClientSoftwareName, q.ClientSoftwareVersion = "kstate", "1" // Kafka refuses empty ones
+	a, err := q.RequestWith(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	defer one.Close()
-	return one.AskNode(ctx, q)
+	if a.ErrorCode != 0 {
+		return nil, &NodeError{kmsg.ApiVersions, model.KafkaError(a.ErrorCode)}
+	}
+	return a, nil
+}
+
+// Settings asks the node, which has this id, for its settings. Secrets are never among them.
+func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error) {
+	q := kmsg.NewPtrDescribeConfigsRequest()
+	which := kmsg.NewDescribeConfigsRequestResource()
+	which.ResourceType, which.ResourceName = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(id))
+	q.Resources = append(q.Resources, which)
+	a, err := q.RequestWith(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	if len(a.Resources) == 0 {
+		return nil, errors.New("DescribeConfigs: the answer is empty")
+	}
+	if code := a.Resources[0].ErrorCode; code != 0 {
+		return nil, &NodeError{kmsg.DescribeConfigs, model.KafkaError(code)}
+	}
+	settings := map[string]string{}
+	for _, s := range a.Resources[0].Configs {
+		if s.Value != nil && !s.IsSensitive {
+			settings[s.Name] = *s.Value
+		}
+	}
+	return settings, nil
+}
+
+// NodeError is an error code in a node's answer.
+type NodeError struct {
+	Request kmsg.Key
+	Code    model.KafkaError
+}
+
+func (e *NodeError) Error() string { return fmt.Sprintf("%s: %s", e.Request.Name(), e.Code) }
+
+// At is a Node at another address of the same cluster. The caller closes it.
+func (c *Client) At(address string) (*Node, error) { return NewNode(address, c.how, dialTimeout) }
+
+// askAt asks one question at an address, on a connection of its own.
+func askAt[T any](ctx context.Context, c *Client, address string, ask func(context.Context, *Node) (T, error)) (answer T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
+	defer cancel()
+	n, err := c.At(address)
+	if err != nil {
+		return answer, err
+	}
+	defer n.Close()
+	return ask(ctx, n)
+}
+
+// AskAt is Node.Request at an address.
+func (c *Client) AskAt(ctx context.Context, address string, q kmsg.Request) (kmsg.Response, error) {
+	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (kmsg.Response, error) { return n.Request(ctx, q) })
 }
 
 // FindBrokers returns the host:port of every broker that any of the client's addresses knows, by
@@ -58,46 +152,14 @@ func (c *Client) FindBrokers(ctx context.Context) (map[int32]string, error) {
 	return found, nil
 }
 
-// APIVersions asks a node which requests it knows. That needs no rights.
+// APIVersions is Node.APIVersions at an address.
 func (c *Client) APIVersions(ctx context.Context, address string) (*kmsg.ApiVersionsResponse, error) {
-	q := kmsg.NewPtrApiVersionsRequest()
-	q.ClientSoftwareName, q.ClientSoftwareVersion = "kstate", "1" // Kafka refuses empty ones
-	r, err := c.AskAt(ctx, address, q)
-	if err != nil {
-		return nil, err
-	}
-	a := r.(*kmsg.ApiVersionsResponse)
-	if a.ErrorCode != 0 {
-		return nil, fmt.Errorf("ApiVersions to %s: %s", address, model.KafkaError(a.ErrorCode))
-	}
-	return a, nil
+	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (*kmsg.ApiVersionsResponse, error) { return n.APIVersions(ctx) })
 }
 
-// BrokerSettings asks the broker with this address and id for its settings. Secrets are never
-// among them.
+// BrokerSettings is Node.Settings at an address.
 func (c *Client) BrokerSettings(ctx context.Context, address string, id int32) (map[string]string, error) {
-	q := kmsg.NewPtrDescribeConfigsRequest()
-	which := kmsg.NewDescribeConfigsRequestResource()
-	which.ResourceType, which.ResourceName = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(id))
-	q.Resources = append(q.Resources, which)
-	r, err := c.AskAt(ctx, address, q)
-	if err != nil {
-		return nil, err
-	}
-	answers := r.(*kmsg.DescribeConfigsResponse).Resources
-	if len(answers) == 0 {
-		return nil, fmt.Errorf("DescribeConfigs to %s: the answer is empty", address)
-	}
-	if code := answers[0].ErrorCode; code != 0 {
-		return nil, fmt.Errorf("DescribeConfigs to %s: %s", address, model.KafkaError(code))
-	}
-	settings := map[string]string{}
-	for _, s := range answers[0].Configs {
-		if s.Value != nil && !s.IsSensitive {
-			settings[s.Name] = *s.Value
-		}
-	}
-	return settings, nil
+	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[string]string, error) { return n.Settings(ctx, id) })
 }
 
 // TopicIDs asks a broker for all topics and their ids, which are zero before Kafka 2.8.

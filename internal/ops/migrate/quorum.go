@@ -115,7 +115,7 @@ func (q *Quorum) readState(ctx context.Context, c *client.Client, address string
 	defer one.Close()
 	copied := false
 	for at, epoch := int64(0), int32(0); at < q.Offset; {
-		r, err := one.AskNode(ctx, q.fetch(at, epoch))
+		r, err := one.Request(ctx, q.fetch(at, epoch))
 		if err != nil {
 			return nil
 		}

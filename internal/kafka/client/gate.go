@@ -1,0 +1,51 @@
+package client
+
+import (
+	"encoding/binary"
+	"fmt"
+	"net"
+	"slices"
+	"sync/atomic"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// readingRequests are all that may pass the connection of a Node. FindCoordinator is not among them:
+// it creates __consumer_offsets.
+var readingRequests = []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.DescribeConfigs, kmsg.DescribeLogDirs, kmsg.ListOffsets,
+	kmsg.ListGroups, kmsg.DescribeGroups, kmsg.OffsetFetch, kmsg.DescribeQuorum, kmsg.Fetch}
+
+// firstHarmlessMetadata is the first version of Metadata that can name a topic without creating it.
+const firstHarmlessMetadata = 4
+
+// NotReadingError is a request that the gate has stopped.
+type NotReadingError struct{ Request kmsg.Key }
+
+func (e *NotReadingError) Error() string {
+	return fmt.Sprintf("%s was not sent: it could change the cluster, and this connection only reads", e.Request.Name())
+}
+
+// gatedConn lets only reading requests through, also those that franz-go sends by itself.
+type gatedConn struct {
+	net.Conn
+	traffic *atomic.Int64
+}
+
+// Write takes one whole request, as franz-go writes them.
+func (c gatedConn) Write(frame []byte) (int, error) {
+	const size, key = 4, 2
+	if len(frame) < size+key || int(binary.BigEndian.Uint32(frame)) != len(frame)-size {
+		return 0, fmt.Errorf("%d bytes were not sent: they are not one request", len(frame))
+	}
+	if request := kmsg.Key(binary.BigEndian.Uint16(frame[size:])); !slices.Contains(readingRequests, request) {
+		return 0, &NotReadingError{request}
+	}
+	c.traffic.Add(int64(len(frame)))
+	return c.Conn.Write(frame)
+}
+
+func (c gatedConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	c.traffic.Add(int64(n))
+	return n, err
+}

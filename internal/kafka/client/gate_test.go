@@ -1,0 +1,34 @@
+package client
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/model"
+)
+
+func TestANodeOnlyReads(t *testing.T) {
+	b := &scriptedBroker{script: []model.KafkaError{model.ErrNone}}
+	c := b.client(t)
+	n, err := c.At(c.bootstrap[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer n.Close()
+	creating := kmsg.NewPtrMetadataRequest()
+	creating.AllowAutoTopicCreation = true
+	for _, q := range []kmsg.Request{kmsg.NewPtrElectLeadersRequest(), kmsg.NewPtrAlterPartitionAssignmentsRequest(), creating} {
+		_, err := n.Request(t.Context(), q)
+		if _, stopped := errors.AsType[*NotReadingError](err); !stopped {
+			t.Errorf("%s: %v", kmsg.NameForKey(q.Key()), err)
+		}
+	}
+	if sent := b.changes.Load(); sent != 0 {
+		t.Errorf("%d changes have reached the broker", sent)
+	}
+	if _, err := n.Request(t.Context(), kmsg.NewPtrMetadataRequest()); err != nil || n.Traffic() == 0 {
+		t.Errorf("a read: %v, %d bytes", err, n.Traffic())
+	}
+}
