@@ -58,7 +58,7 @@ func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 			k, _, _ = strings.Cut(strings.ReplaceAll(k, ":", " "), " ")
 			return nil, inv.misuse("--override %s...: must be KEY=VALUE", k)
 		}
-		b = b.With("--override", k, v)
+		b = b.With(config.OverrideSource, k, v)
 	}
 	if err := b.Check(); err != nil {
 		return nil, inv.misuse("%v", err)
