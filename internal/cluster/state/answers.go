@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -14,24 +15,38 @@ type BrokerAnswers struct {
 	At int64 `json:"at"` // when they were asked, in ms since 1970
 	// Brokers has an entry for each broker that was registered then.
 	Brokers map[int32]*BrokerAnswer `json:"brokers"`
+	// Disputes are what the brokers say of partitions on which none of them agrees with the znodes.
+	Disputes []Belief `json:"disputes,omitempty"`
+	// Bootstrapped tells that a bootstrap server has answered, at an address that no broker advertises.
+	Bootstrapped bool `json:"bootstrapped,omitempty"`
+	// Sampled tells that each broker was asked about the leaders of only some topics.
+	Sampled bool `json:"sampled,omitempty"`
 }
 
 // BrokerAnswer is what one broker has said. Whatever Gaps names is not known, however empty it looks.
 type BrokerAnswer struct {
+	Epoch    int64   `json:"broker_epoch"` // of its registration
 	Listener string  `json:"listener,omitempty"`
 	Address  string  `json:"address,omitempty"` // as the broker advertises it
 	Contact  Contact `json:"contact"`
 	Err      string  `json:"error,omitempty"` // why it has not answered
 	Gaps     []Gap   `json:"gaps,omitempty"`
+	Traffic  int64   `json:"-"` // bytes to and from it
+
+	// Oldest and Newest are the range of releases that it may run.
+	Oldest   model.InterBrokerProtocol `json:"oldest_release,omitempty"`
+	Newest   model.InterBrokerProtocol `json:"newest_release,omitempty"`
+	Settings map[string]string         `json:"settings,omitempty"` // only those by which kstate judges
 
 	Dirs []LogDir         `json:"dirs,omitempty"`
 	Logs map[string][]Log `json:"logs,omitempty"` // by topic, sorted by partition
 
-	// The following were the same at two looks, between which the znodes did not change.
-	Beliefs  []Belief               `json:"beliefs,omitempty"`  // only those that differ from the znodes
-	Refusals []Refusal              `json:"refusals,omitempty"` // of partitions that it should lead
-	Stalls   []Stall                `json:"stalls,omitempty"`   // of partitions that it leads
-	Offline  []model.TopicPartition `json:"offline,omitempty"`  // its replicas in failed directories
+	// The following were still so at a second look, and the znodes had not changed until then.
+	Stale    []Belief           `json:"stale,omitempty"`    // what differs from what the controller has decided
+	Refusals []Refusal          `json:"refusals,omitempty"` // of partitions that it should lead
+	Stalls   []Stall            `json:"stalls,omitempty"`   // of partitions that it leads
+	Offline  map[string][]int32 `json:"offline,omitempty"`  // its replicas in failed directories, by topic
+	Strays   map[string][]int32 `json:"strays,omitempty"`   // its logs that are not assigned to it, by topic
 }
 
 // Contact tells how far kstate got with a broker.
@@ -43,8 +58,11 @@ const (
 	Unreachable Contact = "unreachable" // no connection can be made
 	// Rejected is a broker that is there, but with which kstate can't talk: the login or TLS has failed.
 	Rejected Contact = "rejected"
-	// NoListener is a broker that does not advertise the listener that kstate uses.
+	// NoListener is a broker that does not advertise the listener that kstate uses, or whose registration
+	// kstate may not read.
 	NoListener Contact = "no-listener"
+	// Left is a broker that stopped or restarted while it was asked.
+	Left Contact = "left"
 )
 
 // Question is something that brokers are asked about.
@@ -84,31 +102,46 @@ type Log struct {
 	// End is the offset of the next record. Followers are asked for it only if something is unusual
 	// about their partition; otherwise it is Unknown.
 	End int64 `json:"end_offset"`
-	Dir uint8 `json:"dir"` // an index of Dirs
+	// Growth is how many bytes it has gained in a second. That is measured only while a replica catches up.
+	Growth int64 `json:"bytes_per_second,omitempty"`
+	Dir    int16 `json:"dir"` // an index of Dirs, or Unknown
 	// Unserved tells that the broker has the log, but does not count it as one of its replicas.
 	Unserved bool `json:"unserved,omitempty"`
 }
 
+// Observed names the partition of an observation. That holds only as long as the state znode has this version.
+type Observed struct {
+	Topic     string `json:"topic"`
+	Partition int32  `json:"partition"`
+	Version   int32  `json:"state_version"`
+}
+
+// TopicPartition is the partition.
+func (o Observed) TopicPartition() model.TopicPartition { return model.TP(o.Topic, o.Partition) }
+
 // Belief is what a broker tells its clients about a partition.
 type Belief struct {
-	Partition model.TopicPartition `json:"partition"`
-	Missing   bool                 `json:"missing,omitempty"` // it does not know the partition
-	Leader    int32                `json:"leader"`
-	Epoch     int32                `json:"leader_epoch"` // Unknown before Kafka 2.1
-	Replicas  []int32              `json:"replicas,omitempty"`
-	ISR       []int32              `json:"isr,omitempty"`
+	Observed
+	Missing  bool    `json:"missing,omitempty"` // it does not know the partition
+	Leader   int32   `json:"leader"`
+	Epoch    int32   `json:"leader_epoch"` // Unknown before Kafka 2.1
+	Replicas []int32 `json:"replicas,omitempty"`
+	ISR      []int32 `json:"isr,omitempty"`
 }
 
 // Refusal is the error with which a broker answers a consumer.
 type Refusal struct {
-	Partition model.TopicPartition `json:"partition"`
-	Code      model.KafkaError     `json:"code"`
+	Observed
+	Code model.KafkaError `json:"code"`
 }
 
 // Stall is a high watermark that stands still below the end of the leader's log.
 type Stall struct {
-	Partition     model.TopicPartition `json:"partition"`
-	HighWatermark int64                `json:"high_watermark"`
+	Observed
+	HighWatermark int64 `json:"high_watermark"`
+	End           int64 `json:"end_offset"`
+	// Followers are in sync, and their logs end at the high watermark, or they do not answer.
+	Followers []int32 `json:"followers"`
 }
 
 // Asked tells whether the brokers were asked.
@@ -141,4 +174,28 @@ func (a BrokerAnswers) LogEnd(broker int32, tp model.TopicPartition) (end int64,
 func (a BrokerAnswers) Knows(broker int32, q Question) bool {
 	b := a.Brokers[broker]
 	return b != nil && b.Contact == Answered && !slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.About == q })
+}
+
+// Reached tells whether any broker has answered. If none has, the fault may be on kstate's side.
+func (a BrokerAnswers) Reached() bool {
+	return a.Bootstrapped || slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].Contact == Answered })
+}
+
+// check finds what a file must not have, because the methods rely on it.
+func (a BrokerAnswers) check() error {
+	for _, id := range a.IDs() {
+		b := a.Brokers[id]
+		if b == nil || !slices.Contains([]Contact{Answered, Silent, Unreachable, Rejected, NoListener, Left}, b.Contact) {
+			return fmt.Errorf("broker %d: field contact is missing or unknown", id)
+		}
+		for topic, logs := range b.Logs {
+			if !slices.IsSortedFunc(logs, func(x, y Log) int { return cmp.Compare(x.Partition, y.Partition) }) {
+				return fmt.Errorf("broker %d: the logs of %q are not sorted by partition", id, topic)
+			}
+			if slices.ContainsFunc(logs, func(l Log) bool { return l.Dir < Unknown || int(l.Dir) >= len(b.Dirs) }) {
+				return fmt.Errorf("broker %d: a log of %q is in a directory that is not listed", id, topic)
+			}
+		}
+	}
+	return nil
 }

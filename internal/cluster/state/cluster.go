@@ -203,9 +203,6 @@ func (s *Cluster) Config() Config { return s.config }
 // Release is the range of releases that the brokers may run.
 func (s *Cluster) Release() model.Release { return s.releases }
 
-// BrokerAnswers is what the brokers say of themselves.
-func (s *Cluster) BrokerAnswers() BrokerAnswers { return s.answers }
-
 // Znode finds a znode that is kept unchanged. That is everything except topics, what is
 // below them, and a few other kinds that can occur by the thousands.
 func (s *Cluster) Znode(path string) (model.Znode, bool) {

@@ -109,7 +109,11 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	} else {
 		delete(s.registered, id)
 	}
-	if s.updateBroker(id) {
+	restarted := s.cluster.OnOfflineDirs(id) > 0 && s.Answer(id) == nil
+	if restarted {
+		s.cluster.ClearOfflineDirs(id)
+	}
+	if s.updateBroker(id) || restarted {
 		s.resettle(id)
 	}
 }

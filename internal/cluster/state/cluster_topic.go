@@ -233,6 +233,7 @@ func (s *Cluster) settle(tp model.TopicPartition) {
 	for _, broker := range p.Assignment.Replicas {
 		to := model.OfflineReplica
 		switch {
+		case s.cluster.OnOfflineDir(broker, tp):
 		case s.cluster.IsLive(broker):
 			to = model.OnlineReplica
 		case s.cluster.KRaft:

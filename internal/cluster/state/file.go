@@ -17,12 +17,14 @@ import (
 const (
 	firstFormat    = 1
 	settingsFormat = 2 // has broker_settings
+	answersFormat  = 3 // has broker_answers
 )
 
 // File is the content of a tree file. It is only the format: what judges a cluster takes a Snapshot.
 type File struct {
 	Chroot     string // "" for none, else /a/b
 	Config     Config
+	Brokers    BrokerAnswers
 	DefaultACL []ACL   // for znodes that have none of their own
 	Znodes     []Znode // also those outside the chroot
 }
@@ -140,8 +142,8 @@ func (l *loader) field(name string) error {
 		if err := l.dec.Decode(&format); err != nil {
 			return l.broken("field format: ", err)
 		}
-		if format != "1" && format != "2" {
-			return fmt.Errorf("the file has format %s, but this kstate reads format %d and %d", format, firstFormat, settingsFormat)
+		if n, err := format.Int64(); err != nil || n < firstFormat || n > answersFormat {
+			return fmt.Errorf("the file has format %s, but this kstate reads format %d to %d", format, firstFormat, answersFormat)
 		}
 		l.hasFormat = true
 	case "chroot":
@@ -154,6 +156,8 @@ func (l *loader) field(name string) error {
 		l.file.Config = c.config()
 	case "broker_settings":
 		return l.broken("field broker_settings: ", l.dec.Decode(&l.saved))
+	case "broker_answers":
+		return l.broken("field broker_answers: ", l.dec.Decode(&l.file.Brokers))
 	case "default_acl":
 		return l.broken("field default_acl: ", l.dec.Decode(&l.file.DefaultACL))
 	case "znodes":
@@ -256,7 +260,7 @@ func (l *loader) broken(where string, err error) error {
 // finish checks what needs the whole file, because its fields may come in any order.
 func (l *loader) finish() (*Snapshot, error) {
 	if !l.hasFormat {
-		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d or %d", firstFormat, settingsFormat)
+		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, answersFormat)
 	}
 	if !l.hasZnodes {
 		return nil, errors.New("the field znodes is missing")
@@ -268,6 +272,9 @@ func (l *loader) finish() (*Snapshot, error) {
 	given, err := l.saved.Broker(treeFileSource)
 	if err != nil {
 		return nil, fmt.Errorf("field broker_settings: %w", err)
+	}
+	if err := l.file.Brokers.check(); err != nil {
+		return nil, fmt.Errorf("field broker_answers: %w", err)
 	}
 	l.file.Chroot, l.file.Config = chroot, l.file.Config.With(given)
 	return l.tree.snapshot(l.file), nil

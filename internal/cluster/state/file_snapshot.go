@@ -49,7 +49,10 @@ func (b *treeBuilder) snapshot(f *File) *Snapshot {
 	s := SnapshotAt(b.whole, f.Chroot)
 	release := s.Config.Inferred.Release
 	s.Config, s.defaultACL, s.readErrors = f.Config, b.defaultACL, b.readErrors
-	s.Config.Inferred.Release = release
+	s.Config.Inferred.Release, s.Brokers = release, f.Brokers
+	if told, known := f.Brokers.release(); known {
+		s.Config.Inferred.Release = told
+	}
 	return s
 }
 
@@ -64,7 +67,7 @@ func (f *File) Snapshot() *Snapshot {
 
 // File returns what a tree file can hold of a snapshot. That is neither times nor sessions.
 func (s *Snapshot) File() *File {
-	f := &File{Chroot: s.Chroot, Config: s.Config, DefaultACL: entries(s.defaultACL), Znodes: make([]Znode, 0, s.Znodes.Len())}
+	f := &File{Chroot: s.Chroot, Config: s.Config, Brokers: s.Brokers, DefaultACL: entries(s.defaultACL), Znodes: make([]Znode, 0, s.Znodes.Len())}
 	add := func(chroot string, t *znodes.Tree) {
 		t.Walk("/", func(path string, n *znodes.Node) bool {
 			z := Znode{Path: model.JoinChroot(chroot, path), Data: n.Data, Ephemeral: n.Owner != 0, Version: n.Version, Czxid: n.Czxid,

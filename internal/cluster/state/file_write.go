@@ -21,6 +21,9 @@ func Write(w io.Writer, f *File) error {
 	if saved != nil {
 		format = settingsFormat
 	}
+	if f.Brokers.Asked() {
+		format = answersFormat
+	}
 	out.line(`{"format": %d,`, format)
 	out.field("chroot", f.Chroot)
 	if c := f.Config.json(); c != (configJSON{}) {
@@ -28,6 +31,9 @@ func Write(w io.Writer, f *File) error {
 	}
 	if saved != nil {
 		out.field("broker_settings", saved)
+	}
+	if f.Brokers.Asked() {
+		out.field("broker_answers", f.Brokers)
 	}
 	if len(f.DefaultACL) > 0 {
 		out.field("default_acl", f.DefaultACL)

@@ -15,6 +15,7 @@ type MinISR struct {
 	read   func(path string) []byte
 	given  int // in server.properties; 0 if not known
 	capped bool
+	told   map[int32]*BrokerAnswer // brokers may differ
 
 	ofBroker map[int32]int
 	topic    string // most questions are about the same topic as the one before
@@ -28,7 +29,13 @@ func NewMinISR(read func(path string) []byte, settings *config.Broker, release m
 }
 
 // MinISR is NewMinISR for the cluster as it is now.
-func (s *Cluster) MinISR() *MinISR { return NewMinISR(s.data, s.config.Settings, s.Release()) }
+func (s *Cluster) MinISR() *MinISR {
+	m := NewMinISR(s.data, s.config.Settings, s.Release())
+	if !s.config.Settings.Overrides(config.MinISR) {
+		m.told = s.answers.Brokers
+	}
+	return m
+}
 
 // Setting finds min.insync.replicas: the topic's own, or else that of the leader's broker in ZooKeeper,
 // or else that of server.properties. If it is not known, n is Kafka's default.
@@ -44,6 +51,9 @@ func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
 	n, seen := m.ofBroker[leader]
 	if !seen {
 		value, _ := model.FindSetting(config.MinISR, "", leader, m.read)
+		if b := m.told[leader]; b != nil {
+			value = cmp.Or(value, b.Settings[config.MinISR])
+		}
 		n = cmp.Or(positive(value), m.given)
 		m.ofBroker[leader] = n
 	}

@@ -132,10 +132,11 @@ func (s *Snapshot) OnlyTopics(keep func(topic string) bool) *Snapshot {
 // ClusterOf works out what follows from a snapshot.
 func ClusterOf(snap *Snapshot) *Cluster {
 	s := NewCluster(snap.Config)
-	s.acls, s.answers = snap.ACLs(), snap.Brokers
+	s.acls = snap.ACLs()
 	for z := range snap.All {
 		s.Apply(z)
 	}
+	s.SetBrokerAnswers(snap.Brokers)
 	s.NoteElections(snap.Elections)
 	return s
 }
