@@ -35,7 +35,7 @@ func WorthKeeping(values map[string]string) map[string]string {
 	out := maps.Clone(values)
 	maps.DeleteFunc(out, func(name, text string) bool {
 		// SetACL says how kstate itself writes, which is settled before the brokers are asked.
-		return !judgesBy(name) || name == SetACL || (*Broker)(nil).With(brokersSource, name, text).Check() != nil
+		return !judgesBy(name) || name == SetACL || new(Broker).With(brokersSource, name, text).Check() != nil
 	})
 	return out
 }

@@ -156,6 +156,11 @@ func (a BrokerAnswers) Log(broker int32, tp model.TopicPartition) (log Log, foun
 	if b == nil {
 		return Log{}, false
 	}
+	return b.FindLog(tp)
+}
+
+// FindLog finds the broker's log of a partition.
+func (b *BrokerAnswer) FindLog(tp model.TopicPartition) (log Log, found bool) {
 	logs := b.Logs[tp.Topic]
 	i, found := slices.BinarySearchFunc(logs, tp.Partition, func(l Log, n int32) int { return cmp.Compare(l.Partition, n) })
 	if !found {

@@ -125,3 +125,12 @@ func (s *Cluster) Unfit(id int32) string {
 	}
 	return ""
 }
+
+// IsStray tells whether a log on a broker would belong to no replica. It is false if the topic's znode
+// can't be read.
+func (s *Cluster) IsStray(broker int32, tp model.TopicPartition) bool {
+	if t := s.cluster.Topic(tp.Topic); t != nil && t.Unreadable != "" || len(s.UnreadableRoots()) > 0 {
+		return false
+	}
+	return !membersOf(s.cluster.Partition(tp)).hosts(broker)
+}
