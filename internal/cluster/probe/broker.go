@@ -1,0 +1,182 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/kafka/client"
+	"kstate/model"
+)
+
+// broker is one that is being asked, by one goroutine at a time.
+type broker struct {
+	state.BrokerAnswer
+	id      int32
+	node    *client.Node // nil if it has no address
+	refused bool         // the connection, at once
+	hung    bool         // in a request, after it had answered others
+
+	first, look *look // look is the present one
+}
+
+// newBroker does not connect yet.
+func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
+	b := &broker{id: registered.ID, look: newLook()}
+	b.Contact, b.Err = state.NoListener, "its registration shows no listener "+listener
+	if i := slices.IndexFunc(registered.Endpoints, func(e model.Endpoint) bool { return e.Listener == listener }); i >= 0 {
+		b = p.newBrokerAt(registered.ID, addressOf(registered.Endpoints[i].Host, registered.Endpoints[i].Port))
+	}
+	b.Epoch, b.Listener = registered.Epoch, listener
+	return b
+}
+
+// newBrokerAt counts the broker as one that answers, until it is seen not to.
+func (p *Prober) newBrokerAt(id int32, address string) *broker {
+	b := &broker{id: id, look: newLook()}
+	b.Address, b.Contact = address, state.Answered
+	// Dialling ends before the request does, so that its error tells a lost packet from a silent broker.
+	node, err := client.NewNode(address, p.Channel, p.contactTimeout()*9/10)
+	if b.node = node; err != nil {
+		b.Contact, b.Err = state.Unreachable, "that is no valid address"
+	}
+	return b
+}
+
+func (b *broker) close() {
+	if b.node != nil {
+		b.Traffic = b.node.Traffic()
+		b.node.Close()
+	}
+}
+
+// contact finds out whether the broker is there, and asks what does not depend on a topic.
+func (r *round) contact(ctx context.Context, b *broker) {
+	if b.node == nil {
+		return
+	}
+	limited, cancel := context.WithTimeout(ctx, r.contactTimeout())
+	defer cancel()
+	versions, err := b.node.APIVersions(limited)
+	failed, _ := errors.AsType[*net.OpError](err)
+	b.refused = errors.Is(err, syscall.ECONNREFUSED)
+	switch {
+	case err == nil:
+		release := releaseOf(versions)
+		b.Contact, b.Err, b.Oldest, b.Newest = state.Answered, "", release.Oldest, release.Newest
+		b.askSettings(ctx)
+		b.askLogs(ctx)
+	case failed != nil && failed.Op == "dial":
+		b.Contact, b.Err = state.Unreachable, describe(err)
+	case isTimeout(err):
+		b.Contact, b.Err = state.Silent, fmt.Sprintf("no answer within %v", r.contactTimeout())
+	default:
+		b.Contact, b.Err = state.Rejected, fmt.Sprintf("%s (kstate uses %s; see --command-config)", describe(err), r.Channel.Protocol)
+	}
+}
+
+func isTimeout(err error) bool {
+	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
+}
+
+// describe is an error of the network, without the words of the libraries that it came through.
+func describe(err error) string {
+	if _, ok := errors.AsType[*net.DNSError](err); ok {
+		return "the host name can't be resolved"
+	}
+	if errno, ok := errors.AsType[syscall.Errno](err); ok {
+		return errno.Error()
+	}
+	switch {
+	case isTimeout(err):
+		return "timed out"
+	case errors.Is(err, io.EOF):
+		return "the broker closed the connection"
+	}
+	return err.Error()
+}
+
+// ask sends a request with a timeout. If that fails, the question is a gap, and ok is false.
+func (b *broker) ask(ctx context.Context, about state.Question, send func(context.Context) error) (ok bool) {
+	if b.Contact != state.Answered {
+		return false
+	}
+	if b.hung {
+		b.gap(about, "an earlier request timed out")
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	err := send(ctx)
+	if refusal, ok := errors.AsType[*client.NodeError](err); ok {
+		b.gap(about, describeCode(refusal.Request, refusal.Code))
+	} else if err != nil {
+		b.hung = isTimeout(err)
+		b.gap(about, describe(err))
+	}
+	return err == nil
+}
+
+// describeCode names the right that is missing, or else the error.
+func describeCode(request kmsg.Key, code model.KafkaError) string {
+	switch {
+	case code == model.ErrTopicAuthorizationFailed:
+		return "kstate lacks Describe on some topics"
+	case code == model.ErrClusterAuthorizationFailed && request == kmsg.DescribeConfigs:
+		return "kstate lacks DescribeConfigs on the cluster"
+	case code == model.ErrClusterAuthorizationFailed:
+		return "kstate lacks Describe on the cluster"
+	}
+	return fmt.Sprintf("%s is answered with %s", request.Name(), code)
+}
+
+// gap notes the first reason why a question is not answered in full.
+func (b *broker) gap(about state.Question, why string) {
+	if !slices.ContainsFunc(b.Gaps, func(g state.Gap) bool { return g.About == about }) {
+		b.Gaps = append(b.Gaps, state.Gap{About: about, Why: why})
+	}
+}
+
+func (b *broker) askSettings(ctx context.Context) {
+	b.ask(ctx, state.AboutSettings, func(ctx context.Context) error {
+		all, err := b.node.Settings(ctx, b.id)
+		b.Settings = config.WorthKeeping(all)
+		return err
+	})
+}
+
+// look is what one broker has said at one look, as far as it is unusual.
+type look struct {
+	topics     map[string]bool                           // about which it has sent metadata
+	beliefs    map[model.TopicPartition]state.Belief     // that differ from the znodes
+	offline    map[model.TopicPartition][]int32          // replicas on brokers that are up
+	refusals   map[model.TopicPartition]model.KafkaError // of what it should lead
+	watermarks map[model.TopicPartition]int64            // that are below the end of its log
+	strays     []model.TopicPartition
+	measured   time.Time // when it gave the sizes of its logs
+}
+
+func newLook() *look {
+	return &look{topics: map[string]bool{}, beliefs: map[model.TopicPartition]state.Belief{}, offline: map[model.TopicPartition][]int32{},
+		refusals: map[model.TopicPartition]model.KafkaError{}, watermarks: map[model.TopicPartition]int64{}}
+}
+
+func (l *look) agreesWithZnodes(tp model.TopicPartition) bool {
+	_, differs := l.beliefs[tp]
+	return l.topics[tp.Topic] && !differs
+}
+
+func addressOf(host string, port int32) string {
+	return net.JoinHostPort(host, strconv.Itoa(int(port)))
+}

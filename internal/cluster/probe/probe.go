@@ -1,0 +1,75 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+const (
+	defaultPause = 3 * time.Second
+	// defaultContactTimeout keeps the cost of a silent broker below 5 s.
+	defaultContactTimeout = 4 * time.Second
+	// requestTimeout is for a broker that has answered already. Its answers may be large.
+	requestTimeout = 10 * time.Second
+)
+
+// Prober says how to ask the brokers. The zero value is not ready for use: it needs a Channel.
+type Prober struct {
+	Channel security.Channel
+	// Bootstrap are addresses of brokers. They choose the listener; each broker is then asked at the
+	// address that it advertises for it.
+	Bootstrap []string
+	// Listener chooses it by name. Without either, it is the first that has the Channel's protocol.
+	Listener string
+	// Everything asks each broker about all topics, also on a large cluster.
+	Everything bool
+
+	Pause          time.Duration // between the two looks; 0 for the default
+	ContactTimeout time.Duration // after which a broker counts as silent; 0 for the default
+}
+
+// round is one run of Ask.
+type round struct {
+	*Prober
+	cluster *state.Cluster
+	view    *model.View
+	brokers []*broker // by id
+	byID    map[int32]*broker
+	// disputes are those of the last look.
+	disputes map[model.TopicPartition]state.Belief
+}
+
+// each runs a function for all brokers at once, and waits for it.
+func (r *round) each(do func(*broker)) {
+	var wg sync.WaitGroup
+	for _, b := range r.brokers {
+		wg.Go(func() { do(b) })
+	}
+	wg.Wait()
+}
+
+func (p *Prober) contactTimeout() time.Duration {
+	return cmp.Or(p.ContactTimeout, defaultContactTimeout)
+}
+
+// sleep is false if the context has ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}
+
+func sorted[V any](m map[model.TopicPartition]V) []model.TopicPartition {
+	return slices.SortedFunc(maps.Keys(m), model.TopicPartition.Compare)
+}
