@@ -1,0 +1,154 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/kafka/client"
+	"kstate/model"
+)
+
+// ErrNoBootstrap is wrapped by the error that no bootstrap server has answered.
+var ErrNoBootstrap = errors.New("no bootstrap server answers")
+
+// chooseListener finds the listener at which the brokers are asked. bootstrapped tells that a bootstrap
+// server had to be asked for that, and has answered.
+func (r *round) chooseListener(ctx context.Context) (name string, bootstrapped bool, err error) {
+	switch {
+	case r.Listener != "":
+		name, err = r.namedListener()
+	case len(r.Bootstrap) == 0:
+		name, err = r.listenerOfProtocol()
+	default:
+		if name = r.listenerAt(r.Bootstrap); name == "" {
+			name, err = r.listenerOfBootstrap(ctx)
+			bootstrapped = err == nil
+		}
+	}
+	return name, bootstrapped, err
+}
+
+// listeners has one endpoint for each name. Those of the first broker come first, in its order.
+func (r *round) listeners() (all []model.Endpoint) {
+	for _, b := range r.view.Brokers() {
+		for _, e := range b.Endpoints {
+			if !slices.ContainsFunc(all, func(o model.Endpoint) bool { return o.Listener == e.Listener }) {
+				all = append(all, e)
+			}
+		}
+	}
+	return all
+}
+
+func (r *round) describeListeners() string {
+	var names []string
+	for _, e := range r.listeners() {
+		names = append(names, fmt.Sprintf("%s (%s)", e.Listener, e.Protocol))
+	}
+	if names == nil {
+		return "their registrations show none"
+	}
+	return "they have " + strings.Join(names, ", ")
+}
+
+func (r *round) namedListener() (string, error) {
+	for _, e := range r.listeners() {
+		switch {
+		case !strings.EqualFold(e.Listener, r.Listener):
+		case e.Protocol != string(r.Channel.Protocol):
+			return "", fmt.Errorf("listener %s uses %s, and kstate %s: give its settings with --command-config", e.Listener, e.Protocol, r.Channel.Protocol)
+		default:
+			return e.Listener, nil
+		}
+	}
+	return "", fmt.Errorf("the brokers have no listener %s; %s", r.Listener, r.describeListeners())
+}
+
+// listenerOfProtocol prefers a listener of clients to the one that brokers are known to use among themselves.
+func (r *round) listenerOfProtocol() (name string, err error) {
+	internal := r.cluster.Config().Settings.Listener()
+	for _, e := range r.listeners() {
+		if e.Protocol == string(r.Channel.Protocol) && (name == "" || name == internal) {
+			name = e.Listener
+		}
+	}
+	if name == "" {
+		err = fmt.Errorf("the brokers have no listener with %s; %s. Give the client settings with --command-config", r.Channel.Protocol, r.describeListeners())
+	}
+	return name, err
+}
+
+// listenerAt is the listener for which a broker advertises one of these addresses; empty if there is none.
+func (r *round) listenerAt(addresses []string) string {
+	for _, b := range r.view.Brokers() {
+		for _, e := range b.Endpoints {
+			if slices.Contains(addresses, addressOf(e.Host, e.Port)) {
+				return e.Listener
+			}
+		}
+	}
+	return ""
+}
+
+// listenerOfBootstrap asks the bootstrap servers, all at once, where they send their clients.
+func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.contactTimeout())
+	defer cancel()
+	type result struct {
+		metadata *kmsg.MetadataResponse
+		err      error
+	}
+	results := make(chan result, len(r.Bootstrap))
+	for _, address := range r.Bootstrap {
+		go func() {
+			metadata, err := r.askBootstrap(ctx, address)
+			results <- result{metadata, err}
+		}()
+	}
+	var last result
+	for range r.Bootstrap {
+		if last = <-results; last.err == nil {
+			break
+		}
+	}
+	servers := strings.Join(r.Bootstrap, ",")
+	if last.err != nil {
+		return "", fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers, r.Channel.Protocol, describe(last.err))
+	}
+	if other := r.otherCluster(last.metadata); other != "" {
+		return "", fmt.Errorf("--bootstrap-server %s: %s", servers, other)
+	}
+	var advertised []string
+	for _, b := range last.metadata.Brokers {
+		advertised = append(advertised, addressOf(b.Host, b.Port))
+	}
+	if name := r.listenerAt(advertised); name != "" {
+		return name, nil
+	}
+	return r.listenerOfProtocol() // a proxy may have rewritten the addresses
+}
+
+func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.MetadataResponse, error) {
+	node, err := client.NewNode(address, p.Channel, p.contactTimeout())
+	if err != nil {
+		return nil, err
+	}
+	defer node.Close()
+	return metadataRequest(nil).RequestWith(ctx, node)
+}
+
+// otherCluster says so if an answer is from another cluster than the znodes. It is empty if not, or if
+// that can't be told.
+func (r *round) otherCluster(m *kmsg.MetadataResponse) string {
+	z, _ := r.cluster.Znode(model.ClusterIDPath)
+	id, err := model.DecodeClusterID(z.Path, z.Data)
+	if err != nil || id == "" || m.ClusterID == nil || *m.ClusterID == id {
+		return ""
+	}
+	return fmt.Sprintf("the broker there belongs to cluster %s, and ZooKeeper to cluster %s", *m.ClusterID, id)
+}

@@ -1,0 +1,122 @@
+package probe
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// errListenerNotFound is for a partition whose leader lacks the listener that was asked.
+const errListenerNotFound model.KafkaError = 72
+
+// metadataRequest names its topics, also if there are none. Asked for all, a broker leaves out those that
+// kstate may not see, without an error.
+func metadataRequest(topics []string) *kmsg.MetadataRequest {
+	q := kmsg.NewPtrMetadataRequest()
+	q.AllowAutoTopicCreation, q.Topics = false, make([]kmsg.MetadataRequestTopic, len(topics))
+	for i := range topics {
+		q.Topics[i].Topic = &topics[i]
+	}
+	return q
+}
+
+// askMetadata notes what a broker tells its clients about these topics, where the znodes say otherwise.
+func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
+	var a *kmsg.MetadataResponse
+	if !b.ask(ctx, state.AboutLeaders, func(ctx context.Context) (err error) {
+		a, err = metadataRequest(topics).RequestWith(ctx, b.node)
+		return err
+	}) {
+		return
+	}
+	if other := r.otherCluster(a); other != "" {
+		b.BrokerAnswer = state.BrokerAnswer{Epoch: b.Epoch, Listener: b.Listener, Address: b.Address, Contact: state.Unreachable, Err: other}
+		return
+	}
+	for i := range a.Topics {
+		switch t, code := &a.Topics[i], model.KafkaError(a.Topics[i].ErrorCode); {
+		case code != model.ErrNone && code != model.ErrUnknownTopicOrPartition:
+			b.gap(state.AboutLeaders, describeCode(kmsg.Metadata, code))
+		case t.Topic != nil && r.view.KnowsTopic(*t.Topic):
+			r.compareTopic(b.look, r.view.Topic(*t.Topic), t.Partitions)
+		}
+	}
+}
+
+func (r *round) compareTopic(l *look, t *model.Topic, told []kmsg.MetadataResponseTopicPartition) {
+	l.topics[t.Name] = true
+	byNumber := make(map[int32]*kmsg.MetadataResponseTopicPartition, len(told))
+	for i := range told {
+		byNumber[told[i].Partition] = &told[i]
+	}
+	for n, p := range t.Partitions() {
+		// Brokers hide a leader that is down, whatever they know.
+		if p.Leadership == nil || p.Leader() != model.NoLeader && !p.IsOnline() {
+			continue
+		}
+		tp := model.TP(t.Name, n)
+		written := beliefOfZnodes(tp, p)
+		belief := state.Belief{Observed: written.Observed, Missing: true, Leader: model.NoLeader, Epoch: state.Unknown}
+		if m := byNumber[n]; m != nil {
+			if model.KafkaError(m.ErrorCode) == errListenerNotFound {
+				continue
+			}
+			belief = state.Belief{Observed: written.Observed, Leader: m.Leader, Epoch: m.LeaderEpoch, Replicas: m.Replicas, ISR: m.ISR}
+			if live := slices.DeleteFunc(m.OfflineReplicas, func(id int32) bool { return !r.view.IsLive(id) }); len(live) > 0 {
+				l.offline[tp] = live
+			}
+		}
+		if !agree(&belief, &written) {
+			l.beliefs[tp] = belief
+		}
+	}
+}
+
+func beliefOfZnodes(tp model.TopicPartition, p *model.Partition) state.Belief {
+	l := p.Leadership
+	return state.Belief{Observed: observed(tp, p), Leader: l.Leader, Epoch: l.LeaderEpoch, Replicas: p.Assignment.Replicas, ISR: l.ISR}
+}
+
+func observed(tp model.TopicPartition, p *model.Partition) state.Observed {
+	return state.Observed{Topic: tp.Topic, Partition: tp.Partition, Version: p.Leadership.PartitionEpoch}
+}
+
+func agree(a, b *state.Belief) bool {
+	return agreeButForISR(a, b) && len(model.Without(a.ISR, b.ISR)) == 0 && len(model.Without(b.ISR, a.ISR)) == 0
+}
+
+func agreeButForISR(a, b *state.Belief) bool {
+	sameEpoch := a.Epoch == b.Epoch || a.Epoch == state.Unknown || b.Epoch == state.Unknown
+	return a.Missing == b.Missing && a.Leader == b.Leader && sameEpoch && slices.Equal(a.Replicas, b.Replicas)
+}
+
+// findDisputes finds the partitions on which no broker that was asked agrees with the znodes. What the
+// controller's own broker says is then taken for what the controller has decided.
+func (r *round) findDisputes() {
+	r.disputes = map[model.TopicPartition]state.Belief{}
+	controller := r.cluster.Controller().ID
+	for _, b := range r.brokers {
+		for tp, belief := range b.look.beliefs {
+			if _, found := r.disputes[tp]; !found || b.id == controller {
+				r.disputes[tp] = belief
+			}
+		}
+	}
+	for tp := range r.disputes {
+		if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.look.agreesWithZnodes(tp) }) {
+			delete(r.disputes, tp)
+		}
+	}
+}
+
+// decided is what the controller has told the brokers about a partition that has a state.
+func (r *round) decided(tp model.TopicPartition, p *model.Partition) state.Belief {
+	if belief, disputed := r.disputes[tp]; disputed {
+		return belief
+	}
+	return beliefOfZnodes(tp, p)
+}
