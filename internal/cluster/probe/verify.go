@@ -1,0 +1,62 @@
+package probe
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+const verifyPause = 200 * time.Millisecond
+
+// NotLeading asks new leaders whether they lead, again and again until all do or the time is over. earlier has
+// their addresses. It returns why each partition's leader is not known to lead.
+func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, leaders map[model.TopicPartition]int32, timeout time.Duration) map[model.TopicPartition]Doubt {
+	r, open := &round{Prober: p}, map[int32][]lead{}
+	doubts := map[model.TopicPartition]Doubt{}
+	for _, tp := range sorted(leaders) {
+		id := leaders[tp]
+		if b := earlier.Brokers[id]; b == nil || b.Contact != state.Answered {
+			doubts[tp] = Doubt{Why: fmt.Sprintf("broker %d could not be asked", id)}
+			continue
+		}
+		open[id] = append(open[id], lead{tp, state.Unknown})
+	}
+	for id := range open {
+		b := p.newBrokerAt(id, earlier.Brokers[id].Address)
+		defer b.close()
+		r.brokers = append(r.brokers, b)
+	}
+	deadline := time.Now().Add(timeout)
+	r.each(func(b *broker) { b.awaitLeading(ctx, open[b.id], deadline) })
+	for _, b := range r.brokers {
+		for tp, code := range b.look.refusals {
+			doubts[tp] = Doubt{Refuses: true, Why: fmt.Sprintf("broker %d does not lead it: it answers %s", b.id, code)}
+		}
+		for _, l := range open[b.id] {
+			if _, refuses := doubts[l.TopicPartition]; !refuses && len(b.Gaps) > 0 {
+				doubts[l.TopicPartition] = Doubt{Why: fmt.Sprintf("broker %d could not be asked: %s", b.id, b.Gaps[0].Why)}
+			}
+		}
+	}
+	return doubts
+}
+
+// Doubt is why a leader is not known to lead.
+type Doubt struct {
+	Refuses bool // it is known not to
+	Why     string
+}
+
+// awaitLeading leaves the last refusals in the broker's look.
+func (b *broker) awaitLeading(ctx context.Context, list []lead, deadline time.Time) {
+	for {
+		b.look = newLook()
+		b.askLeader(ctx, list)
+		if len(b.look.refusals) == 0 || time.Now().After(deadline) || !sleep(ctx, verifyPause) {
+			return
+		}
+	}
+}
