@@ -1,0 +1,45 @@
+package probe
+
+import (
+	"context"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Read carries out reads of ZooKeeper, as zkwatch.Conn.Do does.
+type Read func(*model.Call) model.Result
+
+// Ask asks all registered brokers at once. cluster is what follows from snap. A broker that does not answer
+// is no error. It is one if there is no listener to use, if the bootstrap servers belong to another cluster,
+// or if ZooKeeper can't be read again.
+func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read) (state.BrokerAnswers, error) {
+	answers := state.BrokerAnswers{At: time.Now().UnixMilli(), Brokers: map[int32]*state.BrokerAnswer{}}
+	r := &round{Prober: p, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}
+	if r.view.KRaft || len(r.view.Brokers()) == 0 { // there are no registrations to go by
+		return state.BrokerAnswers{}, nil
+	}
+	listener, bootstrapped, err := r.chooseListener(ctx)
+	if err != nil {
+		return state.BrokerAnswers{}, err
+	}
+	answers.Bootstrapped = bootstrapped
+	for _, registered := range r.view.Brokers() {
+		b := p.newBroker(&registered, listener)
+		defer b.close()
+		r.brokers, r.byID[b.id], answers.Brokers[b.id] = append(r.brokers, b), b, &b.BrokerAnswer
+	}
+	var topics map[int32][]string
+	topics, answers.Sampled = r.sample(snap)
+	if suspects := r.firstLook(ctx, topics); suspects != nil {
+		r.secondLook(ctx, suspects)
+		if answers.Disputes, err = r.confirm(suspects, read); err != nil {
+			return state.BrokerAnswers{}, err
+		}
+	}
+	if err := ctx.Err(); err != nil { // the brokers would seem to be silent
+		return state.BrokerAnswers{}, err
+	}
+	return answers, nil
+}

@@ -1,0 +1,156 @@
+package probe
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// confirm reads the znodes again, and puts into the brokers' answers what the second look has shown, as far as
+// they are still the same. It returns the disputes.
+func (r *round) confirm(s *suspects, read Read) (disputes []state.Belief, err error) {
+	now, err := r.readAgain(s, read)
+	if err != nil {
+		return nil, err
+	}
+	for _, b := range r.brokers {
+		if registered := now.View().Broker(b.id); registered == nil || registered.Epoch != b.Epoch {
+			b.Contact, b.Err = state.Left, "it stopped or restarted meanwhile"
+		}
+	}
+	for _, tp := range sorted(s.partitions) {
+		p := r.view.Partition(tp)
+		if !sameZnodes(p, now.View().Partition(tp)) || now.View().IsQueued(tp.Topic) {
+			continue
+		}
+		decided := r.decided(tp, p)
+		if r.isDisputed(tp, p) {
+			disputes = append(disputes, decided)
+		}
+		r.confirmStale(tp, &decided)
+		r.confirmOffline(tp)
+		if leader := r.byID[decided.Leader]; leader != nil && leader.Contact == state.Answered {
+			r.confirmLeader(leader, tp, &decided)
+		}
+	}
+	for _, b := range r.brokers {
+		for _, tp := range b.look.strays {
+			if now.IsStray(b.id, tp) {
+				b.Strays = addPartition(b.Strays, tp)
+			}
+		}
+	}
+	return disputes, nil
+}
+
+// readAgain reads the registrations, and the znodes of the suspects and the strays.
+func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
+	paths := map[string]bool{}
+	addTopic := func(name string) {
+		if model.CheckPath(model.TopicPath(name)) == nil {
+			paths[model.TopicPath(name)], paths[model.DeleteTopicPath(name)] = true, true
+		}
+	}
+	for _, b := range r.brokers {
+		paths[model.BrokerIDPath(b.id)] = true
+		for _, tp := range b.look.strays {
+			addTopic(tp.Topic)
+		}
+	}
+	for tp := range s.partitions {
+		addTopic(tp.Topic)
+		paths[model.TopicPartitionStatePath(tp)] = true
+	}
+	znodes, err := model.ReadZnodes(read, "look again", slices.Sorted(maps.Keys(paths))...)
+	now := state.NewCluster(r.cluster.Config())
+	for _, z := range znodes {
+		if _, refusedBefore := r.cluster.ZnodeError(z.Path); z.Err != "" && !refusedBefore {
+			return nil, fmt.Errorf("ZooKeeper can't be read again, to compare it with the brokers: %w", err)
+		}
+		now.Apply(z)
+	}
+	return now, nil
+}
+
+func sameZnodes(before, now *model.Partition) bool {
+	return now != nil && now.Assignment != nil && now.Leadership != nil && slices.Equal(before.Assignment.Replicas, now.Assignment.Replicas) &&
+		before.Leadership.PartitionEpoch == now.Leadership.PartitionEpoch
+}
+
+// isDisputed leaves out a difference of the ISR alone, unless the controller is known to write the ISR. Before
+// that, leaders wrote it, and the others heard of it up to a minute later. Kafka: ReplicaManager.maybePropagateIsrChanges.
+func (r *round) isDisputed(tp model.TopicPartition, p *model.Partition) bool {
+	belief, disputed := r.disputes[tp]
+	written := beliefOfZnodes(tp, p)
+	return disputed && (!agreeButForISR(&belief, &written) || r.controllerWritesISR())
+}
+
+func (r *round) controllerWritesISR() bool {
+	controller := r.byID[r.cluster.Controller().ID]
+	return controller != nil && new(config.Broker).WithTold(controller.Settings).Protocol().AlterPartition()
+}
+
+func (r *round) confirmStale(tp model.TopicPartition, decided *state.Belief) {
+	for _, b := range r.brokers {
+		if belief, differs := b.look.beliefs[tp]; differs && b.Contact == state.Answered && !agree(&belief, decided) {
+			b.Stale = append(b.Stale, belief)
+		}
+	}
+}
+
+// confirmOffline believes the brokers that are not stale. A broker's own directories have the last word.
+func (r *round) confirmOffline(tp model.TopicPartition) {
+	for _, id := range model.Distinct(r.view.Assignment(tp).Replicas) {
+		b := r.byID[id]
+		if b == nil || b.Contact == state.Left || b.Dirs != nil && !slices.ContainsFunc(b.Dirs, func(d state.LogDir) bool { return d.Failed }) {
+			continue
+		}
+		named, denied := false, false
+		for _, witness := range r.brokers {
+			if witness.look.agreesWithZnodes(tp) {
+				offline := slices.Contains(witness.look.offline[tp], id)
+				named, denied = named || offline, denied || !offline
+			}
+		}
+		if named && (b.Dirs != nil || !denied) {
+			b.Offline = addPartition(b.Offline, tp)
+		}
+	}
+}
+
+func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *state.Belief) {
+	if code, refused := leader.look.refusals[tp]; refused {
+		leader.Refusals = append(leader.Refusals, state.Refusal{Observed: decided.Observed, Code: code})
+	}
+	before, wasBehind := leader.first.watermarks[tp]
+	if now, isBehind := leader.look.watermarks[tp]; !wasBehind || !isBehind || now != before {
+		return
+	}
+	stall := state.Stall{Observed: decided.Observed, HighWatermark: before, End: leader.log(tp).End}
+	for _, id := range decided.ISR {
+		if f := r.byID[id]; f != nil && f != leader && f.standsAt(tp, before) {
+			stall.Followers = append(stall.Followers, id)
+		}
+	}
+	if stall.Followers != nil {
+		leader.Stalls = append(leader.Stalls, stall)
+	}
+}
+
+// standsAt tells whether a follower may be what holds a high watermark at this offset.
+func (b *broker) standsAt(tp model.TopicPartition, offset int64) bool {
+	log, found := b.FindLog(tp)
+	return b.Contact == state.Silent || b.Contact == state.Unreachable || found && (log.Unserved || log.End != state.Unknown && log.End <= offset)
+}
+
+func addPartition(byTopic map[string][]int32, tp model.TopicPartition) map[string][]int32 {
+	if byTopic == nil {
+		byTopic = map[string][]int32{}
+	}
+	byTopic[tp.Topic] = append(byTopic[tp.Topic], tp.Partition)
+	return byTopic
+}

@@ -1,0 +1,165 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// suspects are what needs a second look.
+type suspects struct {
+	partitions map[model.TopicPartition]bool // that have a state
+	catchingUp map[model.TopicPartition]bool // those of them whose logs are measured again
+	since      time.Time
+}
+
+// offsetQuestions are those for one broker.
+type offsetQuestions struct{ ends, leads []lead }
+
+// addQuestions asks the leader whether it leads, and where its log ends. With followers, it asks all replicas for that.
+func (r *round) addQuestions(to map[int32]*offsetQuestions, tp model.TopicPartition, p *model.Partition, followers bool) {
+	decided := r.decided(tp, p)
+	if q := to[decided.Leader]; q != nil {
+		q.ends, q.leads = append(q.ends, lead{tp, decided.Epoch}), append(q.leads, lead{tp, decided.Epoch})
+	}
+	if !followers {
+		return
+	}
+	for _, id := range model.Distinct(p.Assignment.Replicas) {
+		if q := to[id]; q != nil && id != decided.Leader {
+			q.ends = append(q.ends, lead{TopicPartition: tp})
+		}
+	}
+}
+
+func (r *round) newQuestions() map[int32]*offsetQuestions {
+	questions := map[int32]*offsetQuestions{}
+	for _, b := range r.brokers {
+		questions[b.id] = &offsetQuestions{}
+	}
+	return questions
+}
+
+func (r *round) askOffsets(ctx context.Context, questions map[int32]*offsetQuestions) {
+	r.each(func(b *broker) {
+		b.askEnds(ctx, questions[b.id].ends)
+		b.askLeader(ctx, questions[b.id].leads)
+	})
+}
+
+// firstLook asks each broker about itself, about these topics, and about the partitions that it leads. The
+// result is nil if nothing needs a second look.
+func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspects {
+	r.each(func(b *broker) {
+		r.contact(ctx, b)
+		r.askMetadata(ctx, b, topics[b.id])
+	})
+	r.findDisputes()
+	s := &suspects{partitions: map[model.TopicPartition]bool{}, catchingUp: map[model.TopicPartition]bool{}}
+	questions := r.newQuestions()
+	for t := range r.view.Topics() {
+		if !r.isComparable(t) {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if p.Leadership == nil {
+				continue
+			}
+			tp, outOfSync := model.TP(t.Name, n), model.Without(p.Assignment.Replicas, p.ISR())
+			r.addQuestions(questions, tp, p, !p.IsOnline() || len(outOfSync) > 0)
+			if p.IsOnline() && slices.ContainsFunc(outOfSync, r.view.IsLive) {
+				s.partitions[tp], s.catchingUp[tp] = true, true
+			}
+		}
+	}
+	r.askOffsets(ctx, questions)
+	s.since = time.Now()
+	needed := false
+	for _, b := range r.brokers {
+		b.look.strays = b.strays(r.cluster)
+		needed = needed || len(b.look.strays) > 0 || b.Contact == state.Silent || b.Contact == state.Unreachable
+		addKeys(s.partitions, b.look.beliefs)
+		addKeys(s.partitions, b.look.offline)
+		addKeys(s.partitions, b.look.refusals)
+		addKeys(s.partitions, b.look.watermarks)
+	}
+	if !needed && len(s.partitions) == 0 {
+		return nil
+	}
+	return s
+}
+
+func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicPartition]V) {
+	for tp := range from {
+		set[tp] = true
+	}
+}
+
+// secondLook waits, and then asks about the suspects again.
+func (r *round) secondLook(ctx context.Context, s *suspects) {
+	// A silent broker has had its time, and is not asked again.
+	if len(s.partitions) > 0 || slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.refused || len(b.look.strays) > 0 }) {
+		sleep(ctx, cmp.Or(r.Pause, defaultPause)-time.Since(s.since))
+	}
+	list, topics := sorted(s.partitions), r.topicsToAskAgain()
+	r.each(func(b *broker) {
+		if b.first, b.look = b.look, newLook(); b.refused { // it may have been starting
+			r.contact(ctx, b)
+		}
+		if len(topics[b.id]) > 0 {
+			r.askMetadata(ctx, b, topics[b.id])
+		}
+		there := b.measureAgain(ctx, r.logsToMeasure(b, s))
+		b.look.strays = slices.DeleteFunc(b.first.strays, func(tp model.TopicPartition) bool { return !there[tp] })
+	})
+	r.findDisputes()
+	questions := r.newQuestions()
+	for _, tp := range list {
+		r.addQuestions(questions, tp, r.view.Partition(tp), true)
+	}
+	r.askOffsets(ctx, questions)
+}
+
+// witnesses is how many brokers are asked about all suspects, to tell who is right. The controller is one.
+const witnesses = 3
+
+// topicsToAskAgain gives each broker the topics in which it has said something unusual, and the witnesses all of these.
+func (r *round) topicsToAskAgain() map[int32][]string {
+	byBroker, all := map[int32][]string{}, map[string]bool{}
+	for _, b := range r.brokers {
+		unusual, own := map[model.TopicPartition]bool{}, map[string]bool{}
+		addKeys(unusual, b.look.beliefs)
+		addKeys(unusual, b.look.offline)
+		addKeys(unusual, b.look.refusals)
+		for tp := range unusual {
+			own[tp.Topic], all[tp.Topic] = true, true
+		}
+		byBroker[b.id] = slices.Sorted(maps.Keys(own))
+	}
+	everything, left, controller := slices.Sorted(maps.Keys(all)), witnesses-1, r.cluster.Controller().ID
+	for _, b := range r.brokers {
+		if b.id == controller {
+			byBroker[b.id] = everything
+		} else if b.Contact == state.Answered && left > 0 {
+			byBroker[b.id], left = everything, left-1
+		}
+	}
+	return byBroker
+}
+
+// logsToMeasure are a broker's strays, and its logs of partitions in which a replica catches up.
+func (r *round) logsToMeasure(b *broker, s *suspects) []model.TopicPartition {
+	list := slices.Clone(b.first.strays)
+	for tp := range s.catchingUp {
+		if slices.Contains(r.view.Assignment(tp).Replicas, b.id) {
+			list = append(list, tp)
+		}
+	}
+	slices.SortFunc(list, model.TopicPartition.Compare)
+	return list
+}
