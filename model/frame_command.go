@@ -144,6 +144,16 @@ type (
 		Broker   int32
 		Behavior Behavior
 	}
+	// FillDisk puts other files on the disks of a broker, which take this share of each.
+	FillDisk struct {
+		Broker  int32
+		Percent int
+	}
+	// Produce writes records to a partition, as a producer with acks=1 does. Each has Size bytes.
+	Produce struct {
+		TopicPartition
+		Records, Size int
+	}
 	// ExpireSession ends the ZooKeeper session of a broker, or with -1 of the controller.
 	ExpireSession struct{ Broker int32 }
 	// MoveController deletes /controller, so that another one is elected.
@@ -163,6 +173,9 @@ type (
 	}
 )
 
+// DefaultRecordSize is the Size of Produce if a scenario names none.
+const DefaultRecordSize = 100
+
 // Side is from whom a broker is cut off.
 type Side string
 
@@ -179,10 +192,16 @@ const (
 	Silent   Behavior = "silent"   // carries out the controller's requests, but never answers
 	Refusing Behavior = "refusing" // accepts no connections
 	Lagging  Behavior = "lagging"  // does not replicate
+	// Frozen accepts connections, and does nothing else. It stays registered.
+	Frozen Behavior = "frozen"
+	// Misadvertised registers an address for clients at which nobody listens.
+	Misadvertised Behavior = "misadvertised"
+	// Denying answers clients as if they had no ACLs.
+	Denying Behavior = "denying"
 )
 
 // Behaviors lists them.
-var Behaviors = []Behavior{Well, Silent, Refusing, Lagging}
+var Behaviors = []Behavior{Well, Silent, Refusing, Lagging, Frozen, Misadvertised, Denying}
 
 // Scope says for which partitions an election is: one, those of a topic, those with a
 // replica on a broker, or all.
@@ -224,6 +243,8 @@ func (RepairLogDirs) command()     {}
 func (CutBroker) command()         {}
 func (HealBroker) command()        {}
 func (SetBehavior) command()       {}
+func (FillDisk) command()          {}
+func (Produce) command()           {}
 func (ExpireSession) command()     {}
 func (MoveController) command()    {}
 func (RestartController) command() {}

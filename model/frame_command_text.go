@@ -79,6 +79,14 @@ func labCommandText(c Command) string {
 		return fmt.Sprintf("heal broker %d", c.Broker)
 	case SetBehavior:
 		return fmt.Sprintf("make broker %d %s", c.Broker, c.Behavior)
+	case FillDisk:
+		return fmt.Sprintf("fill disk of broker %d to %d%%", c.Broker, c.Percent)
+	case Produce:
+		s := fmt.Sprintf("produce %d to %s", c.Records, QuoteWord(c.TopicPartition.String()))
+		if c.Size != DefaultRecordSize {
+			s += fmt.Sprintf(" size %d", c.Size)
+		}
+		return s
 	case ExpireSession:
 		if c.Broker < 0 {
 			return "expire session of controller"
