@@ -22,6 +22,8 @@ type Broker struct {
 	disk     *Disk
 	behavior Behavior
 	run      *run // nil: down
+
+	throttledUntil time.Time // it has used up its replication quota until then
 }
 
 // run is one life of a broker's process. What belongs to it checks alive before
@@ -45,6 +47,9 @@ type run struct {
 }
 
 func (r *run) alive() bool { return r.b.run == r }
+
+// works tells whether the broker does anything at all.
+func (b *Broker) works() bool { return b.run != nil && b.run.up }
 
 // Start listens, registers in ZooKeeper and serves. It returns when the broker
 // is up; the context bounds the start only.

@@ -25,6 +25,9 @@ type Config struct {
 	Clock     Clock       // nil: the real one
 	Rand      *rand.Rand  // source of jitter; nil: no jitter
 	Observe   func(Event) // nil: nobody looks
+	// Znode returns the data of a znode at once, or nil. The brokers read their dynamic settings with
+	// it, under the cluster's lock. Nil: there are none.
+	Znode func(path string) []byte
 }
 
 // Cluster is a set of brokers that replicate to each other. One lock guards the
@@ -46,6 +49,8 @@ type Cluster struct {
 	closed   bool
 	id       string // of the cluster in ZooKeeper; "" until a broker has read it
 	wg       sync.WaitGroup
+
+	properties map[string]string
 }
 
 // New makes a cluster without brokers.
@@ -55,6 +60,9 @@ func New(cfg Config) *Cluster {
 	}
 	if cfg.Dial == nil {
 		cfg.Dial = net.DialTimeout
+	}
+	if cfg.Znode == nil {
+		cfg.Znode = func(string) []byte { return nil }
 	}
 	if cfg.ClusterID == "" {
 		cfg.ClusterID = base64.RawURLEncoding.EncodeToString([]byte("kstate-lab-clust"))
@@ -194,18 +202,35 @@ func (c *Cluster) running() func(func(*Broker) bool) {
 	}
 }
 
-// review tells the leader of a partition which of its followers fetch.
+// review tells the leader of a partition which of its followers fetch, and lets them copy.
 func (c *Cluster) review(tp model.TopicPartition) {
 	x := Replication{Now: c.clock.Now, CatchUp: c.catchUp, Fetches: c.fetches}
 	for l := range c.running() {
-		x.Review(l.run.replicas, l.run.lagCheck, l.set.ReplicaLagTime, tp, l.run.later)
+		p := l.run.replicas.leads(tp)
+		if p == nil || !l.works() {
+			continue
+		}
+		c.markThrottled(l, p)
+		x.Review(l.run.replicas, l.run.lagCheck, l.set.ReplicaLagTime, tp, func(d time.Duration, f func()) {
+			l.run.later(d, func() {
+				if !l.works() {
+					delete(l.run.lagCheck, tp) // it looks again when it goes on
+					return
+				}
+				f()
+				if l.run.replicas.leads(tp) == p { // a follower may have caught up
+					c.replicate(l, p)
+				}
+			})
+		})
+		c.replicate(l, p)
 	}
 }
 
 // fetches: that broker is up and fetches the partition from that leader.
 func (c *Cluster) fetches(id int32, tp model.TopicPartition, leader, epoch int32) bool {
 	b := c.brokers[id]
-	return b != nil && b.run != nil && b.run.up && b.behavior.Mode != model.Lagging && b.run.replicas.Follows(tp, leader, epoch)
+	return b != nil && b.works() && b.behavior.Mode != model.Lagging && b.run.replicas.Follows(tp, leader, epoch)
 }
 
 // catchUp draws how long that broker takes to catch up with a leader.

@@ -12,7 +12,7 @@ import (
 )
 
 // Disk is what a broker keeps across restarts: log directories and the logs in
-// them. A log holds no records, only what a controller can find out about it.
+// them. A log holds no records, only how many there are.
 type Disk struct {
 	dirs    []*logDir
 	lost    []model.TopicPartition // in failed directories; replaced, never changed
@@ -28,8 +28,10 @@ type logDir struct {
 }
 
 type log struct {
-	dir     *logDir
-	topicID model.Uuid // zero: none was ever assigned
+	dir       *logDir
+	topicID   model.Uuid // zero: none was ever assigned
+	records   records
+	watermark int64 // the high watermark
 }
 
 // deleting is a log renamed for deletion that still takes space.

@@ -16,6 +16,8 @@ type follower struct {
 	lastCaughtUp time.Time
 	since        time.Time     // fetching since
 	behind       time.Duration // fetching still needed; unknownLag: not known yet
+	throttled    bool          // it lacks records, and a throttle holds them back
+	copying      bool          // its next fetch is on the agenda
 }
 
 const unknownLag time.Duration = -1
@@ -112,7 +114,7 @@ func (r *Replicas) caughtUp(now time.Time, tp model.TopicPartition, id int32, se
 	if p == nil || p.followers[id] == nil {
 		return
 	}
-	if f := p.followers[id]; f.fetching && f.session == session {
+	if f := p.followers[id]; f.fetching && f.session == session && !f.throttled {
 		f.caughtUp, f.lastCaughtUp = true, now
 		r.expand(p)
 	}

@@ -1,0 +1,188 @@
+package broker
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kstate/model"
+)
+
+// Produce appends n records of that size to the log of a partition's leader, as with acks=1. It returns
+// the leader, and where its log ends.
+func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32, end int64, err error) {
+	if n < 1 || size < 1 {
+		return model.NoLeader, 0, fmt.Errorf("cannot write %d records of %d bytes", n, size)
+	}
+	c.do(func() {
+		var b *Broker
+		var p *partition
+		if b, p, err = c.leaderOf(tp); err != nil {
+			return
+		}
+		p.log.records = p.log.records.with(p.leaderEpoch, n, size)
+		leader, end = b.id, p.log.records.end().offset
+		c.replicate(b, p)
+	})
+	return leader, end, err
+}
+
+// Writable returns nil if a write with acks=all would be answered now, and otherwise why not.
+func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
+	c.look(func() {
+		var b *Broker
+		var p *partition
+		if b, p, err = c.leaderOf(tp); err != nil {
+			return
+		}
+		for _, id := range p.isr {
+			if f := p.followers[id]; id != b.id && (f == nil || !f.fetching) {
+				err = fmt.Errorf("broker %d is in the ISR of %s, but does not fetch", id, tp)
+			}
+		}
+		if need, _ := strconv.Atoi(b.setting(minISRSetting, tp.Topic).value); len(p.isr) < need {
+			err = fmt.Errorf("%s has %d in-sync replicas, and needs %d", tp, len(p.isr), need)
+		}
+	})
+	return err
+}
+
+// LogEnd is the offset at which the broker's log of a partition ends; false if it has no such log in a
+// good directory. The broker may be down.
+func (b *Broker) LogEnd(tp model.TopicPartition) (end int64, found bool) {
+	b.c.look(func() {
+		if l := b.disk.find(tp); l != nil {
+			end, found = l.records.end().offset, true
+		}
+	})
+	return end, found
+}
+
+// leaderOf finds the broker to which a client would write: the leader in the newest metadata. It must
+// agree that it leads.
+func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error) {
+	leader, epoch := model.NoLeader, initialLeaderEpoch
+	for b := range c.running() {
+		if s := b.run.replicas.cache.topics[tp.Topic][tp.Partition]; s != nil && s.LeaderEpoch > epoch {
+			leader, epoch = s.Leader, s.LeaderEpoch
+		}
+	}
+	b := c.brokers[leader]
+	switch {
+	case epoch == initialLeaderEpoch:
+		return nil, nil, fmt.Errorf("no broker knows %s", tp)
+	case b == nil:
+		return nil, nil, fmt.Errorf("%s has no leader", tp)
+	case !b.works():
+		return nil, nil, fmt.Errorf("broker %d, the leader of %s, does not answer", leader, tp)
+	}
+	p := b.run.replicas.leads(tp)
+	if p == nil {
+		return nil, nil, fmt.Errorf("broker %d should lead %s, but does not", leader, tp)
+	}
+	return b, p, nil
+}
+
+// replicate brings the logs of the followers that fetch into line with their leader's, and moves the
+// high watermark. A follower that has not caught up copies step by step.
+// Kafka: ReplicaFetcherThread, Partition.maybeIncrementLeaderHW.
+func (c *Cluster) replicate(leader *Broker, p *partition) {
+	own := p.log.records
+	watermark := own.end().offset
+	for _, id := range p.replicas {
+		f, l := p.followers[id], c.logOn(id, p.tp)
+		if f == nil {
+			continue
+		}
+		var has int64
+		if l != nil {
+			has = l.records.common(own)
+		}
+		if f.fetching && l != nil {
+			if f.caughtUp {
+				has = own.end().offset
+			}
+			l.records = own.upTo(has)
+			l.watermark = min(l.watermark, has)
+			if has < own.end().offset && !f.copying {
+				f.copying = true
+				leader.run.later(leader.set.FetchInterval, func() { c.copyStep(leader, p, id, f) })
+			}
+		}
+		if slices.Contains(p.isr, id) {
+			watermark = min(watermark, has)
+		}
+	}
+	p.log.watermark = max(p.log.watermark, watermark)
+	for id, f := range p.followers {
+		if l := c.logOn(id, p.tp); f.fetching && l != nil {
+			l.watermark = min(p.log.watermark, l.records.end().offset)
+		}
+	}
+}
+
+func (c *Cluster) logOn(id int32, tp model.TopicPartition) *log {
+	if b := c.brokers[id]; b != nil {
+		return b.disk.find(tp)
+	}
+	return nil
+}
+
+// copyStep is one fetch of a follower that is behind. It gets so much that it has everything when its
+// time to catch up is over, but no more than a throttle allows.
+func (c *Cluster) copyStep(leader *Broker, p *partition, id int32, f *follower) {
+	f.copying = false
+	l := c.logOn(id, p.tp)
+	if leader.run.replicas.leads(p.tp) != p || p.followers[id] != f || !f.fetching || l == nil || !leader.works() {
+		return
+	}
+	now, interval := c.clock.Now(), leader.set.FetchInterval
+	has, all := l.records.end(), p.log.records.end()
+	left := max(f.since.Add(f.behind).Sub(now), 0)
+	share := float64(interval) / float64(interval+left)
+	rate, missing := c.throttle(leader.id, id, p.tp), float64(all.bytes-has.bytes)
+	if rate > 0 && missing > 0 {
+		share = min(share, rate*interval.Seconds()/missing)
+	}
+	if b := c.brokers[id]; rate == 0 || !now.Before(b.throttledUntil) {
+		l.records = p.log.records.upTo(has.offset + max(1, int64(share*float64(all.offset-has.offset))))
+		if rate > 0 { // the partitions of a broker share its rate
+			b.throttledUntil = now.Add(time.Duration(float64(l.records.end().bytes-has.bytes) / rate * float64(time.Second)))
+		}
+	}
+	if c.markThrottled(leader, p); left == 0 {
+		leader.run.replicas.caughtUp(now, p.tp, id, f.session)
+	}
+	c.replicate(leader, p)
+}
+
+// markThrottled finds the followers that can't catch up in the usual time, because of a throttle.
+func (c *Cluster) markThrottled(leader *Broker, p *partition) {
+	own := p.log.records
+	for id, f := range p.followers {
+		f.throttled = false
+		if len(own) > 0 && !f.caughtUp && !slices.Contains(p.isr, id) {
+			l := c.logOn(id, p.tp)
+			f.throttled = l != nil && l.records.common(own) < own.end().offset && c.throttle(leader.id, id, p.tp) > 0
+		}
+	}
+}
+
+// throttle is how many bytes a second a follower may copy from a leader; 0: there is no limit.
+// Kafka: ReplicationQuotaManager.
+func (c *Cluster) throttle(leader, follower int32, tp model.TopicPartition) (rate float64) {
+	for side, id := range map[string]int32{"leader": leader, "follower": follower} {
+		b := c.brokers[id]
+		replicas := strings.Split(b.setting(side+".replication.throttled.replicas", tp.Topic).value, ",")
+		if !slices.Contains(replicas, "*") && !slices.Contains(replicas, fmt.Sprintf("%d:%d", tp.Partition, id)) {
+			continue
+		}
+		limit, _ := strconv.ParseFloat(b.setting(side+".replication.throttled.rate", "").value, 64)
+		if limit > 0 && (rate == 0 || limit < rate) {
+			rate = limit
+		}
+	}
+	return rate
+}

@@ -1,0 +1,72 @@
+package broker
+
+import (
+	"maps"
+	"strconv"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/model"
+)
+
+const minISRSetting = "min.insync.replicas"
+
+// kafkaDefaults are the settings that the brokers tell although nobody has set them.
+var kafkaDefaults = map[string]string{
+	minISRSetting:                             "1",
+	model.UncleanSetting:                      "false",
+	"delete.topic.enable":                     "true",
+	"auto.leader.rebalance.enable":            "true",
+	"leader.imbalance.check.interval.seconds": "300",
+	"leader.imbalance.per.broker.percentage":  "10",
+	"default.replication.factor":              "1",
+	"num.partitions":                          "1",
+}
+
+// SetProperties replaces what all brokers have in their server.properties besides their Settings. They
+// tell it to clients; only min.insync.replicas has an effect here.
+func (c *Cluster) SetProperties(values map[string]string) {
+	c.do(func() { c.properties = maps.Clone(values) })
+}
+
+// properties is the broker's server.properties.
+func (b *Broker) properties() map[string]string {
+	all := map[string]string{}
+	maps.Copy(all, b.c.properties)
+	maps.Copy(all, map[string]string{
+		"broker.id":                     strconv.Itoa(int(b.id)),
+		"log.dirs":                      strings.Join(b.disk.paths(), ","),
+		"inter.broker.listener.name":    b.set.Listener,
+		"inter.broker.protocol.version": b.set.InterBrokerProtocol.String(),
+		"replica.lag.time.max.ms":       strconv.FormatInt(b.set.ReplicaLagTime.Milliseconds(), 10),
+		"zookeeper.session.timeout.ms":  strconv.FormatInt(b.set.SessionTimeout.Milliseconds(), 10),
+		"controlled.shutdown.enable":    strconv.FormatBool(!b.set.NoControlledShutdown),
+		"auto.create.topics.enable":     "false",
+	})
+	return all
+}
+
+// setting is a value in force, and where it comes from.
+type setting struct {
+	value  string
+	source kmsg.ConfigSource
+}
+
+// setting finds the value that counts for a topic, or without one for the broker.
+// Kafka: DynamicBrokerConfig, LogConfig.fromProps.
+func (b *Broker) setting(name, topic string) setting {
+	switch value, path := model.FindSetting(name, topic, b.id, b.c.cfg.Znode); path {
+	case "":
+	case model.BrokerConfigPath(b.id):
+		return setting{value, kmsg.ConfigSourceDynamicBrokerConfig}
+	case model.BrokerDefaultConfigPath():
+		return setting{value, kmsg.ConfigSourceDynamicDefaultBrokerConfig}
+	default:
+		return setting{value, kmsg.ConfigSourceDynamicTopicConfig}
+	}
+	if value, set := b.properties()[name]; set {
+		return setting{value, kmsg.ConfigSourceStaticBrokerConfig}
+	}
+	return setting{kafkaDefaults[name], kmsg.ConfigSourceDefaultConfig}
+}

@@ -1,0 +1,61 @@
+package broker
+
+import "slices"
+
+// records is what a log holds: only how much was written in each leader epoch, oldest first. Replicas
+// share such a list, so it is replaced and never changed. Kafka: LeaderEpochFileCache.
+type records []epochEnd
+
+// epochEnd is the length of a log at the end of a leader epoch.
+type epochEnd struct {
+	epoch         int32
+	offset, bytes int64
+}
+
+// end is the length of the whole log.
+func (rs records) end() epochEnd {
+	if len(rs) == 0 {
+		return epochEnd{}
+	}
+	return rs[len(rs)-1]
+}
+
+// with adds n records of that size.
+func (rs records) with(epoch int32, n, size int64) records {
+	last := rs.end()
+	if len(rs) > 0 && last.epoch == epoch {
+		rs = rs[:len(rs)-1]
+	}
+	return append(slices.Clip(rs), epochEnd{epoch, last.offset + n, last.bytes + n*size})
+}
+
+// upTo is the log truncated to an offset. The records of one epoch count as equally large.
+func (rs records) upTo(offset int64) records {
+	var start epochEnd
+	for i, e := range rs {
+		switch {
+		case offset <= start.offset:
+			return rs[:i]
+		case offset < e.offset:
+			share := float64(offset-start.offset) / float64(e.offset-start.offset)
+			return append(rs[:i:i], epochEnd{e.epoch, offset, start.bytes + int64(share*float64(e.bytes-start.bytes)+0.5)})
+		}
+		start = e
+	}
+	return rs
+}
+
+// common is the offset up to which two logs have the same records.
+// Kafka: AbstractFetcherThread.getOffsetTruncationState.
+func (rs records) common(other records) (offset int64) {
+	for i := range min(len(rs), len(other)) {
+		if rs[i].epoch != other[i].epoch {
+			break
+		}
+		offset = min(rs[i].offset, other[i].offset)
+		if rs[i].offset != other[i].offset {
+			break
+		}
+	}
+	return offset
+}
