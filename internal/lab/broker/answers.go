@@ -18,6 +18,12 @@ func (b *Broker) answer(req kmsg.Request) kmsg.Response {
 		return b.apiVersions(req)
 	case *kmsg.MetadataRequest:
 		return r.cache.answer(req, b.c.clusterID(), b.set.Listener)
+	case *kmsg.ListOffsetsRequest:
+		return r.listOffsets(req)
+	case *kmsg.DescribeLogDirsRequest:
+		return b.describeLogDirs(req)
+	case *kmsg.DescribeConfigsRequest:
+		return b.describeConfigs(req)
 	case *kmsg.DescribeClusterRequest:
 		return r.cache.describe(req, b.c.clusterID(), b.set.Listener)
 	}

@@ -13,6 +13,8 @@ type Behavior struct {
 	// ZooKeeperCut: the connection to ZooKeeper is dropped and no new one can be
 	// made. The session lives until ZooKeeper ends it.
 	ZooKeeperCut bool
+	// DiskFilled is the percentage of each disk that other files take.
+	DiskFilled int
 }
 
 // Behavior returns what was last set.

@@ -7,6 +7,7 @@ const (
 	codeNone                    int16 = 0
 	codeUnknownTopicOrPartition int16 = 3
 	codeLeaderNotAvailable      int16 = 5
+	codeNotLeaderOrFollower     int16 = 6
 	codeReplicaNotAvailable     int16 = 9
 	codeStaleControllerEpoch    int16 = 11
 	codeInvalidTopic            int16 = 17
@@ -17,6 +18,7 @@ const (
 	codeKafkaStorageError       int16 = 56
 	codeListenerNotFound        int16 = 72
 	codeFencedLeaderEpoch       int16 = 74
+	codeUnknownLeaderEpoch      int16 = 75
 	codeStaleBrokerEpoch        int16 = 77
 	codeInvalidUpdateVersion    int16 = 95
 	codeUnknownTopicID          int16 = 100
@@ -32,6 +34,7 @@ const (
 
 // Keys of the requests that the brokers serve or send.
 const (
+	keyListOffsets                 int16 = 2
 	keyMetadata                    int16 = 3
 	keyLeaderAndISR                int16 = 4
 	keyStopReplica                 int16 = 5
@@ -40,6 +43,8 @@ const (
 	keyApiVersions                 int16 = 18
 	keyCreateTopics                int16 = 19
 	keyDeleteTopics                int16 = 20
+	keyDescribeConfigs             int16 = 32
+	keyDescribeLogDirs             int16 = 35
 	keyCreatePartitions            int16 = 37
 	keyElectLeaders                int16 = 43
 	keyAlterPartitionReassignments int16 = 45
