@@ -4,20 +4,27 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/model"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// answer carries out any request that the broker serves.
-func (b *Broker) answer(req kmsg.Request) kmsg.Response {
+// answer carries out any request that the broker serves. It has come in on that listener.
+func (b *Broker) answer(req kmsg.Request, listener string) kmsg.Response {
 	r := b.run.replicas
 	if resp := r.Handle(b.c.clock.Now(), req); resp != nil {
 		return resp
+	}
+	if b.behavior.Mode == model.Denying {
+		if resp := b.denied(req, listener); resp != nil {
+			return resp
+		}
 	}
 	switch req := req.(type) {
 	case *kmsg.ApiVersionsRequest:
 		return b.apiVersions(req)
 	case *kmsg.MetadataRequest:
-		return r.cache.answer(req, b.c.clusterID(), b.set.Listener)
+		return r.cache.answer(req, b.c.clusterID(), listener)
 	case *kmsg.ListOffsetsRequest:
 		return r.listOffsets(req)
 	case *kmsg.DescribeLogDirsRequest:
@@ -25,7 +32,7 @@ func (b *Broker) answer(req kmsg.Request) kmsg.Response {
 	case *kmsg.DescribeConfigsRequest:
 		return b.describeConfigs(req)
 	case *kmsg.DescribeClusterRequest:
-		return r.cache.describe(req, b.c.clusterID(), b.set.Listener)
+		return r.cache.describe(req, b.c.clusterID(), listener)
 	}
 	return r.notController(req)
 }

@@ -4,8 +4,9 @@ import "kstate/model"
 
 // Behavior is what a broker does wrong. The zero value behaves well.
 type Behavior struct {
-	// Mode is Silent, Refusing or Lagging. A silent broker carries out the
-	// controller's requests and holds the answers back until it is silent no more.
+	// Mode is one of model.Behaviors. A silent broker carries out the controller's
+	// requests and holds the answers back until it is silent no more. A frozen one
+	// carries them out only then.
 	Mode model.Behavior
 	// ControllerCut: nothing passes between broker and controller. Clients are
 	// still served.
@@ -26,7 +27,10 @@ func (b *Broker) Behavior() (x Behavior) {
 // SetBehavior replaces the behavior, which survives restarts.
 func (b *Broker) SetBehavior(x Behavior) {
 	b.c.do(func() {
-		b.behavior = x
+		moved := (x.Mode == model.Misadvertised) != (b.behavior.Mode == model.Misadvertised)
+		if b.behavior = x; moved && b.run != nil {
+			b.c.spawn(b.run.readvertise)
+		}
 		b.behaviorChanged()
 	})
 }

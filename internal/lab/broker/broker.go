@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	"kstate/model"
@@ -18,10 +19,11 @@ type Broker struct {
 	set Settings
 
 	// Under the cluster's lock.
-	port     int32
-	disk     *Disk
-	behavior Behavior
-	run      *run // nil: down
+	port       int32
+	clientPort int32 // of Settings.ClientListener
+	disk       *Disk
+	behavior   Behavior
+	run        *run // nil: down
 
 	throttledUntil time.Time // it has used up its replication quota until then
 }
@@ -29,27 +31,31 @@ type Broker struct {
 // run is one life of a broker's process. What belongs to it checks alive before
 // it touches anything: a killed process has no say any more.
 type run struct {
-	b        *Broker
-	ctx      context.Context
-	cancel   context.CancelFunc
-	up       bool // registered and serving
-	stopping bool
-	replicas *Replicas
-	session  *session
-	listener net.Listener
-	conns    map[*serverConn]struct{}
-	outgoing map[net.Conn]struct{}
-	held     []chan struct{} // each closes when its answer may go
-	sending  bool            // proposals are on their way
-	link     *link
-	isr      *Announcements
-	lagCheck Lags
+	b         *Broker
+	ctx       context.Context
+	cancel    context.CancelFunc
+	up        bool // registered and serving
+	stopping  bool
+	replicas  *Replicas
+	session   *session
+	listeners map[string]net.Listener // by name
+	thawed    chan struct{}           // closes when it is frozen no more; nil: nobody waits for that
+	conns     map[*serverConn]struct{}
+	outgoing  map[net.Conn]struct{}
+	held      []chan struct{} // each closes when its answer may go
+	overdue   []func()        // what fell due while it was frozen
+	sending   bool            // proposals are on their way
+	link      *link
+	isr       *Announcements
+	lagCheck  Lags
+
+	advertising sync.Mutex // so that the newest addresses are written last
 }
 
 func (r *run) alive() bool { return r.b.run == r }
 
 // works tells whether the broker does anything at all.
-func (b *Broker) works() bool { return b.run != nil && b.run.up }
+func (b *Broker) works() bool { return b.run != nil && b.run.up && b.behavior.Mode != model.Frozen }
 
 // Start listens, registers in ZooKeeper and serves. It returns when the broker
 // is up; the context bounds the start only.
@@ -105,7 +111,9 @@ func (b *Broker) Start(ctx context.Context) error {
 		}
 		r.up = true
 		b.note(Event{Kind: Started})
-		b.c.spawn(r.accept)
+		for name, l := range r.listeners {
+			b.c.spawn(func() { r.accept(name, l) })
+		}
 	})
 	if err != nil {
 		return fmt.Errorf("broker %d does not start: %w", b.id, err)
@@ -113,18 +121,29 @@ func (b *Broker) Start(ctx context.Context) error {
 	return nil
 }
 
-// listen binds the port that the broker had before, else any.
+// listen opens the broker's listeners.
 func (r *run) listen() error {
 	b := r.b
-	l, err := net.Listen("tcp", fmt.Sprintf("%s:%d", b.set.Host, b.port))
-	if err != nil && b.set.Port == 0 && b.port != 0 {
-		l, err = net.Listen("tcp", b.set.Host+":0")
+	r.listeners = map[string]net.Listener{}
+	err := r.bind(b.set.Listener, &b.port, b.set.Port != 0)
+	if err == nil && b.set.ClientListener != "" {
+		err = r.bind(b.set.ClientListener, &b.clientPort, false)
+	}
+	return err
+}
+
+// bind takes the port that a listener had before. If that is in use and not fixed, it takes any.
+func (r *run) bind(name string, port *int32, fixed bool) error {
+	host := r.b.set.Host
+	l, err := net.Listen("tcp", fmt.Sprintf("%s:%d", host, *port))
+	if err != nil && !fixed && *port != 0 {
+		l, err = net.Listen("tcp", host+":0")
 	}
 	if err != nil {
 		return fmt.Errorf("listen: %w", err)
 	}
-	r.listener = l
-	b.port = int32(l.Addr().(*net.TCPAddr).Port)
+	r.listeners[name] = l
+	*port = int32(l.Addr().(*net.TCPAddr).Port)
 	return nil
 }
 
@@ -149,8 +168,8 @@ func (r *run) end() {
 	b.run = nil
 	r.up = false
 	r.cancel()
-	if r.listener != nil {
-		r.listener.Close()
+	for _, l := range r.listeners {
+		l.Close()
 	}
 	for c := range r.conns {
 		c.conn.Close()
@@ -170,6 +189,15 @@ func (b *Broker) Address() (model.Endpoint, bool) {
 	up := false
 	b.c.look(func() { port, up = b.port, b.run != nil && b.run.up })
 	return b.endpoint(port), up
+}
+
+// ClientAddress is where the broker listens for clients, whatever it advertises; false when it is down.
+func (b *Broker) ClientAddress() (model.Endpoint, bool) {
+	e, up := b.Address()
+	if b.set.ClientListener != "" {
+		b.c.look(func() { e.Listener, e.Port = b.set.ClientListener, b.clientPort })
+	}
+	return e, up
 }
 
 func (b *Broker) endpoint(port int32) model.Endpoint {
@@ -230,12 +258,27 @@ func (b *Broker) behaviorChanged() {
 		}
 		r.held = nil
 	}
+	if b.behavior.Mode != model.Frozen {
+		r.thaw()
+	}
 	if b.behavior.ControllerCut {
 		for c := range r.outgoing {
 			c.Close()
 		}
 	}
 	b.c.touched = append(b.c.touched, r.replicas.hosted()...)
+}
+
+// thaw lets a broker go on that may have been frozen.
+func (r *run) thaw() {
+	if r.thawed != nil {
+		close(r.thawed)
+	}
+	overdue := r.overdue
+	r.thawed, r.overdue = nil, nil
+	for _, f := range overdue {
+		f()
+	}
 }
 
 // settle sees to what the replicas ask for: sending proposals, checking lag,
@@ -245,7 +288,7 @@ func (r *run) settle() {
 		r.b.c.agenda.add(due, func() { r.b.disk.purge(r.b.c.clock.Now()) })
 	}
 	r.replicas.purgeDue = nil
-	if len(r.replicas.unsent) > 0 && !r.sending {
+	if len(r.replicas.unsent) > 0 && !r.sending && r.b.works() {
 		r.sending = true
 		if r.b.set.InterBrokerProtocol.AlterPartition() {
 			r.b.c.spawn(r.sendProposals)

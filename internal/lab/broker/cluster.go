@@ -214,7 +214,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 		x.Review(l.run.replicas, l.run.lagCheck, l.set.ReplicaLagTime, tp, func(d time.Duration, f func()) {
 			l.run.later(d, func() {
 				if !l.works() {
-					delete(l.run.lagCheck, tp) // it looks again when it goes on
+					l.run.overdue = append(l.run.overdue, f)
 					return
 				}
 				f()

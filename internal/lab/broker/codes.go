@@ -3,33 +3,35 @@ package broker
 // Error codes of Kafka's protocol that the brokers answer or understand.
 // Kafka: org.apache.kafka.common.protocol.Errors.
 const (
-	codeUnknownServerError      int16 = -1
-	codeNone                    int16 = 0
-	codeUnknownTopicOrPartition int16 = 3
-	codeLeaderNotAvailable      int16 = 5
-	codeNotLeaderOrFollower     int16 = 6
-	codeReplicaNotAvailable     int16 = 9
-	codeStaleControllerEpoch    int16 = 11
-	codeInvalidTopic            int16 = 17
-	codeUnsupportedVersion      int16 = 35
-	codeNotController           int16 = 41
-	codeInvalidRequest          int16 = 42
-	codeOperationNotAttempted   int16 = 55
-	codeKafkaStorageError       int16 = 56
-	codeListenerNotFound        int16 = 72
-	codeFencedLeaderEpoch       int16 = 74
-	codeUnknownLeaderEpoch      int16 = 75
-	codeStaleBrokerEpoch        int16 = 77
-	codeInvalidUpdateVersion    int16 = 95
-	codeUnknownTopicID          int16 = 100
-	codeInconsistentTopicID     int16 = 103
-	codeIneligibleReplica       int16 = 107
-	codeNewLeaderElected        int16 = 108
-	codeUnsupportedEndpointType int16 = 115
-	unknownBrokerEpoch          int64 = -1
-	initialLeaderEpoch          int32 = -1 // before the first LeaderAndIsr
-	initialPartitionEpoch       int32 = -1
-	maxRequestBytes                   = 100 << 20 // socket.request.max.bytes
+	codeUnknownServerError         int16 = -1
+	codeNone                       int16 = 0
+	codeUnknownTopicOrPartition    int16 = 3
+	codeLeaderNotAvailable         int16 = 5
+	codeNotLeaderOrFollower        int16 = 6
+	codeReplicaNotAvailable        int16 = 9
+	codeStaleControllerEpoch       int16 = 11
+	codeInvalidTopic               int16 = 17
+	codeTopicAuthorizationFailed   int16 = 29
+	codeClusterAuthorizationFailed int16 = 31
+	codeUnsupportedVersion         int16 = 35
+	codeNotController              int16 = 41
+	codeInvalidRequest             int16 = 42
+	codeOperationNotAttempted      int16 = 55
+	codeKafkaStorageError          int16 = 56
+	codeListenerNotFound           int16 = 72
+	codeFencedLeaderEpoch          int16 = 74
+	codeUnknownLeaderEpoch         int16 = 75
+	codeStaleBrokerEpoch           int16 = 77
+	codeInvalidUpdateVersion       int16 = 95
+	codeUnknownTopicID             int16 = 100
+	codeInconsistentTopicID        int16 = 103
+	codeIneligibleReplica          int16 = 107
+	codeNewLeaderElected           int16 = 108
+	codeUnsupportedEndpointType    int16 = 115
+	unknownBrokerEpoch             int64 = -1
+	initialLeaderEpoch             int32 = -1 // before the first LeaderAndIsr
+	initialPartitionEpoch          int32 = -1
+	maxRequestBytes                      = 100 << 20 // socket.request.max.bytes
 )
 
 // Keys of the requests that the brokers serve or send.

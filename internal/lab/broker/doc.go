@@ -5,11 +5,15 @@
 // followers catch up after a time of your choice, change the ISR by
 // AlterPartition or by znode, and ask the controller before they stop.
 //
-// It is not a broker for data: there are no records, no Produce, no Fetch.
+// They answer a client's questions: ApiVersions, Metadata, DescribeLogDirs,
+// ListOffsets and DescribeConfigs. They serve neither Produce nor Fetch: a log is
+// only a length, which Cluster.Produce adds to.
+//
 // Replication is simulated: the brokers of one Cluster see in each other who
-// follows whom. A partition counts as written to all the time, so a follower
-// that does not fetch falls behind and is taken out of the ISR; a real leader
-// keeps a silent follower as long as nobody writes.
+// follows whom. Followers truncate and copy, within the throttles that ZooKeeper
+// names, and the leader moves its high watermark.
+// A follower that does not fetch is taken out of the ISR even if nobody writes;
+// a real leader keeps it until somebody does.
 //
 // A broker can misbehave: see Behavior.
 //

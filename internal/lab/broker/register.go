@@ -3,6 +3,7 @@ package broker
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"kstate/model"
 
@@ -81,7 +82,7 @@ func (r *run) register(session, previous int64) (int64, error) {
 		return 0, err
 	}
 	path := r.path(model.BrokerIDPath(r.b.id))
-	data := r.b.registration(r.b.endpoint(r.port()), r.b.c.clock.Now().UnixMilli())
+	data := r.b.registration()
 	for {
 		res, err := r.session.conn.Multi(
 			&zk.CreateRequest{Path: path, Acl: zk.WorldACL(zk.PermAll), Flags: zk.FlagEphemeral},
@@ -119,9 +120,12 @@ func (r *run) register(session, previous int64) (int64, error) {
 	}
 }
 
-func (r *run) port() (port int32) {
-	r.b.c.look(func() { port = r.b.port })
-	return port
+// readvertise writes the broker's addresses to its registration again. If it is not registered, the next
+// registration has them. Kafka: KafkaZkClient.updateBrokerInfo.
+func (r *run) readvertise() {
+	r.advertising.Lock()
+	defer r.advertising.Unlock()
+	_, _ = r.session.conn.Set(r.path(model.BrokerIDPath(r.b.id)), r.b.registration(), -1)
 }
 
 // path puts a path below the chroot.
@@ -184,11 +188,23 @@ func (r *run) clusterID() (string, error) {
 }
 
 // registration is the content of the broker's znode.
-func (b *Broker) registration(e model.Endpoint, now int64) []byte {
+func (b *Broker) registration() []byte {
+	e, _ := b.Address()
 	reg := model.Broker{ID: b.id, Rack: b.set.Rack, Endpoints: []model.Endpoint{e}}
 	for _, name := range b.set.Aliases {
 		e.Listener = name
 		reg.Endpoints = append(reg.Endpoints, e)
 	}
-	return model.EncodeBroker(&reg, b.set.InterBrokerProtocol.BrokerZnodeVersion(), -1, now)
+	forClients := reg.Endpoints
+	if b.set.ClientListener != "" {
+		e, _ = b.ClientAddress()
+		reg.Endpoints = slices.Insert(reg.Endpoints, 0, e)
+		forClients = reg.Endpoints[:1]
+	}
+	if b.Behavior().Mode == model.Misadvertised {
+		for i := range forClients {
+			forClients[i].Port = 0 // no other program can listen there
+		}
+	}
+	return model.EncodeBroker(&reg, b.set.InterBrokerProtocol.BrokerZnodeVersion(), -1, b.c.clock.Now().UnixMilli())
 }

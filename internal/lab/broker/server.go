@@ -6,8 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"kstate/model"
 	"net"
+
+	"kstate/model"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -17,14 +18,15 @@ import (
 type serverConn struct {
 	r          *run
 	conn       net.Conn
+	listener   string
 	ctx        context.Context // ends with the connection
 	controller bool            // a controller's request came on it
 }
 
 // accept takes connections until the listener closes.
-func (r *run) accept() {
+func (r *run) accept(name string, l net.Listener) {
 	for {
-		conn, err := r.listener.Accept()
+		conn, err := l.Accept()
 		if err != nil {
 			if r.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 				return
@@ -40,7 +42,7 @@ func (r *run) accept() {
 				return
 			}
 			ctx, cancel := context.WithCancel(r.ctx)
-			s := &serverConn{r: r, conn: conn, ctx: ctx}
+			s := &serverConn{r: r, conn: conn, listener: name, ctx: ctx}
 			r.conns[s] = struct{}{}
 			r.b.c.spawn(func() { s.serve(cancel) })
 		})
@@ -72,13 +74,33 @@ func (s *serverConn) serve(cancel context.CancelFunc) {
 	for open := true; open; {
 		select {
 		case frame := <-frames:
-			open = s.handle(frame)
+			open = s.awaitThaw() && s.handle(frame)
 		case <-s.ctx.Done():
 			open = false
 		}
 	}
 	s.conn.Close()
 	s.r.b.c.do(func() { delete(s.r.conns, s) })
+}
+
+// awaitThaw waits while the broker is frozen; false if the connection ends first.
+func (s *serverConn) awaitThaw() bool {
+	var thawed chan struct{}
+	s.r.b.c.look(func() {
+		if s.r.b.behavior.Mode == model.Frozen && s.r.thawed == nil {
+			s.r.thawed = make(chan struct{})
+		}
+		thawed = s.r.thawed
+	})
+	if thawed == nil {
+		return true
+	}
+	select {
+	case <-thawed:
+		return true
+	case <-s.ctx.Done():
+		return false
+	}
 }
 
 func (s *serverConn) bad(err error) {
@@ -151,7 +173,7 @@ func (s *serverConn) carryOut(e Event) (resp kmsg.Response, free chan struct{}) 
 		s.controller = s.controller || controls
 		e.Kind = Received
 		b.note(e)
-		resp = b.answer(e.Request)
+		resp = b.answer(e.Request, s.listener)
 		switch {
 		case resp == nil:
 			e.Kind = Unanswered

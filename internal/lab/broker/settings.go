@@ -2,6 +2,7 @@ package broker
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"kstate/model"
@@ -19,10 +20,12 @@ type Settings struct {
 
 	Host     string   // address to listen on and to register; default 127.0.0.1
 	Port     int32    // default: any; a restart tries the port that it had
-	Listener string   // name of the one listener; default PLAINTEXT
+	Listener string   // name of the listener for the controller; default PLAINTEXT
 	Aliases  []string // further names under which it is registered
-	Rack     string   // default: none
-	LogDirs  int      // number of log directories; default 1
+	// ClientListener is the name of a second listener, on a port of its own; default: none.
+	ClientListener string
+	Rack           string // default: none
+	LogDirs        int    // number of log directories; default 1
 	// Logs are on its disk from the beginning. Those that are false are in the first directory, which has failed; a second is added if need be.
 	Logs map[model.TopicPartition]bool
 
@@ -89,6 +92,8 @@ func (s Settings) withDefaults() (Settings, error) {
 		}
 	}
 	switch {
+	case s.ClientListener == s.Listener || slices.Contains(s.Aliases, s.ClientListener):
+		return s, fmt.Errorf("two listeners are called %s", s.ClientListener)
 	case s.LogDirs < 0:
 		return s, fmt.Errorf("setting LogDirs is negative: %d", s.LogDirs)
 	case s.Release < s.InterBrokerProtocol:
