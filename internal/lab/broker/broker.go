@@ -75,6 +75,7 @@ func (b *Broker) Start(ctx context.Context) error {
 			b.run = r
 			b.disk.Mount(b.c.clock.Now())
 			r.replicas = NewReplicas(b.id, b.disk, b.set.FileDeleteDelay)
+			r.replicas.cache.shared = &b.c.metadata
 			err = r.listen()
 		}
 		if err == nil {

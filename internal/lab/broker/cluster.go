@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kstate/model"
 )
 
@@ -51,6 +53,7 @@ type Cluster struct {
 	wg       sync.WaitGroup
 
 	properties map[string]string
+	metadata   metadataPool
 }
 
 // New makes a cluster without brokers.
@@ -67,7 +70,9 @@ func New(cfg Config) *Cluster {
 	if cfg.ClusterID == "" {
 		cfg.ClusterID = base64.RawURLEncoding.EncodeToString([]byte("kstate-lab-clust"))
 	}
-	return &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}}
+	c := &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}}
+	c.metadata.newest = map[model.TopicPartition]*kmsg.UpdateMetadataRequestTopicPartition{}
+	return c
 }
 
 // Add makes a broker, which is down until Start.

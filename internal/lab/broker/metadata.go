@@ -16,6 +16,7 @@ type metadata struct {
 	brokers    map[int32]*liveBroker
 	topics     map[string]map[int32]*kmsg.UpdateMetadataRequestTopicPartition
 	ids        map[string]model.Uuid
+	shared     *metadataPool // may be nil
 }
 
 // liveBroker is a broker of the last UpdateMetadata.
@@ -118,13 +119,14 @@ func (m *metadata) merge(topic string, p *kmsg.UpdateMetadataRequestTopicPartiti
 			parts = map[int32]*kmsg.UpdateMetadataRequestTopicPartition{}
 			m.topics[topic] = parts
 		}
-		parts[p.Partition] = p
+		parts[p.Partition] = m.shared.intern(topic, p)
 		return
 	}
 	if parts == nil {
 		return
 	}
 	delete(parts, p.Partition)
+	m.shared.forget(topic, p.Partition)
 	if len(parts) == 0 {
 		delete(m.topics, topic)
 		delete(m.ids, topic)
