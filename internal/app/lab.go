@@ -320,6 +320,7 @@ func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, de
 	l.mu.Lock()
 	l.outside, l.running = out, l.config
 	l.running.InterBrokerListener = cluster.Listener()
+	cluster.Cluster().SetProperties(config.OfEngine(l.running).Over(l.opt.Given).Texts())
 	l.mu.Unlock()
 	self := out.Self()
 	cfg.ID, cfg.InterBrokerListener, cfg.Self = id, cluster.Listener(), &self

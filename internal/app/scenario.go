@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -105,7 +106,7 @@ func (l *Lab) offered() (list []model.Scenario) {
 
 func setBroker(s *script.Scenario, id int32, set *broker.Settings) {
 	set.CatchUp, set.ReplicaLagTime, set.FileDeleteDelay = s.Time(script.CatchUpTime), s.Time(script.LagTime), s.Time(script.FileDeleteTime)
-	set.CatchUpJitter = set.CatchUp / 4
+	set.CatchUpJitter, set.ClientListener = set.CatchUp/4, s.ClientListener
 	protocol := s.Protocol
 	for _, x := range s.Special {
 		if x.Broker != id {
@@ -256,4 +257,22 @@ func (r *scenarioRunner) Disk(id int32) []model.LogDir {
 		return cluster.Disk(id)
 	}
 	return nil
+}
+
+// LogEnd implements script.Surroundings.
+func (r *scenarioRunner) LogEnd(replica model.Replica) (int64, bool) {
+	if cluster := r.lab.Cluster(); cluster != nil {
+		if b := cluster.Cluster().Broker(replica.Broker); b != nil {
+			return b.LogEnd(replica.TopicPartition)
+		}
+	}
+	return 0, false
+}
+
+// Writable implements script.Surroundings.
+func (r *scenarioRunner) Writable(tp model.TopicPartition) error {
+	if cluster := r.lab.Cluster(); cluster != nil {
+		return cluster.Cluster().Writable(tp)
+	}
+	return errors.New("there is no lab just now")
 }

@@ -27,6 +27,8 @@ func (l *Lab) injectFailure(c model.Command) (string, error) {
 		return l.behave(c.Broker, "is repaired: it is reachable and answers", func(x *broker.Behavior) { *x = broker.Behavior{} })
 	case model.SetBehavior:
 		return l.setBehavior(c)
+	case model.FillDisk:
+		return l.fillDisk(c)
 	case model.ExpireSession:
 		return l.expireSession(c.Broker)
 	case model.MoveController:
@@ -123,6 +125,13 @@ func (l *Lab) setBehavior(c model.SetBehavior) (string, error) {
 	return l.behave(c.Broker, fmt.Sprintf("is %s now", c.Behavior), func(x *broker.Behavior) { x.Mode = c.Behavior })
 }
 
+func (l *Lab) fillDisk(c model.FillDisk) (string, error) {
+	if c.Percent < 0 || c.Percent > 100 {
+		return "", fmt.Errorf("a disk cannot be %d%% full", c.Percent)
+	}
+	return l.behave(c.Broker, fmt.Sprintf("has other files on %d%% of each disk", c.Percent), func(x *broker.Behavior) { x.DiskFilled = c.Percent })
+}
+
 func (l *Lab) behave(id int32, text string, change func(*broker.Behavior)) (string, error) {
 	b, err := l.broker(id)
 	if err != nil {
@@ -145,6 +154,9 @@ func behaviorOf(id int32, x broker.Behavior) (text string, by []model.Command) {
 	}
 	if x.Mode != "" && x.Mode != model.Well {
 		out, by = append(out, string(x.Mode)), append(by, model.SetBehavior{Broker: id, Behavior: x.Mode})
+	}
+	if x.DiskFilled > 0 {
+		out, by = append(out, fmt.Sprintf("disk filled to %d%%", x.DiskFilled)), append(by, model.FillDisk{Broker: id, Percent: x.DiskFilled})
 	}
 	return strings.Join(out, ", "), by
 }

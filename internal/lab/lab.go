@@ -94,7 +94,8 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 		return nil, fmt.Errorf("the lab's ZooKeeper cannot listen on port %d: %w", opt.Port, err)
 	}
 	l.addr = addr.String()
-	l.brokers = broker.New(broker.Config{ZooKeeper: []string{l.addr}, ClusterID: ClusterID, Observe: l.heard, Rand: rand.New(source(opt.Seed))})
+	l.brokers = broker.New(broker.Config{ZooKeeper: []string{l.addr}, ClusterID: ClusterID, Observe: l.heard, Znode: l.data,
+		Rand: rand.New(source(opt.Seed))})
 	if err := l.populate(ctx); err != nil {
 		l.Close()
 		return nil, err
@@ -126,6 +127,12 @@ func (r *lockedReader) Read(b []byte) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.from.Read(b)
+}
+
+// data is that of a znode, or nil.
+func (l *Lab) data(path string) []byte {
+	data, _, _ := l.store.Get(path)
+	return data
 }
 
 // heard passes a broker's event on. When a broker was killed, it also ends the broker's

@@ -39,6 +39,8 @@ func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 		return l.addPartitions(c)
 	case model.DeleteTopic:
 		return l.deleteTopic(c.Topic)
+	case model.Produce:
+		return l.produce(c)
 	}
 	return l.injectFailure(c)
 }
@@ -95,6 +97,14 @@ func (l *Lab) restartBroker(ctx context.Context, id int32) (string, error) {
 		return "", err
 	}
 	return fmt.Sprintf("broker %d restarted", id), nil
+}
+
+func (l *Lab) produce(c model.Produce) (string, error) {
+	leader, end, err := l.brokers.Produce(c.TopicPartition, int64(c.Records), int64(c.Size))
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("%s written to %s; the log of broker %d ends at %d", model.Plural(c.Records, "record"), c.TopicPartition, leader, end), nil
 }
 
 func (l *Lab) topics() []string {

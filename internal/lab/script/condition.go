@@ -24,6 +24,10 @@ type Surroundings interface {
 	Znode(path string) model.Znode
 	// Disk lists the log directories of a broker and what they hold.
 	Disk(broker int32) []model.LogDir
+	// LogEnd is the offset at which the log of a replica ends; false if there is no such log.
+	LogEnd(r model.Replica) (end int64, found bool)
+	// Writable returns nil if a write with acks=all would succeed, and otherwise why not.
+	Writable(tp model.TopicPartition) error
 	// Seen reports whether a record has matched since the start; see Witness.
 	Seen(q Question) bool
 }
@@ -81,6 +85,11 @@ type (
 		how    string
 		tp     model.TopicPartition
 	}
+	recordsAre struct {
+		replica model.Replica
+		n       int
+	}
+	writable  struct{ tp model.TopicPartition }
 	held      struct{ broker int32 }
 	faultsHit struct{}
 )
@@ -103,15 +112,7 @@ var conditions = map[string]func(*tokens) Condition{
 		return c
 	},
 	"replica": func(t *tokens) Condition {
-		c := replicaIs{}
-		s := read(t, "a replica", func(s string) (model.Subject, error) {
-			sub, err := model.ParseSubject(model.ReplicaSubject, s)
-			if err == nil && sub.Name() != s {
-				err = fmt.Errorf("it is written %s", sub.Name())
-			}
-			return sub, err
-		})
-		c.replica = model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker}
+		c := replicaIs{replica: t.replica()}
 		c.state = stateOf(t, model.ReplicaStates, shortReplica)
 		return c
 	},
@@ -152,8 +153,12 @@ var conditions = map[string]func(*tokens) Condition{
 		}
 		return c
 	},
-	"held":   func(t *tokens) Condition { return held{t.broker()} },
-	"faults": func(t *tokens) Condition { t.must("hit"); return faultsHit{} },
+	"records": func(t *tokens) Condition {
+		return recordsAre{t.replica(), t.number("how many records", 0, math.MaxInt32)}
+	},
+	"writable": func(t *tokens) Condition { return writable{t.partition()} },
+	"held":     func(t *tokens) Condition { return held{t.broker()} },
+	"faults":   func(t *tokens) Condition { t.must("hit"); return faultsHit{} },
 }
 
 func question(kind string) func(*tokens) Condition {
@@ -256,5 +261,9 @@ func (c diskIs) String() string {
 	}
 	return s
 }
-func (c held) String() string    { return fmt.Sprintf("held %d", c.broker) }
-func (faultsHit) String() string { return "faults hit" }
+func (c recordsAre) String() string {
+	return fmt.Sprintf("records %s %d", model.QuoteWord(c.replica.String()), c.n)
+}
+func (c writable) String() string { return "writable " + model.QuoteWord(c.tp.String()) }
+func (c held) String() string     { return fmt.Sprintf("held %d", c.broker) }
+func (faultsHit) String() string  { return "faults hit" }

@@ -180,6 +180,21 @@ func (c diskIs) Holds(_ *model.Frame, see Surroundings) (bool, string) {
 	return holds, strings.Join(found, "; ")
 }
 
+func (c recordsAre) Holds(_ *model.Frame, see Surroundings) (bool, string) {
+	end, found := see.LogEnd(c.replica)
+	if !found {
+		return false, "no such log"
+	}
+	return end == int64(c.n), model.Plural(int(end), "record")
+}
+
+func (c writable) Holds(_ *model.Frame, see Surroundings) (bool, string) {
+	if err := see.Writable(c.tp); err != nil {
+		return false, err.Error()
+	}
+	return true, "writes succeed"
+}
+
 func (c held) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	n := 0
 	for _, h := range f.Held {

@@ -144,7 +144,7 @@ func (p *parser) prose(t *tokens, word, text string) *ParseError {
 	return t.err
 }
 
-var headWords = append([]string{"title", "goal", "teaches", "hint", "brokers", "broker", "topic", "set", "protocol"}, append(slices.Clone(timeOrder), "start:", "reached:", "solution:")...)
+var headWords = append([]string{"title", "goal", "teaches", "hint", "brokers", "broker", "topic", "set", "protocol", "listener"}, append(slices.Clone(timeOrder), "start:", "reached:", "solution:")...)
 
 // head reads one line of the head, which describes the cluster.
 func (p *parser) head(t *tokens) {
@@ -174,6 +174,16 @@ func (p *parser) head(t *tokens) {
 			t.fail(0, "protocol once")
 		}
 		s.Protocol = protocol(t)
+	case "listener":
+		if s.ClientListener != "" {
+			t.fail(0, "listener once")
+		}
+		s.ClientListener = read(t, "the name of a listener", func(name string) (string, error) {
+			if name == "PLAINTEXT" || strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_") != "" {
+				return "", errors.New("capital letters, and not PLAINTEXT")
+			}
+			return name, nil
+		})
 	case "":
 	default:
 		if _, twice := s.Times[word]; twice {

@@ -16,12 +16,13 @@ type Scenario struct {
 	Teaches []string
 	Hints   []string
 
-	Brokers  int // how many; their ids start at 1
-	Special  []Special
-	Topics   []model.CreateTopic
-	Settings []model.ChangeSetting // for the controller and all brokers, from the start
-	Protocol string                // inter.broker.protocol.version; empty: the newest
-	Times    map[string]time.Duration
+	Brokers        int // how many; their ids start at 1
+	Special        []Special
+	Topics         []model.CreateTopic
+	Settings       []model.ChangeSetting // for the controller and all brokers, from the start
+	Protocol       string                // inter.broker.protocol.version; empty: the newest
+	ClientListener string                // the name of a second listener of all brokers; empty: they have one
+	Times          map[string]time.Duration
 
 	Start    []Line // sets up the situation
 	Reached  []Line // the goal, as expectations
@@ -151,6 +152,9 @@ func (s *Scenario) String() string {
 	put("brokers %d", s.Brokers)
 	if s.Protocol != "" {
 		put("protocol %s", model.QuoteWord(s.Protocol))
+	}
+	if s.ClientListener != "" {
+		put("listener %s", model.QuoteWord(s.ClientListener))
 	}
 	for _, x := range s.Special {
 		put("%s", x)

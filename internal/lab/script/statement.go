@@ -1,10 +1,12 @@
 package script
 
 import (
+	"errors"
 	"maps"
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"kstate/model"
@@ -99,7 +101,9 @@ var actions = map[string]func(*tokens) model.Command{
 		c.From = model.Side(t.one(string(model.ZooKeeperSide), string(model.ControllerSide)))
 		return c
 	},
-	"heal": func(t *tokens) model.Command { t.must("broker"); return model.HealBroker{Broker: t.broker()} },
+	"fill":    fill,
+	"produce": produce,
+	"heal":    func(t *tokens) model.Command { t.must("broker"); return model.HealBroker{Broker: t.broker()} },
 	"make": func(t *tokens) model.Command {
 		t.must("broker")
 		c := model.SetBehavior{Broker: t.broker()}
@@ -165,6 +169,31 @@ func grow(t *tokens) model.Command {
 	c := model.AddPartitions{Topic: t.topic()}
 	t.must("to")
 	c.Total = t.number("how many partitions in all", 1, 10000)
+	return c
+}
+
+func fill(t *tokens) model.Command {
+	t.must("disk", "of", "broker")
+	c := model.FillDisk{Broker: t.broker()}
+	t.must("to")
+	c.Percent = read(t, "a share like 97%", func(s string) (int, error) {
+		digits, percent := strings.CutSuffix(s, "%")
+		n, err := strconv.Atoi(digits)
+		if !percent || err != nil || n < 0 || n > 100 {
+			return 0, errors.New("from 0% to 100%")
+		}
+		return n, nil
+	})
+	return c
+}
+
+func produce(t *tokens) model.Command {
+	c := model.Produce{Records: t.number("how many records", 1, 1_000_000_000), Size: model.DefaultRecordSize}
+	t.must("to")
+	c.TopicPartition = t.partition()
+	if t.take("size") {
+		c.Size = t.number("the bytes of one record", 1, 1<<20)
+	}
 	return c
 }
 

@@ -220,6 +220,17 @@ func (t *tokens) partition() model.TopicPartition {
 	})
 }
 
+func (t *tokens) replica() model.Replica {
+	s := read(t, "a replica", func(s string) (model.Subject, error) {
+		sub, err := model.ParseSubject(model.ReplicaSubject, s)
+		if err == nil && sub.Name() != s {
+			err = fmt.Errorf("it is written %s", sub.Name())
+		}
+		return sub, err
+	})
+	return model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker}
+}
+
 func (t *tokens) path() string {
 	return read(t, "the path of a znode", func(s string) (string, error) {
 		if s[0] != '/' || len(s) > 1 && s[len(s)-1] == '/' {
