@@ -91,11 +91,11 @@ func (x *Finding) About() Subject {
 		return Subject{Kind: TopicSubject, Topic: x.Topics[0]}
 	case len(x.Brokers) > 0:
 		return Subject{Kind: BrokerSubject, Broker: x.Brokers[0]}
-	case x.Broker != nil && !strings.HasPrefix(x.Kind, "controller-"):
+	case x.Broker != nil && !x.Is(FindingControllerNotRegistered, FindingControllerNotDraining):
 		return Subject{Kind: BrokerSubject, Broker: *x.Broker}
 	case ref.Kind == PartitionStateZnode || ref.Kind == TopicPartitionZnode:
 		return Subject{Kind: PartitionSubject, Topic: ref.Topic, Partition: ref.Partition}
-	case ref.Topic != "" && x.Kind != "controller-cannot-start":
+	case ref.Topic != "" && !x.Is(FindingControllerCannotStart):
 		return Subject{Kind: TopicSubject, Topic: ref.Topic}
 	}
 	return Subject{Kind: ControllerSubject}

@@ -142,7 +142,7 @@ func (x *differences) health() {
 	a := [2]*model.Attention{x.frames[0].Attention, x.frames[1].Attention}
 	x.add(ofCluster, "a new controller", func(side int) string {
 		for c := range a[side].All {
-			if c.Kind == "controller-cannot-start" {
+			if c.Is(model.FindingControllerCannotStart) {
 				return "cannot start"
 			}
 		}

@@ -13,8 +13,8 @@ type healthCount struct {
 	n           int
 	st          style
 	text, short string
-	kinds       []string // of the findings that name its partitions
-	view        view     // that lists it, if it does not count partitions
+	kinds       []model.FindingKind // of the findings that name its partitions
+	view        view                // that lists it, if it does not count partitions
 }
 
 // healthCounts are those that are not zero, worst first.
@@ -31,12 +31,12 @@ func (d *dashboard) healthCounts() []healthCount {
 		deletions = "deletion waits"
 	}
 	return slices.DeleteFunc([]healthCount{
-		{a.Offline, bad, "offline", "offline", []string{"offline-partition", "partition-not-initialized", "state-znode-unparsable"}, nil},
-		{a.UnderMinISR, bad, "under min ISR", "<min ISR", []string{"under-min-isr"}, nil},
-		{a.UnderReplicated, warn, "under-replicated", "under-repl.", []string{"under-replicated"}, nil},
+		{a.Offline, bad, "offline", "offline", []model.FindingKind{model.FindingOfflinePartition, model.FindingPartitionNotInitialized, model.FindingStateZnodeUnparsable}, nil},
+		{a.UnderMinISR, bad, "under min ISR", "<min ISR", []model.FindingKind{model.FindingUnderMinISR}, nil},
+		{a.UnderReplicated, warn, "under-replicated", "under-repl.", []model.FindingKind{model.FindingUnderReplicated}, nil},
 		{a.BrokersDown, warn, brokers, "down", nil, &d.brokers},
 		{a.DeletionsWaiting, warn, deletions, "to delete", nil, &d.deletion},
-		{a.NotPreferred, plain, "not preferred", "not pref.", []string{"leader-not-preferred"}, nil},
+		{a.NotPreferred, plain, "not preferred", "not pref.", []model.FindingKind{model.FindingLeaderNotPreferred}, nil},
 	}, func(c healthCount) bool { return c.n == 0 })
 }
 
@@ -45,7 +45,7 @@ func (c healthCount) open(d *dashboard) tea.Cmd {
 	if c.view != nil {
 		d.show(c.view)
 	} else {
-		d.listConcerned(c.text, func(x *model.Concern) bool { return slices.Contains(c.kinds, x.Kind) })
+		d.listConcerned(c.text, func(x *model.Concern) bool { return x.Is(c.kinds...) })
 	}
 	return nil
 }

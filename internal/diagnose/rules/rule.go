@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// Kind names a kind of finding. It is in the JSON of findings, so it never changes.
-type Kind string
+// Kind names a kind of finding.
+type Kind = model.FindingKind
 
 // KindOf is the kind of a finding.
 func KindOf(f *model.Finding) Kind { return Kind(f.Kind) }

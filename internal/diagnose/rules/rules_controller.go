@@ -11,12 +11,12 @@ import (
 // Kinds of findings about the controller.
 const (
 	NoController              Kind = "no-controller"
-	ControllerNotRegistered   Kind = "controller-not-registered"
+	ControllerNotRegistered   Kind = model.FindingControllerNotRegistered
 	ControllerZnodePersistent Kind = "controller-znode-persistent"
 	ControllerZnodeUnparsable Kind = "controller-znode-unparsable"
-	ControllerCannotStart     Kind = "controller-cannot-start"
+	ControllerCannotStart     Kind = model.FindingControllerCannotStart
 	ControllerNotAnswering    Kind = "controller-not-answering"
-	ControllerNotDraining     Kind = "controller-not-draining"
+	ControllerNotDraining     Kind = model.FindingControllerNotDraining
 	ControllerWatchLost       Kind = "controller-watch-lost"
 	ControllerEpochUnparsable Kind = "controller-epoch-unparsable"
 	ControllerEpochMissing    Kind = "controller-epoch-missing"

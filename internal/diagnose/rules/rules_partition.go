@@ -13,19 +13,19 @@ import (
 
 // Kinds of findings about partitions.
 const (
-	OfflinePartition        Kind = "offline-partition"
-	PartitionNotInitialized Kind = "partition-not-initialized"
+	OfflinePartition        Kind = model.FindingOfflinePartition
+	PartitionNotInitialized Kind = model.FindingPartitionNotInitialized
 	UncleanElectionImminent Kind = "unclean-election-imminent"
-	UnderMinISR             Kind = "under-min-isr"
-	UnderReplicated         Kind = "under-replicated"
+	UnderMinISR             Kind = model.FindingUnderMinISR
+	UnderReplicated         Kind = model.FindingUnderReplicated
 	MinISRAboveReplicas     Kind = "min-isr-above-replicas"
-	LeaderNotPreferred      Kind = "leader-not-preferred"
+	LeaderNotPreferred      Kind = model.FindingLeaderNotPreferred
 	LeaderRecovering        Kind = "leader-recovering"
 	LeaderNotInISR          Kind = "leader-not-in-isr"
 	ISREmpty                Kind = "isr-empty"
 	ISRMemberDown           Kind = "isr-member-down"
 	ISRMemberNotAssigned    Kind = "isr-member-not-assigned"
-	StateZnodeUnparsable    Kind = "state-znode-unparsable"
+	StateZnodeUnparsable    Kind = model.FindingStateZnodeUnparsable
 	StateFromNewerEpoch     Kind = "state-from-newer-controller-epoch"
 	ReplicaOnMissingBroker  Kind = "replica-on-missing-broker"
 	AssignmentEmpty         Kind = "assignment-empty"
