@@ -59,6 +59,8 @@ type Finding struct {
 	Kind     string   `json:"kind"`
 	Severity Severity `json:"severity"`
 	Text     string   `json:"text"` // one sentence, without the full stop
+	// Headline is the beginning of Text, without its details. It is empty if all of Text is the headline.
+	Headline string `json:"-"`
 	// Because is the subject of the finding that has caused this one, such as broker:3. It is
 	// empty if this one is a cause itself.
 	Because string   `json:"because,omitempty"`

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"kstate/model"
 )
@@ -64,10 +63,10 @@ func (b bundle) concern() model.Concern {
 	if b.rule.Many == "" {
 		c.Key += " " + subjectOf(first)
 	}
-	c.Headline = firstClause(c.Text)
+	c.Headline = model.Printable(cmp.Or(first.Headline, first.Text))
 	if len(b.same) > 1 {
 		c.Headline = fmt.Sprintf("%d %s", len(b.same), b.rule.Many)
-		c.Label = strings.TrimPrefix(strings.TrimPrefix(b.rule.Many, "partitions "), "are ")
+		c.Label = cmp.Or(b.rule.Label, b.rule.Many)
 		c.First = model.Printable(first.Text)
 	}
 	for _, f := range b.same {
@@ -83,13 +82,6 @@ func (b bundle) concern() model.Concern {
 	slices.SortFunc(c.Partitions, model.TopicPartition.Compare)
 	slices.Sort(c.Topics)
 	return c
-}
-
-// firstClause is a text up to its details, which follow a colon or a semicolon.
-func firstClause(text string) string {
-	text, _, _ = strings.Cut(text, ": ")
-	text, _, _ = strings.Cut(text, "; ")
-	return text
 }
 
 // alternatives are the remedies of some findings, each once. What loses nothing comes first, then

@@ -24,6 +24,14 @@ func (r *finder) add(f model.Finding, format string, args ...any) *model.Finding
 	return &r.list[len(r.list)-1]
 }
 
+// detailed continues the text of a finding. What it said so far becomes its headline, which the screen
+// shows of a cause and its first effect when they share a line.
+func detailed(f *model.Finding, format string, args ...any) *model.Finding {
+	f.Headline = f.Text
+	f.Text += fmt.Sprintf(format, args...)
+	return f
+}
+
 func ofPartition(tp model.TopicPartition) model.Finding { return model.Finding{Partition: tp.String()} }
 
 func ofReplica(tp model.TopicPartition, broker int32) model.Finding {

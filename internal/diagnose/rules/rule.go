@@ -19,6 +19,7 @@ type Rule struct {
 	Severity model.Severity // unless the check changes it
 	Means    string         // for docs/findings.md
 	Many     string         // for "5 ...", if there are too many for a line each; empty if there can't be many
+	Label    string         // names the list of its partitions on the screen, if Many is too long for that
 	ByPath   bool           // that line lists the paths, not the topics or partitions
 	Needs    Needs
 

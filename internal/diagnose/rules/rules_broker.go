@@ -29,7 +29,7 @@ var brokerRules = []Rule{
 		Means: "a broker that has replicas is not registered",
 		Cluster: func(r *finder) {
 			for _, id := range r.downBrokers() {
-				r.add(ofBroker(id), "broker %d is down; it has %s", id, model.Plural(r.view.Hosts(id), "replica"))
+				detailed(r.add(ofBroker(id), "broker %d is down", id), "; it has %s", model.Plural(r.view.Hosts(id), "replica"))
 			}
 		},
 		Logged: func(r *finder, f *model.Frame) {
@@ -154,7 +154,7 @@ var brokerRules = []Rule{
 			for _, id := range r.view.Live() {
 				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
 					n := seen.behind[id]
-					r.add(ofBroker(id), "broker %d is up, but none of its replicas is in sync with another broker; %s %s behind", id, model.Plural(n, "replica"), is(n)).Because = seen.root()
+					detailed(r.add(ofBroker(id), "broker %d is up, but none of its replicas is in sync with another broker", id), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = seen.root()
 				}
 			}
 		},

@@ -133,7 +133,7 @@ func checkHeldDeletions(r *finder, f *model.Frame) {
 		case silent != nil:
 			r.add(x, "the deletion of %s waits for broker %d", name, silent.Broker).Because = rootOf(BrokerSilent, silent.Broker)
 		case f.View.TopicsIneligibleForDeletion.Has(name):
-			r.add(x, "the deletion of %s is stuck: %s", name, f.View.IneligibleReason(name).Text()).Because = failedDir(f.View.Topic(name))
+			detailed(r.add(x, "the deletion of %s is stuck", name), ": %s", f.View.IneligibleReason(name).Text()).Because = failedDir(f.View.Topic(name))
 		}
 	}
 }

@@ -36,14 +36,14 @@ const (
 var partitionRules = []Rule{
 	{
 		Kind: OfflinePartition, Severity: model.SeverityError, Needs: CurrentStates,
-		Means: "a partition has no leader that is up", Many: "partitions are offline",
+		Means: "a partition has no leader that is up", Many: "partitions are offline", Label: "offline",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			switch {
 			case !r.isNeeded(tp, p, model.OfflinePartition):
 			case r.view.KRaft:
-				r.add(ofPartition(tp), "%s is offline: %s", tp, r.leaderless(tp, p).Subject)
+				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.leaderless(tp, p).Subject)
 			default:
-				r.add(ofPartition(tp), "%s is offline: %s", tp, r.whyNotOnline(tp, p)).Because = r.lastLeaderDown(p)
+				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.lastLeaderDown(p)
 			}
 		},
 		Logged: func(r *finder, _ *model.Frame) {
@@ -67,7 +67,7 @@ var partitionRules = []Rule{
 		Means: "a partition never had a leader", Many: "partitions never had a leader",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if r.isNeeded(tp, p, model.NewPartition) {
-				r.add(ofPartition(tp), "%s has no leader: %s", tp, r.whyNotOnline(tp, p)).Because = r.firstDown(p.Assignment.Replicas)
+				detailed(r.add(ofPartition(tp), "%s has no leader", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.firstDown(p.Assignment.Replicas)
 			}
 		},
 		Frame:    checkUntoldLeaders,
@@ -110,13 +110,13 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: UnderMinISR, Severity: model.SeverityError, Needs: CurrentStates,
-		Means: "fewer replicas are in sync than `min.insync.replicas` asks for, so producers with acks=all are refused", Many: "partitions refuse producers with acks=all",
+		Means: "fewer replicas are in sync than `min.insync.replicas` asks for, so producers with acks=all are refused", Many: "partitions refuse producers with acks=all", Label: "under min ISR",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OnlinePartition) {
 				return
 			}
 			if least := r.minISR.Effective(tp.Topic, p); len(p.ISR()) < least {
-				r.add(ofPartition(tp), "%s refuses producers with acks=all: it has %s in sync and needs %d", tp, model.Plural(len(p.ISR()), "replica"), least).Because = r.firstDown(outOfSync(p))
+				detailed(r.add(ofPartition(tp), "%s refuses producers with acks=all", tp), ": it has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), least).Because = r.firstDown(outOfSync(p))
 			}
 		},
 		Since: func(c *Checker, f *model.Finding) []string {
@@ -142,7 +142,7 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: CurrentStates,
-		Means: "not all replicas are in sync", Many: "partitions are under-replicated",
+		Means: "not all replicas are in sync", Many: "partitions are under-replicated", Label: "under-replicated",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OnlinePartition) || len(p.ISR()) >= len(p.Assignment.Origin()) {
 				return
@@ -228,7 +228,7 @@ var partitionRules = []Rule{
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for _, id := range p.ISR() {
 				if id != p.Leader() && p.State == model.OnlinePartition && !r.view.IsLiveOrShuttingDown(id) && slices.Contains(p.Assignment.Replicas, id) {
-					r.add(ofReplica(tp, id), "broker %d is down, but still counts as in sync for %s: the controller has not removed it", id, tp).Because = because(id)
+					detailed(r.add(ofReplica(tp, id), "broker %d is down, but still counts as in sync for %s", id, tp), ": the controller has not removed it").Because = because(id)
 				}
 			}
 		},
@@ -308,7 +308,7 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: LeaderNotPreferred, Severity: model.SeverityInfo, Needs: CurrentStates,
-		Means: "the leader is not the first replica in the list", Many: "partitions are not led by their preferred broker",
+		Means: "the leader is not the first replica in the list", Many: "partitions are not led by their preferred broker", Label: "not preferred",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			replicas := p.Assignment.Replicas
 			if r.isNeeded(tp, p, model.OnlinePartition) && len(replicas) > 0 && p.Leader() != replicas[0] && !model.HasPreferredLeader(p.Assignment, p.Leadership) {

@@ -30,7 +30,7 @@ var screenRules = []Rule{
 		Frame: func(r *finder, f *model.Frame) {
 			for _, b := range f.Brokers {
 				if b.State == model.BrokerKilled && r.view.IsLive(b.ID) {
-					r.add(ofBroker(b.ID), "broker %d was killed; nobody notices until its ZooKeeper session ends", b.ID)
+					detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; nobody notices until its ZooKeeper session ends")
 				} else if b.Behavior != "" {
 					r.add(ofBroker(b.ID), "broker %d is %s", b.ID, b.Behavior).Try = untried(fmt.Sprintf("repair broker %d", b.ID), model.HealBroker{Broker: b.ID})
 				}
@@ -58,7 +58,7 @@ var screenRules = []Rule{
 			}
 			for _, id := range f.View.LiveOrShuttingDown() {
 				if n := f.View.OnOfflineDirs(id); n > 0 {
-					x := r.add(ofBroker(id), "a log directory of broker %d has failed; it has %s", id, model.Plural(n, "replica"))
+					x := detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
 					x.Try = untried(repairLogDir(id)[0].Do, model.RepairLogDirs{Broker: id}, model.RestartBroker{Broker: id})
 				}
 			}
