@@ -47,7 +47,7 @@ func newQuit(d *dashboard) dialog {
 
 func newMoveController(d *dashboard) dialog {
 	return &question{name: "Move the controller", yes: "shows the plan",
-		lines: []string{"Now: " + controllerText(d.frame) + ".", "kstate deletes /controller, and the brokers elect a new controller."},
+		lines: []string{"Now: " + controllerText(d.frame, "controller") + ".", "kstate deletes /controller, and the brokers elect a new controller."},
 		do:    outcome{close: 1, command: model.MoveController{}}}
 }
 

@@ -30,20 +30,14 @@ func (d *dashboard) drawStatus(a area) {
 	if deletionOff(f) {
 		x = a.put(x+1, 0, warn, "delete off")
 	}
-	link, st := "connected"+age(f), good
-	if !f.Connection.Connected {
-		link, st = " STALE since "+d.clock(f.Connection.Since)+" ", alarm
-	}
-	if f.Past != nil {
-		link, st = d.pastText(), alarm
-	}
-	controller := controllerText(f)
+	link, st := d.linkText(false)
+	controller := controllerText(f, "controller")
 	crowded := func() bool { return x+width(f.Source)+width(controller)+width(link)+4 > a.w }
 	if crowded() { // say the same in fewer words
-		controller = strings.Replace(controller, "controller", "ctl", 1)
+		controller = controllerText(f, "ctl")
 	}
 	if crowded() {
-		link = strings.Replace(strings.Replace(link, " since", "", 1), " s old", "s", 1)
+		link, _ = d.linkText(true)
 	}
 	w := a.w - width(link)
 	a.put(w, 0, st, link)
@@ -75,16 +69,31 @@ func shortSource(f *model.Frame, n int) string {
 	return "FORK of " + shortMiddle(clean(f.ForkOf.Source), n) + at
 }
 
-// age says how old the data may be, if the server is heard only now and then.
+// linkText says how current the screen is.
+func (d *dashboard) linkText(short bool) (string, style) {
+	since, unit := "since ", " s old"
+	if short {
+		since, unit = "", "s"
+	}
+	switch f := d.frame; {
+	case f.Past != nil:
+		return d.pastText(), alarm
+	case !f.Connection.Connected:
+		return " STALE " + since + d.clock(f.Connection.Since) + " ", alarm
+	case f.Connection.Heard == 0:
+		return "connected", good
+	default: // the server is heard only now and then
+		return "connected, " + age(f) + unit, good
+	}
+}
+
+// age says how many seconds old the data may be.
 func age(f *model.Frame) string {
-	if f.Connection.Heard == 0 {
-		return ""
-	}
-	const usual = 10 // seconds; counting from one ping to the next would keep a quiet screen busy
+	const usual = 10 // counting from one ping to the next would keep a quiet screen busy
 	if seconds := (f.Now - f.Connection.Heard) / 1000; seconds >= usual {
-		return fmt.Sprintf(", %d s old", seconds)
+		return fmt.Sprint(seconds)
 	}
-	return fmt.Sprintf(", <%d s old", usual)
+	return fmt.Sprintf("<%d", usual)
 }
 
 // deletionOff tells that delete.topic.enable is false: no topic can be deleted.
@@ -112,17 +121,18 @@ func drawJournal(a area, x int, j *model.JournalStatus) int {
 
 func (d *dashboard) clock(ms int64) string { return time.UnixMilli(ms).In(d.zone).Format("15:04:05") }
 
-func controllerText(f *model.Frame) string {
+// controllerText says who the controller is. noun is "controller", or short for it.
+func controllerText(f *model.Frame, noun string) string {
 	c := &f.Controller
 	if c.Status == "" && f.Past != nil {
-		return "controller not known"
+		return noun + " not known"
 	}
-	who := "no controller"
+	who := "no " + noun
 	switch {
 	case c.ID >= 0 && c.Self:
-		who = fmt.Sprintf("controller %d (self)", c.ID)
+		who = fmt.Sprintf("%s %d (self)", noun, c.ID)
 	case c.ID >= 0:
-		who = fmt.Sprintf("controller %d", c.ID)
+		who = fmt.Sprintf("%s %d", noun, c.ID)
 	}
 	if c.Status != model.ControllerActive && c.Status != model.ControllerAbsent && c.Status != "" {
 		who += " (" + strings.ReplaceAll(string(c.Status), "-", " ") + ")"

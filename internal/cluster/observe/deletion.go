@@ -141,7 +141,7 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	if reasons := s.IneligibleReasons(topic); len(reasons) > 0 && !d.gone {
 		d.waited, d.stirred = true, at
 		out.State, out.Reasons, out.BlockedBy = DeletionWaiting, reasons, s.BlockedBy(topic)
-		out.Why = blockers(out.BlockedBy)
+		out.Why = inWords(s.Blockers(topic))
 		return out
 	}
 	if d.status.Reasons != nil { // there was no look while it was waiting
@@ -222,18 +222,17 @@ func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 	return out
 }
 
-// blockers says in words what BlockedBy lists.
-func blockers(list []string) string {
-	words := make([]string, len(list))
-	for i, b := range list {
-		kind, name, _ := strings.Cut(b, ":")
-		switch kind {
-		case "broker":
-			words[i] = "broker " + name + " is down"
-		case "reassignment":
-			words[i] = name + " is being reassigned"
-		default:
-			words[i] = name + " is false"
+// inWords says what holds a deletion up.
+func inWords(blockers []state.Blocker) string {
+	words := make([]string, len(blockers))
+	for i, b := range blockers {
+		switch b.Kind {
+		case state.DownBroker:
+			words[i] = b.String() + " is down"
+		case state.MovingPartition:
+			words[i] = b.Partition.String() + " is being reassigned"
+		case state.DisabledDeletion:
+			words[i] = b.String() + " is false"
 		}
 	}
 	return strings.Join(words, ", ")

@@ -87,6 +87,8 @@ type TopicDeletion struct {
 	IneligibleReasons []model.IneligibleReason `json:"ineligible_reasons"`
 	BlockedBy         []string                 `json:"blocked_by"`
 	Replicas          map[string]int           `json:"replicas"` // by state, without zeros
+
+	blockers []state.Blocker // BlockedBy has their codes
 }
 
 // States of a deletion, as far as a tree shows them.
@@ -168,7 +170,7 @@ func deletionOf(s *state.Cluster) Deletion {
 
 func topicDeletion(s *state.Cluster, topic string) TopicDeletion {
 	td := TopicDeletion{Topic: topic, State: DeletionQueued, IneligibleReasons: s.IneligibleReasons(topic),
-		BlockedBy: s.BlockedBy(topic), Replicas: map[string]int{}}
+		BlockedBy: s.BlockedBy(topic), blockers: s.Blockers(topic), Replicas: map[string]int{}}
 	if len(td.IneligibleReasons) > 0 {
 		td.State = DeletionWaiting
 	} else {

@@ -161,15 +161,11 @@ func (td *TopicDeletion) reason() string {
 		return ""
 	}
 	var waits []string
-	for _, by := range td.BlockedBy {
-		switch kind, name, _ := strings.Cut(by, ":"); kind {
-		case "broker":
-			waits = append(waits, "broker "+name)
-		case "reassignment":
-			waits = append(waits, "the reassignment of "+model.Printable(name))
-		case "config":
+	for _, b := range td.blockers {
+		if b.Kind == state.DisabledDeletion {
 			return "the topic will be kept"
 		}
+		waits = append(waits, model.Printable(b.String()))
 	}
 	return "for " + strings.Join(waits, ", ")
 }
