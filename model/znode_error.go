@@ -43,15 +43,15 @@ const (
 )
 
 // Error names path, field, value and reason; control characters are quoted.
-func (e *DecodeError) Error() string {
+func (e *DecodeError) Error() string { return "znode " + Printable(e.Path) + ": " + e.Problem() }
+
+// Problem says what is wrong with the znode, without its path.
+func (e *DecodeError) Problem() string {
 	value := e.Value
 	if quotesSecrets(e.Path, e.Field) {
 		value = "***"
 	}
 	var b strings.Builder
-	b.WriteString("znode ")
-	b.WriteString(Printable(e.Path))
-	b.WriteString(": ")
 	if e.Field != "" {
 		b.WriteString("field ")
 		b.WriteString(Printable(e.Field))

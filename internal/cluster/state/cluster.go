@@ -44,11 +44,24 @@ type Cluster struct {
 type ZnodeError struct {
 	Path    string
 	Err     string // what failed and why, with the path
+	Problem string // the same without the path, if the content is at fault
 	Refused bool   // reading it failed, for example with NoAuth
 	Failed  bool   // Refused, but not for lack of permission; only a tree file has such znodes
 	Version int32  // data version of the znode, unless Refused
 	NotJSON bool   // Kafka often ignores such content, as if the znode were empty
 }
+
+// NewZnodeError describes an error that the znode at path has caused.
+func NewZnodeError(path string, err error) ZnodeError {
+	out := ZnodeError{Path: path, Err: err.Error()}
+	if bad, ok := errors.AsType[*model.DecodeError](err); ok && bad.Path == path {
+		out.Problem, out.NotJSON = bad.Problem(), bad.Category == model.NotJSON
+	}
+	return out
+}
+
+// Short is the error for a line that names the path already.
+func (e ZnodeError) Short() string { return model.Printable(cmp.Or(e.Problem, e.Err)) }
 
 // topic has what a Cluster knows about a topic besides its assignment.
 type topic struct {
@@ -123,7 +136,8 @@ func (s *Cluster) applyUnknown(z *model.Znode) {
 	if _, err := strconv.ParseInt(name, 10, 32); err == nil {
 		return // Kafka reads 01 as 1
 	}
-	s.recordError(z.Path, errors.New("znode "+model.Printable(z.Path)+": its name is not a broker id. No controller can start until you delete it"))
+	const problem = "its name is not a broker id. No controller can start until you delete it"
+	s.znodeErrors[z.Path] = ZnodeError{Path: z.Path, Err: "znode " + model.Printable(z.Path) + ": " + problem, Problem: problem}
 }
 
 // recordRead deletes the old trouble with this znode, and adds a new one if it could not be read.
@@ -155,10 +169,7 @@ func isContainer(kind model.ZnodeKind) bool {
 	return false
 }
 
-func (s *Cluster) recordError(path string, err error) {
-	bad, ok := errors.AsType[*model.DecodeError](err)
-	s.znodeErrors[path] = ZnodeError{Path: path, Err: err.Error(), NotJSON: ok && bad.Category == model.NotJSON}
-}
+func (s *Cluster) recordError(path string, err error) { s.znodeErrors[path] = NewZnodeError(path, err) }
 
 // keeps tells which znodes are kept unchanged. Kinds that can occur by the thousands are
 // not: topics, partitions, consumers, tokens, ACLs.

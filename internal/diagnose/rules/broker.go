@@ -147,7 +147,7 @@ func (c *Checker) registration(id int32, b *model.Broker) model.Evidence {
 	ev := c.at(model.BrokerIDPath(id), says, fmt.Sprintf("broker %d is not registered", id))
 	if b == nil && c.znodes != nil {
 		if t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id)); ok {
-			ev.Says = unreadable(t.Path, t.Err)
+			ev.Says = t.Short()
 		}
 	}
 	return ev

@@ -185,7 +185,7 @@ func (c *Checker) stateEvidence(tp model.TopicPartition) model.Evidence {
 	if p == nil || p.Leadership == nil {
 		says := "the state of the partition"
 		if p != nil && p.Unreadable != "" {
-			says = unreadable(path, p.Unreadable)
+			says = c.unreadable(path, p.Unreadable)
 		}
 		return c.at(path, says, "the partition never had a leader, or its state was deleted")
 	}

@@ -214,7 +214,7 @@ func (c *Checker) znodeEvidence(path string) model.Evidence {
 	}
 	if c.znodes != nil {
 		if bad, ok := c.znodes.ZnodeError(path); ok {
-			says = unreadable(path, bad.Err)
+			says = bad.Short()
 		}
 	}
 	return c.at(path, says, "there is no such znode")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -124,7 +125,7 @@ var requestRules = []Rule{
 		Since: sinceItsZnode,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			_, _, err := c.requestedMoves()
-			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, unreadable(f.Path, err.Error()), "")}, []advice{remove(f.Path)}
+			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}, []advice{remove(f.Path)}
 		},
 	},
 	{

@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -30,7 +29,7 @@ func (c *Checker) blockersIn(topic string) (out []model.Cause) {
 func (c *Checker) blockerCause(t *state.ZnodeError) model.Cause {
 	x := model.Cause{What: string(ControllerCannotStart), Subject: c.blockerText(t), Holds: true}
 	if t.Path != "" {
-		x.Evidence, x.Resumes = []model.Evidence{c.at(t.Path, strings.TrimPrefix(t.Err, "znode "+t.Path+": "), "")}, c.unblock(t.Path, model.ParsePath(t.Path))
+		x.Evidence, x.Resumes = []model.Evidence{c.at(t.Path, t.Short(), "")}, c.unblock(t.Path, model.ParsePath(t.Path))
 	}
 	return x
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -118,14 +117,19 @@ func (c *Checker) unreadableTopic(name string) string {
 	return ""
 }
 
-// unreadable is what is wrong with a znode, without its path.
-func unreadable(path, why string) string {
-	return model.Printable(strings.TrimPrefix(why, "znode "+path+": "))
+// unreadable is what is wrong with a znode, without its path. why is what the view says of it.
+func (c *Checker) unreadable(path, why string) string {
+	if c.znodes != nil {
+		if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
+			return bad.Short()
+		}
+	}
+	return model.Printable(why)
 }
 
 func (c *Checker) unparsable(name, why string) model.Cause {
 	return model.Cause{What: string(TopicZnodeUnparsable), Subject: "its partitions cannot be read from " + model.TopicPath(name), Holds: true,
-		Evidence: []model.Evidence{c.at(model.TopicPath(name), unreadable(model.TopicPath(name), why), "")},
+		Evidence: []model.Evidence{c.at(model.TopicPath(name), c.unreadable(model.TopicPath(name), why), "")},
 		Resumes:  advise("write the znode again, with the replicas of each partition")}
 }
 

@@ -37,7 +37,7 @@ func StartupBlockers(f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, e
 		if err != nil {
 			return stops, err
 		}
-		stops = append(stops, state.ZnodeError{Path: path, Err: why.Error()})
+		stops = append(stops, state.NewZnodeError(path, why))
 		if path == "" {
 			break
 		}

@@ -173,7 +173,7 @@ func outcome(list []Finding) Outcome {
 // seen is what is wrong with a znode, without its path.
 func seen(err error) string {
 	if bad, ok := errors.AsType[*model.DecodeError](err); ok {
-		return strings.TrimPrefix(bad.Error(), "znode "+model.Printable(bad.Path)+": ")
+		return bad.Problem()
 	}
 	return err.Error()
 }
