@@ -49,6 +49,7 @@ type ZnodeError struct {
 	Failed  bool   // Refused, but not for lack of permission; only a tree file has such znodes
 	Version int32  // data version of the znode, unless Refused
 	NotJSON bool   // Kafka often ignores such content, as if the znode were empty
+	Ignored bool   // of settings: Kafka takes them for none, and does not fail
 }
 
 // NewZnodeError describes an error that the znode at path has caused.

@@ -239,6 +239,14 @@ func (s *Cluster) Controller() model.ControllerStatus {
 	return st
 }
 
+// KRaftController is the content of /controller, if a KRaft controller has written it.
+func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) {
+	if s.controller != nil {
+		reg, ok = decodeController(s.controller)
+	}
+	return reg, ok && reg.IsKRaft()
+}
+
 // NoteElections says how many controllers were elected while the tree was read.
 func (s *Cluster) NoteElections(n int) { s.elections = n }
 

@@ -92,12 +92,12 @@ func (s *Cluster) applyConfig(ref model.ZnodeRef, z *model.Znode) {
 	if z.Missing || z.Err != "" || ref.Entity != model.ConfigTypeTopics && ref.Entity != model.ConfigTypeBrokers {
 		return
 	}
-	_, err := model.DecodeConfig(z.Path, z.Data)
-	if err == nil && len(z.Data) > 0 {
-		err = model.WhyNotJSON(z.Path, z.Data) // Kafka takes it for no settings
-	}
-	if err != nil {
+	if _, err := model.DecodeConfig(z.Path, z.Data); err != nil {
 		s.recordError(z.Path, err)
+	} else if err := model.WhyNotJSON(z.Path, z.Data); err != nil && len(z.Data) > 0 {
+		bad := NewZnodeError(z.Path, err)
+		bad.Ignored = true
+		s.znodeErrors[z.Path] = bad
 	}
 }
 

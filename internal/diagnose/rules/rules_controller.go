@@ -169,7 +169,7 @@ var controllerRules = []Rule{
 		Kind: ControllerEpochMissing, Severity: model.SeverityError, Needs: AnyCluster,
 		Means: "`/controller_epoch` is missing, so the next controller begins again at epoch 1",
 		Cluster: func(r *finder) {
-			if see := r.lookup(model.ControllerEpochPath); !see.Exists && see.Err == "" && r.view.TopicCount > 0 {
+			if r.EpochMissing() && r.view.TopicCount > 0 {
 				r.add(ofZnode(model.ControllerEpochPath), "/controller_epoch is missing: the next controller begins again at epoch 1, and may not change partitions of a later epoch")
 			}
 		},
@@ -205,6 +205,12 @@ var controllerRules = []Rule{
 		Remedies: usualRemedies,
 		Goal:     func(after *Checker, f *model.Finding) bool { return f.Count >= backlog && after.children(f.Path) == 0 }, // a few go by themselves
 	},
+}
+
+// EpochMissing tells whether /controller_epoch is known not to exist.
+func (c *Checker) EpochMissing() bool {
+	see := c.lookup(model.ControllerEpochPath)
+	return !see.Exists && see.Err == ""
 }
 
 func removeControllerZnode(c *Checker, _ *model.Finding, x *model.Cause) {

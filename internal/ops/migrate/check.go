@@ -189,10 +189,9 @@ func (c *checker) hidden(path string) bool {
 // takenOver tells whether a KRaft controller has /controller, and /migration may be there. Then a
 // migration is running or finished, or somebody gave it up and has not cleaned up.
 func (c *checker) takenOver() bool {
-	z, _ := c.s.Znode(model.ControllerPath)
-	reg, err := model.DecodeControllerRegistration(z.Path, z.Data)
+	_, byKRaft := c.s.KRaftController()
 	see := c.s.Lookup(model.MigrationPath)
-	return err == nil && reg.IsKRaft() && (see.Exists || see.Err != "")
+	return byKRaft && (see.Exists || see.Err != "")
 }
 
 // controller checks what the new controllers need to take over.
@@ -211,25 +210,7 @@ func (c *checker) controller() {
 			}
 		}
 	}
-	byKRaft := false
-	if z, ok := c.s.Znode(model.ControllerPath); ok && z.Err == "" {
-		reg, err := model.DecodeControllerRegistration(z.Path, z.Data)
-		switch {
-		case err != nil:
-			c.add("controller-znode-unreadable", z.Path).because(seen(err))
-		case reg.IsKRaft():
-			c.add("kraft-controller-epoch-too-high", z.Path).because(fmt.Sprintf("id %d, epoch %d", reg.Broker, reg.KRaftEpoch))
-			c.taken[reg.Broker], byKRaft = true, true
-		}
-	}
-	if z, _ := c.s.Znode(model.ControllerEpochPath); !c.hidden(model.ControllerEpochPath) {
-		now, err := model.DecodeControllerEpoch(model.ControllerEpochPath, z.Data)
-		if err != nil {
-			c.add("controller-epoch-missing", model.ControllerEpochPath)
-		} else if !byKRaft && rules.EpochAboveController(c.s) {
-			c.add("state-epoch-above-controller-epoch", model.ControllerEpochPath).because(fmt.Sprintf("it is %d, and they have epoch %d", now, rules.HighestEpoch(c.v)))
-		}
-	}
+	c.controllerZnodes()
 	if z, _ := c.s.Znode(model.ClusterIDPath); !c.hidden(model.ClusterIDPath) {
 		if _, err := model.DecodeClusterID(model.ClusterIDPath, z.Data); err != nil {
 			c.add("cluster-id-missing", model.ClusterIDPath)

@@ -14,8 +14,7 @@ import (
 // config checks the settings of an entity.
 func (c *checker) config(ref model.ZnodeRef, path string, data []byte, readable bool) {
 	switch ref.Entity {
-	case model.ConfigTypeTopics:
-		c.topicConfig(ref.Topic, path, data, readable)
+	case model.ConfigTypeTopics: // they only have to be readable: see unparsableSettings
 	case model.ConfigTypeBrokers:
 		c.brokerConfig(ref.Name, path, data, readable)
 	default:
@@ -23,29 +22,12 @@ func (c *checker) config(ref model.ZnodeRef, path string, data []byte, readable 
 	}
 }
 
-// settings reads the settings of an entity. It notes if Kafka could not, at that stage.
-func (c *checker) settings(path string, data []byte, readable bool, at stage) map[string]string {
+// settings decodes the settings of an entity. There are none if they may not be read.
+func settings(path string, data []byte, readable bool) (map[string]string, error) {
 	if !readable {
-		return nil
+		return nil, nil
 	}
-	config, err := model.DecodeConfig(path, data)
-	if err != nil {
-		c.add("config-value-not-a-string", path).at(at).because(seen(err))
-	}
-	return config
-}
-
-// topicConfig checks the settings of a topic. Those of a topic that is being deleted are gone
-// before anybody reads them.
-func (c *checker) topicConfig(topic, path string, data []byte, readable bool) {
-	switch {
-	case c.s.Lookup(model.TopicPath(topic)).Exists:
-		if !c.v.IsQueued(topic) {
-			c.settings(path, data, readable, copyRest)
-		}
-	case c.orphans[topic]:
-		c.settings(path, data, readable, backRest)
-	}
+	return model.DecodeConfig(path, data)
 }
 
 // passwords are the ends of the names of settings that Kafka encrypts in ZooKeeper.
@@ -60,7 +42,7 @@ func (c *checker) brokerConfig(name, path string, data []byte, readable bool) {
 		c.add("broker-config-name-invalid", path)
 	}
 	secret := false
-	config := c.settings(path, data, readable, copyRest)
+	config, _ := settings(path, data, readable) // unparsableSettings reports the error
 	for key := range config {
 		secret = secret || slices.ContainsFunc(passwords, func(end string) bool { return strings.HasSuffix(key, end) })
 	}
@@ -104,7 +86,10 @@ func (c *checker) quotas(ref model.ZnodeRef, path string, data []byte, readable 
 		known = ipQuotas
 	}
 	found := map[string][]string{} // names of settings by kind of finding
-	config := c.settings(path, data, readable, copyRest)
+	config, err := settings(path, data, readable)
+	if err != nil { // audit does not look at quotas
+		c.add("config-value-not-a-string", path).at(copyRest).because(seen(err))
+	}
 	for _, key := range slices.Sorted(maps.Keys(config)) {
 		if kind := quotaFault(known, key, config[key], !pair); kind != "" {
 			found[kind] = append(found[kind], key)

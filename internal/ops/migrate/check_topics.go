@@ -12,6 +12,7 @@ import (
 // topics checks the topics and their partitions. known are the ids that the brokers use.
 func (c *checker) topics(known map[string]model.Uuid) {
 	used := map[int32]bool{} // brokers with replicas that count
+	moving := c.subjects(rules.ReassignmentInProgress, rules.ReassignmentTargetMissing, rules.ReassignmentCompleteInISR)
 	faults := stateFaults{unparsable: c.subjects(rules.StateZnodeUnparsable), noReplicas: c.subjects(rules.AssignmentEmpty)}
 	for t := range c.v.Topics() {
 		if t.Unreadable != "" {
@@ -20,7 +21,7 @@ func (c *checker) topics(known map[string]model.Uuid) {
 		if id := known[t.Name]; !c.deleting[t.Name] && !id.IsZero() && !t.ID.IsZero() && id != t.ID {
 			c.add("topic-id-differs", t.Name).because(id.String() + " on the brokers, " + t.ID.String() + " in ZooKeeper")
 		}
-		c.partitions(t, faults, used)
+		c.partitions(t, faults, moving, used)
 	}
 	for id := range used {
 		c.taken[id] = true
@@ -34,7 +35,7 @@ func (c *checker) topics(known map[string]model.Uuid) {
 // deletions checks the requests to delete topics. What blocks one now does not matter: the migration
 // leaves the topic behind.
 func (c *checker) deletions() {
-	disabled := c.subjects(rules.DeletionDisabled)
+	disabled, pending := c.subjects(rules.DeletionDisabled), c.subjects(rules.DeletionBlocked, rules.DeletionNotBlocked)
 	for t := range c.s.Topics() {
 		if t.Deleting && c.audit.MarkerHasChildren(t.Name) {
 			c.add("delete-marker-not-removable", model.DeleteTopicPath(t.Name))
@@ -42,7 +43,7 @@ func (c *checker) deletions() {
 		switch {
 		case disabled[t.Name]:
 			c.add("deletion-disabled", t.Name)
-		case t.Deleting && t.Exists:
+		case pending[t.Name]:
 			c.add("pending-deletion", t.Name)
 		}
 	}
@@ -130,7 +131,7 @@ func numbers(t *model.Topic) []int32 {
 type stateFaults struct{ unparsable, noReplicas map[string]bool }
 
 // partitions checks the partitions of a topic. used collects the brokers that they are on.
-func (c *checker) partitions(t *model.Topic, faults stateFaults, used map[int32]bool) {
+func (c *checker) partitions(t *model.Topic, faults stateFaults, moving map[string]bool, used map[int32]bool) {
 	for n, p := range t.Partitions() {
 		tp := model.TP(t.Name, n)
 		c.state(tp, p, faults)
@@ -140,7 +141,7 @@ func (c *checker) partitions(t *model.Topic, faults stateFaults, used map[int32]
 		for _, id := range p.Assignment.Replicas {
 			used[id] = true
 		}
-		if p.Assignment.IsBeingReassigned() {
+		if moving[tp.String()] {
 			c.add("reassignment-in-flight", tp.String())
 		}
 	}

@@ -22,8 +22,6 @@ func (c *checker) znodes() {
 func (c *checker) znode(path string, data []byte, readable bool) {
 	ref := model.ParsePath(path)
 	switch ref.Kind {
-	case model.ReassignPartitionsZnode, model.PreferredReplicaElectionZnode:
-		c.add("admin-request-lost", path)
 	case model.ProducerIDBlockZnode:
 		if _, err := model.DecodeProducerIDBlock(path, data); readable && data != nil && err != nil {
 			c.add("producer-id-block-malformed", path)

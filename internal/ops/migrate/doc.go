@@ -12,5 +12,5 @@
 // What the znodes don't show, it asks the brokers themselves, with internal/kafka/client.
 //
 // What the caller must do: give Check a file with all znodes, not only those that a controller
-// reads, and the Survey of that file. Close the Client with which brokers are asked.
+// reads. Close the Client with which brokers are asked.
 package migrate
