@@ -12,4 +12,4 @@ type ForkOrigin struct {
 func (o *ForkOrigin) Time() string { return time.UnixMilli(o.At).UTC().Format("2006-01-02 15:04:05Z") }
 
 // String is the name of the copy.
-func (o *ForkOrigin) String() string { return "FORK of " + o.Source + " at " + o.Time() }
+func (o *ForkOrigin) String() string { return "COPY of " + o.Source + " at " + o.Time() }

@@ -27,7 +27,7 @@ func electUncleanly(t *testing.T, step model.Pattern) (copied *operator, origina
 	o, l := openScenario(t, "unclean", twoOffline)
 	o.give(model.RunUntil{Step: step})
 	o.give(model.RunElection{Strategy: model.OfflineUncleanStrategy})
-	o.play("~PAUSED|L|~FORK.*paused before the same step")
+	o.play("~PAUSED|L|~COPY.*paused before the same step")
 	return o, l.Session().Do
 }
 
@@ -56,7 +56,7 @@ func TestAnElectionThatIsNotWrittenLosesNothing(t *testing.T) {
 
 func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 	o, _ := openScenario(t, "rival", deadBroker)
-	o.play("L|~FORK|=")
+	o.play("L|~COPY|=")
 	o.give(model.MoveController{})
 	o.play("~controller +works, epoch 1 +works, epoch 2")
 	o.give(model.RivalTakesOver{})
@@ -65,26 +65,26 @@ func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 
 func TestTroubleComesFirstInALongComparison(t *testing.T) {
 	o, _ := openScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
-	o.play("L|~FORK|K|'3|enter|=")
+	o.play("L|~COPY|K|'3|enter|=")
 	o.play(`~offline +0 partitions +1 partition.*under-replicated +0 partitions +1200 partitions.*single-0 +leader 3, ISR 3 +offline.*orders-0 |G|~and 200 more like these`)
 }
 
 // A paused controller does not know yet what has happened to its cluster.
 func TestAComparisonShowsTheClusterNotTheMemory(t *testing.T) {
 	o, _ := openScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
-	o.play("L|~FORK|space|~PAUSED|K|'1|enter|=|~offline +0 partitions +1 partition.*broker 1 +up +down.*orders-0 +leader 1, ISR 1 +offline.*This copy is ")
+	o.play("L|~COPY|space|~PAUSED|K|'1|enter|=|~offline +0 partitions +1 partition.*broker 1 +up +down.*orders-0 +leader 1, ISR 1 +offline.*This copy is ")
 }
 
 func TestAComparisonKeepsItsColumns(t *testing.T) {
 	const topic = "payments.eu.orders.settled.and.reconciled.v1"
 	o, _ := openScenario(t, "long", "brokers 12\ntopic "+topic+" assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n")
-	o.play(`L|~FORK|K|'2|enter|=|~│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│\s+│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`)
+	o.play(`L|~COPY|K|'2|enter|=|~│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│\s+│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`)
 	o.resize(160, 50)
 	o.play("~" + topic + "-0 +leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12 +leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12")
 }
 
 func TestACopyIsComparedWithTheEndOfAReplay(t *testing.T) {
-	replayed(t, "2026-12-17T14:25:25Z").play("~2 offline|L|~FORK|=|~offline +0 partitions +2 partitions")
+	replayed(t, "2026-12-17T14:25:25Z").play("~2 offline|L|~COPY|=|~offline +0 partitions +2 partitions")
 }
 
 // The controller elects once more then, and cleanly, since it finds its own write.
@@ -105,7 +105,7 @@ func TestALossThatACopyInheritsIsNoDifference(t *testing.T) {
 		n--
 	}
 	o.give(model.LookAt{Record: n})
-	o.play("~it did: elect unclean-0|L|~FORK|=|~where its recording ends")
+	o.play("~it did: elect unclean-0|L|~COPY|=|~where its recording ends")
 	if a, b := o.frame.Losses(); len(a.Records)+len(b.Records) > 0 {
 		t.Errorf("the original has lost %v, and the copy %v", a.Records, b.Records)
 	}

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-var compareKey = binding{Binding: bind("compare", "="), does: "compare copy and original: how the two futures differ", footer: holding, run: open(newComparison),
+var compareKey = binding{Binding: bind("compare", "="), does: "compare copy and original: how they differ now", footer: holding, run: open(newComparison),
 	disabled: func(d *dashboard) string {
 		if d.frame != nil && d.frame.Original == nil {
 			return "this is no copy; L makes one"
@@ -32,7 +32,7 @@ type compared struct {
 	room      int
 }
 
-func newComparison(*dashboard) dialog { return &comparison{pages: pages{name: "Two futures"}} }
+func newComparison(*dashboard) dialog { return &comparison{pages: pages{name: "Original and copy"}} }
 
 func (c *comparison) size(d *dashboard) (int, int) {
 	a, b := d.frame.Original, d.frame

@@ -51,9 +51,9 @@ func newMoveController(d *dashboard) dialog {
 		do:    outcome{close: 1, command: model.MoveController{}}}
 }
 
-var rehearseKey = binding{Binding: bind("rehearse", "L"), does: "rehearse on a copy / go back: the moment on the screen is copied into a lab, where you can break it and step it; the same key throws the copy away", footer: holding,
+var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / go back: the moment on the screen is copied into a lab, where you can break it and step it; the same key throws the copy away", footer: holding,
 	label: func(d *dashboard) string {
-		return map[bool]string{false: "rehearse", true: "leave the copy"}[d.frame.Original != nil]
+		return map[bool]string{false: "lab copy", true: "leave the copy"}[d.frame.Original != nil]
 	},
 	idle: func(d *dashboard) bool { f := d.frame; return !f.Mode.Beside() && f.Past == nil && f.Original == nil },
 	disabled: func(d *dashboard) string {

@@ -24,7 +24,7 @@ const differencesKept = 1000
 // difference is a subject, how it is in the original, and how in the copy.
 type difference [3]string
 
-// differences are those between two futures. Side 0 is the original, and side 1 the copy.
+// differences are those between the original, which is side 0, and its copy, side 1.
 type differences struct {
 	frames [2]*model.Frame
 	views  [2]*model.View // of the znodes: a controller that is paused or has resigned doesn't know them

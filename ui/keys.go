@@ -116,7 +116,7 @@ func clusterKeys(d *dashboard) []binding {
 		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state", footer: seldom,
 			disabled: labOnly, run: open(newReset)},
 		{Binding: bind("scenarios", "x"), does: "pick a scenario", footer: seldom, disabled: noScenarios, run: open(newPicker)},
-		rehearseKey, compareKey,
+		forkKey, compareKey,
 	}
 }
 

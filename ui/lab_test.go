@@ -131,7 +131,7 @@ func TestTheNextScenario(t *testing.T) {
 }
 
 // What is done to the copy of an observed cluster never reaches the cluster.
-func TestARehearsal(t *testing.T) {
+func TestAFork(t *testing.T) {
 	text, _ := script.Text("deletion-dead-broker")
 	_, live := openScenario(t, "live", text)
 	conn, err := source.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
@@ -141,7 +141,7 @@ func TestARehearsal(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copies it|esc|2|down|L|~LAB  FORK.*1 deletion waits`)
+		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copies it|esc|2|down|L|~LAB  COPY.*1 deletion waits`)
 		if got := o.chosen().Topic; got != "orders" {
 			t.Errorf("the copy has %q selected", got)
 		}

@@ -273,7 +273,7 @@ func TestTheJournalIsInTheStatusLine(t *testing.T) {
 // A long source is cut in its middle. The time of a fork is never cut.
 func TestALongSourceIsShortenedInTheMiddle(t *testing.T) {
 	const long, at = "zookeeper-1.example.org:2181,zookeeper-2.example.org:2181/kafka", "at 2026-11-30 03:45:50Z"
-	const fork = "FORK of " + long + " " + at + ", here 127.0.0.1:42811"
+	const fork = "COPY of " + long + " " + at + ", here 127.0.0.1:42811"
 	forkOf := func(source string) func(*model.Frame) {
 		return func(f *model.Frame) {
 			f.ForkOf = &model.ForkOrigin{Source: source, At: time.Date(2026, 11, 30, 3, 45, 50, 0, time.UTC).UnixMilli()}
@@ -289,13 +289,13 @@ func TestALongSourceIsShortenedInTheMiddle(t *testing.T) {
 	}{
 		{80, named, func(*model.Frame) {}, []string{" zookeeper-1.", "…", ":2181/kafka "}},
 		{200, named, func(*model.Frame) {}, []string{" " + long + " "}},
-		{80, forkOf(long), func(*model.Frame) {}, []string{" FORK of zoo…fka " + at + " "}},
-		{120, forkOf(long), func(*model.Frame) {}, []string{" FORK of zookeeper-1.", "…", ":2181/kafka " + at + " "}},
+		{80, forkOf(long), func(*model.Frame) {}, []string{" COPY of zoo…fka " + at + " "}},
+		{120, forkOf(long), func(*model.Frame) {}, []string{" COPY of zookeeper-1.", "…", ":2181/kafka " + at + " "}},
 		{200, forkOf(long), func(*model.Frame) {}, []string{" " + fork + " "}},
-		{80, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" FORK of 127…181 " + at + " "}},
-		{100, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" FORK of 127.0.0.1:2181 " + at + " "}},
-		{80, forkOf(long), func(f *model.Frame) { f.Connection = model.Connection{Since: testNow} }, []string{" FORK " + at + " ", " STALE 18:"}},
-		{80, forkOf("字字字字字字"), func(f *model.Frame) { f.Journal = &model.JournalStatus{} }, []string{" FORK " + at + " ", " rec "}},
+		{80, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" COPY of 127…181 " + at + " "}},
+		{100, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" COPY of 127.0.0.1:2181 " + at + " "}},
+		{80, forkOf(long), func(f *model.Frame) { f.Connection = model.Connection{Since: testNow} }, []string{" COPY " + at + " ", " STALE 18:"}},
+		{80, forkOf("字字字字字字"), func(f *model.Frame) { f.Journal = &model.JournalStatus{} }, []string{" COPY " + at + " ", " rec "}},
 	} {
 		f := labFrame()
 		c.source(f)

@@ -52,7 +52,7 @@ func (d *dashboard) drawStatus(a area) {
 const leastSource = 12
 
 // shortSource cuts a source to n columns, in its middle, because it begins with the
-// server and ends with the chroot. Of "FORK of ADDRESS at TIME, here ADDRESS" the
+// server and ends with the chroot. Of "COPY of ADDRESS at TIME, here ADDRESS" the
 // second address goes first, and the time never.
 func shortSource(f *model.Frame, n int) string {
 	s := clean(f.Source)
@@ -63,10 +63,10 @@ func shortSource(f *model.Frame, n int) string {
 		return shortMiddle(s, max(n, leastSource))
 	}
 	at := " at " + f.ForkOf.Time()
-	if n -= width("FORK of ") + width(at); n < leastSource/2 {
-		return "FORK" + at
+	if n -= width("COPY of ") + width(at); n < leastSource/2 {
+		return "COPY" + at
 	}
-	return "FORK of " + shortMiddle(clean(f.ForkOf.Source), n) + at
+	return "COPY of " + shortMiddle(clean(f.ForkOf.Source), n) + at
 }
 
 // linkText says how current the screen is.

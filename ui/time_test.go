@@ -38,7 +38,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 	}
 	o.play("K|~this is the past|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "@1 OnlineReplica") + "|]|" + nextIs("PAST", "Started"))
 	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
-	o.play("L|~FORK|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~0 topics|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
+	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~0 topics|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s +idle")
 }
 
@@ -135,7 +135,7 @@ func TestACopyPausesBeforeTheSameStep(t *testing.T) {
 			o, _ := openScenario(t, "copy", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n"+c.before+"wait idle\n")
 			o.give(model.RunUntil{Step: c.step})
 			o.give(c.cause)
-			o.play("~PAUSED|L|~FORK.*paused before the same step|=|~are the same")
+			o.play("~PAUSED|L|~COPY.*paused before the same step|=|~are the same")
 			if !c.step.In(o.frame.At.String()) {
 				t.Errorf("it is before %v", o.frame.At)
 			}
@@ -156,7 +156,7 @@ func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 		}
 		o.play("~" + shown + "|D|'orders|enter")
 		o.until("the deletion", hangs)
-		o.play("L|~FORK.*" + shown)
+		o.play("L|~COPY.*" + shown)
 		o.until("the deletion in the copy", hangs)
 		o.give(model.HealBroker{Broker: 3})
 		o.give(model.Sequence{Commands: []model.Command{model.RepairLogDirs{Broker: 3}, model.RestartBroker{Broker: 3}}})
@@ -182,7 +182,7 @@ func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o, _ := openScenario(t, "stuck", "brokers 4\nbury 3s\ntopic orders assignment 1,2,3\nstart:\n wait idle\n"+c[0]+"\n")
-			o.play("L|~FORK.*" + c[1])
+			o.play("L|~COPY.*" + c[1])
 			o.until("the same states", func() bool { return o.frame.View.ReplicaCounts == o.frame.Original.View.ReplicaCounts })
 		})
 	}
@@ -190,14 +190,14 @@ func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 
 func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
 	o, live := openScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n write znode /brokers/topics/orders/partitions/0/state {}\n")
-	o.play("L|~FORK|N|~with simulated brokers; =") // its own controller needs no takeover
+	o.play("L|~COPY|N|~with simulated brokers; =") // its own controller needs no takeover
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn}, func(s app.Screen) error {
-		newOperator(t, s).play("~1 topic|L|~FORK|N|~cannot take over")
+		newOperator(t, s).play("~1 topic|L|~COPY|N|~cannot take over")
 		return nil
 	})
 	if err != nil {
@@ -208,7 +208,7 @@ func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
 func TestACopyHasTheFaultsOnTheScreen(t *testing.T) {
 	o, _ := openScenario(t, "held", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n fault StopReplica answered by broker 2 held\n fault delete /admin/delete_topics/orders fence fails\n delete topic orders\n")
 	o.until("the held answer", func() bool { return len(o.frame.Held) == 1 })
-	o.play("L|~FORK")
+	o.play("L|~COPY")
 	if len(o.frame.Held) != 1 || !o.frame.View.IsQueued("orders") {
 		t.Errorf("held: %v", o.frame.Held)
 	}
@@ -223,7 +223,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 		n--
 	}
 	o.give(model.LookAt{Record: n})
-	o.play("~ PAST |L|~FORK.*paused before the same step|F|~BADVERSION")
+	o.play("~ PAST |L|~COPY.*paused before the same step|F|~BADVERSION")
 	o.play("enter|space|~RUNNING|=|~orders-0")
 	o.until("the refusal", func() bool { return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1 })
 	if isr := o.frame.View.Leadership(model.TP("orders", 0)).ISR; len(isr) != 1 {
@@ -254,7 +254,7 @@ func TestThePastHasItsOwnSettings(t *testing.T) {
 	if text := o.text(); strings.Contains(text, "delete off") || strings.Contains(text, "next election") {
 		t.Errorf("the past has the settings of the present:\n%s", text)
 	}
-	o.play("L|~FORK")
+	o.play("L|~COPY")
 	o.give(model.Continue{})
 	o.give(model.RestartController{})
 	o.until("the next term", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
@@ -267,9 +267,9 @@ func TestThePastHasItsOwnSettings(t *testing.T) {
 func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 	text, _ := script.Text("deletion-silent-broker")
 	o, _ := openScenario(t, "silent", text)
-	o.play("L|~FORK.*f repair broker 2|f|enter|~0 topics")
+	o.play("L|~COPY.*f repair broker 2|f|enter|~0 topics")
 	o.give(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
-	o.play(`~\*1|X|~of the same moment|enter|~FORK.*epoch 1.*f repair broker 2.*\*1|f|enter|~0 topics|L|~thrown away`)
+	o.play(`~\*1|X|~of the same moment|enter|~COPY.*epoch 1.*f repair broker 2.*\*1|f|enter|~0 topics|L|~thrown away`)
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("the original has changed")
 	}
@@ -277,7 +277,7 @@ func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 
 func TestACopyOfASlowedLabBeginsPaused(t *testing.T) {
 	o, _ := openScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
-	o.play("-|-|-|-|~RUNNING 1/s|D|'orders|enter|~1/s +move partition|L|~FORK.*PAUSED")
+	o.play("-|-|-|-|~RUNNING 1/s|D|'orders|enter|~1/s +move partition|L|~COPY.*PAUSED")
 }
 
 func TestADialogThatACopyClosesSaysSo(t *testing.T) {

@@ -109,10 +109,10 @@ func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source *model.F
 // Tries out a deletion on a copy of a live cluster. The simulated brokers must have the
 // same ids, racks and listener names, and the epochs must continue. Nothing may write to
 // the live cluster or connect to its brokers.
-func TestADeletionIsRehearsedOnAFork(t *testing.T) {
+func TestADeletionIsTriedOnAFork(t *testing.T) {
 	src := serveSource(t)
 	znodes, source, said := forkOf(t, src)
-	if !strings.HasPrefix(source.String(), "FORK of "+src.addr+" at 20") || !strings.Contains(said, source.String()) || !strings.Contains(said, "secrets left out of 3 znodes") {
+	if !strings.HasPrefix(source.String(), "COPY of "+src.addr+" at 20") || !strings.Contains(said, source.String()) || !strings.Contains(said, "secrets left out of 3 znodes") {
 		t.Errorf("it is called %q, and it said\n%s", source, said)
 	}
 	for _, z := range znodes {
@@ -179,7 +179,7 @@ func TestAForkStartsHeadless(t *testing.T) {
 	if err := p.end(syscall.SIGTERM); err != nil {
 		t.Error(err)
 	}
-	if said := p.said(); !strings.Contains(said, "FORK of "+src.addr) {
+	if said := p.said(); !strings.Contains(said, "COPY of "+src.addr) {
 		t.Errorf("it said\n%s", said)
 	}
 	if src.callers.Load() != 0 {

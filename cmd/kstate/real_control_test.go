@@ -107,7 +107,7 @@ func controlTour(t *testing.T, version string) {
 	}
 	t.Logf("%d of %d steps as recorded", len(golden)-len(diffs), len(golden))
 	if version == realkafka.Versions[0] {
-		rehearse(t, c)
+		tryOnAFork(t, c)
 	}
 	began := time.Now()
 	r.signal(syscall.SIGTERM)

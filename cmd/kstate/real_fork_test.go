@@ -12,9 +12,9 @@ import (
 	"kstate/model"
 )
 
-// rehearse copies a real cluster after the tour, with broker 3 down, into a lab, and
+// tryOnAFork copies a real cluster after the tour, with broker 3 down, into a lab, and
 // deletes a topic there. Nothing may be written to the real cluster.
-func rehearse(t *testing.T, c *realkafka.Cluster) {
+func tryOnAFork(t *testing.T, c *realkafka.Cluster) {
 	t.Helper()
 	txns := c.ZooKeeper.Transactions()
 	last := txns[len(txns)-1].Zxid

@@ -38,7 +38,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	p.await(testTimeout, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
 	p.follow([][]string{
 		{"[", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"}, {"[", "next: link down broker 3"}, {"]", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"},
-		{"L", "FORK", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"Enter", "0 topics"}, {"=", "is being deleted", "does not exist"},
+		{"L", "COPY", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"Enter", "0 topics"}, {"=", "is being deleted", "does not exist"},
 	})
 }
 
@@ -54,7 +54,7 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	p.await(time.Minute, "the breakpoint", holding("PAUSED", "stopped at breakpoint 1"))
 	p.follow([][]string{
 		{"p", "PAUSED", "orders-0@1 OnlineReplica -> OfflineReplica"}, {"P", "PAST", "orders-0 OfflinePartition -> NonExistentPartition"},
-		{"L", "FORK", "paused before the same step; F", "the real controller is held"}, {"Space", "FORK", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
+		{"L", "COPY", "paused before the same step; F", "the real controller is held"}, {"Space", "COPY", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
 		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "0 topics"}, {"T", "PAST", "ReplicaDeletionSuccessful -> NonExistentReplica"},
 	})
 }

@@ -289,7 +289,7 @@ func TestRealReadOnly(t *testing.T) {
 		p.leaveDialogs()
 	}
 	p.keys("1", "L")
-	p.await(testTimeout, "the copy", holding(" LAB ", "FORK of"))
+	p.await(testTimeout, "the copy", holding(" LAB ", "COPY of"))
 	p.asked("C", "Create a topic", "rehearsed", "Enter")
 	p.await(testTimeout, "the topic in the copy", holding("topic rehearsed created"))
 	p.keys("L")
