@@ -104,11 +104,11 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 		}
 		return span{bad, text}
 	case !x.Tried:
-		return span{warn, "could not be tried on a copy"}
+		return span{warn, "could not be tested on a copy"}
 	case len(x.Helps) < c.Count:
-		return span{good, fmt.Sprintf("helped %d of %d on a copy; nothing is lost", len(x.Helps), c.Count)}
+		return span{good, fmt.Sprintf("helped %d of %d on a copy: no data loss", len(x.Helps), c.Count)}
 	}
-	return span{good, "tried on a copy; nothing is lost"}
+	return span{good, "tested on a copy: no data loss"}
 }
 
 // newFix lists the remedies. What this mode can't do is copied instead.

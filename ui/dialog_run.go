@@ -63,7 +63,7 @@ var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / 
 		case isStale(f):
 			return "the connection is lost, so a copy would be out of date"
 		case f.Original == nil && f.Past != nil && f.Past.NoZnodes && f.Mode.Beside(): // our own controller is about to read them
-			return "this past has no znodes to copy"
+			return "there are no znodes to copy at this moment"
 		}
 		return ""
 	},

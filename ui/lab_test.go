@@ -127,7 +127,7 @@ func TestOfflinePartitionsAmongMany(t *testing.T) {
 func TestTheNextScenario(t *testing.T) {
 	text, _ := script.Text("delete-topic")
 	o, _ := openScenario(t, "delete-topic", text)
-	o.play("D|'orders|enter|~Goal reached.*x next|7|enter|x|enter|~Goal: Unblock the deletion|esc|~1 deletion waits|~f start broker 3|f|enter|~Goal reached")
+	o.play("D|'orders|enter|~Goal reached.*x next|7|enter|x|enter|~Goal: Unblock the deletion|esc|~1 deletion blocked|~f start broker 3|f|enter|~Goal reached")
 }
 
 // What is done to the copy of an observed cluster never reaches the cluster.
@@ -141,12 +141,12 @@ func TestAFork(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copies it|esc|2|down|L|~LAB  COPY.*1 deletion waits`)
+		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copies it|esc|2|down|L|~LAB  COPY.*1 deletion blocked`)
 		if got := o.chosen().Topic; got != "orders" {
 			t.Errorf("the copy has %q selected", got)
 		}
 		o.play("w|~from the controller's memory.*Fix: start broker 3|f|enter|~there is no topic orders")
-		o.play("L|~OBSERVE.*1 deletion waits.*topic orders, from the znodes")
+		o.play("L|~OBSERVE.*1 deletion blocked.*topic orders, from the znodes")
 		return nil
 	})
 	if _, code := live.Cluster().Store().Exists("/brokers/topics/orders"); err != nil || code != model.CodeOK {

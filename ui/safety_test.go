@@ -61,7 +61,7 @@ func TestRemediesAreGuarded(t *testing.T) {
 func TestAnyInputInAnyOrder(t *testing.T) {
 	frames := []*model.Frame{labFrame(), emptyFrame(), deletionFrame(), offlineFrame(), oddFrame(), loadingFrame(), disconnectedFrame(), inspectedFrame(), recordsFrame(), scenarioFrame(), troubleFrame(), troubleFrame()}
 	past := replayed(t, "0xa1")
-	past.play("~tried on a copy")
+	past.play("~tested on a copy")
 	frames[1].Original = troubleFrame()
 	keys := []string{"left", "right", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}
 	for i, b := range newDashboard(nil, nil, nil).common {

@@ -23,12 +23,12 @@ func (d *dashboard) healthCounts() []healthCount {
 	if a == nil {
 		return nil
 	}
-	brokers, deletions := "brokers down", "deletions wait"
+	brokers, deletions := "brokers down", "deletions blocked"
 	if a.BrokersDown == 1 {
 		brokers = "broker down"
 	}
 	if a.DeletionsWaiting == 1 {
-		deletions = "deletion waits"
+		deletions = "deletion blocked"
 	}
 	return slices.DeleteFunc([]healthCount{
 		{a.Offline, bad, "offline", "offline", []model.FindingKind{model.FindingOfflinePartition, model.FindingPartitionNotInitialized, model.FindingStateZnodeUnparsable}, nil},

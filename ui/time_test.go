@@ -100,12 +100,12 @@ func replayed(t *testing.T, at string) *operator {
 // When did a partition lose its leader, who wrote it, and how was the cluster a second before?
 func TestAReplayOfZooKeepersData(t *testing.T) {
 	o := replayed(t, "2026-12-17T14:25:25Z")
-	o.play("~14:25:25.000.*2 offline.*tried on a copy")
+	o.play("~14:25:25.000.*2 offline.*tested on a copy")
 	text := o.text()
 	o.resize(160, 50)
 	golden(t, "replay", text+"\n"+o.text())
 	o.play("v|/|'partition=unclean-0 none write|enter|g|" + nextIs("PAST", "broker 1: unclean-0: leader 2 -> none") + "|@|'-1s|enter|~14:25:19.133.*1 broker down")
-	o.play(`1|*|G|enter|'finding=deletion-blocked|enter|~\*1|[|~1 deletion waits.*stopped at breakpoint 1`)
+	o.play(`1|*|G|enter|'finding=deletion-blocked|enter|~\*1|[|~1 deletion blocked.*stopped at breakpoint 1`)
 	o.click(9, 47)
 	o.play("~14:24:13")
 }
@@ -174,7 +174,7 @@ func TestAReplaySaysWhatItLacks(t *testing.T) {
 func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 	const deleting = "kill broker 3\n expect eventually broker 3 down\n delete topic orders\n expect eventually replica orders-0@1 ReplicaDeletionSuccessful\n wait idle\n"
 	for name, c := range map[string][2]string{
-		"a deletion":                 {deleting, "1 deletion waits"},
+		"a deletion":                 {deleting, "1 deletion blocked"},
 		"without its marker":         {deleting + "delete znode /admin/delete_topics/orders", "1 offline"},
 		"a move to a cut-off broker": {"cut broker 4 from controller\n reassign orders-0 to 1,2,4\n expect eventually replica orders-0@4 New", "broker 4 is cut off"},
 		"at the end of an event":     {"pause\n delete topic orders\n until \"end TopicDeletion\"", "PAUSED"},

@@ -36,9 +36,9 @@ func eventTitle(e *model.Episode) string {
 	case *model.PartitionModifications:
 		return "the partitions of " + ev.Topic + " changed"
 	case *model.TopicDeletion:
-		return "the requests to delete topics changed"
+		return deletionRequest(e)
 	case *model.TopicDeletionStopReplicaResponseReceived:
-		return "broker " + itoa(ev.Broker) + " answered the deletion of " + model.Plural(len(ev.Partitions), "replica")
+		return deletionAnswer(ev)
 	case *model.ControlledShutdownEvent:
 		return "broker " + itoa(ev.Request.BrokerID) + " wants to shut down"
 	case *model.AlterPartitionReceived:
@@ -65,6 +65,33 @@ func brokerChange(e *model.Episode) string {
 		}
 	}
 	return cmp.Or(strings.Join(parts, ", "), "the list of brokers changed")
+}
+
+// deletionRequest names the topics that the event has queued. It also comes when a request is removed.
+func deletionRequest(e *model.Episode) string {
+	for _, x := range e.Effects {
+		if mark, ok := x.Step.(*model.Mark); ok && mark.On && mark.Set == model.ToBeDeleted {
+			if x.Count > 1 {
+				return "deletion of " + model.Plural(x.Count, "topic") + " requested"
+			}
+			return "deletion of " + shortMiddle(mark.Topic, nameInLine) + " requested"
+		}
+	}
+	return "the list of deletions changed"
+}
+
+// deletionAnswer counts as the controller does: an error of the whole request fails every replica.
+func deletionAnswer(ev *model.TopicDeletionStopReplicaResponseReceived) string {
+	failed := 0
+	for _, p := range ev.Partitions {
+		if ev.Error != model.ErrNone || p.Error != model.ErrNone {
+			failed++
+		}
+	}
+	if failed > 0 {
+		return "broker " + itoa(ev.Broker) + " failed to delete " + model.Plural(failed, "replica")
+	}
+	return "broker " + itoa(ev.Broker) + " deleted " + model.Plural(len(ev.Partitions), "replica")
 }
 
 func brokersText(ids []int32) string {
@@ -94,6 +121,9 @@ func effectLines(e *model.Episode) (out []line) {
 			name = shortMiddle(name, nameInLine)
 			if x.Count > 1 {
 				name += " and " + itoa(x.Count-1) + " more"
+			}
+			if move, ok := s.(*model.MoveReplica); ok && move.From == model.OnlineReplica && move.To == model.OnlineReplica {
+				name, what = model.Plural(x.Count, "replica"), "confirmed online"
 			}
 			st := plain
 			if model.IsBadStep(s) {

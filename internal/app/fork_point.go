@@ -56,7 +56,7 @@ func forkPointOf(f *model.Frame, present znodes.Tree) (*forkPoint, error) {
 	return o, nil
 }
 
-var errNoZnodes = errors.New("this past has no znodes")
+var errNoZnodes = errors.New("no znodes are known for this moment")
 
 // findZnodes finds those of the fork's moment.
 func (o *forkPoint) findZnodes() error {

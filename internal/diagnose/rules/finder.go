@@ -260,7 +260,7 @@ func OfTransitions(f *model.Frame) *model.Attention {
 			r.rule.Logged(r, f)
 		}
 	}
-	out := &model.Attention{Unknown: "this past has no znodes, only what it names", Concerns: Concerns(r.list)}
+	out := &model.Attention{Unknown: "the logs cover only the partitions they mention", Concerns: Concerns(r.list)}
 	for c := range out.All {
 		c.Since, c.Earlier = f.Now, true
 	}

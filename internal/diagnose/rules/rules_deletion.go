@@ -19,7 +19,7 @@ const (
 var deletionRules = []Rule{
 	{
 		Kind: DeletionBlocked, Severity: model.SeverityWarning,
-		Means: "a topic is to be deleted, and something prevents that", Many: "deletions wait",
+		Means: "a topic is to be deleted, and something prevents that", Many: "deletions are blocked",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			switch f := (model.Finding{Topic: name}); {
 			case len(blockers) == 0:
@@ -49,7 +49,7 @@ var deletionRules = []Rule{
 		Means: "a topic is being deleted", Many: "topics are being deleted",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			if len(blockers) == 0 {
-				r.add(model.Finding{Topic: name}, "%s is being deleted; if that takes more than some seconds, look at the controller", name)
+				r.add(model.Finding{Topic: name}, "%s is being deleted; if this takes more than a few seconds, check the controller", name)
 			}
 		}),
 		Since:   sinceRequested,

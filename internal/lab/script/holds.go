@@ -114,7 +114,7 @@ func (c epochIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 
 func (c at) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	if f.At == nil {
-		return false, "no step is at hand"
+		return false, "there is no next step"
 	}
 	return c.step.InLine(f.At), f.At.String()
 }
