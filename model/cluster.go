@@ -24,7 +24,8 @@ type Partition struct {
 	Assignment  *ReplicaAssignment
 	Leadership  *LeaderIsrAndControllerEpoch
 	State       PartitionState
-	Reassigning bool            // member of partitionsBeingReassigned
+	Reassigning bool // member of partitionsBeingReassigned
+	observers   observerSet
 	Unreadable  string          // only in a view of a tree: why the state znode cannot be read
 	Replicas    []ReplicaStatus // by broker id; some may no longer be assigned
 

@@ -351,7 +351,7 @@ func (c *Cluster) UpdateAssignment(tp TopicPartition, a ReplicaAssignment) {
 	}
 	c.countHosts(p.Assignment, -1)
 	c.countHosts(&a, +1)
-	c.updateImbalance(tp, p, func() { p.Assignment = &a })
+	c.updateImbalance(tp, p, func() { p.Assignment, p.observers = &a, 0 })
 }
 
 // PutLeadership records the leadership of a partition; l is not copied.

@@ -85,6 +85,7 @@ type ReplicaVerdict struct {
 	Leader       bool   `json:"leader"`
 	Adding       bool   `json:"adding"`
 	Removing     bool   `json:"removing"`
+	Observer     bool   `json:"observer,omitempty"`
 	State        string `json:"state"`
 }
 
@@ -273,7 +274,7 @@ func (r *ReplicaVerdict) role() string {
 	for _, x := range []struct {
 		on   bool
 		word string
-	}{{r.Leader && r.Live, "leader"}, {r.Leader && !r.Live, "last leader"}, {r.Adding, "being added"}, {r.Removing, "being removed"}} {
+	}{{r.Leader && r.Live, "leader"}, {r.Leader && !r.Live, "last leader"}, {r.Adding, "being added"}, {r.Removing, "being removed"}, {r.Observer, "observer"}} {
 		if x.on {
 			out = append(out, x.word)
 		}

@@ -20,9 +20,12 @@ func (p *Partition) IsOnline() bool { return p.State == OnlinePartition && p.Lea
 // IsOffline tells that it is known not to serve them.
 func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() }
 
-// IsUnderReplicated tells that it is online, with fewer replicas in sync than it has. Those that
-// are still being added don't count.
+// IsUnderReplicated tells that it is online, with fewer replicas in sync than it has. Observers, and
+// those that are still being added, don't count.
 func (p *Partition) IsUnderReplicated() bool {
+	if p.observers != 0 { // one may have been promoted, in place of a replica that is behind
+		return p.IsOnline() && len(Without(p.SyncReplicas(), p.Leadership.ISR)) > 0
+	}
 	return p.IsOnline() && len(p.Leadership.ISR) < len(p.Assignment.Replicas) && len(p.Leadership.ISR) < len(p.Assignment.Origin())
 }
 

@@ -33,6 +33,7 @@ const (
 	FeaturePath                  = "/feature"
 	ProducerIDBlockPath          = "/latest_producer_id_block"
 	MigrationPath                = "/migration"
+	TopicDeletionFlagPath        = "/topic_deletion_flag" // only in LinkedIn's Kafka
 	ConsumersPath                = "/consumers"
 	DelegationTokenPath          = "/delegation_token"
 	DelegationTokensPath         = "/delegation_token/tokens"
