@@ -49,6 +49,8 @@ func replicaSign(v *model.View, p query.Partition, id int32) span {
 		return span{good, "●"}
 	case slices.Contains(p.ISR(), id):
 		return span{plain, "○"}
+	case p.IsObserver(id):
+		return span{faint, "◌"}
 	}
 	return span{warn, "◌"}
 }

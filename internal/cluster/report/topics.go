@@ -40,10 +40,9 @@ func (f TopicFilter) partition(topic state.TopicStatus, n int32, p *model.Partit
 	return f.Unavailable && p.State != model.OnlinePartition && !p.IsUnknown() || f.UnderReplicated && underReplicated(p)
 }
 
-// underReplicated compares the ISR with the replica list, without the replicas that are
-// still being added.
+// underReplicated includes partitions that are offline, like Kafka's tool.
 func underReplicated(p *model.Partition) bool {
-	return p.Leadership == nil || len(p.Leadership.ISR) < len(p.Assignment.Origin())
+	return p.Leadership == nil || len(p.Leadership.ISR) < len(p.SyncReplicas()) || p.IsUnderReplicated()
 }
 
 // TopicSummary is a topic in `kstate topics list`.
@@ -277,6 +276,9 @@ func describePartition(s *state.Cluster, topic string, n int32, p *model.Partiti
 	line := fmt.Sprintf("\tTopic: %s\tPartition: %d\tLeader: %s\tReplicas: %s\tIsr: %s", model.Printable(topic), n, leader, model.JoinIDs(p.Assignment.Replicas), isr)
 	if p.Assignment.IsBeingReassigned() {
 		line += fmt.Sprintf("\tAdding Replicas: %s\tRemoving Replicas: %s", model.JoinIDs(p.Assignment.Adding), model.JoinIDs(p.Assignment.Removing))
+	}
+	if observers := slices.DeleteFunc(slices.Clone(p.Assignment.Replicas), func(id int32) bool { return !p.IsObserver(id) }); len(observers) > 0 {
+		line += "\tObservers: " + model.JoinIDs(observers)
 	}
 	line += "\tState: " + state.PartitionStateName(p)
 	if why := s.Why(model.TP(topic, n)); len(why) > 0 {

@@ -29,6 +29,7 @@ type Cluster struct {
 	serving    map[int32]int          // see serves
 
 	moveTargets map[model.TopicPartition][]int32 // see applyMoveRequest
+	placements  map[string]*placement            // by topic; only those with observers
 
 	controller *model.Znode // nil if there is no /controller
 	epochKnown bool         // /controller_epoch exists and is valid
@@ -75,6 +76,9 @@ type topic struct {
 	strays  map[int32]stray // state znodes of partitions that are not assigned
 
 	oldFormat bool // see isOldFormat
+
+	observers    map[int32][]int32 // as its znode lists them
+	hasObservers bool              // partitions may be marked, see markObservers
 }
 
 // stray is the content of a state znode. It is kept here as long as its partition is not
@@ -88,7 +92,8 @@ type stray struct {
 // NewCluster returns a cluster without znodes.
 func NewCluster(config Config) *Cluster {
 	return &Cluster{config: config, releases: config.Release(), cluster: model.NewCluster(), topics: map[string]*topic{}, brokers: map[int32]*share{},
-		registered: map[int32]model.Broker{}, serving: map[int32]int{}, kept: map[string]model.Znode{}, znodeErrors: map[string]ZnodeError{}}
+		registered: map[int32]model.Broker{}, serving: map[int32]int{}, placements: map[string]*placement{},
+		kept: map[string]model.Znode{}, znodeErrors: map[string]ZnodeError{}}
 }
 
 // Apply updates the cluster with one znode. The path is without the chroot. Missing means
@@ -113,6 +118,9 @@ func (s *Cluster) Apply(z model.Znode) {
 		s.applyEpoch(&z)
 	case model.ConfigEntityZnode:
 		s.applyConfig(ref, &z)
+		if ref.Topic != "" {
+			s.applyPlacement(ref.Topic, &z)
+		}
 	case model.ReassignPartitionsZnode:
 		s.applyMoveRequest(&z)
 	case model.UnknownZnode:

@@ -116,6 +116,11 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	if s.updateBroker(id) || restarted {
 		s.resettle(id)
 	}
+	for name := range s.placements { // they depend on racks
+		if te := s.topics[name]; te != nil && te.exists && s.brokers[id] != nil && s.brokers[id].topics[te] != nil {
+			s.markObservers(te)
+		}
+	}
 }
 
 // updateBroker updates whether a broker counts as live, and tells whether that has changed.

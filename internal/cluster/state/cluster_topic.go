@@ -46,6 +46,8 @@ func (s *Cluster) applyTopic(name string, z *model.Znode) {
 	}
 	te.oldFormat = isOldFormat(&assignment)
 	s.assign(te, assignment.Partitions)
+	te.observers = decodeObservers(z.Data)
+	s.markObservers(te)
 	s.cluster.PutTopicID(te.name, assignment.ID)
 	if s.cluster.Topic(te.name).Unreadable != why {
 		s.cluster.SetTopicUnreadable(te.name, why)

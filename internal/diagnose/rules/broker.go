@@ -11,6 +11,7 @@ import (
 // work is what one broker has to do with, in the whole cluster.
 type work struct {
 	hosts, leads, inSync, alone int                    // partitions; alone: it is the whole ISR
+	observes                    int                    // partitions of which it is an observer
 	waiting                     []string               // topics whose deletion waits for it
 	moves                       []model.TopicPartition // reassignments that add it and wait
 	offline                     []model.TopicPartition // unavailable partitions that it could lead
@@ -47,6 +48,8 @@ func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued
 		w.alone++
 	case in:
 		w.inSync++
+	case p.IsObserver(id):
+		w.observes++
 	}
 	if p.Reassigning && !in && slices.Contains(p.Assignment.Target(), id) {
 		w.moves = append(w.moves, tp)
@@ -55,7 +58,7 @@ func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued
 	case queued:
 	case p.State != model.OnlinePartition && (in || p.Leadership == nil && p.Unreadable == ""):
 		w.offline = append(w.offline, tp)
-	case p.State == model.OnlinePartition && !in:
+	case p.State == model.OnlinePartition && !in && !p.IsObserver(id):
 		w.lagging = append(w.lagging, tp)
 	}
 }
@@ -116,6 +119,9 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 	c.brokerCauses(e, id, b, &w)
 	e.Found = !e.Undecided && slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
 	e.Answer = fmt.Sprintf("Broker %d has %s, leads %d and is in sync for %d", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+	if w.observes > 0 {
+		e.Answer += fmt.Sprintf("; it is an observer of %d", w.observes)
+	}
 	switch {
 	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
 		e.Answer = sentence(e.Causes[0].Subject)

@@ -167,7 +167,7 @@ func (c *Checker) candidates(tp model.TopicPartition, p *model.Partition) []mode
 		r, _ := p.Replica(x.Broker)
 		v := model.ReplicaVerdict{Broker: x.Broker, Live: c.view.IsLive(x.Broker), InISR: x.InISR && p.Leadership != nil, Clean: x.Electable(), Unclean: x.Online && !inSync,
 			Leader: p.Leader() == x.Broker, Adding: slices.Contains(p.Assignment.Adding, x.Broker),
-			Removing: slices.Contains(p.Assignment.Removing, x.Broker), State: r.State.String()}
+			Removing: slices.Contains(p.Assignment.Removing, x.Broker), Observer: p.IsObserver(x.Broker), State: r.State.String()}
 		if c.memory != nil {
 			v.ShuttingDown, v.OfflineDir = new(x.ShuttingDown), new(x.OfflineDir)
 		} else if !v.Live {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -51,6 +52,8 @@ func (c *Checker) concludeReplica(e *model.Explanation, r model.Replica, p *mode
 		e.Answer += "not in sync: " + e.Causes[0].Subject
 	case e.Found:
 		e.Answer += "offline: " + e.Causes[0].Subject
+	case p.IsObserver(r.Broker) && !slices.Contains(p.ISR(), r.Broker):
+		e.Answer += "an observer: it stays out of the ISR on purpose"
 	case e.State != model.OnlineReplica.String():
 		e.Answer += "in sync, and in state " + e.State
 	case p.Leader() == r.Broker:
@@ -134,6 +137,9 @@ func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *mod
 		x.Resumes = seePartition(r.TopicPartition)
 	case slices.Contains(l.ISR, r.Broker):
 		return
+	case p.IsObserver(r.Broker):
+		e.Facts = append(e.Facts, c.observerEvidence(r.Topic))
+		return
 	case !c.view.IsReplicaOnline(r.Broker, r.TopicPartition, false):
 		x.Subject = "it is not in sync"
 		_, x.Resumes, _ = c.outages(r.TopicPartition, []int32{r.Broker})
@@ -155,6 +161,14 @@ func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *mod
 		}
 	}
 	e.Causes = append(e.Causes, x)
+}
+
+// observerEvidence is the znode that gives a topic observers.
+func (c *Checker) observerEvidence(topic string) model.Evidence {
+	if c.topicSettings(topic)[state.PlacementSetting] == "" {
+		return c.at(model.TopicPath(topic), "it lists observers", "")
+	}
+	return c.at(model.TopicConfigPath(topic), state.PlacementSetting+" asks for observers", "")
 }
 
 // copies finds a partition of this leader for which the broker is in sync.

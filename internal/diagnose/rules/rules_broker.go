@@ -283,7 +283,7 @@ func (c *Checker) measureReplication() *replicationSeen {
 				seen.synced[id] = true
 			}
 		}
-		for _, id := range p.Assignment.Origin() {
+		for _, id := range p.SyncReplicas() {
 			if !slices.Contains(p.Leadership.ISR, id) {
 				seen.behind[id]++
 			}

@@ -144,14 +144,14 @@ var partitionRules = []Rule{
 		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: CurrentStates,
 		Means: "not all replicas are in sync", Many: "partitions are under-replicated", Label: "under-replicated",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
-			if !r.isNeeded(tp, p, model.OnlinePartition) || len(p.ISR()) >= len(p.Assignment.Origin()) {
+			if !r.isNeeded(tp, p, model.OnlinePartition) || !p.IsUnderReplicated() {
 				return
 			}
 			out, without := outOfSync(p), ""
 			if len(out) > 0 {
 				without = ", without " + brokers(out)
 			}
-			f := r.add(ofPartition(tp), "%s has only %d of %s in sync%s", tp, len(p.ISR()), model.Plural(len(p.Assignment.Origin()), "replica"), without)
+			f := r.add(ofPartition(tp), "%s has only %d of %s in sync%s", tp, len(slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)), model.Plural(len(p.SyncReplicas()), "replica"), without)
 			f.Because = cmp.Or(r.firstDown(out), r.replication().root())
 		},
 		Logged: func(r *finder, _ *model.Frame) {
@@ -169,7 +169,7 @@ var partitionRules = []Rule{
 		}),
 		Remedies: usualRemedies,
 		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
-			return len(p.ISR()) >= len(p.Assignment.Origin())
+			return !p.IsUnderReplicated()
 		}),
 	},
 	{
@@ -338,7 +338,7 @@ func (r *finder) isNeeded(tp model.TopicPartition, p *model.Partition, in model.
 	return p.State == in && (p.Leadership != nil || in == model.NewPartition) && (r.evenIfDoomed || !r.view.IsQueued(tp.Topic))
 }
 
-func outOfSync(p *model.Partition) []int32 { return model.Without(p.Assignment.Origin(), p.ISR()) }
+func outOfSync(p *model.Partition) []int32 { return model.Without(p.SyncReplicas(), p.ISR()) }
 
 // lastLeaderDown is the field Because of a finding about an offline partition.
 func (c *Checker) lastLeaderDown(p *model.Partition) string {

@@ -1,0 +1,100 @@
+package state
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+
+	"kstate/model"
+)
+
+// PlacementSetting is Confluent's setting of a topic that says in which racks its replicas and its
+// observers belong.
+const PlacementSetting = "confluent.placement.constraints"
+
+// placement is the value of PlacementSetting.
+type placement struct{ Replicas, Observers []constraint }
+
+// constraint asks for a number of replicas in a rack, or anywhere if it names none.
+type constraint struct {
+	Count       int
+	Constraints struct{ Rack string }
+}
+
+// decodePlacement is nil unless these settings of a topic ask for observers.
+func decodePlacement(z *model.Znode) *placement {
+	if !bytes.Contains(z.Data, []byte(PlacementSetting)) {
+		return nil
+	}
+	settings, _ := model.DecodeConfig(z.Path, z.Data)
+	var p placement
+	if json.Unmarshal([]byte(settings[PlacementSetting]), &p) != nil || len(p.Observers) == 0 {
+		return nil
+	}
+	return &p
+}
+
+// decodeObservers reads the observers that a topic's znode lists, by partition.
+func decodeObservers(data []byte) map[int32][]int32 {
+	var topic struct{ Observers map[int32][]int32 }
+	if !bytes.Contains(data, []byte(`"observers"`)) || json.Unmarshal(data, &topic) != nil {
+		return nil
+	}
+	return topic.Observers
+}
+
+// applyPlacement handles the settings of a topic.
+func (s *Cluster) applyPlacement(name string, z *model.Znode) {
+	p := decodePlacement(z)
+	if p == nil && s.placements[name] == nil {
+		return
+	}
+	if s.placements[name] = p; p == nil {
+		delete(s.placements, name)
+	}
+	if te := s.topics[name]; te != nil && te.exists {
+		s.markObservers(te)
+	}
+}
+
+// markObservers works out the observers of a topic. Its znode says which they are, or else its
+// settings and the racks of the brokers do.
+func (s *Cluster) markObservers(te *topic) {
+	wanted := s.placements[te.name]
+	if wanted == nil && len(te.observers) == 0 && !te.hasObservers {
+		return
+	}
+	te.hasObservers = wanted != nil || len(te.observers) > 0
+	for n, p := range s.cluster.Topic(te.name).Partitions() {
+		observers := te.observers[n]
+		if len(te.observers) == 0 && wanted != nil {
+			observers = wanted.observersAmong(p.Assignment.Origin(), s.registered)
+		}
+		s.cluster.SetObservers(model.TP(te.name, n), observers)
+	}
+}
+
+// observersAmong takes the last replicas in the observers' racks, because Confluent lists observers
+// last. A broker that is down shows no rack, so only its place in the list tells.
+func (p *placement) observersAmong(replicas []int32, brokers map[int32]model.Broker) (observers []int32) {
+	inSync := 0
+	for _, c := range p.Replicas {
+		inSync += c.Count
+	}
+	open := slices.Clone(p.Observers)
+	for i := len(replicas) - 1; i >= 0 && len(replicas)-len(observers) > max(inSync, 1); i-- {
+		rack := brokers[replicas[i]].Rack
+		j := slices.IndexFunc(open, func(c constraint) bool {
+			return c.Count > 0 && (c.Constraints.Rack == rack || c.Constraints.Rack == "")
+		})
+		switch {
+		case rack == "" && i < inSync:
+		case rack == "":
+			observers = append(observers, replicas[i])
+		case j >= 0:
+			open[j].Count--
+			observers = append(observers, replicas[i])
+		}
+	}
+	return observers
+}
