@@ -59,6 +59,7 @@ type Checker struct {
 	failing           func() (model.TopicPartition, error) // see failingElection
 	harmByController  func() *model.Finding
 	stoppingBrokers   func() []model.Finding
+	localAddresses    func() map[int32]localAddress
 	lastSettings      struct {
 		topic  string
 		values map[string]string
@@ -94,6 +95,7 @@ func (c *Checker) prepared() *Checker {
 	c.kept, c.topics = sync.OnceValue(c.indexZnodes), sync.OnceValue(c.listTopics)
 	c.topicsByID, c.replication = sync.OnceValue(c.groupTopicsByID), sync.OnceValue(c.measureReplication)
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
+	c.localAddresses = sync.OnceValue(c.findLocalAddresses)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	return c
@@ -295,7 +297,9 @@ func (c *Checker) traits() engine.BrokerTraits { return c.given().Traits(c.relea
 // topicSettings are a topic's own. Several rules ask for them, one after the other.
 func (c *Checker) topicSettings(topic string) map[string]string {
 	if last := &c.lastSettings; last.topic != topic {
-		last.topic, last.values = topic, c.znodes.Configs(topic)
+		path := model.TopicConfigPath(topic)
+		last.topic = topic
+		last.values, _ = model.DecodeConfig(path, c.content(path)) // ConfigUnparsable reports an error
 	}
 	return c.lastSettings.values
 }

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -23,6 +24,9 @@ var deletionRules = []Rule{
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			switch f := (model.Finding{Topic: name}); {
 			case len(blockers) == 0:
+				if cut := r.unreachableHosts(name); len(cut) > 0 {
+					r.add(f, "the deletion of %s waits for broker %d", name, cut[0].broker).Because = rootOf(AddressNotRoutable, cut[0].broker)
+				}
 			case blockers[0].Kind == state.DisabledDeletion:
 				r.add(f, "%s will not be deleted: delete.topic.enable is false", name)
 			default:
@@ -42,13 +46,15 @@ var deletionRules = []Rule{
 		},
 		Since: sinceRequested, Behind: anyHolding,
 		Remedies: usualRemedies,
-		Goal:     func(after *Checker, f *model.Finding) bool { return !after.view.KnowsTopic(f.Topic) },
+		Goal: func(after *Checker, f *model.Finding) bool { // on a copy, a broker answers at any address
+			return !after.view.KnowsTopic(f.Topic) && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
+		},
 	},
 	{
 		Kind: DeletionNotBlocked, Severity: model.SeverityInfo,
 		Means: "a topic is being deleted", Many: "topics are being deleted",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
-			if len(blockers) == 0 {
+			if len(blockers) == 0 && len(r.unreachableHosts(name)) == 0 {
 				r.add(model.Finding{Topic: name}, "%s is being deleted; if this takes more than a few seconds, check the controller", name)
 			}
 		}),

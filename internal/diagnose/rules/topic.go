@@ -163,6 +163,7 @@ func (c *Checker) deletion(e *model.Explanation, name string) {
 		e.Causes = append(e.Causes, c.disabled(name))
 	} else {
 		e.Causes = append(e.Causes, c.absentReplicas(name)...)
+		e.Causes = append(e.Causes, c.unreachableReplicas(name)...)
 		e.Causes = append(e.Causes, c.moves(name)...)
 		if c.memory != nil {
 			e.Causes = append(e.Causes, c.failedReplicas(name)...)

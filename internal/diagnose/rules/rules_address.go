@@ -1,0 +1,127 @@
+package rules
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/model"
+)
+
+// AddressNotRoutable is the kind of finding about the address that a broker advertises.
+const AddressNotRoutable Kind = "address-not-routable"
+
+var addressRules = []Rule{
+	{
+		Kind: AddressNotRoutable, Severity: model.SeverityError,
+		Means: "a broker advertises a loopback, wildcard or link-local address, and other brokers do not (a warning if only clients use that listener)",
+		Many:  "brokers advertise an address that no other machine can reach",
+		Cluster: func(r *finder) {
+			for _, id := range sorted(r.localAddresses()) {
+				bad := r.localAddresses()[id]
+				f := r.add(model.Finding{Broker: &id, Endpoint: bad.address()}, "%s", bad)
+				if !bad.interBroker {
+					f.Severity = model.SeverityWarning
+				}
+			}
+		},
+		Root:    kindAndBrokerAsRoot,
+		Since:   func(_ *Checker, f *model.Finding) []string { return []string{model.BrokerIDPath(*f.Broker)} },
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.addressCause(c.localAddresses()[*f.Broker]) },
+	},
+}
+
+// localAddress is an endpoint that only the broker's own machine can reach.
+type localAddress struct {
+	broker int32
+	model.Endpoint
+	interBroker bool // the controller and followers use it
+}
+
+func (a localAddress) address() string { return net.JoinHostPort(a.Host, strconv.Itoa(int(a.Port))) }
+
+func (a localAddress) String() string {
+	if a.interBroker {
+		return fmt.Sprintf("broker %d advertises %s, where no other machine can reach it", a.broker, a.address())
+	}
+	return fmt.Sprintf("broker %d advertises %s for listener %s, where clients on other machines cannot reach it", a.broker, a.address(), model.Printable(a.Listener))
+}
+
+// isLocal recognises hosts that never lead to another machine, or not through a router.
+func isLocal(host string) bool {
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return !ip.Unmap().IsGlobalUnicast() // which private addresses are
+	}
+	host = strings.TrimSuffix(strings.ToLower(host), ".")
+	first, domain, _ := strings.Cut(host, ".")
+	return host == "" || strings.HasSuffix(host, ".localhost") ||
+		slices.Contains([]string{"localhost", "localhost4", "localhost6", "ip6-localhost", "ip6-loopback"}, first) && (domain == "" || strings.HasPrefix(domain, "localdomain"))
+}
+
+// findLocalAddresses has at most one endpoint for each broker. A listener that is local on all brokers
+// is taken as intended: they share a machine, or its ports are forwarded.
+func (c *Checker) findLocalAddresses() map[int32]localAddress {
+	routable := map[string]bool{} // by listener
+	for _, b := range c.view.Brokers() {
+		for _, e := range b.Endpoints {
+			routable[e.Listener] = routable[e.Listener] || !isLocal(e.Host)
+		}
+	}
+	found := map[int32]localAddress{}
+	for _, b := range c.view.Brokers() {
+		allLocal := !slices.ContainsFunc(b.Endpoints, func(e model.Endpoint) bool { return !isLocal(e.Host) })
+		for _, e := range b.Endpoints {
+			if routable[e.Listener] && isLocal(e.Host) && !found[b.ID].interBroker {
+				found[b.ID] = localAddress{b.ID, e, allLocal || e.Listener == c.interBrokerListener()}
+			}
+		}
+	}
+	return found
+}
+
+// interBrokerListener may be a guess.
+func (c *Checker) interBrokerListener() string {
+	if c.memory != nil {
+		return c.memory.Config.InterBrokerListener
+	}
+	return c.znodes.Config().Listener()
+}
+
+// outOfReach tells whether the other brokers can't connect to this one, by its address.
+func (c *Checker) outOfReach(id int32) (localAddress, bool) {
+	a := c.localAddresses()[id]
+	return a, a.interBroker
+}
+
+func (c *Checker) addressCause(a localAddress) model.Cause {
+	return model.Cause{What: string(AddressNotRoutable), Subject: a.String(), Holds: a.interBroker, BlockedBy: []string{because(a.broker)},
+		Evidence: []model.Evidence{c.registration(a.broker, c.view.Broker(a.broker))},
+		Resumes:  advise(fmt.Sprintf("set advertised.listeners of broker %d to an address that other machines can reach, and restart it", a.broker))}
+}
+
+// unreachableHosts are the addresses of the brokers with a replica of a topic that the controller
+// can't tell to delete it. The controller does reach its own broker.
+func (c *Checker) unreachableHosts(topic string) (out []localAddress) {
+	if len(c.localAddresses()) == 0 {
+		return nil
+	}
+	for _, id := range c.hosts(topic) {
+		if a, cut := c.outOfReach(id); cut && id != c.status().ID {
+			out = append(out, a)
+		}
+	}
+	return out
+}
+
+// unreachableReplicas has a cause for each of the unreachableHosts.
+func (c *Checker) unreachableReplicas(topic string) (out []model.Cause) {
+	for _, a := range c.unreachableHosts(topic) {
+		x := c.addressCause(a)
+		x.Subject += ", so the controller cannot tell it to delete its replicas"
+		out = append(out, x)
+	}
+	return out
+}
