@@ -17,6 +17,7 @@ import (
 // damage is what raises a kind of finding in the cluster that healthy returns. The broken clusters in
 // the reports raise the kinds that are not here.
 var damage = map[rules.Kind]func(c *cluster){
+	rules.AddressNotRoutable:        advertising("localhost"),
 	rules.BrokerIDNotInteger:        func(c *cluster) { c.put("/brokers/ids/one", "") },
 	rules.BrokerZnodePersistent:     func(c *cluster) { c.put("/brokers/ids/3", registration(3)) },
 	rules.ConfigUnparsable:          func(c *cluster) { c.put("/config/topics/t", "{") },

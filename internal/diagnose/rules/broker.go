@@ -182,7 +182,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
 			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: []advice{startBroker(id)}})
 	}
-	c.addCauses(e, NoFollowerInSync, BrokerInNoISR)
+	c.addCauses(e, AddressNotRoutable, NoFollowerInSync, BrokerInNoISR)
 	c.brokerSilent(id, say)
 	if n := len(w.waiting); n > 0 {
 		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: []advice{fix}}
@@ -204,8 +204,10 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 			Evidence: c.someStates(w.moves), Resumes: []advice{catchUp}})
 	}
 	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
-		say(model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
-			Evidence: c.someStates(w.lagging), Resumes: []advice{catchUp}})
+		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
+			Evidence: c.someStates(w.lagging), Resumes: []advice{catchUp}}
+		c.blameHindrance(&x, id, w.lagging)
+		say(x)
 	}
 	c.addCauses(e)
 }

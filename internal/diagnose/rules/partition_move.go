@@ -1,9 +1,7 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/model"
 )
@@ -80,30 +78,12 @@ func (c *Checker) explainMove(tp model.TopicPartition, p *model.Partition, x *mo
 }
 
 // throttle is the evidence that the copying of a partition to its new replicas is limited.
-// Kafka: ReplicationQuotaManager.
 func (c *Checker) throttle(tp model.TopicPartition, p *model.Partition) []model.Evidence {
-	z, ok := c.data(model.TopicConfigPath(tp.Topic))
-	topic, err := model.DecodeConfig(z.Path, z.Data)
-	if !ok || err != nil || p.Leadership == nil {
+	limits := c.limits(tp, p.Leader(), p.Assignment.Adding...)
+	if p.Leadership == nil || len(limits) == 0 {
 		return nil
 	}
-	var out []model.Evidence
-	look := func(side string, broker int32) {
-		list := strings.Split(topic[side+".replication.throttled.replicas"], ",")
-		if !slices.Contains(list, "*") && !slices.Contains(list, fmt.Sprintf("%d:%d", tp.Partition, broker)) {
-			return
-		}
-		key := side + ".replication.throttled.rate"
-		rate, path := model.FindSetting(key, "", broker, c.content)
-		if path != "" {
-			out = append(out, c.at(path, fmt.Sprintf("broker %d copies at most %s bytes a second (%s)", broker, rate, key), ""))
-		}
-	}
-	look("leader", p.Leadership.Leader)
-	for _, id := range p.Assignment.Adding {
-		look("follower", id)
-	}
-	return out
+	return c.limitEvidence(tp, limits)
 }
 
 // unthrottle removes the limits of a move. It never ends while more is produced than they allow.

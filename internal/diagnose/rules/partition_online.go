@@ -29,7 +29,12 @@ func (c *Checker) catchUp(tp model.TopicPartition, p *model.Partition) (blockedB
 	out := model.Distinct(outOfSync(p))
 	blockedBy, resumes, evidence = c.outages(tp, out)
 	for _, id := range out {
-		if c.view.IsReplicaOnline(id, tp, false) {
+		if !c.view.IsReplicaOnline(id, tp, false) {
+			continue
+		}
+		if why := c.hindrance(tp, p, id); why != nil {
+			blockedBy, resumes, evidence = append(blockedBy, why.BlockedBy...), append(resumes, why.Resumes...), append(evidence, why.Evidence...)
+		} else {
 			resumes = append(resumes, waitFor(id))
 		}
 	}

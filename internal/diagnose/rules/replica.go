@@ -148,12 +148,11 @@ func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *mod
 		x.Resumes = seePartition(r.TopicPartition)
 	default:
 		x.Resumes = []advice{waitFor(r.Broker)}
-		if slices.Contains(p.Assignment.Adding, r.Broker) {
+		if why := c.hindrance(r.TopicPartition, p, r.Broker); why != nil {
+			x.Subject, x.BlockedBy, x.Resumes = why.Subject, why.BlockedBy, why.Resumes
+			x.Evidence = append(x.Evidence, why.Evidence...)
+		} else if slices.Contains(p.Assignment.Adding, r.Broker) {
 			x.Subject = "it is new and has not caught up with its leader"
-			if limits := c.throttle(r.TopicPartition, p); limits != nil {
-				x.Subject += ", and the copying is throttled"
-				x.Evidence = append(x.Evidence, limits...)
-			}
 		} else if other, ok := c.copies(r.Broker, l.Leader); ok {
 			x.Subject = fmt.Sprintf("it does not copy from its leader, although broker %d copies %s from the same leader", r.Broker, other)
 			x.Evidence = append(x.Evidence, c.stateEvidence(other))

@@ -162,6 +162,7 @@ var brokerRules = []Rule{
 			x.Subject, x.Holds = "it is not in sync with any other broker", true
 			x.Evidence = append(x.Evidence, c.someStates(c.work(*f.Broker).lagging)...)
 			x.Resumes = []advice{waitFor(*f.Broker), restartBroker(*f.Broker)}
+			c.blameHindrance(x, *f.Broker, c.work(*f.Broker).lagging)
 		},
 	},
 	{

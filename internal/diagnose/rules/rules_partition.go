@@ -152,7 +152,7 @@ var partitionRules = []Rule{
 				without = ", without " + brokers(out)
 			}
 			f := r.add(ofPartition(tp), "%s has only %d of %s in sync%s", tp, len(slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)), model.Plural(len(p.SyncReplicas()), "replica"), without)
-			f.Because = cmp.Or(r.firstDown(out), r.replication().root())
+			f.Because = cmp.Or(r.firstDown(out), r.hindranceRoot(tp, p, out), r.replication().root())
 		},
 		Logged: func(r *finder, _ *model.Frame) {
 			for tp, p := range neededPartitions(r.view) {

@@ -128,10 +128,11 @@ var settingRules = []Rule{
 		Kind: LeftoverThrottle, Severity: model.SeverityWarning,
 		Means: "a topic's replication is throttled, but it is not being reassigned", Many: "topics are throttled without being reassigned",
 		Topic: func(r *finder, t *model.Topic) {
-			if set := r.topicSettings(t.Name); t.Reassigning == 0 && set["leader.replication.throttled.replicas"]+set["follower.replication.throttled.replicas"] != "" {
+			if set := r.topicSettings(t.Name); t.Reassigning == 0 && set[leaderSide.listKey()]+set[followerSide.listKey()] != "" {
 				r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
 			}
 		},
+		Root:   func(f *model.Finding) string { return throttleRoot(f.Topic) },
 		Advice: "remove leader.replication.throttled.replicas and follower.replication.throttled.replicas from the topic's settings",
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{c.znodeEvidence(model.TopicConfigPath(f.Topic))}

@@ -1,0 +1,155 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/model"
+)
+
+// Why a replica is out of sync although its broker is up, as far as other znodes show it.
+
+// ReplicationThrottled is the word for a cause: a limit slows a replica that is out of sync.
+const ReplicationThrottled = "replication-throttled"
+
+// hindrance is what keeps an online replica of an online partition from catching up; nil if the
+// znodes show nothing.
+func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int32) *model.Cause {
+	for _, broker := range []int32{id, p.Leader()} { // the one is not told whom to follow, the other can't be fetched from
+		if a, cut := c.outOfReach(broker); cut && (broker != id || id != c.status().ID) {
+			return new(c.addressCause(a))
+		}
+	}
+	limits := c.limits(tp, p.Leader(), id)
+	if len(limits) == 0 {
+		return nil
+	}
+	x := &model.Cause{What: ReplicationThrottled, Subject: "its copying is throttled: " + limits[0].String(), Evidence: c.limitEvidence(tp, limits)}
+	var paths []string
+	for _, l := range limits {
+		paths = append(paths, l.key()+" in "+l.path)
+	}
+	x.Resumes = advise("raise or remove " + strings.Join(slices.Compact(paths), " and ") + " (kafka-configs.sh); a restart does not help")
+	return x
+}
+
+// blameHindrance corrects a cause that says that a broker is behind with these partitions. Its own advice
+// stays for those of the first few that nothing hinders.
+func (c *Checker) blameHindrance(x *model.Cause, id int32, lagging []model.TopicPartition) {
+	var first *model.Cause
+	all := true
+	for _, tp := range lagging[:min(len(lagging), numbersShown)] {
+		why := c.hindrance(tp, c.view.Partition(tp), id)
+		first, all = cmp.Or(first, why), all && why != nil
+	}
+	if first == nil {
+		return
+	}
+	if all {
+		x.Resumes = nil
+	}
+	x.Evidence, x.Resumes = append(x.Evidence, first.Evidence...), append(first.Resumes, x.Resumes...)
+}
+
+// hindranceRoot is the field Because of a finding about replicas that are out of sync.
+func (c *Checker) hindranceRoot(tp model.TopicPartition, p *model.Partition, out []int32) string {
+	for _, id := range out {
+		switch x := c.hindrance(tp, p, id); {
+		case x == nil:
+		case x.What == ReplicationThrottled:
+			return throttleRoot(tp.Topic)
+		default:
+			return x.What + x.BlockedBy[0] // see rootOf
+		}
+	}
+	return ""
+}
+
+func throttleRoot(topic string) string { return "throttle:" + topic }
+
+// limit is a rate that applies to the copying of a partition. Kafka: ReplicationQuotaManager.
+type limit struct {
+	side   throttleSide
+	broker int32
+	rate   int64 // bytes a second
+	path   string
+	// doubtful is a rate for all brokers, if they may be too old to honour one.
+	doubtful bool
+}
+
+// throttleSide is the first word of the settings of a throttle.
+type throttleSide string
+
+const (
+	leaderSide   throttleSide = "leader"
+	followerSide throttleSide = "follower"
+)
+
+func (s throttleSide) listKey() string { return string(s) + ".replication.throttled.replicas" }
+
+func (l limit) key() string { return string(l.side) + ".replication.throttled.rate" }
+
+func (l limit) String() string {
+	verb := "copies"
+	if l.side == leaderSide {
+		verb = "sends"
+	}
+	text := fmt.Sprintf("broker %d %s at most %d bytes a second (%s)", l.broker, verb, l.rate, l.key())
+	if l.doubtful {
+		text += ", if it honours a rate for all brokers, as Kafka does from 3.9 on"
+	}
+	return text
+}
+
+// limits are those on the way from a leader to these followers, the tightest first. They apply to
+// every replica that is out of sync, not only to one that is being added.
+// Kafka: ReplicaManager.shouldLeaderThrottle, ReplicaFetcherThread.shouldFollowerThrottle.
+func (c *Checker) limits(tp model.TopicPartition, leader int32, followers ...int32) (out []limit) {
+	look := func(side throttleSide, broker int32) {
+		if !listsReplica(c.topicSettings(tp.Topic)[side.listKey()], tp.Partition, broker) {
+			return
+		}
+		l := limit{side: side, broker: broker}
+		text, path := model.FindSetting(l.key(), "", broker, c.content)
+		rate, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
+		if err == nil && rate < math.MaxInt64 { // which stands for no limit
+			l.rate, l.path = rate, path
+			l.doubtful = path == model.BrokerDefaultConfigPath() && !c.release().Has(model.IBP_3_9_IV0)
+			out = append(out, l)
+		}
+	}
+	look(leaderSide, leader)
+	for _, id := range followers {
+		look(followerSide, id)
+	}
+	slices.SortStableFunc(out, func(a, b limit) int { return cmp.Compare(a.rate, b.rate) })
+	return out
+}
+
+// listsReplica reads a list of throttled replicas, such as 0:1,1:2 or *.
+func listsReplica(list string, partition, broker int32) bool {
+	if list == "" {
+		return false
+	}
+	wanted := fmt.Sprintf("%d:%d", partition, broker)
+	for entry := range strings.SplitSeq(list, ",") {
+		if entry = strings.TrimSpace(entry); entry == "*" || entry == wanted {
+			return true
+		}
+	}
+	return false
+}
+
+// limitEvidence has the rates, and then the lists that make them apply.
+func (c *Checker) limitEvidence(tp model.TopicPartition, limits []limit) (out []model.Evidence) {
+	var lists []string
+	for _, l := range limits {
+		out, lists = append(out, c.at(l.path, l.String(), "")), append(lists, l.side.listKey())
+	}
+	slices.Sort(lists)
+	return append(out, c.at(model.TopicConfigPath(tp.Topic), tp.String()+" is in "+strings.Join(slices.Compact(lists), " and "), ""))
+}
