@@ -33,6 +33,7 @@ var damage = map[rules.Kind]func(c *cluster){
 	rules.NoFollowerInSync:          func(c *cluster) { c.lead("t", 1, 1, "1"); c.lead("u", 2, 1, "2") },
 	rules.OrphanBrokerConfig:        func(c *cluster) { c.set("brokers/9", "log.cleaner.threads", "2") },
 	rules.PartitionNumberMissing:    func(c *cluster) { c.assign("t", 1, `"0":[1,2,3],"2":[1,2,3]`) },
+	rules.RackNotRedundant:          inOneRack,
 	rules.SettingMayStopBrokers:     func(c *cluster) { c.set("topics/t", "remote.storage.enable", "true") },
 	rules.SettingStopsBrokers:       func(c *cluster) { c.set("topics/t", "retention.ms", "soon") },
 	rules.TopicIDDuplicate:          func(c *cluster) { c.assign("u", 1, `"0":[2,3,1]`) },

@@ -60,6 +60,7 @@ type Checker struct {
 	harmByController  func() *model.Finding
 	stoppingBrokers   func() []model.Finding
 	localAddresses    func() map[int32]localAddress
+	rackCount         func() int
 	lastSettings      struct {
 		topic  string
 		values map[string]string
@@ -95,7 +96,7 @@ func (c *Checker) prepared() *Checker {
 	c.kept, c.topics = sync.OnceValue(c.indexZnodes), sync.OnceValue(c.listTopics)
 	c.topicsByID, c.replication = sync.OnceValue(c.groupTopicsByID), sync.OnceValue(c.measureReplication)
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
-	c.localAddresses = sync.OnceValue(c.findLocalAddresses)
+	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	return c

@@ -1,0 +1,78 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// RackNotRedundant is the kind of finding about how replicas are spread over racks.
+const RackNotRedundant Kind = "rack-not-redundant"
+
+var rackRules = []Rule{
+	{
+		Kind: RackNotRedundant, Severity: model.SeverityWarning, Needs: CurrentStates,
+		Means: "so many replicas of a partition share a rack that it would go offline with that rack, or refuse producers with acks=all; a better spread would prevent that",
+		Many:  "partitions have too many replicas in one rack",
+		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
+			rack, crowd := r.crowdedRack(p)
+			if crowd == 0 || r.view.IsQueued(tp.Topic) || r.topicSettings(tp.Topic)[state.PlacementSetting] != "" { // that one says where they belong
+				return
+			}
+			all := len(p.Assignment.Target())
+			atBest := all - (all+r.rackCount()-1)/r.rackCount() // that the loss of a rack leaves
+			switch needed, _ := r.minISR.Setting(tp.Topic, p.Leader()); {
+			case crowd == all:
+				r.add(ofPartition(tp), "%s has all its replicas in rack %s, and goes offline with it, although there are %d racks", tp, model.Printable(rack), r.rackCount())
+			case all-crowd < needed && needed <= atBest:
+				r.add(ofPartition(tp), "%s has %d of its %d replicas in rack %s, and refuses producers with acks=all without it", tp, crowd, all, model.Printable(rack))
+			}
+		},
+		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+			rack, _ := c.crowdedRack(p)
+			x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
+			for _, id := range model.Distinct(p.Assignment.Target()) {
+				x.Evidence = append(x.Evidence, c.at(model.BrokerIDPath(id), "rack "+model.Printable(c.view.Broker(id).Rack), ""))
+			}
+			x.Resumes = advise("move a replica from rack " + model.Printable(rack) + " to a broker in another rack (kstate reassign)")
+		}),
+	},
+}
+
+// countRacks counts those of the brokers that are up.
+func (c *Checker) countRacks() int {
+	var racks []string
+	for _, b := range c.view.Brokers() {
+		if b.Rack != "" && !slices.Contains(racks, b.Rack) {
+			racks = append(racks, b.Rack)
+		}
+	}
+	return len(racks)
+}
+
+// crowdedRack is the rack with the most replicas of a partition, once a move has ended. crowd is 0
+// unless that has several, and the racks of all are known.
+func (c *Checker) crowdedRack(p *model.Partition) (rack string, crowd int) {
+	if c.rackCount() < 2 {
+		return "", 0
+	}
+	racks := make([]string, 0, 8)
+	for _, id := range p.Assignment.Target() {
+		b := c.view.Broker(id)
+		if b == nil || b.Rack == "" {
+			return "", 0
+		}
+		racks = append(racks, b.Rack)
+		n := 0
+		for _, other := range racks {
+			if other == b.Rack {
+				n++
+			}
+		}
+		if n > max(crowd, 1) {
+			rack, crowd = b.Rack, n
+		}
+	}
+	return rack, crowd
+}
