@@ -98,8 +98,9 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	if present && z.Err == "" {
 		reg, err := model.DecodeBroker(z.Path, z.Data)
 		if err != nil {
-			s.recordError(z.Path, err)
-			present = false
+			if reg, present = decodeVendorBroker(z); !present {
+				s.recordError(z.Path, err)
+			}
 		}
 		reg.ID, reg.Epoch = id, z.Stat.Czxid
 		broker = reg.Broker

@@ -27,6 +27,11 @@ func StartupBlockers(f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, e
 		l.at[name] = i
 	}
 	l.snap = f.OnlyTopics(func(topic string) bool { _, matters := l.at[topic]; return matters })
+	for _, b := range s.View().Brokers() {
+		if state.VendorProtocol(&b) != "" && s.RunsVendorRelease() { // its controllers can read that
+			l.out[model.BrokerIDPath(b.ID)] = true
+		}
+	}
 	var stops []state.ZnodeError
 	for len(stops) < maxStops {
 		why, err := l.try(len(l.topics))

@@ -1,0 +1,33 @@
+package rules
+
+import (
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Kinds of findings about what other distributions of Kafka write.
+const (
+	VendorRegistration Kind = "broker-registration-of-vendor"
+)
+
+var vendorRules = []Rule{
+	{
+		Kind: VendorRegistration, Severity: model.SeverityWarning,
+		Means: "a broker is registered with a security protocol that only a vendor's release knows, such as PLAINTEXTSASL. No controller of Apache Kafka can start meanwhile, nor can kstate's",
+		Many:  "brokers are registered with a protocol that only a vendor's release can read",
+		Cluster: func(r *finder) {
+			for _, b := range r.view.Brokers() {
+				if protocol := state.VendorProtocol(&b); protocol != "" {
+					r.add(model.Finding{Broker: &b.ID, Path: model.BrokerIDPath(b.ID)}, "broker %d is registered with the protocol %s, which only a vendor's release can read; no controller of Apache Kafka could start", b.ID, model.Printable(protocol))
+				}
+			}
+		},
+		Since: sinceItsZnode,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{c.registration(*f.Broker, c.view.Broker(*f.Broker))}
+			x.Resumes = advise(fmt.Sprintf("before you upgrade to another release, restart broker %d with a protocol of Apache Kafka in its listeners, such as SASL_PLAINTEXT", *f.Broker))
+		},
+	},
+}
