@@ -51,7 +51,8 @@ type MirrorOptions struct {
 // and the state of a migration.
 func DefaultPaths() []string {
 	return []string{model.ControllerPath, model.ControllerEpochPath, model.BrokersPath, model.AdminPath, model.ConfigTopicsPath,
-		model.ConfigBrokersPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath, model.FeaturePath, model.ClusterPath, model.MigrationPath}
+		model.ConfigBrokersPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath, model.FeaturePath, model.ClusterPath, model.MigrationPath,
+		model.TopicDeletionFlagPath}
 }
 
 // Mirror follows subtrees of a cluster. First it delivers all znodes, then their changes.

@@ -204,13 +204,13 @@ func (d *Deletion) deletes(s *state.Cluster) bool {
 // vanished explains why the request is no longer there.
 func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 	out := DeletionStatus{Topic: d.status.Topic}
-	switch {
+	switch _, name := s.DeletionSwitch(); {
 	case d.gone:
 		out.State, out.Why = DeletionDone, "the topic is gone"
 	case !d.existed:
 		out.State, out.Why = DeletionRefused, "there is no such topic"
 	case d.status.Reasons != nil && d.status.Reasons[0] == model.DeleteTopicDisabled:
-		out.State, out.Why = DeletionRefused, "the controller's delete.topic.enable is false"
+		out.State, out.Why = DeletionRefused, "the controller's "+name+" is false"
 	case at-d.since < refusalLimit && !d.deletes(s):
 		out.State, out.Inferred, out.Why = DeletionDropped, true, WhyDropped
 	default:

@@ -160,7 +160,8 @@ func unknownPartitions(v *model.View) (n int) {
 
 func deletionOf(s *state.Cluster) Deletion {
 	v := s.View()
-	d := Deletion{Enabled: s.Config().DeleteTopicEnable(), Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
+	enabled, _ := s.DeletionSwitch()
+	d := Deletion{Enabled: enabled, Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
 		Ineligible: v.TopicsIneligibleForDeletion.Slice(), Topics: []TopicDeletion{}}
 	for _, topic := range d.Queued {
 		d.Topics = append(d.Topics, topicDeletion(s, topic))

@@ -24,6 +24,7 @@ type Blocker struct {
 	Kind      BlockerKind
 	Broker    int32                // of DownBroker
 	Partition model.TopicPartition // of MovingPartition
+	Switch    string               // of DisabledDeletion: what is false, see DeletionSwitch
 }
 
 // String is the blocker in words.
@@ -34,7 +35,7 @@ func (b Blocker) String() string {
 	case MovingPartition:
 		return "the reassignment of " + b.Partition.String()
 	}
-	return config.DeleteTopicEnable
+	return b.Switch
 }
 
 // Code is the blocker for programs: broker:N, reassignment:T-P or config:delete.topic.enable.
@@ -54,8 +55,8 @@ func (s *Cluster) Blockers(topic string) []Blocker {
 	if te == nil || len(s.ineligible(te)) == 0 {
 		return nil
 	}
-	if !s.config.DeleteTopicEnable() {
-		return []Blocker{{Kind: DisabledDeletion}}
+	if on, name := s.DeletionSwitch(); !on {
+		return []Blocker{{Kind: DisabledDeletion, Switch: name}}
 	}
 	var brokers, moves []Blocker
 	for n, p := range s.cluster.Topic(topic).Partitions() {

@@ -124,7 +124,9 @@ func (s *Cluster) Apply(z model.Znode) {
 	case model.ReassignPartitionsZnode:
 		s.applyMoveRequest(&z)
 	case model.UnknownZnode:
-		s.applyUnknown(&z)
+		if s.applyUnknown(&z); z.Path == model.TopicDeletionFlagPath {
+			s.applyDeletionFlag(&z)
+		}
 	}
 	if s.keeps(ref.Kind, z.Path) {
 		s.keep(&z)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -62,4 +63,28 @@ func decodeVendorBroker(z *model.Znode) (reg model.BrokerRegistration, ok bool) 
 		reg.Endpoints[i].Protocol = strings.ToUpper(listed.Protocols[reg.Endpoints[i].Listener])
 	}
 	return reg, err == nil && VendorProtocol(&reg.Broker) != ""
+}
+
+// DeletionFlag reads /topic_deletion_flag. In LinkedIn's Kafka it wins over delete.topic.enable, if it
+// is true or false. Apache Kafka neither writes nor reads it.
+// LinkedIn's Kafka: KafkaController.processTopicDeletionFlagChange.
+func DeletionFlag(data []byte) (on, set bool) {
+	on = strings.EqualFold(string(data), "true")
+	return on, on || strings.EqualFold(string(data), "false")
+}
+
+// DeletionSwitch tells whether the controller deletes topics, and names what decides that.
+func (s *Cluster) DeletionSwitch() (on bool, name string) {
+	if on, set := DeletionFlag(s.data(model.TopicDeletionFlagPath)); set {
+		return on, model.TopicDeletionFlagPath
+	}
+	return s.config.DeleteTopicEnable(), config.DeleteTopicEnable
+}
+
+// applyDeletionFlag handles /topic_deletion_flag.
+func (s *Cluster) applyDeletionFlag(z *model.Znode) {
+	s.keep(z)
+	for _, name := range s.cluster.TopicsToBeDeleted.Slice() {
+		s.judge(s.topics[name])
+	}
 }

@@ -114,7 +114,7 @@ func (s *Cluster) ineligible(te *topic) []model.IneligibleReason {
 	if !te.marked || !te.exists {
 		return nil
 	}
-	if !s.config.DeleteTopicEnable() {
+	if on, _ := s.DeletionSwitch(); !on {
 		return []model.IneligibleReason{model.DeleteTopicDisabled} // Kafka removes the marker without any further check
 	}
 	var reasons []model.IneligibleReason

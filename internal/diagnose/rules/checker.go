@@ -225,7 +225,8 @@ func (c *Checker) deleteEnabled() bool {
 	if c.memory != nil {
 		return c.memory.Config.DeleteTopicEnable
 	}
-	return c.znodes.Config().DeleteTopicEnable()
+	on, _ := c.znodes.DeletionSwitch()
+	return on
 }
 
 func (c *Checker) status() model.ControllerStatus {

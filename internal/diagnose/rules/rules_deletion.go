@@ -28,7 +28,7 @@ var deletionRules = []Rule{
 					r.add(f, "the deletion of %s waits for broker %d", name, cut[0].broker).Because = rootOf(AddressNotRoutable, cut[0].broker)
 				}
 			case blockers[0].Kind == state.DisabledDeletion:
-				r.add(f, "%s will not be deleted: delete.topic.enable is false", name)
+				r.add(f, "%s will not be deleted: %s is false", name, blockers[0])
 			default:
 				if blockers[0].Kind == state.DownBroker {
 					f.Because = because(blockers[0].Broker)
@@ -46,8 +46,8 @@ var deletionRules = []Rule{
 		},
 		Since: sinceRequested, Behind: anyHolding,
 		Remedies: usualRemedies,
-		Goal: func(after *Checker, f *model.Finding) bool { // on a copy, a broker answers at any address
-			return !after.view.KnowsTopic(f.Topic) && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
+		Goal: func(after *Checker, f *model.Finding) bool { // a copy ignores the flag, and its brokers answer at any address
+			return !after.view.KnowsTopic(f.Topic) && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
 		},
 	},
 	{
@@ -63,10 +63,10 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind: DeletionDisabled, Severity: model.SeverityWarning,
-		Means: "a topic is to be deleted, but `delete.topic.enable` is false: it will be kept", Many: "topics will be kept, although they are to be deleted: delete.topic.enable is false",
+		Means: "a topic is to be deleted, but `delete.topic.enable` is false: it will be kept", Many: "topics will be kept, although they are to be deleted: deletion is switched off",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			if len(blockers) > 0 && blockers[0].Kind == state.DisabledDeletion {
-				r.add(model.Finding{Topic: name}, "the request to delete %s will be dropped: delete.topic.enable is false", name)
+				r.add(model.Finding{Topic: name}, "the request to delete %s will be dropped: %s is false", name, blockers[0])
 			}
 		}),
 		Since: sinceRequested, Behind: causeWords(string(model.DeleteTopicDisabled)),

@@ -10,6 +10,7 @@ import (
 // Kinds of findings about what other distributions of Kafka write.
 const (
 	VendorRegistration Kind = "broker-registration-of-vendor"
+	DeletionFlagOff    Kind = "deletion-flag-off"
 )
 
 var vendorRules = []Rule{
@@ -30,4 +31,29 @@ var vendorRules = []Rule{
 			x.Resumes = advise(fmt.Sprintf("before you upgrade to another release, restart broker %d with a protocol of Apache Kafka in its listeners, such as SASL_PLAINTEXT", *f.Broker))
 		},
 	},
+	{
+		Kind: DeletionFlagOff, Severity: model.SeverityInfo,
+		Means: "`/topic_deletion_flag` is false. LinkedIn's Kafka then drops requests to delete topics, whatever `delete.topic.enable` says",
+		Cluster: func(r *finder) {
+			if r.flaggedOff() {
+				r.add(ofZnode(model.TopicDeletionFlagPath), "%s is false, so LinkedIn's Kafka deletes no topics", model.TopicDeletionFlagPath)
+			}
+		},
+		Since: sinceItsZnode, Advice: raiseFlag,
+	},
+}
+
+const raiseFlag = "write true into " + model.TopicDeletionFlagPath
+
+// flaggedOff tells whether LinkedIn's znode switches deletions off. kstate's own controller ignores it.
+func (c *Checker) flaggedOff() bool {
+	if c.znodes == nil {
+		return false
+	}
+	on, name := c.znodes.DeletionSwitch()
+	return !on && name == model.TopicDeletionFlagPath
+}
+
+func (c *Checker) flagEvidence() model.Evidence {
+	return c.at(model.TopicDeletionFlagPath, "false: LinkedIn's Kafka drops requests to delete topics, whatever server.properties says", "")
 }

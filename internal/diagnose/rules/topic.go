@@ -66,6 +66,9 @@ func (c *Checker) topicDeleting(name string) model.Cause {
 func (c *Checker) notDeleting(e *model.Explanation, name string) {
 	e.State = NotDeleting
 	c.topicFact(e, name)
+	if c.flaggedOff() {
+		e.Facts = append(e.Facts, c.flagEvidence())
+	}
 	if why := c.unreadableTopic(name); why != "" && c.lookup(model.TopicPath(name)).Version == nil {
 		e.Undecided = true
 		e.Answer = "It is not known which partitions " + name + " has: " + why
@@ -225,9 +228,14 @@ func (c *Checker) deletionState(e *model.Explanation, name string) string {
 }
 
 func (c *Checker) disabled(name string) model.Cause {
-	return model.Cause{What: string(model.DeleteTopicDisabled), Subject: "delete.topic.enable is false", Holds: true,
+	x := model.Cause{What: string(model.DeleteTopicDisabled), Subject: "delete.topic.enable is false", Holds: true,
 		BlockedBy: []string{"config:delete.topic.enable"}, Evidence: []model.Evidence{c.markerEvidence(name)},
 		Resumes: advise("set delete.topic.enable=true in server.properties of the controller, restart it, and delete the topic again")}
+	if c.flaggedOff() {
+		x.Subject, x.Evidence = model.TopicDeletionFlagPath+" is false", append(x.Evidence, c.flagEvidence())
+		x.Resumes = advise(raiseFlag + ", and delete the topic again")
+	}
+	return x
 }
 
 // absentReplicas has a cause for each broker that cannot delete its replicas now.

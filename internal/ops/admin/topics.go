@@ -349,10 +349,18 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 }
 
 // checkDeletion looks at delete.topic.enable. Brokers read it only from server.properties,
-// which ZooKeeper does not show, and ignore it in ZooKeeper.
+// which ZooKeeper does not show, and ignore it in ZooKeeper. Only LinkedIn's have a znode for it.
 // Kafka: DynamicConfig.Broker.nonDynamicProps.
 func (d *draft) checkDeletion() {
 	const what = "topics may be deleted"
+	if on, set := state.DeletionFlag(d.get(model.TopicDeletionFlagPath).Data); set {
+		saw := "%s is true"
+		if !on {
+			saw = "%s is false, so LinkedIn's Kafka would drop the request and keep the topic, whatever server.properties says. Write true into it first; if the brokers run another Kafka, delete it"
+		}
+		d.check(what, on, saw, model.TopicDeletionFlagPath)
+		return
+	}
 	if given, known := d.p.Settings.Broker.Lookup(config.DeleteTopicEnable); known {
 		on := model.IsOn(given.Text)
 		d.check(what, on, "%s is %v in %s", config.DeleteTopicEnable, on, given.Source)

@@ -74,3 +74,12 @@ func TestOnlyAMoveThatCopiesWarnsOfIt(t *testing.T) {
 		}
 	}
 }
+
+func TestLinkedInsFlagWinsOverTheSetting(t *testing.T) {
+	for flag, setting := range map[string]string{"false": "true", "true": "false"} {
+		p, _ := planner(world(model.TopicDeletionFlagPath, flag), given(config.DeleteTopicEnable, setting)).DeleteTopic("t")
+		if refused := p.Refused(); strings.Contains(refused, "/topic_deletion_flag is false") != (flag == "false") || flag == "true" && refused != "" {
+			t.Errorf("flag %s: refused: %q", flag, refused)
+		}
+	}
+}
