@@ -137,3 +137,34 @@ func (s *Cluster) Writers(path string) []string {
 	}
 	return out
 }
+
+// MarkerAccess is what keeps the brokers from using /admin/delete_topics.
+type MarkerAccess struct {
+	NoCreate, NoDelete bool     // they may not do that to the requests below it
+	Sure               bool     // ZooKeeper shows who the brokers are; otherwise they may be among the Owners
+	Owners             []string // who may, as scheme:id
+}
+
+// MarkerAccess is zero if nothing is known to keep them.
+func (s *Cluster) MarkerAccess() (m MarkerAccess) {
+	may := func(perm string) bool {
+		return slices.ContainsFunc(s.markerACL, func(a ACL) bool {
+			return strings.Contains(a.Perms, perm) && (a.Scheme == "world" || s.acls != nil && slices.Contains(s.acls.ids, ACL{Scheme: a.Scheme, ID: a.ID}))
+		})
+	}
+	if s.markerACL == nil || may("c") && may("d") {
+		return m
+	}
+	m.NoCreate, m.NoDelete, m.Sure = !may("c"), !may("d"), true
+	for _, a := range s.markerACL {
+		if m.NoCreate && strings.Contains(a.Perms, "c") || m.NoDelete && strings.Contains(a.Perms, "d") {
+			id := a.ID
+			if a.Scheme == "digest" {
+				id, _, _ = strings.Cut(id, ":") // the rest is the hash of a password
+			}
+			m.Owners = append(m.Owners, a.Scheme+":"+id)
+			m.Sure = m.Sure && s.acls != nil && a.Scheme != "ip"
+		}
+	}
+	return m
+}

@@ -17,13 +17,14 @@ import (
 // a topic znode only concerns its own partitions, and a broker those that it hosts or
 // leads.
 type Cluster struct {
-	config   Config
-	releases model.Release // of the config
-	answers  BrokerAnswers
-	acls     *ACLs // nil if nothing is known of them
-	cluster  *model.Cluster
-	topics   map[string]*topic
-	brokers  map[int32]*share
+	config    Config
+	releases  model.Release // of the config
+	answers   BrokerAnswers
+	acls      *ACLs // nil if nothing is known of them
+	markerACL []ACL // of /admin/delete_topics; nil if it is open or not known
+	cluster   *model.Cluster
+	topics    map[string]*topic
+	brokers   map[int32]*share
 
 	registered map[int32]model.Broker // by /brokers/ids
 	serving    map[int32]int          // see serves

@@ -133,6 +133,7 @@ func (s *Snapshot) OnlyTopics(keep func(topic string) bool) *Snapshot {
 func ClusterOf(snap *Snapshot) *Cluster {
 	s := NewCluster(snap.Config)
 	s.acls = snap.ACLs()
+	s.markerACL = snap.ACL(model.DeleteTopicsPath)
 	for z := range snap.All {
 		s.Apply(z)
 	}

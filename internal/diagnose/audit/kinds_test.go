@@ -25,6 +25,7 @@ var damage = map[rules.Kind]func(c *cluster){
 	rules.ControllerZnodeUnparsable: func(c *cluster) { c.putEphemeral("/controller", "{") },
 	rules.ControllerNotAnswering:    func(c *cluster) { c.Elections = 5 },
 	rules.DeleteMarkerNotRemovable:  func(c *cluster) { c.put("/admin/delete_topics/t/x", "") },
+	rules.DeleteTopicsNotWritable:   guarded(true, alice),
 	rules.DeletionFlagOff:           flagged("false"),
 	rules.ElectionUnparsable:        func(c *cluster) { c.put("/admin/preferred_replica_election", "{") },
 	rules.InvalidReplicaID:          func(c *cluster) { c.assign("t", 1, `"0":[1,2,3,-4]`) },

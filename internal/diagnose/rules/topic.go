@@ -69,6 +69,9 @@ func (c *Checker) notDeleting(e *model.Explanation, name string) {
 	if c.flaggedOff() {
 		e.Facts = append(e.Facts, c.flagEvidence())
 	}
+	for _, x := range c.markerAccessCauses() { // somebody may wonder why the request is not there
+		e.Facts = append(e.Facts, c.at(model.DeleteTopicsPath, x.Subject+"; "+x.Evidence[0].Says, ""))
+	}
 	if why := c.unreadableTopic(name); why != "" && c.lookup(model.TopicPath(name)).Version == nil {
 		e.Undecided = true
 		e.Answer = "It is not known which partitions " + name + " has: " + why
@@ -145,6 +148,7 @@ func (c *Checker) staleMarker(e *model.Explanation, name string) {
 		e.Facts = append(e.Facts, c.at(model.TopicConfigPath(name), "its config was left behind too", ""))
 	}
 	c.addCauses(e, DeleteMarkerNotRemovable)
+	e.Causes = append(e.Causes, c.markerAccessCauses()...)
 	e.Causes = append(e.Causes, c.controllerCauses()...)
 	c.controllerUnread(e)
 }
@@ -184,6 +188,7 @@ func (c *Checker) deletion(e *model.Explanation, name string) {
 			}
 		}
 		c.addCauses(e, DeleteMarkerNotRemovable)
+		e.Causes = append(e.Causes, c.markerAccessCauses()...)
 	}
 	e.Causes = append(e.Causes, c.blockersIn(name)...)
 	e.Causes = append(e.Causes, c.controllerCauses()...)

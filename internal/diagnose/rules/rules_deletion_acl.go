@@ -1,0 +1,62 @@
+package rules
+
+import (
+	"strings"
+
+	"kstate/model"
+)
+
+// DeleteTopicsNotWritable is the kind of finding about the access control list of /admin/delete_topics.
+const DeleteTopicsNotWritable Kind = "delete-topics-not-writable"
+
+var deletionACLRules = []Rule{
+	{
+		Kind: DeleteTopicsNotWritable, Severity: model.SeverityError,
+		Means: "the brokers may not create or remove requests below `/admin/delete_topics` (a warning if ZooKeeper does not show their identity)",
+		Cluster: func(r *finder) {
+			if text, sure := r.markerAccess(); text != "" {
+				if f := r.add(ofZnode(model.DeleteTopicsPath), "%s", text); !sure {
+					f.Severity = model.SeverityWarning
+				}
+			}
+		},
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) { *x = c.markerAccessCauses()[0] },
+	},
+}
+
+// markerAccess says what the brokers may not do below /admin/delete_topics; empty if they may do all.
+func (c *Checker) markerAccess() (text string, sure bool) {
+	if c.znodes == nil {
+		return "", false
+	}
+	m := c.znodes.MarkerAccess()
+	switch {
+	case m.NoCreate && m.NoDelete:
+		text = "they cannot request or finish the deletion of a topic"
+	case m.NoCreate:
+		text = "they cannot request the deletion of a topic"
+	case m.NoDelete:
+		text = "the controller cannot finish the deletion of a topic"
+	default:
+		return "", false
+	}
+	if m.Sure {
+		return "the brokers may not write " + model.DeleteTopicsPath + ", so " + text, true
+	}
+	return "only " + model.Printable(strings.Join(m.Owners, ", ")) + " may write " + model.DeleteTopicsPath + "; unless the brokers log in as that, " + text, false
+}
+
+// markerAccessCauses is markerAccess for the explanation of a topic.
+func (c *Checker) markerAccessCauses() []model.Cause {
+	text, sure := c.markerAccess()
+	if text == "" {
+		return nil
+	}
+	m, owners := c.znodes.MarkerAccess(), "only ZooKeeper's super user"
+	if m.Owners != nil {
+		owners = "only " + model.Printable(strings.Join(m.Owners, ", "))
+	}
+	return []model.Cause{{What: string(DeleteTopicsNotWritable), Subject: text, Holds: sure && m.NoDelete,
+		Evidence: []model.Evidence{c.at(model.DeleteTopicsPath, "its access control list lets "+owners+" do that", "")},
+		Resumes:  advise("give " + model.DeleteTopicsPath + " the access control list of " + model.TopicsPath + " (setAcl in zkCli); if a deletion is waiting, then move the controller to another broker")}}
+}
