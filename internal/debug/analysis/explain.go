@@ -72,7 +72,6 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 		if e, err = rules.OfMemory(memory(f, s)).Explain(subject); err != nil {
 			break
 		}
-		e.BalancingOff = !s.Controller.AutoRebalance
 		if s.Err == nil {
 			a.monitor.Complete(e, try)
 		}

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/engine"
 	"kstate/model"
 )
 
@@ -18,11 +17,10 @@ type balance struct {
 // leadership explains how leaders are spread over the brokers, and what automatic
 // balancing would do at its next check.
 func (c *Checker) leadership(e *model.Explanation) {
-	cfg := engine.DefaultConfig(0)
-	if c.memory != nil {
-		cfg = c.memory.Config
-	} else {
-		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether automatic balancing is on, and its limit (taken as %d%%): see auto.leader.rebalance.enable and leader.imbalance.per.broker.percentage in the brokers' server.properties", cfg.ImbalancePercentage))
+	auto := c.balancer()
+	e.BalancingOff = !auto.on
+	if !auto.known && auto.on {
+		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether automatic balancing is on, and its limit (taken as %d%%): see auto.leader.rebalance.enable and leader.imbalance.per.broker.percentage in the brokers' server.properties", auto.percentage))
 	}
 	preferring := map[int32]*balance{}
 	leads := map[int32]int{}
@@ -60,12 +58,19 @@ func (c *Checker) leadership(e *model.Explanation) {
 			preferring[b.ID] = &balance{}
 		}
 	}
+	electable := false
 	for _, id := range slices.Sorted(maps.Keys(preferring)) {
-		row := c.balanceOf(id, preferring[id], leads[id], cfg.ImbalancePercentage)
-		e.Balance = append(e.Balance, row)
+		row := c.balanceOf(id, preferring[id], leads[id], auto.percentage)
 		if row.Acts {
-			e.Causes = append(e.Causes, c.imbalance(&row, preferring[id], &cfg))
+			e.Causes = append(e.Causes, c.imbalance(&row, preferring[id], auto))
 		}
+		if electable = electable || len(row.Elects) > 0; auto.paused {
+			row.Elects = []string{}
+		}
+		e.Balance = append(e.Balance, row)
+	}
+	if electable && (auto.paused || auto.perhapsPaused) {
+		e.Causes = append(e.Causes, c.pausedBalancer(auto))
 	}
 	if len(unassigned) > 0 {
 		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing does nothing, because it fails at partitions without replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
@@ -122,13 +127,13 @@ func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.Broker
 }
 
 // imbalance is the cause for a broker over the limit.
-func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, cfg *engine.Config) model.Cause {
+func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: c.someStates(b.elsewhere),
-		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, cfg.ImbalancePercentage)}
+		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
 	if len(row.Elects) > 0 {
 		fix := "run a preferred election for " + model.FirstOf(row.Elects, numbersShown, ", ")
-		if !c.neverBalances() {
-			fix += fmt.Sprintf("; automatic balancing does that every %d s if it is on", cfg.ImbalanceCheckInterval/1000)
+		if promise := auto.promise(); promise != "" {
+			fix += "; " + promise
 		}
 		x.Resumes = append(x.Resumes, advise(fix)...)
 	}
@@ -142,7 +147,7 @@ func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, cfg *engine.Co
 	if !row.Live && !row.Unknown {
 		x.BlockedBy = []string{because(row.Broker)}
 	}
-	if c.memory != nil && !cfg.AutoRebalance {
+	if c.memory != nil && !auto.on {
 		x.Evidence = append(x.Evidence, remembers("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
 	}
 	return x

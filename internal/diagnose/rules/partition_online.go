@@ -41,9 +41,6 @@ func (c *Checker) catchUp(tp model.TopicPartition, p *model.Partition) (blockedB
 	return blockedBy, resumes, evidence
 }
 
-// neverBalances tells that automatic balancing is known to be off.
-func (c *Checker) neverBalances() bool { return c.memory != nil && !c.memory.Config.AutoRebalance }
-
 func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 	head := p.Assignment.Replicas[0]
 	x.Subject = fmt.Sprintf("broker %d is preferred", head)
@@ -52,7 +49,10 @@ func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partitio
 		x.Resumes = advise(fmt.Sprintf("bring broker %d back in sync, then run a preferred election", head))
 	} else {
 		x.Resumes = []advice{elect("run a preferred election", model.PreferredStrategy, tp)}
-		if !c.neverBalances() {
+		switch auto := c.balancer(); {
+		case auto.paused || auto.perhapsPaused:
+			x.Subject += "; " + c.pausedBalancer(auto).Subject
+		case auto.on:
 			x.Resumes = append(x.Resumes, advise("wait for automatic balancing")...)
 		}
 	}

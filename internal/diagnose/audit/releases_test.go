@@ -1,0 +1,35 @@
+package audit
+
+import (
+	"testing"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// running says which releases the brokers may run.
+func (c *cluster) running(oldest, newest model.InterBrokerProtocol) {
+	c.Config.Inferred.Release = model.Release{}.Since(oldest).Until(newest)
+}
+
+func TestTheBalancerDuringAMove(t *testing.T) {
+	moving := func(oldest, newest model.InterBrokerProtocol) func(*cluster) {
+		return func(c *cluster) {
+			c.running(oldest, newest)
+			c.lead("t", 2, 1, "1,2,3")
+			c.put("/brokers/topics/u", `{"version":3,"topic_id":"`+model.Uuid{1, 2}.String()+`","partitions":{"0":[2,3,1]},"adding_replicas":{"0":[1]}}`)
+			c.lead("u", 2, 1, "2,3")
+		}
+	}
+	old := moving(model.IBP_2_8_IV0, model.IBP_3_3_IV0)
+	checkSpoken(t, []spokenCase{
+		{name: "old", change: old, why: "leadership", says: []string{"elects nothing while u-0 is being moved", "elects 0 of 1"}, never: []string{"every 300 s"}},
+		{name: "a partition", change: old, why: "partition t-0", says: []string{"while u-0 is being moved"}, never: []string{"wait for automatic balancing"}},
+		{name: "new", change: moving(model.IBP_3_4_IV0, model.LatestIBP), why: "leadership", says: []string{"every 300 s", "elects 1 of 1"}, never: []string{"u-0"}},
+		{name: "not known", change: moving(model.IBP_2_8_IV0, model.LatestIBP), why: "leadership", says: []string{"u-0 is being moved", "from 2.8 to 3.9"}},
+		{name: "off", why: "leadership", says: []string{"is off"}, never: []string{"u-0", "every 300 s", "whether automatic"}, change: func(c *cluster) {
+			old(c)
+			c.Config.Settings = config.OfFile("a file", map[string]string{"broker.id": "1", "auto.leader.rebalance.enable": "false"})
+		}},
+	})
+}

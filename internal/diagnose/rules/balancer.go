@@ -1,0 +1,97 @@
+package rules
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// BalancerWaitsForMoves is the word for a cause: an old controller balances nothing during a reassignment.
+const BalancerWaitsForMoves = "balancer-waits-for-moves"
+
+const (
+	autoRebalanceSetting = "auto.leader.rebalance.enable"
+	imbalanceSetting     = "leader.imbalance.per.broker.percentage"
+	checkIntervalSetting = "leader.imbalance.check.interval.seconds"
+)
+
+// balancer is what is known of the automatic balancing of leaders. What is not known has Kafka's default.
+type balancer struct {
+	on, known  bool // whether it is on and its limit are
+	percentage int
+	seconds    int
+	// paused tells that it does nothing now, and perhapsPaused that this depends on the release.
+	// Kafka 3.3: KafkaController.checkAndTriggerAutoLeaderRebalance.
+	paused, perhapsPaused bool
+}
+
+func (c *Checker) balancer() balancer {
+	cfg := engine.DefaultConfig(0)
+	if c.memory != nil {
+		cfg = c.memory.Config
+	}
+	b := balancer{on: cfg.AutoRebalance, known: true, percentage: cfg.ImbalancePercentage, seconds: int(cfg.ImbalanceCheckInterval / 1000)}
+	if c.memory != nil {
+		return b
+	}
+	on, onKnown := c.given().Switch(autoRebalanceSetting)
+	b.on = on || !onKnown
+	limitKnown := c.givenNumber(imbalanceSetting, &b.percentage)
+	c.givenNumber(checkIntervalSetting, &b.seconds)
+	b.known = c.given().Complete() || onKnown && limitKnown
+	if release := c.release(); b.on && c.view.ReassigningCount() > 0 && !release.Has(model.IBP_3_4_IV0) {
+		b.paused = release.Lacks(model.IBP_3_4_IV0)
+		b.perhapsPaused = !b.paused
+	}
+	return b
+}
+
+// givenNumber reads one of the brokers' settings, if it is known.
+func (c *Checker) givenNumber(name string, into *int) (known bool) {
+	v, _ := c.given().Lookup(name)
+	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
+	if err == nil {
+		*into = n
+	}
+	return err == nil
+}
+
+// promise says what the balancer will do about a leader that could be elected; empty if nothing.
+func (b balancer) promise() string {
+	if !b.on || b.paused {
+		return ""
+	}
+	text := fmt.Sprintf("automatic balancing does that every %d s", b.seconds)
+	if !b.known {
+		text += " if it is on"
+	}
+	if b.perhapsPaused {
+		text += ", but before Kafka 3.4 not while a partition is being moved"
+	}
+	return text
+}
+
+// pausedBalancer is the cause for a balancer that is paused, or perhaps paused.
+func (c *Checker) pausedBalancer(b balancer) model.Cause {
+	var moves []model.TopicPartition
+	x := model.Cause{What: BalancerWaitsForMoves, Holds: b.paused}
+	for t := range c.view.Topics() {
+		for n, p := range t.Partitions() {
+			if tp := model.TP(t.Name, n); p.Reassigning {
+				if moves = append(moves, tp); len(moves) <= FewLines {
+					x.Evidence, x.BlockedBy = append(x.Evidence, c.assignmentEvidence(tp, p)), append(x.BlockedBy, "reassignment:"+tp.String())
+				}
+			}
+		}
+	}
+	moving := fmt.Sprintf("while %s %s being moved", model.FirstOf(moves, FewLines, ", "), is(len(moves)))
+	x.Subject = fmt.Sprintf("automatic balancing elects nothing %s, as in every Kafka before 3.4", moving)
+	if !b.paused {
+		x.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing elects nothing %s, and these brokers may run any release from %s", moving, c.release())
+	}
+	x.Resumes = append(advise("run the preferred election by hand"), try("let the move finish, or see how to end it: "+seePartition(moves[0])[0].Do))
+	return x
+}
