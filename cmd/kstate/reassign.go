@@ -108,6 +108,8 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 		}
 		if len(moves) == 0 && inv.has("list") {
 			fmt.Fprintln(inv.console.out, "no partition is being reassigned")
+		} else if inv.has("list") && src.survey.Predates24() {
+			fmt.Fprintln(inv.console.out, "these brokers are older than Kafka 2.4, and cannot cancel a move")
 		}
 	}
 	if err = src.close(err); err == nil && left > 0 {

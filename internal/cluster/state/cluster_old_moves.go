@@ -63,3 +63,19 @@ func isOldFormat(t *model.TopicAssignment) bool {
 	}
 	return t.Version <= 1
 }
+
+// Predates24 tells whether the controller is known to be older than Kafka 2.4: by the release, or
+// because a move runs in the old way. Such a controller can't cancel a move, or be asked for an
+// unclean election.
+func (s *Cluster) Predates24() bool {
+	for tp := range s.moveTargets {
+		if s.cluster.IsBeingReassigned(tp) && s.topics[tp.Topic].oldFormat {
+			return true
+		}
+	}
+	return s.releases.Lacks(model.IBP_2_4_IV0)
+}
+
+// NoCancelBefore24 says what can be done instead of cancelling a move.
+const NoCancelBefore24 = "Kafka before 2.4 cannot cancel a move. To abandon all moves, delete " + model.ReassignPartitionsPath +
+	", then move the controller to another broker; the partitions keep both their old and their new replicas"

@@ -33,3 +33,25 @@ func TestTheBalancerDuringAMove(t *testing.T) {
 		}},
 	})
 }
+
+func TestAMoveBefore24CannotBeCancelled(t *testing.T) {
+	movingTo := func(replicas string) func(*cluster) {
+		return func(c *cluster) {
+			c.put("/brokers/topics/t", `{"version":1,"partitions":{"0":[`+replicas+`,2]}}`)
+			c.put("/brokers/topics/u", `{"version":1,"partitions":{"0":[2,3,1]}}`)
+			c.lead("t", 1, 1, "1,2")
+			c.put("/admin/reassign_partitions", `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[`+replicas+`]}]}`)
+		}
+	}
+	cancel := []string{"--cancel", "adding_replicas"}
+	checkSpoken(t, []spokenCase{
+		{name: "running", change: movingTo("1,3"), says: []string{"t-0 is being moved to brokers 1,3"}, never: []string{"warning", "not begun"}},
+		{name: "why", change: movingTo("1,3"), why: "partition t-0", says: []string{"cannot cancel a move"}, never: cancel},
+		{name: "stuck", change: movingTo("1,4"), says: []string{"cannot be moved to broker 4"}, never: cancel},
+		{name: "why stuck", change: movingTo("1,4"), why: "partition t-0", says: []string{"cannot cancel a move"}, never: cancel},
+		{name: "of a deleted topic", why: "topic t", says: []string{"cannot cancel a move"}, never: cancel, change: func(c *cluster) {
+			movingTo("1,3")(c)
+			c.put("/admin/delete_topics/t", "")
+		}},
+	})
+}

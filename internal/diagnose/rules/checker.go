@@ -294,6 +294,9 @@ func (c *Checker) release() model.Release {
 	return c.znodes.Release()
 }
 
+// predates24 is false for kstate's own controller, whichever protocol it speaks.
+func (c *Checker) predates24() bool { return c.znodes != nil && c.znodes.Predates24() }
+
 func (c *Checker) traits() engine.BrokerTraits { return c.given().Traits(c.release()) }
 
 // topicSettings are a topic's own. Several rules ask for them, one after the other.

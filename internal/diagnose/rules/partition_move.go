@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -114,7 +115,11 @@ func (c *Checker) moveResumes(tp model.TopicPartition, p *model.Partition) []adv
 	default:
 		out = append([]advice{moveController()}, advise("restart one of these brokers; the controller then finishes the move: "+model.IDsOrNone(p.Assignment.Target()))...)
 	}
-	if !c.view.IsQueued(tp.Topic) {
+	switch {
+	case c.view.IsQueued(tp.Topic):
+	case c.predates24():
+		out = append(out, try(state.NoCancelBefore24))
+	default:
 		out = append(out, cancelMove("cancel the move: the partition stays on "+model.IDsOrNone(p.Assignment.Origin()), tp))
 	}
 	return out

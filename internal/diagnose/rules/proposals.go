@@ -81,7 +81,10 @@ func electUncleanly(_ *Checker, same []*model.Finding) []Proposal {
 		Single: func(tp model.TopicPartition) advice { return elect(do, model.OfflineUncleanStrategy, tp) }}}
 }
 
-func cancelMoves(_ *Checker, same []*model.Finding) []Proposal {
+func cancelMoves(c *Checker, same []*model.Finding) []Proposal {
+	if c.predates24() {
+		return nil
+	}
 	const do = "cancel the move"
 	targets := map[string][]int32{}
 	for _, f := range same {

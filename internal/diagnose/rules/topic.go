@@ -304,7 +304,11 @@ func (c *Checker) moves(name string) []model.Cause {
 			Holds:     c.memory == nil || c.view.IneligibleReason(name) == model.ReassignmentInProgress,
 			BlockedBy: []string{"reassignment:" + tp.String()},
 			Evidence:  []model.Evidence{c.at(model.TopicPath(name), fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
-		x.Resumes = append(c.moveResumes(tp, p), then(c.withoutMove(tp), moveController()))
+		abandon := then(c.withoutMove(tp), moveController())
+		if c.predates24() {
+			abandon = try(state.NoCancelBefore24)
+		}
+		x.Resumes = append(c.moveResumes(tp, p), abandon)
 		if !x.Holds {
 			x.BlockedBy = nil
 			x.Evidence = append(x.Evidence, remembers("the deletion does not wait for the reassignment"))

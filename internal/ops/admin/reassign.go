@@ -35,6 +35,9 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
 	d.checkSize()
 	d.warnOfLoad(list)
+	if release := d.release(); d.copies && !release.Has(model.IBP_2_4_IV0) {
+		d.warn("Kafka before 2.4 cannot cancel a move, and yours is %s", release)
+	}
 	d.followMoves("the request and each partition, until the controller has removed the old replicas", list, names)
 	return d.done()
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -119,6 +120,8 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 	switch {
 	case !there:
 		return nil, d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
+	case e.Cancel && d.movesTheOldWay(e.TopicPartition, a):
+		return nil, d.check("the move can be cancelled", false, "%s", state.NoCancelBefore24)
 	case e.Cancel && !now.IsBeingReassigned():
 		return nil, d.check("a reassignment is running", false, "%s is not being reassigned: it stays on %s", e.TopicPartition, model.JoinIDs(now.Replicas))
 	case e.Cancel:
@@ -133,6 +136,18 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 	d.expectMove(e.TopicPartition, now, e.Target)
 	d.checkLive([][]int32{e.Target}, d.brokers())
 	return e.Target, true
+}
+
+// movesTheOldWay tells whether a controller before Kafka 2.4 is moving a partition.
+func (d *draft) movesTheOldWay(tp model.TopicPartition, a *model.TopicAssignment) bool {
+	if a.Version > 1 {
+		return false
+	}
+	s := state.NewCluster(state.Config{Inferred: state.Inferred{Release: d.release()}})
+	for _, z := range d.getAll(model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp), model.ReassignPartitionsPath) {
+		s.Apply(z)
+	}
+	return s.View().IsBeingReassigned(tp) && s.Predates24()
 }
 
 // SameCluster adds the check that these brokers belong to the cluster in ZooKeeper.

@@ -55,7 +55,8 @@ func (d *draft) release() model.Release {
 		paths = append(paths, model.TopicPath(name))
 	}
 	znodes := map[string][]byte{}
-	for _, z := range d.getAll(paths...) {
+	read, _ := model.ReadZnodes(d.p.Source.Do, "plan", paths...) // what can't be read only leaves the range wider
+	for _, z := range read {
 		if !z.Missing {
 			znodes[z.Path] = z.Data
 		}

@@ -83,3 +83,20 @@ func TestLinkedInsFlagWinsOverTheSetting(t *testing.T) {
 		}
 	}
 }
+
+func TestAMoveBefore24CannotBeCancelled(t *testing.T) {
+	old := []string{model.ControllerPath, `{"version":1,"brokerid":1}`, "/brokers/topics/t", absent, "/brokers/topics/u", `{"version":1,"partitions":{"0":[1,3]}}`}
+	for id := range int32(3) {
+		old = append(old, model.BrokerIDPath(id+1), `{"version":2,"jmx_port":-1,"endpoints":["PLAINTEXT://h:1"]}`)
+	}
+	u := model.TP("u", 0)
+	p, _ := planner(world(old...), Settings{}).Reassign([]model.PartitionReassignment{{TopicPartition: u, Replicas: []int32{2, 3}}})
+	if !strings.Contains(strings.Join(p.Warnings, "\n"), "cannot cancel a move, and yours is 0.11") {
+		t.Errorf("warnings %q", p.Warnings)
+	}
+	moving := world(append(old, model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`)...)
+	p, _ = planner(moving, Settings{}).AskReassignment([]model.ReassignmentTarget{{TopicPartition: u, Cancel: true}}, "")
+	if !strings.Contains(p.Refused(), "cannot cancel a move") {
+		t.Errorf("refused: %q", p.Refused())
+	}
+}
