@@ -58,7 +58,13 @@ func lineOf(e *Entry) *Line {
 
 func (l *Line) lead(x *model.LeaderIsrAndControllerEpoch) {
 	if x != nil {
-		l.Leader, l.LeaderEpoch, l.ISR = &x.Leader, &x.LeaderEpoch, x.ISR
+		l.ISR = x.ISR
+	}
+	if x != nil && x.Leader != unnamedLeader {
+		l.Leader = &x.Leader
+	}
+	if x != nil && x.LeaderEpoch != unknown {
+		l.LeaderEpoch = &x.LeaderEpoch
 	}
 }
 
@@ -122,7 +128,9 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 		return "its state is gone"
 	}
 	leader, isr := "leader "+model.LeaderName(is.Leader), model.IDsOrNone(is.ISR)
-	if was != nil && was.Leader != is.Leader {
+	if is.Leader == unnamedLeader {
+		leader = "leader not logged"
+	} else if was != nil && was.Leader != is.Leader && was.Leader != unnamedLeader {
 		leader = report.LeaderChange(was.Leader, is.Leader)
 		if is.Leader >= 0 && !slices.Contains(was.ISR, is.Leader) && is.PartitionEpoch == was.PartitionEpoch+1 { // no change of the ISR was missed
 			leader += " (UNCLEAN)"
@@ -131,8 +139,11 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if was != nil && !slices.Equal(was.ISR, is.ISR) {
 		isr = model.IDsOrNone(was.ISR) + " -> " + isr
 	}
-	text := fmt.Sprintf("%s, ISR %s, leader epoch %d", leader, isr, is.LeaderEpoch)
-	if was != nil && is.LeaderEpoch > was.LeaderEpoch+1 {
+	text := leader + ", ISR " + isr
+	if is.LeaderEpoch != unknown {
+		text += fmt.Sprintf(", leader epoch %d", is.LeaderEpoch)
+	}
+	if was != nil && was.LeaderEpoch != unknown && is.LeaderEpoch > was.LeaderEpoch+1 {
 		text += " (epochs are missing, so this may have happened earlier)"
 	} else if was != nil && was.PartitionEpoch >= 0 && is.PartitionEpoch > was.PartitionEpoch+1 {
 		text += " (a write before it is missing, so the ISR may have been another)"

@@ -27,7 +27,7 @@ func Logs(logs []Log, zone *time.Location) *Source {
 		s.Name = model.Plural(len(logs), "log") + " of Kafka"
 	}
 	s.Play = func(p *Player) error {
-		k := &kafka{partialCluster: newPartialCluster(), p: p, deleted: map[string]bool{}}
+		k := &kafka{partialCluster: newPartialCluster(), p: p, deleted: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{}}
 		p.stage = k
 		var readers []*logReader
 		for _, l := range logs {
@@ -42,11 +42,11 @@ func Logs(logs []Log, zone *time.Location) *Source {
 		}
 		for len(readers) > 0 && p.err == nil {
 			r := slices.MinFunc(readers, func(a, b *logReader) int { return cmp.Compare(a.order, b.order) })
-			if k.read(&r.line); !r.next() {
+			if k.read(&r.line, r.author); !r.next() {
 				readers = slices.DeleteFunc(readers, func(x *logReader) bool { return x == r })
 			}
 		}
-		if p.count == 0 && p.err == nil {
+		if k.settleProposal(); p.count == 0 && p.err == nil {
 			return fmt.Errorf("%s: no line says what a controller did; give the state-change.log and controller.log of all brokers", s.Name)
 		}
 		return nil
@@ -65,14 +65,15 @@ type logLine struct {
 const longestLine = 64 << 10
 
 type logReader struct {
-	p     *Player
-	name  string
-	zone  *time.Location
-	in    *bufio.Reader
-	err   error
-	lines int
-	line  logLine
-	order int64 // of the line among those of all logs
+	p      *Player
+	name   string
+	author string // see authorOf
+	zone   *time.Location
+	in     *bufio.Reader
+	err    error
+	lines  int
+	line   logLine
+	order  int64 // of the line among those of all logs
 }
 
 func newLogReader(p *Player, name string, in io.Reader, zone *time.Location) *logReader {
@@ -81,11 +82,18 @@ func newLogReader(p *Player, name string, in io.Reader, zone *time.Location) *lo
 		in, r.err = gzip.NewReader(r.in)
 		r.in = bufio.NewReaderSize(in, longestLine)
 	}
+	if r.err == nil {
+		beginning, _ := r.in.Peek(longestLine) // an error comes again
+		r.author = authorOf(beginning)
+	}
 	return r
 }
 
 // lineHead is the time and the level. What grep or syslog put before them is skipped.
 var lineHead = regexp.MustCompile(`(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d(?:[,.]\d+)?)(Z|[+-]\d\d:?\d\d)?\]?(?: +\[[^]]*\])? +\[?(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\]? +`)
+
+// leadingLogger is the name of the logger, which some distributions put before the text.
+var leadingLogger = regexp.MustCompile(`^(?:kafka|org|state)\.[\w.$]+(?::| +-) +`)
 
 // next reads on to a line that has a time; the others belong to stack traces. It is false at the end.
 func (r *logReader) next() bool {
@@ -121,6 +129,7 @@ func (r *logReader) parse(text string) bool {
 		return false
 	}
 	_, text, _ = strings.Cut(text, m[0])
+	text = text[len(leadingLogger.FindString(text)):]
 	r.line = logLine{at.UnixMilli(), model.Info, text}
 	switch m[4] {
 	case "WARN":

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -17,6 +18,13 @@ type kafka struct {
 	p       *Player
 	entry   Entry           // of the line that is being read
 	deleted map[string]bool // topics whose leader epochs may begin at 0 again
+
+	proposed *isrChange                                                  // see readLeaderLine
+	isrOnly  map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch // see unnamedLeader
+	lastSaid struct {                                                    // see remarkOnce
+		text string
+		at   int64
+	}
 }
 
 // partitionName is orders-0, or before Kafka 1.0 [orders,0].
@@ -42,6 +50,8 @@ var lineRules = []struct {
 	{"New topics: ", regexp.MustCompile(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
 	{"replica leader election ", regexp.MustCompile(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
 	{"updated assignment of partition ", regexp.MustCompile(`^` + partitionName), (*kafka).reassigned},
+	{"ISR for partition ", regexp.MustCompile(`^` + partitionName + ` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated},
+	{"esigned", regexp.MustCompile(`^(?: as the controller)?$`), (*kafka).resigned},
 	{"Partition ", regexp.MustCompile(`^` + partitionName + ` state changed to`), (*kafka).leadershipNamed},
 	{"for partition ", regexp.MustCompile(`^(?:being reassigned )?` + partitionName), (*kafka).leadershipNamed},
 }
@@ -60,9 +70,11 @@ var (
 // longestText is how much of a line a record keeps.
 const longestText = 400
 
-func (k *kafka) read(l *logLine) {
+// read reads a line of the log that this broker has written.
+func (k *kafka) read(l *logLine, broker string) {
 	k.entry = Entry{Record: model.Record{At: l.at}}
 	if k.p.to != 0 && l.at > k.p.to {
+		k.settleProposal()
 		k.p.emit(k.entry)
 		return
 	}
@@ -71,6 +83,9 @@ func (k *kafka) read(l *logLine) {
 		text = text[:i]
 	}
 	text, k.entry.Inferred = strings.CutSuffix(text, " (inferred)") // kstate's own --state-change-log has that
+	if k.readLeaderLine(text) || k.readSessionLine(text, broker) {
+		return
+	}
 	if m := author.FindStringSubmatch(text); m != nil {
 		if text, k.entry.Who = text[len(m[0]):], "controller "+m[2]; m[1] == "Broker" {
 			k.entry.Who = "seen by broker " + m[2]
@@ -79,6 +94,7 @@ func (k *kafka) read(l *logLine) {
 		}
 	}
 	if l.level >= model.Warn {
+		k.settleProposal()
 		k.step(&model.Log{Logger: "kafka", Level: l.level, Text: shortened(text)})
 		if name := field(failedElection, text); name != "" { // below TRACE, nothing else says that it is offline
 			k.meet(partitionOf(name))
@@ -89,6 +105,7 @@ func (k *kafka) read(l *logLine) {
 	for _, rule := range lineRules {
 		if _, rest, ok := strings.Cut(text, rule.word); ok {
 			if m := rule.FindStringSubmatch(rest); m != nil {
+				k.settleProposal()
 				rule.read(k, text, m)
 				return
 			}
@@ -190,6 +207,7 @@ func (k *kafka) partitionMoved(text string, m []string) {
 	case move.To == model.NewPartition:
 		delete(k.deleted, tp.Topic)
 		k.PutLeadership(tp, nil)
+		delete(k.isrOnly, tp)
 	case move.Leadership != nil && isNewer(move.Leadership, k.Leadership(tp)):
 		k.meet(tp, move.Leadership.ISR...)
 		k.PutLeadership(tp, move.Leadership)
@@ -289,6 +307,7 @@ func (k *kafka) deletionsHalted(text string, m []string) {
 func (k *kafka) deletionDone(text string, m []string) {
 	k.remark(text, nil)
 	k.deleted[m[1]] = true
+	maps.DeleteFunc(k.isrOnly, func(tp model.TopicPartition, _ *model.LeaderIsrAndControllerEpoch) bool { return tp.Topic == m[1] })
 	k.DropTopic(m[1])
 }
 

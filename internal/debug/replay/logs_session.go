@@ -1,0 +1,94 @@
+package replay
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"kstate/model"
+)
+
+// What a broker's server.log says of its session with ZooKeeper. The lines of ZooKeeper's client do not
+// name the broker, so it is taken from other lines of the same file.
+
+// ownID finds the id of the broker that writes a log.
+var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|(?:ReplicaFetcher replicaId|GroupMetadataManager brokerId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
+
+// authorOf names the broker that has written a text: "broker 3", or "a broker" if that is not clear.
+func authorOf(text []byte) string {
+	id := ""
+	for _, m := range ownID.FindAllSubmatch(text, -1) {
+		if id != "" && id != string(m[1]) { // the logs of several were joined
+			return "a broker"
+		}
+		id = string(m[1])
+	}
+	if id == "" {
+		return "a broker"
+	}
+	return "broker " + id
+}
+
+// sessionRules are like lineRules, for lines of any level.
+var sessionRules = []struct {
+	word string
+	*regexp.Regexp
+	read func(k *kafka, who string, m []string)
+}{
+	{"have not heard from server in ", regexp.MustCompile(`^(\d+)ms`), (*kafka).silence},
+	{"Unable to reconnect to ZooKeeper service, session ", regexp.MustCompile(`^\w+ has expired`), (*kafka).expired},
+	{"zookeeper state changed ", regexp.MustCompile(`^\(Expired\)`), (*kafka).expired},
+	{"] Session expired", regexp.MustCompile(`^\.`), (*kafka).expired},
+	{"re-registering broker info in ZK for broker ", regexp.MustCompile(`^(\d+)`), (*kafka).registersAgain},
+	{"Registered broker ", regexp.MustCompile(`^(\d+) at path`), (*kafka).registered},
+}
+
+// readSessionLine is false for any other line. who has written it.
+func (k *kafka) readSessionLine(text, who string) bool {
+	for _, rule := range sessionRules {
+		if _, rest, ok := strings.Cut(text, rule.word); ok {
+			if m := rule.FindStringSubmatch(rest); m != nil {
+				k.settleProposal()
+				rule.read(k, who, m)
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// sameEvent is for how many ms several loggers go on to report one event.
+const sameEvent = 2_000
+
+// remarkOnce leaves out what was said a moment ago.
+func (k *kafka) remarkOnce(text string) {
+	if text != k.lastSaid.text || k.entry.At-k.lastSaid.at > sameEvent {
+		k.remark(text, nil)
+	}
+	k.lastSaid.text, k.lastSaid.at = text, k.entry.At
+}
+
+func (k *kafka) silence(who string, m []string) {
+	k.remarkOnce(fmt.Sprintf("%s heard nothing from ZooKeeper for %.1f s: it stood still (garbage collection, for example), or ZooKeeper or the network did", who, float64(number(m[1]))/1000))
+}
+
+func (k *kafka) expired(who string, _ []string) {
+	k.remarkOnce("the ZooKeeper session of " + who + " expired, so the cluster counts it as down")
+}
+
+func (k *kafka) registersAgain(_ string, m []string) {
+	k.remark("broker "+m[1]+" registers again", nil)
+}
+
+func (k *kafka) registered(_ string, m []string) { k.remark("broker "+m[1]+" is registered", nil) }
+
+// resigned is also logged by brokers that were not the controller, when they stop or lose their session.
+func (k *kafka) resigned(text string, _ []string) {
+	switch id := number(strings.TrimPrefix(k.entry.Who, "controller ")); {
+	case k.controller.Status != model.ControllerActive:
+		k.remark(text, nil)
+	case k.controller.ID == id:
+		k.remark(text, nil)
+		k.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoLeader, Epoch: k.controller.Epoch}
+	}
+}
