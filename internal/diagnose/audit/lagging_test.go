@@ -30,6 +30,7 @@ func TestAnAddressThatNobodyCanReach(t *testing.T) {
 			c.register(1, "", "localhost")
 			c.lead("t", 1, 1, "1")
 		}},
+		{name: "in sync all the same", change: func(c *cluster) { c.register(3, "", "::1") }, says: []string{"info     broker 3 advertises [::1]:9030"}},
 		{name: "one machine", never: []string{"advertises"}, change: func(c *cluster) {
 			c.register(1, "", "localhost")
 			c.register(2, "", "127.0.0.1")

@@ -33,7 +33,7 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 	case model.LeadershipSubject:
 		return KindOf(f) == LeaderNotPreferred
 	}
-	return about.Kind == model.ControllerSubject || len(f.Brokers) > 0 || KindOf(f) == ControllerCannotStart
+	return about.Kind == model.ControllerSubject || len(f.Brokers) > 0 || f.Is(ControllerCannotStart, VendorRegistration)
 }
 
 // AddProblems gives an explanation these findings about its subject, and a cause for each that it

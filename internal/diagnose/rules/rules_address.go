@@ -17,20 +17,25 @@ const AddressNotRoutable Kind = "address-not-routable"
 var addressRules = []Rule{
 	{
 		Kind: AddressNotRoutable, Severity: model.SeverityError,
-		Means: "a broker advertises a loopback, wildcard or link-local address, and other brokers do not (a warning if only clients use that listener)",
+		Means: "a broker advertises a loopback, wildcard or link-local address, and other brokers do not (a warning if only clients use that listener; info while it is in sync and no deletion waits for it)",
 		Many:  "brokers advertise an address that no other machine can reach",
 		Cluster: func(r *finder) {
 			for _, id := range sorted(r.localAddresses()) {
 				bad := r.localAddresses()[id]
-				f := r.add(model.Finding{Broker: &id, Endpoint: bad.address()}, "%s", bad)
-				if !bad.interBroker {
+				switch f := r.add(model.Finding{Broker: &id, Endpoint: bad.address()}, "%s", bad); {
+				case !bad.interBroker:
 					f.Severity = model.SeverityWarning
+				case r.seemsReached(id):
+					f.Severity = model.SeverityInfo
 				}
 			}
 		},
-		Root:    kindAndBrokerAsRoot,
-		Since:   func(_ *Checker, f *model.Finding) []string { return []string{model.BrokerIDPath(*f.Broker)} },
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.addressCause(c.localAddresses()[*f.Broker]) },
+		Root:  kindAndBrokerAsRoot,
+		Since: func(_ *Checker, f *model.Finding) []string { return []string{model.BrokerIDPath(*f.Broker)} },
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			*x = c.addressCause(c.localAddresses()[*f.Broker])
+			x.Holds = f.Severity == model.SeverityError
+		},
 	},
 }
 
@@ -82,6 +87,16 @@ func (c *Checker) findLocalAddresses() map[int32]localAddress {
 	return found
 }
 
+// seemsReached tells that a broker's address has done no harm so far: the brokers may share a machine.
+func (c *Checker) seemsReached(id int32) bool {
+	for topic := range c.view.TopicsToBeDeleted.All() {
+		if slices.Contains(c.hosts(topic), id) {
+			return false
+		}
+	}
+	return c.replication().synced[id] && c.replication().behind[id] == 0
+}
+
 // interBrokerListener may be a guess.
 func (c *Checker) interBrokerListener() string {
 	if c.memory != nil {
@@ -97,7 +112,7 @@ func (c *Checker) outOfReach(id int32) (localAddress, bool) {
 }
 
 func (c *Checker) addressCause(a localAddress) model.Cause {
-	return model.Cause{What: string(AddressNotRoutable), Subject: a.String(), Holds: a.interBroker, BlockedBy: []string{because(a.broker)},
+	return model.Cause{What: string(AddressNotRoutable), Subject: a.String(), Holds: true, BlockedBy: []string{because(a.broker)},
 		Evidence: []model.Evidence{c.registration(a.broker, c.view.Broker(a.broker))},
 		Resumes:  advise(fmt.Sprintf("set advertised.listeners of broker %d to an address that other machines can reach, and restart it", a.broker))}
 }
@@ -121,6 +136,7 @@ func (c *Checker) unreachableReplicas(topic string) (out []model.Cause) {
 	for _, a := range c.unreachableHosts(topic) {
 		x := c.addressCause(a)
 		x.Subject += ", so the controller cannot tell it to delete its replicas"
+		x.Resumes[0].Do += "; another controller could not reach it either"
 		out = append(out, x)
 	}
 	return out
