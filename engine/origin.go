@@ -15,6 +15,17 @@ import (
 //go:embed mirrors.txt
 var mirrorsText string
 
+// kafkaNames is mirrorsText, by the names that the runtime has for our functions.
+var kafkaNames = func() map[string]string {
+	names := map[string]string{}
+	for line := range strings.Lines(mirrorsText) {
+		if ours, theirs, ok := strings.Cut(strings.TrimSuffix(line, "\n"), " "); ok {
+			names["kstate/engine."+ours] = theirs
+		}
+	}
+	return names
+}()
+
 // callers are the return addresses of a coroutine, innermost first.
 type callers [32]uintptr
 
@@ -56,8 +67,7 @@ func originOf(at []uintptr, inEvent bool) *model.Origin {
 	for frames, more := runtime.CallersFrames(at), true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		_, rest, _ := strings.Cut(mirrorsText, "\n"+strings.TrimPrefix(f.Function, "kstate/engine.")+" ")
-		if theirs, _, _ := strings.Cut(rest, "\n"); theirs != "" {
+		if theirs := kafkaNames[f.Function]; theirs != "" {
 			o = append(o, theirs)
 		}
 	}
