@@ -13,6 +13,7 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
+	"kstate/internal/testkit/testmain"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -28,7 +29,7 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	code := m.Run()
+	code := testmain.Run(m, 4)
 	os.RemoveAll(dir)
 	os.Exit(code)
 }

@@ -1,7 +1,6 @@
 package app_test
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"strings"
@@ -11,17 +10,11 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/testmain"
 	"kstate/model"
 )
 
-// Labs spend most of their time waiting, so more of them run in parallel than there are
-// processors, unless -parallel is given.
-func TestMain(m *testing.M) {
-	if err := flag.Set("test.parallel", "8"); err != nil {
-		panic(err)
-	}
-	os.Exit(m.Run())
-}
+func TestMain(m *testing.M) { os.Exit(testmain.Run(m, 8)) }
 
 // transcript is the course of a scenario, as text.
 type transcript []string

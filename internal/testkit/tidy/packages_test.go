@@ -62,6 +62,7 @@ var packages = map[string]rule{
 	"internal/testkit/testcert":  {},
 	"internal/testkit/cireport":  {},
 	"internal/testkit/rounds":    {},
+	"internal/testkit/testmain":  {},
 	"internal/testkit/cost":      {},
 	"internal/testkit/compat":    {},
 	"internal/testkit/labtest":   {own: []string{"model", "internal/app", "internal/cluster/source", "internal/cluster/state", "internal/lab", "internal/lab/broker", "internal/zk/server"}, modules: []string{kmsg, zookeeper}},
