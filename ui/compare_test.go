@@ -33,6 +33,7 @@ func electUncleanly(t *testing.T, step model.Pattern) (copied *operator, origina
 
 // Each future finishes the same election, wherever in it the copy is made.
 func TestTheSameLossesAreNoDifference(t *testing.T) {
+	t.Parallel()
 	const notWritten = "lost records +in 2 partitions +none seen.*u-1 +has LOST records +no loss seen"
 	for step, meanwhile := range map[model.Pattern]string{"elect u-0": notWritten, "elect u-1": notWritten,
 		"u-1 OfflinePartition -> OnlinePartition": `this copy, \S+ +│[^\n]*\n[^\n]*│ OnlinePartition +2 +1 `} { // that is the first row
@@ -47,6 +48,7 @@ func TestTheSameLossesAreNoDifference(t *testing.T) {
 }
 
 func TestAnElectionThatIsNotWrittenLosesNothing(t *testing.T) {
+	t.Parallel()
 	o, original := electUncleanly(t, "elect u-1")
 	original(model.Continue{})
 	o.give(model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1},
@@ -55,6 +57,7 @@ func TestAnElectionThatIsNotWrittenLosesNothing(t *testing.T) {
 }
 
 func TestAComparisonSaysWhoIsTheController(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "rival", deadBroker)
 	o.play("L|~COPY|=")
 	o.give(model.MoveController{})
@@ -64,6 +67,7 @@ func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 }
 
 func TestTroubleComesFirstInALongComparison(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
 	o.play("L|~COPY|K|'3|enter|=")
 	o.play(`~offline +0 partitions +1 partition.*under-replicated +0 partitions +1200 partitions.*single-0 +leader 3, ISR 3 +offline.*orders-0 |G|~and 200 more like these`)
@@ -71,11 +75,13 @@ func TestTroubleComesFirstInALongComparison(t *testing.T) {
 
 // A paused controller does not know yet what has happened to its cluster.
 func TestAComparisonShowsTheClusterNotTheMemory(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
 	o.play("L|~COPY|space|~PAUSED|K|'1|enter|=|~offline +0 partitions +1 partition.*broker 1 +up +down.*orders-0 +leader 1, ISR 1 +offline.*This copy is ")
 }
 
 func TestAComparisonKeepsItsColumns(t *testing.T) {
+	t.Parallel()
 	const topic = "payments.eu.orders.settled.and.reconciled.v1"
 	o, _ := openScenario(t, "long", "brokers 12\ntopic "+topic+" assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n")
 	o.play(`L|~COPY|K|'2|enter|=|~│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│\s+│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`)
@@ -89,6 +95,7 @@ func TestACopyIsComparedWithTheEndOfAReplay(t *testing.T) {
 
 // The controller elects once more then, and cleanly, since it finds its own write.
 func TestAnElectionWhoseReplyIsLostLosesRecords(t *testing.T) {
+	t.Parallel()
 	o, _ := electUncleanly(t, "elect u-1")
 	o.give(model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.LostAfter}}})

@@ -78,6 +78,7 @@ func (o *operator) play(steps string) (keys int) {
 
 // Each scenario is solved with what the screen offers.
 func TestScenariosTakeTenKeysAtMost(t *testing.T) {
+	t.Parallel()
 	const inSync = "~restarted|in sync"
 	ways := map[string]string{
 		"delete-topic":                 "D|'orders|enter",
@@ -117,6 +118,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 }
 
 func TestOfflinePartitionsAmongMany(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "many", "brokers 20\ntopic orders 600x3\ntopic audit 100x1\nstart:\n wait idle\n kill broker 3\n kill broker 7\n kill broker 11\n")
 	o.play("~15 offline  270 under-replicated  3 brokers down|~broker 3 is down.*broker 7 is down.*broker 11 is down")
 	o.play("down|~audit-2 is offline: its only in-sync replica is on broker 3|~f start broker 3")
@@ -125,6 +127,7 @@ func TestOfflinePartitionsAmongMany(t *testing.T) {
 }
 
 func TestTheNextScenario(t *testing.T) {
+	t.Parallel()
 	text, _ := script.Text("delete-topic")
 	o, _ := openScenario(t, "delete-topic", text)
 	o.play("D|'orders|enter|~Goal reached.*x next|7|enter|x|enter|~Goal: Unblock the deletion|esc|~1 deletion blocked|~f start broker 3|f|enter|~Goal reached")
@@ -132,6 +135,7 @@ func TestTheNextScenario(t *testing.T) {
 
 // What is done to the copy of an observed cluster never reaches the cluster.
 func TestAFork(t *testing.T) {
+	t.Parallel()
 	text, _ := script.Text("deletion-dead-broker")
 	_, live := openScenario(t, "live", text)
 	conn, err := source.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
@@ -156,6 +160,7 @@ func TestAFork(t *testing.T) {
 
 // docs/tour.md, key by key.
 func TestTheTour(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("../docs/tour.kstate")
 	if err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ const deadBroker = "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broke
 func nextIs(badge, text string) string { return `~ ` + badge + ` [^\n]*next: [^\n]*` + text }
 
 func TestADeletionByPhasesAndBack(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "phases", deadBroker)
 	o.play("space|~PAUSED|D|'orders|enter|~next: begin|0")
 	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "→ DeletionSuccessful"}
@@ -43,6 +44,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 }
 
 func TestTheLogMovesTheWholeScreen(t *testing.T) {
+	t.Parallel()
 	o, l := openScenario(t, "log", deadBroker)
 	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.*records behind|3|G|enter|~\"leader\": ?3")
 	o.give(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
@@ -56,6 +58,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 }
 
 func TestBreakpointsFromWhereOneLooks(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "stops", deadBroker)
 	o.play(`0|right|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
 	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
@@ -64,6 +67,7 @@ func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 
 // What the user's documents want to see of a batch and of an election.
 func TestBatchesAndElectionsSayWhy(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
 	o.resize(100, 40)
 	o.play(`0|~next: open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
@@ -71,6 +75,7 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 }
 
 func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
+	t.Parallel()
 	_, live := openScenario(t, "live", deadBroker)
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
@@ -118,6 +123,7 @@ func TestACopySaysThatTheRealControllerIsHeld(t *testing.T) {
 }
 
 func TestACopyPausesBeforeTheSameStep(t *testing.T) {
+	t.Parallel()
 	const unbalanced = "kill broker 1\n expect eventually broker 1 down\n start broker 1\n expect eventually isr orders-0 1,2,3\n"
 	orders := []model.TopicPartition{model.TP("orders", 0)}
 	for name, c := range map[string]struct {
@@ -145,6 +151,7 @@ func TestACopyPausesBeforeTheSameStep(t *testing.T) {
 
 // A copy in which the trouble is gone by itself would make any remedy look good.
 func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
+	t.Parallel()
 	for failure, shown := range map[model.Command]string{
 		model.SetBehavior{Broker: 3, Behavior: model.Silent}: "broker 3 is silent",
 		model.FailLogDir{Broker: 3}:                          "log directory of broker 3 has failed",
@@ -172,6 +179,7 @@ func TestAReplaySaysWhatItLacks(t *testing.T) {
 }
 
 func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
+	t.Parallel()
 	const deleting = "kill broker 3\n expect eventually broker 3 down\n delete topic orders\n expect eventually replica orders-0@1 ReplicaDeletionSuccessful\n wait idle\n"
 	for name, c := range map[string][2]string{
 		"a deletion":                 {deleting, "1 deletion blocked"},
@@ -181,6 +189,7 @@ func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 		"with a broker just killed":  {"kill broker 3\n pause\n delete topic orders\n until \"move replica\"", "1 broker down"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			o, _ := openScenario(t, "stuck", "brokers 4\nbury 3s\ntopic orders assignment 1,2,3\nstart:\n wait idle\n"+c[0]+"\n")
 			o.play("L|~COPY.*" + c[1])
 			o.until("the same states", func() bool { return o.frame.View.ReplicaCounts == o.frame.Original.View.ReplicaCounts })
@@ -217,6 +226,7 @@ func TestACopyHasTheFaultsOnTheScreen(t *testing.T) {
 }
 
 func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "isr", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually broker 2 down\n start broker 2\n expect eventually isr orders-0 1,2\n wait idle\n")
 	n := o.frame.History.End() - 1
 	for !(query.Record{Record: o.frame.History.Record(n)}).Writes() {
@@ -232,17 +242,20 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 }
 
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
 	o.play(`7|~…\S*v2-0@3 and 2 more Online → Offline|0|~last \S*v2-2 .*last \S*v2-2@3|2|o|~Go to a name.*payments|enter|3|w|~Why[^\n]*v2-0`)
 }
 
 func TestKeysThatChangeNothingSayWhy(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "keys", deadBroker)
 	o.play("9|right|~there is nothing more on that side|3|/|'state=OfflinePartition|~try Offline")
 }
 
 // A copy with the setting of the present would lose records that its original had kept.
 func TestThePastHasItsOwnSettings(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "settings", twoOffline)
 	before := o.frame.History.End() - 1
 	o.give(model.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
@@ -265,6 +278,7 @@ func TestThePastHasItsOwnSettings(t *testing.T) {
 
 // Whoever resets a copy wants to try another fix, so the trouble must be back.
 func TestAResetMakesTheSameCopyAgain(t *testing.T) {
+	t.Parallel()
 	text, _ := script.Text("deletion-silent-broker")
 	o, _ := openScenario(t, "silent", text)
 	o.play("L|~COPY.*f repair broker 2|f|enter|~0 topics")
@@ -288,6 +302,7 @@ func TestADialogThatACopyClosesSaysSo(t *testing.T) {
 }
 
 func TestAShutdownWithoutConsentIsNoRefusal(t *testing.T) {
+	t.Parallel()
 	o, _ := openScenario(t, "last", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1\n")
 	o.play("d|'1|enter|~broker 1 shut down, but")
 	if g := o.topDialog(); g != nil {

@@ -48,6 +48,7 @@ func putUser(t testing.TB, l *lab.Lab, user, password string) {
 // Uses one listener with TLS and SASL, and one in plaintext. A client that isn't ours logs
 // in with credentials from ZooKeeper and creates a topic. No password may ever be printed.
 func TestControlOverSaslSsl(t *testing.T) {
+	t.Parallel()
 	l := keeper(t)
 	ca := testcert.NewAuthority(t)
 	cert, key := ca.Issue(t, pkix.Name{CommonName: "controller"}, "localhost")

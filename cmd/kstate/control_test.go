@@ -239,6 +239,7 @@ func askMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 // If unclean elections become allowed, for one topic or by default, the controller must
 // notice, and elect leaders for partitions that had none.
 func TestControlFollowsSettings(t *testing.T) {
+	t.Parallel()
 	l := keeper(t)
 	c := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	c.says(`is the controller`)

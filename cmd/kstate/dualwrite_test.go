@@ -54,6 +54,7 @@ func TestAMigrationIsExplained(t *testing.T) {
 
 // On a live cluster, kstate sees whether the KRaft controller writes, and an export says so.
 func TestAMigrationOfALiveCluster(t *testing.T) {
+	t.Parallel()
 	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, dualWrite))
 	kstate(t, "check", "--zookeeper", addr).check(t, exitUnknown, "", "What ZooKeeper shows may be old")
 	stop, stopped := make(chan struct{}), make(chan struct{})

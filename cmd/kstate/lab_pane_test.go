@@ -304,6 +304,7 @@ func (p *pane) stepKey(key string) string {
 // Deletes a topic like an operator would: pause, type the topic's name, and press t for
 // each transition.
 func TestADeletionByKeys(t *testing.T) {
+	t.Parallel()
 	p, addr := openLab(t, 80, 24)
 	p.keys("Space")
 	p.await(testTimeout, "that it is paused", holding("PAUSED"))

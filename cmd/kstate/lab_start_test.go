@@ -264,6 +264,7 @@ func TestTwentyBrokers(t *testing.T) {
 }
 
 func TestTheDataDirectoryIsReadBack(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	const session = 40 * time.Second // the longest that the server allows
 	t.Run("first", func(t *testing.T) {
@@ -302,6 +303,7 @@ func TestTheDataDirectoryIsReadBack(t *testing.T) {
 // A client writes as fast as it can while the lab's ZooKeeper is killed. What was
 // acknowledged must be there afterwards.
 func TestKillingLosesNoAcknowledgedWrite(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	acknowledged := []string{}
 	kills := rounds.Of(3, 50)
@@ -374,6 +376,7 @@ func TestWrongLabFlags(t *testing.T) {
 var stateChangeLine = regexp.MustCompile(`^\[\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3}\] (INFO|TRACE) \[Controller id=1000 epoch=1\] (Changed (partition \S+ state|state of replica \d+ for partition \S+) from \w+ to \w+( with assigned replicas \d+(,\d+)*)?|Changed partition \S+ from \w+ to OnlinePartition with state LeaderAndIsr\(leader=\d.*\)|Partition \S+ state changed to \(Leader:-?\d+,ISR:\d.*\) after removing replica \d+ from the ISR) \(state\.change\.logger\)$`)
 
 func TestTheStateChangeLog(t *testing.T) {
+	t.Parallel()
 	name := filepath.Join(t.TempDir(), "state-change.log")
 	p := launch(t, "lab", "--headless", "--state-change-log", name)
 	awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) })

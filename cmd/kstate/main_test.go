@@ -231,6 +231,7 @@ func TestTheTableOfCommands(t *testing.T) {
 }
 
 func TestStateOfEveryReport(t *testing.T) {
+	t.Parallel()
 	files, err := filepath.Glob(reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d report trees: %v", len(files), err)
@@ -346,6 +347,7 @@ func loadReport(t *testing.T, name string) *state.File {
 }
 
 func TestALiveClusterIsSeenAsItsFile(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"04-delete-decommissioned-broker.json", "45-wide-cluster-counts.json", "62-state-znode-unparsable.json"} {
 		addr := serve(t, loadReport(t, name))
 		live := kstate(t, "state", "--json", "--zookeeper", addr)

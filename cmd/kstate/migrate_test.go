@@ -60,6 +60,7 @@ func TestMigrateCheckOfASecuredCluster(t *testing.T) {
 
 // A live cluster gives the same answers as its saved tree.
 func TestMigrateCheckOfALiveCluster(t *testing.T) {
+	t.Parallel()
 	files, err := filepath.Glob(migrationTrees + "*.json")
 	if err != nil {
 		t.Fatal(err)

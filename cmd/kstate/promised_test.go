@@ -93,6 +93,7 @@ func commandLine(line string) (name string, args []string) {
 }
 
 func TestPromisedFields(t *testing.T) {
+	t.Parallel()
 	var facts []string
 	for _, line := range onEachTree {
 		name, args := commandLine(line)

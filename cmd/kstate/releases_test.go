@@ -191,6 +191,7 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 }
 
 func TestStoredScenarios(t *testing.T) {
+	t.Parallel()
 	eachStored(t, "*.kstate", 2, func(t *testing.T, path string) { kstate(t, "run", "--quiet", path).check(t, exitOK, "", "") })
 }
 

@@ -171,6 +171,7 @@ func TestReplayFromBeforeTheLogs(t *testing.T) {
 }
 
 func TestHistoryAndBundle(t *testing.T) {
+	t.Parallel()
 	const change, logs = "0x57  broker 2  leader none -> 2", "../../internal/debug/replay/testdata/kafka-3.9.2/broker-1/"
 	file := filepath.Join(t.TempDir(), "bundle.zip")
 	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).check(t, exitOK, change, "")

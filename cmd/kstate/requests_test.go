@@ -347,6 +347,7 @@ var recordedRequests = []struct {
 // kstate must send the same requests to brokers as Kafka's own controller, in each step.
 // The order doesn't matter.
 func TestControlAsksWhatKafkaAsks(t *testing.T) {
+	t.Parallel()
 	for _, r := range recordedRequests {
 		t.Run(r.release, func(t *testing.T) { asksAsKafka(t, keeper(t).Addr(), r.release, r.protocol) })
 	}

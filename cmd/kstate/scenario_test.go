@@ -21,6 +21,7 @@ func writeScript(t *testing.T, text string) string {
 
 // Checks the output and exit code of kstate run.
 func TestRun(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("-short: no labs")
 	}

@@ -58,6 +58,7 @@ func TestOnlyControlHasLimits(t *testing.T) {
 
 // Each answer changes with the setting, from a file and from a live cluster alike.
 func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
+	t.Parallel()
 	const minISR, unclean = "min.insync.replicas=3", model.UncleanSetting + "=true"
 	for _, c := range []struct{ tree, line, setting, want string }{
 		{"two-of-three-in-sync", "audit", minISR, refusesProducers},

@@ -65,6 +65,7 @@ func TestWhyOfKstateAsTheController(t *testing.T) {
 
 // Explains every subject of each report's tree. Text and JSON must agree.
 func TestWhyOfEveryReport(t *testing.T) {
+	t.Parallel()
 	files, err := filepath.Glob(reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d report trees: %v", len(files), err)

@@ -193,6 +193,7 @@ func copyEndsAs(t *testing.T, shown *model.Frame, opt TimeOptions, want *model.V
 
 // The simulation has faults, admin requests beside the events, and inputs that overtake results.
 func TestAForkIsBeforeTheSameStepAtEveryRecord(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(rounds.Of(1, 6)) {
 		file := filepath.Join(t.TempDir(), "journal")
 		w, err := journal.Create(journal.Options{Path: file, Header: journal.Header{Mode: model.LabMode}})

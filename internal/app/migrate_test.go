@@ -17,6 +17,7 @@ import (
 )
 
 func TestWatchTellsOfAMigration(t *testing.T) {
+	t.Parallel()
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: d.Cluster().Addr(), Gate: zkwatch.ReadOnly()})

@@ -107,6 +107,7 @@ func TestAControllerThatDoesNotAnswer(t *testing.T) {
 
 // What a controller may leave for long is no silence.
 func TestWhatIsNoSilence(t *testing.T) {
+	t.Parallel()
 	s, l := withController(t)
 	// What the controller must do is done before it could be asked for.
 	s.set("/brokers/topics/t/partitions/1/state", `{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`)

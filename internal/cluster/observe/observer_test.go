@@ -180,6 +180,7 @@ func TestNothingIsPolled(t *testing.T) {
 }
 
 func TestALostConnectionAgesTheFrame(t *testing.T) {
+	t.Parallel()
 	s := newStage(t)
 	before := time.Now().UnixMilli()
 	s.away.Store(true)

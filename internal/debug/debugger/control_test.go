@@ -25,6 +25,7 @@ func controlled(t *testing.T, deadMan time.Duration) (*outside, *front, *atomic.
 // A held controller goes on when no command came for that long; each command
 // begins the time anew, and no time runs while there is nothing to hold.
 func TestTheDeadManTimer(t *testing.T) {
+	t.Parallel()
 	o, f, clock := controlled(t, 20*time.Second)
 	f.Do(model.Pause{})
 	f.await("it is paused", paused)

@@ -267,6 +267,7 @@ func TestPauseHoldsAndContinueRuns(t *testing.T) {
 
 // Each grain holds at the steps of it and of coarser ones, and at no other. Transitions stand alone.
 func TestStepsByGrain(t *testing.T) {
+	t.Parallel()
 	for _, grain := range []model.Grain{model.EventGrain, model.BatchGrain, model.TransitionGrain, model.IOGrain} {
 		o := newOutside(1)
 		options := o.options()
