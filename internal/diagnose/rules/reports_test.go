@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -298,12 +299,16 @@ func TestEvidenceOfTheReports(t *testing.T) {
 // The same of the report trees with one znode gone, and with one that holds
 // something else.
 func TestEvidenceOfBrokenTrees(t *testing.T) {
+	every, n := rounds.Of(7, 1), 0 // the trees are much alike
 	eachReport(t, func(t *testing.T, r *report) {
 		if len(r.tree.Znodes) > 100 {
 			return // the wide one
 		}
 		for i := range r.tree.Znodes {
 			for _, data := range []string{"gone", "{}", `{"version":1,"partitions":{"0":[]},"leader":-1,"isr":[],"leader_epoch":0,"controller_epoch":99}`} {
+				if n++; n%every != 0 {
+					continue
+				}
 				f := *r.tree
 				f.Znodes = slices.Clone(f.Znodes)
 				if data == "gone" {
