@@ -130,7 +130,9 @@ func TestTheNextScenario(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("delete-topic")
 	o, _ := openScenario(t, "delete-topic", text)
-	o.play("D|'orders|enter|~Goal reached.*x next|7|enter|x|enter|~Goal: Unblock the deletion|esc|~1 deletion blocked|~f start broker 3|f|enter|~Goal reached")
+	o.play("D|'orders|enter|~Goal reached.*x next|7|enter|x|enter|~Goal: Unblock the deletion|esc")
+	o.until("the situation", func() bool { return o.frame.Scenario.Ready })
+	o.play("~1 deletion blocked|~f start broker 3|f|enter|~Goal reached")
 }
 
 // What is done to the copy of an observed cluster never reaches the cluster.
@@ -169,5 +171,7 @@ func TestTheTour(t *testing.T) {
 	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|3|/|'isr<2|enter|~3 of 6")
 	o.play("0|space|~PAUSED|D|'clicks|enter|~next: begin|space|5|~@1 Successful @3 Offline")
 	o.play("w|~Fix: start broker 3|f|~if broker 3 is gone.*loses records of audit-0|G|~enter copies it|esc")
-	o.play("1|~f start broker 3|f|enter|~2 topics.*f elect the preferred|f|enter|~would change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
+	o.play("1|~f start broker 3|f|enter")
+	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
+	o.play("~2 topics.*f elect the preferred|f|enter|~would change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
 }
