@@ -35,7 +35,7 @@ type story struct {
 
 const (
 	oneDown    = "kill broker 1|expect eventually broker 1 down|"
-	unbalanced = oneDown + "start broker 1|expect eventually isr orders-0 1,2,3|expect eventually isr orders-1 1,2,3|"
+	unbalanced = oneDown + "expect eventually isr orders-0 2,3|expect eventually isr orders-1 2,3|start broker 1|expect eventually isr orders-0 1,2,3|expect eventually isr orders-1 1,2,3|"
 	offline    = "create topic u assignment 1,2|expect eventually isr u-0 1,2|kill broker 2|expect eventually isr u-0 1|" + oneDown + "start broker 2|expect eventually isr orders-0 2,3|expect eventually isr orders-1 2,3"
 )
 
