@@ -78,6 +78,7 @@ type Finding struct {
 	Endpoint   string   `json:"endpoint,omitempty"`
 	Count      int      `json:"count,omitempty"`
 	Candidates []string `json:"candidates,omitempty"` // chroots that have a cluster
+	*Reported           // nil unless the brokers were asked
 }
 
 // About is the subject to explain for a finding.

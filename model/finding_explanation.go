@@ -70,6 +70,7 @@ type Evidence struct {
 	Version *int32 `json:"version"`
 	Missing bool   `json:"missing"`
 	Says    string `json:"says"`
+	Broker  *int32 `json:"broker,omitempty"` // that was asked, instead of a Path
 }
 
 // ReplicaVerdict is one replica, and whether it can be elected. A nil
@@ -239,6 +240,8 @@ func (l *explanationLines) cause(c *Cause, answered bool) {
 // String is the path with its version and what it says.
 func (e *Evidence) String() string {
 	switch {
+	case e.Broker != nil:
+		return "asked broker " + strconv.Itoa(int(*e.Broker)) + ": " + e.Says
 	case e.Path == "":
 		return "memory: " + e.Says
 	case e.Missing:
