@@ -15,7 +15,7 @@ type Read func(*model.Call) model.Result
 // is no error. It is one if there is no listener to use, if the bootstrap servers belong to another cluster,
 // or if ZooKeeper can't be read again.
 func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read) (state.BrokerAnswers, error) {
-	answers := state.BrokerAnswers{At: time.Now().UnixMilli(), Brokers: map[int32]*state.BrokerAnswer{}}
+	answers := state.BrokerAnswers{At: time.Now().UnixMilli(), ControllerEpoch: cluster.View().Epoch, Brokers: map[int32]*state.BrokerAnswer{}}
 	r := &round{Prober: p, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}
 	if r.view.KRaft || len(r.view.Brokers()) == 0 { // there are no registrations to go by
 		return state.BrokerAnswers{}, nil

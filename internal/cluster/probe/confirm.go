@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,9 @@ import (
 	"kstate/internal/config"
 	"kstate/model"
 )
+
+// ErrNoSecondRead is wrapped by the error that ZooKeeper has failed meanwhile.
+var ErrNoSecondRead = errors.New("ZooKeeper can't be read again, to compare it with the brokers")
 
 // confirm reads the znodes again, and puts into the brokers' answers what the second look has shown, as far as
 // they are still the same. It returns the disputes.
@@ -69,7 +73,7 @@ func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
 	now := state.NewCluster(r.cluster.Config())
 	for _, z := range znodes {
 		if _, refusedBefore := r.cluster.ZnodeError(z.Path); z.Err != "" && !refusedBefore {
-			return nil, fmt.Errorf("ZooKeeper can't be read again, to compare it with the brokers: %w", err)
+			return nil, fmt.Errorf("%w: %w", ErrNoSecondRead, err)
 		}
 		now.Apply(z)
 	}

@@ -15,8 +15,10 @@ type BrokerAnswers struct {
 	At int64 `json:"at"` // when they were asked, in ms since 1970
 	// Brokers has an entry for each broker that was registered then.
 	Brokers map[int32]*BrokerAnswer `json:"brokers"`
-	// Disputes are what the brokers say of partitions on which none of them agrees with the znodes.
-	Disputes []Belief `json:"disputes,omitempty"`
+	// Disputes are what the brokers say of partitions on which none of them agrees with the znodes. They end
+	// with this ControllerEpoch: a new controller tells the brokers what the znodes have.
+	ControllerEpoch int32    `json:"controller_epoch"`
+	Disputes        []Belief `json:"disputes,omitempty"`
 	// Bootstrapped tells that a bootstrap server has answered, at an address that no broker advertises.
 	Bootstrapped bool `json:"bootstrapped,omitempty"`
 	// Sampled tells that each broker was asked about the leaders of only some topics.

@@ -98,6 +98,14 @@ func (s *Cluster) Holds(o Observed) bool {
 	return l != nil && l.PartitionEpoch == o.Version && !s.cluster.IsQueued(o.Topic)
 }
 
+// Disputes lists what the brokers say, where none of them agrees with the znodes.
+func (s *Cluster) Disputes() []Belief {
+	if s.answers.ControllerEpoch != s.cluster.Epoch {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.answers.Disputes), func(x Belief) bool { return !s.Holds(x.Observed) })
+}
+
 // StaleOn lists what a broker wrongly tells its clients.
 func (s *Cluster) StaleOn(id int32) (list []Belief) {
 	if b := s.Answer(id); b != nil {
@@ -110,6 +118,12 @@ func (s *Cluster) StaleOn(id int32) (list []Belief) {
 	return list
 }
 
+// IsStale tells whether StaleOn lists anything.
+func (s *Cluster) IsStale(id int32) bool {
+	b := s.Answer(id)
+	return b != nil && slices.ContainsFunc(b.Stale, func(x Belief) bool { return s.Holds(x.Observed) })
+}
+
 // Unfit says why a broker that is up must not be made a leader. It is empty if nothing that the brokers
 // have said speaks against it.
 func (s *Cluster) Unfit(id int32) string {
@@ -120,7 +134,7 @@ func (s *Cluster) Unfit(id int32) string {
 		return fmt.Sprintf("broker %d does not answer", id)
 	case b.Contact == Unreachable && s.answers.Reached():
 		return fmt.Sprintf("broker %d can't be reached at %s", id, b.Address)
-	case slices.ContainsFunc(b.Stale, func(x Belief) bool { return s.Holds(x.Observed) }):
+	case s.IsStale(id):
 		return fmt.Sprintf("broker %d does not hear from the controller", id)
 	}
 	return ""
