@@ -26,6 +26,10 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding) error {
 	o.field("controller", describeController(s.Controller()))
 	o.text(",\n ")
 	o.field("live_brokers", append([]int32{}, s.View().Live()...))
+	o.text(",\n ")
+	o.field("brokers_asked", s.BrokerAnswers().Asked())
+	o.text(",\n ")
+	o.field("not_known", append([]string{}, s.BrokerAnswers().NotKnown()...))
 	o.object("topics", func(next func(name string)) {
 		for status := range s.Topics() {
 			next(status.Name)

@@ -39,8 +39,9 @@ type Broker struct {
 	Epoch     *int64            `json:"epoch"`
 	State     model.BrokerState `json:"state"`
 	Endpoints []string          `json:"endpoints"`
-	Replicas  int               `json:"replicas"` // assigned to it
-	Leads     int               `json:"leads"`    // partitions whose state znode says that it leads
+	Replicas  int               `json:"replicas"`         // assigned to it
+	Leads     int               `json:"leads"`            // partitions whose state znode says that it leads
+	Answer    *BrokerAnswer     `json:"answer,omitempty"` // if it was asked
 }
 
 // Counts has the number of partitions and replicas in each state.
@@ -108,7 +109,7 @@ func BuildState(s *state.Cluster, mode, source string) *State {
 	st := &State{Mode: mode, Source: source, Controller: describeController(s.Role()), Counts: countsOf(s.View()), Health: s.Health(),
 		Deletion: deletionOf(s), Brokers: []Broker{}, Unreadable: []Unreadable{}, cluster: s}
 	for _, b := range s.Brokers() {
-		entry := Broker{ID: b.ID, State: b.State, Endpoints: b.Endpoints, Replicas: b.Replicas, Leads: b.Leads}
+		entry := Broker{ID: b.ID, State: b.State, Endpoints: b.Endpoints, Replicas: b.Replicas, Leads: b.Leads, Answer: describeAnswer(s.Answer(b.ID))}
 		if s.IsRegistered(b.ID) {
 			entry.Epoch = &b.Epoch
 		}

@@ -20,6 +20,7 @@ func (st *State) WriteText(w io.Writer, limit int) error {
 	t.line("source\t%s (%s)", model.Printable(st.Source), st.Mode)
 	t.line("controller\t%s", st.Controller.text())
 	st.brokersText(t)
+	st.answersText(t)
 	st.countsText(t)
 	st.deletionText(t, limit)
 	st.partitionsText(t, limit)

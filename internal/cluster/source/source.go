@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
@@ -51,6 +52,9 @@ func (s File) Cluster(context.Context) (*state.Cluster, error) { return state.Cl
 type Live struct {
 	ZooKeeper zkwatch.Options
 	Given     *config.Broker // may be nil
+	Brokers   *probe.Prober  // nil if they are not to be asked
+	// OnUnasked is told if some brokers could not be asked. It must be set if Brokers is.
+	OnUnasked func(why string)
 }
 
 func (l Live) String() string {
@@ -60,6 +64,13 @@ func (l Live) String() string {
 
 // Cluster implements Source.
 func (l Live) Cluster(ctx context.Context) (*state.Cluster, error) {
+	if l.Brokers != nil {
+		snap, err := l.Snapshot(ctx, ControllerZnodes)
+		if err != nil {
+			return nil, err
+		}
+		return state.ClusterOf(snap), nil
+	}
 	conn, err := Connect(ctx, l.ZooKeeper)
 	if err != nil {
 		return nil, err
@@ -159,7 +170,7 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 	if err := ReadACLs(ctx, conn, snap); err != nil {
 		return nil, err
 	}
-	return snap.With(l.Given), nil
+	return l.askBrokers(ctx, conn, snap.With(l.Given))
 }
 
 // maxGuarded is for how many partitions without a leader the access control lists are read.

@@ -1,0 +1,89 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// BrokerAnswer is what a broker has said of itself.
+type BrokerAnswer struct {
+	Contact state.Contact `json:"contact"`
+	Address string        `json:"address,omitempty"`
+	Error   string        `json:"error,omitempty"`
+	Release string        `json:"release,omitempty"`
+	Dirs    []LogDir      `json:"log_dirs"` // null if they are not known
+}
+
+// LogDir is one of a broker's log directories. A null field is unknown.
+type LogDir struct {
+	Path   string `json:"path"`
+	Failed bool   `json:"failed"`
+	Logs   int    `json:"logs"`
+	Bytes  int64  `json:"bytes"` // of these logs
+	Total  *int64 `json:"total_bytes"`
+	Usable *int64 `json:"usable_bytes"`
+}
+
+func describeAnswer(b *state.BrokerAnswer) *BrokerAnswer {
+	if b == nil {
+		return nil
+	}
+	out := &BrokerAnswer{Contact: b.Contact, Address: b.Address, Error: b.Err, Release: b.ReleaseText()}
+	for _, d := range b.Dirs {
+		dir := LogDir{Path: d.Path, Failed: d.Failed}
+		if d.Total != state.Unknown {
+			dir.Total, dir.Usable = &d.Total, &d.Usable
+		}
+		out.Dirs = append(out.Dirs, dir)
+	}
+	for _, logs := range b.Logs {
+		for _, log := range logs {
+			if log.Dir != state.Unknown {
+				out.Dirs[log.Dir].Logs++
+				out.Dirs[log.Dir].Bytes += log.Bytes
+			}
+		}
+	}
+	return out
+}
+
+// answersText has a line for each log directory, and for each broker that has named none.
+func (st *State) answersText(t *textReport) {
+	answers := st.cluster.BrokerAnswers()
+	if !answers.Asked() {
+		return
+	}
+	t.section("what the brokers say:")
+	t.line("  id\tcontact\trelease\tlog directory")
+	for _, b := range st.Brokers {
+		a := b.Answer
+		if a == nil {
+			continue
+		}
+		head := fmt.Sprintf("  %d\t%s\t%s", b.ID, a.Contact, cmp.Or(a.Release, "-"))
+		if a.Dirs == nil {
+			t.line("%s\t%s", head, model.Printable(cmp.Or(a.Error, "not known")))
+		}
+		for _, d := range a.Dirs {
+			t.line("%s\t%s", head, model.Printable(d.text()))
+			head = "  \t\t"
+		}
+	}
+	for _, line := range answers.NotKnown() {
+		t.line("  not known: %s", model.Printable(line))
+	}
+}
+
+func (d *LogDir) text() string {
+	if d.Failed {
+		return d.Path + " has FAILED"
+	}
+	text := fmt.Sprintf("%s: %s, %s", d.Path, model.Plural(d.Logs, "log"), model.ByteSize(d.Bytes))
+	if d.Total != nil {
+		text += fmt.Sprintf("; %s of %s free", model.ByteSize(*d.Usable), model.ByteSize(*d.Total))
+	}
+	return text
+}
