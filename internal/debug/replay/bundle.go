@@ -32,6 +32,7 @@ const (
 const (
 	firstBundleFormat    = 1
 	settingsBundleFormat = 2 // has broker_settings, and a tree file of format 2
+	answersBundleFormat  = 3 // has a tree file of format 3
 )
 
 // Versions say what has made a bundle, and of what.
@@ -46,10 +47,14 @@ type Versions struct {
 }
 
 // describe fills in what depends on the cluster.
-func (v *Versions) describe(c state.Config) {
+func (v *Versions) describe(snap *state.Snapshot) {
+	c := snap.Config
 	v.Format, v.Protocol, v.Given = firstBundleFormat, c.ProtocolName(), c.Settings.Saved()
 	if v.Given != nil {
 		v.Format = settingsBundleFormat
+	}
+	if snap.Brokers.Asked() {
+		v.Format = answersBundleFormat
 	}
 	v.Settings = []model.SettingValue{
 		{Name: config.DeleteTopicEnable, Value: strconv.FormatBool(c.DeleteTopicEnable())},
@@ -92,7 +97,8 @@ func (b *Bundle) Write(w io.Writer) error {
 	if shown.Config, err = m.config(b.Snapshot.Config); err != nil {
 		return err
 	}
-	b.Versions.describe(shown.Config)
+	shown.Brokers = m.answers(b.Snapshot.Brokers)
+	b.Versions.describe(shown)
 	out := zip.NewWriter(w)
 	add := func(name string, write func(io.Writer) error) error {
 		w, err := out.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.UnixMilli(b.Versions.Made)})
@@ -173,7 +179,7 @@ func playBundle(p *Player, path string) error {
 	defer files.Close()
 	var v Versions
 	data, err := fs.ReadFile(files, versionsFile)
-	if err = cmp.Or(err, json.Unmarshal(data, &v)); err != nil || v.Format != firstBundleFormat && v.Format != settingsBundleFormat {
+	if err = cmp.Or(err, json.Unmarshal(data, &v)); err != nil || v.Format < firstBundleFormat || v.Format > answersBundleFormat {
 		return cmp.Or(err, fmt.Errorf("it has format %d; use kstate %s or newer", v.Format, model.Printable(v.Kstate)))
 	}
 	if p.given, err = v.Given.Broker(bundleSource); err != nil {

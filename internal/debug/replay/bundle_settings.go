@@ -14,7 +14,7 @@ const bundleSource = "the bundle"
 func (m *mask) config(c state.Config) (state.Config, error) {
 	saved := c.Settings.Saved()
 	if saved != nil && m.on() {
-		maps.DeleteFunc(saved.Values, func(name, text string) bool { return name != config.Protocol && !harmless.MatchString(text) })
+		maps.DeleteFunc(saved.Values, mayNameSomething)
 	}
 	given, err := saved.Broker(bundleSource)
 	listener := m.listener(c.Listener())
