@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -22,6 +23,7 @@ type Administrator struct {
 	Planner *Planner
 	Audit   *Audit          // Change.Run opens it if it is nil
 	Brokers *client.Client  // nil if kstate can only write znodes
+	Probe   *probe.Prober   // nil if the brokers are not asked for a plan
 	Saved   *state.Snapshot // what the Planner reads if Conn is nil
 }
 
@@ -52,6 +54,9 @@ func (a *Administrator) Close() {
 
 // Plan makes a plan for a command of the dashboard, without changing anything yet.
 func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
+	if err := a.AskBrokers(); err != nil {
+		return nil, err
+	}
 	switch c := c.(type) {
 	case model.CreateTopic:
 		return a.Planned(a.Planner.CreateTopic(c))

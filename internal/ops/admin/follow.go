@@ -36,10 +36,11 @@ type Progress struct {
 // leads.
 type ElectionOutcome struct {
 	model.TopicPartition
-	Leader int32
-	ISR    []int32
-	Error  string
-	Why    string
+	Leader   int32
+	ISR      []int32
+	Error    string
+	Why      string
+	Verified bool // the leader has answered as one
 }
 
 // Follower tells how far a change is, from one survey after the other.

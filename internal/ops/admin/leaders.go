@@ -102,13 +102,14 @@ func (d *draft) toElect(s model.Strategy, topic string, partitions []int32, want
 	total = len(all)
 	all = slices.DeleteFunc(all, func(c candidate) bool { return wanted != nil && !wanted(c.replicas) })
 	needed, stateless := d.preview(s, all)
+	needed = d.withoutUnfitLeaders(needed)
 	var failing []model.TopicPartition
 	for i := range needed {
 		if needed[i].Error != model.ErrNone {
 			failing = append(failing, needed[i].TopicPartition)
 		}
 		list = append(list, needed[i].TopicPartition)
-		d.expect("%s: %s", needed[i].TopicPartition, outcome(&needed[i]))
+		d.expect("%s: %s%s", needed[i].TopicPartition, outcome(&needed[i]), d.loss(&needed[i]))
 	}
 	if len(failing) > 0 {
 		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), model.FirstOf(failing, listed, ", "))

@@ -97,7 +97,7 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 	opt.Wrote()
 	if c.answer != nil {
 		if end := c.answer(); end != nil {
-			if end.Result != Done {
+			if c.a.verifyLeaders(end); end.Result != Done {
 				return end, errors.New(end.Text)
 			}
 			return end, nil
@@ -117,6 +117,7 @@ func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
+	c.a.verifyLeaders(&end)
 	text := end.State + ": " + end.Text
 	switch {
 	case end.Result == Done:

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -35,7 +36,9 @@ type Planner struct {
 	Settings Settings          // what is not in the tree
 	Draw     func() model.Uuid // for topic ids, and for the first broker of a placement; nil for random ones
 
-	made atomic.Uint64
+	made    atomic.Uint64
+	asked   *state.Cluster // with the brokers' answers; nil if there are none
+	unasked string         // why some are missing
 }
 
 // Plan is a plan for the operator, with what kstate needs to follow it.
@@ -141,6 +144,9 @@ func (d *draft) done() (*Plan, error) {
 	p := d.plan
 	if p.Refused() != "" || p.Nothing != "" {
 		p.drop()
+	}
+	if len(p.Writes) > 0 || p.Ask != nil {
+		d.warnOfBrokers()
 	}
 	if len(p.Writes) > 0 {
 		d.note("kstate writes to ZooKeeper itself, so the brokers' policies and Kafka's ACLs are not asked")
@@ -249,9 +255,8 @@ func (d *draft) checkSize() {
 	}
 }
 
-// brokers are the registered brokers, by id. If a registration cannot be read, the broker
-// has no rack.
-// brokers are those that are up. kstate's own controller is none, although it may be registered.
+// brokers are those that are up, by id. kstate's own controller is none, although it may be registered.
+// If a registration cannot be read, the broker has no rack.
 func (d *draft) brokers() []model.Broker {
 	if d.live != nil {
 		return d.live

@@ -23,7 +23,7 @@ func (a *Administrator) preflight(p *Plan) error {
 	if err != nil {
 		return err
 	}
-	f = f.With(a.Planner.Settings.Broker)
+	f = f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.answers())
 	if wrote(p, model.OpDelete, model.ControllerPath) {
 		s := state.ClusterOf(f)
 		if err := checkFailover(p, f, s); err != nil || p.Refused() != "" {

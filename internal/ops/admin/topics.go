@@ -37,6 +37,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	for _, figure := range model.Balance(assignment, brokers) {
 		d.expect("%s", figure)
 	}
+	d.warnOfOldLogs(c.Topic)
 	d.parents(cfg.Path)
 	if cfg.Missing {
 		d.create(cfg.Path, model.EncodeConfig(c.Config))

@@ -1,0 +1,148 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// leadTimeout is how long a new leader may take to hear of its election.
+const leadTimeout = 5 * time.Second
+
+// notServing is the error of a partition whose new leader refuses to lead.
+const notServing = "LEADER_NOT_SERVING"
+
+// AskBrokers lets the next plan know what the brokers say now, or what a saved cluster has of that. If they can't
+// be asked, the plan warns of it.
+func (a *Administrator) AskBrokers() error {
+	p, snap := a.Planner, a.Saved
+	p.asked, p.unasked = nil, ""
+	if snap == nil && a.Probe != nil {
+		read, err := source.ReadSnapshot(a.Ctx, a.Conn, zkwatch.DefaultPaths(), nil)
+		if err != nil {
+			return err
+		}
+		read = read.With(p.Settings.Broker)
+		answers, err := a.Probe.Ask(a.Ctx, read, state.ClusterOf(read), a.Conn.Do)
+		if err != nil {
+			p.unasked = "the brokers could not be asked: " + err.Error()
+			return a.Ctx.Err()
+		}
+		snap = read.WithAnswers(answers)
+	}
+	if snap != nil && snap.Brokers.Asked() {
+		p.asked, p.unasked, p.Settings.Broker = state.ClusterOf(snap), snap.Brokers.Unasked(), snap.Config.Settings
+	}
+	return nil
+}
+
+// answers is what the brokers have said for this plan.
+func (p *Planner) answers() state.BrokerAnswers {
+	if p.asked == nil {
+		return state.BrokerAnswers{}
+	}
+	return p.asked.BrokerAnswers()
+}
+
+// unfit is state.Cluster.Unfit.
+func (d *draft) unfit(broker int32) string {
+	if d.p.asked == nil {
+		return ""
+	}
+	return d.p.asked.Unfit(broker)
+}
+
+// warnOfBrokers names those that would not do their part of any change.
+func (d *draft) warnOfBrokers() {
+	if d.p.unasked != "" {
+		d.warn("%s", d.p.unasked)
+	}
+	for _, id := range d.p.answers().IDs() {
+		if why := d.unfit(id); why != "" {
+			d.warn("%s. See: kstate why broker %d --ask-brokers", why, id)
+		}
+	}
+}
+
+// withoutUnfitLeaders leaves out the elections of brokers that would not lead. If nothing is left, the plan is refused.
+func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) []model.PreviewResult {
+	const what = "the new leaders answer, and hear from the controller"
+	if len(needed) > 0 && d.p.asked == nil && d.p.unasked == "" {
+		d.note("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
+	}
+	byBroker := map[int32][]model.TopicPartition{}
+	needed = slices.DeleteFunc(needed, func(r model.PreviewResult) bool {
+		unfit := r.Error == model.ErrNone && d.unfit(r.Verdict.Leader) != ""
+		if unfit {
+			byBroker[r.Verdict.Leader] = append(byBroker[r.Verdict.Leader], r.TopicPartition)
+		}
+		return unfit
+	})
+	for _, id := range d.p.answers().IDs() {
+		switch list := byBroker[id]; {
+		case list == nil:
+		case len(needed) == 0:
+			d.check(what, false, "%s, so nobody could write to %s afterwards", d.unfit(id), model.FirstOf(list, listed, ", "))
+		default:
+			d.warn("%s left out, because %s: %s", model.Plural(len(list), "partition"), d.unfit(id), model.FirstOf(list, listed, ", "))
+		}
+	}
+	return needed
+}
+
+// loss is the end of the line about an unclean election, if the brokers have said how long their logs are.
+func (d *draft) loss(r *model.PreviewResult) string {
+	if d.p.asked == nil || r.Error != model.ErrNone || !r.Verdict.Unclean {
+		return ""
+	}
+	if f, known := d.p.asked.Furthest(r.TopicPartition, r.Verdict.Leader); known {
+		return "; " + f.String()
+	}
+	return ""
+}
+
+// warnOfOldLogs is for a new topic: its replicas would meet the logs of an earlier one with its name.
+func (d *draft) warnOfOldLogs(topic string) {
+	answers := d.p.answers()
+	ids := slices.DeleteFunc(answers.IDs(), func(id int32) bool { return len(answers.Brokers[id].Strays[topic]) == 0 })
+	for _, id := range ids {
+		d.warn("broker %d still has logs of an earlier topic %s: it would refuse the new partitions, or serve the old records. See: kstate why broker %[1]d --ask-brokers", id, topic)
+	}
+}
+
+// verifyLeaders asks the leaders of an election whether they lead, and corrects its outcome.
+func (a *Administrator) verifyLeaders(end *Progress) {
+	leaders := map[model.TopicPartition]int32{}
+	for _, o := range end.Leads {
+		if o.Error == "" && o.Leader != model.NoLeader {
+			leaders[o.TopicPartition] = o.Leader
+		}
+	}
+	if a.Probe == nil || len(leaders) == 0 {
+		return
+	}
+	doubts := a.Probe.NotLeading(a.Ctx, a.Planner.answers(), leaders, leadTimeout)
+	var refused []model.TopicPartition
+	for i := range end.Leads {
+		o := &end.Leads[i]
+		_, elected := leaders[o.TopicPartition]
+		switch doubt, doubted := doubts[o.TopicPartition]; {
+		case !elected:
+		case !doubted:
+			o.Verified = true
+		case doubt.Refuses:
+			o.Error, o.Why, refused = notServing, doubt.Why, append(refused, o.TopicPartition)
+		default:
+			o.Why = "not verified: " + doubt.Why
+		}
+	}
+	if refused != nil {
+		end.State, end.Result = "partly", Partly
+		end.Text += fmt.Sprintf("; but nobody can write to %s, because the new leader does not lead", model.FirstOf(refused, listed, ", "))
+	}
+}
