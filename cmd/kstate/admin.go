@@ -15,7 +15,7 @@ func adminCommand() *cobra.Command {
 With --headless nobody can confirm, so nothing is written. Unclean elections and cancelling a reassignment need --bootstrap-server.`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
 		RunE:    running(runAdmin),
-	}, zookeeperFlags(), writeFlags(), recordingFlags(), bootstrapFlags(), dashboardFlags())
+	}, zookeeperFlags(), writeFlags(), recordingFlags(), requestFlags(), dashboardFlags())
 }
 
 func runAdmin(inv *invocation) error {
@@ -37,6 +37,9 @@ func runAdmin(inv *invocation) error {
 		if a.Brokers, err = openBrokers(inv); err != nil {
 			return err
 		}
+	}
+	if a.Probe, err = proberOf(inv); err != nil {
+		return err
 	}
 	if a.Audit, err = admin.OpenAudit(inv.text("audit-log")); err != nil {
 		return err

@@ -25,8 +25,9 @@ func auditCommand() *cobra.Command {
 
 Each fix was tried on a copy in memory. docs/findings.md explains the kinds of findings, and kstate why says more about one topic, partition or broker.
 
-Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or the topics could not be read, or what ZooKeeper shows may be old.`,
+Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or the topics could not be read, what ZooKeeper shows may be old, or a broker could not be asked.`,
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
+  kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,
 		RunE: running(runAudit),
 	}, sourceFlags(), jsonFlag(),
@@ -74,7 +75,7 @@ func runAudit(inv *invocation) error {
 	if inv.has("json") {
 		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings)
 	} else {
-		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.number("limit", defaultNames), clusterFlags(inv, from))
+		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.number("limit", defaultNames), clusterFlags(inv, from)+askingArguments(inv, a.Snapshot.Brokers))
 	}
 	if err == nil {
 		err = source.Doubtful(from.String(), a.Cluster)

@@ -12,16 +12,20 @@ import (
 	"kstate/internal/kafka/security"
 )
 
-// bootstrapFlags say how to reach the brokers. They are for requests that can't be made by
-// writing a znode.
-func bootstrapFlags() flags {
-	return slices.Concat(
-		text("bootstrap-server", "HOST:PORT[,...]", "ask the controller over Kafka's protocol instead of writing to ZooKeeper"),
-		file("command-config", "FILE", "client settings for --bootstrap-server, as for Kafka's tools: security.protocol, sasl.mechanism, sasl.jaas.config, ssl.* with stores in PEM"))
+// requestFlags are askFlags for a command that can also send its change to the controller. That is for what
+// can't be done by writing a znode.
+func requestFlags() flags {
+	return askFlagsWith("ask the brokers too, and send the change to the controller over Kafka's protocol instead of writing to ZooKeeper")
 }
 
-// openBrokers reads the settings. It doesn't connect yet.
-func openBrokers(inv *invocation) (*client.Client, error) {
+// clientFlags say how to reach the brokers.
+func clientFlags(bootstrapUsage string) flags {
+	return slices.Concat(
+		text("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage),
+		file("command-config", "FILE", "client settings for the brokers, as for Kafka's tools: security.protocol, sasl.mechanism, sasl.jaas.config, ssl.* with stores in PEM"))
+}
+
+func bootstrapServers(inv *invocation) ([]string, error) {
 	var servers []string
 	if _, after, login := strings.Cut(inv.text("bootstrap-server"), "@"); login { // don't repeat what may be a password
 		return nil, inv.misuse("--bootstrap-server ...@%s: must be HOST:PORT[,...], and a login stands in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
@@ -33,13 +37,30 @@ func openBrokers(inv *invocation) (*client.Client, error) {
 		}
 		servers = append(servers, strings.TrimSpace(s))
 	}
+	return servers, nil
+}
+
+func clientChannel(inv *invocation) (security.Channel, error) {
 	settings, err := propertiesOf(inv, "command-config")
 	if err != nil {
-		return nil, err
+		return security.Channel{}, err
 	}
 	how, err := security.ClientChannel(settings)
 	if err != nil {
-		return nil, fmt.Errorf("--command-config %s: %w", inv.text("command-config"), err)
+		return how, fmt.Errorf("--command-config %s: %w", inv.text("command-config"), err)
+	}
+	return how, nil
+}
+
+// openBrokers reads the settings. It doesn't connect yet.
+func openBrokers(inv *invocation) (*client.Client, error) {
+	servers, err := bootstrapServers(inv)
+	if err != nil {
+		return nil, err
+	}
+	how, err := clientChannel(inv)
+	if err != nil {
+		return nil, err
 	}
 	c, err := client.New(servers, how)
 	if err != nil {

@@ -75,10 +75,11 @@ type outcomeJSON struct {
 }
 
 type electionJSON struct {
-	Leader *int32  `json:"leader"`
-	ISR    []int32 `json:"isr"`
-	Error  *string `json:"error"`
-	Why    string  `json:"why,omitempty"`
+	Leader   *int32  `json:"leader"`
+	ISR      []int32 `json:"isr"`
+	Error    *string `json:"error"`
+	Why      string  `json:"why,omitempty"`
+	Verified bool    `json:"verified,omitempty"` // the leader has answered as one
 }
 
 func planAsJSON(p *model.Plan) *planJSON {
@@ -148,9 +149,14 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 		return err
 	}
 	if inv.has("bootstrap-server") {
-		a.Brokers, err = openBrokers(inv)
+		if a.Brokers, err = openBrokers(inv); err != nil {
+			return err
+		}
 	}
-	return err
+	if a.Probe, err = proberOf(inv); err != nil {
+		return err
+	}
+	return a.AskBrokers()
 }
 
 func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) error {
@@ -268,7 +274,7 @@ func (c *change) noteElections(list []admin.ElectionOutcome) {
 		if c.report.Elections == nil {
 			c.report.Elections = map[string]*electionJSON{}
 		}
-		j := &electionJSON{ISR: o.ISR, Why: o.Why}
+		j := &electionJSON{ISR: o.ISR, Why: o.Why, Verified: o.Verified}
 		if o.Leader != model.NoLeader {
 			j.Leader = &o.Leader
 		}
@@ -280,6 +286,8 @@ func (c *change) noteElections(list []admin.ElectionOutcome) {
 			switch {
 			case o.Error != "":
 				text = o.Error + ": " + o.Why
+			case o.Verified:
+				text += ", and it leads"
 			case o.Why != "":
 				text += "; " + o.Why
 			}

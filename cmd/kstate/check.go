@@ -2,10 +2,12 @@ package main
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/model"
 )
@@ -14,7 +16,7 @@ func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
 		Short: "Say in one line whether the cluster is healthy, or whether a broker may be stopped",
-		Long: `This is for monitors and scripts. With --if-down, kstate stops the broker on a copy in memory and looks at what the controller then does. Give a broker's server.properties with --properties: ZooKeeper does not show min.insync.replicas. Without it, the answer says what it assumes, and there is none if a partition would be left with one replica in sync.
+		Long: `This is for monitors and scripts. With --if-down, kstate stops the broker on a copy in memory and looks at what the controller then does. ZooKeeper does not show min.insync.replicas: give --ask-brokers, or a broker's server.properties with --properties. Without either, the answer says what it assumes, and there is none if a partition would be left with one replica in sync.
 
 Exit codes: 0 healthy, or safe to stop; 1 there is no such broker; 2 not healthy, or not safe; 3 kstate could not find out.
 
@@ -31,12 +33,14 @@ With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are onl
 
 // checked is the result of a check.
 type checked struct {
-	Healthy bool                   `json:"healthy"`
-	Verdict string                 `json:"verdict"`
-	Assumed string                 `json:"assumed,omitempty"` // what Healthy rests on, and kstate was not told
-	Found   map[model.Severity]int `json:"findings"`
-	Health  model.Health           `json:"health"`
-	IfDown  *audit.Outage          `json:"if_down,omitempty"`
+	Healthy      bool                   `json:"healthy"`
+	Verdict      string                 `json:"verdict"`
+	Assumed      string                 `json:"assumed,omitempty"` // what Healthy rests on, and kstate was not told
+	BrokersAsked bool                   `json:"brokers_asked"`
+	NotKnown     []string               `json:"not_known,omitempty"` // what they have not told
+	Found        map[model.Severity]int `json:"findings"`
+	Health       model.Health           `json:"health"`
+	IfDown       *audit.Outage          `json:"if_down,omitempty"`
 }
 
 func check(inv *invocation) error {
@@ -74,6 +78,7 @@ func check(inv *invocation) error {
 // healthOf judges the findings. With errorsOnly, warnings don't count.
 func healthOf(a *audit.Result, errorsOnly bool) *checked {
 	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Cluster.Health()}
+	c.BrokersAsked, c.NotKnown = a.Snapshot.Brokers.Asked(), a.Snapshot.Brokers.NotKnown()
 	var counts []model.Finding
 	for _, f := range a.Findings {
 		if _, ok := c.Found[f.Severity]; ok {
@@ -105,6 +110,9 @@ func (c *checked) passed() bool {
 func (c *checked) write(inv *invocation) error {
 	out := inv.console.out
 	verdict := c.Verdict
+	if c.Healthy && !c.BrokersAsked {
+		verdict += " as far as ZooKeeper shows"
+	}
 	if c.Assumed != "" {
 		verdict += ", assuming that " + c.Assumed
 	}
@@ -113,6 +121,9 @@ func (c *checked) write(inv *invocation) error {
 		if o.Safe {
 			verdict = fmt.Sprintf("broker %d may be stopped: %s", o.Broker, o.Reason)
 		}
+	}
+	if c.passed() {
+		verdict += c.limits()
 	}
 	switch {
 	case inv.has("json"):
@@ -124,4 +135,15 @@ func (c *checked) write(inv *invocation) error {
 	}
 	_, err := fmt.Fprintln(out, model.Printable(verdict))
 	return err
+}
+
+// limits is the end of a verdict that says yes: what was not looked at.
+func (c *checked) limits() string {
+	switch {
+	case !c.BrokersAsked:
+		return "; " + state.NotAsked
+	case len(c.NotKnown) > 0:
+		return "; not known: " + strings.Join(c.NotKnown, "; ")
+	}
+	return ""
 }

@@ -83,7 +83,7 @@ type invocation struct {
 	command *cobra.Command
 	args    []string
 	given   map[string][]string // values by flag name, in their order
-	unsure  []string            // why the cluster that was read may have been another; see openPast and readsStaleData
+	unsure  []string            // why what was read may not be the cluster as it is; see openPast and doubt
 }
 
 func invocationOf(c *cobra.Command, args []string) *invocation {

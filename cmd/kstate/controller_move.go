@@ -13,5 +13,5 @@ func controllerMoveCommand() *cobra.Command {
 		Long:    "ZooKeeper decides which broker it is. The new controller reads the whole tree and then updates all brokers. kstate tries that on a copy first, and refuses if no other broker could become the controller." + changeDetail,
 		Example: `  kstate controller move --zookeeper zk1:2181/kafka`,
 		RunE:    running(func(inv *invocation) error { return runChange(inv, (*admin.Planner).MoveController) }),
-	}, changeFlags())
+	}, askFlags(), changeFlags())
 }

@@ -19,9 +19,9 @@ func electPreviewCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "preview",
 		Short: "Show who would be elected, and why",
-		Long: `kstate copies the tree, lets a controller take over the copy, and runs the election there. The cluster is not touched. Below each partition, you see which replicas could lead it, and why the others cannot. For a partition without a leader, you see what the next election does by itself, and whether that loses records (in JSON: pending).
+		Long: `kstate copies the tree, lets a controller take over the copy, and runs the election there. The cluster is not touched. Below each partition, you see which replicas could lead it, and why the others cannot. For a partition without a leader, you see what the next election does by itself, and whether that loses records (in JSON: pending). If the brokers are asked, you also see where each log ends, how many records an unclean election loses at least, and which leader is not advised.
 
-Exit codes: 0 every partition gets a new leader; 2 some do not, or need no election.`,
+Exit codes: 0 every partition gets a new leader; 2 some do not, need no election, or would get one that can't lead.`,
 		Example: `  kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
 		RunE:    running(electPreview),
 	},
@@ -89,22 +89,26 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	whatif.NotePending(elections, state.ClusterOf(f), tps)
+	now := state.ClusterOf(f)
+	whatif.NotePending(elections, now, tps)
+	whatif.NoteAnswers(elections, now, tps)
 	if inv.has("json") {
-		err = writeJSON(inv.console.out, map[string]any{"strategy": strategy.String(), "elections": elections})
+		err = writeJSON(inv.console.out, map[string]any{"strategy": strategy.String(), "elections": elections, "brokers_asked": f.Brokers.Asked()})
 	} else {
-		err = writeElections(inv.console.out, elections)
+		err = writeElections(inv.console.out, elections, f.Brokers.Asked())
 	}
-	if err == nil && slices.ContainsFunc(slices.Collect(maps.Values(elections)), func(e *whatif.Election) bool { return e.Error != nil }) {
+	if err == nil && slices.ContainsFunc(slices.Collect(maps.Values(elections)), func(e *whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
 		err = &exitCode{code: exitFound}
 	}
 	return err
 }
 
-func writeElections(w io.Writer, elections map[string]*whatif.Election) error {
+func writeElections(w io.Writer, elections map[string]*whatif.Election, asked bool) error {
+	elects := false
 	for _, name := range slices.Sorted(maps.Keys(elections)) {
 		e := elections[name]
-		text, candidates := electionText(e), e.Candidates
+		elects = elects || e.Leader != nil
+		text, candidates := electionText(e)+e.Prospect.Text(), e.Candidates
 		if e.Pending != nil {
 			text, candidates = pendingText(e), e.Pending.Candidates
 		}
@@ -117,7 +121,11 @@ func writeElections(w io.Writer, elections map[string]*whatif.Election) error {
 			}
 		}
 	}
-	return nil
+	if asked || !elects {
+		return nil
+	}
+	_, err := fmt.Fprintln(w, "ZooKeeper does not show whether the new leaders can lead; "+state.NotAsked+".")
+	return err
 }
 
 func electionText(e *whatif.Election) string {
@@ -140,6 +148,7 @@ func pendingText(e *whatif.Election) string {
 	if e.Pending.LosesRecords {
 		text += ", which is not in sync: records that it lacks are LOST"
 	}
+	text += e.Pending.Prospect.Text()
 	if e.Error == nil {
 		text += ". After that: " + electionText(e)
 	}

@@ -22,7 +22,7 @@ func electRunCommand() *cobra.Command {
 		toggle("all", "all partitions"),
 		topicFlag("the partitions of this topic"),
 		repeated(number("partition", "N", 0, unbounded, "only this partition of the topic")),
-		bootstrapFlags(), changeFlags())
+		requestFlags(), changeFlags())
 }
 
 func strategyWords() (words []string) {

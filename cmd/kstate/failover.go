@@ -28,7 +28,7 @@ Exit codes: 0 the controller starts; 2 no controller can start on this tree.`,
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
 		RunE:    running(failover),
 	},
-		sourceFlags(),
+		znodeFlags(), settingsFlags(),
 		file("steps", "FILE", "then perform the steps in this JSON file"),
 		jsonFlag(),
 		number("limit", "N", 0, unbounded, "show at most N of each kind (default 40; 0: all)"))

@@ -71,11 +71,7 @@ func migrateCheck(inv *invocation) error {
 }
 
 // brokerFlags say how to ask the brokers what ZooKeeper does not show.
-func brokerFlags() flags {
-	return slices.Concat(
-		text("bootstrap-server", "HOST:PORT[,...]", "also ask the brokers what ZooKeeper does not show"),
-		file("command-config", "FILE", "client settings for --bootstrap-server, as for Kafka's tools: security.protocol, sasl.mechanism, sasl.jaas.config, ssl.* with stores in PEM"))
-}
+func brokerFlags() flags { return clientFlags("also ask the brokers what ZooKeeper does not show") }
 
 // askedBrokers is nil without --bootstrap-server.
 func askedBrokers(inv *invocation) (*client.Client, error) {

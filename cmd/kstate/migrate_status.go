@@ -31,7 +31,7 @@ Exit codes: 0 all is well, or --until was reached; 2 something strikes later unl
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 600000`,
 		RunE: running(migrateStatus),
-	}, sourceFlags(), brokerFlags(),
+	}, znodeFlags(), settingsFlags(), brokerFlags(),
 		word("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait until the copy is done, until all brokers run in KRaft mode, or until you may finalize"),
 		number("timeout", "MS", 0, unbounded, "how long to wait with --until (default 0: no limit)"), jsonFlag())
 }

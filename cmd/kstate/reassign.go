@@ -28,7 +28,7 @@ func reassignCommand() *cobra.Command {
 		toggle("cancel", "cancel the running moves of these partitions; needs --bootstrap-server"),
 		toggle("list", "list the running moves"),
 		toggle("verify", "show how far the moves of these partitions are"),
-		bootstrapFlags(), changeFlags())
+		requestFlags(), changeFlags())
 }
 
 func reassign(inv *invocation) error {

@@ -22,7 +22,7 @@ import (
 )
 
 // sourceFlags say which cluster to read, and what its znodes don't show.
-func sourceFlags() flags { return slices.Concat(znodeFlags(), settingsFlags()) }
+func sourceFlags() flags { return slices.Concat(znodeFlags(), askFlags(), settingsFlags()) }
 
 // znodeFlags say where the znodes come from. Exactly one source must be given.
 func znodeFlags() flags {
@@ -104,11 +104,19 @@ func sourceOf(inv *invocation) (source.Source, error) {
 
 // sourceWith is the cluster in the flags, with these settings. Call oneSource first.
 func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
+	if !inv.has("zookeeper") {
+		if err := noBrokersFromFiles(inv); err != nil {
+			return nil, err
+		}
+	}
 	switch {
 	case inv.has("tree"):
 		snap, err := loadTree(inv)
 		if err != nil {
 			return nil, err
+		}
+		if why := snap.Brokers.Unasked(); why != "" {
+			inv.doubt(why)
 		}
 		return source.File{Saved: snap.With(given)}, nil
 	case inv.has("zookeeper-data"):
@@ -120,14 +128,22 @@ func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
 		return past, nil
 	}
 	opt, err := zookeeperOptions(inv)
+	if err != nil {
+		return nil, err
+	}
 	opt.OnReadOnly = inv.readsStaleData
-	return source.Live{ZooKeeper: opt, Given: given}, err
+	brokers, err := proberOf(inv)
+	return source.Live{ZooKeeper: opt, Given: given, Brokers: brokers, OnUnasked: inv.doubt}, err
 }
 
-// readsStaleData warns of a server that has no quorum. The command then ends with exit code 3,
-// unless it finds something worse.
+// readsStaleData warns of a server that has no quorum.
 func (inv *invocation) readsStaleData(server string) {
-	why := fmt.Sprintf("ZooKeeper %s has no quorum and is in read-only mode, so its data may be stale", server)
+	inv.doubt(fmt.Sprintf("ZooKeeper %s has no quorum and is in read-only mode, so its data may be stale", server))
+}
+
+// doubt warns that what was read may not be all. The command then ends with exit code 3, unless it finds
+// something worse.
+func (inv *invocation) doubt(why string) {
 	if !slices.Contains(inv.unsure, why) {
 		inv.unsure = append(inv.unsure, why)
 		inv.say(why)

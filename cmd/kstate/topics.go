@@ -40,7 +40,7 @@ func topicsListCommand() *cobra.Command {
 			}
 			return src.close(report.WriteTopicList(inv.console.out, list))
 		}),
-	}, sourceFlags(), topicFlags(), jsonFlag())
+	}, znodeFlags(), settingsFlags(), topicFlags(), jsonFlag())
 }
 
 func topicsDescribeCommand() *cobra.Command {
@@ -52,7 +52,7 @@ func topicsDescribeCommand() *cobra.Command {
 		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
   kstate topics describe --unavailable-partitions --tree tree.json`,
 		RunE: running(describeTopics),
-	}, sourceFlags(), topicFlags(),
+	}, znodeFlags(), settingsFlags(), topicFlags(),
 		toggle("unavailable-partitions", "only partitions that are not online"),
 		toggle("under-replicated-partitions", "only partitions with replicas that are out of sync"),
 		text("where", "FILTER", "only partitions that match, as in 'isr<3 broker:2'; the screen has the same filters (docs/filters.md)"),

@@ -23,7 +23,7 @@ func topicsCreateCommand() *cobra.Command {
 		number("replication-factor", "N", 1, 32767, "number of replicas of each partition"),
 		assignmentFlag(),
 		repeated(text("config", "KEY=VALUE", "a setting of the topic")),
-		changeFlags())
+		askFlags(), changeFlags())
 }
 
 func topicsAlterCommand() *cobra.Command {
@@ -36,7 +36,7 @@ func topicsAlterCommand() *cobra.Command {
 	},
 		topicFlag("name of the topic"),
 		number("partitions", "N", 1, unbounded, "new number of partitions, the old ones included"),
-		assignmentFlag(), changeFlags())
+		assignmentFlag(), askFlags(), changeFlags())
 }
 
 func topicsDeleteCommand() *cobra.Command {
@@ -48,7 +48,7 @@ func topicsDeleteCommand() *cobra.Command {
 --cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. Another broker becomes the controller, because the present one remembers the deletion.` + changeDetail,
 		Example: `  kstate topics delete --topic orders --zookeeper zk1:2181/kafka`,
 		RunE:    running(deleteTopics),
-	}, repeated(topicFlag("name of the topic")), toggle("cancel", "keep the topic"), changeFlags())
+	}, repeated(topicFlag("name of the topic")), toggle("cancel", "keep the topic"), askFlags(), changeFlags())
 }
 
 func assignmentFlag() flags {

@@ -19,7 +19,7 @@ const whyDetail = `Each cause comes with its evidence (path, version and content
 
 Exit codes: 0 nothing is blocked or unavailable, although there may be problems (kstate check judges those); 1 there is no such name; 2 something is blocked or unavailable, or audit finds an error in the topic, the broker or the controller itself; 3 the evidence could not be read.`
 
-// whyCommand explains one subject, using only the znodes.
+// whyCommand explains one subject.
 func whyCommand() *cobra.Command {
 	return newGroup("why", "Explain what is wrong, and how to fix it",
 		whyOne(model.TopicSubject, " TOPIC", " orders", topicNames, "Explain why the deletion of a topic is stuck, or what is wrong with its partitions"),
@@ -66,7 +66,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	src := &readCluster{survey: a.Cluster, name: from.String(), stderr: inv.console.err}
 	e, explainErr := a.Explain(subject)
 	if explainErr == nil {
-		e.Flags = clusterFlags(inv, from)
+		e.Flags = clusterFlags(inv, from) + askingArguments(inv, f.Brokers)
 		if inv.has("json") {
 			a.AddRemedies(e.Problems)
 			err = rules.WriteJSON(inv.console.out, e)

@@ -88,13 +88,26 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 	if assumed := s.Assumed(); assumed != "" {
 		fmt.Fprintln(out, "Assuming that "+assumed+".")
 	}
-	if len(list) == 0 {
-		fmt.Fprintln(out, "Nothing is wrong.")
-	}
 	for _, p := range paragraphs(list) {
 		p.block(names, flags).Print(out)
 	}
+	writeVerdict(out, s.BrokerAnswers(), len(list) == 0)
 	return out.Flush()
+}
+
+// writeVerdict ends an audit with what was looked at, and what not.
+func writeVerdict(out io.Writer, answers state.BrokerAnswers, nothingFound bool) {
+	switch {
+	case nothingFound && answers.Asked():
+		fmt.Fprintln(out, "Nothing is wrong in ZooKeeper, or in what the brokers say.")
+	case nothingFound:
+		fmt.Fprintln(out, "ZooKeeper shows nothing wrong; "+state.NotAsked+".")
+	case !answers.Asked():
+		fmt.Fprintln(out, "\n"+sentence(state.NotAsked)+".")
+	}
+	for _, line := range answers.NotKnown() {
+		fmt.Fprintln(out, "Not known: "+model.Printable(line)+".")
+	}
 }
 
 // block words a paragraph, with its remedies.

@@ -13,13 +13,14 @@ import (
 // Election is the result of an election for one partition: a leader and its ISR, or an
 // error. Candidates are the replicas that the strategy has looked at, in this order.
 type Election struct {
-	Leader     *int32            `json:"leader"`
-	ISR        []int32           `json:"isr"`
-	Error      *string           `json:"error"`
-	Why        string            `json:"why,omitempty"` // in words, with an error
-	OldLeader  *int32            `json:"old_leader"`
-	Unclean    bool              `json:"unclean,omitempty"`
-	Candidates []model.Candidate `json:"candidates"`
+	Leader     *int32      `json:"leader"`
+	ISR        []int32     `json:"isr"`
+	Error      *string     `json:"error"`
+	Why        string      `json:"why,omitempty"` // in words, with an error
+	OldLeader  *int32      `json:"old_leader"`
+	Unclean    bool        `json:"unclean,omitempty"`
+	Candidates []Candidate `json:"candidates"`
+	Prospect
 	// Pending is the election that the takeover has already held, if the partition has no leader now.
 	Pending *PendingElection `json:"pending,omitempty"`
 }
@@ -27,9 +28,10 @@ type Election struct {
 // PendingElection is what a controller does by itself, at its next election, with a partition that has
 // no leader.
 type PendingElection struct {
-	Leader       int32             `json:"leader"`
-	LosesRecords bool              `json:"loses_records"`
-	Candidates   []model.Candidate `json:"candidates"` // as they are now
+	Leader       int32       `json:"leader"`
+	LosesRecords bool        `json:"loses_records"`
+	Candidates   []Candidate `json:"candidates"` // as they are now
+	Prospect
 }
 
 // NotePending adds to elections on a copy what the takeover before them has changed. now is the
@@ -42,7 +44,7 @@ func NotePending(elections map[string]*Election, now *state.Cluster, tps []model
 	})
 	for _, r := range engine.Preview(now.View(), model.NoIBP, model.OfflineStrategy, offline, unclean) {
 		if e := elections[r.TopicPartition.String()]; r.Error == model.ErrNone && r.Verdict.New != nil {
-			e.Pending = &PendingElection{Leader: r.Verdict.New.Leader, LosesRecords: r.Verdict.Unclean, Candidates: r.Verdict.Candidates}
+			e.Pending = &PendingElection{Leader: r.Verdict.New.Leader, LosesRecords: r.Verdict.Unclean, Candidates: candidatesOf(&r.Verdict)}
 		}
 	}
 }
@@ -91,7 +93,7 @@ func (c *Copy) Elect(s model.Strategy, tps []model.TopicPartition) (map[string]*
 }
 
 func show(p *model.PreviewResult) *Election {
-	e := &Election{Candidates: p.Verdict.Candidates, Unclean: p.Verdict.Unclean, Why: p.Why}
+	e := &Election{Candidates: candidatesOf(&p.Verdict), Unclean: p.Verdict.Unclean, Why: p.Why}
 	if p.OldLeader != model.NoLeader {
 		e.OldLeader = &p.OldLeader
 	}

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/probe"
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// askFlags let a command ask the brokers what ZooKeeper does not show.
+func askFlags() flags { return askFlagsWith("ask the brokers too, at the listener of these addresses") }
+
+// askFlagsWith is askFlags for a command in which --bootstrap-server means more.
+func askFlagsWith(bootstrapUsage string) flags {
+	return slices.Concat(
+		toggle("ask-brokers", "ask the brokers too, at the addresses in their registrations: whether they answer and lead, and what is on their disks. That only reads"),
+		text("listener-name", "NAME", "ask them at this listener (default: the first with the security.protocol of --command-config)"),
+		toggle("ask-everything", "ask every broker about every topic; on a large cluster, the default is the topics that changed last and a share of the others"),
+		clientFlags(bootstrapUsage))
+}
+
+// askingFlags are those that only make sense if the brokers are asked, and so imply it.
+var askingFlags = []string{"ask-brokers", "listener-name", "ask-everything"}
+
+// proberOf is nil unless the flags say to ask the brokers.
+func proberOf(inv *invocation) (*probe.Prober, error) {
+	if inv.command.Flags().Lookup("ask-brokers") == nil || !slices.ContainsFunc(askingFlags, inv.has) && !inv.has("bootstrap-server") {
+		return nil, nil
+	}
+	p := &probe.Prober{Listener: inv.text("listener-name"), Everything: inv.has("ask-everything")}
+	var err error
+	if inv.has("bootstrap-server") {
+		if p.Bootstrap, err = bootstrapServers(inv); err != nil {
+			return nil, err
+		}
+	}
+	p.Channel, err = clientChannel(inv)
+	return p, err
+}
+
+// noBrokersFromFiles refuses to ask the brokers about a saved cluster: they may be another one's by now.
+// A plan may still name --bootstrap-server, to show the request that it would send.
+func noBrokersFromFiles(inv *invocation) error {
+	if inv.command.Flags().Lookup("ask-brokers") == nil {
+		return nil
+	}
+	if slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server") && !inv.has("dry-run") && !inv.has("list") && !inv.has("verify") {
+		return inv.misuse("the brokers can only be asked with --zookeeper. To have their answers in a file: kstate export --ask-brokers")
+	}
+	return nil
+}
+
+// askingArguments let a suggested command ask the brokers as this one does. They leave out --bootstrap-server,
+// which would change how some commands write.
+func askingArguments(inv *invocation, answers state.BrokerAnswers) (arguments string) {
+	if !answers.Asked() || !inv.has("zookeeper") {
+		return ""
+	}
+	arguments = " --ask-brokers"
+	if ids := answers.IDs(); len(ids) > 0 && (inv.has("listener-name") || inv.has("bootstrap-server")) {
+		arguments += " --listener-name " + model.QuoteTopic(answers.Brokers[ids[0]].Listener)
+	}
+	if inv.has("command-config") {
+		arguments += " --command-config " + model.QuoteTopic(inv.text("command-config"))
+	}
+	return arguments
+}

@@ -1,0 +1,94 @@
+package whatif
+
+import (
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Candidate is a replica in an election, with what its broker has said. Those fields are nil if that is not known.
+type Candidate struct {
+	model.Candidate
+	LogEnd        *int64 `json:"log_end_offset,omitempty"`
+	MetadataStale *bool  `json:"metadata_stale,omitempty"`
+	Unfit         string `json:"unfit,omitempty"` // why it must not be elected, whatever ZooKeeper shows
+}
+
+func (c *Candidate) String() string {
+	text := c.Candidate.String()
+	if c.LogEnd != nil {
+		text += fmt.Sprintf("; its log ends at offset %d", *c.LogEnd)
+	}
+	if c.Unfit != "" {
+		text += "; but " + c.Unfit
+	}
+	return text
+}
+
+func candidatesOf(v *model.Verdict) (list []Candidate) {
+	for _, c := range v.Candidates {
+		list = append(list, Candidate{Candidate: c})
+	}
+	return list
+}
+
+// Prospect is what the brokers' answers say of the winner of an election.
+type Prospect struct {
+	NotAdvised string `json:"not_advised,omitempty"` // why
+	// Furthest and Lost are those of state.Furthest, for an unclean election.
+	Furthest *int32 `json:"furthest,omitempty"`
+	Lost     *int64 `json:"records_lost_at_least,omitempty"`
+
+	loss string
+}
+
+// Text is the end of a sentence about the election.
+func (p *Prospect) Text() (text string) {
+	if p.loss != "" {
+		text += "; " + p.loss
+	}
+	if p.NotAdvised != "" {
+		text += "; NOT ADVISED: " + p.NotAdvised
+	}
+	return text
+}
+
+// NoteAnswers adds to elections what the brokers have said. Call NotePending first.
+func NoteAnswers(elections map[string]*Election, now *state.Cluster, tps []model.TopicPartition) {
+	if !now.BrokerAnswers().Asked() {
+		return
+	}
+	for _, tp := range tps {
+		e := elections[tp.String()]
+		noteCandidates(e.Candidates, now, tp)
+		if e.Leader != nil {
+			e.Prospect = prospectOf(now, tp, *e.Leader, e.Unclean)
+		}
+		if p := e.Pending; p != nil {
+			noteCandidates(p.Candidates, now, tp)
+			p.Prospect = prospectOf(now, tp, p.Leader, p.LosesRecords)
+		}
+	}
+}
+
+func noteCandidates(list []Candidate, now *state.Cluster, tp model.TopicPartition) {
+	for i := range list {
+		c := &list[i]
+		if end, known := now.LogEnd(c.Broker, tp); known {
+			c.LogEnd = &end
+		}
+		if stale := now.IsStale(c.Broker); stale || now.BrokerAnswers().Knows(c.Broker, state.AboutLeaders) {
+			c.MetadataStale = &stale
+		}
+		c.Unfit = now.Unfit(c.Broker)
+	}
+}
+
+func prospectOf(now *state.Cluster, tp model.TopicPartition, leader int32, unclean bool) Prospect {
+	p := Prospect{NotAdvised: now.Unfit(leader)}
+	if f, known := now.Furthest(tp, leader); known && unclean {
+		p.Furthest, p.Lost, p.loss = &f.Broker, &f.Lost, f.String()
+	}
+	return p
+}
