@@ -152,3 +152,5 @@ func seePartition(tp model.TopicPartition) []advice {
 }
 
 func seeTopic(name string) []advice { return advise("kstate why topic " + model.QuoteTopic(name)) }
+
+func seeBroker(id int32) []advice { return advise(fmt.Sprintf("kstate why broker %d", id)) }

@@ -232,6 +232,9 @@ func (c *Checker) OfFrame(f *model.Frame) []model.Finding {
 // Join adds the findings of a frame to those of the znodes, which they correct.
 func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 	held, said := map[string]bool{}, map[Kind]bool{}
+	ofFrame = slices.DeleteFunc(slices.Clone(ofFrame), func(f model.Finding) bool { // the broker itself has said more
+		return f.Is(BrokerSilent, LogDirOffline) && slices.ContainsFunc(ofZnodes, func(x model.Finding) bool { return x.Kind == f.Kind && *x.Broker == *f.Broker })
+	})
 	for i := range ofFrame {
 		f := &ofFrame[i]
 		said[KindOf(f)] = true

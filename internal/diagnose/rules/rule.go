@@ -71,7 +71,8 @@ var (
 
 // The rules refer to functions that read the table, so it can't be the value of its declaration.
 func init() {
-	all = slices.Concat(controllerRules, migrationRules, brokerRules, addressRules, vendorRules, topicRules, partitionRules, rackRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, screenRules)
+	all = slices.Concat(controllerRules, migrationRules, brokerRules, addressRules, contactRules, diskRules, vendorRules,
+		topicRules, partitionRules, servingRules, rackRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, screenRules)
 	for i := range all {
 		byKind[all[i].Kind] = &all[i]
 	}

@@ -214,7 +214,7 @@ var brokerRules = []Rule{
 		Many:  "failed log directories were reported, and the controller has not read that yet",
 		Cluster: func(r *finder) {
 			for _, n := range r.dirFailures() {
-				r.add(model.Finding{Broker: &n.broker, Path: n.path}, "broker %d reported a failed log directory, and the controller has not read that yet", n.broker)
+				r.add(model.Finding{Broker: &n.broker, Path: n.path, Because: logDirRoot(n.broker)}, "broker %d reported a failed log directory, and the controller has not read that yet", n.broker)
 			}
 		},
 		Since: sinceItsZnode,
@@ -244,6 +244,18 @@ func (c *Checker) firstDown(ids []int32) string {
 		}
 	}
 	return ""
+}
+
+// firstOffline is firstDown for the replicas of a partition. These may also be in a failed log directory, or on a
+// broker that is up and of no use.
+func (c *Checker) firstOffline(tp model.TopicPartition, ids []int32) string {
+	if root := c.firstDown(ids); root != "" {
+		return root
+	}
+	if i := slices.IndexFunc(ids, func(id int32) bool { return c.view.OnOfflineDir(id, tp) }); i >= 0 {
+		return logDirRoot(ids[i])
+	}
+	return c.firstOutOfAction(ids...)
 }
 
 // Unregistered lists the ids that have replicas and no znode below /brokers/ids. A broker in KRaft mode

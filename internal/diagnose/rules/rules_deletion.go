@@ -32,8 +32,11 @@ var deletionRules = []Rule{
 			default:
 				if blockers[0].Kind == state.DownBroker {
 					f.Because = because(blockers[0].Broker)
+					if r.view.IsLive(blockers[0].Broker) {
+						f.Because = logDirRoot(blockers[0].Broker)
+					}
 				}
-				r.add(f, "the deletion of %s waits for %s", name, model.FirstOf(blockers, numbersShown, ", "))
+				r.addLogsOnDisk(r.add(f, "the deletion of %s waits for %s", name, model.FirstOf(blockers, numbersShown, ", ")))
 			}
 		}),
 		Frame: checkHeldDeletions,
@@ -55,7 +58,7 @@ var deletionRules = []Rule{
 		Means: "a topic is being deleted", Many: "topics are being deleted",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			if len(blockers) == 0 && len(r.unreachableHosts(name)) == 0 {
-				r.add(model.Finding{Topic: name}, "%s is being deleted; if this takes more than a few seconds, check the controller", name)
+				r.addLogsOnDisk(r.add(model.Finding{Topic: name}, "%s is being deleted; if this takes more than a few seconds, check the controller", name))
 			}
 		}),
 		Since:   sinceRequested,
@@ -148,7 +151,7 @@ func checkHeldDeletions(r *finder, f *model.Frame) {
 func failedDir(t *model.Topic) string {
 	for _, p := range t.Partitions() {
 		if i := slices.IndexFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.OfflineDir }); i >= 0 {
-			return rootOf(LogDirOffline, p.Replicas[i].Broker)
+			return logDirRoot(p.Replicas[i].Broker)
 		}
 	}
 	return ""

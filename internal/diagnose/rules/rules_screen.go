@@ -6,10 +6,8 @@ import (
 	"kstate/model"
 )
 
-// Kinds of findings that need kstate's own controller, or the lab.
+// Kinds of findings that need the lab.
 const (
-	BrokerSilent    Kind = BrokerNotAnswering
-	LogDirOffline   Kind = OfflineLogDir
 	ControllerRival Kind = "controller-rival"
 	LabFailure      Kind = "lab-failure"
 )
@@ -36,34 +34,6 @@ var screenRules = []Rule{
 				}
 			}
 		},
-	},
-	{
-		Kind: BrokerSilent, Severity: model.SeverityWarning,
-		Means: "only on the screen: a broker has not answered kstate's own controller for 10 s",
-		Frame: func(r *finder, f *model.Frame) {
-			for i := range f.Channels {
-				if id := f.Channels[i].Broker; f.Controller.Self && f.Channels[i].Silent(f.Now) > 0 {
-					r.add(ofBroker(id), "broker %d is up, but does not answer the controller", id).Try = untried(restartBroker(id).Do, model.RestartBroker{Broker: id})
-				}
-			}
-		},
-		Root: kindAndBrokerAsRoot,
-	},
-	{
-		Kind: LogDirOffline, Severity: model.SeverityError,
-		Means: "only on the screen: a broker has told kstate's own controller that a log directory has failed",
-		Frame: func(r *finder, f *model.Frame) {
-			if !f.Controller.Self {
-				return
-			}
-			for _, id := range f.View.LiveOrShuttingDown() {
-				if n := f.View.OnOfflineDirs(id); n > 0 {
-					x := detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
-					x.Try = untried(repairLogDir(id)[0].Do, model.RepairLogDirs{Broker: id}, model.RestartBroker{Broker: id})
-				}
-			}
-		},
-		Root: kindAndBrokerAsRoot,
 	},
 }
 

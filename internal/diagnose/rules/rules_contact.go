@@ -1,0 +1,170 @@
+package rules
+
+import (
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Kinds of findings about brokers that are up for ZooKeeper, and not for their clients or the controller.
+const (
+	BrokerSilent        Kind = BrokerNotAnswering
+	ListenerUnreachable Kind = "listener-unreachable"
+	BrokerMetadataStale Kind = "broker-metadata-stale"
+)
+
+// BrokerOutOfAction are the kinds of findings about a broker that can't take over from another one.
+var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadataStale}
+
+var contactRules = []Rule{
+	{
+		Kind: BrokerSilent, Severity: model.SeverityError,
+		Means: "asked: a registered broker accepts a connection, and answers nothing. On the screen also, as a warning: it has not answered kstate's own controller for 10 s",
+		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
+			if b.Contact != state.Silent {
+				return
+			}
+			f := r.add(ofListener(id, b), "broker %d accepts connections, but answers nothing", id)
+			if r.status().ID == id {
+				detailed(f, "; it is the controller, so no leader or ISR may change")
+			}
+		}),
+		Frame: func(r *finder, f *model.Frame) {
+			for i := range f.Channels {
+				if id := f.Channels[i].Broker; f.Controller.Self && f.Channels[i].Silent(f.Now) > 0 {
+					x := r.add(ofBroker(id), "broker %d is up, but does not answer the controller", id)
+					x.Severity, x.Try = model.SeverityWarning, untried(restartBroker(id).Do, model.RestartBroker{Broker: id})
+				}
+			}
+		},
+		Root: kindAndBrokerAsRoot,
+		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
+			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "%s at %s", b.Err, b.Address))
+			x.Resumes = advise(fmt.Sprintf("check broker %d for a long garbage collection or a hanging disk; if it stays silent, kill it and start it again", id))
+		}),
+	},
+	{
+		Kind: ListenerUnreachable, Severity: model.SeverityWarning,
+		Means: "asked: no connection can be made to the address that a registered broker advertises. That is the way from kstate; others may have another",
+		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
+			if b.Contact == state.Unreachable && r.answers().Reached() {
+				detailed(r.add(ofListener(id, b), "broker %d can't be reached at %s", id, b.Address), ", which it advertises for listener %s: %s", b.Listener, b.Err)
+			}
+		}),
+		Root: kindAndBrokerAsRoot,
+		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
+			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
+			x.Resumes = advise(fmt.Sprintf("if broker %d is running, correct %s in its advertised.listeners, or open the way to that address", id, b.Listener),
+				"if it has just died, wait until its ZooKeeper session ends; the controller then elects other leaders")
+		}),
+	},
+	{
+		Kind: BrokerMetadataStale, Severity: model.SeverityError,
+		Means: "asked: a broker tells its clients something older than the controller does, so the controller's requests don't reach it",
+		Cluster: eachAnswer(func(r *finder, id int32, _ *state.BrokerAnswer) {
+			var names []string
+			for _, belief := range r.znodes.StaleOn(id) {
+				names = append(names, belief.TopicPartition().String())
+			}
+			if names == nil {
+				return
+			}
+			count := model.Plural(len(names), "partition")
+			if r.answers().Sampled {
+				count = "at least " + count
+			}
+			f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: names}}, "broker %d does not hear from the controller", id)
+			detailed(f, ": it gives clients old metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", "))
+		}),
+		Root: kindAndBrokerAsRoot,
+		Explain: ofItsAnswer(func(c *Checker, id int32, _ *state.BrokerAnswer, x *model.Cause) {
+			x.Holds, x.Evidence = true, nil
+			stale := c.znodes.StaleOn(id)
+			for i := range stale[:min(len(stale), FewLines)] {
+				x.Evidence = append(x.Evidence, says(id, "%s", describeBelief(&stale[i])), c.stateEvidence(stale[i].TopicPartition()))
+			}
+			x.Resumes = advise(fmt.Sprintf("repair the connection from the controller (broker %d) to broker %d, which then catches up by itself; controller.log names the error. Until then, run no election towards it", c.status().ID, id),
+				fmt.Sprintf("if that takes long, stop broker %d, so that other replicas lead", id))
+		}),
+	},
+}
+
+// answers is what the brokers have said. A controller's memory has nothing of it.
+func (c *Checker) answers() state.BrokerAnswers {
+	if c.znodes == nil {
+		return state.BrokerAnswers{}
+	}
+	return c.znodes.BrokerAnswers()
+}
+
+// answer is state.Cluster.Answer.
+func (c *Checker) answer(id int32) *state.BrokerAnswer {
+	if c.znodes == nil {
+		return nil
+	}
+	return c.znodes.Answer(id)
+}
+
+// eachAnswer makes a Rule.Cluster of a check of each broker that was asked, and has not restarted since.
+func eachAnswer(check func(r *finder, id int32, b *state.BrokerAnswer)) func(*finder) {
+	return func(r *finder) {
+		for _, id := range r.answers().IDs() {
+			if b := r.answer(id); b != nil {
+				check(r, id, b)
+			}
+		}
+	}
+}
+
+// ofItsAnswer makes a Rule.Explain of a function that needs the answer of the finding's broker.
+func ofItsAnswer(explain func(c *Checker, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*Checker, *model.Finding, *model.Cause) {
+	return func(c *Checker, f *model.Finding, x *model.Cause) {
+		if b := c.answer(*f.Broker); b != nil {
+			explain(c, *f.Broker, b, x)
+		}
+	}
+}
+
+func ofListener(id int32, b *state.BrokerAnswer) model.Finding {
+	return model.Finding{Broker: &id, Reported: &model.Reported{Listener: b.Listener, Address: b.Address}}
+}
+
+// says is evidence from a broker.
+func says(broker int32, format string, args ...any) model.Evidence {
+	return model.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
+}
+
+func describeBelief(b *state.Belief) string {
+	if b.Missing {
+		return "it does not know " + b.TopicPartition().String()
+	}
+	text := fmt.Sprintf("%s has leader %d", b.TopicPartition(), b.Leader)
+	if b.Epoch != state.Unknown {
+		text += fmt.Sprintf(", leader epoch %d", b.Epoch)
+	}
+	return fmt.Sprintf("%s, ISR %s, replicas %s", text, model.IDsOrNone(b.ISR), model.IDsOrNone(b.Replicas))
+}
+
+// outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
+func (c *Checker) outOfAction(id int32) Kind {
+	switch b := c.answer(id); {
+	case b == nil || c.znodes.Unfit(id) == "":
+		return ""
+	case b.Contact == state.Silent:
+		return BrokerSilent
+	case b.Contact == state.Unreachable:
+		return ListenerUnreachable
+	}
+	return BrokerMetadataStale
+}
+
+// firstOutOfAction names the first of these brokers that is up and of no use, for the field Because.
+func (c *Checker) firstOutOfAction(ids ...int32) string {
+	for _, id := range ids {
+		if kind := c.outOfAction(id); kind != "" {
+			return rootOf(kind, id)
+		}
+	}
+	return ""
+}

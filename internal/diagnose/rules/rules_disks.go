@@ -1,0 +1,225 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Kinds of findings about the brokers' disks.
+const (
+	LogDirOffline  Kind = OfflineLogDir
+	StrayReplica   Kind = "stray-replica"
+	DiskNearlyFull Kind = "disk-nearly-full"
+)
+
+// With less of a disk free, in percent, there is a warning, and an error.
+const (
+	nearlyFull = 5
+	full       = 1
+)
+
+var diskRules = []Rule{
+	{
+		Kind: LogDirOffline, Severity: model.SeverityError,
+		Means: "a broker is up, and one of its log directories has failed. Known if the brokers were asked, from an unread notification in ZooKeeper, or by kstate's own controller",
+		Cluster: func(r *finder) {
+			for _, id := range r.view.Live() {
+				checkLogDirs(r, id)
+			}
+		},
+		Frame: func(r *finder, f *model.Frame) {
+			if !f.Controller.Self {
+				return
+			}
+			for _, id := range f.View.LiveOrShuttingDown() {
+				if n := f.View.OnOfflineDirs(id); n > 0 {
+					x := detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
+					x.Try = untried(repairLogDir(id)[0].Do, model.RepairLogDirs{Broker: id}, model.RestartBroker{Broker: id})
+				}
+			}
+		},
+		Root:   func(f *model.Finding) string { return logDirRoot(*f.Broker) },
+		Behind: causeWords(string(LogDirFailureNotified)),
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Holds, x.Resumes = true, repairLogDir(*f.Broker)
+			if f.Reported != nil {
+				x.Evidence = append(x.Evidence, c.logDirEvidence(*f.Broker))
+			}
+		},
+	},
+	{
+		Kind: DiskNearlyFull, Severity: model.SeverityWarning,
+		Means: "asked: less than 5% of the disk of a log directory is free (an error below 1%). Brokers tell that from Kafka 3.3 on", Many: "disks are nearly full",
+		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
+			for _, dir := range b.Dirs {
+				if dir.Failed || dir.Total <= 0 || percentFree(dir) >= nearlyFull {
+					continue
+				}
+				f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir.Path, Bytes: &dir.Usable}}, "a disk of broker %d is nearly full", id)
+				if detailed(f, ": %s has %s of %s free", dir.Path, model.ByteSize(dir.Usable), model.ByteSize(dir.Total)); percentFree(dir) < full {
+					f.Severity = model.SeverityError
+				}
+			}
+		}),
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, c.largestTopics(*f.Broker, f.Dir))}
+			x.Resumes = advise("enlarge the disk, lower the retention of these topics, or move partitions away. A directory that runs full fails, and its replicas go offline")
+		},
+	},
+	{
+		Kind: StrayReplica, Severity: model.SeverityInfo,
+		Means: "asked: a broker has the log of a partition that is not assigned to it. It takes up space, and breaks a later topic with that name", Many: "logs belong to no replica",
+		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
+			for _, tp := range listPartitions(b.Strays) {
+				if log, found := b.FindLog(tp); found && r.znodes.IsStray(id, tp) {
+					f := ofReplica(tp, id)
+					f.Reported = &model.Reported{Dir: dirOf(b, log), Bytes: &log.Bytes}
+					detailed(r.add(f, "broker %d has a stray log of %s", id, tp), ", which is not assigned to it: %s", r.describeLog(id, log))
+				}
+			}
+		}),
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			id, tp := *f.Broker, partitionOf(f)
+			log, _ := c.answers().Log(id, tp)
+			x.Evidence = append(x.Evidence, says(id, "it has a log of %s: %s", tp, c.describeLog(id, log)))
+			x.Resumes = advise(fmt.Sprintf("if nobody needs its records: stop broker %d, remove %s, and start it again", id, c.logPath(id, tp, log)))
+		},
+	},
+}
+
+// checkLogDirs finds the failed directories of a broker that is up.
+func checkLogDirs(r *finder, id int32) {
+	b := r.answer(id)
+	var failed, offline []string
+	if b != nil {
+		for _, dir := range b.Dirs {
+			if dir.Failed {
+				failed = append(failed, dir.Path)
+			}
+		}
+		for _, tp := range listPartitions(b.Offline) {
+			offline = append(offline, tp.String())
+		}
+	}
+	report := func(dir, name string) {
+		f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir, Partitions: offline}}, "%s of broker %d has failed", name, id)
+		if n := len(offline); n > 0 {
+			detailed(f, "; %s on the broker %s offline: %s", model.Plural(n, "replica"), is(n), model.FirstOf(offline, FewLines, ", "))
+		}
+	}
+	for _, dir := range failed {
+		report(dir, "log directory "+dir)
+	}
+	switch {
+	case failed != nil:
+	case offline != nil:
+		report("", "a log directory")
+	case !r.answers().Knows(id, state.AboutLogs) && slices.ContainsFunc(r.dirFailures(), func(n dirFailure) bool { return n.broker == id }):
+		detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; ZooKeeper does not show which replicas it has")
+	}
+}
+
+// logDirRoot names the finding that a broker has a failed log directory, for the field Because.
+func logDirRoot(broker int32) string { return fmt.Sprintf("log-dir:%d", broker) }
+
+// logDirEvidence shows that a broker has a failed log directory.
+func (c *Checker) logDirEvidence(id int32) model.Evidence {
+	b := c.answer(id)
+	if b == nil {
+		return remembers("broker %d reported a failed log directory", id)
+	}
+	if i := slices.IndexFunc(b.Dirs, func(d state.LogDir) bool { return d.Failed }); i >= 0 {
+		return says(id, "its log directory %s has failed", b.Dirs[i].Path)
+	}
+	return says(c.anyAnswering(), "broker %d is up, and has offline replicas", id)
+}
+
+func percentFree(dir state.LogDir) float64 { return 100 * float64(dir.Usable) / float64(dir.Total) }
+
+func listPartitions(byTopic map[string][]int32) (list []model.TopicPartition) {
+	for _, topic := range sorted(byTopic) {
+		for _, n := range byTopic[topic] {
+			list = append(list, model.TP(topic, n))
+		}
+	}
+	return list
+}
+
+// dirOf is the directory of a log; empty if that is not known.
+func dirOf(b *state.BrokerAnswer, log state.Log) string {
+	if log.Dir == state.Unknown {
+		return ""
+	}
+	return b.Dirs[log.Dir].Path
+}
+
+// logPath is the folder of a log on its broker.
+func (c *Checker) logPath(id int32, tp model.TopicPartition, log state.Log) string {
+	return path.Join(dirOf(c.answer(id), log), tp.String())
+}
+
+// describeLog has what is known of a log's size, place and end.
+func (c *Checker) describeLog(id int32, log state.Log) string {
+	var parts []string
+	if log.Bytes != state.Unknown {
+		parts = append(parts, model.ByteSize(log.Bytes)+" in "+dirOf(c.answer(id), log))
+	}
+	if log.End != state.Unknown {
+		parts = append(parts, fmt.Sprintf("ending at offset %d", log.End))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (c *Checker) largestTopics(id int32, dir string) string {
+	b, sizes := c.answer(id), map[string]int64{}
+	for topic, logs := range b.Logs {
+		for _, log := range logs {
+			if dirOf(b, log) == dir {
+				sizes[topic] += log.Bytes
+			}
+		}
+	}
+	topics := sorted(sizes)
+	slices.SortStableFunc(topics, func(x, y string) int { return cmp.Compare(sizes[y], sizes[x]) })
+	for i, topic := range topics {
+		topics[i] = topic + " " + model.ByteSize(sizes[topic])
+	}
+	return cmp.Or(model.FirstOf(topics, FewLines, ", "), "none")
+}
+
+// logsOnDisk lists the logs of a topic that the brokers have named.
+func (c *Checker) logsOnDisk(topic string) (list []model.LogOnDisk) {
+	for _, id := range c.answers().IDs() {
+		b := c.answer(id)
+		if b == nil {
+			continue
+		}
+		for _, log := range b.Logs[topic] {
+			if log.Dir != state.Unknown {
+				list = append(list, model.LogOnDisk{Partition: model.TP(topic, log.Partition).String(), Broker: id, Dir: dirOf(b, log), Bytes: log.Bytes})
+			}
+		}
+	}
+	return list
+}
+
+// addLogsOnDisk tells of a topic that is being deleted what is left of it on the brokers that are up.
+func (c *Checker) addLogsOnDisk(f *model.Finding) {
+	list := c.logsOnDisk(f.Topic)
+	if list == nil {
+		return
+	}
+	var ids []int32
+	var bytes int64
+	for _, log := range list {
+		ids, bytes = append(ids, log.Broker), bytes+log.Bytes
+	}
+	f.Reported = &model.Reported{OnDisk: list}
+	detailed(f, "; %s (%s) %s still on %s", model.Plural(len(list), "log"), model.ByteSize(bytes), is(len(list)), brokers(slices.Compact(ids)))
+}
