@@ -16,7 +16,7 @@ func reassignCommand() *cobra.Command {
 		Short: "Move partitions to other brokers, or list and cancel moves",
 		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a move that is running.
 
---list and --verify only read. --verify ends with exit code 2 if some partitions are not where they should be.` + changeDetail,
+--list and --verify only read; if they ask the brokers, they say how much is copied and how long the rest takes. --verify ends with exit code 2 if some partitions are not where they should be.` + changeDetail,
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
   kstate reassign --list --zookeeper zk1:2181/kafka`,
 		RunE: running(reassign),
@@ -100,6 +100,7 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 	if inv.has("verify") {
 		moves, left = admin.VerifyMoves(src.survey.View(), list)
 	}
+	admin.AddProgress(moves, src.survey)
 	if inv.has("json") {
 		err = writeJSON(inv.console.out, map[string]any{"reassignments": moves})
 	} else {

@@ -133,7 +133,8 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 		e.Answer += ", but " + e.Causes[0].Subject
 	}
 	if c.memory == nil {
-		e.NotKnown = append(e.NotKnown, "whether it is shutting down, and whether a log directory has failed: ZooKeeper does not show that")
+		e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
+		c.unlessAsked(e, "whether it answers, and whether a log directory has failed")
 	}
 	return true
 }

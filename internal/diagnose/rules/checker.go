@@ -58,6 +58,7 @@ type Checker struct {
 	controllerTrouble func() Kind
 	failing           func() (model.TopicPartition, error) // see failingElection
 	harmByController  func() *model.Finding
+	backlogs          func() map[throttledSide][]int64
 	stoppingBrokers   func() []model.Finding
 	localAddresses    func() map[int32]localAddress
 	rackCount         func() int
@@ -98,6 +99,7 @@ func (c *Checker) prepared() *Checker {
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
+	c.backlogs = sync.OnceValue(c.measureBacklogs)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	return c
 }
@@ -160,6 +162,7 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 		e.Answer = fmt.Sprintf("There is no %s %s", s.Kind, model.Printable(s.Name()))
 	}
 	c.nameProblems(e)
+	c.addAnswers(e)
 	c.blind(e)
 	complete(e)
 	return e, nil

@@ -55,7 +55,8 @@ func (c *Checker) partition(e *model.Explanation, tp model.TopicPartition) bool 
 		c.unavailable(e, tp, p)
 	}
 	if c.memory == nil {
-		e.NotKnown = append(e.NotKnown, "whether a replica is on a failed log directory, and whether a broker is shutting down: ZooKeeper does not show that")
+		e.NotKnown = append(e.NotKnown, "whether a broker is shutting down: ZooKeeper does not show that")
+		c.unlessAsked(e, "whether its brokers serve it, and whether a replica is on a failed log directory")
 		if p.State == model.NewPartition {
 			e.NotKnown = append(e.NotKnown, "whether the controller still tries to create the state znode: it does not if it remembers the partition as online")
 		}
@@ -172,6 +173,8 @@ func (c *Checker) candidates(tp model.TopicPartition, p *model.Partition) []mode
 			v.ShuttingDown, v.OfflineDir = new(x.ShuttingDown), new(x.OfflineDir)
 		} else if !v.Live {
 			v.ShuttingDown = new(false) // it has gone
+		} else if x.OfflineDir || c.answers().Knows(x.Broker, state.AboutLeaders) {
+			v.OfflineDir = new(x.OfflineDir)
 		}
 		out = append(out, v)
 	}

@@ -66,6 +66,9 @@ func (c *Checker) explainMove(tp model.TopicPartition, p *model.Partition, x *mo
 		x.Evidence = append(x.Evidence, outages...)
 	case copying:
 		x.Subject += " waits for " + brokers(m.lagging) + " to catch up"
+		if progress := c.Progress(tp, m.lagging); progress != nil {
+			x.Subject += " (" + progress.String() + ")"
+		}
 		if limits := c.throttle(tp, p); limits != nil {
 			x.What = string(ReassignmentThrottled)
 			x.Subject += ", and the copying is throttled"

@@ -47,6 +47,9 @@ func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partitio
 	if why := c.notElectable(tp); why != "" {
 		x.Subject += ", which cannot be elected: " + why
 		x.Resumes = advise(fmt.Sprintf("bring broker %d back in sync, then run a preferred election", head))
+		if c.outOfAction(head) != "" {
+			x.Resumes = seeBroker(head)
+		}
 	} else {
 		x.Resumes = []advice{elect("run a preferred election", model.PreferredStrategy, tp)}
 		switch auto := c.balancer(); {
@@ -63,6 +66,9 @@ func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partitio
 func (c *Checker) notElectable(tp model.TopicPartition) string {
 	if p := c.view.Partition(tp); c.view.KRaft && !c.view.IsLive(p.Assignment.Replicas[0]) {
 		return fmt.Sprintf("broker %d is not in sync", p.Assignment.Replicas[0])
+	}
+	if id := c.view.Assignment(tp).Replicas[0]; c.outOfAction(id) != "" {
+		return c.znodes.Unfit(id)
 	}
 	return c.preview(tp, model.PreferredStrategy).Why
 }

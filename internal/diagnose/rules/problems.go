@@ -43,6 +43,9 @@ func (c *Checker) AddProblems(e *model.Explanation, problems []model.Finding) {
 	e.Problems = slices.Clone(problems)
 	sortBySeverity(e.Problems)
 	c.nameProblems(e)
+	if e.Memory { // Explain has done it for others
+		c.addAnswers(e)
+	}
 	complete(e)
 }
 

@@ -62,7 +62,7 @@ func (c *Checker) concludeReplica(e *model.Explanation, r model.Replica, p *mode
 		e.Answer += "online and in sync"
 	}
 	if c.memory == nil {
-		e.NotKnown = append(e.NotKnown, "how far it is behind its leader, and whether it is on a failed log directory: ZooKeeper does not show that")
+		c.unlessAsked(e, "how far it is behind its leader, and whether it is on a failed log directory")
 	} else {
 		e.NotKnown = append(e.NotKnown, "how far it is behind its leader: only the leader knows")
 	}
@@ -106,8 +106,8 @@ func (c *Checker) offline(outage string, id int32) model.Cause {
 			x.Evidence = []model.Evidence{c.registration(id, nil)}
 		}
 	case OfflineLogDir:
-		x.Subject, x.BlockedBy = fmt.Sprintf("broker %d has a failed log directory", id), []string{fmt.Sprintf("log-dir:%d", id)}
-		x.Evidence = append(x.Evidence, remembers("broker %d reported a failed log directory", id))
+		x.Subject, x.BlockedBy = fmt.Sprintf("broker %d has a failed log directory", id), []string{logDirRoot(id)}
+		x.Evidence = append(x.Evidence, c.logDirEvidence(id))
 		x.Resumes = repairLogDir(id)
 	case BrokerShuttingDown:
 		x.Subject = fmt.Sprintf("broker %d is shutting down", id)

@@ -43,7 +43,7 @@ var partitionRules = []Rule{
 			case r.view.KRaft:
 				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.leaderless(tp, p).Subject)
 			default:
-				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.lastLeaderDown(p)
+				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.lastLeaderOffline(tp, p)
 			}
 		},
 		Logged: func(r *finder, _ *model.Frame) {
@@ -67,7 +67,7 @@ var partitionRules = []Rule{
 		Means: "a partition never had a leader", Many: "partitions never had a leader",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if r.isNeeded(tp, p, model.NewPartition) {
-				detailed(r.add(ofPartition(tp), "%s has no leader", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.firstDown(p.Assignment.Replicas)
+				detailed(r.add(ofPartition(tp), "%s has no leader", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.firstOffline(tp, p.Assignment.Replicas)
 			}
 		},
 		Frame:    checkUntoldLeaders,
@@ -82,7 +82,7 @@ var partitionRules = []Rule{
 				return
 			}
 			if v := r.elected(tp, model.OfflineStrategy); v != nil && v.Unclean {
-				r.add(ofPartition(tp), "the next election makes broker %d the leader of %s, and loses records", v.New.Leader, tp).Because = r.lastLeaderDown(p)
+				r.add(ofPartition(tp), "the next election makes broker %d the leader of %s, and loses records", v.New.Leader, tp).Because = r.lastLeaderOffline(tp, p)
 			}
 		},
 		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
@@ -116,7 +116,7 @@ var partitionRules = []Rule{
 				return
 			}
 			if least := r.minISR.Effective(tp.Topic, p); len(p.ISR()) < least {
-				detailed(r.add(ofPartition(tp), "%s refuses producers with acks=all", tp), ": it has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), least).Because = r.firstDown(outOfSync(p))
+				detailed(r.add(ofPartition(tp), "%s refuses producers with acks=all", tp), ": it has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), least).Because = r.firstOffline(tp, outOfSync(p))
 			}
 		},
 		Since: func(c *Checker, f *model.Finding) []string {
@@ -152,7 +152,8 @@ var partitionRules = []Rule{
 				without = ", without " + brokers(out)
 			}
 			f := r.add(ofPartition(tp), "%s has only %d of %s in sync%s", tp, len(slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)), model.Plural(len(p.SyncReplicas()), "replica"), without)
-			f.Because = cmp.Or(r.firstDown(out), r.hindranceRoot(tp, p, out), r.replication().root())
+			f.Because = cmp.Or(r.firstOffline(tp, out), r.hindranceRoot(tp, p, out), r.replication().root())
+			r.addProgress(f, tp, out)
 		},
 		Logged: func(r *finder, _ *model.Frame) {
 			for tp, p := range neededPartitions(r.view) {
@@ -312,7 +313,7 @@ var partitionRules = []Rule{
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			replicas := p.Assignment.Replicas
 			if r.isNeeded(tp, p, model.OnlinePartition) && len(replicas) > 0 && p.Leader() != replicas[0] && !model.HasPreferredLeader(p.Assignment, p.Leadership) {
-				r.add(ofPartition(tp), "%s is led by broker %d, not by its preferred broker %d", tp, p.Leader(), replicas[0]).Because = r.firstDown(replicas[:1])
+				r.add(ofPartition(tp), "%s is led by broker %d, not by its preferred broker %d", tp, p.Leader(), replicas[0]).Because = r.firstOffline(tp, replicas[:1])
 			}
 		},
 		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainNotPreferred),
@@ -340,9 +341,9 @@ func (r *finder) isNeeded(tp model.TopicPartition, p *model.Partition, in model.
 
 func outOfSync(p *model.Partition) []int32 { return model.Without(p.SyncReplicas(), p.ISR()) }
 
-// lastLeaderDown is the field Because of a finding about an offline partition.
-func (c *Checker) lastLeaderDown(p *model.Partition) string {
-	return c.firstDown(append([]int32{p.Leader()}, p.ISR()...))
+// lastLeaderOffline is the field Because of a finding about an offline partition.
+func (c *Checker) lastLeaderOffline(tp model.TopicPartition, p *model.Partition) string {
+	return c.firstOffline(tp, append([]int32{p.Leader()}, p.ISR()...))
 }
 
 // fromLaterEpoch tells whether the controller may not change a partition's state.

@@ -66,9 +66,9 @@ var requestRules = []Rule{
 			case m.stage == withoutLeader:
 				r.add(ofPartition(tp), "%s is being moved to %s, and that waits until it has a leader", tp, to)
 			case m.stage == targetsOffline:
-				r.add(ofPartition(tp), "%s is being moved to %s, and that waits for %s, which %s down", tp, to, brokers(m.offline), is(len(m.offline))).Because = r.firstDown(m.offline)
+				r.add(ofPartition(tp), "%s is being moved to %s, and that waits for %s, which %s down", tp, to, brokers(m.offline), is(len(m.offline))).Because = r.firstOffline(tp, m.offline)
 			case m.stage == copying:
-				r.add(ofPartition(tp), "%s is being moved to %s", tp, to)
+				r.addProgress(r.add(ofPartition(tp), "%s is being moved to %s", tp, to), tp, m.lagging)
 			}
 		}),
 		Since: sinceAssigned, Explain: ofItsPartition((*Checker).explainMove),

@@ -181,8 +181,8 @@ func (c *Checker) deletion(e *model.Explanation, name string) {
 			e.Causes = append(e.Causes, c.halfDeleted(name)...)
 			e.Causes = append(e.Causes, c.dirNotices(name)...)
 			e.NotKnown = append(e.NotKnown,
-				"how far the deletion is, and whether a broker failed to delete a replica: only the controller knows",
-				"whether a replica is on a failed log directory: ZooKeeper does not show that")
+				"how far the deletion is, and whether a broker failed to delete a replica: only the controller knows")
+			c.unlessAsked(e, "which replicas are still on a disk, and whether one is on a failed log directory")
 			if t := c.view.Topic(name); t != nil && t.Reassigning > 0 {
 				e.NotKnown = append(e.NotKnown, "whether the controller waits for the reassignment: it does only if it became the controller after the deletion was requested")
 			}

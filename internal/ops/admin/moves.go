@@ -8,26 +8,43 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
 // Move is a partition that is being reassigned, or that should have been.
 type Move struct {
-	Topic     string  `json:"topic"`
-	Partition int32   `json:"partition"`
-	Replicas  []int32 `json:"replicas"`
-	Adding    []int32 `json:"adding"`
-	Removing  []int32 `json:"removing"`
-	Target    []int32 `json:"target,omitempty"`
-	State     string  `json:"state,omitempty"` // of VerifyMoves
+	Topic               string  `json:"topic"`
+	Partition           int32   `json:"partition"`
+	Replicas            []int32 `json:"replicas"`
+	Adding              []int32 `json:"adding"`
+	Removing            []int32 `json:"removing"`
+	Target              []int32 `json:"target,omitempty"`
+	State               string  `json:"state,omitempty"` // of VerifyMoves
+	*model.CopyProgress         // nil unless the brokers were asked
 }
 
 func (m *Move) String() string {
-	tp := model.TP(m.Topic, m.Partition)
-	if m.State == "" {
-		return fmt.Sprintf("%s  replicas %v, adding %v, removing %v", tp, m.Replicas, m.Adding, m.Removing)
+	tp, progress := model.TP(m.Topic, m.Partition), ""
+	if m.CopyProgress != nil {
+		progress = "; " + m.CopyProgress.String()
 	}
-	return fmt.Sprintf("%s  %s: replicas %v, wanted %v", tp, m.State, m.Replicas, m.Target)
+	if m.State == "" {
+		return fmt.Sprintf("%s  replicas %v, adding %v, removing %v%s", tp, m.Replicas, m.Adding, m.Removing, progress)
+	}
+	return fmt.Sprintf("%s  %s: replicas %v, wanted %v%s", tp, m.State, m.Replicas, m.Target, progress)
+}
+
+// AddProgress says how far the new replicas of each move are, if the brokers have told that.
+func AddProgress(moves []Move, s *state.Cluster) {
+	checker := rules.OfCluster(s)
+	for i := range moves {
+		tp := model.TP(moves[i].Topic, moves[i].Partition)
+		if l := s.View().Leadership(tp); l != nil {
+			moves[i].CopyProgress = checker.Progress(tp, model.Without(moves[i].Adding, l.ISR))
+		}
+	}
 }
 
 func moveOf(tp model.TopicPartition, a model.ReplicaAssignment) Move {

@@ -1,0 +1,118 @@
+package rules
+
+import (
+	"math"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Progress is how far these followers have copied a partition. It is nil unless its leader and all of them have
+// told the size of their logs.
+func (c *Checker) Progress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
+	p := c.view.Partition(tp)
+	if c.znodes == nil || p == nil || !p.IsOnline() || len(followers) == 0 {
+		return nil
+	}
+	leader, known := c.sizedLog(p.Leader(), tp)
+	if !known {
+		return nil
+	}
+	out, seconds := &model.CopyProgress{}, 0.0
+	for _, id := range followers {
+		log, known := c.sizedLog(id, tp)
+		if !known {
+			return nil
+		}
+		out.BytesTotal, out.BytesCopied = out.BytesTotal+leader.Bytes, out.BytesCopied+min(log.Bytes, leader.Bytes)
+		if behind := leader.End - log.End; log.End != state.Unknown && behind > 0 && (out.RecordsBehind == nil || behind > *out.RecordsBehind) {
+			out.RecordsBehind = &behind
+		}
+		seconds = max(seconds, c.secondsLeft(model.Replica{TopicPartition: tp, Broker: id}, leader, log))
+	}
+	if seconds > 0 && !math.IsInf(seconds, 1) {
+		out.SecondsLeft = new(int64(math.Ceil(seconds)))
+	}
+	return out
+}
+
+// sizedLog is a broker's log, if its size is known. A new replica may have none yet.
+func (c *Checker) sizedLog(id int32, tp model.TopicPartition) (log state.Log, known bool) {
+	if c.answer(id) == nil || !c.answers().Knows(id, state.AboutLogs) || c.view.OnOfflineDir(id, tp) {
+		return log, false
+	}
+	log, found := c.answers().Log(id, tp)
+	if !found {
+		log.End = state.Unknown
+	}
+	return log, log.Bytes != state.Unknown && !log.Unserved
+}
+
+// secondsLeft is infinite if the follower does not come closer. A throttled log grows in steps, with seconds
+// between them, so there the throttle says more than two measurements do.
+func (c *Checker) secondsLeft(r model.Replica, leader, follower state.Log) float64 {
+	missing := leader.Bytes - follower.Bytes
+	if missing <= 0 {
+		return 0
+	}
+	rate := float64(follower.Growth)
+	if limits := c.limits(r.TopicPartition, c.view.Partition(r.TopicPartition).Leader(), r.Broker); len(limits) > 0 && !limits[0].doubtful {
+		rate = math.Inf(1)
+		for _, l := range limits {
+			rate = min(rate, float64(l.rate)*c.shareOfThrottle(l, missing))
+		}
+	}
+	if rate -= float64(max(leader.Growth, 0)); rate <= 0 {
+		return math.Inf(1)
+	}
+	return float64(missing) / rate
+}
+
+// throttledSide is one throttle of one broker.
+type throttledSide struct {
+	side   throttleSide
+	broker int32
+}
+
+// shareOfThrottle is the part of a throttle that a replica gets until it is done. All replicas behind it are
+// copied at the same pace, so each takes as much as this one does, or all that it needs.
+func (c *Checker) shareOfThrottle(l limit, missing int64) float64 {
+	var all int64
+	for _, other := range c.backlogs()[throttledSide{l.side, l.broker}] {
+		all += min(other, missing)
+	}
+	return float64(missing) / float64(max(all, missing))
+}
+
+// measureBacklogs lists for each throttle how many bytes each replica behind it lacks.
+func (c *Checker) measureBacklogs() map[throttledSide][]int64 {
+	out := map[throttledSide][]int64{}
+	for tp, p := range neededPartitions(c.view) {
+		for _, id := range c.catchingUp(tp, p) {
+			leader, _ := c.sizedLog(p.Leader(), tp)
+			follower, _ := c.sizedLog(id, tp)
+			for _, l := range c.limits(tp, p.Leader(), id) {
+				key := throttledSide{l.side, l.broker}
+				out[key] = append(out[key], max(leader.Bytes-follower.Bytes, 0))
+			}
+		}
+	}
+	return out
+}
+
+// catchingUp lists the replicas that are online and out of sync.
+func (c *Checker) catchingUp(tp model.TopicPartition, p *model.Partition) []int32 {
+	if !p.IsOnline() {
+		return nil
+	}
+	return slices.DeleteFunc(model.Without(p.Assignment.Replicas, p.ISR()), func(id int32) bool { return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false) })
+}
+
+// addProgress adds the numbers to a finding about followers that have to catch up.
+func (c *Checker) addProgress(f *model.Finding, tp model.TopicPartition, followers []int32) {
+	if progress := c.Progress(tp, followers); progress != nil {
+		f.Reported = &model.Reported{CopyProgress: progress}
+		detailed(f, ": %s", progress)
+	}
+}
