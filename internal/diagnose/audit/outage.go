@@ -98,7 +98,7 @@ func (o *Outage) assume(unsure []whatif.Shrunk) error {
 			alone = append(alone, p.TopicPartition)
 		}
 	}
-	return fmt.Errorf("cannot tell whether broker %d may be stopped: %s would be left with one replica in sync (%s), and ZooKeeper does not show %s. Give --properties, or --override %[4]s=N",
+	return fmt.Errorf("cannot tell whether broker %d may be stopped: %s would be left with one replica in sync (%s), and ZooKeeper does not show %s. Give --ask-brokers, --properties, or --override %[4]s=N",
 		o.Broker, model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), config.MinISR)
 }
 
@@ -155,6 +155,14 @@ func (a *Result) nobodyActs(broker int32) string {
 		if rules.KindOf(&f) == rules.BrokerZnodePersistent && f.Path == model.BrokerIDPath(broker) {
 			return "nobody would notice, because " + f.Text
 		}
+	}
+	for _, f := range a.Findings {
+		if f.Is(rules.BrokerOutOfAction...) && *f.Broker != broker {
+			return "another broker is in trouble already: " + f.Text
+		}
+	}
+	if f := rules.First(a.Findings, rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing); f != nil && (f.Broker == nil || *f.Broker != broker) {
+		return "ZooKeeper does not show who is in sync: " + f.Text
 	}
 	if len(a.Cluster.View().Brokers()) == 1 {
 		return "it is the only broker that is up"
