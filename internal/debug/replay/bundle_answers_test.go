@@ -1,0 +1,30 @@
+package replay
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+)
+
+func TestAMaskHidesEveryNameInTheBrokersAnswers(t *testing.T) {
+	at := state.Observed{Topic: "secret-topic"}
+	answers := state.BrokerAnswers{Disputes: []state.Belief{{Observed: at}}, Brokers: map[int32]*state.BrokerAnswer{1: {
+		Listener: "secret-site", Address: "secret-host:9092", Err: "TLS with secret-host", Gaps: []state.Gap{{Why: "secret-host hung up"}},
+		Settings: map[string]string{"create.topic.policy.class.name": "com.secret.Policy", "min.insync.replicas": "2"},
+		Dirs:     []state.LogDir{{Path: "/mnt/secret-host"}}, Logs: map[string][]state.Log{"secret-topic": {{Bytes: 77}}},
+		Stale: []state.Belief{{Observed: at}}, Refusals: []state.Refusal{{Observed: at}}, Stalls: []state.Stall{{Observed: at}},
+		Offline: map[string][]int32{"secret-topic": {0}}, Strays: map[string][]int32{"secret-old": {0}},
+	}}}
+	before, _ := json.Marshal(answers)
+	masked := newMask([]string{"hosts", "topics"}).answers(answers)
+	text, _ := json.Marshal(masked)
+	b := masked.Brokers[1]
+	if strings.Contains(string(text), "secret") || b.Logs[masked.Disputes[0].Topic][0].Bytes != 77 || b.Settings["min.insync.replicas"] != "2" {
+		t.Errorf("%s", text)
+	}
+	if after, _ := json.Marshal(answers); string(after) != string(before) {
+		t.Errorf("the original has changed: %s", after)
+	}
+}
