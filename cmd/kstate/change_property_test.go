@@ -175,10 +175,10 @@ func (p *planProperty) awaitExport(what string, holds func(*state.Snapshot) bool
 	}
 }
 
-func (p *planProperty) export() (path string, f *state.Snapshot) {
+func (p *planProperty) export(flags ...string) (path string, f *state.Snapshot) {
 	p.t.Helper()
 	path = filepath.Join(p.t.TempDir(), "tree.json")
-	kstate(p.t, "export", "--zookeeper", p.addr, "--out", path).check(p.t, exitOK, "", "")
+	kstate(p.t, append([]string{"export", "--zookeeper", p.addr, "--out", path}, flags...)...).check(p.t, exitOK, "", "")
 	return path, labtest.LoadSnapshot(p.t, path)
 }
 
@@ -186,10 +186,12 @@ func (p *planProperty) check(c writingCommand) {
 	t := p.t
 	t.Helper()
 	line := c.line + " --override delete.topic.enable=true --timeout 0 --json"
+	var asking []string
 	if c.ask != nil {
-		line += " --bootstrap-server " + p.controller
+		asking = []string{"--bootstrap-server", p.controller}
 	}
-	path, before := p.export()
+	line += " " + strings.Join(asking, " ")
+	path, before := p.export(asking...)
 	saved := reportOf(t, kstate(t, append(strings.Fields(line), "--dry-run", "--tree", path)...))
 	live := reportOf(t, p.with("", line+" --yes"))
 	if a, b := planText(saved.Plan), planText(live.Plan); a != b {

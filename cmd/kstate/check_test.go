@@ -32,9 +32,9 @@ func TestCheck(t *testing.T) {
 		code    int
 		out, in string // on standard output, on standard error
 	}{
-		{"52", nil, exitOK, "healthy\n", ""},
+		{"52", nil, exitOK, "healthy as far as ZooKeeper shows; the brokers were not asked (--ask-brokers)\n", ""},
 		{"20", nil, exitFound, "payments-0 is offline: its only in-sync replica is on broker 2, which is down (and 6 more: kstate audit)\n", ""},
-		{"35", []string{"--severity", "error"}, exitOK, "healthy, assuming that min.insync.replicas is 1 (give --properties)\n", ""},
+		{"35", []string{"--severity", "error"}, exitOK, "shows, assuming that min.insync.replicas is 1 (give --properties);", ""},
 		{"35", nil, exitFound, "t-9 has only 1 of 2 replicas in sync", ""},
 		{"52", []string{"--if-down", "2"}, exitOK, "broker 2 may be stopped: every partition that has a leader keeps one", ""},
 		{"20", []string{"--if-down", "3"}, exitFound, "do not stop broker 3: 1 partition would go offline: payments-1\n", ""},
@@ -50,16 +50,16 @@ func TestCheck(t *testing.T) {
 		{"registration-stays", []string{"--if-down", "3"}, exitFound, "nobody would notice, because the registration of broker 3 belongs to no session", ""},
 		{"watch-lost", []string{"--if-down", "2"}, exitFound, "does not notice brokers that start or stop", ""},
 		{"state-from-later-epochs", []string{"--if-down", "2"}, exitFound, "4 partitions would refuse producers with acks=all", ""},
-		{"two-of-three-in-sync", []string{"--if-down", "2"}, exitUnknown, "", "would be left with one replica in sync (t-0), and ZooKeeper does not show min.insync.replicas. Give --properties"},
-		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=1"}, exitOK, "may be stopped: every partition that has a leader keeps one, and enough replicas in sync\n", ""},
-		{"two-of-three-in-sync", []string{"--severity", "error"}, exitOK, "healthy, assuming that min.insync.replicas is at most 2", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2"}, exitUnknown, "", "would be left with one replica in sync (t-0), and ZooKeeper does not show min.insync.replicas. Give --ask-brokers, --properties"},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=1"}, exitOK, "may be stopped: every partition that has a leader keeps one, and enough replicas in sync; the brokers were not asked", ""},
+		{"two-of-three-in-sync", []string{"--severity", "error"}, exitOK, "shows, assuming that min.insync.replicas is at most 2", ""},
 		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=2"}, exitFound, "1 partition would refuse producers with acks=all: t-0", ""},
 		{"negative-partition", []string{"--if-down", "2"}, exitOK, "may be stopped", ""},
 		{"no-permission", []string{"--format", "nagios"}, exitUnknown, "KSTATE UNKNOWN - ", ""},
 		{"07", []string{"--if-down", "2"}, exitUnknown, "", "the controller cannot be copied"},
 		{"33", []string{"--format", "nagios"}, exitFound, "KSTATE CRITICAL - ledger-0 refuses producers with acks=all", ""},
 		{"33", []string{"--format", "nagios"}, exitFound, "| offline=0 under_replicated=2 under_min_isr=1 leader_not_preferred=0\n", ""},
-		{"52", []string{"--format", "nagios"}, exitOK, "KSTATE OK - healthy |", ""},
+		{"52", []string{"--format", "nagios"}, exitOK, "KSTATE OK - healthy as far as ZooKeeper shows; the brokers were not asked (--ask-brokers) |", ""},
 		{"33", []string{"--format", "prometheus"}, exitFound, "# TYPE kstate_healthy gauge\nkstate_healthy 0\n", ""},
 		{"52", []string{"--format", "prometheus", "--if-down", "1"}, exitOK, "kstate_may_stop_broker{broker=\"1\"} 1\n", ""},
 		{"20", []string{"--if-down", "3", "--json"}, exitFound, `"offline": [
