@@ -12,7 +12,7 @@ import (
 )
 
 // toolTimeout is how long one of Kafka's own tools may run.
-const toolTimeout = 2 * time.Minute
+const toolTimeout = 10 * time.Minute
 
 // quietLog4j keeps a tool's log messages out of its normal output.
 const quietLog4j = `log4j.rootLogger=WARN, err
