@@ -32,6 +32,9 @@ type Cluster struct {
 	moveTargets map[model.TopicPartition][]int32 // see applyMoveRequest
 	placements  map[string]*placement            // by topic; only those with observers
 
+	ended      map[string][]Incarnation // see NoteEnded; by topic, in the order in which they were noted
+	endedOrder []string                 // their topics, the oldest first
+
 	controller *model.Znode // nil if there is no /controller
 	epochKnown bool         // /controller_epoch exists and is valid
 	elections  int          // see NoteElections

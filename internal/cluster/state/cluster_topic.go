@@ -33,7 +33,7 @@ func (s *Cluster) applyTopic(name string, z *model.Znode) {
 	te := s.topic(name)
 	defer s.release(te)
 	defer s.judge(te)
-	if z.Missing {
+	if s.noteEnding(te, z); z.Missing {
 		s.forgetTopic(te)
 		return
 	}
