@@ -16,13 +16,17 @@ import (
 // The names of the settings by which kstate judges a cluster, besides model.UncleanSetting and
 // engine.TieredStorageSetting.
 const (
-	MinISR            = "min.insync.replicas"
-	DeleteTopicEnable = "delete.topic.enable"
-	Protocol          = "inter.broker.protocol.version"
-	SetACL            = "zookeeper.set.acl"
-	ListenerName      = "inter.broker.listener.name"
-	ListenerProtocol  = "security.inter.broker.protocol"
-	CreateTopicPolicy = "create.topic.policy.class.name"
+	MinISR              = "min.insync.replicas"
+	DeleteTopicEnable   = "delete.topic.enable"
+	Protocol            = "inter.broker.protocol.version"
+	SetACL              = "zookeeper.set.acl"
+	ListenerName        = "inter.broker.listener.name"
+	ListenerProtocol    = "security.inter.broker.protocol"
+	CreateTopicPolicy   = "create.topic.policy.class.name"
+	AutoCreateTopics    = "auto.create.topics.enable"
+	AutoRebalance       = "auto.leader.rebalance.enable"
+	ImbalancePercentage = "leader.imbalance.per.broker.percentage"
+	ImbalanceInterval   = "leader.imbalance.check.interval.seconds"
 )
 
 // Broker has what is known of the brokers' server.properties, which ZooKeeper does not show.
@@ -98,7 +102,7 @@ func (b *Broker) Equal(other *Broker) bool {
 }
 
 // fileDefaults are the defaults that all releases from 0.11 to 3.9 have in common.
-var fileDefaults = map[string]string{MinISR: "1", model.UncleanSetting: "false", SetACL: "false", engine.TieredStorageSetting: "false"}
+var fileDefaults = map[string]string{MinISR: "1", AutoCreateTopics: "true", model.UncleanSetting: "false", SetACL: "false", engine.TieredStorageSetting: "false"}
 
 // Lookup finds a setting. known is false if nobody has given it, and its default can't be assumed.
 func (b *Broker) Lookup(name string) (v Value, known bool) {

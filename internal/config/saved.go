@@ -16,7 +16,8 @@ type Saved struct {
 
 // judgesBy tells whether an answer of kstate's can depend on a setting.
 func judgesBy(name string) bool {
-	return name == MinISR || name == CreateTopicPolicy || slices.Contains(judged, name) || engine.IsTopicDefault(name)
+	return slices.Contains([]string{MinISR, CreateTopicPolicy, AutoCreateTopics, AutoRebalance, ImbalancePercentage, ImbalanceInterval}, name) ||
+		slices.Contains(judged, name) || engine.IsTopicDefault(name)
 }
 
 // Saved returns what is worth saving of the given settings, or nil if there is nothing.

@@ -6,17 +6,12 @@ import (
 	"strings"
 
 	"kstate/engine"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
 // BalancerWaitsForMoves is the word for a cause: an old controller balances nothing during a reassignment.
 const BalancerWaitsForMoves = "balancer-waits-for-moves"
-
-const (
-	autoRebalanceSetting = "auto.leader.rebalance.enable"
-	imbalanceSetting     = "leader.imbalance.per.broker.percentage"
-	checkIntervalSetting = "leader.imbalance.check.interval.seconds"
-)
 
 // balancer is what is known of the automatic balancing of leaders. What is not known has Kafka's default.
 type balancer struct {
@@ -37,10 +32,10 @@ func (c *Checker) balancer() balancer {
 	if c.memory != nil {
 		return b
 	}
-	on, onKnown := c.given().Switch(autoRebalanceSetting)
+	on, onKnown := c.given().Switch(config.AutoRebalance)
 	b.on = on || !onKnown
-	limitKnown := c.givenNumber(imbalanceSetting, &b.percentage)
-	c.givenNumber(checkIntervalSetting, &b.seconds)
+	limitKnown := c.givenNumber(config.ImbalancePercentage, &b.percentage)
+	c.givenNumber(config.ImbalanceInterval, &b.seconds)
 	b.known = c.given().Complete() || onKnown && limitKnown
 	if release := c.release(); b.on && c.view.ReassigningCount() > 0 && !release.Has(model.IBP_3_4_IV0) {
 		b.paused = release.Lacks(model.IBP_3_4_IV0)
