@@ -27,6 +27,8 @@ type Snapshot struct {
 	// Elections is how many controllers were elected just after the znodes were read. Only a live
 	// source can count them.
 	Elections int
+	// Ended are topics that were deleted earlier, as far as the source has a past and was asked for it.
+	Ended []Incarnation
 
 	defaultACL *znodes.ACL       // of a tree file; the znodes that have no list of their own share it
 	readErrors map[string]string // why znodes can't be read, in the source's words, by whole path
@@ -139,5 +141,8 @@ func ClusterOf(snap *Snapshot) *Cluster {
 	}
 	s.SetBrokerAnswers(snap.Brokers)
 	s.NoteElections(snap.Elections)
+	for _, was := range snap.Ended {
+		s.NoteEnded(was)
+	}
 	return s
 }

@@ -37,7 +37,13 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 		}
 		return 0
 	}
-	facts := rules.Facts{StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written}
+	created := func(path string) int64 {
+		if n := snap.Znodes.Find(path); n != nil {
+			return n.Ctime
+		}
+		return 0
+	}
+	facts := rules.Facts{Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written}
 	return &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, checker: rules.OfCluster(cluster).With(facts)}
 }
 

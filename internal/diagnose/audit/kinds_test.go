@@ -39,6 +39,7 @@ var damage = map[rules.Kind]func(c *cluster){
 	rules.SettingMayStopBrokers:     func(c *cluster) { c.set("topics/t", "remote.storage.enable", "true") },
 	rules.SettingStopsBrokers:       func(c *cluster) { c.set("topics/t", "retention.ms", "soon") },
 	rules.TopicIDDuplicate:          func(c *cluster) { c.assign("u", 1, `"0":[2,3,1]`) },
+	rules.TopicRecreated:            recreatedInThePast,
 	rules.TopicSettingInvalid:       func(c *cluster) { c.set("topics/t", "unclean.leader.election.enable", "perhaps") },
 	rules.VendorRegistration:        ofVendor("", 1, 2, 3),
 	rules.EmptyCluster:              func(c *cluster) { c.Snapshot = state.NewSnapshot("") },

@@ -97,6 +97,7 @@ func (m *Monitor) Try() *model.Attention {
 
 // update brings the cluster up to date, and tells whether anything has changed.
 func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
+	earlier := m.cluster
 	if m.cluster == nil || !m.cluster.Config().Equal(snap.Config) {
 		m.snap, m.cluster, m.sound, changed = state.NewSnapshot(""), state.NewCluster(snap.Config), map[string]bool{}, true
 	}
@@ -110,6 +111,9 @@ func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
 			clear(m.sound)
 		}
 	})
+	if earlier != nil && earlier != m.cluster {
+		m.cluster.Succeed(earlier)
+	}
 	m.snap = snap
 	return changed
 }

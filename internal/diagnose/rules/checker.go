@@ -73,6 +73,7 @@ type Facts struct {
 	StartupBlockers []state.ZnodeError      // the znodes that would keep every controller from starting
 	Chroots         []string                // where else the source has a cluster
 	Written         func(path string) int64 // when a znode was last written, in ms since 1970; 0 if that is not known
+	Created         func(path string) int64 // the same for its creation
 }
 
 // OfCluster checks what the znodes show.

@@ -66,6 +66,7 @@ func (c *Checker) topicDeleting(name string) model.Cause {
 func (c *Checker) notDeleting(e *model.Explanation, name string) {
 	e.State = NotDeleting
 	c.topicFact(e, name)
+	c.creationFact(e, name)
 	if c.flaggedOff() {
 		e.Facts = append(e.Facts, c.flagEvidence())
 	}

@@ -1,0 +1,46 @@
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// TopicRecreated is the kind of finding about a topic that came back after its deletion.
+const TopicRecreated Kind = "topic-recreated"
+
+var comebackRules = []Rule{
+	{
+		Kind: TopicRecreated, Severity: model.SeverityInfo, Needs: CurrentStates,
+		Means: "a topic was deleted and created again. The screen knows that of the last 1000 deletions that it has seen, and `why topic` also from ZooKeeper's data",
+		Many:  "topics were deleted and created again",
+		Topic: func(r *finder, t *model.Topic) {
+			if c, found := r.znodes.Comeback(t.Name); found {
+				r.add(model.Finding{Topic: t.Name}, "%s", c)
+			}
+		},
+		Since: func(_ *Checker, f *model.Finding) []string { return []string{model.TopicPath(f.Topic)} },
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			back, _ := c.znodes.Comeback(f.Topic)
+			x.Evidence = []model.Evidence{c.at(model.TopicPath(f.Topic), fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x", back.New.Czxid, back.Old.Czxid), "")}
+			switch on, known := c.given().Switch(config.AutoCreateTopics); {
+			case known && !on:
+				x.Resumes = advise("if nobody meant to create it, find the program that does (" + config.AutoCreateTopics + " is false), stop that, and delete the topic again")
+			default:
+				x.Resumes = advise("if nobody meant to create it, stop its producers and consumers, and delete it again: with " + config.AutoCreateTopics + ", a client that asks for a topic creates it")
+			}
+		},
+	},
+}
+
+// creationFact is all that the znodes of one moment show to somebody who has deleted a topic, and finds it there.
+func (c *Checker) creationFact(e *model.Explanation, name string) {
+	if c.facts.Created == nil || First(e.Problems, TopicRecreated) != nil {
+		return
+	}
+	if at := c.facts.Created(model.TopicPath(name)); at > 0 {
+		e.Facts = append(e.Facts, c.at(model.TopicPath(name), "created "+time.UnixMilli(at).Format(time.DateTime)+"; if you deleted it before that, it has come back", ""))
+	}
+}
