@@ -20,6 +20,7 @@ func watchCommand() *cobra.Command {
 - transition: what is partition or replica; topic, partition, broker, from, to, reason, and evidence (observed, inferred or diverged).
 - diverged: the controller did something unexpected; subject, topic, and evidence (diverged).
 - deletion: state is queued, running, waiting, retrying, done, refused, withdrawn or dropped (refused or withdrawn: ZooKeeper does not show which); topic, reason, blocked_by, evidence.
+- recreated: a topic that was deleted while kstate watched was created again; topic, and from and to (its old and its new id, if it has one).
 - controller: who the controller is; status, controller, controller_epoch.
 - not_answering: what is on or off; reason says what the controller has not reacted to.
 - connection: what is lost or synced.

@@ -59,6 +59,11 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
+	if past, ok := from.(*source.DataDir); ok && kind == model.TopicSubject {
+		if f.Ended, err = past.EndedTopics(name); err != nil {
+			return err
+		}
+	}
 	a, err := audit.New(f)
 	if err != nil {
 		return err

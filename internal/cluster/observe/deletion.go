@@ -201,12 +201,23 @@ func (d *Deletion) deletes(s *state.Cluster) bool {
 	return false
 }
 
+// WhyDone is the reason of a deletion that is done. A client may have created the topic again at once.
+func WhyDone(s *state.Cluster, topic string) string {
+	if c, found := s.Comeback(topic); found {
+		return c.String()
+	}
+	if s.View().KnowsTopic(topic) {
+		return topic + " was deleted and created again"
+	}
+	return "the topic is gone"
+}
+
 // vanished explains why the request is no longer there.
 func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 	out := DeletionStatus{Topic: d.status.Topic}
 	switch _, name := s.DeletionSwitch(); {
 	case d.gone:
-		out.State, out.Why = DeletionDone, "the topic is gone"
+		out.State, out.Why = DeletionDone, WhyDone(s, out.Topic)
 	case !d.existed:
 		out.State, out.Why = DeletionRefused, "there is no such topic"
 	case d.status.Reasons != nil && d.status.Reasons[0] == model.DeleteTopicDisabled:

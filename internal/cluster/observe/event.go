@@ -15,6 +15,7 @@ const (
 	ControllerEvent   = "controller"    // another controller, or none
 	NotAnsweringEvent = "not_answering" // what: on, off
 	DeletionEvent     = "deletion"      // how far the deletion of a topic is
+	RecreatedEvent    = "recreated"     // a deleted topic was created again; from and to are its ids
 	ConnectionEvent   = "connection"    // what: lost, synced
 	FollowingEvent    = "following"     // what: on, off; there are transitions only while it is on
 	MigrationEvent    = "migration"     // the phase, a broker's mode or a danger of a migration to KRaft has changed
@@ -105,6 +106,23 @@ func (o *Observer) tellZnode(z *model.Znode, ref model.ZnodeRef, at int64, exist
 			e.Leader, e.ISR, e.Epoch = &l.Leader, l.ISR, &l.LeaderEpoch
 		}
 	}
+	o.tell(e)
+}
+
+// tellComeback reports a topic that has just been created, if it is one that came back.
+func (o *Observer) tellComeback(topic string, at int64) {
+	c, found := o.survey.Comeback(topic)
+	if !found {
+		return
+	}
+	e := Event{Type: RecreatedEvent, At: at, What: c.String(), Topic: topic}
+	if !c.Old.ID.IsZero() {
+		e.From = c.Old.ID.String()
+	}
+	if !c.New.ID.IsZero() {
+		e.To = c.New.ID.String()
+	}
+	o.notice(model.Warn, model.Printable(e.What))
 	o.tell(e)
 }
 

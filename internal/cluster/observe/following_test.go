@@ -203,3 +203,22 @@ func TestElectionsAreForgotten(t *testing.T) {
 		}
 	}
 }
+
+func TestATopicThatComesBackIsTold(t *testing.T) {
+	s, l := withController(t)
+	create := func(id model.Uuid) {
+		s.write(server.Create("/brokers/topics/back", model.EncodeTopic(model.TopicAssignment{ID: id}), 0))
+		s.await("it is there", func(f *model.Frame) bool { return f.View.KnowsTopic("back") && f.View.Topic("back").ID == id })
+	}
+	first, second := model.Uuid{1, 1}, model.Uuid{1, 2}
+	create(first)
+	s.write(server.Delete("/brokers/topics/back", -1))
+	create(second)
+	e := l.find(t, "the comeback", func(e Event) bool { return e.Type == RecreatedEvent })
+	if e.Topic != "back" || e.From != first.String() || e.To != second.String() {
+		t.Errorf("told %+v", e)
+	}
+	if !told("back was deleted and created again", first.String(), second.String())(&s.frame) {
+		t.Errorf("notices %+v", s.frame.Notices)
+	}
+}

@@ -254,6 +254,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	if o.synced {
 		o.record(model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}})
 	}
+	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
 	o.survey.Apply(z)
 	o.tree.Apply(&z)
 	o.moment = nil
@@ -272,6 +273,9 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		o.tellController(now)
 	}
 	o.deletions.seen(o, ref, z.Missing, now)
+	if created {
+		o.tellComeback(ref.Topic, now)
+	}
 	if t, ok := o.survey.ZnodeError(c.Path); ok {
 		o.trouble(&t, now)
 		o.notice(model.Warn, model.Printable(t.Err))

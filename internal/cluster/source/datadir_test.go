@@ -82,3 +82,16 @@ func TestExportOfThePast(t *testing.T) {
 		t.Errorf("%d znodes below the chroot", len(f.Znodes))
 	}
 }
+
+func TestTopicsThatThePastHasSeenEnd(t *testing.T) {
+	p, err := source.OpenDataDir([]string{"../../debug/replay/testdata/kafka-3.9.2/zookeeper"}, "", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if ended, err := p.EndedTopics("orders"); err != nil || len(ended) != 1 || ended[0].ID.IsZero() || ended[0].Czxid == 0 {
+		t.Errorf("a deleted topic: %v, %v", ended, err)
+	}
+	if ended, err := p.EndedTopics("clicks"); err != nil || len(ended) > 0 {
+		t.Errorf("a topic that stays: %v, %v", ended, err)
+	}
+}

@@ -138,7 +138,7 @@ func (f *deletion) Look(s *state.Cluster, now time.Time) Progress {
 		case marked:
 			f.d = observe.FollowDeletion(f.topic, f.czxid, s, now.UnixMilli())
 		case s.TopicCzxid(f.topic) != f.czxid:
-			return Progress{State: string(observe.DeletionDone), Result: Done, Text: "the topic is gone"}
+			return Progress{State: string(observe.DeletionDone), Result: Done, Text: observe.WhyDone(s, f.topic)}
 		case !over:
 			return Progress{State: "queued", Text: "written, but not visible yet"}
 		default:
