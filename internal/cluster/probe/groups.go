@@ -1,0 +1,176 @@
+package probe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/client"
+	"kstate/model"
+)
+
+const aboutGroups state.Question = "consumer-groups"
+
+// Readers are the consumer groups of a topic. Each list is sorted.
+type Readers struct {
+	Subscribed []string // groups with a member that subscribes to it now
+	// Committed are other groups with offsets for it. They have read it, and one that chooses its
+	// partitions by itself may still do so.
+	Committed []string
+	// Gaps say why there may be more. Only if there are none, the lists are complete.
+	Gaps []string
+}
+
+// Readers asks each broker of the answers which of its groups read a topic. Brokers are asked directly,
+// because the search for a group's coordinator would create __consumer_offsets.
+func (p *Prober) Readers(ctx context.Context, cluster *state.Cluster, topic string) Readers {
+	answers := cluster.BrokerAnswers()
+	r := &round{Prober: p}
+	var all Readers
+	found := map[int32]*Readers{}
+	for _, id := range answers.IDs() {
+		if answers.Brokers[id].Contact != state.Answered {
+			all.Gaps = append(all.Gaps, fmt.Sprintf("broker %d did not answer", id))
+			continue
+		}
+		b := p.newBrokerAt(id, answers.Brokers[id].Address)
+		defer b.close()
+		r.brokers, found[id] = append(r.brokers, b), &Readers{}
+	}
+	var partitions []int32
+	for n := range cluster.View().Topic(topic).Partitions() {
+		partitions = append(partitions, n)
+	}
+	r.each(func(b *broker) {
+		b.ask(ctx, aboutGroups, func(ctx context.Context) error { return found[b.id].ask(ctx, b.node, topic, partitions) })
+	})
+	for _, b := range r.brokers {
+		own := found[b.id]
+		for _, gap := range b.Gaps {
+			own.gap(fmt.Sprintf("broker %d: %s", b.id, gap.Why))
+		}
+		if !answers.Knows(b.id, state.AboutLogs) { // that needs the same right; without it, ListGroups leaves groups out in silence
+			own.gap("kstate may lack Describe on the cluster, and then does not see all groups")
+		}
+		all.Subscribed, all.Committed = append(all.Subscribed, own.Subscribed...), append(all.Committed, own.Committed...)
+		for _, why := range own.Gaps {
+			all.gap(why)
+		}
+	}
+	if t := cluster.View().Topic(model.GroupMetadataTopic); t != nil && t.PartitionCounts[model.OnlinePartition] < t.PartitionCount() {
+		all.gap("partitions of " + model.GroupMetadataTopic + " are offline")
+	}
+	slices.Sort(all.Subscribed)
+	slices.Sort(all.Committed)
+	return all
+}
+
+func (r *Readers) gap(why string) {
+	if !slices.Contains(r.Gaps, why) {
+		r.Gaps = append(r.Gaps, why)
+	}
+}
+
+// ask adds the groups that one broker coordinates.
+func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, partitions []int32) error {
+	listed, err := kmsg.NewPtrListGroupsRequest().RequestWith(ctx, node)
+	if err != nil {
+		return err
+	}
+	if listed.ErrorCode != 0 {
+		return &client.NodeError{Request: kmsg.ListGroups, Code: model.KafkaError(listed.ErrorCode)}
+	}
+	q := kmsg.NewPtrDescribeGroupsRequest()
+	for _, g := range listed.Groups {
+		if g.ProtocolType == "consumer" || g.ProtocolType == "" { // the others are of Connect and the like
+			q.Groups = append(q.Groups, g.Group)
+		}
+	}
+	if q.Groups == nil {
+		return nil
+	}
+	described, err := q.RequestWith(ctx, node)
+	if err != nil {
+		return err
+	}
+	var others []string
+	for i := range described.Groups {
+		switch g := &described.Groups[i]; {
+		case g.ErrorCode != 0:
+			r.refused(kmsg.DescribeGroups, g.ErrorCode)
+		case r.subscribes(g, topic):
+			r.Subscribed = append(r.Subscribed, g.Group)
+		default:
+			others = append(others, g.Group)
+		}
+	}
+	for _, group := range others {
+		if err := r.askOffsets(ctx, node, group, topic, partitions); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Readers) refused(request kmsg.Key, code int16) {
+	if code == kerr.GroupAuthorizationFailed.Code {
+		r.gap("kstate lacks Describe on some groups")
+	} else {
+		r.gap(describeCode(request, model.KafkaError(code)))
+	}
+}
+
+func (r *Readers) subscribes(g *kmsg.DescribeGroupsResponseGroup, topic string) bool {
+	for _, m := range g.Members {
+		var subscription kmsg.ConsumerMemberMetadata
+		err := subscription.ReadFrom(m.ProtocolMetadata)
+		if slices.Contains(subscription.Topics, topic) {
+			return true
+		}
+		if err != nil && len(subscription.Topics) == 0 { // it is empty during a rebalance
+			r.gap("group " + model.Printable(g.Group) + " does not show what it subscribes to now")
+		}
+	}
+	return false
+}
+
+// askOffsets fills in both forms of the request: it has a list of groups from version 8 on.
+func (r *Readers) askOffsets(ctx context.Context, node kmsg.Requestor, group, topic string, partitions []int32) error {
+	q, listed := kmsg.NewPtrOffsetFetchRequest(), kmsg.NewOffsetFetchRequestGroup()
+	q.Group, q.Topics = group, []kmsg.OffsetFetchRequestTopic{{Topic: topic, Partitions: partitions}}
+	listed.Group, listed.Topics = group, []kmsg.OffsetFetchRequestGroupTopic{{Topic: topic, Partitions: partitions}}
+	q.Groups = append(q.Groups, listed)
+	a, err := q.RequestWith(ctx, node)
+	if err != nil {
+		return err
+	}
+	committed := false
+	note := func(code int16, offset int64) {
+		if code != 0 {
+			r.refused(kmsg.OffsetFetch, code)
+		}
+		committed = committed || code == 0 && offset >= 0
+	}
+	note(a.ErrorCode, state.Unknown)
+	for _, t := range a.Topics {
+		for _, p := range t.Partitions {
+			note(p.ErrorCode, p.Offset)
+		}
+	}
+	for _, g := range a.Groups {
+		note(g.ErrorCode, state.Unknown)
+		for _, t := range g.Topics {
+			for _, p := range t.Partitions {
+				note(p.ErrorCode, p.Offset)
+			}
+		}
+	}
+	if committed {
+		r.Committed = append(r.Committed, group)
+	}
+	return nil
+}
