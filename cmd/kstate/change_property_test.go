@@ -185,7 +185,7 @@ func (p *planProperty) export(flags ...string) (path string, f *state.Snapshot) 
 func (p *planProperty) check(c writingCommand) {
 	t := p.t
 	t.Helper()
-	line := c.line + " --override delete.topic.enable=true --timeout 0 --json"
+	line := c.line + " --override delete.topic.enable=true --override auto.create.topics.enable=false --timeout 0 --json"
 	var asking []string
 	if c.ask != nil {
 		asking = []string{"--bootstrap-server", p.controller}

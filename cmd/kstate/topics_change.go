@@ -45,6 +45,8 @@ func topicsDeleteCommand() *cobra.Command {
 		Short: "Delete topics, or cancel a deletion",
 		Long: `--topic is a name, not a regular expression as in kafka-topics. Several topics are deleted one after the other: each one follows when the one before is gone, or has to wait. kstate stops if one is refused or fails.
 
+A client that still uses a deleted topic creates it again if auto.create.topics.enable is on. With --ask-brokers, the plan says whether it is, and which consumer groups read the topic.
+
 --cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. Another broker becomes the controller, because the present one remembers the deletion.` + changeDetail,
 		Example: `  kstate topics delete --topic orders --zookeeper zk1:2181/kafka`,
 		RunE:    running(deleteTopics),

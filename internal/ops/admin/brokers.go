@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -21,7 +22,7 @@ const notServing = "LEADER_NOT_SERVING"
 // be asked, the plan warns of it.
 func (a *Administrator) AskBrokers() error {
 	p, snap := a.Planner, a.Saved
-	p.asked, p.unasked = nil, ""
+	p.asked, p.unasked, p.readers = nil, "", nil
 	if snap == nil && a.Probe != nil {
 		read, err := source.ReadSnapshot(a.Ctx, a.Conn, zkwatch.DefaultPaths(), nil)
 		if err != nil {
@@ -37,6 +38,9 @@ func (a *Administrator) AskBrokers() error {
 	}
 	if snap != nil && snap.Brokers.Asked() {
 		p.asked, p.unasked, p.Settings.Broker = state.ClusterOf(snap), snap.Brokers.Unasked(), snap.Config.Settings
+	}
+	if p.asked != nil && a.Saved == nil {
+		p.readers = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.asked, topic) }
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"kstate/engine"
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
@@ -37,8 +38,9 @@ type Planner struct {
 	Draw     func() model.Uuid // for topic ids, and for the first broker of a placement; nil for random ones
 
 	made    atomic.Uint64
-	asked   *state.Cluster // with the brokers' answers; nil if there are none
-	unasked string         // why some are missing
+	asked   *state.Cluster                   // with the brokers' answers; nil if there are none
+	unasked string                           // why some are missing
+	readers func(topic string) probe.Readers // asks them; nil if they can't be asked now
 }
 
 // Plan is a plan for the operator, with what kstate needs to follow it.

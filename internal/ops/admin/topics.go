@@ -343,6 +343,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.parents(model.DeleteTopicPath(topic))
 	d.create(model.DeleteTopicPath(topic), nil)
 	d.warn("all records of the topic are lost; you cannot undo this once the controller has begun")
+	d.warnOfComeback(topic)
 	d.plan.Follow = "the deletion, until the topic is gone or the deletion is refused"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
 	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
