@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/cluster/state"
@@ -14,6 +13,9 @@ import (
 )
 
 const aboutGroups state.Question = "consumer-groups"
+
+// groupAuthorizationFailed is the code of GROUP_AUTHORIZATION_FAILED.
+const groupAuthorizationFailed = 30
 
 // Readers are the consumer groups of a topic. Each list is sorted.
 type Readers struct {
@@ -117,7 +119,7 @@ func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, pa
 }
 
 func (r *Readers) refused(request kmsg.Key, code int16) {
-	if code == kerr.GroupAuthorizationFailed.Code {
+	if code == groupAuthorizationFailed {
 		r.gap("kstate lacks Describe on some groups")
 	} else {
 		r.gap(describeCode(request, model.KafkaError(code)))

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/cluster/state"
@@ -56,7 +55,7 @@ func TestWhichGroupsReadATopic(t *testing.T) {
 		"reads":       {member: subscribed("u", "t"), committed: true},
 		"elsewhere":   {member: subscribed("u")},
 		"has read":    {committed: true},
-		"hidden":      {code: kerr.GroupAuthorizationFailed.Code},
+		"hidden":      {code: groupAuthorizationFailed},
 		"rebalancing": {member: []byte{}},
 	}, "t", []int32{0})
 	want := Readers{Subscribed: []string{"reads"}, Committed: []string{"has read"},
