@@ -14,6 +14,10 @@ type Attention struct {
 	Migration *Migration // nil if there is none
 	View      *View      // what the znodes show, from which all this follows; nil if there are none
 	Trying    bool       // remedies are still being tried
+	// Brokers has what each has said since it last started; nil if they were not asked.
+	Brokers map[int32]BrokerReport
+	// Gaps are what the brokers have not told, and why.
+	Gaps []string
 }
 
 // Concern is one line of what needs attention: a finding, or several of one kind.

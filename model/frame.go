@@ -333,6 +333,8 @@ type ElectionPreview struct {
 	Total     int               // partitions in the scope; Results may be fewer
 	Settings  map[string]string // as Elect.Setting, by topic; only where it has mattered
 	ByDefault map[string]bool   // those of them for which neither the topic nor the broker has a value
+	// Logs has the partitions whose election is unclean, if the brokers were asked.
+	Logs map[TopicPartition]LogEnds
 }
 
 // PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would
@@ -440,6 +442,7 @@ type Frame struct {
 	Brokers []BrokerStatus
 	// Attention is made beside the frames, and may be a moment older; nil until it is ready.
 	Attention *Attention
+	Asking    *Asking // nil if the brokers can't be asked, as in a replay or the past
 
 	Event    *QueuedEvent  // the running one
 	Queue    []QueuedEvent // the first ones

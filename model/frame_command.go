@@ -88,6 +88,8 @@ type (
 	Inspect struct{ Subject Subject }
 	// Explain chooses what Frame.Explanation explains; NoSubject ends it.
 	Explain struct{ Subject Subject }
+	// AskBrokers starts or stops asking the brokers; see Frame.Asking.
+	AskBrokers struct{ On bool }
 	// ResetLab starts the lab again from the beginning, or with one of Frame.Scenarios.
 	ResetLab struct{ Scenario string }
 	// Rehearse copies the moment on the screen into a lab, and shows that. Without On it throws the
@@ -229,6 +231,7 @@ func (RunElection) command()       {}
 func (PreviewElection) command()   {}
 func (Inspect) command()           {}
 func (Explain) command()           {}
+func (AskBrokers) command()        {}
 func (RestartBroker) command()     {}
 func (Rehearse) command()          {}
 func (Sequence) command()          {}

@@ -1,0 +1,27 @@
+package model
+
+// Asking is how the screen asks the brokers what ZooKeeper does not show.
+type Asking struct {
+	On      bool
+	At      int64  // when the answers in use were asked for, in ms since 1970; 0 if there are none
+	Problem string // why some or all of them could not be asked; empty if there is none
+}
+
+// BrokerReport is what one broker has said of itself.
+type BrokerReport struct {
+	Answers string // in one word: yes, stale, silent, unreachable, ...
+	Unfit   string // why it must not be made a leader; empty if nothing speaks against it
+	Disks   []Disk // nil if they are not known
+}
+
+// Disk is that of one of a broker's log directories.
+type Disk struct {
+	Failed        bool
+	Total, Usable int64 // in bytes; Total is not positive if they are not known
+}
+
+// LogEnds is where the logs of a partition ended when the brokers were asked.
+type LogEnds struct {
+	ByBroker map[int32]int64
+	Loss     string // what an unclean election loses, in words; empty if that is not known
+}
