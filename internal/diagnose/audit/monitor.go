@@ -13,8 +13,8 @@ import (
 )
 
 // Monitor keeps the findings of a changing cluster up to date. It decodes only the znodes that have
-// changed, and runs the rules only for topics that have changed or have findings. The zero value
-// is ready for use, by one goroutine.
+// changed, and runs the rules only for topics that have changed or have findings, and for all when the
+// brokers have new answers. The zero value is ready for use, by one goroutine.
 type Monitor struct {
 	// Migration judges a migration by the znodes alone. It may be nil.
 	Migration func(*state.Cluster) *model.Migration
@@ -114,6 +114,13 @@ func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
 	if earlier != nil && earlier != m.cluster {
 		m.cluster.Succeed(earlier)
 	}
+	if snap.Brokers.At != m.snap.Brokers.At {
+		clear(m.sound)
+		changed = true
+	}
+	if changed { // a broker that has restarted is no longer what it said
+		m.cluster.SetBrokerAnswers(snap.Brokers)
+	}
 	m.snap = snap
 	return changed
 }
@@ -150,6 +157,7 @@ func (m *Monitor) worthTrying() map[string]bool {
 
 func (m *Monitor) attention(now int64, trying bool) *model.Attention {
 	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(rules.Join(m.list, m.ofFrame)), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
+	a.Brokers, a.Gaps = brokerReports(m.cluster), m.cluster.BrokerAnswers().NotKnown()
 	if blind := m.cluster.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
 	} else if m.failed != nil {

@@ -1,0 +1,32 @@
+package audit
+
+import (
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// brokerReports is model.Attention.Brokers.
+func brokerReports(c *state.Cluster) map[int32]model.BrokerReport {
+	if !c.BrokerAnswers().Asked() {
+		return nil
+	}
+	reports := map[int32]model.BrokerReport{}
+	for id := range c.BrokerAnswers().Brokers {
+		b := c.Answer(id)
+		if b == nil {
+			continue
+		}
+		r := model.BrokerReport{Answers: string(b.Contact), Unfit: c.Unfit(id)}
+		switch {
+		case c.IsStale(id):
+			r.Answers = "stale"
+		case b.Contact == state.Answered:
+			r.Answers = "yes"
+		}
+		for _, d := range b.Dirs {
+			r.Disks = append(r.Disks, model.Disk{Failed: d.Failed, Total: d.Total, Usable: d.Usable})
+		}
+		reports[id] = r
+	}
+	return reports
+}
