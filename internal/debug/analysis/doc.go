@@ -1,13 +1,16 @@
 // Package analysis works out what a screen shows beyond its frame: the findings, the answer to "why?",
 // the znodes of the inspector, and the preview of an election. A Worker does that in the background,
 // from a frame and a snapshot of the cluster, in the same way for every mode and for present and past.
-// It reads nothing from ZooKeeper.
+// It reads nothing from ZooKeeper. A Poller asks the brokers, so that the snapshots of the present can
+// have their answers.
 //
 // Not obvious:
 //   - A Worker has two goroutines. Findings and explanations take seconds on a large cluster, and
 //     the inspector must not wait for them.
 //   - The present is one moment that changes: an answer stays until a newer one replaces it. With
 //     another moment or subject, it is gone as soon as Submit returns.
-//   - Nothing runs unless a request comes. After its work a goroutine rests, unless the operator
-//     has asked for something else.
+//   - A Poller rests for as long as the bytes of its last round demand. So on a large cluster, the answers
+//     may be minutes old; state.Cluster ignores those that the znodes have overtaken.
+//   - In a Worker, nothing runs unless a request comes. After its work a goroutine rests, unless the
+//     operator has asked for something else.
 package analysis

@@ -3,8 +3,10 @@ package analysis
 import (
 	"errors"
 	"reflect"
+	"slices"
 
 	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
 )
@@ -16,7 +18,8 @@ func (w *Worker) lookUp(j *job) {
 	inspects := j.Inspect.Kind != model.NoSubject
 	overwrites := isCall && call.Writes() && f.Past != nil && !f.Mode.Beside() && j.answers.StepZnodes == nil
 	previews := j.election != nil && j.answers.Preview == nil
-	if !inspects && !overwrites && !previews {
+	hasPreview := j.answers.Preview != nil && f.Asking != nil
+	if !inspects && !overwrites && !previews && !hasPreview {
 		return
 	}
 	s := w.snapshot(f)
@@ -30,14 +33,52 @@ func (w *Worker) lookUp(j *job) {
 		z := &model.StepZnodes{Position: f.Position, Changes: debugger.Overwrites(call, s.reader(f))}
 		w.publish(j, func(newest *job) { newest.answers.StepZnodes = z })
 	}
-	if previews {
-		p := preview(f, &s, *j.election)
-		w.publish(j, func(newest *job) {
-			if newest.election == j.election {
-				newest.answers.Preview = p
-			}
-		})
+	if previews || hasPreview && j.previewedWith != s.Brokers.At {
+		w.updatePreview(j, &s)
 	}
+}
+
+// updatePreview works out an election once. What the brokers say of it follows their answers.
+func (w *Worker) updatePreview(j *job, s *Snapshot) {
+	var p model.ElectionPreview
+	if j.answers.Preview != nil {
+		p = *j.answers.Preview
+	} else {
+		p = *preview(j.frame, s, *j.election)
+	}
+	p.Logs = logEnds(s, p.Results)
+	w.publish(j, func(newest *job) {
+		if newest.election == j.election {
+			newest.answers.Preview, newest.previewedWith = &p, s.Brokers.At
+		}
+	})
+}
+
+// logEnds is model.ElectionPreview.Logs.
+func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]model.LogEnds {
+	unclean := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool { return !r.Verdict.Unclean })
+	if !s.Brokers.Asked() || s.Err != nil || len(unclean) == 0 {
+		return nil
+	}
+	topics := map[string]bool{}
+	for i := range unclean {
+		topics[unclean[i].Topic] = true
+	}
+	cluster := state.ClusterOf(s.OnlyTopics(func(topic string) bool { return topics[topic] }))
+	all := map[model.TopicPartition]model.LogEnds{}
+	for _, r := range unclean {
+		ends := model.LogEnds{ByBroker: map[int32]int64{}}
+		for _, c := range r.Verdict.Candidates {
+			if end, known := cluster.LogEnd(c.Broker, r.TopicPartition); known {
+				ends.ByBroker[c.Broker] = end
+			}
+		}
+		if furthest, known := cluster.Furthest(r.TopicPartition, r.Verdict.Leader); known {
+			ends.Loss = furthest.String()
+		}
+		all[r.TopicPartition] = ends
+	}
+	return all
 }
 
 // updateInspection keeps the last inspection if nothing has changed: the screen decodes each new one.

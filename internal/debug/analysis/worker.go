@@ -43,6 +43,8 @@ type job struct {
 	moment   int // one more for each frame that does not continue the one before
 	election *model.PreviewElection
 	answers  Answers
+
+	previewedWith int64 // the time of the brokers' answers in answers.Preview
 }
 
 // Worker answers for one series of frames. Its methods never wait for its work.
