@@ -15,6 +15,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
+	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
@@ -40,8 +41,9 @@ type ControlOptions struct {
 	TakeOver       bool            // become controller even if there is one
 	Paused         bool            // pause at the first step
 	AllowFaults    bool
-	Time           TimeOptions   // only with a screen
-	DeadMan        time.Duration // how long the controller may be paused without a command
+	Time           TimeOptions      // only with a screen
+	Poller         *analysis.Poller // asks the brokers for the screen; may be nil
+	DeadMan        time.Duration    // how long the controller may be paused without a command
 	StateChangeLog io.Writer
 	Journal        journal.Options // the default Path is a file in StateDir; the Header is set here
 	// Say gets the messages for an operator who doesn't see the screen, for example before
@@ -119,7 +121,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 		newStatusPrinter(c.opt.Say, self).print(ctx, session.Frames())
 	} else {
 		opt := c.opt.Time
-		opt.controller = session.Config
+		opt.controller, opt.brokers = session.Config, c.opt.Poller
 		err = show(ctx, withForks(ctx, Screen{session.Frames(), session.Do}, now, opt))
 	}
 	c.resign(session)

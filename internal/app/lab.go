@@ -9,13 +9,17 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"kstate/engine"
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
+	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/model"
@@ -25,6 +29,9 @@ import (
 // labControllerID is the id of the lab's controller. If a broker has it, the next free one
 // is used.
 const labControllerID = 1000
+
+// labAskPeriod is how often the screen of a lab asks its brokers. They are quicker than real ones.
+const labAskPeriod = time.Second
 
 // LabOptions says what the lab is like.
 type LabOptions struct {
@@ -142,6 +149,8 @@ func (l *Lab) Screen(ctx context.Context) Screen {
 func (l *Lab) timeOptions() TimeOptions {
 	opt := l.opt.Time
 	opt.like, opt.controller, opt.disk = l.like, l.Session().Config, l.disk
+	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: labAskPeriod, ContactTimeout: 2 * labAskPeriod}
+	opt.brokers = analysis.NewPoller(prober, labAskPeriod, l.opt.ForkOf == nil) // a copy's logs are empty, which says nothing of the original's
 	return opt
 }
 

@@ -25,6 +25,7 @@ type ObserveOptions struct {
 	Source         string                // the name of the cluster on the screen
 	Admin          observe.Administrator // makes changes in admin mode; nil if there may be none
 	Brokers        *client.Client        // asked during a migration; may be nil
+	Poller         *analysis.Poller      // asks the brokers for the screen; may be nil
 	Given          *config.Broker        // the settings that ZooKeeper does not show; may be nil
 	Time           TimeOptions
 	StateChangeLog io.Writer
@@ -66,7 +67,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 			}
 		})
 	}
-	o = observe.New(options)
+	o, opt.Time.brokers = observe.New(options), opt.Poller
 	ended := make(chan error, 1)
 	go func() { ended <- o.Run(ctx) }()
 	if show == nil {

@@ -62,6 +62,7 @@ type TimeOptions struct {
 	like         func() lab.Options                // of a lab: what its copies keep of it
 	controller   func() engine.Config              // nil unless the controller is kstate's own, and runs
 	disk         func(broker int32) []model.LogDir // of a lab
+	brokers      *analysis.Poller                  // nil if they can't be asked
 }
 
 // sender gives commands to a goroutine that runs until ctx ends.
@@ -89,8 +90,14 @@ func replace[T any](c chan T, v T) {
 func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
 	out := make(chan model.Frame, 1)
 	commands, do := sender(ctx)
+	if opt.brokers != nil {
+		go opt.brokers.Run(ctx, func() (*state.Snapshot, error) { return now(ctx) })
+	}
 	present := func() analysis.Snapshot {
 		snap, err := now(ctx)
+		if err == nil && opt.brokers != nil {
+			snap = snap.WithAnswers(opt.brokers.Answers())
+		}
 		s := analysis.Snapshot{Snapshot: *cmp.Or(snap, state.NewSnapshot("")), Err: err, Disk: opt.disk}
 		if opt.controller != nil {
 			s.Controller = opt.controller()
@@ -100,7 +107,7 @@ func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) S
 	go func() {
 		defer close(out)
 		timeline.Run(ctx, timeline.Options{Frames: s.Frames, Do: s.Do, Commands: commands, Show: func(f model.Frame) { replace(out, f) },
-			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Snapshot: present})
+			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Snapshot: present, Brokers: opt.brokers})
 	}()
 	return Screen{out, do}
 }

@@ -50,6 +50,9 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 	if t := Znodes(f); t != nil {
 		s.Znodes, s.Err = *t, nil
 	}
+	if f.Mode.Replays() && f.Past.Record >= f.History.End()-1 { // a bundle has the answers of its last moment
+		s.Brokers = present.Brokers
+	}
 	if f.Mode.Beside() {
 		return s
 	}

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Options of a timeline. All but Start are required.
+// Options of a timeline. All but Start and Brokers are required.
 type Options struct {
 	Frames   <-chan model.Frame // of the present
 	Do       func(model.Command)
@@ -20,6 +21,8 @@ type Options struct {
 	Breakpoints *debugger.Breakpoints
 	Snapshot    func() analysis.Snapshot // of the present; any goroutine may call it
 	Start       model.LookAt             // where a replay opens
+	// Brokers is nil if they can't be asked. The caller runs it, and adds its answers to Snapshot.
+	Brokers *analysis.Poller
 }
 
 const (
@@ -55,6 +58,7 @@ func Run(ctx context.Context, opt Options) {
 	defer cancel()
 	t.presentWorker, t.pastWorker = analysis.Start(ctx, opt.snapshot), analysis.Start(ctx, opt.snapshot)
 	var commands <-chan model.Command // they wait for the first frame
+	var answers <-chan struct{}       // so do those of the brokers
 	for {
 		select {
 		case <-ctx.Done():
@@ -64,7 +68,11 @@ func Run(ctx context.Context, opt Options) {
 				return
 			}
 			t.setPresent(f)
-			commands = opt.Commands
+			if commands = opt.Commands; opt.Brokers != nil {
+				answers = opt.Brokers.Changed()
+			}
+		case <-answers:
+			t.takeAnswers()
 		case c := <-commands:
 			if t.command(c) {
 				t.Do(c)
@@ -93,6 +101,10 @@ func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().Un
 func (t *timeline) setPresent(f model.Frame) {
 	was := t.present
 	f.Attention = was.Attention // until attachAnswers has compared it with the next
+	if t.Brokers != nil {
+		t.Brokers.See(&f)
+		f.Asking = cmp.Or(was.Asking, new(t.Brokers.Status()))
+	}
 	t.present = f
 	t.notices.Take(f.Notices, &t.seen)
 	if f.Resets != was.Resets {
@@ -111,6 +123,29 @@ func (t *timeline) setPresent(f model.Frame) {
 		}
 	}
 	t.submitPresent()
+}
+
+// takeAnswers has the present judged again, with what the brokers have said.
+func (t *timeline) takeAnswers() {
+	was, is := t.present.Asking, t.Brokers.Status()
+	if is.Problem != "" && is.Problem != was.Problem && t.present.Mode != model.LabMode { // there, the operator has caused it
+		t.say(model.Warn, is.Problem)
+	}
+	t.present.Asking = &is
+	t.submitPresent()
+}
+
+func (t *timeline) askBrokers(on bool) {
+	switch {
+	case t.Brokers == nil:
+		t.say(model.Warn, "the brokers can't be asked here")
+		return
+	case on:
+		t.say(model.Info, "asking the brokers from now on; that only reads")
+	default:
+		t.say(model.Info, "no longer asking the brokers")
+	}
+	t.Brokers.Switch(on)
 }
 
 // submitPresent gives the present to its worker. That has only findings to make while the screen looks back.
@@ -194,6 +229,8 @@ func (t *timeline) command(c model.Command) (pass bool) {
 		if err := t.Breakpoints.Set(c); err != nil {
 			t.say(model.Error, err.Error())
 		}
+	case model.AskBrokers:
+		t.askBrokers(c.On)
 	case model.Inspect:
 		t.subjects.Inspect = c.Subject
 		t.submit()
