@@ -27,6 +27,7 @@ type rowKind[K, R any] struct {
 	heading  func(R) bool                       // no filter hides such a row
 	unsorted func(R) bool                       // such rows stay at the end, in their order
 	columns  []gridColumn[R]
+	optional []string // fields whose columns appear only once a row has a value
 }
 
 func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {

@@ -95,6 +95,10 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 		if field == l.by {
 			t[i].title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
 		}
+		if l.widths[i] == 0 && slices.Contains(l.kind.optional, c.field) && !slices.ContainsFunc(rows, func(row []string) bool { return row[i] != notKnown }) {
+			over--
+			continue
+		}
 		l.widths[i] = max(l.widths[i], width(t[i].title))
 		for _, row := range rows {
 			l.widths[i] = max(l.widths[i], min(width(row[i]), w))
@@ -107,6 +111,9 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 	}
 	for i := range t {
 		t[i].width, t[i].gap = widths[i], min(-over/len(t), 2)
+		if l.widths[i] == 0 {
+			t[i].gap = -1
+		}
 	}
 	return t
 }

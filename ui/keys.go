@@ -128,6 +128,8 @@ func lookKeys(d *dashboard) []binding {
 			disabled: noFrame, run: (*dashboard).explain},
 		{Binding: bind("fix", "f"), does: "fix it: choose among the remedies for the selected finding or row", footer: viewing, disabled: noFix, run: open(newFix)},
 		countKey,
+		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
+			disabled: cannotAsk, run: command(func(d *dashboard) model.Command { return model.AskBrokers{On: !d.frame.Asking.On} })},
 		{Binding: bind("balance", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
 			disabled: noFrame, run: (*dashboard).explainLeadership},
 		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
@@ -334,6 +336,13 @@ func noFaults(d *dashboard) string {
 		return "faults can be injected only in lab and control mode"
 	}
 	return d.frame.NoFaults
+}
+
+func cannotAsk(d *dashboard) string {
+	if d.frame != nil && d.frame.Asking == nil {
+		return "the brokers can only be asked about the present of a running cluster"
+	}
+	return noFrame(d)
 }
 
 func noScenario(d *dashboard) string {

@@ -2,6 +2,8 @@ package ui
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 
 	"kstate/internal/query"
@@ -11,23 +13,44 @@ import (
 // brokerList is the view of brokers.
 type brokerList struct{ finder[int32, *brokerRow] }
 
-type brokerRow = model.BrokerStatus
+type brokerRow struct {
+	*model.BrokerStatus
+	said model.BrokerReport // zero if it was not asked
+}
+
+func brokerRowOf(f *model.Frame, id int32) *brokerRow {
+	if b := brokerOf(f, id); b != nil {
+		return &brokerRow{b, reportOf(f, id)}
+	}
+	return nil
+}
+
+// reportOf is what a broker has said; zero if it was not asked.
+func reportOf(f *model.Frame, id int32) model.BrokerReport {
+	if f.Attention == nil {
+		return model.BrokerReport{}
+	}
+	return f.Attention.Brokers[id]
+}
 
 var brokerRows = &rowKind[int32, *brokerRow]{
 	noun: "broker",
 	fields: query.Fields[*brokerRow]{
-		{Name: "text", About: "its id, state and endpoints", Text: func(b *brokerRow) string { return itoa(b.ID) + " " + brokerState(b) + " " + endpoints(b) }},
+		{Name: "text", About: "its id, state and endpoints", Text: func(b *brokerRow) string { return itoa(b.ID) + " " + brokerState(b.BrokerStatus) + " " + endpoints(b) }},
 		{Name: "down", About: "it is not running", Flag: func(b *brokerRow) bool { return brokerStyle(b.State) == bad }},
 		{Name: "broker", About: "its id", Number: func(b *brokerRow) int { return int(b.ID) }},
-		{Name: "state", About: "live, shutting-down or dead; in the lab, killed and then down", Text: brokerState},
+		{Name: "state", About: "live, shutting-down or dead; in the lab, killed and then down", Text: func(b *brokerRow) string { return brokerState(b.BrokerStatus) }},
 		{Name: "epoch", About: "its broker epoch", Number: func(b *brokerRow) int { return int(b.Epoch) }},
 		{Name: "leads", About: "how many partitions it leads", Number: func(b *brokerRow) int { return b.Leads }},
 		{Name: "replicas", About: "how many replicas it has", Number: func(b *brokerRow) int { return b.Replicas }},
+		{Name: "answers", About: "yes, stale, silent, unreachable, ...; - if it was not asked", Text: func(b *brokerRow) string { return cmp.Or(b.said.Answers, notKnown) }},
+		{Name: "disks", About: "how full each log directory's disk is, or failed", Text: disks},
 		{Name: "endpoints", About: "its addresses", Text: endpoints},
 	},
 	columns: []gridColumn[*brokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", nil},
 		{"EPOCH", "epoch", func(b *brokerRow) string { return numberIf(b.Epoch != 0, b.Epoch) }},
-		{"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ENDPOINTS", "endpoints", nil}},
+		{"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ANSWERS", "answers", nil}, {"DISKS", "disks", nil}, {"ENDPOINTS", "endpoints", nil}},
+	optional: []string{"answers", "disks"},
 	source: func(f *model.Frame) rowSource[int32] {
 		ids := make([]int32, len(f.Brokers))
 		for i := range ids {
@@ -35,11 +58,39 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		}
 		return few[int32]{ids, cmp.Compare[int32]}
 	},
-	row: brokerOf,
-	bad: func(b *brokerRow) bool { return b.State != model.BrokerLive || b.Behavior != "" },
+	row: brokerRowOf,
+	bad: func(b *brokerRow) bool { return b.State != model.BrokerLive || b.Behavior != "" || b.reportsTrouble() },
 }
 
-func brokerState(b *brokerRow) string {
+func (b *brokerRow) reportsTrouble() bool {
+	return b.said.Unfit != "" || slices.ContainsFunc(b.said.Disks, func(d model.Disk) bool { return d.Failed })
+}
+
+func disks(b *brokerRow) string {
+	var words []string
+	for _, d := range b.said.Disks {
+		switch {
+		case d.Failed:
+			words = append(words, "failed")
+		case d.Total > 0:
+			words = append(words, fmt.Sprintf("%.0f%%", 100*float64(d.Total-d.Usable)/float64(d.Total)))
+		default:
+			words = append(words, "up")
+		}
+	}
+	return cmp.Or(strings.Join(words, " "), notKnown)
+}
+
+// askedAgo says how old the brokers' answers are; empty if there are none, or they are fresh.
+func askedAgo(f *model.Frame) string {
+	const fresh = 10_000 // ms
+	if f.Asking == nil || f.Asking.At == 0 || f.Now-f.Asking.At < fresh {
+		return ""
+	}
+	return " (asked " + ageText(f.Now-f.Asking.At) + " ago)"
+}
+
+func brokerState(b *model.BrokerStatus) string {
 	return strings.TrimSuffix(string(b.State)+", "+b.Behavior, ", ")
 }
 
@@ -55,7 +106,12 @@ func (l *brokerList) chosen(f *model.Frame) model.Subject {
 }
 
 func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Brokers", len(f.Brokers), func(b *brokerRow, _ []string) style { return brokerStyle(b.State) })
+	l.drawGrid(a, f, focused, "Brokers"+askedAgo(f), len(f.Brokers), func(b *brokerRow, _ []string) style {
+		if b.reportsTrouble() {
+			return bad
+		}
+		return brokerStyle(b.State)
+	})
 }
 
 // brokerOf finds a broker by its id. It is nil if there is none.

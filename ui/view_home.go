@@ -147,8 +147,32 @@ func allClear(f *model.Frame) (style, string) {
 		return warn, "Not known: " + f.Attention.Unknown + "."
 	case isStale(f):
 		return warn, "Nothing was wrong when the connection was lost."
-	case f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil:
-		return good, "✓ Nothing is wrong. Press K to kill a broker, or x to pick a scenario."
+	}
+	st, text := verdict(f)
+	if f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil {
+		text += " Press K to kill a broker, or x to pick a scenario."
+	}
+	return st, text
+}
+
+// verdict says what was looked at, if nothing was found.
+func verdict(f *model.Frame) (style, string) {
+	const zooKeeper = "ZooKeeper shows nothing wrong"
+	a, asking := f.Attention, f.Asking
+	unheard := func(b model.Broker) bool { _, heard := a.Brokers[b.ID]; return !heard }
+	switch {
+	case asking != nil && asking.Problem != "":
+		return warn, zooKeeper + ", but " + asking.Problem + "."
+	case asking != nil && !asking.On:
+		return good, "✓ " + zooKeeper + "; the brokers were not asked (a asks them)."
+	case asking != nil && (a.Brokers == nil || a.View != nil && slices.ContainsFunc(a.View.Brokers(), unheard)):
+		return faint, zooKeeper + "; asking the brokers …"
+	case a.Brokers == nil && f.Past != nil && !f.Mode.Replays(): // their answers are not kept
+		return good, "✓ " + zooKeeper + "."
+	case a.Brokers == nil:
+		return good, "✓ " + zooKeeper + "; the brokers were not asked."
+	case len(a.Gaps) > 0:
+		return warn, "Nothing was found. Not known: " + strings.Join(a.Gaps, "; ") + "."
 	}
 	return good, "✓ Nothing is wrong."
 }
