@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -168,7 +169,9 @@ func (p *preview) draw(a area, d *dashboard) {
 		d.drawAwaited(a.below(2), "asking the controller …", p.seen)
 		return
 	}
-	a.put(0, 1, strong, previewSummary(r))
+	if x := a.put(0, 1, strong, previewSummary(r)); d.frame.Asking != nil && !d.frame.Asking.On {
+		a.put(x+1, 1, faint, "The brokers were not asked (esc, a).")
+	}
 	previewTable.header(a.below(2))
 	foot := min(previewFoot, max(2, a.h-previewHead-2))
 	body := a.sub(0, previewHead, a.w, a.h-previewHead-foot)
@@ -178,13 +181,13 @@ func (p *preview) draw(a area, d *dashboard) {
 	p.at = max(0, min(p.at, len(r.Results)-1))
 	p.scroll.y, p.scroll.page = window(p.scroll.y, p.at, len(r.Results), body.h), body.h
 	for y := 0; y < body.h && p.scroll.y+y < len(r.Results); y++ {
-		drawPreviewRow(body, y, &r.Results[p.scroll.y+y])
+		drawPreviewRow(body, y, d.frame, &r.Results[p.scroll.y+y])
 		if p.scroll.y+y == p.at {
 			body.mark(y)
 		}
 	}
 	if len(r.Results) > 0 {
-		drawPreviewReasons(a.sub(0, a.h-foot, a.w, foot-1), &r.Results[p.at], settingOf(d.frame, r, p.at))
+		drawPreviewReasons(a.sub(0, a.h-foot, a.w, foot-1), d.frame, r, p.at)
 	}
 	if why := cannotWrite(d); why != "" {
 		a.put(0, a.h-1, warn, "cannot run: "+why)
@@ -207,7 +210,7 @@ func previewSummary(r *model.ElectionPreview) string {
 	return fmt.Sprintf("%d of %s would change.", moves, model.Plural(r.Total, "partition"))
 }
 
-func drawPreviewRow(a area, y int, r *model.PreviewResult) {
+func drawPreviewRow(a area, y int, f *model.Frame, r *model.PreviewResult) {
 	v := &r.Verdict
 	if r.Error != model.ErrNone || v.New == nil {
 		previewTable.row(a, y, warn, r.TopicPartition.String(), model.LeaderName(r.OldLeader)+" stays", "", "", failedElection(r))
@@ -219,6 +222,9 @@ func drawPreviewRow(a area, y int, r *model.PreviewResult) {
 	}
 	if r.OldLeader == v.New.Leader {
 		outcome += ", same leader"
+	}
+	if why := reportOf(f, v.New.Leader).Unfit; why != "" {
+		st, outcome = bad, "NOT ADVISED: "+why
 	}
 	previewTable.row(a, y, st, r.TopicPartition.String(), model.LeaderName(r.OldLeader)+" → "+model.LeaderName(v.New.Leader),
 		model.JoinIDs(v.New.ISR), itoa(v.New.LeaderEpoch), outcome)
@@ -243,7 +249,8 @@ func settingOf(f *model.Frame, p *model.ElectionPreview, i int) string {
 }
 
 // drawPreviewReasons explains the result for one partition.
-func drawPreviewReasons(a area, r *model.PreviewResult, setting string) {
+func drawPreviewReasons(a area, f *model.Frame, p *model.ElectionPreview, i int) {
+	r, setting := &p.Results[i], settingOf(f, p, i)
 	a.fill(0, 0, a.w, border, "─")
 	a.put(1, 0, faint, " "+r.TopicPartition.String()+" ")
 	var lines []line
@@ -258,11 +265,28 @@ func drawPreviewReasons(a area, r *model.PreviewResult, setting string) {
 	if setting != "" {
 		lines = append(lines, line{{faint, setting}})
 	}
-	lines = append(lines, candidateLines(&r.Verdict)...)
+	lines = append(lines, askedCandidates(f, &r.Verdict, p.Logs[r.TopicPartition])...)
 	if r.Verdict.New != nil {
 		lines = append(lines, line{{faint, "LeaderAndIsr goes to "}, {plain, model.JoinIDs(r.Verdict.Recipients)}})
 	}
 	drawLines(a.below(1), lines, scroll{})
+}
+
+// askedCandidates lists the candidates, with what their brokers have said.
+func askedCandidates(f *model.Frame, v *model.Verdict, logs model.LogEnds) []line {
+	lines := candidateLines(v)
+	for i, c := range v.Candidates {
+		if end, known := logs.ByBroker[c.Broker]; known {
+			lines[i] = append(lines[i], span{plain, "; its log ends at " + itoa(end)})
+		}
+		if why := reportOf(f, c.Broker).Unfit; why != "" {
+			lines[i] = append(lines[i], span{bad, "; but " + why})
+		}
+	}
+	if logs.Loss != "" {
+		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, askedAgo(f)}})
+	}
+	return lines
 }
 
 func (p *preview) press(d *dashboard, k tea.KeyPressMsg) outcome {
@@ -286,9 +310,14 @@ func (p *preview) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			return outcome{}
 		}
 		run := model.RunElection{Strategy: p.strategy, Scope: p.scope}
+		name := cmp.Or(p.scope.Subject.Name(), "all")
+		harm := unfitLeader(d.frame, r)
 		if lost := losers(r); len(lost) > 0 {
-			what := "The new leaders lack records of " + model.FirstOf(lost, 3, ", ") + "."
-			return outcome{close: 2, open: newLosses(run, "run the election", cmp.Or(p.scope.Subject.Name(), "all"), what)}
+			what := "The new leaders lack records of " + model.FirstOf(lost, 3, ", ") + ". " + harm
+			return outcome{close: 2, open: newLosses(run, "run the election", name, strings.TrimSpace(what))}
+		}
+		if harm != "" {
+			return outcome{close: 2, open: newHarm("Not advised", run, "run the election", name, harm)}
 		}
 		return outcome{close: 2, command: run}
 	}
@@ -312,10 +341,26 @@ func losers(r *model.ElectionPreview) (out []model.TopicPartition) {
 	return out
 }
 
+// unfitLeader says what comes of the first election of a broker that would not lead; empty if there is none.
+func unfitLeader(f *model.Frame, p *model.ElectionPreview) string {
+	for i := range p.Results {
+		r := &p.Results[i]
+		if why := reportOf(f, r.Verdict.Leader).Unfit; why != "" && r.Error == model.ErrNone {
+			return "Nobody could write to " + r.TopicPartition.String() + " afterwards: " + why + "."
+		}
+	}
+	return ""
+}
+
 // newLosses asks for the name of what loses records, before a command is given.
 func newLosses(c model.Command, deed, name, what string) dialog {
+	return newHarm("Records are lost", c, deed, name, what)
+}
+
+// newHarm asks for the name of what is harmed, before a command is given.
+func newHarm(title string, c model.Command, deed, name, what string) dialog {
 	name = clean(name)
-	return &form{name: "Records are lost", yes: "does it", fields: []formField{newField("name", "", "")},
+	return &form{name: title, yes: "does it", fields: []formField{newField("name", "", "")},
 		about: []string{what, "To " + deed + ", type " + name + "."},
 		build: func(_ *dashboard, v []string) (model.Command, error) {
 			if v[0] != name {
