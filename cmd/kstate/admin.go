@@ -38,9 +38,14 @@ func runAdmin(inv *invocation) error {
 			return err
 		}
 	}
-	if a.Probe, err = proberOf(inv); err != nil {
+	poller, err := pollerOf(inv)
+	if err != nil {
 		return err
 	}
+	if a.Probe, err = newProber(inv); err != nil {
+		return err
+	}
+	a.ProbeOff = func() bool { return !poller.Status().On }
 	if a.Audit, err = admin.OpenAudit(inv.text("audit-log")); err != nil {
 		return err
 	}
@@ -50,5 +55,5 @@ func runAdmin(inv *invocation) error {
 	if err := connectAdmin(inv, a, s); err != nil {
 		return err
 	}
-	return runObserver(inv, a.Conn, s.Broker, a, log)
+	return runObserver(inv, a.Conn, s.Broker, a, poller, log)
 }

@@ -2,9 +2,11 @@ package main
 
 import (
 	"slices"
+	"time"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
 	"kstate/model"
 )
 
@@ -25,9 +27,30 @@ var askingFlags = []string{"ask-brokers", "listener-name", "ask-everything"}
 
 // proberOf is nil unless the flags say to ask the brokers.
 func proberOf(inv *invocation) (*probe.Prober, error) {
-	if inv.command.Flags().Lookup("ask-brokers") == nil || !slices.ContainsFunc(askingFlags, inv.has) && !inv.has("bootstrap-server") {
+	if !asksBrokers(inv) {
 		return nil, nil
 	}
+	return newProber(inv)
+}
+
+func asksBrokers(inv *invocation) bool {
+	return inv.command.Flags().Lookup("ask-brokers") != nil && (slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server"))
+}
+
+// askPeriod is the shortest time between two rounds in which the screen asks the brokers.
+const askPeriod = 5 * time.Second
+
+// pollerOf asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
+func pollerOf(inv *invocation) (*analysis.Poller, error) {
+	if inv.has("headless") && slices.ContainsFunc(askingFlags, inv.has) {
+		return nil, inv.misuse("only the screen shows what the brokers say. Without one, use: kstate check --ask-brokers")
+	}
+	p, err := newProber(inv)
+	return analysis.NewPoller(p, askPeriod, asksBrokers(inv)), err
+}
+
+// newProber says how to ask the brokers, whether or not the flags say to do so.
+func newProber(inv *invocation) (*probe.Prober, error) {
 	p := &probe.Prober{Listener: inv.text("listener-name"), Everything: inv.has("ask-everything")}
 	var err error
 	if inv.has("bootstrap-server") {

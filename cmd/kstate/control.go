@@ -49,7 +49,7 @@ Settings: ` + strings.Join(config.Names(), ", ") + `; and those of TLS and SASL:
 		toggle("paused", "stop before the controller's first step"),
 		toggle("allow-faults", "let you inject faults: errors from ZooKeeper, an expired session, responses that are held, dropped or changed; never use it on a cluster that matters"),
 		number("dead-man", "SECONDS", 0, unbounded, "a controller that you have paused continues by itself if you give no command for this long (default 20; 0: never)"),
-		fixFlag(), recordingFlags(), dashboardFlags())
+		fixFlag(), askFlags(), recordingFlags(), dashboardFlags())
 }
 
 func runControl(inv *invocation) error {
@@ -60,6 +60,9 @@ func runControl(inv *invocation) error {
 	opt := app.ControlOptions{Settings: s, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
 		DeadMan: time.Duration(inv.number("dead-man", deadManSeconds)) * time.Second, Journal: journalOptions(inv), Say: inv.say}
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
+		return err
+	}
+	if opt.Poller, err = pollerOf(inv); err != nil {
 		return err
 	}
 	if opt.Listeners, err = listeners(inv, s); err != nil {

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
+	"kstate/internal/debug/analysis"
 	"kstate/zkwatch"
 )
 
@@ -20,16 +21,20 @@ func observeCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "observe",
 		Short: "Watch a live cluster on the dashboard, read-only",
-		Long: `Everything on the screen comes from ZooKeeper. The memory of the cluster's controller cannot be seen from outside, so kstate runs a second controller, which writes nothing and follows the first one by what it writes. What is inferred this way is marked: ~ on the screen, (inferred) in the log.
+		Long: `Everything on the screen comes from ZooKeeper, unless you ask the brokers too: with --ask-brokers, or the key a. The memory of the cluster's controller cannot be seen from outside, so kstate runs a second controller, which writes nothing and follows the first one by what it writes. What is inferred this way is marked: ~ on the screen, (inferred) in the log.
 
 A controller that has not reacted to a change for 10 seconds is reported as not answering. During a migration to KRaft, the screen shows how far it is; with --bootstrap-server also the mode of each broker.`,
 		Example: `  kstate observe --zookeeper zk1:2181,zk2:2181/kafka`,
 		RunE:    running(runObserve),
-	}, zookeeperFlags(), settingsFlags(), brokerFlags(), recordingFlags(), dashboardFlags())
+	}, zookeeperFlags(), settingsFlags(), askFlags(), recordingFlags(), dashboardFlags())
 }
 
 func runObserve(inv *invocation) error {
 	given, err := brokerSettings(inv)
+	if err != nil {
+		return err
+	}
+	poller, err := pollerOf(inv)
 	if err != nil {
 		return err
 	}
@@ -46,14 +51,14 @@ func runObserve(inv *invocation) error {
 		return err
 	}
 	defer conn.Close()
-	return runObserver(inv, conn, given, nil, log)
+	return runObserver(inv, conn, given, nil, poller, log)
 }
 
 // runObserver shows a cluster until the operator quits. log gets the state changes, and may
 // be nil.
-func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admin observe.Administrator, log io.Writer) error {
+func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admin observe.Administrator, poller *analysis.Poller, log io.Writer) error {
 	spareMemory(observerGrowth)
-	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Given: given, Admin: admin, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
+	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Given: given, Admin: admin, Poller: poller, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
 	var err error
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err

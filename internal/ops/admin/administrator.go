@@ -18,13 +18,14 @@ import (
 // Administrator plans changes of a cluster. It implements observe.Administrator, for the
 // dashboard in admin mode.
 type Administrator struct {
-	Ctx     context.Context
-	Conn    *zkwatch.Conn // nil if the Planner reads a saved tree, so that nothing can be written
-	Planner *Planner
-	Audit   *Audit          // Change.Run opens it if it is nil
-	Brokers *client.Client  // nil if kstate can only write znodes
-	Probe   *probe.Prober   // nil if the brokers are not asked for a plan
-	Saved   *state.Snapshot // what the Planner reads if Conn is nil
+	Ctx      context.Context
+	Conn     *zkwatch.Conn // nil if the Planner reads a saved tree, so that nothing can be written
+	Planner  *Planner
+	Audit    *Audit          // Change.Run opens it if it is nil
+	Brokers  *client.Client  // nil if kstate can only write znodes
+	Probe    *probe.Prober   // nil if the brokers are not asked for a plan
+	ProbeOff func() bool     // tells that the operator has switched that off; may be nil
+	Saved    *state.Snapshot // what the Planner reads if Conn is nil
 }
 
 // Connect connects to the cluster that is to be changed. With dryRun, it can only be read.

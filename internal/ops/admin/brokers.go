@@ -23,7 +23,7 @@ const notServing = "LEADER_NOT_SERVING"
 func (a *Administrator) AskBrokers() error {
 	p, snap := a.Planner, a.Saved
 	p.asked, p.unasked, p.readers = nil, "", nil
-	if snap == nil && a.Probe != nil {
+	if snap == nil && a.probes() {
 		read, err := source.ReadSnapshot(a.Ctx, a.Conn, zkwatch.DefaultPaths(), nil)
 		if err != nil {
 			return err
@@ -44,6 +44,8 @@ func (a *Administrator) AskBrokers() error {
 	}
 	return nil
 }
+
+func (a *Administrator) probes() bool { return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff()) }
 
 // answers is what the brokers have said for this plan.
 func (p *Planner) answers() state.BrokerAnswers {
@@ -127,7 +129,7 @@ func (a *Administrator) verifyLeaders(end *Progress) {
 			leaders[o.TopicPartition] = o.Leader
 		}
 	}
-	if a.Probe == nil || len(leaders) == 0 {
+	if !a.probes() || len(leaders) == 0 {
 		return
 	}
 	doubts := a.Probe.NotLeading(a.Ctx, a.Planner.answers(), leaders, leadTimeout)
