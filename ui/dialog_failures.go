@@ -28,6 +28,10 @@ func newFailure(d *dashboard) dialog {
 		add(model.SetBehavior{Broker: b.ID, Behavior: model.Silent}, "it never answers the controller")
 		add(model.SetBehavior{Broker: b.ID, Behavior: model.Refusing}, "it accepts no connections")
 		add(model.SetBehavior{Broker: b.ID, Behavior: model.Lagging}, "it stops replicating")
+		add(model.SetBehavior{Broker: b.ID, Behavior: model.Frozen}, "it answers nobody, and stays registered")
+		add(model.SetBehavior{Broker: b.ID, Behavior: model.Misadvertised}, "it registers a wrong address")
+		add(model.SetBehavior{Broker: b.ID, Behavior: model.Denying}, "clients have no ACLs")
+		add(model.FillDisk{Broker: b.ID, Percent: nearlyFull}, "with other files")
 		add(model.ExpireSession{Broker: b.ID}, "it registers again")
 		add(model.RepairLogDirs{Broker: b.ID}, "work again after a restart")
 	}
@@ -96,5 +100,7 @@ func forced(m *menu, d *dashboard) {
 		offer()
 	}
 }
+
+const nearlyFull = 97 // percent of a disk
 
 const brokersOffered = 20 // others can be selected first

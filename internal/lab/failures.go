@@ -156,7 +156,7 @@ func behaviorOf(id int32, x broker.Behavior) (text string, by []model.Command) {
 		out, by = append(out, string(x.Mode)), append(by, model.SetBehavior{Broker: id, Behavior: x.Mode})
 	}
 	if x.DiskFilled > 0 {
-		out, by = append(out, fmt.Sprintf("disk filled to %d%%", x.DiskFilled)), append(by, model.FillDisk{Broker: id, Percent: x.DiskFilled})
+		out, by = append(out, fmt.Sprintf("%d%% full", x.DiskFilled)), append(by, model.FillDisk{Broker: id, Percent: x.DiskFilled})
 	}
 	return strings.Join(out, ", "), by
 }
