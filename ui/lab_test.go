@@ -102,6 +102,9 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"lost-reply":                   "~missed that.*f move the controller|f|enter",
 		"migration-left-behind":        "~f remove /migration|f|enter",
 		"migration-back-by-hand":       "~1 offline.*f write 9|3|w|~Fix: write 9|f|enter",
+		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f repair broker 3|f|enter",
+		"unclean-choice":               "3|R|'2,1,3|enter|~2,1,3|V|2|enter|~its log ends at 400|y|'orders-0|enter",
+		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~0 topics|C|'orders|tab|'1|tab|'3|enter",
 		"session-expires":              "space",
 		"half-deleted-topic":           "~f remove adding|f|enter|~set /brokers|space",
 	}

@@ -46,7 +46,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	}
 	put(model.TopicPath("orders"), model.EncodeTopic(a))
 	awaitState(t, l.Addr()+"/kafka", "that all is online", func(st *clusterState) bool { return onlineIn(st, 3, 9) })
-	p.await(testTimeout, "the findings", holding("0 offline", "Nothing is wrong"))
+	p.await(testTimeout, "the findings", holding("0 offline", "ZooKeeper shows nothing wrong"))
 	p.quiet("RUNNING", "idle") // otherwise it might pause at a late answer
 	p.keys("Space")
 	p.await(testTimeout, "that it is paused", holding("PAUSED"))

@@ -1,0 +1,76 @@
+package ui
+
+import (
+	"testing"
+	"time"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/probe"
+	"kstate/internal/cluster/source"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/kafka/security"
+	"kstate/internal/lab/broker"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// Broker 3 is the preferred leader of orders-0 and in sync, but broker 1 leads.
+const preferredIsBack = `lag 10m
+topic orders assignment 3,1,2
+start:
+  expect eventually writable orders-0
+  restart broker 3
+  expect eventually leader orders-0 1
+  expect eventually isr orders-0 1,2,3
+  wait idle
+`
+
+func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
+	t.Parallel()
+	_, live := openScenario(t, "live", "lag 10m\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n wait idle\n")
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: time.Millisecond, ContactTimeout: 300 * time.Millisecond}
+	opt := app.ObserveOptions{Conn: conn, Source: "zk1:2181", Poller: analysis.NewPoller(prober, 20*time.Millisecond, false)}
+	err = app.Observe(t.Context(), opt, func(s app.Screen) error {
+		o, brokers := newOperator(t, s), live.Cluster().Cluster()
+		o.play(`~ZooKeeper shows nothing wrong; the brokers were not asked \(a asks|a|~✓ Nothing is wrong`)
+		brokers.Broker(2).SetBehavior(broker.Behavior{DiskFilled: 60})
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Frozen})
+		o.play(`~broker 3 accepts connections, but answers nothing|w|~asked broker 3: no answer|4|~2 live.* yes +60%.*3 live.* silent +-`)
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
+		o.play(`1|~Nothing was found. Not known: .*broker 3|a|~the brokers were not asked`)
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAnElectionOfAStaleBrokerIsNotAdvised(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "stale", preferredIsBack+"cut broker 3 from controller\ncreate topic news assignment 1\n")
+	o.play("~broker 3 does not hear|2|/|'orders|enter|V|4|enter|~NOT ADVISED: broker 3.*in sync; but broker 3 does not hear from the controller")
+	o.play("y|~Nobody could write to orders-0 afterwards.*type orders")
+}
+
+func TestVerdictsSayWhatWasLookedAt(t *testing.T) {
+	all := map[int32]model.BrokerReport{1: {}, 2: {}, 3: {}}
+	for want, change := range map[string]func(*model.Frame){
+		"✓ Nothing is wrong.": func(f *model.Frame) { f.Asking, f.Attention.Brokers = &model.Asking{On: true}, all },
+		"wrong; asking the brokers": func(f *model.Frame) {
+			f.Asking, f.Attention.Brokers = &model.Asking{On: true}, map[int32]model.BrokerReport{1: {}}
+		},
+		"wrong, but no listener fits.": func(f *model.Frame) { f.Asking = &model.Asking{On: true, Problem: "no listener fits"} },
+		"the brokers were not asked.":  func(f *model.Frame) { f.Mode = model.ReplayMode },
+	} {
+		f := labFrame()
+		f.Attention = &model.Attention{View: f.View}
+		change(f)
+		_, text := allClear(f)
+		holds(t, "the verdict", text, want)
+	}
+}
