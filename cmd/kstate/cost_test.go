@@ -127,6 +127,10 @@ func costMain(role string) int {
 		err = serveRole()
 	case what == "observe":
 		err = observeRole(addr, w, h)
+	case what == "audit":
+		err = auditRole("--zookeeper", addr)
+	case what == "audit-asking":
+		err = auditRole("--zookeeper", addr, "--ask-brokers")
 	case what == "lab":
 		err = labRole(w, h, addr)
 	default:
