@@ -40,7 +40,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	}
 	end := timeline.FrameAt(&l.Frame, h, l.Last)
 	last := cmp.Or(timeline.Znodes(end), new(znodes.New()))
-	snap := l.Snapshot(end, last, opt.Given)
+	snap := l.Snapshot(end, last, opt.Given).WithAnswers(l.Answers())
 	end.Past, end.Notices = nil, l.Frame.Notices
 	frames := make(chan model.Frame, 1)
 	frames <- *end

@@ -185,6 +185,11 @@ func playBundle(p *Player, path string) error {
 	if p.given, err = v.Given.Broker(bundleSource); err != nil {
 		return err
 	}
+	if v.Format >= answersBundleFormat {
+		if p.answers, err = readAnswers(files); err != nil {
+			p.Doubt("damaged", fmt.Sprintf("%s: the brokers' answers in %s can't be read: %v", path, treeFile, err))
+		}
+	}
 	in, err := files.Open(pastFile)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"io/fs"
 	"maps"
 	"net"
 	"slices"
@@ -68,4 +69,18 @@ func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {
 		out[m.topic(topic)] = byTopic[topic]
 	}
 	return out
+}
+
+// readAnswers reads the brokers' answers in a bundle.
+func readAnswers(bundle fs.FS) (state.BrokerAnswers, error) {
+	in, err := bundle.Open(treeFile)
+	if err != nil {
+		return state.BrokerAnswers{}, err
+	}
+	defer in.Close()
+	snap, err := state.ReadSnapshot(in)
+	if err != nil {
+		return state.BrokerAnswers{}, err
+	}
+	return snap.Brokers, nil
 }

@@ -42,7 +42,8 @@ type Player struct {
 
 	stage    clusterState
 	settings []model.SettingValue
-	given    *config.Broker // when a bundle was made
+	given    *config.Broker      // when a bundle was made
+	answers  state.BrokerAnswers // the same
 	remark   string
 	at       int64 // of the last entry
 	began    int64 // the time of the first tree, if there is one
@@ -116,8 +117,9 @@ type Loaded struct {
 	// Remark is what an operator should know of this past, although nothing is missing in it; may be empty.
 	Remark string
 
-	doubts map[string]string // their kinds, by text
-	given  *config.Broker    // when a bundle was made
+	doubts  map[string]string   // their kinds, by text
+	given   *config.Broker      // when a bundle was made
+	answers state.BrokerAnswers // the same
 }
 
 // Snapshot is the cluster in a frame of this past, whose znodes are t. given, which may be nil, wins
@@ -129,6 +131,9 @@ func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) 
 	}
 	return snap
 }
+
+// Answers are what the brokers said when a bundle was made. They belong to the last moment of its past.
+func (l *Loaded) Answers() state.BrokerAnswers { return l.answers }
 
 // Load keeps as much of a span as fits into that many bytes: the part around the first entry for which
 // opens is true, or else the end.
@@ -177,7 +182,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 		return nil, fmt.Errorf("%s has no records of that time", s.Name)
 	}
 	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.Remarked{Text: "the replay ends here"}})
-	l.given = p.given
+	l.given, l.answers = p.given, p.answers
 	l.Frame.History, l.Frame.Settings, l.Remark = h.Snapshot(), p.settings, p.remark
 	if l.Frame.History.First > 0 {
 		l.Frame.Notices.Add(p.at, model.Warn, Earlier)
