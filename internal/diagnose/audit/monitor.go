@@ -142,6 +142,11 @@ func (m *Monitor) part(topics map[string]bool) *state.Snapshot {
 // could harm.
 func (m *Monitor) worthTrying() map[string]bool {
 	topics := setOf(append(whatif.Doubtful(m.cluster), endangered(m.cluster)...))
+	for _, id := range m.cluster.BrokerAnswers().IDs() {
+		if stale := m.cluster.StaleOn(id); len(stale) > 0 { // without one of these, the broker would be fit on the copy
+			topics[stale[0].Topic] = true
+		}
+	}
 	for i, left := 0, maxTried; i < len(m.list) && left > 0; i++ {
 		about := m.list[i].About()
 		if about.Kind == model.BrokerSubject {
@@ -157,7 +162,7 @@ func (m *Monitor) worthTrying() map[string]bool {
 
 func (m *Monitor) attention(now int64, trying bool) *model.Attention {
 	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(rules.Join(m.list, m.ofFrame)), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
-	a.Brokers, a.Gaps = brokerReports(m.cluster), m.cluster.BrokerAnswers().NotKnown()
+	a.Brokers, a.Gaps = brokerReports(m.cluster), gaps(m.cluster.BrokerAnswers())
 	if blind := m.cluster.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
 	} else if m.failed != nil {

@@ -30,3 +30,11 @@ func brokerReports(c *state.Cluster) map[int32]model.BrokerReport {
 	}
 	return reports
 }
+
+// gaps is model.Attention.Gaps.
+func gaps(a state.BrokerAnswers) []string {
+	if why := a.Unasked(); why != "" {
+		return append(a.NotKnown(), why)
+	}
+	return a.NotKnown()
+}
