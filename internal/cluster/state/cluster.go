@@ -79,7 +79,8 @@ type topic struct {
 	znodes  []int32         // partitions that have a znode, ascending
 	strays  map[int32]stray // state znodes of partitions that are not assigned
 
-	oldFormat bool // see isOldFormat
+	oldFormat     bool // see isOldFormat
+	hadPartitions bool // the parent of its partitions' znodes exists, so a controller has been at it
 
 	observers    map[int32][]int32 // as its znode lists them
 	hasObservers bool              // partitions may be marked, see markObservers
@@ -110,6 +111,8 @@ func (s *Cluster) Apply(z model.Znode) {
 		s.applyState(ref.TopicPartition(), &z)
 	case model.TopicPartitionZnode:
 		s.applyPartitionZnode(ref.TopicPartition(), z.Missing)
+	case model.TopicPartitionsZnode:
+		s.applyPartitionsZnode(ref.Topic, !z.Missing)
 	case model.TopicZnode:
 		s.applyTopic(ref.Topic, &z)
 	case model.BrokerZnode:

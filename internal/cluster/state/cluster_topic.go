@@ -22,7 +22,7 @@ func (s *Cluster) topic(name string) *topic {
 }
 
 func (s *Cluster) release(te *topic) {
-	if !te.exists && !te.marked && len(te.znodes) == 0 && len(te.strays) == 0 {
+	if !te.exists && !te.marked && !te.hadPartitions && len(te.znodes) == 0 && len(te.strays) == 0 {
 		delete(s.topics, te.name)
 	}
 }
@@ -262,6 +262,12 @@ func (s *Cluster) settle(tp model.TopicPartition) {
 	if p.State != to {
 		s.cluster.PutPartitionState(tp, to)
 	}
+}
+
+func (s *Cluster) applyPartitionsZnode(name string, exists bool) {
+	te := s.topic(name)
+	te.hadPartitions = exists
+	s.release(te)
 }
 
 // applyPartitionZnode remembers which partitions have a znode.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -50,18 +51,14 @@ func (d *draft) keep(topic string, a *model.TopicAssignment) {
 	}
 	var lost []model.TopicPartition
 	untouched := 0
-	const bare = 1 // the ISR of a partition whose deletion has begun: the controller takes all others out
 	for i, z := range d.getAll(paths...) {
 		tp := model.TP(topic, a.Partitions[i].Partition)
 		l, present, err := model.DecodePartitionState(z.Path, z.Data)
-		down := model.Without(a.Partitions[i].Replicas, live)
-		if inSync := model.Without(l.ISR, live); len(inSync) > 0 {
-			down = inSync
-		}
+		down, begun := state.KeptISR(&l.LeaderAndIsr, a.Partitions[i].Replicas, live)
 		switch {
 		case z.Missing || !present || err != nil:
 			lost = append(lost, tp)
-		case l.Leader != model.NoLeader || len(l.ISR) > bare:
+		case !begun:
 			untouched++
 			d.hold(z)
 		case len(down) == 0:

@@ -1,0 +1,84 @@
+package state
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// Leftover is what the brokers still have of a partition whose state ZooKeeper no longer shows.
+type Leftover uint8
+
+const (
+	NoLeftover Leftover = iota
+	// LostState is a partition whose state znode was removed or damaged. Its brokers remember a leader
+	// epoch, and ignore a controller that begins at 0 again.
+	LostState
+	// EarlierTopic is a partition of a topic that was removed by hand and created again. Its brokers have
+	// the logs of the earlier topic, and refuse another topic id.
+	EarlierTopic
+)
+
+// Leftover tells what the brokers have of a partition without a usable state znode. If they were not
+// asked, it follows from the controller: one that works gives a new partition its state at once, unless it
+// remembers the partition as online.
+// Kafka: ZkPartitionStateMachine.doHandleStateChanges.
+func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
+	v := s.View()
+	p := v.Partition(tp)
+	switch {
+	case p == nil || p.Assignment == nil || p.Leadership != nil || v.IsQueued(tp.Topic):
+		return NoLeftover
+	case p.Unreadable != "":
+		return LostState
+	case !s.hasLogs(tp, p):
+		return NoLeftover
+	case len(s.topics[tp.Topic].znodes) > 0 || s.topics[tp.Topic].hadPartitions || v.Topic(tp.Topic).ID.IsZero():
+		return LostState
+	}
+	return EarlierTopic
+}
+
+// hasLogs tells whether a broker that is up has a log of a partition that has no state znode.
+func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
+	unknown := false
+	for _, id := range p.Assignment.Replicas {
+		if !s.View().IsLive(id) {
+			continue
+		}
+		if _, found := s.answers.Log(id, tp); found {
+			return true
+		}
+		unknown = unknown || !s.answers.Knows(id, AboutLogs)
+	}
+	return unknown && s.createsStates(tp.Topic)
+}
+
+// createsStates tells whether nothing else explains why the controller has given a topic no state.
+func (s *Cluster) createsStates(topic string) bool {
+	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
+		return false
+	}
+	if topics, took := s.kept[model.TopicsPath].Stat.Czxid, s.controller.Stat.Czxid; took > 0 && topics > took {
+		return false // its watch is gone
+	}
+	for path := range s.znodeErrors {
+		if model.ParsePath(path).Kind == model.TopicZnode {
+			return false // it reads new topics together, and fails at this one
+		}
+	}
+	return true
+}
+
+// KeptISR says who may count as in sync if the deletion of a partition is cancelled. Once that has begun,
+// the brokers that were up may have deleted their records. The ISR is empty if all were up.
+func KeptISR(l *model.LeaderAndIsr, replicas, live []int32) (isr []int32, begun bool) {
+	const bare = 1 // the controller takes all others out of the ISR
+	if l.Leader != model.NoLeader || len(l.ISR) > bare {
+		return slices.Clone(l.ISR), false
+	}
+	if inSync := model.Without(l.ISR, live); len(inSync) > 0 {
+		return inSync, true
+	}
+	return model.Without(replicas, live), true
+}
