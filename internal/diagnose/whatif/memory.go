@@ -154,7 +154,7 @@ func (c *Copy) memory() *Memory {
 				}
 			}
 			if p.Assignment != nil {
-				m.Partitions[name] = partition(p)
+				m.Partitions[name] = partitionInMemory(p)
 				m.Replicas[name] = replicas(p)
 			}
 		}
@@ -162,7 +162,7 @@ func (c *Copy) memory() *Memory {
 	return m
 }
 
-func partition(p *model.Partition) Partition {
+func partitionInMemory(p *model.Partition) Partition {
 	out := Partition{State: p.State.String(), Replicas: list(p.Assignment.Replicas), Adding: p.Assignment.Adding, Removing: p.Assignment.Removing}
 	if l := p.Leadership; l != nil {
 		out.Leader, out.ISR, out.RecoveryState = &l.Leader, list(l.ISR), int8(l.Recovery)

@@ -1,0 +1,204 @@
+package whatif
+
+import (
+	"math"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// share is how much of a partition's acknowledged records a log has.
+type share uint8
+
+const (
+	nothing share = iota
+	some
+	all
+)
+
+const (
+	noEpoch = -1
+	// highEpoch stands for a leader epoch that nobody knows. No controller on a copy reaches it from 0.
+	highEpoch = math.MaxInt32 / 2
+)
+
+// earlierID stands for the id of an earlier topic of the same name.
+var earlierID = model.Uuid{0xff}
+
+// replica is what a broker has of a partition.
+type replica struct {
+	broker int32
+
+	// In memory, so a restart forgets them.
+	epoch  int32
+	leader int32
+
+	// On disk.
+	topicID model.Uuid // zero without a log, and before Kafka 2.8
+	has     share
+	end     int64 // the real offset, or state.Unknown
+	wiped   bool  // it had all records on a disk that is lost
+}
+
+func emptyReplica(broker int32) replica {
+	return replica{broker: broker, epoch: noEpoch, leader: model.NoLeader}
+}
+
+func (r *replica) restart() { r.epoch, r.leader = noEpoch, model.NoLeader }
+
+func (r *replica) wipe() {
+	wiped := r.wiped || r.has == all
+	*r = emptyReplica(r.broker)
+	r.wiped = wiped
+}
+
+// check is the error with which the broker answers a controller that tells it of the partition.
+// Kafka: ReplicaManager.becomeLeaderOrFollower.
+func (r *replica) check(topicID model.Uuid, epoch int32) model.KafkaError {
+	switch {
+	case !r.topicID.IsZero() && !topicID.IsZero() && r.topicID != topicID:
+		return model.ErrInconsistentTopicID
+	case epoch < r.epoch:
+		return model.ErrStaleControllerEpoch
+	}
+	return model.ErrNone
+}
+
+// ahead is how many records a log has more than another; 0 if that is not known.
+func (r *replica) ahead(other *replica) int64 {
+	if r.end == state.Unknown || other.end == state.Unknown {
+		return 0
+	}
+	return r.end - other.end
+}
+
+// longer tells whether a log is known to have records that another lacks.
+func (r *replica) longer(other *replica) bool {
+	if r.end == state.Unknown || other.end == state.Unknown {
+		return r.has > other.has
+	}
+	return r.end > other.end
+}
+
+// partition is the replicas of one partition.
+type partition struct {
+	replicas []replica
+	written  bool // it has had a leader, and so records
+}
+
+// on finds the replica on a broker, or adds an empty one. The result is valid until the next call.
+func (p *partition) on(broker int32) *replica {
+	i := slices.IndexFunc(p.replicas, func(r replica) bool { return r.broker == broker })
+	if i < 0 {
+		i, p.replicas = len(p.replicas), append(p.replicas, emptyReplica(broker))
+	}
+	return &p.replicas[i]
+}
+
+// pastOf works out what the brokers have of a partition, from the znodes and from their answers.
+func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
+	p, leftover := s.View().Partition(tp), s.Leftover(tp)
+	if p == nil || p.Assignment == nil || p.Leadership == nil && leftover == state.NoLeftover {
+		return out
+	}
+	out.written = leftover != state.EarlierTopic
+	out.replicas = make([]replica, 0, len(p.Assignment.Replicas))
+	isr, erased := p.ISR(), false
+	if p.Leadership != nil && s.View().IsQueued(tp.Topic) {
+		isr, erased = state.KeptISR(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, s.View().Live())
+	}
+	for _, id := range append(slices.Clip(p.Assignment.Replicas), model.Without(isr, p.Assignment.Replicas)...) {
+		r := out.on(id)
+		r.topicID, r.has, r.end = s.View().Topic(tp.Topic).ID, some, state.Unknown
+		log, found := s.BrokerAnswers().Log(id, tp)
+		if found {
+			r.end = log.End
+		}
+		switch {
+		case slices.Contains(isr, id):
+			r.has = all
+		case !found && s.BrokerAnswers().Knows(id, state.AboutLogs), erased && s.View().IsLive(id):
+			*r = emptyReplica(id)
+			continue
+		case leftover == state.EarlierTopic:
+			r.topicID, r.has, r.end = earlierID, nothing, 0
+		case leftover == state.LostState:
+			r.has = all // nobody knows who was in sync, and the remedies say so
+		}
+		switch {
+		case !s.View().IsLiveOrShuttingDown(id):
+		case p.Leadership != nil:
+			r.epoch, r.leader = p.Leadership.LeaderEpoch, p.Leadership.Leader
+		default:
+			r.epoch = highEpoch
+			if found && log.Epoch != state.Unknown {
+				r.epoch = log.Epoch
+			}
+		}
+	}
+	return out
+}
+
+// Loss is records of a partition that are gone, because a replica leads that does not have them.
+type Loss struct {
+	model.TopicPartition
+	Leader int32
+	All    bool    // the leader had none
+	On     []int32 // the brokers that had them, or may have
+	// Furthest is the one of these that is known to have had the most, AtLeast more than the leader. If no
+	// offsets are known, AtLeast is 0.
+	Furthest int32
+	AtLeast  int64
+}
+
+// lossBy is what is lost if a replica begins to lead: the others cut their logs to its own.
+// Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
+func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
+	if !p.written || leader.has == all {
+		return loss, false
+	}
+	loss = Loss{Leader: leader.broker, All: leader.has == nothing}
+	var maybe []int32
+	for i := range p.replicas {
+		switch r := &p.replicas[i]; {
+		case r.wiped || r.longer(leader):
+			loss.On = append(loss.On, r.broker)
+			if n := r.ahead(leader); n > loss.AtLeast {
+				loss.Furthest, loss.AtLeast = r.broker, n
+			}
+		case r != leader && r.has != nothing && (r.end == state.Unknown || leader.end == state.Unknown):
+			maybe = append(maybe, r.broker)
+		}
+	}
+	if loss.On == nil {
+		loss.On = maybe
+	}
+	slices.Sort(loss.On)
+	return loss, loss.All || loss.On != nil
+}
+
+// ledBy makes the leader's log the one that counts. Producers go on, so whoever is not in sync falls behind.
+func (p *partition) ledBy(leader *replica, isr []int32) {
+	p.written = true
+	for i := range p.replicas {
+		r := &p.replicas[i]
+		r.wiped = false
+		switch {
+		case r == leader || slices.Contains(isr, r.broker):
+			r.has, r.end = all, state.Unknown
+		case r.has != nothing:
+			r.has, r.end = some, state.Unknown
+		}
+	}
+}
+
+func partitionsOf(losses []Loss) (out []model.TopicPartition) {
+	seen := map[model.TopicPartition]bool{}
+	for i := range losses {
+		if tp := losses[i].TopicPartition; !seen[tp] {
+			seen[tp], out = true, append(out, tp)
+		}
+	}
+	return out
+}
