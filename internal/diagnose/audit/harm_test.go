@@ -48,7 +48,7 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 		check := func(what string, steps []model.Change, loses []string, more int) {
 			t.Helper()
 			tried++
-			c, err := whatif.Successor(f, steps)
+			c, err := whatif.Successor(f, s, steps)
 			if err != nil {
 				t.Errorf("%s: %s leaves no controller: %v", filepath.Base(file), what, err)
 				return

@@ -75,9 +75,9 @@ func (j *judge) follow(steps []model.Change) (*whatif.Copy, error) {
 		c := j.present.Fork()
 		return c, c.Change(steps...)
 	case replaces || slices.ContainsFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" }):
-		return whatif.Successor(j.part, steps)
+		return whatif.Successor(j.part, state.ClusterOf(j.part), steps)
 	}
-	return whatif.Unattended(j.part, steps)
+	return whatif.Unattended(j.part, state.ClusterOf(j.part), steps)
 }
 
 // approve completes an advice that has helped, and by which these partitions have lost records.

@@ -49,7 +49,7 @@ func (a *Result) IfDown(broker int32) (*Outage, error) {
 	if o.Reason = a.nobodyActs(broker); o.Reason != "" {
 		return o, nil
 	}
-	now, err := whatif.Adopt(a.Snapshot)
+	now, err := whatif.AdoptPart(a.Snapshot, a.Cluster)
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
 	}

@@ -5,17 +5,23 @@ import (
 	"errors"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
 // Difference is what has changed between two situations of a cluster. What was lost on the
 // way is in it as well: the end does not show that.
 type Difference struct {
-	Offline  []model.TopicPartition // were online
+	Offline  []model.TopicPartition // were online; one whose new leader does not lead is offline
 	Online   []model.TopicPartition // were not online
 	Refusing []model.TopicPartition // refuse producers with acks=all, or let them wait for a broker that is down
-	Lost     []model.TopicPartition // have lost records in an unclean election
+	Lost     []model.TopicPartition // have lost records
+	Losses   []Loss                 // the same in detail
 	Gone     []string               // topics that have been deleted
+	Erased   []string               // topics of which a broker has deleted records, also if the deletion is stuck
+	// Defiant are replicas of changed partitions that don't follow the controller: ZooKeeper looks well, but
+	// the partition is dead, or will be after the next change of its leader.
+	Defiant []Defiance
 	// Unsure partitions have fewer replicas in sync than before, and nobody knows how many they need.
 	Unsure []Shrunk
 	// NoController says why no controller works any more. It is nil if one does.
@@ -30,13 +36,23 @@ type Shrunk struct {
 
 // Compare returns what has changed from one copy to a fork of it that has gone on.
 func Compare(before, after *Copy) *Difference {
-	was, is := before.engine.View(), after.engine.View()
-	d := &Difference{Lost: after.present.unclean[len(before.present.unclean):]}
+	return compare(before.engine.View(), before.brokers, after)
+}
+
+// Since returns what has changed on a copy that has a controller, since it was made of this cluster.
+func (c *Copy) Since(part *state.Cluster) *Difference {
+	return compare(part.View(), newBrokers(c.brokers.past), c)
+}
+
+func compare(was *model.View, before *brokers, after *Copy) *Difference {
+	is := after.engine.View()
+	d := &Difference{Losses: after.brokers.losses[len(before.losses):], Erased: after.brokers.erased[len(before.erased):]}
+	d.Lost = partitionsOf(d.Losses)
 	if !after.engine.IsActive() {
 		d.NoController = cmp.Or(after.engine.TakeoverError(), after.failed, errors.New("no broker becomes the controller"))
 		return d
 	}
-	minISR := before.present.settings.MinISR()
+	minISR := before.past.MinISR()
 	refuses := func(v *model.View, topic string, p *model.Partition) bool {
 		gone := func(id int32) bool { return !v.IsLiveOrShuttingDown(id) }
 		return len(p.Leadership.ISR) < minISR.Effective(topic, p) || slices.ContainsFunc(p.Leadership.ISR, gone)
@@ -49,7 +65,10 @@ func Compare(before, after *Copy) *Difference {
 	}
 	for _, x := range diff.Partitions {
 		tp, p, q := x.TopicPartition, x.Before, x.After
-		wasLed, isLed := led(was, p), led(is, q)
+		wasLed, isLed := led(was, p) && before.leads(tp, p.Leader()), led(is, q) && after.brokers.leads(tp, q.Leader())
+		if led(is, q) && !is.IsQueued(tp.Topic) {
+			d.Defiant = append(d.Defiant, after.brokers.defiant(is, tp, q)...)
+		}
 		switch {
 		case wasLed && !isLed:
 			d.Offline = append(d.Offline, tp)

@@ -30,7 +30,7 @@ type Copy struct {
 	elected bool // the controller has got the role, for however short
 	drawn   map[model.Uuid]bool
 
-	present *present // nil if a new controller takes over, and no broker answers
+	brokers *brokers // nil if a new controller takes over, and no broker answers
 }
 
 // NewFailover copies a cluster. It leaves out an ephemeral /controller, because
@@ -56,12 +56,7 @@ func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, erro
 	if role.Stat.EphemeralOwner != 0 && !withController {
 		t.Remove(model.ControllerPath)
 	}
-	t.Walk("/", func(path string, n *znodes.Node) bool {
-		if n.Code != model.CodeOK && path != "/" {
-			c.refused = append(c.refused, path)
-		}
-		return true
-	})
+	c.refused = refusedBelow(t.Find("/"))
 	c.store, c.owner = server.NewStoreOf(t, server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	cfg, err := c.config(controller)
 	if err != nil {
@@ -69,6 +64,20 @@ func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, erro
 	}
 	c.world = world.New(world.Options{Store: c.store, Fault: c.refuse, May: snap.ACLs().May})
 	return c, cfg, nil
+}
+
+// refusedBelow lists the znodes that could not be read, by their paths from this one. Unlike a walk, it
+// makes no path for the others.
+func refusedBelow(parent *znodes.Node) (paths []string) {
+	for name, n := range parent.Children() {
+		if n.Code != model.CodeOK {
+			paths = append(paths, "/"+name)
+		}
+		for _, below := range refusedBelow(n) {
+			paths = append(paths, "/"+name+below)
+		}
+	}
+	return paths
 }
 
 // Close ends the controller, if there is one.
@@ -148,8 +157,6 @@ func (c *Copy) run() error {
 			return nil
 		case *model.Draw:
 			c.drawn[r.ID] = true
-		case *model.Elect:
-			c.present.elected(s)
 		case *model.Call:
 			c.elected = c.elected || s.Atomic && !slices.ContainsFunc(r.Ops, func(o model.OpResult) bool { return o.Code != model.CodeOK })
 			resigns := slices.ContainsFunc(s.Ops, func(op model.Op) bool { return op.Kind == model.OpDelete && op.Path == model.ControllerPath })

@@ -29,7 +29,7 @@ func wayOut(t *testing.T, f *state.Snapshot, kind model.SubjectKind, name string
 			if !a.Tried {
 				continue
 			}
-			c, err := whatif.Successor(f, a.Steps)
+			c, err := whatif.Successor(f, audited.Cluster, a.Steps)
 			if err != nil {
 				t.Fatalf("%s: %v", a.Do, err)
 			}
@@ -49,7 +49,7 @@ func TestThereIsAWayOutOfEveryDeadEnd(t *testing.T) {
 	for seed := range uint64(rounds.Of(100, 3000)) {
 		f := whatif.Killed(t, rand.New(rand.NewPCG(seed, 1)))
 		for range 10 {
-			c, err := whatif.Successor(f, nil)
+			c, err := whatif.Successor(f, state.ClusterOf(f), nil)
 			if err != nil { // no controller starts
 				ends["no controller"]++
 				f = wayOut(t, f, model.ControllerSubject, "")

@@ -7,7 +7,13 @@
 //   - Adopt, Fork, Change and Compare: what if this happened to the cluster as it is? The
 //     present controller goes on, brokers answer, and replicas catch up.
 //   - Successor and Unattended: the same where the present controller can't be copied.
+//   - NextController: does it still hold when the controller changes?
 //   - StartupBlockers: which znodes would keep every broker from becoming the controller?
+//
+// Brokers that answer have a past: a topic id, a leader epoch and a log for each replica. They refuse,
+// ignore and truncate as real ones do. A log's length is the real one if the brokers were asked, and
+// otherwise all, some or nothing, by the ISR. Besides the steps of tree files, lose_disk empties a broker,
+// and remove_logs takes the logs of the topic at a path from it.
 //
 // It writes nothing outside the copy. It is not a lab: no time passes, and only the caller
 // changes the znodes.

@@ -3,39 +3,79 @@ package whatif
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/whatif/world"
 	"kstate/model"
 )
 
-// Successor carries out steps on a copy, and then lets a new controller take over.
-func Successor(f *state.Snapshot, steps []model.Change) (*Copy, error) {
+// Successor carries out steps on a copy of some or all topics of a cluster. A new controller takes over as
+// soon as a step lets it, or else after the last one.
+func Successor(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
+	return succeed(f, newBrokers(whole), steps)
+}
+
+func succeed(f *state.Snapshot, b *brokers, steps []model.Change) (*Copy, error) {
 	c, err := NewFailover(f)
 	if err != nil {
 		return nil, err
 	}
-	c.present = &present{settings: settingsOf(f), behind: map[model.Replica]bool{}}
-	c.world.Respond = world.Obey
+	c.connect(b)
+	n := beforeTakeover(steps)
+	if err = c.prepareAndTakeOver(steps[:n]); err == nil {
+		err = c.Change(steps[n:]...)
+	}
+	if err != nil {
+		c.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// beforeTakeover counts the steps up to the one that frees the role, or else starts the first broker.
+func beforeTakeover(steps []model.Change) int {
+	frees := slices.IndexFunc(steps, func(s model.Change) bool { return s.Path == model.ControllerPath })
+	starts := slices.IndexFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" })
+	return cmp.Or(frees+1, starts+1, len(steps))
+}
+
+func (c *Copy) prepareAndTakeOver(steps []model.Change) error {
 	for i := range steps {
 		if _, code := c.store.Exists(model.ControllerPath); steps[i].Path == model.ControllerPath && code != model.CodeOK {
 			continue // this copy has left it out
 		}
 		if err := c.do(&steps[i], &After{}); err != nil {
-			c.Close()
-			return nil, err
+			return err
 		}
 	}
-	if took, err := c.TakeOver(); err != nil || !took.Starts {
-		c.Close()
-		return nil, cmp.Or(err, errors.New("no controller starts"))
+	c.world.Push(&model.Started{Session: c.world.Session})
+	if err := c.run(); err != nil {
+		return err
 	}
-	return c, c.rest()
+	if !c.engine.IsActive() || c.engine.TakeoverError() != nil {
+		return errors.New("no controller starts")
+	}
+	return c.rest()
+}
+
+// NextController returns another copy, on which a new controller has taken over from this one. The brokers
+// are as they are here. now is what follows from this copy's Snapshot; only those of its topics are kept that
+// a new controller does something about, or may fail at.
+func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
+	topics := Unsettled(now)
+	for _, name := range Doubtful(now) {
+		topics[name] = true
+	}
+	return succeed(c.Snapshot().OnlyTopics(func(name string) bool { return topics[name] }), c.brokers.fork(), nil)
 }
 
 // Unattended carries out changes of znodes on a copy that has no controller.
-func Unattended(f *state.Snapshot, steps []model.Change) (*Copy, error) {
+func Unattended(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
 	c, _, err := load(f, true)
+	if err != nil {
+		return nil, err
+	}
+	c.connect(newBrokers(whole))
 	for i := 0; err == nil && i < len(steps); i++ {
 		if steps[i].Path == "" {
 			return nil, errors.New("nobody would do that")

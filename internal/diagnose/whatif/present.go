@@ -7,24 +7,18 @@ import (
 
 	"kstate/internal/cluster/shadow"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
-
-// present is what a copy needs to go on from the cluster as it is now: brokers that answer at
-// once, and a record of what has been lost on the way.
-type present struct {
-	settings *state.Cluster         // of topics and brokers, as they were at first
-	behind   map[model.Replica]bool // up, but out of sync for a reason that is not known: they don't catch up
-	unclean  []model.TopicPartition // elected a leader that was not in sync
-}
 
 // Adopt returns a copy of a cluster as it is. Its controller is the present one: it remembers
 // what that one must remember, and has not changed anything. Brokers answer at once, and
 // replicas of brokers that start catch up. The error says why the present controller can't be
 // copied; then a new one may still be able to take over.
-func Adopt(f *state.Snapshot) (*Copy, error) {
+func Adopt(f *state.Snapshot) (*Copy, error) { return AdoptPart(f, state.ClusterOf(f)) }
+
+// AdoptPart is Adopt for some or all topics of a cluster. whole must not change while the copy is in use.
+func AdoptPart(f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
 	c, cfg, err := load(f, true)
 	if err != nil {
 		return nil, err
@@ -41,41 +35,20 @@ func Adopt(f *state.Snapshot) (*Copy, error) {
 	}
 	c.engine = a.Engine
 	c.world.Adopt(a.Watches, a.Gen)
-	c.present = &present{settings: settingsOf(f), behind: map[model.Replica]bool{}}
-	c.world.Respond = world.Obey
+	c.connect(newBrokers(whole))
 	for r := range c.outOfSync() {
-		c.present.behind[r] = true
+		c.brokers.behind[r] = true
 	}
 	for _, s := range a.Unanswered {
-		answer, _ := world.Obey(s.Broker, s.Request)
-		c.world.Push(&model.Responded{Broker: s.Broker, Request: s.Request, Response: answer})
+		if answer, ok := c.brokers.respond(s.Broker, s.Request); ok {
+			c.world.Push(&model.Responded{Broker: s.Broker, Request: s.Request, Response: answer})
+		}
 	}
 	return c, nil
 }
 
-// settingsOf returns a cluster that has only the znodes with settings.
-func settingsOf(snap *state.Snapshot) *state.Cluster {
-	s := state.NewCluster(snap.Config)
-	for z := range snap.Below(model.ConfigPath) {
-		if model.ParsePath(z.Path).Kind == model.ConfigEntityZnode {
-			s.Apply(z)
-		}
-	}
-	return s
-}
-
-// recovers lets the replicas on a broker catch up from now on.
-func (p *present) recovers(broker int32) {
-	if p != nil {
-		maps.DeleteFunc(p.behind, func(r model.Replica, _ bool) bool { return r.Broker == broker })
-	}
-}
-
-func (p *present) elected(s *model.Elect) {
-	if p != nil && s.Verdict.Unclean {
-		p.unclean = append(p.unclean, s.TopicPartition)
-	}
-}
+// connect lets brokers answer the controller.
+func (c *Copy) connect(b *brokers) { c.brokers, c.world.Respond = b, b.respond }
 
 // Fork returns an independent copy in the same situation. It costs next to nothing. Call it
 // only when the copy is at rest: after Now, Change or another Fork.
@@ -83,10 +56,8 @@ func (c *Copy) Fork() *Copy {
 	f := *c
 	f.world, f.engine, f.drawn = c.world.Fork(), c.engine.Fork(), maps.Clone(c.drawn)
 	f.store, f.world.Fault = f.world.Store, f.refuse
-	if c.present != nil {
-		p := *c.present
-		p.behind, p.unclean = maps.Clone(p.behind), slices.Clone(p.unclean)
-		f.present = &p
+	if c.brokers != nil {
+		f.connect(c.brokers.fork())
 	}
 	return &f
 }
@@ -178,7 +149,7 @@ func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 	}
 	joined := map[int32][]model.AlterPartitionEntry{} // by leader
 	for r, p := range c.outOfSync() {
-		if c.present.behind[r] || tried[r] {
+		if tried[r] || !c.brokers.fetch(r, p.Leader()) {
 			continue
 		}
 		tried[r] = true
@@ -201,10 +172,5 @@ func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 // Active tells whether the copy has a controller at work.
 func (c *Copy) Active() bool { return c.engine != nil && c.engine.IsActive() }
 
-// Lost lists the partitions that have lost records in unclean elections on the copy.
-func (c *Copy) Lost() []model.TopicPartition {
-	if c.present == nil {
-		return nil
-	}
-	return c.present.unclean
-}
+// Lost lists the partitions that have lost records on the copy.
+func (c *Copy) Lost() []model.TopicPartition { return partitionsOf(c.brokers.losses) }

@@ -56,10 +56,10 @@ func (c *Copy) do(s *model.Change, a *After) error {
 	case "broker_down":
 		return c.apply(server.Delete(c.path(model.BrokerIDPath(s.Broker)), server.AnyVersion))
 	case "broker_up":
-		c.present.recovers(s.Broker)
+		c.brokers.change(s)
 		return c.startBroker(s.Broker)
-	case "catch_up":
-		c.present.recovers(s.Broker)
+	case "catch_up", "lose_disk", "remove_logs":
+		c.brokers.change(s)
 		return nil
 	case "elect":
 		return c.elect(s)

@@ -106,7 +106,7 @@ func TestElectByEveryStrategy(t *testing.T) {
 			t.Errorf("%s: %+v", s, e)
 		case want != "" && (e.Error == nil || *e.Error != want || e.Leader != nil):
 			t.Errorf("%s: %+v", s, e)
-		case len(e.Candidates) == 0 || e.Candidates[0] != (model.Candidate{Broker: 1, Registered: true, Online: true}):
+		case len(e.Candidates) == 0 || e.Candidates[0].Candidate != (model.Candidate{Broker: 1, Registered: true, Online: true}):
 			t.Errorf("%s: candidates %+v", s, e.Candidates)
 		}
 		if nope := got["nope-3"]; nope.Error == nil || *nope.Error != "UNKNOWN_TOPIC_OR_PARTITION" {

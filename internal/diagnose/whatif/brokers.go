@@ -1,0 +1,204 @@
+package whatif
+
+import (
+	"maps"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// brokers are those of a copy. They answer at once, and keep a record of what has been lost.
+type brokers struct {
+	past *state.Cluster // as it was at first
+	// changed has the partitions that are no longer as they were. Forks share their replicas, so they are
+	// replaced, never written.
+	changed   map[model.TopicPartition]partition
+	restarted map[int32]bool
+	emptied   map[int32]bool
+	unfit     map[int32]bool         // they don't take the controller's requests
+	behind    map[model.Replica]bool // up, but out of sync for a reason that is not known: they don't catch up
+
+	losses []Loss
+	erased []string // topics
+}
+
+func newBrokers(past *state.Cluster) *brokers {
+	b := &brokers{past: past, changed: map[model.TopicPartition]partition{}, restarted: map[int32]bool{}, emptied: map[int32]bool{},
+		unfit: map[int32]bool{}, behind: map[model.Replica]bool{}}
+	for _, id := range past.BrokerAnswers().IDs() {
+		b.unfit[id] = past.Unfit(id) != ""
+	}
+	return b
+}
+
+func (b *brokers) fork() *brokers {
+	return &brokers{past: b.past, changed: maps.Clone(b.changed), restarted: maps.Clone(b.restarted), emptied: maps.Clone(b.emptied),
+		unfit: maps.Clone(b.unfit), behind: maps.Clone(b.behind), losses: slices.Clone(b.losses), erased: slices.Clone(b.erased)}
+}
+
+// partition is the caller's to change. To keep that, put it into changed.
+func (b *brokers) partition(tp model.TopicPartition) partition {
+	if p, ok := b.changed[tp]; ok {
+		p.replicas = slices.Clone(p.replicas)
+		return p
+	}
+	p := pastOf(b.past, tp)
+	for i := range p.replicas {
+		switch r := &p.replicas[i]; {
+		case b.emptied[r.broker]:
+			r.wipe()
+		case b.restarted[r.broker]:
+			r.restart()
+		}
+	}
+	return p
+}
+
+// change carries out a step that happens to a broker. A copy whose brokers never answer has none.
+func (b *brokers) change(s *model.Change) {
+	if b == nil {
+		return
+	}
+	switch s.Do {
+	case "broker_up":
+		b.restarted[s.Broker], b.unfit[s.Broker] = true, false
+		b.each(s.Broker, slices.Collect(maps.Keys(b.changed)), (*replica).restart)
+	case "lose_disk":
+		b.emptied[s.Broker] = true
+		b.each(s.Broker, slices.Collect(maps.Keys(b.changed)), (*replica).wipe)
+	case "remove_logs":
+		var list []model.TopicPartition
+		topic := model.ParsePath(s.Path).Topic
+		for n := range b.past.View().Topic(topic).Partitions() {
+			list = append(list, model.TP(topic, n))
+		}
+		b.each(s.Broker, list, (*replica).wipe)
+	}
+	maps.DeleteFunc(b.behind, func(r model.Replica, _ bool) bool { return r.Broker == s.Broker })
+}
+
+func (b *brokers) each(broker int32, list []model.TopicPartition, change func(*replica)) {
+	for _, tp := range list {
+		p := b.partition(tp)
+		change(p.on(broker))
+		b.changed[tp] = p
+	}
+}
+
+// respond is a world.Options.Respond.
+func (b *brokers) respond(broker int32, request model.ControlRequest) (out model.ControlResponse, answers bool) {
+	if b.unfit[broker] {
+		return out, false
+	}
+	if request.Kind() != model.UpdateMetadataKind {
+		out.Partitions = make([]model.PartitionError, 0, request.Size())
+	}
+	answer := func(tp model.TopicPartition, take func() model.KafkaError) {
+		code := model.ErrKafkaStorageError
+		if b.restarted[broker] || !b.past.View().OnOfflineDir(broker, tp) {
+			code = take()
+		}
+		out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: tp, Error: code})
+	}
+	switch request := request.(type) {
+	case *model.LeaderAndIsrRequest:
+		for i := range request.Entries {
+			e := &request.Entries[i]
+			answer(e.TopicPartition, func() model.KafkaError { return b.leadOrFollow(broker, e) })
+		}
+	case *model.StopReplicaRequest:
+		for _, e := range request.Entries {
+			answer(e.TopicPartition, func() model.KafkaError { return b.stop(broker, e) })
+		}
+	}
+	return out, true
+}
+
+func (b *brokers) leadOrFollow(broker int32, e *model.LeaderAndIsrEntry) model.KafkaError {
+	p, l := b.partition(e.TopicPartition), e.Leadership
+	r := p.on(broker)
+	if code := r.check(e.TopicID, l.LeaderEpoch); code != model.ErrNone || r.epoch == l.LeaderEpoch && r.leader == l.Leader {
+		return code
+	}
+	r.topicID, r.epoch, r.leader = e.TopicID, l.LeaderEpoch, l.Leader
+	switch {
+	case l.Leader == broker:
+		if loss, lost := p.lossBy(r); lost {
+			loss.TopicPartition = e.TopicPartition
+			b.losses = append(b.losses, loss)
+		}
+		p.ledBy(r, l.ISR)
+	case e.IsNew && slices.Contains(l.ISR, broker): // there is nothing to copy yet
+		r.has, r.end = all, state.Unknown
+	}
+	b.changed[e.TopicPartition] = p
+	return model.ErrNone
+}
+
+// stop ends a replica. A deletion of its topic is never stale.
+// Kafka: ReplicaManager.stopReplicas.
+func (b *brokers) stop(broker int32, e model.StopReplicaEntry) model.KafkaError {
+	p := b.partition(e.TopicPartition)
+	r := p.on(broker)
+	if e.LeaderEpoch >= 0 && e.LeaderEpoch < r.epoch {
+		return model.ErrFencedLeaderEpoch
+	}
+	r.leader = model.NoLeader
+	if e.Delete {
+		ofTopic := e.LeaderEpoch == model.EpochDuringDelete
+		if ofTopic && r.has != nothing && !slices.Contains(b.erased, e.Topic) {
+			b.erased = append(b.erased, e.Topic)
+		}
+		*r = emptyReplica(broker)
+		p.written = p.written && (!ofTopic || slices.ContainsFunc(p.replicas, func(r replica) bool { return r.has != nothing }))
+	}
+	b.changed[e.TopicPartition] = p
+	return model.ErrNone
+}
+
+// leads tells whether a broker takes itself for the leader.
+func (b *brokers) leads(tp model.TopicPartition, broker int32) bool {
+	p := b.partition(tp)
+	return p.on(broker).leader == broker
+}
+
+// fetch lets a follower catch up with its leader, and tells whether it could.
+func (b *brokers) fetch(follower model.Replica, leader int32) bool {
+	p := b.partition(follower.TopicPartition)
+	if b.behind[follower] || p.on(leader).leader != leader || p.on(follower.Broker).leader != leader {
+		return false
+	}
+	r := p.on(follower.Broker)
+	r.has, r.end = all, state.Unknown
+	b.changed[follower.TopicPartition] = p
+	return true
+}
+
+// Defiance is a replica whose broker does not do what the controller says.
+type Defiance struct {
+	model.Replica
+	// Answer is ErrStaleControllerEpoch if the broker is at a higher leader epoch, ErrInconsistentTopicID
+	// if it has the log of another topic, and ErrRequestTimedOut if it takes no requests.
+	Answer model.KafkaError
+}
+
+// defiant finds a leader that does not lead, and the replicas that would refuse the next election.
+func (b *brokers) defiant(v *model.View, tp model.TopicPartition, now *model.Partition) (out []Defiance) {
+	p := b.partition(tp)
+	for _, id := range now.Assignment.Replicas {
+		r, epoch := p.on(id), now.Leadership.LeaderEpoch
+		idle := id == now.Leader() && r.leader != id
+		if !idle {
+			epoch++
+		}
+		code := r.check(v.Topic(tp.Topic).ID, epoch)
+		if idle && b.unfit[id] {
+			code = model.ErrRequestTimedOut
+		}
+		if code != model.ErrNone && v.IsLive(id) {
+			out = append(out, Defiance{model.Replica{TopicPartition: tp, Broker: id}, code})
+		}
+	}
+	return out
+}
