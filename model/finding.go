@@ -15,31 +15,6 @@ const (
 	SeverityInfo    Severity = "info"    // worth knowing
 )
 
-// Remedy is something that helps against a finding.
-type Remedy struct {
-	Do      string   `json:"do"`                   // in words, as an order
-	Command string   `json:"command,omitempty"`    // of kstate, without the cluster's address
-	Loses   []string `json:"loses,omitempty"`      // partitions that lose records by it
-	More    int      `json:"loses_more,omitempty"` // how many others do
-	// Act are the commands that do it from the screen, in order; empty if there are none.
-	Act []Command `json:"-"`
-}
-
-// Text says how to do it, and what it costs. flags name the cluster, for the command.
-func (r *Remedy) Text(flags string) string {
-	text := r.Do
-	if r.Command != "" {
-		text += ": " + r.Command + flags
-	}
-	if len(r.Loses) > 0 {
-		text += "; records are lost: " + strings.Join(r.Loses, ", ")
-		if r.More > 0 {
-			text += fmt.Sprintf(" and %d more", r.More)
-		}
-	}
-	return Printable(text)
-}
-
 // PartitionFlags names a partition to a command of kstate.
 func PartitionFlags(tp TopicPartition) string {
 	return fmt.Sprintf(" --topic %s --partition %d", QuoteTopic(tp.Topic), tp.Partition)

@@ -3,6 +3,7 @@ package model
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -137,7 +138,7 @@ type ExplanationLine struct {
 // was seen. At most max causes and rows of each table are shown (0: all); the rest
 // is counted.
 func (e *Explanation) Lines(max int) []ExplanationLine {
-	l := &explanationLines{max: max, said: map[string]bool{}, name: e.Name, flags: cmp.Or(e.Flags, " --zookeeper ...")}
+	l := &explanationLines{max: max, said: map[string]bool{}, flags: cmp.Or(e.Flags, " --zookeeper ...")}
 	l.add(AnswerLine, 2, e.Answer)
 	for i := range l.shown(len(e.Causes)) {
 		l.cause(&e.Causes[i], i == 0 && endsWith(e.Answer, e.Causes[i].Subject))
@@ -167,7 +168,6 @@ type explanationLines struct {
 	out   []ExplanationLine
 	max   int
 	said  map[string]bool // causes often share their evidence and their fix
-	name  string          // of the subject
 	flags string
 }
 
@@ -209,31 +209,42 @@ func (l *explanationLines) cause(c *Cause, answered bool) {
 		l.add(BlankLine, 0, "")
 		l.add(kind, 2, lead+c.Subject)
 	}
-	for _, x := range []struct {
-		lead         string
-		tried, loses bool
-	}{{"  Fix: ", true, false}, {"  Try: ", false, false}, {"  Fix: ", true, true}} { // what loses records comes last
-		lead := x.lead
-		for i := range c.Resumes {
-			a := &c.Resumes[i]
-			if a.Tried != x.tried || a.Tried && len(a.Loses) > 0 != x.loses || l.said[a.Do] {
-				continue
-			}
-			r := a.Remedy
-			if len(r.Loses) == 1 && r.Loses[0] == l.name { // the words say so
-				r.Loses = nil
-			}
-			l.add(ResumesLine, 7, lead+r.Text(l.flags))
-			l.said[a.Do] = true
-			lead = "   or: "
-		}
-	}
+	l.advice(c.Resumes)
 	for i := range c.Evidence {
 		text := c.Evidence[i].String()
 		if !l.said[text] {
 			l.add(EvidenceLine, 4, "  "+text)
 		}
 		l.said[text] = true
+	}
+}
+
+// advice begins with what has helped on a copy, and ends with what has a price.
+func (l *explanationLines) advice(list []Advice) {
+	place := func(a Advice) int {
+		switch {
+		case !a.Tried:
+			return 1
+		case a.Worst() == Harmless:
+			return 0
+		}
+		return 2
+	}
+	last := ""
+	for _, a := range slices.SortedStableFunc(slices.Values(list), func(a, b Advice) int { return place(a) - place(b) }) {
+		if l.said[a.Do] {
+			continue
+		}
+		lead := "  " + a.Label() + ": "
+		if a.Label() == last {
+			lead = "   or: "
+		}
+		l.add(ResumesLine, 7, lead+a.Text(l.flags))
+		l.said[a.Do], last = true, a.Label()
+		if other := a.Else; other != nil && !l.said[other.Do] {
+			l.add(ResumesLine, 7, " else: "+other.Text(l.flags))
+			l.said[other.Do] = true
+		}
 	}
 }
 

@@ -1,0 +1,122 @@
+package model
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// Remedy is something that helps against a finding.
+type Remedy struct {
+	Kind RemedyKind `json:"kind,omitempty"`
+	// Tested tells that it has helped on a copy, and that remedies of its kind have helped on real brokers.
+	Tested bool   `json:"tested"`
+	Do     string `json:"do"`           // all of it in words, as an order
+	If     string `json:"if,omitempty"` // the condition with which Do begins
+	// Command is a command of kstate, without the cluster's address. If there is an Order, it is that
+	// of the first action.
+	Command string   `json:"command,omitempty"`
+	Order   []Action `json:"order,omitempty"` // what to do, one after the other; nil if Do and Command say all
+	// Else is what to do instead, if the condition in Do does not hold.
+	Else *Remedy `json:"else,omitempty"`
+
+	Price  string   `json:"price,omitempty"` // in words
+	Harm   Harm     `json:"-"`
+	Loses  []string `json:"loses,omitempty"`      // partitions that lose records by it
+	More   int      `json:"loses_more,omitempty"` // how many others do
+	Caveat string   `json:"caveat,omitempty"`     // what matters, and a copy can't know
+	// Act are the commands that do it from the screen, in order; empty if there are none.
+	Act []Command `json:"-"`
+}
+
+// RemedyKind names what a remedy does, as in start-broker. Several things are joined by "+", in their order.
+type RemedyKind string
+
+// Action is one part of a remedy.
+type Action struct {
+	Do      string `json:"do"`
+	Command string `json:"command,omitempty"` // one of kstate lacks the cluster's address
+}
+
+// Harm orders the prices of remedies.
+type Harm uint8
+
+// The harms, least first.
+const (
+	Harmless     Harm = iota
+	HarmsWrites       // producers are refused, or may be
+	LosesRecords      // the newest of a partition
+	LosesAll          // all records of a partition
+	LosesOffsets      // records of one of Kafka's own topics
+)
+
+// Worst is the worst that the remedy does.
+func (r *Remedy) Worst() Harm {
+	if len(r.Loses) > 0 {
+		return max(r.Harm, LosesRecords)
+	}
+	return r.Harm
+}
+
+// LeastHarmFirst orders remedies.
+func LeastHarmFirst(a, b Remedy) int { return int(a.Worst()) - int(b.Worst()) }
+
+// Label is the word before a remedy in a text. Only one that is tested is called a fix.
+func (r *Remedy) Label() string {
+	if r.Tested {
+		return "Fix"
+	}
+	return "Try"
+}
+
+// Actions are the parts of the remedy, without its condition.
+func (r *Remedy) Actions() []Action {
+	if r.Order != nil {
+		return r.Order
+	}
+	return []Action{{Do: strings.TrimPrefix(r.Do, r.If+", "), Command: r.Command}}
+}
+
+// Text says how to do it, and what it costs. flags name the cluster, for the commands.
+func (r *Remedy) Text(flags string) string {
+	var text strings.Builder
+	if r.If != "" {
+		text.WriteString(r.If + ", ")
+	}
+	var parts []string
+	then := ", then "
+	for _, a := range r.Actions() {
+		if a.Command != "" {
+			a.Do, then = a.Do+": "+a.CommandLine(flags), "; then "
+		}
+		parts = append(parts, a.Do)
+	}
+	text.WriteString(strings.Join(parts, then))
+	switch {
+	case r.Price != "":
+		text.WriteString("; " + r.Price)
+	case len(r.Loses) > 0:
+		text.WriteString("; records are lost: " + strings.Join(r.Loses, ", "))
+		if r.More > 0 {
+			fmt.Fprintf(&text, " and %d more", r.More)
+		}
+	}
+	if r.Caveat != "" {
+		text.WriteString("; " + r.Caveat)
+	}
+	return Printable(text.String())
+}
+
+var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
+
+// CommandLine is the command for a shell. flags name the cluster to kstate, and may know a better way
+// to the brokers than their registrations do.
+func (a Action) CommandLine(flags string) string {
+	switch {
+	case !strings.HasPrefix(a.Command, "kstate "):
+		return a.Command
+	case bootstrapFlag.MatchString(flags):
+		return bootstrapFlag.ReplaceAllString(a.Command, "") + flags
+	}
+	return a.Command + flags
+}
