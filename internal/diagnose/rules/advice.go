@@ -1,10 +1,15 @@
 package rules
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -26,32 +31,69 @@ func try(do string, steps ...model.Change) advice {
 	return advice{Remedy: model.Remedy{Do: do}, Steps: steps}
 }
 
-// then does one thing after the other.
-func then(a, b advice) advice {
-	return try(a.Do+", then "+b.Do, append(a.Steps[:len(a.Steps):len(a.Steps)], b.Steps...)...)
+func tryKind(kind model.RemedyKind, do string, steps ...model.Change) advice {
+	a := try(do, steps...)
+	a.Kind = kind
+	return a
+}
+
+func stepsFor(do string, ids []int32) (steps []model.Change) {
+	for _, id := range ids {
+		steps = append(steps, model.Change{Do: do, Broker: id})
+	}
+	return steps
+}
+
+// then does one thing after the other. The condition of a part is that of the whole.
+func then(parts ...advice) (out advice) {
+	if len(parts) == 1 {
+		return parts[0]
+	}
+	var words, caveats []string
+	var kinds []model.RemedyKind
+	for i := range parts {
+		a := &parts[i]
+		out.Steps, out.Order, out.Loses = append(out.Steps, a.Steps...), append(out.Order, a.Actions()...), append(out.Loses, a.Loses...)
+		out.If, out.Price, out.Harm = cmp.Or(out.If, a.If), cmp.Or(out.Price, a.Price), max(out.Harm, a.Harm)
+		words, kinds = append(words, strings.TrimPrefix(a.Do, a.If+", ")), append(kinds, a.Kind)
+		if a.Caveat != "" && !slices.Contains(caveats, a.Caveat) {
+			caveats = append(caveats, a.Caveat)
+		}
+	}
+	out.Kind, out.Do, out.Command, out.Caveat = InOrder(kinds...), strings.Join(words, ", then "), parts[0].Command, strings.Join(caveats, "; ")
+	return when(out.If, out)
+}
+
+// when begins an advice with a condition, which may be empty.
+func when(condition string, a advice) advice {
+	if condition != "" {
+		a.If, a.Do = condition, condition+", "+a.Do
+	}
+	return a
 }
 
 func moveController() advice {
-	a := try("move the controller to another broker", model.Change{Do: "delete", Path: model.ControllerPath})
+	a := tryKind(MoveController, "move the controller to another broker", model.Change{Do: "delete", Path: model.ControllerPath})
 	a.Command = "kstate controller move"
 	return a
 }
 
-func startBroker(id int32) advice {
-	return try(fmt.Sprintf("start broker %d", id), model.Change{Do: "broker_up", Broker: id})
+func startBroker(id int32) advice { return startAll([]int32{id}) }
+
+func startAll(ids []int32) advice {
+	return tryKind(StartBroker, "start "+brokers(ids), stepsFor("broker_up", ids)...)
 }
 
 // startEmpty looks like any start to the controller. But where that broker is the last replica in sync,
-// it then leads with an empty log. The screen has no command for it.
+// it then leads with an empty log.
 func (c *Checker) startEmpty(id int32) advice {
-	a := startBroker(id)
-	a.Do, a.Act = fmt.Sprintf("if broker %d is gone for good, start an empty broker with its id", id), []model.Command{}
-	for _, tp := range c.work(id).offline {
-		if c.view.Leadership(tp) != nil {
+	a := tryKind(StartEmptyBroker, "start an empty broker with its id", model.Change{Do: "lose_disk", Broker: id}, model.Change{Do: "broker_up", Broker: id})
+	for _, tp := range c.work(id).offline { // a copy has only some of them
+		if p := c.view.Partition(tp); p.Leadership != nil && len(p.ISR()) == 1 {
 			a.Loses = append(a.Loses, tp.String())
 		}
 	}
-	return a
+	return when(fmt.Sprintf("if broker %d has lost its disk", id), a)
 }
 
 // restart ends a broker that is up, and starts it again.
@@ -60,7 +102,7 @@ func (c *Checker) restart(id int32, do string) advice {
 	if c.status().ID == id {
 		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath})
 	}
-	return try(do, steps...)
+	return tryKind(RestartBroker, do, steps...)
 }
 
 func restartBroker(id int32) advice { return try(fmt.Sprintf("restart broker %d", id)) }
@@ -83,7 +125,7 @@ func remove(paths ...string) advice {
 	for _, path := range paths {
 		steps = append(steps, model.Change{Do: "delete", Path: path})
 	}
-	return try("delete "+strings.Join(paths, " and "), steps...)
+	return tryKind(EditZnode, "delete "+strings.Join(paths, " and "), steps...)
 }
 
 // write gives a znode new data, whether it exists or not.
@@ -96,23 +138,62 @@ func (c *Checker) write(do, path string, data []byte) advice {
 	if c.lookup(path).Exists {
 		kind = "set"
 	}
-	return try(do, model.Change{Do: kind, Path: path, Data: &text})
+	return tryKind(EditZnode, do, model.Change{Do: kind, Path: path, Data: &text})
 }
 
-// elect asks the controller for an election of one partition.
-func elect(do string, s model.Strategy, tp model.TopicPartition) advice {
-	a := try(do, model.Change{Do: "elect", Strategy: s.String(), Partition: tp.String()})
-	a.Command = "kstate elect run --strategy " + s.String() + model.PartitionFlags(tp)
-	if s == model.OfflineUncleanStrategy {
-		a.Command += " --bootstrap-server ..."
+// reassign asks the controller to move a partition. Without a target, it cancels the move that is running.
+func (c *Checker) reassign(kind model.RemedyKind, do string, tp model.TopicPartition, target []int32) advice {
+	targets, _ := json.Marshal(map[string][]int32{tp.String(): target})
+	a := tryKind(kind, do, model.Change{Do: "reassign", Partitions: targets})
+	a.Command = "kstate reassign --cancel" + model.PartitionFlags(tp) + c.bootstrap()
+	if target != nil {
+		a.Command = "kstate reassign" + model.PartitionFlags(tp) + " --replicas " + model.JoinIDs(target) + c.bootstrap()
 	}
 	return a
 }
 
-func cancelMove(do string, tp model.TopicPartition) advice {
-	target, _ := json.Marshal(map[string][]int32{tp.String(): nil}) // null cancels
-	a := try(do, model.Change{Do: "reassign", Partitions: target})
-	a.Command = "kstate reassign --cancel" + model.PartitionFlags(tp) + " --bootstrap-server ..."
+func (c *Checker) cancelMove(tp model.TopicPartition) advice {
+	return c.reassign(CancelMove, "cancel the move, which leaves the partition on "+brokers(c.view.Assignment(tp).Origin()), tp, nil)
+}
+
+// replaceMove takes replicas that the partition has now for the targets that are offline, those in sync
+// first. possible is false if there are too few, if that is the same as to cancel the move, or before Kafka 2.4.
+func (c *Checker) replaceMove(tp model.TopicPartition) (a advice, possible bool) {
+	p := c.view.Partition(tp)
+	wanted := len(p.Assignment.Target())
+	target := slices.DeleteFunc(model.Distinct(slices.Concat(p.Assignment.Target(), p.ISR(), p.Assignment.Replicas)), func(id int32) bool {
+		return !c.view.IsReplicaOnline(id, tp, false) || c.unfit(id)
+	})
+	if c.predates24() || len(target) < wanted || len(model.Without(target[:wanted], p.Assignment.Origin())) == 0 {
+		return a, false
+	}
+	return c.reassign(ReplaceMove, "replace the move by one to "+brokers(target[:wanted]), tp, target[:wanted]), true
+}
+
+// cancelDeletion writes what its command writes.
+func (c *Checker) cancelDeletion(topics ...string) advice {
+	a := tryKind(CancelDeletion, "cancel the deletion of "+strings.Join(topics, " and "))
+	a.Command = "kstate topics delete --cancel"
+	for _, topic := range topics {
+		a.Command += " --topic " + model.QuoteTopic(topic)
+		for n, p := range c.view.Topic(topic).Partitions() {
+			if p.Leadership == nil {
+				continue
+			}
+			l, tp := *p.Leadership, model.TP(topic, n)
+			switch isr, begun := state.KeptISR(&l.LeaderAndIsr, p.Assignment.Replicas, c.view.Live()); {
+			case !begun:
+			case len(isr) == 0:
+				a.Loses = append(a.Loses, tp.String())
+			default:
+				l.ISR, a.Caveat = isr, "the deletion has begun: only the brokers that are down may still have its records"
+				a.Steps = append(a.Steps, model.Change{Do: "set", Path: model.TopicPartitionStatePath(tp), Data: new(string(model.EncodePartitionState(l)))})
+			}
+		}
+		a.Steps = append(a.Steps, remove(model.DeleteTopicPath(topic)).Steps...)
+		a.Act = append(a.Act, model.CancelDeletion{Topic: topic})
+	}
+	a.Steps = append(a.Steps, moveController().Steps...)
 	return a
 }
 
@@ -128,18 +209,18 @@ func (c *Checker) rewrite(do, topic string, change func(n int32, a *model.Replic
 	return c.write(do, model.TopicPath(topic), model.EncodeTopic(out))
 }
 
-// setSetting changes a setting of a topic. An empty value removes it.
-func (c *Checker) setSetting(do, topic, key, value string) advice {
+// lowerMinISR lets a topic take writes with the replicas that are in sync.
+func (c *Checker) lowerMinISR(topic string, n int) advice {
 	path := model.TopicConfigPath(topic)
-	z, _ := c.data(path)
-	config, err := model.DecodeConfig(path, z.Data)
-	if err != nil || config == nil {
-		config = map[string]string{}
+	settings, err := model.DecodeConfig(path, c.content(path))
+	if err != nil || settings == nil {
+		settings = map[string]string{}
 	}
-	if config[key] = value; value == "" {
-		delete(config, key)
-	}
-	return c.write(do, path, model.EncodeConfig(config))
+	settings[config.MinISR] = strconv.Itoa(n)
+	a := c.write(fmt.Sprintf("set min.insync.replicas of the topic to %d", n), path, model.EncodeConfig(settings))
+	a.Order = []model.Action{{Do: a.Do, Command: c.alterConfig(path, fmt.Sprintf("--add-config %s=%d", config.MinISR, n))}}
+	a.Kind, a.Harm, a.Price = LowerMinISR, model.HarmsWrites, "fewer copies then protect new records"
+	return a
 }
 
 func repairLogDir(id int32) []advice {

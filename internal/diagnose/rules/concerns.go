@@ -84,7 +84,7 @@ func (b bundle) concern() model.Concern {
 	return c
 }
 
-// alternatives are the remedies of some findings, each once. What loses nothing comes first, then
+// alternatives are the remedies of some findings, each once. The least harmful comes first, then
 // what was tried.
 func alternatives(list []*model.Finding) []model.Fix {
 	var out []model.Fix
@@ -100,7 +100,7 @@ func alternatives(list []*model.Finding) []model.Fix {
 		}
 	}
 	slices.SortStableFunc(out, func(x, y model.Fix) int {
-		return cmp.Or(order(len(x.Loses) == 0)-order(len(y.Loses) == 0), order(x.Tried)-order(y.Tried))
+		return cmp.Or(model.LeastHarmFirst(x.Remedy, y.Remedy), order(x.Tried)-order(y.Tried))
 	})
 	return out
 }

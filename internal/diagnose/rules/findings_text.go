@@ -121,7 +121,14 @@ func (p *paragraph) block(names int, flags string) *Block {
 	}
 	fixes, more := p.fixes()
 	for i, r := range fixes {
-		out.Notes = append(out.Notes, [...]string{"Fix: ", "and: "}[min(i, 1)]+r.Text(flags))
+		lead := r.Label()
+		if i > 0 && lead == fixes[i-1].Label() {
+			lead = "and"
+		}
+		out.Notes = append(out.Notes, lead+": "+r.Text(flags))
+		if r.Else != nil {
+			out.Notes = append(out.Notes, "else: "+r.Else.Text(flags))
+		}
 	}
 	if more > 0 {
 		out.Notes = append(out.Notes, fmt.Sprintf("and something else for %d more: --json has all", more))
@@ -141,7 +148,7 @@ func (p *paragraph) first() *model.Finding {
 }
 
 // fixes are as few remedies as possible that help with as many findings as possible. What
-// loses records is only among them if nothing else helps. more is the number of findings that
+// does harm is only among them if nothing does less. more is the number of findings that
 // need something else.
 func (p *paragraph) fixes() (out []*model.Remedy, more int) {
 	left := slices.Clone(p.effects)
@@ -155,11 +162,11 @@ func (p *paragraph) fixes() (out []*model.Remedy, more int) {
 		for _, f := range left {
 			for i := range f.Fix {
 				r := &f.Fix[i]
-				if len(r.Loses) > 0 && len(f.Fix[0].Loses) == 0 {
+				if r.Worst() > f.Fix[0].Worst() {
 					continue
 				}
 				key := keyOf(r)
-				if helps[key]++; r.Command != "" && f.Severity == model.SeverityError {
+				if helps[key]++; r.Command != "" && f.Severity == model.SeverityError && KindOf(f) != ReassignmentTargetMissing {
 					helps[key] += atOnce
 				}
 				if best == nil || helps[key] > helps[keyOf(best)] {
@@ -179,11 +186,16 @@ func (p *paragraph) fixes() (out []*model.Remedy, more int) {
 }
 
 // atOnce is the weight of a command that helps now against an error: a broker may take long to
-// start.
+// start. A move can wait for that.
 const atOnce = 1_000_000
 
 // keyOf tells remedies apart.
-func keyOf(r *model.Remedy) string { return cmp.Or(r.Command, r.Do) }
+func keyOf(r *model.Remedy) string {
+	if r.Order == nil {
+		return cmp.Or(r.Command, r.Do)
+	}
+	return fmt.Sprint(r.Order)
+}
 
 // bundle is findings of one kind that share a line.
 type bundle struct {

@@ -243,8 +243,12 @@ func (c *Checker) elected(tp model.TopicPartition, s model.Strategy) *model.Verd
 	return nil
 }
 
-// freshLeader is what follows if a state znode is deleted.
-const freshLeader = "; the first replica that is up then leads, and records that it lacks are lost"
+// removeState lets the next controller begin anew, with the first replica that is up as the leader.
+func removeState(tp model.TopicPartition) advice {
+	a := remove(model.TopicPartitionStatePath(tp))
+	a.Loses, a.Price = []string{tp.String()}, "the first replica that is up then leads, and records that it lacks are lost"
+	return a
+}
 
 // notOnline is the cause for one word of why. One without Resumes follows from the
 // first cause and is fixed with it.
@@ -255,10 +259,7 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 		c.notCreated(&x, tp)
 	case state.StateZnodeUnparsable:
 		x.Subject = "its state znode cannot be read"
-		a := then(remove(model.TopicPartitionStatePath(tp)), moveController())
-		a.Do += freshLeader
-		a.Loses = []string{tp.String()}
-		x.Resumes = append(advise("write its leader and ISR into "+model.TopicPartitionStatePath(tp)+" again, then move the controller to another broker"), a)
+		x.Resumes = []advice{then(removeState(tp), moveController())}
 	case state.AssignmentEmpty:
 		x.Subject = "no broker has a replica of it"
 		x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
@@ -274,7 +275,7 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 		x.Evidence = append(x.Evidence, c.offlineReplicas(tp, []int32{p.Leadership.Leader})...)
 	case state.IsrEmpty:
 		x.Subject = "no replica is in sync"
-		x.Resumes = append([]advice{c.electUnclean(tp, p)}, advise("write an ISR into "+model.TopicPartitionStatePath(tp)+", then move the controller to another broker")...)
+		x.Resumes = append(c.uncleanElections(tp), advise("write an ISR into "+model.TopicPartitionStatePath(tp)+", then move the controller to another broker")...)
 	case state.NoLiveIsrMember:
 		x.Subject = c.lostISR(p.Leadership.ISR)
 		x.Evidence = append(x.Evidence, c.offlineReplicas(tp, p.Leadership.ISR)...)
@@ -368,7 +369,7 @@ func (c *Checker) mustStart(tp model.TopicPartition, brokers []int32) (blockedBy
 	case len(p.Assignment.Replicas) == 0:
 		resumes = assignReplicas(tp)
 	default:
-		resumes = []advice{elect("run an unclean election, because no replica is in sync; it may lose records", model.OfflineUncleanStrategy, tp)}
+		resumes = c.uncleanElections(tp)
 	}
 	return blockedBy, resumes
 }
@@ -379,7 +380,7 @@ func (c *Checker) newerEpoch(x *model.Cause, p *model.Partition) {
 	x.Resumes = []advice{c.raiseEpoch(p.Leadership.ControllerEpoch)}
 	const few = 5
 	if n := int(p.Leadership.ControllerEpoch) - int(c.view.Epoch); 0 < n && n <= few {
-		x.Resumes = append(x.Resumes, try(fmt.Sprintf("move the controller %d times; each time adds 1 to the epoch", n), slices.Repeat(moveController().Steps, n)...))
+		x.Resumes = append(x.Resumes, tryKind(MoveController, fmt.Sprintf("move the controller %d times; each time adds 1 to the epoch", n), slices.Repeat(moveController().Steps, n)...))
 	}
 }
 
@@ -398,7 +399,7 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
 	}
-	x.Resumes = []advice{moveController(), c.restartAny("restart any broker; the controller then elects a leader"), elect("ask for an election", model.OfflineUncleanStrategy, tp)}
+	x.Resumes = []advice{moveController(), c.restartAny("restart any broker; the controller then elects a leader"), c.elect("ask for an election", model.OfflineUncleanStrategy, tp)}
 	if c.znodes == nil {
 		return
 	}
@@ -413,7 +414,7 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 		config := model.TopicConfigPath(other.Topic)
 		x.Subject = fmt.Sprintf("the controller elects all offline partitions together, and that fails because of a setting of %s", other.Topic)
 		x.Evidence = append(x.Evidence, c.at(config, err.Error(), ""), c.stateEvidence(other))
-		x.Resumes = []advice{elect("elect a leader for "+tp.String()+" alone", model.OfflineUncleanStrategy, tp),
+		x.Resumes = []advice{c.elect("elect a leader for "+tp.String()+" alone", model.OfflineUncleanStrategy, tp),
 			then(c.write("correct the setting in "+config, config, model.EncodeConfig(nil)), moveController())}
 	}
 }
@@ -444,11 +445,7 @@ func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition, p *model.P
 	from := c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting, "false")
 	x.Subject = "its other replicas are not in sync, and unclean election is off"
 	x.Evidence = append(x.Evidence, from)
-	x.Resumes = []advice{c.electUnclean(tp, p)}
-}
-
-func (c *Checker) electUnclean(tp model.TopicPartition, p *model.Partition) advice {
-	return elect("run an unclean election"+c.loss(tp, p), model.OfflineUncleanStrategy, tp)
+	x.Resumes = c.uncleanElections(tp)
 }
 
 // loss is what an unclean election would cost.

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -73,7 +74,7 @@ func (c *Checker) explainMove(tp model.TopicPartition, p *model.Partition, x *mo
 			x.What = string(ReassignmentThrottled)
 			x.Subject += ", and the copying is throttled"
 			x.Evidence = append(x.Evidence, limits...)
-			x.Resumes = append(unthrottle(p, m.lagging), x.Resumes...)
+			x.Resumes = append(c.unthrottle(tp, p, m.lagging), x.Resumes...)
 		}
 	case copied:
 		x.What = string(ReassignmentCompleteInISR)
@@ -90,12 +91,18 @@ func (c *Checker) throttle(tp model.TopicPartition, p *model.Partition) []model.
 	return c.limitEvidence(tp, limits)
 }
 
-// unthrottle removes the limits of a move. It never ends while more is produced than they allow.
-func unthrottle(p *model.Partition, lagging []int32) []advice {
-	ids := append([]int32{p.Leadership.Leader}, lagging...)
-	a := try("remove the limits: kafka-configs.sh --bootstrap-server ... --alter --entity-type brokers --entity-name N --delete-config leader.replication.throttled.rate,follower.replication.throttled.rate, for N = " + model.JoinIDs(ids))
-	for _, id := range lagging {
-		a.Steps = append(a.Steps, model.Change{Do: "catch_up", Broker: id})
+// unthrottle removes the limits of a move. It never ends while more is produced than they allow. Kafka's
+// tool fails at a setting that is not there, so each limit gets its own command.
+func (c *Checker) unthrottle(tp model.TopicPartition, p *model.Partition, lagging []int32) []advice {
+	a := tryKind(RemoveThrottle, "remove the limits", stepsFor("catch_up", lagging)...)
+	for _, l := range c.limits(tp, p.Leader(), p.Assignment.Adding...) {
+		action := model.Action{Do: fmt.Sprintf("remove the limit of broker %d", l.broker), Command: c.alterConfig(l.path, "--delete-config "+l.key())}
+		if l.path == model.BrokerDefaultConfigPath() {
+			action.Do = "remove the limit of all brokers"
+		}
+		if !slices.Contains(a.Order, action) {
+			a.Order = append(a.Order, action)
+		}
 	}
 	return []advice{a}
 }
@@ -108,11 +115,10 @@ func (c *Checker) moveResumes(tp model.TopicPartition, p *model.Partition) []adv
 	switch {
 	case p.State != model.OnlinePartition: // nobody can copy it
 	case len(missing) > 0:
-		start := try("start " + brokers(missing))
-		for _, id := range missing {
-			start.Steps = append(start.Steps, startBroker(id).Steps...)
+		out = append(out, startAll(missing))
+		if other, possible := c.replaceMove(tp); possible && !c.view.IsQueued(tp.Topic) {
+			out = append(out, other)
 		}
-		out = append(out, start)
 	case len(lagging) > 0:
 		out = advise("wait for " + brokers(lagging) + " to catch up")
 	default:
@@ -123,7 +129,7 @@ func (c *Checker) moveResumes(tp model.TopicPartition, p *model.Partition) []adv
 	case c.predates24():
 		out = append(out, try(state.NoCancelBefore24))
 	default:
-		out = append(out, cancelMove("cancel the move: the partition stays on "+model.IDsOrNone(p.Assignment.Origin()), tp))
+		out = append(out, c.cancelMove(tp))
 	}
 	return out
 }

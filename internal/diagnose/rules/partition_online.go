@@ -51,7 +51,7 @@ func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partitio
 			x.Resumes = seeBroker(head)
 		}
 	} else {
-		x.Resumes = []advice{elect("run a preferred election", model.PreferredStrategy, tp)}
+		x.Resumes = []advice{c.elect("run a preferred election", model.PreferredStrategy, tp)}
 		switch auto := c.balancer(); {
 		case auto.paused || auto.perhapsPaused:
 			x.Subject += "; " + c.pausedBalancer(auto).Subject

@@ -18,6 +18,8 @@ type Proposal struct {
 	model.Advice
 	// Single, if set, is the part that concerns one partition. It is what the operator is shown.
 	Single func(tp model.TopicPartition) model.Advice
+	// Topic, if set, is the only one for whose findings it is meant.
+	Topic string
 	// LastResort: it is several things, so it is only for what nothing simpler helps with.
 	LastResort bool
 }
@@ -25,12 +27,15 @@ type Proposal struct {
 // usualRemedies help with most that is wrong with a partition or a request.
 var usualRemedies = []Proposer{startBrokers, anotherController}
 
-const maxStarts = 50 // brokers of which the start is tried
+const (
+	maxStarts   = 50 // brokers of which the start is tried
+	maxOneByOne = 20 // topics or partitions for which something is tried that helps no others
+)
 
 // startBrokers starts each broker that is down, and then all of them.
 func startBrokers(c *Checker, _ []*model.Finding) (out []Proposal) {
 	down := c.downBrokers()
-	together := Proposal{Advice: try("start brokers " + model.FirstOf(down, maxStarts, ",")), LastResort: true}
+	together := Proposal{Advice: tryKind(StartBroker, "start brokers "+model.FirstOf(down, maxStarts, ",")), LastResort: true}
 	for i, id := range down {
 		if i < maxStarts {
 			out = append(out, Proposal{Advice: startBroker(id)})
@@ -45,11 +50,14 @@ func startBrokers(c *Checker, _ []*model.Finding) (out []Proposal) {
 
 // anotherController moves the controller, unless there would be none afterwards.
 func anotherController(c *Checker, _ []*model.Finding) []Proposal {
-	if len(c.facts.StartupBlockers) > 0 {
+	if !c.hasSuccessor() {
 		return nil
 	}
 	return []Proposal{{Advice: moveController()}}
 }
+
+// hasSuccessor tells whether another controller could start. A copy for findings leaves out what stops one.
+func (c *Checker) hasSuccessor() bool { return len(c.facts.StartupBlockers) == 0 }
 
 // electPreferred writes what its command writes, as far as the topics of the findings go.
 func electPreferred(c *Checker, same []*model.Finding) []Proposal {
@@ -63,36 +71,51 @@ func electPreferred(c *Checker, same []*model.Finding) []Proposal {
 	}
 	needed, _ := state.ToElect(c.view, model.PreferredStrategy, all)
 	for i := range needed {
-		list = append(list, needed[i].TopicPartition)
+		if tp := needed[i].TopicPartition; !c.unfit(c.view.Assignment(tp).Replicas[0]) {
+			list = append(list, tp)
+		}
 	}
-	a := try("elect the preferred leaders", model.Change{Do: "create", Path: model.PreferredReplicaElectionPath, Data: new(string(model.EncodePreferredReplicaElection(list)))})
+	a := tryKind(ElectPreferred, "elect the preferred leaders", model.Change{Do: "create", Path: model.PreferredReplicaElectionPath, Data: new(string(model.EncodePreferredReplicaElection(list)))})
 	a.Command, a.Act = "kstate elect run --strategy preferred --all", []model.Command{model.RunElection{Strategy: model.PreferredStrategy}}
+	a.Caveat = c.unaskedLeaders()
 	return []Proposal{{Advice: a}}
 }
 
-func electUncleanly(_ *Checker, same []*model.Finding) []Proposal {
-	const do = "run an unclean election"
+// electUncleanly begins with the partitions whose longest log Kafka would pass over.
+func electUncleanly(c *Checker, same []*model.Finding) (out []Proposal) {
 	var names []string
 	for _, f := range same {
 		names = append(names, f.Partition)
+		if len(out) == maxOneByOne || !c.answers().Asked() {
+			continue
+		}
+		if ways := c.uncleanElections(partitionOf(f)); len(ways) > 1 {
+			out = append(out, Proposal{Advice: ways[0]})
+		}
 	}
 	list, _ := json.Marshal(names)
-	return []Proposal{{Advice: try(do, model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: list}),
-		Single: func(tp model.TopicPartition) advice { return elect(do, model.OfflineUncleanStrategy, tp) }}}
+	return append(out, Proposal{Advice: try("", model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: list}), Single: c.electUnclean})
+}
+
+func replaceMoves(c *Checker, same []*model.Finding) (out []Proposal) {
+	for _, f := range same[:min(len(same), maxOneByOne)] {
+		if a, possible := c.replaceMove(partitionOf(f)); possible {
+			out = append(out, Proposal{Advice: a})
+		}
+	}
+	return out
 }
 
 func cancelMoves(c *Checker, same []*model.Finding) []Proposal {
 	if c.predates24() {
 		return nil
 	}
-	const do = "cancel the move"
 	targets := map[string][]int32{}
 	for _, f := range same {
 		targets[f.Partition] = nil // null cancels
 	}
 	list, _ := json.Marshal(targets)
-	return []Proposal{{Advice: try(do, model.Change{Do: "reassign", Partitions: list}),
-		Single: func(tp model.TopicPartition) advice { return cancelMove(do, tp) }}}
+	return []Proposal{{Advice: try("", model.Change{Do: "reassign", Partitions: list}), Single: c.cancelMove}}
 }
 
 // Forbids says why a step must not be advised on this cluster, although a copy of a few topics would

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -132,8 +131,7 @@ var partitionRules = []Rule{
 			x.Subject = fmt.Sprintf("producers with acks=all are refused: it has %s in sync and needs %d", model.Plural(inSync, "replica"), c.minISR.Effective(tp.Topic, p))
 			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR, "1")}
 			x.BlockedBy, x.Resumes, _ = c.catchUp(tp, p)
-			lower := fmt.Sprintf("set min.insync.replicas of the topic to %d; fewer copies then protect new records", inSync)
-			x.Resumes = append(x.Resumes, c.setSetting(lower, tp.Topic, config.MinISR, strconv.Itoa(inSync)))
+			x.Resumes = append(x.Resumes, c.lowerMinISR(tp.Topic, inSync))
 		}),
 		Remedies: usualRemedies,
 		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {

@@ -82,7 +82,7 @@ var requestRules = []Rule{
 			}
 		}),
 		Explain:  ofItsPartition((*Checker).explainMove),
-		Remedies: []Proposer{startBrokers, anotherController, cancelMoves}, Goal: moveEnded,
+		Remedies: []Proposer{startBrokers, anotherController, replaceMoves, cancelMoves}, Goal: moveEnded,
 	},
 	{
 		Kind: ReassignmentCompleteInISR, Severity: model.SeverityWarning,

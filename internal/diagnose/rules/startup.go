@@ -53,10 +53,7 @@ func (c *Checker) unblock(path string, ref model.ZnodeRef) []advice {
 			func(_ int32, a *model.ReplicaAssignment) { a.Adding, a.Removing = nil, nil }))
 	}
 	if ref.Kind == model.PartitionStateZnode {
-		a := remove(path)
-		a.Do += freshLeader
-		a.Loses = []string{ref.TopicPartition().String()}
-		out = append(out, advise("correct " + path)[0], a)
+		out = append(out, advise("correct " + path)[0], removeState(ref.TopicPartition()))
 	}
 	if c.view.IsQueued(name) && c.deleteEnabled() {
 		rest := slices.DeleteFunc([]string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)},

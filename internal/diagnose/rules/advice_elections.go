@@ -1,0 +1,115 @@
+package rules
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// elect asks the controller for an election of one partition.
+func (c *Checker) elect(do string, s model.Strategy, tp model.TopicPartition) advice {
+	a := tryKind(ElectPreferred, do, model.Change{Do: "elect", Strategy: s.String(), Partition: tp.String()})
+	a.Command, a.Caveat = "kstate elect run --strategy "+s.String()+model.PartitionFlags(tp), c.unaskedLeaders()
+	if s == model.OfflineUncleanStrategy {
+		a.Kind, a.Caveat = ElectUnclean, c.unaskedLogs(tp)
+		a.Command += c.bootstrap()
+	}
+	return a
+}
+
+// unaskedLeaders is the caveat of an election that takes partitions from leaders that work.
+func (c *Checker) unaskedLeaders() string {
+	if c.znodes == nil || c.answers().Asked() {
+		return ""
+	}
+	return "it assumes that the new leaders hear the controller"
+}
+
+// unaskedLogs is the caveat of an unclean election that has several candidates.
+func (c *Checker) unaskedLogs(tp model.TopicPartition) string {
+	live := slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
+	unknown := func(id int32) bool { _, known := c.answers().LogEnd(id, tp); return !known }
+	if v := c.elected(tp, model.OfflineUncleanStrategy); v == nil || !v.Unclean || len(live) < 2 || !slices.ContainsFunc(live, unknown) {
+		return ""
+	}
+	return "it is not known which of " + brokers(live) + " has the most records"
+}
+
+// uncleanElections are the ways to give a partition a leader that is not in sync, the best first.
+func (c *Checker) uncleanElections(tp model.TopicPartition) []advice {
+	plain := c.electUnclean(tp)
+	if v := c.elected(tp, model.OfflineUncleanStrategy); v != nil {
+		plain.Do += fmt.Sprintf(", which makes broker %d the leader", v.Leader)
+	}
+	if reorder, needed := c.furthestFirst(tp); needed {
+		return []advice{then(reorder, c.electUnclean(tp)), plain}
+	}
+	return []advice{plain}
+}
+
+func (c *Checker) electUnclean(tp model.TopicPartition) advice {
+	a := c.elect("run an unclean election", model.OfflineUncleanStrategy, tp)
+	if v := c.elected(tp, model.OfflineUncleanStrategy); v != nil && v.Unclean {
+		a.Loses = []string{tp.String()}
+	}
+	return a
+}
+
+// furthestFirst makes an unclean election choose the longest log. Kafka takes the first replica that is up,
+// whatever it has. needed is false if no better one is known.
+// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+func (c *Checker) furthestFirst(tp model.TopicPartition) (a advice, needed bool) {
+	v, assigned := c.elected(tp, model.OfflineUncleanStrategy), c.view.Assignment(tp)
+	if v == nil || !v.Unclean || assigned.IsBeingReassigned() || c.znodes == nil {
+		return a, false
+	}
+	furthest, known := c.znodes.Furthest(tp, v.Leader)
+	best := furthest.Broker
+	if !known || best == v.Leader || c.unfit(best) {
+		return a, false
+	}
+	order := append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
+	return c.reassign(ReorderReplicas, fmt.Sprintf("make broker %d the first replica of %s, because it has the most records", best, tp), tp, order), true
+}
+
+// maxCommands is how many commands one part of a remedy may have.
+const maxCommands = 5
+
+// electAllUnclean elects leaders for these partitions, which are sorted, and for no others.
+func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
+	var names, topics []string
+	var parts []advice
+	flags := map[string]string{}
+	for _, tp := range list {
+		if flags[tp.Topic] == "" {
+			topics = append(topics, tp.Topic)
+		}
+		names, flags[tp.Topic] = append(names, tp.String()), flags[tp.Topic]+fmt.Sprintf(" --partition %d", tp.Partition)
+		if reorder, needed := c.furthestFirst(tp); needed && len(parts) < maxCommands {
+			parts = append(parts, reorder)
+		}
+	}
+	encoded, _ := json.Marshal(names)
+	a := tryKind(ElectUnclean, "run an unclean election for "+model.FirstOf(names, FewLines, ", "),
+		model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: encoded})
+	for _, tp := range list {
+		if !slices.ContainsFunc(c.returning(c.view.Partition(tp)), c.view.IsLive) {
+			a.Loses, a.Caveat = append(a.Loses, tp.String()), cmp.Or(a.Caveat, c.unaskedLogs(tp))
+		}
+	}
+	const command = "kstate elect run --strategy unclean"
+	switch {
+	case len(topics) == 1 && len(list) <= numbersShown:
+		a.Command = command + " --topic " + model.QuoteTopic(topics[0]) + flags[topics[0]] + c.bootstrap()
+	case len(list) == c.view.OfflinePartitionCount:
+		a.Command = command + " --all" + c.bootstrap()
+	case len(topics) <= maxCommands:
+		for _, topic := range topics {
+			a.Order = append(a.Order, model.Action{Do: "run an unclean election in " + topic, Command: command + " --topic " + model.QuoteTopic(topic) + flags[topic] + c.bootstrap()})
+		}
+	}
+	return then(append(parts, a)...)
+}
