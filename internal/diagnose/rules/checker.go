@@ -62,6 +62,7 @@ type Checker struct {
 	stoppingBrokers   func() []model.Finding
 	localAddresses    func() map[int32]localAddress
 	rackCount         func() int
+	lastCopies        func() map[int32][]model.TopicPartition
 	bootstrap         func() string // see findBootstrap
 	lastSettings      struct {
 		topic  string
@@ -103,7 +104,7 @@ func (c *Checker) prepared() *Checker {
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.backlogs = sync.OnceValue(c.measureBacklogs)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
-	c.bootstrap = sync.OnceValue(c.findBootstrap)
+	c.lastCopies, c.bootstrap = sync.OnceValue(c.findLastCopies), sync.OnceValue(c.findBootstrap)
 	return c
 }
 

@@ -3,7 +3,6 @@ package rules
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
@@ -128,29 +127,6 @@ func (c *Checker) Forbids(step *model.Change) error {
 		return fmt.Errorf("another controller would do harm: %s", f.Text)
 	}
 	return nil
-}
-
-// WithPrerequisites puts before an advice what a real cluster needs for it, and a copy does not: no broker
-// starts until the settings that stop it are gone.
-func (c *Checker) WithPrerequisites(a model.Advice) model.Advice {
-	if !slices.ContainsFunc(a.Steps, func(s model.Change) bool { return s.Do == "broker_up" }) {
-		return a
-	}
-	fatal := c.stoppingBrokers()
-	if len(fatal) == 0 {
-		return a
-	}
-	var first advice
-	for i := range fatal {
-		removal := c.causeOf(&fatal[i]).Resumes[0]
-		first.Do, first.Steps = removal.Do, append(first.Steps, removal.Steps...)
-	}
-	if len(fatal) > 1 {
-		first.Do = fmt.Sprintf("remove the settings of %d topics with which no broker starts (kstate audit lists them)", len(fatal))
-	}
-	both := then(first, a)
-	a.Do, a.Steps = both.Do, both.Steps
-	return a
 }
 
 // HarmByNextController are the kinds of findings that a change of the controller makes worse.
