@@ -259,7 +259,7 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 		c.notCreated(&x, tp)
 	case state.StateZnodeUnparsable:
 		x.Subject = "its state znode cannot be read"
-		x.Resumes = []advice{then(removeState(tp), moveController())}
+		x.Resumes = []advice{c.writeStateBack(tp), then(removeState(tp), moveController())}
 	case state.AssignmentEmpty:
 		x.Subject = "no broker has a replica of it"
 		x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
@@ -325,6 +325,11 @@ func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
 	switch v := c.elected(tp, model.OfflineStrategy); {
 	case c.view.IsQueued(tp.Topic):
 		x.Subject += ", and nothing will create it while the topic is marked for deletion"
+	case c.leftover(tp) == state.LostState:
+		c.lostState(x, tp)
+	case c.leftover(tp) == state.EarlierTopic:
+		x.Subject += ", probably because the controller remembers an earlier topic of this name that was removed by hand; " + earlierTopicHarm
+		x.Resumes = c.replaceEarlierTopic(tp.Topic)
 	case v != nil:
 		x.Resumes = []advice{moveController(), c.restartAny(fmt.Sprintf("restart any broker; the controller then makes broker %d the leader", v.Leader))}
 		if c.memory != nil && c.lookup(model.TopicPartitionStatePath(tp)).Exists {
@@ -338,9 +343,9 @@ func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
 // rememberedOnline: a topic was deleted behind the controller's back and created
 // again. The partition is still online in memory, so the controller elects nobody.
 func (c *Checker) rememberedOnline(tp model.TopicPartition) model.Cause {
-	return model.Cause{What: state.NoStateZnode, Subject: "the controller still remembers it as online, from an earlier topic of this name that was deleted behind its back", Holds: true,
+	return model.Cause{What: state.NoStateZnode, Subject: "the controller still remembers it as online, from an earlier topic of this name that was deleted behind its back; " + earlierTopicHarm, Holds: true,
 		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)), c.stateEvidence(tp)},
-		Resumes:  []advice{moveController()}}
+		Resumes:  c.replaceEarlierTopic(tp.Topic)}
 }
 
 // offlineReplicas says why the replicas on these brokers are offline.

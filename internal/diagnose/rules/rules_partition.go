@@ -71,7 +71,7 @@ var partitionRules = []Rule{
 		},
 		Frame:    checkUntoldLeaders,
 		Behind:   anyHolding,
-		Remedies: usualRemedies, Goal: whenOnline(nil),
+		Remedies: []Proposer{startBrokers, anotherController, replaceEarlierTopics}, Goal: whenOnline(nil),
 	},
 	{
 		Kind: UncleanElectionImminent, Severity: model.SeverityError,
