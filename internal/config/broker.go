@@ -27,6 +27,8 @@ const (
 	AutoRebalance       = "auto.leader.rebalance.enable"
 	ImbalancePercentage = "leader.imbalance.per.broker.percentage"
 	ImbalanceInterval   = "leader.imbalance.check.interval.seconds"
+	OffsetsFactor       = "offsets.topic.replication.factor"
+	TransactionsFactor  = "transaction.state.log.replication.factor"
 )
 
 // Broker has what is known of the brokers' server.properties, which ZooKeeper does not show.

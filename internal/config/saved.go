@@ -16,7 +16,7 @@ type Saved struct {
 
 // judgesBy tells whether an answer of kstate's can depend on a setting.
 func judgesBy(name string) bool {
-	return slices.Contains([]string{MinISR, CreateTopicPolicy, AutoCreateTopics, AutoRebalance, ImbalancePercentage, ImbalanceInterval}, name) ||
+	return slices.Contains([]string{MinISR, CreateTopicPolicy, AutoCreateTopics, AutoRebalance, ImbalancePercentage, ImbalanceInterval, OffsetsFactor, TransactionsFactor}, name) ||
 		slices.Contains(judged, name) || engine.IsTopicDefault(name)
 }
 

@@ -106,7 +106,7 @@ func (c *Checker) unavailable(e *model.Explanation, tp model.TopicPartition, p *
 	if f := First(e.Problems, UncleanElectionImminent); f != nil {
 		e.Causes = slices.Insert(e.Causes, 1, c.causeOf(f))
 	}
-	e.Causes = append(e.Causes, c.controllerCauses()...)
+	e.Causes = slices.Concat(e.Causes, c.coordinatorCause(tp), c.controllerCauses())
 	e.Answer = tp.String() + " is offline: " + e.Causes[0].Subject
 	if p.State == model.NewPartition {
 		e.Answer = tp.String() + " has no leader: " + e.Causes[0].Subject

@@ -50,7 +50,7 @@ var deletionRules = []Rule{
 		Since: sinceRequested, Behind: anyHolding,
 		Remedies: usualRemedies,
 		Goal: func(after *Checker, f *model.Finding) bool { // a copy ignores the flag, and its brokers answer at any address
-			return !after.view.KnowsTopic(f.Topic) && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
+			return deletionSettled(after, f) && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
 		},
 	},
 	{
@@ -100,7 +100,7 @@ var deletionRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "the controller cannot remove the request to delete it, which has children", true
 			x.Evidence = []model.Evidence{c.at(f.Path, model.Plural(c.children(f.Path), "znode")+" below it", "")}
-			below := try("delete all znodes below " + f.Path)
+			below := tryKind(EditZnode, "delete all znodes below "+f.Path)
 			for _, z := range c.kept().below[f.Path] {
 				x.Evidence = append(x.Evidence, c.at(z.Path, "it must be deleted first", ""))
 				below.Steps = append(below.Steps, remove(z.Path).Steps...)

@@ -28,7 +28,10 @@ func (c *Checker) topic(e *model.Explanation, name string) bool {
 	queued := c.memory != nil && c.view.IsQueued(name)
 	if !known && !marker.Exists && !queued {
 		if exists.Err == "" && marker.Err == "" {
-			return false
+			if model.IsInternalTopic(name) {
+				c.absentInternal(e, name)
+			}
+			return model.IsInternalTopic(name)
 		}
 		e.Undecided, e.State, e.Answer = true, notKnown, "It is not known whether "+name+" exists: "+cmp.Or(exists.Err, marker.Err)
 		return true
@@ -265,11 +268,9 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 			x.What, x.Subject = string(model.OfflineReplicas), x.Subject+" and still has "+model.Plural(len(list), "replica")
 			x.Evidence = append(x.Evidence, c.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
 			x.Evidence = append(x.Evidence, c.replicaStates(name, id, list)...)
-			if what == BrokerNotRegistered {
+			if what == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
 				x.Resumes = append(x.Resumes, c.startEmpty(id), then(c.rewrite(fmt.Sprintf("remove broker %d from %s", id, model.TopicPath(name)), name,
 					func(_ int32, a *model.ReplicaAssignment) { a.Replicas = model.Without(a.Replicas, []int32{id}) }), moveController()))
-			}
-			if what == BrokerNotRegistered {
 				x.Resumes = append(x.Resumes, advice{Remedy: model.Remedy{Do: "keep the topic, as far as it is still there", Command: "kstate topics delete --cancel --topic " + model.QuoteTopic(name)}})
 			}
 			out = append(out, x)

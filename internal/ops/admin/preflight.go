@@ -139,6 +139,18 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.Snapshot) {
 	if len(d.Lost) > 0 {
 		p.Warnings = append(p.Warnings, "leaders are elected that are not in sync, and records are LOST: "+model.FirstOf(d.Lost, namesShown, ", "))
 	}
+	for _, topic := range d.Erased {
+		if effect := rules.IfDeleted(topic); effect != "" {
+			p.Warnings = append(p.Warnings, "the deletion of "+topic+" goes on: "+effect)
+		}
+	}
+	var refused []model.TopicPartition
+	for _, r := range d.Defiant {
+		refused = append(refused, r.TopicPartition)
+	}
+	if refused != nil {
+		p.Warnings = append(p.Warnings, "afterwards ZooKeeper looks well, but brokers don't follow the controller for "+model.FirstOf(slices.Compact(refused), namesShown, ", ")+". See: kstate audit")
+	}
 	if len(d.Online) > 0 {
 		p.Expect = append(p.Expect, "these partitions get a leader: "+model.FirstOf(d.Online, namesShown, ", "))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -332,7 +333,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 		return d.done()
 	}
 	if model.IsInternalTopic(topic) {
-		d.check("the topic is not one of Kafka's own", false, "%s is one of Kafka's own topics, and kstate does not delete them", topic)
+		d.check("the topic is not one of Kafka's own", false, "%s is one of Kafka's own topics, and kstate does not delete them: without it, %s", topic, rules.IfDeleted(topic))
 	}
 	d.notDeleted(topic)
 	d.checkDeletion()

@@ -1,0 +1,224 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// Kinds of findings about Kafka's own topics.
+const (
+	InternalTopicDeleting      Kind = "internal-topic-deleting"
+	InternalTopicNotCreatable  Kind = "internal-topic-not-creatable"
+	InternalTopicSingleReplica Kind = "internal-topic-single-replica"
+	CoordinatorUnavailable     Kind = "coordinator-unavailable"
+)
+
+// internalTopic is what one of Kafka's own topics means to its clients. The hash of a client's id chooses a
+// partition, whose leader is its coordinator.
+type internalTopic struct {
+	client   string // in the singular
+	factor   string // the setting for its number of replicas
+	stalled  string // what clients do without a coordinator
+	deleted  string // what follows from its deletion
+	damaged  string // what follows if it loses records
+	optional bool   // many clusters never need it
+}
+
+var internalTopics = map[string]internalTopic{
+	model.GroupMetadataTopic: {
+		client: "consumer group", factor: config.OffsetsFactor,
+		stalled: "stand still, whatever topic they read",
+		deleted: "every consumer group loses its committed offsets",
+		damaged: "consumer groups lose committed offsets",
+	},
+	model.TransactionStateTopic: {
+		client: "transactional producer", factor: config.TransactionsFactor, optional: true,
+		stalled: "cannot begin or end a transaction, which also holds up consumers with read_committed",
+		deleted: "open transactions never end, and hold up consumers with read_committed",
+		damaged: "transactions may hang",
+	},
+}
+
+// defaultInternalFactor is Kafka's default for both topics.
+const defaultInternalFactor = 3
+
+// IfDeleted says what follows from the deletion of one of Kafka's own topics. It is empty for others.
+func IfDeleted(topic string) string { return internalTopics[topic].deleted }
+
+// IfDamaged says what follows if one of Kafka's own topics loses records. It is empty for others.
+func IfDamaged(topic string) string { return internalTopics[topic].damaged }
+
+var internalRules = []Rule{
+	{
+		Kind: InternalTopicDeleting, Severity: model.SeverityError,
+		Means: "`__consumer_offsets` or `__transaction_state` is marked for deletion",
+		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
+			if !model.IsInternalTopic(name) || !r.deleteEnabled() {
+				return
+			}
+			f := detailed(r.add(model.Finding{Topic: name}, "%s is marked for deletion", name), ": if that goes on, %s", IfDeleted(name))
+			if len(blockers) > 0 && blockers[0].Kind == state.DownBroker {
+				f.Because = because(blockers[0].Broker)
+			}
+		}),
+		Since: sinceRequested,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Subject, x.Holds = "it is one of Kafka's own topics: if its deletion goes on, "+IfDeleted(f.Topic), true
+			x.Evidence, x.Resumes = []model.Evidence{c.markerEvidence(f.Topic)}, []advice{c.cancelDeletion(f.Topic)}
+		},
+		Remedies: []Proposer{cancelDeletions, startBrokers}, Goal: deletionSettled,
+	},
+	{
+		Kind: CoordinatorUnavailable, Severity: model.SeverityError, Needs: CurrentStates,
+		Means: "partitions of `__consumer_offsets` or `__transaction_state` are offline or refuse writes, so the consumer groups or transactions that belong to them stand still",
+		Topic: func(r *finder, t *model.Topic) {
+			list := r.withoutCoordinator(t.Name)
+			if list == nil {
+				return
+			}
+			own, p := internalTopics[t.Name], t.Partition(list[0])
+			share := fmt.Sprintf("about %d%% of the %ss", max(100*len(list)/t.PartitionCount(), 1), own.client)
+			if len(list) == t.PartitionCount() {
+				share = "all " + own.client + "s"
+			}
+			f := r.add(model.Finding{Topic: t.Name}, "%s have no working coordinator", share)
+			detailed(f, " and %s: %s takes no writes in %s %s", own.stalled, t.Name, partitionsWord(list), model.FirstOf(list, numbersShown, ","))
+			f.Because = r.firstDown(slices.Concat(p.ISR(), p.Assignment.Replicas))
+		},
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			tp := model.TP(f.Topic, c.withoutCoordinator(f.Topic)[0])
+			p := c.view.Partition(tp)
+			missing := outOfSync(p)
+			if p.State != model.OnlinePartition {
+				missing = c.returning(p)
+			}
+			x.Holds, x.Evidence = true, []model.Evidence{c.stateEvidence(tp)}
+			if _, x.Resumes, _ = c.outages(tp, missing); x.Resumes == nil {
+				x.Resumes = seePartition(tp)
+			}
+		},
+		Remedies: usualRemedies,
+		Goal: func(after *Checker, f *model.Finding) bool {
+			return after.view.KnowsTopic(f.Topic) && after.withoutCoordinator(f.Topic) == nil
+		},
+	},
+	{
+		Kind: InternalTopicNotCreatable, Severity: model.SeverityError,
+		Means: "`__consumer_offsets` does not exist, and fewer brokers are up than it must have replicas, so no consumer group can start (info for `__transaction_state`)",
+		Cluster: func(r *finder) {
+			for _, name := range sorted(internalTopics) {
+				own, up := internalTopics[name], len(r.view.Live())
+				if need, known := r.internalFactor(name); known && 0 < up && up < need && r.isAbsent(name) {
+					f := r.add(model.Finding{Topic: name}, "no %s can start", own.client)
+					detailed(f, ": %s cannot be created, because %s is %d and only %s %s up; add a broker, or lower the setting", name, own.factor, need, model.Plural(up, "broker"), is(up))
+					if own.optional {
+						f.Severity = model.SeverityInfo
+					}
+				}
+			}
+		},
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Holds, x.Resumes = true, c.letCreate(f.Topic)
+		},
+	},
+	{
+		Kind: InternalTopicSingleReplica, Severity: model.SeverityInfo, Needs: CurrentStates,
+		Means: "`__consumer_offsets` or `__transaction_state` has partitions with only one replica, on a cluster of several brokers. It is a warning while one of them is offline",
+		Topic: func(r *finder, t *model.Topic) {
+			own, internal := internalTopics[t.Name]
+			if !internal || r.view.IsQueued(t.Name) || len(r.view.Live())+len(r.downBrokers()) < 2 {
+				return
+			}
+			for _, p := range t.Partitions() {
+				if len(p.Assignment.Replicas) == 1 {
+					f := r.add(model.Finding{Topic: t.Name}, "%s has only one replica", t.Name)
+					detailed(f, ", so %ss lose their coordinator whenever a broker stops; give it more replicas when all brokers are up", own.client)
+					if t.PartitionCounts[model.OfflinePartition] > 0 {
+						f.Severity = model.SeverityWarning
+					}
+					return
+				}
+			}
+		},
+		Advice: "add replicas to each partition with kstate reassign; the brokers' setting counts only when the topic is created",
+	},
+}
+
+// withoutCoordinator lists the partitions of one of Kafka's own topics that take no writes.
+func (c *Checker) withoutCoordinator(topic string) (list []int32) {
+	if !model.IsInternalTopic(topic) || c.view.IsQueued(topic) {
+		return nil
+	}
+	for n, p := range c.view.Topic(topic).Partitions() {
+		if p.State != model.OnlinePartition || len(p.ISR()) < c.minISR.Effective(topic, p) {
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+// coordinatorCause says who suffers if a partition is offline. It is nil unless the topic is one of Kafka's own.
+func (c *Checker) coordinatorCause(tp model.TopicPartition) []model.Cause {
+	own, internal := internalTopics[tp.Topic]
+	if !internal {
+		return nil
+	}
+	return []model.Cause{{What: string(CoordinatorUnavailable), Evidence: []model.Evidence{c.stateEvidence(tp)},
+		Subject: fmt.Sprintf("the %ss whose ids fall on this partition have no coordinator and %s", own.client, own.stalled)}}
+}
+
+func (c *Checker) isAbsent(topic string) bool {
+	see := c.lookup(model.TopicPath(topic))
+	return !see.Exists && see.Err == "" && !c.view.KnowsTopic(topic)
+}
+
+// internalFactor is the number of replicas with which the brokers create one of Kafka's own topics.
+func (c *Checker) internalFactor(topic string) (n int, known bool) {
+	v, given := c.given().Lookup(internalTopics[topic].factor)
+	if !given {
+		return defaultInternalFactor, c.given().Complete()
+	}
+	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
+	return n, err == nil
+}
+
+func (c *Checker) letCreate(topic string) []advice {
+	return advise("start more brokers", fmt.Sprintf("set %s=%d in server.properties, and restart the brokers", internalTopics[topic].factor, len(c.view.Live())))
+}
+
+// absentInternal explains one of Kafka's own topics that does not exist.
+// Kafka: DefaultAutoTopicCreationManager.creatableTopic.
+func (c *Checker) absentInternal(e *model.Explanation, name string) {
+	own, up := internalTopics[name], len(c.view.Live())
+	e.State, e.Answer = NotDeleting, fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, own.client)
+	c.topicFact(e, name)
+	if need, known := c.internalFactor(name); !known && up < need {
+		e.Undecided = true
+		e.Answer += fmt.Sprintf(", but not if %s is above %d, the number of brokers that are up. Its default is %d; then no %s can start", own.factor, up, need, own.client)
+		e.NotKnown = append(e.NotKnown, own.factor+": give --properties, or --override "+own.factor+"=N")
+	}
+}
+
+// deletionSettled is a Rule.Goal: the topic is gone or, if it is one of Kafka's own, it is kept.
+func deletionSettled(after *Checker, f *model.Finding) bool {
+	if model.IsInternalTopic(f.Topic) {
+		return after.view.KnowsTopic(f.Topic) && !after.view.IsQueued(f.Topic)
+	}
+	return !after.view.KnowsTopic(f.Topic)
+}
+
+func cancelDeletions(c *Checker, same []*model.Finding) (out []Proposal) {
+	if !c.hasSuccessor() {
+		return nil
+	}
+	for _, f := range same {
+		out = append(out, Proposal{Advice: c.cancelDeletion(f.Topic)})
+	}
+	return out
+}
