@@ -29,7 +29,7 @@ func TestTheScreenShowsAdviceThatWasTried(t *testing.T) {
 			select {
 			case f := <-s.Frames:
 				if e := f.Explanation; e != nil && len(e.Causes) > 0 && len(e.Causes[0].Fix) > 0 {
-					if fix := e.Causes[0].Fix[0].Do; fix != "start broker 2" {
+					if fix := e.Causes[0].Fix[0].Do; fix != "start broker 2 if it still has its data" {
 						t.Errorf("the fix is %q", fix)
 					}
 					return nil

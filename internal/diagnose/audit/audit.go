@@ -21,8 +21,10 @@ type Audit struct {
 
 // New prepares the audit of a snapshot. It lets a controller take over a copy, as far as anything
 // makes that doubtful.
-func New(snap *state.Snapshot) (*Audit, error) {
-	cluster := state.ClusterOf(snap)
+func New(snap *state.Snapshot) (*Audit, error) { return ofCluster(snap, state.ClusterOf(snap)) }
+
+// ofCluster is New for a snapshot whose cluster has been worked out already.
+func ofCluster(snap *state.Snapshot, cluster *state.Cluster) (*Audit, error) {
 	blockers, err := whatif.StartupBlockers(snap, cluster)
 	if err != nil {
 		return nil, err

@@ -40,7 +40,10 @@ func commandsOfStep(f *state.Snapshot, s *model.Change) (out []model.Command) {
 		}
 	case "elect": // the copy has taken the step, so it can be read
 		strategy, _ := model.ParseStrategy(s.Strategy)
-		subject, _ := model.ParseSubject(model.PartitionSubject, s.Partition)
+		subject, err := model.ParseSubject(model.PartitionSubject, s.Partition)
+		if err != nil {
+			return nil // several partitions
+		}
 		return []model.Command{model.RunElection{Strategy: strategy, Scope: model.Scope{Subject: subject}}}
 	case "reassign":
 		var targets map[string][]int32

@@ -25,37 +25,25 @@ func (a *Audit) Explain(subject model.Subject) (*model.Explanation, error) {
 // TryAdvice tries the advice of an explanation, as far as the znodes show the same causes. Advice that
 // does not help is left out.
 func (a *Audit) TryAdvice(e *model.Explanation) {
-	for i := range e.Causes {
-		advice := slices.Clone(e.Causes[i].Resumes) // causes may share it
-		for j := range advice {
-			advice[j] = a.checker.WithPrerequisites(advice[j])
-		}
-		e.Causes[i].Resumes = advice
-	}
 	t := a.newTrial(e)
-	if t == nil {
-		return
+	if t != nil {
+		defer t.close()
 	}
-	defer t.close()
 	for i := range e.Causes {
 		x := &e.Causes[i]
-		if !t.had[keyOf(x)] {
-			continue
-		}
-		kept := []model.Advice{}
+		kept := []model.Advice{} // a new list, because causes may share theirs
 		for _, advice := range x.Resumes {
-			if advice.Steps != nil {
-				v := t.verdict(advice.Steps)
-				if !t.helps(v, x) {
-					continue
-				}
-				advice = t.approve(advice, v.lost)
-				x.Fix = append(x.Fix, advice.Remedy)
+			if t == nil || !t.had[keyOf(x)] || advice.Steps == nil {
+				kept = append(kept, a.checker.WithPrerequisites(advice))
+			} else if v := t.verdict(advice); t.helps(v, x) {
+				kept = append(kept, t.approve(advice, v.safeguard, &v.harm))
 			}
-			kept = append(kept, advice)
 		}
-		slices.SortStableFunc(kept, func(a, b model.Advice) int { return harmlessFirst(a.Remedy, b.Remedy) })
+		slices.SortStableFunc(kept, func(a, b model.Advice) int { return model.LeastHarmFirst(a.Remedy, b.Remedy) })
 		x.Resumes = kept
+		for _, advice := range keep(kept, func(a model.Advice) bool { return a.Tried }) {
+			x.Fix = append(x.Fix, advice.Remedy)
+		}
 	}
 }
 
@@ -70,9 +58,9 @@ type trial struct {
 
 // verdict is what an advice makes of the subject.
 type verdict struct {
-	after *model.Explanation // nil if nobody can tell
-	gone  bool               // the subject no longer exists
-	lost  []string           // partitions that lose records
+	*ruling                    // nil if it can't be followed
+	after   *model.Explanation // nil if nobody can tell
+	gone    bool               // the subject no longer exists
 }
 
 // newTrial returns nil if there is nothing to try.
@@ -80,13 +68,14 @@ func (a *Audit) newTrial(e *model.Explanation) *trial {
 	if a.Cluster.View().KRaft || !hasSteps(e) { // a copy has no KRaft controller
 		return nil
 	}
-	part := a.partFor(e)
-	before, err := explainUntried(part, e.Subject)
+	j := a.newJudge(a.partFor(e))
+	before, err := explainUntried(j.part, j.before, e.Subject)
 	if err != nil {
+		j.close()
 		return nil
 	}
-	t := &trial{judge: a.newJudge(part), subject: e.Subject, had: map[string]bool{}, verdicts: map[string]*verdict{}}
-	t.doomed = e.Subject.Kind == model.TopicSubject && before.State != rules.NotDeleting
+	t := &trial{judge: j, subject: e.Subject, had: map[string]bool{}, verdicts: map[string]*verdict{}}
+	t.doomed = e.Subject.Kind == model.TopicSubject && before.State != rules.NotDeleting && !model.IsInternalTopic(e.Subject.Topic)
 	for i := range before.Causes {
 		t.had[keyOf(&before.Causes[i])] = true
 	}
@@ -124,24 +113,24 @@ func (a *Audit) partFor(e *model.Explanation) *state.Snapshot {
 	return a.Snapshot.OnlyTopics(func(topic string) bool { return topics[topic] })
 }
 
-func explainUntried(snap *state.Snapshot, subject model.Subject) (*model.Explanation, error) {
-	a, err := New(snap)
+func explainUntried(snap *state.Snapshot, cluster *state.Cluster, subject model.Subject) (*model.Explanation, error) {
+	a, err := ofCluster(snap, cluster)
 	if err != nil {
 		return nil, err
 	}
 	return a.checker.Explain(subject)
 }
 
-func (t *trial) verdict(steps []model.Change) *verdict {
-	key := stepsKey(steps)
+func (t *trial) verdict(a model.Advice) *verdict {
+	key := stepsKey(a.Steps)
 	if v := t.verdicts[key]; v != nil {
 		return v
 	}
-	v := &verdict{}
+	v := &verdict{ruling: t.rule(a)}
 	t.verdicts[key] = v
-	if o, err := t.try(steps); err == nil {
-		v.lost = o.lost
-		v.after, err = explainUntried(o.after, t.subject)
+	if v.ruling != nil && !v.leavesDead(t.subject) {
+		var err error
+		v.after, err = explainUntried(v.outcome.after, v.cluster, t.subject)
 		_, v.gone = errors.AsType[*rules.UnknownError](err)
 	}
 	return v

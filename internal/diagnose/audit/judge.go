@@ -1,9 +1,12 @@
 package audit
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
+	"sync"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -11,32 +14,48 @@ import (
 	"kstate/model"
 )
 
-const (
-	maxTried  = 2000 // partitions on which remedies are tried
-	maxLosses = 10   // partitions that are named as losing records
-)
+const maxTried = 2000 // partitions on which remedies are tried
 
 // judge tries what may help, on copies of a part of the cluster. Every remedy that kstate shows as
 // tried has passed it.
 type judge struct {
-	whole *rules.Checker
+	checker *rules.Checker // of the whole cluster
+	whole   *state.Cluster
 	// holder is the controller, or -1.
 	holder  int32
 	part    *state.Snapshot
-	present *whatif.Copy // nil if the present controller can't be copied
+	before  *state.Cluster // of the part
+	present *whatif.Copy   // nil if the present controller can't be copied
+	// anyway is what the next controller does if nobody does anything; nil if none starts.
+	anyway    func() *whatif.Difference
+	rulings   map[string]*ruling       // by stepsKey
+	otherwise map[string]*model.Remedy // by its words
 }
 
 // outcome is what steps have come to on a copy.
 type outcome struct {
-	after  *state.Snapshot
-	active bool     // a controller is at work
-	lost   []string // partitions that have lost records
+	after   *state.Snapshot
+	cluster *state.Cluster // of after
+	active  bool           // a controller is at work
+	harm    harm
+	// dead partitions have a broker that refuses the controller, now or after the next change of their leader
+	// or of the controller. Whatever ZooKeeper shows, the steps have not helped them.
+	dead map[model.TopicPartition]bool
+}
+
+// ruling is the judge's opinion of some steps.
+type ruling struct {
+	plain     *outcome // of the steps alone
+	safeguard rules.Safeguard
+	*outcome  // with the safeguard
 }
 
 // newJudge takes a part of the audit's snapshot. Close the judge.
 func (a *Audit) newJudge(part *state.Snapshot) *judge {
-	j := &judge{whole: a.checker, holder: a.Cluster.Controller().ID, part: part}
-	if present, err := whatif.Adopt(part); err == nil {
+	j := &judge{checker: a.checker, whole: a.Cluster, holder: a.Cluster.Controller().ID, part: part, before: state.ClusterOf(part),
+		rulings: map[string]*ruling{}, otherwise: map[string]*model.Remedy{}}
+	j.anyway = sync.OnceValue(func() *whatif.Difference { return j.difference(whatif.Successor(part, j.whole, nil)) })
+	if present, err := whatif.AdoptPart(part, j.whole); err == nil {
 		j.present = present
 	}
 	return j
@@ -48,10 +67,38 @@ func (j *judge) close() {
 	}
 }
 
-// try carries out steps. An error means that they can't be done, or must not be advised.
-func (j *judge) try(steps []model.Change) (*outcome, error) {
+// rule tries an advice, and looks for an order in which it does less harm. It returns nil if the advice
+// can't be followed, or must not be given.
+func (j *judge) rule(a model.Advice) *ruling {
+	key := stepsKey(a.Steps)
+	if r, known := j.rulings[key]; known {
+		return r
+	}
+	j.rulings[key] = nil
+	plain, err := j.try(a)
+	if err != nil {
+		return nil
+	}
+	r := &ruling{plain: plain, outcome: plain}
+	for _, propose := range safeguards {
+		more := propose(j.checker, a.Steps, &r.harm)
+		if more.IsZero() {
+			continue
+		}
+		both := r.safeguard.Within(more)
+		if o, err := j.try(both.Around(a)); err == nil && o.harm.less(&r.harm) {
+			r.safeguard, r.outcome = both, o
+		}
+	}
+	j.rulings[key] = r
+	return r
+}
+
+// try follows an advice, and then lets the controller change.
+func (j *judge) try(a model.Advice) (*outcome, error) {
+	steps := j.checker.WithPrerequisites(a).Steps
 	for i := range steps {
-		if err := j.whole.Forbids(&steps[i]); err != nil {
+		if err := j.checker.Forbids(&steps[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -62,37 +109,104 @@ func (j *judge) try(steps []model.Change) (*outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &outcome{after: c.Snapshot(), active: c.Active(), lost: whatif.Names(c.Lost())}, nil
+	o := &outcome{after: c.Snapshot(), active: c.Active(), dead: map[model.TopicPartition]bool{}}
+	o.cluster = state.ClusterOf(o.after)
+	now, later := &whatif.Difference{}, j.difference(c.NextController(o.cluster))
+	if o.active {
+		now = c.Since(j.before)
+	} else if later != nil && j.anyway() == nil { // the steps have let a controller start
+		now = later
+	}
+	if err := j.weigh(o, now, later); err != nil {
+		return nil, err
+	}
+	if j.present != nil && !j.replaces(steps) {
+		o.harm.hidden = nil // unlike its copy, the present controller leaves a partition alone that it remembers
+	}
+	return o, nil
+}
+
+// difference is what has become of the part on a copy, which it closes. It is nil if no controller starts.
+func (j *judge) difference(c *whatif.Copy, err error) *whatif.Difference {
+	if err != nil {
+		return nil
+	}
+	defer c.Close()
+	return c.Since(j.before)
+}
+
+// weigh notes the harm of now, and that of later as far as the next controller would not do it anyway.
+func (j *judge) weigh(o *outcome, now, later *whatif.Difference) error {
+	if later == nil && j.anyway() != nil {
+		return errors.New("no other controller could take over afterwards")
+	}
+	o.harm, later = harmOf(now, j.before.View()), cmp.Or(later, now)
+	anyway := func() *whatif.Difference { return cmp.Or(j.anyway(), &whatif.Difference{}) }
+	for _, tp := range slices.Concat(now.Offline, later.Offline) {
+		if !j.before.View().IsQueued(tp.Topic) && !slices.Contains(anyway().Offline, tp) {
+			return fmt.Errorf("%s would go offline", tp)
+		}
+	}
+	for _, d := range slices.Concat(now.Defiant, later.Defiant) {
+		o.dead[d.TopicPartition] = true
+	}
+	for _, loss := range later.Losses[min(len(now.Losses), len(later.Losses)):] { // it begins with those of now
+		if !slices.Contains(anyway().Lost, loss.TopicPartition) {
+			o.harm.losses = append(slices.Clip(o.harm.losses), loss)
+		}
+	}
+	for _, topic := range without(keep(later.Erased, model.IsInternalTopic), o.harm.erased) {
+		if !slices.Contains(anyway().Erased, topic) {
+			o.harm.erased = append(o.harm.erased, topic)
+		}
+	}
+	return nil
+}
+
+func (j *judge) replaces(steps []model.Change) bool {
+	return slices.ContainsFunc(steps, func(s model.Change) bool { return s.EndsController(j.holder) })
 }
 
 // follow lets the present controller go on, if it can be copied.
 func (j *judge) follow(steps []model.Change) (*whatif.Copy, error) {
-	replaces := slices.ContainsFunc(steps, func(s model.Change) bool { return s.EndsController(j.holder) })
-	switch {
+	switch replaces := j.replaces(steps); {
 	case replaces && j.holder < 0:
 		return nil, errors.New("there is no controller")
 	case j.present != nil:
 		c := j.present.Fork()
 		return c, c.Change(steps...)
 	case replaces || slices.ContainsFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" }):
-		return whatif.Successor(j.part, state.ClusterOf(j.part), steps)
+		return whatif.Successor(j.part, j.whole, steps)
 	}
-	return whatif.Unattended(j.part, state.ClusterOf(j.part), steps)
+	return whatif.Unattended(j.part, j.whole, steps)
 }
 
-// approve completes an advice that has helped, and by which these partitions have lost records.
-func (j *judge) approve(a model.Advice, lost []string) model.Advice {
-	lost = slices.Concat(a.Loses, lost) // the rule knows what the engine can't
-	a.Tried, a.Loses = true, lost[:min(len(lost), maxLosses)]
-	a.More = len(lost) - len(a.Loses)
+// approve completes an advice that has helped: with its order, its condition and its price.
+func (j *judge) approve(a model.Advice, s rules.Safeguard, h *harm) model.Advice {
+	a, otherwise := j.checker.IfDisksKept(j.checker.WithPrerequisites(s.Around(a)))
+	if otherwise != nil {
+		a.Else = j.instead(otherwise)
+	}
+	h.price(&a.Remedy)
+	a.Tried, a.Tested = true, slices.Contains(rules.TestedKinds, a.Kind)
 	if a.Act == nil {
 		a.Act = commandsOf(j.part, a.Steps)
 	}
 	return a
 }
 
-// harmlessFirst orders remedies.
-func harmlessFirst(a, b model.Remedy) int { return min(len(a.Loses), 1) - min(len(b.Loses), 1) }
+// instead approves what to do if a condition does not hold; nil if that can't be advised.
+func (j *judge) instead(a *model.Advice) *model.Remedy {
+	remedy, known := j.otherwise[a.Do]
+	if known {
+		return remedy
+	}
+	if r := j.rule(*a); r != nil {
+		remedy = new(j.approve(*a, r.safeguard, &r.harm).Remedy)
+	}
+	j.otherwise[a.Do] = remedy
+	return remedy
+}
 
 // stepsKey is the same for the same steps, so that they are tried once.
 func stepsKey(steps []model.Change) string {
@@ -100,12 +214,21 @@ func stepsKey(steps []model.Change) string {
 	return string(key)
 }
 
-// endangered lists the topics that lose records as soon as a new controller starts.
+// endangered lists the topics that a remedy for something else can harm: those that lose records as soon
+// as a new controller starts, Kafka's own if their deletion waits, and some with partitions that have no leader.
 func endangered(s *state.Cluster) (out []string) {
+	left := maxTried
 	for t := range s.View().Topics() {
-		if t.PartitionCounts[model.OfflinePartition] > 0 && len(out) < maxTried && s.UncleanElectionEnabled(t.Name) {
-			out = append(out, t.Name)
+		offline := t.PartitionCounts[model.OfflinePartition]
+		switch {
+		case offline > 0 && len(out) < maxTried && s.UncleanElectionEnabled(t.Name):
+		case model.IsInternalTopic(t.Name) && (offline > 0 || s.View().IsQueued(t.Name)):
+		case offline+t.PartitionCounts[model.NewPartition] > 0 && left > 0:
+			left -= t.PartitionCount()
+		default:
+			continue
 		}
+		out = append(out, t.Name)
 	}
 	return out
 }

@@ -43,6 +43,14 @@ var damage = map[rules.Kind]func(c *cluster){
 	rules.TopicSettingInvalid:       func(c *cluster) { c.set("topics/t", "unclean.leader.election.enable", "perhaps") },
 	rules.VendorRegistration:        ofVendor("", 1, 2, 3),
 	rules.EmptyCluster:              func(c *cluster) { c.Snapshot = state.NewSnapshot("") },
+	rules.InternalTopicDeleting: func(c *cluster) {
+		c.assign(model.GroupMetadataTopic, 3, `"0":[1,2,4]`)
+		c.lead(model.GroupMetadataTopic, 1, 1, "1,2")
+		c.put(model.DeleteTopicPath(model.GroupMetadataTopic), "")
+	},
+	rules.InternalTopicNotCreatable: func(c *cluster) {
+		c.Snapshot = c.With(new(config.Broker).With("--override", "offsets.topic.replication.factor", "4"))
+	},
 	rules.ConfigChangesPending: func(c *cluster) {
 		for n := range 10 {
 			c.put(fmt.Sprintf("/config/changes/config_change_%010d", n), `{"version":2,"entity_path":"topics/t"}`)

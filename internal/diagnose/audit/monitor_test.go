@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
@@ -19,7 +20,8 @@ import (
 func concernsText(list []model.Concern) string {
 	var b strings.Builder
 	for c := range (&model.Attention{Concerns: list}).All {
-		fmt.Fprintln(&b, c.Key, c.Severity, c.Text, c.Partitions, c.Fix)
+		fix, _ := json.Marshal(c.Fix)
+		fmt.Fprintln(&b, c.Key, c.Severity, c.Text, c.Partitions, string(fix))
 	}
 	return b.String()
 }

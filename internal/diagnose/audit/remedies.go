@@ -13,7 +13,7 @@ const (
 	maxExplained = 20 // findings that are explained one by one
 )
 
-// AddRemedies finds out what helps, and notes it with each finding. What loses nothing comes first. It
+// AddRemedies finds out what helps, and notes it with each finding. The least harmful comes first. It
 // tries that on a copy of the topics in question, and on at most 2,000 partitions; the findings about
 // others get no remedy.
 func (a *Audit) AddRemedies(list []model.Finding) {
@@ -22,15 +22,16 @@ func (a *Audit) AddRemedies(list []model.Finding) {
 	}
 	a.addExplained(list)
 	for i := range list {
-		slices.SortStableFunc(list[i].Fix, harmlessFirst)
+		slices.SortStableFunc(list[i].Fix, model.LeastHarmFirst)
+		list[i].Fix = list[i].Fix[:min(len(list[i].Fix), maxFixes)]
 	}
 }
 
 // effect is what a proposal does to a list of findings.
 type effect struct {
+	*ruling // nil if it helps with none
 	reached map[*model.Finding]bool
-	lost    []string
-	loses   map[string]bool // the same, as a set
+	remedy  *model.Remedy // once it has been approved
 }
 
 // addProposed tries what the rules propose. One proposal can help with many findings.
@@ -43,15 +44,14 @@ func (a *Audit) addProposed(list []model.Finding) {
 	if j.present == nil {
 		return // nobody can tell what the present controller would do
 	}
-	open := unreached(j.part, list)
+	open := unreached(j.before, list)
 	effects := map[string]*effect{}
 	for _, same := range rules.GroupByKind(open) {
 		for _, propose := range rules.Of(same[0]).Remedies {
 			for _, p := range propose(a.checker, same) {
-				p.Advice = a.checker.WithPrerequisites(p.Advice)
 				key := stepsKey(p.Steps)
 				if effects[key] == nil {
-					effects[key] = j.effectOn(open, p.Steps)
+					effects[key] = j.effectOn(open, p.Advice)
 				}
 				for _, f := range same {
 					j.note(f, &p, effects[key])
@@ -62,8 +62,7 @@ func (a *Audit) addProposed(list []model.Finding) {
 }
 
 // unreached lists the findings with a goal that a part of the cluster does not meet already.
-func unreached(part *state.Snapshot, list []model.Finding) (open []*model.Finding) {
-	before := state.ClusterOf(part)
+func unreached(before *state.Cluster, list []model.Finding) (open []*model.Finding) {
 	checker := rules.OfCluster(before)
 	for i := range list {
 		f := &list[i]
@@ -77,36 +76,56 @@ func unreached(part *state.Snapshot, list []model.Finding) (open []*model.Findin
 	return open
 }
 
-func (j *judge) effectOn(open []*model.Finding, steps []model.Change) *effect {
-	o, err := j.try(steps)
-	if err != nil || !o.active {
+func (j *judge) effectOn(open []*model.Finding, a model.Advice) *effect {
+	r := j.rule(a)
+	if r == nil || !r.active {
 		return &effect{}
 	}
-	e := &effect{reached: map[*model.Finding]bool{}, lost: o.lost, loses: setOf(o.lost)}
-	after := rules.OfCluster(state.ClusterOf(o.after))
+	e := &effect{ruling: r, reached: map[*model.Finding]bool{}}
+	after := rules.OfCluster(r.cluster)
 	for _, f := range open {
-		if rules.Of(f).Goal(after, f) {
-			e.reached[f] = true
-		}
+		e.reached[f] = rules.Of(f).Goal(after, f) && !r.leavesDead(f.About())
 	}
 	return e
 }
 
-// note gives a finding a proposal that has reached its goal.
-func (j *judge) note(f *model.Finding, p *rules.Proposal, e *effect) {
-	harmless := slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return len(r.Loses) == 0 })
-	if !e.reached[f] || len(f.Fix) == maxFixes || p.LastResort && harmless {
-		return
+// leavesDead tells whether a subject only looks well afterwards.
+func (o *outcome) leavesDead(s model.Subject) bool {
+	if s.Kind == model.PartitionSubject || s.Kind == model.ReplicaSubject {
+		return o.dead[model.TP(s.Topic, s.Partition)]
 	}
-	advice, lost := p.Advice, e.lost
-	if p.Single != nil {
-		about := f.About()
-		advice, lost = p.Single(model.TP(about.Topic, about.Partition)), nil
-		if e.loses[f.Partition] {
-			lost = []string{f.Partition}
+	for tp := range o.dead {
+		if s.Kind == model.TopicSubject && tp.Topic == s.Topic {
+			return true
 		}
 	}
-	f.Fix = append(f.Fix, j.approve(advice, lost).Remedy)
+	return false
+}
+
+// note gives a finding a proposal that has reached its goal.
+func (j *judge) note(f *model.Finding, p *rules.Proposal, e *effect) {
+	harmless := slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return r.Worst() == model.Harmless })
+	if !e.reached[f] || p.LastResort && harmless || p.Topic != "" && p.Topic != f.About().Topic {
+		return
+	}
+	if p.Single != nil {
+		about := f.About()
+		f.Fix = append(f.Fix, j.approveSingle(model.TP(about.Topic, about.Partition), p, e.ruling))
+		return
+	}
+	if e.remedy == nil {
+		e.remedy = new(j.approve(p.Advice, e.safeguard, &e.harm).Remedy)
+	}
+	f.Fix = append(f.Fix, *e.remedy)
+}
+
+// approveSingle gives one partition the safeguard only if it needs that.
+func (j *judge) approveSingle(tp model.TopicPartition, p *rules.Proposal, r *ruling) model.Remedy {
+	plain, guarded := r.plain.harm.to(tp), r.harm.to(tp)
+	if guarded.less(&plain) {
+		return j.approve(p.Single(tp), r.safeguard, &guarded).Remedy
+	}
+	return j.approve(p.Single(tp), rules.Safeguard{}, &plain).Remedy
 }
 
 // addExplained takes what kstate why advises, for those findings that nothing has helped with.
@@ -126,7 +145,7 @@ func (a *Audit) addExplained(list []model.Finding) {
 		}
 		for j := range e.Causes {
 			if x := &e.Causes[j]; f.Fix == nil && rules.Explains(x, f) {
-				f.Fix = x.Fix[:min(len(x.Fix), maxFixes)]
+				f.Fix = x.Fix
 			}
 		}
 	}
@@ -147,7 +166,7 @@ func partForFindings(f *state.Snapshot, list []model.Finding) *state.Snapshot {
 			risky[tp.Topic] = risky[tp.Topic] || rules.KindOf(x) == rules.UncleanElectionImminent
 		}
 		wanted[x.Topic] = true
-		risky[x.Topic] = risky[x.Topic] || rules.KindOf(x) == rules.SettingStopsBrokers
+		risky[x.Topic] = risky[x.Topic] || rules.KindOf(x) == rules.SettingStopsBrokers || model.IsInternalTopic(x.Topic)
 		wanted[model.ParsePath(x.Path).Topic] = true
 	}
 	left := maxTried
