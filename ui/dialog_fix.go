@@ -83,7 +83,7 @@ func advised(e *model.Explanation) *model.Concern {
 			}
 		}
 	}
-	slices.SortStableFunc(c.Fix, func(a, b model.Fix) int { return min(len(a.Loses), 1) - min(len(b.Loses), 1) })
+	slices.SortStableFunc(c.Fix, func(a, b model.Fix) int { return model.LeastHarmFirst(a.Remedy, b.Remedy) })
 	return c
 }
 
@@ -103,8 +103,14 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 			text += fmt.Sprintf(" and %d more", more)
 		}
 		return span{bad, text}
+	case x.Harm >= model.LosesRecords:
+		return span{bad, "loses records"}
+	case x.Harm != model.Harmless:
+		return span{warn, "has a price for producers"}
 	case !x.Tried:
 		return span{warn, "could not be tested on a copy"}
+	case !x.Tested:
+		return span{warn, "helped on a copy, unproven on real brokers"}
 	case len(x.Helps) < c.Count:
 		return span{good, fmt.Sprintf("helped %d of %d on a copy: no data loss", len(x.Helps), c.Count)}
 	}
@@ -120,8 +126,11 @@ func newFix(d *dashboard) dialog {
 		x := &c.Fix[i]
 		cost := fixCost(x, c).text
 		item := menuItem{text: shortMiddle(x.Do, max(w-width(cost)-4, w/3)), note: cost, more: x.Text(clusterFlags(d.frame))}
-		if len(x.Loses) == 0 {
+		if x.Worst() == model.Harmless {
 			item.more += " (" + item.note + ")"
+		}
+		if x.Else != nil {
+			item.more += ". But " + x.Else.Text(clusterFlags(d.frame))
 		}
 		if why := cannotAct(d, x.Act); why != "" {
 			item.more, item.yes = item.more+". "+why, "copies it"
@@ -188,5 +197,5 @@ func commandLine(f *model.Frame, r *model.Remedy) string {
 	if r.Command == "" {
 		return ""
 	}
-	return r.Command + clusterFlags(f)
+	return model.Action{Command: r.Command}.CommandLine(clusterFlags(f))
 }

@@ -101,7 +101,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"badversion-race":              "F|enter|~faults: 1|space",
 		"lost-reply":                   "~missed that.*f move the controller|f|enter",
 		"migration-left-behind":        "~f remove /migration|f|enter",
-		"migration-back-by-hand":       "~1 offline.*f write 9|3|w|~Fix: write 9|f|enter",
+		"migration-back-by-hand":       "~1 offline.*f write 9|3|w|~Try: write 9|f|enter",
 		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f repair broker 3|f|enter",
 		"unclean-choice":               "3|R|'2,1,3|enter|~2,1,3|V|2|enter|~its log ends at 400|y|'orders-0|enter",
 		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~0 topics|C|'orders|tab|'1|tab|'3|enter",
@@ -173,7 +173,7 @@ func TestTheTour(t *testing.T) {
 	o, _ := openScenario(t, "tour", string(text))
 	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|3|/|'isr<2|enter|~3 of 6")
 	o.play("0|space|~PAUSED|D|'clicks|enter|~next: begin|space|5|~@1 Successful @3 Offline")
-	o.play("w|~Fix: start broker 3|f|~if broker 3 is gone.*loses records of audit-0|G|~enter copies it|esc")
+	o.play("w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|G|~enter copies it|esc")
 	o.play("1|~f start broker 3|f|enter")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
 	o.play("~2 topics.*f elect the preferred|f|enter|~would change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
