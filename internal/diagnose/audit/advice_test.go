@@ -1,0 +1,192 @@
+package audit
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+func incident(t *testing.T, name string) *state.Snapshot {
+	return loadFile(t, "testdata/advice/"+name+".json")
+}
+
+func auditText(t *testing.T, snap *state.Snapshot) string {
+	t.Helper()
+	a := auditOf(t, snap)
+	list := a.Check()
+	a.AddRemedies(list)
+	var b strings.Builder
+	if err := rules.WriteFindings(&b, a.Cluster, list, 0, " --zookeeper zk"); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func why(t *testing.T, snap *state.Snapshot, kind model.SubjectKind, name string) (e *model.Explanation, text string) {
+	t.Helper()
+	subject, _ := model.ParseSubject(kind, name)
+	e, err := auditOf(t, snap).Explain(subject)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b strings.Builder
+	if err := rules.WriteText(&b, e, 0); err != nil {
+		t.Fatal(err)
+	}
+	return e, b.String()
+}
+
+// says checks that a text has these parts, in this order.
+func says(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	rest := text
+	for _, part := range parts {
+		var found bool
+		if _, rest, found = strings.Cut(rest, part); !found {
+			t.Fatalf("%q is missing, or out of order, in\n%s", part, text)
+		}
+	}
+}
+
+// advises checks the kinds of all remedies for the first cause, in their order.
+func advises(t *testing.T, e *model.Explanation, want ...model.RemedyKind) {
+	t.Helper()
+	var have []model.RemedyKind
+	for _, r := range e.Causes[0].Fix {
+		have = append(have, r.Kind)
+	}
+	if !slices.Equal(have, want) {
+		t.Errorf("%s: the remedies are %q, want %q", e.Answer, have, want)
+	}
+}
+
+func TestAnEmptyBrokerStartsOnlyAfterAnElection(t *testing.T) {
+	snap := incident(t, "last-copy-in-sync-is-on-a-lost-disk")
+	_, ofTopic := why(t, snap, model.TopicSubject, "scratch")
+	_, ofBroker := why(t, snap, model.BrokerSubject, "3")
+	for _, text := range []string{ofTopic, ofBroker, auditText(t, snap)} {
+		says(t, text, "Fix: start broker 3 if it still has its data", "else: if broker 3 has lost its disk",
+			"kstate elect run --strategy unclean --topic ledger --partition 0 --bootstrap-server 127.0.0.1:26901 ",
+			"then start an empty broker", "records are lost: ledger-0 (the newest, on broker 3)")
+	}
+
+	snap.Znodes.Remove(model.BrokerIDPath(2))
+	c := &cluster{snap}
+	c.put(model.TopicPath("ledger"), `{"version":1,"partitions":{"0":[3,2]}}`)
+	_, text := why(t, snap, model.BrokerSubject, "3")
+	says(t, text, "if broker 3 has lost its disk, start broker 2; then run an unclean election", "then start an empty broker")
+}
+
+func TestTheDeletionOfKafkasOwnTopicIsCancelledFirst(t *testing.T) {
+	snap := incident(t, "offsets-topic-marked")
+	says(t, auditText(t, snap), "error ", "every consumer group loses its committed offsets",
+		"Fix: cancel the deletion of __consumer_offsets: kstate topics delete --cancel --topic __consumer_offsets --zookeeper zk; then start broker 3")
+	for kind, name := range map[model.SubjectKind]string{model.BrokerSubject: "3", model.TopicSubject: model.GroupMetadataTopic} {
+		e, _ := why(t, snap, kind, name)
+		advises(t, e, rules.InOrder(rules.CancelDeletion, rules.StartBroker))
+	}
+
+	c := healthy()
+	c.assign(model.TransactionStateTopic, 3, `"0":[1,2,3]`)
+	c.lead(model.TransactionStateTopic, 1, 1, "1,2")
+	c.put(model.DeleteTopicPath(model.TransactionStateTopic), "")
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	e, _ := why(t, c.Snapshot, model.ReplicaSubject, "t-0@3") // another topic
+	advises(t, e, rules.InOrder(rules.CancelDeletion, rules.StartBroker))
+}
+
+func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
+	snap := incident(t, "way-back-of-a-move-is-down")
+	e, text := why(t, snap, model.PartitionSubject, "orders-0")
+	advises(t, e, rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
+	says(t, text, "start broker 5", "--replicas 3,4,1", "start broker 2 and wait until it is in sync; then cancel the move")
+	says(t, auditText(t, snap), "cannot be moved to broker 5", "Fix: start broker 5")
+}
+
+func TestANewControllerDoesNotCureAnEarlierTopic(t *testing.T) {
+	snap := incident(t, "removed-by-hand-and-made-again")
+	e, text := why(t, snap, model.PartitionSubject, "carts-0")
+	advises(t, e, rules.InOrder(rules.RemoveLogs, rules.MoveController), rules.InOrder(rules.MoveController, rules.RecreateTopic))
+	says(t, text, "topic id", "stop the broker, remove carts-0, carts-1", "the records of the earlier topic are lost")
+	says(t, auditText(t, snap), "Fix: move the controller", "kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
+
+	snap.Brokers = answers(map[int32]map[string][]state.Log{1: nil, 2: nil, 3: nil}) // they have no earlier topic
+	e, _ = why(t, snap, model.PartitionSubject, "carts-0")
+	advises(t, e, rules.MoveController, rules.RestartBroker)
+}
+
+func TestBrokersMustForgetTheEpochOfARemovedState(t *testing.T) {
+	snap := incident(t, "state-removed-by-hand")
+	e, text := why(t, snap, model.PartitionSubject, "meters-0")
+	advises(t, e, rules.InOrder(rules.MoveController, rules.RestartBroker))
+	says(t, text, "leader epoch", "Fix: move the controller", "then restart brokers 1,2", "Try: write", "with a leader epoch above")
+	says(t, auditText(t, snap), "Fix: move the controller", "then restart brokers 1,2")
+}
+
+func TestWhatKafkasOwnTopicsMeanToClients(t *testing.T) {
+	snap := incident(t, "some-consumers-hang")
+	says(t, auditText(t, snap), "about 33% of the consumer groups", "partitions 2,5", "Fix: start broker 3", "warning  __consumer_offsets has only one replica")
+	_, text := why(t, snap, model.PartitionSubject, "__consumer_offsets-2")
+	says(t, text, "the consumer groups whose ids fall on this partition have no coordinator")
+
+	snap = incident(t, "no-consumer-ever-starts")
+	const factor = "offsets.topic.replication.factor"
+	if e, _ := why(t, snap, model.TopicSubject, model.GroupMetadataTopic); !e.Undecided || !strings.Contains(e.Answer, factor) {
+		t.Errorf("without the setting: %+v", e)
+	}
+	says(t, auditText(t, snap.With(new(config.Broker).With("--override", factor, "3"))), "error    no consumer group can start", factor+" is 3", "add a broker")
+	if list := auditOf(t, snap.With(new(config.Broker).With("--override", factor, "2"))).Check(); len(list) > 0 {
+		t.Errorf("with enough brokers: %+v", list)
+	}
+}
+
+// answers are those of brokers that have these logs.
+func answers(logs map[int32]map[string][]state.Log) state.BrokerAnswers {
+	a := state.BrokerAnswers{Brokers: map[int32]*state.BrokerAnswer{}}
+	for id, own := range logs {
+		a.Brokers[id] = &state.BrokerAnswer{Epoch: 1, Contact: state.Answered, Dirs: []state.LogDir{{Path: "/data", Total: state.Unknown}}, Logs: own}
+	}
+	return a
+}
+
+func TestAnUncleanElectionKeepsTheLongestLog(t *testing.T) {
+	c := healthy()
+	c.Znodes.Remove(model.TopicPath("u"))
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	c.lead("t", -1, 1, "3")
+	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{End: 100}}}, 2: {"t": {{End: 400}}}})
+	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
+	says(t, text, "make broker 2 the first replica of t-0", "--replicas 2,1,3", "then run an unclean election", "(the newest, on broker 3)",
+		"which makes broker 1 the leader", "records are lost: t-0 (at least 300, on brokers 2,3)")
+}
+
+func TestNoRemedyElectsASilentBroker(t *testing.T) {
+	c := healthy()
+	c.lead("u", 3, 1, "2,3,1")
+	says(t, auditText(t, c.Snapshot), "Fix: elect the preferred leaders", "it assumes that the new leaders hear the controller")
+
+	c.Brokers = answers(map[int32]map[string][]state.Log{1: nil, 2: nil, 3: nil})
+	c.Brokers.Brokers[2].Contact = state.Silent
+	_, text := why(t, c.Snapshot, model.PartitionSubject, "u-0")
+	if text += auditText(t, c.Snapshot); strings.Contains(text, "elect run") {
+		t.Errorf("an election is advised:\n%s", text)
+	}
+}
+
+// If unclean election is on, the broker that starts first decides which records stay.
+func TestTheBrokerWithTheRecordsStartsFirst(t *testing.T) {
+	c := healthy()
+	c.Znodes.Remove(model.TopicPath("u"))
+	c.assign("t", 1, `"0":[2,3]`)
+	c.lead("t", -1, 1, "3")
+	c.set("topics/t", model.UncleanSetting, "true")
+	c.Znodes.Remove(model.BrokerIDPath(2))
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	_, text := why(t, c.Snapshot, model.BrokerSubject, "2")
+	says(t, text, "if broker 3 still has its data, start broker 3, then start broker 2")
+}
