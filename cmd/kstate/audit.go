@@ -48,7 +48,7 @@ func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
 func clusterFlags(inv *invocation, from source.Source) string {
 	flags := " --zookeeper ..."
 	if _, live := from.(source.Live); live {
-		flags = " --zookeeper " + from.String()
+		flags = " --zookeeper " + from.String() + zookeeperLogin(inv)
 	}
 	if inv.has("properties") {
 		flags += " --properties " + model.QuoteTopic(inv.text("properties"))
@@ -57,6 +57,22 @@ func clusterFlags(inv *invocation, from source.Source) string {
 		key, value, _ := strings.Cut(override, "=")
 		if key = strings.TrimSpace(key); !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
 			flags += " --override " + key + "=" + model.QuoteTopic(value)
+		}
+	}
+	return flags
+}
+
+// zookeeperLogin repeats how the operator has got into ZooKeeper, but never a password.
+func zookeeperLogin(inv *invocation) (flags string) {
+	if inv.has("zookeeper-tls") {
+		flags = " --zookeeper-tls"
+	}
+	for _, name := range []string{"zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key", "zookeeper-tls-server-name", "zookeeper-digest"} {
+		for _, value := range inv.given[name] {
+			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
+				value = "USER:PASSWORD"
+			}
+			flags += " --" + name + " " + model.QuoteTopic(value)
 		}
 	}
 	return flags
