@@ -131,6 +131,9 @@ func (c *Cluster) LogPath(id int32) string {
 	return fmt.Sprintf("%s/%s.log", c.work, brokerName(id))
 }
 
+// DataDir returns a broker's log.dirs.
+func (c *Cluster) DataDir(id int32) string { return fmt.Sprintf("%s/data-%d", c.work, id) }
+
 func brokerName(id int32) string { return fmt.Sprintf("broker-%d", id) }
 
 // settings returns the settings with which the recordings were made, overridden by those
@@ -140,7 +143,7 @@ func (c *Cluster) settings(id int32) map[string]string {
 		"broker.id":         strconv.Itoa(int(id)),
 		"zookeeper.connect": c.Connect(),
 		"listeners":         "PLAINTEXT://" + loopback(c.ports[id]),
-		"log.dirs":          fmt.Sprintf("%s/data-%d", c.work, id),
+		"log.dirs":          c.DataDir(id),
 
 		"auto.create.topics.enable":      "false",
 		"auto.leader.rebalance.enable":   "false",
