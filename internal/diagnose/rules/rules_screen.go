@@ -43,6 +43,6 @@ func untried(do string, act ...model.Command) []model.Remedy {
 }
 
 // rootOf names a finding about a broker that is up, for the field Because.
-func rootOf(kind Kind, broker int32) string { return string(kind) + because(broker) }
+func rootOf(kind Kind, broker int32) string { return fmt.Sprintf("%s:%d", kind, broker) }
 
 func kindAndBrokerAsRoot(f *model.Finding) string { return rootOf(KindOf(f), *f.Broker) }
