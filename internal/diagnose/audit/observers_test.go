@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -60,5 +61,24 @@ func TestObserversFollowTheirSetting(t *testing.T) {
 	s.Apply(model.Znode{Path: "/config/topics/t", Missing: true})
 	if h := s.Health(); h.UnderReplicated != 1 {
 		t.Errorf("without: %+v", h)
+	}
+}
+
+func TestAnObserverStaysOutOfTheISROfACopy(t *testing.T) {
+	c := healthy()
+	observed(c)
+	c.Znodes.Remove("/brokers/ids/3")
+	c.lead("u", 2, 1, "2,1")
+	copied, err := whatif.Adopt(c.Snapshot)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer copied.Close()
+	if err := copied.Change(model.Change{Do: "broker_up", Broker: 3}); err != nil {
+		t.Fatal(err)
+	}
+	v := state.ClusterOf(copied.Snapshot()).View()
+	if observer, follower := v.Leadership(model.TP("t", 0)).ISR, v.Leadership(model.TP("u", 0)).ISR; len(observer) != 2 || len(follower) != 3 {
+		t.Errorf("the ISR of t is %v, that of u %v", observer, follower)
 	}
 }

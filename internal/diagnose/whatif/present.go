@@ -153,6 +153,9 @@ func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 			continue
 		}
 		tried[r] = true
+		if was := c.brokers.past.View().Partition(r.TopicPartition); was != nil && was.IsObserver(r.Broker) {
+			continue // it copies, and stays out of the ISR
+		}
 		l := p.Leadership
 		list := joined[l.Leader]
 		if n := len(list); n > 0 && list[n-1].TopicPartition == r.TopicPartition {
