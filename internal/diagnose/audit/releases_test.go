@@ -55,3 +55,21 @@ func TestAMoveBefore24CannotBeCancelled(t *testing.T) {
 		}},
 	})
 }
+
+func TestAnUncleanElectionFollowsTheRelease(t *testing.T) {
+	offline := func(oldest, newest model.InterBrokerProtocol) func(*cluster) {
+		return func(c *cluster) {
+			c.running(oldest, newest)
+			c.Znodes.Remove("/brokers/ids/3")
+			c.lead("t", -1, 1, "3")
+		}
+	}
+	const command, setting, doubt = "--strategy unclean", "set unclean.leader.election.enable=true for t", "needs Kafka 2.4"
+	old := offline(model.IBP_1_1_IV0, model.IBP_2_3_IV0)
+	checkSpoken(t, []spokenCase{
+		{name: "old", change: old, why: "partition t-0", says: []string{setting}, never: []string{command}},
+		{name: "old, in an audit", change: old, never: []string{command}},
+		{name: "not known", change: offline(model.IBP_1_1_IV0, model.IBP_2_6_IV0), why: "partition t-0", says: []string{command, doubt + ", and yours is 1.1 to 2.6"}},
+		{name: "new", change: offline(model.IBP_2_4_IV0, model.LatestIBP), why: "partition t-0", says: []string{command}, never: []string{setting, doubt}},
+	})
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -16,6 +17,22 @@ func (c *Checker) elect(do string, s model.Strategy, tp model.TopicPartition) ad
 	if s == model.OfflineUncleanStrategy {
 		a.Kind, a.Caveat = ElectUnclean, c.unaskedLogs(tp)
 		a.Command += c.bootstrap()
+		return c.uncleanByRelease(a, tp.Topic)
+	}
+	return a
+}
+
+// uncleanByRelease corrects the advice to ask for an unclean election in some topics: that request came with
+// Kafka 2.4. Older controllers go by the setting alone.
+// Kafka 2.1: KafkaController.TopicUncleanLeaderElectionEnable.
+func (c *Checker) uncleanByRelease(a advice, topics ...string) advice {
+	switch {
+	case c.predates24():
+		a.Do = "set " + model.UncleanSetting + "=true for " + model.FirstOf(topics, FewLines, ", ") +
+			" until each partition has a leader (kafka-configs.sh; before Kafka 2.1, also move the controller to another broker)"
+		a.Kind, a.Command, a.Order, a.Act = "", "", nil, []model.Command{}
+	case c.znodes != nil && !c.release().Has(model.IBP_2_4_IV0):
+		a.Caveat = strings.TrimPrefix(a.Caveat+"; the command needs Kafka 2.4, and yours is "+c.release().String(), "; ")
 	}
 	return a
 }
@@ -63,7 +80,7 @@ func (c *Checker) electUnclean(tp model.TopicPartition) advice {
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func (c *Checker) furthestFirst(tp model.TopicPartition) (a advice, needed bool) {
 	v, assigned := c.elected(tp, model.OfflineUncleanStrategy), c.view.Assignment(tp)
-	if v == nil || !v.Unclean || assigned.IsBeingReassigned() || c.znodes == nil {
+	if v == nil || !v.Unclean || assigned.IsBeingReassigned() || c.znodes == nil || c.predates24() {
 		return a, false
 	}
 	furthest, known := c.znodes.Furthest(tp, v.Leader)
@@ -111,5 +128,5 @@ func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
 			a.Order = append(a.Order, model.Action{Do: "run an unclean election in " + topic, Command: command + " --topic " + model.QuoteTopic(topic) + flags[topic] + c.bootstrap()})
 		}
 	}
-	return then(append(parts, a)...)
+	return then(append(parts, c.uncleanByRelease(a, topics...))...)
 }
