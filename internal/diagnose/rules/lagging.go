@@ -19,10 +19,8 @@ const ReplicationThrottled = "replication-throttled"
 // hindrance is what keeps an online replica of an online partition from catching up; nil if the
 // znodes show nothing.
 func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int32) *model.Cause {
-	for _, broker := range []int32{id, p.Leader()} { // the one is not told whom to follow, the other can't be fetched from
-		if a, cut := c.outOfReach(broker); cut && (broker != id || id != c.status().ID) {
-			return new(c.addressCause(a))
-		}
+	if a, cut := c.cutOff(p, id); cut {
+		return new(c.addressCause(a))
 	}
 	limits := c.limits(tp, p.Leader(), id)
 	if len(limits) == 0 {
@@ -35,6 +33,15 @@ func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int3
 	}
 	x.Resumes = advise("raise or remove " + strings.Join(slices.Compact(paths), " and ") + " (kafka-configs.sh); a restart does not help")
 	return x
+}
+
+// cutOff finds the address that keeps a follower from copying: with its own it is not told whom to
+// follow, and at its leader's it can't fetch.
+func (c *Checker) cutOff(p *model.Partition, follower int32) (localAddress, bool) {
+	if a, cut := c.outOfReach(follower); cut && follower != c.status().ID {
+		return a, true
+	}
+	return c.outOfReach(p.Leader())
 }
 
 // blameHindrance corrects a cause that says that a broker is behind with these partitions. Its own advice
@@ -58,12 +65,11 @@ func (c *Checker) blameHindrance(x *model.Cause, id int32, lagging []model.Topic
 // hindranceRoot is the field Because of a finding about replicas that are out of sync.
 func (c *Checker) hindranceRoot(tp model.TopicPartition, p *model.Partition, out []int32) string {
 	for _, id := range out {
-		switch x := c.hindrance(tp, p, id); {
-		case x == nil:
-		case x.What == ReplicationThrottled:
+		if a, cut := c.cutOff(p, id); cut {
+			return rootOf(AddressNotRoutable, a.broker)
+		}
+		if len(c.limits(tp, p.Leader(), id)) > 0 {
 			return throttleRoot(tp.Topic)
-		default:
-			return x.What + x.BlockedBy[0] // see rootOf
 		}
 	}
 	return ""
