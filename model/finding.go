@@ -39,7 +39,7 @@ type Finding struct {
 	// Because is the subject of the finding that has caused this one, such as broker:3. It is
 	// empty if this one is a cause itself.
 	Because string   `json:"because,omitempty"`
-	Fix     []Remedy `json:"fix,omitempty"` // what helps: each was tried on a copy
+	Fix     []Remedy `json:"fix,omitempty"` // what has helped on a copy, the least harmful first
 	// Since is when it was there at the latest, in ms since 1970; 0 if the source does not show that.
 	Since int64    `json:"since,omitempty"`
 	Try   []Remedy `json:"-"` // what may help, and can't be tried there

@@ -23,7 +23,7 @@ func auditCommand() *cobra.Command {
 		Short: "List everything that is wrong, worst first",
 		Long: `What follows from one cause is listed below it: a broker that is down, and the partitions, deletions and moves that wait for it.
 
-Each fix was tried on a copy in memory. docs/findings.md explains the kinds of findings, and kstate why says more about one topic, partition or broker.
+Each remedy was tried on a copy in memory, and is called a fix if its kind is tested on real brokers (docs/remedies.md). docs/findings.md explains the kinds of findings, and kstate why says more about one topic, partition or broker.
 
 Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or the topics could not be read, what ZooKeeper shows may be old, or a broker could not be asked.`,
 		Example: `  kstate audit --zookeeper zk1:2181/kafka

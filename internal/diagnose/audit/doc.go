@@ -1,5 +1,6 @@
 // Package audit takes a snapshot of a cluster, and says what is wrong with it and what helps. Package
-// rules finds and proposes, package whatif carries out, and the judge here decides whether a remedy is shown.
+// rules finds and proposes, package whatif carries out, and the judge here decides whether a remedy is shown,
+// in which order its steps come, and what it costs.
 //
 //   - Audit.Check and AddRemedies: kstate audit.
 //   - Audit.Explain: kstate why. TryAdvice is for an explanation from a controller's memory.

@@ -8,7 +8,8 @@
 // not known, never guessed.
 //
 // The package never elects: it asks engine.Preview who would be elected. And it only proposes remedies:
-// package audit tries them.
+// package audit tries them, and asks for a Safeguard if they do harm. TestedKinds lists those that are
+// proven on real brokers.
 //
 // Duties of the caller: the data must not change while a Checker is in use.
 package rules
