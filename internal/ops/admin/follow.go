@@ -228,7 +228,7 @@ type reassignment struct {
 
 func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
-	_, there := s.Znode(model.ReassignPartitionsPath)
+	z, there := s.Znode(model.ReassignPartitionsPath)
 	over := f.over(there, now)
 	done, moving, stays := 0, "", ""
 	for i := range f.list {
@@ -251,7 +251,7 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 	switch {
 	case moving != "":
 		return Progress{State: "running", Text: text + "; " + moving}
-	case done == len(f.list) && !there:
+	case done == len(f.list) && !(there && f.waitsIn(z)):
 		return Progress{State: "done", Result: Done, Text: text}
 	case there:
 		return Progress{State: "queued", Text: "requested; " + text}
@@ -261,6 +261,17 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 		return Progress{State: "refused", Result: Refused, Text: "the controller dropped the request and moved nothing: " + stays + "; see its log for the reason"}
 	}
 	return Progress{State: "partly", Result: Partly, Text: text + "; " + stays}
+}
+
+// waitsIn tells whether a request in ZooKeeper names one of the partitions. Moves of others may keep it
+// there for long.
+func (f *reassignment) waitsIn(z model.Znode) bool {
+	entries, err := model.DecodeReassignPartitions(z.Path, z.Data)
+	named := map[model.TopicPartition]bool{}
+	for i := range entries {
+		named[entries[i].TopicPartition] = true
+	}
+	return err != nil || slices.ContainsFunc(f.list, func(e model.PartitionReassignment) bool { return named[e.TopicPartition] })
 }
 
 func isrText(v *model.View, tp model.TopicPartition) string {

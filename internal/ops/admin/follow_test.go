@@ -41,6 +41,7 @@ func TestFollowers(t *testing.T) {
 		"an election in part":           {&election{list: []model.TopicPartition{model.TP("t", 0), model.TP("t", 1)}}, []act{{0, preferred, "{}"}, {ms, preferred, absent}, {2 * second, "", ""}}, "partly", Partly},
 		"a move at work":                {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, "/brokers/topics/t", topic("1,2,3", "3", "1")}, {ms, moving, absent}, {99 * second, "", ""}}, "running", Open},
 		"a move that is done":           {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, "/brokers/topics/t", topic("1,2,3", "3", "1")}, {ms, "/brokers/topics/t", topic("2,3", "", "")}, {2 * ms, moving, absent}}, "done", Done},
+		"a move beside another":         {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[9]}]}`}, {ms, "/brokers/topics/t", topic("2,3", "", "")}}, "done", Done},
 		"a move that is refused":        {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, moving, absent}, {2 * second, "", ""}}, "refused", Refused},
 		"a move in part":                {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3), to("t", 1, 2, 3)}}, []act{{0, moving, "{}"}, {ms, moving, absent}, {2 * second, "", ""}}, "partly", Partly},
 		"partitions not there":          {&leaderWait{topic: "new", to: 1}, nil, "queued", Open},
