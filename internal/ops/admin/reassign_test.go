@@ -46,6 +46,16 @@ func TestMovesAreJudgedAlikeBothWays(t *testing.T) {
 	}
 }
 
+func TestOnlyTheOrderMayChangeWhileABrokerIsDown(t *testing.T) {
+	for refused, target := range map[bool][]int32{false: {2, 1}, true: {3, 1}} {
+		asked := []model.ReassignmentTarget{{TopicPartition: model.TP("t", 0), Target: target}}
+		plan, err := planner(world("/brokers/ids/1", absent), Settings{}).AskReassignment(asked, "a broker")
+		if err != nil || (plan.Refused() != "") != refused {
+			t.Errorf("to %v: %+v, %v", target, plan, err)
+		}
+	}
+}
+
 func TestAnElectionThatFailsIsWarnedOf(t *testing.T) {
 	plan, err := planner(world("/brokers/ids/1", absent), Settings{}).Elect("t", nil)
 	if err != nil || !strings.Contains(strings.Join(plan.Warnings, "\n"), "cannot be elected now: t-0") {

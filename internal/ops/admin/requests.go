@@ -134,7 +134,13 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 		d.warn("%s is being reassigned already (to %s): the new reassignment replaces that", e.TopicPartition, model.JoinIDs(now.Target()))
 	}
 	d.expectMove(e.TopicPartition, now, e.Target)
-	d.checkLive([][]int32{e.Target}, d.brokers())
+	// Another order copies nothing, and decides whom an unclean election chooses while a broker is down.
+	reordered := !now.IsBeingReassigned() && len(e.Target) == len(now.Replicas) && len(model.Without(e.Target, now.Replicas)) == 0
+	if !reordered {
+		d.checkLive([][]int32{e.Target}, d.brokers())
+	} else if len(model.Without(e.Target, model.BrokerIDs(d.brokers()))) > 0 {
+		d.note("%s: the order changes at once, but the controller counts that as a move until all replicas are in sync", e.TopicPartition)
+	}
 	return e.Target, true
 }
 
