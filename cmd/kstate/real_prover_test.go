@@ -64,7 +64,7 @@ func (p *prover) follow(kind model.RemedyKind, finding rules.Kind, subject strin
 		for _, cause := range e.Causes {
 			for _, fix := range cause.Fix {
 				for x := &fix; x != nil; x = x.Else {
-					if x.Kind == kind && x.Tested {
+					if x.Kind == kind {
 						r = *x
 						return rules.First(e.Problems, finding) != nil
 					}

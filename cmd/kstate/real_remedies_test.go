@@ -147,13 +147,27 @@ func proveLastCopy(p *prover) {
 	p.holds(furthest, second)
 }
 
+// proveRemovedState shows why its remedy is not called tested, and that its price is true.
 func proveRemovedState(p *prover) {
 	w := p.topic("meters", nil, 2, 3)
 	for range 4 { // raises the leader epoch above what the restarts reach
 		p.changeLeader(w.topic)
 	}
 	p.removeTree(model.TopicPartitionPath(model.TP(w.topic, 0)))
-	p.holds(w, p.follow(moveThenRestart, rules.PartitionNotInitialized, "partition meters-0"))
+	r := p.follow(moveThenRestart, rules.PartitionNotInitialized, "partition meters-0")
+	for range 10 { // time to catch up
+		w.succeeds()
+	}
+	leader, isr, _ := p.partition0(w.topic)
+	if len(isr) != 1 || !strings.Contains(r.Price, "followers stay out of sync") {
+		p.t.Fatalf("the ISR is %v, and the price %q", isr, r.Price)
+	}
+	raised := model.LeaderIsrAndControllerEpoch{ControllerEpoch: 1, LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: 100, ISR: isr}}
+	if _, err := p.c.Conn.Set(p.c.Chroot+model.TopicPartitionStatePath(model.TP(w.topic, 0)), model.EncodePartitionState(raised), -1); err != nil {
+		p.t.Fatal(err)
+	}
+	p.removeTree(model.ControllerPath)
+	p.holds(w, r)
 }
 
 func proveEarlierTopic(p *prover) {

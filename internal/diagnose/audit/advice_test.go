@@ -124,8 +124,8 @@ func TestBrokersMustForgetTheEpochOfARemovedState(t *testing.T) {
 	snap := incident(t, "state-removed-by-hand")
 	e, text := why(t, snap, model.PartitionSubject, "meters-0")
 	advises(t, e, rules.InOrder(rules.MoveController, rules.RestartBroker))
-	says(t, text, "leader epoch", "Fix: move the controller", "then restart brokers 1,2", "Try: write", "with a leader epoch above")
-	says(t, auditText(t, snap), "Fix: move the controller", "then restart brokers 1,2")
+	says(t, text, "leader epoch", "Try: move the controller", "then restart brokers 1,2", "followers stay out of sync", "or: write", "with a leader epoch above")
+	says(t, auditText(t, snap), "Try: move the controller", "then restart brokers 1,2")
 }
 
 func TestWhatKafkasOwnTopicsMeanToClients(t *testing.T) {

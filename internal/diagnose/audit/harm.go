@@ -17,12 +17,13 @@ type harm struct {
 	erased   []string // Kafka's own topics that are deleted
 	losses   []whatif.Loss
 	hidden   []whatif.Defiance      // ZooKeeper looks well, and these replicas don't follow it
+	stranded []model.TopicPartition // have a follower that can't catch up
 	refusing []model.TopicPartition // refuse producers with acks=all
 	alone    []model.TopicPartition // are left with one replica in sync, and nobody knows how many they need
 }
 
 func harmOf(d *whatif.Difference, before *model.View) harm {
-	h := harm{erased: keep(d.Erased, model.IsInternalTopic), losses: d.Losses, hidden: d.Defiant, refusing: d.Refusing}
+	h := harm{erased: keep(d.Erased, model.IsInternalTopic), losses: d.Losses, hidden: d.Defiant, stranded: d.Stranded, refusing: d.Refusing}
 	for _, p := range d.Unsure {
 		if p.InSync == 1 && len(keep(before.Partition(p.TopicPartition).ISR(), before.IsLive)) > 1 {
 			h.alone = append(h.alone, p.TopicPartition)
@@ -47,6 +48,7 @@ func (h *harm) to(tp model.TopicPartition) harm {
 	return harm{
 		losses:   keep(h.losses, func(l whatif.Loss) bool { return l.TopicPartition == tp }),
 		hidden:   keep(h.hidden, func(d whatif.Defiance) bool { return d.TopicPartition == tp }),
+		stranded: keep(h.stranded, same),
 		refusing: keep(h.refusing, same),
 		alone:    keep(h.alone, same),
 	}
@@ -93,6 +95,9 @@ func (h *harm) price(r *model.Remedy) {
 			list = append(list, d.TopicPartition)
 		}
 		say(model.HarmsWrites, "brokers refuse the controller for "+model.FirstOf(slices.Compact(list), maxNamed, ", ")+", which ZooKeeper then no longer shows")
+	}
+	if h.stranded != nil { // it had no leader before, so nothing gets worse
+		say(model.Harmless, "followers stay out of sync until you write a leader epoch above that of their logs into the state, and move the controller: "+model.FirstOf(h.stranded, maxNamed, ", "))
 	}
 	if h.refusing != nil {
 		say(model.HarmsWrites, "producers with acks=all are then refused: "+model.FirstOf(h.refusing, maxNamed, ", "))

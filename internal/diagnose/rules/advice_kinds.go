@@ -47,7 +47,6 @@ var TestedKinds = []model.RemedyKind{
 	InOrder(ElectUnclean, StartEmptyBroker),
 	InOrder(StartBroker, CancelMove),
 	InOrder(CancelDeletion, StartBroker),
-	InOrder(MoveController, RestartBroker),
 	InOrder(MoveController, RecreateTopic),
 	InOrder(RemoveLogs, MoveController),
 }

@@ -166,13 +166,19 @@ func (b *brokers) leads(tp model.TopicPartition, broker int32) bool {
 // fetch lets a follower catch up with its leader, and tells whether it could.
 func (b *brokers) fetch(follower model.Replica, leader int32) bool {
 	p := b.partition(follower.TopicPartition)
-	if b.behind[follower] || p.on(leader).leader != leader || p.on(follower.Broker).leader != leader {
+	led := p.on(leader).leader == leader
+	r := p.on(follower.Broker)
+	if !led || b.behind[follower] || r.leader != leader || r.stranded() {
 		return false
 	}
-	r := p.on(follower.Broker)
 	r.has, r.end = all, state.Unknown
 	b.changed[follower.TopicPartition] = p
 	return true
+}
+
+// strands tells whether a follower of the partition can't fetch from its leader.
+func (b *brokers) strands(tp model.TopicPartition) bool {
+	return slices.ContainsFunc(b.partition(tp).replicas, func(r replica) bool { return r.stranded() })
 }
 
 // Defiance is a replica whose broker does not do what the controller says.

@@ -22,6 +22,8 @@ type Difference struct {
 	// Defiant are replicas of changed partitions that don't follow the controller: ZooKeeper looks well, but
 	// the partition is dead, or will be after the next change of its leader.
 	Defiant []Defiance
+	// Stranded partitions have a follower that stays out of sync until the leader epoch reaches that of its log.
+	Stranded []model.TopicPartition
 	// Unsure partitions have fewer replicas in sync than before, and nobody knows how many they need.
 	Unsure []Shrunk
 	// NoController says why no controller works any more. It is nil if one does.
@@ -66,6 +68,9 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 	for _, x := range diff.Partitions {
 		tp, p, q := x.TopicPartition, x.Before, x.After
 		wasLed, isLed := led(was, p) && before.leads(tp, p.Leader()), led(is, q) && after.brokers.leads(tp, q.Leader())
+		if isLed && !wasLed && after.brokers.strands(tp) {
+			d.Stranded = append(d.Stranded, tp)
+		}
 		if led(is, q) && !is.IsQueued(tp.Topic) {
 			d.Defiant = append(d.Defiant, after.brokers.defiant(is, tp, q)...)
 		}

@@ -35,10 +35,11 @@ type replica struct {
 	leader int32
 
 	// On disk.
-	topicID model.Uuid // zero without a log, and before Kafka 2.8
-	has     share
-	end     int64 // the real offset, or state.Unknown
-	wiped   bool  // it had all records on a disk that is lost
+	topicID  model.Uuid // zero without a log, and before Kafka 2.8
+	logEpoch int32      // the leader epoch of its last record, if that may be above the controller's
+	has      share
+	end      int64 // the real offset, or state.Unknown
+	wiped    bool  // it had all records on a disk that is lost
 }
 
 func emptyReplica(broker int32) replica {
@@ -64,6 +65,10 @@ func (r *replica) check(topicID model.Uuid, epoch int32) model.KafkaError {
 	}
 	return model.ErrNone
 }
+
+// stranded tells whether a follower can't fetch, because its log has an epoch that its leader has not reached.
+// Kafka: Partition.readRecords.
+func (r *replica) stranded() bool { return r.leader != model.NoLeader && r.logEpoch > r.epoch }
 
 // ahead is how many records a log has more than another; 0 if that is not known.
 func (r *replica) ahead(other *replica) int64 {
@@ -126,15 +131,18 @@ func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
 		case leftover == state.LostState:
 			r.has = all // nobody knows who was in sync, and the remedies say so
 		}
+		if p.Leadership == nil {
+			r.logEpoch = highEpoch
+			if found && log.Epoch != state.Unknown {
+				r.logEpoch = log.Epoch
+			}
+		}
 		switch {
 		case !s.View().IsLiveOrShuttingDown(id):
 		case p.Leadership != nil:
 			r.epoch, r.leader = p.Leadership.LeaderEpoch, p.Leadership.Leader
 		default:
-			r.epoch = highEpoch
-			if found && log.Epoch != state.Unknown {
-				r.epoch = log.Epoch
-			}
+			r.epoch = r.logEpoch
 		}
 	}
 	return out
@@ -180,7 +188,7 @@ func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 
 // ledBy makes the leader's log the one that counts. Producers go on, so whoever is not in sync falls behind.
 func (p *partition) ledBy(leader *replica, isr []int32) {
-	p.written = true
+	p.written, leader.logEpoch = true, leader.epoch
 	for i := range p.replicas {
 		r := &p.replicas[i]
 		r.wiped = false
