@@ -151,13 +151,10 @@ func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
 // Loss is records of a partition that are gone, because a replica leads that does not have them.
 type Loss struct {
 	model.TopicPartition
-	Leader int32
-	All    bool    // the leader had none
-	On     []int32 // the brokers that had them, or may have
-	// Furthest is the one of these that is known to have had the most, AtLeast more than the leader. If no
-	// offsets are known, AtLeast is 0.
-	Furthest int32
-	AtLeast  int64
+	All bool    // the leader had none
+	On  []int32 // the brokers that had them, or may have
+	// AtLeast is how many the longest known log had more than the leader; 0 if no offsets are known.
+	AtLeast int64
 }
 
 // lossBy is what is lost if a replica begins to lead: the others cut their logs to its own.
@@ -166,15 +163,13 @@ func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 	if !p.written || leader.has == all {
 		return loss, false
 	}
-	loss = Loss{Leader: leader.broker, All: leader.has == nothing}
+	loss = Loss{All: leader.has == nothing}
 	var maybe []int32
 	for i := range p.replicas {
 		switch r := &p.replicas[i]; {
 		case r.wiped || r.longer(leader):
 			loss.On = append(loss.On, r.broker)
-			if n := r.ahead(leader); n > loss.AtLeast {
-				loss.Furthest, loss.AtLeast = r.broker, n
-			}
+			loss.AtLeast = max(loss.AtLeast, r.ahead(leader))
 		case r != leader && r.has != nothing && (r.end == state.Unknown || leader.end == state.Unknown):
 			maybe = append(maybe, r.broker)
 		}
