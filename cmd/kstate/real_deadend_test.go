@@ -51,7 +51,7 @@ func TestRealDeadEndOfADeletionAndAMove(t *testing.T) {
 		t.Fatal("Kafka's controller has deleted the topic: this is no dead end")
 	}
 	kstate(t, "why", "topic", topic, "--zookeeper", f.zk.Addr+f.chroot).check(t, exitFound,
-		"Fix: remove adding_replicas and removing_replicas of partition 0 from /brokers/topics/"+topic+", then move the controller to another broker", "")
+		"Try: remove adding_replicas and removing_replicas of partition 0 from /brokers/topics/"+topic+"; then move the controller to another broker", "")
 	set(model.TopicPath(topic), assignment(model.ReplicaAssignment{Replicas: []int32{103, 101, 102}}))
 	if err := f.conn.Delete(f.chroot+model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
