@@ -118,19 +118,15 @@ func (p *prover) configs(args string) {
 }
 
 var (
-	namedBrokers = regexp.MustCompile(`brokers? (\d+(,\d+)*)`)
+	namedBrokers = regexp.MustCompile(`brokers? (?:with id )?(\d+(,\d+)*)`)
 	namedLogs    = regexp.MustCompile(`stop the broker, remove (\S+) from its log.dirs and start it again`)
 )
 
-// byHand does what has no command. An empty broker is the one that the condition names.
+// byHand does what has no command.
 func (p *prover) byHand(do, printed string) {
 	p.t.Helper()
-	named := do
-	if strings.HasPrefix(do, "start an empty broker") {
-		named = regexp.MustCompile(`if broker \d+ has lost its disk`).FindString(printed)
-	}
 	var ids []int32
-	m := namedBrokers.FindStringSubmatch(named)
+	m := namedBrokers.FindStringSubmatch(do)
 	if m == nil || json.Unmarshal([]byte("["+m[1]+"]"), &ids) != nil || !strings.Contains(printed, do) {
 		p.t.Fatalf("%q names no broker, or is not printed:\n%s", do, printed)
 	}

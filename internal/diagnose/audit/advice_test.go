@@ -106,6 +106,14 @@ func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
 	advises(t, e, rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
 	says(t, text, "start broker 5", "--replicas 3,4,1", "start broker 2 and wait until it is in sync; then cancel the move")
 	says(t, auditText(t, snap), "cannot be moved to broker 5", "Fix: start broker 5")
+
+	c := &cluster{snap} // both old replicas are down, so a cancellation would leave no leader
+	c.Znodes.Remove(model.BrokerIDPath(1))
+	c.putEphemeral(model.ControllerPath, string(model.EncodeController(1, 3, 1, -1)))
+	c.lead("orders", 3, 7, "3,4")
+	e, text = why(t, snap, model.PartitionSubject, "orders-0")
+	advises(t, e, rules.StartBroker, rules.ReplaceMove)
+	says(t, text, "--replicas 3,4 ", "only 2 of the 3 replicas")
 }
 
 func TestANewControllerDoesNotCureAnEarlierTopic(t *testing.T) {

@@ -87,7 +87,7 @@ func startAll(ids []int32) advice {
 // startEmpty looks like any start to the controller. But where that broker is the last replica in sync,
 // it then leads with an empty log.
 func (c *Checker) startEmpty(id int32) advice {
-	a := tryKind(StartEmptyBroker, "start an empty broker with its id", model.Change{Do: "lose_disk", Broker: id}, model.Change{Do: "broker_up", Broker: id})
+	a := tryKind(StartEmptyBroker, fmt.Sprintf("start an empty broker with id %d", id), model.Change{Do: "lose_disk", Broker: id}, model.Change{Do: "broker_up", Broker: id})
 	for _, tp := range c.work(id).offline { // a copy has only some of them
 		if p := c.view.Partition(tp); p.Leadership != nil && len(p.ISR()) == 1 {
 			a.Loses = append(a.Loses, tp.String())
@@ -157,17 +157,22 @@ func (c *Checker) cancelMove(tp model.TopicPartition) advice {
 }
 
 // replaceMove takes replicas that the partition has now for the targets that are offline, those in sync
-// first. possible is false if there are too few, if that is the same as to cancel the move, or before Kafka 2.4.
+// first. possible is false if that comes to the same as to cancel the move, and before Kafka 2.4.
 func (c *Checker) replaceMove(tp model.TopicPartition) (a advice, possible bool) {
 	p := c.view.Partition(tp)
 	wanted := len(p.Assignment.Target())
 	target := slices.DeleteFunc(model.Distinct(slices.Concat(p.Assignment.Target(), p.ISR(), p.Assignment.Replicas)), func(id int32) bool {
 		return !c.view.IsReplicaOnline(id, tp, false) || c.unfit(id)
 	})
-	if c.predates24() || len(target) < wanted || len(model.Without(target[:wanted], p.Assignment.Origin())) == 0 {
+	target = target[:min(len(target), wanted)]
+	if c.predates24() || len(model.Without(target, p.Assignment.Origin())) == 0 {
 		return a, false
 	}
-	return c.reassign(ReplaceMove, "replace the move by one to "+brokers(target[:wanted]), tp, target[:wanted]), true
+	a = c.reassign(ReplaceMove, "replace the move by one to "+brokers(target), tp, target)
+	if len(target) < wanted {
+		a.Harm, a.Price = model.HarmsWrites, fmt.Sprintf("it then has only %d of the %d replicas that it should have", len(target), wanted)
+	}
+	return a, true
 }
 
 // cancelDeletion writes what its command writes.

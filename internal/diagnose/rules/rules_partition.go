@@ -65,8 +65,12 @@ var partitionRules = []Rule{
 		Kind: PartitionNotInitialized, Severity: model.SeverityError,
 		Means: "a partition never had a leader", Many: "partitions never had a leader",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
-			if r.isNeeded(tp, p, model.NewPartition) {
-				detailed(r.add(ofPartition(tp), "%s has no leader", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.firstOffline(tp, p.Assignment.Replicas)
+			if !r.isNeeded(tp, p, model.NewPartition) {
+				return
+			}
+			f := detailed(r.add(ofPartition(tp), "%s has no leader", tp), ": %s", r.whyNotOnline(tp, p))
+			if r.leftover(tp) == state.NoLeftover {
+				f.Because = r.firstOffline(tp, p.Assignment.Replicas)
 			}
 		},
 		Frame:    checkUntoldLeaders,
