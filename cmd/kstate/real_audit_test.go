@@ -50,7 +50,7 @@ func TestRealRemediesHelp(t *testing.T) {
 		c.CreateTopic(topic, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	}
 	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	p.await(testTimeout, "a healthy cluster", holding("Nothing is wrong"))
+	p.await(testTimeout, "a healthy cluster", holding("ZooKeeper shows nothing wrong"))
 	follow := func(f model.Finding, want string, do func()) {
 		t.Helper()
 		if !strings.HasPrefix(f.Fix[0].Do, want) {

@@ -49,7 +49,7 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	p.await(time.Minute, "that it is the controller", holding("(self)"))
 	c.StartAll()
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	p.await(time.Minute, "the topic", holding("3 partitions", "Nothing is wrong"))
+	p.await(time.Minute, "the topic", holding("3 partitions", "ZooKeeper shows nothing wrong"))
 	c.Put("/admin/delete_topics/orders", "")
 	p.await(time.Minute, "the breakpoint", holding("PAUSED", "stopped at breakpoint 1"))
 	p.follow([][]string{
