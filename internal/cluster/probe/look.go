@@ -15,7 +15,6 @@ import (
 type suspects struct {
 	partitions map[model.TopicPartition]bool // that have a state
 	catchingUp map[model.TopicPartition]bool // those of them whose logs are measured again
-	since      time.Time
 }
 
 // offsetQuestions are those for one broker.
@@ -78,7 +77,6 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 		}
 	}
 	r.askOffsets(ctx, questions)
-	s.since = time.Now()
 	needed := false
 	for _, b := range r.brokers {
 		b.look.strays = b.strays(r.cluster)
@@ -100,12 +98,22 @@ func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicParti
 	}
 }
 
+// pause is the time between the two looks. A silent broker is not asked again, and while kstate has waited for
+// it, the others have had time to hear of the znodes. What is left then is to see whether high watermarks move.
+func (r *round) pause(s *suspects) time.Duration {
+	pause := cmp.Or(r.Pause, defaultPause)
+	switch {
+	case len(s.partitions) == 0 && !slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.refused || len(b.look.strays) > 0 }):
+		return 0
+	case slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Silent }):
+		return pause / 3
+	}
+	return pause
+}
+
 // secondLook waits, and then asks about the suspects again.
 func (r *round) secondLook(ctx context.Context, s *suspects) {
-	// A silent broker has had its time, and is not asked again.
-	if len(s.partitions) > 0 || slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.refused || len(b.look.strays) > 0 }) {
-		sleep(ctx, cmp.Or(r.Pause, defaultPause)-time.Since(s.since))
-	}
+	sleep(ctx, r.pause(s))
 	list, topics := sorted(s.partitions), r.topicsToAskAgain()
 	r.each(func(b *broker) {
 		if b.first, b.look = b.look, newLook(); b.refused { // it may have been starting

@@ -15,8 +15,8 @@ import (
 
 const (
 	defaultPause = 3 * time.Second
-	// defaultContactTimeout keeps the cost of a silent broker below 5 s.
-	defaultContactTimeout = 4 * time.Second
+	// defaultContactTimeout keeps the cost of a silent broker below 5 s, with the short pause that follows it.
+	defaultContactTimeout = 3500 * time.Millisecond
 	// requestTimeout is for a broker that has answered already. Its answers may be large.
 	requestTimeout = 10 * time.Second
 )
