@@ -68,13 +68,15 @@ func (c *Checker) correctAvailability(e *model.Explanation, tp model.TopicPartit
 	if out {
 		e.Causes = append(e.Causes, x)
 	}
-	switch f := First(e.Problems, LeaderNotServing, HighWatermarkStuck); {
-	case f != nil && KindOf(f) == LeaderNotServing:
-		e.Found, e.Availability, e.Answer = true, unavailable, f.Text
-	case out && c.outOfAction(leader) != BrokerMetadataStale:
-		e.Found, e.Availability, e.Answer = true, unavailable, fmt.Sprintf("%s has a leader in ZooKeeper, but %s", tp, x.Subject)
-	case f != nil:
-		e.Found = true
+	e.Found = e.Found || First(e.Problems, HighWatermarkStuck) != nil
+	i := slices.IndexFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == LeaderNotServing })
+	if i < 0 && out && c.outOfAction(leader) != BrokerMetadataStale {
+		i = len(e.Causes) - 1
+	}
+	if i >= 0 {
+		first := e.Causes[i]
+		e.Causes = slices.Insert(slices.Delete(e.Causes, i, i+1), 0, first)
+		e.Found, e.Availability, e.Answer = true, unavailable, fmt.Sprintf("%s has a leader in ZooKeeper, but %s", tp, first.Subject)
 	}
 }
 
