@@ -153,3 +153,10 @@ func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
 		t.Error(o.out)
 	}
 }
+
+func TestStoredAnswers(t *testing.T) {
+	kstate(t, "audit", "--tree", "testdata/format3/tree.json").check(t, exitFound, "orders-0 is refused by its leader, broker 3", "")
+	if b := loadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
+		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
+	}
+}
