@@ -1,6 +1,7 @@
 package realkafka
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -34,6 +35,7 @@ type Options struct {
 	ZooKeeper  string                      // host:port of a running ZooKeeper; "" starts one
 	Hold       bool                        // don't start the brokers; the test calls StartBroker
 	Listener   string                      // a second listener as NAME://HOST:PORT, only for a single broker
+	Links      bool                        // clients use the listener CLIENT, and brokers INTERNAL, behind a Link
 	// AsInProduction starts the brokers with the options and log levels of Kafka's own
 	// start script, for measurements. Otherwise they start fast and log everything.
 	AsInProduction bool
@@ -53,6 +55,9 @@ type Cluster struct {
 	ports   map[int32]int
 	procs   map[int32]*process // the latest process of each broker
 	clients []*kgo.Client      // see Client; at most one
+
+	links        map[int32]*Link
+	wrongAddress map[int32]string // see AdvertiseUnusedPort
 
 	modes   map[int32]Mode // of brokers that are not in ZooKeeper mode
 	quorum  *Quorum        // the newest; nil if there is none
@@ -74,9 +79,12 @@ func StartCluster(t testing.TB, jars *Jars, opts Options) *Cluster {
 		opts.Heap = "400m"
 	}
 	c := &Cluster{ZKAddr: opts.ZooKeeper, Chroot: opts.Chroot, t: t, jars: jars, opts: opts,
-		work: t.TempDir(), ports: map[int32]int{}, procs: map[int32]*process{}, modes: map[int32]Mode{}}
+		work: t.TempDir(), ports: map[int32]int{}, procs: map[int32]*process{}, modes: map[int32]Mode{}, links: map[int32]*Link{}}
 	for i := range opts.Brokers {
 		c.ports[int32(i+1)] = freePort(t)
+		if opts.Links {
+			c.links[int32(i+1)] = startLink(t)
+		}
 	}
 	if c.ZKAddr == "" {
 		c.ZooKeeper = StartZooKeeper(t, jars)
@@ -157,6 +165,9 @@ func (c *Cluster) settings(id int32) map[string]string {
 	}
 	if c.opts.Listener != "" {
 		conf["listeners"] += "," + c.opts.Listener
+	}
+	if l := c.links[id]; l != nil {
+		l.addTo(conf, loopback(c.ports[id]), cmp.Or(c.wrongAddress[id], loopback(c.ports[id])))
 	}
 	maps.Copy(conf, c.opts.BrokerConf)
 	maps.Copy(conf, c.opts.OfBroker[id])

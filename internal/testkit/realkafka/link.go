@@ -1,0 +1,119 @@
+package realkafka
+
+import (
+	"encoding/binary"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"testing"
+)
+
+// Link is a proxy in front of the listener that a broker has for other brokers. It tells peers apart by the client
+// id of their first request, and can shut out single ones.
+type Link struct {
+	address, target string
+
+	mu      sync.Mutex
+	refused map[string]bool
+	peers   map[net.Conn]string
+}
+
+func startLink(t testing.TB) *Link {
+	t.Helper()
+	l := &Link{address: loopback(freePort(t)), target: loopback(freePort(t)), refused: map[string]bool{}, peers: map[net.Conn]string{}}
+	server, err := net.Listen("tcp", l.address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { server.Close() })
+	go func() {
+		for peer, err := server.Accept(); err == nil; peer, err = server.Accept() {
+			go l.serve(peer)
+		}
+	}()
+	return l
+}
+
+// Link returns the link in front of a broker. It needs Options.Links.
+func (c *Cluster) Link(id int32) *Link { return c.links[id] }
+
+// addTo gives a broker the listeners CLIENT and INTERNAL.
+func (l *Link) addTo(conf map[string]string, client, advertised string) {
+	conf["listeners"] = "CLIENT://" + client + ",INTERNAL://" + l.target
+	conf["advertised.listeners"] = "CLIENT://" + advertised + ",INTERNAL://" + l.address
+	conf["listener.security.protocol.map"], conf["inter.broker.listener.name"] = "CLIENT:PLAINTEXT,INTERNAL:PLAINTEXT", "INTERNAL"
+}
+
+// CutController shuts out the controller on this broker.
+func (l *Link) CutController(id int32) { l.cut(fmt.Sprint(id)) }
+
+// CutFollower shuts out the fetcher of this broker.
+func (l *Link) CutFollower(id int32) { l.cut(fmt.Sprintf("broker-%d-fetcher-0", id)) }
+
+func (l *Link) cut(clientID string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.refused[clientID] = true
+	for peer, name := range l.peers {
+		if name == clientID {
+			peer.Close()
+		}
+	}
+}
+
+// Repair lets everybody in again.
+func (l *Link) Repair() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	clear(l.refused)
+}
+
+func (l *Link) serve(peer net.Conn) {
+	defer peer.Close()
+	head := make([]byte, 14) // size, key, version, correlation id, length of the client id
+	if _, err := io.ReadFull(peer, head); err != nil {
+		return
+	}
+	name := make([]byte, max(0, int16(binary.BigEndian.Uint16(head[12:]))))
+	if _, err := io.ReadFull(peer, name); err != nil || !l.admit(peer, string(name)) {
+		return
+	}
+	defer l.forget(peer)
+	broker, err := net.Dial("tcp", l.target)
+	if err != nil {
+		return
+	}
+	defer broker.Close()
+	if _, err := broker.Write(append(head, name...)); err != nil {
+		return
+	}
+	go func() {
+		_, _ = io.Copy(peer, broker) // either side may hang up
+		peer.Close()
+	}()
+	_, _ = io.Copy(broker, peer)
+}
+
+func (l *Link) admit(peer net.Conn, name string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.refused[name] {
+		l.peers[peer] = name
+	}
+	return !l.refused[name]
+}
+
+func (l *Link) forget(peer net.Conn) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.peers, peer)
+}
+
+// AdvertiseUnusedPort makes a broker advertise, from its next start on, a port for clients at which nobody
+// listens. It returns that address, and a function that undoes it. It needs Options.Links.
+func (c *Cluster) AdvertiseUnusedPort(id int32) (address string, undo func()) {
+	address = loopback(freePort(c.t))
+	c.wrongAddress = map[int32]string{id: address}
+	return address, func() { c.wrongAddress = nil }
+}
