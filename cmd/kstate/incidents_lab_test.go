@@ -73,60 +73,11 @@ func (x *labIncident) ask(into any, args ...string) output {
 	return o
 }
 
-// labFinding is one of the problems in audit --json.
-type labFinding map[string]any
-
-func (f labFinding) commands() (all string) {
-	fixes, _ := f["fix"].([]any)
-	for _, fix := range fixes {
-		all += fmt.Sprintln(fix.(map[string]any)["command"])
-	}
-	return all
-}
-
-type labAudit struct {
-	Problems []labFinding
-	output   output
-}
-
-// alarms are the kinds of the errors and warnings, sorted.
-func (a *labAudit) alarms() (kinds []string) {
-	for _, f := range a.Problems {
-		if f["severity"] != "info" {
-			kinds = append(kinds, f["kind"].(string))
-		}
-	}
-	slices.Sort(kinds)
-	return slices.Compact(kinds)
-}
-
-// only is the one finding of a kind; nil if there are none or several.
-func (a *labAudit) only(kind string) labFinding {
-	found := slices.DeleteFunc(slices.Clone(a.Problems), func(f labFinding) bool { return f["kind"] != kind })
-	if len(found) != 1 {
-		return nil
-	}
-	return found[0]
-}
-
-// has checks a fact such as "stray-replica broker=3 partition=orders-0", or "alarms a b" for all alarms.
-func (a *labAudit) has(fact string) bool {
-	words := strings.Fields(fact)
-	if words[0] == "alarms" {
-		return slices.Equal(a.alarms(), words[1:])
-	}
-	f := a.only(words[0])
-	return f != nil && !slices.ContainsFunc(words[1:], func(field string) bool {
-		name, want, _ := strings.Cut(field, "=")
-		return strings.ReplaceAll(fmt.Sprint(f[name]), " ", ",") != want
-	})
-}
-
 // expect audits until all facts hold: with so short a pause, a broker that is only slow may be reported.
-func (x *labIncident) expect(code int, facts ...string) *labAudit {
+func (x *labIncident) expect(code int, facts ...string) *auditReport {
 	x.t.Helper()
 	for limit := time.Now().Add(testTimeout); ; time.Sleep(20 * time.Millisecond) {
-		a := &labAudit{}
+		a := &auditReport{}
 		a.output = x.ask(a, "audit")
 		wrong := slices.DeleteFunc(slices.Clone(facts), a.has)
 		if len(wrong) == 0 && a.output.code == code {

@@ -41,7 +41,7 @@ func TestIncidentBusy(t *testing.T) {
 	go func() {
 		var alarms []string
 		for range rounds.Of(1, 10) {
-			var a labAudit
+			var a auditReport
 			o := kstate(t, "audit", "--json", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
 			if err := json.Unmarshal([]byte(o.out), &a); err != nil {
 				t.Errorf("%v: %s", err, o.err)
@@ -53,10 +53,7 @@ func TestIncidentBusy(t *testing.T) {
 	for i := int32(0); ; i++ {
 		select {
 		case alarms := <-done:
-			passing := func(kind string) bool {
-				return strings.HasPrefix(kind, "reassignment-") || strings.HasPrefix(kind, "isr-notifications-") || kind == "under-replicated"
-			}
-			if alarms = slices.DeleteFunc(alarms, passing); len(alarms) > 0 {
+			if alarms = slices.DeleteFunc(alarms, passesByItself); len(alarms) > 0 {
 				t.Errorf("alarms on a healthy cluster: %v", alarms)
 			}
 			return
