@@ -196,3 +196,16 @@ func TestADeletionSaysWhatIsLeftOnWhichDisk(t *testing.T) {
 		t.Errorf("%+v", e.Facts)
 	}
 }
+
+func TestAFindingIsPrintedWithItsOwnSeverity(t *testing.T) {
+	c := healthy()
+	c.ask(1).Dirs[0].Usable, c.ask(2).Dirs[0].Usable = 1, 4e7
+	a := auditOf(t, c.Snapshot)
+	var text strings.Builder
+	if err := rules.WriteFindings(&text, a.Cluster, a.Check(), 0, ""); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(text.String(), "error    a disk of broker 1") || !strings.Contains(text.String(), "warning  a disk of broker 2") {
+		t.Error(text.String())
+	}
+}

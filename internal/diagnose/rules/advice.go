@@ -232,11 +232,17 @@ func repairLogDir(id int32) []advice {
 	return advise(fmt.Sprintf("repair or remove the failed log directory of broker %d, then restart the broker", id))
 }
 
-// seePartition and seeTopic are for what has an explanation of its own.
-func seePartition(tp model.TopicPartition) []advice {
-	return advise("kstate why partition " + model.QuoteTopic(tp.String()))
+// seeWhy is for what has an explanation of its own.
+func seeWhy(subject string) []advice {
+	a := try("see why")
+	a.Command = "kstate why " + subject
+	return []advice{a}
 }
 
-func seeTopic(name string) []advice { return advise("kstate why topic " + model.QuoteTopic(name)) }
+func seePartition(tp model.TopicPartition) []advice {
+	return seeWhy("partition " + model.QuoteTopic(tp.String()))
+}
 
-func seeBroker(id int32) []advice { return advise(fmt.Sprintf("kstate why broker %d", id)) }
+func seeTopic(name string) []advice { return seeWhy("topic " + model.QuoteTopic(name)) }
+
+func seeBroker(id int32) []advice { return seeWhy(fmt.Sprintf("broker %d", id)) }

@@ -280,7 +280,7 @@ func (c *Checker) settingEvidence(topic string, broker int32, key, byDefault str
 	}
 	says := key + " is not set here, and kstate cannot see server.properties; taken as " + byDefault
 	if v, known := c.given().Lookup(key); known {
-		says = fmt.Sprintf("%s is not set here; it is %s by %s", key, v.Text, v.Source)
+		says = fmt.Sprintf("%s is not set here; it is %s (from %s)", key, v.Text, v.Source)
 	}
 	return c.at(model.TopicConfigPath(topic), says, says)
 }

@@ -63,6 +63,9 @@ func (b bundle) concern() model.Concern {
 	if b.rule.Many == "" {
 		c.Key += " " + subjectOf(first)
 	}
+	if first.Severity != b.rule.Severity { // those of the usual one have a line of their own
+		c.Key += " " + string(first.Severity)
+	}
 	c.Headline = model.Printable(cmp.Or(first.Headline, first.Text))
 	if len(b.same) > 1 {
 		c.Headline = fmt.Sprintf("%d %s", len(b.same), b.rule.Many)

@@ -24,7 +24,7 @@ func rootName(f *model.Finding) string {
 	return ""
 }
 
-// paragraph is a cause with what follows from it, or findings of one kind that have no such
+// paragraph is a cause with what follows from it, or findings of one kind and severity that have no such
 // cause.
 type paragraph struct {
 	severity model.Severity // the worst of all
@@ -42,7 +42,7 @@ func (p *paragraph) add(f *model.Finding) {
 // paragraphs puts findings below their causes, and those of one kind together.
 func paragraphs(list []model.Finding) []*paragraph {
 	var out []*paragraph
-	at := map[string]*paragraph{} // by subject of the cause, or by kind
+	at := map[string]*paragraph{} // by subject of the cause, or by kind and severity
 	start := func(key string, severity model.Severity, cause *model.Finding) {
 		at[key] = &paragraph{severity: severity, cause: cause}
 		out = append(out, at[key])
@@ -59,7 +59,7 @@ func paragraphs(list []model.Finding) []*paragraph {
 		}
 		key := f.Because
 		if at[key] == nil {
-			key = f.Kind
+			key = f.Kind + " " + string(f.Severity)
 		}
 		if at[key] == nil {
 			start(key, f.Severity, nil)

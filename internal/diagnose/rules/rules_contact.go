@@ -27,7 +27,7 @@ var contactRules = []Rule{
 			}
 			f := r.add(ofListener(id, b), "broker %d accepts connections, but answers nothing", id)
 			if r.status().ID == id {
-				detailed(f, "; it is the controller, so no leader or ISR may change")
+				detailed(f, "; it is the controller, so no leader or ISR can change")
 			}
 		}),
 		Frame: func(r *finder, f *model.Frame) {
