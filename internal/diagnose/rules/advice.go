@@ -228,10 +228,6 @@ func (c *Checker) lowerMinISR(topic string, n int) advice {
 	return a
 }
 
-func repairLogDir(id int32) []advice {
-	return advise(fmt.Sprintf("repair or remove the failed log directory of broker %d, then restart the broker", id))
-}
-
 // seeWhy is for what has an explanation of its own.
 func seeWhy(subject string) []advice {
 	a := try("see why")

@@ -86,15 +86,13 @@ func (c *Checker) addReplicaAnswers(e *model.Explanation, r model.Replica) {
 		return
 	}
 	c.addLogFacts(e, r.TopicPartition, r.Broker, p.Leader())
-	if x, out := c.outOfActionCause(r.Broker); out {
-		e.Found, e.Causes, e.Answer = true, append(e.Causes, x), e.Answer+"; "+x.Subject
-	}
-	if !slices.Contains(c.catchingUp(r.TopicPartition, p), r.Broker) {
+	if !slices.Contains(c.catchingUp(r.TopicPartition, p), r.Broker) { // otherwise the answer has its hindrance
+		if x, out := c.outOfActionCause(r.Broker); out {
+			e.Found, e.Causes, e.Answer = true, append(e.Causes, x), e.Answer+"; "+x.Subject
+		}
 		return
 	}
-	if log, _ := c.answers().Log(r.Broker, r.TopicPartition); log.Unserved {
-		e.Answer += "; the broker does not serve its log, which may be that of an earlier topic with this name"
-	} else if progress := c.Progress(r.TopicPartition, []int32{r.Broker}); progress != nil {
+	if progress := c.Progress(r.TopicPartition, []int32{r.Broker}); progress != nil {
 		e.Answer += " (" + progress.String() + ")"
 	}
 }

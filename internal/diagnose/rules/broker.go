@@ -183,6 +183,11 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
 			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: []advice{startBroker(id)}})
 	}
+	c.addCauses(e, append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
+	if c.znodes != nil { // that cause has the replicas in a failed directory
+		onFailedDir := func(tp model.TopicPartition) bool { return c.view.OnOfflineDir(id, tp) }
+		w.offline, w.lagging = slices.DeleteFunc(w.offline, onFailedDir), slices.DeleteFunc(w.lagging, onFailedDir)
+	}
 	c.addCauses(e, AddressNotRoutable, NoFollowerInSync, BrokerInNoISR)
 	c.brokerSilent(id, say)
 	if n := len(w.waiting); n > 0 {

@@ -63,7 +63,8 @@ type Checker struct {
 	localAddresses    func() map[int32]localAddress
 	rackCount         func() int
 	lastCopies        func() map[int32][]model.TopicPartition
-	bootstrap         func() string // see findBootstrap
+	bootstrap         func() string      // see findBootstrap
+	logDirAdvice      map[int32][]advice // see repairLogDir
 	lastSettings      struct {
 		topic  string
 		values map[string]string
@@ -102,6 +103,7 @@ func (c *Checker) prepared() *Checker {
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
+	c.logDirAdvice = map[int32][]advice{}
 	c.backlogs = sync.OnceValue(c.measureBacklogs)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	c.lastCopies, c.bootstrap = sync.OnceValue(c.findLastCopies), sync.OnceValue(c.findBootstrap)

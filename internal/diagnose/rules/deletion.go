@@ -45,7 +45,7 @@ func (c *Checker) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) 
 		Resumes:  tryAgain(c.hosts(tp.Topic))}
 	if r.DeletionError == model.ErrKafkaStorageError {
 		x.BlockedBy = []string{fmt.Sprintf("log-dir:%d", r.Broker)}
-		x.Resumes = repairLogDir(r.Broker)
+		x.Resumes = c.repairLogDir(r.Broker)
 	}
 	return x
 }

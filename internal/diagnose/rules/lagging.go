@@ -11,16 +11,22 @@ import (
 	"kstate/model"
 )
 
-// Why a replica is out of sync although its broker is up, as far as other znodes show it.
+// Why a replica is out of sync although its broker is up, as far as other znodes or the brokers show it.
 
 // ReplicationThrottled is the word for a cause: a limit slows a replica that is out of sync.
 const ReplicationThrottled = "replication-throttled"
 
-// hindrance is what keeps an online replica of an online partition from catching up; nil if the
-// znodes show nothing.
+// hindrance is what keeps an online replica of an online partition from catching up; nil if
+// nothing shows that.
 func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int32) *model.Cause {
 	if a, cut := c.cutOff(p, id); cut {
 		return new(c.addressCause(a))
+	}
+	if kind := c.outOfAction(id); kind != "" {
+		return &model.Cause{What: string(kind), Subject: c.znodes.Unfit(id), Resumes: seeBroker(id)}
+	}
+	if log, _ := c.answers().Log(id, tp); log.Unserved && c.answer(id) != nil {
+		return new(c.oldLogCause(id, tp, log))
 	}
 	limits := c.limits(tp, p.Leader(), id)
 	if len(limits) == 0 {

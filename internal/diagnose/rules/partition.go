@@ -408,6 +408,10 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	if c.znodes == nil {
 		return
 	}
+	if doubt := c.hiddenLogDir(c.view.Partition(tp)); doubt != "" {
+		x.Resumes[0].Caveat = doubt
+		x.Resumes[2].Caveat = "if a log directory has failed, which only the brokers show (--ask-brokers), this elects a replica that is not in sync"
+	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {
 		x.Subject = fmt.Sprintf("the controller may not write its state: only %s may", strings.Join(writers, ", "))

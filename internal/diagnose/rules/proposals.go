@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 
@@ -48,11 +49,17 @@ func startBrokers(c *Checker, _ []*model.Finding) (out []Proposal) {
 }
 
 // anotherController moves the controller, unless there would be none afterwards.
-func anotherController(c *Checker, _ []*model.Finding) []Proposal {
+func anotherController(c *Checker, same []*model.Finding) []Proposal {
 	if !c.hasSuccessor() {
 		return nil
 	}
-	return []Proposal{{Advice: moveController()}}
+	a := moveController()
+	for _, f := range same {
+		if f.Is(OfflinePartition) {
+			a.Caveat = cmp.Or(a.Caveat, c.hiddenLogDir(c.view.Partition(partitionOf(f))))
+		}
+	}
+	return []Proposal{{Advice: a}}
 }
 
 // hasSuccessor tells whether another controller could start. A copy for findings leaves out what stops one.

@@ -108,7 +108,7 @@ func (c *Checker) offline(outage string, id int32) model.Cause {
 	case OfflineLogDir:
 		x.Subject, x.BlockedBy = fmt.Sprintf("broker %d has a failed log directory", id), []string{logDirRoot(id)}
 		x.Evidence = append(x.Evidence, c.logDirEvidence(id))
-		x.Resumes = repairLogDir(id)
+		x.Resumes = c.repairLogDir(id)
 	case BrokerShuttingDown:
 		x.Subject = fmt.Sprintf("broker %d is shutting down", id)
 		x.Evidence = append(x.Evidence, remembers("broker %d asked for a controlled shutdown", id))

@@ -220,7 +220,7 @@ var brokerRules = []Rule{
 		Since: sinceItsZnode,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject = "it reported a failed log directory; which replicas were on it is not known"
-			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, "an unread notification", "")}, repairLogDir(*f.Broker)
+			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, "an unread notification", "")}, c.repairLogDir(*f.Broker)
 		},
 	},
 }

@@ -26,9 +26,11 @@ var contactRules = []Rule{
 				return
 			}
 			f := r.add(ofListener(id, b), "broker %d accepts connections, but answers nothing", id)
+			effects := "; it leads " + model.Plural(r.view.Leads(id), "partition")
 			if r.status().ID == id {
-				detailed(f, "; it is the controller, so no leader or ISR can change")
+				effects += ", and it is the controller, so no leader or ISR can change"
 			}
+			detailed(f, "%s", effects)
 		}),
 		Frame: func(r *finder, f *model.Frame) {
 			for i := range f.Channels {

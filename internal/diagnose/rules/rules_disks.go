@@ -40,14 +40,14 @@ var diskRules = []Rule{
 			for _, id := range f.View.LiveOrShuttingDown() {
 				if n := f.View.OnOfflineDirs(id); n > 0 {
 					x := detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
-					x.Try = untried(repairLogDir(id)[0].Do, model.RepairLogDirs{Broker: id}, model.RestartBroker{Broker: id})
+					x.Try = untried(r.repairLogDir(id)[0].Do, model.RepairLogDirs{Broker: id}, model.RestartBroker{Broker: id})
 				}
 			}
 		},
 		Root:   func(f *model.Finding) string { return logDirRoot(*f.Broker) },
 		Behind: causeWords(string(LogDirFailureNotified)),
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Holds, x.Resumes = true, repairLogDir(*f.Broker)
+			x.Holds, x.Resumes = true, c.repairLogDir(*f.Broker)
 			if f.Reported != nil {
 				x.Evidence = append(x.Evidence, c.logDirEvidence(*f.Broker))
 			}

@@ -81,11 +81,10 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) model.Cause {
 	case c.znodes.IsStale(id):
 		x.Subject, x.Resumes = "it has not heard of its election", seeBroker(id)
 	case found && log.Unserved:
-		x.Subject = "it has the log of an earlier topic with this name"
-		x.Evidence = append(x.Evidence, says(id, "it does not serve its log: %s", c.describeLog(id, log)))
-		x.Resumes = advise(fmt.Sprintf("stop broker %d, move %s out of its log directory, and start it again", id, c.logPath(id, tp, log)))
+		old := c.oldLogCause(id, tp, log)
+		x.Subject, x.Evidence, x.Resumes = old.Subject, append(x.Evidence, old.Evidence...), old.Resumes
 	case refusal.Code == model.ErrKafkaStorageError:
-		x.Subject, x.Resumes = "its log directory has failed", repairLogDir(id)
+		x.Subject, x.Resumes = "its log directory has failed", c.repairLogDir(id)
 	case refusal.Code == model.ErrFencedLeaderEpoch:
 		x.Subject = "it is at a higher leader epoch than the state znode, and ignores the controller"
 		x.Resumes = advise("restart the brokers of the partition, one after the other: " + model.JoinIDs(c.view.Assignment(tp).Replicas))
@@ -94,6 +93,14 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) model.Cause {
 		x.Resumes = advise(fmt.Sprintf("look for %s in the state-change.log of broker %d, then restart the broker", tp, id))
 	}
 	return x
+}
+
+// oldLogCause is for a broker that has a log of one of its partitions, and does not serve it.
+func (c *Checker) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
+	return model.Cause{What: string(StrayReplica), Subject: "it has the log of an earlier topic with this name",
+		Evidence: []model.Evidence{says(id, "it does not serve its log: %s", c.describeLog(id, log))},
+		Resumes: advise(fmt.Sprintf("stop broker %d, move %s out of its log directory, and start it again", id, c.logPath(id, tp, log)),
+			"if the new topic has no records yet, delete it, which removes the old log too, and create it again")}
 }
 
 // difference names the first thing in which the znodes and the brokers differ.

@@ -362,7 +362,7 @@ func (c *Checker) dirNotices(name string) []model.Cause {
 		if hosts[n.broker] {
 			out = append(out, model.Cause{What: string(LogDirFailureNotified), Subject: fmt.Sprintf("broker %d reported a failed log directory, perhaps with a replica of the topic", n.broker),
 				Evidence: []model.Evidence{c.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")},
-				Resumes:  repairLogDir(n.broker)})
+				Resumes:  c.repairLogDir(n.broker)})
 		}
 	}
 	return out
