@@ -91,7 +91,7 @@ func electPreview(inv *invocation) error {
 	}
 	now := state.ClusterOf(f)
 	whatif.NotePending(elections, now, tps)
-	whatif.NoteAnswers(elections, now, tps)
+	whatif.NoteAnswers(elections, now, strategy, tps)
 	if inv.has("json") {
 		err = writeJSON(inv.console.out, map[string]any{"strategy": strategy.String(), "elections": elections, "brokers_asked": f.Brokers.Asked()})
 	} else {

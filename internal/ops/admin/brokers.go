@@ -81,6 +81,9 @@ func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) []model.Previe
 	if len(needed) > 0 && d.p.asked == nil && d.p.unasked == "" {
 		d.note("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
 	}
+	if len(needed) > 0 && d.p.asked != nil {
+		d.note("a broker that has lost the controller shows that only after the next change, which may be this one; kstate checks the new leaders afterwards")
+	}
 	byBroker := map[int32][]model.TopicPartition{}
 	needed = slices.DeleteFunc(needed, func(r model.PreviewResult) bool {
 		unfit := r.Error == model.ErrNone && d.unfit(r.Verdict.Leader) != ""
@@ -101,9 +104,14 @@ func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) []model.Previe
 	return needed
 }
 
-// loss is the end of the line about an unclean election, if the brokers have said how long their logs are.
+// loss is the end of the line about an unclean election: what the brokers say of their logs, or what only they know.
 func (d *draft) loss(r *model.PreviewResult) string {
-	if d.p.asked == nil || r.Error != model.ErrNone || !r.Verdict.Unclean {
+	switch {
+	case r.Error != model.ErrNone:
+		return ""
+	case d.p.asked == nil && r.Verdict.Strategy == model.OfflineUncleanStrategy && !r.Verdict.Unclean:
+		return ", unless its log directory has failed"
+	case d.p.asked == nil || !r.Verdict.Unclean:
 		return ""
 	}
 	if f, known := d.p.asked.Furthest(r.TopicPartition, r.Verdict.Leader); known {
@@ -149,6 +157,7 @@ func (a *Administrator) verifyLeaders(end *Progress) {
 	}
 	if refused != nil {
 		end.State, end.Result = "partly", Partly
-		end.Text += fmt.Sprintf("; but nobody can write to %s, because the new leader does not lead", model.FirstOf(refused, listed, ", "))
+		end.Text += fmt.Sprintf("; but nobody can write to %s, because the new leader does not lead. See: kstate why partition %s --ask-brokers",
+			model.FirstOf(refused, listed, ", "), refused[0])
 	}
 }

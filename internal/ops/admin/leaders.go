@@ -160,6 +160,11 @@ func (d *draft) preview(s model.Strategy, all []candidate) (needed []model.Previ
 		if l, present, err := model.DecodePartitionState(z.Path, z.Data); err == nil && present && !z.Missing {
 			known.PutLeadership(tps[i], &l)
 		}
+		for _, id := range all[i].replicas {
+			if d.p.asked != nil && d.p.asked.View().OnOfflineDir(id, tps[i]) {
+				known.SetOfflineDir(model.Replica{TopicPartition: tps[i], Broker: id}, true)
+			}
+		}
 	}
 	return state.ToElect(known.Freeze(), s, tps)
 }

@@ -153,6 +153,9 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.Snapshot) {
 	}
 	if len(d.Online) > 0 {
 		p.Expect = append(p.Expect, "these partitions get a leader: "+model.FirstOf(d.Online, namesShown, ", "))
+		if !before.Brokers.Asked() {
+			p.Notes = append(p.Notes, "a partition stays offline if its log directory has failed, which only the brokers show (--ask-brokers)")
+		}
 	}
 	for _, topic := range d.Gone {
 		switch marker := model.DeleteTopicPath(topic); {
