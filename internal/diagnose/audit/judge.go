@@ -97,6 +97,9 @@ func (j *judge) rule(a model.Advice) *ruling {
 // try follows an advice, and then lets the controller change.
 func (j *judge) try(a model.Advice) (*outcome, error) {
 	steps := j.checker.WithPrerequisites(a).Steps
+	if b := j.whole.Answer(j.holder); b != nil && b.Contact == state.Silent && !j.replaces(steps) {
+		return nil, errors.New("the controller does not answer, unlike its copy")
+	}
 	for i := range steps {
 		if err := j.checker.Forbids(&steps[i]); err != nil {
 			return nil, err
