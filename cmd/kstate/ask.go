@@ -34,7 +34,7 @@ func proberOf(inv *invocation) (*probe.Prober, error) {
 }
 
 func asksBrokers(inv *invocation) bool {
-	return inv.command.Flags().Lookup("ask-brokers") != nil && (slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server"))
+	return inv.command.Flags().Lookup("ask-brokers") != nil && (slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server") || inv.has("command-config"))
 }
 
 // askPeriod is the shortest time between two rounds in which the screen asks the brokers.
