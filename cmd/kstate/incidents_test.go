@@ -260,3 +260,40 @@ wait idle`)
 		return
 	}
 }
+
+// Broker 2 has the only replica in sync, in a directory that fails. Broker 3 has most of the records.
+func TestIncidentLastCopyInAFailedLogDir(t *testing.T) {
+	x := causeInLab(t, `lag 50ms
+broker 2 dirs 2
+topic orders assignment 2,3
+start:
+  expect eventually writable orders-0
+  produce 100 to orders-0
+  expect eventually records orders-0@3 100
+  make broker 3 lagging
+  produce 5 to orders-0
+  expect eventually isr orders-0 2
+  fail log dir of broker 2 /lab/broker-2/0
+  expect eventually leader orders-0 none
+  wait idle`)
+	x.expect(exitFound, "offline-partition partition=orders-0 because=log-dir:2")
+	if e := x.preview("unclean"); e.Leader != 3 || !e.Unclean {
+		t.Errorf("the preview: %+v", e)
+	}
+	var plan changeReport
+	x.ask(&plan, "elect", "run", "--strategy", "unclean", "--topic", "orders", "--dry-run", "--bootstrap-server", x.prober.Bootstrap[0])
+	if !strings.HasPrefix(plan.Plan.Expect[0], "orders-0: leader none -> 3, UNCLEAN") {
+		t.Errorf("the plan: %q", plan.Plan.Expect)
+	}
+	var why struct {
+		Answer string
+		Causes []struct{ Resumes []string }
+	}
+	x.ask(&why, "why", "broker", "2")
+	advice := strings.Join(why.Causes[0].Resumes, "\n")
+	election, removal := strings.Index(advice, "run an unclean election for orders-0"), strings.Index(advice, "remove the directory")
+	if !strings.Contains(why.Answer, "has failed") || election < 0 || removal < election || strings.Contains(advice, "repair or remove") {
+		t.Errorf("%s\n%s", why.Answer, advice)
+	}
+	kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).check(t, exitFound, "that does not help if a log directory has failed", "")
+}
