@@ -149,7 +149,7 @@ func (w *twins) growsAndDeletes() {
 	w.same(accepted{name: "grown", given: w.on([]int32{1, 2}), warnings: keys,
 		kstate: "topics alter --topic $T --partitions 3 --replica-assignment 2:3,3:1", kafka: "topics --alter --topic $T --partitions 3 --replica-assignment 1:2,2:3,3:1"})
 	w.same(accepted{name: "grown", warnings: keys, kstate: "topics alter --topic $T --partitions 7", kafka: "topics --alter --topic $T --partitions 7"})
-	w.same(accepted{name: "grown", warnings: []string{"all records", "delete.topic.enable"}, kstate: "topics delete --topic $T", kafka: "topics --delete --topic $T"})
+	w.same(accepted{name: "grown", warnings: []string{"all records", "delete.topic.enable", "auto.create.topics.enable"}, kstate: "topics delete --topic $T", kafka: "topics --delete --topic $T"})
 
 	w.on([]int32{1, 2}, []int32{2, 1})("fixed")
 	grow := func(topic, to, says string) refused {
