@@ -40,7 +40,8 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 		o.play(`~ZooKeeper shows nothing wrong; the brokers were not asked \(a asks|a|~✓ Nothing is wrong`)
 		brokers.Broker(2).SetBehavior(broker.Behavior{DiskFilled: 60})
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Frozen})
-		o.play(`~broker 3 accepts connections, but answers nothing|w|~asked broker 3: no answer|4|~2 live.* yes +60%.*3 live.* silent +-`)
+		// The broker is chosen in its list: on a busy machine, another one may be silent for a moment, and come first on Home.
+		o.play(`~broker 3 accepts connections, but answers nothing|4|~2 live.* yes +60%.*3 live.* silent +-|G|w|~asked broker 3: no answer`)
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
 		o.play(`1|~Nothing was found. Not known: .*broker 3|a|~the brokers were not asked`)
 		return nil
