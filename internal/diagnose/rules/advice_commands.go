@@ -2,9 +2,7 @@ package rules
 
 import (
 	"fmt"
-	"net"
 	"regexp"
-	"strconv"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -27,7 +25,7 @@ func (c *Checker) findBootstrap() string {
 			offer(said.Address, 3)
 		}
 		for _, e := range b.Endpoints {
-			switch address := net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))); {
+			switch address := addressOf(e); {
 			case e.Host == "":
 			case e.Protocol == "PLAINTEXT":
 				offer(address, 2)

@@ -22,7 +22,7 @@ var addressRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, id := range sorted(r.localAddresses()) {
 				bad := r.localAddresses()[id]
-				switch f := r.add(model.Finding{Broker: &id, Endpoint: bad.address()}, "%s", bad); {
+				switch f := r.add(model.Finding{Broker: &id, Endpoint: addressOf(bad.Endpoint)}, "%s", bad); {
 				case !bad.interBroker:
 					f.Severity = model.SeverityWarning
 				case r.seemsReached(id):
@@ -46,13 +46,14 @@ type localAddress struct {
 	interBroker bool // the controller and followers use it
 }
 
-func (a localAddress) address() string { return net.JoinHostPort(a.Host, strconv.Itoa(int(a.Port))) }
+// addressOf is an endpoint as host:port.
+func addressOf(e model.Endpoint) string { return net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))) }
 
 func (a localAddress) String() string {
 	if a.interBroker {
-		return fmt.Sprintf("broker %d advertises %s, where no other machine can reach it", a.broker, a.address())
+		return fmt.Sprintf("broker %d advertises %s, where no other machine can reach it", a.broker, addressOf(a.Endpoint))
 	}
-	return fmt.Sprintf("broker %d advertises %s for listener %s, where clients on other machines cannot reach it", a.broker, a.address(), model.Printable(a.Listener))
+	return fmt.Sprintf("broker %d advertises %s for listener %s, where clients on other machines cannot reach it", a.broker, addressOf(a.Endpoint), model.Printable(a.Listener))
 }
 
 // isLocal recognises hosts that never lead to another machine, or not through a router.

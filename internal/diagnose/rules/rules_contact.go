@@ -151,7 +151,7 @@ func describeBelief(b *state.Belief) string {
 // outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
 func (c *Checker) outOfAction(id int32) Kind {
 	switch b := c.answer(id); {
-	case b == nil || c.znodes.Unfit(id) == "":
+	case !c.unfit(id):
 		return ""
 	case b.Contact == state.Silent:
 		return BrokerSilent
