@@ -70,7 +70,7 @@ type readCluster struct {
 
 // openSource reads the cluster that the flags name.
 func openSource(inv *invocation) (*readCluster, error) {
-	spareMemory(75) // the znodes are garbage as soon as they are decoded
+	spareMemory(45) // the znodes are garbage as soon as they are decoded
 	from, err := sourceOf(inv)
 	if err != nil {
 		return nil, err
