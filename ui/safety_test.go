@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/engine"
+	"kstate/internal/term"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
@@ -129,8 +130,8 @@ func TestASCII(t *testing.T) {
 func TestColoursAreReadableOnWhite(t *testing.T) {
 	linear := func(v uint32) float64 { return math.Pow((float64(v)/0xffff+0.055)/1.055, 2.4) }
 	for _, name := range Palettes {
-		c := palettes[name][1]
-		for _, ink := range []color.Color{c.good, c.warn, c.bad, c.accent, c.next} {
+		c := term.InksOf(name, true)
+		for _, ink := range []color.Color{c.Good, c.Warn, c.Bad, c.Accent, c.Next} {
 			r, g, b, _ := ink.RGBA()
 			if contrast := 1.05 / (0.2126*linear(r) + 0.7152*linear(g) + 0.0722*linear(b) + 0.05); contrast < 4.5 {
 				t.Errorf("%s: colour %v has a contrast of %.1f", name, ink, contrast)

@@ -23,11 +23,11 @@ type answerers struct {
 	heard func(id int32, r kmsg.Request) // gets each request before the answer; if nil, see received
 
 	mu    sync.Mutex
-	terms map[int32]*term // by controller epoch
+	terms map[int32]*roleTerm // by controller epoch
 }
 
-// term has what the brokers got from the controller of one epoch.
-type term struct {
+// roleTerm has what the brokers got from the controller of one epoch.
+type roleTerm struct {
 	from int32               // the controller's id
 	got  map[int32]time.Time // by broker: when its last LeaderAndIsr had arrived completely
 	all  chan struct{}       // closed when every broker has one
@@ -35,7 +35,7 @@ type term struct {
 
 func startAnswerers(t testing.TB, heard func(int32, kmsg.Request), ids ...int32) *answerers {
 	t.Helper()
-	a := &answerers{t: t, ids: ids, heard: heard, ports: map[int32]int32{}, terms: map[int32]*term{}}
+	a := &answerers{t: t, ids: ids, heard: heard, ports: map[int32]int32{}, terms: map[int32]*roleTerm{}}
 	for _, id := range ids {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -145,10 +145,10 @@ func (a *answerers) received(id, epoch, from int32, at time.Time) {
 	<-t.all
 }
 
-func (a *answerers) term(epoch int32) *term {
+func (a *answerers) term(epoch int32) *roleTerm {
 	t := a.terms[epoch]
 	if t == nil {
-		t = &term{got: map[int32]time.Time{}, all: make(chan struct{})}
+		t = &roleTerm{got: map[int32]time.Time{}, all: make(chan struct{})}
 		a.terms[epoch] = t
 	}
 	return t

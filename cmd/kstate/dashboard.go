@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"regexp"
 	"slices"
 	"syscall"
 
@@ -16,6 +15,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/debug/debugger"
+	"kstate/internal/term"
 	"kstate/model"
 	"kstate/ui"
 )
@@ -87,13 +87,10 @@ func show(inv *invocation, s app.Screen) error {
 	return draw(ctx, inv, s)
 }
 
-// onlyASCII matches the terminals that have no Unicode.
-var onlyASCII = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
-
 // draw runs the dashboard until the operator quits or ctx ends.
 func draw(ctx context.Context, inv *invocation, s app.Screen) error {
 	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
-		ASCII: inv.has("ascii") || onlyASCII.MatchString(os.Getenv("TERM")), NoMouse: inv.has("no-mouse")})
+		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse")})
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}

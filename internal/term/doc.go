@@ -1,7 +1,10 @@
-// Package term protects the terminal while the screen is open. RunInChild leaves a parent process
-// behind that restores the terminal after a crash, and GuardOutput keeps other output off the
-// screen. It knows nothing of what is drawn.
+// Package term is what the screen and the plain commands need of a terminal.
 //
-// The caller must call RunInChild first, or GuardOutput catches only what is logged. It must
-// Release a Guard, which writes the output that was held back.
+// Printer prints a command's answer: in colour and wrapped on a terminal, and as plain lines
+// anywhere else. It escapes every text, so callers need not. They must Flush it. The colours (Inks)
+// and signs are also those of the screen.
+//
+// RunInChild leaves a parent process behind that restores the terminal after a crash of the screen,
+// and GuardOutput keeps other output off it. The caller must call RunInChild first, or GuardOutput
+// catches only what is logged. It must Release a Guard, which writes the output that was held back.
 package term

@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout", "internal/term"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -36,7 +36,8 @@ var packages = map[string]rule{
 	"internal/cow":     {},
 	"internal/jsonout": {own: []string{"model"}},
 	"internal/query":   {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
-	"internal/term": {modules: []string{
+	"internal/term": {own: []string{"model"}, modules: []string{
+		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
 	}},

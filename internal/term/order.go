@@ -1,0 +1,36 @@
+package term
+
+import (
+	"cmp"
+	"strings"
+)
+
+// NaturalOrder compares names as people do: events-2 comes before events-10.
+func NaturalOrder(a, b string) int {
+	for x, y := a, b; x != "" && y != ""; {
+		m, n := digits(x), digits(y)
+		if m == 0 || n == 0 {
+			if x[0] != y[0] {
+				return cmp.Compare(x[0], y[0])
+			}
+			m, n = 1, 1
+		} else {
+			u, v := strings.TrimLeft(x[:m], "0"), strings.TrimLeft(y[:n], "0")
+			if order := cmp.Or(cmp.Compare(len(u), len(v)), strings.Compare(u, v)); order != 0 {
+				return order
+			}
+		}
+		if x, y = x[m:], y[n:]; (x == "") != (y == "") {
+			return cmp.Compare(len(x), len(y))
+		}
+	}
+	return strings.Compare(a, b)
+}
+
+// digits is how many a text begins with.
+func digits(s string) (n int) {
+	for n < len(s) && '0' <= s[n] && s[n] <= '9' {
+		n++
+	}
+	return n
+}

@@ -1,0 +1,120 @@
+package term
+
+import (
+	"cmp"
+	"fmt"
+	"image/color"
+
+	"github.com/charmbracelet/colorprofile"
+	"github.com/charmbracelet/x/ansi"
+
+	"kstate/model"
+)
+
+// Style is what a piece of text means. No meaning is told by colour alone.
+type Style uint8
+
+// The styles.
+const (
+	Plain Style = iota
+	Faint
+	Strong
+	Heading
+	Good
+	Warn
+	Bad
+	Removed // data that a change replaces
+	// Command is for a shell. On a terminal it gets a line of its own, which is never broken, so that it
+	// can be copied.
+	Command
+	styleCount
+)
+
+// Span is a piece of text in one style.
+type Span struct {
+	Style Style
+	Text  string
+}
+
+// Of is a text in this style.
+func (s Style) Of(text string) Span { return Span{s, text} }
+
+// Sprintf is a formatted text in this style.
+func (s Style) Sprintf(format string, args ...any) Span { return Span{s, fmt.Sprintf(format, args...)} }
+
+// StyleOf is the style of a severity.
+func StyleOf(s model.Severity) Style {
+	switch s {
+	case model.SeverityError:
+		return Bad
+	case model.SeverityWarning:
+		return Warn
+	}
+	return Faint
+}
+
+// Sign is the symbol that says the same as the style's colour.
+func (s Style) Sign() string { return s.sign().unicode }
+
+// symbol is a character, and what stands for it on a terminal that has only ASCII.
+type symbol struct{ unicode, ascii string }
+
+func (s Style) sign() symbol {
+	switch s {
+	case Good:
+		return symbol{"✓", "+"}
+	case Warn:
+		return symbol{"!", "!"}
+	case Bad:
+		return symbol{"✗", "x"}
+	}
+	return symbol{"·", "."}
+}
+
+// Inks are the colours of a palette on one background.
+type Inks struct{ Good, Warn, Bad, Accent, Next color.Color }
+
+// ink is one of the 256 colours of a terminal.
+type ink = ansi.IndexedColor
+
+// palettes has the inks for a dark and for a light background. The usual ones for a dark one are basic
+// colours, which people set up to be readable there; their yellow and cyan are not on white.
+var palettes = map[string][2]Inks{
+	"normal":      {{ansi.Green, ansi.Yellow, ansi.Red, ansi.Cyan, ansi.Magenta}, {ink(28), ink(94), ink(160), ink(24), ink(90)}},
+	"red-green":   {{ink(75), ink(228), ink(208), ink(153), ink(141)}, {ink(27), ink(53), ink(130), ink(24), ink(21)}},
+	"blue-yellow": {{ink(44), ink(218), ink(203), ink(152), ink(51)}, {ink(23), ink(89), ink(160), ink(238), ink(24)}},
+}
+
+// InksOf returns the colours of a palette. The empty name stands for the usual one.
+func InksOf(palette string, light bool) Inks {
+	pair := palettes[cmp.Or(palette, "normal")]
+	if light {
+		return pair[1]
+	}
+	return pair[0]
+}
+
+// anyBackground is the usual palette in middle shades, which can be read on black and on white. A plain
+// command does not ask the terminal for its background: the answer comes on standard input, and reading
+// it would swallow what the operator has typed or pasted ahead.
+var anyBackground = Inks{Good: ink(28), Warn: ink(136), Bad: ink(196), Accent: ink(31)}
+
+// openings are the escape sequences that start each style. They are empty without colours.
+func openings(colors colorprofile.Profile) (out [styleCount]string) {
+	if colors < colorprofile.ANSI {
+		return out
+	}
+	c := anyBackground
+	if colors == colorprofile.ANSI {
+		c = InksOf("", false)
+	}
+	look := ansi.NewStyle
+	for style, s := range map[Style]ansi.Style{
+		Faint: look().Faint(), Strong: look().Bold(), Heading: look().Bold().ForegroundColor(c.Accent),
+		Good: look().ForegroundColor(c.Good), Warn: look().ForegroundColor(c.Warn), Bad: look().Bold().ForegroundColor(c.Bad),
+		Removed: look().ForegroundColor(c.Bad), Command: look().ForegroundColor(c.Accent),
+	} {
+		out[style] = s.String()
+	}
+	return out
+}
