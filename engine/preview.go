@@ -28,24 +28,36 @@ func PartitionsOf(v *model.View, sub model.Subject) []model.TopicPartition {
 	return out
 }
 
-const previewShown = 2000 // how many results of a preview are shown
-
-// PreviewScope is Preview for the partitions that somebody has chosen on the screen. If there are too
-// many to show, those that lose records come first, then the others that would change. broker are the controller's
-// own settings, and read gets those of a topic.
+// PreviewScope is Preview for the partitions that somebody has chosen on the screen, summarized. broker
+// are the controller's own settings, and read gets those of a topic.
 func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
 	tps := PartitionsOf(v, c.Scope.Subject)
-	settings, byDefault := map[string]string{}, map[string]bool{}
-	results := Preview(v, ibp, c.Strategy, tps, func(topic string) (bool, error) {
-		config := read(model.TopicConfigPath(topic))
-		settings[topic], byDefault[topic] = uncleanOrigin(broker, config)
-		return UncleanAllowed(broker, config)
-	})
-	if len(results) > previewShown {
-		losing := keep(results, func(r model.PreviewResult) bool { return r.Verdict.Unclean })
-		changing := keep(results, func(r model.PreviewResult) bool { return !r.Verdict.Unclean && r.Error == model.ErrNone })
-		staying := keep(results[:previewShown], func(r model.PreviewResult) bool { return !r.Verdict.Unclean && r.Error != model.ErrNone })
-		results = slices.Clone(slices.Concat(losing, changing, staying)[:previewShown])
+	previews, changes := map[model.Strategy]*model.ElectionPreview{}, map[model.Strategy]int{}
+	for _, s := range model.Strategies {
+		p := &model.ElectionPreview{Strategy: s, Scope: c.Scope, Settings: map[string]string{}, ByDefault: map[string]bool{}, Changes: changes}
+		p.Summarize(v, Preview(v, ibp, s, tps, func(topic string) (bool, error) {
+			config := model.Znode{Path: model.TopicConfigPath(topic), Missing: true}
+			if read != nil {
+				config = read(config.Path)
+			}
+			p.Settings[topic], p.ByDefault[topic] = uncleanOrigin(broker, config)
+			return UncleanAllowed(broker, config)
+		}))
+		previews[s], changes[s] = p, p.Tally.Changes()
 	}
-	return &model.ElectionPreview{Strategy: c.Strategy, Scope: c.Scope, Total: len(tps), Results: results, Settings: settings, ByDefault: byDefault}
+	if c.Strategy != 0 {
+		return previews[c.Strategy]
+	}
+	// The other three strategies are the controller's own: it runs them by itself when they help.
+	switch preferred := previews[model.PreferredStrategy]; {
+	case preferred.Tally.Changes() > 0:
+		return preferred
+	case changes[model.OfflineUncleanStrategy] > 0:
+		return previews[model.OfflineUncleanStrategy]
+	case c.Scope != model.Scope{} && preferred.Tally[model.CannotChange] == 0:
+		if all := PreviewScope(v, ibp, model.PreviewElection{Strategy: model.PreferredStrategy}, broker, read); all.Tally.Changes() > 0 {
+			return all
+		}
+	}
+	return previews[model.PreferredStrategy]
 }

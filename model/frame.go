@@ -324,29 +324,6 @@ type Subject struct {
 	Broker    int32
 }
 
-// ElectionPreview is the result of PreviewElection, with its Strategy and Scope. Each
-// result is a new ElectionPreview, so that a screen can tell it from the last one.
-type ElectionPreview struct {
-	Strategy  Strategy
-	Scope     Scope
-	Results   []PreviewResult
-	Total     int               // partitions in the scope; Results may be fewer
-	Settings  map[string]string // as Elect.Setting, by topic; only where it has mattered
-	ByDefault map[string]bool   // those of them for which neither the topic nor the broker has a value
-	// Logs has the partitions whose election is unclean, if the brokers were asked.
-	Logs map[TopicPartition]LogEnds
-}
-
-// PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would
-// be written.
-type PreviewResult struct {
-	TopicPartition
-	OldLeader int32
-	Verdict   Verdict
-	Error     KafkaError
-	Why       string
-}
-
 // Notice is a message for the operator: the result of a command, a refusal, a warning.
 // Seq is one more for each.
 type Notice struct {

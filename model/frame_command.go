@@ -79,7 +79,8 @@ type (
 		Strategy Strategy
 		Scope    Scope
 	}
-	// PreviewElection computes the result of an election without running it.
+	// PreviewElection computes the result of an election without running it. Without a Strategy it takes
+	// the one that helps, and if that is only needed outside the Scope, all partitions.
 	PreviewElection struct {
 		Strategy Strategy
 		Scope    Scope

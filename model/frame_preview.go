@@ -1,0 +1,141 @@
+package model
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// ElectionPreview is the result of PreviewElection, with its Strategy and Scope. Each
+// result is a new ElectionPreview, so that a screen can tell it from the last one.
+type ElectionPreview struct {
+	Strategy  Strategy
+	Scope     Scope
+	Results   []PreviewResult   // the first ones of each group
+	Total     int               // partitions in the scope; Results may be fewer
+	Settings  map[string]string // as Elect.Setting, by topic; only where it has mattered
+	ByDefault map[string]bool   // those of them for which neither the topic nor the broker has a value
+	// Logs has the partitions whose election is unclean, if the brokers were asked.
+	Logs map[TopicPartition]LogEnds
+
+	Tally   ElectionTally
+	Groups  []PreviewGroup   // by effect, then the largest first
+	Leaders []LeaderCount    // by broker
+	Changes map[Strategy]int // how many leaders each strategy would change in this scope
+}
+
+// PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would
+// be written.
+type PreviewResult struct {
+	TopicPartition
+	OldLeader int32
+	Verdict   Verdict
+	Error     KafkaError
+	Why       string
+}
+
+// ElectionEffect is what an election does to one partition.
+type ElectionEffect uint8
+
+// The effects, in the order in which an operator has to know of them.
+const (
+	ChangesUncleanly ElectionEffect = iota // the new leader lacks records
+	ChangesLeader
+	CannotChange
+	ElectsAgain // the same leader, with a new leader epoch
+	NotNeeded
+)
+
+// Effect is what the election does to the partition.
+func (r *PreviewResult) Effect() ElectionEffect {
+	switch {
+	case r.Error == ErrElectionNotNeeded:
+		return NotNeeded
+	case r.Error != ErrNone:
+		return CannotChange
+	case r.Verdict.Unclean:
+		return ChangesUncleanly
+	case r.Verdict.Leader == r.OldLeader:
+		return ElectsAgain
+	}
+	return ChangesLeader
+}
+
+// ElectionTally counts the partitions of an election by effect.
+type ElectionTally [NotNeeded + 1]int
+
+// Changes is how many partitions get another leader.
+func (t ElectionTally) Changes() int { return t[ChangesUncleanly] + t[ChangesLeader] }
+
+// String is the outcome: "30 leaders will change. 59 cannot. 617 are already right."
+func (t ElectionTally) String() string {
+	parts := []string{"No leader would change."}
+	if n := t.Changes(); n > 0 {
+		parts[0] = Plural(n, "leader") + " will change."
+	}
+	if n := t[CannotChange]; n > 0 {
+		parts = append(parts, fmt.Sprintf("%d cannot.", n))
+	}
+	switch n := t[ElectsAgain] + t[NotNeeded]; {
+	case n == 1:
+		parts = append(parts, "1 is already right.")
+	case n > 1:
+		parts = append(parts, fmt.Sprintf("%d are already right.", n))
+	}
+	return strings.Join(parts, " ")
+}
+
+// PreviewGroup are the partitions on which an election has the same effect, for the same reason.
+type PreviewGroup struct {
+	Effect ElectionEffect
+	Why    string // only for CannotChange
+	Count  int
+	Shown  []int // indexes into ElectionPreview.Results; may be fewer than Count
+}
+
+// LeaderCount is how many partitions of the whole cluster a broker leads, and how an election changes that.
+type LeaderCount struct {
+	Broker       int32
+	Before       int
+	Gains, Loses int
+}
+
+// After is how many it leads after the election.
+func (c LeaderCount) After() int { return c.Before + c.Gains - c.Loses }
+
+const previewShown = 2000 // results of each group
+
+// Summarize fills in the results of an election in v, and all that is counted from them.
+func (p *ElectionPreview) Summarize(v *View, results []PreviewResult) {
+	type reason struct {
+		effect ElectionEffect
+		why    string
+	}
+	groups := map[reason]int{}
+	gains, loses := map[int32]int{}, map[int32]int{}
+	for i := range results {
+		r := &results[i]
+		key := reason{effect: r.Effect()}
+		switch key.effect {
+		case CannotChange:
+			key.why = r.Why
+		case ChangesLeader, ChangesUncleanly:
+			gains[r.Verdict.Leader]++
+			loses[r.OldLeader]++
+		}
+		if _, known := groups[key]; !known {
+			groups[key], p.Groups = len(p.Groups), append(p.Groups, PreviewGroup{Effect: key.effect, Why: key.why})
+		}
+		g := &p.Groups[groups[key]]
+		if g.Count++; g.Count <= previewShown {
+			g.Shown, p.Results = append(g.Shown, len(p.Results)), append(p.Results, *r)
+		}
+		p.Tally[key.effect]++
+	}
+	p.Total = len(results)
+	slices.SortStableFunc(p.Groups, func(a, b PreviewGroup) int { return cmp.Or(cmp.Compare(a.Effect, b.Effect), b.Count-a.Count) })
+	for _, b := range v.BrokerStatuses() {
+		p.Leaders = append(p.Leaders, LeaderCount{Broker: b.ID, Before: b.Leads, Gains: gains[b.ID], Loses: loses[b.ID]})
+	}
+}
