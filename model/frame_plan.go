@@ -1,13 +1,17 @@
 package model
 
+import "strings"
+
 // Plan is a change of a cluster before it is made: exactly what will be written or
 // requested, and what speaks for and against it. It never changes.
 type Plan struct {
-	Number    uint64         // counts the plans of one run; a Consent names it
-	What      string         // in a few words: create topic orders
-	Source    string         // the cluster, as the operator named it
-	ClusterID string         // from /cluster/id; empty if it cannot be read
-	Confirm   string         // what the operator has to type to agree
+	Number    uint64 // counts the plans of one run; a Consent names it
+	What      string // in a few words: create topic orders
+	Source    string // the cluster, as the operator named it
+	ClusterID string // from /cluster/id; empty if it cannot be read
+	Confirm   string // what the operator has to type to agree; see Accepts
+	Outcome   string // what will happen, in a sentence; empty if What says it
+	Risk      Risk
 	Writes    []PlannedWrite // one transaction, with checks of versions
 	Request   []string       // instead of writes: the request to the controller, in lines
 	Checks    []PlanCheck    // conditions, in the order in which they were checked
@@ -16,6 +20,34 @@ type Plan struct {
 	Notes     []string       // how something was decided
 	Warnings  []string       // consequences, and what is not known
 	Follow    string         // what kstate watches afterwards; empty if nothing
+}
+
+// Risk says whether a plan can lose data.
+type Risk uint8
+
+// The risks.
+const (
+	Untested    Risk = iota // nobody knows
+	NoDataLoss              // it was tested on a copy
+	MayLoseData             // by its nature, or as seen on a copy
+)
+
+// String is the sentence in a plan.
+func (r Risk) String() string {
+	return [...]string{"Not tested on a copy.", "Tested on a copy: no data loss.", "This can lose data."}[r]
+}
+
+// Asks is the least that the operator has to type to agree: y if nothing can be lost, or else Confirm.
+func (p *Plan) Asks() string {
+	if p.Risk == NoDataLoss {
+		return "y"
+	}
+	return p.Confirm
+}
+
+// Accepts tells whether the operator has agreed by typing this. Confirm always does.
+func (p *Plan) Accepts(typed string) bool {
+	return typed == p.Confirm || p.Risk == NoDataLoss && (strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes"))
 }
 
 // PlannedWrite is one operation of a plan, with the znode as it was before.
@@ -58,7 +90,7 @@ type PlanLine struct {
 }
 
 type (
-	// Consent carries out a plan. Typed must be its Confirm.
+	// Consent carries out a plan. The plan must accept what was Typed.
 	Consent struct {
 		Number uint64
 		Typed  string

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"unicode/utf8"
 )
@@ -18,6 +19,8 @@ const (
 	PlanNew     // the new data
 	PlanFact    // an expectation, a note
 	PlanWarning // something to consider first
+	PlanOutcome // what will happen, in a sentence
+	PlanSafe    // nothing is lost
 )
 
 // PlanText is one line of a plan's text. Its indent is part of it.
@@ -26,67 +29,92 @@ type PlanText struct {
 	Text string
 }
 
-// Text is the plan for the operator to read. Payloads are cut after limit bytes (0 for no
+type planLines []PlanText
+
+func (l *planLines) add(k PlanTextKind, format string, args ...any) {
+	*l = append(*l, PlanText{k, fmt.Sprintf(format, args...)})
+}
+
+// Text is the plan for the operator to read: its Summary, then its Details.
+func (p *Plan) Text(limit int) []PlanText { return append(p.Summary(), p.Details(limit)...) }
+
+// Summary is what the operator decides by: the outcome and the risks.
+func (p *Plan) Summary() []PlanText {
+	var out planLines
+	out.add(PlanTitle, "%s", p.What)
+	out.add(PlanFact, "on cluster %s at %s", cmp.Or(p.ClusterID, "with unknown id"), p.Source)
+	switch {
+	case p.Refused() != "":
+		for _, c := range p.Checks {
+			if !c.OK {
+				out.add(PlanFails, "Not possible: %s", c.Saw)
+			}
+		}
+	case p.Nothing != "":
+		out.add(PlanOutcome, "nothing to do: %s", p.Nothing)
+	default:
+		if p.Outcome != "" {
+			out.add(PlanOutcome, "%s", p.Outcome)
+		}
+		out.add([...]PlanTextKind{Untested: PlanWarning, NoDataLoss: PlanSafe, MayLoseData: PlanFails}[p.Risk], "%s", p.Risk)
+	}
+	for _, l := range p.Warnings {
+		out.add(PlanWarning, "WARNING: %s", l)
+	}
+	if len(p.Expect) > 0 {
+		out.add(PlanHeading, "expected:")
+	}
+	for _, l := range p.Expect {
+		out.add(PlanFact, "  %s", l)
+	}
+	if len(p.Notes) > 0 {
+		out.add(PlanHeading, "notes:")
+	}
+	for _, l := range p.Notes {
+		out.add(PlanFact, "  %s", l)
+	}
+	return out
+}
+
+// Details are what was checked, and the exact write. Payloads are cut after limit bytes (0 for no
 // limit), and the rest is counted. Secrets are masked.
-func (p *Plan) Text(limit int) []PlanText {
-	var out []PlanText
-	add := func(k PlanTextKind, format string, args ...any) {
-		out = append(out, PlanText{k, fmt.Sprintf(format, args...)})
+func (p *Plan) Details(limit int) []PlanText {
+	var out planLines
+	out.add(PlanHeading, "checked:")
+	for i := range p.Checks {
+		if c := &p.Checks[i]; c.OK {
+			out.add(PlanHolds, "  ok  %s: %s", c.What, c.Saw)
+		} else {
+			out.add(PlanFails, "  NO  %s", c.Saw)
+		}
 	}
-	id := p.ClusterID
-	if id == "" {
-		id = "with unknown id"
-	}
-	add(PlanTitle, "%s", p.What)
-	add(PlanFact, "on cluster %s at %s", id, p.Source)
 	switch {
 	case p.Nothing != "":
-		add(PlanHeading, "nothing to do: %s", p.Nothing)
 	case len(p.Request) > 0:
-		add(PlanHeading, "request to the controller:")
+		out.add(PlanHeading, "request to the controller:")
 		for _, l := range p.Request {
-			add(PlanOp, "  %s", l)
+			out.add(PlanOp, "  %s", l)
 		}
 	case len(p.Writes) == 1:
-		add(PlanHeading, "writes:")
+		out.add(PlanHeading, "writes:")
 	case len(p.Writes) > 1:
-		add(PlanHeading, "writes, in one transaction:")
+		out.add(PlanHeading, "writes, in one transaction:")
 	}
 	for i := range p.Writes {
 		w := &p.Writes[i]
-		add(PlanOp, "  %s", w.opText())
+		out.add(PlanOp, "  %s", w.opText())
 		if w.Op.Kind == OpSet || w.Op.Kind == OpDelete {
-			add(PlanOld, "    old %s", payloadText(w.Op.Path, w.Before.Data, limit))
+			out.add(PlanOld, "    old %s", payloadText(w.Op.Path, w.Before.Data, limit))
 		}
 		if w.Op.Kind == OpSet || w.Op.Kind == OpCreate {
-			add(PlanNew, "    new %s", payloadText(w.Op.Path, w.Op.Data, limit))
+			out.add(PlanNew, "    new %s", payloadText(w.Op.Path, w.Op.Data, limit))
 		}
 		if w.ACL != "" {
-			add(PlanFact, "    acl %s", w.ACL)
+			out.add(PlanFact, "    acl %s", w.ACL)
 		}
-	}
-	for _, l := range p.Warnings {
-		add(PlanWarning, "WARNING: %s", l)
-	}
-	if len(p.Expect) > 0 {
-		add(PlanHeading, "expected:")
-	}
-	for _, l := range p.Expect {
-		add(PlanFact, "  %s", l)
-	}
-	add(PlanHeading, "checked:")
-	for i := range p.Checks {
-		if c := &p.Checks[i]; c.OK {
-			add(PlanHolds, "  ok  %s: %s", c.What, c.Saw)
-		} else {
-			add(PlanFails, "  NO  %s", c.Saw)
-		}
-	}
-	for _, l := range p.Notes {
-		add(PlanFact, "  %s", l)
 	}
 	if p.Follow != "" {
-		add(PlanFact, "then kstate follows: %s", p.Follow)
+		out.add(PlanFact, "then kstate follows: %s", p.Follow)
 	}
 	return out
 }

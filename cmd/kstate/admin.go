@@ -10,7 +10,7 @@ func adminCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "admin",
 		Short: "Watch a live cluster, and change it after you confirm",
-		Long: `The lab's keys work here too: create, extend and delete topics, elect preferred leaders, reassign partitions; M moves the controller. kstate shows the exact write first (path, version, old and new content, cluster id), asks you to type the name, and follows the outcome. It writes nothing else.
+		Long: `The lab's keys work here too: create, extend and delete topics, elect preferred leaders, reassign partitions; M moves the controller. kstate first shows the outcome and the risks, and on tab the exact write. You confirm with y, or with the name if data can be lost. Then it follows the outcome. It writes nothing else.
 
 With --headless nobody can confirm, so nothing is written. Unclean elections and cancelling a reassignment need --bootstrap-server.`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,

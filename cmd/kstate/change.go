@@ -36,7 +36,7 @@ func changeFlags() flags {
 // changeDetail is the end of the help for these commands.
 const changeDetail = `
 
-kstate first prints the exact write: each path, the version that it must have, and the old and new content. To confirm, you type the name (--yes for scripts). Everything is written in one transaction, which fails if something has changed in the meantime. Then kstate follows the outcome until --timeout.
+kstate first prints the outcome and the risks, and then the exact write: each path, the version that it must have, and the old and new content. You confirm with y, or with the name if data can be lost (--yes for scripts). Everything is written in one transaction, which fails if something has changed in the meantime. Then kstate follows the outcome until --timeout.
 
 Exit codes: 0 done; 1 refused or failed; 2 partly done, or waiting until you do something, such as starting a broker; 3 not finished within --timeout, no permission, or the outcome is not known.`
 
@@ -177,6 +177,7 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 type change struct {
 	inv    *invocation
 	report changeReport
+	risk   model.Risk // of the plan
 }
 
 // run carries out a change and decides on the exit code.
@@ -210,6 +211,7 @@ func (c *change) run(ch *admin.Operation) error {
 // show prints the plan.
 func (c *change) show(p *model.Plan) error {
 	c.report.Plan, c.report.DryRun = planAsJSON(p), c.inv.has("dry-run")
+	c.risk = p.Risk
 	out := c.human()
 	if out == nil {
 		return nil
@@ -244,11 +246,12 @@ func (c *change) say(format string, args ...any) {
 
 // ask returns what the operator types. It also returns after Ctrl-C, although the read
 // itself can't be stopped.
-func (c *change) ask(name string) (string, error) {
+func (c *change) ask(word string) (string, error) {
 	if f, ok := c.inv.console.in.(*os.File); ok && !isTerminal(f) {
 		return "", c.inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
 	}
-	fmt.Fprintf(c.human(), "Type %s to write this. Anything else cancels: ", model.Printable(name))
+	// The plan's first lines may have scrolled away.
+	fmt.Fprintf(c.human(), "%s Type %s to write this. Anything else cancels: ", c.risk, model.Printable(word))
 	read, typed := make(chan string, 1), ""
 	go func() {
 		line, _ := bufio.NewReader(c.inv.console.in).ReadString('\n') // empty after an error

@@ -117,8 +117,8 @@ func (o *Observer) consent(c model.Consent) {
 		o.notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
 	case a.plan.Nothing != "":
 		o.notice(model.Warn, model.Printable("there is nothing to do: "+a.plan.Nothing))
-	case c.Typed != a.plan.Confirm:
-		o.notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Confirm)+" to confirm")
+	case !a.plan.Accepts(c.Typed):
+		o.notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Asks())+" to confirm")
 	default:
 		change := a.change
 		a.busy, a.change = "a change is being written", nil

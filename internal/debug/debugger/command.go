@@ -41,7 +41,7 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 	switch c := o.command.(type) {
 	case model.Pause:
 		if s.mode == seeking {
-			s.notice(model.Info, "no longer running until a step with: "+string(s.until)+"; press U to go on")
+			s.notice(model.Info, "no longer running until a step with: "+string(s.until))
 		}
 		if s.mode != paused {
 			s.pause(cmp.Or(c.Why, "paused on request"))

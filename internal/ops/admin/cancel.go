@@ -20,6 +20,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		subject = topics[0]
 	}
 	d := p.start("cancel the deletion of "+strings.Join(topics, ", "), subject)
+	d.plan.Risk = model.MayLoseData
 	for _, topic := range topics {
 		_, a, ok := d.existing(topic)
 		if !ok {

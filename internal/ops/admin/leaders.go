@@ -104,13 +104,16 @@ func (d *draft) toElect(s model.Strategy, topic string, partitions []int32, want
 	needed, stateless := d.preview(s, all)
 	needed = d.withoutUnfitLeaders(needed)
 	var failing []model.TopicPartition
+	var tally model.ElectionTally
 	for i := range needed {
+		tally[needed[i].Effect()]++
 		if needed[i].Error != model.ErrNone {
 			failing = append(failing, needed[i].TopicPartition)
 		}
 		list = append(list, needed[i].TopicPartition)
 		d.expect("%s: %s%s", needed[i].TopicPartition, outcome(&needed[i]), d.loss(&needed[i]))
 	}
+	d.plan.Outcome = tally.String()
 	if len(failing) > 0 {
 		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), model.FirstOf(failing, listed, ", "))
 	}

@@ -27,6 +27,8 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	d := p.begin("go back to ZooKeeper mode", "back")
 	if clean {
 		d.plan.What = "remove what an earlier migration left behind"
+	} else {
+		d.plan.Risk = model.MayLoseData // what was changed under KRaft may not be in ZooKeeper
 	}
 	controller, epoch, migration := d.get(model.ControllerPath), d.get(model.ControllerEpochPath), d.get(model.MigrationPath)
 	if d.err != nil {

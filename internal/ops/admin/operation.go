@@ -44,7 +44,7 @@ type RunOptions struct {
 	Show     func(*model.Plan) error                     // gets the plan before anything else happens
 	DryRun   bool                                        // only show the plan
 	AuditLog string                                      // see OpenAudit
-	Ask      func(name string) (typed string, err error) // asks the operator to type the name; nil to write without asking
+	Ask      func(word string) (typed string, err error) // asks the operator to type Plan.Asks; nil to write without asking
 	Wrote    func()                                      // is called when the change was written or accepted
 	Timeout  time.Duration                               // how long to follow the outcome; 0 for not at all
 	Tell     func(Progress)                              // gets each progress
@@ -71,12 +71,12 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		}
 	}
 	if opt.Ask != nil {
-		typed, err := opt.Ask(p.Confirm)
+		typed, err := opt.Ask(p.Asks())
 		if err != nil {
 			return nil, err
 		}
-		if strings.TrimSpace(typed) != p.Confirm {
-			return nil, fmt.Errorf("you did not type %s: nothing was written", p.Confirm)
+		if !p.Accepts(strings.TrimSpace(typed)) {
+			return nil, fmt.Errorf("you did not type %s: nothing was written", p.Asks())
 		}
 	}
 	return c.carryOut(&opt)

@@ -67,6 +67,11 @@ func (a *Administrator) preflight(p *Plan) error {
 	}
 	takeover.report()
 	describe(p, d, now.Snapshot(), end)
+	if len(d.Lost)+len(d.Erased)+len(d.Gone) > 0 {
+		p.Risk = model.MayLoseData
+	} else if p.Risk == model.Untested {
+		p.Risk = model.NoDataLoss
+	}
 	return nil
 }
 
@@ -197,6 +202,9 @@ func checkFailover(p *Plan, f *state.Snapshot, s *state.Cluster) error {
 		case slices.Contains(rules.HarmByNextController, kind):
 			harm = append(harm, x.Text)
 		}
+	}
+	if len(harm) > 0 {
+		p.Risk = model.MayLoseData
 	}
 	p.Warnings = append(p.Warnings, harm[:min(len(harm), namesShown)]...)
 	if more := len(harm) - namesShown; more > 0 {

@@ -29,6 +29,7 @@ func (p *Planner) AskElection(kind model.ElectionType, topic string, partitions 
 		what = "elect unclean leaders for topic " + topic
 	}
 	d := p.start(what, topic)
+	d.plan.Risk = model.MayLoseData
 	list, total := d.toElect(model.OfflineUncleanStrategy, topic, partitions, nil)
 	if d.refused() {
 		plan, err = d.done()

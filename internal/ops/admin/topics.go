@@ -327,7 +327,7 @@ func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
 // Kafka: AdminZkClient.deleteTopic.
 func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d := p.start("delete topic "+topic, topic)
-	d.plan.Topics = []string{topic}
+	d.plan.Topics, d.plan.Risk = []string{topic}, model.MayLoseData
 	z, _, ok := d.existing(topic)
 	if !ok {
 		return d.done()
