@@ -40,14 +40,6 @@ func (d *dashboard) healthCounts() []healthCount {
 	}, func(c healthCount) bool { return c.n == 0 })
 }
 
-// alsoDeleting accounts for the rest of OfflinePartition in the graph.
-func alsoDeleting(a *model.Attention, what string) string {
-	if a.OfflineDeleting == 0 {
-		return ""
-	}
-	return " + " + itoa(a.OfflineDeleting) + " " + what
-}
-
 // open lists what is counted.
 func (c healthCount) open(d *dashboard) tea.Cmd {
 	if c.view != nil {
@@ -98,14 +90,10 @@ func (d *dashboard) drawStrip(a area) {
 	case f.Attention.Unknown != "":
 		x, counts = a.put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil
 	case len(counts) == 0:
-		x = a.put(x, 0, faint, "0 offline"+alsoDeleting(f.Attention, "being deleted")+"  0 under-replicated  ")
+		x = a.put(x, 0, faint, "0 offline  0 under-replicated  ")
 		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
 			x = a.put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
 		}
-	}
-	if len(counts) > 0 && f.Attention.Offline > 0 { // it is the first
-		counts[0].text += alsoDeleting(f.Attention, "being deleted")
-		counts[0].short += alsoDeleting(f.Attention, "deleting")
 	}
 	over := x - keyGap - a.w
 	for _, c := range counts {
@@ -117,7 +105,7 @@ func (d *dashboard) drawStrip(a area) {
 			texts[i], over = c.short, over-len(c.text)+len(c.short)
 		}
 	}
-	for i, c := range d.healthCounts()[:len(counts)] {
+	for i, c := range counts {
 		end := a.put(x, 0, c.st, itoa(c.n)+" "+texts[i])
 		a.sub(x, 0, end-x, 1).onClick(c.open)
 		x = end + keyGap

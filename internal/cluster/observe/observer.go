@@ -252,9 +252,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		o.deletions.goes(o, ref.Topic, now)
 	}
 	if o.synced {
-		r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
-		r.Keep(o.tree.Znode(c.Path), z)
-		o.record(r)
+		o.record(model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}})
 	}
 	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
 	o.survey.Apply(z)

@@ -181,7 +181,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 	if n == 0 {
 		return nil, fmt.Errorf("%s has no records of that time", s.Name)
 	}
-	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.ReplayEnd{}})
+	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.Remarked{Text: "the replay ends here"}})
 	l.given, l.answers = p.given, p.answers
 	l.Frame.History, l.Frame.Settings, l.Remark = h.Snapshot(), p.settings, p.remark
 	if l.Frame.History.First > 0 {

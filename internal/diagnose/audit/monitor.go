@@ -161,10 +161,7 @@ func (m *Monitor) worthTrying() map[string]bool {
 }
 
 func (m *Monitor) attention(now int64, trying bool) *model.Attention {
-	list, unborn := rules.BehindPause(rules.Join(m.list, m.ofFrame))
-	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(list), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
-	a.Offline -= unborn
-	a.OfflineDeleting, a.MinISR = offlineDeleting(a.View), m.cluster.MinISRs()
+	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(rules.Join(m.list, m.ofFrame)), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
 	a.Brokers, a.Gaps = brokerReports(m.cluster), gaps(m.cluster.BrokerAnswers())
 	if blind := m.cluster.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
@@ -195,38 +192,8 @@ func (m *Monitor) attention(now int64, trying bool) *model.Attention {
 			c.Since = now
 		}
 	}
-	for i := range a.Concerns {
-		alignAges(&a.Concerns[i])
-	}
 	m.last = a
 	return a
-}
-
-func offlineDeleting(v *model.View) (n int) {
-	for name := range v.TopicsToBeDeleted.All() {
-		if t := v.Topic(name); t != nil {
-			n += t.PartitionCounts[model.OfflinePartition]
-		}
-	}
-	return n
-}
-
-// alignAges makes a cause at least as old as its effects. A broker that goes leaves no time in ZooKeeper, but
-// a partition that went offline with it does. Other effects may have had another cause before.
-func alignAges(cause *model.Concern) {
-	if rules.Kind(cause.Kind) == rules.ControllerPaused { // it only holds up what is there
-		return
-	}
-	for i := range cause.Effects {
-		if x := &cause.Effects[i]; cause.Earlier && rules.Kind(x.Kind) == rules.OfflinePartition {
-			cause.Since = min(cause.Since, x.Since)
-		}
-	}
-	for i := range cause.Effects {
-		if x := &cause.Effects[i]; x.Since < cause.Since {
-			x.Since, x.Earlier = cause.Since, true
-		}
-	}
 }
 
 // before is the same concern at the last look, or nil. It may have had another cause then.

@@ -171,13 +171,13 @@ var brokerRules = []Rule{
 		Many:  "brokers have no replicas, while others that have some are down",
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
-				if down := r.downBefore(id); len(down) > 0 {
+				if down := r.downBrokers(); len(down) > 0 {
 					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: did it come back with another id?", id, brokers(down), is(len(down)))
 				}
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			if down := c.downBefore(*f.Broker); len(down) == 1 {
+		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+			if down := c.downBrokers(); len(down) == 1 {
 				x.Resumes = advise(fmt.Sprintf("if it is the same machine, start it again with broker.id=%d", down[0]))
 			}
 		},
@@ -187,7 +187,7 @@ var brokerRules = []Rule{
 		Means: "a broker has no replicas", Many: "brokers have no replicas",
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
-				if len(r.downBefore(id)) == 0 {
+				if len(r.downBrokers()) == 0 {
 					r.add(ofBroker(id), "broker %d has no replicas: Kafka moves no existing partitions to it", id)
 				}
 			}
@@ -271,33 +271,6 @@ func (c *Checker) Unregistered() []int32 {
 // downBrokers have replicas, and no registration.
 func (c *Checker) downBrokers() []int32 {
 	return slices.DeleteFunc(c.Unregistered(), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
-}
-
-// downBefore lists the brokers that are down, and may have been when another one registered: only these can
-// have come back under its id. The controller rewrites a broker's partitions when it goes down, so
-// the oldest of their states tells when that was at the earliest.
-func (c *Checker) downBefore(newcomer int32) []int32 {
-	down := c.downBrokers()
-	if len(down) == 0 || c.facts.Created == nil {
-		return down
-	}
-	registered, earlier := c.facts.Created(model.BrokerIDPath(newcomer)), map[int32]bool{}
-	if registered <= 0 {
-		return down
-	}
-	for tp, p := range neededPartitions(c.view) {
-		for _, id := range p.Assignment.Replicas {
-			if slices.Contains(down, id) && !earlier[id] && !listedAsUp(p, id) {
-				earlier[id] = c.facts.Written(model.TopicPartitionStatePath(tp)) <= registered
-			}
-		}
-	}
-	return slices.DeleteFunc(down, func(id int32) bool { return !earlier[id] })
-}
-
-// listedAsUp tells that the controller has yet to rewrite a partition for a broker that has gone.
-func listedAsUp(p *model.Partition, id int32) bool {
-	return p.Leader() != model.NoLeader && slices.Contains(p.ISR(), id)
 }
 
 // idleBrokers are up and have no replicas, although there are topics.
