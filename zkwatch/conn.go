@@ -69,7 +69,7 @@ type Conn struct {
 	gaveUp  error // see GaveUp
 
 	states *inbox[State]
-	failed chan error // gets the error if the credentials are refused
+	failed chan error // gets the error if the credentials or the cluster are refused
 	done   chan struct{}
 }
 

@@ -45,6 +45,11 @@ type Options struct {
 	SetACL bool
 	// Gate decides which writes are allowed; nil means ReadOnly.
 	Gate *Gate
+	// ReadOnly refuses every write, whatever Gate is set to by those who are handed these options.
+	ReadOnly bool
+	// ClusterID, if set, is what /cluster/id must say. A server with another cluster is not used:
+	// Dial fails with a *WrongClusterError, and a Conn stays disconnected.
+	ClusterID string
 	// Dialer replaces TCP, for example for a server in the same process. TLS also works
 	// with it.
 	Dialer func(ctx context.Context, network, address string) (net.Conn, error)
@@ -188,7 +193,7 @@ func (o *Options) check() (Address, error) {
 	if o.Window < 1 || o.ReadRate < 0 {
 		return a, fmt.Errorf("the ZooKeeper window (%d) and read rate (%d) must be positive", o.Window, o.ReadRate)
 	}
-	if o.Gate == nil {
+	if o.Gate == nil || o.ReadOnly {
 		o.Gate = ReadOnly()
 	}
 	return a, nil

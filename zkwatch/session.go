@@ -308,6 +308,9 @@ func (s *session) preamble(l *link) []step {
 			}
 		}})
 	}
+	if s.c.opt.ClusterID != "" {
+		steps = append(steps, s.clusterIDStep(l))
+	}
 	s.mu.Lock()
 	zxid, chunks := s.lastZxid, s.watches.chunks(watchChunk)
 	s.mu.Unlock()

@@ -33,7 +33,7 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 	defer cancel()
 	conn, err := zkwatch.Dial(ctx, opt)
 	if err != nil {
-		return "", source.Unknown(err)
+		return "", source.DialError(err)
 	}
 	defer conn.Close()
 	defer func() {

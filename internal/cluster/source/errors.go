@@ -1,5 +1,11 @@
 package source
 
+import (
+	"errors"
+
+	"kstate/zkwatch"
+)
+
 // UnknownError means that there is no answer, for example because of a lost connection or a
 // missing permission.
 type UnknownError struct{ Err error }
@@ -10,3 +16,12 @@ func (e *UnknownError) Unwrap() error { return e.Err }
 
 // Unknown wraps an error in an UnknownError.
 func Unknown(err error) error { return &UnknownError{err} }
+
+// DialError is Unknown for an error of zkwatch.Dial, unless that has found another cluster: then it is known
+// what is wrong.
+func DialError(err error) error {
+	if _, wrong := errors.AsType[*zkwatch.WrongClusterError](err); wrong {
+		return err
+	}
+	return Unknown(err)
+}

@@ -267,7 +267,7 @@ func Dial(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	defer cancel()
 	conn, err := zkwatch.Dial(limited, opt)
 	if err != nil {
-		return nil, Unknown(err)
+		return nil, DialError(err)
 	}
 	if err := conn.RequireKafka(ctx); err != nil {
 		conn.Close()

@@ -1,0 +1,64 @@
+package zkwatch
+
+import (
+	"fmt"
+
+	"kstate/model"
+)
+
+// WrongClusterError says that a server does not have the cluster in Options.ClusterID.
+type WrongClusterError struct {
+	Server string // host:port, with the chroot
+	Want   string
+	Found  string // empty if there is no id
+}
+
+// Error names the server and both ids.
+func (e *WrongClusterError) Error() string {
+	if e.Found == "" {
+		return fmt.Sprintf("ZooKeeper %s does not have cluster %s: it has no %s", e.Server, e.Want, model.ClusterIDPath)
+	}
+	return fmt.Sprintf("ZooKeeper %s has cluster %s, not %s", e.Server, e.Found, e.Want)
+}
+
+// clusterIDStep keeps a link from becoming ready unless the server has the expected cluster. Each link
+// asks, because a name may lead to another ensemble after a reconnection.
+func (s *session) clusterIDStep(l *link) step {
+	return step{op: opGetData, body: func(e *encoder) {
+		e.str(model.JoinChroot(s.c.address.Chroot, model.ClusterIDPath))
+		e.bool(false)
+	}, done: func(a answer) {
+		if a.lost {
+			return
+		}
+		err := checkClusterID(a, l.server+s.c.address.Chroot, s.c.opt.ClusterID)
+		if err == nil {
+			return
+		}
+		if !failed(a.code) { // asking again would not help, so Dial ends at once
+			select {
+			case s.c.failed <- err:
+			default:
+			}
+		}
+		l.close(err)
+	}}
+}
+
+func checkClusterID(a answer, server, want string) error {
+	if a.code == model.CodeNoNode {
+		return &WrongClusterError{Server: server, Want: want}
+	}
+	if a.code != model.CodeOK {
+		return fmt.Errorf("cannot verify that ZooKeeper %s has cluster %s: get %s: %s", server, want, model.ClusterIDPath, a.code)
+	}
+	d := decoder{b: a.body}
+	found, err := model.DecodeClusterID(model.ClusterIDPath, d.buffer())
+	switch {
+	case err != nil:
+		return fmt.Errorf("cannot verify that ZooKeeper %s has cluster %s: %w", server, want, err)
+	case found != want:
+		return &WrongClusterError{Server: server, Want: want, Found: found}
+	}
+	return nil
+}
