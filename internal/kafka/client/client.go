@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -50,14 +51,23 @@ func (e *Refusal) Error() string {
 // New makes a client for the cluster to which these host:port names belong. It
 // connects at the first request.
 func New(bootstrap []string, how security.Channel) (*Client, error) {
+	return newClient(bootstrap, how, how.Dial)
+}
+
+// NewReadOnly is New for a client whose connections let only reading requests pass.
+func NewReadOnly(bootstrap []string, how security.Channel) (*Client, error) {
+	return newClient(bootstrap, how, gated(how.Dial, new(atomic.Int64)))
+}
+
+func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client, error) {
 	// Older brokers know ElectLeaders without a type, which means preferred.
 	oldest := new(kversion.Versions)
 	oldest.SetMaxKeyVersion(kmsg.ElectLeaders.Int16(), minElectLeaders)
-	cl, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.ClientID("kstate"), kgo.MinVersions(oldest),
+	cl, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.ClientID("kstate"), kgo.MinVersions(oldest), kgo.DisableClientMetrics(),
 		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
 			ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 			defer cancel()
-			return how.Dial(ctx, address)
+			return dial(ctx, address)
 		}))
 	if err != nil {
 		return nil, fmt.Errorf("make a Kafka client for %v: %w", bootstrap, err)

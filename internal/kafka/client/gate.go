@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"encoding/binary"
 	"fmt"
 	"net"
@@ -23,6 +24,19 @@ type NotReadingError struct{ Request kmsg.Key }
 
 func (e *NotReadingError) Error() string {
 	return fmt.Sprintf("%s was not sent: it could change the cluster, and this connection only reads", e.Request.Name())
+}
+
+type dialFunc func(ctx context.Context, address string) (net.Conn, error)
+
+// gated puts the gate on each connection that dial opens, and counts their bytes in traffic.
+func gated(dial dialFunc, traffic *atomic.Int64) dialFunc {
+	return func(ctx context.Context, address string) (net.Conn, error) {
+		conn, err := dial(ctx, address)
+		if err != nil {
+			return nil, err
+		}
+		return gatedConn{conn, traffic}, nil
+	}
 }
 
 // gatedConn lets only reading requests through, also those that franz-go sends by itself.

@@ -3,6 +3,7 @@ package client
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -30,5 +31,22 @@ func TestANodeOnlyReads(t *testing.T) {
 	}
 	if _, err := n.Request(t.Context(), kmsg.NewPtrMetadataRequest()); err != nil || n.Traffic() == 0 {
 		t.Errorf("a read: %v, %d bytes", err, n.Traffic())
+	}
+}
+
+func TestAReadOnlyClientSendsNoChange(t *testing.T) {
+	b := &scriptedBroker{script: []model.KafkaError{model.ErrNone}}
+	open := b.client(t)
+	c, err := NewReadOnly(open.bootstrap, open.how)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if _, err := c.ClusterID(t.Context()); err != nil {
+		t.Errorf("a read: %v", err)
+	}
+	_, err = c.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("t", 0)}, time.Minute)
+	if _, stopped := errors.AsType[*NotReadingError](err); !stopped || b.changes.Load() != 0 {
+		t.Errorf("%v; %d changes have reached the broker", err, b.changes.Load())
 	}
 }

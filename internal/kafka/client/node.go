@@ -36,11 +36,7 @@ func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*
 		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
 			ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 			defer cancel()
-			conn, err := how.Dial(ctx, address)
-			if err != nil {
-				return nil, err
-			}
-			return gatedConn{conn, &n.traffic}, nil
+			return gated(how.Dial, &n.traffic)(ctx, address)
 		}))
 	if err != nil {
 		return nil, fmt.Errorf("make a Kafka client for %s: %w", address, err)
