@@ -391,6 +391,7 @@ type Frame struct {
 	Mode        Mode
 	ReadOnly    bool
 	Source      string      // the cluster's name: ZooKeeper's address with the chroot, a file, or that of a copy
+	Context     string      // the name under which the operator has saved this cluster; may be empty
 	ForkOf      *ForkOrigin // nil unless this lab is a copy
 	Address     string      // of ZooKeeper, for commands; empty if that is Source
 	Now         int64       // ms since 1970

@@ -8,6 +8,7 @@ type Plan struct {
 	Number    uint64 // counts the plans of one run; a Consent names it
 	What      string // in a few words: create topic orders
 	Source    string // the cluster, as the operator named it
+	Context   string // the name under which the operator has saved it; may be empty
 	ClusterID string // from /cluster/id; empty if it cannot be read
 	Confirm   string // what the operator has to type to agree; see Accepts
 	Outcome   string // what will happen, in a sentence; empty if What says it

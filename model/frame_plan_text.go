@@ -42,7 +42,11 @@ func (p *Plan) Text(limit int) []PlanText { return append(p.Summary(), p.Details
 func (p *Plan) Summary() []PlanText {
 	var out planLines
 	out.add(PlanTitle, "%s", p.What)
-	out.add(PlanFact, "on cluster %s at %s", cmp.Or(p.ClusterID, "with unknown id"), p.Source)
+	if id := cmp.Or(p.ClusterID, "with unknown id"); p.Context != "" {
+		out.add(PlanFact, "on %s: cluster %s at %s", p.Context, id, p.Source)
+	} else {
+		out.add(PlanFact, "on cluster %s at %s", id, p.Source)
+	}
 	switch {
 	case p.Refused() != "":
 		for _, c := range p.Checks {

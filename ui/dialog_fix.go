@@ -189,6 +189,9 @@ func clusterFlags(f *model.Frame) string {
 	if f.Mode.Replays() {
 		return " --zookeeper ..."
 	}
+	if f.Context != "" {
+		return " --context " + f.Context
+	}
 	return " --zookeeper " + cmp.Or(f.Address, f.Source)
 }
 

@@ -18,6 +18,9 @@ func (d *dashboard) drawStatus(a area) {
 		mode = model.ReplayMode
 	}
 	x := a.put(0, 0, badge, " "+strings.ToUpper(string(mode))+" ")
+	if f.Context != "" {
+		x = a.put(x, 0, strong, " "+clean(f.Context)+" ")
+	}
 	if f.ReadOnly && !mode.Replays() {
 		x = a.put(x, 0, alarm, " READ-ONLY ")
 	}

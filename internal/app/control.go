@@ -34,6 +34,7 @@ const noFaults = "to inject faults into a live cluster, start kstate control wit
 // ControlOptions says which cluster kstate controls, and how.
 type ControlOptions struct {
 	ZooKeeper      zkwatch.Options // how to connect; Gate is set here
+	Context        string          // see model.Frame
 	Settings       *config.Controller
 	Listeners      []env.Listener  // where brokers and clients reach the controller
 	Rules          *security.Rules // who may do what; nil to use the authorizer from Settings
@@ -159,7 +160,7 @@ func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debu
 	cfg := c.opt.Settings.Engine
 	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers, cfg.TakeOver = c.id, c.brokerConfig, &self, true, c.opt.TakeOver
 	eng := engine.New(cfg)
-	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, eng, cancel}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers,
+	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, eng, cancel}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
 	if c.opt.AllowFaults {
 		options.NoFaults = ""

@@ -23,6 +23,7 @@ import (
 type ObserveOptions struct {
 	Conn           *zkwatch.Conn
 	Source         string                // the name of the cluster on the screen
+	Context        string                // see model.Frame
 	Admin          observe.Administrator // makes changes in admin mode; nil if there may be none
 	Brokers        *client.Client        // asked during a migration; may be nil
 	Poller         *analysis.Poller      // asks the brokers for the screen; may be nil
@@ -52,7 +53,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
 	if w != nil {
 		options.Journal = w.Shown
 		options.Recorded = append(options.Recorded, w.Seen)

@@ -32,9 +32,10 @@ const (
 
 // Options of an Observer. Conn, Source and Config are required.
 type Options struct {
-	Conn   *zkwatch.Conn
-	Source string // the cluster, as the operator named it
-	Config state.Config
+	Conn    *zkwatch.Conn
+	Source  string // the cluster, as the operator named it
+	Context string // see model.Frame
+	Config  state.Config
 	// HistoryBytes is the memory for looking back. With 0, the history has no moments.
 	HistoryBytes int64
 	// Recorded get every record, in order, from the loop: changes of the tree, and what
@@ -383,7 +384,7 @@ func (o *Observer) frame() model.Frame {
 	if o.brokers == nil {
 		o.brokers = o.survey.Brokers()
 	}
-	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Now: time.Now().UnixMilli(), Run: model.Running,
+	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Context: o.opt.Context, Now: time.Now().UnixMilli(), Run: model.Running,
 		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.survey.Freeze(), Brokers: o.brokers,
 		History: o.history.Snapshot(), Notices: o.notices,
 		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome}

@@ -53,7 +53,7 @@ func (s *Session) frame() model.Frame {
 	e := s.opt.Engine
 	v := e.View()
 	channels, alert := s.channels()
-	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, ForkOf: s.opt.ForkOf, Address: s.opt.Address, Now: s.opt.Clock(),
+	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Context: s.opt.Context, ForkOf: s.opt.ForkOf, Address: s.opt.Address, Now: s.opt.Clock(),
 		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		StepZnodes: s.stepZnodes, Notices: s.notices}

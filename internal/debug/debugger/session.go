@@ -19,6 +19,7 @@ type Options struct {
 	Env     Environment // a Lab, if the operator can do something to the cluster
 	Mode    model.Mode
 	Source  string            // the cluster's name on the screen
+	Context string            // see model.Frame
 	ForkOf  *model.ForkOrigin // see model.Frame
 	Address string            // see model.Frame
 

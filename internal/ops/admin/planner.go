@@ -28,6 +28,7 @@ type Source interface {
 type Settings struct {
 	Broker   *config.Broker // as far as the operator has given them
 	Identity bool           // the session has authenticated to ZooKeeper
+	Context  string         // see model.Plan
 }
 
 // Planner makes plans from what a Source answers.
@@ -104,7 +105,7 @@ func (p *Planner) start(what, subject string) *draft {
 // begin is start for a change that a cluster with a KRaft controller needs, too.
 func (p *Planner) begin(what, subject string) *draft {
 	d := &draft{p: p, plan: &Plan{}}
-	d.plan.Number, d.plan.What, d.plan.Source = p.made.Add(1), what, p.Name
+	d.plan.Number, d.plan.What, d.plan.Source, d.plan.Context = p.made.Add(1), what, p.Name, p.Settings.Context
 	if z := d.get(model.ClusterIDPath); !z.Missing {
 		if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
 			d.plan.ClusterID = id
