@@ -128,3 +128,13 @@ func TestNaturalOrder(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestACommandInASentenceIsNotBroken(t *testing.T) {
+	const command = "kstate why broker 3 --ask-brokers"
+	for width := 40; width < 70; width++ {
+		got := printed(&Terminal{Width: width}, func(p *Printer) { p.Line(Plain.Of("Broker 3 does not answer. See: " + command + ", and start it")) })
+		if !strings.Contains(got, command) {
+			t.Errorf("in %d columns:\n%s", width, got)
+		}
+	}
+}

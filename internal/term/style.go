@@ -23,7 +23,7 @@ const (
 	Good
 	Warn
 	Bad
-	Removed // data that a change replaces
+	Removed // what is down or gone, or replaced by a change
 	// Command is for a shell. On a terminal it gets a line of its own, which is never broken, so that it
 	// can be copied.
 	Command
@@ -41,6 +41,15 @@ func (s Style) Of(text string) Span { return Span{s, text} }
 
 // Sprintf is a formatted text in this style.
 func (s Style) Sprintf(format string, args ...any) Span { return Span{s, fmt.Sprintf(format, args...)} }
+
+// Each is one span for each text.
+func (s Style) Each(texts ...string) []Span {
+	out := make([]Span, len(texts))
+	for i, text := range texts {
+		out[i] = s.Of(text)
+	}
+	return out
+}
 
 // StyleOf is the style of a severity.
 func StyleOf(s model.Severity) Style {

@@ -16,11 +16,7 @@ type Table struct {
 func NewTable(titles ...string) *Table {
 	t := &Table{}
 	if len(titles) > 0 {
-		head := make([]Span, len(titles))
-		for i, title := range titles {
-			head[i] = Faint.Of(title)
-		}
-		t.Row(head...)
+		t.Row(Faint.Each(titles...)...)
 	}
 	return t
 }

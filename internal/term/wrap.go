@@ -18,7 +18,7 @@ func (p *Printer) wrap(lead, text []Span, indent int) {
 	}
 	w.width = p.terminal.Width
 	w.indent = min(indent, w.width-min(leastRoom, w.width/2+1))
-	for _, word := range wordsOf(text) {
+	for _, word := range keepCommands(wordsOf(text), w.width-w.indent) {
 		w.add(word)
 	}
 	w.end()
@@ -63,6 +63,33 @@ func wordsOf(text []Span) (out []word) {
 	return out
 }
 
+// keepCommands joins the words of a command that stands within a sentence, so that no row ends in the
+// middle of it. Where it ends is not known, so a word too many may be joined, but none beyond room.
+func keepCommands(words []word, room int) (out []word) {
+	const arguments = 3 // as in kstate why topic orders
+	left := 0           // words that may still belong to the command
+	for _, x := range words {
+		text := x.parts[len(x.parts)-1].Text
+		isFlag := strings.HasPrefix(text, "--")
+		if last := len(out) - 1; (left > 1 || left == 1 && isFlag) && !x.isCommand() && widthOf(out[last].parts)+len(x.gap.Text)+widthOf(x.parts) <= room {
+			out[last].parts = slices.Concat(out[last].parts, []Span{x.gap}, x.parts)
+		} else {
+			out, left = append(out, x), 0
+		}
+		switch {
+		case x.isCommand() || strings.ContainsAny(text[len(text)-1:], ".,;:)"):
+			left = 0
+		case strings.TrimPrefix(text, "(") == "kstate":
+			left = arguments + 1
+		case left > 0 && isFlag:
+			left = 2 // its value
+		case left > 0:
+			left--
+		}
+	}
+	return out
+}
+
 // wrapper fills one row after the other.
 type wrapper struct {
 	p             *Printer
@@ -77,7 +104,8 @@ func (w *wrapper) add(x word) {
 	needs := widthOf(x.parts)
 	fits := w.used+len(x.gap.Text)+needs <= w.width
 	switch {
-	case w.closed, w.begun && x.isCommand(), !fits && (w.begun || w.used > w.indent) && w.indent+needs <= w.width:
+	case x.isCommand() && !w.begun && !w.closed:
+	case w.closed, x.isCommand(), !fits && (w.begun || w.used > w.indent) && w.indent+needs <= w.width:
 		w.next()
 	case !fits && w.used+len(x.gap.Text) >= w.width:
 		w.next()
