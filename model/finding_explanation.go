@@ -52,6 +52,8 @@ type Cause struct {
 	Evidence  []Evidence `json:"evidence"`
 	Resumes   []Advice   `json:"resumes"` // what to do; any one of them is enough
 	Fix       []Remedy   `json:"fix"`     // those that were tried on a copy, and help
+	// Implied tells that the answer says it already, so that a text leaves it out.
+	Implied bool `json:"-"`
 }
 
 // Advice is something that may help. In JSON it is only the words.
@@ -132,6 +134,15 @@ type ExplanationLine struct {
 	Kind   LineKind
 	Text   string
 	Indent int
+	Parts  *LineParts // nil for a line that is only a sentence
+}
+
+// LineParts is what a line was made of, for those who lay it out themselves.
+type LineParts struct {
+	Remedy []RemedyPart // of a ResumesLine, behind its label, which is Indent bytes long
+	Cells  []string     // of a row of a table, or its titles
+	Down   bool         // the row is about a broker that is down
+	More   int          // how many entries of a list are left out
 }
 
 // Lines is the explanation as text, not wrapped: the answer, what to do, and what
@@ -140,10 +151,11 @@ type ExplanationLine struct {
 func (e *Explanation) Lines(max int) []ExplanationLine {
 	l := &explanationLines{max: max, said: map[string]bool{}, flags: cmp.Or(e.Flags, " --zookeeper ...")}
 	l.add(AnswerLine, 2, e.Answer)
-	for i := range l.shown(len(e.Causes)) {
-		l.cause(&e.Causes[i], i == 0 && endsWith(e.Answer, e.Causes[i].Subject))
+	causes := slices.DeleteFunc(slices.Clone(e.Causes), func(c Cause) bool { return c.Implied })
+	for i := range l.shown(len(causes)) {
+		l.cause(&causes[i], i == 0 && endsWith(e.Answer, causes[i].Subject))
 	}
-	l.more(len(e.Causes))
+	l.more(len(causes))
 	l.replicas(e.Replicas)
 	l.balance(e.Balance, e.BalancingOff)
 	var facts []string
@@ -172,7 +184,11 @@ type explanationLines struct {
 }
 
 func (l *explanationLines) add(k LineKind, indent int, text string) {
-	l.out = append(l.out, ExplanationLine{k, text, indent})
+	l.out = append(l.out, ExplanationLine{Kind: k, Text: text, Indent: indent})
+}
+
+func (l *explanationLines) remedy(label string, r *Remedy) {
+	l.out = append(l.out, ExplanationLine{ResumesLine, label + r.Text(l.flags), len(label), &LineParts{Remedy: r.Parts(l.flags)}})
 }
 
 func (l *explanationLines) shown(n int) int {
@@ -184,7 +200,7 @@ func (l *explanationLines) shown(n int) int {
 
 func (l *explanationLines) more(n int) {
 	if left := n - l.shown(n); left > 0 {
-		l.add(HeadingLine, 2, "  ... and "+strconv.Itoa(left)+" more")
+		l.out = append(l.out, ExplanationLine{HeadingLine, "  ... and " + strconv.Itoa(left) + " more", 2, &LineParts{More: left}})
 	}
 }
 
@@ -239,10 +255,10 @@ func (l *explanationLines) advice(list []Advice) {
 		if a.Label() == last {
 			lead = "   or: "
 		}
-		l.add(ResumesLine, 7, lead+a.Text(l.flags))
+		l.remedy(lead, &a.Remedy)
 		l.said[a.Do], last = true, a.Label()
 		if other := a.Else; other != nil && !l.said[other.Do] {
-			l.add(ResumesLine, 7, " else: "+other.Text(l.flags))
+			l.remedy(" else: ", other)
 			l.said[other.Do] = true
 		}
 	}
@@ -267,7 +283,7 @@ func (l *explanationLines) replicas(list []ReplicaVerdict) {
 	if len(list) == 0 {
 		return
 	}
-	rows := [][]string{{"broker", "up", "stopping", "log dir", "in sync", "can lead", "if unclean", "state", ""}}
+	rows := []LineParts{{Cells: []string{"broker", "up", "stopping", "log dir", "in sync", "can lead", "if unclean", "state", ""}}}
 	for i := range l.shown(len(list)) {
 		r := &list[i]
 		dir := "unknown"
@@ -277,7 +293,8 @@ func (l *explanationLines) replicas(list []ReplicaVerdict) {
 				dir = "failed"
 			}
 		}
-		rows = append(rows, []string{itoa(r.Broker), yes(&r.Live), yes(r.ShuttingDown), dir, yes(&r.InISR), yes(&r.Clean), yes(&r.Unclean), r.State, r.role()})
+		rows = append(rows, LineParts{Down: !r.Live,
+			Cells: []string{itoa(r.Broker), yes(&r.Live), yes(r.ShuttingDown), dir, yes(&r.InISR), yes(&r.Clean), yes(&r.Unclean), r.State, r.role()}})
 	}
 	l.table(rows)
 	l.more(len(list))
@@ -310,7 +327,7 @@ func (l *explanationLines) balance(list []BrokerBalance, off bool) {
 	if len(list) == 0 {
 		return
 	}
-	rows := [][]string{{"broker", "up", "leads", "preferred for", "led by others", "share", "balancer"}}
+	rows := []LineParts{{Cells: []string{"broker", "up", "leads", "preferred for", "led by others", "share", "balancer"}}}
 	for i := range l.shown(len(list)) {
 		b := &list[i]
 		acts := "does nothing"
@@ -324,31 +341,31 @@ func (l *explanationLines) balance(list []BrokerBalance, off bool) {
 		if b.Unknown {
 			live = nil
 		}
-		rows = append(rows, []string{itoa(b.Broker), yes(live), strconv.Itoa(b.Leads), strconv.Itoa(b.Preferring), strconv.Itoa(b.Elsewhere),
-			strconv.FormatFloat(b.Percent, 'f', 1, 64) + "%", acts})
+		rows = append(rows, LineParts{Down: !b.Live && !b.Unknown, Cells: []string{itoa(b.Broker), yes(live), strconv.Itoa(b.Leads), strconv.Itoa(b.Preferring),
+			strconv.Itoa(b.Elsewhere), strconv.FormatFloat(b.Percent, 'f', 1, 64) + "%", acts}})
 	}
 	l.table(rows)
 	l.more(len(list))
 }
 
-func (l *explanationLines) table(rows [][]string) {
-	widths := make([]int, len(rows[0]))
+func (l *explanationLines) table(rows []LineParts) {
+	widths := make([]int, len(rows[0].Cells))
 	for _, row := range rows {
-		for i, cell := range row {
+		for i, cell := range row.Cells {
 			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
 		}
 	}
 	l.add(BlankLine, 0, "")
 	for y, row := range rows {
 		var b strings.Builder
-		for i, cell := range row {
+		for i, cell := range row.Cells {
 			b.WriteString("  " + cell + strings.Repeat(" ", widths[i]-utf8.RuneCountInString(cell)))
 		}
 		kind := TableLine
 		if y == 0 {
 			kind = HeadingLine
 		}
-		l.add(kind, 2, strings.TrimRight(b.String(), " "))
+		l.out = append(l.out, ExplanationLine{kind, strings.TrimRight(b.String(), " "), 2, &rows[y]})
 	}
 }
 

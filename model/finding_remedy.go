@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -80,31 +81,66 @@ func (r *Remedy) Actions() []Action {
 // Text says how to do it, and what it costs. flags name the cluster, for the commands.
 func (r *Remedy) Text(flags string) string {
 	var text strings.Builder
-	if r.If != "" {
-		text.WriteString(r.If + ", ")
-	}
-	var parts []string
-	then := ", then "
-	for _, a := range r.Actions() {
-		if a.Command != "" {
-			a.Do, then = a.Do+": "+a.CommandLine(flags), "; then "
-		}
-		parts = append(parts, a.Do)
-	}
-	text.WriteString(strings.Join(parts, then))
-	switch {
-	case r.Price != "":
-		text.WriteString("; " + r.Price)
-	case len(r.Loses) > 0:
-		text.WriteString("; records are lost: " + strings.Join(r.Loses, ", "))
-		if r.More > 0 {
-			fmt.Fprintf(&text, " and %d more", r.More)
-		}
-	}
-	if r.Caveat != "" {
-		text.WriteString("; " + r.Caveat)
+	for _, part := range r.Parts(flags) {
+		text.WriteString(part.Text)
 	}
 	return Printable(text.String())
+}
+
+// RemedyPart is a piece of a remedy's text.
+type RemedyPart struct {
+	Kind RemedyPartKind
+	Text string
+}
+
+// RemedyPartKind tells what a piece of a remedy's text is, so that it can be set off.
+type RemedyPartKind uint8
+
+// The kinds of pieces.
+const (
+	RemedyWords   RemedyPartKind = iota
+	RemedyCommand                // for a shell
+	RemedyPrice                  // the harm that it does
+)
+
+// Parts is Text in pieces, which are not escaped yet.
+func (r *Remedy) Parts(flags string) (out []RemedyPart) {
+	add := func(k RemedyPartKind, text string) { out = append(out, RemedyPart{k, text}) }
+	if r.If != "" {
+		add(RemedyWords, r.If+", ")
+	}
+	actions, then := r.Actions(), ", then "
+	if slices.ContainsFunc(actions, func(a Action) bool { return a.Command != "" }) {
+		then = "; then "
+	}
+	for i, a := range actions {
+		if i > 0 {
+			add(RemedyWords, then)
+		}
+		if add(RemedyWords, a.Do); a.Command != "" {
+			add(RemedyWords, ": ")
+			add(RemedyCommand, a.CommandLine(flags))
+		}
+	}
+	if price := r.priceText(); price != "" {
+		add(RemedyWords, "; ")
+		add(RemedyPrice, price)
+	}
+	if r.Caveat != "" {
+		add(RemedyWords, "; "+r.Caveat)
+	}
+	return out
+}
+
+func (r *Remedy) priceText() string {
+	if r.Price != "" || len(r.Loses) == 0 {
+		return r.Price
+	}
+	text := "records are lost: " + strings.Join(r.Loses, ", ")
+	if r.More > 0 {
+		text += fmt.Sprintf(" and %d more", r.More)
+	}
+	return text
 }
 
 var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)

@@ -3,40 +3,78 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"io"
+	"slices"
 
+	"kstate/internal/term"
 	"kstate/model"
 )
 
 // FewLines is how many findings of a kind get a line each. More of them share one.
 const FewLines = 3
 
-// NameSubjects lists the subjects of findings that share a line. names is how many it names (0: all).
+// NameSubjects lists the subjects of findings that share a line, in natural order. names is how many
+// it names (0: all).
 func NameSubjects(subjects []string, names int) string {
+	if !slices.IsSortedFunc(subjects, term.NaturalOrder) {
+		subjects = slices.SortedFunc(slices.Values(subjects), term.NaturalOrder)
+	}
 	return model.Printable(model.FirstOf(subjects, cmp.Or(names, len(subjects)), ", "))
 }
 
-// Block is findings that belong together, as audit and migrate check print them. Its texts must be
-// printable already.
+// Block is findings that belong together, as audit and migrate check print them.
 type Block struct {
-	Severity string
-	Cause    string   // what the lines follow from; may be empty
-	Lines    []string // the findings
-	Notes    []string // what they mean, and what to do
+	Severity model.Severity // the worst of all
+	Cause    []term.Span    // what the lines follow from; may be nil
+	Lines    []BlockLine    // the findings
+	Notes    []BlockNote    // what they mean, and what to do
 }
 
-// Print writes the block. Every finding without a cause begins with the severity, so that grep finds it.
-func (b *Block) Print(w io.Writer) {
-	const indent = "         "
-	head := fmt.Sprintf("%-*s", len(indent), b.Severity)
-	if b.Cause != "" {
-		fmt.Fprintln(w, head+b.Cause)
-		head = indent + "  "
+// BlockLine is one finding, or several of a kind.
+type BlockLine struct {
+	Severity model.Severity
+	Text     []term.Span
+}
+
+// BlockNote is a text behind a label such as "Fix: ", which may be empty.
+type BlockNote struct {
+	Label string
+	Text  []term.Span
+}
+
+// Print prints the block. On a terminal each finding begins with the sign of its severity. Elsewhere each
+// without a cause begins with the severity itself, so that grep finds it.
+func (b *Block) Print(p *term.Printer) {
+	indent, head := "         ", term.Plain.Sprintf("%-9s", b.Severity)
+	if p.OnTerminal() {
+		indent, head = "  ", p.Sign(term.StyleOf(b.Severity))
+	}
+	if b.Cause != nil {
+		p.Item(head, b.Cause...)
 	}
 	for _, line := range b.Lines {
-		fmt.Fprintln(w, head+line)
+		label := head
+		if b.Cause != nil {
+			label = p.Sign(term.StyleOf(line.Severity))
+			label.Text = indent + cmp.Or(label.Text, "  ")
+		}
+		p.Item(label, line.Text...)
 	}
 	for _, note := range b.Notes {
-		fmt.Fprintln(w, indent+note)
+		p.Item(term.Good.Of(indent+note.Label), note.Text...)
 	}
+}
+
+// PrintNamesCut ends a text in which not all subjects were named.
+func PrintNamesCut(p *term.Printer, names int) {
+	p.Line(term.Faint.Of(fmt.Sprintf("Each list names only the first %d: %s.", names, term.ShowsAll)))
+}
+
+// remedySpans sets off a remedy's commands and its price.
+func remedySpans(parts []model.RemedyPart) []term.Span {
+	styles := [...]term.Style{model.RemedyWords: term.Plain, model.RemedyCommand: term.Command, model.RemedyPrice: term.Bad}
+	out := make([]term.Span, len(parts))
+	for i, part := range parts {
+		out[i] = styles[part.Kind].Of(part.Text)
+	}
+	return out
 }

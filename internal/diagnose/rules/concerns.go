@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -66,9 +65,8 @@ func (b bundle) concern() model.Concern {
 	if first.Severity != b.rule.Severity { // those of the usual one have a line of their own
 		c.Key += " " + string(first.Severity)
 	}
-	c.Headline = model.Printable(cmp.Or(first.Headline, first.Text))
+	c.Headline = b.headline()
 	if len(b.same) > 1 {
-		c.Headline = fmt.Sprintf("%d %s", len(b.same), b.rule.Many)
 		c.Label = cmp.Or(b.rule.Label, b.rule.Many)
 		c.First = model.Printable(first.Text)
 	}

@@ -1,15 +1,16 @@
 package rules
 
 import (
-	"bufio"
 	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -76,65 +77,89 @@ func Size(s *state.Cluster) string {
 	for _, n := range s.View().PartitionCounts {
 		partitions += n
 	}
-	return fmt.Sprintf("%s, %s, %s", model.Plural(len(s.View().Brokers()), "broker"), model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
+	up, down := len(s.View().Brokers()), 0
+	for _, b := range s.Brokers() {
+		if b.State == model.BrokerDead {
+			down++
+		}
+	}
+	brokers := model.Plural(up+down, "broker")
+	if down > 0 {
+		brokers = fmt.Sprintf("%d of %s", up, brokers)
+	}
+	return fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
 }
 
 // WriteFindings writes findings as text, worst first. What follows from a cause is below it.
 // names is how many subjects are named on a line (0: all). flags are those that name the
 // cluster, for commands.
 func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, flags string) error {
-	out := bufio.NewWriter(w)
-	fmt.Fprintln(out, Size(s))
+	out := term.NewPrinter(w)
+	all := paragraphs(list)
+	if summary, _ := Summary(list, model.SeverityWarning); out.OnTerminal() && len(all) > 1 && summary != "" {
+		style := term.StyleOf(all[0].severity)
+		out.Verdict(style, style.Of(summary))
+	}
+	out.Line(term.Plain.Of(Size(s)))
 	if assumed := s.Assumed(); assumed != "" {
-		fmt.Fprintln(out, "Assuming that "+assumed+".")
+		out.Line(term.Faint.Of("Assuming that " + assumed + "."))
 	}
-	for _, p := range paragraphs(list) {
-		p.block(names, flags).Print(out)
+	cut := false
+	for _, p := range all {
+		if out.OnTerminal() {
+			out.Line()
+		}
+		bundles := p.bundles(FewLines)
+		p.block(bundles, names, flags).Print(out)
+		cut = cut || names > 0 && slices.ContainsFunc(bundles, func(b bundle) bool { return len(b.same) > names })
 	}
-	writeVerdict(out, s.BrokerAnswers(), len(list) == 0)
+	answers := s.BrokerAnswers()
+	switch {
+	case len(list) == 0 && answers.Asked():
+		out.Verdict(term.Good, term.Good.Of("Nothing is wrong in ZooKeeper, or in what the brokers say."))
+	case len(list) == 0:
+		out.Verdict(term.Good, term.Good.Of("ZooKeeper shows nothing wrong"), term.Plain.Of("; "+state.NotAsked+"."))
+	case !answers.Asked():
+		out.Line()
+		out.Line(term.Faint.Of(sentence(state.NotAsked) + "."))
+	}
+	for _, line := range answers.NotKnown() {
+		out.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
+	}
+	if cut {
+		PrintNamesCut(out, names)
+	}
 	return out.Flush()
 }
 
-// writeVerdict ends an audit with what was looked at, and what not.
-func writeVerdict(out io.Writer, answers state.BrokerAnswers, nothingFound bool) {
-	switch {
-	case nothingFound && answers.Asked():
-		fmt.Fprintln(out, "Nothing is wrong in ZooKeeper, or in what the brokers say.")
-	case nothingFound:
-		fmt.Fprintln(out, "ZooKeeper shows nothing wrong; "+state.NotAsked+".")
-	case !answers.Asked():
-		fmt.Fprintln(out, "\n"+sentence(state.NotAsked)+".")
-	}
-	for _, line := range answers.NotKnown() {
-		fmt.Fprintln(out, "Not known: "+model.Printable(line)+".")
-	}
-}
-
 // block words a paragraph, with its remedies.
-func (p *paragraph) block(names int, flags string) *Block {
-	out := &Block{Severity: string(p.severity)}
+func (p *paragraph) block(bundles []bundle, names int, flags string) *Block {
+	out := &Block{Severity: p.severity}
+	headline := term.Strong
 	if p.cause != nil {
-		out.Cause = model.Printable(p.cause.Text) + sinceText(p.cause.Since)
+		out.Cause, headline = bundle{[]*model.Finding{p.cause}, Of(p.cause)}.spans(headline, names), term.Plain
 	}
-	for _, b := range p.bundles(FewLines) {
-		out.Lines = append(out.Lines, b.text(names)+sinceText(b.since()))
+	for _, b := range bundles {
+		out.Lines = append(out.Lines, BlockLine{b.severity(), b.spans(headline, names)})
 	}
+	slices.SortStableFunc(out.Lines, func(x, y BlockLine) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) })
+	note := func(label string, text ...term.Span) { out.Notes = append(out.Notes, BlockNote{label, text}) }
 	fixes, more := p.fixes()
 	for i, r := range fixes {
-		lead := r.Label()
-		if i > 0 && lead == fixes[i-1].Label() {
-			lead = "and"
+		label := r.Label()
+		if i > 0 && label == fixes[i-1].Label() {
+			label = "and"
 		}
-		out.Notes = append(out.Notes, lead+": "+r.Text(flags))
+		note(label+": ", remedySpans(r.Parts(flags))...)
 		if r.Else != nil {
-			out.Notes = append(out.Notes, "else: "+r.Else.Text(flags))
+			note("else: ", remedySpans(r.Else.Parts(flags))...)
 		}
 	}
 	if more > 0 {
-		out.Notes = append(out.Notes, fmt.Sprintf("and something else for %d more: --json has all", more))
+		note("", term.Plain.Sprintf("and something else for %d more: --json has all", more))
 	}
 	if about := p.first().About(); len(fixes) == 0 && p.severity != model.SeverityInfo {
-		out.Notes = append(out.Notes, "See: kstate why "+model.Printable(whatToExplain(about))+flags)
+		note("See: ", term.Command.Of("kstate why "+whatToExplain(about)+flags))
 	}
 	return out
 }
@@ -177,12 +202,21 @@ func (p *paragraph) fixes() (out []*model.Remedy, more int) {
 		if best == nil {
 			return out, len(left)
 		}
-		out = append(out, best)
+		out = append(slices.DeleteFunc(out, func(r *model.Remedy) bool { return startsToo(best, r) }), best)
 		left = slices.DeleteFunc(left, func(f *model.Finding) bool {
 			return slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return keyOf(&r) == keyOf(best) })
 		})
 	}
 	return out, len(left)
+}
+
+// startsToo tells that a remedy starts all brokers that another does, on the same terms. The other is
+// then no step of its own.
+func startsToo(r, other *model.Remedy) bool {
+	if r.Kind != StartBroker || other.Kind != StartBroker || len(other.Act) == 0 || r.Worst() > other.Worst() || other.Else != nil && r.Else == nil {
+		return false
+	}
+	return !slices.ContainsFunc(other.Act, func(start model.Command) bool { return !slices.Contains(r.Act, start) })
 }
 
 // atOnce is the weight of a command that helps now against an error: a broker may take long to
@@ -236,7 +270,18 @@ func (b bundle) text(names int) string {
 	for i, f := range b.same {
 		subjects[i] = subjectOf(f)
 	}
-	return fmt.Sprintf("%d %s: %s", len(subjects), b.rule.Many, NameSubjects(subjects, names))
+	return b.headline() + ": " + NameSubjects(subjects, names)
+}
+
+// spans is the line with its headline in a style, and with its time.
+func (b bundle) spans(style term.Style, names int) []term.Span {
+	text, headline := b.text(names), b.headline()
+	return []term.Span{style.Of(headline), term.Plain.Of(strings.TrimPrefix(text, headline)), term.Faint.Of(sinceText(b.since()))}
+}
+
+// severity is the worst of its findings.
+func (b bundle) severity() model.Severity {
+	return slices.MinFunc(b.same, func(x, y *model.Finding) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) }).Severity
 }
 
 // since is the earliest time by which one of the findings was there; 0 if that is not known.

@@ -88,7 +88,9 @@ func (c *Checker) unavailable(e *model.Explanation, tp model.TopicPartition, p *
 	e.Why = c.why(tp)
 	for _, word := range rootFirst {
 		if slices.Contains(e.Why, word) {
-			e.Causes = append(e.Causes, c.notOnline(tp, p, word))
+			x := c.notOnline(tp, p, word)
+			x.Implied = len(e.Causes) > 0 && implied(word, p, e.Why)
+			e.Causes = append(e.Causes, x)
 		}
 	}
 	if p.State == model.OnlinePartition { // but without a leader, or it would be available
@@ -467,4 +469,18 @@ func (c *Checker) loss(tp model.TopicPartition, p *model.Partition) string {
 		return fmt.Sprintf(": broker %d would lead, and records that it does not have are lost", v.Leader)
 	}
 	return fmt.Sprintf(": broker %d would lead, and records that are only on %s are lost", v.Leader, brokers(p.Leadership.ISR))
+}
+
+// implied tells that a word of why adds nothing to those before it in rootFirst.
+func implied(word string, p *model.Partition, why []string) bool {
+	isrDown := slices.Contains(why, state.NoLiveIsrMember)
+	switch word {
+	case state.LeaderNone:
+		return true
+	case state.LeaderNotLive:
+		return isrDown && slices.Contains(p.ISR(), p.Leader())
+	case state.NoLiveReplica:
+		return isrDown && len(model.Without(p.Assignment.Replicas, p.ISR())) == 0
+	}
+	return false
 }

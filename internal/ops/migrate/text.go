@@ -1,13 +1,13 @@
 package migrate
 
 import (
-	"bufio"
-	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/jsonout"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -21,45 +21,61 @@ func (r *Report) WriteJSON(w io.Writer) error {
 // WriteText writes the report for people, worst first. names is how many subjects are named on a
 // line (0: all).
 func (r *Report) WriteText(w io.Writer, names int) error {
-	out := bufio.NewWriter(w)
+	p := term.NewPrinter(w)
+	style := term.Good
+	switch {
+	case slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Severity == Error }):
+		style = term.Bad
+	case r.Outcome == Unknown || slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Severity == Warning }):
+		style = term.Warn
+	}
 	for _, o := range outcomes {
 		if o.outcome == r.Outcome && !r.Begun {
-			fmt.Fprintln(out, o.text)
+			p.Verdict(style, style.Of(o.text))
 		}
 	}
 	if r.Begun {
-		fmt.Fprintln(out, "A migration has begun already, and is perhaps finished.\n"+askStatus+"\n\nThis is what a new migration would run into now:")
+		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already, and is perhaps finished."))
+		p.Line(term.Plain.Of(askStatus))
+		p.Section("This is what a new migration would run into now:")
 	}
+	cut := false
 	for rest := r.Findings; len(rest) > 0; {
 		n := 1
 		for n < len(rest) && rest[n].Kind == rest[0].Kind {
 			n++
 		}
-		fmt.Fprintln(out)
-		blockOf(rest[:n], names).Print(out)
-		rest = rest[n:]
+		p.Line()
+		blockOf(rest[:n], names).Print(p)
+		rest, cut = rest[n:], cut || names > 0 && n > max(names, rules.FewLines)
 	}
-	fmt.Fprintf(out, "\nFree ids for the KRaft controllers: %s\n", model.JoinIDs(r.Controllers))
+	p.Line()
+	p.Line(term.Plain.Of("Free ids for the KRaft controllers: " + model.JoinIDs(r.Controllers)))
 	for i, what := range r.NotChecked {
-		fmt.Fprintf(out, "%s %s\n", [...]string{"Not checked:", "            "}[min(i, 1)], what)
+		p.Item(term.Faint.Of([...]string{"Not checked: ", "             "}[min(i, 1)]), term.Faint.Of(what))
 	}
-	return out.Flush()
+	if cut {
+		rules.PrintNamesCut(p, names)
+	}
+	return p.Flush()
 }
 
 // blockOf words the findings of one kind.
 func blockOf(same []Finding, names int) *rules.Block {
 	first := &same[0]
-	b := &rules.Block{Severity: string(first.Severity), Notes: []string{first.Then}}
-	var subjects []string
+	var subjects, texts []string
 	for i := range same {
-		subjects = append(subjects, same[i].Subject)
-		b.Lines = append(b.Lines, model.Printable(same[i].Text))
+		subjects, texts = append(subjects, same[i].Subject), append(texts, same[i].Text)
 	}
 	if len(same) > rules.FewLines {
-		b.Lines = []string{strings.Replace(first.rule.many, "%s", rules.NameSubjects(subjects, names), 1)}
+		texts = []string{strings.Replace(first.rule.many, "%s", rules.NameSubjects(subjects, names), 1)}
+	}
+	b := &rules.Block{Severity: model.Severity(first.Severity), Notes: []rules.BlockNote{{Text: term.Plain.Each(first.Then)}}}
+	for _, text := range texts {
+		b.Lines = append(b.Lines, rules.BlockLine{Severity: b.Severity, Text: term.Strong.Each(text)})
 	}
 	if first.First != "" && first.First != askStatus { // that one is at the top
-		b.Notes = append(b.Notes, "Fix: "+first.First)
+		b.Notes = append(b.Notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.First)})
 	}
 	return b
 }
