@@ -9,6 +9,8 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -79,22 +81,22 @@ func check(inv *invocation) error {
 func healthOf(a *audit.Result, errorsOnly bool) *checked {
 	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Cluster.Health()}
 	c.BrokersAsked, c.NotKnown = a.Snapshot.Brokers.Asked(), a.Snapshot.Brokers.NotKnown()
-	var counts []model.Finding
 	for _, f := range a.Findings {
 		if _, ok := c.Found[f.Severity]; ok {
 			c.Found[f.Severity]++
 		}
-		if f.Severity == model.SeverityError || f.Severity == model.SeverityWarning && !errorsOnly {
-			counts = append(counts, f)
-		}
 	}
-	if c.Healthy = len(counts) == 0; c.Healthy {
+	least, counts := model.SeverityError, c.Found[model.SeverityError]
+	if !errorsOnly {
+		least, counts = model.SeverityWarning, counts+c.Found[model.SeverityWarning]
+	}
+	if c.Healthy = counts == 0; c.Healthy {
 		c.Verdict, c.Assumed = "healthy", a.Cluster.Assumed()
 		return c
 	}
-	c.Verdict = counts[0].Text
-	if n := len(counts) - 1; n > 0 {
-		c.Verdict += fmt.Sprintf(" (and %d more: kstate audit)", n)
+	var more int
+	if c.Verdict, more = rules.Summary(a.Findings, least); more > 0 {
+		c.Verdict += fmt.Sprintf(" (and %d more: kstate audit)", more)
 	}
 	return c
 }
@@ -133,8 +135,9 @@ func (c *checked) write(inv *invocation) error {
 	case inv.text("format") == formatPrometheus:
 		return c.writeMetrics(out)
 	}
-	_, err := fmt.Fprintln(out, model.Printable(verdict))
-	return err
+	p, style := term.NewPrinter(out), [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn, nagiosCritical: term.Bad}[c.nagiosState()]
+	p.Verdict(style, style.Of(verdict))
+	return p.Flush()
 }
 
 // limits is the end of a verdict that says yes: what was not looked at.

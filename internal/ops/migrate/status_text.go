@@ -1,14 +1,12 @@
 package migrate
 
 import (
-	"bufio"
-	"fmt"
 	"io"
 	"strings"
 	"time"
 
 	"kstate/internal/jsonout"
-	"kstate/model"
+	"kstate/internal/term"
 )
 
 // dangerTexts say what each danger does, and what to do.
@@ -29,42 +27,55 @@ func (st *Status) WriteJSON(w io.Writer) error {
 
 // WriteText writes the status for people. now is for how long it has been so.
 func (st *Status) WriteText(w io.Writer, now time.Time) error {
-	out := bufio.NewWriter(w)
-	text := st.PhaseText()
-	fmt.Fprint(out, strings.ToUpper(text[:1])+text[1:])
+	p := term.NewPrinter(w)
+	text, style := st.PhaseText(), term.Strong
+	if len(st.Dangers) > 0 {
+		style = term.Bad
+	} else if !st.Known() {
+		style = term.Warn
+	}
+	phase := []term.Span{style.Of(strings.ToUpper(text[:1]) + text[1:])}
 	if since := now.Sub(time.UnixMilli(st.Since)).Round(time.Second); st.Since > 0 && since > 0 {
-		fmt.Fprintf(out, " (for %v)", since)
+		phase = append(phase, term.Faint.Sprintf(" (for %v)", since))
 	}
-	fmt.Fprintln(out)
-	for _, what := range st.NotKnown {
-		fmt.Fprintf(out, "\nNot known: %s\n", model.Printable(what))
-	}
+	p.Verdict(style, phase...)
 	for _, d := range st.Dangers {
-		fmt.Fprintf(out, "\nDanger: %s\n", st.dangerText(d))
+		p.Line()
+		p.Item(term.Bad.Of("Danger: "), term.Plain.Of(st.dangerText(d)))
 		if d == CopySkipped && st.Deletes != nil {
-			fmt.Fprintf(out, "        It begins in %v at the earliest.\n", time.Duration(*st.Deletes)*time.Second)
+			p.Line(term.Bad.Sprintf("        It begins in %v at the earliest.", time.Duration(*st.Deletes)*time.Second))
 		}
 	}
+	for _, what := range st.NotKnown {
+		p.Line()
+		p.Item(term.Warn.Of("Not known: "), term.Plain.Of(what))
+	}
 	if len(st.Modes) > 0 {
-		fmt.Fprintln(out)
+		p.Line()
 	}
 	for _, m := range []struct {
 		mode Mode
 		text string
 	}{{ZooKeeperMode, "In ZooKeeper mode"}, {HybridMode, "In ZooKeeper mode, with the migration flag"}, {KRaftMode, "In KRaft mode"}, {Down, "Down"}, {unknownMode, "Mode not known (give --bootstrap-server)"}} {
 		if ids := st.Brokers(m.mode); len(ids) > 0 {
-			fmt.Fprintf(out, "%s: %s\n", m.text, naming(ids))
+			style := term.Plain
+			if m.mode == Down {
+				style = term.Removed
+			}
+			p.Line(style.Of(m.text + ": " + naming(ids)))
 		}
 	}
 	for _, what := range st.WaitsFor {
-		fmt.Fprintf(out, "Waits for %s\n", what)
+		p.Item(term.Warn.Of("Waits for "), term.Plain.Of(what))
 	}
-	fmt.Fprintf(out, "\nFinalize: %s\n", model.Printable(st.Finalize.text()))
-	fmt.Fprintf(out, "Go back:  %s\n", model.Printable(st.Back.text()))
+	p.Line()
+	p.Item(term.Heading.Of("Finalize: "), st.Finalize.spans()...)
+	p.Item(term.Heading.Of("Go back:  "), st.Back.spans()...)
 	if next := st.Next(); next != "" {
-		fmt.Fprintf(out, "\nNext: %s\n", next)
+		p.Line()
+		p.Item(term.Good.Of("Next: "), term.Plain.Of(next))
 	}
-	return out.Flush()
+	return p.Flush()
 }
 
 func (st *Status) dangerText(d Danger) string {
@@ -74,14 +85,14 @@ func (st *Status) dangerText(d Danger) string {
 	return dangerTexts[d]
 }
 
-func (v *Verdict) text() string {
+func (v *Verdict) spans() []term.Span {
 	switch {
 	case v.Safe == nil:
-		return v.Reason
+		return term.Plain.Each(v.Reason)
 	case *v.Safe:
-		return "yes, " + v.Reason
+		return []term.Span{term.Good.Of("yes"), term.Plain.Of(", " + v.Reason)}
 	}
-	return "no, " + v.Reason
+	return []term.Span{term.Bad.Of("no"), term.Plain.Of(", " + v.Reason)}
 }
 
 // Known tells whether it is clear how far the migration is, and nothing was left out.
