@@ -16,8 +16,22 @@ type Attention struct {
 	Trying    bool       // remedies are still being tried
 	// Brokers has what each has said since it last started; nil if they were not asked.
 	Brokers map[int32]BrokerReport
+	// Deletions has the topics that are marked for deletion.
+	Deletions map[string]Deletion
 	// Gaps are what the brokers have not told, and why.
 	Gaps []string
+}
+
+// Deletion is what the findings say about the deletion of a topic.
+type Deletion struct {
+	Since int64     // when it was requested, in ms since 1970; 0 if that is not known
+	Waits *Blockers // nil if nothing is known to block it
+}
+
+// Blockers are what a deletion waits for.
+type Blockers struct {
+	Brokers []int32 // that are down, or don't answer
+	Other   string  // anything else, in words that can follow "waits for"
 }
 
 // Concern is one line of what needs attention: a finding, or several of one kind.

@@ -22,10 +22,13 @@ type (
 	}
 	// ChangePace chooses the next slower or faster Pace.
 	ChangePace struct{ Slower bool }
+	// SetPace chooses the Pace of the controller.
+	SetPace struct{ Pace Pace }
 	// Travel moves the screen through the past by a grain. The controller goes on.
 	Travel struct {
 		Grain Grain
 		Back  bool
+		Topic string // if set, phases and transitions of other topics are passed over
 	}
 	// LookAt shows the moment before a record, counted from the first one ever; or Now.
 	LookAt struct {
@@ -215,6 +218,7 @@ type Scope struct {
 func (Pause) command()             {}
 func (Continue) command()          {}
 func (ChangePace) command()        {}
+func (SetPace) command()           {}
 func (Travel) command()            {}
 func (LookAt) command()            {}
 func (SetBreakpoint) command()     {}

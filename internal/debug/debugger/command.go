@@ -51,6 +51,8 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 	case model.ChangePace:
 		s.pace = s.pace.Changed(c)
 		s.notice(model.Info, "pace: "+s.pace.String())
+	case model.SetPace:
+		s.pace = c.Pace
 	case model.StepBy:
 		s.stepBy(ctx, c)
 	case model.RunUntil:

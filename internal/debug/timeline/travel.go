@@ -40,7 +40,7 @@ func (t *timeline) travel(c model.Travel) {
 	found := t.seek(c.Back, func(n int) string {
 		switch {
 		case c.Grain != model.StopGrain:
-			if t.stopsAt(c.Grain, n) {
+			if t.stopsAt(c, n) {
 				return "stepped"
 			}
 		case armed:
@@ -94,16 +94,23 @@ func (t *timeline) play() {
 }
 
 // stopsAt is Grain.StopsAt for the past. Of another controller, what was seen counts as a step, too.
-func (t *timeline) stopsAt(g model.Grain, n int) bool {
-	h := t.history
+func (t *timeline) stopsAt(c model.Travel, n int) bool {
+	h, g := t.history, c.Grain
 	r := h.Record(n)
+	followed := func(r *model.Record) bool { return c.Topic == "" || (query.Record{Record: r}).Parts().Topic == c.Topic }
+	if (g == model.PhaseGrain || g == model.TransitionGrain) && !followed(r) {
+		return false
+	}
+	if mark, ok := r.Step.(*model.Mark); ok && g == model.PhaseGrain && c.Topic != "" {
+		return mark.Set == model.ToBeDeleted && mark.On // a deletion begins before its first transition
+	}
 	if t.present.Mode.Beside() {
 		if i := h.Episodes.Search(n); g == model.IOGrain || g <= model.BatchGrain && i < h.Episodes.Len() && h.Episodes.At(i).First == n {
 			return true
 		}
 	}
 	for i := n - 1; g == model.PhaseGrain && r.IsTransition() && i >= h.First; i-- {
-		if h.Record(i).IsTransition() {
+		if h.Record(i).IsTransition() && followed(h.Record(i)) {
 			return g.StopsAt(r, h.Record(i).Phase())
 		}
 	}

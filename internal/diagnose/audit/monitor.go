@@ -162,6 +162,7 @@ func (m *Monitor) worthTrying() map[string]bool {
 
 func (m *Monitor) attention(now int64, trying bool) *model.Attention {
 	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(rules.Join(m.list, m.ofFrame)), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
+	a.Deletions = rules.Deletions(m.list, m.ofFrame)
 	a.Brokers, a.Gaps = brokerReports(m.cluster), gaps(m.cluster.BrokerAnswers())
 	if blind := m.cluster.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")

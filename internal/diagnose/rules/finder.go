@@ -263,7 +263,7 @@ func OfTransitions(f *model.Frame) *model.Attention {
 			r.rule.Logged(r, f)
 		}
 	}
-	out := &model.Attention{Unknown: "the logs cover only the partitions they mention", Concerns: Concerns(r.list)}
+	out := &model.Attention{Unknown: "the logs cover only the partitions they mention", Concerns: Concerns(r.list), Deletions: Deletions(r.list)}
 	for c := range out.All {
 		c.Since, c.Earlier = f.Now, true
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,9 +23,10 @@ var deletionRules = []Rule{
 		Kind: DeletionBlocked, Severity: model.SeverityWarning,
 		Means: "a topic is to be deleted, and something prevents that", Many: "deletions are blocked",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
-			switch f := (model.Finding{Topic: name}); {
+			switch f := (model.Finding{Topic: name, Waits: r.waits(blockers)}); {
 			case len(blockers) == 0:
 				if cut := r.unreachableHosts(name); len(cut) > 0 {
+					f.Waits = &model.Blockers{Brokers: []int32{cut[0].broker}}
 					r.add(f, "the deletion of %s waits for broker %d", name, cut[0].broker).Because = rootOf(AddressNotRoutable, cut[0].broker)
 				}
 			case blockers[0].Kind == state.DisabledDeletion:
@@ -43,7 +45,7 @@ var deletionRules = []Rule{
 		Logged: func(r *finder, _ *model.Frame) {
 			for t := range r.view.Topics() {
 				if r.view.TopicsIneligibleForDeletion.Has(t.Name) {
-					r.add(model.Finding{Topic: t.Name}, "the deletion of %s is stuck: %s", t.Name, r.view.IneligibleReason(t.Name).Text())
+					r.add(model.Finding{Topic: t.Name, Waits: heldBy(r.view, t.Name)}, "the deletion of %s is stuck: %s", t.Name, r.view.IneligibleReason(t.Name).Text())
 				}
 			}
 		},
@@ -121,6 +123,52 @@ func eachDeletion(check func(r *finder, topic string, blockers []state.Blocker))
 	}
 }
 
+// waits sums up the blockers of a deletion.
+func (r *finder) waits(blockers []state.Blocker) *model.Blockers {
+	var w model.Blockers
+	var others []string
+	for _, b := range blockers {
+		switch {
+		case b.Kind == state.DisabledDeletion:
+			others = append(others, b.Switch+", which is false")
+		case b.Kind != state.DownBroker:
+			others = append(others, b.String())
+		case r.view.IsLive(b.Broker):
+			others = append(others, "a log directory of "+b.String())
+		default:
+			w.Brokers = append(w.Brokers, b.Broker)
+		}
+	}
+	w.Other = model.FirstOf(others, 1, "")
+	return &w
+}
+
+var heldByWords = map[model.IneligibleReason]string{
+	model.OfflineReplicas:        "an offline replica",
+	model.ReassignmentInProgress: "a reassignment",
+	model.ReplicaDeletionFailed:  "a replica that could not be deleted",
+	model.DeleteTopicDisabled:    "delete.topic.enable, which is false",
+}
+
+// heldBy is what a controller remembers as the reason why a topic is ineligible for deletion.
+func heldBy(v *model.View, topic string) *model.Blockers {
+	return &model.Blockers{Other: heldByWords[v.IneligibleReason(topic)]}
+}
+
+// Deletions has what some findings say about each topic that is marked for deletion.
+func Deletions(lists ...[]model.Finding) map[string]model.Deletion {
+	out := map[string]model.Deletion{}
+	for _, list := range lists {
+		for i := range list {
+			if f := &list[i]; KindOf(f) == DeletionBlocked || KindOf(f) == DeletionNotBlocked {
+				was := out[f.Topic]
+				out[f.Topic] = model.Deletion{Since: cmp.Or(was.Since, f.Since), Waits: cmp.Or(was.Waits, f.Waits)}
+			}
+		}
+	}
+	return out
+}
+
 // MarkerHasChildren tells whether there are znodes below the request to delete a topic. Kafka does not
 // delete these, so it can't remove the request.
 func (c *Checker) MarkerHasChildren(topic string) bool {
@@ -140,8 +188,10 @@ func checkHeldDeletions(r *finder, f *model.Frame) {
 		switch x, silent := (model.Finding{Topic: name}), f.SilentDeleter(name); {
 		case len(r.znodes.Blockers(name)) > 0:
 		case silent != nil:
+			x.Waits = &model.Blockers{Brokers: []int32{silent.Broker}}
 			r.add(x, "the deletion of %s waits for broker %d", name, silent.Broker).Because = rootOf(BrokerSilent, silent.Broker)
 		case f.View.TopicsIneligibleForDeletion.Has(name):
+			x.Waits = heldBy(f.View, name)
 			detailed(r.add(x, "the deletion of %s is stuck", name), ": %s", f.View.IneligibleReason(name).Text()).Because = failedDir(f.View.Topic(name))
 		}
 	}
