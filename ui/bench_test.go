@@ -44,8 +44,8 @@ func benchmarkFrame(b *testing.B, w, h int, v string) {
 	}
 }
 
-func BenchmarkFrame80x24(b *testing.B)  { benchmarkFrame(b, 80, 24, "Graphs") }
-func BenchmarkFrame160x50(b *testing.B) { benchmarkFrame(b, 160, 50, "Graphs") }
+func BenchmarkFrame80x24(b *testing.B)  { benchmarkFrame(b, 80, 24, "Step") }
+func BenchmarkFrame160x50(b *testing.B) { benchmarkFrame(b, 160, 50, "Step") }
 
 func BenchmarkView80x24(b *testing.B) {
 	for _, v := range viewNames() {
@@ -102,7 +102,7 @@ func slowestKeyAndFrame() (slowestKey, slowestFrame time.Duration) {
 		f.Attention, f.History = trouble.Attention, trouble.History
 		return f
 	}
-	for _, keys := range []string{"1", "2|n", "3|G", "3|n", "3|s|j|enter", "3|/|7|7", "9|pgdown", "!", "7", ":|t|1", "0|l|l|l|enter"} {
+	for _, keys := range []string{"1", "2|n", ">Partitions|G", ">Partitions|n", ">Partitions|s|j|enter", ">Partitions|/|7|7", ">Map|pgdown", "!", "5", ":|t|1", "4|l|l|l|enter"} {
 		bestKey, bestFrame := time.Hour, time.Hour // of several runs, because other programs disturb some
 		for range 5 {
 			s := &screen{dashboard: newDashboard(func(model.Command) {}, time.UTC, func() {})}

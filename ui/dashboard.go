@@ -117,8 +117,8 @@ func (d *dashboard) setFrame(f *model.Frame) {
 func (d *dashboard) changeCluster() {
 	d.dialogs, d.sent, d.trail, d.episodes.moved = nil, nil, nil, false
 	d.log.narrow(nil)
-	for _, t := range d.tabs {
-		if v, ok := t.view.(searchable); ok {
+	for _, p := range d.pages() {
+		if v, ok := p.view.(searchable); ok {
 			v.forget()
 		}
 	}

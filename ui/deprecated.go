@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -32,7 +31,7 @@ func KeysMarkdown() string {
 	for i := range d.common {
 		put(&d.common[i])
 	}
-	for _, t := range d.allViews() {
+	for _, t := range d.pages() {
 		own := t.view.keys()
 		for j := range own {
 			own[j].group = "Only in " + t.name
@@ -40,9 +39,4 @@ func KeysMarkdown() string {
 		}
 	}
 	return b.String()
-}
-
-// allViews are the tabs, and the records, which have none.
-func (d *dashboard) allViews() []tab {
-	return append(slices.Clip(d.tabs), tab{name: "Records", view: &d.log})
 }

@@ -16,7 +16,7 @@ func (b *binding) brief() string {
 // newHelp lists the keys that work here in two columns, then the filters and the symbols.
 func newHelp(d *dashboard) dialog {
 	entry := func(key, does string) line { return line{{keyName, pad(key, helpKey)}, {plain, does}} }
-	keys := []line{entry("0-9 tab", "go to a view"), entry("↑↓ g G", "move; first and last row"), entry("shift", "with a key that steps: back")}
+	keys := []line{entry("1-5 tab", "go to a view"), entry("↑↓ g G", "move; first and last row"), entry("shift", "with a key that steps: back")}
 	for _, group := range []string{lookGroup, runGroup, pastGroup, clusterGroup, screenGroup} {
 		for i := range d.keys {
 			b := &d.keys[i]

@@ -126,8 +126,8 @@ func TestAdminKeys(t *testing.T) {
 	}{
 		{[]string{"C", "'new", "tab", "'2", "enter"}, model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 1}},
 		{[]string{"2", "down", "A", "enter"}, model.AddPartitions{Topic: "orders", Total: 4}},
-		{[]string{"3", "R", "'3,1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}}},
-		{[]string{"3", "V", "enter"}, model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: partition}}},
+		{[]string{">Partitions", "R", "'3,1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}}},
+		{[]string{">Partitions", "V", "enter"}, model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: partition}}},
 		{[]string{"V", "2", "enter"}, model.RunElection{Strategy: model.OfflineUncleanStrategy}},
 		{[]string{"M", "enter"}, model.MoveController{}},
 	} {

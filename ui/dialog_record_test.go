@@ -113,13 +113,13 @@ func TestListsWithinAnEntry(t *testing.T) {
 
 // Enter in the graphs shows the next step in full, and why the controller is paused.
 func TestStepDetail(t *testing.T) {
-	s := newScreen(paused(), 80, 24).typed("0", "enter")
+	s := newScreen(paused(), 80, 24).typed("4", "enter")
 	if text := s.text(); !strings.Contains(text, "Not taken yet: stepped to the next transition") || !strings.Contains(text, "broker 2 has deleted it") || !strings.Contains(text, "Not taken yet") {
 		t.Errorf("the step at hand is not shown whole:\n%s", text)
 	}
 	// Of a call that writes, the znodes before and after.
 	s.setFrame(inspectedFrame())
-	if text := newScreen(inspectedFrame(), 120, 60).typed("0", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "deleted") {
+	if text := newScreen(inspectedFrame(), 120, 60).typed("4", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "deleted") {
 		t.Errorf("the znodes are not shown:\n%s", text)
 	}
 	s.setFrame(paused())
@@ -140,7 +140,7 @@ func TestStepDetail(t *testing.T) {
 	if s.typed("esc"); len(s.dialogs) != 0 {
 		t.Error("esc does not close it")
 	}
-	s = newScreen(labFrame(), 80, 24).typed("0", "enter")
+	s = newScreen(labFrame(), 80, 24).typed("4", "enter")
 	if len(s.dialogs) != 0 || !strings.Contains(s.text(), "there is no next step") {
 		t.Errorf("without a step:\n%s", s.text())
 	}

@@ -47,11 +47,10 @@ func TestTheGoalTakesNothingsPlace(t *testing.T) {
 				s.at(v)
 				text := s.text()
 				rows := strings.Split(text, "\n")
-				names := strings.FieldsFunc(strings.TrimSpace(rows[1]), func(r rune) bool { return r == ' ' || r >= '0' && r <= '9' })
-				if len(names) != len(s.tabs) || strings.Contains(rows[1], ellipsis) || !strings.HasPrefix(rows[2], said) || !strings.HasSuffix(rows[2], "H more") {
+				if !strings.Contains(rows[0], "5 Log") || !strings.HasPrefix(rows[2], said) || !strings.HasSuffix(rows[2], "H more") {
 					t.Errorf("%dx%d, view %s: the views, or %q, are not there:\n%s", size.w, size.h, v, said, text)
 				}
-				if v == "Graphs" && size.w >= 80 {
+				if v == "Step" && size.w >= 80 {
 					states, legal := legalEdges(model.ReplicaGraph)
 					checkEdges(t, drawnEdges(t, gridOf(text), states), legal, 14)
 					states, legal = legalEdges(model.PartitionGraph)
@@ -68,7 +67,7 @@ func TestTheScreenOfAScenario(t *testing.T) {
 		s := newScreen(scenarioFrame(), size.w, size.h)
 		fmt.Fprintf(&b, "graphs\n%s\n", s.text())
 		fmt.Fprintf(&b, "topics\n%s\n", s.typed("2").text())
-		for _, keys := range [][]string{{"H"}, {"H", "h", "s"}, {"F"}, {"4", "down", "Z"}, {"2", "O"}, {"U"}} {
+		for _, keys := range [][]string{{"H"}, {"H", "h", "s"}, {"F"}, {"3", "down", "Z"}, {"2", "O"}, {"U"}} {
 			fmt.Fprintf(&b, "%v\n%s\n", keys, newScreen(scenarioFrame(), size.w, size.h).typed(keys...).text())
 		}
 		send := scenarioFrame()
@@ -118,7 +117,7 @@ func TestAFaultByKey(t *testing.T) {
 }
 
 func TestFailuresAndSettingsByKey(t *testing.T) {
-	if got := newScreen(scenarioFrame(), 80, 24).typed("4", "down", "Z", "enter").given(); got != model.Command(model.HealBroker{Broker: 2}) {
+	if got := newScreen(scenarioFrame(), 80, 24).typed("3", "down", "Z", "enter").given(); got != model.Command(model.HealBroker{Broker: 2}) {
 		t.Errorf("%#v", got)
 	}
 	if got := newScreen(scenarioFrame(), 80, 24).typed("1", "Z", "enter").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
@@ -158,14 +157,14 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 
 // The menu offers only illegal transitions of the selected partition or replica.
 func TestForcedTransitionsByKey(t *testing.T) {
-	for _, keys := range [][]string{{"3", "Z"}, {"3", "right", "Z"}} {
+	for _, keys := range [][]string{{">Partitions", "Z"}, {">Partitions", "right", "Z"}} {
 		s := newScreen(scenarioFrame(), 160, 50).typed(keys...)
 		text := s.text()
 		if !strings.Contains(text, "to NonExistentPartition") || strings.Contains(text, "to OfflinePartition") || strings.Contains(text, "to NonExistentReplica") != (len(keys) == 3) {
 			t.Errorf("%v:\n%s", keys, text)
 		}
 	}
-	s := newScreen(scenarioFrame(), 160, 50).typed("3", "Z", "enter")
+	s := newScreen(scenarioFrame(), 160, 50).typed(">Partitions", "Z", "enter")
 	if c, ok := s.given().(model.ForceMove); !ok || !c.Illegal(s.frame.View) {
 		t.Errorf("%#v", s.given())
 	}

@@ -14,33 +14,33 @@ import (
 func TestFindingAndGoingBack(t *testing.T) {
 	f := troubleFrame()
 	for _, c := range [][]string{
-		{"3|/|'offline|enter", "1 of 6 partitions", "audit-0", "!orders", "!clicks"},
-		{"3|/|'isr<3 topic~^or leader:2|enter", "orders-1", "!orders-0"},
-		{"3|/|'isr<|enter", "isr< needs a value"},
+		{">Partitions|/|'offline|enter", "1 of 6 partitions", "audit-0", "!orders", "!clicks"},
+		{">Partitions|/|'isr<3 topic~^or leader:2|enter", "orders-1", "!orders-0"},
+		{">Partitions|/|'isr<|enter", "isr< needs a value"},
 		{"2|/|'deleting|enter", "clicks", "!orders"},
-		{"4|/|'down|enter", "1 of 3 brokers"},
-		{"5|/|'x|enter", "topicsToBeDeleted", "!clicks"},
-		{"6|/|'broker:2|enter", " 2 up", "! 1 up"},
-		{"7|/|'orders-1@3 bad|enter", "broker 3 went away", "!clicks into"},
+		{"3|/|'down|enter", "1 of 3 brokers"},
+		{">Queue|/|'x|enter", "topicsToBeDeleted", "!clicks"},
+		{">Requests|/|'broker:2|enter", " 2 up", "! 1 up"},
+		{"5|/|'orders-1@3 bad|enter", "broker 3 went away", "!clicks into"},
 		{"v|/|'topic=audit bad|enter", "audit-0 OnlinePartition -> Offline", "!orders"},
-		{"9|/|'broker=1|enter", "clicks-0   ✓  ·  ✗", "orders-2   ●  ○  ✗", "!audit"},
+		{">Map|/|'broker=1|enter", "clicks-0   ✓  ·  ✗", "orders-2   ●  ○  ✗", "!audit"},
 		{"/|'deletion|enter", "1 of 5 findings", "!is offline"},
 		{"!", "1 of 6 partitions: offline"},
 		{"!|!", "3 of 6 partitions: under-replicated"},
 		{"!|!|esc", "partitions: offline"},
 		{"!|!|esc|esc", "Needs attention"},
-		{"!|3", "─ 6 partitions ─"},
-		{"3|/|'clicks|enter|!|esc", "filter clicks"},
+		{"!|>Partitions", "─ 6 partitions ─"},
+		{">Partitions|/|'clicks|enter|!|esc", "filter clicks"},
 		{"j|j|enter", "3 of 6 partitions: under-replicated, because of broker 3"},
 		{"j|enter", "Why ─ partition audit-0"},
-		{"j|enter|4|w|esc|esc", "Why ─ partition audit-0"},
+		{"j|enter|3|w|esc|esc", "Why ─ partition audit-0"},
 		{"z", "!Recent events"},
 		{"z|esc", "Recent events"},
-		{"0|right|right|right|enter", "3 of 6 partitions: OnlinePartition"},
-		{"0|left|left|enter", "2 of 6 partitions: with ReplicaDeletionSuccessful"},
-		{"0|l|l|l|down|down|enter", "partitions Online → Offline", "audit-0", "!replica "},
-		{"7|g|j|enter", "records: broker 3 went away", "begin BrokerChange"},
-		{"7|g|n|enter", "records: broker 3 went away"},
+		{"4|right|right|right|enter", "3 of 6 partitions: OnlinePartition"},
+		{"4|left|left|enter", "2 of 6 partitions: with ReplicaDeletionSuccessful"},
+		{"4|l|l|l|down|down|enter", "partitions Online → Offline", "audit-0", "!replica "},
+		{"5|g|j|enter", "records: broker 3 went away", "begin BrokerChange"},
+		{"5|g|n|enter", "records: broker 3 went away"},
 		{":|'kill|enter", "Kill a broker"},
 		{":|'zzzz|enter", "nothing matches"},
 		{"r", "Restart a broker"},
@@ -58,9 +58,9 @@ func TestFindingAndGoingBack(t *testing.T) {
 func TestWhereTheCursorGoes(t *testing.T) {
 	f := troubleFrame()
 	for keys, want := range map[string]string{
-		"3|n": "orders-0", "3|G|n": "audit-0", "4|n": "3", "2|n": "clicks",
-		"3|s|enter": "orders-2", "3|s|enter|s|enter": "audit-0", "3|s|j|j|j|enter|s|j|j|j|enter": "orders-1", "2|s|j|enter|G": "orders",
-		"3|s|enter|n|n|n": "audit-0", "3|/|'orders-1|enter|esc": "orders-1",
+		">Partitions|n": "orders-0", ">Partitions|G|n": "audit-0", "3|n": "3", "2|n": "clicks",
+		">Partitions|s|enter": "orders-2", ">Partitions|s|enter|s|enter": "audit-0", ">Partitions|s|j|j|j|enter|s|j|j|j|enter": "orders-1", "2|s|j|enter|G": "orders",
+		">Partitions|s|enter|n|n|n": "audit-0", ">Partitions|/|'orders-1|enter|esc": "orders-1",
 		":|'topic ordrs|enter": "orders", ":|'broker 2|enter": "2", ":|'orders-1@3|enter": "orders-1@3",
 		"o|enter": "3", "j|o|enter": "audit-0",
 	} {
@@ -74,7 +74,7 @@ func TestWhereTheCursorGoes(t *testing.T) {
 func TestAKeyWaitsForTheSearch(t *testing.T) {
 	s := newScreen(many(), 80, 24)
 	s.partitions.wake = func() {}
-	s.typed("3", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
+	s.typed(">Partitions", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
 	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); s.given() != model.Command(model.Inspect{Subject: want}) {
 		t.Errorf("enter gives %v", s.given())
 	}
@@ -97,18 +97,18 @@ func (s *screen) clickOn(t *testing.T, texts ...string) *screen {
 func TestTheMouse(t *testing.T) {
 	f := troubleFrame()
 	for clicks, want := range map[string]string{
-		"4Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "3Partitions|orders-1|orders-1": "Inspector ─ partition orders-1",
-		"3Partitions|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
-		"Online": "partitions: OnlinePartition", "━": "partitions Offline → NonExistent", "0Graphs|OfflineReplica": "with OfflineReplica",
+		"3 Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "2 Topics|partitions,|orders-1|orders-1": "Inspector ─ partition orders-1",
+		"2 Topics|partitions,|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
+		"Online": "partitions: OnlinePartition", "━": "partitions Offline → NonExistent", "4 Step|OfflineReplica": "with OfflineReplica",
 	} {
 		holds(t, clicks, newScreen(f, 80, 24).clickOn(t, strings.Split(clicks, "|")...).text(), want)
 	}
-	s := newScreen(f, 80, 24).typed("3")
+	s := newScreen(f, 80, 24).typed(">Partitions")
 	s.draw()
 	if s.wheel(10, 10, false); s.chosen().Name() != "orders-0" {
 		t.Errorf("the wheel goes to %s", s.chosen().Name())
 	}
-	if s.typed("K").clickOn(t, "4Brokers"); s.view != &s.partitions {
+	if s.typed("K").clickOn(t, "3 Brokers"); s.view != &s.partitions {
 		t.Error("a click reaches what is behind a dialog")
 	}
 }
@@ -117,7 +117,7 @@ func TestCopy(t *testing.T) {
 	f := troubleFrame()
 	f.Attention.Concerns[0].Fix[0].Command = "kstate controller move"
 	f.Explanation = &model.Explanation{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}, Answer: "It is \x1bdown"}
-	for keys, want := range map[string]string{"3|y": "audit-0", "3|y|j": "audit-0  Offline  no  -1  1  3  3", "3|y|j|j": "Offline",
+	for keys, want := range map[string]string{">Partitions|y": "audit-0", ">Partitions|y|j": "audit-0  Offline  no  -1  1  3  3", ">Partitions|y|j|j": "Offline",
 		"y|j|j": "kstate controller move --zookeeper 127.0.0.1:42811", "w|y": "It is ␛down"} {
 		if got := fmt.Sprint(newScreen(f, 80, 24).typed(strings.Split(keys, "|")...).press(keyPress("enter"))()); got != want {
 			t.Errorf("%s copies %q, want %q", keys, got, want)
@@ -134,7 +134,7 @@ func TestFiltersDocument(t *testing.T) {
 	}
 	text, _, _ := strings.Cut(string(old), mark)
 	text += mark
-	for _, tab := range newDashboard(nil, nil, nil).allViews() {
+	for _, tab := range newDashboard(nil, nil, nil).pages() {
 		if v, ok := tab.view.(searchable); ok && tab.name != "Map" {
 			text += "\n## " + tab.name + "\n\n| field | meaning |\n|---|---|\n"
 			for _, f := range v.fieldHelp() {
@@ -148,7 +148,7 @@ func TestFiltersDocument(t *testing.T) {
 func TestQueuesAreSortedAboveTheBatch(t *testing.T) {
 	f := labFrame()
 	f.Open, f.Channels = nil, []model.Channel{{Broker: 1, Depth: 7, Head: "longer"}, {Broker: 2, Depth: 3, Head: "shorter"}}
-	text := newScreen(f, 80, 24).typed("6", "s", "down", "enter", "g").text()
+	text := newScreen(f, 80, 24).typed(">Requests", "s", "down", "enter", "g").text()
 	if !regexp.MustCompile(`(?s)shorter.*longer.*no open request batch`).MatchString(text) {
 		t.Error(text)
 	}

@@ -16,14 +16,14 @@ func TestFooterByView(t *testing.T) {
 		keys []string // pressed before
 		has  []string
 	}{
-		{"Graphs", nil, []string{"enter next step", "w why", "space continue", "e p t i step"}},
+		{"Step", nil, []string{"enter next step", "w why", "space continue", "e p t i step"}},
 		{"Topics", nil, []string{"enter inspect", "w why", "/ filter", "space continue", "e p t i step"}},
 		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter inspect", "esc show all", "space continue"}},
 		{"Partitions", nil, []string{"enter inspect", "/ filter", "e p t i step"}},
 		{"Brokers", nil, []string{"enter inspect", "space continue", "e p t i step"}},
-		{"Deletion", []string{"down"}, []string{"enter inspect", "e p t i step"}},
+		{"Queue", []string{"down"}, []string{"enter inspect", "e p t i step"}},
 		{"Requests", nil, []string{"w why", "esc back", "e p t i step"}},
-		{"Log", nil, []string{"enter unfold", "w why", "/ filter", "e p t i step"}},
+		{"Events", nil, []string{"enter unfold", "w why", "/ filter", "e p t i step"}},
 		{"Records", nil, []string{"enter record", "w why", "/ filter", "e p t i step"}},
 		{"Inspector", nil, []string{"esc back", "→ sideways", "e p t i step"}},
 	} {
@@ -69,14 +69,15 @@ func TestFooterNamesWhatMatters(t *testing.T) {
 	}
 }
 
-// Every view has a tab, however many there are and however narrow the screen is.
-func TestTabsFit(t *testing.T) {
+// A digit opens its view, and pressed again goes from page to page.
+func TestTabs(t *testing.T) {
 	s := newScreen(labFrame(), 60, 16)
-	for key := 'a'; key < 'e'; key++ {
-		s.tabs = append(s.tabs, tab{key: string(key), name: "Something", short: "Something"})
-		holds(t, "the tabs", strings.Split(s.text(), "\n")[1], "1Ho", "8In", string(key)+"So")
-		s.dirty = true
+	holds(t, "the least width", s.text(), " kstate  [1 Home] 2 Topics 3 Brokers 4 Step 5 Log\n")
+	s.resize(80, 24)
+	for _, c := range [][2]string{{"─ Topics ─", "2 again: partitions, map"}, {"─ Partitions ─", "2 again: map, topics"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
+		holds(t, "2", s.typed("2").text(), c[0], c[1])
 	}
+	holds(t, "the inspector", s.typed("enter").text(), "─ Inspector ─", "[2 Topics]")
 }
 
 // Every key in the footer works.

@@ -256,7 +256,7 @@ func newScreen(f *model.Frame, w, h int) *screen {
 // viewNames are the names of all views.
 func viewNames() []string {
 	var names []string
-	for _, t := range newDashboard(nil, nil, nil).allViews() {
+	for _, t := range newDashboard(nil, nil, nil).pages() {
 		names = append(names, t.name)
 	}
 	return names
@@ -264,20 +264,36 @@ func viewNames() []string {
 
 // at shows a view by its name.
 func (s *screen) at(name string) *screen {
-	s.show(s.allViews()[slices.Index(viewNames(), name)].view)
+	s.show(s.pages()[slices.Index(viewNames(), name)].view)
 	s.dirty = true
 	return s
 }
 
 func (s *screen) viewName(v view) string {
-	return viewNames()[slices.IndexFunc(s.allViews(), func(t tab) bool { return t.view == v })]
+	return viewNames()[slices.IndexFunc(s.pages(), func(t page) bool { return t.view == v })]
 }
 
-// typed presses keys, and types a text that begins with a single quote. It draws the screen
-// after each key, as the program does.
+// turnTo presses the key of a page's tab until that page is open.
+func (s *screen) turnTo(name string) {
+	for _, t := range s.tabs {
+		for i := slices.IndexFunc(t.pages, func(p page) bool { return p.name == name }); i >= 0; {
+			if s.press(keyPress(t.key)); s.view == t.pages[i].view {
+				return
+			}
+		}
+	}
+	panic("no page is called " + name)
+}
+
+// typed presses keys, types a text that begins with a single quote, and turns to a page whose name
+// follows ">". It draws the screen after each key, as the program does.
 func (s *screen) typed(keys ...string) *screen {
 	for _, k := range keys {
 		s.draw()
+		if name, ok := strings.CutPrefix(k, ">"); ok && name != "" {
+			s.turnTo(name)
+			continue
+		}
 		if text, ok := strings.CutPrefix(k, "'"); ok {
 			for _, r := range text {
 				s.press(tea.KeyPressMsg{Code: r, Text: string(r)})

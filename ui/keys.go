@@ -127,6 +127,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("why", "w"), does: "explain what is wrong: with the selected row, with evidence and fixes; if none is selected, with the controller", footer: viewing,
 			disabled: noFrame, run: (*dashboard).explain},
 		{Binding: bind("fix", "f"), does: "fix it: choose among the remedies for the selected finding or row", footer: viewing, disabled: noFix, run: open(newFix)},
+		{Binding: bind("controller", "8"), does: "inspect the controller: its settings, watches and queue", disabled: noFrame, run: (*dashboard).inspectController},
 		countKey,
 		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
 			disabled: cannotAsk, run: command(func(d *dashboard) model.Command { return model.AskBrokers{On: !d.frame.Asking.On} })},
@@ -163,7 +164,7 @@ func viewKeys(tabs []tab) []binding {
 	}
 	for i := range tabs {
 		t := &tabs[i]
-		keys = append(keys, binding{Binding: bind(strings.ToLower(t.name), t.key), does: t.does, run: show(t.view)})
+		keys = append(keys, binding{Binding: bind(strings.ToLower(t.name), t.key), does: t.does, run: t.open})
 	}
 	return keys
 }

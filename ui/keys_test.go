@@ -54,31 +54,31 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"b", paused(), []string{"b"}, model.StepBy{Grain: model.BatchGrain, Position: 4711}},
 		{"t", paused(), []string{"t"}, model.StepBy{Grain: model.TransitionGrain, Position: 4711}},
 		{"i", paused(), []string{"i"}, model.StepBy{Grain: model.IOGrain, Position: 4711}},
-		{"kill the chosen broker", running, []string{"4", "down", "K", "enter"}, model.KillBroker{Broker: 2}},
+		{"kill the chosen broker", running, []string{"3", "down", "K", "enter"}, model.KillBroker{Broker: 2}},
 		{"kill a typed broker", running, []string{"K", "'3", "enter"}, model.KillBroker{Broker: 3}},
 		{"start the broker that is down", offlineFrame(), []string{"S", "enter"}, model.StartBroker{Broker: 2}},
 		{"start a new broker", running, []string{"S", "enter"}, model.StartBroker{Broker: -1}},
-		{"shut down", running, []string{"4", "end", "d", "enter"}, model.ShutDownBroker{Broker: 3}},
+		{"shut down", running, []string{"3", "end", "d", "enter"}, model.ShutDownBroker{Broker: 3}},
 		{"create", running, []string{"C", "'pay.ments", "tab", "backspace", "'2", "tab", "backspace", "'3", "enter"}, model.CreateTopic{Topic: "pay.ments", Partitions: 2, ReplicationFactor: 3, Assignment: [][]int32{{3, 2, 1}, {1, 3, 2}}}},
 		{"create with an assignment", running, []string{"C", "'a", "up", "'k=v, x = y", "up", "'1,2;2,3", "enter"}, model.CreateTopic{Topic: "a", Partitions: 2, ReplicationFactor: 2,
 			Assignment: [][]int32{{1, 2}, {2, 3}}, Config: map[string]string{"k": "v", "x": "y"}}},
 		{"add partitions", running, []string{"2", "down", "A", "backspace", "'6", "enter"}, model.AddPartitions{Topic: "orders", Total: 6}},
 		{"delete the chosen topic", running, []string{"2", "down", "D", "'orders", "enter"}, model.DeleteTopic{Topic: "orders"}},
 		{"delete a typed topic", running, []string{"D", "'clicks", "enter"}, model.DeleteTopic{Topic: "clicks"}},
-		{"delete a partition's topic", running, []string{"3", "D", "'clicks", "enter"}, model.DeleteTopic{Topic: "clicks"}},
-		{"reassign the chosen partition", running, []string{"3", "down", "R", "ctrl+u", "'3, 1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}}},
+		{"delete a partition's topic", running, []string{">Partitions", "D", "'clicks", "enter"}, model.DeleteTopic{Topic: "clicks"}},
+		{"reassign the chosen partition", running, []string{">Partitions", "down", "R", "ctrl+u", "'3, 1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}}},
 		{"take a move back", offlineFrame(), []string{"R", "'orders-0", "enter"}, model.Reassign{TopicPartition: model.TP("orders", 0), Cancel: true}},
 		{"reset", running, []string{"X", "y"}, model.ResetLab{}},
 		{"inspect a topic", running, []string{"2", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}},
-		{"inspect a partition", running, []string{"3", "j", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "clicks", Partition: 1}}},
-		{"inspect a replica", running, []string{"3", "end", "right", "right", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.ReplicaSubject, Topic: "unclean", Broker: 2}}},
-		{"inspect a broker", running, []string{"4", "end", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}}},
-		{"inspect a queued topic", paused(), []string{"5", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}},
+		{"inspect a partition", running, []string{">Partitions", "j", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "clicks", Partition: 1}}},
+		{"inspect a replica", running, []string{">Partitions", "end", "right", "right", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.ReplicaSubject, Topic: "unclean", Broker: 2}}},
+		{"inspect a broker", running, []string{"3", "end", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}}},
+		{"inspect a queued topic", paused(), []string{">Queue", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}},
 		{"preview on all", running, []string{"V", "enter"}, model.PreviewElection{Strategy: model.OfflineStrategy}},
 		{"preview on a topic", running, []string{"2", "V", "down", "enter"}, model.PreviewElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
-		{"preview on a partition's topic", running, []string{"3", "V", "3", "right", "enter"}, model.PreviewElection{Strategy: model.ReassignStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
-		{"preview on a broker", running, []string{"4", "V", "5", "enter"}, model.PreviewElection{Strategy: model.ControlledShutdownStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}}},
-		{"preview on all from a partition", running, []string{"3", "V", "4", "left", "enter"}, model.PreviewElection{Strategy: model.PreferredStrategy}},
+		{"preview on a partition's topic", running, []string{">Partitions", "V", "3", "right", "enter"}, model.PreviewElection{Strategy: model.ReassignStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
+		{"preview on a broker", running, []string{"3", "V", "5", "enter"}, model.PreviewElection{Strategy: model.ControlledShutdownStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}}},
+		{"preview on all from a partition", running, []string{">Partitions", "V", "4", "left", "enter"}, model.PreviewElection{Strategy: model.PreferredStrategy}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScreen(c.frame, 80, 24).typed(c.keys...)
@@ -95,7 +95,7 @@ func TestKeysGiveCommands(t *testing.T) {
 // Enter opens the preview, and y runs it, but only the one that was asked for. If records are
 // lost, the operator has to type the name.
 func TestElectionIsPreviewedFirst(t *testing.T) {
-	s := newScreen(offlineFrame(), 80, 24).typed("3", "V", "4", "enter")
+	s := newScreen(offlineFrame(), 80, 24).typed(">Partitions", "V", "4", "enter")
 	p := s.dialogs[1].(*preview)
 	s.typed("enter", "y")
 	if len(s.commands) != 1 {
@@ -174,7 +174,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 	for _, c := range []struct {
 		frame *model.Frame
 		view  string
-	}{{nil, "Home"}, {nil, "Graphs"}, {observe, "Graphs"}, {observe, "Topics"}, {control, "Graphs"}, {control, "Requests"}, {labFrame(), "Log"}} {
+	}{{nil, "Home"}, {nil, "Step"}, {observe, "Step"}, {observe, "Topics"}, {control, "Step"}, {control, "Requests"}, {labFrame(), "Events"}} {
 		probe := newScreen(c.frame, 80, 24).at(c.view)
 		for i := range probe.keys {
 			for _, key := range probe.keys[i].Keys() {
@@ -204,7 +204,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 
 // Without rows there is nothing to the right, and the footer does not offer it.
 func TestNothingToTheSideOfNothing(t *testing.T) {
-	for _, view := range []string{"2", "3"} {
+	for _, view := range []string{"2", ">Partitions"} {
 		s := newScreen(emptyFrame(), 160, 50).typed(view)
 		if text := s.text(); strings.Contains(text, "→ ") {
 			t.Errorf("view %s offers it:\n%s", view, text)
@@ -222,17 +222,17 @@ func firstWords(s string) string { return s[:min(len(s), 40)] }
 // cursor.
 func TestTheDeletionThatComesIsChosen(t *testing.T) {
 	topic := model.Subject{Kind: model.TopicSubject, Topic: "orders"}
-	s := newScreen(labFrame(), 80, 24).typed("5")
+	s := newScreen(labFrame(), 80, 24).typed(">Queue")
 	s.setFrame(deletionFrame())
 	if s.typed("w"); s.given() != model.Command(model.Explain{Subject: topic}) {
 		t.Errorf("w gives %#v", s.given())
 	}
-	s = newScreen(labFrame(), 80, 24).typed("5", "end", "home")
+	s = newScreen(labFrame(), 80, 24).typed(">Queue", "end", "home")
 	s.setFrame(deletionFrame())
 	if s.typed("w"); s.given() != model.Command(model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}) {
 		t.Errorf("on the heading that was gone to, w gives %#v", s.given())
 	}
-	s = newScreen(labFrame(), 80, 24).typed("5", "end", "5")
+	s = newScreen(labFrame(), 80, 24).typed(">Queue", "end", ">Queue")
 	s.setFrame(deletionFrame())
 	if s.typed("enter"); s.given() != model.Command(model.Inspect{Subject: topic}) {
 		t.Errorf("after the view was entered anew, enter gives %#v", s.given())
@@ -247,10 +247,10 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		key    string
 		has    string
 	}{
-		{"graphs", []string{"2"}, "0", "NonExistentReplica"},
-		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, "3", "─ Partitions ─"}, {"brokers", nil, "4", "─ Brokers ─"},
-		{"deletion", nil, "5", "topicsIneligibleForDeletion"}, {"requests", nil, "6", "request batch of ReplicaStateMachine"},
-		{"log", nil, "7", "├ orders"}, {"records", nil, "v", "─ Records ─"}, {"inspector", nil, "8", "Select a topic"},
+		{"graphs", []string{"2"}, "4", "NonExistentReplica"},
+		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, ">Partitions", "─ Partitions ─"}, {"brokers", nil, "3", "─ Brokers ─"},
+		{"deletion", nil, ">Queue", "topicsIneligibleForDeletion"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
+		{"log", nil, "5", "├ orders"}, {"records", nil, "v", "─ Records ─"}, {"inspector", nil, "8", "Select a topic"},
 		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
 		{"help", nil, "?", "filter the list"},
 		{"messages", []string{"Y"}, "N", "Y does nothing here"},
@@ -259,9 +259,9 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"clear a filter", []string{"2", "/", "'ord", "enter"}, "esc", "clicks"},
 		{"filter", []string{"2"}, "/", "enter keeps, esc clears"},
 		{"right from a topic", []string{"2", "end"}, "right", "─ Partitions ─"},
-		{"right in partitions", []string{"3"}, "right", "replica 1"},
-		{"l in partitions", []string{"3", "right"}, "l", "replica 2"},
-		{"left in partitions", []string{"3", "right", "right"}, "left", "replica 1"},
+		{"right in partitions", []string{">Partitions"}, "right", "replica 1"},
+		{"l in partitions", []string{">Partitions", "right"}, "l", "replica 2"},
+		{"left in partitions", []string{">Partitions", "right", "right"}, "left", "replica 1"},
 		{"h in the log", []string{"v", "right", "right"}, "h", "┌ picDeletion"},
 		{"home in the log", []string{"v"}, "home", "     1 »"},
 		{"g in the log", []string{"v"}, "g", "     1 »"},
@@ -401,7 +401,7 @@ func TestPasteIntoAForm(t *testing.T) {
 func TestKeysWithoutAFrame(t *testing.T) {
 	for _, b := range newDashboard(nil, nil, nil).common {
 		for _, k := range b.Keys() {
-			s := newScreen(nil, 80, 24).typed("5", k, "esc")
+			s := newScreen(nil, 80, 24).typed(">Queue", k, "esc")
 			if len(s.commands) != 0 {
 				t.Errorf("%s gives %v", k, s.commands)
 			}
@@ -436,7 +436,7 @@ func TestARefusedFormComesBack(t *testing.T) {
 func TestNoBrokerIsMadeUp(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("C", "'new", "tab", "tab", "tab", "'1,88", "enter")
 	holds(t, "create", dialogText(s), "there is no broker 88, only 1,2,3")
-	s.typed("esc", "3", "R", "ctrl+u", "'2,88", "enter")
+	s.typed("esc", ">Partitions", "R", "ctrl+u", "'2,88", "enter")
 	holds(t, "reassign", dialogText(s), "there is no broker 88, only 1,2,3")
 	if len(s.commands) != 0 {
 		t.Errorf("commands %#v", s.commands)

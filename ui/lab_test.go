@@ -95,15 +95,15 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"unclean-loses":                "~f repair broker 2|f|enter|~f start broker 1|f|enter",
 		"preferred-election":           "~f elect the preferred|f|enter|~would change|y|~orders-0: leader 2 -> 1",
 		"balancer":                     ":|'auto|enter",
-		"reassignment":                 "3|R|'3,4|enter",
-		"rolling-restart":              "4|r|" + inSync + "|down|r|" + inSync + "|down|r",
+		"reassignment":                 ">Partitions|R|'3,4|enter",
+		"rolling-restart":              "3|r|" + inSync + "|down|r|" + inSync + "|down|r",
 		"zombie-controller":            "space|~f stop the other|f|enter",
 		"badversion-race":              "F|enter|~faults: 1|space",
 		"lost-reply":                   "~missed that.*f move the controller|f|enter",
 		"migration-left-behind":        "~f remove /migration|f|enter",
-		"migration-back-by-hand":       "~1 offline.*f write 9|3|w|~Try: write 9|f|enter",
+		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~Try: write 9|f|enter",
 		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f repair broker 3|f|enter",
-		"unclean-choice":               "3|R|'2,1,3|enter|~2,1,3|V|2|enter|~its log ends at 400|y|'orders-0|enter",
+		"unclean-choice":               ">Partitions|R|'2,1,3|enter|~2,1,3|V|2|enter|~its log ends at 400|y|'orders-0|enter",
 		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~0 topics|C|'orders|tab|'1|tab|'3|enter",
 		"session-expires":              "space",
 		"half-deleted-topic":           "~f remove adding|f|enter|~set /brokers|space",
@@ -133,7 +133,7 @@ func TestTheNextScenario(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("delete-topic")
 	o, _ := openScenario(t, "delete-topic", text)
-	o.play("D|'orders|enter|~Goal reached.*x next|7|enter|x|enter|~Goal: Unblock the deletion|esc")
+	o.play("D|'orders|enter|~Goal reached.*x next|5|enter|x|enter|~Goal: Unblock the deletion|esc")
 	o.until("the situation", func() bool { return o.frame.Scenario.Ready })
 	o.play("~1 deletion blocked|~f start broker 3|f|enter|~Goal reached")
 }
@@ -171,8 +171,8 @@ func TestTheTour(t *testing.T) {
 		t.Fatal(err)
 	}
 	o, _ := openScenario(t, "tour", string(text))
-	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|3|/|'isr<2|enter|~3 of 6")
-	o.play("0|space|~PAUSED|D|'clicks|enter|~next: begin|space|5|~@1 Successful @3 Offline")
+	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|>Partitions|/|'isr<2|enter|~3 of 6")
+	o.play("4|space|~PAUSED|D|'clicks|enter|~next: begin|space|>Queue|~@1 Successful @3 Offline")
 	o.play("w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|G|~enter copies it|esc")
 	o.play("1|~f start broker 3|f|enter")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })

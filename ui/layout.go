@@ -29,8 +29,8 @@ func (d *dashboard) render() {
 	if d.frame == nil {
 		a.put(1, 0, faint, "Waiting for data from the cluster. Press q to quit.")
 	} else {
-		d.drawStatus(a.sub(0, 0, a.w, 1))
-		d.drawTabs(a.sub(0, 1, a.w, 1))
+		d.drawTabs(a.sub(0, 0, a.w, 1))
+		d.drawStatus(a.sub(0, 1, a.w, 1))
 		body := a.sub(0, 2, a.w, a.h-chromeRows)
 		if d.frame.Scenario != nil {
 			drawBanner(a.sub(0, 2, a.w, 1), d.frame)
@@ -82,9 +82,6 @@ func (d *dashboard) drawBody(a area) {
 	case d.view == &d.home:
 		d.drawOverview(a, g)
 		d.drawHomeLists(a.below(top))
-	case wide && a.h >= top+viewHeight && d.view != &d.inspector:
-		d.drawOverview(a, g)
-		d.drawView(a.below(top), d.view)
 	default:
 		d.drawView(a, d.view)
 	}

@@ -67,7 +67,7 @@ func TestCursorStaysWhereItIs(t *testing.T) {
 }
 
 func TestFilterOnTheScreen(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("3", "/", "'ord", "enter")
+	s := newScreen(labFrame(), 80, 24).typed(">Partitions", "/", "'ord", "enter")
 	if text := s.text(); strings.Contains(text, "clicks-0") || !strings.Contains(text, "orders-2") || !strings.Contains(text, "filter ord") {
 		t.Errorf("the filter does not hold:\n%s", text)
 	}
@@ -79,7 +79,7 @@ func TestFilterOnTheScreen(t *testing.T) {
 	if !strings.Contains(s.text(), "clicks-0") {
 		t.Errorf("esc does not clear the filter:\n%s", s.text())
 	}
-	s.typed("4", "/", "'9092", "enter")
+	s.typed("3", "/", "'9092", "enter")
 	if text := s.text(); strings.Contains(text, ":9091") || !strings.Contains(text, ":9092") {
 		t.Errorf("brokers are not filtered:\n%s", text)
 	}
@@ -87,7 +87,7 @@ func TestFilterOnTheScreen(t *testing.T) {
 
 // The first row of a list follows the frame, as all others do.
 func TestFirstRowIsFresh(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("4")
+	s := newScreen(labFrame(), 80, 24).typed("3")
 	s.draw()
 	f := labFrame()
 	f.Brokers[0].State = model.BrokerDown
@@ -105,8 +105,8 @@ func TestUnknownIsNotDown(t *testing.T) {
 	f.View, f.Brokers = c.Freeze(), []model.BrokerStatus{c.BrokerStatus(1)}
 	holds(t, "the graph", newScreen(f, 160, 50).text(), "Partitions, 1 unknown")
 	s := newScreen(f, 80, 24)
-	holds(t, "partitions", s.typed("3").text(), "orders-0", "unknown")
-	holds(t, "brokers", s.typed("4").text(), "     1   unknown")
+	holds(t, "partitions", s.typed(">Partitions").text(), "orders-0", "unknown")
+	holds(t, "brokers", s.typed("3").text(), "     1   unknown")
 }
 
 func TestDeletionRowsBothWays(t *testing.T) {
@@ -189,7 +189,7 @@ func TestLogCursor(t *testing.T) {
 // from the controller's requests, and on a live cluster as far as it can be known.
 func TestADeletionThatWaitsForASilentBroker(t *testing.T) {
 	f := deletionFrame()
-	s := newScreen(f, 160, 50).typed("5")
+	s := newScreen(f, 160, 50).typed(">Queue")
 	if strings.Contains(s.text(), "has not answered") {
 		t.Errorf("after 3 s:\n%s", s.text())
 	}

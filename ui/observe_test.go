@@ -35,13 +35,13 @@ func TestAFollowedController(t *testing.T) {
 	for _, size := range sizes {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
-		holds(t, "the graphs", newScreen(f, size.w, size.h).typed("0").text(), "last ~ "+topic+"-0@1", "~ is inferred")
-		holds(t, "the deletion", newScreen(f, size.w, size.h).typed("5").text(), "waiting ~ ", "DeletionSuccessful 6")
+		holds(t, "the graphs", newScreen(f, size.w, size.h).typed("4").text(), "last ~ "+topic+"-0@1", "~ is inferred")
+		holds(t, "the deletion", newScreen(f, size.w, size.h).typed(">Queue").text(), "waiting ~ ", "DeletionSuccessful 6")
 		f.Following.Diverged = 2
 		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 not as expected")
 		f.Following = &model.Following{Why: "nobody holds the role", Deletions: map[string]model.DeletionProgress{topic: {State: "queued", Why: "no such topic"}}}
 		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "cannot follow the controller: nobody")
-		holds(t, "not followed", newScreen(f, size.w, size.h).typed("5").text(), "queued: no such topic")
+		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "queued: no such topic")
 		f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 		text := newScreen(f, size.w, size.h).text()
 		holds(t, "an alert", text, "NOT ANSWERING for 12 s: controller 1")

@@ -39,7 +39,7 @@ func TestPictures(t *testing.T) {
 	last := ""
 	shoot := func(f *model.Frame) { // once for each edge
 		if name, edge, _ := stepParts(f.At); edge != last && strings.HasPrefix(name, "clicks") || f.At == nil {
-			film, last = append(film, newScreen(f, 80, 24).typed("0")), edge
+			film, last = append(film, newScreen(f, 80, 24).typed("4")), edge
 		}
 	}
 	shoot(s.deleteTopic("clicks").run(shoot))

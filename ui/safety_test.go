@@ -15,7 +15,7 @@ import (
 )
 
 func TestNoKeyActsUnseen(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("4", "K")
+	s := newScreen(labFrame(), 80, 24).typed("3", "K")
 	s.resize(59, 24)
 	s.typed("enter", "esc", "r", "space").paste("2")
 	if len(s.commands) > 0 {
@@ -28,7 +28,7 @@ func TestNoKeyActsUnseen(t *testing.T) {
 }
 
 func TestAPasteRunsNothing(t *testing.T) {
-	for _, key := range []string{"4", ":", "/", "K", "X", "f", "Z", "q"} {
+	for _, key := range []string{"3", ":", "/", "K", "X", "f", "Z", "q"} {
 		s := newScreen(troubleFrame(), 80, 24).typed(key)
 		if s.paste("1\ny\rK1\rrestart controller\n"); len(s.commands) > 0 {
 			t.Errorf("after %s: %v", key, s.commands)

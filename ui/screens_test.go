@@ -66,7 +66,7 @@ func TestScreens(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%dx%d", name, size.w, size.h), func(t *testing.T) {
 				var b strings.Builder
 				for _, v := range viewNames() {
-					if size.w > 80 && v != "Graphs" && v != "Inspector" && name != "deletion" {
+					if size.w > 80 && v != "Step" && v != "Inspector" && name != "deletion" {
 						continue
 					}
 					s := newScreen(f, size.w, size.h)
@@ -99,13 +99,13 @@ func TestDialogs(t *testing.T) {
 	for _, size := range []struct{ w, h int }{{60, 16}, {80, 24}, {160, 50}} {
 		var b strings.Builder
 		for _, key := range []string{"V", "C", "A", "D", "R", "K", "S", "d", "X", "?"} {
-			s := newScreen(offlineFrame(), size.w, size.h).typed("3", "down", "down", "right", key)
+			s := newScreen(offlineFrame(), size.w, size.h).typed(">Partitions", "down", "down", "right", key)
 			fmt.Fprintf(&b, "%s\n%s\n", key, s.text())
 		}
 		for _, key := range []string{"f", ":", "y", "o", "s"} {
-			fmt.Fprintf(&b, "%s\n%s\n", key, newScreen(troubleFrame(), size.w, size.h).typed("3", key).text())
+			fmt.Fprintf(&b, "%s\n%s\n", key, newScreen(troubleFrame(), size.w, size.h).typed(">Partitions", key).text())
 		}
-		s := newScreen(offlineFrame(), size.w, size.h).typed("3", "V", "enter")
+		s := newScreen(offlineFrame(), size.w, size.h).typed(">Partitions", "V", "enter")
 		fmt.Fprintf(&b, "V enter\n%s\n", s.text())
 		s.setFrame(previewFrame(s.dialogs[1].(*preview)))
 		fmt.Fprintf(&b, "V enter, answered\n%s\n", s.text())
@@ -154,7 +154,7 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 		name := names[r.IntN(len(names))]
 		s := newScreen(all[name], w, h)
 		s.inspector.choose(ordersOne)
-		s.show(s.tabs[r.IntN(len(s.tabs))].view)
+		s.show(s.pages()[r.IntN(len(s.pages()))].view)
 		var pressed []string
 		for range r.IntN(3) {
 			if k := keys[r.IntN(len(keys))]; k != "" {
@@ -249,7 +249,11 @@ func TestNotices(t *testing.T) {
 	}
 }
 
-// The first row says whether the journal records everything.
+func statusRow(f *model.Frame, w int) string {
+	return strings.Split(newScreen(f, w, 24).text(), "\n")[1]
+}
+
+// The status row says whether the journal records everything.
 func TestTheJournalIsInTheStatusLine(t *testing.T) {
 	for _, c := range []struct {
 		width int
@@ -263,7 +267,7 @@ func TestTheJournalIsInTheStatusLine(t *testing.T) {
 	} {
 		f := labFrame()
 		f.Mode, f.Journal = model.ControlMode, c.j
-		row, _, _ := strings.Cut(newScreen(f, c.width, 24).text(), "\n")
+		row := statusRow(f, c.width)
 		if !strings.Contains(row, c.want) || !strings.Contains(row, "connected") || c.j == nil && strings.Contains(row, "rec") {
 			t.Errorf("width %d, %+v: %q, want %q", c.width, c.j, row, c.want)
 		}
@@ -300,32 +304,32 @@ func TestALongSourceIsShortenedInTheMiddle(t *testing.T) {
 		f := labFrame()
 		c.source(f)
 		c.change(f)
-		row, _, _ := strings.Cut(newScreen(f, c.width, 24).text(), "\n")
+		row := statusRow(f, c.width)
 		holds(t, fmt.Sprintf("%d columns, %s", c.width, f.Source), row, append(c.want, "1000 (self) epoch 1 ")...)
 	}
 }
 
-// The first row says how old the data is.
+// The status row says how old the data is.
 func TestTheAgeOfTheDataIsInTheStatusLine(t *testing.T) {
 	for w, want := range map[int]string{80: "connected, <10s", 160: "connected, 13 s old"} {
 		f := labFrame()
 		f.Mode, f.ReadOnly, f.Source = model.ObserveMode, true, "zookeeper-1.example.org:2181/kafka"
 		f.Controller = model.ControllerStatus{Status: "active", ID: 1, Epoch: 3}
 		f.Connection.Heard = f.Now - map[int]int64{80: 3_900, 160: 13_900}[w]
-		row, _, _ := strings.Cut(newScreen(f, w, 24).text(), "\n")
+		row := statusRow(f, w)
 		if !strings.HasSuffix(strings.TrimRight(row, " "), want) {
 			t.Errorf("width %d: %q, want %q at its end", w, row, want)
 		}
 	}
 }
 
-// The first row says that topics cannot be deleted.
+// The status row says that topics cannot be deleted.
 func TestDeletionOffIsInTheStatusLine(t *testing.T) {
 	for _, value := range []string{"true", "false"} {
 		for _, w := range []int{80, 160} {
 			f := labFrame()
 			f.Mode, f.Journal, f.Settings = model.ControlMode, &model.JournalStatus{}, []model.SettingValue{{Name: "delete.topic.enable", Value: value}}
-			row, _, _ := strings.Cut(newScreen(f, w, 24).text(), "\n")
+			row := statusRow(f, w)
 			if strings.Contains(row, " delete off ") != (value == "false") || !strings.Contains(row, "connected") || !strings.Contains(row, "(self) epoch") {
 				t.Errorf("delete.topic.enable=%s, width %d: %q", value, w, row)
 			}

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// drawStatus draws the first row: the mode, the source, the controller and the
+// drawStatus draws the second row: the mode, the source, the controller and the
 // connection.
 func (d *dashboard) drawStatus(a area) {
 	f := d.frame

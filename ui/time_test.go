@@ -22,7 +22,7 @@ func nextIs(badge, text string) string { return `~ ` + badge + ` [^\n]*next: [^\
 func TestADeletionByPhasesAndBack(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "phases", deadBroker)
-	o.play("space|~PAUSED|D|'orders|enter|~next: begin|0")
+	o.play("space|~PAUSED|D|'orders|enter|~next: begin|4")
 	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "→ DeletionSuccessful"}
 	for _, phase := range phases {
 		o.play("p|" + nextIs("PAUSED", phase))
@@ -46,7 +46,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	t.Parallel()
 	o, l := openScenario(t, "log", deadBroker)
-	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.*records behind|3|G|enter|~\"leader\": ?3")
+	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.*records behind|>Partitions|G|enter|~\"leader\": ?3")
 	o.give(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
 	o.play("~nothing was done, because this is the past")
 	l.Session().Do(model.StartBroker{Broker: 3})
@@ -60,7 +60,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stops", deadBroker)
-	o.play(`0|right|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
+	o.play(`4|right|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
 	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
 	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
 }
@@ -70,7 +70,7 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
 	o.resize(100, 40)
-	o.play(`0|~next: open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
+	o.play(`4|~next: open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
 	o.play(",|~elect b-0.*enable=true, set for the topic|,|~elect a-0.*setting is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean +0 elections")
 }
 
@@ -84,7 +84,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 1 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~1 broker down|4|G|*|enter|~\*1`)
+		o.play(`~1 broker down|3|G|*|enter|~\*1`)
 		live.Session().Do(model.StartBroker{Broker: 3})
 		o.play(nextIs("PAST", "/brokers/ids/3") + "|~1 broker down|i|~3 +live")
 		return nil
@@ -244,13 +244,13 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
-	o.play(`7|~…\S*v2-0@3 and 2 more Online → Offline|0|~last \S*v2-2 .*last \S*v2-2@3|2|o|~Go to a name.*payments|enter|3|w|~Why[^\n]*v2-0`)
+	o.play(`5|~…\S*v2-0@3 and 2 more Online → Offline|4|~last \S*v2-2 .*last \S*v2-2@3|2|o|~Go to a name.*payments|enter|>Partitions|w|~Why[^\n]*v2-0`)
 }
 
 func TestKeysThatChangeNothingSayWhy(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "keys", deadBroker)
-	o.play("9|right|~there is nothing more on that side|3|/|'state=OfflinePartition|~try Offline")
+	o.play(">Map|right|~there is nothing more on that side|>Partitions|/|'state=OfflinePartition|~try Offline")
 }
 
 // A copy with the setting of the present would lose records that its original had kept.
@@ -263,7 +263,7 @@ func TestThePastHasItsOwnSettings(t *testing.T) {
 	o.give(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
 	o.play("~delete off")
 	o.give(model.LookAt{Record: before})
-	o.play("~ PAST |~2 offline|3|w|~Fix: start broker 1")
+	o.play("~ PAST |~2 offline|>Partitions|w|~Fix: start broker 1")
 	if text := o.text(); strings.Contains(text, "delete off") || strings.Contains(text, "next election") {
 		t.Errorf("the past has the settings of the present:\n%s", text)
 	}

@@ -39,9 +39,9 @@ func (d *dashboard) unknown(v view) string {
 
 // drawUnknown draws a view without its contents.
 func (d *dashboard) drawUnknown(a area, v view, why string) {
-	for i := range d.tabs {
-		if d.tabs[i].view == v {
-			a = a.title(d.tabs[i].name, d.view == v, "not known")
+	for _, p := range d.pages() {
+		if p.view == v {
+			a = a.title(p.name, d.view == v, "not known")
 		}
 	}
 	drawLines(a, wrapText(warn, why, a.w, 0), scroll{})

@@ -15,7 +15,7 @@ func TestOnStandbyNothingLooksEmpty(t *testing.T) {
 		f.Mode, f.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
 		f.Term = &model.Term{}
 		s := newScreen(f, size.w, size.h)
-		for _, key := range []string{"1", "2", "3", "4", "5", "6", "8"} {
+		for _, key := range []string{"1", "2", ">Partitions", "3", ">Queue", ">Requests", "8"} {
 			text := s.typed(key).text()
 			holds(t, "view "+key, text, "STANDBY", "Broker 3 is the controller; kstate knows nothing")
 			for _, claim := range []string{"idle", "no topics", "no partitions", "0 topics", "0 brokers", "nothing to delete", "│ 0 ", "│0 ", "no epoch", "0 up"} {

@@ -183,7 +183,7 @@ var graphSizes = []struct{ w, h int }{{80, 24}, {100, 30}, {160, 50}, {200, 60}}
 func TestEveryLegalEdgeIsDrawn(t *testing.T) {
 	for _, size := range graphSizes {
 		t.Run(fmt.Sprintf("%dx%d", size.w, size.h), func(t *testing.T) {
-			g := gridOf(newScreen(labFrame(), size.w, size.h).typed("0").text())
+			g := gridOf(newScreen(labFrame(), size.w, size.h).typed("4").text())
 			states, legal := legalEdges(model.PartitionGraph)
 			checkEdges(t, drawnEdges(t, g, states), legal, 8)
 			states, legal = legalEdges(model.ReplicaGraph)
@@ -231,7 +231,7 @@ func TestLitEdges(t *testing.T) {
 
 func checkLit(t *testing.T, f *model.Frame, w, h int, from, to, glyphs string) {
 	t.Helper()
-	g := gridOf(newScreen(f, w, h).typed("0").text())
+	g := gridOf(newScreen(f, w, h).typed("4").text())
 	lit := 0
 	for _, graph := range [][]string{first(legalEdges(model.PartitionGraph)), first(legalEdges(model.ReplicaGraph))} {
 		for e, s := range drawnEdges(t, g, graph) {
@@ -255,7 +255,7 @@ func first[A, B any](a A, _ B) A { return a }
 func TestCountsInTheBoxes(t *testing.T) {
 	for _, f := range []*model.Frame{labFrame(), deletionFrame(), offlineFrame(), manyFrame()} {
 		for _, size := range graphSizes {
-			g := gridOf(newScreen(f, size.w, size.h).typed("0").text())
+			g := gridOf(newScreen(f, size.w, size.h).typed("4").text())
 			for _, s := range model.PartitionStates {
 				checkCount(t, g, s.String(), f.View.PartitionCounts[s])
 			}
@@ -283,7 +283,7 @@ func checkCount(t *testing.T, g grid, state string, want int) {
 func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
 	f := labFrame()
 	f.Edges.LastPartition = &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: model.OnlinePartition, To: model.NewPartition}, Subject: model.TP("orders", 0), Refused: true}
-	if text := newScreen(f, 80, 24).typed("0").text(); !strings.Contains(text, "refused orders-0 OnlinePartition to NewPartition") {
+	if text := newScreen(f, 80, 24).typed("4").text(); !strings.Contains(text, "refused orders-0 OnlinePartition to NewPartition") {
 		t.Errorf("the refused transition is not named:\n%s", text)
 	}
 }

@@ -33,7 +33,7 @@ func (in *inspector) keys() []binding {
 	return []binding{
 		{Binding: bind("why", "w"), does: "explain what is wrong, with evidence and fixes; press it again to go back",
 			footer: viewing, label: turnOverLabel, disabled: nothingInspected, run: (*dashboard).turnOver},
-		{Binding: bind("controller", "8"), does: "show the controller instead", footer: viewing, idle: isControllerShown, run: (*dashboard).inspectNothing},
+		{Binding: bind("controller", "8"), does: "show the controller instead", footer: viewing, idle: isControllerShown, run: (*dashboard).inspectController},
 		scrollLeft, scrollRight,
 	}
 }
@@ -62,8 +62,9 @@ func (d *dashboard) inspect() tea.Cmd {
 	return nil
 }
 
-// inspectNothing shows the controller in the inspector.
-func (d *dashboard) inspectNothing() tea.Cmd {
+// inspectController shows the controller in the inspector.
+func (d *dashboard) inspectController() tea.Cmd {
+	d.show(&d.inspector)
 	d.look(model.Subject{}, false)
 	return nil
 }

@@ -76,9 +76,9 @@ func TestWhyKeys(t *testing.T) {
 		{[]string{"2", "enter", "w"}, []model.Command{model.Inspect{Subject: topic}, model.Explain{Subject: topic}}, "─ Why ─"},
 		{[]string{"w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}}, "─ Why ─ controller"},
 		{[]string{"w", "w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}, model.Explain{}, model.Inspect{}}, "Needs attention"},
-		{[]string{"4", "W"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.LeadershipSubject}}}, "─ Why ─ leadership"},
-		{[]string{"4", "w", "esc"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}, model.Explain{}, model.Inspect{}}, "─ Brokers ─"},
-		{[]string{"8", "w"}, nil, "is selected"},
+		{[]string{"3", "W"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.LeadershipSubject}}}, "─ Why ─ leadership"},
+		{[]string{"3", "w", "esc"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}, model.Explain{}, model.Inspect{}}, "─ Brokers ─"},
+		{[]string{"8", "w"}, []model.Command{model.Inspect{}}, "is selected"},
 	} {
 		s := newScreen(deletionFrame(), 100, 30).typed(c.keys...)
 		if !reflect.DeepEqual(s.commands, c.want) || !strings.Contains(s.text(), c.has) {
@@ -106,10 +106,10 @@ func TestFromTheExplanationOfTheController(t *testing.T) {
 	}
 }
 
-// After esc the explanation is gone, but the inspector keeps its subject.
+// After esc the explanation is gone.
 func TestLeavingAnExplanation(t *testing.T) {
 	for _, size := range sizes {
-		for _, keys := range [][]string{{"w"}, {"2", "w"}, {"5", "w"}, {"4", "W"}, {"2", "enter", "w"}} {
+		for _, keys := range [][]string{{"w"}, {"2", "w"}, {">Queue", "w"}, {"3", "W"}, {"2", "enter", "w"}} {
 			s := newScreen(deletionFrame(), size.w, size.h).typed(keys...).typed("esc")
 			if text := s.text(); strings.Contains(text, "─ Why ─") || s.view == &s.inspector {
 				t.Errorf("%v esc at %dx%d leaves the explanation there:\n%s", keys, size.w, size.h, text)
@@ -121,9 +121,6 @@ func TestLeavingAnExplanation(t *testing.T) {
 		s := newScreen(deletionFrame(), size.w, size.h).typed("2", "enter", "esc")
 		if s.view != &s.topics {
 			t.Errorf("%dx%d shows %s after the inspector was left", size.w, size.h, s.viewName(s.view))
-		}
-		if text := s.typed("1", "8").text(); !strings.Contains(text, "─ Inspector ─ topic clicks") {
-			t.Errorf("what was inspected is gone:\n%s", text)
 		}
 	}
 }

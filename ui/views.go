@@ -2,12 +2,15 @@ package ui
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/model"
+
+	tea "charm.land/bubbletea/v2"
 )
 
 // view is something that the screen can show: a list, a picture, a log. To add one, write
-// its type in a file of its own (view_brokers.go is a good example) and add a row to tabTable.
+// its type in a file of its own (view_brokers.go is a good example) and add a page to tabTable.
 // Then run go test ./ui -update, which rewrites docs/keys.md and the frames in testdata.
 type view interface {
 	// draw fills the area. The focused view has the keyboard.
@@ -20,83 +23,105 @@ type view interface {
 	keys() []binding
 }
 
-// tab is a view with its key and its names.
+// tab is one of the five views. Its key goes from page to page.
 type tab struct {
 	key, name string
-	short     string // the name on a narrow screen
 	does      string // for the help
-	view      view
+	pages     []page
 }
 
-// tabTable lists the views in the order of their tabs. A view that other code needs
-// to reach is a field of the dashboard; others can be created here.
+// page is a part of a tab that can have the keyboard.
+type page struct {
+	name string
+	view view
+}
+
+// tabTable lists the tabs. A page that other code needs to reach is a field of the dashboard; others can
+// be created here.
 func tabTable(d *dashboard) []tab {
 	return []tab{
-		{"1", "Home", "Home", "what needs attention, the graphs, and what just happened", &d.home},
-		{"2", "Topics", "Topics", "all topics", &d.topics},
-		{"3", "Partitions", "Parts", "all partitions", &d.partitions},
-		{"4", "Brokers", "Brokers", "all brokers", &d.brokers},
-		{"5", "Deletion", "Delete", "the topics that are being deleted, and what they wait for", &d.deletion},
-		{"6", "Requests", "Reqs", "the requests to each broker, and the open request batch", &d.requests},
-		{"7", "Log", "Log", "what happened: each cause with its effects", &d.episodes},
-		{"8", "Inspector", "Inspect", "what the controller remembers, the znodes, and what the next step writes", &d.inspector},
-		{"9", "Map", "Map", "the replica map: each partition on each broker", &d.replicas},
-		{"0", "Graphs", "Graphs", "both state graphs, with counts and the next transition", &d.graphs},
+		{"1", "Home", "what needs attention, the graphs, the deletion queue, and what just happened", []page{{"Home", &d.home}}},
+		{"2", "Topics", "all topics; again: their partitions, and the replica map", []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}}},
+		{"3", "Brokers", "all brokers; again: the controller's requests to them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
+		{"4", "Step", "the graphs, the deletion queue and the steps; again: choose a topic in the queue", []page{{"Step", &d.graphs}, {"Queue", &d.deletion}}},
+		{"5", "Log", "what happened, with its effects; again: every record", []page{{"Events", &d.episodes}, {"Records", &d.log}}},
 	}
 }
 
-// tabNames returns the names of the views so that all fit into w columns: in full,
-// short, or cut.
-func (d *dashboard) tabNames(w int) []string {
-	names := make([]string, len(d.tabs))
-	over := -1 - w
-	for i, t := range d.tabs {
-		names[i] = t.name
-		over += len(t.key) + len(t.name) + 1
+// pages are those of all tabs, and the inspector, which opens over any of them.
+func (d *dashboard) pages() (all []page) {
+	for _, t := range d.tabs {
+		all = append(all, t.pages...)
 	}
-	for most := 7; most > 0; most-- {
-		for i, t := range slices.Backward(d.tabs) {
-			if short := t.short[:min(most, len(t.short))]; over > 0 {
-				over, names[i] = over-len(names[i])+len(short), short
-			}
-		}
-	}
-	return names
+	return append(all, page{"Inspector", &d.inspector})
 }
 
-// drawTabs shows the views and their keys.
-func (d *dashboard) drawTabs(a area) {
-	x, gap := 0, 0
-	if a.w > roomy+len(d.tabs) {
-		gap = 1
-	}
-	for i, name := range d.tabNames(a.w) {
-		t := &d.tabs[i]
-		st := plain
-		if t.view == d.tabbed() {
-			st = current
-		}
-		end := a.put(a.put(x, 0, keyName, t.key)+gap, 0, st, name)
-		a.sub(x, 0, end-x, 1).onClick(show(t.view))
-		x = end + 1 + gap
-	}
+// index is the place of a view among the pages, or -1.
+func (t *tab) index(v view) int {
+	return slices.IndexFunc(t.pages, func(p page) bool { return p.view == v })
 }
 
-// tabbed is the view of the current tab. The records belong to the log.
-func (d *dashboard) tabbed() view {
-	if d.view == &d.log {
-		return &d.episodes
+// open shows the first page, or the next one if the tab is open already.
+func (t *tab) open(d *dashboard) tea.Cmd {
+	d.show(t.pages[(t.index(d.view)+1)%len(t.pages)].view)
+	return nil
+}
+
+// currentTab is the index of the open tab, or of the one under the inspector.
+func (d *dashboard) currentTab() int {
+	v := d.view
+	for i := len(d.trail) - 1; i >= 0 && v == &d.inspector; i-- {
+		v = d.trail[i].view
 	}
-	return d.view
+	return max(0, slices.IndexFunc(d.tabs, func(t tab) bool { return t.index(v) >= 0 }))
 }
 
 // showNext goes by some tabs to the right, and around at the end.
 func (d *dashboard) showNext(by int) {
+	d.show(d.tabs[(d.currentTab()+by+len(d.tabs))%len(d.tabs)].pages[0].view)
+}
+
+// drawTabs draws the first row: the name, the tabs, and the pages of the open one.
+func (d *dashboard) drawTabs(a area) {
+	gap, open := 1, d.currentTab()
+	if a.w >= roomy {
+		gap = 2
+	}
+	x := a.put(1, 0, heading, "kstate") + 2
 	for i := range d.tabs {
-		if d.tabs[i].view == d.tabbed() {
-			d.show(d.tabs[(i+by+len(d.tabs))%len(d.tabs)].view)
-			return
+		t, from := &d.tabs[i], x
+		if i == open {
+			x = a.put(x, 0, current, "["+t.key+" "+t.name+"]")
+		} else {
+			x = a.put(a.put(x, 0, keyName, t.key), 0, plain, " "+t.name)
 		}
+		a.sub(from, 0, x-from, 1).onClick(t.open)
+		x += gap
+	}
+	d.drawPages(a.sub(x, 0, a.w-x, 1), &d.tabs[open])
+}
+
+// drawPages says where the key of the open tab leads next.
+func (d *dashboard) drawPages(a area, t *tab) {
+	at := t.index(d.view)
+	if len(t.pages) == 1 || at < 0 {
+		return
+	}
+	others := slices.Concat(t.pages[at+1:], t.pages[:at])
+	names := make([]string, len(others))
+	for i, p := range others {
+		names[i] = strings.ToLower(p.name)
+	}
+	const again = " again: "
+	x := a.w - len(t.key+again+strings.Join(names, ", "))
+	if x < 0 {
+		return
+	}
+	x = a.put(a.put(x, 0, keyName, t.key), 0, faint, again)
+	for i, p := range others {
+		end := a.put(x, 0, plain, names[i])
+		a.sub(x, 0, end-x, 1).onClick(show(p.view))
+		x = a.put(end, 0, faint, ", ")
 	}
 }
 

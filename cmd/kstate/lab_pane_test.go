@@ -132,7 +132,7 @@ func (p *pane) sound(width, height int) {
 			p.t.Errorf("line %d is %d wide: %s", i+1, w, l)
 		}
 	}
-	if !strings.HasPrefix(lines[0], " LAB ") || !strings.HasPrefix(strings.ReplaceAll(lines[1], " ", ""), "1Home2Topics") || graphCounts(last) == nil {
+	if !strings.HasPrefix(lines[1], " LAB ") || !strings.HasPrefix(lines[0], " kstate ") || graphCounts(last) == nil {
 		p.t.Errorf("the picture is torn:\n%s", last)
 	}
 }
@@ -263,7 +263,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			want["OfflineReplica"] += 3
 			p.await(testTimeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(graphCounts(text), want) })
 			p.sound(size[0], size[1])
-			p.keys("5")
+			p.keys("4") // again: the queue
 			p.await(testTimeout, "the reason", holding("topicsIneligibleForDeletion 1", "a replica is offline"))
 			p.keys("2")
 			p.await(testTimeout, "the topics", holding("TOPIC"))
@@ -273,7 +273,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			p.await(testTimeout, "the difference", func(text string) bool {
 				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
 			})
-			p.keys("0")
+			p.keys("4")
 			p.asked("S", "Start a broker", clear, "3", "Enter")
 			p.agrees(addr, "the end of the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 		})
@@ -356,7 +356,7 @@ func TestAnElectionByKeys(t *testing.T) {
 		n := graphCounts(text)
 		return n["OfflinePartition"] == 2 && n["OnlineReplica"] == 10
 	})
-	p.keys("3")
+	p.keys("2", "2")
 	p.await(testTimeout, "the partitions", holding("clicks-0"))
 	p.keys("Home")
 	p.asked("V", "Elect leaders", "2", "Enter")
@@ -370,7 +370,7 @@ func TestAnElectionByKeys(t *testing.T) {
 		}
 		return false
 	})
-	p.keys("0")
+	p.keys("4")
 	p.await(testTimeout, "the graphs", func(text string) bool { return graphCounts(text)["OfflinePartition"] == 1 })
 }
 

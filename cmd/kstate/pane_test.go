@@ -140,7 +140,7 @@ func (p *pane) await(limit time.Duration, what string, shows func(text string) b
 func (p *pane) graphs() {
 	p.t.Helper()
 	p.await(testTimeout, "the first screen", holding("Needs attention"))
-	p.keys("0")
+	p.keys("4")
 }
 
 // quiet waits until the terminal shows these words and has stopped changing.

@@ -218,7 +218,7 @@ func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 		t.Errorf("stale since %v (%q), paused at %v", since, f.Connection.Text, before)
 	}
 	p.await(testTimeout, "that it is stale", holding("STALE", "no connection"))
-	p.keys("4", "Enter") // nor may changing to another view
+	p.keys("3", "Enter") // nor may changing to another view
 	p.await(testTimeout, "the brokers' view", holding("Inspector", "broker"))
 	r.zk.Resume()
 	digest.await(testTimeout, "it is up to date again", synced)
@@ -285,7 +285,7 @@ func TestRealReadOnly(t *testing.T) {
 		if k == ';' {
 			key = `\;` // tmux uses a plain ; to separate commands
 		}
-		p.keys("3", key, "Enter", "Escape")
+		p.keys("1", "2", "2", key, "Enter", "Escape")
 		p.leaveDialogs()
 	}
 	p.keys("1", "L")

@@ -36,7 +36,7 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	p.await(testTimeout, "the situation", func(text string) bool {
 		return strings.Contains(text, "Goal: ") && nodeCount(text, "OnlinePartition") == 3
 	})
-	p.keys("4")
+	p.keys("3")
 	p.keys("Enter")
 	p.await(testTimeout, "the disk", holding("log directories", "/lab/broker-1/0", "orders-0"))
 	p.asked("O", "Settings", "Down", "Enter") // delete.topic.enable
