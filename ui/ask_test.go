@@ -54,8 +54,8 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 func TestAnElectionOfAStaleBrokerIsNotAdvised(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stale", preferredIsBack+"cut broker 3 from controller\ncreate topic news assignment 1\n")
-	o.play("~broker 3 does not hear|2|/|'orders|enter|V|4|enter|~NOT ADVISED: broker 3.*in sync; but broker 3 does not hear from the controller")
-	o.play("y|~Nobody could write to orders-0 afterwards.*type orders")
+	o.play("~broker 3 does not hear|2|/|'orders|enter|V|~Not advised|w|~in sync; but broker 3 does not hear from the controller")
+	o.play("y|~nobody could write to 1 partition afterwards.*type orders")
 }
 
 func TestVerdictsSayWhatWasLookedAt(t *testing.T) {

@@ -109,6 +109,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 		d.say(model.Warn, `"`+begun.title()+`" was closed, because the screen has switched between copy and original`)
 	}
 	d.reopenRefused()
+	d.follow()
 	d.notice.expire(f.Present().Now)
 }
 
@@ -187,6 +188,13 @@ func (d *dashboard) topDialog() dialog {
 	return d.dialogs[len(d.dialogs)-1]
 }
 
+// follow lets the dialog that has the keyboard catch up with the frame.
+func (d *dashboard) follow() {
+	if g, ok := d.topDialog().(follower); ok {
+		g.follow(d)
+	}
+}
+
 // controls tells that kstate runs in control mode, even if the screen shows a copy.
 func (d *dashboard) controls() bool {
 	return d.frame != nil && cmp.Or(d.frame.Original, d.frame).Mode == model.ControlMode
@@ -203,13 +211,16 @@ func (d *dashboard) settle(o outcome) tea.Cmd {
 	if o.close > 0 {
 		d.dialogs = d.dialogs[:max(0, len(d.dialogs)-o.close)]
 	}
-	if o.open == nil && planned(d, o.command) {
+	if planned(d, o.command) {
 		o.open = newConsent(d)
+	} else if g := guard(d.frame, o.command); g != nil && !o.confirmed {
+		o.open, o.command = g, nil
 	}
 	d.do(o.command)
 	if o.open != nil {
 		d.dialogs = append(d.dialogs, o.open)
 	}
+	defer d.follow()
 	if o.then != nil {
 		return o.then(d)
 	}

@@ -19,6 +19,12 @@ type dialog interface {
 	keys() []key.Help
 }
 
+// follower is a dialog that depends on the frames. It is called after each frame and each key, and may give commands.
+type follower interface{ follow(d *dashboard) }
+
+// wholeScreen is the size of a dialog that has no border, and leaves nothing of the views.
+const wholeScreen = -1
+
 // pasted is a dialog that takes pasted text.
 type pasted interface{ paste(text string) }
 
@@ -30,19 +36,87 @@ type outcome struct {
 	open    dialog
 	then    func(*dashboard) tea.Cmd // anything else, at the end
 	quit    bool
+
+	confirmed bool // the operator has typed the name that the command needs
 }
 
 const frameWidth = 4 // border and margin on both sides
 
-// drawDialog draws a dialog in the middle of the area.
-func drawDialog(a area, d *dashboard, g dialog) {
-	w, h := g.size(d)
-	w = max(w, width(g.title())+2, keysWidth(g.keys())+2)
-	w, h = min(w+frameWidth, a.w), min(h+2, a.h)
-	x, y := (a.w-w)/2, (a.h-h)/2
-	a.sub(max(x-1, 0), y, w+2, h).clear()                                    // half a word beside a border is hard to read
-	a.c.spots, a.c.front = nil, a.sub(x, y, w, h).frame(g.title(), g.keys()) // no click reaches what is behind it
-	g.draw(a.c.front, d)
+// drawDialog draws a dialog over the screen. The status row, which says what cluster this is, stays.
+func drawDialog(screen area, d *dashboard, g dialog) {
+	screen.c.spots = nil // no click reaches what is behind it
+	a, top, foot := screen.sub(0, 2, screen.w, screen.h-3), screen.sub(0, 0, screen.w, 1), screen.below(screen.h-1)
+	if w, h := g.size(d); w == wholeScreen {
+		for _, part := range []area{top, a, foot} {
+			part.clear()
+		}
+		top.putLine(0, line{{heading, " kstate  "}, {strong, g.title()}}, 0)
+		drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys())
+		if n := &d.notice; n.text != "" {
+			a.put(1, a.h-1, n.style(), n.text)
+			a.h--
+		}
+		screen.c.front = a
+	} else {
+		w = max(w, width(g.title())+2, keysWidth(g.keys())+2)
+		w, h = min(w+frameWidth, a.w), min(h+2, a.h)
+		x, y := (a.w-w)/2, (a.h-h)/2
+		top.dim()
+		a.dim()
+		a.sub(0, y, a.w, h).clear() // scraps of words beside a border are hard to read
+		screen.c.front = a.sub(x, y, w, h).frame(g.title(), g.keys())
+	}
+	g.draw(screen.c.front, d)
+}
+
+// dim takes the colours out of what lies behind a dialog.
+func (a area) dim() {
+	for y := range a.h {
+		row := a.c.cells[(a.y+y)*a.c.w+a.x:][:a.w]
+		for x := range row {
+			if row[x].style = faint; row[x].text == " " {
+				row[x] = blank
+			}
+		}
+	}
+}
+
+// drawKeyRow shows the first keys, as many as fit, and the last one on the right.
+func drawKeyRow(a area, keys []key.Help) {
+	last := keys[len(keys)-1]
+	room, x := a.w-helpWidthOf(last), 0
+	for _, k := range keys[:len(keys)-1] {
+		if x+helpWidthOf(k)+keyGap > room {
+			break
+		}
+		x = drawKey(a, x, k)
+	}
+	drawKey(a, room, last)
+}
+
+// drawChoices shows what ← and → go through, in as many rows as that takes, and returns the area below.
+// If they are numbered, a click on one presses its number.
+func drawChoices(a area, names []string, chosen int, numbered bool) area {
+	x := 0
+	for i, name := range names {
+		l := line{{plain, " " + name + " "}}
+		if i == chosen {
+			l = line{{heading, "[" + name + "]"}}
+		}
+		if numbered {
+			l = append(line{{keyName, itoa(i + 1)}}, l...)
+		}
+		w := width(l.text())
+		if x > 0 && x+w > a.w {
+			a, x = a.below(1), 0
+		}
+		place := a.sub(x, 0, w, 1)
+		if place.putLine(0, l, 0); numbered {
+			place.onClick(func(d *dashboard) tea.Cmd { return d.press(tea.KeyPressMsg{Code: rune('1' + i), Text: itoa(i + 1)}) })
+		}
+		x += w + 1
+	}
+	return a.below(1)
 }
 
 // question asks before something that cannot be undone.
@@ -84,4 +158,7 @@ func (q *question) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 func (q *question) keys() []key.Help { return []key.Help{{Key: "enter", Desc: q.yes}, cancelKey} }
 
 // cancelKey closes a dialog without doing anything.
-var cancelKey = key.Help{Key: "esc", Desc: "cancels"}
+var cancelKey = key.Help{Key: "esc", Desc: "cancel"}
+
+// closeKey closes a dialog that has nothing to cancel.
+var closeKey = key.Help{Key: "esc", Desc: "close"}

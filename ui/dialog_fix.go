@@ -177,9 +177,9 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 	switch e, elects := c.(model.RunElection); {
 	case planned(d, c):
 	case elects:
-		return previewOf(d, e)
+		return outcome{open: electionOf(d, methodOf(e.Strategy), e.Scope)}
 	case len(x.Loses) > 0:
-		return outcome{open: newLosses(c, "go on", x.Loses[0], "This "+fixCost(x, now).text+".")}
+		return outcome{open: newHarm(c, "go on", x.Loses[0], "This "+fixCost(x, now).text+".")}
 	}
 	return outcome{command: c}
 }

@@ -22,6 +22,8 @@ type form struct {
 	below  func(d *dashboard, values []string) []line // what the values come to; may be nil
 	at     int
 	err    string
+
+	confirms bool // it asks for the name that its command needs
 }
 
 // formField is one line of a form. The hint comes after the field.
@@ -75,10 +77,10 @@ func newField(label, value, hint string) formField {
 
 func (f *form) title() string { return f.name }
 
-func (f *form) size(*dashboard) (w, h int) {
+func (f *form) size(d *dashboard) (w, h int) {
 	w = labelWidth + inputWidth
 	for _, l := range f.about {
-		w = max(w, width(l))
+		w = max(w, min(width(l), menuWidth))
 	}
 	for i := range f.fields {
 		w = max(w, labelWidth+inputWidth+2+width(f.fields[i].hint))
@@ -86,16 +88,24 @@ func (f *form) size(*dashboard) (w, h int) {
 	if f.below != nil {
 		h = belowRows - errorRows
 	}
-	return w, h + len(f.about) + len(f.fields) + errorRows + 1
+	return w, h + len(f.aboutLines(min(w, d.w-frameWidth))) + len(f.fields) + errorRows
+}
+
+// aboutLines end in an empty one, if there are any.
+func (f *form) aboutLines(w int) (lines []line) {
+	for _, l := range f.about {
+		lines = append(lines, wrapText(plain, l, w, 0)...)
+	}
+	if lines != nil {
+		lines = append(lines, nil)
+	}
+	return lines
 }
 
 func (f *form) draw(a area, d *dashboard) {
-	y := 0
-	for _, l := range f.about {
-		a.put(0, y, plain, l)
-		y++
-	}
-	y++
+	about := f.aboutLines(a.w)
+	drawLines(a, about, scroll{})
+	y := len(about)
 	for i := range f.fields {
 		x := &f.fields[i]
 		st := plain
@@ -131,7 +141,7 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			f.err = err.Error()
 			return outcome{}
 		}
-		return outcome{close: 1, command: c}
+		return outcome{close: 1, command: c, confirmed: f.confirms}
 	default:
 		f.err = ""
 		f.fields[f.at].input.press(k)
@@ -183,7 +193,7 @@ func number(what, text string, low int) (int, error) {
 // enterDoes says what enter does in a form. Admin mode shows a plan first.
 func enterDoes(d *dashboard, deed string) string {
 	if d.frame != nil && d.frame.Mode == model.AdminMode {
-		return "shows the plan"
+		return "show the plan"
 	}
 	return deed
 }

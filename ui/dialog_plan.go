@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// consent shows the plan of a change, asks the operator to type a name, and then shows how
-// the change goes on. It opens before the plan is ready.
+// consent shows the plan of a change, asks for y or a name, and then shows how the change
+// goes on. It opens before the plan is ready.
 type consent struct {
 	before *model.Plan // the previous plan
 	seen   uint64      // the newest notice when the dialog opened
@@ -19,7 +19,10 @@ type consent struct {
 	given  bool // the operator agreed, and sees the outcome
 	done   bool // the change is complete
 	err    string
-	body   pages
+	sight  sight
+
+	summary, details pages
+	exact            bool // the details are shown
 }
 
 // planned tells that a command needs a plan first.
@@ -44,17 +47,32 @@ func (c *consent) follow(d *dashboard) {
 		return
 	}
 	c.plan = p
-	c.body = pages{indent: ownIndent}
-	for _, l := range p.Text(payloadLimit) {
+	c.summary, c.details = planPages(p.Summary()), planPages(p.Details(payloadLimit))
+}
+
+func planPages(lines []model.PlanText) pages {
+	p := pages{indent: ownIndent}
+	for _, l := range lines {
 		text := strings.TrimLeft(l.Text, " ")
-		c.body.lines = append(c.body.lines, line{{plain, l.Text[:len(l.Text)-len(text)]}, {planStyle(l.Kind), text}})
+		p.lines = append(p.lines, line{{plain, l.Text[:len(l.Text)-len(text)]}, {planStyle(l.Kind), text}})
 	}
+	return p
+}
+
+// body is the part of the plan that is shown.
+func (c *consent) body() *pages {
+	if c.exact {
+		return &c.details
+	}
+	return &c.summary
 }
 
 func planStyle(k model.PlanTextKind) style {
 	switch k {
-	case model.PlanTitle, model.PlanOp:
+	case model.PlanTitle, model.PlanOp, model.PlanOutcome:
 		return strong
+	case model.PlanSafe:
+		return good
 	case model.PlanHeading:
 		return heading
 	case model.PlanHolds:
@@ -88,41 +106,52 @@ func (c *consent) writable() bool {
 	return c.plan != nil && c.plan.Refused() == "" && c.plan.Nothing == ""
 }
 
-const (
-	consentWidth = 100
-	consentFoot  = 5 // a line and the question below
-)
+// asking tells that the operator has yet to agree.
+func (c *consent) asking() bool { return c.writable() && !c.given }
+
+// needsName tells that y is not enough.
+func (c *consent) needsName() bool { return c.asking() && c.plan.Risk != model.NoDataLoss }
+
+const consentWidth = 100
+
+// footRows are a rule, and the question or the outcome below it.
+func (c *consent) footRows() int {
+	switch {
+	case c.given:
+		return 6
+	case c.needsName():
+		return 4
+	case c.asking():
+		return 3
+	}
+	return 0
+}
 
 func (c *consent) size(d *dashboard) (w, h int) {
-	c.follow(d)
 	if c.plan == nil {
 		return consentWidth, 6
 	}
-	return consentWidth, len(c.body.broken(min(consentWidth, d.w-frameWidth))) + consentFoot
+	return consentWidth, len(c.body().broken(min(consentWidth, d.w-frameWidth))) + c.footRows()
 }
 
 func (c *consent) draw(a area, d *dashboard) {
-	c.follow(d)
 	if c.plan == nil {
 		d.drawAwaited(a, "making a plan …", c.seen)
 		return
 	}
-	foot := min(consentFoot, a.h-1)
-	c.body.draw(a.sub(0, 0, a.w, a.h-foot), d)
-	a.fill(0, a.h-foot, a.w, border, "─")
-	c.drawFoot(a.sub(0, a.h-foot+1, a.w, foot-1), d)
+	c.sight.drawn = true
+	foot := a.below(a.h - c.footRows())
+	c.body().draw(a.sub(0, 0, a.w, a.h-foot.h), d)
+	foot.fill(0, 0, a.w, border, "─")
+	c.drawFoot(foot.below(1), d)
 }
 
-// drawFoot asks for the name, or shows the outcome.
+// drawFoot asks for consent, or shows the outcome.
 func (c *consent) drawFoot(a area, d *dashboard) {
 	switch {
-	case c.plan.Nothing != "":
-		a.put(0, 0, strong, "There is nothing to do.")
-	case c.plan.Refused() != "":
-		drawLines(a, wrapText(bad, "Not possible: "+c.plan.Refused(), a.w, 0), scroll{})
 	case c.given:
 		drawLines(a, c.outcomeLines(d, a.w, a.h), scroll{})
-	default:
+	case c.needsName():
 		x := a.put(0, 0, plain, "To write this, type ")
 		x = a.put(x, 0, strong, c.plan.Confirm)
 		x = a.put(x, 0, plain, ": ")
@@ -131,7 +160,11 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 		} else {
 			c.typed.draw(a.sub(0, 1, a.w, 1), true)
 		}
-		a.put(0, 2, bad, c.err)
+	case c.asking():
+		a.putLine(0, line{{plain, "Press "}, {keyName, "y"}, {plain, " to write this."}}, 0)
+	}
+	if c.asking() {
+		a.put(0, a.h-1, bad, c.err)
 	}
 }
 
@@ -162,57 +195,66 @@ func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
 	return out[max(0, len(out)-h):]
 }
 
-func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	c.follow(d)
-	asking := c.writable() && !c.given
-	s := k.String()
-	if s == "q" && c.plan != nil && !asking { // there is nothing to type
-		s = "esc"
-	}
-	switch s {
-	case "esc":
-		if asking {
+func (c *consent) press(_ *dashboard, k tea.KeyPressMsg) outcome {
+	c.err = ""
+	switch s := k.String(); {
+	case s == "esc", s == "q" && c.plan != nil && !c.needsName():
+		if c.asking() {
 			return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
 		}
 		return outcome{close: 1}
-	case "enter":
-		if !asking {
-			if c.plan == nil {
-				return outcome{}
-			}
-			return outcome{close: 1}
+	case s == "y" && (c.plan == nil || c.asking() && !c.needsName()):
+		if c.sight.agrees() {
+			return c.agree(s)
 		}
-		if c.typed.value() != c.plan.Confirm && c.typed.value() != clean(c.plan.Confirm) {
-			c.err = "Type " + clean(c.plan.Confirm) + " to confirm."
-			return outcome{}
-		}
-		c.given = true
-		return outcome{command: model.Consent{Number: c.plan.Number, Typed: c.plan.Confirm}}
-	case "up", "down", "pgup", "pgdown":
-		c.body.scroll.move(movementOf(k))
+		c.err = "Nothing was written: y came before the plan."
+	case c.plan == nil:
+	case s == "tab":
+		c.exact = !c.exact
+	case s == "up", s == "down", s == "pgup", s == "pgdown":
+		c.body().scroll.move(movementOf(k))
+	case s == "enter" && !c.asking():
+		return outcome{close: 1}
+	case !c.needsName():
+	case s != "enter":
+		c.typed.press(k)
+	case c.typed.value() == c.plan.Confirm, c.typed.value() == clean(c.plan.Confirm):
+		return c.agree(c.plan.Confirm)
 	default:
-		if asking {
-			c.err = ""
-			c.typed.press(k)
-		}
+		c.err = "Type " + clean(c.plan.Confirm) + " to confirm."
 	}
 	return outcome{}
 }
 
+func (c *consent) agree(typed string) outcome {
+	c.given = true
+	return outcome{command: model.Consent{Number: c.plan.Number, Typed: typed}}
+}
+
 func (c *consent) paste(text string) {
-	if c.writable() && !c.given {
+	if c.needsName() {
 		c.err = ""
 		c.typed.insert(text)
 	}
 }
 
 func (c *consent) keys() []key.Help {
-	scrolling := key.Help{Key: "↑ ↓ pgup pgdown", Desc: "scroll"}
+	other, scrolling := key.Help{Key: "tab", Desc: "exact write"}, key.Help{Key: "↑ ↓", Desc: "scroll"}
 	switch {
-	case c.writable() && !c.given:
-		return []key.Help{{Key: "enter", Desc: "writes it"}, scrolling, {Key: "esc", Desc: "cancels"}}
-	case c.given && !c.done:
-		return []key.Help{scrolling, {Key: "esc", Desc: "closes; kstate goes on watching"}}
+	case c.exact:
+		other.Desc = "outcome"
+	case !c.writable():
+		other.Desc = "checks"
 	}
-	return []key.Help{scrolling, {Key: "esc", Desc: "closes"}}
+	switch {
+	case c.plan == nil:
+		return []key.Help{cancelKey}
+	case c.needsName():
+		return []key.Help{{Key: "enter", Desc: "write"}, other, scrolling, cancelKey}
+	case c.asking():
+		return []key.Help{{Key: "y", Desc: "write"}, other, scrolling, cancelKey}
+	case c.given && !c.done:
+		return []key.Help{other, {Key: "esc", Desc: "close; kstate keeps watching"}}
+	}
+	return []key.Help{other, scrolling, closeKey}
 }

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/model"
 )
@@ -17,7 +18,7 @@ func adminFrame() *model.Frame {
 
 // samplePlan deletes orders.
 func samplePlan(number uint64) *model.Plan {
-	return &model.Plan{Number: number, What: "delete topic orders", Source: "zk:2181/kafka", ClusterID: "abcdefghijklmnopqrstuv", Confirm: "orders",
+	return &model.Plan{Number: number, What: "delete topic orders", Source: "zk:2181/kafka", ClusterID: "abcdefghijklmnopqrstuv", Confirm: "orders", Risk: model.MayLoseData,
 		Writes: []model.PlannedWrite{{Op: model.Op{Kind: model.OpCheck, Path: "/brokers/topics/orders", Version: 7}},
 			{Op: model.Op{Kind: model.OpCreate, Path: "/admin/delete_topics/orders"}, Before: model.Znode{Missing: true}, ACL: "world:anyone:cdrwa"}},
 		Checks:   []model.PlanCheck{{What: "topic orders exists", OK: true, Saw: "3 partitions"}},
@@ -44,7 +45,8 @@ func TestConsentIsTyped(t *testing.T) {
 	s.typed("'orders", "enter")
 	plan := samplePlan(2)
 	s.setFrame(with(f, plan, nil))
-	golden(t, "consent80x24", s.text())
+	golden(t, "consent80x24", s.text()+s.typed("tab").text())
+	s.typed("y", "enter", "backspace")
 	s.typed("'order", "enter")
 	if text := s.text(); len(s.commands) != 1 || !strings.Contains(text, "Type orders to confirm.") {
 		t.Fatalf("commands %#v after a wrong name:\n%s", s.commands, text)
@@ -69,11 +71,11 @@ func TestTheOutcomeIsShown(t *testing.T) {
 		t.Error("the progress of another plan is shown")
 	}
 	s.setFrame(with(f, s.frame.Plan, &model.PlanProgress{Number: 2, State: "waiting", Lines: []model.PlanLine{{At: testNow, Text: "written"}, {At: testNow, Text: "waiting: broker 2 is down"}}}))
-	if text := s.text(); !strings.Contains(text, "waiting: broker 2 is down") || !strings.Contains(text, "goes on watching") {
+	if text := s.text(); !strings.Contains(text, "waiting: broker 2 is down") || !strings.Contains(text, "keeps watching") {
 		t.Errorf("the progress is not shown:\n%s", text)
 	}
 	s.setFrame(with(f, s.frame.Plan, &model.PlanProgress{Number: 2, State: "done", Done: true, Lines: []model.PlanLine{{At: testNow, Text: "done: gone"}}}))
-	if text := s.text(); !strings.Contains(text, "done: gone") || strings.Contains(text, "goes on watching") {
+	if text := s.text(); !strings.Contains(text, "done: gone") || strings.Contains(text, "keeps watching") {
 		t.Errorf("the end is not shown:\n%s", text)
 	}
 	n := len(s.commands)
@@ -92,12 +94,32 @@ func TestWhatCannotBeConsentedTo(t *testing.T) {
 		s := newScreen(f, 80, 24).typed("2", "down", "D", "enter")
 		s.setFrame(with(f, p, nil))
 		text := s.text()
-		if !strings.Contains(text, "Not possible: topic orders is being deleted") && !strings.Contains(text, "There is nothing to do.") {
+		if !strings.Contains(text, "Not possible: topic orders is being deleted") && !strings.Contains(text, "nothing to do: it is so already") {
 			t.Errorf("it is not said why:\n%s", text)
 		}
 		if s.typed("'orders", "enter"); len(s.commands) != 1 || len(s.dialogs) != 0 {
 			t.Errorf("commands %#v, %d dialogs", s.commands, len(s.dialogs))
 		}
+	}
+}
+
+// A y that was typed before the plan was on the screen confirms nothing.
+func TestYIsNotTypedAhead(t *testing.T) {
+	f, plan := adminFrame(), samplePlan(2)
+	plan.Risk = model.NoDataLoss
+	s := newScreen(f, 80, 24).typed("M", "enter", "y")
+	c := s.topDialog().(*consent)
+	c.sight.early = time.Time{}
+	s.setFrame(with(f, plan, nil))
+	s.press(keyPress("y"))
+	holds(t, "too early", s.text(), "y came before the plan", "Press y to write this")
+	s.paste("y")
+	if s.typed("enter"); len(s.commands) != 1 {
+		t.Fatalf("commands %#v", s.commands)
+	}
+	c.sight.early = time.Time{}
+	if s.typed("y"); s.given() != model.Command(model.Consent{Number: 2, Typed: "y"}) {
+		t.Errorf("y gives %#v", s.given())
 	}
 }
 
@@ -119,7 +141,6 @@ func TestQClosesTheOutcome(t *testing.T) {
 
 // Keys in admin mode ask for a plan. The operator agrees to it or it is refused.
 func TestAdminKeys(t *testing.T) {
-	partition := model.Subject{Kind: model.PartitionSubject, Topic: "clicks"}
 	for _, c := range []struct {
 		keys []string
 		want model.Command
@@ -127,8 +148,6 @@ func TestAdminKeys(t *testing.T) {
 		{[]string{"C", "'new", "tab", "'2", "enter"}, model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 1}},
 		{[]string{"2", "down", "A", "enter"}, model.AddPartitions{Topic: "orders", Total: 4}},
 		{[]string{">Partitions", "R", "'3,1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}}},
-		{[]string{">Partitions", "V", "enter"}, model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: partition}}},
-		{[]string{"V", "2", "enter"}, model.RunElection{Strategy: model.OfflineUncleanStrategy}},
 		{[]string{"M", "enter"}, model.MoveController{}},
 	} {
 		f := adminFrame()
@@ -157,11 +176,11 @@ func TestAdminKeys(t *testing.T) {
 // If a plan cannot be made, the dialog says why.
 func TestNoPlanComes(t *testing.T) {
 	f := adminFrame()
-	s := newScreen(f, 80, 24).typed("V", "1", "enter")
+	s := newScreen(f, 80, 24).typed("M", "enter")
 	g := *f
-	g.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: an offline election cannot be asked for"}}
+	g.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: the connection is lost"}}
 	s.setFrame(&g)
-	if text := dialogText(s); !strings.Contains(text, "an offline election cannot be asked for") {
+	if text := dialogText(s); !strings.Contains(text, "the connection is lost") {
 		t.Errorf("the pane does not say why:\n%s", s.text())
 	}
 	if s.typed("esc"); len(s.dialogs) != 0 || len(s.commands) != 1 {

@@ -90,7 +90,7 @@ func keysIn(v view, common []binding) []binding {
 
 func clusterKeys(d *dashboard) []binding {
 	return []binding{
-		{Binding: bind("elect", "V"), does: "elect leaders, by one of five strategies, after a preview", footer: often, near: &d.partitions,
+		{Binding: bind("elect", "V"), does: "elect leaders: preview what helps, or any other strategy, and run it", footer: often, near: &d.partitions,
 			disabled: cannotKnow, run: open(newElection)},
 		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: open(newCreateTopic)},
@@ -403,8 +403,7 @@ func command(of func(*dashboard) model.Command) func(*dashboard) tea.Cmd {
 
 func open(of func(*dashboard) dialog) func(*dashboard) tea.Cmd {
 	return func(d *dashboard) tea.Cmd {
-		d.dialogs = append(d.dialogs, of(d))
-		return nil
+		return d.settle(outcome{open: of(d)})
 	}
 }
 

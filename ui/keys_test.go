@@ -74,93 +74,16 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"inspect a replica", running, []string{">Partitions", "end", "right", "right", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.ReplicaSubject, Topic: "unclean", Broker: 2}}},
 		{"inspect a broker", running, []string{"3", "end", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}}},
 		{"inspect a queued topic", paused(), []string{">Queue", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}},
-		{"preview on all", running, []string{"V", "enter"}, model.PreviewElection{Strategy: model.OfflineStrategy}},
-		{"preview on a topic", running, []string{"2", "V", "down", "enter"}, model.PreviewElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
-		{"preview on a partition's topic", running, []string{">Partitions", "V", "3", "right", "enter"}, model.PreviewElection{Strategy: model.ReassignStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}}},
-		{"preview on a broker", running, []string{"3", "V", "5", "enter"}, model.PreviewElection{Strategy: model.ControlledShutdownStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}}},
-		{"preview on all from a partition", running, []string{">Partitions", "V", "4", "left", "enter"}, model.PreviewElection{Strategy: model.PreferredStrategy}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScreen(c.frame, 80, 24).typed(c.keys...)
 			if len(s.commands) != 1 || !reflect.DeepEqual(s.commands[0], c.want) {
 				t.Errorf("%v gives %#v, want %#v\n%s", c.keys, s.commands, c.want, s.text())
 			}
-			if _, isPreview := c.want.(model.PreviewElection); len(s.dialogs) != 0 && !isPreview {
+			if len(s.dialogs) != 0 {
 				t.Errorf("the dialog stays open:\n%s", s.text())
 			}
 		})
-	}
-}
-
-// Enter opens the preview, and y runs it, but only the one that was asked for. If records are
-// lost, the operator has to type the name.
-func TestElectionIsPreviewedFirst(t *testing.T) {
-	s := newScreen(offlineFrame(), 80, 24).typed(">Partitions", "V", "4", "enter")
-	p := s.dialogs[1].(*preview)
-	s.typed("enter", "y")
-	if len(s.commands) != 1 {
-		t.Fatalf("an election ran without its preview: %#v", s.commands)
-	}
-	stale := previewFrame(p)
-	stale.Preview.Strategy = model.ReassignStrategy
-	s.setFrame(stale)
-	s.typed("y")
-	other := previewFrame(p)
-	other.Preview.Scope = model.Scope{}
-	s.setFrame(other)
-	s.typed("y")
-	if len(s.commands) != 1 || !strings.Contains(s.text(), "is not ready yet") {
-		t.Fatalf("an election ran on another preview: %#v\n%s", s.commands, s.text())
-	}
-	s.setFrame(previewFrame(p))
-	if text := s.text(); !strings.Contains(text, "none → 3") || !strings.Contains(text, "ELIGIBLE_LEADERS_NOT_AVAILABLE") || !strings.Contains(text, "2 of the first 3 partitions would change (7 in all)") {
-		t.Errorf("the preview does not show what moves and what cannot:\n%s", text)
-	}
-	s.typed("enter", "y", "enter")
-	if len(s.commands) != 1 || !strings.Contains(s.text(), "type "+p.scope.Subject.Name()+" to run the election") {
-		t.Fatalf("records are lost without a question: %#v\n%s", s.commands, s.text())
-	}
-	s.typed(strings.Split(p.scope.Subject.Name(), "")...)
-	s.typed("enter")
-	want := model.RunElection{Strategy: p.strategy, Scope: p.scope}
-	if len(s.commands) != 2 || s.commands[1] != want || len(s.dialogs) != 0 {
-		t.Errorf("commands %#v, want the second to be %#v", s.commands, want)
-	}
-	// The same preview asked for again must not take the old answer.
-	s.typed("V", "4", "enter", "y")
-	if len(s.commands) != 3 {
-		t.Errorf("an election ran on an old preview: %#v", s.commands)
-	}
-}
-
-// If there is no preview, the dialog says why.
-func TestRefusedPreview(t *testing.T) {
-	f := offlineFrame()
-	f.Notices = []model.Notice{{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}}
-	s := newScreen(f, 80, 24).typed("V", "enter")
-	if strings.Contains(dialogText(s), "an older notice") {
-		t.Errorf("an older notice is taken for the refusal:\n%s", s.text())
-	}
-	g := offlineFrame()
-	g.Now += 2 * errorMillis
-	g.Notices = append(f.Notices, model.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"})
-	s.setFrame(g)
-	if !strings.Contains(dialogText(s), "refused: there is no controller to ask") {
-		t.Errorf("the refusal is not shown:\n%s", s.text())
-	}
-}
-
-// A read-only mode shows the preview, and says why it cannot run.
-func TestPreviewInReadOnlyMode(t *testing.T) {
-	f := offlineFrame()
-	f.Mode, f.ReadOnly = model.ObserveMode, true
-	s := newScreen(f, 80, 24).typed("V", "enter")
-	g := previewFrame(s.dialogs[1].(*preview))
-	g.Mode, g.ReadOnly = model.ObserveMode, true
-	s.setFrame(g)
-	s.typed("y")
-	if len(s.commands) != 1 || !strings.Contains(s.text(), "cannot run: observe mode is read-only") {
-		t.Errorf("commands %#v\n%s", s.commands, s.text())
 	}
 }
 

@@ -90,10 +90,10 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"deletion-partitions-added":    "~f start broker 3|f|enter",
 		"recreation":                   "~f start broker 2|f|enter|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
 		"offline-restart":              "~1 offline.*f start broker 1|f|enter",
-		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~would change|y|'orders-0|enter|~orders-0: leader none -> 2",
-		"offline-unclean-setting":      "2|:|'unclean.leader.election.enable: true|enter",
+		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~orders-0: leader none -> 2",
+		"offline-unclean-setting":      "2|:|'unclean.leader.election.enable: true|enter|'orders|enter",
 		"unclean-loses":                "~f repair broker 2|f|enter|~f start broker 1|f|enter",
-		"preferred-election":           "~f elect the preferred|f|enter|~would change|y|~orders-0: leader 2 -> 1",
+		"preferred-election":           "~f elect the preferred|f|enter|~will change|y|~orders-0: leader 2 -> 1",
 		"balancer":                     ":|'auto|enter",
 		"reassignment":                 ">Partitions|R|'3,4|enter",
 		"rolling-restart":              "3|r|" + inSync + "|down|r|" + inSync + "|down|r",
@@ -103,7 +103,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"migration-left-behind":        "~f remove /migration|f|enter",
 		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~Try: write 9|f|enter",
 		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f repair broker 3|f|enter",
-		"unclean-choice":               ">Partitions|R|'2,1,3|enter|~2,1,3|V|2|enter|~its log ends at 400|y|'orders-0|enter",
+		"unclean-choice":               ">Partitions|R|'2,1,3|enter|~2,1,3|V|~its log ends at 400|y|'orders-0|enter",
 		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~0 topics|C|'orders|tab|'1|tab|'3|enter",
 		"session-expires":              "space",
 		"half-deleted-topic":           "~f remove adding|f|enter|~set /brokers|space",
@@ -176,5 +176,5 @@ func TestTheTour(t *testing.T) {
 	o.play("w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|G|~enter copies it|esc")
 	o.play("1|~f start broker 3|f|enter")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
-	o.play("~2 topics.*f elect the preferred|f|enter|~would change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
+	o.play("~2 topics.*f elect the preferred|f|enter|~will change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
 }

@@ -47,10 +47,10 @@ func (d *dashboard) render() {
 		d.drawBody(body)
 		d.drawStepRow(a.sub(0, a.h-2, a.w, 1))
 	}
-	if n := len(d.dialogs); n > 0 {
-		drawDialog(a.sub(0, 1, a.w, a.h-2), d, d.dialogs[n-1])
-	}
 	d.drawFooter(a.sub(0, a.h-1, a.w, 1))
+	if g := d.topDialog(); g != nil {
+		drawDialog(a, d, g)
+	}
 }
 
 func (d *dashboard) drawTooSmall(a area) {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/model"
@@ -52,10 +51,7 @@ func TestPictures(t *testing.T) {
 			Partitions: []model.AlterPartitionEntry{{TopicPartition: model.TP("orders", n), ISR: p.Assignment.Replicas, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}}})
 	}
 	election := newScreen(s.run(nil), 80, 24).typed("f", "enter")
-	f = s.frame()
-	f.Preview = engine.PreviewScope(f.View, model.NoIBP, election.given().(model.PreviewElection), nil, nil)
-	election.setFrame(f)
-	picture("election", election)
+	picture("election", election.previewed())
 }
 
 const (

@@ -4,11 +4,9 @@ import (
 	"image/color"
 	"math"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 
-	"kstate/engine"
 	"kstate/internal/term"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -160,17 +158,4 @@ func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
 	if holds(t, "without a connection", s.text(), "health not known", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
 	}
-}
-
-// A preview of very many partitions does not hide the last one, which loses records.
-func TestALargePreviewShowsWhatIsLost(t *testing.T) {
-	c := labCluster()
-	c.Epoch = 1
-	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
-	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
-	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
-	s, f := newScreen(labFrame(), 80, 24).typed("V", "2", "enter"), labFrame()
-	f.Preview = engine.PreviewScope(c.Freeze(), model.NoIBP, s.given().(model.PreviewElection), nil, nil)
-	s.setFrame(f)
-	holds(t, "y", s.typed("y").text(), "lack records of wide-2999")
 }

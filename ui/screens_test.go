@@ -98,37 +98,18 @@ func TestEverySize(t *testing.T) {
 func TestDialogs(t *testing.T) {
 	for _, size := range []struct{ w, h int }{{60, 16}, {80, 24}, {160, 50}} {
 		var b strings.Builder
-		for _, key := range []string{"V", "C", "A", "D", "R", "K", "S", "d", "X", "?"} {
+		for _, key := range []string{"C", "A", "D", "R", "K", "S", "d", "X", "?"} {
 			s := newScreen(offlineFrame(), size.w, size.h).typed(">Partitions", "down", "down", "right", key)
 			fmt.Fprintf(&b, "%s\n%s\n", key, s.text())
 		}
 		for _, key := range []string{"f", ":", "y", "o", "s"} {
 			fmt.Fprintf(&b, "%s\n%s\n", key, newScreen(troubleFrame(), size.w, size.h).typed(">Partitions", key).text())
 		}
-		s := newScreen(offlineFrame(), size.w, size.h).typed(">Partitions", "V", "enter")
-		fmt.Fprintf(&b, "V enter\n%s\n", s.text())
-		s.setFrame(previewFrame(s.dialogs[1].(*preview)))
-		fmt.Fprintf(&b, "V enter, answered\n%s\n", s.text())
 		f := labFrame()
 		f.Mode = model.ControlMode
 		fmt.Fprintf(&b, "q in control mode\n%s\n", newScreen(f, size.w, size.h).typed("q").text())
 		golden(t, fmt.Sprintf("dialogs_%dx%d", size.w, size.h), b.String())
 	}
-}
-
-// previewFrame has a preview: one leader moves, one election fails, one is unclean.
-func previewFrame(p *preview) *model.Frame {
-	f := offlineFrame()
-	elected := model.Verdict{Strategy: p.strategy, Leader: 3, New: &model.LeaderAndIsr{Leader: 3, LeaderEpoch: 2, ISR: []int32{3, 1}}, Recipients: []int32{1, 3},
-		Candidates: []model.Candidate{{Broker: 2}, {Broker: 3, Registered: true, Online: true, InISR: true}}}
-	unclean := elected
-	unclean.Unclean = true
-	f.Preview = &model.ElectionPreview{Strategy: p.strategy, Scope: p.scope, Total: 7, Results: []model.PreviewResult{
-		{TopicPartition: model.TP("orders", 1), OldLeader: model.NoLeader, Verdict: elected},
-		{TopicPartition: model.TP("clicks", 1), OldLeader: model.NoLeader, Error: model.ErrEligibleLeadersNotAvailable, Why: "no replica of the ISR [2] is live", Verdict: model.Verdict{Leader: model.NoLeader}},
-		{TopicPartition: model.TP("unclean", 0), OldLeader: 2, Verdict: unclean},
-	}}
-	return f
 }
 
 // A terminal that is too small says so.

@@ -201,8 +201,8 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			check("create a topic", online(10, 23))
 			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter")
 			check("add partitions", online(12, 27))
-			p.asked("V", "Elect leaders", "4", "Enter")
-			p.await(testTimeout, "the preview", holding("Preview: preferred", "would change"))
+			p.asked("V", "Elect leaders")
+			p.await(testTimeout, "the preview", holding("[preferred]", "will change"))
 			p.keys("y")
 			p.await(testTimeout, "the election", holding("orders-2: leader 1 -> 3"))
 			check("elect", online(12, 27))
@@ -359,9 +359,9 @@ func TestAnElectionByKeys(t *testing.T) {
 	p.keys("2", "2")
 	p.await(testTimeout, "the partitions", holding("clicks-0"))
 	p.keys("Home")
-	p.asked("V", "Elect leaders", "2", "Enter")
-	p.await(testTimeout, "the preview", holding("Preview: unclean", "clicks-0", "none → 2", "UNCLEAN"))
-	p.asked("y", "Records are lost", "clicks-0", "Enter")
+	p.asked("V", "Elect leaders", "3")
+	p.await(testTimeout, "the preview", holding("[unclean]", "none → 2", "clicks-0 loses records"))
+	p.asked("y", "Are you sure?", "clicks-0", "Enter")
 	awaitState(t, addr, "that clicks-0 is led by 2", func(st *clusterState) bool {
 		for i := range st.Partitions {
 			if x := &st.Partitions[i]; x.Topic == "clicks" && x.Partition == 0 {

@@ -155,7 +155,7 @@ func (p *pane) quiet(words ...string) {
 	})
 }
 
-var dialogCorner = regexp.MustCompile(`╭─ [A-Z]|enter keeps`)
+var dialogCorner = regexp.MustCompile(`╭─ [A-Z]|Elect leaders, for|enter keeps`)
 
 // leaveDialogs presses Escape until no dialog is open. It waits after each one, because a
 // key that follows at once would count as one key together with Escape.

@@ -1,0 +1,260 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+const (
+	electionWide = 110 // from this width on, the brokers and the reasons are beside the partitions
+	reasonsRows  = 8   // for the reasons of the selected partition
+)
+
+func (e *election) draw(a area, d *dashboard) {
+	a = e.drawMethods(a.sub(1, 0, a.w-1, a.h))
+	c := e.forecast
+	if c == nil {
+		d.drawAwaited(a, "working it out …", e.asked.notice)
+		a.put(0, 1, e.message.st, e.message.text)
+		return
+	}
+	e.sight.drawn = true
+	head := wrap(c.outcome, a.w, 0)
+	if remark := e.remark(d); remark.text != "" {
+		head = append(head, wrapText(remark.st, remark.text, a.w, 0)...)
+	}
+	drawLines(a, head, scroll{})
+	if a.h > 2*reasonsRows {
+		head = append(head, nil)
+	}
+	a.x, a.w = a.x-1, a.w+1 // the rules begin at the edge
+	e.drawForecast(a.below(len(head)), d)
+}
+
+// remark is the line below the outcome.
+func (e *election) remark(d *dashboard) span {
+	switch {
+	case e.message.text != "" || e.forecast.run == nil:
+		return e.message
+	case e.barred != "":
+		return span{warn, "Only a preview: " + e.barred + "."}
+	case d.frame.Asking != nil && !d.frame.Asking.On:
+		return span{faint, "The brokers were not asked (esc, a)."}
+	}
+	return span{}
+}
+
+// drawMethods shows all methods and what the chosen one means, and returns the area below.
+func (e *election) drawMethods(a area) area {
+	names := make([]string, len(methods))
+	for i, m := range methods {
+		names[i] = m.name
+		if c := e.forecast; c != nil && a.w >= electionWide {
+			if n := c.of.Changes[m.strategy]; n > 0 {
+				names[i] += ": " + itoa(n)
+			} else {
+				names[i] += ": none"
+			}
+		}
+	}
+	a = drawChoices(a, names, e.method, true)
+	if e.method != undecided {
+		a.put(0, 0, faint, methods[e.method].means)
+	}
+	if a.h < 2*reasonsRows {
+		return a.below(1)
+	}
+	return a.below(2)
+}
+
+// drawForecast shares the area among the partitions, the brokers, and the reasons.
+func (e *election) drawForecast(a area, d *dashboard) {
+	c := e.forecast
+	if len(c.groups) == 0 {
+		drawLeaders(a, d.frame, c.leaders)
+		return
+	}
+	e.group = min(e.group, len(c.groups)-1)
+	g := &c.groups[e.group]
+	e.row = max(0, min(e.row, g.rows-1))
+	row, brokers := g.row(d.frame, e.row), len(c.leaders)+2
+	switch {
+	case a.w >= electionWide:
+		var side area
+		a, side = a.split(a.w * 11 / 20)
+		brokers = min(brokers, side.h-reasonsRows)
+		drawLeaders(side.sub(0, 0, side.w, brokers-1), d.frame, c.leaders)
+		drawReasons(side.below(brokers), &row)
+	case e.explains:
+		h := min(reasonsRows, len(row.why)+2, a.h*3/5)
+		drawReasons(a.sub(0, 0, a.w, h), &row)
+		a = a.below(h)
+	default:
+		brokers = min(brokers, a.h*2/5)
+		drawLeaders(a.sub(0, 0, a.w, brokers-1), d.frame, c.leaders)
+		a = a.below(brokers)
+	}
+	e.drawGroups(a, d)
+}
+
+var effectNames = [...]string{model.ChangesUncleanly: "Will lose records", model.ChangesLeader: "Will change", model.CannotChange: "Cannot change",
+	model.ElectsAgain: "Same leader, new leader epoch", model.NotNeeded: "Already right"}
+
+// drawGroups has a title for each effect and a line for each reason, and lists the partitions of one group.
+func (e *election) drawGroups(a area, d *dashboard) {
+	groups := e.forecast.groups
+	var tally model.ElectionTally
+	titles, reasons := 0, 0
+	for _, g := range groups {
+		if tally[g.effect] == 0 {
+			titles++
+		}
+		if tally[g.effect] += g.count; g.reason != "" {
+			reasons++
+		}
+	}
+	shown := min(reasons, max(1, (a.h-titles)/2))
+	first := slices.IndexFunc(groups, func(g forecastGroup) bool { return g.reason != "" })
+	from := first + window(0, max(0, min(e.group-first, reasons-1)), reasons, shown)
+	room, next := a.h-titles-shown, (e.group+1)%len(groups)
+	for i, g := range groups {
+		hint := ""
+		if i == next && i != e.group {
+			hint = "enter lists them"
+		}
+		open := func(*dashboard) tea.Cmd { e.list(i); return nil }
+		if i == 0 || g.effect != groups[i-1].effect {
+			info := hint
+			if g.reason != "" {
+				if info = ""; shown < reasons {
+					info = fmt.Sprintf("%d of %d reasons; enter goes through them", shown, reasons)
+				}
+			}
+			a.sub(0, 0, a.w, 1).onClick(open)
+			a = a.title(effectNames[g.effect]+": "+itoa(tally[g.effect]), g.effect == groups[e.group].effect, info)
+		}
+		if g.reason != "" && i >= from && i < from+shown {
+			x := a.put(1, 0, warn, g.reason) + keyGap
+			if g.waitsFor != model.NoBroker && g.waitsFor == e.startable(d) {
+				x = a.put(a.put(x, 0, keyName, "f"), 0, plain, " starts it") + keyGap
+			}
+			if x+width(hint) <= a.w {
+				a.put(x, 0, faint, hint)
+			}
+			a.sub(0, 0, a.w, 1).onClick(open)
+			a = a.below(1)
+		}
+		if i == e.group {
+			h := min(room, g.rows+1)
+			e.drawRows(a.sub(0, 0, a.w, h), d.frame, &g)
+			a = a.below(h)
+		}
+	}
+}
+
+// drawRows lists partitions. The last line counts those that follow.
+func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
+	e.page = max(1, a.h-1)
+	e.top = window(e.top, e.row, g.rows, e.page)
+	var rows []forecastRow
+	names, details := 0, 0
+	for i := e.top; i < min(g.rows, e.top+e.page); i++ {
+		r := g.row(f, i)
+		rows, names, details = append(rows, r), max(names, width(r.String())), max(details, width(r.detail))
+	}
+	names = min(names, a.w/2)
+	for y, r := range rows {
+		leader := fmt.Sprintf("%4s → %-4s", model.LeaderName(r.from), model.LeaderName(r.to))
+		if r.from == r.to {
+			leader = fmt.Sprintf("%4s stays ", model.LeaderName(r.from))
+		}
+		a.putLine(y, line{{plain, "   " + pad(shortMiddle(r.String(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}}, 0)
+		if e.top+y == e.row {
+			a.put(1, y, plain, "►")
+			a.mark(y)
+		}
+		a.sub(0, y, a.w, 1).onRow(false, func() { e.row = e.top + y })
+	}
+	switch more := g.count - e.top - len(rows); {
+	case more > 0 && e.top+len(rows) == g.rows:
+		a.put(3, len(rows), faint, itoa(more)+" more are not listed; / narrows down")
+	case more > 0:
+		a.put(3, len(rows), faint, "↓ "+itoa(more)+" more")
+	}
+}
+
+func drawReasons(a area, r *forecastRow) {
+	title := "Why " + r.String() + " goes to broker " + itoa(r.to)
+	switch {
+	case r.to == model.NoLeader:
+		title = "Why " + r.String() + " gets no leader"
+	case r.from == r.to:
+		title = "Why " + r.String() + " stays on broker " + itoa(r.to)
+	}
+	a = a.title(title, false, "")
+	var lines []line
+	for _, l := range r.why {
+		lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.w, 3)...)
+	}
+	drawLines(a, lines, scroll{})
+}
+
+func leaderGain(c model.LeaderCount) int { return c.After() - c.Before }
+
+// drawLeaders shows how many partitions each broker leads now and afterwards. If not all fit, it shows those that
+// change most, and sums up the others.
+func drawLeaders(a area, f *model.Frame, all []model.LeaderCount) {
+	a = a.title("Leaders per broker: now → after", false, "")
+	shown, most := all, 1
+	if len(all) > a.h && a.h > 0 {
+		size := func(c model.LeaderCount) int { return max(leaderGain(c), -leaderGain(c)) }
+		sorted := slices.SortedStableFunc(slices.Values(all), func(x, y model.LeaderCount) int { return cmp.Or(size(y)-size(x), y.Before-x.Before) })
+		shown = sorted[:a.h-1]
+		a.put(1, a.h-1, faint, otherBrokers(sorted[a.h-1:]))
+	}
+	ids := 0
+	for _, c := range all {
+		most, ids = max(most, c.Before, c.After()), max(ids, len(itoa(c.Broker)))
+	}
+	digits := len(itoa(most))
+	for y, c := range shown {
+		x := a.put(1, y, plain, fmt.Sprintf("broker %-*d  ", ids, c.Broker))
+		if b := brokerOf(f, c.Broker); b != nil && !isUp(b) && b.State != model.BrokerUnknown && c.Before+c.After() == 0 {
+			a.put(x, y, bad, "down")
+			continue
+		}
+		x = a.put(x, y, plain, fmt.Sprintf("%*d → %*d  ", digits, c.Before, digits, c.After()))
+		const longestBar = 30
+		room := max(0, min(longestBar, a.w-x-digits-3))
+		cells := func(n int) int { return (n*room + most - 1) / most }
+		kept, changed := cells(min(c.Before, c.After())), cells(max(c.Before, c.After()))
+		st, bar := good, "▇"
+		if leaderGain(c) < 0 {
+			st, bar = warn, "░"
+		}
+		a.put(a.put(x, y, faint, strings.Repeat("▇", kept)), y, st, strings.Repeat(bar, changed-kept))
+		if gain := leaderGain(c); gain != 0 {
+			a.put(x+room+1, y, st, fmt.Sprintf("%+d", gain))
+		}
+	}
+}
+
+func otherBrokers(rest []model.LeaderCount) string {
+	byGain := func(x, y model.LeaderCount) int { return leaderGain(x) - leaderGain(y) }
+	low, high := leaderGain(slices.MinFunc(rest, byGain)), leaderGain(slices.MaxFunc(rest, byGain))
+	signed := func(n int) string { return strings.Replace(fmt.Sprintf("%+d", n), "+0", "0", 1) }
+	switch text := model.Plural(len(rest), "more broker") + ": "; {
+	case low == 0 && high == 0:
+		return text + "no change"
+	case low == high:
+		return text + signed(low) + " each"
+	default:
+		return text + signed(low) + " to " + signed(high) + " each"
+	}
+}

@@ -1,0 +1,163 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// forecast is a preview in the words of the election dialog. Making one takes no longer in a larger cluster.
+type forecast struct {
+	of      *model.ElectionPreview
+	total   int // partitions in the scope
+	outcome line
+	groups  []forecastGroup
+	leaders []model.LeaderCount
+
+	run  model.Command // nil if there is nothing to do
+	verb string        // what that does
+	harm string        // why it needs a typed name; empty if y is enough
+}
+
+// forecastGroup are partitions with the same outcome.
+type forecastGroup struct {
+	effect   model.ElectionEffect
+	reason   string // with the count; only for those that cannot change
+	waitsFor int32  // the broker that is in the way, or NoBroker
+	count    int
+	rows     int // may be fewer than count
+	row      func(f *model.Frame, i int) forecastRow
+}
+
+// forecastRow is one partition.
+type forecastRow struct {
+	model.TopicPartition
+	from, to int32
+	detail   string
+	warning  string
+	why      []line
+}
+
+func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
+	c := &forecast{of: p, total: p.Total, leaders: p.Leaders, outcome: line{{plain, ""}, {strong, p.Tally.String() + " "}}}
+	var lossy []model.TopicPartition
+	for _, g := range p.Groups {
+		first := &p.Results[g.Shown[0]]
+		group := forecastGroup{effect: g.Effect, waitsFor: model.NoBroker, count: g.Count, rows: len(g.Shown),
+			row: func(f *model.Frame, i int) forecastRow { return resultRow(f, p, &p.Results[g.Shown[i]]) }}
+		switch g.Effect {
+		case model.CannotChange:
+			group.reason, group.waitsFor = blockedText(first, g.Count)
+		case model.ChangesUncleanly:
+			lossy = append(lossy, first.TopicPartition)
+		}
+		c.groups = append(c.groups, group)
+	}
+	changes, again := p.Tally.Changes(), p.Tally[model.ElectsAgain]
+	switch {
+	case changes > 0:
+		c.verb = "elect " + model.Plural(changes, "leader")
+	case again > 0:
+		c.verb = "elect them again"
+	default:
+		return c
+	}
+	c.run = model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
+	c.judge(f, lossy, p.Tally[model.ChangesUncleanly])
+	return c
+}
+
+// judge ends the outcome with what the change costs. lossy begins the list of those that lose records.
+func (c *forecast) judge(f *model.Frame, lossy []model.TopicPartition, losses int) {
+	add := func(text string) {
+		c.outcome = append(c.outcome, span{bad, text + " "})
+		c.harm += text + " "
+	}
+	switch {
+	case losses == 1:
+		add(lossy[0].String() + " loses records.")
+	case losses > 1:
+		add(fmt.Sprintf("%s and %d more lose records.", lossy[0], losses-1))
+	}
+	for _, b := range c.leaders {
+		if why := reportOf(f, b.Broker).Unfit; why != "" && b.Gains > 0 {
+			add("Not advised: nobody could write to " + model.Plural(b.Gains, "partition") + " afterwards, because " + why + ".")
+		}
+	}
+	if c.harm == "" {
+		c.outcome = append(c.outcome, span{good, "No data loss."})
+	}
+}
+
+// blockedText says why n partitions like this one keep their leaders, and which broker is in the way.
+func blockedText(r *model.PreviewResult, n int) (text string, broker int32) {
+	if r.Error != model.ErrPreferredLeaderNotAvailable || len(r.Verdict.Candidates) == 0 || r.Verdict.Candidates[0].Electable() {
+		return model.Plural(n, "partition") + ": " + r.Why, model.NoBroker
+	}
+	first, verb, but := &r.Verdict.Candidates[0], "prefer", "which is not in sync"
+	if n == 1 {
+		verb = "prefers"
+	}
+	switch {
+	case !first.Registered:
+		but = "which is down"
+	case first.OfflineDir:
+		but = "whose log directory has failed"
+	case first.ShuttingDown:
+		but = "which is shutting down"
+	}
+	return fmt.Sprintf("%d %s broker %d, %s", n, verb, first.Broker, but), first.Broker
+}
+
+// resultRow shows the result for one partition, and explains it.
+func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) forecastRow {
+	v := &r.Verdict
+	row := forecastRow{TopicPartition: r.TopicPartition, from: r.OldLeader, to: r.OldLeader}
+	row.why = askedCandidates(f, v, p.Logs[r.TopicPartition])
+	if r.Error != model.ErrNone {
+		row.why = append(row.why, line{{faint, r.Error.String() + ": " + r.Why}})
+	}
+	if setting := settingOf(f, p, r); setting != "" {
+		row.why = append(row.why, line{{faint, setting}})
+	}
+	if v.New == nil {
+		return row
+	}
+	row.to, row.detail = v.Leader, "ISR "+model.JoinIDs(v.New.ISR)
+	row.why = append(row.why, line{{faint, fmt.Sprintf("Leader epoch %d. LeaderAndIsr goes to %s.", v.New.LeaderEpoch, model.IDsOrNone(v.Recipients))}})
+	if v.Unclean {
+		row.warning = "unclean: loses records"
+	}
+	if why := reportOf(f, v.Leader).Unfit; why != "" {
+		row.warning = "not advised: " + why
+	}
+	return row
+}
+
+// settingOf says whether a partition may be elected uncleanly, if the strategy asks for that.
+func settingOf(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) string {
+	setting := p.Settings[r.Topic]
+	if f.Mode.Beside() && p.ByDefault[r.Topic] { // ZooKeeper does not show that file
+		setting = model.UncleanSetting + "=false, unless server.properties has it"
+	}
+	return cmp.Or(noUncleanNeeded(&r.Verdict), setting)
+}
+
+// askedCandidates lists the candidates, with what their brokers have said.
+func askedCandidates(f *model.Frame, v *model.Verdict, logs model.LogEnds) []line {
+	lines := candidateLines(v)
+	for i, c := range v.Candidates {
+		if end, known := logs.ByBroker[c.Broker]; known {
+			lines[i] = append(lines[i], span{plain, "; its log ends at " + itoa(end)})
+		}
+		if why := reportOf(f, c.Broker).Unfit; why != "" {
+			lines[i] = append(lines[i], span{bad, "; but " + why})
+		}
+	}
+	if logs.Loss != "" {
+		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, askedAgo(f)}})
+	}
+	return lines
+}

@@ -1,0 +1,236 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// electionFrame has 706 partitions on 20 brokers. 4, 5 and 12 are down. 11 is back and in sync, but leads nothing.
+func electionFrame() *model.Frame {
+	const brokers = 20
+	c, down := model.NewCluster(), []int32{4, 5, 12}
+	c.Epoch = 1
+	for id := range int32(brokers) {
+		if !slices.Contains(down, id+1) {
+			c.PutBroker(model.Broker{ID: id + 1, Epoch: 20})
+		}
+	}
+	for _, t := range []struct {
+		name                 string
+		partitions, replicas int32
+	}{{"events", 300, 3}, {"logs", 200, 2}, {"payments", 150, 3}, {"scratch", 50, 1}, {"tiny", 6, 2}} {
+		lists := make([][]int32, t.partitions)
+		for n := range t.partitions {
+			for r := range t.replicas {
+				lists[n] = append(lists[n], (n+r*(1+n/brokers%7))%brokers+1)
+			}
+		}
+		addTopic(c, t.name, lists...)
+		for n, replicas := range lists {
+			tp, isr := model.TP(t.name, int32(n)), model.Without(replicas, down)
+			if len(isr) == 0 {
+				c.PutLeadership(tp, leadership(model.NoLeader, 1, replicas[0]))
+				c.PutPartitionState(tp, model.OfflinePartition)
+			} else {
+				c.PutLeadership(tp, leadership(append(model.Without(isr, []int32{11}), 11)[0], 1, isr...))
+			}
+		}
+	}
+	return frameWith(c)
+}
+
+func frameWith(c *model.Cluster) *model.Frame {
+	f := labFrame()
+	c.Epoch = 1
+	f.View = c.Freeze()
+	f.Brokers = f.View.BrokerStatuses()
+	return f
+}
+
+// previewed answers the last command as the worker would.
+func (s *screen) previewed() *screen {
+	f := *s.frame
+	f.Preview = engine.PreviewScope(f.View, model.NoIBP, s.given().(model.PreviewElection), nil, nil)
+	s.setFrame(&f)
+	return s
+}
+
+// onlyUncleanHelps has orders-0 offline, with broker 1 up but not in sync.
+func onlyUncleanHelps() *model.Frame {
+	c := labCluster()
+	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1}})
+	c.PutLeadership(model.TP("orders", 0), leadership(model.NoLeader, 1, 9))
+	c.PutPartitionState(model.TP("orders", 0), model.OfflinePartition)
+	return frameWith(c)
+}
+
+func TestTheElectionDialog(t *testing.T) {
+	big := electionFrame()
+	for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 36}, {160, 50}} {
+		var b strings.Builder
+		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
+		s := newScreen(big, size[0], size[1]).typed("V").previewed()
+		shoot("three brokers are down", s)
+		shoot("those that cannot change, and why", s.typed("enter", "w"))
+		shoot("healthy", newScreen(frameWith(labCluster()), size[0], size[1]).typed("V").previewed())
+		shoot("unclean", newScreen(onlyUncleanHelps(), size[0], size[1]).typed("V").previewed())
+		golden(t, fmt.Sprintf("election_%dx%d", size[0], size[1]), b.String())
+	}
+}
+
+func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
+	s := newScreen(electionFrame(), 80, 24).typed("V").previewed()
+	holds(t, "preferred", s.text(), "[preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
+	if s.typed("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) || len(s.dialogs) != 0 {
+		t.Errorf("V y gives %#v", s.given())
+	}
+	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[unclean]", "orders-0 loses records.")
+	healthy := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
+	holds(t, "healthy", healthy.typed("y").text(), "No leader would change. 6 are already right.", "There is nothing to do.")
+	holds(t, "offline, when healthy", healthy.typed("2").previewed().text(), "No leader would change.", "Same leader, new leader epoch: 6")
+}
+
+// The selected row is the scope, unless only other partitions need an election.
+func TestTheScopeOfAnElection(t *testing.T) {
+	c := labCluster()
+	c.PutLeadership(model.TP("orders", 2), leadership(1, 1, 1, 2, 3))
+	f, orders := frameWith(c), model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
+	s := newScreen(f, 80, 24).typed("2", "V").previewed()
+	holds(t, "on clicks", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
+	if s = newScreen(f, 80, 24).typed("2", "down", "V").previewed().typed("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy, Scope: orders}) {
+		t.Errorf("on orders: %#v", s.given())
+	}
+	s = newScreen(f, 80, 24).typed("V").previewed().typed("/", "'nope", "enter")
+	holds(t, "a wrong name", s.text(), "there is no topic, partition or broker nope")
+	holds(t, "a broker", s.typed("ctrl+u", "'broker 3", "enter").previewed().text(), "for the partitions on broker 3", "1 leader will change. 3 are already right.")
+	holds(t, "tab", s.typed("tab").previewed().text(), "for all 6 partitions")
+}
+
+// y runs only the preview that is on the screen.
+func TestAnElectionIsPreviewedFirst(t *testing.T) {
+	s := newScreen(electionFrame(), 80, 24).typed("V").previewed().typed("right")
+	ran := func() bool { _, is := s.given().(model.RunElection); return is }
+	if s.setFrame(s.frame); s.typed("y").given() != model.Command(model.PreviewElection{Strategy: model.OfflineStrategy}) {
+		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
+	}
+	e := s.topDialog().(*election)
+	e.sight.early = time.Time{}
+	if s.previewed().press(keyPress("y")); ran() {
+		t.Fatal("an election ran before its preview was drawn")
+	}
+	e.sight.early = time.Now().Add(time.Minute)
+	if s.typed("y"); ran() {
+		t.Fatal("a key that is held down ran an election")
+	}
+	e.sight.early = time.Time{}
+	if s.typed("y"); !ran() {
+		t.Errorf("y gives %#v", s.given())
+	}
+	if s.typed("V", "y"); ran() {
+		t.Error("an election ran on the preview of the last one")
+	}
+}
+
+func TestThePreviewFollowsTheCluster(t *testing.T) {
+	s := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
+	if s.setFrame(s.frame); len(s.commands) != 1 {
+		t.Errorf("a cluster at rest is previewed again: %#v", s.commands)
+	}
+	f := onlyUncleanHelps()
+	f.History = deletionFrame().History
+	s.setFrame(f)
+	holds(t, "after a change", s.previewed().text(), "1 prefers broker 9, which is down")
+}
+
+// A preview of very many partitions does not hide the last one, which loses records.
+func TestALossNeedsTheName(t *testing.T) {
+	c := labCluster()
+	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
+	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
+	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
+	s := newScreen(frameWith(c), 80, 24).typed("V", "3").previewed()
+	holds(t, "the rest", s.typed("enter", "end").text(), "1005 more are not listed")
+	holds(t, "y", s.typed("y", "y", "enter").text(), "wide-2999 loses records.", "type all to run the election")
+	if s.typed("ctrl+u", "'all", "enter"); s.given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy}) {
+		t.Errorf("the name gives %#v", s.given())
+	}
+}
+
+// If there is no preview, the dialog says why.
+func TestRefusedPreview(t *testing.T) {
+	f := offlineFrame()
+	f.Notices = []model.Notice{{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}}
+	s := newScreen(f, 80, 24).typed("V")
+	if strings.Contains(s.text(), "an older notice") {
+		t.Errorf("an older notice is taken for the refusal:\n%s", s.text())
+	}
+	g := offlineFrame()
+	g.Notices = append(f.Notices, model.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"})
+	s.setFrame(g)
+	holds(t, "the refusal", s.typed("down").text(), "refused: there is no controller to ask")
+}
+
+func TestPreviewInReadOnlyMode(t *testing.T) {
+	f := electionFrame()
+	f.Mode, f.ReadOnly = model.ObserveMode, true
+	s := newScreen(f, 80, 24).typed("V").previewed()
+	if text := s.text(); !strings.Contains(text, "Only a preview: observe mode is read-only.") || strings.Contains(text, "y elect") {
+		t.Errorf("the election is offered:\n%s", text)
+	}
+	if s.typed("y"); len(s.commands) != 1 {
+		t.Errorf("commands %#v", s.commands)
+	}
+}
+
+func TestAnElectionInAdminModeTakesThreeKeys(t *testing.T) {
+	f := electionFrame()
+	f.Mode = model.AdminMode
+	s := newScreen(f, 80, 24).typed("V").previewed().typed("y")
+	plan := samplePlan(1)
+	plan.Risk = model.NoDataLoss
+	s.setFrame(with(f, plan, nil))
+	want := []model.Command{model.PreviewElection{}, model.RunElection{Strategy: model.PreferredStrategy}, model.Consent{Number: 1, Typed: "y"}}
+	if s.typed("y"); !slices.Equal(s.commands, want) {
+		t.Errorf("commands %#v", s.commands)
+	}
+}
+
+// However it is reached, a setting that allows unclean elections needs a name.
+func TestTheUncleanSettingNeedsTheName(t *testing.T) {
+	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
+	s := newScreen(onlyUncleanHelps(), 80, 24)
+	s.settle(outcome{command: on})
+	holds(t, "the question", s.text(), "That is so now for orders-0.", "type orders")
+	if s.typed("y", "enter"); len(s.commands) > 0 || s.typed("ctrl+u", "'orders", "enter").given() != model.Command(on) {
+		t.Errorf("commands %#v", s.commands)
+	}
+	f := labFrame()
+	f.Settings = []model.SettingValue{{Name: model.UncleanSetting, Value: "true"}}
+	for c, asks := range map[model.ChangeSetting]bool{{Name: on.Name, Value: "true"}: true, {Name: on.Name, Value: "false"}: false, {Name: on.Name, Unset: true}: false,
+		{Name: on.Name, Topic: "orders", Unset: true}: true, {Name: "delete.topic.enable", Value: "true"}: false} {
+		if (guard(f, c) != nil) != asks {
+			t.Errorf("%+v: want a question: %v", c, asks)
+		}
+	}
+}
+
+func BenchmarkElectionDialog(b *testing.B) {
+	s := newScreen(many(), 160, 50).typed("V")
+	b.Run("preview", func(b *testing.B) {
+		for b.Loop() {
+			s.previewed()
+		}
+	})
+	b.Run("frame", func(b *testing.B) {
+		for b.Loop() {
+			s.setFrame(s.frame)
+			s.draw()
+		}
+	})
+}
