@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout", "internal/term"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout", "internal/term", "internal/textfile"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -33,9 +33,10 @@ var packages = map[string]rule{
 	}},
 	"cmd/kstate": {anything: true},
 
-	"internal/cow":     {},
-	"internal/jsonout": {own: []string{"model"}},
-	"internal/query":   {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/cow":      {},
+	"internal/textfile": {},
+	"internal/jsonout":  {own: []string{"model"}},
+	"internal/query":    {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/term": {own: []string{"model"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
@@ -48,6 +49,8 @@ var packages = map[string]rule{
 	"internal/ops/migrate":    {modules: []string{kmsg}},
 	"internal/kafka/wire":     {modules: []string{kmsg}},
 	"internal/kafka/security": {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl"}},
+	"internal/kafka/kerberos": {modules: []string{"github.com/jcmturner/gokrb5/v8"}},
+	"internal/kafka/keystore": {modules: []string{"github.com/pavlo-v-chernykh/keystore-go/v4", "software.sslmate.com/src/go-pkcs12", "github.com/youmark/pkcs8"}},
 	"internal/zk/datadir":     {modules: []string{"github.com/klauspost/compress"}},
 
 	// The lab must not repeat the controller's mistakes. So only packages that run both
@@ -82,5 +85,6 @@ var clock = map[string]bool{"Now": true, "Since": true, "Until": true, "Sleep": 
 // recovers lists the files outside the engine that may call recover, each with the
 // reason.
 var recovers = map[string]string{
-	"internal/zk/server/conn.go": "a panic in one connection's request must not take the server's other clients with it",
+	"internal/zk/server/conn.go":       "a panic in one connection's request must not take the server's other clients with it",
+	"internal/kafka/kerberos/files.go": "gokrb5 panics on a ticket cache or a token that is too short",
 }
