@@ -1,0 +1,142 @@
+package jaas
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Entry is one login module with its options.
+type Entry struct {
+	Module  string // the class, such as org.apache.kafka.common.security.plain.PlainLoginModule
+	Options map[string]string
+	Origin  string // where it is written, for messages
+}
+
+// String is only the class: the options contain passwords.
+func (e Entry) String() string { return e.Module }
+
+// GoString is so too, for %#v.
+func (e Entry) GoString() string { return e.Module }
+
+// Is tells whether the class has this name, in whichever package.
+func (e Entry) Is(class string) bool { return strings.HasSuffix("."+e.Module, "."+class) }
+
+// On tells whether an option is true.
+func (e Entry) On(option string) bool { return strings.EqualFold(e.Options[option], "true") }
+
+// ParseEntry reads the value of sasl.jaas.config: a class, a flag, options as key="value", and a
+// semicolon. Kafka: JaasConfig.
+func ParseEntry(text, origin string) (Entry, error) {
+	tokens, _, err := scan(text)
+	if err != nil {
+		return Entry{}, err
+	}
+	p := parser{rest: tokens}
+	e, err := p.entry(origin)
+	if err == nil && len(p.rest) > 0 {
+		err = errors.New("there is something after the first semicolon: give only one login module")
+	}
+	return e, err
+}
+
+// File has the login modules of a JAAS file, by section.
+type File map[string][]Entry
+
+// ParseFile reads a JAAS file, which has this name. In its values, ${NAME} stands for a property.
+// Java: ConfigFile.
+func ParseFile(text, name string, properties Properties) (File, error) {
+	tokens, line, err := scan(text)
+	if err != nil {
+		return nil, fmt.Errorf("line %d: %w", line, err)
+	}
+	f, p := File{}, parser{rest: tokens}
+	for len(p.rest) > 0 {
+		if err := p.section(f, name); err != nil {
+			return nil, fmt.Errorf("line %d: %w", p.line, err)
+		}
+	}
+	for _, entries := range f {
+		for _, e := range entries {
+			for option, value := range e.Options {
+				e.Options[option] = properties.expand(value)
+			}
+		}
+	}
+	return f, nil
+}
+
+type parser struct {
+	rest []token
+	line int // of the last token that was taken
+}
+
+// word takes the next token, unless that is a sign.
+func (p *parser) word() (text string, ok bool) {
+	if len(p.rest) == 0 || p.rest[0].isSign() {
+		return "", false
+	}
+	return p.take(), true
+}
+
+// sign takes the next token if it is this sign.
+func (p *parser) sign(sign string) bool {
+	return len(p.rest) > 0 && p.rest[0].is(sign) && p.take() == sign
+}
+
+func (p *parser) take() string {
+	t := p.rest[0]
+	p.rest, p.line = p.rest[1:], t.line
+	return t.text
+}
+
+func (p *parser) section(f File, file string) error {
+	p.line = p.rest[0].line
+	name, ok := p.word()
+	if !ok || !p.sign("{") {
+		return errors.New("a section must begin here, such as Client {")
+	}
+	if _, twice := f[name]; twice {
+		return fmt.Errorf("the section %s is there twice", name)
+	}
+	f[name] = nil
+	for !p.sign("}") {
+		if len(p.rest) == 0 {
+			return fmt.Errorf("the section %s does not end with };", name)
+		}
+		e, err := p.entry(fmt.Sprintf("section %s of %s", name, file))
+		if err != nil {
+			return err
+		}
+		f[name] = append(f[name], e)
+	}
+	p.sign(";")
+	return nil
+}
+
+var controlFlags = []string{"required", "requisite", "sufficient", "optional"}
+
+func (p *parser) entry(origin string) (Entry, error) {
+	module, ok := p.word()
+	if !ok {
+		return Entry{}, errors.New(`it is not CLASS required KEY="VALUE" ... ;`)
+	}
+	if flag, _ := p.word(); !slices.Contains(controlFlags, strings.ToLower(flag)) {
+		return Entry{}, errors.New("after the class there must be a flag (required, requisite, sufficient or optional)")
+	}
+	e := Entry{Module: module, Options: map[string]string{}, Origin: origin}
+	for !p.sign(";") {
+		if len(p.rest) == 0 || p.rest[0].is("}") {
+			return Entry{}, errors.New("the semicolon after the last option is missing")
+		}
+		key, hasKey := p.word()
+		assigned := p.sign("=")
+		value, hasValue := p.word()
+		if !hasKey || !assigned || !hasValue {
+			return Entry{}, fmt.Errorf(`option %d is not KEY="VALUE"`, len(e.Options)+1)
+		}
+		e.Options[key] = value
+	}
+	return e, nil
+}
