@@ -1,0 +1,241 @@
+package kerberos
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	// margin is how long a ticket must still be valid to be used again.
+	margin = 5 * time.Second
+	// refusalPause is how long a KDC is left alone after it has refused something. Connections are
+	// tried every second, and Active Directory locks a principal after some wrong keys.
+	refusalPause = time.Minute
+	// outagePause is the same after no KDC has answered.
+	outagePause = 2 * time.Second
+)
+
+// Client gets tickets for one login, and keeps them while they are valid. It renews a ticket from a
+// cache for as long as the KDC allows, in memory only. It may be used from any goroutine.
+type Client struct {
+	login Login
+
+	mu       sync.Mutex
+	services map[Service]*ticket
+
+	kdc      sync.Mutex // held while the KDC is asked; it guards the rest
+	tgt      *ticket
+	renewal  *time.Timer
+	failures map[any]failure // by the Service, or by a hash of the keys
+}
+
+type failure struct {
+	err   error
+	until time.Time
+}
+
+// NewClient does not log in yet.
+func NewClient(login Login) *Client {
+	return &Client{login: login, services: map[Service]*ticket{}, failures: map[any]failure{}}
+}
+
+// String names the identity and its file.
+func (c *Client) String() string { return c.login.String() }
+
+// Service is a server to log in to.
+type Service struct {
+	Name  string // such as kafka
+	Host  string // as it was dialled; "" if Name is all of the principal's name
+	Realm string // "" for that of the host in krb5.conf, or else the client's
+	// Literal keeps the host's other names from being tried if the KDC doesn't know this one.
+	Literal bool
+}
+
+// ticketFor does not wrap the error of ctx: the server that the caller wants is not the slow one.
+func (c *Client) ticketFor(ctx context.Context, s Service) (*ticket, error) {
+	if t := c.known(s); t.lasts(margin) {
+		return t, nil
+	}
+	type result struct {
+		ticket *ticket
+		err    error
+	}
+	done := make(chan result, 1)
+	go func() { // gokrb5 takes no context. A late ticket serves the next connection.
+		t, err := c.fetch(ctx, s)
+		done <- result{t, err}
+	}()
+	select {
+	case r := <-done:
+		return r.ticket, r.err
+	case <-ctx.Done():
+		return nil, fmt.Errorf("%w in time; see %s", errNoKDC, c.login.Config.name)
+	}
+}
+
+func (c *Client) known(s Service) *ticket {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.services[s]
+}
+
+func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
+	c.kdc.Lock()
+	defer c.kdc.Unlock()
+	if t := c.known(s); t.lasts(margin) {
+		return t, nil
+	}
+	if ctx.Err() != nil { // nobody waits for it any more
+		return nil, errNoKDC
+	}
+	tgt, err := c.grantingTicket()
+	if err != nil {
+		return nil, err
+	}
+	t, err := c.unlessFailed(s, func() (*ticket, error) { return c.search(tgt, s) })
+	if err == nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.services[s] = t
+	}
+	return t, err
+}
+
+// unlessFailed asks the KDC, unless the same question has just failed.
+func (c *Client) unlessFailed(question any, ask func() (*ticket, error)) (*ticket, error) {
+	if f := c.failures[question]; time.Now().Before(f.until) {
+		return nil, f.err
+	}
+	t, err := ask()
+	switch {
+	case errors.Is(err, errNoKDC):
+		c.failures[question] = failure{err, time.Now().Add(outagePause)}
+	case err != nil:
+		c.failures[question] = failure{err, time.Now().Add(refusalPause)}
+	}
+	return t, err
+}
+
+// grantingTicket returns a valid ticket-granting ticket.
+func (c *Client) grantingTicket() (*ticket, error) {
+	var err error
+	if c.login.UseCache {
+		if err = c.adoptCache(); err == nil && c.tgt.lasts(0) {
+			return c.tgt, nil
+		}
+	}
+	if c.tgt.lasts(margin) {
+		return c.tgt, nil
+	}
+	if !c.login.UseKeytab {
+		return nil, err
+	}
+	keys, err := c.login.readKeytab()
+	if err != nil {
+		return nil, err
+	}
+	tgt, err := c.unlessFailed(sha256.Sum256([]byte(keys.String())), func() (*ticket, error) { return c.login.Config.logIn(c.login.principal(), keys) })
+	if err == nil {
+		c.tgt = tgt
+	}
+	return tgt, err
+}
+
+// adoptCache takes the ticket in the cache, unless the own one lasts longer. It keeps to the first
+// identity: a kinit for another purpose must not change who kstate is.
+func (c *Client) adoptCache() error {
+	login := c.login
+	if c.tgt != nil {
+		login.Principal = c.tgt.client.String()
+	}
+	cached, err := login.readCache()
+	if err != nil {
+		return err
+	}
+	if c.tgt == nil || cached.end.After(c.tgt.end) {
+		c.tgt = cached
+		c.planRenewal()
+	}
+	if !c.tgt.lasts(0) {
+		return fmt.Errorf("the ticket expired on %s. Run: %s", c.tgt.end.Local().Format("2006-01-02 at 15:04:05"), login.kinit(c.tgt.client))
+	}
+	return nil
+}
+
+// planRenewal renews the ticket after half of the time that is left, which leaves time for more
+// tries. It can't wait for the next connection, because an expired ticket is not renewed.
+func (c *Client) planRenewal() {
+	if c.renewal != nil {
+		c.renewal.Stop()
+	}
+	if !c.tgt.lasts(time.Second) || !c.tgt.renewTill.After(c.tgt.end) {
+		return
+	}
+	c.renewal = time.AfterFunc(time.Until(c.tgt.end)/2, func() {
+		c.kdc.Lock()
+		defer c.kdc.Unlock()
+		realm := c.tgt.client.Realm
+		if renewed, err := c.login.Config.grant(c.tgt, ticketService(realm, realm), true); err == nil {
+			c.tgt = renewed
+		}
+		c.planRenewal()
+	})
+}
+
+// search gets a ticket for the first name of a service that the KDC knows. Java takes the host's
+// canonical name. Here the name as given comes first, so that DNS is mostly not needed.
+func (c *Client) search(tgt *ticket, s Service) (*ticket, error) {
+	t, err := c.grantFor(tgt, s)
+	if !errors.Is(err, errUnknownService) || s.Host == "" {
+		return t, err
+	}
+	for _, host := range otherNames(s) {
+		s.Host = host
+		if t, err := c.grantFor(tgt, s); !errors.Is(err, errUnknownService) {
+			return t, err
+		}
+	}
+	return nil, fmt.Errorf("%w. Check the service's name, and connect by the host name that is in the server's principal", err)
+}
+
+func (c *Client) grantFor(tgt *ticket, s Service) (*ticket, error) {
+	config, host := c.login.Config, strings.ToLower(strings.TrimSuffix(s.Host, "."))
+	service := Principal{s.Name, cmp.Or(s.Realm, config.krb5.ResolveRealm(host), tgt.client.Realm)}
+	if host != "" {
+		service.Name += "/" + host
+	}
+	if service.Realm != tgt.client.Realm {
+		var err error
+		if tgt, err = config.grant(tgt, ticketService(service.Realm, tgt.client.Realm), false); err != nil {
+			return nil, err
+		}
+	}
+	return config.grant(tgt, service, false)
+}
+
+// otherNames are the names that the host's addresses have.
+func otherNames(s Service) (names []string) {
+	if s.Literal {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+	defer cancel()
+	addresses, _ := net.DefaultResolver.LookupHost(ctx, s.Host) // without them there are no other names
+	for _, address := range addresses {
+		found, _ := net.DefaultResolver.LookupAddr(ctx, address)
+		for _, name := range found {
+			if name = strings.TrimSuffix(name, "."); name != s.Host && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}

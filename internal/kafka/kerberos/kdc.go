@@ -1,0 +1,125 @@
+package kerberos
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jcmturner/gokrb5/v8/client"
+	"github.com/jcmturner/gokrb5/v8/iana/errorcode"
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/keytab"
+	"github.com/jcmturner/gokrb5/v8/krberror"
+	"github.com/jcmturner/gokrb5/v8/messages"
+	"github.com/jcmturner/gokrb5/v8/types"
+)
+
+// ticket is a ticket with its session key.
+type ticket struct {
+	messages.Ticket
+	client         Principal
+	key            types.EncryptionKey
+	end, renewTill time.Time
+}
+
+func ticketOf(who Principal, reply *messages.KDCRepFields) *ticket {
+	part := &reply.DecryptedEncPart
+	return &ticket{reply.Ticket, who, part.Key, part.EndTime, part.RenewTill}
+}
+
+// lasts tells whether the ticket will be valid after that time. It may be nil.
+func (t *ticket) lasts(d time.Duration) bool { return t != nil && time.Until(t.end) > d }
+
+// keytabTypes are the types of a keytab's keys that can be used, the best first.
+var keytabTypes = append(slices.Clone(aes), etypeID.DES3_CBC_SHA1_KD, etypeID.RC4_HMAC)
+
+// logIn gets a ticket-granting ticket with the newest of a principal's keys.
+func (c *Config) logIn(who Principal, keys *keytab.Keytab) (*ticket, error) {
+	var version uint32
+	for _, e := range keys.Entries {
+		version = max(version, e.KVNO)
+	}
+	settings, newest := *c.krb5, keytab.New()
+	settings.LibDefaults.DefaultTktEnctypeIDs = nil // the KDC must choose a type that the keytab has
+	for _, keyType := range keytabTypes {
+		for _, e := range keys.Entries {
+			if e.KVNO == version && e.Key.KeyType == keyType {
+				newest.Entries = append(newest.Entries, e)
+				settings.LibDefaults.DefaultTktEnctypeIDs = append(settings.LibDefaults.DefaultTktEnctypeIDs, keyType)
+			}
+		}
+	}
+	if len(newest.Entries) == 0 {
+		return nil, errors.New("the types of the keytab's keys are not supported: export it with AES keys")
+	}
+	cl := client.NewWithKeytab(who.Name, who.Realm, newest, &settings, client.DisablePAFXFAST(true)) // Active Directory has no FAST by default
+	var reply messages.ASRep
+	err := guarded(func() error {
+		request, err := messages.NewASReqForTGT(who.Realm, &settings, who.wireName())
+		if err == nil {
+			reply, err = cl.ASExchange(who.Realm, request, 0)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, c.explain(err, who)
+	}
+	return ticketOf(who, &reply.KDCRepFields), nil
+}
+
+// grant gets a ticket for a service from the KDC of its realm, or with renew, the same one again.
+func (c *Config) grant(tgt *ticket, service Principal, renew bool) (*ticket, error) {
+	cl := client.NewWithPassword(tgt.client.Name, tgt.client.Realm, "", c.krb5)
+	defer cl.Destroy() // a referral leaves a goroutine behind
+	var reply messages.TGSRep
+	err := guarded(func() (err error) {
+		_, reply, err = cl.TGSREQGenerateAndExchange(service.wireName(), service.Realm, tgt.Ticket, tgt.key, renew)
+		return err
+	})
+	if err != nil {
+		return nil, c.explain(err, service)
+	}
+	return ticketOf(tgt.client, &reply.KDCRepFields), nil
+}
+
+var (
+	errUnknownService = errors.New("the KDC does not know the service")
+	errNoKDC          = errors.New("no KDC answers")
+)
+
+// explain says what an error of gokrb5 means for the principal that was asked about. gokrb5 keeps
+// the KDC's code only as text.
+func (c *Config) explain(err error, about Principal) error {
+	is := func(code int32) bool { return strings.Contains(err.Error(), errorcode.Lookup(code)) }
+	cause, _ := errors.AsType[krberror.Krberror](err)
+	switch {
+	case is(errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN):
+		return fmt.Errorf("%w %s", errUnknownService, about)
+	case is(errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN):
+		return errors.New("the KDC does not know this principal")
+	case is(errorcode.KDC_ERR_CLIENT_REVOKED):
+		return errors.New("the KDC has locked or disabled this principal")
+	case is(errorcode.KDC_ERR_KEY_EXPIRED), is(errorcode.KDC_ERR_NAME_EXP):
+		return errors.New("this principal or its password has expired")
+	case is(errorcode.KDC_ERR_PREAUTH_FAILED), cause.RootCause == krberror.DecryptingError:
+		return errors.New("the KDC has another key for this principal, so the keytab is out of date. Compare the versions that klist -k and kvno show")
+	case is(errorcode.KRB_AP_ERR_SKEW):
+		return errors.New("the clocks of this host and of the KDC are too far apart")
+	case is(errorcode.KDC_ERR_ETYPE_NOSUPP):
+		return fmt.Errorf("the KDC has no suitable key for %s. RC4 and DES are not supported: give it AES keys", about)
+	case cause.RootCause == krberror.NetworkingError, cause.RootCause == krberror.ConfigError:
+		return fmt.Errorf("%w for the realm %s: %s", errNoKDC, about.Realm, c.describeKDCs(about.Realm))
+	}
+	return fmt.Errorf("no ticket for %s: %w", about, err)
+}
+
+func (c *Config) describeKDCs(realm string) string {
+	for _, r := range c.krb5.Realms {
+		if r.Realm == realm && len(r.KDC) > 0 {
+			return "tried " + strings.Join(slices.Sorted(slices.Values(r.KDC)), ", ") + " from " + c.name
+		}
+	}
+	return c.name + " names none. KRB5_CONFIG names another file"
+}
