@@ -1,0 +1,139 @@
+package kerberos
+
+import (
+	"bytes"
+	"context"
+	"encoding/asn1"
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"github.com/jcmturner/gokrb5/v8/crypto"
+	"github.com/jcmturner/gokrb5/v8/gssapi"
+	"github.com/jcmturner/gokrb5/v8/iana/chksumtype"
+	"github.com/jcmturner/gokrb5/v8/iana/keyusage"
+	"github.com/jcmturner/gokrb5/v8/messages"
+	"github.com/jcmturner/gokrb5/v8/types"
+)
+
+// Initiator is the client's side of one login: it sends First, then Second of the server's answer.
+type Initiator struct {
+	First   []byte
+	Service Principal // for whom the ticket is
+
+	context securityContext
+}
+
+// Begin gets a ticket for the service. It doesn't ask for mutual authentication, because the server's
+// answer to First proves that it has the service's key.
+func (c *Client) Begin(ctx context.Context, s Service) (*Initiator, error) {
+	t, err := c.ticketFor(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return initiate(t)
+}
+
+func initiate(t *ticket) (*Initiator, error) {
+	proof, err := types.NewAuthenticator(t.client.Realm, t.client.wireName())
+	if err != nil {
+		return nil, err
+	}
+	proof.Cksum = types.Checksum{CksumType: chksumtype.GSSAPI, Checksum: contextFlags(gssapi.ContextFlagInteg | gssapi.ContextFlagConf)}
+	request, err := messages.NewAPReq(t.Ticket, t.key, proof)
+	if err != nil {
+		return nil, err
+	}
+	encoded, err := request.Marshal()
+	if err != nil {
+		return nil, err
+	}
+	first, err := frame(apRequestID, encoded)
+	return &Initiator{first, Principal{t.SName.PrincipalNameString(), t.Realm}, securityContext{t.key, uint64(proof.SeqNumber)}}, err
+}
+
+// Second answers the server's offer of security layers.
+func (i *Initiator) Second(offer []byte) ([]byte, error) {
+	layers, err := i.context.unwrap(offer, acceptor)
+	switch {
+	case err != nil:
+		return nil, errors.New("the server's answer is not signed with the key of " + i.Service.String())
+	case len(layers) != len(noSecurityLayer) || layers[0]&noSecurityLayer[0] == 0:
+		return nil, errors.New("the server wants SASL to sign or encrypt the connection, which is not supported: use TLS for that")
+	}
+	return i.context.wrap(noSecurityLayer, initiator)
+}
+
+// noSecurityLayer is the offer, and the choice, to leave the connection as it is. RFC 4752, section 3.3.
+var noSecurityLayer = []byte{1, 0, 0, 0}
+
+// contextFlags is the checksum of an authenticator, without channel bindings. RFC 4121, section 4.1.1.
+func contextFlags(flags uint32) []byte {
+	const bindings = 16
+	field := binary.LittleEndian.AppendUint32(nil, bindings)
+	return binary.LittleEndian.AppendUint32(append(field, make([]byte, bindings)...), flags)
+}
+
+// A context token is the OID of Kerberos, one of these ids, and a message. RFC 4121, section 4.1.
+var (
+	kerberosOID = []byte{0x06, 0x09, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02}
+	apRequestID = []byte{1, 0}
+	apReplyID   = []byte{2, 0}
+)
+
+func frame(id, message []byte) ([]byte, error) {
+	return asn1.Marshal(asn1.RawValue{Class: asn1.ClassApplication, IsCompound: true, Bytes: slices.Concat(kerberosOID, id, message)})
+}
+
+func unframe(id, token []byte) (message []byte, ok bool) {
+	var outer asn1.RawValue
+	if _, err := asn1.Unmarshal(token, &outer); err != nil {
+		return nil, false
+	}
+	return bytes.CutPrefix(outer.Bytes, slices.Concat(kerberosOID, id))
+}
+
+// securityContext signs the one message that each side sends after the ticket.
+type securityContext struct {
+	key      types.EncryptionKey
+	sequence uint64 // both sides begin with the number in the authenticator
+}
+
+// sender is how the wrap tokens of one side are marked and signed.
+type sender struct {
+	flags byte
+	usage uint32
+}
+
+var (
+	initiator = sender{0, keyusage.GSSAPI_INITIATOR_SEAL}
+	acceptor  = sender{1, keyusage.GSSAPI_ACCEPTOR_SEAL}
+)
+
+func (c securityContext) wrap(payload []byte, from sender) ([]byte, error) {
+	keyType, err := crypto.GetEtype(c.key.KeyType)
+	if err != nil {
+		return nil, err
+	}
+	token := gssapi.WrapToken{Flags: from.flags, EC: uint16(keyType.GetHMACBitLength() / 8), SndSeqNum: c.sequence, Payload: payload}
+	if err := token.SetCheckSum(c.key, from.usage); err != nil {
+		return nil, err
+	}
+	return token.Marshal()
+}
+
+func (c securityContext) unwrap(data []byte, from sender) ([]byte, error) {
+	var token gssapi.WrapToken
+	if err := token.Unmarshal(data, from == acceptor); err != nil {
+		return nil, err
+	}
+	if body := data[gssapi.HdrLen:]; token.RRC != 0 && len(body) > 0 { // Windows rotates it. RFC 4121, section 4.2.5.
+		by := int(token.RRC) % len(body)
+		body = slices.Concat(body[by:], body[:by])
+		token.Payload, token.CheckSum = body[:len(token.Payload)], body[len(token.Payload):]
+	}
+	if ok, _ := token.Verify(c.key, from.usage); !ok {
+		return nil, errors.New("the token has a wrong signature")
+	}
+	return token.Payload, nil
+}

@@ -1,0 +1,175 @@
+package kerberos
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jcmturner/gokrb5/v8/crypto"
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/iana/flags"
+	"github.com/jcmturner/gokrb5/v8/iana/keyusage"
+	"github.com/jcmturner/gokrb5/v8/keytab"
+	"github.com/jcmturner/gokrb5/v8/messages"
+	"github.com/jcmturner/gokrb5/v8/types"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func write(t *testing.T, dir, name, content string) string {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// offline has no KDC, so nothing is sent anywhere.
+func offline(t *testing.T) *Config {
+	return must(ReadConfig(write(t, t.TempDir(), "krb5.conf", "[libdefaults]\ndefault_realm = A.TEST\ndns_lookup_kdc = false\n")))
+}
+
+func TestKrb5ConfAsDistributionsWriteIt(t *testing.T) {
+	included := t.TempDir()
+	write(t, included, "site.conf", "[realms]\n A.TEST = {\n kdc = [::1]\n }\n[libdefaults]\n default_realm = A.TEST\n")
+	write(t, included, "site.conf~", "[realms]\n A.TEST = {\n kdc = backup\n }\n")
+	c := must(ReadConfig(write(t, t.TempDir(), "krb5.conf", "\ufeffincludedir "+included+"\r\n"+`
+[libdefaults]
+  default_realm = OTHER.TEST
+  dns_canonicalize_hostname = fallback
+  dns_lookup_kdc = false # why
+  default_ccache_name = KEYRING:persistent:%{uid}
+  v4_name_convert = {
+    host = {
+      udp_preference_limit = 7
+    }
+  }
+  udp_preference_limit = 0
+[realms]
+  A.TEST =
+  {
+    kdc = localhost:1088
+    auth_to_local = RULE:[1:$1]s/=//
+  }
+[domain_realm]
+  b.test = B.TEST
+`)))
+	if d := c.krb5.LibDefaults; d.DefaultRealm != "A.TEST" || d.DNSLookupKDC || d.UDPPreferenceLimit != 1 {
+		t.Errorf("%+v", d)
+	}
+	if got := c.realm("A.TEST").KDC; !slices.Equal(got, []string{"[::1]:88", "localhost:1088"}) {
+		t.Errorf("the KDCs: %v", got)
+	}
+	if realm, cache := c.krb5.ResolveRealm("x.b.test"), (Login{Config: c}).cacheName(); realm != "B.TEST" || cache != usualCache() {
+		t.Errorf("the realm is %q, the cache %q", realm, cache)
+	}
+}
+
+// keysOf makes a keytab. It is slow, because it derives the key.
+func keysOf(name, password string) *keytab.Keytab {
+	keys := keytab.New()
+	must(0, keys.AddEntry(name, "A.TEST", password, time.Now(), 1, etypeID.AES128_CTS_HMAC_SHA1_96))
+	return keys
+}
+
+func TestWhatIsWrongWithTheFiles(t *testing.T) {
+	dir, keys := t.TempDir(), keysOf("kafka/h", "one")
+	whole := string(must(keys.Marshal()))
+	cache := func(name string) Login { return Login{UseCache: true, Cache: name, Principal: "ann"} }
+	tab := func(name, principal string) Login { return Login{UseKeytab: true, Keytab: name, Principal: principal} }
+	for _, x := range []struct {
+		login Login
+		want  string
+	}{
+		{tab(filepath.Join(dir, "missing"), "kafka/h"), "cannot read the keytab"},
+		{tab(write(t, dir, "cut", whole[:len(whole)-2]), "kafka/h"), "damaged"},
+		{tab(write(t, dir, "whole", whole), "kafka/other"), "only has keys for kafka/h@A.TEST"},
+		{tab(write(t, dir, "whole", whole), "kafka/h"), "no KDC answers for the realm A.TEST"},
+		{cache(write(t, dir, "empty", "")), "there is no ticket. Run: kinit -c 'FILE:" + dir + "/empty' ann@A.TEST"},
+		{cache(write(t, dir, "short", "\x05\x04\x00")), "there is no ticket"},
+		{cache("KEYRING:persistent:0"), "export KRB5CCNAME=FILE:"},
+	} {
+		x.login.Config = offline(t)
+		_, err := NewClient(x.login).Begin(t.Context(), Service{Name: "zookeeper", Host: "localhost"})
+		if err == nil || !strings.Contains(err.Error(), x.want) || strings.Contains(err.Error(), string(keys.Entries[0].Key.KeyValue[:8])) {
+			t.Errorf("%s: want %q, got %v", x.login, x.want, err)
+		}
+	}
+}
+
+func TestAListenerAcceptsOnlyItsOwnTickets(t *testing.T) {
+	own := keysOf("kafka/h", "one")
+	listener := Login{Config: offline(t), Principal: "kafka/h", UseKeytab: true, Keytab: write(t, t.TempDir(), "keytab", string(must(own.Marshal())))}
+	ann, now := Principal{"ann", "B.TEST"}, time.Now().UTC()
+	issue := func(keys *keytab.Keytab, end time.Time) *ticket {
+		raw, key, err := messages.NewTicket(ann.wireName(), ann.Realm, Principal{Name: "kafka/h"}.wireName(), "A.TEST", types.NewKrbFlags(), keys, etypeID.AES128_CTS_HMAC_SHA1_96, 1, now, now, end, end)
+		must(0, err)
+		return &ticket{Ticket: raw, client: Principal{"ann", "A.TEST"}, key: key} // the client names another realm than the KDC
+	}
+	valid := issue(own, now.Add(time.Hour))
+	finish := func(client *Initiator, server *Acceptor, offer []byte) {
+		t.Helper()
+		if _, done, err := server.Next(must(client.Second(offer))); !done || err != nil || server.Client() != ann {
+			t.Errorf("done %v as %s, error %v", done, server.Client(), err)
+		}
+	}
+
+	client, server := must(initiate(valid)), listener.Accept()
+	offer, done, err := server.Next(client.First)
+	if err != nil || done {
+		t.Fatal(done, err)
+	}
+	if _, err := must(initiate(issue(own, now))).Second(offer); err == nil {
+		t.Error("an offer with another key was taken")
+	}
+	finish(client, server, offer)
+	for name, token := range map[string][]byte{
+		"used before": client.First,
+		"another key": must(initiate(issue(keysOf("kafka/h", "two"), now.Add(time.Hour)))).First,
+		"expired":     must(initiate(issue(own, now.Add(-time.Hour)))).First,
+		"cut off":     client.First[:100],
+		"empty":       nil,
+	} {
+		if _, done, err := listener.Accept().Next(token); done || err == nil {
+			t.Errorf("%s: accepted", name)
+		}
+	}
+
+	client, server = must(initiate(valid)), listener.Accept()
+	var request messages.APReq
+	message, _ := unframe(apRequestID, client.First)
+	must(0, request.Unmarshal(message))
+	types.SetFlag(&request.APOptions, flags.APOptionMutualRequired)
+	token, _, err := server.Next(must(frame(apRequestID, must(request.Marshal()))))
+	var reply messages.APRep
+	var part messages.EncAPRepPart
+	message, _ = unframe(apReplyID, must(token, err))
+	must(0, reply.Unmarshal(message))
+	must(0, part.Unmarshal(must(crypto.DecryptEncPart(reply.EncPart, valid.key, keyusage.AP_REP_ENCPART))))
+	if uint64(part.SequenceNumber) != client.context.sequence {
+		t.Errorf("the mutual reply: %+v", part)
+	}
+	offer, _, err = server.Next(nil)
+	finish(client, server, must(offer, err))
+}
+
+func TestShortNames(t *testing.T) {
+	n := must(NewShortNamer("A.TEST", []string{`RULE:[1:$1@$0](.*@B\.TEST)s/@.*///L`, `RULE:[2:$2-$1](h-.*)s/(.)-/$1_/`, `RULE:[3:$1]s/a/o/g/U`, `RULE:[1:$1@$0](.*@C)`, "DEFAULT"}))
+	for principal, want := range map[string]string{"Ann@B.TEST": "ann", "a-b/h@X": "h_a-b", "anna/b/c@X": "ONNO", "kafka/x@A.TEST": "kafka", "kafka/x@B.TEST": "", "ann@C": ""} {
+		if got, err := n.ShortName(ParsePrincipal(principal)); got != want || (err != nil) != (want == "") {
+			t.Errorf("%s: %q, %v", principal, got, err)
+		}
+	}
+	if _, err := NewShortNamer("", []string{"DEFAULT", "RULE:ann"}); err == nil || !strings.HasPrefix(err.Error(), "rule 2:") {
+		t.Error(err)
+	}
+}
