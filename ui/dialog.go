@@ -119,6 +119,17 @@ func drawChoices(a area, names []string, chosen int, numbered bool) area {
 	return a.below(1)
 }
 
+// turnOf is by how many choices a key goes to the right: 1, -1 or 0.
+func turnOf(k tea.KeyPressMsg) int {
+	switch k.String() {
+	case "left", "h":
+		return -1
+	case "right", "l":
+		return 1
+	}
+	return 0
+}
+
 // question asks before something that cannot be undone.
 type question struct {
 	name  string

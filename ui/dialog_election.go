@@ -181,10 +181,8 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{close: 1}
 	case s == "y":
 		return e.run(d)
-	case s == "left", s == "h":
-		turn(max(e.method, 0) - 1)
-	case s == "right", s == "l":
-		turn(e.method + 1)
+	case turnOf(k) != 0:
+		turn(max(e.method, 0) + turnOf(k))
 	case len(s) == 1 && s[0] >= '1' && int(s[0]-'1') < len(methods):
 		turn(int(s[0] - '1'))
 	case s == "tab" && len(e.scopes) > 1:

@@ -1,47 +1,114 @@
 package ui
 
-import "strings"
+import (
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
+)
 
 const (
 	helpWidth  = 84
-	helpKey    = 8  // cells for a key
+	helpKey    = 7  // cells for a key
 	helpColumn = 38 // cells for a key and what it does
 )
 
-// brief is the beginning of what a key does, which has to fit into a column of the help.
-func (b *binding) brief() string {
-	return b.does[:strings.IndexAny(b.does+";", ",;:")]
+// helpGroup are keys under a heading. The palette and docs/keys.md have all the others.
+type helpGroup struct {
+	name string
+	keys []helpEntry
 }
 
-// newHelp lists the keys that work here in two columns, then the filters and the symbols.
+type helpEntry struct {
+	keys, does string
+	disabled   func(*dashboard) string // by the mode; may be nil
+}
+
+var helpColumns = [2][]helpGroup{{
+	{"Look", []helpEntry{
+		{"1-5", "go to a view; again: next page", nil},
+		{"enter", "inspect the selected row", nil},
+		{"w", "explain what is wrong", nil},
+		{"f", "fix it", nil},
+		{"!", "list partitions in trouble", nil},
+		{"/", "filter the list", nil},
+		{"esc", "go back", nil},
+	}},
+	{"Anywhere", []helpEntry{
+		{":", "search all commands", nil},
+		{"x", "start a scenario", noScenarios},
+		{"q", "quit", nil},
+	}},
+}, {
+	{"Step", []helpEntry{
+		{"space", "pause or continue", cannotHold},
+		{"← →", "step back or forward, in view 4", nil},
+		{"i", "change the size of a step", nil},
+		{"*", "set a breakpoint", nil},
+		{"L", "try things on a copy", nil},
+	}},
+	{"Change", []helpEntry{
+		{"V", "elect or balance leaders", cannotKnow},
+		{"C", "create a topic", cannotWrite},
+		{"D", "delete a topic", cannotWrite},
+		{"K S", "kill or start a broker", labOnly},
+		{"Z", "break or repair something", labOnly},
+	}},
+}}
+
+// help has a page each for the keys that matter, the filters of the view, and the symbols.
+type help struct {
+	names []string
+	pages []*pages
+	at    int
+}
+
 func newHelp(d *dashboard) dialog {
-	entry := func(key, does string) line { return line{{keyName, pad(key, helpKey)}, {plain, does}} }
-	keys := []line{entry("1-5 tab", "go to a view"), entry("↑↓ g G", "move; first and last row"), entry("shift", "with a key that steps: back")}
-	for _, group := range []string{lookGroup, runGroup, pastGroup, clusterGroup, screenGroup} {
-		for i := range d.keys {
-			b := &d.keys[i]
-			if b.group == group && b.footer != steppingBack && (b.why(d) == "" || b.footer == stepping && cannotHold(d) == "") {
-				keys = append(keys, entry(shownKey(b.Keys()[0]), b.brief()))
-			}
-		}
+	h := &help{}
+	add := func(name string, indent int, lines []line) {
+		h.names, h.pages = append(h.names, name), append(h.pages, &pages{indent: indent, width: 2 * helpColumn, lines: lines})
 	}
-	h := &pages{name: "Keys; the palette (:) says more about each", indent: helpKey, width: 2 * helpColumn, lines: keys}
-	if half := (len(keys) + 1) / 2; d.w >= h.width+frameWidth {
-		h.lines = keys[:half:half]
-		for i, right := range keys[half:] {
-			h.lines[i] = append(append(keys[i], span{plain, pad("", helpColumn-width(keys[i].text()))}), right...)
-		}
-	}
-	explain := func(st style, sign, means string) {
-		h.lines = append(h.lines, line{{st, pad(sign, factWidth)}, {plain, means}})
-	}
+	add("Keys", helpKey, keyLines(d))
 	if v, ok := d.view.(searchable); ok {
-		h.lines = append(h.lines, nil, line{{heading, "Filters"}, {faint, "  word  field:value  field<3  field~regex  not  or  ( )"}})
+		lines := []line{{{faint, "Press / and type: word  field:value  field<3  field~regex  not  or  ( )"}}, nil}
 		for _, f := range v.fieldHelp() {
-			explain(keyName, f[0], f[1])
+			lines = append(lines, line{{keyName, pad(f[0], factWidth)}, {plain, f[1]}})
+		}
+		add("Filters", factWidth, lines)
+	}
+	add("Symbols", factWidth, symbolLines())
+	return h
+}
+
+// keyLines has the groups in two columns, if they fit. Keys that this mode lacks are faint.
+func keyLines(d *dashboard) []line {
+	var sides [2][]line
+	for i, groups := range helpColumns {
+		for _, g := range groups {
+			sides[i] = append(sides[i], line{{heading, g.name}})
+			for _, k := range g.keys {
+				l := line{{keyName, pad(k.keys, helpKey)}, {plain, k.does}}
+				if k.disabled != nil && k.disabled(d) != "" {
+					l = line{{faint, l.text()}}
+				}
+				sides[i] = append(sides[i], l)
+			}
+			sides[i] = append(sides[i], nil)
 		}
 	}
-	h.lines = append(h.lines, nil, line{{heading, "Symbols"}})
+	lines := sides[0]
+	for y, right := range sides[1] {
+		if d.w >= 2*helpColumn+frameWidth && y < len(sides[0]) {
+			lines[y] = append(append(lines[y], span{plain, pad("", helpColumn-width(lines[y].text()))}), right...)
+		} else {
+			lines = append(lines, right)
+		}
+	}
+	return append(lines, line{{plain, "The palette ("}, {keyName, ":"}, {plain, ") has all other commands, each with its key."}})
+}
+
+func symbolLines() (lines []line) {
+	explain := func(st style, sign, means string) {
+		lines = append(lines, line{{st, pad(sign, factWidth)}, {plain, means}})
+	}
 	explain(plain, "✗ ! ·", "an error, a warning, worth knowing")
 	explain(plain, ">5m00s", "for at least that long; it began before kstate looked")
 	explain(lastEdge, "━━►", "the last transition")
@@ -49,5 +116,32 @@ func newHelp(d *dashboard) dialog {
 	explain(plain, "┌ │ └", "in the records: an event begins, takes a step, ends")
 	explain(plain, "» · ~", "an input, a step outside of events, something inferred")
 	explain(plain, "= ≠", "in the inspector: the znode says the same, or not")
-	return h
+	return lines
+}
+
+func (h *help) title() string { return "Help" }
+
+// size is that of the largest page, so that their names stay in place.
+func (h *help) size(d *dashboard) (w, rows int) {
+	for _, p := range h.pages {
+		_, n := p.size(d)
+		rows = max(rows, n)
+	}
+	return 2 * helpColumn, rows + 1
+}
+
+func (h *help) draw(a area, d *dashboard) {
+	h.pages[h.at].draw(drawChoices(a, h.names, h.at, false).below(1), d)
+}
+
+func (h *help) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	if k.String() == ":" && d.frame != nil {
+		return outcome{close: 1, open: newPalette(d)}
+	}
+	h.at = (h.at + turnOf(k) + len(h.pages)) % len(h.pages)
+	return h.pages[h.at].press(d, k)
+}
+
+func (h *help) keys() []key.Help {
+	return []key.Help{{Key: "← →", Desc: "page"}, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }

@@ -50,5 +50,5 @@ func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (h *pages) keys() []key.Help {
-	return []key.Help{{Key: "↑ ↓ pgup pgdown", Desc: "scroll"}, {Key: "esc", Desc: "closes"}}
+	return []key.Help{{Key: "↑ ↓ pgup pgdown", Desc: "scroll"}, closeKey}
 }

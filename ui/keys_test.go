@@ -21,9 +21,6 @@ func TestNoKeyTwice(t *testing.T) {
 				}
 				seen[k] = b.Help().Desc
 			}
-			if b.group != viewGroup && width(b.brief()) >= helpColumn-helpKey {
-				t.Errorf("%q is too long for the help", b.brief())
-			}
 			if b.does == "" || b.group == "" || b.Help().Desc == "" {
 				t.Errorf("%v has no name, group or description", b.Keys())
 			}
