@@ -10,7 +10,7 @@ import (
 
 // newCopy lists what can be copied here, the most likely first.
 func newCopy(d *dashboard) dialog {
-	f, m := d.frame, &menu{name: "Copy", yes: "copies it"}
+	f, m := d.frame, &menu{name: "Copy", yes: "copy", terse: true}
 	add := func(what, text string) {
 		if first, _, _ := strings.Cut(text, "\n"); text != "" {
 			m.items = append(m.items, menuItem{text: what, note: first, do: outcome{close: 1, then: copyText(text)}})

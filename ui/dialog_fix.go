@@ -88,10 +88,26 @@ func advised(e *model.Explanation) *model.Concern {
 }
 
 func noFix(d *dashboard) string {
-	if d.frame != nil && d.fixable() == nil {
-		return "kstate has no remedy for this; w says more"
+	if d.frame == nil || d.fixable() != nil {
+		return noFrame(d)
 	}
-	return noFrame(d)
+	a, s := d.frame.Attention, d.row()
+	if a == nil || a.Unknown != "" || isStale(d.frame) {
+		return "the cluster's health is not known"
+	}
+	for c := range a.All {
+		switch {
+		case s.Kind != model.NoSubject && !isAbout(c, s):
+		case a.Trying:
+			return "kstate is still testing fixes"
+		default:
+			return "kstate knows no fix for this; w details"
+		}
+	}
+	if len(a.Concerns) > 0 {
+		return "nothing to fix for " + subjectName(s)
+	}
+	return "nothing to fix"
 }
 
 // fixCost says what a remedy loses, and how far it helps.
@@ -106,9 +122,9 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 	case x.Harm >= model.LosesRecords:
 		return span{bad, "loses records"}
 	case x.Harm != model.Harmless:
-		return span{warn, "has a price for producers"}
+		return span{warn, "may stop producers"}
 	case !x.Tried:
-		return span{warn, "could not be tested on a copy"}
+		return span{warn, "not tested"}
 	case !x.Tested:
 		return span{warn, "helped on a copy, unproven on real brokers"}
 	case len(x.Helps) < c.Count:
@@ -119,21 +135,28 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 
 // newFix lists the remedies. What this mode can't do is copied instead.
 func newFix(d *dashboard) dialog {
-	c, w := d.fixable(), min(menuWidth, d.w-frameWidth)
-	m := &menu{name: "Fix", yes: "does it", about: wrapText(plain, c.Text, w, 0)}
-	m.about = m.about[:min(len(m.about), 3)]
+	c, flags := d.fixable(), clusterFlags(d.frame)
+	m := &menu{name: "Fix", yes: "apply", about: wrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
 	for i := range c.Fix {
 		x := &c.Fix[i]
-		cost := fixCost(x, c).text
-		item := menuItem{text: shortMiddle(x.Do, max(w-width(cost)-4, w/3)), note: cost, more: x.Text(clusterFlags(d.frame))}
-		if x.Worst() == model.Harmless {
-			item.more += " (" + item.note + ")"
+		cost := fixCost(x, c)
+		item := menuItem{text: x.Do, note: cost.text, noteStyle: cost.st}
+		more := func(st style, text string) {
+			if text != "" {
+				item.more = append(item.more, line{{st, text}})
+			}
+		}
+		more(plain, x.Price)
+		more(plain, x.Caveat)
+		for _, a := range x.Actions() {
+			more(faint, a.CommandLine(flags))
 		}
 		if x.Else != nil {
-			item.more += ". But " + x.Else.Text(clusterFlags(d.frame))
+			more(plain, "But "+x.Else.Text(flags))
 		}
 		if why := cannotAct(d, x.Act); why != "" {
-			item.more, item.yes = item.more+". "+why, "copies it"
+			more(warn, why)
+			item.yes = "copy"
 			item.do = outcome{close: 1, then: copyText(cmp.Or(commandLine(d.frame, &x.Remedy), x.Do))}
 		} else {
 			item.do = outcome{close: 1, then: func(d *dashboard) tea.Cmd { return d.settle(d.applyFix(c.Key, x)) }}
@@ -179,7 +202,7 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 	case elects:
 		return outcome{open: electionOf(d, methodOf(e.Strategy), e.Scope)}
 	case len(x.Loses) > 0:
-		return outcome{open: newHarm(c, "go on", x.Loses[0], "This "+fixCost(x, now).text+".")}
+		return outcome{open: newHarm(c, "apply the fix", x.Loses[0], "This "+fixCost(x, now).text+".")}
 	}
 	return outcome{command: c}
 }

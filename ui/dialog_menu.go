@@ -16,6 +16,7 @@ type menu struct {
 	yes   string // what enter does
 	items []menuItem
 	empty string // shown if there are none
+	terse bool   // each item has one row, and its note may be cut
 	at    int
 	top   int // the first visible item
 	shown int // how many items are visible
@@ -24,7 +25,8 @@ type menu struct {
 // menuItem is a command, or a heading.
 type menuItem struct {
 	text, note string
-	more       string // shown below the menu while it is selected; all items of a menu have it, or none
+	noteStyle  style  // plain stands for faint
+	more       []line // below it, indented
 	yes        string // what enter does, if not what the menu says
 	do         outcome
 	heading    bool
@@ -42,62 +44,115 @@ func (m *menu) head(text string) {
 
 func (m *menu) title() string { return m.name }
 
-func (m *menu) size(*dashboard) (w, h int) {
-	h = len(m.about) + max(1, len(m.items))
-	if len(m.about) > 0 {
-		h++
+func (m *menu) size(d *dashboard) (w, h int) {
+	w = min(menuWidth, d.w-frameWidth)
+	notes := m.notesColumn(w)
+	for i := 0; i < len(m.items) && h < d.h; i++ {
+		h += len(m.lines(i, w, notes))
 	}
-	return menuWidth, h + m.moreRows()
+	if h = max(h, 1); len(m.about) > 0 {
+		h += len(m.about) + 1
+	}
+	return menuWidth, h
 }
 
-func (m *menu) moreRows() int {
-	if len(m.items) > 0 && m.items[0].more != "" {
-		return 5
+const itemIndent = 2
+
+// notesColumn is where the notes begin.
+func (m *menu) notesColumn(w int) (x int) {
+	for i := range m.items {
+		if item := &m.items[i]; item.note != "" {
+			x = max(x, itemIndent+width(item.text)+keyGap)
+		}
 	}
-	return 0
+	return min(x, w/2)
+}
+
+// lines are those of an item. What does not fit into one is wrapped.
+func (m *menu) lines(i, w, notes int) []line {
+	x := &m.items[i]
+	if x.heading {
+		return wrapText(heading, x.text, w, 0)
+	}
+	text, note := line{{plain, pad("", itemIndent)}, {plain, x.text}}, span{cmp.Or(x.noteStyle, faint), x.note}
+	used := width(text.text())
+	if gap := max(keyGap, notes-used); m.terse || used+gap+width(x.note) <= w {
+		return append([]line{append(text, span{plain, pad("", gap)}, note)}, underItem(w, x.more...)...)
+	}
+	lines := wrap(text, w, itemIndent)
+	if x.note != "" {
+		lines = append(lines, underItem(w, line{note})...)
+	}
+	return append(lines, underItem(w, x.more...)...)
+}
+
+func underItem(w int, lines ...line) (out []line) {
+	for _, l := range lines {
+		out = append(out, wrap(append(line{{plain, pad("", 2*itemIndent)}}, l...), w, 2*itemIndent)...)
+	}
+	return out
 }
 
 func (m *menu) draw(a area, _ *dashboard) {
-	y := 0
-	for _, l := range m.about {
-		a.putLine(y, l, 0)
-		y++
-	}
-	if y > 0 {
-		y++
+	if len(m.about) > 0 {
+		drawLines(a, m.about, scroll{})
+		a = a.below(len(m.about) + 1)
 	}
 	if len(m.items) == 0 {
-		a.put(0, y, faint, m.empty)
+		a.put(0, 0, faint, m.empty)
 		return
 	}
 	m.settle()
-	m.shown = max(1, a.h-y-m.moreRows())
-	drawLines(a.below(y+m.shown+1), wrapText(plain, m.items[m.at].more, a.w, 0), scroll{})
-	m.top = window(m.top, m.at, len(m.items), m.shown)
-	if m.at == 1 && m.items[0].heading {
+	notes := m.notesColumn(a.w)
+	lines := func(i int) []line { return m.lines(i, a.w, notes) }
+	// fitting is how many items from top on fit into h rows; at least one.
+	fitting := func(top, h int) (n int) {
+		for ; top+n < len(m.items); n++ {
+			if h -= len(lines(top + n)); h < 0 {
+				break
+			}
+		}
+		return max(n, 1)
+	}
+	if m.shown = fitting(0, a.h); m.shown == len(m.items) {
 		m.top = 0
+	} else {
+		m.top = min(max(m.top, m.at-a.h), m.at)
+		if m.top == m.at && m.at > 0 && m.items[m.at-1].heading {
+			m.top--
+		}
+		for m.shown = fitting(m.top, a.h-1); m.top+m.shown <= m.at; m.shown = fitting(m.top, a.h-1) {
+			m.top++
+		}
+		a.put(0, a.h-1, faint, m.hidden())
+		a.h--
 	}
-	notes := 0 // column of the notes
-	for i := range m.items {
-		if x := &m.items[i]; x.note != "" && !x.heading {
-			notes = max(notes, width(x.text)+4)
+	for i := m.top; i < m.top+m.shown; i++ {
+		block := lines(i)
+		if drawLines(a, block, scroll{}); !m.items[i].heading {
+			a.sub(0, 0, a.w, len(block)).onRow(i == m.at, func() { m.at = i })
+			if i == m.at {
+				a.mark(0)
+			}
+		}
+		a = a.below(len(block))
+	}
+}
+
+// hidden counts the choices above and below those that are shown.
+func (m *menu) hidden() (text string) {
+	for i, items := range [][]menuItem{m.items[m.top+m.shown:], m.items[:m.top]} {
+		n := 0
+		for j := range items {
+			if !items[j].heading {
+				n++
+			}
+		}
+		if n > 0 {
+			text += [...]string{"↓ ", "↑ "}[i] + itoa(n) + " more  "
 		}
 	}
-	notes = min(notes, a.w/2)
-	for i := m.top; i < len(m.items) && i < m.top+m.shown; i++ {
-		x := &m.items[i]
-		if x.heading {
-			a.put(0, y, heading, x.text)
-		} else {
-			end := a.put(2, y, plain, x.text)
-			a.put(max(end+2, notes), y, faint, x.note)
-			a.sub(0, y, a.w, 1).onRow(i == m.at, func() { m.at = i })
-		}
-		if i == m.at && !x.heading {
-			a.mark(y)
-		}
-		y++
-	}
+	return text
 }
 
 // settle keeps the cursor off headings.

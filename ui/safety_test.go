@@ -44,7 +44,7 @@ func TestRemediesAreGuarded(t *testing.T) {
 	}
 	lossy, late := fix(model.LabMode, "audit-0").typed("enter", "enter"), fix(model.LabMode)
 	late.setFrame(lossy.frame)
-	for want, s := range map[string]*screen{"type audit-0 to go on": lossy, "the cluster has changed": late.typed("enter"), "clipboard": fix(model.ObserveMode).typed("enter")} {
+	for want, s := range map[string]*screen{"type audit-0 to apply the fix": lossy, "the cluster has changed": late.typed("enter"), "clipboard": fix(model.ObserveMode).typed("enter")} {
 		if holds(t, "a remedy", s.text(), want); len(s.commands) > 0 {
 			t.Errorf("%s: %v", want, s.commands)
 		}
