@@ -7,60 +7,94 @@ import (
 	"kstate/model"
 )
 
-// newFailure lists what can fail in the lab, and how to repair it. The selected broker
-// comes first.
-func newFailure(d *dashboard) dialog {
-	m := &menu{name: "Break or repair", yes: "applies it"}
+// brokerFailures lists what can happen to each broker of the lab, and how to repair it. The selected one comes first.
+func brokerFailures(d *dashboard) *menu {
+	m := &menu{yes: "apply", empty: "the lab has no broker"}
 	chosen := brokerChosen(d)
-	add := func(c model.Command, note string) { m.add(model.CommandText(c), note, c) }
-	broker := func(b *model.BrokerStatus) {
-		m.head(fmt.Sprintf("broker %d: %s", b.ID, brokerState(b)))
-		if b.Behavior != "" {
-			add(model.HealBroker{Broker: b.ID}, "reachable and answering again")
-		}
-		if !isUp(b) {
-			add(model.RepairLogDirs{Broker: b.ID}, "work again after a restart")
-			return
-		}
-		add(model.FailLogDir{Broker: b.ID}, "the first one that still works")
-		add(model.CutBroker{Broker: b.ID, From: model.ZooKeeperSide}, "its session will expire")
-		add(model.CutBroker{Broker: b.ID, From: model.ControllerSide}, "it gets no requests")
-		add(model.SetBehavior{Broker: b.ID, Behavior: model.Silent}, "it never answers the controller")
-		add(model.SetBehavior{Broker: b.ID, Behavior: model.Refusing}, "it accepts no connections")
-		add(model.SetBehavior{Broker: b.ID, Behavior: model.Lagging}, "it stops replicating")
-		add(model.SetBehavior{Broker: b.ID, Behavior: model.Frozen}, "it answers nobody, and stays registered")
-		add(model.SetBehavior{Broker: b.ID, Behavior: model.Misadvertised}, "it registers a wrong address")
-		add(model.SetBehavior{Broker: b.ID, Behavior: model.Denying}, "clients have no ACLs")
-		add(model.FillDisk{Broker: b.ID, Percent: nearlyFull}, "with other files")
-		add(model.ExpireSession{Broker: b.ID}, "it registers again")
-		add(model.RepairLogDirs{Broker: b.ID}, "work again after a restart")
-	}
 	if b := brokerOf(d.frame, chosen); b != nil {
-		broker(b)
+		addBroker(m, b)
 	}
-	forced(m, d)
-	m.head("the controller")
-	add(model.ExpireSession{Broker: -1}, "it loses /controller and tries to get it back")
-	add(model.MoveController{}, "deletes /controller")
-	add(model.RestartController{}, "it forgets everything")
-	add(model.RivalTakesOver{}, "another controller takes over")
-	add(model.RivalLeaves{}, "the other controller stops")
 	for i := range d.frame.Brokers {
-		if b := &d.frame.Brokers[i]; b.ID != chosen && i < brokersOffered {
-			broker(b)
+		if b := &d.frame.Brokers[i]; b.ID != chosen {
+			addBroker(m, b)
 		}
 	}
-	m.head("any znode")
-	m.items = append(m.items, menuItem{text: "write znode …", note: "create or overwrite it", do: outcome{close: 1, open: znodeForm(false)}},
-		menuItem{text: "delete znode …", note: "if it has no children", do: outcome{close: 1, open: znodeForm(true)}})
 	return m
 }
 
+func addBroker(m *menu, b *model.BrokerStatus) {
+	id := b.ID
+	add := func(format, note string, c model.Command) { m.add(fmt.Sprintf(format, id), note, c) }
+	behave := func(format, note string, how model.Behavior) {
+		add(format, note, model.SetBehavior{Broker: id, Behavior: how})
+	}
+	m.head(fmt.Sprintf("broker %d: %s", id, brokerState(b)))
+	if b.Behavior != "" {
+		add("bring broker %d back to normal", "reachable and answering again", model.HealBroker{Broker: id})
+	}
+	if isUp(b) {
+		add("shut down broker %d", "it hands over its leaders first", model.ShutDownBroker{Broker: id})
+		add("restart broker %d", "it shuts down and starts again", model.RestartBroker{Broker: id})
+		add("kill broker %d", "as kill -9 does", model.KillBroker{Broker: id})
+		add("fail a log dir of broker %d", "the first one that still works", model.FailLogDir{Broker: id})
+		add("cut broker %d off from ZooKeeper", "its session will expire", model.CutBroker{Broker: id, From: model.ZooKeeperSide})
+		add("cut broker %d off from controller", "it gets no requests", model.CutBroker{Broker: id, From: model.ControllerSide})
+		behave("make broker %d silent", "it never answers the controller", model.Silent)
+		behave("make broker %d refuse connections", "it stays registered", model.Refusing)
+		behave("make broker %d lag", "it stops replicating", model.Lagging)
+		behave("freeze broker %d", "it is registered, but answers nobody", model.Frozen)
+		behave("give broker %d a wrong address", "clients cannot reach it", model.Misadvertised)
+		behave("make broker %d deny clients", "as if they had no ACLs", model.Denying)
+		add("fill the disk of broker %d", fmt.Sprintf("to %d%%, with other files", nearlyFull), model.FillDisk{Broker: id, Percent: nearlyFull})
+		add("expire the session of broker %d", "it registers again", model.ExpireSession{Broker: id})
+	} else {
+		add("start broker %d", "with the data that it had", model.StartBroker{Broker: id})
+	}
+	add("repair the log dirs of broker %d", "they work again after a restart", model.RepairLogDirs{Broker: id})
+}
+
+func controllerFailures(d *dashboard) *menu {
+	m := &menu{yes: "apply"}
+	forced(m, d)
+	m.head("the controller")
+	m.add("expire the controller's session", "it loses /controller and tries again", model.ExpireSession{Broker: -1})
+	m.add("move controller", "deletes /controller", model.MoveController{})
+	m.add("restart controller", "it forgets everything", model.RestartController{})
+	m.add("let a rival take over", "this controller does not notice", model.RivalTakesOver{})
+	m.add("stop the rival", "its session ends", model.RivalLeaves{})
+	return m
+}
+
+func znodeMenu(*dashboard) *menu {
+	item := func(text, note string, remove bool) menuItem {
+		return menuItem{text: text, note: note, do: outcome{close: 1, then: open(func(d *dashboard) dialog { return znodeForm(d, remove) })}}
+	}
+	return &menu{yes: "choose the znode", items: []menuItem{item("write znode …", "create or overwrite it", false), item("delete znode …", "if it has no children", true)}}
+}
+
+// selectedZnode is the first znode of the selected row. Its data is empty if that can't be edited as it is.
+func selectedZnode(d *dashboard) (path, data string) {
+	paths := d.chosen().Paths()
+	if len(paths) == 0 {
+		return "", ""
+	}
+	if d.frame.Znodes == nil {
+		return paths[0], ""
+	}
+	raw := d.frame.Znodes.Znode(paths[0]).Data
+	if data = string(model.MaskedData(paths[0], raw)); data != string(raw) || data != printable(data) || len(data) > inputLimit {
+		data = ""
+	}
+	return paths[0], data
+}
+
 // znodeForm asks for a znode to write or delete.
-func znodeForm(remove bool) *form {
-	f := &form{name: "Write a znode", yes: "writes", fields: []formField{newField("path", "", "/brokers/topics/..."), newField("data", "", "{...}, or empty")}}
+func znodeForm(d *dashboard, remove bool) *form {
+	path, data := selectedZnode(d)
+	f := &form{name: "Write a znode", yes: "write", wide: true, fields: []formField{newField("path", path, ""), {label: "data", input: newInput(data)}}}
+	f.fields[1].input.field.CursorStart()
 	if remove {
-		f = &form{name: "Delete a znode", yes: "deletes", fields: f.fields[:1]}
+		f.name, f.yes, f.fields = "Delete a znode", "delete", f.fields[:1]
 	}
 	f.build = func(_ *dashboard, v []string) (model.Command, error) {
 		if path := v[0]; !strings.HasPrefix(path, "/") || strings.HasSuffix(path, "/") || strings.Contains(path, "//") {
@@ -102,5 +136,3 @@ func forced(m *menu, d *dashboard) {
 }
 
 const nearlyFull = 97 // percent of a disk
-
-const brokersOffered = 20 // others can be selected first

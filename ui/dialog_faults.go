@@ -6,11 +6,11 @@ import (
 	"kstate/model"
 )
 
-// newFault lists the faults that can hit the next step or a later one, and those that are
+// faultMenu lists the faults that can hit the next step or a later one, and those that are
 // armed.
-func newFault(d *dashboard) dialog {
+func faultMenu(d *dashboard) *menu {
 	f := d.frame
-	m := &menu{name: "Faults", yes: "applies it", empty: "no fault is possible"}
+	m := &menu{yes: "apply", empty: "no fault is possible"}
 	if f.Run == model.Paused && f.At != nil {
 		m.about = []line{{{faint, "next step: "}, {plain, f.At.String()}}}
 	} else {

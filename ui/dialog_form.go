@@ -20,9 +20,11 @@ type form struct {
 	yes    string // what enter does
 	build  func(d *dashboard, values []string) (model.Command, error)
 	below  func(d *dashboard, values []string) []line // what the values come to; may be nil
+	then   func(*dashboard) tea.Cmd                   // after the command; may be nil
 	at     int
 	err    string
 
+	wide     bool // the fields are for long texts, and have no hints
 	confirms bool // it asks for the name that its command needs
 }
 
@@ -85,6 +87,9 @@ func (f *form) size(d *dashboard) (w, h int) {
 	for i := range f.fields {
 		w = max(w, labelWidth+inputWidth+2+width(f.fields[i].hint))
 	}
+	if f.wide {
+		w = detailWidth
+	}
 	if f.below != nil {
 		h = belowRows - errorRows
 	}
@@ -113,7 +118,11 @@ func (f *form) draw(a area, d *dashboard) {
 			st = strong
 		}
 		a.put(0, y, st, x.label)
-		x.input.draw(a.sub(labelWidth, y, inputWidth, 1), i == f.at)
+		if f.wide {
+			x.input.draw(a.sub(labelWidth/2, y, a.w, 1), i == f.at)
+		} else {
+			x.input.draw(a.sub(labelWidth, y, inputWidth, 1), i == f.at)
+		}
 		a.put(labelWidth+inputWidth+2, y, faint, x.hint)
 		y++
 	}
@@ -141,7 +150,7 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			f.err = err.Error()
 			return outcome{}
 		}
-		return outcome{close: 1, command: c, confirmed: f.confirms}
+		return outcome{close: 1, command: c, confirmed: f.confirms, then: f.then}
 	default:
 		f.err = ""
 		f.fields[f.at].input.press(k)

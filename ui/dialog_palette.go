@@ -13,35 +13,62 @@ import (
 // palette is a menu of everything, which typing narrows down.
 type palette struct {
 	menu
-	typed input
-	all   []menuItem
-	view  *model.View // its topics are offered, too
+	typed  input
+	all    []menuItem
+	barred []menuItem  // commands that do nothing now; a search finds them, with the reason
+	view   *model.View // its topics are offered, too
 }
 
 const (
-	paletteRows   = 16
+	paletteRows   = 19
 	paletteTopics = 500 // that are ranked for one text
 )
 
+// commonKeys come first in the palette, in this order.
+var commonKeys = []string{"V", "f", "w", "D", "C", "K", "S", "Z", "x", "L", "R", "A", "M", "W", "*", "space"}
+
 func newPalette(d *dashboard) dialog {
-	p := &palette{menu: menu{name: "Go or do", yes: "does it", empty: "nothing matches"}, typed: newInput(""), view: clusterOf(d.frame)}
-	add := func(text, note string, run func(*dashboard) tea.Cmd) {
-		p.all = append(p.all, menuItem{text: text, note: note, do: outcome{close: 1, then: run}})
+	p := &palette{menu: menu{name: "Commands", yes: "run", empty: "nothing matches", terse: true}, typed: newInput(""), view: clusterOf(d.frame)}
+	add := func(text, note, barred string, run func(*dashboard) tea.Cmd) {
+		item := menuItem{text: text, note: note, do: outcome{close: 1, then: run}}
+		if barred == "" {
+			p.all = append(p.all, item)
+			return
+		}
+		item.note, item.noteStyle = note+" (not now: "+barred+")", warn
+		p.barred = append(p.barred, item)
+	}
+	addKey := func(b *binding) {
+		add(b.Help().Desc, pad(shownKey(b.Keys()[0]), 2)+" "+b.does, b.why(d), b.try)
+	}
+	place := func(b binding) int {
+		if i := slices.Index(commonKeys, b.Keys()[0]); i >= 0 {
+			return i
+		}
+		return len(commonKeys)
+	}
+	keys := slices.SortedStableFunc(slices.Values(d.keys), func(a, b binding) int { return place(a) - place(b) })
+	for i := range commonKeys {
+		addKey(&keys[i])
+	}
+	for i, m := range methods {
+		b := binding{Binding: bind(m.command, "V"), does: m.means, disabled: cannotKnow, run: open(func(d *dashboard) dialog { return electionOf(d, i, model.Scope{}) })}
+		addKey(&b)
 	}
 	for _, c := range d.healthCounts() {
-		add(c.text, "list "+itoa(c.n), c.open)
+		add(c.text, "   list these "+itoa(c.n), "", c.open)
 	}
-	for _, b := range d.keys {
-		if b.group != moveGroup && b.why(d) == "" && b.Keys()[0] != ":" {
-			add(b.Help().Desc, pad(shownKey(b.Keys()[0]), 2)+" "+b.does, b.try)
+	for _, b := range keys[len(commonKeys):] {
+		if b.group != moveGroup && b.Keys()[0] != ":" {
+			addKey(&b)
 		}
 	}
 	for _, b := range d.frame.Brokers {
 		p.all = append(p.all, subjectItem(model.Subject{Kind: model.BrokerSubject, Broker: b.ID}))
 	}
-	if labOnly(d) == "" {
-		for _, g := range []dialog{newFailure(d), newSettings(d)} {
-			p.all = append(p.all, slices.DeleteFunc(g.(*menu).items, func(x menuItem) bool { return x.heading })...)
+	for i, page := range breakPages {
+		if page.disabled(d) == "" && i != faultsPage { // a fault makes no sense without its heading
+			p.all = append(p.all, slices.DeleteFunc(page.make(d).items, func(x menuItem) bool { return x.heading })...)
 		}
 	}
 	p.narrow()
@@ -65,23 +92,36 @@ func (p *palette) narrow() {
 	}
 	p.items, p.at, p.top = items, 0, 0
 	if text != "" {
-		names := make([]string, len(items))
-		for i := range items {
-			names[i] = clean(items[i].text)
-		}
-		var whole, scattered []menuItem
-		for _, m := range fuzzy.Find(text, names) {
-			if strings.Contains(m.Str, text) {
-				whole = append(whole, items[m.Index])
-			} else {
-				scattered = append(scattered, items[m.Index])
-			}
-		}
-		p.items = append(whole, scattered...)
+		p.items = ranked(append(items, p.barred...), text)
 	}
 	if more > 0 {
 		p.head("and " + model.Plural(more, "more topic") + "; type more of the name")
 	}
+}
+
+// ranked are the items that match a text: by their whole name, by its beginning, by a part of it, by all words
+// in name or description, and last by scattered letters.
+func ranked(items []menuItem, text string) []menuItem {
+	text = strings.ToLower(text)
+	var ranks [4][]menuItem
+	var rest []menuItem
+	var names []string
+	for _, x := range items {
+		name := strings.ToLower(clean(x.text))
+		all := name + " " + strings.ToLower(x.note)
+		lacks := func(word string) bool { return !strings.Contains(all, word) }
+		fits := []bool{name == text || name == "topic "+text, strings.HasPrefix(name, text), strings.Contains(name, text), !slices.ContainsFunc(strings.Fields(text), lacks)}
+		if i := slices.Index(fits, true); i >= 0 {
+			ranks[i] = append(ranks[i], x)
+		} else {
+			rest, names = append(rest, x), append(names, name)
+		}
+	}
+	found := slices.Concat(ranks[:]...)
+	for _, m := range fuzzy.Find(text, names) {
+		found = append(found, rest[m.Index])
+	}
+	return found
 }
 
 // topics are those that can match, because ranking 100,000 would take too long for a key. Those that
@@ -110,7 +150,12 @@ func (p *palette) size(*dashboard) (w, h int) { return helpWidth, paletteRows }
 func (p *palette) draw(a area, d *dashboard) {
 	x := a.put(0, 0, keyName, ": ")
 	p.typed.draw(a.sub(x, 0, a.w-x, 1), true)
-	p.menu.draw(a.below(1), d)
+	const noteRows = 2 // for the description of the selected command, which its row may have cut
+	p.menu.draw(a.sub(0, 1, a.w, a.h-1-noteRows), d)
+	if len(p.items) > 0 {
+		x := &p.items[p.at]
+		drawLines(a.below(a.h-noteRows), wrapText(x.noteStyle, strings.TrimSpace(x.note), a.w, 0), scroll{})
+	}
 }
 
 func (p *palette) press(d *dashboard, k tea.KeyPressMsg) outcome {
@@ -131,7 +176,7 @@ func (p *palette) paste(text string) {
 // newSort lists the columns of the view.
 func newSort(d *dashboard) dialog {
 	v := d.view.(searchable)
-	m := &menu{name: "Sort by", yes: "sorts; the same column again reverses"}
+	m := &menu{name: "Sort by", yes: "sort; again: reverse"}
 	for i, title := range v.titles() {
 		m.items = append(m.items, menuItem{text: title, do: outcome{close: 1, then: func(*dashboard) tea.Cmd { v.sortBy(i); return nil }}})
 	}

@@ -6,41 +6,42 @@ import (
 	"kstate/model"
 )
 
-// newSettings lists the settings that can be changed in the lab.
-func newSettings(d *dashboard) dialog {
-	m := &menu{name: "Settings", yes: "changes it", about: []line{{{faint, "Some are read only when the controller starts, as in Kafka."}}}}
-	toggle := func(s *model.SettingValue) {
-		to := map[string]string{"true": "false", "false": "true"}[s.Value]
+// settingsMenu lists the settings that can be changed in the lab. Those of the selected topic come first.
+func settingsMenu(d *dashboard) *menu {
+	m := &menu{yes: "change", about: []line{{{faint, "Some take effect only after a controller restart, as in Kafka."}}}}
+	ask := func(text, note string, f *form) {
+		m.items = append(m.items, menuItem{text: text + " …", note: note, do: outcome{close: 1, open: f}})
+	}
+	topic := topicChosen(d)
+	if topic != "" {
+		m.head("topic " + clean(topic))
+		name := model.UncleanSetting
+		for _, v := range []string{"true", "false"} {
+			m.add(name+": "+v, "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: v})
+		}
+		m.add(name+": default", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Unset: true})
+		ask("another setting of this topic", "", settingForm(topic, "", ""))
+	}
+	m.head("all brokers and the controller")
+	for _, s := range d.frame.Settings {
 		note := ""
 		if s.AtStart {
 			note = "restarts the controller"
 		}
-		if to != "" {
+		if to := map[string]string{"true": "false", "false": "true"}[s.Value]; to != "" {
 			m.add(s.Name+": "+s.Value+" → "+to, note, model.ChangeSetting{Name: s.Name, Value: to})
-			return
+		} else {
+			ask(s.Name+": "+s.Value, note, settingForm("", s.Name, s.Value))
 		}
-		m.items = append(m.items, menuItem{text: s.Name + ": " + s.Value + " …", note: note, do: outcome{close: 1, open: settingForm("", s.Name, s.Value)}})
 	}
-	m.head("all brokers and the controller")
-	for i := range d.frame.Settings {
-		toggle(&d.frame.Settings[i])
-	}
-	if topic := topicChosen(d); topic != "" {
-		m.head("topic " + clean(topic))
-		name := model.UncleanSetting
-		for _, v := range []string{"true", "false"} {
-			m.add(name+": "+v, "", model.ChangeSetting{Topic: topic, Name: name, Value: v})
-		}
-		m.add(name+": default", "", model.ChangeSetting{Topic: topic, Name: name, Unset: true})
-		m.items = append(m.items, menuItem{text: "another setting …", do: outcome{close: 1, open: settingForm(topic, "", "")}})
-	} else {
-		m.items = append(m.items, menuItem{text: "a setting of a topic …", note: "or select the topic first", do: outcome{close: 1, open: settingForm("", "", "")}})
+	if topic == "" {
+		ask("a setting of a topic", "or select the topic first", settingForm("", "", ""))
 	}
 	return m
 }
 
 func settingForm(topic, name, value string) *form {
-	return &form{name: "Change a setting", yes: "changes",
+	return &form{name: "Change a setting", yes: "change",
 		fields: []formField{newField("setting", name, ""), newField("value", value, "empty: default"), newField("topic", topic, "empty: all brokers")},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			if v[0] == "" {

@@ -15,7 +15,7 @@ import (
 // common keys below and the keys of each view.
 type binding struct {
 	key.Binding        // with a word or two for the footer
-	does        string // what it does; the help shows it up to the first comma or colon
+	does        string // what it does, for the palette and docs/keys.md
 	group       string
 	footer      rank
 	near        view // the view whose rows it changes; there it comes earlier in the footer
@@ -109,10 +109,10 @@ func clusterKeys(d *dashboard) []binding {
 		{Binding: bind("shut down", "d"), does: "shut down a broker of the lab, with a controlled shutdown", footer: seldom, near: &d.brokers,
 			disabled: labOnly, run: open(newShutDown)},
 		{Binding: bind("restart", "r"), does: "restart a broker of the lab; the selected one at once", near: &d.brokers, disabled: labOnly, run: restartBroker},
-		{Binding: bind("break", "Z"), does: "break or repair something: in the lab, a log directory, a connection, a session, the controller, a znode, ...", footer: seldom, near: &d.brokers,
+		{Binding: bind("break", "Z"), does: "break or repair something in the lab: a broker, the controller, a step, a setting, a znode", footer: seldom, near: &d.brokers,
 			disabled: labOnly, run: open(newFailure)},
 		{Binding: bind("settings", "O"), does: "change a setting: of the lab's brokers and controller, or of a topic", footer: seldom,
-			disabled: labOnly, run: open(newSettings)},
+			disabled: labOnly, run: open(breakMenuAt(settingsPage))},
 		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state", footer: seldom,
 			disabled: labOnly, run: open(newReset)},
 		{Binding: bind("scenarios", "x"), does: "pick a scenario", footer: seldom, disabled: noScenarios, run: open(newPicker)},
@@ -137,7 +137,7 @@ func lookKeys(d *dashboard) []binding {
 			disabled: noFilter, idle: isFiltered, run: (*dashboard).openPrompt},
 		{Binding: bind("back", "esc"), does: "go back one step: clear the filter, end the zoom, or return to the last view", footer: viewing,
 			label: backLabel, disabled: nowhereBack, run: (*dashboard).back},
-		{Binding: bind("palette", ":"), does: "find a command or a name: any key, view, topic or broker", footer: changing, disabled: noFrame, run: open(newPalette)},
+		{Binding: bind("palette", ":"), does: "search all commands, topics and brokers", footer: changing, disabled: noFrame, run: open(newPalette)},
 		{Binding: bind("next bad", "n"), does: "go to the next bad row", footer: seldom, disabled: noFilter, run: (*dashboard).nextBad},
 		{Binding: bind("sort", "s"), does: "sort by a column", footer: seldom, disabled: noColumns, run: open(newSort)},
 		{Binding: bind("go to name", "o"), does: "go to a name in this view", disabled: noFrame, run: open(newNames)},
@@ -206,7 +206,7 @@ func movementOf(k tea.KeyPressMsg) movement {
 
 func screenKeys() []binding {
 	return []binding{
-		{Binding: bind("help", "?"), does: "list the keys of this view", footer: always, run: open(newHelp)},
+		{Binding: bind("help", "?"), does: "show the keys that matter, the filters and the symbols", footer: always, run: open(newHelp)},
 		{Binding: bind("scenario", "H"), does: "show the scenario's goal, what is left to do, hints and the solution",
 			disabled: noScenario, run: open(newExercise)},
 		{Binding: bind("messages", "N"), does: "list the last messages: those at the bottom of the screen", run: open(newNotices)},

@@ -50,8 +50,8 @@ func runKeys() []binding {
 		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition", footer: seldom,
 			disabled: noFrame, run: open(newBreakpoints)},
 		binding{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one", footer: often,
-			disabled: noFaults, run: open(newFault)},
-		binding{Binding: bind("until", "U"), does: "run until a certain step: one that contains some text", footer: seldom,
+			disabled: noFaults, run: open(breakMenuAt(faultsPage))},
+		binding{Binding: bind("until", "U"), does: "run until a step contains some text: sets a breakpoint, and continues",
 			disabled: func(d *dashboard) string { return cmp.Or(inPast(d), cannotHold(d)) }, run: open(newUntil)})
 }
 
@@ -170,7 +170,7 @@ func (d *dashboard) drawTimeline(a area) {
 }
 
 func newGoToTime(d *dashboard) dialog {
-	return &form{name: "Go to a time", yes: "goes there", fields: []formField{newField("time", "", "03:12:05, -1s or +2m")},
+	return &form{name: "Go to a time", yes: "go", fields: []formField{newField("time", "", "03:12:05, -1s or +2m")},
 		about: []string{"A time of day, with or without its date, or how far to go from here."},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			h := d.frame.History
