@@ -41,7 +41,6 @@ type dashboard struct {
 	dialogs []dialog // the last one has the keyboard
 	prompt  *input
 	sent    *sentForm // nil after the next key
-	until   string    // the last step that U was asked for
 	notice  notice
 	told    []notice // the last notices, oldest first
 	seen    uint64   // number of the newest notice that came with a frame

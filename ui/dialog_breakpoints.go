@@ -22,9 +22,7 @@ type breakpoints struct {
 }
 
 func newBreakpoints(d *dashboard) dialog {
-	b := &breakpoints{menu: menu{name: "Breakpoints"}, offers: d.conditions()}
-	b.follow(d.frame)
-	return b
+	return &breakpoints{menu: menu{name: "Breakpoints"}, offers: d.conditions()}
 }
 
 // armed counts the breakpoints that are on.
@@ -89,15 +87,15 @@ func (d *dashboard) conditions() (out []string) {
 	return out
 }
 
-func (b *breakpoints) follow(f *model.Frame) {
+func (b *breakpoints) follow(d *dashboard) {
 	b.items, b.rows = nil, nil
 	add := func(x model.Breakpoint, item menuItem) { b.rows, b.items = append(b.rows, x), append(b.items, item) }
 	for _, when := range b.offers {
 		x := model.Breakpoint{When: when}
-		add(x, menuItem{text: "stop at " + shortMiddle(when, menuWidth-10), yes: "sets it", do: outcome{close: 1, command: model.SetBreakpoint{Breakpoint: x}}})
+		add(x, menuItem{text: "stop at " + when, yes: "set", do: outcome{close: 1, command: model.SetBreakpoint{Breakpoint: x}}})
 	}
-	add(model.Breakpoint{}, menuItem{text: "stop at any condition ...", yes: "asks for it", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
-	for _, x := range f.Breakpoints {
+	add(model.Breakpoint{}, menuItem{text: "stop at any text or condition …", yes: "enter it", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
+	for _, x := range d.frame.Breakpoints {
 		state, note := "on ", model.Plural(x.Hits, "hit")
 		if x.Off {
 			state = "off"
@@ -110,18 +108,12 @@ func (b *breakpoints) follow(f *model.Frame) {
 		}
 		switched := x
 		switched.Off = !x.Off
-		add(x, menuItem{text: fmt.Sprintf("%d %s %s", x.ID, state, shortMiddle(x.When, menuWidth-12-len(note))), note: note, yes: "on or off", do: outcome{command: model.SetBreakpoint{Breakpoint: switched}}})
+		add(x, menuItem{text: fmt.Sprintf("%d %s %s", x.ID, state, x.When), note: note, yes: "on or off", do: outcome{command: model.SetBreakpoint{Breakpoint: switched}}})
 	}
 	b.at = min(b.at, len(b.items)-1)
 }
 
-func (b *breakpoints) size(d *dashboard) (w, h int) {
-	b.follow(d.frame)
-	return b.menu.size(d)
-}
-
 func (b *breakpoints) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	b.follow(d.frame)
 	switch x, s := b.rows[b.at], k.String(); {
 	case s == "e":
 		return outcome{close: 1, open: breakpointForm(x)}
@@ -132,16 +124,28 @@ func (b *breakpoints) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (b *breakpoints) keys() []key.Help {
-	keys := []key.Help{b.menu.keys()[0], {Key: "e", Desc: "edits"}}
+	keys := []key.Help{b.menu.keys()[0], {Key: "e", Desc: "edit"}}
 	if b.rows[b.at].ID != 0 {
-		keys = append(keys, key.Help{Key: "d", Desc: "removes"})
+		keys = append(keys, key.Help{Key: "d", Desc: "remove"})
 	}
-	return append(keys, key.Help{Key: "esc", Desc: "closes"})
+	return append(keys, closeKey)
 }
 
-func breakpointForm(x model.Breakpoint) dialog {
-	return &form{name: "Breakpoint", yes: "sets it",
-		about:  []string{"state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline"},
+// newUntil sets a breakpoint, and lets a paused controller run to it.
+func newUntil(*dashboard) dialog {
+	f := breakpointForm(model.Breakpoint{})
+	f.yes, f.then = "set and run", func(d *dashboard) tea.Cmd {
+		if d.frame.Run == model.Paused {
+			d.do(model.Continue{})
+		}
+		return nil
+	}
+	return f
+}
+
+func breakpointForm(x model.Breakpoint) *form {
+	return &form{name: "Breakpoint", yes: "set",
+		about:  []string{"Stop at a step that contains some text, or that fits a condition:", "state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline"},
 		fields: []formField{{label: "condition", input: newInput(x.When), hint: "as in a filter"}, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: it never stops")},
 		build: func(_ *dashboard, v []string) (model.Command, error) {
 			_, invalid := query.Records.Compile(v[0])

@@ -61,19 +61,19 @@ func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus
 }
 
 func newKill(d *dashboard) dialog {
-	return brokerForm(d, form{name: "Kill a broker", yes: "kills",
+	return brokerForm(d, form{name: "Kill a broker", yes: "kill",
 		about: []string{"Like kill -9. Its znode disappears when its session expires."}},
 		"no broker is running", isUp, func(id int32) model.Command { return model.KillBroker{Broker: id} })
 }
 
 func newShutDown(d *dashboard) dialog {
-	return brokerForm(d, form{name: "Shut a broker down", yes: "shuts down",
+	return brokerForm(d, form{name: "Shut a broker down", yes: "shut down",
 		about: []string{"The broker hands over its leaders, then stops."}},
 		"no broker is running", isUp, func(id int32) model.Command { return model.ShutDownBroker{Broker: id} })
 }
 
 func newStart(d *dashboard) dialog {
-	f := brokerForm(d, form{name: "Start a broker", yes: "starts",
+	f := brokerForm(d, form{name: "Start a broker", yes: "start",
 		about: []string{"The broker starts with the data that it had.", `Enter "new" to add a broker.`}},
 		"none is down", func(b *model.BrokerStatus) bool { return !isUp(b) }, func(id int32) model.Command { return model.StartBroker{Broker: id} })
 	byID := f.build
@@ -106,6 +106,6 @@ func restartBroker(d *dashboard) tea.Cmd {
 		d.say(model.Info, "restarting broker "+itoa(s.Broker)+" …")
 		return d.settle(outcome{command: restart(s.Broker)})
 	}
-	return d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restarts", about: []string{"The broker hands over its leaders, stops, and starts again."}},
+	return d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},
 		"there is none", func(*model.BrokerStatus) bool { return true }, restart)})
 }

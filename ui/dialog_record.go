@@ -46,10 +46,8 @@ type stepDetail struct {
 	tallest int          // so that the height does not change with each step
 }
 
-func newStepDetail(d *dashboard) dialog {
-	s := &stepDetail{pages: pages{name: "Next step", indent: ownIndent, width: detailWidth}}
-	s.follow(d)
-	return s
+func newStepDetail(*dashboard) dialog {
+	return &stepDetail{pages: pages{name: "Next step", indent: ownIndent, width: detailWidth}}
 }
 
 // follow shows a newer frame.
@@ -84,7 +82,6 @@ func (s *stepDetail) follow(d *dashboard) {
 }
 
 func (s *stepDetail) size(d *dashboard) (w, h int) {
-	s.follow(d)
 	w, h = s.pages.size(d)
 	s.tallest = max(s.tallest, h)
 	return w, s.tallest

@@ -2,32 +2,16 @@ package ui
 
 import (
 	"cmp"
-	"fmt"
 
 	"kstate/model"
 )
-
-// newUntil asks until which step to run. It proposes the last answer, because a pause ends the
-// search.
-func newUntil(d *dashboard) dialog {
-	return &form{name: "Run until", yes: "runs",
-		about:  []string{"Runs until a step contains this text; * stands for anything.", "Examples: begin TopicDeletion, move replica orders-0@*"},
-		fields: []formField{newField("step", d.until, "")},
-		build: func(d *dashboard, v []string) (model.Command, error) {
-			if v[0] == "" {
-				return nil, fmt.Errorf("enter a part of the step")
-			}
-			d.until = v[0]
-			return model.RunUntil{Step: model.Pattern(v[0])}, nil
-		}}
-}
 
 func newReset(d *dashboard) dialog {
 	means := "The lab restarts from its initial state."
 	if d.frame.Original != nil {
 		means = "The copy is made again, of the same moment."
 	}
-	return &question{name: "Reset the lab", yes: "resets",
+	return &question{name: "Reset the lab", yes: "reset",
 		lines: []string{means, "You lose everything in it, and the log."},
 		do:    outcome{close: 1, command: model.ResetLab{}}}
 }
@@ -42,11 +26,11 @@ func newQuit(d *dashboard) dialog {
 	case cmp.Or(d.frame.Original, d.frame.Present()).Controller.Self:
 		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
 	}
-	return &question{name: "Quit", yes: "quits", lines: []string{means}, do: outcome{close: 1, quit: true}}
+	return &question{name: "Quit", yes: "quit", lines: []string{means}, do: outcome{close: 1, quit: true}}
 }
 
 func newMoveController(d *dashboard) dialog {
-	return &question{name: "Move the controller", yes: "shows the plan",
+	return &question{name: "Move the controller", yes: "show the plan",
 		lines: []string{"Now: " + controllerText(d.frame, "controller") + ".", "kstate deletes /controller, and the brokers elect a new controller."},
 		do:    outcome{close: 1, command: model.MoveController{}}}
 }

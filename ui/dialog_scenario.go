@@ -47,9 +47,7 @@ type exercise struct {
 }
 
 func newExercise(d *dashboard) dialog {
-	e := &exercise{pages: pages{name: "Scenario " + d.frame.Scenario.Name, indent: 4, width: helpWidth}}
-	e.follow(d)
-	return e
+	return &exercise{pages: pages{name: "Scenario " + d.frame.Scenario.Name, indent: 4, width: helpWidth}}
 }
 
 // follow updates the lines, because the goal may have come nearer.
@@ -77,8 +75,10 @@ func (e *exercise) follow(d *dashboard) {
 		}
 	}
 	put()
-	for _, t := range s.Teaches {
-		put(span{faint, "Learn: "}, span{plain, t})
+	if s.Reached || e.solution || s.Goal == "" { // before that, it would give the solution away
+		for _, t := range s.Teaches {
+			put(span{faint, "Learn: "}, span{plain, t})
+		}
 	}
 	for i := range min(e.hints, len(s.Hints)) {
 		put(span{keyName, "Hint: "}, span{plain, s.Hints[i]})
@@ -90,12 +90,6 @@ func (e *exercise) follow(d *dashboard) {
 			put(span{plain, "  " + l})
 		}
 	}
-}
-
-// size is called before draw, so it updates the lines.
-func (e *exercise) size(d *dashboard) (int, int) {
-	e.follow(d)
-	return e.pages.size(d)
 }
 
 func (e *exercise) press(d *dashboard, k tea.KeyPressMsg) outcome {
@@ -114,13 +108,13 @@ func (e *exercise) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (e *exercise) keys() []key.Help {
-	return []key.Help{{Key: "h", Desc: "a hint"}, {Key: "s", Desc: "the solution"}, {Key: "↑ ↓", Desc: "scroll"}, {Key: "esc", Desc: "closes"}}
+	return []key.Help{{Key: "h", Desc: "hint"}, {Key: "s", Desc: "solution"}, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }
 
 // newPicker lists the scenarios. After a goal was reached, the next one is selected.
 func newPicker(d *dashboard) dialog {
 	f := d.frame
-	m := &menu{name: "Scenarios", yes: "starts it", about: []line{{{faint, "A scenario replaces everything in the lab."}}}}
+	m := &menu{name: "Scenarios", yes: "start", about: []line{{{faint, "A scenario replaces everything in the lab."}}}}
 	for i, s := range f.Scenarios {
 		m.add(s.Title, "", model.ResetLab{Scenario: s.Name})
 		m.items[i].do.then = show(&d.home)

@@ -120,10 +120,10 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 	if got := newScreen(scenarioFrame(), 80, 24).typed("3", "down", "Z", "enter").given(); got != model.Command(model.HealBroker{Broker: 2}) {
 		t.Errorf("%#v", got)
 	}
-	if got := newScreen(scenarioFrame(), 80, 24).typed("1", "Z", "enter").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
+	if got := newScreen(scenarioFrame(), 80, 24).typed("1", "Z", "right", "enter").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
 		t.Errorf("%#v", got)
 	}
-	s := newScreen(scenarioFrame(), 80, 24).typed("Z", "end", "up", "enter", "'/a/", "tab", "'{}", "enter")
+	s := newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "enter", "ctrl+u", "'/a/", "tab", "'{}", "enter")
 	if len(s.dialogs) != 1 || s.given() != nil || !strings.Contains(s.text(), "begins with / and does not end with /") {
 		t.Fatalf("a path that ends in /:\n%s", s.text())
 	}
@@ -131,26 +131,19 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || string(got.Data) != "{}" || got.Delete {
 		t.Errorf("%#v", s.given())
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("Z", "end", "enter", "'/a", "enter")
+	s = newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "end", "enter", "ctrl+u", "'/a", "enter")
 	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || !got.Delete {
 		t.Errorf("%#v", s.given())
 	}
 	if got := newScreen(scenarioFrame(), 80, 24).typed("O", "enter", "'all", "enter").given(); got != model.Command(model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"}) {
 		t.Errorf("%#v", got)
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("2", "down", "O", "end", "enter")
+	s = newScreen(scenarioFrame(), 80, 24).typed("2", "down", "O", "down", "down", "down", "enter")
 	if len(s.dialogs) != 1 || !strings.Contains(s.text(), "orders") {
 		t.Fatalf("no form for another setting:\n%s", s.text())
 	}
 	s.typed("'ret", "tab", "'5", "enter")
 	if got := s.given(); got != model.Command(model.ChangeSetting{Topic: "orders", Name: "ret", Value: "5"}) {
-		t.Errorf("%#v", got)
-	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("U", "'move", "enter")
-	if again := s.typed("space", "U", "enter").given(); again != model.Command(model.RunUntil{Step: "move"}) {
-		t.Errorf("after a pause, U and enter give %#v", again)
-	}
-	if got := newScreen(scenarioFrame(), 80, 24).typed("U", "'move", "enter").given(); got != model.Command(model.RunUntil{Step: "move"}) {
 		t.Errorf("%#v", got)
 	}
 }

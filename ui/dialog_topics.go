@@ -38,7 +38,7 @@ func knownBrokers(d *dashboard, ids []int32) error {
 }
 
 func newCreateTopic(d *dashboard) dialog {
-	return &form{name: "Create a topic", yes: enterDoes(d, "creates"),
+	return &form{name: "Create a topic", yes: enterDoes(d, "create"),
 		fields: []formField{newField("name", "", ""), newField("partitions", "1", ""), newField("replication factor", "1", ""),
 			newField("assignment", "", "or brokers: 1,2;2,3"), newField("config", "", "key=value,...")},
 		build: buildCreateTopic, below: layoutLines}
@@ -160,7 +160,7 @@ func newAddPartitions(d *dashboard) dialog {
 	if t := clusterOf(d.frame).Topic(topic); t != nil {
 		total = itoa(t.PartitionCount() + 1)
 	}
-	f := &form{name: "Add partitions", yes: enterDoes(d, "adds"),
+	f := &form{name: "Add partitions", yes: enterDoes(d, "add"),
 		fields: []formField{newField("topic", topic, ""), newField("total partitions", total, "more than now")},
 		build:  buildAddPartitions}
 	if topic != "" {
@@ -185,12 +185,12 @@ func newDeleteTopic(d *dashboard) dialog {
 	topic := topicChosen(d)
 	about := []string{"This deletes its data on all brokers, then its znodes."}
 	if d.frame.Mode == model.AdminMode && topic != "" && clusterOf(d.frame).IsQueued(topic) {
-		return &question{name: "Cancel a deletion", yes: "shows the plan",
+		return &question{name: "Cancel a deletion", yes: "show the plan",
 			lines: []string{clean(topic) + " is being deleted.", "kstate shows what is left of it, and how to keep that."},
 			do:    outcome{close: 1, command: model.CancelDeletion{Topic: topic}}}
 	}
 	if d.frame.Mode == model.AdminMode { // the operator types the name below the plan
-		return &form{name: "Delete a topic", yes: enterDoes(d, "deletes"), about: about, fields: []formField{newField("topic", topic, "")},
+		return &form{name: "Delete a topic", yes: enterDoes(d, "delete"), about: about, fields: []formField{newField("topic", topic, "")},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				if v[0] == clean(topic) {
 					v[0] = topic
@@ -203,7 +203,7 @@ func newDeleteTopic(d *dashboard) dialog {
 	} else {
 		about = append(about, "Type the name of the topic to delete.")
 	}
-	return &form{name: "Delete a topic", yes: "deletes", about: about,
+	return &form{name: "Delete a topic", yes: "delete", about: about,
 		fields: []formField{newField("topic", "", "")},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			if topic == "" {
@@ -219,7 +219,7 @@ func newDeleteTopic(d *dashboard) dialog {
 func newReassign(d *dashboard) dialog {
 	s := d.row()
 	name, target := "", ""
-	f := &form{name: "Reassign a partition", yes: enterDoes(d, "moves"), build: buildReassign,
+	f := &form{name: "Reassign a partition", yes: enterDoes(d, "move"), build: buildReassign,
 		about: []string{"Leave brokers empty to cancel the running move."}}
 	if s.Kind == model.PartitionSubject || s.Kind == model.ReplicaSubject {
 		tp := model.TP(s.Topic, s.Partition)

@@ -91,7 +91,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"recreation":                   "~f start broker 2|f|enter|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
 		"offline-restart":              "~1 offline.*f start broker 1|f|enter",
 		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~orders-0: leader none -> 2",
-		"offline-unclean-setting":      "2|:|'unclean.leader.election.enable: true|enter|'orders|enter",
+		"offline-unclean-setting":      "2|O|enter|~That is so now for orders-0|'orders|enter",
 		"unclean-loses":                "~f repair broker 2|f|enter|~f start broker 1|f|enter",
 		"preferred-election":           "~f elect the preferred|f|enter|~will change|y|~orders-0: leader 2 -> 1",
 		"balancer":                     ":|'auto|enter",
@@ -150,7 +150,7 @@ func TestAFork(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copies it|esc|2|down|L|~LAB  COPY.*1 deletion blocked`)
+		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copy|esc|2|down|L|~LAB  COPY.*1 deletion blocked`)
 		if got := o.chosen().Topic; got != "orders" {
 			t.Errorf("the copy has %q selected", got)
 		}
@@ -173,7 +173,7 @@ func TestTheTour(t *testing.T) {
 	o, _ := openScenario(t, "tour", string(text))
 	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|>Partitions|/|'isr<2|enter|~3 of 6")
 	o.play("4|space|~PAUSED|D|'clicks|enter|~next: begin|space|>Queue|~@1 Successful @3 Offline")
-	o.play("w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|G|~enter copies it|esc")
+	o.play("w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|G|~enter copy|esc")
 	o.play("1|~f start broker 3|f|enter")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
 	o.play("~2 topics.*f elect the preferred|f|enter|~will change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")

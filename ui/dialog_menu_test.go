@@ -1,0 +1,94 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+func TestTheHelpHasTwentyKeysAndFits(t *testing.T) {
+	s, n := newScreen(labFrame(), 80, 24).typed("4"), 0
+	for _, g := range slices.Concat(helpColumns[:]...) {
+		for _, entry := range g.keys {
+			n++
+			for name := range strings.FieldsSeq(strings.ReplaceAll(entry.keys, "-", " ")) {
+				if !slices.ContainsFunc(s.keys, func(b binding) bool { return shownKey(b.Keys()[0]) == name }) {
+					t.Errorf("the help names %s, which is no key", name)
+				}
+			}
+		}
+	}
+	text := s.typed("?").text()
+	if holds(t, "the help", text, "The palette (:) has all other commands"); n != 20 || strings.Contains(text, "more lines") {
+		t.Errorf("%d keys:\n%s", n, text)
+	}
+	holds(t, "the filters", s.typed("esc", "2", "?", "right").text(), "[Filters]", "field:value")
+}
+
+func TestThePaletteFindsCommands(t *testing.T) {
+	for text, want := range map[string]string{"": "elect", "preferred": "preferred leader election", "leader election": "preferred leader election",
+		"unclean le": "unclean leader election", "kill -9": "kill", "automatic balancer": "balance", "orders": "topic orders"} {
+		p := newScreen(troubleFrame(), 80, 24).typed(":", "'"+text).topDialog().(*palette)
+		if len(p.items) == 0 || p.items[0].text != want {
+			t.Errorf("%q finds %+v first, want %q", text, p.items[:min(1, len(p.items))], want)
+		}
+	}
+	if got := newScreen(labFrame(), 80, 24).typed(":", "'unclean le", "enter").given(); got != model.Command(model.PreviewElection{Strategy: model.OfflineUncleanStrategy}) {
+		t.Errorf("a strategy gives %#v", got)
+	}
+	s := newScreen(besideFrame(), 80, 24).typed(":", "'delete")
+	if holds(t, "a command of another mode", s.text(), "not now: observe"); s.typed("enter").given() != nil || len(s.dialogs) > 0 {
+		t.Errorf("it runs:\n%s", s.text())
+	}
+}
+
+func TestAMenuSaysWhatItHides(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24).typed("Z")
+	if text := s.text(); !strings.Contains(text, "↓ 30 more") || strings.Contains(text, "↑ 0") {
+		t.Errorf("at its beginning:\n%s", text)
+	}
+	holds(t, "at its end", s.typed("end").text(), "repair the log dirs of broker 3", "↑ 30 more")
+}
+
+func TestAFixIsShownOnceAndWhole(t *testing.T) {
+	f := troubleFrame()
+	const do = "remove adding_replicas and removing_replicas from the topic's znode, then move the controller to another broker"
+	f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: do, Act: []model.Command{model.MoveController{}}}
+	text := strings.Join(strings.Fields(strings.ReplaceAll(dialogText(newScreen(f, 80, 24).typed("f")), "│", "")), " ")
+	if strings.Count(text, do) != 1 || strings.Count(text, "remove adding") != 1 {
+		t.Error(text)
+	}
+}
+
+func TestNothingToFix(t *testing.T) {
+	f := labFrame()
+	holds(t, "before the findings", newScreen(f, 80, 24).typed("f").text(), "health is not known")
+	f.Attention = &model.Attention{View: f.View}
+	holds(t, "healthy", newScreen(f, 80, 24).typed("f").text(), "nothing to fix")
+}
+
+func TestWritingAZnodeBeginsWithTheSelectedOne(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "write", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
+	o.play(`2|~orders|:|'write|enter|~path +/brokers/topics/orders .*data +\{.*"partitions"`)
+}
+
+func TestUntilIsABreakpoint(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
+	o.play(`U|'ReplicaDeletionStarted|enter|~\*1|space|~PAUSED|space|~RUNNING.*\*1|D|'orders|enter|~PAUSED.*ReplicaDeletionStarted`)
+	if m, ok := o.frame.At.(*model.MoveReplica); o.frame.StopReason != "breakpoint 1: ReplicaDeletionStarted" || ok && m.To != model.ReplicaDeletionStarted {
+		t.Errorf("paused at %v: %s", o.frame.At, o.frame.StopReason)
+	}
+}
+
+func TestTheLessonComesAfterTheGoal(t *testing.T) {
+	f := scenarioFrame()
+	if text := newScreen(f, 80, 24).typed("H").text(); strings.Contains(text, "Learn:") {
+		t.Errorf("before the goal:\n%s", text)
+	}
+	f.Scenario.Reached = true
+	holds(t, "after the goal", newScreen(f, 80, 24).typed("H").text(), "Learn:")
+}
