@@ -27,6 +27,25 @@ func NaturalOrder(a, b string) int {
 	return strings.Compare(a, b)
 }
 
+// TrueLast orders false before true.
+func TrueLast(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
+}
+
+// First is the beginning of a list: at most limit entries, or with 0 all. Printer.More counts the rest.
+func First[T any](list []T, limit int) []T {
+	if limit == 0 {
+		return list
+	}
+	return list[:min(limit, len(list))]
+}
+
 // digits is how many a text begins with.
 func digits(s string) (n int) {
 	for n < len(s) && '0' <= s[n] && s[n] <= '9' {

@@ -66,6 +66,12 @@ func NewPrinter(w io.Writer) *Printer {
 // Flush writes what was printed, and returns the first error.
 func (p *Printer) Flush() error { return p.out.Flush() }
 
+// Err is the first error of writing, with which a long output can end early.
+func (p *Printer) Err() error {
+	_, err := p.out.Write(nil)
+	return err
+}
+
 // OnTerminal tells whether a person reads the output. Only then may a list be cut short that a
 // script gets whole.
 func (p *Printer) OnTerminal() bool { return p.terminal != nil }

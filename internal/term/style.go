@@ -103,10 +103,10 @@ func InksOf(palette string, light bool) Inks {
 	return pair[0]
 }
 
-// anyBackground is the usual palette in middle shades, which can be read on black and on white. A plain
-// command does not ask the terminal for its background: the answer comes on standard input, and reading
-// it would swallow what the operator has typed or pasted ahead.
-var anyBackground = Inks{Good: ink(28), Warn: ink(136), Bad: ink(196), Accent: ink(31)}
+// anyBackground is the usual palette with a yellow and a cyan that can be read on black and on white.
+// A plain command does not ask the terminal for its background: the answer comes on standard input, and
+// reading it would swallow what the operator has typed or pasted ahead.
+var anyBackground = Inks{Good: ansi.Green, Warn: ink(136), Bad: ansi.Red, Accent: ink(31)}
 
 // openings are the escape sequences that start each style. They are empty without colours.
 func openings(colors colorprofile.Profile) (out [styleCount]string) {

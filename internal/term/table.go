@@ -8,13 +8,14 @@ import (
 
 // Table is rows in columns, below a row of titles. Printer.Table prints it.
 type Table struct {
-	rows   [][]Span
-	widths []int
+	rows     [][]Span
+	captions map[int]Span // by the row below
+	widths   []int
 }
 
 // NewTable begins a table. Without titles it has no such row.
 func NewTable(titles ...string) *Table {
-	t := &Table{}
+	t := &Table{captions: map[int]Span{}}
 	if len(titles) > 0 {
 		t.Row(Faint.Each(titles...)...)
 	}
@@ -33,41 +34,45 @@ func (t *Table) Row(cells ...Span) {
 	t.rows = append(t.rows, cells)
 }
 
+// Caption puts a text above the next row, across the columns.
+func (t *Table) Caption(text Span) { t.captions[len(t.rows)] = text }
+
 // gutter stands before each column.
 const gutter = "  "
 
 // Table prints a table, indented. If it is wider than the terminal, the last column is wrapped in its
 // place. If there is no room for that, the columns that don't fit go to a second row.
 func (p *Printer) Table(t *Table) {
-	for _, row := range t.rows {
-		var line []Span
-		used := 0
-		for i, cell := range row {
-			needs, last := t.widths[i], i == len(t.widths)-1
-			if last {
-				needs = min(needs, leastRoom)
-			}
-			if i > 0 && !p.holds(used+len(gutter)+needs) {
-				p.wrap(nil, line, 2*len(gutter))
-				if widthOf(row[i:]) == 0 {
-					line = nil
-					break
-				}
-				line, used = []Span{Plain.Of(gutter)}, len(gutter)
-			}
-			line, used = append(line, Plain.Of(gutter)), used+len(gutter)
-			if last {
-				p.wrap(line, row[i:], used)
-				line = nil
+	for i, row := range t.rows {
+		if caption, ok := t.captions[i]; ok {
+			p.Line(Plain.Of(gutter), caption)
+		}
+		p.row(row, t.widths)
+	}
+}
+
+func (p *Printer) row(cells []Span, widths []int) {
+	var line []Span
+	used := 0
+	for i, cell := range cells {
+		needs, last := widths[i], i == len(widths)-1
+		if last {
+			needs = min(needs, leastRoom)
+		}
+		if i > 0 && !p.holds(used+len(gutter)+needs) {
+			if widthOf(cells[i:]) == 0 {
 				break
 			}
-			line = append(line, cell, Plain.Of(strings.Repeat(" ", t.widths[i]-ansi.StringWidth(cell.Text))))
-			used += t.widths[i]
-		}
-		if line != nil {
 			p.wrap(nil, line, 2*len(gutter))
+			line, used = []Span{Plain.Of(gutter)}, len(gutter)
 		}
+		if line, used = append(line, Plain.Of(gutter)), used+len(gutter); last {
+			p.wrap(line, cells[i:], used)
+			return
+		}
+		line, used = append(line, cell, Plain.Of(strings.Repeat(" ", widths[i]-ansi.StringWidth(cell.Text)))), used+widths[i]
 	}
+	p.wrap(nil, line, 2*len(gutter))
 }
 
 // holds tells whether a row of so many columns needs no wrapping.
