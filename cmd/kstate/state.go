@@ -39,5 +39,5 @@ Znodes that cannot be read are listed on standard error. They do not change the 
 			return src.close(err)
 		}),
 	}, sourceFlags(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N partitions and N queued topics (default 40; 0: all)"))
+		number("limit", "N", 0, unbounded, "show at most N partitions, N queued topics and, on a terminal, N brokers (default 40; 0: all)"))
 }

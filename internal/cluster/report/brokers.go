@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -51,29 +52,34 @@ func describeAnswer(b *state.BrokerAnswer) *BrokerAnswer {
 }
 
 // answersText has a line for each log directory, and for each broker that has named none.
-func (st *State) answersText(t *textReport) {
+func (st *State) answersText(p *term.Printer) {
 	answers := st.cluster.BrokerAnswers()
 	if !answers.Asked() {
 		return
 	}
-	t.section("what the brokers say:")
-	t.line("  id\tcontact\trelease\tlog directory")
+	p.Section("what the brokers say:")
+	table := term.NewTable("id", "contact", "release", "log directory")
 	for _, b := range st.Brokers {
 		a := b.Answer
 		if a == nil {
 			continue
 		}
-		head := fmt.Sprintf("  %d\t%s\t%s", b.ID, a.Contact, cmp.Or(a.Release, "-"))
+		head := term.Plain.Each(fmt.Sprint(b.ID), fmt.Sprint(a.Contact), cmp.Or(a.Release, "-"))
 		if a.Dirs == nil {
-			t.line("%s\t%s", head, model.Printable(cmp.Or(a.Error, "not known")))
+			table.Row(append(head, term.Warn.Of(cmp.Or(a.Error, "not known")))...)
 		}
 		for _, d := range a.Dirs {
-			t.line("%s\t%s", head, model.Printable(d.text()))
-			head = "  \t\t"
+			style := term.Plain
+			if d.Failed {
+				style = term.Bad
+			}
+			table.Row(append(head, style.Of(d.text()))...)
+			head = make([]term.Span, len(head))
 		}
 	}
+	p.Table(table)
 	for _, line := range answers.NotKnown() {
-		t.line("  not known: %s", model.Printable(line))
+		p.Item(term.Warn.Of("  not known: "), term.Plain.Of(line))
 	}
 }
 

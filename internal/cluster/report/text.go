@@ -1,87 +1,79 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
-// WriteText writes the state for people: the controller, brokers, counts and the deletion
-// queue, then the partitions, with those that are not online first. limit is the number of
-// partitions and queued topics that it shows, 0 for all. It only counts the znodes that
-// can't be read, because the caller prints them on standard error.
+// WriteText writes the state for people: a summary, then what is in trouble, then the brokers, the counts
+// and the other partitions. limit is the number of partitions and queued topics that it shows, and on a
+// terminal of brokers; 0 for all. It only counts the znodes that can't be read, because the caller prints
+// them on standard error.
 func (st *State) WriteText(w io.Writer, limit int) error {
-	t := &textReport{w: tabwriter.NewWriter(&lineTrimmer{w: w}, 0, 8, 2, ' ', 0)}
-	t.line("source\t%s (%s)", model.Printable(st.Source), st.Mode)
-	t.line("controller\t%s", st.Controller.text())
-	st.brokersText(t)
-	st.answersText(t)
-	st.countsText(t)
-	st.deletionText(t, limit)
-	st.partitionsText(t, limit)
+	p := term.NewPrinter(w)
+	st.summary(p)
+	p.Item(term.Faint.Of("source      "), term.Plain.Sprintf("%s (%s)", st.Source, st.Mode))
+	p.Item(term.Faint.Of("controller  "), term.Plain.Of(st.Controller.text()))
 	if n := len(st.Unreadable); n > 0 {
-		t.section("znodes that cannot be read: %d, named on standard error", n)
+		p.Section("znodes that cannot be read: %d, named on standard error", n)
 	}
-	return t.flush()
+	lists := newPartitionLists(p, st.cluster, limit)
+	lists.list("partitions not online", term.Removed, func(x *model.Partition) bool { return x.State != model.OnlinePartition && !x.IsUnknown() })
+	st.deletionText(p, limit)
+	lists.list("partitions online, but under-replicated", term.Warn, (*model.Partition).IsUnderReplicated)
+	lists.list("partitions of which ZooKeeper does not show the state", term.Warn, (*model.Partition).IsUnknown)
+	st.brokersText(p, limit)
+	st.answersText(p)
+	st.countsText(p)
+	title := "partitions online"
+	if lists.shown > 0 {
+		title = "other partitions online"
+	}
+	lists.list(title, term.Good, func(x *model.Partition) bool { return x.State == model.OnlinePartition && !x.IsUnderReplicated() })
+	return p.Flush()
 }
 
-// lineTrimmer removes the spaces at the end of lines, which pad an empty last column.
-type lineTrimmer struct {
-	w      io.Writer
-	spaces int // not written yet; dropped at the end of a line
-}
-
-func (l *lineTrimmer) Write(b []byte) (int, error) {
-	out := make([]byte, 0, len(b)+l.spaces)
-	for _, c := range b {
-		switch c {
-		case ' ':
-			l.spaces++
-			continue
-		case '\n':
-			l.spaces = 0
+// summary counts what is in trouble, worst first, or else what is up. It is no verdict: audit looks at more.
+func (st *State) summary(p *term.Printer) {
+	var line []term.Span
+	add := func(n int, style term.Style, text string) {
+		if n > 0 {
+			line = append(line, term.Plain.Of(", "), style.Of(text))
 		}
-		for ; l.spaces > 0; l.spaces-- {
-			out = append(out, ' ')
+	}
+	if s := st.Controller.Status; s != model.ControllerActive && s != model.ControllerKRaft {
+		add(1, term.Bad, "controller "+string(s))
+	}
+	brokers, waiting := map[model.BrokerState]int{}, 0
+	for _, b := range st.Brokers {
+		brokers[b.State]++
+	}
+	for _, td := range st.Deletion.Topics {
+		if td.State == DeletionWaiting {
+			waiting++
 		}
-		out = append(out, c)
 	}
-	if _, err := l.w.Write(out); err != nil {
-		return 0, err
+	h, down, unknown := st.Health, brokers[model.BrokerDead], st.Counts.Partitions.Unknown
+	add(h.Offline, term.Bad, model.Plural(h.Offline, "partition")+" offline")
+	add(h.UnderMinISR, term.Bad, model.Plural(h.UnderMinISR, "partition")+" under min ISR")
+	add(h.UnderReplicated, term.Warn, model.Plural(h.UnderReplicated, "partition")+" under-replicated")
+	add(down, term.Warn, fmt.Sprintf("%d of %s down", down, model.Plural(len(st.Brokers), "broker")))
+	add(waiting, term.Warn, model.Plural(waiting, "deletion")+" blocked")
+	add(unknown, term.Warn, model.Plural(unknown, "partition")+" in an unknown state")
+	add(len(st.Unreadable), term.Warn, model.Plural(len(st.Unreadable), "znode")+" unreadable")
+	if line == nil {
+		p.Verdict(term.Strong, term.Strong.Sprintf("%s up, %s online", model.Plural(brokers[model.BrokerLive], "broker"), model.Plural(st.Counts.Partitions.Online, "partition")))
+		return
 	}
-	return len(b), nil
-}
-
-// textReport keeps the first error.
-type textReport struct {
-	w   *tabwriter.Writer
-	err error
-}
-
-func (t *textReport) line(format string, args ...any) {
-	if t.err == nil {
-		_, t.err = fmt.Fprintf(t.w, format+"\n", args...)
-	}
-}
-
-func (t *textReport) flush() error {
-	if t.err == nil {
-		t.err = t.w.Flush()
-	}
-	return t.err
-}
-
-// section begins a new part with column widths of its own.
-func (t *textReport) section(format string, args ...any) {
-	if t.err = t.flush(); t.err == nil {
-		t.line("\n"+format, args...)
-		t.err = t.flush()
-	}
+	p.Verdict(line[1].Style, line[1:]...)
 }
 
 func (c Controller) text() string {
@@ -101,59 +93,85 @@ func (c Controller) text() string {
 	return b.String()
 }
 
-func (st *State) brokersText(t *textReport) {
-	t.section("brokers: %d", len(st.Brokers))
+// brokersText lists first those that are not up.
+func (st *State) brokersText(p *term.Printer, limit int) {
+	p.Section("brokers: %d", len(st.Brokers))
 	if len(st.Brokers) == 0 {
 		return
 	}
-	t.line("  id\tstate\tepoch\treplicas\tleads\tendpoints")
-	for _, b := range st.Brokers {
-		epoch := "-"
+	shown := slices.SortedStableFunc(slices.Values(st.Brokers), func(a, b Broker) int { return term.TrueLast(a.State == model.BrokerLive, b.State == model.BrokerLive) })
+	if p.OnTerminal() {
+		shown = term.First(shown, limit)
+	}
+	table := term.NewTable("id", "state", "epoch", "replicas", "leads", "endpoints")
+	for _, b := range shown {
+		epoch, style := "-", term.Warn
 		if b.Epoch != nil {
 			epoch = strconv.FormatInt(*b.Epoch, 10)
 		}
-		t.line("  %d\t%s\t%s\t%d\t%d\t%s", b.ID, b.State, epoch, b.Replicas, b.Leads, model.Printable(strings.Join(b.Endpoints, ",")))
+		switch b.State {
+		case model.BrokerLive:
+			style = term.Good
+		case model.BrokerDead:
+			style = term.Bad
+		}
+		table.Row(term.Plain.Sprintf("%d", b.ID), style.Of(string(b.State)), term.Faint.Of(epoch), term.Plain.Sprintf("%d", b.Replicas),
+			term.Plain.Sprintf("%d", b.Leads), term.Plain.Of(strings.Join(b.Endpoints, ",")))
 	}
+	p.Table(table)
+	p.More(len(st.Brokers) - len(shown))
 }
 
-func (st *State) countsText(t *textReport) {
-	p, r := st.Counts.Partitions, st.Counts.Replicas
-	t.section("partitions: %d", p.Online+p.Offline+p.New+p.NonExistent+p.Unreadable+p.Unknown)
-	t.counts([]namedCount{{"OnlinePartition", p.Online}, {"OfflinePartition", p.Offline}, {"NewPartition", p.New},
-		{"NonExistentPartition", p.NonExistent}, {state.UnreadablePartition, p.Unreadable}, {state.UnknownState, p.Unknown}})
-	h := st.Health
-	t.counts([]namedCount{{"under-replicated", h.UnderReplicated}, {"under min.insync.replicas", h.UnderMinISR}, {"not led by the preferred replica", h.NotPreferred}})
-	t.section("replicas: %d", r.New+r.Online+r.Offline+r.DeletionStarted+r.DeletionSuccessful+r.DeletionIneligible+r.NonExistent)
-	t.counts([]namedCount{{"NewReplica", r.New}, {"OnlineReplica", r.Online}, {"OfflineReplica", r.Offline}, {"ReplicaDeletionStarted", r.DeletionStarted},
-		{"ReplicaDeletionSuccessful", r.DeletionSuccessful}, {"ReplicaDeletionIneligible", r.DeletionIneligible}, {"NonExistentReplica", r.NonExistent}})
+func (st *State) countsText(out *term.Printer) {
+	p, r, h := st.Counts.Partitions, st.Counts.Replicas, st.Health
+	out.Section("partitions: %d", p.Online+p.Offline+p.New+p.NonExistent+p.Unreadable+p.Unknown)
+	out.Table(countsTable([]namedCount{{"OnlinePartition", p.Online, term.Plain}, {"OfflinePartition", p.Offline, term.Bad}, {"NewPartition", p.New, term.Warn},
+		{"NonExistentPartition", p.NonExistent, term.Plain}, {state.UnreadablePartition, p.Unreadable, term.Bad}, {state.UnknownState, p.Unknown, term.Warn},
+		{"under-replicated", h.UnderReplicated, term.Warn}, {"under min.insync.replicas", h.UnderMinISR, term.Bad}, {"not led by the preferred replica", h.NotPreferred, term.Plain}}))
+	out.Section("replicas: %d", r.New+r.Online+r.Offline+r.DeletionStarted+r.DeletionSuccessful+r.DeletionIneligible+r.NonExistent)
+	out.Table(countsTable([]namedCount{{"NewReplica", r.New, term.Plain}, {"OnlineReplica", r.Online, term.Plain}, {"OfflineReplica", r.Offline, term.Warn},
+		{"ReplicaDeletionStarted", r.DeletionStarted, term.Plain}, {"ReplicaDeletionSuccessful", r.DeletionSuccessful, term.Plain},
+		{"ReplicaDeletionIneligible", r.DeletionIneligible, term.Warn}, {"NonExistentReplica", r.NonExistent, term.Plain}}))
 }
 
 type namedCount struct {
-	name string
-	n    int
+	name  string
+	n     int
+	style term.Style
 }
 
-func (t *textReport) counts(list []namedCount) {
+// countsTable leaves out the zeros.
+func countsTable(list []namedCount) *term.Table {
+	table := term.NewTable()
 	for _, c := range list {
 		if c.n > 0 {
-			t.line("  %s\t%d", c.name, c.n)
+			table.Row(term.Plain.Of(c.name), c.style.Sprintf("%d", c.n))
 		}
 	}
+	return table
 }
 
-func (st *State) deletionText(t *textReport, limit int) {
-	enabled := ""
-	if !st.Deletion.Enabled {
-		enabled = " (delete.topic.enable is false, so the controller ignores the requests)"
+// deletionText lists first the deletions that are blocked.
+func (st *State) deletionText(p *term.Printer, limit int) {
+	queue := slices.SortedFunc(slices.Values(st.Deletion.Topics), func(a, b TopicDeletion) int {
+		return cmp.Or(term.TrueLast(a.State != DeletionWaiting, b.State != DeletionWaiting), term.NaturalOrder(a.Topic, b.Topic))
+	})
+	switch {
+	case !st.Deletion.Enabled:
+		p.Section("topics queued for deletion: %d (delete.topic.enable is false, so the controller ignores the requests)", len(queue))
+	case len(queue) > 0:
+		p.Section("topics queued for deletion: %d", len(queue))
 	}
-	t.section("topics queued for deletion: %d%s", len(st.Deletion.Topics), enabled)
-	for i, td := range st.Deletion.Topics {
-		if limit > 0 && i == limit {
-			t.more(len(st.Deletion.Topics) - limit)
-			break
+	table, shown := term.NewTable(), term.First(queue, limit)
+	for _, td := range shown {
+		style := term.Plain
+		if td.State == DeletionWaiting {
+			style = term.Warn
 		}
-		t.line("  %s\t%s\t%s", model.Printable(td.Topic), td.State, td.reason())
+		table.Row(term.Plain.Of(td.Topic), style.Of(td.State), term.Plain.Of(td.reason()))
 	}
+	p.Table(table)
+	p.More(len(queue) - len(shown))
 }
 
 // reason says what a deletion waits for.
@@ -166,107 +184,9 @@ func (td *TopicDeletion) reason() string {
 		if b.Kind == state.DisabledDeletion {
 			return "the topic will be kept"
 		}
-		waits = append(waits, model.Printable(b.String()))
+		waits = append(waits, b.String())
 	}
 	return "for " + strings.Join(waits, ", ")
-}
-
-func (t *textReport) more(n int) {
-	t.line("  ... and %d more: --limit 0 shows all, --json writes all", n)
-}
-
-// partitionsText lists the partitions that are not online before the others. It goes
-// through the cluster twice, which needs less memory than a list.
-func (st *State) partitionsText(t *textReport, limit int) {
-	p := st.Counts.Partitions
-	problems := p.Offline + p.New + p.NonExistent + p.Unreadable
-	t.section("partitions not online: %d", problems)
-	shown := st.listPartitions(t, limit, func(p *model.Partition) bool { return p.State != model.OnlinePartition && !p.IsUnknown() })
-	if shown < problems {
-		t.more(problems - shown)
-	}
-	rest := func(n int, choose func(*model.Partition) bool) {
-		listed := 0
-		if limit == 0 || shown < limit {
-			listed = st.listPartitions(t, max(0, limit-shown), choose)
-		}
-		if listed < n {
-			t.more(n - listed)
-		}
-		shown += listed
-	}
-	if p.Unknown > 0 {
-		t.section("partitions of which ZooKeeper does not show the state: %d", p.Unknown)
-		rest(p.Unknown, (*model.Partition).IsUnknown)
-	}
-	t.section("partitions online: %d", p.Online)
-	rest(p.Online, func(p *model.Partition) bool { return p.State == model.OnlinePartition })
-}
-
-// listPartitions lists the chosen partitions, at most limit of them (0 for all), and
-// returns how many.
-func (st *State) listPartitions(t *textReport, limit int, choose func(*model.Partition) bool) int {
-	shown := 0
-	for topic := range st.cluster.View().Topics() {
-		for n, p := range topic.Partitions() {
-			if !choose(p) {
-				continue
-			}
-			if limit > 0 && shown == limit {
-				return shown
-			}
-			tp := model.TP(topic.Name, n)
-			why := st.cluster.Why(tp)
-			if shown++; shown == 1 {
-				t.line("  partition\tstate\tleader\tisr\treplicas\t%s", whyHeading(why))
-			}
-			partitionLine(t, tp, p, why)
-		}
-	}
-	return shown
-}
-
-// whyHeading leaves the column without a title if the partitions are online, because then
-// it is empty.
-func whyHeading(why []string) string {
-	if len(why) == 0 {
-		return ""
-	}
-	return "why"
-}
-
-func partitionLine(t *textReport, tp model.TopicPartition, p *model.Partition, why []string) {
-	leader, isr := "-", "-"
-	if l := p.Leadership; l != nil {
-		leader, isr = strconv.Itoa(int(l.Leader)), "["+model.JoinIDs(l.ISR)+"]"
-	}
-	t.line("  %s\t%s\t%s\t%s\t[%s]\t%s", model.Printable(tp.String()), state.PartitionStateName(p), leader, isr,
-		model.JoinIDs(p.Assignment.Replicas), whyText(why))
-}
-
-var whyTexts = map[string]string{
-	state.NoStateZnode:            "its state znode does not exist",
-	state.StateZnodeUnparsable:    "its state znode cannot be read",
-	state.AssignmentEmpty:         "it has no replicas",
-	state.NoLiveReplica:           "all replicas are down",
-	state.LeaderNone:              "it has no leader",
-	state.LeaderNotLive:           "its leader is down",
-	state.IsrEmpty:                "its ISR is empty",
-	state.NoLiveIsrMember:         "all in-sync replicas are down",
-	state.LiveIsrNotAssigned:      "the in-sync replicas that are up no longer belong to it",
-	state.NewerControllerEpoch:    "a newer controller has written its state",
-	state.ElectableNow:            "a leader can be elected now",
-	state.UncleanElectionDisabled: "unclean election is disabled",
-	state.TopicDeleting:           "the topic is being deleted",
-}
-
-// whyText is the answer of Why for people.
-func whyText(why []string) string {
-	texts := make([]string, len(why))
-	for i, word := range why {
-		texts[i] = whyTexts[word]
-	}
-	return strings.Join(texts, ", ")
 }
 
 // LeaderChange words a partition's leader after a change: "leader 1 -> 2", or "leader 2" if it is

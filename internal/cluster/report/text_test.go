@@ -74,7 +74,7 @@ func TestWhatIsLeftOutIsCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := b.String()
-	for _, want := range []string{"partitions not online: 40\n", "partitions online: 200\n", "... and 190 more"} {
+	for _, want := range []string{"partitions not online: 40\n", "partitions online, but under-replicated: ", " more: --limit 0 shows all"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not said in\n%s", want, text)
 		}
@@ -83,7 +83,7 @@ func TestWhatIsLeftOutIsCounted(t *testing.T) {
 	if err := BuildState(s, "tree", "45.json").WriteText(&b, 7); err != nil {
 		t.Fatal(err)
 	}
-	if n := strings.Count(b.String(), " more: "); n != 2 || !strings.Contains(b.String(), "... and 33 more") {
+	if n := strings.Count(b.String(), " more: "); n != 1 || !strings.Contains(b.String(), "... and 33 more") {
 		t.Errorf("with room for 7 of 40 partitions it says\n%s", b.String())
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/query"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -205,16 +206,16 @@ func (o *jsonStream) topicHead(s *state.Cluster, status state.TopicStatus) {
 // the fields. It adds the state of each partition, and why it is not online. It returns the
 // number of topics.
 func DescribeTopics(w io.Writer, s *state.Cluster, f TopicFilter) (int, error) {
-	out := bufio.NewWriterSize(w, 1<<16)
+	out := term.NewPrinter(w)
 	written, least := 0, s.MinISR()
 	f.chosen(s, func(status state.TopicStatus, t *model.Topic) bool {
 		written++
 		if !f.narrows() {
-			fmt.Fprintln(out, describeHead(s, status)+healthText(s.TopicHealth(t, least)))
+			out.Fields(append(describeHead(s, status), healthFields(s.TopicHealth(t, least))...)...)
 		}
 		for n, p := range t.Partitions() {
 			if f.partition(status, n, p) {
-				fmt.Fprintln(out, describePartition(s, t.Name, n, p))
+				out.Fields(describePartition(s, t.Name, n, p)...)
 			}
 		}
 		return true
@@ -222,39 +223,39 @@ func DescribeTopics(w io.Writer, s *state.Cluster, f TopicFilter) (int, error) {
 	return written, out.Flush()
 }
 
-func describeHead(s *state.Cluster, status state.TopicStatus) string {
+func describeHead(s *state.Cluster, status state.TopicStatus) []term.Span {
 	sum := topicSummary(s, status)
-	fields := []string{"Topic: " + model.Printable(sum.Topic)}
+	fields := term.Heading.Each("Topic: " + sum.Topic)
 	if sum.TopicID != "" {
-		fields = append(fields, "TopicId: "+sum.TopicID)
+		fields = append(fields, term.Faint.Of("TopicId: "+sum.TopicID))
 	}
 	if !sum.Readable {
-		return strings.Join(append(fields, "Unreadable: "+model.Printable(status.Why)), "\t")
+		return append(fields, term.Bad.Of("Unreadable: "+status.Why))
 	}
 	factor := 0
 	if sum.ReplicationFactor != nil {
 		factor = *sum.ReplicationFactor
 	}
-	fields = append(fields, fmt.Sprintf("PartitionCount: %d", *sum.Partitions), fmt.Sprintf("ReplicationFactor: %d", factor),
-		"Configs: "+model.Printable(joinConfigs(s.Configs(sum.Topic))))
+	fields = append(fields, term.Plain.Sprintf("PartitionCount: %d", *sum.Partitions), term.Plain.Sprintf("ReplicationFactor: %d", factor),
+		term.Plain.Of("Configs: "+joinConfigs(s.Configs(sum.Topic))))
 	if status.Deleting {
-		fields = append(fields, "MarkedForDeletion: true")
+		fields = append(fields, term.Warn.Of("MarkedForDeletion: true"))
 		if td := topicDeletion(s, sum.Topic); td.State == DeletionWaiting {
-			fields = append(fields, "BlockedBy: "+strings.Join(td.BlockedBy, ","))
+			fields = append(fields, term.Warn.Of("BlockedBy: "+strings.Join(td.BlockedBy, ",")))
 		}
 	}
-	return strings.Join(fields, "\t")
+	return fields
 }
 
-// healthText has the counts that are not zero, as further fields.
-func healthText(h model.Health) string {
-	out := ""
-	for _, c := range []namedCount{{"Offline", h.Offline}, {"UnderReplicated", h.UnderReplicated}, {"UnderMinIsr", h.UnderMinISR}, {"NotPreferred", h.NotPreferred}} {
+// healthFields has the counts that are not zero.
+func healthFields(h model.Health) (fields []term.Span) {
+	for _, c := range []namedCount{{"Offline", h.Offline, term.Bad}, {"UnderReplicated", h.UnderReplicated, term.Warn},
+		{"UnderMinIsr", h.UnderMinISR, term.Bad}, {"NotPreferred", h.NotPreferred, term.Plain}} {
 		if c.n > 0 {
-			out += fmt.Sprintf("\t%s: %d", c.name, c.n)
+			fields = append(fields, c.style.Sprintf("%s: %d", c.name, c.n))
 		}
 	}
-	return out
+	return fields
 }
 
 func joinConfigs(configs map[string]string) string {
@@ -265,24 +266,27 @@ func joinConfigs(configs map[string]string) string {
 	return strings.Join(parts, ",")
 }
 
-func describePartition(s *state.Cluster, topic string, n int32, p *model.Partition) string {
-	leader, isr := "none", ""
-	if l := p.Leadership; l != nil {
-		isr = model.JoinIDs(l.ISR)
-		if l.Leader != model.NoLeader {
-			leader = fmt.Sprint(l.Leader)
-		}
+// describePartition begins with an empty field, which indents the line.
+func describePartition(s *state.Cluster, topic string, n int32, p *model.Partition) []term.Span {
+	leader, isr := term.Plain.Of("Leader: "+model.LeaderName(p.Leader())), term.Plain.Of("Isr: "+model.JoinIDs(p.ISR()))
+	condition := term.Good.Of("State: " + state.PartitionStateName(p))
+	switch {
+	case p.IsUnknown():
+		condition.Style = term.Warn
+	case p.IsOffline():
+		leader.Style, condition.Style = term.Bad, term.Removed
+	case p.IsUnderReplicated():
+		isr.Style = term.Warn
 	}
-	line := fmt.Sprintf("\tTopic: %s\tPartition: %d\tLeader: %s\tReplicas: %s\tIsr: %s", model.Printable(topic), n, leader, model.JoinIDs(p.Assignment.Replicas), isr)
+	fields := []term.Span{{}, term.Faint.Of("Topic: " + topic), term.Plain.Sprintf("Partition: %d", n), leader, term.Plain.Of("Replicas: " + model.JoinIDs(p.Assignment.Replicas)), isr}
 	if p.Assignment.IsBeingReassigned() {
-		line += fmt.Sprintf("\tAdding Replicas: %s\tRemoving Replicas: %s", model.JoinIDs(p.Assignment.Adding), model.JoinIDs(p.Assignment.Removing))
+		fields = append(fields, term.Plain.Each("Adding Replicas: "+model.JoinIDs(p.Assignment.Adding), "Removing Replicas: "+model.JoinIDs(p.Assignment.Removing))...)
 	}
 	if observers := slices.DeleteFunc(slices.Clone(p.Assignment.Replicas), func(id int32) bool { return !p.IsObserver(id) }); len(observers) > 0 {
-		line += "\tObservers: " + model.JoinIDs(observers)
+		fields = append(fields, term.Plain.Of("Observers: "+model.JoinIDs(observers)))
 	}
-	line += "\tState: " + state.PartitionStateName(p)
 	if why := s.Why(model.TP(topic, n)); len(why) > 0 {
-		line += " (" + whyText(why) + ")"
+		condition.Text += " (" + whyText(why) + ")"
 	}
-	return line
+	return append(fields, condition)
 }

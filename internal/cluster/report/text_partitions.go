@@ -1,0 +1,128 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// partitionLists prints the lists of partitions, which share one limit.
+type partitionLists struct {
+	*term.Printer
+	cluster *state.Cluster
+	topics  []*model.Topic // in natural order, those that are being deleted last
+	limit   int            // 0 for all
+	shown   int
+	cut     bool // a list has ended with the number that it leaves out
+}
+
+func newPartitionLists(p *term.Printer, s *state.Cluster, limit int) *partitionLists {
+	v := s.View()
+	topics := slices.SortedFunc(v.Topics(), func(a, b *model.Topic) int {
+		return cmp.Or(term.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
+	})
+	return &partitionLists{Printer: p, cluster: s, topics: topics, limit: limit}
+}
+
+// listedPartition is a row of such a list.
+type listedPartition struct {
+	name model.TopicPartition
+	*model.Partition
+	why string
+}
+
+// list prints the chosen partitions. An empty list is left out, and so is one for which earlier ones have
+// left no room: the counts have its number.
+func (l *partitionLists) list(title string, style term.Style, choose func(*model.Partition) bool) {
+	var rows []listedPartition
+	total, deleting := 0, 0
+	for _, topic := range l.topics {
+		for n, p := range topic.Partitions() {
+			if !choose(p) {
+				continue
+			}
+			if l.cluster.View().IsQueued(topic.Name) {
+				deleting++
+			}
+			if total++; l.limit == 0 || l.shown < l.limit {
+				tp := model.TP(topic.Name, n)
+				rows = append(rows, listedPartition{tp, p, whyText(l.cluster.Why(tp))})
+				l.shown++
+			}
+		}
+	}
+	if total == 0 || l.cut {
+		return
+	}
+	if deleting > 0 {
+		l.Section("%s: %d, of which %d in topics to be deleted", title, total, deleting)
+	} else {
+		l.Section("%s: %d", title, total)
+	}
+	if len(rows) > 0 {
+		l.Table(l.table(rows, style))
+	}
+	l.More(total - len(rows))
+	l.cut = len(rows) < total
+}
+
+// table gives each row its reason. A terminal is too narrow for that, so there the rows are grouped by it.
+func (l *partitionLists) table(rows []listedPartition, style term.Style) *term.Table {
+	titles := []string{"partition", "state", "leader", "isr", "replicas"}
+	if l.OnTerminal() {
+		first := map[string]int{}
+		for i, r := range slices.Backward(rows) {
+			first[r.why] = i
+		}
+		slices.SortStableFunc(rows, func(a, b listedPartition) int { return first[a.why] - first[b.why] })
+	} else if rows[0].why != "" {
+		titles = append(titles, "why")
+	}
+	table, said := term.NewTable(titles...), ""
+	for _, r := range rows {
+		leader, isr := "-", "-"
+		if r.Leadership != nil {
+			leader, isr = strconv.Itoa(int(r.Leader())), "["+model.JoinIDs(r.ISR())+"]"
+		}
+		cells := term.Plain.Each(r.name.String(), state.PartitionStateName(r.Partition), leader, isr, "["+model.JoinIDs(r.Assignment.Replicas)+"]")
+		cells[1].Style = style
+		if !l.OnTerminal() {
+			cells = append(cells, term.Plain.Of(r.why))
+		} else if r.why != said {
+			table.Caption(term.Strong.Of(r.why + ":"))
+			said = r.why
+		}
+		table.Row(cells...)
+	}
+	return table
+}
+
+var whyTexts = map[string]string{
+	state.NoStateZnode:            "its state znode does not exist",
+	state.StateZnodeUnparsable:    "its state znode cannot be read",
+	state.AssignmentEmpty:         "it has no replicas",
+	state.NoLiveReplica:           "all replicas are down",
+	state.LeaderNone:              "it has no leader",
+	state.LeaderNotLive:           "its leader is down",
+	state.IsrEmpty:                "its ISR is empty",
+	state.NoLiveIsrMember:         "all in-sync replicas are down",
+	state.LiveIsrNotAssigned:      "the in-sync replicas that are up no longer belong to it",
+	state.NewerControllerEpoch:    "a newer controller has written its state",
+	state.ElectableNow:            "a leader can be elected now",
+	state.UncleanElectionDisabled: "unclean election is disabled",
+	state.TopicDeleting:           "the topic is being deleted",
+}
+
+// whyText is the answer of Why for people.
+func whyText(why []string) string {
+	texts := make([]string, len(why))
+	for i, word := range why {
+		texts[i] = whyTexts[word]
+	}
+	return strings.Join(texts, ", ")
+}
