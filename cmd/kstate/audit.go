@@ -14,8 +14,8 @@ import (
 	"kstate/model"
 )
 
-// defaultNames is how many partitions the text output names on a line.
-const defaultNames = 12
+// How many partitions the text output names on a line.
+const terminalNames, defaultNames = 5, 12
 
 func auditCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -31,7 +31,7 @@ Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or
   kstate audit --tree tree.json --json`,
 		RunE: running(runAudit),
 	}, sourceFlags(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12; 0: all)"))
+		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))
 }
 
 // audited looks for everything that is wrong with the cluster that the flags name.
@@ -91,7 +91,7 @@ func runAudit(inv *invocation) error {
 	if inv.has("json") {
 		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings)
 	} else {
-		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.number("limit", defaultNames), clusterFlags(inv, from)+askingArguments(inv, a.Snapshot.Brokers))
+		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.limit(terminalNames, defaultNames), clusterFlags(inv, from)+askingArguments(inv, a.Snapshot.Brokers))
 	}
 	if err == nil {
 		err = source.Doubtful(from.String(), a.Cluster)

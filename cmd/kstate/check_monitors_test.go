@@ -16,7 +16,7 @@ func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
 		{"52", nil, 0, "KSTATE OK - healthy"},
 		{"35", nil, 1, "KSTATE WARNING - t-9 has only 1 of 2 replicas in sync"},
 		{"35", []string{"--severity", "error"}, 0, "KSTATE OK - "},
-		{"20", nil, 2, "KSTATE CRITICAL - payments-0 is offline"},
+		{"20", nil, 2, "KSTATE CRITICAL - broker 2 is down; 2 partitions are offline"},
 		{"last-broker", []string{"--if-down", "1"}, 2, "KSTATE CRITICAL - do not stop broker 1"},
 		{"20", []string{"--if-down", "9"}, 3, "KSTATE UNKNOWN - there is no broker 9"},
 		{"52", []string{"--if-down", "x|y=1\nz"}, 3, "KSTATE UNKNOWN - --if-down x/y=1"},

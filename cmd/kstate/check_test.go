@@ -33,7 +33,7 @@ func TestCheck(t *testing.T) {
 		out, in string // on standard output, on standard error
 	}{
 		{"52", nil, exitOK, "healthy as far as ZooKeeper shows; the brokers were not asked (--ask-brokers)\n", ""},
-		{"20", nil, exitFound, "payments-0 is offline: its only in-sync replica is on broker 2, which is down (and 6 more: kstate audit)\n", ""},
+		{"20", nil, exitFound, "broker 2 is down; 2 partitions are offline; ", ""},
 		{"35", []string{"--severity", "error"}, exitOK, "shows, assuming that min.insync.replicas is 1 (give --properties);", ""},
 		{"35", nil, exitFound, "t-9 has only 1 of 2 replicas in sync", ""},
 		{"52", []string{"--if-down", "2"}, exitOK, "broker 2 may be stopped: every partition that has a leader keeps one", ""},
@@ -57,7 +57,7 @@ func TestCheck(t *testing.T) {
 		{"negative-partition", []string{"--if-down", "2"}, exitOK, "may be stopped", ""},
 		{"no-permission", []string{"--format", "nagios"}, exitUnknown, "KSTATE UNKNOWN - ", ""},
 		{"07", []string{"--if-down", "2"}, exitUnknown, "", "the controller cannot be copied"},
-		{"33", []string{"--format", "nagios"}, exitFound, "KSTATE CRITICAL - ledger-0 refuses producers with acks=all", ""},
+		{"33", []string{"--format", "nagios"}, exitFound, "KSTATE CRITICAL - broker 3 is down; ledger-0 refuses producers with acks=all", ""},
 		{"33", []string{"--format", "nagios"}, exitFound, "| offline=0 under_replicated=2 under_min_isr=1 leader_not_preferred=0\n", ""},
 		{"52", []string{"--format", "nagios"}, exitOK, "KSTATE OK - healthy as far as ZooKeeper shows; the brokers were not asked (--ask-brokers) |", ""},
 		{"33", []string{"--format", "prometheus"}, exitFound, "# TYPE kstate_healthy gauge\nkstate_healthy 0\n", ""},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"kstate/internal/term"
 	"slices"
 	"strconv"
 	"strings"
@@ -139,6 +140,14 @@ func (inv *invocation) number(name string, byDefault int) int {
 		return n
 	}
 	return byDefault
+}
+
+// limit is the value of --limit. Its default depends on whether a person reads the output.
+func (inv *invocation) limit(onTerminal, elsewhere int) int {
+	if term.NewPrinter(inv.console.out).OnTerminal() {
+		return inv.number("limit", onTerminal)
+	}
+	return inv.number("limit", elsewhere)
 }
 
 // misuse is a usage error of this command.

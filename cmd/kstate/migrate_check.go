@@ -24,7 +24,7 @@ Exit codes: 0 it goes through, perhaps with warnings; 2 something stands in the 
 		RunE: running(migrateCheck),
 	}, znodeFlags(), brokerFlags(),
 		repeated(file("properties", "FILE", "the server.properties of a broker or of a new KRaft controller, to check its settings")), overrideFlag(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12; 0: all)"))
+		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))
 }
 
 func migrateCheck(inv *invocation) error {
@@ -57,7 +57,7 @@ func migrateCheck(inv *invocation) error {
 	if inv.has("json") {
 		err = r.WriteJSON(inv.console.out)
 	} else {
-		err = r.WriteText(inv.console.out, inv.number("limit", defaultNames))
+		err = r.WriteText(inv.console.out, inv.limit(terminalNames, defaultNames))
 	}
 	switch {
 	case err != nil:

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"kstate/internal/term"
@@ -66,12 +65,12 @@ func (b *Block) Print(p *term.Printer) {
 
 // PrintNamesCut ends a text in which not all subjects were named.
 func PrintNamesCut(p *term.Printer, names int) {
-	p.Line(term.Faint.Of(fmt.Sprintf("Each list names only the first %d: %s.", names, term.ShowsAll)))
+	p.Line(term.Faint.Sprintf("Each list names only the first %d: %s.", names, term.ShowsAll))
 }
 
 // remedySpans sets off a remedy's commands and its price.
 func remedySpans(parts []model.RemedyPart) []term.Span {
-	styles := [...]term.Style{model.RemedyWords: term.Plain, model.RemedyCommand: term.Command, model.RemedyPrice: term.Bad}
+	styles := [...]term.Style{model.RemedyWords: term.Plain, model.RemedyCommand: term.Command, model.RemedyPrice: term.Removed}
 	out := make([]term.Span, len(parts))
 	for i, part := range parts {
 		out[i] = styles[part.Kind].Of(part.Text)

@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/model"
 )
 
 // Limits of a summary, which must fit into the status line of a monitor.
 const (
-	kindsInSummary   = 3
+	summaryLength    = 160 // the worst finding is named even if it is longer
 	brokersInSummary = 8
 )
 
@@ -21,6 +20,7 @@ const (
 func Summary(list []model.Finding, least model.Severity) (text string, more int) {
 	var down []int32
 	var kinds []bundle // worst first, as the list is
+	at := map[string]int{}
 	for i := range list {
 		f := &list[i]
 		if KindOf(f) == BrokerDown {
@@ -30,29 +30,32 @@ func Summary(list []model.Finding, least model.Severity) (text string, more int)
 		if worst[f.Severity] > worst[least] || KindOf(f) == ReplicaOnMissingBroker && f.Because != "" {
 			continue
 		}
-		at := slices.IndexFunc(kinds, func(b bundle) bool { return b.rule.Many != "" && b.same[0].Kind == f.Kind })
-		switch {
-		case at >= 0:
-			kinds[at].same = append(kinds[at].same, f)
-		case len(kinds) < kindsInSummary:
-			kinds = append(kinds, bundle{[]*model.Finding{f}, Of(f)})
-		default:
-			more++
-		}
-	}
-	var parts []string
-	if len(down) > 0 {
-		slices.Sort(down)
-		parts = append(parts, fmt.Sprintf("%s %s %s down", map[bool]string{true: "broker", false: "brokers"}[len(down) == 1], model.FirstOf(down, brokersInSummary, ", "), is(len(down))))
-	}
-	for _, b := range kinds {
-		if len(parts) == 0 && len(b.same) == 1 { // nothing else says why
-			parts = append(parts, b.same[0].Text)
+		if j, ok := at[f.Kind]; ok && kinds[j].rule.Many != "" {
+			kinds[j].same = append(kinds[j].same, f)
 		} else {
-			parts = append(parts, b.headline())
+			at[f.Kind], kinds = len(kinds), append(kinds, bundle{[]*model.Finding{f}, Of(f)})
 		}
 	}
-	return strings.Join(parts, "; "), more
+	slices.Sort(down)
+	switch {
+	case len(down) == 1:
+		text = fmt.Sprintf("broker %d is down", down[0])
+	case len(down) > 1:
+		text = fmt.Sprintf("brokers %s are down", model.FirstOf(down, brokersInSummary, ", "))
+	}
+	for i, b := range kinds {
+		switch {
+		case text == "" && len(b.same) == 1: // nothing else says why
+			text = b.same[0].Text
+		case text == "":
+			text = b.headline()
+		case i == 0 || more == 0 && len(text)+len(b.headline()) <= summaryLength:
+			text += "; " + b.headline()
+		default:
+			more += len(b.same)
+		}
+	}
+	return text, more
 }
 
 // headline is the line without its details: "5 partitions are offline".
