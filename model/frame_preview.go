@@ -86,6 +86,17 @@ func (t ElectionTally) String() string {
 	return strings.Join(parts, " ")
 }
 
+// LossText ends the outcome of an election in which n partitions lose records. lossy begins with the first.
+func LossText(lossy []TopicPartition, n int) string {
+	switch n {
+	case 0:
+		return "No data loss."
+	case 1:
+		return lossy[0].String() + " loses records."
+	}
+	return fmt.Sprintf("%s and %d more lose records.", lossy[0], n-1)
+}
+
 // PreviewGroup are the partitions on which an election has the same effect, for the same reason.
 type PreviewGroup struct {
 	Effect ElectionEffect

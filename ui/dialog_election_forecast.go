@@ -75,11 +75,8 @@ func (c *forecast) judge(f *model.Frame, lossy []model.TopicPartition, losses in
 		c.outcome = append(c.outcome, span{bad, text + " "})
 		c.harm += text + " "
 	}
-	switch {
-	case losses == 1:
-		add(lossy[0].String() + " loses records.")
-	case losses > 1:
-		add(fmt.Sprintf("%s and %d more lose records.", lossy[0], losses-1))
+	if losses > 0 {
+		add(model.LossText(lossy, losses))
 	}
 	for _, b := range c.leaders {
 		if why := reportOf(f, b.Broker).Unfit; why != "" && b.Gains > 0 {
@@ -87,7 +84,7 @@ func (c *forecast) judge(f *model.Frame, lossy []model.TopicPartition, losses in
 		}
 	}
 	if c.harm == "" {
-		c.outcome = append(c.outcome, span{good, "No data loss."})
+		c.outcome = append(c.outcome, span{good, model.LossText(nil, 0)})
 	}
 }
 

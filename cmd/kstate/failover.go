@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -13,6 +14,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/jsonout"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -96,85 +98,78 @@ func writeJSON(w io.Writer, v any) error {
 // writeTakeover prints the result as text. Each list has at most limit entries (0 for all),
 // and says how many are missing.
 func writeTakeover(w io.Writer, t *whatif.Takeover, limit int) error {
-	var b strings.Builder
+	p := term.NewPrinter(w)
 	if !t.Starts {
-		b.WriteString("no controller can start on this tree")
+		text := "no controller can start on this tree"
 		if t.CrashLoop != nil && *t.CrashLoop {
-			b.WriteString(": every broker that takes over fails in the same way")
+			text += ": every broker that takes over fails in the same way"
 		}
-		b.WriteString("\n")
-		if t.Error != "" {
-			fmt.Fprintf(&b, "%s: %s\n", t.ErrorClass, model.Printable(t.Error))
+		if p.Verdict(term.Bad, term.Bad.Of(text)); t.Error != "" {
+			p.Line(term.Strong.Of(t.ErrorClass+": "), term.Plain.Of(t.Error))
 		}
-		_, err := io.WriteString(w, b.String())
-		return err
+		return p.Flush()
 	}
-	fmt.Fprintf(&b, "a new controller starts, with epoch %d\n", t.Epoch)
-	writeMemory(&b, t.Memory, limit)
-	fmt.Fprintf(&b, "requests to brokers: %d\n", len(t.Requests))
+	p.Verdict(term.Good, term.Good.Sprintf("a new controller starts, with epoch %d", t.Epoch))
+	printMemory(p, t.Memory, limit)
+	p.Line(term.Strong.Of("requests to brokers: "), term.Plain.Sprintf("%d", len(t.Requests)))
 	for i, s := range t.Steps {
-		fmt.Fprintf(&b, "\nafter step %d:\n", i+1)
-		if !s.Active {
-			b.WriteString("the controller has resigned\n")
-			continue
+		if p.Section("after step %d:", i+1); s.Active {
+			printMemory(p, s.Memory, limit)
+		} else {
+			p.Verdict(term.Bad, term.Bad.Of("the controller has resigned"))
 		}
-		writeMemory(&b, s.Memory, limit)
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return p.Flush()
 }
 
-func writeMemory(b *strings.Builder, m *whatif.Memory, limit int) {
+func printMemory(p *term.Printer, m *whatif.Memory, limit int) {
 	states, replicas := map[string]int{}, map[string]int{}
-	for _, p := range m.Partitions {
-		states[p.State]++
+	var down []string
+	queued, deleting := map[string]bool{}, map[string]bool{} // topics, and their partitions
+	for _, topic := range m.TopicsToBeDeleted {
+		queued[topic] = true
+	}
+	for name, x := range m.Partitions {
+		if states[x.State]++; x.State != model.OnlinePartition.String() {
+			tp, _ := model.ParseTopicPartition(name) // an empty topic is in no queue
+			down, deleting[name] = append(down, name), queued[tp.Topic]
+		}
 	}
 	for _, byBroker := range m.Replicas {
 		for _, s := range byBroker {
 			replicas[s]++
 		}
 	}
-	fmt.Fprintf(b, "brokers: %s", model.IDsOrNone(m.LiveBrokers))
+	brokers := model.IDsOrNone(m.LiveBrokers)
 	if len(m.ShuttingDown) > 0 {
-		fmt.Fprintf(b, ", shutting down: %s", model.JoinIDs(m.ShuttingDown))
+		brokers += ", shutting down: " + model.JoinIDs(m.ShuttingDown)
 	}
-	fmt.Fprintf(b, "\npartitions: %s\nreplicas: %s\n", counted(states), counted(replicas))
-	var down []string
-	for _, name := range slices.Sorted(maps.Keys(m.Partitions)) {
-		if p := m.Partitions[name]; p.State != "OnlinePartition" {
-			down = append(down, fmt.Sprintf("  %s %s\n", model.Printable(name), p.State))
-		}
+	p.Line(term.Strong.Of("brokers: "), term.Plain.Of(brokers))
+	p.Line(term.Strong.Of("partitions: "), term.Plain.Of(counted(states)))
+	slices.SortFunc(down, func(a, b string) int { return cmp.Or(term.TrueLast(deleting[a], deleting[b]), term.NaturalOrder(a, b)) })
+	table, shown := term.NewTable(), term.First(down, limit)
+	for _, name := range shown {
+		table.Row(term.Plain.Of(name), term.Removed.Of(m.Partitions[name].State))
 	}
-	shown, left := atMost(down, limit)
-	b.WriteString(strings.Join(shown, ""))
-	if left > 0 {
-		fmt.Fprintf(b, "  and %d more\n", left)
-	}
+	p.Table(table)
+	p.More(len(down) - len(shown))
+	p.Line(term.Strong.Of("replicas: "), term.Plain.Of(counted(replicas)))
 	for _, set := range []struct {
-		name string
-		list []string
+		name  string
+		list  []string
+		style term.Style
 	}{
-		{"topics to be deleted", m.TopicsToBeDeleted}, {"deletion started", m.TopicsDeletionStarted}, {"deletion stuck", m.TopicsIneligible},
-		{"reassigning", m.Reassigning}, {"znodes created", m.Znodes.Created}, {"znodes deleted", m.Znodes.Deleted},
-		{"znodes changed", slices.Sorted(maps.Keys(m.Znodes.Changed))},
+		{"deletion stuck", m.TopicsIneligible, term.Warn}, {"topics to be deleted", m.TopicsToBeDeleted, term.Strong},
+		{"deletion started", m.TopicsDeletionStarted, term.Strong}, {"reassigning", m.Reassigning, term.Strong},
+		{"znodes created", m.Znodes.Created, term.Strong}, {"znodes deleted", m.Znodes.Deleted, term.Strong},
+		{"znodes changed", slices.Collect(maps.Keys(m.Znodes.Changed)), term.Strong},
 	} {
 		if len(set.list) > 0 {
-			shown, left := atMost(set.list, limit)
-			fmt.Fprintf(b, "%s: %s", set.name, model.Printable(strings.Join(shown, " ")))
-			if left > 0 {
-				fmt.Fprintf(b, " and %d more", left)
-			}
-			b.WriteString("\n")
+			shown := term.First(slices.SortedFunc(slices.Values(set.list), term.NaturalOrder), limit)
+			p.Line(set.style.Of(set.name+": "), term.Plain.Of(strings.Join(shown, " ")))
+			p.More(len(set.list) - len(shown))
 		}
 	}
-}
-
-// atMost returns the start of a list and the number of entries left out. limit 0 means all.
-func atMost(list []string, limit int) (shown []string, left int) {
-	if limit == 0 || len(list) <= limit {
-		return list, 0
-	}
-	return list[:limit], len(list) - limit
 }
 
 func counted(counts map[string]int) string {

@@ -52,10 +52,9 @@ func TestFailoverListsAreBounded(t *testing.T) {
 	}
 	tree.WriteString("]}")
 	o := kstateWith(t, tree.String(), "failover", "--tree", "-")
-	o.check(t, exitOK, "  t39-0 NewPartition\n  and 10 more\n", "")
-	o.check(t, exitOK, " and 10 more\n", "")
+	o.check(t, exitOK, "  t39-0  NewPartition\n  ... and 10 more: --limit 0 shows all\n", "")
 	o = kstateWith(t, tree.String(), "failover", "--tree", "-", "--limit", "0")
-	o.check(t, exitOK, "  t49-0 NewPartition\n", "")
+	o.check(t, exitOK, "  t49-0  NewPartition\n", "")
 	if strings.Contains(o.out, " more") {
 		t.Error(o.out)
 	}
@@ -92,14 +91,15 @@ func TestElectPreview(t *testing.T) {
 		t.Errorf("exit code %d: %s", o.code, o.out)
 	}
 	o = kstate(t, "elect", "preview", "--strategy", "preferred", "--all", "--tree", tree)
-	o.check(t, exitFound, "orders-1  needs no election", "")
-	o.check(t, exitFound, "    broker 1 is up and in sync", "")
+	o.check(t, exitFound, "no election needed: 1\n  orders-1\n", "")
+	o.check(t, exitFound, "  broker 1 is up and in sync", "")
 	kstate(t, "elect", "preview", "--strategy", "offline", "--topic", "nowhere", "--tree", tree).check(t, exitError, "", "topic nowhere does not exist, or has no partitions")
 	kstate(t, "elect", "preview", "--strategy", "dance", "--all", "--tree", tree).check(t, exitUsage, "", "must be one of offline, unclean, reassign, preferred, controlled-shutdown")
-	kstate(t, "elect", "preview", "--all", "--tree", tree).check(t, exitUsage, "", "which strategy?")
-	kstate(t, "elect", "preview", "--strategy", "offline", "--tree", tree).check(t, exitUsage, "", "which partitions?")
-	kstate(t, "elect", "preview").check(t, exitUsage, "",
-		"which strategy? Give --strategy; which partitions? Give --all or --topic; which cluster? Give --zookeeper, --tree or --zookeeper-data")
+	if byDefault := kstate(t, "elect", "preview", "--tree", tree); byDefault != o {
+		t.Errorf("without a strategy and partitions: %+v", byDefault)
+	}
+	kstate(t, "elect", "preview", "--partition", "0", "--tree", tree).check(t, exitUsage, "", "--partition needs --topic")
+	kstate(t, "elect", "preview").check(t, exitUsage, "", "kstate: which cluster? Give --zookeeper, --tree or --zookeeper-data")
 	broken := kstate(t, "elect", "preview", "--strategy", "offline", "--all", "--tree", reports+"55-topic-znode-null-data.json")
 	if broken.code != exitError || !strings.Contains(broken.err, "IllegalArgumentException") {
 		t.Errorf("exit code %d: %s", broken.code, broken.err)

@@ -17,6 +17,7 @@ type Election struct {
 	ISR        []int32     `json:"isr"`
 	Error      *string     `json:"error"`
 	Why        string      `json:"why,omitempty"` // in words, with an error
+	Reason     string      `json:"-"`             // the same without the partition's name, which the controller's answer has
 	OldLeader  *int32      `json:"old_leader"`
 	Unclean    bool        `json:"unclean,omitempty"`
 	Candidates []Candidate `json:"candidates"`
@@ -107,6 +108,9 @@ func show(p *model.PreviewResult) *Election {
 }
 
 func (e *Election) fail(code, why string) {
+	if e.Error == nil || *e.Error != code { // else the computed result has the reason
+		e.Reason = why
+	}
 	e.Leader, e.ISR, e.Error, e.Why, e.Unclean = nil, nil, &code, why, false
 }
 

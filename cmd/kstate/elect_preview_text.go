@@ -1,0 +1,203 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// terminalLimit is how many entries of a list a terminal gets, where a pipe gets all.
+const terminalLimit = 10
+
+// previewText prints the preview of an election.
+type previewText struct {
+	*term.Printer
+	elections map[string]*whatif.Election
+	results   []model.PreviewResult // in natural order
+	summary   model.ElectionPreview
+	limit     int // 0 for all
+}
+
+func writePreview(inv *invocation, strategy model.Strategy, elections map[string]*whatif.Election, tps []model.TopicPartition, now *state.Cluster) error {
+	t := &previewText{Printer: term.NewPrinter(inv.console.out), elections: elections, limit: inv.limit(terminalLimit, 0)}
+	for _, tp := range tps {
+		t.results = append(t.results, previewResult(tp, elections[tp.String()], now.View()))
+	}
+	slices.SortStableFunc(t.results, func(a, b model.PreviewResult) int { return term.NaturalOrder(a.Topic, b.Topic) })
+	t.summary.Summarize(now.View(), t.results)
+
+	t.outcome()
+	t.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(tps), "partition")))
+	t.leaders()
+	t.changes()
+	t.others(model.CannotChange, term.Warn, "cannot change")
+	t.others(model.ElectsAgain, term.Plain, "the same leader is elected again")
+	t.others(model.NotNeeded, term.Plain, "no election needed")
+	if len(tps) == 1 && t.summary.Tally.Changes() == 0 {
+		t.Section("replicas:")
+		for _, c := range elections[tps[0].String()].Candidates {
+			t.Line(term.Plain.Of("  " + c.String()))
+		}
+	}
+	if t.summary.Tally.Changes() > 0 && !now.BrokerAnswers().Asked() {
+		t.Line()
+		t.Line(term.Faint.Of("ZooKeeper does not show whether the new leaders can lead; " + state.NotAsked + "."))
+	}
+	return t.Flush()
+}
+
+// previewResult is an election on the copy, seen from the cluster as it is now: a partition that has got a
+// leader in the takeover of the copy changes too.
+func previewResult(tp model.TopicPartition, e *whatif.Election, now *model.View) model.PreviewResult {
+	r := model.PreviewResult{TopicPartition: tp, OldLeader: model.NoLeader}
+	if p := now.Partition(tp); p != nil {
+		r.OldLeader = p.Leader()
+	}
+	r.Verdict.Unclean = e.Unclean || e.Pending != nil && e.Pending.LosesRecords
+	switch {
+	case e.Leader != nil:
+		r.Verdict.Leader = *e.Leader
+	case e.Pending != nil:
+		r.Verdict.Leader = e.Pending.Leader
+	case *e.Error == model.ErrElectionNotNeeded.String():
+		r.Error = model.ErrElectionNotNeeded
+	default:
+		r.Error, r.Why = model.ErrUnknownServerError, obstacles(e) // the effect is the same for every error
+	}
+	return r
+}
+
+// obstacles says why a partition gets no leader, in words that are the same for all of its kind.
+func obstacles(e *whatif.Election) string {
+	text := e.Reason
+	for _, c := range e.Candidates {
+		if why := c.Obstacle(); *e.Error == model.ErrEligibleLeadersNotAvailable.String() && !strings.Contains(text, why) {
+			text += "; " + why
+		}
+	}
+	return strings.TrimSpace(strings.TrimPrefix(text, "; ") + " (" + *e.Error + ")")
+}
+
+func (t *previewText) outcome() {
+	tally, notAdvised := t.summary.Tally, 0
+	for _, e := range t.elections {
+		if e.NotAdvised != "" || e.Pending != nil && e.Pending.NotAdvised != "" {
+			notAdvised++
+		}
+	}
+	style, line := term.Good, term.Strong.Each(tally.String()+" ")
+	if tally[model.CannotChange] > 0 {
+		style = term.Warn
+	}
+	var lossy []model.TopicPartition
+	for _, r := range t.with(model.ChangesUncleanly) {
+		lossy = append(lossy, r.TopicPartition)
+	}
+	switch loss := model.LossText(lossy, len(lossy)) + " "; {
+	case len(lossy) > 0:
+		style, line = term.Bad, append(line, term.Bad.Of(loss))
+	case tally.Changes() > 0:
+		line = append(line, term.Good.Of(loss))
+	}
+	if notAdvised > 0 {
+		style, line = term.Bad, append(line, term.Bad.Sprintf("NOT ADVISED for %s.", model.Plural(notAdvised, "partition")))
+	}
+	t.Verdict(style, line...)
+}
+
+// leaders lists the brokers that gain or lose leaders, those that gain most first.
+func (t *previewText) leaders() {
+	list := slices.DeleteFunc(slices.Clone(t.summary.Leaders), func(c model.LeaderCount) bool { return c.Gains+c.Loses == 0 })
+	if len(list) == 0 {
+		return
+	}
+	slices.SortStableFunc(list, func(a, b model.LeaderCount) int { return cmp.Compare(b.Gains-b.Loses, a.Gains-a.Loses) })
+	table, shown := term.NewTable("broker", "leads now", "after", "change"), term.First(list, t.limit)
+	for _, c := range shown {
+		table.Row(term.Plain.Sprintf("%d", c.Broker), term.Plain.Sprintf("%d", c.Before), term.Plain.Sprintf("%d", c.After()), term.Strong.Sprintf("%+d", c.Gains-c.Loses))
+	}
+	t.Section("leaders by broker:")
+	t.Table(table)
+	t.More(len(list) - len(shown))
+}
+
+// changes lists the partitions that get another leader, first those where that does harm.
+func (t *previewText) changes() {
+	list := slices.Concat(t.with(model.ChangesUncleanly), t.with(model.ChangesLeader))
+	if len(list) == 0 {
+		return
+	}
+	harmless := func(r model.PreviewResult) bool {
+		return !r.Verdict.Unclean && t.elections[r.String()].NotAdvised == ""
+	}
+	slices.SortStableFunc(list, func(a, b model.PreviewResult) int { return term.TrueLast(harmless(a), harmless(b)) })
+	table, shown := term.NewTable("partition", "leader", "isr", "why"), term.First(list, t.limit)
+	for _, r := range shown {
+		e, style, isr := t.elections[r.String()], term.Plain, "-"
+		if !harmless(r) {
+			style = term.Removed
+		}
+		if e.ISR != nil {
+			isr = model.JoinIDs(e.ISR)
+		}
+		table.Row(term.Plain.Of(r.String()), style.Sprintf("%s %s %d", model.LeaderName(r.OldLeader), t.Arrow(), r.Verdict.Leader), term.Plain.Of(isr), style.Of(changeText(e)))
+	}
+	t.Section("will change: %d", len(list))
+	t.Table(table)
+	t.More(len(list) - len(shown))
+}
+
+// changeText says what a change costs, and which replicas could lead.
+func changeText(e *whatif.Election) string {
+	text, candidates := "", e.Candidates
+	if p := e.Pending; p != nil {
+		text, candidates = fmt.Sprintf("has no leader now. The controller's next election picks broker %d", p.Leader), p.Candidates
+		if p.LosesRecords {
+			text += ", which is not in sync: records that it lacks are LOST"
+		}
+		text += p.Prospect.Text()
+	} else if e.Unclean {
+		text = "unclean: records that it lacks are lost"
+	}
+	text += e.Prospect.Text()
+	for _, c := range candidates {
+		text += "; " + c.String()
+	}
+	return strings.TrimPrefix(text, "; ")
+}
+
+// others lists the partitions that keep their leaders, by reason.
+func (t *previewText) others(effect model.ElectionEffect, style term.Style, title string) {
+	names := map[string][]model.TopicPartition{}
+	for _, r := range t.with(effect) {
+		names[r.Why] = append(names[r.Why], r.TopicPartition)
+	}
+	groups := slices.DeleteFunc(slices.Clone(t.summary.Groups), func(g model.PreviewGroup) bool { return g.Effect != effect })
+	if len(groups) == 0 {
+		return
+	}
+	t.Section("%s: %d", title, t.summary.Tally[effect])
+	shown, cut := term.First(groups, t.limit), false
+	for _, g := range shown {
+		indent, n := "  ", cmp.Or(t.limit, g.Count)
+		if g.Why != "" {
+			t.Line(style.Sprintf("  %s: ", model.Plural(g.Count, "partition")), term.Plain.Of(g.Why))
+			indent = "    "
+		}
+		t.Item(term.Plain.Of(indent), term.Faint.Of(model.FirstOf(names[g.Why], n, ", ")))
+		cut = cut || n < g.Count
+	}
+	if t.More(len(groups) - len(shown)); cut && len(shown) == len(groups) {
+		t.Line(term.Faint.Of("  " + term.ShowsAll))
+	}
+}
+
+func (t *previewText) with(effect model.ElectionEffect) []model.PreviewResult {
+	return slices.DeleteFunc(slices.Clone(t.results), func(r model.PreviewResult) bool { return r.Effect() != effect })
+}
