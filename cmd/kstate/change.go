@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -186,10 +187,12 @@ func (c *change) run(ch *admin.Operation) error {
 		Timeout: time.Duration(c.inv.number("timeout", followMillis)) * time.Millisecond,
 		Wrote: func() {
 			if c.report.Written = true; len(ch.Plan().Request) == 0 {
-				c.say("written")
+				c.say(term.Strong.Of("written"))
 			}
 		},
-		Tell: func(o admin.Progress) { c.say("%s %s: %s", time.Now().Format("15:04:05"), o.State, o.Text) }}
+		Tell: func(o admin.Progress) {
+			c.say(term.Faint.Of(time.Now().Format("15:04:05 ")), progressStyle(&o).Of(o.State+": "), term.Plain.Of(o.Text))
+		}}
 	if c.inv.has("yes") {
 		opt.Ask = nil
 	}
@@ -199,7 +202,7 @@ func (c *change) run(ch *admin.Operation) error {
 	}
 	c.report.Outcome = &outcomeJSON{end.State, end.Text}
 	for _, r := range end.Denied {
-		c.say("%s  %s: %s", r.TopicPartition, r.Error, r.Message)
+		c.say(term.Bad.Sprintf("%s  %s: ", r.TopicPartition, r.Error), term.Plain.Of(r.Message))
 	}
 	c.noteElections(end.Leads)
 	if err != nil && (end.Result == admin.Partly || end.Blocked) {
@@ -216,13 +219,11 @@ func (c *change) show(p *model.Plan) error {
 	if out == nil {
 		return nil
 	}
-	for _, l := range p.Text(0) {
-		if _, err := fmt.Fprintln(out, model.Printable(l.Text)); err != nil {
-			return err
-		}
+	if err := writePlan(out, p); err != nil {
+		return err
 	}
 	if c.report.DryRun && p.Refused() == "" && p.Nothing == "" {
-		c.say("--dry-run: nothing was written")
+		c.say(term.Strong.Of("--dry-run: nothing was written"))
 	}
 	return nil
 }
@@ -238,9 +239,11 @@ func (c *change) human() io.Writer {
 	return nil
 }
 
-func (c *change) say(format string, args ...any) {
+func (c *change) say(text ...term.Span) {
 	if out := c.human(); out != nil {
-		fmt.Fprintln(out, model.Printable(fmt.Sprintf(format, args...)))
+		p := term.NewPrinter(out)
+		p.Line(text...)
+		p.Flush() // the change goes on, even if nobody reads this
 	}
 }
 
@@ -251,7 +254,11 @@ func (c *change) ask(word string) (string, error) {
 		return "", c.inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
 	}
 	// The plan's first lines may have scrolled away.
-	fmt.Fprintf(c.human(), "%s Type %s to write this. Anything else cancels: ", c.risk, model.Printable(word))
+	p := term.NewPrinter(c.human())
+	p.Prompt(riskStyles[c.risk].Of(c.risk.String()), term.Plain.Of(" Type "), term.Heading.Of(word), term.Plain.Of(" to write this. Anything else cancels: "))
+	if err := p.Flush(); err != nil {
+		return "", err
+	}
 	read, typed := make(chan string, 1), ""
 	go func() {
 		line, _ := bufio.NewReader(c.inv.console.in).ReadString('\n') // empty after an error
@@ -285,16 +292,8 @@ func (c *change) noteElections(list []admin.ElectionOutcome) {
 			j.Error = &o.Error
 		}
 		c.report.Elections[o.TopicPartition.String()] = j
-		if text := "elected"; !c.inv.has("json") {
-			switch {
-			case o.Error != "":
-				text = o.Error + ": " + o.Why
-			case o.Verified:
-				text += ", and it leads"
-			case o.Why != "":
-				text += "; " + o.Why
-			}
-			c.say("%s  leader %s, isr %v: %s", o.TopicPartition, model.LeaderName(o.Leader), o.ISR, text)
-		}
+	}
+	if len(list) > 0 && !c.inv.has("json") {
+		printElected(term.NewPrinter(c.inv.console.out), list)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/source"
-	"kstate/model"
+	"kstate/internal/term"
 )
 
 // The exit codes. Don't change them: scripts rely on them.
@@ -54,14 +54,14 @@ type usageError struct {
 
 func (e *usageError) Error() string { return e.text }
 
-// reportError prints an error and returns the exit code. Parts of the error may come from the
-// command line or a server, so it removes control characters.
+// reportError prints an error and returns the exit code.
 func reportError(err error, stderr io.Writer) int {
 	if err == nil {
 		return exitOK
 	}
 	if usage, ok := errors.AsType[*usageError](err); ok {
-		fmt.Fprintf(stderr, "kstate: %s\n\n%s", visible(usage.text), usage.help)
+		printMessage(stderr, term.Bad, usage.text)
+		fmt.Fprint(stderr, "\n", usage.help)
 		return exitUsage
 	}
 	code := exitError
@@ -73,18 +73,19 @@ func reportError(err error, stderr io.Writer) int {
 			return code
 		}
 	}
-	fmt.Fprintf(stderr, "kstate: %s\n", visible(err.Error()))
+	printMessage(stderr, term.Bad, err.Error())
 	return code
 }
 
 // say prints a message for the operator on standard error.
-func (inv *invocation) say(text string) { fmt.Fprintf(inv.console.err, "kstate: %s\n", visible(text)) }
+func (inv *invocation) say(text string) { printMessage(inv.console.err, term.Faint, text) }
 
-// visible replaces control characters, but keeps line breaks.
-func visible(text string) string {
-	lines := strings.Split(text, "\n")
-	for i := range lines {
-		lines[i] = model.Printable(lines[i])
+// printMessage prints a text of one or more lines behind the program's name, which gets the style.
+func printMessage(w io.Writer, style term.Style, text string) {
+	p, lines := term.NewPrinter(w), strings.Split(text, "\n")
+	p.Line(style.Of("kstate: "), term.Plain.Of(lines[0]))
+	for _, line := range lines[1:] {
+		p.Line(term.Plain.Of(line))
 	}
-	return strings.Join(lines, "\n")
+	p.Flush() // there is nowhere left to report an error
 }

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
+	"kstate/internal/term"
 )
 
 // leastTick is the shortest allowed tickTime. A session may end after two ticks of silence.
@@ -185,7 +186,7 @@ func loadScenario(inv *invocation, what string) (*script.Scenario, error) {
 
 // listScenarios prints the built-in scenarios.
 func listScenarios(inv *invocation) error {
-	w := 0
+	p, w := term.NewPrinter(inv.console.out), 0
 	for _, name := range script.Names() {
 		w = max(w, len(name))
 	}
@@ -194,7 +195,7 @@ func listScenarios(inv *invocation) error {
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(inv.console.out, "%-*s  %s\n", w, name, s.Goal)
+		p.Item(term.Strong.Sprintf("%-*s  ", w, name), term.Plain.Of(s.Goal))
 	}
-	return nil
+	return p.Flush()
 }

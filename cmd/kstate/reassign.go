@@ -2,11 +2,11 @@ package main
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"kstate/internal/ops/admin"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -104,14 +104,16 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 	if inv.has("json") {
 		err = writeJSON(inv.console.out, map[string]any{"reassignments": moves})
 	} else {
+		p := term.NewPrinter(inv.console.out)
 		for i := range moves {
-			fmt.Fprintln(inv.console.out, model.Printable(moves[i].String()))
+			p.Line(term.Plain.Of(moves[i].String()))
 		}
 		if len(moves) == 0 && inv.has("list") {
-			fmt.Fprintln(inv.console.out, "no partition is being reassigned")
+			p.Line(term.Plain.Of("no partition is being reassigned"))
 		} else if inv.has("list") && src.survey.Predates24() {
-			fmt.Fprintln(inv.console.out, "these brokers are older than Kafka 2.4, and cannot cancel a move")
+			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4, and cannot cancel a move"))
 		}
+		err = p.Flush()
 	}
 	if err = src.close(err); err == nil && left > 0 {
 		err = &exitCode{code: exitFound}

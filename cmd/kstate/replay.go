@@ -17,6 +17,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
 	"kstate/internal/jsonout"
+	"kstate/internal/term"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
@@ -138,7 +139,7 @@ func printLines(inv *invocation, opt replay.PastOptions, list func(*replay.Recor
 		return rangeMisuse(inv, err)
 	}
 	p := newReplayPrinter(inv)
-	err = cmp.Or(list(r, func(l *replay.Line) error { return p.line(l, l) }), p.out.Flush())
+	err = cmp.Or(list(r, func(l *replay.Line) error { return p.line(l, l) }), p.flush())
 	if err == nil && p.unknown {
 		return &exitCode{code: exitUnknown}
 	} else if err == nil && !p.any {
@@ -153,7 +154,7 @@ func listTransactions(inv *invocation, opt replay.PastOptions) error {
 		return fmt.Errorf("--zookeeper-data: %w", err)
 	}
 	p := newReplayPrinter(inv)
-	if err := cmp.Or(replay.ListTransactions(dir, opt.ReplayOptions, p.print), p.out.Flush()); err != nil {
+	if err := cmp.Or(replay.ListTransactions(dir, opt.ReplayOptions, p.print), p.flush()); err != nil {
 		return rangeMisuse(inv, err)
 	}
 	if !p.any && !p.unknown {
@@ -174,7 +175,8 @@ func listTransactions(inv *invocation, opt replay.PastOptions) error {
 // replayPrinter prints a replay.
 type replayPrinter struct {
 	out     *bufio.Writer
-	lines   *json.Encoder
+	lines   *json.Encoder // to out
+	text    *term.Printer
 	json    bool
 	any     bool // transaction was passed
 	refused int
@@ -183,8 +185,10 @@ type replayPrinter struct {
 
 func newReplayPrinter(inv *invocation) *replayPrinter {
 	out := bufio.NewWriter(inv.console.out)
-	return &replayPrinter{out: out, lines: jsonout.NewEncoder(out, jsonout.Compact), json: inv.has("json")}
+	return &replayPrinter{out: out, lines: jsonout.NewEncoder(out, jsonout.Compact), text: term.NewPrinter(inv.console.out), json: inv.has("json")}
 }
+
+func (p *replayPrinter) flush() error { return cmp.Or(p.out.Flush(), p.text.Flush()) }
 
 // line prints a line, or with --json the object.
 func (p *replayPrinter) line(l *replay.Line, object any) error {
@@ -193,8 +197,8 @@ func (p *replayPrinter) line(l *replay.Line, object any) error {
 	if p.json {
 		return p.lines.Encode(object)
 	}
-	_, err := fmt.Fprintln(p.out, l)
-	return err
+	p.text.Line(l.Spans()...)
+	return p.text.Err()
 }
 
 func (p *replayPrinter) print(x *replay.Replayed, doubt *replay.ReplayedDoubt) error {

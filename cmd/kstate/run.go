@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -149,4 +150,13 @@ func (p *printer) sum(failed int, err error) {
 	}
 	holds := failed == 0 && err == nil
 	p.put(printed{Kind: "end", Text: text, Holds: &holds, Steps: p.steps}, text)
+}
+
+// visible replaces control characters, but keeps line breaks.
+func visible(text string) string {
+	lines := strings.Split(text, "\n")
+	for i := range lines {
+		lines[i] = model.Printable(lines[i])
+	}
+	return strings.Join(lines, "\n")
 }

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/report"
 	"kstate/internal/query"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -70,14 +71,32 @@ func (l *Line) lead(x *model.LeaderIsrAndControllerEpoch) {
 
 // String is the line for people, with the local time. ! begins a doubt, and ~ marks what is inferred.
 func (l *Line) String() string {
-	what := l.What
-	if l.Doubt != "" {
-		return "! " + model.Printable(what)
-	} else if l.Inferred {
-		what = "~ " + what
+	var b strings.Builder
+	for _, s := range l.Spans() {
+		b.WriteString(s.Text)
 	}
-	parts := []string{time.UnixMilli(l.At).Format("2006-01-02 15:04:05.000"), l.Zxid, l.Who, what}
-	return model.Printable(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "  "))
+	return model.Printable(b.String())
+}
+
+// Spans is String for a terminal.
+func (l *Line) Spans() []term.Span {
+	what := term.Plain.Of(l.What)
+	switch {
+	case l.Doubt != "":
+		return term.Warn.Each("! " + l.What)
+	case l.Leader != nil && *l.Leader == model.NoLeader:
+		what.Style = term.Removed
+	}
+	if l.Inferred {
+		what.Text = "~ " + what.Text
+	}
+	out := term.Faint.Each(time.UnixMilli(l.At).Format("2006-01-02 15:04:05.000"))
+	for _, s := range []term.Span{term.Faint.Of(l.Zxid), term.Strong.Of(l.Who), what} {
+		if s.Text != "" {
+			out = append(out, term.Plain.Of("  "), s)
+		}
+	}
+	return out
 }
 
 // Leadership passes each change of a partition's leader or ISR within a span, after how they were at its

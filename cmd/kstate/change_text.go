@@ -1,0 +1,75 @@
+package main
+
+import (
+	"io"
+	"slices"
+	"strings"
+
+	"kstate/internal/ops/admin"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// planStyles are the styles of a plan's lines. The others are plain.
+var planStyles = map[model.PlanTextKind]term.Style{
+	model.PlanTitle: term.Heading, model.PlanHeading: term.Heading, model.PlanOutcome: term.Strong, model.PlanOp: term.Strong,
+	model.PlanSafe: term.Good, model.PlanWarning: term.Warn, model.PlanFails: term.Bad, model.PlanHolds: term.Faint,
+	model.PlanOld: term.Removed, model.PlanNew: term.Good,
+}
+
+var riskStyles = [...]term.Style{model.Untested: term.Warn, model.NoDataLoss: term.Good, model.MayLoseData: term.Bad}
+
+func writePlan(w io.Writer, plan *model.Plan) error {
+	p := term.NewPrinter(w)
+	for _, l := range plan.Text(0) {
+		style := planStyles[l.Kind]
+		switch {
+		case l.Kind == model.PlanHeading && p.OnTerminal():
+			p.Section("%s", l.Text)
+		case (l.Kind == model.PlanSafe || l.Kind == model.PlanWarning || l.Kind == model.PlanFails) && !strings.HasPrefix(l.Text, " "):
+			p.Verdict(style, style.Of(l.Text))
+		default:
+			p.Line(style.Of(l.Text))
+		}
+	}
+	if p.OnTerminal() {
+		p.Line()
+	}
+	return p.Flush()
+}
+
+func progressStyle(o *admin.Progress) term.Style {
+	switch {
+	case o.Result == admin.Refused:
+		return term.Bad
+	case o.Result == admin.Partly || o.Blocked:
+		return term.Warn
+	case o.Result == admin.Done:
+		return term.Good
+	}
+	return term.Strong
+}
+
+// printElected lists the partitions of an election, first those that it has failed for. A terminal gets
+// all of these, and only a few of the others.
+func printElected(p *term.Printer, list []admin.ElectionOutcome) {
+	wentWell := func(o admin.ElectionOutcome) bool { return o.Error == "" && (o.Verified || o.Why == "") }
+	list = slices.SortedStableFunc(slices.Values(list), func(a, b admin.ElectionOutcome) int { return term.TrueLast(wentWell(a), wentWell(b)) })
+	for i, o := range list {
+		if p.OnTerminal() && i >= terminalLimit && wentWell(o) {
+			p.Line(term.Faint.Sprintf("... and %d more elected", len(list)-i))
+			break
+		}
+		result := term.Good.Of("elected")
+		switch {
+		case o.Error != "":
+			result = term.Bad.Of(o.Error + ": " + o.Why)
+		case o.Verified:
+			result.Text += ", and it leads"
+		case o.Why != "":
+			result = term.Warn.Of("elected; " + o.Why)
+		}
+		p.Line(term.Plain.Sprintf("%s  leader %s, isr %v: ", o.TopicPartition, model.LeaderName(o.Leader), o.ISR), result)
+	}
+	p.Flush() // the exit code is that of the change
+}
