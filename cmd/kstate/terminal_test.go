@@ -86,7 +86,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 			[]string{"! 13 leaders will change. 30 cannot. 36 are already right. No data loss.", "leaders by broker", "+13", "events-6 ", "2 → 1", "events-12", "... and 3 more: --limit 0 shows all",
 				"12 partitions: broker 4 is down"},
 			[]string{"13 leaders will change.", "2 -> 1", "events-66", `x\u202e-0`, "12 partitions: broker 4 is down", "events-69\n", "no election needed: 36", "events-71\n"}, "failed to elect"},
-		{"failover --limit 3", []string{"✓ a new controller starts", "events-9", "events-15", "... and 15 more"}, []string{"a new controller starts"}, "logs-0"},
+		{"failover --limit 3", []string{"✓ a new controller starts", "events-9", "events-15", "... and 10 more"}, []string{"a new controller starts"}, "logs-0"},
 		{"migrate check", []string{"✗ The migration would never begin", "✗ Broker 4 is down"}, []string{"error    Broker 4 is down"}, "%!"},
 		{"topics delete --topic events --dry-run", []string{"✗ This can lose data.", "! WARNING: ", "nothing was written"}, []string{"\nThis can lose data.\n", "\nWARNING: "}, "%!"},
 	} {
