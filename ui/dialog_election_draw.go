@@ -230,18 +230,19 @@ func drawLeaders(a area, f *model.Frame, all []model.LeaderCount) {
 			continue
 		}
 		x = a.put(x, y, plain, fmt.Sprintf("%*d → %*d  ", digits, c.Before, digits, c.After()))
-		const longestBar = 30
-		room := max(0, min(longestBar, a.w-x-digits-3))
-		cells := func(n int) int { return (n*room + most - 1) / most }
-		kept, changed := cells(min(c.Before, c.After())), cells(max(c.Before, c.After()))
 		st, bar := good, "▇"
 		if leaderGain(c) < 0 {
 			st, bar = warn, "░"
 		}
-		a.put(a.put(x, y, faint, strings.Repeat("▇", kept)), y, st, strings.Repeat(bar, changed-kept))
 		if gain := leaderGain(c); gain != 0 {
-			a.put(x+room+1, y, st, fmt.Sprintf("%+d", gain))
+			a.putRight(x+digits+1, y, st, fmt.Sprintf("%+d", gain))
 		}
+		x += digits + 1 + keyGap
+		const longestBar = 40
+		room := max(0, min(longestBar, a.w-x-1))
+		cells := func(n int) int { return (n*room + most - 1) / most }
+		kept, all := cells(min(c.Before, c.After())), cells(max(c.Before, c.After()))
+		a.put(a.put(x, y, faint, strings.Repeat("▇", kept)), y, st, strings.Repeat(bar, all-kept))
 	}
 }
 

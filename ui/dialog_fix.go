@@ -151,8 +151,10 @@ func newFix(d *dashboard) dialog {
 		for _, a := range x.Actions() {
 			more(faint, a.CommandLine(flags))
 		}
-		if x.Else != nil {
-			more(plain, "But "+x.Else.Text(flags))
+		if other := x.Else; other != nil && other.Worst() >= model.LosesRecords {
+			more(warn, "But "+other.Do+". That loses records; w has the details.")
+		} else if other != nil {
+			more(plain, "But "+other.Do+"; w has the details.")
 		}
 		if why := cannotAct(d, x.Act); why != "" {
 			more(warn, why)

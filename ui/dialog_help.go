@@ -24,7 +24,7 @@ type helpEntry struct {
 
 var helpColumns = [2][]helpGroup{{
 	{"Look", []helpEntry{
-		{"1-5", "go to a view; again: next page", nil},
+		{"1-5", "go to a view, or its pages", nil},
 		{"enter", "inspect the selected row", nil},
 		{"w", "explain what is wrong", nil},
 		{"f", "fix it", nil},

@@ -65,6 +65,9 @@ func (m *menu) notesColumn(w int) (x int) {
 			x = max(x, itemIndent+width(item.text)+keyGap)
 		}
 	}
+	if m.terse {
+		return min(x, w/4)
+	}
 	return min(x, w/2)
 }
 

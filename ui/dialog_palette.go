@@ -39,7 +39,7 @@ func newPalette(d *dashboard) dialog {
 		p.barred = append(p.barred, item)
 	}
 	addKey := func(b *binding) {
-		add(b.Help().Desc, pad(shownKey(b.Keys()[0]), 2)+" "+b.does, b.why(d), b.try)
+		add(b.Help().Desc, pad(shownKey(b.Keys()[0]), helpKey)+b.does, b.why(d), b.try)
 	}
 	place := func(b binding) int {
 		if i := slices.Index(commonKeys, b.Keys()[0]); i >= 0 {
@@ -56,7 +56,7 @@ func newPalette(d *dashboard) dialog {
 		addKey(&b)
 	}
 	for _, c := range d.healthCounts() {
-		add(c.text, "   list these "+itoa(c.n), "", c.open)
+		add(c.text, pad("", helpKey)+"list these "+itoa(c.n), "", c.open)
 	}
 	for _, b := range keys[len(commonKeys):] {
 		if b.group != moveGroup && b.Keys()[0] != ":" {
@@ -145,7 +145,7 @@ func (p *palette) topics(text string) (names []string, more int) {
 	return names[:min(len(names), paletteTopics)], len(names) - paletteTopics
 }
 
-func (p *palette) size(*dashboard) (w, h int) { return helpWidth, paletteRows }
+func (p *palette) size(*dashboard) (w, h int) { return detailWidth, paletteRows }
 
 func (p *palette) draw(a area, d *dashboard) {
 	x := a.put(0, 0, keyName, ": ")

@@ -40,6 +40,8 @@ func candidateLines(v *model.Verdict) []line {
 		c := &v.Candidates[i]
 		st, mark := plain, "  "
 		switch {
+		case c.Broker == v.Leader && v.Unclean:
+			st, mark = warn, "► "
 		case c.Broker == v.Leader:
 			st, mark = good, "► "
 		case !c.Electable():
