@@ -10,6 +10,14 @@ import (
 	"testing"
 )
 
+func fileWith(t *testing.T, text string) File {
+	path := filepath.Join(t.TempDir(), "contexts.json")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return File(path)
+}
+
 func TestStoredContexts(t *testing.T) {
 	stored, err := os.ReadFile("testdata/version1.json")
 	if err != nil {
@@ -25,7 +33,7 @@ func TestStoredContexts(t *testing.T) {
 		"from Notepad":  "\ufeff" + strings.ReplaceAll(string(stored), "\n", "\r\n"),
 		"with a number": strings.Replace(string(stored), `"5000"`, "5000", 1),
 	} {
-		if got, err := decode([]byte(text)); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := fileWith(t, text).Read(); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %v, %v", name, got, err)
 		}
 	}
@@ -49,7 +57,7 @@ func TestABadFileIsRefusedAndKept(t *testing.T) {
 		head + `{}} {}`:                        "line 1 is not JSON",
 		`{"version": 2, "clusters": []}`:       `"version" is 2, but this kstate reads version 1`,
 		`[]`:                                   "must be an object",
-		"\xff\xfe{\x00}\x00":                   "not UTF-8",
+		"ab\x00c":                              "not a text file",
 		head + `{"a": {"readonly": true}}}`:    `unknown field "readonly"`,
 		head + `{"a": {"read_only": "hush"}}}`: "read_only cannot be a JSON string",
 		head + `{"a": {"read_only": true, "READ_ONLY": false}}}`: `"READ_ONLY" is there twice`,
@@ -57,10 +65,7 @@ func TestABadFileIsRefusedAndKept(t *testing.T) {
 		head + `{"a b": {}}}`:                                    "is not a name",
 		head + `{"a": {"flags": {"x": {"y": "hush"}}}}}`:         "the value of a flag must be",
 	} {
-		f := File(filepath.Join(t.TempDir(), "contexts.json"))
-		if err := os.WriteFile(string(f), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		f := fileWith(t, text)
 		if err := f.Update(add("new")); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hush") {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}

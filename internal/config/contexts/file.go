@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"kstate/internal/textfile"
 )
 
 // File is the path of a file of contexts.
@@ -27,13 +29,13 @@ func DefaultFile() (File, error) {
 
 // Read returns all contexts. A file that is not there has none.
 func (f File) Read() (Set, error) {
-	data, err := os.ReadFile(string(f))
+	text, err := textfile.ReadFile(string(f))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Set{}, nil
 	} else if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", f, err)
 	}
-	s, err := decode(data)
+	s, err := decode([]byte(text))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f, err)
 	}

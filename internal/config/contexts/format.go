@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"unicode/utf8"
 )
 
 // formatVersion is that of the file; see docs/compatibility.md.
@@ -25,12 +24,8 @@ func encode(s Set) ([]byte, error) {
 // decode is strict, because a field that is misspelt or given twice could make a read-only context
 // writable. Its errors repeat no value: somebody may have put a password there.
 func decode(data []byte) (Set, error) {
-	data = bytes.TrimPrefix(data, []byte("\ufeff"))
 	if len(bytes.TrimSpace(data)) == 0 {
 		return Set{}, nil
-	}
-	if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
-		return nil, errors.New("it is not UTF-8: save it in that encoding")
 	}
 	var head struct{ Version int }
 	if err := json.Unmarshal(data, &head); err != nil {
