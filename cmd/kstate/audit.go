@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -48,9 +49,9 @@ func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
 func clusterFlags(inv *invocation, from source.Source) string {
 	flags := " --zookeeper ..."
 	if _, live := from.(source.Live); live {
-		flags = " --zookeeper " + from.String() + zookeeperLogin(inv)
+		flags = addressArguments(inv, from) + zookeeperLogin(inv)
 	}
-	if inv.has("properties") {
+	if inv.typed("properties") {
 		flags += " --properties " + model.QuoteTopic(inv.text("properties"))
 	}
 	for _, override := range inv.given["override"] {
@@ -62,12 +63,26 @@ func clusterFlags(inv *invocation, from source.Source) string {
 	return flags
 }
 
+// addressArguments prefer a context, which guards the suggested command as it does this one.
+func addressArguments(inv *invocation, from source.Source) (flags string) {
+	if name := cmp.Or(inv.context.name, inv.text("context")); name != "" {
+		flags = " --context " + name
+	}
+	if inv.context.name == "" || inv.typed("zookeeper") {
+		flags += " --zookeeper " + from.String()
+	}
+	return flags
+}
+
 // zookeeperLogin repeats how the operator has got into ZooKeeper, but never a password.
 func zookeeperLogin(inv *invocation) (flags string) {
-	if inv.has("zookeeper-tls") {
+	if inv.typed("zookeeper-tls") {
 		flags = " --zookeeper-tls"
 	}
 	for _, name := range []string{"zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key", "zookeeper-tls-server-name", "zookeeper-digest"} {
+		if !inv.typed(name) {
+			continue
+		}
 		for _, value := range inv.given[name] {
 			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
 				value = "USER:PASSWORD"

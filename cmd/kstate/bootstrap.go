@@ -62,7 +62,11 @@ func openBrokers(inv *invocation) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := client.New(servers, how)
+	newClient := client.New
+	if inv.readOnlyBy != "" {
+		newClient = client.NewReadOnly
+	}
+	c, err := newClient(servers, how)
 	if err != nil {
 		return nil, err
 	}

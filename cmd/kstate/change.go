@@ -54,6 +54,7 @@ type changeReport struct {
 type planJSON struct {
 	What      string              `json:"what"`
 	Source    string              `json:"source"`
+	Context   string              `json:"context,omitempty"`
 	ClusterID string              `json:"cluster_id"`
 	Writes    []admin.WriteRecord `json:"writes"`
 	Request   []string            `json:"request,omitempty"`
@@ -85,7 +86,7 @@ type electionJSON struct {
 
 func planAsJSON(p *model.Plan) *planJSON {
 	list := func(l []string) []string { return append([]string{}, l...) }
-	j := &planJSON{What: p.What, Source: p.Source, ClusterID: p.ClusterID, Writes: []admin.WriteRecord{}, Request: p.Request, Checks: []checkJSON{},
+	j := &planJSON{What: p.What, Source: p.Source, Context: p.Context, ClusterID: p.ClusterID, Writes: []admin.WriteRecord{}, Request: p.Request, Checks: []checkJSON{},
 		Nothing: p.Nothing, Expect: list(p.Expect), Notes: list(p.Notes), Warnings: list(p.Warnings)}
 	for i := range p.Writes {
 		j.Writes = append(j.Writes, admin.RecordOf(&p.Writes[i]))
@@ -161,6 +162,9 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 }
 
 func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) error {
+	if err := inv.mayWrite(); err != nil && !inv.has("dry-run") {
+		return err
+	}
 	opt, err := zookeeperOptions(inv)
 	if err != nil {
 		return err
@@ -171,7 +175,7 @@ func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) err
 // adminSettings are the settings from --properties and --override that a change needs.
 func adminSettings(inv *invocation) (admin.Settings, error) {
 	given, err := brokerSettings(inv)
-	return admin.Settings{Broker: given, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}, err
+	return admin.Settings{Broker: given, Context: inv.context.name, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}, err
 }
 
 // change prints how a change goes.

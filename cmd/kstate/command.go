@@ -37,7 +37,10 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 		if ended, err := runInChild(inv); ended {
 			return err
 		}
-		err := run(inv)
+		if err := inv.addDefaults(); err != nil {
+			return err
+		}
+		err := inv.withOrigins(run(inv))
 		if err == nil && len(inv.unsure) > 0 {
 			return &exitCode{code: exitUnknown}
 		}
@@ -85,10 +88,15 @@ type invocation struct {
 	args    []string
 	given   map[string][]string // values by flag name, in their order
 	unsure  []string            // why what was read may not be the cluster as it is; see openPast and doubt
+
+	defaults   map[string]string // for each flag in given that was not typed, where it is from
+	context    contextInUse      // zero if there is none
+	readOnlyBy string            // the context that forbids all writes; it may be one that is not in use
 }
 
 func invocationOf(c *cobra.Command, args []string) *invocation {
-	inv := &invocation{ctx: c.Context(), console: console{c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()}, command: c, args: args, given: map[string][]string{}}
+	inv := &invocation{ctx: c.Context(), console: console{c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()}, command: c, args: args,
+		given: map[string][]string{}, defaults: map[string]string{}}
 	c.Flags().Visit(func(f *pflag.Flag) {
 		if v, ok := f.Value.(*value); ok { // cobra itself adds --help
 			inv.given[f.Name] = v.given

@@ -18,7 +18,7 @@ func completionCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Print a completion script for your shell",
-		Long:  "Names of topics and brokers complete too, once --tree or --zookeeper is on the line. The script for bash needs the package bash-completion, the one for zsh needs compinit.",
+		Long:  "Names of topics and brokers complete too, once the line or the environment names a cluster. The script for bash needs the package bash-completion, the one for zsh needs compinit.",
 		Example: `  source <(kstate completion bash)
   source <(kstate completion zsh)
   kstate completion fish | source
@@ -78,10 +78,12 @@ var (
 
 // childrenOf reads the names of a znode's children, from a file or a live cluster.
 func childrenOf(inv *invocation, parent string) []string {
+	if inv.console.err = io.Discard; inv.addDefaults() != nil {
+		return nil
+	}
 	var from admin.Source
 	switch {
 	case inv.has("tree") && inv.text("tree") != "-", inv.has("zookeeper-data"): // - is standard input, which is the terminal now
-		inv.console.err = io.Discard
 		f, err := snapshotOf(inv, source.ControllerZnodes)
 		if err != nil {
 			return nil

@@ -53,11 +53,14 @@ Settings: ` + strings.Join(config.Names(), ", ") + `; and those of TLS and SASL:
 }
 
 func runControl(inv *invocation) error {
+	if err := inv.mayWrite(); err != nil {
+		return err
+	}
 	s, err := controllerSettings(inv)
 	if err != nil {
 		return err
 	}
-	opt := app.ControlOptions{Settings: s, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
+	opt := app.ControlOptions{Settings: s, Context: inv.context.name, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
 		DeadMan: time.Duration(inv.number("dead-man", deadManSeconds)) * time.Second, Journal: journalOptions(inv), Say: inv.say}
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err

@@ -54,13 +54,25 @@ type usageError struct {
 
 func (e *usageError) Error() string { return e.text }
 
+// notedError is an error with a remark that gets a line of its own.
+type notedError struct {
+	error
+	note string
+}
+
+func (e *notedError) Unwrap() error { return e.error }
+
 // reportError prints an error and returns the exit code.
 func reportError(err error, stderr io.Writer) int {
 	if err == nil {
 		return exitOK
 	}
+	note := ""
+	if noted, ok := errors.AsType[*notedError](err); ok {
+		note = "\n(" + noted.note + ")"
+	}
 	if usage, ok := errors.AsType[*usageError](err); ok {
-		printMessage(stderr, term.Bad, usage.text)
+		printMessage(stderr, term.Bad, usage.text+note)
 		fmt.Fprint(stderr, "\n", usage.help)
 		return exitUsage
 	}
@@ -73,7 +85,7 @@ func reportError(err error, stderr io.Writer) int {
 			return code
 		}
 	}
-	printMessage(stderr, term.Bad, err.Error())
+	printMessage(stderr, term.Bad, err.Error()+note)
 	return code
 }
 

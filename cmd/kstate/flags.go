@@ -22,6 +22,8 @@ type value struct {
 	check    func(string) error
 	complete cobra.CompletionFunc // nil to complete file names
 	repeat   bool
+	path     bool     // it names a file
+	words    []string // values that name no file, although path is set
 	given    []string
 }
 
@@ -72,7 +74,7 @@ func text(name, kind, usage string) flags {
 
 // file is a flag for the name of a file.
 func file(name, kind, usage string) flags {
-	return newFlag(name, usage, value{kind: kind, check: anything})
+	return newFlag(name, usage, value{kind: kind, check: anything, path: true})
 }
 
 // dir is a flag for the name of a directory.

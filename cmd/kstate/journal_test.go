@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,7 +24,7 @@ import (
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "kstate")
 	if err == nil {
-		err = os.Setenv("XDG_STATE_HOME", dir)
+		err = isolate(dir)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -32,6 +33,18 @@ func TestMain(m *testing.M) {
 	code := testmain.Run(m, 4)
 	os.RemoveAll(dir)
 	os.Exit(code)
+}
+
+// isolate keeps the developer's own contexts, variables and logins from the tests, and the tests' files in dir.
+func isolate(dir string) error {
+	var errs []error
+	if own, err := os.UserConfigDir(); err == nil && os.Getenv("GOENV") == "" { // some tests run the go command
+		errs = append(errs, os.Setenv("GOENV", filepath.Join(own, "go", "env")))
+	}
+	for _, f := range slices.Concat(connectionFlags(), contextFlag("")) {
+		errs = append(errs, os.Unsetenv(variableOf(f.Name)))
+	}
+	return errors.Join(append(errs, os.Unsetenv("KAFKA_OPTS"), os.Setenv("XDG_STATE_HOME", dir), os.Setenv("XDG_CONFIG_HOME", dir))...)
 }
 
 // A controller must record from start to end, by default in the user's state directory, and

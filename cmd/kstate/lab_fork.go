@@ -25,6 +25,9 @@ func forkFlags() flags {
 		switch f.Name {
 		case "zookeeper":
 			continue
+		case "context":
+			out = append(out, contextFlag("start from a copy of this context's cluster, as with --fork")...)
+			continue
 		case "read-rate":
 			f.Usage = fmt.Sprintf("read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
 		}

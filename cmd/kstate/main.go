@@ -44,7 +44,7 @@ func run(ctx context.Context, args []string, c console) int {
 }
 
 // complete fills in what a command line leaves out. Without a command, it adds "lab".
-// --help and --version win over everything else.
+// As with kubectl, --context may come before the command; alone, it opens its cluster. --help and --version win over everything else.
 func complete(root *cobra.Command, args []string) []string {
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		return args // a shell asks for completions
@@ -59,6 +59,10 @@ func complete(root *cobra.Command, args []string) []string {
 		return append([]string{"help"}, strings.Fields(nameOf(asked))...)
 	case slices.Contains(flags, "--version"):
 		return []string{"version"}
+	case len(args) > 0 && (args[0] == "--context" || strings.HasPrefix(args[0], "--context=")):
+		if named, _, _ := root.Find(args); named == root {
+			return append([]string{"observe"}, args...)
+		}
 	case len(args) == 0, strings.HasPrefix(args[0], "-"):
 		return append([]string{"lab"}, args...)
 	}

@@ -65,7 +65,7 @@ func reference(root *cobra.Command) string {
 	return "# Command line\n\nThis page is generated: `go test ./cmd/kstate -update`.\n" + index.String() +
 		"\nFlags are written `--name VALUE` or `--name=VALUE`, before or after the arguments. Everything after `--` is an argument.\n\n" +
 		"| exit code | |\n|---|---|\n" + codes.String() +
-		"\n## ZooKeeper flags\n\nEvery command that reads a live cluster takes these:\n\n| flag | |\n|---|---|\n" + zookeeper.String() +
+		"\n## ZooKeeper flags\n\nEvery command that reads a live cluster takes these. They may also come from [the environment or a context](contexts.md).\n\n| flag | |\n|---|---|\n" + zookeeper.String() +
 		"\n## Flags for the past\n\nEvery command that can also read a file takes these:\n\n| flag | |\n|---|---|\n" + past.String() + details.String()
 }
 

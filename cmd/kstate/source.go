@@ -50,6 +50,7 @@ func moment(name, usage string) flags {
 func zookeeperFlags() flags {
 	return slices.Concat(
 		text("zookeeper", "HOST:PORT[,...]/CHROOT", "the cluster's ZooKeeper; the port defaults to 2181, and the chroot is written once, at the end"),
+		contextFlag("take the connection flags from this context; see kstate context (default: $KSTATE_CONTEXT; none: no context)"),
 		number("zookeeper-timeout", "MS", 100, 3600000, "session timeout, and how long to try to connect (default 18000)"),
 		toggle("zookeeper-tls", "connect with TLS; implied by the four flags below"),
 		file("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
@@ -258,7 +259,7 @@ func zookeeperOptions(inv *invocation) (zkwatch.Options, error) { return options
 func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 	timeout := time.Duration(inv.number("zookeeper-timeout", int(zkwatch.DefaultSessionTimeout/time.Millisecond))) * time.Millisecond
 	opt := zkwatch.Options{Servers: inv.text(flag), SessionTimeout: timeout,
-		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly()}
+		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnlyBy != "", ClusterID: inv.context.clusterID}
 	if _, err := zkwatch.ParseServers(opt.Servers); err != nil {
 		return opt, inv.misuse("--%s: %v", flag, err)
 	}

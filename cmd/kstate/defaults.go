@@ -1,0 +1,242 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"kstate/internal/config"
+	"kstate/internal/config/contexts"
+	"kstate/zkwatch"
+)
+
+// A connection flag that is not on the command line comes from the environment, or else from a context.
+// docs/contexts.md has the rules by which these never lead to another cluster than the operator means.
+
+// connectionFlags are those that have a variable and may be saved in a context.
+func connectionFlags() flags {
+	return slices.DeleteFunc(slices.Concat(zookeeperFlags(), askFlags(), settingsFlags()), func(f *pflag.Flag) bool {
+		return f.Name == "context" || f.Name == "ask-everything" || f.Name == "override"
+	})
+}
+
+// namingFlags are the connection flags that say which cluster it is. The others say how to get in.
+var namingFlags = []string{"zookeeper", "bootstrap-server", "properties"}
+
+// variableOf is the environment variable of a flag.
+func variableOf(flag string) string {
+	return "KSTATE_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+}
+
+// layer has values of connection flags, by their names.
+type layer map[string]contexts.Values
+
+func (l layer) text(flag string) string { return strings.Join(l[flag], ",") }
+
+// environment has the variables that are set. A flag that may be repeated takes a list with commas.
+func environment() layer {
+	env := layer{}
+	for _, f := range connectionFlags() {
+		switch text := os.Getenv(variableOf(f.Name)); {
+		case text == "":
+		case f.Value.(*value).repeat:
+			env[f.Name] = strings.Split(text, ",")
+		default:
+			env[f.Name] = []string{text}
+		}
+	}
+	return env
+}
+
+// addDefaults fills in the connection flags that the command line leaves out.
+func (inv *invocation) addDefaults() error {
+	address := inv.addressFlag()
+	if address == "" && inv.namesContext() {
+		return inv.misuse("give only one of --context, --tree and --zookeeper-data")
+	}
+	if address == "" {
+		return nil
+	}
+	env, typed := environment(), inv.text(address)
+	saved, err := inv.chooseContext(typed, env)
+	if err != nil {
+		return err
+	}
+	if inv.namesContext() {
+		env = inv.unlessOtherCluster(env, saved)
+	} else if typed != "" && env["zookeeper"] != nil && !sameAddress(typed, env.text("zookeeper")) {
+		maps.DeleteFunc(env, func(flag string, _ contexts.Values) bool { return slices.Contains(namingFlags, flag) })
+	}
+	if err := inv.fill(address, env, variableOf); err != nil {
+		return err
+	}
+	if err := inv.fill(address, saved, func(string) string { return "context " + inv.context.name }); err != nil {
+		return err
+	}
+	return inv.checkProperties(address)
+}
+
+// namesContext reports whether the command line itself chooses a context.
+func (inv *invocation) namesContext() bool {
+	return inv.has("context") && inv.text("context") != contexts.None
+}
+
+// addressFlag is the flag with the address of the live cluster that the command is about. It is empty if
+// the command needs no defaults: it reads a file, or it is the lab and copies nothing.
+func (inv *invocation) addressFlag() string {
+	switch all := inv.command.Flags(); {
+	case all.Lookup("context") == nil:
+		return ""
+	case all.Lookup("fork") != nil:
+		if inv.has("fork") || inv.namesContext() {
+			return "fork"
+		}
+		return ""
+	case inv.has("tree"), inv.has("zookeeper-data"):
+		return ""
+	case nameOf(inv.command) == "bundle" && inv.has("journal") && !inv.has("zookeeper") && !inv.namesContext(): // the journal has the tree
+		return ""
+	}
+	return "zookeeper"
+}
+
+// chooseContext sets inv.context, and returns its flags. typed is the address on the command line, if any.
+func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
+	name := cmp.Or(inv.text("context"), os.Getenv(variableOf("context")))
+	if name == "" || name == contexts.None {
+		return nil, nil
+	}
+	c, saved, err := loadContext(name)
+	if err != nil {
+		if !inv.has("context") {
+			err = fmt.Errorf("%s: %w", variableOf("context"), err)
+		}
+		return nil, err
+	}
+	at := saved.text("zookeeper")
+	elsewhere := typed != "" && !sameAddress(typed, at)
+	switch {
+	case elsewhere && !inv.has("context"):
+		inv.say(fmt.Sprintf("context %s from %s is not used, because it has another address", name, variableOf("context")))
+		if c.readOnly { // this may be the same cluster under another name
+			inv.readOnlyBy = name
+		}
+		return nil, nil
+	case elsewhere && c.clusterID == "":
+		return nil, inv.misuse("context %s does not know its cluster's id, so it cannot be used at another address. To learn it: kstate context test %[1]s", name)
+	case typed == "" && !inv.has("context") && env["zookeeper"] != nil && !sameAddress(env.text("zookeeper"), at):
+		return nil, inv.misuse("which cluster? %s and %s have different addresses. Unset one, or give --context or --zookeeper", variableOf("context"), variableOf("zookeeper"))
+	}
+	inv.use(c)
+	return saved, nil
+}
+
+// unlessOtherCluster is the environment, or nothing if that names another cluster than --context does: then
+// its login is for that cluster, too.
+func (inv *invocation) unlessOtherCluster(env, saved layer) layer {
+	for _, flag := range namingFlags {
+		same := env.text(flag) == saved.text(flag) || flag == "zookeeper" && sameAddress(env.text(flag), saved.text(flag))
+		if env[flag] != nil && !same {
+			inv.say(fmt.Sprintf("the KSTATE_ variables are not used, because %s differs from context %s", variableOf(flag), inv.context.name))
+			return nil
+		}
+	}
+	return env
+}
+
+// sameAddress reports whether two addresses of ZooKeeper have the same servers and chroot.
+func sameAddress(a, b string) bool {
+	x, errX := zkwatch.ParseServers(a)
+	y, errY := zkwatch.ParseServers(b)
+	slices.Sort(x.Servers)
+	slices.Sort(y.Servers)
+	return errX == nil && errY == nil && x.String() == y.String()
+}
+
+// fill gives their values to the flags of this command that have none yet. origin names where a value is from.
+func (inv *invocation) fill(address string, from layer, origin func(flag string) string) error {
+	for _, flag := range slices.Sorted(maps.Keys(from)) {
+		name := flag
+		if flag == "zookeeper" {
+			name = address
+		}
+		f := inv.command.Flags().Lookup(name)
+		if f == nil || inv.has(name) || inv.defaults[name] != "" {
+			continue
+		}
+		values, err := asGiven(f, from[flag])
+		if err != nil {
+			return inv.misuse("%s: --%s %v", origin(flag), flag, err)
+		}
+		inv.given[name], inv.defaults[name] = values, origin(flag)
+	}
+	return nil
+}
+
+// asGiven are the values as they would be on a command line: a switch that is off has none.
+func asGiven(f *pflag.Flag, values contexts.Values) ([]string, error) {
+	v := *f.Value.(*value)
+	if v.given = nil; len(values) > 1 && !v.repeat {
+		return nil, errors.New("takes only one value")
+	}
+	for _, text := range values {
+		if v.kind == isSwitch {
+			on, err := strconv.ParseBool(text)
+			if err != nil {
+				return nil, errors.New("must be true or false")
+			} else if !on {
+				continue
+			}
+			text = "true"
+		}
+		if err := v.Set(text); err != nil {
+			return nil, err
+		}
+	}
+	return v.given, nil
+}
+
+// checkProperties refuses to guess if --properties names one cluster, and the environment another: the
+// file may be given for its address, or only for its settings.
+func (inv *invocation) checkProperties(address string) error {
+	if inv.defaults[address] == "" || inv.namesContext() || !inv.typed("properties") {
+		return nil
+	}
+	name := inv.given["properties"][0]
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+		return nil
+	}
+	settings, err := readFile(inv, "properties", config.ReadProperties)
+	if connect := strings.TrimSpace(settings["zookeeper.connect"]); connect != "" && !sameAddress(connect, inv.text(address)) {
+		return inv.misuse("which cluster? --properties %s and %s have different addresses. Give --zookeeper or --context", name, inv.defaults[address])
+	}
+	return err
+}
+
+// typed reports whether a flag is on the command line itself.
+func (inv *invocation) typed(name string) bool { return inv.has(name) && inv.defaults[name] == "" }
+
+// withOrigins adds to an error where the flags are from that the operator has not typed.
+func (inv *invocation) withOrigins(err error) error {
+	byOrigin := map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(inv.defaults)) {
+		if inv.has(name) {
+			byOrigin[inv.defaults[name]] = append(byOrigin[inv.defaults[name]], "--"+name)
+		}
+	}
+	var parts []string
+	for _, origin := range slices.Sorted(maps.Keys(byOrigin)) {
+		parts = append(parts, strings.Join(byOrigin[origin], ", ")+" from "+origin)
+	}
+	if err == nil || len(parts) == 0 {
+		return err
+	}
+	return &notedError{err, "with " + strings.Join(parts, "; ")}
+}
