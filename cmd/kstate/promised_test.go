@@ -112,7 +112,13 @@ func TestPromisedFields(t *testing.T) {
 	}
 	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
 	simulated.check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
-	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAJournal(t), fieldsOfAChange(t)))
+	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t)))
+}
+
+func fieldsOfAContext(t *testing.T) []string {
+	kstate(t, "context", "save", "promised", "--replace", "--offline", "--zookeeper", "z").check(t, exitOK, "", "")
+	return slices.Concat(fields(t, "context list --json", kstate(t, "context", "list", "--json").out),
+		fields(t, "context show --json", kstate(t, "context", "show", "promised", "--json").out))
 }
 
 // fieldsOfAJournal are those of its header, its settings and its steps. What else it has depends on timing.

@@ -1,0 +1,326 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config/contexts"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+func contextCommand() *cobra.Command {
+	list := withFlags(&cobra.Command{Use: "list", Short: "List the saved contexts", RunE: running(listContexts),
+		Long: "A * marks the one in KSTATE_CONTEXT. kstate context alone does the same."}, jsonFlag())
+	group := newGroup("context", "Save how to reach a cluster under a name, for --context",
+		list,
+		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show what a context holds", ValidArgsFunction: contextNames, RunE: running(showContext),
+			Long: "Without a name, it is the one in KSTATE_CONTEXT."}, jsonFlag()),
+		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
+			Long: `kstate connects first, and remembers the cluster's id: another cluster at that address is refused from then on. A context holds paths, never passwords. Only flags on this command line are saved.
+
+Use it with --context NAME, or set KSTATE_CONTEXT. docs/contexts.md has the rules.`,
+			Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
+  kstate context save test --zookeeper zk1:2181/kafka --ask-brokers`},
+			connectionFlags(),
+			toggle("read-only", "refuse every change of this cluster"),
+			toggle("replace", "replace the context of this name, with all its flags and its cluster's id"),
+			toggle("offline", "do not connect; kstate context test learns the cluster's id later")),
+		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Connect with a context, and say what answers", ValidArgsFunction: contextNames, RunE: running(testContext),
+			Long: `Without a name, it is the one in KSTATE_CONTEXT. It only reads: ZooKeeper, and the brokers if the context says to ask them. A context without a cluster's id learns it.
+
+Exit codes: 0 it works; 1 it is another cluster, or the context is not valid; 3 no connection or no permission.`}),
+		withFlags(&cobra.Command{Use: "delete NAME", Short: "Forget a context", ValidArgsFunction: contextNames, RunE: running(deleteContext)}))
+	group.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) > 0 {
+			return noCommand(c, args)
+		}
+		return list.RunE(c, nil)
+	}
+	return withFlags(group, jsonFlag())
+}
+
+// contextName is the argument. If it is optional, KSTATE_CONTEXT stands in.
+func contextName(inv *invocation, optional bool) (string, error) {
+	if name := os.Getenv(variableOf("context")); len(inv.args) == 0 && optional && name != "" {
+		return name, nil
+	}
+	if len(inv.args) != 1 {
+		return "", inv.misuse("name one context")
+	}
+	return inv.args[0], nil
+}
+
+// contextJSON is a context in the output of list and show. Only show has the flags.
+type contextJSON struct {
+	Name      string              `json:"name"`
+	Current   bool                `json:"current"`
+	ZooKeeper string              `json:"zookeeper"`
+	ClusterID string              `json:"cluster_id"`
+	ReadOnly  bool                `json:"read_only"`
+	Flags     map[string][]string `json:"flags,omitempty"`
+	Error     string              `json:"error,omitempty"`
+}
+
+func describeContext(name string) (contextJSON, layer, error) {
+	c, saved, err := loadContext(name)
+	return contextJSON{Name: name, Current: name == os.Getenv(variableOf("context")), ZooKeeper: saved.text("zookeeper"), ClusterID: c.clusterID, ReadOnly: c.readOnly}, saved, err
+}
+
+func (c *contextJSON) access() term.Span {
+	switch {
+	case c.Error != "":
+		return term.Bad.Of("not valid")
+	case c.ReadOnly:
+		return term.Plain.Of("read-only")
+	}
+	return term.Plain.Of("read-write")
+}
+
+func (c *contextJSON) id() term.Span {
+	if c.ClusterID == "" {
+		return term.Warn.Of("not known")
+	}
+	return term.Plain.Of(c.ClusterID)
+}
+
+// printDone prints one line of success.
+func printDone(inv *invocation, text ...term.Span) error {
+	out := term.NewPrinter(inv.console.out)
+	out.Verdict(term.Good, text...)
+	return out.Flush()
+}
+
+func listContexts(inv *invocation) error {
+	_, all, err := readContexts()
+	if err != nil {
+		return err
+	}
+	list := []contextJSON{}
+	var invalid error
+	for _, name := range all.Names() {
+		c, _, err := describeContext(name)
+		if err != nil {
+			c.Error, invalid = err.Error(), errors.Join(invalid, err)
+		}
+		list = append(list, c)
+	}
+	if inv.has("json") {
+		return errors.Join(writeJSON(inv.console.out, map[string][]contextJSON{"contexts": list}), invalid)
+	}
+	out := term.NewPrinter(inv.console.out)
+	if len(list) == 0 {
+		out.Line(term.Plain.Of("There are no contexts. To save one: "), term.Command.Of("kstate context save NAME --zookeeper HOST:PORT/CHROOT"))
+		return out.Flush()
+	}
+	table := term.NewTable("", "name", "access", "cluster id", "ZooKeeper")
+	for _, c := range list {
+		mark := ""
+		if c.Current {
+			mark = "*"
+		}
+		table.Row(term.Strong.Of(mark), term.Strong.Of(c.Name), c.access(), c.id(), term.Plain.Of(c.ZooKeeper))
+	}
+	out.Table(table)
+	return errors.Join(out.Flush(), invalid)
+}
+
+func showContext(inv *invocation) error {
+	name, err := contextName(inv, true)
+	if err != nil {
+		return err
+	}
+	c, saved, err := describeContext(name)
+	if err != nil {
+		return err
+	}
+	if inv.has("json") {
+		c.Flags = map[string][]string{}
+		for flag, values := range saved {
+			c.Flags[flag] = values
+		}
+		return writeJSON(inv.console.out, c)
+	}
+	file, err := contexts.DefaultFile()
+	if err != nil {
+		return err
+	}
+	table := term.NewTable()
+	table.Row(term.Faint.Of("access"), c.access())
+	table.Row(term.Faint.Of("cluster id"), c.id())
+	for _, flag := range slices.Sorted(maps.Keys(saved)) {
+		table.Row(term.Faint.Of("--"+flag), term.Plain.Of(strings.Join(saved[flag], ", ")))
+	}
+	out := term.NewPrinter(inv.console.out)
+	out.Line(term.Strong.Of(name), term.Plain.Sprintf(", in %s", file))
+	out.Table(table)
+	return out.Flush()
+}
+
+func saveContext(inv *invocation) error {
+	name, err := contextName(inv, false)
+	if err != nil {
+		return err
+	}
+	if err := contexts.CheckName(name); err != nil {
+		return inv.misuse("%v", err)
+	}
+	file, all, err := readContexts()
+	if err != nil {
+		return err
+	}
+	free := func(all contexts.Set) error {
+		if _, taken := all[name]; taken && !inv.has("replace") {
+			return fmt.Errorf("there is a context %s already: add --replace to replace it", name)
+		}
+		return nil
+	}
+	if err := free(all); err != nil {
+		return err
+	}
+	c := contexts.Context{ReadOnly: inv.has("read-only")}
+	if c.Flags, err = flagsToSave(inv); err != nil {
+		return err
+	}
+	if !inv.has("offline") {
+		if c.ClusterID, err = tryConnection(inv); err != nil {
+			return &notedError{err, "nothing was saved; --offline saves without connecting"}
+		}
+	}
+	err = file.Update(func(all contexts.Set) error {
+		err := free(all)
+		all[name] = c
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return printDone(inv, term.Plain.Sprintf("Saved in %s. To use it: ", file), term.Command.Of("kstate observe --context "+name))
+}
+
+// flagsToSave are the connection flags of the command line.
+func flagsToSave(inv *invocation) (layer, error) {
+	if !inv.has("zookeeper") {
+		return nil, inv.misuse("which cluster? Give --zookeeper")
+	}
+	given := layer{}
+	for _, f := range connectionFlags() {
+		if inv.has(f.Name) {
+			given[f.Name] = inv.given[f.Name]
+		}
+	}
+	saved, err := storable(given, absolute)
+	if err != nil {
+		return nil, inv.misuse("%v", err)
+	}
+	_, err = sourceOf(inv) // it checks the addresses, and reads the files
+	return saved, err
+}
+
+func testContext(inv *invocation) error {
+	name, err := contextName(inv, true)
+	if err != nil {
+		return err
+	}
+	// As a command that reads a cluster would, with --context and nothing else.
+	reader := withFlags(&cobra.Command{Use: inv.command.Use}, sourceFlags())
+	inv.command.Parent().AddCommand(reader) // for its name in errors
+	as := invocationOf(reader, nil)
+	as.ctx, as.console, as.given["context"] = inv.ctx, inv.console, []string{name}
+	if err := as.addDefaults(); err != nil {
+		return err
+	}
+	id, err := tryConnection(as)
+	if err != nil || id == "" || as.context.clusterID != "" {
+		return as.withOrigins(err)
+	}
+	return rememberID(inv, name, id)
+}
+
+func rememberID(inv *invocation, name, id string) error {
+	file, err := contexts.DefaultFile()
+	if err != nil {
+		return err
+	}
+	err = file.Update(func(all contexts.Set) error {
+		c, err := all.Get(name)
+		c.ClusterID = cmp.Or(c.ClusterID, id)
+		all[name] = c
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return printDone(inv, term.Plain.Sprintf("Context %s remembers this cluster's id.", name))
+}
+
+// tryConnection reads the cluster in the flags, prints what has answered, and returns its id if it has one.
+func tryConnection(inv *invocation) (id string, err error) {
+	src, err := openSource(inv)
+	if err != nil {
+		return "", err
+	}
+	cluster := src.survey
+	if err := source.Unreadable(src.name, cluster); err != nil {
+		return "", err
+	}
+	which := "a cluster without a readable id, which kstate cannot tell from another"
+	if z, there := cluster.Znode(model.ClusterIDPath); there {
+		if id, _ = model.DecodeClusterID(z.Path, z.Data); id != "" { // the line says if there is none
+			which = "cluster " + id
+		}
+	}
+	out := term.NewPrinter(inv.console.out)
+	out.Verdict(term.Good, term.Plain.Sprintf("ZooKeeper %s has %s: %s.", src.name, which, rules.Size(cluster)))
+	if answers := cluster.BrokerAnswers(); answers.Asked() {
+		printContacts(out, answers)
+	}
+	if len(inv.unsure) > 0 { // it was said already
+		err = &exitCode{exitUnknown, errors.New("the connection works only in part")}
+	}
+	return id, errors.Join(out.Flush(), err)
+}
+
+func printContacts(out *term.Printer, answers state.BrokerAnswers) {
+	answered := 0
+	for _, id := range answers.IDs() {
+		if b := answers.Brokers[id]; b.Contact == state.Answered {
+			answered++
+		} else {
+			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d has not answered: %s", id, cmp.Or(b.Err, string(b.Contact))))
+		}
+	}
+	if answered > 0 {
+		out.Verdict(term.Good, term.Plain.Sprintf("%s answered.", model.Plural(answered, "broker")))
+	}
+}
+
+func deleteContext(inv *invocation) error {
+	name, err := contextName(inv, false)
+	if err != nil {
+		return err
+	}
+	file, err := contexts.DefaultFile()
+	if err != nil {
+		return err
+	}
+	err = file.Update(func(all contexts.Set) error {
+		_, err := all.Get(name)
+		delete(all, name)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return printDone(inv, term.Plain.Sprintf("Context %s is deleted.", name))
+}
