@@ -73,7 +73,8 @@ func (c *Checker) findLocalAddresses() map[int32]localAddress {
 	routable := map[string]bool{} // by listener
 	for _, b := range c.view.Brokers() {
 		for _, e := range b.Endpoints {
-			routable[e.Listener] = routable[e.Listener] || !isLocal(e.Host)
+			madeUp := strings.HasSuffix(e.Host, ".invalid") // by a copy, for a broker that it starts
+			routable[e.Listener] = routable[e.Listener] || !isLocal(e.Host) && !madeUp
 		}
 	}
 	found := map[int32]localAddress{}
