@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/internal/query"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -188,7 +189,9 @@ type concernBlock struct {
 	folded  bool // its effects have no rows of their own
 }
 
-var severitySigns = map[model.Severity]span{model.SeverityError: {bad, "✗ "}, model.SeverityWarning: {warn, "! "}, model.SeverityInfo: {faint, "· "}}
+var severitySigns = map[model.Severity]span{
+	model.SeverityError: {bad, term.Bad.Sign() + " "}, model.SeverityWarning: {warn, term.Warn.Sign() + " "}, model.SeverityInfo: {faint, term.Faint.Sign() + " "},
+}
 
 func (b *concernBlock) head() []line {
 	age := ageText(b.frame.Now - b.Since)
