@@ -145,6 +145,9 @@ type LineParts struct {
 	More   int          // how many entries of a list are left out
 }
 
+// UnknownCell is in a table where nothing shows the value.
+const UnknownCell = "unknown"
+
 // Lines is the explanation as text, not wrapped: the answer, what to do, and what
 // was seen. At most max causes and rows of each table are shown (0: all); the rest
 // is counted.
@@ -286,7 +289,7 @@ func (l *explanationLines) replicas(list []ReplicaVerdict) {
 	rows := []LineParts{{Cells: []string{"broker", "up", "stopping", "log dir", "in sync", "can lead", "if unclean", "state", ""}}}
 	for i := range l.shown(len(list)) {
 		r := &list[i]
-		dir := "unknown"
+		dir := UnknownCell
 		if r.OfflineDir != nil {
 			dir = "ok"
 			if *r.OfflineDir {
@@ -316,7 +319,7 @@ func (r *ReplicaVerdict) role() string {
 func yes(b *bool) string {
 	switch {
 	case b == nil:
-		return "unknown"
+		return UnknownCell
 	case *b:
 		return "yes"
 	}
@@ -326,6 +329,9 @@ func yes(b *bool) string {
 func (l *explanationLines) balance(list []BrokerBalance, off bool) {
 	if len(list) == 0 {
 		return
+	}
+	if l.shown(len(list)) < len(list) { // then the balanced ones are left out
+		list = slices.SortedStableFunc(slices.Values(list), func(a, b BrokerBalance) int { return cmp.Compare(b.Percent, a.Percent) })
 	}
 	rows := []LineParts{{Cells: []string{"broker", "up", "leads", "preferred for", "led by others", "share", "balancer"}}}
 	for i := range l.shown(len(list)) {

@@ -133,10 +133,10 @@ func (t *previewText) changes() {
 	if len(list) == 0 {
 		return
 	}
-	harmless := func(r model.PreviewResult) bool {
+	harmless := func(r *model.PreviewResult) bool {
 		return !r.Verdict.Unclean && t.elections[r.String()].NotAdvised == ""
 	}
-	slices.SortStableFunc(list, func(a, b model.PreviewResult) int { return term.TrueLast(harmless(a), harmless(b)) })
+	slices.SortStableFunc(list, func(a, b *model.PreviewResult) int { return term.TrueLast(harmless(a), harmless(b)) })
 	table, shown := term.NewTable("partition", "leader", "isr", "why"), term.First(list, t.limit)
 	for _, r := range shown {
 		e, style, isr := t.elections[r.String()], term.Plain, "-"
@@ -198,6 +198,11 @@ func (t *previewText) others(effect model.ElectionEffect, style term.Style, titl
 	}
 }
 
-func (t *previewText) with(effect model.ElectionEffect) []model.PreviewResult {
-	return slices.DeleteFunc(slices.Clone(t.results), func(r model.PreviewResult) bool { return r.Effect() != effect })
+func (t *previewText) with(effect model.ElectionEffect) (list []*model.PreviewResult) {
+	for i := range t.results {
+		if r := &t.results[i]; r.Effect() == effect {
+			list = append(list, r)
+		}
+	}
+	return list
 }

@@ -15,7 +15,7 @@ import (
 	"kstate/model"
 )
 
-// troubledTree has six brokers, of which 4 and 5 are down. Broker 1 is back, and does not lead yet. The
+// troubledTree has six brokers on one machine, of which 4 and 5 are down. Broker 1 is back, and does not lead yet. The
 // deletion of logs waits, and one topic has a name that would turn the line around.
 func troubledTree() string {
 	type znode struct {
@@ -25,8 +25,8 @@ func troubledTree() string {
 	}
 	znodes := []znode{{"/controller", `{"version":1,"brokerid":2,"timestamp":"1"}`, true}, {"/controller_epoch", "1", false}, {"/admin/delete_topics/logs", "", false}}
 	for _, id := range []int{1, 2, 3, 6} {
-		znodes = append(znodes, znode{fmt.Sprint("/brokers/ids/", id), fmt.Sprintf(`{"version":4,"host":"b%d","port":9092,"jmx_port":-1,"timestamp":"1",`+
-			`"endpoints":["PLAINTEXT://b%[1]d:9092"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, id), true})
+		znodes = append(znodes, znode{fmt.Sprint("/brokers/ids/", id), fmt.Sprintf(`{"version":4,"host":"localhost","port":909%d,"jmx_port":-1,"timestamp":"1",`+
+			`"endpoints":["PLAINTEXT://localhost:909%[1]d"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, id), true})
 	}
 	for topic, partitions := range map[string]int32{"events": 72, "logs": 6, "x\u202e": 1} {
 		assignment := map[int32][]int32{}
@@ -79,6 +79,10 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 		{"why partition events-3",
 			[]string{"✗ events-3 is offline", "Fix: ", "\n       kstate elect run --strategy unclean", "Evidence"},
 			[]string{"events-3 is offline", "Fix: ", ": kstate elect run --strategy unclean"}, "it has no leader"},
+		{"why topic logs",
+			[]string{"✗ Deletion of logs is stuck", "Fix: ", "start broker", "✗ Also: broker 5"},
+			[]string{"Deletion of logs is stuck", "Fix: ", "start broker"}, "%!"},
+		{"why leadership", []string{"/brokers/topics/events/partitions/18/state", "... and 8 more: --limit 0 shows all"}, []string{"/brokers/topics/events/partitions/66/state"}, "%!"},
 		{"state --limit 37",
 			[]string{"✗ 12 partitions offline", "partitions not online: 13, of which 1 in topics to be deleted", "events-9 ", "events-15 ", "logs-3", "brokers: 6", "\n  4 ", "\n  1 "},
 			[]string{"12 partitions offline, 24 partitions under-replicated, 2 of 6 brokers down, 1 deletion blocked\n", "why\n", "... and 2 more: --limit 0 shows all"}, "partitions online:"},

@@ -13,33 +13,64 @@ import (
 func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 	p := term.NewPrinter(w)
 	for lines := e.Lines(limit); len(lines) > 0; {
-		if rows := tableRows(lines); rows > 0 {
-			printTable(p, lines[:rows])
-			lines = lines[rows:]
-		} else {
-			printLine(p, &lines[0], e)
-			lines = lines[1:]
+		n := leading(lines, isRow)
+		if n > 0 {
+			printTable(p, lines[:n])
+			lines = lines[n:]
+			continue
+		}
+		first := &lines[0]
+		printLine(p, first, e)
+		lines = lines[1:]
+		n = leading(lines, func(l *model.ExplanationLine) bool { return l.Kind == model.EvidenceLine })
+		if p.OnTerminal() && limit > 0 && first.Kind != model.HeadingLine && first.Kind != model.EvidenceLine && n > evidenceShown+1 {
+			for i := range evidenceShown {
+				printLine(p, &lines[i], e)
+			}
+			p.More(n - evidenceShown)
+			lines = lines[n:]
 		}
 	}
 	return p.Flush()
 }
 
-// tableRows is how many rows of a table the lines begin with.
-func tableRows(lines []model.ExplanationLine) (n int) {
-	for n < len(lines) && lines[n].Parts != nil && lines[n].Parts.Cells != nil {
+// evidenceShown is how much evidence a terminal gets below each cause.
+const evidenceShown = 4
+
+// leading is how many lines at the beginning are of one sort.
+func leading(lines []model.ExplanationLine, is func(*model.ExplanationLine) bool) (n int) {
+	for n < len(lines) && is(&lines[n]) {
 		n++
 	}
 	return n
 }
 
+func isRow(l *model.ExplanationLine) bool { return l.Parts != nil && l.Parts.Cells != nil }
+
+// printTable has the titles in the first line. A terminal is narrow, so it gets no column of which
+// nothing is known: "Not known" says that.
 func printTable(p *term.Printer, lines []model.ExplanationLine) {
-	table := term.NewTable(lines[0].Parts.Cells...)
+	known := make([]bool, len(lines[0].Parts.Cells))
 	for _, l := range lines[1:] {
+		for i, cell := range l.Parts.Cells {
+			known[i] = known[i] || cell != model.UnknownCell
+		}
+	}
+	table := term.NewTable()
+	for y, l := range lines {
 		style := term.Plain
-		if l.Parts.Down {
+		if y == 0 {
+			style = term.Faint
+		} else if l.Parts.Down {
 			style = term.Removed
 		}
-		table.Row(style.Each(l.Parts.Cells...)...)
+		var row []term.Span
+		for i, cell := range l.Parts.Cells {
+			if known[i] || !p.OnTerminal() {
+				row = append(row, style.Of(cell))
+			}
+		}
+		table.Row(row...)
 	}
 	p.Table(table)
 }
