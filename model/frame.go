@@ -441,6 +441,10 @@ type Frame struct {
 	Outcome     *PlanProgress // of that plan; nil before the operator has agreed
 	Notices     Notices
 
+	LeaderPreview *LeaderPlan    // see the command PreviewLeaders; nil until it is ready
+	Batches       *BatchProgress // of the last change of leaders; nil before the first
+	SavedOrder    *SavedOrder    // by the last balance or drain from this screen; nil if there was none
+
 	Settings   []SettingValue // of the controller, for the operator to change
 	Faults     []ArmedFault   // in the order in which they were armed
 	NoFaults   string         // why no faults may be injected; empty if they may

@@ -21,6 +21,10 @@ type Plan struct {
 	Notes     []string       // how something was decided
 	Warnings  []string       // consequences, and what is not known
 	Follow    string         // what kstate watches afterwards; empty if nothing
+
+	// Leaders has all that an election or a reorder changes; Writes or Request are then only its first step.
+	Leaders   *LeaderPlan
+	OrderFile string // has the earlier order of the replicas; empty if none is saved
 }
 
 // Risk says whether a plan can lose data.
@@ -107,7 +111,7 @@ func (Withdraw) command() {}
 // first.
 func IsPlanned(c Command) bool {
 	switch c.(type) {
-	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion, Reassign, RunElection, MoveController:
+	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion, Reassign, RunElection, MoveLeaders, MoveController:
 		return true
 	}
 	return false
