@@ -1,0 +1,304 @@
+package leaders
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// spreading collects the partitions whose leaders are chosen together.
+type spreading struct {
+	fixed      map[int32]int
+	partitions []model.TopicPartition
+	choices    []choice
+}
+
+func (s *spreading) keep(part *model.Partition) { s.fixed[part.Leader()]++ }
+
+func (s *spreading) add(tp model.TopicPartition, part *model.Partition, candidates []int32) {
+	s.partitions = append(s.partitions, tp)
+	s.choices = append(s.choices, choice{leader: part.Leader(), first: part.Assignment.Replicas[0], candidates: candidates})
+}
+
+// balance puts each chosen leader first, or the automatic balancer would take it away again.
+func (p *planner) balance() {
+	p.plan.What, p.plan.Outcome = "balance the leaders of "+p.useScope(), "the leaders are as even as the in-sync replicas allow"
+	s, behind := &spreading{fixed: map[int32]int{}}, map[int32]int{}
+	for tp, part := range p.partitions() {
+		why := p.unmovable(tp, part)
+		if why == "" && !p.View.IsLive(part.Assignment.Replicas[0]) { // it gets its leaders back when it returns
+			why = fmt.Sprintf("the first replica is on broker %d, which is down", part.Assignment.Replicas[0])
+		}
+		if why == "" {
+			why = p.obstacle(tp, part, part.Leader())
+		}
+		if why != "" {
+			p.skip(tp, why, false)
+			s.keep(part)
+			continue
+		}
+		s.add(tp, part, p.electable(tp, part))
+		for _, id := range model.Without(part.Assignment.Replicas, part.ISR()) {
+			behind[id]++
+		}
+	}
+	for i, leader := range choose(s.choices, s.fixed) {
+		part := p.View.Partition(s.partitions[i])
+		p.change(s.partitions[i], part, withFirst(part.Assignment.Replicas, leader), leader)
+	}
+	for _, id := range slices.Sorted(maps.Keys(behind)) {
+		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("broker %d is not in sync for %s, so it may get too few leaders: better wait until it is", id, model.Plural(behind[id], "partition")))
+	}
+}
+
+// drain also reorders where a drained broker is first and does not lead, or the automatic balancer would elect it.
+func (p *planner) drain() {
+	drained := p.drained()
+	if scope := p.useScope(); p.plan.Command.Scope.Subject.Kind != model.NoSubject {
+		p.plan.What += " of " + scope
+	}
+	p.plan.Outcome = "no leader can be moved off " + Brokers(drained)
+	isDrained := func(id int32) bool { return slices.Contains(drained, id) }
+	plan := func(tp model.TopicPartition, part *model.Partition, leader int32) {
+		others := model.Without(part.Assignment.Replicas, drained)
+		last := model.Without(part.Assignment.Replicas, others) // a failover takes the first replica in sync
+		if part.Assignment.Replicas[0] == leader {
+			p.change(tp, part, part.Assignment.Replicas, leader)
+		} else {
+			p.change(tp, part, slices.Concat(withFirst(others, leader), last), leader)
+		}
+	}
+	s := &spreading{fixed: map[int32]int{}}
+	for tp, part := range p.partitions() {
+		leads := isDrained(part.Leader())
+		if replicas := part.Assignment.Replicas; !leads && (len(replicas) == 0 || !isDrained(replicas[0])) {
+			s.keep(part)
+			continue
+		}
+		why := p.unmovable(tp, part)
+		var candidates []int32
+		if why == "" && leads {
+			if candidates = model.Without(p.electable(tp, part), drained); len(candidates) == 0 {
+				why = p.whyNoOther(tp, part, drained)
+			}
+		}
+		switch {
+		case why != "":
+			p.skip(tp, why, leads && !p.View.IsQueued(tp.Topic))
+			s.keep(part)
+		case leads:
+			s.add(tp, part, candidates)
+		default:
+			plan(tp, part, part.Leader())
+			s.keep(part)
+		}
+	}
+	for i, leader := range choose(s.choices, s.fixed) {
+		plan(s.partitions[i], p.View.Partition(s.partitions[i]), leader)
+	}
+	if len(p.plan.Skips) == 0 {
+		p.plan.Outcome = "no partition is led by " + Brokers(drained) + ", or would be after a preferred election"
+	}
+}
+
+// drained lists the brokers of the command, and names the plan.
+func (p *planner) drained() []int32 {
+	c := &p.plan.Command
+	ids := slices.Clone(c.Brokers)
+	for _, id := range ids {
+		if !p.View.IsLiveOrShuttingDown(id) && p.View.Hosts(id) == 0 {
+			p.refuse("there is no broker %d", id)
+		}
+	}
+	if c.Rack != "" {
+		inRack, err := InRack(p.View, c.Rack)
+		if err != nil {
+			p.refuse("%v", err)
+		}
+		ids = append(ids, inRack...)
+		if down := model.Without(p.View.Assigned(), slices.Concat(p.View.LiveOrShuttingDown(), ids)); len(down) > 0 {
+			p.plan.Warnings = append(p.plan.Warnings, "ZooKeeper does not show the rack of a broker that is down, so this leaves out "+Brokers(down))
+		}
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	if len(ids) == 0 {
+		p.refuse("no broker is named")
+	}
+	if p.plan.What = "drain " + Brokers(ids); len(c.Brokers) == 0 && c.Rack != "" {
+		p.plan.What = "drain rack " + c.Rack
+	}
+	return ids
+}
+
+// InRack lists the registered brokers of a rack. If there are none, the error names the racks that exist.
+func InRack(v *model.View, rack string) (ids []int32, err error) {
+	racks := map[string]bool{}
+	for _, b := range v.Brokers() {
+		if b.Rack == rack {
+			ids = append(ids, b.ID)
+		} else if b.Rack != "" {
+			racks[b.Rack] = true
+		}
+	}
+	switch {
+	case len(ids) > 0:
+		return ids, nil
+	case len(racks) == 0:
+		return nil, fmt.Errorf("there is no rack %s: no broker that is up has broker.rack", rack)
+	}
+	return nil, fmt.Errorf("no broker that is up is in rack %s; the racks are %s", rack, strings.Join(slices.Sorted(maps.Keys(racks)), ", "))
+}
+
+// Brokers names one broker or several, as in "brokers 1,2".
+func Brokers(ids []int32) string {
+	if len(ids) == 1 {
+		return "broker " + model.JoinIDs(ids)
+	}
+	return "brokers " + model.JoinIDs(ids)
+}
+
+// whyNoOther says why only a drained broker can lead a partition.
+func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, drained []int32) string {
+	var reasons []string
+	for _, id := range slices.Sorted(slices.Values(model.Without(part.Assignment.Replicas, drained))) {
+		reasons = append(reasons, p.obstacle(tp, part, id))
+	}
+	return cmp.Or(strings.Join(reasons, ", "), "no other broker has a replica")
+}
+
+// restore puts an order back even if its first replica can't lead yet: the automatic balancer elects it later.
+func (p *planner) restore() {
+	order := p.plan.Command.Order
+	if p.plan.What = "restore the order of the replicas"; order == nil {
+		p.refuse("no order has been saved here; kstate elect restore reads one from its file")
+		return
+	}
+	p.plan.What += " from before: " + order.What
+	p.plan.Command.Scope, p.plan.Command.Partitions = model.Scope{}, nil
+	p.useScope()
+	for i := range order.Partitions {
+		saved := &order.Partitions[i]
+		tp, part := saved.TopicPartition, p.View.Partition(saved.TopicPartition)
+		if why := cmp.Or(untouchable(p.View, tp), changedSince(p.View, saved)); why != "" {
+			p.skip(tp, why, false)
+			continue
+		}
+		first := saved.Replicas[0]
+		if slices.Equal(part.Assignment.Replicas, saved.Replicas) && part.Leader() == first {
+			continue
+		}
+		if why := p.unmovable(tp, part); why != "" {
+			p.skip(tp, why, true)
+			continue
+		}
+		why := p.obstacle(tp, part, first)
+		switch {
+		case why == "" || part.Leader() == first:
+			p.change(tp, part, saved.Replicas, first)
+		case p.plan.Command.Unfit[first] != "": // it counts as in sync, so the balancer would elect it
+			p.skip(tp, why, true)
+		default:
+			p.change(tp, part, saved.Replicas, part.Leader())
+			p.skip(tp, why, true)
+		}
+	}
+	if p.plan.Outcome = "every partition has its earlier order, and is led by its first replica"; len(p.plan.Skips) > 0 {
+		p.plan.Outcome = "all that can be restored now is restored"
+	}
+}
+
+// changedSince says what somebody else has done to a saved partition; empty if nothing.
+func changedSince(v *model.View, saved *model.SavedPartition) string {
+	part := v.Partition(saved.TopicPartition)
+	if part == nil || part.Assignment == nil {
+		return "deleted"
+	}
+	now, id := part.Assignment.Replicas, v.Topic(saved.Topic).ID
+	switch {
+	case !id.IsZero() && !saved.TopicID.IsZero() && id != saved.TopicID:
+		return "the topic was deleted and created again since"
+	case IsMoving(part):
+		return BeingMoved
+	case !SameReplicas(now, saved.Replicas):
+		return "moved to other brokers since"
+	case !slices.Equal(now, saved.Replicas) && !slices.ContainsFunc(saved.Reordered, func(order []int32) bool { return slices.Equal(order, now) }):
+		return "the order has changed since"
+	}
+	return ""
+}
+
+// SameReplicas tells whether two lists differ in their order at most.
+func SameReplicas(a, b []int32) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}
+
+// named refuses the plan if it can't do anything for the partitions that need it.
+func (p *planner) named() {
+	id := p.plan.Command.Leader
+	p.plan.What = fmt.Sprintf("make broker %d the leader of %s", id, p.useScope())
+	p.plan.Outcome = fmt.Sprintf("broker %d leads already, as the first replica", id)
+	hosted := false
+	for tp, part := range p.partitions() {
+		replicas := part.Assignment.Replicas
+		if !slices.Contains(replicas, id) {
+			p.skip(tp, fmt.Sprintf("broker %d has no replica", id), len(p.plan.Command.Partitions) > 0)
+			continue
+		}
+		if hosted = true; part.IsOnline() && part.Leader() == id && replicas[0] == id {
+			continue
+		}
+		why := untouchable(p.View, tp)
+		if why == "" && (replicas[0] != id || IsMoving(part) && part.IsOnline()) {
+			why = p.Unorderable(tp)
+		}
+		if why == "" {
+			why = p.elect(tp, part, id)
+		}
+		if why != "" {
+			p.skip(tp, why, true)
+		}
+	}
+	if unmet := p.plan.Unmet(); !hosted {
+		p.refuse("broker %d has no replica there; kstate reassign gives it one, which copies data", id)
+	} else if unmet != nil && len(p.plan.Changes) == 0 {
+		p.refuse("%s", unmet)
+	}
+}
+
+// elect plans the election of a replica, or says why there can be none. Kafka holds an unclean election only if
+// the leader is gone, and then prefers a replica in sync to the first one.
+// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+func (p *planner) elect(tp model.TopicPartition, part *model.Partition, id int32) (why string) {
+	c, order := p.candidate(tp, part, id), withFirst(part.Assignment.Replicas, id)
+	inSync := c.InISR
+	c.InISR = true
+	if why := cmp.Or(c.Obstacle(), p.plan.Command.Unfit[id]); why != "" {
+		return why
+	}
+	if inSync {
+		p.change(tp, part, order, id)
+		return ""
+	}
+	for _, other := range append([]int32{part.Leader()}, part.ISR()...) {
+		if p.View.IsReplicaOnline(other, tp, false) {
+			return fmt.Sprintf("broker %d is not in sync, and Kafka elects no such replica while broker %d is up and in sync", id, other)
+		}
+	}
+	if !p.plan.Command.Unclean {
+		return fmt.Sprintf("broker %d is not in sync, so it needs an unclean election", id)
+	}
+	change := model.LeaderChange{TopicPartition: tp, From: part.Assignment.Replicas, To: order, OldLeader: part.Leader(), Leader: id,
+		Election: model.OfflineUncleanStrategy, Unclean: true}
+	if p.Asked != nil {
+		if furthest, known := p.Asked.Furthest(tp, id); known {
+			change.Loss = furthest.String()
+		}
+	}
+	p.plan.Changes = append(p.plan.Changes, change)
+	return ""
+}
