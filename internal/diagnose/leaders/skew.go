@@ -1,0 +1,83 @@
+package leaders
+
+import (
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// Skew is how unevenly the preferred replicas are spread over the brokers that are up.
+type Skew struct {
+	// Brokers has for how many partitions each is the preferred replica: now, and in the most even order.
+	Brokers []model.BrokerLeaders
+	// Reordering tells that they are uneven, and that another order of the same replicas helps.
+	Reordering bool
+	// Placement tells that they are uneven, and stay so in any order.
+	Placement bool
+}
+
+// uneven tells whether a broker is too far from its share to leave it at that. A difference of one or two
+// comes from small topics alone.
+func uneven(has, share int) bool {
+	const minDifference, tolerance = 3, 0.2
+	difference := max(has-share, share-has)
+	return difference >= minDifference && float64(difference) > tolerance*float64(share)
+}
+
+// SkewOf judges the order of the replicas alone, whichever are in sync now. A broker that is down keeps its
+// place, because it will return.
+func SkewOf(v *model.View) (s Skew) {
+	preferred, total := map[int32]int{}, 0
+	for _, id := range v.Live() {
+		preferred[id] = 0
+	}
+	eachPreferred(v, func(part *model.Partition) {
+		preferred[part.Assignment.Replicas[0]]++
+		total++
+	})
+	spreadOut := func(counts map[int32]int) bool {
+		return !slices.ContainsFunc(v.Live(), func(id int32) bool { return uneven(counts[id], (total+len(preferred)/2)/len(preferred)) })
+	}
+	best := preferred
+	if !spreadOut(preferred) {
+		best = mostEvenOrder(v)
+	}
+	for _, id := range slices.Sorted(maps.Keys(preferred)) {
+		s.Brokers = append(s.Brokers, model.BrokerLeaders{Broker: id, Before: preferred[id], After: best[id]})
+		s.Reordering = s.Reordering || uneven(preferred[id], best[id])
+	}
+	s.Placement = !spreadOut(best)
+	return s
+}
+
+// eachPreferred visits the partitions whose preferred replica is up.
+func eachPreferred(v *model.View, visit func(*model.Partition)) {
+	for t := range v.Topics() {
+		if v.IsQueued(t.Name) {
+			continue
+		}
+		for _, part := range t.Partitions() {
+			if replicas := part.Assignment.Replicas; len(replicas) > 0 && v.IsLive(replicas[0]) {
+				visit(part)
+			}
+		}
+	}
+}
+
+func mostEvenOrder(v *model.View) map[int32]int {
+	var choices []choice
+	eachPreferred(v, func(part *model.Partition) {
+		first := part.Assignment.Replicas[0]
+		candidates := []int32{first}
+		if !IsMoving(part) && len(part.SyncReplicas()) == len(part.Assignment.Replicas) {
+			candidates = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(part.Assignment.Replicas))), func(id int32) bool { return !v.IsLive(id) })
+		}
+		choices = append(choices, choice{leader: first, first: first, candidates: candidates})
+	})
+	counts := map[int32]int{}
+	for _, id := range choose(choices, nil) {
+		counts[id]++
+	}
+	return counts
+}
