@@ -1,0 +1,289 @@
+package leaders
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Pace is how fast a Rollout goes.
+type Pace struct {
+	BatchSize int           // 0 for ElectionBatch or ReorderBatch
+	Pause     time.Duration // between two batches
+}
+
+// The defaults. The controller handles nothing else during a batch. It elects a batch in a few round trips to
+// ZooKeeper, and needs several for each partition that it reorders.
+const (
+	ElectionBatch = 1000
+	ReorderBatch  = 200
+	DefaultPause  = 500 * time.Millisecond
+)
+
+// maxBatchBytes keeps each transaction well below ZooKeeper's limit of 1 MB (jute.maxbuffer).
+const maxBatchBytes = 800_000
+
+// Batches cuts changes into batches. They are smaller than size if ZooKeeper's limit demands that.
+func Batches(changes []model.LeaderChange, size int) (batches [][]model.LeaderChange) {
+	if size == 0 {
+		if size = ElectionBatch; Reorders(changes) {
+			size = ReorderBatch
+		}
+	}
+	for len(changes) > 0 {
+		n, bytes := 0, 0
+		for ; n < min(size, len(changes)) && bytes < maxBatchBytes; n++ {
+			c := &changes[n]
+			const entry, id, versionCheck = 50, 11, 400 // the most bytes of each; a check has a path with a chroot
+			if bytes += entry + len(c.Topic) + id*len(c.To); n == 0 || changes[n-1].Topic != c.Topic {
+				bytes += versionCheck + len(c.Topic)
+			}
+		}
+		batches, changes = append(batches, changes[:n:n]), changes[n:]
+	}
+	return batches
+}
+
+// OfElection is an election without a reorder, as it was previewed. It may be one that will fail.
+func OfElection(v *model.View, s model.Strategy, r *model.PreviewResult) model.LeaderChange {
+	replicas := v.Assignment(r.TopicPartition).Replicas
+	c := model.LeaderChange{TopicPartition: r.TopicPartition, From: replicas, To: replicas, OldLeader: r.OldLeader, Leader: r.OldLeader, Election: s}
+	if r.Error == model.ErrNone {
+		c.Leader, c.Unclean = r.Verdict.Leader, r.Verdict.Unclean
+	}
+	return c
+}
+
+// Reorders tells whether any of the changes does.
+func Reorders(changes []model.LeaderChange) bool {
+	return slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Reorders() })
+}
+
+// Rollout keeps track of changes that are made in batches. For each batch, its user requests what ToReorder
+// returns, then the elections that ToElect returns, and calls EndBatch. Each gets the cluster as it is once the
+// controller has handled the request before. A partition that somebody else has changed since the plan is dropped.
+type Rollout struct {
+	what    string
+	batches [][]model.LeaderChange
+	next    int
+	total   int
+	over    int // partitions of the batches before next
+	done    int // those of them that are as planned
+
+	dropped map[model.TopicPartition]string // of the batch under way
+	missed  []Miss
+}
+
+// Miss is a partition that is not as planned after its batch.
+type Miss struct {
+	model.TopicPartition
+	Why string
+}
+
+// NewRollout begins before the first batch.
+func NewRollout(what string, batches [][]model.LeaderChange) *Rollout {
+	r := &Rollout{what: what, batches: batches, dropped: map[model.TopicPartition]string{}}
+	for _, batch := range batches {
+		r.total += len(batch)
+	}
+	return r
+}
+
+// Batch is the one under way, or nil after the last.
+func (r *Rollout) Batch() []model.LeaderChange {
+	if r.next == len(r.batches) {
+		return nil
+	}
+	return r.batches[r.next]
+}
+
+// Dropped says why a partition of the batch under way is left out; empty if it is not.
+func (r *Rollout) Dropped(tp model.TopicPartition) string { return r.dropped[tp] }
+
+// Drop leaves a partition out of the rest of its batch.
+func (r *Rollout) Drop(tp model.TopicPartition, why string) {
+	r.dropped[tp] = cmp.Or(r.dropped[tp], why)
+}
+
+func changedTo(replicas []int32) string {
+	return "its replicas have changed since the plan, to " + model.JoinIDs(replicas)
+}
+
+// ToReorder lists the partitions of the batch that need their new order, and still have the old one.
+func (r *Rollout) ToReorder(c Cluster) (list []model.PartitionReassignment) {
+	for _, change := range r.Batch() {
+		tp := change.TopicPartition
+		now := c.View.Assignment(tp).Replicas
+		if !change.Reorders() || slices.Equal(now, change.To) {
+			continue
+		}
+		why := c.Unorderable(tp)
+		if why == "" && !slices.Equal(now, change.From) {
+			why = changedTo(now)
+		}
+		if why == "" && change.Election != 0 { // or it would be first without leading
+			candidate := c.candidate(tp, c.View.Partition(tp), change.Leader)
+			candidate.InISR = candidate.InISR || change.Unclean
+			why = candidate.Obstacle()
+		}
+		if why != "" {
+			r.Drop(tp, why)
+			continue
+		}
+		list = append(list, model.PartitionReassignment{TopicPartition: tp, Replicas: change.To})
+	}
+	return list
+}
+
+// ReorderRequest asks the controller for these orders.
+func ReorderRequest(list []model.PartitionReassignment) *model.AlterPartitionReassignments {
+	r := &model.AlterPartitionReassignments{}
+	for i := range list {
+		r.Partitions = append(r.Partitions, model.ReassignmentTarget{TopicPartition: list[i].TopicPartition, Target: list[i].Replicas})
+	}
+	return r
+}
+
+// Elections are the strategies of changes, in the order in which they are requested.
+var Elections = []model.Strategy{model.PreferredStrategy, model.OfflineUncleanStrategy}
+
+// ToElect lists the partitions of the batch that need an election of this kind. An unclean one must still choose
+// the leader that the operator has agreed to.
+func (r *Rollout) ToElect(v *model.View, s model.Strategy) (list []model.TopicPartition) {
+	for _, change := range r.Batch() {
+		tp := change.TopicPartition
+		if change.Election != s || r.dropped[tp] != "" {
+			continue
+		}
+		if why := unlike(v, &change); why != "" {
+			r.Drop(tp, why)
+			continue
+		}
+		needed, _ := state.ToElect(v, s, []model.TopicPartition{tp})
+		if len(needed) == 0 {
+			continue
+		}
+		if now := &needed[0].Verdict; now.Unclean && (now.Leader != change.Leader || !change.Unclean) {
+			r.Drop(tp, fmt.Sprintf("an unclean election would now choose broker %d, which was not in the plan", now.Leader))
+			continue
+		}
+		list = append(list, tp)
+	}
+	return list
+}
+
+// unlike says why a partition does not have the order of its change; empty if it does.
+func unlike(v *model.View, c *model.LeaderChange) string {
+	switch why, now := untouchable(v, c.TopicPartition), v.Assignment(c.TopicPartition).Replicas; {
+	case why != "" || slices.Equal(now, c.To):
+		return why
+	case slices.Equal(now, c.From):
+		return "the controller has not changed the order; its log says why"
+	default:
+		return changedTo(now)
+	}
+}
+
+// Missed says why a partition is not as its change has planned; empty if it is.
+func Missed(v *model.View, c *model.LeaderChange) string {
+	if why := unlike(v, c); why != "" || c.Election == 0 {
+		return why
+	}
+	never := func(string) (bool, error) { return false, nil } // neither strategy asks
+	switch r := engine.Preview(v, model.NoIBP, c.Election, []model.TopicPartition{c.TopicPartition}, never)[0]; {
+	case r.Error == model.ErrNone:
+		return "ZooKeeper does not show the reason, see the controller's log"
+	case r.Error != model.ErrElectionNotNeeded:
+		return r.Why
+	case c.Unclean && r.OldLeader != c.Leader:
+		return fmt.Sprintf("broker %d has become its leader", r.OldLeader)
+	}
+	return ""
+}
+
+// EndBatch counts what has become of the batch, and goes on to the next.
+func (r *Rollout) EndBatch(v *model.View) {
+	for _, change := range r.Batch() {
+		if why := cmp.Or(r.dropped[change.TopicPartition], Missed(v, &change)); why != "" {
+			r.missed = append(r.missed, Miss{change.TopicPartition, why})
+		} else {
+			r.done++
+		}
+		r.over++
+	}
+	r.next++
+	clear(r.dropped)
+}
+
+// Misses are those of the batches that are over.
+func (r *Rollout) Misses() []Miss { return r.missed }
+
+// Done is how many partitions are as planned.
+func (r *Rollout) Done() int { return r.done }
+
+// Progress is how far it is.
+func (r *Rollout) Progress() *model.BatchProgress {
+	return &model.BatchProgress{What: r.what, Done: r.over, Total: r.total, Batch: r.next, Of: len(r.batches)}
+}
+
+// Text says what is done, and names the first miss.
+func (r *Rollout) Text() string {
+	verb := "elected"
+	if slices.ContainsFunc(r.batches, Reorders) {
+		verb = "changed as planned"
+	}
+	text := fmt.Sprintf("%d of %s %s", r.done, model.Plural(r.total, "partition"), verb)
+	if len(r.missed) > 0 {
+		text += fmt.Sprintf("; not %s: %s", r.missed[0].TopicPartition, r.missed[0].Why)
+	}
+	return text
+}
+
+// Stopped says what is done, and why the rest is not.
+func (r *Rollout) Stopped(why string) string {
+	return fmt.Sprintf("%s; after %d of %d batches, %s. Run it again to go on", why, r.next, len(r.batches), r.Text())
+}
+
+// Worse says what has got worse between two moments of a cluster; empty if nothing has. It compares the
+// partitions that both have.
+func Worse(before, now *model.View) string {
+	for _, b := range before.Brokers() {
+		switch is := now.Broker(b.ID); {
+		case is == nil:
+			return fmt.Sprintf("broker %d has gone down", b.ID)
+		case is.Epoch != b.Epoch:
+			return fmt.Sprintf("broker %d has restarted", b.ID)
+		case before.IsLive(b.ID) && !now.IsLive(b.ID):
+			return fmt.Sprintf("broker %d is shutting down", b.ID)
+		}
+	}
+	if now.Epoch != before.Epoch {
+		return "the controller has changed"
+	}
+	for t := range now.Topics() {
+		if now.IsQueued(t.Name) {
+			continue
+		}
+		for n, is := range t.Partitions() {
+			tp := model.TP(t.Name, n)
+			was := before.Partition(tp)
+			if was == nil || !was.IsOnline() || is.Leadership == nil {
+				continue
+			}
+			if !is.IsOnline() {
+				return tp.String() + " has gone offline"
+			}
+			for _, id := range model.Without(was.ISR(), is.ISR()) {
+				if slices.Contains(is.Assignment.Replicas, id) && before.IsLive(id) {
+					return fmt.Sprintf("broker %d has fallen out of sync for %s", id, tp)
+				}
+			}
+		}
+	}
+	return ""
+}
