@@ -1,0 +1,172 @@
+package order
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+	"unicode/utf16"
+
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+const (
+	kind   = "replica-order"
+	format = 1
+)
+
+// File is a saved order, and where it belongs.
+type File struct {
+	Path      string
+	ClusterID string
+	SavedAt   time.Time
+	Finished  bool              // the change has come to its end
+	Order     *model.SavedOrder // nil until it is saved
+}
+
+type headJSON struct {
+	Kind      string    `json:"kind"`
+	Format    int       `json:"format"`
+	ClusterID string    `json:"cluster_id"`
+	What      string    `json:"what"`
+	SavedAt   time.Time `json:"saved_at"`
+	Finished  bool      `json:"finished"`
+}
+
+type partitionJSON struct {
+	Topic     string     `json:"topic"`
+	Partition *int32     `json:"partition"`
+	TopicID   model.Uuid `json:"topic_id,omitzero"`
+	Replicas  []int32    `json:"replicas"`
+	Reordered [][]int32  `json:"reordered"`
+}
+
+// encode writes a partition on each line, so that people can search and edit the file.
+func (f *File) encode() ([]byte, error) {
+	head, err := json.Marshal(headJSON{kind, format, f.ClusterID, f.Order.What, f.SavedAt.UTC().Truncate(time.Second), f.Finished})
+	if err != nil {
+		return nil, err
+	}
+	out := append(bytes.TrimSuffix(head, []byte("}")), `,"partitions":[`...)
+	for i, p := range f.Order.Partitions {
+		line, err := json.Marshal(partitionJSON{p.Topic, &p.Partition, p.TopicID, p.Replicas, p.Reordered})
+		if err != nil {
+			return nil, err
+		}
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = append(append(out, '\n'), line...)
+	}
+	return append(out, "\n]}\n"...), nil
+}
+
+// Open reads a file. Its errors name it.
+func Open(path string) (*File, error) {
+	in, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	return Read(in, path)
+}
+
+// Read is Open for a file that is open already.
+func Read(r io.Reader, path string) (*File, error) {
+	data, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	f, err := decode(asUTF8(data))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	f.Path, f.Order.File = path, path
+	return f, nil
+}
+
+// asUTF8 undoes what editors and PowerShell do to a file. They say so with a byte order mark.
+func asUTF8(data []byte) []byte {
+	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
+		if len(data) < 2 || order.Uint16(data) != 0xfeff {
+			continue
+		}
+		var units []uint16
+		for i := 2; i+1 < len(data); i += 2 {
+			units = append(units, order.Uint16(data[i:]))
+		}
+		return []byte(string(utf16.Decode(units)))
+	}
+	return bytes.TrimPrefix(data, []byte("\ufeff"))
+}
+
+func decode(data []byte) (*File, error) {
+	const other = "it is not a file that kstate elect balance or drain has saved"
+	if len(bytes.TrimSpace(data)) == 0 {
+		return nil, errors.New("it is empty")
+	}
+	var version struct { // a later format may have other types for the rest
+		Kind   string
+		Format int
+	}
+	err := json.Unmarshal(data, &version)
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return nil, fmt.Errorf("line %d is not valid JSON: %v", lineAt(data, syntax.Offset), err)
+	}
+	switch {
+	case version.Kind != kind:
+		return nil, fmt.Errorf(`%s: "kind" is not %q`, other, kind)
+	case version.Format > format:
+		return nil, fmt.Errorf("it has format %d, which a newer kstate has written; this one reads format %d", version.Format, format)
+	case version.Format != format:
+		return nil, fmt.Errorf(`"format" must be the number %d`, format)
+	}
+	var whole struct {
+		headJSON
+		Partitions []partitionJSON `json:"partitions"`
+	}
+	err = json.Unmarshal(data, &whole)
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return nil, fmt.Errorf("line %d: %s cannot be a JSON %s", lineAt(data, wrong.Offset), wrong.Field, wrong.Value)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if whole.Partitions == nil {
+		return nil, errors.New(`"partitions" is missing`)
+	}
+	list, err := savedPartitions(whole.Partitions)
+	return &File{ClusterID: whole.ClusterID, SavedAt: whole.SavedAt, Finished: whole.Finished, Order: &model.SavedOrder{What: whole.What, Partitions: list}}, err
+}
+
+func lineAt(data []byte, offset int64) int {
+	return 1 + bytes.Count(data[:max(0, min(int(offset), len(data))-1)], []byte("\n"))
+}
+
+func savedPartitions(entries []partitionJSON) (list []model.SavedPartition, err error) {
+	seen := map[model.TopicPartition]bool{}
+	for i, e := range entries {
+		if e.Topic == "" || e.Partition == nil {
+			return nil, fmt.Errorf("entry %d has no topic or no partition", i+1)
+		}
+		tp := model.TP(e.Topic, *e.Partition)
+		switch {
+		case seen[tp]:
+			return nil, fmt.Errorf("%s is in it twice", tp)
+		case len(e.Replicas) == 0 || model.Repeats(e.Replicas):
+			return nil, fmt.Errorf(`%s: "replicas" is empty, or has the same broker twice`, tp)
+		case len(e.Reordered) == 0 || slices.ContainsFunc(e.Reordered, func(l []int32) bool { return !leaders.SameReplicas(l, e.Replicas) }):
+			return nil, fmt.Errorf(`%s: "reordered" must list other orders of the brokers in "replicas"`, tp)
+		}
+		seen[tp] = true
+		list = append(list, model.SavedPartition{TopicPartition: tp, TopicID: e.TopicID, Replicas: e.Replicas, Reordered: e.Reordered})
+	}
+	slices.SortFunc(list, func(a, b model.SavedPartition) int { return a.Compare(b.TopicPartition) })
+	return list, nil
+}

@@ -1,0 +1,87 @@
+package order
+
+import (
+	"encoding/binary"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+func sample(t *testing.T) string {
+	t.Helper()
+	data, err := os.ReadFile("testdata/format-1.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func TestAFileIsReadHoweverItWasSaved(t *testing.T) {
+	text := sample(t)
+	utf16 := func(order binary.AppendByteOrder) string {
+		var out []byte
+		for _, r := range "\ufeff" + text {
+			out = order.AppendUint16(out, uint16(r))
+		}
+		return string(out)
+	}
+	for _, saved := range []string{text, "\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n"), utf16(binary.LittleEndian), utf16(binary.BigEndian)} {
+		f, err := Read(strings.NewReader(saved), "f")
+		if err != nil {
+			t.Fatalf("%.20q: %v", saved, err)
+		}
+		if again, err := f.encode(); string(again) != text {
+			t.Errorf("%.20q is read as %s, %v", saved, again, err)
+		}
+	}
+}
+
+func TestABadFileIsRefusedWithTheCause(t *testing.T) {
+	text := sample(t)
+	with := func(old, new string) string { return strings.Replace(text, old, new, 1) }
+	for want, saved := range map[string]string{
+		"it is empty":                     " \n",
+		"line 2 is not valid JSON":        text[:200],
+		"line 5 is not valid JSON":        text + "x",
+		"not a file that kstate elect":    `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}`,
+		"a newer kstate":                  with(`"format":1`, `"format":2`),
+		`"partitions" is missing`:         with(`"partitions"`, `"p"`),
+		"line 3: partitions.partition":    with(`"partition":4`, `"partition":"4"`),
+		"entry 1 has no topic or no part": with(`"partition":0,`, ""),
+		"clicks-0 is in it twice":         with(`"views","partition":4`, `"clicks","partition":0`),
+		"the same broker twice":           with("[1,2,3]", "[1,1,3]"),
+		"must list other orders":          with("[1,2,3]", "[1,2]"),
+	} {
+		if _, err := Read(strings.NewReader(saved), "f"); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+}
+
+func TestOnlyTheFileOfAnInterruptedRunIsWrittenAgain(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	const what = "drain broker 1"
+	for _, path := range []string{"", filepath.Join(t.TempDir(), "order.json")} {
+		first, _ := For(path, "a", what)
+		rival, _ := For(first.Path, "a", what)
+		if err := first.Save(model.SavedOrder{What: what}); err != nil {
+			t.Fatal(err)
+		}
+		if rival.Save(model.SavedOrder{What: what}) == nil {
+			t.Error("a file that has appeared meanwhile is overwritten")
+		}
+		continues := func(cluster, what string) bool {
+			f, err := For(path, cluster, what)
+			return err == nil && f.Path == first.Path
+		}
+		if !continues("a", what) || continues("b", what) || continues("a", "drain broker 10") {
+			t.Errorf("%s: the wrong run goes on with the file", first.Path)
+		}
+		if err := first.Finish(); err != nil || continues("a", what) {
+			t.Errorf("%s is finished (%v), and would be written again", first.Path, err)
+		}
+	}
+}
