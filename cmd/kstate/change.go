@@ -48,7 +48,8 @@ type changeReport struct {
 	Written   bool                     `json:"written"`
 	Outcome   *outcomeJSON             `json:"outcome"`
 	Elections map[string]*electionJSON `json:"elections,omitempty"`
-	Error     string                   `json:"error,omitempty"`
+	leadersReport
+	Error string `json:"error,omitempty"`
 }
 
 type planJSON struct {
@@ -150,6 +151,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 	} else if err := connectAdmin(inv, a, s); err != nil {
 		return err
 	}
+	a.Planner.Pace = paceOf(inv)
 	if inv.has("bootstrap-server") {
 		if a.Brokers, err = openBrokers(inv); err != nil {
 			return err
@@ -194,13 +196,14 @@ func (c *change) run(ch *admin.Operation) error {
 				c.say(term.Strong.Of("written"))
 			}
 		},
-		Tell: func(o admin.Progress) {
-			c.say(term.Faint.Of(time.Now().Format("15:04:05 ")), progressStyle(&o).Of(o.State+": "), term.Plain.Of(o.Text))
-		}}
+		Tell: c.tell}
 	if c.inv.has("yes") {
 		opt.Ask = nil
 	}
 	end, err := ch.Run(opt)
+	if p := ch.Plan(); p.OrderFile != "" && (c.report.Written || p.Nothing != "") {
+		defer c.sayHowToRestore(p.OrderFile)
+	}
 	if end == nil {
 		return err
 	}
@@ -208,7 +211,7 @@ func (c *change) run(ch *admin.Operation) error {
 	for _, r := range end.Denied {
 		c.say(term.Bad.Sprintf("%s  %s: ", r.TopicPartition, r.Error), term.Plain.Of(r.Message))
 	}
-	c.noteElections(end.Leads)
+	c.noteLeaders(end)
 	if err != nil && (end.Result == admin.Partly || end.Blocked) {
 		return &exitCode{exitFound, err}
 	}
@@ -218,7 +221,9 @@ func (c *change) run(ch *admin.Operation) error {
 // show prints the plan.
 func (c *change) show(p *model.Plan) error {
 	c.report.Plan, c.report.DryRun = planAsJSON(p), c.inv.has("dry-run")
-	c.risk = p.Risk
+	if c.risk = p.Risk; c.inv.has("json") {
+		c.report.leadersReport = leadersAsJSON(p)
+	}
 	out := c.human()
 	if out == nil {
 		return nil
@@ -280,24 +285,4 @@ func (c *change) ask(word string) (string, error) {
 		return "", errors.New("not confirmed: nothing was written")
 	}
 	return typed, nil
-}
-
-func (c *change) noteElections(list []admin.ElectionOutcome) {
-	for i := range list {
-		o := &list[i]
-		if c.report.Elections == nil {
-			c.report.Elections = map[string]*electionJSON{}
-		}
-		j := &electionJSON{ISR: o.ISR, Why: o.Why, Verified: o.Verified}
-		if o.Leader != model.NoLeader {
-			j.Leader = &o.Leader
-		}
-		if o.Error != "" {
-			j.Error = &o.Error
-		}
-		c.report.Elections[o.TopicPartition.String()] = j
-	}
-	if len(list) > 0 && !c.inv.has("json") {
-		printElected(term.NewPrinter(c.inv.console.out), list)
-	}
 }

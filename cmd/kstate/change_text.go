@@ -21,7 +21,7 @@ var riskStyles = [...]term.Style{model.Untested: term.Warn, model.NoDataLoss: te
 
 func writePlan(w io.Writer, plan *model.Plan) error {
 	p := term.NewPrinter(w)
-	for _, l := range plan.Text(0) {
+	for _, l := range plan.Text(payloadLimit(plan)) {
 		style := planStyles[l.Kind]
 		switch {
 		case l.Kind == model.PlanHeading && p.OnTerminal():

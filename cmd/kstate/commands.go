@@ -28,7 +28,8 @@ func commands() *cobra.Command {
 		{"Look at the past", []*cobra.Command{replayCommand(), historyCommand(), bundleCommand()}},
 		{"Change a cluster", []*cobra.Command{
 			adminCommand(), controlCommand(), reassignCommand(),
-			newGroup("elect", "Elect leaders, or preview an election", electPreviewCommand(), electRunCommand()),
+			newGroup("elect", "Elect, balance and drain leaders",
+				electPreviewCommand(), electRunCommand(), electBalanceCommand(), electDrainCommand(), electRestoreCommand()),
 			newGroup("controller", "Make another broker the controller", controllerMoveCommand()),
 		}},
 		{"Leave ZooKeeper", []*cobra.Command{

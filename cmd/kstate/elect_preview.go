@@ -38,7 +38,7 @@ Exit codes: 0 every partition gets a new leader; 2 some do not, need no election
 // names everything that is missing at once.
 func electionFlags(inv *invocation) (model.Strategy, error) {
 	var missing []string
-	if !inv.has("strategy") {
+	if !inv.has("strategy") && !inv.has("leader") {
 		missing = append(missing, "which strategy? Give --strategy")
 	}
 	if !inv.has("all") && !inv.has("topic") {
@@ -54,6 +54,8 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 		return 0, inv.misuse("which partitions? Give only one of --all and --topic")
 	case inv.has("partition") && !inv.has("topic"):
 		return 0, inv.misuse("--partition needs --topic")
+	case !inv.has("strategy"): // the named leader is elected even if it is not in sync
+		return model.OfflineUncleanStrategy, nil
 	}
 	strategy, err := model.ParseStrategy(inv.text("strategy"))
 	if err != nil {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"kstate/model"
 )
 
 // flags is a list of flags. The functions below return lists, so that one flag and a group
@@ -123,3 +125,23 @@ func completed(f flags, complete cobra.CompletionFunc) flags {
 }
 
 func jsonFlag() flags { return toggle("json", "write JSON") }
+
+// brokerList is a flag for brokers with commas between them. invocation.brokers reads it.
+func brokerList(name, usage string) flags {
+	return newFlag(name, usage, value{kind: "BROKER[,...]", complete: brokerNames, check: func(text string) error {
+		if ids, err := model.ParseIDs(text, ","); err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
+			return fmt.Errorf("%s: must be a number from 0 up, or several with commas between them", text)
+		}
+		return nil
+	}})
+}
+
+// brokers are the values of a brokerList, sorted and each once.
+func (inv *invocation) brokers(name string) (ids []int32) {
+	for _, text := range inv.given[name] {
+		some, _ := model.ParseIDs(text, ",") // the flag has already checked its value
+		ids = append(ids, some...)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}

@@ -14,7 +14,7 @@ func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "reassign",
 		Short: "Move partitions to other brokers, or list and cancel moves",
-		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a move that is running.
+		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a move that is running. If all that changes is the order of replicas, it goes in batches, as elections do.
 
 --list and --verify only read; if they ask the brokers, they say how much is copied and how long the rest takes. --verify ends with exit code 2 if some partitions are not where they should be.` + changeDetail,
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
@@ -28,7 +28,7 @@ func reassignCommand() *cobra.Command {
 		toggle("cancel", "cancel the running moves of these partitions; needs --bootstrap-server"),
 		toggle("list", "list the running moves"),
 		toggle("verify", "show how far the moves of these partitions are"),
-		requestFlags(), changeFlags())
+		paceFlags(), requestFlags(), changeFlags())
 }
 
 func reassign(inv *invocation) error {

@@ -1,15 +1,18 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -26,6 +29,9 @@ type Administrator struct {
 	Probe    *probe.Prober   // nil if the brokers are not asked for a plan
 	ProbeOff func() bool     // tells that the operator has switched that off; may be nil
 	Saved    *state.Snapshot // what the Planner reads if Conn is nil
+
+	running atomic.Pointer[background]       // the last batches of the screen
+	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one
 }
 
 // Connect connects to the cluster that is to be changed. With dryRun, it can only be read.
@@ -36,12 +42,15 @@ func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (e
 	if a.Conn, err = source.Connect(a.Ctx, opt); err != nil {
 		return err
 	}
-	a.Planner = &Planner{Source: a.Conn, Name: a.Conn.Address().String(), Settings: s}
+	a.Planner = &Planner{Source: a.Conn, Name: a.Conn.Address().String(), Settings: s, Pace: leaders.Pace{Pause: leaders.DefaultPause}}
 	return nil
 }
 
-// Close closes the connections and the audit log.
+// Close closes the connections and the audit log, after the batch under way.
 func (a *Administrator) Close() {
+	if a.StopBatches() {
+		<-a.running.Load().over
+	}
 	if a.Conn != nil {
 		a.Conn.Close()
 	}
@@ -55,6 +64,17 @@ func (a *Administrator) Close() {
 
 // Plan makes a plan for a command of the dashboard, without changing anything yet.
 func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
+	ch, err := a.plan(c)
+	if err != nil {
+		return nil, err
+	}
+	if b := a.running.Load(); ch.plan.batches != nil && b != nil && !b.isOver() {
+		ch.plan.Check("no other change of leaders is under way", false, "another change of leaders is under way: wait for it, or stop it")
+	}
+	return ch, nil
+}
+
+func (a *Administrator) plan(c model.Command) (*Operation, error) {
 	if err := a.AskBrokers(); err != nil {
 		return nil, err
 	}
@@ -73,6 +93,9 @@ func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 		return a.planReassignment(c)
 	case model.RunElection:
 		return a.planElection(c)
+	case model.MoveLeaders:
+		c.Order = cmp.Or(c.Order, a.SavedOrder())
+		return a.MoveLeaders(c, "")
 	}
 	return nil, fmt.Errorf("only the controller itself can do that (%T)", c)
 }
@@ -117,22 +140,8 @@ func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
 		}
 		return a.Planned(a.Planner.ElectOnBroker(s.Broker))
 	}
-	if c.Strategy == model.PreferredStrategy {
-		return a.Planned(a.Planner.Elect(topic, partitions))
+	if c.Strategy == model.PreferredStrategy { // every release takes the znode
+		return a.Planned(a.Planner.Elect(c.Strategy, topic, partitions, ""))
 	}
-	ch, err := a.AskElection(model.UncleanElection, topic, partitions)
-	if err != nil {
-		return nil, err
-	}
-	ask := ch.ask
-	ch.ask = func(ctx context.Context) (string, error) {
-		text, err := ask(ctx)
-		if err == nil {
-			if end := ch.answer(); end.Result != Done {
-				return "", errors.New(end.Text)
-			}
-		}
-		return text, err
-	}
-	return ch, nil
+	return a.Elect(c.Strategy, topic, partitions)
 }

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -75,14 +76,20 @@ func (d *draft) warnOfBrokers() {
 	}
 }
 
+// noteWhoLeads says how much is known of new leaders.
+func (d *draft) noteWhoLeads() {
+	if d.p.asked != nil {
+		d.note("a broker that has lost the controller shows that only after the next change, which may be this one; kstate checks the new leaders afterwards")
+	} else if d.p.unasked == "" {
+		d.note("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
+	}
+}
+
 // withoutUnfitLeaders leaves out the elections of brokers that would not lead. If nothing is left, the plan is refused.
 func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) []model.PreviewResult {
 	const what = "the new leaders answer, and hear from the controller"
-	if len(needed) > 0 && d.p.asked == nil && d.p.unasked == "" {
-		d.note("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
-	}
-	if len(needed) > 0 && d.p.asked != nil {
-		d.note("a broker that has lost the controller shows that only after the next change, which may be this one; kstate checks the new leaders afterwards")
+	if len(needed) > 0 {
+		d.noteWhoLeads()
 	}
 	byBroker := map[int32][]model.TopicPartition{}
 	needed = slices.DeleteFunc(needed, func(r model.PreviewResult) bool {
@@ -129,10 +136,10 @@ func (d *draft) warnOfOldLogs(topic string) {
 	}
 }
 
-// verifyLeaders asks the leaders of an election whether they lead, and corrects its outcome.
-func (a *Administrator) verifyLeaders(end *Progress) {
+// verifyLeaders asks the leaders of an election whether they lead, and corrects its outcomes. earlier has their addresses.
+func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome) {
 	leaders := map[model.TopicPartition]int32{}
-	for _, o := range end.Leads {
+	for _, o := range outcomes {
 		if o.Error == "" && o.Leader != model.NoLeader {
 			leaders[o.TopicPartition] = o.Leader
 		}
@@ -140,24 +147,33 @@ func (a *Administrator) verifyLeaders(end *Progress) {
 	if !a.probes() || len(leaders) == 0 {
 		return
 	}
-	doubts := a.Probe.NotLeading(a.Ctx, a.Planner.answers(), leaders, leadTimeout)
-	var refused []model.TopicPartition
-	for i := range end.Leads {
-		o := &end.Leads[i]
+	doubts := a.Probe.NotLeading(ctx, earlier, leaders, leadTimeout)
+	for i := range outcomes {
+		o := &outcomes[i]
 		_, elected := leaders[o.TopicPartition]
 		switch doubt, doubted := doubts[o.TopicPartition]; {
 		case !elected:
 		case !doubted:
 			o.Verified = true
 		case doubt.Refuses:
-			o.Error, o.Why, refused = notServing, doubt.Why, append(refused, o.TopicPartition)
+			o.Error, o.Why = notServing, doubt.Why
 		default:
 			o.Why = "not verified: " + doubt.Why
 		}
 	}
-	if refused != nil {
-		end.State, end.Result = "partly", Partly
-		end.Text += fmt.Sprintf("; but nobody can write to %s, because the new leader does not lead. See: kstate why partition %s --ask-brokers",
-			model.FirstOf(refused, listed, ", "), refused[0])
+}
+
+// notServingText names the partitions whose new leader refuses to lead; empty if there are none.
+func notServingText(outcomes []ElectionOutcome) string {
+	var refused []model.TopicPartition
+	for i := range outcomes {
+		if outcomes[i].Error == notServing {
+			refused = append(refused, outcomes[i].TopicPartition)
+		}
 	}
+	if refused == nil {
+		return ""
+	}
+	return fmt.Sprintf("nobody can write to %s, because the new leader does not lead. See: kstate why partition %s --ask-brokers",
+		model.FirstOf(refused, listed, ", "), refused[0])
 }

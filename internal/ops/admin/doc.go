@@ -7,6 +7,9 @@
 // An Administrator tries each plan on a copy (the preflight), and makes an Operation of it, which
 // is confirmed, recorded, written and followed.
 //
+// Elections and reorders go in batches instead. Each step of a batch is a plan of its own, made from
+// the cluster as it is just then, and is recorded and written like any other.
+//
 // Some things cannot be requested by a znode: unclean elections, elections with a result
 // for each partition, and replacing or cancelling a reassignment. For these it sends
 // requests to the cluster's controller.

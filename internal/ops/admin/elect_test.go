@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,18 +13,18 @@ func TestElectionsLeaveOutPartitionsWithoutAState(t *testing.T) {
 	for name, state := range map[string]string{"missing": absent, "empty": "", "not JSON": "{"} {
 		f := world("/brokers/topics/u/partitions/0/state", state, "/brokers/ids/3", absent,
 			"/brokers/topics/t/partitions/1/state", `{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":[3]}`)
-		preferred, err := planner(f, Settings{}).Elect("", nil)
+		preferred, err := planner(f, Settings{}).Elect(model.PreferredStrategy, "", nil, "")
 		if err != nil {
 			t.Fatal(err)
 		}
 		if w := written(preferred); !strings.Contains(w, `"topic":"t"`) || strings.Contains(w, `"topic":"u"`) || !strings.Contains(strings.Join(preferred.Notes, "\n"), "u-0") {
 			t.Errorf("%s: writes %s with the notes %q", name, w, preferred.Notes)
 		}
-		_, list, err := planner(f, Settings{}).AskElection(model.UncleanElection, "", nil, "a broker")
-		if err != nil || len(list) != 1 || list[0] != model.TP("t", 1) {
-			t.Errorf("%s: an unclean election for %v, %v; want only t-1", name, list, err)
+		unclean, err := planner(f, Settings{}).Elect(model.OfflineUncleanStrategy, "", nil, "a broker")
+		if err != nil || !slices.Equal(partitionsOf(unclean.Leaders.Changes), []model.TopicPartition{model.TP("t", 1)}) {
+			t.Errorf("%s: an unclean election for %v, %v; want only t-1", name, unclean.Request, err)
 		}
-		if meant, _ := planner(f, Settings{}).Elect("u", nil); !strings.Contains(meant.Refused(), "u-0") {
+		if meant, _ := planner(f, Settings{}).Elect(model.PreferredStrategy, "u", nil, ""); !strings.Contains(meant.Refused(), "u-0") {
 			t.Errorf("%s: an election for u alone is not refused: %q", name, meant.Nothing)
 		}
 	}

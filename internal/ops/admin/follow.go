@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"kstate/engine"
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
 	"kstate/model"
 )
@@ -30,10 +30,11 @@ type Progress struct {
 	Blocked bool                    // it waits for an operator: a broker is to be started, or the like
 	Leads   []ElectionOutcome       // of an election that is over, by partition
 	Denied  []client.ReassignResult // partitions that the controller refused to move
+	Missed  []leaders.Miss          // partitions of batches that are not as planned
+	Batches *model.BatchProgress    // nil unless the change has batches
 }
 
-// ElectionOutcome is one partition of an election. Error is empty if its preferred replica
-// leads.
+// ElectionOutcome is one partition of an election. Error is empty if it has the planned leader.
 type ElectionOutcome struct {
 	model.TopicPartition
 	Leader   int32
@@ -157,65 +158,6 @@ func (f *deletion) Look(s *state.Cluster, now time.Time) Progress {
 		o.State, o.Result = string(observe.DeletionRefused), Refused
 	case st.State.Over():
 		o.Result = Refused
-	}
-	return o
-}
-
-// election follows an election of preferred leaders.
-type election struct {
-	list []model.TopicPartition
-	request
-}
-
-func (f *election) Look(s *state.Cluster, now time.Time) Progress {
-	v := s.View()
-	_, there := s.Znode(model.PreferredReplicaElectionPath)
-	over := f.over(there, now)
-	var out []ElectionOutcome
-	moved := 0
-	for _, tp := range f.list {
-		o := electionOutcome(v, tp)
-		if o.Error == "" {
-			moved++
-		}
-		out = append(out, o)
-	}
-	text := fmt.Sprintf("%d of %s led by the preferred replica", moved, model.Plural(len(f.list), "partition"))
-	switch {
-	case there:
-		return Progress{State: "running", Text: "requested; " + text}
-	case moved == len(f.list):
-		return Progress{State: "done", Result: Done, Text: text, Leads: out}
-	case !over:
-		return Progress{State: "queued", Text: text}
-	}
-	for i := range out {
-		if out[i].Error != "" {
-			text += fmt.Sprintf("; %s keeps leader %s: %s", out[i].TopicPartition, model.LeaderName(out[i].Leader), out[i].Why)
-			break
-		}
-	}
-	if moved == 0 {
-		return Progress{State: "refused", Result: Partly, Text: text, Leads: out}
-	}
-	return Progress{State: "partly", Result: Partly, Text: text, Leads: out}
-}
-
-// electionOutcome is how a partition stands after an election of preferred leaders.
-func electionOutcome(v *model.View, tp model.TopicPartition) ElectionOutcome {
-	o := ElectionOutcome{TopicPartition: tp, Leader: model.NoLeader, ISR: []int32{}}
-	if l := v.Leadership(tp); l != nil {
-		o.Leader, o.ISR = l.Leader, l.ISR
-	}
-	r := engine.Preview(v, model.NoIBP, model.PreferredStrategy, []model.TopicPartition{tp}, nil)[0]
-	switch r.Error {
-	case model.ErrElectionNotNeeded:
-	case model.ErrNone: // and yet it was not elected
-		o.Error, o.Why = model.ErrPreferredLeaderNotAvailable.String(), "ZooKeeper does not show the reason, see the controller's log"
-	case model.ErrUnknownTopicOrPartition:
-		o.Error, o.Why = r.Error.String(), r.Why
-	default:
-		o.Error, o.Why = model.ErrPreferredLeaderNotAvailable.String(), r.Why
 	}
 	return o
 }

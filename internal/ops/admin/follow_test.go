@@ -18,45 +18,34 @@ func TestFollowers(t *testing.T) {
 		data string // absent: it goes
 	}
 	const second, ms = time.Second, time.Millisecond
-	leads := func(leader int, isr string) string {
-		return fmt.Sprintf(`{"controller_epoch":7,"leader":%d,"version":1,"leader_epoch":4,"isr":[%s]}`, leader, isr)
-	}
 	topic := func(zero, adding, removing string) string {
 		return fmt.Sprintf(`{"partitions":{"0":[%s],"1":[2,3]},"adding_replicas":{"0":[%s]},"removing_replicas":{"0":[%s]},"version":3}`, zero, adding, removing)
 	}
-	const state0, preferred, moving = "/brokers/topics/t/partitions/0/state", model.PreferredReplicaElectionPath, model.ReassignPartitionsPath
+	const state0, moving = "/brokers/topics/t/partitions/0/state", model.ReassignPartitionsPath
 	for name, c := range map[string]struct {
 		follower Follower
 		acts     []act
 		state    string
 		result   Result
 	}{
-		"an election not seen yet":      {&election{list: []model.TopicPartition{model.TP("t", 0)}}, nil, "queued", Open},
-		"an election at work":           {&election{list: []model.TopicPartition{model.TP("t", 0)}}, []act{{0, preferred, "{}"}, {9 * second, "", ""}}, "running", Open},
-		"an election that is done":      {&election{list: []model.TopicPartition{model.TP("t", 0)}}, []act{{0, preferred, "{}"}, {ms, state0, leads(1, "1,2")}, {2 * ms, preferred, absent}}, "done", Done},
-		"an election that is too fast":  {&election{list: []model.TopicPartition{model.TP("t", 0)}}, []act{{ms, state0, leads(1, "1,2")}}, "done", Done},
-		"an election whose state lags":  {&election{list: []model.TopicPartition{model.TP("t", 0)}}, []act{{0, preferred, "{}"}, {ms, preferred, absent}, {500 * ms, state0, leads(1, "1,2")}}, "done", Done},
-		"an election that fails":        {&election{list: []model.TopicPartition{model.TP("t", 0)}}, []act{{0, preferred, "{}"}, {ms, preferred, absent}, {2 * second, "", ""}}, "refused", Partly},
-		"an election that fails unseen": {&election{list: []model.TopicPartition{model.TP("t", 0)}}, []act{{0, "", ""}, {4 * second, "", ""}}, "refused", Partly},
-		"an election in part":           {&election{list: []model.TopicPartition{model.TP("t", 0), model.TP("t", 1)}}, []act{{0, preferred, "{}"}, {ms, preferred, absent}, {2 * second, "", ""}}, "partly", Partly},
-		"a move at work":                {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, "/brokers/topics/t", topic("1,2,3", "3", "1")}, {ms, moving, absent}, {99 * second, "", ""}}, "running", Open},
-		"a move that is done":           {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, "/brokers/topics/t", topic("1,2,3", "3", "1")}, {ms, "/brokers/topics/t", topic("2,3", "", "")}, {2 * ms, moving, absent}}, "done", Done},
-		"a move beside another":         {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[9]}]}`}, {ms, "/brokers/topics/t", topic("2,3", "", "")}}, "done", Done},
-		"a move that is refused":        {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, moving, absent}, {2 * second, "", ""}}, "refused", Refused},
-		"a move in part":                {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3), to("t", 1, 2, 3)}}, []act{{0, moving, "{}"}, {ms, moving, absent}, {2 * second, "", ""}}, "partly", Partly},
-		"partitions not there":          {&leaderWait{topic: "new", to: 1}, nil, "queued", Open},
-		"partitions without":            {&leaderWait{topic: "t", from: 1, to: 3}, nil, "running", Open},
-		"partitions with":               {&leaderWait{topic: "t", to: 2}, nil, "done", Done},
-		"partitions that went":          {&leaderWait{topic: "t", to: 3}, []act{{0, "", ""}, {ms, "/brokers/topics/t", absent}}, "withdrawn", Refused},
-		"no controller yet":             {&controllerMove{from: 1, epoch: 7}, []act{{0, "/controller", absent}}, "running", Open},
-		"the old controller yet":        {&controllerMove{from: 1, epoch: 7}, nil, "running", Open},
-		"a new controller":              {&controllerMove{from: 1, epoch: 7}, []act{{0, "/controller", absent}, {ms, "/controller_epoch", "8"}, {ms, "/controller", `{"version":2,"brokerid":3,"timestamp":"1","kraftControllerEpoch":-1}`}}, "done", Done},
-		"a deletion not seen yet":       {&deletion{topic: "t", czxid: 9}, nil, "queued", Open},
-		"a deletion that is done":       {&deletion{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/brokers/topics/t", absent}, {2 * ms, "/admin/delete_topics/t", absent}}, "done", Done},
-		"a deletion that is fast":       {&deletion{topic: "t", czxid: 9}, []act{{ms, "/brokers/topics/t", absent}}, "done", Done},
-		"a deletion that waits":         {&deletion{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/brokers/ids/1", absent}}, "waiting", Open},
-		"a deletion refused":            {&deletion{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/admin/delete_topics/t", absent}}, "refused", Refused},
-		"a deletion refused, fast":      {&deletion{topic: "t", czxid: 9}, []act{{0, "", ""}, {4 * second, "", ""}}, "refused", Refused},
+		"a move at work":           {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, "/brokers/topics/t", topic("1,2,3", "3", "1")}, {ms, moving, absent}, {99 * second, "", ""}}, "running", Open},
+		"a move that is done":      {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, "/brokers/topics/t", topic("1,2,3", "3", "1")}, {ms, "/brokers/topics/t", topic("2,3", "", "")}, {2 * ms, moving, absent}}, "done", Done},
+		"a move beside another":    {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[9]}]}`}, {ms, "/brokers/topics/t", topic("2,3", "", "")}}, "done", Done},
+		"a move that is refused":   {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, moving, absent}, {2 * second, "", ""}}, "refused", Refused},
+		"a move in part":           {&reassignment{list: []model.PartitionReassignment{to("t", 0, 2, 3), to("t", 1, 2, 3)}}, []act{{0, moving, "{}"}, {ms, moving, absent}, {2 * second, "", ""}}, "partly", Partly},
+		"partitions not there":     {&leaderWait{topic: "new", to: 1}, nil, "queued", Open},
+		"partitions without":       {&leaderWait{topic: "t", from: 1, to: 3}, nil, "running", Open},
+		"partitions with":          {&leaderWait{topic: "t", to: 2}, nil, "done", Done},
+		"partitions that went":     {&leaderWait{topic: "t", to: 3}, []act{{0, "", ""}, {ms, "/brokers/topics/t", absent}}, "withdrawn", Refused},
+		"no controller yet":        {&controllerMove{from: 1, epoch: 7}, []act{{0, "/controller", absent}}, "running", Open},
+		"the old controller yet":   {&controllerMove{from: 1, epoch: 7}, nil, "running", Open},
+		"a new controller":         {&controllerMove{from: 1, epoch: 7}, []act{{0, "/controller", absent}, {ms, "/controller_epoch", "8"}, {ms, "/controller", `{"version":2,"brokerid":3,"timestamp":"1","kraftControllerEpoch":-1}`}}, "done", Done},
+		"a deletion not seen yet":  {&deletion{topic: "t", czxid: 9}, nil, "queued", Open},
+		"a deletion that is done":  {&deletion{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/brokers/topics/t", absent}, {2 * ms, "/admin/delete_topics/t", absent}}, "done", Done},
+		"a deletion that is fast":  {&deletion{topic: "t", czxid: 9}, []act{{ms, "/brokers/topics/t", absent}}, "done", Done},
+		"a deletion that waits":    {&deletion{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/brokers/ids/1", absent}}, "waiting", Open},
+		"a deletion refused":       {&deletion{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/admin/delete_topics/t", absent}}, "refused", Refused},
+		"a deletion refused, fast": {&deletion{topic: "t", czxid: 9}, []act{{0, "", ""}, {4 * second, "", ""}}, "refused", Refused},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := state.ClusterOf(world().Snapshot())
@@ -90,7 +79,7 @@ func change(s *state.Cluster, path, data string, czxid int64) {
 // what the first look finds, what comes then, and what is said of both; pairs of
 // path and data.
 func TestWhatIsOverBeforeTheFirstLook(t *testing.T) {
-	const marker, topicT, state0, controller = "/admin/delete_topics/t", "/brokers/topics/t", "/brokers/topics/t/partitions/0/state", "/controller"
+	const marker, topicT, controller = "/admin/delete_topics/t", "/brokers/topics/t", "/controller"
 	const another = `{"partitions":{"0":[1]},"topic_id":"AAAAAAAAAAAAAAAAAAAACQ","adding_replicas":{},"removing_replicas":{},"version":3}`
 	const led = `{"controller_epoch":7,"leader":1,"version":1,"leader_epoch":4,"isr":[1]}`
 	const broker3 = `{"version":2,"brokerid":3,"timestamp":"1","kraftControllerEpoch":-1}`
@@ -112,9 +101,6 @@ func TestWhatIsOverBeforeTheFirstLook(t *testing.T) {
 		"creation, deleted":              {create, nil, "queued: ", nil, "withdrawn: topic new is gone: somebody has deleted it"},
 		"growth, deleted":                {grow, changes{topicT, absent}, "withdrawn: topic t is gone: somebody has deleted it", nil, ""},
 		"growth, deleted, created again": {grow, changes{topicT, absent, topicT, another}, "withdrawn: topic t is gone: somebody has deleted it", nil, ""},
-		"election":                       {elects("t"), changes{state0, led}, "done: 1 of 1", nil, ""},
-		"election that failed":           {elects("t"), nil, "queued: ", nil, "refused: 0 of 1"},
-		"election, deleted":              {elects("t"), changes{topicT, absent}, "queued: ", nil, "refused: 0 of 1 partition led by the preferred replica; t-0 keeps leader none: there is no such partition"},
 		"reassignment":                   {reassign, changes{topicT, another}, "done: 1 of 1", nil, ""},
 		"reassignment that was refused":  {reassign, nil, "queued: ", nil, "refused: the controller dropped the request and moved nothing: t-0 is on 1,2"},
 		"reassignment, deleted":          {reassign, changes{topicT, absent}, "queued: ", nil, "refused: the controller dropped the request and moved nothing: t-0 is gone: somebody has deleted its topic"},
@@ -140,20 +126,5 @@ func TestWhatIsOverBeforeTheFirstLook(t *testing.T) {
 				look(c.next, c.last)
 			}
 		})
-	}
-}
-
-func TestElectionsByPartition(t *testing.T) {
-	f := &election{list: []model.TopicPartition{model.TP("t", 0), model.TP("t", 1), model.TP("x", 0)}}
-	s := state.ClusterOf(world("/brokers/ids/1", absent).Snapshot())
-	f.Look(s, time.Unix(0, 0))
-	got := ""
-	for _, o := range f.Look(s, time.Unix(9, 0)).Leads {
-		got += fmt.Sprintf("%s leader %d isr %v %s %s\n", o.TopicPartition, o.Leader, o.ISR, o.Error, o.Why)
-	}
-	const want = "t-0 leader 2 isr [1 2] PREFERRED_LEADER_NOT_AVAILABLE broker 1 is down\n" +
-		"t-1 leader 2 isr [2 3]  \nx-0 leader -1 isr [] UNKNOWN_TOPIC_OR_PARTITION there is no such partition\n"
-	if got != want {
-		t.Errorf("%s\nwant\n%s", got, want)
 	}
 }

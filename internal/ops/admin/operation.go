@@ -19,8 +19,9 @@ type Operation struct {
 	a        *Administrator
 	plan     *Plan
 	ask      func(context.Context) (string, error) // if set, asks the controller over Kafka's protocol instead of writing znodes
-	answer   func() *Progress                      // if set, how the request has ended; nil if the znodes will show it
+	answer   func() *Progress                      // if set, how the request has failed; nil if it has not
 	follower Follower
+	running  *background // of its batches, after Write
 }
 
 // Planned takes what a method of the Planner has returned, and tries the change on a copy.
@@ -46,7 +47,7 @@ type RunOptions struct {
 	AuditLog string                                      // see OpenAudit
 	Ask      func(word string) (typed string, err error) // asks the operator to type Plan.Asks; nil to write without asking
 	Wrote    func()                                      // is called when the change was written or accepted
-	Timeout  time.Duration                               // how long to follow the outcome; 0 for not at all
+	Timeout  time.Duration                               // how long to follow the outcome, or each step of a batch; 0 for not at all
 	Tell     func(Progress)                              // gets each progress
 }
 
@@ -62,7 +63,12 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	switch {
 	case p.Refused() != "":
 		return nil, fmt.Errorf("cannot %s: %s", p.What, p.Refused())
-	case p.Nothing != "", opt.DryRun:
+	case opt.DryRun:
+		return nil, nil
+	case p.Nothing != "":
+		if left := p.Leaders.Unmet(); left != nil {
+			return &Progress{State: "partly", Result: Partly, Text: left.String()}, errors.New(left.String())
+		}
 		return nil, nil
 	}
 	if c.a.Audit == nil {
@@ -78,6 +84,9 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		if !p.Accepts(strings.TrimSpace(typed)) {
 			return nil, fmt.Errorf("you did not type %s: nothing was written", p.Asks())
 		}
+	}
+	if c.plan.batches != nil {
+		return c.newRun(c.a.Ctx, opt).run()
 	}
 	return c.carryOut(&opt)
 }
@@ -97,10 +106,7 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 	opt.Wrote()
 	if c.answer != nil {
 		if end := c.answer(); end != nil {
-			if c.a.verifyLeaders(end); end.Result != Done {
-				return end, errors.New(end.Text)
-			}
-			return end, nil
+			return end, errors.New(end.Text)
 		}
 	}
 	if w == nil {
@@ -117,7 +123,6 @@ func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
-	c.a.verifyLeaders(&end)
 	text := end.State + ": " + end.Text
 	switch {
 	case end.Result == Done:
@@ -143,6 +148,9 @@ func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
 // Write records the plan and then carries it out, without asking. It returns a message for
 // the operator.
 func (c *Operation) Write() (string, error) {
+	if c.plan.batches != nil {
+		return c.startBatches()
+	}
 	c.follower = c.plan.Follower()
 	if c.ask == nil {
 		err := Execute(c.a.Conn, c.plan, c.a.Audit)
@@ -171,6 +179,9 @@ func (c *Operation) Write() (string, error) {
 
 // Look tells how far the change is, as far as the znodes show it.
 func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool) {
+	if c.running != nil {
+		return c.running.look(now)
+	}
 	if c.follower == nil {
 		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has answered"}, true
 	}

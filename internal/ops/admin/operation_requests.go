@@ -3,11 +3,11 @@ package admin
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
+	"time"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/kafka/client"
+	"kstate/internal/ops/order"
 	"kstate/model"
 )
 
@@ -15,7 +15,7 @@ import (
 // belong to the same cluster as the znodes, and adds the result to the plan.
 func (a *Administrator) requested(p *Plan, err error) (*Operation, error) {
 	ch, err := a.Planned(p, err)
-	if err != nil || a.Conn == nil {
+	if err != nil || a.Conn == nil || a.Brokers == nil {
 		return ch, err
 	}
 	ctx, cancel := context.WithTimeout(a.Ctx, a.Brokers.Timeout)
@@ -31,8 +31,8 @@ func (a *Administrator) requested(p *Plan, err error) (*Operation, error) {
 // AskReassignment plans an AlterPartitionReassignments request.
 func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
 	ch, err := a.requested(a.Planner.AskReassignment(targets, a.Brokers.Via))
-	if err != nil {
-		return nil, err
+	if err != nil || ch.plan.batches != nil {
+		return ch, err
 	}
 	var refused []client.ReassignResult
 	ch.ask = func(ctx context.Context) (string, error) {
@@ -59,83 +59,47 @@ func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Op
 	return ch, nil
 }
 
-// AskElection plans an ElectLeaders request.
-func (a *Administrator) AskElection(kind model.ElectionType, topic string, partitions []int32) (*Operation, error) {
-	p, list, err := a.Planner.AskElection(kind, topic, partitions, a.Brokers.Via)
-	ch, err := a.requested(p, err)
-	if err != nil {
-		return nil, err
+// via names the brokers that get requests; it is empty if kstate can only write znodes.
+func (a *Administrator) via() string {
+	if a.Brokers == nil {
+		return ""
 	}
-	var results []model.ElectionResult
-	ch.ask = func(ctx context.Context) (_ string, err error) {
-		results, err = a.Brokers.ElectLeaders(ctx, kind, list, a.Brokers.Timeout)
-		return electedText(results), err
-	}
-	ch.answer = func() *Progress { return a.elected(kind, results) }
-	return ch, nil
+	return a.Brokers.Via
 }
 
-// elected is the controller's answer, with the leaders from ZooKeeper. The controller may
-// answer REQUEST_TIMED_OUT although it has elected a leader, if its own metadata cache is
-// late. In that case the state znode decides.
-func (a *Administrator) elected(kind model.ElectionType, results []model.ElectionResult) *Progress {
-	end := &Progress{State: "done", Result: Done}
-	for i := range results {
-		r := &results[i]
-		o := ElectionOutcome{TopicPartition: r.TopicPartition, Leader: model.NoLeader, ISR: []int32{}}
-		path := model.TopicPartitionStatePath(r.TopicPartition)
-		if l, present, err := model.DecodePartitionState(path, a.look(path)); present && err == nil {
-			o.Leader, o.ISR = l.Leader, l.ISR
-		} else if r.Error == model.ErrNone {
-			o.Why = "the controller says so; its state znode cannot be read, so the leader is not known"
-		}
-		if r.Error == model.ErrRequestTimedOut && a.ledAsWanted(kind, r.TopicPartition, o.Leader) {
-			r.Error, o.Why = model.ErrNone, "the state znode says so; the controller did not answer in time"
-		}
-		if r.Error != model.ErrNone {
-			o.Error, o.Why = r.Error.String(), r.Why
-			end.State, end.Result = "partly", Partly
-		}
-		end.Leads = append(end.Leads, o)
-	}
-	if len(end.Leads) > 0 && !slices.ContainsFunc(end.Leads, func(o ElectionOutcome) bool { return o.Error == "" }) {
-		end.State = "refused"
-	}
-	end.Text = electedText(results)
-	return end
+// Elect plans a preferred or an unclean election; see Planner.Elect. It asks the controller if it has the Brokers.
+func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32) (*Operation, error) {
+	a.awaitLastBatch()
+	return a.requested(a.Planner.Elect(s, topic, partitions, a.via()))
 }
 
-// look reads a znode's data. It returns nil if that fails.
-func (a *Administrator) look(path string) []byte {
-	z, _ := model.ReadZnodes(a.Conn.Do, "verify", path)
-	return z[0].Data
+// MoveLeaders is the same for Planner.MoveLeaders.
+func (a *Administrator) MoveLeaders(c model.MoveLeaders, saveTo string) (*Operation, error) {
+	a.awaitLastBatch()
+	return a.requested(a.Planner.MoveLeaders(c, a.via(), saveTo))
 }
 
-// ledAsWanted reports whether the leader is what the election was supposed to achieve.
-func (a *Administrator) ledAsWanted(kind model.ElectionType, tp model.TopicPartition, leader int32) bool {
-	if kind == model.UncleanElection {
-		return leader != model.NoLeader
-	}
-	path := model.TopicPath(tp.Topic)
-	t, present, err := model.DecodeTopic(path, a.look(path))
-	if !present || err != nil {
-		return false
-	}
-	p, _ := t.Assignment(tp.Partition)
-	return len(p.Replicas) > 0 && p.Replicas[0] == leader
+// Restore is the same for Planner.Restore.
+func (a *Administrator) Restore(f *order.File) (*Operation, error) {
+	a.awaitLastBatch()
+	return a.requested(a.Planner.Restore(f, a.via()))
 }
 
-// electedText summarizes the results of an election.
-func electedText(results []model.ElectionResult) string {
-	var failed []string
-	for i := range results {
-		if r := &results[i]; r.Error != model.ErrNone {
-			failed = append(failed, r.TopicPartition.String()+" "+r.Error.String())
+// lastBatchWait is how long the controller may still work on the batch of a kstate that was killed.
+const lastBatchWait = 10 * time.Second
+
+// awaitLastBatch waits for requests that have just been written, so that a run can be started again at once.
+// The plan reports one that is still there.
+func (a *Administrator) awaitLastBatch() {
+	if a.Conn == nil {
+		return
+	}
+	requests, _ := model.ReadZnodes(a.Conn.Do, "plan", model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
+	for _, z := range requests {
+		if left := lastBatchWait - time.Since(time.UnixMilli(z.Stat.Ctime)); !z.Missing && left > 0 {
+			ctx, cancel := context.WithTimeout(a.Ctx, min(left, lastBatchWait))
+			_, _ = awaitGone(ctx, a.Conn, z.Path)
+			cancel()
 		}
 	}
-	text := fmt.Sprintf("%d of %d elected", len(results)-len(failed), len(results))
-	if len(failed) > 0 {
-		text += "; " + strings.Join(failed, ", ")
-	}
-	return text
 }

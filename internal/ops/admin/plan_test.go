@@ -87,7 +87,7 @@ func deletes(topic string) planning {
 	return func(p *Planner) (*Plan, error) { return p.DeleteTopic(topic) }
 }
 func elects(topic string, partitions ...int32) planning {
-	return func(p *Planner) (*Plan, error) { return p.Elect(topic, partitions) }
+	return func(p *Planner) (*Plan, error) { return p.Elect(model.PreferredStrategy, topic, partitions, "") }
 }
 func moves(list ...model.PartitionReassignment) planning {
 	return func(p *Planner) (*Plan, error) { return p.Reassign(list) }
@@ -145,7 +145,7 @@ func TestWhatIsWritten(t *testing.T) {
 			if c.want == "" != (p.Nothing != "") {
 				t.Errorf("nothing to do: %q", p.Nothing)
 			}
-			if c.want != "" && (p.ClusterID != "cluster-of-tests-000000" || p.Confirm == "" || p.Follow == "" || p.Follower() == nil) {
+			if c.want != "" && (p.ClusterID != "cluster-of-tests-000000" || p.Confirm == "" || p.Follow == "" || p.Follower() == nil && p.batches == nil) {
 				t.Errorf("the plan lacks something: %+v", p)
 			}
 		})
@@ -274,14 +274,14 @@ func TestACLsOfNewZnodes(t *testing.T) {
 	}
 }
 
-func TestAnElectionThatIsTooLarge(t *testing.T) {
+func TestALargeElectionGoesInBatches(t *testing.T) {
 	var lists, states []string
-	for n := range 40_000 {
+	for n := range 2500 {
 		lists = append(lists, fmt.Sprintf(`"%d":[1,2]`, n))
 		states = append(states, fmt.Sprintf("/brokers/topics/big/partitions/%d/state", n), `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[1,2]}`)
 	}
-	p, err := planner(world(append(states, "/brokers/topics/big", `{"version":1,"partitions":{`+strings.Join(lists, ",")+`}}`)...), Settings{}).Elect("big", nil)
-	if err != nil || !strings.Contains(p.Refused(), "split the change") || len(p.Expect) > expected+1 {
+	p, err := elects("big")(planner(world(append(states, "/brokers/topics/big", `{"version":1,"partitions":{`+strings.Join(lists, ",")+`}}`)...), Settings{}))
+	if err != nil || len(p.batches.list) != 3 || strings.Count(written(p), `"big"`) != 1000 || len(p.Expect) > expected+1 {
 		t.Errorf("refused: %q, %d lines, error %v", p.Refused(), len(p.Expect), err)
 	}
 }
@@ -301,7 +301,7 @@ func TestAnElectionOfAllReadsAtOnce(t *testing.T) {
 		p := planner(world(changes...), Settings{})
 		source := &counted{Source: p.Source}
 		p.Source = source
-		if plan, err := p.Elect("", nil); err != nil || plan.Refused() != "" {
+		if plan, err := p.Elect(model.PreferredStrategy, "", nil, ""); err != nil || plan.Refused() != "" {
 			t.Fatal(err, plan)
 		}
 		return source.calls

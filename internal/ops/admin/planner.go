@@ -14,6 +14,8 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/ops/order"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -37,6 +39,7 @@ type Planner struct {
 	Name     string            // of the cluster, as the operator named it
 	Settings Settings          // what is not in the tree
 	Draw     func() model.Uuid // for topic ids, and for the first broker of a placement; nil for random ones
+	Pace     leaders.Pace      // of elections and reorders
 
 	made    atomic.Uint64
 	asked   *state.Cluster                   // with the brokers' answers; nil if there are none
@@ -52,6 +55,10 @@ type Plan struct {
 	Watch    []string          // subtrees that its Follower needs, besides those that are always watched
 	ACLs     map[string]string // for a new znode, the one whose access control list it gets
 	follower func() Follower
+
+	batches *batches          // nil unless it elects or reorders
+	file    *order.File       // nil if no order is saved
+	order   *model.SavedOrder // for the file
 }
 
 // Follower returns a new follower of the change; nil if there is nothing to follow.
@@ -71,7 +78,9 @@ func (p *Plan) Check(what string, ok bool, saw string) {
 }
 
 // drop leaves nothing to carry out.
-func (p *Plan) drop() { p.Writes, p.Ask, p.Follow, p.Watch, p.follower = nil, nil, "", nil, nil }
+func (p *Plan) drop() {
+	p.Writes, p.Ask, p.Follow, p.Watch, p.follower, p.batches = nil, nil, "", nil, nil, nil
+}
 
 // ReadError is a znode that could not be read for a plan.
 type ReadError struct {
@@ -89,6 +98,9 @@ type draft struct {
 	plan *Plan
 	err  error
 	live []model.Broker // see brokers; nil until they have been read
+
+	known  *model.Release         // see survey; nil until then
+	topics map[string]model.Znode // as the last survey has read them
 
 	leftOut int  // partitions that can have no election
 	copies  bool // a move adds a replica

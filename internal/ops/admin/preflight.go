@@ -33,8 +33,9 @@ func (a *Administrator) preflight(p *Plan) error {
 		f = f.OnlyTopics(func(topic string) bool { return unsettled[topic] })
 	}
 	takeover := takeoverCheck{plan: p, before: f}
-	if p.Ask == nil { // the controller may fail before it has seen the write
-		written, err := whatif.Written(f, writesOf(p))
+	steps := p.steps()
+	if steps[0].ask == nil { // the controller may fail before it has seen the write
+		written, err := whatif.Written(f, steps[0].writes)
 		if err != nil {
 			return err
 		}
@@ -50,13 +51,15 @@ func (a *Administrator) preflight(p *Plan) error {
 	defer now.Close()
 	after := now.Fork()
 	defer after.Close()
-	if p.Ask != nil {
-		_, err = after.Ask(p.Ask)
-	} else {
-		err = after.Write(writesOf(p))
-	}
-	if err != nil {
-		return err
+	for _, s := range steps {
+		if s.ask != nil {
+			_, err = after.Ask(s.ask)
+		} else {
+			err = after.Write(s.writes)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	d, end := whatif.Compare(now, after), after.Snapshot()
 	if refuseHarm(p, d); p.Refused() != "" {

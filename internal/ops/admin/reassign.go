@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -26,9 +27,8 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	}
 	d := p.start(what, subject)
 	d.plan.Topics = names
-	d.noneRequested(model.ReassignPartitionsPath, "reassignment")
 	d.judgeReassignment(list, names)
-	if d.refused() || d.plan.Nothing != "" {
+	if d.refused() || d.plan.Nothing != "" || d.onlyReorders(list, "") || !d.noneRequested(model.ReassignPartitionsPath, "reassignment") {
 		return d.done()
 	}
 	d.parents(model.ReassignPartitionsPath)
@@ -40,6 +40,35 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	}
 	d.followMoves("the request and each partition, until the controller has removed the old replicas", list, names)
 	return d.done()
+}
+
+// onlyReorders plans a reassignment in batches, if all that it changes is the order of replicas.
+func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) bool {
+	if d.copies {
+		return false
+	}
+	var tps []model.TopicPartition
+	for i := range list {
+		tps = append(tps, list[i].TopicPartition)
+	}
+	c := d.surveyOf(tps)
+	var changes []model.LeaderChange
+	for _, e := range list {
+		now := c.View.Assignment(e.TopicPartition).Replicas
+		if !leaders.SameReplicas(now, e.Replicas) || c.Unorderable(e.TopicPartition) != "" {
+			return false
+		}
+		if leader := c.View.Partition(e.TopicPartition).Leader(); !slices.Equal(now, e.Replicas) {
+			changes = append(changes, model.LeaderChange{TopicPartition: e.TopicPartition, From: now, To: e.Replicas, OldLeader: leader, Leader: leader})
+		}
+	}
+	if len(changes) == 0 {
+		return false
+	}
+	slices.SortFunc(changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
+	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
+	d.inBatches(c, changes, via)
+	return true
 }
 
 // followMoves follows the reassignments of these topics until they have finished.
@@ -68,6 +97,7 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 	seen := map[model.TopicPartition]bool{}
 	var targets [][]int32
 	same := 0
+	reordersAtOnce := d.release().Has(model.IBP_2_4_IV0) // even if a replica is down; an older controller waits for it
 	for i := range list {
 		e := &list[i]
 		a := assignments[e.Topic]
@@ -88,9 +118,13 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 			}
 			d.expectMove(e.TopicPartition, now, e.Replicas)
 		}
-		targets = append(targets, e.Replicas)
+		if !leaders.SameReplicas(now.Replicas, e.Replicas) || !reordersAtOnce {
+			targets = append(targets, e.Replicas)
+		}
 	}
-	d.checkLive(targets, d.brokers())
+	if targets != nil {
+		d.checkLive(targets, d.brokers())
+	}
 	if same == len(list) {
 		d.plan.Nothing = "every partition already has this assignment"
 	}

@@ -57,7 +57,7 @@ func TestOnlyTheOrderMayChangeWhileABrokerIsDown(t *testing.T) {
 }
 
 func TestAnElectionThatFailsIsWarnedOf(t *testing.T) {
-	plan, err := planner(world("/brokers/ids/1", absent), Settings{}).Elect("t", nil)
+	plan, err := planner(world("/brokers/ids/1", absent), Settings{}).Elect(model.PreferredStrategy, "t", nil, "")
 	if err != nil || !strings.Contains(strings.Join(plan.Warnings, "\n"), "cannot be elected now: t-0") {
 		t.Errorf("%+v, %v", plan, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -13,37 +14,6 @@ import (
 
 // listed is how many partitions of a request are named.
 const listed = 10
-
-// AskElection plans an ElectLeaders request, preferred or unclean. list are the partitions
-// for it.
-func (p *Planner) AskElection(kind model.ElectionType, topic string, partitions []int32, via string) (plan *Plan, list []model.TopicPartition, err error) {
-	if kind == model.PreferredElection {
-		plan, err = p.elect(topic, partitions, func(d *draft, found []model.TopicPartition) {
-			list = found
-			d.ask(fmt.Sprintf("ElectLeaders PREFERRED of %s", model.Plural(len(found), "partition")), via, found, &model.ElectLeaders{Type: kind, Partitions: found})
-		})
-		return plan, list, err
-	}
-	what := "elect unclean leaders for all partitions without a leader"
-	if topic != "" {
-		what = "elect unclean leaders for topic " + topic
-	}
-	d := p.start(what, topic)
-	d.plan.Risk = model.MayLoseData
-	list, total := d.toElect(model.OfflineUncleanStrategy, topic, partitions, nil)
-	if d.refused() {
-		plan, err = d.done()
-		return plan, nil, err
-	}
-	if len(list) == 0 {
-		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.every(), total)
-		plan, err = d.done()
-		return plan, nil, err
-	}
-	d.ask(fmt.Sprintf("ElectLeaders UNCLEAN of %s", model.Plural(len(list), "partition")), via, list, &model.ElectLeaders{Type: kind, Partitions: list})
-	plan, err = d.done()
-	return plan, list, err
-}
 
 // ask describes a request in the plan.
 func (d *draft) ask(what, via string, list []model.TopicPartition, r model.Request) {
@@ -98,6 +68,9 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	if d.refused() {
 		return d.done()
 	}
+	if cancels == 0 && d.onlyReorders(moves, via) {
+		return d.done()
+	}
 	if cancels < len(list) {
 		d.warnOfLoad(moves)
 	}
@@ -136,11 +109,9 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 	}
 	d.expectMove(e.TopicPartition, now, e.Target)
 	// Another order copies nothing, and decides whom an unclean election chooses while a broker is down.
-	reordered := !now.IsBeingReassigned() && len(e.Target) == len(now.Replicas) && len(model.Without(e.Target, now.Replicas)) == 0
+	reordered := !now.IsBeingReassigned() && leaders.SameReplicas(e.Target, now.Replicas)
 	if !reordered {
 		d.checkLive([][]int32{e.Target}, d.brokers())
-	} else if len(model.Without(e.Target, model.BrokerIDs(d.brokers()))) > 0 {
-		d.note("%s: the order changes at once, but the controller counts that as a move until all replicas are in sync", e.TopicPartition)
 	}
 	return e.Target, true
 }

@@ -1,0 +1,157 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+// batches are the elections and reorders of a plan. The plan's Writes or Ask are only its first step: each step
+// is made anew, from the cluster as it is then.
+type batches struct {
+	list    [][]model.LeaderChange
+	via     string // the brokers that get the requests; empty if znodes are written
+	pause   time.Duration
+	release model.Release
+	tried   []model.LeaderChange // on the copy
+}
+
+// step is a write or a request, for a copy.
+type step struct {
+	writes []model.Op
+	ask    model.Request
+}
+
+// inBatches plans changes of leaders and orders. c must be the draft's last survey.
+func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via string) {
+	b := &batches{list: leaders.Batches(changes, d.p.Pace.BatchSize), via: via, pause: d.p.Pace.Pause, release: c.Release, tried: changes}
+	reorders, elects := leaders.Reorders(changes), slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Election != 0 })
+	if reorders && len(changes) > leaders.ReorderBatch { // a copy takes as long for a reorder as a controller does
+		b.tried = changes[:leaders.ReorderBatch]
+		d.note("the copy gets the first %d partitions", len(b.tried))
+	}
+	if via != "" && reorders && c.Release.Lacks(model.IBP_2_4_IV0) {
+		d.check("the controller takes the request", false, "Kafka before 2.4 has no request to reorder replicas, and yours is %s: give --ask-brokers instead of --bootstrap-server", c.Release)
+	}
+	if via == "" && reorders {
+		d.noneRequested(model.ReassignPartitionsPath, "reassignment")
+	}
+	if via == "" && elects {
+		d.noneRequested(model.PreferredReplicaElectionPath, "election")
+	}
+	if d.refused() {
+		return
+	}
+	d.firstStep(c, b)
+	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.tried))
+	d.plan.Follow = "the order of the replicas and the leaders, until the controller has finished"
+	if reorders && elects {
+		d.note("the elections follow once the controller has changed the order")
+	}
+	if len(b.list) > 1 {
+		d.note("this is the first of %d batches of up to %s, with a pause of %v. Before each, kstate leaves out what has changed, and stops if the cluster has got worse",
+			len(b.list), model.Plural(len(b.list[0]), "partition"), d.p.Pace.Pause)
+	}
+}
+
+func (d *draft) firstStep(c leaders.Cluster, b *batches) {
+	r := leaders.NewRollout(d.plan.What, b.list)
+	if list := r.ToReorder(c); len(list) > 0 {
+		d.requestReorder(list, b.via)
+		return
+	}
+	for _, s := range leaders.Elections {
+		if list := r.ToElect(c.View, s); len(list) > 0 {
+			d.requestElection(s, list, b.via)
+			return
+		}
+	}
+}
+
+// noneRequested checks that no such request is waiting: there can be only one.
+func (d *draft) noneRequested(path, kind string) bool {
+	z := d.get(path)
+	if z.Missing {
+		return d.check("no other "+kind+" is waiting", true, "%s does not exist", path)
+	}
+	return d.check("no other "+kind+" is waiting", false, "the controller has not finished the last %s yet (%s exists). Wait until it has, or see what it waits for: kstate why controller", kind, path)
+}
+
+// requestReorder makes the write fail if one of the topics has changed since the survey: with a list that is out
+// of date, a reorder would be a move.
+func (d *draft) requestReorder(list []model.PartitionReassignment, via string) {
+	var tps []model.TopicPartition
+	for i := range list {
+		tps = append(tps, list[i].TopicPartition)
+	}
+	if via != "" {
+		d.ask("AlterPartitionReassignments: reorder "+model.Plural(len(list), "partition"), via, tps, leaders.ReorderRequest(list))
+		return
+	}
+	for _, topic := range topicsOf(tps) {
+		d.hold(d.topics[topic])
+	}
+	d.parents(model.ReassignPartitionsPath)
+	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
+}
+
+func (d *draft) requestElection(s model.Strategy, list []model.TopicPartition, via string) {
+	if via != "" {
+		d.ask(fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(s.String()), model.Plural(len(list), "partition")), via, list, electionRequest(s, list))
+		return
+	}
+	d.parents(model.PreferredReplicaElectionPath)
+	d.create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list))
+}
+
+func electionRequest(s model.Strategy, list []model.TopicPartition) *model.ElectLeaders {
+	if s == model.OfflineUncleanStrategy {
+		return &model.ElectLeaders{Type: model.UncleanElection, Partitions: list}
+	}
+	return &model.ElectLeaders{Type: model.PreferredElection, Partitions: list}
+}
+
+func partitionsOf(changes []model.LeaderChange) []model.TopicPartition {
+	list := make([]model.TopicPartition, len(changes))
+	for i := range changes {
+		list[i] = changes[i].TopicPartition
+	}
+	return list
+}
+
+// steps are what a copy gets of a plan. There, all that is tried is one batch.
+func (p *Plan) steps() (steps []step) {
+	b := p.batches
+	if b == nil {
+		return []step{{writesOf(p), p.Ask}}
+	}
+	add := func(r model.Request, path string, data []byte) {
+		if b.via != "" {
+			steps = append(steps, step{ask: r})
+		} else {
+			steps = append(steps, step{writes: []model.Op{{Kind: model.OpCreate, Path: path, Data: data}}})
+		}
+	}
+	var reorders []model.PartitionReassignment
+	elections := map[model.Strategy][]model.TopicPartition{}
+	for i := range b.tried {
+		c := &b.tried[i]
+		if c.Reorders() {
+			reorders = append(reorders, model.PartitionReassignment{TopicPartition: c.TopicPartition, Replicas: c.To})
+		}
+		elections[c.Election] = append(elections[c.Election], c.TopicPartition)
+	}
+	if reorders != nil {
+		add(leaders.ReorderRequest(reorders), model.ReassignPartitionsPath, model.EncodeReassignPartitions(reorders))
+	}
+	for _, s := range leaders.Elections {
+		if list := elections[s]; list != nil {
+			add(electionRequest(s, list), model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list))
+		}
+	}
+	return steps
+}

@@ -1,0 +1,213 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+const (
+	// batchTimeout is how long the controller may take for a step, unless the operator says so.
+	batchTimeout = time.Minute
+	// stopGrace is how long the batch under way may still take once the operator has asked to stop.
+	stopGrace = 30 * time.Second
+	// A cluster of up to smallCluster partitions is read whole after each batch. A larger one is read whole only so
+	// often that this takes one part in wholeLookShare of the time.
+	smallCluster   = 5000
+	wholeLookShare = 10
+)
+
+// batchRun carries out the batches of a plan.
+type batchRun struct {
+	*batches
+	a       *Administrator
+	planner *Planner // of its own, because the screen goes on making plans
+	plan    *Plan
+	opt     RunOptions
+	rollout *leaders.Rollout
+
+	stop context.Context // ends when the operator wants no further batch
+	work context.Context // ends when the batch under way is no longer waited for
+
+	wrote    bool
+	results  map[model.TopicPartition]model.ElectionResult // of the batch under way, if the controller was asked
+	end      Progress
+	before   *model.View // the whole cluster before the first batch
+	nextLook time.Time   // at the whole cluster
+}
+
+// errUnfinished is a step that the controller has not finished in time.
+var errUnfinished = errors.New("the controller has not finished")
+
+// errNotFollowed ends a run whose last step is not to be waited for.
+var errNotFollowed = errors.New("not followed")
+
+func (c *Operation) newRun(stop context.Context, opt RunOptions) *batchRun {
+	p := c.a.Planner
+	return &batchRun{batches: c.plan.batches, a: c.a, plan: c.plan, opt: opt, stop: stop, rollout: leaders.NewRollout(c.plan.What, c.plan.batches.list),
+		planner: &Planner{Source: p.Source, Name: p.Name, Settings: p.Settings, asked: p.asked}}
+}
+
+// run returns what Operation.Run does.
+func (r *batchRun) run() (*Progress, error) {
+	if f := r.plan.file; f != nil {
+		if err := f.Save(*r.plan.order); err != nil {
+			return nil, fmt.Errorf("nothing was written, because the earlier order could not be saved: %w", err)
+		}
+	}
+	work, giveUp := context.WithCancel(context.WithoutCancel(r.stop))
+	defer giveUp()
+	grace := stopGrace
+	if len(r.list) == 1 && !leaders.Reorders(r.list[0]) { // nothing follows the first write
+		grace = 0
+	}
+	defer context.AfterFunc(r.stop, func() { time.AfterFunc(grace, giveUp) })()
+	r.work = work
+	stopped, err := r.allBatches()
+	switch {
+	case errors.Is(err, errNotFollowed):
+		return nil, r.finishFile()
+	case err != nil && !r.wrote:
+		return nil, err
+	}
+	err = r.conclude(stopped, err)
+	r.opt.Tell(r.end)
+	if r.wrote {
+		err = errors.Join(err, r.a.Audit.End(&r.plan.Plan, r.a.Conn.State().SessionID, r.end.State+": "+r.end.Text))
+	}
+	return &r.end, err
+}
+
+// allBatches says why it has stopped between two batches; empty if it has not.
+func (r *batchRun) allBatches() (stopped string, err error) {
+	if len(r.list) > 1 {
+		if r.before, err = r.lookAtAll(); err != nil {
+			return "", err
+		}
+	}
+	for {
+		done := r.rollout.Batch()
+		if err := r.batch(); err != nil || r.rollout.Batch() == nil {
+			return "", err
+		}
+		r.tell("running", r.rollout.Text())
+		if refusing := notServingText(r.end.Leads); refusing != "" {
+			return refusing, nil
+		}
+		select {
+		case <-r.stop.Done():
+		case <-time.After(r.pause):
+		}
+		if r.stop.Err() != nil {
+			return "interrupted", nil
+		}
+		if stopped, err = r.worse(done); stopped != "" || err != nil {
+			return stopped, err
+		}
+	}
+}
+
+func (r *batchRun) tell(state, text string) {
+	r.opt.Tell(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
+}
+
+// conclude fills in the end, and returns its error.
+func (r *batchRun) conclude(stopped string, err error) error {
+	end, left := &r.end, r.plan.Leaders.Unmet()
+	end.State, end.Result, end.Text, end.Batches, end.Missed = "partly", Partly, r.rollout.Text(), r.rollout.Progress(), r.rollout.Misses()
+	end.Batches.Over = true
+	_, unknown := errors.AsType[*source.UnknownError](err)
+	switch {
+	case errors.Is(err, errUnfinished):
+		end.State, end.Result, end.Text = "running", Open, fmt.Sprintf("%v; %s", err, end.Text)
+		if r.stop.Err() != nil {
+			return source.Unknown(fmt.Errorf("written, but kstate was stopped before it finished: %s", end.Text))
+		}
+		return source.Unknown(fmt.Errorf("written, but not finished within %v: %s", r.timeout(), end.Text))
+	case unknown:
+		end.State, end.Result, end.Text = "stopped", Open, r.rollout.Stopped(err.Error())
+		return source.Unknown(errors.New(end.Text))
+	case err != nil || stopped != "":
+		if err != nil {
+			stopped = err.Error()
+		}
+		end.State, end.Text = "stopped", r.rollout.Stopped(stopped)
+		return errors.New(end.Text)
+	}
+	refusing := notServingText(end.Leads)
+	if left != nil {
+		end.Text += "; " + left.String()
+	}
+	if refusing != "" {
+		end.Text += "; but " + refusing
+	}
+	switch {
+	case r.rollout.Done() == 0:
+		end.State = "refused"
+	case len(end.Missed) == 0 && left == nil && refusing == "":
+		end.State, end.Result = "done", Done
+		return r.finishFile()
+	}
+	return errors.Join(errors.New(end.Text), r.finishFile())
+}
+
+func (r *batchRun) finishFile() error {
+	if r.plan.file == nil {
+		return nil
+	}
+	return r.plan.file.Finish()
+}
+
+func (r *batchRun) timeout() time.Duration { return cmp.Or(r.opt.Timeout, batchTimeout) }
+
+// draft begins a step. It is recorded under the number of its plan.
+func (r *batchRun) draft() *draft {
+	p := &r.plan.Plan
+	d := &draft{p: r.planner, known: &r.release, plan: &Plan{Plan: model.Plan{Number: p.Number, What: p.What, Source: p.Source, ClusterID: p.ClusterID, Context: p.Context}}}
+	if len(r.list) > 1 {
+		d.plan.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.list))
+	}
+	d.checkController()
+	return d
+}
+
+// failure is why a step can't be taken; nil if it can.
+func (d *draft) failure() error {
+	if d.err != nil {
+		return source.Unknown(d.err)
+	}
+	if why := d.plan.Refused(); why != "" {
+		return errors.New(why)
+	}
+	return nil
+}
+
+func (r *batchRun) lookAtAll() (*model.View, error) {
+	began, d := time.Now(), r.draft()
+	v := d.survey(nil, nil).View
+	if v.PartitionCount() > smallCluster {
+		r.nextLook = time.Now().Add((wholeLookShare - 1) * time.Since(began))
+	}
+	return v, d.failure()
+}
+
+// worse says what has got worse since the run began. It always sees the brokers, the controller and the last batch.
+func (r *batchRun) worse(last []model.LeaderChange) (why string, err error) {
+	var now *model.View
+	if time.Now().Before(r.nextLook) {
+		d := r.draft()
+		now, err = d.surveyOf(partitionsOf(last)).View, d.failure()
+	} else {
+		now, err = r.lookAtAll()
+	}
+	if err != nil {
+		return "", err
+	}
+	return leaders.Worse(r.before, now), nil
+}

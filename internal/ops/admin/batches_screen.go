@@ -1,0 +1,99 @@
+package admin
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"kstate/model"
+)
+
+// background is a run of batches beside the screen.
+type background struct {
+	stop context.CancelFunc
+	over chan struct{}
+
+	mu   sync.Mutex
+	last Progress
+	err  error // once it is over
+}
+
+// startBatches returns when the first step is written, or has failed.
+func (c *Operation) startBatches() (string, error) {
+	ctx, stop := context.WithCancel(c.a.Ctx)
+	b, wrote := &background{stop: stop, over: make(chan struct{})}, make(chan struct{})
+	run := c.newRun(ctx, RunOptions{Timeout: batchTimeout, Wrote: func() { close(wrote) }, Tell: func(p Progress) {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.last = p
+	}})
+	b.last = Progress{State: "running", Text: "requested", Batches: run.rollout.Progress()}
+	c.running = b
+	c.a.running.Store(b)
+	go func() {
+		defer stop()
+		defer close(b.over)
+		_, b.err = run.run()
+	}()
+	select {
+	case <-wrote:
+	case <-b.over:
+		if !run.wrote && b.err != nil {
+			return "", b.err
+		}
+	}
+	if f := c.plan.file; f != nil {
+		c.a.saved.Store(&model.SavedOrder{What: c.plan.order.What, File: f.Path, Partitions: c.plan.order.Partitions})
+	}
+	return "requested", nil
+}
+
+func (b *background) isOver() bool {
+	select {
+	case <-b.over:
+		return true
+	default:
+		return false
+	}
+}
+
+// look is Operation.Look.
+func (b *background) look(now time.Time) (state string, l model.PlanLine, done bool) {
+	done = b.isOver()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	l = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: b.last.State + ": " + b.last.Text}
+	if done && b.err != nil {
+		l.Level, l.Text = model.Warn, b.err.Error()
+	}
+	return b.last.State, l, done
+}
+
+// Batches implements observe.Administrator.
+func (a *Administrator) Batches() *model.BatchProgress {
+	b := a.running.Load()
+	if b == nil {
+		return nil
+	}
+	_, line, over := b.look(time.Now())
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	p := *b.last.Batches
+	if p.Over = over; over {
+		p.Result, p.Level = line.Text, line.Level
+	}
+	return &p
+}
+
+// StopBatches implements observe.Administrator.
+func (a *Administrator) StopBatches() bool {
+	b := a.running.Load()
+	if b == nil || b.isOver() {
+		return false
+	}
+	b.stop()
+	return true
+}
+
+// SavedOrder implements observe.Administrator.
+func (a *Administrator) SavedOrder() *model.SavedOrder { return a.saved.Load() }

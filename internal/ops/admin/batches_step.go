@@ -1,0 +1,226 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+const (
+	// pollPeriod is how often kstate looks whether the controller has finished a step.
+	pollPeriod = 20 * time.Millisecond
+	// reorderTries is how often a reorder is made anew because one of its topics has just changed.
+	reorderTries = 3
+	// changedSincePlan is the error of a partition that was left out of its batch.
+	changedSincePlan = "CHANGED_SINCE_PLAN"
+)
+
+// look is the batch under way as it is now, with a draft for its next step.
+type look struct {
+	*draft
+	leaders.Cluster
+}
+
+func (r *batchRun) look() (look, error) {
+	d := r.draft()
+	c := d.surveyOf(partitionsOf(r.rollout.Batch()))
+	return look{d, c}, d.failure()
+}
+
+// batch reorders, elects, and notes what has come of it.
+func (r *batchRun) batch() error {
+	r.results = map[model.TopicPartition]model.ElectionResult{}
+	now, err := r.reorder()
+	for i := 0; err == nil && i < len(leaders.Elections); i++ {
+		now, err = r.elect(now, leaders.Elections[i])
+	}
+	if err != nil {
+		return err
+	}
+	var leads []ElectionOutcome
+	for _, c := range r.rollout.Batch() {
+		if c.Election != 0 {
+			leads = append(leads, r.outcomeOf(now.View, &c))
+		}
+	}
+	r.a.verifyLeaders(r.work, r.planner.answers(), leads)
+	r.end.Leads = append(r.end.Leads, leads...)
+	r.rollout.EndBatch(now.View)
+	return nil
+}
+
+// reorder returns the batch as it is afterwards.
+func (r *batchRun) reorder() (now look, err error) {
+	for try := 1; ; try++ {
+		if now, err = r.look(); err != nil {
+			return now, err
+		}
+		list := r.rollout.ToReorder(now.Cluster)
+		if len(list) == 0 {
+			return now, nil
+		}
+		now.requestReorder(list, r.via)
+		err = r.send(now.draft, func() (string, error) { return r.askReorder(list) })
+		if e, ok := errors.AsType[*WriteError](err); ok && e.Op.Kind == model.OpCheck && !e.Unknown && try < reorderTries {
+			continue
+		}
+		if err != nil {
+			return now, err
+		}
+		elects := slices.ContainsFunc(r.rollout.Batch(), func(c model.LeaderChange) bool { return c.Election != 0 })
+		return r.await(model.ReassignPartitionsPath, !elects, func(v *model.View) bool {
+			return !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool {
+				return r.rollout.Dropped(e.TopicPartition) == "" && !slices.Equal(v.Assignment(e.TopicPartition).Replicas, e.Replicas)
+			})
+		})
+	}
+}
+
+func (r *batchRun) askReorder(list []model.PartitionReassignment) (string, error) {
+	results, err := r.a.Brokers.Reassign(r.work, leaders.ReorderRequest(list).Partitions, r.a.Brokers.Timeout)
+	accepted := 0
+	for _, result := range results {
+		if result.Error == model.ErrNone {
+			accepted++
+			continue
+		}
+		r.end.Denied = append(r.end.Denied, result)
+		r.rollout.Drop(result.TopicPartition, "the controller has refused the order: "+result.Error.String())
+	}
+	return fmt.Sprintf("%d of %d accepted", accepted, len(results)), err
+}
+
+// elect returns the batch as it is afterwards.
+func (r *batchRun) elect(now look, s model.Strategy) (look, error) {
+	list := r.rollout.ToElect(now.View, s)
+	if len(list) == 0 {
+		return now, nil
+	}
+	now.requestElection(s, list, r.via)
+	if err := r.send(now.draft, func() (string, error) { return r.askElection(s, list) }); err != nil {
+		return now, err
+	}
+	return r.await(model.PreferredReplicaElectionPath, true, func(v *model.View) bool {
+		return !slices.ContainsFunc(r.rollout.Batch(), func(c model.LeaderChange) bool {
+			result, answered := r.results[c.TopicPartition]
+			return answered && result.Error == model.ErrNone && leaders.Missed(v, &c) != ""
+		})
+	})
+}
+
+func (r *batchRun) askElection(s model.Strategy, list []model.TopicPartition) (string, error) {
+	results, err := r.a.Brokers.ElectLeaders(r.work, electionRequest(s, list).Type, list, r.a.Brokers.Timeout)
+	var failed []string
+	for _, result := range results {
+		if r.results[result.TopicPartition] = result; result.Error != model.ErrNone {
+			failed = append(failed, result.TopicPartition.String()+" "+result.Error.String())
+		}
+	}
+	text := fmt.Sprintf("%d of %d elected", len(results)-len(failed), len(results))
+	if len(failed) > 0 {
+		text += "; " + model.FirstOf(failed, listed, ", ")
+	}
+	return text, err
+}
+
+// send records a step, and writes it or calls ask.
+func (r *batchRun) send(d *draft, ask func() (string, error)) error {
+	if err := d.failure(); err != nil {
+		return err
+	}
+	step := &Operation{a: r.a, plan: d.plan}
+	if r.via != "" {
+		step.ask = func(context.Context) (string, error) { return ask() }
+	}
+	if _, err := step.Write(); err != nil {
+		return err
+	}
+	if !r.wrote {
+		r.wrote = true
+		r.opt.Wrote()
+		r.tell("running", "requested")
+	}
+	return nil
+}
+
+// await waits until the controller has handled a step, and returns the batch as it is then. last tells that no
+// step of the batch follows.
+//
+// The controller removes a request's znode after all that it writes for it. If it has answered a request instead,
+// our ZooKeeper server may be a moment behind its own: then shown tells whether it has caught up.
+func (r *batchRun) await(path string, last bool, shown func(*model.View) bool) (look, error) {
+	if r.via != "" {
+		for began := time.Now(); ; time.Sleep(pollPeriod) {
+			if now, err := r.look(); err != nil || shown(now.View) || time.Since(began) > settling {
+				return now, err
+			}
+		}
+	}
+	if p := r.rollout.Progress(); last && r.opt.Timeout == 0 && p.Batch == p.Of-1 {
+		return look{}, errNotFollowed
+	}
+	ctx, cancel := context.WithTimeout(r.work, r.timeout())
+	defer cancel()
+	switch gone, err := awaitGone(ctx, r.planner.Source, path); {
+	case err != nil:
+		return look{}, err
+	case !gone:
+		return look{}, fmt.Errorf("%w the request in %s", errUnfinished, path)
+	}
+	return r.look()
+}
+
+// awaitGone waits until a znode is gone, or ctx ends.
+func awaitGone(ctx context.Context, from Source, path string) (gone bool, err error) {
+	for {
+		result := from.Do(&model.Call{Purpose: "follow", Ops: []model.Op{{Kind: model.OpExists, Path: path}}})
+		code := result.Code
+		if len(result.Ops) == 1 {
+			code = result.Ops[0].Code
+		}
+		switch code {
+		case model.CodeNoNode:
+			return true, nil
+		case model.CodeOK:
+		default:
+			return false, source.Unknown(fmt.Errorf("cannot read %s: %s", path, code))
+		}
+		select {
+		case <-ctx.Done():
+			return false, nil
+		case <-time.After(pollPeriod):
+		}
+	}
+}
+
+// outcomeOf is how a partition stands after its election. The znodes decide, because the controller may answer
+// REQUEST_TIMED_OUT although it has elected a leader, if its own metadata cache is late.
+func (r *batchRun) outcomeOf(v *model.View, c *model.LeaderChange) ElectionOutcome {
+	o := ElectionOutcome{TopicPartition: c.TopicPartition, Leader: model.NoLeader, ISR: []int32{}}
+	if l := v.Leadership(c.TopicPartition); l != nil {
+		o.Leader, o.ISR = l.Leader, l.ISR
+	}
+	said := r.results[c.TopicPartition]
+	switch dropped, missed := r.rollout.Dropped(c.TopicPartition), leaders.Missed(v, c); {
+	case dropped != "":
+		o.Error, o.Why = changedSincePlan, dropped
+	case missed == "" && said.Error == model.ErrRequestTimedOut:
+		o.Why = "the state znode says so; the controller did not answer in time"
+	case missed == "":
+	case said.Error != model.ErrNone:
+		o.Error, o.Why = said.Error.String(), missed
+	case len(v.Assignment(c.TopicPartition).Replicas) == 0:
+		o.Error, o.Why = model.ErrUnknownTopicOrPartition.String(), missed
+	case c.Election == model.PreferredStrategy:
+		o.Error, o.Why = model.ErrPreferredLeaderNotAvailable.String(), missed
+	default:
+		o.Error, o.Why = model.ErrEligibleLeadersNotAvailable.String(), missed
+	}
+	return o
+}

@@ -1,0 +1,107 @@
+package admin
+
+import (
+	"cmp"
+	"time"
+
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/ops/order"
+	"kstate/model"
+)
+
+// changesShown is how many partitions a plan for leaders lists. The counts by broker say more.
+const changesShown = 20
+
+// MoveLeaders plans to balance, drain, restore or name leaders. via names the brokers that get the requests;
+// without it, kstate writes znodes. saveTo is the file for the earlier order; see order.For.
+func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
+	topic := command.Scope.Subject.Topic
+	d := p.start("move leaders", topic)
+	c := d.surveyScope(topic, command.Partitions)
+	if d.err != nil {
+		return d.done()
+	}
+	plan := leaders.Plan(c, command)
+	if d.plan.What, d.plan.Leaders = plan.What, plan; plan.Refused != "" && !d.refused() {
+		d.check("the leaders can be moved", false, "%s", plan.Refused)
+	}
+	if d.refused() {
+		return d.done()
+	}
+	d.describeLeaders(plan)
+	if leaders.Saves(command) {
+		d.saveOrder(c.View, plan, saveTo)
+	}
+	if len(plan.Changes) == 0 {
+		d.plan.Nothing = plan.Outcome
+		return d.done()
+	}
+	if d.plan.Outcome = plan.Outcome; plan.LosesRecords() {
+		d.plan.Risk = model.MayLoseData
+		if why := NoWayFromOutside(model.OfflineUncleanStrategy, via != ""); why != "" {
+			d.check("the election can be requested", false, "broker %d is not in sync, and %s", command.Leader, why)
+		}
+	}
+	d.noteWhoLeads()
+	d.inBatches(c, plan.Changes, via)
+	return d.done()
+}
+
+// Restore plans to put the order of a file back.
+func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
+	d := p.begin("restore the order of the replicas", "")
+	if id := d.plan.ClusterID; id != f.ClusterID {
+		d.check("the order was saved on this cluster", false, "%s was saved on cluster %s, and this is cluster %s", f.Path, cmp.Or(f.ClusterID, "without an id"), cmp.Or(id, "without an id"))
+		return d.done()
+	}
+	return p.MoveLeaders(model.MoveLeaders{Goal: model.RestoreLeaders, Order: f.Order}, via, "")
+}
+
+func (d *draft) describeLeaders(plan *model.LeaderPlan) {
+	d.plan.Warnings = append(d.plan.Warnings, plan.Warnings...)
+	for i := range plan.Skips {
+		if s := &plan.Skips[i]; s.Unmet {
+			d.warn("%s", s)
+		} else {
+			d.note("%s", s)
+		}
+	}
+	if len(plan.Changes) == 0 {
+		return
+	}
+	for _, b := range plan.Brokers {
+		d.expect("broker %d: %d -> %s", b.Broker, b.Before, model.Plural(b.After, "leader"))
+	}
+	rest := 0
+	for i := range plan.Changes {
+		if c := &plan.Changes[i]; i < changesShown || c.Unclean {
+			d.expect("%s", c)
+		} else {
+			rest++
+		}
+	}
+	if rest > 0 {
+		d.expect("and %s", model.Plural(rest, "more partition"))
+	}
+}
+
+// saveOrder plans the file with the earlier order.
+func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
+	f, err := order.For(path, d.plan.ClusterID, plan.What)
+	switch {
+	case len(plan.Changes) == 0:
+		if err == nil && f.Order != nil {
+			d.plan.OrderFile = f.Path
+			d.note("an earlier run has saved the order in %s", f.Path)
+		}
+		return
+	case err != nil:
+		d.check("the earlier order can be saved", false, "%v", err)
+		return
+	case f.Order != nil:
+		d.note("this goes on with the run of %s, and keeps the order from before it in %s", f.SavedAt.Local().Format(time.DateTime), f.Path)
+	default:
+		d.note("kstate first saves the present order in %s", f.Path)
+	}
+	d.plan.OrderFile, d.plan.file, d.plan.order = f.Path, f, leaders.Remember(v, plan, f.Order)
+}
