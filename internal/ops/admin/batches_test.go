@@ -1,0 +1,51 @@
+package admin
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+// Kafka's controller can elect a leader and still answer REQUEST_TIMED_OUT, if its own
+// metadata cache is late. If ZooKeeper shows the leader, the election counts as done.
+func TestTheZnodesDecideHowAnElectionHasEnded(t *testing.T) {
+	v := state.ClusterOf(world("/brokers/ids/1", absent).Snapshot()).View()
+	t0, t1 := model.TP("t", 0), model.TP("t", 1)
+	for _, c := range []struct {
+		tp   model.TopicPartition
+		said model.KafkaError
+		want string
+	}{
+		{t0, model.ErrNone, "leader 2 isr [1 2] PREFERRED_LEADER_NOT_AVAILABLE broker 1 is down"},
+		{t0, model.ErrRequestTimedOut, "leader 2 isr [1 2] REQUEST_TIMED_OUT broker 1 is down"},
+		{t1, model.ErrNone, "leader 2 isr [2 3]  "},
+		{t1, model.ErrRequestTimedOut, "leader 2 isr [2 3]  the state znode says so; the controller did not answer in time"},
+		{model.TP("x", 0), model.ErrNone, "leader -1 isr [] UNKNOWN_TOPIC_OR_PARTITION deleted"},
+	} {
+		r := &batchRun{rollout: leaders.NewRollout("", nil), results: map[model.TopicPartition]model.ElectionResult{c.tp: {Error: c.said}}}
+		replicas := v.Assignment(c.tp).Replicas
+		o := r.outcomeOf(v, &model.LeaderChange{TopicPartition: c.tp, From: replicas, To: replicas, Election: model.PreferredStrategy})
+		if have := fmt.Sprintf("leader %d isr %v %s %s", o.Leader, o.ISR, o.Error, o.Why); have != c.want {
+			t.Errorf("%s: %s\nwant %s", c.tp, have, c.want)
+		}
+	}
+}
+
+func TestAReorderFailsIfItsTopicHasChanged(t *testing.T) {
+	const want = `check /brokers/topics/t v4 v4 
+create /admin/reassign_partitions v0 {"version":1,"partitions":[{"topic":"t","partition":1,"replicas":[3,2]}]}
+`
+	f := world("/brokers/ids/3", absent)
+	if p, err := moves(to("t", 1, 3, 2))(planner(f, Settings{})); err != nil || written(p) != want {
+		t.Errorf("%v %s writes\n%s", err, p.Refused(), written(p))
+	}
+	old := world("/brokers/ids/3", absent, "/brokers/topics/u", absent, "/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`,
+		"/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`, "/brokers/ids/1", absent, "/brokers/ids/2", `{"version":2,"host":"h","port":1,"endpoints":["PLAINTEXT://h:1"],"jmx_port":-1,"timestamp":"1"}`)
+	if p, err := moves(to("t", 1, 3, 2))(planner(old, Settings{})); err != nil || !strings.Contains(p.Refused(), "broker 3 is down") {
+		t.Errorf("before Kafka 2.4, a reorder with a dead replica is not refused: %v %s", err, written(p))
+	}
+}
