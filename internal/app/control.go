@@ -20,6 +20,7 @@ import (
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/security"
+	"kstate/internal/ops/order"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -57,6 +58,7 @@ type Control struct {
 	callbacks
 	opt          ControlOptions
 	id           int32
+	clusterID    string
 	brokerConfig map[string]string // with what ZooKeeper has for this id
 	journal      *journal.Writer
 	outside      *env.Live
@@ -75,7 +77,7 @@ func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 	if err != nil {
 		return nil, err
 	}
-	if opt.Journal.Path == "" {
+	if c.clusterID = clusterID; opt.Journal.Path == "" {
 		if opt.Journal.Path, err = controlJournal(opt.ZooKeeper.Servers, c.id); err != nil {
 			return nil, err
 		}
@@ -162,6 +164,7 @@ func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debu
 	eng := engine.New(cfg)
 	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, eng, cancel}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
+	options.OrderFile = func(what string) (*order.File, error) { return order.For("", c.clusterID, what) }
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
 	}

@@ -14,6 +14,11 @@ import (
 type Administrator interface {
 	// Plan makes the plan for a command. It reads from ZooKeeper and may take long.
 	Plan(model.Command) (Operation, error)
+	// Batches and SavedOrder are those of model.Frame.
+	Batches() *model.BatchProgress
+	SavedOrder() *model.SavedOrder
+	// StopBatches ends a change after the batch under way; false if there is none.
+	StopBatches() bool
 }
 
 // Operation is a planned change of a cluster.
@@ -78,6 +83,13 @@ func (o *Observer) administer(c model.Command) bool {
 	switch c := c.(type) {
 	case model.Consent:
 		o.consent(c)
+		return true
+	case model.StopBatches:
+		if a.by.StopBatches() {
+			o.notice(model.Info, "stopping after the batch under way")
+		} else {
+			o.notice(model.Warn, "no change of leaders is under way")
+		}
 		return true
 	case model.Withdraw:
 		if a.plan != nil && a.plan.Number == c.Number && a.outcome == nil && a.change != nil {
@@ -210,7 +222,7 @@ func (o *Observer) followChange(f *followed, now time.Time) (over bool) {
 	state, l, done := f.change.Look(o.survey, now)
 	last := f.progress.Lines[len(f.progress.Lines)-1]
 	what := f.change.Plan().What
-	if !done && now.Sub(f.since) > followTimeout {
+	if batched := f.change.Plan().Leaders != nil; !done && !batched && now.Sub(f.since) > followTimeout {
 		done, l.Level, l.Text = true, model.Warn, fmt.Sprintf("no longer watched after %v; last seen: %s", followTimeout, l.Text)
 	}
 	if state == f.progress.State && l.Text == last.Text && !done {

@@ -18,6 +18,10 @@ type clerk struct {
 	file *paper
 }
 
+func (*clerk) Batches() *model.BatchProgress { return nil }
+func (*clerk) SavedOrder() *model.SavedOrder { return nil }
+func (*clerk) StopBatches() bool             { return false }
+
 func (c *clerk) Plan(model.Command) (Operation, error) {
 	if c.err != nil {
 		return nil, c.err

@@ -321,7 +321,7 @@ func (o *Observer) firstTroubles(now int64) {
 
 func (o *Observer) command(c model.Command) {
 	switch c.(type) {
-	case model.Inspect, model.Explain, model.PreviewElection: // they are answered from the frames and the Tree
+	case model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders: // they are answered from the frames and the Tree
 		return
 	}
 	if !o.administer(c) {
@@ -388,6 +388,9 @@ func (o *Observer) frame() model.Frame {
 		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.survey.Freeze(), Brokers: o.brokers,
 		History: o.history.Snapshot(), Notices: o.notices,
 		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome}
+	if by := o.admin.by; by != nil {
+		f.Batches, f.SavedOrder = by.Batches(), by.SavedOrder()
+	}
 	if o.opt.Journal != nil {
 		f.Journal = o.opt.Journal()
 	}

@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"errors"
 	"reflect"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/debugger"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -19,7 +21,8 @@ func (w *Worker) lookUp(j *job) {
 	overwrites := isCall && call.Writes() && f.Past != nil && !f.Mode.Beside() && j.answers.StepZnodes == nil
 	previews := j.election != nil && j.answers.Preview == nil
 	hasPreview := j.answers.Preview != nil && f.Asking != nil
-	if !inspects && !overwrites && !previews && !hasPreview {
+	plansLeaders := j.leaders != nil && j.answers.Leaders == nil
+	if !inspects && !overwrites && !previews && !hasPreview && !plansLeaders {
 		return
 	}
 	s := w.snapshot(f)
@@ -36,6 +39,28 @@ func (w *Worker) lookUp(j *job) {
 	if previews || hasPreview && j.previewedWith != s.Brokers.At {
 		w.updatePreview(j, &s)
 	}
+	if plansLeaders {
+		plan := planLeaders(f, &s, model.MoveLeaders(*j.leaders))
+		w.publish(j, func(newest *job) {
+			if newest.leaders == j.leaders {
+				newest.answers.Leaders = plan
+			}
+		})
+	}
+}
+
+func planLeaders(f *model.Frame, s *Snapshot, c model.MoveLeaders) *model.LeaderPlan {
+	c.Order = cmp.Or(c.Order, f.SavedOrder)
+	cluster := leaders.OfEngine(f.View)
+	if s.Err == nil && s.Brokers.Asked() {
+		cluster.Asked = state.ClusterOf(&s.Snapshot)
+	}
+	if f.Mode.Beside() {
+		if cluster.Release = s.Config.Release(); cluster.Asked != nil {
+			cluster = leaders.Of(cluster.Asked) // it has the failed log directories
+		}
+	}
+	return leaders.Plan(cluster, c)
 }
 
 // updatePreview works out an election once. What the brokers say of it follows their answers.

@@ -25,12 +25,14 @@ type Answers struct {
 	Explanation *model.Explanation
 	Inspection  *model.Inspection
 	Preview     *model.ElectionPreview
+	Leaders     *model.LeaderPlan
 	StepZnodes  *model.StepZnodes // only in the past: in the present, the debugger reads them from ZooKeeper
 }
 
 // Attach puts the answers into a frame.
 func (a Answers) Attach(f *model.Frame) {
 	f.Attention, f.Explanation, f.Inspection, f.Preview = a.Attention, a.Explanation, a.Inspection, a.Preview
+	f.LeaderPreview = a.Leaders
 	if f.Past != nil {
 		f.StepZnodes = a.StepZnodes
 	}
@@ -42,6 +44,7 @@ type job struct {
 	frame    *model.Frame
 	moment   int // one more for each frame that does not continue the one before
 	election *model.PreviewElection
+	leaders  *model.PreviewLeaders
 	answers  Answers
 
 	previewedWith int64 // the time of the brokers' answers in answers.Preview
@@ -119,6 +122,14 @@ func (w *Worker) Preview(c model.PreviewElection) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.election, w.job.answers.Preview = &c, nil
+	w.wake(true)
+}
+
+// PreviewLeaders is the same for a change of leaders.
+func (w *Worker) PreviewLeaders(c model.PreviewLeaders) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.job.leaders, w.job.answers.Leaders = &c, nil
 	w.wake(true)
 }
 

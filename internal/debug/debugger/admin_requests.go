@@ -65,6 +65,9 @@ func isOperators(at model.Step) (*model.Reply, bool) {
 
 // answered shows the operator the controller's answer.
 func (s *Session) answered(r *model.Reply) {
+	if r.RequestID == s.leaders.request { // its end says what was not done
+		return
+	}
 	switch a := r.Response.(type) {
 	case *model.AlterPartitionReassignmentsResponse:
 		if a.Error != model.ErrNone {

@@ -81,6 +81,7 @@ func (s *Session) frame() model.Frame {
 	f.Channels, f.Alert = channels, alert
 	f.Settings = config.Shown(e.Config())
 	f.Faults, f.Held = s.faults.snapshot()
+	f.Batches, f.SavedOrder = s.leaders.progress, s.leaders.saved
 	f.NoFaults, f.Scenarios = s.opt.NoFaults, s.opt.Scenarios
 	if lab := labOf(s.opt.Env); lab != nil {
 		f.Scenario = lab.Scenario(&f)

@@ -10,6 +10,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/debug/journal"
+	"kstate/internal/ops/order"
 	"kstate/model"
 )
 
@@ -33,6 +34,8 @@ type Options struct {
 	Znodes func() model.Znodes
 
 	Scenarios []model.Scenario // that a lab can start
+	// OrderFile finds the file for the order of the replicas before a change; nil keeps that only in memory.
+	OrderFile func(what string) (*order.File, error)
 
 	NoFaults string        // why no faults may be injected; empty if they may
 	DeadMan  time.Duration // how long a pause may last without a command; 0 for no limit
@@ -93,6 +96,7 @@ type Session struct {
 	takeoverFailed string // why the last takeover failed, as reported
 	stepZnodes     *model.StepZnodes
 	beforeElection *model.View // while an election of the operator runs
+	leaders        leaderMoves
 	resetting      bool
 	resets         int
 	gone           bool // the engine was closed, and there is no new one
@@ -149,6 +153,7 @@ func (s *Session) start() {
 		s.mode, s.stopReason = paused, "started paused"
 	}
 	s.faults.clear(0)
+	s.leaders = leaderMoves{}
 	s.begin()
 }
 
@@ -242,8 +247,11 @@ func (s *Session) Run(ctx context.Context) {
 			}
 		}
 
-		left := s.deadMan()
+		left, pause := s.deadMan(), s.nextBatchStep()
 		wait := s.showFrame()
+		if pause > 0 {
+			wait = min(wait, pause)
+		}
 		if slow := s.paceWait(); slow > 0 {
 			wait = min(wait, slow)
 		}

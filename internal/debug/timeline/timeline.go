@@ -185,16 +185,16 @@ func (t *timeline) attachAnswers() {
 	}
 }
 
-// preview asks what an election would come to at the moment on the screen.
-func (t *timeline) preview(c model.PreviewElection) {
+// preview asks the worker of the moment on the screen what a change would come to.
+func (t *timeline) preview(ask func(*analysis.Worker)) {
 	switch {
 	case t.past == nil:
-		t.presentWorker.Preview(c)
+		ask(t.presentWorker)
 	case t.past.Past.NoZnodes:
 		t.say(model.Warn, "there is no preview: "+analysis.ErrNoZnodes.Error())
 	default:
 		t.playing = nil
-		t.pastWorker.Preview(c)
+		ask(t.pastWorker)
 	}
 }
 
@@ -240,7 +240,10 @@ func (t *timeline) command(c model.Command) (pass bool) {
 		t.submit()
 		return true
 	case model.PreviewElection:
-		t.preview(c)
+		t.preview(func(w *analysis.Worker) { w.Preview(c) })
+		return true
+	case model.PreviewLeaders:
+		t.preview(func(w *analysis.Worker) { w.PreviewLeaders(c) })
 		return true
 	default:
 		if t.past == nil {

@@ -1,0 +1,170 @@
+package debugger
+
+import (
+	"cmp"
+	"time"
+
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/ops/order"
+	"kstate/model"
+)
+
+// leaderMoves is the state of model.MoveLeaders: one at a time.
+type leaderMoves struct {
+	run         *leaderRun           // nil if none is under way
+	progress    *model.BatchProgress // of the last one
+	saved       *model.SavedOrder
+	interrupted bool   // the run that has saved it has not come to its end
+	request     uint64 // the id of the last reorder
+}
+
+// leaderRun gives the engine one step of a batch at a time, and only when it is idle. So each step is checked against
+// the very memory that it will meet, and a failover never waits behind more than one.
+type leaderRun struct {
+	plan    *model.LeaderPlan
+	rollout *leaders.Rollout
+	file    *order.File // nil if there is none
+	before  *model.View
+	step    int       // of the batch: 0 before its reorder, then one for each of leaders.Elections
+	resume  time.Time // the end of the pause
+	stop    bool      // after the batch under way
+}
+
+func (s *Session) moveLeaders(c model.MoveLeaders) {
+	m, v := &s.leaders, s.opt.Engine.View()
+	c.Order = cmp.Or(c.Order, m.saved)
+	switch {
+	case m.run != nil:
+		s.notice(model.Warn, "another change of leaders is under way: wait for it, or stop it")
+		return
+	case !s.opt.Engine.IsActive():
+		s.notice(model.Warn, "kstate is not the controller at the moment")
+		return
+	}
+	plan := leaders.Plan(leaders.OfEngine(v), c)
+	switch {
+	case plan.Refused != "":
+		s.notice(model.Warn, model.Printable("cannot "+plan.What+": "+plan.Refused))
+		return
+	case len(plan.Changes) == 0:
+		s.notice(model.Info, model.Printable("nothing to do: "+plan.Outcome))
+		return
+	}
+	run := &leaderRun{plan: plan, rollout: leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, 0)), before: v}
+	if leaders.Saves(c) {
+		if err := s.saveOrder(run, v); err != nil {
+			s.notice(model.Error, model.Printable("nothing was changed, because the earlier order could not be saved: "+err.Error()))
+			return
+		}
+	}
+	m.run, m.progress = run, run.rollout.Progress()
+	s.notice(model.Info, model.Printable(plan.What+": "+plan.Outcome))
+}
+
+func (s *Session) saveOrder(run *leaderRun, v *model.View) (err error) {
+	m := &s.leaders
+	if s.opt.OrderFile == nil {
+		var interrupted *model.SavedOrder
+		if m.interrupted && m.saved.What == run.plan.What {
+			interrupted = m.saved
+		}
+		m.saved, m.interrupted = leaders.Remember(v, run.plan, interrupted), true
+		return nil
+	}
+	if run.file, err = s.opt.OrderFile(run.plan.What); err != nil {
+		return err
+	}
+	if err := run.file.Save(*leaders.Remember(v, run.plan, run.file.Order)); err != nil {
+		return err
+	}
+	m.saved = run.file.Order
+	return nil
+}
+
+func (s *Session) stopBatches() {
+	if s.leaders.run == nil {
+		s.notice(model.Warn, "no change of leaders is under way")
+		return
+	}
+	s.leaders.run.stop = true
+	s.notice(model.Info, "stopping after the batch under way")
+}
+
+// nextBatchStep goes on with a change of leaders. It returns how long its pause still lasts, or 0.
+func (s *Session) nextBatchStep() time.Duration {
+	for s.leaders.run != nil && !s.resetting && !s.gone && s.inFlight == nil && s.opt.Engine.At() == nil {
+		run, v := s.leaders.run, s.opt.Engine.View()
+		switch left := time.Until(run.resume); {
+		case !s.opt.Engine.IsActive() || s.resigning:
+			s.stopLeaders("kstate is no longer the controller")
+		case run.step > 0:
+			s.electBatch(run, v)
+		case run.stop:
+			s.stopLeaders("interrupted")
+		case left > 0:
+			return left
+		default:
+			s.reorderBatch(run, v)
+		}
+	}
+	return 0
+}
+
+func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
+	if why := leaders.Worse(run.before, v); why != "" {
+		s.stopLeaders(why)
+		return
+	}
+	run.step++
+	if list := run.rollout.ToReorder(leaders.OfEngine(v)); len(list) > 0 {
+		s.ask(leaders.ReorderRequest(list))
+		s.leaders.request = operatorAsk | s.asked
+	}
+}
+
+// electBatch holds the next election of a batch, or ends it after the last.
+func (s *Session) electBatch(run *leaderRun, v *model.View) {
+	if run.step <= len(leaders.Elections) {
+		strategy := leaders.Elections[run.step-1]
+		run.step++
+		if list := run.rollout.ToElect(v, strategy); len(list) > 0 {
+			s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.OperatorElects{Strategy: strategy, Partitions: list}})
+		}
+		return
+	}
+	run.rollout.EndBatch(v)
+	run.step, run.resume = 0, time.Now().Add(leaders.DefaultPause)
+	if s.leaders.progress, s.dirty = run.rollout.Progress(), true; run.rollout.Batch() == nil {
+		s.finishLeaders(run)
+	}
+}
+
+func (s *Session) finishLeaders(run *leaderRun) {
+	level, text := model.Info, run.rollout.Text()
+	if len(run.rollout.Misses()) > 0 {
+		level = model.Warn
+	}
+	if unmet := run.plan.Unmet(); unmet != nil {
+		level, text = model.Warn, text+"; "+unmet.String()
+	}
+	if leaders.Saves(run.plan.Command) {
+		s.leaders.interrupted = false
+	}
+	if run.file != nil {
+		if err := run.file.Finish(); err != nil {
+			level, text = model.Warn, text+"; "+err.Error()
+		}
+	}
+	s.endLeaders(level, text)
+}
+
+func (s *Session) stopLeaders(why string) {
+	s.endLeaders(model.Warn, s.leaders.run.rollout.Stopped(why))
+}
+
+func (s *Session) endLeaders(level model.Level, text string) {
+	p := s.leaders.run.rollout.Progress()
+	p.Over, p.Result, p.Level = true, model.Printable(text), level
+	s.leaders.run, s.leaders.progress, s.dirty = nil, p, true
+	s.notice(level, model.Printable(p.What)+": "+p.Result)
+}
