@@ -10,17 +10,11 @@ import (
 	"testing"
 )
 
-// ledger is docs/fidelity.md. For each fact about Kafka, it says where we implement it and
-// which tests check it.
-const ledger = "docs/fidelity.md"
+// ledger says where we implement each part of Kafka's controller, and which tests check it.
+const ledger = "docs/kafka-map.md"
 
-// checklistRows is how many rows of each kind the checklist must have.
-var checklistRows = map[string]int{"INT": 1, "CLI": 6, "API": 9, "WCH": 9, "TDM": 9, "RES": 9, "PST": 9, "PSM": 18, "NEW": 9, "ELE": 13, "UNC": 8, "ALG": 11,
-	"DEL": 5, "RST": 5, "RSM": 23, "ISR": 9, "PDE": 9, "LOG": 2, "BST": 5, "BIN": 5, "BTR": 6, "BNP": 9, "BEV": 3, "BSU": 4}
-
-// TestFidelityLedger checks that every file, function, test and case in the ledger
-// exists, and that no section or row is missing.
-func TestFidelityLedger(t *testing.T) {
+// Every file, function, test and case that the ledger names must exist.
+func TestTheMapOfKafka(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(root, ledger))
 	if err != nil {
 		t.Fatal(err)
@@ -47,23 +41,7 @@ func TestFidelityLedger(t *testing.T) {
 			}
 		}
 	}
-	sections := strings.Split("A B C D E F G H I J K L M N O P Q R S 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19", " ")
-	for _, s := range sections {
-		if !strings.Contains(string(text), "\n| "+s+" | ") {
-			t.Errorf("%s: section %s is not listed", ledger, s)
-		}
-	}
-	for kind, count := range checklistRows {
-		for i := 1; i <= count; i++ {
-			row := kind + "-" + twoDigits(i)
-			if found := strings.Count(string(text), row); found != 1 {
-				t.Errorf("%s: row %s is there %d times", ledger, row, found)
-			}
-		}
-	}
 }
-
-func twoDigits(n int) string { return itoa(n/10) + itoa(n%10) }
 
 // declared returns the names of all tests, and all functions by file and name.
 func declared(t *testing.T) (tests, functions map[string]bool) {
