@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-	"runtime/debug"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -46,33 +44,4 @@ func wrapped(text string) string {
 	const unbroken = "\u2011" // a hyphen at which no line ends
 	text = ansi.Wordwrap(strings.ReplaceAll(text, "-", unbroken), helpWidth, "")
 	return strings.ReplaceAll(text, unbroken, "-")
-}
-
-func versionCommand() *cobra.Command {
-	return withFlags(&cobra.Command{
-		Use:   "version",
-		Short: "Print the version",
-		RunE: running(func(inv *invocation) error {
-			_, err := fmt.Fprintln(inv.console.out, "kstate", version())
-			return err
-		}),
-	})
-}
-
-// version is the version of the module. It includes the commit, if known.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "(unknown)"
-	}
-	v := info.Main.Version
-	if v == "" {
-		v = "(devel)"
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" && !strings.Contains(v, s.Value[:min(12, len(s.Value))]) {
-			v += " " + s.Value[:min(12, len(s.Value))]
-		}
-	}
-	return v + " " + info.GoVersion
 }
