@@ -35,7 +35,7 @@ func commands() *cobra.Command {
 		{"Leave ZooKeeper", []*cobra.Command{
 			newGroup("migrate", "Move a cluster from ZooKeeper to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand()),
 		}},
-		{"Tools", []*cobra.Command{contextCommand(), completionCommand(), versionCommand()}},
+		{"Tools", []*cobra.Command{contextCommand(), completionCommand(), manCommand(), versionCommand()}},
 	} {
 		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title + ":"})
 		for _, c := range g.commands {
