@@ -2,6 +2,8 @@ list:
 	@sed -n 's/^\([a-z]*\): ## /make \1	/p' Makefile | expand -t 14
 run: ## start kstate, on a cluster of its own
 	go run ./cmd/kstate
+dist: ## build the archives and packages of a release into dist/, or some: make dist TARGETS=linux/amd64
+	bash packaging/dist.sh $(TARGETS)
 test: ## run the tests (under three minutes; one package takes seconds)
 	go test ./...
 check: ## run every check that a change has to pass (under 20 minutes; installs what is missing)
@@ -19,4 +21,4 @@ real: ## run the tests with a real ZooKeeper and real Kafka brokers (installs Ja
 sim: ## play 100 random clusters with faults
 	go run ./cmd/kstate sim
 
-.PHONY: list run test check full bench golden real sim
+.PHONY: list run dist test check full bench golden real sim

@@ -1,0 +1,27 @@
+# The deb and rpm packages. dist.sh runs nfpm in the directory of one target's archive.
+name: kstate
+version: ${RELEASE}
+arch: ${ARCH}
+platform: linux
+section: admin
+maintainer: The kstate project
+license: Apache-2.0
+description: |
+  Debugger for the controller of Kafka clusters with ZooKeeper
+  kstate shows in a terminal what the controller does, lets you step through it,
+  and explains why a topic, a partition or a broker is stuck.
+rpm:
+  buildhost: localhost # otherwise the package names the machine that built it
+contents:
+  - { src: kstate, dst: /usr/bin/kstate }
+  - { src: man/*.1.gz, dst: /usr/share/man/man1/ }
+  - { src: completions/kstate.bash, dst: /usr/share/bash-completion/completions/kstate }
+  - { src: completions/kstate.fish, dst: /usr/share/fish/vendor_completions.d/kstate.fish }
+  - { src: completions/_kstate, dst: /usr/share/zsh/vendor-completions/_kstate, packager: deb }
+  - { src: completions/_kstate, dst: /usr/share/zsh/site-functions/_kstate, packager: rpm }
+  - { dst: /usr/share/doc/kstate, type: dir }
+  - { src: docs, dst: /usr/share/doc/kstate/docs, type: tree }
+  - { src: "*.md", dst: /usr/share/doc/kstate/ }
+  - { src: THIRD_PARTY_LICENSES, dst: /usr/share/doc/kstate/THIRD_PARTY_LICENSES }
+  - { src: LICENSE, dst: /usr/share/doc/kstate/LICENSE }
+  - { src: LICENSE, dst: /usr/share/doc/kstate/copyright, packager: deb }
