@@ -52,7 +52,7 @@ func (s *stage) refusals(tp model.TopicPartition, since int) (why []string) {
 	return why
 }
 
-// 16.29: If the controller lacks the permission CLUSTER_ACTION, brokers answer
+// If the controller lacks the permission CLUSTER_ACTION, brokers answer
 // CLUSTER_AUTHORIZATION_FAILED, also for each partition of a StopReplica. The controller
 // logs that and does not resign. A deletion stops with that error.
 func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
@@ -80,7 +80,7 @@ func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 	}
 }
 
-// 12.40: If a LeaderAndIsr answer has an error for the whole request, the controller
+// If a LeaderAndIsr answer has an error for the whole request, the controller
 // ignores its partitions. Here they have failed log directories.
 func TestATopLevelErrorHidesThePartitions(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
@@ -93,7 +93,7 @@ func TestATopLevelErrorHidesThePartitions(t *testing.T) {
 	}
 }
 
-// 16.41: Real brokers write to ZooKeeper, too. The controller watches everything that
+// Real brokers write to ZooKeeper, too. The controller watches everything that
 // they write, with the old and the new way to change ISRs. It never overwrites a state
 // that it has not read.
 func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
@@ -136,7 +136,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 		}})
 		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
 		s.run()
-		if l := s.engine.View().Leadership(tp); !slices.Equal(l.ISR, []int32{1}) || l.LeaderEpoch != 1 { // 14.03: the leader epoch is raised only once
+		if l := s.engine.View().Leadership(tp); !slices.Equal(l.ISR, []int32{1}) || l.LeaderEpoch != 1 { // the leader epoch is raised only once
 			t.Errorf("%v: the leader's ISR is lost: %+v", ibp, l)
 		}
 		watched := false
@@ -156,7 +156,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 	}
 }
 
-// 11.32: A broker always gets the block after the last one, even if somebody else was
+// A broker always gets the block after the last one, even if somebody else was
 // faster. If the znode has no data, this is the first block; empty data is an error. The
 // write is not fenced. If the znode is missing, the request is refused, while Kafka's
 // event thread would try forever.
@@ -189,7 +189,7 @@ func TestProducerIDsBesideOthers(t *testing.T) {
 	}
 }
 
-// 7.21: If a topic znode changes or omits partitions that the controller knows, it
+// If a topic znode changes or omits partitions that the controller knows, it
 // ignores that.
 func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
@@ -204,7 +204,7 @@ func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
 	}
 }
 
-// 7.23: If partitions are added to a topic that waits for its deletion, the controller
+// If partitions are added to a topic that waits for its deletion, the controller
 // removes them again. Partitions that have a znode stay, with the replicas from the
 // controller's memory.
 func TestARestoredAssignmentIsThatOfMemory(t *testing.T) {
@@ -225,7 +225,7 @@ func TestARestoredAssignmentIsThatOfMemory(t *testing.T) {
 	}
 }
 
-// 8.46: A reassignment is completed after the answer to AlterPartition, even if the
+// A reassignment is completed after the answer to AlterPartition, even if the
 // proposed ISR is the one that the controller already knows.
 func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
@@ -269,7 +269,7 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 	}
 }
 
-// 2.18: The controller takes all steps of its resignation before it deletes /controller.
+// The controller takes all steps of its resignation before it deletes /controller.
 func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 	s := newStage(t, nil, 1)
 	engine.LeaveInOwnBatch(s.engine)
@@ -280,7 +280,7 @@ func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 	s.inOrder(t, mark, "forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
 }
 
-// C2: The error names the kind of request that was left in a batch. LeaderAndIsr comes
+// The error names the kind of request that was left in a batch. LeaderAndIsr comes
 // first.
 func TestLeftoversAreNamed(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
@@ -297,7 +297,7 @@ func TestLeftoversAreNamed(t *testing.T) {
 	}
 }
 
-// 14.06: If a watched parent znode is deleted, that is no event for its children.
+// If a watched parent znode is deleted, that is no event for its children.
 func TestADeletedParentIsNoEvent(t *testing.T) {
 	s := newStage(t, nil, 1)
 	mark := len(s.taken)
@@ -308,7 +308,7 @@ func TestADeletedParentIsNoEvent(t *testing.T) {
 	}
 }
 
-// 3.08: Of all changes to a broker's znode, only new data leads to this event.
+// Of all changes to a broker's znode, only new data leads to this event.
 func TestOnlyChangedDataModifiesABroker(t *testing.T) {
 	s := newStage(t, nil, 1)
 	mark := len(s.taken)
@@ -326,7 +326,7 @@ func TestOnlyChangedDataModifiesABroker(t *testing.T) {
 	}
 }
 
-// C12: UpdateMetadata has the ids of topics.
+// UpdateMetadata has the ids of topics.
 func TestMetadataCarriesTopicIDs(t *testing.T) {
 	s := newStage(t, nil, 1)
 	s.create("orders", []int32{1})
@@ -346,7 +346,7 @@ func TestMetadataCarriesTopicIDs(t *testing.T) {
 	}
 }
 
-// 2.55, H2, E28: If a state was written with a newer controller epoch, the controller
+// If a state was written with a newer controller epoch, the controller
 // does not change it, even if the epoch is only one higher. That holds for new leader
 // epochs, for changes of the ISR and for elections. The controller does not resign
 // because of it.
@@ -378,7 +378,7 @@ func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 	}
 }
 
-// N9, F8: If a topic's config can't be read, the controller logs that. Then it also logs
+// If a topic's config can't be read, the controller logs that. Then it also logs
 // that it found no leader, since the strategy does not get the record.
 func TestAConfigThatCannotBeReadIsSaidTwice(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
@@ -400,7 +400,7 @@ func TestAConfigThatCannotBeReadIsSaidTwice(t *testing.T) {
 	}
 }
 
-// 9.10: After a failover, the controller continues the elections of preferred leaders,
+// After a failover, the controller continues the elections of preferred leaders,
 // except for topics that are queued for deletion.
 func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
@@ -423,7 +423,7 @@ func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
 	}
 }
 
-// 6.30 step 7, 12.30, K16: When a broker dies that has no replicas, or only replicas of
+// When a broker dies that has no replicas, or only replicas of
 // topics that are being deleted, the others hear of it by an extra UpdateMetadata. If
 // there was an election, they know already, and there is no extra one.
 func TestADeathIsToldOnce(t *testing.T) {
@@ -454,7 +454,7 @@ func TestADeathIsToldOnce(t *testing.T) {
 	}
 }
 
-// 4.02: Even if a check of the preferred leaders fails, it sets the timer for the next
+// Even if a check of the preferred leaders fails, it sets the timer for the next
 // one.
 func TestAFailedCheckOfTheBalancerSetsTheNext(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
@@ -475,7 +475,7 @@ func TestAFailedCheckOfTheBalancerSetsTheNext(t *testing.T) {
 	}
 }
 
-// H7, Q10, N18: If a topic is queued for deletion and a state znode is missing, the
+// If a topic is queued for deletion and a state znode is missing, the
 // controller ignores that without a message. The replica keeps its state.
 func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 	for _, doomed := range []bool{false, true} {
@@ -498,7 +498,7 @@ func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 	}
 }
 
-// K6, 10.01, 10.03: A controlled shutdown ignores partitions with only one replica. It
+// A controlled shutdown ignores partitions with only one replica. It
 // does not try to elect a leader for them, and does not report them.
 func TestASingleReplicaIsNoPartOfAShutdown(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
@@ -513,7 +513,7 @@ func TestASingleReplicaIsNoPartOfAShutdown(t *testing.T) {
 	}
 }
 
-// 9.32: All partitions that prefer a broker count, even those without a leader. Here 1 of
+// All partitions that prefer a broker count, even those without a leader. Here 1 of
 // 2 has another leader.
 func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 	for percentage, moves := range map[int]bool{60: false, 40: true} {
@@ -544,7 +544,7 @@ func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 	}
 }
 
-// I13: The controller retries failed deletions before it starts new ones.
+// The controller retries failed deletions before it starts new ones.
 func TestRetriesComeBeforeStarts(t *testing.T) {
 	s := newStage(t, nil, 1, 3)
 	s.create("a", []int32{3})
@@ -560,7 +560,7 @@ func TestRetriesComeBeforeStarts(t *testing.T) {
 	s.inOrder(t, mark, "move replica a-0@3 ReplicaDeletionIneligible -> OfflineReplica", "move partition b-0 OnlinePartition -> OfflinePartition", "move replica b-0@1 OnlineReplica -> OfflineReplica")
 }
 
-// I25: The topic's znodes are deleted first, then its config, and the marker last.
+// The topic's znodes are deleted first, then its config, and the marker last.
 func TestTheMarkerGoesLast(t *testing.T) {
 	s := newStage(t, nil, 1)
 	s.create("orders", []int32{1})
@@ -572,8 +572,8 @@ func TestTheMarkerGoesLast(t *testing.T) {
 	s.inOrder(t, mark, "delete "+model.TopicPartitionStatePath(tp0("orders")), "delete "+model.TopicConfigPath("orders"), "delete "+model.DeleteTopicPath("orders"))
 }
 
-// 14.08: It is no error if somebody else creates a parent znode in the meantime. (15.23:
-// A client that does not want to wait gets a timeout.)
+// It is no error if somebody else creates a parent znode in the meantime. A client
+// that does not want to wait gets a timeout.
 func TestAParentMadeInBetweenIsFine(t *testing.T) {
 	s := newStage(t, nil, 1)
 	parent := model.ParentPath(model.TopicConfigPath("orders"))

@@ -10,8 +10,7 @@ import (
 	"kstate/model"
 )
 
-// This file tests facts that no case in testdata covers. Each test starts with the
-// numbers of its facts.
+// This file tests facts that no case in testdata covers.
 
 // said tells whether a step since mark contains the text.
 func (s *stage) said(text string, since int) bool {
@@ -36,7 +35,7 @@ func plain(b int32) model.Endpoint {
 	return model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}
 }
 
-// 2.11: If ZooKeeper refuses to register the controller, the znodes can still show that
+// If ZooKeeper refuses to register the controller, the znodes can still show that
 // an earlier attempt has succeeded.
 func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
 	s := bareStage(t, nil)
@@ -57,7 +56,7 @@ func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
 	}
 }
 
-// 2.33, C2, C19, Q1: If a transition fails and leaves requests in a state machine's
+// If a transition fails and leaves requests in a state machine's
 // batch, all later transitions of that machine fail, even after the next failover
 // (KAFKA-12315).
 func TestLeftoversOutliveTheTerm(t *testing.T) {
@@ -88,8 +87,8 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 	}
 }
 
-// 2.34, C19: If the controller finds old requests in its own batch, it resigns. Without a
-// competitor it is elected again, with an empty batch. 2.19: If there is another
+// If the controller finds old requests in its own batch, it resigns. Without a
+// competitor it is elected again, with an empty batch. If there is another
 // controller already, it does not clean up its memory.
 func TestDisorderInTheOwnBatch(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
@@ -116,7 +115,7 @@ func TestDisorderInTheOwnBatch(t *testing.T) {
 	}
 }
 
-// 2.39: If another session has registered the same broker id, the event fails, and the
+// If another session has registered the same broker id, the event fails, and the
 // process does not try to become the controller.
 func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.Registration = registration(1000, plain(1000), "", nil) }, 1)
@@ -133,7 +132,7 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 	}
 }
 
-// N23: If somebody raises the controller epoch by hand, the controller does not resign,
+// If somebody raises the controller epoch by hand, the controller does not resign,
 // but all its writes fail.
 func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
@@ -151,7 +150,7 @@ func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 	}
 }
 
-// 6.15: If a broker does not support a finalized feature, the controller opens a channel
+// If a broker does not support a finalized feature, the controller opens a channel
 // to it, but never counts it as live. So the broker is new again at each change, and its
 // channel stays open when it is gone.
 func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
@@ -176,7 +175,7 @@ func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
 	}
 }
 
-// 6.41, 6.42: If a broker changes its endpoints, all brokers hear of it, and its channel
+// If a broker changes its endpoints, all brokers hear of it, and its channel
 // stays as it is. If it changes only its rack, nobody notices.
 func TestARackAloneIsIgnored(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
@@ -196,7 +195,7 @@ func TestARackAloneIsIgnored(t *testing.T) {
 	}
 }
 
-// 7.47: If a topic is deleted during a reassignment, it stays marked as being reassigned.
+// If a topic is deleted during a reassignment, it stays marked as being reassigned.
 // When a topic of the same name is created, the controller completes a reassignment that
 // does not exist.
 func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
@@ -218,7 +217,7 @@ func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
 	}
 }
 
-// 8.53: The controller notices only when the znode is created, not when it changes.
+// The controller notices only when the znode is created, not when it changes.
 func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
 	orders(s)
@@ -237,7 +236,7 @@ func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
 	}
 }
 
-// 8.73: If a partition without a state znode is reassigned, it gets the new assignment,
+// If a partition without a state znode is reassigned, it gets the new assignment,
 // but the request fails. The added replica has no state (an exception to INV25).
 func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
@@ -253,14 +252,14 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 	if st := v.ReplicaState(model.Replica{TopicPartition: tp0("orders"), Broker: 1}); st != model.NoReplicaState {
 		t.Fatalf("the added replica is in %s", st)
 	}
-	s.mark("orders") // N22: the deletion fails on the replica without a state
+	s.mark("orders") // the deletion fails on the replica without a state
 	s.run()
 	if len(s.failed) == 0 || !s.has(model.DeleteTopicPath("orders")) {
 		t.Fatalf("failed: %v", s.failed)
 	}
 }
 
-// 8.73: If such a reassignment is canceled after the added replica became the leader,
+// If such a reassignment is canceled after the added replica became the leader,
 // that replica has no state, so nothing stops it. It continues to lead a partition that
 // is not assigned to it. After a restart of its broker, the partition is offline in
 // memory, since no assigned replica is in the ISR. But a new controller checks only
@@ -293,7 +292,7 @@ func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 	is(model.OnlinePartition, "a new controller")
 }
 
-// 2.14, 8.73: If a partition without a state znode and without a live replica is being
+// If a partition without a state znode and without a live replica is being
 // reassigned, every new controller fails on it, until somebody repairs the topic's znode.
 func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
 	s := newStage(t, nil, 1)
@@ -315,8 +314,8 @@ func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
 	}
 }
 
-// 9.06: If a client asks for an election of a partition that has never had a leader, it
-// gets no answer. If the request is in the znode, the znode stays. 9.11: Then every new
+// If a client asks for an election of a partition that has never had a leader, it
+// gets no answer. If the request is in the znode, the znode stays. Then every new
 // controller fails on that znode, until somebody deletes it.
 func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
@@ -345,7 +344,7 @@ func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
 	}
 }
 
-// 11.45, 11.46: Invalid updates are refused, and valid ones are written together.
+// Invalid updates are refused, and valid ones are written together.
 func TestFeatureUpdates(t *testing.T) {
 	s := bareStage(t, func(c *engine.Config) {
 		c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 5}, "g": {Min: 1, Max: 5}}
@@ -408,7 +407,7 @@ func TestFeatureUpdates(t *testing.T) {
 	}
 }
 
-// B16, N8: If one topic has an invalid setting, the elections of all partitions in the
+// If one topic has an invalid setting, the elections of all partitions in the
 // same call fail. The partitions keep their states.
 func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
@@ -431,8 +430,8 @@ func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 	s.check("in the end")
 }
 
-// 12.03: If a new broker does not have the controller's listener, the event fails. C11,
-// C18, N14, 12.23: If a known broker loses that listener, the controller can't send
+// If a new broker does not have the controller's listener, the event fails.
+// If a known broker loses that listener, the controller can't send
 // requests that name it as a leader. What was written to ZooKeeper stays there.
 func TestALeaderWithoutTheListener(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)

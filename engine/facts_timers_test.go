@@ -11,7 +11,7 @@ import (
 
 // More facts, about timers, thresholds and watches.
 
-// 2.23: At the end of every failover, the controller deletes the znode for elections of
+// At the end of every failover, the controller deletes the znode for elections of
 // preferred leaders, even if there is none. Then it queues the event that watches for the
 // next one.
 func TestEveryFailoverEndsWithAnElection(t *testing.T) {
@@ -33,7 +33,7 @@ func TestEveryFailoverEndsWithAnElection(t *testing.T) {
 	}
 }
 
-// 4.02, 4.14, 2.30: The first check of preferred leaders is 5 s after the failover. Each
+// The first check of preferred leaders is 5 s after the failover. Each
 // check sets the timer for the next one, even if it fails. A resignation stops the timer.
 func TestTheBalancersTimer(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
@@ -68,7 +68,7 @@ func TestTheBalancersTimer(t *testing.T) {
 	}
 }
 
-// 9.32: The controller acts only above the threshold, not when it is just reached.
+// The controller acts only above the threshold, not when it is just reached.
 func TestTheBalancersThresholdIsStrict(t *testing.T) {
 	for percentage, moves := range map[int]bool{50: false, 49: true} {
 		s := newStage(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
@@ -89,7 +89,7 @@ func TestTheBalancersThresholdIsStrict(t *testing.T) {
 	}
 }
 
-// 8.72: If no target replica can become the leader, the controller logs that and
+// If no target replica can become the leader, the controller logs that and
 // completes the reassignment.
 func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
@@ -113,7 +113,7 @@ func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 	}
 }
 
-// 14.06: If a watched parent znode is deleted and created again, nobody watches it until
+// If a watched parent znode is deleted and created again, nobody watches it until
 // the next failover.
 func TestADeletedParentEndsItsWatch(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
@@ -132,7 +132,7 @@ func TestADeletedParentEndsItsWatch(t *testing.T) {
 	}
 }
 
-// 7.24, 7.35: If deletion is disabled, topics are never queued for it. Their markers are
+// If deletion is disabled, topics are never queued for it. Their markers are
 // deleted, and they can still get more partitions.
 func TestDisabledDeletionQueuesNothing(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.DeleteTopicEnable = false }, 1, 2, 3)

@@ -37,7 +37,7 @@ func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, 
 	}
 }
 
-// Q4: If a topic is deleted from outside and created again, it gets no leader, because
+// If a topic is deleted from outside and created again, it gets no leader, because
 // its old states are still in memory. With the fix, it gets one.
 func TestGhostStates(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
@@ -69,7 +69,7 @@ func TestGhostStates(t *testing.T) {
 	})
 }
 
-// Q3: If a topic's deletion was completed while it was marked as ineligible, the mark
+// If a topic's deletion was completed while it was marked as ineligible, the mark
 // stays. When a topic of that name is created and deleted again, its deletion can't
 // start. With the fix, it can.
 func TestGhostMarks(t *testing.T) {
@@ -119,7 +119,7 @@ func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
 	})
 }
 
-// N22, 8.73: If a partition without a state znode is being reassigned, every new
+// If a partition without a state znode is being reassigned, every new
 // controller fails. With the fix, it skips that partition and continues with the others.
 func TestHalfDeletedTopics(t *testing.T) {
 	half := assignmentOf("half", []int32{9, 1})
@@ -147,7 +147,7 @@ func TestHalfDeletedTopics(t *testing.T) {
 	}
 }
 
-// A12: If a topic znode can't be read, every new controller fails. With the fix, it skips
+// If a topic znode can't be read, every new controller fails. With the fix, it skips
 // the topic and does not change the znode. When somebody repairs the znode, the
 // controller reads it.
 func TestUnreadableTopics(t *testing.T) {

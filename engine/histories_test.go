@@ -105,7 +105,7 @@ var moves = map[string]func(*stage, move){
 	},
 	"elect by znode": func(s *stage, m move) {
 		s.run()
-		if s.engine.View().Leadership(m.tp()) != nil { // without one, every new controller would fail (9.11)
+		if s.engine.View().Leadership(m.tp()) != nil { // without one, every new controller would fail
 			s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{m.tp()}))
 			s.run()
 		}
@@ -307,7 +307,7 @@ func (s *stage) heal() {
 	for range 3 {
 		expand(s)
 	}
-	// The controller does not notice if this znode was overwritten (8.53), but a new one
+	// The controller does not notice if this znode was overwritten, but a new one
 	// would read it.
 	s.remove(model.ReassignPartitionsPath)
 	s.run()
@@ -319,7 +319,7 @@ func (s *stage) heal() {
 }
 
 // deletedWhileMoved tells whether a topic is queued for deletion while a partition of it
-// is being reassigned that has never had a leader (8.73). Whenever a broker of that
+// is being reassigned that has never had a leader. Whenever a broker of that
 // partition starts, the reassignment fails, and the event ends before it can resume the
 // deletion. Only a new controller can continue.
 func (s *stage) deletedWhileMoved() bool {
@@ -335,7 +335,7 @@ func (s *stage) deletedWhileMoved() bool {
 }
 
 // stateless tells whether there are added replicas without a state, because a partition
-// was reassigned that never had a leader (8.73). Only a new controller gives them one.
+// was reassigned that never had a leader. Only a new controller gives them one.
 // Until then the topic can't be deleted.
 func (s *stage) stateless() bool {
 	for t := range s.engine.View().Topics() {

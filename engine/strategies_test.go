@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// This file compares the strategies with the table of controller-events.md (19.15). The
+// This file compares the strategies with a table of Kafka's rules. The
 // table is written here in another way than in the engine, and uses none of its code:
 // brokers are bits.
 
@@ -238,7 +238,7 @@ func TestPreviewOfAStateFromALaterController(t *testing.T) {
 }
 
 // TestEveryPairOfStates tries every transition in both state machines, and compares with
-// the matrices of state-machines.md (R). The rows are the old states, the columns the new
+// the legal transitions in Kafka. The rows are the old states, the columns the new
 // ones.
 func TestEveryPairOfStates(t *testing.T) {
 	partitions := map[string]string{ // columns NonExistent, New, Online, Offline

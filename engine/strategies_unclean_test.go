@@ -8,7 +8,7 @@ import (
 )
 
 // TestUncleanIsConsideredWithoutOnlineISROnly checks that there is no unclean election
-// while a member of the ISR is online, even if that member is not assigned (F6).
+// while a member of the ISR is online, even if that member is not assigned.
 func TestUncleanIsConsideredWithoutOnlineISROnly(t *testing.T) {
 	tp := model.TP("t", 0)
 	for registered := brokerSet(0); registered < 1<<5; registered += 2 {

@@ -11,7 +11,7 @@ import (
 
 // These facts can't be tested with events, so the tests call single functions.
 
-// E12: Without a strategy, partitions that had a leader can't come online. All partitions
+// Without a strategy, partitions that had a leader can't come online. All partitions
 // in the call fail, and nothing is written.
 func TestNoElectionWithoutAStrategy(t *testing.T) {
 	b := newBench(t, DefaultConfig(5))
@@ -38,7 +38,7 @@ func TestNoElectionWithoutAStrategy(t *testing.T) {
 	}
 }
 
-// C20, 12.06: a request for a broker without a channel is dropped with a warning.
+// A request for a broker without a channel is dropped with a warning.
 func TestNoRequestWithoutAChannel(t *testing.T) {
 	b := newBench(t, DefaultConfig(5))
 	if err := b.run(func() error {
@@ -56,7 +56,7 @@ func TestNoRequestWithoutAChannel(t *testing.T) {
 	}
 }
 
-// 5.13: When the controller writes topic ids, it overwrites changes that were made to the
+// When the controller writes topic ids, it overwrites changes that were made to the
 // topic znode in the meantime.
 func TestTopicIDsOverwriteWhatCameBetween(t *testing.T) {
 	b := newBench(t, DefaultConfig(5))

@@ -83,7 +83,7 @@ func (m *meter) answered(xid int32) {
 	delete(m.unanswered, xid)
 }
 
-// B9, 14.01: a call sends its requests without waiting for answers, but never has more than
+// A call sends its requests without waiting for answers, but never has more than
 // the window in flight.
 // Kafka: zookeeper.max.in.flight.requests.
 func TestAsManyRequestsAreInFlightAsTheWindowHas(t *testing.T) {

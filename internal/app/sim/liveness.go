@@ -413,20 +413,20 @@ func describe(p *model.Partition) string {
 const (
 	deletedOutside = "znodes of the topic were deleted from outside"
 	goneUnnoticed  = "the role was given up before anybody watched it"
-	neverLed       = "a reassignment of a partition that was never led (8.73)"
+	neverLed       = "a reassignment of a partition that was never led"
 	staleMetadata  = "a broker missed that the topic's metadata went"
-	leaderStuck    = "a leader waits for the next LeaderAndIsr (11.x)"
+	leaderStuck    = "a leader waits for the next LeaderAndIsr"
 	leftovers      = "leftovers of a batch outlive the term (KAFKA-12315)"
-	movedWhileGone = "a deletion meets a reassignment (INV30)"
-	cannotStart    = "no controller can start: a reassignment of a partition that was never led (2.14)"
+	movedWhileGone = "a deletion meets a reassignment"
+	cannotStart    = "no controller can start: a reassignment of a partition that was never led"
 	strayReplica   = "a broker holds on to an earlier topic of that name"
 	isrDropped     = "a reassignment dropped the last member of the ISR"
 	leaderDropped  = "a reassignment dropped the leader, which is not replaced"
-	leftoverMark   = "an ineligible mark outlived the topic that it was for (Q3)"
+	leftoverMark   = "an ineligible mark outlived the topic that it was for"
 	earlierLeader  = "a leader of an earlier topic wrote its ISR into the new topic's state"
 	changeLost     = "the answer to an ISR change was lost, which a reassignment waited for"
-	ghostMove      = "a reassignment of an earlier topic of that name acts on this one (7.47)"
-	creationLost   = "the answer to a creation was lost (Q5)"
+	ghostMove      = "a reassignment of an earlier topic of that name acts on this one"
+	creationLost   = "the answer to a creation was lost"
 )
 
 // anyTopic stands for all topics in controller.excuses.

@@ -244,7 +244,7 @@ func (o *operator) electUnclean() bool { return o.s.plan.unclean && o.elect(mode
 func (o *operator) preferByZnode() bool {
 	tp, _, ok := o.partition()
 	if _, _, led := o.s.state(tp); !ok || !led || o.s.has(model.PreferredReplicaElectionPath) || o.s.has(model.DeleteTopicPath(tp.Topic)) {
-		return false // a partition that never had a leader would stop every new controller (9.11)
+		return false // a partition that never had a leader would stop every new controller
 	}
 	o.did("asks for a preferred election of %s by znode", tp)
 	o.s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))

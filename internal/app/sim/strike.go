@@ -143,8 +143,7 @@ func (s *Sim) heal() {
 		s.after(s.upTo(10*second), n.start)
 	}
 	if s.has(model.ReassignPartitionsPath) {
-		// If this znode was overwritten, the controller ignores it until its next term
-		// (8.53).
+		// If this znode was overwritten, the controller ignores it until its next term.
 		s.after(60*second, func() { s.remove(model.ReassignPartitionsPath) })
 	}
 }

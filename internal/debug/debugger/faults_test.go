@@ -98,7 +98,7 @@ func TestAFenceThatFails(t *testing.T) {
 	}
 }
 
-// PSM-03, C2, C18, C19: a fence that fails amid a batch leaves requests in it, and
+// A fence that fails amid a batch leaves requests in it, and
 // the machine's next batch finds it not empty. The role is still its own, so that
 // is seen in the same term.
 func TestABatchIsLeftDirty(t *testing.T) {

@@ -78,12 +78,12 @@ func (i *Checker) topic(v *model.View, t *model.Topic) {
 		}
 		for _, b := range p.Assignment.Replicas {
 			// If a reassignment fails because a state znode is missing, the replicas that
-			// it adds get no state (8.73).
+			// it adds get no state.
 			if r, _ := p.Replica(b); r.State == model.NoReplicaState && !slices.Contains(p.Assignment.Adding, b) {
 				i.breaks(25, "replica %d of %s has no state", b, tp)
 			}
 		}
-		// A reassignment that has ended may leave its partition without a leader (8.72).
+		// A reassignment that has ended may leave its partition without a leader.
 		if v.Epoch != i.before.Epoch && !queued && !p.Reassigning && !i.moving[tp] {
 			online := p.Leadership != nil && v.IsReplicaOnline(p.Leadership.Leader, tp, false)
 			if online != (p.State == model.OnlinePartition) {

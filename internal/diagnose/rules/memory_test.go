@@ -188,7 +188,7 @@ func (b *bench) expect(stage, state, reasons, blockedBy string) *model.Explanati
 	return e
 }
 
-// State machine trace S9: a topic is deleted while one of its brokers is down.
+// A topic is deleted while one of its brokers is down.
 func TestDeletionWithABrokerDown(t *testing.T) {
 	b := newBench(t, 1, 2, 3)
 	b.create("t", 1, 2, 3)
@@ -227,7 +227,7 @@ func TestDeletionWithABrokerDown(t *testing.T) {
 	}
 }
 
-// State machine trace S10: a broker answers the deletion with a storage error.
+// A broker answers the deletion with a storage error.
 func TestDeletionThatABrokerRefuses(t *testing.T) {
 	b := newBench(t, 1, 2, 3)
 	b.create("t", 1, 2, 3)
@@ -297,7 +297,7 @@ func TestBrokerDiesDuringDeletion(t *testing.T) {
 	b.expect("2 is gone", deletionWaiting, "offline-replica replica-deletion-failed", "broker:2")
 }
 
-// An answer that names no partition moves nothing (fact Q9).
+// An answer that names no partition moves nothing.
 func TestDeletionThatIsNeverAnswered(t *testing.T) {
 	b := newBench(t, 1, 2)
 	b.create("t", 1, 2)
@@ -341,7 +341,7 @@ func TestDeletionWaitsForASilentBroker(t *testing.T) {
 }
 
 // The state znode is gone when the topic is marked: its replicas cannot be taken
-// offline, and nothing says so (fact Q10).
+// offline, and nothing says so.
 func TestDeletionWithoutAStateZnode(t *testing.T) {
 	b := newBench(t, 1, 2)
 	b.create("t", 1, 2)
@@ -354,7 +354,7 @@ func TestDeletionWithoutAStateZnode(t *testing.T) {
 	}
 }
 
-// A mark that outlived its topic halts the next topic of that name (fact Q3).
+// A mark that outlived its topic halts the next topic of that name.
 func TestLeftoverMark(t *testing.T) {
 	b := newBench(t, 1, 2)
 	b.create("t", 1, 2)
@@ -384,7 +384,7 @@ func TestLeftoverMark(t *testing.T) {
 }
 
 // A topic that goes and comes back unseen keeps its states, and never gets a
-// leader (fact Q4).
+// leader.
 func TestTopicReplacedFromOutside(t *testing.T) {
 	b := newBench(t, 1, 2)
 	b.create("t", 1, 2)

@@ -88,7 +88,7 @@ func TestRequestsGoOneByOneInOrder(t *testing.T) {
 	}
 }
 
-// 12.08: what Kafka's timer of a channel says. The request in flight has waited from when
+// What Kafka's timer of a channel says. The request in flight has waited from when
 // it was queued until the one before it was answered.
 func TestWhatWaitsInAQueue(t *testing.T) {
 	var now atomic.Int64

@@ -172,7 +172,7 @@ func TestExpiryRegistersAnew(t *testing.T) {
 }
 
 // TestStrangerTakesTheRegistration: after an expiry a broker does not push a
-// stranger aside (fact 2.39).
+// stranger aside.
 func TestStrangerTakesTheRegistration(t *testing.T) {
 	l := newLab(t, labOptions{})
 	b := l.broker(1)

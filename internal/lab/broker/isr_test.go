@@ -109,7 +109,6 @@ func TestLaggardsAreTakenOut(t *testing.T) {
 	}
 }
 
-// TestRefusals walks fact 11.29.
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct {
 		code    int16

@@ -11,7 +11,6 @@ import (
 
 var now8 = request{8, 5, 100}
 
-// TestUpdateMetadataChecks walks M1, M2, M7, 16.04 and 16.05.
 func TestUpdateMetadataChecks(t *testing.T) {
 	for _, c := range []struct {
 		req  request

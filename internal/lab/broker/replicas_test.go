@@ -161,9 +161,7 @@ func newReplicas(t *testing.T, dirs int) *Replicas {
 
 var now7 = request{7, 5, 100}
 
-// TestLeaderAndIsrChecks walks facts M1 to M4 and 12.50 to 12.54. Each case
-// prepares broker 1, sends one request and looks at the answer and at the
-// replica.
+// Each case prepares broker 1, sends one request and looks at the answer and at the replica.
 func TestLeaderAndIsrChecks(t *testing.T) {
 	lead := func(r *Replicas, s state) { r.Handle(epoch0, now7.leaderAndISR(s)) }
 	hosted := state{tp: t0, id: idA, leader: 1, epoch: 4, partitionEpoch: 7}
@@ -298,7 +296,6 @@ func TestLeaderAndIsrChecks(t *testing.T) {
 	}
 }
 
-// TestStopReplicaChecks walks facts M1, M2, M5 and M6.
 func TestStopReplicaChecks(t *testing.T) {
 	now4 := request{4, 5, 100}
 	hosted := func(r *Replicas) {

@@ -289,7 +289,7 @@ func TestISRConflictInZooKeeperIsStuck(t *testing.T) {
 }
 
 // TestLostReplyOfAnISRWrite: the write is done, its reply is lost, the repeated
-// write meets a conflict with equal content, which is success (fact 11.02).
+// write meets a conflict with equal content, which is success.
 func TestLostReplyOfAnISRWrite(t *testing.T) {
 	var cut atomic.Int32
 	l := newLab(t, labOptions{set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}, intercept: func(r server.Request) server.Verdict {
@@ -324,7 +324,7 @@ func TestLogDirFailureIsAnnounced(t *testing.T) {
 	if err := json.Unmarshal([]byte(data), &got); err != nil || fmt.Sprint(got) != "map[broker:1 event:1 version:1]" {
 		t.Errorf("announced %s: %v", data, err)
 	}
-	// The controller asks with unchanged epochs which replicas still work (6.52).
+	// The controller asks with unchanged epochs which replicas still work.
 	req := request{7, 5, b.Snapshot().Epoch}.leaderAndISR(
 		state{tp: t0, id: idA, leader: 1, replicas: []int32{1, 2}, isr: []int32{1, 2}},
 		state{tp: t1, id: idA, leader: 2, replicas: []int32{1, 2}, isr: []int32{1, 2}})

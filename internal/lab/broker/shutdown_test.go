@@ -115,7 +115,6 @@ func TestControlledShutdownSwitchedOff(t *testing.T) {
 	}
 }
 
-// TestOldReleasesFindTheControllerInZooKeeper: fact 18.31.
 func TestOldReleasesFindTheControllerInZooKeeper(t *testing.T) {
 	for _, c := range []struct {
 		ibp  model.InterBrokerProtocol
