@@ -28,12 +28,18 @@ func PartitionsOf(v *model.View, sub model.Subject) []model.TopicPartition {
 	return out
 }
 
+// comparedUpTo is the most partitions for which a preview also counts what the other strategies would change.
+const comparedUpTo = 20_000
+
 // PreviewScope is Preview for the partitions that somebody has chosen on the screen, summarized. broker
 // are the controller's own settings, and read gets those of a topic.
 func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
 	tps := PartitionsOf(v, c.Scope.Subject)
 	previews, changes := map[model.Strategy]*model.ElectionPreview{}, map[model.Strategy]int{}
-	for _, s := range model.Strategies {
+	by := func(s model.Strategy) *model.ElectionPreview {
+		if previews[s] != nil {
+			return previews[s]
+		}
 		p := &model.ElectionPreview{Strategy: s, Scope: c.Scope, Settings: map[string]string{}, ByDefault: map[string]bool{}, Changes: changes}
 		p.Summarize(v, Preview(v, ibp, s, tps, func(topic string) (bool, error) {
 			config := model.Znode{Path: model.TopicConfigPath(topic), Missing: true}
@@ -44,20 +50,26 @@ func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewE
 			return UncleanAllowed(broker, config)
 		}))
 		previews[s], changes[s] = p, p.Tally.Changes()
+		return p
+	}
+	if len(tps) <= comparedUpTo {
+		for _, s := range model.Strategies {
+			by(s)
+		}
 	}
 	if c.Strategy != 0 {
-		return previews[c.Strategy]
+		return by(c.Strategy)
 	}
 	// The other three strategies are the controller's own: it runs them by itself when they help.
-	switch preferred := previews[model.PreferredStrategy]; {
+	preferred := by(model.PreferredStrategy)
+	switch {
 	case preferred.Tally.Changes() > 0:
-		return preferred
-	case changes[model.OfflineUncleanStrategy] > 0:
-		return previews[model.OfflineUncleanStrategy]
+	case v.PartitionCounts[model.OfflinePartition] > 0 && by(model.OfflineUncleanStrategy).Tally.Changes() > 0:
+		return by(model.OfflineUncleanStrategy)
 	case c.Scope != model.Scope{} && preferred.Tally[model.CannotChange] == 0:
 		if all := PreviewScope(v, ibp, model.PreviewElection{Strategy: model.PreferredStrategy}, broker, read); all.Tally.Changes() > 0 {
 			return all
 		}
 	}
-	return previews[model.PreferredStrategy]
+	return preferred
 }

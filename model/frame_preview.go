@@ -22,7 +22,7 @@ type ElectionPreview struct {
 	Tally   ElectionTally
 	Groups  []PreviewGroup   // by effect, then the largest first
 	Leaders []LeaderCount    // by broker
-	Changes map[Strategy]int // how many leaders each strategy would change in this scope
+	Changes map[Strategy]int // how many leaders each strategy would change; in a large scope, not all are counted
 }
 
 // PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would

@@ -202,7 +202,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter")
 			check("add partitions", online(12, 27))
 			p.asked("V", "Elect leaders")
-			p.await(testTimeout, "the preview", holding("[preferred]", "will change"))
+			p.await(testTimeout, "the preview", holding("[preferred", "will change"))
 			p.keys("y")
 			p.await(testTimeout, "the election", holding("orders-2: leader 1 -> 3"))
 			check("elect", online(12, 27))
