@@ -23,6 +23,8 @@ type ElectionPreview struct {
 	Groups  []PreviewGroup   // by effect, then the largest first
 	Leaders []LeaderCount    // by broker
 	Changes map[Strategy]int // how many leaders each strategy would change; in a large scope, not all are counted
+	// Uneven tells that no strategy was asked for and none helps, but another order of the replicas would.
+	Uneven bool
 }
 
 // PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would

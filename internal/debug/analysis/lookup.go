@@ -70,6 +70,7 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 		p = *j.answers.Preview
 	} else {
 		p = *preview(j.frame, s, *j.election)
+		p.Uneven = j.election.Strategy == 0 && p.Tally.Changes()+p.Tally[model.CannotChange] == 0 && leaders.SkewOf(j.frame.View).Reordering
 	}
 	p.Logs = logEnds(s, p.Results)
 	w.publish(j, func(newest *job) {
