@@ -214,6 +214,8 @@ func (d *dashboard) settle(o outcome) tea.Cmd {
 		o.open = newConsent(d)
 	} else if g := guard(d.frame, o.command); g != nil && !o.confirmed {
 		o.open, o.command = g, nil
+	} else if _, moves := o.command.(model.MoveLeaders); moves {
+		o.open = newBatches(d)
 	}
 	d.do(o.command)
 	if o.open != nil {

@@ -12,14 +12,15 @@ import (
 // consent shows the plan of a change, asks for y or a name, and then shows how the change
 // goes on. It opens before the plan is ready.
 type consent struct {
-	before *model.Plan // the previous plan
-	seen   uint64      // the newest notice when the dialog opened
-	plan   *model.Plan // nil until it is ready
-	typed  input
-	given  bool // the operator agreed, and sees the outcome
-	done   bool // the change is complete
-	err    string
-	sight  sight
+	before  *model.Plan // the previous plan
+	seen    uint64      // the newest notice when the dialog opened
+	plan    *model.Plan // nil until it is ready
+	typed   input
+	given   bool // the operator agreed, and sees the outcome
+	done    bool // the change is complete
+	err     string
+	sight   sight
+	batches *batches // of a change of leaders
 
 	summary, details pages
 	exact            bool // the details are shown
@@ -31,7 +32,7 @@ func planned(d *dashboard, c model.Command) bool {
 }
 
 func newConsent(d *dashboard) *consent {
-	return &consent{before: d.frame.Plan, seen: d.seen, typed: newInput("")}
+	return &consent{before: d.frame.Plan, seen: d.seen, typed: newInput(""), batches: newBatches(d)}
 }
 
 // payloadLimit is the most bytes of a payload on the screen.
@@ -41,6 +42,9 @@ const payloadLimit = 4000
 func (c *consent) follow(d *dashboard) {
 	if o := d.frame.Outcome; o != nil && c.plan != nil && o.Number == c.plan.Number {
 		c.done = o.Done
+	}
+	if c.given && c.plan.Leaders != nil {
+		c.batches.follow(d)
 	}
 	p := d.frame.Plan
 	if c.plan != nil || p == nil || p == c.before {
@@ -150,6 +154,10 @@ func (c *consent) draw(a area, d *dashboard) {
 func (c *consent) drawFoot(a area, d *dashboard) {
 	switch {
 	case c.given:
+		if p := c.batches.progress; p != nil {
+			a.putLine(0, progressBar(p, a.w), 0)
+			a = a.below(1)
+		}
 		drawLines(a, c.outcomeLines(d, a.w, a.h), scroll{})
 	case c.needsName():
 		x := a.put(0, 0, plain, "To write this, type ")
@@ -209,6 +217,8 @@ func (c *consent) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 		}
 		c.err = "Nothing was written: y came before the plan."
 	case c.plan == nil:
+	case s == stopKey.Key && c.batches.running():
+		return outcome{command: model.StopBatches{}}
 	case s == "tab":
 		c.exact = !c.exact
 	case s == "up", s == "down", s == "pgup", s == "pgdown":
@@ -253,6 +263,8 @@ func (c *consent) keys() []key.Help {
 		return []key.Help{{Key: "enter", Desc: "write"}, other, scrolling, cancelKey}
 	case c.asking():
 		return []key.Help{{Key: "y", Desc: "write"}, other, scrolling, cancelKey}
+	case c.batches.running():
+		return append([]key.Help{other}, c.batches.keys()...)
 	case c.given && !c.done:
 		return []key.Help{other, {Key: "esc", Desc: "close; kstate keeps watching"}}
 	}
