@@ -12,26 +12,35 @@ import (
 	"kstate/model"
 )
 
-// method is a way to change leaders that the election dialog offers. Its key is its number in methods.
+// method is a way to change leaders that the election dialog offers: one of Kafka's strategies, or a goal that is
+// reached by reordering replicas. Its key is its number in methods.
 type method struct {
 	name     string
 	command  string // in the palette
 	means    string
 	strategy model.Strategy
+	goal     model.LeaderGoal
 }
 
 var methods = []method{
-	{"preferred", "preferred leader election", "Give each partition back to its first replica, if that is in sync.", model.PreferredStrategy},
-	{"offline", "offline leader election", "Elect the first replica that is up and in sync, as when a leader fails.", model.OfflineStrategy},
-	{"unclean", "unclean leader election", "Give offline partitions a leader, even one that lacks records.", model.OfflineUncleanStrategy},
-	{"reassign", "reassign leader election", "Elect the first new replica that is in sync, as at the end of a move.", model.ReassignStrategy},
-	{"controlled shutdown", "controlled shutdown leader election", "Elect the first replica in sync whose broker is not shutting down.", model.ControlledShutdownStrategy},
+	{"preferred", "preferred leader election", "Give each partition back to its first replica, if that is in sync.", model.PreferredStrategy, 0},
+	{"offline", "offline leader election", "Elect the first replica that is up and in sync, as when a leader fails.", model.OfflineStrategy, 0},
+	{"unclean", "unclean leader election", "Give offline partitions a leader, even one that lacks records.", model.OfflineUncleanStrategy, 0},
+	{"reassign", "reassign leader election", "Elect the first new replica that is in sync, as at the end of a move.", model.ReassignStrategy, 0},
+	{"controlled shutdown", "controlled shutdown leader election", "Elect the first replica in sync whose broker is not shutting down.", model.ControlledShutdownStrategy, 0},
+	{"balance", "balance leaders", "Spread the leaders evenly over the brokers, with the fewest changes.", 0, model.BalanceLeaders},
+	{"drain", "drain brokers or a rack", "Move all leaders off some brokers or a rack, and keep them off.", 0, model.DrainLeaders},
+	{"restore", "restore leaders", "Put the leaders back where they were before the last balance or drain.", 0, model.RestoreLeaders},
+	{"named leader", "named leader election", "Make the broker that you name the leader, and the first replica.", 0, model.NamedLeader},
 }
 
-// methodOf is the place of a strategy in methods.
-func methodOf(s model.Strategy) int {
-	return slices.IndexFunc(methods, func(m method) bool { return m.strategy == s })
+// methodOf is the place in methods of a strategy, or of a goal.
+func methodOf(s model.Strategy, goal model.LeaderGoal) int {
+	return slices.IndexFunc(methods, func(m method) bool { return m.strategy == s && m.goal == goal })
 }
+
+// spreads tells that it is about whole brokers, so that the selected row is not its scope.
+func (m method) spreads() bool { return m.goal != 0 && m.goal != model.NamedLeader }
 
 // undecided is the method until the first preview has shown which one helps.
 const undecided = -1
@@ -40,9 +49,12 @@ const undecided = -1
 type election struct {
 	method int
 	scopes []model.Scope
-	scope  int
+	// Which of them is chosen: for the methods that spread leaders, and for the others.
+	wideScope, rowScope int
+	targets
 
-	forecast *forecast // nil until the first answer about this method and scope
+	forecast *forecast              // nil until the first answer about this method and scope
+	changes  map[model.Strategy]int // as the last preview of an election has counted them; may be nil
 	sight    sight
 	barred   string   // why nothing can be run from here
 	stale    bool     // the preview has to be asked for
@@ -58,6 +70,7 @@ type election struct {
 // request is what was there before a preview was asked for.
 type request struct {
 	preview *model.ElectionPreview
+	plan    *model.LeaderPlan
 	notice  uint64
 }
 
@@ -67,16 +80,55 @@ type basis struct {
 	at      int64
 }
 
-// newElection begins on the strategy that helps, for the selected row or for all partitions.
+// newElection begins on the method that helps, for the selected row or for all partitions. While leaders are being
+// changed in batches, it shows that instead.
 func newElection(d *dashboard) dialog {
-	return &election{method: undecided, scopes: scopesOf(d.row()), stale: true}
+	if p := d.frame.Batches; p != nil && !p.Over {
+		return &batches{}
+	}
+	return electionOf(d, undecided, scopesOf(d.row())[0])
 }
 
 // electionOf begins on a method and a scope.
-func electionOf(d *dashboard, method int, scope model.Scope) dialog {
-	e := &election{method: method, scopes: scopesOf(d.row())}
+func electionOf(d *dashboard, method int, scope model.Scope) *election {
+	e := &election{method: method, scopes: scopesOf(d.row()), targets: targetsOf(d.row())}
+	e.wideScope = len(e.scopes) - 1
 	e.choose(scope)
 	return e
+}
+
+// previewOf begins on a command; nil if that is none of the methods.
+func previewOf(d *dashboard, c model.Command) dialog {
+	switch c := c.(type) {
+	case model.RunElection:
+		return electionOf(d, methodOf(c.Strategy, 0), c.Scope)
+	case model.MoveLeaders:
+		if c.Partitions == nil && c.Order == nil {
+			e := electionOf(d, methodOf(0, c.Goal), c.Scope)
+			e.targets = targets{drained: c.Brokers, rack: c.Rack, leader: model.NoBroker}
+			if c.Goal == model.NamedLeader {
+				e.leader = c.Leader
+			}
+			return e
+		}
+	}
+	return nil
+}
+
+// chosen is the zero method while that is undecided.
+func (e *election) chosen() method {
+	if e.method == undecided {
+		return method{}
+	}
+	return methods[e.method]
+}
+
+// scope is the place in scopes of the one that the chosen method has.
+func (e *election) scope() *int {
+	if e.chosen().spreads() {
+		return &e.wideScope
+	}
+	return &e.rowScope
 }
 
 // scopesOf are a subject, what it belongs to, and all partitions.
@@ -111,7 +163,7 @@ func (e *election) choose(s model.Scope) {
 	if !slices.Contains(e.scopes, s) {
 		e.scopes = append(e.scopes, s)
 	}
-	e.scope = slices.Index(e.scopes, s)
+	*e.scope(), e.changes = slices.Index(e.scopes, s), nil
 	e.forget()
 }
 
@@ -128,66 +180,105 @@ const previewedPerMilli = 20
 func (e *election) follow(d *dashboard) {
 	f := d.frame
 	e.barred = cannotWrite(d)
-	if e.asked != nil && !e.stale {
-		e.take(d)
-	} else if p := f.Preview; e.forecast != nil && p != nil && p != e.forecast.of && e.wants(p) { // the brokers have answered
-		e.forecast = forecastOf(f, p)
+	switch p := f.Preview; {
+	case e.lacksTarget():
+		return
+	case e.stale:
+	case e.asked != nil && e.chosen().goal != 0:
+		e.takePlan(f)
+	case e.asked != nil:
+		e.take(f)
+	case p != nil && p != e.forecast.of && e.wants(p): // the brokers have answered
+		e.show(forecastOf(f, p))
 	}
 	// A question tells a paused controller that the operator is still there, so only a key may ask it one.
 	changed := e.asked == nil && f.Past == nil && f.Run != model.Paused && f.History.End() != e.basis.records
 	if e.stale || changed && f.Now >= e.basis.at+int64(clusterOf(f).PartitionCount()/previewedPerMilli) {
-		e.stale, e.asked, e.basis = false, &request{f.Preview, d.seen}, basis{f.History.End(), f.Now}
-		d.do(model.PreviewElection{Strategy: e.strategy(), Scope: e.scopes[e.scope]})
+		e.ask(d)
 	}
 }
 
-func (e *election) strategy() model.Strategy {
-	if e.method == undecided {
-		return 0
+func (e *election) ask(d *dashboard) {
+	f := d.frame
+	e.stale, e.asked, e.basis = false, &request{f.Preview, f.LeaderPreview, d.seen}, basis{f.History.End(), f.Now}
+	if c, _ := e.move(); c.Goal != 0 {
+		d.do(model.PreviewLeaders(c))
+	} else {
+		d.do(model.PreviewElection{Strategy: e.chosen().strategy, Scope: c.Scope})
 	}
-	return methods[e.method].strategy
 }
 
 func (e *election) wants(p *model.ElectionPreview) bool {
 	if e.method == undecided {
-		return p.Scope == e.scopes[e.scope] || p.Scope == model.Scope{}
+		return p.Scope == e.scopes[e.rowScope] || p.Scope == model.Scope{}
 	}
-	return p.Strategy == e.strategy() && p.Scope == e.scopes[e.scope]
+	return p.Strategy == e.chosen().strategy && p.Scope == e.scopes[e.rowScope]
 }
 
-func (e *election) take(d *dashboard) {
-	p := d.frame.Preview
+// take shows the preview of an election, if the frame has the one that was asked for.
+func (e *election) take(f *model.Frame) {
+	p := f.Preview
 	if p == nil || p == e.asked.preview || !e.wants(p) {
 		return
 	}
-	if asked := e.scopes[e.scope]; p.Scope != asked {
+	if e.method == undecided && p.Uneven {
+		e.turn(methodOf(0, model.BalanceLeaders))
+		e.message = span{plain, "No election helps, but the preferred replicas are uneven."}
+		return
+	}
+	if asked := e.scopes[e.rowScope]; p.Scope != asked {
 		e.message = span{warn, "No election is needed for " + scopeName(asked) + ", so this is for all partitions."}
-		e.scope = slices.Index(e.scopes, model.Scope{})
+		e.rowScope = slices.Index(e.scopes, model.Scope{})
 	}
+	e.method, e.changes = methodOf(p.Strategy, 0), p.Changes
+	e.show(forecastOf(f, p))
+}
+
+func (e *election) show(c *forecast) {
 	if e.forecast == nil {
-		e.explains = p.Tally[model.ChangesUncleanly] > 0
+		e.explains = c.harm != ""
 	}
-	e.method, e.asked, e.forecast = methodOf(p.Strategy), nil, forecastOf(d.frame, p)
+	e.asked, e.forecast = nil, c
+}
+
+func (e *election) turn(method int) {
+	e.method = (method + len(methods)) % len(methods)
+	e.forget()
+}
+
+// begin asks for a broker if the method needs one.
+func (e *election) begin() outcome {
+	if e.lacksTarget() {
+		return outcome{open: e.targetForm()}
+	}
+	return outcome{}
+}
+
+// scoped tells that the method has a scope to choose.
+func (e *election) scoped() bool { return e.chosen().goal != model.RestoreLeaders }
+
+// targeted tells that the method is about brokers that the operator names.
+func (e *election) targeted() bool {
+	return e.chosen().goal == model.DrainLeaders || e.chosen().goal == model.NamedLeader
 }
 
 func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
-	turn := func(to int) {
-		e.method = (to + len(methods)) % len(methods)
-		e.forget()
-	}
 	switch s := k.String(); {
 	case s == "esc", s == "q":
 		return outcome{close: 1}
+	case s == "b" && e.targeted(), (s == "y" || s == "enter") && e.lacksTarget():
+		return outcome{open: e.targetForm()}
 	case s == "y":
 		return e.run(d)
 	case turnOf(k) != 0:
-		turn(max(e.method, 0) + turnOf(k))
+		e.turn(max(e.method, 0) + turnOf(k))
 	case len(s) == 1 && s[0] >= '1' && int(s[0]-'1') < len(methods):
-		turn(int(s[0] - '1'))
-	case s == "tab" && len(e.scopes) > 1:
-		e.choose(e.scopes[(e.scope+1)%len(e.scopes)])
-	case s == "/":
+		e.turn(int(s[0] - '1'))
+		return e.begin()
+	case s == "tab" && e.scoped() && len(e.scopes) > 1:
+		e.choose(e.nextScope())
+	case s == "/" && e.scoped():
 		return outcome{open: e.scopeForm()}
 	case s == "L":
 		return outcome{close: 1, then: forkKey.try}
@@ -205,6 +296,8 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	}
 	return outcome{}
 }
+
+func (e *election) nextScope() model.Scope { return e.scopes[(*e.scope()+1)%len(e.scopes)] }
 
 // list shows the partitions of another group.
 func (e *election) list(group int) { e.group, e.row, e.top = group, 0, 0 }
@@ -232,7 +325,7 @@ func (e *election) run(d *dashboard) outcome {
 	case c.harm == "" || planned(d, c.run):
 		return outcome{close: 1, command: c.run}
 	default:
-		name := cmp.Or(e.scopes[e.scope].Subject.Name(), "all")
+		name := cmp.Or(e.scopes[*e.scope()].Subject.Name(), "all")
 		return outcome{close: 1, open: newHarm(c.run, "run the election", name, c.harm)}
 	}
 	return outcome{}
@@ -260,9 +353,13 @@ func (e *election) scopeForm() dialog {
 }
 
 func (e *election) title() string {
-	scope := e.scopes[e.scope]
-	if c := e.forecast; c != nil && c.total > 1 && scope == (model.Scope{}) {
-		return fmt.Sprintf("Elect leaders, for all %d partitions", c.total)
+	scope := e.scopes[*e.scope()]
+	switch c := e.forecast; {
+	case c == nil:
+	case c.of == nil:
+		return strings.TrimSuffix(sentence(c.what), ".")
+	case c.of.Total > 1 && scope == model.Scope{}:
+		return fmt.Sprintf("Elect leaders, for all %d partitions", c.of.Total)
 	}
 	return "Elect leaders, for " + scopeName(scope)
 }
@@ -274,10 +371,15 @@ func (e *election) keys() (keys []key.Help) {
 	if c := e.forecast; c != nil && c.run != nil && e.barred == "" {
 		keys = append(keys, key.Help{Key: "y", Desc: c.verb})
 	}
-	keys = append(keys, key.Help{Key: "← →", Desc: "strategy"})
-	if n := len(e.scopes); n > 1 {
-		keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.scopes[(e.scope+1)%n].Subject.Kind.String(), "all")})
+	if e.targeted() {
+		keys = append(keys, key.Help{Key: "b", Desc: "broker"})
 	}
-	return append(keys, key.Help{Key: "/", Desc: "narrow down"}, key.Help{Key: "w", Desc: "why"}, key.Help{Key: "↑ ↓", Desc: "partition"},
-		key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
+	keys = append(keys, key.Help{Key: "← →", Desc: "strategy"})
+	if e.scoped() && len(e.scopes) > 1 {
+		keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
+	}
+	if e.scoped() {
+		keys = append(keys, key.Help{Key: "/", Desc: "narrow down"})
+	}
+	return append(keys, key.Help{Key: "w", Desc: "why"}, key.Help{Key: "↑ ↓", Desc: "partition"}, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
 }

@@ -17,9 +17,16 @@ const (
 )
 
 func (e *election) draw(a area, d *dashboard) {
+	whole := a
 	a = e.drawMethods(a.sub(1, 0, a.w-1, a.h))
+	body := func(y int) area { return whole.below(a.y - whole.y + y) } // its rules begin at the edge
 	c := e.forecast
-	if c == nil {
+	switch {
+	case e.lacksTarget():
+		a.putLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}}, 0)
+		drawLeaders(body(2), d.frame, leadersNow(d.frame))
+		return
+	case c == nil:
 		d.drawAwaited(a, "working it out …", e.asked.notice)
 		a.put(0, 1, e.message.st, e.message.text)
 		return
@@ -29,12 +36,18 @@ func (e *election) draw(a area, d *dashboard) {
 	if remark := e.remark(d); remark.text != "" {
 		head = append(head, wrapText(remark.st, remark.text, a.w, 0)...)
 	}
+	shown := min(len(c.warnings), max(1, a.h/reasonsRows-1))
+	for i, text := range c.warnings[:shown] {
+		if more := len(c.warnings) - shown; more > 0 && i == shown-1 {
+			text += " (and " + model.Plural(more, "more warning") + ")"
+		}
+		head = append(head, wrapText(warn, sentence(text), a.w, 0)...)
+	}
 	drawLines(a, head, scroll{})
 	if a.h > 2*reasonsRows {
 		head = append(head, nil)
 	}
-	a.x, a.w = a.x-1, a.w+1 // the rules begin at the edge
-	e.drawForecast(a.below(len(head)), d)
+	e.drawForecast(body(len(head)), d)
 }
 
 // remark is the line below the outcome.
@@ -55,12 +68,8 @@ func (e *election) drawMethods(a area) area {
 	names := make([]string, len(methods))
 	for i, m := range methods {
 		names[i] = m.name
-		if c := e.forecast; c != nil && a.w >= electionWide {
-			if n := c.of.Changes[m.strategy]; n > 0 {
-				names[i] += ": " + itoa(n)
-			} else {
-				names[i] += ": none"
-			}
+		if n, known := e.changes[m.strategy]; known && a.w >= electionWide {
+			names[i] += ": " + itoa(n)
 		}
 	}
 	a = drawChoices(a, names, e.method, true)
@@ -76,6 +85,9 @@ func (e *election) drawMethods(a area) area {
 // drawForecast shares the area among the partitions, the brokers, and the reasons.
 func (e *election) drawForecast(a area, d *dashboard) {
 	c := e.forecast
+	if c.leaders == nil {
+		c.leaders = leadersNow(d.frame)
+	}
 	if len(c.groups) == 0 {
 		drawLeaders(a, d.frame, c.leaders)
 		return
@@ -137,7 +149,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 				}
 			}
 			a.sub(0, 0, a.w, 1).onClick(open)
-			a = a.title(effectNames[g.effect]+": "+itoa(tally[g.effect]), g.effect == groups[e.group].effect, info)
+			a = a.title(cmp.Or(g.title, effectNames[g.effect])+": "+itoa(tally[g.effect]), g.effect == groups[e.group].effect, info)
 		}
 		if g.reason != "" && i >= from && i < from+shown {
 			x := a.put(1, 0, warn, g.reason) + keyGap
@@ -203,6 +215,14 @@ func drawReasons(a area, r *forecastRow) {
 		lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.w, 3)...)
 	}
 	drawLines(a, lines, scroll{})
+}
+
+// leadersNow counts the leaders where there is no change to show.
+func leadersNow(f *model.Frame) (counts []model.LeaderCount) {
+	for _, b := range f.Brokers {
+		counts = append(counts, model.LeaderCount{Broker: b.ID, Before: b.Leads})
+	}
+	return counts
 }
 
 func leaderGain(c model.LeaderCount) int { return c.After() - c.Before }

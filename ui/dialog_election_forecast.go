@@ -8,13 +8,14 @@ import (
 	"kstate/model"
 )
 
-// forecast is a preview in the words of the election dialog. Making one takes no longer in a larger cluster.
+// forecast is a preview in the words of the election dialog.
 type forecast struct {
-	of      *model.ElectionPreview
-	total   int // partitions in the scope
-	outcome line
-	groups  []forecastGroup
-	leaders []model.LeaderCount
+	of       *model.ElectionPreview // nil if replicas are reordered
+	what     string                 // of such a change
+	outcome  line
+	warnings []string
+	groups   []forecastGroup
+	leaders  []model.LeaderCount
 
 	run  model.Command // nil if there is nothing to do
 	verb string        // what that does
@@ -24,6 +25,7 @@ type forecast struct {
 // forecastGroup are partitions with the same outcome.
 type forecastGroup struct {
 	effect   model.ElectionEffect
+	title    string // if not that of the effect
 	reason   string // with the count; only for those that cannot change
 	waitsFor int32  // the broker that is in the way, or NoBroker
 	count    int
@@ -41,17 +43,12 @@ type forecastRow struct {
 }
 
 func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
-	c := &forecast{of: p, total: p.Total, leaders: p.Leaders, outcome: line{{plain, ""}, {strong, p.Tally.String() + " "}}}
-	var lossy []model.TopicPartition
+	c := &forecast{of: p, leaders: p.Leaders, outcome: line{{plain, ""}, {strong, p.Tally.String() + " "}}}
 	for _, g := range p.Groups {
-		first := &p.Results[g.Shown[0]]
 		group := forecastGroup{effect: g.Effect, waitsFor: model.NoBroker, count: g.Count, rows: len(g.Shown),
 			row: func(f *model.Frame, i int) forecastRow { return resultRow(f, p, &p.Results[g.Shown[i]]) }}
-		switch g.Effect {
-		case model.CannotChange:
-			group.reason, group.waitsFor = blockedText(first, g.Count)
-		case model.ChangesUncleanly:
-			lossy = append(lossy, first.TopicPartition)
+		if g.Effect == model.CannotChange {
+			group.reason, group.waitsFor = blockedText(&p.Results[g.Shown[0]], g.Count)
 		}
 		c.groups = append(c.groups, group)
 	}
@@ -65,18 +62,18 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		return c
 	}
 	c.run = model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
-	c.judge(f, lossy, p.Tally[model.ChangesUncleanly])
+	c.judge(f)
 	return c
 }
 
-// judge ends the outcome with what the change costs. lossy begins the list of those that lose records.
-func (c *forecast) judge(f *model.Frame, lossy []model.TopicPartition, losses int) {
+// judge ends the outcome with what the change costs.
+func (c *forecast) judge(f *model.Frame) {
 	add := func(text string) {
 		c.outcome = append(c.outcome, span{bad, text + " "})
 		c.harm += text + " "
 	}
-	if losses > 0 {
-		add(model.LossText(lossy, losses))
+	if g := &c.groups[0]; g.effect == model.ChangesUncleanly {
+		add(model.LossText([]model.TopicPartition{g.row(f, 0).TopicPartition}, g.count))
 	}
 	for _, b := range c.leaders {
 		if why := reportOf(f, b.Broker).Unfit; why != "" && b.Gains > 0 {

@@ -199,10 +199,10 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 	if len(x.Act) > 1 {
 		c = model.Sequence{Commands: x.Act}
 	}
-	switch e, elects := c.(model.RunElection); {
+	switch preview := previewOf(d, c); {
 	case planned(d, c):
-	case elects:
-		return outcome{open: electionOf(d, methodOf(e.Strategy), e.Scope)}
+	case preview != nil:
+		return outcome{open: preview}
 	case len(x.Loses) > 0:
 		return outcome{open: newHarm(c, "apply the fix", x.Loses[0], "This "+fixCost(x, now).text+".")}
 	}

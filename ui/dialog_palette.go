@@ -52,8 +52,14 @@ func newPalette(d *dashboard) dialog {
 		addKey(&keys[i])
 	}
 	for i, m := range methods {
-		b := binding{Binding: bind(m.command, "V"), does: m.means, disabled: cannotKnow, run: open(func(d *dashboard) dialog { return electionOf(d, i, model.Scope{}) })}
-		addKey(&b)
+		addKey(&binding{Binding: bind(m.command, "V"), does: m.means, disabled: cannotKnow, run: func(d *dashboard) tea.Cmd {
+			scope := model.Scope{}
+			if m.goal == model.NamedLeader {
+				scope = scopesOf(d.row())[0]
+			}
+			e := electionOf(d, i, scope)
+			return tea.Batch(d.settle(outcome{open: e}), d.settle(e.begin()))
+		}})
 	}
 	for _, c := range d.healthCounts() {
 		add(c.text, pad("", helpKey)+"list these "+itoa(c.n), "", c.open)

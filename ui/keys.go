@@ -90,7 +90,7 @@ func keysIn(v view, common []binding) []binding {
 
 func clusterKeys(d *dashboard) []binding {
 	return []binding{
-		{Binding: bind("elect", "V"), does: "elect leaders: preview what helps, or any other strategy, and run it", footer: often, near: &d.partitions,
+		{Binding: bind("elect", "V"), does: "elect, balance or drain leaders, after a preview; it begins on what helps", footer: often, near: &d.partitions,
 			disabled: cannotKnow, run: open(newElection)},
 		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: open(newCreateTopic)},

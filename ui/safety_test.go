@@ -99,7 +99,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 			}
 			for _, c := range s.commands {
 				switch c.(type) {
-				case model.Travel, model.LookAt, model.SetBreakpoint, model.Inspect, model.Explain, model.PreviewElection, model.Rehearse:
+				case model.Travel, model.LookAt, model.SetBreakpoint, model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders, model.Rehearse:
 				default:
 					if mode == model.ObserveMode {
 						t.Fatalf("an observer gets %#v", c)

@@ -1,0 +1,185 @@
+package ui
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// targets are whom the operator has named, for the methods that need that.
+type targets struct {
+	drained []int32
+	rack    string
+	leader  int32 // or NoBroker
+}
+
+// targetsOf proposes the broker of the selected row.
+func targetsOf(s model.Subject) targets {
+	if s.Kind == model.BrokerSubject || s.Kind == model.ReplicaSubject {
+		return targets{drained: []int32{s.Broker}, leader: s.Broker}
+	}
+	return targets{leader: model.NoBroker}
+}
+
+// move is the command of a method that reorders; false if the operator has yet to name a broker.
+func (e *election) move() (c model.MoveLeaders, complete bool) {
+	c = model.MoveLeaders{Goal: e.chosen().goal, Scope: e.scopes[*e.scope()]}
+	switch c.Goal {
+	case model.DrainLeaders:
+		c.Brokers, c.Rack = e.drained, e.rack
+		return c, c.Brokers != nil || c.Rack != ""
+	case model.NamedLeader: // the preview shows a loss, and that needs a typed name
+		c.Leader, c.Unclean = e.leader, true
+		return c, c.Leader != model.NoBroker
+	}
+	return c, true
+}
+
+// lacksTarget tells that there can be no preview before a broker is named.
+func (e *election) lacksTarget() bool {
+	_, complete := e.move()
+	return !complete
+}
+
+// takePlan is take for the methods that reorder.
+func (e *election) takePlan(f *model.Frame) {
+	p := f.LeaderPreview
+	if p == nil || p == e.asked.plan {
+		return
+	}
+	want, _ := e.move()
+	if got := &p.Command; got.Goal == want.Goal && got.Scope == want.Scope && got.Leader == want.Leader && got.Rack == want.Rack && slices.Equal(got.Brokers, want.Brokers) {
+		e.show(forecastOfPlan(f, p))
+	}
+}
+
+// targetForm asks whom to drain, or whom to elect.
+func (e *election) targetForm() dialog {
+	if e.chosen().goal == model.NamedLeader {
+		return &form{name: "Elect a named leader", yes: "preview", fields: []formField{newField("broker", "", "it must have a replica")},
+			build: func(d *dashboard, v []string) (model.Command, error) {
+				id, ok := model.ParseID(v[0])
+				if !ok {
+					return nil, fmt.Errorf("%q is not a broker id", v[0])
+				}
+				if err := knownBrokers(d, []int32{id}); err != nil {
+					return nil, err
+				}
+				e.leader = id
+				e.forget()
+				return nil, nil
+			}}
+	}
+	return &form{name: "Drain", yes: "preview", about: []string{"Name the brokers, or a rack."},
+		fields: []formField{newField("brokers", model.JoinIDs(e.drained), "like 1,2"), newField("rack", e.rack, "")},
+		build: func(d *dashboard, v []string) (_ model.Command, err error) {
+			var ids []int32
+			switch {
+			case v[0] == "" && v[1] == "":
+				err = errors.New("enter a broker or a rack")
+			case v[0] != "":
+				if ids, err = brokerIDs(v[0]); err == nil {
+					err = knownBrokers(d, ids)
+				}
+			}
+			if err == nil {
+				e.drained, e.rack = ids, v[1]
+				e.forget()
+			}
+			return nil, err
+		}}
+}
+
+// sentence makes one of a phrase.
+func sentence(phrase string) string {
+	if phrase == "" {
+		return ""
+	}
+	return strings.ToUpper(phrase[:1]) + strings.TrimSuffix(phrase[1:], ".") + "."
+}
+
+func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
+	c := &forecast{what: p.What, warnings: p.Warnings}
+	if p.Refused != "" {
+		c.outcome = line{{plain, ""}, {bad, "Not possible: " + p.Refused + "."}}
+		return c
+	}
+	for _, b := range p.Brokers {
+		c.leaders = append(c.leaders, model.LeaderCount{Broker: b.Broker, Before: b.Before, Gains: max(0, b.After-b.Before), Loses: max(0, b.Before-b.After)})
+	}
+	tally, reordered := c.addChanges(p)
+	for _, s := range p.Skips {
+		tally[model.CannotChange] += len(s.Partitions)
+		c.groups = append(c.groups, forecastGroup{effect: model.CannotChange, reason: model.Plural(len(s.Partitions), "partition") + ": " + s.Why,
+			waitsFor: model.NoBroker, count: len(s.Partitions), rows: len(s.Partitions), row: func(f *model.Frame, i int) forecastRow {
+				leader := clusterOf(f).Partition(s.Partitions[i]).Leader()
+				return forecastRow{TopicPartition: s.Partitions[i], from: leader, to: leader, why: []line{{{plain, s.Why}}}}
+			}})
+	}
+	if len(p.Changes) == 0 {
+		c.outcome = line{{plain, ""}, {strong, "No leader would change: " + p.Outcome + "."}}
+		return c
+	}
+	c.outcome, c.verb = line{{plain, ""}, {strong, tally.String() + " "}}, "move "+model.Plural(tally.Changes(), "leader")
+	if reordered > 0 {
+		c.outcome = append(c.outcome, span{plain, "It reorders the replicas of " + model.Plural(reordered, "partition") + " and copies nothing. "})
+	}
+	if tally.Changes() == 0 {
+		c.verb = "reorder"
+	}
+	run := p.Command
+	run.Unclean = tally[model.ChangesUncleanly] > 0 // it is planned again when it runs, and must not lose more than was shown
+	c.run = run
+	c.judge(f)
+	return c
+}
+
+// addChanges adds a group for those that lose records, that get another leader, and that only get another order.
+func (c *forecast) addChanges(p *model.LeaderPlan) (tally model.ElectionTally, reordered int) {
+	var byEffect [len(tally)][]*model.LeaderChange
+	for i := range p.Changes {
+		x, effect := &p.Changes[i], model.ElectsAgain
+		switch {
+		case x.Unclean:
+			effect = model.ChangesUncleanly
+		case x.Leader != x.OldLeader:
+			effect = model.ChangesLeader
+		}
+		if byEffect[effect] = append(byEffect[effect], x); x.Reorders() {
+			reordered++
+		}
+	}
+	for effect, list := range byEffect {
+		g := forecastGroup{effect: model.ElectionEffect(effect), waitsFor: model.NoBroker, count: len(list), rows: len(list),
+			row: func(_ *model.Frame, i int) forecastRow { return changeRow(list[i]) }}
+		if g.effect == model.ElectsAgain {
+			g.title = "Same leader, new order"
+		} else {
+			tally[effect] = len(list)
+		}
+		if list != nil {
+			c.groups = append(c.groups, g)
+		}
+	}
+	return tally, reordered
+}
+
+func changeRow(x *model.LeaderChange) forecastRow {
+	row := forecastRow{TopicPartition: x.TopicPartition, from: x.OldLeader, to: x.Leader, detail: "replicas " + model.JoinIDs(x.From)}
+	add := func(st style, text string) { row.why = append(row.why, line{{st, text}}) }
+	if x.Reorders() {
+		row.detail += " → " + model.JoinIDs(x.To)
+		add(plain, fmt.Sprintf("Broker %d becomes the first replica, so that the automatic balancer prefers it.", x.To[0]))
+	}
+	switch {
+	case x.Unclean:
+		row.warning = "unclean: loses records"
+		add(bad, fmt.Sprintf("Broker %d is not in sync: the records that it lacks are lost. %s", x.Leader, sentence(x.Loss)))
+	case x.Election != 0:
+		add(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election makes it the leader.", x.Leader))
+	}
+	return row
+}

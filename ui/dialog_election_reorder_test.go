@@ -1,0 +1,90 @@
+package ui
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+// planned answers the last command as the worker would.
+func (s *screen) planned() *screen {
+	f := *s.frame
+	f.LeaderPreview = leaders.Plan(leaders.OfEngine(f.View), model.MoveLeaders(s.given().(model.PreviewLeaders)))
+	s.setFrame(&f)
+	return s
+}
+
+func TestTheReorderDialogs(t *testing.T) {
+	big := electionFrame()
+	for _, size := range [][2]int{{80, 24}, {120, 36}} {
+		var b strings.Builder
+		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
+		s := newScreen(big, size[0], size[1]).typed("V", "6").planned()
+		shoot("balance", s)
+		shoot("drain, before a broker is named", s.typed("right"))
+		shoot("drain", s.typed("b", "'1,2", "enter").planned())
+		f := *s.typed("y").frame
+		f.Batches = &model.BatchProgress{What: "drain brokers 1,2", Done: 200, Total: 450, Batch: 1, Of: 3}
+		s.setFrame(&f)
+		shoot("its progress", s)
+		golden(t, fmt.Sprintf("reorder_%dx%d", size[0], size[1]), b.String())
+	}
+}
+
+// Broker 1 is the first replica everywhere, so no election helps.
+func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "skew", "brokers 3\ntopic orders assignment "+strings.Repeat("1,2,3;", 11)+"1,2,3\nstart:\n wait idle\n")
+	leads := func(want ...int) {
+		t.Helper()
+		o.until(fmt.Sprint("the leaders ", want), func() bool {
+			v := o.frame.View
+			return o.frame.Batches != nil && o.frame.Batches.Over && v.Leads(1) == want[0] && v.Leads(2) == want[1] && v.Leads(3) == want[2]
+		})
+		o.typed("esc")
+	}
+	o.play(`V|~\[balance\].*8 leaders will change.*No data loss.*broker 1 +12 → +4|y`)
+	leads(4, 4, 4)
+	o.play(`3|down|:|'drain|enter|~Drain broker 2.*4 leaders will change|y`)
+	leads(6, 0, 6)
+	o.play(`V|8|~from before: drain broker 2.*4 leaders will change|y`)
+	leads(4, 4, 4)
+	o.play(`1|V|9|'3|enter|~Make broker 3 the leader of all partitions.*8 leaders will change|y`)
+	leads(0, 0, 12)
+}
+
+// A named leader may lose records only after the preview has shown that, and the name was typed.
+func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
+	s := newScreen(frameWith(labCluster()), 80, 24).typed("V", "9", "'2", "enter").planned().typed("y")
+	if c := s.given().(model.MoveLeaders); c.Unclean || c.Leader != 2 {
+		t.Errorf("in sync: %+v", c)
+	}
+	s = newScreen(onlyUncleanHelps(), 80, 24).typed("V", "9", "'1", "enter").planned().typed("y")
+	holds(t, "not in sync", s.text(), "orders-0 loses records.", "type all")
+	if c := s.typed("'all", "enter").given().(model.MoveLeaders); !c.Unclean {
+		t.Errorf("with the name: %+v", c)
+	}
+}
+
+func TestBatchesCanBeStopped(t *testing.T) {
+	f := labFrame()
+	f.Batches = &model.BatchProgress{What: "drain broker 1", Done: 200, Total: 450, Batch: 1, Of: 3}
+	s := newScreen(f, 80, 24).typed("V")
+	if holds(t, "V", s.text(), "200 of 450 partitions, 1 of 3 batches"); s.typed("s").given() != model.Command(model.StopBatches{}) {
+		t.Errorf("s gives %#v", s.given())
+	}
+
+	plan := samplePlan(1)
+	plan.Risk, plan.Leaders = model.NoDataLoss, &model.LeaderPlan{}
+	s = newScreen(adminFrame(), 80, 24).typed("M", "enter")
+	s.setFrame(with(s.frame, plan, nil))
+	running := *s.typed("y").frame
+	running.Batches = f.Batches
+	s.setFrame(&running)
+	if holds(t, "admin mode", s.text(), "200 of 450 partitions"); s.typed("s").given() != model.Command(model.StopBatches{}) {
+		t.Errorf("s gives %#v", s.given())
+	}
+}
