@@ -52,9 +52,17 @@ func (st *State) summary(p *term.Printer) {
 	if s := st.Controller.Status; s != model.ControllerActive && s != model.ControllerKRaft {
 		add(1, term.Bad, "controller "+string(s))
 	}
-	brokers, waiting := map[model.BrokerState]int{}, 0
+	brokers, waiting, unanswered, failedDirs := map[model.BrokerState]int{}, 0, 0, 0
 	for _, b := range st.Brokers {
-		brokers[b.State]++
+		if brokers[b.State]++; b.Answer == nil {
+			continue
+		}
+		if b.Answer.Contact != state.Answered {
+			unanswered++
+		}
+		if slices.ContainsFunc(b.Answer.Dirs, func(d LogDir) bool { return d.Failed }) {
+			failedDirs++
+		}
 	}
 	for _, td := range st.Deletion.Topics {
 		if td.State == DeletionWaiting {
@@ -64,8 +72,10 @@ func (st *State) summary(p *term.Printer) {
 	h, down, unknown := st.Health, brokers[model.BrokerDead], st.Counts.Partitions.Unknown
 	add(h.Offline, term.Bad, model.Plural(h.Offline, "partition")+" offline")
 	add(h.UnderMinISR, term.Bad, model.Plural(h.UnderMinISR, "partition")+" under min ISR")
+	add(failedDirs, term.Bad, model.Plural(failedDirs, "broker")+" with a failed log directory")
 	add(h.UnderReplicated, term.Warn, model.Plural(h.UnderReplicated, "partition")+" under-replicated")
 	add(down, term.Warn, fmt.Sprintf("%d of %s down", down, model.Plural(len(st.Brokers), "broker")))
+	add(unanswered, term.Warn, "no answer from "+model.Plural(unanswered, "broker"))
 	add(waiting, term.Warn, model.Plural(waiting, "deletion")+" blocked")
 	add(unknown, term.Warn, model.Plural(unknown, "partition")+" in an unknown state")
 	add(len(st.Unreadable), term.Warn, model.Plural(len(st.Unreadable), "znode")+" unreadable")

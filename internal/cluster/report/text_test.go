@@ -142,3 +142,15 @@ func TestTopicFilters(t *testing.T) {
 		equal(t, c.name+": topics", n, len(described.Topics))
 	}
 }
+
+func TestTheSummaryCountsWhatTheBrokersSay(t *testing.T) {
+	st := BuildState(state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json").Snapshot()), "tree", "20.json")
+	st.Brokers[0].Answer = &BrokerAnswer{Contact: state.Silent}
+	st.Brokers[2].Answer = &BrokerAnswer{Contact: state.Answered, Dirs: []LogDir{{Path: "/a", Failed: true}}}
+	var b strings.Builder
+	if err := st.WriteText(&b, 0); err != nil {
+		t.Fatal(err)
+	}
+	first, _, _ := strings.Cut(b.String(), "\n")
+	equal(t, "summary", first, "2 partitions offline, 1 broker with a failed log directory, 1 of 3 brokers down, no answer from 1 broker")
+}
