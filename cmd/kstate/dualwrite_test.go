@@ -23,7 +23,7 @@ var duringMigration = []struct {
 }{
 	{[]string{"state"}, exitOK, "OfflinePartition                  1\n", "  unknown  5\n"},
 	{[]string{"topics", "describe", "--unavailable-partitions"}, exitOK, "\tTopic: audit\tPartition: 0\tLeader: none\tReplicas: 1,2\tIsr: 1\tState: OfflinePartition (it has no leader)\n", ""},
-	{[]string{"check"}, exitFound, "audit-0 is offline: it has no leader, and only broker 1 could lead it without losing records (and 4 more: kstate audit)\n", ""},
+	{[]string{"check"}, exitFound, "audit-0 is offline: it has no leader, and only broker 1 could lead it without losing records; 4 partitions are under-replicated\n", ""},
 	{[]string{"audit"}, exitFound, "info     a migration to KRaft is under way", "error    the KRaft controller 3000 owns the cluster"},
 	{[]string{"why", "partition", "audit-0"}, exitFound, "audit-0 is offline: it has no leader", "It is not known whether audit-0 is online"},
 	{[]string{"why", "partition", "orders-0"}, exitOK, "orders-0 is online, led by broker 3, but it has only 1 of 3 replicas in sync", "It is not known whether orders-0 is online"},
