@@ -21,6 +21,29 @@ type Record struct {
 	Before    *Moment // nil if it has to be rebuilt, see HistoryView.Moment
 	Aside     uint64  // the admin request whose step it is, or 0
 	Overtaken int     // by how many records, until its Result came
+	// Changed has the first znodes of a change that was seen from outside, before and after; nil if they
+	// were not kept.
+	Changed *StepZnodes
+}
+
+// changesKept is how many znodes of one record are kept with their content.
+const changesKept = 40
+
+// Keep adds a znode to Changed, as it was and as it is.
+func (r *Record) Keep(before, after Znode) {
+	if r.Changed == nil {
+		r.Changed = &StepZnodes{}
+	}
+	op := Op{Kind: OpSet, Path: after.Path, Data: after.Data, Version: before.Stat.Version}
+	switch {
+	case after.Err != "" || len(r.Changed.Changes) == changesKept:
+		return
+	case after.Missing:
+		op.Kind = OpDelete
+	case before.Missing:
+		op.Kind = OpCreate
+	}
+	r.Changed.Changes = append(r.Changed.Changes, ZnodeChange{Op: op, Before: before})
 }
 
 // ChangesZnodes tells that it is a change that was seen from outside.
@@ -141,3 +164,9 @@ type Written struct {
 
 // String says who did what.
 func (s *Written) String() string { return s.Who + ": " + s.What }
+
+// ReplayEnd is the Input of the last record of a replay. It holds the moment after all others.
+type ReplayEnd struct{}
+
+// String says that nothing follows.
+func (*ReplayEnd) String() string { return "end of the replay" }

@@ -12,9 +12,17 @@ type Episode struct {
 	First, Last int   // its records, counted from the first one ever
 	At          int64 // ms since 1970
 	Event       Event // nil outside of events
-	Input       Input // outside of events: a Remarked, or the first of some changes of znodes
-	Inferred    bool  // some of it is not certain
-	Effects     []Effect
+	// Input is a Remarked, or the first of some changes of znodes. With an Event, these are the changes
+	// from which kstate has inferred it.
+	Input    Input
+	Seen     int  // how many records are such changes
+	Folded   int  // how many routine events of the same kind have followed, and are part of it
+	Inferred bool // some of it is not certain
+	Resigned bool // the controller gave up its role
+	Trouble  bool // something failed or went offline, and nobody had asked for that
+	Effects  []Effect
+
+	otherZnodes bool // more than the states of partitions was seen to change
 }
 
 // Effect is all steps of an episode that do the same, such as taking one edge.
@@ -22,6 +30,8 @@ type Effect struct {
 	Step    Step // the first one; a Send or a Call is empty
 	Count   int
 	Brokers []int32 // of replicas, requests and links; sorted
+	// SeveralTopics tells that the partitions that were moved are not all of the first one's topic.
+	SeveralTopics bool
 
 	kind effectKind
 }
@@ -70,25 +80,65 @@ func effectOf(s Step) (k effectKind, broker int32) {
 }
 
 func (e *Episode) add(s Step, k effectKind, broker int32) {
-	i := len(e.Effects) - 1
-	for i >= 0 && e.Effects[i].kind != k {
-		i--
-	}
-	if i < 0 {
-		i, e.Effects = len(e.Effects), append(e.Effects, Effect{Step: s, kind: k})
-		switch s.(type) { // these can take megabytes, and an episode is kept for long
-		case *Send:
-			e.Effects[i].Step = &Send{}
-		case *Call:
-			e.Effects[i].Step = &Call{}
+	e.Trouble = e.Trouble || e.isTrouble(s)
+	if link, ok := s.(*Link); ok {
+		if e.Resigned = !link.Up && !e.relinking(); e.Resigned { // it closes all links, also to brokers that are up
+			return
 		}
 	}
-	x := &e.Effects[i]
+	x := e.effect(s, k)
 	if x.Count++; k.step == 'w' {
 		x.Count += len(s.(*Call).Ops) - 1
 	}
-	if at, found := slices.BinarySearch(x.Brokers, broker); !found && broker != NoBroker {
-		x.Brokers = slices.Insert(slices.Clip(x.Brokers), at, broker) // a snapshot may have the old list
+	if m, ok := s.(*MovePartition); ok && m.Topic != x.Step.(*MovePartition).Topic {
+		x.SeveralTopics = true
+	}
+	x.addBroker(broker)
+}
+
+// relinking tells that the controller is taking note of brokers that have come or gone, which it does first.
+func (e *Episode) relinking() bool {
+	_, brokers := e.Event.(*BrokerChange)
+	return brokers && !slices.ContainsFunc(e.Effects, func(x Effect) bool { return x.kind.step != 'l' })
+}
+
+func (e *Episode) isTrouble(s Step) bool {
+	switch s := s.(type) {
+	case *Link:
+		return !s.Up
+	case *MovePartition:
+		if _, deletion := e.Event.(*TopicDeletion); deletion {
+			return false
+		}
+	case *MoveReplica:
+		switch e.Event.(type) {
+		case *Startup, *Reelect, *RegisterBrokerAndReelect: // the broker went down while there was no controller
+			return s.To == OfflineReplica
+		}
+	}
+	return IsBadStep(s)
+}
+
+// effect finds the effect of a kind, or adds it with its first step.
+func (e *Episode) effect(s Step, k effectKind) *Effect {
+	for i := len(e.Effects) - 1; i >= 0; i-- {
+		if e.Effects[i].kind == k {
+			return &e.Effects[i]
+		}
+	}
+	switch s.(type) { // these can take megabytes, and an episode is kept for long
+	case *Send:
+		s = &Send{}
+	case *Call:
+		s = &Call{}
+	}
+	e.Effects = append(e.Effects, Effect{Step: s, kind: k})
+	return &e.Effects[len(e.Effects)-1]
+}
+
+func (x *Effect) addBroker(id int32) {
+	if at, found := slices.BinarySearch(x.Brokers, id); !found && id != NoBroker {
+		x.Brokers = slices.Insert(slices.Clip(x.Brokers), at, id) // a snapshot may have the old list
 	}
 }
 
@@ -102,6 +152,7 @@ const (
 type episodes struct {
 	done    []Episode // only appended to, because snapshots share it
 	dropped int
+	recent  []Episode // the last closed ones, which the next may still join
 	open    Episode
 	remarks []Episode // made while an event runs; they follow it
 }
@@ -129,6 +180,9 @@ func (h *episodes) note(r *Record, n int) {
 		h.start(fresh)
 	}
 	h.open.Last = n
+	if seen && h.open.Event == nil {
+		h.open.see(r)
+	}
 	if k.step != 0 {
 		h.open.add(r.Step, k, broker)
 		h.open.Inferred = h.open.Inferred || r.Inferred
@@ -138,14 +192,18 @@ func (h *episodes) note(r *Record, n int) {
 	}
 }
 
-func (e *Episode) empty() bool { return e.Effects == nil && e.Input == nil }
+func (e *Episode) empty() bool { return e.Effects == nil && e.Input == nil && !e.Resigned }
 
 // start closes the open episode.
 func (h *episodes) start(next Episode) {
 	if !h.open.empty() {
-		h.done = append(h.done, h.open)
+		h.recent = joinLast(append(h.recent, h.open))
 	}
-	h.done = append(h.done, h.remarks...)
+	h.recent = append(h.recent, h.remarks...)
+	if settled := len(h.recent) - episodesJoined; settled > 0 {
+		h.done = append(h.done, h.recent[:settled]...)
+		h.recent = slices.Delete(h.recent, 0, settled)
+	}
 	h.open, h.remarks = next, nil
 }
 
@@ -163,7 +221,7 @@ type Episodes struct {
 }
 
 func (h *episodes) snapshot() Episodes {
-	v := Episodes{Dropped: h.dropped, done: h.done}
+	v := Episodes{Dropped: h.dropped, done: h.done, rest: slices.Clone(h.recent)}
 	if open := h.open; !open.empty() {
 		open.Effects = slices.Clone(open.Effects)
 		v.rest = append(v.rest, open)

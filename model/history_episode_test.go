@@ -38,3 +38,76 @@ func TestEpisodes(t *testing.T) {
 		t.Errorf("%d episodes are kept, and %d dropped", all.Len(), all.Dropped)
 	}
 }
+
+// recorder appends to a history, a millisecond apart.
+type recorder struct {
+	*History
+	at int64
+}
+
+func (h *recorder) add(r Record) {
+	h.at++
+	r.At = h.at
+	h.Append(r)
+}
+
+func (h *recorder) event(ev Event, steps ...Step) {
+	for _, s := range slices.Concat([]Step{&Begin{QueuedEvent{Event: ev}}}, steps, []Step{&End{}}) {
+		h.add(Record{Step: s})
+	}
+}
+
+var aWrite = &Call{Ops: []Op{{Kind: OpSet}}}
+
+func linkDown(id int32) Step { return &Link{Broker: Broker{ID: id}} }
+
+func TestAControllerThatResignsLosesNoBrokers(t *testing.T) {
+	h := &recorder{History: NewHistory(0)}
+	h.event(&BrokerChange{}, linkDown(1), aWrite, linkDown(2), linkDown(3))
+	if e := h.Snapshot().Episodes.At(0); !e.Resigned || !e.Trouble || !slices.Equal(e.Effects[0].Brokers, []int32{1}) {
+		t.Errorf("the episode is %+v", e)
+	}
+}
+
+func TestRoutineEventsAreFolded(t *testing.T) {
+	h := &recorder{History: NewHistory(0)}
+	isrChange := func(steps ...Step) { h.event(&AlterPartitionReceived{}, append(steps, aWrite)...) }
+	isrChange()
+	early := h.Snapshot().Episodes
+	isrChange()
+	isrChange()
+	isrChange(&MoveReplica{From: OnlineReplica, To: OfflineReplica}) // it ends a reassignment
+	isrChange()
+	h.at += routineMillis
+	isrChange()
+	all := h.Snapshot().Episodes
+	if e := all.At(0); all.Len() != 4 || e.Folded != 2 || e.Last != 8 || e.Effects[0].Count != 3 || e.Trouble {
+		t.Errorf("%d episodes, the first is %+v", all.Len(), e)
+	}
+	if e := early.At(0); e.Folded != 0 || e.Effects[0].Count != 1 {
+		t.Errorf("the snapshot has changed: %+v", e)
+	}
+}
+
+func TestAnInferredEventJoinsWhatWasSeen(t *testing.T) {
+	h := &recorder{History: NewHistory(0)}
+	see := func(path string) { h.add(Record{Input: &ZnodeSeen{Path: path}}) }
+	see(BrokerIDPath(2))
+	h.event(&BrokerChange{}, &Link{Broker: Broker{ID: 2}, Up: true})
+	for n := range int32(3) {
+		see(TopicPartitionStatePath(TP("orders", n)))
+		h.event(&AlterPartitionReceived{}, aWrite)
+	}
+	see(TopicConfigPath("orders")) // must not disappear among routine events
+	h.event(&AlterPartitionReceived{}, aWrite)
+	all := h.Snapshot().Episodes
+	if all.Len() != 3 {
+		t.Fatalf("episodes %+v", all)
+	}
+	if e := all.At(0); e.First != 0 || e.Done() != 3 || e.Seen != 1 || e.Event == nil || e.Trouble {
+		t.Errorf("the first is %+v", e)
+	}
+	if e := all.At(1); e.Folded != 2 || e.Seen != 3 {
+		t.Errorf("the second is %+v", e)
+	}
+}

@@ -36,6 +36,12 @@ func (h *History) weight(r *Record) int64 {
 	case *Written:
 		n += 100 + len(in.What) + 80*len(in.Paths)
 	}
+	if r.Changed != nil {
+		n += 32 + 208*cap(r.Changed.Changes)
+		for i := range r.Changed.Changes {
+			n += len(r.Changed.Changes[i].Before.Data)
+		}
+	}
 	return int64(n) + r.Result.weight()
 }
 

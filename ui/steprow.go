@@ -49,6 +49,8 @@ func (d *dashboard) drawStepRow(a area) {
 	switch {
 	case f.Past != nil && f.Past.Differs != "":
 		x = a.put(x, 0, bad, f.Past.Differs)
+	case atReplayEnd(f):
+		x = a.put(x, 0, faint, new(model.ReplayEnd).String())
 	case f.Past != nil && f.At == nil:
 		x = a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(f.History.Record(f.Past.Record)).text)
 	case f.At != nil:

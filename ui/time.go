@@ -77,9 +77,9 @@ func inPast(d *dashboard) string {
 	case d.frame == nil || d.frame.Past == nil:
 		return noFrame(d)
 	case d.frame.Mode.Replays():
-		return "this is a replay; L goes on from here on a copy"
+		return "this is a replay; L continues from here on a copy"
 	}
-	return "this is the past; . returns to now, and L goes on from here on a copy"
+	return "this is the past; . returns to now, and L continues from here on a copy"
 }
 
 // returnsToNow tells that the past is the last thing that esc can leave.
@@ -152,16 +152,33 @@ func (d *dashboard) timelineRows() int {
 	return 1
 }
 
-// drawTimeline shows where the moment is among the records. A click goes there.
+// atReplayEnd tells that the screen shows the last moment of a replay.
+func atReplayEnd(f *model.Frame) bool {
+	if f.Past == nil {
+		return false
+	}
+	_, end := f.History.Record(f.Past.Record).Input.(*model.ReplayEnd)
+	return end
+}
+
+// drawTimeline shows where the moment is among the records, and where there was trouble. A click goes there.
 func (d *dashboard) drawTimeline(a area) {
 	const textWidth = 26
 	p, h := d.frame.Past, d.frame.History
-	a.putRight(a.w, 0, warn, model.Plural(p.Behind, "record")+" behind")
+	if p.Behind > 0 {
+		a.putRight(a.w, 0, warn, model.Plural(p.Behind, "record")+" behind")
+	}
 	x := a.put(0, 0, faint, d.clock(h.At(0).At)+" ")
 	w := a.w - x - textWidth - 5
-	at := (p.Record - h.First) * (w - 1) / max(h.N-1, 1)
+	cell := func(record int) int { return (record - h.First) * (w - 1) / max(h.N-1, 1) }
+	at := cell(p.Record)
 	a.fill(x, 0, w, border, "─")
 	a.fill(x, 0, at, warn, "━")
+	for i := h.Episodes.Search(h.First); i < h.Episodes.Len(); i++ {
+		if e := h.Episodes.At(i); e.Trouble {
+			a.put(x+cell(min(e.Done(), h.End()-1)), 0, bad, "✗")
+		}
+	}
 	a.put(x+at, 0, strong, "►")
 	a.put(x+w+1, 0, faint, d.clock(h.At(h.N-1).At))
 	for i := range w {

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -23,9 +22,9 @@ type episodeRow struct {
 }
 
 var episodeRows = &rowKind[int, episodeRow]{
-	noun: "cause",
+	noun: "event",
 	fields: query.Fields[episodeRow]{
-		{Name: "text", About: "the cause, its effects, and its records", Text: episodeRow.searched},
+		{Name: "text", About: "the event, its effects, and its records", Text: episodeRow.searched},
 		{Name: "bad", About: "something failed or went offline", Flag: episodeRow.bad},
 		{Name: "broker", About: "a broker that had a part in it", One: true, Brokers: func(e episodeRow) (ids []int32) {
 			for i := range e.Effects {
@@ -59,9 +58,7 @@ func (s episodeSource) last() (int, bool)        { return s.at(s.Len() - 1) }
 func (s episodeSource) after(k int) (int, bool)  { return s.at(s.Search(k + 1)) }
 func (s episodeSource) before(k int) (int, bool) { return s.at(s.Search(k) - 1) }
 
-func (e episodeRow) bad() bool {
-	return slices.ContainsFunc(e.Effects, func(x model.Effect) bool { return model.IsBadStep(x.Step) })
-}
+func (e episodeRow) bad() bool { return e.Trouble }
 
 // summary is the cause and its effects in one line.
 func (e episodeRow) summary() line {
@@ -91,7 +88,7 @@ func (l *episodeList) cells(f *model.Frame) []string {
 
 func (l *episodeList) keys() []binding {
 	return []binding{
-		{Binding: bind("unfold", "enter"), does: "show the cause's records: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
+		{Binding: bind("unfold", "enter"), does: "show the event's records: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
 		followKey(&l.list),
 	}
 }

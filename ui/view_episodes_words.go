@@ -13,26 +13,65 @@ import (
 func episodeTitle(e *model.Episode) string {
 	text := "changes"
 	switch {
-	case e.Input != nil && e.Last > e.First:
-		text = e.Input.String() + ", and " + model.Plural(e.Last-e.First, "more change")
-	case e.Input != nil:
-		text = e.Input.String()
 	case e.Event != nil:
 		text = eventTitle(e)
+	case e.Input != nil:
+		text = inputText(e)
+	case e.Resigned:
+		return controllerChange(e)
+	}
+	if e.Resigned && !isControllerChange(e.Event) {
+		text += ", then the controller resigned"
 	}
 	return marked(text, e.Inferred)
 }
 
+// inputText is the remark of an episode, or its changes of znodes.
+func inputText(e *model.Episode) string {
+	text := e.Input.String()
+	if w, ok := e.Input.(*model.Written); ok {
+		if text = strings.ReplaceAll(w.What, " -> ", " → "); w.Who != "" && !strings.Contains(w.What, w.Who+" ") {
+			text += " (by " + w.Who + ")"
+		}
+	}
+	if e.Seen > 1 {
+		text += ", and " + model.Plural(e.Seen-1, "more change")
+	}
+	return text
+}
+
+func isControllerChange(ev model.Event) bool {
+	switch ev.(type) {
+	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.Expire:
+		return true
+	}
+	return false
+}
+
+// controllerChange says how an election has ended: only a winner connects to the brokers.
+func controllerChange(e *model.Episode) string {
+	elected := slices.ContainsFunc(e.Effects, func(x model.Effect) bool { _, link := x.Step.(*model.Link); return link })
+	switch {
+	case elected && e.Resigned:
+		return "controller elected, but it resigned"
+	case elected:
+		return "controller elected"
+	case e.Resigned:
+		return "controller resigned"
+	}
+	return "controller election"
+}
+
 func eventTitle(e *model.Episode) string {
 	switch ev := e.Event.(type) {
-	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect:
-		return "election of the controller"
+	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange:
+		return controllerChange(e)
 	case *model.Expire:
 		return "the controller's session expired"
 	case *model.BrokerChange:
 		return brokerChange(e)
 	case *model.TopicChange:
-		return "the list of topics changed"
+		return topicChange(e)
 	case *model.PartitionModifications:
 		return "the partitions of " + ev.Topic + " changed"
 	case *model.TopicDeletion:
@@ -41,12 +80,17 @@ func eventTitle(e *model.Episode) string {
 		return deletionAnswer(ev)
 	case *model.ControlledShutdownEvent:
 		return "broker " + itoa(ev.Request.BrokerID) + " wants to shut down"
+	case *model.IsrChangeNotification:
+		return isrChanges(e)
 	case *model.AlterPartitionReceived:
+		if e.Folded > 0 {
+			return isrChanges(e)
+		}
 		return "broker " + itoa(ev.Request.BrokerID) + " asked to change " + model.Plural(len(ev.Request.Partitions), "ISR")
 	case *model.ApiPartitionReassignment, *model.ZkPartitionReassignment:
-		return "a reassignment was requested"
+		return "reassignment requested"
 	case *model.ReplicaLeaderElection:
-		return "an election was requested"
+		return "leader election requested"
 	case *model.OperatorElection:
 		return ev.Strategy.String() + " election"
 	case *model.AutoPreferredReplicaLeaderElection:
@@ -61,10 +105,29 @@ func brokerChange(e *model.Episode) string {
 	var parts []string
 	for _, x := range e.Effects {
 		if link, ok := x.Step.(*model.Link); ok {
-			parts = append(parts, brokersText(x.Brokers)+map[bool]string{true: " came up", false: " went away"}[link.Up])
+			parts = append(parts, brokersText(x.Brokers)+map[bool]string{true: " came up", false: " went down"}[link.Up])
 		}
 	}
 	return cmp.Or(strings.Join(parts, ", "), "the list of brokers changed")
+}
+
+func isrChanges(e *model.Episode) string {
+	if e.Folded == 0 {
+		return "ISR change"
+	}
+	return "ISR changes (" + model.Plural(e.Folded+1, "event") + ")"
+}
+
+func topicChange(e *model.Episode) string {
+	for _, x := range e.Effects {
+		if move, ok := x.Step.(*model.MovePartition); ok && move.To == model.NewPartition {
+			if x.SeveralTopics {
+				return "new topics"
+			}
+			return "new topic " + shortMiddle(move.Topic, nameInLine)
+		}
+	}
+	return "the list of topics changed"
 }
 
 // deletionRequest names the topics that the event has queued. It also comes when a request is removed.
@@ -105,37 +168,77 @@ func brokersText(ids []int32) string {
 const nameInLine = 28
 
 // effectLines has a line for each effect: what happened, then why it did to the first subject. Writes
-// and requests share the last line.
+// and requests share a line, and the changes from which an event was inferred come last.
 func effectLines(e *model.Episode) (out []line) {
 	var io []string
 	for i := range e.Effects {
 		x := &e.Effects[i]
-		switch s := x.Step.(type) {
+		switch x.Step.(type) {
 		case *model.Link:
 		case *model.Call:
 			io = slices.Insert(io, 0, model.Plural(x.Count, "write")+" to ZooKeeper")
 		case *model.Send:
 			io = append(io, model.Plural(x.Count, "request")+" to "+brokersText(x.Brokers))
 		default:
-			name, what, why := stepParts(s)
-			name = shortMiddle(name, nameInLine)
-			if x.Count > 1 {
-				name += " and " + itoa(x.Count-1) + " more"
-			}
-			if move, ok := s.(*model.MoveReplica); ok && move.From == model.OnlineReplica && move.To == model.OnlineReplica {
-				name, what = model.Plural(x.Count, "replica"), "confirmed online"
-			}
 			st := plain
-			if model.IsBadStep(s) {
+			if e.Trouble && model.IsBadStep(x.Step) {
 				st = warn
 			}
-			out = append(out, line{{st, name + " " + what}, {faint, "  " + why}})
+			what, why := effectText(e, x)
+			out = append(out, line{{st, what}, {faint, "  " + why}})
 		}
 	}
 	if io != nil {
 		out = append(out, line{{faint, strings.Join(io, ", ")}})
 	}
+	if _, brokers := e.Event.(*model.BrokerChange); e.Event != nil && e.Input != nil && !(brokers && e.Seen == 1) { // that title says the same
+		out = append(out, line{{faint, "seen: " + inputText(e)}})
+	}
 	return out
+}
+
+func effectText(e *model.Episode, x *model.Effect) (what, why string) {
+	name, what, why := stepParts(x.Step)
+	name = shortMiddle(name, nameInLine)
+	switch s := x.Step.(type) {
+	case *model.Elect:
+		if s.Verdict.Leader != model.NoLeader {
+			return electedText(e, s, name, x.Count)
+		}
+	case *model.MoveReplica:
+		if s.From == model.OnlineReplica && s.To == model.OnlineReplica {
+			return model.Plural(x.Count, "replica") + " confirmed online", why
+		}
+	}
+	if x.Count > 1 {
+		name += " and " + itoa(x.Count-1) + " more"
+	}
+	return name + " " + what, why
+}
+
+// electedText words n elections by the first. A choice counts only once it is written, and the partition is online.
+func electedText(e *model.Episode, s *model.Elect, name string, n int) (what, why string) {
+	verb := " was chosen to lead "
+	if slices.ContainsFunc(e.Effects, func(x model.Effect) bool {
+		move, ok := x.Step.(*model.MovePartition)
+		return ok && move.From != model.NewPartition && move.To == model.OnlinePartition && x.Count >= n
+	}) {
+		verb = " now leads "
+	}
+	if what = "broker " + itoa(s.Verdict.Leader) + verb + name; n > 1 {
+		what, why = "leaders chosen for "+model.Plural(n, "partition"), what
+	}
+	if s.Verdict.Unclean {
+		what = "UNCLEAN: " + what
+	}
+	return what, why
+}
+
+// markWords say that a topic enters or leaves one of the controller's sets.
+var markWords = map[model.DeletionSet]struct{ on, off string }{
+	model.ToBeDeleted:           {"queued for deletion", "removed from the deletion queue"},
+	model.DeletionStarted:       {"being deleted", "no longer being deleted"},
+	model.IneligibleForDeletion: {"blocked from deletion", "no longer blocked"},
 }
 
 // stepParts says a step in few words: its subject, what happens to that, and why. what is empty if
@@ -151,15 +254,15 @@ func stepParts(s model.Step) (name, what, why string) {
 	case *model.RefuseReplica:
 		return s.Replica.String(), "can't go " + edgeText(s.From, s.To), s.Reason
 	case *model.Elect:
-		switch v := &s.Verdict; {
-		case v.Leader == model.NoLeader:
-			return s.TopicPartition.String(), "found no leader", v.Why
-		case v.Unclean:
-			what = "UNCLEAN: "
+		if s.Verdict.Leader == model.NoLeader {
+			return s.TopicPartition.String(), "found no leader", s.Verdict.Why
 		}
-		return s.TopicPartition.String(), what + "elected a leader", s.TopicPartition.String() + ": broker " + itoa(s.Verdict.Leader)
+		return s.TopicPartition.String(), "goes to broker " + itoa(s.Verdict.Leader), s.Verdict.Why
 	case *model.Mark:
-		return s.Topic, map[bool]string{true: "into ", false: "out of "}[s.On] + s.Set.String(), s.Reason
+		if s.On {
+			return s.Topic, markWords[s.Set].on, s.Reason
+		}
+		return s.Topic, markWords[s.Set].off, s.Reason
 	case *model.Log:
 		return s.Level.String(), s.Text, ""
 	}

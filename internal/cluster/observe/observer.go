@@ -208,7 +208,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 			if c.Err != nil {
 				o.lost.why = c.Err.Error()
 			}
-			o.notice(model.Error, "kstate misses changes: "+o.lost.why)
+			o.notice(model.Error, "kstate is missing changes: "+o.lost.why)
 			o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: o.lost.why})
 		default:
 			if o.applyZnode(c, now); o.synced && o.lost == nil {
@@ -253,7 +253,9 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		o.deletions.goes(o, ref.Topic, now)
 	}
 	if o.synced {
-		o.record(model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}})
+		r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
+		r.Keep(o.tree.Znode(c.Path), z)
+		o.record(r)
 	}
 	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
 	o.survey.Apply(z)

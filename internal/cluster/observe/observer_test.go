@@ -187,7 +187,7 @@ func TestALostConnectionAgesTheFrame(t *testing.T) {
 	s.server.Cut(s.conn.State().SessionID)
 	s.await("the connection is lost", func(f *model.Frame) bool { return !f.Connection.Connected })
 	c := s.frame.Connection
-	if c.Since < before || c.Since > time.Now().UnixMilli() || !strings.Contains(c.Text, "disconnected: ") || !told("kstate misses changes")(&s.frame) {
+	if c.Since < before || c.Since > time.Now().UnixMilli() || !strings.Contains(c.Text, "disconnected: ") || !told("kstate is missing changes")(&s.frame) {
 		t.Errorf("lost at %d: %+v, notices %+v", before, c, s.frame.Notices)
 	}
 	s.write(server.Delete("/brokers/ids/1", -1))

@@ -166,7 +166,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 		case e.At < span.From || e.Doubt != "" && n == 0:
 			return nil
 		case l.Start >= 0 && h.Added() > limit:
-			l.Frame.Notices.Add(e.At, model.Warn, "the end of this past is not in memory; give a later --at, or a larger --history-size")
+			l.Frame.Notices.Add(e.At, model.Warn, "the end of this recording does not fit in memory; give a later --at, or a larger --history-size")
 			return errEnough
 		}
 		if l.Start < 0 && opens(e) {
@@ -179,9 +179,9 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 		return nil, err
 	}
 	if n == 0 {
-		return nil, fmt.Errorf("%s has no records of that time", s.Name)
+		return nil, fmt.Errorf("%s has no records from that time", s.Name)
 	}
-	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.Remarked{Text: "the replay ends here"}})
+	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.ReplayEnd{}})
 	l.given, l.answers = p.given, p.answers
 	l.Frame.History, l.Frame.Settings, l.Remark = h.Snapshot(), p.settings, p.remark
 	if l.Frame.History.First > 0 {
@@ -197,4 +197,4 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 }
 
 // Earlier says that a past was too long.
-const Earlier = "the beginning of this past is not in memory; give an earlier --at, or a larger --history-size"
+const Earlier = "the beginning of this recording does not fit in memory; give an earlier --at, or a larger --history-size"

@@ -55,6 +55,9 @@ func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
 		fed = append(fed, shadow.Update{Znode: changes[i], Zxid: zxid})
 	}
 	z.derive(r.At, fed)
+	for i := range changes {
+		r.Keep(z.tree.Znode(changes[i].Path), changes[i])
+	}
 	z.p.emit(Entry{Record: r})
 	z.apply(changes)
 }

@@ -1,0 +1,93 @@
+package model
+
+import "slices"
+
+const (
+	// episodesJoined is how far back an event can reach: to the changes that showed it, and then to the
+	// routine event before them.
+	episodesJoined = 2
+	// inferredMillis is how long after a burst of changes began an event may be inferred from it.
+	inferredMillis = 2 * burstMillis
+	// routineMillis is the longest time that routine events share one episode.
+	routineMillis = 60_000
+)
+
+// see counts a change of znodes.
+func (e *Episode) see(r *Record) {
+	e.Seen++
+	var paths []string
+	switch in := r.Input.(type) {
+	case *ZnodeSeen:
+		paths = []string{in.Path}
+	case *Written:
+		paths = in.Paths
+	}
+	e.otherZnodes = e.otherZnodes || slices.ContainsFunc(paths, func(path string) bool {
+		kind := ParsePath(path).Kind
+		return kind != PartitionStateZnode && kind != IsrChangeZnode
+	})
+}
+
+// joinLast makes the last episode a part of the one before, as long as both have the same cause.
+func joinLast(list []Episode) []Episode {
+	for n := len(list); n > 1 && list[n-2].join(&list[n-1]); n-- {
+		list = list[:n-1]
+	}
+	return list
+}
+
+// join takes in the next episode: an event that was inferred from these changes of znodes, or one more
+// routine event. It is false if next is neither.
+func (e *Episode) join(next *Episode) bool {
+	switch after := next.At - e.At; {
+	case e.Event == nil && e.Seen > 0 && next.Event != nil && next.Seen == 0 && after <= inferredMillis:
+		e.Event = next.Event
+	case e.routine() != notRoutine && e.routine() == next.routine() && after <= routineMillis:
+		e.Folded += next.Folded + 1
+	default:
+		return false
+	}
+	e.Last, e.Seen = next.Last, e.Seen+next.Seen
+	if e.Input == nil {
+		e.Input = next.Input
+	}
+	e.Inferred, e.Resigned, e.Trouble = e.Inferred || next.Inferred, next.Resigned, next.Trouble
+	e.Effects = slices.Clone(e.Effects) // a snapshot may have them
+	for _, more := range next.Effects {
+		x := e.effect(more.Step, more.kind)
+		x.Count += more.Count
+		if m, ok := more.Step.(*MovePartition); ok {
+			x.SeveralTopics = x.SeveralTopics || more.SeveralTopics || m.Topic != x.Step.(*MovePartition).Topic
+		}
+		for _, id := range more.Brokers {
+			x.addBroker(id)
+		}
+	}
+	return true
+}
+
+// routineKind tells which events are folded together.
+type routineKind uint8
+
+const (
+	notRoutine routineKind = iota
+	isrChange
+	inferredElection // from outside, one election looks like one for each partition
+)
+
+func (e *Episode) routine() routineKind {
+	if e.Trouble || e.otherZnodes {
+		return notRoutine
+	}
+	switch e.Event.(type) {
+	case *AlterPartitionReceived, *IsrChangeNotification:
+		if !slices.ContainsFunc(e.Effects, func(x Effect) bool { return x.kind.step != 'w' && x.kind.step != 's' }) { // it may end a reassignment
+			return isrChange
+		}
+	case *ReplicaLeaderElection:
+		if e.Inferred {
+			return inferredElection
+		}
+	}
+	return notRoutine
+}
