@@ -32,7 +32,7 @@ func ParseStrategy(name string) (Strategy, error) {
 			return s, nil
 		}
 	}
-	return 0, fmt.Errorf("%q is not a strategy: one of preferred, offline, unclean, reassign, controlled-shutdown", name)
+	return 0, fmt.Errorf("%q is not a strategy; use one of preferred, offline, unclean, reassign, controlled-shutdown", name)
 }
 
 // Candidate is one replica in an election, and whether it can lead.

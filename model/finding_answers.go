@@ -37,7 +37,7 @@ func (p *CopyProgress) String() string {
 	case p.SecondsLeft == nil && p.BytesCopied >= p.BytesTotal:
 		return text
 	case p.SecondsLeft == nil:
-		return text + ", and not coming closer at the moment"
+		return text + ", and not catching up at the moment"
 	case *p.SecondsLeft < 2*minute:
 		return fmt.Sprintf("%s, about %d s left", text, *p.SecondsLeft)
 	case *p.SecondsLeft < 2*hour:

@@ -8,6 +8,9 @@ type Attention struct {
 	Health
 	BrokersDown      int
 	DeletionsWaiting int
+	// OfflineDeleting counts the offline partitions of topics that are being deleted, which Health leaves out.
+	OfflineDeleting int
+	MinISR          *MinISR // nil if there are no znodes
 	// Unknown says why the counts can't be trusted; empty if they can.
 	Unknown   string
 	Concerns  []Concern  // worst first

@@ -52,7 +52,7 @@ func ParseSubject(kind SubjectKind, name string) (Subject, error) {
 	switch kind {
 	case TopicSubject:
 		if s.Topic = name; name == "" {
-			err = fmt.Errorf("a topic has a name")
+			err = fmt.Errorf("a topic needs a name")
 		}
 	case PartitionSubject:
 		var tp TopicPartition

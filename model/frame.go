@@ -203,6 +203,21 @@ const (
 	BrokerRunning      BrokerState = "running" // its process runs, but the controller does not count it live
 )
 
+// Text is the state for people, who say up and down.
+func (s BrokerState) Text() string {
+	switch s {
+	case BrokerLive:
+		return "up"
+	case BrokerDead:
+		return "down"
+	case BrokerShuttingDown:
+		return "shutting down"
+	case BrokerRunning:
+		return "not registered"
+	}
+	return string(s)
+}
+
 // BrokerStatus is a broker as the lab or the tree knows it.
 type BrokerStatus struct {
 	ID        int32

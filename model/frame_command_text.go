@@ -140,3 +140,30 @@ func settingText(c ChangeSetting) string {
 	}
 	return s
 }
+
+var symptoms = map[Behavior]string{
+	Well:          "works normally",
+	Silent:        "does not answer the controller",
+	Refusing:      "refuses connections",
+	Lagging:       "does not replicate",
+	Frozen:        "is frozen",
+	Misadvertised: "advertises a wrong address",
+	Denying:       "denies all clients access",
+}
+
+// Symptom says what a command does to a broker of the lab, to follow the broker's name: "refuses
+// connections". It is empty for commands that break no broker.
+func Symptom(c Command) string {
+	switch c := c.(type) {
+	case SetBehavior:
+		return symptoms[c.Behavior]
+	case CutBroker:
+		if c.From == ZooKeeperSide {
+			return "is cut off from ZooKeeper"
+		}
+		return "is cut off from the controller"
+	case FillDisk:
+		return fmt.Sprintf("has other files on %d%% of each disk", c.Percent)
+	}
+	return ""
+}

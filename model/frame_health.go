@@ -1,5 +1,7 @@
 package model
 
+import "cmp"
+
 // Health counts the partitions that need attention. Those of topics that are being deleted
 // are not among them.
 type Health struct {
@@ -40,4 +42,24 @@ func (p *Partition) ISR() []int32 {
 		return nil
 	}
 	return p.Leadership.ISR
+}
+
+// MinISR is min.insync.replicas of a cluster, as far as it is known.
+type MinISR struct {
+	Topics  map[string]int // that have a value of their own
+	Brokers map[int32]int  // for the other partitions that they lead
+	Capped  bool           // a partition needs no more replicas than it has, as from Kafka 3.7 on
+}
+
+// Of is how many replicas of a partition must be in sync for producers with acks=all; 0 if that is not
+// known. m may be nil.
+func (m *MinISR) Of(topic string, p *Partition) int {
+	if m == nil {
+		return 0
+	}
+	n := cmp.Or(m.Topics[topic], m.Brokers[p.Leader()])
+	if m.Capped {
+		return min(n, len(p.Assignment.Replicas))
+	}
+	return n
 }

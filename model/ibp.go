@@ -130,7 +130,7 @@ func ParseInterBrokerProtocol(s string) (InterBrokerProtocol, error) {
 	if v, ok := ibpByName[key]; ok {
 		return v, nil
 	}
-	return NoIBP, fmt.Errorf("inter-broker protocol version %q is not known; known are %s", shorten(s), strings.Join(ibpNames[1:], ", "))
+	return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", shorten(s), strings.Join(ibpNames[1:], ", "))
 }
 
 // AtLeast tells whether v is o or newer.

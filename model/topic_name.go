@@ -35,7 +35,7 @@ func ValidateTopicName(topic string) error {
 	}
 	for _, r := range topic {
 		if !legalTopicRune(r) {
-			return fmt.Errorf("topic name %q has the character %q; allowed are ASCII letters and digits, '.', '_' and '-'", shorten(topic), r)
+			return fmt.Errorf("topic name %q has the character %q; only ASCII letters, digits, '.', '_' and '-' are allowed", shorten(topic), r)
 		}
 	}
 	return nil

@@ -31,7 +31,7 @@ var uuidEncodings = [2]*base64.Encoding{base64.RawURLEncoding, base64.URLEncodin
 // alphabet, not 16 bytes.
 func ParseUuid(s string) (Uuid, error) {
 	if len(s) > 24 {
-		return Uuid{}, fmt.Errorf("%q is no topic id: longer than the 24 characters of a base64 UUID", shorten(s))
+		return Uuid{}, fmt.Errorf("%q is not a topic id: longer than the 24 characters of a base64 UUID", shorten(s))
 	}
 	padding := 0
 	if n := len(s); n > 0 && s[n-1] == '=' {
@@ -40,10 +40,10 @@ func ParseUuid(s string) (Uuid, error) {
 	var buf [18]byte
 	n, err := decodeUuidText(buf[:], s, padding)
 	if err != nil {
-		return Uuid{}, fmt.Errorf("%q is no topic id: not base64 of the URL alphabet", s)
+		return Uuid{}, fmt.Errorf("%q is not a topic id: not base64 of the URL alphabet", s)
 	}
 	if n != len(Uuid{}) {
-		return Uuid{}, fmt.Errorf("%q is no topic id: it has %d bytes, not 16", s, n)
+		return Uuid{}, fmt.Errorf("%q is not a topic id: it has %d bytes, not 16", s, n)
 	}
 	return Uuid(buf[:16]), nil
 }

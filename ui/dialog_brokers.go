@@ -53,7 +53,7 @@ func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus
 		case b == nil:
 			return nil, fmt.Errorf("there is no broker %d", id)
 		case !fits(b):
-			return nil, fmt.Errorf("broker %d is %s", id, b.State)
+			return nil, fmt.Errorf("broker %d is %s", id, b.State.Text())
 		}
 		return make(b.ID), nil
 	}

@@ -291,7 +291,7 @@ func TestFormsRefuse(t *testing.T) {
 		{[]string{"R", "'orders-0", "tab", "'1,x", "enter"}, "is not a broker id"},
 		{[]string{"K", "'9", "enter"}, "there is no broker 9"},
 		{[]string{"K", "enter"}, "is not a broker id"},
-		{[]string{"S", "ctrl+u", "'1", "enter"}, "broker 1 is live"},
+		{[]string{"S", "ctrl+u", "'1", "enter"}, "broker 1 is up"},
 	} {
 		s := newScreen(labFrame(), 80, 24).typed(c.keys...)
 		if len(s.commands) != 0 || !strings.Contains(s.text(), c.says) {

@@ -39,7 +39,7 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		{Name: "text", About: "its id, state and endpoints", Text: func(b *brokerRow) string { return itoa(b.ID) + " " + brokerState(b.BrokerStatus) + " " + endpoints(b) }},
 		{Name: "down", About: "it is not running", Flag: func(b *brokerRow) bool { return brokerStyle(b.State) == bad }},
 		{Name: "broker", About: "its id", Number: func(b *brokerRow) int { return int(b.ID) }},
-		{Name: "state", About: "live, shutting-down or dead; in the lab, killed and then down", Text: func(b *brokerRow) string { return brokerState(b.BrokerStatus) }},
+		{Name: "state", About: "up, shutting down or down; in the lab also killed", Text: func(b *brokerRow) string { return brokerState(b.BrokerStatus) }},
 		{Name: "epoch", About: "its broker epoch", Number: func(b *brokerRow) int { return int(b.Epoch) }},
 		{Name: "leads", About: "how many partitions it leads", Number: func(b *brokerRow) int { return b.Leads }},
 		{Name: "replicas", About: "how many replicas it has", Number: func(b *brokerRow) int { return b.Replicas }},
@@ -91,7 +91,7 @@ func askedAgo(f *model.Frame) string {
 }
 
 func brokerState(b *model.BrokerStatus) string {
-	return strings.TrimSuffix(string(b.State)+", "+b.Behavior, ", ")
+	return strings.TrimSuffix(b.State.Text()+", "+b.Behavior, ", ")
 }
 
 func endpoints(b *brokerRow) string { return strings.Join(b.Endpoints, " ") }

@@ -330,7 +330,7 @@ func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
 		fs.fact("rack", orNone(b.Rack), orNone(rack), d.broker != nil)
 	}
 	if s := brokerOf(f, id); s != nil {
-		fs.plainFact("process", string(s.State))
+		fs.plainFact("process", s.State.Text())
 		if s.Behavior != "" {
 			fs.plainFact("behavior", s.Behavior)
 		}

@@ -40,14 +40,24 @@ func (s *Cluster) MinISR() *MinISR {
 // Setting finds min.insync.replicas: the topic's own, or else that of the leader's broker in ZooKeeper,
 // or else that of server.properties. If it is not known, n is Kafka's default.
 func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
+	if n = m.own(topic); n == 0 {
+		n = m.inherited(leader)
+	}
+	return max(n, 1), n > 0
+}
+
+// own is the value in a topic's settings, or 0.
+func (m *MinISR) own(topic string) int {
 	if topic != m.topic {
 		path := model.TopicConfigPath(topic)
 		own, _ := model.DecodeConfig(path, m.read(path))
 		m.topic, m.ofTopic = topic, positive(own[config.MinISR])
 	}
-	if m.ofTopic > 0 {
-		return m.ofTopic, true
-	}
+	return m.ofTopic
+}
+
+// inherited is the value of a broker; 0 if it is not known.
+func (m *MinISR) inherited(leader int32) int {
 	n, seen := m.ofBroker[leader]
 	if !seen {
 		value, _ := model.FindSetting(config.MinISR, "", leader, m.read)
@@ -57,7 +67,22 @@ func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
 		n = cmp.Or(positive(value), m.given)
 		m.ofBroker[leader] = n
 	}
-	return max(n, 1), n > 0
+	return n
+}
+
+// MinISRs has all values at once, for any goroutine.
+func (s *Cluster) MinISRs() *model.MinISR {
+	m := s.MinISR()
+	out := &model.MinISR{Topics: map[string]int{}, Brokers: map[int32]int{}, Capped: m.capped}
+	for t := range s.View().Topics() {
+		if n := m.own(t.Name); n > 0 {
+			out.Topics[t.Name] = n
+		}
+	}
+	for _, id := range s.View().Assigned() {
+		out.Brokers[id] = m.inherited(id)
+	}
+	return out
 }
 
 // Effective is the number that a partition needs. From Kafka 3.7 on, that is at most the number of its
