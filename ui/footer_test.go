@@ -22,7 +22,7 @@ func TestFooterByView(t *testing.T) {
 		{"Partitions", nil, []string{"enter inspect", "/ filter", "e p t i step"}},
 		{"Brokers", nil, []string{"enter inspect", "space continue", "e p t i step"}},
 		{"Queue", []string{"down"}, []string{"enter inspect", "e p t i step"}},
-		{"Requests", nil, []string{"w why", "esc back", "e p t i step"}},
+		{"Requests", nil, []string{"enter inspect", "w why", "e p t i step"}},
 		{"Events", nil, []string{"enter unfold", "w why", "/ filter", "e p t i step"}},
 		{"Records", nil, []string{"enter record", "w why", "/ filter", "e p t i step"}},
 		{"Inspector", nil, []string{"esc back", "→ sideways", "e p t i step"}},

@@ -40,6 +40,15 @@ func (d *dashboard) healthCounts() []healthCount {
 	}, func(c healthCount) bool { return c.n == 0 })
 }
 
+// alsoDeleting accounts for the rest of OfflinePartition in the graph.
+func alsoDeleting(f *model.Frame, what string) string {
+	a := f.Attention
+	if a.OfflineDeleting == 0 || clusterOf(f).PartitionCounts[model.OfflinePartition] <= a.Offline { // a controller's memory has them as NonExistent
+		return ""
+	}
+	return " + " + itoa(a.OfflineDeleting) + " " + what
+}
+
 // open lists what is counted.
 func (c healthCount) open(d *dashboard) tea.Cmd {
 	if c.view != nil {
@@ -90,10 +99,14 @@ func (d *dashboard) drawStrip(a area) {
 	case f.Attention.Unknown != "":
 		x, counts = a.put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil
 	case len(counts) == 0:
-		x = a.put(x, 0, faint, "0 offline  0 under-replicated  ")
+		x = a.put(x, 0, faint, "0 offline"+alsoDeleting(f, "being deleted")+"  0 under-replicated  ")
 		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
 			x = a.put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
 		}
+	}
+	if len(counts) > 0 && f.Attention.Offline > 0 { // it is the first
+		counts[0].text += alsoDeleting(f, "being deleted")
+		counts[0].short += alsoDeleting(f, "deleting")
 	}
 	over := x - keyGap - a.w
 	for _, c := range counts {
@@ -105,7 +118,7 @@ func (d *dashboard) drawStrip(a area) {
 			texts[i], over = c.short, over-len(c.text)+len(c.short)
 		}
 	}
-	for i, c := range counts {
+	for i, c := range d.healthCounts()[:len(counts)] {
 		end := a.put(x, 0, c.st, itoa(c.n)+" "+texts[i])
 		a.sub(x, 0, end-x, 1).onClick(c.open)
 		x = end + keyGap

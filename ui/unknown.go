@@ -10,6 +10,11 @@ import (
 // about the cluster, and an empty list would look like an empty cluster.
 func onStandby(f *model.Frame) bool { return f.Mode == model.ControlMode && !f.Controller.Self }
 
+// hasForgotten tells the same of a lab or a replay, whose controller has resigned or not started yet.
+func hasForgotten(f *model.Frame) bool {
+	return !f.Mode.Beside() && !f.Controller.Self && (f.View == nil || f.View.TopicCount == 0)
+}
+
 // isStale tells that the findings may be old, because they come over a connection that is lost.
 func isStale(f *model.Frame) bool { return f.Mode != model.LabMode && !f.Connection.Connected }
 
@@ -33,6 +38,9 @@ func (d *dashboard) unknown(v view) string {
 	}
 	if onStandby(d.frame) {
 		return standbyText(d.frame) + ". To see the cluster now, run kstate observe."
+	}
+	if hasForgotten(d.frame) && v != &d.brokers { // a lab knows its brokers
+		return standbyText(d.frame) + "."
 	}
 	return ""
 }

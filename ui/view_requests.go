@@ -80,7 +80,12 @@ func requestAt(f *model.Frame, i int) requestRow {
 
 func (r *requests) keys() []binding { return nil }
 
-func (r *requests) chosen(*model.Frame) model.Subject { return model.Subject{} }
+func (r *requests) chosen(f *model.Frame) model.Subject {
+	if row, ok := r.current(f); ok && row.broker() >= 0 {
+		return model.Subject{Kind: model.BrokerSubject, Broker: int32(row.broker())}
+	}
+	return model.Subject{}
+}
 
 var channelTable = table{{title: "BROKER", width: 6, right: true}, {title: "LINK", width: 4}, {title: "QUEUED", width: 6, right: true},
 	{title: "AGE", width: 6, right: true}, {title: "SENT", width: 7, right: true}, {title: "FIRST IN QUEUE", weight: 1}}

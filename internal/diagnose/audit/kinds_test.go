@@ -78,10 +78,12 @@ const copiedMigration = `{"version":0,"kraft_metadata_offset":40,"kraft_controll
 
 // beyondTheZnodes are the kinds that no snapshot shows, each with the test that raises it.
 var beyondTheZnodes = map[rules.Kind]string{
-	rules.LabFailure:      "app.TestWhyListsWhatTheScreenFinds",
-	rules.ControllerRival: "app.TestWhyListsWhatTheScreenFinds",
-	rules.CopySkipped:     "migrate.TestDangers",
-	rules.BrokerCutOff:    "migrate.TestDangers",
+	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",
+	rules.ControllerRival:    "app.TestWhyListsWhatTheScreenFinds",
+	rules.CopySkipped:        "migrate.TestDangers",
+	rules.ControllerPaused:   "TestWhatWaitsForAPausedControllerNeedsNoOtherRemedy",
+	rules.ControllerReplaced: "TestAReplacedController",
+	rules.BrokerCutOff:       "migrate.TestDangers",
 }
 
 // cluster builds a snapshot.

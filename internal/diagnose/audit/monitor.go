@@ -28,6 +28,7 @@ type Monitor struct {
 	ofFrame   []model.Finding
 	failed    error // of a copy
 	last      *model.Attention
+	now       int64 // of the last look
 }
 
 // Look finds what is wrong now. f is the frame of about that
@@ -58,7 +59,8 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 			x.Severity, x.Text = model.SeverityWarning, "KRaft controllers own the cluster: "+m.migration.Text
 		}
 	}
-	return m.attention(f.Now, true)
+	m.now = f.Now
+	return m.attention(true)
 }
 
 // Explain explains a subject by the znodes of the last Look. With try, the advice is tried on a copy.
@@ -90,7 +92,7 @@ func (m *Monitor) Try() *model.Attention {
 		part.Snapshot = m.part(m.worthTrying())
 		part.AddRemedies(m.list)
 	}
-	a := m.attention(0, false)
+	a := m.attention(false)
 	m.list = nil
 	return a
 }
@@ -160,9 +162,12 @@ func (m *Monitor) worthTrying() map[string]bool {
 	return topics
 }
 
-func (m *Monitor) attention(now int64, trying bool) *model.Attention {
-	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(rules.Join(m.list, m.ofFrame)), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
+func (m *Monitor) attention(trying bool) *model.Attention {
+	list, unborn := rules.BehindPause(rules.Join(m.list, m.ofFrame))
+	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(list), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
 	a.Deletions = rules.Deletions(m.list, m.ofFrame)
+	a.Offline -= unborn
+	a.OfflineDeleting, a.MinISR = offlineDeleting(a.View), m.cluster.MinISRs()
 	a.Brokers, a.Gaps = brokerReports(m.cluster), gaps(m.cluster.BrokerAnswers())
 	if blind := m.cluster.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
@@ -188,13 +193,43 @@ func (m *Monitor) attention(now int64, trying bool) *model.Attention {
 				c.Fix = was.Fix
 			}
 		case m.last == nil:
-			c.Since, c.Earlier = min(cmp.Or(c.Since, now), now), true // the znodes may prove an earlier time
+			c.Since, c.Earlier = min(cmp.Or(c.Since, m.now), m.now), true // the znodes may prove an earlier time
 		default:
-			c.Since = now
+			c.Since = m.now
 		}
+	}
+	for i := range a.Concerns {
+		alignAges(&a.Concerns[i])
 	}
 	m.last = a
 	return a
+}
+
+func offlineDeleting(v *model.View) (n int) {
+	for name := range v.TopicsToBeDeleted.All() {
+		if t := v.Topic(name); t != nil {
+			n += t.PartitionCounts[model.OfflinePartition]
+		}
+	}
+	return n
+}
+
+// alignAges makes a cause at least as old as its effects. A broker that goes leaves no time in ZooKeeper, but
+// a partition that went offline with it does. Other effects may have had another cause before.
+func alignAges(cause *model.Concern) {
+	if rules.Kind(cause.Kind) == rules.ControllerPaused { // it only holds up what is there
+		return
+	}
+	for i := range cause.Effects {
+		if x := &cause.Effects[i]; cause.Earlier && rules.Kind(x.Kind) == rules.OfflinePartition {
+			cause.Since = min(cause.Since, x.Since)
+		}
+	}
+	for i := range cause.Effects {
+		if x := &cause.Effects[i]; x.Since < cause.Since {
+			x.Since, x.Earlier = cause.Since, true
+		}
+	}
 }
 
 // before is the same concern at the last look, or nil. It may have had another cause then.

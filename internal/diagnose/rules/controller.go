@@ -12,7 +12,7 @@ func (c *Checker) controller(e *model.Explanation) {
 	st := c.status()
 	e.State = string(st.Status)
 	e.Facts = append(e.Facts, c.controllerEvidence(), c.epochEvidence())
-	if st.ID >= 0 && !c.view.KRaft {
+	if st.ID >= 0 && !c.view.KRaft && !st.Self { // kstate's own controller needs no registration
 		e.Facts = append(e.Facts, c.brokerEvidence(st.ID))
 	}
 	trouble := c.controllerCauses()

@@ -56,12 +56,35 @@ func (c *Checker) controllerCauses() []model.Cause {
 // otherController: only the memory of an active controller explains anything.
 func (c *Checker) otherController() []model.Cause {
 	st := c.status()
+	if id, ok := c.successor(st); ok {
+		return []model.Cause{{What: string(ControllerReplaced), Subject: replacedBy(id), Holds: true,
+			Evidence: []model.Evidence{c.controllerEvidence(), c.epochEvidence()}, Resumes: advise(letItNotice)}}
+	}
 	if st.Self {
 		return nil
 	}
 	return []model.Cause{{What: string(NoController), Subject: holder(st) + "; kstate knows nothing until it takes over", Holds: true,
 		Evidence: []model.Evidence{c.at(model.ControllerPath, holder(st), "there is no controller")}, Resumes: advise("restart kstate control with --take-over")}}
 }
+
+// successor is the broker that has taken over from kstate's own controller, while that still acts as one.
+// The epoch decides: a copy of the znodes may be a moment behind, and name the one before.
+func (c *Checker) successor(own model.ControllerStatus) (id int32, ok bool) {
+	role, there := c.data(model.ControllerPath)
+	z, _ := c.data(model.ControllerEpochPath)
+	if !own.Self || !there {
+		return 0, false
+	}
+	id, present, err := model.DecodeController(role.Path, role.Data)
+	epoch, epochErr := model.DecodeControllerEpoch(z.Path, z.Data)
+	return id, present && err == nil && epochErr == nil && id != own.ID && epoch > own.Epoch
+}
+
+func replacedBy(id int32) string {
+	return fmt.Sprintf("broker %d has taken over; this controller does not know yet", id)
+}
+
+const letItNotice = "let the controller continue: ZooKeeper refuses its next write, and it resigns"
 
 // watchedZnode is one whose children every controller watches as long as it is one.
 type watchedZnode struct{ path, misses string }

@@ -60,11 +60,11 @@ var brokerRules = []Rule{
 	},
 	{
 		Kind: BrokerIDNotInteger, Severity: model.SeverityError, Needs: AnyCluster,
-		Means: "a znode below `/brokers/ids` is no broker id", Many: "registrations have no broker id",
+		Means: "a znode below `/brokers/ids` is not a broker id", Many: "registrations have no broker id",
 		Cluster: func(r *finder) {
 			for _, z := range r.kept().below[model.BrokerIDsPath] {
 				if _, ok := model.ParseID(model.ChildName(z.Path)); !ok {
-					r.add(ofZnode(z.Path), "%s is no broker id: no controller can start until you delete it", z.Path)
+					r.add(ofZnode(z.Path), "%s is not a broker id: no controller can start until you delete it", z.Path)
 				}
 			}
 		},
@@ -103,7 +103,7 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Advice: "give each of them an address of its own (advertised.listeners)",
+		Advice: "give each of them its own address (advertised.listeners)",
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds, x.Evidence = f.Text+", so requests for one reach the other", true, nil
 			for _, id := range f.Brokers {
@@ -149,7 +149,7 @@ var brokerRules = []Rule{
 	},
 	{
 		Kind: BrokerInNoISR, Severity: model.SeverityWarning,
-		Means: "a broker is up, but out of sync with every leader on other brokers", Many: "brokers are in sync with nobody",
+		Means: "a broker is up, but out of sync with every leader on other brokers", Many: "brokers are not in sync with any other broker",
 		Cluster: func(r *finder) {
 			for _, id := range r.view.Live() {
 				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
@@ -171,13 +171,13 @@ var brokerRules = []Rule{
 		Many:  "brokers have no replicas, while others that have some are down",
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
-				if down := r.downBrokers(); len(down) > 0 {
+				if down := r.downBefore(id); len(down) > 0 {
 					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: did it come back with another id?", id, brokers(down), is(len(down)))
 				}
 			}
 		},
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			if down := c.downBrokers(); len(down) == 1 {
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			if down := c.downBefore(*f.Broker); len(down) == 1 {
 				x.Resumes = advise(fmt.Sprintf("if it is the same machine, start it again with broker.id=%d", down[0]))
 			}
 		},
@@ -187,7 +187,7 @@ var brokerRules = []Rule{
 		Means: "a broker has no replicas", Many: "brokers have no replicas",
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
-				if len(r.downBrokers()) == 0 {
+				if len(r.downBefore(id)) == 0 {
 					r.add(ofBroker(id), "broker %d has no replicas: Kafka moves no existing partitions to it", id)
 				}
 			}
@@ -271,6 +271,33 @@ func (c *Checker) Unregistered() []int32 {
 // downBrokers have replicas, and no registration.
 func (c *Checker) downBrokers() []int32 {
 	return slices.DeleteFunc(c.Unregistered(), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
+}
+
+// downBefore lists the brokers that are down, and may have been when another one registered: only these can
+// have come back under its id. The controller rewrites a broker's partitions when it goes down, so
+// the oldest of their states tells when that was at the earliest.
+func (c *Checker) downBefore(newcomer int32) []int32 {
+	down := c.downBrokers()
+	if len(down) == 0 || c.facts.Created == nil {
+		return down
+	}
+	registered, earlier := c.facts.Created(model.BrokerIDPath(newcomer)), map[int32]bool{}
+	if registered <= 0 {
+		return down
+	}
+	for tp, p := range neededPartitions(c.view) {
+		for _, id := range p.Assignment.Replicas {
+			if slices.Contains(down, id) && !earlier[id] && !listedAsUp(p, id) {
+				earlier[id] = c.facts.Written(model.TopicPartitionStatePath(tp)) <= registered
+			}
+		}
+	}
+	return slices.DeleteFunc(down, func(id int32) bool { return !earlier[id] })
+}
+
+// listedAsUp tells that the controller has yet to rewrite a partition for a broker that has gone.
+func listedAsUp(p *model.Partition, id int32) bool {
+	return p.Leader() != model.NoLeader && slices.Contains(p.ISR(), id)
 }
 
 // idleBrokers are up and have no replicas, although there are topics.

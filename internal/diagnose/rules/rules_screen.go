@@ -2,17 +2,50 @@ package rules
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"kstate/model"
 )
 
-// Kinds of findings that need the lab.
+// Kinds of findings that need the lab, or kstate's own controller.
 const (
-	ControllerRival Kind = "controller-rival"
-	LabFailure      Kind = "lab-failure"
+	ControllerPaused   Kind = "controller-paused"
+	ControllerReplaced Kind = "controller-replaced"
+	ControllerRival    Kind = "controller-rival"
+	LabFailure         Kind = "lab-failure"
 )
 
 var screenRules = []Rule{
+	{
+		Kind: ControllerPaused, Severity: model.SeverityInfo,
+		Means: "only on the screen: kstate's own controller is paused or slowed down, and something waits for it",
+		Frame: func(r *finder, f *model.Frame) {
+			switch {
+			case f.Mode.Beside() || f.Event == nil && f.At == nil && f.QueueLen == 0:
+			case f.Past != nil:
+				r.add(model.Finding{}, "the controller has not finished at this moment")
+			case f.Run == model.Paused:
+				r.add(model.Finding{}, "the controller is paused; space continues").Try = untried("let the controller continue", model.Continue{})
+			case f.Pace > 0:
+				r.add(model.Finding{}, "the controller runs in slow motion; + speeds it up")
+			}
+		},
+		Root: func(*model.Finding) string { return string(ControllerPaused) },
+		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) {
+			x.Subject, x.Evidence = "it has not finished its work", nil
+		},
+	},
+	{
+		Kind: ControllerReplaced, Severity: model.SeverityError,
+		Means: "only on the screen: another broker has taken over, and kstate's own controller has not noticed",
+		Frame: func(r *finder, f *model.Frame) {
+			if id, ok := r.successor(f.Controller); ok {
+				r.add(model.Finding{}, "%s", replacedBy(id))
+			}
+		},
+		Advice: letItNotice,
+	},
 	{
 		Kind: ControllerRival, Severity: model.SeverityError,
 		Means: "only on the screen: in the lab, another process is the controller, and does nothing",
@@ -29,12 +62,76 @@ var screenRules = []Rule{
 			for _, b := range f.Brokers {
 				if b.State == model.BrokerKilled && r.view.IsLive(b.ID) {
 					detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; nobody notices until its ZooKeeper session ends")
-				} else if b.Behavior != "" {
-					r.add(ofBroker(b.ID), "broker %d is %s", b.ID, b.Behavior).Try = untried(fmt.Sprintf("repair broker %d", b.ID), model.HealBroker{Broker: b.ID})
+				} else {
+					r.addBroken(&b)
 				}
 			}
 		},
 	},
+}
+
+// addBroken says what has been done to a broker of the lab, if anything.
+func (r *finder) addBroken(b *model.BrokerStatus) {
+	var symptoms, fixes []string
+	for _, c := range b.BrokenBy {
+		if symptom := model.Symptom(c); symptom != "" { // other rules see a broker that is down, or a failed disk
+			symptoms, fixes = append(symptoms, symptom), append(fixes, repairOf(b.ID, c))
+		}
+	}
+	if symptoms != nil {
+		r.add(ofBroker(b.ID), "broker %d %s", b.ID, strings.Join(symptoms, " and ")).Try = untried(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
+	}
+}
+
+// repairs are what an operator would do about a real broker that behaves like this.
+var repairs = map[model.Behavior]string{
+	model.Silent:        "get broker %d to answer the controller again",
+	model.Refusing:      "open the port of broker %d again",
+	model.Lagging:       "get broker %d to replicate again",
+	model.Frozen:        "unfreeze broker %d",
+	model.Misadvertised: "correct advertised.listeners of broker %d",
+	model.Denying:       "give clients their ACLs on broker %d",
+}
+
+// repairOf undoes a command that has broken a broker of the lab.
+func repairOf(id int32, c model.Command) string {
+	switch c := c.(type) {
+	case model.SetBehavior:
+		return fmt.Sprintf(repairs[c.Behavior], id)
+	case model.CutBroker:
+		if c.From == model.ZooKeeperSide {
+			return fmt.Sprintf("reconnect broker %d to ZooKeeper", id)
+		}
+		return fmt.Sprintf("reconnect broker %d to the controller", id)
+	}
+	return fmt.Sprintf("free disk space on broker %d", id)
+}
+
+// BehindPause puts what waits for a paused controller below that finding: it needs no other remedy. If
+// nothing waits, the pause is not worth a line. unborn counts the partitions that have no leader only
+// because they are new.
+func BehindPause(list []model.Finding) (out []model.Finding, unborn int) {
+	if First(list, ControllerPaused) == nil {
+		return list, 0
+	}
+	out, waiting := slices.Clone(list), false
+	for i := range out {
+		f := &out[i]
+		switch kind := KindOf(f); {
+		case kind == PartitionNotInitialized && f.Because == "":
+			f.Severity, f.Text, f.Headline = model.SeverityInfo, f.Partition+" is new, and has no leader yet", ""
+			unborn++
+		case kind == DeletionNotBlocked:
+			f.Text, f.Headline = f.Topic+" is being deleted", ""
+		case !slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return r.Kind == MoveController }):
+			continue
+		}
+		f.Because, f.Fix, f.Try, waiting = string(ControllerPaused), nil, nil, true
+	}
+	if !waiting {
+		out = slices.DeleteFunc(out, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
+	}
+	return out, unborn
 }
 
 // untried is a remedy that can't be tried on a copy.

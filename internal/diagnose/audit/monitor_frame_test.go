@@ -1,0 +1,92 @@
+package audit
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+func attentionAt(tree *znodes.Tree, f *model.Frame) *model.Attention {
+	var m Monitor
+	m.Look(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, f)
+	return m.Try()
+}
+
+// addTopic adds a topic of one partition, without its state.
+func addTopic(tree *znodes.Tree, name string, replicas ...int32) {
+	a := model.TopicAssignment{Version: 3, ID: model.Uuid{2, name[0]}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}}}}
+	tree.Apply(&model.Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(a), Stat: model.Stat{Czxid: 1, Mtime: 5}})
+}
+
+// addOffline adds a topic whose only replica went down at that time.
+func addOffline(tree *znodes.Tree, name string, broker int32, at int64) {
+	addTopic(tree, name, broker)
+	l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{broker}}, ControllerEpoch: 1}
+	tree.Apply(&model.Znode{Path: model.TopicPartitionStatePath(model.TP(name, 0)), Data: model.EncodePartitionState(l), Stat: model.Stat{Czxid: 1, Mtime: at}})
+}
+
+func ownFrame(id, epoch int32) *model.Frame {
+	return &model.Frame{Mode: model.LabMode, Now: 100, Run: model.Running, View: model.NewCluster().Freeze(),
+		Controller: model.ControllerStatus{Status: model.ControllerActive, ID: id, Epoch: epoch, Self: true}}
+}
+
+func TestWhatWaitsForAPausedControllerNeedsNoOtherRemedy(t *testing.T) {
+	tree, _ := grid(1)
+	f := ownFrame(1, 1)
+	f.Run, f.QueueLen = model.Paused, 1
+	if a := attentionAt(tree, f); len(a.Concerns) > 0 {
+		t.Errorf("nothing waits, but:\n%s", concernsText(a.Concerns))
+	}
+	addTopic(tree, "x", 1)
+	a := attentionAt(tree, f)
+	c := a.Concerns[0]
+	if a.Offline != 0 || len(a.Concerns) != 1 || c.Severity != model.SeverityInfo || c.Since != f.Now || len(c.Effects) != 1 || len(c.Fix) != 1 || c.Fix[0].Act[0] != (model.Continue{}) {
+		t.Errorf("%d offline:\n%s", a.Offline, concernsText(a.Concerns))
+	}
+	f.QueueLen = 0
+	if a := attentionAt(tree, f); a.Offline != 1 || a.Concerns[0].Severity != model.SeverityError {
+		t.Errorf("a controller without work will not create it, but:\n%s", concernsText(a.Concerns))
+	}
+}
+
+func TestAReplacedController(t *testing.T) {
+	tree, _ := grid(1) // broker 1 is the controller, in epoch 1
+	if text := concernsText(attentionAt(tree, ownFrame(1000, 0)).Concerns); !strings.Contains(text, "broker 1 has taken over") {
+		t.Errorf("got:\n%s", text)
+	}
+	if a := attentionAt(tree, ownFrame(1000, 2)); len(a.Concerns) > 0 {
+		t.Errorf("the znodes are only behind, but:\n%s", concernsText(a.Concerns))
+	}
+}
+
+func TestACauseIsAsOldAsItsEffects(t *testing.T) {
+	tree, _ := grid(1)
+	addOffline(tree, "x", 20, 40)
+	addOffline(tree, "y", 20, 40)
+	tree.Apply(&model.Znode{Path: model.DeleteTopicPath("y"), Stat: model.Stat{Czxid: 1, Mtime: 30}})
+	a := attentionAt(tree, &model.Frame{Now: 100})
+	cause := a.Find("broker-down 20")
+	if cause.Since != 40 || len(cause.Effects) != 2 || a.Offline != 1 || a.OfflineDeleting != 1 {
+		t.Fatalf("%d + %d offline: %+v", a.Offline, a.OfflineDeleting, cause)
+	}
+	for _, x := range cause.Effects {
+		if x.Since != 40 {
+			t.Errorf("%s since %d", x.Text, x.Since)
+		}
+	}
+}
+
+func TestOnlyANewcomerCanBeABrokerThatCameBack(t *testing.T) {
+	for registered, suspected := range map[int64]bool{30: false, 50: true, 0: true} { // 0: a tree file has no times
+		tree, _ := grid(1)
+		addOffline(tree, "x", 20, 40)
+		b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "b", Port: 1}}}
+		tree.Apply(&model.Znode{Path: model.BrokerIDPath(21), Data: model.EncodeBroker(b, 5, -1, 0), Stat: model.Stat{Czxid: 1, Ctime: registered, EphemeralOwner: 1}})
+		if text := concernsText(attentionAt(tree, &model.Frame{Now: 100}).Concerns); strings.Contains(text, "did it come back") != suspected {
+			t.Errorf("registered at %d:\n%s", registered, text)
+		}
+	}
+}
