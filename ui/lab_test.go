@@ -84,15 +84,15 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"delete-topic":                 "D|'orders|enter",
 		"deletion-dead-broker":         "~f start broker 3|f|enter",
 		"deletion-failed-log-dir":      "~f repair or remove|f|enter",
-		"deletion-silent-broker":       "~f repair broker 2|f|enter",
-		"deletion-during-reassignment": "~f repair broker 4|f|enter",
+		"deletion-silent-broker":       "~f get broker 2 to answer|f|enter",
+		"deletion-during-reassignment": "~f get broker 4 to replicate|f|enter",
 		"deletion-failover":            ":|'restart c|enter|~was restarted|space",
 		"deletion-partitions-added":    "~f start broker 3|f|enter",
 		"recreation":                   "~f start broker 2|f|enter|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
 		"offline-restart":              "~1 offline.*f start broker 1|f|enter",
 		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~orders-0: leader none -> 2",
 		"offline-unclean-setting":      "2|O|enter|~That is so now for orders-0|'orders|enter",
-		"unclean-loses":                "~f repair broker 2|f|enter|~f start broker 1|f|enter",
+		"unclean-loses":                "~f get broker 2 to replicate|f|enter|~f start broker 1|f|enter",
 		"preferred-election":           "~f elect the preferred|f|enter|~will change|y|~orders-0: leader 2 -> 1",
 		"balancer":                     ":|'auto|enter",
 		"reassignment":                 ">Partitions|R|'3,4|enter",
@@ -102,7 +102,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"lost-reply":                   "~missed that.*f move the controller|f|enter",
 		"migration-left-behind":        "~f remove /migration|f|enter",
 		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~Try: write 9|f|enter",
-		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f repair broker 3|f|enter",
+		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f reconnect broker 3|f|enter",
 		"unclean-choice":               ">Partitions|R|'2,1,3|enter|~2,1,3|V|~its log ends at 400|y|'orders-0|enter",
 		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~0 topics|C|'orders|tab|'1|tab|'3|enter",
 		"session-expires":              "space",
@@ -177,4 +177,19 @@ func TestTheTour(t *testing.T) {
 	o.play("1|~f start broker 3|f|enter")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
 	o.play("~2 topics.*f elect the preferred|f|enter|~will change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
+}
+
+func TestNoMessageIsLeftFromTheSetup(t *testing.T) {
+	t.Parallel()
+	text, _ := script.Text("deletion-dead-broker")
+	if o, _ := openScenario(t, "deletion-dead-broker", text); len(o.told) > 0 {
+		t.Errorf("messages: %+v", o.told)
+	}
+}
+
+func TestAReplacedControllerKnowsNothing(t *testing.T) {
+	t.Parallel()
+	text, _ := script.Text("zombie-controller")
+	o, _ := openScenario(t, "zombie-controller", text)
+	o.play("~broker 2 has taken over|space|~broker 1 went down, then the controller resigned|2|~Broker 2 is the controller; kstate knows nothing")
 }

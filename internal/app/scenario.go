@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"kstate/engine"
@@ -134,6 +135,9 @@ type scenarioRunner struct {
 	mu      sync.Mutex
 	witness *script.Witness
 	now     model.Scenario // without the goals
+	// settingUp lasts until the operator's turn. Reports up to the notice setUpAt are the script's.
+	settingUp bool
+	setUpAt   uint64
 }
 
 func newScenarioRunner(l *Lab, s *script.Scenario, report ScenarioReport) *scenarioRunner {
@@ -157,13 +161,14 @@ func (r *scenarioRunner) reset() {
 // begin sets up the situation in the background.
 func (r *scenarioRunner) begin(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	r.note(func() { r.cancel = cancel }) // the lab may be closed during a reset
+	r.note(func() { r.cancel, r.settingUp = cancel, true }) // the lab may be closed during a reset
 	r.setup.Go(func() {
 		if _, err := r.lab.Session().Execute(ctx, model.ClearFault{}); err != nil { // returns only when a reset has finished
 			return
 		}
 		failed, err := r.play(ctx, r.scenario.Start) // r.now has the failures
-		r.note(func() { r.now.Ready = failed == 0 && err == nil && ctx.Err() == nil })
+		r.lab.Session().Frame(ctx)                   // so that status sees the last notice; without a frame there is none to hide
+		r.note(func() { r.now.Ready, r.settingUp = failed == 0 && err == nil && ctx.Err() == nil, false })
 	})
 }
 
@@ -217,11 +222,16 @@ func (r *scenarioRunner) seen() *script.Witness {
 	return r.witness
 }
 
-// status is the progress of the scenario, as far as a frame shows it.
+// status is the progress of the scenario, as far as a frame shows it. It takes the reports about the
+// setup out of the frame's notices: they answer commands that the operator never gave.
 func (r *scenarioRunner) status(f *model.Frame) *model.Scenario {
 	goals, all := script.Goals(r.scenario.Reached, f, r)
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.settingUp {
+		r.setUpAt = f.Notices.Seq()
+	}
+	f.Notices = slices.DeleteFunc(slices.Clone(f.Notices), func(n model.Notice) bool { return n.Seq <= r.setUpAt && n.Level < model.Warn })
 	r.now.Reached = r.now.Reached || r.now.Ready && all
 	out := r.now
 	out.Goals = goals
@@ -236,7 +246,7 @@ func (r *scenarioRunner) Znode(path string) model.Znode {
 	z := model.Znode{Path: path}
 	cluster := r.lab.Cluster()
 	if cluster == nil {
-		z.Err = "there is no lab just now"
+		z.Err = "the lab is not running"
 		return z
 	}
 	data, st, code := cluster.Store().Get(path)
@@ -274,5 +284,5 @@ func (r *scenarioRunner) Writable(tp model.TopicPartition) error {
 	if cluster := r.lab.Cluster(); cluster != nil {
 		return cluster.Cluster().Writable(tp)
 	}
-	return errors.New("there is no lab just now")
+	return errors.New("the lab is not running")
 }

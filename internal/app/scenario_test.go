@@ -3,6 +3,7 @@ package app_test
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -97,5 +98,36 @@ func TestTheSeedOfALab(t *testing.T) {
 	a, b, c := id(1), id(1), id(2)
 	if a == "" || a != b || a == c {
 		t.Errorf("of seed 1 %s and %s, of seed 2 %s", a, b, c)
+	}
+}
+
+// A goal is reached by whatever does what it says, and by nothing else.
+func TestGoalsCheckWhatTheySay(t *testing.T) {
+	for _, c := range []struct {
+		name, way string
+		reaches   bool
+	}{
+		{"deletion-failover", "continue\nexpect eventually topic orders absent\nrestart controller\nexpect eventually epoch 2", false},
+		{"recreation", "start broker 2\nexpect eventually znode /admin/delete_topics/orders absent\ncreate topic orders 3x1\nexpect eventually partition orders-2 Online", true},
+		{"offline-restart", "elect unclean all\nexpect eventually leader orders-0 2", false},
+		{"offline-unclean-election", "start broker 1\nexpect eventually leader orders-0 1", false},
+		{"offline-unclean-setting", "set unclean.leader.election.enable true\nexpect eventually leader orders-0 2\nset unclean.leader.election.enable true of topic orders\nexpect eventually event TopicUncleanLeaderElectionEnable", false},
+		{"balancer", "elect preferred all\nexpect eventually leader orders-0 1", false},
+		{"migration-back-by-hand", "start broker 1\nexpect eventually broker 1 live", false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			text, _ := script.Text(c.name)
+			text, _, _ = strings.Cut(text, "solution:")
+			s, err := script.Parse(c.name, text+"solution:\n"+c.way+"\n")
+			if err != nil {
+				t.Fatal(err)
+			}
+			var seen transcript
+			s.Start = slices.Concat(s.Start, s.Solution, s.Reached) // checked at once, without waiting
+			if failed, err := app.PlayScenario(t.Context(), seeded(s, 1), false, &seen); err != nil || (failed == 0) != c.reaches {
+				t.Errorf("%d expectations failed, %v\n%s", failed, err, strings.Join(seen, "\n"))
+			}
+		})
 	}
 }

@@ -24,7 +24,7 @@ func (l *Lab) injectFailure(c model.Command) (string, error) {
 	case model.CutBroker:
 		return l.cut(c)
 	case model.HealBroker:
-		return l.behave(c.Broker, "is repaired: it is reachable and answers", func(x *broker.Behavior) { *x = broker.Behavior{} })
+		return l.behave(c.Broker, "works normally again", func(x *broker.Behavior) { *x = broker.Behavior{} })
 	case model.SetBehavior:
 		return l.setBehavior(c)
 	case model.FillDisk:
@@ -85,7 +85,7 @@ func (l *Lab) failLogDir(c model.FailLogDir) (string, error) {
 		}
 	}
 	if dir == "" {
-		return "", fmt.Errorf("broker %d has no good log directory", c.Broker)
+		return "", fmt.Errorf("broker %d has no working log directory", c.Broker)
 	}
 	if err := b.FailLogDir(dir); err != nil {
 		return "", err
@@ -111,25 +111,25 @@ func (l *Lab) repairLogDirs(id int32) (string, error) {
 	if n == 0 {
 		return "", fmt.Errorf("no log directory of broker %d has failed", id)
 	}
-	return fmt.Sprintf("%d log directories of broker %d repaired; restart the broker, so that it uses them", n, id), nil
+	return fmt.Sprintf("disks of broker %d repaired; restart it to use them", id), nil
 }
 
 func (l *Lab) cut(c model.CutBroker) (string, error) {
-	return l.behave(c.Broker, fmt.Sprintf("is cut off from %s", c.From), func(x *broker.Behavior) {
+	return l.behave(c.Broker, model.Symptom(c), func(x *broker.Behavior) {
 		x.ZooKeeperCut = x.ZooKeeperCut || c.From == model.ZooKeeperSide
 		x.ControllerCut = x.ControllerCut || c.From == model.ControllerSide
 	})
 }
 
 func (l *Lab) setBehavior(c model.SetBehavior) (string, error) {
-	return l.behave(c.Broker, fmt.Sprintf("is %s now", c.Behavior), func(x *broker.Behavior) { x.Mode = c.Behavior })
+	return l.behave(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.Mode = c.Behavior })
 }
 
 func (l *Lab) fillDisk(c model.FillDisk) (string, error) {
 	if c.Percent < 0 || c.Percent > 100 {
 		return "", fmt.Errorf("a disk cannot be %d%% full", c.Percent)
 	}
-	return l.behave(c.Broker, fmt.Sprintf("has other files on %d%% of each disk", c.Percent), func(x *broker.Behavior) { x.DiskFilled = c.Percent })
+	return l.behave(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.DiskFilled = c.Percent })
 }
 
 func (l *Lab) behave(id int32, text string, change func(*broker.Behavior)) (string, error) {
@@ -147,10 +147,10 @@ func (l *Lab) behave(id int32, text string, change func(*broker.Behavior)) (stri
 func behaviorOf(id int32, x broker.Behavior) (text string, by []model.Command) {
 	var out []string
 	if x.ZooKeeperCut {
-		out, by = append(out, "cut off from zookeeper"), append(by, model.CutBroker{Broker: id, From: model.ZooKeeperSide})
+		out, by = append(out, "cut off from ZooKeeper"), append(by, model.CutBroker{Broker: id, From: model.ZooKeeperSide})
 	}
 	if x.ControllerCut {
-		out, by = append(out, "cut off from controller"), append(by, model.CutBroker{Broker: id, From: model.ControllerSide})
+		out, by = append(out, "cut off from the controller"), append(by, model.CutBroker{Broker: id, From: model.ControllerSide})
 	}
 	if x.Mode != "" && x.Mode != model.Well {
 		out, by = append(out, string(x.Mode)), append(by, model.SetBehavior{Broker: id, Behavior: x.Mode})
@@ -178,7 +178,7 @@ func (l *Lab) expireSession(id int32) (string, error) {
 // Expire ends a ZooKeeper session. It returns an error if the session has already ended.
 func (l *Lab) Expire(session int64) error {
 	if !l.store.Expire(session) {
-		return fmt.Errorf("session 0x%x has ended before", session)
+		return fmt.Errorf("session 0x%x has already ended", session)
 	}
 	return nil
 }
@@ -196,7 +196,7 @@ func (l *Lab) rivalTakesOver() (string, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.rival != 0 {
-		return "", errors.New("a rival is the controller already")
+		return "", errors.New("a rival is already the controller")
 	}
 	id := int32(0)
 	if live := l.live(); len(live) > 0 {
@@ -227,7 +227,7 @@ func (l *Lab) rivalTakesOver() (string, error) {
 		}
 	}
 	l.rival = session
-	return fmt.Sprintf("another process is the controller now, with id %d and epoch %d; it does nothing", id, epoch+1), nil
+	return fmt.Sprintf("a rival took over as controller %d with epoch %d; it does nothing", id, epoch+1), nil
 }
 
 func (l *Lab) rivalLeaves() (string, error) {

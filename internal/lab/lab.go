@@ -344,14 +344,6 @@ func (l *Lab) SessionTimeout() time.Duration {
 	return brokerSession * l.opt.TickTime
 }
 
-// untilBuried is how long the session of a killed broker stays alive.
-func (l *Lab) untilBuried() time.Duration {
-	if l.opt.BuryAfter > 0 {
-		return l.opt.BuryAfter
-	}
-	return l.SessionTimeout()
-}
-
 // defaultTopics creates orders (3 partitions, 3 replicas each), clicks (2 partitions, 2
 // replicas each) and unclean (1 partition, 2 replicas, unclean leader election allowed).
 // With fewer brokers there are fewer replicas.

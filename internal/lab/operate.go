@@ -26,7 +26,7 @@ func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 			return "", err
 		}
 		b.Kill()
-		return fmt.Sprintf("broker %d killed; it stays registered until its session ends, in %s", c.Broker, l.untilBuried()), nil
+		return fmt.Sprintf("broker %d killed", c.Broker), nil
 	case model.StartBroker:
 		return l.startBroker(ctx, c.Broker)
 	case model.ShutDownBroker:
@@ -56,7 +56,7 @@ func (l *Lab) startBroker(ctx context.Context, id int32) (string, error) {
 		}
 		l.mu.Unlock()
 		if next > math.MaxInt32 {
-			return "", fmt.Errorf("there is no broker id beyond %d", math.MaxInt32)
+			return "", fmt.Errorf("there is not a broker id beyond %d", math.MaxInt32)
 		}
 		id = int32(next)
 	}
@@ -132,7 +132,7 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 	}
 	for _, other := range l.topics() {
 		if other == c.Topic {
-			return "", fmt.Errorf("topic %s exists already", c.Topic)
+			return "", fmt.Errorf("topic %s already exists", c.Topic)
 		}
 		if model.TopicNamesCollide(other, c.Topic) {
 			return "", fmt.Errorf("topic %s collides with topic %s", c.Topic, other)
@@ -229,7 +229,7 @@ func (l *Lab) addPartitions(c model.AddPartitions) (string, error) {
 	if r, _ := l.store.Apply(0, server.Set(model.TopicPath(c.Topic), model.EncodeTopic(a), server.AnyVersion)); r.Code != server.OK {
 		return "", fmt.Errorf("set %s: %s", model.TopicPath(c.Topic), r.Code)
 	}
-	return fmt.Sprintf("topic %s has %d partitions now", c.Topic, c.Total), nil
+	return fmt.Sprintf("topic %s grown to %d partitions", c.Topic, c.Total), nil
 }
 
 func (l *Lab) deleteTopic(topic string) (string, error) {
@@ -239,7 +239,7 @@ func (l *Lab) deleteTopic(topic string) (string, error) {
 	r, _ := l.store.Apply(0, server.Create(model.DeleteTopicPath(topic), nil, 0))
 	switch r.Code {
 	case server.OK:
-		return "delete marker of " + topic + " created", nil
+		return topic + " marked for deletion", nil
 	case server.NodeExists:
 		return "", fmt.Errorf("topic %s is already marked for deletion", topic)
 	}
