@@ -83,6 +83,8 @@ type search[K, R any] struct {
 	done     chan struct{}
 	few[K]   // when done
 	duration time.Duration
+	unknown  int    // rows of which nobody can tell whether they match
+	why      string // that is so
 }
 
 const (
@@ -179,6 +181,7 @@ type sortable[K any] struct {
 func (s *search[K, R]) run(kind *rowKind[K, R]) {
 	defer close(s.done)
 	matches, _ := kind.fields.Compile(s.query) // it is valid
+	unknown := kind.fields.Unknown(s.query)
 	in := func(R) bool { return true }
 	if s.scope != nil {
 		in = s.scope.in(s.frame)
@@ -186,6 +189,9 @@ func (s *search[K, R]) run(kind *rowKind[K, R]) {
 	for key, r := range kind.each(s.frame) {
 		if s.given.Load() {
 			return
+		}
+		if why := unknown(r); why != "" && in(r) {
+			s.unknown, s.why = s.unknown+1, why
 		}
 		if in(r) && matches(r) || kind.heading != nil && kind.heading(r) {
 			s.rows = append(s.rows, key)
@@ -343,6 +349,8 @@ func (l *finder[K, R]) info(n int) string {
 	}
 	if l.searching() {
 		info += " (searching)"
+	} else if l.found != nil && l.found.unknown > 0 {
+		info += ", not known for " + itoa(l.found.unknown)
 	}
 	return info
 }
@@ -354,6 +362,9 @@ func (l *finder[K, R]) drawEmpty(a area, why string) {
 		return
 	case l.searching():
 		why = "searching …"
+	case l.found != nil && l.found.unknown > 0:
+		drawLines(a, wrapText(warn, "Cannot tell for "+model.Plural(l.found.unknown, l.kind.noun)+": "+l.found.why, a.w, 0), scroll{})
+		return
 	case l.query != "":
 		why = "nothing matches " + l.query + " (esc clears the filter)"
 	case l.scope != nil:

@@ -30,10 +30,17 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
 	source: func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{clusterOf(f)} },
 	row: func(f *model.Frame, tp model.TopicPartition) query.Partition {
-		return query.Partition{Partition: f.View.Partition(tp), Name: tp, Deleting: f.View.IsQueued(tp.Topic)}
+		return query.Partition{Partition: f.View.Partition(tp), Name: tp, Deleting: f.View.IsQueued(tp.Topic), MinISR: minISROf(f)}
 	},
 	all: allPartitions,
 	bad: func(p query.Partition) bool { return partitionStyle(p) != plain },
+}
+
+func minISROf(f *model.Frame) *model.MinISR {
+	if f.Attention == nil {
+		return nil
+	}
+	return f.Attention.MinISR
 }
 
 func allPartitions(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
@@ -41,7 +48,7 @@ func allPartitions(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partiti
 		for t := range clusterOf(f).Topics() {
 			deleting := f.View.IsQueued(t.Name)
 			for n, p := range t.Partitions() {
-				if tp := model.TP(t.Name, n); !yield(tp, query.Partition{Partition: p, Name: tp, Deleting: deleting}) {
+				if tp := model.TP(t.Name, n); !yield(tp, query.Partition{Partition: p, Name: tp, Deleting: deleting, MinISR: minISROf(f)}) {
 					return
 				}
 			}

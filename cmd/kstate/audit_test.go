@@ -198,6 +198,20 @@ func TestDescribeWhere(t *testing.T) {
 	kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").check(t, exitUsage, "", "isr< needs a value")
 }
 
+func TestDescribeDoesNotGuessMinISR(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "tree.json")
+	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
+		{Path: model.BrokerIDPath(1), Ephemeral: true, Data: []byte(`{"version":1,"host":"a","port":1}`)},
+		{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)},
+		{Path: model.TopicPartitionStatePath(model.TP("orders", 0)), Data: []byte(`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":0,"isr":[1]}`)}}}
+	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
+		t.Fatal(err)
+	}
+	args := []string{"topics", "describe", "--tree", name, "--where", "under-min-isr"}
+	kstate(t, args...).check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is not known")
+	kstate(t, append(args, "--override", "min.insync.replicas=2")...).check(t, 0, "Partition: 0", "")
+}
+
 func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
 	for digest, shown := range map[string]string{"admin:hush": "'USER:PASSWORD'", "@login": "'@login'"} {
 		inv := &invocation{given: map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {digest}}}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -9,8 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/report"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/query"
+	"kstate/model"
 )
 
 // topicFlags select topics.
@@ -77,8 +80,35 @@ func describeTopics(inv *invocation) error {
 	if inv.has("json") {
 		describe = report.DescribeTopicsJSON
 	}
+	var doubt filterDoubt
+	if filter.Where != nil {
+		filter.MinISR, filter.Where = src.survey.MinISRs(), doubt.watch(filter.Where, query.Partitions.Unknown(inv.text("where")))
+	}
 	_, err = describe(inv.console.out, src.survey, filter)
-	return src.close(err)
+	return cmp.Or(src.close(err), doubt.err())
+}
+
+// filterDoubt collects the partitions of which a filter can't tell whether they match.
+type filterDoubt struct {
+	partitions map[model.TopicPartition]bool
+	why        string
+}
+
+func (d *filterDoubt) watch(matches func(query.Partition) bool, unknown func(query.Partition) string) func(query.Partition) bool {
+	d.partitions = map[model.TopicPartition]bool{}
+	return func(p query.Partition) bool {
+		if why := unknown(p); why != "" {
+			d.partitions[p.Name], d.why = true, why
+		}
+		return matches(p)
+	}
+}
+
+func (d *filterDoubt) err() error {
+	if len(d.partitions) == 0 {
+		return nil
+	}
+	return source.Unknown(fmt.Errorf("--where: cannot tell for %s: %s", model.Plural(len(d.partitions), "partition"), d.why))
 }
 
 // allThere returns an error if a topic that was given by name doesn't exist.

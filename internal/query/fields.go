@@ -20,6 +20,9 @@ type Field[R any] struct {
 	Brokers func(R) []int32 // compared by their number
 	Flag    func(R) bool
 
+	// Unknown says why the field has no value for a row; empty if it has one. It may be nil.
+	Unknown func(R) string
+
 	Values []string // all that its Text can be; nil if it can be anything
 	One    bool     // the name stands for any one of the Brokers: broker=3 is not about three of them
 }

@@ -10,7 +10,27 @@ import (
 type Partition struct {
 	*model.Partition
 	Name     model.TopicPartition
-	Deleting bool // its topic is to be deleted
+	Deleting bool          // its topic is to be deleted
+	MinISR   *model.MinISR // of its cluster; nil if that is not known
+}
+
+// spare is how many replicas are in sync beyond min.insync.replicas. It is false if the setting is not
+// known, or does not matter.
+func (p Partition) spare() (n int, ok bool) {
+	if !p.takesWrites() {
+		return 0, false
+	}
+	least := p.MinISR.Of(p.Name.Topic, p.Partition)
+	return len(p.ISR()) - least, least > 0
+}
+
+func (p Partition) takesWrites() bool { return p.IsOnline() && !p.Deleting }
+
+func (p Partition) minISRUnknown() string {
+	if _, ok := p.spare(); ok || !p.takesWrites() {
+		return ""
+	}
+	return "min.insync.replicas is not known; give --properties"
 }
 
 // StateName is the state without the word Partition.
@@ -38,6 +58,10 @@ var Partitions = Fields[Partition]{
 	{Name: "name", About: "as in orders-0", Text: func(p Partition) string { return p.Name.String() }},
 	{Name: "offline", About: "it does not serve, and is not being deleted", Flag: func(p Partition) bool { return p.IsOffline() && !p.Deleting }},
 	{Name: "under-replicated", About: "not all replicas are in sync", Flag: func(p Partition) bool { return p.IsUnderReplicated() && !p.Deleting }},
+	{Name: "under-min-isr", About: "it is online, with fewer replicas in sync than min.insync.replicas", Unknown: Partition.minISRUnknown,
+		Flag: func(p Partition) bool { n, ok := p.spare(); return ok && n < 0 }},
+	{Name: "at-min-isr", About: "it is online, with exactly min.insync.replicas in sync", Unknown: Partition.minISRUnknown,
+		Flag: func(p Partition) bool { n, ok := p.spare(); return ok && n == 0 }},
 	{Name: "not-preferred", About: "the leader is not the first replica", Flag: func(p Partition) bool { return p.IsNotPreferred() && !p.Deleting }},
 	{Name: "online", About: "it serves producers and consumers", Flag: Partition.IsOnline},
 	{Name: "reassigning", About: "it is being moved", Flag: func(p Partition) bool { return p.Reassigning }},

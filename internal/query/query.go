@@ -3,7 +3,9 @@ package query
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -35,6 +37,26 @@ func (fs Fields[R]) Compile(query string) (func(R) bool, error) {
 		out, _ := machine.Run(program, env) // can't fail: term has checked the types
 		return out == true
 	}, nil
+}
+
+// Unknown returns a function that says why a valid query can't be answered for a row; empty if it can.
+func (fs Fields[R]) Unknown(query string) func(R) string {
+	t := translation[R]{fields: fs, used: map[string]*Field[R]{}}
+	t.translate(strings.TrimSpace(query)) // only for the fields that it uses
+	var checks []func(R) string
+	for _, name := range slices.Sorted(maps.Keys(t.used)) {
+		if check := t.used[name].Unknown; check != nil {
+			checks = append(checks, check)
+		}
+	}
+	return func(r R) string {
+		for _, check := range checks {
+			if why := check(r); why != "" {
+				return why
+			}
+		}
+		return ""
+	}
 }
 
 // translation turns a query into an expression.
@@ -149,7 +171,7 @@ func textComparison(variable, op, value string) (string, error) {
 	switch op {
 	case "~":
 		if _, err := regexp.Compile(value); err != nil {
-			return "", fmt.Errorf("%s is no regular expression", value)
+			return "", fmt.Errorf("%s is not a regular expression", value)
 		}
 		return fmt.Sprintf("%s matches %q", variable, value), nil
 	case ":":

@@ -24,7 +24,7 @@ func TestQueries(t *testing.T) {
 		"pay online": "0", "offline or leader:2 isr:9": "1", "(offline or leader:2) not pay": "2", "offline || orders": "12",
 		"isr<": "isr< needs a value", "isr<x": "isr needs a number", "isr~1": "isr needs a number", "isr~replicas": "isr needs a number", "nope:1": "there is no field nope", "offline:1": "write offline or",
 		"state~^Off": "1", "state~zzz": "no state matches zzz", "state>3": "state has no order",
-		"topic~[": "[ is no regular", "(pay": "a bracket is missing", "pay or": "a bracket is missing",
+		"topic~[": "[ is not a regular", "(pay": "a bracket is missing", "pay or": "a bracket is missing",
 	} {
 		matches, err := Partitions.Compile(query)
 		if err != nil {
@@ -57,4 +57,33 @@ func FuzzCompile(f *testing.F) {
 			t.Errorf("%q says the same as its opposite", query)
 		}
 	})
+}
+
+func TestMinISRFilters(t *testing.T) {
+	row := func(least *model.MinISR, isr ...int32) Partition {
+		l := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: isr}}
+		p := &model.Partition{State: model.OnlinePartition, Assignment: &model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}, Leadership: l}
+		return Partition{Partition: p, Name: model.TP("orders", 0), MinISR: least}
+	}
+	two := &model.MinISR{Topics: map[string]int{"orders": 2}, Brokers: map[int32]int{1: 3}}
+	under, _ := Partitions.Compile("under-min-isr")
+	at, _ := Partitions.Compile("at-min-isr")
+	for i, c := range []struct {
+		p                  Partition
+		under, at, unknown bool
+	}{
+		{p: row(two, 1), under: true},
+		{p: row(two, 1, 2), at: true},
+		{p: row(two, 1, 2, 3)},
+		{p: row(&model.MinISR{Brokers: map[int32]int{1: 5}, Capped: true}, 1, 2, 3), at: true},
+		{p: row(&model.MinISR{}, 1), unknown: true},
+		{p: row(nil, 1), unknown: true},
+	} {
+		if why := Partitions.Unknown("isr<3 not at-min-isr")(c.p); under(c.p) != c.under || at(c.p) != c.at || (why != "") != c.unknown {
+			t.Errorf("case %d: under %v, at %v, unknown %q", i, under(c.p), at(c.p), why)
+		}
+		if why := Partitions.Unknown("isr<3")(c.p); why != "" {
+			t.Errorf("case %d: %s", i, why)
+		}
+	}
 }

@@ -21,7 +21,8 @@ type TopicFilter struct {
 	Unavailable     bool // only partitions that are not OnlinePartition
 	UnderReplicated bool // only partitions with fewer in-sync replicas than replicas
 	// Where selects among the remaining partitions; nil for all.
-	Where func(query.Partition) bool
+	Where  func(query.Partition) bool
+	MinISR *model.MinISR // for Where
 }
 
 func (f TopicFilter) topic(name string) bool {
@@ -32,7 +33,7 @@ func (f TopicFilter) narrows() bool { return f.Unavailable || f.UnderReplicated 
 
 // partition accepts a partition if one of the two conditions is true, like Kafka's tool.
 func (f TopicFilter) partition(topic state.TopicStatus, n int32, p *model.Partition) bool {
-	if f.Where != nil && !f.Where(query.Partition{Partition: p, Name: model.TP(topic.Name, n), Deleting: topic.Deleting}) {
+	if f.Where != nil && !f.Where(query.Partition{Partition: p, Name: model.TP(topic.Name, n), Deleting: topic.Deleting, MinISR: f.MinISR}) {
 		return false
 	}
 	if !f.Unavailable && !f.UnderReplicated {
