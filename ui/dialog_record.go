@@ -23,6 +23,9 @@ func newRecordDetail(d *dashboard) dialog {
 		at += ", inferred"
 	}
 	p.lines = append(p.lines, line{{faint, at}}, nil)
+	if r.Number >= d.frame.History.First { // a search may show an older frame
+		p.lines = append(p.lines, oldAndNew(d.frame.History, r.Number, &d.inspector.payloads)...)
+	}
 	switch r.Step.(type) {
 	case nil:
 		if r.Input != nil {
@@ -75,9 +78,8 @@ func (s *stepDetail) follow(d *dashboard) {
 	}
 	s.lines = append([]line{{{faint, about + "."}}, nil}, withOrigin(stepLines(f.At, nil, &d.inspector.payloads), f.Origin)...)
 	if z := f.StepZnodes; z != nil && z.Position == f.Position {
-		one := inspector{payloads: d.inspector.payloads, narrow: true, lineWidth: detailWidth}
 		s.lines = append(s.lines, nil, line{{heading, "Before and after"}})
-		s.lines = append(s.lines, one.changeColumns(z).left...)
+		s.lines = append(s.lines, changeLines(z.Changes, &d.inspector.payloads)...)
 	}
 }
 

@@ -119,7 +119,7 @@ func TestStepDetail(t *testing.T) {
 	}
 	// Of a call that writes, the znodes before and after.
 	s.setFrame(inspectedFrame())
-	if text := newScreen(inspectedFrame(), 120, 60).typed("4", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "deleted") {
+	if text := newScreen(inspectedFrame(), 120, 60).typed("4", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "delete /") {
 		t.Errorf("the znodes are not shown:\n%s", text)
 	}
 	s.setFrame(paused())

@@ -44,6 +44,38 @@ func (p *payloads) ofZnode(path string, data []byte) []line {
 	return p.lines(model.MaskedData(kafkaPath(path), data))
 }
 
+// changed shows a payload with what has changed in it: - for a line that is gone, + for a new one.
+func (p *payloads) changed(path string, old, new []byte) (out []line) {
+	before, after := p.ofZnode(path, old), p.ofZnode(path, new)
+	key := func(l line) string { return strings.TrimSuffix(l.text(), ",") } // the last field has no comma
+	ahead := map[string]int{}                                               // the lines of after that are still to come
+	for _, l := range after {
+		ahead[key(l)]++
+	}
+	for len(before)+len(after) > 0 {
+		if len(before) > 0 && ahead[key(before[0])] == 0 {
+			out, before = append(out, line{{removed, "-"}, {removed, before[0].text()}}), before[1:]
+			continue
+		}
+		if len(before) > 0 && key(before[0]) == key(after[0]) {
+			out, before = append(out, append(line{{plain, " "}}, after[0]...)), before[1:]
+		} else {
+			out = append(out, line{{added, "+"}, {added, after[0].text()}})
+		}
+		ahead[key(after[0])]--
+		after = after[1:]
+	}
+	return out
+}
+
+// signed shows a whole payload as new or as gone.
+func (p *payloads) signed(path string, data []byte, sign span) (out []line) {
+	for _, l := range p.ofZnode(path, data) {
+		out = append(out, line{sign, {sign.st, l.text()}})
+	}
+	return out
+}
+
 func layOut(data []byte) []line {
 	switch {
 	case len(data) == 0:

@@ -14,9 +14,9 @@ type inspector struct {
 	why      bool // explains the subject instead
 	payloads payloads
 	decoded  decoded
+	seen     seenZnodes
 
 	held      bool // the controller is paused or stepped, see pace
-	narrow    bool // too narrow for two columns
 	lineWidth int  // width of a column
 	stepWidth int  // width of the next step
 	stepRows  int  // height of the tallest step since the pause
@@ -26,7 +26,7 @@ type inspector struct {
 const factsKept = 6
 
 func (in *inspector) choose(s model.Subject) {
-	in.subject, in.scroll, in.why = s, scroll{}, false
+	in.subject, in.scroll, in.why, in.seen = s, scroll{}, false, nil
 }
 
 func (in *inspector) keys() []binding {
@@ -89,8 +89,8 @@ func (in *inspector) draw(a area, f *model.Frame, focused bool) {
 		in.scroll.draw(a, columns{left: in.whyLines(f, a.w)})
 		return
 	}
-	in.narrow, in.lineWidth, in.stepWidth = a.w < twoColumns, a.w, a.w
-	if !in.narrow {
+	in.lineWidth, in.stepWidth = a.w, a.w
+	if a.w >= twoColumns {
 		in.lineWidth = a.w - leftColumn(a.w) - 2
 	}
 	step := in.stepColumns(f)

@@ -30,7 +30,7 @@ func TestTheControllerAboveAStep(t *testing.T) {
 	f.Term = &model.Term{Settings: []string{"delete.topic.enable=false", "auto.leader.rebalance.enable=true"}, Watches: []model.WatchGroup{{Path: "/admin/delete_topics", Child: true, Events: "TopicDeletion", Count: 1}}}
 	f.StepZnodes.Changes = f.StepZnodes.Changes[:1]
 	s := newScreen(f, 80, 24).typed("8")
-	holds(t, "the step, and what is left of the controller", s.text(), "the controller:", "/controller_epoch at version", "↓ 10 more lines", `-  "leader": 2,`, `+  "leader": 3,`, `+  "isr": [3, 1]`)
+	holds(t, "the step, and what is left of the controller", s.text(), "the controller:", "/controller_epoch at version", "more lines", `-  "leader": 2,`, `+  "leader": 3,`, `+  "isr": [3, 1]`)
 	if text := s.text(); strings.Count(text, "more lines") != 1 {
 		t.Errorf("the step is not whole:\n%s", text)
 	}

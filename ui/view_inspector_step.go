@@ -1,7 +1,9 @@
 package ui
 
 import (
+	"bytes"
 	"fmt"
+	"slices"
 
 	"kstate/model"
 )
@@ -16,7 +18,7 @@ func (in *inspector) stepColumns(f *model.Frame) columns {
 		return columns{}
 	}
 	if z := f.StepZnodes; z != nil && z.Position == f.Position {
-		return in.changeColumns(z)
+		return columns{left: changeLines(z.Changes, &in.payloads)}
 	}
 	var c columns
 	for _, l := range stepLines(f.At, nil, &in.payloads) {
@@ -27,54 +29,63 @@ func (in *inspector) stepColumns(f *model.Frame) columns {
 
 const changesShown = 40
 
-// changeColumns shows the znodes before and after a write, side by side.
-func (in *inspector) changeColumns(z *model.StepZnodes) columns {
-	var c columns
-	for i := range z.Changes {
+// changeLines shows each znode with its old and its new content.
+func changeLines(changes []model.ZnodeChange, p *payloads) (out []line) {
+	for i := range changes {
 		if i == changesShown {
-			c.left = append(c.left, line{{faint, fmt.Sprintf("and %d more writes", len(z.Changes)-i)}})
-			break
+			return append(out, line{{faint, fmt.Sprintf("and %d more writes", len(changes)-i)}})
 		}
-		ch := &z.Changes[i]
-		before := in.appendZnode(nil, &ch.Before)
-		after := []line{{{strong, ch.Op.Kind.String()}, {faint, versionText(&ch.Op)}}}
-		if ch.Op.Kind == model.OpDelete {
-			after = append(after, line{{removed, "deleted"}})
-		} else {
-			after = append(after, line{{faint, "new data"}})
-			after = append(after, in.payloads.ofZnode(ch.Op.Path, ch.Op.Data)...)
+		op, was := &changes[i].Op, &changes[i].Before
+		about, content := "was version "+itoa(was.Stat.Version), []line(nil)
+		switch {
+		case was.Err != "":
+			about = "its old content is not known: " + was.Err
+		case was.Missing:
+			about = "did not exist"
+		case op.Kind == model.OpDelete:
+			content = p.signed(op.Path, was.Data, span{removed, "-"})
+		default:
+			content = p.changed(op.Path, was.Data, op.Data)
 		}
-		markChanged(before, after)
-		if in.narrow {
-			c.left = append(append(append(c.left, before...), after...), nil)
-			continue
+		if content == nil && op.Kind != model.OpDelete {
+			content = p.signed(op.Path, op.Data, span{added, "+"})
 		}
-		n := max(len(before), len(after)) + 1
-		c.left = append(c.left, append(before, make([]line, n-len(before))...)...)
-		c.right = append(c.right, append(after, make([]line, n-len(after))...)...)
+		if i > 0 {
+			out = append(out, nil)
+		}
+		out = append(out, line{{plain, ""}, {strong, op.Kind.String() + " " + op.Path}, {faint, "  " + about}})
+		out = append(out, content...)
 	}
-	return c
+	return out
 }
 
-// headLines is the number of lines above the payload of a znode.
-const headLines = 2
-
-// markChanged marks the payload lines that only one side has.
-func markChanged(before, after []line) {
-	mark := func(lines, others []line, st style, sign string) {
-		known := map[string]bool{}
-		for _, l := range others[min(headLines, len(others)):] {
-			known[l.text()] = true
+// recordChanges are the znodes that a record changes; nil if their old content is not known.
+func recordChanges(h model.HistoryView, n int) (changes []model.ZnodeChange) {
+	r := h.Record(n)
+	if r.Changed != nil {
+		return r.Changed.Changes
+	}
+	call, ok := r.Step.(*model.Call)
+	if !ok || r.Before == nil || r.Before.Znodes == nil || r.Result != nil && r.Result.Failure() != "" {
+		return nil
+	}
+	for _, op := range call.Ops {
+		if op.Kind != model.OpSet && op.Kind != model.OpDelete {
+			continue
 		}
-		for i := min(headLines, len(lines)); i < len(lines); i++ {
-			if text := lines[i].text(); !known[text] {
-				lines[i] = line{{st, sign + text}}
-			} else {
-				lines[i] = append(line{{plain, " "}}, lines[i]...)
-			}
+		// The copy of the znodes may be ahead of the record, or behind it.
+		if was := r.Before.Znodes.Znode(op.Path); !was.Missing && (op.Version == was.Stat.Version || op.Version == model.AnyVersion && !bytes.Equal(op.Data, was.Data)) {
+			changes = append(changes, model.ZnodeChange{Op: op, Before: was})
 		}
 	}
-	old := append([]line(nil), before...)
-	mark(before, after, removed, "-")
-	mark(after, old, added, "+")
+	return changes
+}
+
+// oldAndNew is the part of a record's details that shows what it has changed.
+func oldAndNew(h model.HistoryView, n int, p *payloads) []line {
+	changes := recordChanges(h, n)
+	if len(changes) == 0 {
+		return nil
+	}
+	return slices.Concat([]line{{{heading, "Before and after"}}}, changeLines(changes, p), []line{nil})
 }

@@ -142,7 +142,27 @@ func (in *inspector) appendZnode(out []line, z *model.Znode) []line {
 		about += fmt.Sprintf("  ephemeral, session 0x%x", z.Stat.EphemeralOwner)
 	}
 	out = append(out, line{{faint, about}})
+	if was, ok := in.seen.before(z); ok {
+		out = append(out, line{{faint, "changed since version " + itoa(was.Stat.Version)}})
+		return append(out, in.payloads.changed(z.Path, was.Data, z.Data)...)
+	}
 	return append(out, in.payloads.ofZnode(z.Path, z.Data)...)
+}
+
+// seenZnodes has the last two versions of each znode that the inspector has shown of its subject.
+type seenZnodes map[string]struct{ old, now model.Znode }
+
+// before notes a znode, and returns the version that was shown before it, if that is an older one.
+func (s *seenZnodes) before(z *model.Znode) (model.Znode, bool) {
+	if *s == nil {
+		*s = seenZnodes{}
+	}
+	x := (*s)[z.Path]
+	if x.now.Path == "" || x.now.Stat.Version != z.Stat.Version || x.now.Stat.Czxid != z.Stat.Czxid {
+		x.old, x.now = x.now, *z
+		(*s)[z.Path] = x
+	}
+	return x.old, x.old.Path != "" && x.old.Stat.Czxid == z.Stat.Czxid && x.old.Stat.Version < z.Stat.Version
 }
 
 // path cuts the beginning of a path that is too long, because its end says more.

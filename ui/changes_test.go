@@ -1,0 +1,43 @@
+package ui
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+func textOfLines(lines []line) string {
+	var b strings.Builder
+	for _, l := range lines {
+		b.WriteString(l.text() + "\n")
+	}
+	return b.String()
+}
+
+func TestOldAndNewContent(t *testing.T) {
+	var p payloads
+	got := textOfLines(p.changed("/x", []byte(`{"leader":1,"isr":[1,2],"gone":1}`), []byte(`{"leader":2,"isr":[1,2]}`)))
+	if want := " {\n-  \"leader\": 1,\n+  \"leader\": 2,\n   \"isr\": [1, 2]\n-  \"gone\": 1\n }\n"; got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+	var r model.Record
+	path := model.ConfigEntityPath(model.ConfigTypeBrokers, "1")
+	with := func(password string) model.Znode {
+		return model.Znode{Path: path, Data: model.EncodeConfig(map[string]string{"ssl.key.password": password})}
+	}
+	r.Keep(with("before-secret"), with("after-secret"))
+	if got := textOfLines(changeLines(r.Changed.Changes, &p)); strings.Contains(got, "-secret") || !strings.Contains(got, "set "+path) {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestTheInspectorRemembersOnlyOlderVersions(t *testing.T) {
+	seen := seenZnodes{}
+	for i, c := range []struct{ version, old int32 }{{3, -1}, {4, 3}, {4, 3}, {2, -1}} {
+		was, ok := seen.before(&model.Znode{Path: "/x", Stat: model.Stat{Version: c.version}})
+		if ok != (c.old >= 0) || ok && was.Stat.Version != c.old {
+			t.Errorf("look %d: version %d, %v", i, was.Stat.Version, ok)
+		}
+	}
+}
