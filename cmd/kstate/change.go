@@ -171,6 +171,7 @@ func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) err
 	if err != nil {
 		return err
 	}
+	sayConnecting(inv, opt)
 	return a.Connect(opt, s, inv.has("dry-run"))
 }
 

@@ -80,6 +80,7 @@ func runControl(inv *invocation) error {
 	if err := needTerminal(inv); err != nil {
 		return err
 	}
+	sayConnecting(inv, opt.ZooKeeper)
 	log, closeLog, err := openLog(inv)
 	if err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"kstate/internal/term"
 	"kstate/model"
 	"kstate/ui"
+	"kstate/zkwatch"
 )
 
 // dashboardFlags are the flags of all commands with a dashboard.
@@ -78,6 +79,13 @@ func needTerminal(inv *invocation) error {
 		return nil
 	}
 	return inv.misuse("standard output is not a terminal: give --headless to run without one")
+}
+
+// sayConnecting keeps a terminal from staying blank while ZooKeeper does not answer.
+func sayConnecting(inv *invocation, opt zkwatch.Options) {
+	if inv.command.Flags().Lookup("headless") != nil && isTerminal(inv.console.err) {
+		inv.say(fmt.Sprintf("connecting to ZooKeeper at %s (for up to %s; Ctrl-C cancels)", opt.Servers, opt.SessionTimeout))
+	}
 }
 
 // show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.

@@ -64,6 +64,7 @@ func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err e
 		return nil, nil, err
 	}
 	opt.ReadRate = inv.number("read-rate", forkReadRate)
+	sayConnecting(inv, opt)
 	conn, err := source.Connect(inv.ctx, opt)
 	if err != nil {
 		return nil, nil, err

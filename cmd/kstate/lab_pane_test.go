@@ -552,3 +552,13 @@ func TestATerminalWithoutColour(t *testing.T) {
 		p.await(testTimeout, "the shell", func(text string) bool { return graphCounts(text) == nil })
 	}
 }
+
+func TestADashboardSaysThatItIsConnecting(t *testing.T) {
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	addr := silent.Addr().String()
+	openPane(t, 120, 24, "observe", "--zookeeper", addr).await(time.Minute, "that it connects", holding("connecting to ZooKeeper at "+addr))
+}

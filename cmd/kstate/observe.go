@@ -97,5 +97,6 @@ func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	sayConnecting(inv, opt)
 	return source.Connect(inv.ctx, opt)
 }
