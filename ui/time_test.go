@@ -86,7 +86,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 		o := newOperator(t, s)
 		o.play(`~1 broker down|3|G|*|enter|~\*1`)
 		live.Session().Do(model.StartBroker{Broker: 3})
-		o.play(nextIs("PAST", "/brokers/ids/3") + "|~1 broker down|i|~3 +live")
+		o.play(nextIs("PAST", "/brokers/ids/3") + "|~1 broker down|i|~3 +up")
 		return nil
 	})
 	if err != nil {
@@ -153,7 +153,7 @@ func TestACopyPausesBeforeTheSameStep(t *testing.T) {
 func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 	t.Parallel()
 	for failure, shown := range map[model.Command]string{
-		model.SetBehavior{Broker: 3, Behavior: model.Silent}: "broker 3 is silent",
+		model.SetBehavior{Broker: 3, Behavior: model.Silent}: "broker 3 does not answer the controller",
 		model.FailLogDir{Broker: 3}:                          "log directory of broker 3 has failed",
 	} {
 		o, _ := openScenario(t, "failed", "brokers 3\nbroker 3 dirs 2\ntopic orders 3x3\nstart:\n wait idle\n")
@@ -281,9 +281,9 @@ func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-silent-broker")
 	o, _ := openScenario(t, "silent", text)
-	o.play("L|~COPY.*f repair broker 2|f|enter|~0 topics")
+	o.play("L|~COPY.*f get broker 2|f|enter|~0 topics")
 	o.give(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
-	o.play(`~\*1|X|~of the same moment|enter|~COPY.*epoch 1.*f repair broker 2.*\*1|f|enter|~0 topics|L|~thrown away`)
+	o.play(`~\*1|X|~of the same moment|enter|~COPY.*epoch 1.*f get broker 2.*\*1|f|enter|~0 topics|L|~discarded`)
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("the original has changed")
 	}

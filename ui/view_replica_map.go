@@ -30,7 +30,7 @@ func (m *replicaMap) move(f *model.Frame, to movement) {
 
 func (m *replicaMap) chosen(f *model.Frame) model.Subject { return partitionSubject(m.current(f)) }
 
-var mapLegend = line{{good, "●"}, {faint, " leads "}, {plain, "○"}, {faint, " in sync "}, {warn, "◌"}, {faint, " not "}, {bad, "✗"}, {faint, " down "},
+var mapLegend = line{{good, "●"}, {faint, " leads "}, {plain, "○"}, {faint, " in sync "}, {warn, "◌"}, {faint, " out of sync "}, {bad, "✗"}, {faint, " down "},
 	{warn, "▾"}, {faint, " being deleted "}, {faint, "✓ deleted"}}
 
 func replicaSign(v *model.View, p query.Partition, id int32) span {

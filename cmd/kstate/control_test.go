@@ -314,7 +314,7 @@ func TestControlWaitsAndTakesOver(t *testing.T) {
 	second.says(`waiting: the controller is 1000`)
 	third := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1002", "--take-over")
 	third.says(`is the controller, epoch 2`)
-	first.says(`lost the role: the controller is 1002`)
+	first.says(`no longer the controller: the controller is 1002`)
 	second.says(`waiting: the controller is 1002`)
 	third.cancel()
 	third.end()

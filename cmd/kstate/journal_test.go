@@ -97,7 +97,7 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for path, why := range map[string]string{letter: "not a recording of kstate", filepath.Join(t.TempDir(), "none", "j"): "no such file or directory"} {
+	for path, why := range map[string]string{letter: "not a kstate journal", filepath.Join(t.TempDir(), "none", "j"): "no such file or directory"} {
 		o := kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
 		o.check(t, exitError, "", why)
 		if !strings.Contains(o.err, "a controller always records") {

@@ -230,7 +230,7 @@ func (x *realIncident) deafBroker() {
 func (x *realIncident) frozenBroker() {
 	x.c.PauseBroker(3)
 	x.expect("alarms broker-not-answering", "broker-not-answering broker=3")
-	x.says(exitFound, "check --if-down 2", "broker 3 accepts connections, but answers nothing")
+	x.says(exitFound, "check --if-down 2", "broker 3 accepts connections, but does not answer")
 	x.c.ResumeBroker(3)
 	x.expect("alarms")
 }

@@ -143,7 +143,7 @@ func printLines(inv *invocation, opt replay.PastOptions, list func(*replay.Recor
 	if err == nil && p.unknown {
 		return &exitCode{code: exitUnknown}
 	} else if err == nil && !p.any {
-		inv.say(r.Name + " has no records of that time")
+		inv.say(r.Name + " has no records from that time")
 	}
 	return err
 }

@@ -38,7 +38,7 @@ func TestRun(t *testing.T) {
 			"> create topic a 1x1", "! topic a created with 1 partition", "checks: 1 passed, 0 failed"}, " --quiet"},
 		"start:\nkil broker 1":          {exitUsage, []string{`mine:2:1: "kil" is not understood: expected cancel, `}, ""},
 		"set delete.topic.enable maybe": {exitUsage, []string{"delete.topic.enable=maybe: must be true or false"}, ""},
-		"brokers 1\nsay x":              {exitUsage, []string{"say comes behind start:"}, ""},
+		"brokers 1\nsay x":              {exitUsage, []string{"say belongs after start:"}, ""},
 	} {
 		out, stderr, code := runIn(t, "run"+want.flags+" "+writeScript(t, text))
 		if code != want.code {

@@ -29,7 +29,7 @@ func TestWhy(t *testing.T) {
 		{"broker 44", "01-delete-dead-replica-after-failover", exitError, "", "there is no broker 44"},
 		{"leadership", "35-auto-rebalance-imbalance", exitFound, "elects 3 of 4", ""},
 		{"controller", "01-delete-dead-replica-after-failover", exitOK, "Broker 1 is the controller", ""},
-		{"controller", "41-controller-znode-persistent", exitFound, "There is no controller, and an old /controller keeps every broker from becoming it", ""},
+		{"controller", "41-controller-znode-persistent", exitFound, "There is no controller, and an old /controller prevents the election of a new one", ""},
 		{"topic", "01-delete-dead-replica-after-failover", exitUsage, "", "which topic? Give one TOPIC"},
 		{"topic a b", "01-delete-dead-replica-after-failover", exitUsage, "", "which topic? Give one TOPIC"},
 		{"partition orders", "01-delete-dead-replica-after-failover", exitUsage, "", `"orders" is not a partition`},

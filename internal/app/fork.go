@@ -35,7 +35,7 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 	switch {
 	case !shown.Mode.Replays():
 	case snap.Znodes.Find(model.TopicsPath) == nil:
-		r.ending = &model.Attention{Unknown: "its last moment has no znodes"}
+		r.ending = &model.Attention{Unknown: "the znodes of its last moment were not recorded"}
 	default:
 		r.ending = new(analysis.Auditor).At(shown.Present(), analysis.Snapshot{Snapshot: *snap})
 	}

@@ -303,7 +303,7 @@ func (l *Lab) start(ctx context.Context) (*engine.Engine, debugger.Environment, 
 	}
 	l.mu.Unlock()
 	if ended {
-		return nil, nil, errors.Join(errors.New("kstate is ending"), cluster.Close())
+		return nil, nil, errors.Join(errors.New("kstate is shutting down"), cluster.Close())
 	}
 	return l.connect(ctx, cluster)
 }

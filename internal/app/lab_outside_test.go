@@ -141,10 +141,10 @@ func TestOperationsThatCannotBe(t *testing.T) {
 		want    string
 	}{
 		{model.KillBroker{Broker: 9}, "no broker 9"},
-		{model.StartBroker{Broker: 1}, "it is up already"},
+		{model.StartBroker{Broker: 1}, "it is already up"},
 		{model.StartBroker{Broker: 1000}, "is the controller's"},
 		{model.ShutDownBroker{Broker: 9}, "no broker 9"},
-		{model.CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}, "exists already"},
+		{model.CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}, "already exists"},
 		{model.CreateTopic{Topic: "a b", Partitions: 1, ReplicationFactor: 1}, "a b"},
 		{model.CreateTopic{Topic: "wide", Partitions: 1, ReplicationFactor: 4}, "only 3 are up"},
 		{model.AddPartitions{Topic: "orders", Total: 3}, "choose a larger number"},

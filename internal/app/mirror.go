@@ -33,7 +33,7 @@ func mirrored(ctx context.Context, opt zkwatch.Options, settings *config.Broker)
 			case zkwatch.Synced:
 				current = nil
 			case zkwatch.Lost:
-				current = fmt.Errorf("kstate misses changes: %v", c.Err)
+				current = fmt.Errorf("kstate is missing changes: %v", c.Err)
 			default:
 				t.Apply(new(c.Znode()))
 			}

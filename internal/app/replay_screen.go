@@ -36,7 +36,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 		l.Frame.Notices.Add(0, model.Info, l.Remark)
 	}
 	if l.Frame.Notices == nil {
-		l.Frame.Notices.Add(0, model.Info, "[ and ] go from cause to cause, 7 lists them, and @ goes to a time")
+		l.Frame.Notices.Add(0, model.Info, "[ and ] go from event to event, the log lists them, and @ goes to a time")
 	}
 	end := timeline.FrameAt(&l.Frame, h, l.Last)
 	last := cmp.Or(timeline.Znodes(end), new(znodes.New()))

@@ -178,7 +178,7 @@ func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 	case inLab:
 		r.fork.stop()
 		r.fork = fork{}
-		r.say(model.Info, "the copy is thrown away")
+		r.say(model.Info, "the copy was discarded")
 	default:
 		shown := r.last
 		r.switchTo(func() fork { return startFork(ctx, r.now, &shown, r.time) })

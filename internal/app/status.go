@@ -57,7 +57,7 @@ func (p *statusPrinter) see(f *model.Frame) {
 		case c.Self:
 			p.say(fmt.Sprintf("is the controller, epoch %d", c.Epoch))
 		case p.status.Self:
-			p.say("lost the role: " + p.holder(c))
+			p.say("no longer the controller: " + p.holder(c))
 		default:
 			p.say("waiting: " + p.holder(c))
 		}

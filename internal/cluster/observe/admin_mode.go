@@ -223,7 +223,7 @@ func (o *Observer) followChange(f *followed, now time.Time) (over bool) {
 	last := f.progress.Lines[len(f.progress.Lines)-1]
 	what := f.change.Plan().What
 	if batched := f.change.Plan().Leaders != nil; !done && !batched && now.Sub(f.since) > followTimeout {
-		done, l.Level, l.Text = true, model.Warn, fmt.Sprintf("no longer watched after %v; last seen: %s", followTimeout, l.Text)
+		done, l.Level, l.Text = true, model.Warn, fmt.Sprintf("stopped watching after %v; last seen: %s", followTimeout, l.Text)
 	}
 	if state == f.progress.State && l.Text == last.Text && !done {
 		return false

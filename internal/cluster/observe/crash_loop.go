@@ -66,7 +66,7 @@ func (o *Observer) checkElections(now int64) {
 	if e.unstable {
 		o.notice(model.Error, fmt.Sprintf("no controller works: %d were elected one after the other; kstate failover shows why", e.count(epoch)))
 	} else {
-		o.notice(model.Info, "controllers are no longer elected one after the other")
+		o.notice(model.Info, "the controller elections have stopped")
 	}
 	o.tellController(now)
 }

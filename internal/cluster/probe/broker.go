@@ -49,7 +49,7 @@ func (p *Prober) newBrokerAt(id int32, address string) *broker {
 	// Dialling ends before the request does, so that its error tells a lost packet from a silent broker.
 	node, err := client.NewNode(address, p.Channel, p.contactTimeout()*9/10)
 	if b.node = node; err != nil {
-		b.Contact, b.Err = state.Unreachable, "that is no valid address"
+		b.Contact, b.Err = state.Unreachable, "that is not a valid address"
 	}
 	return b
 }

@@ -98,7 +98,7 @@ func (c Controller) text() string {
 		b.WriteString(", epoch missing")
 	}
 	if c.Status == model.ControllerUnstable {
-		b.WriteString(". Controllers are elected one after the other, and none stays; kstate failover shows why")
+		b.WriteString(". Controllers keep being elected, and none lasts; kstate failover shows why")
 	}
 	return b.String()
 }

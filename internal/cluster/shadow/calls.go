@@ -330,7 +330,7 @@ func (f *follower) confirm(p *pending) {
 func (f *follower) adoptFor(op *model.Op, p *pending) {
 	f.enter(p)
 	if p.ref.Kind != model.PartitionStateZnode {
-		f.diverge(p.ref.Topic, p.Znode.Path, "it wrote something else than expected")
+		f.diverge(p.ref.Topic, p.Znode.Path, "it wrote something unexpected")
 		f.planRestart()
 		return
 	}

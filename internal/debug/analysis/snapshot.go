@@ -13,7 +13,7 @@ var (
 	// ErrLoading is the error of a snapshot that is not complete yet.
 	ErrLoading = errors.New("kstate is still reading the cluster")
 	// ErrNoZnodes is the error of a moment whose znodes were not recorded.
-	ErrNoZnodes = errors.New("this moment has no znodes")
+	ErrNoZnodes = errors.New("the znodes of this moment were not recorded")
 )
 
 // Snapshot is the cluster of a frame.

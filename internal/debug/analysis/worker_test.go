@@ -183,7 +183,7 @@ func TestAPreviewBelongsToItsMoment(t *testing.T) {
 func TestMemoryIsExplainedWithoutZnodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBench(t, model.ControlMode)
-		b.change(func() { b.err = errors.New("kstate misses changes") })
+		b.change(func() { b.err = errors.New("kstate is missing changes") })
 		a := b.ask(analysis.Subjects{Inspect: brokerOne, Explain: brokerOne})
 		if a.Attention.Unknown != b.err.Error() || a.Inspection.Znodes[0].Err != b.err.Error() || !a.Explanation.Memory {
 			t.Errorf("%+v, %+v, %+v", a.Attention, a.Inspection, a.Explanation)

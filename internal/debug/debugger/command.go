@@ -24,7 +24,7 @@ func (s *Session) command(ctx context.Context, o pendingCommand) {
 		s.opt.Journal.Command(s.opt.Clock(), o.command)
 	}
 	if s.resigning {
-		o.answer("", errors.New("kstate is ending"))
+		o.answer("", errors.New("kstate is shutting down"))
 		return
 	}
 	told := s.notices.Seq()

@@ -89,7 +89,7 @@ func (s *Session) refusalSince(seq uint64) error {
 // controller is paused already does not count.
 func (s *Session) runUntil(c model.RunUntil) {
 	if c.Step == "" {
-		s.notice(model.Warn, "say until which step to run")
+		s.notice(model.Warn, "give the text of the step to run until")
 		return
 	}
 	s.mode, s.until, s.stopReason, s.stepZnodes = seeking, c.Step, "", nil

@@ -364,7 +364,7 @@ func (s *Session) inject(c model.InjectFault) {
 	case (k == model.LostBefore || k == model.LostAfter) && !inLab:
 		missing = "only the lab's ZooKeeper can lose a request"
 	case k == model.DoFirst && !inLab:
-		missing = "only the lab can do that to a cluster"
+		missing = "this is possible only in the lab"
 	case c.Position != 0 && c.Position != s.taken+1:
 		missing = fmt.Sprintf("the controller has moved on to step %d, you saw step %d", s.taken+1, c.Position)
 	}
@@ -376,7 +376,7 @@ func (s *Session) inject(c model.InjectFault) {
 		return
 	}
 	id := s.faults.arm(c.Fault)
-	s.notice(model.Info, fmt.Sprintf("fault %d will strike: %s", id, &c.Fault))
+	s.notice(model.Info, fmt.Sprintf("fault %d is armed: %s", id, &c.Fault))
 }
 
 func (s *Session) clearFault(c model.ClearFault) {

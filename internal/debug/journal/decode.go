@@ -248,7 +248,7 @@ func (rec *Record) addOps(list []rawOp) error {
 		op := model.Op{Path: x.Path, Watch: x.Watch, Ephemeral: x.Ephemeral, Sequential: x.Sequential, Version: x.Version, Data: payload(x.Data, x.Base64)}
 		for op.Kind = model.OpGet; op.Kind.String() != x.Op; op.Kind++ {
 			if op.Kind == model.OpCheck {
-				return fmt.Errorf("%q is no operation", x.Op)
+				return fmt.Errorf("%q is not an operation", x.Op)
 			}
 		}
 		rec.Ops = append(rec.Ops, op)

@@ -63,7 +63,7 @@ func (s *file) makeRoom() error {
 		}
 		h, err := readHeader(f)
 		if err != nil || h.Format == 0 {
-			return errors.New("the file there is not a recording of kstate; move it away, or choose another with --journal")
+			return errors.New("the file there is not a kstate journal; move it away, or choose another with --journal")
 		}
 	}
 	return s.shift()

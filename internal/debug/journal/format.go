@@ -30,7 +30,7 @@ type Header struct {
 func (h *Header) check(path string) error {
 	switch {
 	case h.Format == 0:
-		return fmt.Errorf("%s is not a recording of kstate: its first line has no kstate_journal", path)
+		return fmt.Errorf("%s is not a kstate journal: its first line has no kstate_journal", path)
 	case h.Format > FormatVersion:
 		return fmt.Errorf("%s has format %d, written by kstate %s; this program reads up to format %d: use that kstate or a newer one", path, h.Format, h.Kstate, FormatVersion)
 	}

@@ -231,7 +231,7 @@ func TestATornFileIsReadUpToTheTear(t *testing.T) {
 		var tear *Tear
 		if torn := !slices.Contains(ends, cut); len(got) != blocks || errors.As(err, &tear) != torn {
 			t.Fatalf("cut at %d of %d: %d records, %v; want %d", cut, len(whole), len(got), err, blocks)
-		} else if torn && (tear.At != int64(ends[blocks-1]) || tear.After != uint64(blocks) || !strings.Contains(err.Error(), "torn at its end")) {
+		} else if torn && (tear.At != int64(ends[blocks-1]) || tear.After != uint64(blocks) || !strings.Contains(err.Error(), "cut off at its end")) {
 			t.Fatalf("cut at %d: %v", cut, err)
 		}
 	}
@@ -384,7 +384,7 @@ func TestAnExistingFileIsMovedAsideOrRefused(t *testing.T) {
 	}
 	other := filepath.Join(dir, "letter")
 	os.WriteFile(other, []byte("Dear reader"), 0o600)
-	if _, err := Create(Options{Path: other}); err == nil || !strings.Contains(err.Error(), "not a recording of kstate") {
+	if _, err := Create(Options{Path: other}); err == nil || !strings.Contains(err.Error(), "not a kstate journal") {
 		t.Error(err)
 	}
 	if _, err := Create(Options{Path: filepath.Join(dir, "none", "j")}); err == nil {

@@ -61,7 +61,7 @@ type Tear struct {
 }
 
 func (t *Tear) Error() string {
-	what := "is torn at its end, as after a crash"
+	what := "is cut off at its end, as after a crash"
 	if !errors.Is(t.Err, io.ErrUnexpectedEOF) {
 		what = "is damaged"
 	}
@@ -107,7 +107,7 @@ func openWhole(path string) (*os.File, Header, error) {
 	}
 	h, err := readHeader(f)
 	if err != nil {
-		err = fmt.Errorf("%s is not a recording of kstate, or its beginning is lost: %w", path, err)
+		err = fmt.Errorf("%s is not a kstate journal, or its beginning is lost: %w", path, err)
 	} else {
 		err = h.check(path)
 	}
@@ -185,7 +185,7 @@ func (r *Reader) rawLine() (*rawLine, error) {
 		}
 		x := &rawLine{}
 		if err := json.Unmarshal(text, x); err != nil {
-			return nil, fmt.Errorf("%s: the line behind record %d is not one of a journal: %w", r.paths[r.at], r.last(), err)
+			return nil, fmt.Errorf("%s: the line after record %d is not a journal line: %w", r.paths[r.at], r.last(), err)
 		}
 		return x, nil
 	}

@@ -165,7 +165,7 @@ func Open(path string) (*Source, error) {
 	}
 	return &Source{Name: path, Mode: model.TraceMode, Play: func(p *Player) error {
 		if err := playBundle(p, path); err != nil {
-			return fmt.Errorf("%s is damaged, or no bundle of kstate: %w", path, err)
+			return fmt.Errorf("%s is damaged, or is not a kstate bundle: %w", path, err)
 		}
 		return nil
 	}}, nil

@@ -189,7 +189,7 @@ func (m *mask) line(e *Entry) bundleLine {
 	case l.Type == "event" || l.Type == "end":
 		l.What = l.What[:strings.IndexAny(l.What+"(", "(:")]
 	case l.Type == "doubt":
-		l.What = "a part of this past is damaged or missing"
+		l.What = "part of this recording is damaged or missing"
 	default:
 		l.Line = Line{At: l.At}
 	}

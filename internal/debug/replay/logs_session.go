@@ -69,7 +69,7 @@ func (k *kafka) remarkOnce(text string) {
 }
 
 func (k *kafka) silence(who string, m []string) {
-	k.remarkOnce(fmt.Sprintf("%s heard nothing from ZooKeeper for %.1f s: it stood still (garbage collection, for example), or ZooKeeper or the network did", who, float64(number(m[1]))/1000))
+	k.remarkOnce(fmt.Sprintf("%s heard nothing from ZooKeeper for %.1f s: either it stalled (a garbage collection, for example), or ZooKeeper or the network did", who, float64(number(m[1]))/1000))
 }
 
 func (k *kafka) expired(who string, _ []string) {

@@ -144,7 +144,7 @@ func (c *change) kafka() string {
 	case model.ReassignPartitionsZnode:
 		return c.reassignment()
 	case model.PreferredReplicaElectionZnode:
-		return c.either("an election of preferred leaders is requested", "the requested election is removed", "")
+		return c.either("preferred leader election requested", "the requested election is removed", "")
 	case model.ConfigEntityZnode:
 		return c.settings()
 	}
@@ -273,7 +273,7 @@ func (c *change) settings() string {
 	}
 	slices.Sort(list)
 	if len(list) == 0 {
-		return "settings of " + of + ": none of its own"
+		return "settings of " + of + ": no overrides"
 	}
 	return "settings of " + of + ": " + strings.Join(list, ", ")
 }

@@ -141,7 +141,7 @@ func (t *timeline) askBrokers(on bool) {
 		t.say(model.Warn, "the brokers can't be asked here")
 		return
 	case on:
-		t.say(model.Info, "asking the brokers from now on; that only reads")
+		t.say(model.Info, "asking the brokers from now on (read-only)")
 	default:
 		t.say(model.Info, "no longer asking the brokers")
 	}
@@ -211,7 +211,7 @@ func (t *timeline) hit(r query.Record) {
 		t.say(model.Info, "stopped at "+stop)
 	case t.past == nil:
 		t.goTo(r.Number, stop)
-		t.say(model.Info, "the screen stopped at "+stop+"; the cluster goes on")
+		t.say(model.Info, "the screen stopped at "+stop+"; the cluster keeps running")
 	}
 }
 
@@ -264,9 +264,9 @@ func (t *timeline) commandInPast(c model.Command) {
 		t.command(model.Travel{Grain: c.Grain})
 	case model.ChangePace:
 		t.pace = t.pace.Changed(c)
-		t.say(model.Info, "pace of the past: "+t.pace.String())
+		t.say(model.Info, "replay speed: "+t.pace.String())
 	default:
-		t.say(model.Warn, "nothing was done, because this is the past; L goes on from here on a copy")
+		t.say(model.Warn, "nothing was done, because this is the past; L continues from here on a copy")
 	}
 }
 
@@ -307,7 +307,7 @@ func (t *timeline) goTo(n int, why string) {
 	}
 	f := FrameAt(&t.present, h, n)
 	if f == nil {
-		t.say(model.Warn, "this history has no moments to look back at")
+		t.say(model.Warn, "no history is kept, so there is nothing to look back at")
 		return
 	}
 	t.past, f.StopReason = f, why

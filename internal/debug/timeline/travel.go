@@ -23,7 +23,7 @@ func (t *timeline) seek(back bool, stops func(n int) string) bool {
 	for n := t.at() + by; n >= t.history.First && n < t.history.End(); n += by {
 		why := stops(n)
 		if why == "" && time.Since(began) > searchTimeout {
-			why = "no stop so far; press the key again to search on"
+			why = "no stop found yet; press the key again to keep searching"
 			t.say(model.Info, why)
 		}
 		if why != "" {
@@ -46,7 +46,7 @@ func (t *timeline) travel(c model.Travel) {
 		case armed:
 			broke = t.breakpointAt(n)
 		case t.causeEndsAt(n) >= 0:
-			return "a cause has had its effects"
+			return "end of the event"
 		}
 		if c.Grain == model.StopGrain && t.history.Record(n).Stop {
 			return cmp.Or(broke, "the controller paused here")
@@ -71,7 +71,7 @@ func (t *timeline) arrive() {
 	if t.goTo(model.Now, ""); t.past == nil {
 		t.say(model.Info, "this is the present")
 	} else {
-		t.say(model.Info, "this is the end; [ and the shifted keys go back")
+		t.say(model.Info, "end of the replay; [ goes back")
 	}
 }
 

@@ -160,7 +160,7 @@ func TestHowLongAFollowerNeeds(t *testing.T) {
 		want   string
 	}{
 		"measured":                    {func(c *cluster) { c.ask(3).Logs["t"][0].Growth = 30 }, "400 B of 1.0 kB copied, 6 records behind, about 20 s left"},
-		"a leader that grows as fast": {func(c *cluster) { c.ask(3).Logs["t"][0].Growth, c.ask(1).Logs["t"][0].Growth = 30, 30 }, "not coming closer at the moment"},
+		"a leader that grows as fast": {func(c *cluster) { c.ask(3).Logs["t"][0].Growth, c.ask(1).Logs["t"][0].Growth = 30, 30 }, "not catching up at the moment"},
 		"throttled": {func(c *cluster) {
 			c.set("topics/t", "follower.replication.throttled.replicas", "*")
 			c.set("brokers/3", "follower.replication.throttled.rate", "10")

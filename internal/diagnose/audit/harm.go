@@ -97,7 +97,7 @@ func (h *harm) price(r *model.Remedy) {
 		say(model.HarmsWrites, "brokers refuse the controller for "+model.FirstOf(slices.Compact(list), maxNamed, ", ")+", which ZooKeeper then no longer shows")
 	}
 	if h.stranded != nil { // it had no leader before, so nothing gets worse
-		say(model.Harmless, "followers stay out of sync until you write a leader epoch above that of their logs into the state, and move the controller: "+model.FirstOf(h.stranded, maxNamed, ", "))
+		say(model.Harmless, "followers stay out of sync until you raise the state's leader epoch above that of their logs, and move the controller: "+model.FirstOf(h.stranded, maxNamed, ", "))
 	}
 	if h.refusing != nil {
 		say(model.HarmsWrites, "producers with acks=all are then refused: "+model.FirstOf(h.refusing, maxNamed, ", "))

@@ -39,11 +39,11 @@ func (a *Result) IfDown(broker int32) (*Outage, error) {
 	case rules.First(a.Findings, rules.KRaftController) != nil:
 		return nil, source.Unknown(errors.New("a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"))
 	case see.Err != "":
-		return nil, source.Unknown(fmt.Errorf("nobody can tell whether broker %d is up: %s", broker, see.Err))
+		return nil, source.Unknown(fmt.Errorf("it is not known whether broker %d is up: %s", broker, see.Err))
 	case !see.Exists && hosts == 0:
 		return nil, fmt.Errorf("there is no broker %d", broker)
 	case !see.Exists:
-		o.Safe, o.Reason = true, fmt.Sprintf("broker %d is down already", broker)
+		o.Safe, o.Reason = true, fmt.Sprintf("broker %d is already down", broker)
 		return o, nil
 	}
 	if o.Reason = a.nobodyActs(broker); o.Reason != "" {
@@ -128,7 +128,7 @@ func (a *Result) onlyCandidate(o *Outage) {
 func (a *Result) unseen(broker int32) error {
 	for _, f := range a.Findings {
 		if rules.KindOf(&f) == rules.BrokerZnodePersistent && *f.Broker != broker {
-			return fmt.Errorf("nobody can tell whether broker %d is up: its registration belongs to no session", *f.Broker)
+			return fmt.Errorf("it is not known whether broker %d is up: its registration belongs to no session", *f.Broker)
 		}
 	}
 	for _, t := range a.Cluster.ZnodeErrors() {
@@ -158,7 +158,7 @@ func (a *Result) nobodyActs(broker int32) string {
 	}
 	for _, f := range a.Findings {
 		if f.Is(rules.BrokerOutOfAction...) && *f.Broker != broker {
-			return "another broker is in trouble already: " + f.Text
+			return "another broker is already in trouble: " + f.Text
 		}
 	}
 	if f := rules.First(a.Findings, rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing); f != nil && (f.Broker == nil || *f.Broker != broker) {
@@ -168,7 +168,7 @@ func (a *Result) nobodyActs(broker int32) string {
 		return "it is the only broker that is up"
 	}
 	if f := rules.First(a.Findings, rules.HarmByNextController...); f != nil && a.Cluster.Controller().ID == broker {
-		return "another broker would become the controller, and that does harm: " + f.Text
+		return "another broker would become the controller, which would do harm: " + f.Text
 	}
 	return ""
 }

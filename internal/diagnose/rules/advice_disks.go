@@ -45,7 +45,7 @@ func (c *Checker) giveUpLogDir(id int32, last []model.TopicPartition) advice {
 	}
 	a := when("if its data is lost", then(first, try(fmt.Sprintf("remove the directory from log.dirs of broker %d and restart it", id))))
 	a.Steps, a.Harm, a.Price = nil, model.LosesRecords, fmt.Sprintf("records that only broker %d had are lost", id)
-	a.Caveat = fmt.Sprintf("keep to this order: restarted first, broker %d leads %s with an empty log, and ALL records are lost", id, names)
+	a.Caveat = fmt.Sprintf("keep this order: if restarted first, broker %d leads %s with an empty log, and ALL records are lost", id, names)
 	return a
 }
 

@@ -60,7 +60,7 @@ func (c *Checker) leftoverMark(name string, found []model.Cause) []model.Cause {
 	if slices.ContainsFunc(found, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
 		return nil
 	}
-	x := model.Cause{What: string(reason), Subject: "the controller does not try again, though the reason is gone", Holds: true, Resumes: tryAgain(c.hosts(name)),
+	x := model.Cause{What: string(reason), Subject: "the controller does not retry, although the cause is gone", Holds: true, Resumes: tryAgain(c.hosts(name)),
 		Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion: %s", name, reason)}}
 	if reason == "" {
 		x.What = TopicMarkedIneligible
@@ -128,7 +128,7 @@ func (c *Checker) silence(ch *model.Channel) model.Cause {
 	id := ch.Broker
 	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(c.memory.Now)/1000), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), c.brokerEvidence(id)},
-		Resumes: []advice{try(fmt.Sprintf("restart broker %d, if it does not answer soon; the controller repeats the request until then", id))}}
+		Resumes: []advice{try(fmt.Sprintf("restart broker %d if it does not answer soon; the controller repeats the request until then", id))}}
 }
 
 func unanswered(ch *model.Channel) model.Evidence {

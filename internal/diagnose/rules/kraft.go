@@ -18,7 +18,7 @@ func (c *Checker) dualWrite() bool {
 }
 
 func seeMigration() []advice {
-	a := try("see how far the migration is, and whether you can go back")
+	a := try("see how far the migration is, and whether you can roll it back")
 	a.Command = "kstate migrate status"
 	return []advice{a}
 }

@@ -283,7 +283,7 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 		x.Evidence = append(x.Evidence, c.offlineReplicas(tp, p.Leadership.ISR)...)
 		x.BlockedBy, x.Resumes = c.mustStart(tp, c.returning(p))
 	case state.LiveIsrNotAssigned:
-		x.Subject = "the brokers that are in sync have no replica of it by the assignment"
+		x.Subject = "its ISR lists only brokers that are not in its assignment"
 		x.Evidence = append(x.Evidence, c.assignmentEvidence(tp, p))
 		x.BlockedBy, x.Resumes = c.mustStart(tp, c.returning(p))
 		x.Resumes = append(x.Resumes, advise("reassign the partition to one of the brokers that are in sync")...)

@@ -156,7 +156,7 @@ func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *mod
 		} else if other, ok := c.copies(r.Broker, l.Leader); ok {
 			x.Subject = fmt.Sprintf("it does not copy from its leader, although broker %d copies %s from the same leader", r.Broker, other)
 			x.Evidence = append(x.Evidence, c.stateEvidence(other))
-			x.Resumes = append(x.Resumes, try(fmt.Sprintf("restart broker %d, if that takes more than a minute: it probably gave up copying this partition after an error (see its server.log)", r.Broker)))
+			x.Resumes = append(x.Resumes, try(fmt.Sprintf("restart broker %d if this takes more than a minute: it probably gave up copying this partition after an error (see its server.log)", r.Broker)))
 		}
 	}
 	e.Causes = append(e.Causes, x)

@@ -25,7 +25,7 @@ var contactRules = []Rule{
 			if b.Contact != state.Silent {
 				return
 			}
-			f := r.add(ofListener(id, b), "broker %d accepts connections, but answers nothing", id)
+			f := r.add(ofListener(id, b), "broker %d accepts connections, but does not answer", id)
 			effects := "; it leads " + model.Plural(r.view.Leads(id), "partition")
 			if r.status().ID == id {
 				effects += ", and it is the controller, so no leader or ISR can change"
@@ -48,7 +48,7 @@ var contactRules = []Rule{
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning,
-		Means: "asked: no connection can be made to the address that a registered broker advertises. That is the way from kstate; others may have another",
+		Means: "asked: no connection can be made to the address that a registered broker advertises. This is seen from kstate's machine; others may reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			if b.Contact == state.Unreachable && r.answers().Reached() {
 				detailed(r.add(ofListener(id, b), "broker %d can't be reached at %s", id, b.Address), ", which it advertises for listener %s: %s", b.Listener, b.Err)
@@ -57,7 +57,7 @@ var contactRules = []Rule{
 		Root: kindAndBrokerAsRoot,
 		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
-			x.Resumes = advise(fmt.Sprintf("if broker %d is running, correct %s in its advertised.listeners, or open the way to that address", id, b.Listener),
+			x.Resumes = advise(fmt.Sprintf("if broker %d is running, correct %s in its advertised.listeners, or open the network path to that address", id, b.Listener),
 				"if it has just died, wait until its ZooKeeper session ends; the controller then elects other leaders")
 		}),
 	},

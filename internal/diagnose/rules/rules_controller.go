@@ -68,7 +68,7 @@ var controllerRules = []Rule{
 		Means: "`/controller` belongs to nobody and never expires, so no broker can become the controller",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerZnodePersistent {
-				r.add(ofZnode(model.ControllerPath), "there is no controller, and an old /controller keeps every broker from becoming it")
+				r.add(ofZnode(model.ControllerPath), "there is no controller, and an old /controller prevents the election of a new one")
 			}
 		},
 		Since: sinceItsZnode, Explain: removeControllerZnode,
@@ -85,10 +85,10 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerNotAnswering, Severity: model.SeverityError, Needs: AnyCluster,
-		Means: "on a live cluster: one controller after the other is elected, and none stays. The screen also sees a controller that does not react",
+		Means: "on a live cluster: one controller after another is elected, and none lasts. The screen also sees a controller that does not react",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerNotAnswering {
-				r.add(model.Finding{}, "no controller stays: one broker after the other is elected, and resigns")
+				r.add(model.Finding{}, "no controller lasts: one broker after another is elected and resigns")
 			}
 		},
 		Frame: func(r *finder, f *model.Frame) {
@@ -96,7 +96,7 @@ var controllerRules = []Rule{
 				r.add(model.Finding{}, "%s", f.Alert)
 			}
 		},
-		Advice: "look into controller.log of the broker that was last elected",
+		Advice: "check controller.log on the broker that was elected last",
 	},
 	{
 		Kind: ControllerNotDraining, Severity: model.SeverityError, Needs: AnyCluster,
@@ -179,7 +179,7 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerCannotStart, Severity: model.SeverityError, ByPath: true,
-		Means: "no controller could take over this cluster, because of that znode. This was tried on a copy",
+		Means: "no controller could take over this cluster, because of that znode. This was tested on a copy",
 		Many:  "znodes keep every broker from becoming the controller",
 		Cluster: func(r *finder) {
 			for _, blocker := range r.facts.StartupBlockers {

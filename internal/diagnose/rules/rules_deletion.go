@@ -21,7 +21,7 @@ const (
 var deletionRules = []Rule{
 	{
 		Kind: DeletionBlocked, Severity: model.SeverityWarning,
-		Means: "a topic is to be deleted, and something prevents that", Many: "deletions are blocked",
+		Means: "a topic is to be deleted, and something blocks it", Many: "deletions are blocked",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			switch f := (model.Finding{Topic: name, Waits: r.waits(blockers)}); {
 			case len(blockers) == 0:
@@ -68,7 +68,7 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind: DeletionDisabled, Severity: model.SeverityWarning,
-		Means: "a topic is to be deleted, but `delete.topic.enable` is false: it will be kept", Many: "topics will be kept, although they are to be deleted: deletion is switched off",
+		Means: "a topic is to be deleted, but `delete.topic.enable` is false: it will be kept", Many: "topics will be kept, although they are to be deleted: deletion is disabled",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			if len(blockers) > 0 && blockers[0].Kind == state.DisabledDeletion {
 				r.add(model.Finding{Topic: name}, "the request to delete %s will be dropped: %s is false", name, blockers[0])

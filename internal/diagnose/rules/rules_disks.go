@@ -69,7 +69,7 @@ var diskRules = []Rule{
 		}),
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, c.largestTopics(*f.Broker, f.Dir))}
-			x.Resumes = advise("enlarge the disk, lower the retention of these topics, or move partitions away. A directory that runs full fails, and its replicas go offline")
+			x.Resumes = advise("enlarge the disk, lower the retention of these topics, or move partitions away. A directory that fills up fails, and its replicas go offline")
 		},
 	},
 	{

@@ -33,7 +33,7 @@ type internalTopic struct {
 var internalTopics = map[string]internalTopic{
 	model.GroupMetadataTopic: {
 		client: "consumer group", factor: config.OffsetsFactor,
-		stalled: "stand still, whatever topic they read",
+		stalled: "stall, whatever topic they read",
 		deleted: "every consumer group loses its committed offsets",
 		damaged: "consumer groups lose committed offsets",
 	},
@@ -62,21 +62,21 @@ var internalRules = []Rule{
 			if !model.IsInternalTopic(name) || !r.deleteEnabled() {
 				return
 			}
-			f := detailed(r.add(model.Finding{Topic: name}, "%s is marked for deletion", name), ": if that goes on, %s", IfDeleted(name))
+			f := detailed(r.add(model.Finding{Topic: name}, "%s is marked for deletion", name), ": if it is deleted, %s", IfDeleted(name))
 			if len(blockers) > 0 && blockers[0].Kind == state.DownBroker {
 				f.Because = because(blockers[0].Broker)
 			}
 		}),
 		Since: sinceRequested,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Subject, x.Holds = "it is one of Kafka's own topics: if its deletion goes on, "+IfDeleted(f.Topic), true
+			x.Subject, x.Holds = "it is one of Kafka's own topics: if it is deleted, "+IfDeleted(f.Topic), true
 			x.Evidence, x.Resumes = []model.Evidence{c.markerEvidence(f.Topic)}, []advice{c.cancelDeletion(f.Topic)}
 		},
 		Remedies: []Proposer{cancelDeletions, startBrokers}, Goal: deletionSettled,
 	},
 	{
 		Kind: CoordinatorUnavailable, Severity: model.SeverityError, Needs: CurrentStates,
-		Means: "partitions of `__consumer_offsets` or `__transaction_state` are offline or refuse writes, so the consumer groups or transactions that belong to them stand still",
+		Means: "partitions of `__consumer_offsets` or `__transaction_state` are offline or refuse writes, so the consumer groups or transactions that belong to them stall",
 		Topic: func(r *finder, t *model.Topic) {
 			list := r.withoutCoordinator(t.Name)
 			if list == nil {

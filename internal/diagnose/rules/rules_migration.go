@@ -45,14 +45,14 @@ var migrationRules = []Rule{
 	},
 	{
 		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: AnyCluster,
-		Means: "after the way back from a migration, the controller can't change some partitions (KAFKA-20488; a warning before that)",
+		Means: "after rolling back a migration, the controller can't change some partitions (KAFKA-20488; a warning before that)",
 		Cluster: func(r *finder) {
 			switch f := ofZnode(model.MigrationPath); {
 			case r.znodes == nil || !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes):
 			case r.dualWrite():
-				r.add(f, "if you take the migration back by deleting znodes, the controller can't change some partitions (KAFKA-20488)").Severity = model.SeverityWarning
+				r.add(f, "if you roll the migration back by deleting znodes, the controller can't change some partitions (KAFKA-20488)").Severity = model.SeverityWarning
 			case !r.view.KRaft: // else the migration may be finalized, and then it does not matter
-				r.add(f, "the controller can't change some partitions since a migration was taken back (KAFKA-20488)")
+				r.add(f, "the controller can't change some partitions since a migration was rolled back (KAFKA-20488)")
 			}
 		},
 		Advice: "let kstate migrate back raise the controller's epoch",
@@ -117,7 +117,7 @@ func (c *Checker) migrationState() (text string, todo []advice) {
 	case c.leftBehind():
 		return "/migration exists, although no KRaft controller owns the cluster", seeMigration()
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
-		return "/migration exists, but has only -1: KRaft controllers are there, and none has taken over. They wait until every broker has registered with them",
+		return "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them",
 			advise("restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
 	}
 	return "/migration exists: a migration to KRaft has begun", seeMigration()

@@ -25,10 +25,10 @@ const (
 var requestRules = []Rule{
 	{
 		Kind: ElectionPending, Severity: model.SeverityWarning, Needs: AnyCluster,
-		Means: "a preferred election was requested and not done yet. No other is possible meanwhile",
+		Means: "a preferred election is pending, and blocks any other",
 		Cluster: func(r *finder) {
 			if list, there, err := r.requestedElection(); there && err == nil {
-				r.add(ofZnode(model.PreferredReplicaElectionPath), "a preferred election of %s has not been done yet, and no other is possible before that", model.Plural(len(list), "partition"))
+				r.add(ofZnode(model.PreferredReplicaElectionPath), "a preferred election of %s is pending, and blocks any other", model.Plural(len(list), "partition"))
 			}
 		},
 		Since: sinceItsZnode, Advice: "wait until the controller has done it and deleted the znode", Explain: (*Checker).explainPendingElection,
@@ -39,7 +39,7 @@ var requestRules = []Rule{
 		Means: "a request for a preferred election can't be read",
 		Cluster: func(r *finder) {
 			if _, _, err := r.requestedElection(); err != nil {
-				r.add(ofZnode(model.PreferredReplicaElectionPath), "the request for a preferred election cannot be read, and no other is possible while it is there")
+				r.add(ofZnode(model.PreferredReplicaElectionPath), "the request for a preferred election cannot be read, and blocks any other")
 			}
 		},
 		Since: sinceItsZnode, Explain: adviseRemoval,
@@ -64,9 +64,9 @@ var requestRules = []Rule{
 			case m.stage == toNobody:
 				r.add(ofPartition(tp), "%s is being removed from all its brokers", tp)
 			case m.stage == withoutLeader:
-				r.add(ofPartition(tp), "%s is being moved to %s, and that waits until it has a leader", tp, to)
+				r.add(ofPartition(tp), "%s is being moved to %s, but needs a leader first", tp, to)
 			case m.stage == targetsOffline:
-				r.add(ofPartition(tp), "%s is being moved to %s, and that waits for %s, which %s down", tp, to, brokers(m.offline), is(len(m.offline))).Because = r.firstOffline(tp, m.offline)
+				r.add(ofPartition(tp), "%s is being moved to %s, and waits for %s, which %s down", tp, to, brokers(m.offline), is(len(m.offline))).Because = r.firstOffline(tp, m.offline)
 			case m.stage == copying:
 				r.addProgress(r.add(ofPartition(tp), "%s is being moved to %s", tp, to), tp, m.lagging)
 			}
@@ -97,7 +97,7 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentZnodePresent, Severity: model.SeverityInfo, Needs: AnyCluster,
-		Means: "a reassignment was requested and not done yet",
+		Means: "a requested reassignment is not done yet",
 		Cluster: func(r *finder) {
 			list, there, err := r.requestedMoves()
 			waiting := slices.DeleteFunc(slices.Clone(list), func(e model.PartitionReassignment) bool {
@@ -106,7 +106,7 @@ var requestRules = []Rule{
 			switch f := ofZnode(model.ReassignPartitionsPath); {
 			case !there || err != nil:
 			case len(waiting) > 0 || len(list) == 0:
-				r.add(f, "a reassignment of %s has been requested and not begun", model.Plural(len(waiting), "partition"))
+				r.add(f, "a reassignment of %s was requested, but has not started", model.Plural(len(waiting), "partition"))
 			default:
 				r.add(f, "the request to move %s stays in ZooKeeper until that is done", model.Plural(len(list), "partition"))
 			}
@@ -119,7 +119,7 @@ var requestRules = []Rule{
 		Means: "a request for a reassignment can't be read",
 		Cluster: func(r *finder) {
 			if _, _, err := r.requestedMoves(); err != nil {
-				r.add(ofZnode(model.ReassignPartitionsPath), "the request for a reassignment cannot be read, and no other is possible while it is there")
+				r.add(ofZnode(model.ReassignPartitionsPath), "the request for a reassignment cannot be read, and blocks any other")
 			}
 		},
 		Since: sinceItsZnode,

@@ -35,7 +35,7 @@ var servingRules = []Rule{
 	},
 	{
 		Kind: StateDiffers, Severity: model.SeverityWarning,
-		Means: "asked: the znodes of a partition say something else than all brokers, the controller among them. Mostly somebody has edited them",
+		Means: "asked: the znodes of a partition disagree with all brokers, the controller among them. Usually somebody has edited them",
 		Many:  "partitions are not served as their znodes say",
 		Cluster: func(r *finder) {
 			if r.znodes == nil {
@@ -89,7 +89,7 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) model.Cause {
 		x.Subject = "it is at a higher leader epoch than the state znode, and ignores the controller"
 		x.Resumes = advise("restart the brokers of the partition, one after the other: " + model.JoinIDs(c.view.Assignment(tp).Replicas))
 	default:
-		x.Subject = "it has not carried out the controller's request"
+		x.Subject = "it has not applied the controller's request"
 		x.Resumes = advise(fmt.Sprintf("look for %s in the state-change.log of broker %d, then restart the broker", tp, id))
 	}
 	return x

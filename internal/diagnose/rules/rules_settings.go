@@ -43,7 +43,7 @@ var settingRules = []Rule{
 	},
 	{
 		Kind: SettingStopsBrokers, Severity: model.SeverityError,
-		Means: "no broker can start while a topic has this setting, not even one without a replica of it. Brokers that run go on",
+		Means: "no broker can start while a topic has this setting, not even one without a replica of it. Running brokers are not affected",
 		Many:  "topics have a setting with which no broker starts",
 		Topic: func(r *finder, t *model.Topic) {
 			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Certainly {
@@ -69,7 +69,7 @@ var settingRules = []Rule{
 			}
 			do := fatal.removal(f.Path)
 			if slices.ContainsFunc(fatal.problems, func(p engine.TopicConfigProblem) bool { return p.Setting == "remote.storage.enable" }) { // records in the remote tier would be out of reach
-				do = "switch tiered storage on again or, if the topic has never used it, " + do
+				do = "enable tiered storage again or, if the topic has never used it, " + do
 			}
 			x.Resumes = []advice{c.write(do, f.Path, model.EncodeConfig(rest))}
 		},
@@ -105,7 +105,7 @@ var settingRules = []Rule{
 	},
 	{
 		Kind: OrphanTopicConfig, Severity: model.SeverityWarning,
-		Means: "there are settings for a topic that does not exist; the next topic of that name gets them", Many: "settings are left of topics that do not exist",
+		Means: "there are settings for a topic that does not exist; the next topic of that name gets them", Many: "settings belong to topics that do not exist",
 		Cluster: func(r *finder) {
 			for _, topic := range r.orphanedSettings() {
 				r.add(ofZnode(model.TopicConfigPath(topic)), "there are settings for %s, but no such topic", topic)

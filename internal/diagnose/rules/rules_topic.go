@@ -48,7 +48,7 @@ var topicRules = []Rule{
 				}
 			}
 		},
-		Since: sinceItsZnode, Advice: "keep the present controller until you have written the znode again",
+		Since: sinceItsZnode, Advice: "keep the current controller until you have written the znode again",
 	},
 	{
 		Kind: TopicWithoutPartitions, Severity: model.SeverityWarning,
@@ -66,8 +66,8 @@ var topicRules = []Rule{
 	},
 	{
 		Kind: PartitionNumberMissing, Severity: model.SeverityWarning,
-		Means: "a topic's partitions are not numbered from 0 without a gap. Kafka then adds no partitions, or writes over existing ones",
-		Many:  "topics lack a partition between others",
+		Means: "a topic's partitions are not numbered from 0 without a gap. Kafka then adds no partitions, or overwrites existing ones",
+		Many:  "topics have a gap in their partition numbers",
 		Topic: func(r *finder, t *model.Topic) {
 			var gaps []int32
 			next := int32(0)
@@ -78,7 +78,7 @@ var topicRules = []Rule{
 				next = n + 1
 			}
 			if len(gaps) > 0 {
-				r.add(model.Finding{Topic: t.Name}, "%s has no %s %s, although it has later ones: Kafka adds no partitions, or writes over existing ones", t.Name, partitionsWord(gaps), model.JoinIDs(gaps))
+				r.add(model.Finding{Topic: t.Name}, "%s has no %s %s, although it has later ones: Kafka adds no partitions, or overwrites existing ones", t.Name, partitionsWord(gaps), model.JoinIDs(gaps))
 			}
 		},
 		Advice: "do not add partitions to it",
@@ -146,7 +146,7 @@ var topicRules = []Rule{
 	},
 	{
 		Kind: OrphanPartitionZnode, Severity: model.SeverityWarning,
-		Means: "there is a znode for a partition that its topic does not have", Many: "znodes are left of partitions that do not exist",
+		Means: "there is a znode for a partition that its topic does not have", Many: "znodes belong to partitions that do not exist",
 		Topic: func(r *finder, t *model.Topic) {
 			for _, n := range r.znodes.Orphans(t.Name) {
 				tp := model.TP(t.Name, n)

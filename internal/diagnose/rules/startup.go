@@ -13,7 +13,7 @@ func (c *Checker) blockerText(t *state.ZnodeError) string {
 	if c.status().Status != model.ControllerActive {
 		return "no " + at
 	}
-	return "no other " + at + ". If the present controller works, don't restart it before you have corrected that"
+	return "no other " + at + ". If the current controller works, don't restart it until you have fixed that"
 }
 
 // blockersIn has a cause for each znode of a topic that would keep every controller from starting.
@@ -59,7 +59,7 @@ func (c *Checker) unblock(path string, ref model.ZnodeRef) []advice {
 		rest := slices.DeleteFunc([]string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)},
 			func(path string) bool { return !c.lookup(path).Exists })
 		out = append(out, remove(rest...))
-		out = append(out, advise("let kstate be the controller, which can pass over it: kstate control --fix half-deleted-topics")...)
+		out = append(out, advise("let kstate be the controller, which can skip it: kstate control --fix half-deleted-topics")...)
 	}
 	if out == nil {
 		out = advise("correct " + path)

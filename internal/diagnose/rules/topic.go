@@ -271,7 +271,7 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 			if what == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
 				x.Resumes = append(x.Resumes, c.startEmpty(id), then(c.rewrite(fmt.Sprintf("remove broker %d from %s", id, model.TopicPath(name)), name,
 					func(_ int32, a *model.ReplicaAssignment) { a.Replicas = model.Without(a.Replicas, []int32{id}) }), moveController()))
-				x.Resumes = append(x.Resumes, advice{Remedy: model.Remedy{Do: "keep the topic, as far as it is still there", Command: "kstate topics delete --cancel --topic " + model.QuoteTopic(name)}})
+				x.Resumes = append(x.Resumes, advice{Remedy: model.Remedy{Do: "keep what is left of the topic", Command: "kstate topics delete --cancel --topic " + model.QuoteTopic(name)}})
 			}
 			out = append(out, x)
 		}

@@ -144,7 +144,7 @@ func (c *Copy) refuse(call *model.Call) *model.Result {
 // stepLimit is far more than any event on a tree needs.
 const stepLimit = 1_000_000_000
 
-var errRestless = errors.New("the controller does not come to rest on this tree")
+var errRestless = errors.New("the controller never becomes idle on this cluster")
 
 // run continues until there are no steps and no inputs. It also stops when a controller
 // could not take over and has resigned. Otherwise the next broker would fail in the same

@@ -70,7 +70,7 @@ func (b *Broker) Start(ctx context.Context) error {
 		case b.c.closed:
 			err = errors.New("cluster is closed")
 		case b.run != nil:
-			err = errors.New("it is up already")
+			err = errors.New("it is already up")
 		default:
 			b.run = r
 			b.disk.Mount(b.c.clock.Now())
@@ -313,7 +313,7 @@ func (b *Broker) FailLogDir(path string) error {
 		}
 		failed, fatal := r.replicas.FailDir(path)
 		if !failed {
-			err = fmt.Errorf("broker %d has no good log directory %s; there are %v", b.id, path, b.disk.paths())
+			err = fmt.Errorf("broker %d has no working log directory %s; there are %v", b.id, path, b.disk.paths())
 			return
 		}
 		b.note(Event{Kind: DirFailed, Dir: path})

@@ -92,7 +92,7 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 		case c.closed:
 			err = errors.New("cluster is closed")
 		case c.brokers[id] != nil:
-			err = fmt.Errorf("broker %d exists already", id)
+			err = fmt.Errorf("broker %d already exists", id)
 		default:
 			c.brokers[id] = b
 			c.order = append(c.order, id)

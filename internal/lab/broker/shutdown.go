@@ -37,7 +37,7 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 		return out, fmt.Errorf("broker %d does not stop: it is not up", b.id)
 	}
 	if b.set.NoControlledShutdown {
-		out.Err = errors.New("controlled shutdown is switched off")
+		out.Err = errors.New("controlled shutdown is disabled")
 	} else {
 		out = r.controlledShutdown(ctx)
 	}

@@ -126,7 +126,7 @@ func (p *parser) prose(t *tokens, word, text string) *ParseError {
 		t.list = t.list[:1]
 		t.fail(1, "a text")
 	case word == "say" && p.section == nil, word != "say" && p.section != nil:
-		t.fail(0, map[bool]string{true: "what stands at the head: brokers, topic, ...; say comes behind start: or solution:", false: "an action, fault, stop or expectation; " + word + " stands before start:"}[word == "say"])
+		t.fail(0, map[bool]string{true: "a header line (brokers, topic, ...); say belongs after start: or solution:", false: "an action, fault, stop or expectation; " + word + " belongs before start:"}[word == "say"])
 	case word == "say":
 		if p.section == &p.s.Reached {
 			t.fail(0, "expect: the goal is made of expectations")

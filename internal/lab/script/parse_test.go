@@ -66,8 +66,8 @@ func TestParseErrors(t *testing.T) {
 		"start:\nkill broker one":   `"one" is not understood: expected a broker id`,
 		"start:\nkill broker 1 now": `x:2:15: "now" is not understood: expected the end of the line`,
 		"start:\nkil broker 1":      `expected cancel, clear, continue, create`,
-		"start:\ntitle x":           `stands before start:`,
-		"say x":                     `say comes behind start: or solution:`,
+		"start:\ntitle x":           `belongs before start:`,
+		"say x":                     `say belongs after start: or solution:`,
 		"title":                     `x:1:6: the line ends here: expected a text`,
 		"start:\nexpect partition orders 0 Online":                  `expected a partition (`,
 		"start:\nexpect partition orders-0 Onlin":                   `"Onlin" is not understood: expected New, Online, Offline or NonExistent`,
@@ -103,7 +103,7 @@ func TestParseErrors(t *testing.T) {
 
 func TestCommentsAndSpaceMeanNothing(t *testing.T) {
 	if _, err := Parse("", "start:\n   kill broker 1#\n"); err == nil {
-		t.Fatal("1# is no broker id")
+		t.Fatal("1# is not a broker id")
 	}
 	a, err := Parse("", "# a\n\n  title  One   two # three\r\nbrokers\t2 # of them\nstart:\n   kill broker 1 # now\n")
 	if err != nil {

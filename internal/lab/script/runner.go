@@ -133,7 +133,7 @@ func (r *Runner) await(ctx context.Context, holds func(*model.Frame) bool) error
 			return nil
 		}
 		if time.Now().After(limit) {
-			return fmt.Errorf("not within %s", r.Patience)
+			return fmt.Errorf("timed out after %s", r.Patience)
 		}
 		pause.Reset(lookPeriod)
 		select {

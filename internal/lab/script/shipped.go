@@ -58,7 +58,7 @@ func Text(name string) (string, bool) {
 func Shipped(name string) (*Scenario, error) {
 	text, ok := Text(name)
 	if !ok {
-		return nil, fmt.Errorf("no scenario is called %s: kstate lab --list names them", name)
+		return nil, fmt.Errorf("there is no scenario %s; kstate lab --list shows them all", name)
 	}
 	return Parse(name, text)
 }

@@ -168,7 +168,7 @@ func grow(t *tokens) model.Command {
 	t.must("topic")
 	c := model.AddPartitions{Topic: t.topic()}
 	t.must("to")
-	c.Total = t.number("how many partitions in all", 1, 10000)
+	c.Total = t.number("the total number of partitions", 1, 10000)
 	return c
 }
 
