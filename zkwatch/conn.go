@@ -43,6 +43,7 @@ type State struct {
 	Timeout   time.Duration // as granted by the server
 	MultiRead bool          // the server has multiRead and addWatch (ZooKeeper 3.6)
 	Err       error         // why it is not connected, or why it last was not
+	Anonymous error         // why the connection is without the login of Options.SASL
 }
 
 // Conn is a connection to a ZooKeeper ensemble. It has one session at a time, and opens a
@@ -53,6 +54,7 @@ type Conn struct {
 	address   Address
 	route     route
 	abilities abilities
+	refusals  refusals
 	pace      pace
 	seq       atomic.Uint64 // counts the frames of all sessions, to tell what came first
 	heard     atomic.Int64  // when the last frame was read, ms since 1970
@@ -285,8 +287,16 @@ func (c *Conn) linkUp(s *session, l *link, first bool) {
 	id, granted := s.id, s.granted
 	s.mu.Unlock()
 	c.setState(func(st *State) {
-		*st = State{Phase: Connected, Since: st.Since, Server: l.server, SessionID: id, Timeout: granted, MultiRead: l.multiRead, Err: st.Err}
+		*st = State{Phase: Connected, Since: st.Since, Server: l.server, SessionID: id, Timeout: granted, MultiRead: l.multiRead, Err: st.Err, Anonymous: l.anonymous}
 	})
+	if l.anonymous == nil {
+		c.refusals.clear()
+	} else if c.opt.OnAnonymous != nil {
+		c.opt.OnAnonymous(l.anonymous)
+	}
+	if l.anonymous != nil && l.exchange == nil && c.refusals.recent() == nil { // another refusal would close the link
+		go l.logInLater()
+	}
 	c.mu.Lock()
 	renewed := first && c.renewed
 	c.mu.Unlock()

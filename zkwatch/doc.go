@@ -7,13 +7,13 @@
 // go-zookeeper as its client, and puts a wrapper (link) between that and the socket, which
 // sees every frame. The wrapper refuses writes that the gate doesn't allow, checks what the
 // server sends before go-zookeeper decodes it, and re-arms watches first thing after a
-// reconnect. It also adds two operations that go-zookeeper lacks: multiRead and addWatch.
+// reconnect. It also adds three operations that go-zookeeper lacks: multiRead, addWatch and SASL.
 //
 // It may import model, go-zookeeper/zk and the standard library.
 //
 // What the caller must do:
-//   - The callbacks OnInput, OnState, OnReadOnly, OnResend, OnProgress and Log run on goroutines
-//     of the connection, or on the caller's own. They must return at once, must not call the Conn,
+//   - The callbacks OnInput, OnState, OnReadOnly, OnAnonymous, OnResend, OnProgress and Log run on
+//     goroutines of the connection, or on the caller's own. They must return at once, must not call the Conn,
 //     and must not take a lock that is held during a call of the Conn.
 //   - If OnInput is set, call Proceed once the controller has handled the SessionExpired
 //     input. No new session is opened before that.

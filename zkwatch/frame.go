@@ -27,6 +27,7 @@ const (
 	opMultiRead    int32 = 22
 	opAuth         int32 = 100
 	opSetWatches   int32 = 101
+	opSASL         int32 = 102
 	opEphemerals   int32 = 103
 	opCountAll     int32 = 104
 	opSetWatches2  int32 = 105

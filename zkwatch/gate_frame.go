@@ -11,7 +11,7 @@ import (
 var harmless = map[int32]bool{
 	opExists: true, opGetData: true, opGetACL: true, opGetChildren: true, opSync: true, opPing: true, opGetChildren2: true,
 	opCheckWatches: true, opRemoveWatch: true, opMultiRead: true, opAuth: true, opSetWatches: true, opEphemerals: true,
-	opCountAll: true, opSetWatches2: true, opAddWatch: true, opWhoAmI: true, opClose: true,
+	opCountAll: true, opSetWatches2: true, opAddWatch: true, opWhoAmI: true, opSASL: true, opClose: true,
 }
 
 // admit decides on one outgoing frame. body is what follows the header, and its paths have

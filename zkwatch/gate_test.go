@@ -41,7 +41,7 @@ func frameBody(op int32, path string) []byte {
 // what keeps the session alive. No gate lets an unknown operation pass.
 func TestGateKnowsEveryOperation(t *testing.T) {
 	reads := map[int32]bool{3: true, 4: true, 6: true, 8: true, 9: true, 11: true, 12: true, 17: true, 18: true, 22: true,
-		100: true, 101: true, 103: true, 104: true, 105: true, 106: true, 107: true, -11: true}
+		100: true, 101: true, 102: true, 103: true, 104: true, 105: true, 106: true, 107: true, -11: true}
 	writes := map[int32]bool{1: true, 2: true, 5: true, 14: true}
 	ops := []int32{-11, -10, -1, -2, -100, 1000, 1 << 30, -1 << 31}
 	for op := int32(0); op <= 127; op++ {

@@ -142,7 +142,7 @@ func frameLength(head []byte, first bool) (int, error) {
 var opNames = map[int32]string{
 	opCreate: "create", opDelete: "delete", opExists: "exists", opGetData: "getData", opSetData: "setData", opGetACL: "getACL",
 	opGetChildren: "getChildren", opSync: "sync", opPing: "ping", opGetChildren2: "getChildren2", opCheck: "check",
-	opMulti: "multi", opMultiRead: "multiRead", opAuth: "auth", opSetWatches: "setWatches", opAddWatch: "addWatch", opClose: "closeSession",
+	opMulti: "multi", opMultiRead: "multiRead", opAuth: "auth", opSASL: "sasl", opSetWatches: "setWatches", opAddWatch: "addWatch", opClose: "closeSession",
 }
 
 func opName(op int32) string {

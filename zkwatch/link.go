@@ -19,9 +19,9 @@ import (
 // ones are checked. The link also sends requests of its own, with xids from -1000 down, and
 // keeps their answers from go-zookeeper.
 //
-// A link begins with the handshake. Then comes the preamble: credentials, watches, and a
-// test for multiRead. It goes out before any other request. When it is answered, the link
-// is ready.
+// A link begins with the handshake. Then come the SASL login and the preamble: credentials,
+// watches, and a test for multiRead. They go out before any other request. When they are
+// answered, the link is ready.
 type link struct {
 	net.Conn
 	attempt
@@ -348,6 +348,10 @@ func (l *link) cut(err error) error {
 	if dead {
 		return errors.Join(first, net.ErrClosed)
 	}
+	if refused := l.s.certificateRefused(l.server, err); refused != nil { // with TLS 1.3 it comes after the handshake
+		l.close(refused)
+		return refused
+	}
 	var slow net.Error
 	late := errors.As(err, &slow) && slow.Timeout()
 	if !l.shook && late {
@@ -404,6 +408,9 @@ func (l *link) shake(body []byte) error {
 	l.wmu.Lock()
 	go func() {
 		defer l.wmu.Unlock()
+		if !l.logIn() {
+			return
+		}
 		for _, step := range steps {
 			done := step.done
 			ok := l.sendLocked(step.op, step.body, func(a answer) {
@@ -456,6 +463,9 @@ func (l *link) take(body []byte) (mine bool, err error) {
 	d := decoder{b: body}
 	h := d.header()
 	seq := l.s.frameCame(h)
+	if h.code == codeSASLRequired && !l.awaitsLogin(h.xid) {
+		return false, l.loginRequired()
+	}
 	switch h.xid {
 	case xidPing:
 		return false, l.checkOverdue()

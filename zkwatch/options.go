@@ -38,6 +38,12 @@ type Options struct {
 	// TLS encrypts the connection if set. It may contain a client certificate. If
 	// ServerName is empty, the host name of the server is used.
 	TLS *tls.Config
+	// TLSIdentity says whose the client certificate is, and from which file, for messages.
+	TLSIdentity string
+	// SASL, if set, logs each connection in. A server without SASL is used without the login.
+	SASL SASL
+	// SASLOptional goes on without the login if it fails, unless the server requires one.
+	SASLOptional bool
 	// Digest is user:password for ZooKeeper's digest scheme, or empty.
 	Digest string
 	// SetACL protects new znodes, like Kafka's zookeeper.set.acl: only the creator may
@@ -71,6 +77,8 @@ type Options struct {
 	// readonlymode.enabled and localSessionsEnabled. Its data may be stale, and the Conn does not
 	// look for a better server. OnReadOnly is called before anything is read from such a server.
 	OnReadOnly func(server string)
+	// OnAnonymous is called with the reason before a connection is used without its SASL login.
+	OnAnonymous func(error)
 	// OnResend is called for each request that is sent again because the connection broke
 	// before the answer came.
 	OnResend func(Resend)
@@ -105,7 +113,7 @@ func (a Address) String() string { return strings.Join(a.Servers, ",") + a.Chroo
 func ParseServers(s string) (Address, error) {
 	fail := func(format string, args ...any) (Address, error) {
 		if at := strings.LastIndex(s, "@"); at >= 0 { // what is before it may be a password
-			return Address{}, fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. Write HOST:PORT[,HOST:PORT...][/CHROOT], and give a login with --zookeeper-digest", model.Printable(s[at:]))
+			return Address{}, fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. Write HOST:PORT[,HOST:PORT...][/CHROOT], and give a login with --jaas or --zookeeper-digest", model.Printable(s[at:]))
 		}
 		if before, _, found := strings.Cut(s, "="); found { // zookeeper.connect may have swallowed the next setting
 			return Address{}, fmt.Errorf("ZooKeeper address %q is not valid. Write HOST:PORT[,HOST:PORT...][/CHROOT]", before+"=...")

@@ -34,6 +34,9 @@ type attempt struct {
 	server   string
 	deadline time.Time // for the socket, TLS and the handshake together
 	readOnly bool      // a read-only session would do
+
+	exchange  SASLExchange // nil if there is no login
+	anonymous error        // why the link goes without its login
 }
 
 // servers counts the members of the ensemble, as far as they are known. The lock is held.

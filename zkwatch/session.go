@@ -83,8 +83,15 @@ func (s *session) dial(network, address string, _ time.Duration) (net.Conn, erro
 	}
 	try := s.c.nextAttempt(address)
 	s.c.noteServer(try.server)
+	if try.exchange, try.anonymous = s.c.beginLogin(s.ctx, try.server); try.anonymous != nil && !s.c.opt.SASLOptional {
+		s.loginFailed(try.anonymous, false)
+		return nil, try.anonymous
+	}
 	conn, err := s.c.dialSocket(s.ctx, network, &try)
 	if err != nil {
+		if refused := s.certificateRefused(try.server, err); refused != nil {
+			return nil, refused
+		}
 		err = fmt.Errorf("cannot connect to ZooKeeper %s: %w", try.server, err)
 		s.c.noteError(err)
 		return nil, err
@@ -297,6 +304,9 @@ const watchChunk = 128 << 10
 // changed in the meantime, the server answers the watches with events.
 func (s *session) preamble(l *link) []step {
 	var steps []step
+	if s.c.opt.SASL != nil {
+		steps = append(steps, loginStep)
+	}
 	if digest := s.c.opt.Digest; digest != "" {
 		steps = append(steps, step{op: opAuth, body: func(e *encoder) {
 			e.int32(0)

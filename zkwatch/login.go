@@ -1,0 +1,299 @@
+package zkwatch
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"kstate/model"
+)
+
+// SASL is a login by SASL. A login belongs to the connection, not to the session, so each new
+// connection has its own.
+type SASL interface {
+	// Begin prepares the login to a host. It is called before connecting, so it may ask a KDC.
+	Begin(ctx context.Context, host string) (SASLExchange, error)
+	// String says who logs in, and where that is written, without any secret.
+	String() string
+}
+
+// SASLExchange is the client's side of one login.
+type SASLExchange interface {
+	// Next answers the server's last message, which is nil at first. With done, nothing is left to send.
+	Next(challenge []byte) (response []byte, done bool, err error)
+	// Refused says what it probably means if the server refuses the last response. ZooKeeper gives no reason.
+	Refused() string
+}
+
+const (
+	// codeSASLRequired is the answer to a client without a login, if the server has
+	// sessionRequireClientSASLAuth. ZooKeeper: SESSIONCLOSEDREQUIRESASLAUTH.
+	codeSASLRequired model.Code = -124
+	// minSilentRefusals is how often a server must close the connection during a login to count as
+	// refusing it. ZooKeeper 3.5 does only that, which looks like a network failure.
+	minSilentRefusals = 3
+	// anonymousPeriod is for how long connections leave out an optional login that was refused.
+	anonymousPeriod = time.Minute
+	// loginRetryPause is how often an anonymous connection looks whether its login can begin now.
+	loginRetryPause = 5 * time.Second
+)
+
+var (
+	errNoSASL        = errors.New("the server ignores the login: it has no SASL, or it lets clients in whose login has failed")
+	errSilentRefusal = errors.New("the server closed the connection")
+	errSlowLogin     = errors.New("it takes too long") // the next attempt may find the ticket there
+	errInterrupted   = errors.New("the connection broke")
+)
+
+// refusals remembers the logins that have failed since the last one that worked.
+type refusals struct {
+	mu    sync.Mutex
+	count int
+	final error // the last refusal of an optional login, once every server has had its turn
+	at    time.Time
+}
+
+// add counts a failure, and returns how many there have been.
+func (r *refusals) add() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.count++
+	return r.count
+}
+
+// giveUp leaves the login out for anonymousPeriod.
+func (r *refusals) giveUp(err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.final, r.at = err, time.Now()
+}
+
+func (r *refusals) clear() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.count, r.final = 0, nil
+}
+
+// recent is why the login is left out at present, or nil.
+func (r *refusals) recent() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Since(r.at) > anonymousPeriod {
+		return nil
+	}
+	return r.final
+}
+
+// Identity says as whom the connection has logged in. It is empty if it has not.
+func (c *Conn) Identity() string {
+	var all []string
+	if c.opt.SASL != nil && c.State().Anonymous == nil {
+		all = append(all, c.opt.SASL.String())
+	}
+	if user, _, ok := strings.Cut(c.opt.Digest, ":"); ok {
+		all = append(all, "digest:"+user)
+	}
+	if certificate := c.opt.certificate(); certificate != "" {
+		all = append(all, certificate)
+	}
+	return strings.Join(all, " and ")
+}
+
+func (o *Options) certificate() string {
+	if o.TLS == nil || len(o.TLS.Certificates) == 0 {
+		return ""
+	}
+	return cmp.Or(o.TLSIdentity, "a client certificate")
+}
+
+func (c *Conn) loginError(server string, why error) error {
+	return fmt.Errorf("cannot log in to ZooKeeper %s as %s: %w", server, c.opt.SASL, why)
+}
+
+// beginLogin returns neither an exchange nor an error if there is no SASL.
+func (c *Conn) beginLogin(ctx context.Context, server string) (SASLExchange, error) {
+	if c.opt.SASL == nil {
+		return nil, nil
+	}
+	if err := c.refusals.recent(); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, dialLimit(c.opt.SessionTimeout))
+	defer cancel()
+	host, _, _ := net.SplitHostPort(server) // ParseServers has checked it
+	x, err := c.opt.SASL.Begin(ctx, host)
+	if err != nil && ctx.Err() != nil {
+		err = fmt.Errorf("%w: %w", errSlowLogin, err)
+	}
+	if err != nil {
+		return nil, c.loginError(server, err)
+	}
+	return x, nil
+}
+
+// loginFailed counts a failure. One server with a wrong key must not keep kstate from the others.
+func (s *session) loginFailed(err error, optional bool) {
+	c := s.c
+	c.route.mu.Lock()
+	enough := c.route.servers(c.address)
+	c.route.mu.Unlock()
+	if errors.Is(err, errSilentRefusal) {
+		enough = max(enough, minSilentRefusals)
+	}
+	switch {
+	case errors.Is(err, errSlowLogin) || c.refusals.add() < enough:
+		c.noteError(err)
+	case optional:
+		c.refusals.giveUp(err)
+		c.noteError(err)
+	default:
+		c.authRefused(err)
+	}
+	// Each handshake keeps the session alive, and with it the znode of a controller that can't work.
+	s.mu.Lock()
+	stuck := s.firstLink && s.link == nil && time.Since(s.upAt) > s.granted
+	s.mu.Unlock()
+	if stuck {
+		s.end(err)
+	}
+}
+
+// logIn runs before the preamble, with wmu held: a server that requires SASL closes the connection
+// on any other request, even a ping. It returns false if the link is closed.
+func (l *link) logIn() bool {
+	if l.exchange == nil {
+		return true
+	}
+	err := l.converse(l.exchange, func(body func(*encoder), done func(answer)) {
+		if !l.sendLocked(opSASL, body, done) {
+			done(answer{lost: true})
+		}
+	})
+	switch c := l.s.c; {
+	case err == nil:
+	case errors.Is(err, errNoSASL):
+		l.anonymous = c.loginError(l.server, err)
+	case errors.Is(err, errInterrupted):
+		return false
+	default:
+		err = c.loginError(l.server, err)
+		l.s.loginFailed(err, c.opt.SASLOptional)
+		l.close(err)
+		return false
+	}
+	return true
+}
+
+// logInLater gives an anonymous link its identity as soon as the login can begin, as after a kinit.
+func (l *link) logInLater() {
+	c := l.s.c
+	for {
+		if sleep(l.s.ctx, cmp.Or(c.opt.maxRetryPause, loginRetryPause)); l.isDead() || l.s.isOver() {
+			return
+		}
+		x, err := c.beginLogin(l.s.ctx, l.server)
+		if err != nil {
+			continue
+		}
+		if l.converse(x, func(body func(*encoder), done func(answer)) { l.send(opSASL, body, done) }) == nil {
+			c.setState(func(st *State) {
+				if !l.isDead() {
+					st.Anonymous = nil
+				}
+			})
+		}
+		return
+	}
+}
+
+// converse carries out an exchange. ZooKeeper: ZooKeeperServer.processSasl.
+func (l *link) converse(x SASLExchange, send func(body func(*encoder), done func(answer))) error {
+	var challenge []byte
+	for round := 0; ; round++ {
+		response, done, err := x.Next(challenge)
+		if done || err != nil {
+			return err
+		}
+		answers := make(chan answer, 1)
+		send(func(e *encoder) { e.bytes(response) }, func(a answer) {
+			a.body = bytes.Clone(a.body)
+			answers <- a
+		})
+		a := <-answers
+		d := decoder{b: a.body}
+		switch challenge = d.buffer(); {
+		case a.lost && l.closedByServer():
+			return fmt.Errorf("%w: %s", errSilentRefusal, x.Refused())
+		case a.lost:
+			return errInterrupted
+		case a.code != model.CodeOK:
+			return errors.New("the server refuses it: " + x.Refused())
+		case d.err != nil:
+			return errAnswer(opSASL, d.err)
+		case challenge == nil && round == 0:
+			return errNoSASL
+		}
+	}
+}
+
+func (l *link) isDead() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.dead
+}
+
+// awaitsLogin tells whether an xid is that of a login's request.
+func (l *link) awaitsLogin(xid int32) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	r := l.pending[xid]
+	return r != nil && r.op == opSASL
+}
+
+func (l *link) closedByServer() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	_, reset := errors.AsType[*os.SyscallError](l.err)
+	return reset || errors.Is(l.err, io.EOF)
+}
+
+// loginStep is a request of the preamble that any server answers. With it, only the reading goroutine
+// makes a link ready, and a server that wants a login has said so by then.
+var loginStep = step{op: opExists, done: func(answer) {}, body: func(e *encoder) {
+	e.str("/")
+	e.bool(false)
+}}
+
+// loginRequired closes the link to a server that serves nobody without a login.
+func (l *link) loginRequired() error {
+	err := fmt.Errorf("ZooKeeper %s serves only clients that log in by SASL. Give the brokers' JAAS file, or another with a section Client, with --jaas", l.server)
+	if l.anonymous != nil {
+		err = fmt.Errorf("%w. The server serves nobody without a login", l.anonymous)
+	}
+	l.close(err)
+	l.s.loginFailed(err, false)
+	return err
+}
+
+// certificateRefused explains an alert of TLS, by which a server says that it does not accept the
+// client. It is nil for other errors.
+func (s *session) certificateRefused(server string, err error) error {
+	if e, ok := errors.AsType[*net.OpError](err); !ok || e.Op != "remote error" {
+		return nil
+	}
+	if own := s.c.opt.certificate(); own != "" {
+		err = fmt.Errorf("ZooKeeper %s refuses TLS with %s (%w). It wants a certificate from an issuer in its trust store", server, own, err)
+	} else {
+		err = fmt.Errorf("ZooKeeper %s refuses TLS without a client certificate (%w). Give the brokers' with --properties, or another with --zk-tls-config-file or --zookeeper-tls-cert", server, err)
+	}
+	s.loginFailed(err, false)
+	return err
+}
