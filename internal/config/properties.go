@@ -1,13 +1,13 @@
 package config
 
 import (
-	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
+	"kstate/internal/textfile"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
 )
@@ -15,23 +15,24 @@ import (
 // ReadProperties reads a properties file like Java: KEY=VALUE, KEY:VALUE or KEY VALUE.
 // Comments begin with # or !. A backslash at the end of a line continues it on the next,
 // and \t \n \r \f \uXXXX stand for characters. If a key occurs twice, the last value
-// counts. A line ends with LF, CR or CRLF. Java: java.util.Properties.load.
+// counts. Unlike Java, it reads the file in any encoding. Java: java.util.Properties.load.
 func ReadProperties(r io.Reader) (map[string]string, error) {
+	text, err := textfile.Read(r)
+	if err != nil {
+		return nil, err
+	}
 	out := map[string]string{}
-	in := bufio.NewScanner(r)
-	in.Buffer(nil, 16<<20)
-	in.Split(scanLines)
-	for n := 1; in.Scan(); n++ {
-		line := strings.TrimLeft(in.Text(), " \t\f")
+	lines := strings.Split(text, "\n")
+	for n := 0; n < len(lines); n++ {
+		line := strings.TrimLeftFunc(lines[n], unicode.IsSpace)
 		if line == "" || line[0] == '#' || line[0] == '!' {
 			continue
 		}
-		for continued(line) && in.Scan() {
-			n++
-			line = line[:len(line)-1] + strings.TrimLeft(in.Text(), " \t\f")
-		}
-		if continued(line) { // the file ends after a backslash
-			line = line[:len(line)-1]
+		for continued(line) {
+			if line = line[:len(line)-1]; n+1 < len(lines) {
+				n++
+				line += strings.TrimLeftFunc(lines[n], unicode.IsSpace)
+			}
 		}
 		key, value := splitProperty(line)
 		k, err := unescapeProperty(key)
@@ -39,20 +40,11 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 			value, err = unescapeProperty(value)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", n, err)
+			return nil, fmt.Errorf("line %d: %w", n+1, err)
 		}
-		out[k] = value
+		out[strings.TrimSpace(k)] = value // a paste may have a no-break space before the =
 	}
-	return out, in.Err()
-}
-
-// scanLines is bufio.ScanLines, but a CR alone also ends a line.
-func scanLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
-	i := bytes.IndexAny(data, "\r\n")
-	if i < 0 || data[i] == '\n' || i+1 == len(data) || data[i+1] == '\n' {
-		return bufio.ScanLines(data, atEOF) // after a CR at the end, it waits for what follows
-	}
-	return i + 1, data[:i], nil
+	return out, nil
 }
 
 // continued reports whether the line ends with an odd number of backslashes.
