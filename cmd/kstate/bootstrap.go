@@ -45,7 +45,7 @@ func clientChannel(inv *invocation) (security.Channel, error) {
 	if err != nil {
 		return security.Channel{}, err
 	}
-	how, err := security.ClientChannel(settings)
+	how, err := security.ClientChannel(security.Settings{Values: settings})
 	if err != nil {
 		return how, fmt.Errorf("--command-config %s: %w", inv.text("command-config"), err)
 	}

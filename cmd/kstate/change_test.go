@@ -317,7 +317,7 @@ func changedOverSaslSsl(t *testing.T, zookeeper, address, authority string) stri
 	ask(exitOK, "1 of 1 partition moved", "", append(secured, jaas("hush hush"))...)
 	ask(exitUnknown, "", "SASL", append(secured, jaas("hush"))...)
 	ask(exitError, "", "sasl.jaas.config: it is missing", secured...)
-	ask(exitError, "", "convert the store", "security.protocol=SSL", "ssl.truststore.location="+authority, "ssl.truststore.type=JKS")
+	ask(exitError, "", "Convert the store", "security.protocol=SSL", "ssl.truststore.location="+authority, "ssl.truststore.type=BCFKS")
 	return said
 }
 

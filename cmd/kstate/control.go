@@ -167,11 +167,11 @@ func checkSecurity(inv *invocation, s *config.Controller, listeners []env.Listen
 		return security.ScramCredential{}, false, nil
 	}
 	for _, l := range listeners {
-		if _, err := security.NewListener(l.Name, l.Protocol, s.All, unasked); err != nil {
+		if _, err := security.NewListener(l.Name, l.Protocol, s.Security, unasked); err != nil {
 			return inv.misuse("--listener %s://%s (%s): %v", l.Name, l.Address, l.Protocol, err)
 		}
 		if l.Name == s.Engine.InterBrokerListener {
-			if _, err := security.BrokerChannel(s.All, l.Name, l.Protocol); err != nil {
+			if _, err := security.BrokerChannel(s.Security, l.Name, l.Protocol); err != nil {
 				return inv.misuse("cannot connect to brokers on listener %s (%s): %v", l.Name, l.Protocol, err)
 			}
 		}

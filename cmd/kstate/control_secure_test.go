@@ -75,10 +75,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	if err := brokers.Start(soon(t)); err != nil {
 		t.Fatal(err)
 	}
-	trust, err := security.ClientTLS(map[string]string{"ssl.truststore.type": "PEM", "ssl.truststore.location": pemFile(t, ca.PEM)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	trust := ca.Trust()
 	dial := func(password string) *kadm.Client {
 		cl, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.DialTLSConfig(trust), kgo.SASL(scram.Auth{User: "ann", Pass: password}.AsSha512Mechanism()))
 		if err != nil {

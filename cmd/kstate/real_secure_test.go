@@ -64,10 +64,7 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.StartAll()
-	trust, err := security.ClientTLS(map[string]string{"ssl.truststore.type": "PEM", "ssl.truststore.certificates": ca.PEM})
-	if err != nil {
-		t.Fatal(err)
-	}
+	trust := ca.Trust()
 	address := regexp.MustCompile(`SECURE://(\S+)`).FindStringSubmatch(r.errs.String())[1]
 	cl := dialKafka(t, address, kgo.DialTLSConfig(trust), kgo.SASL(scram.Auth{User: "admin", Pass: "hush"}.AsSha512Mechanism()),
 		kgo.ConsumeTopics("secure"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))

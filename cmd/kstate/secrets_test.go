@@ -33,7 +33,7 @@ func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 			if values[name] = value; name == "ssl.truststore.type" {
 				values["ssl.truststore.location"] = "store"
 			}
-			_, err := security.ClientChannel(values)
+			_, err := security.ClientChannel(security.Settings{Values: values})
 			if err == nil || !strings.HasPrefix(err.Error(), name) {
 				t.Fatalf("%s=%q: %v", name, value, err)
 			}

@@ -139,7 +139,7 @@ func (c *Control) connect(ctx context.Context) error {
 	s := c.opt.Settings
 	zk := c.opt.ZooKeeper
 	zk.Gate, zk.OnResend = zkwatch.Outsider(c.id), c.resent
-	opt := env.Options{ZooKeeper: zk, ControllerID: c.id, Listener: s.Engine.InterBrokerListener, Listeners: c.opt.Listeners, BrokerConfig: s.All, Rules: c.opt.Rules,
+	opt := env.Options{ZooKeeper: zk, ControllerID: c.id, Listener: s.Engine.InterBrokerListener, Listeners: c.opt.Listeners, BrokerConfig: s.Security, Rules: c.opt.Rules,
 		Rack: s.Rack, QueuedBytes: s.QueuedBytes, Relay: true, Configs: true, Unclean: model.IsOn(c.brokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(s.Engine.BrokerConfig[model.UncleanSetting]), RequestTimeout: s.RequestTimeout, OnInput: c.input, OnFailure: c.failed}
 	if c.opt.Rules == nil && s.Authorizer != "" {
 		opt.Authorizer = &env.Authorizer{SuperUsers: s.SuperUsers, EveryoneIfNone: s.EveryoneIfNone}

@@ -29,7 +29,7 @@ type Controller struct {
 	SuperUsers        []string
 	EveryoneIfNone    bool              // allow.everyone.if.no.acl.found
 	Given             *Broker           // the same with their sources; nil if they are not from a Broker
-	All               map[string]string // all settings as given, including secrets
+	Security          security.Settings // all settings as given, including secrets
 }
 
 // setting parses a value. The error says what the value should be.
@@ -193,7 +193,7 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // Read parses a broker's settings. The error is an *Error.
 func Read(values map[string]string) (*Controller, error) {
-	c := &Controller{Engine: engine.DefaultConfig(0), All: values}
+	c := &Controller{Engine: engine.DefaultConfig(0), Security: security.Settings{Values: values}}
 	c.Engine.IBP = model.NoIBP
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(name string) bool { return slices.Contains(last, name) })
 	for _, name := range slices.Concat(names, last) {

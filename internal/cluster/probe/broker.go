@@ -82,7 +82,7 @@ func (r *round) contact(ctx context.Context, b *broker) {
 	case isTimeout(err):
 		b.Contact, b.Err = state.Silent, fmt.Sprintf("no answer within %v", r.contactTimeout())
 	default:
-		b.Contact, b.Err = state.Rejected, fmt.Sprintf("%s (kstate uses %s; see --command-config)", describe(err), r.Channel.Protocol)
+		b.Contact, b.Err = state.Rejected, fmt.Sprintf("%s (kstate uses %s; see --command-config)", describe(err), r.Channel.Describe(err))
 	}
 }
 

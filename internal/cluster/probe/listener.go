@@ -118,7 +118,7 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 	}
 	servers := strings.Join(r.Bootstrap, ",")
 	if last.err != nil {
-		return "", fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers, r.Channel.Protocol, describe(last.err))
+		return "", fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers, r.Channel.Describe(last.err), describe(last.err))
 	}
 	if other := r.otherCluster(last.metadata); other != "" {
 		return "", fmt.Errorf("--bootstrap-server %s: %s", servers, other)

@@ -31,7 +31,7 @@ type Options struct {
 	UncleanStatic  bool // with Configs: whether it is on by default if ZooKeeper does not say
 	// BrokerConfig are a broker's settings for connections that are not in plaintext. They
 	// contain secrets.
-	BrokerConfig map[string]string
+	BrokerConfig security.Settings
 	// Rules say who may do what. Without them everybody may do everything, unless there
 	// is an Authorizer, whose rules are in ZooKeeper.
 	Rules      *security.Rules

@@ -14,7 +14,7 @@ import (
 
 // dialer are the settings for connections to brokers, by listener.
 type dialer struct {
-	settings map[string]string // of a broker
+	settings security.Settings // of a broker
 
 	mu    sync.Mutex
 	known map[string]*security.Channel

@@ -72,10 +72,7 @@ func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client
 	if err != nil {
 		return nil, fmt.Errorf("make a Kafka client for %v: %w", bootstrap, err)
 	}
-	via := strings.Join(bootstrap, ",") + ", " + string(how.Protocol)
-	if how.Credential != nil {
-		via += ", " + how.Credential.String()
-	}
+	via := strings.Join(bootstrap, ",") + ", " + how.String()
 	return &Client{Via: via, cl: cl, bootstrap: bootstrap, how: how}, nil
 }
 
@@ -83,7 +80,7 @@ func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client
 func (c *Client) Close() { c.cl.Close() }
 
 func (c *Client) failed(request string, err error) error {
-	return fmt.Errorf("%s via %v (%s): %w", request, c.bootstrap, c.how.Protocol, err)
+	return fmt.Errorf("%s via %v (%s): %w", request, c.bootstrap, c.how.Describe(err), err)
 }
 
 // brokers asks for the brokers and the controller, without topics.

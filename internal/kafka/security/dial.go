@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl"
@@ -15,20 +16,34 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
-// mechanism is the client's side of SASL; nil without it.
-func (c *Channel) mechanism() sasl.Mechanism {
-	if c.Credential == nil {
-		return nil
-	}
-	switch user, password := c.Credential.User, c.Credential.Password; c.Credential.Mechanism {
-	case ScramSHA256:
-		return scram.Auth{User: user, Pass: password}.AsSha256Mechanism()
-	case ScramSHA512:
-		return scram.Auth{User: user, Pass: password}.AsSha512Mechanism()
-	default:
-		return plain.Auth{User: user, Pass: password}.AsMechanism()
-	}
+// login is the client's side of SASL, with its first message.
+type login struct {
+	mechanism Mechanism
+	session   sasl.Session
+	first     []byte
 }
+
+func (c *Credential) begin(ctx context.Context, host string) (l login, err error) {
+	begin := plain.Auth{User: c.User, Pass: c.Password}.AsMechanism().Authenticate
+	switch l.mechanism = c.Mechanism; c.Mechanism {
+	case GSSAPI:
+		begin = c.beginGSSAPI
+	case ScramSHA256:
+		begin = scram.Auth{User: c.User, Pass: c.Password}.AsSha256Mechanism().Authenticate
+	case ScramSHA512:
+		begin = scram.Auth{User: c.User, Pass: c.Password}.AsSha512Mechanism().Authenticate
+	}
+	l.session, l.first, err = begin(ctx, host)
+	return l, err
+}
+
+// LoginError is a login to a broker that has failed. It says who has tried it.
+type LoginError struct {
+	who string
+	why error
+}
+
+func (e *LoginError) Error() string { return fmt.Sprintf("cannot log in with %s: %v", e.who, e.why) }
 
 // Dial connects to host:port, then encrypts and authenticates as the protocol says. The
 // context limits all of it.
@@ -37,12 +52,18 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	var l login
+	if c.Credential != nil { // before connecting, so that the broker is not blamed for a slow KDC
+		if l, err = c.Credential.begin(ctx, host); err != nil {
+			return nil, &LoginError{c.Credential.withOrigin(), err}
+		}
+	}
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
-	secured, err := c.secure(ctx, conn, host)
+	secured, err := c.secure(ctx, conn, host, l)
 	if err != nil {
 		conn.Close()
 		if ctx.Err() != nil { // the context closed the connection
@@ -53,21 +74,22 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return secured, nil
 }
 
-func (c *Channel) secure(ctx context.Context, conn net.Conn, host string) (net.Conn, error) {
+func (c *Channel) secure(ctx context.Context, conn net.Conn, host string, l login) (net.Conn, error) {
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
 	if c.TLS != nil {
 		config := c.TLS.Clone()
 		config.ServerName = host
+		ExpectOwnName(config, host)
 		encrypted := tls.Client(conn, config)
 		if err := encrypted.HandshakeContext(ctx); err != nil {
 			return nil, fmt.Errorf("TLS with %s: %w", host, err)
 		}
 		conn = encrypted
 	}
-	if m := c.mechanism(); m != nil {
-		if err := authenticate(ctx, conn, m, host); err != nil {
-			return nil, fmt.Errorf("authenticate with %s: %w", c.Credential, err)
+	if c.Credential != nil {
+		if err := authenticate(conn, l); err != nil {
+			return nil, &LoginError{c.Credential.withOrigin(), err}
 		}
 	}
 	return conn, nil
@@ -75,20 +97,21 @@ func (c *Channel) secure(ctx context.Context, conn net.Conn, host string) (net.C
 
 // authenticate uses SaslHandshake version 1 and SaslAuthenticate version 0, which brokers
 // know since 1.0. Kafka: SaslClientAuthenticator.
-func authenticate(ctx context.Context, conn net.Conn, m sasl.Mechanism, host string) error {
+func authenticate(conn net.Conn, l login) error {
 	hello := kmsg.NewPtrSASLHandshakeRequest()
-	hello.Version, hello.Mechanism = 1, m.Name()
+	hello.Version, hello.Mechanism = 1, string(l.mechanism)
 	answer := hello.ResponseKind().(*kmsg.SASLHandshakeResponse)
 	if err := exchange(conn, hello, answer, 0); err != nil {
 		return err
 	}
 	if answer.ErrorCode != 0 {
-		return fmt.Errorf("the broker refuses the mechanism (error %d); it accepts %v", answer.ErrorCode, answer.SupportedMechanisms)
+		if len(answer.SupportedMechanisms) == 0 {
+			return errors.New("this listener does not use SASL")
+		}
+		return fmt.Errorf("the broker refuses the mechanism; it accepts %s", strings.Join(answer.SupportedMechanisms, ", "))
 	}
-	session, message, err := m.Authenticate(ctx, host)
-	if err != nil {
-		return err
-	}
+	var err error
+	message := l.first
 	for id, done := int32(1), false; ; id++ {
 		if message == nil && done {
 			return nil
@@ -104,12 +127,12 @@ func authenticate(ctx context.Context, conn net.Conn, m sasl.Mechanism, host str
 			if a.ErrorMessage != nil {
 				why = *a.ErrorMessage
 			}
-			return fmt.Errorf("refused: %s", why)
+			return fmt.Errorf("the broker refuses it: %s", why)
 		}
 		if done {
 			return nil
 		}
-		if done, message, err = session.Challenge(a.SASLAuthBytes); err != nil {
+		if done, message, err = l.session.Challenge(a.SASLAuthBytes); err != nil {
 			return err
 		}
 	}

@@ -20,6 +20,7 @@ type Listener struct {
 	Reauthenticate time.Duration // when a client must authenticate again; 0 for never
 
 	users       map[string]string // PLAIN
+	kerberos    *gssapiServer
 	credentials ScramLookup
 }
 
@@ -37,8 +38,8 @@ type Refusal struct{ Text string }
 func (r *Refusal) Error() string { return r.Text }
 
 // NewListener reads a broker's settings for the listener with that name and protocol.
-func NewListener(name string, p Protocol, all map[string]string, credentials ScramLookup) (*Listener, error) {
-	s := forListener(all, name)
+func NewListener(name string, p Protocol, all Settings, credentials ScramLookup) (*Listener, error) {
+	s := all.forListener(name)
 	l := &Listener{Protocol: p, credentials: credentials}
 	var err error
 	if p.TLS() {
@@ -49,6 +50,9 @@ func NewListener(name string, p Protocol, all map[string]string, credentials Scr
 	if !p.SASL() {
 		return l, nil
 	}
+	if err := s.resolved("sasl."); err != nil {
+		return nil, err
+	}
 	if l.MaxReceive, err = number(s, "sasl.server.max.receive.size", maxHandshake, 1); err != nil {
 		return nil, err
 	}
@@ -57,62 +61,49 @@ func NewListener(name string, p Protocol, all map[string]string, credentials Scr
 		return nil, err
 	}
 	l.Reauthenticate = time.Duration(millis) * time.Millisecond
-	names := words(s["sasl.enabled.mechanisms"])
-	if len(names) == 0 {
-		return nil, bad("sasl.enabled.mechanisms", "set it to one or more of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512: Kafka's default, GSSAPI, is not supported")
-	}
-	for _, n := range names {
-		m, err := parseMechanism(n)
-		if err != nil {
-			return nil, bad("sasl.enabled.mechanisms", "%v", err)
-		}
-		l.Mechanisms = append(l.Mechanisms, m)
-		switch {
-		case m == Plain:
-			if l.users, err = plainUsers(name, s); err != nil {
-				return nil, err
-			}
-		case credentials == nil:
-			return nil, bad("sasl.enabled.mechanisms", "%s is not possible here, because there are no stored credentials", m)
+	for _, mechanism := range enabledMechanisms(s) {
+		if err := l.enable(s, name, mechanism); err != nil {
+			return nil, err
 		}
 	}
 	return l, nil
 }
 
-func number(s map[string]string, name string, otherwise, least int) (int, error) {
-	text, ok := s[name]
+// enable adds a mechanism, and what its logins are checked against.
+func (l *Listener) enable(s Settings, listener, mechanism string) error {
+	const setting = "sasl.enabled.mechanisms"
+	m, err := parseMechanism(mechanism)
+	if err != nil {
+		return s.bad(setting, "%v. Leave it out with --override %s%s=...", err, listenerPrefix(listener), setting)
+	}
+	l.Mechanisms = append(l.Mechanisms, m)
+	if m == ScramSHA256 || m == ScramSHA512 {
+		if l.credentials == nil {
+			return s.bad(setting, "%s is not possible here, because there are no stored credentials", m)
+		}
+		return nil
+	}
+	e, err := s.serverEntry(listener, m)
+	switch {
+	case err != nil:
+	case m == GSSAPI:
+		l.kerberos, err = newGSSAPIServer(s, e)
+	default:
+		l.users = below(e.Options, "user_")
+	}
+	return err
+}
+
+func number(s Settings, name string, otherwise, least int) (int, error) {
+	text, ok := s.Values[name]
 	if !ok {
 		return otherwise, nil
 	}
 	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
 	if err != nil || int(n) < least {
-		return 0, bad(name, "%q is not a number of at least %d", Excerpt(text), least)
+		return 0, s.bad(name, "%q is not a number of at least %d", Excerpt(text), least)
 	}
 	return int(n), nil
-}
-
-// plainUsers are the passwords by user name, from the login module's options user_NAME.
-func plainUsers(listener string, s map[string]string) (map[string]string, error) {
-	const key = "plain.sasl.jaas.config"
-	setting := listenerPrefix(listener) + key
-	text, ok := s[key]
-	if !ok {
-		return nil, bad(setting, `it is missing: PLAIN needs users, user_NAME="PASSWORD" (a JAAS file is not read)`)
-	}
-	j, err := parseJAAS(text)
-	if err != nil {
-		return nil, bad(setting, "%v", err)
-	}
-	if !strings.HasSuffix(j.Module, ".PlainLoginModule") {
-		return nil, bad(setting, "the login module is not PlainLoginModule")
-	}
-	out := map[string]string{}
-	for name, password := range j.Options {
-		if user, ok := strings.CutPrefix(name, "user_"); ok {
-			out[user] = password
-		}
-	}
-	return out, nil
 }
 
 // SASL tells whether clients must authenticate.
@@ -130,6 +121,8 @@ func (l *Listener) Begin(mechanism string) (Exchange, bool) {
 	switch {
 	case !slices.Contains(l.Mechanisms, m):
 		return nil, false
+	case m == GSSAPI:
+		return &gssapiExchange{acceptor: l.kerberos.login.Accept(), names: l.kerberos.names}, true
 	case m == Plain:
 		return &plainExchange{users: l.users}, true
 	}

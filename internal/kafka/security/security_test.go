@@ -20,27 +20,8 @@ import (
 
 const scramModule = "org.apache.kafka.common.security.scram.ScramLoginModule"
 
-func TestJAAS(t *testing.T) {
-	j, err := parseJAAS(scramModule + " required\n username=alice password=\"a;b\\\"=c \\\\\" tokenauth='false';")
-	if err != nil || j.Module != scramModule || j.Options["username"] != "alice" || j.Options["password"] != `a;b"=c \` || j.Options["tokenauth"] != "false" {
-		t.Errorf("read: %v %q, error %v", j, j.Options, err)
-	}
-	if s := fmt.Sprintf("%v %+v %#v", j, j, j); strings.Contains(s, "a;b") {
-		t.Errorf("a password is printed: %s", s)
-	}
-	for text, want := range map[string]string{
-		"":                           "CLASS required",
-		scramModule + " needed a=b;": "after the class there must be a flag",
-		scramModule + ` required password="hush;`:         "not closed",
-		scramModule + ` required password="hush"`:         "semicolon",
-		scramModule + ` required password hush;`:          "not KEY",
-		scramModule + ` required a=hush; b required x=y;`: "something after the first semicolon",
-	} {
-		if _, err := parseJAAS(text); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hush") {
-			t.Errorf("%q: error %v, want %q", text, err, want)
-		}
-	}
-}
+// given are settings without a file.
+func given(values map[string]string) Settings { return Settings{Values: values} }
 
 func TestClientSettings(t *testing.T) {
 	dir := t.TempDir()
@@ -50,16 +31,16 @@ func TestClientSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	jaas := scramModule + ` required username="alice" password="hush";`
-	c, err := ClientChannel(map[string]string{"security.protocol": "sasl_ssl", "sasl.mechanism": "SCRAM-SHA-512", "sasl.jaas.config": jaas,
-		"ssl.truststore.location": store, "ssl.truststore.type": "PEM", "ssl.keystore.location": store, "ssl.keystore.type": "pem"})
+	c, err := ClientChannel(given(map[string]string{"security.protocol": "sasl_ssl", "sasl.mechanism": "SCRAM-SHA-512", "sasl.jaas.config": jaas,
+		"ssl.truststore.location": store, "ssl.truststore.type": "PEM", "ssl.keystore.location": store, "ssl.keystore.type": "pem"}))
 	if err != nil || c.Protocol != SASLSSL || c.TLS == nil || c.TLS.RootCAs == nil || len(c.TLS.Certificates) != 1 || c.TLS.MinVersion != tls.VersionTLS12 ||
-		c.Credential == nil || *c.Credential != (Credential{ScramSHA512, "alice", "hush"}) {
+		c.Credential == nil || *c.Credential != (Credential{Mechanism: ScramSHA512, User: "alice", Password: "hush", Origin: "sasl.jaas.config"}) {
 		t.Fatalf("%+v, error %v", c, err)
 	}
 	if s := fmt.Sprintf("%v %+v %#v", c.Credential, *c.Credential, *c.Credential); strings.Contains(s, "hush") {
 		t.Errorf("a password is printed: %s", s)
 	}
-	if c, err := ClientChannel(nil); err != nil || c.Protocol != Plaintext || c.TLS != nil || c.Credential != nil {
+	if c, err := ClientChannel(given(nil)); err != nil || c.Protocol != Plaintext || c.TLS != nil || c.Credential != nil {
 		t.Errorf("without settings: %+v, error %v", c, err)
 	}
 	sasl := func(more ...string) map[string]string {
@@ -85,16 +66,17 @@ func TestClientSettings(t *testing.T) {
 		{sasl(), "PLAIN needs"},
 		{sasl("sasl.mechanism", "SCRAM-SHA-256", "sasl.jaas.config", scramModule+" required username=a;"), "no password"},
 		{sasl("sasl.mechanism", "SCRAM-SHA-256", "sasl.jaas.config", scramModule+" required password=hush;"), "no username"},
-		{ssl("ssl.truststore.location", store), "JKS (Kafka's default) is not supported"},
-		{ssl("ssl.truststore.location", store, "ssl.truststore.type", "PKCS12"), "PKCS12 is not supported"},
+		{sasl("sasl.mechanism", "", "sasl.jaas.config", "Krb5LoginModule required useTicketCache=true;"), "sasl.kerberos.service.name"},
+		{sasl("sasl.mechanism", "", "sasl.jaas.config", "Krb5LoginModule required serviceName=kafka;"), "run kinit"},
+		{ssl("ssl.truststore.location", store, "ssl.truststore.type", "BCFKS"), `"BCFKS" is not supported`},
 		{ssl("ssl.truststore.location", store+"x", "ssl.truststore.type", "PEM"), "no such file"},
 		{ssl("ssl.truststore.certificates", "hush", "ssl.truststore.type", "PEM"), "no certificate"},
 		{ssl("ssl.keystore.certificate.chain", string(both), "ssl.keystore.type", "PEM"), "ssl.keystore.key: it is missing"},
-		{ssl("ssl.keystore.certificate.chain", string(both), "ssl.keystore.type", "PEM", "ssl.keystore.key", "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n"), "encrypted"},
+		{ssl("ssl.keystore.certificate.chain", string(both), "ssl.keystore.type", "PEM", "ssl.keystore.key", "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n"), "damaged"},
 		{ssl("ssl.endpoint.identification.algorithm", "ldap"), "neither https nor empty"},
 		{ssl("ssl.enabled.protocols", "TLSv1.3,SSLv3"), `"SSLv3"`},
 	} {
-		if _, err := ClientChannel(bad.settings); err == nil || !strings.Contains(err.Error(), bad.want) || strings.Contains(err.Error(), "hush") {
+		if _, err := ClientChannel(given(bad.settings)); err == nil || !strings.Contains(err.Error(), bad.want) || strings.Contains(err.Error(), "hush") {
 			t.Errorf("%q: error %v", bad.want, err)
 		}
 	}
@@ -124,7 +106,7 @@ func TestNamesAndChains(t *testing.T) {
 		check string
 		good  bool
 	}{{"name checked", own, "https", false}, {"name not checked", own, "", true}, {"chain not trusted", other, "", false}} {
-		config, err := ClientTLS(map[string]string{"ssl.truststore.type": "PEM", "ssl.truststore.certificates": string(c.trust), "ssl.endpoint.identification.algorithm": c.check})
+		config, _, err := clientTLS(given(map[string]string{"ssl.truststore.type": "PEM", "ssl.truststore.certificates": string(c.trust), "ssl.endpoint.identification.algorithm": c.check}), &tls.Config{})
 		if err != nil {
 			t.Fatal(err)
 		}

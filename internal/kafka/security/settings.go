@@ -1,13 +1,63 @@
 package security
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
 	"kstate/model"
 )
+
+// Settings are those of a broker or of a client. They contain secrets.
+type Settings struct {
+	Values map[string]string
+	// Unresolved says why a value still has a ${provider:...} in it. That is an error only where the
+	// value is needed.
+	Unresolved map[string]error
+	Origin     string // the file; may be empty
+	Java       Java
+
+	prefix string // what the names in Values lack
+}
+
+// String is only the file.
+func (s Settings) String() string { return s.Origin }
+
+// GoString is so too, for %#v.
+func (s Settings) GoString() string { return s.Origin }
+
+// get leaves out the spaces around a value, as Kafka does even for passwords. Kafka: ConfigDef.parseType.
+func (s Settings) get(name string) string { return strings.TrimSpace(s.Values[name]) }
+
+// resolved fails if a setting with this beginning is among the Unresolved.
+func (s Settings) resolved(prefix string) error {
+	for _, name := range slices.Sorted(maps.Keys(s.Unresolved)) {
+		if err := s.Unresolved[name]; err != nil && strings.HasPrefix(name, prefix) {
+			return s.bad(name, "%v", err)
+		}
+	}
+	return nil
+}
+
+// where names a setting and its file.
+func (s Settings) where(name string) string {
+	if s.Origin == "" {
+		return s.prefix + name
+	}
+	return s.prefix + name + " in " + s.Origin
+}
+
+// bad says what is wrong with a setting, or with a section of a JAAS file. The text must have no secret.
+func bad(where, format string, args ...any) error {
+	return fmt.Errorf("%s: %s", where, fmt.Sprintf(format, args...))
+}
+
+func (s Settings) bad(name, format string, args ...any) error {
+	return bad(s.where(name), format, args...)
+}
 
 // listenerPrefix begins the settings of one listener.
 func listenerPrefix(listener string) string {
@@ -17,41 +67,27 @@ func listenerPrefix(listener string) string {
 // forListener are a broker's settings for one of its listeners: those with the listener's
 // prefix override those without.
 // Kafka: AbstractConfig.valuesWithPrefixOverride.
-func forListener(settings map[string]string, listener string) map[string]string {
-	out, prefix := map[string]string{}, listenerPrefix(listener)
-	maps.Copy(out, settings)
-	for name, value := range settings {
+func (s Settings) forListener(listener string) Settings {
+	prefix := listenerPrefix(listener)
+	values, unresolved := map[string]string{}, map[string]error{}
+	maps.Copy(values, s.Values)
+	maps.Copy(unresolved, s.Unresolved)
+	for name, value := range below(s.Values, prefix) {
+		values[name], unresolved[name] = value, s.Unresolved[prefix+name]
+	}
+	s.Values, s.Unresolved = values, unresolved
+	return s
+}
+
+// below has the entries whose names begin with a prefix, without that.
+func below[V any](all map[string]V, prefix string) map[string]V {
+	out := map[string]V{}
+	for name, value := range all {
 		if rest, ok := strings.CutPrefix(name, prefix); ok {
 			out[rest] = value
 		}
 	}
 	return out
-}
-
-// BrokerChannel reads how a broker with these settings connects to a listener of the other
-// brokers. It uses the mechanism for inter-broker connections, or another one if only that
-// has a username.
-// Kafka: ChannelBuilders.clientChannelBuilder.
-func BrokerChannel(settings map[string]string, listener string, p Protocol) (Channel, error) {
-	out := forListener(settings, listener)
-	out["security.protocol"] = string(p)
-	delete(out, "sasl.mechanism")
-	mechanisms := words(out["sasl.enabled.mechanisms"])
-	if m := strings.TrimSpace(out["sasl.mechanism.inter.broker.protocol"]); m != "" {
-		out["sasl.mechanism"] = m
-		mechanisms = append([]string{m}, mechanisms...)
-	}
-	for _, m := range mechanisms {
-		text, ok := out[strings.ToLower(m)+".sasl.jaas.config"]
-		if !ok {
-			continue
-		}
-		if j, err := parseJAAS(text); err == nil && j.Options["username"] != "" {
-			out["sasl.mechanism"], out["sasl.jaas.config"] = m, text
-			break
-		}
-	}
-	return ClientChannel(out)
 }
 
 // words are the words of a setting, separated by commas.

@@ -7,16 +7,16 @@ import (
 )
 
 func TestSettingsOfAListener(t *testing.T) {
-	all := map[string]string{
+	all := given(map[string]string{
 		"ssl.keystore.type": "JKS", "listener.name.inside.ssl.keystore.type": "PEM",
 		"sasl.enabled.mechanisms": "SCRAM-SHA-512, PLAIN", "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
 		"listener.name.inside.scram-sha-512.sasl.jaas.config": scramModule + ` required username="kstate" password="s";`,
 		"listener.name.outside.plain.sasl.jaas.config":        `org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="s" user_ann="s";`,
-	}
-	if got := forListener(all, "INSIDE")["ssl.keystore.type"]; got != "PEM" {
+	})
+	if got := all.forListener("INSIDE").get("ssl.keystore.type"); got != "PEM" {
 		t.Errorf("the listener's own setting: %s", got)
 	}
-	if got := forListener(all, "OUTSIDE")["ssl.keystore.type"]; got != "JKS" {
+	if got := all.forListener("OUTSIDE").get("ssl.keystore.type"); got != "JKS" {
 		t.Errorf("the common setting: %s", got)
 	}
 	for listener, want := range map[string]string{"INSIDE": "SCRAM-SHA-512 as kstate", "OUTSIDE": "PLAIN as ann"} {
@@ -35,20 +35,20 @@ func TestSettingsOfAListener(t *testing.T) {
 
 func TestServerSettings(t *testing.T) {
 	both, _ := certificate(t)
-	with := func(more ...string) map[string]string {
+	with := func(more ...string) Settings {
 		m := map[string]string{"ssl.keystore.type": "PEM", "ssl.keystore.certificate.chain": string(both), "ssl.keystore.key": string(both)}
 		for i := 0; i < len(more); i += 2 {
 			m[more[i]] = more[i+1]
 		}
-		return m
+		return given(m)
 	}
 	for auth, want := range map[string]tls.ClientAuthType{"": tls.NoClientCert, "none": tls.NoClientCert, "requested": tls.VerifyClientCertIfGiven, "Required": tls.RequireAndVerifyClientCert} {
-		c, err := serverTLS(with("ssl.client.auth", auth, "ssl.cipher.suites", "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"))
+		c, err := serverTLS(with("ssl.client.auth", auth, "ssl.cipher.suites", "TLS_DHE_RSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"))
 		if err != nil || c.ClientAuth != want || len(c.Certificates) != 1 || len(c.CipherSuites) != 1 {
 			t.Errorf("%q: %+v, %v", auth, c, err)
 		}
 	}
-	for want, settings := range map[string]map[string]string{
+	for want, settings := range map[string]Settings{
 		"needs a certificate":         {},
 		"ssl.client.auth":             with("ssl.client.auth", "maybe"),
 		"ssl.principal.mapping.rules": with("ssl.client.auth", "required", "ssl.principal.mapping.rules", "RULE:x/y/"),

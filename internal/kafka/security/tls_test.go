@@ -78,14 +78,14 @@ func TestTLSFromPEM(t *testing.T) {
 	ownInFile := listenerSettings{"ssl.keystore.type": "PEM", "ssl.keystore.location": write("own.pem", serverKey+serverCert)}
 	ownInline := listenerSettings{"ssl.keystore.type": "PEM", "ssl.keystore.certificate.chain": clientCert, "ssl.keystore.key": clientKey}
 	server := func(auth string) *tls.Config {
-		l, err := NewListener("X", SSL, with(with(trust, ownInFile), listenerSettings{"listener.name.x.ssl.client.auth": auth}), nil)
+		l, err := NewListener("X", SSL, given(with(with(trust, ownInFile), listenerSettings{"listener.name.x.ssl.client.auth": auth})), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return l.TLS
 	}
 	client := func(s listenerSettings) *tls.Config {
-		c, err := ClientChannel(with(s, listenerSettings{"security.protocol": "SSL"}))
+		c, err := ClientChannel(given(with(s, listenerSettings{"security.protocol": "SSL"})))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -156,14 +156,14 @@ func TestWhatAListenerCannotDo(t *testing.T) {
 		want string
 	}{
 		{SSL, listenerSettings{}, "needs a certificate"},
-		{SASLPlaintext, listenerSettings{}, "sasl.enabled.mechanisms"},
+		{SASLPlaintext, listenerSettings{}, "gssapi.sasl.jaas.config: it is missing, and no JAAS file is given"},
 		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "OAUTHBEARER"}, "OAUTHBEARER"},
 		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "PLAIN"}, "listener.name.in.plain.sasl.jaas.config: it is missing"},
-		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "PLAIN", "plain.sasl.jaas.config": "a.ScramLoginModule required user_a=b;"}, "not PlainLoginModule"},
+		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "PLAIN", "plain.sasl.jaas.config": "a.ScramLoginModule required user_a=b;"}, "PLAIN needs a PlainLoginModule"},
 		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "SCRAM-SHA-256"}, "there are no stored credentials"},
 		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "PLAIN", "connections.max.reauth.ms": "soon"}, "connections.max.reauth.ms"},
 	} {
-		if _, err := NewListener("IN", x.p, x.s, nil); err == nil || !strings.Contains(err.Error(), x.want) {
+		if _, err := NewListener("IN", x.p, given(x.s), nil); err == nil || !strings.Contains(err.Error(), x.want) {
 			t.Errorf("%s %v: %v, want %q in it", x.p, x.s, err, x.want)
 		}
 	}

@@ -51,7 +51,7 @@ func (s secured) listen(t *testing.T, ts *testServer, p security.Protocol, more 
 	for i := 0; i < len(more); i += 2 {
 		s.server[more[i]] = more[i+1]
 	}
-	l, err := security.NewListener("X", p, s.server, func(user string, m security.Mechanism) (security.ScramCredential, bool, error) {
+	l, err := security.NewListener("X", p, security.Settings{Values: s.server}, func(user string, m security.Mechanism) (security.ScramCredential, bool, error) {
 		c, err := security.DeriveScram(m, "secret", []byte("salt"), security.MinScramIterations)
 		return c, user == "ann", err
 	})
@@ -75,7 +75,7 @@ func (s secured) dialer(t *testing.T, p security.Protocol, more ...string) *secu
 	for i := 0; i < len(more); i += 2 {
 		settings[more[i]] = more[i+1]
 	}
-	c, err := security.ClientChannel(settings)
+	c, err := security.ClientChannel(security.Settings{Values: settings})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -334,7 +334,7 @@ func TestReauthentication(t *testing.T) {
 func FuzzAuthentication(f *testing.F) {
 	settings := map[string]string{"sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256",
 		"plain.sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="unguessable";`}
-	l, err := security.NewListener("X", security.SASLPlaintext, settings, func(string, security.Mechanism) (security.ScramCredential, bool, error) {
+	l, err := security.NewListener("X", security.SASLPlaintext, security.Settings{Values: settings}, func(string, security.Mechanism) (security.ScramCredential, bool, error) {
 		return security.ScramCredential{}, false, nil
 	})
 	if err != nil {

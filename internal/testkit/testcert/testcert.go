@@ -4,6 +4,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
@@ -57,6 +58,13 @@ func (a *Authority) Issue(t testing.TB, subject pkix.Name, host string) (cert, k
 		t.Fatal(err)
 	}
 	return encode("CERTIFICATE", der), encode("PRIVATE KEY", pkcs8)
+}
+
+// Trust is the configuration of a client that trusts only this authority.
+func (a *Authority) Trust() *tls.Config {
+	pool := x509.NewCertPool()
+	pool.AddCert(a.cert)
+	return &tls.Config{RootCAs: pool}
 }
 
 func newKey(t testing.TB) *ecdsa.PrivateKey {

@@ -1,0 +1,69 @@
+package security
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/sasl"
+
+	"kstate/internal/kafka/jaas"
+	"kstate/internal/kafka/kerberos"
+)
+
+// beginGSSAPI logs in to the broker on a host.
+func (c *Credential) beginGSSAPI(ctx context.Context, host string) (sasl.Session, []byte, error) {
+	i, err := c.tickets.Begin(ctx, kerberos.Service{Name: c.service, Host: host})
+	if err != nil {
+		return nil, nil, err
+	}
+	return gssapiSession{i}, i.First, nil
+}
+
+type gssapiSession struct{ initiator *kerberos.Initiator }
+
+func (s gssapiSession) Challenge(offer []byte) (done bool, answer []byte, err error) {
+	answer, err = s.initiator.Second(offer)
+	return true, answer, err
+}
+
+// gssapiServer accepts Kerberos logins on a listener.
+type gssapiServer struct {
+	login kerberos.Login
+	names *kerberos.ShortNamer
+}
+
+const nameRulesSetting = "sasl.kerberos.principal.to.local.rules"
+
+func newGSSAPIServer(s Settings, e jaas.Entry) (*gssapiServer, error) {
+	login, err := s.Java.kerberosLogin(e)
+	if err != nil {
+		return nil, bad(e.Origin, "%v", err)
+	}
+	if err := login.CanAccept(); err != nil {
+		return nil, bad(e.Origin, "cannot accept logins as %s: %v", login, err)
+	}
+	names, err := kerberos.NewShortNamer(login.Config.DefaultRealm(), words(s.get(nameRulesSetting)))
+	if err != nil {
+		return nil, s.bad(nameRulesSetting, "%v", err)
+	}
+	return &gssapiServer{login, names}, nil
+}
+
+// gssapiExchange is the server's side of one login. Kafka: DefaultKafkaPrincipalBuilder.
+type gssapiExchange struct {
+	acceptor *kerberos.Acceptor
+	names    *kerberos.ShortNamer
+	user     string
+}
+
+func (x *gssapiExchange) Next(message []byte) (answer []byte, done bool, err error) {
+	if answer, done, err = x.acceptor.Next(message); !done {
+		return answer, false, err
+	}
+	if x.user, err = x.names.ShortName(x.acceptor.Client()); err != nil {
+		return nil, false, fmt.Errorf("%s: %w", nameRulesSetting, err)
+	}
+	return answer, true, nil
+}
+
+func (x *gssapiExchange) User() string { return x.user }
