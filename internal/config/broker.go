@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kstate/engine"
+	"kstate/internal/kafka/security"
 	"kstate/model"
 )
 
@@ -19,6 +20,7 @@ const (
 	MinISR              = "min.insync.replicas"
 	DeleteTopicEnable   = "delete.topic.enable"
 	Protocol            = "inter.broker.protocol.version"
+	ZooKeeperConnect    = "zookeeper.connect"
 	SetACL              = "zookeeper.set.acl"
 	ListenerName        = "inter.broker.listener.name"
 	ListenerProtocol    = "security.inter.broker.protocol"
@@ -41,18 +43,22 @@ type Broker struct {
 // Value is the value of a setting, and where it comes from, as in --properties FILE.
 type Value struct {
 	Text, Source string
-	recorded     bool // see WithRecorded
+	recorded     bool  // see WithRecorded
+	unresolved   error // why Text still has a ${provider:...} in it
 }
 
 // signsOfABroker are settings of which every broker's file has one, and no file of a client or of ZooKeeper.
-var signsOfABroker = []string{"zookeeper.connect", "broker.id", "node.id", "log.dirs", "log.dir"}
+var signsOfABroker = []string{ZooKeeperConnect, "broker.id", "node.id", "log.dirs", "log.dir"}
 
 // OfFile returns the settings of a file. If that is a broker's server.properties, what it lacks has
-// Kafka's default. Any other file says nothing about what it lacks.
+// Kafka's default. Any other file says nothing about what it lacks. References to the file's
+// config.providers are resolved.
 func OfFile(source string, values map[string]string) *Broker {
 	b := &Broker{values: map[string]Value{}}
 	for name, text := range values {
-		b.values[name] = Value{Text: text, Source: source}
+		v := Value{Source: source}
+		v.Text, v.unresolved = resolve(text, values)
+		b.values[name] = v
 		if slices.Contains(signsOfABroker, name) {
 			b.file = source
 		}
@@ -183,12 +189,35 @@ func (b *Broker) Texts() map[string]string {
 	return out
 }
 
+// Resolved is a value without the spaces around it, or "". It fails if a provider has not given a part of it.
+func (b *Broker) Resolved(name string) (string, error) {
+	v, _ := b.Lookup(name)
+	if v.unresolved != nil {
+		return "", fmt.Errorf("%s: %s: %w", v.Source, name, v.unresolved)
+	}
+	return strings.TrimSpace(v.Text), nil
+}
+
+// Security returns the settings from which TLS and SASL are set up.
+func (b *Broker) Security() security.Settings {
+	s := security.Settings{Values: b.Texts(), Unresolved: map[string]error{}}
+	for name := range s.Values {
+		s.Unresolved[name] = b.values[name].unresolved
+	}
+	return s
+}
+
 // judged are the settings that a controller has, too, and by which kstate judges a cluster.
 var judged = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
 
 // Check checks the settings by which kstate judges a cluster. All others may have any value, also
 // those with which kstate could not be the controller.
 func (b *Broker) Check() error {
+	for _, name := range append([]string{MinISR}, judged...) {
+		if _, err := b.Resolved(name); err != nil {
+			return err
+		}
+	}
 	if v, given := b.Lookup(MinISR); given {
 		if _, valid := b.MinISR(); !valid {
 			return fmt.Errorf("%s: %s must be a number from 1 up", v.Source, MinISR)
@@ -203,6 +232,11 @@ func (b *Broker) Check() error {
 // Controller returns the settings for a controller of kstate's. It fails on those that kstate
 // can't honour.
 func (b *Broker) Controller() (*Controller, error) {
+	for _, name := range Names() {
+		if _, err := b.Resolved(name); err != nil {
+			return nil, err
+		}
+	}
 	c, err := b.read(b.Texts())
 	if err == nil {
 		c.Given = b

@@ -1,0 +1,35 @@
+package config
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/internal/kafka/security"
+)
+
+// SecuredListener finds the listener on which a client without settings of its own has to log in as this
+// broker does. That is the wanted one, or else the one between brokers. ok is false if it can do without:
+// the wanted listener is in plaintext, or without a wish, any one.
+func (b *Broker) SecuredListener(wanted string) (name string, p security.Protocol, ok bool) {
+	text := func(setting string) string {
+		value, _ := b.Resolved(setting) // a listener that can't be read is not found
+		return strings.ToUpper(value)
+	}
+	var mapped Controller
+	_ = protocolMapSetting(&mapped, text("listener.security.protocol.map")) // likewise
+	protocols := map[string]security.Protocol{}
+	for listener := range strings.SplitSeq(cmp.Or(text("advertised.listeners"), text("listeners")), ",") {
+		name, _, _ := strings.Cut(strings.TrimSpace(listener), "://")
+		if p, err := security.ParseProtocol(cmp.Or(mapped.SecurityProtocols[name], name)); err == nil {
+			protocols[name] = p
+		}
+	}
+	if wanted == "" && slices.Contains(slices.Collect(maps.Values(protocols)), security.Plaintext) {
+		return "", "", false
+	}
+	name = cmp.Or(strings.ToUpper(wanted), b.Listener())
+	p, ok = protocols[name]
+	return name, p, ok && p != security.Plaintext
+}
