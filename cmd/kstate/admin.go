@@ -20,7 +20,7 @@ With --headless nobody can confirm, so nothing is written. Unclean elections and
 
 func runAdmin(inv *invocation) error {
 	if !inv.has("zookeeper") {
-		return inv.misuse("which cluster? Give --zookeeper")
+		return inv.misuse(whichLiveCluster)
 	}
 	s, err := adminSettings(inv)
 	if err != nil {

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
+	"kstate/internal/kafka/security"
 	"kstate/model"
 )
 
@@ -58,8 +60,27 @@ func newProber(inv *invocation) (*probe.Prober, error) {
 			return nil, err
 		}
 	}
-	p.Channel, err = clientChannel(inv)
-	return p, err
+	if p.Channel, err = clientChannel(inv); err != nil || inv.has("command-config") || inv.has("bootstrap-server") {
+		return p, err
+	}
+	if err := askAsBroker(inv, p); err != nil && asksBrokers(inv) { // or else the screen says so if it is told to ask
+		return nil, fmt.Errorf("cannot ask the brokers with their own settings: %w. Or give a client's with --command-config", err)
+	}
+	return p, nil
+}
+
+// askAsBroker takes the broker's own login from --properties, if there is no listener in plaintext.
+func askAsBroker(inv *invocation, p *probe.Prober) error {
+	b, settings, err := connectionSettings(inv)
+	listener, protocol, secured := b.SecuredListener(p.Listener)
+	if err != nil || !secured {
+		return err
+	}
+	channel, err := security.BrokerChannel(settings, listener, protocol)
+	if err == nil {
+		p.Listener, p.Channel = listener, channel
+	}
+	return err
 }
 
 // noBrokersFromFiles refuses to ask the brokers about a saved cluster: they may be another one's by now.

@@ -79,7 +79,7 @@ func zookeeperLogin(inv *invocation) (flags string) {
 	if inv.typed("zookeeper-tls") {
 		flags = " --zookeeper-tls"
 	}
-	for _, name := range []string{"zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key", "zookeeper-tls-server-name", "zookeeper-digest"} {
+	for _, name := range []string{"jaas", "zk-tls-config-file", "zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key", "zookeeper-tls-server-name", "zookeeper-digest"} {
 		if !inv.typed(name) {
 			continue
 		}

@@ -22,7 +22,7 @@ func requestFlags() flags {
 func clientFlags(bootstrapUsage string) flags {
 	return slices.Concat(
 		text("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage),
-		file("command-config", "FILE", "client settings for the brokers, as for Kafka's tools: security.protocol, sasl.mechanism, sasl.jaas.config, ssl.* with stores in PEM"))
+		file("command-config", "FILE", "client settings for the brokers, as for Kafka's tools: security.protocol, sasl.*, ssl.*"))
 }
 
 func bootstrapServers(inv *invocation) ([]string, error) {
@@ -40,15 +40,26 @@ func bootstrapServers(inv *invocation) ([]string, error) {
 	return servers, nil
 }
 
+// clientChannel reads --command-config. Without it, the channel is in plaintext.
 func clientChannel(inv *invocation) (security.Channel, error) {
-	settings, err := propertiesOf(inv, "command-config")
+	if !inv.has("command-config") {
+		return security.Channel{Protocol: security.Plaintext}, nil
+	}
+	if inv.files.client != nil {
+		return *inv.files.client, nil
+	}
+	settings, err := securitySettings(inv, "command-config")
 	if err != nil {
 		return security.Channel{}, err
 	}
-	how, err := security.ClientChannel(security.Settings{Values: settings})
+	how, err := security.ClientChannel(settings)
 	if err != nil {
-		return how, fmt.Errorf("--command-config %s: %w", inv.text("command-config"), err)
+		return how, fmt.Errorf("--command-config: %w", err)
 	}
+	if _, given := settings.Values["security.protocol"]; !given {
+		inv.say(fmt.Sprintf("--command-config %s has no line security.protocol=..., so kstate connects to brokers in PLAINTEXT and does not log in", settings.Origin))
+	}
+	inv.files.client = &how
 	return how, nil
 }
 

@@ -88,6 +88,7 @@ type invocation struct {
 	args    []string
 	given   map[string][]string // values by flag name, in their order
 	unsure  []string            // why what was read may not be the cluster as it is; see openPast and doubt
+	files   loginFiles
 
 	defaults   map[string]string // for each flag in given that was not typed, where it is from
 	context    contextInUse      // zero if there is none

@@ -210,8 +210,11 @@ func saveContext(inv *invocation) error {
 
 // flagsToSave are the connection flags of the command line.
 func flagsToSave(inv *invocation) (layer, error) {
+	if err := inv.addAddress(); err != nil {
+		return nil, err
+	}
 	if !inv.has("zookeeper") {
-		return nil, inv.misuse("which cluster? Give --zookeeper")
+		return nil, inv.misuse(whichLiveCluster)
 	}
 	given := layer{}
 	for _, f := range connectionFlags() {

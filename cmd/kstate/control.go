@@ -43,7 +43,7 @@ Settings: ` + strings.Join(config.Names(), ", ") + `; and those of TLS and SASL:
 		number("id", "N", 0, unbounded, "broker id for kstate, which no broker may have (default: the lowest free one from 1000)"),
 		toggle("take-over", "replace the current controller at once, instead of waiting until it is gone"),
 		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: what all brokers speak)"),
-		file("properties", "FILE", "read the controller's settings from a server.properties"),
+		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, the listeners' security, and the controller's settings"),
 		overrideFlag(),
 		file("authorization", "FILE", "file that says who may do what, written like the options of kafka-acls (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everybody may do everything)"),
 		toggle("paused", "stop before the controller's first step"),
@@ -203,10 +203,7 @@ func authorization(inv *invocation, s *config.Controller) (*security.Rules, erro
 // controlledZooKeeper says how to reach the cluster. Flags win over settings.
 func controlledZooKeeper(inv *invocation, s *config.Controller) (zkwatch.Options, error) {
 	if !inv.has("zookeeper") {
-		if s.ZooKeeper == "" {
-			return zkwatch.Options{}, inv.misuse("which cluster? Give --zookeeper, or zookeeper.connect with --properties or --override")
-		}
-		inv.given["zookeeper"] = []string{s.ZooKeeper}
+		return zkwatch.Options{}, inv.misuse(whichLiveCluster)
 	}
 	zk, err := zookeeperOptions(inv)
 	if err != nil {
@@ -216,5 +213,11 @@ func controlledZooKeeper(inv *invocation, s *config.Controller) (zkwatch.Options
 		zk.SessionTimeout = t
 	}
 	zk.Window, zk.SetACL = s.Window, s.SetACL
+	if s.SetACL { // it can't protect a znode without an identity. Kafka: KafkaZkClient.createZkClient
+		zk.SASLOptional = false
+		if zk.SASL == nil && zk.Digest == "" && zk.TLSIdentity == "" {
+			return zk, inv.misuse("zookeeper.set.acl is true, but there is no login to ZooKeeper. Give the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
+		}
+	}
 	return zk, nil
 }

@@ -80,7 +80,10 @@ func (inv *invocation) addDefaults() error {
 	if err := inv.fill(address, saved, func(string) string { return "context " + inv.context.name }); err != nil {
 		return err
 	}
-	return inv.checkProperties(address)
+	if err := inv.checkProperties(address); err != nil || address != "zookeeper" {
+		return err
+	}
+	return inv.addAddress()
 }
 
 // namesContext reports whether the command line itself chooses a context.
@@ -209,13 +212,9 @@ func (inv *invocation) checkProperties(address string) error {
 	if inv.defaults[address] == "" || inv.namesContext() || !inv.typed("properties") {
 		return nil
 	}
-	name := inv.given["properties"][0]
-	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
-		return nil
-	}
-	settings, err := readFile(inv, "properties", config.ReadProperties)
-	if connect := strings.TrimSpace(settings["zookeeper.connect"]); connect != "" && !sameAddress(connect, inv.text(address)) {
-		return inv.misuse("which cluster? --properties %s and %s have different addresses. Give --zookeeper or --context", name, inv.defaults[address])
+	b, settings, err := connectionSettings(inv)
+	if connect, _ := b.Resolved(config.ZooKeeperConnect); connect != "" && !sameAddress(connect, inv.text(address)) {
+		return inv.misuse("which cluster? --properties %s and %s have different addresses. Give --zookeeper or --context", settings.Origin, inv.defaults[address])
 	}
 	return err
 }

@@ -1,12 +1,10 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/config"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
 )
@@ -23,7 +21,7 @@ Exit codes: 0 it goes through, perhaps with warnings; 2 something stands in the 
   kstate migrate check --tree tree.json --json`,
 		RunE: running(migrateCheck),
 	}, znodeFlags(), brokerFlags(),
-		repeated(file("properties", "FILE", "the server.properties of a broker or of a new KRaft controller, to check its settings")), overrideFlag(), jsonFlag(),
+		repeated(file("properties", "FILE", "the server.properties of a broker or of a new KRaft controller, to check its settings; the first also gives ZooKeeper's address and TLS")), overrideFlag(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))
 }
 
@@ -84,14 +82,9 @@ func askedBrokers(inv *invocation) (*client.Client, error) {
 // processes reads the files in --properties.
 func processes(inv *invocation) (list []migrate.Process, err error) {
 	for _, name := range inv.given["properties"] {
-		in, err := inv.open(name)
+		values, err := inv.properties("properties", name)
 		if err != nil {
-			return nil, fmt.Errorf("--properties: %w", err)
-		}
-		values, err := config.ReadProperties(in)
-		in.Close()
-		if err != nil {
-			return nil, fmt.Errorf("--properties %s: %w", name, err)
+			return nil, err
 		}
 		list = append(list, migrate.Process{Name: name, Settings: values, Secrets: true})
 	}

@@ -91,7 +91,7 @@ func spareMemory(growth int) {
 // openObserved connects to the cluster in the flags.
 func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if !inv.has("zookeeper") {
-		return nil, inv.misuse("which cluster? Give --zookeeper")
+		return nil, inv.misuse(whichLiveCluster)
 	}
 	opt, err := zookeeperOptions(inv)
 	if err != nil {

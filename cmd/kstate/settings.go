@@ -1,17 +1,19 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"kstate/engine"
 	"kstate/internal/config"
+	"kstate/internal/kafka/security"
 )
 
 // settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
 func settingsFlags() flags {
 	return slices.Concat(
-		file("properties", "FILE", "a broker's server.properties, for settings that ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and inter.broker.protocol.version"),
+		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, and for settings that ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and inter.broker.protocol.version"),
 		overrideFlag())
 }
 
@@ -19,13 +21,89 @@ func overrideFlag() flags {
 	return repeated(text("override", "KEY=VALUE", "one setting; it wins over --properties"))
 }
 
-// propertiesOf reads the properties file that a flag names. Without the flag it returns
-// nothing.
-func propertiesOf(inv *invocation, flag string) (map[string]string, error) {
-	if !inv.has(flag) {
-		return map[string]string{}, nil
+// properties reads a properties file that a flag names.
+func (inv *invocation) properties(flag, name string) (map[string]string, error) {
+	if values, ok := inv.files.properties[name]; ok {
+		return values, nil
 	}
-	return readFile(inv, flag, config.ReadProperties)
+	in, err := inv.open(name)
+	if err != nil {
+		return nil, fmt.Errorf("--%s: %w", flag, err)
+	}
+	defer in.Close()
+	values, err := config.ReadProperties(in)
+	if err != nil {
+		return nil, fmt.Errorf("--%s %s: %w", flag, name, err)
+	}
+	if inv.files.properties == nil {
+		inv.files.properties = map[string]map[string]string{}
+	}
+	inv.files.properties[name] = values
+	return values, nil
+}
+
+// settingsIn reads the file that a flag names, and resolves its providers.
+func settingsIn(inv *invocation, flag, name string) (*config.Broker, error) {
+	values, err := inv.properties(flag, name)
+	if err != nil {
+		return nil, err
+	}
+	return config.OfFile("--"+flag+" "+name, values), nil
+}
+
+// securitySettings are those for TLS and SASL in the file that a flag names.
+func securitySettings(inv *invocation, flag string) (security.Settings, error) {
+	b, err := settingsIn(inv, flag, inv.text(flag))
+	s := b.Security()
+	s.Origin, s.Java = inv.text(flag), inv.java()
+	return s, err
+}
+
+// connectionSettings are those by which a broker connects: --override, and the first file of --properties
+// that has zookeeper.connect, or else the first. b may be nil.
+func connectionSettings(inv *invocation) (b *config.Broker, s security.Settings, err error) {
+	var origins []string
+	for _, name := range inv.given["properties"] {
+		file, err := settingsIn(inv, "properties", name)
+		if err != nil {
+			return nil, s, err
+		}
+		_, connects := file.Lookup(config.ZooKeeperConnect)
+		if connects || b == nil {
+			b, origins = file, []string{name}
+		}
+		if connects {
+			break
+		}
+	}
+	if inv.has("override") {
+		origins = append(origins, config.OverrideSource)
+	}
+	b, err = addOverrides(inv, b)
+	s = b.Security()
+	s.Origin, s.Java = strings.Join(origins, " or "), inv.java()
+	return b, s, err
+}
+
+// addAddress takes ZooKeeper's address from the settings, if nothing else has given one.
+func (inv *invocation) addAddress() error {
+	if inv.has("zookeeper") {
+		return nil
+	}
+	b, _, err := connectionSettings(inv)
+	if err != nil {
+		return err
+	}
+	connect, err := b.Resolved(config.ZooKeeperConnect)
+	switch from, _ := b.Lookup(config.ZooKeeperConnect); {
+	case err != nil:
+		return err
+	case connect != "":
+		inv.given["zookeeper"], inv.defaults["zookeeper"] = []string{connect}, from.Source
+	case inv.has("properties"):
+		return inv.misuse("which cluster? --properties %s has no zookeeper.connect. Give a broker's server.properties, or --zookeeper", inv.text("properties"))
+	}
+	return nil
 }
 
 // brokerSettings reads --properties and --override for a command that judges a cluster. It is nil
@@ -41,17 +119,26 @@ func brokerSettings(inv *invocation) (*config.Broker, error) {
 // readSettings reads --properties, and then --override, which wins.
 func readSettings(inv *invocation) (b *config.Broker, err error) {
 	if inv.has("properties") {
-		values, err := propertiesOf(inv, "properties")
-		if err != nil {
+		if b, err = settingsIn(inv, "properties", inv.text("properties")); err != nil {
 			return nil, err
 		}
-		b = config.OfFile("--properties "+inv.text("properties"), values)
 	}
 	return withOverrides(inv, b)
 }
 
 // withOverrides adds --override to settings, which may be nil, and checks them all.
 func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
+	b, err := addOverrides(inv, b)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.Check(); err != nil {
+		return nil, inv.misuse("%v", err)
+	}
+	return b, nil
+}
+
+func addOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 	for _, o := range inv.given["override"] {
 		k, v, ok := strings.Cut(o, "=")
 		if k = strings.TrimSpace(k); !ok || k == "" { // don't repeat the text, because it may contain a password
@@ -59,9 +146,6 @@ func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 			return nil, inv.misuse("--override %s...: must be KEY=VALUE", k)
 		}
 		b = b.With(config.OverrideSource, k, v)
-	}
-	if err := b.Check(); err != nil {
-		return nil, inv.misuse("%v", err)
 	}
 	return b, nil
 }
@@ -75,6 +159,9 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 	s, err := b.Controller()
 	if err != nil {
 		return nil, inv.misuse("%v", err)
+	}
+	if _, s.Security, err = connectionSettings(inv); err != nil {
+		return nil, err
 	}
 	if s.Engine.Fix, err = fixes(inv); err != nil {
 		return nil, err

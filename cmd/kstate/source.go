@@ -1,8 +1,6 @@
 package main
 
 import (
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -16,7 +14,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/internal/kafka/security"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -49,15 +46,10 @@ func moment(name, usage string) flags {
 // zookeeperFlags say how to reach a live cluster.
 func zookeeperFlags() flags {
 	return slices.Concat(
-		text("zookeeper", "HOST:PORT[,...]/CHROOT", "the cluster's ZooKeeper; the port defaults to 2181, and the chroot is written once, at the end"),
+		text("zookeeper", "HOST:PORT[,...]/CHROOT", "the cluster's ZooKeeper; the port defaults to 2181, and the chroot is written once, at the end (default: zookeeper.connect in --properties)"),
 		contextFlag("take the connection flags from this context; see kstate context (default: $KSTATE_CONTEXT; none: no context)"),
 		number("zookeeper-timeout", "MS", 100, 3600000, "session timeout, and how long to try to connect (default 18000)"),
-		toggle("zookeeper-tls", "connect with TLS; implied by the four flags below"),
-		file("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
-		file("zookeeper-tls-cert", "PEM", "client certificate"),
-		file("zookeeper-tls-key", "PEM", "private key of the client certificate"),
-		repeated(text("zookeeper-tls-server-name", "NAME", "accept a server's certificate for this name instead of the host's; its common name counts if it has no other names")),
-		text("zookeeper-digest", "USER:PASSWORD", "log in with the digest scheme; @FILE reads the value from a file, which is safer: other users can see command lines"),
+		loginFlags(), zookeeperTLSFlags(),
 		number("read-rate", "N", 0, unbounded, "read at most N znodes per second (default 0: no limit)"))
 }
 
@@ -165,7 +157,9 @@ func snapshotOf(inv *invocation, extent source.Extent) (*state.Snapshot, error) 
 	return from.Snapshot(inv.ctx, extent)
 }
 
-const whichCluster = "which cluster? Give --zookeeper, --tree or --zookeeper-data"
+const whichCluster = "which cluster? Give --zookeeper, --tree or --zookeeper-data, or a broker's server.properties with --properties"
+
+const whichLiveCluster = "which cluster? Give --zookeeper, or a broker's server.properties with --properties"
 
 // sources counts the flags that name a cluster.
 func sources(inv *invocation) (given int) {
@@ -260,64 +254,15 @@ func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 	timeout := time.Duration(inv.number("zookeeper-timeout", int(zkwatch.DefaultSessionTimeout/time.Millisecond))) * time.Millisecond
 	opt := zkwatch.Options{Servers: inv.text(flag), SessionTimeout: timeout,
 		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnlyBy != "", ClusterID: inv.context.clusterID}
-	if _, err := zkwatch.ParseServers(opt.Servers); err != nil {
+	servers, err := zkwatch.ParseServers(opt.Servers)
+	if err != nil {
 		return opt, inv.misuse("--%s: %v", flag, err)
 	}
-	var err error
-	if opt.TLS, err = tlsConfig(inv); err != nil {
+	if err := addTLS(inv, &opt, servers); err != nil {
 		return opt, err
 	}
-	opt.Digest, err = digest(inv)
+	err = addLogin(inv, &opt)
 	return opt, err
-}
-
-// digest reads the ZooKeeper password. With @FILE, it doesn't appear on the command line.
-func digest(inv *invocation) (string, error) {
-	name, fromFile := strings.CutPrefix(inv.text("zookeeper-digest"), "@")
-	if !fromFile {
-		if inv.has("zookeeper-digest") && strings.Index(name, ":") < 1 {
-			return "", inv.misuse("--zookeeper-digest must be USER:PASSWORD or @FILE")
-		}
-		return name, nil
-	}
-	text, err := os.ReadFile(name)
-	if err != nil {
-		return "", fmt.Errorf("--zookeeper-digest: %w", err)
-	}
-	return strings.TrimSpace(string(text)), nil
-}
-
-func tlsConfig(inv *invocation) (*tls.Config, error) {
-	ca, cert, key := inv.text("zookeeper-tls-ca"), inv.text("zookeeper-tls-cert"), inv.text("zookeeper-tls-key")
-	if (cert == "") != (key == "") {
-		return nil, inv.misuse("give both --zookeeper-tls-cert and --zookeeper-tls-key, or neither")
-	}
-	names := inv.given["zookeeper-tls-server-name"]
-	if ca == "" && cert == "" && len(names) == 0 && !inv.has("zookeeper-tls") {
-		return nil, nil
-	}
-	config := &tls.Config{}
-	if ca != "" {
-		pem, err := os.ReadFile(ca)
-		if err != nil {
-			return nil, fmt.Errorf("--zookeeper-tls-ca: %w", err)
-		}
-		config.RootCAs = x509.NewCertPool()
-		if !config.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("--zookeeper-tls-ca: there is no PEM certificate in %s", ca)
-		}
-	}
-	if cert != "" {
-		pair, err := tls.LoadX509KeyPair(cert, key)
-		if err != nil {
-			return nil, fmt.Errorf("--zookeeper-tls-cert %s, --zookeeper-tls-key %s: %w", cert, key, err)
-		}
-		config.Certificates = []tls.Certificate{pair}
-	}
-	if len(names) > 0 {
-		security.ExpectNames(config, names)
-	}
-	return config, nil
 }
 
 // close ends a command that has read the source. It prints which znodes could not be read,

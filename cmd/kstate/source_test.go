@@ -120,13 +120,13 @@ func TestTheNameInZooKeepersCertificate(t *testing.T) {
 		{named, namedCA, "zk1", "the certificate is for zk2, not for zk1"},
 		{named, namedCA, "zk2", ""},
 	} {
-		config, err := tlsConfig(&invocation{given: map[string][]string{"zookeeper-tls-ca": {c.ca}, "zookeeper-tls-server-name": {c.name}}})
+		opt, err := zookeeperOptions(&invocation{given: map[string][]string{"zookeeper": {"zk"}, "zookeeper-tls-ca": {c.ca}, "zookeeper-tls-server-name": {c.name}}})
 		if err != nil {
 			t.Fatal(err)
 		}
 		conn, err := tls.Dial("tcp", listenWith(t, func(client net.Conn) {
 			tls.Server(client, &tls.Config{Certificates: []tls.Certificate{c.cert}}).Handshake()
-		}), config)
+		}), opt.TLS)
 		if err == nil {
 			conn.Close()
 		}

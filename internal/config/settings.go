@@ -17,7 +17,6 @@ import (
 // Controller has the settings that a controller needs.
 type Controller struct {
 	Engine            engine.Config
-	ZooKeeper         string            // zookeeper.connect
 	SessionTimeout    time.Duration     // zookeeper.session.timeout.ms; 0 if not set
 	Window            int               // zookeeper.max.in.flight.requests; 0 if not set
 	SetACL            bool              // zookeeper.set.acl
@@ -45,7 +44,7 @@ var known = map[string]setting{
 	"default.replication.factor":              atLeast(1, func(c *Controller, n int64) { c.Engine.ReplicationFactor = int16(n) }),
 	"controller.quota.window.num":             atLeast(1, func(c *Controller, n int64) { c.Engine.QuotaWindows = int(n) }),
 	model.UncleanSetting:                      switchOfBrokers(model.UncleanSetting),
-	"zookeeper.connect":                       func(c *Controller, v string) error { c.ZooKeeper = v; return nil },
+	"zookeeper.connect":                       func(*Controller, string) error { return nil }, // every command reads it
 	"zookeeper.session.timeout.ms":            atLeast(1, func(c *Controller, n int64) { c.SessionTimeout = time.Duration(n) * time.Millisecond }),
 	"zookeeper.max.in.flight.requests":        atLeast(1, func(c *Controller, n int64) { c.Window = int(n) }),
 	"zookeeper.set.acl":                       boolean(func(c *Controller) *bool { return &c.SetACL }),

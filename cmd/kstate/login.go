@@ -1,0 +1,90 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+
+	"kstate/internal/kafka/jaas"
+	"kstate/internal/kafka/security"
+	"kstate/internal/textfile"
+	"kstate/zkwatch"
+)
+
+// noJAAS is the value of --jaas that keeps the file in KAFKA_OPTS from being used.
+const noJAAS = "none"
+
+// loginFlags say as whom to log in, apart from a certificate.
+func loginFlags() flags {
+	jaasFlag := file("jaas", "FILE", "a JAAS file: its section Client logs in to ZooKeeper with Kerberos or DIGEST-MD5, KafkaClient and KafkaServer to brokers (default: the file that KAFKA_OPTS names; none: no file)")
+	jaasFlag[0].Value.(*value).words = []string{noJAAS}
+	return slices.Concat(jaasFlag,
+		text("zookeeper-digest", "USER:PASSWORD", "log in with the digest scheme, which is not SASL; @FILE reads the value from a file, which is safer: other users can see command lines"))
+}
+
+// loginFiles has what an invocation has read to connect. A file may be a pipe, and so is read once.
+type loginFiles struct {
+	properties map[string]map[string]string // by the name of the file
+	java       *security.Java
+	client     *security.Channel // of --command-config
+}
+
+func systemProperties() jaas.Properties { return jaas.ParseOptions(os.Getenv("KAFKA_OPTS")) }
+
+// java is what Kafka's tools would get from KAFKA_OPTS, with the file of --jaas.
+func (inv *invocation) java() security.Java {
+	if inv.files.java == nil {
+		properties := systemProperties()
+		name := cmp.Or(inv.text("jaas"), properties.FileName())
+		if name == noJAAS {
+			name = ""
+		}
+		java := security.NewJava(properties, name)
+		inv.files.java = &java
+	}
+	return *inv.files.java
+}
+
+// addLogin sets the logins to ZooKeeper. One that nobody has asked for by a flag may fail, because most
+// clusters let everybody read.
+func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
+	if opt.Digest, err = digest(inv); err != nil {
+		return err
+	}
+	opt.SASLOptional = !inv.has("jaas")
+	if opt.SASLOptional && systemProperties().Off("zookeeper.sasl.client") {
+		return nil
+	}
+	var once sync.Once // a command may connect several times
+	opt.OnAnonymous = func(why error) {
+		once.Do(func() { inv.say(fmt.Sprintf("%v. Going on without this login. To leave it out: --jaas none", why)) })
+	}
+	opt.SASL, err = inv.java().ZooKeeperLogin()
+	if err != nil && opt.SASLOptional {
+		opt.OnAnonymous(fmt.Errorf("KAFKA_OPTS: %w", err))
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("--jaas: %w", err)
+	}
+	return nil
+}
+
+// digest reads the ZooKeeper password. With @FILE, it doesn't appear on the command line.
+func digest(inv *invocation) (string, error) {
+	name, fromFile := strings.CutPrefix(inv.text("zookeeper-digest"), "@")
+	if !fromFile {
+		if inv.has("zookeeper-digest") && strings.Index(name, ":") < 1 {
+			return "", inv.misuse("--zookeeper-digest must be USER:PASSWORD or @FILE")
+		}
+		return name, nil
+	}
+	text, err := textfile.ReadFile(name)
+	if err != nil {
+		return "", fmt.Errorf("--zookeeper-digest: cannot read %s: %w", name, err)
+	}
+	return strings.TrimSpace(text), nil
+}
