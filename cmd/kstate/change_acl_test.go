@@ -18,7 +18,7 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, treeFile(t, "52")), operator, everybody)
 	c := newChanger(t, addr)
 	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
-	c.with("", create).check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "not by SASL")
+	c.with("", create).check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "has not logged in. To log in, give that user with --zookeeper-digest")
 	c.with("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true").check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", "")
 	for _, path := range []string{model.TopicPath("x"), model.TopicConfigPath("x")} {
 		if _, code := store.Exists(path); code != server.OK {

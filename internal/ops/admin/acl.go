@@ -21,7 +21,7 @@ func (d *draft) aclFor(path string) string {
 	}
 	grants := d.grants(like)
 	if protects(grants) && !d.p.Settings.Identity && !slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == "ip" }) {
-		d.warnOnce("only %s may create these znodes, and kstate has not logged in. %s", writers(grants), howToLogIn)
+		d.warnOnce("only %s may create these znodes, and kstate has not logged in. %s", writers(grants), howToLogIn(grants))
 	}
 	setACL, _ := d.p.Settings.Broker.Switch(config.SetACL)
 	if !protects(grants) && setACL { // the brokers protect what they create, and the parents are older than that
@@ -38,13 +38,49 @@ func (d *draft) aclFor(path string) string {
 	case setACL:
 		d.warnOnce("only kstate's own identity may change the new znodes: the brokers must log in to ZooKeeper with the same")
 		return "auth::cdrwa, world:anyone:r" // see zkwatch.Options.SetACL
-	case d.p.Settings.Identity:
+	case d.p.Settings.Identity && !d.p.Settings.Broker.Complete():
 		d.warnOnce("everybody may change the znodes that kstate creates: if the brokers have zookeeper.set.acl, give --override zookeeper.set.acl=true")
 	}
 	return "world:anyone:cdrwa"
 }
 
-const howToLogIn = "It can log in with --zookeeper-digest or --zookeeper-tls-cert, but not by SASL: if the brokers use that, take ZooKeeper's super user, or Kafka's own tool"
+// logins say how to get an identity of each scheme.
+var logins = []struct{ scheme, advice string }{
+	{"sasl", "give the brokers' JAAS file with --jaas"},
+	{"x509", "give the brokers' certificate with --properties or --zk-tls-config-file"},
+	{"digest", "give that user with --zookeeper-digest"},
+}
+
+// howToLogIn advises the logins that a list names. Of one that can't be read, any may be right.
+func howToLogIn(grants []zkwatch.Grant) string {
+	var ways []string
+	for _, login := range logins {
+		if slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == login.scheme }) {
+			ways = append(ways, login.advice)
+		}
+	}
+	if ways == nil {
+		return "Log in as the brokers do: give their files with --properties and --jaas"
+	}
+	return "To log in, " + strings.Join(ways, ", or ")
+}
+
+// whyRefused explains a write that ZooKeeper has refused for lack of permission.
+func whyRefused(conn *zkwatch.Conn, op model.Op) string {
+	who := "kstate has not logged in"
+	if identity := conn.Identity(); identity != "" {
+		who = "kstate has logged in as " + identity
+	}
+	guard := op.Path
+	if op.Kind != model.OpSet {
+		guard = model.ParentPath(guard)
+	}
+	grants, _ := conn.Grants(context.Background(), guard) // the advice can do without them
+	if len(grants) > 0 {
+		who = fmt.Sprintf("%s has the ACL %s, and %s", guard, aclText(grants), who)
+	}
+	return fmt.Sprintf("no permission; nothing was written. %s. %s", who, howToLogIn(grants))
+}
 
 // plans tells whether the plan creates a znode.
 func (d *draft) plans(path string) bool {

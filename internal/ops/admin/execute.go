@@ -64,7 +64,7 @@ func write(conn *zkwatch.Conn, p *Plan) error {
 	since := conn.Zxid()
 	r, err := conn.DoCopyingACLs(context.Background(), &model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1}, p.ACLs)
 	if refused, ok := errors.AsType[*zkwatch.PathError](err); ok && refused.Code == model.CodeNoAuth {
-		return &WriteError{Op: writes[0], Code: refused.Code, Why: whyNot(model.OpCreate, refused.Code)}
+		return &WriteError{Op: writes[0], Code: refused.Code, Why: whyRefused(conn, writes[0])}
 	}
 	if err != nil {
 		return fmt.Errorf("nothing was written: %w", err)
@@ -84,6 +84,8 @@ func write(conn *zkwatch.Conn, p *Plan) error {
 	switch e.Code {
 	case model.CodeConnectionLoss, model.CodeSessionExpired:
 		return verify(conn, p, since, e)
+	case model.CodeNoAuth, model.CodeInvalidACL: // the ACL "auth" is invalid without a login
+		e.Why = whyRefused(conn, e.Op)
 	}
 	return e
 }
@@ -101,8 +103,6 @@ func whyNot(kind model.OpKind, code model.Code) string {
 			return "its parent is gone" + nothing
 		}
 		return "somebody else has deleted it in the meantime" + nothing
-	case model.CodeNoAuth:
-		return "no permission" + nothing + "; if the brokers have zookeeper.set.acl, kstate must log in. " + howToLogIn
 	case model.CodeReadOnlyMode:
 		return "kstate's write gate refused it" + nothing
 	case model.CodeQuotaExceeded:

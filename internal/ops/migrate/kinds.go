@@ -271,7 +271,7 @@ var kinds = []rule{
 	{"no-permission", Warning, harmless, "path",
 		"kstate may not read %s", "kstate may not read these znodes: %s",
 		"Nobody knows what is there.",
-		"Log in as the brokers do: --zookeeper-digest or --zookeeper-tls-cert."},
+		"Log in as the brokers do: give their files with --properties and --jaas."},
 
 	{"no-migration-flag", Note, harmless, "broker or file",
 		"%s has no migration flag", "These have no migration flag: %s", "The migration begins once every broker was restarted with it.", ""},
