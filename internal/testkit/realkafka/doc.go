@@ -1,7 +1,7 @@
 // Package realkafka starts a real ZooKeeper and real Kafka brokers for tests, in
 // ZooKeeper mode and on loopback. It runs the tour on them, a script of operator actions,
 // and compares the results with recordings of Kafka's own controller. With a Quorum, a cluster
-// can also be migrated to KRaft.
+// can also be migrated to KRaft. A SecuredCluster has SASL or TLS, and a KDC gives it Kerberos.
 //
 // Only tests import it. It simulates nothing: the processes run the released jars, which
 // Maven downloads into the user's cache directory.

@@ -33,9 +33,10 @@ const (
 
 // Jars are the jars of one Kafka release, including ZooKeeper's.
 type Jars struct {
-	Version string // 3.9.2
-	Dir     string // the folder that holds the jars
-	java    string // path of the java command
+	Version string   // 3.9.2
+	Dir     string   // the folder that holds the jars
+	java    string   // path of the java command
+	options []string // see With
 }
 
 // Require returns the jars of a Kafka release (see Versions), and downloads them if

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -107,7 +108,7 @@ func launchJava(t testing.TB, jars *Jars, name, work, heap, main string, conf ma
 		t.Fatalf("start %s: write its settings: %v", name, err)
 	}
 	options = append(options, "-Xmx"+heap, "-Dlog4j.configuration=file:"+logging, "-cp", filepath.Join(jars.Dir, "*"), main, file)
-	cmd := exec.Command(jars.java, options...)
+	cmd := exec.Command(jars.java, slices.Concat(jars.options, options)...)
 	cmd.Dir = work
 	return launch(t, name, filepath.Join(work, name+".log"), cmd)
 }

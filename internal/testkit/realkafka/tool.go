@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 )
@@ -21,6 +22,13 @@ log4j.appender.err.target=System.err
 log4j.appender.err.layout=org.apache.log4j.PatternLayout
 log4j.appender.err.layout.ConversionPattern=[%d] %p %m (%c)%n
 `
+
+// With returns the same jars for JVMs that get these options too, as by KAFKA_OPTS.
+func (j *Jars) With(options ...string) *Jars {
+	with := *j
+	with.options = slices.Concat(j.options, options)
+	return &with
+}
 
 // Tool runs a main class from the jars, such as org.apache.kafka.tools.TopicCommand, and
 // returns its standard output. If the tool fails, the error contains the end of what it
@@ -40,8 +48,8 @@ func (j *Jars) Run(t testing.TB, in, main string, args ...string) (stdout, stder
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), toolTimeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, j.java, append([]string{"-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-		"-Dlog4j.configuration=file:" + logging, "-cp", filepath.Join(j.Dir, "*"), main}, args...)...)
+	cmd := exec.CommandContext(ctx, j.java, slices.Concat(j.options, []string{"-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+		"-Dlog4j.configuration=file:" + logging, "-cp", filepath.Join(j.Dir, "*"), main}, args)...)
 	cmd.SysProcAttr = ownGroup()
 	cmd.Cancel = func() error { return signalGroup(cmd.Process.Pid, sigKill) }
 	cmd.WaitDelay = 5 * time.Second

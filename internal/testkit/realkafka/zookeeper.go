@@ -22,7 +22,7 @@ const (
 	zkTickMillis = 1000
 )
 
-// ZooKeeper is a real, standalone ZooKeeper server on loopback.
+// ZooKeeper is a real ZooKeeper server on loopback.
 type ZooKeeper struct {
 	Addr    string // host:port
 	DataDir string // holds its snapshots and transaction logs
@@ -39,19 +39,31 @@ type ZooKeeper struct {
 // addition to the usual ones; they win.
 func StartZooKeeper(t testing.TB, jars *Jars, extra ...map[string]string) *ZooKeeper {
 	t.Helper()
+	z := newZooKeeper(t, jars, extra...)
+	z.Start()
+	return z
+}
+
+func newZooKeeper(t testing.TB, jars *Jars, extra ...map[string]string) *ZooKeeper {
+	t.Helper()
 	work := t.TempDir()
 	port := freePort(t)
 	z := &ZooKeeper{Addr: loopback(port), DataDir: filepath.Join(work, "data"), t: t, jars: jars, work: work, port: port, extra: map[string]string{}}
 	for _, settings := range extra {
 		maps.Copy(z.extra, settings)
 	}
-	z.Start()
 	return z
 }
 
 // Start starts the server again after Stop, with the same port and data, and waits until
 // it answers.
 func (z *ZooKeeper) Start() {
+	z.t.Helper()
+	z.launch()
+	z.awaitServing()
+}
+
+func (z *ZooKeeper) launch() {
 	z.t.Helper()
 	if z.proc.running() {
 		z.t.Fatalf("start ZooKeeper on %s: it runs", z.Addr)
@@ -64,6 +76,10 @@ func (z *ZooKeeper) Start() {
 	}
 	maps.Copy(conf, z.extra)
 	z.proc = launchJava(z.t, z.jars, "zookeeper", z.work, zkHeap, "org.apache.zookeeper.server.quorum.QuorumPeerMain", conf, false)
+}
+
+func (z *ZooKeeper) awaitServing() {
+	z.t.Helper()
 	await(z.t, zkStartTimeout, "ZooKeeper on "+z.Addr, []*process{z.proc}, func() error { return serves(z.Addr) })
 }
 

@@ -1,0 +1,143 @@
+package realkafka
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// Security says how to secure a cluster. The settings are in addition to the usual ones.
+type Security struct {
+	Servers          int // of ZooKeeper; 0 means 1
+	ZooKeeper        map[string]string
+	ZooKeeperOptions []string // of its JVM
+	ZooKeeperTLS     bool     // the broker connects to a second port, with TLS
+	Protocol         string   // of the broker's only listener
+	Broker           map[string]string
+	BrokerOptions    []string
+}
+
+// SecuredCluster is ZooKeeper and one broker, which go by the name localhost. Unlike a Cluster it has no
+// clients, because those could not log in.
+type SecuredCluster struct {
+	ZooKeepers []*ZooKeeper
+	Connect    string // as in zookeeper.connect
+	Bootstrap  string
+	Properties string // the broker's file, once it has started
+	DataDir    string
+
+	t      testing.TB
+	jars   *Jars
+	how    Security
+	work   string
+	broker *process
+}
+
+// StartSecured starts ZooKeeper. The test calls StartBroker.
+func StartSecured(t testing.TB, jars *Jars, how Security) *SecuredCluster {
+	t.Helper()
+	c := &SecuredCluster{t: t, jars: jars, how: how, work: t.TempDir(), Bootstrap: localhost(freePort(t))}
+	c.DataDir = filepath.Join(c.work, "data")
+	var addresses []string
+	members := map[string]string{"initLimit": "60", "syncLimit": "30"}
+	for id := 1; id <= max(how.Servers, 1); id++ {
+		z := newZooKeeper(t, jars.With(how.ZooKeeperOptions...), how.ZooKeeper)
+		port := z.port
+		if how.ZooKeeperTLS {
+			port = freePort(t)
+			maps.Copy(z.extra, map[string]string{"secureClientPort": strconv.Itoa(port), "secureClientPortAddress": "127.0.0.1",
+				"serverCnxnFactory": "org.apache.zookeeper.server.NettyServerCnxnFactory"})
+		}
+		if err := os.Mkdir(z.DataDir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		WriteFile(t, z.DataDir, "myid", strconv.Itoa(id))
+		members[fmt.Sprintf("server.%d", id)] = fmt.Sprintf("%s:%d", loopback(freePort(t)), freePort(t))
+		c.ZooKeepers, addresses = append(c.ZooKeepers, z), append(addresses, localhost(port))
+	}
+	for _, z := range c.ZooKeepers {
+		if how.Servers > 1 {
+			maps.Copy(z.extra, members)
+		}
+		z.launch()
+	}
+	for _, z := range c.ZooKeepers { // a member serves only once there is a quorum
+		z.awaitServing()
+	}
+	c.Connect = strings.Join(addresses, ",") + "/kafka"
+	return c
+}
+
+func localhost(port int) string { return fmt.Sprintf("localhost:%d", port) }
+
+// StartBroker starts broker 1, and waits until it is ready.
+func (c *SecuredCluster) StartBroker() {
+	c.t.Helper()
+	p := c.how.Protocol
+	conf := map[string]string{"broker.id": "1", "zookeeper.connect": c.Connect, "log.dirs": c.DataDir, "zookeeper.session.timeout.ms": "60000",
+		"listeners": p + "://" + strings.Replace(c.Bootstrap, "localhost", "127.0.0.1", 1), "advertised.listeners": p + "://" + c.Bootstrap,
+		"security.inter.broker.protocol": p, "auto.leader.rebalance.enable": "false", "log.cleaner.enable": "false",
+		"offsets.topic.replication.factor": "1", "transaction.state.log.replication.factor": "1", "transaction.state.log.min.isr": "1"}
+	maps.Copy(conf, c.how.Broker)
+	c.broker = launchJava(c.t, c.jars.With(c.how.BrokerOptions...), "broker", c.work, "300m", "kafka.Kafka", conf, false)
+	c.Properties = filepath.Join(c.work, "broker.properties")
+	c.AwaitBrokerLog("[KafkaServer id=1] started")
+}
+
+// AwaitBrokerLog waits until the broker has logged a text.
+func (c *SecuredCluster) AwaitBrokerLog(text string) {
+	c.t.Helper()
+	await(c.t, brokerStartTimeout, "the broker to log "+text, []*process{c.broker}, func() error {
+		if log, _ := os.ReadFile(c.broker.log); !bytes.Contains(log, []byte(text)) {
+			return errors.New("it has not")
+		}
+		return nil
+	})
+}
+
+// TermBroker ends the broker with a controlled shutdown.
+func (c *SecuredCluster) TermBroker() { c.t.Helper(); c.broker.stop(c.t, sigTerm) }
+
+// Stores are a key store and a trust store that keytool has made. Everybody has the same certificate.
+type Stores struct{ Keys, Trust string }
+
+// MakeStores makes stores of a type, JKS or PKCS12, for localhost. As in old days, they have Java 8's
+// algorithms, and the host is only in the common name.
+func MakeStores(t testing.TB, jars *Jars, storeType, password string, asInOldDays bool) Stores {
+	t.Helper()
+	dir := t.TempDir()
+	s, ca := Stores{filepath.Join(dir, "keys"), filepath.Join(dir, "trust")}, filepath.Join(dir, "ca")
+	subject, extensions := "CN=kafka,O=test", []string{"-ext", "san=dns:localhost,ip:127.0.0.1"}
+	if asInOldDays {
+		jars, subject, extensions = jars.With("-Dkeystore.pkcs12.legacy"), "CN=localhost,O=test", nil
+	}
+	keytool := func(store, in string, args ...string) string {
+		t.Helper()
+		out, err := jars.Tool(t, in, "sun.security.tools.keytool.Main", append(args, "-noprompt", "-keystore", store, "-storetype", storeType, "-storepass", password)...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return out
+	}
+	keytool(ca, "", "-genkeypair", "-keypass", password, "-keyalg", "RSA", "-dname", "CN=ca", "-ext", "bc:c")
+	keytool(s.Keys, "", "-genkeypair", "-keypass", password, "-keyalg", "RSA", "-dname", subject)
+	issuer := keytool(ca, "", "-exportcert", "-rfc")
+	signed := keytool(ca, keytool(s.Keys, "", "-certreq"), append([]string{"-gencert", "-rfc"}, extensions...)...)
+	for _, store := range []string{s.Keys, s.Trust} {
+		keytool(store, issuer, "-importcert", "-alias", "ca")
+	}
+	keytool(s.Keys, signed, "-importcert")
+	return s
+}
+
+// WriteProperties is WriteFile for settings.
+func WriteProperties(t testing.TB, dir, name string, settings map[string]string) string {
+	t.Helper()
+	return WriteFile(t, dir, name, properties(settings))
+}
