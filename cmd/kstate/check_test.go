@@ -90,7 +90,8 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	kstateWith(t, secured.String(), "check", "--tree", "-").check(t, exitFound, "no permission to read /config/brokers", "")
+	kstateWith(t, secured.String(), "check", "--tree", "-").check(t, exitOK, "healthy", "")
+	kstateWith(t, secured.String(), "audit", "--tree", "-").check(t, exitOK, "no permission to read /config/brokers", "")
 	kstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).check(t, exitOK, "healthy", "")
 	kstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2").check(t, exitUnknown, "", "min.insync.replicas")
 	kstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).check(t, exitOK, "may be stopped", "")

@@ -73,6 +73,7 @@ type Observer struct {
 	positions uint64
 	synced    bool // the whole tree has been read
 	lost      *lost
+	anonymous bool // the connection is without its login
 	alarm     alarm
 	brokers   []model.BrokerStatus // nil if they must be listed again
 	notices   model.Notices
@@ -160,6 +161,7 @@ func (o *Observer) Run(ctx context.Context) error {
 		case <-tick.C:
 			o.watchUpkeep(time.Now())
 			o.checkRegularly()
+			o.checkLogin()
 			o.followChanges()
 			o.sendIfDue()
 			if !resting && o.synced && time.Since(stirred) > restPeriod {
@@ -280,8 +282,9 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		o.tellComeback(ref.Topic, now)
 	}
 	if t, ok := o.survey.ZnodeError(c.Path); ok {
-		o.trouble(&t, now)
-		o.notice(model.Warn, model.Printable(t.Err))
+		if o.trouble(&t, now); !t.HiddenByKafka() {
+			o.notice(model.Warn, model.Printable(t.Err))
+		}
 	}
 }
 
@@ -312,7 +315,7 @@ func (o *Observer) firstTroubles(now int64) {
 	for i := range all {
 		o.trouble(&all[i], now)
 	}
-	switch len(all) {
+	switch all = slices.DeleteFunc(all, state.ZnodeError.HiddenByKafka); len(all) {
 	case 0:
 	case 1:
 		o.notice(model.Warn, model.Printable(all[0].Err))
@@ -397,6 +400,18 @@ func (o *Observer) frame() model.Frame {
 		f.Journal = o.opt.Journal()
 	}
 	return f
+}
+
+// checkLogin tells when the connection goes on without its login, and when it has that again.
+func (o *Observer) checkLogin() {
+	why := o.opt.Conn.State().Anonymous
+	switch {
+	case why != nil && !o.anonymous:
+		o.notice(model.Warn, model.Printable(why.Error()))
+	case why == nil && o.anonymous:
+		o.notice(model.Info, "logged in to ZooKeeper")
+	}
+	o.anonymous = why != nil
 }
 
 // connection counts as lost until the missed changes have been read: until then, the

@@ -66,6 +66,12 @@ func NewZnodeError(path string, err error) ZnodeError {
 	return out
 }
 
+// HiddenByKafka tells that this is /config/brokers, which only the brokers may read on a cluster with
+// zookeeper.set.acl. That is as it should be.
+func (e ZnodeError) HiddenByKafka() bool {
+	return e.Refused && !e.Failed && e.Path == model.ConfigBrokersPath
+}
+
 // Short is the error for a line that names the path already.
 func (e ZnodeError) Short() string { return model.Printable(cmp.Or(e.Problem, e.Err)) }
 

@@ -25,16 +25,16 @@ var accessRules = []Rule{
 	},
 	{
 		Kind: NoPermission, Severity: model.SeverityWarning, Needs: AnyCluster, ByPath: true,
-		Means:  "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers`, if `--properties` stands in for it)",
+		Means:  "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers`, which Kafka hides from all but the brokers)",
 		Many:   "znodes cannot be read without permission",
-		Advice: "log in to ZooKeeper with an identity that may read it",
+		Advice: "log in to ZooKeeper as the brokers do: give their files with --properties and --jaas",
 		Cluster: func(r *finder) {
 			for _, bad := range r.kept().errors {
 				if !bad.Refused || bad.Failed {
 					continue
 				}
 				f := r.add(ofZnode(bad.Path), "kstate has no permission to read %s", bad.Path)
-				if bad.Path == model.ConfigBrokersPath && r.given().Complete() { // Kafka hides it, and the file stands in for it
+				if bad.HiddenByKafka() {
 					f.Severity = model.SeverityInfo
 				}
 			}
