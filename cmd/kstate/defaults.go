@@ -224,6 +224,9 @@ func (inv *invocation) typed(name string) bool { return inv.has(name) && inv.def
 
 // withOrigins adds to an error where the flags are from that the operator has not typed.
 func (inv *invocation) withOrigins(err error) error {
+	if _, wrong := errors.AsType[*zkwatch.WrongClusterError](err); wrong {
+		return &notedError{err, fmt.Sprintf("context %s is for another cluster: check the address, or save it again with --replace", inv.context.name)}
+	}
 	byOrigin := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(inv.defaults)) {
 		if inv.has(name) {

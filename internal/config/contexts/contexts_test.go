@@ -59,7 +59,7 @@ func TestABadFileIsRefusedAndKept(t *testing.T) {
 		`[]`:                                   "must be an object",
 		"ab\x00c":                              "not a text file",
 		head + `{"a": {"readonly": true}}}`:    `unknown field "readonly"`,
-		head + `{"a": {"read_only": "hush"}}}`: "read_only cannot be a JSON string",
+		head + `{"a": {"read_only": "hush"}}}`: "read_only must be true or false",
 		head + `{"a": {"read_only": true, "READ_ONLY": false}}}`: `"READ_ONLY" is there twice`,
 		head + "{\"a\": {},\n\"a\": {}}}":                        `line 2: "a" is there twice`,
 		head + `{"a b": {}}}`:                                    "is not a name",

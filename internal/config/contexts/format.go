@@ -2,9 +2,11 @@ package contexts
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 )
 
@@ -63,8 +65,8 @@ func explain(data []byte, err error) error {
 		if e.Field == "" {
 			return errors.New(`it must be an object with "version" and "contexts"`)
 		}
-		kind, _, _ := strings.Cut(e.Value, " ")
-		return fmt.Errorf("line %d: %s cannot be a JSON %s", lineAt(data, e.Offset), strings.ToLower(e.Field), kind)
+		wanted := map[reflect.Kind]string{reflect.Int: "a whole number", reflect.Bool: "true or false", reflect.String: "a string"}[e.Type.Kind()]
+		return fmt.Errorf("line %d: %s must be %s", lineAt(data, e.Offset), strings.ToLower(e.Field), cmp.Or(wanted, "an object"))
 	}
 	return errors.New(strings.TrimPrefix(err.Error(), "json: "))
 }
