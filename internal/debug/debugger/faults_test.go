@@ -278,7 +278,7 @@ func TestFaultsThatAreRefused(t *testing.T) {
 	for want, c := range map[string]model.InjectFault{
 		"moved on":                   late,
 		"only the lab's ZooKeeper":   atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.LostAfter}),
-		"only the lab can do that":   atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{}}),
+		"possible only in the lab":   atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{}}),
 		"matches are counted from 1": atOp(model.AnyWrite, "*", 0, model.FaultEffect{Kind: model.FenceFails}),
 	} {
 		if err := carry(t, f, c); err == nil || !strings.Contains(err.Error(), want) {
