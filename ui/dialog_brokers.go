@@ -107,5 +107,5 @@ func restartBroker(d *dashboard) tea.Cmd {
 		return d.settle(outcome{command: restart(s.Broker)})
 	}
 	return d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},
-		"there is none", func(*model.BrokerStatus) bool { return true }, restart)})
+		"the lab has no broker", func(*model.BrokerStatus) bool { return true }, restart)})
 }

@@ -54,9 +54,9 @@ func guard(f *model.Frame, c model.Command) dialog {
 	if s.Topic != "" {
 		name, scope = s.Topic, "topic "+s.Topic
 	}
-	harm := "This allows unclean elections for " + scope + ". Records are lost whenever no replica in sync is up."
+	harm := "This allows unclean elections for " + scope + ". They lose records when all in-sync replicas of a partition are down."
 	if lossy := onlyUnclean(clusterOf(f), s.Topic); lossy != nil {
-		harm += " That is so now for " + model.FirstOf(lossy, 3, ", ") + "."
+		harm += " That is the case for " + model.FirstOf(lossy, 3, ", ") + "."
 	}
 	return newHarm(c, "change the setting", name, harm)
 }

@@ -63,6 +63,7 @@ type election struct {
 
 	group, row, top int  // the group that is listed, its selected row, and its first visible one
 	page            int  // how many of its rows are visible
+	wide            bool // the brokers and the reasons both fit
 	explains        bool // where only one fits, the reasons are shown instead of the brokers
 	message         span // the answer to the last key
 }
@@ -364,7 +365,10 @@ func (e *election) title() string {
 	return "Elect leaders, for " + scopeName(scope)
 }
 
-func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen }
+func (e *election) size(d *dashboard) (w, h int) {
+	e.wide = d.w >= electionWide
+	return wholeScreen, wholeScreen
+}
 
 // keys are in the order of their use, because a narrow screen drops the last ones.
 func (e *election) keys() (keys []key.Help) {
@@ -381,5 +385,8 @@ func (e *election) keys() (keys []key.Help) {
 	if e.scoped() {
 		keys = append(keys, key.Help{Key: "/", Desc: "narrow down"})
 	}
-	return append(keys, key.Help{Key: "w", Desc: "why"}, key.Help{Key: "↑ ↓", Desc: "partition"}, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
+	if !e.wide {
+		keys = append(keys, key.Help{Key: "w", Desc: map[bool]string{false: "why", true: "brokers"}[e.explains]})
+	}
+	return append(keys, key.Help{Key: "↑ ↓", Desc: "partition"}, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
 }

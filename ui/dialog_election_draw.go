@@ -65,10 +65,12 @@ func (e *election) remark(d *dashboard) span {
 
 // drawMethods shows all methods and what the chosen one means, and returns the area below.
 func (e *election) drawMethods(a area) area {
+	const countsWidth = 140 // from which the counts fit into the same row
+	counted := a.w >= countsWidth && *e.scope() == e.rowScope
 	names := make([]string, len(methods))
 	for i, m := range methods {
 		names[i] = m.name
-		if n, known := e.changes[m.strategy]; known && a.w >= electionWide {
+		if n, known := e.changes[m.strategy]; known && counted {
 			names[i] += ": " + itoa(n)
 		}
 	}
@@ -97,7 +99,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 	e.row = max(0, min(e.row, g.rows-1))
 	row, brokers := g.row(d.frame, e.row), len(c.leaders)+2
 	switch {
-	case a.w >= electionWide:
+	case e.wide:
 		var side area
 		a, side = a.split(a.w * 11 / 20)
 		brokers = min(brokers, side.h-reasonsRows)

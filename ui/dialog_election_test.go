@@ -206,7 +206,7 @@ func TestTheUncleanSettingNeedsTheName(t *testing.T) {
 	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
 	s := newScreen(onlyUncleanHelps(), 80, 24)
 	s.settle(outcome{command: on})
-	holds(t, "the question", s.text(), "That is so now for orders-0.", "type orders")
+	holds(t, "the question", s.text(), "the case for orders-0.", "type orders")
 	if s.typed("y", "enter"); len(s.commands) > 0 || s.typed("ctrl+u", "'orders", "enter").given() != model.Command(on) {
 		t.Errorf("commands %#v", s.commands)
 	}

@@ -70,13 +70,13 @@ func (a *armer) call(c *model.Call) {
 			a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: code}, "fails with "+code.String(), "the operation is not done")
 		}
 		if c.Fenced && op.Kind.Writes() {
-			a.fault(m, model.FaultEffect{Kind: model.FenceFails}, "fence fails", "as if another controller took over")
+			a.fault(m, model.FaultEffect{Kind: model.FenceFails}, "fails the epoch check", "as if another controller took over")
 		}
 		if a.lab {
-			a.fault(m, model.FaultEffect{Kind: model.LostBefore}, "lost before", "never arrives; kstate tries again")
-			a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "lost after", "arrives, but the response is lost")
+			a.fault(m, model.FaultEffect{Kind: model.LostBefore}, "is lost on its way", "kstate tries again")
+			a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "loses its response", "the operation itself is done")
 		}
-		a.fault(m, model.FaultEffect{Kind: model.ExpiresSession}, "session expires", "just before")
+		a.fault(m, model.FaultEffect{Kind: model.ExpiresSession}, "finds the session expired", "the controller has to reconnect")
 	}
 }
 
@@ -98,12 +98,12 @@ func (a *armer) send(s *model.Send) {
 	kind := s.Request.Kind()
 	m := model.FaultMatch{At: model.AtAnswer, Broker: s.Broker, Request: kind}
 	a.menu.head(fmt.Sprintf("the response of broker %d to %s", s.Broker, kind))
-	a.fault(m, model.FaultEffect{Kind: model.HoldAnswer}, "held", "until you release it here")
-	a.fault(m, model.FaultEffect{Kind: model.DropAnswer}, "dropped", "the connection breaks; sent again")
-	a.fault(m, model.FaultEffect{Kind: model.DelayAnswer, Millis: 5000}, "delayed 5 s", "later requests wait")
+	a.fault(m, model.FaultEffect{Kind: model.HoldAnswer}, "is held back", "until you release it here")
+	a.fault(m, model.FaultEffect{Kind: model.DropAnswer}, "is dropped", "the connection breaks; the request is sent again")
+	a.fault(m, model.FaultEffect{Kind: model.DelayAnswer, Millis: 5000}, "is delayed by 5 s", "later requests wait")
 	for _, e := range []model.KafkaError{model.ErrKafkaStorageError, model.ErrStaleControllerEpoch, model.ErrFencedLeaderEpoch, model.ErrUnknownServerError} {
 		if kind != model.UpdateMetadataKind || e != model.ErrKafkaStorageError {
-			a.fault(m, model.FaultEffect{Kind: model.ErrorAnswer, Error: e}, "error "+e.String(), "for every partition")
+			a.fault(m, model.FaultEffect{Kind: model.ErrorAnswer, Error: e}, "has the error "+e.String(), "for every partition")
 		}
 	}
 	if !a.lab {
@@ -121,16 +121,16 @@ func (a *armer) next() {
 	a.menu.head("the next write to ZooKeeper")
 	m := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*"}
 	a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}, "fails with BADVERSION", "the operation is not done")
-	a.fault(m, model.FaultEffect{Kind: model.FenceFails}, "fence fails", "as if another controller took over")
-	a.fault(m, model.FaultEffect{Kind: model.LeavesDirty}, "leaves batch dirty", "later transitions are refused (KAFKA-12315)")
+	a.fault(m, model.FaultEffect{Kind: model.FenceFails}, "fails the epoch check", "as if another controller took over")
+	a.fault(m, model.FaultEffect{Kind: model.LeavesDirty}, "leaves the batch open", "later transitions are refused (KAFKA-12315)")
 	if a.lab {
-		a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "lost after", "arrives, but the response is lost")
+		a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "loses its response", "the operation itself is done")
 	}
-	a.fault(m, model.FaultEffect{Kind: model.ExpiresSession}, "session expires", "just before")
+	a.fault(m, model.FaultEffect{Kind: model.ExpiresSession}, "finds the session expired", "the controller has to reconnect")
 	a.menu.head("the next response of any broker")
 	x := model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker}
-	a.fault(x, model.FaultEffect{Kind: model.HoldAnswer}, "held", "until you release it here")
-	a.fault(x, model.FaultEffect{Kind: model.DropAnswer}, "dropped", "the connection breaks; sent again")
+	a.fault(x, model.FaultEffect{Kind: model.HoldAnswer}, "is held back", "until you release it here")
+	a.fault(x, model.FaultEffect{Kind: model.DropAnswer}, "is dropped", "the connection breaks; the request is sent again")
 }
 
 // armed lists the responses that are held back, to release them, and the armed faults, to

@@ -51,7 +51,11 @@ func (c *consent) follow(d *dashboard) {
 		return
 	}
 	c.plan = p
-	c.summary, c.details = planPages(p.Summary()), planPages(p.Details(payloadLimit))
+	summary := p.Summary()
+	for i := range summary { // the details stay exact
+		summary[i].Text = strings.ReplaceAll(summary[i].Text, " -> ", " → ")
+	}
+	c.summary, c.details = planPages(summary), planPages(p.Details(payloadLimit))
 }
 
 func planPages(lines []model.PlanText) pages {

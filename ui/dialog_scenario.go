@@ -58,8 +58,8 @@ func (e *exercise) follow(d *dashboard) {
 	}
 	put := func(l ...span) { e.lines = append(e.lines, append(line{{plain, ""}}, l...)) }
 	e.lines, e.rows = e.lines[:0], nil
-	put(span{heading, s.Title})
-	put(span{plain, s.Goal})
+	put(span{heading, cmp.Or(s.Title, s.Name)})
+	put(span{plain, cmp.Or(s.Goal, "This scenario has no goal.")})
 	if s.Failed != "" {
 		put(span{bad, "Setup failed: " + s.Failed})
 	}

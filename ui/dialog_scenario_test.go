@@ -111,7 +111,7 @@ func TestAFaultByKey(t *testing.T) {
 	}
 	f.NoFaults, f.Run = "", model.Paused
 	s = newScreen(f, 160, 50).typed("F")
-	if text := s.text(); strings.Contains(text, "lost before") || !strings.Contains(text, "session expires") || !strings.Contains(text, "fence fails") {
+	if text := s.text(); strings.Contains(text, "lost on its way") || !strings.Contains(text, "session expired") || !strings.Contains(text, "fails the epoch check") {
 		t.Errorf("the lab's faults in control mode:\n%s", text)
 	}
 }

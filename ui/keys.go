@@ -131,7 +131,7 @@ func lookKeys(d *dashboard) []binding {
 		countKey,
 		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
 			disabled: cannotAsk, run: command(func(d *dashboard) model.Command { return model.AskBrokers{On: !d.frame.Asking.On} })},
-		{Binding: bind("balance", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
+		{Binding: bind("leadership", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
 			disabled: noFrame, run: (*dashboard).explainLeadership},
 		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
 			disabled: noFilter, idle: isFiltered, run: (*dashboard).openPrompt},

@@ -91,7 +91,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"recreation":                   "~f start broker 2|f|enter|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
 		"offline-restart":              "~1 offline.*f start broker 1|f|enter",
 		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~orders-0: leader none -> 2",
-		"offline-unclean-setting":      "2|O|enter|~That is so now for orders-0|'orders|enter",
+		"offline-unclean-setting":      "2|O|enter|~the case for orders-0|'orders|enter",
 		"unclean-loses":                "~f get broker 2 to replicate|f|enter|~f start broker 1|f|enter",
 		"preferred-election":           "~f elect the preferred|f|enter|~will change|y|~orders-0: leader 2 -> 1",
 		"balancer":                     ":|'auto|enter",

@@ -111,7 +111,7 @@ func TestChangesAreForeseen(t *testing.T) {
 		{"58", move, exitOK, "WARNING: grown has lost its topic id. The next controller invents one, and brokers then refuse to serve the topic"},
 		{"56", move, exitOK, "WARNING: the next controller replaces the broken znode of broken by one without partitions"},
 		{"no-replicas", move, exitError, "NO  no other broker can become the controller: each fails at /brokers/topics/void"},
-		{"stray-znode", move, exitOK, "ok  a controller works afterwards: tried on a copy"},
+		{"stray-znode", move, exitOK, "ok  a controller works afterwards: tested on a copy"},
 		{"17", move, exitOK, "WARNING: a deletion that was waiting goes on: scratch is deleted"},
 
 		{"20", remove + "payments", exitOK, "WARNING: afterwards, the deletion of payments waits for broker 2"},

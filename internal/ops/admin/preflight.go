@@ -45,7 +45,7 @@ func (a *Administrator) preflight(p *Plan) error {
 	}
 	now, err := whatif.Adopt(f)
 	if err != nil {
-		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not try this on a copy, because nobody can tell what the controller does: %v", err))
+		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not test this on a copy, because nobody can tell what the controller does: %v", err))
 		return nil
 	}
 	defer now.Close()
@@ -110,10 +110,10 @@ func (c *takeoverCheck) try(f *state.Snapshot) error {
 
 func (c *takeoverCheck) report() {
 	if c.blocker == "" {
-		c.plan.Check(goesOn, true, "tried on a copy of the topics concerned, also with a new controller")
+		c.plan.Check(goesOn, true, "tested on a copy of the topics concerned, also with a new controller")
 		return
 	}
-	c.plan.Check("the present controller works afterwards", true, "tried on a copy")
+	c.plan.Check("the present controller works afterwards", true, "tested on a copy")
 	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: each fails at "+c.blocker+". See: kstate why controller")
 }
 
