@@ -10,7 +10,7 @@ import (
 
 // Limits of a summary, which must fit into the status line of a monitor.
 const (
-	summaryLength    = 180 // the worst finding is named even if it is longer
+	summaryLength    = 200 // the worst finding is named even if it is longer
 	brokersInSummary = 8
 )
 
