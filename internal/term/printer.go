@@ -2,6 +2,7 @@ package term
 
 import (
 	"bufio"
+	"fmt"
 	"io"
 	"os"
 	"regexp"
@@ -125,9 +126,12 @@ func (p *Printer) Section(format string, args ...any) {
 // More ends a list of which n entries were left out. It prints nothing if there are none.
 func (p *Printer) More(n int) {
 	if n > 0 {
-		p.Line(Faint.Sprintf("  ... and %d more: %s", n, ShowsAll))
+		p.Line(Faint.Of("  " + MoreText(n)))
 	}
 }
+
+// MoreText is what More prints.
+func MoreText(n int) string { return fmt.Sprintf("... and %d more: %s", n, ShowsAll) }
 
 // ShowsAll tells how to get the whole of a list.
 const ShowsAll = "--limit 0 shows all"

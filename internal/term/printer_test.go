@@ -138,3 +138,11 @@ func TestACommandInASentenceIsNotBroken(t *testing.T) {
 		}
 	}
 }
+
+func TestAPathIsNotBroken(t *testing.T) {
+	path := strings.Repeat("/orders", 6)
+	got := printed(&Terminal{Width: 30}, func(p *Printer) { p.Line(Plain.Of("saved in " + path + ", for later")) })
+	if want := "saved in\n  " + path + ",\n  for later\n"; got != want {
+		t.Errorf("got\n%s", got)
+	}
+}

@@ -33,6 +33,11 @@ type word struct {
 	parts []Span
 }
 
+// isPath tells that it names a file or a znode. That is copied too, so it is not broken either.
+func (w word) isPath() bool {
+	return len(w.parts) == 1 && strings.HasPrefix(w.parts[0].Text, "/") && !strings.Contains(strings.TrimRight(w.parts[0].Text, ","), ",")
+}
+
 func (w word) isCommand() bool { return w.parts[0].Style == Command }
 
 func wordsOf(text []Span) (out []word) {
@@ -105,15 +110,16 @@ func (w *wrapper) add(x word) {
 	fits := w.used+len(x.gap.Text)+needs <= w.width
 	switch {
 	case x.isCommand() && !w.begun && !w.closed:
-	case w.closed, x.isCommand(), !fits && (w.begun || w.used > w.indent) && w.indent+needs <= w.width:
+	case w.closed, x.isCommand(), !fits && (w.begun || w.used > w.indent) && (w.indent+needs <= w.width || x.isPath()):
 		w.next()
 	case !fits && w.used+len(x.gap.Text) >= w.width:
 		w.next()
 	default:
 		w.put(x.gap)
 	}
-	if w.closed = x.isCommand(); w.closed {
+	if w.closed = x.isCommand(); w.closed || x.isPath() {
 		w.put(x.parts[0])
+		w.begun = true
 		return
 	}
 	for _, part := range x.parts {
