@@ -70,7 +70,9 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 		return
 	}
 	for _, b := range plan.Brokers {
-		d.expect("broker %d: %d -> %s", b.Broker, b.Before, model.Plural(b.After, "leader"))
+		if b.Before != b.After {
+			d.expect("broker %d: %d -> %s", b.Broker, b.Before, model.Plural(b.After, "leader"))
+		}
 	}
 	rest := 0
 	for i := range plan.Changes {
