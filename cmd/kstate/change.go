@@ -31,6 +31,7 @@ func changeFlags() flags {
 		toggle("dry-run", "print the exact write, but write nothing; needed with --tree and --zookeeper-data"),
 		toggle("yes", "do not ask for confirmation, for scripts"),
 		number("timeout", "MS", 0, unbounded, "how long to follow the outcome (default 60000; 0: not at all)"),
+		number("limit", "N", 0, unbounded, "show at most N lines of what is expected, and N elected leaders (default: 40 on a terminal, otherwise all; 0: all)"),
 		writeFlags(), jsonFlag())
 }
 
@@ -229,7 +230,7 @@ func (c *change) show(p *model.Plan) error {
 	if out == nil {
 		return nil
 	}
-	if err := writePlan(out, p); err != nil {
+	if err := writePlan(out, p, c.inv.limit(defaultLimit, 0)); err != nil {
 		return err
 	}
 	if c.report.DryRun && p.Refused() == "" && p.Nothing == "" {

@@ -86,7 +86,7 @@ func (c *change) noteLeaders(end *admin.Progress) {
 		c.noteElection(&end.Leads[i])
 	}
 	if len(end.Leads) > 0 && !c.inv.has("json") {
-		printElected(term.NewPrinter(c.inv.console.out), end.Leads)
+		printElected(term.NewPrinter(c.inv.console.out), end.Leads, c.inv.limit(defaultLimit, 0))
 	}
 	c.report.Missed = map[string]string{}
 	for _, m := range end.Missed {

@@ -19,9 +19,13 @@ var planStyles = map[model.PlanTextKind]term.Style{
 
 var riskStyles = [...]term.Style{model.Untested: term.Warn, model.NoDataLoss: term.Good, model.MayLoseData: term.Bad}
 
-func writePlan(w io.Writer, plan *model.Plan) error {
-	p := term.NewPrinter(w)
-	for _, l := range plan.Text(payloadLimit(plan)) {
+// writePlan prints at most limit lines of what is expected (0: all). If data can be lost, it prints all.
+func writePlan(w io.Writer, whole *model.Plan, limit int) error {
+	p, plan := term.NewPrinter(w), *whole
+	if shown := term.First(plan.Expect, limit); len(shown) < len(plan.Expect) && plan.Risk != model.MayLoseData {
+		plan.Expect = append(slices.Clone(shown), term.MoreText(len(plan.Expect)-len(shown)))
+	}
+	for _, l := range plan.Text(payloadLimit(whole)) {
 		style := planStyles[l.Kind]
 		switch {
 		case l.Kind == model.PlanHeading && p.OnTerminal():
@@ -50,13 +54,13 @@ func progressStyle(o *admin.Progress) term.Style {
 	return term.Strong
 }
 
-// printElected lists the partitions of an election, first those that it has failed for. A terminal gets
-// all of these, and only a few of the others.
-func printElected(p *term.Printer, list []admin.ElectionOutcome) {
+// printElected lists the partitions of an election, first those that it has failed for. The limit
+// (0: none) is only for the others.
+func printElected(p *term.Printer, list []admin.ElectionOutcome, limit int) {
 	wentWell := func(o admin.ElectionOutcome) bool { return o.Error == "" && (o.Verified || o.Why == "") }
 	list = slices.SortedStableFunc(slices.Values(list), func(a, b admin.ElectionOutcome) int { return term.TrueLast(wentWell(a), wentWell(b)) })
 	for i, o := range list {
-		if p.OnTerminal() && i >= terminalLimit && wentWell(o) {
+		if limit > 0 && i >= limit && wentWell(o) {
 			p.Line(term.Faint.Sprintf("... and %d more elected", len(list)-i))
 			break
 		}
