@@ -43,20 +43,28 @@ const (
 func largeCluster() []server.Znode { return clusterOfTopics(scaleTopics) }
 
 func clusterOfTopics(topics int32) []server.Znode {
+	return clusterWith(scaleBrokers, int(topics), scalePartitions, func(topic, partition int) ([]int32, int32) {
+		at := int32(topic + partition)
+		return []int32{at%scaleBrokers + 1, (at+1)%scaleBrokers + 1, (at+2)%scaleBrokers + 1}, at%scaleBrokers + 1
+	})
+}
+
+// clusterWith returns the znodes of a cluster without /controller, parents first. All replicas are in sync.
+func clusterWith(brokers int32, topics, partitions int, place func(topic, partition int) (replicas []int32, leader int32)) []server.Znode {
 	out := []server.Znode{{Path: "/brokers"}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}, {Path: "/admin"}, {Path: model.DeleteTopicsPath}, {Path: model.ControllerEpochPath, Data: []byte("1")}}
-	for id := int32(1); id <= scaleBrokers; id++ {
+	for id := int32(1); id <= brokers; id++ {
 		out = append(out, server.Znode{Path: model.BrokerIDPath(id), Data: registration(id)})
 	}
 	for i := range topics {
 		topic := fmt.Sprintf("orders-of-the-day-%04d", i)
-		var a model.TopicAssignment
+		a := model.TopicAssignment{Version: 2}
 		states := []server.Znode{{Path: model.TopicPath(topic) + "/partitions"}}
-		for n := range int32(scalePartitions) {
-			replicas := []int32{(n+i)%scaleBrokers + 1, (n+i+1)%scaleBrokers + 1, (n+i+2)%scaleBrokers + 1}
+		for n := range int32(partitions) {
+			replicas, leader := place(i, int(n))
 			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
 			tp := model.TP(topic, n)
 			states = append(states, server.Znode{Path: model.TopicPartitionPath(tp)}, server.Znode{Path: model.TopicPartitionStatePath(tp),
-				Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: replicas[0], ISR: replicas}, ControllerEpoch: 1})})
+				Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: replicas}, ControllerEpoch: 1})})
 		}
 		out = append(append(out, server.Znode{Path: model.TopicPath(topic), Data: model.EncodeTopic(a)}), states...)
 	}
