@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -9,6 +10,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/term"
 	"kstate/model"
@@ -17,17 +19,18 @@ import (
 func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
-		Short: "Say in one line whether the cluster is healthy, or whether a broker may be stopped",
-		Long: `This is for monitors and scripts. With --if-down, kstate stops the broker on a copy in memory and looks at what the controller then does. ZooKeeper does not show min.insync.replicas: give --ask-brokers, or a broker's server.properties with --properties. Without either, the answer says what it assumes, and there is none if a partition would be left with one replica in sync.
+		Short: "Say in one line whether the cluster is healthy, or whether brokers may be stopped",
+		Long: `This is for monitors and scripts. With --if-down, kstate stops the brokers together on a copy in memory, and looks at what the controller then does. If the answer stays no however long you wait, as for a partition with a single replica, it says so. ZooKeeper does not show min.insync.replicas: give --ask-brokers, or a broker's server.properties with --properties. Without either, the answer says what it assumes, and there is none if a partition would be left with one replica in sync.
 
-Exit codes: 0 healthy, or safe to stop; 1 there is no such broker; 2 not healthy, or not safe; 3 kstate could not find out.
+Exit codes: 0 healthy, or safe to stop; 1 there is no such broker or rack; 2 not healthy, or not safe; 3 kstate could not find out.
 
 With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are only warnings; 2 CRITICAL; 3 UNKNOWN, for every error and bad flag. With --format prometheus, a check that fails writes kstate_up 0, and 0 for kstate_healthy or kstate_may_stop_broker.`,
 		Example: `  kstate check --zookeeper zk1:2181/kafka
   kstate check --if-down 3 --zookeeper zk1:2181/kafka --properties server.properties && ssh broker3 systemctl restart kafka`,
 		RunE: running(check),
 	}, sourceFlags(),
-		completed(number("if-down", "BROKER", 0, unbounded, "what would happen if this broker stopped"), brokerNames),
+		brokerList("if-down", "what would happen if these brokers stopped together"),
+		text("if-down-rack", "RACK", "the same for the brokers with this broker.rack"),
 		word("severity", "WORD", []string{string(model.SeverityError), string(model.SeverityWarning)}, "the least severity that counts (default warning)"),
 		word("format", "WORD", []string{"text", formatNagios, formatPrometheus}, "the output (default text)"),
 		jsonFlag())
@@ -54,10 +57,12 @@ func check(inv *invocation) error {
 		return err
 	}
 	c := healthOf(a, inv.text("severity") == string(model.SeverityError))
-	if inv.has("if-down") {
-		if c.IfDown, err = a.IfDown(int32(inv.number("if-down", 0))); err != nil {
-			return err
-		}
+	stopping, err := stoppingBrokers(inv, a.Cluster.View())
+	if len(stopping) > 0 {
+		c.IfDown, err = a.IfDown(stopping...)
+	}
+	if err != nil {
+		return err
 	}
 	if c.passed() && len(inv.unsure) > 0 {
 		return inv.uncertain()
@@ -75,6 +80,19 @@ func check(inv *invocation) error {
 		return &exitCode{code: exitFound}
 	}
 	return nil
+}
+
+// stoppingBrokers are those of --if-down and --if-down-rack.
+func stoppingBrokers(inv *invocation, v *model.View) ([]int32, error) {
+	ids := inv.brokers("if-down")
+	if !inv.has("if-down-rack") {
+		return ids, nil
+	}
+	inRack, err := leaders.InRack(v, inv.text("if-down-rack"))
+	if err != nil {
+		return nil, err
+	}
+	return slices.Compact(slices.Sorted(slices.Values(append(ids, inRack...)))), nil
 }
 
 // healthOf judges the findings. With errorsOnly, warnings don't count.
@@ -119,9 +137,9 @@ func (c *checked) write(inv *invocation) error {
 		verdict += ", assuming that " + c.Assumed
 	}
 	if o := c.IfDown; o != nil {
-		verdict = fmt.Sprintf("do not stop broker %d: %s", o.Broker, o.Reason)
+		verdict = fmt.Sprintf("do not stop %s: %s", leaders.Brokers(o.Brokers), o.Reason)
 		if o.Safe {
-			verdict = fmt.Sprintf("broker %d may be stopped: %s", o.Broker, o.Reason)
+			verdict = fmt.Sprintf("%s may be stopped: %s", leaders.Brokers(o.Brokers), o.Reason)
 		}
 	}
 	if c.passed() {

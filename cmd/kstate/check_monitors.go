@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -29,10 +29,11 @@ func tellMonitor(out io.Writer, args []string, err error) error {
 	case formatPrometheus:
 		var m metrics
 		m.up(false)
-		if given := rawFlag(args, "if-down"); given == "" {
+		given := rawFlag(args, "if-down")
+		if brokers, err := model.ParseIDs(given, ","); given != "" && err == nil {
+			m.mayStop(slices.Compact(slices.Sorted(slices.Values(brokers))), false)
+		} else if given == "" && rawFlag(args, "if-down-rack") == "" {
 			m.healthy(false)
-		} else if broker, err := strconv.ParseInt(given, 10, 32); err == nil {
-			m.mayStop(int32(broker), false)
 		}
 		fmt.Fprint(out, m.String())
 	}
@@ -113,8 +114,13 @@ func (m *metrics) healthy(yes bool) {
 	m.gauge("kstate_healthy", "1 if nothing is wrong", " "+oneIf(yes))
 }
 
-func (m *metrics) mayStop(broker int32, yes bool) {
-	m.gauge("kstate_may_stop_broker", "1 if this broker may be stopped", fmt.Sprintf(`{broker="%d"} %s`, broker, oneIf(yes)))
+// mayStop has the same answer for all brokers, because they were stopped together.
+func (m *metrics) mayStop(brokers []int32, yes bool) {
+	var samples []string
+	for _, id := range brokers {
+		samples = append(samples, fmt.Sprintf(`{broker="%d"} %s`, id, oneIf(yes)))
+	}
+	m.gauge("kstate_may_stop_broker", "1 if this broker may be stopped", samples...)
 }
 
 func oneIf(yes bool) string {
@@ -128,7 +134,7 @@ func (c *checked) writeMetrics(out io.Writer) error {
 	var m metrics
 	m.up(true)
 	if c.IfDown != nil {
-		m.mayStop(c.IfDown.Broker, c.passed())
+		m.mayStop(c.IfDown.Brokers, c.passed())
 	} else {
 		m.healthy(c.passed())
 	}

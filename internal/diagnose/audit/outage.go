@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -16,10 +17,11 @@ import (
 
 const outageNames = 12 // partitions that a reason names
 
-// Outage is what happens to a cluster if one of its brokers stops.
+// Outage is what happens to a cluster if some of its brokers stop together.
 type Outage struct {
-	Broker int32 `json:"broker"`
-	Safe   bool  `json:"safe"` // nothing of what follows happens
+	Broker  int32   `json:"broker"` // the first of them
+	Brokers []int32 `json:"brokers"`
+	Safe    bool    `json:"safe"` // nothing of what follows happens
 	// Reason says why it is not safe, or that nothing can change.
 	Reason string `json:"reason"`
 	// Assumed is what Safe rests on, and kstate was not told.
@@ -29,24 +31,26 @@ type Outage struct {
 	Offline  []string `json:"offline"`
 	Refusing []string `json:"under_min_isr"`
 	Lost     []string `json:"records_lost"`
+	// Never are those of them that have too few replicas on other brokers, so that waiting does not help.
+	Never []string `json:"waiting_does_not_help,omitempty"`
 }
 
-// IfDown tells what happens if a broker stops. It stops the broker on a copy, where the
+// IfDown tells what happens if these brokers stop. It stops them on a copy, one after the other, where the
 // present controller goes on. The error is an UnknownError if nobody can tell.
-func (a *Result) IfDown(broker int32) (*Outage, error) {
-	o := &Outage{Broker: broker, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
-	switch see, hosts := a.Cluster.Lookup(model.BrokerIDPath(broker)), a.Cluster.View().Hosts(broker); {
-	case rules.First(a.Findings, rules.KRaftController) != nil:
-		return nil, source.Unknown(errors.New("a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"))
-	case see.Err != "":
-		return nil, source.Unknown(fmt.Errorf("it is not known whether broker %d is up: %s", broker, see.Err))
-	case !see.Exists && hosts == 0:
-		return nil, fmt.Errorf("there is no broker %d", broker)
-	case !see.Exists:
-		o.Safe, o.Reason = true, fmt.Sprintf("broker %d is already down", broker)
+func (a *Result) IfDown(brokers ...int32) (*Outage, error) {
+	o := &Outage{Broker: brokers[0], Brokers: brokers, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
+	up, err := a.upOf(brokers)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(up) == 0 && len(brokers) == 1:
+		o.Safe, o.Reason = true, fmt.Sprintf("broker %d is already down", brokers[0])
+		return o, nil
+	case len(up) == 0:
+		o.Safe, o.Reason = true, "they are already down"
 		return o, nil
 	}
-	if o.Reason = a.nobodyActs(broker); o.Reason != "" {
+	if o.Reason = a.nobodyActs(up); o.Reason != "" {
 		return o, nil
 	}
 	now, err := whatif.AdoptPart(a.Snapshot, a.Cluster)
@@ -56,8 +60,11 @@ func (a *Result) IfDown(broker int32) (*Outage, error) {
 	defer now.Close()
 	after := now.Fork()
 	defer after.Close()
-	steps := []model.Change{{Do: "broker_down", Broker: broker}}
-	if a.Cluster.Controller().ID == broker {
+	var steps []model.Change
+	for _, id := range up {
+		steps = append(steps, model.Change{Do: "broker_down", Broker: id})
+	}
+	if slices.Contains(up, a.Cluster.Controller().ID) {
 		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath}) // another one takes over
 	}
 	if err := after.Change(steps...); err != nil {
@@ -70,14 +77,57 @@ func (a *Result) IfDown(broker int32) (*Outage, error) {
 	o.judge(d)
 	if o.Safe {
 		a.onlyCandidate(o)
+	} else if d.NoController == nil {
+		a.noteHopeless(o, d)
 	}
 	if !o.Safe {
 		return o, nil
 	}
-	if err := cmp.Or(a.unseen(broker), o.assume(d.Unsure)); err != nil {
+	if err := cmp.Or(a.unseen(brokers), o.assume(d.Unsure)); err != nil {
 		return nil, source.Unknown(err)
 	}
 	return o, nil
+}
+
+// upOf lists those of the brokers that are up.
+func (a *Result) upOf(brokers []int32) (up []int32, err error) {
+	if rules.First(a.Findings, rules.KRaftController) != nil {
+		return nil, source.Unknown(errors.New("a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"))
+	}
+	for _, id := range brokers {
+		switch see := a.Cluster.Lookup(model.BrokerIDPath(id)); {
+		case see.Err != "":
+			return nil, source.Unknown(fmt.Errorf("it is not known whether broker %d is up: %s", id, see.Err))
+		case see.Exists:
+			up = append(up, id)
+		case a.Cluster.View().Hosts(id) == 0:
+			return nil, fmt.Errorf("there is no broker %d", id)
+		}
+	}
+	return up, nil
+}
+
+// noteHopeless says for which partitions the answer stays the same when all replicas are in sync. A script that
+// waits for a yes would wait for ever.
+func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
+	v, minISR := a.Cluster.View(), a.Cluster.MinISR()
+	var alone, few []string
+	for _, tp := range slices.Concat(d.Offline, d.Refusing) {
+		p := v.Partition(tp)
+		switch left := len(model.Without(p.Assignment.Target(), o.Brokers)); {
+		case left == 0:
+			alone = append(alone, tp.String())
+		case left < minISR.Effective(tp.Topic, p):
+			few = append(few, tp.String())
+		}
+	}
+	o.Never = append(alone, few...)
+	switch {
+	case len(alone) > 0:
+		o.Reason += ". Waiting will not help: no other broker has a replica of " + model.FirstOf(alone, outageNames, ", ")
+	case len(few) > 0:
+		o.Reason += fmt.Sprintf(". Waiting will not help: the other brokers have fewer replicas than %s of %s", config.MinISR, model.FirstOf(few, outageNames, ", "))
+	}
 }
 
 // assume says in the reason how many in-sync replicas it takes to be enough. If one would have to be,
@@ -98,11 +148,11 @@ func (o *Outage) assume(unsure []whatif.Shrunk) error {
 			alone = append(alone, p.TopicPartition)
 		}
 	}
-	return fmt.Errorf("cannot tell whether broker %d may be stopped: %s would be left with one replica in sync (%s), and ZooKeeper does not show %s. Give --ask-brokers, --properties, or --override %[4]s=N",
-		o.Broker, model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), config.MinISR)
+	return fmt.Errorf("cannot tell whether %s may be stopped: %s would be left with one replica in sync (%s), and ZooKeeper does not show %s. Give --ask-brokers, --properties, or --override %[4]s=N",
+		leaders.Brokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), config.MinISR)
 }
 
-// onlyCandidate looks for partitions without a leader that only this broker could lead.
+// onlyCandidate looks for partitions without a leader that only these brokers could lead.
 func (a *Result) onlyCandidate(o *Outage) {
 	v := a.Cluster.View()
 	for t := range v.Topics() {
@@ -114,20 +164,20 @@ func (a *Result) onlyCandidate(o *Outage) {
 				continue
 			}
 			live := slices.DeleteFunc(slices.Clone(p.Leadership.ISR), func(id int32) bool { return !v.IsLive(id) })
-			if len(live) == 1 && live[0] == o.Broker {
+			if len(live) > 0 && len(model.Without(live, o.Brokers)) == 0 {
 				o.Offline = append(o.Offline, model.TP(t.Name, n).String())
 			}
 		}
 	}
 	if len(o.Offline) > 0 {
-		o.Safe, o.Reason = false, "only broker "+fmt.Sprint(o.Broker)+" can lead partitions that have no leader: "+model.FirstOf(o.Offline, outageNames, ", ")
+		o.Safe, o.Reason = false, "only "+leaders.Brokers(o.Brokers)+" can lead partitions that have no leader: "+model.FirstOf(o.Offline, outageNames, ", ")
 	}
 }
 
 // unseen names what could change the answer, and can't be known.
-func (a *Result) unseen(broker int32) error {
+func (a *Result) unseen(brokers []int32) error {
 	for _, f := range a.Findings {
-		if rules.KindOf(&f) == rules.BrokerZnodePersistent && *f.Broker != broker {
+		if rules.KindOf(&f) == rules.BrokerZnodePersistent && !slices.Contains(brokers, *f.Broker) {
 			return fmt.Errorf("it is not known whether broker %d is up: its registration belongs to no session", *f.Broker)
 		}
 	}
@@ -139,35 +189,36 @@ func (a *Result) unseen(broker int32) error {
 			}
 		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "",
 			t.Refused && (ref.Kind == model.ConfigTypeZnode || ref.Kind == model.ConfigZnode):
-			return fmt.Errorf("%s cannot be read, and it may need broker %d", t.Path, broker)
+			return fmt.Errorf("%s cannot be read, and it may need %s", t.Path, leaders.Brokers(brokers))
 		}
 	}
 	return nil
 }
 
-// nobodyActs says why nobody would do the right thing if a broker stopped. It is empty if the
+// nobodyActs says why nobody would do the right thing if these brokers, which are up, stopped. It is empty if the
 // controller would.
-func (a *Result) nobodyActs(broker int32) string {
+func (a *Result) nobodyActs(brokers []int32) string {
+	stops := func(id int32) bool { return slices.Contains(brokers, id) }
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
 		return "nobody would elect new leaders, because " + f.Text
 	}
 	for _, f := range a.Findings {
-		if rules.KindOf(&f) == rules.BrokerZnodePersistent && f.Path == model.BrokerIDPath(broker) {
+		if rules.KindOf(&f) == rules.BrokerZnodePersistent && stops(*f.Broker) {
 			return "nobody would notice, because " + f.Text
 		}
 	}
 	for _, f := range a.Findings {
-		if f.Is(rules.BrokerOutOfAction...) && *f.Broker != broker {
+		if f.Is(rules.BrokerOutOfAction...) && !stops(*f.Broker) {
 			return "another broker is already in trouble: " + f.Text
 		}
 	}
-	if f := rules.First(a.Findings, rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing); f != nil && (f.Broker == nil || *f.Broker != broker) {
+	if f := rules.First(a.Findings, rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing); f != nil && (f.Broker == nil || !stops(*f.Broker)) {
 		return "ZooKeeper does not show who is in sync: " + f.Text
 	}
-	if len(a.Cluster.View().Brokers()) == 1 {
-		return "it is the only broker that is up"
+	if len(model.Without(a.Cluster.View().LiveOrShuttingDown(), brokers)) == 0 {
+		return "no other broker is up"
 	}
-	if f := rules.First(a.Findings, rules.HarmByNextController...); f != nil && a.Cluster.Controller().ID == broker {
+	if f := rules.First(a.Findings, rules.HarmByNextController...); f != nil && stops(a.Cluster.Controller().ID) {
 		return "another broker would become the controller, which would do harm: " + f.Text
 	}
 	return ""
