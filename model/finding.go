@@ -63,6 +63,8 @@ func (x *Finding) About() Subject {
 	tp, err := ParseTopicPartition(x.Partition)
 	ref := ParsePath(x.Path)
 	switch {
+	case x.Is(FindingPreferredReplicasUneven):
+		return Subject{Kind: LeadershipSubject}
 	case x.Partition != "" && err == nil:
 		return Subject{Kind: PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
 	case x.Topic != "":

@@ -16,6 +16,7 @@ const (
 	FindingUnderMinISR             FindingKind = "under-min-isr"
 	FindingUnderReplicated         FindingKind = "under-replicated"
 	FindingLeaderNotPreferred      FindingKind = "leader-not-preferred"
+	FindingPreferredReplicasUneven FindingKind = "preferred-replicas-uneven"
 )
 
 // Is tells whether the finding has one of these kinds.

@@ -34,6 +34,7 @@ var proofs = []struct {
 	{"throttle", []model.RemedyKind{rules.RemoveThrottle}, proveThrottle},
 	{"stuck-moves", []model.RemedyKind{rules.CancelMove, rules.ReplaceMove, rules.LowerMinISR, startThenCancel}, proveStuckMoves},
 	{"broker-down", []model.RemedyKind{rules.StartBroker, rules.ElectPreferred}, proveBrokerDown},
+	{"uneven", []model.RemedyKind{rules.BalanceLeaders}, proveUneven},
 	{"lost-disk", []model.RemedyKind{rules.StartEmptyBroker}, proveLostDisk},
 	{"last-copy", []model.RemedyKind{rules.ElectUnclean, reorderThenElect, electThenEmpty}, proveLastCopy},
 	{"removed-state", []model.RemedyKind{moveThenRestart}, proveRemovedState},
@@ -114,6 +115,23 @@ func proveBrokerDown(p *prover) {
 	p.holds(single, p.follow(rules.StartBroker, rules.OfflinePartition, "partition single-0"))
 	p.awaitISR("preferred", 1, 3)
 	p.holds(preferred, p.follow(rules.ElectPreferred, rules.LeaderNotPreferred, "partition preferred-0"))
+}
+
+func proveUneven(p *prover) {
+	var writers []*writer
+	for i := range 6 {
+		writers = append(writers, p.topic(fmt.Sprint("uneven", i), nil, 1, 2, 3))
+	}
+	r := p.follow(rules.BalanceLeaders, rules.PreferredReplicasUneven, "leadership")
+	var leads [3]int
+	for _, w := range writers {
+		leader, _, _ := p.partition0(w.topic)
+		leads[leader-1]++
+		p.holds(w, r)
+	}
+	if leads != [3]int{2, 2, 2} {
+		p.t.Errorf("the brokers lead %v", leads)
+	}
 }
 
 func proveLostDisk(p *prover) {

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -169,8 +170,30 @@ func TestAnUncleanElectionKeepsTheLongestLog(t *testing.T) {
 	c.lead("t", -1, 1, "3")
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{End: 100}}}, 2: {"t": {{End: 400}}}})
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "make broker 2 the first replica of t-0", "--replicas 2,1,3", "then run an unclean election", "(the newest, on broker 3)",
+	says(t, text, "make broker 2 the leader of t-0 by an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(the newest, on broker 3)",
 		"which makes broker 1 the leader", "records are lost: t-0 (at least 300, on brokers 2,3)")
+}
+
+// firstEverywhere makes broker 1 the preferred replica and the leader of 12 partitions.
+func firstEverywhere(c *cluster) {
+	var lists []string
+	for n := range int32(12) {
+		lists = append(lists, fmt.Sprintf(`"%d":[1,2,3]`, n))
+		c.put(model.TopicPartitionStatePath(model.TP("t", n)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2,3]}`)
+	}
+	c.assign("t", 1, strings.Join(lists, ","))
+}
+
+func TestUnevenPreferredReplicasAreNotCalledBalanced(t *testing.T) {
+	c := healthy()
+	firstEverywhere(c)
+	const fix = "Fix: balance the leaders, which copies no data: kstate elect balance"
+	e, text := why(t, c.Snapshot, model.LeadershipSubject, "")
+	says(t, text, "but the preferred replicas are uneven, which no election changes: broker 1 is first in the replicas of 12 partitions, and broker 3 of 0", fix)
+	says(t, auditText(t, c.Snapshot), fix)
+	if e.State != "uneven" || e.Found || len(e.Problems) != 1 {
+		t.Errorf("%s, found: %v, with %d problems", e.State, e.Found, len(e.Problems))
+	}
 }
 
 func TestNoRemedyElectsASilentBroker(t *testing.T) {

@@ -107,6 +107,9 @@ func (a *Audit) partFor(e *model.Explanation) *state.Snapshot {
 	for _, blocker := range a.blockers {
 		note(blocker.Path)
 	}
+	if e.Subject.Kind == model.LeadershipSubject {
+		maps.Copy(topics, setOf(a.checker.SkewSample()))
+	}
 	if e.Subject.Kind == model.BrokerSubject {
 		topics[inSyncTopic(a.Cluster, e.Subject.Broker)] = true // or the broker would seem to be in sync with nobody
 	}

@@ -35,6 +35,7 @@ var damage = map[rules.Kind]func(c *cluster){
 	rules.NoFollowerInSync:          func(c *cluster) { c.lead("t", 1, 1, "1"); c.lead("u", 2, 1, "2") },
 	rules.OrphanBrokerConfig:        func(c *cluster) { c.set("brokers/9", "log.cleaner.threads", "2") },
 	rules.PartitionNumberMissing:    func(c *cluster) { c.assign("t", 1, `"0":[1,2,3],"2":[1,2,3]`) },
+	rules.PreferredReplicasUneven:   firstEverywhere,
 	rules.RackNotRedundant:          inOneRack,
 	rules.SettingMayStopBrokers:     func(c *cluster) { c.set("topics/t", "remote.storage.enable", "true") },
 	rules.SettingStopsBrokers:       func(c *cluster) { c.set("topics/t", "retention.ms", "soon") },
@@ -235,7 +236,7 @@ func TestRemediesOfDamagedClusters(t *testing.T) {
 		t.Errorf("a broker that would not start: %q", have)
 	}
 	files, _ := filepath.Glob(reports + "69-*.json")
-	if have := fixes(loadFile(t, files[0]), rules.LeaderNotPreferred); !slices.Contains(have, "elect the preferred leaders") {
+	if have := fixes(loadFile(t, files[0]), rules.LeaderNotPreferred); !slices.Contains(have, "elect its preferred leader") {
 		t.Errorf("a preferred leader that a move has added: %q", have)
 	}
 }

@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"reflect"
+	"slices"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -143,7 +144,7 @@ func (m *Monitor) part(topics map[string]bool) *state.Snapshot {
 // worthTrying are the topics that a copy needs: those of the worst findings, and those that a remedy
 // could harm.
 func (m *Monitor) worthTrying() map[string]bool {
-	topics := setOf(append(whatif.Doubtful(m.cluster), endangered(m.cluster)...))
+	topics := setOf(slices.Concat(whatif.Doubtful(m.cluster), endangered(m.cluster), m.audit.checker.SkewSample()))
 	for _, id := range m.cluster.BrokerAnswers().IDs() {
 		if stale := m.cluster.StaleOn(id); len(stale) > 0 { // without one of these, the broker would be fit on the copy
 			topics[stale[0].Topic] = true

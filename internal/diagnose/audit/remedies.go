@@ -39,7 +39,7 @@ func (a *Audit) addProposed(list []model.Finding) {
 	if !slices.ContainsFunc(list, func(f model.Finding) bool { return rules.Of(&f).Remedies != nil }) {
 		return
 	}
-	j := a.newJudge(partForFindings(a.Snapshot, list))
+	j := a.newJudge(partForFindings(a.Snapshot, list, a.checker.SkewSample()))
 	defer j.close()
 	if j.present == nil {
 		return // nobody can tell what the present controller would do
@@ -151,10 +151,10 @@ func (a *Audit) addExplained(list []model.Finding) {
 	}
 }
 
-// partForFindings leaves out the topics that no finding is about, those that keep every controller from
+// partForFindings leaves out the topics that no finding is about and that are not also wanted, those that keep every controller from
 // starting, and others if there are too many. It keeps each topic that can lose records or stops brokers.
-func partForFindings(f *state.Snapshot, list []model.Finding) *state.Snapshot {
-	wanted, risky, blamed := map[string]bool{}, map[string]bool{}, map[string]bool{}
+func partForFindings(f *state.Snapshot, list []model.Finding, also []string) *state.Snapshot {
+	wanted, risky, blamed := setOf(also), map[string]bool{}, map[string]bool{}
 	for i := range list {
 		x := &list[i]
 		if rules.KindOf(x) == rules.ControllerCannotStart {

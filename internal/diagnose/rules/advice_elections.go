@@ -61,8 +61,8 @@ func (c *Checker) uncleanElections(tp model.TopicPartition) []advice {
 	if v := c.elected(tp, model.OfflineUncleanStrategy); v != nil {
 		plain.Do += fmt.Sprintf(", which makes broker %d the leader", v.Leader)
 	}
-	if reorder, needed := c.furthestFirst(tp); needed {
-		return []advice{then(reorder, c.electUnclean(tp)), plain}
+	if furthest, needed := c.electFurthest(tp); needed {
+		return []advice{furthest, plain}
 	}
 	return []advice{plain}
 }
@@ -75,10 +75,10 @@ func (c *Checker) electUnclean(tp model.TopicPartition) advice {
 	return a
 }
 
-// furthestFirst makes an unclean election choose the longest log. Kafka takes the first replica that is up,
+// electFurthest makes an unclean election choose the longest log. Kafka takes the first replica that is up,
 // whatever it has. needed is false if no better one is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (c *Checker) furthestFirst(tp model.TopicPartition) (a advice, needed bool) {
+func (c *Checker) electFurthest(tp model.TopicPartition) (a advice, needed bool) {
 	v, assigned := c.elected(tp, model.OfflineUncleanStrategy), c.view.Assignment(tp)
 	if v == nil || !v.Unclean || assigned.IsBeingReassigned() || c.znodes == nil || c.predates24() {
 		return a, false
@@ -89,7 +89,12 @@ func (c *Checker) furthestFirst(tp model.TopicPartition) (a advice, needed bool)
 		return a, false
 	}
 	order := append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
-	return c.reassign(ReorderReplicas, fmt.Sprintf("make broker %d the first replica of %s, because it has the most records", best, tp), tp, order), true
+	a = then(c.reassign(ReorderReplicas, "", tp, order), c.electUnclean(tp))
+	a.Do, a.Order = fmt.Sprintf("make broker %d the leader of %s by an unclean election, because it has the most records", best, tp), nil
+	a.Command = fmt.Sprintf("kstate elect run --leader %d", best) + model.PartitionFlags(tp) + c.bootstrap()
+	scope := model.Scope{Subject: model.Subject{Kind: model.PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}}
+	a.Act = []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: scope, Leader: best, Unclean: true}}
+	return a, true
 }
 
 // maxCommands is how many commands one part of a remedy may have.
@@ -100,14 +105,28 @@ func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
 	var names, topics []string
 	var parts []advice
 	flags := map[string]string{}
+	all := len(list) == c.view.OfflinePartitionCount
+	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
+		if len(parts) == maxCommands {
+			return false
+		}
+		furthest, needed := c.electFurthest(tp)
+		if needed {
+			parts = append(parts, furthest)
+		}
+		return needed
+	})
+	for i := 0; i < len(parts) && (i < len(parts)-1 || len(list) > 0); i++ {
+		parts[i].Kind = ReorderReplicas // so that the whole has one kind, however many parts it has
+	}
+	if len(list) == 0 {
+		return then(parts...)
+	}
 	for _, tp := range list {
 		if flags[tp.Topic] == "" {
 			topics = append(topics, tp.Topic)
 		}
 		names, flags[tp.Topic] = append(names, tp.String()), flags[tp.Topic]+fmt.Sprintf(" --partition %d", tp.Partition)
-		if reorder, needed := c.furthestFirst(tp); needed && len(parts) < maxCommands {
-			parts = append(parts, reorder)
-		}
 	}
 	encoded, _ := json.Marshal(names)
 	a := tryKind(ElectUnclean, "run an unclean election for "+model.FirstOf(names, FewLines, ", "),
@@ -121,7 +140,7 @@ func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
 	switch {
 	case len(topics) == 1 && len(list) <= numbersShown:
 		a.Command = command + " --topic " + model.QuoteTopic(topics[0]) + flags[topics[0]] + c.bootstrap()
-	case len(list) == c.view.OfflinePartitionCount:
+	case all:
 		a.Command = command + " --all" + c.bootstrap()
 	case len(topics) <= maxCommands:
 		for _, topic := range topics {

@@ -18,6 +18,7 @@ const (
 	ElectPreferred   model.RemedyKind = "elect-preferred"
 	ElectUnclean     model.RemedyKind = "elect-unclean"
 	ReorderReplicas  model.RemedyKind = "reorder-replicas"
+	BalanceLeaders   model.RemedyKind = "balance-leaders"
 	CancelMove       model.RemedyKind = "cancel-move"
 	ReplaceMove      model.RemedyKind = "replace-move"
 	RemoveThrottle   model.RemedyKind = "remove-throttle"
@@ -41,7 +42,7 @@ func InOrder(kinds ...model.RemedyKind) model.RemedyKind {
 
 // TestedKinds are the kinds of remedies that TestRealRemediesHold carries out on real brokers.
 var TestedKinds = []model.RemedyKind{
-	StartBroker, StartEmptyBroker, MoveController, ElectPreferred, ElectUnclean,
+	StartBroker, StartEmptyBroker, MoveController, ElectPreferred, ElectUnclean, BalanceLeaders,
 	CancelMove, ReplaceMove, RemoveThrottle, LowerMinISR, CancelDeletion,
 	InOrder(ReorderReplicas, ElectUnclean),
 	InOrder(ElectUnclean, StartEmptyBroker),

@@ -11,6 +11,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -62,6 +63,7 @@ type Checker struct {
 	stoppingBrokers   func() []model.Finding
 	localAddresses    func() map[int32]localAddress
 	rackCount         func() int
+	skew              func() leaders.Skew
 	lastCopies        func() map[int32][]model.TopicPartition
 	bootstrap         func() string      // see findBootstrap
 	logDirAdvice      map[int32][]advice // see repairLogDir
@@ -103,6 +105,7 @@ func (c *Checker) prepared() *Checker {
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
+	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.logDirAdvice = map[int32][]advice{}
 	c.backlogs = sync.OnceValue(c.measureBacklogs)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })

@@ -79,10 +79,14 @@ func (c *Checker) leadership(e *model.Explanation) {
 	}
 	e.Causes = append(e.Causes, c.controllerCauses()...)
 	c.controllerUnread(e)
-	c.concludeLeadership(e, total, queued)
+	skew := c.skewCause()
+	c.concludeLeadership(e, total, queued, skew)
+	if skew != nil {
+		e.Causes = append(e.Causes, *skew)
+	}
 }
 
-func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int) {
+func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, skew *model.Cause) {
 	e.State = "balanced"
 	elsewhere, acts := 0, false
 	for i := range e.Balance {
@@ -91,10 +95,15 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int) {
 	}
 	if acts {
 		e.State = "imbalanced"
+	} else if skew != nil {
+		e.State = "uneven"
 	}
 	e.Found = slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
 	e.Answer = fmt.Sprintf("%d of %s would prefer another leader", elsewhere, model.Plural(total, "partition"))
-	if elsewhere == 0 {
+	switch {
+	case elsewhere == 0 && skew != nil:
+		e.Answer = "Every partition is led by its preferred replica"
+	case elsewhere == 0:
 		e.Answer = "Leaders are balanced"
 	}
 	if queued > 0 {
@@ -105,6 +114,10 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int) {
 		e.Answer += ": " + e.Causes[0].Subject
 	case e.Found:
 		e.Answer += ", but " + e.Causes[0].Subject
+	case skew != nil && elsewhere == 0:
+		e.Answer += ", but " + skew.Subject
+	case skew != nil:
+		e.Answer += ". Besides, " + skew.Subject
 	}
 	e.Facts = append(e.Facts, c.controllerEvidence())
 }

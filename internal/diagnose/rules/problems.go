@@ -31,7 +31,7 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 	case model.BrokerSubject:
 		return f.Partition == "" && itsBroker || slices.Contains(f.Brokers, s.Broker)
 	case model.LeadershipSubject:
-		return KindOf(f) == LeaderNotPreferred
+		return f.Is(LeaderNotPreferred, PreferredReplicasUneven)
 	}
 	return about.Kind == model.ControllerSubject || len(f.Brokers) > 0 || f.Is(ControllerCannotStart, VendorRegistration)
 }

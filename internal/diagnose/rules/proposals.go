@@ -7,6 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -77,14 +78,20 @@ func electPreferred(c *Checker, same []*model.Finding) []Proposal {
 	}
 	needed, _ := state.ToElect(c.view, model.PreferredStrategy, all)
 	for i := range needed {
-		if tp := needed[i].TopicPartition; !c.unfit(c.view.Assignment(tp).Replicas[0]) {
+		if tp := needed[i].TopicPartition; !c.unfit(c.view.Assignment(tp).Replicas[0]) && !leaders.IsMoving(c.view.Partition(tp)) {
 			list = append(list, tp)
 		}
 	}
 	a := tryKind(ElectPreferred, "elect the preferred leaders", model.Change{Do: "create", Path: model.PreferredReplicaElectionPath, Data: new(string(model.EncodePreferredReplicaElection(list)))})
 	a.Command, a.Act = "kstate elect run --strategy preferred --all", []model.Command{model.RunElection{Strategy: model.PreferredStrategy}}
 	a.Caveat = c.unaskedLeaders()
-	return []Proposal{{Advice: a}}
+	out := []Proposal{{Advice: a}}
+	for _, f := range same { // that command leaves out a partition that is being moved, unless it is named
+		if tp := partitionOf(f); len(out) <= maxOneByOne && leaders.IsMoving(c.view.Partition(tp)) && !c.unfit(c.view.Assignment(tp).Replicas[0]) {
+			out = append(out, Proposal{Advice: c.elect("elect its preferred leader", model.PreferredStrategy, tp)})
+		}
+	}
+	return out
 }
 
 // electUncleanly begins with the partitions whose longest log Kafka would pass over.

@@ -13,7 +13,7 @@
 // Brokers that answer have a past: a topic id, a leader epoch and a log for each replica. They refuse,
 // ignore and truncate as real ones do. A log's length is the real one if the brokers were asked, and
 // otherwise all, some or nothing, by the ISR. Besides the steps of tree files, lose_disk empties a broker,
-// and remove_logs takes the logs of the topic at a path from it.
+// remove_logs takes the logs of the topic at a path from it, and balance does what kstate elect balance does.
 //
 // It writes nothing outside the copy. It is not a lab: no time passes, and only the caller
 // changes the znodes.

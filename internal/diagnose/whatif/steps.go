@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -63,6 +64,8 @@ func (c *Copy) do(s *model.Change, a *After) error {
 		return nil
 	case "elect":
 		return c.elect(s)
+	case "balance":
+		return c.balance()
 	case "create":
 		return c.apply(server.Create(c.path(s.Path), s.Content(), server.Persistent))
 	case "set":
@@ -148,6 +151,27 @@ func (c *Copy) elect(s *model.Change) error {
 	}
 	_, err := c.ask(ask)
 	return err
+}
+
+// balance does what kstate elect balance does to the topics of the copy.
+func (c *Copy) balance() error {
+	now := func() leaders.Cluster { return leaders.OfEngine(c.engine.View()) }
+	cluster := now()
+	if c.brokers != nil {
+		cluster.Asked, cluster.Release = c.brokers.past, c.brokers.past.Release()
+	}
+	plan := leaders.Plan(cluster, model.MoveLeaders{Goal: model.BalanceLeaders})
+	for r := leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, 0)); r.Batch() != nil; r.EndBatch(now().View) {
+		if _, err := c.ask(leaders.ReorderRequest(r.ToReorder(now()))); err != nil {
+			return err
+		}
+		if list := r.ToElect(now().View, model.PreferredStrategy); len(list) > 0 {
+			if _, err := c.ask(&model.ElectLeaders{Type: model.PreferredElection, Partitions: list}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // brokerEpoch is the broker's epoch in the controller's memory, or -1.

@@ -1,0 +1,116 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+
+	"kstate/model"
+)
+
+// PreferredReplicasUneven is the kind of finding about which brokers are first in the lists of replicas.
+const PreferredReplicasUneven Kind = model.FindingPreferredReplicasUneven
+
+// ReplicasUneven is the word for a cause: no order of the replicas gives each broker its share of the leaders.
+const ReplicasUneven = "replicas-uneven"
+
+var leadershipRules = []Rule{
+	{
+		Kind: PreferredReplicasUneven, Severity: model.SeverityInfo,
+		Means: "some brokers are first in far more lists of replicas than others, so that no election evens the leaders out; another order of the same replicas does",
+		Cluster: func(r *finder) {
+			if r.skew().Reordering {
+				detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; only reordering helps (kstate elect balance)", r.skewText())
+			}
+		},
+		Remedies: []Proposer{func(c *Checker, _ []*model.Finding) []Proposal { return []Proposal{{Advice: c.balanceLeaders()}} }},
+		Goal:     func(after *Checker, _ *model.Finding) bool { return !after.skew().Reordering },
+	},
+}
+
+// skewExtremes are the brokers that another order takes the most from, and gives the most to. If there is no
+// better order, they are those with the most and the fewest.
+func (c *Checker) skewExtremes() (most, fewest model.BrokerLeaders) {
+	byExcess := func(a, b model.BrokerLeaders) int {
+		if c.skew().Reordering {
+			return cmp.Compare(a.Before-a.After, b.Before-b.After)
+		}
+		return cmp.Compare(a.Before, b.Before)
+	}
+	return slices.MaxFunc(c.skew().Brokers, byExcess), slices.MinFunc(c.skew().Brokers, byExcess)
+}
+
+func (c *Checker) skewText() string {
+	most, fewest := c.skewExtremes()
+	return fmt.Sprintf("broker %d is first in the replicas of %s, and broker %d of %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
+}
+
+func (c *Checker) balanceLeaders() advice {
+	a := tryKind(BalanceLeaders, "balance the leaders, which copies no data", model.Change{Do: "balance"})
+	a.Command, a.Act, a.Caveat = "kstate elect balance", []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}}, c.unaskedLeaders()
+	return a
+}
+
+// SkewSample lists a few topics that make the preferred replicas uneven, for a copy; none if they are even. A copy
+// takes as long for a reorder as a controller does, so large topics are not among them.
+func (c *Checker) SkewSample() (topics []string) {
+	const enough, tooLarge = 200, 1000 // partitions
+	if !c.skew().Reordering {
+		return nil
+	}
+	left := enough
+	for t := range c.topicsPreferring() {
+		if left > 0 && t.PartitionCount() < tooLarge {
+			topics, left = append(topics, t.Name), left-t.PartitionCount()
+		}
+	}
+	return topics
+}
+
+// topicsPreferring yields the topics of which the broker with too many is first in some list.
+func (c *Checker) topicsPreferring() iter.Seq[*model.Topic] {
+	most, _ := c.skewExtremes()
+	return func(yield func(*model.Topic) bool) {
+		for t := range c.view.Topics() {
+			if c.firstIn(t, most.Broker) > 0 && !c.view.IsQueued(t.Name) && !yield(t) {
+				return
+			}
+		}
+	}
+}
+
+// firstIn counts the partitions of a topic that prefer a broker.
+func (c *Checker) firstIn(t *model.Topic, broker int32) (n int) {
+	for _, p := range t.Partitions() {
+		if replicas := p.Assignment.Replicas; len(replicas) > 0 && replicas[0] == broker {
+			n++
+		}
+	}
+	return n
+}
+
+// skewCause is why the leaders would be uneven although each were the preferred one; nil if they would not.
+func (c *Checker) skewCause() *model.Cause {
+	skew := c.skew()
+	if c.view.KRaft || !skew.Reordering && !skew.Placement {
+		return nil
+	}
+	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, which no election changes: " + c.skewText(),
+		Resumes: []advice{c.balanceLeaders()}}
+	most, fewest := c.skewExtremes()
+	switch {
+	case !skew.Reordering:
+		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, which no election and no other order changes: "+c.skewText()
+		x.Resumes = advise(fmt.Sprintf("move replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
+	case fewest.Before == 0:
+		x.Resumes = append(x.Resumes, try(fmt.Sprintf("if you have drained broker %d, put the saved order back when it is ready (kstate elect restore)", fewest.Broker)))
+	}
+	for t := range c.topicsPreferring() {
+		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, c.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
+		if x.Evidence = append(x.Evidence, c.at(model.TopicPath(t.Name), says, "")); len(x.Evidence) == FewLines {
+			break
+		}
+	}
+	return x
+}
