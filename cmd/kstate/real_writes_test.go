@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -34,6 +35,7 @@ func TestRealWritesBesideKafkasTools(t *testing.T) {
 			w.refusesSettings()
 			w.growsAndDeletes()
 			w.movesAndElects()
+			w.movesLeaders()
 			w.cancelsMoves()
 			w.withBrokerDown()
 			w.ranEveryCommand()
@@ -58,20 +60,25 @@ func (w *twins) produce() (nothingLost func()) {
 	stop, acknowledged := keepProducing(ctx, t, dialKafka(t, w.server(), kgo.RequiredAcks(kgo.AllISRAcks())))
 	return func() {
 		stop()
-		missing := func(seen map[string]int) (n int) {
-			for value := range *acknowledged {
-				if seen[value] == 0 {
-					n++
-				}
+		readsAll(t, w.c, *acknowledged)
+	}
+}
+
+// readsAll checks that the topic kept has each of these records.
+func readsAll(t *testing.T, c *realkafka.Cluster, acknowledged map[string]bool) {
+	missing := func(seen map[string]int) (n int) {
+		for value := range acknowledged {
+			if seen[value] == 0 {
+				n++
 			}
-			return n
 		}
-		consumer := dialKafka(t, w.server(), kgo.SeedBrokers(strings.Split(w.c.Bootstrap(), ",")...), kgo.ConsumeTopics("kept"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
-		seen := consume(minutes(t, 2), t, consumer, func(seen map[string]int) bool { return missing(seen) == 0 })
-		if n := missing(seen); n > 0 || len(*acknowledged) == 0 {
-			t.Errorf("%d of %d acknowledged records are lost", n, len(*acknowledged))
-		}
-		t.Logf("%d records acknowledged, %d commands of kstate", len(*acknowledged), len(w.ran))
+		return n
+	}
+	servers := strings.Split(c.Bootstrap(), ",")
+	consumer := dialKafka(t, servers[0], kgo.SeedBrokers(servers...), kgo.ConsumeTopics("kept"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	lost := missing(consume(minutes(t, 2), t, consumer, func(seen map[string]int) bool { return missing(seen) == 0 }))
+	if t.Logf("%d records acknowledged, %d lost", len(acknowledged), lost); lost > 0 || len(acknowledged) == 0 {
+		t.Fail()
 	}
 }
 
@@ -200,6 +207,35 @@ func (w *twins) movesAndElects() {
 	}
 }
 
+// movesLeaders compares each command for leaders with a reassignment and an election by Kafka's tools.
+func (w *twins) movesLeaders() {
+	const elect = "elect --election-type preferred --topic $T --partition 1"
+	for _, way := range ways {
+		name, file := "led-"+way.name, filepath.Join(w.t.TempDir(), "order.json")
+		w.same(accepted{name: name, given: w.on([]int32{2, 1}, []int32{1, 2}), before: "reassign --execute MOVE:1:2,1", kafka: elect,
+			kstate: "elect drain --broker 1 --topic $T --save " + file + way.flag})
+		w.same(accepted{name: name, before: "reassign --execute MOVE:1:1,2", kafka: elect, kstate: "elect restore " + file + way.flag})
+		w.same(accepted{name: name, before: "reassign --execute MOVE:1:2,1", kafka: elect, kstate: "elect run --leader 2 --topic $T" + way.flag})
+		w.same(accepted{name: "even-" + way.name, given: w.on([]int32{1}, []int32{1, 3}), before: "reassign --execute MOVE:1:3,1", kafka: elect,
+			kstate: "elect balance --topic $T --save " + file + "2" + way.flag})
+	}
+}
+
+// reordersWithADeadReplica shows that the controller takes an order with a dead broker that is assigned already,
+// and is done at once. Kafka's tools refuse that themselves. Broker 3 is down.
+func (w *twins) reordersWithADeadReplica() {
+	for i, way := range ways {
+		leader := int32(2 - i)
+		w.exits(exitOK, fmt.Sprintf("elect run --leader %d --topic dead-replica%s", leader, way.flag))
+		w.exits(exitOK, fmt.Sprintf("reassign --topic dead-replica --partition 0 --replicas %d,%d,3%s", leader, 3-leader, way.flag))
+		s := w.snapshot()
+		moves, err := kadm.NewClient(w.c.Client()).ListPartitionReassignments(minutes(w.t, 1), kadm.TopicsSet{"dead-replica": {0: {}}})
+		if have := s.Topics["dead-replica"].Partitions["0"]; !slices.Equal(have, []int32{leader, 3 - leader, 3}) || s.Partitions["dead-replica-0"].Leader != leader || len(moves) > 0 || err != nil {
+			w.t.Errorf("%s: the replicas are %v, the state %+v, and the moves %v, %v", way.name, have, s.Partitions["dead-replica-0"], moves, err)
+		}
+	}
+}
+
 // move asks the controller to move partition 0, or without brokers to cancel that.
 func (w *twins) move(topic string, brokers ...int32) {
 	w.t.Helper()
@@ -261,6 +297,7 @@ func (w *twins) withBrokerDown() {
 		w.on([]int32{3, 2})(topic)
 	}
 	w.on([]int32{1, 3})("spared")
+	w.on([]int32{1, 3, 2})("dead-replica")
 	c.TermBroker(2)
 	await(w.t, "broker 2 is out of sync", func() bool { return len(w.snapshot().Partitions["kstate-torn-all-0"].ISR) == 1 })
 	c.TermBroker(3)
@@ -300,6 +337,7 @@ func (w *twins) withBrokerDown() {
 	w.same(accepted{name: "torn-all", warnings: lost, partly: true, kstate: "elect run --strategy unclean --all $WIRE", kafka: unclean})
 
 	// Kafka has no tool for the rest.
+	w.reordersWithADeadReplica()
 	w.exits(exitFound, "topics delete --topic spared --timeout 3000")
 	w.takesOver("after-cancel", func() { w.exits(exitOK, "topics delete --cancel --topic spared") })
 	w.takesOver("after-move", func() { w.exits(exitOK, "controller move") })

@@ -98,6 +98,7 @@ type accepted struct {
 	name          string             // of the topics, after kafka- and kstate-
 	given         func(topic string) // prepares a topic right before its change; may be nil
 	kstate, kafka string
+	before        string   // a line for Kafka's tools before that one, if they need two steps
 	warnings      []string // a part of each warning that kstate may give
 	partly        bool     // other partitions cannot be changed, because a broker is down
 	anyBrokers    bool     // both choose the brokers at random
@@ -112,8 +113,15 @@ func (w *twins) same(x accepted) {
 		}
 		return topic
 	}
+	twin := prepare("kafka-" + x.name)
+	if x.before != "" {
+		if ok, printed := w.kafka(x.before, twin); !ok {
+			w.t.Fatalf("Kafka refuses %s:\n%s", x.before, printed)
+		}
+		w.settle()
+	}
 	// The tool of 2.4 can time out on an election that was held. The comparison shows whether it was.
-	if ok, printed := w.kafka(x.kafka, prepare("kafka-"+x.name)); !ok && !x.partly && !strings.Contains(printed, "Timeout waiting for election") {
+	if ok, printed := w.kafka(x.kafka, twin); !ok && !x.partly && !strings.Contains(printed, "Timeout waiting for election") {
 		w.t.Errorf("Kafka refuses %s:\n%s", x.kafka, printed)
 		return
 	}
