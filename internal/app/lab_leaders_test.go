@@ -3,8 +3,10 @@ package app_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
@@ -37,5 +39,21 @@ func TestLeadersAreMovedAsPreviewed(t *testing.T) {
 				t.Errorf("%s: broker %d leads %d", plan.What, b.Broker, f.View.Leads(b.Broker))
 			}
 		}
+	}
+}
+
+func TestALargeElectionCanBeStoppedBetweenItsBatches(t *testing.T) {
+	t.Parallel()
+	const partitions = leaders.ElectionBatch + 1
+	d := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2}}, partitions)}}})
+	d.Online(partitions, 2*partitions)
+	d.Cut(1)
+	d.Pause()
+	d.Do(model.RunElection{Strategy: model.PreferredStrategy})
+	d.Do(model.StopBatches{})
+	d.Continue()
+	f := d.Await("the end", func(f *model.Frame) bool { return f.Batches != nil && f.Batches.Over })
+	if b := f.Batches; b.Of != 2 || b.Batch > 1 || !strings.HasPrefix(b.Result, "interrupted") {
+		t.Errorf("%+v", b)
 	}
 }

@@ -124,11 +124,15 @@ func (s *Session) forceMove(c model.ForceMove) {
 	}
 }
 
-// runElection queues the election as an event of the engine.
+// runElection queues the election as an event of the engine, or a large one as several.
 func (s *Session) runElection(c model.RunElection) {
 	tps := engine.PartitionsOf(s.opt.Engine.View(), c.Scope.Subject)
 	if len(tps) == 0 {
 		s.notice(model.Warn, "there are no such partitions")
+		return
+	}
+	if plan := largeElection(s.opt.Engine.View(), c.Strategy, tps); plan != nil {
+		s.startLeaders(plan)
 		return
 	}
 	s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.OperatorElects{Strategy: c.Strategy, Partitions: tps}})

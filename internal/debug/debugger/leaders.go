@@ -2,8 +2,10 @@ package debugger
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/ops/order"
 	"kstate/model"
@@ -31,8 +33,28 @@ type leaderRun struct {
 }
 
 func (s *Session) moveLeaders(c model.MoveLeaders) {
+	c.Order = cmp.Or(c.Order, s.leaders.saved)
+	s.startLeaders(leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c))
+}
+
+// largeElection is the plan for a preferred or an unclean election that needs more than one batch, or else nil.
+func largeElection(v *model.View, strategy model.Strategy, tps []model.TopicPartition) *model.LeaderPlan {
+	if len(tps) <= leaders.ElectionBatch || !slices.Contains(leaders.Elections, strategy) {
+		return nil
+	}
+	needed, _ := state.ToElect(v, strategy, tps)
+	if len(needed) <= leaders.ElectionBatch {
+		return nil
+	}
+	plan := &model.LeaderPlan{What: strategy.String() + " election", Outcome: model.Plural(len(needed), "partition") + ", in batches"}
+	for i := range needed {
+		plan.Changes = append(plan.Changes, leaders.OfElection(v, strategy, &needed[i]))
+	}
+	return plan
+}
+
+func (s *Session) startLeaders(plan *model.LeaderPlan) {
 	m, v := &s.leaders, s.opt.Engine.View()
-	c.Order = cmp.Or(c.Order, m.saved)
 	switch {
 	case m.run != nil:
 		s.notice(model.Warn, "another change of leaders is under way: wait for it, or stop it")
@@ -40,9 +62,6 @@ func (s *Session) moveLeaders(c model.MoveLeaders) {
 	case !s.opt.Engine.IsActive():
 		s.notice(model.Warn, "kstate is not the controller at the moment")
 		return
-	}
-	plan := leaders.Plan(leaders.OfEngine(v), c)
-	switch {
 	case plan.Refused != "":
 		s.notice(model.Warn, model.Printable("cannot "+plan.What+": "+plan.Refused))
 		return
@@ -51,7 +70,7 @@ func (s *Session) moveLeaders(c model.MoveLeaders) {
 		return
 	}
 	run := &leaderRun{plan: plan, rollout: leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, 0)), before: v}
-	if leaders.Saves(c) {
+	if leaders.Saves(plan.Command) {
 		if err := s.saveOrder(run, v); err != nil {
 			s.notice(model.Error, model.Printable("nothing was changed, because the earlier order could not be saved: "+err.Error()))
 			return
