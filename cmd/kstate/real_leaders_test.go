@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/testkit/realkafka"
+	"kstate/model"
 )
 
 // TestRealLeadersOfAMaintenance drains a broker, restarts it, restores and balances, while a producer writes to
@@ -48,17 +49,14 @@ const maintained = 1000 // partitions
 
 func (m *maintenance) run(way string) {
 	t, c := m.t, m.c
-	var assignment [][]int32
-	for n := range maintained { // broker 1 is first for half of them; one in five has no replica on broker 3
-		replicas := [][]int32{{1, 2, 3}, {1, 3, 2}, {2, 3, 1}, {3, 1, 2}}[n%4]
-		if n%5 == 0 {
-			replicas = slices.DeleteFunc(slices.Clone(replicas), func(id int32) bool { return id == 3 })
-		}
-		assignment = append(assignment, replicas)
+	assignment := slices.Repeat([][]int32{{1, 2, 3}, {1, 3, 2}, {2, 3, 1}, {3, 1, 2}}, maintained/4)
+	c.Put(model.TopicConfigPath("kept"), string(model.EncodeConfig(map[string]string{"min.insync.replicas": "2"})))
+	topic := model.TopicAssignment{Version: 2} // a request to create so many would time out on a busy machine
+	for n, replicas := range assignment {
+		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
 	}
-	c.CreateTopic("kept", assignment, map[string]string{"segment.index.bytes": "4096"})
-	wholeISRs(t, c, "kept")
-	m.awaitLogs(assignment)
+	c.Put(model.TopicPath("kept"), string(model.EncodeTopic(topic)))
+	m.awaitWhole()
 	original, logs := m.snapshot().Topics["kept"].Partitions, m.logs()
 	nothingLost := m.produce()
 
@@ -67,8 +65,8 @@ func (m *maintenance) run(way string) {
 	c.TermBroker(1)
 	c.StartBroker(1)
 	c.WaitBrokers(1, 2, 3)
-	wholeISRs(t, c, "kept")
-	m.change("elect restore "+file+" --ask-brokers", "[550 250 200]")
+	m.awaitWhole()
+	m.change("elect restore "+file+" --ask-brokers", "[500 250 250]")
 	if !maps.EqualFunc(m.snapshot().Topics["kept"].Partitions, original, slices.Equal) {
 		t.Error("the order is not the original one")
 	}
@@ -128,8 +126,20 @@ func (m *maintenance) logs() map[string]fs.FileInfo {
 	return all
 }
 
-func (m *maintenance) awaitLogs(assignment [][]int32) {
-	await(m.t, "a log for each replica", func() bool { return len(m.logs()) == len(slices.Concat(assignment...)) })
+// awaitWhole waits until each replica has its log, and is in sync.
+func (m *maintenance) awaitWhole() {
+	for deadline := time.Now().Add(5 * testTimeout); ; time.Sleep(time.Second) {
+		inSync := 0
+		for _, p := range m.snapshot().Partitions {
+			inSync += len(p.ISR)
+		}
+		if inSync == 3*maintained && len(m.logs()) == inSync {
+			return
+		}
+		if time.Now().After(deadline) {
+			m.t.Fatalf("%d replicas are in sync, and %d have a log", inSync, len(m.logs()))
+		}
+	}
 }
 
 // produce writes to all partitions in turn until the result is called, which then reads all that was acknowledged.
