@@ -67,6 +67,8 @@ var onEachTree = []string{
 	"why --json, leadership", "why --json, controller", "reassign --list --json",
 	"elect preview --json, --strategy preferred --all", "elect preview --json, --strategy unclean --all",
 	"elect run --dry-run --json, --strategy preferred --all", "controller move --dry-run --json",
+	"elect balance --dry-run --json", "elect drain --dry-run --json, --broker 1", "check --json, --if-down 1,2",
+	"elect restore --dry-run --json, ../../internal/ops/order/testdata/format-1.json",
 	"topics create --dry-run --json, --topic new --replica-assignment 1:2", "topics delete --dry-run --json, --topic orders",
 	"topics alter --dry-run --json, --topic orders --partitions 3 --replica-assignment 1:2:3",
 	"reassign --dry-run --json, --topic orders --partition 0 --replicas 2,1",
