@@ -44,12 +44,16 @@ func (r *batchRun) batch() error {
 		return err
 	}
 	var leads []ElectionOutcome
+	timeout := leadTimeout
 	for _, c := range r.rollout.Batch() {
 		if c.Election != 0 {
 			leads = append(leads, r.outcomeOf(now.View, &c))
 		}
+		if c.Reorders() {
+			timeout += reorderDelay
+		}
 	}
-	r.a.verifyLeaders(r.work, r.planner.answers(), leads)
+	r.a.verifyLeaders(r.work, r.planner.answers(), leads, timeout)
 	r.end.Leads = append(r.end.Leads, leads...)
 	r.rollout.EndBatch(now.View)
 	return nil

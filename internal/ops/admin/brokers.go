@@ -13,8 +13,12 @@ import (
 	"kstate/zkwatch"
 )
 
-// leadTimeout is how long a new leader may take to hear of its election.
-const leadTimeout = 5 * time.Second
+// leadTimeout is how long a new leader may take to hear of its election. The controller sends it requests for each
+// reordered partition before that, which adds reorderDelay for each.
+const (
+	leadTimeout  = 5 * time.Second
+	reorderDelay = 200 * time.Millisecond
+)
 
 // notServing is the error of a partition whose new leader refuses to lead.
 const notServing = "LEADER_NOT_SERVING"
@@ -137,7 +141,7 @@ func (d *draft) warnOfOldLogs(topic string) {
 }
 
 // verifyLeaders asks the leaders of an election whether they lead, and corrects its outcomes. earlier has their addresses.
-func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome) {
+func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome, timeout time.Duration) {
 	leaders := map[model.TopicPartition]int32{}
 	for _, o := range outcomes {
 		if o.Error == "" && o.Leader != model.NoLeader {
@@ -147,7 +151,7 @@ func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerA
 	if !a.probes() || len(leaders) == 0 {
 		return
 	}
-	doubts := a.Probe.NotLeading(ctx, earlier, leaders, leadTimeout)
+	doubts := a.Probe.NotLeading(ctx, earlier, leaders, timeout)
 	for i := range outcomes {
 		o := &outcomes[i]
 		_, elected := leaders[o.TopicPartition]
