@@ -142,7 +142,7 @@ func byKeysOnReal(t *testing.T, c *realkafka.Cluster, ch *changer) {
 	p.asked("V", "1 leader will change.", "y")
 	p.await(testTimeout, "the plan", holding("Confirm", "Tested on a copy: no data loss.", "Press y"))
 	p.keys("y")
-	p.await(testTimeout, "its end", holding("done: 1 of 1 partition led by the preferred replica"))
+	p.await(testTimeout, "its end", holding("done: 1 of 1 partition elected"))
 	p.leaveDialogs()
 	p.asked("D", "Delete a topic", "Enter")
 	p.await(testTimeout, "the plan", holding("Confirm", "This can lose data.", "type changed"))
