@@ -128,6 +128,20 @@ func (a area) sub(x, y, w, h int) area {
 // below is the area without its first n rows.
 func (a area) below(n int) area { return a.sub(0, n, a.w, a.h-n) }
 
+// take returns the first n rows, which the area then no longer has.
+func (a *area) take(n int) area {
+	first := a.sub(0, 0, a.w, n)
+	*a = a.below(first.h)
+	return first
+}
+
+// takeLast is take for the last rows.
+func (a *area) takeLast(n int) area {
+	last := a.below(a.h - n)
+	a.h -= last.h
+	return last
+}
+
 // put writes a text and returns the column after it. A text that does not fit ends in
 // an ellipsis.
 func (a area) put(x, y int, st style, s string) int {

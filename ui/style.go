@@ -20,12 +20,13 @@ const (
 	good
 	warn
 	bad
-	badge    // the mode in the first row
-	alarm    // READ-ONLY, STALE
-	current  // the current tab
-	keyName  // a key in the footer and the help
-	lastEdge // the last transition
-	nextEdge // the next transition
+	badge     // the mode in the first row
+	alarm     // READ-ONLY, STALE
+	current   // the current tab
+	keyName   // a key in the footer and the help
+	lastEdge  // the last transition
+	nextEdge  // the next transition
+	fadedEdge // an earlier one
 	jsonName
 	jsonText
 	jsonNumber
@@ -59,8 +60,8 @@ func newTheme(palette string, light bool) *theme {
 		plain: s, faint: dim, strong: bold, heading: bold.Foreground(c.Accent), border: dim,
 		good: s.Foreground(c.Good), warn: s.Foreground(c.Warn), bad: bold.Foreground(c.Bad),
 		badge: bold.Reverse(true), alarm: bold.Reverse(true).Foreground(c.Bad),
-		current: bold.Underline(true), keyName: bold.Foreground(c.Accent),
-		lastEdge: bold.Foreground(c.Warn), nextEdge: bold.Foreground(c.Next),
+		current: bold.Reverse(true).Foreground(c.Accent), keyName: bold.Foreground(c.Accent),
+		lastEdge: bold.Foreground(c.Warn), nextEdge: bold.Foreground(c.Next), fadedEdge: s.Foreground(c.Warn),
 		jsonName: s.Foreground(c.Accent), jsonText: s.Foreground(c.Good), jsonNumber: s.Foreground(c.Warn), jsonWord: s.Foreground(c.Next),
 		added: s.Foreground(c.Good), removed: s.Foreground(c.Bad), field: s.Underline(true),
 	} {
@@ -72,7 +73,7 @@ func newTheme(palette string, light bool) *theme {
 // asciiOf replaces kstate's own symbols on terminals that have only ASCII.
 var asciiOf = func() map[string]string {
 	m := map[string]string{}
-	for to, from := range map[string]string{"-": "─╌◌", "|": "│", "+": "┌┐└┘╭╮╯╰├┤┬┴✓", "#": "▇━┃┓┛┏┗┝┥┰┸≠", "=": "═║╗╝╔╚╞╡╥╨",
+	for to, from := range map[string]string{"@": "↻", "-": "▱─╌◌", "|": "│", "+": "┌┐└┘╭╮╯╰├┤┬┴✓", "#": "▇━┃┓┛┏┗┝┥┰┸≠▰", "=": "═║╗╝╔╚╞╡╥╨",
 		">": "►→»▸", "<": "◄←", "v": "▼↓▾", "^": "▲↑", "x": "✗", "*": "●", "o": "○", ".": "·░", "~": "…"} {
 		for _, r := range from {
 			m[string(r)] = to

@@ -92,3 +92,25 @@ func numberIf[N int32 | int64](known bool, n N) string {
 	}
 	return itoa(n)
 }
+
+// rounded is a count in at most four characters.
+func rounded(n int) string {
+	switch {
+	case n < 10_000:
+		return itoa(n)
+	case n < 1_000_000:
+		return itoa(n/1000) + "k"
+	}
+	return itoa(n/1_000_000) + "M"
+}
+
+// bar is n of most in up to w cells. Whatever is not nothing has one.
+func bar(n, most, w int) string { return strings.Repeat("▇", max(0, (n*w+most-1)/max(most, 1))) }
+
+// marked marks what was inferred.
+func marked(text string, inferred bool) string {
+	if inferred {
+		return "~ " + text
+	}
+	return text
+}

@@ -108,9 +108,6 @@ func clusterOf(f *model.Frame) *model.View {
 	return f.View
 }
 
-// notKnown replaces a count before anything was read. Zero would be a guess.
-const notKnown = "-"
-
 func partitionCount(f *model.Frame, s model.PartitionState) (string, style) {
 	if f.View == nil || onStandby(f) {
 		return notKnown, faint
@@ -200,14 +197,6 @@ func (g *graphs) drawLegend(a area, e *model.Edges) {
 	if p := e.ProposedReplica; p != nil {
 		legendNext(a, x, name(p.Subject))
 	}
-}
-
-// marked marks what was inferred.
-func marked(text string, inferred bool) string {
-	if inferred {
-		return "~ " + text
-	}
-	return text
 }
 
 const legendGap = 2
