@@ -1,0 +1,212 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"kstate/model"
+)
+
+// phase is some records that do the same, one after the other: transitions to one state in one event, or
+// topics that enter or leave the deletion queue.
+type phase struct {
+	first, last int   // its records
+	at          int64 // of the last one, ms since 1970
+	kind        phaseKind
+	step        model.Step // the first one
+	count       int
+	edges       []edgeCount // none if they were refused
+	brokers     []int32     // of replicas, sorted; nil if not known
+	topic       string      // empty if there are several
+	inferred    bool
+}
+
+type edgeCount struct {
+	edge
+	n int
+}
+
+// phaseKind tells one phase from the next.
+type phaseKind struct {
+	model.Phase
+	queued, deleted bool
+}
+
+// member is what a record adds to a phase. ok is false if it is part of none.
+func member(r *model.Record) (t transition, kind phaseKind, ok bool) {
+	if t, ok = transitionOf(r.Step); ok {
+		return t, phaseKind{Phase: r.Phase()}, true
+	}
+	mark, ok := r.Step.(*model.Mark)
+	if !ok || mark.Set != model.ToBeDeleted {
+		return t, kind, false
+	}
+	t.subject = model.Replica{TopicPartition: model.TP(mark.Topic, 0), Broker: model.NoBroker}
+	return t, phaseKind{queued: mark.On, deleted: !mark.On}, true
+}
+
+// add counts a member.
+func (p *phase) add(t transition) {
+	if p.count++; p.count == 1 {
+		p.topic = t.subject.Topic
+	} else if p.topic != t.subject.Topic {
+		p.topic = ""
+	}
+	if at, found := slices.BinarySearch(p.brokers, t.subject.Broker); !found && t.subject.Broker != model.NoBroker {
+		p.brokers = slices.Insert(p.brokers, at, t.subject.Broker)
+	}
+	if t.refused || t.edge == (edge{}) {
+		return
+	}
+	i := slices.IndexFunc(p.edges, func(x edgeCount) bool { return x.edge == t.edge })
+	if i < 0 {
+		i, p.edges = len(p.edges), append(p.edges, edgeCount{edge: t.edge})
+	}
+	p.edges[i].n++
+}
+
+// story is the phases of one topic, or of the whole cluster. It reads each record once, so a frame costs
+// no more than the records that are new in it.
+type story struct {
+	topic   string
+	read    int // how many records
+	changed int // the last one that is in a phase
+	phases  []phase
+
+	batch   *model.OpenBatch // the last one of a state machine
+	batchAt int              // its record
+	taken   int              // transitions since then
+
+	split  [2]phase // the parts of one before and from a record
+	splits int      // that record
+}
+
+// update reads the new records, and forgets the phases whose records are gone.
+func (s *story) update(h model.HistoryView) {
+	for n := max(s.read, h.First); n < h.End(); n++ {
+		s.note(h.Record(n), n)
+	}
+	s.read = max(s.read, h.End())
+	for len(s.phases) > 0 && s.phases[0].last < h.First {
+		s.phases = s.phases[1:]
+	}
+}
+
+func (s *story) note(r *model.Record, n int) {
+	if batch, ok := r.Step.(*model.OpenBatch); ok && batch.Target != "" {
+		s.batch, s.batchAt, s.taken = batch, n, 0
+	}
+	t, kind, ok := member(r)
+	if r.IsTransition() {
+		s.taken++
+	}
+	if !ok || !s.follows(t.subject.Topic) {
+		return
+	}
+	if last := len(s.phases) - 1; last < 0 || s.phases[last].kind != kind {
+		s.phases = append(s.phases, phase{first: n, kind: kind, step: r.Step})
+	}
+	p := &s.phases[len(s.phases)-1]
+	p.last, p.at, p.inferred = n, r.At, p.inferred || r.Inferred
+	p.add(t)
+	s.changed, s.splits = n, 0
+}
+
+func (s *story) follows(topic string) bool { return s.topic == "" || s.topic == topic }
+
+// part is the phase of some records that are all of one; its count is 0 if they have none.
+func (s *story) part(h model.HistoryView, first, last int) phase {
+	part := story{topic: s.topic}
+	for n := max(first, h.First); n <= last && n < h.End(); n++ {
+		part.note(h.Record(n), n)
+	}
+	if part.phases == nil {
+		return phase{}
+	}
+	return part.phases[0]
+}
+
+// moment is the record before which a frame is.
+func moment(f *model.Frame) int {
+	if f.Past != nil {
+		return f.Past.Record
+	}
+	return f.History.End()
+}
+
+// done is how many phases have ended before the moment of a frame. In the present, the last one may go on.
+func (s *story) done(f *model.Frame) int {
+	return sort.Search(len(s.phases), func(i int) bool { return s.phases[i].last >= moment(f) })
+}
+
+// around is what has happened last, and what happens next. Their count is 0 if there is nothing. A moment
+// in the middle of a phase divides it.
+func (s *story) around(f *model.Frame) (last, next phase) {
+	i, n := s.done(f), moment(f)
+	if i > 0 {
+		last = s.phases[i-1]
+	}
+	switch {
+	case f.Past == nil:
+		return last, s.upcoming(f)
+	case i == len(s.phases):
+		return last, next
+	case s.phases[i].first >= n:
+		return last, s.phases[i]
+	case s.splits != n:
+		s.splits, s.split = n, [2]phase{s.part(f.History, s.phases[i].first, n-1), s.part(f.History, n, s.phases[i].last)}
+	}
+	return s.split[0], s.split[1]
+}
+
+// upcoming is the phase that begins or goes on with the next step. Its batch names the members, unless
+// they are too many: then only their number is known.
+func (s *story) upcoming(f *model.Frame) phase {
+	p := s.single(&model.Record{Step: f.At})
+	t, ok := transitionOf(f.At)
+	if !ok || t.refused || s.batch == nil || s.batch.Target != t.To.String() || s.batchAt < f.History.First {
+		return p
+	}
+	var named []model.Replica
+	for _, g := range s.batch.Groups {
+		named = append(named, g.First...)
+	}
+	if len(named) < s.batch.Subjects {
+		return phase{step: f.At, count: max(1, s.batch.Subjects-s.taken), edges: []edgeCount{{edge: t.edge}}}
+	}
+	moved := map[model.Replica]bool{t.subject: true}
+	for n := s.batchAt; n < f.History.End(); n++ {
+		if x, ok := transitionOf(f.History.Record(n).Step); ok {
+			moved[x.subject] = true
+		}
+	}
+	p.step = f.At
+	for _, r := range named {
+		if !moved[r] && s.follows(r.Topic) {
+			moved[r] = true
+			p.add(transition{edge: edge{From: stateBefore(clusterOf(f), r), To: t.To}, subject: r})
+		}
+	}
+	return p
+}
+
+// single is the phase of just one record.
+func (s *story) single(r *model.Record) phase {
+	t, kind, ok := member(r)
+	if !ok || !s.follows(t.subject.Topic) {
+		return phase{}
+	}
+	p := phase{kind: kind, step: r.Step, inferred: r.Inferred}
+	p.add(t)
+	return p
+}
+
+// stateBefore is the state that a partition or replica leaves at its next transition. As in Kafka, one
+// without a state counts as NonExistent.
+func stateBefore(v *model.View, r model.Replica) machineState {
+	if r.Broker == model.NoBroker {
+		return ofPartitions(cmp.Or(v.PartitionState(r.TopicPartition), model.NonExistentPartition))
+	}
+	return ofReplicas(cmp.Or(v.ReplicaState(r), model.NonExistentReplica))
+}

@@ -1,0 +1,160 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// tense says whether something has happened, or is what the controller does next.
+type tense uint8
+
+const (
+	didIt tense = iota
+	doIt
+)
+
+// phaseWords are the sentences of a phase, by tense, and what comes of it. WHO stands for its members, ON
+// for " on" their brokers, and BROKERS for these alone.
+type phaseWords struct {
+	says [2]string
+	then string
+}
+
+var wordsByState = map[machineState]phaseWords{
+	ofPartitions(model.NewPartition):            {[2]string{"Created WHO", "Create WHO"}, "Replicas and a first leader come next"},
+	ofPartitions(model.OnlinePartition):         {[2]string{"Elected a leader for WHO", "Elect a leader for WHO"}, "The brokers are told who leads"},
+	ofPartitions(model.OfflinePartition):        {[2]string{"Took WHO offline", "Take WHO offline"}, "Without a leader, nobody can read or write"},
+	ofPartitions(model.NonExistentPartition):    {[2]string{"Removed WHO", "Remove WHO"}, "The brokers stop telling clients about the topic"},
+	ofReplicas(model.NewReplica):                {[2]string{"Created WHOON", "Create WHOON"}, "A new replica can only be a follower"},
+	ofReplicas(model.OnlineReplica):             {[2]string{"Set WHOON online", "Set WHOON online"}, "Their brokers are told who leads"},
+	ofReplicas(model.OfflineReplica):            {[2]string{"Took WHOON offline", "Take WHOON offline"}, "Brokers that are up stop these replicas"},
+	ofReplicas(model.ReplicaDeletionStarted):    {[2]string{"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"}, "The controller waits for each broker to answer"},
+	ofReplicas(model.ReplicaDeletionSuccessful): {[2]string{"BROKERS deleted WHO", "Note that BROKERS deleted WHO"}, "When all replicas are deleted, the controller forgets them"},
+	ofReplicas(model.ReplicaDeletionIneligible): {[2]string{"Set aside WHOON, which can't be deleted now", "Set aside WHOON, which can't be deleted now"}, "The deletion can't end without them"},
+	ofReplicas(model.NonExistentReplica):        {[2]string{"Removed WHO from memory", "Remove WHO from memory"}, "ZooKeeper is updated last"},
+}
+
+var (
+	queuedWords  = phaseWords{[2]string{"Queued WHO for deletion", "Queue WHO for deletion"}, "Its partitions go first, then its replicas, then its znodes"}
+	deletedWords = phaseWords{[2]string{"Removed the znodes of WHO", "Forget WHO"}, "The deletion is complete"}
+	retryWords   = phaseWords{[2]string{"Put WHOON back to offline", "Put WHOON back to offline"}, "They wait there for their broker"}
+)
+
+func (p *phase) words() phaseWords {
+	switch t, _ := transitionOf(p.step); {
+	case p.kind.queued:
+		return queuedWords
+	case p.kind.deleted:
+		return deletedWords
+	case t.refused:
+		return phaseWords{says: [2]string{"Could not move WHO to " + t.To.short(), "Fail to move WHO to " + t.To.short()}}
+	case t.From.replica == model.ReplicaDeletionIneligible && t.To.replica == model.OfflineReplica:
+		return retryWords
+	default:
+		return wordsByState[t.To]
+	}
+}
+
+// who names the members: one by its name, several by their number.
+func (p *phase) who() string {
+	t, moves := transitionOf(p.step)
+	switch {
+	case !moves && p.count == 1:
+		return shortMiddle(p.topic, nameInLine)
+	case !moves:
+		return model.Plural(p.count, "topic")
+	case p.count == 1 && t.subject.Broker == model.NoBroker:
+		return shortMiddle(t.subject.TopicPartition.String(), nameInLine)
+	case p.count == 1:
+		return "the replica of " + shortMiddle(t.subject.TopicPartition.String(), nameInLine*2/3)
+	}
+	return model.Plural(p.count, t.To.noun())
+}
+
+// sentence says what the phase does, without a full stop.
+func (p *phase) sentence(when tense) string {
+	brokers, on := "the brokers", ""
+	if p.brokers != nil {
+		brokers = brokersText(p.brokers)
+		on = " on " + brokers
+	}
+	says := p.words().says[when]
+	if strings.HasPrefix(says, "BROKERS") {
+		brokers = capitalized(brokers)
+	}
+	text := strings.NewReplacer("WHO", p.who(), "ON", on, "BROKERS", brokers).Replace(says)
+	if t, _ := transitionOf(p.step); t.refused && t.reason != "" {
+		text += ": " + t.reason
+	}
+	return marked(text, p.inferred)
+}
+
+func (p *phase) style() style {
+	if t, _ := transitionOf(p.step); t.refused {
+		return bad
+	}
+	return plain
+}
+
+// stepSentence says a step that is part of no phase.
+func stepSentence(s model.Step, when tense) string {
+	verb := func(did, do string) string { return [...]string{didIt: did, doIt: do}[when] }
+	switch s := s.(type) {
+	case *model.Begin:
+		return verb("Began", "Begin") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
+	case *model.End:
+		return verb("Finished", "Finish") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
+	case *model.OpenBatch:
+		return verb("Began", "Begin") + " to collect requests for the brokers"
+	case *model.CloseBatch:
+		return verb("Finished", "Finish") + " collecting requests for the brokers"
+	case *model.Send:
+		return verb("Sent ", "Send ") + s.Request.Kind().String() + " to broker " + itoa(s.Broker)
+	case *model.Call:
+		return callSentence(s, verb)
+	case *model.Elect:
+		if s.Verdict.Leader == model.NoLeader {
+			return verb("Found", "Find") + " no leader for " + s.TopicPartition.String() + ": " + s.Verdict.Why
+		}
+		return verb("Chose", "Choose") + " broker " + itoa(s.Verdict.Leader) + " to lead " + s.TopicPartition.String()
+	case *model.Mark:
+		if s.On {
+			return verb("Added ", "Add ") + s.Topic + " to " + s.Set.String()
+		}
+		return verb("Removed ", "Remove ") + s.Topic + " from " + s.Set.String()
+	case *model.Log:
+		return verb("Logged: ", "Log: ") + s.Text
+	}
+	return capitalized(s.String())
+}
+
+func callSentence(s *model.Call, verb func(did, do string) string) string {
+	if len(s.Ops) == 0 {
+		return verb("Called", "Call") + " ZooKeeper"
+	}
+	op := s.Ops[max(0, slices.IndexFunc(s.Ops, func(o model.Op) bool { return o.Kind.Writes() }))]
+	does := cmp.Or(map[model.OpKind]string{model.OpCreate: verb("Created ", "Create "), model.OpSet: verb("Wrote ", "Write "),
+		model.OpDelete: verb("Deleted ", "Delete "), model.OpChildren: verb("Listed ", "List ")}[op.Kind], "Read ")
+	if len(s.Ops) > 1 {
+		return does + op.Path + " and " + model.Plural(len(s.Ops)-1, "more znode")
+	}
+	return does + op.Path
+}
+
+func capitalized(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
+
+// brief is a phase in a list.
+func (p *phase) brief() string {
+	t, moves := transitionOf(p.step)
+	if !moves || t.refused {
+		return p.sentence(didIt)
+	}
+	text := model.Plural(p.count, t.To.noun()) + " → " + t.To.short()
+	if p.brokers != nil {
+		text += ", " + brokersText(p.brokers)
+	}
+	return marked(text, p.inferred)
+}
