@@ -14,7 +14,8 @@ type topicList struct{ finder[string, topicRow] }
 
 type topicRow struct {
 	*model.Topic
-	view *model.View
+	view  *model.View
+	found *model.Attention // may be nil
 }
 
 // any tells whether something is true of one of the topic's partitions.
@@ -45,7 +46,7 @@ var topicRows = &rowKind[string, topicRow]{
 		{Name: "leaderless", About: "how many are in OfflinePartition", Number: func(t topicRow) int { return t.PartitionCounts[model.OfflinePartition] }},
 		{Name: "replicas", About: "how many it has", Number: func(t topicRow) int { return replicaCount(t.Topic) }},
 		{Name: "down", About: "how many are in OfflineReplica", Number: func(t topicRow) int { return t.ReplicaCounts[model.OfflineReplica] }},
-		{Name: "notes", About: "the last column", Text: func(t topicRow) string { return topicNotes(t.view, t.Topic) }},
+		{Name: "notes", About: "the last column", Text: topicRow.notes},
 		{Name: "broker", About: "a broker with one of its replicas", One: true, Brokers: func(t topicRow) (ids []int32) {
 			for _, p := range t.Partitions() {
 				ids = append(ids, p.Assignment.Replicas...)
@@ -56,7 +57,7 @@ var topicRows = &rowKind[string, topicRow]{
 	columns: []gridColumn[topicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
 		{"REPLICAS", "replicas", nil}, {"DOWN", "down", nil}, {"NOTES", "notes", nil}},
 	source: func(f *model.Frame) rowSource[string] { return topicSource{clusterOf(f)} },
-	row:    func(f *model.Frame, name string) topicRow { return topicRow{f.View.Topic(name), f.View} },
+	row:    func(f *model.Frame, name string) topicRow { return topicRow{f.View.Topic(name), f.View, f.Attention} },
 	bad: func(t topicRow) bool {
 		return t.Unreadable != "" || t.view.TopicsIneligibleForDeletion.Has(t.Name) || t.offline() || t.underReplicated()
 	},
@@ -99,8 +100,8 @@ func topicStyle(t *model.Topic) style {
 	return plain
 }
 
-// topicNotes says what happens to a topic, the most urgent first.
-func topicNotes(v *model.View, t *model.Topic) string {
+// notes says what happens to a topic, the most urgent first.
+func (t topicRow) notes() string {
 	var notes []string
 	add := func(on bool, note string) {
 		if on {
@@ -108,10 +109,9 @@ func topicNotes(v *model.View, t *model.Topic) string {
 		}
 	}
 	add(t.Unreadable != "", "unreadable: "+t.Unreadable)
-	add(v.TopicsIneligibleForDeletion.Has(t.Name), "deletion stuck: "+v.IneligibleReason(t.Name).Text())
-	started := v.TopicsWithDeletionStarted.Has(t.Name)
-	add(started, "being deleted")
-	add(!started && v.IsQueued(t.Name), "waits for its deletion")
+	waits := blockersText(foundAbout(t.found, t.Name).Waits)
+	add(t.deleting() && waits != "", "deletion waits for "+waits)
+	add(t.deleting() && waits == "", "being deleted")
 	add(t.Reassigning > 0, "reassigning "+itoa(t.Reassigning))
 	return strings.Join(notes, ", ")
 }

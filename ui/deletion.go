@@ -1,0 +1,257 @@
+package ui
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// deletionRecords are the records of one topic's deletion that its memory does not show.
+type deletionRecords struct {
+	queued, deleted int   // model.Now if there is no such record
+	queuedAt        int64 // ms since 1970
+	retries         []int // when it became eligible again
+	partitions      int   // that were removed
+	forgotten       []int // when each replica was
+}
+
+// deletionLog finds them for each topic.
+type deletionLog struct {
+	read   int // how many records
+	topics map[string]*deletionRecords
+	newest string // the topic that was queued last
+	queued int    // how many were
+}
+
+func (l *deletionLog) update(h model.HistoryView) {
+	for n := max(l.read, h.First); n < h.End(); n++ {
+		l.note(h.Record(n), n)
+	}
+	l.read = max(l.read, h.End())
+	maps.DeleteFunc(l.topics, func(_ string, x *deletionRecords) bool { return x.deleted < h.First })
+}
+
+func (l *deletionLog) note(r *model.Record, n int) {
+	switch s := r.Step.(type) {
+	case *model.Mark:
+		l.noteMark(s, r.At, n)
+	case *model.MovePartition:
+		if x := l.underWay(s.Topic); x != nil && s.To == model.NonExistentPartition {
+			x.partitions = max(x.partitions, int(s.Partition)+1) // a new controller removes them once more
+		}
+	case *model.MoveReplica:
+		if x := l.underWay(s.Topic); x != nil && s.To == model.NonExistentReplica {
+			x.forgotten = append(x.forgotten, n)
+		}
+	}
+}
+
+func (l *deletionLog) noteMark(s *model.Mark, at int64, n int) {
+	x := l.underWay(s.Topic)
+	if x == nil {
+		x = &deletionRecords{queued: model.Now, deleted: model.Now}
+		if l.topics == nil {
+			l.topics = map[string]*deletionRecords{}
+		}
+		l.topics[s.Topic] = x
+	}
+	switch {
+	case s.Set == model.ToBeDeleted && !s.On:
+		x.deleted = n
+	case s.Set == model.ToBeDeleted && x.queued == model.Now:
+		x.queued, x.queuedAt, l.newest = n, at, s.Topic
+		l.queued++
+	case s.Set == model.IneligibleForDeletion && !s.On:
+		x.retries = append(x.retries, n)
+	}
+}
+
+func (l *deletionLog) underWay(topic string) *deletionRecords {
+	if x := l.topics[topic]; x != nil && x.deleted == model.Now {
+		return x
+	}
+	return nil
+}
+
+// countBefore is how many of some records come before one.
+func countBefore(records []int, n int) int {
+	i, _ := slices.BinarySearch(records, n)
+	return i
+}
+
+// deletionStage is how far a deletion is.
+type deletionStage uint8
+
+const (
+	isQueued deletionStage = iota
+	removesPartitions
+	deletesReplicas
+	removesZnodes
+	isDeleted
+)
+
+// stageWords name each stage while it is under way, and after it.
+var stageWords = [...][2]string{
+	isQueued:          {"queued", "queued"},
+	removesPartitions: {"removing partitions", "partitions gone"},
+	deletesReplicas:   {"deleting replicas", "replicas deleted"},
+	removesZnodes:     {"removing znodes", "znodes removed"},
+	isDeleted:         {"deleted", "deleted"},
+}
+
+// deletion is the deletion of one topic at the moment of a frame.
+type deletion struct {
+	topic    string
+	stage    deletionStage
+	census   census // its replicas are unknown while another controller can't be followed
+	inferred bool
+	age      string // empty if it is not known
+	retries  int    // -1 if that is not known
+	waits    string // what it waits for; empty if nothing is known to block it
+	remark   string // why it does not go on, if no finding says so
+	sets     []model.DeletionSet
+}
+
+// progress is how many replicas are deleted, and how many there were.
+func (x *deletion) progress() (deleted, all int) {
+	deleted, all = x.census.count(ofReplicas(model.ReplicaDeletionSuccessful))
+	return deleted + x.census.replicas[model.NonExistentReplica], all
+}
+
+// deletionOf tells how far the deletion of a topic is. t is the topic with the states that the controller
+// has, or nil if it is gone. ok is false if the topic is not being deleted at that moment, nor was.
+func (l *deletionLog) deletionOf(f *model.Frame, topic string, t *model.Topic, inferred bool) (x deletion, ok bool) {
+	v, n, records := clusterOf(f), moment(f), l.topics[topic]
+	switch {
+	case t != nil && (v.IsQueued(topic) || inferred):
+		x = deletion{topic: topic, retries: -1, census: census{t.PartitionCounts, t.ReplicaCounts, !f.Mode.Beside() || inferred, true}, inferred: inferred}
+	case t == nil && records != nil && records.deleted < n:
+		x = deletion{topic: topic, stage: isDeleted, census: census{known: true, deleting: true}, inferred: f.Mode.Beside()}
+		x.census.partitions[model.NonExistentPartition] = records.partitions
+	default:
+		return x, false
+	}
+	if records != nil {
+		x.retries = countBefore(records.retries, n)
+		if !inferred {
+			x.census.replicas[model.NonExistentReplica] += countBefore(records.forgotten, n)
+		}
+	}
+	if x.stage != isDeleted {
+		x.takeNews(f, records)
+		x.stage = x.stageNow()
+	}
+	return x, true
+}
+
+// takeNews adds what the findings and an observer know.
+func (x *deletion) takeNews(f *model.Frame, records *deletionRecords) {
+	v := clusterOf(f)
+	for set, has := range []bool{model.ToBeDeleted: v.IsQueued(x.topic), model.DeletionStarted: v.TopicsWithDeletionStarted.Has(x.topic),
+		model.IneligibleForDeletion: v.TopicsIneligibleForDeletion.Has(x.topic)} {
+		if has {
+			x.sets = append(x.sets, model.DeletionSet(set))
+		}
+	}
+	found := foundAbout(f.Attention, x.topic)
+	if x.waits = blockersText(found.Waits); found.Since > 0 {
+		x.age = ageText(f.Now - found.Since)
+	} else if records != nil && records.queued < moment(f) {
+		x.age = ageText(f.Now - records.queuedAt)
+	}
+	if v.TopicsIneligibleForDeletion.Has(x.topic) { // the findings may not be ready
+		x.remark = v.IneligibleReason(x.topic).Text()
+	}
+	if f.Following == nil {
+		return
+	}
+	seen := f.Following.Deletions[x.topic]
+	if x.remark = cmp.Or(seen.Why, x.remark); seen.Replicas != nil {
+		x.census.replicas, x.census.known, x.inferred = *seen.Replicas, true, true
+	}
+}
+
+func (x *deletion) stageNow() deletionStage {
+	deleted, all := x.progress()
+	r, gone := &x.census.replicas, x.census.partitions[model.NonExistentPartition]
+	_, partitions := x.census.count(ofPartitions(model.NonExistentPartition))
+	switch {
+	case x.census.known && deleted == all:
+		return removesZnodes
+	case gone == partitions || x.census.known && deleted+r[model.ReplicaDeletionStarted] > 0:
+		return deletesReplicas
+	case x.census.known && (gone > 0 || x.census.partitions[model.OnlinePartition] < partitions && x.waits == ""):
+		return removesPartitions
+	}
+	return isQueued
+}
+
+// foundAbout is what the findings say about the deletion of a topic; zero if they are not ready.
+func foundAbout(a *model.Attention, topic string) model.Deletion {
+	if a == nil {
+		return model.Deletion{}
+	}
+	return a.Deletions[topic]
+}
+
+func blockersText(b *model.Blockers) string {
+	switch {
+	case b == nil:
+		return ""
+	case b.Brokers == nil:
+		return b.Other
+	case b.Other == "":
+		return brokersText(b.Brokers)
+	}
+	return brokersText(b.Brokers) + ", and " + b.Other
+}
+
+// inferredTopic is a topic with the states that another controller had at the moment of a frame, as far
+// as they follow from the steps of its deletion. The znodes show none of these states. It is nil if no
+// such steps are known.
+func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.Topic {
+	n := moment(f)
+	if records == nil || n <= records.queued || n > records.deleted {
+		return nil
+	}
+	c := model.NewCluster()
+	c.AddTopic(s.topic)
+	for number, p := range clusterOf(f).Topic(s.topic).Partitions() {
+		c.UpdateAssignment(model.TP(s.topic, number), *p.Assignment)
+		c.PutPartitionState(model.TP(s.topic, number), p.State)
+		for _, r := range p.Replicas {
+			c.PutReplicaState(model.Replica{TopicPartition: model.TP(s.topic, number), Broker: r.Broker}, r.State)
+		}
+	}
+	seen := map[model.Replica]bool{}
+	for _, p := range s.phases {
+		for i := max(p.first, records.queued, f.History.First); i <= min(p.last, records.deleted, f.History.End()-1); i++ {
+			switch t, ok := transitionOf(f.History.Record(i).Step); {
+			case !ok || t.refused || t.subject.Topic != s.topic:
+			case i < n:
+				putState(c, t.subject, t.To)
+				seen[t.subject] = true
+			case !seen[t.subject]:
+				putState(c, t.subject, t.From)
+				seen[t.subject] = true
+			}
+		}
+	}
+	return c.Freeze().Topic(s.topic)
+}
+
+// putState also assigns what has no place yet: a quick deletion has removed the znodes before its steps are known.
+func putState(c *model.Cluster, r model.Replica, s machineState) {
+	replicas := c.Assignment(r.TopicPartition).Replicas
+	if r.Broker != model.NoBroker && !slices.Contains(replicas, r.Broker) {
+		replicas = append(slices.Clip(replicas), r.Broker)
+	}
+	c.UpdateAssignment(r.TopicPartition, model.ReplicaAssignment{Replicas: replicas})
+	if r.Broker == model.NoBroker {
+		c.PutPartitionState(r.TopicPartition, s.partition)
+	} else {
+		c.PutReplicaState(r, s.replica)
+	}
+}
