@@ -9,7 +9,8 @@ const (
 	minGraphsWidth  = 80
 	minGraphsHeight = 24 // with a scenario's goal above them
 
-	sideWidth = 50 // least width of the pane beside the graphs
+	tallest   = 100 // more rows than any screen has
+	sideWidth = 50  // least width of the pane beside the graphs
 	// viewHeight is what a view has at 80x24. A larger screen never gives it less.
 	viewHeight      = minGraphsHeight - chromeRows
 	attentionHeight = 7 // least height of the findings on Home

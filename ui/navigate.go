@@ -108,6 +108,10 @@ func (d *dashboard) reveal(s model.Subject) tea.Cmd {
 	return nil
 }
 
+func reveal(s model.Subject) func(*dashboard) tea.Cmd {
+	return func(d *dashboard) tea.Cmd { return d.reveal(s) }
+}
+
 // subjectNamed is the topic, partition or replica of that name, or no subject.
 func subjectNamed(v *model.View, name string) model.Subject {
 	if head, tail, cut := strings.Cut(name, cutMark); cut {

@@ -16,13 +16,22 @@ type brokerList struct{ finder[int32, *brokerRow] }
 type brokerRow struct {
 	*model.BrokerStatus
 	said model.BrokerReport // zero if it was not asked
+	rack string
 }
 
 func brokerRowOf(f *model.Frame, id int32) *brokerRow {
 	if b := brokerOf(f, id); b != nil {
-		return &brokerRow{b, reportOf(f, id)}
+		return &brokerRow{b, reportOf(f, id), rackOf(f, id)}
 	}
 	return nil
+}
+
+// rackOf is the rack with which a broker is registered; empty if it has none, or is down.
+func rackOf(f *model.Frame, id int32) string {
+	if b := clusterOf(f).Broker(id); b != nil {
+		return b.Rack
+	}
+	return ""
 }
 
 // reportOf is what a broker has said; zero if it was not asked.
@@ -40,6 +49,7 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		{Name: "down", About: "it is not running", Flag: func(b *brokerRow) bool { return brokerStyle(b.State) == bad }},
 		{Name: "broker", About: "its id", Number: func(b *brokerRow) int { return int(b.ID) }},
 		{Name: "state", About: "up, shutting down or down; in the lab also killed", Text: func(b *brokerRow) string { return brokerState(b.BrokerStatus) }},
+		{Name: "rack", About: "its rack; - if it has none, or is down", Text: func(b *brokerRow) string { return cmp.Or(b.rack, notKnown) }},
 		{Name: "epoch", About: "its broker epoch", Number: func(b *brokerRow) int { return int(b.Epoch) }},
 		{Name: "leads", About: "how many partitions it leads", Number: func(b *brokerRow) int { return b.Leads }},
 		{Name: "replicas", About: "how many replicas it has", Number: func(b *brokerRow) int { return b.Replicas }},
@@ -48,9 +58,8 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		{Name: "endpoints", About: "its addresses", Text: endpoints},
 	},
 	columns: []gridColumn[*brokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", nil},
-		{"EPOCH", "epoch", func(b *brokerRow) string { return numberIf(b.Epoch != 0, b.Epoch) }},
-		{"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ANSWERS", "answers", nil}, {"DISKS", "disks", nil}, {"ENDPOINTS", "endpoints", nil}},
-	optional: []string{"answers", "disks"},
+		{"RACK", "rack", nil}, {"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ANSWERS", "answers", nil}, {"DISKS", "disks", nil}, {"ENDPOINTS", "endpoints", nil}},
+	optional: []string{"rack", "answers", "disks"},
 	source: func(f *model.Frame) rowSource[int32] {
 		ids := make([]int32, len(f.Brokers))
 		for i := range ids {
@@ -106,12 +115,27 @@ func (l *brokerList) chosen(f *model.Frame) model.Subject {
 }
 
 func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Brokers"+askedAgo(f), len(f.Brokers), func(b *brokerRow, _ []string) style {
-		if b.reportsTrouble() {
-			return bad
+	l.drawGrid(a, f, focused, "Brokers"+askedAgo(f), len(f.Brokers), func(b *brokerRow, _ []string) style { return b.style() })
+}
+
+func (b *brokerRow) style() style {
+	if b.reportsTrouble() {
+		return bad
+	}
+	return brokerStyle(b.State)
+}
+
+// worstBrokers are n of some brokers, those in trouble first.
+func worstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.BrokerStatus {
+	var troubled, others []model.BrokerStatus
+	for i := range brokers {
+		if b := &brokers[i]; brokerRows.bad(&brokerRow{BrokerStatus: b, said: reportOf(f, b.ID)}) {
+			troubled = append(troubled, *b)
+		} else {
+			others = append(others, *b)
 		}
-		return brokerStyle(b.State)
-	})
+	}
+	return append(troubled, others...)[:n]
 }
 
 // brokerOf finds a broker by its id. It is nil if there is none.

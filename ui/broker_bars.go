@@ -1,0 +1,30 @@
+package ui
+
+import "kstate/model"
+
+// barColumns is how many brokers have room side by side.
+func barColumns(w int) int { return max(1, w/30) }
+
+// drawBrokerBars shows how many partitions each broker leads, those in trouble first.
+func drawBrokerBars(a area, f *model.Frame) {
+	n, info := min(len(f.Brokers), max(0, a.h-1)*barColumns(a.w)), ""
+	if n < len(f.Brokers) {
+		info = itoa(n) + " of " + itoa(len(f.Brokers))
+	}
+	a = a.title("Leaders by broker", false, info)
+	most, ids, w := 1, 0, a.w/barColumns(a.w)
+	for _, b := range f.Brokers {
+		most, ids = max(most, b.Leads), max(ids, len(itoa(b.ID)))
+	}
+	for i, b := range worstBrokers(f, f.Brokers, n) {
+		row, st := a.sub(i/a.h*w, i%a.h, w, 1), brokerRowOf(f, b.ID).style()
+		x := row.put(1, 0, st, "broker "+pad(itoa(b.ID), ids+1)) + len(itoa(most)) + 1
+		row.putRight(x, 0, st, itoa(b.Leads))
+		if st != plain || b.Behavior != "" {
+			row.put(x+1, 0, st, brokerState(&b))
+		} else {
+			row.put(x+1, 0, good, bar(b.Leads, most, min(w-x-2, 4*most)))
+		}
+		row.onClick(reveal(model.Subject{Kind: model.BrokerSubject, Broker: b.ID}))
+	}
+}
