@@ -26,6 +26,12 @@ type dashboard struct {
 	zoomed  bool    // the view has the whole screen
 	mouse   bool    // kstate gets the clicks, not the terminal
 
+	following following
+	followed  topicGrid // the replicas of the topic that is followed
+	selected  topicGrid // those of the one that is selected in Topics
+	stepper   stepper
+	slowed    string // the topic whose deletion is shown in slow motion
+
 	home       home
 	episodes   episodeList
 	replicas   replicaMap
@@ -68,6 +74,8 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 	d.episodes.init(episodeRows, wake)
 	d.log.init(recordRows, wake)
 	d.episodes.follows, d.log.follows = true, true
+	d.graphs.following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
+	d.stepper.size = model.PhaseGrain
 	d.tabs = tabTable(d)
 	d.common = keyTable(d)
 	d.focus(&d.home)
@@ -76,9 +84,11 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 
 // do passes a command on, if there is one.
 func (d *dashboard) do(c model.Command) {
-	switch c.(type) {
+	switch c := c.(type) {
 	case nil:
 		return
+	case model.DeleteTopic:
+		d.following.follow(d.frame, c.Topic, false)
 	case model.Travel, model.LookAt, model.Continue:
 		d.leading = nil
 	}
@@ -97,6 +107,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.followMoment(f)
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
+	d.following.update(f)
 	d.inspector.held = d.pace.held
 	for i := range f.Notices {
 		if n := &f.Notices[i]; n.Seq > d.seen {
@@ -108,6 +119,8 @@ func (d *dashboard) setFrame(f *model.Frame) {
 		d.say(model.Warn, `"`+begun.title()+`" was closed, because the screen has switched between copy and original`)
 	}
 	d.reopenRefused()
+	d.catchUp()
+	d.endSlowMotion()
 	d.follow()
 	d.notice.expire(f.Present().Now)
 }
@@ -117,6 +130,9 @@ func (d *dashboard) setFrame(f *model.Frame) {
 func (d *dashboard) changeCluster() {
 	d.dialogs, d.sent, d.trail, d.episodes.moved = nil, nil, nil, false
 	d.log.narrow(nil)
+	d.following.restart()
+	d.stepper.forget()
+	d.slowed = ""
 	for _, p := range d.pages() {
 		if v, ok := p.view.(searchable); ok {
 			v.forget()
@@ -157,6 +173,9 @@ func (d *dashboard) press(k tea.KeyPressMsg) tea.Cmd {
 	if b == nil {
 		d.say(model.Info, shownKey(k.String())+" does nothing here; ? lists all keys")
 		return nil
+	}
+	if !b.steps {
+		d.stepper.forget()
 	}
 	if v, ok := d.view.(searchable); ok && d.frame != nil && b.group != viewGroup && k.String() != "esc" {
 		v.await(d.frame)

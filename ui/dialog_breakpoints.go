@@ -48,13 +48,8 @@ func (d *dashboard) conditions() (out []string) {
 	paths := s.Paths()
 	switch d.view {
 	case &d.graphs:
-		switch x := d.graphs.item().(type) {
-		case model.PartitionState, model.ReplicaState:
-			add("state", x, "")
-		case model.Edge[model.PartitionState]:
-			add("from", x.From, " state="+x.To.String())
-		case model.Edge[model.ReplicaState]:
-			add("from", x.From, " state="+x.To.String())
+		if d.graphs.hasSelection() {
+			out = append(out, d.graphs.selected.condition())
 		}
 	case &d.home:
 		add("finding", cmp.Or(d.home.concern(d.frame), &model.Concern{}).Kind, "")

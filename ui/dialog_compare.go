@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-var compareKey = binding{Binding: bind("compare", "="), does: "compare copy and original: how they differ now", footer: holding, run: open(newComparison),
+var compareKey = binding{Binding: bind("compare", "="), does: "compare copy and original: how they differ now", footer: stepping, run: open(newComparison),
 	disabled: func(d *dashboard) string {
 		if d.frame != nil && d.frame.Original == nil {
 			return "this is no copy; L makes one"

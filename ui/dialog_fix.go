@@ -28,11 +28,16 @@ func (d *dashboard) fixable() *model.Concern {
 		}
 		return ownFixes(f.Attention, c, c.About)
 	}
-	for c := range f.Attention.All {
+	return fixesFor(f.Attention, s)
+}
+
+// fixesFor is the worst concern of a subject that has remedies for it, or nil.
+func fixesFor(a *model.Attention, s model.Subject) *model.Concern {
+	for c := range a.All {
 		if !isAbout(c, s) {
 			continue
 		}
-		if own := ownFixes(f.Attention, c, s); own != nil {
+		if own := ownFixes(a, c, s); own != nil {
 			return own
 		}
 	}

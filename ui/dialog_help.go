@@ -40,8 +40,8 @@ var helpColumns = [2][]helpGroup{{
 }, {
 	{"Step", []helpEntry{
 		{"space", "pause or continue", cannotHold},
-		{"← →", "step back or forward, in view 4", nil},
-		{"i", "change the size of a step", nil},
+		{"← →", "step back or forward", nil},
+		{"u", "change the size of a step", nil},
 		{"*", "set a breakpoint", nil},
 		{"L", "try things on a copy", nil},
 	}},
@@ -111,8 +111,9 @@ func symbolLines() (lines []line) {
 	}
 	explain(plain, "✗ ! ·", "an error, a warning, worth knowing")
 	explain(plain, ">5m00s", "for at least that long; it began before kstate looked")
-	explain(lastEdge, "━━►", "the last transition")
-	explain(nextEdge, "══►", "the next transition")
+	explain(lastEdge, "━━►", "the last step, with how many took it")
+	explain(nextEdge, "══►", "the next step")
+	explain(lastEdge, "↻3 +3", "in a border: 3 took a loop, or an edge that is not drawn")
 	explain(plain, "┌ │ └", "in the records: an event begins, takes a step, ends")
 	explain(plain, "» · ~", "an input, a step outside of events, something inferred")
 	explain(plain, "= ≠", "in the inspector: the znode says the same, or not")

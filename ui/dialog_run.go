@@ -35,7 +35,7 @@ func newMoveController(d *dashboard) dialog {
 		do:    outcome{close: 1, command: model.MoveController{}}}
 }
 
-var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / go back: the moment on the screen is copied into a lab, where you can break it and step it; the same key throws the copy away", footer: holding,
+var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / go back: the moment on the screen is copied into a lab, where you can break it and step it; the same key throws the copy away", footer: stepping,
 	label: func(d *dashboard) string {
 		return map[bool]string{false: "lab copy", true: "leave the copy"}[d.frame.Original != nil]
 	},

@@ -1,42 +1,11 @@
 package ui
 
 import (
-	"cmp"
-
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
 )
-
-// drawBanner draws one row with the goal of the scenario, or what it is doing.
-func drawBanner(a area, f *model.Frame) {
-	s, more := f.Scenario, "H more"
-	if s.Reached && f.Scenarios != nil {
-		more = "x next"
-	}
-	a.fill(0, 0, a.w, plain, " ")
-	room := a.sub(0, 0, a.w-width(more)-1, 1)
-	switch {
-	case s.Reached:
-		x := room.put(0, 0, good, "✓ Goal reached: ")
-		room.put(x, 0, good, s.Goal)
-	case s.Failed != "":
-		x := room.put(0, 0, bad, "Setup failed: ")
-		room.put(x, 0, bad, s.Failed)
-	case s.Doing != "":
-		x := room.put(0, 0, warn, "Setting up: ")
-		room.put(x, 0, plain, s.Doing)
-	case s.Goal == "":
-		x := room.put(0, 0, heading, "Scenario: ")
-		room.put(x, 0, strong, cmp.Or(s.Title, s.Name))
-	default:
-		x := room.put(0, 0, heading, "Goal: ")
-		room.put(x, 0, strong, s.Goal)
-	}
-	a.put(a.w-width(more), 0, keyName, more[:1])
-	a.put(a.w-width(more)+1, 0, faint, more[1:])
-}
 
 // exercise is the dialog about the scenario: its goal, what is left to do, and on request
 // hints and the solution.

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,7 +19,9 @@ type binding struct {
 	does        string // what it does, for the palette and docs/keys.md
 	group       string
 	footer      rank
-	near        view // the view whose rows it changes; there it comes earlier in the footer
+	shownAs     string // in the footer, if it stands for several keys
+	steps       bool   // forwards
+	near        view   // the view whose rows it changes; there it comes earlier in the footer
 	// label is the word in the footer, if it changes.
 	label func(*dashboard) string
 	// disabled says why the key does nothing now. It is nil or "" if the key works.
@@ -77,7 +80,7 @@ var (
 func keysIn(v view, common []binding) []binding {
 	all := slices.Clone(common)
 	for _, own := range v.keys() {
-		own.group = lookGroup
+		own.group = cmp.Or(own.group, lookGroup)
 		i := slices.IndexFunc(all, func(b binding) bool { return b.Keys()[0] == own.Keys()[0] })
 		if i < 0 {
 			all = append(all, own)
@@ -94,28 +97,28 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: cannotKnow, run: open(newElection)},
 		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: open(newCreateTopic)},
-		{Binding: bind("add partitions", "A"), does: "add partitions to a topic", footer: seldom, near: &d.topics,
+		{Binding: bind("add partitions", "A"), does: "add partitions to a topic", near: &d.topics,
 			disabled: cannotWrite, run: open(newAddPartitions)},
 		{Binding: bind("delete", "D"), does: "delete a topic; you type its name to confirm", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: open(newDeleteTopic)},
-		{Binding: bind("reassign", "R"), does: "move a partition: to other brokers, or cancel a running move", footer: seldom, near: &d.partitions,
+		{Binding: bind("reassign", "R"), does: "move a partition: to other brokers, or cancel a running move", near: &d.partitions,
 			disabled: cannotWrite, run: open(newReassign)},
-		{Binding: bind("move controller", "M"), does: "move the controller: another broker becomes it; only in admin mode", footer: seldom,
+		{Binding: bind("move controller", "M"), does: "move the controller: another broker becomes it; only in admin mode",
 			disabled: adminOnly, run: open(newMoveController)},
 		{Binding: bind("kill", "K"), does: "kill a broker of the lab, as kill -9 does", footer: often, near: &d.brokers,
 			disabled: labOnly, run: open(newKill)},
-		{Binding: bind("start", "S"), does: "start a broker of the lab: one that is down, or a new one", footer: seldom, near: &d.brokers,
+		{Binding: bind("start", "S"), does: "start a broker of the lab: one that is down, or a new one", near: &d.brokers,
 			disabled: labOnly, run: open(newStart)},
-		{Binding: bind("shut down", "d"), does: "shut down a broker of the lab, with a controlled shutdown", footer: seldom, near: &d.brokers,
+		{Binding: bind("shut down", "d"), does: "shut down a broker of the lab, with a controlled shutdown", near: &d.brokers,
 			disabled: labOnly, run: open(newShutDown)},
 		{Binding: bind("restart", "r"), does: "restart a broker of the lab; the selected one at once", near: &d.brokers, disabled: labOnly, run: restartBroker},
-		{Binding: bind("break", "Z"), does: "break or repair something in the lab: a broker, the controller, a step, a setting, a znode", footer: seldom, near: &d.brokers,
+		{Binding: bind("break", "Z"), does: "break or repair something in the lab: a broker, the controller, a step, a setting, a znode", near: &d.brokers,
 			disabled: labOnly, run: open(newFailure)},
-		{Binding: bind("settings", "O"), does: "change a setting: of the lab's brokers and controller, or of a topic", footer: seldom,
+		{Binding: bind("settings", "O"), does: "change a setting: of the lab's brokers and controller, or of a topic",
 			disabled: labOnly, run: open(breakMenuAt(settingsPage))},
-		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state", footer: seldom,
+		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state",
 			disabled: labOnly, run: open(newReset)},
-		{Binding: bind("scenarios", "x"), does: "pick a scenario", footer: seldom, disabled: noScenarios, run: open(newPicker)},
+		{Binding: bind("scenarios", "x"), does: "pick a scenario", disabled: noScenarios, run: open(newPicker)},
 		forkKey, compareKey,
 	}
 }
@@ -125,25 +128,25 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("inspect", "enter"), does: "inspect the row: what the controller remembers, and the znodes", footer: viewing,
 			disabled: nothingChosen, idle: isInspected, run: (*dashboard).inspect},
 		{Binding: bind("why", "w"), does: "explain what is wrong: with the selected row, with evidence and fixes; if none is selected, with the controller", footer: viewing,
-			disabled: noFrame, run: (*dashboard).explain},
+			disabled: noFrame, idle: (*dashboard).welcoming, run: (*dashboard).explain},
 		{Binding: bind("fix", "f"), does: "fix it: choose among the remedies for the selected finding or row", footer: viewing, disabled: noFix, run: open(newFix)},
 		{Binding: bind("controller", "8"), does: "inspect the controller: its settings, watches and queue", disabled: noFrame, run: (*dashboard).inspectController},
-		countKey,
+		countKey, followTopicKey,
 		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
 			disabled: cannotAsk, run: command(func(d *dashboard) model.Command { return model.AskBrokers{On: !d.frame.Asking.On} })},
 		{Binding: bind("leadership", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
 			disabled: noFrame, run: (*dashboard).explainLeadership},
 		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
-			disabled: noFilter, idle: isFiltered, run: (*dashboard).openPrompt},
+			disabled: noFilter, idle: func(d *dashboard) bool { return isFiltered(d) || d.welcoming() }, run: (*dashboard).openPrompt},
 		{Binding: bind("back", "esc"), does: "go back one step: clear the filter, end the zoom, or return to the last view", footer: viewing,
 			label: backLabel, disabled: nowhereBack, run: (*dashboard).back},
-		{Binding: bind("palette", ":"), does: "search all commands, topics and brokers", footer: changing, disabled: noFrame, run: open(newPalette)},
-		{Binding: bind("next bad", "n"), does: "go to the next bad row", footer: seldom, disabled: noFilter, run: (*dashboard).nextBad},
-		{Binding: bind("sort", "s"), does: "sort by a column", footer: seldom, disabled: noColumns, run: open(newSort)},
+		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, disabled: noFrame, run: open(newPalette)},
+		{Binding: bind("next bad", "n"), does: "go to the next bad row", disabled: noFilter, run: (*dashboard).nextBad},
+		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
 		{Binding: bind("go to name", "o"), does: "go to a name in this view", disabled: noFrame, run: open(newNames)},
 		{Binding: bind("records", "v"), does: "show every record, and the event queue", near: &d.episodes, run: show(&d.log)},
-		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", footer: seldom, run: func(d *dashboard) tea.Cmd { d.zoomed = !d.zoomed; return nil }},
-		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", footer: seldom, disabled: noFrame, run: open(newCopy)},
+		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", run: func(d *dashboard) tea.Cmd { d.zoomed = !d.zoomed; return nil }},
+		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", disabled: noFrame, run: open(newCopy)},
 	}
 }
 
@@ -153,6 +156,9 @@ func backLabel(d *dashboard) string {
 	}
 	if d.returnsToNow() {
 		return "now"
+	}
+	if d.leavesTopic() {
+		return "whole cluster"
 	}
 	return "back"
 }
@@ -209,7 +215,7 @@ func screenKeys() []binding {
 		{Binding: bind("help", "?"), does: "show the keys that matter, the filters and the symbols", footer: always, run: open(newHelp)},
 		{Binding: bind("scenario", "H"), does: "show the scenario's goal, what is left to do, hints and the solution",
 			disabled: noScenario, run: open(newExercise)},
-		{Binding: bind("messages", "N"), does: "list the last messages: those at the bottom of the screen", run: open(newNotices)},
+		{Binding: bind("messages", "N"), does: "list the last messages: those of the status row", run: open(newNotices)},
 		{Binding: bind("mouse", "m"), does: "free the mouse to select text, or take it back", run: (*dashboard).toggleMouse},
 		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: func(*dashboard) tea.Cmd { return tea.ClearScreen }},
 		{Binding: bind("suspend", "ctrl+z"), does: "suspend kstate; not in control mode",
@@ -239,7 +245,7 @@ func (b *binding) why(d *dashboard) string {
 // try does what the key does, or says why not.
 func (b *binding) try(d *dashboard) tea.Cmd {
 	if why := b.why(d); why != "" {
-		d.say(model.Warn, b.Help().Key+": "+why)
+		d.say(model.Warn, shownKey(b.Keys()[0])+": "+why)
 		return nil
 	}
 	return b.run(d)

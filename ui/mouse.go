@@ -29,11 +29,11 @@ func (a area) onRow(chosen bool, choose func()) {
 		if chosen {
 			return d.press(tea.KeyPressMsg{Code: tea.KeyEnter})
 		}
-		log, episode := d.log.cursor, d.episodes.cursor
+		log, episode, deletion := d.log.cursor, d.episodes.cursor, d.deletion.cursor
 		if choose(); v != nil && v != d.view {
 			d.goTo(v, nil)
 		}
-		if log != d.log.cursor || episode != d.episodes.cursor {
+		if log != d.log.cursor || episode != d.episodes.cursor || deletion != d.deletion.cursor {
 			d.lookAtCursor(v)
 		}
 		return nil

@@ -31,7 +31,7 @@ func (d *dashboard) show(v view) {
 		d.goTo(v, undo)
 	}
 	if v == &d.deletion && d.frame != nil {
-		d.deletion.enter(d.frame)
+		d.followCursor()
 	}
 }
 
@@ -44,7 +44,10 @@ func (d *dashboard) goTo(v view, undo func()) {
 	d.focus(v)
 }
 
-func (d *dashboard) focus(v view) { d.view, d.keys, d.zoomed = v, keysIn(v, d.common), false }
+func (d *dashboard) focus(v view) {
+	d.view, d.keys, d.zoomed = v, keysIn(v, d.common), false
+	d.graphs.onHome = v == &d.home
+}
 
 // back takes one step back: it clears the filter or the selection, ends the zoom, or returns to the
 // last place.
@@ -52,10 +55,12 @@ func (d *dashboard) back() tea.Cmd {
 	switch {
 	case isFiltered(d):
 		d.setFilter("")
-	case d.view == &d.graphs && d.graphs.state > 0:
-		d.graphs = graphs{}
+	case d.view == &d.graphs && d.graphs.hasSelection():
+		d.graphs.selected = graphItem{}
 	case d.zoomed:
 		d.zoomed = false
+	case d.leavesTopic():
+		d.following.follow(d.frame, "", true)
 	case d.returnsToNow():
 		d.do(model.LookAt{Record: model.Now})
 	default:
@@ -159,7 +164,9 @@ type mention struct {
 	subject model.Subject
 }
 
-var nameOrBrokers = regexp.MustCompile(`(?i:brokers? |leader |/ids/)(\d[\d,]*)|[\w.@\x01-]*[\w\x01]`)
+var nameOrBrokers = regexp.MustCompile(`(?i:brokers? |leader |/ids/)(\d+(?:, ?\d+)*(?: and \d+\b)?)|[\w.@\x01-]*[\w\x01]`)
+
+var aNumber = regexp.MustCompile(`\d+`)
 
 // mentions finds the names in what was drawn, so that no view has to mark them.
 func mentions(a area, f *model.Frame) (out []mention) {
@@ -180,13 +187,12 @@ func mentions(a area, f *model.Frame) (out []mention) {
 				}
 				continue
 			}
-			from, end := m[0], m[2]
-			for number := range strings.SplitSeq(string(row[m[2]:m[3]]), ",") {
-				end += len(number) + 1
-				if id, ok := model.ParseID(number); ok && brokerOf(f, id) != nil {
-					out = append(out, mention{a.sub(from, y, end-1-from, 1), model.Subject{Kind: model.BrokerSubject, Broker: id}})
+			from, list := m[0], row[m[2]:m[3]]
+			for _, n := range aNumber.FindAllIndex(list, -1) {
+				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && brokerOf(f, id) != nil {
+					out = append(out, mention{a.sub(from, y, m[2]+n[1]-from, 1), model.Subject{Kind: model.BrokerSubject, Broker: id}})
 				}
-				from = end
+				from = m[2] + n[1] + 1
 			}
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// notice is a message at the bottom of the screen.
+// notice is a message in the status row.
 type notice struct {
 	level model.Level
 	text  string

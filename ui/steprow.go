@@ -40,6 +40,12 @@ func (d *dashboard) drawStepRow(a area) {
 	if text := faultCount(f); text != "" {
 		x = a.put(x, 0, alarm, text) + 1
 	}
+	if d.notice.text != "" && len(d.dialogs) == 0 {
+		d.drawNotice(a.sub(x, 0, a.w-x, 1))
+		if x += width(d.notice.text) + reasonGap; a.w-x < besideNotice {
+			return
+		}
+	}
 	if !f.Connection.Connected {
 		x = a.put(x, 0, bad, "no connection: "+orNone(f.Connection.Text)) + 1
 	}
@@ -51,15 +57,19 @@ func (d *dashboard) drawStepRow(a area) {
 		x = a.put(x, 0, bad, f.Past.Differs)
 	case atReplayEnd(f):
 		x = a.put(x, 0, faint, new(model.ReplayEnd).String())
+	case d.showsSteps() && (f.Past != nil || f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !onStandby(f)):
+		x = d.drawSizes(a, x)
 	case f.Past != nil && f.At == nil:
 		x = a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(f.History.Record(f.Past.Record)).text)
 	case f.At != nil:
+		when := doIt
 		if f.Mode.Beside() && f.Origin != nil { // derived from writes that the picture has already
-			x = a.put(x, 0, faint, "it did: ")
+			x, when = a.put(x, 0, faint, "it did: "), didIt
 		} else if f.Run == model.Paused {
 			x = a.put(x, 0, faint, "next: ")
 		}
-		x = a.put(x, 0, stepStyle(f.At), stepIn(f.At, a.w-x))
+		next, _ := d.nextSentence(when)
+		x = a.put(x, 0, next.st, next.text)
 	case f.QueueLen > 0:
 		x = a.put(x, 0, faint, fmt.Sprintf("between events, %d queued", f.QueueLen))
 	case f.Run == model.Paused && !onStandby(f):
@@ -79,24 +89,6 @@ func (d *dashboard) drawStepRow(a area) {
 	}
 }
 
-// stepIn says a step in w columns. A transition loses its reason first, then words, then the middle of
-// its name, but never its states.
-func stepIn(s model.Step, w int) string {
-	text := s.String()
-	switch s.(type) {
-	case *model.MovePartition, *model.MoveReplica, *model.RefusePartition, *model.RefuseReplica:
-	default:
-		return shortMiddle(text, max(w, 1))
-	}
-	name, what, why := stepParts(s)
-	for _, text := range []string{text, strings.Replace(text, " ("+why+")", "", 1)} {
-		if width(text) <= w {
-			return text
-		}
-	}
-	return shortMiddle(name, max(w-width(what)-1, leastShare)) + " " + what
-}
-
 // followingText says whether the cluster's own controller can be followed.
 func followingText(f *model.Following) string {
 	switch {
@@ -109,6 +101,9 @@ func followingText(f *model.Following) string {
 	}
 	return "following the controller; ~ is inferred"
 }
+
+// besideNotice is the least room in which the status row says more than a message.
+const besideNotice = 45
 
 // reasonGap separates the next step from the reason for the pause. Without room for
 // both, the reason is left out: mostly it is a key that the operator just pressed.
@@ -133,6 +128,11 @@ func (p *pace) note(f *model.Frame) {
 	case p.position != f.Position:
 		p.position, p.since = f.Position, f.Now
 	}
+}
+
+// stands tells that the screen shows a moment that does not pass by itself.
+func (p *pace) stands(f *model.Frame) bool {
+	return f.Past != nil && f.Run == model.Paused || f.Past == nil && p.held
 }
 
 // slow tells that the waiting step is worth showing.

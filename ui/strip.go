@@ -133,8 +133,8 @@ func sizeText(f *model.Frame) string {
 		return ""
 	}
 	text := model.Plural(len(f.Brokers), "broker") + ", " + model.Plural(f.View.TopicCount, "topic") + ", " + model.Plural(f.View.PartitionCount(), "partition")
-	if !f.Mode.Beside() {
-		text += ", queue " + itoa(f.QueueLen)
+	if f.QueueLen > 0 {
+		text += ", " + model.Plural(f.QueueLen, "event") + " queued"
 	}
 	return text
 }

@@ -31,25 +31,19 @@ func gives(c model.Command) func(*dashboard) tea.Cmd {
 
 func runKeys() []binding {
 	keys := []binding{
-		{Binding: bind("pause", "space"), does: "pause or continue", footer: holding, label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
+		{Binding: bind("pause", "space"), does: "pause or continue", footer: stepping, label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
 		{Binding: bind("continue", "c"), does: "continue", disabled: isRunning, run: gives(model.Continue{})},
 	}
 	for _, g := range grainKeys {
-		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, footer: stepping, disabled: cannotStep,
-			idle: func(*dashboard) bool { return g.grain == model.NoteGrain },
-			run: command(func(d *dashboard) model.Command {
-				if d.frame.Past != nil {
-					return model.Travel{Grain: g.grain}
-				}
-				return model.StepBy{Grain: g.grain, Position: d.frame.Position}
-			})})
+		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, steps: true, disabled: cannotGoOn,
+			run: func(d *dashboard) tea.Cmd { return d.stepOn(g.grain) }})
 	}
-	return append(keys,
-		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", footer: seldom, disabled: cannotHold, run: gives(model.ChangePace{Slower: true})},
+	return append(keys, sizeKey,
+		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: gives(model.ChangePace{Slower: true})},
 		binding{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: gives(model.ChangePace{})},
-		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition", footer: seldom,
+		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition",
 			disabled: noFrame, run: open(newBreakpoints)},
-		binding{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one", footer: often,
+		binding{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one",
 			disabled: noFaults, run: open(breakMenuAt(faultsPage))},
 		binding{Binding: bind("until", "U"), does: "run until a step contains some text: sets a breakpoint, and continues",
 			disabled: func(d *dashboard) string { return cmp.Or(inPast(d), cannotHold(d)) }, run: open(newUntil)})
@@ -57,18 +51,15 @@ func runKeys() []binding {
 
 func pastKeys() (keys []binding) {
 	for _, g := range grainKeys {
-		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "back to the last " + g.name, footer: steppingBack, disabled: noFrame,
-			idle: func(d *dashboard) bool {
-				return cannotStep(d) != "" || g.grain != model.PhaseGrain && g.grain != model.TransitionGrain
-			},
-			run: gives(model.Travel{Grain: g.grain, Back: true})})
+		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "go back to the last " + g.name, disabled: noFrame,
+			run: func(d *dashboard) tea.Cmd { return d.stepBack(g.grain) }})
 	}
 	return append(keys,
-		binding{Binding: bind("look back", "["), does: "back to the last stop: a pause or a breakpoint; without breakpoints, also the end of a cause", footer: often, idle: func(d *dashboard) bool { return d.frame.Past != nil },
+		binding{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of a cause",
 			disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain, Back: true})},
-		binding{Binding: bind("next stop", "]"), does: "on to the next stop", disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain})},
+		binding{Binding: bind("next stop", "]"), does: "go on to the next stop", disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain})},
 		binding{Binding: bind("go to a time", "@"), does: "go to a time", disabled: noFrame, run: open(newGoToTime)},
-		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: holding, disabled: noFrame,
+		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: stepping, disabled: noFrame,
 			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: gives(model.LookAt{Record: model.Now})})
 }
 
@@ -102,6 +93,9 @@ func (d *dashboard) lookAtCursor(v view) {
 		if e, ok := d.episodes.current(d.frame); ok && (d.episodes.moved || d.episodes.found != nil) {
 			n = e.Done()
 		}
+	case &d.deletion:
+		d.followCursor()
+		return
 	default:
 		return
 	}

@@ -8,241 +8,249 @@ import (
 	"kstate/model"
 )
 
-// deletionList is the view of the controller's three deletion sets, one below the other.
+// deletionList is the deletion queue, with one row for each topic. The Step view follows the selected one.
 type deletionList struct {
-	finder[deletionRow, deletionRow]
+	finder[string, deletionRow]
+	following *following
 }
 
-var deletionRows = &rowKind[deletionRow, deletionRow]{
+type deletionRow struct {
+	topic string
+	frame *model.Frame
+}
+
+func (r deletionRow) stuck() bool {
+	return foundAbout(r.frame.Attention, r.topic).Waits != nil || r.frame.View.TopicsIneligibleForDeletion.Has(r.topic)
+}
+
+var deletionRows = &rowKind[string, deletionRow]{
 	noun: "topic",
 	fields: query.Fields[deletionRow]{
-		{Name: "topic", About: "its name", Text: func(k deletionRow) string { return k.topic }},
-		{Name: "stuck", About: "it is in topicsIneligibleForDeletion", Flag: deletionRow.stuck},
+		{Name: "topic", About: "its name", Text: func(r deletionRow) string { return r.topic }},
+		{Name: "stuck", About: "something blocks its deletion", Flag: deletionRow.stuck},
 	},
-	source:  func(f *model.Frame) rowSource[deletionRow] { return deletionSource{clusterOf(f)} },
-	row:     func(_ *model.Frame, k deletionRow) deletionRow { return k },
-	bad:     deletionRow.stuck,
-	heading: func(k deletionRow) bool { return k.topic == "" },
+	source: func(f *model.Frame) rowSource[string] { return queueSource{&clusterOf(f).TopicsToBeDeleted} },
+	row:    func(f *model.Frame, topic string) deletionRow { return deletionRow{topic, f} },
+	bad:    deletionRow.stuck,
 }
 
-func (k deletionRow) stuck() bool { return k.topic != "" && k.set == model.IneligibleForDeletion }
+// queueSource is the topics that are to be deleted.
+type queueSource struct{ topics *model.TopicSet }
 
-// deletionRow is a topic in a set. Without a topic it is the heading of the set.
-type deletionRow struct {
-	set   model.DeletionSet
-	topic string
-}
+func (s queueSource) compare(a, b string) int        { return strings.Compare(a, b) }
+func (s queueSource) has(k string) bool              { return s.topics.Has(k) }
+func (s queueSource) first() (string, bool)          { return s.topics.After("") }
+func (s queueSource) last() (string, bool)           { return s.topics.Last() }
+func (s queueSource) after(k string) (string, bool)  { return s.topics.After(k) }
+func (s queueSource) before(k string) (string, bool) { return s.topics.Before(k) }
 
-// deletionSource is the headings and their topics.
-type deletionSource struct{ v *model.View }
-
-func (s deletionSource) topics(set model.DeletionSet) *model.TopicSet {
-	switch set {
-	case model.ToBeDeleted:
-		return &s.v.TopicsToBeDeleted
-	case model.DeletionStarted:
-		return &s.v.TopicsWithDeletionStarted
-	}
-	return &s.v.TopicsIneligibleForDeletion
-}
-
-func (s deletionSource) compare(a, b deletionRow) int {
-	if a.set != b.set {
-		return int(a.set) - int(b.set)
-	}
-	return strings.Compare(a.topic, b.topic)
-}
-
-func (s deletionSource) has(k deletionRow) bool {
-	return k.set != 0 && (k.topic == "" || s.topics(k.set).Has(k.topic))
-}
-
-func (s deletionSource) first() (deletionRow, bool) {
-	return deletionRow{set: model.ToBeDeleted}, true
-}
-
-func (s deletionSource) last() (deletionRow, bool) {
-	t, _ := s.topics(model.IneligibleForDeletion).Last()
-	return deletionRow{model.IneligibleForDeletion, t}, true
-}
-
-func (s deletionSource) after(k deletionRow) (deletionRow, bool) {
-	if t, ok := s.topics(k.set).After(k.topic); ok {
-		return deletionRow{k.set, t}, true
-	}
-	return deletionRow{set: k.set + 1}, k.set < model.IneligibleForDeletion
-}
-
-func (s deletionSource) before(k deletionRow) (deletionRow, bool) {
-	if k.topic != "" {
-		t, _ := s.topics(k.set).Before(k.topic)
-		return deletionRow{k.set, t}, true
-	}
-	if k.set <= model.ToBeDeleted {
-		return deletionRow{}, false
-	}
-	t, _ := s.topics(k.set - 1).Last()
-	return deletionRow{k.set - 1, t}, true
-}
-
-// enter is called when the view is opened. It moves the cursor from a heading to the
-// topic below, because only topics can be inspected.
-func (l *deletionList) enter(f *model.Frame) {
-	s, _ := l.shown(f)
-	l.moved = false
-	if l.settle(s) && l.cursor.topic == "" {
-		if next, ok := s.after(l.cursor); ok && next.topic != "" {
-			l.cursor = next
-		}
-	}
-}
-
-// follow moves the cursor to the first queued topic, if there was none when the view
-// was opened.
-func (l *deletionList) follow(f *model.Frame) {
-	s, _ := l.shown(f)
-	if !l.settle(s) || l.moved || l.cursor.topic != "" {
-		return
-	}
-	heading, _ := s.first()
-	if next, ok := s.after(heading); ok && next.topic != "" {
-		l.cursor = next
-	}
-}
-
-func (l *deletionList) keys() []binding { return nil }
+func (l *deletionList) keys() []binding { return stepKeys() }
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {
-	if l.follow(f); l.cursor.topic == "" {
-		return model.Subject{}
+	if r, ok := l.current(f); ok {
+		return model.Subject{Kind: model.TopicSubject, Topic: r.topic}
 	}
-	return model.Subject{Kind: model.TopicSubject, Topic: l.cursor.topic}
+	return model.Subject{}
 }
 
-func (l *deletionList) move(f *model.Frame, m movement) {
-	l.follow(f)
-	l.finder.move(f, m)
+// bestFix is the first remedy for a topic, or nil.
+func bestFix(f *model.Frame, topic string) *model.Fix {
+	if c := fixesFor(f.Attention, model.Subject{Kind: model.TopicSubject, Topic: topic}); c != nil {
+		return &c.Fix[0]
+	}
+	return nil
 }
 
-// setsHeight is enough for the three sets with a topic in each.
-const setsHeight = 6
+// departed is the followed deletion if its topic is no longer in the queue.
+func (l *deletionList) departed(f *model.Frame) (deletion, bool) {
+	x, ok := l.following.deletion(f, l.following.topic())
+	return x, ok && !clusterOf(f).IsQueued(x.topic)
+}
+
+// deletionDetails is how many rows the followed topic has below its own, at most: its stages, its fix, and Kafka's sets.
+const deletionDetails = 3
+
+// height is what the queue needs for a title, its first topics, and some details of the followed one.
+func (l *deletionList) height(f *model.Frame, topics, details int) int {
+	n := clusterOf(f).TopicsToBeDeleted.Len()
+	if _, ok := l.departed(f); ok {
+		n++
+	}
+	if _, ok := l.following.deletion(f, l.following.topic()); !ok {
+		details = 0
+	}
+	return 1 + min(n, topics) + details
+}
 
 func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
-	l.follow(f)
-	rows, f := l.shown(f)
-	s, info := deletionSource{clusterOf(f)}, "nothing to delete"
-	if n := s.v.TopicsToBeDeleted.Len(); n > 0 || l.query != "" {
+	now := f
+	s, f := l.shown(f)
+	n, followed := clusterOf(f).TopicsToBeDeleted.Len(), l.following.topic()
+	info := "empty"
+	if n > 0 || l.query != "" {
 		info = l.info(n)
+	} else if f.View == nil {
+		info = "not known yet"
 	}
-	a = a.title("Deletion", focused, info)
-	if t, h := s.v.Topic(l.cursor.topic), max(setsHeight, a.h/2); t != nil && a.h-h > 2 {
-		drawReplicaTree(a.below(h), f, t)
-		a = a.sub(0, 0, a.w, h)
+	a = a.title("Deletion queue", focused, info)
+	if s.has(followed) && !focused {
+		l.choose(followed)
 	}
-	l.drawRows(a, rows, focused, func(y int, k deletionRow) {
-		if k.topic != "" {
-			drawDeletion(a, y, f, k)
-			return
-		}
-		n := s.topics(k.set).Len()
-		x := a.put(0, y, countStyle(n, false, k.set == model.IneligibleForDeletion), k.set.String()+" "+itoa(n))
-		a.put(x+2, y, faint, deletionSetMeanings[k.set])
-	})
-}
-
-func drawDeletion(a area, y int, f *model.Frame, k deletionRow) {
-	a.put(2, y, plain, shortMiddle(k.topic, a.w/2-2)) // leave room for what follows
-	x := min(2+width(k.topic), a.w/2)
-	switch k.set {
-	case model.IneligibleForDeletion:
-		x = a.put(x+2, y, warn, clusterOf(f).IneligibleReason(k.topic).Text())
-	case model.DeletionStarted:
-		if c := f.SilentDeleter(k.topic); c != nil {
-			x = a.put(x+2, y, warn, fmt.Sprintf("broker %d has not answered for %d s", c.Broker, c.Silent(f.Now)/1000))
+	var rows []deletion
+	if x, ok := l.departed(now); ok {
+		rows = append(rows, x)
+	}
+	details := max(0, min(deletionDetails, a.h-len(rows)-n))
+	if focused || n > 1 {
+		details = max(details, min(deletionDetails, (a.h-1)/2))
+	}
+	listed := len(rows)
+	for _, topic := range l.rows(s, a.h-len(rows)-details) {
+		if x, ok := l.following.deletion(now, topic); ok {
+			rows = append(rows, x)
 		}
 	}
-	a.put(x+2, y, faint, progressOf(f, k, a.w-x-2))
-}
-
-// drawReplicaTree shows what has to go before a topic can: its partitions, and their replicas.
-func drawReplicaTree(a area, f *model.Frame, t *model.Topic) {
-	info := "its partitions, and their replicas by broker"
-	if f.Mode.Beside() {
-		info = "as the znodes show it, without what is deleted already"
+	columns := fitDeletions(rows, a.w)
+	for i := range rows {
+		x, c := &rows[i], columns
+		c.fix = c.fix && (x.topic != followed || details < 2) // or it has a row of its own
+		c.draw(a.sub(0, 0, a.w, 1), now, x, x.topic == followed)
+		if i >= listed {
+			l.offer(a.sub(0, 0, a.w, 1), x.topic, focused && x.topic == l.cursor)
+		}
+		if a = a.below(1); x.topic == followed {
+			lines := deletionLines(now, x)
+			lines = lines[:min(len(lines), details)]
+			drawLines(a, lines, scroll{})
+			a = a.below(len(lines))
+		}
 	}
-	a = a.title(shortMiddle(t.Name, a.w/3), false, info)
-	y := 0
-	for n, p := range t.Partitions() {
-		left, branch := t.PartitionCount()-y, "├ "
-		if left == 1 {
-			branch = "╰ "
-		} else if y == a.h-1 {
-			a.put(1, y, faint, "╰ and "+itoa(left)+" more; the replica map has all")
-			return
-		}
-		l := line{{faint, " " + branch}, {plain, itoa(n) + " " + stateWords.Replace(p.State.String()) + " ─"}}
-		for _, r := range p.Replicas {
-			st := warn
-			if r.State == model.ReplicaDeletionSuccessful {
-				st = good
-			}
-			l = append(l, span{faint, " @" + itoa(r.Broker) + " "}, span{st, strings.TrimPrefix(stateWords.Replace(r.State.String()), "Deletion")})
-		}
-		a.putLine(y, l, 0)
-		y++
+	if len(rows) == 0 && l.query != "" {
+		l.drawEmpty(a, "")
 	}
 }
 
-// progressOf says how far the deletion of a topic is. If another controller deletes it,
-// the states of its replicas are inferred.
-func progressOf(f *model.Frame, k deletionRow, room int) string {
-	t := clusterOf(f).Topic(k.topic)
-	if f.Following == nil {
-		return replicasByState(t, room)
-	}
-	p, ok := f.Following.Deletions[k.topic]
-	switch {
-	case !ok:
-		return replicasByState(t, room)
-	case k.set != model.ToBeDeleted && p.Replicas != nil: // the same as above
-		return "~ " + replicasByState(&model.Topic{ReplicaCounts: *p.Replicas}, room-2)
-	case k.set != model.ToBeDeleted:
-		return replicasByState(t, room)
-	}
-	text := p.State
-	stuck := p.State == "waiting" && !clusterOf(f).TopicsIneligibleForDeletion.Has(k.topic) // the reason stands only here
-	if p.Replicas != nil && !stuck {
-		text += " ~ " + replicasByState(&model.Topic{ReplicaCounts: *p.Replicas}, room-width(text)-3)
-	} else if p.Why != "" {
-		text += ": " + p.Why
-	}
-	return text
+// deletionColumns are the widths of a row of the queue. Those that are 0 or false don't fit.
+type deletionColumns struct {
+	topic, bar, count, stage, waits, age, retries int
+	fix                                           bool
 }
 
-var deletionSetMeanings = map[model.DeletionSet]string{
-	model.ToBeDeleted:           "waiting",
-	model.DeletionStarted:       "replicas are being deleted",
-	model.IneligibleForDeletion: "stuck, with the reason",
+const (
+	barWidth = 10
+	fixWidth = 24 // at least
+)
+
+func fitDeletions(rows []deletion, w int) (c deletionColumns) {
+	for i := range rows {
+		x := &rows[i]
+		c.topic, c.count = max(c.topic, min(width(x.topic), w/4)), max(c.count, width(x.countText()))
+		c.stage, c.waits = max(c.stage, len(stageWords[x.stage][0])), max(c.waits, width(x.waitsText()))
+		c.age, c.retries = max(c.age, len(x.age), len("59s")), max(c.retries, len(x.retriesText()))
+	}
+	w -= width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
+	if w < barWidth+c.stage+c.waits+2*keyGap { // what it waits for says more than its stage
+		c.stage, c.waits = 0, max(c.stage, c.waits)
+	}
+	if w -= c.stage + c.waits; w >= barWidth+1 {
+		c.bar = barWidth
+	}
+	c.fix = w-c.bar >= fixWidth
+	return c
 }
 
-// replicasByState counts a topic's replicas: "OnlineReplica 2 OfflineReplica 1". If that
-// does not fit into room, it leaves out "Replica".
-func replicasByState(t *model.Topic, room int) string {
-	if t == nil {
-		return "unknown topic"
+func (x *deletion) countText() string {
+	deleted, all := x.progress()
+	if !x.census.known {
+		return fmt.Sprintf("? of %d", all)
 	}
-	var full, short []string
-	for _, s := range model.ReplicaStates {
-		if n := t.ReplicaCounts[s]; n > 0 {
-			full = append(full, fmt.Sprintf("%s %d", s, n))
-			short = append(short, fmt.Sprintf("%s %d", strings.Replace(s.String(), "Replica", "", 1), n))
+	return marked(fmt.Sprintf("%d of %d", deleted, all), x.inferred)
+}
+
+func (x *deletion) waitsText() string {
+	if x.waits == "" {
+		return x.remark
+	}
+	return "waits for " + x.waits
+}
+
+func (c deletionColumns) draw(a area, f *model.Frame, x *deletion, followed bool) {
+	at := 1
+	put := func(w int, st style, text string) {
+		if w > 0 {
+			a.putIn(at, 0, w, st, text)
+			at += w + keyGap
 		}
 	}
-	if full == nil {
-		return "no replicas"
+	if followed {
+		a.put(at, 0, heading, "►")
 	}
-	if s := strings.Join(full, " "); len(s) <= room {
-		return s
+	at += keyGap
+	put(c.topic, strong, shortMiddle(x.topic, c.topic))
+	if deleted, all := x.progress(); c.bar > 0 {
+		a.fill(at, 0, c.bar, faint, "▱")
+		if x.census.known {
+			a.fill(at, 0, c.bar*deleted/max(all, 1), good, "▰")
+		}
+		at += c.bar + 1
 	}
-	return strings.Join(short, " ")
+	put(c.count, plain, x.countText())
+	stage := span{plain, stageWords[x.stage][0]}
+	if x.stage == isDeleted {
+		stage.st = good
+	}
+	if put(c.stage, stage.st, stage.text); c.stage == 0 && x.waitsText() == "" {
+		put(c.waits, stage.st, stage.text)
+	} else {
+		put(c.waits, warn, x.waitsText())
+	}
+	put(c.age, faint, x.age)
+	put(c.retries, faint, x.retriesText())
+	if c.fix && x.waits != "" {
+		a.sub(at, 0, a.w, 1).putLine(0, fixLine(f, x.topic), 0)
+	}
+}
+
+func (x *deletion) retriesText() string {
+	switch x.retries {
+	case -1:
+		return ""
+	case 1:
+		return "1 retry"
+	}
+	return itoa(x.retries) + " retries"
+}
+
+func fixLine(f *model.Frame, topic string) line {
+	if x := bestFix(f, topic); x != nil {
+		return line{{faint, "fix: "}, {strong, x.Do + "  "}, fixCost(x, &model.Concern{})}
+	}
+	return nil
+}
+
+// deletionLines are the details of a deletion, the most useful first.
+func deletionLines(f *model.Frame, x *deletion) []line {
+	margin := span{plain, "   "}
+	stages := line{margin}
+	for s := range isDeleted {
+		if s > 0 {
+			stages = append(stages, span{border, " ─ "})
+		}
+		switch {
+		case s < x.stage:
+			stages = append(stages, span{good, "✓ "}, span{plain, stageWords[s][1]})
+		case s == x.stage:
+			stages = append(stages, span{warn, "● "}, span{strong, stageWords[s][0]})
+		default:
+			stages = append(stages, span{faint, "○ " + stageWords[s][1]})
+		}
+	}
+	lines := []line{stages}
+	if fix := fixLine(f, x.topic); fix != nil && x.waits != "" {
+		lines = append(lines, append(line{margin}, fix...))
+	}
+	if x.sets != nil {
+		lines = append(lines, line{margin, {faint, "in " + model.FirstOf(x.sets, len(x.sets), ", ")}})
+	}
+	return lines
 }

@@ -87,10 +87,9 @@ func (l *episodeList) cells(f *model.Frame) []string {
 }
 
 func (l *episodeList) keys() []binding {
-	return []binding{
-		{Binding: bind("unfold", "enter"), does: "show the event's records: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
-		followKey(&l.list),
-	}
+	return append(stepKeys(),
+		binding{Binding: bind("unfold", "enter"), does: "show the event's records: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
+		followKey(&l.list))
 }
 
 func unfold(d *dashboard) tea.Cmd {

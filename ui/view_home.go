@@ -16,6 +16,7 @@ import (
 // home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
 type home struct {
 	finder[string, *model.Concern]
+	demo int // the selected one, while the lab offers them
 }
 
 var concernRows = &rowKind[string, *model.Concern]{
@@ -41,7 +42,67 @@ var concernRows = &rowKind[string, *model.Concern]{
 }
 
 func (h *home) keys() []binding {
-	return []binding{{Binding: bind("open", "enter"), does: "open the finding: list what it is about, or explain it", footer: viewing, disabled: noRow, run: openConcern}}
+	return append(stepKeys(),
+		binding{Binding: bind("open", "enter"), does: "open the finding: list what it is about, or explain it; on the first screen, start what is selected", footer: viewing,
+			label: homeEnterLabel, disabled: nothingOnHome, run: homeEnter},
+		binding{Binding: bind("choose", "down", "j"), does: "move down one row", shownAs: "↑↓", footer: viewing, disabled: noFrame,
+			idle: func(d *dashboard) bool { return !welcomes(d.frame) }, run: move(moveDown)})
+}
+
+func homeEnterLabel(d *dashboard) string {
+	if welcomes(d.frame) {
+		return "start"
+	}
+	return "open"
+}
+
+func nothingOnHome(d *dashboard) string {
+	if d.frame != nil && welcomes(d.frame) {
+		return ""
+	}
+	return noRow(d)
+}
+
+func homeEnter(d *dashboard) tea.Cmd {
+	if welcomes(d.frame) {
+		return demos()[d.home.demo].run(d)
+	}
+	return openConcern(d)
+}
+
+func (h *home) move(f *model.Frame, m movement) {
+	n := len(demos())
+	switch {
+	case !welcomes(f):
+		h.finder.move(f, m)
+	case m == moveDown:
+		h.demo = (h.demo + 1) % n
+	case m == moveUp:
+		h.demo = (h.demo + n - 1) % n
+	case m == moveHome || m == movePageUp:
+		h.demo = 0
+	default:
+		h.demo = n - 1
+	}
+}
+
+// height is how many rows the pane would like to have in w columns.
+func (h *home) height(f *model.Frame, w int) int {
+	if welcomes(f) {
+		return welcomeHeight
+	}
+	rows := 0
+	for c := range f.Attention.All {
+		b := concernBlock{Concern: c, frame: f, w: w, margin: "  ", whole: true}
+		if rows += len(b.head()); rows > tallest {
+			break
+		}
+	}
+	if rows == 0 {
+		_, text := allClear(f)
+		return 1 + len(wrapText(plain, text, w-1, 0))
+	}
+	return 1 + rows + selectedRows
 }
 
 // concern is the selected one, or nil.
@@ -104,10 +165,14 @@ func causeOf(a *model.Attention, c *model.Concern) *model.Concern {
 const selectedRows = 2
 
 func (h *home) draw(a area, f *model.Frame, focused bool) {
+	if welcomes(f) {
+		h.drawWelcome(a, f, focused)
+		return
+	}
 	s, f := h.shown(f)
 	h.set = h.set && h.moved
 	h.settle(s)
-	open := f.Attention.Find(h.cursor)
+	open := cmp.Or(f.Attention.Find(h.cursor), &model.Concern{})
 	n := len(slices.Collect(f.Attention.All))
 	if n == 0 {
 		a = a.title("Needs attention", focused, "")
@@ -116,17 +181,18 @@ func (h *home) draw(a area, f *model.Frame, focused bool) {
 		return
 	}
 	a = a.title("Needs attention", focused, h.info(n)+", worst first")
-	tight := n+selectedRows > a.h && h.query == ""   // then only the selected cause shows its effects
-	spare := max(1, a.h-len(f.Attention.Concerns)-1) // and only so many that the other causes stay in sight
+	spare := max(1, a.h-len(f.Attention.Concerns)-1) // the selected cause shows only so many effects that the others stay in sight
+	tight, fits := n+selectedRows > a.h && h.query == "", h.height(f, a.w) <= a.h+1
+	unfolded := unfoldedCauses(f.Attention, causeOf(f.Attention, open), spare)
 	h.drawBlocks(a, s, focused, func(key string) []line {
 		c := f.Attention.Find(key)
 		cause := causeOf(f.Attention, c)
-		folded := tight && cause != causeOf(f.Attention, open)
+		folded := tight && !unfolded[cause]
 		place := slices.IndexFunc(cause.Effects, func(x model.Concern) bool { return x.Key == key })
 		if folded && place >= 0 || tight && cause.Key == open.Key && place >= spare {
 			return nil
 		}
-		b := concernBlock{Concern: c, frame: f, w: a.w, whole: key == open.Key || 2*(n+selectedRows) <= a.h, folded: folded, focused: focused}
+		b := concernBlock{Concern: c, frame: f, w: a.w, whole: key == open.Key || fits, folded: folded, focused: focused}
 		if cause != c {
 			b.margin = "  "
 		}
@@ -139,6 +205,18 @@ func (h *home) draw(a area, f *model.Frame, focused bool) {
 	h.drawEmpty(a, "")
 }
 
+// unfoldedCauses are the selected one, and the first others whose effects fit into some rows with its own.
+func unfoldedCauses(a *model.Attention, selected *model.Concern, rows int) map[*model.Concern]bool {
+	unfolded := map[*model.Concern]bool{selected: true}
+	rows -= len(selected.Effects)
+	for i := range a.Concerns {
+		if c := &a.Concerns[i]; c != selected && len(c.Effects) <= rows {
+			unfolded[c], rows = true, rows-len(c.Effects)
+		}
+	}
+	return unfolded
+}
+
 // allClear says why there are no findings.
 func allClear(f *model.Frame) (style, string) {
 	switch {
@@ -149,11 +227,7 @@ func allClear(f *model.Frame) (style, string) {
 	case isStale(f):
 		return warn, "Nothing was wrong when the connection was lost."
 	}
-	st, text := verdict(f)
-	if f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil {
-		text += " Press K to kill a broker, or x to pick a scenario."
-	}
-	return st, text
+	return verdict(f)
 }
 
 // verdict says what was looked at, if nothing was found.

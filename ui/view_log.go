@@ -91,6 +91,9 @@ func (h *history) draw(a area, f *model.Frame, focused bool) {
 	h.drawEmpty(a, "nothing has happened yet")
 }
 
+// longQueue is the number of events above which the controller is behind.
+const longQueue = 100
+
 // drawQueue shows the current event and the first ones in the queue, and returns the
 // area below.
 func (h *history) drawQueue(a area, f *model.Frame) area {
@@ -102,7 +105,11 @@ func (h *history) drawQueue(a area, f *model.Frame) area {
 		a.put(x, 0, faint, "none")
 	}
 	x = a.put(0, 1, faint, "queue   ")
-	a.put(x, 1, countStyle(f.QueueLen, false, f.QueueLen > 100), itoa(f.QueueLen))
+	st := strong
+	if f.QueueLen > longQueue {
+		st = warn
+	}
+	a.put(x, 1, st, itoa(f.QueueLen))
 	y := 2
 	shown := a.h / 5
 	if f.Past != nil { // the records must not jump while the cursor moves through time

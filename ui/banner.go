@@ -1,0 +1,37 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/model"
+)
+
+// bannerRows is the most that a goal gets.
+const bannerRows = 2
+
+// drawBanner takes the first rows of an area for the goal of the scenario, or for what it is doing.
+func drawBanner(a *area, f *model.Frame) {
+	s, more := f.Scenario, line{{keyName, "H"}, {faint, " more"}}
+	l := line{{heading, "Goal: "}, {strong, s.Goal}}
+	switch {
+	case s.Reached:
+		if l = (line{{good, "✓ Goal reached: "}, {good, s.Goal}}); f.Scenarios != nil {
+			more = line{{keyName, "x"}, {faint, " next"}}
+		}
+	case s.Failed != "":
+		l = line{{bad, "Setup failed: "}, {bad, s.Failed}}
+	case s.Doing != "":
+		l = line{{warn, "Setting up: "}, {plain, s.Doing}}
+	case s.Goal == "":
+		l = line{{heading, "Scenario: "}, {strong, cmp.Or(s.Title, s.Name)}}
+	}
+	w := a.w - width(more.text()) - 1
+	rows := wrap(l, w, keyGap)
+	if len(rows) > bannerRows {
+		rows = append(rows[:bannerRows-1], slices.Concat(rows[bannerRows-1], rows[bannerRows][1:]))
+	}
+	banner := a.take(len(rows))
+	drawLines(banner.sub(0, 0, w, len(rows)), rows, scroll{})
+	banner.sub(w+1, 0, a.w, 1).putLine(0, more, 0)
+}

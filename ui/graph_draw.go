@@ -1,0 +1,161 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// scene is what the graphs show: who is in which state, and what has moved or will move.
+type scene struct {
+	census
+	of      string // the topic; empty for the whole cluster
+	remark  string // about the partitions
+	traffic []traffic
+}
+
+// traffic is how many have taken an edge, or are about to; 0 if that is not known.
+type traffic struct {
+	edge
+	n  int
+	st style // fadedEdge, lastEdge or nextEdge
+}
+
+// light adds the edges of a phase. What takes the same edge in the same light is added up.
+func (s *scene) light(p *phase, st style) {
+	for _, t := range p.edges {
+		if i := slices.IndexFunc(s.traffic, func(x traffic) bool { return x.edge == t.edge && x.st == st }); i >= 0 {
+			s.traffic[i].n += t.n
+		} else {
+			s.traffic = append(s.traffic, traffic{t.edge, t.n, st})
+		}
+	}
+}
+
+// Lit strokes have other shapes, so that they stand out without colour.
+var strokeShapes = map[style]map[string]string{
+	lastEdge: {"─": "━", "│": "┃", "╮": "┓", "╯": "┛", "╭": "┏", "╰": "┗", "├": "┝", "┤": "┥", "┬": "┰", "┴": "┸"},
+	nextEdge: {"─": "═", "│": "║", "╮": "╗", "╯": "╝", "╭": "╔", "╰": "╚", "├": "╞", "┤": "╡", "┬": "╥", "┴": "╨"},
+}
+
+// draw shows the largest graphs that fit, or only the counts. offer is told where each state and edge is.
+func (s *scene) draw(a area, offer func(graphItem, []area)) {
+	p := graphsFor(a.w, a.h)
+	if p == nil {
+		s.drawCounts(a, offer)
+		return
+	}
+	s.drawPicture(a, p.partitions, "Partitions", s.remark, offer)
+	s.drawPicture(a.below(p.partitions.h), p.replicas, "Replicas", "", offer)
+}
+
+func (s *scene) drawPicture(a area, p *picture, title, remark string, offer func(graphItem, []area)) {
+	for y, row := range p.rows {
+		for x, g := range row {
+			if g != " " {
+				a.c.set(a.x+x, a.y+y, cell{g, faint})
+			}
+		}
+	}
+	corner := a.sub(0, 0, slices.IndexFunc(p.rows[0], func(g string) bool { return g != " " })-1, 1)
+	if x := corner.put(0, 0, heading, title); p.h > 1 && s.of != "" {
+		corner.put(x, 0, plain, " of "+shortMiddle(s.of, corner.w-x-len(" of ")))
+	} else if p.h > 1 {
+		corner.put(x+1, 0, warn, remark)
+	}
+	for i := range p.nodes {
+		s.drawNode(a, &p.nodes[i])
+	}
+	for _, t := range s.traffic {
+		p.light(a, t)
+	}
+	for i, t := range s.traffic { // an edge that is being taken says how many have taken it so far
+		if t.n > 0 && !slices.ContainsFunc(s.traffic[:i], func(x traffic) bool { return x.edge == t.edge && x.st == lastEdge }) {
+			p.label(a, t)
+		}
+	}
+	p.offer(a, offer)
+}
+
+func (s *scene) drawNode(a area, n *node) {
+	place := n.members(a)
+	members := s.members(n.state, place.w)
+	if members.st != faint {
+		a.sub(n.x, n.y, n.w, n.h).restyle(members.st)
+	}
+	place.put(0, 0, members.st, members.text)
+}
+
+func (p *picture) light(a area, t traffic) {
+	for _, at := range p.edges[t.edge] {
+		g := p.at(at)
+		if lit, ok := strokeShapes[t.st][g]; ok {
+			g = lit
+		}
+		a.c.set(a.x+at.x, a.y+at.y, cell{g, t.st})
+	}
+}
+
+// label writes the number on an edge. Without room there, it goes into the border of the box that the edge leads to.
+func (p *picture) label(a area, t traffic) {
+	number := rounded(t.n)
+	for margin, text := range slices.Backward([]string{number, " " + number + " "}) {
+		if at, ok := p.labelPlace(t.edge, len(text), margin); ok {
+			a.put(at.x, at.y, t.st, text)
+			return
+		}
+	}
+	if n := p.node(t.To); n != nil && n.h > 1 {
+		sign := "+"
+		if t.From == t.To {
+			sign = "↻"
+		}
+		a.put(n.x+min(6, n.w-3-len(number)), n.y+n.h-1, t.st, sign+number)
+	}
+}
+
+func (p *picture) offer(a area, offer func(graphItem, []area)) {
+	for _, n := range p.nodes {
+		offer(graphItem{From: n.state}, []area{a.sub(n.name.x, n.name.y, n.nameWidth, 1), n.members(a)})
+	}
+	var cells []area
+	for e, path := range p.edges {
+		cells = cells[:0]
+		for _, at := range path {
+			cells = append(cells, a.sub(at.x, at.y, 1, 1))
+		}
+		offer(graphItem(e), cells)
+	}
+}
+
+// countsHeight is what drawCounts needs.
+const countsHeight = 2
+
+// drawCounts replaces the graphs in a small terminal, with a row for each machine.
+func (s *scene) drawCounts(a area, offer func(graphItem, []area)) {
+	for y, m := range []model.Machine{model.PartitionStateMachine, model.ReplicaStateMachine} {
+		x := a.put(0, y, heading, pad([]string{"Partitions", "Replicas"}[y], len("Partitions")+1))
+		if !s.known {
+			a.put(x, y, faint, "not known")
+		}
+		for _, state := range graphOf(m).States {
+			if n, _ := s.count(state); n > 0 {
+				end := a.put(x, y, s.look(state).st, itoa(n)+" "+state.short())
+				offer(graphItem{From: state}, []area{a.sub(x, y, end-x, 1)})
+				x = end + keyGap
+			}
+		}
+		if y == 0 {
+			a.put(x, y, warn, s.remark)
+		}
+	}
+}
+
+// restyle changes the style of an area, not its text.
+func (a area) restyle(st style) {
+	for y := range a.h {
+		for x := range a.w {
+			a.c.cells[(a.y+y)*a.c.w+a.x+x].style = st
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package ui
+
+import (
+	"slices"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// graphItem is what can be selected in the graphs: an edge, or with only From a state. Zero is nothing.
+type graphItem edge
+
+func (x graphItem) isState() bool { return x.To == machineState{} }
+
+// graphItems begins with nothing. Then comes each state, followed by the edges that leave it.
+var graphItems = func() []graphItem {
+	items := []graphItem{{}}
+	for _, g := range []model.Graph[machineState]{graphOf(model.PartitionStateMachine), graphOf(model.ReplicaStateMachine)} {
+		for _, s := range g.States {
+			items = append(items, graphItem{From: s})
+			for _, e := range g.Edges {
+				if e.From == s {
+					items = append(items, graphItem(e))
+				}
+			}
+		}
+	}
+	return items
+}()
+
+// moved is the item that a key selects. The page keys go from state to state.
+func (x graphItem) moved(m movement) graphItem {
+	n, by := len(graphItems), 1
+	switch m {
+	case moveHome:
+		return graphItems[1]
+	case moveEnd:
+		return graphItems[n-1]
+	case moveUp, movePageUp:
+		by = n - 1
+	}
+	for i := slices.Index(graphItems, x) + by; ; i += by {
+		if x = graphItems[i%n]; x.isState() || m == moveUp || m == moveDown {
+			return x
+		}
+	}
+}
+
+// meaning explains an item in a line.
+func (x graphItem) meaning() line {
+	if x.isState() {
+		return line{{heading, x.From.String()}, {plain, ": it " + stateLooks[x.From].means + "."}}
+	}
+	return line{{heading, edgeText(x.From, x.To)}, {plain, ": " + edgeMeanings[edge(x)] + "."}}
+}
+
+// condition is that of a breakpoint on the item.
+func (x graphItem) condition() string {
+	if x.isState() {
+		return "state=" + x.From.String()
+	}
+	return "from=" + x.From.String() + " state=" + x.To.String()
+}
+
+// listMembers lists what is in a state now, or the transitions that have taken an edge: those of one topic, or of all.
+func (d *dashboard) listMembers(x graphItem, topic string) tea.Cmd {
+	name, wanted := x.From.String(), func(t string) bool { return topic == "" || t == topic }
+	if !x.isState() {
+		name = x.From.noun() + "s " + edgeText(x.From, x.To)
+	}
+	if topic != "" {
+		name += ", of " + topic
+	}
+	switch {
+	case !x.isState():
+		d.goTo(&d.log, d.log.narrow(scopeOf(name, func(r recordRow) bool {
+			t, _ := transitionOf(r.Step)
+			return t.edge == edge(x) && !t.refused && wanted(t.subject.Topic)
+		})))
+	case x.From.replica == model.NoReplicaState:
+		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(name, func(p query.Partition) bool { return p.State == x.From.partition && wanted(p.Name.Topic) })))
+	default:
+		d.goTo(&d.replicas, d.replicas.narrow(scopeOf("with "+name, func(p query.Partition) bool {
+			return wanted(p.Name.Topic) && slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == x.From.replica })
+		})))
+	}
+	return nil
+}
+
+// scopeOf is a scope that a row itself decides.
+func scopeOf[R any](name string, in func(R) bool) *scope[R] {
+	return &scope[R]{name, func(*model.Frame) func(R) bool { return in }}
+}

@@ -1,0 +1,77 @@
+package ui
+
+const (
+	attentionHeight = 6 // least height of the findings, if there are that many
+	logHeight       = 3 // least height of the events
+)
+
+// drawHome shows what needs attention, the graphs, the deletion queue, and what just happened. Partitions
+// and brokers get the room that is left.
+func (d *dashboard) drawHome(a area) {
+	if a.w > largeGraphs.width()+wideSide && a.h >= largeGraphs.height()+attentionHeight {
+		d.drawWideHome(a)
+		return
+	}
+	queue, wanted, log := d.queueOnHome(a.h/6), d.home.height(d.frame, a.w), logHeight
+	rest := a.h - queue - min(wanted, max(attentionHeight, a.h/3))
+	if rest-log < tinyGraphs.height() || welcomes(d.frame) && rest-log < smallGraphs.height() { // boxes matter more
+		log = 0
+	}
+	g, graphs := graphsBeside(a.w, rest-log)
+	if g == nil {
+		log = logHeight
+	}
+	findings := min(wanted, a.h-queue-graphs-log)
+	if findings == wanted && a.h-queue-graphs-findings == 1 { // its last row is mostly empty, and the events need two
+		findings--
+	}
+	d.drawView(a.take(findings), &d.home)
+	middle := a.take(graphs)
+	if g != nil && a.w > g.width()+narrowSide {
+		var side area
+		middle, side = middle.split(g.width() + 1)
+		d.drawBrokersAndPartitions(side)
+	}
+	d.drawView(middle, &d.graphs)
+	d.drawView(a.take(queue), &d.deletion)
+	if a.h > 1 {
+		d.drawView(a, &d.episodes)
+	}
+}
+
+// queueOnHome is the height of the deletion queue. On a small screen, an empty one gives way.
+func (d *dashboard) queueOnHome(topics int) int {
+	h := d.deletion.height(d.frame, max(topics, 1), 0)
+	if h == 1 && d.h <= usualHeight {
+		return 0
+	}
+	return h
+}
+
+func (d *dashboard) drawWideHome(a area) {
+	left, right := a.split(largeGraphs.width() + 1)
+	d.drawView(left.take(largeGraphs.height()), &d.graphs)
+	d.drawView(left.take(d.queueOnHome(left.h/4)), &d.deletion)
+	d.drawBrokersAndPartitions(left)
+	findings := max(largeGraphs.height(), min(d.home.height(d.frame, right.w), right.h*2/3))
+	d.drawView(right.take(findings), &d.home)
+	d.drawView(right, &d.episodes)
+}
+
+func (d *dashboard) drawBrokersAndPartitions(a area) {
+	f := d.frame
+	if onStandby(f) || hasForgotten(f) || f.View == nil {
+		return
+	}
+	brokers := 1 + (len(f.Brokers)+barColumns(a.w)-1)/barColumns(a.w)
+	if barColumns(a.w) > 1 && len(f.Brokers) <= a.h/4 {
+		brokers = 1 + len(f.Brokers)
+	}
+	if names := len("PARTITION") * 2; a.w >= names+3*len(f.Brokers) {
+		brokers = min(brokers, max(a.h/2, a.h-f.View.PartitionCount()-2))
+	}
+	drawBrokerBars(a.take(brokers), f)
+	if a.h > logHeight {
+		drawWorstPartitions(a, f)
+	}
+}

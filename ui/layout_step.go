@@ -1,0 +1,80 @@
+package ui
+
+// leastGrid is a header and three partitions.
+const leastGrid = 4
+
+// drawStepView shows the deletion queue above the graphs, the replicas below them, and at the bottom the
+// steps in sentences. A wide screen lists the steps on the right.
+func (d *dashboard) drawStepView(a area) {
+	f := d.frame
+	spare := a.h - narrationHeight - leastGrid - tinyGraphs.height()
+	topics, details := max(1, spare/5), 1
+	if d.view == &d.deletion {
+		topics, details = max(3, a.h/3), deletionDetails
+	} else if spare > largeGraphs.height() {
+		details = deletionDetails
+	}
+	d.drawView(a.take(min(d.deletion.height(f, topics, details), a.h-narrationHeight-countsHeight)), &d.deletion)
+
+	narration := a.takeLast(narrationHeight)
+	grid := leastGrid
+	if d.following.topic() == "" {
+		grid = 0
+	}
+	g, graphs := graphsBeside(a.w, a.h-grid)
+	if g == nil {
+		g, graphs = graphsBeside(a.w, a.h)
+	}
+	if a.h > graphs+grid {
+		a.takeLast(1).fill(0, 0, a.w, border, "─")
+	}
+	d.drawNarration(narration)
+	beside := g != nil && a.w > g.width()+narrowSide
+	if beside {
+		var side area
+		a, side = a.split(g.width() + 1)
+		d.drawStepsAndDetails(side)
+	}
+	d.drawView(a.take(graphs), &d.graphs)
+	d.drawBelowGraphs(a, beside)
+}
+
+// drawBelowGraphs shows the followed topic's replicas, and the steps if they are not beside the graphs.
+func (d *dashboard) drawBelowGraphs(a area, stepsBeside bool) {
+	f := d.frame
+	t, inferred := d.following.states(f, d.following.topic())
+	switch {
+	case a.h < 2 || onStandby(f) || hasForgotten(f):
+		return
+	case t != nil && !stepsBeside && a.h > t.PartitionCount()+2+logHeight:
+		d.followed.draw(a.take(t.PartitionCount()+2), f, t, inferred)
+	case t != nil:
+		d.followed.draw(a, f, t, inferred)
+		return
+	case stepsBeside:
+		drawWorstPartitions(a, f)
+		return
+	}
+	d.drawSteps(a)
+}
+
+// drawStepsAndDetails lists the steps. Below them comes the next one in full, or while there is none the events.
+func (d *dashboard) drawStepsAndDetails(a area) {
+	if a.h < 2*effectsHeight+logHeight {
+		d.drawSteps(a)
+		return
+	}
+	d.drawSteps(a.take(a.h * 3 / 5))
+	f := d.frame
+	if f.At == nil || !d.pace.stands(f) {
+		d.drawView(a, &d.episodes)
+		return
+	}
+	var lines []line
+	for _, l := range withOrigin(stepLines(f.At, nil, &d.inspector.payloads), f.Origin) {
+		if len(l) > 0 && len(lines) <= a.h {
+			lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.w, ownIndent)...)
+		}
+	}
+	drawLines(a.title("The next step", false, "enter shows all"), lines, scroll{})
+}

@@ -1,0 +1,136 @@
+package ui
+
+import (
+	"kstate/model"
+)
+
+// narrationHeight is a row each for the last step, the next one, and what comes of it.
+const narrationHeight = 3
+
+// lastSentence says what the last step has done, or is empty.
+func (d *dashboard) lastSentence() span {
+	f, s, size := d.frame, d.following.story(), d.stepper.size
+	last, _ := s.around(f)
+	if n := moment(f) - 1; size == model.IOGrain {
+		for ; n >= f.History.First && f.History.Record(n).Step == nil && !f.Mode.Beside(); n-- { // inputs are no steps
+		}
+		if n < f.History.First {
+			return span{}
+		}
+		return d.recordSentence(f.History.Record(n), didIt)
+	}
+	if i := f.History.Episodes.Search(moment(f)) - 1; size == model.EventGrain && i >= 0 {
+		return span{plain, episodeRow{Episode: f.History.Episodes.At(i)}.summary().text()}
+	}
+	if size == model.TransitionGrain && last.count > 0 {
+		last = s.single(f.History.Record(last.last))
+	}
+	if last.count == 0 {
+		return span{}
+	}
+	return span{last.style(), last.sentence(didIt)}
+}
+
+// nextSentence says what → would do, and what comes of it. It is empty if there is no next step.
+func (d *dashboard) nextSentence(when tense) (next span, then string) {
+	f, s := d.frame, d.following.story()
+	r := &model.Record{Step: f.At}
+	if f.Past != nil {
+		r = f.History.Record(f.Past.Record)
+	}
+	if s.single(r).count == 0 {
+		s = &d.following.cluster
+	}
+	p := s.single(r)
+	if p.count == 0 {
+		return d.recordSentence(r, when), ""
+	}
+	if size := d.stepper.size; size == model.PhaseGrain || size == model.EventGrain {
+		_, p = s.around(f)
+	}
+	return span{p.style(), p.sentence(when)}, p.words().then
+}
+
+func (d *dashboard) recordSentence(r *model.Record, when tense) span {
+	switch p := d.following.cluster.single(r); {
+	case p.count > 0:
+		return span{p.style(), p.sentence(when)}
+	case r.Step != nil:
+		return span{plain, marked(stepSentence(r.Step, when), r.Inferred)}
+	}
+	return recordLine(r)
+}
+
+// ending says how the followed deletion has ended, or what it waits for. It is empty while it goes on.
+func (d *dashboard) ending() line {
+	f := d.frame
+	x, ok := d.following.deletion(f, d.following.topic())
+	name := shortMiddle(x.topic, nameInLine)
+	switch {
+	case !ok && d.following.topic() != "" && f.View != nil && !onStandby(f) && !hasForgotten(f) && !f.View.KnowsTopic(d.following.topic()):
+		return line{{plain, "there is no topic " + shortMiddle(d.following.topic(), nameInLine) + " at this moment"}}
+	case !ok:
+		return nil
+	case x.stage == isDeleted:
+		return line{{good, name + " is deleted"}}
+	case x.waits == "":
+		return nil
+	case f.At != nil:
+		return append(line{{warn, name + " will wait for " + x.waits}}, fixHint(d, x.topic)...)
+	}
+	return append(line{{warn, name + " waits for " + x.waits}}, fixHint(d, x.topic)...)
+}
+
+// fixHint says what f offers for a topic.
+func fixHint(d *dashboard, topic string) line {
+	x := bestFix(d.frame, topic)
+	if x == nil {
+		return nil
+	}
+	starts := len(x.Act) > 0 && cannotAct(d, x.Act) == ""
+	for _, c := range x.Act {
+		_, start := c.(model.StartBroker)
+		starts = starts && start
+	}
+	words := " shows the fix"
+	if starts && len(x.Act) > 1 {
+		words = " starts them"
+	} else if starts && len(d.frame.Attention.Deletions[topic].Waits.Brokers) == 1 {
+		words = " starts it"
+	}
+	return line{{plain, "; "}, {keyName, "f"}, {plain, words}}
+}
+
+// drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
+func (d *dashboard) drawNarration(a area) {
+	row := func(y int, st style, label string, l line) {
+		a.put(1, y, st, label)
+		a.sub(width(" Last ━  "), y, a.w, 1).putLine(0, l, 0)
+	}
+	sentence := func(s span, otherwise string) line {
+		if s.text == "" {
+			return line{{faint, otherwise}}
+		}
+		return line{s, {s.st, "."}}
+	}
+	next, then := d.nextSentence(doIt)
+	idle := "Nothing: the controller is idle."
+	if d.frame.Mode.Beside() {
+		idle = "Not known yet. ← goes back through what the controller did."
+	} else if onStandby(d.frame) {
+		idle = standbyText(d.frame) + "."
+	}
+	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "Nothing has moved yet."))
+	row(1, nextEdge, "Next ═", sentence(next, idle))
+	switch ending := d.ending(); {
+	case d.view == &d.graphs && d.graphs.hasSelection():
+		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning(), 0)
+	case ending != nil && d.frame.At == nil:
+		row(2, strong, "Now", append(ending, span{plain, "."}))
+	case ending != nil:
+		row(2, strong, "Then", append(ending, span{plain, "."}))
+	case then != "":
+		row(2, strong, "Then", line{{plain, then + "."}})
+	}
+	a.sub(0, 2, a.w, 1).offerKeys()
+}

@@ -1,0 +1,156 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// stepSizes are the steps that ← and → can take, largest first.
+var stepSizes = []model.Grain{model.EventGrain, model.PhaseGrain, model.TransitionGrain, model.IOGrain}
+
+func sizeName(g model.Grain) string {
+	if g == model.IOGrain {
+		return "call"
+	}
+	return g.String()
+}
+
+// stepper is the state of the keys that step.
+type stepper struct {
+	size model.Grain
+
+	// In the lab, keys that come quicker than the frames wait their turn. Elsewhere a key must never take a
+	// step that the operator has not seen.
+	sentAt  uint64 // the position of a step whose end has not been seen yet, or 0
+	waiting []model.Grain
+	since   int64 // when the last of them came, ms since 1970
+}
+
+// keyWaitMillis is for how long a key waits for a controller that is idle: a broker's answer may be on its way.
+const keyWaitMillis = 1000
+
+// stepKeys are for the views that have no other use for ← and →.
+func stepKeys() []binding {
+	return []binding{
+		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotGoOn,
+			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) tea.Cmd { return d.stepOn(d.stepper.size) }},
+		{Binding: bind("step back", "left", "h"), does: "go one step back: only the screen does, not the cluster", shownAs: "←", group: runGroup, footer: stepping, disabled: noFrame,
+			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotGoOn(d) == "" },
+			run:  func(d *dashboard) tea.Cmd { return d.stepBack(d.stepper.size) }},
+	}
+}
+
+var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", disabled: noFrame, run: (*dashboard).nextSize}
+
+func (d *dashboard) nextSize() tea.Cmd {
+	s := &d.stepper
+	if s.size = stepSizes[(slices.Index(stepSizes, s.size)+1)%len(stepSizes)]; !d.showsSteps() {
+		d.say(model.Info, "step size: "+sizeName(s.size))
+	}
+	return nil
+}
+
+// showsSteps tells that the Step view is open.
+func (d *dashboard) showsSteps() bool { return d.view == &d.graphs || d.view == &d.deletion }
+
+// cannotGoOn says why there is no step forwards. At the end of a deletion, that is the reason.
+func cannotGoOn(d *dashboard) string {
+	why := cannotStep(d)
+	if why == "" || d.frame == nil {
+		return why
+	}
+	if d.frame.Mode.Beside() {
+		why = "this is the present; ← goes back through what the controller did"
+	}
+	return cmp.Or(d.ending().text(), why)
+}
+
+// travel moves through the past. In the Step view it keeps to the topic that is followed.
+func (d *dashboard) travel(g model.Grain, back bool) {
+	c := model.Travel{Grain: g, Back: back}
+	if d.showsSteps() {
+		c.Topic = d.following.topic()
+	}
+	d.do(c)
+}
+
+func (d *dashboard) stepBack(g model.Grain) tea.Cmd {
+	d.stepper.use(g)
+	d.travel(g, true)
+	return nil
+}
+
+func (d *dashboard) stepOn(g model.Grain) tea.Cmd {
+	f, s := d.frame, &d.stepper
+	s.use(g)
+	switch {
+	case f.Past != nil:
+		d.travel(g, false)
+	case f.At == nil && s.sentAt == 0 && f.Run != model.Waiting:
+		d.say(model.Info, cmp.Or(d.ending().text(), "nothing to step: the controller is idle"))
+		s.wait(f, g)
+	case f.Mode != model.LabMode:
+		d.do(model.StepBy{Grain: g, Position: f.Position})
+	case s.sentAt != 0 || f.Run == model.Waiting && d.pace.held:
+		s.wait(f, g)
+	case f.Run != model.Paused: // slow motion may have moved on by the time the key arrives
+		d.do(model.Pause{})
+		s.wait(f, g)
+	default:
+		s.sentAt = f.Position
+		d.do(model.StepBy{Grain: g, Position: f.Position})
+	}
+	return nil
+}
+
+// use makes the sentences speak of the kind of step that was taken last.
+func (s *stepper) use(g model.Grain) {
+	if slices.Contains(stepSizes, g) {
+		s.size = g
+	}
+}
+
+func (s *stepper) wait(f *model.Frame, g model.Grain) {
+	if f.Mode == model.LabMode {
+		s.waiting, s.since = append(s.waiting, g), f.Now
+	}
+}
+
+// forget drops the keys that wait, because the operator has done something else.
+func (s *stepper) forget() { s.sentAt, s.waiting = 0, nil }
+
+// catchUp takes the step of a key that has waited.
+func (d *dashboard) catchUp() {
+	f, s := d.frame, &d.stepper
+	if f.Run != model.Paused || f.Past != nil || f.Position == s.sentAt {
+		return
+	}
+	switch s.sentAt = 0; {
+	case len(s.waiting) == 0:
+	case f.At != nil:
+		g := s.waiting[0]
+		s.waiting, d.notice = s.waiting[1:], notice{}
+		d.stepOn(g)
+	case f.Now-s.since > keyWaitMillis:
+		s.forget()
+	}
+}
+
+// drawSizes shows the size of a step among the others, and returns the column after that.
+func (d *dashboard) drawSizes(a area, x int) int {
+	x = a.put(a.put(x, 0, keyName, "u"), 0, faint, " step size:")
+	for _, g := range stepSizes {
+		from := x + 1
+		if g == d.stepper.size {
+			x = a.put(from, 0, strong, "["+sizeName(g)+"]")
+		} else {
+			x = a.put(from, 0, faint, sizeName(g))
+		}
+		a.sub(from, 0, x-from, 1).onClick(func(d *dashboard) tea.Cmd { d.stepper.size = g; return nil })
+	}
+	return x
+}

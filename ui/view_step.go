@@ -1,0 +1,127 @@
+package ui
+
+import (
+	"cmp"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// graphs is the view of both state graphs, which has the keyboard in the Step view. layout_step.go has
+// the panes around it.
+type graphs struct {
+	*following
+	pace     *pace
+	selected graphItem
+	onHome   bool // there they are always those of the whole cluster
+}
+
+func (g *graphs) keys() []binding {
+	return append(stepKeys(),
+		binding{Binding: bind("details", "enter"), does: "open the next step, or list the members of the selected state or edge", footer: viewing,
+			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
+		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, disabled: noFrame, run: move(moveDown)})
+}
+
+func (g *graphs) hasSelection() bool { return g.selected != graphItem{} }
+
+func graphsEnterLabel(d *dashboard) string {
+	if d.graphs.hasSelection() {
+		return "members"
+	}
+	return "details"
+}
+
+func graphsEnter(d *dashboard) tea.Cmd {
+	if d.graphs.hasSelection() {
+		return d.listMembers(d.graphs.selected, d.following.topic())
+	}
+	return open(newStepDetail)(d)
+}
+
+func noStep(d *dashboard) string {
+	if d.frame != nil && d.frame.At == nil && !d.graphs.hasSelection() {
+		return "there is no next step: the controller is idle"
+	}
+	return noFrame(d)
+}
+
+func (g *graphs) move(_ *model.Frame, m movement) { g.selected = g.selected.moved(m) }
+
+func (g *graphs) chosen(f *model.Frame) model.Subject {
+	if !clusterOf(f).KnowsTopic(g.topic()) {
+		return model.Subject{}
+	}
+	return model.Subject{Kind: model.TopicSubject, Topic: g.topic()}
+}
+
+// draw lets the mouse select a state or an edge at the first click, and list its members at the second.
+func (g *graphs) draw(a area, f *model.Frame, focused bool) {
+	s := g.story()
+	if g.onHome {
+		s = &g.cluster
+	}
+	g.scene(f, s, g.pace.stands(f)).draw(a, func(item graphItem, parts []area) {
+		chosen := focused && item == g.selected
+		choose := func() {
+			if g.selected = item; s.topic != g.topic() {
+				g.follow(f, s.topic, true)
+			}
+		}
+		for _, part := range parts {
+			if part.onRow(chosen, choose); chosen {
+				part.mark(0)
+			}
+		}
+	})
+}
+
+var followTopicKey = binding{Binding: bind("follow", "J"), does: "follow a topic in the Step view: the selected one, or there the next one in the deletion queue",
+	disabled: nothingToFollow, run: (*dashboard).followTopic}
+
+// topicToFollow is the selected one, or the next one in the queue.
+func (d *dashboard) topicToFollow() string {
+	if topic := d.chosen().Topic; topic != "" && d.view != &d.graphs {
+		return topic
+	}
+	queue := &clusterOf(d.frame).TopicsToBeDeleted
+	next, _ := queue.After(d.following.topic())
+	first, _ := queue.After("")
+	return cmp.Or(next, first)
+}
+
+func nothingToFollow(d *dashboard) string {
+	if d.frame != nil && d.topicToFollow() == "" {
+		return "select a topic first; 2 lists them"
+	}
+	return noFrame(d)
+}
+
+func (d *dashboard) followTopic() tea.Cmd {
+	d.following.follow(d.frame, d.topicToFollow(), true)
+	d.show(&d.graphs)
+	return nil
+}
+
+// followCursor follows the topic that is selected in the queue.
+func (d *dashboard) followCursor() {
+	if topic := d.deletion.chosen(d.frame).Topic; topic != "" && topic != d.following.topic() {
+		d.following.follow(d.frame, topic, true)
+	}
+}
+
+// leavesTopic tells that esc turns from the followed topic to the whole cluster.
+func (d *dashboard) leavesTopic() bool {
+	return d.view == &d.graphs && d.following.topic() != "" && !d.graphs.hasSelection() && !d.zoomed
+}
+
+var noView = &model.View{}
+
+// clusterOf is the cluster as the frame has it, or an empty one.
+func clusterOf(f *model.Frame) *model.View {
+	if f.View == nil {
+		return noView
+	}
+	return f.View
+}
