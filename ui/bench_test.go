@@ -26,7 +26,7 @@ func busyFrames(n int) []*model.Frame {
 		f := deletionFrame()
 		f.Run, f.View, f.History, f.Position, f.Now = model.Running, c.Freeze(), h.Snapshot(), uint64(3000+i), testNow+int64(i)*33
 		e := model.ReplicaGraph.Edges[i%len(model.ReplicaGraph.Edges)]
-		f.Edges.ProposedReplica = &model.ReplicaEdge{Edge: e, Subject: model.Replica{TopicPartition: tp, Broker: 1}}
+		f.At = &model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: e.From, To: e.To}
 		out = append(out, f)
 	}
 	return out
@@ -102,7 +102,7 @@ func slowestKeyAndFrame() (slowestKey, slowestFrame time.Duration) {
 		f.Attention, f.History = trouble.Attention, trouble.History
 		return f
 	}
-	for _, keys := range []string{"1", "2|n", ">Partitions|G", ">Partitions|n", ">Partitions|s|j|enter", ">Partitions|/|7|7", ">Map|pgdown", "!", "5", ":|t|1", "4|l|l|l|enter"} {
+	for _, keys := range []string{"1", "2|n", ">Partitions|G", ">Partitions|n", ">Partitions|s|j|enter", ">Partitions|/|7|7", ">Map|pgdown", "!", "5", ":|t|1", "4|j|j|j|enter"} {
 		bestKey, bestFrame := time.Hour, time.Hour // of several runs, because other programs disturb some
 		for range 5 {
 			s := &screen{dashboard: newDashboard(func(model.Command) {}, time.UTC, func() {})}

@@ -112,7 +112,7 @@ func TestALossThatACopyInheritsIsNoDifference(t *testing.T) {
 		n--
 	}
 	o.give(model.LookAt{Record: n})
-	o.play("~it did: elect unclean-0|L|~COPY|=|~where its recording ends")
+	o.play("before PAST elect unclean-0|L|~COPY|=|~where its recording ends")
 	if a, b := o.frame.Losses(); len(a.Records)+len(b.Records) > 0 {
 		t.Errorf("the original has lost %v, and the copy %v", a.Records, b.Records)
 	}

@@ -1,71 +1,43 @@
 package ui
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-// In each view the footer shows the keys that matter there, and those that step a paused
-// controller.
+// In each view the footer shows the keys that matter there, and always the way to all others.
 func TestFooterByView(t *testing.T) {
 	for _, c := range []struct {
 		view string
 		keys []string // pressed before
 		has  []string
 	}{
-		{"Step", nil, []string{"enter next step", "w why", "space continue", "e p t i step"}},
-		{"Topics", nil, []string{"enter inspect", "w why", "/ filter", "space continue", "e p t i step"}},
-		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter inspect", "esc show all", "space continue"}},
-		{"Partitions", nil, []string{"enter inspect", "/ filter", "e p t i step"}},
-		{"Brokers", nil, []string{"enter inspect", "space continue", "e p t i step"}},
-		{"Queue", []string{"down"}, []string{"enter inspect", "e p t i step"}},
-		{"Requests", nil, []string{"enter inspect", "w why", "e p t i step"}},
-		{"Events", nil, []string{"enter unfold", "w why", "/ filter", "e p t i step"}},
-		{"Records", nil, []string{"enter record", "w why", "/ filter", "e p t i step"}},
-		{"Inspector", nil, []string{"esc back", "→ sideways", "e p t i step"}},
+		{"Home", nil, []string{"w why", "← → step", "space continue"}},
+		{"Step", nil, []string{"← → step  space continue  enter details  w why"}},
+		{"Topics", nil, []string{"enter inspect", "w why", "/ filter"}},
+		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter inspect", "esc show all"}},
+		{"Partitions", nil, []string{"enter inspect", "/ filter"}},
+		{"Brokers", nil, []string{"enter inspect", "w why"}},
+		{"Queue", nil, []string{"← → step", "enter inspect"}},
+		{"Requests", nil, []string{"enter inspect", "w why"}},
+		{"Events", nil, []string{"enter unfold", "w why", "/ filter"}},
+		{"Records", nil, []string{"enter record", "w why", "/ filter"}},
+		{"Inspector", nil, []string{"esc back", "→ sideways"}},
 	} {
 		s := newScreen(paused(), 80, 24)
 		s.at(c.view)
-		row := strings.Split(s.typed(c.keys...).text(), "\n")[23]
-		for _, want := range append(c.has, "? help  q quit") {
-			if !strings.Contains(row, want) {
-				t.Errorf("view %s after %v: the last row lacks %q: %q", c.view, c.keys, want, row)
-			}
-		}
+		holds(t, c.view, strings.Split(s.typed(c.keys...).text(), "\n")[23], append(c.has, ": commands  ? help  q quit")...)
 	}
 }
 
-// The footer always has w where it explains something, 8 where the inspector has a subject, and
-// on a wide screen F.
-func TestFooterNamesWhatMatters(t *testing.T) {
-	for name, f := range map[string]*model.Frame{"running": labFrame(), "paused": paused(), "observed": besideFrame()} {
-		for _, w := range []int{80, 160} {
-			for _, v := range viewNames() {
-				s := newScreen(f, w, 24)
-				s.inspector.choose(ordersOne)
-				s.at(v)
-				row := strings.Split(s.text(), "\n")[23]
-				want := []string{"w why"}
-				if v == "Inspector" && (w == 160 || name == "running") {
-					want = append(want, "8 controller")
-				}
-				if full := v == "Topics" || v == "Partitions" || v == "Brokers"; w == 160 && name != "observed" && !full {
-					want = append(want, "F fault")
-				}
-				for _, k := range want {
-					if !strings.Contains(row, k) {
-						t.Errorf("%s, %d columns, view %s: the last row lacks %q: %q", name, w, v, k, row)
-					}
-				}
-			}
-		}
-	}
-	s := newScreen(paused(), 160, 24).typed("8")
-	if row := strings.Split(s.text(), "\n")[23]; strings.Contains(row, "8 controller") {
-		t.Errorf("the controller is shown, and offered: %q", row)
+// A message goes into the status row, and leaves the keys where they are.
+func TestAMessageLeavesTheKeys(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24)
+	keys := strings.Split(s.text(), "\n")[23]
+	if rows := strings.Split(s.typed("Y").text(), "\n"); rows[23] != keys || !strings.HasPrefix(rows[22], " RUNNING  Y does nothing here") {
+		t.Error(s.text())
 	}
 }
 
@@ -87,13 +59,9 @@ func TestFooterOffersWhatWorks(t *testing.T) {
 			s := newScreen(f, 160, 50)
 			s.at(v)
 			s.draw()
-			for _, h := range inFooter(s.ranked(), 130) {
-				if len(strings.Fields(h.Key)) > 1 {
-					continue
-				}
-				i := slices.IndexFunc(s.keys, func(b binding) bool { return shownKey(b.Keys()[0]) == h.Key })
-				if why := s.keys[i].why(s.dashboard); why != "" {
-					t.Errorf("%s, view %s: %s %s is offered, but %s", name, v, h.Key, h.Desc, why)
+			for _, b := range s.keys {
+				if why := b.why(s.dashboard); why != "" && b.rank(s.dashboard) != unseen {
+					t.Errorf("%s, view %s: %s is offered, but %s", name, v, b.Help().Desc, why)
 				}
 			}
 		}
@@ -153,9 +121,9 @@ func TestObserveCannotHold(t *testing.T) {
 	}
 }
 
-// The next step keeps its states and the number of its partition, however long its name is.
+// The next step keeps what happens and the number of its partition, however long its name is.
 func TestTheNextStepIsWhole(t *testing.T) {
 	f := paused()
 	f.At.(*model.MoveReplica).Topic = oddNames[0]
-	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: an.extremely", "x-0@2 DeletionStarted → DeletionSuccessful\n")
+	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Note that broker 2 deleted the replica of an.extr", "xx-0\n")
 }

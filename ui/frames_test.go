@@ -97,12 +97,6 @@ func deletionFrame() *model.Frame {
 	f.View = c.Freeze()
 	f.Run, f.StopReason, f.Position = model.Paused, "stepped to the next transition", 977
 	f.At = &model.MoveReplica{Replica: r, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful, Reason: "broker 2 has deleted it"}
-	last := model.Replica{TopicPartition: r.TopicPartition, Broker: 1}
-	f.Edges = model.Edges{
-		LastPartition:   &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: model.OnlinePartition, To: model.OfflinePartition}, Subject: model.TP("orders", 2)},
-		LastReplica:     &model.ReplicaEdge{Edge: model.Edge[model.ReplicaState]{From: model.OfflineReplica, To: model.ReplicaDeletionStarted}, Subject: last},
-		ProposedReplica: &model.ReplicaEdge{Edge: model.Edge[model.ReplicaState]{From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful}, Subject: r},
-	}
 	f.Event = &model.QueuedEvent{Seq: 31, Event: &model.TopicDeletionStopReplicaResponseReceived{Broker: 2, Partitions: []model.PartitionError{{TopicPartition: r.TopicPartition}}}, EnqueuedAt: testNow - 1300, Cause: "broker 2 answered StopReplica"}
 	f.Queue = []model.QueuedEvent{{Seq: 32, Event: &model.BrokerChange{}, EnqueuedAt: testNow - 900, Cause: "watch fired: NodeChildrenChanged /brokers/ids"}, {Seq: 33, Event: &model.TopicDeletion{}, EnqueuedAt: testNow - 20}}
 	f.QueueLen = 5
@@ -156,7 +150,6 @@ func offlineFrame() *model.Frame {
 	f := labFrame()
 	f.View = c.Freeze()
 	f.Brokers[1].State, f.Brokers[1].Epoch, f.Brokers[1].Leads = "down", 0, 0
-	f.Edges.LastPartition = &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: model.OfflinePartition, To: model.OnlinePartition}, Subject: model.TP("orders", 1), Refused: true}
 	f.Run = model.Waiting
 	f.At = &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: model.TopicPartitionStatePath(model.TP("orders", 1))}}}
 	return f
@@ -203,7 +196,6 @@ func oddFrame() *model.Frame {
 	f.Source = "host\x1b[2Jname:2181/" + oddNames[3]
 	f.Run, f.StopReason = model.Paused, "break\x1b[7mpoint"
 	f.At = &model.MovePartition{TopicPartition: model.TP(oddNames[1], 0), From: model.OnlinePartition, To: model.OfflinePartition, Reason: oddNames[2]}
-	f.Edges.ProposedPartition = &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: model.OnlinePartition, To: model.OfflinePartition}, Subject: model.TP(oddNames[1], 0)}
 	h := model.NewHistory(0)
 	for i, name := range oddNames {
 		h.Append(model.Record{Position: uint64(i + 1), At: testNow, Step: &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true, Reason: name}})

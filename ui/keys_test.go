@@ -106,7 +106,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 				}
 				tested[key] = true
 				s.typed(key)
-				row := strings.Split(s.text(), "\n")[23]
+				row := strings.Split(s.text(), "\n")[22]
 				if !strings.Contains(row, firstWords(why)) || len(s.commands) != 0 || len(s.dialogs) != 0 {
 					t.Errorf("%s in view %s: commands %v, last row %q, want %q", key, c.view, s.commands, row, why)
 				}
@@ -138,27 +138,6 @@ func TestNothingToTheSideOfNothing(t *testing.T) {
 // firstWords is as much of a reason as fits into the last row.
 func firstWords(s string) string { return s[:min(len(s), 40)] }
 
-// A topic that appears in the deletion view is selected, unless the operator has moved the
-// cursor.
-func TestTheDeletionThatComesIsChosen(t *testing.T) {
-	topic := model.Subject{Kind: model.TopicSubject, Topic: "orders"}
-	s := newScreen(labFrame(), 80, 24).typed(">Queue")
-	s.setFrame(deletionFrame())
-	if s.typed("w"); s.given() != model.Command(model.Explain{Subject: topic}) {
-		t.Errorf("w gives %#v", s.given())
-	}
-	s = newScreen(labFrame(), 80, 24).typed(">Queue", "end", "home")
-	s.setFrame(deletionFrame())
-	if s.typed("w"); s.given() != model.Command(model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}) {
-		t.Errorf("on the heading that was gone to, w gives %#v", s.given())
-	}
-	s = newScreen(labFrame(), 80, 24).typed(">Queue", "end", ">Queue")
-	s.setFrame(deletionFrame())
-	if s.typed("enter"); s.given() != model.Command(model.Inspect{Subject: topic}) {
-		t.Errorf("after the view was entered anew, enter gives %#v", s.given())
-	}
-}
-
 // The other keys change the screen.
 func TestKeysChangeTheScreen(t *testing.T) {
 	for _, c := range []struct {
@@ -167,9 +146,9 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		key    string
 		has    string
 	}{
-		{"graphs", []string{"2"}, "4", "NonExistentReplica"},
+		{"graphs", []string{"2"}, "4", "DeletionSuccessful"},
 		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, ">Partitions", "─ Partitions ─"}, {"brokers", nil, "3", "─ Brokers ─"},
-		{"deletion", nil, ">Queue", "topicsIneligibleForDeletion"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
+		{"deletion", nil, ">Queue", "a replica is offline"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
 		{"log", nil, "5", "├ orders"}, {"records", nil, "v", "─ Records ─"}, {"inspector", nil, "8", "Select a topic"},
 		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
 		{"help", nil, "?", "filter the list"},

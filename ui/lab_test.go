@@ -66,6 +66,12 @@ func (o *operator) play(steps string) (keys int) {
 			o.until(text, func() bool { return wanted.MatchString(o.text()) })
 			continue
 		}
+		if text, ok := strings.CutPrefix(step, "before "); ok {
+			badge, pattern, _ := strings.Cut(text, " ")
+			wanted := regexp.MustCompile(pattern)
+			o.until(step, func() bool { return strings.Contains(o.text(), "\n "+badge+" ") && wanted.MatchString(o.nextRecord()) })
+			continue
+		}
 		if step == "in sync" {
 			o.until(step, func() bool { return !topicRows.bad(topicRows.row(o.frame, "orders")) })
 			continue
@@ -74,6 +80,14 @@ func (o *operator) play(steps string) (keys int) {
 		keys++
 	}
 	return keys
+}
+
+// nextRecord is the line of the record that the screen is before.
+func (o *operator) nextRecord() string {
+	if o.frame.Past != nil {
+		return recordLine(o.frame.History.Record(o.frame.Past.Record)).text
+	}
+	return recordLine(&model.Record{Step: o.frame.At}).text
 }
 
 // Each scenario is solved with what the screen offers.
@@ -171,12 +185,12 @@ func TestTheTour(t *testing.T) {
 		t.Fatal(err)
 	}
 	o, _ := openScenario(t, "tour", string(text))
-	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|>Partitions|/|'isr<2|enter|~3 of 6")
-	o.play("4|space|~PAUSED|D|'clicks|enter|~next: begin|space|>Queue|~@1 Successful @3 Offline")
-	o.play("w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|G|~enter copy|esc")
-	o.play("1|~f start broker 3|f|enter")
+	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
+	o.play("4|space|~PAUSED|D|'clicks|enter|before PAUSED begin|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
+	o.play("left|~ PAST |.|~PAUSED|down|~NonExistentPartition: it|esc|w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|esc|esc")
+	o.play("space|~RUNNING|f|enter|~clicks is deleted|1")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
-	o.play("~2 topics.*f elect the preferred|f|enter|~will change|y|~orders-2: leader 1 -> 3|~Nothing is wrong")
+	o.play("~2 topics.*f elect the preferred|V|~1 leader will change|y|~orders-2: leader 1 .{1,2} 3|~Nothing is wrong")
 }
 
 func TestNoMessageIsLeftFromTheSetup(t *testing.T) {
@@ -191,5 +205,5 @@ func TestAReplacedControllerKnowsNothing(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("zombie-controller")
 	o, _ := openScenario(t, "zombie-controller", text)
-	o.play("~broker 2 has taken over|space|~broker 1 went down, then the controller resigned|2|~Broker 2 is the controller; kstate knows nothing")
+	o.play("~broker 2 has taken over|space|5|~broker 1 went down, then the controller resigned|2|~Broker 2 is the controller; kstate knows nothing")
 }

@@ -103,27 +103,10 @@ func TestUnknownIsNotDown(t *testing.T) {
 	c.PutPartitionState(model.TP("orders", 0), model.NoPartitionState)
 	f := disconnectedFrame()
 	f.View, f.Brokers = c.Freeze(), []model.BrokerStatus{c.BrokerStatus(1)}
-	holds(t, "the graph", newScreen(f, 160, 50).text(), "Partitions, 1 unknown")
+	holds(t, "the graph", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
 	s := newScreen(f, 80, 24)
 	holds(t, "partitions", s.typed(">Partitions").text(), "orders-0", "unknown")
 	holds(t, "brokers", s.typed("3").text(), "     1   unknown")
-}
-
-func TestDeletionRowsBothWays(t *testing.T) {
-	s := deletionSource{deletionFrame().View}
-	var forth, back []deletionRow
-	for k, ok := s.first(); ok; k, ok = s.after(k) {
-		forth = append(forth, k)
-	}
-	for k, ok := s.last(); ok; k, ok = s.before(k) {
-		back = append(back, k)
-	}
-	slices.Reverse(back)
-	want := []deletionRow{{model.ToBeDeleted, ""}, {model.ToBeDeleted, "orders"}, {model.ToBeDeleted, "unclean"},
-		{model.DeletionStarted, ""}, {model.DeletionStarted, "orders"}, {model.IneligibleForDeletion, ""}, {model.IneligibleForDeletion, "unclean"}}
-	if !slices.Equal(forth, want) || !slices.Equal(back, want) {
-		t.Errorf("forth %v\nback %v", forth, back)
-	}
 }
 
 // The log follows new records, except while it is scrolled back.
@@ -183,25 +166,4 @@ func TestLogCursor(t *testing.T) {
 	if len(empty.dialogs) != 0 || !strings.Contains(empty.text(), "nothing has happened yet") {
 		t.Errorf("an empty log:\n%s", empty.text())
 	}
-}
-
-// A broker that is up but does not answer holds a deletion up. The view says so, in the lab
-// from the controller's requests, and on a live cluster as far as it can be known.
-func TestADeletionThatWaitsForASilentBroker(t *testing.T) {
-	f := deletionFrame()
-	s := newScreen(f, 160, 50).typed(">Queue")
-	if strings.Contains(s.text(), "has not answered") {
-		t.Errorf("after 3 s:\n%s", s.text())
-	}
-	f = deletionFrame()
-	f.Channels[1].HeadSince = testNow - 12_000
-	s.setFrame(f)
-	holds(t, "silent for 12 s", s.text(), "orders  broker 2 has not answered for 12 s")
-
-	f = besideFrame()
-	f.View = deletionFrame().View
-	f.Following = &model.Following{On: true, Deletions: map[string]model.DeletionProgress{
-		"orders": {State: "waiting", Why: "a broker has not deleted its replica", Replicas: &[8]int{}}}}
-	s.setFrame(f)
-	holds(t, "on a live cluster", s.text(), "orders  waiting: a broker has not deleted")
 }

@@ -15,8 +15,6 @@ func besideFrame() *model.Frame {
 	topic, _ := f.View.TopicsToBeDeleted.Last()
 	f.Following = &model.Following{On: true, Deletions: map[string]model.DeletionProgress{
 		topic: {State: "waiting", Why: "broker 2 is down", Replicas: &[8]int{model.ReplicaDeletionSuccessful: 6, model.OfflineReplica: 3}}}}
-	f.Edges.LastReplica = &model.ReplicaEdge{Edge: model.Edge[model.ReplicaState]{From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful},
-		Subject: model.Replica{TopicPartition: model.TP(topic, 0), Broker: 1}, Inferred: true}
 	return f
 }
 
@@ -35,13 +33,12 @@ func TestAFollowedController(t *testing.T) {
 	for _, size := range sizes {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
-		holds(t, "the graphs", newScreen(f, size.w, size.h).typed("4").text(), "last ~ "+topic+"-0@1", "~ is inferred")
-		holds(t, "the deletion", newScreen(f, size.w, size.h).typed(">Queue").text(), "waiting ~ ", "DeletionSuccessful 6")
+		holds(t, "the deletion", newScreen(f, size.w, size.h).typed("4").text(), "~ 6 of 9", "broker 2 is down", "~ is inferred")
 		f.Following.Diverged = 2
 		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 not as expected")
 		f.Following = &model.Following{Why: "nobody holds the role", Deletions: map[string]model.DeletionProgress{topic: {State: "queued", Why: "no such topic"}}}
 		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "cannot follow the controller: nobody")
-		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "queued: no such topic")
+		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "no such topic", "? of 2")
 		f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 		text := newScreen(f, size.w, size.h).text()
 		holds(t, "an alert", text, "NOT ANSWERING for 12 s: controller 1")

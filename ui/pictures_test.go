@@ -35,14 +35,24 @@ func TestPictures(t *testing.T) {
 	picture("why", newScreen(f, 80, 24).typed("down", "w"))
 
 	var film []*screen
-	last := ""
-	shoot := func(f *model.Frame) { // once for each edge
-		if name, edge, _ := stepParts(f.At); edge != last && strings.HasPrefix(name, "clicks") || f.At == nil {
-			film, last = append(film, newScreen(f, 80, 24).typed("4")), edge
+	var last model.Phase
+	shoot := func() { // once for each phase, and at rest
+		if r := (&model.Record{Step: s.engine.At(), EventSeq: s.engine.EventSeq()}); r.Step != nil {
+			if t, _ := transitionOf(r.Step); t.subject.Topic != "clicks" || r.Phase() == last {
+				return
+			}
+			last = r.Phase()
 		}
+		f := s.frame()
+		f.Run = model.Paused
+		film = append(film, newScreen(f, 80, 24))
+		film[len(film)-1].following.follow(f, "clicks", true)
+		film[len(film)-1].typed("4")
 	}
-	shoot(s.deleteTopic("clicks").run(shoot))
-	shoot(s.start(3).run(shoot))
+	s.deleteTopic("clicks").run(shoot)
+	shoot()
+	s.start(3).run(shoot)
+	shoot()
 	picture("deletion", film...)
 
 	for n, p := range s.engine.View().Topic("orders").Partitions() { // broker 3 catches up

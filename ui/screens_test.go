@@ -195,7 +195,7 @@ func TestLongNotice(t *testing.T) {
 	text := "topic orders cannot be read: " + strings.Repeat("its znode is no JSON, ", 6) + "and so on to the end"
 	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Warn, Text: text}}
 	s := newScreen(f, 80, 24)
-	if row := strings.Split(s.text(), "\n")[23]; !strings.HasSuffix(row, "… N shows it all") {
+	if row := strings.Split(s.text(), "\n")[22]; !strings.HasSuffix(row, "… N shows it all") {
 		t.Errorf("the last row is %q", row)
 	}
 	if s.typed("N"); !strings.Contains(s.text(), "so on to the end") {

@@ -10,7 +10,7 @@ import (
 func TestSidewaysStopsAtTheEnd(t *testing.T) {
 	for name, keys := range map[string][]string{"the log": {"v"}, "the inspector": {"2", "enter"}, "the controller": {"8"}} {
 		s := newScreen(deletionFrame(), 80, 24).typed(keys...)
-		view := func() string { return strings.Join(strings.Split(s.text(), "\n")[:23], "\n") } // the last row says that it is the end
+		view := func() string { return strings.Join(strings.Split(s.text(), "\n")[:22], "\n") } // the status row says that it is the end
 		before := view()
 		for range 100 {
 			s.typed("right")

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -20,7 +19,6 @@ type stage struct {
 	engine  *engine.Engine
 	history *model.History
 	monitor audit.Monitor
-	edges   model.Edges
 	found   *model.Attention
 	brokers int64 // their session
 	steps   uint64
@@ -76,20 +74,12 @@ func (s *stage) deleteTopic(name string) *stage {
 	return s.write(server.Create(model.DeleteTopicPath(name), nil, 0))
 }
 
-// run lets the controller come to rest. paused gets a frame before each transition; it may be nil.
-func (s *stage) run(paused func(*model.Frame)) *model.Frame {
+// run lets the controller come to rest. paused is called before each transition; it may be nil.
+func (s *stage) run(paused func()) *model.Frame {
 	for {
-		switch m := s.engine.At().(type) {
-		case *model.MovePartition:
-			s.edges.ProposedPartition = &model.PartitionEdge{Edge: model.Edge[model.PartitionState]{From: m.From, To: m.To}, Subject: m.TopicPartition}
-		case *model.MoveReplica:
-			s.edges.ProposedReplica = &model.ReplicaEdge{Edge: model.Edge[model.ReplicaState]{From: m.From, To: m.To}, Subject: m.Replica}
+		if _, moves := transitionOf(s.engine.At()); moves && paused != nil {
+			paused()
 		}
-		e := s.edges
-		if paused != nil && (e.ProposedPartition != nil || e.ProposedReplica != nil) {
-			paused(s.frame())
-		}
-		s.edges = model.Edges{LastPartition: cmp.Or(e.ProposedPartition, e.LastPartition), LastReplica: cmp.Or(e.ProposedReplica, e.LastReplica)}
 		step, result := s.TakeStep(s.engine)
 		if step == nil {
 			return s.frame()
@@ -101,7 +91,7 @@ func (s *stage) run(paused func(*model.Frame)) *model.Frame {
 
 func (s *stage) frame() *model.Frame {
 	f := labFrame()
-	f.Now, f.View, f.History, f.Edges, f.At, f.Position = s.Now, s.engine.View(), s.history.Snapshot(), s.edges, s.engine.At(), s.steps+1
+	f.Now, f.View, f.History, f.At, f.Position = s.Now, s.engine.View(), s.history.Snapshot(), s.engine.At(), s.steps+1
 	if f.At != nil {
 		f.Run = model.Paused
 	}

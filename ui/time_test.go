@@ -16,14 +16,14 @@ import (
 
 const deadBroker = "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 3\n expect eventually broker 3 down\n wait idle\n"
 
-// nextIs waits for a text in the row of the next step.
-func nextIs(badge, text string) string { return `~ ` + badge + ` [^\n]*next: [^\n]*` + text }
+// nextIs waits until the screen has a badge, and is before a record with some text.
+func nextIs(badge, text string) string { return "before " + badge + " " + text }
 
 func TestADeletionByPhasesAndBack(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "phases", deadBroker)
-	o.play("space|~PAUSED|D|'orders|enter|~next: begin|4")
-	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "→ DeletionSuccessful"}
+	o.play("space|~PAUSED|D|'orders|enter|before PAUSED begin|4")
+	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "-> ReplicaDeletionSuccessful"}
 	for _, phase := range phases {
 		o.play("p|" + nextIs("PAUSED", phase))
 	}
@@ -39,8 +39,8 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 	}
 	o.play("K|~this is the past|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "@1 OnlineReplica") + "|]|" + nextIs("PAST", "Started"))
 	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
-	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~0 topics|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
-	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s +idle")
+	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
+	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s")
 }
 
 func TestTheLogMovesTheWholeScreen(t *testing.T) {
@@ -60,7 +60,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stops", deadBroker)
-	o.play(`4|right|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
+	o.play(`4|down|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
 	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
 	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
 }
@@ -70,7 +70,7 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
 	o.resize(100, 40)
-	o.play(`4|~next: open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
+	o.play(`4|before PAUSED open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
 	o.play(",|~elect b-0.*enable=true, set for the topic|,|~elect a-0.*setting is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean +0 elections")
 }
 
@@ -244,7 +244,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
-	o.play(`5|~…\S*v2-0@3 and 2 more Online → Offline|4|~last \S*v2-2 .*last \S*v2-2@3|2|o|~Go to a name.*payments|enter|>Partitions|w|~Why[^\n]*v2-0`)
+	o.play(`5|~…\S*v2-0@3 and 2 more Online → Offline|4|u|~Took the replica of \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions|w|~Why[^\n]*v2-0`)
 }
 
 func TestKeysThatChangeNothingSayWhy(t *testing.T) {
@@ -291,7 +291,7 @@ func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 
 func TestACopyOfASlowedLabBeginsPaused(t *testing.T) {
 	o, _ := openScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
-	o.play("-|-|-|-|~RUNNING 1/s|D|'orders|enter|~1/s +move partition|L|~COPY.*PAUSED")
+	o.play("-|-|-|-|~RUNNING 1/s|D|'orders|enter|before RUNNING move partition|L|~COPY.*PAUSED")
 }
 
 func TestADialogThatACopyClosesSaysSo(t *testing.T) {

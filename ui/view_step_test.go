@@ -1,0 +1,164 @@
+package ui
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/lab"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// plainLab is what plain kstate opens.
+func plainLab(t *testing.T) *operator {
+	t.Helper()
+	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 3}, KeepLeaders: true, Time: app.TimeOptions{HistoryBytes: 64 << 20}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() })
+	o := newOperator(t, l.Screen(t.Context()))
+	o.play("~kstate.*Nothing is wrong.*Watch a topic being deleted.*kstate observe --zookeeper.*6 ●●●●●●.*15 ●")
+	return o
+}
+
+// One key starts a deletion in slow motion, and → alone takes it to its end, however quickly it is pressed.
+func TestTheFirstScreenShowsADeletion(t *testing.T) {
+	t.Parallel()
+	o := plainLab(t)
+	o.play(`enter|~\[4 Step\].*orders +▱+ 0 of 9.*RUNNING 2/s|before RUNNING move partition|` + strings.Repeat("right|", 9) + `~9 of 9 +deleted.*orders is deleted|~RUNNING  `)
+	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove 9 replicas from memory|.|~RUNNING|1|~Watch a topic")
+}
+
+func TestTheFirstScreenShowsAnElection(t *testing.T) {
+	t.Parallel()
+	o := plainLab(t)
+	if keys := o.play("down|enter|~leaders? will change.*No data loss|y"); keys != 3 {
+		t.Errorf("%d keys", keys)
+	}
+	o.until("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
+}
+
+func TestTheFirstScreenKillsABroker(t *testing.T) {
+	t.Parallel()
+	plainLab(t).play(`up|enter|~Needs attention.*broker \d is down.*f start broker|f|enter|~3 brokers.*not led by`)
+}
+
+// Each step says what it has done and what comes next, with the numbers on the edges, and back again.
+func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "told", deadBroker)
+	o.play("4|space|~PAUSED|D|'orders|enter|~Next ═  Begin the event")
+	steps := []string{
+		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Then +orders will wait for broker 3; f `,
+		`━3━► Offline 3 ●●● ═3═►.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
+		`✓ partitions gone.*Removed 3 partitions.\n Next ═  Set aside 3 replicas on broker 3,`,
+		`╞═ 6 ═►.*3 ✗✗✗.*Next ═  Take 6 replicas on brokers 1 and 2 offline.`,
+		`┝━ 6 ━►.*═ 6 ═.*▾ stopped +▾ stopped +✗ waiting.*Next ═  Ask brokers 1 and 2 to delete 6 replicas.`,
+		`Asked brokers 1 and 2 to delete 6 replicas.\n Next ═  Note that broker \d deleted 3 replicas.`,
+		`3 of 9.*Broker \d deleted 3 replicas.\n Next ═  Note that`,
+		`6 of 9.*Next ═  Put 3 replicas on broker 3 back to offline.`,
+	}
+	for _, shown := range steps {
+		o.play("right|~" + shown)
+	}
+	o.play("right|~6 of 9 +waits for broker 3 +.*0 retries.*Now +orders waits for broker 3; f starts it.|p|~PAUSED  orders waits for broker 3; f starts it")
+	for i := len(steps) - 1; i >= 0; i-- {
+		o.play("left|~" + steps[i] + ".* PAST ")
+	}
+	o.play("right|~Next ═  Remove 3 partitions")
+	o.play(`u|~Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]|right|~Removed orders-0.\n Next ═  Remove orders-1.`)
+	o.play(`u|u|u|~Removed orders-0.\n Next ═  Remove 2 partitions.*\[phase\]`)
+	o.play(".|~PAUSED|space|~RUNNING|f|enter|~9 of 9 +deleted +1 retry.*orders is deleted")
+}
+
+// On a live cluster the same view goes through what the controller did, although the znodes show none of it.
+func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
+	t.Parallel()
+	_, live := openScenario(t, "live", "brokers 3\ntopic orders 3x3\ntopic other 2x2\nstart:\n wait idle\n")
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
+		o := newOperator(t, s)
+		o.play("~2 topics|4")
+		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
+		live.Session().Do(model.DeleteTopic{Topic: "orders"})
+		o.play("~9 of 9 +deleted.*orders is deleted")
+		live.Session().Do(model.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1})
+		o.until("the other topic", func() bool { return o.frame.View.KnowsTopic("later") })
+		o.play("left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
+		for range 4 {
+			at := moment(o.frame)
+			o.typed("left").draw()
+			o.until("an earlier moment", func() bool { return moment(o.frame) < at })
+		}
+		o.play("~0 of 9.*9 ●●●●●●●●●.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+// The queue has one row for a topic. Choosing a row, or J, follows that topic; esc the whole cluster.
+func TestTheQueueAndWhatIsFollowed(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	s.kill(3).run(nil)
+	s.deleteTopic("clicks").run(nil)
+	f := s.deleteTopic("orders").run(nil)
+	for _, c := range [][]string{
+		{"4", "► orders", "Replicas of orders", "orders waits for broker 3; f starts it"},
+		{"4|4|up", "► clicks  ▰▰▰▰▰▱▱▱▱▱ 2 of 4  waits for broker 3", "in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion", "fix: start broker 3"},
+		{"4|4|up|4", "Replicas of clicks", "clicks-0      ✓ deleted          ·                  ✗ waiting"},
+		{"4|J", "Replicas of clicks"},
+		{"4|esc", "Replicas   "},
+		{"2|J", "[4 Step]", "Replicas of audit", "audit-0       ✗ down"},
+	} {
+		text := newScreen(f, 80, 24).typed(strings.Split(c[0], "|")...).text()
+		if holds(t, c[0], text, c[1:]...); strings.Count(text, " of 9") > 1 {
+			t.Errorf("%s: orders has several rows:\n%s", c[0], text)
+		}
+	}
+}
+
+// A batch names only its first members. The next step still says how many will move.
+func TestTheNextStepOfALargeBatch(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	replicas := make([][]int32, model.MembersKept)
+	for i := range replicas {
+		replicas[i] = []int32{1, 2, 3}
+	}
+	s.topic("logs", replicas...)
+	s.run(nil)
+	seen := 0
+	s.deleteTopic("logs").run(func() {
+		if move, ok := s.engine.At().(*model.MoveReplica); ok && move.To == model.OfflineReplica && move.Partition == 0 {
+			holds(t, "the next step", newScreen(s.frame(), 80, 24).typed("4").text(), fmt.Sprintf("Next ═  Take %d replicas offline.", 600-200*seen))
+			seen++
+		}
+	})
+	if seen != 3 {
+		t.Errorf("%d brokers", seen)
+	}
+}
+
+// In control mode a key never takes a step that the operator has not seen.
+func TestOnlyInTheLabKeysWaitTheirTurn(t *testing.T) {
+	for mode, want := range map[model.Mode][]uint64{model.LabMode: {4711, 4720}, model.ControlMode: {4711, 4711}} {
+		f, later := paused(), paused()
+		f.Mode, later.Mode, later.Position = mode, mode, 4720
+		s := newScreen(f, 80, 24).typed("4", "right", "right")
+		s.setFrame(later)
+		if len(s.commands) != 2 || s.commands[0].(model.StepBy).Position != want[0] || s.commands[1].(model.StepBy).Position != want[1] {
+			t.Errorf("%s mode: %v", mode, s.commands)
+		}
+	}
+}
