@@ -20,9 +20,9 @@ func TestChangesByKeys(t *testing.T) {
 	d.Up()
 	log := filepath.Join(t.TempDir(), "audit.log")
 	p := openPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log, "--journal", filepath.Join(t.TempDir(), "session.journal"))
-	p.graphs()
+	p.home()
 	p.await(testTimeout, "the dashboard", func(text string) bool {
-		return strings.Contains(text, "ADMIN") && strings.Contains(text, "connected") && !strings.Contains(text, "READ-ONLY") && nodeCount(text, "OnlinePartition") == 6
+		return strings.Contains(text, "ADMIN") && strings.Contains(text, "connected") && !strings.Contains(text, "READ-ONLY") && graphCounts(text)["OnlinePartition"] == 6
 	})
 	recorded := func() string { data, _ := os.ReadFile(log); return string(data) }
 

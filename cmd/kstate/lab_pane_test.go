@@ -21,61 +21,6 @@ import (
 	"kstate/model"
 )
 
-// nodeNames are the names that the graphs show. Small graphs leave out the word Replica in
-// some.
-var nodeNames = func() map[string]string {
-	names := map[string]string{}
-	for _, s := range model.PartitionStates {
-		names[s.String()] = s.String()
-	}
-	for _, s := range model.ReplicaStates {
-		names[s.String()] = s.String()
-		if short, ok := strings.CutPrefix(s.String(), "Replica"); ok {
-			names[short] = s.String()
-		}
-	}
-	return names
-}()
-
-var (
-	border = `[─-╿►◄▲▼]`
-	nodeAt = regexp.MustCompile(border + ` ?([A-Z][A-Za-z]+) *` + border)
-	counts = regexp.MustCompile(`^ ?(\d+)`)
-)
-
-// graphCounts reads the number in each node of both graphs. It returns nil if one is
-// missing.
-func graphCounts(text string) map[string]int {
-	out := map[string]int{}
-	lines := strings.Split(text, "\n")
-	for y := range len(lines) - 1 {
-		// Two nodes can share a border, so search for each match separately.
-		for from := 0; ; {
-			m := nodeAt.FindStringSubmatchIndex(lines[y][from:])
-			if m == nil {
-				break
-			}
-			name := lines[y][from+m[2] : from+m[3]]
-			x := len([]rune(lines[y][:from+m[0]])) + 1
-			from += m[3]
-			state, ok := nodeNames[name]
-			below := []rune(lines[y+1])
-			if !ok || x >= len(below) {
-				continue
-			}
-			c := counts.FindStringSubmatch(string(below[x:]))
-			if c == nil {
-				return nil
-			}
-			out[state], _ = strconv.Atoi(c[1])
-		}
-	}
-	if len(out) != len(model.PartitionStates)+len(model.ReplicaStates) {
-		return nil
-	}
-	return out
-}
-
 // stateCounts puts all counts of kstate state into one map.
 func stateCounts(st *clusterState) map[string]int {
 	out := map[string]int{}
@@ -89,7 +34,7 @@ func stateCounts(st *clusterState) map[string]int {
 func openLab(t *testing.T, width, height int, args ...string) (*pane, string) {
 	t.Helper()
 	p := openPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
-	p.graphs()
+	p.home()
 	p.await(testTimeout, "the cluster", func(text string) bool {
 		n := graphCounts(text)
 		return n["OnlinePartition"] == 6 && n["OnlineReplica"] == 15
@@ -191,7 +136,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.keys(":", "auto.leader.rebalance")
 			p.await(testTimeout, "the setting", holding("auto.leader.rebalance.enable"))
 			p.keys("Enter")
-			p.await(testTimeout, "a controller without the balancer", holding("epoch 2", "idle"))
+			p.await(testTimeout, "a controller without the balancer", holding("epoch 2", "RUNNING"))
 			check("restart", online(6, 15))
 			p.asked("K", "Kill a broker", clear, "3", "Enter")
 			check("kill broker 3", online(6, 11))
@@ -263,8 +208,8 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			want["OfflineReplica"] += 3
 			p.await(testTimeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(graphCounts(text), want) })
 			p.sound(size[0], size[1])
-			p.keys("4") // again: the queue
-			p.await(testTimeout, "the reason", holding("topicsIneligibleForDeletion 1", "a replica is offline"))
+			p.keys("4", "4")
+			p.await(testTimeout, "the reason", holding("6 of 9", "waits for broker 3", "topicsIneligibleForDeletion"))
 			p.keys("2")
 			p.await(testTimeout, "the topics", holding("TOPIC"))
 			p.keys("Home", "Down", "Right") // the partitions of orders
@@ -273,69 +218,38 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			p.await(testTimeout, "the difference", func(text string) bool {
 				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
 			})
-			p.keys("4")
+			p.keys("1")
 			p.asked("S", "Start a broker", clear, "3", "Enter")
 			p.agrees(addr, "the end of the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 		})
 	}
 }
 
-var nextStep = regexp.MustCompile(`next: .*\S`)
-
-// stepKey waits for the next step, presses a key that takes it, and waits until the screen
-// shows another one. If the new step looks the same, it stops waiting after a second. That
-// is safe, because a key that comes too early is refused.
-func (p *pane) stepKey(key string) string {
-	p.t.Helper()
-	before := ""
-	p.await(testTimeout, "a step at hand", func(text string) bool {
-		before = nextStep.FindString(text)
-		return before != "" && strings.Contains(text, "PAUSED")
-	})
-	p.keys(key)
-	for end := time.Now().Add(time.Second); ; time.Sleep(10 * time.Millisecond) {
-		text, err := p.capture()
-		if err == nil && (nextStep.FindString(text) != before && strings.Contains(text, "PAUSED") || time.Now().After(end)) {
-			return text
-		}
-	}
-}
-
-// Deletes a topic like an operator would: pause, type the topic's name, and press t for
-// each transition.
+// Plain kstate shows a deletion at one key, and → alone takes it through every state to its end.
 func TestADeletionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24)
-	p.keys("Space")
-	p.await(testTimeout, "that it is paused", holding("PAUSED"))
-	p.asked("D", "Delete a topic", "orders", "Enter")
-	most := map[string]int{}
-	fewest := 15
-	for n := 0; ; n++ {
-		if n > 1000 {
-			t.Fatal("the deletion does not end")
+	p.await(testTimeout, "the first screen", holding("► Watch a topic being deleted"))
+	p.keys("Enter")
+	p.await(testTimeout, "the deletion", holding("[4 Step]", "0 of 9", "Next ═  Take"))
+	most, last := map[string]int{}, ""
+	p.await(testTimeout, "its end", func(text string) bool {
+		_, told, _ := strings.Cut(text, "Last ━")
+		if told, _, _ = strings.Cut(told, "Then"); told != last && (last == "" || strings.Contains(text, "PAUSED") && !strings.Contains(told, "idle")) {
+			for state, n := range graphCounts(text) {
+				most[state] = max(most[state], n)
+			}
+			last = told
+			p.keys("Right")
 		}
-		text := p.stepKey("t")
-		now := graphCounts(text)
-		for state, n := range now {
-			most[state] = max(most[state], n)
-		}
-		if now != nil {
-			fewest = min(fewest, now["OnlineReplica"])
-		}
-		if now["OnlinePartition"] == 3 && now["NonExistentPartition"] == 0 && now["OnlineReplica"] == 6 && most["ReplicaDeletionSuccessful"] == 9 {
-			break
-		}
-	}
-	for state, n := range map[string]int{"OfflinePartition": 3, "NonExistentPartition": 3, "OfflineReplica": 9, "ReplicaDeletionStarted": 9, "ReplicaDeletionSuccessful": 9, "ReplicaDeletionIneligible": 0} {
+		return strings.Contains(text, "orders is deleted")
+	})
+	for state, n := range map[string]int{"NonExistentPartition": 3, "OfflineReplica": 9, "ReplicaDeletionStarted": 9, "ReplicaDeletionSuccessful": 9, "ReplicaDeletionIneligible": 0} {
 		if most[state] != n {
 			t.Errorf("at most %d in %s, want %d", most[state], state, n)
 		}
 	}
-	if fewest != 6 {
-		t.Errorf("at least %d replicas were online, want the 6 of other topics", fewest)
-	}
-	p.keys("c")
+	p.keys("1")
 	p.agrees(addr, "the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 }
 
@@ -370,7 +284,7 @@ func TestAnElectionByKeys(t *testing.T) {
 		}
 		return false
 	})
-	p.keys("4")
+	p.keys("1")
 	p.await(testTimeout, "the graphs", func(text string) bool { return graphCounts(text)["OfflinePartition"] == 1 })
 }
 
@@ -381,7 +295,7 @@ func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
 	labtest.CreateMarker(t, c, "orders")
 	p.await(testTimeout, "the deletion", func(text string) bool {
 		n := graphCounts(text)
-		return n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6 && strings.Contains(text, "last orders-2@3") && strings.Contains(text, "nothing to delete")
+		return n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6 && strings.Contains(text, "9 of 9  deleted")
 	})
 	if err := c.Delete(model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
@@ -426,7 +340,7 @@ func openShell(t *testing.T, width, height int, env ...string) *pane {
 // labUp waits for the dashboard of a lab.
 func (p *pane) labUp() {
 	p.t.Helper()
-	p.graphs()
+	p.home()
 	p.await(testTimeout, "the dashboard", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
 }
 
@@ -521,12 +435,12 @@ func TestTheTerminalIsResized(t *testing.T) {
 		p.tmux("resize-window", "-x", strconv.Itoa(size[0]), "-y", strconv.Itoa(size[1]))
 		p.await(testTimeout, "the graphs at that size", func(text string) bool {
 			lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-			return len(lines) == size[1] && graphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[0], "connected") && ansi.StringWidth(lines[0]) == size[0]
+			return len(lines) == size[1] && graphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[1], "connected") && ansi.StringWidth(lines[1]) == size[0]
 		})
 		p.sound(size[0], size[1])
 	}
 	p.tmux("resize-window", "-x", "70", "-y", "20")
-	p.await(testTimeout, "the counts without graphs", holding("OnlineReplica 15", "q quit"))
+	p.await(testTimeout, "the counts without graphs", holding("Replicas   15 Online", "q quit"))
 	p.tmux("resize-window", "-x", "40", "-y", "10")
 	p.await(testTimeout, "that it is too small", holding("Terminal too small.", "this is 40x10"))
 	p.tmux("resize-window", "-x", "80", "-y", "24")

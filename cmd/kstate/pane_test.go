@@ -2,11 +2,13 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,6 +17,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/cost"
+	"kstate/model"
 )
 
 // asCommand is an environment variable that makes this test binary run as kstate.
@@ -136,11 +139,10 @@ func (p *pane) await(limit time.Duration, what string, shows func(text string) b
 	p.t.Fatalf("the pane did not show %s within %v:\n%s", what, limit, text)
 }
 
-// graphs waits for the first screen, and goes to the graphs.
-func (p *pane) graphs() {
+// home waits for the first screen, which has the graphs of the whole cluster.
+func (p *pane) home() {
 	p.t.Helper()
-	p.await(testTimeout, "the first screen", holding("Needs attention"))
-	p.keys("4")
+	p.await(testTimeout, "the first screen", holding("[1 Home]"))
 }
 
 // quiet waits until the terminal shows these words and has stopped changing.
@@ -186,27 +188,47 @@ func holding(words ...string) func(string) bool {
 	}
 }
 
-var aNumber = regexp.MustCompile(`\d+`)
+var (
+	aNumber    = regexp.MustCompile(`^ ?(\d*)`)
+	stateWords = strings.NewReplacer("Partition", "", "Replica", "")
+)
 
-// nodeCount reads the number in a node of a graph, below its name. It is -1 if the graph is
-// not visible.
-func nodeCount(text, state string) int {
-	lines := strings.Split(text, "\n")
-	node := regexp.MustCompile(`[│├┤►◄┃┝┥] ?` + state + ` ?[│├┤►◄┃┝┥]`)
-	for y := range len(lines) - 1 {
-		at := node.FindStringIndex(lines[y])
+// graphCounts reads the number of members of each state in both graphs. It returns nil if one is
+// not visible, or not known.
+func graphCounts(text string) map[string]int {
+	above, replicas, _ := strings.Cut(text, "\nReplicas")
+	_, partitions, _ := strings.Cut(above, "\nPartitions")
+	out := map[string]int{}
+	for _, s := range model.PartitionStates {
+		out[s.String()] = nodeCount("Partitions"+partitions, s.String())
+	}
+	for _, s := range model.ReplicaStates {
+		out[s.String()] = nodeCount(replicas, s.String())
+	}
+	if slices.Contains(slices.Collect(maps.Values(out)), -1) {
+		return nil
+	}
+	return out
+}
+
+// nodeCount reads the number below the name of a state, or behind it if the graph has only one row; or is -1.
+func nodeCount(graph, state string) int {
+	lines := strings.Split(graph, "\n")
+	name := regexp.MustCompile(`(?:┌─|[│►◄ ] )(` + state + `|` + stateWords.Replace(state) + `)\b`)
+	for y := range lines {
+		at := name.FindStringSubmatchIndex(lines[y])
 		if at == nil {
 			continue
 		}
-		from := len([]rune(lines[y][:at[0]])) + 1
-		below := []rune(lines[y+1])
-		if from >= len(below) {
+		members := lines[y][at[3]:]
+		if x := len([]rune(lines[y][:at[2]])); y > 0 && y+1 < len(lines) {
+			below := []rune(lines[y+1])
+			members = string(below[min(x, len(below)):])
+		}
+		if strings.HasPrefix(strings.TrimPrefix(members, " "), "-") {
 			return -1
 		}
-		n, err := strconv.Atoi(aNumber.FindString(string(below[from:min(len(below), from+len(state))])))
-		if err != nil {
-			return -1
-		}
+		n, _ := strconv.Atoi(aNumber.FindStringSubmatch(members)[1]) // an empty box has no number
 		return n
 	}
 	return -1

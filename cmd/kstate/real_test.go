@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,8 +25,8 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	w := watch(t, c.Connect(), 6*time.Second)
 	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
 	w.await(testTimeout, "the whole tree was read", synced)
-	p.graphs()
-	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "OnlinePartition", "topicsToBeDeleted"))
+	p.home()
+	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "OnlinePartition", "Deletion queue"))
 	golden := realkafka.Golden(t, "3.9.2")
 	headless := runBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
 	headless.awaitSaid(testTimeout, "kstate follows the controller")
@@ -271,34 +272,21 @@ func pictureOfTree(s *realkafka.Step) picture {
 // pictureOfPane reads the large graphs and the list of queued topics from the screen.
 func pictureOfPane(text string) string {
 	var p picture
-	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = nodeCount(text, "OnlinePartition"), nodeCount(text, "OfflinePartition"), nodeCount(text, "NewPartition")
-	p.Replicas.Online, p.Replicas.Offline = nodeCount(text, "OnlineReplica"), nodeCount(text, "OfflineReplica")
+	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = graphCounts(text)["OnlinePartition"], graphCounts(text)["OfflinePartition"], graphCounts(text)["NewPartition"]
+	p.Replicas.Online, p.Replicas.Offline = graphCounts(text)["OnlineReplica"], graphCounts(text)["OfflineReplica"]
 	p.Queued = queuedInPane(text)
 	return p.String()
 }
 
-// divider is between the graphs and what is beside them.
-const divider = "│"
+var queueRow = regexp.MustCompile(`(?m)^ [► ] (\S+) +[▰▱]+ .* of \d+  (\w+)`)
 
-// queuedInPane reads the topics below topicsToBeDeleted in the pane Deletion.
+// queuedInPane reads the topics in the deletion queue.
 func queuedInPane(text string) string {
 	var topics []string
-	in := false
-	for line := range strings.Lines(text) {
-		at := strings.LastIndex(line, divider)
-		if at < 0 {
-			continue
-		}
-		words := strings.Fields(line[at+len(divider):])
-		switch {
-		case len(words) > 0 && words[0] == "topicsToBeDeleted":
-			in = true
-		case len(words) > 0 && strings.HasPrefix(words[0], "topics"):
-			in = false
-		case in && len(words) > 0:
-			topics = append(topics, words[0])
+	for _, row := range queueRow.FindAllStringSubmatch(text, -1) {
+		if row[2] != "deleted" {
+			topics = append(topics, row[1])
 		}
 	}
-	slices.Sort(topics)
 	return strings.Join(topics, " ")
 }

@@ -37,7 +37,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	p := openPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
 	p.await(testTimeout, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
 	p.follow([][]string{
-		{"[", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"}, {"[", "next: link down broker 3"}, {"]", "orders-0@3 OfflineReplica -> ReplicaDeletionIneligible"},
+		{"[", "next: Set aside 3 replicas on broker 3"}, {"[", "next: Link down broker 3"}, {"]", "next: Set aside 3 replicas on broker 3"},
 		{"L", "COPY", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"Enter", "0 topics"}, {"=", "is being deleted", "does not exist"},
 	})
 }
@@ -53,9 +53,9 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	c.Put("/admin/delete_topics/orders", "")
 	p.await(time.Minute, "the breakpoint", holding("PAUSED", "stopped at breakpoint 1"))
 	p.follow([][]string{
-		{"p", "PAUSED", "orders-0@1 OnlineReplica -> OfflineReplica"}, {"P", "PAST", "orders-0 OfflinePartition -> NonExistentPartition"},
+		{"4", "0 of 9", "Remove 3 partitions"}, {"Right", "PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline"}, {"Left", "PAST", "Remove 3 partitions"},
 		{"L", "COPY", "paused before the same step; F", "the real controller is held"}, {"Space", "COPY", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
-		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "0 topics"}, {"T", "PAST", "ReplicaDeletionSuccessful -> NonExistentReplica"},
+		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "orders is deleted"}, {"T", "PAST", "Remove the replica of orders-"},
 	})
 }
 

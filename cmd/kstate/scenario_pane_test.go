@@ -11,9 +11,9 @@ func TestAScenarioInATerminal(t *testing.T) {
 	t.Parallel()
 	for _, size := range sizes() {
 		p := openPane(t, size[0], size[1], "lab", "badversion-race")
-		p.graphs()
+		p.home()
 		p.await(testTimeout, "the situation", func(text string) bool {
-			return holding("Goal: ", "next: call set /brokers/topics/orders")(text) && !strings.Contains(text, "Setting up")
+			return holding("Goal: ", "next: Write /brokers/topics/orders")(text) && !strings.Contains(text, "Setting up")
 		})
 		p.asked("H", "Scenario badversion-race", "h")
 		p.await(testTimeout, "a hint", holding("Hint: Inject a fault"))
@@ -34,7 +34,7 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	t.Parallel()
 	p := openPane(t, 160, 50, "lab", "delete-topic")
 	p.await(testTimeout, "the situation", func(text string) bool {
-		return strings.Contains(text, "Goal: ") && nodeCount(text, "OnlinePartition") == 3
+		return strings.Contains(text, "Goal: ") && graphCounts(text)["OnlinePartition"] == 3
 	})
 	p.keys("3")
 	p.keys("Enter")
