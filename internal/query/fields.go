@@ -20,7 +20,7 @@ type Field[R any] struct {
 	Brokers func(R) []int32 // compared by their number
 	Flag    func(R) bool
 
-	// Unknown says why the field has no value for a row; empty if it has one. It may be nil.
+	// Unknown says why a Flag has no value for a row; empty if it has one. It may be nil.
 	Unknown func(R) string
 
 	Values []string // all that its Text can be; nil if it can be anything

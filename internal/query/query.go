@@ -16,47 +16,86 @@ import (
 // Compile returns a function that tells whether a row matches a query. An empty query matches every
 // row. The error says what is wrong with the query, for the operator.
 func (fs Fields[R]) Compile(query string) (func(R) bool, error) {
+	q, err := fs.compile(query)
+	if err != nil {
+		return nil, err
+	}
+	return func(r R) bool { q.load(r); return q.run() }, nil
+}
+
+// Unknown returns a function that says why nobody can tell whether a row matches a valid query. That is
+// empty if the answer does not depend on anything unknown.
+func (fs Fields[R]) Unknown(query string) func(R) string {
+	q, err := fs.compile(query)
+	if err != nil {
+		return func(R) string { return "" }
+	}
+	doubtful := slices.DeleteFunc(slices.Sorted(maps.Keys(q.used)), func(name string) bool { return q.used[name].Unknown == nil })
+	return func(r R) (why string) {
+		var flags []string
+		for _, name := range doubtful {
+			if w := q.used[name].Unknown(r); w != "" {
+				flags, why = append(flags, name), w
+			}
+		}
+		if flags == nil || !q.dependsOn(flags, r) {
+			return ""
+		}
+		return why
+	}
+}
+
+// compiled is a query, with the values of the row that it was last given. It is for one goroutine.
+type compiled[R any] struct {
+	program *vm.Program
+	used    map[string]*Field[R] // by the name of its variable
+	machine vm.VM
+	env     map[string]any
+}
+
+func (fs Fields[R]) compile(query string) (*compiled[R], error) {
 	t := translation[R]{fields: fs, used: map[string]*Field[R]{}}
 	code, err := t.translate(strings.TrimSpace(query))
 	if err != nil {
 		return nil, err
 	}
+	q := &compiled[R]{used: t.used, env: map[string]any{}}
 	if code == "" {
-		return func(R) bool { return true }, nil
+		return q, nil
 	}
-	program, err := expr.Compile(code, expr.AsBool())
-	if err != nil { // its message is about the translation, which the operator has never seen
+	if q.program, err = expr.Compile(code, expr.AsBool()); err != nil { // its message is about the translation, which the operator has never seen
 		return nil, errors.New(`a bracket is missing, or a word beside "and", "or" or "not"`)
 	}
-	var machine vm.VM
-	env := map[string]any{}
-	return func(r R) bool {
-		for name, f := range t.used {
-			env[name] = f.value(r)
-		}
-		out, _ := machine.Run(program, env) // can't fail: term has checked the types
-		return out == true
-	}, nil
+	return q, nil
 }
 
-// Unknown returns a function that says why a valid query can't be answered for a row; empty if it can.
-func (fs Fields[R]) Unknown(query string) func(R) string {
-	t := translation[R]{fields: fs, used: map[string]*Field[R]{}}
-	t.translate(strings.TrimSpace(query)) // only for the fields that it uses
-	var checks []func(R) string
-	for _, name := range slices.Sorted(maps.Keys(t.used)) {
-		if check := t.used[name].Unknown; check != nil {
-			checks = append(checks, check)
+func (q *compiled[R]) load(r R) {
+	for name, f := range q.used {
+		q.env[name] = f.value(r)
+	}
+}
+
+func (q *compiled[R]) run() bool {
+	if q.program == nil {
+		return true
+	}
+	out, _ := q.machine.Run(q.program, q.env) // can't fail: term has checked the types
+	return out == true
+}
+
+// dependsOn tries a row with all values of some flags.
+func (q *compiled[R]) dependsOn(flags []string, r R) bool {
+	q.load(r)
+	answer := q.run()
+	for values := range 1 << len(flags) {
+		for i, name := range flags {
+			q.env[name] = values>>i&1 == 1
+		}
+		if q.run() != answer {
+			return true
 		}
 	}
-	return func(r R) string {
-		for _, check := range checks {
-			if why := check(r); why != "" {
-				return why
-			}
-		}
-		return ""
-	}
+	return false
 }
 
 // translation turns a query into an expression.

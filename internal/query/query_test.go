@@ -79,10 +79,10 @@ func TestMinISRFilters(t *testing.T) {
 		{p: row(&model.MinISR{}, 1), unknown: true},
 		{p: row(nil, 1), unknown: true},
 	} {
-		if why := Partitions.Unknown("isr<3 not at-min-isr")(c.p); under(c.p) != c.under || at(c.p) != c.at || (why != "") != c.unknown {
+		if why := Partitions.Unknown("under-min-isr not at-min-isr")(c.p); under(c.p) != c.under || at(c.p) != c.at || (why != "") != c.unknown {
 			t.Errorf("case %d: under %v, at %v, unknown %q", i, under(c.p), at(c.p), why)
 		}
-		if why := Partitions.Unknown("isr<3")(c.p); why != "" {
+		if why := Partitions.Unknown("at-min-isr topic=other")(c.p); why != "" {
 			t.Errorf("case %d: %s", i, why)
 		}
 	}

@@ -27,6 +27,7 @@ type Monitor struct {
 	sound     map[string]bool // topics without findings that have not changed since
 	list      []model.Finding // of the znodes, until their remedies were tried
 	ofFrame   []model.Finding
+	minISR    *model.MinISR
 	failed    error // of a copy
 	last      *model.Attention
 	now       int64 // of the last look
@@ -123,6 +124,7 @@ func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
 	}
 	if changed { // a broker that has restarted is no longer what it said
 		m.cluster.SetBrokerAnswers(snap.Brokers)
+		m.minISR = m.cluster.MinISRs()
 	}
 	m.snap = snap
 	return changed
@@ -168,7 +170,7 @@ func (m *Monitor) attention(trying bool) *model.Attention {
 	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(list), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
 	a.Deletions = rules.Deletions(m.list, m.ofFrame)
 	a.Offline -= unborn
-	a.OfflineDeleting, a.MinISR = offlineDeleting(a.View), m.cluster.MinISRs()
+	a.OfflineDeleting, a.MinISR = offlineDeleting(a.View), m.minISR
 	a.Brokers, a.Gaps = brokerReports(m.cluster), gaps(m.cluster.BrokerAnswers())
 	if blind := m.cluster.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
