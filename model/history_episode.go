@@ -224,7 +224,9 @@ func (h *episodes) snapshot() Episodes {
 	v := Episodes{Dropped: h.dropped, done: h.done, rest: slices.Clone(h.recent)}
 	if open := h.open; !open.empty() {
 		open.Effects = slices.Clone(open.Effects)
-		v.rest = append(v.rest, open)
+		if n := len(v.rest); n == 0 || v.rest[n-1].Event != nil || !v.rest[n-1].join(&open) { // whether it is routine shows only at its end
+			v.rest = append(v.rest, open)
+		}
 	}
 	v.rest = append(v.rest, h.remarks...)
 	return v

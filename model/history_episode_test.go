@@ -93,7 +93,12 @@ func TestAnInferredEventJoinsWhatWasSeen(t *testing.T) {
 	h := &recorder{History: NewHistory(0)}
 	see := func(path string) { h.add(Record{Input: &ZnodeSeen{Path: path}}) }
 	see(BrokerIDPath(2))
-	h.event(&BrokerChange{}, &Link{Broker: Broker{ID: 2}, Up: true})
+	h.add(Record{Step: &Begin{QueuedEvent{Event: &BrokerChange{}}}})
+	h.add(Record{Step: &Link{Broker: Broker{ID: 2}, Up: true}})
+	if n := h.Snapshot().Episodes.Len(); n != 1 {
+		t.Errorf("%d episodes while the event runs", n)
+	}
+	h.add(Record{Step: &End{}})
 	for n := range int32(3) {
 		see(TopicPartitionStatePath(TP("orders", n)))
 		h.event(&AlterPartitionReceived{}, aWrite)

@@ -211,6 +211,10 @@ func effectText(e *model.Episode, x *model.Effect) (what, why string) {
 		if s.Verdict.Leader != model.NoLeader {
 			return electedText(e, s, name, x.Count)
 		}
+	case *model.Log:
+		if x.Count > 1 {
+			return model.Plural(x.Count, name+" line") + ", first: " + what, why
+		}
 	case *model.MoveReplica:
 		if s.From == model.OnlineReplica && s.To == model.OnlineReplica {
 			return model.Plural(x.Count, "replica") + " confirmed online", why
