@@ -201,7 +201,7 @@ func TestDescribeWhere(t *testing.T) {
 func TestDescribeDoesNotGuessMinISR(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "tree.json")
 	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
-		{Path: model.BrokerIDPath(1), Ephemeral: true, Data: []byte(`{"version":1,"host":"a","port":1}`)},
+		{Path: model.BrokerIDPath(1), Ephemeral: true, Data: []byte(`{"version":1,"host":"a","port":1,"jmx_port":-1}`)},
 		{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)},
 		{Path: model.TopicPartitionStatePath(model.TP("orders", 0)), Data: []byte(`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":0,"isr":[1]}`)}}}
 	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {

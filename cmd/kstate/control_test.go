@@ -395,7 +395,7 @@ func TestControlRefuses(t *testing.T) {
 		{"/broken", "", exitError, "no controller can start on this tree: /broken"},
 		{"/oddid", "", exitError, `"five" is not a broker id`},
 		{"/noepoch", "", exitError, "no controller can start on this tree"},
-		{"/x", "--inter-broker-protocol 9.9", exitUsage, `"9.9" is not known`},
+		{"/x", "--inter-broker-protocol 9.9", exitUsage, `"9.9" is unknown`},
 		{"/x", "--inter-broker-protocol 4.0", exitUsage, "the last version with a ZooKeeper controller is 3.9"},
 		{"/x", "--override delete.topic.enable=yes", exitUsage, "must be true or false"},
 		{"/x", "--override num.partitions=0", exitUsage, "must be a number from 1"},

@@ -113,7 +113,7 @@ func TestRealControlRoleMoves(t *testing.T) {
 	awaitController(t, c, isBroker)
 	goneFrom(t, c, "three")
 	second.signal(syscall.SIGCONT)
-	second.says(time.Minute, "lost the role")
+	second.says(time.Minute, "no longer the controller")
 	noWriteOfAnOldEpoch(t, c)
 }
 

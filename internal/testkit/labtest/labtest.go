@@ -205,13 +205,7 @@ func (d *Lab) Ask(c model.Command) model.Notice {
 	before := lastNotice(&f)
 	d.Session().Do(c)
 	f = d.Await(fmt.Sprintf("%T is answered", c), func(f *model.Frame) bool { return lastNotice(f) > before })
-	for _, n := range f.Notices {
-		if n.Seq == before+1 {
-			return n
-		}
-	}
-	d.T.Fatalf("%T: the notice is gone", c)
-	return model.Notice{}
+	return f.Notices[slices.IndexFunc(f.Notices, func(n model.Notice) bool { return n.Seq > before })] // those of a scenario's setup leave a gap
 }
 
 func lastNotice(f *model.Frame) uint64 {
