@@ -157,7 +157,7 @@ func (s *securedSetup) control(c *realkafka.SecuredCluster) {
 func kafkaTree(t *testing.T, c *realkafka.SecuredCluster) {
 	conn := realkafka.Dial(t, c.ZooKeepers[0].Addr)
 	for _, path := range []string{"", model.BrokersPath, model.BrokerIDsPath, model.TopicsPath, model.TopicPath("there")} {
-		if _, err := conn.Create("/kafka"+path, nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
+		if _, err := conn.Create("/kafka"+path, []byte(`{"version":1,"partitions":{"0":[1]}}`), 0, zk.WorldACL(zk.PermAll)); err != nil {
 			t.Fatal(err)
 		}
 	}
