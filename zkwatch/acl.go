@@ -104,6 +104,33 @@ func (c *Conn) Identities(ctx context.Context, paths ...string) ([]string, error
 	return slices.Compact(out), nil
 }
 
+// WhoAmI lists the identities that the server sees in this connection, in the form of Identities. It is
+// nil if the server doesn't say, as before ZooKeeper 3.7.
+func (c *Conn) WhoAmI(ctx context.Context) []string {
+	l := c.session().ready(ctx)
+	if l == nil || !l.multiRead { // an old server would close the connection
+		return nil
+	}
+	found := make(chan []string, 1)
+	l.send(opWhoAmI, func(*encoder) {}, func(a answer) {
+		var list []string
+		d := decoder{b: a.body}
+		for range d.count(8) {
+			list = append(list, d.str()+":"+string(d.buffer())) // the super user has no id
+		}
+		if d.err != nil {
+			list = nil
+		}
+		found <- list
+	})
+	select {
+	case list := <-found:
+		return list
+	case <-ctx.Done():
+		return nil
+	}
+}
+
 // decodeACL reads the entries in an answer.
 func decodeACL(body []byte) (out []zk.ACL, err error) {
 	d := decoder{b: body}

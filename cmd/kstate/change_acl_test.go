@@ -1,8 +1,10 @@
 package main
 
 import (
+	"slices"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -37,4 +39,18 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	if r := brokers.Do(&model.Call{Ops: []model.Op{op}}); r.Ops[0].Code != model.CodeOK {
 		t.Errorf("the brokers cannot create the partitions: %s", r.Ops[0].Code)
 	}
+}
+
+// A controller's znodes get its own identity, which has to be that of the brokers.
+func TestControlNeedsTheBrokersIdentity(t *testing.T) {
+	t.Parallel()
+	everybody := server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
+	_, addr := labtest.ServeTree(t, &state.File{Znodes: []state.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}}}, everybody)
+	control := []string{"--zookeeper", addr, "--listener", "127.0.0.1:0", "--override", "zookeeper.set.acl=true"}
+	refused := func(flags ...string) output {
+		return kstate(t, slices.Concat([]string{"control", "--headless"}, control, flags)...)
+	}
+	refused().check(t, exitUsage, "", "there is no login to ZooKeeper")
+	refused("--zookeeper-digest", "ops:other").check(t, exitError, "", "ZooKeeper knows them as digest:kafka, and kstate as ")
+	startControl(t, append(control, "--zookeeper-digest", "kafka:secret")...).says("listening on")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"kstate/engine"
@@ -48,6 +49,11 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 	if err := zr.refuseKRaft(); err != nil {
 		return "", err
 	}
+	if opt.SetACL {
+		if err := zr.refuseOtherIdentity(ctx); err != nil {
+			return "", err
+		}
+	}
 	if c.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener); err != nil {
 		return "", err
 	}
@@ -55,6 +61,32 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 		return "", err
 	}
 	return zr.clusterID()
+}
+
+// refuseOtherIdentity keeps a controller from creating znodes that the brokers could not change after it.
+// A super user may do that. A broker's registration shows who the brokers are.
+func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
+	ids, err := zr.children(model.BrokerIDsPath)
+	if err != nil {
+		return err
+	}
+	path := model.BrokerIDsPath
+	if len(ids) > 0 {
+		path += "/" + ids[0]
+	}
+	brokers, err := zr.conn.Identities(ctx, path)
+	if err != nil {
+		return source.Unknown(err)
+	}
+	if len(brokers) == 0 {
+		return nil
+	}
+	own := zr.conn.WhoAmI(ctx)
+	if own == nil || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(brokers, id) }) {
+		return nil
+	}
+	return fmt.Errorf("the brokers could not change the znodes that kstate would create: ZooKeeper knows them as %s, and kstate as %s. Log in as they do: give their files with --properties and --jaas",
+		strings.Join(brokers, ", "), strings.Join(own, ", "))
 }
 
 // chooseID returns the wanted id if it is free. If that is negative, it returns the first
