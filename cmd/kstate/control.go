@@ -167,8 +167,13 @@ func checkSecurity(inv *invocation, s *config.Controller, listeners []env.Listen
 		return security.ScramCredential{}, false, nil
 	}
 	for _, l := range listeners {
-		if _, err := security.NewListener(l.Name, l.Protocol, s.Security, unasked); err != nil {
+		how, err := security.NewListener(l.Name, l.Protocol, s.Security, unasked)
+		if err != nil {
 			return inv.misuse("--listener %s://%s (%s): %v", l.Name, l.Address, l.Protocol, err)
+		}
+		host, _, _ := splitPort(l.Address) // it has been checked
+		if err := how.CheckHost(host); err != nil {
+			return inv.misuse("--listener %s://%s: %v", l.Name, l.Address, err)
 		}
 		if l.Name == s.Engine.InterBrokerListener {
 			if _, err := security.BrokerChannel(s.Security, l.Name, l.Protocol); err != nil {

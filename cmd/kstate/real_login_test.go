@@ -144,6 +144,7 @@ func (s *securedSetup) control(c *realkafka.SecuredCluster) {
 	s.sameACLs(c, "served")
 	c.TermBroker()
 	c.AwaitBrokerLog("Controlled shutdown request returned successfully")
+	controller.cancel()
 	if code := controller.end(); code != exitOK {
 		s.t.Errorf("exit code %d: %s", code, controller.errs.String())
 	}
@@ -228,6 +229,8 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 	s.kdc.Run("sh", "-c", "echo "+loginSecret+" | "+advice[1])
 	works("after the advised kinit", c.Connect, cached)
 
+	kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", s.brokerJAAS, "--listener", "SASL_PLAINTEXT://other:0",
+		"--override", "security.inter.broker.protocol=SASL_PLAINTEXT").check(t, exitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
 	for property, says := range map[string]string{"zookeeper.sasl.client.username=other": "does not know the service other/localhost@KSTATE.TEST",
 		"zookeeper.server.principal=kafka/localhost": "the ticket is for kafka/localhost@KSTATE.TEST"} {
 		t.Setenv("KAFKA_OPTS", "-D"+property)

@@ -3,6 +3,8 @@ package security
 import (
 	"context"
 	"fmt"
+	"net"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/sasl"
 
@@ -47,6 +49,19 @@ func newGSSAPIServer(s Settings, e jaas.Entry) (*gssapiServer, error) {
 		return nil, s.bad(nameRulesSetting, "%v", err)
 	}
 	return &gssapiServer{login, names}, nil
+}
+
+// CheckHost fails if clients that connect to this host would ask for tickets that the listener can't read.
+func (l *Listener) CheckHost(host string) error {
+	if l.kerberos == nil || net.ParseIP(host) != nil { // clients look up the name of an address
+		return nil
+	}
+	own := kerberos.ParsePrincipal(l.kerberos.login.Principal)
+	_, expected, hasHost := strings.Cut(own.Name, "/")
+	if !hasHost || strings.HasPrefix(strings.ToLower(expected)+".", strings.ToLower(host)+".") { // Java completes a short name
+		return nil
+	}
+	return fmt.Errorf("brokers and clients will ask for tickets for %s, but kstate has the keys of %s. Use that host in --listener", host, own)
 }
 
 // gssapiExchange is the server's side of one login. Kafka: DefaultKafkaPrincipalBuilder.
