@@ -17,8 +17,11 @@ const (
 	// margin is how long a ticket must still be valid to be used again.
 	margin = 5 * time.Second
 	// refusalPause is how long a KDC is left alone after it has refused something. Connections are
-	// tried every second, and Active Directory locks a principal after some wrong keys.
+	// tried every second.
 	refusalPause = time.Minute
+	// oldKeyPause is the same after it has refused a key twice. Active Directory locks a principal
+	// after some wrong keys, and this one may be the brokers'.
+	oldKeyPause = time.Hour
 	// outagePause is the same after no KDC has answered.
 	outagePause = 2 * time.Second
 )
@@ -111,17 +114,23 @@ func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
 
 // unlessFailed asks the KDC, unless the same question has just failed.
 func (c *Client) unlessFailed(question any, ask func() (*ticket, error)) (*ticket, error) {
-	if f := c.failures[question]; time.Now().Before(f.until) {
-		return nil, f.err
+	last := c.failures[question]
+	if time.Now().Before(last.until) {
+		return nil, last.err
 	}
 	t, err := ask()
+	pause := refusalPause
 	switch {
+	case err == nil:
+		delete(c.failures, question)
+		return t, nil
 	case errors.Is(err, errNoKDC):
-		c.failures[question] = failure{err, time.Now().Add(outagePause)}
-	case err != nil:
-		c.failures[question] = failure{err, time.Now().Add(refusalPause)}
+		pause = outagePause
+	case errors.Is(err, errOldKey) && errors.Is(last.err, errOldKey):
+		pause = oldKeyPause
 	}
-	return t, err
+	c.failures[question] = failure{err, time.Now().Add(pause)}
+	return nil, err
 }
 
 // grantingTicket returns a valid ticket-granting ticket.

@@ -86,6 +86,7 @@ func (c *Config) grant(tgt *ticket, service Principal, renew bool) (*ticket, err
 
 var (
 	errUnknownService = errors.New("the KDC does not know the service")
+	errOldKey         = errors.New("the KDC has another key for this principal, so the keytab is out of date. Compare the versions that klist -k and kvno show")
 	errNoKDC          = errors.New("no KDC answers")
 )
 
@@ -104,7 +105,7 @@ func (c *Config) explain(err error, about Principal) error {
 	case is(errorcode.KDC_ERR_KEY_EXPIRED), is(errorcode.KDC_ERR_NAME_EXP):
 		return errors.New("this principal or its password has expired")
 	case is(errorcode.KDC_ERR_PREAUTH_FAILED), cause.RootCause == krberror.DecryptingError:
-		return errors.New("the KDC has another key for this principal, so the keytab is out of date. Compare the versions that klist -k and kvno show")
+		return errOldKey
 	case is(errorcode.KRB_AP_ERR_SKEW):
 		return errors.New("the clocks of this host and of the KDC are too far apart")
 	case is(errorcode.KDC_ERR_ETYPE_NOSUPP):

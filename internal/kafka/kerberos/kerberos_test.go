@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/jcmturner/gokrb5/v8/crypto"
@@ -104,6 +105,18 @@ func TestWhatIsWrongWithTheFiles(t *testing.T) {
 			t.Errorf("%s: want %q, got %v", x.login, x.want, err)
 		}
 	}
+}
+
+func TestAWrongKeyIsNotTriedAgainAndAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, asked := NewClient(Login{}), 0
+		for end := time.Now().Add(time.Hour); time.Now().Before(end); time.Sleep(time.Second) {
+			c.unlessFailed("key", func() (*ticket, error) { asked++; return nil, errOldKey })
+		}
+		if asked != 2 {
+			t.Errorf("the KDC was asked %d times in an hour", asked)
+		}
+	})
 }
 
 func TestAListenerAcceptsOnlyItsOwnTickets(t *testing.T) {
