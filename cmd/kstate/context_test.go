@@ -2,11 +2,13 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"kstate/internal/kafka/client"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
@@ -100,6 +102,8 @@ func TestWhichClusterIsMeant(t *testing.T) {
 		{"kstate state --context tls --zookeeper f", "refused", "does not know its cluster's id"},
 		{"ZOOKEEPER=f kstate state --properties " + properties, "refused", "and KSTATE_ZOOKEEPER have different addresses"},
 		{"CONTEXT=prod kstate state --properties " + properties, "refused", "and context prod have different addresses"},
+		{"ZOOKEEPER=f kstate control --override zookeeper.connect=e", "refused", "and KSTATE_ZOOKEEPER have different addresses"},
+		{"PROPERTIES=" + properties + " kstate state", "state zookeeper=e:2181", ""},
 		{"ZOOKEEPER=e kstate state --properties " + properties, "state zookeeper=e", ""},
 		{"kstate state --context prod --properties " + properties, "state " + prod, ""},
 
@@ -206,10 +210,22 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 
 // The refusal in words is a courtesy. What counts is that the connections can't write.
 func TestAReadOnlyContextClosesTheGates(t *testing.T) {
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	broker, _ := d.Cluster().Cluster().Broker(1).Address()
 	inv := invocationOf(adminCommand(), nil)
-	inv.given["zookeeper"] = []string{"z"}
+	inv.given["zookeeper"], inv.given["bootstrap-server"] = []string{"z"}, []string{fmt.Sprintf("%s:%d", broker.Host, broker.Port)}
 	inv.use(contextInUse{name: "prod", clusterID: "P", readOnly: true})
 	if opt, err := zookeeperOptions(inv); err != nil || !opt.ReadOnly || opt.ClusterID != "P" {
 		t.Errorf("%+v, %v", opt, err)
+	}
+	brokers, err := openBrokers(inv)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer brokers.Close()
+	_, err = brokers.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("orders", 0)}, testTimeout)
+	if _, stopped := errors.AsType[*client.NotReadingError](err); !stopped {
+		t.Errorf("the election was not stopped: %v", err)
 	}
 }

@@ -206,15 +206,19 @@ func asGiven(f *pflag.Flag, values contexts.Values) ([]string, error) {
 	return v.given, nil
 }
 
-// checkProperties refuses to guess if --properties names one cluster, and the environment another: the
-// file may be given for its address, or only for its settings.
+// checkProperties refuses to guess if --properties or --override names one cluster, and the environment
+// another: a file may be given for its address, or only for its settings.
 func (inv *invocation) checkProperties(address string) error {
-	if inv.defaults[address] == "" || inv.namesContext() || !inv.typed("properties") {
+	overridden := slices.ContainsFunc(inv.given["override"], func(setting string) bool {
+		key, _, _ := strings.Cut(setting, "=")
+		return strings.TrimSpace(key) == config.ZooKeeperConnect
+	})
+	if inv.defaults[address] == "" || inv.namesContext() || !inv.typed("properties") && !overridden {
 		return nil
 	}
 	b, settings, err := connectionSettings(inv)
 	if connect, _ := b.Resolved(config.ZooKeeperConnect); connect != "" && !sameAddress(connect, inv.text(address)) {
-		return inv.misuse("which cluster? --properties %s and %s have different addresses. Give --zookeeper or --context", settings.Origin, inv.defaults[address])
+		return inv.misuse("which cluster? zookeeper.connect in %s and %s have different addresses. Give --zookeeper or --context", settings.Origin, inv.defaults[address])
 	}
 	return err
 }
