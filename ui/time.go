@@ -55,7 +55,7 @@ func pastKeys() (keys []binding) {
 			run: func(d *dashboard) tea.Cmd { return d.stepBack(g.grain) }})
 	}
 	return append(keys,
-		binding{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of a cause",
+		binding{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of an event",
 			disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain, Back: true})},
 		binding{Binding: bind("next stop", "]"), does: "go on to the next stop", disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain})},
 		binding{Binding: bind("go to a time", "@"), does: "go to a time", disabled: noFrame, run: open(newGoToTime)},

@@ -297,13 +297,13 @@ func (b *concernBlock) details() []line {
 	if b.First != "" {
 		out = wrap(line{margin, {faint, b.First}}, b.w, len(margin.text))
 	}
-	l := line{margin, {keyName, "w "}, {faint, "says more"}}
+	l := line{margin, {keyName, "w "}, {faint, "details"}}
 	switch {
 	case len(b.Fix) > 0:
 		x := &b.Fix[0]
 		l = line{margin, {keyName, "f "}, {strong, x.Do + "  "}, fixCost(x, b.Concern)}
 	case b.frame.Attention.Trying:
-		l = line{margin, {faint, "trying on a copy what helps …"}}
+		l = line{margin, {faint, "testing fixes …"}}
 	}
 	if !b.focused && len(b.Fix) == 0 {
 		return out
