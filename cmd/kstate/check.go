@@ -42,7 +42,7 @@ type checked struct {
 	Verdict      string                 `json:"verdict"`
 	Assumed      string                 `json:"assumed,omitempty"` // what Healthy rests on, and kstate was not told
 	BrokersAsked bool                   `json:"brokers_asked"`
-	NotKnown     []string               `json:"not_known,omitempty"` // what they have not told
+	NotKnown     []string               `json:"not_known,omitempty"` // what they have not told, or ZooKeeper hides
 	Found        map[model.Severity]int `json:"findings"`
 	Health       model.Health           `json:"health"`
 	IfDown       *audit.Outage          `json:"if_down,omitempty"`
@@ -99,6 +99,9 @@ func stoppingBrokers(inv *invocation, v *model.View) ([]int32, error) {
 func healthOf(a *audit.Result, errorsOnly bool) *checked {
 	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Cluster.Health()}
 	c.BrokersAsked, c.NotKnown = a.Snapshot.Brokers.Asked(), a.Snapshot.Brokers.NotKnown()
+	if e, ok := a.Cluster.ZnodeError(model.ConfigBrokersPath); ok && e.HiddenByKafka() {
+		c.NotKnown = append(slices.Clip(c.NotKnown), "the settings in "+e.Path+", which kstate may not read")
+	}
 	for _, f := range a.Findings {
 		if _, ok := c.Found[f.Severity]; ok {
 			c.Found[f.Severity]++
@@ -159,12 +162,12 @@ func (c *checked) write(inv *invocation) error {
 }
 
 // limits is the end of a verdict that says yes: what was not looked at.
-func (c *checked) limits() string {
-	switch {
-	case !c.BrokersAsked:
-		return "; " + state.NotAsked
-	case len(c.NotKnown) > 0:
-		return "; not known: " + strings.Join(c.NotKnown, "; ")
+func (c *checked) limits() (text string) {
+	if !c.BrokersAsked {
+		text = "; " + state.NotAsked
 	}
-	return ""
+	if len(c.NotKnown) > 0 {
+		text += "; not known: " + strings.Join(c.NotKnown, "; ")
+	}
+	return text
 }

@@ -78,7 +78,8 @@ func (st *State) summary(p *term.Printer) {
 	add(unanswered, term.Warn, "no answer from "+model.Plural(unanswered, "broker"))
 	add(waiting, term.Warn, model.Plural(waiting, "deletion")+" blocked")
 	add(unknown, term.Warn, model.Plural(unknown, "partition")+" in an unknown state")
-	add(len(st.Unreadable), term.Warn, model.Plural(len(st.Unreadable), "znode")+" unreadable")
+	unreadable := len(slices.DeleteFunc(slices.Clone(st.cluster.ZnodeErrors()), state.ZnodeError.HiddenByKafka))
+	add(unreadable, term.Warn, model.Plural(unreadable, "znode")+" unreadable")
 	if line == nil {
 		p.Verdict(term.Strong, term.Strong.Sprintf("%s up, %s online", model.Plural(brokers[model.BrokerLive], "broker"), model.Plural(st.Counts.Partitions.Online, "partition")))
 		return
