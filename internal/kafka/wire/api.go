@@ -21,6 +21,7 @@ const (
 const (
 	errLeaderNotAvailable                 model.KafkaError = 5
 	errReplicaNotAvailable                model.KafkaError = 9
+	errNotCoordinator                     model.KafkaError = 16
 	errListenerNotFound                   model.KafkaError = 72
 	errUnsupportedSaslMechanism           model.KafkaError = 33
 	errIllegalSaslState                   model.KafkaError = 34
@@ -55,6 +56,7 @@ func served() []api {
 		fetchAPI(),
 		metadataAPI(),
 		controlledShutdownAPI(),
+		joinGroupAPI(),
 		listGroupsAPI(),
 		saslHandshakeAPI(),
 		apiVersionsAPI(),

@@ -10,6 +10,16 @@ import (
 // Requests to a broker about its own data. The controller is listed among the brokers,
 // but it leads no partition, coordinates no group and has no log.
 
+// joinGroupAPI: no group is coordinated here. librdkafka tries Kerberos only with a broker that has this
+// request, by which it knows Kafka 0.9.
+func joinGroupAPI() api {
+	return local(0, 9, func(_ *call, q *kmsg.JoinGroupRequest) kmsg.Response {
+		out := q.ResponseKind().(*kmsg.JoinGroupResponse)
+		out.ErrorCode = int16(errNotCoordinator)
+		return out
+	})
+}
+
 // listGroupsAPI: there are no groups here.
 func listGroupsAPI() api {
 	return local(0, 5, func(_ *call, q *kmsg.ListGroupsRequest) kmsg.Response { return q.ResponseKind() })
