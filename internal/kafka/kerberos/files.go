@@ -53,7 +53,7 @@ func (l Login) String() string {
 			who = tgt.client
 		}
 	}
-	return strings.TrimSpace(who.String() + " with " + strings.Join(files, " or "))
+	return cmp.Or(who.String(), "an unknown principal") + " with " + strings.Join(files, " or ")
 }
 
 func (l Login) keytabName() string {
