@@ -1,0 +1,80 @@
+package limit
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+)
+
+// Limit is the most of something that kstate takes.
+type Limit struct {
+	Of   string // what it applies to
+	Max  int64
+	Unit string // what it counts, in the plural
+}
+
+const (
+	kB = 1 << 10
+	mB = 1 << 20
+	gB = 1 << 30
+
+	bytes = "bytes"
+)
+
+// Files.
+var (
+	SmallFile = Limit{"a file of settings, rules or keys", 16 * mB, bytes}
+	Scenario  = Limit{"a scenario", 16 * mB, bytes}
+	Plan      = Limit{"a plan or a list of steps", 128 * mB, bytes}
+	Tree      = Limit{"a tree file or a paste", 1 * gB, bytes}
+	Line      = Limit{"a line, a JSON value or a block of a journal", 256 * mB, bytes}
+	Nesting   = Limit{"packing within packing", 8, "levels"}
+	Files     = Limit{"a directory or an archive", 100_000, "files"}
+
+	// Unpacked applies only to what has grown more than Ratio times, so real logs may have any size.
+	Unpacked = Limit{"what unpacks to over 500 times its size", 2 * gB, bytes}
+)
+
+// Ratio is far more than logs shrink when they are packed, and half of what gzip makes of zeros.
+const Ratio = 500
+
+// String is the amount, for example "16 MB" or "100,000 files".
+func (l Limit) String() string {
+	switch {
+	case l.Unit != bytes:
+		return grouped(l.Max) + " " + l.Unit
+	case l.Max >= gB:
+		return fmt.Sprintf("%d GB", l.Max/gB)
+	case l.Max >= mB:
+		return fmt.Sprintf("%d MB", l.Max/mB)
+	}
+	return fmt.Sprintf("%d kB", l.Max/kB)
+}
+
+func grouped(n int64) string {
+	if n < 1000 {
+		return strconv.FormatInt(n, 10)
+	}
+	return fmt.Sprintf("%s,%03d", grouped(n/1000), n%1000)
+}
+
+// Check returns an *Error if n is past the limit.
+func (l Limit) Check(n int64) error {
+	if n > l.Max {
+		return &Error{l}
+	}
+	return nil
+}
+
+// Error refuses what is past a limit.
+type Error struct{ Limit Limit }
+
+func (e *Error) Error() string {
+	return fmt.Sprintf("too large: kstate's limit for %s is %s", e.Limit.Of, e.Limit)
+}
+
+// Passed reports whether err is or wraps an *Error. Damage is read around; this ends the reading.
+func Passed(err error) bool {
+	_, ok := errors.AsType[*Error](err)
+	return ok
+}
