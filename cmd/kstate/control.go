@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"os/signal"
 	"slices"
 	"strings"
@@ -18,6 +17,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/env"
 	"kstate/internal/kafka/security"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"kstate/zkwatch"
 )
 
@@ -194,11 +195,11 @@ func authorization(inv *invocation, s *config.Controller) (*security.Rules, erro
 	if s.Authorizer != "" {
 		return nil, inv.misuse("--authorization %s: authorizer.class.name is set too; give only one of them", name)
 	}
-	data, err := os.ReadFile(name)
+	text, err := userfile.Read(inv.file(name), limit.SmallFile)
 	if err != nil {
-		return nil, fmt.Errorf("--authorization: %w", err)
+		return nil, fmt.Errorf("--authorization %s: %w", name, err)
 	}
-	list, err := security.ReadRules(data)
+	list, err := security.ReadRules([]byte(text))
 	if err != nil {
 		return nil, inv.misuse("--authorization %s: %v", name, err)
 	}

@@ -74,7 +74,7 @@ func electRestore(inv *invocation) error {
 	if len(inv.args) != 1 {
 		return inv.misuse("which order? Give one file that elect balance or elect drain has saved")
 	}
-	f, err := order.Open(inv.args[0])
+	f, err := order.Read(inv.file(inv.args[0]))
 	if err != nil {
 		return err
 	}

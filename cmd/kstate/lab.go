@@ -13,7 +13,9 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
+	"kstate/internal/limit"
 	"kstate/internal/term"
+	"kstate/internal/userfile"
 )
 
 // leastTick is the shortest allowed tickTime. A session may end after two ticks of silence.
@@ -165,14 +167,14 @@ func loadScenario(inv *invocation, what string) (*script.Scenario, error) {
 	if shipped, ok := script.Text(what); ok {
 		text = shipped
 	} else {
-		data, err := os.ReadFile(what)
+		data, err := userfile.Read(inv.file(what), limit.Scenario)
 		if errors.Is(err, os.ErrNotExist) && !strings.ContainsAny(what, "./\\") {
 			return nil, inv.misuse("%q is neither a file nor one of the built-in scenarios (%s)", what, strings.Join(script.Names(), ", "))
 		}
 		if err != nil {
-			return nil, fmt.Errorf("scenario: %w", err)
+			return nil, fmt.Errorf("scenario %s: %w", what, err)
 		}
-		name, text = strings.TrimSuffix(filepath.Base(what), script.Ending), string(data)
+		name, text = strings.TrimSuffix(filepath.Base(what), script.Ending), data
 	}
 	s, err := script.Parse(name, text)
 	if err == nil {

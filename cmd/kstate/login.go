@@ -10,7 +10,7 @@ import (
 
 	"kstate/internal/kafka/jaas"
 	"kstate/internal/kafka/security"
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 	"kstate/zkwatch"
 )
 
@@ -82,7 +82,7 @@ func digest(inv *invocation) (string, error) {
 		}
 		return name, nil
 	}
-	text, err := textfile.ReadFile(name)
+	text, err := userfile.ReadFile(name)
 	if err != nil {
 		return "", fmt.Errorf("--zookeeper-digest: cannot read %s: %w", name, err)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"io"
+	"kstate/internal/userfile"
 	"os"
 	"os/signal"
 	"slices"
@@ -20,6 +21,7 @@ func command() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Minute, func() { os.Exit(exitError) }) }) // some commands only compute
 	defer stop()
+	defer userfile.RemoveTempFiles()
 	return run(ctx, os.Args[1:], console{os.Stdin, os.Stdout, os.Stderr})
 }
 

@@ -70,7 +70,12 @@ func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 		return opt, nil
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(logs, files)))) {
-		log := replay.Log{Name: name, Open: func() (io.ReadCloser, error) { return inv.open(name) }}
+		log := replay.Log{Name: name, Open: func() (io.ReadCloser, error) {
+			if name == "-" {
+				return io.NopCloser(inv.console.in), nil
+			}
+			return os.Open(name)
+		}}
 		if info, err := os.Stat(name); name == "-" || err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 			in, err := log.Open()
 			if err != nil {

@@ -8,6 +8,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 )
 
 // settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
@@ -26,12 +28,7 @@ func (inv *invocation) properties(flag, name string) (map[string]string, error) 
 	if values, ok := inv.files.properties[name]; ok {
 		return values, nil
 	}
-	in, err := inv.open(name)
-	if err != nil {
-		return nil, fmt.Errorf("--%s: %w", flag, err)
-	}
-	defer in.Close()
-	values, err := config.ReadProperties(in)
+	values, err := userfile.Parse(inv.file(name), limit.SmallFile, config.ReadProperties)
 	if err != nil {
 		return nil, fmt.Errorf("--%s %s: %w", flag, name, err)
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,8 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -210,35 +211,29 @@ func checkChroot(inv *invocation) error {
 	return nil
 }
 
-// open opens a file for reading. The name - stands for standard input.
-func (inv *invocation) open(name string) (io.ReadCloser, error) {
+// file is the one with this name. The name - stands for standard input.
+func (inv *invocation) file(name string) userfile.Source {
 	if name == "-" {
-		return io.NopCloser(inv.console.in), nil
+		return userfile.Stream("standard input", inv.console.in)
 	}
-	return os.Open(name)
+	return userfile.Path(name)
 }
 
-// readFile parses the file that a flag names.
-func readFile[T any](inv *invocation, flag string, parse func(io.Reader) (T, error)) (out T, err error) {
-	in, err := inv.open(inv.text(flag))
+// readFile parses the plan or the steps that a flag names.
+func readFile[T any](inv *invocation, flag string, parse func(io.Reader) (T, error)) (T, error) {
+	out, err := userfile.Parse(inv.file(inv.text(flag)), limit.Plan, parse)
 	if err != nil {
-		return out, fmt.Errorf("--%s: %w", flag, err)
+		err = fmt.Errorf("--%s %s: %w", flag, inv.text(flag), err)
 	}
-	defer in.Close()
-	if out, err = parse(in); err != nil {
-		return out, fmt.Errorf("--%s %s: %w", flag, inv.text(flag), err)
-	}
-	return out, nil
+	return out, err
 }
 
 func loadTree(inv *invocation) (*state.Snapshot, error) {
 	name := inv.text("tree")
-	in, err := inv.open(name)
-	if err != nil {
-		return nil, fmt.Errorf("tree file: %w", err)
+	f, err := userfile.Parse(inv.file(name), limit.Tree, state.ReadSnapshot)
+	if errors.Is(err, userfile.ErrDirectory) {
+		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, give --zookeeper-data", name, err)
 	}
-	defer in.Close()
-	f, err := state.ReadSnapshot(in)
 	if err != nil {
 		return nil, fmt.Errorf("tree file %s: %w", name, err)
 	}

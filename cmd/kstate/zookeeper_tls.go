@@ -10,7 +10,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/kafka/keystore"
 	"kstate/internal/kafka/security"
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 	"kstate/zkwatch"
 )
 
@@ -59,7 +59,7 @@ func storesInFlags(inv *invocation) (given *tls.Config, identity string, err err
 	data := map[string][]byte{}
 	for _, flag := range []string{"zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key"} {
 		if name := inv.text(flag); name != "" && data[name] == nil {
-			if data[name], err = textfile.ReadBytes(name); err != nil {
+			if data[name], err = userfile.ReadBytes(name); err != nil {
 				return nil, "", fmt.Errorf("--%s: cannot read %s: %w", flag, name, err)
 			}
 		}

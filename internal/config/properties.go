@@ -4,7 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"kstate/internal/textfile"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"strconv"
 	"strings"
 	"unicode"
@@ -17,7 +18,7 @@ import (
 // and \t \n \r \f \uXXXX stand for characters. If a key occurs twice, the last value
 // counts. Unlike Java, it reads the file in any encoding. Java: java.util.Properties.load.
 func ReadProperties(r io.Reader) (map[string]string, error) {
-	text, err := textfile.Read(r)
+	text, err := userfile.Read(userfile.Stream("", r), limit.SmallFile)
 	if err != nil {
 		return nil, err
 	}

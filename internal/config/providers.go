@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"kstate/internal/kafka/security"
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 )
 
 // variable is ${provider:key} or ${provider:path:key}. A path may have a drive letter.
@@ -64,7 +64,7 @@ func provide(name, class, path, key string) (string, error) {
 }
 
 func fromProperties(path, key string) (string, error) {
-	text, err := textfile.ReadFile(path)
+	text, err := userfile.ReadFile(path)
 	var values map[string]string
 	if err == nil {
 		values, err = ReadProperties(strings.NewReader(text))
@@ -81,7 +81,7 @@ func fromProperties(path, key string) (string, error) {
 
 func fromDirectory(path, key string) (string, error) {
 	name := filepath.Join(path, key)
-	text, err := textfile.ReadFile(name)
+	text, err := userfile.ReadFile(name)
 	if err != nil {
 		return "", fmt.Errorf("its value is in %s, which cannot be read: %w", name, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kstate/internal/config"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -82,7 +83,7 @@ func (j *znodeJSON) znode() (Znode, error) {
 // version, a path that occurs twice or that ZooKeeper would refuse, a znode with both data
 // and data_b64, an invalid setting, and a field of the wrong type.
 func ReadSnapshot(r io.Reader) (*Snapshot, error) {
-	l := loader{dec: json.NewDecoder(r), file: &File{Config: DefaultConfig()}, tree: newTreeBuilder()}
+	l := loader{dec: userfile.NewJSONDecoder(r), file: &File{Config: DefaultConfig()}, tree: newTreeBuilder()}
 	if err := l.root(); err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 )
 
 // File is the path of a file of contexts.
@@ -29,7 +29,7 @@ func DefaultFile() (File, error) {
 
 // Read returns all contexts. A file that is not there has none.
 func (f File) Read() (Set, error) {
-	text, err := textfile.ReadFile(string(f))
+	text, err := userfile.ReadFile(string(f))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Set{}, nil
 	} else if err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/query"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -45,11 +46,11 @@ var namesFinding = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
 // Keep adds the breakpoints in a file, if it exists, and writes the list there after each Set.
 func (t *Breakpoints) Keep(file string) error {
 	var saved []model.Breakpoint
-	data, err := os.ReadFile(file)
+	data, err := userfile.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
-	} else if len(data) > 0 {
-		err = json.Unmarshal(data, &saved)
+	} else if err == nil && data != "" {
+		err = json.Unmarshal([]byte(data), &saved)
 	}
 	for _, b := range saved {
 		err = cmp.Or(err, t.Set(model.SetBreakpoint{Breakpoint: b}))

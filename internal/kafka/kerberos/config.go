@@ -16,7 +16,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/config"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 )
 
 // Config is what a login needs of krb5.conf.
@@ -103,7 +103,7 @@ func (r configReader) file(name string) error {
 	if !r.first(name) {
 		return nil
 	}
-	text, err := textfile.ReadFile(name)
+	text, err := userfile.ReadFile(name)
 	if err != nil {
 		return fmt.Errorf("cannot read the Kerberos configuration %s: %w", name, err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -65,7 +65,7 @@ const anyPrincipal = "*"
 
 // readKeytab returns the keys of the principal.
 func (l Login) readKeytab() (*keytab.Keytab, error) {
-	data, err := textfile.ReadBytes(l.keytabName())
+	data, err := userfile.ReadBytes(l.keytabName())
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the keytab: %w", err)
 	}
@@ -128,7 +128,7 @@ func (l Login) readCache() (*ticket, error) {
 	if kind := cacheType(name); kind != "" {
 		return nil, fmt.Errorf("a ticket cache of the type %s is not supported, only a file. Run: export KRB5CCNAME=FILE:%s; kinit %s", kind, usualCache(), cmp.Or(want.String(), "PRINCIPAL"))
 	}
-	data, err := textfile.ReadBytes(name)
+	data, err := userfile.ReadBytes(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot read the ticket cache: %w", err)
 	}

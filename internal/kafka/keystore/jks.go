@@ -11,7 +11,7 @@ import (
 
 	jks "github.com/pavlo-v-chernykh/keystore-go/v4"
 
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 )
 
 // openJKS checks the store's password only if there is one. Java: JavaKeyStore.engineLoad.
@@ -39,7 +39,7 @@ func signedWithoutPassword(data []byte) []byte {
 
 // jksPassword has one byte for each character, of which keystore-go makes Java's two.
 func jksPassword(password string) ([]byte, error) {
-	encoded, ok := textfile.Latin1(password)
+	encoded, ok := userfile.Latin1(password)
 	if !ok {
 		return nil, errors.New("a JKS password with characters outside ISO 8859-1 is not supported. Change it in a copy of the store: keytool -storepasswd, keytool -keypasswd")
 	}

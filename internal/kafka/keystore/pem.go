@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"strings"
 
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 )
 
 // pemBlock also matches a block on one line, as a properties file makes it of continued lines.
@@ -21,7 +21,7 @@ type block struct{ kind, body string }
 
 // blocks finds those whose kind ends with a suffix.
 func blocks(data []byte, suffix string) ([]block, error) {
-	text, err := textfile.Decode(data)
+	text, err := userfile.Decode(data)
 	if err != nil {
 		return nil, errors.New("it is not a store in JKS, PKCS12 or PEM")
 	}

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 	"kstate/zkwatch"
 )
 
@@ -78,7 +78,7 @@ func (x *digestExchange) proof(method string) string {
 }
 
 func latin1IfPossible(text string) string {
-	if encoded, ok := textfile.Latin1(text); ok {
+	if encoded, ok := userfile.Latin1(text); ok {
 		return string(encoded)
 	}
 	return text

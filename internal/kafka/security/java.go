@@ -10,7 +10,7 @@ import (
 
 	"kstate/internal/kafka/jaas"
 	"kstate/internal/kafka/kerberos"
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 )
 
 // Java is what Kafka's tools get from their JVM, and not from a properties file: system properties,
@@ -24,7 +24,7 @@ type Java struct {
 // NewJava reads the JAAS file when it is first needed, and only once. file may be "".
 func NewJava(properties jaas.Properties, file string) Java {
 	return Java{properties, file, sync.OnceValues(func() (f jaas.File, err error) {
-		text, err := textfile.ReadFile(file)
+		text, err := userfile.ReadFile(file)
 		if err == nil {
 			f, err = jaas.ParseFile(text, file, properties)
 		}

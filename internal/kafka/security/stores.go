@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"kstate/internal/kafka/keystore"
-	"kstate/internal/textfile"
+	"kstate/internal/userfile"
 )
 
 // store is the content of a store, and where that is from.
@@ -35,7 +35,7 @@ func (s Settings) readStore(name, inline string) (*store, error) {
 	case path == "":
 		return nil, nil
 	default:
-		data, err := textfile.ReadBytes(path)
+		data, err := userfile.ReadBytes(path)
 		if err != nil {
 			return nil, s.bad(location, "cannot read %s: %v", Excerpt(path), err)
 		}

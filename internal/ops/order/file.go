@@ -2,17 +2,15 @@ package order
 
 import (
 	"bytes"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 	"time"
-	"unicode/utf16"
 
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -67,44 +65,22 @@ func (f *File) encode() ([]byte, error) {
 	return append(out, "\n]}\n"...), nil
 }
 
-// Open reads a file. Its errors name it.
-func Open(path string) (*File, error) {
-	in, err := os.Open(path)
+// Read reads a file. Its errors name it.
+func Read(from userfile.Source) (*File, error) {
+	text, err := userfile.Read(from, limit.Plan)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", from.Name, err)
 	}
-	defer in.Close()
-	return Read(in, path)
-}
-
-// Read is Open for a file that is open already.
-func Read(r io.Reader, path string) (*File, error) {
-	data, err := io.ReadAll(r)
+	f, err := decode([]byte(text))
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", from.Name, err)
 	}
-	f, err := decode(asUTF8(data))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	f.Path, f.Order.File = path, path
+	f.Path, f.Order.File = from.Name, from.Name
 	return f, nil
 }
 
-// asUTF8 undoes what editors and PowerShell do to a file. They say so with a byte order mark.
-func asUTF8(data []byte) []byte {
-	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		if len(data) < 2 || order.Uint16(data) != 0xfeff {
-			continue
-		}
-		var units []uint16
-		for i := 2; i+1 < len(data); i += 2 {
-			units = append(units, order.Uint16(data[i:]))
-		}
-		return []byte(string(utf16.Decode(units)))
-	}
-	return bytes.TrimPrefix(data, []byte("\ufeff"))
-}
+// Open is Read for the file at a path.
+func Open(path string) (*File, error) { return Read(userfile.Path(path)) }
 
 func decode(data []byte) (*File, error) {
 	const other = "it is not a file that kstate elect balance or drain has saved"

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -29,7 +30,7 @@ func TestAFileIsReadHoweverItWasSaved(t *testing.T) {
 		return string(out)
 	}
 	for _, saved := range []string{text, "\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n"), utf16(binary.LittleEndian), utf16(binary.BigEndian)} {
-		f, err := Read(strings.NewReader(saved), "f")
+		f, err := Read(userfile.Stream("f", strings.NewReader(saved)))
 		if err != nil {
 			t.Fatalf("%.20q: %v", saved, err)
 		}
@@ -55,7 +56,7 @@ func TestABadFileIsRefusedWithTheCause(t *testing.T) {
 		"the same broker twice":           with("[1,2,3]", "[1,1,3]"),
 		"must list other orders":          with("[1,2,3]", "[1,2]"),
 	} {
-		if _, err := Read(strings.NewReader(saved), "f"); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Read(userfile.Stream("f", strings.NewReader(saved))); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}

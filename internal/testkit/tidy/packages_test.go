@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout", "internal/term", "internal/textfile"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -34,7 +34,8 @@ var packages = map[string]rule{
 	"cmd/kstate": {anything: true},
 
 	"internal/cow":      {},
-	"internal/textfile": {},
+	"internal/limit":    {},
+	"internal/userfile": {own: []string{"internal/limit"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},
 	"internal/query":    {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/term": {own: []string{"model"}, modules: []string{

@@ -1,10 +1,12 @@
-package textfile
+package userfile
 
 import (
 	"encoding/binary"
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"kstate/internal/limit"
 )
 
 func inUTF16(order binary.AppendByteOrder, text string) string {
@@ -28,18 +30,20 @@ func TestAFileIsReadHoweverItWasSaved(t *testing.T) {
 		"UTF-16":                inUTF16(binary.LittleEndian, "\ufeff"+windows),
 		"UTF-16, big-endian":    inUTF16(binary.BigEndian, "\ufeff"+want),
 		"UTF-16 without a mark": inUTF16(binary.LittleEndian, want),
+		"converted twice":       strings.ReplaceAll(want, "\n", "\r\r\n"),
+		"colours":               "\x1b]0;title\a\x1b[01;31m\x1b[Ka\x1b(B\x1b[m=päss\nb=2\x1b[0m\n",
 		"Ctrl-Z":                want + "\x1a",
 	} {
-		if got, err := Read(strings.NewReader(saved)); err != nil || got != want {
+		if got, err := Decode([]byte(saved)); err != nil || got != want {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}
 	for why, saved := range map[string]string{
-		"not a text file": "\x1f\x8b\x08\x00\x00hush",
+		"not a text file": "a\x00\x00hush",
 		"cut off":         inUTF16(binary.LittleEndian, "\ufeffhush") + "x",
-		"too large":       strings.Repeat("hush", maxSize/4+1),
+		"too large":       strings.Repeat("hush", int(limit.SmallFile.Max)/4+1),
 	} {
-		if _, err := Read(strings.NewReader(saved)); err == nil || !strings.Contains(err.Error(), why) || strings.Contains(err.Error(), "hush") {
+		if _, err := Decode([]byte(saved)); err == nil || !strings.Contains(err.Error(), why) || strings.Contains(err.Error(), "hush") {
 			t.Errorf("%s: %v", why, err)
 		}
 	}

@@ -1,0 +1,169 @@
+package userfile
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"kstate/internal/limit"
+)
+
+// Source is a file, a directory or a stream.
+type Source struct {
+	Name string // for messages
+
+	path   string
+	stream io.Reader
+	kept   *io.SectionReader // see File.Keep
+}
+
+// Path is the file or directory with this name.
+func Path(name string) Source { return Source{Name: name, path: name} }
+
+// Stream is what r has, such as standard input. It can be read once.
+func Stream(name string, r io.Reader) Source { return Source{Name: name, stream: r} }
+
+// IsDir reports whether it is a directory.
+func (s Source) IsDir() bool {
+	info, err := os.Stat(s.path)
+	return err == nil && info.IsDir()
+}
+
+var (
+	// ErrDirectory refuses a directory where one file is needed.
+	ErrDirectory = errors.New("it is a directory")
+	// ErrZooKeeperData refuses a snapshot or a transaction log where a text is needed.
+	ErrZooKeeperData = errors.New("it is ZooKeeper's own data, which --zookeeper-data reads")
+)
+
+// Parse gives the one text in a source to parse: in UTF-8, with LF at the end of each line. If the
+// file can't be read, that error wins over what parse has made of it.
+func Parse[T any](s Source, most limit.Limit, parse func(io.Reader) (T, error)) (T, error) {
+	return only(s, func(f *File) (out T, err error) {
+		if err := f.NotText(); err != nil {
+			return out, err
+		}
+		in := &bounded{in: newText(f.in, zerosRefused), most: most}
+		if out, err = parse(in); in.err != nil {
+			err = in.err
+		}
+		return out, err
+	})
+}
+
+// namesShown is how many files of an archive an error names.
+const namesShown = 3
+
+// only reads the file in a source that must have exactly one.
+func only[T any](s Source, read func(*File) (T, error)) (out T, err error) {
+	if s.IsDir() {
+		return out, ErrDirectory
+	}
+	var names []string
+	var readErr error
+	enough := errors.New("enough")
+	err = Walk(s, func(f *File) error {
+		switch names = append(names, strings.TrimPrefix(f.Name, s.Name+"/")); {
+		case f.Err != nil:
+			return f.Err
+		case f.Format == ZooKeeperData:
+			return ErrZooKeeperData
+		case len(names) > namesShown:
+			names[namesShown] = "..."
+			return enough
+		case len(names) == 1:
+			if out, readErr = read(f); limit.Passed(readErr) {
+				return readErr
+			}
+		}
+		return nil
+	})
+	switch {
+	case err != nil && err != enough:
+		return out, err
+	case len(names) == 0:
+		return out, errors.New("it is an archive without files")
+	case len(names) > 1:
+		return out, fmt.Errorf("it is an archive of several files (%s): take out the one that is meant", strings.Join(names, ", "))
+	}
+	return out, readErr
+}
+
+// Read returns the whole text; see Parse.
+func Read(s Source, most limit.Limit) (string, error) {
+	return Parse(s, most, func(r io.Reader) (string, error) {
+		var text strings.Builder
+		_, err := io.Copy(&text, r)
+		return text.String(), err
+	})
+}
+
+// ReadFile returns the text of a small file.
+func ReadFile(name string) (string, error) { return Read(Path(name), limit.SmallFile) }
+
+// ReadBytes reads a small file that need not be text.
+func ReadBytes(name string) ([]byte, error) {
+	return only(Path(name), func(f *File) ([]byte, error) {
+		return io.ReadAll(&bounded{in: f, most: limit.SmallFile})
+	})
+}
+
+// bounded fails past a limit, and remembers why it has failed.
+type bounded struct {
+	in   io.Reader
+	most limit.Limit
+	n    int64
+	err  error
+}
+
+func (b *bounded) Read(p []byte) (n int, err error) {
+	if b.err != nil {
+		return 0, b.err
+	}
+	n, err = b.in.Read(p)
+	if b.n += int64(n); b.n > b.most.Max {
+		n, err = 0, b.most.Check(b.n)
+	}
+	if err != io.EOF {
+		b.err = err
+	}
+	return n, err
+}
+
+// NewJSONDecoder is json.NewDecoder, but refuses a value that is larger than limit.Line. A caller that
+// goes by tokens can read a document of any size.
+func NewJSONDecoder(r io.Reader) *json.Decoder {
+	in := &jsonInput{in: r}
+	in.decoder = json.NewDecoder(in)
+	return in.decoder
+}
+
+type jsonInput struct {
+	in      io.Reader
+	decoder *json.Decoder
+	n       int64
+}
+
+func (j *jsonInput) Read(p []byte) (int, error) {
+	if err := limit.Line.Check(j.n - j.decoder.InputOffset()); err != nil {
+		return 0, err
+	}
+	// The decoder scans white space anew after each read, so short reads would take quadratic time.
+	n, err := io.ReadAtLeast(j.in, p, max(1, len(p)/2))
+	if j.n += int64(n); n > 0 && err == io.ErrUnexpectedEOF {
+		err = nil
+	}
+	return n, err
+}
+
+// withoutName leaves the name of the file to the caller.
+func withoutName(err error) error {
+	if e, ok := errors.AsType[*fs.PathError](err); ok {
+		return e.Err
+	}
+	return err
+}

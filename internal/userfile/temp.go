@@ -1,0 +1,164 @@
+package userfile
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"sync"
+)
+
+// TempFile is a file that only this process can read. It has no name, so nothing is left after a
+// crash either. Windows keeps the name until Close or RemoveTempFiles.
+type TempFile struct {
+	file *os.File
+	size int64
+}
+
+// named has the folders of the files that could not be removed while they are open.
+var named sync.Map // *TempFile to string
+
+// NewTempFile makes one in $TMPDIR.
+func NewTempFile() (*TempFile, error) {
+	dir, err := os.MkdirTemp("", "kstate-*")
+	if err != nil {
+		return nil, tempError(err)
+	}
+	file, err := os.OpenFile(filepath.Join(dir, "data"), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+	t := &TempFile{file: file}
+	if os.RemoveAll(dir) != nil && err == nil {
+		named.Store(t, dir)
+	}
+	if err != nil {
+		return nil, tempError(err)
+	}
+	return t, nil
+}
+
+func tempError(err error) error {
+	return fmt.Errorf("cannot write a temporary file in %s (%v); TMPDIR names another place", os.TempDir(), withoutName(err))
+}
+
+// Close gives its space back.
+func (t *TempFile) Close() {
+	t.file.Close()
+	if dir, ok := named.LoadAndDelete(t); ok {
+		os.RemoveAll(dir.(string))
+	}
+}
+
+// RemoveTempFiles is for the end of the program.
+func RemoveTempFiles() {
+	for t := range named.Range {
+		t.(*TempFile).Close()
+	}
+}
+
+// Write adds to the end. Zeros take no space: a log of ZooKeeper ends with up to 64 MB of them.
+func (t *TempFile) Write(p []byte) (int, error) {
+	skipped := 0
+	if len(p) > 0 && bytes.Count(p, []byte{0}) == len(p) {
+		skipped = len(p)
+	}
+	if _, err := t.file.WriteAt(p[skipped:], t.size); err != nil {
+		return 0, tempError(err)
+	}
+	t.size += int64(len(p))
+	return len(p), nil
+}
+
+// Size is how much has been written.
+func (t *TempFile) Size() int64 { return t.size }
+
+// Since reads what has been written since the file had that size.
+func (t *TempFile) Since(size int64) (*io.SectionReader, error) {
+	if err := t.file.Truncate(t.size); err != nil { // it may end with zeros
+		return io.NewSectionReader(t.file, size, 0), tempError(err)
+	}
+	return io.NewSectionReader(t.file, size, t.size-size), nil
+}
+
+// Append adds all that r has, and returns it. After an error, that is what could be read.
+func (t *TempFile) Append(r io.Reader) (*io.SectionReader, error) {
+	from := t.size
+	_, readErr := io.Copy(t, r)
+	added, err := t.Since(from)
+	return added, errors.Join(readErr, err)
+}
+
+// Keep makes a file readable after its visit, any number of times. One from a pipe or an archive is
+// copied to a TempFile. After an error, the source has what could be read.
+func (f *File) Keep() (s Source, err error) {
+	if f.origin != nil {
+		return *f.origin, nil
+	}
+	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0)}
+	if f.Err != nil {
+		return s, f.Err
+	}
+	if f.walk.store == nil {
+		if f.walk.store, err = NewTempFile(); err != nil {
+			return s, err
+		}
+	}
+	s.kept, err = f.walk.store.Append(f)
+	return s, err
+}
+
+// Content is a file that can be read at any place.
+type Content struct {
+	*io.SectionReader
+	close func()
+}
+
+// Close ends the reading.
+func (c *Content) Close() { c.close() }
+
+// Raw opens a file on disk, or one that was kept, as it is.
+func (s Source) Raw() (*Content, error) {
+	if s.kept != nil {
+		return &Content{io.NewSectionReader(s.kept, 0, s.kept.Size()), func() {}}, nil
+	}
+	if info, err := os.Stat(s.path); err == nil && !info.Mode().IsRegular() || s.stream != nil {
+		return nil, errors.New("it is not a regular file")
+	}
+	f, err := os.Open(s.path)
+	if err != nil {
+		return nil, withoutName(err)
+	}
+	size, err := f.Seek(0, io.SeekEnd)
+	if err != nil {
+		f.Close()
+		return nil, withoutName(err)
+	}
+	return &Content{io.NewSectionReader(f, 0, size), func() { f.Close() }}, nil
+}
+
+// Unpack opens the one file in a source. If its packing is damaged, there is both an error and the
+// content before the damage.
+func (s Source) Unpack() (c *Content, err error) {
+	err = Walk(s, func(f *File) (err error) {
+		switch {
+		case f.Err != nil:
+			return f.Err
+		case c != nil:
+			return errors.New("it is an archive of several files")
+		case !f.packed && f.origin != nil:
+			c, err = s.Raw()
+			return err
+		}
+		temp, err := NewTempFile()
+		if err != nil {
+			return err
+		}
+		c = &Content{close: temp.Close}
+		c.SectionReader, err = temp.Append(f)
+		return err
+	})
+	if c == nil && err == nil {
+		err = errors.New("it is an archive without files")
+	}
+	return c, err
+}

@@ -1,0 +1,230 @@
+package userfile
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
+	"golang.org/x/text/transform"
+
+	"kstate/internal/limit"
+)
+
+var (
+	errNotText = errors.New("it is not a text file in UTF-8 or UTF-16")
+	errOddSize = errors.New("it is in UTF-16, but cut off or mixed with another encoding: save it as UTF-8")
+)
+
+const (
+	escape    = 0x1b
+	endOfFile = 0x1a // of DOS
+	byteOrder = '\ufeff'
+)
+
+// Decode is the text in the content of a file that has been read with ReadBytes.
+func Decode(data []byte) (string, error) {
+	return Read(Stream("", bytes.NewReader(data)), limit.SmallFile)
+}
+
+// Latin1 encodes a text in ISO 8859-1; ok is false if it has other characters.
+func Latin1(text string) (data []byte, ok bool) {
+	data, err := charmap.ISO8859_1.NewEncoder().Bytes([]byte(text))
+	return data, err == nil
+}
+
+// wideEncoding goes by the byte order mark, or else by the zeros in the first characters. It is nil
+// unless the text is in UTF-16 or UTF-32.
+func wideEncoding(head []byte) encoding.Encoding {
+	begins := func(mark string) bool { return bytes.HasPrefix(head, []byte(mark)) }
+	switch {
+	case begins("\xff\xfe\x00\x00"):
+		return utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)
+	case begins("\x00\x00\xfe\xff"):
+		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
+	case begins("\xff\xfe"), len(head) > 3 && head[0] != 0 && head[1] == 0 && head[2] != 0 && head[3] == 0:
+		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
+	case begins("\xfe\xff"), len(head) > 3 && head[0] == 0 && head[1] != 0 && head[2] == 0 && head[3] != 0:
+		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
+	}
+	return nil
+}
+
+// zeroRule says what zeros before the end of a text mean.
+type zeroRule bool
+
+const (
+	zerosRefused zeroRule = false
+	zerosDropped zeroRule = true // a crash or a rotation leaves them in a log
+)
+
+func newText(in *bufio.Reader, zeros zeroRule) io.Reader {
+	var r io.Reader = in
+	head, _ := in.Peek(headSize) // an error comes again
+	if wide := wideEncoding(head); wide != nil {
+		r = transform.NewReader(&evenReader{in: in}, wide.NewDecoder())
+	}
+	return transform.NewReader(r, &cleaner{rule: zeros, last: '\n'})
+}
+
+// evenReader fails at the end of an odd number of bytes.
+type evenReader struct {
+	in io.Reader
+	n  int
+}
+
+func (r *evenReader) Read(p []byte) (int, error) {
+	n, err := r.in.Read(p)
+	if r.n += n; err == io.EOF && r.n%2 == 1 {
+		err = errOddSize
+	}
+	return n, err
+}
+
+// cleaner makes UTF-8 with LF of a text, and drops what only a terminal or an editor needs. Bytes that
+// are not UTF-8 count as ISO 8859-1.
+type cleaner struct {
+	transform.NopResetter
+	rule    zeroRule
+	last    byte  // of the output, but CR if the line has ended with that
+	padding int64 // zeros since then
+}
+
+func isPlain(b byte) bool { return b >= ' ' && b < utf8.RuneSelf || b == '\n' || b == '\t' }
+
+// Transform implements transform.Transformer.
+func (c *cleaner) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
+	for nSrc < len(src) {
+		rest, room := src[nSrc:], dst[nDst:]
+		if len(room) < utf8.UTFMax {
+			return nDst, nSrc, transform.ErrShortDst
+		}
+		if rest[0] == 0 || rest[0] == endOfFile {
+			n := len(rest) - len(bytes.TrimLeft(rest, "\x00\x1a"))
+			nSrc, c.padding = nSrc+n, c.padding+int64(n)
+			if err := limit.Line.Check(c.padding); err != nil {
+				return nDst, nSrc, err
+			}
+			continue
+		}
+		if c.padding > 0 && c.rule == zerosRefused {
+			return nDst, nSrc, errNotText
+		}
+		written, read := c.next(room, rest, atEOF)
+		if read == 0 {
+			return nDst, nSrc, transform.ErrShortSrc
+		}
+		nDst, nSrc, c.padding = nDst+written, nSrc+read, 0
+	}
+	return nDst, nSrc, nil
+}
+
+// next takes a run of plain characters, or one other thing. It reads nothing if it needs more of src.
+func (c *cleaner) next(dst, src []byte, atEOF bool) (written, read int) {
+	switch b := src[0]; {
+	case c.last == '\r' && b == '\n':
+		c.last = b
+		return 0, 1
+	case c.last == '\r' && b == '\r' && len(src) == 1 && !atEOF:
+		return 0, 0
+	case c.last == '\r' && bytes.HasPrefix(src, []byte("\r\n")): // CRLF that was converted twice
+		return 0, 1
+	case b == '\r':
+		c.last, dst[0] = b, '\n'
+		return 1, 1
+	case isPlain(b):
+		src = src[:min(len(src), len(dst))]
+		for read < len(src) && isPlain(src[read]) {
+			read++
+		}
+		c.last = src[read-1]
+		return copy(dst, src[:read]), read
+	case b == escape:
+		if n, whole := escapeLength(src); whole || atEOF {
+			return 0, n
+		}
+		return 0, 0
+	case !atEOF && !utf8.FullRune(src):
+		return 0, 0
+	}
+	r, size := utf8.DecodeRune(src)
+	switch {
+	case r == byteOrder && (c.last == '\n' || c.last == '\r'): // joined files have marks in the middle
+		return 0, size
+	case size == 1:
+		r = rune(src[0])
+	}
+	c.last = src[0]
+	return utf8.EncodeRune(dst, r), size
+}
+
+// longestEscape is more than a colour or the title of a window takes.
+const longestEscape = 512
+
+// escapeLength measures the sequence at the beginning of src. Of one that is broken, only ESC counts.
+func escapeLength(src []byte) (n int, whole bool) {
+	for i := 1; i < len(src); i++ {
+		b := src[i]
+		switch kind := src[1]; {
+		case i == longestEscape || b == '\n' || b == '\r':
+			return 1, true
+		case kind == ']':
+			if b == '\a' || b == '\\' && src[i-1] == escape {
+				return i + 1, true
+			}
+		case b < ' ' || b > '~':
+			return 1, true
+		case kind == '[':
+			if i > 1 && b >= '@' {
+				return i + 1, true
+			}
+		case b >= '0':
+			return i + 1, true
+		}
+	}
+	return 1, false
+}
+
+// Lines reads a text line by line.
+type Lines struct {
+	Number int // of the last line
+
+	in   *bufio.Reader
+	keep int
+	long []byte
+}
+
+// Lines reads a log. Of each line it keeps that many bytes.
+func (f *File) Lines(keep int) *Lines {
+	return &Lines{in: bufio.NewReader(newText(f.in, zerosDropped)), keep: keep}
+}
+
+// Next returns a line without its end, which is valid until the next call. After the last one, the
+// error is io.EOF. A line that damage has cut off is not returned.
+func (l *Lines) Next() ([]byte, error) {
+	line, err := l.in.ReadSlice('\n')
+	if err == bufio.ErrBufferFull {
+		l.long = append(l.long[:0], line...)
+		for size := len(line); err == bufio.ErrBufferFull; {
+			line, err = l.in.ReadSlice('\n')
+			size += len(line)
+			if err := limit.Line.Check(int64(size)); err != nil {
+				return nil, err
+			}
+			if len(l.long) < l.keep {
+				l.long = append(l.long, line...)
+			}
+		}
+		line = l.long
+	}
+	if err != nil && (err != io.EOF || len(line) == 0) {
+		return nil, err
+	}
+	l.Number++
+	return bytes.TrimSuffix(line[:min(len(line), l.keep)], []byte{'\n'}), nil
+}
