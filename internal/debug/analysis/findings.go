@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -51,6 +52,15 @@ type diagnosis struct {
 	worker    *Worker
 	moment    int // of the last job
 	explained explained
+	untried   time.Time // since when the findings wait for their remedies; zero if they don't
+}
+
+// busyTimeout is how long remedies wait for a controller that is at work. Trying them takes long, and
+// meanwhile the screen would keep findings that its next steps put an end to.
+const busyTimeout = 2 * time.Second
+
+func isBusy(f *model.Frame) bool {
+	return f.Past == nil && f.Run != model.Paused && f.Pace == 0 && !f.Mode.Beside() && (f.At != nil || f.QueueLen > 0)
 }
 
 func (d *diagnosis) update(j *job) {
@@ -62,8 +72,9 @@ func (d *diagnosis) update(j *job) {
 		d.monitor.Jump()
 	}
 	s := d.worker.snapshot(j.frame)
-	if found := d.next(j.frame, &s); found != nil {
-		d.explained.outdated = true
+	found := d.next(j.frame, &s)
+	d.explained.outdated = d.explained.outdated || found != nil
+	if found != nil || !d.untried.IsZero() {
 		d.publishFindings(j, &s, found)
 	}
 	if d.explained.due(j) && !d.worker.abandoned(j) {
@@ -71,15 +82,24 @@ func (d *diagnosis) update(j *job) {
 	}
 }
 
+// publishFindings publishes them with their remedies. found is nil if only these are new.
 func (d *diagnosis) publishFindings(j *job, s *Snapshot, found *model.Attention) {
 	publish := func(a *model.Attention) {
-		d.worker.publish(j, func(newest *job) { newest.answers.Attention = a })
+		d.worker.publish(j, func(newest *job) { newest.answers.Attention = cmp.Or(a, newest.answers.Attention) })
 	}
-	if s.Err != nil || d.worker.abandoned(j) {
+	since := d.untried
+	if d.untried = (time.Time{}); since.IsZero() {
+		since = time.Now()
+	}
+	switch {
+	case s.Err != nil || d.worker.abandoned(j):
 		publish(found)
-		return
+	case isBusy(j.frame) && time.Since(since) < busyTimeout:
+		d.untried = since
+		publish(found)
+	default:
+		publishTried(j.frame, found, d.monitor.Try, publish)
 	}
-	publishTried(j.frame, found, d.monitor.Try, publish)
 }
 
 // publishTried publishes the result of try. If that takes long, it publishes the untried answer
