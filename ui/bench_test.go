@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -67,6 +68,60 @@ func BenchmarkPartitions200000(b *testing.B) {
 				s.draw()
 			}
 		})
+	}
+}
+
+// BenchmarkDeleting200000 draws the frames of a deletion in a cluster of 200,000 partitions. Each has
+// 3,000 new transitions. The topic is one of 2,000, or has all the partitions.
+func BenchmarkDeleting200000(b *testing.B) {
+	for _, partitions := range []int{100, 200_000} {
+		frames := deletionFrames(200_000/partitions, partitions)
+		for _, v := range []string{"Home", "Step"} {
+			b.Run(fmt.Sprintf("%s of %d", v, partitions), func(b *testing.B) {
+				var s *screen
+				b.ReportAllocs()
+				for i := 0; b.Loop(); i++ {
+					if i%len(frames) == 0 {
+						s = newScreen(nil, 160, 50).at(v)
+					}
+					s.setFrame(frames[i%len(frames)])
+					s.draw()
+				}
+			})
+		}
+	}
+}
+
+func deletionFrames(topics, partitions int) (frames []*model.Frame) {
+	c, h := labCluster(), model.NewHistory(1<<30)
+	for i := range topics {
+		addTopic(c, fmt.Sprintf("topic-%05d", i), slices.Repeat([][]int32{{1, 2, 3}}, partitions)...)
+	}
+	c.QueueTopicDeletion("topic-00000")
+	for i := range 30 * 3000 {
+		r := model.Replica{TopicPartition: model.TP("topic-00000", int32(i%partitions)), Broker: 1}
+		step := &model.MoveReplica{Replica: r, From: model.OnlineReplica, To: model.OfflineReplica}
+		c.Apply(step)
+		if h.Append(model.Record{At: testNow, Step: step}); i%3000 == 0 {
+			f := labFrame()
+			f.View, f.History, f.At = c.Freeze(), h.Snapshot(), step
+			frames = append(frames, f)
+		}
+	}
+	return frames
+}
+
+// The screen has no clock of its own, so it is drawn only for a frame or a key, and a frame in which
+// nothing has moved changes nothing on the terminal.
+func TestNothingMovesAtRest(t *testing.T) {
+	f := healthyFrame()
+	for _, v := range viewNames() {
+		s := newScreen(f, 160, 50).at(v)
+		before, later := s.draw(), *f
+		later.Now += 1000
+		if s.setFrame(&later); s.draw() != before {
+			t.Errorf("%s has changed:\n%s", v, s.text())
+		}
 	}
 }
 

@@ -27,8 +27,6 @@ type dashboard struct {
 	mouse   bool    // kstate gets the clicks, not the terminal
 
 	following following
-	followed  topicGrid // the replicas of the topic that is followed
-	selected  topicGrid // those of the one that is selected in Topics
 	stepper   stepper
 	slowed    string // the topic whose deletion is shown in slow motion
 

@@ -208,12 +208,18 @@ func blockersText(b *model.Blockers) string {
 	return brokersText(b.Brokers) + ", and " + b.Other
 }
 
+// mostInferred is the most partitions of an inferredTopic.
+const mostInferred = 2000
+
 // inferredTopic is a topic with the states that another controller had at the moment of a frame, as far
 // as they follow from the steps of its deletion. The znodes show none of these states. It is nil if no
-// such steps are known.
+// such steps are known, or if working them out would hold up the screen.
 func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.Topic {
 	n := moment(f)
-	if records == nil || n <= records.queued || n > records.deleted {
+	if records == nil || n <= records.queued || n > records.deleted || records.partitions > mostInferred {
+		return nil
+	}
+	if t := clusterOf(f).Topic(s.topic); t != nil && t.PartitionCount() > mostInferred {
 		return nil
 	}
 	c := model.NewCluster()

@@ -99,5 +99,5 @@ func (s *stepDetail) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (s *stepDetail) keys() []key.Help {
-	return append([]key.Help{{Key: "e b p t i", Desc: "step"}}, s.pages.keys()...)
+	return append([]key.Help{{Key: "← →", Desc: "step"}}, s.pages.keys()...)
 }

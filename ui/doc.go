@@ -1,18 +1,20 @@
 // Package ui is the screen: it draws frames and turns keys into commands. It decides
 // nothing about a cluster.
 //
-// The dashboard (dashboard.go) is the only Bubble Tea model. It shows views: Home, the graphs,
-// lists of topics, partitions and brokers, the log, the inspector, and so on. Each view
-// has a file of its own (view_*.go) and a row in the table in views.go.
+// The dashboard (dashboard.go) is the only Bubble Tea model. It has five tabs, whose pages are views.
+// Each view has a file of its own (view_*.go) and a place in the table in views.go.
 // Over them lie dialogs (dialog_*.go), whose answer is a command. The footer, the help and
 // docs/keys.md are made from the table of keys (keys.go) and from the keys of each view.
 //
-// Each list is a finder (finder.go), which filters and sorts it. layout.go puts the views on the
+// Each list is a finder (finder.go), which filters and sorts it. layout*.go put the views on the
 // screen, and navigate.go remembers the way back.
+//
+// The graphs, the deletion queue and the sentences of the Step view all come from the history: story.go
+// folds it into phases, deletion.go reads how far a deletion is, and following.go chooses the topic.
 //
 // Everything is drawn into a canvas of cells (canvas.go). That is why only the text
 // fields and key bindings are from Bubbles: the rest of it draws text. The state graphs
-// are read from their drawings (view_graphs_pictures.go).
+// are read from their drawings (graph_drawings.go).
 //
 // Package ui may import model, internal/query, internal/term and modules for terminals, and
 // never engine or internal/debug/debugger.

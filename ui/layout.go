@@ -98,7 +98,7 @@ func (d *dashboard) drawTopics(a area) {
 	}
 	d.drawView(a, &d.topics)
 	if t, ok := d.topics.current(d.frame); ok && grid.h > 0 && t.view == d.frame.View {
-		d.selected.draw(grid, d.frame, t.Topic, false)
+		drawTopicGrid(grid, d.frame, t.Topic, false)
 	}
 }
 

@@ -53,7 +53,10 @@ func (d *dashboard) drawWideHome(a area) {
 	d.drawView(left.take(largeGraphs.height()), &d.graphs)
 	d.drawView(left.take(d.queueOnHome(left.h/4)), &d.deletion)
 	d.drawBrokersAndPartitions(left)
-	findings := max(largeGraphs.height(), min(d.home.height(d.frame, right.w), right.h*2/3))
+	findings := max(attentionHeight, min(d.home.height(d.frame, right.w), right.h*2/3))
+	if welcomes(d.frame) {
+		findings = largeGraphs.height()
+	}
 	d.drawView(right.take(findings), &d.home)
 	d.drawView(right, &d.episodes)
 }

@@ -47,9 +47,9 @@ func (d *dashboard) drawBelowGraphs(a area, stepsBeside bool) {
 	case a.h < 2 || onStandby(f) || hasForgotten(f):
 		return
 	case t != nil && !stepsBeside && a.h > t.PartitionCount()+2+logHeight:
-		d.followed.draw(a.take(t.PartitionCount()+2), f, t, inferred)
+		drawTopicGrid(a.take(t.PartitionCount()+2), f, t, inferred)
 	case t != nil:
-		d.followed.draw(a, f, t, inferred)
+		drawTopicGrid(a, f, t, inferred)
 		return
 	case stepsBeside:
 		drawWorstPartitions(a, f)

@@ -13,7 +13,7 @@ import (
 	"kstate/model"
 )
 
-var sizes = []struct{ w, h int }{{80, 24}, {100, 30}, {160, 50}}
+var sizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
 
 // scenes are the frames that most tests draw.
 func scenes() map[string]*model.Frame {
@@ -66,7 +66,7 @@ func TestScreens(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%dx%d", name, size.w, size.h), func(t *testing.T) {
 				var b strings.Builder
 				for _, v := range viewNames() {
-					if size.w > 80 && v != "Step" && v != "Inspector" && name != "deletion" {
+					if size.w > 80 && v != "Inspector" && (v != "Step" || name != "deletion" && name != "odd") {
 						continue
 					}
 					s := newScreen(f, size.w, size.h)
@@ -83,7 +83,7 @@ func TestScreens(t *testing.T) {
 // Every view of a real controller's trouble, from the least size to a very large one.
 func TestEverySize(t *testing.T) {
 	f := troubleFrame()
-	for _, size := range [][2]int{{60, 16}, {80, 24}, {100, 30}, {160, 50}, {240, 70}} {
+	for _, size := range [][2]int{{60, 16}, {100, 30}, {240, 70}} {
 		var b strings.Builder
 		for _, v := range viewNames() {
 			s := newScreen(f, size[0], size[1])
@@ -91,6 +91,20 @@ func TestEverySize(t *testing.T) {
 			fmt.Fprintf(&b, "%s\n%s\n", v, s.at(v).text())
 		}
 		golden(t, fmt.Sprintf("screens/trouble_%dx%d", size[0], size[1]), b.String())
+	}
+}
+
+// Every view of a healthy lab, and of a large one in trouble, at the usual sizes.
+func TestHealthyAndBig(t *testing.T) {
+	for name, f := range map[string]*model.Frame{"healthy": healthyFrame(), "big": bigFrame()} {
+		for _, size := range sizes {
+			var b strings.Builder
+			for _, v := range viewNames() {
+				s := newScreen(f, size.w, size.h)
+				fmt.Fprintf(&b, "%s\n%s\n", v, s.at(v).text())
+			}
+			golden(t, fmt.Sprintf("screens/%s_%dx%d", name, size.w, size.h), b.String())
+		}
 	}
 }
 

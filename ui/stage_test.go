@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/lab/script"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -74,15 +75,23 @@ func (s *stage) deleteTopic(name string) *stage {
 	return s.write(server.Create(model.DeleteTopicPath(name), nil, 0))
 }
 
-// run lets the controller come to rest. paused is called before each transition; it may be nil.
+// run lets the controller come to rest, and returns the frame. paused is called before each transition; it may be nil.
 func (s *stage) run(paused func()) *model.Frame {
+	s.take(paused)
+	return s.frame()
+}
+
+// rest is run without a look at the cluster.
+func (s *stage) rest() { s.take(nil) }
+
+func (s *stage) take(paused func()) {
 	for {
 		if _, moves := transitionOf(s.engine.At()); moves && paused != nil {
 			paused()
 		}
 		step, result := s.TakeStep(s.engine)
 		if step == nil {
-			return s.frame()
+			return
 		}
 		s.steps++
 		s.history.Append(model.Record{Position: s.steps, At: s.Now, EventSeq: s.engine.EventSeq(), Step: step, Result: &result})
@@ -95,9 +104,7 @@ func (s *stage) frame() *model.Frame {
 	if f.At != nil {
 		f.Run = model.Paused
 	}
-	for i := range f.Brokers {
-		f.Brokers[i] = f.View.BrokerStatus(int32(i + 1))
-	}
+	f.Brokers = f.View.BrokerStatuses()
 	if s.monitor.Look(state.SnapshotOf(s.Store.Znodes(), nil), f) != nil {
 		s.found = s.monitor.Try()
 	}
@@ -112,6 +119,43 @@ func troubleFrame() *model.Frame {
 	s.kill(3).run(nil)
 	s.Now += 8000
 	f := s.deleteTopic("clicks").run(nil)
+	f.Now = testNow
+	return f
+}
+
+// healthyFrame is a lab as plain kstate opens it, a while after its start.
+func healthyFrame() *model.Frame {
+	s := newStage()
+	defer s.engine.Close()
+	f := s.frame()
+	f.Scenarios = make([]model.Scenario, len(script.Names()))
+	return f
+}
+
+// bigFrame has 706 partitions on 20 brokers, of which three are down. The deletion of logs waits for them.
+func bigFrame() *model.Frame {
+	const brokers = 20
+	s := newStage()
+	defer s.engine.Close()
+	for id := int32(4); id <= brokers; id++ {
+		s.start(id)
+	}
+	for _, t := range []struct {
+		name                 string
+		partitions, replicas int32
+	}{{"events", 300, 3}, {"logs", 200, 3}, {"payments", 150, 2}, {"traces", 50, 1}} {
+		lists := make([][]int32, t.partitions)
+		for n := range t.partitions {
+			for r := range t.replicas {
+				lists[n] = append(lists[n], (n+r)%brokers+1)
+			}
+		}
+		s.topic(t.name, lists...)
+	}
+	s.rest()
+	s.kill(4).kill(5).kill(11).rest()
+	s.Now += 8000
+	f := s.deleteTopic("logs").run(nil)
 	f.Now = testNow
 	return f
 }

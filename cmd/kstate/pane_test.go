@@ -214,7 +214,7 @@ func graphCounts(text string) map[string]int {
 // nodeCount reads the number below the name of a state, or behind it if the graph has only one row; or is -1.
 func nodeCount(graph, state string) int {
 	lines := strings.Split(graph, "\n")
-	name := regexp.MustCompile(`(?:┌─|[│►◄ ] )(` + state + `|` + stateWords.Replace(state) + `)\b`)
+	name := regexp.MustCompile(`(?:┌─|[│►◄┤┥╡ ] )(` + state + `|` + stateWords.Replace(state) + `)\b`)
 	for y := range lines {
 		at := name.FindStringSubmatchIndex(lines[y])
 		if at == nil {

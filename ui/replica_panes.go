@@ -1,0 +1,124 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// drawGridPane shows the first of some partitions, of which there are total, in a pane that has no keys.
+// Brokers that are down are never the ones that are left out.
+func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []model.BrokerStatus) {
+	const title = "By broker"
+	names := len(title) + 3
+	for _, p := range rows {
+		names = max(names, width(p.Name.String()))
+	}
+	g := fitGrid(a.w, names, brokers)
+	if len(g.brokers) < len(brokers) {
+		g.brokers = worstBrokers(f, brokers, len(g.brokers))
+		slices.SortFunc(g.brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
+	}
+	a.title(title, false, "")
+	g.drawHeader(a.take(1))
+	var rest line
+	if len(g.brokers) < len(brokers) {
+		rest = line{{faint, " " + itoa(len(g.brokers)) + " of " + itoa(len(brokers)) + " brokers "}}
+	}
+	n := min(len(rows), a.h)
+	if n < total || rest != nil {
+		n = max(0, min(n, a.h-1))
+	}
+	if n < total {
+		rest = append(line{{faint, " and " + model.Plural(total-n, "more partition") + " "}}, rest...)
+	}
+	for y, p := range rows[:n] {
+		g.drawRow(a, y, clusterOf(f), p)
+		a.sub(0, y, a.w, 1).onClick(reveal(model.Subject{Kind: model.PartitionSubject, Topic: p.Name.Topic, Partition: p.Name.Partition}))
+	}
+	if legend := append(rest, signsLegend()...); !g.hasWords() && width(legend.text()) <= a.w {
+		rest = legend
+	}
+	a.putLine(n, rest, 0)
+}
+
+// partitionsSearched is how far a frame looks for trouble by itself. Beyond, only the findings lead there.
+const partitionsSearched = 1000
+
+// drawTopicGrid shows the replicas of a topic, the partitions in trouble first. inferred tells that its
+// states are not just those that the znodes show.
+func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
+	v := clusterOf(f)
+	row := func(n int32) gridRow {
+		p := query.Partition{Partition: t.Partition(n), Name: model.TP(t.Name, n), Deleting: inferred || v.IsQueued(t.Name)}
+		return gridRow{p, p.Deleting && f.Mode.Beside() && !inferred}
+	}
+	var blocked, others []model.TopicPartition
+	hosts, searched := map[int32]bool{}, 0
+	for n, p := range t.Partitions() {
+		list := &others
+		for _, id := range p.Assignment.Replicas {
+			if hosts[id] = true; row(n).sign(v, id).st == bad {
+				list = &blocked
+			}
+		}
+		if len(*list) < a.h {
+			*list = append(*list, model.TP(t.Name, n))
+		}
+		if searched++; searched == partitionsSearched {
+			break
+		}
+	}
+	var rows []gridRow
+	for _, tp := range firstDistinct(a.h, troubled(f.Attention, t.Name, a.h), blocked, others) {
+		if p := t.Partition(tp.Partition); p != nil && p.Assignment != nil {
+			rows = append(rows, row(tp.Partition))
+		}
+	}
+	brokers := slices.DeleteFunc(slices.Clone(f.Brokers), func(b model.BrokerStatus) bool { return !hosts[b.ID] && searched == t.PartitionCount() })
+	drawGridPane(a, f, rows, t.PartitionCount(), brokers)
+}
+
+// drawWorstPartitions shows those of the worst findings, and then the first ones.
+func drawWorstPartitions(a area, f *model.Frame) {
+	all := partitionSource{clusterOf(f)}
+	var first []model.TopicPartition
+	for tp, ok := all.first(); ok && len(first) < a.h; tp, ok = all.after(tp) {
+		first = append(first, tp)
+	}
+	var rows []gridRow
+	for _, tp := range firstDistinct(a.h, troubled(f.Attention, "", a.h), first) {
+		if all.has(tp) {
+			rows = append(rows, gridRowOf(f, partitionRows.row(f, tp)))
+		}
+	}
+	drawGridPane(a, f, rows, all.v.PartitionCount(), f.Brokers)
+}
+
+// troubled are the partitions of the errors, and then of the warnings: up to n of each concern, and only
+// those of a topic if one is named.
+func troubled(a *model.Attention, topic string, n int) (out []model.TopicPartition) {
+	for _, severity := range []model.Severity{model.SeverityError, model.SeverityWarning} {
+		for c := range a.All {
+			from, _ := slices.BinarySearchFunc(c.Partitions, model.TP(topic, -1), model.TopicPartition.Compare)
+			for _, tp := range c.Partitions[from:min(from+n, len(c.Partitions))] {
+				if c.Severity == severity && (topic == "" || tp.Topic == topic) {
+					out = append(out, tp)
+				}
+			}
+		}
+	}
+	return out
+}
+
+// firstDistinct are the first n of some lists, each once.
+func firstDistinct(n int, lists ...[]model.TopicPartition) (out []model.TopicPartition) {
+	for _, tp := range slices.Concat(lists...) {
+		if len(out) < n && !slices.Contains(out, tp) {
+			out = append(out, tp)
+		}
+	}
+	return out
+}
