@@ -367,6 +367,7 @@ func (l liveSet) IsReplicaOnline(b int32, _ model.TopicPartition, _ bool) bool {
 func (l liveSet) IsLiveOrShuttingDown(b int32) bool             { return slices.Contains(l.online, b) }
 func (l liveSet) OnOfflineDir(int32, model.TopicPartition) bool { return false }
 func (l liveSet) ShuttingDown() []int32                         { return l.shuttingDown }
+func (liveSet) ShowsWhoIsDown() bool                            { return true }
 
 // RunElectionCase runs a case of the election strategies. If the case has a context, it
 // also runs the code around the strategy.

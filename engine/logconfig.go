@@ -52,6 +52,9 @@ var throttled = logSetting{kind: listSetting, form: "* or a list of PARTITION:BR
 
 var throttledReplica = regexp.MustCompile(`^([0-9]+:[0-9]+)?$`)
 
+// TopicSettingNames lists the settings of topics, sorted.
+func TopicSettingNames() []string { return slices.Sorted(maps.Keys(logSettings)) }
+
 // logSettings are the settings of topics. If one of them has an invalid value, the whole
 // config of the topic can't be read, so all of them matter here.
 // Kafka: LogConfig (ConfigDef).

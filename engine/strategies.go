@@ -23,6 +23,7 @@ type electorate interface {
 	IsLiveOrShuttingDown(broker int32) bool
 	OnOfflineDir(broker int32, tp model.TopicPartition) bool
 	ShuttingDown() []int32
+	ShowsWhoIsDown() bool
 }
 
 // elect decides an election. It changes nothing.
@@ -132,6 +133,7 @@ func judge(v electorate, s model.Strategy, c candidacy, candidates []int32, incl
 		out.Candidates = append(out.Candidates, model.Candidate{
 			Broker:       b,
 			Registered:   v.IsLiveOrShuttingDown(b),
+			Unknown:      !v.ShowsWhoIsDown() && !v.IsLiveOrShuttingDown(b),
 			ShuttingDown: slices.Contains(v.ShuttingDown(), b),
 			OfflineDir:   v.OnOfflineDir(b, c.tp),
 			Online:       v.IsReplicaOnline(b, c.tp, includeShuttingDown),

@@ -120,6 +120,7 @@ func (v bitElectorate) IsReplicaOnline(id int32, _ model.TopicPartition, include
 func (v bitElectorate) IsLiveOrShuttingDown(id int32) bool            { return v.b.registered.has(id) }
 func (v bitElectorate) OnOfflineDir(int32, model.TopicPartition) bool { return false }
 func (v bitElectorate) ShuttingDown() []int32                         { return v.down }
+func (bitElectorate) ShowsWhoIsDown() bool                            { return true }
 
 // arrangements are all ordered selections of the brokers 1 to n. The empty one comes
 // first.

@@ -182,6 +182,9 @@ type View struct {
 	// KRaft tells that a KRaft controller owns the cluster, so a broker can be up without being
 	// registered. Only a view of a tree has it.
 	KRaft bool
+	// Unlisted tells that the view is of a source which does not list the brokers, such as a pasted
+	// description of topics.
+	Unlisted bool
 
 	// PartitionCounts and ReplicaCounts count by state over known topics.
 	PartitionCounts [5]int

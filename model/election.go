@@ -38,7 +38,8 @@ func ParseStrategy(name string) (Strategy, error) {
 // Candidate is one replica in an election, and whether it can lead.
 type Candidate struct {
 	Broker       int32 `json:"broker"`
-	Registered   bool  `json:"registered"` // its broker is registered, maybe shutting down
+	Registered   bool  `json:"registered"`        // its broker is registered, maybe shutting down
+	Unknown      bool  `json:"unknown,omitempty"` // the source does not show whether it is
 	ShuttingDown bool  `json:"shutting_down"`
 	OfflineDir   bool  `json:"offline_dir"`
 	Online       bool  `json:"online"` // live, as far as this strategy needs it
@@ -56,6 +57,10 @@ func (c *Candidate) String() string {
 // Obstacle is why it is not electable; empty if it is.
 func (c *Candidate) Obstacle() string {
 	switch {
+	case c.Unknown && c.InISR:
+		return fmt.Sprintf("broker %d is not known to be up", c.Broker)
+	case c.Unknown:
+		return fmt.Sprintf("broker %d is not in sync, and not known to be up", c.Broker)
 	case !c.Registered:
 		return fmt.Sprintf("broker %d is down", c.Broker)
 	case c.OfflineDir:

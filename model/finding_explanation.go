@@ -74,6 +74,7 @@ type Evidence struct {
 	Missing bool   `json:"missing"`
 	Says    string `json:"says"`
 	Broker  *int32 `json:"broker,omitempty"` // that was asked, instead of a Path
+	Pasted  bool   `json:"pasted,omitempty"` // it stands in a paste, which has no paths
 }
 
 // ReplicaVerdict is one replica, and whether it can be elected. A nil
@@ -272,6 +273,8 @@ func (e *Evidence) String() string {
 	switch {
 	case e.Broker != nil:
 		return "asked broker " + strconv.Itoa(int(*e.Broker)) + ": " + e.Says
+	case e.Pasted:
+		return "the paste: " + e.Says
 	case e.Path == "":
 		return "memory: " + e.Says
 	case e.Missing:

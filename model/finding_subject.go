@@ -45,6 +45,30 @@ func (s Subject) Name() string {
 	return ""
 }
 
+// PartitionAsSubject is the subject that a partition is.
+func PartitionAsSubject(tp TopicPartition) Subject {
+	return Subject{Kind: PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
+}
+
+// Arguments name the subject after "kstate why", quoted for a shell. A topic that begins with a dash
+// would pass for a flag, so it becomes the value of one.
+func (s Subject) Arguments() string {
+	switch {
+	case s.Name() == "":
+		return s.Kind.String()
+	case !strings.HasPrefix(s.Name(), "-"):
+		return s.Kind.String() + " " + QuoteTopic(s.Name())
+	}
+	text := s.Kind.String() + " --topic=" + QuoteTopic(s.Topic)
+	if s.Kind != TopicSubject {
+		text += " --partition " + itoa(s.Partition)
+	}
+	if s.Kind == ReplicaSubject {
+		text += " --broker " + itoa(s.Broker)
+	}
+	return text
+}
+
 // ParseSubject reads the name of a subject; the last two kinds have none.
 func ParseSubject(kind SubjectKind, name string) (Subject, error) {
 	s := Subject{Kind: kind}

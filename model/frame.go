@@ -48,6 +48,7 @@ const (
 	ControllerKRaft         RoleState = "kraft"          // a KRaft controller owns the cluster
 	ControllerUnparsable    RoleState = "unparsable"     // not a JSON object with brokerid
 	ControllerUnstable      RoleState = "unstable"       // elected many times a second, because none can start
+	ControllerUnknown       RoleState = "unknown"        // the source does not show it
 )
 
 // ControllerStatus says who the controller is.
@@ -237,7 +238,7 @@ type BrokerStatus struct {
 // view of a tree, it can also be unknown.
 func (v *View) BrokerStatus(id int32) BrokerStatus {
 	s := BrokerStatus{ID: id, State: BrokerDead, Leads: v.Leads(id), Replicas: v.Hosts(id)}
-	if v.KRaft {
+	if !v.ShowsWhoIsDown() {
 		s.State = BrokerUnknown
 	}
 	if b := v.Broker(id); b != nil {
@@ -251,6 +252,9 @@ func (v *View) BrokerStatus(id int32) BrokerStatus {
 	}
 	return s
 }
+
+// ShowsWhoIsDown tells that a broker which is not live here is down. Otherwise nothing is known of it.
+func (v *View) ShowsWhoIsDown() bool { return !v.KRaft && !v.Unlisted }
 
 // BrokerStatuses lists the brokers that are registered or have replicas, by id.
 func (v *View) BrokerStatuses() (out []BrokerStatus) {

@@ -31,10 +31,13 @@ func (tp TopicPartition) Compare(o TopicPartition) int {
 	return cmp.Compare(tp.Partition, o.Partition)
 }
 
-// ParseTopicPartition reads topic-partition. The topic may contain dashes: the number
-// comes after the last one.
+// ParseTopicPartition reads topic-partition or topic:partition. The topic may contain dashes: the
+// number comes after the last one.
 func ParseTopicPartition(s string) (TopicPartition, error) {
-	i := strings.LastIndexByte(s, '-')
+	i := strings.LastIndexAny(s, "-:")
+	if strings.HasSuffix(s[:max(i, 0)], ":") { // the dash is a minus
+		i--
+	}
 	if i <= 0 {
 		return TopicPartition{}, fmt.Errorf("%q is not a partition: write it like orders-0", s)
 	}

@@ -26,6 +26,9 @@ var plainBrokerSettings = strings.Fields(plainBrokerText)
 //go:embed settings_plain.txt
 var plainBrokerText string // one name a line, sorted
 
+// PlainBrokerSettings lists the settings of brokers that Kafka knows, without the passwords.
+func PlainBrokerSettings() []string { return slices.Clone(plainBrokerSettings) }
+
 // plainQuotas are the settings of users, clients and addresses that are no credentials.
 // Kafka: DynamicConfig.
 var plainQuotas = []string{"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate", "connection_creation_rate"}

@@ -48,8 +48,11 @@ func IDsOrNone(ids []int32) string {
 	return JoinIDs(ids)
 }
 
-// ParseIDs reads a list of broker ids.
+// ParseIDs reads a list of broker ids. It may stand in brackets, as in JSON.
 func ParseIDs(text, separator string) ([]int32, error) {
+	if text = strings.TrimSpace(text); strings.HasPrefix(text, "[") && strings.HasSuffix(text, "]") {
+		text = text[1 : len(text)-1]
+	}
 	var ids []int32
 	for part := range strings.SplitSeq(text, separator) {
 		id, err := parseBroker(strings.TrimSpace(part))
