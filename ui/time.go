@@ -8,6 +8,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kstate/internal/query"
 	"kstate/model"
 )
 
@@ -198,13 +199,14 @@ func timeNear(text string, near time.Time) (time.Time, error) {
 	if by, err := time.ParseDuration(text); err == nil {
 		return near.Add(by), nil
 	}
-	for _, layout := range []string{time.DateTime, "2006-01-02 15:04"} {
-		if at, err := time.ParseInLocation(layout, text, near.Location()); err == nil {
-			return at, nil
-		}
-		if at, err := time.ParseInLocation(layout, near.Format("2006-01-02 ")+text, near.Location()); err == nil {
-			return at.AddDate(0, 0, int(math.Round(near.Sub(at).Hours()/24))), nil
-		}
+	switch at, daily, err := query.ParseTime(text, near); {
+	case errors.Is(err, query.ErrNoTime):
+		return near, errors.New("write a time like 03:12:05 or 2026-12-17 03:12, or -1s")
+	case err != nil:
+		return near, err
+	case daily:
+		return at.AddDate(0, 0, int(math.Round(near.Sub(at).Hours()/24))), nil
+	default:
+		return at, nil
 	}
-	return near, errors.New("write a time like 03:12:05 or 2026-12-17 03:12, or -1s")
 }

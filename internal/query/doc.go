@@ -5,5 +5,7 @@
 // each word into an expression of github.com/expr-lang/expr, which combines and runs them. Fields
 // says what a row has; the screen also sorts by them.
 //
+// ParseTime reads the times that an operator types, for flags and for the screen.
+//
 // Duties of the caller: use the function that Compile returns from one goroutine at a time.
 package query

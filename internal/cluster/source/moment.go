@@ -7,14 +7,15 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/query"
 	"kstate/internal/zk/datadir"
 )
 
 // MomentHelp says what CheckMoment accepts.
 const MomentHelp = "03:12, 2026-12-17T03:12:00Z or 0x1f"
 
-// CheckMoment says what is wrong with a text that names a moment: a zxid in hexadecimal, a
-// time in RFC 3339, or a local time with or without a day.
+// CheckMoment says what is wrong with a text that names a moment: a zxid in hexadecimal, or a
+// time that query.ParseTime reads.
 func CheckMoment(text string) error {
 	_, err := ParseMoment(text)
 	return err
@@ -42,17 +43,13 @@ func ParseMoment(text string) (m Moment, err error) {
 		}
 		return Moment{IsZxid: true, Zxid: zxid}, nil
 	}
-	for _, layout := range []string{time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-02 15:04:05", "2006-01-02T15:04", "2006-01-02 15:04"} {
-		if at, err := time.ParseInLocation(layout, text, time.Local); err == nil {
-			return Moment{Time: at}, nil
-		}
+	switch m.Time, m.Daily, err = query.ParseTime(text, time.Now()); {
+	case errors.Is(err, query.ErrNoTime):
+		return m, errors.New(text + ": neither a time nor a zxid; examples: " + MomentHelp)
+	case err != nil:
+		return m, fmt.Errorf("%s: %w", text, err)
 	}
-	for _, layout := range []string{"15:04:05", "15:04"} {
-		if at, err := time.ParseInLocation(layout, text, time.Local); err == nil {
-			return Moment{Time: at, Daily: true}, nil
-		}
-	}
-	return m, errors.New(text + ": neither a time nor a zxid; examples: " + MomentHelp)
+	return m, nil
 }
 
 // String is the zxid or the time with its day.
