@@ -229,16 +229,18 @@ func (c *Checker) lowerMinISR(topic string, n int) advice {
 }
 
 // seeWhy is for what has an explanation of its own.
-func seeWhy(subject string) []advice {
+func seeWhy(s model.Subject) []advice {
 	a := try("see why")
-	a.Command = "kstate why " + subject
+	a.Command = "kstate why " + s.Arguments()
 	return []advice{a}
 }
 
-func seePartition(tp model.TopicPartition) []advice {
-	return seeWhy("partition " + model.QuoteTopic(tp.String()))
+func seePartition(tp model.TopicPartition) []advice { return seeWhy(model.PartitionAsSubject(tp)) }
+
+func seeTopic(name string) []advice {
+	return seeWhy(model.Subject{Kind: model.TopicSubject, Topic: name})
 }
 
-func seeTopic(name string) []advice { return seeWhy("topic " + model.QuoteTopic(name)) }
-
-func seeBroker(id int32) []advice { return seeWhy(fmt.Sprintf("broker %d", id)) }
+func seeBroker(id int32) []advice {
+	return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id})
+}

@@ -159,7 +159,7 @@ func (p *paragraph) block(bundles []bundle, names int, flags string) *Block {
 		note("", term.Plain.Sprintf("and something else for %d more: --json has all", more))
 	}
 	if about := p.first().About(); len(fixes) == 0 && p.severity != model.SeverityInfo {
-		note("See: ", term.Command.Of("kstate why "+whatToExplain(about)+flags))
+		note("See: ", term.Command.Of("kstate why "+about.Arguments()+flags))
 	}
 	return out
 }
@@ -324,12 +324,4 @@ func subjectOf(f *model.Finding) string {
 		return model.FirstOf(f.Topics, numbersShown, " and ")
 	}
 	return cmp.Or(f.Path, f.Endpoint)
-}
-
-// whatToExplain are the arguments of kstate why.
-func whatToExplain(s model.Subject) string {
-	if s.Name() == "" {
-		return s.Kind.String()
-	}
-	return s.Kind.String() + " " + model.QuoteTopic(s.Name())
 }

@@ -178,6 +178,6 @@ func notServingText(outcomes []ElectionOutcome) string {
 	if refused == nil {
 		return ""
 	}
-	return fmt.Sprintf("nobody can write to %s, because the new leader does not lead. See: kstate why partition %s --ask-brokers",
-		model.FirstOf(refused, listed, ", "), refused[0])
+	return fmt.Sprintf("nobody can write to %s, because the new leader does not lead. See: kstate why %s --ask-brokers",
+		model.FirstOf(refused, listed, ", "), model.PartitionAsSubject(refused[0]).Arguments())
 }

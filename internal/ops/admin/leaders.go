@@ -142,8 +142,8 @@ func (d *draft) withoutMoves(v *model.View, needed []model.PreviewResult) []mode
 
 // leaveOut says why partitions get no election. If the operator meant just these, the plan is refused.
 func (d *draft) leaveOut(stateless []model.TopicPartition, meant bool) {
-	why := fmt.Sprintf("Kafka cannot hold an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why partition %s",
-		model.FirstOf(stateless, listed, ", "), stateless[0])
+	why := fmt.Sprintf("Kafka cannot hold an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why %s",
+		model.FirstOf(stateless, listed, ", "), model.PartitionAsSubject(stateless[0]).Arguments())
 	if meant {
 		d.check("the partitions have a state", false, "%s", why)
 		return

@@ -334,7 +334,7 @@ func (d *draft) notDeleted(topic string) bool {
 	if z.Missing {
 		return d.check(what, true, "%s does not exist", z.Path)
 	}
-	return d.check(what, false, "topic %s is being deleted. Wait until it is gone, or see what it waits for: kstate why topic %s", topic, topic)
+	return d.check(what, false, "topic %s is being deleted. Wait until it is gone, or see what it waits for: kstate why %s", topic, model.Subject{Kind: model.TopicSubject, Topic: topic}.Arguments())
 }
 
 func (p *Planner) draw() (id model.Uuid) {

@@ -33,6 +33,7 @@ var packages = map[string]rule{
 	}},
 	"cmd/kstate": {anything: true},
 
+	"internal/spell":    {},
 	"internal/cow":      {},
 	"internal/limit":    {},
 	"internal/userfile": {own: []string{"internal/limit"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},

@@ -1,0 +1,86 @@
+package spell
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// shown is how many names Near returns.
+const shown = 5
+
+// Near are a few names that contain the given one, are contained in it, or differ
+// in a few letters, the closest first. Upper and lower case are the same.
+func Near(name string, names []string) []string {
+	type match struct {
+		name     string
+		distance int
+	}
+	var found []match
+	low := strings.ToLower(name)
+	limit := max(2, len(name)/4)
+	for _, n := range names {
+		l := strings.ToLower(n)
+		d := limit + 1
+		switch {
+		case l == low:
+			d = 0
+		case name != "" && (strings.Contains(l, low) || len(l) > 2 && strings.Contains(low, l)):
+			d = 1
+		case abs(len(n)-len(name)) <= limit:
+			d = distance(low, l)
+		}
+		if d <= limit {
+			found = append(found, match{n, d})
+		}
+	}
+	slices.SortFunc(found, func(a, b match) int {
+		return cmp.Or(cmp.Compare(a.distance, b.distance), strings.Compare(a.name, b.name))
+	})
+	var out []string
+	for _, m := range found[:min(len(found), shown)] {
+		out = append(out, m.name)
+	}
+	return out
+}
+
+func abs(n int) int { return max(n, -n) }
+
+// distance is how many letters must be put in, taken out or changed.
+func distance(a, b string) int {
+	row := make([]int, len(b)+1)
+	for j := range row {
+		row[j] = j
+	}
+	for i := range len(a) {
+		diagonal := row[0]
+		row[0] = i + 1
+		for j := range len(b) {
+			up := row[j+1]
+			cost := 1
+			if a[i] == b[j] {
+				cost = 0
+			}
+			row[j+1] = min(up+1, row[j]+1, diagonal+cost)
+			diagonal = up
+		}
+	}
+	return row[len(b)]
+}
+
+// Meant is the one name of which the given one is a slip of the finger, or "". It is stricter than Near,
+// for where an unknown name may well be right. Upper case, and other signs for dots, are slips too.
+func Meant(name string, names []string) (meant string) {
+	plain := strings.NewReplacer("_", ".", "-", ".", " ", ".")
+	name = plain.Replace(strings.ToLower(name))
+	limit := min(2, len(name)/5)
+	for _, n := range names {
+		if abs(len(n)-len(name)) > limit {
+			continue
+		}
+		if d := distance(name, plain.Replace(n)); d <= limit {
+			meant, limit = n, d-1
+		}
+	}
+	return meant
+}
