@@ -69,7 +69,9 @@ func (o *operator) play(steps string) (keys int) {
 		if text, ok := strings.CutPrefix(step, "before "); ok {
 			badge, pattern, _ := strings.Cut(text, " ")
 			wanted := regexp.MustCompile(pattern)
-			o.until(step, func() bool { return strings.Contains(o.text(), "\n "+badge+" ") && wanted.MatchString(o.nextRecord()) })
+			o.until(step, func() bool {
+				return strings.Contains(o.text(), "\n "+badge+" ") && wanted.MatchString(recordLine(nextRecord(o.frame)).text)
+			})
 			continue
 		}
 		if step == "in sync" {
@@ -80,14 +82,6 @@ func (o *operator) play(steps string) (keys int) {
 		keys++
 	}
 	return keys
-}
-
-// nextRecord is the line of the record that the screen is before.
-func (o *operator) nextRecord() string {
-	if o.frame.Past != nil {
-		return recordLine(o.frame.History.Record(o.frame.Past.Record)).text
-	}
-	return recordLine(&model.Record{Step: o.frame.At}).text
 }
 
 // Each scenario is solved with what the screen offers.

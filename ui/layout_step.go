@@ -70,11 +70,5 @@ func (d *dashboard) drawStepsAndDetails(a area) {
 		d.drawView(a, &d.episodes)
 		return
 	}
-	var lines []line
-	for _, l := range withOrigin(stepLines(f.At, nil, &d.inspector.payloads), f.Origin) {
-		if len(l) > 0 && len(lines) <= a.h {
-			lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.w, ownIndent)...)
-		}
-	}
-	drawLines(a.title("The next step", false, "enter shows all"), lines, scroll{})
+	d.drawNextStep(a)
 }

@@ -31,24 +31,33 @@ func (d *dashboard) lastSentence() span {
 	return span{last.style(), last.sentence(didIt)}
 }
 
-// nextSentence says what → would do, and what comes of it. It is empty if there is no next step.
-func (d *dashboard) nextSentence(when tense) (next span, then string) {
-	f, s := d.frame, d.following.story()
-	r := &model.Record{Step: f.At}
+// nextRecord is the one that the screen is before. In the present it has only the step, if there is one.
+func nextRecord(f *model.Frame) *model.Record {
 	if f.Past != nil {
-		r = f.History.Record(f.Past.Record)
+		return f.History.Record(f.Past.Record)
 	}
-	if s.single(r).count == 0 {
+	return &model.Record{Step: f.At}
+}
+
+// nextPhase is what → would move, by the size of a step. Its count is 0 if the next record is in no phase.
+func (d *dashboard) nextPhase() phase {
+	s, r := d.following.story(), nextRecord(d.frame)
+	if s.single(r).count == 0 { // it may be about another topic
 		s = &d.following.cluster
 	}
 	p := s.single(r)
-	if p.count == 0 {
-		return d.recordSentence(r, when), ""
+	if size := d.stepper.size; p.count > 0 && (size == model.PhaseGrain || size == model.EventGrain) {
+		_, p = s.around(d.frame)
 	}
-	if size := d.stepper.size; size == model.PhaseGrain || size == model.EventGrain {
-		_, p = s.around(f)
+	return p
+}
+
+// nextSentence says what → would do, and what comes of it. It is empty if there is no next step.
+func (d *dashboard) nextSentence(when tense) (next span, then string) {
+	if p := d.nextPhase(); p.count > 0 {
+		return span{p.style(), p.sentence(when)}, p.words().then
 	}
-	return span{p.style(), p.sentence(when)}, p.words().then
+	return d.recordSentence(nextRecord(d.frame), when), ""
 }
 
 func (d *dashboard) recordSentence(r *model.Record, when tense) span {

@@ -146,15 +146,16 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 
 func capitalized(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
-// brief is a phase in a list.
-func (p *phase) brief() string {
+// brief is a phase in a list. It names the brokers if w columns have room for them.
+func (p *phase) brief(w int) string {
 	t, moves := transitionOf(p.step)
 	if !moves || t.refused {
 		return p.sentence(didIt)
 	}
 	text := model.Plural(p.count, t.To.noun()) + " → " + t.To.short()
-	if p.brokers != nil {
-		text += ", " + brokersText(p.brokers)
+	text = marked(text, p.inferred)
+	if on := ", " + brokersText(p.brokers); p.brokers != nil && width(text+on) <= w {
+		text += on
 	}
-	return marked(text, p.inferred)
+	return text
 }

@@ -42,9 +42,39 @@ func (d *dashboard) drawSteps(a area) {
 		if a.w >= timesWidth {
 			x = row.put(x, 0, faint, d.clock(cmp.Or(p.at, f.Now))+" ")
 		}
-		row.put(x, 0, st, p.brief())
+		row.put(x, 0, st, p.brief(a.w-x))
 	}
 	if n == 0 {
 		a.put(1, 0, faint, "nothing has moved yet")
 	}
+}
+
+// drawNextStep says what the next step moves and why, and where in Kafka's code that happens.
+func (d *dashboard) drawNextStep(a area) {
+	f := d.frame
+	a = a.title("The next step", false, "enter shows all")
+	var lines []line
+	add := func(label, text string) {
+		const margin = len(" called by ")
+		lines = append(lines, wrap(line{{faint, pad(" "+label, margin)}, {plain, text}}, a.w, margin)...)
+	}
+	if p := d.nextPhase(); p.edges == nil {
+		next, _ := d.nextSentence(doIt)
+		add("does", next.text)
+	} else {
+		for _, e := range p.edges {
+			who := e.To.noun() + "s"
+			if e.n > 0 {
+				who = model.Plural(e.n, e.To.noun())
+			}
+			add("moves", who+" "+edgeText(e.From, e.To))
+		}
+		if t, _ := transitionOf(f.At); t.reason != "" {
+			add("because", t.reason)
+		}
+	}
+	for i, name := range *cmp.Or(f.Origin, &model.Origin{}) {
+		add([]string{"in Kafka", "called by", ""}[min(i, 2)], shortMiddle(name, a.w-len(" called by ")))
+	}
+	drawLines(a, lines, scroll{})
 }

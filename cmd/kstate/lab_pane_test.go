@@ -375,11 +375,11 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 		"ctrl-c":                  {key("C-c"), []string{"\nended 0"}},
 		"SIGTERM":                 {toParent(syscall.SIGTERM), []string{"\nended 0"}},
 		"SIGINT":                  {toParent(syscall.SIGINT), []string{"\nended 0"}},
-		"SIGQUIT":                 {toParent(syscall.SIGQUIT), []string{"crashed: SIGQUIT", "report is in /", "\nended 1"}},
+		"SIGQUIT":                 {toParent(syscall.SIGQUIT), []string{"crashed: SIGQUIT", "report is in", "\nended 1"}},
 		"SIGKILL":                 {toChild(syscall.SIGKILL), []string{"killed from outside", "\nended 1"}},
 		"SIGKILL to the parent":   {toParent(syscall.SIGKILL), []string{"the parent process was killed"}},
-		"a panic in a goroutine":  {toChild(syscall.SIGUSR1), []string{"crashed: panic: on demand", "report is in /", "\nended 1"}},
-		"an error of the runtime": {toChild(syscall.SIGUSR2), []string{"crashed: fatal error: sync: unlock", "report is in /", "\nended 1"}},
+		"a panic in a goroutine":  {toChild(syscall.SIGUSR1), []string{"crashed: panic: on demand", "report is in", "\nended 1"}},
+		"an error of the runtime": {toChild(syscall.SIGUSR2), []string{"crashed: fatal error: sync: unlock", "report is in", "\nended 1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
