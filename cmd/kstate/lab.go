@@ -35,7 +35,7 @@ func labCommand() *cobra.Command {
 		Use:               "lab [SCENARIO]",
 		ValidArgsFunction: scenarioNames,
 		Short:             "Practise on a built-in cluster that kstate controls",
-		Long: `kstate starts a ZooKeeper and simulated brokers in its own process, and becomes their controller. Any ZooKeeper client can connect to the port that it prints. There are three brokers and the topics orders (3 partitions with 3 replicas), clicks (2 with 2) and unclean (1 with 2).
+		Long: `kstate starts a ZooKeeper and simulated brokers in its own process, and becomes their controller. Any ZooKeeper client can connect to the port that it prints. There are three brokers and the topics orders (3 partitions with 3 replicas), clicks (2 with 2) and visits (1 with 2), which allows unclean elections. With --headless, visits is called unclean.
 
 With a scenario (a name from --list, or a file) the lab sets up a situation, shows the goal (H), and tells you when you have reached it.`,
 		Example: `  kstate lab
@@ -63,6 +63,9 @@ func runLab(inv *invocation) error {
 		TickTime: time.Duration(inv.number("zookeeper-tick", 2000)) * time.Millisecond}
 	if inv.has("headless") || cluster.Brokers == 0 { // otherwise the log on the screen says it
 		cluster.Log = inv.say
+	}
+	if !inv.has("headless") { // on the screen, a partition called unclean-0 looks like an alarm; scripts know it by that name
+		cluster.RiskyTopic = "visits"
 	}
 	if cluster.TickTime < leastTick {
 		return inv.misuse("--zookeeper-tick %s: must be %d at least, or sessions end too early", inv.text("zookeeper-tick"), leastTick.Milliseconds())

@@ -151,11 +151,11 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.keys("y")
 			p.await(testTimeout, "the election", holding("orders-2: leader 1 -> 3"))
 			check("elect", online(12, 27))
-			p.asked("R", "Reassign a partition", clear, "unclean-0", "Tab", clear, "1,2,3", "Enter")
-			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "unclean", 0)) == 3 })
+			p.asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter")
+			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })
 			p.asked("d", "Shut a broker down", clear, "2", "Enter")
 			check("shut broker 2 down", func(st *clusterState) bool {
-				return len(isrOf(st, "unclean", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
+				return len(isrOf(st, "visits", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
 			})
 			p.asked("X", "Reset the lab", "Enter")
 			check("reset the lab", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	crand "crypto/rand"
 	"encoding/binary"
@@ -33,6 +34,7 @@ type Options struct {
 	Port          int           // of the ZooKeeper server; 0: any
 	TickTime      time.Duration // 0: 2 s
 	DataDir       string        // where the ZooKeeper server keeps its log; empty: in memory only
+	RiskyTopic    string        // the name of the default topic that allows unclean elections; empty: unclean
 	Wipe          bool          // delete what the data directory holds
 	OnBrokerEvent func(broker.Event)
 	// Log is told when the ZooKeeper server cannot save its data, or has lost some. It must
@@ -345,7 +347,7 @@ func (l *Lab) SessionTimeout() time.Duration {
 }
 
 // defaultTopics creates orders (3 partitions, 3 replicas each), clicks (2 partitions, 2
-// replicas each) and unclean (1 partition, 2 replicas, unclean leader election allowed).
+// replicas each) and the RiskyTopic (1 partition, 2 replicas, unclean leader election allowed).
 // With fewer brokers there are fewer replicas.
 func (l *Lab) defaultTopics(brokers int) error {
 	fit := func(replicas ...int32) []int32 {
@@ -354,7 +356,7 @@ func (l *Lab) defaultTopics(brokers int) error {
 	topics := []model.CreateTopic{
 		{Topic: "orders", Assignment: [][]int32{fit(1, 2, 3), fit(2, 3, 1), fit(3, 1, 2)}},
 		{Topic: "clicks", Assignment: [][]int32{fit(1, 2), fit(2, 1)}},
-		{Topic: "unclean", Assignment: [][]int32{fit(2, 3)}, Config: map[string]string{model.UncleanSetting: "true"}},
+		{Topic: cmp.Or(l.opt.RiskyTopic, "unclean"), Assignment: [][]int32{fit(2, 3)}, Config: map[string]string{model.UncleanSetting: "true"}},
 	}
 	for _, t := range topics {
 		for i, replicas := range t.Assignment {
