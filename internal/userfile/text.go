@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -30,6 +31,15 @@ const (
 // Decode is the text in the content of a file that has been read with ReadBytes.
 func Decode(data []byte) (string, error) {
 	return Read(Stream("", bytes.NewReader(data)), limit.SmallFile)
+}
+
+// Plain cleans a text that was within another, such as a string of JSON, as a log is cleaned.
+func Plain(text string) string {
+	if !strings.ContainsAny(text, "\r\x1b") {
+		return text
+	}
+	plain, _, _ := transform.String(&cleaner{rule: zerosDropped, last: '\n'}, text) // it fails only past limit.Line
+	return plain
 }
 
 // Latin1 encodes a text in ISO 8859-1; ok is false if it has other characters.
@@ -192,7 +202,8 @@ func escapeLength(src []byte) (n int, whole bool) {
 
 // Lines reads a text line by line.
 type Lines struct {
-	Number int // of the last line
+	Number  int  // of the last line
+	Unended bool // the file has ended within it
 
 	in   *bufio.Reader
 	keep int
@@ -225,6 +236,6 @@ func (l *Lines) Next() ([]byte, error) {
 	if err != nil && (err != io.EOF || len(line) == 0) {
 		return nil, err
 	}
-	l.Number++
+	l.Number, l.Unended = l.Number+1, err == io.EOF
 	return bytes.TrimSuffix(line[:min(len(line), l.keep)], []byte{'\n'}), nil
 }
