@@ -1,0 +1,249 @@
+package kafkalog
+
+import (
+	"regexp"
+	"strings"
+
+	"kstate/model"
+)
+
+// entry is what a line says, whatever its layout. Each part may be missing.
+type entry struct {
+	time    stamp
+	outer   stamp // when a container or a collector took the line
+	level   model.Level
+	leveled bool
+	logged  bool   // the name of the logger has been found
+	origin  string // the pod, host or file that the line is from
+	text    string
+}
+
+var levels = map[string]model.Level{"TRACE": model.Trace, "DEBUG": model.Debug, "INFO": model.Info,
+	"WARN": model.Warn, "WARNING": model.Warn, "ERROR": model.Error, "FATAL": model.Error}
+
+// longestHead is how far into a line its message may begin.
+const longestHead = 1000
+
+func isLetter(b byte) bool { return b >= 'a' && b <= 'z' || isUpper(b) }
+func isUpper(b byte) bool  { return b >= 'A' && b <= 'Z' }
+
+// speakers begin the messages that tell of a controller's work.
+var speakers = []string{"[Controller id=", "[Broker id=", "[Topic Deletion Manager ", "[Partition ", "[Controller "}
+
+func beginsWithSpeaker(s string) bool {
+	for _, name := range speakers {
+		if strings.HasPrefix(s, name) {
+			return true
+		}
+	}
+	return false
+}
+
+// speakerIn is the place of the first speaker, or -1.
+func speakerIn(s string) int {
+	for i := 0; ; i++ {
+		n := strings.IndexByte(s[i:], '[')
+		if n < 0 {
+			return -1
+		}
+		if i += n; beginsWithSpeaker(s[i:]) {
+			return i
+		}
+	}
+}
+
+// levelAt reads the level at the beginning of s. n is 0 if there is none.
+func levelAt(s string) (level model.Level, n int) {
+	for n < len(s) && isUpper(s[n]) {
+		n++
+	}
+	if n < len("INFO") || n < len(s) && !strings.ContainsRune(" \t]):|,;>\"", rune(s[n])) {
+		return level, 0
+	}
+	level, ok := levels[s[:n]]
+	if !ok {
+		return level, 0
+	}
+	return level, n
+}
+
+// parsePattern reads a line that a PatternLayout has written. Without a level or a speaker, the line
+// is the rest of another, such as a stack trace, and all of it is the text.
+func parsePattern(line string) entry {
+	e, begins := entry{}, 0
+	for i := 0; i < min(len(line), longestHead); i++ {
+		if i > 0 && (isLetter(line[i-1]) || isDigit(line[i-1])) {
+			continue
+		}
+		if t, n := stampAt(line[i:]); n > 0 {
+			e.setTime(t)
+			begins, i = i, i+n-1
+			continue
+		}
+		level, n := levelAt(line[i:])
+		if n == 0 && !beginsWithSpeaker(line[i:]) {
+			continue
+		}
+		e.level, e.leveled = level, n > 0
+		before := e.time
+		rest := line[i+n:]
+		if e.time.wall == 0 {
+			begins = i
+		}
+		if quoted(line[:begins]) {
+			rest = unquoted(rest, strings.Contains(line[:begins], `":`) || strings.Contains(line[:begins], `="`))
+		}
+		if e.text = e.withoutTail(e.withoutHead(rest)); e.time != before {
+			begins = i
+		}
+		e.origin = line[:begins]
+		return e
+	}
+	return entry{text: line}
+}
+
+// setTime lets the last of several times count: the others were put before the line.
+func (e *entry) setTime(t stamp) {
+	if e.time.zoned {
+		e.outer = e.time
+	}
+	e.time = t
+}
+
+// quoted reports whether a quote has been opened just before Kafka's own line.
+func quoted(prefix string) bool { return strings.HasSuffix(strings.TrimSuffix(prefix, "["), `"`) }
+
+// unquoted is the rest of a field in quotes: of CSV, or with backslashes.
+func unquoted(s string, backslashes bool) string {
+	var b strings.Builder
+	for i := 0; i < len(s); i++ {
+		switch rest := s[i:]; {
+		case backslashes && fits(rest, `\n`):
+			return b.String()
+		case backslashes && fits(rest, `\u003d`): // Gson and Docker write = that way
+			b.WriteByte('=')
+			i += len(`\u003d`) - 1
+			continue
+		case backslashes && fits(rest, `\?`), !backslashes && fits(rest, `""`):
+			i++
+		case s[i] == '"':
+			return b.String()
+		}
+		b.WriteByte(s[i])
+	}
+	return b.String()
+}
+
+const separators = " \t-:|,;>"
+
+// withoutHead skips what follows the level: a time, a thread, a logger, a place in the source.
+func (e *entry) withoutHead(s string) string {
+	s = strings.TrimLeft(s, " ])")
+	for {
+		s = strings.TrimLeft(s, separators)
+		if beginsWithSpeaker(s) {
+			return s
+		}
+		bare := strings.TrimPrefix(s, "[")
+		if t, n := stampAt(bare); n > 0 {
+			e.setTime(t)
+			s = strings.TrimPrefix(bare[n:], "]")
+			continue
+		}
+		word, rest := firstWord(s)
+		switch name := strings.Trim(word, "[]()<>:,"); {
+		case word == "", strings.HasPrefix(word, "[ZooKeeperClient"):
+		case isLogger(name) && !e.logged:
+			e.logged, s = true, rest
+			continue
+		case strings.HasSuffix(word, "]:") || strings.HasSuffix(word, "],"): // a thread names itself that way in its messages
+		case name == "", isThread(name), word[0] == '[' && word[len(word)-1] == ']' && !strings.ContainsAny(name, " ="),
+			strings.Contains(name, ".scala:"), strings.HasPrefix(rest, " - ") && !strings.Contains(name, " "):
+			s = rest
+			continue
+		}
+		if i := speakerIn(s[:min(len(s), longestHead)]); i > 0 {
+			return s[i:]
+		}
+		return s
+	}
+}
+
+// firstWord takes what is in brackets as one word.
+func firstWord(s string) (word, rest string) {
+	from := 0
+	if strings.HasPrefix(s, "[") {
+		if from = strings.IndexByte(s, ']') + 1; fits(s[from:], "[") {
+			return s[:from], s[from:]
+		}
+	}
+	n := strings.IndexAny(s[from:], " \t|")
+	if n < 0 {
+		return "", s // the message must be left
+	}
+	return s[:from+n], s[from+n:]
+}
+
+var (
+	// loggerName may be shortened, as in k.c.KafkaController, and have a method or a line after it.
+	loggerName = regexp.MustCompile(`^(?:(?:[a-z]+\.)+(?:logger|[A-Z][\w$]*)|logger|KafkaController|TopicDeletionManager|RequestSendThread)(?:[.:#@(][\w$.:()]*)?$`)
+	threadName = regexp.MustCompile(`^(?:main|[\w/][^\s=,]*-[^\s=,]*(?:[tT]hread|handler|scheduler|hook)[^\s=,]*|[tT]hread-\d+)$`)
+)
+
+func isLogger(name string) bool {
+	switch name {
+	case "state.change.logger", "kafka.controller.KafkaController": // nearly all lines, so they are spared the expression
+		return true
+	}
+	return !strings.HasSuffix(name, "Exception") && loggerName.MatchString(name)
+}
+
+func isThread(name string) bool {
+	return name == "controller-event-thread" || (name == "main" || strings.Contains(name, "-")) && threadName.MatchString(name)
+}
+
+// withoutTail drops what follows the message: a logger, a thread, a level or a time.
+func (e *entry) withoutTail(s string) string {
+	for {
+		s = strings.TrimRight(s, " \t")
+		if e.time.wall == 0 {
+			s = e.withoutTime(s)
+		}
+		i := strings.LastIndexAny(s, " \t")
+		if i < 0 {
+			return s
+		}
+		word := s[i+1:]
+		name := strings.Trim(word, "[]()")
+		enclosed := word[0] == '(' || word[0] == '['
+		level, isLevel := levels[name]
+		switch {
+		case isLevel && !e.leveled:
+			e.level, e.leveled = level, true
+		case !e.logged && (enclosed || strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "state.")) && isLogger(name):
+			e.logged = true
+		case enclosed && isThread(name), word == "[]", word[0] == '[' && endsWithLogger(s[:i]):
+		default:
+			return s
+		}
+		s = strings.TrimSuffix(strings.TrimSuffix(s[:i], " -"), " |")
+	}
+}
+
+func endsWithLogger(s string) bool {
+	name, closed := strings.CutSuffix(s[strings.LastIndexByte(s, '(')+1:], ")")
+	return closed && isLogger(name)
+}
+
+// longestStamp is that of 2026-12-17T14:24:16.440412907+01:00, in brackets.
+const longestStamp = 37
+
+func (e *entry) withoutTime(s string) string {
+	for i := max(0, len(s)-longestStamp); i < len(s); i++ {
+		if t, n := stampAt(s[i:]); n > 0 && strings.Trim(s[i+n:], "])") == "" {
+			e.time = t
+			return strings.TrimRight(s[:i], " \t[(|")
+		}
+	}
+	return s
+}
