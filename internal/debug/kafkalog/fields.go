@@ -1,0 +1,191 @@
+package kafkalog
+
+import (
+	"cmp"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/userfile"
+)
+
+// fields are a JSON object or a row of CSV. Their names are in lower case, and those within another
+// object begin with its name and a dot.
+type fields map[string]string
+
+// What log4j's layouts, Docker, journald and the collectors call things. The first that is there counts.
+var (
+	messageNames = []string{"message", "log", "msg", "_raw", "line", "textpayload", "short_message", "content", "body", "@message", "text"}
+	timeNames    = []string{"timemillis", "@timestamp", "timestamp", "time", "_time", "ts", "date", "datetime", "timegenerated", "__realtime_timestamp"}
+	levelNames   = []string{"level", "log.level", "loglevel", "log_level", "severity", "severity_text", "priority", "status"}
+	originNames  = []string{"kubernetes.pod_name", "kubernetes.pod.name", "pod", "container_name", "container.name", "source_host", "host.name", "hostname", "_hostname", "host"}
+)
+
+func (f fields) first(names []string) string {
+	for _, name := range names {
+		if value := f[name]; value != "" {
+			return value
+		}
+	}
+	return ""
+}
+
+func (f fields) time() stamp {
+	if seconds := f["instant.epochsecond"]; seconds != "" { // log4j 2
+		nanos, _ := strconv.Atoi(f["instant.nanoofsecond"])
+		return stampOf(fmt.Sprintf("%s.%09d", seconds, nanos))
+	}
+	if t := stampOf(f["date"] + " " + f["time"]); t.wall != 0 {
+		return t
+	}
+	for _, name := range timeNames {
+		if t := stampOf(f[name]); t.wall != 0 {
+			return t
+		}
+	}
+	return stamp{}
+}
+
+// entry reads fields whose message is Kafka's bare message, its whole line, or JSON again.
+func (f fields) entry() entry {
+	message, _, _ := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
+	level, leveled := levels[strings.ToUpper(strings.TrimSpace(f.first(levelNames)))]
+	e := parsePattern(message)
+	if inner, _ := parseJSON(message); len(inner) == 1 {
+		e = inner[0].entry()
+	}
+	switch t := f.time(); {
+	case e.time.wall == 0 && leveled && !(e.leveled && strings.TrimLeft(e.origin, "[") == ""):
+		e = entry{time: t, level: level, leveled: true}
+		e.text = e.withoutTail(message)
+	case e.time.wall == 0:
+		e.time = t
+	case t.zoned && !e.outer.zoned:
+		e.outer = t
+	}
+	e.origin = cmp.Or(f.first(originNames), e.origin)
+	return e
+}
+
+// parseJSON returns the objects with a message, of which an export may have many in one line. A
+// prefix of docker or kubectl may come before it.
+func parseJSON(line string) (found []fields, isJSON bool) {
+	i := strings.Index(line[:min(len(line), longestHead)], "{")
+	if i < 0 || !strings.HasPrefix(strings.TrimLeft(line[i+1:], " "), `"`) || parsePattern(line[:i]).text != line[:i] {
+		return nil, false
+	}
+	if line[:i] == "[" {
+		i = 0
+	}
+	d := json.NewDecoder(strings.NewReader(line[i:]))
+	d.UseNumber()
+	var value any
+	if d.Decode(&value) != nil {
+		return nil, true
+	}
+	found = objectsIn(value, nil)
+	for _, f := range found {
+		f["host"] = cmp.Or(f["host"], line[:i])
+	}
+	return found, true
+}
+
+// objectsIn adds the outermost objects that have a message.
+func objectsIn(value any, found []fields) []fields {
+	switch v := value.(type) {
+	case []any:
+		for _, x := range v {
+			found = objectsIn(x, found)
+		}
+	case map[string]any:
+		f := fields{}
+		f.add("", v)
+		if f.first(messageNames) != "" {
+			return append(found, f)
+		}
+		before := len(found)
+		for _, name := range slices.Sorted(maps.Keys(v)) {
+			found = objectsIn(v[name], found)
+		}
+		if inner := found[before:]; len(inner) == 1 { // an envelope may have the time or the level
+			maps.Copy(f, inner[0])
+			inner[0] = f
+		}
+	}
+	return found
+}
+
+// deepestField is that of kubernetes.pod.name.
+const deepestField = 3
+
+func (f fields) add(prefix string, object map[string]any) {
+	for name, value := range object {
+		name = prefix + strings.ToLower(name)
+		switch v := value.(type) {
+		case string:
+			f[name] = v
+		case json.Number:
+			f[name] = v.String()
+		case map[string]any:
+			if strings.Count(name, ".")+1 < deepestField {
+				f.add(name+".", v)
+			}
+		}
+	}
+}
+
+// table is an export in CSV.
+type table struct {
+	comma   rune
+	columns []string
+	open    string // the first line of a row whose field in quotes goes on
+}
+
+// tableOf is nil unless the line is a header.
+func tableOf(line string) *table {
+	for _, comma := range ",;\t" {
+		t := &table{comma: comma}
+		for _, name := range t.split(strings.ToLower(line)) {
+			t.columns = append(t.columns, strings.TrimPrefix(strings.TrimSpace(name), "_source."))
+		}
+		if slices.ContainsFunc(t.columns, func(name string) bool { return slices.Contains(messageNames, name) }) {
+			return t
+		}
+	}
+	return nil
+}
+
+func (t *table) split(row string) []string {
+	r := csv.NewReader(strings.NewReader(row))
+	r.Comma, r.LazyQuotes, r.TrimLeadingSpace = t.comma, true, t.comma != '\t'
+	values, _ := r.Read()
+	return values
+}
+
+// row takes a line. Of a field with several lines, such as a stack trace, only the first is kept.
+// whole is false while the row goes on, and f is nil if it does not fit the header.
+func (t *table) row(line string) (f fields, whole bool) {
+	odd := strings.Count(line, `"`)%2 == 1
+	switch {
+	case t.open == "" && odd:
+		t.open = line
+		return nil, false
+	case t.open != "" && !odd:
+		return nil, false
+	case t.open != "":
+		line, t.open = t.open+"\n"+line, ""
+	}
+	values := t.split(line)
+	if len(values) != len(t.columns) {
+		return nil, true
+	}
+	f = fields{}
+	for i, value := range values {
+		f[t.columns[i]] = value
+	}
+	return f, true
+}

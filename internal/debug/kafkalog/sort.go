@@ -1,0 +1,155 @@
+package kafkalog
+
+import (
+	"bufio"
+	"cmp"
+	"container/heap"
+	"encoding/binary"
+	"io"
+	"slices"
+
+	"kstate/internal/userfile"
+	"kstate/model"
+)
+
+// record is a line that matters.
+type record struct {
+	at       int64 // ms since 1970
+	number   int64 // among the lines of all files
+	burst    int64 // see order
+	source   int64 // index in Log.origins
+	level    model.Level
+	wentBack int64 // the wall time, if the clock seems to have been set back before this line
+	text     string
+}
+
+func compareRecords(a, b *record) int {
+	return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.number, b.number))
+}
+
+func (r *record) appendTo(out []byte) []byte {
+	for _, n := range [...]int64{r.at, r.number, r.burst, r.source, int64(r.level), r.wentBack, int64(len(r.text))} {
+		out = binary.AppendVarint(out, n)
+	}
+	return append(out, r.text...)
+}
+
+func (r *record) readFrom(in *bufio.Reader) (err error) {
+	var level, length int64
+	for _, n := range [...]*int64{&r.at, &r.number, &r.burst, &r.source, &level, &r.wentBack, &length} {
+		if *n, err = binary.ReadVarint(in); err != nil {
+			return err
+		}
+	}
+	text := make([]byte, length)
+	_, err = io.ReadFull(in, text)
+	r.level, r.text = model.Level(level), string(text)
+	return err
+}
+
+// recordBytes is about the memory of a record without its text.
+const recordBytes = 96
+
+// sorter is an external merge sort.
+type sorter struct {
+	memory  int // for records, in bytes
+	used    int
+	records []record
+	disk    *userfile.TempFile
+	runs    []*io.SectionReader
+}
+
+func (s *sorter) add(r record) error {
+	s.records = append(s.records, r)
+	if s.used += recordBytes + len(r.text); s.used > s.memory {
+		return s.spill()
+	}
+	return nil
+}
+
+func (s *sorter) sort() {
+	slices.SortFunc(s.records, func(a, b record) int { return compareRecords(&a, &b) })
+}
+
+// spill writes the records in memory as a run.
+func (s *sorter) spill() (err error) {
+	if s.disk == nil {
+		if s.disk, err = userfile.NewTempFile(); err != nil {
+			return err
+		}
+	}
+	s.sort()
+	from, out := s.disk.Size(), bufio.NewWriterSize(s.disk, 256<<10)
+	for i := range s.records {
+		out.Write(s.records[i].appendTo(out.AvailableBuffer())) // Flush has the error
+	}
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	run, err := s.disk.Since(from)
+	clear(s.records)
+	s.runs, s.records, s.used = append(s.runs, run), s.records[:0], 0
+	return err
+}
+
+// finish is called after the last add.
+func (s *sorter) finish() error {
+	if s.disk != nil {
+		return s.spill()
+	}
+	s.sort()
+	return nil
+}
+
+// each passes the records in their order, any number of times.
+func (s *sorter) each(visit func(*record) error) error {
+	for i := range s.records {
+		if err := visit(&s.records[i]); err != nil {
+			return err
+		}
+	}
+	var heads cursors
+	for _, run := range s.runs {
+		c := &cursor{in: bufio.NewReaderSize(io.NewSectionReader(run, 0, run.Size()), 16<<10)}
+		if err := c.readFrom(c.in); err == nil {
+			heap.Push(&heads, c)
+		} else if err != io.EOF {
+			return err
+		}
+	}
+	for len(heads) > 0 {
+		c := heads[0]
+		if err := visit(&c.record); err != nil {
+			return err
+		}
+		switch err := c.readFrom(c.in); err {
+		case nil:
+			heap.Fix(&heads, 0)
+		case io.EOF:
+			heap.Pop(&heads)
+		default:
+			return err
+		}
+	}
+	return nil
+}
+
+// cursor is at the next record of a run.
+type cursor struct {
+	record
+	in *bufio.Reader
+}
+
+// cursors implements heap.Interface.
+type cursors []*cursor
+
+func (h cursors) Len() int           { return len(h) }
+func (h cursors) Less(i, j int) bool { return compareRecords(&h[i].record, &h[j].record) < 0 }
+func (h cursors) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *cursors) Push(c any)        { *h = append(*h, c.(*cursor)) }
+
+func (h *cursors) Pop() any {
+	last := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return last
+}
