@@ -1,0 +1,141 @@
+package kafkalog
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// zoneStep divides the offset of each zone, and the time of each change of one.
+const zoneStep = 15 * minute
+
+// zone turns what a clock has shown into times.
+type zone struct {
+	location *time.Location
+	step     int64
+	cached   []int64
+}
+
+// offsets are those that the zone may have had, the one of the earlier time first. An hour that comes
+// twice has two, and one that the zone leaves out has none.
+func (z *zone) offsets(wall int64) []int64 {
+	if wall/zoneStep == z.step {
+		return z.cached
+	}
+	z.step, z.cached = wall/zoneStep, nil
+	for _, near := range []int64{wall - 24*hour, wall + 24*hour} {
+		if offset := z.offsetAt(near); z.offsetAt(wall-offset) == offset && !slices.Contains(z.cached, offset) {
+			z.cached = append(z.cached, offset)
+		}
+	}
+	return z.cached
+}
+
+func (z *zone) offsetAt(at int64) int64 {
+	_, seconds := time.UnixMilli(at).In(z.location).Zone()
+	return int64(seconds) * second
+}
+
+// clock follows the times of one origin.
+type clock struct {
+	shown    stamp // has the offset that the outer times have shown, if they have
+	last     int64 // wall time of the last line in an hour that comes twice
+	repeated bool  // the file has come to the other of the two
+}
+
+// longestDelay is how long a line may take to get its outer time, for that to show the zone.
+const longestDelay = 5 * second
+
+// jitter is how far the threads of a broker may write out of order.
+const jitter = 5 * second
+
+// timeOf is the time of an entry in ms since 1970.
+func (r *fileReader) timeOf(e *entry, c *clock) int64 {
+	wall, z := e.time.wall, &r.zone
+	if e.time.zoned {
+		r.log.zones.stated = r.log.zones.stated || e.time.offset != z.offsetAt(wall-e.time.offset)
+		return wall - e.time.offset
+	}
+	if e.outer.zoned {
+		r.learnZone(wall-(e.outer.wall-e.outer.offset), c)
+	}
+	if c.shown.zoned {
+		if c.shown.offset != z.offsetAt(wall-c.shown.offset) {
+			r.log.zones.shownBy, r.log.zones.shown = r.name, c.shown.offset
+		}
+		return wall - c.shown.offset
+	}
+	r.log.zones.assumedFor = r.name
+	switch offsets := z.offsets(wall); len(offsets) {
+	case 0:
+		r.doubtOnce(Ambiguous, fmt.Sprintf("%s has times in %s, which this time zone leaves out: set TZ to the brokers' zone", r.name, hourOf(wall)))
+		return wall - z.offsetAt(wall-24*hour)
+	case 1:
+		c.last, c.repeated = 0, false
+		return wall - offsets[0]
+	default:
+		r.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s comes twice, because daylight saving time ends. A line counts as of the first, unless the file's times have gone back before it, so it may be an hour off", r.name, hourOf(wall)))
+		backwards := r.order.descents > r.order.ascents
+		if c.last != 0 && (!backwards && wall < c.last-jitter || backwards && wall > c.last+jitter) && r.order.ascents+r.order.descents > 0 {
+			c.repeated = true
+		}
+		if c.last = wall; c.repeated != backwards {
+			return wall - offsets[1]
+		}
+		return wall - offsets[0]
+	}
+}
+
+// learnZone takes by how much a broker's clock is ahead of an outer time.
+func (r *fileReader) learnZone(ahead int64, c *clock) {
+	offset := (ahead+24*hour+zoneStep/2)/zoneStep*zoneStep - 24*hour
+	if max(offset, -offset) > 14*hour || max(ahead-offset, offset-ahead) > longestDelay {
+		return
+	}
+	if c.shown.zoned && offset != c.shown.offset && max(offset-c.shown.offset, c.shown.offset-offset) != hour {
+		r.doubtOnce(Ambiguous, r.name+" has two times in each line, and they don't agree on the brokers' time zone, so lines may be out of order")
+	}
+	c.shown = stamp{zoned: true, offset: offset}
+}
+
+func hourOf(wall int64) string {
+	return time.UnixMilli(wall).UTC().Format("the hour from 15:00 on 2006-01-02")
+}
+
+// span is the wall times of one writer in a file.
+type span struct{ earliest, last int64 }
+
+// wentBack takes the next time, and reports whether it looks as if the clock was set back, in a zone
+// that is not the one in use. Rotated files that were joined newest first go back too, but not into
+// the time that has been.
+func (s *span) wentBack(wall int64) bool {
+	t := time.UnixMilli(wall).UTC()
+	season := t.Month() == time.October || t.Month() == time.November || t.Month() == time.March || t.Month() == time.April
+	nightOfChange := season && t.Weekday() == time.Sunday && t.Hour() <= 3
+	back := wall/hour == s.last/hour && (nightOfChange && wall < s.last-jitter || wall > s.earliest && wall < s.last-hour/2)
+	if s.last = wall; s.earliest == 0 || wall < s.earliest {
+		s.earliest = wall
+	}
+	return back
+}
+
+// zones is what all files have shown of time zones.
+type zones struct {
+	assumedFor string // a file with times that have no zone
+	stated     bool   // some times have a zone, and it is not the one in use
+	shownBy    string // a file whose outer times show another zone than the one in use
+	shown      int64
+}
+
+func (l *Log) reportZones() {
+	z := l.zones
+	name := time.Unix(0, 0).In(time.FixedZone("", int(z.shown/second))).Format("UTC-07:00")
+	switch {
+	case z.shownBy != "" && z.assumedFor != "":
+		l.doubt(Ambiguous, fmt.Sprintf("%s shows that the brokers' time zone is %s, but times in %s count as local: set TZ to the brokers' zone", z.shownBy, name, z.assumedFor))
+	case z.shownBy != "":
+		l.Notes = append(l.Notes, fmt.Sprintf("%s shows that the brokers' time zone is %s; times are printed in yours", z.shownBy, name))
+	case z.stated && z.assumedFor != "":
+		l.doubt(Ambiguous, fmt.Sprintf("some times have a time zone that is not yours, and those in %s have none and count as local. If that is wrong, set TZ to the brokers' zone", z.assumedFor))
+	}
+}

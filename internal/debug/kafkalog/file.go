@@ -1,0 +1,250 @@
+package kafkalog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
+)
+
+// file is what is known of one after it has been read.
+type file struct {
+	name   string
+	order  order
+	coarse bool // its times are whole seconds
+}
+
+const (
+	keptOfLine = 8 << 20  // JSON must be whole to be read
+	keptOfText = 64 << 10 // some messages list all partitions of a cluster
+	headerRows = 10       // an export may have a title before its header
+)
+
+// tally counts lines of one kind.
+type tally struct{ count, first int }
+
+func (t *tally) add(line int) {
+	if t.count++; t.count == 1 {
+		t.first = line
+	}
+}
+
+func (t tally) String() string {
+	if t.count == 1 {
+		return fmt.Sprintf("line %d", t.first)
+	}
+	return fmt.Sprintf("line %d and %d more", t.first, t.count-1)
+}
+
+type fileReader struct {
+	*file
+	log     *Log
+	zone    zone
+	lines   *userfile.Lines
+	table   *table // nil unless it is CSV
+	origins map[string]int64
+	said    map[string]bool
+
+	filled, entries, kept int   // lines that are not empty, that have a time, and that matter
+	lost, unleveled       tally // of those that matter
+	collector             bool  // it is the log of the garbage collector
+	loggerLast            bool  // the last line has ended with the name of its logger
+}
+
+func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
+	if !r.said[text] {
+		r.said[text] = true
+		r.log.doubt(kind, text)
+	}
+}
+
+// readFile reads one file. named is false for one that was found in a directory or an archive.
+func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error {
+	if err := f.NotText(); err != nil {
+		if f.Err == nil && !named && (f.Format == userfile.Binary || f.Format == userfile.ZooKeeperData) {
+			l.skip(f.Name, "not text")
+		} else {
+			l.doubt(Unreadable, fmt.Sprintf("%s can't be read: %v", f.Name, err))
+		}
+		return nil
+	}
+	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone}, lines: f.Lines(keptOfLine),
+		origins: map[string]int64{}, said: map[string]bool{}}
+	for {
+		line, err := r.lines.Next()
+		switch {
+		case err == io.EOF:
+			r.report(named)
+			return nil
+		case limit.Passed(err):
+			return err
+		case err != nil:
+			r.reportDamage(err)
+			return nil
+		}
+		if err := errors.Join(ctx.Err(), r.take(strings.TrimSpace(string(line)))); err != nil {
+			return err
+		}
+	}
+}
+
+// collectorLine is one of the JVM's garbage collector, before or since Java 9.
+var collectorLine = regexp.MustCompile(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
+
+func (r *fileReader) take(line string) error {
+	if line == "" {
+		return nil
+	}
+	if r.filled++; r.filled <= headerRows && r.entries == 0 && r.table == nil {
+		r.collector = r.collector || collectorLine.MatchString(line[:min(len(line), longestHead)])
+		if r.table = tableOf(line[:min(len(line), keptOfText)]); r.table != nil {
+			return nil
+		}
+	}
+	if r.table != nil {
+		return r.takeRow(line)
+	}
+	objects, isJSON := parseJSON(line)
+	if isJSON && objects == nil {
+		return r.add(entry{text: line})
+	}
+	for _, f := range objects {
+		if err := r.add(f.entry()); err != nil {
+			return err
+		}
+	}
+	if isJSON {
+		return nil
+	}
+	e := parsePattern(line)
+	if r.lines.Unended && r.loggerLast && !e.logged && e.time.wall != 0 { // "ISR 1,2,3" may have become "ISR 1,2"
+		r.log.doubts = append(r.log.doubts, Doubt{r.order.at, Torn, r.name + ": the last line is cut off, so it is left out"})
+		return nil
+	}
+	r.loggerLast = e.logged && strings.HasSuffix(line, ")")
+	return r.add(e)
+}
+
+func (r *fileReader) takeRow(line string) error {
+	open := r.table.open
+	switch f, whole := r.table.row(line); {
+	case f != nil:
+		return r.add(f.entry())
+	case whole && open != "":
+		return r.add(entry{text: open})
+	case whole: // some exports don't put their fields in quotes
+		return r.add(parsePattern(line))
+	case open != "" && speakerIn(line) >= 0 && parsePattern(line).time.wall != 0: // a stray quote has swallowed it
+		r.lost.add(r.lines.Number)
+	}
+	return nil
+}
+
+// looksLikeController is for lines that can't be read: others belong to stack traces or to other programs.
+func looksLikeController(text string) bool {
+	return speakerIn(text) >= 0 || strings.Contains(text, "state.change.logger") || strings.Contains(text, "(kafka.controller.") ||
+		strings.Contains(text, "hanged partition ") || strings.Contains(text, "hanged state of replica ")
+}
+
+func (r *fileReader) add(e entry) error {
+	if e.time.wall == 0 || !e.leveled && !beginsWithSpeaker(e.text) {
+		if looksLikeController(e.text) && !isRestOfMessage(e) {
+			r.lost.add(r.lines.Number)
+		}
+		return nil
+	}
+	r.entries++
+	index, o := r.originOf(e.origin)
+	o.name(e.text)
+	at := r.timeOf(&e, &o.clock)
+	r.order.take(at, e.text)
+	if len(e.text) > keptOfText {
+		e.text = e.text[:strings.LastIndexAny(e.text[:keptOfText], ", ")+1] // half a name would be another one
+	}
+	if !r.log.opt.Matters(e.level, e.text) {
+		return nil
+	}
+	if !e.leveled {
+		r.unleveled.add(r.lines.Number)
+	}
+	if hasAnotherLine(e.text) {
+		r.lost.add(r.lines.Number)
+		return nil
+	}
+	r.kept++
+	r.log.lines++
+	r.coarse = e.time.coarse && (r.coarse || r.kept == 1)
+	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level, text: strings.Clone(e.text)}
+	if !e.time.zoned && !o.clock.shown.zoned && len(r.zone.offsets(e.time.wall)) == 1 && o.seemsSetBack(writerOf(e.text), e.time.wall) {
+		x.wentBack = e.time.wall
+	}
+	return r.log.sorter.add(x)
+}
+
+// isRestOfMessage is true for the last line of a message with several, which has only the logger.
+func isRestOfMessage(e entry) bool {
+	return !e.leveled && speakerIn(e.text) < 0 && !strings.Contains(e.text, "hanged ") && !strings.Contains(e.text, "Controller ")
+}
+
+// hasAnotherLine finds lines that were joined, as when a paste has lost its line ends.
+func hasAnotherLine(text string) bool {
+	i := speakerIn(text[min(1, len(text)):])
+	return i > 0 && parsePattern(text[max(0, i-100):]).time.wall != 0
+}
+
+func (o *origin) seemsSetBack(w writer, wall int64) bool {
+	if o.spans[w] == nil && len(o.spans) < mostRemembered && w.id >= 0 {
+		o.spans[w] = &span{}
+	}
+	return o.spans[w] != nil && o.spans[w].wentBack(wall)
+}
+
+func (r *fileReader) reportDamage(err error) {
+	d := Doubt{Kind: Damaged, Text: fmt.Sprintf("%s can't be read from line %d on: %v", r.name, r.lines.Number+1, err)}
+	if r.order.descents == 0 || mostly(r.order.ascents, r.order.descents) { // all before is whole
+		d.At = r.order.at
+	}
+	r.log.doubts = append(r.log.doubts, d)
+	if r.entries > 0 {
+		r.report(false)
+	}
+}
+
+const lineExample = "[2026-12-17 03:12:00,123] INFO"
+
+// report says what was not used, or is not certain.
+func (r *fileReader) report(named bool) {
+	l := r.log
+	if r.table != nil && looksLikeController(r.table.open) {
+		r.lost.add(r.lines.Number)
+	}
+	switch {
+	case r.filled == 0:
+		l.skip(r.name, "empty")
+	case r.entries == 0 && r.collector && r.lost.count == 0:
+		l.skip(r.name, "of the garbage collector")
+	case r.entries == 0 && (named || r.lost.count > 0):
+		l.doubt(Unreadable, r.name+" has no line with a time and a level, as in "+lineExample)
+	case r.entries == 0:
+		l.skip(r.name, "no line with a time and a level")
+	case r.lost.count > 0:
+		l.doubt(Unreadable, fmt.Sprintf("%s: %s may tell of the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
+	case r.kept == 0:
+		l.skip(r.name, "nothing about the controller")
+	}
+	if r.unleveled.count > 0 {
+		l.doubt(Unreadable, fmt.Sprintf("%s: there is no level in %s, so warnings and errors may be missing", r.name, r.unleveled))
+	}
+	if r.kept > 0 {
+		l.files = append(l.files, r.file)
+	}
+	r.order.last = nil
+	for _, i := range r.origins {
+		l.origins[i].spans, l.origins[i].scanned = nil, nil
+	}
+}

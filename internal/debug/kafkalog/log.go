@@ -1,0 +1,198 @@
+package kafkalog
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/userfile"
+	"kstate/model"
+)
+
+// Line is a line of a log, without its layout.
+type Line struct {
+	At     int64       // ms since 1970
+	Level  model.Level // Trace if the line has none
+	Text   string      // the first line of the message
+	Author string      // who has written the log: "broker 3", or "a broker"
+}
+
+// Doubt is a reason why the lines may not be the whole truth.
+type Doubt struct {
+	At   int64 // the lines up to then are not in doubt; ms since 1970, or 0
+	Kind DoubtKind
+	Text string
+}
+
+// DoubtKind is the field doubt in the JSON of a replay.
+type DoubtKind string
+
+// The kinds of doubts.
+const (
+	Torn       DoubtKind = "torn" // as after a crash; nothing else is missing
+	Damaged    DoubtKind = "damaged"
+	Unreadable DoubtKind = "unreadable"
+	Ambiguous  DoubtKind = "ambiguous"
+)
+
+// Options say how to read.
+type Options struct {
+	Zone    *time.Location                            // of times that show none
+	Matters func(level model.Level, text string) bool // other lines are not kept
+	Memory  int                                       // bytes of lines, past which they are sorted on disk; 0 for 32 MB
+}
+
+// Log is the lines of all files.
+type Log struct {
+	// Notes say what was skipped or guessed, where that is no reason for doubt.
+	Notes []string
+
+	opt     Options
+	sorter  sorter
+	lines   int64
+	files   []*file // with lines that matter
+	origins []*origin
+	zones   zones
+	doubts  []Doubt
+	skipped map[string][]string // names, by why
+}
+
+// Read reads all files in the sources.
+func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, error) {
+	l := &Log{opt: opt, sorter: sorter{memory: cmp.Or(opt.Memory, 32<<20)}, skipped: map[string][]string{}}
+	for _, s := range sources {
+		if err := userfile.Walk(s, func(f *userfile.File) error { return l.readFile(ctx, f, f.Name == s.Name) }); err != nil {
+			l.Close()
+			return nil, fmt.Errorf("%s: %w", s.Name, err)
+		}
+	}
+	if err := l.sorter.finish(); err != nil {
+		l.Close()
+		return nil, err
+	}
+	l.reportSkipped()
+	l.reportZones()
+	l.reportOrder()
+	slices.SortStableFunc(l.doubts, func(a, b Doubt) int { return cmp.Compare(a.At, b.At) })
+	return l, nil
+}
+
+// Close frees the space on disk.
+func (l *Log) Close() {
+	if l.sorter.disk != nil {
+		l.sorter.disk.Close()
+	}
+}
+
+func (l *Log) doubt(kind DoubtKind, text string) {
+	l.doubts = append(l.doubts, Doubt{Kind: kind, Text: text})
+}
+
+func (l *Log) skip(name, why string) { l.skipped[why] = append(l.skipped[why], name) }
+
+// namesShown is how many files one note names.
+const namesShown = 10
+
+func listed(names []string) string {
+	if more := len(names) - namesShown; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:namesShown], ", "), more)
+	}
+	return strings.Join(names, ", ")
+}
+
+func (l *Log) reportSkipped() {
+	for _, why := range slices.Sorted(maps.Keys(l.skipped)) {
+		l.Notes = append(l.Notes, fmt.Sprintf("skipped (%s): %s", why, listed(l.skipped[why])))
+	}
+}
+
+func (l *Log) reportOrder() {
+	var reversed, jumbled []string
+	for _, f := range l.files {
+		if f.order.reversed() {
+			reversed = append(reversed, f.name)
+		} else if f.order.jumbled() {
+			jumbled = append(jumbled, f.name)
+		}
+		if f.coarse && (len(l.files) > 1 || f.order.descents > 0) {
+			l.doubt(Ambiguous, f.name+" has only whole seconds, so the lines of one second may be in the wrong order")
+		}
+	}
+	if reversed != nil {
+		l.Notes = append(l.Notes, "read from the end, because the newest line comes first: "+listed(reversed))
+	}
+	if jumbled != nil {
+		l.Notes = append(l.Notes, "sorted by time: "+listed(jumbled))
+	}
+}
+
+// Play passes the lines in the order of time, and each doubt at its place. It ends with the first
+// error of line. copies counts the lines that were left out, because they were there more than once.
+func (l *Log) Play(line func(*Line) error, doubt func(Doubt)) (copies int, err error) {
+	p := &player{log: l, line: line, doubt: doubt, waiting: l.doubts, said: map[string]bool{}}
+	if err = l.sorter.each(p.take); err == nil {
+		err = p.flush()
+		p.doubtsBefore(math.MaxInt64)
+	}
+	return p.copies, err
+}
+
+type player struct {
+	log     *Log
+	line    func(*Line) error
+	doubt   func(Doubt)
+	waiting []Doubt
+	said    map[string]bool
+	group   []placed // of one millisecond
+	bytes   int      // of the group
+	copies  int
+}
+
+// largestGroup is far more than all brokers write in a millisecond, in bytes.
+const largestGroup = 32 << 20
+
+func (p *player) take(r *record) error {
+	if len(p.group) > 0 && (r.at != p.group[0].at || p.bytes > largestGroup) {
+		if r.at == p.group[0].at {
+			p.doubtOnce(Ambiguous, "too many lines have the same time to sort them and to find those that are there twice")
+		}
+		if err := p.flush(); err != nil {
+			return err
+		}
+	}
+	p.group = append(p.group, placed{*r, writerOf(r.text), p.log.origins[r.source]})
+	p.bytes += 4*recordBytes + len(r.text) // with the maps of withoutCopies
+	return nil
+}
+
+func (p *player) flush() error {
+	for _, x := range p.arrange(p.group) {
+		p.doubtsBefore(x.at)
+		if o := &x.file.order; x.wentBack != 0 && !o.jumbled() && o.ascents > o.descents {
+			p.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s seems to come twice, as when daylight saving time ends, so its lines may be mixed up: set TZ to the brokers' zone", x.file.name, hourOf(x.wentBack)))
+		}
+		if err := p.line(&Line{At: x.at, Level: x.level, Text: x.text, Author: x.author()}); err != nil {
+			return err
+		}
+	}
+	p.group, p.bytes = p.group[:0], 0
+	return nil
+}
+
+func (p *player) doubtsBefore(at int64) {
+	for ; len(p.waiting) > 0 && p.waiting[0].At < at; p.waiting = p.waiting[1:] {
+		p.doubt(p.waiting[0])
+	}
+}
+
+func (p *player) doubtOnce(kind DoubtKind, text string) {
+	if !p.said[text] {
+		p.said[text] = true
+		p.doubt(Doubt{Kind: kind, Text: text})
+	}
+}

@@ -1,0 +1,197 @@
+package kafkalog
+
+import (
+	"cmp"
+	"fmt"
+	"kstate/model"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// The order of lines within one millisecond, and which of them are there twice.
+
+// writer is who has written a line, as far as its text says. Within a millisecond, lines are sorted by it.
+type writer struct {
+	rank rank
+	id   int // of the broker, but the epoch for a state change; -1 if the line has none
+}
+
+type rank int
+
+const (
+	cause       rank = iota // controller.log, and all others
+	stateChange             // by the controller
+	received                // by a broker
+)
+
+func writerOf(text string) writer {
+	head, bracket := strings.CutPrefix(text, "[")
+	if bracket {
+		head, _, _ = strings.Cut(head, "]")
+	} else if strings.HasPrefix(head, "Controller ") || strings.HasPrefix(head, "Broker ") { // before Kafka 1.0
+		head = head[:len(head)-len(strings.TrimLeft(head[strings.IndexByte(head, ' '):], " 0123456789epoch"))]
+		head = strings.TrimRight(head, " epoch")
+	} else {
+		return writer{cause, -1}
+	}
+	id, n := digits(head[len(strings.TrimRight(head, "0123456789")):])
+	switch {
+	case n == 0:
+		return writer{cause, -1}
+	case strings.HasPrefix(head, "Broker "):
+		return writer{received, id}
+	case strings.HasPrefix(head, "Controller ") && strings.Contains(head, "epoch"):
+		return writer{stateChange, id}
+	}
+	return writer{cause, id}
+}
+
+// transition is a line such as "Changed partition a-0 from NewPartition to OnlinePartition".
+type transition struct{ subject, from, to string }
+
+func transitionIn(text string) (t transition, ok bool) {
+	_, rest, _ := strings.Cut(text[:min(len(text), longestHead)], "hanged ")
+	t.subject, rest, _ = strings.Cut(rest, " from ")
+	t.from, rest, ok = strings.Cut(rest, " to ")
+	t.to, _, _ = strings.Cut(rest, " ")
+	t.subject = strings.TrimSuffix(t.subject, " state")
+	return t, ok
+}
+
+// order is what a file shows of the order of its lines.
+type order struct {
+	ascents, descents int  // from one millisecond to the next
+	forward, backward int  // transitions in one millisecond that fit only that way
+	doubled           bool // it repeats a transition that can't have happened twice
+
+	at    int64
+	burst int64                 // counts the runs of lines with the same time
+	last  map[string]transition // in this burst, by subject
+}
+
+// mostSubjects is far more than change within a millisecond.
+const mostSubjects = 10_000
+
+func (o *order) take(at int64, text string) {
+	if at != o.at {
+		if o.burst > 0 && at > o.at {
+			o.ascents++
+		} else if o.burst > 0 {
+			o.descents++
+		}
+		o.at, o.burst, o.last = at, o.burst+1, nil
+	}
+	t, ok := transitionIn(text)
+	if !ok || len(o.last) > mostSubjects {
+		return
+	}
+	switch before, seen := o.last[t.subject]; {
+	case !seen:
+	case before == t:
+		o.doubled = o.doubled || t.from != t.to
+	case before.to == t.from && before.from != t.to:
+		o.forward++
+	case before.from == t.to && before.to != t.from:
+		o.backward++
+	}
+	if o.last == nil {
+		o.last = map[string]transition{}
+	}
+	o.last[t.subject] = t
+}
+
+// mostly allows for files that were joined, and for threads that overtake each other.
+func mostly(these, others int) bool { return these > 4*others }
+
+// reversed is true if the lines of one millisecond are newest first. Not all that sort a file newest
+// first turn these around, so the transitions have the last word.
+func (o *order) reversed() bool {
+	if o.forward != o.backward {
+		return o.backward > o.forward && !mostly(o.ascents, o.descents)
+	}
+	return mostly(o.descents, o.ascents)
+}
+
+// jumbled is true for a file without any order.
+func (o *order) jumbled() bool {
+	return min(o.ascents, o.descents) > 2 && !mostly(o.ascents, o.descents) && !mostly(o.descents, o.ascents)
+}
+
+// placed is a record with its place in its millisecond.
+type placed struct {
+	record
+	writer
+	*origin
+}
+
+// arrange sorts the records of one millisecond, and drops those that are there twice.
+func (p *player) arrange(group []placed) []placed {
+	if len(group) == 1 {
+		return group
+	}
+	coarse := slices.ContainsFunc(group, func(x placed) bool { return x.file.coarse })
+	slices.SortFunc(group, func(a, b placed) int {
+		within := cmp.Compare(a.number, b.number)
+		if a.file != b.file {
+			within = cmp.Or(strings.Compare(a.file.name, b.file.name), within)
+		} else if a.file.order.reversed() {
+			within = -within
+		}
+		if coarse {
+			return within
+		}
+		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.id, b.id), within)
+	})
+	group = p.withoutCopies(group)
+	for i := 1; i < len(group); i++ {
+		if a, b := &group[i-1], &group[i]; a.file == b.file && a.writer == b.writer && a.burst != b.burst && a.file.order.jumbled() {
+			p.doubtOnce(Ambiguous, fmt.Sprintf("the lines of %s are in no order, so those of one millisecond may be in the wrong one", a.file.name))
+		}
+	}
+	return group
+}
+
+// withoutCopies keeps a line as often as one burst has it. Only a transition can be meant twice. If
+// one copy of a millisecond is only a part of another, the order is that of the longer one.
+func (p *player) withoutCopies(group []placed) []placed {
+	type burst struct {
+		file   *file
+		number int64
+		writer
+	}
+	type line struct {
+		text, author string
+		repetition   int
+	}
+	type lineInBurst struct {
+		burst
+		text string
+	}
+	lengths, repetitions := map[burst]int{}, map[lineInBurst]int{}
+	burstOf := func(x *placed) burst { return burst{x.file, x.burst, x.writer} }
+	for i := range group {
+		lengths[burstOf(&group[i])]++
+	}
+	best := map[line]int{} // the index of the copy that is kept
+	for i := range group {
+		x := &group[i]
+		l := line{text: x.text}
+		if x.id < 0 && x.level < model.Warn {
+			l.author = x.author()
+		}
+		if _, ok := transitionIn(x.text); ok && !x.file.order.doubled {
+			l.repetition = repetitions[lineInBurst{burstOf(x), x.text}]
+			repetitions[lineInBurst{burstOf(x), x.text}]++
+		}
+		if j, seen := best[l]; !seen || lengths[burstOf(x)] > lengths[burstOf(&group[j])] {
+			best[l] = i
+		}
+	}
+	p.copies += len(group) - len(best)
+	kept := make([]placed, 0, len(best))
+	for _, i := range slices.Sorted(maps.Values(best)) {
+		kept = append(kept, group[i])
+	}
+	return kept
+}

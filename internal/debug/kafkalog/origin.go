@@ -1,0 +1,78 @@
+package kafkalog
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// origin is a file, or the lines of one pod or host in it.
+type origin struct {
+	file   *file
+	broker string // the id that its lines have named as their own
+	mixed  bool   // they have named several
+
+	clock   clock
+	spans   map[writer]*span
+	scanned map[string]bool // heads of lines that name has seen
+}
+
+// author is "broker 3", or "a broker" if that is not clear. The lines of ZooKeeper's client don't
+// name the broker.
+func (o *origin) author() string {
+	if o.broker == "" || o.mixed {
+		return "a broker"
+	}
+	return "broker " + o.broker
+}
+
+// ownID finds the id of the broker that writes a log.
+var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|(?:ReplicaFetcher replicaId|GroupMetadataManager brokerId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
+
+// mostRemembered bounds each of the maps that grow with the content of a file.
+const mostRemembered = 1000
+
+// name looks for the id of the broker in a line.
+func (o *origin) name(text string) {
+	head := text[:min(len(text), longestHead)]
+	if end := strings.IndexByte(head, ']'); end > 0 && head[0] == '[' && !strings.Contains(head, "info in ZK") {
+		head = head[:end]
+	} else if !strings.Contains(head, "broker ") {
+		return
+	}
+	if o.mixed || o.scanned[head] {
+		return
+	}
+	if len(o.scanned) < mostRemembered {
+		o.scanned[strings.Clone(head)] = true
+	}
+	if m := ownID.FindStringSubmatch(head); m != nil {
+		o.mixed, o.broker = o.broker != "" && o.broker != m[1], strings.Clone(m[1])
+	}
+}
+
+// label is a prefix without what changes from line to line: times, and the line numbers of grep -n.
+func label(prefix string) string {
+	if len(prefix) < 2 {
+		return ""
+	}
+	words := strings.FieldsFunc(prefix, func(r rune) bool { return strings.ContainsRune(" \t:[],\"", r) })
+	return strings.Join(slices.DeleteFunc(words, func(word string) bool {
+		return strings.Trim(word, "0123456789-+.TZ") == "" && strings.Count(word, ".") < 3 // not an IP address
+	}), " ")
+}
+
+func (r *fileReader) originOf(prefix string) (int64, *origin) {
+	name := label(prefix)
+	index, known := r.origins[name]
+	if !known && len(r.origins) > mostRemembered { // the prefixes are no names
+		name = ""
+		index, known = r.origins[name]
+	}
+	if !known {
+		index = int64(len(r.log.origins))
+		r.origins[strings.Clone(name)] = index
+		r.log.origins = append(r.log.origins, &origin{file: r.file, spans: map[writer]*span{}, scanned: map[string]bool{}})
+	}
+	return index, r.log.origins[index]
+}
