@@ -2,13 +2,10 @@ package main
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -48,14 +45,14 @@ Exit codes: 0 everything is known; 3 something is damaged, missing or uncertain.
 func recordedFlags() flags {
 	return slices.Concat(dataFlag(),
 		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
-		repeated(file("from-state-change-log", "FILE...", "read Kafka's state-change.log and controller.log, of any brokers, also rotated and gzipped (-: standard input); their times count as local, so set TZ to the brokers' zone")),
+		repeated(file("from-state-change-log", "FILE...", "read Kafka's state-change.log and controller.log, of any brokers: files, directories or archives, in any layout and order (-: standard input); times without a zone count as local, so set TZ to the brokers' zone")),
 		moment("from", "begin here: "+source.MomentHelp+" (default: the beginning of the data)"),
 		moment("to", "end here (default: the end of the data)"))
 }
 
 // pastOptions reads them.
 func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
-	opt := replay.PastOptions{Data: inv.given["zookeeper-data"], At: inv.text("at"), Derive: inv.has("transitions"),
+	opt := replay.PastOptions{Data: inv.given["zookeeper-data"], At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.say,
 		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
 	logs := inv.given["from-state-change-log"]
 	switch {
@@ -70,27 +67,7 @@ func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 		return opt, nil
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(logs, files)))) {
-		log := replay.Log{Name: name, Open: func() (io.ReadCloser, error) {
-			if name == "-" {
-				return io.NopCloser(inv.console.in), nil
-			}
-			return os.Open(name)
-		}}
-		if info, err := os.Stat(name); name == "-" || err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
-			in, err := log.Open()
-			if err != nil {
-				return opt, err
-			}
-			data, err := io.ReadAll(in)
-			if in.Close(); err != nil {
-				return opt, err
-			}
-			log.Open = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(data)), nil }
-		}
-		if name == "-" {
-			log.Name = "standard input"
-		}
-		opt.Logs = append(opt.Logs, log)
+		opt.Logs = append(opt.Logs, inv.file(name))
 	}
 	return opt, nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kstate/internal/debug/journal"
+	"kstate/internal/debug/kafkalog"
 	"kstate/model"
 )
 
@@ -70,20 +71,15 @@ var (
 // longestText is how much of a line a record keeps.
 const longestText = 400
 
-// read reads a line of the log that this broker has written.
-func (k *kafka) read(l *logLine, broker string) {
-	k.entry = Entry{Record: model.Record{At: l.at}}
-	if k.p.to != 0 && l.at > k.p.to {
+func (k *kafka) read(l *kafkalog.Line) {
+	k.entry = Entry{Record: model.Record{At: l.At}}
+	if k.p.to != 0 && l.At > k.p.to {
 		k.settleProposal()
 		k.p.emit(k.entry)
 		return
 	}
-	text := l.text
-	if i := strings.LastIndex(text, " ("); i > 0 && !strings.Contains(text[i+1:], " ") { // the name of the logger
-		text = text[:i]
-	}
-	text, k.entry.Inferred = strings.CutSuffix(text, " (inferred)") // kstate's own --state-change-log has that
-	if k.readLeaderLine(text) || k.readSessionLine(text, broker) {
+	text, inferred := strings.CutSuffix(l.Text, " (inferred)") // kstate's own --state-change-log has that
+	if k.entry.Inferred = inferred; k.readLeaderLine(text) || k.readSessionLine(text, l.Author) {
 		return
 	}
 	if m := author.FindStringSubmatch(text); m != nil {
@@ -93,9 +89,9 @@ func (k *kafka) read(l *logLine, broker string) {
 			k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(m[2]), Epoch: number(m[3])}
 		}
 	}
-	if l.level >= model.Warn {
+	if l.Level >= model.Warn {
 		k.settleProposal()
-		k.step(&model.Log{Logger: "kafka", Level: l.level, Text: shortened(text)})
+		k.step(&model.Log{Logger: "kafka", Level: l.Level, Text: shortened(text)})
 		if name := field(failedElection, text); name != "" { // below TRACE, nothing else says that it is offline
 			k.meet(partitionOf(name))
 			k.PutPartitionState(partitionOf(name), model.OfflinePartition)

@@ -8,26 +8,7 @@ import (
 	"kstate/model"
 )
 
-// What a broker's server.log says of its session with ZooKeeper. The lines of ZooKeeper's client do not
-// name the broker, so it is taken from other lines of the same file.
-
-// ownID finds the id of the broker that writes a log.
-var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|(?:ReplicaFetcher replicaId|GroupMetadataManager brokerId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
-
-// authorOf names the broker that has written a text: "broker 3", or "a broker" if that is not clear.
-func authorOf(text []byte) string {
-	id := ""
-	for _, m := range ownID.FindAllSubmatch(text, -1) {
-		if id != "" && id != string(m[1]) { // the logs of several were joined
-			return "a broker"
-		}
-		id = string(m[1])
-	}
-	if id == "" {
-		return "a broker"
-	}
-	return "broker " + id
-}
+// What a broker's server.log says of its session with ZooKeeper.
 
 // sessionRules are like lineRules, for lines of any level.
 var sessionRules = []struct {

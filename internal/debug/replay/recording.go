@@ -7,15 +7,17 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
 // PastOptions say which past to open (one of File, Logs and Data), and which part of it.
 type PastOptions struct {
-	File string   // a journal or a bundle
-	Logs []Log    // Kafka's own log files
-	Data []string // ZooKeeper's directories
+	File string            // a journal or a bundle
+	Logs []userfile.Source // Kafka's own log files
+	Data []string          // ZooKeeper's directories
 	source.ReplayOptions
+	Say             func(string)   // gets what was skipped or guessed in Logs, where that is no reason for doubt
 	Given           *config.Broker // the settings that the past does not show; may be nil
 	At              string         // see source.CheckMoment; where a screen opens
 	Derive          bool           // the transitions of Data
@@ -37,7 +39,9 @@ func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err erro
 	case opt.Data != nil:
 		return openTransactions(ctx, opt)
 	case opt.Logs != nil:
-		r.Source = Logs(opt.Logs, time.Local)
+		if r.Source, err = Logs(ctx, opt.Logs, time.Local, opt.Say); err != nil {
+			return nil, err
+		}
 	default:
 		if r.Source, err = Open(opt.File); err != nil {
 			return nil, err

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -21,6 +22,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -61,11 +63,11 @@ func end(s *replay.Source) *model.Moment {
 }
 
 func logsOf(texts ...string) *replay.Source {
-	var logs []replay.Log
+	var logs []userfile.Source
 	for _, text := range texts {
-		logs = append(logs, replay.Log{Name: "log", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil }})
+		logs = append(logs, userfile.Stream("log", strings.NewReader(text)))
 	}
-	return replay.Logs(logs, time.UTC)
+	return must(replay.Logs(context.Background(), logs, time.UTC, func(string) {}))
 }
 
 // bundled writes a bundle, and returns it with all its text.
