@@ -216,7 +216,7 @@ func (w *twins) movesLeaders() {
 			kstate: "elect drain --broker 1 --topic $T --save " + file + way.flag})
 		w.same(accepted{name: name, before: "reassign --execute MOVE:1:1,2", kafka: elect, kstate: "elect restore " + file + way.flag})
 		w.same(accepted{name: name, before: "reassign --execute MOVE:1:2,1", kafka: elect, kstate: "elect run --leader 2 --topic $T" + way.flag})
-		w.same(accepted{name: "even-" + way.name, given: w.on([]int32{1}, []int32{1, 3}), before: "reassign --execute MOVE:1:3,1", kafka: elect,
+		w.same(accepted{name: "even-" + way.name, given: w.on([]int32{1, 3}, []int32{1, 3}), before: "reassign --execute MOVE:1:3,1", kafka: elect,
 			kstate: "elect balance --topic $T --save " + file + "2" + way.flag})
 	}
 }
