@@ -73,6 +73,7 @@ type follower struct {
 	restartAt int64           // when the engine starts again; 0 if that is not planned
 	pause     int64           // between restarts
 	started   int64
+	calmAt    int64 // see sitOutReorders
 
 	watches        znodes.Watches // of the engine
 	await          *await
@@ -122,6 +123,7 @@ func (f *follower) feed(list []Update, now int64) {
 		case !f.synced:
 			f.apply(*c)
 		default:
+			f.sitOutReorders(c)
 			f.queue(*c)
 		}
 	}

@@ -94,12 +94,38 @@ func TestRequestsOverTheWireAreFollowed(t *testing.T) {
 		s.pass(200)
 		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: model.TP("t", 0), Cancel: true}}})
 	})
+	s.step("a reorder and its election", func() {
+		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: model.TP("t", 2), Target: []int32{1, 3}}}})
+		s.pass(200)
+		s.ask(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{model.TP("t", 2)}})
+	})
 	s.step("the only replica dies", func() { s.kill(2) })
 	s.propose("u", 1, 3)
 	s.step("broker 3 dies", func() { s.kill(3) })
 	s.step("unclean election", func() {
 		s.ask(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{model.TP("u", 1)}})
 	})
+}
+
+func TestManyReordersAreNoDivergence(t *testing.T) {
+	s := newScene(t, nil, 1, 2)
+	s.topic("t", []int32{1, 2}, []int32{1, 2}, []int32{1, 2})
+	s.attach()
+	s.blind = true
+	var list []model.PartitionReassignment
+	for n := range int32(3) {
+		list = append(list, model.PartitionReassignment{TopicPartition: model.TP("t", n), Replicas: []int32{2, 1}})
+	}
+	s.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
+	s.pass(calmMillis / 2)
+	if st := s.f.state(); st.Following || st.Why != "it is reordering replicas" {
+		t.Errorf("%+v", st)
+	}
+	s.pass(2 * calmMillis)
+	if st := s.f.state(); !st.Following || len(st.Diverged) > 0 {
+		t.Errorf("%+v", st)
+	}
+	s.step("broker 1 dies", func() { s.kill(1) })
 }
 
 func TestADeletionIsInferred(t *testing.T) {
