@@ -178,7 +178,9 @@ func (p *planner) restore() {
 		p.refuse("no order has been saved here; kstate elect restore reads one from its file")
 		return
 	}
-	p.plan.What += " from before: " + order.What
+	if order.What != "" {
+		p.plan.What += " from before: " + order.What
+	}
 	p.plan.Command.Scope, p.plan.Command.Partitions = model.Scope{}, nil
 	p.useScope()
 	for i := range order.Partitions {

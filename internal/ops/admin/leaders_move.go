@@ -2,7 +2,6 @@ package admin
 
 import (
 	"cmp"
-	"time"
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/ops/order"
@@ -10,7 +9,7 @@ import (
 )
 
 // changesShown is how many partitions a plan for leaders lists. The counts by broker say more.
-const changesShown = 20
+const changesShown = 10
 
 // MoveLeaders plans to balance, drain, restore or name leaders. via names the brokers that get the requests;
 // without it, kstate writes znodes. saveTo is the file for the earlier order; see order.For.
@@ -101,7 +100,7 @@ func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
 		d.check("the earlier order can be saved", false, "%v", err)
 		return
 	case f.Order != nil:
-		d.note("this goes on with the run of %s, and keeps the order from before it in %s", f.SavedAt.Local().Format(time.DateTime), f.Path)
+		d.note("this goes on with the run of %s, and keeps the order from before it in %s", f.SavedAt, f.Path)
 	default:
 		d.note("kstate first saves the present order in %s", f.Path)
 	}

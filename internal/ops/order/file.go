@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/limit"
@@ -23,18 +22,18 @@ const (
 type File struct {
 	Path      string
 	ClusterID string
-	SavedAt   time.Time
+	SavedAt   string            // for people; nothing depends on it
 	Finished  bool              // the change has come to its end
 	Order     *model.SavedOrder // nil until it is saved
 }
 
 type headJSON struct {
-	Kind      string    `json:"kind"`
-	Format    int       `json:"format"`
-	ClusterID string    `json:"cluster_id"`
-	What      string    `json:"what"`
-	SavedAt   time.Time `json:"saved_at"`
-	Finished  bool      `json:"finished"`
+	Kind      string `json:"kind"`
+	Format    int    `json:"format"`
+	ClusterID string `json:"cluster_id"`
+	What      string `json:"what"`
+	SavedAt   string `json:"saved_at"`
+	Finished  bool   `json:"finished"`
 }
 
 type partitionJSON struct {
@@ -47,7 +46,7 @@ type partitionJSON struct {
 
 // encode writes a partition on each line, so that people can search and edit the file.
 func (f *File) encode() ([]byte, error) {
-	head, err := json.Marshal(headJSON{kind, format, f.ClusterID, f.Order.What, f.SavedAt.UTC().Truncate(time.Second), f.Finished})
+	head, err := json.Marshal(headJSON{kind, format, f.ClusterID, f.Order.What, f.SavedAt, f.Finished})
 	if err != nil {
 		return nil, err
 	}

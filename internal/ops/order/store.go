@@ -80,7 +80,7 @@ func (f *File) Save(order model.SavedOrder) error {
 	if f.Order = &order; !isNew {
 		return f.replace()
 	}
-	f.SavedAt = time.Now()
+	f.SavedAt = time.Now().UTC().Format(time.RFC3339)
 	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
 		return err
 	}
