@@ -189,7 +189,7 @@ func TestUnevenPreferredReplicasAreNotCalledBalanced(t *testing.T) {
 	firstEverywhere(c)
 	const fix = "Fix: balance the leaders, which copies no data: kstate elect balance"
 	e, text := why(t, c.Snapshot, model.LeadershipSubject, "")
-	says(t, text, "but the preferred replicas are uneven, which no election changes: broker 1 is first in the replicas of 12 partitions, and broker 3 of 0", fix)
+	says(t, text, "The preferred replicas are uneven, so elections alone won't even out the leaders: broker 1 is first for 12 partitions, and broker 3 for 0", fix)
 	says(t, auditText(t, c.Snapshot), fix)
 	if e.State != "uneven" || e.Found || len(e.Problems) != 1 {
 		t.Errorf("%s, found: %v, with %d problems", e.State, e.Found, len(e.Problems))

@@ -101,6 +101,8 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, sk
 	e.Found = slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
 	e.Answer = fmt.Sprintf("%d of %s would prefer another leader", elsewhere, model.Plural(total, "partition"))
 	switch {
+	case elsewhere == 0 && skew != nil && !e.Found:
+		e.Answer = sentence(skew.Subject)
 	case elsewhere == 0 && skew != nil:
 		e.Answer = "Every partition is led by its preferred replica"
 	case elsewhere == 0:
@@ -114,9 +116,7 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, sk
 		e.Answer += ": " + e.Causes[0].Subject
 	case e.Found:
 		e.Answer += ", but " + e.Causes[0].Subject
-	case skew != nil && elsewhere == 0:
-		e.Answer += ", but " + skew.Subject
-	case skew != nil:
+	case skew != nil && elsewhere > 0:
 		e.Answer += ". Besides, " + skew.Subject
 	}
 	e.Facts = append(e.Facts, c.controllerEvidence())

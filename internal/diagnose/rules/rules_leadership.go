@@ -43,7 +43,7 @@ func (c *Checker) skewExtremes() (most, fewest model.BrokerLeaders) {
 
 func (c *Checker) skewText() string {
 	most, fewest := c.skewExtremes()
-	return fmt.Sprintf("broker %d is first in the replicas of %s, and broker %d of %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
+	return fmt.Sprintf("broker %d is first for %s, and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }
 
 func (c *Checker) balanceLeaders() advice {
@@ -96,12 +96,12 @@ func (c *Checker) skewCause() *model.Cause {
 	if c.view.KRaft || !skew.Reordering && !skew.Placement {
 		return nil
 	}
-	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, which no election changes: " + c.skewText(),
+	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + c.skewText(),
 		Resumes: []advice{c.balanceLeaders()}}
 	most, fewest := c.skewExtremes()
 	switch {
 	case !skew.Reordering:
-		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, which no election and no other order changes: "+c.skewText()
+		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+c.skewText()
 		x.Resumes = advise(fmt.Sprintf("move replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
 	case fewest.Before == 0:
 		x.Resumes = append(x.Resumes, try(fmt.Sprintf("if you have drained broker %d, put the saved order back when it is ready (kstate elect restore)", fewest.Broker)))
