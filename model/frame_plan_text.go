@@ -81,7 +81,7 @@ func (p *Plan) Summary() []PlanText {
 }
 
 // Details are what was checked, and the exact write. Payloads are cut after limit bytes (0 for no
-// limit), and the rest is counted. Secrets are masked.
+// limit), and so is a long list of versions; the rest is counted. Secrets are masked.
 func (p *Plan) Details(limit int) []PlanText {
 	var out planLines
 	out.add(PlanHeading, "checked:")
@@ -104,8 +104,17 @@ func (p *Plan) Details(limit int) []PlanText {
 	case len(p.Writes) > 1:
 		out.add(PlanHeading, "writes, in one transaction:")
 	}
+	const checksShown = 3
+	more := 0
 	for i := range p.Writes {
 		w := &p.Writes[i]
+		if w.Op.Kind == OpCheck && limit > 0 && i >= checksShown {
+			if more++; i+1 == len(p.Writes) || p.Writes[i+1].Op.Kind != OpCheck {
+				out.add(PlanOp, "  and the same for %s", Plural(more, "more znode"))
+				more = 0
+			}
+			continue
+		}
 		out.add(PlanOp, "  %s", w.opText())
 		if w.Op.Kind == OpSet || w.Op.Kind == OpDelete {
 			out.add(PlanOld, "    old %s", payloadText(w.Op.Path, w.Before.Data, limit))

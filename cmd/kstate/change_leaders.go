@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"kstate/internal/cluster/source"
@@ -85,8 +86,11 @@ func (c *change) noteLeaders(end *admin.Progress) {
 	for i := range end.Leads {
 		c.noteElection(&end.Leads[i])
 	}
-	if len(end.Leads) > 0 && !c.inv.has("json") {
-		printElected(term.NewPrinter(c.inv.console.out), end.Leads, c.inv.limit(defaultLimit, 0))
+	if p, leads := term.NewPrinter(c.inv.console.out), end.Leads; len(leads) > 0 && !c.inv.has("json") {
+		if p.OnTerminal() && end.Batches.Of > 1 { // their result would scroll away
+			leads = slices.DeleteFunc(slices.Clone(leads), wentWell)
+		}
+		printElected(p, leads, c.inv.limit(defaultLimit, 0))
 	}
 	c.report.Missed = map[string]string{}
 	for _, m := range end.Missed {

@@ -54,10 +54,11 @@ func progressStyle(o *admin.Progress) term.Style {
 	return term.Strong
 }
 
+func wentWell(o admin.ElectionOutcome) bool { return o.Error == "" && (o.Verified || o.Why == "") }
+
 // printElected lists the partitions of an election, first those that it has failed for. The limit
 // (0: none) is only for the others.
 func printElected(p *term.Printer, list []admin.ElectionOutcome, limit int) {
-	wentWell := func(o admin.ElectionOutcome) bool { return o.Error == "" && (o.Verified || o.Why == "") }
 	list = slices.SortedStableFunc(slices.Values(list), func(a, b admin.ElectionOutcome) int { return term.TrueLast(wentWell(a), wentWell(b)) })
 	for i, o := range list {
 		if limit > 0 && i >= limit && wentWell(o) {

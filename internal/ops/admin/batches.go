@@ -32,7 +32,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	reorders, elects := leaders.Reorders(changes), slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Election != 0 })
 	if reorders && len(changes) > leaders.ReorderBatch { // a copy takes as long for a reorder as a controller does
 		b.tried = changes[:leaders.ReorderBatch]
-		d.note("the copy gets the first %d partitions", len(b.tried))
+		d.note("the test on a copy has only the first %d partitions", len(b.tried))
 	}
 	if via != "" && reorders && c.Release.Lacks(model.IBP_2_4_IV0) {
 		d.check("the controller takes the request", false, "Kafka before 2.4 has no request to reorder replicas, and yours is %s: give --ask-brokers instead of --bootstrap-server", c.Release)
