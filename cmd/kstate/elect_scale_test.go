@@ -65,6 +65,7 @@ func ledBySecondReplicas(topics, perTopic int) []server.Znode {
 // Planning a balance should take at most twice as long as an audit. The lowest id of each partition leads it, so
 // that a third of the leaders must change.
 func BenchmarkBalance(b *testing.B) {
+	type spent struct{ wall, cpu time.Duration }
 	r, f := rand.New(rand.NewPCG(1, 1)), &state.File{Config: state.DefaultConfig()}
 	znodes := clusterWith(askBrokers, scaleTopics, scalePartitions, func(int, int) (replicas []int32, leader int32) {
 		for _, i := range r.Perm(askBrokers)[:3] {
@@ -81,22 +82,22 @@ func BenchmarkBalance(b *testing.B) {
 		b.Fatal(err)
 	}
 	for source, name := range map[string]string{"--tree": file, "--zookeeper": serve(b, f)} {
-		took := func(says string, args ...string) time.Duration {
-			began := time.Now()
+		measure := func(sum *spent, says string, args ...string) {
+			began, cpu := time.Now(), cpuTime()
 			if o := kstate(b, append(args, source, name)...); o.code != exitOK || !strings.Contains(o.out, says) {
 				b.Fatalf("%+v", o)
 			}
-			return time.Since(began)
+			sum.wall, sum.cpu = sum.wall+time.Since(began), sum.cpu+cpuTime()-cpu
 		}
 		b.Run(source, func(b *testing.B) {
-			var audit, balance time.Duration
+			var audit, balance spent
 			for b.Loop() {
-				audit += took("uneven", "audit")
-				balance += took("No data is copied", "elect", "balance", "--dry-run")
+				measure(&audit, "uneven", "audit")
+				measure(&balance, "No data is copied", "elect", "balance", "--dry-run")
 			}
-			b.ReportMetric(audit.Seconds()/float64(b.N), "s/audit")
-			b.ReportMetric(balance.Seconds()/float64(b.N), "s/balance")
-			b.ReportMetric(float64(balance)/float64(audit), "times(aim:2)")
+			b.ReportMetric(float64(balance.wall)/float64(audit.wall), "times(aim:2)")
+			b.ReportMetric(audit.cpu.Seconds()/float64(b.N), "cpu-s/audit")
+			b.ReportMetric(balance.cpu.Seconds()/float64(b.N), "cpu-s/balance")
 		})
 	}
 }

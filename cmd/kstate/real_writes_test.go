@@ -227,10 +227,10 @@ func (w *twins) reordersWithADeadReplica() {
 	for i, way := range ways {
 		leader := int32(2 - i)
 		w.exits(exitOK, fmt.Sprintf("elect run --leader %d --topic dead-replica%s", leader, way.flag))
-		w.exits(exitOK, fmt.Sprintf("reassign --topic dead-replica --partition 0 --replicas %d,%d,3%s", leader, 3-leader, way.flag))
+		w.exits(exitOK, fmt.Sprintf("reassign --topic dead-replica --partition 0 --replicas %d,3,%d%s", leader, 3-leader, way.flag))
 		s := w.snapshot()
 		moves, err := kadm.NewClient(w.c.Client()).ListPartitionReassignments(minutes(w.t, 1), kadm.TopicsSet{"dead-replica": {0: {}}})
-		if have := s.Topics["dead-replica"].Partitions["0"]; !slices.Equal(have, []int32{leader, 3 - leader, 3}) || s.Partitions["dead-replica-0"].Leader != leader || len(moves) > 0 || err != nil {
+		if have := s.Topics["dead-replica"].Partitions["0"]; !slices.Equal(have, []int32{leader, 3, 3 - leader}) || s.Partitions["dead-replica-0"].Leader != leader || len(moves) > 0 || err != nil {
 			w.t.Errorf("%s: the replicas are %v, the state %+v, and the moves %v, %v", way.name, have, s.Partitions["dead-replica-0"], moves, err)
 		}
 	}
