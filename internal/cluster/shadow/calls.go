@@ -200,7 +200,7 @@ func (f *follower) abandon(w *await) {
 			if ref.Kind == model.PartitionStateZnode {
 				subject = ref.TopicPartition().String()
 			}
-			f.diverge(ref.Topic, subject, "expected "+describe(op)+", which it did not write")
+			f.wroteOtherwise(ref.Topic, subject, "expected "+describe(op)+", which it did not write")
 		}
 	}
 	f.event.abandoned = true
@@ -330,12 +330,12 @@ func (f *follower) confirm(p *pending) {
 func (f *follower) adoptFor(op *model.Op, p *pending) {
 	f.enter(p)
 	if p.ref.Kind != model.PartitionStateZnode {
-		f.diverge(p.ref.Topic, p.Znode.Path, "it wrote something unexpected")
+		f.wroteOtherwise(p.ref.Topic, p.Znode.Path, "it wrote something unexpected")
 		f.planRestart()
 		return
 	}
 	tp := p.ref.TopicPartition()
-	f.diverge(tp.Topic, tp.String(), "expected "+content(op.Path, op.Data)+", but it wrote "+content(op.Path, p.Znode.Data))
+	f.wroteOtherwise(tp.Topic, tp.String(), "expected "+content(op.Path, op.Data)+", but it wrote "+content(op.Path, p.Znode.Data))
 	f.reread = append(f.reread, tp)
 }
 

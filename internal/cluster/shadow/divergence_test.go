@@ -197,3 +197,21 @@ func TestARequestThatSomebodyRemoved(t *testing.T) {
 	s.pass(20_000)
 	s.step("the deletion after it", func() { s.create(model.DeleteTopicPath("t"), nil) })
 }
+
+// The tree does not show whether a deletion that waits has begun. So whatever the controller writes for
+// that topic later is no surprise.
+func TestADeletionFromBeforeIsNoSurprise(t *testing.T) {
+	s := newScene(t, nil, 1, 2, 3)
+	s.topic("t", []int32{1, 2, 3}, []int32{2, 3, 1})
+	s.kill(2)
+	s.kill(3)
+	s.run()
+	s.create(model.DeleteTopicPath("t"), nil)
+	s.run()
+	s.attach()
+	s.start(2)
+	s.pass(20_000)
+	if st := s.f.state(); len(st.Diverged) > 0 || !st.Following {
+		t.Errorf("status %+v", st)
+	}
+}

@@ -352,6 +352,14 @@ func (f *follower) tell(l model.Level, text string) {
 	f.news.Notices = append(f.news.Notices, Notice{f.now, l, text})
 }
 
+// wroteOtherwise reports a write that the engine has not foreseen, unless it could not have: it does not
+// know how far a deletion was when it started.
+func (f *follower) wroteOtherwise(topic, subject, text string) {
+	if !f.early[topic] {
+		f.diverge(topic, subject, text)
+	}
+}
+
 func (f *follower) diverge(topic, subject, text string) {
 	d := Divergence{f.now, topic, subject, text}
 	if len(f.diverged) < divergencesKept || f.diverged[subject] != (Divergence{}) {

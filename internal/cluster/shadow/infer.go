@@ -256,7 +256,7 @@ func (f *follower) adopt(p *pending) {
 		if z := f.tree.Find(p.Znode.Path); z != nil {
 			before = content(p.Znode.Path, z.Data)
 		}
-		f.diverge(tp.Topic, tp.String(), fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, content(p.Znode.Path, p.Znode.Data)))
+		f.wroteOtherwise(tp.Topic, tp.String(), fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, content(p.Znode.Path, p.Znode.Data)))
 		f.reread = append(f.reread, tp)
 	}
 	f.enter(p)
