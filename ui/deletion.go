@@ -10,6 +10,7 @@ import (
 
 // deletionRecords are the records of one topic's deletion that its memory does not show.
 type deletionRecords struct {
+	first           int   // it has none before
 	queued, deleted int   // model.Now if there is no such record
 	queuedAt        int64 // ms since 1970
 	retries         []int // when it became eligible again
@@ -51,7 +52,7 @@ func (l *deletionLog) note(r *model.Record, n int) {
 func (l *deletionLog) noteMark(s *model.Mark, at int64, n int) {
 	x := l.underWay(s.Topic)
 	if x == nil {
-		x = &deletionRecords{queued: model.Now, deleted: model.Now}
+		x = &deletionRecords{first: n, queued: model.Now, deleted: model.Now}
 		if l.topics == nil {
 			l.topics = map[string]*deletionRecords{}
 		}
@@ -90,6 +91,7 @@ const (
 	deletesReplicas
 	removesZnodes
 	isDeleted
+	stageUnknown // the znodes show only the request
 )
 
 // stageWords name each stage while it is under way, and after it.
@@ -99,6 +101,7 @@ var stageWords = [...][2]string{
 	deletesReplicas:   {"deleting replicas", "replicas deleted"},
 	removesZnodes:     {"removing znodes", "znodes removed"},
 	isDeleted:         {"deleted", "deleted"},
+	stageUnknown:      {"requested", "requested"},
 }
 
 // deletion is the deletion of one topic at the moment of a frame.
@@ -168,7 +171,7 @@ func (x *deletion) takeNews(f *model.Frame, records *deletionRecords) {
 		return
 	}
 	seen := f.Following.Deletions[x.topic]
-	if x.remark = cmp.Or(seen.Why, x.remark); seen.Replicas != nil {
+	if x.remark = cmp.Or(seen.Why, x.remark); seen.Replicas != nil && records != nil && records.queued != model.Now { // of an older one, it is a guess
 		x.census.replicas, x.census.known, x.inferred = *seen.Replicas, true, true
 	}
 }
@@ -178,11 +181,13 @@ func (x *deletion) stageNow() deletionStage {
 	r, gone := &x.census.replicas, x.census.partitions[model.NonExistentPartition]
 	_, partitions := x.census.count(ofPartitions(model.NonExistentPartition))
 	switch {
-	case x.census.known && deleted == all:
+	case !x.census.known:
+		return stageUnknown
+	case deleted == all:
 		return removesZnodes
-	case gone == partitions || x.census.known && deleted+r[model.ReplicaDeletionStarted] > 0:
+	case gone == partitions || deleted+r[model.ReplicaDeletionStarted] > 0:
 		return deletesReplicas
-	case x.census.known && (gone > 0 || x.census.partitions[model.OnlinePartition] < partitions && x.waits == ""):
+	case gone > 0 || x.census.partitions[model.OnlinePartition] < partitions && x.waits == "":
 		return removesPartitions
 	}
 	return isQueued
@@ -216,7 +221,7 @@ const mostInferred = 2000
 // such steps are known, or if working them out would hold up the screen.
 func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.Topic {
 	n := moment(f)
-	if records == nil || n <= records.queued || n > records.deleted || records.partitions > mostInferred {
+	if records == nil || n < records.first || n > records.deleted || records.partitions > mostInferred {
 		return nil
 	}
 	if t := clusterOf(f).Topic(s.topic); t != nil && t.PartitionCount() > mostInferred {
@@ -233,7 +238,7 @@ func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.To
 	}
 	seen := map[model.Replica]bool{}
 	for _, p := range s.phases {
-		for i := max(p.first, records.queued, f.History.First); i <= min(p.last, records.deleted, f.History.End()-1); i++ {
+		for i := max(p.first, records.first, f.History.First); i <= min(p.last, records.deleted, f.History.End()-1); i++ {
 			switch t, ok := transitionOf(f.History.Record(i).Step); {
 			case !ok || t.refused || t.subject.Topic != s.topic:
 			case i < n:
@@ -244,6 +249,9 @@ func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.To
 				seen[t.subject] = true
 			}
 		}
+	}
+	if len(seen) == 0 && records.queued == model.Now {
+		return nil
 	}
 	return c.Freeze().Topic(s.topic)
 }

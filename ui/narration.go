@@ -129,7 +129,7 @@ func (d *dashboard) drawNarration(a area) {
 	} else if onStandby(d.frame) {
 		idle = standbyText(d.frame) + "."
 	}
-	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "Nothing has moved yet."))
+	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "Nothing that kstate has seen."))
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.ending(); {
 	case d.view == &d.graphs && d.graphs.hasSelection():

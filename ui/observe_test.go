@@ -33,7 +33,10 @@ func TestAFollowedController(t *testing.T) {
 	for _, size := range sizes {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
-		holds(t, "the deletion", newScreen(f, size.w, size.h).typed("4").text(), "~ 6 of 9", "broker 2 is down", "~ is inferred")
+		holds(t, "a deletion from before", newScreen(f, size.w, size.h).typed("4", "4").text(), "? of 2", "broker 2 is down", "has not seen its steps", "~ is inferred")
+		seen := *f
+		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true}).History
+		holds(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).typed("4").text(), "~ 6 of 9")
 		f.Following.Diverged = 2
 		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 not as expected")
 		f.Following = &model.Following{Why: "nobody holds the role", Deletions: map[string]model.DeletionProgress{topic: {State: "queued", Why: "no such topic"}}}

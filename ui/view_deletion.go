@@ -246,6 +246,9 @@ func deletionLines(f *model.Frame, x *deletion) []line {
 		}
 	}
 	lines := []line{stages}
+	if x.stage == stageUnknown {
+		lines[0] = line{margin, {faint, "ZooKeeper does not show how far it is, and kstate has not seen its steps"}}
+	}
 	if fix := fixLine(f, x.topic); fix != nil && x.waits != "" {
 		lines = append(lines, append(line{margin}, fix...))
 	}

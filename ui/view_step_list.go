@@ -45,7 +45,7 @@ func (d *dashboard) drawSteps(a area) {
 		row.put(x, 0, st, p.brief(a.w-x))
 	}
 	if n == 0 {
-		a.put(1, 0, faint, "nothing has moved yet")
+		a.put(1, 0, faint, "none that kstate has seen")
 	}
 }
 
