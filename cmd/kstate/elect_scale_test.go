@@ -63,7 +63,7 @@ func ledBySecondReplicas(topics, perTopic int) []server.Znode {
 }
 
 // Planning a balance should take at most twice as long as an audit. The lowest id of each partition leads it, so
-// that a third of the leaders must change.
+// that many leaders must change.
 func BenchmarkBalance(b *testing.B) {
 	type spent struct{ wall, cpu time.Duration }
 	r, f := rand.New(rand.NewPCG(1, 1)), &state.File{Config: state.DefaultConfig()}
