@@ -98,7 +98,7 @@ func sentence(phrase string) string {
 	if phrase == "" {
 		return ""
 	}
-	return strings.ToUpper(phrase[:1]) + strings.TrimSuffix(phrase[1:], ".") + "."
+	return capitalized(strings.TrimSuffix(phrase, ".")) + "."
 }
 
 func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {

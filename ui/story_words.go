@@ -144,8 +144,6 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	return does + op.Path
 }
 
-func capitalized(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
-
 // brief is a phase in a list. It names the brokers if w columns have room for them.
 func (p *phase) brief(w int) string {
 	t, moves := transitionOf(p.step)

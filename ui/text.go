@@ -134,3 +134,9 @@ func pad(s string, w int) string {
 	}
 	return s + " "
 }
+
+// capitalized begins a phrase of ours with a capital letter.
+func capitalized(s string) string {
+	first := min(len(s), 1)
+	return strings.ToUpper(s[:first]) + s[first:]
+}

@@ -196,6 +196,15 @@ func TestUnevenPreferredReplicasAreNotCalledBalanced(t *testing.T) {
 	}
 }
 
+// A difference of two is no finding, but "balanced" would contradict the table.
+func TestABrokerWithoutLeadersIsNotCalledBalanced(t *testing.T) {
+	c := healthy()
+	c.assign("v", 3, `"0":[1,2,3]`)
+	c.lead("v", 1, 1, "1,2,3")
+	_, text := why(t, c.Snapshot, model.LeadershipSubject, "")
+	says(t, text, "Every partition is led by its preferred replica")
+}
+
 func TestNoRemedyElectsASilentBroker(t *testing.T) {
 	c := healthy()
 	c.lead("u", 3, 1, "2,3,1")

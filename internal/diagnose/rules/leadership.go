@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"kstate/model"
@@ -86,6 +87,17 @@ func (c *Checker) leadership(e *model.Explanation) {
 	}
 }
 
+// lopsided tells that the table would contradict "balanced", although the difference is too small for a finding.
+func lopsided(brokers []model.BrokerBalance) bool {
+	least, most := math.MaxInt32, 0
+	for i := range brokers {
+		if b := &brokers[i]; b.Live {
+			least, most = min(least, b.Leads), max(most, b.Leads)
+		}
+	}
+	return most > 2*least+1
+}
+
 func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, skew *model.Cause) {
 	e.State = "balanced"
 	elsewhere, acts := 0, false
@@ -103,7 +115,7 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, sk
 	switch {
 	case elsewhere == 0 && skew != nil && !e.Found:
 		e.Answer = sentence(skew.Subject)
-	case elsewhere == 0 && skew != nil:
+	case elsewhere == 0 && (skew != nil || lopsided(e.Balance)):
 		e.Answer = "Every partition is led by its preferred replica"
 	case elsewhere == 0:
 		e.Answer = "Leaders are balanced"
