@@ -37,7 +37,13 @@ type Client struct {
 	kdc      sync.Mutex // held while the KDC is asked; it guards the rest
 	tgt      *ticket
 	renewal  *time.Timer
-	failures map[any]failure // by the Service, or by a hash of the keys
+	failures map[question]failure
+}
+
+// question is what the KDC is asked: for a ticket to a service, or to take some keys.
+type question struct {
+	service Service
+	keys    [sha256.Size]byte // their hash
 }
 
 type failure struct {
@@ -47,7 +53,7 @@ type failure struct {
 
 // NewClient does not log in yet.
 func NewClient(login Login) *Client {
-	return &Client{login: login, services: map[Service]*ticket{}, failures: map[any]failure{}}
+	return &Client{login: login, services: map[Service]*ticket{}, failures: map[question]failure{}}
 }
 
 // String names the identity and its file.
@@ -103,7 +109,7 @@ func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, err := c.unlessFailed(s, func() (*ticket, error) { return c.search(tgt, s) })
+	t, err := c.unlessFailed(question{service: s}, func() (*ticket, error) { return c.search(tgt, s) })
 	if err == nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -113,8 +119,8 @@ func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
 }
 
 // unlessFailed asks the KDC, unless the same question has just failed.
-func (c *Client) unlessFailed(question any, ask func() (*ticket, error)) (*ticket, error) {
-	last := c.failures[question]
+func (c *Client) unlessFailed(q question, ask func() (*ticket, error)) (*ticket, error) {
+	last := c.failures[q]
 	if time.Now().Before(last.until) {
 		return nil, last.err
 	}
@@ -122,14 +128,14 @@ func (c *Client) unlessFailed(question any, ask func() (*ticket, error)) (*ticke
 	pause := refusalPause
 	switch {
 	case err == nil:
-		delete(c.failures, question)
+		delete(c.failures, q)
 		return t, nil
 	case errors.Is(err, errNoKDC):
 		pause = outagePause
 	case errors.Is(err, errOldKey) && errors.Is(last.err, errOldKey):
 		pause = oldKeyPause
 	}
-	c.failures[question] = failure{err, time.Now().Add(pause)}
+	c.failures[q] = failure{err, time.Now().Add(pause)}
 	return nil, err
 }
 
@@ -151,7 +157,7 @@ func (c *Client) grantingTicket() (*ticket, error) {
 	if err != nil {
 		return nil, err
 	}
-	tgt, err := c.unlessFailed(sha256.Sum256([]byte(keys.String())), func() (*ticket, error) { return c.login.Config.logIn(c.login.principal(), keys) })
+	tgt, err := c.unlessFailed(question{keys: sha256.Sum256([]byte(keys.String()))}, func() (*ticket, error) { return c.login.Config.logIn(c.login.principal(), keys) })
 	if err == nil {
 		c.tgt = tgt
 	}

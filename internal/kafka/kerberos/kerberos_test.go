@@ -111,7 +111,7 @@ func TestAWrongKeyIsNotTriedAgainAndAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, asked := NewClient(Login{}), 0
 		for end := time.Now().Add(time.Hour); time.Now().Before(end); time.Sleep(time.Second) {
-			c.unlessFailed("key", func() (*ticket, error) { asked++; return nil, errOldKey })
+			c.unlessFailed(question{}, func() (*ticket, error) { asked++; return nil, errOldKey })
 		}
 		if asked != 2 {
 			t.Errorf("the KDC was asked %d times in an hour", asked)
