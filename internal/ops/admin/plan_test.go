@@ -268,9 +268,12 @@ func TestACLsOfNewZnodes(t *testing.T) {
 			t.Errorf("zookeeper.set.acl=%v: %+v, %v", set, p, err)
 		}
 		p, err = planner(world(), Settings{Broker: given(config.SetACL, fmt.Sprint(set)).Broker, Identity: true}).DeleteTopic("t")
-		if err != nil || strings.Contains(strings.Join(p.Warnings, "\n"), "everybody may change") == set {
+		if err != nil || strings.Contains(strings.Join(p.Warnings, "\n"), "everybody may change") {
 			t.Errorf("zookeeper.set.acl=%v with an identity: %q, %v", set, p.Warnings, err)
 		}
+	}
+	if p, err := planner(world(), Settings{Identity: true}).DeleteTopic("t"); err != nil || !strings.Contains(strings.Join(p.Warnings, "\n"), "everybody may change") {
+		t.Errorf("an identity, and no server.properties: %q, %v", p.Warnings, err)
 	}
 }
 
