@@ -102,7 +102,9 @@ type stray struct {
 
 // NewCluster returns a cluster without znodes.
 func NewCluster(config Config) *Cluster {
-	return &Cluster{config: config, releases: config.Release(), cluster: model.NewCluster(), topics: map[string]*topic{}, brokers: map[int32]*share{},
+	view := model.NewCluster()
+	view.Unlisted = config.Pasted() && !config.Paste.Brokers
+	return &Cluster{config: config, releases: config.Release(), cluster: view, topics: map[string]*topic{}, brokers: map[int32]*share{},
 		registered: map[int32]model.Broker{}, serving: map[int32]int{}, placements: map[string]*placement{},
 		kept: map[string]model.Znode{}, znodeErrors: map[string]ZnodeError{}}
 }

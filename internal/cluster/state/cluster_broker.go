@@ -129,7 +129,7 @@ func (s *Cluster) updateBroker(id int32) bool {
 	was := s.cluster.IsLive(id)
 	broker, up := s.registered[id]
 	up = up && id != s.outsider()
-	if !up && s.cluster.KRaft && s.config.DualWrite && s.serving[id] > 0 {
+	if !up && s.upByStates() && s.serving[id] > 0 {
 		broker, up = model.Broker{ID: id}, true
 	}
 	if up {
@@ -223,7 +223,9 @@ func (s *Cluster) Controller() model.ControllerStatus {
 	}
 	z := s.controller
 	if z == nil {
-		st.Status = model.ControllerAbsent
+		if st.Status = model.ControllerAbsent; s.Pasted() {
+			st.Status = model.ControllerUnknown
+		}
 		return st
 	}
 	reg, ok := decodeController(z)

@@ -238,7 +238,7 @@ func (s *Cluster) settle(tp model.TopicPartition) {
 		case s.cluster.OnOfflineDir(broker, tp):
 		case s.cluster.IsLive(broker):
 			to = model.OnlineReplica
-		case s.cluster.KRaft:
+		case !s.cluster.ShowsWhoIsDown():
 			to = model.NoReplicaState
 		}
 		if r, ok := p.Replica(broker); !ok || r.State != to {

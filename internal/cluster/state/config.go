@@ -18,6 +18,8 @@ type Config struct {
 	// DualWrite tells that a KRaft controller was seen at work: it keeps the znodes up to date.
 	// One look at the tree does not show that.
 	DualWrite bool
+
+	Paste Paste
 }
 
 // Inferred is what the formats of the znodes suggest. Settings win over it.

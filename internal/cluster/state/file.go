@@ -19,6 +19,7 @@ const (
 	firstFormat    = 1
 	settingsFormat = 2 // has broker_settings
 	answersFormat  = 3 // has broker_answers
+	pasteFormat    = 4 // has paste
 )
 
 // File is the content of a tree file. It is only the format: what judges a cluster takes a Snapshot.
@@ -104,6 +105,7 @@ type loader struct {
 	dec       *json.Decoder
 	file      *File // without its znodes
 	saved     *config.Saved
+	paste     Paste
 	tree      *treeBuilder
 	count     int    // of the znodes so far
 	last      string // the path of the last one
@@ -143,8 +145,8 @@ func (l *loader) field(name string) error {
 		if err := l.dec.Decode(&format); err != nil {
 			return l.broken("field format: ", err)
 		}
-		if n, err := format.Int64(); err != nil || n < firstFormat || n > answersFormat {
-			return fmt.Errorf("the file has format %s, but this kstate reads format %d to %d", format, firstFormat, answersFormat)
+		if n, err := format.Int64(); err != nil || n < firstFormat || n > pasteFormat {
+			return fmt.Errorf("the file has format %s, but this kstate reads format %d to %d", format, firstFormat, pasteFormat)
 		}
 		l.hasFormat = true
 	case "chroot":
@@ -159,6 +161,8 @@ func (l *loader) field(name string) error {
 		return l.broken("field broker_settings: ", l.dec.Decode(&l.saved))
 	case "broker_answers":
 		return l.broken("field broker_answers: ", l.dec.Decode(&l.file.Brokers))
+	case "paste":
+		return l.broken("field paste: ", l.dec.Decode(&l.paste))
 	case "default_acl":
 		return l.broken("field default_acl: ", l.dec.Decode(&l.file.DefaultACL))
 	case "znodes":
@@ -261,7 +265,7 @@ func (l *loader) broken(where string, err error) error {
 // finish checks what needs the whole file, because its fields may come in any order.
 func (l *loader) finish() (*Snapshot, error) {
 	if !l.hasFormat {
-		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, answersFormat)
+		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, pasteFormat)
 	}
 	if !l.hasZnodes {
 		return nil, errors.New("the field znodes is missing")
@@ -278,6 +282,7 @@ func (l *loader) finish() (*Snapshot, error) {
 		return nil, fmt.Errorf("field broker_answers: %w", err)
 	}
 	l.file.Chroot, l.file.Config = chroot, l.file.Config.With(given)
+	l.file.Config.Paste = l.paste
 	return l.tree.snapshot(l.file), nil
 }
 

@@ -50,6 +50,9 @@ func (b *treeBuilder) snapshot(f *File) *Snapshot {
 	release := s.Config.Inferred.Release
 	s.Config, s.defaultACL, s.readErrors = f.Config, b.defaultACL, b.readErrors
 	s.Config.Inferred.Release, s.Brokers = release, f.Brokers
+	if f.Config.Pasted() { // kstate has chosen the formats of its znodes
+		s.Config.Inferred.Release = model.Release{}
+	}
 	if told, known := f.Brokers.release(); known {
 		s.Config.Inferred.Release = told
 	}

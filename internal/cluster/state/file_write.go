@@ -24,10 +24,16 @@ func Write(w io.Writer, f *File) error {
 	if f.Brokers.Asked() {
 		format = answersFormat
 	}
+	if f.Config.Pasted() {
+		format = pasteFormat
+	}
 	out.line(`{"format": %d,`, format)
 	out.field("chroot", f.Chroot)
 	if c := f.Config.json(); c != (configJSON{}) {
 		out.field("config", c)
+	}
+	if f.Config.Pasted() {
+		out.field("paste", f.Config.Paste)
 	}
 	if saved != nil {
 		out.field("broker_settings", saved)

@@ -67,6 +67,11 @@ func (s *Cluster) settleAll() {
 	}
 }
 
+// upByStates tells that the states of partitions show which brokers are up, in place of registrations.
+func (s *Cluster) upByStates() bool {
+	return s.cluster.KRaft && s.config.DualWrite || s.cluster.Unlisted
+}
+
 // serves yields the brokers that must be up if the state znode is true: the leader, and those
 // that are in sync with it.
 func (m members) serves(yield func(id int32)) {
@@ -89,7 +94,7 @@ func (s *Cluster) countServing(before, after members) {
 			delete(s.serving, id)
 		}
 	})
-	if s.cluster.KRaft && s.config.DualWrite {
+	if s.upByStates() {
 		update := func(id int32) {
 			if s.updateBroker(id) {
 				s.resettle(id)

@@ -32,7 +32,11 @@ var dependsOnBrokers = map[string]bool{NoLiveReplica: true, NoLiveIsrMember: tru
 // Why returns the reasons why a partition is not online, as far as the tree shows them. It
 // is nil if the partition is online or not assigned, or if its state is not known.
 func (s *Cluster) Why(tp model.TopicPartition) []string {
-	return Why(s.View(), tp, s.UncleanElectionEnabled)
+	why := Why(s.View(), tp, s.UncleanElectionEnabled)
+	if s.Pasted() { // only the controller's settings tell
+		why = slices.DeleteFunc(why, func(word string) bool { return word == UncleanElectionDisabled })
+	}
+	return why
 }
 
 // Why does the same for any view, also for a controller's memory. There, a replica is not
@@ -45,7 +49,7 @@ func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool
 	}
 	var why []string
 	say := func(on bool, word string) {
-		if on && !(v.KRaft && dependsOnBrokers[word]) {
+		if on && (v.ShowsWhoIsDown() || !dependsOnBrokers[word]) {
 			why = append(why, word)
 		}
 	}

@@ -1,0 +1,44 @@
+package state
+
+import "fmt"
+
+// Paste says how much is known of a cluster that somebody has pasted: the output of a tool that
+// describes topics. Its snapshot has znodes only for what the text shows. So a znode that is missing
+// means nothing, and no epoch, version or time is known. The zero value is for all other sources.
+type Paste struct {
+	Tool       string `json:"tool"`                 // whose output it is
+	Brokers    bool   `json:"brokers,omitempty"`    // it lists the brokers that are up
+	Settings   bool   `json:"settings,omitempty"`   // it has the settings of each of its topics
+	Partitions bool   `json:"partitions,omitempty"` // it has all partitions of each of its topics
+}
+
+// NoEpoch is the value of each epoch in the znodes of a paste.
+const NoEpoch = -1
+
+// Pasted tells that the cluster is known only from a paste.
+func (c Config) Pasted() bool { return c.Paste != Paste{} }
+
+// Pasted is that of its Config.
+func (s *Cluster) Pasted() bool { return s.config.Pasted() }
+
+// NotKnown lists what a verdict could not look at: what a paste does not show, or what brokers
+// that were asked have not told.
+func (s *Cluster) NotKnown() (list []string) {
+	if !s.Pasted() {
+		return s.answers.NotKnown()
+	}
+	p, controller := s.config.Paste, "the controller"
+	if !p.Brokers {
+		list = append(list, "which brokers are registered; those that lead, or are in sync with a leader, are taken to be up")
+	}
+	if !p.Partitions {
+		list = append(list, "the other partitions of these topics")
+	}
+	if !p.Settings {
+		list = append(list, "the topics' own settings, such as min.insync.replicas")
+	}
+	if s.controller != nil {
+		controller = "whether the controller works"
+	}
+	return append(list, fmt.Sprintf("%s, epochs, other topics, and all else that %s does not show (give --zookeeper)", controller, p.Tool))
+}
