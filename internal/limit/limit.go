@@ -23,13 +23,14 @@ const (
 
 // Files.
 var (
-	SmallFile = Limit{"a file of settings, rules or keys", 16 * mB, bytes}
-	Scenario  = Limit{"a scenario", 16 * mB, bytes}
-	Plan      = Limit{"a plan or a list of steps", 128 * mB, bytes}
-	Tree      = Limit{"a tree file or a paste", 1 * gB, bytes}
-	Line      = Limit{"a line, a JSON value or a block of a journal", 256 * mB, bytes}
-	Nesting   = Limit{"packing within packing", 8, "levels"}
-	Files     = Limit{"a directory or an archive", 100_000, "files"}
+	SmallFile  = Limit{"a file of settings, rules or keys", 16 * mB, bytes}
+	Scenario   = Limit{"a scenario", 16 * mB, bytes}
+	Plan       = Limit{"a plan or a list of steps", 128 * mB, bytes}
+	Tree       = Limit{"a tree file or a paste", 1 * gB, bytes}
+	Line       = Limit{"a line, a JSON value or a block of a journal", 256 * mB, bytes}
+	PastedLine = Limit{"a line of a paste, unless it is JSON", 4 * mB, bytes}
+	Nesting    = Limit{"packing within packing", 8, "levels"}
+	Files      = Limit{"a directory or an archive", 100_000, "files"}
 
 	// Unpacked applies only to what has grown more than Ratio times, so real logs may have any size.
 	Unpacked = Limit{"what unpacks to over 500 times its size", 2 * gB, bytes}

@@ -1,0 +1,126 @@
+package paste
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/limit"
+)
+
+// Result is a cluster that was read.
+type Result struct {
+	Snapshot *state.Snapshot
+	Notes    []string // how the text was understood, where that is not obvious
+	Doubts   []string // what is left out, because it can't be read
+}
+
+// headSize is how much of a JSON document tells what it is.
+const headSize = 512
+
+var (
+	jsonStart     = regexp.MustCompile(`^\s*\{`)
+	metadataStart = regexp.MustCompile(`^\s*\{\s*"(originating_broker|query|controllerid|brokers|topics)"\s*:\s*[^\s"]`)
+	znodeStart    = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|partitions"\s*:\s*\{)`)
+	planStart     = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
+
+	errZnode = errors.New("this is one znode, as zkCli or zookeeper-shell prints it, and no cluster. Give the output of kafka-topics --describe, or a file from kstate export")
+	errPlan  = errors.New("this is a plan, and no cluster. kstate reassign reads one with --reassignment-json-file, kstate elect run with --path-to-json-file")
+)
+
+// Read reads a tree file or a paste.
+func Read(r io.Reader) (*Result, error) {
+	in := bufio.NewReaderSize(r, int(limit.PastedLine.Max))
+	head, _ := in.Peek(headSize) // an error comes again
+	if len(head) == 0 || jsonStart.Match(head) && !metadataStart.Match(head) && otherJSON(head) == nil {
+		snap, err := state.ReadSnapshot(in)
+		return &Result{Snapshot: snap}, err
+	}
+	t := text{cluster: newCluster()}
+	if err := t.read(in); err != nil {
+		return nil, err
+	}
+	switch {
+	case len(t.topics) > 0 || t.listsBrokers():
+		return t.result()
+	case len(t.skipped) > 0:
+		return nil, errors.New("no partition in it can be read: " + t.skipped[0])
+	case t.other != nil:
+		return nil, t.other
+	}
+	return nil, errors.New("this is not a tree file from kstate export, nor the output of kafka-topics --describe or kcat -L with a partition in it")
+}
+
+// otherJSON names the documents that are given for a cluster by mistake.
+func otherJSON(head []byte) error {
+	switch {
+	case znodeStart.Match(head):
+		return errZnode
+	case planStart.Match(head):
+		return errPlan
+	}
+	return nil
+}
+
+// text reads a paste line by line. One paste may have the output of several commands.
+type text struct {
+	*cluster
+	line  int
+	entry entry  // of a description, until no more lines can belong to it
+	topic string // whose partitions kcat lists now
+	other error  // what the text is, if it is no paste
+}
+
+func (t *text) read(in *bufio.Reader) error {
+	for {
+		t.line++
+		if head, _ := in.Peek(headSize); opensObject(head) {
+			if metadataStart.Match(head) {
+				t.endEntry()
+				return t.readJSON(in)
+			}
+			if other := otherJSON(head); other != nil {
+				t.other = other
+			}
+		}
+		line, err := in.ReadSlice('\n')
+		switch {
+		case err == bufio.ErrBufferFull:
+			return fmt.Errorf("line %d is %w", t.line, &limit.Error{Limit: limit.PastedLine})
+		case err != nil && err != io.EOF:
+			return err
+		}
+		t.add(strings.TrimRight(noBreakSpaces.Replace(string(line)), "\n"))
+		if err == io.EOF {
+			t.endEntry()
+			return nil
+		}
+	}
+}
+
+// opensObject is quicker than an expression, which matters for a log that was given by mistake.
+func opensObject(head []byte) bool {
+	for _, b := range head {
+		if b != ' ' && b != '\t' {
+			return b == '{'
+		}
+	}
+	return false
+}
+
+// noBreakSpaces are what browsers and chat programs make of indentation.
+var noBreakSpaces = strings.NewReplacer("\u00a0", " ", "\u2003", " ", "\u200b", "")
+
+func (t *text) add(line string) {
+	switch {
+	case t.addDescription(line), t.addKcat(line):
+	case strings.HasPrefix(line, "cZxid = "), strings.HasPrefix(line, "WatchedEvent "), strings.HasPrefix(line, "[zk: "):
+		t.other = errZnode
+	case strings.Contains(line, "Error while executing topic command"), strings.HasPrefix(line, "% ERROR"):
+		t.skip("line %d is an error of the tool", t.line)
+	}
+}
