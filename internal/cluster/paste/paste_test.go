@@ -1,0 +1,188 @@
+package paste
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+const (
+	described = "Topic: jobs\tTopicId: CMydjVrd-2_uEnnB2QA5CQ\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: cleanup.policy=compact,delete,min.insync.replicas=2\n" +
+		"\tTopic: jobs\tPartition: 0\tLeader: 11\tReplicas: 11,12,13\tIsr: 11,12\tElr: N/A\tLastKnownElr: N/A\n" +
+		"\tTopic: jobs\tPartition: 1\tLeader: none\tReplicas: 13,11\tIsr: 13\tElr: N/A\tLastKnownElr: N/A\n"
+	listed = `Metadata for all topics (from broker 11: a:9092/11):
+ 2 brokers:
+  broker 12 at b:9092
+  broker 11 at a:9092 (controller)
+ 1 topics:
+  topic "jobs" with 2 partitions:
+    partition 0, leader 11, replicas: 11,12,13, isrs: 11,12
+    partition 1, leader -1, replicas: 13,11, isrs: 13, Broker: Leader not available
+`
+	listedJSON = `{"originating_broker":{"id":11,"name":"a:9092/11"},"query":{"topic":"*"},"controllerid":11,"brokers":[{"id":12,"name":"b:9092"},{"id":11,"name":"a:9092"}],` +
+		`"topics":[{"topic":"jobs","partitions":[{"partition":0,"leader":11,"replicas":[{"id":11},{"id":12},{"id":13}],"isrs":[{"id":11},{"id":12}]},` +
+		`{"partition":1,"error":"Broker: Leader not available","leader":-1,"replicas":[{"id":13},{"id":11}],"isrs":[{"id":13}]}]}]}`
+
+	partitions = "jobs-0 11 [11 12 13] [11 12]; jobs-1 -1 [13 11] [13]; "
+	byTopics   = partitions + "11 live; 12 live; 13 unknown; controller unknown -1"
+	byKcat     = partitions + "11 live; 12 live; 13 dead; controller active 11"
+)
+
+// summary has all that a paste says about partitions, brokers and the controller.
+func summary(snap *state.Snapshot) string {
+	var b strings.Builder
+	s := state.ClusterOf(snap)
+	for t := range s.View().Topics() {
+		for n, p := range t.Partitions() {
+			fmt.Fprintf(&b, "%s %d %v %v; ", model.TP(t.Name, n), p.Leader(), p.Assignment.Replicas, p.ISR())
+		}
+	}
+	for _, broker := range s.Brokers() {
+		fmt.Fprintf(&b, "%d %s; ", broker.ID, broker.State)
+	}
+	return fmt.Sprintf("%scontroller %s %d", b.String(), s.Controller().Status, s.Controller().ID)
+}
+
+func read(t *testing.T, text string) *Result {
+	t.Helper()
+	r, err := Read(strings.NewReader(text))
+	if err != nil {
+		t.Fatalf("%v, in\n%s", err, text)
+	}
+	return r
+}
+
+func withSpaces(text string) string { return strings.ReplaceAll(text, "\t", "  ") }
+
+func prefixed(prefix, text string) string {
+	return prefix + strings.ReplaceAll(text, "\n", "\n"+prefix)
+}
+
+func TestFormsOfADescription(t *testing.T) {
+	replaced := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(described) }
+	const elr = "\tElr: N/A\tLastKnownElr: N/A"
+	for name, text := range map[string]string{
+		"3.9":       described,
+		"0.11":      replaced("Topic: jobs\tTopicId: CMydjVrd-2_uEnnB2QA5CQ", "Topic:jobs", "Count: ", "Count:", "Factor: ", "Factor:", "Configs: ", "Configs:", "none", "-1", elr, ""),
+		"Confluent": replaced(elr, "\tOffline: 13\tObservers: \tLiveObservers: "),
+		"kstate":    replaced("none", "13", "13"+elr, "13\tState: OfflinePartition (its leader is down)", elr, "\tState: OnlinePartition"),
+		"terminal":  "[ops@k1 ~]$ kafka-topics.sh --describe \\\n> --zookeeper zk:2181\nOpenJDK 64-Bit Server VM warning: none\n" + withSpaces(described) + "[ops@k1 ~]$ ",
+		"mail":      "Hello,\n\n" + prefixed("> ", withSpaces(described)) + "\n\nThanks",
+		"one line":  "```" + strings.Join(strings.Fields(described), " ") + "```",
+		"browser":   replaced("\t", "\u00a0\u00a0"),
+		"remark":    replaced(elr, "   <-- here"),
+		"twice":     described + "$ !!\n" + described,
+	} {
+		r := read(t, text)
+		s := state.ClusterOf(r.Snapshot)
+		settings := s.Configs("jobs")
+		if got := summary(r.Snapshot); got != byTopics || settings["cleanup.policy"] != "compact,delete" || settings["min.insync.replicas"] != "2" ||
+			s.Config().Paste != (state.Paste{Tool: describeTool, Settings: true, Partitions: true}) || r.Notes != nil || r.Doubts != nil {
+			t.Errorf("%s: %s, %v, %+v, %q %q", name, got, settings, s.Config().Paste, r.Notes, r.Doubts)
+		}
+	}
+}
+
+// A terminal breaks lines anywhere. That must never give other values without a word.
+func TestLinesWrappedAtAnyWidth(t *testing.T) {
+	for width := 40; width < 140; width++ {
+		var wrapped strings.Builder
+		for line := range strings.Lines(withSpaces(described)) {
+			for ; len(line) > width+1; line = line[width:] {
+				wrapped.WriteString(line[:width] + "\n")
+			}
+			wrapped.WriteString(line)
+		}
+		r := read(t, wrapped.String())
+		if got, least := summary(r.Snapshot), state.ClusterOf(r.Snapshot).Configs("jobs")["min.insync.replicas"]; got != byTopics || least != "2" {
+			t.Errorf("width %d: %s, min.insync.replicas=%s, %q", width, got, least, r.Doubts)
+		}
+	}
+}
+
+func TestFormsOfKcat(t *testing.T) {
+	for text, want := range map[string]string{
+		listed:                                 byKcat,
+		prefixed("k1 | ", listed):              byKcat,
+		listedJSON:                             byKcat,
+		"$ kcat -L -J\n" + listedJSON + "\n$ ": byKcat,
+		strings.ReplaceAll(listedJSON, "{", "{\n  "):             byKcat,
+		strings.Replace(listed, " (controller)", "", 1):          strings.Replace(byKcat, "active 11", "unknown -1", 1),
+		strings.Replace(listed, "broker 12 at b:9092", "...", 1): byTopics,
+	} {
+		if r := read(t, text); summary(r.Snapshot) != want || r.Snapshot.Config.Paste.Settings {
+			t.Errorf("%s, %+v, from\n%s", summary(r.Snapshot), r.Snapshot.Config.Paste, text)
+		}
+	}
+}
+
+func TestWhatAPasteLacksIsKnown(t *testing.T) {
+	lines := strings.SplitAfter(described, "\n")
+	if r := read(t, lines[1]); r.Snapshot.Config.Paste != (state.Paste{Tool: describeTool}) {
+		t.Errorf("--under-replicated-partitions: %+v", r.Snapshot.Config.Paste)
+	}
+	if r := read(t, lines[0]+lines[1]+lines[2][:40]); r.Snapshot.Config.Paste.Partitions || len(r.Doubts) != 1 || !strings.Contains(r.Doubts[0], "line 3 is cut off") {
+		t.Errorf("cut off: %+v, %q", r.Snapshot.Config.Paste, r.Doubts)
+	}
+	if r := read(t, described+strings.Replace(lines[2], "none", "13", 1)); len(r.Notes) != 1 || !strings.Contains(summary(r.Snapshot), "jobs-1 13 ") {
+		t.Errorf("two moments: %s, %q", summary(r.Snapshot), r.Notes)
+	}
+	if r := read(t, strings.Replace(listed, "11,12,13, isrs: 11,12", "11,12, isrs: 11,12, Broker: Replica not available", 1)); len(r.Doubts) != 1 {
+		t.Errorf("a replica that an old broker leaves out: %q", r.Doubts)
+	}
+}
+
+func TestMovesObserversAndDeletions(t *testing.T) {
+	v := state.ClusterOf(read(t, "Topic:old\tPartitionCount:1\tReplicationFactor:1\tConfigs:\tMarkedForDeletion:true\n"+
+		"\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1,3,2\tIsr: 1,2\tAdding Replicas: 3\tRemoving Replicas: 2\tMarkedForDeletion: false\n"+
+		"\tTopic: a\tPartition: 1\tLeader: 1\tReplicas: 1,2,3,4\tIsr: 1,2\tOffline: \tObservers: 3,4\n").Snapshot).View()
+	moved, observed := v.Partition(model.TP("a", 0)), v.Partition(model.TP("a", 1))
+	if !v.IsQueued("old") || v.IsQueued("a") || model.JoinIDs(moved.Assignment.Target()) != "1,3" || moved.IsUnderReplicated() || !observed.IsObserver(4) || observed.IsUnderReplicated() {
+		t.Errorf("%v, %+v, %+v", v.TopicsToBeDeleted.Slice(), moved, observed)
+	}
+}
+
+func TestWhatIsNoPaste(t *testing.T) {
+	for text, want := range map[string]string{
+		"hello": "not a tree file from kstate export, nor",
+		"WATCHER::\n{\"controller_epoch\":1,\"leader\":1}\ncZxid = 0x1": "one znode",
+		`{"version":1,"partitions":[{"topic":"t","partition":0}]}`:      "this is a plan",
+		listedJSON[:200]: "cut off",
+		"Topic: a/b Partition: 0 Leader: 1 Replicas: 1 Isr: 1": "no partition in it can be read: line 1",
+		`{"format": 1}`: "the field znodes is missing",
+	} {
+		if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", text, err, want)
+		}
+	}
+}
+
+// Whatever is read makes valid znodes, and an export of them knows no more and no less.
+func FuzzRead(f *testing.F) {
+	for _, text := range []string{described, listed, listedJSON, strings.Join(strings.Fields(described), " "),
+		"Topic: a Partition: 0 Leader: 1 Replicas: 1,3,2 Isr: 1,2 Adding Replicas: 3 Removing Replicas: 2 Offline: 3 Observers: 2 MarkedForDeletion: true"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		r, err := Read(strings.NewReader(strings.ToValidUTF8(text, "?")))
+		if err != nil || !r.Snapshot.Config.Pasted() {
+			return
+		}
+		if bad := state.ClusterOf(r.Snapshot).ZnodeErrors(); len(bad) > 0 {
+			t.Fatal(bad[0].Err)
+		}
+		var file bytes.Buffer
+		if err := state.Write(&file, r.Snapshot.File()); err != nil {
+			t.Fatal(err)
+		}
+		again := read(t, file.String()).Snapshot
+		if summary(again) != summary(r.Snapshot) || again.Config.Paste != r.Snapshot.Config.Paste || again.Config.Release() != (model.Release{}) {
+			t.Errorf("%s\nis exported as\n%s, %+v", summary(r.Snapshot), summary(again), again.Config)
+		}
+		Staged(r.Snapshot)
+	})
+}

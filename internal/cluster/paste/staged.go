@@ -1,0 +1,33 @@
+package paste
+
+import (
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Staged makes up what a paste does not show, so that a lab can start with it: the brokers that seem
+// to be up are registered, and all epochs begin anew. stopped are the brokers of which nothing is
+// known. Never judge or save the result as the cluster.
+func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
+	staged = pasted.Fork()
+	staged.Config.Paste = state.Paste{}
+	cluster := state.ClusterOf(pasted)
+	for _, b := range cluster.Brokers() {
+		switch b.State {
+		case model.BrokerUnknown:
+			stopped = append(stopped, b.ID)
+		case model.BrokerLive:
+			register(staged, &model.Broker{ID: b.ID})
+		}
+	}
+	for t := range cluster.View().Topics() {
+		if t.PartitionCount() == 0 {
+			staged.Znodes.Remove(model.TopicPath(t.Name))
+		}
+		for n, p := range t.Partitions() {
+			l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: p.Leader(), ISR: p.ISR()}}
+			staged.Znodes.Make(model.TopicPartitionStatePath(model.TP(t.Name, n))).Data = model.EncodePartitionState(l)
+		}
+	}
+	return staged, stopped
+}
