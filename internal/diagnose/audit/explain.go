@@ -65,7 +65,7 @@ type verdict struct {
 
 // newTrial returns nil if there is nothing to try.
 func (a *Audit) newTrial(e *model.Explanation) *trial {
-	if a.Cluster.View().KRaft || !hasSteps(e) { // a copy has no KRaft controller
+	if a.Cluster.View().KRaft || a.Cluster.Pasted() || !hasSteps(e) { // a copy needs a controller in ZooKeeper
 		return nil
 	}
 	j := a.newJudge(a.partFor(e))

@@ -17,9 +17,15 @@ import (
 // damage is what raises a kind of finding in the cluster that healthy returns. The broken clusters in
 // the reports raise the kinds that are not here.
 var damage = map[rules.Kind]func(c *cluster){
-	rules.AddressNotRoutable:        advertising("localhost"),
-	rules.BrokerIDNotInteger:        func(c *cluster) { c.put("/brokers/ids/one", "") },
-	rules.BrokerZnodePersistent:     func(c *cluster) { c.put("/brokers/ids/3", registration(3)) },
+	rules.AddressNotRoutable:    advertising("localhost"),
+	rules.BrokerIDNotInteger:    func(c *cluster) { c.put("/brokers/ids/one", "") },
+	rules.BrokerZnodePersistent: func(c *cluster) { c.put("/brokers/ids/3", registration(3)) },
+	rules.BrokerSuspect: func(c *cluster) {
+		c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"}
+		c.Znodes.Remove(model.BrokerIDsPath)
+		c.lead("t", 1, 1, "1,2")
+		c.lead("u", 2, 1, "2,1")
+	},
 	rules.ConfigUnparsable:          func(c *cluster) { c.put("/config/topics/t", "{") },
 	rules.ControllerEpochUnparsable: func(c *cluster) { c.put("/controller_epoch", "x") },
 	rules.ControllerZnodeUnparsable: func(c *cluster) { c.putEphemeral("/controller", "{") },

@@ -39,6 +39,9 @@ type Outage struct {
 // present controller goes on. The error is an UnknownError if nobody can tell.
 func (a *Result) IfDown(brokers ...int32) (*Outage, error) {
 	o := &Outage{Broker: brokers[0], Brokers: brokers, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
+	if a.Cluster.Pasted() {
+		return a.ifDownInPaste(o)
+	}
 	up, err := a.upOf(brokers)
 	switch {
 	case err != nil:
@@ -86,6 +89,28 @@ func (a *Result) IfDown(brokers ...int32) (*Outage, error) {
 	if err := cmp.Or(a.unseen(brokers), o.assume(d.Unsure)); err != nil {
 		return nil, source.Unknown(err)
 	}
+	return o, nil
+}
+
+// ifDownInPaste goes by the in-sync replicas alone. A paste can show that brokers must not stop, but never
+// that they may.
+func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
+	d, minISR := &whatif.Difference{}, a.Cluster.MinISR()
+	for t := range a.Cluster.View().Topics() {
+		for n, p := range t.Partitions() {
+			switch left := len(model.Without(p.ISR(), o.Brokers)); {
+			case !p.IsOnline() || left == len(p.ISR()) || a.Cluster.View().IsQueued(t.Name):
+			case left == 0:
+				d.Offline = append(d.Offline, model.TP(t.Name, n))
+			case left < minISR.Effective(t.Name, p):
+				d.Refusing = append(d.Refusing, model.TP(t.Name, n))
+			}
+		}
+	}
+	if o.judge(d); o.Safe {
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: nothing in the paste is against it, but that shows neither the controller nor whether there are other topics. Give --zookeeper", leaders.Brokers(o.Brokers)))
+	}
+	a.noteHopeless(o, d)
 	return o, nil
 }
 

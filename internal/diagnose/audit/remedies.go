@@ -17,6 +17,9 @@ const (
 // tries that on a copy of the topics in question, and on at most 2,000 partitions; the findings about
 // others get no remedy.
 func (a *Audit) AddRemedies(list []model.Finding) {
+	if a.Cluster.Pasted() { // too little is known for a copy
+		return
+	}
 	if !a.Cluster.View().KRaft { // a copy has no KRaft controller
 		a.addProposed(list)
 	}

@@ -141,6 +141,11 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 		complete(e)
 		return e, nil
 	}
+	if c.pasted() {
+		c.ofPaste(e)
+		complete(e)
+		return e, nil
+	}
 	if c.underKRaft(e) {
 		c.nameProblems(e)
 		complete(e)

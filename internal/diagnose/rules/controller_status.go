@@ -13,7 +13,7 @@ const backlog = 10
 // classifyController says why no controller does what has to be done. It is empty if one does, or if
 // that is not known.
 func (c *Checker) classifyController() Kind {
-	if see := c.lookup(model.ControllerPath); c.memory != nil || see.Err != "" && see.Version == nil {
+	if see := c.lookup(model.ControllerPath); c.memory != nil || c.pasted() || see.Err != "" && see.Version == nil {
 		return ""
 	}
 	if bad, ok := c.znodes.ZnodeError(model.ControllerEpochPath); ok && !bad.Refused {
@@ -149,6 +149,8 @@ func holder(st model.ControllerStatus) string {
 		return fmt.Sprintf("%d is a KRaft controller", st.ID)
 	case st.Status == model.ControllerPersistent:
 		return fmt.Sprintf("broker %d is named, but the znode belongs to no session and stays forever", st.ID)
+	case st.Status == model.ControllerUnknown:
+		return "no controller is named"
 	case st.ID < 0:
 		return "there is no controller"
 	}

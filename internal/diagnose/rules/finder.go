@@ -119,6 +119,8 @@ func (c *Checker) applies(rule *Rule) bool {
 	switch {
 	case c.znodes == nil:
 		return true
+	case c.pasted():
+		return shownBy(c.znodes.Config().Paste, rule.Kind)
 	case c.isEmpty() && len(c.facts.Chroots) > 0:
 		return rule.Kind == WrongChroot // there is nothing else to say
 	case len(c.znodes.UnreadableRoots()) > 0:

@@ -84,8 +84,14 @@ func Size(s *state.Cluster) string {
 		}
 	}
 	brokers := model.Plural(up+down, "broker")
-	if down > 0 {
+	switch {
+	case s.View().Unlisted:
+		brokers = "replicas on " + model.Plural(len(s.Brokers()), "broker")
+	case down > 0:
 		brokers = fmt.Sprintf("%d of %s", up, brokers)
+	}
+	if s.Pasted() {
+		brokers = "In the paste: " + brokers
 	}
 	return fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
 }
@@ -115,6 +121,10 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 	}
 	answers := s.BrokerAnswers()
 	switch {
+	case len(list) == 0 && s.Pasted():
+		out.Verdict(term.Strong, term.Strong.Of("The paste shows nothing wrong"), term.Plain.Of(", but it shows little."))
+	case s.Pasted():
+		out.Line()
 	case len(list) == 0 && answers.Asked():
 		out.Verdict(term.Good, term.Good.Of("Nothing is wrong in ZooKeeper, or in what the brokers say."))
 	case len(list) == 0:
@@ -123,7 +133,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 		out.Line()
 		out.Line(term.Faint.Of(sentence(state.NotAsked) + "."))
 	}
-	for _, line := range answers.NotKnown() {
+	for _, line := range s.NotKnown() {
 		out.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
 	}
 	if cut {

@@ -34,9 +34,9 @@ func (c *Checker) underKRaft(e *model.Explanation) bool {
 	assigned := p != nil && p.Assignment != nil && p.Unreadable == ""
 	switch {
 	case s.Kind == model.PartitionSubject && assigned:
-		c.partitionOfKRaft(e, tp, p)
+		c.partitionByState(e, tp, p)
 	case s.Kind == model.ReplicaSubject && assigned && slices.Contains(p.Assignment.Replicas, s.Broker):
-		c.replicaOfKRaft(e, tp, p)
+		c.replicaByState(e, tp, p)
 	case s.Kind == model.BrokerSubject && (c.view.Hosts(s.Broker)+c.view.Leads(s.Broker) > 0 || c.view.Broker(s.Broker) != nil):
 		c.brokerOfKRaft(e, s.Broker)
 	case s.Kind == model.TopicSubject && c.view.KnowsTopic(s.Topic) && !c.lookup(model.DeleteTopicPath(s.Topic)).Exists && !c.dualWrite():
@@ -59,11 +59,12 @@ func (c *Checker) outdated(e *model.Explanation, what string) {
 	e.Answer = "It is not known " + what + ": " + c.znodes.Outdated()
 }
 
-func (c *Checker) partitionOfKRaft(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
+// partitionByState explains a partition by its state alone, also for a paste.
+func (c *Checker) partitionByState(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
 	e.State = state.PartitionStateName(p)
 	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p))
 	switch e.Availability, e.Leadership = c.verdict(p); {
-	case c.dualWrite():
+	case c.dualWrite(), c.pasted():
 	case p.State == model.OnlinePartition:
 		e.Undecided = true
 		e.Answer = fmt.Sprintf("%s seems to be online: broker %d is up, and was its last leader. But %s", tp, p.Leader(), c.znodes.Outdated())
@@ -95,7 +96,7 @@ func (c *Checker) adviseUnderKRaft(f *model.Finding, x *model.Cause) {
 	}
 }
 
-// leaderless is the cause that the KRaft controller finds no leader for a partition. It elects one
+// leaderless is the cause that a controller of which nothing more is known finds no leader for a partition. It elects one
 // as soon as a broker that is in sync is up.
 func (c *Checker) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
 	x := model.Cause{What: state.LeaderNone, Subject: "it has no leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
@@ -104,10 +105,14 @@ func (c *Checker) leaderless(tp model.TopicPartition, p *model.Partition) model.
 		x.Subject = "it has no leader, and only " + isr + " could lead it without losing records"
 		x.Resumes = advise("start " + isr)
 	}
+	if c.pasted() {
+		x.Resumes = c.lookAt(missing(p))
+	}
 	return x
 }
 
-func (c *Checker) replicaOfKRaft(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
+// replicaByState does the same for a replica.
+func (c *Checker) replicaByState(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
 	id := e.Subject.Broker
 	r, _ := p.Replica(id)
 	if e.State = r.State.String(); r.State == model.NoReplicaState {
@@ -116,7 +121,7 @@ func (c *Checker) replicaOfKRaft(e *model.Explanation, tp model.TopicPartition, 
 	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p))
 	name := fmt.Sprintf("the replica of %s on broker %d", tp, id)
 	switch {
-	case !c.dualWrite():
+	case !c.dualWrite() && !c.pasted():
 		c.outdated(e, "how "+name+" is")
 	case p.State != model.OnlinePartition:
 		x := c.leaderless(tp, p)
@@ -125,6 +130,8 @@ func (c *Checker) replicaOfKRaft(e *model.Explanation, tp model.TopicPartition, 
 		e.Answer = sentence(name) + " is online and leads"
 	case slices.Contains(p.Leadership.ISR, id):
 		e.Answer = sentence(name) + " is online and in sync"
+	case p.IsObserver(id):
+		e.Answer = sentence(name) + " is an observer, and need not be in sync"
 	default:
 		x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)},
 			Resumes: advise(fmt.Sprintf("start broker %d if it is down, or wait until it has caught up", id))}

@@ -135,7 +135,7 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, sk
 }
 
 func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.BrokerBalance {
-	row := model.BrokerBalance{Broker: id, Live: c.view.IsLive(id), Unknown: c.view.KRaft && !c.view.IsLive(id), Leads: leads, Preferring: b.total, Elsewhere: len(b.elsewhere),
+	row := model.BrokerBalance{Broker: id, Live: c.view.IsLive(id), Unknown: !c.view.ShowsWhoIsDown() && !c.view.IsLive(id), Leads: leads, Preferring: b.total, Elsewhere: len(b.elsewhere),
 		Elects: []string{}, CannotBe: []model.NotElectable{}}
 	if b.total > 0 {
 		row.Percent = 100 * float64(len(b.elsewhere)) / float64(b.total)

@@ -195,6 +195,9 @@ func (c *Checker) stateEvidence(tp model.TopicPartition) model.Evidence {
 		return c.at(path, says, "the partition never had a leader, or its state was deleted")
 	}
 	l := p.Leadership
+	if c.pasted() {
+		return inPaste("%s has leader %s, ISR %s", tp, model.LeaderName(l.Leader), model.IDsOrNone(l.ISR))
+	}
 	says := fmt.Sprintf("leader %d, leader epoch %d, ISR %s, controller epoch %d", l.Leader, l.LeaderEpoch, model.IDsOrNone(l.ISR), l.ControllerEpoch)
 	if l.Recovery == model.Recovering {
 		says += ", recovering from an unclean election"

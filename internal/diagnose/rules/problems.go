@@ -158,6 +158,10 @@ func (c *Checker) causeOf(f *model.Finding) model.Cause {
 		x.Resumes = append(x.Resumes, advice{Remedy: r})
 	}
 	switch {
+	case c.pasted():
+		if f.Is(UnderReplicated, UnderMinISR) {
+			x.Resumes = c.lookAt(missing(c.view.Partition(partitionOf(f))))
+		}
 	case c.view.KRaft && f.Partition != "":
 		c.adviseUnderKRaft(f, &x)
 	case rule.Explain != nil && f.Try == nil:

@@ -71,7 +71,7 @@ var (
 
 // The rules refer to functions that read the table, so it can't be the value of its declaration.
 func init() {
-	all = slices.Concat(controllerRules, migrationRules, brokerRules, addressRules, contactRules, diskRules, vendorRules,
+	all = slices.Concat(controllerRules, migrationRules, brokerRules, pasteRules, addressRules, contactRules, diskRules, vendorRules,
 		topicRules, comebackRules, partitionRules, servingRules, rackRules, leadershipRules, internalRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, screenRules)
 	for i := range all {
 		byKind[all[i].Kind] = &all[i]

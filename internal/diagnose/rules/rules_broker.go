@@ -330,7 +330,7 @@ func (c *Checker) measureReplication() *replicationSeen {
 		}
 	}
 	live := c.view.Live()
-	seen.nobodyInSync = !c.view.KRaft && len(seen.synced) == 0 && len(live) > 1 && !slices.ContainsFunc(live, func(id int32) bool { return seen.behind[id] == 0 })
+	seen.nobodyInSync = !c.view.KRaft && !c.pasted() && len(seen.synced) == 0 && len(live) > 1 && !slices.ContainsFunc(live, func(id int32) bool { return seen.behind[id] == 0 })
 	return seen
 }
 

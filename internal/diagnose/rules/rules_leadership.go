@@ -93,7 +93,7 @@ func (c *Checker) firstIn(t *model.Topic, broker int32) (n int) {
 // skewCause is why the leaders would be uneven although each were the preferred one; nil if they would not.
 func (c *Checker) skewCause() *model.Cause {
 	skew := c.skew()
-	if c.view.KRaft || !skew.Reordering && !skew.Placement {
+	if c.view.KRaft || c.pasted() || !skew.Reordering && !skew.Placement {
 		return nil
 	}
 	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + c.skewText(),

@@ -39,8 +39,8 @@ var partitionRules = []Rule{
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			switch {
 			case !r.isNeeded(tp, p, model.OfflinePartition):
-			case r.view.KRaft:
-				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.leaderless(tp, p).Subject)
+			case r.view.KRaft, r.pasted():
+				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.leaderless(tp, p).Subject).Because = r.firstDown(missing(p))
 			default:
 				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.lastLeaderOffline(tp, p)
 			}

@@ -60,6 +60,8 @@ var requestRules = []Rule{
 		Means: "a partition is being moved", Many: "partitions are being moved",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			switch to := brokers(p.Assignment.Target()); {
+			case r.pasted():
+				r.add(ofPartition(tp), "%s is being moved to %s", tp, to)
 			case len(m.addedDown) > 0: // ReassignmentTargetMissing says so
 			case m.stage == toNobody:
 				r.add(ofPartition(tp), "%s is being removed from all its brokers", tp)

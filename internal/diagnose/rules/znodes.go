@@ -41,6 +41,9 @@ func (c *Checker) lookup(path string) state.ZnodeInfo {
 // at is the znode at path as evidence: what it says, or what it means that it is
 // missing.
 func (c *Checker) at(path, says, missing string) model.Evidence {
+	if c.pasted() {
+		return inPaste("%s", says)
+	}
 	see := c.lookup(path)
 	e := model.Evidence{Path: path, Version: see.Version, Says: says}
 	switch {

@@ -93,6 +93,19 @@ func (c *Copy) Elect(s model.Strategy, tps []model.TopicPartition) (map[string]*
 	return out, nil
 }
 
+// ElectInPaste is Elect for a cluster of which too little is known for a copy: it applies the strategy to
+// the partitions as they are.
+func ElectInPaste(now *state.Cluster, s model.Strategy, tps []model.TopicPartition) map[string]*Election {
+	out := make(map[string]*Election, len(tps))
+	for _, p := range engine.Preview(now.View(), model.NoIBP, s, tps, func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil }) {
+		if p.Error == model.ErrEligibleLeadersNotAvailable && slices.ContainsFunc(p.Verdict.Candidates, func(c model.Candidate) bool { return c.Unknown }) {
+			p.Why = "no replica that may lead is known to be up"
+		}
+		out[p.TopicPartition.String()] = show(&p)
+	}
+	return out
+}
+
 func show(p *model.PreviewResult) *Election {
 	e := &Election{Candidates: candidatesOf(&p.Verdict), Unclean: p.Verdict.Unclean, Why: p.Why}
 	if p.OldLeader != model.NoLeader {

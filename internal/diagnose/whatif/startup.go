@@ -16,9 +16,9 @@ const maxStops = 10
 // It lets a controller take over a copy, without the topics that are healthy: those never
 // stop one. Then it leaves out one thing after the other, until a controller starts. If no
 // single znode is to blame, Path is empty. Without a broker or the permission to read what a
-// controller needs, and under a KRaft controller, it finds nothing.
+// controller needs, under a KRaft controller and in a paste, it finds nothing.
 func StartupBlockers(f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, error) {
-	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || s.View().KRaft {
+	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || s.View().KRaft || s.Pasted() {
 		return nil, nil
 	}
 	l := &bisector{at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}

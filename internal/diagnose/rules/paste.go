@@ -1,0 +1,173 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file judges a cluster that is known only from a paste. The other rules take a missing znode for a
+// fact, and their advice rests on a controller of which a paste says nothing.
+
+// BrokerSuspect is the kind of finding that stands in for BrokerDown.
+const BrokerSuspect Kind = "broker-suspect"
+
+var pasteRules = []Rule{{
+	Kind: BrokerSuspect, Severity: model.SeverityWarning,
+	Means: "partitions in a paste lack a broker that is in sync with no leader there. The paste does not show whether it is down",
+	Cluster: func(r *finder) {
+		for _, id := range r.suspects() {
+			detailed(r.add(ofBroker(id), "look at broker %d", id), ": in the paste it is in sync with no leader. Whether it is up is not known")
+		}
+	},
+	Root: brokerAsRoot, Behind: anyHolding,
+}}
+
+func (c *Checker) pasted() bool { return c.znodes != nil && c.znodes.Pasted() }
+
+// shownBy tells whether a paste has all that a rule needs. A new rule judges no paste until it is listed here.
+func shownBy(p state.Paste, kind Kind) bool {
+	switch kind {
+	case OfflinePartition, UnderMinISR, UnderReplicated, MinISRAboveReplicas, LeaderNotInISR, ISRMemberNotAssigned, DuplicateReplica, LeaderNotPreferred,
+		ReassignmentInProgress, InternalTopicDeleting, TopicNameCollision, BrokerSuspect:
+		return true
+	case BrokerDown, ReplicaOnMissingBroker, ISRMemberDown:
+		return p.Brokers
+	case CoordinatorUnavailable, InternalTopicSingleReplica:
+		return p.Partitions
+	}
+	return false
+}
+
+// suspects are the brokers that are not known to be up, and that a partition misses.
+func (c *Checker) suspects() []int32 {
+	if !c.view.Unlisted {
+		return nil
+	}
+	missed := map[int32]bool{}
+	for _, p := range neededPartitions(c.view) {
+		for _, id := range missing(p) {
+			if id >= 0 && !c.view.IsLive(id) {
+				missed[id] = true
+			}
+		}
+	}
+	return sorted(missed)
+}
+
+// missing are the replicas that a partition lacks in order to have a leader, or all replicas in sync.
+func missing(p *model.Partition) []int32 {
+	switch {
+	case p.IsUnderReplicated():
+		return outOfSync(p)
+	case p.IsOnline():
+		return nil
+	case len(p.ISR()) > 0:
+		return p.ISR()
+	}
+	return p.Assignment.Replicas
+}
+
+func inPaste(format string, args ...any) model.Evidence {
+	return model.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
+}
+
+// lookAt is the advice about brokers that a partition misses.
+func (c *Checker) lookAt(ids []int32) (list []advice) {
+	for _, id := range ids {
+		switch c.view.BrokerStatus(id).State {
+		case model.BrokerDead:
+			list = append(list, advise(fmt.Sprintf("start broker %d", id))...)
+		case model.BrokerUnknown:
+			list = append(list, advise(fmt.Sprintf("look at broker %d, and start it if it is down", id))...)
+		default:
+			list = append(list, advise(fmt.Sprintf("look at the log and the disks of broker %d, which seems to be up", id))...)
+		}
+	}
+	return list
+}
+
+// ofPaste explains a subject by a paste.
+func (c *Checker) ofPaste(e *model.Explanation) {
+	s := e.Subject
+	tp := model.TP(s.Topic, s.Partition)
+	p := c.view.Partition(tp)
+	switch {
+	case s.Kind == model.PartitionSubject && p != nil:
+		c.partitionByState(e, tp, p)
+	case s.Kind == model.ReplicaSubject && p != nil && slices.Contains(p.Assignment.Replicas, s.Broker):
+		c.replicaByState(e, tp, p)
+	case s.Kind == model.TopicSubject && c.view.KnowsTopic(s.Topic):
+		c.topicOfPaste(e, c.view.Topic(s.Topic))
+	case s.Kind == model.BrokerSubject && (c.view.Hosts(s.Broker) > 0 || c.view.IsLive(s.Broker)):
+		c.brokerOfPaste(e, s.Broker)
+	case s.Kind == model.LeadershipSubject && c.znodes.Config().Paste.Partitions:
+		c.leadership(e)
+		e.Answer = "By the topics in the paste: " + e.Answer
+	case s.Kind == model.LeadershipSubject:
+		e.Undecided, e.State, e.Answer = true, notKnown, "It is not known how leaders are spread: the paste has only some partitions"
+	case s.Kind == model.ControllerSubject && c.status().ID >= 0:
+		e.State, e.Answer = string(c.status().Status), fmt.Sprintf("The paste names broker %d as the controller", c.status().ID)
+	case s.Kind == model.ControllerSubject:
+		e.Undecided, e.State, e.Answer = true, notKnown, "It is not known who the controller is: the paste does not show it"
+	default:
+		e.Undecided, e.State, e.Answer = true, notKnown, fmt.Sprintf("The paste does not show %s %s", s.Kind, model.Printable(s.Name()))
+		if near := c.near(s); len(near) > 0 {
+			e.Answer += "; it has " + model.Printable(model.FirstOf(near, nearShown, ", "))
+		}
+	}
+	e.NotKnown = append(e.NotKnown, c.znodes.NotKnown()...)
+}
+
+func (c *Checker) topicOfPaste(e *model.Explanation, t *model.Topic) {
+	e.State, e.Found = notKnown, t.PartitionCounts[model.OfflinePartition] > 0
+	e.Answer = fmt.Sprintf("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name)
+	if c.view.IsQueued(t.Name) {
+		e.State, e.Found, e.Undecided = deletionQueued, false, true
+		e.Answer = t.Name + " is marked for deletion. The paste does not show what that waits for"
+		if absent := slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return c.view.IsLive(id) || !hasReplicaOn(t, id) }); len(absent) > 0 {
+			e.Answer += fmt.Sprintf("; it needs %s, which %s not known to be up", brokers(absent), is(len(absent)))
+		}
+		return
+	}
+	if c.addCauses(e); len(e.Causes) > 0 {
+		e.Answer += ", and " + e.Causes[0].Subject
+	}
+}
+
+func hasReplicaOn(t *model.Topic, id int32) bool {
+	for _, p := range t.Partitions() {
+		if slices.Contains(p.Assignment.Replicas, id) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *Checker) brokerOfPaste(e *model.Explanation, id int32) {
+	w, st := c.work(id), c.view.BrokerStatus(id).State
+	e.State = string(st)
+	switch {
+	case st == model.BrokerDead:
+		e.Found, e.Answer = true, fmt.Sprintf("Broker %d is down: the list of brokers lacks it", id)
+	case st == model.BrokerUnknown:
+		e.Answer = fmt.Sprintf("It is not known whether broker %d is up: no partition with a leader has it in sync", id)
+	case c.view.Unlisted:
+		e.Answer = fmt.Sprintf("Broker %d seems to be up", id)
+	default:
+		e.Answer = fmt.Sprintf("Broker %d is up", id)
+	}
+	e.Answer += fmt.Sprintf(". In the paste it has %s and leads %d", model.Plural(w.hosts, "replica"), w.leads)
+	cause := func(kind Kind, list []model.TopicPartition, format string) {
+		if len(list) > 0 {
+			e.Found = e.Found || kind == OfflinePartition
+			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: c.someStates(list), Resumes: c.lookAt([]int32{id}),
+				Subject: fmt.Sprintf(format, model.Plural(len(list), "partition"), model.FirstOf(list, numbersShown, ", "))})
+		}
+	}
+	cause(OfflinePartition, w.offline, "it was last in sync for %s without a leader: %s")
+	cause(UnderReplicated, w.lagging, "it is not in sync for %s: %s")
+	e.Undecided = st == model.BrokerUnknown && !e.Found
+}
