@@ -29,7 +29,7 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding) error {
 	o.text(",\n ")
 	o.field("brokers_asked", s.BrokerAnswers().Asked())
 	o.text(",\n ")
-	o.field("not_known", append([]string{}, s.BrokerAnswers().NotKnown()...))
+	o.field("not_known", append([]string{}, s.NotKnown()...))
 	o.object("topics", func(next func(name string)) {
 		for status := range s.Topics() {
 			next(status.Name)
@@ -42,7 +42,7 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding) error {
 				tp := model.TP(t.Name, n)
 				next(tp.String())
 				o.text("{")
-				o.partitionFields(p, s.Why(tp))
+				o.partitionFields(p, s.Why(tp), s.Pasted())
 			}
 		}
 	})
@@ -61,7 +61,7 @@ func auditTopicOf(s *state.Cluster, status state.TopicStatus) auditTopic {
 	if status.Exists {
 		readable := status.Why == ""
 		t.Readable = &readable
-		if readable {
+		if readable && hasAllPartitions(s) {
 			n := s.View().Topic(status.Name).PartitionCount()
 			t.Partitions = &n
 		}

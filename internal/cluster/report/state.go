@@ -69,6 +69,7 @@ type ReplicaCounts struct {
 	DeletionSuccessful int `json:"ReplicaDeletionSuccessful"`
 	DeletionIneligible int `json:"ReplicaDeletionIneligible"`
 	NonExistent        int `json:"NonExistentReplica"`
+	Unknown            int `json:"unknown,omitempty"` // on brokers of which the source says nothing
 }
 
 // Deletion is the queue of topics to delete. Started is empty if no engine runs.
@@ -110,8 +111,11 @@ func BuildState(s *state.Cluster, mode, source string) *State {
 		Deletion: deletionOf(s), Brokers: []Broker{}, Unreadable: []Unreadable{}, cluster: s}
 	for _, b := range s.Brokers() {
 		entry := Broker{ID: b.ID, State: b.State, Endpoints: b.Endpoints, Replicas: b.Replicas, Leads: b.Leads, Answer: describeAnswer(s.Answer(b.ID))}
-		if s.IsRegistered(b.ID) {
+		if s.IsRegistered(b.ID) && !s.Pasted() {
 			entry.Epoch = &b.Epoch
+		}
+		if b.State == model.BrokerUnknown {
+			st.Counts.Replicas.Unknown += b.Replicas
 		}
 		if entry.Endpoints == nil {
 			entry.Endpoints = []string{}
@@ -126,7 +130,7 @@ func BuildState(s *state.Cluster, mode, source string) *State {
 
 func describeController(c model.ControllerStatus) Controller {
 	out := Controller{Status: c.Status}
-	if c.Status != model.ControllerAbsent && c.Status != model.ControllerUnparsable && c.Status != model.ControllerUnstable {
+	if c.Status != model.ControllerAbsent && c.Status != model.ControllerUnparsable && c.Status != model.ControllerUnstable && c.Status != model.ControllerUnknown {
 		out.ID = &c.ID
 	}
 	if c.Epoch >= 0 {
@@ -141,7 +145,7 @@ func countsOf(v *model.View) Counts {
 	return Counts{
 		PartitionCounts{p[model.OnlinePartition], p[model.OfflinePartition], p[model.NewPartition], p[model.NonExistentPartition], p[model.NoPartitionState] - unknown, unknown},
 		ReplicaCounts{r[model.NewReplica], r[model.OnlineReplica], r[model.OfflineReplica], r[model.ReplicaDeletionStarted],
-			r[model.ReplicaDeletionSuccessful], r[model.ReplicaDeletionIneligible], r[model.NonExistentReplica]},
+			r[model.ReplicaDeletionSuccessful], r[model.ReplicaDeletionIneligible], r[model.NonExistentReplica], 0},
 	}
 }
 
@@ -209,6 +213,10 @@ func (st *State) WriteJSON(w io.Writer) error {
 	o.field("deletion", st.Deletion)
 	o.text(",\n ")
 	o.field("unreadable", st.Unreadable)
+	if st.cluster.Pasted() {
+		o.text(",\n ")
+		o.field("not_known", st.cluster.NotKnown())
+	}
 	o.text("}\n")
 	return o.flush()
 }
@@ -218,34 +226,38 @@ func (st *State) partitions(o *jsonStream, next func()) {
 		topic := jsonText(t.Name)
 		for n, p := range t.Partitions() {
 			next()
-			o.partition(topic, n, p, st.cluster.Why(model.TP(t.Name, n)))
+			o.partition(topic, n, p, st.cluster.Why(model.TP(t.Name, n)), st.cluster.Pasted())
 		}
 	}
 }
 
 // partition writes an element of partitions. topic is already JSON. Without a valid state
-// znode, the fields that come from it are null.
-func (o *jsonStream) partition(topic []byte, n int32, p *model.Partition, why []string) {
+// znode, the fields that come from it are null. A paste has no epochs and no version.
+func (o *jsonStream) partition(topic []byte, n int32, p *model.Partition, why []string, pasted bool) {
 	o.head(topic, n)
 	o.text(", ")
-	o.partitionFields(p, why)
+	o.partitionFields(p, why, pasted)
 }
 
 // partitionFields writes the rest of an object about a partition, with its end.
-func (o *jsonStream) partitionFields(p *model.Partition, why []string) {
+func (o *jsonStream) partitionFields(p *model.Partition, why []string, pasted bool) {
 	o.text(`"state": "` + state.PartitionStateName(p) + `"`)
 	l := p.Leadership
 	if l == nil {
 		o.text(`, "leader": null, "leader_epoch": null, "isr": null`)
 	} else {
 		o.int(`, "leader": `, l.Leader)
-		o.int(`, "leader_epoch": `, l.LeaderEpoch)
+		if pasted {
+			o.text(`, "leader_epoch": null`)
+		} else {
+			o.int(`, "leader_epoch": `, l.LeaderEpoch)
+		}
 		o.ints(`, "isr": `, l.ISR)
 	}
 	o.ints(`, "replicas": `, p.Assignment.Replicas)
 	o.ints(`, "adding": `, p.Assignment.Adding)
 	o.ints(`, "removing": `, p.Assignment.Removing)
-	if l == nil {
+	if l == nil || pasted {
 		o.text(`, "controller_epoch": null, "version": null`)
 	} else {
 		o.int(`, "controller_epoch": `, l.ControllerEpoch)
@@ -259,6 +271,10 @@ func (o *jsonStream) partitionFields(p *model.Partition, why []string) {
 }
 
 func (st *State) replicas(o *jsonStream, next func()) {
+	evidence := "observed"
+	if st.cluster.View().Unlisted {
+		evidence = "inferred"
+	}
 	for t := range st.cluster.View().Topics() {
 		topic := jsonText(t.Name)
 		for n, p := range t.Partitions() {
@@ -270,7 +286,7 @@ func (st *State) replicas(o *jsonStream, next func()) {
 					o.text(`, "state": "` + state.UnknownState + `"}`)
 					continue
 				}
-				o.text(`, "state": "` + r.State.String() + `", "evidence": "observed"}`)
+				o.text(`, "state": "` + r.State.String() + `", "evidence": "` + evidence + `"}`)
 			}
 		}
 	}

@@ -21,7 +21,12 @@ func (st *State) WriteText(w io.Writer, limit int) error {
 	p := term.NewPrinter(w)
 	st.summary(p)
 	p.Item(term.Faint.Of("source      "), term.Plain.Sprintf("%s (%s)", st.Source, st.Mode))
-	p.Item(term.Faint.Of("controller  "), term.Plain.Of(st.Controller.text()))
+	p.Item(term.Faint.Of("controller  "), term.Plain.Of(st.Controller.text(st.cluster.Pasted())))
+	if st.cluster.Pasted() {
+		for _, line := range st.cluster.NotKnown() {
+			p.Item(term.Faint.Of("not known   "), term.Plain.Of(line))
+		}
+	}
 	if n := len(st.Unreadable); n > 0 {
 		p.Section("znodes that cannot be read: %d, named on standard error", n)
 	}
@@ -49,7 +54,7 @@ func (st *State) summary(p *term.Printer) {
 			line = append(line, term.Plain.Of(", "), style.Of(text))
 		}
 	}
-	if s := st.Controller.Status; s != model.ControllerActive && s != model.ControllerKRaft {
+	if s := st.Controller.Status; s != model.ControllerActive && s != model.ControllerKRaft && s != model.ControllerUnknown {
 		add(1, term.Bad, "controller "+string(s))
 	}
 	brokers, waiting, unanswered, failedDirs := map[model.BrokerState]int{}, 0, 0, 0
@@ -80,6 +85,10 @@ func (st *State) summary(p *term.Printer) {
 	add(unknown, term.Warn, model.Plural(unknown, "partition")+" in an unknown state")
 	unreadable := len(slices.DeleteFunc(slices.Clone(st.cluster.ZnodeErrors()), state.ZnodeError.HiddenByKafka))
 	add(unreadable, term.Warn, model.Plural(unreadable, "znode")+" unreadable")
+	if line == nil && st.cluster.Pasted() {
+		p.Verdict(term.Strong, term.Strong.Sprintf("%s online in the paste", model.Plural(st.Counts.Partitions.Online, "partition")))
+		return
+	}
 	if line == nil {
 		p.Verdict(term.Strong, term.Strong.Sprintf("%s up, %s online", model.Plural(brokers[model.BrokerLive], "broker"), model.Plural(st.Counts.Partitions.Online, "partition")))
 		return
@@ -87,7 +96,7 @@ func (st *State) summary(p *term.Printer) {
 	p.Verdict(line[1].Style, line[1:]...)
 }
 
-func (c Controller) text() string {
+func (c Controller) text(pasted bool) string {
 	var b strings.Builder
 	b.WriteString(string(c.Status))
 	if c.ID != nil {
@@ -95,7 +104,7 @@ func (c Controller) text() string {
 	}
 	if c.Epoch != nil {
 		fmt.Fprintf(&b, ", epoch %d", *c.Epoch)
-	} else {
+	} else if !pasted {
 		b.WriteString(", epoch missing")
 	}
 	if c.Status == model.ControllerUnstable {
@@ -139,10 +148,10 @@ func (st *State) countsText(out *term.Printer) {
 	out.Table(countsTable([]namedCount{{"OnlinePartition", p.Online, term.Plain}, {"OfflinePartition", p.Offline, term.Bad}, {"NewPartition", p.New, term.Warn},
 		{"NonExistentPartition", p.NonExistent, term.Plain}, {state.UnreadablePartition, p.Unreadable, term.Bad}, {state.UnknownState, p.Unknown, term.Warn},
 		{"under-replicated", h.UnderReplicated, term.Warn}, {"under min.insync.replicas", h.UnderMinISR, term.Bad}, {"not led by the preferred replica", h.NotPreferred, term.Plain}}))
-	out.Section("replicas: %d", r.New+r.Online+r.Offline+r.DeletionStarted+r.DeletionSuccessful+r.DeletionIneligible+r.NonExistent)
+	out.Section("replicas: %d", r.New+r.Online+r.Offline+r.DeletionStarted+r.DeletionSuccessful+r.DeletionIneligible+r.NonExistent+r.Unknown)
 	out.Table(countsTable([]namedCount{{"NewReplica", r.New, term.Plain}, {"OnlineReplica", r.Online, term.Plain}, {"OfflineReplica", r.Offline, term.Warn},
 		{"ReplicaDeletionStarted", r.DeletionStarted, term.Plain}, {"ReplicaDeletionSuccessful", r.DeletionSuccessful, term.Plain},
-		{"ReplicaDeletionIneligible", r.DeletionIneligible, term.Warn}, {"NonExistentReplica", r.NonExistent, term.Plain}}))
+		{"ReplicaDeletionIneligible", r.DeletionIneligible, term.Warn}, {"NonExistentReplica", r.NonExistent, term.Plain}, {state.UnknownState, r.Unknown, term.Warn}}))
 }
 
 type namedCount struct {

@@ -20,24 +20,36 @@ type TopicFilter struct {
 	ExcludeInternal bool
 	Unavailable     bool // only partitions that are not OnlinePartition
 	UnderReplicated bool // only partitions with fewer in-sync replicas than replicas
+	UnderMinISR     bool // only partitions that are online, with fewer in-sync replicas than they need
+	AtMinISR        bool // the same, with just as many
+	WithOverrides   bool // only topics with settings of their own, and none of their partitions
 	// Where selects among the remaining partitions; nil for all.
 	Where  func(query.Partition) bool
-	MinISR *model.MinISR // for Where
+	MinISR *model.MinISR // for Where, UnderMinISR and AtMinISR; where it is not known, the last two take 1
 }
 
 func (f TopicFilter) topic(name string) bool {
 	return (f.Match == nil || f.Match(name)) && !(f.ExcludeInternal && model.IsInternalTopic(name))
 }
 
-func (f TopicFilter) narrows() bool { return f.Unavailable || f.UnderReplicated || f.Where != nil }
+func (f TopicFilter) narrows() bool { return f.byHealth() || f.Where != nil }
 
-// partition accepts a partition if one of the two conditions is true, like Kafka's tool.
+func (f TopicFilter) byHealth() bool {
+	return f.Unavailable || f.UnderReplicated || f.UnderMinISR || f.AtMinISR
+}
+
+// partition accepts a partition if one of the conditions is true, like Kafka's tool.
 func (f TopicFilter) partition(topic state.TopicStatus, n int32, p *model.Partition) bool {
 	if f.Where != nil && !f.Where(query.Partition{Partition: p, Name: model.TP(topic.Name, n), Deleting: topic.Deleting, MinISR: f.MinISR}) {
 		return false
 	}
-	if !f.Unavailable && !f.UnderReplicated {
-		return true
+	if !f.byHealth() {
+		return !f.WithOverrides
+	}
+	if (f.UnderMinISR || f.AtMinISR) && p.IsOnline() && !topic.Deleting {
+		if spare := len(p.ISR()) - max(f.MinISR.Of(topic.Name, p), 1); f.UnderMinISR && spare < 0 || f.AtMinISR && spare == 0 {
+			return true
+		}
 	}
 	return f.Unavailable && p.State != model.OnlinePartition && !p.IsUnknown() || f.UnderReplicated && underReplicated(p)
 }
@@ -52,7 +64,7 @@ type TopicSummary struct {
 	Topic             string `json:"topic"`
 	TopicID           string `json:"topic_id,omitempty"`
 	Readable          bool   `json:"readable"`
-	Partitions        *int   `json:"partitions"`         // null if the topic's znode can't be read
+	Partitions        *int   `json:"partitions"`         // null if the topic's znode can't be read, or a paste has only some
 	ReplicationFactor *int   `json:"replication_factor"` // of its first partition; null if there is none
 	Internal          bool   `json:"internal"`
 	Deleting          bool   `json:"deleting"`
@@ -75,7 +87,7 @@ func topicSummary(s *state.Cluster, status state.TopicStatus) TopicSummary {
 	if !t.ID.IsZero() {
 		sum.TopicID = t.ID.String()
 	}
-	if sum.Readable {
+	if sum.Readable && hasAllPartitions(s) {
 		n := t.PartitionCount()
 		sum.Partitions = &n
 	}
@@ -85,6 +97,16 @@ func topicSummary(s *state.Cluster, status state.TopicStatus) TopicSummary {
 		break
 	}
 	return sum
+}
+
+func hasAllPartitions(s *state.Cluster) bool { return !s.Pasted() || s.Config().Paste.Partitions }
+
+// configsOf is nil if a paste does not show the topic's settings.
+func configsOf(s *state.Cluster, topic string) map[string]string {
+	if _, shown := s.Znode(model.TopicConfigPath(topic)); s.Pasted() && !shown {
+		return nil
+	}
+	return s.Configs(topic)
 }
 
 // WriteTopicListJSON writes {"topics": [...]}.
@@ -122,7 +144,7 @@ func WriteTopicList(w io.Writer, list []TopicSummary) error {
 // the filter selects partitions, the topic needs at least one.
 func (f TopicFilter) chosen(s *state.Cluster, yield func(state.TopicStatus, *model.Topic) bool) {
 	for status := range s.Topics() {
-		if !status.Exists || !f.topic(status.Name) {
+		if !status.Exists || !f.topic(status.Name) || f.WithOverrides && len(s.Configs(status.Name)) == 0 {
 			continue
 		}
 		t := s.View().Topic(status.Name)
@@ -163,7 +185,7 @@ func DescribeTopicsJSON(w io.Writer, s *state.Cluster, f TopicFilter) (int, erro
 			for n, p := range t.Partitions() {
 				if f.partition(status, n, p) {
 					next()
-					o.partition(topic, n, p, s.Why(model.TP(t.Name, n)))
+					o.partition(topic, n, p, s.Why(model.TP(t.Name, n)), s.Pasted())
 				}
 			}
 		})
@@ -186,7 +208,7 @@ func (o *jsonStream) topicHead(s *state.Cluster, status state.TopicStatus) {
 		name string
 		v    any
 	}{{"readable", sum.Readable}, {"partition_count", sum.Partitions}, {"replication_factor", sum.ReplicationFactor},
-		{"internal", sum.Internal}, {"configs", s.Configs(status.Name)}, {"deleting", sum.Deleting}} {
+		{"internal", sum.Internal}, {"configs", configsOf(s, status.Name)}, {"deleting", sum.Deleting}} {
 		o.text(", ")
 		o.field(f.name, f.v)
 	}
@@ -237,8 +259,12 @@ func describeHead(s *state.Cluster, status state.TopicStatus) []term.Span {
 	if sum.ReplicationFactor != nil {
 		factor = *sum.ReplicationFactor
 	}
-	fields = append(fields, term.Plain.Sprintf("PartitionCount: %d", *sum.Partitions), term.Plain.Sprintf("ReplicationFactor: %d", factor),
-		term.Plain.Of("Configs: "+joinConfigs(s.Configs(sum.Topic))))
+	if sum.Partitions != nil {
+		fields = append(fields, term.Plain.Sprintf("PartitionCount: %d", *sum.Partitions), term.Plain.Sprintf("ReplicationFactor: %d", factor))
+	}
+	if configs := configsOf(s, sum.Topic); configs != nil {
+		fields = append(fields, term.Plain.Of("Configs: "+joinConfigs(configs)))
+	}
 	if status.Deleting {
 		fields = append(fields, term.Warn.Of("MarkedForDeletion: true"))
 		if td := topicDeletion(s, sum.Topic); td.State == DeletionWaiting {
