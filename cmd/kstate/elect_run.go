@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/ops/admin"
+	"kstate/internal/ops/toolfile"
 	"kstate/model"
 )
 
@@ -30,7 +31,14 @@ func electRunCommand() *cobra.Command {
 		toggle("all", "all partitions"),
 		topicFlag("the partitions of this topic"),
 		repeated(number("partition", "N", 0, unbounded, "only this partition of the topic")),
-		paceFlags(), requestFlags(), changeFlags())
+		electionFileFlag(), paceFlags(), requestFlags(), changeFlags())
+}
+
+// electionFile is kafka-leader-election's name of the flag.
+const electionFile = "path-to-json-file"
+
+func electionFileFlag() flags {
+	return file(electionFile, "FILE", "the partitions in this file, which is in the format of kafka-leader-election (-: standard input)")
 }
 
 // batchDetail is a part of the help for commands that elect or reorder.
@@ -95,7 +103,21 @@ func electRun(inv *invocation) error {
 	if why := admin.NoWayFromOutside(strategy, inv.has("bootstrap-server")); why != "" {
 		return errors.New(why)
 	}
+	if inv.has(electionFile) {
+		return electListed(inv, strategy)
+	}
 	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 		return a.Elect(strategy, inv.text("topic"), partitions)
 	})
+}
+
+func electListed(inv *invocation, strategy model.Strategy) error {
+	if inv.text(electionFile) == "-" && !inv.has("yes") && !inv.has("dry-run") {
+		return inv.misuse("--%s -: you cannot confirm while the file comes from standard input: give --yes or --dry-run", electionFile)
+	}
+	list, err := readFile(inv, electionFile, toolfile.ReadElection)
+	if err != nil {
+		return err
+	}
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.ElectListed(strategy, list) })
 }

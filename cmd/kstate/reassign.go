@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/ops/admin"
+	"kstate/internal/ops/toolfile"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -24,7 +25,8 @@ func reassignCommand() *cobra.Command {
 		topicFlag("topic of the partition"),
 		number("partition", "N", 0, unbounded, "number of the partition"),
 		text("replicas", "1,2,3", "its new brokers, the preferred leader first"),
-		file("reassignment-json-file", "FILE", "move the partitions in this file, which is in the format of kafka-reassign-partitions (-: standard input)"),
+		file("reassignment-json-file", "FILE", "move the partitions in this file, a plan for kafka-reassign-partitions or the output of its --generate (-: standard input)"),
+		toggle("execute", "start the moves (the default)"),
 		toggle("cancel", "cancel the running moves of these partitions; needs --bootstrap-server"),
 		toggle("list", "list the running moves"),
 		toggle("verify", "show how far the moves of these partitions are"),
@@ -33,13 +35,13 @@ func reassignCommand() *cobra.Command {
 
 func reassign(inv *invocation) error {
 	modes := 0
-	for _, m := range []string{"cancel", "list", "verify"} {
+	for _, m := range []string{"execute", "cancel", "list", "verify"} {
 		if inv.has(m) {
 			modes++
 		}
 	}
 	if modes > 1 {
-		return inv.misuse("give only one of --cancel, --list and --verify")
+		return inv.misuse("give only one of --execute, --cancel, --list and --verify")
 	}
 	if inv.has("list") {
 		return showMoves(inv, nil)
@@ -72,7 +74,11 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 	case !one && inv.text("reassignment-json-file") == "-" && !inv.has("yes") && !inv.has("dry-run") && !inv.has("verify"):
 		return nil, inv.misuse("--reassignment-json-file -: you cannot confirm while the file comes from standard input: give --yes or --dry-run")
 	case !one:
-		return readFile(inv, "reassignment-json-file", admin.ReadReassignments)
+		plan, err := readFile(inv, "reassignment-json-file", toolfile.ReadReassignments)
+		if err == nil && plan.Proposed {
+			inv.say("the file is the output of --generate, and kstate takes the proposed plan in it")
+		}
+		return plan.List, err
 	case !inv.has("topic") || !inv.has("partition"):
 		return nil, inv.misuse("which partition? Give --topic and --partition")
 	}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -28,6 +29,15 @@ func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via 
 	return p.start(what, topic).elect(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
 }
 
+// ElectListed is Elect for partitions of any topics. The list is sorted and not empty.
+func (p *Planner) ElectListed(s model.Strategy, list []model.TopicPartition, via string) (*Plan, error) {
+	what, topic := fmt.Sprintf("elect %s leaders for %s", s, model.FirstOf(list, listed, ", ")), ""
+	if list[0].Topic == list[len(list)-1].Topic {
+		topic = list[0].Topic
+	}
+	return p.start(what, topic).elect(s, electionScope{listed: list, broker: model.NoBroker}, via)
+}
+
 // ElectOnBroker plans an election of preferred leaders for all partitions that have a
 // replica on this broker.
 func (p *Planner) ElectOnBroker(id int32) (*Plan, error) {
@@ -40,9 +50,18 @@ type electionScope struct {
 	topic      string  // empty: all
 	partitions []int32 // of the topic; none: all
 	broker     int32   // that has a replica, or model.NoBroker
+
+	listed []model.TopicPartition // sorted; in place of a topic and its partitions
 }
 
+// named tells that the operator has named each partition.
+func (s electionScope) named() bool { return len(s.partitions)+len(s.listed) > 0 }
+
 func (s electionScope) has(tp model.TopicPartition) bool {
+	if s.listed != nil {
+		_, ok := slices.BinarySearchFunc(s.listed, tp, model.TopicPartition.Compare)
+		return ok
+	}
 	return len(s.partitions) == 0 || slices.Contains(s.partitions, tp.Partition)
 }
 
@@ -51,6 +70,27 @@ func (d *draft) surveyScope(topic string, partitions []int32) leaders.Cluster {
 	if topic == "" {
 		return d.survey(nil, nil)
 	}
+	d.checkPartitions(topic, partitions)
+	return d.survey([]string{topic}, electionScope{partitions: partitions}.has)
+}
+
+// surveyElection is surveyScope for any scope.
+func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
+	if scope.listed == nil {
+		return d.surveyScope(scope.topic, scope.partitions)
+	}
+	partitions := map[string][]int32{}
+	for _, tp := range scope.listed {
+		partitions[tp.Topic] = append(partitions[tp.Topic], tp.Partition)
+	}
+	topics := slices.Sorted(maps.Keys(partitions))
+	for _, topic := range topics {
+		d.checkPartitions(topic, partitions[topic])
+	}
+	return d.survey(topics, scope.has)
+}
+
+func (d *draft) checkPartitions(topic string, partitions []int32) {
 	if _, a, ok := d.existing(topic); ok && d.notDeleted(topic) {
 		for _, n := range partitions {
 			if _, ok := a.Assignment(n); !ok {
@@ -58,14 +98,13 @@ func (d *draft) surveyScope(topic string, partitions []int32) leaders.Cluster {
 			}
 		}
 	}
-	return d.survey([]string{topic}, electionScope{partitions: partitions}.has)
 }
 
 func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan, error) {
 	if s == model.OfflineUncleanStrategy {
 		d.plan.Risk = model.MayLoseData
 	}
-	c := d.surveyScope(scope.topic, scope.partitions)
+	c := d.surveyElection(scope)
 	if d.refused() {
 		return d.done()
 	}
@@ -99,7 +138,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (c
 		}
 	}
 	needed, stateless := state.ToElect(v, s, all)
-	if s == model.PreferredStrategy && len(scope.partitions) == 0 {
+	if s == model.PreferredStrategy && !scope.named() {
 		needed = d.withoutMoves(v, needed)
 	}
 	needed = d.withoutUnfitLeaders(needed)
@@ -119,7 +158,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (c
 		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), model.FirstOf(failing, listed, ", "))
 	}
 	if len(stateless) > 0 {
-		d.leaveOut(stateless, len(scope.partitions) > 0 || len(stateless) == len(all))
+		d.leaveOut(stateless, scope.named() || len(stateless) == len(all))
 	}
 	return changes, len(all) - d.leftOut
 }

@@ -1,12 +1,8 @@
 package admin
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -87,55 +83,4 @@ func VerifyMoves(v *model.View, list []model.PartitionReassignment) (moves []Mov
 		moves = append(moves, m)
 	}
 	return moves, left
-}
-
-// ReadReassignments reads a file in the format of kafka-reassign-partitions.
-func ReadReassignments(r io.Reader) ([]model.PartitionReassignment, error) {
-	var file struct {
-		Version    *int
-		Partitions []struct {
-			Topic     *string
-			Partition *int32
-			Replicas  []int32
-			LogDirs   []string `json:"log_dirs"`
-		}
-	}
-	d := json.NewDecoder(r)
-	if err := d.Decode(&file); err != nil {
-		return nil, errors.New(jsonFailure(err))
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return nil, fmt.Errorf("there is more text after the JSON object, which ends at byte %d", d.InputOffset())
-	}
-	if file.Version == nil || *file.Version != 1 {
-		return nil, errors.New(`"version" must be 1`)
-	}
-	var out []model.PartitionReassignment
-	for i, e := range file.Partitions {
-		switch {
-		case e.Topic == nil || e.Partition == nil:
-			return nil, fmt.Errorf("entry %d has no topic or no partition", i+1)
-		case slices.ContainsFunc(e.LogDirs, func(d string) bool { return d != "any" }):
-			return nil, fmt.Errorf("%s-%d: kstate cannot move replicas between log directories (log_dirs): use kafka-reassign-partitions", *e.Topic, *e.Partition)
-		}
-		out = append(out, model.PartitionReassignment{TopicPartition: model.TP(*e.Topic, *e.Partition), Replicas: e.Replicas})
-	}
-	return out, nil
-}
-
-// jsonFailure explains a JSON error without naming Go types.
-func jsonFailure(err error) string {
-	const example = `; an example: {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}`
-	var wrong *json.UnmarshalTypeError
-	switch {
-	case errors.Is(err, io.EOF):
-		return "it is empty" + example
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		return "it ends in the middle of the JSON" + example
-	case errors.As(err, &wrong) && wrong.Field == "":
-		return "it contains a JSON " + wrong.Value + ", not an object" + example
-	case errors.As(err, &wrong):
-		return fmt.Sprintf("%s cannot be a JSON %s", strings.ToLower(wrong.Field), wrong.Value) + example
-	}
-	return err.Error() + example
 }

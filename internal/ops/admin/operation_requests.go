@@ -73,6 +73,12 @@ func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32
 	return a.requested(a.Planner.Elect(s, topic, partitions, a.via()))
 }
 
+// ElectListed is the same for Planner.ElectListed.
+func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartition) (*Operation, error) {
+	a.awaitLastBatch()
+	return a.requested(a.Planner.ElectListed(s, list, a.via()))
+}
+
 // MoveLeaders is the same for Planner.MoveLeaders.
 func (a *Administrator) MoveLeaders(c model.MoveLeaders, saveTo string) (*Operation, error) {
 	a.awaitLastBatch()

@@ -7,6 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/spell"
 	"kstate/model"
 )
 
@@ -22,7 +23,7 @@ func (d *draft) checkConfig(config map[string]string) {
 	problems := engine.TopicConfigProblems(config, d.p.Settings.Broker.Traits(release))
 	for _, p := range problems {
 		if p.Invalid == engine.Certainly {
-			d.check(what, false, "%s%s", p.Text, harmOf(p))
+			d.check(what, false, "%s%s%s", p.Text, harmOf(p), meant(p.Setting))
 			return
 		}
 		if p.StopsBrokers == engine.Perhaps {
@@ -62,6 +63,15 @@ func (d *draft) release() model.Release {
 		}
 	}
 	return state.Infer(maps.All(znodes)).With(d.p.Settings.Broker).Release()
+}
+
+// meant suggests a setting for a name that is none.
+func meant(name string) string {
+	names := engine.TopicSettingNames()
+	if near := spell.Near(name, names); len(near) > 0 && !slices.Contains(names, name) {
+		return "; did you mean " + near[0] + "?"
+	}
+	return ""
 }
 
 // harmOf is the sentence that follows a problem which is more than a setting without effect.

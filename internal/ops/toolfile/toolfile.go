@@ -1,0 +1,138 @@
+package toolfile
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// The titles that kafka-reassign-partitions prints before its two plans.
+const (
+	currentTitle  = "Current partition replica assignment"
+	proposedTitle = "Proposed partition reassignment configuration"
+)
+
+// Reassignments is a file of kafka-reassign-partitions.
+type Reassignments struct {
+	List []model.PartitionReassignment
+	// Proposed tells that the file is the output of --generate, and List the second plan in it.
+	Proposed bool
+}
+
+// ReadReassignments reads a plan, alone or as --generate prints it.
+// Kafka: ReassignPartitionsCommand.parsePartitionReassignmentData.
+func ReadReassignments(r io.Reader) (out Reassignments, err error) {
+	const example = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}`
+	text, err := io.ReadAll(r)
+	if err != nil {
+		return out, err
+	}
+	switch n := bytes.Count(text, []byte(proposedTitle)); {
+	case n > 1:
+		return out, fmt.Errorf("it has %d proposed plans: leave only one", n)
+	case n == 1:
+		_, text, out.Proposed = bytes.Cut(text, []byte(proposedTitle))
+		text = text[:bytes.LastIndex(text, []byte("}"))+1] // a prompt may follow
+	case bytes.Contains(text, []byte(currentTitle)):
+		return out, fmt.Errorf("it has the current assignment, but no %q. To go back to that assignment, give its JSON alone", proposedTitle)
+	}
+	var file struct {
+		Version    *int
+		Partitions []struct {
+			listedPartition
+			Replicas []int32
+			LogDirs  []string `json:"log_dirs"`
+		}
+		Topics json.RawMessage
+	}
+	switch err := decodeToolFile(text, &file); {
+	case err != nil:
+		return out, fmt.Errorf("%w; an example: %s", err, example)
+	case file.Partitions == nil && file.Topics != nil:
+		return out, errors.New("it lists topics, and no replicas. kafka-reassign-partitions --generate makes a plan of it, and kstate reads what that prints")
+	case file.Version != nil && *file.Version != 1:
+		return out, errors.New(`"version" must be 1`)
+	case file.Partitions == nil:
+		return out, errors.New(`it has no "partitions"; an example: ` + example)
+	}
+	for i, e := range file.Partitions {
+		tp, err := e.name(i)
+		if err != nil {
+			return out, err
+		}
+		if slices.ContainsFunc(e.LogDirs, func(d string) bool { return d != "any" }) {
+			return out, fmt.Errorf("%s: kstate cannot move replicas between log directories (log_dirs): use kafka-reassign-partitions", tp)
+		}
+		out.List = append(out.List, model.PartitionReassignment{TopicPartition: tp, Replicas: e.Replicas})
+	}
+	return out, nil
+}
+
+// ReadElection reads the file of kafka-leader-election --path-to-json-file. The list is sorted, not
+// empty, and has each partition once. Kafka: LeaderElectionCommand.parseReplicaElectionData.
+func ReadElection(r io.Reader) (list []model.TopicPartition, err error) {
+	const example = `{"partitions":[{"topic":"t","partition":0}]}`
+	text, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	var file struct{ Partitions []listedPartition }
+	if err := decodeToolFile(text, &file); err != nil {
+		return nil, fmt.Errorf("%w; an example: %s", err, example)
+	}
+	for i, e := range file.Partitions {
+		tp, err := e.name(i)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, tp)
+	}
+	if len(list) == 0 {
+		return nil, errors.New("it lists no partition; an example: " + example)
+	}
+	slices.SortFunc(list, model.TopicPartition.Compare)
+	return slices.Compact(list), nil
+}
+
+// listedPartition is an entry of either file.
+type listedPartition struct {
+	Topic     string
+	Partition *int32
+}
+
+func (e listedPartition) name(i int) (model.TopicPartition, error) {
+	if e.Topic == "" || e.Partition == nil || *e.Partition < 0 {
+		return model.TopicPartition{}, fmt.Errorf("entry %d has no topic or no partition", i+1)
+	}
+	return model.TP(e.Topic, *e.Partition), nil
+}
+
+// decodeToolFile has errors that name no type of Go's.
+func decodeToolFile(text []byte, file any) error {
+	d := json.NewDecoder(bytes.NewReader(text))
+	err := d.Decode(file)
+	wrong, mistyped := errors.AsType[*json.UnmarshalTypeError](err)
+	switch syntax, broken := errors.AsType[*json.SyntaxError](err); {
+	case broken:
+		return fmt.Errorf("it is not valid JSON in line %d", 1+bytes.Count(text[:min(int(syntax.Offset), len(text))], []byte("\n")))
+	case mistyped && wrong.Field == "":
+		return errors.New("it contains a JSON " + wrong.Value + ", not an object")
+	case mistyped:
+		return fmt.Errorf("%s cannot be a JSON %.40s", strings.ToLower(wrong.Field[strings.LastIndexByte(wrong.Field, '.')+1:]), wrong.Value)
+	case errors.Is(err, io.EOF):
+		return errors.New("it is empty")
+	case err != nil:
+		return errors.New("it ends in the middle of the JSON")
+	}
+	end := d.InputOffset()
+	if _, err := d.Token(); err != io.EOF {
+		return fmt.Errorf("there is more text after the JSON object, which ends at byte %d", end)
+	}
+	return nil
+}
