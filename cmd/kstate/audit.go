@@ -51,6 +51,9 @@ func clusterFlags(inv *invocation, from source.Source) string {
 	if _, live := from.(source.Live); live {
 		flags = addressArguments(inv, from) + zookeeperLogin(inv)
 	}
+	if saved, ok := from.(source.File); ok && saved.Saved.Config.Pasted() { // then all that is suggested only reads
+		flags = " --tree " + model.QuoteTopic(from.String())
+	}
 	if inv.typed("properties") {
 		flags += " --properties " + model.QuoteTopic(inv.text("properties"))
 	}

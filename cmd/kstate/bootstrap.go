@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,17 +26,21 @@ func clientFlags(bootstrapUsage string) flags {
 		file("command-config", "FILE", "client settings for the brokers, as for Kafka's tools: security.protocol, sasl.*, ssl.*"))
 }
 
+// listenerName may stand before an address. As for Kafka's clients, it does not choose the protocol.
+var listenerName = regexp.MustCompile(`^[\w.-]+://`)
+
 func bootstrapServers(inv *invocation) ([]string, error) {
 	var servers []string
 	if _, after, login := strings.Cut(inv.text("bootstrap-server"), "@"); login { // don't repeat what may be a password
 		return nil, inv.misuse("--bootstrap-server ...@%s: must be HOST:PORT[,...], and a login stands in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
 	}
 	for s := range strings.SplitSeq(inv.text("bootstrap-server"), ",") {
-		host, port, err := splitPort(strings.TrimSpace(s))
+		address := listenerName.ReplaceAllString(strings.TrimSpace(s), "")
+		host, port, err := splitPort(address)
 		if err != nil || host == "" || port < 1 || port > 65535 {
 			return nil, inv.misuse("--bootstrap-server %s: must be HOST:PORT[,...]", s)
 		}
-		servers = append(servers, strings.TrimSpace(s))
+		servers = append(servers, address)
 	}
 	return servers, nil
 }

@@ -64,6 +64,9 @@ func check(inv *invocation) error {
 	if err != nil {
 		return err
 	}
+	if c.Healthy && a.Cluster.Pasted() {
+		inv.unsure = append(inv.unsure, "a paste does not show whether the controller and the brokers work. Give --zookeeper")
+	}
 	if c.passed() && len(inv.unsure) > 0 {
 		return inv.uncertain()
 	}
@@ -98,7 +101,7 @@ func stoppingBrokers(inv *invocation, v *model.View) ([]int32, error) {
 // healthOf judges the findings. With errorsOnly, warnings don't count.
 func healthOf(a *audit.Result, errorsOnly bool) *checked {
 	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Cluster.Health()}
-	c.BrokersAsked, c.NotKnown = a.Snapshot.Brokers.Asked(), a.Snapshot.Brokers.NotKnown()
+	c.BrokersAsked, c.NotKnown = a.Snapshot.Brokers.Asked(), a.Cluster.NotKnown()
 	if e, ok := a.Cluster.ZnodeError(model.ConfigBrokersPath); ok && e.HiddenByKafka() {
 		c.NotKnown = append(slices.Clip(c.NotKnown), "the settings in "+e.Path+", which kstate may not read")
 	}

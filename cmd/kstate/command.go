@@ -4,13 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"kstate/internal/term"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"kstate/internal/spell"
+	"kstate/internal/term"
 )
 
 // withFlags adds flags to a command. The help lists them in this order.
@@ -37,6 +39,7 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 		if ended, err := runInChild(inv); ended {
 			return err
 		}
+		inv.sayUnknownOverrides()
 		if err := inv.addDefaults(); err != nil {
 			return err
 		}
@@ -188,5 +191,14 @@ func flagMisuse(c *cobra.Command, err error) error {
 		flag = e.GetSpecifiedFlag()
 	}
 	flag, _, _ = strings.Cut(flag, "=")
+	group, _, _ := strings.Cut(nameOf(c), " ")
+	if other, ok := instead[group][flag]; ok {
+		return misuse(c, "%s has no flag %s: %s", nameOf(c), flag, other)
+	}
+	var names []string
+	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+	if meant := spell.Meant(strings.TrimLeft(flag, "-"), names); meant != "" {
+		return misuse(c, "%s has no flag %s; did you mean --%s?", nameOf(c), flag, meant)
+	}
 	return misuse(c, "%s has no flag %s", nameOf(c), flag)
 }

@@ -1,14 +1,15 @@
 package main
 
-import "github.com/spf13/pflag"
+import (
+	"cmp"
+
+	"github.com/spf13/pflag"
+)
 
 // formerFlags are names that flags had in an earlier release. They work, but no help shows them.
 var formerFlags = map[string]string{"mend": "fix"}
 
 // currentFlagName is today's name of a flag.
 func currentFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-	if current, ok := formerFlags[name]; ok {
-		name = current
-	}
-	return pflag.NormalizedName(name)
+	return pflag.NormalizedName(cmp.Or(formerFlags[name], kafkaFlags[name], name))
 }

@@ -8,9 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/engine"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/ops/toolfile"
 	"kstate/model"
 )
 
@@ -30,7 +32,7 @@ Exit codes: 0 every partition gets a new leader; 2 some do not, need no election
 		toggle("all", "all partitions (the default)"),
 		topicFlag("the partitions of this topic"),
 		number("partition", "N", 0, unbounded, "only this partition of the topic"),
-		jsonFlag(),
+		electionFileFlag(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "show at most N entries of a list (default: 10 on a terminal, otherwise all; 0: all)"))
 }
 
@@ -41,10 +43,10 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 	if !inv.has("strategy") && !inv.has("leader") {
 		missing = append(missing, "which strategy? Give --strategy")
 	}
-	if !inv.has("all") && !inv.has("topic") {
+	if !inv.has("all") && !inv.has("topic") && !inv.has(electionFile) {
 		missing = append(missing, "which partitions? Give --all or --topic")
 	}
-	if inv.command.Flags().Lookup("tree") != nil && sources(inv) == 0 {
+	if inv.command.Flags().Lookup("tree") != nil && sources(inv) == 0 && !inv.has("bootstrap-server") { // oneSource has more to say of that
 		missing = append(missing, whichCluster)
 	}
 	switch {
@@ -52,6 +54,8 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 		return 0, inv.misuse("%s", strings.Join(missing, "; "))
 	case inv.has("all") && inv.has("topic"):
 		return 0, inv.misuse("which partitions? Give only one of --all and --topic")
+	case inv.has(electionFile) && (inv.has("all") || inv.has("topic") || inv.has("leader")):
+		return 0, inv.misuse("--%s names the partitions: leave out --all, --topic and --leader", electionFile)
 	case inv.has("partition") && !inv.has("topic"):
 		return 0, inv.misuse("--partition needs --topic")
 	case !inv.has("strategy"): // the named leader is elected even if it is not in sync
@@ -68,7 +72,7 @@ func electPreview(inv *invocation) error {
 	if !inv.has("strategy") {
 		inv.given["strategy"] = []string{model.PreferredStrategy.String()}
 	}
-	if !inv.has("topic") {
+	if !inv.has("topic") && !inv.has(electionFile) {
 		inv.given["all"] = []string{"true"}
 	}
 	strategy, err := electionFlags(inv)
@@ -79,30 +83,19 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	c, t, err := takeOver(f)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	if !t.Starts {
-		return fmt.Errorf("no controller can start on this tree, so there is no election: %s %s", t.ErrorClass, t.Error)
-	}
-	tps := c.Partitions(inv.text("topic"))
-	if inv.has("partition") {
-		tps = []model.TopicPartition{model.TP(inv.text("topic"), int32(inv.number("partition", 0)))}
-	}
-	if len(tps) == 0 && inv.has("topic") {
-		return fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic"))
-	}
-	elections, err := c.Elect(strategy, tps)
-	if err != nil {
-		return err
-	}
 	now := state.ClusterOf(f)
+	tps, elections, err := previewed(inv, f, now, strategy)
+	if err != nil {
+		return err
+	}
 	whatif.NotePending(elections, now, tps)
 	whatif.NoteAnswers(elections, now, strategy, tps)
 	if inv.has("json") {
-		err = writeJSON(inv.console.out, map[string]any{"strategy": strategy.String(), "elections": elections, "brokers_asked": f.Brokers.Asked()})
+		report := map[string]any{"strategy": strategy.String(), "elections": elections, "brokers_asked": f.Brokers.Asked()}
+		if now.Pasted() {
+			report["not_known"] = now.NotKnown()
+		}
+		err = writeJSON(inv.console.out, report)
 	} else {
 		err = writePreview(inv, strategy, elections, tps, now)
 	}
@@ -110,4 +103,50 @@ func electPreview(inv *invocation) error {
 		err = &exitCode{code: exitFound}
 	}
 	return err
+}
+
+// previewed holds the elections on a copy, or works them out from a paste.
+func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy) ([]model.TopicPartition, map[string]*whatif.Election, error) {
+	if now.Pasted() {
+		tps, err := chosenPartitions(inv, func(topic string) []model.TopicPartition {
+			if topic == "" {
+				return engine.PartitionsOf(now.View(), model.Subject{})
+			}
+			return engine.PartitionsOf(now.View(), model.Subject{Kind: model.TopicSubject, Topic: topic})
+		})
+		if i := slices.IndexFunc(tps, func(tp model.TopicPartition) bool { return now.View().Partition(tp) == nil }); i >= 0 {
+			err = source.Unknown(fmt.Errorf("the paste does not show partition %s", tps[i]))
+		} else if inv.has("topic") && len(tps) == 0 {
+			err = source.Unknown(fmt.Errorf("the paste shows no partition of topic %s", inv.text("topic")))
+		}
+		return tps, whatif.ElectInPaste(now, s, tps), err
+	}
+	c, t, err := takeOver(f)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer c.Close()
+	if !t.Starts {
+		return nil, nil, fmt.Errorf("no controller can start on this tree, so there is no election: %s %s", t.ErrorClass, t.Error)
+	}
+	tps, err := chosenPartitions(inv, c.Partitions)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(tps) == 0 && inv.has("topic") {
+		return nil, nil, fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic"))
+	}
+	elections, err := c.Elect(s, tps)
+	return tps, elections, err
+}
+
+// chosenPartitions are those that the flags name. of lists the partitions of a topic, or all for "".
+func chosenPartitions(inv *invocation, of func(topic string) []model.TopicPartition) ([]model.TopicPartition, error) {
+	switch {
+	case inv.has(electionFile):
+		return readFile(inv, electionFile, toolfile.ReadElection)
+	case inv.has("partition"):
+		return []model.TopicPartition{model.TP(inv.text("topic"), int32(inv.number("partition", 0)))}, nil
+	}
+	return of(inv.text("topic")), nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/term"
 	"kstate/model"
@@ -45,7 +46,15 @@ func writePreview(inv *invocation, strategy model.Strategy, elections map[string
 			t.Line(term.Plain.Of("  " + c.String()))
 		}
 	}
-	if t.summary.Tally.Changes() > 0 && !now.BrokerAnswers().Asked() {
+	if now.Pasted() {
+		t.Line()
+		if absent := model.Without(now.View().Assigned(), now.View().Live()); now.View().Unlisted && len(absent) > 0 {
+			t.Line(term.Faint.Of("Assuming that " + leaders.Brokers(absent) + " cannot lead."))
+		}
+		for _, line := range now.NotKnown() {
+			t.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
+		}
+	} else if t.summary.Tally.Changes() > 0 && !now.BrokerAnswers().Asked() {
 		t.Line()
 		t.Line(term.Faint.Of("ZooKeeper does not show whether the new leaders can lead; " + state.NotAsked + "."))
 	}

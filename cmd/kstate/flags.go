@@ -26,6 +26,7 @@ type value struct {
 	repeat   bool
 	path     bool     // it names a file
 	words    []string // values that name no file, although path is set
+	anyCase  bool     // its value is kept in lower case
 	given    []string
 }
 
@@ -43,6 +44,9 @@ func (v *value) String() string { return strings.Join(v.given, ",") }
 func (v *value) Set(text string) error {
 	if v.kind != isSwitch && (text == "" || strings.HasPrefix(text, "--")) {
 		return errors.New("needs a value: " + v.kind)
+	}
+	if v.anyCase {
+		text = strings.ToLower(text)
 	}
 	if err := v.check(text); err != nil {
 		return err
@@ -86,9 +90,9 @@ func dir(name, kind, usage string) flags {
 	}})
 }
 
-// word is a flag that accepts only certain words.
+// word is a flag that accepts only certain words, in upper or lower case.
 func word(name, kind string, words []string, usage string) flags {
-	return newFlag(name, usage+": "+strings.Join(words, ", "), value{kind: kind, complete: cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp),
+	return newFlag(name, usage+": "+strings.Join(words, ", "), value{kind: kind, anyCase: true, complete: cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp),
 		check: func(text string) error {
 			if !slices.Contains(words, text) {
 				return fmt.Errorf("%s: must be one of %s", text, strings.Join(words, ", "))

@@ -89,7 +89,7 @@ func runLab(inv *invocation) error {
 		if err != nil {
 			return err
 		}
-		cluster.Znodes, opt.Given = app.LabZnodes(f), f.With(given).Config.Settings
+		cluster.Znodes, opt.Given = app.LabZnodes(staged(inv, f)), f.With(given).Config.Settings
 	}
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
 		return err

@@ -68,5 +68,31 @@ func complete(root *cobra.Command, args []string) []string {
 	case len(args) == 0, strings.HasPrefix(args[0], "-"):
 		return append([]string{"lab"}, args...)
 	}
-	return args
+	return namesLast(root, actionAsCommand(args))
+}
+
+// namesLast puts a topic that begins with a dash behind "--", where it is not taken for flags. kstate has no
+// flags with one dash, but what looks like one that lacks a dash is left for the error about it.
+func namesLast(root *cobra.Command, args []string) []string {
+	c, _, _ := root.Find(args)
+	if !strings.Contains(c.Use, "TOPIC") || slices.Contains(args, "--") {
+		return args
+	}
+	var others, names []string
+	for i, arg := range args {
+		isValue := false
+		if name, long := strings.CutPrefix(args[max(i-1, 0)], "--"); long {
+			f := c.Flags().Lookup(name)
+			isValue = f != nil && f.NoOptDefVal == ""
+		}
+		if name, dash := strings.CutPrefix(arg, "-"); dash && !isValue && name != "" && name[0] != '-' && !strings.Contains(name, "=") && c.Flags().Lookup(name) == nil {
+			names = append(names, arg)
+		} else {
+			others = append(others, arg)
+		}
+	}
+	if names == nil {
+		return args
+	}
+	return slices.Concat(others, []string{"--"}, names)
 }

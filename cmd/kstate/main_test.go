@@ -86,7 +86,7 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 		{"state --tree a extra", `takes no arguments, but got "extra"`},
 		{"state -tree a", "state has no flag -tree"},
 		{"state --nonsense", "state has no flag --nonsense"},
-		{"topics list --topic ( --tree a", "--topic (: error parsing regexp"},
+		{"topics list --topic ( --tree a", "--topic (: not a regular expression (missing closing ))"},
 		{"state --zookeeper zk://x", "leave out zk://"},
 		{"state --zookeeper h:1 --zookeeper-tls-cert a", "or neither"},
 		{"export --tree a", "which file? Give --out FILE"},

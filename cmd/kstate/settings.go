@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -36,6 +37,12 @@ func (inv *invocation) properties(flag, name string) (map[string]string, error) 
 		inv.files.properties = map[string]map[string]string{}
 	}
 	inv.files.properties[name] = values
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		meant := config.Meant(key)
+		if _, alsoThere := values[meant]; meant != "" && !alsoThere {
+			inv.say(fmt.Sprintf("--%s %s: %s is no setting, so it has no effect; did you mean %s?", flag, name, key, meant))
+		}
+	}
 	return values, nil
 }
 
@@ -133,6 +140,21 @@ func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 		return nil, inv.misuse("%v", err)
 	}
 	return b, nil
+}
+
+// sayUnknownOverrides only warns, because a plugin may have such a setting.
+func (inv *invocation) sayUnknownOverrides() {
+	for _, o := range inv.given["override"] {
+		key, _, isPair := strings.Cut(o, "=")
+		if key = strings.TrimSpace(key); !isPair || key == "" || config.Knows(key) || strings.ContainsAny(key, ": ") { // the last may hold a password
+			continue
+		}
+		text := "--override " + key + ": kstate knows no such setting of a broker, so it has no effect"
+		if meant := config.Meant(key); meant != "" {
+			text += "; did you mean " + meant + "?"
+		}
+		inv.say(text)
+	}
 }
 
 func addOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {

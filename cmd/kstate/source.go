@@ -24,7 +24,7 @@ func sourceFlags() flags { return slices.Concat(znodeFlags(), askFlags(), settin
 
 // znodeFlags say where the znodes come from. Exactly one source must be given.
 func znodeFlags() flags {
-	return slices.Concat(zookeeperFlags(), file("tree", "FILE", "read a tree file written by kstate export (-: standard input)"),
+	return slices.Concat(zookeeperFlags(), file("tree", "FILE", "read a tree file written by kstate export, or the output of kafka-topics --describe or kcat -L (-: standard input)"),
 		pastFlags())
 }
 
@@ -176,6 +176,8 @@ func oneSource(inv *invocation) error {
 	switch given := sources(inv); {
 	case given > 1:
 		return inv.misuse("give only one of --zookeeper, --tree and --zookeeper-data")
+	case given == 0 && inv.has("bootstrap-server"):
+		return inv.misuse("--bootstrap-server is not enough, because kstate reads the cluster from ZooKeeper: give --zookeeper too, or a broker's server.properties with --properties")
 	case given == 0:
 		return inv.misuse(whichCluster)
 	case !inv.has("zookeeper-data") && (inv.has("at") || inv.has("chroot")):
@@ -226,19 +228,6 @@ func readFile[T any](inv *invocation, flag string, parse func(io.Reader) (T, err
 		err = fmt.Errorf("--%s %s: %w", flag, inv.text(flag), err)
 	}
 	return out, err
-}
-
-func loadTree(inv *invocation) (*state.Snapshot, error) {
-	name := inv.text("tree")
-	f, err := userfile.Parse(inv.file(name), limit.Tree, state.ReadSnapshot)
-	if errors.Is(err, userfile.ErrDirectory) {
-		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, give --zookeeper-data", name, err)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("tree file %s: %w", name, err)
-	}
-	f.Source = name
-	return f, nil
 }
 
 func zookeeperOptions(inv *invocation) (zkwatch.Options, error) { return optionsOf(inv, "zookeeper") }

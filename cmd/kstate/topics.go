@@ -2,8 +2,10 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
+	"regexp/syntax"
 	"slices"
 	"strings"
 
@@ -13,6 +15,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/query"
+	"kstate/internal/spell"
 	"kstate/model"
 )
 
@@ -37,6 +40,7 @@ func topicsListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			sayUnmatched(inv, src.survey)
 			list := report.TopicList(src.survey, filter)
 			if inv.has("json") {
 				return src.close(report.WriteTopicListJSON(inv.console.out, list))
@@ -58,6 +62,9 @@ func topicsDescribeCommand() *cobra.Command {
 	}, znodeFlags(), settingsFlags(), topicFlags(),
 		toggle("unavailable-partitions", "only partitions that are not online"),
 		toggle("under-replicated-partitions", "only partitions with replicas that are out of sync"),
+		toggle("under-min-isr-partitions", "only partitions that are online, with fewer replicas in sync than min.insync.replicas"),
+		toggle("at-min-isr-partitions", "only partitions that are online, with just that many"),
+		toggle("topics-with-overrides", "only topics with settings of their own, without their partitions"),
 		text("where", "FILTER", "only partitions that match, as in 'isr<3 broker:2'; the screen has the same filters (docs/filters.md)"),
 		jsonFlag())
 }
@@ -76,6 +83,11 @@ func describeTopics(inv *invocation) error {
 			return src.close(err)
 		}
 	}
+	sayUnmatched(inv, src.survey)
+	if filter.UnderMinISR || filter.AtMinISR {
+		filter.MinISR = src.survey.MinISRs()
+		sayLimitsOfMinISR(inv, src.survey, filter)
+	}
 	describe := report.DescribeTopics
 	if inv.has("json") {
 		describe = report.DescribeTopicsJSON
@@ -86,6 +98,61 @@ func describeTopics(inv *invocation) error {
 	}
 	_, err = describe(inv.console.out, src.survey, filter)
 	return cmp.Or(src.close(err), doubt.err())
+}
+
+// wholeName compiles an expression of --topic.
+func wholeName(text string) (*regexp.Regexp, error) {
+	return regexp.Compile("^(?:" + strings.TrimSpace(text) + ")$")
+}
+
+// sayUnmatched names each expression of --topic that no topic matches.
+func sayUnmatched(inv *invocation, s *state.Cluster) {
+	if !inv.has("topic") || source.Unreadable("", s) != nil {
+		return
+	}
+	var names []string
+	for status := range s.Topics() {
+		if status.Exists {
+			names = append(names, status.Name)
+		}
+	}
+	parts := strings.Split(inv.text("topic"), ",")
+	if strings.ContainsAny(inv.text("topic"), `([{\`) { // a comma may be within an expression
+		parts = []string{strings.Join(parts, "|")}
+	}
+	for _, part := range parts {
+		if e, err := wholeName(part); part == "" || err != nil || slices.ContainsFunc(names, e.MatchString) {
+			continue
+		}
+		text := "no topic matches --topic " + part
+		if near := spell.Near(part, names); len(near) > 0 {
+			text += "; did you mean " + strings.Join(near, ", ") + "?"
+		}
+		inv.say(text)
+	}
+}
+
+// sayLimitsOfMinISR says where the list differs from that of kafka-topics, which asks the brokers.
+func sayLimitsOfMinISR(inv *invocation, s *state.Cluster, f report.TopicFilter) {
+	offline, assumed := 0, 0
+	for t := range s.View().Topics() {
+		if f.Match != nil && !f.Match(t.Name) {
+			continue
+		}
+		for _, p := range t.Partitions() {
+			if p.IsOffline() {
+				offline++
+			} else if f.MinISR.Of(t.Name, p) == 0 {
+				assumed++
+			}
+		}
+	}
+	if assumed > 0 {
+		inv.say(fmt.Sprintf("for %s, kstate assumes that %s", model.Plural(assumed, "partition"), state.AssumedMinISR(1)))
+	}
+	if offline > 0 && f.UnderMinISR && !f.Unavailable {
+		inv.say(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)", model.Plural(offline, "partition")))
+	}
 }
 
 // filterDoubt collects the partitions of which a filter can't tell whether they match.
@@ -126,12 +193,19 @@ func allThere(s *state.Cluster, names []string) error {
 	if len(missing) == 0 {
 		return nil
 	}
+	if s.Pasted() {
+		return source.Unknown(fmt.Errorf("the paste does not show %s", strings.Join(missing, ", ")))
+	}
 	return fmt.Errorf("no such topic: %s", strings.Join(missing, ", "))
 }
 
 func topicFilter(inv *invocation) (report.TopicFilter, error) {
 	f := report.TopicFilter{ExcludeInternal: inv.has("exclude-internal"), Unavailable: inv.has("unavailable-partitions"),
-		UnderReplicated: inv.has("under-replicated-partitions")}
+		UnderReplicated: inv.has("under-replicated-partitions"), UnderMinISR: inv.has("under-min-isr-partitions"), AtMinISR: inv.has("at-min-isr-partitions"),
+		WithOverrides: inv.has("topics-with-overrides")}
+	if f.WithOverrides && (f.Unavailable || f.UnderReplicated || f.UnderMinISR || f.AtMinISR || inv.has("where")) {
+		return f, inv.misuse("--topics-with-overrides shows no partitions: leave out the flags that choose some")
+	}
 	if text := inv.text("where"); text != "" {
 		var err error
 		if f.Where, err = query.Partitions.Compile(text); err != nil {
@@ -140,9 +214,9 @@ func topicFilter(inv *invocation) (report.TopicFilter, error) {
 	}
 	var expression *regexp.Regexp
 	if text := inv.text("topic"); text != "" {
-		e, err := regexp.Compile("^(?:" + strings.ReplaceAll(strings.TrimSpace(text), ",", "|") + ")$")
-		if err != nil {
-			return f, inv.misuse("--topic %s: %v", text, err)
+		e, err := wholeName(strings.ReplaceAll(text, ",", "|"))
+		if bad, ok := errors.AsType[*syntax.Error](err); ok {
+			return f, inv.misuse("--topic %s: not a regular expression (%s); an example: 'orders.*'", text, bad.Code)
 		}
 		expression = e
 	}

@@ -38,18 +38,54 @@ func whyOne(kind model.SubjectKind, args, example string, names cobra.Completion
 		Long:              whyDetail,
 		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
 		RunE:              running(func(inv *invocation) error { return why(inv, kind) }),
-	}, sourceFlags(), jsonFlag(),
+	}, sourceFlags(), subjectFlags(kind), jsonFlag(),
 		number("limit", "N", 0, unbounded, "show at most N causes and N rows of a table (default 40; 0: all)"))
 }
 
-func why(inv *invocation, kind model.SubjectKind) error {
-	name := strings.Join(inv.args, "")
-	if _, wanted, _ := strings.Cut(inv.command.Use, " "); wanted != "" && len(inv.args) != 1 {
-		return inv.misuse("which %s? Give one %s", kind, wanted)
+// subjectParts are the flags that name a subject in place of the argument, each with what stands
+// before its value in that argument.
+var subjectParts = map[model.SubjectKind][]struct{ flag, after string }{
+	model.TopicSubject:     {{"topic", ""}},
+	model.PartitionSubject: {{"topic", ""}, {"partition", "-"}},
+	model.ReplicaSubject:   {{"topic", ""}, {"partition", "-"}, {"broker", "@"}},
+	model.BrokerSubject:    {{"broker", ""}},
+}
+
+func subjectFlags(kind model.SubjectKind) (list flags) {
+	for _, part := range subjectParts[kind] {
+		if usage := "the " + part.flag + ", in place of the argument"; part.flag == "topic" {
+			list = append(list, topicFlag(usage)...)
+		} else {
+			list = append(list, number(part.flag, "N", 0, unbounded, usage)...)
+		}
+	}
+	return list
+}
+
+// subjectOf reads the argument, or the flags in its place.
+func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
+	name, given, parts := strings.Join(inv.args, ""), 0, subjectParts[kind]
+	var names []string
+	for _, part := range parts {
+		if names = append(names, "--"+part.flag); inv.has(part.flag) {
+			name, given = name+part.after+inv.text(part.flag), given+1
+		}
+	}
+	byArgument, byFlags := len(inv.args) == 1 && given == 0, len(inv.args) == 0 && given == len(parts)
+	if _, wanted, _ := strings.Cut(inv.command.Use, " "); !byArgument && !byFlags {
+		return model.Subject{}, inv.misuse("which %s? Give one %s, or %s", kind, wanted, strings.Join(names, " and "))
 	}
 	subject, err := model.ParseSubject(kind, name)
 	if err != nil {
-		return inv.misuse("%v", err)
+		return subject, inv.misuse("%v", err)
+	}
+	return subject, nil
+}
+
+func why(inv *invocation, kind model.SubjectKind) error {
+	subject, err := subjectOf(inv, kind)
+	if err != nil {
+		return err
 	}
 	from, err := sourceOf(inv)
 	if err != nil {
@@ -60,7 +96,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 		return err
 	}
 	if past, ok := from.(*source.DataDir); ok && kind == model.TopicSubject {
-		if f.Ended, err = past.EndedTopics(name); err != nil {
+		if f.Ended, err = past.EndedTopics(subject.Topic); err != nil {
 			return err
 		}
 	}
