@@ -121,7 +121,7 @@ func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation
 		return err
 	}
 	if err != nil {
-		c.report.Error = err.Error()
+		c.report.Error = plainly(err)
 	}
 	return errors.Join(err, writeJSON(inv.console.out, c.report))
 }

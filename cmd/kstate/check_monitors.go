@@ -24,7 +24,7 @@ func tellMonitor(out io.Writer, args []string, err error) error {
 	}
 	switch rawFlag(args, "format") {
 	case formatNagios:
-		fmt.Fprintln(out, nagiosUnknown.line(err.Error()))
+		fmt.Fprintln(out, nagiosUnknown.line(plainly(err)))
 		return nagiosUnknown.exit()
 	case formatPrometheus:
 		var m metrics

@@ -168,6 +168,11 @@ func (inv *invocation) misuse(format string, args ...any) error {
 }
 
 func misuse(c *cobra.Command, format string, args ...any) error {
+	for i, arg := range args {
+		if err, ok := arg.(error); ok {
+			args[i] = plainly(err)
+		}
+	}
 	return &usageError{fmt.Sprintf(format, args...), fmt.Sprintf("Usage: %s\nHelp: kstate help %s\n", c.UseLine(), nameOf(c))}
 }
 

@@ -111,7 +111,7 @@ func listContexts(inv *invocation) error {
 	for _, name := range all.Names() {
 		c, _, err := describeContext(name)
 		if err != nil {
-			c.Error, invalid = err.Error(), errors.Join(invalid, err)
+			c.Error, invalid = plainly(err), errors.Join(invalid, err)
 		}
 		list = append(list, c)
 	}

@@ -85,7 +85,7 @@ func reportError(err error, stderr io.Writer) int {
 			return code
 		}
 	}
-	printMessage(stderr, term.Bad, err.Error()+note)
+	printMessage(stderr, term.Bad, plainly(err)+note)
 	return code
 }
 

@@ -22,6 +22,6 @@ func journalOptions(inv *invocation) journal.Options {
 // warn prints an error, but doesn't make the command fail.
 func warn(inv *invocation, err error) {
 	if err != nil {
-		inv.say(err.Error())
+		inv.say(plainly(err))
 	}
 }

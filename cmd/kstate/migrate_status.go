@@ -101,7 +101,7 @@ func awaitStep(inv *invocation, until string, from source.Source, brokers *clien
 		case ctx.Err() != nil:
 			return last, &source.UnknownError{Err: fmt.Errorf("%s was not reached in time", until)}
 		case err != nil:
-			text = err.Error()
+			text = plainly(err)
 		case milestones[until](st) || len(st.Dangers) > 0 && st.Dangers[0] == migrate.CopySkipped:
 			return st, nil
 		default:

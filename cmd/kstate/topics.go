@@ -2,10 +2,8 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"regexp"
-	"regexp/syntax"
 	"slices"
 	"strings"
 
@@ -215,8 +213,8 @@ func topicFilter(inv *invocation) (report.TopicFilter, error) {
 	var expression *regexp.Regexp
 	if text := inv.text("topic"); text != "" {
 		e, err := wholeName(strings.ReplaceAll(text, ",", "|"))
-		if bad, ok := errors.AsType[*syntax.Error](err); ok {
-			return f, inv.misuse("--topic %s: not a regular expression (%s); an example: 'orders.*'", text, bad.Code)
+		if err != nil {
+			return f, inv.misuse("--topic %s: %v; an example: 'orders.*'", text, err)
 		}
 		expression = e
 	}

@@ -2,6 +2,7 @@ package whatif
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -28,7 +29,10 @@ func ReadSteps(r io.Reader) ([]model.Change, error) {
 	var file struct {
 		Steps []model.Change `json:"steps"`
 	}
-	if err := json.NewDecoder(r).Decode(&file); err != nil {
+	switch err := json.NewDecoder(r).Decode(&file); {
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return nil, errors.New("steps: the file is empty or cut off")
+	case err != nil:
 		return nil, fmt.Errorf("steps: %w", err)
 	}
 	return file.Steps, nil

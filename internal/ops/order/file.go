@@ -92,7 +92,7 @@ func decode(data []byte) (*File, error) {
 	}
 	err := json.Unmarshal(data, &version)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return nil, fmt.Errorf("line %d is not valid JSON: %v", lineAt(data, syntax.Offset), err)
+		return nil, fmt.Errorf("line %d is not valid JSON: %w", lineAt(data, syntax.Offset), err)
 	}
 	switch {
 	case version.Kind != kind:
