@@ -9,7 +9,7 @@ import (
 // formerFlags are names that flags had in an earlier release. They work, but no help shows them.
 var formerFlags = map[string]string{"mend": "fix"}
 
-// currentFlagName is today's name of a flag.
+// currentFlagName is kstate's name of a flag today.
 func currentFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	return pflag.NormalizedName(cmp.Or(formerFlags[name], kafkaFlags[name], name))
 }

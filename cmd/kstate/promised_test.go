@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -47,7 +48,7 @@ func TestPromisedCommands(t *testing.T) {
 			}
 		}
 		c.Flags().VisitAll(func(f *pflag.Flag) { describe(f.Name, f) })
-		for name := range formerFlags {
+		for _, name := range slices.Concat(slices.Sorted(maps.Keys(formerFlags)), slices.Sorted(maps.Keys(kafkaFlags))) {
 			if f := c.Flags().Lookup(name); f != nil {
 				describe(name, f)
 			}
