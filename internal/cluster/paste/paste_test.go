@@ -148,7 +148,9 @@ func TestMovesObserversAndDeletions(t *testing.T) {
 
 func TestWhatIsNoPaste(t *testing.T) {
 	for text, want := range map[string]string{
-		"hello": "not a tree file from kstate export, nor",
+		"\n":                       "it is empty",
+		strings.Repeat("x", 5<<20): "line 1: too large",
+		"hello":                    "not a tree file from kstate export, nor",
 		"WATCHER::\n{\"controller_epoch\":1,\"leader\":1}\ncZxid = 0x1": "one znode",
 		`{"version":1,"partitions":[{"topic":"t","partition":0}]}`:      "this is a plan",
 		listedJSON[:200]: "cut off",
@@ -156,7 +158,7 @@ func TestWhatIsNoPaste(t *testing.T) {
 		`{"format": 1}`: "the field znodes is missing",
 	} {
 		if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
+			t.Errorf("%.80s: %v, want %q", text, err, want)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package paste
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -28,15 +29,20 @@ var (
 	znodeStart    = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|partitions"\s*:\s*\{)`)
 	planStart     = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
 
+	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that has failed, or has found no such partition")
 	errZnode = errors.New("this is one znode, as zkCli or zookeeper-shell prints it, and no cluster. Give the output of kafka-topics --describe, or a file from kstate export")
 	errPlan  = errors.New("this is a plan, and no cluster. kstate reassign reads one with --reassignment-json-file, kstate elect run with --path-to-json-file")
 )
 
 // Read reads a tree file or a paste.
 func Read(r io.Reader) (*Result, error) {
-	in := bufio.NewReaderSize(r, int(limit.PastedLine.Max))
-	head, _ := in.Peek(headSize) // an error comes again
-	if len(head) == 0 || jsonStart.Match(head) && !metadataStart.Match(head) && otherJSON(head) == nil {
+	in := bufio.NewReader(r)
+	head, err := in.Peek(headSize)
+	blank := len(bytes.TrimSpace(head)) == 0
+	if blank && err == io.EOF {
+		return nil, errEmpty
+	}
+	if blank || jsonStart.Match(head) && !metadataStart.Match(head) && otherJSON(head) == nil {
 		snap, err := state.ReadSnapshot(in)
 		return &Result{Snapshot: snap}, err
 	}
@@ -87,12 +93,9 @@ func (t *text) read(in *bufio.Reader) error {
 				t.other = other
 			}
 		}
-		line, err := in.ReadSlice('\n')
-		switch {
-		case err == bufio.ErrBufferFull:
-			return fmt.Errorf("line %d is %w", t.line, &limit.Error{Limit: limit.PastedLine})
-		case err != nil && err != io.EOF:
-			return err
+		line, err := readLine(in)
+		if err != nil && err != io.EOF {
+			return fmt.Errorf("line %d: %w", t.line, err)
 		}
 		t.add(strings.TrimRight(noBreakSpaces.Replace(string(line)), "\n"))
 		if err == io.EOF {
@@ -100,6 +103,18 @@ func (t *text) read(in *bufio.Reader) error {
 			return nil
 		}
 	}
+}
+
+func readLine(in *bufio.Reader) (line []byte, err error) {
+	for err = bufio.ErrBufferFull; err == bufio.ErrBufferFull; {
+		var part []byte
+		part, err = in.ReadSlice('\n')
+		line = append(line, part...)
+		if err := limit.PastedLine.Check(int64(len(line))); err != nil {
+			return nil, err
+		}
+	}
+	return line, err
 }
 
 // opensObject is quicker than an expression, which matters for a log that was given by mistake.
