@@ -90,6 +90,7 @@ func runLab(inv *invocation) error {
 			return err
 		}
 		cluster.Znodes, opt.Given = app.LabZnodes(staged(inv, f)), f.With(given).Config.Settings
+		opt.OfPaste = f.Config.Pasted()
 	}
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
 		return err

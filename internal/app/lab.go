@@ -39,6 +39,7 @@ type LabOptions struct {
 	// Scenario, if set, brings its own cluster and settings, and sets up a situation.
 	Scenario       *script.Scenario
 	ForkOf         *model.ForkOrigin // nil unless the cluster is a copy
+	OfPaste        bool              // much of the cluster is made up
 	Fix            engine.Fixes
 	Settings       []model.SettingValue // of the controller that is copied
 	Given          *config.Broker       // the settings of the cluster that is copied; may be nil
@@ -234,6 +235,9 @@ func (l *Lab) Close() error {
 
 // source is the name of the cluster on the screen.
 func (l *Lab) source() string {
+	if l.opt.OfPaste {
+		return "made up from a paste, here " + l.cluster.Addr()
+	}
 	if l.opt.ForkOf == nil {
 		return l.cluster.Addr()
 	}
