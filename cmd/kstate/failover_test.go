@@ -67,7 +67,7 @@ func TestFailoverThatMeansNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	kstate(t, "failover", "--tree", any, "--steps", steps).check(t, exitError, "", "step dance: no such step")
-	kstate(t, "failover", "--tree", any, "--steps", "nowhere.json").check(t, exitError, "", "--steps: open nowhere.json")
+	kstate(t, "failover", "--tree", any, "--steps", "nowhere.json").check(t, exitError, "", "--steps nowhere.json: no such file")
 	kstate(t, "failover").check(t, exitUsage, "", "which cluster?")
 }
 

@@ -49,7 +49,7 @@ func TestLoadSaysWhatIsWrong(t *testing.T) {
 		{``, "the file is incomplete: it ends before its first znode"},
 		{`[1]`, "not a JSON object"},
 		{`hello`, "invalid JSON at byte 1"},
-		{`{"format": 4, "znodes": []}`, "the file has format 4, but this kstate reads format 1"},
+		{`{"format": 9, "znodes": []}`, "the file has format 9, but this kstate reads format 1"},
 		{`{"format": 3, "broker_answers": {"brokers": {"1": null}}, "znodes": []}`, "field broker_answers: broker 1: field contact is missing"},
 		{`{"format": 3, "broker_answers": {"brokers": {"1": {"contact": "answered", "logs": {"t": [{"dir": 1}]}}}}, "znodes": []}`, "a directory that is not listed"},
 		{`{"format": "x"}`, "field format: "},
