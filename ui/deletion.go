@@ -10,12 +10,13 @@ import (
 
 // deletionRecords are the records of one topic's deletion that its memory does not show.
 type deletionRecords struct {
-	first           int   // it has none before
-	queued, deleted int   // model.Now if there is no such record
-	queuedAt        int64 // ms since 1970
-	retries         []int // when it became eligible again
-	partitions      int   // that were removed
-	forgotten       []int // when each replica was
+	first           int    // it has none before
+	queued, deleted int    // model.Now if there is no such record
+	queuedAt        int64  // ms since 1970
+	retries         []int  // when it was retried, once for each event
+	retriedIn       uint64 // the event of the last
+	partitions      int    // that were removed
+	forgotten       []int  // when each replica was
 }
 
 // deletionLog finds them for each topic.
@@ -37,19 +38,23 @@ func (l *deletionLog) update(h model.HistoryView) {
 func (l *deletionLog) note(r *model.Record, n int) {
 	switch s := r.Step.(type) {
 	case *model.Mark:
-		l.noteMark(s, r.At, n)
+		l.noteMark(s, r, n)
 	case *model.MovePartition:
 		if x := l.underWay(s.Topic); x != nil && s.To == model.NonExistentPartition {
 			x.partitions = max(x.partitions, int(s.Partition)+1) // a new controller removes them once more
 		}
 	case *model.MoveReplica:
-		if x := l.underWay(s.Topic); x != nil && s.To == model.NonExistentReplica {
+		switch x := l.underWay(s.Topic); {
+		case x == nil:
+		case s.To == model.NonExistentReplica:
 			x.forgotten = append(x.forgotten, n)
+		case s.From == model.ReplicaDeletionIneligible && s.To == model.OfflineReplica: // Kafka: TopicDeletionManager.retryDeletionForIneligibleReplicas
+			x.retry(r, n)
 		}
 	}
 }
 
-func (l *deletionLog) noteMark(s *model.Mark, at int64, n int) {
+func (l *deletionLog) noteMark(s *model.Mark, r *model.Record, n int) {
 	x := l.underWay(s.Topic)
 	if x == nil {
 		x = &deletionRecords{first: n, queued: model.Now, deleted: model.Now}
@@ -62,10 +67,16 @@ func (l *deletionLog) noteMark(s *model.Mark, at int64, n int) {
 	case s.Set == model.ToBeDeleted && !s.On:
 		x.deleted = n
 	case s.Set == model.ToBeDeleted && x.queued == model.Now:
-		x.queued, x.queuedAt, l.newest = n, at, s.Topic
+		x.queued, x.queuedAt, l.newest = n, r.At, s.Topic
 		l.queued++
 	case s.Set == model.IneligibleForDeletion && !s.On:
-		x.retries = append(x.retries, n)
+		x.retry(r, n)
+	}
+}
+
+func (x *deletionRecords) retry(r *model.Record, n int) {
+	if x.retries == nil || r.EventSeq != x.retriedIn {
+		x.retries, x.retriedIn = append(x.retries, n), r.EventSeq
 	}
 }
 
@@ -91,6 +102,7 @@ const (
 	deletesReplicas
 	removesZnodes
 	isDeleted
+	isRequested  // the controller has not read the request yet
 	stageUnknown // the znodes show only the request
 )
 
@@ -101,6 +113,7 @@ var stageWords = [...][2]string{
 	deletesReplicas:   {"deleting replicas", "replicas deleted"},
 	removesZnodes:     {"removing znodes", "znodes removed"},
 	isDeleted:         {"deleted", "deleted"},
+	isRequested:       {"requested", "requested"},
 	stageUnknown:      {"requested", "requested"},
 }
 
@@ -130,6 +143,10 @@ func (l *deletionLog) deletionOf(f *model.Frame, topic string, t *model.Topic, i
 	switch {
 	case t != nil && (v.IsQueued(topic) || inferred):
 		x = deletion{topic: topic, retries: -1, census: census{t.PartitionCounts, t.ReplicaCounts, !f.Mode.Beside() || inferred, true}, inferred: inferred}
+	case t != nil && foundAbout(f.Attention, topic) != model.Deletion{}:
+		x = deletion{topic: topic, stage: isRequested, retries: -1, census: census{t.PartitionCounts, t.ReplicaCounts, true, false}}
+		x.takeNews(f, nil)
+		return x, true
 	case t == nil && records != nil && records.deleted < n:
 		x = deletion{topic: topic, stage: isDeleted, census: census{known: true, deleting: true}, inferred: f.Mode.Beside()}
 		x.census.partitions[model.NonExistentPartition] = records.partitions

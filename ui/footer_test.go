@@ -125,5 +125,5 @@ func TestObserveCannotHold(t *testing.T) {
 func TestTheNextStepIsWhole(t *testing.T) {
 	f := paused()
 	f.At.(*model.MoveReplica).Topic = oddNames[0]
-	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Note that broker 2 deleted the replica of an.extr", "xx-0\n")
+	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted the replica of an.extr", "xx-0\n")
 }

@@ -20,7 +20,7 @@ type binding struct {
 	group       string
 	footer      rank
 	shownAs     string // in the footer, if it stands for several keys
-	steps       bool   // forwards
+	steps       bool   // forwards or back
 	near        view   // the view whose rows it changes; there it comes earlier in the footer
 	// label is the word in the footer, if it changes.
 	label func(*dashboard) string

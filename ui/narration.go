@@ -19,8 +19,12 @@ func (d *dashboard) lastSentence() span {
 		}
 		return d.recordSentence(f.History.Record(n), didIt)
 	}
-	if i := f.History.Episodes.Search(moment(f)) - 1; size == model.EventGrain && i >= 0 {
-		return span{plain, episodeRow{Episode: f.History.Episodes.At(i)}.summary().text()}
+	if size == model.EventGrain {
+		return lastEvent(f)
+	}
+	if other, _ := d.following.cluster.around(f); f.Past == nil && d.pace.held && other.first > last.last && s.topic != "" { // the last key took this
+		s, last = &d.following.cluster, other
+		last.aside = true
 	}
 	if size == model.TransitionGrain && last.count > 0 {
 		last = s.single(f.History.Record(last.last))
@@ -29,6 +33,30 @@ func (d *dashboard) lastSentence() span {
 		return span{}
 	}
 	return span{last.style(), last.sentence(didIt)}
+}
+
+// lastEvent names the event that runs, or else the one that has just ended.
+func lastEvent(f *model.Frame) span {
+	const inputsBetween = 64 // records that are looked through
+	h := f.History
+	if _, begins := f.At.(*model.Begin); f.Event != nil && !begins {
+		return span{plain, "Handled the event: " + eventTitle(episodeOf(f, f.Event.Event))}
+	}
+	for n := moment(f) - 1; n >= max(h.First, moment(f)-inputsBetween); n-- {
+		if end, ok := h.Record(n).Step.(*model.End); ok {
+			return span{plain, "Finished the event: " + eventTitle(episodeOf(f, end.Event.Event))}
+		}
+	}
+	return span{}
+}
+
+// episodeOf is that of the last event before the moment of a frame, or one without effects.
+func episodeOf(f *model.Frame, ev model.Event) *model.Episode {
+	all := f.History.Episodes
+	if i := all.Search(moment(f)) - 1; i >= 0 && all.At(i).Event == ev {
+		return all.At(i)
+	}
+	return &model.Episode{Event: ev}
 }
 
 // nextRecord is the one that the screen is before. In the present it has only the step, if there is one.
@@ -41,13 +69,21 @@ func nextRecord(f *model.Frame) *model.Record {
 
 // nextPhase is what → would move, by the size of a step. Its count is 0 if the next record is in no phase.
 func (d *dashboard) nextPhase() phase {
-	s, r := d.following.story(), nextRecord(d.frame)
-	if s.single(r).count == 0 { // it may be about another topic
-		s = &d.following.cluster
+	r := nextRecord(d.frame)
+	if d.following.cluster.single(r).count == 0 {
+		return phase{}
 	}
-	p := s.single(r)
-	if size := d.stepper.size; p.count > 0 && (size == model.PhaseGrain || size == model.EventGrain) {
-		_, p = s.around(d.frame)
+	next := func(s *story) phase {
+		if size := d.stepper.size; size == model.PhaseGrain || size == model.EventGrain {
+			_, p := s.around(d.frame)
+			return p
+		}
+		return s.single(r)
+	}
+	p := next(d.following.story())
+	if p.count == 0 {
+		p = next(&d.following.cluster)
+		p.aside = true
 	}
 	return p
 }
@@ -133,6 +169,10 @@ func (d *dashboard) drawNarration(a area) {
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.ending(); {
 	case d.view == &d.graphs && d.graphs.hasSelection():
+		if ending != nil && next.text == "" { // that says more than "idle"
+			a.sub(0, 1, a.w, 1).clear()
+			row(1, strong, "Now", append(ending, span{plain, "."}))
+		}
 		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning(), 0)
 	case ending != nil && d.frame.At == nil:
 		row(2, strong, "Now", append(ending, span{plain, "."}))

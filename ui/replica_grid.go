@@ -45,10 +45,10 @@ func (p gridRow) sign(v *model.View, id int32) replicaSign {
 	r, _ := p.Replica(id)
 	down := r.OfflineDir || !v.IsLiveOrShuttingDown(id) && !v.KRaft
 	switch {
-	case !slices.Contains(p.Assignment.Replicas, id):
-		return replicaSign{faint, "·", ""}
 	case r.State == model.ReplicaDeletionSuccessful || r.State == model.NonExistentReplica && p.Deleting:
 		return deletedSign
+	case !slices.Contains(p.Assignment.Replicas, id):
+		return replicaSign{faint, "·", ""}
 	case p.IsUnknown() || p.Unreadable != "":
 		return unknownSign
 	case p.Deleting && (down || r.State == model.ReplicaDeletionIneligible):

@@ -59,6 +59,9 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 	hosts, searched := map[int32]bool{}, 0
 	for n, p := range t.Partitions() {
 		list := &others
+		for _, r := range p.Replicas { // one leaves the assignment a step before it is forgotten
+			hosts[r.Broker] = true
+		}
 		for _, id := range p.Assignment.Replicas {
 			if hosts[id] = true; row(n).sign(v, id).st == bad {
 				list = &blocked

@@ -28,6 +28,8 @@ type stepper struct {
 	sentAt  uint64 // the position of a step whose end has not been seen yet, or 0
 	waiting []model.Grain
 	since   int64 // when the last of them came, ms since 1970
+
+	backs int // steps back that no frame has shown yet
 }
 
 // keyWaitMillis is for how long a key waits for a controller that is idle: a broker's answer may be on its way.
@@ -38,7 +40,7 @@ func stepKeys() []binding {
 	return []binding{
 		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotGoOn,
 			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) tea.Cmd { return d.stepOn(d.stepper.size) }},
-		{Binding: bind("step back", "left", "h"), does: "go one step back: only the screen does, not the cluster", shownAs: "←", group: runGroup, footer: stepping, disabled: noFrame,
+		{Binding: bind("step back", "left", "h"), does: "go one step back: only the screen does, not the cluster", shownAs: "←", steps: true, group: runGroup, footer: stepping, disabled: noFrame,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotGoOn(d) == "" },
 			run:  func(d *dashboard) tea.Cmd { return d.stepBack(d.stepper.size) }},
 	}
@@ -63,6 +65,9 @@ func cannotGoOn(d *dashboard) string {
 	if why == "" || d.frame == nil {
 		return why
 	}
+	if d.stepper.backs > 0 || d.slowed != "" { // the frame is behind the keys
+		return ""
+	}
 	if d.frame.Mode.Beside() {
 		why = "this is the present; ← goes back through what the controller did"
 	}
@@ -79,7 +84,11 @@ func (d *dashboard) travel(g model.Grain, back bool) {
 }
 
 func (d *dashboard) stepBack(g model.Grain) tea.Cmd {
-	d.stepper.use(g)
+	s := &d.stepper
+	s.use(g)
+	if s.sentAt, s.waiting = 0, nil; d.frame.Past == nil {
+		s.backs++
+	}
 	d.travel(g, true)
 	return nil
 }
@@ -88,9 +97,10 @@ func (d *dashboard) stepOn(g model.Grain) tea.Cmd {
 	f, s := d.frame, &d.stepper
 	s.use(g)
 	switch {
-	case f.Past != nil:
+	case f.Past != nil || s.backs > 0:
+		s.backs = max(0, s.backs-1)
 		d.travel(g, false)
-	case f.At == nil && s.sentAt == 0 && f.Run != model.Waiting:
+	case f.At == nil && s.sentAt == 0 && f.Run != model.Waiting && (f.Run == model.Paused || d.slowed == ""):
 		d.say(model.Info, cmp.Or(d.ending().text(), "nothing to step: the controller is idle"))
 		s.wait(f, g)
 	case f.Mode != model.LabMode:
@@ -121,11 +131,14 @@ func (s *stepper) wait(f *model.Frame, g model.Grain) {
 }
 
 // forget drops the keys that wait, because the operator has done something else.
-func (s *stepper) forget() { s.sentAt, s.waiting = 0, nil }
+func (s *stepper) forget() { s.sentAt, s.waiting, s.backs = 0, nil, 0 }
 
 // catchUp takes the step of a key that has waited.
 func (d *dashboard) catchUp() {
 	f, s := d.frame, &d.stepper
+	if f.Past != nil {
+		s.backs = 0
+	}
 	if f.Run != model.Paused || f.Past != nil || f.Position == s.sentAt {
 		return
 	}

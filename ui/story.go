@@ -14,12 +14,13 @@ type phase struct {
 	first, last int   // its records
 	at          int64 // of the last one, ms since 1970
 	kind        phaseKind
-	step        model.Step // the first one
+	member      transition // the first one; without an edge if topics are queued or deleted
 	count       int
 	edges       []edgeCount // none if they were refused
 	brokers     []int32     // of replicas, sorted; nil if not known
 	topic       string      // empty if there are several
 	inferred    bool
+	aside       bool // it is not about the topic that is followed, so its sentence says about which
 }
 
 type edgeCount struct {
@@ -33,8 +34,8 @@ type phaseKind struct {
 	queued, deleted bool
 }
 
-// member is what a record adds to a phase. ok is false if it is part of none.
-func member(r *model.Record) (t transition, kind phaseKind, ok bool) {
+// memberOf is what a record adds to a phase. ok is false if it is part of none.
+func memberOf(r *model.Record) (t transition, kind phaseKind, ok bool) {
 	if t, ok = transitionOf(r.Step); ok {
 		return t, phaseKind{Phase: r.Phase()}, true
 	}
@@ -49,7 +50,7 @@ func member(r *model.Record) (t transition, kind phaseKind, ok bool) {
 // add counts a member.
 func (p *phase) add(t transition) {
 	if p.count++; p.count == 1 {
-		p.topic = t.subject.Topic
+		p.member, p.topic = t, t.subject.Topic
 	} else if p.topic != t.subject.Topic {
 		p.topic = ""
 	}
@@ -97,7 +98,7 @@ func (s *story) note(r *model.Record, n int) {
 	if batch, ok := r.Step.(*model.OpenBatch); ok && batch.Target != "" {
 		s.batch, s.batchAt, s.taken = batch, n, 0
 	}
-	t, kind, ok := member(r)
+	t, kind, ok := memberOf(r)
 	if r.IsTransition() {
 		s.taken++
 	}
@@ -105,7 +106,7 @@ func (s *story) note(r *model.Record, n int) {
 		return
 	}
 	if last := len(s.phases) - 1; last < 0 || s.phases[last].kind != kind {
-		s.phases = append(s.phases, phase{first: n, kind: kind, step: r.Step})
+		s.phases = append(s.phases, phase{first: n, kind: kind})
 	}
 	p := &s.phases[len(s.phases)-1]
 	p.last, p.at, p.inferred = n, r.At, p.inferred || r.Inferred
@@ -173,7 +174,7 @@ func (s *story) upcoming(f *model.Frame) phase {
 		named = append(named, g.First...)
 	}
 	if len(named) < s.batch.Subjects {
-		return phase{step: f.At, count: max(1, s.batch.Subjects-s.taken), edges: []edgeCount{{edge: t.edge}}}
+		return phase{member: t, count: max(1, s.batch.Subjects-s.taken), edges: []edgeCount{{edge: t.edge}}}
 	}
 	moved := map[model.Replica]bool{t.subject: true}
 	for n := s.batchAt; n < f.History.End(); n++ {
@@ -181,7 +182,6 @@ func (s *story) upcoming(f *model.Frame) phase {
 			moved[x.subject] = true
 		}
 	}
-	p.step = f.At
 	for _, r := range named {
 		if !moved[r] && s.follows(r.Topic) {
 			moved[r] = true
@@ -193,11 +193,11 @@ func (s *story) upcoming(f *model.Frame) phase {
 
 // single is the phase of just one record.
 func (s *story) single(r *model.Record) phase {
-	t, kind, ok := member(r)
+	t, kind, ok := memberOf(r)
 	if !ok || !s.follows(t.subject.Topic) {
 		return phase{}
 	}
-	p := phase{kind: kind, step: r.Step, inferred: r.Inferred}
+	p := phase{kind: kind, inferred: r.Inferred}
 	p.add(t)
 	return p
 }

@@ -32,7 +32,7 @@ var wordsByState = map[machineState]phaseWords{
 	ofReplicas(model.OnlineReplica):             {[2]string{"Set WHOON online", "Set WHOON online"}, "Their brokers are told who leads"},
 	ofReplicas(model.OfflineReplica):            {[2]string{"Took WHOON offline", "Take WHOON offline"}, "Brokers that are up stop these replicas"},
 	ofReplicas(model.ReplicaDeletionStarted):    {[2]string{"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"}, "The controller waits for each broker to answer"},
-	ofReplicas(model.ReplicaDeletionSuccessful): {[2]string{"BROKERS deleted WHO", "Note that BROKERS deleted WHO"}, "When all replicas are deleted, the controller forgets them"},
+	ofReplicas(model.ReplicaDeletionSuccessful): {[2]string{"BROKERS deleted WHO", "Record that BROKERS deleted WHO"}, "When all replicas are deleted, the controller forgets them"},
 	ofReplicas(model.ReplicaDeletionIneligible): {[2]string{"Set aside WHOON, which can't be deleted now", "Set aside WHOON, which can't be deleted now"}, "The deletion can't end without them"},
 	ofReplicas(model.NonExistentReplica):        {[2]string{"Removed WHO from memory", "Remove WHO from memory"}, "ZooKeeper is updated last"},
 }
@@ -40,11 +40,11 @@ var wordsByState = map[machineState]phaseWords{
 var (
 	queuedWords  = phaseWords{[2]string{"Queued WHO for deletion", "Queue WHO for deletion"}, "Its partitions go first, then its replicas, then its znodes"}
 	deletedWords = phaseWords{[2]string{"Removed the znodes of WHO", "Forget WHO"}, "The deletion is complete"}
-	retryWords   = phaseWords{[2]string{"Put WHOON back to offline", "Put WHOON back to offline"}, "They wait there for their broker"}
+	retryWords   = phaseWords{[2]string{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}, "The retry waits until their broker can delete them"}
 )
 
 func (p *phase) words() phaseWords {
-	switch t, _ := transitionOf(p.step); {
+	switch t := p.member; {
 	case p.kind.queued:
 		return queuedWords
 	case p.kind.deleted:
@@ -60,7 +60,7 @@ func (p *phase) words() phaseWords {
 
 // who names the members: one by its name, several by their number.
 func (p *phase) who() string {
-	t, moves := transitionOf(p.step)
+	t, moves := p.member, p.moves()
 	switch {
 	case !moves && p.count == 1:
 		return shortMiddle(p.topic, nameInLine)
@@ -70,9 +70,16 @@ func (p *phase) who() string {
 		return shortMiddle(t.subject.TopicPartition.String(), nameInLine)
 	case p.count == 1:
 		return "the replica of " + shortMiddle(t.subject.TopicPartition.String(), nameInLine*2/3)
+	case p.aside && p.topic != "":
+		return model.Plural(p.count, t.To.noun()) + " of " + shortMiddle(p.topic, nameInLine)
+	case p.aside:
+		return model.Plural(p.count, t.To.noun()) + " of other topics"
 	}
 	return model.Plural(p.count, t.To.noun())
 }
+
+// moves tells that its members are partitions or replicas, not topics.
+func (p *phase) moves() bool { return p.member.edge != edge{} }
 
 // sentence says what the phase does, without a full stop.
 func (p *phase) sentence(when tense) string {
@@ -86,14 +93,14 @@ func (p *phase) sentence(when tense) string {
 		brokers = capitalized(brokers)
 	}
 	text := strings.NewReplacer("WHO", p.who(), "ON", on, "BROKERS", brokers).Replace(says)
-	if t, _ := transitionOf(p.step); t.refused && t.reason != "" {
+	if t := p.member; t.refused && t.reason != "" {
 		text += ": " + t.reason
 	}
 	return marked(text, p.inferred)
 }
 
 func (p *phase) style() style {
-	if t, _ := transitionOf(p.step); t.refused {
+	if p.member.refused {
 		return bad
 	}
 	return plain
@@ -104,7 +111,7 @@ func stepSentence(s model.Step, when tense) string {
 	verb := func(did, do string) string { return [...]string{didIt: did, doIt: do}[when] }
 	switch s := s.(type) {
 	case *model.Begin:
-		return verb("Began", "Begin") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
+		return verb("Began", "Handle") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
 	case *model.End:
 		return verb("Finished", "Finish") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
 	case *model.OpenBatch:
@@ -146,14 +153,16 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 
 // brief is a phase in a list. It names the brokers if w columns have room for them.
 func (p *phase) brief(w int) string {
-	t, moves := transitionOf(p.step)
-	if !moves || t.refused {
+	t := p.member
+	if !p.moves() || t.refused {
 		return p.sentence(didIt)
 	}
 	text := model.Plural(p.count, t.To.noun()) + " → " + t.To.short()
 	text = marked(text, p.inferred)
-	if on := ", " + brokersText(p.brokers); p.brokers != nil && width(text+on) <= w {
-		text += on
+	for _, short := range []string{text, strings.Replace(text, "Deletion", "", 1)} {
+		if on := ", " + brokersText(p.brokers); p.brokers != nil && width(short+on) <= w {
+			return short + on
+		}
 	}
 	return text
 }

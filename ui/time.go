@@ -52,7 +52,7 @@ func runKeys() []binding {
 
 func pastKeys() (keys []binding) {
 	for _, g := range grainKeys {
-		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "go back to the last " + g.name, disabled: noFrame,
+		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "go back to the last " + g.name, steps: true, disabled: noFrame,
 			run: func(d *dashboard) tea.Cmd { return d.stepBack(g.grain) }})
 	}
 	return append(keys,

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"kstate/internal/query"
@@ -91,6 +92,8 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		info = l.info(n)
 	} else if f.View == nil {
 		info = "not known yet"
+	} else if _, ok := l.departed(now); ok {
+		info = ""
 	}
 	a = a.title("Deletion queue", focused, info)
 	if s.has(followed) && !focused {
@@ -138,7 +141,7 @@ type deletionColumns struct {
 
 const (
 	barWidth = 10
-	fixWidth = 24 // at least
+	fixWidth = len("fix: start broker 10")
 )
 
 func fitDeletions(rows []deletion, w int) (c deletionColumns) {
@@ -149,13 +152,15 @@ func fitDeletions(rows []deletion, w int) (c deletionColumns) {
 		c.age, c.retries = max(c.age, len(x.age), len("59s")), max(c.retries, len(x.retriesText()))
 	}
 	w -= width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
-	if w < barWidth+c.stage+c.waits+2*keyGap { // what it waits for says more than its stage
+	if w -= c.waits + keyGap; slices.ContainsFunc(rows, func(x deletion) bool { return x.waits != "" }) && w >= fixWidth {
+		c.fix, w = true, w-fixWidth
+	}
+	if w > barWidth {
+		c.bar, w = barWidth, w-barWidth-1
+	}
+	if w < c.stage { // what it waits for says more than its stage
 		c.stage, c.waits = 0, max(c.stage, c.waits)
 	}
-	if w -= c.stage + c.waits; w >= barWidth+1 {
-		c.bar = barWidth
-	}
-	c.fix = w-c.bar >= fixWidth
 	return c
 }
 
@@ -237,7 +242,7 @@ func deletionLines(f *model.Frame, x *deletion) []line {
 			stages = append(stages, span{border, " ─ "})
 		}
 		switch {
-		case s < x.stage:
+		case s < x.stage && x.stage != isRequested:
 			stages = append(stages, span{good, "✓ "}, span{plain, stageWords[s][1]})
 		case s == x.stage:
 			stages = append(stages, span{warn, "● "}, span{strong, stageWords[s][0]})

@@ -78,6 +78,10 @@ func eventTitle(e *model.Episode) string {
 		return deletionRequest(e)
 	case *model.TopicDeletionStopReplicaResponseReceived:
 		return deletionAnswer(ev)
+	case *model.UpdateMetadataResponseReceived:
+		return "broker " + itoa(ev.Broker) + " answered UpdateMetadata"
+	case *model.LeaderAndIsrResponseReceived:
+		return "broker " + itoa(ev.Broker) + " answered LeaderAndIsr"
 	case *model.ControlledShutdownEvent:
 		return "broker " + itoa(ev.Request.BrokerID) + " wants to shut down"
 	case *model.IsrChangeNotification:

@@ -65,20 +65,20 @@ func nothingOnHome(d *dashboard) string {
 
 func homeEnter(d *dashboard) tea.Cmd {
 	if welcomes(d.frame) {
-		return demos()[d.home.demo].run(d)
+		return demos(d.frame)[d.home.demo].run(d)
 	}
 	return openConcern(d)
 }
 
 func (h *home) move(f *model.Frame, m movement) {
-	n := len(demos())
+	n := len(demos(f))
 	switch {
 	case !welcomes(f):
 		h.finder.move(f, m)
 	case m == moveDown:
-		h.demo = (h.demo + 1) % n
+		h.demo = min(h.demo+1, n-1)
 	case m == moveUp:
-		h.demo = (h.demo + n - 1) % n
+		h.demo = max(h.demo-1, 0)
 	case m == moveHome || m == movePageUp:
 		h.demo = 0
 	default:

@@ -33,7 +33,6 @@ func (in *inspector) keys() []binding {
 	return []binding{
 		{Binding: bind("why", "w"), does: "explain what is wrong, with evidence and fixes; press it again to go back",
 			footer: viewing, label: turnOverLabel, disabled: nothingInspected, run: (*dashboard).turnOver},
-		{Binding: bind("controller", "8"), does: "show the controller instead", footer: viewing, idle: isControllerShown, run: (*dashboard).inspectController},
 		scrollLeft, scrollRight,
 	}
 }

@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"kstate/model"
+	"strings"
 )
 
 // timesWidth is the width from which the steps have their time.
@@ -74,7 +75,10 @@ func (d *dashboard) drawNextStep(a area) {
 		}
 	}
 	for i, name := range *cmp.Or(f.Origin, &model.Origin{}) {
-		add([]string{"in Kafka", "called by", ""}[min(i, 2)], shortMiddle(name, a.w-len(" called by ")))
+		if _, method, _ := strings.Cut(name, "."); len(" called by "+name) > a.w {
+			name = method
+		}
+		add([]string{"in Kafka", "called by", ""}[min(i, 2)], name)
 	}
 	drawLines(a, lines, scroll{})
 }

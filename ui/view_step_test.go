@@ -29,7 +29,7 @@ func plainLab(t *testing.T) *operator {
 func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	o.play(`enter|~\[4 Step\].*orders +▱+ 0 of 9.*RUNNING 2/s|before RUNNING move partition|` + strings.Repeat("right|", 9) + `~9 of 9 +deleted.*orders is deleted|~RUNNING  `)
+	o.play("enter|" + strings.Repeat("right|", 10) + `~9 of 9 +deleted.*orders is deleted|~RUNNING  `)
 	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove 9 replicas from memory|.|~RUNNING|1|~Watch a topic")
 }
 
@@ -44,35 +44,35 @@ func TestTheFirstScreenShowsAnElection(t *testing.T) {
 
 func TestTheFirstScreenKillsABroker(t *testing.T) {
 	t.Parallel()
-	plainLab(t).play(`up|enter|~Needs attention.*broker \d is down.*f start broker|f|enter|~3 brokers.*not led by`)
+	plainLab(t).play(`down|down|enter|~Needs attention.*broker \d is down.*f start broker|f|enter|~3 brokers.*not led by`)
 }
 
 // Each step says what it has done and what comes next, with the numbers on the edges, and back again.
 func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "told", deadBroker)
-	o.play("4|space|~PAUSED|D|'orders|enter|~Next ═  Begin the event")
+	o.play("4|space|~PAUSED|D|'orders|enter|~Next ═  Handle the event")
 	steps := []string{
 		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Then +orders will wait for broker 3; f `,
 		`━3━► Offline 3 ●●● ═3═►.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
 		`✓ partitions gone.*Removed 3 partitions.\n Next ═  Set aside 3 replicas on broker 3,`,
 		`╞═ 6 ═►.*3 ✗✗✗.*Next ═  Take 6 replicas on brokers 1 and 2 offline.`,
 		`┝━ 6 ━►.*═ 6 ═.*▾ stopped +▾ stopped +✗ waiting.*Next ═  Ask brokers 1 and 2 to delete 6 replicas.`,
-		`Asked brokers 1 and 2 to delete 6 replicas.\n Next ═  Note that broker \d deleted 3 replicas.`,
-		`3 of 9.*Broker \d deleted 3 replicas.\n Next ═  Note that`,
-		`6 of 9.*Next ═  Put 3 replicas on broker 3 back to offline.`,
+		`Asked brokers 1 and 2 to delete 6 replicas.\n Next ═  Record that broker \d deleted 3 replicas.`,
+		`3 of 9.*Broker \d deleted 3 replicas.\n Next ═  Record that`,
+		`6 of 9.*Next ═  Move 3 replicas on broker 3 to Offline, for a retry.`,
 	}
 	for _, shown := range steps {
 		o.play("right|~" + shown)
 	}
-	o.play("right|~6 of 9 +waits for broker 3 +.*0 retries.*Now +orders waits for broker 3; f starts it.|p|~PAUSED  orders waits for broker 3; f starts it")
+	o.play("right|~6 of 9 +waits for broker 3 +.*1 retry +fix: start broker 3.*Now +orders waits for broker 3; f starts it.|p|~PAUSED  orders waits for broker 3; f starts it")
 	for i := len(steps) - 1; i >= 0; i-- {
 		o.play("left|~" + steps[i] + ".* PAST ")
 	}
 	o.play("right|~Next ═  Remove 3 partitions")
 	o.play(`u|~Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]|right|~Removed orders-0.\n Next ═  Remove orders-1.`)
 	o.play(`u|u|u|~Removed orders-0.\n Next ═  Remove 2 partitions.*\[phase\]`)
-	o.play(".|~PAUSED|space|~RUNNING|f|enter|~9 of 9 +deleted +1 retry.*orders is deleted")
+	o.play(".|~PAUSED|space|~RUNNING|f|enter|~9 of 9 +deleted +2 retries.*orders is deleted")
 }
 
 // On a live cluster the same view goes through what the controller did, although the znodes show none of it.
@@ -115,7 +115,7 @@ func TestTheQueueAndWhatIsFollowed(t *testing.T) {
 	f := s.deleteTopic("orders").run(nil)
 	for _, c := range [][]string{
 		{"4", "► orders", "Replicas of orders", "orders waits for broker 3; f starts it"},
-		{"4|4|up", "► clicks  ▰▰▰▰▰▱▱▱▱▱ 2 of 4  waits for broker 3", "in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion", "fix: start broker 3"},
+		{"4|4|up", "► clicks  2 of 4  waits for broker 3", "in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion", "fix: start broker 3"},
 		{"4|4|up|4", "Replicas of clicks", "clicks-0      ✓ deleted          ·                  ✗ waiting"},
 		{"4|J", "Replicas of clicks"},
 		{"4|esc", "Replicas   "},
@@ -148,6 +148,23 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 	if seen != 3 {
 		t.Errorf("%d brokers", seen)
 	}
+}
+
+// Keys that come before the frame has caught up take the same steps as slow ones.
+func TestABurstOfArrows(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "burst", deadBroker)
+	o.play("4|space|~PAUSED|D|'orders|enter|~► orders.*○ queued.*Next ═  Handle|right|right|right|~Next ═  Set aside")
+	o.play("left|left|right|right|right|~Last ━  Set aside.*PAUSED")
+}
+
+// If the controller deletes two topics at once, the sentences count the one that is followed, and name the other.
+func TestTwoDeletionsAtOnce(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "two", "brokers 1\ntopic clicks 2x1\ntopic orders 3x1\nstart:\n wait idle\n")
+	o.play("4|space|~PAUSED|D|'clicks|enter|~clicks marked|D|'orders|enter|~orders marked|~Next ═  Handle")
+	o.play("right|~Next ═  Take 3 partitions offline|right|~Last ━  Took 3 partitions offline")
+	o.play("right|right|right|right|~Next ═  Remove 2 replicas of clicks from memory")
 }
 
 // In control mode a key never takes a step that the operator has not seen.

@@ -128,10 +128,10 @@ func (d *dashboard) drawPages(a area, t *tab) {
 // chosen is what the cursor of the focused view is on.
 func (d *dashboard) chosen() model.Subject { return d.view.chosen(d.frame) }
 
-// row is the chosen subject for keys that change something. Home has none: a finding can be about
-// many, and comes under the cursor by itself.
+// row is the chosen subject for keys that change something. Home and the graphs have none: a finding, or
+// the topic that is followed, comes under the cursor by itself.
 func (d *dashboard) row() model.Subject {
-	if d.view == &d.home {
+	if d.view == &d.home || d.view == &d.graphs {
 		return model.Subject{}
 	}
 	return d.chosen()

@@ -15,11 +15,12 @@ type demo struct {
 	run         func(*dashboard) tea.Cmd
 }
 
-func demos() []demo {
+func demos(f *model.Frame) []demo {
 	return []demo{
 		{"Watch a topic being deleted", "in slow motion; → steps, ← steps back", (*dashboard).showDeletion},
 		{"Elect the preferred leaders", "after a restart; see what changes first", (*dashboard).showElection},
 		{"Kill a broker", "see what breaks, why, and what fixes it", (*dashboard).showFailure},
+		{model.Plural(len(f.Scenarios), "more exercise"), "each with a goal and hints", open(newPicker)},
 	}
 }
 
@@ -43,7 +44,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 		defer a.put(a.w-width(verdict)-3, 0, st, " "+verdict+" ")
 	}
 	a = a.title(title, focused, "")
-	all, rows := demos(), 1
+	all, rows := demos(f), 1
 	if a.w < 76 && a.h >= 3*len(all)+4 {
 		a, rows = a.below(1), 3
 	}
@@ -61,15 +62,13 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 		}
 	}
 	a = a.below(rows * len(all))
-	a.putLine(0, line{{plain, " "}, {keyName, "x"}, {plain, " " + model.Plural(len(f.Scenarios), "more exercise")}}, 0)
-	a.sub(0, 0, a.w, 1).offerKeys()
 	own := line{{plain, "   "}, {plain, "Your own cluster, read-only: "}, {heading, ownCluster}}
 	if rows > 1 {
-		drawLines(a.below(2), []line{own[:2], {own[0], own[2]}}, scroll{})
+		drawLines(a, []line{own[:2], {own[0], own[2]}}, scroll{})
 	} else if width(own.text()) > a.w {
-		a.putLine(1, line{own[0], {plain, "Your own: "}, own[2]}, 0)
+		a.putLine(0, line{own[0], {plain, "Your own: "}, own[2]}, 0)
 	} else {
-		a.putLine(1, own, 0)
+		a.putLine(0, own, 0)
 	}
 }
 

@@ -51,7 +51,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	p.keys("Space")
 	p.await(testTimeout, "that it is paused", holding("PAUSED"))
 	put(model.DeleteTopicPath("orders"), nil)
-	p.await(testTimeout, "the event, held", holding("next: Begin the event: the list of deletions changed"))
+	p.await(testTimeout, "the event, held", holding("next: Handle the event: the list of deletions changed"))
 	p.keys("b")
 	p.await(testTimeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
 	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {

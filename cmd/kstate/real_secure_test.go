@@ -145,7 +145,7 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	c.Put(model.DeleteTopicPath("held"), "")
 	seen := "" // the takeover may not be finished yet, so step through it first
 	p.await(time.Minute, "the event, held", func(text string) bool {
-		if strings.Contains(text, "next: Begin the event: the list of deletions changed") {
+		if strings.Contains(text, "next: Handle the event: the list of deletions changed") {
 			return true
 		}
 		if strings.Contains(text, "next: ") && text != seen {
