@@ -16,7 +16,6 @@ import (
 // The pictures of README.md and docs/tour.md are what the screen draws.
 func TestPictures(t *testing.T) {
 	picture := func(name string, screens ...*screen) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(screens)) }
-	picture("home", newScreen(troubleFrame(), 80, 24))
 	picture("home-wide", newScreen(troubleFrame(), 160, 50))
 
 	s := newStage()

@@ -135,7 +135,7 @@ func TestRunDrawsAndGivesCommands(t *testing.T) {
 		t.Errorf("t gives %#v", c)
 	}
 	r.press("\x1b[200~K1\r\x1b[201~") // a paste
-	r.press("\x1b[<0;20;1M")           // a click on the second tab
+	r.press("\x1b[<0;20;1M")          // a click on the second tab
 	r.drawn("LEADERLESS")
 	r.press("Dclicks\r")
 	if c := r.command(); c != (model.DeleteTopic{Topic: "clicks"}) {
