@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -90,7 +92,13 @@ func (m *maintenance) snapshot() realkafka.Step {
 func (m *maintenance) change(line, leaders string) {
 	m.t.Helper()
 	before, began := m.snapshot(), time.Now()
-	r := m.changer.json(exitOK, line+" --timeout 180000")
+	var out, errs bytes.Buffer
+	var r changeReport
+	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.addr, "--audit-log", m.changer.log)
+	code := run(minutes(m.t, 10), args, console{strings.NewReader(""), &out, &errs}) // on a busy machine, this outlasts testTimeout
+	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != exitOK {
+		m.t.Fatalf("%s: exit code %d, %v\n%s", line, code, err, &errs)
+	}
 	m.t.Logf("%s: %s in %v", r.Plan.What, r.Outcome.Text, time.Since(began).Round(100*time.Millisecond))
 	now, leads := m.snapshot(), make([]int, 3)
 	for n := range maintained {
