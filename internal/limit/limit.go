@@ -24,7 +24,7 @@ const (
 // Files.
 var (
 	SmallFile  = Limit{"a file of settings, rules or keys", 16 * mB, bytes}
-	Scenario   = Limit{"a scenario", 16 * mB, bytes}
+	Scenario   = Limit{"a scenario", 1 * mB, bytes}
 	Plan       = Limit{"a plan or a list of steps", 128 * mB, bytes}
 	Tree       = Limit{"a tree file or a paste", 1 * gB, bytes}
 	Line       = Limit{"a line, a JSON value or a block of a journal", 256 * mB, bytes}
@@ -32,12 +32,33 @@ var (
 	Nesting    = Limit{"packing within packing", 8, "levels"}
 	Files      = Limit{"a directory or an archive", 100_000, "files"}
 
-	// Unpacked applies only to what has grown more than Ratio times, so real logs may have any size.
+	JSONDepth = Limit{"JSON within JSON", 1000, "levels"}
+
+	// Unpacked applies only to what has grown very much, so real logs may have any size.
 	Unpacked = Limit{"what unpacks to over 500 times its size", 2 * gB, bytes}
 )
 
-// Ratio is far more than logs shrink when they are packed, and half of what gzip makes of zeros.
-const Ratio = 500
+// What is in files, and what is typed.
+var (
+	Znodes    = Limit{"a tree", 5_000_000, "znodes"}
+	PathDepth = Limit{"the path of a znode", 1000, "names"}
+	Replicas  = Limit{"a partition", 1000, "replicas"}
+	Filter    = Limit{"a filter", 4 * kB, bytes}
+)
+
+// All are in the order of the manual.
+var All = []Limit{SmallFile, Scenario, Plan, Tree, Line, PastedLine, JSONDepth, Nesting, Files, Unpacked, Znodes, PathDepth, Replicas, Filter}
+
+// ratio is far more than logs shrink when they are packed, and half of what gzip makes of zeros.
+const ratio = 500
+
+// CheckUnpacked is Check for Unpacked.
+func CheckUnpacked(packed, unpacked int64) error {
+	if unpacked/ratio <= packed {
+		return nil
+	}
+	return Unpacked.Check(unpacked)
+}
 
 // String is the amount, for example "16 MB" or "100,000 files".
 func (l Limit) String() string {

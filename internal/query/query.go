@@ -3,6 +3,7 @@ package query
 import (
 	"errors"
 	"fmt"
+	"kstate/internal/limit"
 	"maps"
 	"regexp"
 	"slices"
@@ -54,6 +55,9 @@ type compiled[R any] struct {
 }
 
 func (fs Fields[R]) compile(query string) (*compiled[R], error) {
+	if err := limit.Filter.Check(int64(len(query))); err != nil {
+		return nil, err
+	}
 	t := translation[R]{fields: fs, used: map[string]*Field[R]{}}
 	code, err := t.translate(strings.TrimSpace(query))
 	if err != nil {

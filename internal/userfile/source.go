@@ -1,7 +1,6 @@
 package userfile
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -26,6 +25,9 @@ func Path(name string) Source { return Source{Name: name, path: name} }
 
 // Stream is what r has, such as standard input. It can be read once.
 func Stream(name string, r io.Reader) Source { return Source{Name: name, stream: r} }
+
+// Beside is another file on disk. ok is false if this one is not on disk.
+func (s Source) Beside(path string) (other Source, ok bool) { return Path(path), s.path != "" }
 
 // IsDir reports whether it is a directory.
 func (s Source) IsDir() bool {
@@ -130,32 +132,6 @@ func (b *bounded) Read(p []byte) (n int, err error) {
 	}
 	if err != io.EOF {
 		b.err = err
-	}
-	return n, err
-}
-
-// NewJSONDecoder is json.NewDecoder, but refuses a value that is larger than limit.Line. A caller that
-// goes by tokens can read a document of any size.
-func NewJSONDecoder(r io.Reader) *json.Decoder {
-	in := &jsonInput{in: r}
-	in.decoder = json.NewDecoder(in)
-	return in.decoder
-}
-
-type jsonInput struct {
-	in      io.Reader
-	decoder *json.Decoder
-	n       int64
-}
-
-func (j *jsonInput) Read(p []byte) (int, error) {
-	if err := limit.Line.Check(j.n - j.decoder.InputOffset()); err != nil {
-		return 0, err
-	}
-	// The decoder scans white space anew after each read, so short reads would take quadratic time.
-	n, err := io.ReadAtLeast(j.in, p, max(1, len(p)/2))
-	if j.n += int64(n); n > 0 && err == io.ErrUnexpectedEOF {
-		err = nil
 	}
 	return n, err
 }

@@ -2,6 +2,7 @@ package userfile
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -85,15 +86,20 @@ func (t *TempFile) Append(r io.Reader) (*io.SectionReader, error) {
 	from := t.size
 	_, readErr := io.Copy(t, r)
 	added, err := t.Since(from)
-	return added, errors.Join(readErr, err)
+	return added, cmp.Or(readErr, err)
 }
 
 // Keep makes a file readable after its visit, any number of times. One from a pipe or an archive is
 // copied to a TempFile. After an error, the source has what could be read.
-func (f *File) Keep() (s Source, err error) {
+func (f *File) Keep() (Source, error) {
 	if f.origin != nil {
 		return *f.origin, nil
 	}
+	return f.Copy()
+}
+
+// Copy is Keep, but always copies, so that Raw has the unpacked bytes.
+func (f *File) Copy() (s Source, err error) {
 	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0)}
 	if f.Err != nil {
 		return s, f.Err

@@ -30,6 +30,15 @@ type File struct {
 
 func (f *File) Read(p []byte) (int, error) { return f.in.Read(p) }
 
+// Begins reports whether the rest of a file begins with a text.
+func (f *File) Begins(text string) bool {
+	if f.Err != nil {
+		return false
+	}
+	head, _ := f.in.Peek(len(text)) // an error comes again
+	return string(head) == text
+}
+
 // NotText says why a file can't be read as text, or is nil.
 func (f *File) NotText() error {
 	switch {
@@ -231,7 +240,7 @@ func (w *walk) zipMember(at place, f *zip.File) error {
 	if f.Flags&encrypted != 0 {
 		return w.fail(at, errors.New("it is protected by a password: unpack it first"))
 	}
-	if err := checkUnpacked(int64(f.CompressedSize64), int64(f.UncompressedSize64)); err != nil {
+	if err := limit.CheckUnpacked(int64(f.CompressedSize64), int64(f.UncompressedSize64)); err != nil {
 		return err
 	}
 	in, err := f.Open()
@@ -242,13 +251,6 @@ func (w *walk) zipMember(at place, f *zip.File) error {
 	}
 	defer in.Close()
 	return w.content(at, &unpackedReader{in, zipFormat, w}, nil)
-}
-
-func checkUnpacked(packed, unpacked int64) error {
-	if unpacked/limit.Ratio <= packed {
-		return nil
-	}
-	return limit.Unpacked.Check(unpacked)
 }
 
 // packedReader counts the bytes that come from outside.
@@ -271,7 +273,7 @@ type unpackedReader struct {
 }
 
 func (r *unpackedReader) Read(p []byte) (int, error) {
-	if err := checkUnpacked(r.walk.packed, r.walk.unpacked); err != nil {
+	if err := limit.CheckUnpacked(r.walk.packed, r.walk.unpacked); err != nil {
 		return 0, err
 	}
 	n, err := r.in.Read(p)

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"kstate/internal/config"
+	"kstate/internal/limit"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -186,7 +188,7 @@ func (l *loader) znodes() error {
 	for l.dec.More() {
 		var j znodeJSON
 		err := l.dec.Decode(&j)
-		if isTorn(err) {
+		if isTorn(err) || limit.Passed(err) {
 			return l.broken("", err)
 		}
 		var z Znode
@@ -197,6 +199,9 @@ func (l *loader) znodes() error {
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", l.entry(j.Path), err)
+		}
+		if err := cmp.Or(CheckLimits(z.Path, z.Data), limit.Znodes.Check(int64(l.count+1))); err != nil {
+			return err
 		}
 		if err := l.tree.add(&z); err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/userfile"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -29,7 +30,7 @@ func ReadSteps(r io.Reader) ([]model.Change, error) {
 	var file struct {
 		Steps []model.Change `json:"steps"`
 	}
-	switch err := json.NewDecoder(r).Decode(&file); {
+	switch err := userfile.NewJSONDecoder(r).Decode(&file); {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, errors.New("steps: the file is empty or cut off")
 	case err != nil:

@@ -10,11 +10,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"kstate/internal/limit"
 	"kstate/model"
 )
-
-// maxBytes is the maximum length of a script.
-const maxBytes = 1 << 20
 
 // maxBrokers is the maximum number of simulated brokers in a scenario.
 const maxBrokers = 50
@@ -22,8 +20,8 @@ const maxBrokers = 50
 // Parse reads a script. If there is an error, it is a *ParseError about the first line
 // that can't be understood.
 func Parse(name, text string) (*Scenario, error) {
-	if len(text) > maxBytes {
-		return nil, &ParseError{Name: name, Line: 1, Column: 1, Word: fmt.Sprintf("%d bytes", len(text)), Want: fmt.Sprintf("at most %d", maxBytes)}
+	if limit.Scenario.Check(int64(len(text))) != nil {
+		return nil, &ParseError{Name: name, Line: 1, Column: 1, Word: fmt.Sprintf("%d bytes", len(text)), Want: fmt.Sprintf("at most %d", limit.Scenario.Max)}
 	}
 	p := &parser{s: &Scenario{Name: name, Brokers: 3}}
 	text = strings.TrimPrefix(text, "\ufeff") // some editors write a byte order mark

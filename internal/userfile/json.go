@@ -1,0 +1,64 @@
+package userfile
+
+import (
+	"encoding/json"
+	"io"
+
+	"kstate/internal/limit"
+)
+
+// NewJSONDecoder is json.NewDecoder, but refuses a value past limit.Line or limit.JSONDepth. A caller
+// that goes by tokens can read a document of any size.
+func NewJSONDecoder(r io.Reader) *json.Decoder {
+	in := &jsonInput{in: r}
+	in.decoder = json.NewDecoder(in)
+	return in.decoder
+}
+
+type jsonInput struct {
+	in      io.Reader
+	decoder *json.Decoder
+	n       int64
+
+	depth             int64
+	inString, escaped bool
+	err               error
+}
+
+func (j *jsonInput) Read(p []byte) (n int, err error) {
+	if j.err == nil {
+		j.err = limit.Line.Check(j.n - j.decoder.InputOffset())
+	}
+	// The decoder scans white space anew after each read, so short reads would take quadratic time.
+	for j.err == nil && n < (len(p)+1)/2 {
+		var more int
+		more, j.err = j.in.Read(p[n:])
+		n += j.follow(p[n : n+more])
+	}
+	if j.n += int64(n); n > 0 {
+		return n, nil
+	}
+	return 0, j.err
+}
+
+// follow returns how much of the data is within limit.JSONDepth.
+func (j *jsonInput) follow(data []byte) int {
+	for i, b := range data {
+		switch {
+		case j.escaped:
+			j.escaped = false
+		case b == '"':
+			j.inString = !j.inString
+		case j.inString:
+			j.escaped = b == '\\'
+		case b == ']' || b == '}':
+			j.depth--
+		case b == '[' || b == '{':
+			if j.depth++; j.depth > limit.JSONDepth.Max {
+				j.err = limit.JSONDepth.Check(j.depth)
+				return i
+			}
+		}
+	}
+	return len(data)
+}
