@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/internal/zk/znodes"
 )
@@ -33,7 +36,7 @@ type DataDir struct {
 // OpenDataDir reads ZooKeeper's data directory; see datadir.Open. The tree is that of the moment
 // at (see CheckMoment), or the last one if at is "". Without a chroot, the cluster is the
 // only one in the tree.
-func OpenDataDir(dirs []string, chroot, at string) (*DataDir, error) {
+func OpenDataDir(dirs []userfile.Source, chroot, at string) (*DataDir, error) {
 	dir, err := OpenData(dirs)
 	if err != nil {
 		return nil, err
@@ -48,8 +51,17 @@ func OpenDataDir(dirs []string, chroot, at string) (*DataDir, error) {
 		}
 		p.tree, p.Anomalies, err = dir.At(m.Zxid)
 	}
-	if err != nil {
+	if limit.Passed(err) {
+		return nil, err
+	} else if err != nil {
 		return nil, Unknown(err)
+	}
+	p.tree.Tree.Walk("/", func(path string, n *znodes.Node) bool {
+		err = cmp.Or(err, state.CheckLimits(path, n.Data))
+		return err == nil
+	})
+	if err != nil {
+		return nil, err
 	}
 	p.Moment = datadir.Moment{Zxid: p.tree.Zxid, Time: p.tree.Time}
 	p.Roots = state.FindChroots(&p.tree.Tree)
@@ -63,7 +75,7 @@ func OpenDataDir(dirs []string, chroot, at string) (*DataDir, error) {
 }
 
 // OpenData opens ZooKeeper's data directory; see datadir.Open.
-func OpenData(dirs []string) (*datadir.Dir, error) {
+func OpenData(dirs []userfile.Source) (*datadir.Dir, error) {
 	dir, err := datadir.Open(dirs...)
 	if errors.Is(err, fs.ErrPermission) {
 		err = Unknown(err)

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -18,7 +19,7 @@ const pastDir = "testdata/past"
 
 func openPast(t *testing.T, chroot, at string) *source.DataDir {
 	t.Helper()
-	p, err := source.OpenDataDir([]string{pastDir}, chroot, at)
+	p, err := source.OpenDataDir([]userfile.Source{userfile.Path(pastDir)}, chroot, at)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,12 +57,12 @@ func TestMomentsThatThePastDoesNotHave(t *testing.T) {
 		"0x89":                 "ends at 0x88",
 		"2001-01-01T00:00:00Z": "begins only at 0x1 (",
 	} {
-		_, err := source.OpenDataDir([]string{pastDir}, "", at)
+		_, err := source.OpenDataDir([]userfile.Source{userfile.Path(pastDir)}, "", at)
 		if _, unknown := errors.AsType[*source.UnknownError](err); !unknown || !strings.Contains(err.Error(), want) {
 			t.Errorf("--at %s: %v", at, err)
 		}
 	}
-	if _, err := source.OpenDataDir([]string{pastDir}, "/kavka", ""); err == nil || !strings.Contains(err.Error(), "has no znode /kavka; there are Kafka trees under /kafka") {
+	if _, err := source.OpenDataDir([]userfile.Source{userfile.Path(pastDir)}, "/kavka", ""); err == nil || !strings.Contains(err.Error(), "has no znode /kavka; there are Kafka trees under /kafka") {
 		t.Errorf("a wrong chroot: %v", err)
 	}
 }
@@ -84,7 +85,7 @@ func TestExportOfThePast(t *testing.T) {
 }
 
 func TestTopicsThatThePastHasSeenEnd(t *testing.T) {
-	p, err := source.OpenDataDir([]string{"../../debug/replay/testdata/kafka-3.9.2/zookeeper"}, "", "")
+	p, err := source.OpenDataDir([]userfile.Source{userfile.Path("../../debug/replay/testdata/kafka-3.9.2/zookeeper")}, "", "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,8 +3,8 @@ package datadir
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
+	"syscall"
 )
 
 // AnomalyKind is what is wrong with a part of the data.
@@ -43,7 +43,8 @@ type Anomaly struct {
 	From, To int64  // the transactions that it is about; 0 if not known
 	Why      string // for damage
 
-	rest bool // nothing behind this place can be read
+	rest  bool  // nothing behind this place can be read
+	cause error // may be nil
 }
 
 // AboutTree tells whether the tree itself is doubtful. It is not if only a snapshot can't be
@@ -54,10 +55,10 @@ func (d Anomaly) AboutTree() bool {
 
 // unopened is the doubt about a file that could not be opened.
 func unopened(path string, err error) *Anomaly {
-	if e, ok := errors.AsType[*fs.PathError](err); ok && e.Path == path {
-		return &Anomaly{Kind: Unreadable, File: path, Why: e.Err.Error(), rest: true}
+	if e, ok := errors.AsType[syscall.Errno](err); ok {
+		return &Anomaly{Kind: Unreadable, File: path, Why: e.Error(), rest: true}
 	}
-	return &Anomaly{Kind: Damaged, File: path, Why: err.Error(), rest: true}
+	return &Anomaly{Kind: Damaged, File: path, Why: err.Error(), rest: true, cause: err}
 }
 
 func (d Anomaly) String() string {

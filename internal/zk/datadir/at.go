@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"kstate/internal/limit"
 	"math"
 	"slices"
 	"time"
@@ -64,6 +65,9 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 			continue
 		}
 		s, damage := d.snapshots[i].load()
+		if damage != nil && limit.Passed(damage.cause) {
+			return nil, nil, fmt.Errorf("%s: %w", damage.File, damage.cause)
+		}
 		if damage != nil {
 			doubts = append(doubts, *damage)
 			continue

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/debug/replay"
+	"kstate/internal/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
@@ -18,7 +19,7 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 	runtime.GC()
 	var f model.Frame
 	for b.Loop() {
-		s, err := app.ReplayScreen(b.Context(), replay.PastOptions{Data: []string{dir}}, app.TimeOptions{HistoryBytes: history})
+		s, err := app.ReplayScreen(b.Context(), replay.PastOptions{Data: []userfile.Source{userfile.Path(dir)}}, app.TimeOptions{HistoryBytes: history})
 		if err != nil {
 			b.Fatal(err)
 		}

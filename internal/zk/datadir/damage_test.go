@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"errors"
+	"kstate/internal/userfile"
 	"math"
 	"net"
 	"os"
@@ -21,11 +22,7 @@ type record struct {
 
 func recordsOf(t testing.TB, path string) []record {
 	t.Helper()
-	info, err := os.Stat(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := &file{path: path, size: info.Size()}
+	f := &file{path: path, source: userfile.Path(path)}
 	r, _, err := f.open(func(int64) bool { return true })
 	if err != nil {
 		t.Fatal(err)

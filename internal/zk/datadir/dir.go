@@ -4,22 +4,17 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"math"
-	"os"
-	"path/filepath"
-	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 )
 
 // file is a snapshot or a log.
 type file struct {
-	path   string
+	path   string // for messages
 	zxid   int64  // in its name
-	packed string // gz, snappy or ""
-	size   int64
+	source userfile.Source
 }
 
 // Moment is a transaction and its time.
@@ -41,76 +36,30 @@ type Dir struct {
 	locked          *Anomaly // the last log can't be opened; nil if it can
 }
 
-var fileName = regexp.MustCompile(`^(log|snapshot)\.([0-9a-fA-F]{1,16})(?:\.(gz|snappy))?$`)
-
-// Open finds the snapshots and logs in a data directory. If a server keeps them apart, name
-// both directories. Each may be given with or without version-2. Old logs are not read yet:
-// ZooKeeper may have kept them for years.
-func Open(dirs ...string) (*Dir, error) {
-	d := &Dir{path: strings.Join(dirs, " and ")}
-	logsIn := map[string]bool{}
-	for _, dir := range dirs {
-		if _, err := os.ReadDir(dir); err != nil {
-			return nil, err
+// Open finds the snapshots and logs of one server: in its data directory, in a folder above that, or
+// in an archive. If the server keeps them apart, name both. Old logs are not read yet: ZooKeeper may
+// have kept them for years.
+func Open(sources ...userfile.Source) (*Dir, error) {
+	d := &Dir{}
+	var names []string
+	for _, s := range sources {
+		if err := d.find(s); err != nil {
+			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
-		for _, in := range []string{dir, filepath.Join(dir, "version-2")} {
-			before := len(d.logs)
-			if err := d.list(in); err != nil {
-				return nil, err
-			}
-			if len(d.logs) > before {
-				logsIn[filepath.Clean(in)] = true
-			}
-		}
+		names = append(names, s.Name)
 	}
+	d.path = strings.Join(names, " and ")
 	if len(d.logs)+len(d.snapshots) == 0 {
 		return nil, fmt.Errorf("%s: there are no snapshots and no logs of ZooKeeper; name its dataDir, which holds version-2", d.path)
 	}
-	if len(logsIn) > 1 {
-		return nil, fmt.Errorf("%s: both hold logs; name the directories of one server only", d.path)
+	if err := d.ofOneServer(len(sources)); err != nil {
+		return nil, fmt.Errorf("%s: %w", d.path, err)
 	}
 	d.logs, d.snapshots = arrange(d.logs), arrange(d.snapshots)
 	return d, d.limits()
 }
 
-// arrange sorts files by zxid. If somebody has packed a file and kept it, one is enough.
-func arrange(files []file) []file {
-	slices.SortFunc(files, func(a, b file) int { return cmp.Or(cmp.Compare(a.zxid, b.zxid), strings.Compare(a.packed, b.packed)) })
-	return slices.CompactFunc(files, func(a, b file) bool { return a.zxid == b.zxid })
-}
-
 func (d *Dir) String() string { return d.path }
-
-func (d *Dir) list(dir string) error {
-	entries, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	for _, e := range entries {
-		name := fileName.FindStringSubmatch(e.Name())
-		if name == nil || e.IsDir() {
-			continue
-		}
-		zxid, err := strconv.ParseUint(name[2], 16, 63)
-		if err != nil {
-			continue // not a name that ZooKeeper gives
-		}
-		f := file{path: filepath.Join(dir, e.Name()), zxid: int64(zxid), packed: name[3]}
-		info, err := os.Stat(f.path)
-		if err != nil {
-			return err
-		}
-		if f.size = info.Size(); name[1] == "log" {
-			d.logs = append(d.logs, f)
-		} else {
-			d.snapshots = append(d.snapshots, f)
-		}
-	}
-	return nil
-}
 
 // errStop ends each before the last log.
 var errStop = errors.New("stop")
@@ -143,7 +92,9 @@ func (d *Dir) each(snapshot int64, visit func(*Txn, *Anomaly, *logReader) error)
 // was lost when ZooKeeper restarted.
 func (d *Dir) eachIn(f *file, next int64, last *int64, visit func(*Txn, *Anomaly, *logReader) error) error {
 	r, doubt, err := f.open(func(last int64) bool { return last+1 == next })
-	if err != nil {
+	if limit.Passed(err) {
+		return fmt.Errorf("%s: %w", f.path, err)
+	} else if err != nil {
 		return visit(nil, unopened(f.path, err), nil)
 	}
 	defer r.close()

@@ -3,6 +3,7 @@ package datadir
 import (
 	"encoding/binary"
 	"hash/adler32"
+	"kstate/internal/userfile"
 	"math"
 	"os"
 	"path/filepath"
@@ -11,7 +12,7 @@ import (
 
 // tryAll reads everything that a directory has. Damage must never cause a panic.
 func tryAll(t *testing.T, dir string) {
-	d, err := Open(dir)
+	d, err := Open(userfile.Path(dir))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"hash/adler32"
 	"io"
-	"os"
 
+	"kstate/internal/limit"
 	"kstate/internal/zk/jute"
 )
 
@@ -24,9 +24,10 @@ const (
 // logReader reads the records of one log. It goes on behind damage, where ZooKeeper itself
 // would stop.
 type logReader struct {
-	name string
-	in   io.ReaderAt
-	size int64
+	name  string
+	in    io.ReaderAt
+	size  int64
+	close func()
 
 	// padded says that zeros end the log, as ZooKeeper takes them to do. Otherwise the
 	// reader makes sure that nothing follows them.
@@ -213,19 +214,17 @@ func allZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }
 
 // open opens a log. It may be compressed: ZooKeeper doesn't do that, but people do.
 func (f *file) open(padded func(last int64) bool) (r *logReader, doubt *Anomaly, err error) {
-	in, err := os.Open(f.path)
-	if err != nil {
+	in, err := f.source.Unpack()
+	if in == nil {
 		return nil, nil, err
 	}
-	r = &logReader{name: f.path, in: in, size: f.size, padded: padded, last: -1, offset: logHeader}
-	if f.packed != "" {
-		if r.in, r.size, err = unpack(in, f.packed); err != nil {
-			doubt = &Anomaly{Kind: Damaged, File: f.path, Offset: r.size, Why: "it cannot be unpacked further: " + err.Error(), rest: true}
-		}
+	if limit.Passed(err) {
 		in.Close()
-		if r.in == nil {
-			return nil, nil, err
-		}
+		return nil, nil, err
+	}
+	r = &logReader{name: f.path, in: in, size: in.Size(), close: in.Close, padded: padded, last: -1, offset: logHeader}
+	if err != nil {
+		doubt = &Anomaly{Kind: Damaged, File: f.path, Offset: r.size, Why: err.Error(), rest: true}
 	}
 	if head := r.bytes(0, logHeader); r.size > 0 && (head == nil || string(head[:4]) != logMagic || head[7] != 2) {
 		doubt = &Anomaly{Kind: Damaged, File: f.path, Why: "it does not begin as a transaction log of ZooKeeper does"}
@@ -246,44 +245,4 @@ func (f *file) begins() (at int64, ok bool) {
 		return 0, false
 	}
 	return t.Time, true
-}
-
-func (r *logReader) close() {
-	in := r.in.(*os.File)
-	in.Close()
-	if in.Name() != r.name { // Windows could not remove it before
-		os.Remove(in.Name())
-	}
-}
-
-// unpack writes a compressed file to a temporary one, which is removed at once. The
-// zeros at the end of a log take no space there. After an error, size is what could be read.
-func unpack(in io.Reader, method string) (out *os.File, size int64, err error) {
-	src, err := decompress(in, method)
-	if err != nil {
-		return nil, 0, err
-	}
-	if out, err = os.CreateTemp("", "kstate-log-*"); err != nil {
-		return nil, 0, err
-	}
-	os.Remove(out.Name())
-	w := &sparseWriter{file: out}
-	_, err = io.Copy(w, src)
-	return out, w.size, errors.Join(err, out.Truncate(w.size))
-}
-
-// sparseWriter leaves out blocks of zeros, which then take no space on the disk.
-type sparseWriter struct {
-	file *os.File
-	size int64
-}
-
-func (w *sparseWriter) Write(b []byte) (n int, err error) {
-	if !allZero(b) {
-		n, err = w.file.WriteAt(b, w.size)
-	} else {
-		n = len(b)
-	}
-	w.size += int64(n)
-	return n, err
 }

@@ -1,15 +1,11 @@
 package datadir
 
 import (
-	"compress/gzip"
-	"encoding/binary"
+	"cmp"
 	"errors"
-	"fmt"
-	"io"
-	"os"
 
-	"github.com/klauspost/compress/snappy"
-
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )
@@ -20,77 +16,26 @@ const (
 )
 
 // load reads a snapshot into a State, or says where the file is damaged.
-func (f *file) load() (*State, *Anomaly) {
-	in, err := os.Open(f.path)
-	if err != nil {
-		return nil, unopened(f.path, err)
-	}
-	defer in.Close()
-	src, err := decompress(in, f.packed)
-	if err != nil {
-		return nil, &Anomaly{Kind: Damaged, File: f.path, Why: err.Error()}
-	}
-	d := jute.NewStreamDecoder(src)
-	s, err := readSnapshot(d)
-	if err != nil {
-		return nil, &Anomaly{Kind: Damaged, File: f.path, Offset: d.Offset(), Why: err.Error()}
+func (f *file) load() (s *State, damage *Anomaly) {
+	err := userfile.Walk(f.source, func(in *userfile.File) error {
+		if in.Format != userfile.ZooKeeperData && in.Format != userfile.Text && in.Format != userfile.Binary {
+			return in.NotText()
+		}
+		d := jute.NewStreamDecoder(in)
+		var err error
+		if s, err = readSnapshot(d); err != nil {
+			damage = &Anomaly{Kind: Damaged, File: f.path, Offset: d.Offset(), Why: err.Error(), cause: err}
+		}
+		return errStop
+	})
+	switch {
+	case err != errStop:
+		return nil, unopened(f.path, cmp.Or(err, errors.New("it holds no file")))
+	case damage != nil:
+		return nil, damage
 	}
 	s.Zxid = f.zxid
 	return s, nil
-}
-
-// decompress returns the content of a file that may be packed with gz or snappy.
-func decompress(in io.Reader, method string) (io.Reader, error) {
-	switch method {
-	case "gz":
-		return gzip.NewReader(in)
-	case "snappy":
-		head := make([]byte, 16)
-		if _, err := io.ReadFull(in, head); err != nil || string(head[:8]) != "\x82SNAPPY\x00" {
-			return nil, errors.New("it is not a file of snappy-java")
-		}
-		return &snappyReader{in: in}, nil
-	}
-	return in, nil
-}
-
-// snappyReader reads the blocks of snappy-java: each has its length and then plain Snappy.
-type snappyReader struct {
-	in     io.Reader
-	packed []byte
-	block  []byte
-	rest   []byte // of block
-}
-
-func (r *snappyReader) Read(out []byte) (int, error) {
-	for len(r.rest) == 0 {
-		var length [4]byte
-		if _, err := io.ReadFull(r.in, length[:]); err != nil {
-			return 0, err
-		}
-		n := binary.BigEndian.Uint32(length[:])
-		if n > 1<<24 { // snappy-java's blocks have 32 kB, and at most 512 MB
-			return 0, fmt.Errorf("a compressed block cannot have %d bytes", n)
-		}
-		r.packed = append(r.packed[:0], make([]byte, n)...)
-		if _, err := io.ReadFull(r.in, r.packed); err != nil {
-			return 0, err
-		}
-		size, err := snappy.DecodedLen(r.packed)
-		if err == nil && size > jute.MaxLength {
-			err = fmt.Errorf("a compressed block cannot hold %d bytes", size)
-		}
-		if err == nil {
-			r.block, err = snappy.Decode(r.block[:cap(r.block)], r.packed)
-		}
-		if err != nil {
-			return 0, err
-		}
-		r.rest = r.block
-	}
-	n := copy(out, r.rest)
-	r.rest = r.rest[n:]
-	return n, nil
 }
 
 func readSnapshot(d *jute.Decoder) (*State, error) {
@@ -113,11 +58,15 @@ func readSnapshot(d *jute.Decoder) (*State, error) {
 		}
 		lists[id] = s.acl(list)
 	}
-	for d.Err() == nil {
+	for count := int64(1); d.Err() == nil; count++ {
 		path := d.Text()
 		if path == sealedBy {
 			break
 		}
+		if path == "" && count > 1 { // zeros would be the root again and again
+			d.Fail(errors.New("a znode has no path"))
+		}
+		d.Fail(limit.Znodes.Check(count))
 		n := &znodes.Node{Data: d.Buffer()}
 		n.ACL = lists[d.Int64()]
 		n.Czxid, n.Mzxid, n.Ctime, n.Mtime = d.Int64(), d.Int64(), d.Int64(), d.Int64()

@@ -18,6 +18,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/userfile"
 	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )
@@ -87,7 +88,11 @@ func all(t testing.TB, d *Dir) (txns []*Txn, doubts []Anomaly) {
 
 func open(t testing.TB, dirs ...string) *Dir {
 	t.Helper()
-	d, err := Open(dirs...)
+	var sources []userfile.Source
+	for _, dir := range dirs {
+		sources = append(sources, userfile.Path(dir))
+	}
+	d, err := Open(sources...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -340,7 +345,7 @@ func TestTwoDirectories(t *testing.T) {
 	if d := open(t, dir); d.Last.Zxid != 0x53 {
 		t.Errorf("without the logs, the data ends at %v", d.Last)
 	}
-	if _, err := Open(logs, unpackData(t, "3.4.14")); err == nil || !strings.Contains(err.Error(), "one server only") {
+	if _, err := Open(userfile.Path(logs), userfile.Path(unpackData(t, "3.4.14"))); err == nil || !strings.Contains(err.Error(), "one server only") {
 		t.Errorf("two servers: %v", err)
 	}
 }
