@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"kstate/internal/userfile"
+	"kstate/ui"
 	"os"
 	"os/signal"
 	"slices"
@@ -14,7 +16,15 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func main() { os.Exit(command()) }
+func main() {
+	abortOnCrash()
+	if os.Getpid() == 1 { // in a container: this process can't die of a signal, so a crash would exit with 2 after all
+		if code, ended, err := ui.RunInChild(); ended {
+			os.Exit(cmp.Or(reportError(err, os.Stderr), code))
+		}
+	}
+	os.Exit(command())
+}
 
 // command runs the command line of this process and returns the exit code.
 func command() int {

@@ -3,6 +3,7 @@
 package term
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -52,6 +53,9 @@ func RunInChild() (code int, ended bool, err error) {
 	if now, _ := term.GetState(terminal.Fd()); now != nil && before != nil && *now != *before { // the screen was open
 		term.Restore(terminal.Fd(), before)
 		terminal.WriteString(leaveScreen)
+	}
+	if status, ok := end.Sys().(syscall.WaitStatus); ok && reason == nil && status.Signal() == syscall.SIGABRT {
+		return 0, true, errors.New("crashed; the report is above")
 	}
 	if reason == nil {
 		return 0, true, fmt.Errorf("killed from outside (%s); perhaps the machine ran out of memory", end)
