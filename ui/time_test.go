@@ -10,6 +10,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/lab/script"
 	"kstate/internal/query"
+	"kstate/internal/userfile"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -95,7 +96,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 }
 
 func replayed(t *testing.T, at string) *operator {
-	s, err := app.ReplayScreen(t.Context(), replay.PastOptions{Data: []string{"../internal/debug/replay/testdata/kafka-3.9.2/zookeeper"}, At: at}, app.TimeOptions{HistoryBytes: 64 << 20})
+	s, err := app.ReplayScreen(t.Context(), replay.PastOptions{Data: []userfile.Source{userfile.Path("../internal/debug/replay/testdata/kafka-3.9.2/zookeeper")}, At: at}, app.TimeOptions{HistoryBytes: 64 << 20})
 	if err != nil {
 		t.Fatal(err)
 	}

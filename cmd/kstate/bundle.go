@@ -37,7 +37,7 @@ func bundle(inv *invocation) (err error) {
 	switch {
 	case inv.has("zookeeper-data") && !inv.has("journal"):
 		err = cmp.Or(oneSource(inv), checkChroot(inv))
-		opt.Past = &replay.PastOptions{Data: inv.given["zookeeper-data"], ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
+		opt.Past = &replay.PastOptions{Data: inv.filesNamed(inv.given["zookeeper-data"]), ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
 	case sources(inv) > 0 || !inv.has("journal") || inv.has("at"):
 		opt.Cluster, err = sourceOf(inv)
 	}
@@ -45,7 +45,7 @@ func bundle(inv *invocation) (err error) {
 		return err
 	}
 	if inv.has("journal") {
-		opt.Past = &replay.PastOptions{File: inv.text("journal")}
+		opt.Past = &replay.PastOptions{File: inv.file(inv.text("journal"))}
 	}
 	if opt.Cluster == nil {
 		if opt.Past.Given, err = brokerSettings(inv); err != nil {

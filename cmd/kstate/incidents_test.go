@@ -12,6 +12,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -241,7 +242,7 @@ create topic news assignment 2
 wait idle`)
 	file := filepath.Join(t.TempDir(), "incident.zip")
 	kstate(t, "bundle", "--ask-brokers", "--zookeeper", x.Cluster().Addr(), "--out", file).check(t, exitOK, "", "")
-	screen, err := app.ReplayScreen(t.Context(), replay.PastOptions{File: file}, app.TimeOptions{HistoryBytes: 1 << 20})
+	screen, err := app.ReplayScreen(t.Context(), replay.PastOptions{File: userfile.Path(file)}, app.TimeOptions{HistoryBytes: 1 << 20})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,7 @@ func recordedFlags() flags {
 
 // pastOptions reads them.
 func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
-	opt := replay.PastOptions{Data: inv.given["zookeeper-data"], At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.say,
+	opt := replay.PastOptions{Data: inv.filesNamed(inv.given["zookeeper-data"]), At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.say,
 		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
 	logs := inv.given["from-state-change-log"]
 	switch {
@@ -63,12 +63,10 @@ func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	case inv.has("chroot"):
 		return opt, inv.misuse("--chroot needs --zookeeper-data")
 	case logs == nil:
-		opt.File = files[0]
+		opt.File = inv.file(files[0])
 		return opt, nil
 	}
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(logs, files)))) {
-		opt.Logs = append(opt.Logs, inv.file(name))
-	}
+	opt.Logs = inv.filesNamed(slices.Concat(logs, files))
 	return opt, nil
 }
 

@@ -111,7 +111,7 @@ func halfOfThePast(t *testing.T) string {
 // No answer about a doubtful tree ends with exit code 0.
 func TestADoubtfulPast(t *testing.T) {
 	dir := halfOfThePast(t)
-	const why = "log.1.gz, byte 10231: damaged: it cannot be unpacked further: unexpected EOF. This is the cluster at 0x4c; what came later is not known"
+	const why = "log.1.gz, byte 10231: damaged: its gzip data is cut off. This is the cluster at 0x4c; what came later is not known"
 	for _, c := range []struct{ args, want string }{
 		{"state", "brokers: 2"},
 		{"audit", "2 brokers"},

@@ -36,7 +36,7 @@ func pastFlags() flags {
 
 // dataFlag says where ZooKeeper's own files are.
 func dataFlag() flags {
-	return repeated(dir("zookeeper-data", "DIR", "read ZooKeeper's own snapshots and transaction logs, without a server; if it keeps them apart, name both directories"))
+	return repeated(file("zookeeper-data", "DIR", "read ZooKeeper's own snapshots and transaction logs, without a server: its data directory, a folder above it, or an archive; if it keeps them apart, name both"))
 }
 
 // moment is a flag for a moment in ZooKeeper's data.
@@ -192,7 +192,7 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 	if err := checkChroot(inv); err != nil {
 		return nil, err
 	}
-	p, err := source.OpenDataDir(inv.given["zookeeper-data"], inv.text("chroot"), inv.text("at"))
+	p, err := source.OpenDataDir(inv.filesNamed(inv.given["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
 	if err != nil {
 		return nil, fmt.Errorf("--zookeeper-data: %w", err)
 	}
@@ -219,6 +219,14 @@ func (inv *invocation) file(name string) userfile.Source {
 		return userfile.Stream("standard input", inv.console.in)
 	}
 	return userfile.Path(name)
+}
+
+// filesNamed are the files with these names, each once.
+func (inv *invocation) filesNamed(names []string) (files []userfile.Source) {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		files = append(files, inv.file(name))
+	}
+	return files
 }
 
 // readFile parses the plan or the steps that a flag names.

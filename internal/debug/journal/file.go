@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"kstate/internal/limit"
 	"os"
 	"path/filepath"
 
@@ -184,12 +185,16 @@ func (s *file) Close() error {
 // recording.
 func readHeader(r io.Reader) (Header, error) {
 	var h Header
-	z, err := gzip.NewReader(bufio.NewReader(r))
-	if err != nil {
-		return h, err
+	in := bufio.NewReader(r)
+	if r = in; !isPlain(in) {
+		z, err := gzip.NewReader(in)
+		if err != nil {
+			return h, err
+		}
+		defer z.Close()
+		r = z
 	}
-	defer z.Close()
-	first, err := bufio.NewReader(io.LimitReader(z, 16<<20)).ReadBytes('\n')
+	first, err := bufio.NewReader(io.LimitReader(r, limit.SmallFile.Max)).ReadBytes('\n')
 	if err != nil {
 		return h, err
 	}

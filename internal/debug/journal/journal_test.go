@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -112,7 +113,7 @@ func readAll(t *testing.T, path string, only bool) ([]*Record, error) {
 
 // headerAt reads a file's header. It is empty if the file is just being renamed.
 func headerAt(path string) Header {
-	f, h, err := openWhole(path)
+	f, h, err := openWhole(path, userfile.Path(path).Beside)
 	if err == nil {
 		f.Close()
 	}

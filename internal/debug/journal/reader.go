@@ -3,30 +3,37 @@ package journal
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"os"
 
 	"github.com/klauspost/compress/gzip"
 )
 
+// Beginning is how a journal begins when it is unpacked.
+const Beginning = `{"kstate_journal"`
+
 // Reader reads the records of a recording, oldest first.
 type Reader struct {
 	Header Header // of the oldest file
 
-	paths  []string   // oldest first
-	files  []*os.File // all open from the start, because a running kstate may rename them
-	at     int
-	in     *counted
-	size   int64
-	lines  *bufio.Reader // of the current block, or nil
-	next   uint64        // expected number of the next record; 0 if any is fine
-	open   *Record       // a record of which more lines must follow
-	want   int           // how many ops or results it must have
-	ended  error
-	blocks int
+	paths    []string            // oldest first
+	files    []*userfile.Content // all open from the start, because a running kstate may rename them
+	at       int
+	in       *counted
+	size     int64
+	lines    *bufio.Reader // of the current block, or nil
+	next     uint64        // expected number of the next record; 0 if any is fine
+	open     *Record       // a record of which more lines must follow
+	want     int           // how many ops or results it must have
+	ended    error
+	blocks   int
+	unpacked int64 // bytes of the current file so far
 }
 
 // counted counts the bytes that were read from the file.
@@ -73,14 +80,22 @@ func (t *Tear) Unwrap() error { return t.Err }
 // Open opens a recording. path is its newest file. Older files of the same recording are
 // also read, unless only is set.
 func Open(path string, only bool) (*Reader, error) {
-	f, h, err := openWhole(path)
+	return OpenFiles(path, func(name string) (userfile.Source, bool) { return userfile.Path(name), name == path || !only })
+}
+
+// Files finds a file of a recording by its name.
+type Files func(name string) (s userfile.Source, ok bool)
+
+// OpenFiles is Open for files that may have been in an archive.
+func OpenFiles(path string, files Files) (*Reader, error) {
+	f, h, err := openWhole(path, files)
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{Header: h, paths: []string{path}, files: []*os.File{f}}
-	for i := 1; i < keptFiles && r.Header.Part > 1 && !only; i++ {
+	r := &Reader{Header: h, paths: []string{path}, files: []*userfile.Content{f}}
+	for i := 1; i < keptFiles && r.Header.Part > 1; i++ {
 		older := fmt.Sprintf("%s.%d", path, i)
-		f, x, err := openWhole(older)
+		f, x, err := openWhole(older, files)
 		if err != nil {
 			break // Complete then tells that the beginning is missing
 		}
@@ -94,25 +109,27 @@ func Open(path string, only bool) (*Reader, error) {
 		}
 		r.Header = x
 		r.paths = append([]string{older}, r.paths...)
-		r.files = append([]*os.File{f}, r.files...)
+		r.files = append([]*userfile.Content{f}, r.files...)
 	}
-	return r, r.begin()
+	r.begin()
+	return r, nil
 }
 
 // openWhole opens a file and reads its header.
-func openWhole(path string) (*os.File, Header, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, Header{}, err
+func openWhole(path string, files Files) (*userfile.Content, Header, error) {
+	source, ok := files(path)
+	if !ok {
+		return nil, Header{}, os.ErrNotExist
 	}
-	h, err := readHeader(f)
+	f, err := source.Raw()
 	if err != nil {
-		err = fmt.Errorf("%s is not a kstate journal, or its beginning is lost: %w", path, err)
+		return nil, Header{}, fmt.Errorf("%s: %w", path, err)
+	}
+	h, err := readHeader(io.NewSectionReader(f, 0, f.Size()))
+	if err != nil {
+		err = fmt.Errorf("%s is not a kstate journal, or its beginning is lost", path)
 	} else {
 		err = h.check(path)
-	}
-	if err == nil {
-		_, err = f.Seek(0, io.SeekStart)
 	}
 	if err != nil {
 		f.Close()
@@ -122,22 +139,17 @@ func openWhole(path string) (*os.File, Header, error) {
 }
 
 // begin begins to read the current file.
-func (r *Reader) begin() error {
-	st, err := r.files[r.at].Stat()
-	if err != nil {
-		return err
-	}
-	r.size, r.in, r.lines, r.blocks = st.Size(), &counted{Reader: bufio.NewReaderSize(r.files[r.at], 64<<10)}, nil, 0
-	return nil
+func (r *Reader) begin() {
+	f := r.files[r.at]
+	r.size, r.in, r.lines, r.blocks, r.unpacked = f.Size(), &counted{Reader: bufio.NewReaderSize(f, 64<<10)}, nil, 0, 0
 }
 
 // Close closes the files.
 func (r *Reader) Close() error {
-	var err error
 	for _, f := range r.files {
-		err = errors.Join(err, f.Close())
+		f.Close()
 	}
-	return err
+	return nil
 }
 
 // Paths are the files of the recording, oldest first.
@@ -180,11 +192,14 @@ func (r *Reader) rawLine() (*rawLine, error) {
 			r.lines = nil
 			continue
 		}
-		if r.blocks == 1 && bytes.HasPrefix(text, []byte(`{"kstate_journal"`)) {
+		if r.blocks == 1 && bytes.HasPrefix(text, []byte(Beginning)) {
 			continue
 		}
 		x := &rawLine{}
 		if err := json.Unmarshal(text, x); err != nil {
+			if past := userfile.NewJSONDecoder(bytes.NewReader(text)).Decode(x); limit.Passed(past) {
+				err = past
+			}
 			return nil, fmt.Errorf("%s: the line after record %d is not a journal line: %w", r.paths[r.at], r.last(), err)
 		}
 		return x, nil
@@ -205,9 +220,7 @@ func (r *Reader) block() error {
 		if r.at++; r.at == len(r.paths) {
 			return io.EOF
 		}
-		if err := r.begin(); err != nil {
-			return err
-		}
+		r.begin()
 		from = 0
 	}
 	tear := func(err error) error {
@@ -216,16 +229,42 @@ func (r *Reader) block() error {
 		}
 		return &Tear{Path: r.paths[r.at], At: from, Size: r.size, After: r.last(), Err: err}
 	}
-	z, err := gzip.NewReader(r.in)
-	if err != nil {
-		return tear(err)
-	}
-	z.Multistream(false)
 	var out bytes.Buffer
-	if _, err := out.ReadFrom(z); err != nil {
+	if err := r.unpack(&out); limit.Passed(err) {
+		return fmt.Errorf("%s: %w", r.paths[r.at], err)
+	} else if err != nil {
 		return tear(err)
 	}
 	r.blocks++
-	r.lines = bufio.NewReader(&out)
+	r.lines = bufio.NewReaderSize(&out, min(out.Len(), 4<<10))
 	return nil
+}
+
+// unpack reads a block. In a journal that somebody has unpacked, that is a line.
+func (r *Reader) unpack(out *bytes.Buffer) error {
+	if isPlain(r.in.Reader) {
+		for {
+			part, err := r.in.ReadSlice('\n')
+			r.in.n += int64(len(part))
+			if out.Write(part); err != bufio.ErrBufferFull {
+				return err
+			}
+			if err := limit.Line.Check(int64(out.Len())); err != nil {
+				return err
+			}
+		}
+	}
+	z, err := gzip.NewReader(r.in)
+	if err != nil {
+		return err
+	}
+	z.Multistream(false)
+	n, err := out.ReadFrom(io.LimitReader(z, limit.Line.Max+1))
+	r.unpacked += n
+	return cmp.Or(err, limit.Line.Check(n), limit.CheckUnpacked(r.in.n, r.unpacked))
+}
+
+func isPlain(in *bufio.Reader) bool {
+	first, _ := in.Peek(1)
+	return string(first) == "{"
 }

@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +13,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/debug/journal"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -148,38 +148,34 @@ func (z *bundleZnode) znode() model.Znode {
 	return x
 }
 
-// Open opens a bundle or a journal.
-func Open(path string) (*Source, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
+// bundleFiles are those of a bundle, by their names in it.
+type bundleFiles map[string]keptFile
+
+// read passes the text of a file. Damage to its packing wins over the error of parse.
+func (b bundleFiles) read(name string, parse func(io.Reader) error) error {
+	f, ok := b[name]
+	if !ok {
+		return fmt.Errorf("it has no %s", name)
 	}
-	defer f.Close()
-	var magic [2]byte
-	if _, _ = f.Read(magic[:]); string(magic[:]) != "PK" {
-		s, err := Journal(path)
-		if err != nil {
-			err = fmt.Errorf("%w. For Kafka's logs give --from-state-change-log, for ZooKeeper's files --zookeeper-data", err)
-		}
-		return s, err
-	}
+	_, err := userfile.Parse(f.Source, limit.Tree, func(r io.Reader) (struct{}, error) { return struct{}{}, parse(r) })
+	return cmp.Or(f.damage, err)
+}
+
+func bundleOf(path string, files bundleFiles) *Source {
 	return &Source{Name: path, Mode: model.TraceMode, Play: func(p *Player) error {
-		if err := playBundle(p, path); err != nil {
+		if err := playBundle(p, path, files); limit.Passed(err) {
+			return fmt.Errorf("%s: %w", path, err)
+		} else if err != nil {
 			return fmt.Errorf("%s is damaged, or is not a kstate bundle: %w", path, err)
 		}
 		return nil
-	}}, nil
+	}}
 }
 
-func playBundle(p *Player, path string) error {
-	files, err := zip.OpenReader(path)
-	if err != nil {
-		return err
-	}
-	defer files.Close()
+func playBundle(p *Player, path string, files bundleFiles) error {
 	var v Versions
-	data, err := fs.ReadFile(files, versionsFile)
-	if err = cmp.Or(err, json.Unmarshal(data, &v)); err != nil || v.Format < firstBundleFormat || v.Format > answersBundleFormat {
+	err := files.read(versionsFile, func(r io.Reader) error { return userfile.NewJSONDecoder(r).Decode(&v) })
+	if err != nil || v.Format < firstBundleFormat || v.Format > answersBundleFormat {
 		return cmp.Or(err, fmt.Errorf("it has format %d; use kstate %s or newer", v.Format, model.Printable(v.Kstate)))
 	}
 	if p.given, err = v.Given.Broker(bundleSource); err != nil {
@@ -190,26 +186,34 @@ func playBundle(p *Player, path string) error {
 			p.Doubt("damaged", fmt.Sprintf("%s: the brokers' answers in %s can't be read: %v", path, treeFile, err))
 		}
 	}
-	in, err := files.Open(pastFile)
-	if err != nil {
+	p.settings = v.Settings
+	err = files.read(pastFile, func(r io.Reader) error { return playPast(p, r) })
+	if _, found := files[pastFile]; !found || limit.Passed(err) {
 		return err
+	} else if err != nil {
+		p.Doubt("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, pastFile, err))
 	}
-	defer in.Close()
+	return nil
+}
+
+func playPast(p *Player, in io.Reader) error {
 	var z *Znodes
 	before := newPartialCluster() // until there are znodes
-	p.stage, p.settings = before, v.Settings
-	for lines := json.NewDecoder(in); p.err == nil; {
+	p.stage = before
+	for lines := userfile.NewJSONDecoder(in); p.err == nil; {
 		var l bundleLine
-		if err := lines.Decode(&l); err != nil {
-			if err != io.EOF {
-				p.Doubt("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, pastFile, err))
-			}
+		if err := lines.Decode(&l); err == io.EOF {
 			break
+		} else if err != nil {
+			return err
 		}
 		if z == nil && l.Znodes != nil {
 			z = p.Begin(znodes.New(), l.At, false)
 		}
 		for _, x := range l.Znodes {
+			if err := state.CheckLimits(x.Path, []byte(x.Data)); err != nil {
+				return err
+			}
 			if model.CheckPath(x.Path) == nil {
 				z.apply([]model.Znode{x.znode()})
 			}

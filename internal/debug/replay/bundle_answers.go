@@ -1,7 +1,7 @@
 package replay
 
 import (
-	"io/fs"
+	"io"
 	"maps"
 	"net"
 	"slices"
@@ -72,15 +72,13 @@ func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {
 }
 
 // readAnswers reads the brokers' answers in a bundle.
-func readAnswers(bundle fs.FS) (state.BrokerAnswers, error) {
-	in, err := bundle.Open(treeFile)
-	if err != nil {
-		return state.BrokerAnswers{}, err
-	}
-	defer in.Close()
-	snap, err := state.ReadSnapshot(in)
-	if err != nil {
-		return state.BrokerAnswers{}, err
-	}
-	return snap.Brokers, nil
+func readAnswers(bundle bundleFiles) (answers state.BrokerAnswers, err error) {
+	err = bundle.read(treeFile, func(in io.Reader) error {
+		snap, err := state.ReadSnapshot(in)
+		if err == nil {
+			answers = snap.Brokers
+		}
+		return err
+	})
+	return answers, err
 }

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
+	"kstate/internal/limit"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -17,25 +18,32 @@ import (
 // Journal is a recording of kstate's. All that it has is shown from its records. As long as today's engine
 // takes the same steps, that engine adds what was not recorded, and a copy can go on with it.
 func Journal(path string) (*Source, error) {
-	in, err := journal.Open(path, false)
+	return journalOf(path, func() (*journal.Reader, error) { return journal.Open(path, false) })
+}
+
+// journalOpener opens a journal at its beginning, each time that it is called.
+type journalOpener func() (*journal.Reader, error)
+
+func journalOf(name string, open journalOpener) (*Source, error) {
+	in, err := open()
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close()
-	s := &Source{Name: path, Mode: model.ReplayMode, Play: func(p *Player) error { return playJournal(p, path) }}
+	s := &Source{Name: name, Mode: model.ReplayMode, Play: func(p *Player) error { return playJournal(p, open) }}
 	if _, err := debugger.NewReplay(in); err != nil {
 		s.Mode = model.TraceMode
 	}
 	return s, nil
 }
 
-func playJournal(p *Player, path string) error {
-	in, err := journal.Open(path, false)
+func playJournal(p *Player, open journalOpener) error {
+	in, err := open()
 	if err != nil {
 		return err
 	}
 	defer in.Close()
-	c := &controller{p: p, states: states{tree: znodes.New()}, queue: queue{path: path}}
+	c := &controller{p: p, states: states{tree: znodes.New()}, queue: queue{open: open}}
 	defer c.queue.close()
 	c.restart()
 	if c.replay, _ = debugger.NewReplay(in); c.replay != nil {
@@ -51,6 +59,8 @@ func playJournal(p *Player, path string) error {
 		case err == nil:
 			c.play(rec)
 			continue
+		case limit.Passed(err):
+			return err
 		case errors.Is(err, io.ErrUnexpectedEOF):
 			p.Doubt("torn", err.Error())
 		case err != io.EOF:

@@ -13,7 +13,7 @@ const queueShown = 12
 
 // queue tells which events were waiting. A journal says that only when they begin, so it reads ahead.
 type queue struct {
-	path   string
+	open   journalOpener
 	in     *journal.Reader // nil until it is needed
 	ended  bool
 	begins []uint64 // the numbers of the records that were read ahead
@@ -40,7 +40,7 @@ func (q *queue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
 func (q *queue) read(from uint64) {
 	var err error
 	if q.in == nil {
-		if q.in, err = journal.Open(q.path, false); err != nil {
+		if q.in, err = q.open(); err != nil {
 			q.ended = true
 			return
 		}

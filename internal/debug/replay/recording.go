@@ -13,9 +13,9 @@ import (
 
 // PastOptions say which past to open (one of File, Logs and Data), and which part of it.
 type PastOptions struct {
-	File string            // a journal or a bundle
+	File userfile.Source   // a journal or a bundle
 	Logs []userfile.Source // Kafka's own log files
-	Data []string          // ZooKeeper's directories
+	Data []userfile.Source // ZooKeeper's files
 	source.ReplayOptions
 	Say             func(string)   // gets what was skipped or guessed in Logs, where that is no reason for doubt
 	Given           *config.Broker // the settings that the past does not show; may be nil
@@ -43,7 +43,7 @@ func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err erro
 			return nil, err
 		}
 	default:
-		if r.Source, err = Open(opt.File); err != nil {
+		if r.Source, err = OpenSource(opt.File); err != nil {
 			return nil, err
 		}
 	}

@@ -102,7 +102,7 @@ func TestWhatRealClustersLeftBehind(t *testing.T) {
 		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
 			logs = append(logs, string(must(os.ReadFile(name))))
 		}
-		data := replay.PastOptions{Data: []string{dir + "/zookeeper"}, Derive: true}
+		data := replay.PastOptions{Data: []userfile.Source{userfile.Path(dir + "/zookeeper")}, Derive: true}
 		bundle, _ := bundled(t, replay.BundleOptions{Past: &data})
 		for name, s := range map[string]*replay.Source{"data": must(replay.OpenRecording(t.Context(), data)).Source, "logs": logsOf(logs...), "bundle": bundle} {
 			t.Run(dir+"/"+name, func(t *testing.T) { tells(t, s, steps, name != "logs") })
@@ -222,7 +222,7 @@ func TestJournals(t *testing.T) {
 	if got := fmt.Sprint(leaders(s, "orders-2")); !strings.Contains(got, "the controller  leader 3 -> 1") {
 		t.Error(got)
 	}
-	masked, text := bundled(t, replay.BundleOptions{Past: &replay.PastOptions{File: path}, Versions: replay.Versions{Masked: []string{"hosts", "topics"}}})
+	masked, text := bundled(t, replay.BundleOptions{Past: &replay.PastOptions{File: userfile.Path(path)}, Versions: replay.Versions{Masked: []string{"hosts", "topics"}}})
 	if name := regexp.MustCompile(`.{20}(orders|clicks|127\.0)`).FindString(text); name != "" || len(transitions(t, masked)) != len(want) || !strings.Contains(text, "waits for broker 3") {
 		t.Errorf("the masked bundle has %q, and %d of %d transitions", name, len(transitions(t, masked)), len(want))
 	}
@@ -268,7 +268,7 @@ func TestTheOldestReleases(t *testing.T) {
 		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
 			texts = append(texts, string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile(name)))))))))
 		}
-		logs, data := logsOf(texts...), must(replay.OpenRecording(t.Context(), replay.PastOptions{Data: []string{dir + "/zookeeper"}})).Source
+		logs, data := logsOf(texts...), must(replay.OpenRecording(t.Context(), replay.PastOptions{Data: []userfile.Source{userfile.Path(dir + "/zookeeper")}})).Source
 		logged := regexp.MustCompile(`[Cc]hanged (state of replica|partition)`).FindAllString(strings.Join(texts, ""), -1)
 		if got := transitions(t, logs); len(got) != len(logged) {
 			t.Errorf("%s: %d of %d transitions", dir, len(got), len(logged))

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
+	"kstate/internal/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
@@ -18,7 +19,7 @@ const dataDir = "../../cluster/source/testdata/past"
 // replayed lists what Replay reports, as "who: what".
 func replayed(t *testing.T, dir string, opt source.ReplayOptions) []string {
 	t.Helper()
-	d, err := datadir.Open(dir)
+	d, err := datadir.Open(userfile.Path(dir))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,14 +38,14 @@ var packages = map[string]rule{
 	"internal/limit":    {},
 	"internal/userfile": {own: []string{"internal/limit"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},
-	"internal/query":    {own: []string{"model"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/query":    {own: []string{"model", "internal/limit"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/term": {own: []string{"model"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
 	}},
 
-	"internal/debug/journal":  {own: []string{"model"}, modules: []string{"github.com/klauspost/compress"}},
+	"internal/debug/journal":  {own: []string{"model", "internal/limit", "internal/userfile"}, modules: []string{"github.com/klauspost/compress"}},
 	"internal/kafka/client":   {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
 	"internal/cluster/probe":  {modules: []string{kmsg}},
 	"internal/ops/migrate":    {modules: []string{kmsg}},
@@ -53,7 +53,6 @@ var packages = map[string]rule{
 	"internal/kafka/security": {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl"}},
 	"internal/kafka/kerberos": {modules: []string{"github.com/jcmturner/gokrb5/v8"}},
 	"internal/kafka/keystore": {modules: []string{"github.com/pavlo-v-chernykh/keystore-go/v4", "software.sslmate.com/src/go-pkcs12", "github.com/youmark/pkcs8"}},
-	"internal/zk/datadir":     {modules: []string{"github.com/klauspost/compress"}},
 
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.
@@ -61,12 +60,13 @@ var packages = map[string]rule{
 	"internal/zk/server":  {own: []string{"model", "internal/cow", "internal/zk/znodes", "internal/zk/jute"}},
 	"internal/lab/broker": {own: []string{"model"}, modules: []string{kmsg, zookeeper}},
 	"internal/app/sim":    {modules: []string{kmsg}},
-	"internal/lab/script": {own: []string{"model"}},
+	"internal/lab/script": {own: []string{"model", "internal/limit"}},
 
 	// Packages for tests.
 	"internal/testkit/realkafka": {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
 	"internal/testkit/testcert":  {},
 	"internal/testkit/cireport":  {},
+	"internal/testkit/parsers":   {},
 	"internal/testkit/rounds":    {},
 	"internal/testkit/testmain":  {},
 	"internal/testkit/cost":      {},

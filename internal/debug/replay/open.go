@@ -1,0 +1,115 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"kstate/internal/debug/journal"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
+)
+
+// Open opens a bundle or a journal.
+func Open(path string) (*Source, error) { return OpenSource(userfile.Path(path)) }
+
+// keptFile is as much of a file as could be read.
+type keptFile struct {
+	userfile.Source
+	damage error
+}
+
+// OpenSource is Open for one that may be packed again, unpacked, or in a pipe.
+func OpenSource(from userfile.Source) (*Source, error) {
+	if s, err := journalOf(from.Name, func() (*journal.Reader, error) {
+		return journal.OpenFiles(from.Name, from.Beside)
+	}); err == nil {
+		return s, nil
+	}
+	c := &contents{bundles: map[string]bundleFiles{}, journals: map[string]keptFile{}}
+	if err := userfile.Walk(from, c.take); err != nil {
+		return nil, fmt.Errorf("%s: %w", from.Name, err)
+	}
+	switch pasts := c.pasts(); {
+	case len(pasts) > 1:
+		return nil, fmt.Errorf("%s has several journals or bundles, such as %s and %s: give one of them", from.Name, pasts[0], pasts[1])
+	case len(pasts) == 0 && c.unread != nil:
+		return nil, c.unread
+	case len(pasts) == 0:
+		return nil, fmt.Errorf("%s is not a kstate journal or bundle, or its beginning is lost. For Kafka's logs give --from-state-change-log, for ZooKeeper's files --zookeeper-data", from.Name)
+	case c.bundles[pasts[0]] != nil:
+		return bundleOf(from.Name, c.bundles[pasts[0]]), nil
+	default:
+		return c.journal(pasts[0])
+	}
+}
+
+// contents are the files of kstate's in a directory or an archive.
+type contents struct {
+	bundles  map[string]bundleFiles // by folder
+	journals map[string]keptFile    // by name
+	unread   error                  // about the first file that can't be read
+}
+
+func (c *contents) take(f *userfile.File) (err error) {
+	var kept keptFile
+	switch dir, name := filepath.Split(f.Name); {
+	case f.Err != nil:
+		c.unread = cmp.Or(c.unread, fmt.Errorf("%s: %w", f.Name, f.Err))
+	case f.Begins(journal.Beginning):
+		kept.Source, kept.damage = f.Copy()
+		c.journals[f.Name] = kept
+	case name == versionsFile, name == treeFile, name == pastFile:
+		if kept.Source, kept.damage = f.Keep(); c.bundles[dir] == nil {
+			c.bundles[dir] = bundleFiles{}
+		}
+		c.bundles[dir][name] = kept
+	}
+	if limit.Passed(kept.damage) {
+		return kept.damage
+	}
+	return nil
+}
+
+// pasts are the folders of the bundles, and the newest file of each journal.
+func (c *contents) pasts() (names []string) {
+	for dir, files := range c.bundles {
+		if _, ok := files[versionsFile]; ok {
+			names = append(names, dir)
+		}
+	}
+	for name := range c.journals {
+		newest := strings.TrimSuffix(strings.TrimRight(name, "0123456789"), ".")
+		if _, rotated := c.journals[newest]; !rotated || newest == name {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+func (c *contents) journal(newest string) (*Source, error) {
+	s, err := journalOf(newest, func() (*journal.Reader, error) {
+		return journal.OpenFiles(newest, func(name string) (userfile.Source, bool) {
+			f, ok := c.journals[name]
+			return f.Source, ok
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	play := s.Play
+	s.Play = func(p *Player) error {
+		err := play(p)
+		for _, name := range slices.Sorted(maps.Keys(c.journals)) {
+			if damage := c.journals[name].damage; damage != nil {
+				p.Doubt("damaged", fmt.Sprintf("%s: %v", name, damage))
+			}
+		}
+		return err
+	}
+	return s, nil
+}
