@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/limit"
 	"kstate/model"
 )
 
@@ -28,6 +29,7 @@ type cluster struct {
 	changed  []model.TopicPartition // those that it shows twice, and differently
 	skipped  []string               // the first few
 	nSkipped int
+	znodes   int64 // that its topics and partitions make
 }
 
 type topic struct {
@@ -59,6 +61,7 @@ func (c *cluster) skip(format string, args ...any) {
 // topicNamed adds the topic if it is new. It is nil for a name that no znode can have.
 func (c *cluster) topicNamed(name string) *topic {
 	if c.topics[name] == nil && name != "" && len(name) <= longestName && !strings.Contains(name, "/") && model.CheckPath(model.TopicPath(name)) == nil {
+		c.znodes += 2
 		c.topics[strings.Clone(name)] = &topic{partitions: map[int32]partition{}}
 	}
 	return c.topics[name]
@@ -81,7 +84,9 @@ func (c *cluster) putPartition(name string, p partition) bool {
 		return false
 	}
 	t := c.topics[name]
-	if earlier, ok := t.partitions[p.Partition]; ok && !reflect.DeepEqual(earlier, p) {
+	if earlier, ok := t.partitions[p.Partition]; !ok {
+		c.znodes += 2
+	} else if !reflect.DeepEqual(earlier, p) {
 		c.changed = append(c.changed, model.TP(name, p.Partition))
 	}
 	t.partitions[p.Partition] = p
@@ -96,6 +101,9 @@ func (c *cluster) beginBrokers(n int) {
 func (c *cluster) listsBrokers() bool { return c.brokerCount > 0 && len(c.brokers) == c.brokerCount }
 
 func (c *cluster) result() (*Result, error) {
+	if err := limit.Znodes.Check(c.znodes); err != nil {
+		return nil, err
+	}
 	snap := state.NewSnapshot("")
 	shown := state.Paste{Tool: cmp.Or(c.tool, describeTool), Brokers: c.listsBrokers(), Settings: true, Partitions: true}
 	var short []model.TopicPartition
@@ -105,6 +113,9 @@ func (c *cluster) result() (*Result, error) {
 		shown.Partitions = shown.Partitions && t.count > 0 && t.count == len(t.partitions)
 		for _, n := range slices.Sorted(maps.Keys(t.partitions)) {
 			p := t.partitions[n]
+			if err := limit.Replicas.Check(int64(max(len(p.Replicas), len(p.isr), len(p.Adding), len(p.Removing), len(p.observers)))); err != nil {
+				return nil, fmt.Errorf("partition %s: %w", model.TP(name, n), err)
+			}
 			if p.lacksReplica && len(model.Without(p.Replicas, p.isr)) == 0 {
 				short = append(short, model.TP(name, n))
 			}

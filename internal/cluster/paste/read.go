@@ -98,7 +98,7 @@ func (t *text) read(in *bufio.Reader) error {
 			return fmt.Errorf("line %d: %w", t.line, err)
 		}
 		t.add(strings.TrimRight(noBreakSpaces.Replace(string(line)), "\n"))
-		if err == io.EOF {
+		if err == io.EOF || t.znodes > limit.Znodes.Max { // result refuses that
 			t.endEntry()
 			return nil
 		}
