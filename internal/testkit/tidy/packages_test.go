@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -25,7 +25,7 @@ const (
 var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow"}},
-	"zkwatch": {own: []string{"model"}, modules: []string{zookeeper}},
+	"zkwatch": {own: []string{"model", "internal/progress"}, modules: []string{zookeeper}},
 	"ui": {own: []string{"model", "internal/query", "internal/term"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
@@ -35,6 +35,7 @@ var packages = map[string]rule{
 
 	"internal/spell":    {},
 	"internal/cow":      {},
+	"internal/progress": {own: []string{"model"}},
 	"internal/limit":    {},
 	"internal/userfile": {own: []string{"internal/limit"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},

@@ -1,0 +1,151 @@
+package progress
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"kstate/model"
+)
+
+// Unit is what a task counts, in the singular.
+type Unit string
+
+const (
+	Nothing      Unit = "" // for work that only waits
+	Bytes        Unit = "byte"
+	Znodes       Unit = "znode"
+	Partitions   Unit = "partition"
+	Brokers      Unit = "broker"
+	Transactions Unit = "transaction"
+	Steps        Unit = "step"
+)
+
+// Status is how far a task has come.
+type Status struct {
+	What  string // such as "reading the cluster"
+	Unit  Unit
+	Done  int
+	Total int // 0 if it is not known. It can grow
+}
+
+// String is such as "reading the cluster: 1,000 of 200,000 znodes".
+func (s Status) String() string {
+	const megabyte = 1_000_000
+	switch {
+	case s.Unit == Nothing:
+		return s.What
+	case s.Unit == Bytes && s.Total == 0:
+		return fmt.Sprintf("%s: %d MB", s.What, s.Done/megabyte)
+	case s.Unit == Bytes:
+		return fmt.Sprintf("%s: %d of %d MB", s.What, s.Done/megabyte, (s.Total+megabyte-1)/megabyte)
+	case s.Total == 0:
+		return fmt.Sprintf("%s: %s", s.What, model.Plural(s.Done, string(s.Unit)))
+	}
+	return fmt.Sprintf("%s: %d of %s", s.What, s.Done, model.Plural(s.Total, string(s.Unit)))
+}
+
+// Task is a piece of work under way. Any goroutine may count, as often as it likes. A nil task does nothing.
+type Task struct {
+	board       *Board
+	what        string
+	unit        Unit
+	done, total atomic.Int64
+}
+
+// Begin announces work. Of tasks that run at the same time, the one that began last is shown.
+func Begin(ctx context.Context, what string, unit Unit) *Task {
+	b, _ := ctx.Value(boardKey{}).(*Board)
+	if b == nil {
+		return nil
+	}
+	t := &Task{board: b, what: what, unit: unit}
+	b.add(t)
+	return t
+}
+
+// Set says how much is done, and of how much; 0 if that is not known.
+func (t *Task) Set(done, total int) {
+	if t != nil {
+		t.done.Store(int64(done))
+		t.total.Store(int64(total))
+	}
+}
+
+// Add says that n more are done.
+func (t *Task) Add(n int) {
+	if t != nil {
+		t.done.Add(int64(n))
+	}
+}
+
+// End may be called more than once.
+func (t *Task) End() {
+	if t != nil {
+		t.board.remove(t)
+	}
+}
+
+// Board has the tasks that are under way.
+type Board struct {
+	// Show, if set, is called several times a second while there is a task, and then once with busy false.
+	Show func(s Status, busy bool)
+
+	mu      sync.Mutex
+	tasks   []*Task
+	showing bool
+}
+
+type boardKey struct{}
+
+// With returns a context whose tasks go to the board. With nil, nobody sees them.
+func With(ctx context.Context, b *Board) context.Context {
+	return context.WithValue(ctx, boardKey{}, b)
+}
+
+// Current is the task that began last. busy is false if there is none.
+func (b *Board) Current() (s Status, busy bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.current()
+}
+
+func (b *Board) current() (s Status, busy bool) {
+	if len(b.tasks) == 0 {
+		return s, false
+	}
+	t := b.tasks[len(b.tasks)-1]
+	return Status{What: t.what, Unit: t.unit, Done: int(t.done.Load()), Total: int(t.total.Load())}, true
+}
+
+const showEvery = 200 * time.Millisecond
+
+func (b *Board) add(t *Task) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.tasks = append(b.tasks, t)
+	if b.Show != nil && !b.showing {
+		b.showing = true
+		time.AfterFunc(showEvery, b.show)
+	}
+}
+
+func (b *Board) remove(t *Task) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.tasks = slices.DeleteFunc(b.tasks, func(other *Task) bool { return other == t })
+}
+
+// show does not hold the lock while it draws, or a terminal that is stopped would stop the work.
+func (b *Board) show() {
+	s, busy := b.Current()
+	b.Show(s, busy)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.showing = busy || len(b.tasks) > 0; b.showing {
+		time.AfterFunc(showEvery, b.show)
+	}
+}
