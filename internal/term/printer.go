@@ -29,17 +29,25 @@ var onlyASCII = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
 // OnlyASCII tells whether TERM names a terminal that has no Unicode.
 func OnlyASCII() bool { return onlyASCII.MatchString(os.Getenv("TERM")) }
 
+// descriptor is what a file has.
+type descriptor interface{ Fd() uintptr }
+
+// IsTerminal reports whether w is a terminal, and not a file, a pipe or /dev/null.
+func IsTerminal(w io.Writer) bool {
+	f, ok := w.(descriptor)
+	return ok && term.IsTerminal(f.Fd())
+}
+
 // terminalOf is nil for a file or a pipe. A dumb terminal counts as one of those.
 func terminalOf(w io.Writer) *Terminal {
 	if t, ok := w.(*Terminal); ok {
 		return t
 	}
-	f, ok := w.(*os.File)
-	if !ok || !term.IsTerminal(f.Fd()) || os.Getenv("TERM") == "dumb" {
+	if !IsTerminal(w) || os.Getenv("TERM") == "dumb" {
 		return nil
 	}
 	t := &Terminal{Writer: w, ASCII: OnlyASCII()}
-	t.Width, _, _ = term.GetSize(f.Fd()) // 0 after an error
+	t.Width, _, _ = term.GetSize(w.(descriptor).Fd()) // 0 after an error
 	if os.Getenv("NO_COLOR") == "" {
 		t.Colors = colorprofile.Env(os.Environ())
 	}

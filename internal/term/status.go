@@ -1,0 +1,114 @@
+package term
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"kstate/internal/progress"
+)
+
+// StatusLine shows what a command is doing while it prints nothing. It gives way to all other output that
+// goes through Share.
+type StatusLine struct {
+	terminal io.Writer
+
+	mu         sync.Mutex
+	quietSince time.Time
+	midLine    bool // other output has left the cursor in a line, as a question does
+	drawn      bool
+	closed     bool
+}
+
+// patience is how long a command may be silent.
+const patience = time.Second
+
+// NewStatusLine returns a line on stderr. It is nil if that is no terminal, or if stdout is a pipe: the program
+// at its end may draw on the terminal too.
+func NewStatusLine(stdout, stderr io.Writer) *StatusLine {
+	if terminalOf(stderr) == nil || isPipe(stdout) {
+		return nil
+	}
+	return &StatusLine{terminal: stderr, quietSince: time.Now()}
+}
+
+func isPipe(w io.Writer) bool {
+	f, ok := w.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := f.Stat()
+	return err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
+}
+
+// Show is for progress.Board.
+func (l *StatusLine) Show(s progress.Status, busy bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	quiet := time.Since(l.quietSince)
+	if !busy || l.closed || l.midLine || quiet < patience {
+		l.erase()
+		return
+	}
+	p := NewPrinter(l.terminal)
+	p.Progress(min(s.Done, s.Total), s.Total, fmt.Sprintf("%s (%d s; Ctrl-C cancels)", s, quiet/time.Second))
+	p.Flush() // the command's own output will meet the same error
+	l.drawn = true
+}
+
+func (l *StatusLine) erase() {
+	if l.drawn {
+		p := NewPrinter(l.terminal)
+		p.EndProgress()
+		p.Flush()
+		l.drawn = false
+	}
+}
+
+// Close removes the line for good. It may be nil.
+func (l *StatusLine) Close() {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.closed = true
+	l.erase()
+}
+
+// Share returns a writer that removes the line before it writes to w.
+func (l *StatusLine) Share(w io.Writer) io.Writer {
+	if t, ok := w.(*Terminal); ok {
+		shared := *t
+		shared.Writer = &sharing{line: l, w: t.Writer}
+		return &shared
+	}
+	if f, ok := w.(descriptor); ok && IsTerminal(w) {
+		return sharedFile{&sharing{line: l, w: w}, f}
+	}
+	return w
+}
+
+type sharing struct {
+	line *StatusLine
+	w    io.Writer
+}
+
+type sharedFile struct {
+	*sharing
+	descriptor
+}
+
+func (s *sharing) Write(p []byte) (int, error) {
+	if len(p) == 0 {
+		return 0, nil
+	}
+	l := s.line
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.erase()
+	l.quietSince, l.midLine = time.Now(), p[len(p)-1] != '\n'
+	return s.w.Write(p)
+}
