@@ -30,7 +30,7 @@ Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,
-		RunE: running(runAudit),
+		RunE: answering(runAudit),
 	}, sourceFlags(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))
 }

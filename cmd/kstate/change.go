@@ -261,7 +261,7 @@ func (c *change) say(text ...term.Span) {
 // ask returns what the operator types. It also returns after Ctrl-C, although the read
 // itself can't be stopped.
 func (c *change) ask(word string) (string, error) {
-	if f, ok := c.inv.console.in.(*os.File); ok && !isTerminal(f) {
+	if f, ok := c.inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
 		return "", c.inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
 	}
 	// The plan's first lines may have scrolled away.

@@ -27,7 +27,7 @@ Exit codes: 0 healthy, or safe to stop; 1 there is no such broker or rack; 2 not
 With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are only warnings; 2 CRITICAL; 3 UNKNOWN, for every error and bad flag. With --format prometheus, a check that fails writes kstate_up 0, and 0 for kstate_healthy or kstate_may_stop_broker.`,
 		Example: `  kstate check --zookeeper zk1:2181/kafka
   kstate check --if-down 3 --zookeeper zk1:2181/kafka --properties server.properties && ssh broker3 systemctl restart kafka`,
-		RunE: running(check),
+		RunE: answering(check),
 	}, sourceFlags(),
 		brokerList("if-down", "what would happen if these brokers stopped together"),
 		text("if-down-rack", "RACK", "the same for the brokers with this broker.rack"),

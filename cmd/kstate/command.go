@@ -39,6 +39,8 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 		if ended, err := runInChild(inv); ended {
 			return err
 		}
+		inv.showProgress()
+		defer inv.status.Close()
 		inv.sayUnknownOverrides()
 		if err := inv.addDefaults(); err != nil {
 			return err
@@ -92,6 +94,7 @@ type invocation struct {
 	given   map[string][]string // values by flag name, in their order
 	unsure  []string            // why what was read may not be the cluster as it is; see openPast and doubt
 	files   loginFiles
+	status  *term.StatusLine // nil without a terminal
 
 	defaults   map[string]string // for each flag in given that was not typed, where it is from
 	context    contextInUse      // zero if there is none

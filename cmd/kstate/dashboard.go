@@ -11,8 +11,6 @@ import (
 	"slices"
 	"syscall"
 
-	terminals "github.com/charmbracelet/x/term"
-
 	"kstate/internal/app"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/term"
@@ -62,7 +60,7 @@ func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOpti
 // runInChild runs a command with a dashboard in a child process, so that the terminal stays
 // usable if that crashes or is killed. If ended is false, this process has to run it.
 func runInChild(inv *invocation) (ended bool, err error) {
-	if inv.command.Flags().Lookup("headless") == nil || inv.has("headless") || inv.has("json") || !isTerminal(inv.console.out) {
+	if inv.command.Flags().Lookup("headless") == nil || inv.has("headless") || inv.has("json") || !term.IsTerminal(inv.console.out) {
 		return false, nil
 	}
 	code, ended, err := ui.RunInChild()
@@ -75,7 +73,7 @@ func runInChild(inv *invocation) (ended bool, err error) {
 // needTerminal refuses a dashboard that nobody could see. Call it before anything starts: a
 // controller without a screen can't be stopped with a key.
 func needTerminal(inv *invocation) error {
-	if inv.has("headless") || isTerminal(inv.console.out) {
+	if inv.has("headless") || term.IsTerminal(inv.console.out) {
 		return nil
 	}
 	return inv.misuse("standard output is not a terminal: give --headless to run without one")
@@ -83,7 +81,7 @@ func needTerminal(inv *invocation) error {
 
 // sayConnecting keeps a terminal from staying blank while ZooKeeper does not answer.
 func sayConnecting(inv *invocation, opt zkwatch.Options) {
-	if inv.command.Flags().Lookup("headless") != nil && isTerminal(inv.console.err) {
+	if inv.command.Flags().Lookup("headless") != nil && term.IsTerminal(inv.console.err) {
 		inv.say(fmt.Sprintf("connecting to ZooKeeper at %s (for up to %s; Ctrl-C cancels)", opt.Servers, opt.SessionTimeout))
 	}
 }
@@ -97,18 +95,13 @@ func show(inv *invocation, s app.Screen) error {
 
 // draw runs the dashboard until the operator quits or ctx ends.
 func draw(ctx context.Context, inv *invocation, s app.Screen) error {
+	inv.status.Close()
 	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
 		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse")})
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}
 	return err
-}
-
-// isTerminal reports whether w is a terminal, and not a file, a pipe or /dev/null.
-func isTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	return ok && terminals.IsTerminal(f.Fd())
 }
 
 // openLog opens the file in --state-change-log to append to it. The name - stands for standard

@@ -25,7 +25,7 @@ func electPreviewCommand() *cobra.Command {
 Exit codes: 0 every partition gets a new leader; 2 some do not, need no election, or would get one that can't lead.`,
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
   kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
-		RunE: running(electPreview),
+		RunE: answering(electPreview),
 	},
 		sourceFlags(),
 		word("strategy", "STRATEGY", strategyWords(), "how to elect (default preferred)"),

@@ -28,7 +28,7 @@ A tree file can say which broker takes over, and with which settings. With --ste
 
 Exit codes: 0 the controller starts; 2 no controller can start on this tree.`,
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
-		RunE:    running(failover),
+		RunE:    answering(failover),
 	},
 		znodeFlags(), settingsFlags(),
 		file("steps", "FILE", "then perform the steps in this JSON file"),

@@ -20,7 +20,7 @@ With --json, each line is an object with at (milliseconds since 1970), type, wha
 Exit codes: 0 everything is known; 1 the partition is not in this past; 3 something is damaged, missing or uncertain.`,
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
   kstate history partition orders-3 --from-state-change-log broker-*/state-change.log*`,
-		RunE: running(partitionHistory),
+		RunE: answering(partitionHistory),
 	}, recordedFlags(), jsonFlag()))
 }
 

@@ -19,7 +19,7 @@ Exit codes: 0 it goes through, perhaps with warnings; 2 something stands in the 
 		Example: `  kstate migrate check --zookeeper zk1:2181/kafka
   kstate migrate check --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --properties broker.properties --properties controller.properties
   kstate migrate check --tree tree.json --json`,
-		RunE: running(migrateCheck),
+		RunE: answering(migrateCheck),
 	}, znodeFlags(), brokerFlags(),
 		repeated(file("properties", "FILE", "the server.properties of a broker or of a new KRaft controller, to check its settings; the first also gives ZooKeeper's address and TLS")), overrideFlag(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))

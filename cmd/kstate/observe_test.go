@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/term"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -84,7 +85,7 @@ func TestNullIsNoTerminal(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer null.Close()
-	if isTerminal(null) {
+	if term.IsTerminal(null) {
 		t.Error("a screen would be drawn into it, and a confirmation read from it")
 	}
 }

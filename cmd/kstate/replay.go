@@ -75,7 +75,7 @@ func runReplay(inv *invocation) error {
 	switch {
 	case err != nil:
 		return err
-	case !inv.has("headless") && !inv.has("json") && isTerminal(inv.console.out):
+	case !inv.has("headless") && !inv.has("json") && term.IsTerminal(inv.console.out):
 		return showReplay(inv, opt)
 	case inv.has("break") || inv.has("breakpoints"):
 		return inv.misuse("breakpoints are for the screen")

@@ -25,7 +25,7 @@ After a KRaft controller has taken over, brokers need not be registered. While i
 Znodes that cannot be read are listed on standard error. They do not change the exit code.`,
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
-		RunE: running(func(inv *invocation) error {
+		RunE: answering(func(inv *invocation) error {
 			src, err := openSource(inv)
 			if err != nil {
 				return err

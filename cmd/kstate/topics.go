@@ -29,7 +29,7 @@ func topicsListCommand() *cobra.Command {
 		Use:     "list",
 		Short:   "List the topics, and mark those that are being deleted or cannot be read",
 		Example: `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
-		RunE: running(func(inv *invocation) error {
+		RunE: answering(func(inv *invocation) error {
 			filter, err := topicFilter(inv)
 			if err != nil {
 				return err
@@ -56,7 +56,7 @@ func topicsDescribeCommand() *cobra.Command {
 		Long:              `The format is that of kafka-topics --describe, followed by each partition's state and the reason if it is not online. Without a name, all topics are described.`,
 		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
   kstate topics describe --unavailable-partitions --tree tree.json`,
-		RunE: running(describeTopics),
+		RunE: answering(describeTopics),
 	}, znodeFlags(), settingsFlags(), topicFlags(),
 		toggle("unavailable-partitions", "only partitions that are not online"),
 		toggle("under-replicated-partitions", "only partitions with replicas that are out of sync"),

@@ -37,7 +37,7 @@ func whyOne(kind model.SubjectKind, args, example string, names cobra.Completion
 		Short:             summary,
 		Long:              whyDetail,
 		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
-		RunE:              running(func(inv *invocation) error { return why(inv, kind) }),
+		RunE:              answering(func(inv *invocation) error { return why(inv, kind) }),
 	}, sourceFlags(), subjectFlags(kind), jsonFlag(),
 		number("limit", "N", 0, unbounded, "show at most N causes and N rows of a table (default 40; 0: all)"))
 }

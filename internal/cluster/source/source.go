@@ -13,6 +13,7 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -263,6 +264,7 @@ func dataOf(znodes []zkwatch.Znode) iter.Seq2[string, []byte] {
 // Dial connects to a cluster, and gives up after the session timeout. It returns an error
 // if there is no cluster under the chroot.
 func Dial(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
+	defer progress.Begin(ctx, "connecting to ZooKeeper", progress.Nothing).End()
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(opt.SessionTimeout, zkwatch.DefaultSessionTimeout))
 	defer cancel()
 	conn, err := zkwatch.Dial(limited, opt)

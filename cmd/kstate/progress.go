@@ -1,0 +1,37 @@
+package main
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/progress"
+	"kstate/internal/term"
+)
+
+// showProgress lets the work of a command show how far it is, if a person waits for it.
+func (inv *invocation) showProgress() {
+	c := &inv.console
+	if inv.status = term.NewStatusLine(c.out, c.err); inv.status != nil {
+		c.out, c.err = inv.status.Share(c.out), inv.status.Share(c.err)
+		inv.ctx = progress.With(inv.ctx, &progress.Board{Show: inv.status.Show})
+	}
+}
+
+// answering is running for a command that only prints an answer. It has nothing to finish, so Ctrl-C ends it
+// at once, also in the midst of computing.
+func answering(run func(*invocation) error) func(*cobra.Command, []string) error {
+	return running(func(inv *invocation) error {
+		done := make(chan error, 1)
+		go func() { done <- run(inv) }()
+		select {
+		case err := <-done:
+			if err == nil || inv.ctx.Err() == nil {
+				return err
+			}
+		case <-inv.ctx.Done():
+		}
+		return source.Unknown(errors.New("interrupted"))
+	})
+}
