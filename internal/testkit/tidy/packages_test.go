@@ -40,7 +40,7 @@ var packages = map[string]rule{
 	"internal/userfile": {own: []string{"internal/limit"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},
 	"internal/query":    {own: []string{"model", "internal/limit"}, modules: []string{"github.com/expr-lang/expr"}},
-	"internal/term": {own: []string{"model"}, modules: []string{
+	"internal/term": {own: []string{"model", "internal/progress"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
