@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
