@@ -115,7 +115,7 @@ func (inv *invocation) addAddress() error {
 func brokerSettings(inv *invocation) (*config.Broker, error) {
 	b, err := readSettings(inv)
 	if err == nil && inv.has("properties") && !b.Says() {
-		inv.say("--properties " + inv.text("properties") + " is not a broker's server.properties, so the brokers' settings are still not known")
+		inv.say("--properties " + inv.text("properties") + " is not a broker's server.properties: it has no setting by which kstate judges a cluster, so those are still not known")
 	}
 	return b, err
 }
