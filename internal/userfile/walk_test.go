@@ -1,0 +1,114 @@
+package userfile
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"bytes"
+	"compress/gzip"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/limit"
+)
+
+func gzipped(text string) string {
+	var b bytes.Buffer
+	w := gzip.NewWriter(&b)
+	io.WriteString(w, text)
+	w.Close()
+	return b.String()
+}
+
+// tarred takes names and contents in turn.
+func tarred(files ...string) string {
+	var b bytes.Buffer
+	w := tar.NewWriter(&b)
+	for f := range slices.Chunk(files, 2) {
+		w.WriteHeader(&tar.Header{Name: f[0], Size: int64(len(f[1]))})
+		io.WriteString(w, f[1])
+	}
+	w.Close()
+	return b.String()
+}
+
+func zipped(name, text string) string {
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	f, _ := w.Create(name)
+	io.WriteString(f, text)
+	w.Close()
+	return b.String()
+}
+
+func stream(data string) Source { return Stream("in", strings.NewReader(data)) }
+
+func TestOneTextInAnyPacking(t *testing.T) {
+	for name, data := range map[string]string{
+		"gzip":          gzipped("a"),
+		"zstd":          "\x28\xb5\x2f\xfd\x20\x01\x09\x00\x00a",
+		"nested":        gzipped(tarred("x.zip", zipped("y.gz", gzipped("\ufeffa")))),
+		"made on macOS": tarred("._x", "\x00\x05\x16\x07more", "x", "a"),
+	} {
+		if got, err := Read(stream(data), limit.SmallFile); got != "a" || err != nil {
+			t.Errorf("%s: %q, %v", name, got, err)
+		}
+	}
+	deep, long := "a", gzipped(strings.Repeat("abcdefg\n", 1000))
+	for range limit.Nesting.Max + 1 {
+		deep = gzipped(deep)
+	}
+	for why, data := range map[string]string{
+		"several files (x, y)": tarred("x", "a", "y", "b"),
+		"8 levels":             deep,
+		"gzip data is cut off": long[:len(long)-10],
+		"zip data is cut off":  zipped("x", "a")[:40],
+		"packed with xz":       "\xfd7zXZ\x00\x00",
+		"--zookeeper-data":     tarred("myid", "1", "snapshot.0", "ZKSN\x00\x00\x00\x02"),
+	} {
+		if _, err := Read(stream(data), limit.SmallFile); err == nil || !strings.Contains(err.Error(), why) {
+			t.Errorf("%s: %v", why, err)
+		}
+	}
+}
+
+func TestAWalkLeavesNothingOnDisk(t *testing.T) {
+	dir, temp := t.TempDir(), t.TempDir()
+	t.Setenv("TMPDIR", temp)
+	os.WriteFile(filepath.Join(dir, "a.tgz"), []byte(gzipped(tarred("../../b.zip", zipped("/c", "text\x00\x00")))), 0o600)
+	os.Symlink(dir, filepath.Join(dir, "loop"))
+	var kept []Source
+	err := Walk(Path(dir), func(f *File) error {
+		s, err := f.Keep()
+		kept = append(kept, s)
+		return err
+	})
+	if err != nil || len(kept) != 1 || kept[0].Name != filepath.Join(dir, "a.tgz")+"/b.zip/c" {
+		t.Fatalf("%v, %v", kept, err)
+	}
+	for range 2 {
+		if text, err := Read(kept[0], limit.SmallFile); text != "text" {
+			t.Errorf("%q, %v", text, err)
+		}
+	}
+	RemoveTempFiles()
+	if left, _ := os.ReadDir(temp); len(left) > 0 {
+		t.Errorf("left: %v", left)
+	}
+}
+
+func TestABombIsRefusedBeforeItIsUnpacked(t *testing.T) {
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	w.CreateRaw(&zip.FileHeader{Name: "x", Method: zip.Deflate, UncompressedSize64: 3 << 30})
+	w.Close()
+	if _, err := Read(stream(b.String()), limit.Tree); !limit.Passed(err) {
+		t.Error(err)
+	}
+	if err := NewJSONDecoder(strings.NewReader(strings.Repeat(`{"[":`, 1001))).Decode(new(any)); !limit.Passed(err) {
+		t.Error(err)
+	}
+}
