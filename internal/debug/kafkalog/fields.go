@@ -50,9 +50,15 @@ func (f fields) time() stamp {
 	return stamp{}
 }
 
+// dockerChunk is where Docker splits a line.
+const dockerChunk = 16 << 10
+
 // entry reads fields whose message is Kafka's bare message, its whole line, or JSON again.
 func (f fields) entry() entry {
-	message, _, _ := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
+	message, _, ended := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
+	if !ended && len(f["log"]) == dockerChunk {
+		message = wholeWords(message)
+	}
 	level, leveled := levels[strings.ToUpper(strings.TrimSpace(f.first(levelNames)))]
 	e := parsePattern(message)
 	if inner, _ := parseJSON(message); len(inner) == 1 {
@@ -147,6 +153,9 @@ type table struct {
 
 // tableOf is nil unless the line is a header.
 func tableOf(line string) *table {
+	if parsePattern(line).time.wall != 0 {
+		return nil
+	}
 	for _, comma := range ",;\t" {
 		t := &table{comma: comma}
 		for _, name := range t.split(strings.ToLower(line)) {

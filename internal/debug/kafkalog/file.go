@@ -1,6 +1,7 @@
 package kafkalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
+	"kstate/model"
 )
 
 // file is what is known of one after it has been read.
@@ -110,8 +112,11 @@ func (r *fileReader) take(line string) error {
 		return r.takeRow(line)
 	}
 	objects, isJSON := parseJSON(line)
-	if isJSON && objects == nil {
+	switch {
+	case isJSON && objects == nil:
 		return r.add(entry{text: line})
+	case len(objects) == 1:
+		return r.addAllOf(line, objects[0].entry())
 	}
 	for _, f := range objects {
 		if err := r.add(f.entry()); err != nil {
@@ -127,14 +132,14 @@ func (r *fileReader) take(line string) error {
 		return nil
 	}
 	r.loggerLast = e.logged && strings.HasSuffix(line, ")")
-	return r.add(e)
+	return r.addAllOf(line, e)
 }
 
 func (r *fileReader) takeRow(line string) error {
 	open := r.table.open
 	switch f, whole := r.table.row(line); {
 	case f != nil:
-		return r.add(f.entry())
+		return r.addAllOf(cmp.Or(open, line), f.entry())
 	case whole && open != "":
 		return r.add(entry{text: open})
 	case whole: // some exports don't put their fields in quotes
@@ -164,7 +169,7 @@ func (r *fileReader) add(e entry) error {
 	at := r.timeOf(&e, &o.clock)
 	r.order.take(at, e.text)
 	if len(e.text) > keptOfText {
-		e.text = e.text[:strings.LastIndexAny(e.text[:keptOfText], ", ")+1] // half a name would be another one
+		e.text = wholeWords(e.text[:keptOfText])
 	}
 	if !r.log.opt.Matters(e.level, e.text) {
 		return nil
@@ -186,15 +191,31 @@ func (r *fileReader) add(e entry) error {
 	return r.log.sorter.add(x)
 }
 
+// wholeWords is for a text that was cut: half a name would be another one.
+func wholeWords(text string) string { return text[:strings.LastIndexAny(text, ", ")+1] }
+
+// addAllOf is add for the only entry of a line. If the controller's words are not in it, the layout
+// has been misread.
+func (r *fileReader) addAllOf(line string, e entry) error {
+	if speakerIn(e.text) < 0 && e.level < model.Warn && speakerIn(line) >= 0 {
+		r.lost.add(r.lines.Number)
+		return nil
+	}
+	return r.add(e)
+}
+
 // isRestOfMessage is true for the last line of a message with several, which has only the logger.
 func isRestOfMessage(e entry) bool {
 	return !e.leveled && speakerIn(e.text) < 0 && !strings.Contains(e.text, "hanged ") && !strings.Contains(e.text, "Controller ")
 }
 
+// longestBetween is the most that a layout puts between its time and its message.
+const longestBetween = 150
+
 // hasAnotherLine finds lines that were joined, as when a paste has lost its line ends.
 func hasAnotherLine(text string) bool {
 	i := speakerIn(text[min(1, len(text)):])
-	return i > 0 && parsePattern(text[max(0, i-100):]).time.wall != 0
+	return i > 0 && parsePattern(text[max(1, i-longestBetween):]).time.wall != 0
 }
 
 func (o *origin) seemsSetBack(w writer, wall int64) bool {

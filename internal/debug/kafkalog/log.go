@@ -119,6 +119,9 @@ func (l *Log) reportOrder() {
 		} else if f.order.jumbled() {
 			jumbled = append(jumbled, f.name)
 		}
+		if f.order.climbs && f.order.falls {
+			l.doubt(Ambiguous, "a part of "+f.name+" is newest first and a part is not, so the lines of one millisecond may be in the wrong order: give the parts as files of their own")
+		}
 		if f.coarse && (len(l.files) > 1 || f.order.descents > 0) {
 			l.doubt(Ambiguous, f.name+" has only whole seconds, so the lines of one second may be in the wrong order")
 		}

@@ -65,10 +65,16 @@ type order struct {
 	forward, backward int  // transitions in one millisecond that fit only that way
 	doubled           bool // it repeats a transition that can't have happened twice
 
-	at    int64
-	burst int64                 // counts the runs of lines with the same time
-	last  map[string]transition // in this burst, by subject
+	climbs, falls bool // it has a long streak of ascents, or of descents
+
+	streak int // of ascents; negative for descents
+	at     int64
+	burst  int64                 // counts the runs of lines with the same time
+	last   map[string]transition // in this burst, by subject
 }
+
+// longStreak does not come by chance.
+const longStreak = 11
 
 // mostSubjects is far more than change within a millisecond.
 const mostSubjects = 10_000
@@ -76,10 +82,11 @@ const mostSubjects = 10_000
 func (o *order) take(at int64, text string) {
 	if at != o.at {
 		if o.burst > 0 && at > o.at {
-			o.ascents++
+			o.ascents, o.streak = o.ascents+1, max(o.streak, 0)+1
 		} else if o.burst > 0 {
-			o.descents++
+			o.descents, o.streak = o.descents+1, min(o.streak, 0)-1
 		}
+		o.climbs, o.falls = o.climbs || o.streak > longStreak, o.falls || o.streak < -longStreak
 		o.at, o.burst, o.last = at, o.burst+1, nil
 	}
 	t, ok := transitionIn(text)

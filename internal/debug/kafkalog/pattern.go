@@ -90,8 +90,11 @@ func parsePattern(line string) entry {
 		if e.time.wall == 0 {
 			begins = i
 		}
-		if quoted(line[:begins]) {
-			rest = unquoted(rest, strings.Contains(line[:begins], `":`) || strings.Contains(line[:begins], `="`))
+		backslashes := strings.Contains(line[:i], `":`) || strings.Contains(line[:i], `="`)
+		if field := line[:len(line)-len(strings.TrimLeft(rest, "\",; \t"))]; strings.HasSuffix(field, `"`) { // the message has a column of its own
+			rest = unquoted(line[len(field):], backslashes)
+		} else if quoted(line[:begins]) {
+			rest = unquoted(rest, backslashes)
 		}
 		if e.text = e.withoutTail(e.withoutHead(rest)); e.time != before {
 			begins = i
@@ -156,7 +159,7 @@ func (e *entry) withoutHead(s string) string {
 		case isLogger(name) && !e.logged:
 			e.logged, s = true, rest
 			continue
-		case strings.HasSuffix(word, "]:") || strings.HasSuffix(word, "],"): // a thread names itself that way in its messages
+		case name != "main" && (strings.HasSuffix(word, "]:") || strings.HasSuffix(word, "],")): // a thread names itself that way in its messages
 		case name == "", isThread(name), word[0] == '[' && word[len(word)-1] == ']' && !strings.ContainsAny(name, " ="),
 			strings.Contains(name, ".scala:"), strings.HasPrefix(rest, " - ") && !strings.Contains(name, " "):
 			s = rest

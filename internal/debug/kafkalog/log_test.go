@@ -1,0 +1,136 @@
+package kafkalog
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+	_ "time/tzdata"
+
+	"kstate/internal/userfile"
+	"kstate/model"
+)
+
+func play(t *testing.T, zone string, texts ...string) (lines []Line, doubts string) {
+	t.Helper()
+	var sources []userfile.Source
+	for i, text := range texts {
+		sources = append(sources, userfile.Stream(fmt.Sprint("log", i), strings.NewReader(text)))
+	}
+	location, err := time.LoadLocation(zone)
+	if err != nil {
+		t.Fatal(err)
+	}
+	log, err := Read(t.Context(), sources, Options{Zone: location, Memory: 300, Matters: func(model.Level, string) bool { return true }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	if _, err := log.Play(func(l *Line) error { lines = append(lines, *l); return nil }, func(d Doubt) { doubts += d.Text + "\n" }); err != nil {
+		t.Fatal(err)
+	}
+	return lines, doubts
+}
+
+func TestLayouts(t *testing.T) {
+	const day, iso, logger = "2026-12-17 14:24:16,440", "2026-12-17T14:24:16.440Z", "kafka.controller.KafkaController"
+	want := time.Date(2026, 12, 17, 14, 24, 16, 440e6, time.UTC).UnixMilli()
+	for _, layout := range []string{
+		"[" + day + "] WARN %s (" + logger + ")",
+		"[" + day + "] WARN  [main] %s (" + logger + ":70)",
+		day + " WARN %s (" + logger + ") [pool-1]",
+		day + " [controller-event-thread] WARN  " + logger + " - %s",
+		day + " WARN " + logger + ": [main]: %s",
+		day + " WARN  [main] KafkaController:70 - %s",
+		day + " | WARN  | controller-event-thread | k.c.KafkaController | %s",
+		"WARN [" + day + "] [main] " + logger + " - %s",
+		"[main] WARN 17 Dec 2026 14:24:16,440 %s",
+		"WARN %s (" + logger + ") " + day,
+		"2026/12/17 15:24:16.440 +0100 - WARN [main:Logging@70] - %s",
+		"2026-12-17T13:24:16.441Z stdout F [" + day + "] WARN %s",
+		"b1/ERROR.log:17:[" + day + "] WARN %s",
+		`{"instant":{"epochSecond":1797517456,"nanoOfSecond":440000000},"level":"WARN","message":"%s"}`,
+		`{"timeMillis":1797517456440,"level":"WARN","message":"%s\n\tat x"}`,
+		`kafka-1 | {"@timestamp":"` + iso + `","log":{"level":"warn"},"message":"%s"}`,
+		`{"log":"{\"time\":\"` + iso + `\",\"level\":\"WARN\",\"msg\":\"%s\"}\n","time":"` + iso + `"}`,
+		`{"__REALTIME_TIMESTAMP":"1797517456440123","PRIORITY":"6","MESSAGE":"[` + day + `] \u001b[33mWARN\u001b[m %s"}`,
+		`[{"_source":{"message":"[` + day + `] WARN %s"}}]`,
+		"{\n  \"message\": \"[" + day + "] WARN %s (" + logger + ")\",\n}",
+		"Export\nlevel;@timestamp;message\nWARN;" + iso + ";\"%s\n at \"\"x\"\"\"",
+		`"` + iso + `","WARN","%s","host"`,
+		`"Dec 17, 2026 @ 14:24:16.999","[` + day + `] WARN %s (` + logger + `)",host`,
+	} {
+		for _, text := range []string{"[Controller id=1] ISR updated to [3]", "zookeeper state changed (Expired)", "[ZooKeeperClient] Session expired."} {
+			lines, doubts := play(t, "UTC", fmt.Sprintf(layout, text))
+			at := want
+			if strings.Contains(layout, "stdout F") { // the broker's clock is an hour ahead
+				at -= hour
+			}
+			if len(lines) != 1 || lines[0].At != at || lines[0].Level != model.Warn || lines[0].Text != text || doubts != "" {
+				t.Errorf("%s\n%+v %s", fmt.Sprintf(layout, text), lines, doubts)
+			}
+		}
+	}
+}
+
+// logOf has a line for each "TIME TEXT" of a day.
+func logOf(day string, lines ...string) (log string) {
+	for _, line := range lines {
+		at, text, _ := strings.Cut(line, " ")
+		log += fmt.Sprintf("[%s %s] INFO [Controller id=1 epoch=1] %s (state.change.logger)\n", day, at, text)
+	}
+	return log
+}
+
+func TestOrderAndDoubts(t *testing.T) {
+	const day, ab, bc, aa = "2026-12-17", "Changed x from a to b", "Changed x from b to c", "Changed x from a to a"
+	autumn := logOf("2026-10-25", "01:59:00,000 1", "02:30:00,000 2", "02:50:00,000 3", "02:10:00,000 4", "03:00:00,000 5", "03:01:00,000 6")
+	var upAndDown string
+	for i := range 30 {
+		upAndDown += logOf(day, fmt.Sprintf("10:00:%02d,000 %d", min(2*i, 59-2*i), i))
+	}
+	whole := logOf(day, "10:00:00,001 1", "10:00:00,002 ISR 1,2")
+	for name, c := range map[string]struct {
+		zone  string
+		logs  []string
+		want  []string
+		doubt string
+	}{
+		"newest first":         {"UTC", []string{logOf(day, "10:00:00,002 3", "10:00:00,001 2", "10:00:00,001 1")}, []string{"1", "2", "3"}, ""},
+		"but not in each ms":   {"UTC", []string{logOf(day, "10:00:00,002 3", "10:00:00,001 "+ab, "10:00:00,001 "+bc)}, []string{ab, bc, "3"}, ""},
+		"overlapping exports":  {"UTC", []string{logOf(day, "10:00:00,001 2"), logOf(day, "10:00:00,001 1", "10:00:00,001 2")}, []string{"1", "2"}, ""},
+		"a transition twice":   {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa)}, []string{aa, aa}, ""},
+		"each line twice":      {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa, "10:00:00,002 "+ab, "10:00:00,002 "+ab)}, []string{aa, ab}, ""},
+		"an hour twice":        {"Europe/Berlin", []string{autumn}, []string{"1", "2", "3", "4", "5", "6"}, "the hour from 02:00 on 2026-10-25 comes twice"},
+		"in another zone":      {"UTC", []string{autumn}, nil, "the hour from 02:00 on 2026-10-25 seems to come twice"},
+		"an hour that is none": {"Europe/Berlin", []string{logOf("2026-03-29", "02:30:00,000 1")}, nil, "leaves out"},
+		"zones disagree":       {"Europe/Berlin", []string{"2026-12-17T10:00:00.001Z " + logOf(day, "10:00:00,001 1"), whole}, nil, "set TZ"},
+		"cut off":              {"UTC", []string{whole[:strings.LastIndex(whole, ",2")]}, []string{"1"}, "cut off"},
+		"another date":         {"UTC", []string{whole + logOf("17/12/26", "10:00:00,003 3")}, []string{"1", "ISR 1,2"}, "line 3"},
+		"no line ends":         {"UTC", []string{strings.ReplaceAll(whole, "\n", " ")}, nil, "line 1"},
+		"up and down":          {"UTC", []string{upAndDown}, nil, "a part is not"},
+		"the wrong field":      {"UTC", []string{whole + `{"time":"2026-12-17T10:00:01.000Z","level":"INFO","log":"a","event":"[Controller id=1] b"}`}, nil, "line 3"},
+		"whole seconds":        {"UTC", []string{logOf(day, "10:00:00 1"), whole}, nil, "whole seconds"},
+		"no order": {"UTC", []string{logOf(day, "10:00:00,005 a", "10:00:00,001 b", "10:00:00,004 c", "10:00:00,002 d", "10:00:00,005 e", "10:00:00,003 f", "10:00:00,006 g")},
+			nil, "in no order"},
+	} {
+		lines, doubts := play(t, c.zone, c.logs...)
+		var got []string
+		for _, l := range lines {
+			got = append(got, strings.TrimPrefix(l.Text, "[Controller id=1 epoch=1] "))
+		}
+		if c.want != nil && !slices.Equal(got, c.want) || !strings.Contains(doubts, c.doubt) || c.doubt == "" && doubts != "" {
+			t.Errorf("%s: %q\n%s", name, got, doubts)
+		}
+	}
+}
+
+func TestEachPodIsItsOwnAuthor(t *testing.T) {
+	lines, _ := play(t, "UTC", `[pod/a] [2026-12-17 10:00:00,001] INFO [KafkaServer id=1] started
+[pod/b] [2026-12-17 10:00:00,002] INFO [KafkaServer id=2] started
+[pod/a] [2026-12-17 10:00:00,003] INFO [ZooKeeperClient Kafka server] Session expired.`)
+	if len(lines) != 3 || lines[2].Author != "broker 1" {
+		t.Errorf("%+v", lines)
+	}
+}
