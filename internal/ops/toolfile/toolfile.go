@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -66,6 +68,9 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 		if err != nil {
 			return out, err
 		}
+		if err := limit.Replicas.Check(int64(len(e.Replicas))); err != nil {
+			return out, fmt.Errorf("%s: %w", tp, err)
+		}
 		if slices.ContainsFunc(e.LogDirs, func(d string) bool { return d != "any" }) {
 			return out, fmt.Errorf("%s: kstate cannot move replicas between log directories (log_dirs): use kafka-reassign-partitions", tp)
 		}
@@ -115,10 +120,12 @@ func (e listedPartition) name(i int) (model.TopicPartition, error) {
 
 // decodeToolFile has errors that name no type of Go's.
 func decodeToolFile(text []byte, file any) error {
-	d := json.NewDecoder(bytes.NewReader(text))
+	d := userfile.NewJSONDecoder(bytes.NewReader(text))
 	err := d.Decode(file)
 	wrong, mistyped := errors.AsType[*json.UnmarshalTypeError](err)
 	switch syntax, broken := errors.AsType[*json.SyntaxError](err); {
+	case limit.Passed(err):
+		return err
 	case broken:
 		return fmt.Errorf("it is not valid JSON in line %d", 1+bytes.Count(text[:min(int(syntax.Offset), len(text))], []byte("\n")))
 	case mistyped && wrong.Field == "":
