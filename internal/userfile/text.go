@@ -35,7 +35,7 @@ func Decode(data []byte) (string, error) {
 
 // Plain cleans a text that was within another, such as a string of JSON, as a log is cleaned.
 func Plain(text string) string {
-	if !strings.ContainsAny(text, "\r\x1b") {
+	if !strings.ContainsAny(text, "\r\x1b\x00") {
 		return text
 	}
 	plain, _, _ := transform.String(&cleaner{rule: zerosDropped, last: '\n'}, text) // it fails only past limit.Line

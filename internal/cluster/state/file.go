@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"strconv"
 	"strings"
 
 	"kstate/internal/config"
@@ -143,12 +144,12 @@ func (l *loader) root() error {
 func (l *loader) field(name string) error {
 	switch name {
 	case "format":
-		var format json.Number
+		var format json.RawMessage
 		if err := l.dec.Decode(&format); err != nil {
 			return l.broken("field format: ", err)
 		}
-		if n, err := format.Int64(); err != nil || n < firstFormat || n > pasteFormat {
-			return fmt.Errorf("the file has format %s, but this kstate reads format %d to %d", format, firstFormat, pasteFormat)
+		if n, err := strconv.Atoi(strings.Trim(string(format), `"`)); err != nil || n < firstFormat || n > pasteFormat {
+			return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d", format, firstFormat, pasteFormat)
 		}
 		l.hasFormat = true
 	case "chroot":

@@ -34,6 +34,7 @@ type Reader struct {
 	ended    error
 	blocks   int
 	unpacked int64 // bytes of the current file so far
+	plain    bool  // somebody has unpacked it
 }
 
 // counted counts the bytes that were read from the file.
@@ -142,6 +143,7 @@ func openWhole(path string, files Files) (*userfile.Content, Header, error) {
 func (r *Reader) begin() {
 	f := r.files[r.at]
 	r.size, r.in, r.lines, r.blocks, r.unpacked = f.Size(), &counted{Reader: bufio.NewReaderSize(f, 64<<10)}, nil, 0, 0
+	r.plain = isPlain(r.in.Reader)
 }
 
 // Close closes the files.
@@ -192,15 +194,15 @@ func (r *Reader) rawLine() (*rawLine, error) {
 			r.lines = nil
 			continue
 		}
-		if r.blocks == 1 && bytes.HasPrefix(text, []byte(Beginning)) {
+		if r.blocks == 1 && bytes.HasPrefix(text, []byte(Beginning)) || r.plain && len(bytes.TrimSpace(text)) == 0 {
 			continue
 		}
 		x := &rawLine{}
 		if err := json.Unmarshal(text, x); err != nil {
 			if past := userfile.NewJSONDecoder(bytes.NewReader(text)).Decode(x); limit.Passed(past) {
-				err = past
+				return nil, fmt.Errorf("%s: the line after record %d: %w", r.paths[r.at], r.last(), past)
 			}
-			return nil, fmt.Errorf("%s: the line after record %d is not a journal line: %w", r.paths[r.at], r.last(), err)
+			return nil, fmt.Errorf("%s: the line after record %d is not a journal line", r.paths[r.at], r.last())
 		}
 		return x, nil
 	}
@@ -242,11 +244,13 @@ func (r *Reader) block() error {
 
 // unpack reads a block. In a journal that somebody has unpacked, that is a line.
 func (r *Reader) unpack(out *bytes.Buffer) error {
-	if isPlain(r.in.Reader) {
+	if r.plain {
 		for {
 			part, err := r.in.ReadSlice('\n')
 			r.in.n += int64(len(part))
-			if out.Write(part); err != bufio.ErrBufferFull {
+			if out.Write(part); err == io.EOF && json.Valid(out.Bytes()) { // an editor has dropped the last line end
+				return nil
+			} else if err != bufio.ErrBufferFull {
 				return err
 			}
 			if err := limit.Line.Check(int64(out.Len())); err != nil {

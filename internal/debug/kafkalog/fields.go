@@ -56,7 +56,7 @@ const dockerChunk = 16 << 10
 // entry reads fields whose message is Kafka's bare message, its whole line, or JSON again.
 func (f fields) entry() entry {
 	message, _, ended := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
-	if !ended && len(f["log"]) == dockerChunk {
+	if message = plainSpaces(message); !ended && len(f["log"]) == dockerChunk {
 		message = wholeWords(message)
 	}
 	level, leveled := levels[strings.ToUpper(strings.TrimSpace(f.first(levelNames)))]

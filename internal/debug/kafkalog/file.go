@@ -89,10 +89,15 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 			r.reportDamage(err)
 			return nil
 		}
-		if err := errors.Join(ctx.Err(), r.take(strings.TrimSpace(string(line)))); err != nil {
+		if err := errors.Join(ctx.Err(), r.take(plainSpaces(string(line)))); err != nil {
 			return err
 		}
 	}
+}
+
+// plainSpaces undoes what browsers and chat programs do to spaces.
+func plainSpaces(text string) string {
+	return strings.TrimSpace(strings.ReplaceAll(text, "\u00a0", " "))
 }
 
 // collectorLine is one of the JVM's garbage collector, before or since Java 9.

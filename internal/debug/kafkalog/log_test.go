@@ -106,6 +106,7 @@ func TestOrderAndDoubts(t *testing.T) {
 		"in another zone":      {"UTC", []string{autumn}, nil, "the hour from 02:00 on 2026-10-25 seems to come twice"},
 		"an hour that is none": {"Europe/Berlin", []string{logOf("2026-03-29", "02:30:00,000 1")}, nil, "leaves out"},
 		"zones disagree":       {"Europe/Berlin", []string{"2026-12-17T10:00:00.001Z " + logOf(day, "10:00:00,001 1"), whole}, nil, "set TZ"},
+		"from a browser":       {"UTC", []string{strings.ReplaceAll(whole, " ", "\u00a0")}, []string{"1", "ISR 1,2"}, ""},
 		"cut off":              {"UTC", []string{whole[:strings.LastIndex(whole, ",2")]}, []string{"1"}, "cut off"},
 		"another date":         {"UTC", []string{whole + logOf("17/12/26", "10:00:00,003 3")}, []string{"1", "ISR 1,2"}, "line 3"},
 		"no line ends":         {"UTC", []string{strings.ReplaceAll(whole, "\n", " ")}, nil, "line 1"},

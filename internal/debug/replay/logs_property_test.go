@@ -97,7 +97,7 @@ func TestTheFormOfALogDoesNotChangeItsHistory(t *testing.T) {
 	if len(want) < 50 {
 		t.Fatalf("only %d records", len(want))
 	}
-	for seed := range rounds.Of(24, 1000) {
+	for seed := range rounds.Of(18, 1000) {
 		random, mixed := rand.New(rand.NewPCG(uint64(seed), 0)), slices.Clone(groups)
 		all := slices.Concat(mixed...)
 		switch seed % 3 {

@@ -1,3 +1,3 @@
 // Package parsers has the fuzz targets for the files that users give, in one test binary. Those that
-// need more than a package's exported names are beside their parsers; CONTRIBUTING.md lists them.
+// need more than a package's exported names are beside their parsers.
 package parsers
