@@ -52,7 +52,7 @@ func TestLoadSaysWhatIsWrong(t *testing.T) {
 		{`{"format": 9, "znodes": []}`, "the file has format 9, but this kstate reads format 1"},
 		{`{"format": 3, "broker_answers": {"brokers": {"1": null}}, "znodes": []}`, "field broker_answers: broker 1: field contact is missing"},
 		{`{"format": 3, "broker_answers": {"brokers": {"1": {"contact": "answered", "logs": {"t": [{"dir": 1}]}}}}, "znodes": []}`, "a directory that is not listed"},
-		{`{"format": "x"}`, "field format: "},
+		{`{"format": "x"}`, `has format "x"`},
 		{`{"znodes": []}`, "the field format is missing"},
 		{`{"format": 1}`, "the field znodes is missing"},
 		{`{"format": 1, "znodes": {}}`, "field znodes must be an array"},
