@@ -8,7 +8,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/alecthomas/chroma/v2"
-	"github.com/alecthomas/chroma/v2/lexers"
 
 	"kstate/model"
 )
@@ -81,11 +80,11 @@ func layOut(data []byte) []line {
 	case len(data) == 0:
 		return []line{{{faint, "empty"}}}
 	case json.Valid(data):
-		return colour("json", indentJSON(data))
+		return colour(jsonLexer, indentJSON(data))
 	case isText(data):
-		return colour("json", string(data))
+		return colour(jsonLexer, string(data))
 	}
-	return colour("hexdump", hex.Dump(data))
+	return colour(hexLexer, hex.Dump(data))
 }
 
 func isText(data []byte) bool {
@@ -118,11 +117,11 @@ func indentJSON(data []byte) string {
 }
 
 // colour highlights a text.
-func colour(language, text string) []line {
+func colour(lexer chroma.Lexer, text string) []line {
 	if len(text) > highlightLimit {
 		return plainLines(text)
 	}
-	tokens, err := lexers.Get(language).Tokenise(nil, text)
+	tokens, err := lexer.Tokenise(nil, text)
 	if err != nil {
 		return plainLines(text)
 	}
