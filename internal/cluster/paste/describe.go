@@ -1,11 +1,11 @@
 package paste
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"kstate/internal/lazy"
 	"kstate/internal/limit"
 	"kstate/model"
 )
@@ -17,15 +17,15 @@ import (
 const describeTool = "kafka-topics --describe"
 
 var (
-	entryStart = regexp.MustCompile(`\bTopic:`)
-	fieldName  = regexp.MustCompile(`(?:^|\s)((?:Adding |Removing )?[A-Z][A-Za-z]*):`)
+	entryStart = lazy.Regexp(`\bTopic:`)
+	fieldName  = lazy.Regexp(`(?:^|\s)((?:Adding |Removing )?[A-Z][A-Za-z]*):`)
 
 	// What is left of an entry on the next line, if a terminal or a mail has wrapped it.
-	restOfFields   = regexp.MustCompile(`^(?:TopicId|PartitionCount|ReplicationFactor|Configs|Partition|Leader|Replicas|Isr|(?:Adding|Removing) Replicas|Offline|Observers|Elr|LastKnownElr|MarkedForDeletion|State):`)
-	restOfList     = regexp.MustCompile(`^[\d,]+(?:$|\s+[A-Z][A-Za-z ]*:)`)
-	restOfSettings = regexp.MustCompile(`^[\w.,=:*"{}\[\]-]+$`)
+	restOfFields   = lazy.Regexp(`^(?:TopicId|PartitionCount|ReplicationFactor|Configs|Partition|Leader|Replicas|Isr|(?:Adding|Removing) Replicas|Offline|Observers|Elr|LastKnownElr|MarkedForDeletion|State):`)
+	restOfList     = lazy.Regexp(`^[\d,]+(?:$|\s+[A-Z][A-Za-z ]*:)`)
+	restOfSettings = lazy.Regexp(`^[\w.,=:*"{}\[\]-]+$`)
 
-	settingStart = regexp.MustCompile(`^[a-z][\w.-]*=`)
+	settingStart = lazy.Regexp(`^[a-z][\w.-]*=`)
 )
 
 // entry is the text about one topic or one partition.
@@ -54,9 +54,9 @@ func (e *entry) continues(line string) bool {
 	switch {
 	case e.line == 0, rest == "", e.text.Len() > int(limit.PastedLine.Max), !e.complete && e.lines > mostLines:
 		return false
-	case restOfFields.MatchString(rest):
+	case restOfFields().MatchString(rest):
 		e.add(" " + rest)
-	case !e.complete, e.settings && restOfSettings.MatchString(strings.TrimSpace(rest)), !e.settings && restOfList.MatchString(rest):
+	case !e.complete, e.settings && restOfSettings().MatchString(strings.TrimSpace(rest)), !e.settings && restOfList().MatchString(rest):
 		e.add(rest)
 	default:
 		return false
@@ -68,7 +68,7 @@ func (e *entry) continues(line string) bool {
 func (t *text) addDescription(line string) bool {
 	var starts [][]int
 	if strings.Contains(line, "Topic:") {
-		starts = entryStart.FindAllStringIndex(line, -1)
+		starts = entryStart().FindAllStringIndex(line, -1)
 	}
 	if starts == nil {
 		if t.entry.continues(line) {
@@ -77,7 +77,7 @@ func (t *text) addDescription(line string) bool {
 		t.endEntry()
 		return false
 	}
-	if before := line[:starts[0][0]]; strings.Contains(before, "Isr:") || !t.entry.complete || restOfList.MatchString(strings.TrimSpace(before)) {
+	if before := line[:starts[0][0]]; strings.Contains(before, "Isr:") || !t.entry.complete || restOfList().MatchString(strings.TrimSpace(before)) {
 		t.entry.continues(before) // joined first, and then wrapped
 	}
 	for i, start := range starts {
@@ -96,7 +96,7 @@ func (t *text) addDescription(line string) bool {
 type fields map[string]string
 
 func fieldsOf(text string) fields {
-	f, names := fields{}, fieldName.FindAllStringSubmatchIndex(text, -1)
+	f, names := fields{}, fieldName().FindAllStringSubmatchIndex(text, -1)
 	for i, at := range names {
 		end := len(text)
 		if i+1 < len(names) {
@@ -182,7 +182,7 @@ func parseIDs(text string) (ids []int32, ok bool) {
 func parseSettings(text string) map[string]string {
 	parts, name := map[string][]string{}, ""
 	for part := range strings.SplitSeq(text, ",") {
-		if next := strings.TrimSpace(part); settingStart.MatchString(next) {
+		if next := strings.TrimSpace(part); settingStart().MatchString(next) {
 			name, part, _ = strings.Cut(next, "=")
 			parts[name] = nil
 		}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/lazy"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -16,19 +17,19 @@ import (
 const kcatTool = "kcat -L"
 
 var (
-	kcatBrokers   = regexp.MustCompile(`(?:^|\s)(\d+) brokers:\s*$`)
-	kcatBroker    = regexp.MustCompile(`(?:^|\s)broker (\d{1,9}) at (\S+)(\s+\(controller\))?\s*$`)
-	kcatTopic     = regexp.MustCompile(`(?:^|\s)topic ["“](.*)["”] with (\d+) partitions:(.*)`)
-	kcatPartition = regexp.MustCompile(`(?:^|\s)partition (\d{1,9}), leader (-1|\d{1,9}), replicas: ([\d,]*), isrs: ?((?:\d+(?:,\d+)*)?)(?:, (\S.*)|\s|$)`)
+	kcatBrokers   = lazy.Regexp(`(?:^|\s)(\d+) brokers:\s*$`)
+	kcatBroker    = lazy.Regexp(`(?:^|\s)broker (\d{1,9}) at (\S+)(\s+\(controller\))?\s*$`)
+	kcatTopic     = lazy.Regexp(`(?:^|\s)topic ["“](.*)["”] with (\d+) partitions:(.*)`)
+	kcatPartition = lazy.Regexp(`(?:^|\s)partition (\d{1,9}), leader (-1|\d{1,9}), replicas: ([\d,]*), isrs: ?((?:\d+(?:,\d+)*)?)(?:, (\S.*)|\s|$)`)
 )
 
 // addKcat takes a line of kcat -L.
 func (t *text) addKcat(line string) bool {
-	find := func(word string, e *regexp.Regexp) []string {
+	find := func(word string, e func() *regexp.Regexp) []string {
 		if !strings.Contains(line, word) {
 			return nil
 		}
-		return e.FindStringSubmatch(line)
+		return e().FindStringSubmatch(line)
 	}
 	if m := find(" brokers:", kcatBrokers); m != nil {
 		n, _ := strconv.Atoi(m[1]) // too many: the list is not whole
@@ -42,7 +43,7 @@ func (t *text) addKcat(line string) bool {
 		t.topic = m[1]
 		t.putKcatTopic(m[1], n, strings.TrimSpace(m[3]))
 	} else if t.topic != "" && strings.Contains(line, ", leader") {
-		if !t.addKcatPartition(kcatPartition.FindStringSubmatch(line)) {
+		if !t.addKcatPartition(kcatPartition().FindStringSubmatch(line)) {
 			t.skip("line %d is cut off, or has no partition that kstate can read", t.line)
 		}
 	} else {

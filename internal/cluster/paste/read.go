@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/lazy"
 	"kstate/internal/limit"
 )
 
@@ -24,10 +24,10 @@ type Result struct {
 const headSize = 512
 
 var (
-	jsonStart     = regexp.MustCompile(`^\s*\{`)
-	metadataStart = regexp.MustCompile(`^\s*\{\s*"(originating_broker|query|controllerid|brokers|topics)"\s*:\s*[^\s"]`)
-	znodeStart    = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|partitions"\s*:\s*\{)`)
-	planStart     = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
+	jsonStart     = lazy.Regexp(`^\s*\{`)
+	metadataStart = lazy.Regexp(`^\s*\{\s*"(originating_broker|query|controllerid|brokers|topics)"\s*:\s*[^\s"]`)
+	znodeStart    = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|partitions"\s*:\s*\{)`)
+	planStart     = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
 
 	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that has failed, or has found no such partition")
 	errZnode = errors.New("this is one znode, as zkCli or zookeeper-shell prints it, and no cluster. Give the output of kafka-topics --describe, or a file from kstate export")
@@ -42,7 +42,7 @@ func Read(r io.Reader) (*Result, error) {
 	if blank && err == io.EOF {
 		return nil, errEmpty
 	}
-	if blank || jsonStart.Match(head) && !metadataStart.Match(head) && otherJSON(head) == nil {
+	if blank || jsonStart().Match(head) && !metadataStart().Match(head) && otherJSON(head) == nil {
 		snap, err := state.ReadSnapshot(in)
 		return &Result{Snapshot: snap}, err
 	}
@@ -64,9 +64,9 @@ func Read(r io.Reader) (*Result, error) {
 // otherJSON names the documents that are given for a cluster by mistake.
 func otherJSON(head []byte) error {
 	switch {
-	case znodeStart.Match(head):
+	case znodeStart().Match(head):
 		return errZnode
-	case planStart.Match(head):
+	case planStart().Match(head):
 		return errPlan
 	}
 	return nil
@@ -85,7 +85,7 @@ func (t *text) read(in *bufio.Reader) error {
 	for {
 		t.line++
 		if head, _ := in.Peek(headSize); opensObject(head) {
-			if metadataStart.Match(head) {
+			if metadataStart().Match(head) {
 				t.endEntry()
 				return t.readJSON(in)
 			}

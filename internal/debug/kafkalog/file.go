@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
+	"kstate/internal/lazy"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -101,14 +101,14 @@ func plainSpaces(text string) string {
 }
 
 // collectorLine is one of the JVM's garbage collector, before or since Java 9.
-var collectorLine = regexp.MustCompile(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
+var collectorLine = lazy.Regexp(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
 
 func (r *fileReader) take(line string) error {
 	if line == "" {
 		return nil
 	}
 	if r.filled++; r.filled <= headerRows && r.entries == 0 && r.table == nil {
-		r.collector = r.collector || collectorLine.MatchString(line[:min(len(line), longestHead)])
+		r.collector = r.collector || collectorLine().MatchString(line[:min(len(line), longestHead)])
 		if r.table = tableOf(line[:min(len(line), keptOfText)]); r.table != nil {
 			return nil
 		}

@@ -52,7 +52,7 @@ func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 
 // mayNameSomething finds the settings that a masked bundle leaves out.
 func mayNameSomething(name, text string) bool {
-	return name != config.Protocol && !harmless.MatchString(text)
+	return name != config.Protocol && !harmless().MatchString(text)
 }
 
 func (m *mask) beliefs(list []state.Belief) []state.Belief {

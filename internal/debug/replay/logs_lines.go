@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/kafkalog"
+	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -34,38 +35,38 @@ const partitionName = `(\[[\w.-]+,\d+\]|[\w.-]+-\d+)`
 // lineRules are tried in this order. The word saves trying the expression, which gets the text from there on.
 var lineRules = []struct {
 	word string
-	*regexp.Regexp
+	rest func() *regexp.Regexp
 	read func(k *kafka, text string, m []string)
 }{
-	{"hanged state of replica ", regexp.MustCompile(`^(\d+) for partition ` + partitionName + ` from (\w+) to (\w+)`), (*kafka).replicaMoved},
-	{"hanged partition ", regexp.MustCompile(`^` + partitionName + `(?: state)? from (\w+) to (\w+)`), (*kafka).partitionMoved},
-	{"all live brokers: ", regexp.MustCompile(`^([\d,]*)`), (*kafka).brokersListed},
-	{"Currently active brokers in the cluster: ", regexp.MustCompile(`^\w*\(([\d, ]*)`), (*kafka).brokersListed},
-	{"successfully elected as the controller", regexp.MustCompile(`^(?:. Epoch incremented to (\d+))?`), (*kafka).elected},
-	{"Starting topic deletion for topics ", regexp.MustCompile(`^([\w.,-]+)`), (*kafka).deletionsQueued},
-	{"List of topics to be deleted: ", regexp.MustCompile(`^([\w.,-]+)`), (*kafka).deletionsQueued},
-	{"Halted deletion of topics ", regexp.MustCompile(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted},
-	{"Deletion of topic ", regexp.MustCompile(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
-	{"eleted partition ", regexp.MustCompile(`^` + partitionName + ` from metadata cache`), (*kafka).uncached},
-	{"Shutting down broker ", regexp.MustCompile(`^\d`), (*kafka).remark},
-	{"New topics: ", regexp.MustCompile(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
-	{"replica leader election ", regexp.MustCompile(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
-	{"updated assignment of partition ", regexp.MustCompile(`^` + partitionName), (*kafka).reassigned},
-	{"ISR for partition ", regexp.MustCompile(`^` + partitionName + ` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated},
-	{"esigned", regexp.MustCompile(`^(?: as the controller)?$`), (*kafka).resigned},
-	{"Partition ", regexp.MustCompile(`^` + partitionName + ` state changed to`), (*kafka).leadershipNamed},
-	{"for partition ", regexp.MustCompile(`^(?:being reassigned )?` + partitionName), (*kafka).leadershipNamed},
+	{"hanged state of replica ", lazy.Regexp(`^(\d+) for partition ` + partitionName + ` from (\w+) to (\w+)`), (*kafka).replicaMoved},
+	{"hanged partition ", lazy.Regexp(`^` + partitionName + `(?: state)? from (\w+) to (\w+)`), (*kafka).partitionMoved},
+	{"all live brokers: ", lazy.Regexp(`^([\d,]*)`), (*kafka).brokersListed},
+	{"Currently active brokers in the cluster: ", lazy.Regexp(`^\w*\(([\d, ]*)`), (*kafka).brokersListed},
+	{"successfully elected as the controller", lazy.Regexp(`^(?:. Epoch incremented to (\d+))?`), (*kafka).elected},
+	{"Starting topic deletion for topics ", lazy.Regexp(`^([\w.,-]+)`), (*kafka).deletionsQueued},
+	{"List of topics to be deleted: ", lazy.Regexp(`^([\w.,-]+)`), (*kafka).deletionsQueued},
+	{"Halted deletion of topics ", lazy.Regexp(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted},
+	{"Deletion of topic ", lazy.Regexp(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
+	{"eleted partition ", lazy.Regexp(`^` + partitionName + ` from metadata cache`), (*kafka).uncached},
+	{"Shutting down broker ", lazy.Regexp(`^\d`), (*kafka).remark},
+	{"New topics: ", lazy.Regexp(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
+	{"replica leader election ", lazy.Regexp(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
+	{"updated assignment of partition ", lazy.Regexp(`^` + partitionName), (*kafka).reassigned},
+	{"ISR for partition ", lazy.Regexp(`^` + partitionName + ` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated},
+	{"esigned", lazy.Regexp(`^(?: as the controller)?$`), (*kafka).resigned},
+	{"Partition ", lazy.Regexp(`^` + partitionName + ` state changed to`), (*kafka).leadershipNamed},
+	{"for partition ", lazy.Regexp(`^(?:being reassigned )?` + partitionName), (*kafka).leadershipNamed},
 }
 
 var (
-	author           = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
-	failedElection   = regexp.MustCompile(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
-	leaderField      = regexp.MustCompile(`(?:Leader:|leader=|"leader":)(-?\d+)`)
-	leaderEpochField = regexp.MustCompile(`(?:LeaderEpoch:|leaderEpoch=|"leader_epoch":)(\d+)`)
-	versionField     = regexp.MustCompile(`(?:ZkVersion:|zkVersion=|partitionEpoch=)(\d+)`)
-	isrField         = regexp.MustCompile(`(?:ISR:|isr=|"isr":)(?:\w*\(|\[)?([\d, ]*)`)
-	isrMember        = regexp.MustCompile(`brokerId=(\d+)`) // since Kafka 3.5
-	replicasField    = regexp.MustCompile(`(?:AllReplicas:|replicas=|assigned replicas )\[?([\d, ]*)`)
+	author           = lazy.Regexp(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
+	failedElection   = lazy.Regexp(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
+	leaderField      = lazy.Regexp(`(?:Leader:|leader=|"leader":)(-?\d+)`)
+	leaderEpochField = lazy.Regexp(`(?:LeaderEpoch:|leaderEpoch=|"leader_epoch":)(\d+)`)
+	versionField     = lazy.Regexp(`(?:ZkVersion:|zkVersion=|partitionEpoch=)(\d+)`)
+	isrField         = lazy.Regexp(`(?:ISR:|isr=|"isr":)(?:\w*\(|\[)?([\d, ]*)`)
+	isrMember        = lazy.Regexp(`brokerId=(\d+)`) // since Kafka 3.5
+	replicasField    = lazy.Regexp(`(?:AllReplicas:|replicas=|assigned replicas )\[?([\d, ]*)`)
 )
 
 // longestText is how much of a line a record keeps.
@@ -82,7 +83,7 @@ func (k *kafka) read(l *kafkalog.Line) {
 	if k.entry.Inferred = inferred; k.readLeaderLine(text) || k.readSessionLine(text, l.Author) {
 		return
 	}
-	if m := author.FindStringSubmatch(text); m != nil {
+	if m := author().FindStringSubmatch(text); m != nil {
 		if text, k.entry.Who = text[len(m[0]):], "controller "+m[2]; m[1] == "Broker" {
 			k.entry.Who = "seen by broker " + m[2]
 		} else if m[3] != "" && number(m[3]) >= k.controller.Epoch {
@@ -100,7 +101,7 @@ func (k *kafka) read(l *kafkalog.Line) {
 	}
 	for _, rule := range lineRules {
 		if _, rest, ok := strings.Cut(text, rule.word); ok {
-			if m := rule.FindStringSubmatch(rest); m != nil {
+			if m := rule.rest().FindStringSubmatch(rest); m != nil {
 				k.settleProposal()
 				rule.read(k, text, m)
 				return
@@ -110,13 +111,13 @@ func (k *kafka) read(l *kafkalog.Line) {
 }
 
 // secretValue is a setting that an exception may quote.
-var secretValue = regexp.MustCompile(`(?i)(password|secret|jaas|token|credential)[\w.]*["']? ?[=:].*`)
+var secretValue = lazy.Regexp(`(?i)(password|secret|jaas|token|credential)[\w.]*["']? ?[=:].*`)
 
 func shortened(text string) string {
 	if len(text) > longestText {
 		text = text[:longestText] + " ..."
 	}
-	return secretValue.ReplaceAllString(text, "$1 ... (masked)")
+	return secretValue().ReplaceAllString(text, "$1 ... (masked)")
 }
 
 // number is -1 if the text is none.
@@ -135,8 +136,8 @@ func numbers(list string) (ids []int32) {
 	return ids
 }
 
-func field(x *regexp.Regexp, text string) string {
-	if m := x.FindStringSubmatch(text); m != nil {
+func field(x func() *regexp.Regexp, text string) string {
+	if m := x().FindStringSubmatch(text); m != nil {
 		return m[1]
 	}
 	return ""
@@ -155,7 +156,7 @@ func leadershipIn(text string) *model.LeaderIsrAndControllerEpoch {
 	}
 	leader := field(leaderField, text)
 	l := model.LeaderAndIsr{Leader: number(leader), LeaderEpoch: number(field(leaderEpochField, text)), PartitionEpoch: number(field(versionField, text)), ISR: numbers(field(isrField, text))}
-	for _, m := range isrMember.FindAllStringSubmatch(text, -1) {
+	for _, m := range isrMember().FindAllStringSubmatch(text, -1) {
 		l.ISR = append(l.ISR, number(m[1]))
 	}
 	if leader == "" || l.LeaderEpoch < 0 || l.ISR == nil {

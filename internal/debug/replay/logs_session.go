@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -13,22 +14,22 @@ import (
 // sessionRules are like lineRules, for lines of any level.
 var sessionRules = []struct {
 	word string
-	*regexp.Regexp
+	rest func() *regexp.Regexp
 	read func(k *kafka, who string, m []string)
 }{
-	{"have not heard from server in ", regexp.MustCompile(`^(\d+)ms`), (*kafka).silence},
-	{"Unable to reconnect to ZooKeeper service, session ", regexp.MustCompile(`^\w+ has expired`), (*kafka).expired},
-	{"zookeeper state changed ", regexp.MustCompile(`^\(Expired\)`), (*kafka).expired},
-	{"] Session expired", regexp.MustCompile(`^\.`), (*kafka).expired},
-	{"re-registering broker info in ZK for broker ", regexp.MustCompile(`^(\d+)`), (*kafka).registersAgain},
-	{"Registered broker ", regexp.MustCompile(`^(\d+) at path`), (*kafka).registered},
+	{"have not heard from server in ", lazy.Regexp(`^(\d+)ms`), (*kafka).silence},
+	{"Unable to reconnect to ZooKeeper service, session ", lazy.Regexp(`^\w+ has expired`), (*kafka).expired},
+	{"zookeeper state changed ", lazy.Regexp(`^\(Expired\)`), (*kafka).expired},
+	{"] Session expired", lazy.Regexp(`^\.`), (*kafka).expired},
+	{"re-registering broker info in ZK for broker ", lazy.Regexp(`^(\d+)`), (*kafka).registersAgain},
+	{"Registered broker ", lazy.Regexp(`^(\d+) at path`), (*kafka).registered},
 }
 
 // readSessionLine is false for any other line. who has written it.
 func (k *kafka) readSessionLine(text, who string) bool {
 	for _, rule := range sessionRules {
 		if _, rest, ok := strings.Cut(text, rule.word); ok {
-			if m := rule.FindStringSubmatch(rest); m != nil {
+			if m := rule.rest().FindStringSubmatch(rest); m != nil {
 				k.settleProposal()
 				rule.read(k, who, m)
 				return true

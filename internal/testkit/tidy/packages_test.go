@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress", "internal/lazy"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -37,16 +37,17 @@ var packages = map[string]rule{
 	"internal/cow":      {},
 	"internal/progress": {own: []string{"model"}},
 	"internal/limit":    {},
-	"internal/userfile": {own: []string{"internal/limit"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
+	"internal/lazy":     {},
+	"internal/userfile": {own: []string{"internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},
-	"internal/query":    {own: []string{"model", "internal/limit"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/query":    {own: []string{"model", "internal/limit", "internal/lazy"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/term": {own: []string{"model", "internal/progress"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
 	}},
 
-	"internal/debug/journal":  {own: []string{"model", "internal/limit", "internal/userfile"}, modules: []string{"github.com/klauspost/compress"}},
+	"internal/debug/journal":  {own: []string{"model", "internal/limit", "internal/userfile", "internal/lazy"}, modules: []string{"github.com/klauspost/compress"}},
 	"internal/kafka/client":   {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
 	"internal/cluster/probe":  {modules: []string{kmsg}},
 	"internal/ops/migrate":    {modules: []string{kmsg}},
