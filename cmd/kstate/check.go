@@ -143,9 +143,9 @@ func (c *checked) write(inv *invocation) error {
 		verdict += ", assuming that " + c.Assumed
 	}
 	if o := c.IfDown; o != nil {
-		verdict = fmt.Sprintf("do not stop %s: %s", leaders.Brokers(o.Brokers), o.Reason)
+		verdict = fmt.Sprintf("do not stop %s: %s", state.NameBrokers(o.Brokers), o.Reason)
 		if o.Safe {
-			verdict = fmt.Sprintf("%s may be stopped: %s", leaders.Brokers(o.Brokers), o.Reason)
+			verdict = fmt.Sprintf("%s may be stopped: %s", state.NameBrokers(o.Brokers), o.Reason)
 		}
 	}
 	if c.passed() {

@@ -32,11 +32,11 @@ func TestSeveralBrokersStopTogether(t *testing.T) {
 		code     int
 		out, err string
 	}{
-		{"--if-down 2,1" + one, exitOK, "brokers 1,2 may be stopped", ""},
-		{"--if-down-rack a" + one, exitOK, "brokers 1,2 may be stopped", ""},
-		{"--if-down-rack a", exitUnknown, "", "cannot tell whether brokers 1,2 may be stopped"},
+		{"--if-down 2,1" + one, exitOK, "brokers 1 and 2 may be stopped", ""},
+		{"--if-down-rack a" + one, exitOK, "brokers 1 and 2 may be stopped", ""},
+		{"--if-down-rack a", exitUnknown, "", "cannot tell whether brokers 1 and 2 may be stopped"},
 		{"--if-down-rack a" + two, exitFound, "Waiting will not help: the other brokers have fewer replicas than min.insync.replicas of " + first, ""},
-		{"--if-down-rack a --if-down 3" + one, exitFound, "do not stop brokers 1,2,3: 1 partition would go offline: " + first, ""},
+		{"--if-down-rack a --if-down 3" + one, exitFound, "do not stop brokers 1, 2 and 3: 1 partition would go offline: " + first, ""},
 		{"--if-down 4" + one, exitFound, "Waiting will not help: no other broker has a replica of orders-of-the-day-0000-2", ""},
 		{"--if-down 1,2 --format prometheus" + one, exitOK, "kstate_may_stop_broker{broker=\"1\"} 1\nkstate_may_stop_broker{broker=\"2\"} 1\n", ""},
 		{"--if-down 1,9", exitError, "", "there is no broker 9"},

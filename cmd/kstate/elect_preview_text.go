@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/term"
 	"kstate/model"
@@ -49,7 +48,7 @@ func writePreview(inv *invocation, strategy model.Strategy, elections map[string
 	if now.Pasted() {
 		t.Line()
 		if absent := model.Without(now.View().Assigned(), now.View().Live()); now.View().Unlisted && len(absent) > 0 {
-			t.Line(term.Faint.Of("Assuming that " + leaders.Brokers(absent) + " cannot lead."))
+			t.Line(term.Faint.Of("Assuming that " + state.NameBrokers(absent) + " cannot lead."))
 		}
 		for _, line := range now.NotKnown() {
 			t.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))

@@ -149,7 +149,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.asked("V", "Elect leaders")
 			p.await(testTimeout, "the preview", holding("[preferred", "will change"))
 			p.keys("y")
-			p.await(testTimeout, "the election", holding("orders-2: leader 1 -> 3"))
+			p.await(testTimeout, "the election", holding("1 leader changed: broker 3 now leads orders-2"))
 			check("elect", online(12, 27))
 			p.asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter")
 			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })

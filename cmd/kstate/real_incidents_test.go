@@ -429,8 +429,8 @@ func (x *realIncident) withoutRights() {
 		}
 	}
 	await(x.t, "that the ACLs hold", func() bool {
-		return strings.Contains(x.run("audit").out, "Not known: the logs and directories of brokers 1,2,3: kstate lacks Describe on the cluster")
+		return strings.Contains(x.run("audit").out, "Not known: the logs and directories of brokers 1, 2 and 3: kstate lacks Describe on the cluster")
 	})
-	x.says(exitOK, "audit", "the settings of brokers 1,2,3: kstate lacks DescribeConfigs on the cluster")
-	x.says(exitOK, "check", "brokers 1,2,3: kstate lacks Describe on some topics")
+	x.says(exitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")
+	x.says(exitOK, "check", "brokers 1, 2 and 3: kstate lacks Describe on some topics")
 }

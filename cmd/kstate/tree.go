@@ -9,7 +9,6 @@ import (
 	"kstate/internal/cluster/paste"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/leaders"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 )
@@ -51,7 +50,7 @@ func staged(inv *invocation, snap *state.Snapshot) *state.Snapshot {
 	snap, stopped := paste.Staged(snap)
 	text := "the lab makes up what the paste does not show, such as the controller and the epochs"
 	if len(stopped) > 0 {
-		text += ". It leaves stopped what is not known to be up: " + leaders.Brokers(stopped)
+		text += ". It leaves stopped what is not known to be up: " + state.NameBrokers(stopped)
 	}
 	inv.say(text)
 	return snap

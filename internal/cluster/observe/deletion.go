@@ -235,16 +235,23 @@ func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 
 // inWords says what holds a deletion up.
 func inWords(blockers []state.Blocker) string {
-	words := make([]string, len(blockers))
-	for i, b := range blockers {
+	var down []int32
+	var words []string
+	for _, b := range blockers {
 		switch b.Kind {
 		case state.DownBroker:
-			words[i] = b.String() + " is down"
+			down = append(down, b.Broker)
 		case state.MovingPartition:
-			words[i] = b.Partition.String() + " is being reassigned"
+			words = append(words, b.Partition.String()+" is being reassigned")
 		case state.DisabledDeletion:
-			words[i] = b.String() + " is false"
+			words = append(words, b.String()+" is false")
 		}
+	}
+	switch {
+	case len(down) == 1:
+		words = slices.Insert(words, 0, state.NameBrokers(down)+" is down")
+	case len(down) > 1:
+		words = slices.Insert(words, 0, state.NameBrokers(down)+" are down")
 	}
 	return strings.Join(words, ", ")
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -123,19 +122,16 @@ func (st *State) brokersText(p *term.Printer, limit int) {
 	if p.OnTerminal() {
 		shown = term.First(shown, limit)
 	}
-	table := term.NewTable("id", "state", "epoch", "replicas", "leads", "endpoints")
+	table := term.NewTable("id", "state", "replicas", "leads", "endpoints")
 	for _, b := range shown {
-		epoch, style := "-", term.Warn
-		if b.Epoch != nil {
-			epoch = strconv.FormatInt(*b.Epoch, 10)
-		}
+		word, style := string(b.State), term.Warn
 		switch b.State {
 		case model.BrokerLive:
-			style = term.Good
+			word, style = "up", term.Good
 		case model.BrokerDead:
-			style = term.Bad
+			word, style = "down", term.Bad
 		}
-		table.Row(term.Plain.Sprintf("%d", b.ID), style.Of(string(b.State)), term.Faint.Of(epoch), term.Plain.Sprintf("%d", b.Replicas),
+		table.Row(term.Plain.Sprintf("%d", b.ID), style.Of(word), term.Plain.Sprintf("%d", b.Replicas),
 			term.Plain.Sprintf("%d", b.Leads), term.Plain.Of(strings.Join(b.Endpoints, ",")))
 	}
 	p.Table(table)
@@ -199,12 +195,20 @@ func (td *TopicDeletion) reason() string {
 	if td.State != DeletionWaiting {
 		return ""
 	}
+	var ids []int32
 	var waits []string
 	for _, b := range td.blockers {
-		if b.Kind == state.DisabledDeletion {
+		switch b.Kind {
+		case state.DisabledDeletion:
 			return "the topic will be kept"
+		case state.DownBroker:
+			ids = append(ids, b.Broker)
+		default:
+			waits = append(waits, b.String())
 		}
-		waits = append(waits, b.String())
+	}
+	if ids != nil {
+		waits = slices.Insert(waits, 0, state.NameBrokers(ids))
 	}
 	return "for " + strings.Join(waits, ", ")
 }

@@ -57,10 +57,7 @@ func (a BrokerAnswers) NotKnown() (lines []string) {
 
 func brokerList(ids []int32) string {
 	const shown = 12
-	if len(ids) == 1 {
-		return fmt.Sprintf("broker %d", ids[0])
-	}
-	return "brokers " + model.FirstOf(ids, shown, ",")
+	return NameFirstBrokers(ids, shown)
 }
 
 // ReleaseText is the range of releases that the broker may run; empty if it has not answered.

@@ -9,7 +9,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -108,7 +107,7 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 		}
 	}
 	if o.judge(d); o.Safe {
-		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: nothing in the paste is against it, but that shows neither the controller nor whether there are other topics. Give --zookeeper", leaders.Brokers(o.Brokers)))
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: nothing in the paste is against it, but that shows neither the controller nor whether there are other topics. Give --zookeeper", state.NameBrokers(o.Brokers)))
 	}
 	a.noteHopeless(o, d)
 	return o, nil
@@ -174,7 +173,7 @@ func (o *Outage) assume(unsure []whatif.Shrunk) error {
 		}
 	}
 	return fmt.Errorf("cannot tell whether %s may be stopped: %s would be left with one replica in sync (%s), and ZooKeeper does not show %s. Give --ask-brokers, --properties, or --override %[4]s=N",
-		leaders.Brokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), config.MinISR)
+		state.NameBrokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), config.MinISR)
 }
 
 // onlyCandidate looks for partitions without a leader that only these brokers could lead.
@@ -195,7 +194,7 @@ func (a *Result) onlyCandidate(o *Outage) {
 		}
 	}
 	if len(o.Offline) > 0 {
-		o.Safe, o.Reason = false, "only "+leaders.Brokers(o.Brokers)+" can lead partitions that have no leader: "+model.FirstOf(o.Offline, outageNames, ", ")
+		o.Safe, o.Reason = false, "only "+state.NameBrokers(o.Brokers)+" can lead partitions that have no leader: "+model.FirstOf(o.Offline, outageNames, ", ")
 	}
 }
 
@@ -214,7 +213,7 @@ func (a *Result) unseen(brokers []int32) error {
 			}
 		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "",
 			t.Refused && (ref.Kind == model.ConfigTypeZnode || ref.Kind == model.ConfigZnode):
-			return fmt.Errorf("%s cannot be read, and it may need %s", t.Path, leaders.Brokers(brokers))
+			return fmt.Errorf("%s cannot be read, and it may need %s", t.Path, state.NameBrokers(brokers))
 		}
 	}
 	return nil

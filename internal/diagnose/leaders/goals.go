@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -61,7 +62,7 @@ func (p *planner) drain() {
 	if scope := p.useScope(); p.plan.Command.Scope.Subject.Kind != model.NoSubject {
 		p.plan.What += " of " + scope
 	}
-	p.plan.Outcome = "no leader can be moved off " + Brokers(drained)
+	p.plan.Outcome = "no leader can be moved off " + state.NameBrokers(drained)
 	isDrained := func(id int32) bool { return slices.Contains(drained, id) }
 	plan := func(tp model.TopicPartition, part *model.Partition, leader int32) {
 		others := model.Without(part.Assignment.Replicas, drained)
@@ -101,7 +102,7 @@ func (p *planner) drain() {
 		plan(s.partitions[i], p.View.Partition(s.partitions[i]), leader)
 	}
 	if len(p.plan.Skips) == 0 {
-		p.plan.Outcome = "no partition is led by " + Brokers(drained) + ", or would be after a preferred election"
+		p.plan.Outcome = "no partition is led by " + state.NameBrokers(drained) + ", or would be after a preferred election"
 	}
 }
 
@@ -121,7 +122,7 @@ func (p *planner) drained() []int32 {
 		}
 		ids = append(ids, inRack...)
 		if down := model.Without(p.View.Assigned(), slices.Concat(p.View.LiveOrShuttingDown(), ids)); len(down) > 0 {
-			p.plan.Warnings = append(p.plan.Warnings, "ZooKeeper does not show the rack of a broker that is down, so this leaves out "+Brokers(down))
+			p.plan.Warnings = append(p.plan.Warnings, "ZooKeeper does not show the rack of a broker that is down, so this leaves out "+state.NameBrokers(down))
 		}
 	}
 	slices.Sort(ids)
@@ -129,7 +130,7 @@ func (p *planner) drained() []int32 {
 	if len(ids) == 0 {
 		p.refuse("no broker is named")
 	}
-	if p.plan.What = "drain " + Brokers(ids); len(c.Brokers) == 0 && c.Rack != "" {
+	if p.plan.What = "drain " + state.NameBrokers(ids); len(c.Brokers) == 0 && c.Rack != "" {
 		p.plan.What = "drain rack " + c.Rack
 	}
 	return ids
@@ -152,14 +153,6 @@ func InRack(v *model.View, rack string) (ids []int32, err error) {
 		return nil, fmt.Errorf("there is no rack %s: no broker that is up has broker.rack", rack)
 	}
 	return nil, fmt.Errorf("no broker that is up is in rack %s; the racks are %s", rack, strings.Join(slices.Sorted(maps.Keys(racks)), ", "))
-}
-
-// Brokers names one broker or several, as in "brokers 1,2".
-func Brokers(ids []int32) string {
-	if len(ids) == 1 {
-		return "broker " + model.JoinIDs(ids)
-	}
-	return "brokers " + model.JoinIDs(ids)
 }
 
 // whyNoOther says why only a drained broker can lead a partition.

@@ -27,7 +27,7 @@ func (c *Operation) startBatches() (string, error) {
 		defer b.mu.Unlock()
 		b.last = p
 	}})
-	b.last = Progress{State: "running", Text: "requested", Batches: run.rollout.Progress()}
+	b.last = Progress{State: "running", Text: awaitsController, Batches: run.rollout.Progress()}
 	c.running = b
 	c.a.running.Store(b)
 	go func() {

@@ -148,7 +148,7 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 	if !r.wrote {
 		r.wrote = true
 		r.opt.Wrote()
-		r.tell("running", "requested")
+		r.tell("running", awaitsController)
 	}
 	return nil
 }
@@ -228,3 +228,6 @@ func (r *batchRun) outcomeOf(v *model.View, c *model.LeaderChange) ElectionOutco
 	}
 	return o
 }
+
+// awaitsController is the progress right after the first write.
+const awaitsController = "waiting for the controller"

@@ -1,0 +1,24 @@
+package state
+
+import (
+	"fmt"
+
+	"kstate/model"
+)
+
+// NameBrokers names brokers in a sentence: "broker 4", or "brokers 4, 5 and 11".
+func NameBrokers(ids []int32) string { return NameFirstBrokers(ids, len(ids)) }
+
+// NameFirstBrokers is NameBrokers, but only counts those after the first n.
+func NameFirstBrokers(ids []int32, n int) string {
+	switch last := len(ids) - 1; {
+	case last < 0:
+		return "no broker"
+	case last == 0:
+		return fmt.Sprintf("broker %d", ids[0])
+	case last >= n:
+		return "brokers " + model.FirstOf(ids, n, ", ")
+	default:
+		return fmt.Sprintf("brokers %s and %d", model.FirstOf(ids[:last], last, ", "), ids[last])
+	}
+}
