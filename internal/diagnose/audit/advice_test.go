@@ -133,8 +133,8 @@ func TestBrokersMustForgetTheEpochOfARemovedState(t *testing.T) {
 	snap := incident(t, "state-removed-by-hand")
 	e, text := why(t, snap, model.PartitionSubject, "meters-0")
 	advises(t, e, rules.InOrder(rules.MoveController, rules.RestartBroker))
-	says(t, text, "leader epoch", "Try: move the controller", "then restart brokers 1,2", "followers stay out of sync", "or: write", "with a leader epoch above")
-	says(t, auditText(t, snap), "Try: move the controller", "then restart brokers 1,2")
+	says(t, text, "leader epoch", "Try: move the controller", "then restart brokers 1 and 2", "followers stay out of sync", "or: write", "with a leader epoch above")
+	says(t, auditText(t, snap), "Try: move the controller", "then restart brokers 1 and 2")
 }
 
 func TestWhatKafkasOwnTopicsMeanToClients(t *testing.T) {
@@ -171,7 +171,7 @@ func TestAnUncleanElectionKeepsTheLongestLog(t *testing.T) {
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{End: 100}}}, 2: {"t": {{End: 400}}}})
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
 	says(t, text, "make broker 2 the leader of t-0 by an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(the newest, on broker 3)",
-		"which makes broker 1 the leader", "records are lost: t-0 (at least 300, on brokers 2,3)")
+		"which makes broker 1 the leader", "records are lost: t-0 (at least 300, on brokers 2 and 3)")
 }
 
 // firstEverywhere makes broker 1 the preferred replica and the leader of 12 partitions.
@@ -228,5 +228,5 @@ func TestTheBrokerWithTheRecordsStartsFirst(t *testing.T) {
 	c.Znodes.Remove(model.BrokerIDPath(2))
 	c.Znodes.Remove(model.BrokerIDPath(3))
 	_, text := why(t, c.Snapshot, model.BrokerSubject, "2")
-	says(t, text, "if broker 3 still has its data, start broker 3, then start broker 2")
+	says(t, text, "if brokers 2 and 3 still have their data, start broker 3, then start broker 2")
 }

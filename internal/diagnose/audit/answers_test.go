@@ -99,7 +99,7 @@ func TestNoBrokerIsBlamedIfNoneCanBeReached(t *testing.T) {
 	for id := int32(1); id <= 3; id++ {
 		c.ask(id).Contact = state.Unreachable
 	}
-	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || !strings.HasPrefix(c.Brokers.Unasked(), "brokers 1,2,3 could not be asked") {
+	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || !strings.HasPrefix(c.Brokers.Unasked(), "brokers 1, 2 and 3 could not be asked") {
 		t.Errorf("%+v; %q", list, c.Brokers.Unasked())
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -117,19 +118,16 @@ func whereLost(losses []whatif.Loss) string {
 		on, atLeast = append(on, losses[i].On...), atLeast+losses[i].AtLeast
 	}
 	on = slices.Compact(slices.Sorted(slices.Values(on)))
-	where := "on broker"
-	if len(on) > 1 {
-		where += "s"
-	}
+	where := "on " + state.NameBrokers(on)
 	switch {
 	case on == nil:
 		return ""
 	case atLeast == 0 && !losses[0].All:
-		return fmt.Sprintf(" (the newest, %s %s)", where, model.JoinIDs(on))
+		return fmt.Sprintf(" (the newest, %s)", where)
 	case atLeast > 0:
-		return fmt.Sprintf(" (at least %d, %s %s)", atLeast, where, model.JoinIDs(on))
+		return fmt.Sprintf(" (at least %d, %s)", atLeast, where)
 	}
-	return fmt.Sprintf(" (%s %s)", where, model.JoinIDs(on))
+	return fmt.Sprintf(" (%s)", where)
 }
 
 func namesOf(losses []whatif.Loss) (names []string) {

@@ -167,6 +167,9 @@ func (m *Monitor) worthTrying() map[string]bool {
 
 func (m *Monitor) attention(trying bool) *model.Attention {
 	list, unborn := rules.BehindPause(rules.Join(m.list, m.ofFrame))
+	if !trying {
+		m.audit.checker.AddUntried(list, m.ofFrame)
+	}
 	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(list), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
 	a.Deletions = rules.Deletions(m.list, m.ofFrame)
 	a.Offline -= unborn

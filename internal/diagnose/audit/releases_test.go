@@ -45,7 +45,7 @@ func TestAMoveBefore24CannotBeCancelled(t *testing.T) {
 	}
 	cancel := []string{"--cancel", "adding_replicas"}
 	checkSpoken(t, []spokenCase{
-		{name: "running", change: movingTo("1,3"), says: []string{"t-0 is being moved to brokers 1,3"}, never: []string{"warning", "not begun"}},
+		{name: "running", change: movingTo("1,3"), says: []string{"t-0 is being moved to brokers 1 and 3"}, never: []string{"warning", "not begun"}},
 		{name: "why", change: movingTo("1,3"), why: "partition t-0", says: []string{"cannot cancel a move"}, never: cancel},
 		{name: "stuck", change: movingTo("1,4"), says: []string{"cannot be moved to broker 4"}, never: cancel},
 		{name: "why stuck", change: movingTo("1,4"), why: "partition t-0", says: []string{"cannot cancel a move"}, never: cancel},

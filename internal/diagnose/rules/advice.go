@@ -228,9 +228,11 @@ func (c *Checker) lowerMinISR(topic string, n int) advice {
 	return a
 }
 
+const seeWhyWords = "see why"
+
 // seeWhy is for what has an explanation of its own.
 func seeWhy(s model.Subject) []advice {
-	a := try("see why")
+	a := try(seeWhyWords)
 	a.Command = "kstate why " + s.Arguments()
 	return []advice{a}
 }

@@ -55,8 +55,16 @@ func (c *Checker) unaskedLogs(tp model.TopicPartition) string {
 	return "it is not known which of " + brokers(live) + " has the most records"
 }
 
+// inSyncIsUp tells that a replica could lead without a loss. An unclean election is then never advised.
+func (c *Checker) inSyncIsUp(tp model.TopicPartition) bool {
+	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
+}
+
 // uncleanElections are the ways to give a partition a leader that is not in sync, the best first.
 func (c *Checker) uncleanElections(tp model.TopicPartition) []advice {
+	if c.inSyncIsUp(tp) {
+		return nil
+	}
 	plain := c.electUnclean(tp)
 	if v := c.elected(tp, model.OfflineUncleanStrategy); v != nil {
 		plain.Do += fmt.Sprintf(", which makes broker %d the leader", v.Leader)
@@ -132,7 +140,7 @@ func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
 	a := tryKind(ElectUnclean, "run an unclean election for "+model.FirstOf(names, FewLines, ", "),
 		model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: encoded})
 	for _, tp := range list {
-		if !slices.ContainsFunc(c.returning(c.view.Partition(tp)), c.view.IsLive) {
+		if !c.inSyncIsUp(tp) {
 			a.Loses, a.Caveat = append(a.Loses, tp.String()), cmp.Or(a.Caveat, c.unaskedLogs(tp))
 		}
 	}

@@ -80,7 +80,12 @@ func (c *Checker) CatchUpFirst(list []model.TopicPartition) (s Safeguard) {
 func (c *Checker) LeadersFirst(id int32) (s Safeguard) {
 	var start []int32
 	var unclean []model.TopicPartition
+	overdue := false // the controller could have elected a replica in sync
 	for _, tp := range c.lastCopies()[id] {
+		if c.inSyncIsUp(tp) {
+			overdue = true
+			continue
+		}
 		p := c.view.Partition(tp)
 		if inSync := model.Without(c.returning(p), []int32{id}); len(inSync) > 0 && !slices.ContainsFunc(inSync, c.view.IsLive) {
 			start = append(start, inSync[0])
@@ -91,7 +96,10 @@ func (c *Checker) LeadersFirst(id int32) (s Safeguard) {
 		}
 		unclean = append(unclean, tp)
 	}
-	if s = c.StartFirst(start); unclean != nil {
+	if s = c.StartFirst(start); overdue {
+		s.before = append(s.before, moveController())
+	}
+	if unclean != nil {
 		s.before = append(s.before, c.electAllUnclean(unclean))
 	}
 	return s
@@ -142,25 +150,32 @@ func inTurn(ids []int32) string {
 // disk: if that is empty, the other replicas cut their logs to nothing. otherwise is what to do then, and nil
 // if there is no such broker, or several.
 func (c *Checker) IfDisksKept(a model.Advice) (conditional model.Advice, otherwise *model.Advice) {
-	var ids []int32
+	var started []int32
 	for _, step := range a.Steps {
-		if step.Do == "broker_up" && c.lastCopies()[step.Broker] != nil {
-			ids = append(ids, step.Broker)
+		if step.Do == "broker_up" {
+			started = append(started, step.Broker)
 		}
 	}
+	started = c.downOf(started)
+	leading := slices.DeleteFunc(slices.Clone(started), func(id int32) bool { return c.lastCopies()[id] == nil })
 	switch {
-	case ids == nil || a.If != "":
+	case len(leading) == 0 || a.If != "":
 		return a, nil
-	case len(ids) > 1:
-		a = when("if "+brokers(ids)+" still have their data", a)
-		a.Caveat = cmp.Or(a.Caveat, "for one that has lost its disk, see kstate why broker")
-		return a, nil
+	case len(started) > 1:
+		if a.Kind == StartBroker && a.Order == nil {
+			a.Do = "start them"
+		}
+		a = when("if "+brokers(started)+" still have their data", a)
 	case len(a.Steps) == 1:
 		a.Do += " if it still has its data"
 	default:
-		a = when(fmt.Sprintf("if broker %d still has its data", ids[0]), a)
+		a = when(fmt.Sprintf("if broker %d still has its data", started[0]), a)
 	}
-	return a, new(c.startEmpty(ids[0]))
+	if len(leading) > 1 {
+		a.Caveat = cmp.Or(a.Caveat, "for one that has lost its disk, see kstate why broker")
+		return a, nil
+	}
+	return a, new(c.startEmpty(leading[0]))
 }
 
 // WithPrerequisites puts before an advice what a real cluster needs for it, and a copy does not: no broker

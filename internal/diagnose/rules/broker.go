@@ -164,9 +164,16 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	own := c.registration(id, b)
 	block := []string{because(id)}
 	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
-	fix, catchUp := startBroker(id), waitFor(id)
-	if b != nil {
-		fix = restartBroker(id)
+	fix, catchUp := []advice{startBroker(id)}, []advice{waitFor(id)}
+	switch {
+	case b == nil:
+	case c.view.OnOfflineDirs(id) > 0: // a restart alone brings nothing back
+		fix = c.repairLogDir(id)
+		if c.memory != nil {
+			catchUp = fix
+		}
+	default:
+		fix = []advice{restartBroker(id)}
 	}
 	elsewhere := advise("reassign its partitions to other brokers")
 	if len(w.offline) > 0 { // nobody could copy them
@@ -178,7 +185,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	case b == nil:
 		catchUp = fix
 		say(model.Cause{What: BrokerNotRegistered, Subject: fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica")), Holds: true, BlockedBy: block,
-			Evidence: []model.Evidence{own}, Resumes: append([]advice{fix}, elsewhere...)})
+			Evidence: []model.Evidence{own}, Resumes: slices.Concat(fix, elsewhere)})
 	case !c.view.IsLive(id):
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
 			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: []advice{startBroker(id)}})
@@ -191,7 +198,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	c.addCauses(e, AddressNotRoutable, NoFollowerInSync, BrokerInNoISR)
 	c.brokerSilent(id, say)
 	if n := len(w.waiting); n > 0 {
-		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: []advice{fix}}
+		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: fix}
 		for _, t := range w.waiting[:min(n, numbersShown)] {
 			x.Evidence = append(x.Evidence, c.markerEvidence(t))
 		}
@@ -199,7 +206,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	}
 	if n := len(w.offline); n > 0 {
 		x := model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("it could lead %s: %s", model.Plural(n, "offline partition"), model.FirstOf(w.offline, numbersShown, ", ")), Holds: true, BlockedBy: block,
-			Evidence: c.someStates(w.offline), Resumes: []advice{fix}}
+			Evidence: c.someStates(w.offline), Resumes: fix}
 		if b != nil {
 			x.Resumes = seePartition(w.offline[0])
 		}
@@ -207,11 +214,11 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	}
 	if n := len(w.moves); n > 0 {
 		say(model.Cause{What: string(ReassignmentInProgress), Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), model.FirstOf(w.moves, numbersShown, ", ")), Holds: b == nil,
-			Evidence: c.someStates(w.moves), Resumes: []advice{catchUp}})
+			Evidence: c.someStates(w.moves), Resumes: catchUp})
 	}
 	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
 		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
-			Evidence: c.someStates(w.lagging), Resumes: []advice{catchUp}}
+			Evidence: c.someStates(w.lagging), Resumes: catchUp}
 		c.blameHindrance(&x, id, w.lagging)
 		say(x)
 	}

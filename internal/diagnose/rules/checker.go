@@ -339,12 +339,6 @@ func is(n int) string {
 // ours, not with a name.
 func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
-// brokers is "broker 1" or "brokers 1,2".
-func brokers(list []int32) string {
-	if len(list) == 1 {
-		return "broker " + model.JoinIDs(list)
-	}
-	return "brokers " + model.IDsOrNone(list)
-}
+func brokers(list []int32) string { return state.NameBrokers(list) }
 
 const numbersShown = 12

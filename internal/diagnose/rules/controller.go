@@ -36,7 +36,7 @@ func (c *Checker) controller(e *model.Explanation) {
 	default:
 		e.Answer = sentence(holder(st))
 		if len(e.Causes) > 0 {
-			e.Answer += ", but " + e.Causes[0].Subject
+			e.Answer += butFirstCause(e)
 		}
 	}
 	if c.memory == nil {

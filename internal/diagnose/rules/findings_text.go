@@ -161,7 +161,7 @@ func (p *paragraph) block(bundles []bundle, names int, flags string) *Block {
 			label = "and"
 		}
 		note(label+": ", remedySpans(r.Parts(flags))...)
-		if r.Else != nil {
+		if r.Else != nil && !slices.ContainsFunc(fixes[:i], func(x *model.Remedy) bool { return x.Else != nil && keyOf(x.Else) == keyOf(r.Else) }) {
 			note("else: ", remedySpans(r.Else.Parts(flags))...)
 		}
 	}
@@ -214,7 +214,7 @@ func (p *paragraph) fixes() (out []*model.Remedy, more int) {
 		}
 		out = append(slices.DeleteFunc(out, func(r *model.Remedy) bool { return startsToo(best, r) }), best)
 		left = slices.DeleteFunc(left, func(f *model.Finding) bool {
-			return slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return keyOf(&r) == keyOf(best) })
+			return slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return keyOf(&r) == keyOf(best) || startsToo(best, &r) })
 		})
 	}
 	return out, len(left)

@@ -318,9 +318,9 @@ func (c *Checker) lostISR(isr []int32) string {
 	case len(isr) == 1:
 		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
 	case down:
-		return fmt.Sprintf("its in-sync replicas are on brokers %s, which are all down", model.IDsOrNone(isr))
+		return fmt.Sprintf("its in-sync replicas are on %s, which are all down", brokers(isr))
 	}
-	return fmt.Sprintf("its in-sync replicas, on brokers %s, are all offline", model.IDsOrNone(isr))
+	return fmt.Sprintf("its in-sync replicas, on %s, are all offline", brokers(isr))
 }
 
 // notCreated: a controller creates the state znode when it sees the topic, and tries
@@ -409,13 +409,12 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
 	}
-	x.Resumes = []advice{moveController(), c.restartAny("restart any broker; the controller then elects a leader"), c.elect("ask for an election", model.OfflineUncleanStrategy, tp)}
+	x.Resumes = []advice{moveController(), c.restartAny("restart any broker; the controller then elects a leader")}
 	if c.znodes == nil {
 		return
 	}
 	if doubt := c.hiddenLogDir(c.view.Partition(tp)); doubt != "" {
 		x.Resumes[0].Caveat = doubt
-		x.Resumes[2].Caveat = "if a log directory has failed, which only the brokers show (--ask-brokers), this elects a replica that is not in sync"
 	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {

@@ -66,8 +66,17 @@ func (c *Checker) nameProblems(e *model.Explanation) {
 	case e.Subject.Kind == model.TopicSubject && e.State != NotDeleting && e.State != notKnown: // the answer is about the deletion
 		e.Answer += ". Besides, " + e.Causes[0].Subject
 	default:
-		e.Answer += ", but " + e.Causes[0].Subject
+		e.Answer += butFirstCause(e)
 	}
+}
+
+// butFirstCause continues an answer that has named its subject.
+func butFirstCause(e *model.Explanation) string {
+	text := e.Causes[0].Subject
+	if rest, ok := strings.CutPrefix(text, "the controller "); ok && e.Subject.Kind == model.ControllerSubject {
+		text = "it " + rest
+	}
+	return ", but " + text
 }
 
 // addCauses adds a cause for each problem that no cause stands for yet. With kinds, it adds only those.

@@ -36,7 +36,7 @@ const (
 // startBrokers starts each broker that is down, and then all of them.
 func startBrokers(c *Checker, _ []*model.Finding) (out []Proposal) {
 	down := c.downBrokers()
-	together := Proposal{Advice: tryKind(StartBroker, "start brokers "+model.FirstOf(down, maxStarts, ",")), LastResort: true}
+	together := Proposal{Advice: tryKind(StartBroker, "start "+state.NameFirstBrokers(down, maxStarts)), LastResort: true}
 	for i, id := range down {
 		if i < maxStarts {
 			out = append(out, Proposal{Advice: startBroker(id)})
@@ -98,6 +98,9 @@ func electPreferred(c *Checker, same []*model.Finding) []Proposal {
 func electUncleanly(c *Checker, same []*model.Finding) (out []Proposal) {
 	var names []string
 	for _, f := range same {
+		if c.inSyncIsUp(partitionOf(f)) {
+			continue
+		}
 		names = append(names, f.Partition)
 		if len(out) == maxOneByOne || !c.answers().Asked() {
 			continue
@@ -105,6 +108,9 @@ func electUncleanly(c *Checker, same []*model.Finding) (out []Proposal) {
 		if ways := c.uncleanElections(partitionOf(f)); len(ways) > 1 {
 			out = append(out, Proposal{Advice: ways[0]})
 		}
+	}
+	if names == nil {
+		return nil
 	}
 	list, _ := json.Marshal(names)
 	return append(out, Proposal{Advice: try("", model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: list}), Single: c.electUnclean})

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -38,7 +39,7 @@ var deletionRules = []Rule{
 						f.Because = logDirRoot(blockers[0].Broker)
 					}
 				}
-				r.addLogsOnDisk(r.add(f, "the deletion of %s waits for %s", name, model.FirstOf(blockers, numbersShown, ", ")))
+				r.addLogsOnDisk(r.add(f, "the deletion of %s waits for %s", name, r.blockersText(blockers)))
 			}
 		}),
 		Frame: checkHeldDeletions,
@@ -125,8 +126,21 @@ func eachDeletion(check func(r *finder, topic string, blockers []state.Blocker))
 
 // waits sums up the blockers of a deletion.
 func (r *finder) waits(blockers []state.Blocker) *model.Blockers {
-	var w model.Blockers
-	var others []string
+	down, others := r.splitBlockers(blockers)
+	return &model.Blockers{Brokers: down, Other: model.FirstOf(others, 1, "")}
+}
+
+// blockersText can follow "waits for".
+func (r *finder) blockersText(blockers []state.Blocker) string {
+	down, words := r.splitBlockers(blockers)
+	if down != nil {
+		words = slices.Insert(words, 0, state.NameFirstBrokers(down, numbersShown))
+	}
+	return model.FirstOf(words, numbersShown, ", ")
+}
+
+// splitBlockers sets the brokers that are down apart from the rest, which it words.
+func (r *finder) splitBlockers(blockers []state.Blocker) (down []int32, others []string) {
 	for _, b := range blockers {
 		switch {
 		case b.Kind == state.DisabledDeletion:
@@ -134,14 +148,15 @@ func (r *finder) waits(blockers []state.Blocker) *model.Blockers {
 		case b.Kind != state.DownBroker:
 			others = append(others, b.String())
 		case r.view.IsLive(b.Broker):
-			others = append(others, "a log directory of "+b.String())
+			others = append(others, logDirOf(b.Broker))
 		default:
-			w.Brokers = append(w.Brokers, b.Broker)
+			down = append(down, b.Broker)
 		}
 	}
-	w.Other = model.FirstOf(others, 1, "")
-	return &w
+	return down, others
 }
+
+func logDirOf(id int32) string { return fmt.Sprintf("a log directory of broker %d", id) }
 
 var heldByWords = map[model.IneligibleReason]string{
 	model.OfflineReplicas:        "an offline replica",
@@ -185,24 +200,31 @@ func checkHeldDeletions(r *finder, f *model.Frame) {
 		return
 	}
 	for name := range f.View.TopicsToBeDeleted.All() {
-		switch x, silent := (model.Finding{Topic: name}), f.SilentDeleter(name); {
+		switch x, silent, failed := (model.Finding{Topic: name}), f.SilentDeleter(name), failedDir(f.View.Topic(name)); {
 		case len(r.znodes.Blockers(name)) > 0:
 		case silent != nil:
 			x.Waits = &model.Blockers{Brokers: []int32{silent.Broker}}
 			r.add(x, "the deletion of %s waits for broker %d", name, silent.Broker).Because = rootOf(BrokerSilent, silent.Broker)
-		case f.View.TopicsIneligibleForDeletion.Has(name):
+		case !f.View.TopicsIneligibleForDeletion.Has(name):
+		case failed != model.NoBroker:
+			x.Waits = &model.Blockers{Other: logDirOf(failed)}
+			r.add(x, "the deletion of %s waits for %s", name, logDirOf(failed)).Because = logDirRoot(failed)
+		default:
 			x.Waits = heldBy(f.View, name)
-			detailed(r.add(x, "the deletion of %s is stuck", name), ": %s", f.View.IneligibleReason(name).Text()).Because = failedDir(f.View.Topic(name))
+			detailed(r.add(x, "the deletion of %s is stuck", name), ": %s", f.View.IneligibleReason(name).Text())
 		}
 	}
 }
 
-// failedDir names the first failed log directory with a replica of the topic, for the field Because.
-func failedDir(t *model.Topic) string {
+// failedDir is the first broker with a replica of the topic in a failed log directory, or NoBroker.
+func failedDir(t *model.Topic) int32 {
+	if t == nil {
+		return model.NoBroker
+	}
 	for _, p := range t.Partitions() {
 		if i := slices.IndexFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.OfflineDir }); i >= 0 {
-			return logDirRoot(p.Replicas[i].Broker)
+			return p.Replicas[i].Broker
 		}
 	}
-	return ""
+	return model.NoBroker
 }

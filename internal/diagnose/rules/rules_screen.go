@@ -61,13 +61,25 @@ var screenRules = []Rule{
 		Frame: func(r *finder, f *model.Frame) {
 			for _, b := range f.Brokers {
 				if b.State == model.BrokerKilled && r.view.IsLive(b.ID) {
-					detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; nobody notices until its ZooKeeper session ends")
+					x := detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; the controller learns of it when its ZooKeeper session ends")
+					x.Try = []model.Remedy{{Kind: StartBroker, Do: startBroker(b.ID).Do, Act: []model.Command{model.StartBroker{Broker: b.ID}}}}
 				} else {
 					r.addBroken(&b)
 				}
 			}
 		},
+		Root: func(f *model.Finding) string {
+			if !isKill(f) {
+				return ""
+			}
+			return rootOf(ListenerUnreachable, *f.Broker) // it takes the place of that finding
+		},
 	},
+}
+
+// isKill tells that a finding is about a broker of the lab that is dead, and still registered.
+func isKill(f *model.Finding) bool {
+	return f.Is(LabFailure) && len(f.Try) > 0 && f.Try[0].Kind == StartBroker
 }
 
 // addBroken says what has been done to a broker of the lab, if anything.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -37,11 +38,8 @@ func Summary(list []model.Finding, least model.Severity) (text string, more int)
 		}
 	}
 	slices.Sort(down)
-	switch {
-	case len(down) == 1:
-		text = fmt.Sprintf("broker %d is down", down[0])
-	case len(down) > 1:
-		text = fmt.Sprintf("brokers %s are down", model.FirstOf(down, brokersInSummary, ", "))
+	if len(down) > 0 {
+		text = state.NameFirstBrokers(down, brokersInSummary) + " " + is(len(down)) + " down"
 	}
 	for i, b := range kinds {
 		switch {
