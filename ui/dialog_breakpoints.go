@@ -89,7 +89,7 @@ func (b *breakpoints) follow(d *dashboard) {
 		x := model.Breakpoint{When: when}
 		add(x, menuItem{text: "stop at " + when, yes: "set", do: outcome{close: 1, command: model.SetBreakpoint{Breakpoint: x}}})
 	}
-	add(model.Breakpoint{}, menuItem{text: "stop at any text or condition …", yes: "enter it", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
+	add(model.Breakpoint{}, menuItem{text: "stop at any text or condition …", yes: "type it", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
 	for _, x := range d.frame.Breakpoints {
 		state, note := "on ", model.Plural(x.Hits, "hit")
 		if x.Off {

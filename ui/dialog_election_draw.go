@@ -58,7 +58,7 @@ func (e *election) remark(d *dashboard) span {
 	case e.barred != "":
 		return span{warn, "Only a preview: " + e.barred + "."}
 	case d.frame.Asking != nil && !d.frame.Asking.On:
-		return span{faint, "The brokers were not asked (esc, a)."}
+		return span{faint, "The brokers were not asked. To ask them, close this and press a."}
 	}
 	return span{}
 }
@@ -185,7 +185,11 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 	names = min(names, a.w/2)
 	for y, r := range rows {
 		leader := fmt.Sprintf("%4s → %-4s", model.LeaderName(r.from), model.LeaderName(r.to))
-		if r.from == r.to {
+		switch {
+		case r.from != r.to:
+		case r.to == model.NoLeader:
+			leader = "  no leader"
+		default:
 			leader = fmt.Sprintf("%4s stays ", model.LeaderName(r.from))
 		}
 		a.putLine(y, line{{plain, "   " + pad(shortMiddle(r.String(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}}, 0)

@@ -234,3 +234,10 @@ func BenchmarkElectionDialog(b *testing.B) {
 		}
 	})
 }
+
+func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
+	holds(t, "all replicas down", newScreen(electionFrame(), 160, 50).typed("V").previewed().text(), "partitions stay offline", "no election helps. Start brokers 4, 5 and 12.")
+	if text := newScreen(onlyUncleanHelps(), 160, 50).typed("V").previewed().text(); strings.Contains(text, "no election helps") {
+		t.Errorf("an unclean one does:\n%s", text)
+	}
+}

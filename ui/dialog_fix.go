@@ -128,6 +128,8 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 		return span{bad, "loses records"}
 	case x.Harm != model.Harmless:
 		return span{warn, "may stop producers"}
+	case len(x.Act) == 1 && x.Act[0] == model.Command(model.Continue{}): // there is nothing to test
+		return span{}
 	case !x.Tried:
 		return span{warn, "not tested"}
 	case !x.Tested:

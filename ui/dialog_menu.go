@@ -65,7 +65,7 @@ func (m *menu) notesColumn(w int) (x int) {
 			x = max(x, itemIndent+width(item.text)+keyGap)
 		}
 	}
-	if m.terse {
+	if m.terse && len(m.items) > paletteRows { // a few long names must not push all notes out
 		return min(x, w/4)
 	}
 	return min(x, w/2)

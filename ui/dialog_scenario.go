@@ -39,11 +39,17 @@ func (e *exercise) follow(d *dashboard) {
 	}
 	put()
 	for _, g := range s.Goals {
-		if g.Holds {
+		switch {
+		case g.Holds:
 			put(span{good, "✓ "}, span{plain, g.Text})
-		} else {
+		case g.Found == "":
+			put(span{warn, "· "}, span{plain, g.Text})
+		default:
 			put(span{warn, "· "}, span{plain, g.Text}, span{faint, " (now: " + g.Found + ")"})
 		}
+	}
+	if !s.Reached && s.Goal != "" {
+		put(span{faint, "If the goal is out of reach, close this and press "}, span{keyName, "X"}, span{faint, " to start again."})
 	}
 	put()
 	if s.Reached || e.solution || s.Goal == "" { // before that, it would give the solution away

@@ -14,7 +14,7 @@ func scenarioFrame() *model.Frame {
 	f := inspectedFrame()
 	f.Scenario = &model.Scenario{Name: "deletion-dead-broker", Title: "A deletion that waits", Goal: "Unblock the deletion of orders, which waits for broker 3",
 		Teaches: []string{"A topic with a replica on a dead broker is not eligible for deletion"}, Hints: []string{"Press 5", "Start broker 3 (S)"}, Solution: []string{"start broker 3", "expect eventually topic orders absent"},
-		Goals: []model.GoalCheck{{Text: "expect topic orders absent", Found: "exists"}, {Text: "expect broker 3 live", Holds: true, Found: "live"}}}
+		Goals: []model.GoalCheck{{Text: "topic orders is gone", Found: "exists"}, {Text: "broker 3 is up", Holds: true, Found: "live"}}}
 	f.Faults = []model.ArmedFault{{ID: 4, Seen: 1, Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "/admin/*", Nth: 2}, Effect: model.FaultEffect{Kind: model.LostAfter}}}}
 	f.Held = []model.HeldAnswer{{Broker: 2, Request: "StopReplica orders-0 epoch=-2 delete", Since: testNow - 900}}
 	f.Settings = []model.SettingValue{{Name: "unclean.leader.election.enable", Value: "false"}, {Name: "delete.topic.enable", Value: "true", AtStart: true}}

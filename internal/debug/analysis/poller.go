@@ -40,6 +40,7 @@ type Poller struct {
 	answers   state.BrokerAnswers
 	cancel    context.CancelFunc // of the present round
 	resets    int                // of the last frame
+	reached   bool               // the goal of the last frame's scenario
 	unsettled bool               // of the last frame; see isUnsettled
 	disturbed bool               // a frame of the present round was unsettled
 }
@@ -83,6 +84,11 @@ func (p *Poller) See(f *model.Frame) {
 		p.resets = f.Resets
 		p.begin(p.status.On)
 	}
+	reached := f.Scenario != nil && f.Scenario.Reached
+	if reached && !p.reached { // older answers would contradict the goal on the screen
+		p.begin(p.status.On)
+	}
+	p.reached = reached
 }
 
 // isUnsettled tells that brokers and znodes may differ for long without a fault: kstate's own controller

@@ -122,3 +122,18 @@ func TestOldAnswersGoIfTheBrokersCannotBeAsked(t *testing.T) {
 		}
 	})
 }
+
+func TestAnswersFromBeforeAGoalWasReachedAreDropped(t *testing.T) {
+	withPoller(t, true, func(t *testing.T, p *analysis.Poller, _ *fakeBrokers) {
+		f := &model.Frame{Scenario: &model.Scenario{Reached: true}}
+		f.Connection.Connected = true
+		time.Sleep(2 * time.Second)
+		if p.See(f); p.Answers().Asked() {
+			t.Error("the old answers are kept")
+		}
+		time.Sleep(2 * time.Second)
+		if p.See(f); !p.Answers().Asked() {
+			t.Error("there are no new ones")
+		}
+	})
+}

@@ -3,7 +3,6 @@ package debugger
 import (
 	"fmt"
 
-	"kstate/internal/cluster/report"
 	"kstate/model"
 )
 
@@ -26,14 +25,17 @@ func (s *Session) noteElection(at model.Step) {
 }
 
 func electionResult(e *model.OperatorElection, before, after *model.View) string {
-	var moved []string
+	var moved []model.TopicPartition
 	for _, tp := range e.Partitions {
 		if a, b := before.Partition(tp), after.Partition(tp); a != nil && b != nil && a.Leader() != b.Leader() {
-			moved = append(moved, fmt.Sprintf("%s: %s", tp, report.LeaderChange(a.Leader(), b.Leader())))
+			moved = append(moved, tp)
 		}
 	}
-	if moved == nil {
+	switch len(moved) {
+	case 0:
 		return fmt.Sprintf("the %s election has changed no leader", e.Strategy)
+	case 1:
+		return fmt.Sprintf("1 leader changed: broker %d now leads %s", after.Partition(moved[0]).Leader(), moved[0])
 	}
-	return model.FirstOf(moved, electionsNamed, ", ")
+	return fmt.Sprintf("%d leaders changed: %s", len(moved), model.FirstOf(moved, electionsNamed, ", "))
 }

@@ -212,20 +212,3 @@ func idle(f *model.Frame) bool {
 	}
 	return true
 }
-
-// Goals checks the expectations of a goal against one frame. all is true if every one of
-// them holds.
-func Goals(lines []Line, f *model.Frame, see Surroundings) (out []model.GoalCheck, all bool) {
-	all = len(lines) > 0
-	for _, l := range lines {
-		e, ok := l.Do.(*Expect)
-		if !ok {
-			continue
-		}
-		g := model.GoalCheck{Text: (&Expect{Not: e.Not, Condition: e.Condition}).String()}
-		g.Holds, g.Found = e.Check(f, see)
-		out = append(out, g)
-		all = all && g.Holds
-	}
-	return out, all
-}
