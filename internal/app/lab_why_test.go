@@ -81,3 +81,24 @@ func TestWhyListsWhatTheScreenFinds(t *testing.T) {
 		})
 	}
 }
+
+func TestADeletionBehindAFailedLogDirectoryNamesIt(t *testing.T) {
+	t.Parallel()
+	d := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Setup: func(_ int32, s *broker.Settings) { s.LogDirs = 2 }})
+	d.Up()
+	d.Do(model.FailLogDir{Broker: 2})
+	d.Await("the controller knows", func(f *model.Frame) bool { return f.View.OnOfflineDirs(2) > 0 })
+	d.Do(model.DeleteTopic{Topic: "orders"})
+	d.Press(model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 2}})
+	f := d.Await("the deletion waits for it", func(f *model.Frame) bool {
+		if f.Attention == nil || f.Explanation == nil {
+			return false
+		}
+		waits := f.Attention.Deletions["orders"].Waits
+		return waits != nil && waits.Other == "a log directory of broker 2" &&
+			slices.ContainsFunc(f.Explanation.Causes, func(x model.Cause) bool { return x.What == rules.WaitsForBroker })
+	})
+	if first := f.Explanation.Causes[0].Resumes[0].Do; !strings.Contains(first, "repair") {
+		t.Errorf("the first advice is %q", first)
+	}
+}

@@ -68,3 +68,13 @@ func TestTheAddressOfAKilledBrokerIsNotBlamed(t *testing.T) {
 		t.Errorf("got:\n%s", text)
 	}
 }
+
+func TestAnAnswerNamesTheControllerOnce(t *testing.T) {
+	f := ownFrame(1, 1)
+	f.Run, f.QueueLen = model.Paused, 1
+	var m Monitor
+	m.Look(healthy().Snapshot, f)
+	if e, err := m.Explain(model.Subject{Kind: model.ControllerSubject}, false); err != nil || !strings.Contains(e.Answer, "is the controller, but it is paused") {
+		t.Errorf("%+v, %v", e, err)
+	}
+}
