@@ -98,10 +98,10 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"deletion-partitions-added":    "~f start broker 3|f|enter",
 		"recreation":                   "~f start broker 2|f|enter|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
 		"offline-restart":              "~1 offline.*f start broker 1|f|enter",
-		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~orders-0: leader none -> 2",
+		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~1 leader changed: broker 2 now leads orders-0",
 		"offline-unclean-setting":      "2|O|enter|~the case for orders-0|'orders|enter",
 		"unclean-loses":                "~f get broker 2 to replicate|f|enter|~f start broker 1|f|enter",
-		"preferred-election":           "~f elect the preferred|f|enter|~will change|y|~orders-0: leader 2 -> 1",
+		"preferred-election":           "~f elect the preferred|f|enter|~will change|y|~1 leader changed: broker 1 now leads orders-0",
 		"balancer":                     ":|'auto|enter",
 		"reassignment":                 ">Partitions|R|'3,4|enter",
 		"rolling-restart":              "3|r|" + inSync + "|down|r|" + inSync + "|down|r",
@@ -184,7 +184,7 @@ func TestTheTour(t *testing.T) {
 	o.play("left|~ PAST |.|~PAUSED|down|~NonExistentPartition: it|esc|w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|esc|esc")
 	o.play("space|~RUNNING|f|enter|~clicks is deleted|1")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
-	o.play("~2 topics.*f elect the preferred|V|~1 leader will change|y|~orders-2: leader 1 .{1,2} 3|~Nothing is wrong")
+	o.play("~2 topics.*f elect the preferred|V|~1 leader will change|y|~1 leader changed: broker 3 now leads orders-2|~Nothing is wrong")
 }
 
 func TestNoMessageIsLeftFromTheSetup(t *testing.T) {
