@@ -79,7 +79,7 @@ func (l *Lab) failLogDir(c model.FailLogDir) (string, error) {
 		return "", err
 	}
 	dir := c.Dir
-	for _, d := range b.Snapshot().Dirs {
+	for _, d := range b.Dirs() {
 		if dir == "" && !d.Failed {
 			dir = d.Path
 		}
@@ -99,7 +99,7 @@ func (l *Lab) repairLogDirs(id int32) (string, error) {
 		return "", err
 	}
 	n := 0
-	for _, d := range b.Snapshot().Dirs {
+	for _, d := range b.Dirs() {
 		if !d.Failed {
 			continue
 		}
@@ -288,7 +288,7 @@ func (l *Lab) Disk(id int32) []model.LogDir {
 		return nil
 	}
 	var out []model.LogDir
-	for _, d := range b.Snapshot().Dirs {
+	for _, d := range b.Dirs() {
 		out = append(out, model.LogDir{Path: d.Path, Failed: d.Failed, Logs: d.Logs, Deleting: d.Deleting})
 	}
 	return out

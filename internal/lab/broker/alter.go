@@ -10,17 +10,12 @@ import (
 // all that are waiting. Kafka: DefaultAlterPartitionManager.
 func (r *run) sendProposals() {
 	for {
-		var batch []*Proposal
-		var epoch int64
-		r.b.c.do(func() {
-			if r.alive() {
-				batch, epoch = r.replicas.Proposals(), r.replicas.brokerEpoch
-			}
-			r.sending = len(batch) > 0
-		})
+		batch := r.nextProposals()
 		if len(batch) == 0 {
 			return
 		}
+		var epoch int64
+		r.b.c.look(func() { epoch = r.replicas.brokerEpoch })
 		req, resp, err := r.ask(func(controllerMax int16) kmsg.Request {
 			if req := r.b.alterPartition(batch, epoch, controllerMax); req != nil {
 				return req

@@ -52,18 +52,8 @@ func (a *Announcements) Due(now time.Time, linger, maxDelay time.Duration) []mod
 // of the state znode at the version that the leader knows.
 // Kafka: ReplicationUtils.updateLeaderAndIsr.
 func (r *run) writeProposals() {
-	for {
-		var x *Proposal
-		r.b.c.do(func() {
-			if all := r.replicas.Proposals(); r.alive() && len(all) > 0 {
-				x = all[0]
-			} else {
-				r.sending = false
-			}
-		})
-		if x == nil {
-			return
-		}
+	for batch := r.nextProposals(); len(batch) > 0; {
+		x := batch[0]
 		version, err := r.writeState(x)
 		if r.ctx.Err() != nil {
 			return
@@ -78,7 +68,21 @@ func (r *run) writeProposals() {
 				r.later(r.b.set.ISRCheck, r.checkAnnouncement)
 			}
 		})
+		if batch = batch[1:]; len(batch) == 0 {
+			batch = r.nextProposals()
+		}
 	}
+}
+
+// nextProposals takes all that wait. If there are none, the sending ends.
+func (r *run) nextProposals() (batch []*Proposal) {
+	r.b.c.do(func() {
+		if r.alive() {
+			batch = r.replicas.Proposals()
+		}
+		r.sending = len(batch) > 0
+	})
+	return batch
 }
 
 // writeState returns the new version. After a lost connection the outcome is

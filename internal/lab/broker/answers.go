@@ -10,9 +10,9 @@ import (
 )
 
 // answer carries out any request that the broker serves. It has come in on that listener.
-func (b *Broker) answer(req kmsg.Request, listener string) kmsg.Response {
+func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener string) kmsg.Response {
 	r := b.run.replicas
-	if resp := r.Handle(b.c.clock.Now(), req); resp != nil {
+	if resp := r.handle(b.c.clock.Now(), req, shared); resp != nil {
 		return resp
 	}
 	if b.behavior.Mode == model.Denying {
@@ -129,8 +129,12 @@ func refuseDeleteTopics(req *kmsg.DeleteTopicsRequest, resp *kmsg.DeleteTopicsRe
 func (r *Replicas) refuseElectLeaders(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeadersResponse) {
 	topics := req.Topics
 	if topics == nil {
-		for _, name := range slices.Sorted(maps.Keys(r.cache.topics)) {
-			topics = append(topics, kmsg.ElectLeadersRequestTopic{Topic: name, Partitions: slices.Sorted(maps.Keys(r.cache.topics[name]))})
+		for _, name := range r.cache.names() {
+			t := kmsg.ElectLeadersRequestTopic{Topic: name}
+			for _, p := range r.cache.find(name).all() {
+				t.Partitions = append(t.Partitions, p.Partition)
+			}
+			topics = append(topics, t)
 		}
 	}
 	for _, t := range topics {

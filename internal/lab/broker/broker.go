@@ -75,7 +75,7 @@ func (b *Broker) Start(ctx context.Context) error {
 			b.run = r
 			b.disk.Mount(b.c.clock.Now())
 			r.replicas = NewReplicas(b.id, b.disk, b.set.FileDeleteDelay)
-			r.replicas.cache.shared = &b.c.metadata
+			r.replicas.cache.pool = b.c.metadata
 			err = r.listen()
 		}
 		if err == nil {
@@ -229,7 +229,7 @@ func (r *run) later(d time.Duration, f func()) {
 // sleep waits on the cluster's clock; false when the process has ended.
 func (r *run) sleep(d time.Duration) bool {
 	rung := make(chan struct{})
-	stop := r.b.c.clock.After(d, func() { close(rung) })
+	stop := r.b.c.clock.AfterFunc(d, func() { close(rung) })
 	select {
 	case <-rung:
 		return true

@@ -9,17 +9,17 @@ import (
 // lab runs on the real one.
 type Clock interface {
 	Now() time.Time
-	// After calls ring once, d from now, on any goroutine but never inside
-	// After itself. The function it returns takes the call back; it is false if
+	// AfterFunc calls ring once, d from now, on any goroutine but never inside
+	// AfterFunc itself. The function it returns takes the call back; it is false if
 	// it came too late.
-	After(d time.Duration, ring func()) (stop func() bool)
+	AfterFunc(d time.Duration, ring func()) (stop func() bool)
 }
 
 type realClock struct{}
 
 func (realClock) Now() time.Time { return time.Now() }
 
-func (realClock) After(d time.Duration, ring func()) func() bool {
+func (realClock) AfterFunc(d time.Duration, ring func()) func() bool {
 	return time.AfterFunc(d, ring).Stop
 }
 

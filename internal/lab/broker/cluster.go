@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kstate/model"
 )
 
@@ -54,6 +52,11 @@ type Cluster struct {
 
 	properties map[string]string
 	metadata   metadataPool
+	// leaders are the ids, in order, of the brokers that led a partition when it was last reviewed, or
+	// have begun to since.
+	leaders map[model.TopicPartition][]int32
+
+	recent recentUpdates // has a lock of its own
 }
 
 // New makes a cluster without brokers.
@@ -70,9 +73,8 @@ func New(cfg Config) *Cluster {
 	if cfg.ClusterID == "" {
 		cfg.ClusterID = base64.RawURLEncoding.EncodeToString([]byte("kstate-lab-clust"))
 	}
-	c := &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}}
-	c.metadata.newest = map[model.TopicPartition]*kmsg.UpdateMetadataRequestTopicPartition{}
-	return c
+	return &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}, metadata: metadataPool{},
+		leaders: map[model.TopicPartition][]int32{}, recent: recentUpdates{clock: cfg.Clock}}
 }
 
 // Add makes a broker, which is down until Start.
@@ -177,6 +179,7 @@ func (c *Cluster) settle() {
 		tps := c.touched
 		c.touched = nil
 		for b := range c.running() {
+			c.noteLeader(b)
 			tps = append(tps, b.run.replicas.touched...)
 			b.run.replicas.touched = nil
 		}
@@ -207,14 +210,34 @@ func (c *Cluster) running() func(func(*Broker) bool) {
 	}
 }
 
+// noteLeader finds what a broker has begun to lead: it has touched that.
+func (c *Cluster) noteLeader(b *Broker) {
+	for _, tp := range b.run.replicas.touched {
+		if b.run.replicas.leads(tp) == nil {
+			continue
+		}
+		if i, found := slices.BinarySearch(c.leaders[tp], b.id); !found {
+			c.leaders[tp] = slices.Insert(c.leaders[tp], i, b.id)
+		}
+	}
+}
+
 // review tells the leader of a partition which of its followers fetch, and lets them copy.
 func (c *Cluster) review(tp model.TopicPartition) {
 	x := Replication{Now: c.clock.Now, CatchUp: c.catchUp, Fetches: c.fetches}
-	for l := range c.running() {
-		p := l.run.replicas.leads(tp)
-		if p == nil || !l.works() {
+	leaders := slices.DeleteFunc(c.leaders[tp], func(id int32) bool {
+		r := c.brokers[id].run
+		return r == nil || r.replicas.leads(tp) == nil
+	})
+	if c.leaders[tp] = leaders; len(leaders) == 0 {
+		delete(c.leaders, tp)
+	}
+	for _, id := range leaders {
+		l := c.brokers[id]
+		if !l.works() {
 			continue
 		}
+		p := l.run.replicas.leads(tp)
 		c.markThrottled(l, p)
 		x.Review(l.run.replicas, l.run.lagCheck, l.set.ReplicaLagTime, tp, func(d time.Duration, f func()) {
 			l.run.later(d, func() {
@@ -266,7 +289,7 @@ func (c *Cluster) setAlarm() {
 	}
 	if ok {
 		c.alarmAt = at
-		c.alarm = c.clock.After(at.Sub(c.clock.Now()), c.ring)
+		c.alarm = c.clock.AfterFunc(at.Sub(c.clock.Now()), c.ring)
 	}
 }
 

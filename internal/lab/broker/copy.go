@@ -65,7 +65,7 @@ func (b *Broker) LogEnd(tp model.TopicPartition) (end int64, found bool) {
 func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error) {
 	leader, epoch := model.NoLeader, initialLeaderEpoch
 	for b := range c.running() {
-		if s := b.run.replicas.cache.topics[tp.Topic][tp.Partition]; s != nil && s.LeaderEpoch > epoch {
+		if s := b.run.replicas.cache.find(tp.Topic).partition(tp.Partition); s != nil && s.LeaderEpoch > epoch {
 			leader, epoch = s.Leader, s.LeaderEpoch
 		}
 	}

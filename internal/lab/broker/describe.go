@@ -40,7 +40,7 @@ func (r *Replicas) offset(req *kmsg.ListOffsetsRequest, tp model.TopicPartition,
 	p := r.parts[tp]
 	epochGiven := req.Version >= 4 && want.CurrentLeaderEpoch >= 0
 	switch {
-	case p == nil && r.cache.topics[tp.Topic][tp.Partition] == nil:
+	case p == nil && r.cache.find(tp.Topic).partition(tp.Partition) == nil:
 		out.ErrorCode = codeUnknownTopicOrPartition
 	case p == nil:
 		out.ErrorCode = codeNotLeaderOrFollower
@@ -139,7 +139,7 @@ func (b *Broker) describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response
 				b.namesIn(model.BrokerConfigPath(b.id)), b.namesIn(model.BrokerDefaultConfigPath()))
 		case want.ResourceType != kmsg.ConfigResourceTypeTopic:
 			out.ErrorCode = codeInvalidRequest
-		case b.run.replicas.cache.topics[want.ResourceName] == nil:
+		case !b.run.replicas.cache.knows(want.ResourceName):
 			out.ErrorCode = codeUnknownTopicOrPartition
 		default:
 			topic = want.ResourceName

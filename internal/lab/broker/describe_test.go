@@ -47,7 +47,7 @@ func (l *lab) tell(s state, ids ...int32) {
 	l.lead(s, ids...)
 	for _, id := range ids {
 		l.c.do(func() {
-			l.c.brokers[id].run.replicas.cache.merge(t0.Topic, &kmsg.UpdateMetadataRequestTopicPartition{Leader: s.leader, LeaderEpoch: s.epoch})
+			l.c.brokers[id].run.replicas.cache.put(t0.Topic, partitionMetadata{Leader: s.leader, LeaderEpoch: s.epoch})
 		})
 	}
 }
@@ -184,7 +184,7 @@ func TestDescribeConfigs(t *testing.T) {
 func TestAClientWithoutACLs(t *testing.T) {
 	for release, dirsCode := range map[model.InterBrokerProtocol]int16{model.IBP_1_0_IV0: 0, model.IBP_2_8_IV1: 0, model.IBP_3_9_IV0: 31} {
 		l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{Release: release, InterBrokerProtocol: release, ClientListener: "CLIENT"}})
-		l.c.do(func() { l.c.brokers[1].run.replicas.cache.merge(t0.Topic, &kmsg.UpdateMetadataRequestTopicPartition{}) })
+		l.c.do(func() { l.c.brokers[1].run.replicas.cache.put(t0.Topic, partitionMetadata{}) })
 		l.broker(1).SetBehavior(Behavior{Mode: model.Denying})
 		all := ask[*kmsg.MetadataResponse](l, 1, kmsg.NewPtrMetadataRequest())
 		named := ask[*kmsg.MetadataResponse](l, 1, &kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: &t0.Topic}}})
@@ -234,4 +234,10 @@ func TestAWrongAddressIsOnlyForClients(t *testing.T) {
 	l.await("the wrong address", func() bool { return slices.Equal(ports(), []int32{0, right[1]}) })
 	l.broker(1).SetBehavior(Behavior{})
 	l.await("the right address", func() bool { return slices.Equal(ports(), right) })
+}
+
+// put changes nothing but one partition.
+func (m *metadata) put(topic string, p partitionMetadata) {
+	m.update(&metadataUpdate{request: &kmsg.UpdateMetadataRequest{ControllerID: m.controller}, brokers: m.brokers,
+		topics: []topicUpdate{{name: topic, partitions: []partitionMetadata{p}}}})
 }

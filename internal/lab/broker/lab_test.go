@@ -449,7 +449,7 @@ func (c *handClock) Now() time.Time {
 	return c.now
 }
 
-func (c *handClock) After(d time.Duration, ring func()) func() bool {
+func (c *handClock) AfterFunc(d time.Duration, ring func()) func() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.n++

@@ -12,11 +12,10 @@ import (
 // metadata is a broker's picture of the cluster, as the last UpdateMetadata
 // requests drew it. Kafka: ZkMetadataCache.
 type metadata struct {
-	controller int32 // NoLeader: none
-	brokers    map[int32]*liveBroker
-	topics     map[string]map[int32]*kmsg.UpdateMetadataRequestTopicPartition
-	ids        map[string]model.Uuid
-	shared     *metadataPool // may be nil
+	controller int32                 // NoLeader: none
+	brokers    map[int32]*liveBroker // shared: it is replaced, never changed
+	topics     []*topicMetadata      // by pooledTopic.index
+	pool       metadataPool
 }
 
 // liveBroker is a broker of the last UpdateMetadata.
@@ -26,8 +25,22 @@ type liveBroker struct {
 }
 
 func newMetadata() *metadata {
-	return &metadata{controller: model.NoLeader, brokers: map[int32]*liveBroker{},
-		topics: map[string]map[int32]*kmsg.UpdateMetadataRequestTopicPartition{}, ids: map[string]model.Uuid{}}
+	return &metadata{controller: model.NoLeader, pool: metadataPool{}}
+}
+
+// find may return nil, or a topic without partitions, for one that is not known.
+func (m *metadata) find(name string) *topicMetadata {
+	if pooled := m.pool[name]; pooled != nil && pooled.index < len(m.topics) {
+		return m.topics[pooled.index]
+	}
+	return nil
+}
+
+func (m *metadata) knows(topic string) bool { return len(m.find(topic).all()) > 0 }
+
+// names lists the known topics in order.
+func (m *metadata) names() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.pool)), func(name string) bool { return !m.knows(name) })
 }
 
 func (m *metadata) alive(id int32) bool { return m.brokers[id] != nil }
@@ -46,15 +59,16 @@ func (m *metadata) endpoint(id int32, listener string) (model.Endpoint, bool) {
 	return model.Endpoint{}, false
 }
 
-// updateMetadata replaces controller and brokers, and merges the partitions.
+// updateMetadata replaces controller and brokers, and merges the partitions. u is made of req, or of
+// one that differs only in the broker epoch.
 // Kafka: KafkaApis.handleUpdateMetadataRequest, ZkMetadataCache.updateMetadata.
-func (r *Replicas) updateMetadata(req *kmsg.UpdateMetadataRequest) kmsg.Response {
+func (r *Replicas) updateMetadata(req *kmsg.UpdateMetadataRequest, u *metadataUpdate) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.UpdateMetadataResponse)
 	if resp.ErrorCode = r.heed(req.BrokerEpoch, req.ControllerEpoch); resp.ErrorCode != codeNone {
 		return resp
 	}
 	before := r.cache.brokers
-	r.cache.update(req)
+	r.cache.update(u)
 	for id := range r.cache.brokers {
 		if before[id] == nil {
 			r.reviewWaiting()
@@ -80,56 +94,17 @@ func (r *Replicas) reviewWaiting() {
 	}
 }
 
-func (m *metadata) update(req *kmsg.UpdateMetadataRequest) {
-	m.controller = req.ControllerID
+func (m *metadata) update(u *metadataUpdate) {
+	m.controller, m.brokers = u.request.ControllerID, u.brokers
 	if m.controller < 0 {
 		m.controller = model.NoLeader
 	}
-	m.brokers = map[int32]*liveBroker{}
-	for i := range req.LiveBrokers {
-		b := &req.LiveBrokers[i]
-		m.brokers[b.ID] = &liveBroker{endpoints: endpoints(req.Version, b), rack: b.Rack}
-	}
-	for i := range req.TopicStates {
-		t := &req.TopicStates[i]
-		if id := model.Uuid(t.TopicID); id.IsZero() {
-			delete(m.ids, t.Topic)
-		} else {
-			m.ids[t.Topic] = id
+	for i := range u.topics {
+		pooled := m.pool.add(u.topics[i].name)
+		if pooled.index >= len(m.topics) {
+			m.topics = append(m.topics, make([]*topicMetadata, len(m.pool)-len(m.topics))...)
 		}
-	}
-	for i := range req.PartitionStates {
-		p := &req.PartitionStates[i]
-		m.merge(p.Topic, p)
-	}
-	for i := range req.TopicStates {
-		t := &req.TopicStates[i]
-		for j := range t.PartitionStates {
-			m.merge(t.Topic, &t.PartitionStates[j])
-		}
-	}
-}
-
-// merge takes one partition in, or out when its topic is being deleted; the
-// last one takes its topic along.
-func (m *metadata) merge(topic string, p *kmsg.UpdateMetadataRequestTopicPartition) {
-	parts := m.topics[topic]
-	if p.Leader != model.LeaderDuringDelete {
-		if parts == nil {
-			parts = map[int32]*kmsg.UpdateMetadataRequestTopicPartition{}
-			m.topics[topic] = parts
-		}
-		parts[p.Partition] = m.shared.intern(topic, p)
-		return
-	}
-	if parts == nil {
-		return
-	}
-	delete(parts, p.Partition)
-	m.shared.forget(topic, p.Partition)
-	if len(parts) == 0 {
-		delete(m.topics, topic)
-		delete(m.ids, topic)
+		m.topics[pooled.index] = u.topics[i].apply(m.topics[pooled.index], pooled)
 	}
 }
 
@@ -187,7 +162,7 @@ func (m *metadata) wanted(req *kmsg.MetadataRequest) []kmsg.MetadataRequestTopic
 		return req.Topics
 	}
 	var out []kmsg.MetadataRequestTopic
-	for _, name := range slices.Sorted(maps.Keys(m.topics)) {
+	for _, name := range m.names() {
 		out = append(out, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 	return out
@@ -198,8 +173,8 @@ func (m *metadata) topic(version int16, want kmsg.MetadataRequestTopic, listener
 	t.Topic, t.TopicID = want.Topic, want.TopicID
 	if id := model.Uuid(want.TopicID); !id.IsZero() {
 		t.ErrorCode = codeUnknownTopicID
-		for name, known := range m.ids {
-			if known == id && m.topics[name] != nil {
+		for name := range m.pool {
+			if m.find(name).topicID() == id && m.knows(name) {
 				t.Topic, t.ErrorCode = &name, codeNone
 			}
 		}
@@ -213,12 +188,11 @@ func (m *metadata) topic(version int16, want kmsg.MetadataRequestTopic, listener
 		return t
 	}
 	name := *t.Topic
-	t.TopicID, t.IsInternal = m.ids[name], model.IsInternalTopic(name)
-	parts, ok := m.topics[name]
+	t.TopicID, t.IsInternal = m.find(name).topicID(), model.IsInternalTopic(name)
 	switch {
-	case ok:
-		for _, n := range slices.Sorted(maps.Keys(parts)) {
-			t.Partitions = append(t.Partitions, m.partition(version, parts[n], listener))
+	case m.knows(name):
+		for _, p := range m.find(name).all() {
+			t.Partitions = append(t.Partitions, m.partition(version, p, listener))
 		}
 	case model.ValidateTopicName(name) != nil:
 		t.ErrorCode = codeInvalidTopic
@@ -228,7 +202,7 @@ func (m *metadata) topic(version int16, want kmsg.MetadataRequestTopic, listener
 	return t
 }
 
-func (m *metadata) partition(version int16, s *kmsg.UpdateMetadataRequestTopicPartition, listener string) kmsg.MetadataResponseTopicPartition {
+func (m *metadata) partition(version int16, s *partitionMetadata, listener string) kmsg.MetadataResponseTopicPartition {
 	p := kmsg.NewMetadataResponseTopicPartition()
 	p.Partition, p.Leader, p.LeaderEpoch = s.Partition, s.Leader, s.LeaderEpoch
 	p.Replicas, p.ISR, p.OfflineReplicas = s.Replicas, s.ISR, s.OfflineReplicas

@@ -38,19 +38,19 @@ func TestMetadataCache(t *testing.T) {
 	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}, cached{t1, idA, 2}, cached{u0, idB, 1}))
 	r.Handle(epoch0, now8.updateMetadata(-7, []int32{3}))
 	m := r.cache
-	if m.controller != model.NoLeader || m.alive(1) || !m.alive(3) || len(m.topics["t"]) != 2 {
+	if m.controller != model.NoLeader || m.alive(1) || !m.alive(3) || len(m.find("t").all()) != 2 {
 		t.Fatalf("a request without partitions replaces brokers and controller only: %+v", m)
 	}
 	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{t0, idA, model.LeaderDuringDelete}))
-	if len(m.topics["t"]) != 1 || m.ids["t"] != idA {
-		t.Errorf("leader -2 took %v", m.topics["t"])
+	if len(m.find("t").all()) != 1 || m.find("t").id != idA {
+		t.Errorf("leader -2 took %v", m.find("t"))
 	}
 	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{t1, idA, model.LeaderDuringDelete}))
-	if _, ok := m.topics["t"]; ok || !m.ids["t"].IsZero() || m.topics["u"] == nil {
-		t.Errorf("the topic is still there: %v %v", m.topics, m.ids)
+	if m.knows("t") || !m.find("t").topicID().IsZero() || !m.knows("u") {
+		t.Errorf("the topic is still there: %v", m.find("t"))
 	}
 	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{u0, model.Uuid{}, 1}))
-	if !m.ids["u"].IsZero() {
+	if !m.find("u").id.IsZero() {
 		t.Error("a zero topic id does not remove the known one")
 	}
 }

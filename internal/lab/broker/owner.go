@@ -2,11 +2,12 @@ package broker
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	"kstate/model"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // What an owner of Replicas needs who has no Cluster: a simulation on virtual
@@ -20,22 +21,30 @@ func (r *Replicas) HandleFrame(now time.Time, release model.InterBrokerProtocol,
 	if len(frame) < 4 {
 		return nil, fmt.Errorf("a frame of %d bytes has no length", len(frame))
 	}
-	h, body, err := parseHeader(frame[4:])
+	resp, correlation, err := r.carryOut(now, release, incoming{frame: frame[4:]})
 	if err != nil {
 		return nil, err
+	}
+	return appendResponse(nil, resp, correlation), nil
+}
+
+func (r *Replicas) carryOut(now time.Time, release model.InterBrokerProtocol, x incoming) (_ kmsg.Response, correlation int32, _ error) {
+	h, body, err := parseHeader(x.frame)
+	if err != nil {
+		return nil, 0, err
 	}
 	if limit, ok := maxVersion(release, h.key); !ok || h.version < 0 || h.version > limit {
-		return nil, fmt.Errorf("request key %d version %d: %w", h.key, h.version, errVersion)
+		return nil, 0, fmt.Errorf("request key %d version %d: %w", h.key, h.version, errVersion)
 	}
-	req, err := parseBody(h, body)
+	req, shared, err := x.decode(h, body)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	resp := r.Handle(now, req)
+	resp := r.handle(now, req, shared)
 	if resp == nil {
-		return nil, fmt.Errorf("request key %d is not a controller's", h.key)
+		return nil, 0, fmt.Errorf("request key %d is not a controller's", h.key)
 	}
-	return appendResponse(nil, resp, h.correlation), nil
+	return resp, h.correlation, nil
 }
 
 // Touched takes the partitions where replication may have begun or ended since
@@ -73,10 +82,9 @@ type Cached struct {
 // Cached lists the metadata cache in order.
 func (r *Replicas) Cached() []Cached {
 	var out []Cached
-	for _, topic := range slices.Sorted(maps.Keys(r.cache.topics)) {
-		for _, n := range slices.Sorted(maps.Keys(r.cache.topics[topic])) {
-			p := r.cache.topics[topic][n]
-			out = append(out, Cached{model.TP(topic, n), p.Leader, p.LeaderEpoch, p.ZKVersion, p.ISR})
+	for _, topic := range r.cache.names() {
+		for _, p := range r.cache.find(topic).all() {
+			out = append(out, Cached{model.TP(topic, p.Partition), p.Leader, p.LeaderEpoch, p.ZKVersion, p.ISR})
 		}
 	}
 	return out

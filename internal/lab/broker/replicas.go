@@ -64,13 +64,21 @@ func (r *Replicas) Registered(epoch int64) { r.brokerEpoch = epoch }
 // Handle carries out a request of the controller (LeaderAndIsr, StopReplica,
 // UpdateMetadata) and returns the answer; nil for another request.
 func (r *Replicas) Handle(now time.Time, req kmsg.Request) kmsg.Response {
+	return r.handle(now, req, nil)
+}
+
+// handle takes what incoming.decode returns.
+func (r *Replicas) handle(now time.Time, req kmsg.Request, shared *metadataUpdate) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.LeaderAndISRRequest:
 		return r.leaderAndISR(now, req)
 	case *kmsg.StopReplicaRequest:
 		return r.stopReplica(now, req)
 	case *kmsg.UpdateMetadataRequest:
-		return r.updateMetadata(req)
+		if shared == nil {
+			shared = newMetadataUpdate(req)
+		}
+		return r.updateMetadata(req, shared)
 	}
 	return nil
 }

@@ -430,11 +430,11 @@ func TestRequestVersions(t *testing.T) {
 		in := request{version, 5, 100}.updateMetadata(3, []int32{1, 3}, cached{t0, idA, 3})
 		code := r.Handle(epoch0, overTheWire(t, in)).(*kmsg.UpdateMetadataResponse).ErrorCode
 		e, ok := r.cache.endpoint(3, "PLAINTEXT")
-		if code != 0 || r.cache.controller != 3 || !ok || e.Port != 9003 || r.cache.alive(2) || r.cache.topics["t"][0].Leader != 3 {
+		if code != 0 || r.cache.controller != 3 || !ok || e.Port != 9003 || r.cache.alive(2) || r.cache.find("t").partition(0).Leader != 3 {
 			t.Errorf("UpdateMetadata %d: %d, %+v", version, code, r.cache)
 		}
-		if got := !r.cache.ids["t"].IsZero(); got != (version >= 7) {
-			t.Errorf("UpdateMetadata %d: topic id %s", version, r.cache.ids["t"])
+		if got := !r.cache.find("t").id.IsZero(); got != (version >= 7) {
+			t.Errorf("UpdateMetadata %d: topic id %s", version, r.cache.find("t").id)
 		}
 	}
 }

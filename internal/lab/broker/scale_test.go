@@ -70,8 +70,8 @@ func TestScale(t *testing.T) {
 	for _, id := range ids {
 		l.c.look(func() {
 			r := l.c.brokers[id].run.replicas
-			if len(r.parts) != int(3*partitions/brokers) || len(r.cache.topics["big"]) != int(partitions) {
-				t.Errorf("broker %d hosts %d and knows %d", id, len(r.parts), len(r.cache.topics["big"]))
+			if len(r.parts) != int(3*partitions/brokers) || len(r.cache.find("big").all()) != int(partitions) {
+				t.Errorf("broker %d hosts %d and knows %d", id, len(r.parts), len(r.cache.find("big").all()))
 			}
 		})
 	}

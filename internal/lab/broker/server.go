@@ -52,12 +52,12 @@ func (r *run) accept(name string, l net.Listener) {
 // serve reads frames on one goroutine and handles them on another, so that a
 // connection that closes is noticed while an answer is due.
 func (s *serverConn) serve(cancel context.CancelFunc) {
-	frames := make(chan []byte)
+	frames := make(chan incoming)
 	s.r.b.c.spawn(func() {
 		defer cancel()
-		in := bufio.NewReader(s.conn)
+		in := bufio.NewReaderSize(s.conn, pieceBytes)
 		for {
-			frame, err := readFrame(in, maxRequestBytes)
+			frame, err := s.r.b.c.recent.read(in)
 			if err != nil {
 				if !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) && s.ctx.Err() == nil {
 					s.bad(err)
@@ -108,8 +108,8 @@ func (s *serverConn) bad(err error) {
 }
 
 // handle takes one frame to its answer; false closes the connection.
-func (s *serverConn) handle(frame []byte) bool {
-	h, body, err := parseHeader(frame)
+func (s *serverConn) handle(x incoming) bool {
+	h, body, err := parseHeader(x.frame)
 	if err != nil {
 		s.bad(err)
 		return false
@@ -121,13 +121,13 @@ func (s *serverConn) handle(frame []byte) bool {
 		s.bad(fmt.Errorf("request key %d version %d: %w", h.key, h.version, errVersion))
 		return false
 	}
-	req, err := parseBody(h, body)
+	req, shared, err := x.decode(h, body)
 	if err != nil {
 		s.bad(err)
 		return false
 	}
 	e := Event{Request: req, ClientID: h.clientID, Correlation: h.correlation}
-	resp, free := s.carryOut(e)
+	resp, free := s.carryOut(e, shared)
 	if resp == nil && free == nil {
 		return false
 	}
@@ -159,7 +159,7 @@ func unsupportedApiVersions(limit int16) kmsg.Response {
 
 // carryOut has the broker do what a request asks, and returns the answer and, if
 // that is held back, what closes when it may go. Nil for both: the connection closes.
-func (s *serverConn) carryOut(e Event) (resp kmsg.Response, free chan struct{}) {
+func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Response, free chan struct{}) {
 	r, b := s.r, s.r.b
 	b.c.do(func() {
 		controls := fromController(e.Request.Key())
@@ -173,7 +173,7 @@ func (s *serverConn) carryOut(e Event) (resp kmsg.Response, free chan struct{}) 
 		s.controller = s.controller || controls
 		e.Kind = Received
 		b.note(e)
-		resp = b.answer(e.Request, s.listener)
+		resp = b.answer(e.Request, shared, s.listener)
 		switch {
 		case resp == nil:
 			e.Kind = Unanswered

@@ -82,7 +82,7 @@ func (r *run) controlledShutdown(ctx context.Context) (out Shutdown) {
 // pause waits for the retry backoff; false when the context or the process ends.
 func (r *run) pause(ctx context.Context) bool {
 	rung := make(chan struct{})
-	stop := r.b.c.clock.After(r.b.set.ControlledShutdownBackoff, func() { close(rung) })
+	stop := r.b.c.clock.AfterFunc(r.b.set.ControlledShutdownBackoff, func() { close(rung) })
 	defer stop()
 	select {
 	case <-rung:

@@ -47,6 +47,12 @@ func (b *Broker) Snapshot() (s Snapshot) {
 	return s
 }
 
+// Dirs are those of a Snapshot, without the cost of the rest.
+func (b *Broker) Dirs() (dirs []LogDir) {
+	b.c.look(func() { dirs = b.disk.Dirs() })
+	return dirs
+}
+
 // Find finds a replica of the broker; false when it does not host it.
 func (s Snapshot) Find(tp model.TopicPartition) (Hosted, bool) {
 	i, ok := slices.BinarySearchFunc(s.Hosted, tp, func(h Hosted, tp model.TopicPartition) int { return h.TopicPartition.Compare(tp) })
@@ -65,10 +71,8 @@ func (b *Broker) snapshot() Snapshot {
 	s.Up, s.Stopping = b.run.up, b.run.stopping
 	s.Epoch, s.ControllerEpoch, s.Controller = r.brokerEpoch, r.controllerEpoch, r.cache.controller
 	s.Alive = slices.Sorted(maps.Keys(r.cache.brokers))
-	for _, topic := range slices.Sorted(maps.Keys(r.cache.topics)) {
-		for _, p := range slices.Sorted(maps.Keys(r.cache.topics[topic])) {
-			s.Cached = append(s.Cached, model.TP(topic, p))
-		}
+	for _, c := range r.Cached() {
+		s.Cached = append(s.Cached, c.TopicPartition)
 	}
 	for _, tp := range r.hosted() {
 		s.Hosted = append(s.Hosted, r.describe(r.parts[tp]))
