@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress", "internal/lazy"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress", "internal/lazy"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -34,6 +34,7 @@ var packages = map[string]rule{
 	"cmd/kstate": {anything: true},
 
 	"internal/spell":    {},
+	"internal/clock":    {},
 	"internal/cow":      {},
 	"internal/progress": {own: []string{"model"}},
 	"internal/limit":    {},
@@ -58,11 +59,11 @@ var packages = map[string]rule{
 
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.
-	"internal/lab":        {own: []string{"model", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
-	"internal/zk/server":  {own: []string{"model", "internal/cow", "internal/zk/znodes", "internal/zk/jute"}},
-	"internal/lab/broker": {own: []string{"model"}, modules: []string{kmsg, zookeeper}},
+	"internal/lab":        {own: []string{"model", "internal/clock", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
+	"internal/zk/server":  {own: []string{"model", "internal/clock", "internal/cow", "internal/zk/znodes", "internal/zk/jute"}},
+	"internal/lab/broker": {own: []string{"model", "internal/clock"}, modules: []string{kmsg, zookeeper}},
 	"internal/app/sim":    {modules: []string{kmsg}},
-	"internal/lab/script": {own: []string{"model", "internal/limit"}},
+	"internal/lab/script": {own: []string{"model", "internal/clock", "internal/limit"}},
 
 	// Packages for tests.
 	"internal/testkit/realkafka": {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
