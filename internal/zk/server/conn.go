@@ -104,7 +104,8 @@ func (c *conn) converse() (reason string) {
 			reason = fmt.Sprintf("panic in a request: %v\n%s", p, debug.Stack())
 		}
 	}()
-	c.nc.SetReadDeadline(time.Now().Add(c.server.opt.HandshakeTimeout))
+	greeted := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, func() { c.nc.SetReadDeadline(time.Now()) })
+	defer greeted()
 	first, err := c.in.Peek(4)
 	if err != nil {
 		return readFailure("the handshake", err)
@@ -116,7 +117,7 @@ func (c *conn) converse() (reason string) {
 	if err != nil {
 		return readFailure("the handshake", err)
 	}
-	c.nc.SetReadDeadline(time.Time{})
+	greeted()
 	if reason := c.handshake(frame); reason != "" {
 		c.finish(reason)
 		return reason
@@ -204,8 +205,8 @@ func (c *conn) finish(reason string) {
 	if bytes, _ := c.out.size(); bytes == 0 {
 		return
 	}
-	slow := time.AfterFunc(c.server.opt.HandshakeTimeout, func() { c.shut("%s; it did not take the last reply", reason) })
-	defer slow.Stop()
+	stop := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, func() { c.shut("%s; it did not take the last reply", reason) })
+	defer stop()
 	c.out.flush()
 	left := make(chan struct{})
 	go func() {

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,12 +54,12 @@ func (c *conn) hold(v Verdict) {
 	s.mu.Unlock()
 	c.out.flush() // the client still gets the earlier replies
 	if v.Delay > 0 {
-		t := time.NewTimer(v.Delay)
+		over, cancel := c.server.opt.Clock.WithTimeout(context.Background(), v.Delay)
 		select {
-		case <-t.C:
+		case <-over.Done():
 		case <-c.done:
-			t.Stop()
 		}
+		cancel()
 	}
 	if v.Hold != nil {
 		select {

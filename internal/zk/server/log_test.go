@@ -13,7 +13,7 @@ import (
 // opened opens a data directory. Its clock stands still.
 func opened(t *testing.T, dir string, log func(string)) *Store {
 	t.Helper()
-	c := &clock{at: time.UnixMilli(1_700_000_000_000)}
+	c := &handClock{at: time.UnixMilli(1_700_000_000_000)}
 	s, err := Open(dir, Options{Now: c.now, FirstZxid: 1, Log: log})
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestAReopenedStoreIsTheSame(t *testing.T) {
 
 func TestZxidsNeverRepeatAcrossRestarts(t *testing.T) {
 	dir := t.TempDir()
-	c := &clock{at: time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)}
+	c := &handClock{at: time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)}
 	var last int64
 	for range 3 {
 		s, err := Open(dir, Options{Now: c.now})

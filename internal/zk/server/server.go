@@ -1,8 +1,10 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"kstate/internal/clock"
 	"net"
 	"slices"
 	"sync"
@@ -14,6 +16,8 @@ type ServerOptions struct {
 	// TickTime is ZooKeeper's tickTime, default 2 s. Session timeouts are at least 2 and
 	// at most 20 ticks. Sessions expire on time, not only at the next tick.
 	TickTime time.Duration
+	// Clock measures the timeouts of sessions and connections; default a new one.
+	Clock *clock.Clock
 	// HandshakeTimeout is how long a new client may take to send its first frame, and how
 	// long a client may take to read its last reply; default 5 s.
 	HandshakeTimeout time.Duration
@@ -40,8 +44,9 @@ type Server struct {
 	conns     map[*conn]struct{}
 	noSession map[int64]struct{} // sessions cut off by PartitionSession
 
-	stop chan struct{}
-	wg   sync.WaitGroup
+	stop   <-chan struct{}
+	cancel func() // closes stop
+	wg     sync.WaitGroup
 }
 
 // NewServer creates a server that does not listen yet. From now on, the store's sessions
@@ -59,11 +64,16 @@ func NewServer(store *Store, o ServerOptions) *Server {
 	if o.MaxBacklog <= 0 {
 		o.MaxBacklog = 64 << 20
 	}
+	if o.Clock == nil {
+		o.Clock = clock.New()
+	}
+	store.serveBy(o.Clock)
+	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{
 		store: store, opt: o, start: time.Now(), conns: map[*conn]struct{}{},
-		noSession: map[int64]struct{}{}, stop: make(chan struct{}),
+		noSession: map[int64]struct{}{}, stop: ctx.Done(), cancel: cancel,
 	}
-	s.wg.Go(s.keepTime)
+	s.wg.Go(func() { s.keepTime(ctx) })
 	return s
 }
 
@@ -173,7 +183,7 @@ func (s *Server) Close() error {
 	s.mu.Lock()
 	if !s.closed {
 		s.closed = true
-		close(s.stop)
+		s.cancel()
 		for _, l := range s.listeners {
 			l.Close()
 		}

@@ -4,6 +4,7 @@ import (
 	"crypto/subtle"
 	"encoding/binary"
 	"io"
+	"kstate/internal/clock"
 	"maps"
 	"slices"
 	"time"
@@ -16,7 +17,6 @@ type session struct {
 	id       int64
 	passwd   [passwdLen]byte
 	timeout  time.Duration // 0: the session never expires by itself
-	heard    time.Time     // when the last frame arrived
 	deadline time.Time
 	conn     *conn // the client's current connection; nil if there is none
 	held     int   // number of requests that an Intercept hook is holding back; the session can't expire meanwhile
@@ -72,8 +72,7 @@ func (s *Store) Sessions() []int64 {
 }
 
 func (s *Store) touch(own *session) {
-	own.heard = s.clock()
-	own.deadline = own.heard.Add(own.timeout)
+	own.deadline = s.sessionTime().Add(own.timeout)
 }
 
 // CloseSession ends a session as if its client had closed it. One txn deletes all its
@@ -98,7 +97,7 @@ func (s *Store) ExpireDue() []int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var due []int64
-	now := s.clock()
+	now := s.sessionTime()
 	for id, own := range s.sessions {
 		if own.timeout > 0 && own.held == 0 && !now.Before(own.deadline) {
 			due = append(due, id)
@@ -111,28 +110,36 @@ func (s *Store) ExpireDue() []int64 {
 	return due
 }
 
-// ExtendDeadlines gives more time to every session that has not been heard from after
-// since. It is for the time when the server itself was stopped.
-func (s *Store) ExtendDeadlines(since time.Time, gap time.Duration) {
+// untilNextDeadline is how long no session can expire, or most if that is longer.
+func (s *Store) untilNextDeadline(most time.Duration) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	now := s.sessionTime()
 	for _, own := range s.sessions {
-		if !own.heard.After(since) {
-			own.deadline = own.deadline.Add(gap)
+		if own.timeout > 0 && own.held == 0 {
+			most = min(most, own.deadline.Sub(now))
 		}
 	}
+	return max(most, time.Millisecond)
 }
 
-// nextDeadline returns the earliest deadline. ok is false if no session has one.
-func (s *Store) nextDeadline() (at time.Time, ok bool) {
+// sessionTime is what deadlines are measured in. A server that is busy or stopped must not blame its
+// clients for their silence.
+func (s *Store) sessionTime() time.Time {
+	if s.opt.Now != nil {
+		return s.opt.Now()
+	}
+	return s.serverClock.Now()
+}
+
+// serveBy lets the sessions begin anew on the clock of a server.
+func (s *Store) serveBy(c *clock.Clock) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.serverClock = c
 	for _, own := range s.sessions {
-		if own.timeout > 0 && own.held == 0 && (!ok || own.deadline.Before(at)) {
-			at, ok = own.deadline, true
-		}
+		s.touch(own)
 	}
-	return at, ok
 }
 
 // endSession ends a session and deletes its ephemeral znodes, in the order of their

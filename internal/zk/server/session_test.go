@@ -2,8 +2,10 @@ package server
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/internal/zk/jute"
 )
 
@@ -149,48 +151,26 @@ func TestExpireNowClosesTheConnection(t *testing.T) {
 	}
 }
 
-func TestALateWakeUpCountsAsAPauseOfTheServer(t *testing.T) {
-	store, clk := quietStore(t)
-	id, _ := store.CreateSession(4 * time.Second)
-	real := time.Unix(5000, 0)
-	k := &timekeeper{store: store, beat: 250 * time.Millisecond}
-	pass := func(d time.Duration) {
-		clk.at, real = clk.at.Add(d), real.Add(d)
-	}
-	alive := func() bool { return len(store.Sessions()) == 1 }
-
-	wait := k.look(real)
-	if wait != 250*time.Millisecond {
-		t.Fatalf("waits %v", wait)
-	}
-	pass(100 * time.Millisecond)
-	store.Touch(id) // between two checks
-	pass(time.Hour) // stopped by a signal, a debugger or a closed laptop
-	k.look(real)
-	if !alive() {
-		t.Fatal("expired by the server's own pause")
-	}
-	for range 14 { // from now on, only the client is silent
-		pass(k.look(real))
-	}
-	if !alive() {
-		t.Fatal("expired early")
-	}
-	for range 4 {
-		pass(k.look(real))
-	}
-	if alive() {
-		t.Fatalf("session %x does not expire after a pause", id)
-	}
-}
-
-func TestTheTimekeeperWakesAtTheDeadline(t *testing.T) {
-	store, clk := quietStore(t)
-	store.CreateSession(100 * time.Millisecond)
-	k := &timekeeper{store: store, beat: 250 * time.Millisecond}
-	if wait := k.look(clk.at); wait != 100*time.Millisecond {
-		t.Errorf("waits %v, want 100ms", wait)
-	}
+func TestSessionsExpireByTheClockOfTheServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store, own := NewStore(Options{}), clock.New()
+		s := NewServer(store, ServerOptions{Clock: own})
+		defer s.Close()
+		store.CreateSession(4100 * time.Millisecond)
+		for range 100 { // ten seconds on the wall, and one on the clock
+			done := own.Work()
+			time.Sleep(10 * clock.Allowance)
+			done()
+		}
+		time.Sleep(3099 * time.Millisecond)
+		if len(store.Sessions()) != 1 {
+			t.Fatal("it has expired while the server was busy")
+		}
+		time.Sleep(2 * time.Millisecond)
+		if len(store.Sessions()) != 0 {
+			t.Error("it has not expired at its deadline")
+		}
+	})
 }
 
 func TestCutAndPartition(t *testing.T) {

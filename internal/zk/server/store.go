@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/internal/zk/znodes"
 )
 
@@ -20,8 +21,8 @@ type Limits struct {
 
 // Options configure a Store. The zero value uses the real clock.
 type Options struct {
-	// Now is the clock; nil means time.Now. It determines when sessions expire, ctime and
-	// mtime, and where a new store begins to count.
+	// Now is the clock; it determines when sessions expire, ctime and mtime, and where a new
+	// store begins to count. nil means time.Now, and for the sessions ServerOptions.Clock.
 	Now func() time.Time
 	// FirstZxid is the zxid of the first txn. 0 means a number from the clock that is
 	// above the zxids of all earlier stores. Otherwise a client of an earlier store could
@@ -56,6 +57,7 @@ type Store struct {
 
 	sessions    map[int64]*session
 	lastSession int64
+	serverClock *clock.Clock // nil until it is served
 
 	watching  map[Watcher]*watching
 	watches   map[string][]*watching
@@ -118,11 +120,11 @@ func (s *Store) Fork() *Store {
 	f := &Store{
 		opt:     Options{Now: s.opt.Now, Random: s.opt.Random, SuperDigest: s.opt.SuperDigest, Limits: s.opt.Limits},
 		content: s.content.fork(), zxid: s.zxid, now: s.now,
-		sessions: make(map[int64]*session, len(s.sessions)), lastSession: s.lastSession,
+		sessions: make(map[int64]*session, len(s.sessions)), lastSession: s.lastSession, serverClock: s.serverClock,
 		watching: map[Watcher]*watching{}, watches: map[string][]*watching{}, acls: maps.Clone(s.acls),
 	}
 	for id, own := range s.sessions {
-		f.sessions[id] = &session{id: id, passwd: own.passwd, timeout: own.timeout, heard: own.heard, deadline: own.deadline}
+		f.sessions[id] = &session{id: id, passwd: own.passwd, timeout: own.timeout, deadline: own.deadline}
 	}
 	return f
 }

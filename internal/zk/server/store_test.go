@@ -13,16 +13,16 @@ import (
 	"kstate/model"
 )
 
-// clock is a clock that tests can set.
-type clock struct{ at time.Time }
+// handClock is a clock that tests can set.
+type handClock struct{ at time.Time }
 
-func (c *clock) now() time.Time { return c.at }
+func (c *handClock) now() time.Time { return c.at }
 
 // quietStore returns a store whose clock stands still. Zxids start at 1, and session ids
 // are the same each time.
-func quietStore(t testing.TB, change ...func(*Options)) (*Store, *clock) {
+func quietStore(t testing.TB, change ...func(*Options)) (*Store, *handClock) {
 	t.Helper()
-	c := &clock{at: time.UnixMilli(1_700_000_000_000)}
+	c := &handClock{at: time.UnixMilli(1_700_000_000_000)}
 	o := Options{Now: c.now, FirstZxid: 1, Random: rand.New(rand.NewSource(1))}
 	for _, f := range change {
 		f(&o)
@@ -307,27 +307,6 @@ func TestExpiryIsNeverEarly(t *testing.T) {
 	}
 }
 
-func TestPauseOfTheServerExtendsDeadlines(t *testing.T) {
-	s, c := quietStore(t)
-	quiet, _ := s.CreateSession(4 * time.Second)
-	heard, _ := s.CreateSession(4 * time.Second)
-	stopped := c.at.Add(time.Second)
-	c.at = c.at.Add(11 * time.Second)
-	s.Touch(heard) // its frame was handled before the server noticed its own pause
-	s.ExtendDeadlines(stopped, 10*time.Second)
-	if due := s.ExpireDue(); due != nil {
-		t.Fatalf("expired %x", due)
-	}
-	c.at = c.at.Add(3 * time.Second)
-	if due := s.ExpireDue(); !slices.Equal(due, []int64{quiet}) {
-		t.Fatalf("expired %x, want %x", due, quiet)
-	}
-	c.at = c.at.Add(time.Second)
-	if due := s.ExpireDue(); !slices.Equal(due, []int64{heard}) {
-		t.Fatalf("expired %x, want %x: a session heard after the pause gets nothing extra", due, heard)
-	}
-}
-
 func TestContainersAndTTLZnodesAreSwept(t *testing.T) {
 	s, c := quietStore(t)
 	must(t, s, 0, Op{Kind: OpCreateContainer, Path: "/c", Flags: Container})
@@ -433,7 +412,7 @@ func TestSeededStoresAreEqual(t *testing.T) {
 }
 
 func TestAFreshStoreIsAheadOfEveryEarlierOne(t *testing.T) {
-	c := &clock{at: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
+	c := &handClock{at: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
 	a := NewStore(Options{Now: c.now})
 	idA, _ := a.CreateSession(0)
 	c.at = c.at.Add(time.Millisecond)
