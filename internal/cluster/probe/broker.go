@@ -14,6 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kstate/internal/clock"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/kafka/client"
@@ -24,6 +25,7 @@ import (
 type broker struct {
 	state.BrokerAnswer
 	id      int32
+	clock   *clock.Clock
 	node    *client.Node // nil if it has no address
 	refused bool         // the connection, at once
 	hung    bool         // in a request, after it had answered others
@@ -44,10 +46,10 @@ func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 
 // newBrokerAt counts the broker as one that answers, until it is seen not to.
 func (p *Prober) newBrokerAt(id int32, address string) *broker {
-	b := &broker{id: id, look: newLook()}
+	b := &broker{id: id, clock: p.Clock, look: newLook()}
 	b.Address, b.Contact = address, state.Answered
 	// Dialling ends before the request does, so that its error tells a lost packet from a silent broker.
-	node, err := client.NewNode(address, p.Channel, p.contactTimeout()*9/10)
+	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout()*9/10)
 	if b.node = node; err != nil {
 		b.Contact, b.Err = state.Unreachable, "that is not a valid address"
 	}
@@ -66,7 +68,7 @@ func (r *round) contact(ctx context.Context, b *broker) {
 	if b.node == nil {
 		return
 	}
-	limited, cancel := context.WithTimeout(ctx, r.contactTimeout())
+	limited, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
 	defer cancel()
 	versions, err := b.node.APIVersions(limited)
 	failed, _ := errors.AsType[*net.OpError](err)
@@ -116,7 +118,7 @@ func (b *broker) ask(ctx context.Context, about state.Question, send func(contex
 		b.gap(about, "an earlier request timed out")
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := b.clock.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	err := send(ctx)
 	if refusal, ok := errors.AsType[*client.NodeError](err); ok {

@@ -97,7 +97,7 @@ func (r *round) listenerAt(addresses []string) string {
 
 // listenerOfBootstrap asks the bootstrap servers, all at once, where they send their clients.
 func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, r.contactTimeout())
+	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
 	defer cancel()
 	type result struct {
 		metadata *kmsg.MetadataResponse

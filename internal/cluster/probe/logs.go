@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -40,7 +39,7 @@ func (b *broker) describeLogDirs(ctx context.Context, only []model.TopicPartitio
 	if !ok {
 		return nil
 	}
-	b.look.measured = time.Now()
+	b.look.measured = b.clock.Now()
 	return a
 }
 

@@ -113,7 +113,7 @@ func (r *round) pause(s *suspects) time.Duration {
 
 // secondLook waits, and then asks about the suspects again.
 func (r *round) secondLook(ctx context.Context, s *suspects) {
-	sleep(ctx, r.pause(s))
+	r.Clock.Sleep(ctx, r.pause(s))
 	list, topics := sorted(s.partitions), r.topicsToAskAgain()
 	r.each(func(b *broker) {
 		if b.first, b.look = b.look, newLook(); b.refused { // it may have been starting

@@ -2,12 +2,12 @@ package probe
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/security"
 	"kstate/model"
@@ -33,6 +33,7 @@ type Prober struct {
 	Everything bool
 
 	Pause          time.Duration // between the two looks; 0 for the default
+	Clock          *clock.Clock  // of a lab, for these and the other timeouts; nil for the wall's
 	ContactTimeout time.Duration // after which a broker counts as silent; 0 for the default
 }
 
@@ -58,16 +59,6 @@ func (r *round) each(do func(*broker)) {
 
 func (p *Prober) contactTimeout() time.Duration {
 	return cmp.Or(p.ContactTimeout, defaultContactTimeout)
-}
-
-// sleep is false if the context has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 func sorted[V any](m map[model.TopicPartition]V) []model.TopicPartition {

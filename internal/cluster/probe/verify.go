@@ -29,7 +29,7 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 		defer b.close()
 		r.brokers = append(r.brokers, b)
 	}
-	deadline := time.Now().Add(timeout)
+	deadline := p.Clock.Now().Add(timeout)
 	r.each(func(b *broker) { b.awaitLeading(ctx, open[b.id], deadline) })
 	for _, b := range r.brokers {
 		for tp, code := range b.look.refusals {
@@ -55,7 +55,7 @@ func (b *broker) awaitLeading(ctx context.Context, list []lead, deadline time.Ti
 	for {
 		b.look = newLook()
 		b.askLeader(ctx, list)
-		if len(b.look.refusals) == 0 || time.Now().After(deadline) || !sleep(ctx, verifyPause) {
+		if len(b.look.refusals) == 0 || b.clock.Now().After(deadline) || !b.clock.Sleep(ctx, verifyPause) {
 			return
 		}
 	}

@@ -113,7 +113,7 @@ func (s *Session) stopBatches() {
 func (s *Session) nextBatchStep() time.Duration {
 	for s.leaders.run != nil && !s.resetting && !s.gone && s.inFlight == nil && s.opt.Engine.At() == nil {
 		run, v := s.leaders.run, s.opt.Engine.View()
-		switch left := time.Until(run.resume); {
+		switch left := run.resume.Sub(s.opt.LabClock.Now()); {
 		case !s.opt.Engine.IsActive() || s.resigning:
 			s.stopLeaders("kstate is no longer the controller")
 		case run.step > 0:
@@ -152,7 +152,7 @@ func (s *Session) electBatch(run *leaderRun, v *model.View) {
 		return
 	}
 	run.rollout.EndBatch(v)
-	run.step, run.resume = 0, time.Now().Add(leaders.DefaultPause)
+	run.step, run.resume = 0, s.opt.LabClock.Now().Add(leaders.DefaultPause)
 	if s.leaders.progress, s.dirty = run.rollout.Progress(), true; run.rollout.Batch() == nil {
 		s.finishLeaders(run)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/clock"
 	"kstate/internal/debug/journal"
 	"kstate/internal/ops/order"
 	"kstate/model"
@@ -40,6 +41,7 @@ type Options struct {
 	NoFaults string        // why no faults may be injected; empty if they may
 	DeadMan  time.Duration // how long a pause may last without a command; 0 for no limit
 	Clock    func() int64  // ms since 1970; nil for the real time
+	LabClock *clock.Clock  // is told when the controller works; nil outside a lab
 	Paused   bool          // pause at the first step
 	Begun    bool          // the engine has already had its Started input
 	Fork     *Fork         // if the engine is that of a fork; it needs Begun
@@ -81,6 +83,8 @@ type Session struct {
 	faults         faultTable
 	stopReason     string
 	inFlight       model.Step
+	endWork        func()         // see work; nil while the controller rests
+	callIsWork     bool           // no fault holds up the call in flight
 	inFlightAt     uint64         // number of that step in the journal
 	journalFails   bool           // the operator knows that
 	silent         map[int32]bool // brokers that do not answer, as reported
@@ -230,10 +234,14 @@ func (s *Session) signal() {
 // Run is the loop. When ctx ends, it closes the engine and returns.
 func (s *Session) Run(ctx context.Context) {
 	defer func() { s.opt.Engine.Close() }()
+	defer s.rest()
 	go s.callWorker(ctx)
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for ctx.Err() == nil {
+		if s.endWork == nil {
+			s.work()
+		}
 		s.drain(ctx)
 		more := false
 		for range stepsAtOnce {
@@ -261,12 +269,30 @@ func (s *Session) Run(ctx context.Context) {
 		if more || s.mayTake() != nil || s.pending() {
 			continue
 		}
+		if s.inFlight == nil || !s.callIsWork {
+			s.rest()
+		}
 		timer.Reset(wait)
 		select {
 		case <-ctx.Done():
 		case <-s.wake:
 		case <-timer.C:
 		}
+	}
+}
+
+// work tells a lab's clock that a piece of work begins, in place of the one before. Each event is one, and
+// each call begins another: a controller that goes round in circles must not stop the time.
+func (s *Session) work() {
+	next := s.opt.LabClock.Work()
+	s.rest()
+	s.endWork = next
+}
+
+func (s *Session) rest() {
+	if s.endWork != nil {
+		s.endWork()
+		s.endWork = nil
 	}
 }
 
@@ -333,8 +359,12 @@ func (s *Session) takeStep(ctx context.Context) bool {
 // perform performs the next step, after what faults want to be done before it; true if more
 // may follow.
 func (s *Session) perform(ctx context.Context, at model.Step) bool {
+	switch at.(type) {
+	case *model.Begin, *model.Call:
+		s.work()
+	}
 	s.note(at)
-	s.dirty = true
+	s.dirty, s.callIsWork = true, false
 	if s.before(ctx, at) {
 		return false
 	}
@@ -347,7 +377,9 @@ func (s *Session) performHeld(at model.Step) bool {
 	if call, ok := at.(*model.Call); ok {
 		s.inFlight = at
 		s.inFlightAt = s.opt.Journal.Step(s.opt.Clock(), s.opt.Engine.EventSeq(), 0, at)
-		s.calls <- callJob{call, s.opt.Env, s.generation, s.faults.onCall(call, s.opt.Engine.HasOpenRequests())}
+		hits := s.faults.onCall(call, s.opt.Engine.HasOpenRequests())
+		s.callIsWork = len(hits) == 0
+		s.calls <- callJob{call, s.opt.Env, s.generation, hits}
 		return false
 	}
 	if link, ok := at.(*model.Link); ok && !link.Up {

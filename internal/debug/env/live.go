@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/internal/kafka/security"
 	"kstate/internal/kafka/wire"
 	"kstate/model"
@@ -42,7 +43,8 @@ type Options struct {
 	NextID     func() uint64    // see wire.ServerOptions
 	// QueuedBytes bounds the memory for clients' requests; see wire.ServerOptions.
 	QueuedBytes int64
-	OnFailure   func(error) // gets each failed or broken connection; may be nil
+	Clock       *clock.Clock // of a lab, for all timeouts and alarms; by default the wall's
+	OnFailure   func(error)  // gets each failed or broken connection; may be nil
 }
 
 // Listener is an address for brokers and clients. With port 0 it is any free one.
@@ -67,7 +69,7 @@ type Live struct {
 	followers []follower // of settings and access control lists, if these matter
 
 	mu     sync.Mutex
-	alarms map[string]*time.Timer
+	alarms map[string]func() bool // each stops its timer
 	closed bool
 }
 
@@ -85,7 +87,7 @@ type seen struct {
 
 // Dial connects to ZooKeeper and opens the listener.
 func Dial(ctx context.Context, opt Options) (*Live, error) {
-	o := &Live{opt: opt, alarms: map[string]*time.Timer{}}
+	o := &Live{opt: opt, alarms: map[string]func() bool{}}
 	o.view.Store(&seen{controller: -1})
 	o.clusterID.Store(&opt.ClusterID)
 	calls := &dialer{settings: opt.BrokerConfig}
@@ -96,10 +98,10 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 		}
 	}
 	o.channels = wire.NewChannels(wire.Options{ControllerID: opt.ControllerID, Listener: opt.Listener, Dialer: calls.dial, OnInput: opt.OnInput, RequestTimeout: opt.RequestTimeout, Intercept: opt.Intercept,
-		OnFailure: func(broker int32, err error) { failed(fmt.Sprintf("broker %d", broker), err) }})
+		Clock: opt.Clock, OnFailure: func(broker int32, err error) { failed(fmt.Sprintf("broker %d", broker), err) }})
 	do := func(c *model.Call) model.Result { return o.Conn.Do(c) } // Conn is set last
 	o.scram = scramUsers{do}
-	server := wire.ServerOptions{OnInput: opt.OnInput, QueuedBytes: opt.QueuedBytes, NextID: opt.NextID, Cluster: o.cluster, OnFailure: func(from string, err error) { failed("connection of "+from, err) }}
+	server := wire.ServerOptions{OnInput: opt.OnInput, QueuedBytes: opt.QueuedBytes, NextID: opt.NextID, Clock: opt.Clock, Cluster: o.cluster, OnFailure: func(from string, err error) { failed("connection of "+from, err) }}
 	if opt.Relay {
 		server.Relay = &wire.Relay{Versions: o.brokers.versions, Dial: o.brokers.dialAny}
 		server.Quota = o.quota
@@ -130,7 +132,7 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 		o.followers = append(o.followers, newSettings(do, &opt))
 	}
 	var err error
-	if o.Conn, err = zkwatch.Dial(ctx, zk); err != nil {
+	if o.Conn, err = dialZooKeeper(ctx, zk, opt.Clock); err != nil {
 		o.Server.Close()
 		return nil, err
 	}
@@ -141,6 +143,25 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 		o.Server.Start()
 	}
 	return o, nil
+}
+
+// dialZooKeeper gives a connection the timeouts of a lab's clock, if there is one.
+func dialZooKeeper(ctx context.Context, opt zkwatch.Options, own *clock.Clock) (*zkwatch.Conn, error) {
+	if own == nil {
+		return zkwatch.Dial(ctx, opt)
+	}
+	opt.Dialer = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return own.Conn(conn), nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 24*time.Hour) // without a deadline, Dial would choose one on the wall
+	defer cancel()
+	ctx, cancel = own.WithTimeout(ctx, opt.SessionTimeout)
+	defer cancel()
+	return zkwatch.Dial(ctx, opt)
 }
 
 // onZooKeeperInput passes on what ZooKeeper reports, except for the followers' own watches.
@@ -284,15 +305,15 @@ func drawID(random io.Reader) model.Uuid {
 func (o *Live) alarm(a *model.Alarm) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if t := o.alarms[a.Name]; t != nil {
-		t.Stop()
+	if stop := o.alarms[a.Name]; stop != nil {
+		stop()
 	}
 	delete(o.alarms, a.Name)
 	if a.Cancel || o.closed {
 		return
 	}
 	name := a.Name
-	o.alarms[name] = time.AfterFunc(time.Duration(a.AfterMillis)*time.Millisecond, func() { o.opt.OnInput(&model.AlarmRang{Name: name}) })
+	o.alarms[name] = o.opt.Clock.AfterFunc(time.Duration(a.AfterMillis)*time.Millisecond, func() { o.opt.OnInput(&model.AlarmRang{Name: name}) })
 }
 
 // Peek reads a znode for the screen, without a watch.
@@ -315,7 +336,15 @@ func (o *Live) Connection() model.Connection {
 func (o *Live) ExpireSession() error { return o.Conn.EndSession() }
 
 // Channels is the state of the connections to brokers.
-func (o *Live) Channels() []model.Channel { return o.channels.Snapshot() }
+func (o *Live) Channels() []model.Channel {
+	all, behind := o.channels.Snapshot(), o.opt.Clock.Behind().Milliseconds()
+	for i := range all {
+		if all[i].Depth > 0 {
+			all[i].HeadSince += behind // it is compared with the wall, and only the clock's time counts as silence
+		}
+	}
+	return all
+}
 
 // Brokers describes the brokers that are registered or have replicas.
 func (o *Live) Brokers(v *model.View) []model.BrokerStatus {
@@ -326,8 +355,8 @@ func (o *Live) Brokers(v *model.View) []model.BrokerStatus {
 func (o *Live) Close() {
 	o.mu.Lock()
 	o.closed = true
-	for _, t := range o.alarms {
-		t.Stop()
+	for _, stop := range o.alarms {
+		stop()
 	}
 	o.mu.Unlock()
 	var served sync.WaitGroup

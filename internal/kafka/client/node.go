@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"kstate/internal/clock"
 	"kstate/internal/kafka/security"
 	"kstate/model"
 )
@@ -29,14 +30,23 @@ type Node struct {
 
 // NewNode makes a Node for one host:port. A connection with its handshake may take dialTimeout.
 func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
+	return NewNodeOn(nil, address, how, dialTimeout)
+}
+
+// NewNodeOn is NewNode for a broker of a lab: the timeouts of its connections run on that clock.
+func NewNodeOn(own *clock.Clock, address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
 	n := &Node{}
 	oldest := new(kversion.Versions)
 	oldest.SetMaxKeyVersion(kmsg.Metadata.Int16(), firstHarmlessMetadata)
 	cl, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ClientID("kstate"), kgo.MinVersions(oldest), kgo.DisableClientMetrics(),
 		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
-			ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+			ctx, cancel := own.WithTimeout(ctx, dialTimeout)
 			defer cancel()
-			return gated(how.Dial, &n.traffic)(ctx, address)
+			conn, err := gated(how.Dial, &n.traffic)(ctx, address)
+			if err != nil {
+				return nil, err
+			}
+			return own.Conn(conn), nil
 		}))
 	if err != nil {
 		return nil, fmt.Errorf("make a Kafka client for %s: %w", address, err)

@@ -12,6 +12,7 @@ import (
 	"time"
 	"weak"
 
+	"kstate/internal/clock"
 	"kstate/model"
 )
 
@@ -45,7 +46,8 @@ type Options struct {
 	OnFailure      func(broker int32, _ error) // gets each failed attempt, for a log; may be nil
 	RequestTimeout time.Duration               // to connect, and then for an answer; default 30 s
 	RetryPause     time.Duration               // after a failed attempt; default 100 ms
-	Now            func() int64                // ms since 1970; default the system's clock
+	Clock          *clock.Clock                // of a lab; default the wall's
+	Now            func() int64                // ms since 1970; default by Clock
 }
 
 // Interceptor can change what is sent to and received from brokers, for fault injection.
@@ -102,8 +104,8 @@ func NewChannels(opt Options) *Channels {
 	if opt.RetryPause <= 0 {
 		opt.RetryPause = DefaultRetryPause
 	}
-	if opt.Now == nil {
-		opt.Now = func() int64 { return time.Now().UnixMilli() }
+	if own := opt.Clock; opt.Now == nil {
+		opt.Now = func() int64 { return own.Now().UnixMilli() }
 	}
 	return &Channels{opt: opt, links: map[int32]*link{}}
 }

@@ -44,10 +44,11 @@ type link struct {
 
 	conn        *brokerConn
 	correlation int32
+	rest        func() // tells the clock that the work has ended
 }
 
 func newLink(opt Options, broker int32, e model.Endpoint) *link {
-	l := &link{opt: opt, broker: broker, endpoint: e, wake: make(chan struct{}, 1)}
+	l := &link{opt: opt, broker: broker, endpoint: e, wake: make(chan struct{}, 1), rest: func() {}}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l
 }
@@ -77,6 +78,7 @@ func (l *link) head() (queued, bool) {
 			return q, true
 		}
 		l.mu.Unlock()
+		l.rest()
 		select {
 		case <-l.wake:
 		case <-l.ctx.Done():
@@ -125,6 +127,7 @@ func (l *link) snapshot() model.Channel {
 // run sends the queued requests one after the other until the link is dropped.
 func (l *link) run() {
 	defer l.disconnect()
+	defer func() { l.rest() }()
 	for {
 		q, ok := l.head()
 		if !ok {
@@ -150,19 +153,20 @@ func (l *link) run() {
 	}
 }
 
+// work tells the clock that a piece of work begins, in place of the one before.
+func (l *link) work() {
+	before := l.rest
+	l.rest = l.opt.Clock.Work()
+	before()
+}
+
 // pause waits; false if the link was dropped.
 func (l *link) pause(d time.Duration) bool {
 	if d <= 0 {
 		return l.ctx.Err() == nil
 	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-l.ctx.Done():
-		return false
-	}
+	l.rest()
+	return l.opt.Clock.Sleep(l.ctx, d)
 }
 
 // held waits until hold is closed; false if the link was dropped.
@@ -170,6 +174,7 @@ func (l *link) held(hold <-chan struct{}) bool {
 	if hold == nil {
 		return true
 	}
+	l.rest()
 	select {
 	case <-hold:
 		return l.ctx.Err() == nil
@@ -225,6 +230,7 @@ func (l *link) intercept(ask func(Interceptor) Fault) (*model.ControlResponse, e
 
 // exchange connects if necessary, writes the request and reads the answer.
 func (l *link) exchange(q queued) (model.ControlResponse, error) {
+	l.work()
 	p, err := encodePayload(q.request, q.shared)
 	if err != nil {
 		return model.ControlResponse{}, err
@@ -243,7 +249,7 @@ func (l *link) exchange(q queued) (model.ControlResponse, error) {
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
-	frame, err := l.conn.roundTrip(p.after(head), l.opt.RequestTimeout)
+	frame, err := l.roundTrip(p.after(head))
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
@@ -260,13 +266,13 @@ func (l *link) connect() error {
 			return nil
 		}
 	}
-	ctx, cancel := context.WithTimeout(l.ctx, l.opt.RequestTimeout)
+	ctx, cancel := l.opt.Clock.WithTimeout(l.ctx, l.opt.RequestTimeout)
 	defer cancel()
 	c, err := l.opt.Dialer(ctx, l.endpoint)
 	if err != nil {
 		return fmt.Errorf("connecting: %w", err)
 	}
-	l.conn = newBrokerConn(l.ctx, c, &l.connected)
+	l.conn = newBrokerConn(l.ctx, l.opt.Clock.Conn(c), &l.connected)
 	return nil
 }
 
@@ -316,24 +322,27 @@ func (b *brokerConn) read() error {
 }
 
 // roundTrip writes a request and waits for the next answer.
-func (b *brokerConn) roundTrip(request net.Buffers, timeout time.Duration) ([]byte, error) {
-	t := time.NewTimer(timeout)
-	defer t.Stop()
+func (l *link) roundTrip(request net.Buffers) ([]byte, error) {
+	b, timeout := l.conn, l.opt.RequestTimeout
+	late, cancel := l.opt.Clock.WithTimeout(context.Background(), timeout)
+	defer cancel()
 	if err := b.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
 		return nil, err
 	}
 	if _, err := request.WriteTo(b.Conn); err != nil {
 		return nil, fmt.Errorf("write the request: %w", err)
 	}
+	l.rest() // whether the broker works or hangs is for the broker to say
 	select {
 	case frame := <-b.answers:
+		l.work()
 		return frame, nil
 	case <-b.ended:
 		if errors.Is(b.err, io.EOF) {
 			return nil, errors.New("the broker closed the connection before it answered")
 		}
 		return nil, fmt.Errorf("read the answer: %w", b.err)
-	case <-t.C:
+	case <-late.Done():
 		return nil, fmt.Errorf("no answer within %v", timeout)
 	}
 }

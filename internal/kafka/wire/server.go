@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/internal/kafka/security"
 	"kstate/model"
 )
@@ -47,6 +48,7 @@ type ServerOptions struct {
 	// A paused controller changes no view, and clients must not wait long for it. Default
 	// 1 s.
 	Timeout   time.Duration
+	Clock     *clock.Clock  // of a lab, for Timeout and the deadlines of connections; default the wall's
 	Handshake time.Duration // for TLS and SASL together; default 1 min
 	Leave     time.Duration // how long Close waits for answers that are being worked out; default 5 s
 }
@@ -151,7 +153,7 @@ func (s *Server) accept(ln net.Listener, listener string, how *security.Listener
 		c, err := ln.Accept()
 		switch {
 		case err == nil:
-			s.start(c, listener, how)
+			s.start(s.opt.Clock.Conn(c), listener, how)
 			continue
 		case errors.Is(err, net.ErrClosed):
 			return
@@ -199,7 +201,7 @@ func (s *Server) forget(sc *serverConn) {
 	}
 	for id, h := range s.held {
 		if h.question.call.conn == sc {
-			h.timer.Stop()
+			h.stop()
 			delete(s.held, id)
 		}
 	}

@@ -1,8 +1,6 @@
 package wire
 
 import (
-	"time"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/model"
@@ -12,8 +10,8 @@ import (
 type heldReply struct {
 	question *question
 	answer   model.Response
-	from     int // topics before this one were shown already
-	timer    *time.Timer
+	from     int         // topics before this one were shown already
+	stop     func() bool // its timer
 }
 
 // shown tells whether the view already shows what the client is about to be told: created
@@ -72,7 +70,7 @@ func (s *Server) answer(id uint64, q *question, a model.Response) {
 		s.mu.Unlock()
 		return
 	}
-	h.timer = time.AfterFunc(s.opt.Timeout, func() { s.release(id) })
+	h.stop = s.opt.Clock.AfterFunc(s.opt.Timeout, func() { s.release(id) })
 	s.held[id] = h
 	s.mu.Unlock()
 	s.Viewed() // the view may have changed meanwhile
@@ -85,7 +83,7 @@ func (s *Server) release(id uint64) {
 	delete(s.held, id)
 	s.mu.Unlock()
 	if h != nil {
-		h.timer.Stop()
+		h.stop()
 		h.question.ready <- reply{question: h.question, answer: h.answer}
 	}
 }
