@@ -53,7 +53,7 @@ func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) fork {
 	}
 	context.AfterFunc(ctx, func() { _ = l.Close() }) // it has no recording that could fail
 	if o.fork == nil {
-		if !awaitTakeover(ctx, l.Session()) {
+		if !l.awaitTakeover(ctx) {
 			r.greeting = "this is a copy, but its new controller cannot take over"
 		}
 		o.breakBrokers(ctx, l.Cluster())
@@ -154,8 +154,9 @@ func (o *forkPoint) copyBreakpoints(to *debugger.Breakpoints) {
 
 // awaitTakeover waits until all brokers have answered a new controller. It is false if that reports an
 // error instead, or takes more than a minute.
-func awaitTakeover(ctx context.Context, s *debugger.Session) bool {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+func (l *Lab) awaitTakeover(ctx context.Context) bool {
+	s := l.Session()
+	ctx, cancel := l.clock.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for {
 		f, err := s.Frame(ctx)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/clock"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -57,6 +58,7 @@ type Lab struct {
 	callbacks
 	opt     LabOptions
 	config  engine.Config // for the next controller
+	clock   *clock.Clock  // it outlasts a reset
 	journal *journal.Writer
 	stop    func() // stops the controller
 
@@ -81,7 +83,8 @@ func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
 }
 
 func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab, error) {
-	l := &Lab{opt: opt, config: engine.DefaultConfig(labControllerID), stop: func() {}}
+	l := &Lab{opt: opt, config: engine.DefaultConfig(labControllerID), clock: clock.New(), stop: func() {}}
+	l.opt.Cluster.Clock = l.clock
 	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
 	opt.Given.Configure(&l.config)
 	config.Restore(&l.config, opt.Settings)
@@ -111,7 +114,7 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	}
 	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(), ForkOf: opt.ForkOf, Address: l.cluster.Addr(),
 		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Scenarios: l.offered(),
-		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes})
+		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes, LabClock: l.clock})
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
@@ -150,7 +153,7 @@ func (l *Lab) Screen(ctx context.Context) Screen {
 func (l *Lab) timeOptions() TimeOptions {
 	opt := l.opt.Time
 	opt.like, opt.controller, opt.disk = l.like, l.Session().Config, l.disk
-	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: labAskPeriod, ContactTimeout: 2 * labAskPeriod}
+	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: labAskPeriod, ContactTimeout: 2 * labAskPeriod, Clock: l.clock}
 	opt.brokers = analysis.NewPoller(prober, labAskPeriod, l.opt.ForkOf == nil) // a copy's logs are empty, which says nothing of the original's
 	return opt
 }
@@ -325,7 +328,7 @@ func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, de
 		gate = zkwatch.Outsider(id)
 	}
 	out, err := env.Dial(ctx, env.Options{ControllerID: id, Listener: cluster.Listener(), ClusterID: cluster.ClusterID(), OnInput: l.input, NextID: func() uint64 { return l.requests.Add(1) },
-		Configs: true, Unclean: model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(l.config.BrokerConfig[model.UncleanSetting]), Intercept: answerFaults{&l.callbacks}, Random: cluster.Random(),
+		Configs: true, Unclean: model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(l.config.BrokerConfig[model.UncleanSetting]), Intercept: answerFaults{&l.callbacks}, Random: cluster.Random(), Clock: l.clock,
 		ZooKeeper: zkwatch.Options{Servers: cluster.Addr(), SessionTimeout: cluster.SessionTimeout(), Gate: gate, OnResend: l.resent}})
 	if err != nil {
 		return nil, nil, err

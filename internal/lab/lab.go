@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -47,6 +48,8 @@ type Options struct {
 	// SessionTimeout is that of the brokers; 0: two ticks. BuryAfter is how long the
 	// session of a killed broker stays alive; 0: until it times out.
 	SessionTimeout, BuryAfter time.Duration
+	// Clock measures all of the lab's times; nil: a new one. Its controller needs the same.
+	Clock *clock.Clock
 	// Seed makes the lab's random choices repeatable: topic ids, and how long followers
 	// take to catch up. 0: different ones each time.
 	Seed uint64
@@ -84,11 +87,14 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 	if opt.TickTime == 0 {
 		opt.TickTime = 2 * time.Second
 	}
+	if opt.Clock == nil {
+		opt.Clock = clock.New()
+	}
 	l := &Lab{opt: opt, reserved: -1, listener: defaultListener, random: lockedReader{from: source(opt.Seed)}}
 	if err := l.openStore(); err != nil {
 		return nil, err
 	}
-	l.server = server.NewServer(l.store, server.ServerOptions{TickTime: opt.TickTime})
+	l.server = server.NewServer(l.store, server.ServerOptions{TickTime: opt.TickTime, Clock: opt.Clock})
 	addr, err := l.server.Listen("127.0.0.1:" + strconv.Itoa(opt.Port))
 	if err != nil {
 		l.server.Close()
@@ -97,7 +103,7 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 	}
 	l.addr = addr.String()
 	l.brokers = broker.New(broker.Config{ZooKeeper: []string{l.addr}, ClusterID: ClusterID, Observe: l.heard, Znode: l.data,
-		Rand: rand.New(source(opt.Seed))})
+		Rand: rand.New(source(opt.Seed)), Clock: opt.Clock})
 	if err := l.populate(ctx); err != nil {
 		l.Close()
 		return nil, err
@@ -146,7 +152,7 @@ func (l *Lab) heard(e broker.Event) {
 	if e.Kind != broker.Killed || l.opt.BuryAfter == 0 {
 		return
 	}
-	time.AfterFunc(l.opt.BuryAfter, func() {
+	l.opt.Clock.AfterFunc(l.opt.BuryAfter, func() {
 		if b := l.brokers.Broker(e.Broker); b != nil && running(b) {
 			return
 		}

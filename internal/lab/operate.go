@@ -46,7 +46,7 @@ func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 }
 
 func (l *Lab) startBroker(ctx context.Context, id int32) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	ctx, cancel := l.opt.Clock.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	if id < 0 {
 		l.mu.Lock()

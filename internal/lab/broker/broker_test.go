@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"syscall"
 	"testing"
@@ -22,15 +23,16 @@ func TestRegistration(t *testing.T) {
 		ibp  model.InterBrokerProtocol
 		want string
 	}{
-		{model.IBP_3_9_IV0, `{"version":5,"host":"127.0.0.1","port":%d,"jmx_port":-1,"timestamp":"1700000000000","endpoints":["PLAINTEXT://127.0.0.1:%d"],"rack":"r","listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"features":{}}`},
-		{model.IBP_2_6_IV0, `{"version":4,"host":"127.0.0.1","port":%d,"jmx_port":-1,"timestamp":"1700000000000","endpoints":["PLAINTEXT://127.0.0.1:%d"],"rack":"r","listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`},
-		{model.IBP_0_9_0, `{"version":2,"host":"127.0.0.1","port":%d,"jmx_port":-1,"timestamp":"1700000000000","endpoints":["PLAINTEXT://127.0.0.1:%d"]}`},
+		{model.IBP_3_9_IV0, `{"version":5,"host":"127.0.0.1","port":%d,"jmx_port":-1,"timestamp":"T","endpoints":["PLAINTEXT://127.0.0.1:%d"],"rack":"r","listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"features":{}}`},
+		{model.IBP_2_6_IV0, `{"version":4,"host":"127.0.0.1","port":%d,"jmx_port":-1,"timestamp":"T","endpoints":["PLAINTEXT://127.0.0.1:%d"],"rack":"r","listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`},
+		{model.IBP_0_9_0, `{"version":2,"host":"127.0.0.1","port":%d,"jmx_port":-1,"timestamp":"T","endpoints":["PLAINTEXT://127.0.0.1:%d"]}`},
 	} {
 		t.Run(c.ibp.String(), func(t *testing.T) {
 			l := newLab(t, labOptions{clock: newHandClock(), chroot: "/kafka", brokers: []int32{7}, set: Settings{InterBrokerProtocol: c.ibp, Rack: "r"}})
 			data, stat, _ := l.get("/kafka/brokers/ids/7")
 			e, up := l.broker(7).Address()
 			var got, want any
+			data = regexp.MustCompile(`"\d{13}"`).ReplaceAllString(data, `"T"`)
 			if err := json.Unmarshal([]byte(data), &got); err != nil {
 				t.Fatal(err)
 			}

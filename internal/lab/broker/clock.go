@@ -2,25 +2,19 @@ package broker
 
 import (
 	"container/heap"
+	"net"
 	"time"
 )
 
-// Clock gives the time and rings once later. A simulation hands in its own; the
-// lab runs on the real one.
+// Clock is a clock.Clock, or one that a test moves by hand.
 type Clock interface {
 	Now() time.Time
 	// AfterFunc calls ring once, d from now, on any goroutine but never inside
 	// AfterFunc itself. The function it returns takes the call back; it is false if
 	// it came too late.
 	AfterFunc(d time.Duration, ring func()) (stop func() bool)
-}
-
-type realClock struct{}
-
-func (realClock) Now() time.Time { return time.Now() }
-
-func (realClock) AfterFunc(d time.Duration, ring func()) func() bool {
-	return time.AfterFunc(d, ring).Stop
+	Work() (done func())
+	Conn(net.Conn) net.Conn
 }
 
 // agenda holds what the brokers of a cluster mean to do later, in the order of

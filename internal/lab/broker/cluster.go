@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/model"
 )
 
@@ -22,7 +23,7 @@ type Config struct {
 	Dial func(network, address string, timeout time.Duration) (net.Conn, error)
 	// ClusterID is written to /cluster/id if there is none; default: one for labs.
 	ClusterID string
-	Clock     Clock       // nil: the real one
+	Clock     Clock       // nil: a new clock.Clock
 	Rand      *rand.Rand  // source of jitter; nil: no jitter
 	Observe   func(Event) // nil: nobody looks
 	// Znode returns the data of a znode at once, or nil. The brokers read their dynamic settings with
@@ -62,7 +63,7 @@ type Cluster struct {
 // New makes a cluster without brokers.
 func New(cfg Config) *Cluster {
 	if cfg.Clock == nil {
-		cfg.Clock = realClock{}
+		cfg.Clock = clock.New()
 	}
 	if cfg.Dial == nil {
 		cfg.Dial = net.DialTimeout
@@ -159,6 +160,7 @@ func (c *Cluster) Close() {
 // do changes the state under the lock and then lets everything follow from it:
 // replication, ISR proposals, alarms, events.
 func (c *Cluster) do(f func()) {
+	defer c.clock.Work()()
 	c.mu.Lock()
 	f()
 	c.settle()

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/internal/zk/server"
 	"kstate/model"
 
@@ -427,6 +428,8 @@ func (l *lab) lead(s state, ids ...int32) {
 
 // handClock stands still until it is moved.
 type handClock struct {
+	*clock.Clock // nil
+
 	mu     sync.Mutex
 	now    time.Time
 	alarms map[int]handAlarm

@@ -43,6 +43,7 @@ func (r *run) connect(to model.Endpoint) (*link, error) {
 	if err != nil {
 		return nil, err
 	}
+	conn = r.b.c.clock.Conn(conn)
 	r.b.c.do(func() {
 		if !r.alive() || r.b.behavior.ControllerCut {
 			conn.Close()

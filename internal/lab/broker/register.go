@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"kstate/model"
 
@@ -206,5 +207,5 @@ func (b *Broker) registration() []byte {
 			forClients[i].Port = 0 // no other program can listen there
 		}
 	}
-	return model.EncodeBroker(&reg, b.set.InterBrokerProtocol.BrokerZnodeVersion(), -1, b.c.clock.Now().UnixMilli())
+	return model.EncodeBroker(&reg, b.set.InterBrokerProtocol.BrokerZnodeVersion(), -1, time.Now().UnixMilli())
 }

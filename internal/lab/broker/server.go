@@ -57,7 +57,7 @@ func (s *serverConn) serve(cancel context.CancelFunc) {
 		defer cancel()
 		in := bufio.NewReaderSize(s.conn, pieceBytes)
 		for {
-			frame, err := s.r.b.c.recent.read(in)
+			frame, err := s.read(in)
 			if err != nil {
 				if !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) && s.ctx.Err() == nil {
 					s.bad(err)
@@ -81,6 +81,15 @@ func (s *serverConn) serve(cancel context.CancelFunc) {
 	}
 	s.conn.Close()
 	s.r.b.c.do(func() { delete(s.r.conns, s) })
+}
+
+// read waits for the next request. From its first byte on, that is work.
+func (s *serverConn) read(in *bufio.Reader) (incoming, error) {
+	if _, err := in.Peek(1); err != nil {
+		return incoming{}, err
+	}
+	defer s.r.b.c.clock.Work()()
+	return s.r.b.c.recent.read(in)
 }
 
 // awaitThaw waits while the broker is frozen; false if the connection ends first.
@@ -109,6 +118,8 @@ func (s *serverConn) bad(err error) {
 
 // handle takes one frame to its answer; false closes the connection.
 func (s *serverConn) handle(x incoming) bool {
+	done := s.r.b.c.clock.Work()
+	defer done()
 	h, body, err := parseHeader(x.frame)
 	if err != nil {
 		s.bad(err)
@@ -132,6 +143,7 @@ func (s *serverConn) handle(x incoming) bool {
 		return false
 	}
 	if free != nil {
+		done()
 		select {
 		case <-free:
 		case <-s.ctx.Done():

@@ -50,7 +50,7 @@ func (r *run) openSession() error {
 	if len(c.cfg.ZooKeeper) == 0 {
 		return errors.New("no ZooKeeper address is configured")
 	}
-	s := &session{notify: make(chan struct{}, 1), ended: make(chan struct{}), wire: newZKWire(c.cfg.Dial, r.b.behavior.ZooKeeperCut)}
+	s := &session{notify: make(chan struct{}, 1), ended: make(chan struct{}), wire: newZKWire(c.dialZooKeeper, r.b.behavior.ZooKeeperCut)}
 	conn, events, err := zk.Connect(c.cfg.ZooKeeper, r.b.set.SessionTimeout,
 		zk.WithDialer(s.wire.dial), zk.WithHostProvider(&hosts{}), zk.WithLogger(quiet{}), zk.WithLogInfo(false),
 		zk.WithMaxBufferSize(16<<20), zk.WithEventCallback(s.heard))
@@ -65,6 +65,14 @@ func (r *run) openSession() error {
 		close(s.ended)
 	})
 	return nil
+}
+
+func (c *Cluster) dialZooKeeper(network, address string, timeout time.Duration) (net.Conn, error) {
+	conn, err := c.cfg.Dial(network, address, timeout)
+	if err != nil {
+		return nil, err
+	}
+	return c.clock.Conn(conn), nil
 }
 
 // heard runs in the client's own loop, so it only leaves word.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/model"
 )
 
@@ -29,6 +30,7 @@ type Outcome struct {
 type Runner struct {
 	Stage    Stage
 	See      Surroundings
+	Clock    *clock.Clock // of the lab, for Patience and all waits
 	Patience time.Duration
 	Begin    func(Line)    // called before each line; may be nil
 	Tell     func(Outcome) // called after each line; may be nil
@@ -121,10 +123,11 @@ func (r *Runner) act(ctx context.Context, c model.Command) (string, error) {
 // await looks at the frame again and again until holds returns true, or until the
 // patience is used up.
 func (r *Runner) await(ctx context.Context, holds func(*model.Frame) bool) error {
-	limit := time.Now().Add(r.Patience)
+	limit := r.Clock.Now().Add(r.Patience)
 	pause := time.NewTimer(0)
 	defer pause.Stop()
 	for {
+		last := r.Clock.Now().After(limit)
 		f, err := r.Stage.Frame(ctx)
 		if err != nil {
 			return err
@@ -132,7 +135,7 @@ func (r *Runner) await(ctx context.Context, holds func(*model.Frame) bool) error
 		if holds(&f) {
 			return nil
 		}
-		if time.Now().After(limit) {
+		if last {
 			return fmt.Errorf("timed out after %s", r.Patience)
 		}
 		pause.Reset(lookPeriod)
@@ -169,24 +172,18 @@ func (r *Runner) expect(ctx context.Context, e *Expect) (found string, failed bo
 
 func (r *Runner) wait(ctx context.Context, w *Wait) error {
 	if !w.Idle {
-		t := time.NewTimer(w.For)
-		defer t.Stop()
-		select {
-		case <-t.C:
-			return nil
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+		r.Clock.Sleep(ctx, w.For)
+		return ctx.Err()
 	}
 	var since time.Time
 	position, records := uint64(0), 0
 	return r.await(ctx, func(f *model.Frame) bool {
 		n := f.History.First + f.History.N
 		if !idle(f) || f.Position != position || n != records {
-			since, position, records = time.Now(), f.Position, n
+			since, position, records = r.Clock.Now(), f.Position, n
 			return false
 		}
-		return time.Since(since) >= quiet
+		return r.Clock.Now().Sub(since) >= quiet
 	})
 }
 
