@@ -29,6 +29,9 @@ type CopyProgress struct {
 // String is the progress in words.
 func (p *CopyProgress) String() string {
 	text := fmt.Sprintf("%s of %s copied", ByteSize(p.BytesCopied), ByteSize(p.BytesTotal))
+	if p.BytesTotal == 0 {
+		text = "nothing to copy"
+	}
 	if p.RecordsBehind != nil {
 		text += ", " + Plural(int(*p.RecordsBehind), "record") + " behind"
 	}
