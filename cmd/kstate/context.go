@@ -37,6 +37,7 @@ type contextInUse struct {
 	name      string
 	clusterID string
 	readOnly  bool
+	connect   string // see contexts.Context
 }
 
 // loadContext reads a context, and checks its flags.
@@ -53,7 +54,7 @@ func loadContext(name string) (contextInUse, layer, error) {
 	if err != nil {
 		return contextInUse{}, nil, fmt.Errorf("%s: context %s: %w", file, name, err)
 	}
-	return contextInUse{name, c.ClusterID, c.ReadOnly}, saved, nil
+	return contextInUse{name, c.ClusterID, c.ReadOnly, c.Connect}, saved, nil
 }
 
 func (inv *invocation) use(c contextInUse) {

@@ -13,10 +13,12 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/config/contexts"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/term"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 func contextCommand() *cobra.Command {
@@ -192,6 +194,7 @@ func saveContext(inv *invocation) error {
 	if c.Flags, err = flagsToSave(inv); err != nil {
 		return err
 	}
+	c.Connect = connectToSave(inv)
 	if !inv.has("offline") {
 		if c.ClusterID, err = tryConnection(inv); err != nil {
 			return &notedError{err, "nothing was saved; --offline saves without connecting"}
@@ -228,6 +231,16 @@ func flagsToSave(inv *invocation) (layer, error) {
 	}
 	_, err = sourceOf(inv) // it checks the addresses, and reads the files
 	return saved, err
+}
+
+// connectToSave is zookeeper.connect in --properties, if that is a valid address.
+func connectToSave(inv *invocation) string {
+	b, _, _ := connectionSettings(inv) // flagsToSave has read them
+	connect, _ := b.Resolved(config.ZooKeeperConnect)
+	if _, err := zkwatch.ParseServers(connect); err != nil {
+		return ""
+	}
+	return connect
 }
 
 func testContext(inv *invocation) error {

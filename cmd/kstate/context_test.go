@@ -105,7 +105,14 @@ func TestWhichClusterIsMeant(t *testing.T) {
 		{"ZOOKEEPER=f kstate control --override zookeeper.connect=e", "refused", "and KSTATE_ZOOKEEPER have different addresses"},
 		{"PROPERTIES=" + properties + " kstate state", "state zookeeper=e:2181", ""},
 		{"ZOOKEEPER=e kstate state --properties " + properties, "state zookeeper=e", ""},
-		{"kstate state --context prod --properties " + properties, "state " + prod, ""},
+		{"kstate state --context prod --properties " + properties, "refused", "If they are the same cluster, add --zookeeper p1,p2"},
+		{"kstate state --context prod --zookeeper p1,p2 --properties " + properties, "state " + prod, ""},
+		{"CONTEXT=prod PROPERTIES=" + properties + " kstate state", "refused", "and context prod have different addresses"},
+		{"ZOOKEEPER=f PROPERTIES=" + properties + " kstate state", "refused", "and KSTATE_ZOOKEEPER have different addresses"},
+		{"ZOOKEEPER=e,f PROPERTIES=" + properties + " kstate state", "state zookeeper=e,f", ""},
+		{"ZOOKEEPER=e/other PROPERTIES=" + properties + " kstate state", "refused", "different addresses"},
+		{"PROPERTIES=" + properties + " kstate state --zookeeper f", "state zookeeper=f", "KSTATE_PROPERTIES are used at f, although"},
+		{"kstate state --zookeeper f --properties " + properties, "state zookeeper=f", ""},
 
 		// Files and the lab.
 		{"ZOOKEEPER=e CONTEXT=missing kstate state --tree a", "state", ""},
@@ -168,6 +175,23 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 	kstate(t, "__complete", "state", "--context", "").check(t, exitOK, "a\n", "")
 	kstate(t, "context", "delete", "a").check(t, exitOK, "deleted", "")
 	kstate(t, "context", "list").check(t, exitOK, "There are no contexts", "")
+}
+
+func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
+	ownContexts(t)
+	properties := pemFile(t, "zookeeper.connect=e\n")
+	kstate(t, "context", "save", "file", "--offline", "--properties", properties).check(t, exitOK, "Saved", "")
+	kstate(t, "context", "save", "tunnel", "--offline", "--properties", properties, "--zookeeper", "t").check(t, exitOK, "Saved", "")
+	for _, connect := range []string{"e", "moved"} {
+		if err := os.WriteFile(properties, []byte("zookeeper.connect="+connect), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{"file", "tunnel"} {
+			if got, said := flagsAfterDefaults(t, "kstate state --context "+name); got == "refused" || strings.Contains(said, "If the cluster has moved") != (connect == "moved") {
+				t.Errorf("context %s, and %s in the file: %s; %s", name, connect, got, said)
+			}
+		}
+	}
 }
 
 func TestAContextGuardsItsCluster(t *testing.T) {

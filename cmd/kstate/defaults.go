@@ -64,6 +64,11 @@ func (inv *invocation) addDefaults() error {
 	if address == "" {
 		return nil
 	}
+	return inv.addDefaultsFor(address)
+}
+
+// addDefaultsFor is addDefaults for the live cluster at the address in this flag.
+func (inv *invocation) addDefaultsFor(address string) error {
 	env, typed := environment(), inv.text(address)
 	saved, err := inv.chooseContext(typed, env)
 	if err != nil {
@@ -77,10 +82,11 @@ func (inv *invocation) addDefaults() error {
 	if err := inv.fill(address, env, variableOf); err != nil {
 		return err
 	}
+	propertiesGiven := inv.has("properties")
 	if err := inv.fill(address, saved, func(string) string { return "context " + inv.context.name }); err != nil {
 		return err
 	}
-	if err := inv.checkProperties(address); err != nil || address != "zookeeper" {
+	if err := inv.checkProperties(address, !propertiesGiven); err != nil || address != "zookeeper" {
 		return err
 	}
 	return inv.addAddress()
@@ -154,6 +160,13 @@ func (inv *invocation) unlessOtherCluster(env, saved layer) layer {
 	return env
 }
 
+// sharesServer reports whether two addresses of ZooKeeper have a server in common, and the same chroot.
+func sharesServer(a, b string) bool {
+	x, errX := zkwatch.ParseServers(a)
+	y, errY := zkwatch.ParseServers(b)
+	return errX == nil && errY == nil && x.Chroot == y.Chroot && slices.ContainsFunc(x.Servers, func(s string) bool { return slices.Contains(y.Servers, s) })
+}
+
 // sameAddress reports whether two addresses of ZooKeeper have the same servers and chroot.
 func sameAddress(a, b string) bool {
 	x, errX := zkwatch.ParseServers(a)
@@ -206,21 +219,33 @@ func asGiven(f *pflag.Flag, values contexts.Values) ([]string, error) {
 	return v.given, nil
 }
 
-// checkProperties refuses to guess if --properties or --override names one cluster, and the environment
-// another: a file may be given for its address, or only for its settings.
-func (inv *invocation) checkProperties(address string) error {
-	overridden := slices.ContainsFunc(inv.given["override"], func(setting string) bool {
-		key, _, _ := strings.Cut(setting, "=")
-		return strings.TrimSpace(key) == config.ZooKeeperConnect
-	})
-	if inv.defaults[address] == "" || inv.namesContext() || !inv.typed("properties") && !overridden {
+// checkProperties refuses to guess if zookeeper.connect names one cluster, and a variable or a context
+// another. A cluster may have several addresses: the operator says so by typing one, or by saving it
+// with the file. ofContext tells that --properties, if there is one, is the context's own.
+func (inv *invocation) checkProperties(address string, ofContext bool) error {
+	if !inv.has(address) || inv.typed(address) && inv.defaults["properties"] == "" {
 		return nil
 	}
-	b, settings, err := connectionSettings(inv)
-	if connect, _ := b.Resolved(config.ZooKeeperConnect); connect != "" && !sameAddress(connect, inv.text(address)) {
-		return inv.misuse("which cluster? zookeeper.connect in %s and %s have different addresses. Give --zookeeper or --context", settings.Origin, inv.defaults[address])
+	b, _, err := connectionSettings(inv)
+	connect, _ := b.Resolved(config.ZooKeeperConnect) // an address that is not in use need not be resolved
+	setting, _ := b.Lookup(config.ZooKeeperConnect)
+	at := inv.text(address)
+	if _, invalid := zkwatch.ParseServers(connect); err != nil || invalid != nil || sameAddress(connect, at) { // an invalid one may hold a password
+		return err
 	}
-	return err
+	switch {
+	case ofContext && setting.Source != config.OverrideSource:
+		if !sameAddress(connect, inv.context.connect) {
+			inv.say(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace", inv.context.name, at, inv.text("properties"), connect))
+		}
+	case sharesServer(connect, at):
+	case inv.typed(address):
+		inv.say(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s", inv.defaults["properties"], at, connect))
+	default:
+		return inv.misuse("which cluster? zookeeper.connect in %s and %s have different addresses: %s and %s. If they are the same cluster, add --%s %[4]s",
+			setting.Source, inv.defaults[address], connect, at, address)
+	}
+	return nil
 }
 
 // typed reports whether a flag is on the command line itself.
@@ -228,12 +253,15 @@ func (inv *invocation) typed(name string) bool { return inv.has(name) && inv.def
 
 // withOrigins adds to an error where the flags are from that the operator has not typed.
 func (inv *invocation) withOrigins(err error) error {
+	if _, noted := errors.AsType[*notedError](err); noted {
+		return err
+	}
 	if _, wrong := errors.AsType[*zkwatch.WrongClusterError](err); wrong {
 		return &notedError{err, fmt.Sprintf("context %s is for another cluster: check the address, or save it again with --replace", inv.context.name)}
 	}
 	byOrigin := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(inv.defaults)) {
-		if inv.has(name) {
+		if inv.has(name) && (name != "zookeeper" || !inv.addressInSettings) { // that is what --properties is for
 			byOrigin[inv.defaults[name]] = append(byOrigin[inv.defaults[name]], "--"+name)
 		}
 	}

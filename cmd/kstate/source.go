@@ -247,7 +247,9 @@ func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 	opt := zkwatch.Options{Servers: inv.text(flag), SessionTimeout: timeout,
 		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnlyBy != "", ClusterID: inv.context.clusterID}
 	servers, err := zkwatch.ParseServers(opt.Servers)
-	if err != nil {
+	if err != nil && inv.addressInSettings {
+		return opt, inv.misuse("%s in %s: %v", config.ZooKeeperConnect, inv.defaults[flag], err)
+	} else if err != nil {
 		return opt, inv.misuse("--%s: %v", flag, err)
 	}
 	if err := addTLS(inv, &opt, servers); err != nil {

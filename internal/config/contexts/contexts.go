@@ -15,6 +15,8 @@ type Context struct {
 	ClusterID string            `json:"cluster_id,omitempty"` // empty until kstate has seen it
 	ReadOnly  bool              `json:"read_only"`
 	Flags     map[string]Values `json:"flags"` // by name, without dashes
+	// Connect is zookeeper.connect as the context's properties had it when it was saved, so that a change shows.
+	Connect string `json:"zookeeper_connect,omitempty"`
 }
 
 // Values are those of one flag, as on a command line. A switch has "true" or "false".
