@@ -79,7 +79,7 @@ func openBrokers(inv *invocation) (*client.Client, error) {
 		return nil, err
 	}
 	newClient := client.New
-	if inv.readOnlyBy != "" {
+	if inv.readOnly() {
 		newClient = client.NewReadOnly
 	}
 	c, err := newClient(servers, how)

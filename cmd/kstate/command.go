@@ -96,10 +96,11 @@ type invocation struct {
 	files   loginFiles
 	status  *term.StatusLine // nil without a terminal
 
-	defaults          map[string]string // for each flag in given that was not typed, where it is from
-	addressInSettings bool              // --zookeeper is from zookeeper.connect
-	context           contextInUse      // zero if there is none
-	readOnlyBy        string            // the context that forbids all writes; it may be one that is not in use
+	defaults           map[string]string // for each flag in given that was not typed, where it is from
+	addressInSettings  bool              // --zookeeper is from zookeeper.connect
+	context            contextInUse      // zero if there is none
+	readOnlyBy         string            // the context that forbids all writes; it may be one that is not in use
+	readOnlyEverywhere bool              // by KSTATE_READ_ONLY
 }
 
 func invocationOf(c *cobra.Command, args []string) *invocation {

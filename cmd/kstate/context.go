@@ -115,9 +115,13 @@ func absolute(path string) string {
 	return path
 }
 
+func (inv *invocation) readOnly() bool { return inv.readOnlyEverywhere || inv.readOnlyBy != "" }
+
 // mayWrite refuses early and in plain words what the gates of the connections would refuse later.
 func (inv *invocation) mayWrite() error {
 	switch {
+	case inv.readOnlyEverywhere:
+		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write", variableOf("read-only"), nameOf(inv.command))
 	case inv.readOnlyBy == "":
 		return nil
 	case inv.context.name == "":

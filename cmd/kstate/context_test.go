@@ -62,7 +62,7 @@ func flagsAfterDefaults(t *testing.T, line string) (flags, said string) {
 	if inv.context.name != "" {
 		got = append(got, "in "+inv.context.name+"/"+inv.context.clusterID)
 	}
-	if inv.readOnlyBy != "" {
+	if inv.readOnly() {
 		got = append(got, "read-only")
 	}
 	return strings.Join(got, " "), stderr.String()
@@ -123,6 +123,16 @@ func TestWhichClusterIsMeant(t *testing.T) {
 		{"ZOOKEEPER=e kstate lab --context none", "lab", ""},
 		{"READ_RATE=2 kstate lab --fork f", "lab fork=f read-rate=2", ""},
 		{"kstate lab --context prod", "lab fork=p1,p2 read-rate=1 in prod/P read-only", ""},
+
+		{"READ_ONLY=true kstate state --zookeeper f --context none", "state zookeeper=f read-only", ""},
+		{"READ_ONLY=true ZOOKEEPER=e kstate state --context tls", "state zookeeper=t zookeeper-tls=true in tls/ read-only", "KSTATE_ZOOKEEPER differs"},
+		{"READ_ONLY=false kstate state --context prod", "state " + prod, ""},
+		{"READ_ONLY=yes kstate state", "refused", "KSTATE_READ_ONLY must be true or false"},
+		{"ZOOKEPER=e kstate state", "state", "KSTATE_ZOOKEPER has no effect; did you mean KSTATE_ZOOKEEPER?"},
+		{"ZOOKEEPER_CONNECT=e kstate state", "state", "did you mean KSTATE_ZOOKEEPER?"},
+		{"READONLY=true kstate state", "state", "did you mean KSTATE_READ_ONLY?"},
+		{"DRY_RUN=true kstate topics create", "topics create", "give --dry-run on the command line"},
+		{"REAL=1 SWEEP=1 REQUIRE_KAFKA=1 CASES=1 COST_PROFILE=1 DIFF_SEED=1 SIM_HASH=1 TEST_AS_COMMAND=1 SCREEN_CHILD=1 kstate admin", "admin", ""},
 
 		{"READ_RATE=x kstate state", "refused", "KSTATE_READ_RATE: --read-rate x: must be a number"},
 		{"ZOOKEEPER_TLS=on kstate state", "refused", "KSTATE_ZOOKEEPER_TLS: --zookeeper-tls must be true or false"},
@@ -223,6 +233,11 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 		}
 		line(command+" --context rw"+flag+other.Cluster().Addr()).check(t, exitError, "", "has cluster other, not "+id)
 	}
+
+	t.Run("KSTATE_READ_ONLY", func(t *testing.T) {
+		t.Setenv("KSTATE_READ_ONLY", "true")
+		line(create+"--context rw").check(t, exitError, "", "nothing was written: KSTATE_READ_ONLY is set")
+	})
 
 	t.Setenv("KSTATE_CONTEXT", "prod")
 	line("context list").check(t, exitOK, "*  prod", "")

@@ -30,30 +30,10 @@ func connectionFlags() flags {
 // namingFlags are the connection flags that say which cluster it is. The others say how to get in.
 var namingFlags = []string{"zookeeper", "bootstrap-server", "properties"}
 
-// variableOf is the environment variable of a flag.
-func variableOf(flag string) string {
-	return "KSTATE_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
-}
-
 // layer has values of connection flags, by their names.
 type layer map[string]contexts.Values
 
 func (l layer) text(flag string) string { return strings.Join(l[flag], ",") }
-
-// environment has the variables that are set. A flag that may be repeated takes a list with commas.
-func environment() layer {
-	env := layer{}
-	for _, f := range connectionFlags() {
-		switch text := os.Getenv(variableOf(f.Name)); {
-		case text == "":
-		case f.Value.(*value).repeat:
-			env[f.Name] = strings.Split(text, ",")
-		default:
-			env[f.Name] = []string{text}
-		}
-	}
-	return env
-}
 
 // addDefaults fills in the connection flags that the command line leaves out.
 func (inv *invocation) addDefaults() error {
@@ -68,7 +48,11 @@ func (inv *invocation) addDefaults() error {
 }
 
 // addDefaultsFor is addDefaults for the live cluster at the address in this flag.
-func (inv *invocation) addDefaultsFor(address string) error {
+func (inv *invocation) addDefaultsFor(address string) (err error) {
+	inv.sayUnknownVariables()
+	if inv.readOnlyEverywhere, err = inv.readOnlyVariable(); err != nil {
+		return err
+	}
 	env, typed := environment(), inv.text(address)
 	saved, err := inv.chooseContext(typed, env)
 	if err != nil {

@@ -41,7 +41,7 @@ func isolate(dir string) error {
 	if own, err := os.UserConfigDir(); err == nil && os.Getenv("GOENV") == "" { // some tests run the go command
 		errs = append(errs, os.Setenv("GOENV", filepath.Join(own, "go", "env")))
 	}
-	for _, f := range slices.Concat(connectionFlags(), contextFlag("")) {
+	for _, f := range slices.Concat(connectionFlags(), contextFlag(""), toggle("read-only", "")) {
 		errs = append(errs, os.Unsetenv(variableOf(f.Name)))
 	}
 	return errors.Join(append(errs, os.Unsetenv("KAFKA_OPTS"), os.Setenv("XDG_STATE_HOME", dir), os.Setenv("XDG_CONFIG_HOME", dir))...)
