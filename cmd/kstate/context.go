@@ -117,12 +117,21 @@ func absolute(path string) string {
 
 func (inv *invocation) readOnly() bool { return inv.readOnlyEverywhere || inv.readOnlyBy != "" }
 
-// mayWrite refuses early and in plain words what the gates of the connections would refuse later.
+// withoutID says which guard a context lacks.
+func withoutID(name string) string {
+	return fmt.Sprintf("context %s does not know its cluster's id, so it would not notice another cluster at its address. To learn it: kstate context test %[1]s", name)
+}
+
+// mayWrite refuses early and in plain words what the gates of the connections would refuse later. It warns if
+// a context can't guard the write.
 func (inv *invocation) mayWrite() error {
 	switch {
 	case inv.readOnlyEverywhere:
 		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write", variableOf("read-only"), nameOf(inv.command))
 	case inv.readOnlyBy == "":
+		if inv.context.name != "" && inv.context.clusterID == "" {
+			inv.say(withoutID(inv.context.name))
+		}
 		return nil
 	case inv.context.name == "":
 		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s", variableOf("context"), inv.readOnlyBy, contexts.None)

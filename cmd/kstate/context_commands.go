@@ -16,6 +16,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/config/contexts"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/kafka/security"
 	"kstate/internal/term"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -36,7 +37,8 @@ Use it with --context NAME, or set KSTATE_CONTEXT. docs/contexts.md has the rule
   kstate context save test --zookeeper zk1:2181/kafka --ask-brokers`},
 			connectionFlags(),
 			toggle("read-only", "refuse every change of this cluster"),
-			toggle("replace", "replace the context of this name, with all its flags and its cluster's id"),
+			toggle("read-write", "with --replace: allow changes, although the context was read-only"),
+			toggle("replace", "replace the context of this name, with all its flags and its cluster's id; a read-only one stays read-only"),
 			toggle("offline", "do not connect; kstate context test learns the cluster's id later")),
 		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Connect with a context, and say what answers", ValidArgsFunction: contextNames, RunE: running(testContext),
 			Long: `Without a name, it is the one in KSTATE_CONTEXT. It only reads: ZooKeeper, and the brokers if the context says to ask them. A context without a cluster's id learns it.
@@ -177,6 +179,9 @@ func saveContext(inv *invocation) error {
 	if err := contexts.CheckName(name); err != nil {
 		return inv.misuse("%v", err)
 	}
+	if inv.has("read-only") && inv.has("read-write") {
+		return inv.misuse("give --read-only or --read-write, not both")
+	}
 	file, all, err := readContexts()
 	if err != nil {
 		return err
@@ -194,21 +199,58 @@ func saveContext(inv *invocation) error {
 	if c.Flags, err = flagsToSave(inv); err != nil {
 		return err
 	}
+	from, err := sourceOf(inv) // it checks the addresses, and reads the files
+	if err != nil {
+		return err
+	}
 	c.Connect = connectToSave(inv)
 	if !inv.has("offline") {
-		if c.ClusterID, err = tryConnection(inv); err != nil {
+		if c.ClusterID, err = tryConnection(inv, from); err != nil {
 			return &notedError{err, "nothing was saved; --offline saves without connecting"}
 		}
 	}
 	err = file.Update(func(all contexts.Set) error {
-		err := free(all)
-		all[name] = c
-		return err
+		if err := free(all); err != nil {
+			return err
+		}
+		all[name] = keepGuards(inv, name, all[name], c)
+		return nil
 	})
 	if err != nil {
 		return err
 	}
+	sayWhatIsNotSaved(inv)
 	return printDone(inv, term.Plain.Sprintf("Saved in %s. To use it: ", file), term.Command.Of("kstate observe --context "+name))
+}
+
+// keepGuards returns a context that replaces an old one, which may be the zero value. No guard goes without a word.
+func keepGuards(inv *invocation, name string, old, c contexts.Context) contexts.Context {
+	if old.ReadOnly && !c.ReadOnly && !inv.has("read-write") {
+		c.ReadOnly = true
+		inv.say(fmt.Sprintf("context %s stays read-only. To allow changes, add --read-write", name))
+	}
+	if c.ClusterID == "" && sameAddress(layer(old.Flags).text("zookeeper"), layer(c.Flags).text("zookeeper")) {
+		c.ClusterID = old.ClusterID
+	}
+	switch {
+	case c.ClusterID == "":
+		inv.say(withoutID(name))
+	case old.ClusterID != "" && old.ClusterID != c.ClusterID:
+		inv.say(fmt.Sprintf("context %s was for cluster %s, and this is another one", name, old.ClusterID))
+	}
+	return c
+}
+
+// sayWhatIsNotSaved names what the environment has, and another shell may lack.
+func sayWhatIsNotSaved(inv *invocation) {
+	if file := systemProperties().FileName(); file != "" && !inv.has("jaas") {
+		inv.say("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace --jaas " + model.QuoteTopic(file))
+	}
+	for _, flag := range slices.Sorted(maps.Keys(environment())) {
+		if !inv.has(flag) {
+			inv.say(fmt.Sprintf("%s is not saved. To save it, add --replace and give --%s", variableOf(flag), flag))
+		}
+	}
 }
 
 // flagsToSave are the connection flags of the command line.
@@ -229,8 +271,7 @@ func flagsToSave(inv *invocation) (layer, error) {
 	if err != nil {
 		return nil, inv.misuse("%v", err)
 	}
-	_, err = sourceOf(inv) // it checks the addresses, and reads the files
-	return saved, err
+	return saved, nil
 }
 
 // connectToSave is zookeeper.connect in --properties, if that is a valid address.
@@ -256,7 +297,11 @@ func testContext(inv *invocation) error {
 	if err := as.addDefaults(); err != nil {
 		return err
 	}
-	id, err := tryConnection(as)
+	from, err := sourceOf(as)
+	if err != nil {
+		return as.withOrigins(err)
+	}
+	id, err := tryConnection(as, from)
 	if err != nil || id == "" || as.context.clusterID != "" {
 		return as.withOrigins(err)
 	}
@@ -280,14 +325,20 @@ func rememberID(inv *invocation, name, id string) error {
 	return printDone(inv, term.Plain.Sprintf("Context %s remembers this cluster's id.", name))
 }
 
-// tryConnection reads the cluster in the flags, prints what has answered, and returns its id if it has one.
-func tryConnection(inv *invocation) (id string, err error) {
-	src, err := openSource(inv)
+// tryConnection reads a live cluster, prints what has answered to whom, and returns its id if it has one.
+func tryConnection(inv *invocation, from source.Source) (id string, err error) {
+	live := from.(source.Live) // a context has an address
+	conn, err := source.Connect(inv.ctx, live.ZooKeeper)
 	if err != nil {
 		return "", err
 	}
-	cluster := src.survey
-	if err := source.Unreadable(src.name, cluster); err != nil {
+	identity := conn.Identity()
+	conn.Close()
+	cluster, err := live.Cluster(inv.ctx)
+	if err != nil {
+		return "", err
+	}
+	if err := source.Unreadable(live.String(), cluster); err != nil {
 		return "", err
 	}
 	which := "a cluster without a readable id, which kstate cannot tell from another"
@@ -297,9 +348,14 @@ func tryConnection(inv *invocation) (id string, err error) {
 		}
 	}
 	out := term.NewPrinter(inv.console.out)
-	out.Verdict(term.Good, term.Plain.Sprintf("ZooKeeper %s has %s: %s.", src.name, which, rules.Size(cluster)))
+	out.Verdict(term.Good, term.Plain.Sprintf("ZooKeeper %s has %s: %s.", live, which, rules.Size(cluster)))
+	if identity == "" {
+		out.Line(term.Plain.Of("kstate has not logged in to ZooKeeper."))
+	} else {
+		out.Line(term.Plain.Sprintf("kstate has logged in to ZooKeeper as %s.", identity))
+	}
 	if answers := cluster.BrokerAnswers(); answers.Asked() {
-		printContacts(out, answers)
+		printContacts(out, answers, live.Brokers.Channel)
 	}
 	if len(inv.unsure) > 0 { // it was said already
 		err = &exitCode{exitUnknown, errors.New("the connection works only in part")}
@@ -307,17 +363,19 @@ func tryConnection(inv *invocation) (id string, err error) {
 	return id, errors.Join(out.Flush(), err)
 }
 
-func printContacts(out *term.Printer, answers state.BrokerAnswers) {
-	answered := 0
+func printContacts(out *term.Printer, answers state.BrokerAnswers, how security.Channel) {
+	answered, said := 0, answers.Unasked()
 	for _, id := range answers.IDs() {
 		if b := answers.Brokers[id]; b.Contact == state.Answered {
 			answered++
+		} else if b.Err != "" && strings.HasSuffix(said, b.Err) {
+			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d could not be asked.", id))
 		} else {
 			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d has not answered: %s", id, cmp.Or(b.Err, string(b.Contact))))
 		}
 	}
 	if answered > 0 {
-		out.Verdict(term.Good, term.Plain.Sprintf("%s answered.", model.Plural(answered, "broker")))
+		out.Verdict(term.Good, term.Plain.Sprintf("%s answered (%s).", model.Plural(answered, "broker"), how))
 	}
 }
 

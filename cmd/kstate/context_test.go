@@ -179,6 +179,14 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 	kstate(t, strings.Fields(save+"--zookeeper z --read-only --zookeeper-digest @"+relative)...).check(t, exitOK, path, "")
 	kstate(t, strings.Fields(save+"--zookeeper y")...).check(t, exitError, "", "add --replace")
 	kstate(t, "context", "show", "a").check(t, exitOK, "@"+login, "")
+	t.Run("what the environment has", func(t *testing.T) {
+		t.Setenv("KSTATE_READ_RATE", "5")
+		t.Setenv("KAFKA_OPTS", jaasOption+pemFile(t, "KafkaClient { a.B required; };"))
+		o := kstate(t, strings.Fields(save+"--zookeeper z --replace")...)
+		for _, want := range []string{"KSTATE_READ_RATE is not saved", "the JAAS file in KAFKA_OPTS is not saved", "stays read-only", "does not know its cluster's id"} {
+			o.check(t, exitOK, "Saved", want)
+		}
+	})
 	if saved := string(contents(t, path)); strings.Contains(saved, "hush") || !strings.Contains(saved, `"read_only": true`) {
 		t.Error(saved)
 	}
@@ -212,7 +220,11 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 	line := func(text string) output { return kstate(t, strings.Fields(text)...) }
 	line("context save prod --read-only --zookeeper "+addr).check(t, exitOK, "has cluster "+id+": 3 brokers", "")
 	line("context save rw --offline --zookeeper "+addr).check(t, exitOK, "Saved", "")
+	line("topics delete --topic orders --dry-run --context rw").check(t, exitOK, "", "would not notice another cluster")
 	line("context test rw").check(t, exitOK, "remembers this cluster's id", "")
+	line("context test prod").check(t, exitOK, "has not logged in", "")
+	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+pemFile(t, "ann:hush")).check(t, exitOK, "logged in to ZooKeeper as digest:ann", "")
+	line("context save rw --replace --read-write --offline --zookeeper "+addr).check(t, exitOK, "Saved", "")
 	line("context show rw").check(t, exitOK, id, "")
 
 	const create = "topics create --topic new --replica-assignment 1 --yes "
@@ -245,6 +257,11 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 	line(create+"--zookeeper "+other.Cluster().Addr()).check(t, exitError, "", "add --context none")
 	p := openPane(t, 80, 24, "observe")
 	p.await(testTimeout, "the context's name", holding("OBSERVE  prod "))
+
+	d.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("new"), -1))
+	line("context test prod").check(t, exitError, "", "(context prod is for another cluster")
+	line("context save prod --replace --zookeeper "+addr).check(t, exitOK, "has cluster new", "was for cluster "+id)
+	line(create).check(t, exitError, "", "context prod is read-only")
 }
 
 // The refusal in words is a courtesy. What counts is that the connections can't write.

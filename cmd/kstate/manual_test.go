@@ -84,6 +84,7 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 			}
 			t.Setenv("KSTATE_ZOOKEEPER", addr) // for a sentence that names only the command
 			examples := strings.NewReplacer("zk1:2181/kafka", addr, "/etc/kafka/server.properties", properties,
+				"/etc/kafka/kafka_server_jaas.conf", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };"),
 				"/var/lib/zookeeper", absolute(projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 			ran := map[string]bool{}
 			for _, c := range commandsOf(t, page) {
