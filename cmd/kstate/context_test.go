@@ -257,6 +257,7 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 	line(create+"--zookeeper "+other.Cluster().Addr()).check(t, exitError, "", "add --context none")
 	p := openPane(t, 80, 24, "observe")
 	p.await(testTimeout, "the context's name", holding("OBSERVE  prod "))
+	openPane(t, 120, 24, "lab", "--context", "rw").await(testTimeout, "the context's name", holding("COPY of rw ("))
 
 	d.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("new"), -1))
 	line("context test prod").check(t, exitError, "", "(context prod is for another cluster")

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"kstate/internal/limit"
 	"kstate/internal/term"
 	"kstate/internal/userfile"
+	"kstate/model"
 )
 
 // leastTick is the shortest allowed tickTime. A session may end after two ticks of silence.
@@ -45,7 +47,7 @@ With a scenario (a name from --list, or a file) the lab sets up a situation, sho
 	},
 		number("brokers", "N", 0, maxBrokers, "how many brokers to start (default 3); with 0 there is only the ZooKeeper"),
 		toggle("list", "list the built-in scenarios"),
-		number("seed", "N", 0, unbounded, "the same seed gives the same topic ids and speed of replication (default 0: random)"),
+		number("seed", "N", 0, unbounded, "the same seed gives the same ids of the cluster and its topics, and the same speed of replication (default 0: random)"),
 		toggle("paused", "stop before the controller's first step"),
 		file("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
 		text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster, which is only read; simulated brokers replace the real ones"),
@@ -61,6 +63,11 @@ func runLab(inv *invocation) error {
 	}
 	cluster := lab.Options{Brokers: inv.number("brokers", 3), Seed: uint64(inv.number("seed", 0)), Port: inv.number("zookeeper-port", 0), DataDir: inv.text("zookeeper-data"),
 		TickTime: time.Duration(inv.number("zookeeper-tick", 2000)) * time.Millisecond}
+	if cluster.Seed == 0 { // so that a context or a saved order can tell two labs apart
+		var id model.Uuid
+		rand.Read(id[:]) // it never fails
+		cluster.ClusterID = id.String()
+	}
 	if inv.has("headless") || cluster.Brokers == 0 { // otherwise the log on the screen says it
 		cluster.Log = inv.say
 	}

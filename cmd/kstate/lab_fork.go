@@ -78,6 +78,9 @@ func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err e
 	f, secrets := f.WithoutSecrets()
 	znodes = app.LabZnodes(f)
 	from = &model.ForkOrigin{Source: conn.Address().String(), At: began.UnixMilli()}
+	if name := inv.context.name; name != "" { // not as the frame's Context, which would aim suggested commands at the original
+		from.Source = name + " (" + from.Source + ")"
+	}
 	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(f.Znodes.Len(), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
 	return znodes, from, unreadable(inv.console.err, f)
 }

@@ -31,6 +31,7 @@ type Options struct {
 	// replace the registered ones and keep their ids. If Brokers is 0, the znodes are
 	// served unchanged.
 	Znodes        []server.Znode
+	ClusterID     string        // unless the znodes have one; empty: the constant ClusterID
 	Listener      string        // with Znodes: the one for the controller; empty: one that all brokers have
 	Port          int           // of the ZooKeeper server; 0: any
 	TickTime      time.Duration // 0: 2 s
@@ -59,8 +60,7 @@ type Options struct {
 // that the server allows, so that a killed broker is noticed soon.
 const brokerSession = 2
 
-// ClusterID is written to /cluster/id, unless the lab starts with znodes that already
-// have one.
+// ClusterID is the default of Options.ClusterID.
 const ClusterID = "a3N0YXRlLWxhYi1jbHVzdA"
 
 // Lab is a running ZooKeeper server with brokers.
@@ -102,7 +102,7 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 		return nil, fmt.Errorf("the lab's ZooKeeper cannot listen on port %d: %w", opt.Port, err)
 	}
 	l.addr = addr.String()
-	l.brokers = broker.New(broker.Config{ZooKeeper: []string{l.addr}, ClusterID: ClusterID, Observe: l.heard, Znode: l.data,
+	l.brokers = broker.New(broker.Config{ZooKeeper: []string{l.addr}, ClusterID: cmp.Or(opt.ClusterID, ClusterID), Observe: l.heard, Znode: l.data,
 		Rand: rand.New(source(opt.Seed)), Clock: opt.Clock})
 	if err := l.populate(ctx); err != nil {
 		l.Close()

@@ -85,7 +85,7 @@ func (l *Lab) ClusterID() string {
 			return id
 		}
 	}
-	return ClusterID
+	return cmp.Or(l.opt.ClusterID, ClusterID)
 }
 
 // Resume makes the brokers of a copy the same processes as those whose place they take, for a
