@@ -52,6 +52,14 @@ func bundle(inv *invocation) (err error) {
 			return err
 		}
 	}
+	if inv.has("properties") { // if the journal has the tree, they only give settings, and no cluster is needed
+		opt.Otherwise = func() (source.Source, error) {
+			if err := inv.addDefaultsFor("zookeeper"); err != nil {
+				return nil, err
+			}
+			return sourceOf(inv)
+		}
+	}
 	b, err := replay.CollectBundle(inv.ctx, opt)
 	if err != nil {
 		return err

@@ -161,3 +161,12 @@ func TestStoredAnswers(t *testing.T) {
 		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
 	}
 }
+
+func TestABundleTakesTheAddressOnlyIfTheJournalHasNoTree(t *testing.T) {
+	t.Parallel()
+	bundle := func(journal, address string) output {
+		return kstate(t, "bundle", "--journal", "testdata/releases/2847ee3/"+journal, "--properties", pemFile(t, "zookeeper.connect="+address), "--out", filepath.Join(t.TempDir(), "b.zip"))
+	}
+	bundle("observe.journal", serve(t, labtest.LoadTree(t, treeFile(t, "52")))).check(t, exitOK, "", "written")
+	bundle("lab.journal", "not an address").check(t, exitOK, "", "written")
+}

@@ -15,10 +15,12 @@ import (
 
 // BundleOptions say what goes into a bundle. It needs a Cluster, a Past, or both.
 type BundleOptions struct {
-	Cluster  source.Source // nil for the znodes at the end of the past
-	Past     *PastOptions
-	Last     time.Duration // how much of the past
-	Versions Versions
+	Cluster source.Source // nil for the znodes at the end of the past
+	// Otherwise, if set, is asked for a Cluster if there is none and the past has no znodes.
+	Otherwise func() (source.Source, error)
+	Past      *PastOptions
+	Last      time.Duration // how much of the past
+	Versions  Versions
 }
 
 // bundleBytes is the memory for the past of a bundle.
@@ -35,22 +37,25 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 		a.AddRemedies(a.Findings)
 		return report.WriteAudit(w, a.Cluster, a.Findings)
 	}
+	var err error
 	if opt.Past != nil {
-		var err error
 		if b.Past, err = lastOf(ctx, *opt.Past, opt.Last); err != nil {
 			return nil, err
 		}
 	}
 	if opt.Cluster == nil {
 		end := timeline.FrameAt(&b.Past.Frame, b.Past.Frame.History, b.Past.Last)
-		t := timeline.Znodes(end)
-		if t == nil {
-			return nil, fmt.Errorf("%s has no znodes: give --zookeeper or --tree as well", end.Source)
+		if t := timeline.Znodes(end); t != nil {
+			b.Snapshot, b.At = b.Past.Snapshot(end, t, opt.Past.Given), end.Now
+			return b, nil
 		}
-		b.Snapshot, b.At = b.Past.Snapshot(end, t, opt.Past.Given), end.Now
-		return b, nil
+		if opt.Otherwise == nil {
+			return nil, fmt.Errorf("%s has no znodes: give --zookeeper, --context or --tree as well", end.Source)
+		}
+		if opt.Cluster, err = opt.Otherwise(); err != nil {
+			return nil, err
+		}
 	}
-	var err error
 	if b.Snapshot, err = opt.Cluster.Snapshot(ctx, source.ControllerZnodes); err != nil {
 		return nil, err
 	}
