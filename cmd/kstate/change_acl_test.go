@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -21,7 +22,11 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	c := newChanger(t, addr)
 	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
 	c.with("", create).check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "has not logged in. To log in, give that user with --zookeeper-digest")
-	c.with("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true").check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", "")
+	c.with("", create+" --zookeeper-digest eve:other").check(t, exitUnknown, "digest:eve", "as digest:eve. That login lacks the right")
+	allowed := c.with("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true")
+	if allowed.check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.out, "may create") {
+		t.Errorf("a warning for who has the right:\n%s", allowed.out)
+	}
 	for _, path := range []string{model.TopicPath("x"), model.TopicConfigPath("x")} {
 		if _, code := store.Exists(path); code != server.OK {
 			t.Fatalf("%s: %s", path, code)
@@ -39,6 +44,13 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	if r := brokers.Do(&model.Call{Ops: []model.Op{op}}); r.Ops[0].Code != model.CodeOK {
 		t.Errorf("the brokers cannot create the partitions: %s", r.Ops[0].Code)
 	}
+}
+
+func TestSetACLOnAnOpenClusterNeedsALogin(t *testing.T) {
+	t.Parallel()
+	c := newChanger(t, serve(t, labtest.LoadTree(t, treeFile(t, "52"))))
+	c.with("", "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes --override zookeeper.set.acl=true").
+		check(t, exitError, "ZooKeeper will refuse this", "INVALIDACL: nothing was written: zookeeper.set.acl in the given settings")
 }
 
 // A controller's znodes get its own identity, which has to be that of the brokers.

@@ -48,6 +48,9 @@ func (inv *invocation) java() security.Java {
 	return *inv.files.java
 }
 
+// hasJAAS reports whether --jaas names a file.
+func (inv *invocation) hasJAAS() bool { return inv.has("jaas") && inv.text("jaas") != noJAAS }
+
 // addLogin sets the logins to ZooKeeper. One that nobody has asked for by a flag may fail, because most
 // clusters let everybody read.
 func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
@@ -69,6 +72,9 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	}
 	if err != nil {
 		return fmt.Errorf("--jaas: %w", err)
+	}
+	if opt.SASL == nil && inv.hasJAAS() && !asksBrokers(inv) && nameOf(inv.command) != "control" { // those may need it for the brokers
+		inv.say(fmt.Sprintf("--jaas %s has no section Client, so it gives no login to ZooKeeper", inv.text("jaas")))
 	}
 	return nil
 }

@@ -70,6 +70,7 @@ func TestAJAASFileThatNobodyAskedFor(t *testing.T) {
 	check().check(t, exitOK, "healthy", broken+": line 2: the semicolon")
 	check("--jaas", broken).check(t, exitError, "", broken+": line 2: the semicolon")
 	check("--jaas", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };")).check(t, exitOK, "healthy", "it has no SASL")
+	check("--jaas", pemFile(t, "KafkaClient { a.B required; };")).check(t, exitOK, "healthy", "has no section Client")
 	if r := check("--jaas", "none"); r.code != exitOK || r.err != "" {
 		t.Errorf("--jaas none: %+v", r)
 	}

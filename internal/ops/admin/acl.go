@@ -20,9 +20,7 @@ func (d *draft) aclFor(path string) string {
 		like = model.ParentPath(like)
 	}
 	grants := d.grants(like)
-	if protects(grants) && !d.p.Settings.Identity && !slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == "ip" }) {
-		d.warnOnce("only %s may create these znodes, and kstate has not logged in. %s", writers(grants), howToLogIn(grants))
-	}
+	d.warnOfRights(grants)
 	setACL, _ := d.p.Settings.Broker.Switch(config.SetACL)
 	if !protects(grants) && setACL { // the brokers protect what they create, and the parents are older than that
 		like = model.ControllerPath
@@ -36,7 +34,11 @@ func (d *draft) aclFor(path string) string {
 		d.plan.ACLs[path] = like
 		return aclText(grants)
 	case setACL:
-		d.warnOnce("only kstate's own identity may change the new znodes: the brokers must log in to ZooKeeper with the same")
+		if d.p.Settings.Identity {
+			d.warnOnce("only kstate's own identity may change the new znodes: the brokers must log in to ZooKeeper with the same")
+		} else {
+			d.warnOnce("ZooKeeper will refuse this: %s", setACLWithoutLogin)
+		}
 		return "auth::cdrwa, world:anyone:r" // see zkwatch.Options.SetACL
 	case d.p.Settings.Identity && !d.p.Settings.Broker.Complete():
 		d.warnOnce("everybody may change the znodes that kstate creates: if the brokers have zookeeper.set.acl, give --override zookeeper.set.acl=true")
@@ -44,15 +46,34 @@ func (d *draft) aclFor(path string) string {
 	return "world:anyone:cdrwa"
 }
 
+// setACLWithoutLogin is why ZooKeeper answers INVALIDACL: the ACL "auth" stands for nobody then.
+const setACLWithoutLogin = "zookeeper.set.acl in the given settings reserves new znodes for whoever creates them, and kstate has not logged in. " +
+	"Check that these are the settings of this cluster, and log in as its brokers do, with --jaas"
+
+// warnOfRights warns if a list does not let kstate create children, as far as that is known.
+func (d *draft) warnOfRights(grants []zkwatch.Grant) {
+	s := &d.p.Settings
+	mayCreate := func(g zkwatch.Grant) bool {
+		return g.Scheme == "ip" || strings.Contains(g.Perms, "c") && slices.Contains(s.KnownAs, g.Scheme+":"+g.ID)
+	}
+	switch {
+	case !protects(grants), slices.ContainsFunc(grants, mayCreate), slices.Contains(s.KnownAs, "super:"):
+	case !s.Identity:
+		d.warnOnce("only %s may create these znodes, and kstate has not logged in. %s", writers(grants), howToLogIn(grants, false))
+	case s.KnownAs != nil:
+		d.warnOnce("only %s may create these znodes, and ZooKeeper knows kstate as %s. %s", writers(grants), strings.Join(s.KnownAs, ", "), howToLogIn(grants, true))
+	}
+}
+
 // logins say how to get an identity of each scheme.
 var logins = []struct{ scheme, advice string }{
-	{"sasl", "give the brokers' JAAS file with --jaas"},
+	{"sasl", "give --jaas a file whose section Client is that of the brokers"},
 	{"x509", "give the brokers' certificate with --properties or --zk-tls-config-file"},
 	{"digest", "give that user with --zookeeper-digest"},
 }
 
 // howToLogIn advises the logins that a list names. Of one that can't be read, any may be right.
-func howToLogIn(grants []zkwatch.Grant) string {
+func howToLogIn(grants []zkwatch.Grant, loggedIn bool) string {
 	var ways []string
 	for _, login := range logins {
 		if slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == login.scheme }) {
@@ -62,13 +83,17 @@ func howToLogIn(grants []zkwatch.Grant) string {
 	if ways == nil {
 		return "Log in as the brokers do: give their files with --properties and --jaas"
 	}
+	if loggedIn {
+		return "That login lacks the right. Instead, " + strings.Join(ways, ", or ")
+	}
 	return "To log in, " + strings.Join(ways, ", or ")
 }
 
 // whyRefused explains a write that ZooKeeper has refused for lack of permission.
 func whyRefused(conn *zkwatch.Conn, op model.Op) string {
 	who := "kstate has not logged in"
-	if identity := conn.Identity(); identity != "" {
+	identity := conn.Identity()
+	if identity != "" {
 		who = "kstate has logged in as " + identity
 	}
 	guard := op.Path
@@ -79,7 +104,15 @@ func whyRefused(conn *zkwatch.Conn, op model.Op) string {
 	if len(grants) > 0 {
 		who = fmt.Sprintf("%s has the ACL %s, and %s", guard, aclText(grants), who)
 	}
-	return fmt.Sprintf("no permission; nothing was written. %s. %s", who, howToLogIn(grants))
+	return fmt.Sprintf("no permission; nothing was written. %s. %s", who, howToLogIn(grants, identity != ""))
+}
+
+// whyInvalid explains a write of which ZooKeeper has refused the access control list.
+func whyInvalid(conn *zkwatch.Conn) string {
+	if identity := conn.Identity(); identity != "" {
+		return "nothing was written: ZooKeeper does not accept the ACL of the new znode from " + identity + ". Log in as the brokers do: give their files with --properties and --jaas"
+	}
+	return "nothing was written: " + setACLWithoutLogin
 }
 
 // plans tells whether the plan creates a znode.

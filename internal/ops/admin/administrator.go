@@ -42,7 +42,9 @@ func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (e
 	if a.Conn, err = source.Connect(a.Ctx, opt); err != nil {
 		return err
 	}
-	s.Identity = a.Conn.Identity() != ""
+	if s.Identity = a.Conn.Identity() != ""; s.Identity {
+		s.KnownAs = a.Conn.WhoAmI(a.Ctx)
+	}
 	a.Planner = &Planner{Source: a.Conn, Name: a.Conn.Address().String(), Settings: s, Pace: leaders.Pace{Pause: leaders.DefaultPause}}
 	return nil
 }

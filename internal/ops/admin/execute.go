@@ -84,8 +84,10 @@ func write(conn *zkwatch.Conn, p *Plan) error {
 	switch e.Code {
 	case model.CodeConnectionLoss, model.CodeSessionExpired:
 		return verify(conn, p, since, e)
-	case model.CodeNoAuth, model.CodeInvalidACL: // the ACL "auth" is invalid without a login
+	case model.CodeNoAuth:
 		e.Why = whyRefused(conn, e.Op)
+	case model.CodeInvalidACL:
+		e.Why = whyInvalid(conn)
 	}
 	return e
 }

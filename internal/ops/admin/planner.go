@@ -30,6 +30,7 @@ type Source interface {
 type Settings struct {
 	Broker   *config.Broker // as far as the operator has given them
 	Identity bool           // the session has authenticated to ZooKeeper
+	KnownAs  []string       // see zkwatch.Conn.WhoAmI
 	Context  string         // see model.Plan
 }
 
