@@ -1,6 +1,8 @@
 package zkwatch
 
 import (
+	"context"
+	"errors"
 	"fmt"
 
 	"kstate/model"
@@ -61,4 +63,34 @@ func checkClusterID(a answer, server, want string) error {
 		return &WrongClusterError{Server: server, Want: want, Found: found}
 	}
 	return nil
+}
+
+// lookForStranger asks a server that turns the session away which cluster it has. One of another ensemble
+// does that if its zxids are lower, and answers only in a new session. This one is kept, because the
+// other servers may be the right ones.
+func (s *session) lookForStranger(server string) {
+	ctx, cancel := context.WithTimeout(s.ctx, dialLimit(s.c.opt.SessionTimeout))
+	defer cancel()
+	o := &s.c.opt
+	conn, err := Dial(ctx, Options{Servers: server + s.c.address.Chroot, SessionTimeout: o.SessionTimeout, ClusterID: o.ClusterID,
+		TLS: o.TLS, SASL: o.SASL, SASLOptional: o.SASLOptional, Digest: o.Digest, Dialer: o.Dialer, lookupHost: o.lookupHost})
+	if err == nil {
+		conn.Close()
+	}
+	wrong, _ := errors.AsType[*WrongClusterError](err)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.rejected > 0 {
+		s.stranger = wrong
+	}
+}
+
+// strangerAt is what lookForStranger has found at this server, or nil.
+func (s *session) strangerAt(server string) *WrongClusterError {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stranger == nil || s.stranger.Server != server+s.c.address.Chroot {
+		return nil
+	}
+	return s.stranger
 }

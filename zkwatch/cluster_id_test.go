@@ -3,7 +3,10 @@ package zkwatch
 import (
 	"context"
 	"errors"
+	"net"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"kstate/model"
 )
@@ -45,6 +48,38 @@ func TestAnotherClusterIsRefusedAfterAReconnection(t *testing.T) {
 	}
 	l.set("/cluster/id", string(model.EncodeClusterID("A")))
 	awaitPhase(t, states, Connected)
+}
+
+// An ensemble with lower zxids turns the session away, and the session is given up only after twice its timeout.
+func TestAnEnsembleThatIsBehindIsNamedAtOnce(t *testing.T) {
+	t.Parallel()
+	second, first := newLab(t), newLab(t) // zxids begin with the time
+	first.seed("/cluster/id="+string(model.EncodeClusterID("A")), "/more/transactions/than/the/other")
+	second.seed("/cluster/id=" + string(model.EncodeClusterID("B")))
+	var socket atomic.Pointer[net.Conn]
+	states := newStream[State]()
+	c, err := Dial(t.Context(), Options{Servers: "lab:2181", ClusterID: "A", Gate: Controller(), SessionTimeout: limit, OnState: states.put, maxRetryPause: 20 * time.Millisecond,
+		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
+			if socket.Load() != nil {
+				return second.dial(ctx, network, address)
+			}
+			conn, err := first.dial(ctx, network, address)
+			socket.Store(&conn)
+			return conn, err
+		}})
+	must(t, err)
+	defer c.Close()
+	wantCodes(t, c.Do(call(create(model.ControllerEpochPath, "1"))), "OK") // go-zookeeper sees only the zxids of its own requests
+	(*socket.Load()).Close()
+	for {
+		st := states.next(t, "the other cluster")
+		if st.Phase == Expired {
+			t.Fatalf("the session was given up first: %v", st.Err)
+		}
+		if wrong, ok := errors.AsType[*WrongClusterError](st.Err); ok && wrong.Found == "B" {
+			return
+		}
+	}
 }
 
 func TestReadOnlyWinsOverEveryGate(t *testing.T) {

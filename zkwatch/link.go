@@ -370,9 +370,12 @@ func (l *link) cut(err error) error {
 
 // turnedAway closes the link to a server that is alive, but grants no session.
 func (l *link) turnedAway(err error) error {
+	if wrong := l.s.strangerAt(l.server); wrong != nil {
+		err = wrong
+	}
 	l.s.c.route.closed(l.server, err)
 	l.close(err)
-	l.s.turnedAway(err)
+	l.s.turnedAway(l.server, err)
 	return err
 }
 

@@ -114,8 +114,22 @@ func (o *Options) certificate() string {
 	return cmp.Or(o.TLSIdentity, "a client certificate")
 }
 
+// LoginError is a login by SASL that has failed.
+type LoginError struct {
+	server, who string
+	why         error
+}
+
+// Error says who has tried to log in where.
+func (e *LoginError) Error() string {
+	return fmt.Sprintf("cannot log in to ZooKeeper %s as %s: %v", e.server, e.who, e.why)
+}
+
+// Unwrap is the cause.
+func (e *LoginError) Unwrap() error { return e.why }
+
 func (c *Conn) loginError(server string, why error) error {
-	return fmt.Errorf("cannot log in to ZooKeeper %s as %s: %w", server, c.opt.SASL, why)
+	return &LoginError{server, c.opt.SASL.String(), why}
 }
 
 // beginLogin returns neither an exchange nor an error if there is no SASL.

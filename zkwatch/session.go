@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/bits"
 	"net"
 	"slices"
 	"sync"
@@ -35,8 +36,9 @@ type session struct {
 	over      bool          // the session has ended
 	id        int64
 	granted   time.Duration
-	upAt      time.Time // when a link was last ready
-	rejected  int       // handshakes in a row that the server didn't answer
+	upAt      time.Time          // when a link was last ready
+	rejected  int                // handshakes in a row that the server didn't answer
+	stranger  *WrongClusterError // see lookForStranger
 	lastZxid  int64
 	watches   watchTable
 	firstLink bool // a link has been ready before
@@ -128,7 +130,7 @@ func (s *session) mayGreet(body []byte) error {
 func (s *session) shook(h handshake) error {
 	s.mu.Lock()
 	known := s.id
-	s.rejected = 0
+	s.rejected, s.stranger = 0, nil
 	if h.session != 0 && (known == 0 || h.session == known) {
 		s.id = h.session
 		s.granted = time.Duration(h.timeoutMillis) * time.Millisecond
@@ -149,13 +151,16 @@ func (s *session) shook(h handshake) error {
 // turnedAway counts handshakes without an answer. If a server is behind what the client has
 // already seen, it closes the connection every time. go-zookeeper would try again forever,
 // and so would the Java client. We give up the session after twice its timeout.
-func (s *session) turnedAway(err error) {
+func (s *session) turnedAway(server string, err error) {
 	s.mu.Lock()
 	s.rejected++
 	stuck := s.id != 0 && s.rejected >= minRejections && time.Since(s.upAt) > 2*s.granted
-	n := s.rejected
+	n, resumes := s.rejected, s.id != 0
 	s.mu.Unlock()
 	s.c.noteError(err)
+	if resumes && s.c.opt.ClusterID != "" && bits.OnesCount(uint(n)) == 1 { // ever more rarely
+		go s.lookForStranger(server)
+	}
 	if stuck {
 		s.end(fmt.Errorf("%w, %d times in a row: kstate opens a new session, because this server may have missed what the old one has seen", err, n))
 	}

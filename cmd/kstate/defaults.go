@@ -235,7 +235,7 @@ func (inv *invocation) checkProperties(address string, ofContext bool) error {
 // typed reports whether a flag is on the command line itself.
 func (inv *invocation) typed(name string) bool { return inv.has(name) && inv.defaults[name] == "" }
 
-// withOrigins adds to an error where the flags are from that the operator has not typed.
+// withOrigins adds to an error where the flags are from that the operator has not typed, and which to change.
 func (inv *invocation) withOrigins(err error) error {
 	if _, noted := errors.AsType[*notedError](err); noted {
 		return err
@@ -253,8 +253,14 @@ func (inv *invocation) withOrigins(err error) error {
 	for _, origin := range slices.Sorted(maps.Keys(byOrigin)) {
 		parts = append(parts, strings.Join(byOrigin[origin], ", ")+" from "+origin)
 	}
+	if len(parts) > 0 {
+		parts[0] = "with " + parts[0]
+	}
+	if _, login := errors.AsType[*zkwatch.LoginError](err); login && inv.hasJAAS() {
+		parts = append(parts, "most clusters can be read without a login: --jaas "+noJAAS)
+	}
 	if err == nil || len(parts) == 0 {
 		return err
 	}
-	return &notedError{err, "with " + strings.Join(parts, "; ")}
+	return &notedError{err, strings.Join(parts, "; ")}
 }

@@ -1,10 +1,12 @@
 package observe
 
 import (
+	"errors"
 	"strings"
 	"time"
 
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 // alarmPeriod is how often a lasting alarm is shown again: an error stays on the screen
@@ -12,7 +14,7 @@ import (
 const alarmPeriod = 20 * time.Second
 
 // alarm warns that the screen does not show the cluster, because its tree is missing, may not be
-// read, or is not kept up to date.
+// read, or is not kept up to date, or because another cluster has its address.
 type alarm struct {
 	text string
 	at   time.Time
@@ -34,6 +36,11 @@ func (a *alarm) raise(o *Observer) {
 }
 
 func (o *Observer) notTheCluster() string {
+	if st := o.opt.Conn.State(); st.Phase != zkwatch.Connected {
+		if wrong, ok := errors.AsType[*zkwatch.WrongClusterError](st.Err); ok {
+			return "another cluster is at this address, and kstate refuses it: " + model.Printable(wrong.Error())
+		}
+	}
 	if o.survey.Refused() {
 		return "no permission to read anything, so the screen does not show the cluster"
 	}

@@ -37,6 +37,7 @@ type stage struct {
 // cluster is brokers 1 and 2, and the topic t with two partitions on both.
 var cluster = map[string]string{
 	"/controller_epoch":                    "3",
+	"/cluster/id":                          `{"version":"1","id":"A"}`,
 	"/admin/delete_topics":                 "",
 	"/brokers/ids/1":                       `{"version":1,"host":"h1","port":9092,"jmx_port":-1,"timestamp":"1"}`,
 	"/brokers/ids/2":                       `{"version":1,"host":"h2","port":9092,"jmx_port":-1,"timestamp":"1"}`,
@@ -69,7 +70,7 @@ func newStageWith(t *testing.T, change func(*Observer)) *stage {
 	s.server = server.NewServer(s.store, server.ServerOptions{TickTime: 100 * time.Millisecond})
 	t.Cleanup(func() { s.server.Close() })
 	var err error
-	s.conn, err = zkwatch.Dial(context.Background(), zkwatch.Options{Servers: "lab:1", SessionTimeout: 2 * time.Second, Gate: zkwatch.ReadOnly(),
+	s.conn, err = zkwatch.Dial(context.Background(), zkwatch.Options{Servers: "lab:1", SessionTimeout: 2 * time.Second, Gate: zkwatch.ReadOnly(), ClusterID: "A",
 		Dialer: func(context.Context, string, string) (net.Conn, error) {
 			if s.away.Load() {
 				return nil, errors.New("the network is down")
@@ -222,6 +223,15 @@ func TestATreeThatGoesIsTold(t *testing.T) {
 		s.write(server.Delete(path, -1))
 	}
 	s.await("a notice", told("/brokers/ids does not exist"))
+}
+
+func TestAnotherClusterIsTold(t *testing.T) {
+	s := newStage(t)
+	s.set(model.ClusterIDPath, string(model.EncodeClusterID("B")))
+	if err := s.conn.EndSession(); err != nil {
+		t.Fatal(err)
+	}
+	s.await("it is told", told("another cluster is at this address", "has cluster B, not A"))
 }
 
 func TestTheEnd(t *testing.T) {
