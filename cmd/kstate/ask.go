@@ -63,8 +63,11 @@ func newProber(inv *invocation) (*probe.Prober, error) {
 	if p.Channel, err = clientChannel(inv); err != nil || inv.has("command-config") || inv.has("bootstrap-server") {
 		return p, err
 	}
-	if err := askAsBroker(inv, p); err != nil && asksBrokers(inv) { // or else the screen says so if it is told to ask
-		return nil, fmt.Errorf("cannot ask the brokers with their own settings: %w. Or give a client's with --command-config", err)
+	if err := askAsBroker(inv, p); err != nil {
+		p.NoChannel = fmt.Errorf("cannot connect to the brokers with their own settings: %w. Correct that, or give a client's settings with --command-config", err)
+	}
+	if p.NoChannel != nil && asksBrokers(inv) { // or else the screen says so if it is told to ask
+		return nil, p.NoChannel
 	}
 	return p, nil
 }

@@ -93,6 +93,7 @@ type invocation struct {
 	args    []string
 	given   map[string][]string // values by flag name, in their order
 	unsure  []string            // why what was read may not be the cluster as it is; see openPast and doubt
+	doubted bool                // doubt has printed a reason
 	files   loginFiles
 	status  *term.StatusLine // nil without a terminal
 

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509/pkix"
 	"fmt"
+	"io"
 	"net"
 	"strings"
 	"testing"
@@ -80,4 +81,26 @@ func TestClientSettingsWithoutAProtocolAreNotTakenInSilence(t *testing.T) {
 	plan := []string{"elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", treeFile(t, "20"), "--bootstrap-server", "127.0.0.1:1", "--command-config", "-"}
 	kstateWith(t, "\ufeffsecurity.protocol=SSL\r\n", plan...).check(t, exitOK, "127.0.0.1:1, SSL", "")
 	kstateWith(t, "KAFKA_SECURITY_PROTOCOL=SSL\n", plan...).check(t, exitOK, "PLAINTEXT", "has no line security.protocol")
+}
+
+func TestAFailedConnectionSaysWhatToDo(t *testing.T) {
+	t.Parallel()
+	address := serve(t, labtest.LoadTree(t, treeFile(t, "20")))
+	kerberos := pemFile(t, `Client { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="`+t.TempDir()+`/gone" principal="ann@A.TEST"; };`)
+	o := kstate(t, "check", "--properties", pemFile(t, "zookeeper.connect="+address), "--jaas", kerberos)
+	o.check(t, exitUnknown, "", "\n(most clusters can be read without a login: --jaas none)")
+
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	go func() {
+		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+			conn.Write([]byte{21, 3, 3, 0, 2, 2, 80}) // an alert of TLS
+			go func() { io.Copy(io.Discard, conn); conn.Close() }()
+		}
+	}()
+	kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--timeout", "5000", "--zookeeper", address, "--bootstrap-server", listener.Addr().String()).
+		check(t, exitUnknown, "", "this listener uses TLS. Give a client's settings for it with --command-config")
 }

@@ -139,14 +139,19 @@ func (inv *invocation) readsStaleData(server string) {
 // something worse.
 func (inv *invocation) doubt(why string) {
 	if !slices.Contains(inv.unsure, why) {
-		inv.unsure = append(inv.unsure, why)
+		inv.unsure, inv.doubted = append(inv.unsure, why), true
 		inv.say(why)
 	}
 }
 
 // uncertain stands in for "nothing is wrong" if inv.unsure is not empty.
+// A person has just read the reason; a monitor reads only this.
 func (inv *invocation) uncertain() error {
-	return &source.UnknownError{Err: errors.New("nothing is wrong in what can be read, but that is not certain: " + inv.unsure[0])}
+	const text = "nothing is wrong in what can be read, but that is not certain"
+	if inv.doubted && !inv.has("json") && !inv.has("format") {
+		return source.Unknown(errors.New(text + ", for the reason above"))
+	}
+	return source.Unknown(errors.New(text + ": " + inv.unsure[0]))
 }
 
 // snapshotOf reads the cluster that the flags name; see source.Source.

@@ -79,7 +79,7 @@ func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
 	kstate(t, "topics", "list", "--zookeeper", address).check(t, exitUnknown, "\n", stale)
 	for _, command := range []string{"check", "audit"} {
 		r := kstate(t, command, "--zookeeper", address)
-		if r.check(t, exitUnknown, "", "that is not certain: ZooKeeper"); strings.Contains(r.out, "healthy") || strings.Contains(r.out, "Nothing is wrong") {
+		if r.check(t, exitUnknown, "", "that is not certain, for the reason above"); strings.Count(r.err, stale) != 1 || strings.Contains(r.out, "healthy") || strings.Contains(r.out, "Nothing is wrong") {
 			t.Errorf("%s says %q", command, r.out)
 		}
 	}

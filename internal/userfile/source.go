@@ -6,6 +6,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"os/user"
+	"strconv"
 	"strings"
 
 	"kstate/internal/limit"
@@ -142,4 +144,16 @@ func withoutName(err error) error {
 		return e.Err
 	}
 	return err
+}
+
+// withUser says who lacks a permission, and what to do.
+func withUser(err error) error {
+	if !errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	name := strconv.Itoa(os.Geteuid())
+	if u, unknown := user.Current(); unknown == nil {
+		name = u.Username
+	}
+	return fmt.Errorf("%w for the user %s. Run kstate as a user who may read it, such as with sudo -u", err, name)
 }

@@ -110,7 +110,7 @@ func (w *walk) path(name string, named bool) error {
 		f, err = os.Open(name)
 	}
 	if err != nil && named {
-		return withoutName(err)
+		return withUser(withoutName(err))
 	} else if err != nil {
 		return w.fail(at, err)
 	}

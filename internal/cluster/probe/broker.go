@@ -105,6 +105,8 @@ func describe(err error) string {
 		return "timed out"
 	case errors.Is(err, io.EOF):
 		return "the broker closed the connection"
+	case client.WantsTLS(err):
+		return "this listener uses TLS"
 	}
 	return err.Error()
 }

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -78,7 +79,7 @@ func (r *round) listenerOfProtocol() (name string, err error) {
 		}
 	}
 	if name == "" {
-		err = fmt.Errorf("the brokers have no listener with %s; %s. Give the client settings with --command-config", r.Channel.Protocol, r.describeListeners())
+		err = cmp.Or(r.NoChannel, fmt.Errorf("the brokers have no listener with %s; %s. Give the client settings with --command-config", r.Channel.Protocol, r.describeListeners()))
 	}
 	return name, err
 }

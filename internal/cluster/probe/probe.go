@@ -24,6 +24,8 @@ const (
 // Prober says how to ask the brokers. The zero value is not ready for use: it needs a Channel.
 type Prober struct {
 	Channel security.Channel
+	// NoChannel is why Channel is not the one that was wanted. It is the error if no listener suits Channel.
+	NoChannel error
 	// Bootstrap are addresses of brokers. They choose the listener; each broker is then asked at the
 	// address that it advertises for it.
 	Bootstrap []string

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -91,6 +92,7 @@ func TestTheChoiceOfAListener(t *testing.T) {
 		{Prober{Channel: plain, Listener: "SECURE"}, "listener SECURE uses SSL, and kstate PLAINTEXT"},
 		{Prober{Channel: plain, Listener: "OTHER"}, "the brokers have no listener OTHER; they have SECURE (SSL), INTERNAL (PLAINTEXT), CLIENT (PLAINTEXT)"},
 		{Prober{Channel: sasl}, "the brokers have no listener with SASL_SSL"},
+		{Prober{Channel: sasl, NoChannel: errors.New("no JAAS file")}, "no JAAS file"},
 	} {
 		r, _ := roundOf(&test.p, 2, 0)
 		have, _, err := r.chooseListener(t.Context())

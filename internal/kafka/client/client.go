@@ -2,7 +2,9 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"net"
 	"strings"
 	"sync/atomic"
@@ -83,6 +85,22 @@ func (c *Client) failed(request string, err error) error {
 	return fmt.Errorf("%s via %v (%s): %w", request, c.bootstrap, c.how.Describe(err), err)
 }
 
+// WantsTLS reports whether a listener with TLS has answered a request in plaintext. franz-go says so only in words.
+func WantsTLS(err error) bool { return strings.Contains(err.Error(), "tls alert record") }
+
+// failedAtFirst is failed for a client's first request, which shows whether its protocol is the listener's.
+func (c *Client) failedAtFirst(request string, err error) error {
+	const advice = "Give a client's settings for it with --command-config"
+	_, closed := errors.AsType[*kgo.ErrFirstReadEOF](err)
+	switch {
+	case WantsTLS(err):
+		err = errors.New("this listener uses TLS. " + advice)
+	case !c.how.Protocol.SASL() && (closed || errors.Is(err, io.EOF)):
+		err = errors.New("the broker closed the connection, so this listener may want a login. " + advice)
+	}
+	return c.failed(request, err)
+}
+
 // brokers asks for the brokers and the controller, without topics.
 func (c *Client) brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
 	req := kmsg.NewPtrMetadataRequest()
@@ -94,7 +112,7 @@ func (c *Client) brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
 func (c *Client) ClusterID(ctx context.Context) (string, error) {
 	resp, err := c.brokers(ctx)
 	if err != nil {
-		return "", c.failed("Metadata", err)
+		return "", c.failedAtFirst("Metadata", err)
 	}
 	if resp.ClusterID == nil {
 		return "", nil

@@ -122,5 +122,5 @@ func (c *Config) describeKDCs(realm string) string {
 			return "tried " + strings.Join(slices.Sorted(slices.Values(r.KDC)), ", ") + " from " + c.name
 		}
 	}
-	return c.name + " names none. KRB5_CONFIG names another file"
+	return c.name + " names none. Add the realm there, or set KRB5_CONFIG to a file that has it"
 }
