@@ -286,3 +286,10 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 		t.Errorf("the election was not stopped: %v", err)
 	}
 }
+
+func TestAContextTellsTwoLabsApart(t *testing.T) {
+	ownContexts(t)
+	a, b := launch(t, "lab", "--headless", "--brokers", "1"), launch(t, "lab", "--headless", "--brokers", "1")
+	kstate(t, "context", "save", "a", "--zookeeper", a.addr).check(t, exitOK, "Saved", "")
+	kstate(t, "state", "--context", "a", "--zookeeper", b.addr).check(t, exitError, "", "context a is for another cluster")
+}
