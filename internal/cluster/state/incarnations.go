@@ -46,16 +46,6 @@ func (s *Cluster) incarnation(te *topic) Incarnation {
 	return Incarnation{te.name, s.cluster.Topic(te.name).ID, te.czxid}
 }
 
-// Succeed takes over what an earlier Cluster has seen of topics that are gone now.
-func (s *Cluster) Succeed(earlier *Cluster) {
-	s.ended, s.endedOrder = earlier.ended, earlier.endedOrder
-	for t := range earlier.Topics() {
-		if te := earlier.topics[t.Name]; te.exists && s.TopicCzxid(t.Name) != te.czxid {
-			s.NoteEnded(earlier.incarnation(te))
-		}
-	}
-}
-
 // Comeback is a topic that was deleted and created again.
 type Comeback struct{ Old, New Incarnation }
 

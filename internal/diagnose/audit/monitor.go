@@ -19,6 +19,8 @@ import (
 type Monitor struct {
 	// Migration judges a migration by the znodes alone. It may be nil.
 	Migration func(*state.Cluster) *model.Migration
+	// Decode makes the cluster of the first snapshot, if somebody has one nearly like it. It may be nil.
+	Decode func(*state.Snapshot) *state.Cluster
 
 	migration *model.Migration
 	snap      *state.Snapshot
@@ -101,9 +103,15 @@ func (m *Monitor) Try() *model.Attention {
 
 // update brings the cluster up to date, and tells whether anything has changed.
 func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
-	earlier := m.cluster
-	if m.cluster == nil || !m.cluster.Config().Equal(snap.Config) {
+	switch {
+	case m.cluster == nil && m.Decode != nil:
+		m.snap, m.cluster, m.sound, changed = snap, m.Decode(snap), map[string]bool{}, true
+	case m.cluster == nil:
 		m.snap, m.cluster, m.sound, changed = state.NewSnapshot(""), state.NewCluster(snap.Config), map[string]bool{}, true
+	case !m.cluster.Config().Equal(snap.Config):
+		m.cluster.SetConfig(snap.Config)
+		clear(m.sound)
+		changed = true
 	}
 	znodes.Diff(&m.snap.Znodes, &snap.Znodes, func(z model.Znode) {
 		m.cluster.Apply(z)
@@ -115,9 +123,6 @@ func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
 			clear(m.sound)
 		}
 	})
-	if earlier != nil && earlier != m.cluster {
-		m.cluster.Succeed(earlier)
-	}
 	if snap.Brokers.At != m.snap.Brokers.At {
 		clear(m.sound)
 		changed = true

@@ -1,0 +1,67 @@
+package state
+
+import (
+	"maps"
+	"slices"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Fork returns a copy that can be changed independently, also by another goroutine. The two share
+// what was decoded of each partition, so it takes a small part of the time and memory of ClusterOf.
+func (s *Cluster) Fork() *Cluster {
+	f := *s
+	f.cluster = s.cluster.Fork()
+	f.registered, f.serving = maps.Clone(s.registered), maps.Clone(s.serving)
+	f.moveTargets, f.placements = maps.Clone(s.moveTargets), maps.Clone(s.placements)
+	f.kept, f.znodeErrors = maps.Clone(s.kept), maps.Clone(s.znodeErrors)
+	f.ended, f.endedOrder = maps.Clone(s.ended), slices.Clone(s.endedOrder)
+	for name, list := range s.ended {
+		f.ended[name] = slices.Clone(list)
+	}
+	f.topics = make(map[string]*topic, len(s.topics))
+	for name, te := range s.topics {
+		copied := *te
+		copied.znodes, copied.strays = slices.Clone(te.znodes), maps.Clone(te.strays)
+		f.topics[name] = &copied
+	}
+	f.brokers = make(map[int32]*share, len(s.brokers))
+	for id, sh := range s.brokers {
+		topics := make(map[*topic][]int32, len(sh.topics))
+		for te, partitions := range sh.topics {
+			topics[f.topics[te.name]] = slices.Clone(partitions)
+		}
+		f.brokers[id] = &share{topics: topics}
+	}
+	return &f
+}
+
+// SetConfig replaces what is known besides the znodes. Its Paste must stay the same.
+func (s *Cluster) SetConfig(c Config) {
+	s.applyMoveRequest(&model.Znode{Missing: true}) // how it is read depends on the release
+	s.SetDualWrite(c.DualWrite)
+	s.config, s.releases = c, c.Release()
+	if request, ok := s.kept[model.ReassignPartitionsPath]; ok {
+		s.applyMoveRequest(&request)
+	}
+	for _, te := range s.topics { // delete.topic.enable may be another
+		if te.marked {
+			s.judge(te)
+		}
+	}
+}
+
+// MoveTo makes a cluster that has been given the znodes of a tree that of a snapshot. It decodes only
+// what differs between the two.
+func (s *Cluster) MoveTo(from *znodes.Tree, to *Snapshot) {
+	s.SetConfig(to.Config)
+	for name := range from.Find("/").Children() { // a tree adds the parents that it was not given
+		s.Apply(from.Znode("/" + name))
+	}
+	for _, e := range s.ZnodeErrors() { // and has its own words for what may not be read
+		s.Apply(from.Znode(e.Path))
+	}
+	znodes.Diff(from, &to.Znodes, s.Apply)
+	s.SetBrokerAnswers(to.Brokers)
+}
