@@ -67,6 +67,7 @@ type follower struct {
 	began     bool            // there was an engine since the connection came
 	quiet     bool            // the engine starts from the tree, and reports nothing of that
 	adopting  bool            // brokers answer later
+	origins   bool            // see engine.Engine.TraceOrigins
 	removed   map[string]bool // znodes that it has deleted meanwhile, as it believes
 	electing  bool            // and it does not know yet that it is the controller
 	broken    string          // why the controller cannot be followed
@@ -208,7 +209,7 @@ func (f *follower) idle() bool {
 	case !f.adopting && f.deliverHeld(), f.rereadStates():
 		return true
 	case f.quiet:
-		if f.quiet = false; !f.adopting {
+		if f.quiet = false; f.origins {
 			f.eng.TraceOrigins()
 		}
 		return true

@@ -17,6 +17,11 @@ type Options struct {
 	// Bell is called when there is something to take. It must not block.
 	Bell  func()
 	Clock func() int64 // ms since 1970; nil for the real time
+	// After makes the first takeover, which is much work, wait until it is closed or the cluster changes.
+	// It may be nil.
+	After <-chan struct{}
+	// Started is called once, after that takeover or if there is no controller. It may be nil.
+	Started func()
 }
 
 // Shadow follows a controller beside its caller, who never waits for it.
@@ -49,11 +54,17 @@ func New(opt Options) *Shadow {
 	if opt.Bell == nil {
 		opt.Bell = func() {}
 	}
+	if opt.Started == nil {
+		opt.Started = func() {}
+	}
 	return &Shadow{opt: opt, wake: make(chan struct{}, 1), status: Status{Why: "the cluster is being read"}}
 }
 
 // Feed adds changes, oldest first. They belong to the shadow afterwards.
 func (s *Shadow) Feed(list []Update) {
+	if len(list) == 0 {
+		return
+	}
 	s.mu.Lock()
 	s.inbox = append(s.inbox, list...)
 	s.mu.Unlock()
@@ -87,10 +98,11 @@ func (s *Shadow) Take() (News, Status) {
 // Run follows until ctx ends.
 func (s *Shadow) Run(ctx context.Context) {
 	f := newFollower()
+	f.origins = true
 	defer func() { f.stop() }()
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
-	for {
+	for started := false; ; {
 		select {
 		case <-ctx.Done():
 			return
@@ -102,8 +114,15 @@ func (s *Shadow) Run(ctx context.Context) {
 		s.inbox, f.suspect = nil, s.suspect
 		s.mu.Unlock()
 		f.feed(list, s.opt.Clock())
+		first := f.synced && !started
+		if first && !s.awaitTurn(ctx) {
+			return
+		}
 		next := f.advance(s.opt.Clock())
-		s.publish(f)
+		if s.publish(f); first {
+			started = true
+			s.opt.Started()
+		}
 		wait := time.Hour
 		if next != 0 {
 			wait = time.Duration(max(next-s.opt.Clock(), 1)) * time.Millisecond
@@ -111,6 +130,35 @@ func (s *Shadow) Run(ctx context.Context) {
 		timer.Reset(wait)
 	}
 }
+
+// awaitTurn waits for Options.After, and is false if ctx ends first. A change that comes meanwhile
+// stays in the inbox, so the engine takes over before it, and then follows it like any other.
+func (s *Shadow) awaitTurn(ctx context.Context) bool {
+	s.mu.Lock()
+	s.status.Why = catchingUp
+	s.mu.Unlock()
+	if s.opt.Bell(); s.opt.After == nil {
+		return true
+	}
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-s.opt.After:
+			return true
+		case <-s.wake:
+		}
+		s.mu.Lock()
+		changed := len(s.inbox) > 0
+		s.mu.Unlock()
+		if changed {
+			s.signal()
+			return true
+		}
+	}
+}
+
+const catchingUp = "it is catching up with the controller"
 
 // publish hands over what the follower has found out.
 func (s *Shadow) publish(f *follower) {
@@ -140,7 +188,7 @@ func (f *follower) state() Status {
 	case f.eng == nil:
 		st.Why = "no broker is the controller"
 	case f.quiet:
-		st.Why = "it is catching up with the controller"
+		st.Why = catchingUp
 	}
 	st.Diverged = slices.SortedFunc(maps.Values(f.diverged), func(a, b Divergence) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Subject, b.Subject))
@@ -163,9 +211,11 @@ func (f *follower) state() Status {
 // Trail follows a controller of the past, on a clock that its caller moves.
 type Trail struct{ f *follower }
 
-// NewTrail begins with a tree, which belongs to it afterwards, at a time in ms since 1970. Close it.
-func NewTrail(t znodes.Tree, at int64) Trail {
+// NewTrail begins with a tree, which belongs to it afterwards, at a time in ms since 1970. With
+// origins its records have theirs, which doubles the work. Close it.
+func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 	f := newFollower()
+	f.origins = origins
 	f.feed([]Update{{Mark: Synced, Tree: &t}}, at)
 	f.advance(at)
 	return Trail{f}

@@ -39,6 +39,7 @@ type Player struct {
 	visit   func(*Entry) error             // gets each one before it has changed the stage
 	settled func(model.Step, model.Result) // may be nil
 	to      int64                          // ms since 1970; 0 for no limit
+	origins bool                           // steps that are derived say where Kafka's controller would be; only a screen shows that
 
 	stage    clusterState
 	settings []model.SettingValue
@@ -139,7 +140,7 @@ func (l *Loaded) Answers() state.BrokerAnswers { return l.answers }
 // opens is true, or else the end.
 func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded, error) {
 	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1, doubts: map[string]string{}}
-	p := &Player{to: span.To}
+	p := &Player{to: span.To, origins: true}
 	var n int
 	var limit int64
 	var resigned bool

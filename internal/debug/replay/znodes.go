@@ -42,7 +42,7 @@ func (s *states) leadership(tp model.TopicPartition) *model.LeaderIsrAndControll
 func (p *Player) Begin(t znodes.Tree, at int64, derive bool) *Znodes {
 	z := &Znodes{states: states{tree: t}, p: p}
 	if derive {
-		z.trail = new(shadow.NewTrail(z.tree.Fork(), at))
+		z.trail = new(shadow.NewTrail(z.tree.Fork(), at, p.origins))
 	}
 	p.stage, p.at, p.began = z, at, cmp.Or(p.began, at)
 	return z
