@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"sync"
 	"syscall"
 
 	"kstate/internal/cluster/observe"
@@ -31,6 +32,7 @@ type ObserveOptions struct {
 	Time           TimeOptions
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
+	Settled        func()          // see observe.Options
 	Say            func(string)    // gets the messages for an operator who doesn't see the screen
 }
 
@@ -53,7 +55,11 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes, Settled: opt.Settled}
+	if show != nil {
+		judged := make(chan struct{})
+		options.Judged, opt.Time.judged = judged, sync.OnceFunc(func() { close(judged) })
+	}
 	if w != nil {
 		options.Journal = w.Shown
 		options.Recorded = append(options.Recorded, w.Seen)
@@ -95,6 +101,7 @@ func observedScreen(ctx context.Context, o *observe.Observer, given *config.Brok
 		snap.Config.DualWrite = dualWrite
 		return snap, nil
 	}
+	opt.decode = o.Decode
 	return withForks(ctx, Screen{o.Frames(), o.Do}, now, opt)
 }
 

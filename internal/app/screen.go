@@ -63,6 +63,8 @@ type TimeOptions struct {
 	controller   func() engine.Config              // nil unless the controller is kstate's own, and runs
 	disk         func(broker int32) []model.LogDir // of a lab
 	brokers      *analysis.Poller                  // nil if they can't be asked
+	decode       analysis.Decoder                  // of an observer
+	judged       func()                            // is called with each frame whose findings are complete; may be nil
 }
 
 // sender gives commands to a goroutine that runs until ctx ends.
@@ -91,6 +93,7 @@ func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) S
 	out := make(chan model.Frame, 1)
 	commands, do := sender(ctx)
 	if opt.brokers != nil {
+		opt.brokers.Decode = opt.decode
 		go opt.brokers.Run(ctx, func() (*state.Snapshot, error) { return now(ctx) })
 	}
 	present := func() analysis.Snapshot {
@@ -98,15 +101,21 @@ func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) S
 		if err == nil && opt.brokers != nil {
 			snap = snap.WithAnswers(opt.brokers.Answers())
 		}
-		s := analysis.Snapshot{Snapshot: *cmp.Or(snap, state.NewSnapshot("")), Err: err, Disk: opt.disk}
+		s := analysis.Snapshot{Snapshot: *cmp.Or(snap, state.NewSnapshot("")), Err: err, Disk: opt.disk, Decode: opt.decode}
 		if opt.controller != nil {
 			s.Controller = opt.controller()
 		}
 		return s
 	}
+	show := func(f model.Frame) {
+		replace(out, f)
+		if a := f.Present().Attention; a != nil && !a.Trying && opt.judged != nil {
+			opt.judged()
+		}
+	}
 	go func() {
 		defer close(out)
-		timeline.Run(ctx, timeline.Options{Frames: s.Frames, Do: s.Do, Commands: commands, Show: func(f model.Frame) { replace(out, f) },
+		timeline.Run(ctx, timeline.Options{Frames: s.Frames, Do: s.Do, Commands: commands, Show: show,
 			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Snapshot: present, Brokers: opt.brokers})
 	}()
 	return Screen{out, do}

@@ -26,9 +26,9 @@ type following struct {
 	looked time.Time
 }
 
-func newFollowing() following {
+func newFollowing(opt *Options) following {
 	bell := make(chan struct{}, 1)
-	return following{bell: bell, period: lookPeriod, status: shadow.Status{Why: "the cluster is being read"}, shadow: shadow.New(shadow.Options{Bell: func() {
+	return following{bell: bell, period: lookPeriod, status: shadow.Status{Why: "the cluster is being read"}, shadow: shadow.New(shadow.Options{After: opt.Judged, Started: opt.Settled, Bell: func() {
 		select {
 		case bell <- struct{}{}:
 		default:

@@ -222,3 +222,20 @@ func TestATopicThatComesBackIsTold(t *testing.T) {
 		t.Errorf("notices %+v", s.frame.Notices)
 	}
 }
+
+// The shadow lets the first findings go first, but a change does not wait for them, and is not missed.
+func TestAChangeStartsAShadowThatWaits(t *testing.T) {
+	l, settled := &listener{}, make(chan struct{})
+	s := newStageWith(t, func(o *Observer) {
+		o.opt.Reported, o.opt.Judged, o.opt.Settled = l.told, make(chan struct{}), func() { close(settled) }
+		o.following = newFollowing(&o.opt)
+	}, server.Create("/controller", []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral))
+	s.await("the shadow waits", func(f *model.Frame) bool { return strings.Contains(f.Following.Why, "catching up") })
+	s.write(server.Delete("/brokers/ids/2", -1))
+	s.set("/brokers/topics/t/partitions/1/state", `{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`)
+	s.set("/brokers/topics/t/partitions/0/state", `{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`)
+	l.find(t, "the election", func(e Event) bool {
+		return e.Type == TransitionEvent && e.To == "OnlinePartition" && e.Evidence == "observed"
+	})
+	<-settled
+}

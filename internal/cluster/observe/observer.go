@@ -49,6 +49,10 @@ type Options struct {
 	// must not wait. It may be nil.
 	Migration func(*state.Cluster) *model.Migration
 	Admin     Administrator // plans changes; nil in observe mode
+	// Judged is closed when the operator has the first findings; see shadow.Options.After. It may be nil.
+	Judged <-chan struct{}
+	// Settled is called once, when the work of the start is done. It may be nil.
+	Settled func()
 }
 
 // Observer follows one cluster. It sends frames, of which only the newest is kept, and
@@ -57,7 +61,8 @@ type Observer struct {
 	opt    Options
 	frames chan model.Frame
 	cmds   chan model.Command
-	done   chan struct{} // closed when Run has ended
+	copies chan chan surveyCopy // requests for one
+	done   chan struct{}        // closed when Run has ended
 
 	progressMu sync.Mutex
 	progress   *model.Progress
@@ -99,10 +104,10 @@ type lost struct {
 
 // New makes an observer; Run starts it.
 func New(opt Options) *Observer {
-	return &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), done: make(chan struct{}),
+	return &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), copies: make(chan chan surveyCopy), done: make(chan struct{}),
 		survey: state.NewCluster(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
 		progress:  &model.Progress{What: "connecting"},
-		following: newFollowing(), deletions: newDeletions(), silence: newStallDetector(), admin: newAdministration(opt.Admin)}
+		following: newFollowing(&opt), deletions: newDeletions(), silence: newStallDetector(), admin: newAdministration(opt.Admin)}
 }
 
 // Frames sends the newest frame; older ones that nobody took are dropped. It is closed
@@ -124,6 +129,26 @@ func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
 		t, ok = new(*shown).Fork(), true
 	}
 	return t, o.dualWrite.Load(), ok
+}
+
+// surveyCopy is a fork of the survey, with the tree that it was made from.
+type surveyCopy struct {
+	cluster *state.Cluster
+	tree    znodes.Tree
+}
+
+// Decode returns the cluster of a snapshot that was made from a Tree. It shares with the observer
+// what is the same now. Any goroutine but that of the loop may call it.
+func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
+	answer := make(chan surveyCopy, 1)
+	select {
+	case o.copies <- answer:
+	case <-o.done:
+		return state.ClusterOf(snap)
+	}
+	now := <-answer
+	now.cluster.MoveTo(&now.tree, snap)
+	return now.cluster
 }
 
 // Run follows the cluster until ctx ends, which is no error, or the connection is closed.
@@ -149,13 +174,14 @@ func (o *Observer) Run(ctx context.Context) error {
 			}
 			for part := range slices.Chunk(changes, sliceChanges) {
 				o.apply(part)
-
 				o.sendIfDue()
 			}
 		case <-o.following.bell:
 			o.takeShadowNews()
 		case c := <-o.cmds:
 			o.command(c)
+		case answer := <-o.copies:
+			answer <- surveyCopy{o.survey.Fork(), o.tree.Fork()}
 		case n := <-o.admin.news:
 			o.adminDone(n)
 		case <-tick.C:

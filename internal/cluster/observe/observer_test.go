@@ -48,8 +48,8 @@ var cluster = map[string]string{
 
 func newStage(t *testing.T) *stage { return newStageWith(t, func(*Observer) {}) }
 
-// newStageWith lets the observer be changed before it runs.
-func newStageWith(t *testing.T, change func(*Observer)) *stage {
+// newStageWith lets the observer and the cluster be changed before it runs.
+func newStageWith(t *testing.T, change func(*Observer), before ...server.Op) *stage {
 	t.Helper()
 	s := &stage{t: t, ended: make(chan error, 1)}
 	s.store = server.NewStore(server.Options{Intercept: func(r server.Request) server.Verdict {
@@ -66,6 +66,12 @@ func newStageWith(t *testing.T, change func(*Observer)) *stage {
 	}
 	if err := s.store.Load(znodes); err != nil {
 		t.Fatal(err)
+	}
+	session, _ := s.store.CreateSession(time.Hour)
+	for _, op := range before {
+		if r, _ := s.store.Apply(session, op); r.Code != server.OK {
+			t.Fatal(r.Code)
+		}
 	}
 	s.server = server.NewServer(s.store, server.ServerOptions{TickTime: 100 * time.Millisecond})
 	t.Cleanup(func() { s.server.Close() })
@@ -249,5 +255,21 @@ func TestTheEnd(t *testing.T) {
 	}
 	for range 100 { // more than the buffer holds
 		s.o.Do(model.Pause{})
+	}
+}
+
+// The cluster has changed since the snapshot was made.
+func TestASnapshotIsDecodedOnlyAsFarAsItDiffers(t *testing.T) {
+	s := newStage(t)
+	tree, _, _ := s.o.Tree()
+	snap, changed, same := state.SnapshotOf(tree, nil), model.TP("t", 0), model.TP("t", 1)
+	s.set(model.TopicPartitionStatePath(changed), `{"controller_epoch":3,"leader":2,"version":1,"leader_epoch":1,"isr":[2]}`)
+	s.await("2 leads", func(f *model.Frame) bool { return f.View.Partition(changed).Leader() == 2 })
+	got, want := s.o.Decode(snap), state.ClusterOf(snap)
+	if got.View().Partition(changed).Leader() != 1 || got.Health() != want.Health() || !got.Config().Equal(want.Config()) {
+		t.Errorf("leader %d, %+v, %+v", got.View().Partition(changed).Leader(), got.Health(), got.Config())
+	}
+	if got.View().Leadership(same) != s.frame.View.Leadership(same) {
+		t.Error("a partition that has not changed was decoded again")
 	}
 }

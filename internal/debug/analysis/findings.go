@@ -42,7 +42,7 @@ func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
 		a.monitor = audit.Monitor{}
 		return &model.Attention{Unknown: s.Err.Error()}
 	}
-	a.monitor.Migration = migrate.SummaryByZnodes
+	a.monitor.Migration, a.monitor.Decode = migrate.SummaryByZnodes, s.Decode
 	return a.monitor.Look(s.Fork(), f)
 }
 

@@ -53,7 +53,7 @@ func planLeaders(f *model.Frame, s *Snapshot, c model.MoveLeaders) *model.Leader
 	c.Order = cmp.Or(c.Order, f.SavedOrder)
 	cluster := leaders.OfEngine(f.View)
 	if s.Err == nil && s.Brokers.Asked() {
-		cluster.Asked = state.ClusterOf(&s.Snapshot)
+		cluster.Asked = s.Decode.clusterOf(&s.Snapshot)
 	}
 	if f.Mode.Beside() {
 		if cluster.Release = s.Config.Release(); cluster.Asked != nil {

@@ -30,6 +30,8 @@ type Asker interface {
 
 // Poller asks the brokers round after round, while it is switched on. Its methods never wait for a broker.
 type Poller struct {
+	Decode Decoder // may be set before Run
+
 	asker   Asker
 	period  time.Duration
 	restart signal
@@ -139,7 +141,7 @@ func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error))
 		return 0, loadingRest
 	}
 	began := time.Now()
-	cluster := state.ClusterOf(snap)
+	cluster := p.Decode.clusterOf(snap)
 	rest = max(p.period, decodeShare*time.Since(began))
 	answers, err := p.asker.Ask(ctx, snap, cluster, func(c *model.Call) model.Result {
 		again, err := now()

@@ -23,6 +23,18 @@ type Snapshot struct {
 
 	Controller engine.Config                     // of kstate's own controller
 	Disk       func(broker int32) []model.LogDir // nil unless this is the present of a lab
+	Decode     Decoder
+}
+
+// Decoder does what state.ClusterOf does, but sooner: it starts from a cluster that somebody keeps up
+// to date. It is nil if there is none.
+type Decoder func(*state.Snapshot) *state.Cluster
+
+func (d Decoder) clusterOf(snap *state.Snapshot) *state.Cluster {
+	if d == nil {
+		return state.ClusterOf(snap)
+	}
+	return d(snap)
 }
 
 // reader reads the znodes of the snapshot of a frame.

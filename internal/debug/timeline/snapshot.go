@@ -46,7 +46,7 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 	if f.Past == nil {
 		return present
 	}
-	s := analysis.Snapshot{Snapshot: state.Snapshot{Config: cmp.Or(present.Config, state.DefaultConfig())}, Err: analysis.ErrNoZnodes}
+	s := analysis.Snapshot{Snapshot: state.Snapshot{Config: cmp.Or(present.Config, state.DefaultConfig())}, Err: analysis.ErrNoZnodes, Decode: present.Decode}
 	if t := Znodes(f); t != nil {
 		s.Znodes, s.Err = *t, nil
 	}
