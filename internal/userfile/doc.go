@@ -14,6 +14,8 @@
 // Decode JSON with NewJSONDecoder, which bounds the memory that one value takes. Package limit has
 // all bounds; past one, the error is a *limit.Error.
 //
+// The reading of a large file shows on a progress board, if its Source is Counted.
+//
 // No name in an archive ever becomes a path. What must be on disk goes into a TempFile, which is in
 // a folder of its own and has no name once it is open.
 //

@@ -1,6 +1,7 @@
 package userfile
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,7 @@ type Source struct {
 	path   string
 	stream io.Reader
 	kept   *io.SectionReader // see File.Keep
+	board  context.Context   // see Counted; may be nil
 }
 
 // Path is the file or directory with this name.
@@ -29,7 +31,9 @@ func Path(name string) Source { return Source{Name: name, path: name} }
 func Stream(name string, r io.Reader) Source { return Source{Name: name, stream: r} }
 
 // Beside is another file on disk. ok is false if this one is not on disk.
-func (s Source) Beside(path string) (other Source, ok bool) { return Path(path), s.path != "" }
+func (s Source) Beside(path string) (other Source, ok bool) {
+	return Path(path).Counted(s.board), s.path != ""
+}
 
 // IsDir reports whether it is a directory.
 func (s Source) IsDir() bool {

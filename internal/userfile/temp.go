@@ -100,7 +100,7 @@ func (f *File) Keep() (Source, error) {
 
 // Copy is Keep, but always copies, so that Raw has the unpacked bytes.
 func (f *File) Copy() (s Source, err error) {
-	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0)}
+	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0), board: f.walk.board}
 	if f.Err != nil {
 		return s, f.Err
 	}
@@ -125,7 +125,7 @@ func (c *Content) Close() { c.close() }
 // Raw opens a file on disk, or one that was kept, as it is.
 func (s Source) Raw() (*Content, error) {
 	if s.kept != nil {
-		return &Content{io.NewSectionReader(s.kept, 0, s.kept.Size()), func() {}}, nil
+		return s.counted(s.kept, func() {}), nil
 	}
 	if info, err := os.Stat(s.path); err == nil && !info.Mode().IsRegular() || s.stream != nil {
 		return nil, errors.New("it is not a regular file")
@@ -139,7 +139,7 @@ func (s Source) Raw() (*Content, error) {
 		f.Close()
 		return nil, withoutName(err)
 	}
-	return &Content{io.NewSectionReader(f, 0, size), func() { f.Close() }}, nil
+	return s.counted(io.NewSectionReader(f, 0, size), func() { f.Close() }), nil
 }
 
 // Unpack opens the one file in a source. If its packing is damaged, there is both an error and the
@@ -159,8 +159,8 @@ func (s Source) Unpack() (c *Content, err error) {
 		if err != nil {
 			return err
 		}
-		c = &Content{close: temp.Close}
-		c.SectionReader, err = temp.Append(f)
+		unpacked, err := temp.Append(f)
+		c = s.counted(unpacked, temp.Close)
 		return err
 	})
 	if c == nil && err == nil {

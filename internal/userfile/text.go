@@ -3,6 +3,7 @@ package userfile
 import (
 	"bufio"
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"io"
 	"strings"
@@ -107,6 +108,28 @@ type cleaner struct {
 
 func isPlain(b byte) bool { return b >= ' ' && b < utf8.RuneSelf || b == '\n' || b == '\t' }
 
+// plainRun counts the plain characters at the beginning. It tests sixteen at a time, as all of a log goes
+// through here: a byte below the space or above ASCII sets its high bit in one of the two terms.
+func plainRun(text []byte) int {
+	const spaces, highBits = 0x2020202020202020, 0x8080808080808080
+	rest := text
+	for {
+		for len(rest) >= 16 {
+			a, b := binary.LittleEndian.Uint64(rest), binary.LittleEndian.Uint64(rest[8:])
+			if (a|(a-spaces)|b|(b-spaces))&highBits != 0 {
+				break
+			}
+			rest = rest[16:]
+		}
+		for range 16 {
+			if len(rest) == 0 || !isPlain(rest[0]) {
+				return len(text) - len(rest)
+			}
+			rest = rest[1:]
+		}
+	}
+}
+
 // Transform implements transform.Transformer.
 func (c *cleaner) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
 	for nSrc < len(src) {
@@ -148,10 +171,7 @@ func (c *cleaner) next(dst, src []byte, atEOF bool) (written, read int) {
 		c.last, dst[0] = b, '\n'
 		return 1, 1
 	case isPlain(b):
-		src = src[:min(len(src), len(dst))]
-		for read < len(src) && isPlain(src[read]) {
-			read++
-		}
+		read = plainRun(src[:min(len(src), len(dst))])
 		c.last = src[read-1]
 		return copy(dst, src[:read]), read
 	case b == escape:

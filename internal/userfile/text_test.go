@@ -48,3 +48,18 @@ func TestAFileIsReadHoweverItWasSaved(t *testing.T) {
 		}
 	}
 }
+
+func TestARunOfPlainCharactersEndsAtTheFirstOther(t *testing.T) {
+	for b := range 256 {
+		for at := range 40 {
+			text := []byte("some words\tand\nmore of them, in two lines, to the end")
+			want := len(text)
+			if text[at] = byte(b); !isPlain(byte(b)) {
+				want = at
+			}
+			if got := plainRun(text); got != want {
+				t.Fatalf("%q: %d, want %d", text, got, want)
+			}
+		}
+	}
+}

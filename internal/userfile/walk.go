@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"archive/zip"
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -57,10 +58,10 @@ func (f *File) NotText() error {
 // Walk visits each file in a source, through all directories and packings. It ends with the first
 // error of visit, at a limit, or if the source itself can't be opened. Other trouble is a File with Err.
 func Walk(s Source, visit func(*File) error) error {
-	w := &walk{visit: visit, seen: map[string]bool{}}
+	w := &walk{visit: visit, seen: map[string]bool{}, board: s.board}
 	switch {
 	case s.stream != nil:
-		return w.content(place{name: s.Name}, &packedReader{s.stream, w}, nil)
+		return w.stream(s.Name, s.stream)
 	case s.kept != nil:
 		return w.seekable(place{name: s.Name, origin: &s}, s.kept, s.kept.Size())
 	}
@@ -73,6 +74,7 @@ type walk struct {
 	files            int64
 	packed, unpacked int64 // bytes so far
 	store            *TempFile
+	board            context.Context // see Source.Counted
 }
 
 // place is where a walk is.
@@ -100,7 +102,7 @@ func (w *walk) count() error {
 
 // path walks what has this name on disk. Only if the user has named it may it be a pipe or a device.
 func (w *walk) path(name string, named bool) error {
-	at := place{name: name, origin: new(Path(name))}
+	at := place{name: name, origin: new(Path(name).Counted(w.board))}
 	info, err := os.Stat(name)
 	if err == nil && !named && !info.IsDir() && !info.Mode().IsRegular() {
 		err = errors.New("it is not a regular file")
@@ -121,7 +123,7 @@ func (w *walk) path(name string, named bool) error {
 	case info.Mode().IsRegular() && info.Size() > 0: // those in /proc have no size
 		return w.seekable(at, f, info.Size())
 	}
-	return w.content(place{name: name}, &packedReader{f, w}, nil)
+	return w.stream(name, f)
 }
 
 func (w *walk) directory(dir *os.File) error {
@@ -147,8 +149,16 @@ func (w *walk) directory(dir *os.File) error {
 	return nil
 }
 
+func (w *walk) stream(name string, r io.Reader) error {
+	c := &counter{of: Source{Name: name, board: w.board}}
+	defer c.end()
+	return w.content(place{name: name}, &packedReader{countedStream{r, c}, w}, nil)
+}
+
 func (w *walk) seekable(at place, r io.ReaderAt, size int64) error {
-	return w.content(at, &packedReader{io.NewSectionReader(r, 0, size), w}, io.NewSectionReader(r, 0, size))
+	whole := at.origin.counted(io.NewSectionReader(r, 0, size), func() {})
+	defer whole.Close()
+	return w.content(at, &packedReader{whole, w}, whole.SectionReader)
 }
 
 // content walks a stream. whole has the same bytes, or is nil.

@@ -38,7 +38,7 @@ func (d *Dir) find(s userfile.Source) error {
 	before := len(d.logs) + len(d.snapshots)
 	if s.IsDir() {
 		for _, dir := range []string{s.Name, filepath.Join(s.Name, "version-2")} {
-			if err := d.list(dir); err != nil {
+			if err := d.list(s, dir); err != nil {
 				return err
 			}
 		}
@@ -70,7 +70,7 @@ func within(s userfile.Source, f *userfile.File, err error) error {
 	return fmt.Errorf("%s: %w", strings.TrimLeft(strings.TrimPrefix(f.Name, s.Name), `/\`), err)
 }
 
-func (d *Dir) list(dir string) error {
+func (d *Dir) list(in userfile.Source, dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
@@ -78,7 +78,8 @@ func (d *Dir) list(dir string) error {
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
 		if list, zxid := d.listFor(path); list != nil && !e.IsDir() {
-			*list = append(*list, file{path, zxid, userfile.Path(path)})
+			source, _ := in.Beside(path)
+			*list = append(*list, file{path, zxid, source})
 		}
 	}
 	return nil
