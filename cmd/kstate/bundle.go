@@ -60,7 +60,7 @@ func bundle(inv *invocation) (err error) {
 			return sourceOf(inv)
 		}
 	}
-	b, err := replay.CollectBundle(inv.ctx, opt)
+	b, err := untilInterrupted(inv, func() (*replay.Bundle, error) { return replay.CollectBundle(inv.ctx, opt) })
 	if err != nil {
 		return err
 	}

@@ -23,15 +23,27 @@ func (inv *invocation) showProgress() {
 // at once, also in the midst of computing.
 func answering(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return running(func(inv *invocation) error {
-		done := make(chan error, 1)
-		go func() { done <- run(inv) }()
-		select {
-		case err := <-done:
-			if err == nil || inv.ctx.Err() == nil {
-				return err
-			}
-		case <-inv.ctx.Done():
-		}
-		return source.Unknown(errors.New("interrupted"))
+		_, err := untilInterrupted(inv, func() (struct{}, error) { return struct{}{}, run(inv) })
+		return err
 	})
+}
+
+// untilInterrupted does work that changes nothing, such as reading a large file, and gives it up at Ctrl-C.
+// The command must end then. Temporary files have no names, so none is left.
+func untilInterrupted[T any](inv *invocation, work func() (T, error)) (T, error) {
+	var out, none T
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		out, err = work()
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		if err == nil || inv.ctx.Err() == nil {
+			return out, err
+		}
+	case <-inv.ctx.Done():
+	}
+	return none, source.Unknown(errors.New("interrupted"))
 }

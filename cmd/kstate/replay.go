@@ -83,7 +83,13 @@ func runReplay(inv *invocation) error {
 		return inv.misuse("--properties and --override are for the screen: a list judges nothing")
 	case inv.has("at"):
 		return inv.misuse("--at is for the screen: for a list, give --from and --to, or one of them")
-	case opt.Data != nil && !opt.Derive:
+	}
+	_, err = untilInterrupted(inv, func() (struct{}, error) { return struct{}{}, listReplay(inv, opt) })
+	return err
+}
+
+func listReplay(inv *invocation, opt replay.PastOptions) error {
+	if opt.Data != nil && !opt.Derive {
 		return listTransactions(inv, opt)
 	}
 	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) error { return r.Lines(r.Span, print) })
@@ -98,7 +104,7 @@ func showReplay(inv *invocation, opt replay.PastOptions) error {
 		return err
 	}
 	spareMemory(observerGrowth)
-	s, err := app.ReplayScreen(inv.ctx, opt, t)
+	s, err := untilInterrupted(inv, func() (app.Screen, error) { return app.ReplayScreen(inv.ctx, opt, t) })
 	if err != nil {
 		return rangeMisuse(inv, err)
 	}

@@ -197,7 +197,9 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 	if err := checkChroot(inv); err != nil {
 		return nil, err
 	}
-	p, err := source.OpenDataDir(inv.filesNamed(inv.given["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
+	p, err := untilInterrupted(inv, func() (*source.DataDir, error) {
+		return source.OpenDataDir(inv.filesNamed(inv.given["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
+	})
 	if err != nil {
 		return nil, fmt.Errorf("--zookeeper-data: %w", err)
 	}
@@ -221,9 +223,9 @@ func checkChroot(inv *invocation) error {
 // file is the one with this name. The name - stands for standard input.
 func (inv *invocation) file(name string) userfile.Source {
 	if name == "-" {
-		return userfile.Stream("standard input", inv.console.in)
+		return userfile.Stream("standard input", inv.console.in).Counted(inv.ctx)
 	}
-	return userfile.Path(name)
+	return userfile.Path(name).Counted(inv.ctx)
 }
 
 // filesNamed are the files with these names, each once.

@@ -20,7 +20,7 @@ var readPastes = []string{"state", "audit", "check", "why", "topics list", "topi
 // loadTree reads --tree: a tree file or a paste.
 func loadTree(inv *invocation) (*state.Snapshot, error) {
 	name := inv.text("tree")
-	read, err := userfile.Parse(inv.file(name), limit.Tree, paste.Read)
+	read, err := untilInterrupted(inv, func() (*paste.Result, error) { return userfile.Parse(inv.file(name), limit.Tree, paste.Read) })
 	if errors.Is(err, userfile.ErrDirectory) {
 		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, give --zookeeper-data", name, err)
 	}
