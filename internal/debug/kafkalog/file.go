@@ -3,7 +3,6 @@ package kafkalog
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -51,6 +50,8 @@ type fileReader struct {
 	table   *table // nil unless it is CSV
 	origins map[string]int64
 	said    map[string]bool
+	about   []byte // Options.About
+	last    lastLine
 
 	filled, entries, kept int   // lines that are not empty, that have a time, and that matter
 	lost, unleveled       tally // of those that matter
@@ -76,7 +77,7 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		return nil
 	}
 	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone}, lines: f.Lines(keptOfLine),
-		origins: map[string]int64{}, said: map[string]bool{}}
+		origins: map[string]int64{}, said: map[string]bool{}, about: []byte(l.opt.About)}
 	for {
 		line, err := r.lines.Next()
 		switch {
@@ -88,8 +89,10 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		case err != nil:
 			r.reportDamage(err)
 			return nil
+		case r.skims(line):
+			continue
 		}
-		if err := errors.Join(ctx.Err(), r.take(plainSpaces(string(line)))); err != nil {
+		if err := cmp.Or(ctx.Err(), r.take(plainSpaces(string(line)))); err != nil {
 			return err
 		}
 	}
@@ -107,6 +110,7 @@ func (r *fileReader) take(line string) error {
 	if line == "" {
 		return nil
 	}
+	r.last = lastLine{}
 	if r.filled++; r.filled <= headerRows && r.entries == 0 && r.table == nil {
 		r.collector = r.collector || collectorLine().MatchString(line[:min(len(line), longestHead)])
 		if r.table = tableOf(line[:min(len(line), keptOfText)]); r.table != nil {
@@ -136,7 +140,7 @@ func (r *fileReader) take(line string) error {
 		r.log.doubts = append(r.log.doubts, Doubt{r.order.at, Torn, r.name + ": the last line is cut off, so it is left out"})
 		return nil
 	}
-	r.loggerLast = e.logged && strings.HasSuffix(line, ")")
+	r.loggerLast, r.last = e.logged && strings.HasSuffix(line, ")"), lastLineOf(line, &e)
 	return r.addAllOf(line, e)
 }
 
@@ -189,10 +193,14 @@ func (r *fileReader) add(e entry) error {
 	r.kept++
 	r.log.lines++
 	r.coarse = e.time.coarse && (r.coarse || r.kept == 1)
-	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level, text: strings.Clone(e.text)}
+	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level}
 	if !e.time.zoned && !o.clock.shown.zoned && len(r.zone.offsets(e.time.wall)) == 1 && o.seemsSetBack(writerOf(e.text), e.time.wall) {
 		x.wentBack = e.time.wall
 	}
+	if r.narrows() && x.wentBack == 0 && !strings.Contains(e.text, r.log.opt.About) {
+		return nil
+	}
+	x.text = strings.Clone(e.text)
 	return r.log.sorter.add(x)
 }
 

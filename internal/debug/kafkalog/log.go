@@ -44,6 +44,7 @@ const (
 type Options struct {
 	Zone    *time.Location                            // of times that show none
 	Matters func(level model.Level, text string) bool // other lines are not kept
+	About   string                                    // if set, lines that lack this text need not be kept
 	Memory  int                                       // bytes of lines, past which they are sorted on disk; 0 for 32 MB
 }
 

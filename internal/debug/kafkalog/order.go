@@ -79,6 +79,9 @@ const longStreak = 11
 // mostSubjects is far more than change within a millisecond.
 const mostSubjects = 10_000
 
+// fewSubjects fit into a map that is cleared faster than a new one is made.
+const fewSubjects = 8
+
 func (o *order) take(at int64, text string) {
 	if at != o.at {
 		if o.burst > 0 && at > o.at {
@@ -87,7 +90,11 @@ func (o *order) take(at int64, text string) {
 			o.descents, o.streak = o.descents+1, min(o.streak, 0)-1
 		}
 		o.climbs, o.falls = o.climbs || o.streak > longStreak, o.falls || o.streak < -longStreak
-		o.at, o.burst, o.last = at, o.burst+1, nil
+		o.at, o.burst = at, o.burst+1
+		if len(o.last) > fewSubjects {
+			o.last = nil
+		}
+		clear(o.last)
 	}
 	t, ok := transitionIn(text)
 	if !ok || len(o.last) > mostSubjects {
@@ -134,7 +141,7 @@ type placed struct {
 
 // arrange sorts the records of one millisecond, and drops those that are there twice.
 func (p *player) arrange(group []placed) []placed {
-	if len(group) == 1 {
+	if len(group) < 2 {
 		return group
 	}
 	coarse := slices.ContainsFunc(group, func(x placed) bool { return x.file.coarse })
@@ -159,9 +166,26 @@ func (p *player) arrange(group []placed) []placed {
 	return group
 }
 
+// fewLines are compared with each other faster than they are put into maps.
+const fewLines = 32
+
+func hasEqualTexts(group []placed) bool {
+	for i := range group {
+		for j := range i {
+			if group[i].text == group[j].text {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // withoutCopies keeps a line as often as one burst has it. Only a transition can be meant twice. If
 // one copy of a millisecond is only a part of another, the order is that of the longer one.
 func (p *player) withoutCopies(group []placed) []placed {
+	if len(group) <= fewLines && !hasEqualTexts(group) {
+		return group
+	}
 	type burst struct {
 		file   *file
 		number int64
