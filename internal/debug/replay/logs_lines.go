@@ -3,7 +3,6 @@ package replay
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,12 +31,7 @@ type kafka struct {
 // partitionName is orders-0, or before Kafka 1.0 [orders,0].
 const partitionName = `(\[[\w.-]+,\d+\]|[\w.-]+-\d+)`
 
-// lineRules are tried in this order. The word saves trying the expression, which gets the text from there on.
-var lineRules = []struct {
-	word string
-	rest func() *regexp.Regexp
-	read func(k *kafka, text string, m []string)
-}{
+var lineRules = newTextRules([]textRule{
 	{"hanged state of replica ", lazy.Regexp(`^(\d+) for partition ` + partitionName + ` from (\w+) to (\w+)`), (*kafka).replicaMoved},
 	{"hanged partition ", lazy.Regexp(`^` + partitionName + `(?: state)? from (\w+) to (\w+)`), (*kafka).partitionMoved},
 	{"all live brokers: ", lazy.Regexp(`^([\d,]*)`), (*kafka).brokersListed},
@@ -56,17 +50,11 @@ var lineRules = []struct {
 	{"esigned", lazy.Regexp(`^(?: as the controller)?$`), (*kafka).resigned},
 	{"Partition ", lazy.Regexp(`^` + partitionName + ` state changed to`), (*kafka).leadershipNamed},
 	{"for partition ", lazy.Regexp(`^(?:being reassigned )?` + partitionName), (*kafka).leadershipNamed},
-}
+})
 
 var (
-	author           = lazy.Regexp(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
-	failedElection   = lazy.Regexp(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
-	leaderField      = lazy.Regexp(`(?:Leader:|leader=|"leader":)(-?\d+)`)
-	leaderEpochField = lazy.Regexp(`(?:LeaderEpoch:|leaderEpoch=|"leader_epoch":)(\d+)`)
-	versionField     = lazy.Regexp(`(?:ZkVersion:|zkVersion=|partitionEpoch=)(\d+)`)
-	isrField         = lazy.Regexp(`(?:ISR:|isr=|"isr":)(?:\w*\(|\[)?([\d, ]*)`)
-	isrMember        = lazy.Regexp(`brokerId=(\d+)`) // since Kafka 3.5
-	replicasField    = lazy.Regexp(`(?:AllReplicas:|replicas=|assigned replicas )\[?([\d, ]*)`)
+	author         = lazy.Regexp(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
+	failedElection = lazy.Regexp(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
 )
 
 // longestText is how much of a line a record keeps.
@@ -93,20 +81,15 @@ func (k *kafka) read(l *kafkalog.Line) {
 	if l.Level >= model.Warn {
 		k.settleProposal()
 		k.step(&model.Log{Logger: "kafka", Level: l.Level, Text: shortened(text)})
-		if name := field(failedElection, text); name != "" { // below TRACE, nothing else says that it is offline
-			k.meet(partitionOf(name))
-			k.PutPartitionState(partitionOf(name), model.OfflinePartition)
+		if m := failedElection().FindStringSubmatch(text); m != nil { // below TRACE, nothing else says that it is offline
+			k.meet(partitionOf(m[1]))
+			k.PutPartitionState(partitionOf(m[1]), model.OfflinePartition)
 		}
 		return
 	}
-	for _, rule := range lineRules {
-		if _, rest, ok := strings.Cut(text, rule.word); ok {
-			if m := rule.rest().FindStringSubmatch(rest); m != nil {
-				k.settleProposal()
-				rule.read(k, text, m)
-				return
-			}
-		}
+	if rule, m := lineRules.match(text); rule != nil {
+		k.settleProposal()
+		rule.read(k, text, m)
 	}
 }
 
@@ -130,39 +113,16 @@ func number(text string) int32 {
 }
 
 func numbers(list string) (ids []int32) {
-	for _, text := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
+	for text := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == ' ' }) {
 		ids = append(ids, number(text))
 	}
 	return ids
-}
-
-func field(x func() *regexp.Regexp, text string) string {
-	if m := x().FindStringSubmatch(text); m != nil {
-		return m[1]
-	}
-	return ""
 }
 
 func partitionOf(name string) model.TopicPartition {
 	name = strings.Trim(name, "[]")
 	i := strings.LastIndexAny(name, ",-")
 	return model.TP(strings.Clone(name[:i]), number(name[i+1:]))
-}
-
-// leadershipIn is nil if the text has no leader with its epoch and ISR. What else it lacks is -1.
-func leadershipIn(text string) *model.LeaderIsrAndControllerEpoch {
-	if !strings.Contains(text, "isr") && !strings.Contains(text, "ISR") {
-		return nil
-	}
-	leader := field(leaderField, text)
-	l := model.LeaderAndIsr{Leader: number(leader), LeaderEpoch: number(field(leaderEpochField, text)), PartitionEpoch: number(field(versionField, text)), ISR: numbers(field(isrField, text))}
-	for _, m := range isrMember().FindAllStringSubmatch(text, -1) {
-		l.ISR = append(l.ISR, number(m[1]))
-	}
-	if leader == "" || l.LeaderEpoch < 0 || l.ISR == nil {
-		return nil
-	}
-	return &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: l, ControllerEpoch: -1}
 }
 
 func (k *kafka) step(s model.Step) {
@@ -212,7 +172,7 @@ func (k *kafka) partitionMoved(text string, m []string) {
 }
 
 func (k *kafka) assign(tp model.TopicPartition, text string) {
-	if replicas := numbers(field(replicasField, text)); replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
+	if replicas := replicasIn(text); replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
 		k.meet(tp)
 		k.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
 	}

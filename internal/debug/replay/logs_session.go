@@ -2,7 +2,6 @@ package replay
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"kstate/internal/lazy"
@@ -11,32 +10,24 @@ import (
 
 // What a broker's server.log says of its session with ZooKeeper.
 
-// sessionRules are like lineRules, for lines of any level.
-var sessionRules = []struct {
-	word string
-	rest func() *regexp.Regexp
-	read func(k *kafka, who string, m []string)
-}{
+// sessionRules are for lines of any level. In place of the text they get who has written it.
+var sessionRules = newTextRules([]textRule{
 	{"have not heard from server in ", lazy.Regexp(`^(\d+)ms`), (*kafka).silence},
 	{"Unable to reconnect to ZooKeeper service, session ", lazy.Regexp(`^\w+ has expired`), (*kafka).expired},
 	{"zookeeper state changed ", lazy.Regexp(`^\(Expired\)`), (*kafka).expired},
 	{"] Session expired", lazy.Regexp(`^\.`), (*kafka).expired},
 	{"re-registering broker info in ZK for broker ", lazy.Regexp(`^(\d+)`), (*kafka).registersAgain},
 	{"Registered broker ", lazy.Regexp(`^(\d+) at path`), (*kafka).registered},
-}
+})
 
 // readSessionLine is false for any other line. who has written it.
 func (k *kafka) readSessionLine(text, who string) bool {
-	for _, rule := range sessionRules {
-		if _, rest, ok := strings.Cut(text, rule.word); ok {
-			if m := rule.rest().FindStringSubmatch(rest); m != nil {
-				k.settleProposal()
-				rule.read(k, who, m)
-				return true
-			}
-		}
+	rule, m := sessionRules.match(text)
+	if rule != nil {
+		k.settleProposal()
+		rule.read(k, who, m)
 	}
-	return false
+	return rule != nil
 }
 
 // sameEvent is for how many ms several loggers go on to report one event.
