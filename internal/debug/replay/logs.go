@@ -13,9 +13,10 @@ import (
 )
 
 // Logs reads the logs of brokers, and merges them by time. zone is for times that show none. say gets
-// what was skipped or guessed, where that is no reason for doubt.
-func Logs(ctx context.Context, logs []userfile.Source, zone *time.Location, say func(string)) (*Source, error) {
-	log, err := kafkalog.Read(ctx, logs, kafkalog.Options{Zone: zone, Matters: matters})
+// what was skipped or guessed, where that is no reason for doubt. If topic is not empty, what happens to
+// other topics may be left out.
+func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.Location, say func(string)) (*Source, error) {
+	log, err := kafkalog.Read(ctx, logs, kafkalog.Options{Zone: zone, Matters: matters, About: topic})
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +31,11 @@ func Logs(ctx context.Context, logs []userfile.Source, zone *time.Location, say 
 	s.Play = func(p *Player) error {
 		k := &kafka{partialCluster: newPartialCluster(), p: p, deleted: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{}}
 		p.stage, p.remark = k, strings.Join(log.Notes, "; ")
-		copies, err := log.Play(func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) { p.Doubt(string(d.Kind), d.Text) })
+		copies, err := log.Play(func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) {
+			if p.to == 0 || d.At <= p.to {
+				p.Doubt(string(d.Kind), d.Text)
+			}
+		})
 		if copies > 0 {
 			once.Do(func() { say("skipped (there more than once): " + model.Plural(copies, "line")) })
 		}
@@ -47,15 +52,5 @@ func matters(level model.Level, text string) bool {
 	if bare := strings.TrimPrefix(text, "["); level >= model.Warn || strings.HasPrefix(bare, "Controller ") || strings.HasPrefix(bare, "Partition ") {
 		return true
 	}
-	for _, rule := range lineRules {
-		if strings.Contains(text, rule.word) {
-			return true
-		}
-	}
-	for _, rule := range sessionRules {
-		if strings.Contains(text, rule.word) {
-			return true
-		}
-	}
-	return false
+	return lineRules.mention(text) || sessionRules.mention(text)
 }

@@ -21,7 +21,7 @@ type PastOptions struct {
 	Given           *config.Broker // the settings that the past does not show; may be nil
 	At              string         // see source.CheckMoment; where a screen opens
 	Derive          bool           // the transitions of Data
-	Only            string         // the one znode of Data that matters; empty for all
+	Only            string         // the one state znode that matters; empty for all
 	MaxTransactions int            // transactions before At that are wanted; 0 for all
 }
 
@@ -39,7 +39,7 @@ func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err erro
 	case opt.Data != nil:
 		return openTransactions(ctx, opt)
 	case opt.Logs != nil:
-		if r.Source, err = Logs(ctx, opt.Logs, time.Local, opt.Say); err != nil {
+		if r.Source, err = Logs(ctx, opt.Logs, model.ParsePath(opt.Only).Topic, time.Local, opt.Say); err != nil {
 			return nil, err
 		}
 	default:

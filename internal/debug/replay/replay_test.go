@@ -67,7 +67,7 @@ func logsOf(texts ...string) *replay.Source {
 	for _, text := range texts {
 		logs = append(logs, userfile.Stream("log", strings.NewReader(text)))
 	}
-	return must(replay.Logs(context.Background(), logs, time.UTC, func(string) {}))
+	return must(replay.Logs(context.Background(), logs, "", time.UTC, func(string) {}))
 }
 
 // bundled writes a bundle, and returns it with all its text.
