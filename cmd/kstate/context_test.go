@@ -200,6 +200,9 @@ func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
 	properties := pemFile(t, "zookeeper.connect=e\n")
 	kstate(t, "context", "save", "file", "--offline", "--properties", properties).check(t, exitOK, "Saved", "")
 	kstate(t, "context", "save", "tunnel", "--offline", "--properties", properties, "--zookeeper", "t").check(t, exitOK, "Saved", "")
+	if got, said := flagsAfterDefaults(t, "kstate state --context tunnel --properties "+properties); got == "refused" {
+		t.Errorf("the file that the context was saved with: %s", said)
+	}
 	for _, connect := range []string{"e", "moved"} {
 		if err := os.WriteFile(properties, []byte("zookeeper.connect="+connect), 0o600); err != nil {
 			t.Fatal(err)

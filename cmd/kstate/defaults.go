@@ -218,10 +218,9 @@ func (inv *invocation) checkProperties(address string, ofContext bool) error {
 		return err
 	}
 	switch {
+	case sameAddress(connect, inv.context.connect):
 	case ofContext && setting.Source != config.OverrideSource:
-		if !sameAddress(connect, inv.context.connect) {
-			inv.say(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace", inv.context.name, at, inv.text("properties"), connect))
-		}
+		inv.say(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace", inv.context.name, at, inv.text("properties"), connect))
 	case sharesServer(connect, at):
 	case inv.typed(address):
 		inv.say(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s", inv.defaults["properties"], at, connect))
