@@ -10,18 +10,28 @@ import (
 // entry is what a request to brokers says about one partition.
 type entry interface {
 	model.LeaderAndIsrEntry | model.UpdateMetadataEntry | model.StopReplicaEntry
-	Compare(model.TopicPartition) int
+}
+
+// nameOf is the partition of an entry.
+func nameOf[T entry](x *T) model.TopicPartition {
+	switch x := any(x).(type) {
+	case *model.LeaderAndIsrEntry:
+		return x.TopicPartition
+	case *model.UpdateMetadataEntry:
+		return x.TopicPartition
+	}
+	return any(x).(*model.StopReplicaEntry).TopicPartition
 }
 
 // entries is a list with one entry per partition. A batch adds each partition once for
-// every replica, so finding an entry must be fast. That is why it remembers the last
-// topic, and finds a partition by its number, without a hash or a comparison.
+// every replica, so finding an entry must be fast. As long as they come in order, each is
+// new. Otherwise there is an index, which remembers the last topic, and finds a partition
+// by its number, without a hash or a comparison.
 type entries[T entry] struct {
-	list     []T
-	topics   map[string]*places
-	topic    string  // the last one
-	last     *places // its places
-	disorder bool    // the list is not sorted by name
+	list   []T
+	topics map[string]*places // the index; nil while the list is sorted by name
+	topic  string             // the last one
+	last   *places            // its places
 }
 
 // places has the position of each partition of a topic in the list, plus one; zero means
@@ -52,8 +62,8 @@ func (p *places) put(n, at int32) {
 		p.sparse[n] = at
 		return
 	}
-	for int(n) >= len(p.at) {
-		p.at = append(p.at, 0)
+	if missing := int(n) + 1 - len(p.at); missing > 0 {
+		p.at = append(p.at, make([]int32, missing)...)
 	}
 	p.at[n] = at
 }
@@ -84,9 +94,6 @@ func (s *entries[T]) of(topic string) *places {
 	}
 	p := s.topics[topic]
 	if p == nil {
-		if s.topics == nil {
-			s.topics = map[string]*places{}
-		}
 		p = &places{}
 		s.topics[topic] = p
 	}
@@ -97,33 +104,43 @@ func (s *entries[T]) of(topic string) *places {
 // at returns the entry of a partition. If there is none, it adds one, and the caller must
 // set its name. expect is a guess at how many entries there will be.
 func (s *entries[T]) at(tp model.TopicPartition, expect int) *T {
-	p := s.of(tp.Topic)
-	if at := p.get(tp.Partition); at > 0 {
-		return &s.list[at-1]
-	}
 	n := len(s.list)
 	if n == 0 {
 		s.list = make([]T, 0, expect)
-	} else if !s.disorder {
-		s.disorder = s.list[n-1].Compare(tp) > 0
+	} else if s.topics == nil && nameOf(&s.list[n-1]).Compare(tp) >= 0 {
+		s.index()
+	}
+	if s.topics != nil {
+		p := s.of(tp.Topic)
+		if at := p.get(tp.Partition); at > 0 {
+			return &s.list[at-1]
+		}
+		p.put(tp.Partition, int32(n+1))
 	}
 	var zero T
 	s.list = append(s.list, zero)
-	p.put(tp.Partition, int32(n+1))
 	return &s.list[n]
+}
+
+func (s *entries[T]) index() {
+	s.topics = map[string]*places{}
+	for i := range s.list {
+		tp := nameOf(&s.list[i])
+		s.of(tp.Topic).put(tp.Partition, int32(i+1))
+	}
 }
 
 // sorted returns the entries in the order of their names. Nothing can be added
 // afterwards.
 func (s *entries[T]) sorted() []T {
-	if s.disorder {
+	if s.topics != nil {
 		out := make([]T, 0, len(s.list))
 		for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
 			for at := range s.topics[topic].all {
 				out = append(out, s.list[at-1])
 			}
 		}
-		s.list, s.disorder = out, false
+		s.list = out
 	}
 	s.topics, s.last = nil, nil
 	return s.list

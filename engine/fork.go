@@ -61,9 +61,9 @@ func forkEntries[T entry](byBroker map[int32]*entries[T]) map[int32]*entries[T] 
 }
 
 func (s *entries[T]) fork() *entries[T] {
-	out := &entries[T]{list: slices.Clone(s.list), disorder: s.disorder, topics: make(map[string]*places, len(s.topics))}
-	for topic, p := range s.topics {
-		out.topics[topic] = &places{slices.Clone(p.at), maps.Clone(p.sparse)}
+	out := &entries[T]{list: slices.Clone(s.list)}
+	if s.topics != nil {
+		out.index()
 	}
 	return out
 }

@@ -3,7 +3,6 @@ package model
 import (
 	"iter"
 	"slices"
-	"sort"
 
 	"kstate/internal/cow"
 )
@@ -313,11 +312,17 @@ func (v *View) Brokers() []Broker { return v.brokers }
 
 // Broker finds a registered broker.
 func (v *View) Broker(id int32) *Broker {
-	i, ok := sort.Find(len(v.brokers), func(i int) int { return int(id) - int(v.brokers[i].ID) }) // copies no Broker
-	if !ok {
-		return nil
+	for list := v.brokers; len(list) > 0; { // asked for each replica, so without the closure of sort.Find
+		switch mid := len(list) / 2; {
+		case list[mid].ID == id:
+			return &list[mid]
+		case list[mid].ID < id:
+			list = list[mid+1:]
+		default:
+			list = list[:mid]
+		}
 	}
-	return &v.brokers[i]
+	return nil
 }
 
 // IsLiveOrShuttingDown: the broker is registered.
