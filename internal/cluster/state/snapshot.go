@@ -117,17 +117,7 @@ func (s *Snapshot) znode(chroot, path string, n *znodes.Node) model.Znode {
 // requests to delete them.
 func (s *Snapshot) OnlyTopics(keep func(topic string) bool) *Snapshot {
 	f := s.Fork()
-	for _, parent := range []string{model.TopicsPath, model.ConfigTopicsPath, model.DeleteTopicsPath} {
-		n := s.Znodes.Find(parent)
-		if n == nil {
-			continue
-		}
-		for topic := range n.Children() {
-			if !keep(topic) {
-				f.Znodes.Remove(model.ChildPath(parent, topic))
-			}
-		}
-	}
+	f.Znodes.KeepChildren(keep, model.TopicsPath, model.ConfigTopicsPath, model.DeleteTopicsPath)
 	return f
 }
 

@@ -1,0 +1,20 @@
+package znodes
+
+// KeepChildren removes the other children of these parents, with everything below them. It does not
+// look below what it removes, so a small part of a large tree is cheap.
+func (t *Tree) KeepChildren(keep func(name string) bool, parents ...string) {
+	for _, path := range parents {
+		parent := t.Edit(path)
+		if parent == nil {
+			continue
+		}
+		var kept *children
+		for name, child := range parent.Children() {
+			if keep(name) {
+				kept = kept.with(t.gen, name, child)
+			}
+		}
+		parent.kids = kept
+	}
+	t.n = 1 + t.root.Below()
+}
