@@ -68,7 +68,7 @@ func runReport(t *testing.T, file string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		checkFacts(t, name, answers, engine.Plain(elections))
+		checkFacts(t, name, answers, engine.Plain(whatif.ByName(elections)))
 		c.Close()
 	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -84,69 +83,88 @@ func electPreview(inv *invocation) error {
 		return err
 	}
 	now := state.ClusterOf(f)
-	tps, elections, err := previewed(inv, f, now, strategy)
+	elections, err := previewed(inv, f, now, strategy)
 	if err != nil {
 		return err
 	}
-	whatif.NotePending(elections, now, tps)
-	whatif.NoteAnswers(elections, now, strategy, tps)
+	whatif.NotePending(elections, now)
+	whatif.NoteAnswers(elections, now, strategy)
 	if inv.has("json") {
-		report := map[string]any{"strategy": strategy.String(), "elections": elections, "brokers_asked": f.Brokers.Asked()}
+		report := map[string]any{"strategy": strategy.String(), "elections": whatif.ByName(elections), "brokers_asked": f.Brokers.Asked()}
 		if now.Pasted() {
 			report["not_known"] = now.NotKnown()
 		}
 		err = writeJSON(inv.console.out, report)
 	} else {
-		err = writePreview(inv, strategy, elections, tps, now)
+		err = writePreview(inv, strategy, elections, now)
 	}
-	if err == nil && slices.ContainsFunc(slices.Collect(maps.Values(elections)), func(e *whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
+	if err == nil && slices.ContainsFunc(elections, func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
 		err = &exitCode{code: exitFound}
 	}
 	return err
 }
 
 // previewed holds the elections on a copy, or works them out from a paste.
-func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy) ([]model.TopicPartition, map[string]*whatif.Election, error) {
-	if now.Pasted() {
-		tps, err := chosenPartitions(inv, func(topic string) []model.TopicPartition {
-			if topic == "" {
-				return engine.PartitionsOf(now.View(), model.Subject{})
-			}
-			return engine.PartitionsOf(now.View(), model.Subject{Kind: model.TopicSubject, Topic: topic})
-		})
-		if i := slices.IndexFunc(tps, func(tp model.TopicPartition) bool { return now.View().Partition(tp) == nil }); i >= 0 {
-			err = source.Unknown(fmt.Errorf("the paste does not show partition %s", tps[i]))
-		} else if inv.has("topic") && len(tps) == 0 {
-			err = source.Unknown(fmt.Errorf("the paste shows no partition of topic %s", inv.text("topic")))
-		}
-		return tps, whatif.ElectInPaste(now, s, tps), err
-	}
-	c, t, err := takeOver(f)
+func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy) ([]whatif.Election, error) {
+	tps, err := namedPartitions(inv)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
+	}
+	if now.Pasted() {
+		return previewedInPaste(inv, now, s, tps)
+	}
+	topics := map[string]bool{inv.text("topic"): true}
+	for _, tp := range tps {
+		topics[tp.Topic] = true
+	}
+	concern := whatif.InTopics(topics)
+	if tps == nil && inv.text("topic") == "" {
+		concern = whatif.Everything
+	}
+	c, t, err := whatif.StartFor(concern, f, now)
+	if err != nil {
+		return nil, fmt.Errorf("copy of the tree: %w", err)
 	}
 	defer c.Close()
-	if !t.Starts {
-		return nil, nil, fmt.Errorf("no controller can start on this tree, so there is no election: %s %s", t.ErrorClass, t.Error)
+	if err := blindTakeover(c); err != nil {
+		return nil, err
 	}
-	tps, err := chosenPartitions(inv, c.Partitions)
-	if err != nil {
-		return nil, nil, err
+	if !t.Starts {
+		return nil, fmt.Errorf("no controller can start on this tree, so there is no election: %s %s", t.ErrorClass, t.Error)
+	}
+	if tps == nil {
+		tps = c.Partitions(inv.text("topic"))
 	}
 	if len(tps) == 0 && inv.has("topic") {
-		return nil, nil, fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic"))
+		return nil, fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic"))
 	}
-	elections, err := c.Elect(s, tps)
-	return tps, elections, err
+	return c.Elect(s, tps)
 }
 
-// chosenPartitions are those that the flags name. of lists the partitions of a topic, or all for "".
-func chosenPartitions(inv *invocation, of func(topic string) []model.TopicPartition) ([]model.TopicPartition, error) {
+func previewedInPaste(inv *invocation, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
+	switch topic := inv.text("topic"); {
+	case tps != nil:
+	case topic == "":
+		tps = engine.PartitionsOf(now.View(), model.Subject{})
+	default:
+		tps = engine.PartitionsOf(now.View(), model.Subject{Kind: model.TopicSubject, Topic: topic})
+	}
+	if i := slices.IndexFunc(tps, func(tp model.TopicPartition) bool { return now.View().Partition(tp) == nil }); i >= 0 {
+		return nil, source.Unknown(fmt.Errorf("the paste does not show partition %s", tps[i]))
+	}
+	if inv.has("topic") && len(tps) == 0 {
+		return nil, source.Unknown(fmt.Errorf("the paste shows no partition of topic %s", inv.text("topic")))
+	}
+	return whatif.ElectInPaste(now, s, tps), nil
+}
+
+// namedPartitions are those that the flags name one by one; nil if they mean a whole topic, or all.
+func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
 	switch {
 	case inv.has(electionFile):
 		return readFile(inv, electionFile, toolfile.ReadElection)
 	case inv.has("partition"):
 		return []model.TopicPartition{model.TP(inv.text("topic"), int32(inv.number("partition", 0)))}, nil
 	}
-	return of(inv.text("topic")), nil
+	return nil, nil
 }

@@ -18,30 +18,37 @@ const terminalLimit = 10
 // previewText prints the preview of an election.
 type previewText struct {
 	*term.Printer
-	elections map[string]*whatif.Election
-	results   []model.PreviewResult // in natural order
+	elections []whatif.Election     // in natural order
+	results   []model.PreviewResult // one for each
 	summary   model.ElectionPreview
 	limit     int // 0 for all
 }
 
-func writePreview(inv *invocation, strategy model.Strategy, elections map[string]*whatif.Election, tps []model.TopicPartition, now *state.Cluster) error {
+// writePreview sorts the elections.
+func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.Election, now *state.Cluster) error {
 	t := &previewText{Printer: term.NewPrinter(inv.console.out), elections: elections, limit: inv.limit(terminalLimit, 0)}
-	for _, tp := range tps {
-		t.results = append(t.results, previewResult(tp, elections[tp.String()], now.View()))
+	slices.SortFunc(elections, func(a, b whatif.Election) int {
+		if a.Partition.Topic == b.Partition.Topic {
+			return a.Partition.Compare(b.Partition)
+		}
+		return term.NaturalOrder(a.Partition.Topic, b.Partition.Topic)
+	})
+	t.results = make([]model.PreviewResult, len(elections))
+	for i := range elections {
+		t.results[i] = previewResult(&elections[i], now.View())
 	}
-	slices.SortStableFunc(t.results, func(a, b model.PreviewResult) int { return term.NaturalOrder(a.Topic, b.Topic) })
 	t.summary.Summarize(now.View(), t.results)
 
 	t.outcome()
-	t.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(tps), "partition")))
+	t.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(elections), "partition")))
 	t.leaders()
 	t.changes()
 	t.others(model.CannotChange, term.Warn, "cannot change")
 	t.others(model.ElectsAgain, term.Plain, "the same leader is elected again")
 	t.others(model.NotNeeded, term.Plain, "no election needed")
-	if len(tps) == 1 && t.summary.Tally.Changes() == 0 {
+	if len(elections) == 1 && t.summary.Tally.Changes() == 0 {
 		t.Section("replicas:")
-		for _, c := range elections[tps[0].String()].Candidates {
+		for _, c := range elections[0].Candidates {
 			t.Line(term.Plain.Of("  " + c.String()))
 		}
 	}
@@ -62,9 +69,9 @@ func writePreview(inv *invocation, strategy model.Strategy, elections map[string
 
 // previewResult is an election on the copy, seen from the cluster as it is now: a partition that has got a
 // leader in the takeover of the copy changes too.
-func previewResult(tp model.TopicPartition, e *whatif.Election, now *model.View) model.PreviewResult {
-	r := model.PreviewResult{TopicPartition: tp, OldLeader: model.NoLeader}
-	if p := now.Partition(tp); p != nil {
+func previewResult(e *whatif.Election, now *model.View) model.PreviewResult {
+	r := model.PreviewResult{TopicPartition: e.Partition, OldLeader: model.NoLeader}
+	if p := now.Partition(e.Partition); p != nil {
 		r.OldLeader = p.Leader()
 	}
 	r.Verdict.Unclean = e.Unclean || e.Pending != nil && e.Pending.LosesRecords
@@ -94,8 +101,8 @@ func obstacles(e *whatif.Election) string {
 
 func (t *previewText) outcome() {
 	tally, notAdvised := t.summary.Tally, 0
-	for _, e := range t.elections {
-		if e.NotAdvised != "" || e.Pending != nil && e.Pending.NotAdvised != "" {
+	for i := range t.elections {
+		if e := &t.elections[i]; e.NotAdvised != "" || e.Pending != nil && e.Pending.NotAdvised != "" {
 			notAdvised++
 		}
 	}
@@ -104,8 +111,8 @@ func (t *previewText) outcome() {
 		style = term.Warn
 	}
 	var lossy []model.TopicPartition
-	for _, r := range t.with(model.ChangesUncleanly) {
-		lossy = append(lossy, r.TopicPartition)
+	for _, i := range t.with(model.ChangesUncleanly) {
+		lossy = append(lossy, t.results[i].TopicPartition)
 	}
 	switch loss := model.LossText(lossy, len(lossy)) + " "; {
 	case len(lossy) > 0:
@@ -141,14 +148,12 @@ func (t *previewText) changes() {
 	if len(list) == 0 {
 		return
 	}
-	harmless := func(r *model.PreviewResult) bool {
-		return !r.Verdict.Unclean && t.elections[r.String()].NotAdvised == ""
-	}
-	slices.SortStableFunc(list, func(a, b *model.PreviewResult) int { return term.TrueLast(harmless(a), harmless(b)) })
+	harmless := func(i int) bool { return !t.results[i].Verdict.Unclean && t.elections[i].NotAdvised == "" }
+	slices.SortStableFunc(list, func(a, b int) int { return term.TrueLast(harmless(a), harmless(b)) })
 	table, shown := term.NewTable("partition", "leader", "isr", "why"), term.First(list, t.limit)
-	for _, r := range shown {
-		e, style, isr := t.elections[r.String()], term.Plain, "-"
-		if !harmless(r) {
+	for _, i := range shown {
+		r, e, style, isr := &t.results[i], &t.elections[i], term.Plain, "-"
+		if !harmless(i) {
 			style = term.Removed
 		}
 		if e.ISR != nil {
@@ -183,7 +188,8 @@ func changeText(e *whatif.Election) string {
 // others lists the partitions that keep their leaders, by reason.
 func (t *previewText) others(effect model.ElectionEffect, style term.Style, title string) {
 	names := map[string][]model.TopicPartition{}
-	for _, r := range t.with(effect) {
+	for _, i := range t.with(effect) {
+		r := &t.results[i]
 		names[r.Why] = append(names[r.Why], r.TopicPartition)
 	}
 	groups := slices.DeleteFunc(slices.Clone(t.summary.Groups), func(g model.PreviewGroup) bool { return g.Effect != effect })
@@ -206,10 +212,11 @@ func (t *previewText) others(effect model.ElectionEffect, style term.Style, titl
 	}
 }
 
-func (t *previewText) with(effect model.ElectionEffect) (list []*model.PreviewResult) {
+// with lists the places of the results that have an effect.
+func (t *previewText) with(effect model.ElectionEffect) (list []int) {
 	for i := range t.results {
-		if r := &t.results[i]; r.Effect() == effect {
-			list = append(list, r)
+		if t.results[i].Effect() == effect {
+			list = append(list, i)
 		}
 	}
 	return list

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/jsonout"
 	"kstate/internal/term"
@@ -48,11 +47,15 @@ func failover(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	c, t, err := takeOver(f)
+	c, err := whatif.NewFailover(f)
 	if err != nil {
-		return err
+		return fmt.Errorf("copy of the tree: %w", err)
 	}
 	defer c.Close()
+	t, err := c.TakeOver()
+	if err := cmp.Or(err, blindTakeover(c)); err != nil {
+		return err
+	}
 	if t.Starts {
 		for _, s := range steps {
 			after, err := c.Do(s)
@@ -73,22 +76,12 @@ func failover(inv *invocation) error {
 	return err
 }
 
-// takeOver lets a controller take over a copy of the cluster. It fails if the controller
-// needs a znode that kstate may not read. The caller must close the copy.
-func takeOver(f *state.Snapshot) (*whatif.Copy, *whatif.Takeover, error) {
-	c, err := whatif.NewFailover(f)
-	if err != nil {
-		return nil, nil, fmt.Errorf("copy of the tree: %w", err)
+// blindTakeover is an error if the controller of a copy has needed a znode that kstate may not read.
+func blindTakeover(c *whatif.Copy) error {
+	if path := c.Needed(); path != "" {
+		return source.Unknown(fmt.Errorf("no permission to read %s, which a controller needs", path))
 	}
-	t, err := c.TakeOver()
-	if path := c.Needed(); err == nil && path != "" {
-		err = &source.UnknownError{Err: fmt.Errorf("no permission to read %s, which a controller needs", path)}
-	}
-	if err != nil {
-		c.Close()
-		return nil, nil, err
-	}
-	return c, t, nil
+	return nil
 }
 
 func writeJSON(w io.Writer, v any) error {

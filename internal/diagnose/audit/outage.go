@@ -55,7 +55,7 @@ func (a *Result) IfDown(brokers ...int32) (*Outage, error) {
 	if o.Reason = a.nobodyActs(up); o.Reason != "" {
 		return o, nil
 	}
-	now, err := whatif.AdoptPart(a.Snapshot, a.Cluster)
+	now, err := whatif.AdoptFor(whatif.OnBrokers(up), a.Snapshot, a.Cluster)
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
 	}

@@ -30,6 +30,8 @@ type Copy struct {
 	elected bool // the controller has got the role, for however short
 	drawn   map[model.Uuid]bool
 
+	keepsRequests bool // for the report of TakeOver and Do; they are larger than the controller's memory
+
 	brokers *brokers // nil if a new controller takes over, and no broker answers
 }
 
@@ -155,6 +157,10 @@ func (c *Copy) run() error {
 		switch s := s.(type) {
 		case nil:
 			return nil
+		case *model.Send:
+			if !c.keepsRequests {
+				c.world.Sent = nil
+			}
 		case *model.Draw:
 			c.drawn[r.ID] = true
 		case *model.Call:

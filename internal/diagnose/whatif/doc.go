@@ -6,6 +6,7 @@
 //     same notation as the expectations in tree files.
 //   - Adopt, Fork, Change and Compare: what if this happened to the cluster as it is? The
 //     present controller goes on, brokers answer, and replicas catch up.
+//   - StartFor and AdoptFor: the same without the partitions that don't matter to the question.
 //   - Successor and Unattended: the same where the present controller can't be copied.
 //   - NextController: does it still hold when the controller changes?
 //   - StartupBlockers: which znodes would keep every broker from becoming the controller?
@@ -20,6 +21,6 @@
 //
 // Duties of the caller:
 //   - Use a Copy from one goroutine at a time, and close it.
-//   - After NewFailover, call TakeOver once, before steps and elections. Other copies have their
+//   - After NewFailover, call TakeOver or Start once, before steps and elections. Other copies have their
 //     controller already.
 package whatif

@@ -13,6 +13,8 @@ import (
 // Election is the result of an election for one partition: a leader and its ISR, or an
 // error. Candidates are the replicas that the strategy has looked at, in this order.
 type Election struct {
+	Partition model.TopicPartition `json:"-"`
+
 	Leader     *int32      `json:"leader"`
 	ISR        []int32     `json:"isr"`
 	Error      *string     `json:"error"`
@@ -26,6 +28,15 @@ type Election struct {
 	Pending *PendingElection `json:"pending,omitempty"`
 }
 
+// ByName has the elections by the names of their partitions, as in orders-0.
+func ByName(elections []Election) map[string]*Election {
+	out := make(map[string]*Election, len(elections))
+	for i := range elections {
+		out[elections[i].Partition.String()] = &elections[i]
+	}
+	return out
+}
+
 // PendingElection is what a controller does by itself, at its next election, with a partition that has
 // no leader.
 type PendingElection struct {
@@ -37,17 +48,25 @@ type PendingElection struct {
 
 // NotePending adds to elections on a copy what the takeover before them has changed. now is the
 // cluster as it is.
-func NotePending(elections map[string]*Election, now *state.Cluster, tps []model.TopicPartition) {
-	unclean := func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil }
-	offline := slices.DeleteFunc(slices.Clone(tps), func(tp model.TopicPartition) bool {
-		p := now.View().Partition(tp)
-		return p == nil || p.State == model.OnlinePartition
-	})
-	for _, r := range engine.Preview(now.View(), model.NoIBP, model.OfflineStrategy, offline, unclean) {
-		if e := elections[r.TopicPartition.String()]; r.Error == model.ErrNone && r.Verdict.New != nil {
-			e.Pending = &PendingElection{Leader: r.Verdict.New.Leader, LosesRecords: r.Verdict.Unclean, Candidates: candidatesOf(&r.Verdict)}
+func NotePending(elections []Election, now *state.Cluster) {
+	var offline []model.TopicPartition
+	var of []*Election
+	for i := range elections {
+		e := &elections[i]
+		if p := now.View().Partition(e.Partition); p != nil && p.State != model.OnlinePartition {
+			offline, of = append(offline, e.Partition), append(of, e)
 		}
 	}
+	for i, r := range previewIn(now, model.NoIBP, model.OfflineStrategy, offline) {
+		if r.Error == model.ErrNone && r.Verdict.New != nil {
+			of[i].Pending = &PendingElection{Leader: r.Verdict.New.Leader, LosesRecords: r.Verdict.Unclean, Candidates: candidatesOf(&r.Verdict)}
+		}
+	}
+}
+
+// previewIn applies a strategy to the cluster as it is.
+func previewIn(now *state.Cluster, protocol model.InterBrokerProtocol, s model.Strategy, tps []model.TopicPartition) []model.PreviewResult {
+	return engine.Preview(now.View(), protocol, s, tps, func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil })
 }
 
 // NoAnswer is the error of a partition if the controller's event has failed. A real
@@ -69,47 +88,47 @@ func (c *Copy) Partitions(topic string) []model.TopicPartition {
 	return out
 }
 
-// Elect holds an election for each partition, one by one. Call TakeOver first. For
-// preferred and unclean elections it sends a request, as a client does, and the
-// controller answers. There are no requests for the other strategies, so their results
-// are computed from the controller's memory.
-func (c *Copy) Elect(s model.Strategy, tps []model.TopicPartition) (map[string]*Election, error) {
-	previews := engine.Preview(c.engine.View(), c.engine.Config().IBP, s, tps, c.uncleanEnabled)
-	out := make(map[string]*Election, len(tps))
-	for _, p := range previews {
-		e := show(&p)
-		switch s {
-		case model.PreferredStrategy:
-			if err := c.answer(e, p.TopicPartition, model.PreferredElection); err != nil {
-				return nil, err
-			}
-		case model.OfflineUncleanStrategy:
-			if err := c.answer(e, p.TopicPartition, model.UncleanElection); err != nil {
+// electedTogether is how many partitions a request names. The controller decides for each on its own.
+const electedTogether = 2000
+
+// requestFor has the strategies that a client can ask for.
+var requestFor = map[model.Strategy]model.ElectionType{model.PreferredStrategy: model.PreferredElection, model.OfflineUncleanStrategy: model.UncleanElection}
+
+// Elect holds an election for each partition, of which none may be listed twice. Call Start first. For
+// preferred and unclean elections it sends requests, as a client does, and the controller answers. There
+// are no requests for the other strategies, so their results are computed from the controller's memory.
+func (c *Copy) Elect(s model.Strategy, tps []model.TopicPartition) ([]Election, error) {
+	before, out := c.engine.View(), make([]Election, 0, len(tps))
+	for some := range slices.Chunk(tps, electedTogether) {
+		for _, p := range engine.Preview(before, c.engine.Config().IBP, s, some, c.uncleanEnabled) {
+			out = append(out, show(&p))
+		}
+		if kind, ok := requestFor[s]; ok {
+			if err := c.answer(out[len(out)-len(some):], kind); err != nil {
 				return nil, err
 			}
 		}
-		out[p.TopicPartition.String()] = e
 	}
 	return out, nil
 }
 
 // ElectInPaste is Elect for a cluster of which too little is known for a copy: it applies the strategy to
 // the partitions as they are.
-func ElectInPaste(now *state.Cluster, s model.Strategy, tps []model.TopicPartition) map[string]*Election {
-	out := make(map[string]*Election, len(tps))
-	for _, p := range engine.Preview(now.View(), model.NoIBP, s, tps, func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil }) {
+func ElectInPaste(now *state.Cluster, s model.Strategy, tps []model.TopicPartition) []Election {
+	out := make([]Election, 0, len(tps))
+	for _, p := range previewIn(now, model.NoIBP, s, tps) {
 		if p.Error == model.ErrEligibleLeadersNotAvailable && slices.ContainsFunc(p.Verdict.Candidates, func(c model.Candidate) bool { return c.Unknown }) {
 			p.Why = "no replica that may lead is known to be up"
 		}
-		out[p.TopicPartition.String()] = show(&p)
+		out = append(out, show(&p))
 	}
 	return out
 }
 
-func show(p *model.PreviewResult) *Election {
-	e := &Election{Candidates: candidatesOf(&p.Verdict), Unclean: p.Verdict.Unclean, Why: p.Why}
+func show(p *model.PreviewResult) Election {
+	e := Election{Partition: p.TopicPartition, Candidates: candidatesOf(&p.Verdict), Unclean: p.Verdict.Unclean, Why: p.Why}
 	if p.OldLeader != model.NoLeader {
-		e.OldLeader = &p.OldLeader
+		e.OldLeader = new(p.OldLeader)
 	}
 	if n := p.Verdict.New; n != nil {
 		e.Leader, e.ISR = &n.Leader, n.ISR
@@ -122,32 +141,53 @@ func show(p *model.PreviewResult) *Election {
 
 func (e *Election) fail(code, why string) {
 	if e.Error == nil || *e.Error != code { // else the computed result has the reason
-		e.Reason = why
+		e.Error, e.Reason = new(code), why
 	}
-	e.Leader, e.ISR, e.Error, e.Why, e.Unclean = nil, nil, &code, why, false
+	e.Leader, e.ISR, e.Why, e.Unclean = nil, nil, why, false
 }
 
-// answer replaces the computed result with the controller's answer.
-func (c *Copy) answer(e *Election, tp model.TopicPartition, kind model.ElectionType) error {
-	answer, err := c.ask(&model.ElectLeaders{Type: kind, Partitions: []model.TopicPartition{tp}})
+// answer replaces the computed results with the controller's answers. One partition can make a whole request
+// fail, before anything is elected. Then each gets a request of its own.
+func (c *Copy) answer(elections []Election, kind model.ElectionType) error {
+	request, at := &model.ElectLeaders{Type: kind}, make(map[model.TopicPartition]*Election, len(elections))
+	for i := range elections {
+		e := &elections[i]
+		request.Partitions, at[e.Partition] = append(request.Partitions, e.Partition), e
+	}
+	answer, err := c.ask(request)
 	if err != nil {
 		return err
 	}
-	results, ok := answer.(*model.ElectLeadersResponse)
-	if !ok || len(results.Results) == 0 {
-		e.fail(NoAnswer, "cannot be elected: no leadership information")
-		return nil
+	response, ok := answer.(*model.ElectLeadersResponse)
+	switch {
+	case ok && len(response.Results) > 0:
+		v := c.engine.View()
+		for i := range response.Results {
+			if r := &response.Results[i]; err == nil {
+				err = at[r.TopicPartition].settle(r, v)
+			}
+		}
+	case len(elections) == 1:
+		elections[0].fail(NoAnswer, "cannot be elected: no leadership information")
+	default:
+		for i := 0; i < len(elections) && err == nil; i++ {
+			err = c.answer(elections[i:i+1], kind)
+		}
 	}
-	r := results.Results[0]
+	return err
+}
+
+// settle takes the controller's answer. after is its memory.
+func (e *Election) settle(r *model.ElectionResult, after *model.View) error {
 	if r.Error != model.ErrNone {
 		e.fail(r.Error.String(), r.Why)
 		return nil
 	}
-	l := c.engine.View().Leadership(tp)
+	l := after.Leadership(e.Partition)
 	if l == nil {
-		return fmt.Errorf("partition %s was elected and has no leadership", tp)
+		return fmt.Errorf("partition %s was elected and has no leadership", e.Partition)
 	}
-	e.Leader, e.ISR, e.Error, e.Why = &r.Leader, l.ISR, nil, ""
+	e.Leader, e.ISR, e.Error, e.Why = new(r.Leader), l.ISR, nil, ""
 	return nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -57,14 +56,14 @@ func (p *Prospect) Text() (text string) {
 }
 
 // NoteAnswers adds to elections what the brokers have said. Call NotePending first.
-func NoteAnswers(elections map[string]*Election, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) {
+func NoteAnswers(elections []Election, now *state.Cluster, s model.Strategy) {
 	if !now.BrokerAnswers().Asked() {
 		return
 	}
-	for _, tp := range tps {
-		e := elections[tp.String()]
+	for i := range elections {
+		e, tp := &elections[i], elections[i].Partition
 		if slices.ContainsFunc(now.View().Assignment(tp).Replicas, func(id int32) bool { return now.View().OnOfflineDir(id, tp) }) {
-			*e = *electWithFailedDir(now, s, tp, e.Pending)
+			*e = electWithFailedDir(now, s, tp, e.Pending)
 		}
 		noteCandidates(e.Candidates, now, tp)
 		if e.Leader != nil {
@@ -79,10 +78,9 @@ func NoteAnswers(elections map[string]*Election, now *state.Cluster, s model.Str
 
 // electWithFailedDir asks the engine about the cluster as it is. The controller that has taken over the copy has
 // heard from no broker, and so may have elected a replica in the failed directory.
-func electWithFailedDir(now *state.Cluster, s model.Strategy, tp model.TopicPartition, pending *PendingElection) *Election {
+func electWithFailedDir(now *state.Cluster, s model.Strategy, tp model.TopicPartition, pending *PendingElection) Election {
 	protocol, _ := now.Config().Protocol() // the copy could not have started without one
-	unclean := func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil }
-	e := show(&engine.Preview(now.View(), protocol, s, []model.TopicPartition{tp}, unclean)[0])
+	e := show(&previewIn(now, protocol, s, []model.TopicPartition{tp})[0])
 	e.Pending = pending
 	return e
 }

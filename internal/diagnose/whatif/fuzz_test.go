@@ -49,7 +49,7 @@ func FuzzTakeOver(f *testing.F) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for name, e := range elections {
+			for name, e := range ByName(elections) {
 				if (e.Error == nil) == (e.Leader == nil) {
 					t.Errorf("%s of %s: %+v", s, name, e)
 				}

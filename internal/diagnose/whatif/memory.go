@@ -78,15 +78,27 @@ type Request struct {
 // controllerMoved is the exception of a process that finds another controller.
 const controllerMoved = "ControllerMovedException"
 
-// TakeOver lets the controller get elected and take over the tree.
+// TakeOver is Start, and tells what the controller then remembers, and what it has sent.
 func (c *Copy) TakeOver() (*Takeover, error) {
+	c.keepsRequests = true
+	out, err := c.Start()
+	if err != nil {
+		return nil, err
+	}
+	if out.Requests = c.requests(); out.Starts {
+		out.Memory = c.memory()
+	}
+	return out, nil
+}
+
+// Start lets the controller get elected and take over the tree. It tells only whether that works, or why not.
+func (c *Copy) Start() (*Takeover, error) {
 	c.world.Push(&model.Started{Session: c.world.Session})
 	if err := c.run(); err != nil {
 		return nil, err
 	}
-	out := &Takeover{Starts: c.engine.IsActive() && c.engine.TakeoverError() == nil, Requests: c.requests()}
+	out := &Takeover{Starts: c.engine.IsActive() && c.engine.TakeoverError() == nil}
 	if out.Starts {
-		out.Memory = c.memory()
 		return out, nil
 	}
 	err := c.engine.TakeoverError()
@@ -108,28 +120,35 @@ func (c *Copy) TakeOver() (*Takeover, error) {
 // empty if there was no such path.
 func (c *Copy) Needed() string { return c.needed }
 
+// requests are those that were sent since the last call.
 func (c *Copy) requests() []Request {
 	var out []Request
+	metadata := map[uint64][]string{} // by round: all brokers get the same
 	for _, s := range c.world.Sent {
-		r := Request{Broker: s.Broker, Request: s.Request.Kind().String(), Partitions: []string{}}
+		r := Request{Broker: s.Broker, Request: s.Request.Kind().String()}
 		switch q := s.Request.(type) {
 		case *model.LeaderAndIsrRequest:
-			for _, e := range q.Entries {
-				r.Partitions = append(r.Partitions, e.TopicPartition.String())
-			}
+			r.Partitions = namesOf(q.Entries, func(e *model.LeaderAndIsrEntry) model.TopicPartition { return e.TopicPartition })
 		case *model.UpdateMetadataRequest:
-			for _, e := range q.Entries {
-				r.Partitions = append(r.Partitions, e.TopicPartition.String())
+			if metadata[q.Round] == nil {
+				metadata[q.Round] = namesOf(q.Entries, func(e *model.UpdateMetadataEntry) model.TopicPartition { return e.TopicPartition })
 			}
+			r.Partitions = metadata[q.Round]
 		case *model.StopReplicaRequest:
-			for _, e := range q.Entries {
-				r.Partitions = append(r.Partitions, e.TopicPartition.String())
-			}
+			r.Partitions = namesOf(q.Entries, func(e *model.StopReplicaEntry) model.TopicPartition { return e.TopicPartition })
 		}
 		out = append(out, r)
 	}
 	c.world.Sent = nil
 	return out
+}
+
+func namesOf[E any](entries []E, partition func(*E) model.TopicPartition) []string {
+	names := make([]string, len(entries))
+	for i := range entries {
+		names[i] = partition(&entries[i]).String()
+	}
+	return names
 }
 
 func list(ids []int32) []int32 { return append([]int32{}, ids...) }
@@ -140,7 +159,8 @@ func (c *Copy) memory() *Memory {
 		TopicsToBeDeleted: v.TopicsToBeDeleted.Slice(), TopicsDeletionStarted: v.TopicsWithDeletionStarted.Slice(),
 		TopicsIneligible: v.TopicsIneligibleForDeletion.Slice(), Reassigning: []string{},
 		OfflinePartitionCount: v.OfflinePartitionCount, PreferredImbalance: v.PreferredReplicaImbalanceCount,
-		Partitions: map[string]Partition{}, Replicas: map[string]map[string]ReplicaState{}, Znodes: c.differences()}
+		Partitions: make(map[string]Partition, v.PartitionCount()), Replicas: make(map[string]map[string]ReplicaState, v.PartitionCount()),
+		Znodes: c.differences()}
 	for t := range v.Entries() {
 		for n, p := range t.Entries() {
 			name := model.TP(t.Name, n).String()

@@ -130,7 +130,7 @@ func (l *bisector) try(n int) (why, err error) {
 		return nil, err
 	}
 	defer c.Close()
-	t, err := c.TakeOver()
+	t, err := c.Start()
 	if err != nil || t.Starts || c.Needed() != "" {
 		return nil, err
 	}

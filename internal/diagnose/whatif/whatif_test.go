@@ -100,7 +100,7 @@ func TestElectByEveryStrategy(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		e := got["t-0"]
+		e := ByName(got)["t-0"]
 		switch {
 		case want == "" && (e.Error != nil || *e.Leader != 2 || len(e.ISR) != 1):
 			t.Errorf("%s: %+v", s, e)
@@ -109,7 +109,7 @@ func TestElectByEveryStrategy(t *testing.T) {
 		case len(e.Candidates) == 0 || e.Candidates[0].Candidate != (model.Candidate{Broker: 1, Registered: true, Online: true}):
 			t.Errorf("%s: candidates %+v", s, e.Candidates)
 		}
-		if nope := got["nope-3"]; nope.Error == nil || *nope.Error != "UNKNOWN_TOPIC_OR_PARTITION" {
+		if nope := ByName(got)["nope-3"]; nope.Error == nil || *nope.Error != "UNKNOWN_TOPIC_OR_PARTITION" {
 			t.Errorf("%s: an unknown partition: %+v", s, nope)
 		}
 	}

@@ -1,0 +1,140 @@
+package whatif
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Most partitions of a large cluster are bystanders: the question is not about them, and a controller neither
+// changes them nor fails at them. A copy without them gives the same answer for a fraction of the cost.
+
+// Concern tells which partitions a question is about.
+type Concern func(model.TopicPartition, *model.Partition) bool
+
+// OnBrokers is the concern of a question about what happens if these brokers stop.
+func OnBrokers(ids []int32) Concern {
+	return func(_ model.TopicPartition, p *model.Partition) bool {
+		return slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return slices.Contains(ids, id) })
+	}
+}
+
+// InTopics is the concern of a question about these topics.
+func InTopics(topics map[string]bool) Concern {
+	return func(tp model.TopicPartition, _ *model.Partition) bool { return topics[tp.Topic] }
+}
+
+// Everything is the concern of a question about all partitions.
+func Everything(model.TopicPartition, *model.Partition) bool { return true }
+
+// AdoptFor is Adopt without the bystanders. whole is what follows from f.
+func AdoptFor(concern Concern, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
+	return copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) { return AdoptPart(part, whole) })
+}
+
+// StartFor is NewFailover and Start without the bystanders. whole is what follows from f.
+func StartFor(concern Concern, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
+	c, err = copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) {
+		c, err := NewFailover(part)
+		if err != nil {
+			return nil, err
+		}
+		if t, err = c.Start(); err != nil {
+			c.Close()
+			return nil, err
+		}
+		return c, nil
+	})
+	return c, t, err
+}
+
+func copyFor(concern Concern, f *state.Snapshot, whole *state.Cluster, start func(*state.Snapshot) (*Copy, error)) (*Copy, error) {
+	c, err := start(withoutBystanders(concern, f, whole))
+	if err != nil || !c.Active() || slices.Equal(c.engine.View().Live(), whole.View().Live()) {
+		return c, err
+	}
+	c.Close() // the controller ignores a broker that is registered, so it may change any partition
+	return start(f)
+}
+
+// withoutBystanders has topics whose partitions have gaps in their numbers. A controller does not mind.
+func withoutBystanders(concern Concern, f *state.Snapshot, whole *state.Cluster) *state.Snapshot {
+	v, indivisible := whole.View(), indivisibleTopics(whole)
+	left := map[string][]model.PartitionAssignment{} // of the topics that have bystanders
+	var matter []model.PartitionAssignment
+	for t := range v.Topics() {
+		if indivisible[t.Name] {
+			continue
+		}
+		matter = matter[:0]
+		for n, p := range t.Partitions() {
+			if tp := model.TP(t.Name, n); concern(tp, p) || !atRest(v, tp, p) {
+				matter = append(matter, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
+			}
+		}
+		if len(matter) < t.PartitionCount() {
+			left[t.Name] = slices.Clone(matter)
+		}
+	}
+	if len(left) == 0 {
+		return f
+	}
+	part := f.OnlyTopics(func(topic string) bool { _, divided := left[topic]; return !divided })
+	for t := range v.Topics() {
+		if list := left[t.Name]; len(list) > 0 {
+			copyPartitions(&part.Znodes, &f.Znodes, t, list)
+		}
+	}
+	return part
+}
+
+// indivisibleTopics are those at which a controller may fail, or whose own znode it may write.
+func indivisibleTopics(s *state.Cluster) map[string]bool {
+	out := map[string]bool{}
+	for _, name := range Doubtful(s) {
+		out[name] = true
+	}
+	for _, bad := range s.ZnodeErrors() {
+		out[model.ParsePath(bad.Path).Topic] = true
+	}
+	protocol, _ := s.Config().Protocol() // without one, there is no copy
+	for t := range s.View().Topics() {
+		if t.Reassigning > 0 || t.ID.IsZero() && protocol.TopicIDs() {
+			out[t.Name] = true
+		}
+	}
+	return out
+}
+
+// atRest tells that a controller has no reason to change a partition, not even a new one.
+func atRest(v *model.View, tp model.TopicPartition, p *model.Partition) bool {
+	if !p.IsOnline() || !slices.Contains(p.ISR(), p.Leader()) {
+		return false
+	}
+	for _, id := range p.ISR() {
+		if !v.IsLive(id) || !slices.Contains(p.Assignment.Replicas, id) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return v.OnOfflineDir(id, tp) })
+}
+
+// copyPartitions adds a topic with only these partitions. The znodes keep their versions and permissions.
+func copyPartitions(to, from *znodes.Tree, t *model.Topic, list []model.PartitionAssignment) {
+	add := func(path string) {
+		if n := from.Find(path); n != nil {
+			to.Add(path, new(*n))
+		}
+	}
+	add(model.TopicConfigPath(t.Name))
+	add(model.TopicPath(t.Name))
+	to.Edit(model.TopicPath(t.Name)).Data = model.EncodeTopic(model.TopicAssignment{ID: t.ID, Partitions: list})
+	add(model.TopicPartitionsPath(t.Name))
+	for i := range list {
+		tp := model.TP(t.Name, list[i].Partition)
+		add(model.TopicPartitionPath(tp))
+		add(model.TopicPartitionStatePath(tp))
+	}
+}
