@@ -18,16 +18,15 @@ func (c *Checker) leftover(tp model.TopicPartition) state.Leftover {
 	return c.znodes.Leftover(tp)
 }
 
-// lostState completes the cause that a state znode is missing, although the partition has had one.
-func (c *Checker) lostState(x *model.Cause, tp model.TopicPartition) {
+// restoreState is what to do if a state znode is missing, although the partition has had one.
+func (c *Checker) restoreState(tp model.TopicPartition) []advice {
 	var live []int32 // the next controller gives all such partitions a state
 	for other, p := range neededPartitions(c.view) {
 		if p.Unreadable == "" && c.leftover(other) == state.LostState {
 			live = append(live, c.liveReplicas(other)...)
 		}
 	}
-	x.Subject += "; if it was removed by hand, the brokers remember its leader epoch, and would ignore a new controller that begins at 0 again"
-	x.Resumes = append([]advice{RestartAfter(live).Around(moveController())}, c.writeStateBack(tp))
+	return append([]advice{RestartAfter(live).Around(moveController())}, c.writeStateBack(tp))
 }
 
 func (c *Checker) liveReplicas(tp model.TopicPartition) []int32 {

@@ -80,6 +80,9 @@ func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) stri
 	if i < 0 {
 		return "the controller has not decided its state" // between two of its steps
 	}
+	if rootFirst[i] == state.NoStateZnode { // the advice for that looks at other partitions, too
+		return c.whyNotCreated(tp)
+	}
 	return c.notOnline(tp, p, rootFirst[i]).Subject
 }
 
@@ -323,25 +326,41 @@ func (c *Checker) lostISR(isr []int32) string {
 	return fmt.Sprintf("its in-sync replicas, on %s, are all offline", brokers(isr))
 }
 
-// notCreated: a controller creates the state znode when it sees the topic, and tries
+// whyNotCreated: a controller creates the state znode when it sees the topic, and tries
 // again when a broker starts or goes away.
+func (c *Checker) whyNotCreated(tp model.TopicPartition) string {
+	const missing = "its state znode does not exist"
+	switch {
+	case c.view.IsQueued(tp.Topic):
+		return missing + ", and nothing will create it while the topic is marked for deletion"
+	case c.leftover(tp) == state.LostState:
+		return missing + "; if it was removed by hand, the brokers remember its leader epoch, and would ignore a new controller that begins at 0 again"
+	case c.leftover(tp) == state.EarlierTopic:
+		return missing + ", probably because the controller remembers an earlier topic of this name that was removed by hand; " + earlierTopicHarm
+	case c.missedState(tp):
+		return "the controller does not know its state znode, and fails to create it"
+	}
+	return missing
+}
+
+// missedState tells that a controller tries to create a state znode which is there.
+func (c *Checker) missedState(tp model.TopicPartition) bool {
+	return c.memory != nil && c.elected(tp, model.OfflineStrategy) != nil && c.lookup(model.TopicPartitionStatePath(tp)).Exists
+}
+
 func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
-	x.Subject = "its state znode does not exist"
+	x.Subject = c.whyNotCreated(tp)
 	switch v := c.elected(tp, model.OfflineStrategy); {
 	case c.view.IsQueued(tp.Topic):
-		x.Subject += ", and nothing will create it while the topic is marked for deletion"
 	case c.leftover(tp) == state.LostState:
-		c.lostState(x, tp)
+		x.Resumes = c.restoreState(tp)
 	case c.leftover(tp) == state.EarlierTopic:
-		x.Subject += ", probably because the controller remembers an earlier topic of this name that was removed by hand; " + earlierTopicHarm
 		x.Resumes = c.replaceEarlierTopic(tp.Topic)
+	case c.missedState(tp):
+		x.Evidence = append(x.Evidence, remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)))
+		x.Resumes = []advice{moveController()}
 	case v != nil:
 		x.Resumes = []advice{moveController(), c.restartAny(fmt.Sprintf("restart any broker; the controller then makes broker %d the leader", v.Leader))}
-		if c.memory != nil && c.lookup(model.TopicPartitionStatePath(tp)).Exists {
-			x.Subject = "the controller does not know its state znode, and fails to create it"
-			x.Evidence = append(x.Evidence, remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)))
-			x.Resumes = []advice{moveController()}
-		}
 	}
 }
 
