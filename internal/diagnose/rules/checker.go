@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -69,6 +70,7 @@ type Checker struct {
 	logDirAdvice      map[int32][]advice // see repairLogDir
 	lastSettings      struct {
 		topic  string
+		data   []byte
 		values map[string]string
 	}
 }
@@ -316,12 +318,16 @@ func (c *Checker) predates24() bool { return c.znodes != nil && c.znodes.Predate
 
 func (c *Checker) traits() engine.BrokerTraits { return c.given().Traits(c.release()) }
 
-// topicSettings are a topic's own. Several rules ask for them, one after the other.
+// topicSettings are a topic's own; don't change them. Several rules ask for them, one after the other, and
+// most topics have the same as the one before.
 func (c *Checker) topicSettings(topic string) map[string]string {
 	if last := &c.lastSettings; last.topic != topic {
 		path := model.TopicConfigPath(topic)
+		if data := c.content(path); !bytes.Equal(data, last.data) {
+			last.data = data
+			last.values, _ = model.DecodeConfig(path, data) // ConfigUnparsable reports an error
+		}
 		last.topic = topic
-		last.values, _ = model.DecodeConfig(path, c.content(path)) // ConfigUnparsable reports an error
 	}
 	return c.lastSettings.values
 }

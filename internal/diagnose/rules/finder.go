@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -58,6 +57,7 @@ func (c *Checker) Findings() []model.Finding { return c.FindingsExcept(map[strin
 // adds those in which it finds nothing.
 func (c *Checker) FindingsExcept(sound map[string]bool) []model.Finding {
 	r := c.checkCluster()
+	r.list = slices.Grow(r.list, c.expectedFindings())
 	rules := c.topicChecks()
 	for t := range c.view.Topics() {
 		if before := len(r.list); !sound[t.Name] {
@@ -66,6 +66,17 @@ func (c *Checker) FindingsExcept(sound map[string]bool) []model.Finding {
 		}
 	}
 	return r.result()
+}
+
+// expectedFindings is a guess, so that a long list is not copied again and again while it grows.
+func (c *Checker) expectedFindings() int {
+	n := c.view.ReplicaCounts[model.OfflineReplica] + c.view.PreferredReplicaImbalanceCount
+	for _, p := range neededPartitions(c.view) {
+		if !p.IsOnline() || p.IsUnderReplicated() {
+			n++
+		}
+	}
+	return n
 }
 
 // FindingsAbout lists the findings about a subject, and looks into no other topic than its own.
@@ -187,8 +198,25 @@ func (r *finder) result() []model.Finding {
 	return r.list
 }
 
+// sortBySeverity is stable. A finding is large, so it sorts their places, and then moves each finding once.
 func sortBySeverity(list []model.Finding) {
-	slices.SortStableFunc(list, func(x, y model.Finding) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) })
+	places := make([][]int, len(worst))
+	for i := range list {
+		rank := worst[list[i].Severity]
+		places[rank] = append(places[rank], i)
+	}
+	from := slices.Concat(places...)
+	for start := range from {
+		if from[start] == start {
+			continue
+		}
+		first, i := list[start], start
+		for from[i] != start {
+			next := from[i]
+			list[i], from[i], i = list[next], i, next
+		}
+		list[i], from[i] = first, i
+	}
 }
 
 // lastWritten is when the last of these znodes was written; 0 if that is not known of one.

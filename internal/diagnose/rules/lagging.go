@@ -121,6 +121,9 @@ func (l limit) String() string {
 // every replica that is out of sync, not only to one that is being added.
 // Kafka: ReplicaManager.shouldLeaderThrottle, ReplicaFetcherThread.shouldFollowerThrottle.
 func (c *Checker) limits(tp model.TopicPartition, leader int32, followers ...int32) (out []limit) {
+	if len(c.topicSettings(tp.Topic)) == 0 {
+		return nil
+	}
 	look := func(side throttleSide, broker int32) {
 		if !listsReplica(c.topicSettings(tp.Topic)[side.listKey()], tp.Partition, broker) {
 			return

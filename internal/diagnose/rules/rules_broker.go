@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"kstate/model"
 )
@@ -226,7 +227,7 @@ var brokerRules = []Rule{
 }
 
 // because names the finding that a broker is down, for the field Because.
-func because(broker int32) string { return fmt.Sprintf("broker:%d", broker) }
+func because(broker int32) string { return "broker:" + strconv.Itoa(int(broker)) }
 
 func brokerAsRoot(f *model.Finding) string { return because(*f.Broker) }
 

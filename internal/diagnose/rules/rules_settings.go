@@ -128,7 +128,7 @@ var settingRules = []Rule{
 		Kind: LeftoverThrottle, Severity: model.SeverityWarning,
 		Means: "a topic's replication is throttled, but it is not being reassigned", Many: "topics are throttled without being reassigned",
 		Topic: func(r *finder, t *model.Topic) {
-			if set := r.topicSettings(t.Name); t.Reassigning == 0 && set[leaderSide.listKey()]+set[followerSide.listKey()] != "" {
+			if set := r.topicSettings(t.Name); len(set) > 0 && t.Reassigning == 0 && set[leaderSide.listKey()]+set[followerSide.listKey()] != "" {
 				r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
 			}
 		},
