@@ -119,7 +119,7 @@ func TestBatchesHeedWhatHappensMeanwhile(t *testing.T) {
 		t.Errorf("exit code %d, and %s is on %v\n%s", code, last, now, said)
 	}
 	code, said = c.meanwhile("elect run --leader 1 --topic t --batch-size 1 --pause 0", "1 of 3 batches", func(func()) { d.Cut(3) })
-	if code != exitFound || !strings.Contains(said, "broker 3 has gone down; after 1 of 3 batches") {
+	if code != exitFound || !strings.Contains(said, "broker 3 has gone down; after 1 of 3 batches") || !strings.Contains(said, "kstate can't ask broker 1 between") {
 		t.Errorf("exit code %d\n%s", code, said)
 	}
 }
@@ -143,4 +143,26 @@ func TestANamedLeaderThatIsNotInSync(t *testing.T) {
 	}
 	c.json(exitOK, fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
 	leadersAre(d, "[0 0 1] [0 0 1]")
+}
+
+// A killed broker stays registered and in sync for a while.
+func TestNoBatchGoesToABrokerThatHasStoppedAnswering(t *testing.T) {
+	t.Parallel()
+	for when, want := range map[string]string{
+		"1 of 3 batches": "broker 2 has stopped answering",
+		"0 of 3 batches": "t-0 may be unavailable, because the new leader does not answer", // the election is written
+	} {
+		d, c := skewedLab(t, 3)
+		line := "elect run --leader 2 --topic t"
+		if when == "0 of 3 batches" {
+			for n := range int32(3) {
+				d.Do(model.Reassign{TopicPartition: model.TP("t", n), Target: []int32{2, 1, 3}})
+			}
+			leadersAre(d, "[3 0 0] [0 3 0]")
+		}
+		code, said := c.meanwhile(line+" --batch-size 1 --pause 0 --ask-brokers", when, func(func()) { d.Do(model.KillBroker{Broker: 2}) })
+		if code != exitFound || !strings.Contains(said, want) || strings.Contains(said, "can't ask") || d.Frame().View.Partition(model.TP("t", 1)).Leader() != 1 {
+			t.Errorf("exit code %d\n%s", code, said)
+		}
+	}
 }

@@ -65,6 +65,14 @@ func (b *broker) close() {
 
 // contact finds out whether the broker is there, and asks what does not depend on a topic.
 func (r *round) contact(ctx context.Context, b *broker) {
+	if r.greet(ctx, b); b.Contact == state.Answered {
+		b.askSettings(ctx)
+		b.askLogs(ctx)
+	}
+}
+
+// greet finds out whether the broker is there.
+func (r *round) greet(ctx context.Context, b *broker) {
 	if b.node == nil {
 		return
 	}
@@ -77,8 +85,6 @@ func (r *round) contact(ctx context.Context, b *broker) {
 	case err == nil:
 		release := releaseOf(versions)
 		b.Contact, b.Err, b.Oldest, b.Newest = state.Answered, "", release.Oldest, release.Newest
-		b.askSettings(ctx)
-		b.askLogs(ctx)
 	case failed != nil && failed.Op == "dial":
 		b.Contact, b.Err = state.Unreachable, describe(err)
 	case isTimeout(err):
@@ -126,7 +132,7 @@ func (b *broker) ask(ctx context.Context, about state.Question, send func(contex
 	if refusal, ok := errors.AsType[*client.NodeError](err); ok {
 		b.gap(about, describeCode(refusal.Request, refusal.Code))
 	} else if err != nil {
-		b.hung = isTimeout(err)
+		b.hung, b.look.unanswered = isTimeout(err), true
 		b.gap(about, describe(err))
 	}
 	return err == nil
@@ -169,6 +175,7 @@ type look struct {
 	watermarks map[model.TopicPartition]int64            // that are below the end of its log
 	strays     []model.TopicPartition
 	measured   time.Time // when it gave the sizes of its logs
+	unanswered bool      // a request has got no answer at all
 }
 
 func newLook() *look {

@@ -11,6 +11,30 @@ import (
 
 const verifyPause = 200 * time.Millisecond
 
+// Lost asks those of the brokers that have answered earlier whether they still do. It says why the first one does
+// not; empty if all do.
+func (p *Prober) Lost(ctx context.Context, earlier state.BrokerAnswers, ids []int32) string {
+	r := &round{Prober: p}
+	for _, id := range ids {
+		if earlier.HasAnswered(id) {
+			b := p.newBrokerAt(id, earlier.Brokers[id].Address)
+			defer b.close()
+			r.brokers = append(r.brokers, b)
+		}
+	}
+	r.each(func(b *broker) {
+		if r.greet(ctx, b); b.Contact == state.Silent { // it may be busy with the last batch
+			r.greet(ctx, b)
+		}
+	})
+	for _, b := range r.brokers {
+		if b.Contact != state.Answered && ctx.Err() == nil {
+			return fmt.Sprintf("broker %d has stopped answering (%s: %s)", b.id, b.Address, b.Err)
+		}
+	}
+	return ""
+}
+
 // NotLeading asks new leaders whether they lead, again and again until all do or the time is over. earlier has
 // their addresses. It returns why each partition's leader is not known to lead.
 func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, leaders map[model.TopicPartition]int32, timeout time.Duration) map[model.TopicPartition]Doubt {
@@ -18,7 +42,7 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 	doubts := map[model.TopicPartition]Doubt{}
 	for _, tp := range sorted(leaders) {
 		id := leaders[tp]
-		if b := earlier.Brokers[id]; b == nil || b.Contact != state.Answered {
+		if !earlier.HasAnswered(id) {
 			doubts[tp] = Doubt{Why: fmt.Sprintf("broker %d could not be asked", id)}
 			continue
 		}
@@ -36,7 +60,11 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 			doubts[tp] = Doubt{Refuses: true, Why: fmt.Sprintf("broker %d does not lead it: it answers %s", b.id, code)}
 		}
 		for _, l := range open[b.id] {
-			if _, refuses := doubts[l.TopicPartition]; !refuses && len(b.Gaps) > 0 {
+			switch _, refuses := doubts[l.TopicPartition]; {
+			case refuses || len(b.Gaps) == 0:
+			case b.look.unanswered && ctx.Err() == nil:
+				doubts[l.TopicPartition] = Doubt{Silent: true, Why: fmt.Sprintf("broker %d does not say whether it leads: %s", b.id, b.Gaps[0].Why)}
+			default:
 				doubts[l.TopicPartition] = Doubt{Why: fmt.Sprintf("broker %d could not be asked: %s", b.id, b.Gaps[0].Why)}
 			}
 		}
@@ -47,15 +75,16 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 // Doubt is why a leader is not known to lead.
 type Doubt struct {
 	Refuses bool // it is known not to
+	Silent  bool // it has answered earlier, and does not now
 	Why     string
 }
 
 // awaitLeading leaves the last refusals in the broker's look.
 func (b *broker) awaitLeading(ctx context.Context, list []lead, deadline time.Time) {
 	for {
-		b.look = newLook()
+		b.look, b.Gaps, b.hung = newLook(), nil, false
 		b.askLeader(ctx, list)
-		if len(b.look.refusals) == 0 || b.clock.Now().After(deadline) || !b.clock.Sleep(ctx, verifyPause) {
+		if len(b.look.refusals) == 0 && !b.hung || b.clock.Now().After(deadline) || !b.clock.Sleep(ctx, verifyPause) {
 			return
 		}
 	}

@@ -188,6 +188,12 @@ func (a BrokerAnswers) Reached() bool {
 	return a.Bootstrapped || slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].Contact == Answered })
 }
 
+// HasAnswered tells whether a broker was asked, and has answered.
+func (a BrokerAnswers) HasAnswered(id int32) bool {
+	b := a.Brokers[id]
+	return b != nil && b.Contact == Answered
+}
+
 // check finds what a file must not have, because the methods rely on it.
 func (a BrokerAnswers) check() error {
 	for _, id := range a.IDs() {

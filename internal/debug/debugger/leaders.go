@@ -2,6 +2,7 @@ package debugger
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -130,7 +131,7 @@ func (s *Session) nextBatchStep() time.Duration {
 }
 
 func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
-	if why := leaders.Worse(run.before, v); why != "" {
+	if why := cmp.Or(leaders.Worse(run.before, v), s.lostTarget(run.rollout.Batch())); why != "" {
 		s.stopLeaders(why)
 		return
 	}
@@ -139,6 +140,17 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 		s.ask(leaders.ReorderRequest(list))
 		s.leaders.request = operatorAsk | s.asked
 	}
+}
+
+// lostTarget names a new leader of the batch that does not take the controller's requests; empty if there is none.
+func (s *Session) lostTarget(batch []model.LeaderChange) string {
+	targets := leaders.Targets(batch)
+	for _, c := range s.opt.Env.Channels() {
+		if slices.Contains(targets, c.Broker) && (c.Depth > 0 && !c.Connected || c.Silent(s.opt.Clock()) > 0) {
+			return fmt.Sprintf("broker %d does not answer", c.Broker)
+		}
+	}
+	return ""
 }
 
 // electBatch holds the next election of a batch, or ends it after the last.

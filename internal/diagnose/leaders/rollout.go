@@ -49,6 +49,11 @@ func Batches(changes []model.LeaderChange, size int) (batches [][]model.LeaderCh
 	return batches
 }
 
+// Elects tells whether any of the changes has an election.
+func Elects(changes []model.LeaderChange) bool {
+	return slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Election != 0 })
+}
+
 // OfElection is an election without a reorder, as it was previewed. It may be one that will fail.
 func OfElection(v *model.View, s model.Strategy, r *model.PreviewResult) model.LeaderChange {
 	replicas := v.Assignment(r.TopicPartition).Replicas
@@ -62,6 +67,20 @@ func OfElection(v *model.View, s model.Strategy, r *model.PreviewResult) model.L
 // Reorders tells whether any of the changes does.
 func Reorders(changes []model.LeaderChange) bool {
 	return slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Reorders() })
+}
+
+// Targets lists the brokers that these changes make leaders, at once or by the automatic balancer.
+func Targets(changes []model.LeaderChange) (ids []int32) {
+	for i := range changes {
+		switch c := &changes[i]; {
+		case c.Election == model.OfflineUncleanStrategy:
+			ids = append(ids, c.Leader)
+		case c.Election != 0 || c.To[0] != c.From[0]:
+			ids = append(ids, c.To[0])
+		}
+	}
+	slices.Sort(ids)
+	return model.Without(slices.Compact(ids), []int32{model.NoLeader})
 }
 
 // Rollout keeps track of changes that are made in batches. For each batch, its user requests what ToReorder

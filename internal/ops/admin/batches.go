@@ -29,7 +29,7 @@ type step struct {
 // inBatches plans changes of leaders and orders. c must be the draft's last survey.
 func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via string) {
 	b := &batches{list: leaders.Batches(changes, d.p.Pace.BatchSize), via: via, pause: d.p.Pace.Pause, release: c.Release, tried: changes}
-	reorders, elects := leaders.Reorders(changes), slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Election != 0 })
+	reorders, elects := leaders.Reorders(changes), leaders.Elects(changes)
 	if reorders && len(changes) > leaders.ReorderBatch { // a copy takes as long for a reorder as a controller does
 		b.tried = changes[:leaders.ReorderBatch]
 		d.note("the test on a copy has only the first %d partitions", len(b.tried))
@@ -55,6 +55,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	if len(b.list) > 1 {
 		d.note("this is the first of %d batches of up to %s, with a pause of %v. Before each, kstate leaves out what has changed, and stops if the cluster has got worse",
 			len(b.list), model.Plural(len(b.list[0]), "partition"), d.p.Pace.Pause)
+		d.warnOfUnaskedTargets(c.View, changes)
 	}
 }
 

@@ -97,8 +97,8 @@ func (r *batchRun) allBatches() (stopped string, err error) {
 			return "", err
 		}
 		r.tell("running", r.rollout.Text())
-		if refusing := notServingText(r.end.Leads); refusing != "" {
-			return refusing, nil
+		if badLeaders := badLeadersText(r.end.Leads); badLeaders != "" {
+			return badLeaders, nil
 		}
 		select {
 		case <-r.stop.Done():
@@ -140,17 +140,17 @@ func (r *batchRun) conclude(stopped string, err error) error {
 		end.State, end.Text = "stopped", r.rollout.Stopped(stopped)
 		return errors.New(end.Text)
 	}
-	refusing := notServingText(end.Leads)
+	badLeaders := badLeadersText(end.Leads)
 	if left != nil {
 		end.Text += "; " + left.String()
 	}
-	if refusing != "" {
-		end.Text += "; but " + refusing
+	if badLeaders != "" {
+		end.Text = badLeaders + "; " + end.Text
 	}
 	switch {
-	case r.rollout.Done() == 0:
+	case r.rollout.Done() == 0 && badLeaders == "":
 		end.State = "refused"
-	case len(end.Missed) == 0 && left == nil && refusing == "":
+	case len(end.Missed) == 0 && left == nil:
 		end.State, end.Result = "done", Done
 		return r.finishFile()
 	}

@@ -36,7 +36,13 @@ func (r *batchRun) look() (look, error) {
 // batch reorders, elects, and notes what has come of it.
 func (r *batchRun) batch() error {
 	r.results = map[model.TopicPartition]model.ElectionResult{}
+	if err := r.checkTargets(); err != nil {
+		return err
+	}
 	now, err := r.reorder()
+	if batch := r.rollout.Batch(); err == nil && leaders.Reorders(batch) && leaders.Elects(batch) { // the reorder has taken a while
+		err = r.checkTargets()
+	}
 	for i := 0; err == nil && i < len(leaders.Elections); i++ {
 		now, err = r.elect(now, leaders.Elections[i])
 	}
@@ -54,9 +60,30 @@ func (r *batchRun) batch() error {
 		}
 	}
 	r.a.verifyLeaders(r.work, r.planner.answers(), leads, timeout)
+	for i := range leads {
+		if o := &leads[i]; o.Error == notServing || o.Error == notAnswering {
+			r.rollout.Drop(o.TopicPartition, o.Why)
+		}
+	}
 	r.end.Leads = append(r.end.Leads, leads...)
 	r.rollout.EndBatch(now.View)
 	return nil
+}
+
+// checkTargets asks the new leaders of the batch whether they are still there: ZooKeeper shows a killed broker as
+// up, and as in sync, until its session ends.
+func (r *batchRun) checkTargets() error {
+	if !r.a.probes() {
+		return nil
+	}
+	switch why := r.a.Probe.Lost(r.work, r.planner.answers(), leaders.Targets(r.rollout.Batch())); {
+	case why == "":
+		return nil
+	case r.wrote:
+		return errors.New(why)
+	default:
+		return errors.New("nothing was written, because " + why)
+	}
 }
 
 // reorder returns the batch as it is afterwards.
@@ -77,8 +104,7 @@ func (r *batchRun) reorder() (now look, err error) {
 		if err != nil {
 			return now, err
 		}
-		elects := slices.ContainsFunc(r.rollout.Batch(), func(c model.LeaderChange) bool { return c.Election != 0 })
-		return r.await(model.ReassignPartitionsPath, !elects, func(v *model.View) bool {
+		return r.await(model.ReassignPartitionsPath, !leaders.Elects(r.rollout.Batch()), func(v *model.View) bool {
 			return !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool {
 				return r.rollout.Dropped(e.TopicPartition) == "" && !slices.Equal(v.Assignment(e.TopicPartition).Replicas, e.Replicas)
 			})

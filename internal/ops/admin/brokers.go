@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -20,8 +21,11 @@ const (
 	reorderDelay = 200 * time.Millisecond
 )
 
-// notServing is the error of a partition whose new leader refuses to lead.
-const notServing = "LEADER_NOT_SERVING"
+// The errors of a partition whose new leader refuses to lead, or has stopped answering.
+const (
+	notServing   = "LEADER_NOT_SERVING"
+	notAnswering = "LEADER_NOT_ANSWERING"
+)
 
 // AskBrokers lets the next plan know what the brokers say now, or what a saved cluster has of that. If they can't
 // be asked, the plan warns of it.
@@ -89,6 +93,14 @@ func (d *draft) noteWhoLeads() {
 	}
 }
 
+// warnOfUnaskedTargets says what kstate can't see between two batches.
+func (d *draft) warnOfUnaskedTargets(v *model.View, changes []model.LeaderChange) {
+	ids := slices.DeleteFunc(leaders.Targets(changes), func(id int32) bool { return !v.IsLive(id) || d.p.answers().HasAnswered(id) })
+	if len(ids) > 0 {
+		d.warn("kstate can't ask %s between the batches (--ask-brokers). A broker that dies or hangs meanwhile goes on getting leaders, until ZooKeeper shows it as down or out of sync", state.NameBrokers(ids))
+	}
+}
+
 // withoutUnfitLeaders leaves out the elections of brokers that would not lead. If nothing is left, the plan is refused.
 func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) []model.PreviewResult {
 	const what = "the new leaders answer, and hear from the controller"
@@ -142,42 +154,47 @@ func (d *draft) warnOfOldLogs(topic string) {
 
 // verifyLeaders asks the leaders of an election whether they lead, and corrects its outcomes. earlier has their addresses.
 func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome, timeout time.Duration) {
-	leaders := map[model.TopicPartition]int32{}
+	elected := map[model.TopicPartition]int32{}
 	for _, o := range outcomes {
 		if o.Error == "" && o.Leader != model.NoLeader {
-			leaders[o.TopicPartition] = o.Leader
+			elected[o.TopicPartition] = o.Leader
 		}
 	}
-	if !a.probes() || len(leaders) == 0 {
+	if !a.probes() || len(elected) == 0 {
 		return
 	}
-	doubts := a.Probe.NotLeading(ctx, earlier, leaders, timeout)
+	doubts := a.Probe.NotLeading(ctx, earlier, elected, timeout)
 	for i := range outcomes {
 		o := &outcomes[i]
-		_, elected := leaders[o.TopicPartition]
+		_, asked := elected[o.TopicPartition]
 		switch doubt, doubted := doubts[o.TopicPartition]; {
-		case !elected:
+		case !asked:
 		case !doubted:
 			o.Verified = true
 		case doubt.Refuses:
 			o.Error, o.Why = notServing, doubt.Why
+		case doubt.Silent:
+			o.Error, o.Why = notAnswering, doubt.Why
 		default:
 			o.Why = "not verified: " + doubt.Why
 		}
 	}
 }
 
-// notServingText names the partitions whose new leader refuses to lead; empty if there are none.
-func notServingText(outcomes []ElectionOutcome) string {
-	var refused []model.TopicPartition
+// badLeadersText names the partitions whose new leader does not lead, or does not answer; empty if there are none.
+func badLeadersText(outcomes []ElectionOutcome) string {
+	byError := map[string][]model.TopicPartition{}
 	for i := range outcomes {
-		if outcomes[i].Error == notServing {
-			refused = append(refused, outcomes[i].TopicPartition)
+		if o := &outcomes[i]; o.Error != "" {
+			byError[o.Error] = append(byError[o.Error], o.TopicPartition)
 		}
 	}
-	if refused == nil {
+	format, list := "nobody can write to %s, because the new leader does not lead", byError[notServing]
+	if list == nil {
+		format, list = "%s may be unavailable, because the new leader does not answer", byError[notAnswering]
+	}
+	if list == nil {
 		return ""
 	}
-	return fmt.Sprintf("nobody can write to %s, because the new leader does not lead. See: kstate why %s --ask-brokers",
-		model.FirstOf(refused, listed, ", "), model.PartitionAsSubject(refused[0]).Arguments())
+	return fmt.Sprintf(format+" (see kstate why %s --ask-brokers)", model.FirstOf(list, listed, ", "), model.PartitionAsSubject(list[0]).Arguments())
 }
