@@ -336,7 +336,7 @@ func (l *explanationLines) balance(list []BrokerBalance, off bool) {
 	if l.shown(len(list)) < len(list) { // then the balanced ones are left out
 		list = slices.SortedStableFunc(slices.Values(list), func(a, b BrokerBalance) int { return cmp.Compare(b.Percent, a.Percent) })
 	}
-	rows := []LineParts{{Cells: []string{"broker", "up", "leads", "preferred for", "led by others", "share", "balancer"}}}
+	rows := []LineParts{{Cells: []string{"broker", "up", "leads", "preferred for", "led by others", "imbalance", "balancer"}}}
 	for i := range l.shown(len(list)) {
 		b := &list[i]
 		acts := "does nothing"

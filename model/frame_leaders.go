@@ -128,7 +128,7 @@ func (s *LeaderSkip) String() string {
 	const named = 10
 	verb := "left out"
 	if s.Unmet {
-		verb = "can't be moved"
+		verb = "can't get a new leader"
 	}
 	return fmt.Sprintf("%s %s (%s): %s", Plural(len(s.Partitions), "partition"), verb, s.Why, FirstOf(s.Partitions, named, ", "))
 }

@@ -25,6 +25,8 @@ type ElectionPreview struct {
 	Changes map[Strategy]int // how many leaders each strategy would change; in a large scope, not all are counted
 	// Uneven tells that no strategy was asked for and none helps, but another order of the replicas would.
 	Uneven bool
+	// Drained are the brokers that look drained, if it is Uneven. Another order would undo that.
+	Drained []int32
 }
 
 // PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would

@@ -29,7 +29,7 @@ var methods = []method{
 	{"reassign", "reassign leader election", "Elect the first new replica that is in sync, as at the end of a move.", model.ReassignStrategy, 0},
 	{"controlled shutdown", "controlled shutdown leader election", "Elect the first replica in sync whose broker is not shutting down.", model.ControlledShutdownStrategy, 0},
 	{"balance", "balance leaders", "Spread the leaders evenly over the brokers, with the fewest changes.", 0, model.BalanceLeaders},
-	{"drain", "drain brokers or a rack", "Move all leaders off some brokers or a rack, and keep them off.", 0, model.DrainLeaders},
+	{"drain", "drain brokers or a rack", "Take all leaders off some brokers or a rack, and keep them off.", 0, model.DrainLeaders},
 	{"restore", "restore leaders", "Put the leaders back where they were before the last balance or drain.", 0, model.RestoreLeaders},
 	{"named leader", "named leader election", "Make the broker that you name the leader, and the first replica.", 0, model.NamedLeader},
 }

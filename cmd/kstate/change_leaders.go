@@ -93,6 +93,9 @@ func (c *change) noteLeaders(end *admin.Progress) {
 		printElected(p, leads, c.inv.limit(defaultLimit, 0))
 	}
 	c.report.Missed = map[string]string{}
+	for _, tp := range end.Pending {
+		c.report.Missed[tp.String()] = "the run has ended before its batch did"
+	}
 	for _, m := range end.Missed {
 		name := m.TopicPartition.String()
 		if c.report.Missed[name] = m.Why; c.report.Elections[name] == nil && !c.inv.has("json") {
@@ -117,10 +120,23 @@ func (c *change) noteElection(o *admin.ElectionOutcome) {
 
 // sayHowToRestore gives the command that undoes a change.
 func (c *change) sayHowToRestore(file string) {
-	c.say(term.Plain.Of("To put the earlier order back: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+clusterFlagsOf(c.inv)))
+	c.say(term.Plain.Of("To put the earlier order back: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+clusterFlagsOf(c.inv)+brokerFlagsOf(c.inv)))
 }
 
-// clusterFlagsOf name the live cluster of a command, and its way to the brokers.
+// brokerFlagsOf repeat a command's way to the brokers.
+func brokerFlagsOf(inv *invocation) (flags string) {
+	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
+		if inv.typed(name) {
+			flags += " --" + name + " " + model.QuoteTopic(inv.text(name))
+		}
+	}
+	if flags == "" && slices.ContainsFunc(askingFlags, inv.typed) {
+		return " --ask-brokers"
+	}
+	return flags
+}
+
+// clusterFlagsOf name the live cluster of a command.
 func clusterFlagsOf(inv *invocation) string {
 	if !inv.has("zookeeper") {
 		return clusterFlags(inv, nil)

@@ -31,8 +31,8 @@ func electBalanceCommand() *cobra.Command {
 func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "drain",
-		Short: "Move the leaders off some brokers",
-		Long: `Each partition that these brokers lead gets another in-sync replica as its leader, so that the others lead as evenly as possible. The drained brokers go to the end of its replicas, or the automatic balancer would bring the leaders back. No data is copied. What can't be moved is named, and the exit code is then 2.` +
+		Short: "Take the leaders off some brokers",
+		Long: `Each partition that these brokers lead gets another in-sync replica as its leader, so that the others lead as evenly as possible. The drained brokers go to the end of its replicas, or the automatic balancer would bring the leaders back. No data is copied. Partitions that can't get a new leader are named, and the exit code is then 2, also with --dry-run.` +
 			savingDetail + batchDetail + changeDetail,
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,

@@ -2,11 +2,15 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
@@ -165,4 +169,25 @@ func TestNoBatchGoesToABrokerThatHasStoppedAnswering(t *testing.T) {
 			t.Errorf("exit code %d\n%s", code, said)
 		}
 	}
+}
+
+func TestARunSaysWhatIsNotDone(t *testing.T) {
+	t.Parallel()
+	d, c := skewedLab(t, 2)
+	c.json(exitFound, "elect drain --broker 1,2,3 --dry-run")
+	ctx, interrupt := context.WithCancel(context.Background())
+	go func() {
+		defer interrupt()
+		for deadline := time.Now().Add(labtest.Timeout); c.records() == 0 && time.Now().Before(deadline); {
+			time.Sleep(time.Millisecond)
+		}
+	}()
+	var out strings.Builder
+	run(ctx, strings.Fields("elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes --zookeeper "+c.addr+" --audit-log "+c.log), console{strings.NewReader(""), &out, io.Discard})
+	var r changeReport
+	if err := json.Unmarshal([]byte(out.String()), &r); err != nil || len(r.Missed) != 1 || r.Missed["t-1"] == "" {
+		t.Errorf("%v\n%s", err, &out)
+	}
+	c.with("", "elect run --leader 2 --topic t --yes --timeout 0").check(t, exitOK, "requested: not followed", "")
+	leadersAre(d, "[0 2 0] [0 2 0]")
 }

@@ -120,7 +120,7 @@ func (s *Session) nextBatchStep() time.Duration {
 		case run.step > 0:
 			s.electBatch(run, v)
 		case run.stop:
-			s.stopLeaders("interrupted")
+			s.endLeaders(model.Warn, run.rollout.Interrupted())
 		case left > 0:
 			return left
 		default:
@@ -175,8 +175,8 @@ func (s *Session) finishLeaders(run *leaderRun) {
 	if len(run.rollout.Misses()) > 0 {
 		level = model.Warn
 	}
-	if unmet := run.plan.Unmet(); unmet != nil {
-		level, text = model.Warn, text+"; "+unmet.String()
+	if unmet := leaders.Shortfall(run.plan); unmet != "" {
+		level, text = model.Warn, text+"; "+unmet
 	}
 	if leaders.Saves(run.plan.Command) {
 		s.leaders.interrupted = false

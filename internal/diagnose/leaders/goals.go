@@ -258,9 +258,9 @@ func (p *planner) named() {
 			p.skip(tp, why, true)
 		}
 	}
-	if unmet := p.plan.Unmet(); !hosted {
+	if unmet := Shortfall(p.plan); !hosted {
 		p.refuse("broker %d has no replica there; kstate reassign gives it one, which copies data", id)
-	} else if unmet != nil && len(p.plan.Changes) == 0 {
+	} else if unmet != "" && len(p.plan.Changes) == 0 {
 		p.refuse("%s", unmet)
 	}
 }

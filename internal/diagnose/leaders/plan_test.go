@@ -86,7 +86,7 @@ func TestPlans(t *testing.T) {
 		"drain": {drain1, nil, []string{all1, "2,1 2 1,2", "1,2 2 1,2", "2,1 1 1,2"},
 			"t-0: leader 1 -> 3, replicas 1,2,3 -> 3,2,1\nt-2: leader 2 stays, replicas 1,2 -> 2,1\nt-3: leader 1 -> 2"},
 		"drain names what stays": {drain1, []int32{3}, []string{"1 1 1", "1,2,3 1 1"},
-			"1 partition can't be moved (no other broker has a replica): t-0\n1 partition can't be moved (broker 2 is not in sync, broker 3 is down): t-1"},
+			"1 partition can't get a new leader (no other broker has a replica): t-0\n1 partition can't get a new leader (broker 2 is not in sync, broker 3 is down): t-1"},
 		"drain a rack":                        {model.MoveLeaders{Goal: model.DrainLeaders, Rack: "a"}, nil, []string{all1}, "t-0: leader 1 -> 3, replicas 1,2,3 -> 3,1,2"},
 		"drain no such rack":                  {model.MoveLeaders{Goal: model.DrainLeaders, Rack: "c"}, nil, []string{all1}, "refused: no broker that is up is in rack c; the racks are a, b"},
 		"drain no such broker":                {model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{9}}, nil, []string{all1}, "refused: there is no broker 9"},
@@ -94,10 +94,12 @@ func TestPlans(t *testing.T) {
 		"a named leader that is not in sync": {leader2, []int32{1}, []string{"1,3,2 -1 1"},
 			"t-0: leader none -> 2, replicas 1,3,2 -> 2,1,3, UNCLEAN: records that it lacks are lost"},
 		"the same, if that is not allowed": {model.MoveLeaders{Goal: model.NamedLeader, Leader: 2}, []int32{1}, []string{"1,3,2 -1 1"},
-			"refused: 1 partition can't be moved (broker 2 is not in sync, so it needs an unclean election): t-0"},
+			"refused: 1 partition can't get a new leader (broker 2 is not in sync, so it needs an unclean election): t-0"},
 		"the same, while another leads": {leader2, nil, []string{"1,2 1 1"},
-			"refused: 1 partition can't be moved (broker 2 is not in sync, and Kafka elects no such replica while broker 1 is up and in sync): t-0"},
-		"a named leader that is down":      {leader2, []int32{2}, []string{"1,2 1 1"}, "refused: 1 partition can't be moved (broker 2 is down): t-0"},
+			"refused: 1 partition can't get a new leader (broker 2 is not in sync, and Kafka elects no such replica while broker 1 is up and in sync): t-0"},
+		"each reason is given": {leader2, nil, []string{"1,2,3 1 1,2 +3", "1,2"},
+			"refused: 1 partition can't get a new leader (being moved to other brokers): t-0; 1 partition can't get a new leader (never had a leader): t-1"},
+		"a named leader that is down":      {leader2, []int32{2}, []string{"1,2 1 1"}, "refused: 1 partition can't get a new leader (broker 2 is down): t-0"},
 		"a named leader without a replica": {leader2, nil, []string{"1,3 1 1,3"}, "refused: broker 2 has no replica there; kstate reassign gives it one, which copies data"},
 	} {
 		if have := textOf(Plan(clusterOf(t, c.down, c.partitions...), c.command)); have != c.want {
@@ -120,7 +122,7 @@ func TestRestoreSkipsWhatHasChanged(t *testing.T) {
 	restore := model.MoveLeaders{Goal: model.RestoreLeaders, Order: Remember(before.View, Plan(before, drain1), nil)}
 	now := clusterOf(t, nil, "2,1 2 1,2", was, "2,1 2 2", "2,3 2 2,3", "3,2,1 3 1,2,3")
 	const want = "t-0: leader 2 -> 1, replicas 2,1 -> 1,2\nt-2: leader 2 stays, replicas 2,1 -> 1,2\n" +
-		"1 partition can't be moved (broker 1 is not in sync): t-2\n1 partition left out (moved to other brokers since): t-3\n" +
+		"1 partition can't get a new leader (broker 1 is not in sync): t-2\n1 partition left out (moved to other brokers since): t-3\n" +
 		"1 partition left out (the order has changed since): t-4\n1 partition left out (deleted): t-5"
 	if have := textOf(Plan(now, restore)); have != want {
 		t.Errorf("%s\nwant\n%s", have, want)

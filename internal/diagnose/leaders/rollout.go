@@ -250,22 +250,40 @@ func (r *Rollout) Progress() *model.BatchProgress {
 	return &model.BatchProgress{What: r.what, Done: r.over, Total: r.total, Batch: r.next, Of: len(r.batches)}
 }
 
-// Text says what is done, and names the first miss.
+// Pending lists the partitions of the batches that are not over.
+func (r *Rollout) Pending() (list []model.TopicPartition) {
+	for _, change := range slices.Concat(r.batches[r.next:]...) {
+		list = append(list, change.TopicPartition)
+	}
+	return list
+}
+
+// Text says what is done, and what is not.
 func (r *Rollout) Text() string {
-	verb := "elected"
-	if slices.ContainsFunc(r.batches, Reorders) {
-		verb = "changed as planned"
+	verb := "changed as planned"
+	switch {
+	case !slices.ContainsFunc(r.batches, Reorders):
+		verb = "elected"
+	case !slices.ContainsFunc(r.batches, Elects):
+		verb = "reordered"
 	}
 	text := fmt.Sprintf("%d of %s %s", r.done, model.Plural(r.total, "partition"), verb)
 	if len(r.missed) > 0 {
-		text += fmt.Sprintf("; not %s: %s", r.missed[0].TopicPartition, r.missed[0].Why)
+		text += "; " + missesText(r.missed)
 	}
 	return text
 }
 
-// Stopped says what is done, and why the rest is not.
+// Interrupted says what is done when the operator has stopped it.
+func (r *Rollout) Interrupted() string { return r.ended("interrupted", "Run it again to go on") }
+
+// Stopped says what is done, and what has kept it from going on.
 func (r *Rollout) Stopped(why string) string {
-	return fmt.Sprintf("%s; after %d of %d batches, %s. Run it again to go on", why, r.next, len(r.batches), r.Text())
+	return r.ended(why, "Check the cluster before you run it again")
+}
+
+func (r *Rollout) ended(why, advice string) string {
+	return fmt.Sprintf("%s; after %d of %d batches, %s. %s", why, r.next, len(r.batches), r.Text(), advice)
 }
 
 // Worse says what has got worse between two moments of a cluster; empty if nothing has. It compares the

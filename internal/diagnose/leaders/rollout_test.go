@@ -48,6 +48,9 @@ func TestWhatHasChangedSinceThePlanIsNotWritten(t *testing.T) {
 	if have := strings.Join(reasons, "; "); r.Done() != 1 || have != want || r.Batch() != nil {
 		t.Errorf("%d are done, and not: %s", r.Done(), have)
 	}
+	if text := r.Text(); !strings.HasSuffix(text, "; not t-3: broker 2 is not in sync; and 1 more for other reasons") {
+		t.Error(text)
+	}
 }
 
 func TestAnUncleanElectionChoosesNobodyButThePlannedLeader(t *testing.T) {

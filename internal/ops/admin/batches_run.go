@@ -48,6 +48,9 @@ var errUnfinished = errors.New("the controller has not finished")
 // errNotFollowed ends a run whose last step is not to be waited for.
 var errNotFollowed = errors.New("not followed")
 
+// errInterrupted ends a run between two batches.
+var errInterrupted = errors.New("interrupted")
+
 func (c *Operation) newRun(stop context.Context, opt RunOptions) *batchRun {
 	p := c.a.Planner
 	return &batchRun{batches: c.plan.batches, a: c.a, plan: c.plan, opt: opt, stop: stop, rollout: leaders.NewRollout(c.plan.What, c.plan.batches.list),
@@ -69,46 +72,46 @@ func (r *batchRun) run() (*Progress, error) {
 	}
 	defer context.AfterFunc(r.stop, func() { time.AfterFunc(grace, giveUp) })()
 	r.work = work
-	stopped, err := r.allBatches()
-	switch {
-	case errors.Is(err, errNotFollowed):
-		return nil, r.finishFile()
-	case err != nil && !r.wrote:
+	err := r.allBatches()
+	if err != nil && !r.wrote {
 		return nil, err
 	}
-	err = r.conclude(stopped, err)
+	err = r.conclude(err)
 	r.opt.Tell(r.end)
+	if r.end.Result == Open && err == nil { // not followed, so there is no end
+		return nil, nil
+	}
 	if r.wrote {
 		err = errors.Join(err, r.a.Audit.End(&r.plan.Plan, r.a.Conn.State().SessionID, r.end.State+": "+r.end.Text))
 	}
 	return &r.end, err
 }
 
-// allBatches says why it has stopped between two batches; empty if it has not.
-func (r *batchRun) allBatches() (stopped string, err error) {
+// allBatches returns why it has not come to the end.
+func (r *batchRun) allBatches() (err error) {
 	if len(r.list) > 1 {
 		if r.before, err = r.lookAtAll(); err != nil {
-			return "", err
+			return err
 		}
 	}
 	for {
 		done := r.rollout.Batch()
 		if err := r.batch(); err != nil || r.rollout.Batch() == nil {
-			return "", err
+			return err
 		}
 		r.tell("running", r.rollout.Text())
-		if badLeaders := badLeadersText(r.end.Leads); badLeaders != "" {
-			return badLeaders, nil
+		if bad := badLeadersText(r.end.Leads); bad != "" {
+			return errors.New(bad)
 		}
 		select {
 		case <-r.stop.Done():
 		case <-time.After(r.pause):
 		}
 		if r.stop.Err() != nil {
-			return "interrupted", nil
+			return errInterrupted
 		}
-		if stopped, err = r.worse(done); stopped != "" || err != nil {
-			return stopped, err
+		if err := r.checkNotWorse(done); err != nil {
+			return err
 		}
 	}
 }
@@ -117,44 +120,51 @@ func (r *batchRun) tell(state, text string) {
 	r.opt.Tell(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
 }
 
-// conclude fills in the end, and returns its error.
-func (r *batchRun) conclude(stopped string, err error) error {
-	end, left := &r.end, r.plan.Leaders.Unmet()
-	end.State, end.Result, end.Text, end.Batches, end.Missed = "partly", Partly, r.rollout.Text(), r.rollout.Progress(), r.rollout.Misses()
-	end.Batches.Over = true
+// conclude fills in the end, and returns its error. err is that of allBatches.
+func (r *batchRun) conclude(err error) error {
+	end := &r.end
+	end.State, end.Result, end.Text, end.Batches = "partly", Partly, r.rollout.Text(), r.rollout.Progress()
+	end.Missed, end.Pending, end.Batches.Over = r.rollout.Misses(), r.rollout.Pending(), true
 	_, unknown := errors.AsType[*source.UnknownError](err)
 	switch {
+	case errors.Is(err, errNotFollowed):
+		if end.Text += "; the rest is " + notFollowed; r.rollout.Progress().Batch == 0 {
+			end.Text = notFollowed
+		}
 	case errors.Is(err, errUnfinished):
 		end.State, end.Result, end.Text = "running", Open, fmt.Sprintf("%v; %s", err, end.Text)
 		if r.stop.Err() != nil {
 			return source.Unknown(fmt.Errorf("written, but kstate was stopped before it finished: %s", end.Text))
 		}
 		return source.Unknown(fmt.Errorf("written, but not finished within %v: %s", r.timeout(), end.Text))
+	case errors.Is(err, errInterrupted):
+		end.State, end.Text = "stopped", r.rollout.Interrupted()
+		return errors.New(end.Text)
 	case unknown:
 		end.State, end.Result, end.Text = "stopped", Open, r.rollout.Stopped(err.Error())
 		return source.Unknown(errors.New(end.Text))
-	case err != nil || stopped != "":
-		if err != nil {
-			stopped = err.Error()
-		}
-		end.State, end.Text = "stopped", r.rollout.Stopped(stopped)
+	case err != nil:
+		end.State, end.Text = "stopped", r.rollout.Stopped(err.Error())
 		return errors.New(end.Text)
 	}
-	badLeaders := badLeadersText(end.Leads)
-	if left != nil {
-		end.Text += "; " + left.String()
+	followed, left, badLeaders := err == nil, leaders.Shortfall(r.plan.Leaders), badLeadersText(end.Leads)
+	if left != "" {
+		end.Text += "; " + left
 	}
 	if badLeaders != "" {
 		end.Text = badLeaders + "; " + end.Text
 	}
-	switch {
-	case r.rollout.Done() == 0 && badLeaders == "":
-		end.State = "refused"
-	case len(end.Missed) == 0 && left == nil:
+	switch whole := len(end.Missed) == 0 && left == ""; {
+	case whole && !followed:
+		end.State, end.Result = "requested", Open
+		return nil
+	case whole:
 		end.State, end.Result = "done", Done
 		return r.finishFile()
+	case followed && r.rollout.Done() == 0 && badLeaders == "":
+		end.State = "refused"
 	}
-	return errors.Join(errors.New(end.Text), r.finishFile())
+	return errors.New(end.Text)
 }
 
 func (r *batchRun) finishFile() error {
@@ -197,8 +207,8 @@ func (r *batchRun) lookAtAll() (*model.View, error) {
 	return v, d.failure()
 }
 
-// worse says what has got worse since the run began. It always sees the brokers, the controller and the last batch.
-func (r *batchRun) worse(last []model.LeaderChange) (why string, err error) {
+// checkNotWorse says what has got worse since the run began. It always sees the brokers, the controller and the last batch.
+func (r *batchRun) checkNotWorse(last []model.LeaderChange) (err error) {
 	var now *model.View
 	if time.Now().Before(r.nextLook) {
 		d := r.draft()
@@ -207,7 +217,10 @@ func (r *batchRun) worse(last []model.LeaderChange) (why string, err error) {
 		now, err = r.lookAtAll()
 	}
 	if err != nil {
-		return "", err
+		return err
 	}
-	return leaders.Worse(r.before, now), nil
+	if why := leaders.Worse(r.before, now); why != "" {
+		return errors.New(why)
+	}
+	return nil
 }

@@ -31,6 +31,7 @@ type Progress struct {
 	Leads   []ElectionOutcome       // of an election that is over, by partition
 	Denied  []client.ReassignResult // partitions that the controller refused to move
 	Missed  []leaders.Miss          // partitions of batches that are not as planned
+	Pending []model.TopicPartition  // partitions of batches that had not ended when the run did
 	Batches *model.BatchProgress    // nil unless the change has batches
 }
 

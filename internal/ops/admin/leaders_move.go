@@ -15,14 +15,14 @@ const changesShown = 10
 // without it, kstate writes znodes. saveTo is the file for the earlier order; see order.For.
 func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := command.Scope.Subject.Topic
-	d := p.start("move leaders", topic)
+	d := p.start("change leaders", topic)
 	c := d.surveyScope(topic, command.Partitions)
 	if d.err != nil {
 		return d.done()
 	}
 	plan := leaders.Plan(c, command)
 	if d.plan.What, d.plan.Leaders = plan.What, plan; plan.Refused != "" && !d.refused() {
-		d.check("the leaders can be moved", false, "%s", plan.Refused)
+		d.check("the leaders can be changed", false, "%s", plan.Refused)
 	}
 	if d.refused() {
 		return d.done()

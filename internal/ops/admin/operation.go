@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
 	"kstate/model"
 )
@@ -51,6 +52,9 @@ type RunOptions struct {
 	Tell     func(Progress)                              // gets each progress
 }
 
+// notFollowed is the last word on a change with a Timeout of 0.
+const notFollowed = "not followed (--timeout 0), so the outcome is not known"
+
 // Run carries out a change: it shows the plan, asks for confirmation, writes it and follows
 // the outcome. end is the last progress, or nil if there is none. The error says why the
 // change was refused, has failed, or has not reached its goal in time. It is an
@@ -63,11 +67,9 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	switch {
 	case p.Refused() != "":
 		return nil, fmt.Errorf("cannot %s: %s", p.What, p.Refused())
-	case opt.DryRun:
-		return nil, nil
-	case p.Nothing != "":
-		if left := p.Leaders.Unmet(); left != nil {
-			return &Progress{State: "partly", Result: Partly, Text: left.String()}, errors.New(left.String())
+	case opt.DryRun || p.Nothing != "":
+		if left := leaders.Shortfall(p.Leaders); left != "" {
+			return &Progress{State: "partly", Result: Partly, Text: left}, errors.New(left)
 		}
 		return nil, nil
 	}
@@ -110,6 +112,9 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 		}
 	}
 	if w == nil {
+		if opt.Timeout == 0 {
+			opt.Tell(Progress{State: "requested", Text: notFollowed})
+		}
 		return nil, nil
 	}
 	return c.follow(w, opt)

@@ -47,7 +47,7 @@ func (d *deleting) run(topic, typed string, change func(*admin.RunOptions), want
 	}
 	d.did = nil
 	note := func(what string) { d.did = append(d.did, what) }
-	opt := admin.RunOptions{AuditLog: d.log, Show: func(*model.Plan) error { note("show"); return nil },
+	opt := admin.RunOptions{Tell: func(admin.Progress) {}, AuditLog: d.log, Show: func(*model.Plan) error { note("show"); return nil },
 		Ask: func(string) (string, error) { note("ask"); return typed, nil }, Wrote: func() { note("wrote") }}
 	if change != nil {
 		change(&opt)
