@@ -142,11 +142,14 @@ func TestANamedLeaderThatIsNotInSync(t *testing.T) {
 	}
 	e := up.View.Broker(2).Endpoints[0]
 	o := c.with("y\n", fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
-	if o.code != exitError || !strings.Contains(o.out, "UNCLEAN") || !strings.Contains(o.out, "records are LOST: t-0") || !strings.Contains(o.err, "you did not type t") {
+	if o.code != exitError || !strings.Contains(o.out, "then ElectLeaders UNCLEAN of 1 partition") || !strings.Contains(o.out, "records are LOST: t-0") || !strings.Contains(o.err, "you did not type t") {
 		t.Errorf("%+v", o)
 	}
 	c.json(exitOK, fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
 	leadersAre(d, "[0 0 1] [0 0 1]")
+	if log, _ := os.ReadFile(c.log); !strings.Contains(string(log), `t-0: replicas 1,2,3 -\u003e 3,1,2`) {
+		t.Errorf("the audit log lacks the orders:\n%s", log)
+	}
 }
 
 // A killed broker stays registered and in sync for a while.

@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// batches are the elections and reorders of a plan. The plan's Writes or Ask are only its first step: each step
+// batches are the elections and reorders of a plan. The plan's Writes or Request only show how it begins: each step
 // is made anew, from the cluster as it is then.
 type batches struct {
 	list    [][]model.LeaderChange
@@ -46,7 +46,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	if d.refused() {
 		return
 	}
-	d.firstStep(c, b)
+	d.firstBatch(c, b)
 	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.tried))
 	d.plan.Follow = "the order of the replicas and the leaders, until the controller has finished"
 	if reorders && elects {
@@ -59,16 +59,15 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	}
 }
 
-func (d *draft) firstStep(c leaders.Cluster, b *batches) {
-	r := leaders.NewRollout(d.plan.What, b.list)
-	if list := r.ToReorder(c); len(list) > 0 {
-		d.requestReorder(list, b.via)
-		return
+// firstBatch describes the requests of the first batch, or its first write.
+func (d *draft) firstBatch(c leaders.Cluster, b *batches) {
+	if list := leaders.NewRollout(d.plan.What, b.list).ToReorder(c); len(list) > 0 {
+		d.requestReorder(c.View, list, b.via)
 	}
 	for _, s := range leaders.Elections {
-		if list := r.ToElect(c.View, s); len(list) > 0 {
-			d.requestElection(s, list, b.via)
-			return
+		list := slices.DeleteFunc(slices.Clone(b.list[0]), func(c model.LeaderChange) bool { return c.Election != s })
+		if len(list) > 0 && len(d.plan.Writes) == 0 {
+			d.requestElection(s, partitionsOf(list), b.via)
 		}
 	}
 }
@@ -84,13 +83,14 @@ func (d *draft) noneRequested(path, kind string) bool {
 
 // requestReorder makes the write fail if one of the topics has changed since the survey: with a list that is out
 // of date, a reorder would be a move.
-func (d *draft) requestReorder(list []model.PartitionReassignment, via string) {
+func (d *draft) requestReorder(v *model.View, list []model.PartitionReassignment, via string) {
 	var tps []model.TopicPartition
-	for i := range list {
-		tps = append(tps, list[i].TopicPartition)
+	var lines []string
+	for _, e := range list {
+		tps, lines = append(tps, e.TopicPartition), append(lines, reassignmentLine(e.TopicPartition, v.Assignment(e.TopicPartition).Replicas, e.Replicas))
 	}
 	if via != "" {
-		d.ask("AlterPartitionReassignments: reorder "+model.Plural(len(list), "partition"), via, tps, leaders.ReorderRequest(list))
+		d.ask("AlterPartitionReassignments: reorder "+model.Plural(len(list), "partition"), via, lines, leaders.ReorderRequest(list))
 		return
 	}
 	for _, topic := range topicsOf(tps) {
@@ -102,7 +102,11 @@ func (d *draft) requestReorder(list []model.PartitionReassignment, via string) {
 
 func (d *draft) requestElection(s model.Strategy, list []model.TopicPartition, via string) {
 	if via != "" {
-		d.ask(fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(s.String()), model.Plural(len(list), "partition")), via, list, electionRequest(s, list))
+		var lines []string
+		for _, tp := range list {
+			lines = append(lines, tp.String())
+		}
+		d.ask(fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(s.String()), model.Plural(len(list), "partition")), via, lines, electionRequest(s, list))
 		return
 	}
 	d.parents(model.PreferredReplicaElectionPath)

@@ -96,7 +96,7 @@ func (r *batchRun) reorder() (now look, err error) {
 		if len(list) == 0 {
 			return now, nil
 		}
-		now.requestReorder(list, r.via)
+		now.requestReorder(now.View, list, r.via)
 		err = r.send(now.draft, func() (string, error) { return r.askReorder(list) })
 		if e, ok := errors.AsType[*WriteError](err); ok && e.Op.Kind == model.OpCheck && !e.Unknown && try < reorderTries {
 			continue

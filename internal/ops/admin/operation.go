@@ -165,7 +165,9 @@ func (c *Operation) Write() (string, error) {
 		return "written", err
 	}
 	session := c.a.Conn.State().SessionID
-	if err := c.a.Audit.Intent(c.Plan(), session); err != nil {
+	intent := c.plan.Plan
+	intent.Request = c.plan.recorded
+	if err := c.a.Audit.Intent(&intent, session); err != nil {
 		return "", fmt.Errorf("nothing was sent, because it could not be recorded first: %w", err)
 	}
 	text, err := c.ask(c.a.Ctx)

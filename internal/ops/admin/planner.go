@@ -56,6 +56,7 @@ type Plan struct {
 	Watch    []string          // subtrees that its Follower needs, besides those that are always watched
 	ACLs     map[string]string // for a new znode, the one whose access control list it gets
 	follower func() Follower
+	recorded []string // Request with all its partitions, for the audit log
 
 	batches *batches          // nil unless it elects or reorders
 	file    *order.File       // nil if no order is saved

@@ -15,17 +15,21 @@ import (
 // listed is how many partitions of a request are named.
 const listed = 10
 
-// ask describes a request in the plan.
-func (d *draft) ask(what, via string, list []model.TopicPartition, r model.Request) {
-	d.plan.Ask, d.plan.Topics = r, topicsOf(list)
-	d.plan.Request = []string{what, "via " + via}
-	for i, tp := range list {
-		if i == listed {
-			d.plan.Request = append(d.plan.Request, fmt.Sprintf("and %d more", len(list)-listed))
-			break
-		}
-		d.plan.Request = append(d.plan.Request, tp.String())
+// ask adds a request to the plan. lines say what it asks for each partition; the audit log gets all of them.
+func (d *draft) ask(what, via string, lines []string, r model.Request) {
+	p, head := d.plan, []string{"then " + what}
+	if p.Ask == nil {
+		p.Ask, head = r, []string{what, "via " + via}
 	}
+	p.recorded = slices.Concat(p.recorded, head, lines)
+	if len(lines) > listed {
+		lines = append(lines[:listed:listed], fmt.Sprintf("and %d more", len(lines)-listed))
+	}
+	p.Request = slices.Concat(p.Request, head, lines)
+}
+
+func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
+	return fmt.Sprintf("%s: replicas %s -> %s", tp, model.JoinIDs(from), model.JoinIDs(to))
 }
 
 // AskReassignment plans an AlterPartitionReassignments request, which starts or cancels
@@ -33,6 +37,7 @@ func (d *draft) ask(what, via string, list []model.TopicPartition, r model.Reque
 func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (*Plan, error) {
 	var moves []model.PartitionReassignment
 	var tps []model.TopicPartition
+	var lines []string
 	cancels := 0
 	for i := range list {
 		tps = append(tps, list[i].TopicPartition)
@@ -61,6 +66,8 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 			if e := &list[i]; e.Topic == name && d.listedOnce(e.TopicPartition, seen) {
 				if to, ok := d.askedMove(e, &a); ok {
 					moves = append(moves, model.PartitionReassignment{TopicPartition: e.TopicPartition, Replicas: to})
+					now, _ := a.Assignment(e.Partition)
+					lines = append(lines, reassignmentLine(e.TopicPartition, now.Replicas, to))
 				}
 			}
 		}
@@ -74,7 +81,8 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	if cancels < len(list) {
 		d.warnOfLoad(moves)
 	}
-	d.ask("AlterPartitionReassignments: "+what, via, tps, &model.AlterPartitionReassignments{Partitions: list})
+	d.plan.Topics = topics
+	d.ask("AlterPartitionReassignments: "+what, via, lines, &model.AlterPartitionReassignments{Partitions: list})
 	d.followMoves("each partition, until it has been moved", moves, topics)
 	return d.done()
 }
