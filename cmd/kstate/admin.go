@@ -55,5 +55,6 @@ func runAdmin(inv *invocation) error {
 	if err := connectAdmin(inv, a, s); err != nil {
 		return err
 	}
+	a.RecallOrder()
 	return runObserver(inv, a.Conn, s.Broker, a, poller, log)
 }

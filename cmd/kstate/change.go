@@ -203,7 +203,7 @@ func (c *change) run(ch *admin.Operation) error {
 		opt.Ask = nil
 	}
 	end, err := ch.Run(opt)
-	if p := ch.Plan(); p.OrderFile != "" && (c.report.Written || p.Nothing != "") {
+	if p := ch.Plan(); p.OrderFile != "" && (c.report.Written || p.Nothing != "" && !opt.DryRun) {
 		defer c.sayHowToRestore(p.OrderFile)
 	}
 	if end == nil {

@@ -11,7 +11,7 @@ import (
 const savingDetail = ` kstate first saves the present order in a file, for kstate elect restore.`
 
 func saveFlag() flags {
-	return file("save", "FILE", "save the present order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); only the file of an interrupted run may exist")
+	return file("save", "FILE", "save the present order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); only the file of an unfinished run of the same command may exist")
 }
 
 func electBalanceCommand() *cobra.Command {

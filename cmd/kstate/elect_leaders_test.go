@@ -65,6 +65,11 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 	leadersAre(d, "[2 2 2] [2 2 2]")
 	c.json(exitOK, "elect run --leader 3 --topic t")
 	leadersAre(d, "[0 0 6] [0 0 6]")
+	c.json(exitError, "elect drain --broker 2 --save "+file) // nothing to do, but restore would take the older file
+	c.json(exitOK, "elect drain --broker 2 --save "+file+"3")
+	if r := c.json(exitOK, "elect restore "+file+"3"); r.Plan.Nothing != "no partition was reordered" {
+		t.Errorf("%+v", r.Plan)
+	}
 	other := "../../internal/ops/order/testdata/format-1.json"
 	if r := c.json(exitError, "elect restore "+other); !strings.Contains(r.Error, "was saved on cluster Ppe9KEmQX9qcLzd4XX9U1Q") {
 		t.Errorf("%+v", r)
@@ -193,4 +198,21 @@ func TestARunSaysWhatIsNotDone(t *testing.T) {
 	}
 	c.with("", "elect run --leader 2 --topic t --yes --timeout 0").check(t, exitOK, "requested: not followed", "")
 	leadersAre(d, "[0 2 0] [0 2 0]")
+}
+
+func TestADrainThatHasMissedAPartitionCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	d, c := skewedLab(t, 2)
+	file, last := filepath.Join(t.TempDir(), "order.json"), model.TP("t", 1)
+	drain := "elect drain --broker 1 --batch-size 1 --pause 0 --save " + file
+	code, said := c.meanwhile(drain+" --ask-brokers", "1 of 2 batches", func(func()) {
+		d.Do(model.Reassign{TopicPartition: last, Target: []int32{1, 3, 2}})
+		d.Await("it is reordered", func(f *model.Frame) bool { return f.View.Assignment(last).Replicas[1] == 3 && labtest.Idle(f) })
+	})
+	if code != exitFound || !strings.HasSuffix(strings.Split(said[strings.Index(said, "To put")+1:], "\n")[0], " --ask-brokers") {
+		t.Errorf("exit code %d\n%s", code, said)
+	}
+	c.json(exitOK, drain)
+	c.json(exitOK, "elect restore "+file)
+	leadersAre(d, "[2 0 0] [2 0 0]")
 }

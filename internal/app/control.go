@@ -164,7 +164,8 @@ func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debu
 	eng := engine.New(cfg)
 	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, eng, cancel}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
-	options.OrderFile = func(what string) (*order.File, error) { return order.For("", c.clusterID, what) }
+	options.OrderFile = func(what string, v *model.View) (*order.File, error) { return order.For("", c.clusterID, what, v) }
+	options.SavedOrder = order.Newest(c.clusterID)
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
 	}

@@ -17,7 +17,7 @@ type leaderMoves struct {
 	run         *leaderRun           // nil if none is under way
 	progress    *model.BatchProgress // of the last one
 	saved       *model.SavedOrder
-	interrupted bool   // the run that has saved it has not come to its end
+	interrupted bool   // the run that has saved it has not reached its goal
 	request     uint64 // the id of the last reorder
 }
 
@@ -85,13 +85,13 @@ func (s *Session) saveOrder(run *leaderRun, v *model.View) (err error) {
 	m := &s.leaders
 	if s.opt.OrderFile == nil {
 		var interrupted *model.SavedOrder
-		if m.interrupted && m.saved.What == run.plan.What {
+		if m.interrupted && m.saved.What == run.plan.What && leaders.InEffect(v, m.saved) {
 			interrupted = m.saved
 		}
 		m.saved, m.interrupted = leaders.Remember(v, run.plan, interrupted), true
 		return nil
 	}
-	if run.file, err = s.opt.OrderFile(run.plan.What); err != nil {
+	if run.file, err = s.opt.OrderFile(run.plan.What, v); err != nil {
 		return err
 	}
 	if err := run.file.Save(*leaders.Remember(v, run.plan, run.file.Order)); err != nil {
@@ -178,10 +178,11 @@ func (s *Session) finishLeaders(run *leaderRun) {
 	if unmet := leaders.Shortfall(run.plan); unmet != "" {
 		level, text = model.Warn, text+"; "+unmet
 	}
-	if leaders.Saves(run.plan.Command) {
+	whole := len(run.rollout.Misses()) == 0 && run.plan.Unmet() == nil
+	if whole && leaders.Saves(run.plan.Command) {
 		s.leaders.interrupted = false
 	}
-	if run.file != nil {
+	if whole && run.file != nil {
 		if err := run.file.Finish(); err != nil {
 			level, text = model.Warn, text+"; "+err.Error()
 		}

@@ -36,7 +36,8 @@ type Options struct {
 
 	Scenarios []model.Scenario // that a lab can start
 	// OrderFile finds the file for the order of the replicas before a change; nil keeps that only in memory.
-	OrderFile func(what string) (*order.File, error)
+	OrderFile  func(what string, v *model.View) (*order.File, error)
+	SavedOrder *model.SavedOrder // by an earlier run; may be nil
 
 	NoFaults string        // why no faults may be injected; empty if they may
 	DeadMan  time.Duration // how long a pause may last without a command; 0 for no limit
@@ -139,6 +140,7 @@ func NewSession(opt Options) *Session {
 	}
 	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
 	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1), calls: make(chan callJob, 1), resigned: make(chan struct{})}
+	s.leaders.saved = opt.SavedOrder
 	if opt.StateChangeLog != nil {
 		s.log = &StateChangeLog{W: opt.StateChangeLog}
 	}

@@ -168,7 +168,7 @@ func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, dra
 func (p *planner) restore() {
 	order := p.plan.Command.Order
 	if p.plan.What = "restore the order of the replicas"; order == nil {
-		p.refuse("no order has been saved here; kstate elect restore reads one from its file")
+		p.refuse("kstate knows of no saved order; give its file to kstate elect restore")
 		return
 	}
 	if order.What != "" {
@@ -204,6 +204,8 @@ func (p *planner) restore() {
 	}
 	if p.plan.Outcome = "every partition has its earlier order, and is led by its first replica"; len(p.plan.Skips) > 0 {
 		p.plan.Outcome = "all that can be restored now is restored"
+	} else if len(order.Partitions) == 0 {
+		p.plan.Outcome = "no partition was reordered"
 	}
 }
 

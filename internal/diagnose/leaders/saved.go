@@ -38,3 +38,10 @@ func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrd
 	list := slices.SortedFunc(maps.Values(all), func(a, b model.SavedPartition) int { return a.Compare(b.TopicPartition) })
 	return &model.SavedOrder{What: plan.What, Partitions: list}
 }
+
+// InEffect tells whether a partition still has an order that kstate has given it since the earlier one was saved.
+func InEffect(v *model.View, order *model.SavedOrder) bool {
+	return slices.ContainsFunc(order.Partitions, func(saved model.SavedPartition) bool {
+		return changedSince(v, &saved) == "" && !slices.Equal(v.Assignment(saved.TopicPartition).Replicas, saved.Replicas)
+	})
+}

@@ -31,7 +31,7 @@ type Administrator struct {
 	Saved    *state.Snapshot // what the Planner reads if Conn is nil
 
 	running atomic.Pointer[background]       // the last batches of the screen
-	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one
+	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one, or see RecallOrder
 }
 
 // Connect connects to the cluster that is to be changed. With dryRun, it can only be read.

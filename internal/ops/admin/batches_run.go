@@ -59,10 +59,8 @@ func (c *Operation) newRun(stop context.Context, opt RunOptions) *batchRun {
 
 // run returns what Operation.Run does.
 func (r *batchRun) run() (*Progress, error) {
-	if f := r.plan.file; f != nil {
-		if err := f.Save(*r.plan.order); err != nil {
-			return nil, fmt.Errorf("nothing was written, because the earlier order could not be saved: %w", err)
-		}
+	if err := r.plan.saveFile(); err != nil {
+		return nil, err
 	}
 	work, giveUp := context.WithCancel(context.WithoutCancel(r.stop))
 	defer giveUp()

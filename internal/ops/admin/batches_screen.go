@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"kstate/internal/ops/order"
 	"kstate/model"
 )
 
@@ -97,3 +98,8 @@ func (a *Administrator) StopBatches() bool {
 
 // SavedOrder implements observe.Administrator.
 func (a *Administrator) SavedOrder() *model.SavedOrder { return a.saved.Load() }
+
+// RecallOrder makes the newest order that an earlier run has saved the one that the screen restores.
+func (a *Administrator) RecallOrder() {
+	a.saved.Store(order.Newest(a.Planner.begin("", "").plan.ClusterID))
+}

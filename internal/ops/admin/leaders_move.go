@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"fmt"
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/ops/order"
@@ -28,6 +29,9 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 		return d.done()
 	}
 	d.describeLeaders(plan)
+	if o := command.Order; command.Goal == model.RestoreLeaders && o.File != "" {
+		d.note("the earlier order is that of %s", o.File)
+	}
 	if leaders.Saves(command) {
 		d.saveOrder(c.View, plan, saveTo)
 	}
@@ -86,23 +90,41 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 	}
 }
 
-// saveOrder plans the file with the earlier order.
+// saveOrder plans the file with the earlier order. One that the operator has named is there afterwards even if
+// nothing changes, so that a script can go on to restore it.
 func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
-	f, err := order.For(path, d.plan.ClusterID, plan.What)
-	switch {
-	case len(plan.Changes) == 0:
-		if err == nil && f.Order != nil {
+	if len(plan.Changes) == 0 {
+		if f := order.Last(path, d.plan.ClusterID, plan.What); f != nil && (path != "" || leaders.InEffect(v, f.Order)) {
 			d.plan.OrderFile = f.Path
 			d.note("an earlier run has saved the order in %s", f.Path)
+			return
 		}
-		return
+		if path == "" {
+			return
+		}
+	}
+	f, err := order.For(path, d.plan.ClusterID, plan.What, v)
+	switch {
 	case err != nil:
 		d.check("the earlier order can be saved", false, "%v", err)
 		return
 	case f.Order != nil:
 		d.note("this goes on with the run of %s, and keeps the order from before it in %s", f.SavedAt, f.Path)
+	case len(plan.Changes) == 0:
+		d.note("%s will say that there is nothing to restore", f.Path)
 	default:
 		d.note("kstate first saves the present order in %s", f.Path)
 	}
 	d.plan.OrderFile, d.plan.file, d.plan.order = f.Path, f, leaders.Remember(v, plan, f.Order)
+}
+
+// saveFile saves the earlier order, if the plan has a file for it.
+func (p *Plan) saveFile() error {
+	if p.file == nil {
+		return nil
+	}
+	if err := p.file.Save(*p.order); err != nil {
+		return fmt.Errorf("nothing was written, because the earlier order could not be saved: %w", err)
+	}
+	return nil
 }

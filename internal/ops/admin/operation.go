@@ -68,6 +68,11 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	case p.Refused() != "":
 		return nil, fmt.Errorf("cannot %s: %s", p.What, p.Refused())
 	case opt.DryRun || p.Nothing != "":
+		if !opt.DryRun {
+			if err := c.plan.saveFile(); err != nil {
+				return nil, err
+			}
+		}
 		if left := leaders.Shortfall(p.Leaders); left != "" {
 			return &Progress{State: "partly", Result: Partly, Text: left}, errors.New(left)
 		}

@@ -23,8 +23,10 @@ type File struct {
 	Path      string
 	ClusterID string
 	SavedAt   string            // for people; nothing depends on it
-	Finished  bool              // the change has come to its end
+	Finished  bool              // the change has reached its goal
 	Order     *model.SavedOrder // nil until it is saved
+
+	exists bool // on the disk, and it is kstate's to replace
 }
 
 type headJSON struct {
@@ -74,18 +76,28 @@ func Read(from userfile.Source) (*File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", from.Name, err)
 	}
-	f.Path, f.Order.File = from.Name, from.Name
+	f.Path, f.Order.File, f.exists = from.Name, from.Name, true
 	return f, nil
 }
 
 // Open is Read for the file at a path.
 func Open(path string) (*File, error) { return Read(userfile.Path(path)) }
 
+// withoutLastComma drops the comma that is left when somebody removes the line of the last partition.
+func withoutLastComma(data []byte) []byte {
+	i := bytes.LastIndexByte(data, ',')
+	if i >= 0 && string(bytes.Join(bytes.Fields(data[i+1:]), nil)) == "]}" {
+		return slices.Concat(data[:i], data[i+1:])
+	}
+	return data
+}
+
 func decode(data []byte) (*File, error) {
 	const other = "it is not a file that kstate elect balance or drain has saved"
 	if len(bytes.TrimSpace(data)) == 0 {
 		return nil, errors.New("it is empty")
 	}
+	data = withoutLastComma(data)
 	var version struct { // a later format may have other types for the rest
 		Kind   string
 		Format int

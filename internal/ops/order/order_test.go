@@ -4,9 +4,11 @@ import (
 	"encoding/binary"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -62,27 +64,60 @@ func TestABadFileIsRefusedWithTheCause(t *testing.T) {
 	}
 }
 
-func TestOnlyTheFileOfAnInterruptedRunIsWrittenAgain(t *testing.T) {
+func TestTheLastPartitionMayBeRemoved(t *testing.T) {
+	lines := strings.SplitAfter(sample(t), "\n")
+	f, err := Read(userfile.Stream("f", strings.NewReader(strings.Join(slices.Delete(lines, 2, 3), ""))))
+	if err != nil || len(f.Order.Partitions) != 1 {
+		t.Errorf("%+v, %v", f, err)
+	}
+}
+
+// viewWith has t-0 on these replicas.
+func viewWith(replicas string) *model.View {
+	s := state.NewCluster(state.Config{})
+	s.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[` + replicas + `]}}`)})
+	return s.View()
+}
+
+func TestOnlyTheFileOfAnUnfinishedRunIsWrittenAgain(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	const what = "drain broker 1"
+	drained, restored := viewWith("2,1"), viewWith("1,2")
+	order := model.SavedOrder{What: what, Partitions: []model.SavedPartition{{TopicPartition: model.TP("t", 0), Replicas: []int32{1, 2}, Reordered: [][]int32{{2, 1}}}}}
 	for _, path := range []string{"", filepath.Join(t.TempDir(), "order.json")} {
-		first, _ := For(path, "a", what)
-		rival, _ := For(first.Path, "a", what)
-		if err := first.Save(model.SavedOrder{What: what}); err != nil {
+		first, _ := For(path, "a", what, restored)
+		rival, _ := For(first.Path, "a", what, restored)
+		if err := first.Save(order); err != nil {
 			t.Fatal(err)
 		}
-		if rival.Save(model.SavedOrder{What: what}) == nil {
+		if rival.Save(order) == nil {
 			t.Error("a file that has appeared meanwhile is overwritten")
 		}
 		continues := func(cluster, what string) bool {
-			f, err := For(path, cluster, what)
-			return err == nil && f.Path == first.Path
+			f, err := For(path, cluster, what, drained)
+			return err == nil && f.Path == first.Path && f.Order != nil
 		}
 		if !continues("a", what) || continues("b", what) || continues("a", "drain broker 10") {
 			t.Errorf("%s: the wrong run goes on with the file", first.Path)
 		}
+		if f, err := For(path, "a", what, restored); err != nil || f.Order != nil {
+			t.Errorf("%s is restored, and a run goes on with it: %v", first.Path, err)
+		}
 		if err := first.Finish(); err != nil || continues("a", what) {
 			t.Errorf("%s is finished (%v), and would be written again", first.Path, err)
+		}
+	}
+}
+
+func TestTheNewestOrderOfAClusterIsFound(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	for _, what := range []string{"drain broker 2", "balance", "drain broker 1"} {
+		f, _ := For("", "a", what, viewWith("1"))
+		if err := f.Save(model.SavedOrder{What: what}); err != nil {
+			t.Fatal(err)
+		}
+		if o := Newest("a"); o == nil || o.What != what || Newest("b") != nil {
+			t.Errorf("after %s: %+v", what, o)
 		}
 	}
 }

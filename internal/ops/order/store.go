@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,56 +12,92 @@ import (
 	"time"
 
 	"kstate/internal/config"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
-// For finds the file for a change, without writing it: the one of an interrupted run of the same change, or else
-// a new one. Without a path, it is in config.StateDir.
-func For(path, clusterID, what string) (*File, error) {
-	if path == "" {
-		return inStateDir(clusterID, what)
-	}
-	f, err := Open(path)
+// For finds the file for a change, without writing it. Without a path, it is in config.StateDir. If the last run of
+// the same change has not finished, and some of its orders are still in v, it is the file of that run.
+func For(path, clusterID, what string, v *model.View) (*File, error) {
+	last := Last(path, clusterID, what)
+	unfinished := last != nil && !last.Finished
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case unfinished && leaders.InEffect(v, last.Order):
+		return last, nil
+	case path == "":
+		return newInStateDir(clusterID, what)
+	case unfinished: // it has been restored
+		return &File{Path: path, ClusterID: clusterID, exists: true}, nil
+	}
+	if _, err := os.Lstat(path); err != nil { // Save reports any other cause than that it is missing
 		return &File{Path: path, ClusterID: clusterID}, nil
-	case err == nil && f.continues(clusterID, what):
-		return f, nil
 	}
 	return nil, fmt.Errorf("%s exists, and kstate does not overwrite it: give another file to --save", path)
 }
 
-func (f *File) continues(clusterID, what string) bool {
-	return !f.Finished && f.ClusterID == clusterID && f.Order.What == what
+// Last is what the last run of a change has saved at a path or, without one, in config.StateDir; nil if there is none.
+func Last(path, clusterID, what string) *File {
+	paths := []string{path}
+	if path == "" {
+		paths = inStateDir(clusterID, fileName(what)+"-")
+	}
+	for _, path := range paths {
+		if f, err := Open(path); err == nil && f.ClusterID == clusterID && f.Order.What == what {
+			return f
+		}
+	}
+	return nil
 }
 
-func inStateDir(clusterID, what string) (*File, error) {
+// Newest is the last order that any change has saved in config.StateDir; nil if there is none, or it can't be read.
+func Newest(clusterID string) *model.SavedOrder {
+	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
+		if f, err := Open(paths[0]); err == nil && f.ClusterID == clusterID {
+			return f.Order
+		}
+	}
+	return nil
+}
+
+// nameEnding is the layout of the time with which the name of a file in config.StateDir ends.
+const nameEnding = "20060102-150405.json"
+
+func dirOf(clusterID string) (string, error) {
 	dir, err := config.StateDir()
+	return filepath.Join(dir, "orders", cmp.Or(fileName(clusterID), "cluster")), err
+}
+
+// inStateDir lists a cluster's files whose names have a prefix, the newest first.
+func inStateDir(clusterID, prefix string) (paths []string) {
+	dir, err := dirOf(clusterID)
+	if err != nil {
+		return nil
+	}
+	entries, _ := os.ReadDir(dir) // Save reports what is wrong with it
+	for _, e := range entries {
+		if _, err := time.Parse(nameEnding, ending(e.Name())); err == nil && strings.HasPrefix(e.Name(), prefix) {
+			paths = append(paths, filepath.Join(dir, e.Name()))
+		}
+	}
+	slices.SortFunc(paths, func(a, b string) int { return strings.Compare(ending(b), ending(a)) })
+	return paths
+}
+
+func ending(name string) string { return name[max(0, len(name)-len(nameEnding)):] }
+
+// newInStateDir takes a time that no other file of the cluster has, so that the newest is known.
+func newInStateDir(clusterID, what string) (*File, error) {
+	dir, err := dirOf(clusterID)
 	if err != nil {
 		return nil, fmt.Errorf("there is no home directory for the earlier order: %w; give --save FILE", err)
 	}
-	dir = filepath.Join(dir, "orders", cmp.Or(fileName(clusterID), "cluster"))
-	prefix := fileName(what) + "-"
-	entries, _ := os.ReadDir(dir) // Save reports what is wrong with it
-	for _, e := range slices.Backward(entries) {
-		if !strings.HasPrefix(e.Name(), prefix) || !strings.HasSuffix(e.Name(), ".json") {
-			continue
-		}
-		f, err := Open(filepath.Join(dir, e.Name()))
-		if err != nil || f.Order.What != what {
-			continue
-		}
-		if f.continues(clusterID, what) {
-			return f, nil
-		}
-		break // only the last run can be continued
-	}
-	for at := time.Now().UTC(); ; at = at.Add(time.Second) {
-		path := filepath.Join(dir, prefix+at.Format("20060102-150405")+".json")
-		if _, err := os.Lstat(path); err != nil {
-			return &File{Path: path, ClusterID: clusterID}, nil
+	at := time.Now().UTC()
+	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
+		if newest, _ := time.Parse(nameEnding, ending(paths[0])); at.Before(newest.Add(time.Second)) {
+			at = newest.Add(time.Second)
 		}
 	}
+	return &File{Path: filepath.Join(dir, fileName(what)+"-"+at.Format(nameEnding)), ClusterID: clusterID}, nil
 }
 
 var unsafeInNames = regexp.MustCompile(`[^A-Za-z0-9_]+`)
@@ -75,12 +110,13 @@ func fileName(text string) string {
 
 // Save puts an order on the disk. It fails if the file has appeared since For.
 func (f *File) Save(order model.SavedOrder) error {
-	isNew := f.Order == nil
+	if f.Order == nil {
+		f.SavedAt = time.Now().UTC().Format(time.RFC3339)
+	}
 	order.File = f.Path
-	if f.Order = &order; !isNew {
+	if f.Order = &order; f.exists {
 		return f.replace()
 	}
-	f.SavedAt = time.Now().UTC().Format(time.RFC3339)
 	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
 		return err
 	}
@@ -91,11 +127,12 @@ func (f *File) Save(order model.SavedOrder) error {
 	if err := f.writeTo(out); err != nil {
 		return errors.Join(err, os.Remove(f.Path))
 	}
+	f.exists = true
 	f.syncDir()
 	return nil
 }
 
-// Finish notes that the change is over.
+// Finish notes that the change has reached its goal.
 func (f *File) Finish() error {
 	f.Finished = true
 	if err := f.replace(); err != nil {
