@@ -222,6 +222,11 @@ func (e *election) take(f *model.Frame) {
 	if p == nil || p == e.asked.preview || !e.wants(p) {
 		return
 	}
+	if e.method == undecided && len(p.Drained) > 0 {
+		e.turn(methodOf(0, model.RestoreLeaders))
+		e.message = span{plain, "It looks as if you have drained broker " + model.JoinIDs(p.Drained) + ". If not, choose balance."}
+		return
+	}
 	if e.method == undecided && p.Uneven {
 		e.turn(methodOf(0, model.BalanceLeaders))
 		e.message = span{plain, "No election helps, but the preferred replicas are uneven."}

@@ -64,6 +64,11 @@ func check(inv *invocation) error {
 	if err != nil {
 		return err
 	}
+	if inv.has("if-down-rack") {
+		if note := leaders.RackUnknown(a.Cluster.View(), stopping); note != "" {
+			c.IfDown.Reason += ". " + note
+		}
+	}
 	if c.Healthy && a.Cluster.Pasted() {
 		inv.unsure = append(inv.unsure, "a paste does not show whether the controller and the brokers work. Give --zookeeper")
 	}

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,5 +45,13 @@ func TestSeveralBrokersStopTogether(t *testing.T) {
 		{"--if-down-rack d", exitError, "", "the racks are a, b, c"},
 	} {
 		kstateWith(t, tree.String(), append([]string{"check", "--tree", "-"}, strings.Fields(c.line)...)...).check(t, c.code, c.out, c.err)
+	}
+	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.BrokerIDPath(2) })
+	tree.Reset()
+	if err := state.Write(&tree, f); err != nil {
+		t.Fatal(err)
+	}
+	if o := kstateWith(t, tree.String(), strings.Fields("check --tree - --if-down-rack a"+one)...); !strings.Contains(o.out, "a broker that is down, so this leaves out broker 2") {
+		t.Errorf("%+v", o)
 	}
 }

@@ -71,6 +71,9 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 	} else {
 		p = *preview(j.frame, s, *j.election)
 		p.Uneven = j.election.Strategy == 0 && p.Tally.Changes()+p.Tally[model.CannotChange] == 0 && leaders.SkewOf(j.frame.View).Reordering
+		if p.Uneven {
+			p.Drained = leaders.LookDrained(j.frame.View)
+		}
 	}
 	p.Logs = logEnds(s, p.Results)
 	w.publish(j, func(newest *job) {

@@ -196,6 +196,24 @@ func TestUnevenPreferredReplicasAreNotCalledBalanced(t *testing.T) {
 	}
 }
 
+func TestADrainedBrokerIsRestoredRatherThanBalanced(t *testing.T) {
+	c := healthy()
+	lists := []string{`"0":[1]`} // it has stayed
+	c.put(model.TopicPartitionStatePath(model.TP("t", 0)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)
+	for n := int32(1); n < 25; n++ {
+		lists = append(lists, fmt.Sprintf(`"%d":[%d,%d,1]`, n, 2+n%2, 3-n%2))
+		c.put(model.TopicPartitionStatePath(model.TP("t", n)), fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":0,"isr":[1,2,3]}`, 2+n%2))
+	}
+	c.assign("t", 1, strings.Join(lists, ","))
+	_, explained := why(t, c.Snapshot, model.LeadershipSubject, "")
+	for _, text := range []string{explained, auditText(t, c.Snapshot)} {
+		restore, balance := strings.Index(text, "if you have drained broker 1, put"), strings.Index(text, "if you have not drained broker 1, balance")
+		if restore < 0 || balance < restore {
+			t.Error(text)
+		}
+	}
+}
+
 // A difference of two is no finding, but "balanced" would contradict the table.
 func TestABrokerWithoutLeadersIsNotCalledBalanced(t *testing.T) {
 	c := healthy()

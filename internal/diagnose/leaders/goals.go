@@ -51,6 +51,9 @@ func (p *planner) balance() {
 		part := p.View.Partition(s.partitions[i])
 		p.change(s.partitions[i], part, withFirst(part.Assignment.Replicas, leader), leader)
 	}
+	if drained := LookDrained(p.View); drained != nil && len(model.Without(drained, Targets(p.plan.Changes))) < len(drained) {
+		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you have drained %s, this undoes it; kstate elect restore puts the earlier order back instead", state.NameBrokers(drained)))
+	}
 	for _, id := range slices.Sorted(maps.Keys(behind)) {
 		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("broker %d is not in sync for %s, so it may get too few leaders: better wait until it is", id, model.Plural(behind[id], "partition")))
 	}
@@ -62,7 +65,7 @@ func (p *planner) drain() {
 	if scope := p.useScope(); p.plan.Command.Scope.Subject.Kind != model.NoSubject {
 		p.plan.What += " of " + scope
 	}
-	p.plan.Outcome = "no leader can be moved off " + state.NameBrokers(drained)
+	p.plan.Outcome = "no other broker can take a leadership from " + state.NameBrokers(drained)
 	isDrained := func(id int32) bool { return slices.Contains(drained, id) }
 	plan := func(tp model.TopicPartition, part *model.Partition, leader int32) {
 		others := model.Without(part.Assignment.Replicas, drained)
@@ -121,8 +124,8 @@ func (p *planner) drained() []int32 {
 			p.refuse("%v", err)
 		}
 		ids = append(ids, inRack...)
-		if down := model.Without(p.View.Assigned(), slices.Concat(p.View.LiveOrShuttingDown(), ids)); len(down) > 0 {
-			p.plan.Warnings = append(p.plan.Warnings, "ZooKeeper does not show the rack of a broker that is down, so this leaves out "+state.NameBrokers(down))
+		if note := RackUnknown(p.View, ids); note != "" {
+			p.plan.Warnings = append(p.plan.Warnings, note)
 		}
 	}
 	slices.Sort(ids)
@@ -153,6 +156,15 @@ func InRack(v *model.View, rack string) (ids []int32, err error) {
 		return nil, fmt.Errorf("there is no rack %s: no broker that is up has broker.rack", rack)
 	}
 	return nil, fmt.Errorf("no broker that is up is in rack %s; the racks are %s", rack, strings.Join(slices.Sorted(maps.Keys(racks)), ", "))
+}
+
+// RackUnknown names the brokers that InRack can't see, unless they are among these; empty if there are none.
+func RackUnknown(v *model.View, named []int32) string {
+	down := model.Without(v.Assigned(), slices.Concat(v.LiveOrShuttingDown(), named))
+	if len(down) == 0 {
+		return ""
+	}
+	return "ZooKeeper does not show the rack of a broker that is down, so this leaves out " + state.NameBrokers(down)
 }
 
 // whyNoOther says why only a drained broker can lead a partition.

@@ -2,6 +2,7 @@ package leaders
 
 import (
 	"maps"
+	"math"
 	"slices"
 
 	"kstate/model"
@@ -80,4 +81,33 @@ func mostEvenOrder(v *model.View) map[int32]int {
 		counts[id]++
 	}
 	return counts
+}
+
+// LookDrained lists the brokers that are up, and first in hardly any list that has another replica. That is what a
+// drain leaves, but ZooKeeper does not show whether there was one. If most brokers are like that, it lists none:
+// then it is the others that are first too often.
+func LookDrained(v *model.View) (ids []int32) {
+	const minShare, hardlyAny = 2, 0.1
+	first, share := map[int32]float64{}, map[int32]float64{}
+	eachPreferred(v, func(part *model.Partition) {
+		if replicas := part.Assignment.Replicas; len(replicas) > 1 {
+			first[replicas[0]]++
+			for _, id := range replicas {
+				share[id] += 1 / float64(len(replicas))
+			}
+		}
+	})
+	for _, id := range v.Live() {
+		switch {
+		case math.Round(share[id]) < minShare:
+		case first[id] < hardlyAny*share[id]:
+			ids = append(ids, id)
+		case first[id] < share[id]/2: // a drain would have given it more
+			return nil
+		}
+	}
+	if 2*len(ids) > len(v.Live()) {
+		return nil
+	}
+	return ids
 }

@@ -156,11 +156,9 @@ func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, auto balancer)
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: c.someStates(b.elsewhere),
 		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
 	if len(row.Elects) > 0 {
-		fix := "run a preferred election for " + model.FirstOf(row.Elects, numbersShown, ", ")
-		if promise := auto.promise(); promise != "" {
-			fix += "; " + promise
-		}
-		x.Resumes = append(x.Resumes, advise(fix)...)
+		a := try("run a preferred election for " + model.FirstOf(row.Elects, numbersShown, ", "))
+		a.Command, a.Caveat = "kstate elect run --strategy preferred --all", auto.promise()
+		x.Resumes = append(x.Resumes, a)
 	}
 	waiting := map[string][]string{}
 	for _, n := range row.CannotBe {

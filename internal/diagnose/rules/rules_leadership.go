@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -20,9 +21,14 @@ var leadershipRules = []Rule{
 		Kind: PreferredReplicasUneven, Severity: model.SeverityInfo,
 		Means: "some brokers are first in far more lists of replicas than others, so that no election evens the leaders out; another order of the same replicas does",
 		Cluster: func(r *finder) {
-			if r.skew().Reordering {
-				detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; only reordering helps (kstate elect balance)", r.skewText())
+			if !r.skew().Reordering {
+				return
 			}
+			helps := "only reordering helps (kstate elect balance)"
+			if drained := leaders.LookDrained(r.view); drained != nil {
+				helps = restoreOrder(drained).Do
+			}
+			detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; %s", r.skewText(), helps)
 		},
 		Remedies: []Proposer{func(c *Checker, _ []*model.Finding) []Proposal { return []Proposal{{Advice: c.balanceLeaders()}} }},
 		Goal:     func(after *Checker, _ *model.Finding) bool { return !after.skew().Reordering },
@@ -49,7 +55,15 @@ func (c *Checker) skewText() string {
 func (c *Checker) balanceLeaders() advice {
 	a := tryKind(BalanceLeaders, "balance the leaders, which copies no data", model.Change{Do: "balance"})
 	a.Command, a.Act, a.Caveat = "kstate elect balance", []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}}, c.unaskedLeaders()
+	if drained := leaders.LookDrained(c.view); drained != nil {
+		return when("if you have not drained "+brokers(drained), a)
+	}
 	return a
+}
+
+// restoreOrder can't be tried: only its file has the order.
+func restoreOrder(drained []int32) advice {
+	return when("if you have drained "+brokers(drained), try("put the saved order back when you are done (kstate elect restore FILE)"))
 }
 
 // SkewSample lists a few topics that make the preferred replicas uneven, for a copy; none if they are even. A copy
@@ -99,12 +113,13 @@ func (c *Checker) skewCause() *model.Cause {
 	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + c.skewText(),
 		Resumes: []advice{c.balanceLeaders()}}
 	most, fewest := c.skewExtremes()
-	switch {
+	switch drained := leaders.LookDrained(c.view); {
 	case !skew.Reordering:
 		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+c.skewText()
 		x.Resumes = advise(fmt.Sprintf("move replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
-	case fewest.Before == 0:
-		x.Resumes = append(x.Resumes, try(fmt.Sprintf("if you have drained broker %d, put the saved order back when it is ready (kstate elect restore)", fewest.Broker)))
+	case drained != nil:
+		x.Resumes[0].Steps = nil // what is tested on a copy would come first
+		x.Resumes = append([]advice{restoreOrder(drained)}, x.Resumes...)
 	}
 	for t := range c.topicsPreferring() {
 		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, c.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
