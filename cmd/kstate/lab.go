@@ -39,7 +39,7 @@ func labCommand() *cobra.Command {
 		Short:             "Practise on a built-in cluster that kstate controls",
 		Long: `kstate starts a ZooKeeper and simulated brokers in its own process, and becomes their controller. Any ZooKeeper client can connect to the port that it prints. There are three brokers and the topics orders (3 partitions with 3 replicas), clicks (2 with 2) and visits (1 with 2), which allows unclean elections. With --headless, visits is called unclean.
 
-With a scenario (a name from --list, or a file) the lab sets up a situation, shows the goal (H), and tells you when you have reached it.`,
+With a scenario (a name from --list, or a file) the lab sets up a situation, shows the goal (H), and tells you when you have reached it. With --headless, it ends with an error if the setup fails.`,
 		Example: `  kstate lab
   kstate lab deletion-dead-broker
   kstate lab --fork zk1:2181/kafka    # try things on a copy of your cluster`,
@@ -139,6 +139,9 @@ func runLab(inv *invocation) error {
 	defer func() { warn(inv, l.Close()) }()
 	fmt.Fprintf(inv.console.err, "kstate: the lab's ZooKeeper is at %s\n", l.Cluster().Addr())
 	if inv.has("headless") {
+		if err := l.AwaitSetup(); err != nil {
+			return err
+		}
 		<-inv.ctx.Done()
 		return nil
 	}

@@ -131,3 +131,9 @@ func runIn(t *testing.T, line string) (stdout, stderr string, code int) {
 	o := kstate(t, strings.Fields(line)...)
 	return o.out, o.err, o.code
 }
+
+func TestAHeadlessLabEndsIfItsSetupFails(t *testing.T) {
+	t.Parallel()
+	file := writeScript(t, "title t\nbrokers 1\nstart:\n  delete topic nosuch\n")
+	kstate(t, "lab", file, "--headless").check(t, exitError, "", "the setup of scenario mine has failed at line 4")
+}

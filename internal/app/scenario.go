@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,6 +44,21 @@ func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report Sce
 		}
 	}
 	return failed, nil
+}
+
+// AwaitSetup waits until the situation of the scenario is set up, and returns the first line that has failed.
+func (l *Lab) AwaitSetup() (err error) {
+	r := l.scenario.Load()
+	if r == nil {
+		return nil
+	}
+	r.setup.Wait()
+	r.note(func() {
+		if r.now.Failed != "" {
+			err = fmt.Errorf("the setup of scenario %s has failed at %s", r.scenario.Name, r.now.Failed)
+		}
+	})
+	return err
 }
 
 // eventually makes the expectations of a goal wait until they are true.
@@ -194,7 +210,9 @@ func (r *scenarioRunner) play(ctx context.Context, lines []script.Line) (failed 
 		},
 		Tell: func(o script.Outcome) {
 			if o.Failed {
-				r.note(func() { r.now.Failed = fmt.Sprintf("line %d: %s: %s", o.Line.Number, o.Line.Do, o.Text) })
+				r.note(func() {
+					r.now.Failed = cmp.Or(r.now.Failed, fmt.Sprintf("line %d: %s: %s", o.Line.Number, o.Line.Do, o.Text))
+				})
 			}
 			r.tell(func() { r.report.End(o) })
 		}}
