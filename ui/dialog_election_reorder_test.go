@@ -50,7 +50,7 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 	leads(4, 4, 4)
 	o.play(`3|down|:|'drain|enter|~Drain broker 2.*4 leaders will change|y`)
 	leads(6, 0, 6)
-	o.play(`V|8|~from before: drain broker 2.*4 leaders will change|y`)
+	o.play(`V|~from before: drain broker 2.*\[restore\].*4 leaders will change|y`)
 	leads(4, 4, 4)
 	o.play(`1|V|9|'3|enter|~Make broker 3 the leader of all partitions.*8 leaders will change|y`)
 	leads(0, 0, 12)
