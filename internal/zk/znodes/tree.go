@@ -107,7 +107,10 @@ func (t *Tree) Find(path string) *Node {
 }
 
 // Edit returns the node at path so that it can be changed, or nil if there is none.
-func (t *Tree) Edit(path string) *Node {
+func (t *Tree) Edit(path string) *Node { return t.reach(path, false) }
+
+// reach makes the way to a node the tree's own, and with create adds what is missing.
+func (t *Tree) reach(path string, create bool) *Node {
 	if path == "" || path[0] != '/' {
 		return nil
 	}
@@ -119,10 +122,14 @@ func (t *Tree) Edit(path string) *Node {
 	for {
 		name, more, found := strings.Cut(rest, "/")
 		child := n.Child(name)
-		if child == nil {
+		if child == nil && !create {
 			return nil
 		}
-		if child.gen != t.gen {
+		if child == nil || child.gen != t.gen {
+			if child == nil {
+				child = &Node{gen: t.gen}
+				t.n++
+			}
 			child = t.own(child)
 			t.copied += n.kids.cost(t.gen, name)
 			n.kids = n.kids.with(t.gen, name, child)
@@ -163,15 +170,7 @@ func (t *Tree) Add(path string, n *Node) (parent *Node) {
 // Make returns the node at path so that it can be changed. It adds the node and its parents
 // if they are missing.
 func (t *Tree) Make(path string) *Node {
-	if n := t.Edit(path); n != nil {
-		return n
-	}
-	n := &Node{}
-	if t.Add(path, n) == nil {
-		t.Make(model.ParentPath(path))
-		t.Add(path, n)
-	}
-	return n
+	return t.reach(path, true)
 }
 
 // Remove removes a node with everything below it. It returns its parent so that it can be
