@@ -55,6 +55,7 @@ func (c *Conn) readACL(ctx context.Context, path string) ([]zk.ACL, error) {
 }
 
 func (c *Conn) tryReadACL(ctx context.Context, path string) ([]zk.ACL, error) {
+	sleep(ctx, c.pace.take(1))
 	l := c.session().ready(ctx)
 	if l == nil {
 		return nil, fmt.Errorf("ZooKeeper %s: cannot read who may change %s: there is no connection", c.address, path)

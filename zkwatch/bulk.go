@@ -3,6 +3,7 @@ package zkwatch
 import (
 	"context"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -11,8 +12,6 @@ import (
 
 // The limits of bulk reads.
 const (
-	// bulkBatches is how many batches may be in flight at once.
-	bulkBatches = 4
 	// batchReads and batchBytes limit one multiRead: the number of reads, and the size of
 	// the answer, which is estimated from earlier answers.
 	batchReads = 1000
@@ -20,6 +19,8 @@ const (
 	// firstBatch is the size of the first batch, when the size of the znodes is still
 	// unknown: a topic znode can have 300 kB.
 	firstBatch = 32
+	// maxBatch has room for a read that belongs to the last one.
+	maxBatch = batchReads + 1
 )
 
 // readKind is what to read of a znode.
@@ -36,7 +37,13 @@ type read struct {
 	path  string // with the chroot
 	kind  readKind
 	watch bool // arm a one-shot watch; not possible with multiRead
-	index int  // for the caller's own use
+	// withNext keeps it in one batch with the next read, so that their answers come one after the other.
+	withNext bool
+
+	// For the caller's own use.
+	shallow  bool // its children are not to be read
+	hasGuess bool // its guessedChild has been read
+	index    int
 }
 
 // value is the answer to a read.
@@ -63,8 +70,8 @@ type bulk struct {
 	c      *Conn
 	s      *session
 	queue  []read
-	head   int
 	flying int
+	window window
 	single bool // never use multiRead
 	done   *inbox[batch]
 	// bytesPerRead is 16 times the average size of recent answers; 0 if unknown.
@@ -80,20 +87,36 @@ func newBulk(c *Conn, s *session) *bulk {
 func (b *bulk) add(r read) { b.queue = append(b.queue, r) }
 
 // queued is the number of reads that have not been sent.
-func (b *bulk) queued() int { return len(b.queue) - b.head }
+func (b *bulk) queued() int { return len(b.queue) }
 
 // busy reports whether a read is queued or in flight.
 func (b *bulk) busy() bool { return b.queued() > 0 || b.flying > 0 }
 
 // abandon empties the queue and returns what was in it.
 func (b *bulk) abandon() []read {
-	rest := b.queue[b.head:]
-	b.queue, b.head, b.paid = nil, 0, 0
+	rest := b.queue
+	b.queue, b.paid = nil, 0
 	return rest
 }
 
-// landed must be called for each batch that is taken from done.
-func (b *bulk) landed(batch) { b.flying-- }
+// landed must be called for each batch that is taken from done, after the last use of its values.
+func (b *bulk) landed(done batch) {
+	b.flying--
+	if cap(done.values) == maxBatch {
+		clear(done.values)
+		spareValues.Put((*[maxBatch]value)(done.values[:maxBatch]))
+	}
+}
+
+// spareValues would otherwise be a third of the garbage of reading a cluster.
+var spareValues = sync.Pool{New: func() any { return new([maxBatch]value) }}
+
+func newValues(n int) []value {
+	if n < batchReads/2 {
+		return make([]value, n)
+	}
+	return spareValues.Get().(*[maxBatch]value)[:n]
+}
 
 // size is the number of reads in the next batch.
 func (b *bulk) size() int {
@@ -101,12 +124,16 @@ func (b *bulk) size() int {
 	if avg := b.bytesPerRead.Load() / 16; avg > 0 {
 		n = int(max(1, min(batchReads, batchBytes/avg)))
 	}
-	n = min(n, b.queued())
+	n = min(n, b.queued(), b.c.pace.burst())
 	asked := 0
-	for i, r := range b.queue[b.head : b.head+n] {
+	for i, r := range b.queue[:n] {
 		if asked += len(r.path) + 14; asked > batchBytes/4 {
-			return max(i, 1)
+			n = max(i, 1)
+			break
 		}
+	}
+	if n < b.queued() && b.queue[n-1].withNext {
+		n++
 	}
 	return n
 }
@@ -114,7 +141,7 @@ func (b *bulk) size() int {
 // pump sends as many batches as it may. If the result is positive, call it again after that
 // time.
 func (b *bulk) pump(l *link) time.Duration {
-	for b.flying < bulkBatches && b.queued() > 0 {
+	for b.queued() > 0 && b.window.admits(b.flying) {
 		if b.paid == 0 {
 			b.paid = b.size()
 			b.payAt = time.Now().Add(b.c.pace.take(b.paid))
@@ -124,9 +151,9 @@ func (b *bulk) pump(l *link) time.Duration {
 		}
 		n := min(b.paid, b.queued())
 		b.paid = 0
-		reads := b.queue[b.head : b.head+n : b.head+n]
-		if b.head += n; b.head == len(b.queue) {
-			b.queue, b.head = nil, 0
+		reads := b.queue[:n:n]
+		if b.queue = b.queue[n:]; len(b.queue) == 0 {
+			b.queue = nil
 		}
 		b.flying++
 		b.fetch(l, reads, 1, func(values []value) { b.done.post(batch{reads, values}) })
@@ -154,6 +181,7 @@ func (b *bulk) pumpWait(l *link, p *watchdog) {
 }
 
 func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
+	sent := time.Now()
 	l.send(opMultiRead, func(e *encoder) {
 		size := 32
 		for i := range reads {
@@ -171,7 +199,7 @@ func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
 		}
 		e.multiHeader(opError, true)
 	}, func(a answer) {
-		values := make([]value, len(reads))
+		values := newValues(len(reads))
 		err := decodeMultiRead(a, reads, values)
 		if err != nil {
 			l.broken(err)
@@ -188,6 +216,7 @@ func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
 			}
 		} else {
 			b.measure(len(a.body), len(reads))
+			b.window.answered(time.Since(sent))
 		}
 		done(values)
 	})

@@ -147,7 +147,7 @@ func (c *Conn) answers(ctx context.Context, l *link) bool {
 	if l.multiRead {
 		return true
 	}
-	err := c.crawl(ctx, []read{{path: "/"}}, func(read, *value) []read { return nil })
+	err := c.crawl(ctx, crawling{first: []read{{path: "/"}}, land: func(read, *value) []read { return nil }})
 	_, answered := errors.AsType[*PathError](err)
 	return err == nil || answered
 }

@@ -402,7 +402,6 @@ func (d *doing) readOnce(l *link, reads []read) (lost []read) {
 		b.pumpWait(l, d.watchdog)
 		batches, _ := b.done.wait(context.Background())
 		for _, batch := range batches {
-			b.landed(batch)
 			if !batch.values[0].lost {
 				d.answered()
 			}
@@ -414,6 +413,7 @@ func (d *doing) readOnce(l *link, reads []read) (lost []read) {
 				}
 				d.results[r.index] = model.OpResult{Code: v.code, Data: v.data, Stat: v.stat}
 			}
+			b.landed(batch)
 		}
 		if len(lost) > 0 && d.sess.isDown() {
 			lost = append(lost, b.abandon()...)

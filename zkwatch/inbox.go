@@ -2,6 +2,7 @@ package zkwatch
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 )
@@ -68,6 +69,14 @@ type pace struct {
 
 	mu   sync.Mutex
 	free time.Time // when the next read may be sent
+}
+
+// burst is the most reads that may be sent at once: those of a tenth of a second.
+func (p *pace) burst() int {
+	if p.perSecond <= 0 {
+		return math.MaxInt
+	}
+	return max(p.perSecond/10, 1)
 }
 
 // take reserves n reads and returns how long to wait before sending them.

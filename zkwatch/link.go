@@ -31,7 +31,8 @@ type link struct {
 	// For writing.
 	wmu       sync.Mutex
 	nextXid   int32
-	greeted   bool // the handshake was sent
+	out       []byte // the last frame of the link's own; its memory is used again
+	greeted   bool   // the handshake was sent
 	readLimit time.Duration
 
 	// For reading.
@@ -260,7 +261,9 @@ func (l *link) sendLocked(op int32, body func(*encoder), done func(answer)) bool
 		l.nextXid = privateXids
 	}
 	e := newFrame(xid, op)
+	e.b = append(l.out[:0], e.b...)
 	body(e)
+	l.out = e.b
 	if !l.expect(xid, &request{op: op, done: done}) {
 		return false
 	}

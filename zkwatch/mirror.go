@@ -390,7 +390,6 @@ func (m *Mirror) land() {
 	}
 	batches, _ := m.bulk.done.take()
 	for _, b := range batches {
-		m.bulk.flying--
 		if m.first && !b.values[0].lost {
 			m.patience.answered()
 		}
@@ -411,6 +410,7 @@ func (m *Mirror) land() {
 				m.landedOneShot(r, v)
 			}
 		}
+		m.bulk.landed(b)
 	}
 	if m.first && len(batches) > 0 && m.opt.OnProgress != nil {
 		m.opt.OnProgress(m.progress)

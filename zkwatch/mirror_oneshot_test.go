@@ -56,8 +56,8 @@ func (w *oneShotWorld) change(name string, set bool) {
 }
 
 func (w *oneShotWorld) serve() {
-	r := w.m.bulk.queue[w.m.bulk.head]
-	w.m.bulk.head++
+	r := w.m.bulk.queue[0]
+	w.m.bulk.queue = w.m.bulk.queue[1:]
 	w.m.bulk.flying++
 	w.seq++
 	st, exists := w.znodes[r.path]

@@ -1,0 +1,233 @@
+package zkwatch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"kstate/internal/progress"
+	"kstate/model"
+)
+
+// Progress is how far a bulk read has come.
+type Progress struct {
+	Found int   // znodes found so far
+	Read  int   // how many of them have been read
+	Bytes int64 // size of their data
+}
+
+// Znode is a znode as Walk has read it.
+type Znode struct {
+	Path string
+	Data []byte // nil for null data
+	Stat model.Stat
+	Err  error // a *PathError with NOAUTH if the znode exists but may not be read
+}
+
+// Model converts the znode for frames and surveys. Of an error it keeps only the code.
+func (z *Znode) Model() model.Znode {
+	out := model.Znode{Path: z.Path, Data: z.Data, Stat: z.Stat}
+	if z.Err != nil {
+		out.Err = z.Err.Error()
+		if failed, ok := errors.AsType[*PathError](z.Err); ok {
+			out.Err = failed.Code.String()
+		}
+	}
+	return out
+}
+
+// Reach says how much to read of a znode.
+type Reach uint8
+
+const (
+	ReachSubtree Reach = iota // it, and what is below it
+	ReachZnode                // only it
+	ReachNothing
+)
+
+// WalkOptions say what Walk reads.
+type WalkOptions struct {
+	Paths []string // the subtrees; nil for everything below the chroot
+	// Reach, if set, is asked once for each znode that is found in a list of children.
+	Reach      func(path string) Reach
+	OnProgress func(Progress) // may be nil
+}
+
+// Walk reads subtrees, and calls visit for each znode, in no order. It keeps nothing. If a path comes again, the
+// later znode counts. Missing znodes are left out. It is not a snapshot: while it reads, the cluster can change.
+// A read that fails with another code than NONODE or NOAUTH is repeated; if it keeps failing, the error wraps a
+// *PathError.
+func (c *Conn) Walk(ctx context.Context, opt WalkOptions, visit func(Znode)) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	w := &walk{c: c, opt: opt, visit: visit, stop: stop, task: progress.Begin(ctx, "reading the cluster", progress.Znodes)}
+	defer w.task.End()
+	var todo []read
+	for _, path := range outermost(opt.Paths) {
+		todo = w.ask(todo, model.JoinChroot(c.address.Chroot, path), ReachSubtree)
+	}
+	err := c.crawl(ctx, crawling{first: todo, land: w.land, later: w.expand})
+	if endless := context.Cause(ctx); errors.Is(endless, ErrEndless) {
+		return endless
+	}
+	return err
+}
+
+// ReadTree is Walk with a result that is sorted by path. progress may be nil.
+func (c *Conn) ReadTree(ctx context.Context, paths []string, progress func(Progress)) ([]Znode, error) {
+	all := []Znode{}
+	if err := c.Walk(ctx, WalkOptions{Paths: paths, OnProgress: progress}, func(z Znode) { all = append(all, z) }); err != nil {
+		return nil, err
+	}
+	slices.Reverse(all) // so that the later of two is kept
+	slices.SortStableFunc(all, func(a, b Znode) int { return cmp.Compare(a.Path, b.Path) })
+	return slices.CompactFunc(all, func(a, b Znode) bool { return a.Path == b.Path }), nil
+}
+
+// outermost leaves out the paths that are within others.
+func outermost(paths []string) (out []string) {
+	if paths == nil || slices.Contains(paths, "/") {
+		return []string{"/"}
+	}
+	for _, path := range slices.Sorted(slices.Values(paths)) {
+		if !slices.ContainsFunc(out, func(root string) bool { _, within := model.StripChroot(root, path); return within }) {
+			out = append(out, path)
+		}
+	}
+	return out
+}
+
+// guessedChild is the only child that Kafka creates under a path (without the chroot), as "/name", or "".
+// Reading it together with its parent saves a request for the list of children.
+func guessedChild(path string) string {
+	switch model.ParsePath(path).Kind {
+	case model.TopicZnode:
+		return "/partitions"
+	case model.TopicPartitionZnode:
+		return "/state"
+	}
+	return ""
+}
+
+// guess is the path of the guessedChild, or "".
+func guess(path string) string {
+	if child := guessedChild(path); child != "" {
+		return path + child
+	}
+	return ""
+}
+
+// walk is the state of one Walk.
+type walk struct {
+	c     *Conn
+	opt   WalkOptions
+	visit func(Znode)
+	stop  func(error)
+	task  *progress.Task
+
+	lists    []list // a name becomes a read only when its turn comes, because a read is five times as large
+	expanded []read
+	guessed  string // the guess that has just been found; its parent is next
+	progress Progress
+}
+
+// list has the children of a znode that are still to be read.
+type list struct {
+	parent string // with the chroot
+	names  []string
+	weight int // how many znodes each name has added to Progress.Found
+}
+
+func (w *walk) inside(path string) string {
+	inside, _ := model.StripChroot(w.c.address.Chroot, path)
+	return inside
+}
+
+// ask adds the reads of a znode, and of the child that it probably has. The path has the chroot.
+func (w *walk) ask(reads []read, path string, reach Reach) []read {
+	if reach == ReachNothing {
+		return reads
+	}
+	if child := guessedChild(w.inside(path)); child != "" && reach == ReachSubtree {
+		w.progress.Found++
+		both := path + child
+		reads, path = append(reads, read{path: both, withNext: true}), both[:len(path)]
+	}
+	w.progress.Found++
+	return append(reads, read{path: path, shallow: reach == ReachZnode})
+}
+
+// expand returns the reads of some listed children. The result is valid until the next call.
+func (w *walk) expand() []read {
+	w.expanded = w.expanded[:0]
+	for len(w.lists) > 0 && len(w.expanded) < batchReads {
+		l := &w.lists[0]
+		path, reach := model.ChildPath(l.parent, l.names[0]), ReachSubtree
+		if w.opt.Reach != nil {
+			reach = w.opt.Reach(w.inside(path))
+		}
+		w.progress.Found -= l.weight
+		w.expanded = w.ask(w.expanded, path, reach)
+		if l.names = l.names[1:]; len(l.names) == 0 {
+			w.lists[0], w.lists = list{}, w.lists[1:]
+		}
+	}
+	return w.expanded
+}
+
+func (w *walk) land(r read, v *value) []read {
+	defer w.report()
+	if r.kind == readChildren {
+		w.listed(r, v)
+		return nil
+	}
+	hasGuess := w.guessed != "" && model.ParentPath(w.guessed) == r.path
+	if w.guessed = ""; r.withNext && v.code != model.CodeNoNode {
+		w.guessed = r.path
+	}
+	w.progress.Read++
+	w.progress.Bytes += int64(len(v.data))
+	switch v.code {
+	case model.CodeNoNode:
+		return nil
+	case model.CodeOK:
+		w.visit(Znode{Path: w.inside(r.path), Data: v.data, Stat: v.stat})
+	default:
+		w.visit(Znode{Path: w.inside(r.path), Err: &PathError{Op: "get", Path: r.path, Code: v.code}})
+		return nil
+	}
+	if r.shallow || v.stat.NumChildren == 0 || v.stat.NumChildren == 1 && hasGuess {
+		return nil
+	}
+	return []read{{path: r.path, kind: readChildren, hasGuess: hasGuess}}
+}
+
+func (w *walk) listed(r read, v *value) {
+	path, names := w.inside(r.path), v.children
+	if v.code == model.CodeNoAuth {
+		w.visit(Znode{Path: path, Err: &PathError{Op: "children", Path: r.path, Code: v.code}})
+	}
+	if r.hasGuess {
+		names = slices.DeleteFunc(names, func(name string) bool { return "/"+name == guessedChild(path) })
+	}
+	if len(names) == 0 {
+		return
+	}
+	l, last := list{parent: r.path, names: names, weight: 1}, model.ChildPath(path, names[len(names)-1])
+	if guessedChild(last) != "" {
+		l.weight++
+	}
+	w.lists = append(w.lists, l)
+	w.progress.Found += l.weight * len(names)
+	if err := w.c.checkEnd(last, w.progress.Found); err != nil {
+		w.stop(err)
+	}
+}
+
+func (w *walk) report() {
+	w.task.Set(w.progress.Read, w.progress.Found)
+	if w.opt.OnProgress != nil {
+		w.opt.OnProgress(w.progress)
+	}
+}
