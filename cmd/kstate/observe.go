@@ -2,9 +2,7 @@ package main
 
 import (
 	"io"
-	"os"
 	"os/signal"
-	"runtime/debug"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -74,18 +72,6 @@ func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admi
 		return app.Observe(inv.ctx, opt, nil)
 	}
 	return app.Observe(inv.ctx, opt, func(s app.Screen) error { return show(inv, s) })
-}
-
-// observerGrowth is for spareMemory. An observer makes little garbage once it has read the cluster.
-const observerGrowth = 30
-
-// spareMemory makes the garbage collector run before the heap has grown by that percentage;
-// Go's own is 100. kstate often runs for days beside other programs, and most of what it
-// reads at the start is soon garbage. GOGC overrides it.
-func spareMemory(growth int) {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(growth)
-	}
 }
 
 // openObserved connects to the cluster in the flags.
