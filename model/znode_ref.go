@@ -176,7 +176,7 @@ func parseBrokersPath(rest string, below bool) ZnodeRef {
 		if !below {
 			return ZnodeRef{Kind: BrokerIDsZnode}
 		}
-		if id, ok := canonicalInt32(rest); ok {
+		if id, ok := ParseZnodeNumber(rest); ok {
 			return ZnodeRef{Kind: BrokerZnode, Broker: id}
 		}
 	}
@@ -199,7 +199,7 @@ func parseTopicPath(rest string, below bool) ZnodeRef {
 		return ZnodeRef{}
 	}
 	number, rest, below := strings.Cut(rest, "/")
-	partition, ok := canonicalInt32(number)
+	partition, ok := ParseZnodeNumber(number)
 	switch {
 	case !ok:
 		return ZnodeRef{}
@@ -266,9 +266,9 @@ func parseNotificationPath(rest string, below bool, prefix string, parent, child
 	return ZnodeRef{}
 }
 
-// canonicalInt32 reads a decimal number as Kafka writes it: no plus sign, no leading
+// ParseZnodeNumber reads a decimal number as Kafka writes it: no plus sign, no leading
 // zeros, no -0.
-func canonicalInt32(s string) (int32, bool) {
+func ParseZnodeNumber(s string) (int32, bool) {
 	digits := strings.TrimPrefix(s, "-")
 	if digits == "" || len(digits) > 10 || (digits[0] == '0' && len(s) > 1) {
 		return 0, false

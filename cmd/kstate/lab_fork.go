@@ -10,7 +10,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // forkReadRate limits how many znodes a second --fork reads by default, so that the live
@@ -71,7 +70,7 @@ func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err e
 	}
 	defer conn.Close()
 	began := time.Now()
-	f, err := source.ReadSnapshot(inv.ctx, conn, nil, progressTo(inv.console.err, conn.Address().String()))
+	f, err := source.ReadSnapshot(inv.ctx, conn, source.AllZnodes)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -83,17 +82,6 @@ func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err e
 	}
 	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(f.Znodes.Len(), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
 	return znodes, from, unreadable(inv.console.err, f)
-}
-
-// progressTo prints the progress of a read once a second.
-func progressTo(w io.Writer, source string) func(zkwatch.Progress) {
-	next := time.Now().Add(time.Second)
-	return func(p zkwatch.Progress) {
-		if now := time.Now(); !now.Before(next) {
-			next = now.Add(time.Second)
-			fmt.Fprintf(w, "kstate: reading %s: %d of %d znodes found so far, %d kB\n", source, p.Read, p.Found, p.Bytes/1000)
-		}
-	}
 }
 
 // maxUnreadable is how many unreadable znodes are printed.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
 	"kstate/internal/ops/toolfile"
 	"kstate/internal/term"
@@ -98,7 +99,7 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 
 // showMoves prints the running moves, or with --verify how far those in the list are.
 func showMoves(inv *invocation, list []model.PartitionReassignment) error {
-	src, err := openSource(inv)
+	src, err := openSource(inv, source.ControllerZnodes)
 	if err != nil {
 		return err
 	}

@@ -57,14 +57,14 @@ func zookeeperFlags() flags {
 // readCluster is a cluster that a command has read.
 type readCluster struct {
 	survey *state.Cluster
-	mode   string // observe or tree
-	name   string // the address or the file
+	unread []string // the topics that it lacks
+	mode   string   // observe or tree
+	name   string   // the address or the file
 	stderr io.Writer
 }
 
 // openSource reads the cluster that the flags name.
-func openSource(inv *invocation) (*readCluster, error) {
-	spareMemory(45) // the znodes are garbage as soon as they are decoded
+func openSource(inv *invocation, extent source.Extent) (*readCluster, error) {
 	from, err := sourceOf(inv)
 	if err != nil {
 		return nil, err
@@ -78,9 +78,13 @@ func openSource(inv *invocation) (*readCluster, error) {
 			fmt.Fprintf(inv.console.err, "kstate: tree file %s: ignored outside the chroot %s: %s\n", from, saved.Saved.Chroot, model.Plural(n, "znode"))
 		}
 	}
-	name := from.String() // so that the znodes of a file can be freed
-	survey, err := from.Cluster(inv.ctx)
-	return &readCluster{survey, mode, name, inv.console.err}, err
+	src := &readCluster{mode: mode, name: from.String(), stderr: inv.console.err}
+	snap, err := from.Snapshot(inv.ctx, extent)
+	if err != nil {
+		return nil, err
+	}
+	src.unread, src.survey = snap.Unread, state.ClusterOf(snap)
+	return src, nil
 }
 
 // sourceOf is the cluster in --zookeeper, --tree or --zookeeper-data, with the settings in

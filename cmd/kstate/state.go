@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/report"
+	"kstate/internal/cluster/source"
 )
 
 // defaultLimit is how many partitions and queued topics the text output shows.
@@ -26,7 +27,7 @@ Znodes that cannot be read are listed on standard error. They do not change the 
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
 		RunE: answering(func(inv *invocation) error {
-			src, err := openSource(inv)
+			src, err := openSource(inv, source.ControllerZnodes)
 			if err != nil {
 				return err
 			}

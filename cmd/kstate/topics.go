@@ -34,11 +34,11 @@ func topicsListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			src, err := openSource(inv)
+			src, err := openSource(inv, source.Extent{Topics: filter.Match, NoStates: true})
 			if err != nil {
 				return err
 			}
-			sayUnmatched(inv, src.survey)
+			sayUnmatched(inv, src)
 			list := report.TopicList(src.survey, filter)
 			if inv.has("json") {
 				return src.close(report.WriteTopicListJSON(inv.console.out, list))
@@ -72,7 +72,7 @@ func describeTopics(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	src, err := openSource(inv)
+	src, err := openSource(inv, source.Extent{Topics: filter.Match})
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func describeTopics(inv *invocation) error {
 			return src.close(err)
 		}
 	}
-	sayUnmatched(inv, src.survey)
+	sayUnmatched(inv, src)
 	if filter.UnderMinISR || filter.AtMinISR {
 		filter.MinISR = src.survey.MinISRs()
 		sayLimitsOfMinISR(inv, src.survey, filter)
@@ -104,12 +104,12 @@ func wholeName(text string) (*regexp.Regexp, error) {
 }
 
 // sayUnmatched names each expression of --topic that no topic matches.
-func sayUnmatched(inv *invocation, s *state.Cluster) {
-	if !inv.has("topic") || source.Unreadable("", s) != nil {
+func sayUnmatched(inv *invocation, src *readCluster) {
+	if !inv.has("topic") || source.Unreadable("", src.survey) != nil {
 		return
 	}
-	var names []string
-	for status := range s.Topics() {
+	names := slices.Clone(src.unread)
+	for status := range src.survey.Topics() {
 		if status.Exists {
 			names = append(names, status.Name)
 		}

@@ -108,23 +108,14 @@ func (p *DataDir) Elsewhere() string {
 	return "; there are Kafka trees under " + strings.Join(names, ", ")
 }
 
-// Cluster implements Source.
-func (p *DataDir) Cluster(ctx context.Context) (*state.Cluster, error) {
-	snap, err := p.Snapshot(ctx, ControllerZnodes)
-	if err != nil {
-		return nil, err
-	}
-	return state.ClusterOf(snap), nil
-}
-
 // Snapshot implements Source. Unless the operator has named a chroot, AllZnodes include what other
 // programs have in the tree. ZooKeeper's own znodes are left out.
 func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
-	if extent != AllZnodes && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
+	if !extent.Foreign && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
 		return nil, fmt.Errorf("%s has no cluster under %s%s: give --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
 	}
 	snap := state.SnapshotAt(asClientsSee(&p.tree.Tree), p.Chroot)
-	if snap.Source = p.String(); p.named || extent != AllZnodes {
+	if snap.Source = p.String(); p.named || !extent.Foreign {
 		snap.Outside = nil
 	}
 	return snap.With(p.Given), nil

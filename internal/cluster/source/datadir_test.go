@@ -42,10 +42,11 @@ func TestThePastAsASource(t *testing.T) {
 		{death.Add(time.Second).Format("15:04:05"), 0x5a, "2", 2},
 	} {
 		p := openPast(t, "", c.at)
-		s, err := p.Cluster(context.Background())
+		snap, err := p.Snapshot(context.Background(), source.ControllerZnodes)
 		if err != nil {
 			t.Fatal(err)
 		}
+		s := state.ClusterOf(snap)
 		if have := model.JoinIDs(model.BrokerIDs(s.View().Brokers())); p.Moment.Zxid != c.zxid || have != c.brokers || s.View().Leadership(model.TP("orders", 0)).Leader != c.leader {
 			t.Errorf("--at %q: %s, brokers %s", c.at, p, have)
 		}

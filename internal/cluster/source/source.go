@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -25,18 +24,7 @@ type Source interface {
 	String() string
 	// Snapshot reads the cluster. Ask Unreadable whether that is enough.
 	Snapshot(context.Context, Extent) (*state.Snapshot, error)
-	// Cluster is state.ClusterOf(Snapshot) for those who need no copy and no access control lists. It
-	// may need less memory.
-	Cluster(context.Context) (*state.Cluster, error)
 }
-
-// Extent says which znodes a snapshot must have.
-type Extent uint8
-
-const (
-	ControllerZnodes Extent = iota // those that a controller needs
-	AllZnodes
-)
 
 // File is a cluster that was saved, for example by kstate export.
 type File struct{ Saved *state.Snapshot }
@@ -45,9 +33,6 @@ func (s File) String() string { return s.Saved.Source }
 
 // Snapshot implements Source. It always has the whole file.
 func (s File) Snapshot(context.Context, Extent) (*state.Snapshot, error) { return s.Saved, nil }
-
-// Cluster implements Source.
-func (s File) Cluster(context.Context) (*state.Cluster, error) { return state.ClusterOf(s.Saved), nil }
 
 // Live is a cluster whose ZooKeeper is running. Each read has a connection of its own.
 type Live struct {
@@ -61,51 +46,6 @@ type Live struct {
 func (l Live) String() string {
 	address, _ := zkwatch.ParseServers(l.ZooKeeper.Servers) // if that fails, so does each read
 	return address.String()
-}
-
-// Cluster implements Source.
-func (l Live) Cluster(ctx context.Context) (*state.Cluster, error) {
-	if l.Brokers != nil {
-		snap, err := l.Snapshot(ctx, ControllerZnodes)
-		if err != nil {
-			return nil, err
-		}
-		return state.ClusterOf(snap), nil
-	}
-	conn, err := Connect(ctx, l.ZooKeeper)
-	if err != nil {
-		return nil, err
-	}
-	defer conn.Close()
-	s, err := ReadCluster(ctx, conn, l.Given)
-	if err != nil {
-		return nil, err
-	}
-	elected, err := elections(ctx, conn, s)
-	if err != nil {
-		return nil, err
-	}
-	s.NoteElections(elected)
-	return s, nil
-}
-
-// ReadCluster reads the znodes that a controller needs, without building a tree of them. given may
-// be nil.
-func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) (*state.Cluster, error) {
-	znodes, err := conn.ReadTree(ctx, zkwatch.DefaultPaths(), nil)
-	if err != nil {
-		return nil, Unknown(err)
-	}
-	s := state.NewCluster(state.Infer(dataOf(znodes)).With(given))
-	for i := range znodes {
-		s.Apply(znodes[i].Model())
-	}
-	dual, err := DetectDualWrite(ctx, conn, s)
-	if err != nil {
-		return nil, Unknown(err)
-	}
-	s.SetDualWrite(dual)
-	return s, nil
 }
 
 const (
@@ -152,16 +92,19 @@ func stats(conn *zkwatch.Conn, purpose string, paths ...string) ([]model.OpResul
 
 // Snapshot implements Source.
 func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, error) {
-	connect, paths := Connect, zkwatch.DefaultPaths()
-	if extent == AllZnodes {
-		connect, paths = Dial, nil // somebody may want to save an empty cluster, too
+	connect := Connect
+	if extent.Foreign {
+		connect = Dial // somebody may want to save an empty cluster, too
+	}
+	if l.Brokers != nil { // what they say is held against all topics
+		extent = Extent{Foreign: extent.Foreign}
 	}
 	conn, err := connect(ctx, l.ZooKeeper)
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
-	snap, err := ReadSnapshot(ctx, conn, paths, nil)
+	snap, err := ReadSnapshot(ctx, conn, extent)
 	if err != nil {
 		return nil, err
 	}
@@ -172,93 +115,6 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 		return nil, err
 	}
 	return l.askBrokers(ctx, conn, snap.With(l.Given))
-}
-
-// maxGuarded is for how many partitions without a leader the access control lists are read.
-const maxGuarded = 100
-
-// guardedParents are the znodes below which changes create others, with the same list.
-var guardedParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
-
-// ReadACLs reads who may write the states of partitions without a leader (perhaps the controller
-// may not), /controller, and the guardedParents. It leaves out lists that allow everything.
-func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) error {
-	for _, path := range slices.Concat(guardedParents, []string{model.ControllerPath}, leaderless(snap)) {
-		if snap.Znodes.Find(path) == nil {
-			continue
-		}
-		grants, err := conn.Grants(ctx, path)
-		if err != nil {
-			return Unknown(err)
-		}
-		if slices.Equal(grants, []zkwatch.Grant{{Scheme: "world", ID: "anyone", Perms: "rwcda"}}) {
-			continue
-		}
-		var list []state.ACL
-		for _, g := range grants {
-			list = append(list, state.ACL(g))
-		}
-		snap.SetACL(path, list)
-	}
-	return nil
-}
-
-// leaderless lists the state znodes of the first maxGuarded partitions whose leader is not registered.
-func leaderless(snap *state.Snapshot) (paths []string) {
-	for z := range snap.Below(model.TopicsPath) {
-		if model.ParsePath(z.Path).Kind != model.PartitionStateZnode {
-			continue
-		}
-		l, present, err := model.DecodePartitionState(z.Path, z.Data)
-		if !present || err != nil || snap.Znodes.Find(model.BrokerIDPath(l.Leader)) != nil {
-			continue
-		}
-		if paths = append(paths, z.Path); len(paths) == maxGuarded {
-			break
-		}
-	}
-	return paths
-}
-
-// ReadSnapshot reads the subtrees at paths, or everything below the chroot if paths is nil.
-// progress may be nil.
-func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, paths []string, progress func(zkwatch.Progress)) (*state.Snapshot, error) {
-	znodes, err := conn.ReadTree(ctx, paths, progress)
-	if err != nil {
-		return nil, Unknown(err)
-	}
-	snap := state.NewSnapshot(conn.Address().Chroot)
-	for i := range znodes {
-		z := znodes[i].Model()
-		if z.Err == model.CodeNoAuth.String() {
-			z.Err = "NoAuth" // tree files spell it this way
-		}
-		snap.Apply(z)
-	}
-	snap.Source, snap.Config = conn.Address().String(), state.InferTree(&snap.Znodes)
-	if snap.Config.DualWrite, err = DetectDualWrite(ctx, conn, controllerOf(snap)); err != nil {
-		return nil, Unknown(err)
-	}
-	return snap, nil
-}
-
-// controllerOf is a cluster that only knows the controller and its epoch.
-func controllerOf(snap *state.Snapshot) *state.Cluster {
-	s := state.NewCluster(snap.Config)
-	s.Apply(snap.Znodes.Znode(model.ControllerPath))
-	s.Apply(snap.Znodes.Znode(model.ControllerEpochPath))
-	return s
-}
-
-// dataOf yields the paths and the data of znodes.
-func dataOf(znodes []zkwatch.Znode) iter.Seq2[string, []byte] {
-	return func(yield func(string, []byte) bool) {
-		for i := range znodes {
-			if !yield(znodes[i].Path, znodes[i].Data) {
-				return
-			}
-		}
-	}
 }
 
 // Dial connects to a cluster, and gives up after the session timeout. It returns an error

@@ -38,9 +38,13 @@ func TestSourcesAreAlike(t *testing.T) {
 	saved := f.Snapshot()
 	saved.Source = "a file"
 	for _, from := range []source.Source{source.File{Saved: saved}, live} {
-		s, err := from.Cluster(ctx)
-		if err != nil || source.Unreadable(from.String(), s) != nil {
-			t.Fatalf("%s: %v, %v", from, err, source.Unreadable(from.String(), s))
+		snap, err := from.Snapshot(ctx, source.ControllerZnodes)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := state.ClusterOf(snap)
+		if err := source.Unreadable(from.String(), s); err != nil {
+			t.Fatal(err)
 		}
 		var text strings.Builder
 		for topic := range s.Topics() {
@@ -52,7 +56,7 @@ func TestSourcesAreAlike(t *testing.T) {
 		t.Errorf("the file shows %q, the live cluster %q", counts[0], counts[1])
 	}
 	for _, extent := range []source.Extent{source.ControllerZnodes, source.AllZnodes} {
-		all := extent == source.AllZnodes
+		all := extent.Foreign
 		got, err := live.Snapshot(ctx, extent)
 		if err != nil {
 			t.Fatal(err)
@@ -97,11 +101,11 @@ func TestAControllerThatDoesNotStayIsNotActive(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 1, Znodes: app.LabZnodes(reportTree(t, "55-topic-znode-null-data.json").Snapshot())})
 	d.Await("several elections", func(f *model.Frame) bool { return f.Controller.Epoch > 10 })
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: d.Cluster().Addr()}}
-	s, err := live.Cluster(context.Background())
+	snap, err := live.Snapshot(context.Background(), source.ControllerZnodes)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c := report.BuildState(s, "observe", "").Controller; c.Status != "unstable" || c.ID != nil {
+	if c := report.BuildState(state.ClusterOf(snap), "observe", "").Controller; c.Status != "unstable" || c.ID != nil {
 		t.Errorf("controller %+v", c)
 	}
 	snap, err := live.Snapshot(context.Background(), source.ControllerZnodes)
@@ -134,7 +138,7 @@ func TestWhyASourceCannotBeRead(t *testing.T) {
 		"no such chroot":    {chroot, "there is one under /", false},
 		"an unused cluster": {liveOf(t, reportTree(t, "74-wrong-chroot.json")), "is the chroot wrong?", false},
 	} {
-		_, err := c.from.Cluster(context.Background())
+		_, err := c.from.Snapshot(context.Background(), source.ControllerZnodes)
 		if _, unknown := errors.AsType[*source.UnknownError](err); err == nil || unknown != c.unknown || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v (unknown: %v), want %q", name, err, unknown, c.want)
 		}

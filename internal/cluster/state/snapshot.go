@@ -22,6 +22,9 @@ type Snapshot struct {
 	// source did not look there.
 	Outside *znodes.Tree
 
+	// Unread are the topics that exist, and were not read because the question does not need them; sorted.
+	Unread []string
+
 	Config  Config
 	Brokers BrokerAnswers
 	// Elections is how many controllers were elected just after the znodes were read. Only a live
@@ -102,6 +105,26 @@ func (s *Snapshot) Below(path string) func(yield func(model.Znode) bool) {
 
 func (s *Snapshot) walk(root string, yield func(model.Znode) bool) {
 	s.Znodes.Walk(root, func(path string, n *znodes.Node) bool { return yield(s.znode(s.Chroot, path, n)) })
+}
+
+// States yields the state znodes, in the order of All.
+func (s *Snapshot) States(yield func(model.TopicPartition, *znodes.Node) bool) {
+	topics := s.Znodes.Find(model.TopicsPath)
+	if topics == nil {
+		return
+	}
+	for topic, t := range topics.Children() {
+		partitions := t.Child("partitions")
+		if partitions == nil {
+			continue
+		}
+		for name, p := range partitions.Children() {
+			number, ok := model.ParseZnodeNumber(name)
+			if n := p.Child("state"); ok && n != nil && !yield(model.TP(topic, number), n) {
+				return
+			}
+		}
+	}
 }
 
 // znode describes a node of the tree whose root is at chroot.

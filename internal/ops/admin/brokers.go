@@ -11,7 +11,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // leadTimeout is how long a new leader may take to hear of its election. The controller sends it requests for each
@@ -33,7 +32,7 @@ func (a *Administrator) AskBrokers() error {
 	p, snap := a.Planner, a.Saved
 	p.asked, p.unasked, p.readers = nil, "", nil
 	if snap == nil && a.probes() {
-		read, err := source.ReadSnapshot(a.Ctx, a.Conn, zkwatch.DefaultPaths(), nil)
+		read, err := source.ReadSnapshot(a.Ctx, a.Conn, source.ControllerZnodes)
 		if err != nil {
 			return err
 		}

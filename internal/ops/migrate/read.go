@@ -83,7 +83,6 @@ func identities(ctx context.Context, live source.Live) ([]string, error) {
 // with their help the KRaft controllers.
 func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client) (*Status, error) {
 	var seen Observation
-	var err error
 	if live, ok := from.(source.Live); ok {
 		conn, err := source.Connect(ctx, live.ZooKeeper)
 		if err != nil {
@@ -93,8 +92,12 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 		if seen.Cluster, err = source.ReadCluster(ctx, conn, live.Given); err != nil {
 			return nil, err
 		}
-	} else if seen.Cluster, err = from.Cluster(ctx); err != nil {
-		return nil, err
+	} else {
+		snap, err := from.Snapshot(ctx, source.ControllerZnodes)
+		if err != nil {
+			return nil, err
+		}
+		seen.Cluster = state.ClusterOf(snap)
 	}
 	if err := source.Unreadable(from.String(), seen.Cluster); err != nil {
 		return nil, err

@@ -1,0 +1,64 @@
+package source
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// maxGuarded is for how many partitions without a leader the access control lists are read.
+const maxGuarded = 100
+
+// guardedParents are the znodes below which changes create others, with the same list.
+var guardedParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
+
+// ReadACLs reads who may write the states of partitions without a leader (perhaps the controller
+// may not), /controller, and the guardedParents. It leaves out lists that allow everything.
+func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) error {
+	paths := slices.Concat(guardedParents, []string{model.ControllerPath}, leaderless(snap))
+	paths = slices.DeleteFunc(paths, func(path string) bool { return snap.Znodes.Find(path) == nil })
+	grants, errs := make([][]zkwatch.Grant, len(paths)), make([]error, len(paths))
+	var reads sync.WaitGroup // all in one round trip
+	for i, path := range paths {
+		reads.Go(func() { grants[i], errs[i] = conn.Grants(ctx, path) })
+	}
+	reads.Wait()
+	for i, path := range paths {
+		if errs[i] != nil {
+			return Unknown(errs[i])
+		}
+		if slices.Equal(grants[i], []zkwatch.Grant{{Scheme: "world", ID: "anyone", Perms: "rwcda"}}) {
+			continue
+		}
+		var list []state.ACL
+		for _, g := range grants[i] {
+			list = append(list, state.ACL(g))
+		}
+		snap.SetACL(path, list)
+	}
+	return nil
+}
+
+// leaderless lists the state znodes of the first maxGuarded partitions whose leader is not registered.
+func leaderless(snap *state.Snapshot) (paths []string) {
+	registered := map[int32]bool{}
+	for z := range snap.Below(model.BrokerIDsPath) {
+		if ref := model.ParsePath(z.Path); ref.Kind == model.BrokerZnode {
+			registered[ref.Broker] = true
+		}
+	}
+	for tp, n := range snap.States {
+		l, present, err := model.DecodePartitionState("", n.Data)
+		if !present || err != nil || registered[l.Leader] {
+			continue
+		}
+		if paths = append(paths, model.TopicPartitionStatePath(tp)); len(paths) == maxGuarded {
+			break
+		}
+	}
+	return paths
+}

@@ -1,0 +1,117 @@
+package source
+
+import (
+	"context"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// Extent says which znodes a snapshot must have. It may have more.
+type Extent struct {
+	Foreign bool // also those that no controller needs
+
+	// Topics, if set, chooses the topics that are needed. The others may be in Snapshot.Unread.
+	Topics func(name string) bool
+	// Outlines asks for the other topics too, with their names and ids but without partitions.
+	Outlines bool
+	// NoStates says that the chosen topics need nothing below their own znodes.
+	NoStates bool
+}
+
+var (
+	ControllerZnodes = Extent{} // those that a controller needs
+	AllZnodes        = Extent{Foreign: true}
+)
+
+// sampledTopics is how many other topics are read to see in which format the cluster writes them.
+const sampledTopics = 20
+
+// ReadSnapshot reads a live cluster, without its access control lists.
+func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*state.Snapshot, error) {
+	snap := state.NewSnapshot(conn.Address().Chroot)
+	var walk zkwatch.WalkOptions
+	if !extent.Foreign {
+		walk.Paths = zkwatch.DefaultPaths()
+	}
+	partial := extent.Topics != nil || extent.NoStates
+	if partial {
+		walk.Reach = func(path string) zkwatch.Reach { return extent.reach(snap, path) }
+	}
+	err := conn.Walk(ctx, walk, func(read zkwatch.Znode) {
+		z := read.Model()
+		if z.Err != "" && z.Err == model.CodeNoAuth.String() {
+			z.Err = "NoAuth" // tree files spell it this way
+		}
+		snap.Apply(z)
+	})
+	if err != nil {
+		return nil, Unknown(err)
+	}
+	snap.Source, snap.Config = conn.Address().String(), state.InferTree(&snap.Znodes)
+	controller := controllerOf(snap)
+	if partial && controller.View().KRaft { // then the states of all partitions show which brokers are up
+		return ReadSnapshot(ctx, conn, Extent{Foreign: extent.Foreign})
+	}
+	if snap.Config.DualWrite, err = DetectDualWrite(ctx, conn, controller); err != nil {
+		return nil, Unknown(err)
+	}
+	slices.Sort(snap.Unread)
+	for _, topic := range snap.Unread {
+		extent.leaveOut(snap, topic)
+	}
+	return snap, nil
+}
+
+func (e Extent) needs(topic string) bool { return e.Topics == nil || e.Topics(topic) }
+
+// reach says how much to read of a znode, and notes the topics that are not read.
+func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
+	ref := model.ParsePath(path)
+	switch {
+	case ref.Kind == model.ConfigEntityZnode && ref.Topic != "" && !e.needs(ref.Topic):
+		return zkwatch.ReachNothing
+	case ref.Kind != model.TopicZnode:
+		return zkwatch.ReachSubtree
+	case !e.needs(ref.Topic):
+		if snap.Unread = append(snap.Unread, ref.Topic); !e.Outlines && len(snap.Unread) > sampledTopics {
+			return zkwatch.ReachNothing
+		}
+		return zkwatch.ReachZnode
+	case e.NoStates:
+		return zkwatch.ReachZnode
+	}
+	return zkwatch.ReachSubtree
+}
+
+// leaveOut removes a topic whose states were not read, or its partitions: they would seem to have none.
+func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
+	path := model.TopicPath(topic)
+	if !e.Outlines {
+		snap.Znodes.Remove(path)
+	} else if n := snap.Znodes.Edit(path); n != nil {
+		if t, present, err := model.DecodeTopic(path, n.Data); present && err == nil {
+			n.Data = model.EncodeTopic(model.TopicAssignment{ID: t.ID})
+		}
+	}
+}
+
+// ReadCluster reads the znodes that a controller needs, and works out what follows. given may be nil.
+func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) (*state.Cluster, error) {
+	snap, err := ReadSnapshot(ctx, conn, ControllerZnodes)
+	if err != nil {
+		return nil, err
+	}
+	return state.ClusterOf(snap.With(given)), nil
+}
+
+// controllerOf is a cluster that only knows the controller and its epoch.
+func controllerOf(snap *state.Snapshot) *state.Cluster {
+	s := state.NewCluster(snap.Config)
+	s.Apply(snap.Znodes.Znode(model.ControllerPath))
+	s.Apply(snap.Znodes.Znode(model.ControllerEpochPath))
+	return s
+}
