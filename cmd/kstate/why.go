@@ -1,12 +1,14 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -82,6 +84,21 @@ func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
 	return subject, nil
 }
 
+// snapshotAbout reads only the subject's topic if nothing is wrong with that. Otherwise it reads all: the cause
+// can be another topic, and advice is tried on a copy of the whole cluster.
+func snapshotAbout(ctx context.Context, from source.Source, subject model.Subject) (*state.Snapshot, error) {
+	if subject.Topic != "" {
+		f, err := from.Snapshot(ctx, source.Extent{Topics: func(topic string) bool { return topic == subject.Topic }, Outlines: true})
+		if err != nil || len(f.Unread) == 0 {
+			return f, err
+		}
+		if e, err := rules.OfCluster(state.ClusterOf(f)).Explain(subject); err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided {
+			return f, nil
+		}
+	}
+	return from.Snapshot(ctx, source.ControllerZnodes)
+}
+
 func why(inv *invocation, kind model.SubjectKind) error {
 	subject, err := subjectOf(inv, kind)
 	if err != nil {
@@ -91,7 +108,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	f, err := from.Snapshot(inv.ctx, source.ControllerZnodes)
+	f, err := snapshotAbout(inv.ctx, from, subject)
 	if err != nil {
 		return err
 	}
