@@ -387,6 +387,18 @@ func (v *View) Assigned() []int32 {
 	return out
 }
 
+// HostsOrLeaders is Assigned with the brokers that lead a partition without having a replica of it.
+func (v *View) HostsOrLeaders() []int32 {
+	out := v.Assigned()
+	for id, n := range v.leads {
+		if n > 0 && v.hosts[id] == 0 {
+			out = append(out, id)
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
 // Hosts is how many replicas are assigned to the broker.
 func (v *View) Hosts(broker int32) int { return v.hosts[broker] }
 

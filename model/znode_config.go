@@ -1,6 +1,7 @@
 package model
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 	"strings"
@@ -23,9 +24,35 @@ func EncodeConfig(config map[string]string) []byte {
 // error. The map is never nil. Kafka: ConfigEntityZNode.decode.
 func DecodeConfig(path string, data []byte) (map[string]string, error) {
 	out := map[string]string{}
-	if data == nil {
+	if data == nil || scanConfig(data, out) {
 		return out, nil
 	}
+	return decodeConfig(path, data)
+}
+
+// scanConfig reads the text that Kafka itself writes, and is much faster than a full parser. For any other text it
+// returns false, and decodeConfig reads it. settings may be nil.
+func scanConfig(data []byte, settings map[string]string) bool {
+	rest, ok := bytes.CutPrefix(data, []byte(`{"version":1,"config":{`))
+	if !ok {
+		return false
+	}
+	s := byteScanner{data: rest}
+	for first := true; !s.bad && !s.lit('}'); first = false {
+		if !first {
+			s.want(',')
+		}
+		name := s.plainString()
+		s.want(':')
+		if value := s.plainString(); settings != nil {
+			settings[string(name)] = string(value)
+		}
+	}
+	return s.lit('}') && !s.bad && s.i == len(rest)
+}
+
+func decodeConfig(path string, data []byte) (map[string]string, error) {
+	out := map[string]string{}
 	root, ok, bad := readLenientJSON(path, data)
 	if bad != nil {
 		return nil, bad

@@ -44,6 +44,9 @@ func readLenientJSON(path string, data []byte) (n jsonNode, ok bool, err *Decode
 // treat bad JSON as no content, and leave it to the caller to report that. A null payload
 // is an error of category NullPayload.
 func WhyNotJSON(path string, data []byte) error {
+	if scanConfig(data, nil) { // a cluster has thousands
+		return nil
+	}
 	if _, err := readJSON(path, data); err != nil {
 		return err
 	}

@@ -147,6 +147,15 @@ func TestScanAgreesWithTree(t *testing.T) {
 			}
 			sameAgain(t, string(data), tree, topic, err)
 		}
+		words := rapid.StringMatching(`[a-c.,:{} ]{0,3}`)
+		data = mutated(t, string(EncodeConfig(rapid.MapOfN(words, words, 0, 3).Draw(t, "settings"))))
+		if settings := map[string]string{}; scanConfig(data, settings) {
+			if _, err := readJSON("/c", data); err != nil {
+				t.Fatalf("%q: scanned %v, but %v", data, settings, err)
+			}
+			tree, err := decodeConfig("/c", data)
+			sameAgain(t, string(data), tree, settings, err)
+		}
 	})
 }
 
@@ -155,6 +164,9 @@ func TestScanReadsKafkasText(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var l LeaderIsrAndControllerEpoch
 		if data := EncodePartitionState(drawStateZnode(t)); !scanPartitionState(data, &l) {
+			t.Fatalf("not scanned: %s", data)
+		}
+		if data := EncodeConfig(map[string]string{"retention.ms": "1", "cleanup.policy": "compact,delete"}); !scanConfig(data, nil) {
 			t.Fatalf("not scanned: %s", data)
 		}
 		topic := drawTopicZnode(t)
