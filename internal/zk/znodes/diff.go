@@ -55,7 +55,11 @@ func (t *Tree) Apply(z *model.Znode) {
 		t.Remove(z.Path)
 		return
 	}
-	n, s := t.Make(z.Path), &z.Stat
+	t.show(t.Make(z.Path), z)
+}
+
+func (t *Tree) show(n *Node, z *model.Znode) {
+	s := &z.Stat
 	t.copied += int64(max(0, len(n.Data)-128))
 	n.Data, n.Czxid, n.Mzxid, n.Ctime, n.Mtime, n.Owner, n.Version = z.Data, s.Czxid, s.Mzxid, s.Ctime, s.Mtime, s.EphemeralOwner, s.Version
 	if n.Code = model.CodeOK; z.Err != "" {
