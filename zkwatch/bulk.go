@@ -84,7 +84,12 @@ func newBulk(c *Conn, s *session) *bulk {
 	return &bulk{c: c, s: s, done: newInbox[batch]()}
 }
 
-func (b *bulk) add(r read) { b.queue = append(b.queue, r) }
+func (b *bulk) add(r read) {
+	if len(b.queue) == cap(b.queue) { // its front is sent away, so append would copy the rest again and again
+		b.queue = slices.Grow(b.queue, 3*min(len(b.queue), farBatches*batchReads))
+	}
+	b.queue = append(b.queue, r)
+}
 
 // queued is the number of reads that have not been sent.
 func (b *bulk) queued() int { return len(b.queue) }
@@ -239,7 +244,13 @@ func decodeMultiRead(a answer, reads []read, values []value) error {
 	d := decoder{b: a.body}
 	n := 0
 	// One allocation for all data is cheaper, and the data is mostly dropped together, too.
-	arena := make([]byte, 0, max(0, len(a.body)-len(reads)*(9+4+statSize)))
+	size := len(a.body)
+	for i := range reads {
+		if size -= 9 + 4; reads[i].kind == readData {
+			size -= statSize
+		}
+	}
+	arena := make([]byte, 0, max(0, size))
 	for d.err == nil {
 		kind, done := d.int32(), d.bool()
 		code := model.Code(d.int32())
