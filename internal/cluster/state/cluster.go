@@ -14,8 +14,8 @@ import (
 
 // Cluster is a Kafka cluster as its znodes show it. It is updated one znode at a time. The
 // order of the znodes doesn't matter, only the last state of each. An update costs little:
-// a topic znode only concerns its own partitions, and a broker those that it hosts or
-// leads.
+// a topic znode only concerns its own partitions, and a broker changes only those that it
+// hosts or leads.
 type Cluster struct {
 	config    Config
 	releases  model.Release // of the config
@@ -24,7 +24,6 @@ type Cluster struct {
 	markerACL []ACL // of /admin/delete_topics; nil if it is open or not known
 	cluster   *model.Cluster
 	topics    map[string]*topic
-	brokers   map[int32]*share
 
 	registered map[int32]model.Broker // by /brokers/ids
 	serving    map[int32]int          // see serves
@@ -104,7 +103,7 @@ type stray struct {
 func NewCluster(config Config) *Cluster {
 	view := model.NewCluster()
 	view.Unlisted = config.Pasted() && !config.Paste.Brokers
-	return &Cluster{config: config, releases: config.Release(), cluster: view, topics: map[string]*topic{}, brokers: map[int32]*share{},
+	return &Cluster{config: config, releases: config.Release(), cluster: view, topics: map[string]*topic{},
 		registered: map[int32]model.Broker{}, serving: map[int32]int{}, placements: map[string]*placement{},
 		kept: map[string]model.Znode{}, znodeErrors: map[string]ZnodeError{}}
 }

@@ -1,17 +1,10 @@
 package state
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 
 	"kstate/model"
 )
-
-// share has the partitions that a broker hosts or leads, by topic.
-type share struct {
-	topics map[*topic][]int32 // ascending, never empty
-}
 
 // members are the brokers that a partition concerns: its replicas, and the leader and the ISR
 // in its state znode.
@@ -37,57 +30,6 @@ func (m members) leads(id int32) bool { return m.leader == id && id != model.NoL
 func (m members) hosts(id int32) bool { return slices.Contains(m.replicas, id) }
 
 func (m members) concern(id int32) bool { return m.leads(id) || m.hosts(id) }
-
-// each calls yield once for each broker, even if the replica list has it twice.
-func (m members) each(yield func(id int32)) {
-	for i, id := range m.replicas {
-		if !slices.Contains(m.replicas[:i], id) {
-			yield(id)
-		}
-	}
-	if m.leader != model.NoLeader && !m.hosts(m.leader) {
-		yield(m.leader)
-	}
-}
-
-// reindex updates the shares of the brokers after a partition has changed. before has its
-// members before the change.
-func (s *Cluster) reindex(te *topic, n int32, before members) {
-	after := membersOf(s.cluster.Partition(model.TP(te.name, n)))
-	before.each(func(id int32) {
-		if after.concern(id) {
-			return
-		}
-		sh := s.share(id)
-		if sh.set(te, n, false); len(sh.topics) == 0 {
-			delete(s.brokers, id)
-		}
-	})
-	after.each(func(id int32) {
-		if !before.concern(id) {
-			s.share(id).set(te, n, true)
-		}
-	})
-	s.countServing(before, after)
-}
-
-func (s *Cluster) share(id int32) *share {
-	sh := s.brokers[id]
-	if sh == nil {
-		sh = &share{topics: map[*topic][]int32{}}
-		s.brokers[id] = sh
-	}
-	return sh
-}
-
-func (sh *share) set(te *topic, n int32, in bool) {
-	list := setMember(sh.topics[te], n, in)
-	if len(list) == 0 {
-		delete(sh.topics, te)
-		return
-	}
-	sh.topics[te] = list
-}
 
 // applyBroker handles a broker's znode. A broker whose znode can't be decoded doesn't count
 // as live. If the znode just may not be read, the broker is live, and only its endpoints
@@ -118,7 +60,7 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 		s.resettle(id)
 	}
 	for name := range s.placements { // they depend on racks
-		if te := s.topics[name]; te != nil && te.exists && s.brokers[id] != nil && s.brokers[id].topics[te] != nil {
+		if te := s.topics[name]; te != nil && te.exists && s.cluster.Hosts(id) > 0 {
 			s.markObservers(te)
 		}
 	}
@@ -140,18 +82,23 @@ func (s *Cluster) updateBroker(id int32) bool {
 	return was != up
 }
 
-// resettle updates the partitions of a broker that has come or gone.
+// resettle updates the partitions of a broker that has come or gone. It looks at all of them: that costs less
+// than the updates, and much less than an index by broker.
 func (s *Cluster) resettle(id int32) {
-	sh := s.brokers[id]
-	if sh == nil {
+	if s.cluster.Hosts(id) == 0 && s.cluster.Leads(id) == 0 {
 		return
 	}
-	topics := slices.SortedFunc(maps.Keys(sh.topics), func(a, b *topic) int { return cmp.Compare(a.name, b.name) })
-	for _, te := range topics {
-		for _, n := range sh.topics[te] {
-			s.settle(model.TP(te.name, n))
+	for t := range s.cluster.Topics() {
+		concerned := false
+		for n, p := range t.Partitions() {
+			if membersOf(p).concern(id) {
+				s.settle(model.TP(t.Name, n))
+				concerned = true
+			}
 		}
-		s.judge(te)
+		if concerned {
+			s.judge(s.topics[t.Name])
+		}
 	}
 }
 
@@ -159,7 +106,7 @@ func (s *Cluster) resettle(id int32) {
 // id.
 func (s *Cluster) Brokers() []model.BrokerStatus {
 	ids := s.cluster.LiveOrShuttingDown()
-	for id := range s.brokers {
+	for _, id := range s.cluster.HostsOrLeaders() {
 		if id >= 0 && s.cluster.Broker(id) == nil { // a state znode may contain a negative id, but there is no such broker
 			ids = append(ids, id)
 		}

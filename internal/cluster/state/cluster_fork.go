@@ -26,14 +26,6 @@ func (s *Cluster) Fork() *Cluster {
 		copied.znodes, copied.strays = slices.Clone(te.znodes), maps.Clone(te.strays)
 		f.topics[name] = &copied
 	}
-	f.brokers = make(map[int32]*share, len(s.brokers))
-	for id, sh := range s.brokers {
-		topics := make(map[*topic][]int32, len(sh.topics))
-		for te, partitions := range sh.topics {
-			topics[f.topics[te.name]] = slices.Clone(partitions)
-		}
-		f.brokers[id] = &share{topics: topics}
-	}
 	return &f
 }
 

@@ -242,8 +242,8 @@ func TestChangesInAnyOrderEndInTheSameSurvey(t *testing.T) {
 		for _, path := range slices.Sorted(maps.Keys(tree)) {
 			s.Apply(model.Znode{Path: path, Missing: true})
 		}
-		if s.View().TopicCount != 0 || len(s.topics)+len(s.brokers)+len(s.kept)+len(s.znodeErrors)+s.refused != 0 {
-			t.Fatalf("an empty tree leaves behind topics %v, shares %v, znodes %v, troubles %v", s.topics, s.brokers, s.kept, s.znodeErrors)
+		if s.View().TopicCount != 0 || len(s.topics)+len(s.View().HostsOrLeaders())+len(s.serving)+len(s.kept)+len(s.znodeErrors)+s.refused != 0 {
+			t.Fatalf("an empty tree leaves behind topics %v, brokers %v, znodes %v, troubles %v", s.topics, s.View().HostsOrLeaders(), s.kept, s.znodeErrors)
 		}
 	})
 }

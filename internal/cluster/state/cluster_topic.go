@@ -124,7 +124,7 @@ func (s *Cluster) assignPartition(te *topic, listed *model.PartitionAssignment) 
 	}
 	s.markOldMove(tp)
 	s.settle(tp)
-	s.reindex(te, listed.Partition, before)
+	s.countServing(tp, before)
 }
 
 // dropReplicas removes the replicas that are no longer assigned.
@@ -146,7 +146,7 @@ func (s *Cluster) unassign(te *topic, n int32) {
 		te.putStray(n, st)
 	}
 	s.cluster.DropPartition(tp)
-	s.reindex(te, n, before)
+	s.countServing(tp, before)
 }
 
 func (te *topic) putStray(n int32, st stray) {
@@ -180,7 +180,7 @@ func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
 		s.judge(te)
 	}
 	s.settle(tp)
-	s.reindex(te, tp.Partition, before)
+	s.countServing(tp, before)
 }
 
 // decodeState decodes a state znode. If it is missing, the result is empty. If it isn't a

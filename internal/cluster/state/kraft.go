@@ -46,7 +46,7 @@ func (s *Cluster) Outdated() string {
 
 // hidden tells whether a broker or a partition is in an unknown state, or no broker can be seen.
 func (s *Cluster) hidden() bool {
-	for id := range s.brokers {
+	for _, id := range s.cluster.HostsOrLeaders() {
 		if _, ok := s.registered[id]; !ok && id >= 0 {
 			return true
 		}
@@ -56,8 +56,18 @@ func (s *Cluster) hidden() bool {
 
 // settleAll updates everything that depends on which brokers are live.
 func (s *Cluster) settleAll() {
-	for id := range s.serving {
-		s.updateBroker(id)
+	served := s.serving
+	if s.serving = map[int32]int{}; s.upByStates() {
+		for t := range s.cluster.Topics() {
+			for _, p := range t.Partitions() {
+				membersOf(p).serves(func(id int32) { s.serving[id]++ })
+			}
+		}
+	}
+	for _, ids := range []map[int32]int{served, s.serving} {
+		for id := range ids {
+			s.updateBroker(id)
+		}
 	}
 	for _, te := range s.topics {
 		for n := range s.cluster.Topic(te.name).Partitions() {
@@ -86,21 +96,24 @@ func (m members) serves(yield func(id int32)) {
 	}
 }
 
-// countServing counts for how many partitions each broker serves, after one of them has changed.
-func (s *Cluster) countServing(before, after members) {
+// countServing counts for how many partitions each broker serves, after one of them has changed. before has its
+// members before the change. It counts only while that matters.
+func (s *Cluster) countServing(tp model.TopicPartition, before members) {
+	if !s.upByStates() {
+		return
+	}
+	after := membersOf(s.cluster.Partition(tp))
 	after.serves(func(id int32) { s.serving[id]++ })
 	before.serves(func(id int32) {
 		if s.serving[id]--; s.serving[id] == 0 {
 			delete(s.serving, id)
 		}
 	})
-	if s.upByStates() {
-		update := func(id int32) {
-			if s.updateBroker(id) {
-				s.resettle(id)
-			}
+	update := func(id int32) {
+		if s.updateBroker(id) {
+			s.resettle(id)
 		}
-		before.serves(update)
-		after.serves(update)
 	}
+	before.serves(update)
+	after.serves(update)
 }
