@@ -108,7 +108,7 @@ func TestAControllerThatDoesNotStayIsNotActive(t *testing.T) {
 	if c := report.BuildState(state.ClusterOf(snap), "observe", "").Controller; c.Status != "unstable" || c.ID != nil {
 		t.Errorf("controller %+v", c)
 	}
-	snap, err := live.Snapshot(context.Background(), source.ControllerZnodes)
+	snap, err = live.Snapshot(context.Background(), source.ControllerZnodes)
 	if err != nil {
 		t.Fatal(err)
 	}
