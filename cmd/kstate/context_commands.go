@@ -334,10 +334,11 @@ func tryConnection(inv *invocation, from source.Source) (id string, err error) {
 	}
 	identity := conn.Identity()
 	conn.Close()
-	cluster, err := live.Cluster(inv.ctx)
+	snap, err := live.Snapshot(inv.ctx, source.ControllerZnodes)
 	if err != nil {
 		return "", err
 	}
+	cluster := state.ClusterOf(snap)
 	if err := source.Unreadable(live.String(), cluster); err != nil {
 		return "", err
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"os/signal"
+	"runtime/debug"
 	"syscall"
 
 	"github.com/spf13/cobra"
