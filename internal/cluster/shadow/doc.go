@@ -13,7 +13,7 @@
 //   - It writes something else: that is accepted, and the partition counts as diverged.
 //   - It writes what nobody proposed: then it got a request that cannot be seen. The
 //     shadow works out which one, and gives it to the engine.
-//   - It reorders the replicas of several partitions: the shadow waits until that is over, and
+//   - It reorders the replicas of a partition: the shadow waits until that is over, and
 //     starts again from the tree.
 //   - It deletes replicas: the shadow assumes that the brokers confirm. If the topic is
 //     still there after 15 s, it takes that back.

@@ -74,7 +74,6 @@ type follower struct {
 	restartAt int64           // when the engine starts again; 0 if that is not planned
 	pause     int64           // between restarts
 	started   int64
-	calmAt    int64 // see sitOutReorders
 
 	watches        znodes.Watches // of the engine
 	await          *await

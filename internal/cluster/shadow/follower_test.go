@@ -94,11 +94,6 @@ func TestRequestsOverTheWireAreFollowed(t *testing.T) {
 		s.pass(200)
 		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: model.TP("t", 0), Cancel: true}}})
 	})
-	s.step("a reorder and its election", func() {
-		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: model.TP("t", 2), Target: []int32{1, 3}}}})
-		s.pass(200)
-		s.ask(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{model.TP("t", 2)}})
-	})
 	s.step("the only replica dies", func() { s.kill(2) })
 	s.propose("u", 1, 3)
 	s.step("broker 3 dies", func() { s.kill(3) })
@@ -107,13 +102,18 @@ func TestRequestsOverTheWireAreFollowed(t *testing.T) {
 	})
 }
 
-func TestManyReordersAreNoDivergence(t *testing.T) {
+func TestReordersAreNoDivergence(t *testing.T) {
+	reorderAndFollow(t, 1)
+	reorderAndFollow(t, 3)
+}
+
+func reorderAndFollow(t *testing.T, partitions int32) {
 	s := newScene(t, nil, 1, 2)
 	s.topic("t", []int32{1, 2}, []int32{1, 2}, []int32{1, 2})
 	s.attach()
 	s.blind = true
 	var list []model.PartitionReassignment
-	for n := range int32(3) {
+	for n := range partitions {
 		list = append(list, model.PartitionReassignment{TopicPartition: model.TP("t", n), Replicas: []int32{2, 1}})
 	}
 	s.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))

@@ -227,7 +227,7 @@ func reassigned(p *pending, z *znodes.Node) model.Request {
 			continue
 		}
 		target := model.ReassignmentTarget{TopicPartition: model.TP(p.ref.Topic, x.Partition), Target: x.Target()}
-		if !x.IsBeingReassigned() && !isReorder(old, x.ReplicaAssignment) {
+		if !x.IsBeingReassigned() {
 			if !slices.Equal(x.Replicas, old.Origin()) {
 				continue // the reassignment is complete, which takes no request
 			}

@@ -6,11 +6,11 @@ import (
 	"kstate/model"
 )
 
-// calmMillis is how long after the last of many reorders the controller is followed again. It outlasts the usual
+// calmMillis is how long after the last reorder the controller is followed again. It outlasts the usual
 // pause between two batches.
 const calmMillis = 2_000
 
-// sitOutReorders stops following while several partitions are reordered. The controller finishes each at once, in
+// sitOutReorders stops following while partitions are reordered. The controller finishes each at once, in
 // an order of its own, and takes it out of the request before that can be read. So the engine could only guess.
 func (f *follower) sitOutReorders(c *Update) {
 	path := c.Znode.Path
@@ -23,27 +23,20 @@ func (f *follower) sitOutReorders(c *Update) {
 	} else if z := f.tree.Find(path); z != nil {
 		before = z.Data
 	}
-	n := reordered(path, before, c.Znode.Data)
-	if n == 0 {
-		return
-	}
-	if n > 1 || f.now < f.calmAt {
+	if reorders(path, before, c.Znode.Data) {
 		f.stop()
 		f.broken, f.restartAt = "it is reordering replicas", f.now+calmMillis
 	}
-	f.calmAt = f.now + calmMillis
 }
 
-// reordered counts the partitions of a topic znode that have the same replicas in another order.
-func reordered(path string, before, after []byte) (n int) {
+// reorders tells whether a partition of a topic znode has the same replicas in another order.
+func reorders(path string, before, after []byte) bool {
 	was, _, _ := model.DecodeTopic(path, before) // what can't be read has no partitions
 	now, _, _ := model.DecodeTopic(path, after)
-	for _, p := range now.Partitions {
-		if old, known := was.Assignment(p.Partition); known && isReorder(old, p.ReplicaAssignment) {
-			n++
-		}
-	}
-	return n
+	return slices.ContainsFunc(now.Partitions, func(p model.PartitionAssignment) bool {
+		old, known := was.Assignment(p.Partition)
+		return known && isReorder(old, p.ReplicaAssignment)
+	})
 }
 
 func isReorder(was, now model.ReplicaAssignment) bool {
