@@ -39,6 +39,13 @@ func (d *delivery) post(ch Change) {
 	}
 }
 
+// waiting counts the changes behind those that are on offer.
+func (d *delivery) waiting() int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return len(d.list)
+}
+
 // compact removes the replaced changes.
 func (d *delivery) compact() {
 	kept := d.list[:0]

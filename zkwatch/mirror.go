@@ -62,7 +62,7 @@ func DefaultPaths() []string {
 // watches on the data and children of each znode. A new child then doesn't count as a
 // change of its parent, so the parent's Stat may be old.
 //
-// It doesn't keep the data of the znodes, only about 250 bytes for each.
+// It doesn't keep the data of the znodes, only about 60 bytes for each.
 type Mirror struct {
 	c     *Conn
 	opt   MirrorOptions
@@ -75,7 +75,7 @@ type Mirror struct {
 	wg    sync.WaitGroup
 
 	// Only for the goroutine of run.
-	known     map[string]seen
+	known     knownZnodes
 	gen       uint32
 	sess      *session
 	link      *link // nil if disconnected
@@ -98,25 +98,13 @@ type mirrorNews struct {
 	zxid int64
 }
 
-// seen is what a mirror remembers of a znode.
-type seen struct {
-	czxid, mzxid int64
-	seq          uint64 // when it was last read or reported deleted
-	want         uint64 // the last event after which it must be read again
-	gen          uint32 // number of the pass over the tree that last visited it
-	code         model.Code
-	reads        uint16 // reads without an answer yet
-	present      bool
-	armed        bool // a visit has set all its one-shot watches, and it has not been missing since
-}
-
 // Mirror starts to follow subtrees. A Conn can have only one Mirror, and none if it has an
 // OnInput.
 func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 	if c.opt.OnInput != nil {
 		return nil, errors.New("zkwatch: a connection with OnInput cannot have a mirror, because both would use the same watches")
 	}
-	m := &Mirror{c: c, opt: opt, roots: slices.Clone(opt.Paths), box: newInbox[mirrorNews](), stop: make(chan struct{}), known: map[string]seen{}, first: true}
+	m := &Mirror{c: c, opt: opt, roots: slices.Clone(opt.Paths), box: newInbox[mirrorNews](), stop: make(chan struct{}), first: true}
 	if opt.Paths == nil {
 		m.roots = DefaultPaths()
 	}
@@ -201,17 +189,32 @@ func (m *Mirror) run() {
 		if m.endless != nil {
 			m.out.post(Change{Mark: Lost, Err: m.endless, Zxid: m.sess.zxid()})
 			m.bulk.abandon()
-			m.known, m.link = nil, nil
+			m.known, m.link = knownZnodes{}, nil
 			continue
 		}
 		if m.link != nil {
-			if wait := m.bulk.pump(m.link); wait > 0 {
+			if wait := m.pump(); wait > 0 {
 				m.patience.pace(wait)
 				timer.Reset(wait)
 			}
 		}
 		m.checkSynced()
 	}
+}
+
+// The first copy is not read faster than it is taken, or all of it would wait in memory.
+const (
+	mostWaiting  = 16 * batchReads // changes
+	receiverRest = 10 * time.Millisecond
+)
+
+// pump is bulk.pump.
+func (m *Mirror) pump() time.Duration {
+	if m.first && m.bulk.queued() > 0 && m.out.waiting() > mostWaiting {
+		m.patience.answered() // it is not ZooKeeper that takes long
+		return receiverRest
+	}
+	return m.bulk.pump(m.link)
 }
 
 func (m *Mirror) hear(n mirrorNews) {
@@ -255,11 +258,10 @@ func (m *Mirror) linkUp(l *link) {
 	m.bulk = newBulk(m.c, l.s)
 	m.bulk.single = !recursive
 	m.bulk.done.bell = m.box.bell
-	for path, e := range m.known {
-		if e.reads > 0 { // those reads belonged to the old bulk
-			e.reads = 0
-			m.known[path] = e
-		}
+	for _, path := range m.known.paths(func(e seen) bool { return e.reads > 0 }) { // those reads belonged to the old bulk
+		e := m.known.get(path)
+		e.reads = 0
+		m.known.put(path, e)
 	}
 	if recursive {
 		m.arm(l)
@@ -310,10 +312,10 @@ func (m *Mirror) path(r read) string {
 // older read says that it doesn't, it must be read again. So it must after an older one-shot event:
 // events and answers come through separate queues, and no second event would follow.
 func (m *Mirror) visit(path string, seq uint64) {
-	if e := m.known[path]; e.gen == m.gen && (m.recursive || e.armed) {
+	if e := m.known.get(path); e.gen == m.gen && (m.recursive || e.armed) {
 		if !e.present || !m.recursive {
 			e.want = max(e.want, seq)
-			m.known[path] = e
+			m.known.put(path, e)
 		}
 		return
 	}
@@ -321,7 +323,7 @@ func (m *Mirror) visit(path string, seq uint64) {
 		m.visitOneShot(path)
 		return
 	}
-	if g := guess(path); g != "" && m.known[g].gen != m.gen {
+	if g := guess(path); g != "" && m.known.get(g).gen != m.gen {
 		m.ask(g)
 	}
 	m.ask(path)
@@ -335,24 +337,24 @@ func (m *Mirror) ask(path string) {
 }
 
 func (m *Mirror) visited(path string) {
-	e := m.known[path]
+	e := m.known.get(path)
 	e.gen, e.armed = m.gen, true
-	m.known[path] = e
+	m.known.put(path, e)
 }
 
 // add queues a read and counts it. A deleted znode is remembered until all its reads are
 // answered. Otherwise an old answer could bring it back.
 func (m *Mirror) add(path string, r read) {
-	e := m.known[path]
+	e := m.known.get(path)
 	e.reads++
-	m.known[path] = e
+	m.known.put(path, e)
 	r.path = m.full(path)
 	m.bulk.add(r)
 }
 
 // event handles an event of a recursive watch.
 func (m *Mirror) event(n mirrorNews) {
-	e := m.known[n.path]
+	e := m.known.get(n.path)
 	if n.seq <= e.seq {
 		return // it has been read since
 	}
@@ -361,7 +363,7 @@ func (m *Mirror) event(n mirrorNews) {
 		return
 	}
 	e.want = n.seq
-	m.known[n.path] = e
+	m.known.put(n.path, e)
 	if e.reads == 0 {
 		m.ask(n.path)
 	}
@@ -377,9 +379,9 @@ func (m *Mirror) deleted(path string, e seen, seq uint64, zxid int64) {
 // keep remembers a znode, or forgets it if it is gone.
 func (m *Mirror) keep(path string, e seen) {
 	if e.present || e.reads > 0 {
-		m.known[path] = e
+		m.known.put(path, e)
 	} else {
-		delete(m.known, path)
+		m.known.put(path, seen{})
 	}
 }
 
@@ -419,7 +421,7 @@ func (m *Mirror) land() {
 
 func (m *Mirror) landed(r read, v *value) {
 	path := m.path(r)
-	e := m.known[path]
+	e := m.known.get(path)
 	e.reads--
 	e.gen = m.gen
 	if r.kind == readChildren {
@@ -440,7 +442,7 @@ func (m *Mirror) landed(r read, v *value) {
 	case e.want > v.seq && e.reads == 0:
 		m.ask(path)
 	case m.synced || v.stat.NumChildren == 0 || v.code != model.CodeOK:
-	case v.stat.NumChildren == 1 && g != "" && m.known[g].present && m.known[g].gen == m.gen:
+	case v.stat.NumChildren == 1 && g != "" && m.known.get(g).present && m.known.get(g).gen == m.gen:
 	default:
 		m.add(path, read{kind: readChildren})
 	}
@@ -449,7 +451,7 @@ func (m *Mirror) landed(r read, v *value) {
 func (m *Mirror) visitAll(path string, v *value) {
 	for _, name := range v.children {
 		child := model.ChildPath(path, name)
-		if err := m.c.checkEnd(child, len(m.known)); err != nil {
+		if err := m.c.checkEnd(child, m.known.count); err != nil {
 			m.endless = err
 			return
 		}
@@ -483,16 +485,11 @@ func (m *Mirror) checkSynced() {
 		return
 	}
 	zxid := m.sess.zxid()
-	var gone []string
-	for path, e := range m.known {
-		if e.gen != m.gen {
-			gone = append(gone, path)
-		}
-	}
+	gone := m.known.paths(func(e seen) bool { return e.gen != m.gen })
 	slices.Sort(gone)
 	for _, path := range slices.Backward(gone) { // children before parents
-		present := m.known[path].present
-		delete(m.known, path)
+		present := m.known.get(path).present
+		m.known.put(path, seen{})
 		if present {
 			m.out.post(Change{Path: path, Deleted: true, Zxid: zxid})
 		}

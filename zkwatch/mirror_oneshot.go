@@ -51,7 +51,7 @@ func (m *Mirror) oneShotEvent(n mirrorNews) {
 	data, _ := holds(n.path)
 	switch {
 	case n.kind == model.NodeDeleted:
-		e := m.known[n.path]
+		e := m.known.get(n.path)
 		if n.seq > e.seq {
 			m.deleted(n.path, e, n.seq, n.zxid)
 		}
@@ -72,7 +72,7 @@ func (m *Mirror) oneShotEvent(n mirrorNews) {
 
 func (m *Mirror) landedOneShot(r read, v *value) {
 	path := m.path(r)
-	e := m.known[path]
+	e := m.known.get(path)
 	e.reads--
 	e.gen, e.armed = m.gen, e.armed && v.code != model.CodeNoNode
 	data, _ := holds(path)

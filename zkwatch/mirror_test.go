@@ -89,7 +89,7 @@ func (p *picture) untilSame(store *server.Store, chroot string, roots []string) 
 		want := treeOf(store, chroot, roots)
 		for path, v := range want {
 			if p.znodes[path] != v {
-				p.t.Logf("%s is %q, want %q; known %+v, generation %d", path, p.znodes[path], v, p.m.known[path], p.m.gen)
+				p.t.Logf("%s is %q, want %q; known %+v, generation %d", path, p.znodes[path], v, p.m.known.get(path), p.m.gen)
 			}
 		}
 		for path, v := range p.znodes {
