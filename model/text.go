@@ -14,7 +14,11 @@ import (
 // so unprintable characters, also line ends, are escaped.
 func Printable(s string) string {
 	strange := func(r rune) bool { return r == utf8.RuneError || !strconv.IsPrint(r) }
-	if strings.IndexFunc(s, strange) < 0 {
+	ascii := 0 // nearly all is, and every line of output comes through here
+	for ascii < len(s) && s[ascii] >= ' ' && s[ascii] <= '~' {
+		ascii++
+	}
+	if strings.IndexFunc(s[ascii:], strange) < 0 {
 		return s
 	}
 	var b strings.Builder

@@ -72,10 +72,7 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
 	}
-	if err := l.sorter.finish(); err != nil {
-		l.Close()
-		return nil, err
-	}
+	l.sorter.sort()
 	l.reportSkipped()
 	l.reportZones()
 	l.reportOrder()

@@ -41,9 +41,9 @@ func (r *record) readFrom(in *bufio.Reader) (err error) {
 			return err
 		}
 	}
-	text := make([]byte, length)
-	_, err = io.ReadFull(in, text)
+	text, err := in.Peek(int(length))
 	r.level, r.text = model.Level(level), string(text)
+	in.Discard(len(text))
 	return err
 }
 
@@ -92,26 +92,17 @@ func (s *sorter) spill() (err error) {
 	return err
 }
 
-// finish is called after the last add.
-func (s *sorter) finish() error {
-	if s.disk != nil {
-		return s.spill()
-	}
-	s.sort()
-	return nil
-}
-
-// each passes the records in their order, any number of times.
+// each passes the records in their order, any number of times. Those in memory must be sorted.
 func (s *sorter) each(visit func(*record) error) error {
-	for i := range s.records {
-		if err := visit(&s.records[i]); err != nil {
-			return err
-		}
-	}
 	var heads cursors
+	sources := []func(*record) error{s.fromMemory()}
 	for _, run := range s.runs {
-		c := &cursor{in: bufio.NewReaderSize(io.NewSectionReader(run, 0, run.Size()), 16<<10)}
-		if err := c.readFrom(c.in); err == nil {
+		in := bufio.NewReaderSize(io.NewSectionReader(run, 0, run.Size()), keptOfText)
+		sources = append(sources, func(r *record) error { return r.readFrom(in) })
+	}
+	for _, next := range sources {
+		c := &cursor{next: next}
+		if err := next(&c.record); err == nil {
 			heap.Push(&heads, c)
 		} else if err != io.EOF {
 			return err
@@ -122,7 +113,7 @@ func (s *sorter) each(visit func(*record) error) error {
 		if err := visit(&c.record); err != nil {
 			return err
 		}
-		switch err := c.readFrom(c.in); err {
+		switch err := c.next(&c.record); err {
 		case nil:
 			heap.Fix(&heads, 0)
 		case io.EOF:
@@ -134,10 +125,22 @@ func (s *sorter) each(visit func(*record) error) error {
 	return nil
 }
 
+// fromMemory reads the last run, which need not go to disk.
+func (s *sorter) fromMemory() func(*record) error {
+	rest := s.records
+	return func(r *record) error {
+		if len(rest) == 0 {
+			return io.EOF
+		}
+		*r, rest = rest[0], rest[1:]
+		return nil
+	}
+}
+
 // cursor is at the next record of a run.
 type cursor struct {
 	record
-	in *bufio.Reader
+	next func(*record) error // io.EOF at the end
 }
 
 // cursors implements heap.Interface.

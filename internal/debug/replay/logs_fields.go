@@ -6,71 +6,114 @@ import (
 	"kstate/model"
 )
 
-// The fields of a partition's state, under the names that the releases have for them. Most lines have
-// some, and regular expressions would take five times as long as all the rest of a replay.
+// Most lines have the fields of a partition's state. They are found in one pass: regular expressions would
+// take five times as long as all the rest of a replay.
 
-// leadershipIn is nil if the text has no leader with its epoch and ISR. What else it lacks is -1.
-func leadershipIn(text string) *model.LeaderIsrAndControllerEpoch {
-	isr := isrIn(text)
+type fieldKind int
+
+const (
+	leaderField fieldKind = iota
+	leaderEpochField
+	versionField
+	isrField
+	replicasField
+	memberField // of an ISR, since Kafka 3.5: List(BrokerState(brokerId=1, ...), ...)
+)
+
+// fieldNames are those of all releases. Each ends with a colon or an equals sign.
+var fieldNames = []struct {
+	name string
+	kind fieldKind
+}{
+	{"Leader:", leaderField}, {"leader=", leaderField}, {`"leader":`, leaderField},
+	{"LeaderEpoch:", leaderEpochField}, {"leaderEpoch=", leaderEpochField}, {`"leader_epoch":`, leaderEpochField},
+	{"ZkVersion:", versionField}, {"zkVersion=", versionField}, {"partitionEpoch=", versionField},
+	{"ISR:", isrField}, {"isr=", isrField}, {`"isr":`, isrField},
+	{"AllReplicas:", replicasField}, {"replicas=", replicasField},
+	{"brokerId=", memberField},
+}
+
+// fields are what a line says of a partition's state.
+type fields struct {
+	text    string
+	behind  [memberField]string // the rest of the line, from the first value of each kind on
+	members []int32
+}
+
+func fieldsIn(text string) fields {
+	f := fields{text: text}
+	for i := 1; i < len(text); i++ {
+		if text[i] != '=' && text[i] != ':' {
+			continue
+		}
+		for _, n := range fieldNames {
+			if n.name[len(n.name)-2] == text[i-1] && strings.HasSuffix(text[:i+1], n.name) {
+				f.take(n.kind, text[i+1:])
+			}
+		}
+	}
+	return f
+}
+
+func (f *fields) take(kind fieldKind, rest string) {
+	unsigned := rest
+	if kind == leaderField {
+		unsigned = strings.TrimPrefix(rest, "-")
+	}
+	switch isList := kind == isrField || kind == replicasField; {
+	case !isList && leading(unsigned, decimal) == "":
+	case kind == memberField:
+		f.members = append(f.members, number(leading(rest, decimal)))
+	case f.behind[kind] == "":
+		f.behind[kind] = rest
+	}
+}
+
+// number is -1 if the line has none of that kind.
+func (f *fields) number(kind fieldKind) int32 {
+	rest := f.behind[kind]
+	if rest == "" {
+		return unknown
+	}
+	return number(rest[:1+len(leading(rest[1:], decimal))])
+}
+
+// leadership is nil if there is no leader with its epoch and ISR. What else it lacks is -1.
+func (f *fields) leadership() *model.LeaderIsrAndControllerEpoch {
+	if f.behind[leaderField] == "" || f.number(leaderEpochField) < 0 {
+		return nil
+	}
+	isr := f.isr()
 	if isr == nil {
 		return nil
 	}
-	leader := behind(text, isSigned, "Leader:", "leader=", `"leader":`)
-	epoch := number(leading(behind(text, isUnsigned, "LeaderEpoch:", "leaderEpoch=", `"leader_epoch":`), decimal))
-	if leader == "" || epoch < 0 {
-		return nil
-	}
 	return &model.LeaderIsrAndControllerEpoch{ControllerEpoch: unknown, LeaderAndIsr: model.LeaderAndIsr{
-		Leader: number(leader[:1+len(leading(leader[1:], decimal))]), LeaderEpoch: epoch, ISR: isr,
-		PartitionEpoch: number(leading(behind(text, isUnsigned, "ZkVersion:", "zkVersion=", "partitionEpoch="), decimal))}}
+		Leader: f.number(leaderField), LeaderEpoch: f.number(leaderEpochField), PartitionEpoch: f.number(versionField), ISR: isr}}
 }
 
-// isrIn reads 1,2 and [1, 2] and List(1, 2), and since Kafka 3.5 List(BrokerState(brokerId=1, ...), ...).
-func isrIn(text string) []int32 {
-	if !strings.Contains(text, "isr") && !strings.Contains(text, "ISR") {
+// isr reads 1,2 and [1, 2] and List(1, 2).
+func (f *fields) isr() []int32 {
+	list := f.behind[isrField]
+	if list == "" && !strings.Contains(f.text, "isr") && !strings.Contains(f.text, "ISR") {
 		return nil
 	}
-	list := behind(text, isAnything, "ISR:", "isr=", `"isr":`)
-	if members, ok := strings.CutPrefix(list[len(leading(list, wordCharacters)):], "("); ok {
-		list = members
+	if inner, ok := strings.CutPrefix(list[len(leading(list, wordCharacters)):], "("); ok {
+		list = inner
 	} else {
 		list = strings.TrimPrefix(list, "[")
 	}
-	isr := numbers(leading(list, listCharacters))
-	for rest := text; rest != ""; {
-		if rest = behind(rest, isUnsigned, "brokerId="); rest != "" {
-			isr = append(isr, number(leading(rest, decimal)))
-		}
-	}
-	return isr
+	return append(numbers(leading(list, listCharacters)), f.members...)
 }
 
-func replicasIn(text string) []int32 {
-	list := behind(text, isAnything, "AllReplicas:", "replicas=", "assigned replicas ")
+func (f *fields) replicas() []int32 {
+	list := f.behind[replicasField]
+	if i := strings.Index(f.text[:len(f.text)-len(list)], assignedReplicas); i >= 0 {
+		list = f.text[i+len(assignedReplicas):]
+	}
 	return numbers(leading(strings.TrimPrefix(list, "["), listCharacters))
 }
 
-// behind is the rest of a text after the first name that is followed by a value; empty if there is none.
-func behind(text string, isValue func(rest string) bool, names ...string) string {
-	first := len(text)
-	for _, name := range names {
-		for from := 0; ; {
-			i := strings.Index(text[from:first], name)
-			if i < 0 {
-				break
-			}
-			if from += i + len(name); isValue(text[from:]) {
-				first = from
-				break
-			}
-		}
-	}
-	return text[first:]
-}
-
-func isAnything(string) bool      { return true }
-func isUnsigned(text string) bool { return text != "" && text[0] >= '0' && text[0] <= '9' }
-func isSigned(text string) bool   { return isUnsigned(strings.TrimPrefix(text, "-")) }
+const assignedReplicas = "assigned replicas "
 
 // characters is a set of bytes.
 type characters [256]bool

@@ -38,8 +38,9 @@ func TestFieldsAreReadAsByTheirExpressions(t *testing.T) {
 		} else {
 			found++
 		}
-		if got := leadershipIn(text); !reflect.DeepEqual(got, want) || !reflect.DeepEqual(replicasIn(text), numbers(replicas(text))) {
-			t.Fatalf("%s: %+v on %v, want %+v on %s", text, got, replicasIn(text), want, replicas(text))
+		f := fieldsIn(text)
+		if got := f.leadership(); !reflect.DeepEqual(got, want) || !reflect.DeepEqual(f.replicas(), numbers(replicas(text))) {
+			t.Fatalf("%s: %+v on %v, want %+v on %s", text, got, f.replicas(), want, replicas(text))
 		}
 	}
 	if found < 100 {

@@ -17,8 +17,9 @@ import (
 type kafka struct {
 	*partialCluster
 	p       *Player
-	entry   Entry           // of the line that is being read
-	deleted map[string]bool // topics whose leader epochs may begin at 0 again
+	entry   Entry              // of the line that is being read
+	authors map[string]*author // by the heads of lines
+	deleted map[string]bool    // topics whose leader epochs may begin at 0 again
 
 	proposed *isrChange                                                  // see readLeaderLine
 	isrOnly  map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch // see unnamedLeader
@@ -52,10 +53,7 @@ var lineRules = newTextRules([]textRule{
 	{"for partition ", lazy.Regexp(`^(?:being reassigned )?` + partitionName), (*kafka).leadershipNamed},
 })
 
-var (
-	author         = lazy.Regexp(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
-	failedElection = lazy.Regexp(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
-)
+var failedElection = lazy.Regexp(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
 
 // longestText is how much of a line a record keeps.
 const longestText = 400
@@ -71,11 +69,10 @@ func (k *kafka) read(l *kafkalog.Line) {
 	if k.entry.Inferred = inferred; k.readLeaderLine(text) || k.readSessionLine(text, l.Author) {
 		return
 	}
-	if m := author().FindStringSubmatch(text); m != nil {
-		if text, k.entry.Who = text[len(m[0]):], "controller "+m[2]; m[1] == "Broker" {
-			k.entry.Who = "seen by broker " + m[2]
-		} else if m[3] != "" && number(m[3]) >= k.controller.Epoch {
-			k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(m[2]), Epoch: number(m[3])}
+	if a := k.authorOf(text); a != nil {
+		text, k.entry.Who = text[a.length:], a.who
+		if a.controller.Status == model.ControllerActive && a.controller.Epoch >= k.controller.Epoch {
+			k.controller = a.controller
 		}
 	}
 	if l.Level >= model.Warn {
@@ -155,9 +152,10 @@ func (k *kafka) partitionMoved(text string, m []string) {
 	if move.To == model.NewPartition && k.IsQueued(tp.Topic) {
 		k.DropTopic(tp.Topic) // the end of its deletion was not logged
 	}
-	move.Leadership = leadershipIn(text)
+	f := fieldsIn(text)
+	move.Leadership = f.leadership()
 	k.step(move)
-	k.assign(tp, text)
+	k.assign(tp, f.replicas())
 	switch {
 	case move.To == model.NonExistentPartition:
 		k.deleted[tp.Topic] = true
@@ -171,8 +169,8 @@ func (k *kafka) partitionMoved(text string, m []string) {
 	}
 }
 
-func (k *kafka) assign(tp model.TopicPartition, text string) {
-	if replicas := replicasIn(text); replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
+func (k *kafka) assign(tp model.TopicPartition, replicas []int32) {
+	if replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
 		k.meet(tp)
 		k.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
 	}
@@ -180,7 +178,8 @@ func (k *kafka) assign(tp model.TopicPartition, text string) {
 
 func (k *kafka) reassigned(text string, m []string) {
 	k.remark(text, nil)
-	k.assign(partitionOf(m[1]), text)
+	f := fieldsIn(text)
+	k.assign(partitionOf(m[1]), f.replicas())
 }
 
 // isNewer is needed because each record is logged many times, and by some brokers late.
@@ -195,7 +194,8 @@ func isNewer(l, known *model.LeaderIsrAndControllerEpoch) bool {
 }
 
 func (k *kafka) leadershipNamed(text string, m []string) {
-	tp, l := partitionOf(m[1]), leadershipIn(text)
+	tp, f := partitionOf(m[1]), fieldsIn(text)
+	l := f.leadership()
 	switch {
 	case l == nil:
 		return
@@ -225,7 +225,7 @@ func (k *kafka) leadershipNamed(text string, m []string) {
 		}
 	}
 	if (known == nil || !isNewer(known, l)) && !k.IsQueued(tp.Topic) {
-		k.assign(tp, text)
+		k.assign(tp, f.replicas())
 	}
 }
 

@@ -1,0 +1,43 @@
+package replay
+
+import (
+	"strings"
+
+	"kstate/internal/lazy"
+	"kstate/model"
+)
+
+// author is what the head of a line says of who has written it, such as "[Controller id=1 epoch=3] ".
+type author struct {
+	length     int // of the head
+	who        string
+	controller model.ControllerStatus // zero unless it names one with its epoch
+}
+
+var authorHead = lazy.Regexp(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
+
+// mostAuthors is more than the brokers and epochs of a real log.
+const mostAuthors = 1000
+
+// authorOf is nil if the line names none. A log has few heads, so each is worked out once.
+func (k *kafka) authorOf(text string) *author {
+	end := strings.Index(text, "] ") + len("] ")
+	head := text[:min(len(text), end+1)] // what follows shows whether it ends there
+	if a := k.authors[head]; a != nil {
+		return a
+	}
+	m := authorHead().FindStringSubmatch(text)
+	if m == nil {
+		return nil
+	}
+	a := &author{length: len(m[0]), who: "controller " + m[2]}
+	if m[1] == "Broker" {
+		a.who = "seen by broker " + m[2]
+	} else if m[3] != "" {
+		a.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(m[2]), Epoch: number(m[3])}
+	}
+	if a.length == end && len(k.authors) < mostAuthors {
+		k.authors[strings.Clone(head)] = a
+	}
+	return a
+}
