@@ -22,15 +22,27 @@ func spareMemory(growth int) {
 
 // collectLate is spareMemory for a command that reads a cluster and ends. Nearly all that it allocates at first
 // it needs to its end, so collecting while the heap is small is wasted work: it took a third of the time.
-var collectLate = sync.OnceFunc(func() {
-	const firstAt, growth = 100 << 20, 45
+var collectLate = sync.OnceFunc(func() { collectFrom(100<<20, 45) })
+
+// collectAsObserver is the same for one that goes on. An observer asks for a collection when its start is over.
+var collectAsObserver = sync.OnceFunc(func() { collectFrom(200<<20, observerGrowth) })
+
+// collectFrom is spareMemory, but the first collection waits until the process has that many bytes.
+func collectFrom(bytes int64, growth int) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
 	debug.SetGCPercent(-1)
-	debug.SetMemoryLimit(firstAt)
+	debug.SetMemoryLimit(bytes)
 	runtime.AddCleanup(new(*int), func(growth int) { // after the first collection
 		debug.SetGCPercent(growth)
 		debug.SetMemoryLimit(math.MaxInt64)
 	}, growth)
-})
+}
+
+// collectRarely is for work that keeps little and makes gigabytes of garbage: it allows 64 MB more of that.
+// A higher percentage would have no such bound. The ballast is never touched, so it takes no memory itself.
+func collectRarely() (end func()) {
+	ballast := make([]byte, 64<<20)
+	return func() { runtime.KeepAlive(ballast) }
+}

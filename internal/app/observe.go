@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"runtime/debug"
 	"sync"
 	"syscall"
 
@@ -32,7 +33,6 @@ type ObserveOptions struct {
 	Time           TimeOptions
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
-	Settled        func()          // see observe.Options
 	Say            func(string)    // gets the messages for an operator who doesn't see the screen
 }
 
@@ -55,7 +55,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes, Settled: opt.Settled}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes, Settled: debug.FreeOSMemory}
 	if show != nil {
 		judged := make(chan struct{})
 		options.Judged, opt.Time.judged = judged, sync.OnceFunc(func() { close(judged) })
@@ -110,7 +110,7 @@ func observedScreen(ctx context.Context, o *observe.Observer, given *config.Brok
 func Watch(ctx context.Context, conn *zkwatch.Conn, source string, given *config.Broker, brokers *client.Client, tell func(observe.Event) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig().With(given), Migration: migrate.Follow(ctx, brokers), Reported: func(e observe.Event) {
+	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig().With(given), Migration: migrate.Follow(ctx, brokers), Settled: debug.FreeOSMemory, Reported: func(e observe.Event) {
 		if ctx.Err() != nil {
 			return
 		}
