@@ -259,8 +259,11 @@ func (c *Checker) OfFrame(f *model.Frame) []model.Finding {
 	return r.list
 }
 
-// Join adds the findings of a frame to those of the znodes, which they correct.
+// Join adds the findings of a frame to those of the znodes, which they correct. Without any, it returns those.
 func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
+	if len(ofFrame) == 0 {
+		return ofZnodes
+	}
 	held, said := map[string]bool{}, map[Kind]bool{}
 	ofFrame = slices.DeleteFunc(slices.Clone(ofFrame), func(f model.Finding) bool { // the broker itself has said more
 		return f.Is(BrokerSilent, LogDirOffline) && slices.ContainsFunc(ofZnodes, func(x model.Finding) bool { return x.Kind == f.Kind && *x.Broker == *f.Broker })
@@ -270,7 +273,8 @@ func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 		said[KindOf(f)] = true
 		held[f.Topic] = held[f.Topic] || KindOf(f) == DeletionBlocked
 	}
-	ofZnodes = slices.DeleteFunc(slices.Clone(ofZnodes), func(f model.Finding) bool {
+	both := slices.Concat(ofFrame, ofZnodes)
+	ofZnodes = slices.DeleteFunc(both[len(ofFrame):], func(f model.Finding) bool {
 		switch kind := KindOf(&f); kind {
 		case DeletionNotBlocked:
 			return held[f.Topic]
@@ -283,7 +287,7 @@ func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 		}
 		return false
 	})
-	return slices.Concat(ofFrame, ofZnodes)
+	return both[:len(ofFrame)+len(ofZnodes)]
 }
 
 // OfTransitions lists what is wrong with a cluster that is known only from logs. They name only what has

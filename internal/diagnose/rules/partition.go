@@ -80,8 +80,11 @@ func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) stri
 	if i < 0 {
 		return "the controller has not decided its state" // between two of its steps
 	}
-	if rootFirst[i] == state.NoStateZnode { // the advice for that looks at other partitions, too
+	switch rootFirst[i] { // these can hit all partitions at once, and their advice is dear
+	case state.NoStateZnode:
 		return c.whyNotCreated(tp)
+	case state.NoLiveIsrMember:
+		return c.lostISR(p.Leadership.ISR)
 	}
 	return c.notOnline(tp, p, rootFirst[i]).Subject
 }
