@@ -64,7 +64,7 @@ func runReport(t *testing.T, file string) {
 			t.Fatalf("no strategy %q", name)
 		}
 		c, _ := copyTakenOver(t, text)
-		elections, err := c.Elect(strategy, c.Partitions(""))
+		elections, err := c.Elect(t.Context(), strategy, c.Partitions(""))
 		if err != nil {
 			t.Fatal(err)
 		}

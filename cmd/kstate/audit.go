@@ -105,7 +105,9 @@ func runAudit(inv *invocation) error {
 		fmt.Fprintln(inv.console.out, rules.Size(a.Cluster))
 		return inv.uncertain()
 	}
+	trying := a.CountTries(inv.ctx)
 	a.AddRemedies(a.Findings)
+	trying.End()
 	if inv.has("json") {
 		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings)
 	} else {

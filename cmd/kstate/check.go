@@ -59,7 +59,7 @@ func check(inv *invocation) error {
 	c := healthOf(a, inv.text("severity") == string(model.SeverityError))
 	stopping, err := stoppingBrokers(inv, a.Cluster.View())
 	if len(stopping) > 0 {
-		c.IfDown, err = a.IfDown(stopping...)
+		c.IfDown, err = a.IfDown(inv.ctx, stopping...)
 	}
 	if err != nil {
 		return err

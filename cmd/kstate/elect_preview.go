@@ -12,6 +12,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/ops/toolfile"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -82,7 +83,9 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
+	decoding := progress.Begin(inv.ctx, "decoding the cluster", progress.Nothing)
 	now := state.ClusterOf(f)
+	decoding.End()
 	elections, err := previewed(inv, f, now, strategy)
 	if err != nil {
 		return err
@@ -121,7 +124,7 @@ func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.S
 	if tps == nil && inv.text("topic") == "" {
 		concern = whatif.Everything
 	}
-	c, t, err := whatif.StartFor(concern, f, now)
+	c, t, err := whatif.StartFor(inv.ctx, concern, f, now)
 	if err != nil {
 		return nil, fmt.Errorf("copy of the tree: %w", err)
 	}
@@ -138,7 +141,7 @@ func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.S
 	if len(tps) == 0 && inv.has("topic") {
 		return nil, fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic"))
 	}
-	return c.Elect(s, tps)
+	return c.Elect(inv.ctx, s, tps)
 }
 
 func previewedInPaste(inv *invocation, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {

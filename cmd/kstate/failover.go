@@ -52,6 +52,8 @@ func failover(inv *invocation) error {
 		return fmt.Errorf("copy of the tree: %w", err)
 	}
 	defer c.Close()
+	task := c.CountSteps(inv.ctx, whatif.TakingOver)
+	defer task.End()
 	t, err := c.TakeOver()
 	if err := cmp.Or(err, blindTakeover(c)); err != nil {
 		return err
@@ -65,7 +67,7 @@ func failover(inv *invocation) error {
 			t.Steps = append(t.Steps, after)
 		}
 	}
-	if inv.has("json") {
+	if task.End(); inv.has("json") {
 		err = writeJSON(inv.console.out, t)
 	} else {
 		err = writeTakeover(inv.console.out, t, inv.number("limit", defaultLimit))

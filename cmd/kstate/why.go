@@ -117,16 +117,20 @@ func why(inv *invocation, kind model.SubjectKind) error {
 			return err
 		}
 	}
-	a, err := audit.New(f)
+	a, err := audit.Prepare(inv.ctx, f)
 	if err != nil {
 		return err
 	}
 	src := &readCluster{survey: a.Cluster, name: from.String(), stderr: inv.console.err}
+	trying := a.CountTries(inv.ctx)
 	e, explainErr := a.Explain(subject)
+	if explainErr == nil && inv.has("json") {
+		a.AddRemedies(e.Problems)
+	}
+	trying.End()
 	if explainErr == nil {
 		e.Flags = clusterFlags(inv, from) + askingArguments(inv, f.Brokers)
 		if inv.has("json") {
-			a.AddRemedies(e.Problems)
 			err = rules.WriteJSON(inv.console.out, e)
 		} else {
 			err = rules.WriteText(inv.console.out, e, inv.number("limit", defaultCauses))

@@ -116,7 +116,7 @@ func TestAPartitionIsUnavailableIfItsLeaderDoesNotServe(t *testing.T) {
 func TestNoBrokerMayStopWhileAnotherIsInTrouble(t *testing.T) {
 	for _, kind := range []rules.Kind{rules.BrokerSilent, rules.BrokerMetadataStale, rules.HighWatermarkStuck, rules.StateDiffers} {
 		a := auditOf(t, damaged(kind))
-		if o, err := (&Result{a, a.Check()}).IfDown(3); err != nil || o.Safe {
+		if o, err := (&Result{a, a.Check()}).IfDown(t.Context(), 3); err != nil || o.Safe {
 			t.Errorf("%s: %+v, %v", kind, o, err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -17,11 +18,24 @@ type Audit struct {
 
 	blockers []state.ZnodeError
 	checker  *rules.Checker
+	tries    *progress.Task // may be nil
 }
 
 // New prepares the audit of a snapshot. It lets a controller take over a copy, as far as anything
 // makes that doubtful.
 func New(snap *state.Snapshot) (*Audit, error) { return ofCluster(snap, state.ClusterOf(snap)) }
+
+// Prepare is New for somebody who waits.
+func Prepare(ctx context.Context, snap *state.Snapshot) (*Audit, error) {
+	defer progress.Begin(ctx, "decoding the cluster", progress.Nothing).End()
+	return New(snap)
+}
+
+// CountTries shows how often advice is tried on a copy from now on, until the task is ended.
+func (a *Audit) CountTries(ctx context.Context) *progress.Task {
+	a.tries = progress.Begin(ctx, "trying on a copy what helps", "attempt")
+	return a.tries
+}
 
 // ofCluster is New for a snapshot whose cluster has been worked out already.
 func ofCluster(snap *state.Snapshot, cluster *state.Cluster) (*Audit, error) {
@@ -64,9 +78,11 @@ func Run(ctx context.Context, from source.Source) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := New(snap)
+	a, err := Prepare(ctx, snap)
 	if err != nil {
 		return nil, err
 	}
-	return &Result{a, a.Check()}, nil
+	task := progress.Begin(ctx, "checking the cluster", progress.Partitions)
+	defer task.End()
+	return &Result{a, a.checker.FindingsExcept(nil, task)}, nil
 }

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -21,6 +22,7 @@ const maxTried = 2000 // partitions on which remedies are tried
 type judge struct {
 	checker *rules.Checker // of the whole cluster
 	whole   *state.Cluster
+	tries   *progress.Task
 	// holder is the controller, or -1.
 	holder  int32
 	part    *state.Snapshot
@@ -52,7 +54,7 @@ type ruling struct {
 
 // newJudge takes a part of the audit's snapshot. Close the judge.
 func (a *Audit) newJudge(part *state.Snapshot) *judge {
-	j := &judge{checker: a.checker, whole: a.Cluster, holder: a.Cluster.Controller().ID, part: part, before: state.ClusterOf(part),
+	j := &judge{checker: a.checker, whole: a.Cluster, tries: a.tries, holder: a.Cluster.Controller().ID, part: part, before: state.ClusterOf(part),
 		rulings: map[string]*ruling{}, otherwise: map[string]*model.Remedy{}}
 	j.anyway = sync.OnceValue(func() *whatif.Difference { return j.difference(whatif.Successor(part, j.whole, nil)) })
 	if present, err := whatif.AdoptPart(part, j.whole); err == nil {
@@ -105,6 +107,7 @@ func (j *judge) try(a model.Advice) (*outcome, error) {
 			return nil, err
 		}
 	}
+	j.tries.Add(1)
 	c, err := j.follow(steps)
 	if c != nil {
 		defer c.Close()

@@ -57,7 +57,7 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	var blockers []state.ZnodeError
 	blockers, m.failed = whatif.StartupBlockers(m.part(setOf(whatif.Doubtful(m.cluster))), m.cluster)
 	m.audit = newAudit(m.snap, m.cluster, blockers)
-	m.list = m.audit.checker.FindingsExcept(m.sound)
+	m.list = m.audit.checker.FindingsExcept(m.sound, nil)
 	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
 		if x := &m.list[i]; rules.KindOf(x) == rules.KRaftController && x.Severity == model.SeverityError { // in a known phase, that is intended
 			x.Severity, x.Text = model.SeverityWarning, "KRaft controllers own the cluster: "+m.migration.Text

@@ -2,6 +2,7 @@ package audit
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -36,7 +38,7 @@ type Outage struct {
 
 // IfDown tells what happens if these brokers stop. It stops them on a copy, one after the other, where the
 // present controller goes on. The error is an UnknownError if nobody can tell.
-func (a *Result) IfDown(brokers ...int32) (*Outage, error) {
+func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) {
 	o := &Outage{Broker: brokers[0], Brokers: brokers, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
 	if a.Cluster.Pasted() {
 		return a.ifDownInPaste(o)
@@ -55,6 +57,7 @@ func (a *Result) IfDown(brokers ...int32) (*Outage, error) {
 	if o.Reason = a.nobodyActs(up); o.Reason != "" {
 		return o, nil
 	}
+	defer progress.Begin(ctx, "copying the cluster", progress.Nothing).End()
 	now, err := whatif.AdoptFor(whatif.OnBrokers(up), a.Snapshot, a.Cluster)
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
@@ -62,6 +65,7 @@ func (a *Result) IfDown(brokers ...int32) (*Outage, error) {
 	defer now.Close()
 	after := now.Fork()
 	defer after.Close()
+	defer after.CountSteps(ctx, "stopping "+state.NameBrokers(up)+" on a copy").End()
 	var steps []model.Change
 	for _, id := range up {
 		steps = append(steps, model.Change{Do: "broker_down", Broker: id})

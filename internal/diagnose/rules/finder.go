@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -51,19 +52,23 @@ func ofZnode(path string) model.Finding {
 }
 
 // Findings lists what is wrong with a cluster, and what is worth knowing, worst first.
-func (c *Checker) Findings() []model.Finding { return c.FindingsExcept(map[string]bool{}) }
+func (c *Checker) Findings() []model.Finding { return c.FindingsExcept(nil, nil) }
 
 // FindingsExcept is like Findings, but does not look into the topics that are known to be sound. It
-// adds those in which it finds nothing.
-func (c *Checker) FindingsExcept(sound map[string]bool) []model.Finding {
+// adds those in which it finds nothing. The task counts partitions. Both may be nil.
+func (c *Checker) FindingsExcept(sound map[string]bool, task *progress.Task) []model.Finding {
+	task.Set(0, c.view.PartitionCount())
 	r := c.checkCluster()
 	r.list = slices.Grow(r.list, c.expectedFindings())
 	rules := c.topicChecks()
 	for t := range c.view.Topics() {
 		if before := len(r.list); !sound[t.Name] {
 			r.checkTopic(t, rules)
-			sound[t.Name] = len(r.list) == before
+			if sound != nil {
+				sound[t.Name] = len(r.list) == before
+			}
 		}
+		task.Add(t.PartitionCount())
 	}
 	return r.result()
 }

@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"context"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -34,13 +35,17 @@ func AdoptFor(concern Concern, f *state.Snapshot, whole *state.Cluster) (*Copy, 
 	return copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) { return AdoptPart(part, whole) })
 }
 
+// TakingOver is for CountSteps.
+const TakingOver = "a controller takes over a copy"
+
 // StartFor is NewFailover and Start without the bystanders. whole is what follows from f.
-func StartFor(concern Concern, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
+func StartFor(ctx context.Context, concern Concern, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
 	c, err = copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) {
 		c, err := NewFailover(part)
 		if err != nil {
 			return nil, err
 		}
+		defer c.CountSteps(ctx, TakingOver).End()
 		if t, err = c.Start(); err != nil {
 			c.Close()
 			return nil, err

@@ -172,7 +172,7 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 			}
 			var all []Election
 			for some := range slices.Chunk(c.Partitions(topic), together) {
-				elections, err := c.Elect(s, some)
+				elections, err := c.Elect(t.Context(), s, some)
 				if err != nil {
 					t.Fatalf("seed %d: %v", seed, err)
 				}
@@ -186,7 +186,7 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 		full, _ := NewFailover(snap)
 		takeover, _ := full.Start()
 		want := elected(full, takeover, 1)
-		part, takeover, err := StartFor(concern, snap, state.ClusterOf(snap))
+		part, takeover, err := StartFor(t.Context(), concern, snap, state.ClusterOf(snap))
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/progress"
 	"kstate/internal/zk/server"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -30,7 +32,8 @@ type Copy struct {
 	elected bool // the controller has got the role, for however short
 	drawn   map[model.Uuid]bool
 
-	keepsRequests bool // for the report of TakeOver and Do; they are larger than the controller's memory
+	steps         *progress.Task // may be nil
+	keepsRequests bool           // for the report of TakeOver and Do; they are larger than the controller's memory
 
 	brokers *brokers // nil if a new controller takes over, and no broker answers
 }
@@ -80,6 +83,12 @@ func refusedBelow(parent *znodes.Node) (paths []string) {
 		}
 	}
 	return paths
+}
+
+// CountSteps shows the controller's steps from now on, until the task is ended.
+func (c *Copy) CountSteps(ctx context.Context, what string) *progress.Task {
+	c.steps = progress.Begin(ctx, what, progress.Steps)
+	return c.steps
 }
 
 // Close ends the controller, if there is one.
@@ -154,6 +163,7 @@ var errRestless = errors.New("the controller never becomes idle on this cluster"
 func (c *Copy) run() error {
 	for range stepLimit {
 		s, r := c.world.TakeStep(c.engine)
+		c.steps.Add(1)
 		switch s := s.(type) {
 		case nil:
 			return nil

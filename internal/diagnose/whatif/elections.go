@@ -1,11 +1,13 @@
 package whatif
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -77,6 +79,9 @@ const NoAnswer = "NO_ANSWER"
 // empty, it lists only those of that topic.
 func (c *Copy) Partitions(topic string) []model.TopicPartition {
 	var out []model.TopicPartition
+	if topic == "" {
+		out = slices.Grow(out, c.engine.View().PartitionCount())
+	}
 	for t := range c.engine.View().Entries() {
 		if topic != "" && t.Name != topic {
 			continue
@@ -97,9 +102,12 @@ var requestFor = map[model.Strategy]model.ElectionType{model.PreferredStrategy: 
 // Elect holds an election for each partition, of which none may be listed twice. Call Start first. For
 // preferred and unclean elections it sends requests, as a client does, and the controller answers. There
 // are no requests for the other strategies, so their results are computed from the controller's memory.
-func (c *Copy) Elect(s model.Strategy, tps []model.TopicPartition) ([]Election, error) {
+func (c *Copy) Elect(ctx context.Context, s model.Strategy, tps []model.TopicPartition) ([]Election, error) {
+	task := progress.Begin(ctx, "electing on a copy", progress.Partitions)
+	defer task.End()
 	before, out := c.engine.View(), make([]Election, 0, len(tps))
 	for some := range slices.Chunk(tps, electedTogether) {
+		task.Set(len(out), len(tps))
 		for _, p := range engine.Preview(before, c.engine.Config().IBP, s, some, c.uncleanEnabled) {
 			out = append(out, show(&p))
 		}

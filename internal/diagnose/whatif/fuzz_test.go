@@ -45,7 +45,7 @@ func FuzzTakeOver(f *testing.F) {
 			return
 		}
 		for _, s := range strategies {
-			elections, err := c.Elect(s, c.Partitions(""))
+			elections, err := c.Elect(t.Context(), s, c.Partitions(""))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -96,7 +96,7 @@ func TestElectByEveryStrategy(t *testing.T) {
 		if _, err := c.TakeOver(); err != nil {
 			t.Fatal(err)
 		}
-		got, err := c.Elect(s, append(c.Partitions("t"), model.TP("nope", 3)))
+		got, err := c.Elect(t.Context(), s, append(c.Partitions("t"), model.TP("nope", 3)))
 		if err != nil {
 			t.Fatal(err)
 		}
