@@ -87,10 +87,12 @@ func (b *batch) addLeaderAndIsr(brokers []int32, tp model.TopicPartition, l *mod
 		}
 		set := b.leaderAndIsr[id]
 		if set == nil {
-			set = &entries[model.LeaderAndIsrEntry]{}
+			const replicas = 3
+			share := replicas * b.expect / max(1, len(b.e.ctx.Brokers()))
+			set = newEntries[model.LeaderAndIsrEntry](min(share, b.e.ctx.Hosts(id)))
 			b.leaderAndIsr[id] = set
 		}
-		x := set.at(tp, b.expect/max(1, len(b.e.ctx.Brokers())))
+		x := set.at(tp)
 		entry.IsNew = isNew || x.IsNew
 		*x = entry
 	}
@@ -109,7 +111,7 @@ func (b *batch) addStopReplica(broker int32, tp model.TopicPartition, remove boo
 		set = &entries[model.StopReplicaEntry]{}
 		b.stopReplica[broker] = set
 	}
-	x := set.at(tp, 0)
+	x := set.at(tp)
 	*x = model.StopReplicaEntry{TopicPartition: tp, LeaderEpoch: b.e.stopEpoch(tp), Delete: remove || x.Delete}
 }
 
@@ -164,7 +166,10 @@ func (b *batch) addMetadataEntry(tp model.TopicPartition) {
 	if p.Assignment != nil {
 		entry.Replicas = p.Assignment.Replicas
 	}
-	x := b.metadata.at(tp, b.expect/3)
+	if b.metadata.list == nil {
+		b.metadata = *newEntries[model.UpdateMetadataEntry](min(b.expect, v.PartitionCount()))
+	}
+	x := b.metadata.at(tp)
 	if x.Leadership == entry.Leadership && slices.Equal(x.Replicas, entry.Replicas) {
 		return // added for another replica; brokers and disks don't change while a batch collects
 	}

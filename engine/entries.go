@@ -34,6 +34,9 @@ type entries[T entry] struct {
 	last   *places            // its places
 }
 
+// newEntries has room for a guess at how many there will be.
+func newEntries[T entry](expect int) *entries[T] { return &entries[T]{list: make([]T, 0, expect)} }
+
 // places has the position of each partition of a topic in the list, plus one; zero means
 // that there is none. Odd numbers are in sparse.
 type places struct {
@@ -102,12 +105,10 @@ func (s *entries[T]) of(topic string) *places {
 }
 
 // at returns the entry of a partition. If there is none, it adds one, and the caller must
-// set its name. expect is a guess at how many entries there will be.
-func (s *entries[T]) at(tp model.TopicPartition, expect int) *T {
+// set its name.
+func (s *entries[T]) at(tp model.TopicPartition) *T {
 	n := len(s.list)
-	if n == 0 {
-		s.list = make([]T, 0, expect)
-	} else if s.topics == nil && nameOf(&s.list[n-1]).Compare(tp) >= 0 {
+	if n > 0 && s.topics == nil && nameOf(&s.list[n-1]).Compare(tp) >= 0 {
 		s.index()
 	}
 	if s.topics != nil {

@@ -25,7 +25,7 @@ func TestEntriesAreOnePerPartitionAndByName(t *testing.T) {
 			if round%2 == 0 {
 				tp = model.TP("t", int32(i/3)) // in order, each three times
 			}
-			x := s.at(tp, n)
+			x := s.at(tp)
 			if x.LeaderEpoch != want[tp] {
 				t.Fatalf("%s has %d, want %d", tp, x.LeaderEpoch, want[tp])
 			}

@@ -3,6 +3,7 @@ package engine
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"kstate/model"
 )
@@ -23,7 +24,7 @@ func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) e
 		return err
 	}
 	var electable []model.TopicPartition
-	results := map[model.TopicPartition]model.ElectionResult{}
+	results := make(map[model.TopicPartition]model.ElectionResult, len(tps))
 	refuse := func(tp model.TopicPartition, code model.KafkaError, why string) {
 		results[tp] = model.ElectionResult{TopicPartition: tp, Error: code, Leader: model.NoLeader, Why: why}
 	}
@@ -58,6 +59,7 @@ func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) e
 		return nil
 	}
 	answer := &model.ElectLeadersResponse{}
+	answer.Results = slices.Grow(answer.Results, len(results))
 	for _, tp := range tps {
 		if r, ok := results[tp]; ok {
 			answer.Results = append(answer.Results, r)

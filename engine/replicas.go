@@ -178,7 +178,8 @@ func (e *Engine) toOnline(rs []model.Replica, reason string) {
 
 // toOffline stops replicas and removes them from the ISR.
 func (e *Engine) toOffline(broker int32, rs []model.Replica, reason string) error {
-	var led, unled []model.Replica
+	led := make([]model.Replica, 0, len(rs))
+	var unled []model.Replica
 	for _, r := range rs {
 		e.rsm.addStopReplica(broker, r.TopicPartition, false)
 		if e.ctx.Leadership(r.TopicPartition) != nil {
@@ -214,7 +215,7 @@ func (e *Engine) toOffline(broker int32, rs []model.Replica, reason string) erro
 // succeeded.
 // Kafka: ZkReplicaStateMachine.removeReplicasFromIsr.
 func (e *Engine) removeReplicasFromIsr(broker int32, rs []model.Replica) (map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch, error) {
-	out := map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{}
+	out := make(map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch, len(rs))
 	remaining := make([]model.TopicPartition, len(rs))
 	for i, r := range rs {
 		remaining[i] = r.TopicPartition
@@ -247,7 +248,7 @@ func (e *Engine) removeFromIsrOnce(broker int32, tps []model.TopicPartition, out
 		return nil, failed, nil
 	}
 	var writes []stateWrite
-	var confirmed []stateWrite // not in the ISR: nothing to write
+	confirmed := make([]stateWrite, 0, len(tps)) // not in the ISR: nothing to write
 	for i, tp := range tps {
 		l, present, err := e.decodeState(tp, &results[i])
 		switch {
