@@ -34,9 +34,10 @@ type Cluster struct {
 	ended      map[string][]Incarnation // see NoteEnded; by topic, in the order in which they were noted
 	endedOrder []string                 // their topics, the oldest first
 
-	controller *model.Znode // nil if there is no /controller
-	epochKnown bool         // /controller_epoch exists and is valid
-	elections  int          // see NoteElections
+	controller *model.Znode                  // nil if there is no /controller
+	holder     *model.ControllerRegistration // what it says; nil if that can't be read
+	epochKnown bool                          // /controller_epoch exists and is valid
+	elections  int                           // see NoteElections
 
 	kept        map[string]model.Znode // these znodes are kept unchanged
 	znodeErrors map[string]ZnodeError
@@ -307,13 +308,20 @@ type TopicStatus struct {
 // Topics yields the topics by name, also those that have only a deletion marker.
 func (s *Cluster) Topics() iter.Seq[TopicStatus] {
 	return func(yield func(TopicStatus) bool) {
-		for _, name := range slices.Sorted(maps.Keys(s.topics)) {
-			te := s.topics[name]
-			st := TopicStatus{Name: name, Exists: te.exists, Deleting: te.marked}
-			if te.exists {
-				st.Why = s.cluster.Topic(name).Unreadable
+		v := s.View()
+		absent := slices.DeleteFunc(v.TopicsToBeDeleted.Slice(), v.KnowsTopic)
+		for t := range v.Topics() {
+			for ; len(absent) > 0 && absent[0] < t.Name; absent = absent[1:] {
+				if !yield(TopicStatus{Name: absent[0], Deleting: true}) {
+					return
+				}
 			}
-			if (te.exists || te.marked) && !yield(st) {
+			if !yield(TopicStatus{Name: t.Name, Exists: true, Deleting: v.IsQueued(t.Name), Why: t.Unreadable}) {
+				return
+			}
+		}
+		for _, name := range absent {
+			if !yield(TopicStatus{Name: name, Deleting: true}) {
 				return
 			}
 		}

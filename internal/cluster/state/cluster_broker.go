@@ -129,7 +129,7 @@ func (s *Cluster) IsRegistered(id int32) bool {
 // live.
 func (s *Cluster) applyController(z *model.Znode) {
 	was := s.outsider()
-	s.controller = nil
+	s.controller, s.holder = nil, nil
 	defer func() {
 		s.ownedByKRaft(s.Controller().Status == model.ControllerKRaft)
 		for _, id := range []int32{was, s.outsider()} {
@@ -143,6 +143,9 @@ func (s *Cluster) applyController(z *model.Znode) {
 	}
 	kept := *z
 	s.controller = &kept
+	if reg, ok := decodeController(z); ok {
+		s.holder = &reg
+	}
 	if z.Err == "" {
 		if _, err := model.DecodeControllerRegistration(z.Path, z.Data); err != nil {
 			s.recordError(z.Path, err)
@@ -153,10 +156,8 @@ func (s *Cluster) applyController(z *model.Znode) {
 // outsider is the id of kstate's own controller if that has the role, or -1. It registers as a broker
 // so that brokers before Kafka 3.0 find it, but it can't have replicas.
 func (s *Cluster) outsider() int32 {
-	if s.controller != nil {
-		if reg, ok := decodeController(s.controller); ok && reg.Outsider {
-			return reg.Broker
-		}
+	if s.holder != nil && s.holder.Outsider {
+		return s.holder.Broker
 	}
 	return model.NoLeader
 }
@@ -175,8 +176,8 @@ func (s *Cluster) Controller() model.ControllerStatus {
 		}
 		return st
 	}
-	reg, ok := decodeController(z)
-	if !ok {
+	reg := s.holder
+	if reg == nil {
 		st.Status = model.ControllerUnparsable
 		return st
 	}
@@ -196,10 +197,10 @@ func (s *Cluster) Controller() model.ControllerStatus {
 
 // KRaftController is the content of /controller, if a KRaft controller has written it.
 func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) {
-	if s.controller != nil {
-		reg, ok = decodeController(s.controller)
+	if s.holder == nil {
+		return reg, false
 	}
-	return reg, ok && reg.IsKRaft()
+	return *s.holder, s.holder.IsKRaft()
 }
 
 // NoteElections says how many controllers were elected while the tree was read.
