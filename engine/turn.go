@@ -15,6 +15,7 @@ type turn struct {
 	yield  func(model.Step) bool
 	result model.Result
 	origin *model.Origin // of its next step
+	moving bool          // that step moves a replica
 	next   func() (model.Step, bool)
 	stop   func()
 }
@@ -59,7 +60,12 @@ func (e *Engine) resume(t *turn) model.Step {
 func (e *Engine) step(s model.Step) model.Result {
 	t := e.running
 	if e.origins != nil {
-		t.origin = e.originHere()
+		// A batch begins with a step, and all its replicas are moved by one function. Most steps are such.
+		_, moves := s.(*model.MoveReplica)
+		if !moves || !t.moving {
+			t.origin = e.originHere()
+		}
+		t.moving = moves
 	}
 	if !t.yield(s) {
 		panic(unwound{})
