@@ -81,26 +81,36 @@ func (e *Engine) Unanswered() map[uint64]model.Request { return maps.Clone(e.ask
 
 // Recap sums up what a controller with that memory has told one of its live brokers. It is for a
 // simulated broker that takes the place of that one.
-func Recap(cfg Config, v *model.View, broker int32) (requests []model.ControlRequest) {
+func Recap(cfg Config, v *model.View, broker int32) []model.ControlRequest {
+	return RecapAll(cfg, v, []int32{broker})[broker]
+}
+
+// RecapAll is Recap for several brokers, at little more than the cost for one. Their metadata is shared.
+func RecapAll(cfg Config, v *model.View, brokers []int32) map[int32][]model.ControlRequest {
 	e := New(cfg)
-	e.ctx, e.channels[broker] = v.Thaw(), true
-	t, b, to := &turn{}, e.own, []int32{broker}
+	e.ctx = v.Thaw()
+	for _, id := range brokers {
+		e.channels[id] = true
+	}
+	t, b := &turn{}, e.own
 	tell := func() {
-		b.addMetadata(to, PartitionsOf(v, model.Subject{}))
+		b.addMetadata(brokers, PartitionsOf(v, model.Subject{}))
 		b.flushMetadata() // first, since a broker follows only a leader that it knows
 		for topic := range v.Topics() {
 			for n, p := range topic.Partitions() {
-				r, _ := p.Replica(broker)
-				if p.Leadership != nil && p.Assignment != nil && (r.State == model.OnlineReplica || r.State == model.NewReplica || r.OfflineDir) {
-					b.addLeaderAndIsr(to, model.TP(topic.Name, n), p.Leadership, p.Assignment, r.State == model.NewReplica && !r.OfflineDir)
+				for _, r := range p.Replicas {
+					if e.channels[r.Broker] && p.Leadership != nil && p.Assignment != nil && (r.State == model.OnlineReplica || r.State == model.NewReplica || r.OfflineDir) {
+						b.addLeaderAndIsr([]int32{r.Broker}, model.TP(topic.Name, n), p.Leadership, p.Assignment, r.State == model.NewReplica && !r.OfflineDir)
+					}
 				}
 			}
 		}
 		_ = b.flushLeaderAndIsr() // then it has failed for the original, too
 	}
+	requests := map[int32][]model.ControlRequest{}
 	for s := e.run(t, tell); s != nil; s = e.resume(t) {
 		if send, ok := s.(*model.Send); ok {
-			requests = append(requests, send.Request)
+			requests[send.Broker] = append(requests[send.Broker], send.Request)
 		}
 	}
 	return requests

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -69,7 +70,26 @@ func headerOf(r model.ControlRequest) (model.RequestHeader, error) {
 // for example an endpoint with a listener name of its own in UpdateMetadata before
 // version 3. Kafka: AbstractControllerBrokerRequestBatch.
 func EncodeRequest(r model.ControlRequest, correlationID int32) ([]byte, error) {
-	p, err := encodePayload(r, nil)
+	parts, err := new(Encoder).Encode(r, correlationID)
+	return slices.Concat(parts...), err
+}
+
+// Encoder encodes requests for many brokers. The zero value is ready.
+type Encoder struct{ shared map[topicsKey]*sharedTopics }
+
+// Encode is EncodeRequest in parts, which must not be changed: the UpdateMetadata requests of one batch share
+// the largest.
+func (e *Encoder) Encode(r model.ControlRequest, correlationID int32) (net.Buffers, error) {
+	var shared *sharedTopics
+	if um, ok := r.(*model.UpdateMetadataRequest); ok {
+		if e.shared == nil {
+			e.shared = map[topicsKey]*sharedTopics{}
+		}
+		key := keyOf(um)
+		shared = cmp.Or(e.shared[key], &sharedTopics{key: key})
+		e.shared[key] = shared
+	}
+	p, err := encodePayload(r, shared)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +98,7 @@ func EncodeRequest(r model.ControlRequest, correlationID int32) ([]byte, error) 
 	if err != nil {
 		return nil, err
 	}
-	return slices.Concat(p.after(head)...), nil
+	return p.after(head), nil
 }
 
 // appendFrameHeader appends the length and the request header, for a payload of that size.
