@@ -471,6 +471,7 @@ type Frame struct {
 	Scenario   *Scenario      // of the lab; nil if there is none
 	Scenarios  []Scenario     // those that ResetLab can start, with name and title
 	Original   *Frame         // if this lab is a copy that Rehearse has made: the newest frame of what was copied
+	Copying    string         // how far such a copy is, while it is being made; Rehearse without On cancels it
 	ForkedAt   int            // the record of the Original before which the copy was made
 	ForkedView *View          // the View of the Original then
 	Znodes     Znodes         // for such a copy; nil in the past, or if the controller is not kstate's own

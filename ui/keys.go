@@ -138,7 +138,7 @@ func lookKeys(d *dashboard) []binding {
 			disabled: noFrame, run: (*dashboard).explainLeadership},
 		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
 			disabled: noFilter, idle: func(d *dashboard) bool { return isFiltered(d) || d.welcoming() }, run: (*dashboard).openPrompt},
-		{Binding: bind("back", "esc"), does: "go back one step: clear the filter, end the zoom, or return to the last view", footer: viewing,
+		{Binding: bind("back", "esc"), does: "go back one step: cancel a copy that is being made, clear the filter, end the zoom, or return to the last view", footer: viewing,
 			label: backLabel, disabled: nowhereBack, run: (*dashboard).back},
 		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, disabled: noFrame, run: open(newPalette)},
 		{Binding: bind("next bad", "n"), does: "go to the next bad row", disabled: noFilter, run: (*dashboard).nextBad},
@@ -151,6 +151,9 @@ func lookKeys(d *dashboard) []binding {
 }
 
 func backLabel(d *dashboard) string {
+	if d.copying() {
+		return "cancel the copy"
+	}
 	if isFiltered(d) {
 		return "show all"
 	}

@@ -53,6 +53,8 @@ func (d *dashboard) focus(v view) {
 // last place.
 func (d *dashboard) back() tea.Cmd {
 	switch {
+	case d.copying():
+		d.do(model.Rehearse{})
 	case isFiltered(d):
 		d.setFilter("")
 	case d.view == &d.graphs && d.graphs.hasSelection():
@@ -87,7 +89,7 @@ func (d *dashboard) leave() {
 }
 
 func nowhereBack(d *dashboard) string {
-	if len(d.trail) == 0 && d.view == &d.home && !d.zoomed && !isFiltered(d) && !d.returnsToNow() {
+	if len(d.trail) == 0 && d.view == &d.home && !d.zoomed && !isFiltered(d) && !d.returnsToNow() && !d.copying() {
 		return "this is the first screen; q quits"
 	}
 	return ""

@@ -50,3 +50,13 @@ func TestAFollowedController(t *testing.T) {
 		}
 	}
 }
+
+func TestEscCancelsACopyThatIsBeingMade(t *testing.T) {
+	f := troubleFrame()
+	f.Copying = "starting: 3 of 30 brokers"
+	s := newScreen(f, 160, 50)
+	holds(t, "the screen", s.text(), "copying into the lab, starting: 3 of 30 brokers", "esc cancels")
+	if c := s.typed("esc").given(); c != (model.Rehearse{}) {
+		t.Errorf("esc gives %#v", c)
+	}
+}

@@ -40,6 +40,14 @@ func (d *dashboard) drawStepRow(a area) {
 	if text := faultCount(f); text != "" {
 		x = a.put(x, 0, alarm, text) + 1
 	}
+	if f.Copying != "" {
+		x = a.put(x, 0, warn, "copying into the lab, "+f.Copying) + 1
+		x = a.put(x, 0, faint, "(esc cancels)") + reasonGap
+		if d.notice.text != "" && len(d.dialogs) == 0 {
+			d.drawNotice(a.sub(x, 0, a.w-x, 1))
+		}
+		return
+	}
 	if d.notice.text != "" && len(d.dialogs) == 0 {
 		d.drawNotice(a.sub(x, 0, a.w-x, 1))
 		if x += width(d.notice.text) + reasonGap; a.w-x < besideNotice {
