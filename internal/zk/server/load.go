@@ -16,12 +16,21 @@ import (
 // Expire. Later txns get zxids above every given Czxid. A path that is invalid or given
 // twice is an error; the tree is then only partly loaded and must not be used.
 func (s *Store) Load(znodes []Znode) error {
+	return s.LoadCounting(znodes, func(int) error { return nil })
+}
+
+// LoadCounting is Load for many znodes. Before each, it tells count how many are done, under the store's
+// lock. An error of count ends it like any other.
+func (s *Store) LoadCounting(znodes []Znode, count func(done int) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.begin()
 	given := make(map[string]struct{}, len(znodes))
 	top := s.zxid
 	for i := range znodes {
+		if err := count(i); err != nil {
+			return err
+		}
 		z := &znodes[i]
 		if model.CheckPath(z.Path) != nil {
 			return fmt.Errorf("load znode %q: not a valid path", z.Path)
