@@ -123,7 +123,7 @@ start:
   fail log dir of broker 2 /lab/broker-2/0
   expect eventually leader solo-0 none
   wait idle`)
-	lost, _ := x.Cluster().Cluster().Broker(2).Lost()
+	lost := x.Cluster().Cluster().Broker(2).Status().Lost
 	a := x.expect(exitFound, "offline-log-dir broker=2 dir=/lab/broker-2/0 severity=error partitions="+strings.ReplaceAll(fmt.Sprint(lost), " ", ","),
 		"offline-partition partition=solo-0 because=log-dir:2")
 	if commands := a.only("offline-partition").commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {

@@ -12,10 +12,11 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
-// startFork starts a lab on a copy of what a frame shows, without secrets.
+// startFork starts a lab on a copy of what a frame shows, without secrets. The lab ends with ctx.
 func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOptions) fork {
 	snap, err := now(ctx)
 	if err != nil {
@@ -27,7 +28,7 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 	}
 	o.given = snap.Config.Settings
 	r := o.startFork(ctx, opt)
-	r.again = func(breakpoints []model.Breakpoint) fork {
+	r.again = func(ctx context.Context, breakpoints []model.Breakpoint) fork {
 		same := *shown
 		same.Breakpoints = breakpoints
 		return startFork(ctx, func(context.Context) (*state.Snapshot, error) { return snap, nil }, &same, opt)
@@ -45,10 +46,8 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) fork {
 	r := fork{from: o.record, view: o.shown.View, breakpoints: o.shown.Breakpoints}
 	r.level, r.greeting = o.greeting()
-	ctx, r.stop = context.WithCancel(ctx)
 	l, err := o.start(ctx, opt)
 	if err != nil {
-		r.stop()
 		return fork{err: err}
 	}
 	context.AfterFunc(ctx, func() { _ = l.Close() }) // it has no recording that could fail
@@ -97,7 +96,7 @@ func (o *forkPoint) start(ctx context.Context, t TimeOptions) (l *Lab, err error
 		opt.forkPoint = o
 		o.copyBreakpoints(opt.Time.Breakpoints)
 	}
-	if err = o.describe(&opt.Cluster); err == nil {
+	if err = o.describe(ctx, &opt.Cluster); err == nil {
 		l, err = StartLab(ctx, opt)
 	}
 	if err != nil && o.fork != nil {
@@ -107,7 +106,7 @@ func (o *forkPoint) start(ctx context.Context, t TimeOptions) (l *Lab, err error
 }
 
 // describe says what the cluster of the copy is like.
-func (o *forkPoint) describe(c *lab.Options) error {
+func (o *forkPoint) describe(ctx context.Context, c *lab.Options) error {
 	t, protocol := o.tree.Fork(), model.NoIBP
 	if o.fork != nil {
 		cfg := o.fork.Engine.Config()
@@ -115,18 +114,18 @@ func (o *forkPoint) describe(c *lab.Options) error {
 		t.Remove(model.BrokerIDPath(cfg.ID)) // no broker takes its place
 	}
 	f, _ := state.SnapshotOf(t, nil).WithoutSecrets()
-	for z := range f.All {
-		if z.Err != "" && !strings.HasPrefix(z.Path, model.ConfigBrokersPath) {
-			return fmt.Errorf("kstate may not read %s", z.Path)
-		}
+	list, unreadable := labZnodes(ctx, f)
+	if i := slices.IndexFunc(unreadable, func(path string) bool { return !strings.HasPrefix(path, model.ConfigBrokersPath) }); i >= 0 {
+		return fmt.Errorf("kstate may not read %s", unreadable[i])
 	}
-	logs, setup := o.logs(), c.Setup
-	c.Brokers, c.Znodes = 1, LabZnodes(f)
+	logs, lost := o.logs()
+	setup := c.Setup
+	c.Brokers, c.Znodes = 1, list
 	c.Setup = func(id int32, s *broker.Settings) {
 		if s.InterBrokerProtocol = protocol; setup != nil {
 			setup(id, s)
 		}
-		s.Logs = logs[id]
+		s.Logs, s.LostLogs = logs[id], lost[id]
 	}
 	for _, b := range o.shown.Brokers {
 		c.Spare = append(c.Spare, b.ID)
@@ -158,17 +157,39 @@ func (l *Lab) awaitTakeover(ctx context.Context) bool {
 	s := l.Session()
 	ctx, cancel := l.clock.WithTimeout(ctx, time.Minute)
 	defer cancel()
+	task := progress.Begin(ctx, "a new controller takes over", progress.Steps)
+	defer task.End()
+	var telling *progress.Task
+	defer func() { telling.End() }()
 	for {
 		f, err := s.Frame(ctx)
 		if err != nil || slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return n.Level == model.Error }) {
 			return false
 		}
-		if f.Position > 1 && f.At == nil && !slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 }) {
-			return true
+		task.Set(int(f.Position)-1, 0)
+		if f.Position > 1 && f.At == nil {
+			told := answered(&f)
+			if told == len(f.Channels) {
+				return true
+			}
+			if telling == nil {
+				telling = progress.Begin(ctx, "the controller tells the brokers", progress.Brokers)
+			}
+			telling.Set(told, len(f.Channels))
 		}
 		select {
 		case <-s.Frames():
 		case <-ctx.Done():
 		}
 	}
+}
+
+// answered counts the brokers that have answered all requests, or never will.
+func answered(f *model.Frame) (n int) {
+	for _, c := range f.Channels {
+		if c.Depth == 0 || c.Silent(f.Now) > 0 {
+			n++
+		}
+	}
+	return n
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/kafka/wire"
 	"kstate/internal/lab/broker"
+	"kstate/internal/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -121,6 +123,7 @@ func (e *forkEnvironment) Restart(ctx context.Context, c model.Command) (*engine
 
 // resume sets up in the lab what the fork had around it. Its session must exist, but not run yet.
 func (e *forkEnvironment) resume(ctx context.Context, o *forkPoint) error {
+	defer progress.Begin(ctx, "telling the brokers what they knew", progress.Nothing).End()
 	f := o.fork
 	e.protocol, e.owed = f.Engine.Config().IBP, map[uint64]func(model.Response){}
 	if err := e.resumeBrokers(ctx, o); err != nil {
@@ -202,21 +205,28 @@ func (e *forkEnvironment) resumeWatches(t *debugger.ExternalState) error {
 // resumeBrokers tells the simulated brokers what the original's knew, and breaks them likewise.
 func (e *forkEnvironment) resumeBrokers(ctx context.Context, o *forkPoint) error {
 	memories, newest := map[int32]*broker.Memory{}, int64(0)
+	same, knowing := []int32{}, map[*model.View][]int32{}
 	for _, id := range e.Cluster().IDs() {
 		l, m := o.fork.Links[id], &broker.Memory{Epoch: o.tree.Znode(model.BrokerIDPath(id)).Stat.Czxid}
 		if memories[id], newest = m, max(newest, l.Broker.Epoch); l.Broker.Epoch != m.Epoch {
 			continue // it has gone, or started again
 		}
-		var told []model.ControlRequest
-		if l.Knows != nil {
-			told = engine.Recap(o.fork.Engine.Config(), l.Knows, id)
+		if same = append(same, id); l.Knows != nil {
+			knowing[l.Knows] = append(knowing[l.Knows], id)
 		}
-		for _, r := range append(told, l.Answered...) {
-			frame, err := wire.EncodeRequest(e.localRequest(r), 0)
+	}
+	told := map[int32][]model.ControlRequest{}
+	for view, ids := range knowing {
+		maps.Copy(told, engine.RecapAll(o.fork.Engine.Config(), view, ids))
+	}
+	var encoder wire.Encoder
+	for _, id := range same {
+		for _, r := range append(told[id], o.fork.Links[id].Answered...) {
+			frame, err := encoder.Encode(e.localRequest(r), 0)
 			if err != nil {
 				return err
 			}
-			m.Told = append(m.Told, frame)
+			memories[id].Told = append(memories[id].Told, frame...)
 		}
 	}
 	leaving := e.resumeRequests(ctx, o.fork.Engine, memories)

@@ -221,14 +221,8 @@ func (o *forkPoint) failures() (commands []model.Command) {
 }
 
 // logs are those on each broker's disk; see broker.Settings.
-func (o *forkPoint) logs() map[int32]map[model.TopicPartition]bool {
-	all := map[int32]map[model.TopicPartition]bool{}
-	put := func(id int32, tp model.TopicPartition, readable bool) {
-		if all[id] == nil {
-			all[id] = map[model.TopicPartition]bool{}
-		}
-		all[id][tp] = readable
-	}
+func (o *forkPoint) logs() (readable, lost map[int32][]model.TopicPartition) {
+	readable, lost = map[int32][]model.TopicPartition{}, map[int32][]model.TopicPartition{}
 	for topic, n := range o.tree.Make(model.TopicsPath).Children() {
 		a, _, _ := model.DecodeTopic(model.TopicPath(topic), n.Data)
 		for _, p := range a.Partitions {
@@ -237,15 +231,18 @@ func (o *forkPoint) logs() map[int32]map[model.TopicPartition]bool {
 				continue
 			}
 			known := cmp.Or(o.shown.View.Partition(tp), &model.Partition{})
-			for _, id := range p.Replicas {
-				if r, _ := known.Replica(id); r.OfflineDir || r.State != model.ReplicaDeletionSuccessful && r.State != model.NewReplica {
-					put(id, tp, !r.OfflineDir)
+			for _, id := range model.Distinct(p.Replicas) {
+				switch r, _ := known.Replica(id); {
+				case r.OfflineDir:
+					lost[id] = append(lost[id], tp)
+				case r.State != model.ReplicaDeletionSuccessful && r.State != model.NewReplica:
+					readable[id] = append(readable[id], tp)
 				}
 			}
 		}
 	}
 	for r := range o.lost {
-		put(r.Broker, r.TopicPartition, false)
+		lost[r.Broker] = append(lost[r.Broker], r.TopicPartition)
 	}
-	return all
+	return readable, lost
 }

@@ -1,7 +1,9 @@
 package app
 
 import (
+	"context"
 	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -10,12 +12,23 @@ import (
 // left out, because their sessions are gone. Only those of the brokers stay: stand-ins take
 // their place.
 func LabZnodes(snap *state.Snapshot) []server.Znode {
-	znodes := []server.Znode{}
-	for z := range snap.All {
-		if z.Path == "/" || z.Err != "" || z.Stat.EphemeralOwner != 0 && model.ParsePath(z.Path).Kind != model.BrokerZnode {
-			continue
-		}
-		znodes = append(znodes, server.Znode{Path: z.Path, Data: z.Data, Version: z.Stat.Version, Czxid: z.Stat.Czxid})
-	}
+	znodes, _ := labZnodes(context.Background(), snap)
 	return znodes
+}
+
+// labZnodes also returns the paths of those that could not be read.
+func labZnodes(ctx context.Context, snap *state.Snapshot) (znodes []server.Znode, unreadable []string) {
+	task := progress.Begin(ctx, "listing", progress.Znodes)
+	defer task.End()
+	task.Set(0, snap.Znodes.Len())
+	znodes = make([]server.Znode, 0, snap.Znodes.Len())
+	for z := range snap.All {
+		switch task.Add(1); {
+		case z.Err != "":
+			unreadable = append(unreadable, z.Path)
+		case z.Path != "/" && (z.Stat.EphemeralOwner == 0 || model.ParsePath(z.Path).Kind == model.BrokerZnode):
+			znodes = append(znodes, server.Znode{Path: z.Path, Data: z.Data, Version: z.Stat.Version, Czxid: z.Stat.Czxid})
+		}
+	}
+	return znodes, unreadable
 }

@@ -3,6 +3,7 @@ package app
 import (
 	"cmp"
 	"context"
+	"runtime/debug"
 	"time"
 
 	"kstate/engine"
@@ -11,6 +12,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/lab"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -27,14 +29,21 @@ type forkSwitch struct {
 	time TimeOptions
 	out  chan model.Frame
 
-	last    model.Frame // of the cluster
-	fork    fork        // zero if the cluster is shown
-	resets  int         // how often a copy was made again
-	forking bool
-	forked  chan fork
+	last   model.Frame   // of the cluster
+	fork   fork          // zero if the cluster is shown
+	resets int           // how often a copy was made again
+	making *forkInMaking // nil unless a copy is being made
 
 	notices  model.Notices // of both, numbered anew
 	seenLive uint64
+}
+
+// forkInMaking is a copy on its way.
+type forkInMaking struct {
+	cancel   func()
+	status   string
+	progress chan progress.Status // only the newest is kept
+	done     chan fork
 }
 
 // fork is a running copy, or why there is none.
@@ -43,12 +52,12 @@ type fork struct {
 	stop        func()
 	seen        uint64 // the newest of its notices
 	greeting    string
-	level       model.Level                   // of the greeting
-	from        int                           // see Frame.ForkedAt
-	view        *model.View                   // see Frame.ForkedView
-	ending      *model.Attention              // of a replay's last moment, whose frame has none
-	breakpoints []model.Breakpoint            // they survive a reset, as in any lab
-	again       func([]model.Breakpoint) fork // makes it once more, with those
+	level       model.Level                                    // of the greeting
+	from        int                                            // see Frame.ForkedAt
+	view        *model.View                                    // see Frame.ForkedView
+	ending      *model.Attention                               // of a replay's last moment, whose frame has none
+	breakpoints []model.Breakpoint                             // they survive a reset, as in any lab
+	again       func(context.Context, []model.Breakpoint) fork // makes it once more, with those
 	err         error
 }
 
@@ -123,7 +132,7 @@ func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) S
 
 // withForks lets a screen look back, and go on from any moment on a copy.
 func withForks(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
-	r := &forkSwitch{live: withHistory(ctx, s, now, opt), now: now, time: opt, out: make(chan model.Frame, 1), forked: make(chan fork, 1)}
+	r := &forkSwitch{live: withHistory(ctx, s, now, opt), now: now, time: opt, out: make(chan model.Frame, 1)}
 	commands, do := sender(ctx)
 	go r.run(ctx, commands)
 	return Screen{r.out, do}
@@ -132,6 +141,7 @@ func withForks(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Scr
 func (r *forkSwitch) run(ctx context.Context, commands <-chan model.Command) {
 	defer close(r.out)
 	for {
+		making := cmp.Or(r.making, &forkInMaking{})
 		select {
 		case <-ctx.Done():
 			return
@@ -156,8 +166,12 @@ func (r *forkSwitch) run(ctx context.Context, commands <-chan model.Command) {
 			f.Original.Attention = cmp.Or(f.Original.Attention, r.fork.ending)
 			r.fork.breakpoints = f.Breakpoints
 			r.show(f, &r.fork.seen)
-		case r.fork = <-r.forked:
-			if r.forking = false; r.fork.err != nil {
+		case s := <-making.progress:
+			making.status = s.String()
+			r.show(r.last, &r.seenLive)
+		case r.fork = <-making.done:
+			if r.making, r.fork.stop = nil, making.cancel; r.fork.err != nil {
+				making.cancel()
 				r.say(model.Error, "the cluster could not be copied: "+r.fork.err.Error())
 			} else {
 				r.note(r.fork.level, r.fork.greeting)
@@ -172,13 +186,17 @@ func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 	want, switches := c.(model.Rehearse)
 	_, resets := c.(model.ResetLab)
 	switch inLab := r.fork.Frames != nil; {
-	case r.forking: // the operator may think that this is the lab already
+	case r.making != nil && switches && !want.On:
+		r.making.cancel()
+		r.making = nil
+		r.say(model.Info, "the copying was cancelled")
+	case r.making != nil: // the operator may think that this is the lab already
 		r.say(model.Warn, "nothing was done: the cluster is still being copied")
 	case resets && inLab: // the lab's own reset would bring a new controller, and repair the brokers
 		old := r.fork
 		old.stop()
 		r.resets++
-		r.switchTo(func() fork { return old.again(old.breakpoints) })
+		r.switchTo(ctx, func(ctx context.Context) fork { return old.again(ctx, old.breakpoints) })
 	case !switches && inLab:
 		r.fork.Do(c)
 	case !switches:
@@ -190,19 +208,36 @@ func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 		r.say(model.Info, "the copy was discarded")
 	default:
 		shown := r.last
-		r.switchTo(func() fork { return startFork(ctx, r.now, &shown, r.time) })
+		r.switchTo(ctx, func(ctx context.Context) fork { return startFork(ctx, r.now, &shown, r.time) })
 	}
 }
 
-func (r *forkSwitch) switchTo(copier func() fork) {
-	r.fork, r.forking = fork{}, true
-	r.say(model.Info, "copying the cluster into the lab ...")
-	go func() { r.forked <- copier() }()
+// switchTo makes a copy in the background. The copy ends with the context that copier gets.
+func (r *forkSwitch) switchTo(ctx context.Context, copier func(context.Context) fork) {
+	m := &forkInMaking{status: "preparing", progress: make(chan progress.Status, 1), done: make(chan fork, 1)}
+	ctx, m.cancel = context.WithCancel(progress.With(ctx, &progress.Board{Show: func(s progress.Status, busy bool) {
+		if busy {
+			replace(m.progress, s)
+		}
+	}}))
+	r.fork, r.making = fork{}, m
+	r.show(r.last, &r.seenLive)
+	go func() {
+		m.done <- copier(ctx)
+		context.AfterFunc(ctx, func() { time.AfterFunc(forkLingers, debug.FreeOSMemory) })
+	}()
 }
+
+// forkLingers is how long after its end a copy may still be held by a frame or a timer. An observer makes
+// so little garbage that its memory would then stay taken for minutes.
+const forkLingers = 3 * time.Second
 
 func (r *forkSwitch) show(f model.Frame, seen *uint64) {
 	r.notices.Take(f.Notices, seen)
 	f.Notices, f.Resets = r.notices, f.Resets+r.resets
+	if r.making != nil {
+		f.Copying = r.making.status
+	}
 	replace(r.out, f)
 }
 

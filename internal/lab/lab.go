@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -17,6 +18,7 @@ import (
 
 	"kstate/internal/clock"
 	"kstate/internal/lab/broker"
+	"kstate/internal/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -153,7 +155,7 @@ func (l *Lab) heard(e broker.Event) {
 		return
 	}
 	l.opt.Clock.AfterFunc(l.opt.BuryAfter, func() {
-		if b := l.brokers.Broker(e.Broker); b != nil && running(b) {
+		if b := l.brokers.Broker(e.Broker); b != nil && b.Status().Up {
 			return
 		}
 		l.expireOwner(model.BrokerIDPath(e.Broker))
@@ -222,7 +224,7 @@ func (l *Lab) populate(ctx context.Context) error {
 		if !fresh {
 			return nil
 		}
-		return l.store.Load(l.opt.Znodes)
+		return l.load(ctx, l.opt.Znodes)
 	}
 	ids := make([]int32, 0, l.opt.Brokers)
 	for i := range l.opt.Brokers {
@@ -234,7 +236,7 @@ func (l *Lab) populate(ctx context.Context) error {
 		}
 		var znodes []server.Znode
 		ids, znodes = l.takeOver(l.opt.Znodes)
-		if err := l.store.Load(znodes); err != nil {
+		if err := l.load(ctx, znodes); err != nil {
 			return err
 		}
 	}
@@ -248,20 +250,31 @@ func (l *Lab) populate(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, id := range ids {
-		if err := l.add(id); err != nil {
+	return l.startBrokers(ctx, ids)
+}
+
+func (l *Lab) load(ctx context.Context, znodes []server.Znode) error {
+	task := progress.Begin(ctx, "filling the lab's ZooKeeper", progress.Znodes)
+	defer task.End()
+	return l.store.LoadCounting(znodes, func(done int) error {
+		task.Set(done, len(znodes))
+		return ctx.Err()
+	})
+}
+
+// startBrokers starts those, and adds the others that the lab needs.
+func (l *Lab) startBrokers(ctx context.Context, ids []int32) error {
+	others := slices.DeleteFunc(model.Without(append(l.assigned(), l.opt.Spare...), l.opt.NoBrokers), func(id int32) bool { return id < 0 })
+	all := model.Distinct(slices.Concat(ids, others))
+	task := progress.Begin(ctx, "starting", progress.Brokers)
+	defer task.End()
+	for i, id := range all {
+		task.Set(i, len(all))
+		if err := cmp.Or(ctx.Err(), l.add(id)); err != nil {
 			return err
 		}
 	}
-	for _, id := range model.Without(append(l.assigned(), l.opt.Spare...), l.opt.NoBrokers) {
-		if id < 0 {
-			continue
-		}
-		if err := l.add(id); err != nil {
-			return err
-		}
-	}
-	if len(ids) == 0 {
+	if task.Set(len(all), len(all)); len(ids) == 0 {
 		return nil
 	}
 	return l.brokers.Start(ctx, ids...)
@@ -305,18 +318,19 @@ func (l *Lab) add(id int32) error {
 // assigned lists the ids of all brokers that have replicas. It skips topic znodes that it
 // cannot read.
 func (l *Lab) assigned() []int32 {
-	var ids []int32
+	ids := map[int32]bool{}
 	for _, t := range l.topics() {
 		a, err := l.readTopic(t)
 		if err != nil {
 			continue
 		}
 		for i := range a.Partitions {
-			ids = append(ids, a.Partitions[i].Replicas...)
+			for _, id := range a.Partitions[i].Replicas {
+				ids[id] = true
+			}
 		}
 	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
+	return slices.Sorted(maps.Keys(ids))
 }
 
 func (l *Lab) settings(id int32) broker.Settings {
@@ -404,40 +418,34 @@ func (l *Lab) Close() error {
 
 // Brokers describes every broker, including those that are down.
 func (l *Lab) Brokers(v *model.View) []model.BrokerStatus {
-	var out []model.BrokerStatus
-	ids := l.brokers.IDs()
+	simulated := l.brokers.Statuses()
+	out := make([]model.BrokerStatus, 0, len(simulated)+1)
+	for _, b := range simulated {
+		out = append(out, l.statusOf(b, v.BrokerStatus(b.ID)))
+	}
 	for _, b := range v.Brokers() {
-		if !slices.Contains(ids, b.ID) {
-			ids = append(ids, b.ID)
+		if !slices.ContainsFunc(simulated, func(s broker.Status) bool { return s.ID == b.ID }) {
+			out = append(out, v.BrokerStatus(b.ID))
 		}
 	}
-	slices.Sort(ids)
-	for _, id := range ids {
-		s := v.BrokerStatus(id)
-		if b := l.brokers.Broker(id); b != nil {
-			switch up := running(b); {
-			case up && s.State == model.BrokerDead:
-				s.State = model.BrokerRunning // running, but the controller has not seen it register, or has lost its role
-			case !up && s.State == model.BrokerDead:
-				s.State = model.BrokerDown
-			case !up && s.State == model.BrokerLive:
-				s.State = model.BrokerKilled // still registered: its session has not ended yet
-			case !up:
-				s.State = model.BrokerDown
-			}
-			s.Behavior, s.BrokenBy = behaviorOf(id, b.Behavior())
-			s.BrokenBy = append(s.BrokenBy, l.lifeOf(id, b)...)
-			var repaired bool
-			if s.Lost, repaired = b.Lost(); repaired {
-				s.BrokenBy = append(s.BrokenBy, model.RepairLogDirs{Broker: id})
-			}
-		}
-		out = append(out, s)
-	}
+	slices.SortFunc(out, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
 	return out
 }
 
-func running(b *broker.Broker) bool {
-	_, up := b.Address()
-	return up
+// statusOf adds to s, which is what the controller knows of a simulated broker.
+func (l *Lab) statusOf(b broker.Status, s model.BrokerStatus) model.BrokerStatus {
+	switch {
+	case b.Up && s.State == model.BrokerDead:
+		s.State = model.BrokerRunning // running, but the controller has not seen it register, or has lost its role
+	case !b.Up && s.State == model.BrokerLive:
+		s.State = model.BrokerKilled // still registered: its session has not ended yet
+	case !b.Up:
+		s.State = model.BrokerDown
+	}
+	s.Behavior, s.BrokenBy = behaviorOf(b.ID, b.Behavior)
+	s.BrokenBy, s.Lost = append(s.BrokenBy, l.lifeOf(b)...), b.Lost
+	if b.Repaired {
+		s.BrokenBy = append(s.BrokenBy, model.RepairLogDirs{Broker: b.ID})
+	}
+	return s
 }

@@ -87,7 +87,7 @@ func (l *Lab) shutDown(ctx context.Context, id int32) (string, error) {
 // restartBroker starts the broker even if the controller did not agree to its shutdown.
 func (l *Lab) restartBroker(ctx context.Context, id int32) (string, error) {
 	b, err := l.broker(id)
-	if err == nil && running(b) {
+	if err == nil && b.Status().Up {
 		_, err = b.Stop(ctx)
 	}
 	if err == nil {

@@ -24,6 +24,7 @@ type standIn struct {
 // processes that own these are not here. The simulated brokers keep the ids, racks and
 // listener names. If a registration cannot be read, only its id is kept.
 func (l *Lab) takeOver(znodes []server.Znode) (ids []int32, kept []server.Znode) {
+	kept = make([]server.Znode, 0, len(znodes))
 	names := map[int32][]string{}
 	l.standIns = map[int32]standIn{}
 	for _, z := range znodes {
@@ -129,16 +130,15 @@ func (l *Lab) Like() Options {
 }
 
 // lifeOf are the commands for a stand-in whose original is not what its registration says.
-func (l *Lab) lifeOf(id int32, b *broker.Broker) []model.Command {
-	if running(b) {
+func (l *Lab) lifeOf(b broker.Status) []model.Command {
+	if b.Up {
 		return nil
 	}
-	session := b.SessionID()
-	if session == 0 {
-		return []model.Command{model.KillBroker{Broker: id}}
+	if b.Session == 0 {
+		return []model.Command{model.KillBroker{Broker: b.ID}}
 	}
-	if st, code := l.store.Exists(model.BrokerIDPath(id)); code == server.OK && st.EphemeralOwner != session { // it waits for that to go
-		return []model.Command{model.KillBroker{Broker: id}, model.StartBroker{Broker: id}}
+	if st, code := l.store.Exists(model.BrokerIDPath(b.ID)); code == server.OK && st.EphemeralOwner != b.Session { // it waits for that to go
+		return []model.Command{model.KillBroker{Broker: b.ID}, model.StartBroker{Broker: b.ID}}
 	}
 	return nil
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -181,7 +183,14 @@ func (r *run) end() {
 	if s := r.session; s != nil {
 		b.c.spawn(s.drop)
 	}
-	b.c.touched = append(b.c.touched, r.replicas.hosted()...)
+	if !b.c.closed {
+		r.touchAll()
+	}
+}
+
+// touchAll has all partitions of the broker reviewed. The lock is held.
+func (r *run) touchAll() {
+	r.b.c.touched = slices.AppendSeq(r.b.c.touched, maps.Keys(r.replicas.parts))
 }
 
 // Address is where the broker listens; false when it is down.
@@ -206,14 +215,7 @@ func (b *Broker) endpoint(port int32) model.Endpoint {
 }
 
 // SessionID is that of the broker's ZooKeeper session; 0 when there is none.
-func (b *Broker) SessionID() (id int64) {
-	b.c.look(func() {
-		if b.run != nil && b.run.session != nil {
-			id = b.run.session.conn.SessionID()
-		}
-	})
-	return id
-}
+func (b *Broker) SessionID() int64 { return b.Status().Session }
 
 // later does f after a time, if the process then still lives. The lock is held
 // now, and when f runs.
@@ -267,7 +269,7 @@ func (b *Broker) behaviorChanged() {
 			c.Close()
 		}
 	}
-	b.c.touched = append(b.c.touched, r.replicas.hosted()...)
+	r.touchAll()
 }
 
 // thaw lets a broker go on that may have been frozen.

@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"kstate/internal/clock"
@@ -55,9 +56,15 @@ type Cluster struct {
 	metadata   metadataPool
 	// leaders are the ids, in order, of the brokers that led a partition when it was last reviewed, or
 	// have begun to since.
-	leaders map[model.TopicPartition][]int32
+	leaders     map[model.TopicPartition][]int32
+	written     map[model.TopicPartition]bool // the logs of all others are empty
+	replication Replication
 
-	recent recentUpdates // has a lock of its own
+	// turn is held from decoding a controller's request to carrying it out. Otherwise all brokers would queue
+	// for mu with theirs decoded, which is several times as large.
+	turn     sync.Mutex
+	statuses atomic.Pointer[[]Status]
+	recent   recentUpdates // has a lock of its own
 }
 
 // New makes a cluster without brokers.
@@ -74,8 +81,11 @@ func New(cfg Config) *Cluster {
 	if cfg.ClusterID == "" {
 		cfg.ClusterID = base64.RawURLEncoding.EncodeToString([]byte("kstate-lab-clust"))
 	}
-	return &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}, metadata: metadataPool{},
-		leaders: map[model.TopicPartition][]int32{}, recent: recentUpdates{clock: cfg.Clock}}
+	c := &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}, metadata: metadataPool{},
+		leaders: map[model.TopicPartition][]int32{}, written: map[model.TopicPartition]bool{}, recent: recentUpdates{clock: cfg.Clock}}
+	c.statuses.Store(new([]Status))
+	c.replication = Replication{Now: c.clock.Now, CatchUp: c.catchUp, Fetches: c.fetches}
+	return c
 }
 
 // Add makes a broker, which is down until Start.
@@ -89,7 +99,7 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 	}
 	b := &Broker{c: c, id: id, set: s, port: s.Port,
 		disk: NewDisk(fmt.Sprintf("/lab/broker-%d", id), s.LogDirs)}
-	b.disk.fill(s.Logs)
+	b.disk.fill(s.Logs, s.LostLogs)
 	c.do(func() {
 		switch {
 		case c.closed:
@@ -164,6 +174,7 @@ func (c *Cluster) do(f func()) {
 	c.mu.Lock()
 	f()
 	c.settle()
+	c.publishStatuses()
 	c.mu.Unlock()
 	c.drain()
 }
@@ -226,13 +237,15 @@ func (c *Cluster) noteLeader(b *Broker) {
 
 // review tells the leader of a partition which of its followers fetch, and lets them copy.
 func (c *Cluster) review(tp model.TopicPartition) {
-	x := Replication{Now: c.clock.Now, CatchUp: c.catchUp, Fetches: c.fetches}
-	leaders := slices.DeleteFunc(c.leaders[tp], func(id int32) bool {
+	before := c.leaders[tp]
+	leaders := slices.DeleteFunc(before, func(id int32) bool {
 		r := c.brokers[id].run
 		return r == nil || r.replicas.leads(tp) == nil
 	})
-	if c.leaders[tp] = leaders; len(leaders) == 0 {
+	if len(leaders) == 0 {
 		delete(c.leaders, tp)
+	} else if len(leaders) < len(before) {
+		c.leaders[tp] = leaders
 	}
 	for _, id := range leaders {
 		l := c.brokers[id]
@@ -241,7 +254,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 		}
 		p := l.run.replicas.leads(tp)
 		c.markThrottled(l, p)
-		x.Review(l.run.replicas, l.run.lagCheck, l.set.ReplicaLagTime, tp, func(d time.Duration, f func()) {
+		c.replication.Review(l.run.replicas, l.run.lagCheck, l.set.ReplicaLagTime, tp, func(d time.Duration, f func()) {
 			l.run.later(d, func() {
 				if !l.works() {
 					l.run.overdue = append(l.run.overdue, f)

@@ -23,6 +23,7 @@ func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32,
 			return
 		}
 		p.log.records = p.log.records.with(p.leaderEpoch, n, size)
+		c.written[tp] = true
 		leader, end = b.id, p.log.records.end().offset
 		c.replicate(b, p)
 	})
@@ -38,7 +39,7 @@ func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
 			return
 		}
 		for _, id := range p.isr {
-			if f := p.followers[id]; id != b.id && (f == nil || !f.fetching) {
+			if f := p.followers.find(id); id != b.id && (f == nil || !f.fetching) {
 				err = fmt.Errorf("broker %d is in the ISR of %s, but does not fetch", id, tp)
 			}
 		}
@@ -89,10 +90,13 @@ func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error)
 // high watermark. A follower that has not caught up copies step by step.
 // Kafka: ReplicaFetcherThread, Partition.maybeIncrementLeaderHW.
 func (c *Cluster) replicate(leader *Broker, p *partition) {
+	if !c.written[p.tp] {
+		return
+	}
 	own := p.log.records
 	watermark := own.end().offset
 	for _, id := range p.replicas {
-		f, l := p.followers[id], c.logOn(id, p.tp)
+		f, l := p.followers.find(id), c.logOn(id, p.tp)
 		if f == nil {
 			continue
 		}
@@ -116,8 +120,8 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 		}
 	}
 	p.log.watermark = max(p.log.watermark, watermark)
-	for id, f := range p.followers {
-		if l := c.logOn(id, p.tp); f.fetching && l != nil {
+	for _, f := range p.followers {
+		if l := c.logOn(f.id, p.tp); f.fetching && l != nil {
 			l.watermark = min(p.log.watermark, l.records.end().offset)
 		}
 	}
@@ -135,7 +139,7 @@ func (c *Cluster) logOn(id int32, tp model.TopicPartition) *log {
 func (c *Cluster) copyStep(leader *Broker, p *partition, id int32, f *follower) {
 	f.copying = false
 	l := c.logOn(id, p.tp)
-	if leader.run.replicas.leads(p.tp) != p || p.followers[id] != f || !f.fetching || l == nil || !leader.works() {
+	if leader.run.replicas.leads(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.works() {
 		return
 	}
 	now, interval := c.clock.Now(), leader.set.FetchInterval
@@ -161,11 +165,11 @@ func (c *Cluster) copyStep(leader *Broker, p *partition, id int32, f *follower) 
 // markThrottled finds the followers that can't catch up in the usual time, because of a throttle.
 func (c *Cluster) markThrottled(leader *Broker, p *partition) {
 	own := p.log.records
-	for id, f := range p.followers {
+	for _, f := range p.followers {
 		f.throttled = false
-		if len(own) > 0 && !f.caughtUp && !slices.Contains(p.isr, id) {
-			l := c.logOn(id, p.tp)
-			f.throttled = l != nil && l.records.common(own) < own.end().offset && c.throttle(leader.id, id, p.tp) > 0
+		if len(own) > 0 && !f.caughtUp && !slices.Contains(p.isr, f.id) {
+			l := c.logOn(f.id, p.tp)
+			f.throttled = l != nil && l.records.common(own) < own.end().offset && c.throttle(leader.id, f.id, p.tp) > 0
 		}
 	}
 }

@@ -138,7 +138,7 @@ func TestAThrottleHoldsACopyBack(t *testing.T) {
 
 func TestDescribeLogDirs(t *testing.T) {
 	stray := model.TP("stray", 0)
-	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{LogDirs: 3, Logs: map[model.TopicPartition]bool{stray: true, t0: true, model.TP("lost", 0): false}}})
+	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{LogDirs: 3, Logs: []model.TopicPartition{stray, t0}, LostLogs: []model.TopicPartition{model.TP("lost", 0)}}})
 	l.metadata(1)
 	l.tell(state{leader: 1, isr: []int32{1}}, 1)
 	l.produce(10)

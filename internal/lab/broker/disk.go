@@ -49,19 +49,17 @@ func NewDisk(dir string, n int) *Disk {
 	return d
 }
 
-// fill puts Settings.Logs on a new disk.
-func (d *Disk) fill(logs map[model.TopicPartition]bool) {
+// fill puts logs on a new disk. One that is in both lists is lost.
+func (d *Disk) fill(logs, lost []model.TopicPartition) {
 	first := d.dirs[0]
-	for tp, readable := range logs {
-		if !readable {
-			first.logs[tp], first.failed = &log{dir: first}, true
-		}
+	for _, tp := range lost {
+		first.logs[tp], first.failed = &log{dir: first}, true
 	}
 	if d.allFailed() {
 		d.dirs = append(d.dirs, &logDir{path: path.Dir(first.path) + "/1", logs: map[model.TopicPartition]*log{}})
 	}
-	for _, tp := range slices.SortedFunc(maps.Keys(logs), model.TopicPartition.Compare) {
-		if logs[tp] {
+	for _, tp := range logs {
+		if !first.failed || first.logs[tp] == nil {
 			d.create(tp, model.Uuid{})
 		}
 	}

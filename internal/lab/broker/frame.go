@@ -22,7 +22,7 @@ type header struct {
 var errVersion = errors.New("request is not served in that version")
 
 // readFrame reads one length-prefixed frame. What the length claims is checked
-// against limit, and memory is taken only as the bytes arrive.
+// against limit, and more than a megabyte is taken only as the bytes arrive.
 func readFrame(r io.Reader, limit int) ([]byte, error) {
 	var size [4]byte
 	if _, err := io.ReadFull(r, size[:]); err != nil {
@@ -32,7 +32,7 @@ func readFrame(r io.Reader, limit int) ([]byte, error) {
 	if n < 0 || int(n) > limit {
 		return nil, fmt.Errorf("frame claims %d bytes, the limit is %d", n, limit)
 	}
-	const atOnce = 64 << 10
+	const atOnce = 1 << 20
 	if n <= atOnce {
 		frame := make([]byte, n)
 		if _, err := io.ReadFull(r, frame); err != nil {

@@ -10,6 +10,7 @@ import (
 
 // follower is what a leader knows of one of its followers.
 type follower struct {
+	id           int32
 	fetching     bool
 	session      int // counts the times that fetching began
 	caughtUp     bool
@@ -18,6 +19,19 @@ type follower struct {
 	behind       time.Duration // fetching still needed; unknownLag: not known yet
 	throttled    bool          // it lacks records, and a throttle holds them back
 	copying      bool          // its next fetch is on the agenda
+}
+
+// followers are those of one partition, in the order of its replicas.
+type followers []*follower
+
+// find is nil for a broker that is none.
+func (all followers) find(id int32) *follower {
+	for _, f := range all {
+		if f.id == id {
+			return f
+		}
+	}
+	return nil
 }
 
 const unknownLag time.Duration = -1
@@ -37,20 +51,20 @@ type Proposal struct {
 // Kafka: Replica.resetReplicaState.
 func (p *partition) resetFollowers(me int32, now time.Time, wasLeader bool) {
 	before := p.followers
-	p.followers = map[int32]*follower{}
+	p.followers = make(followers, 0, len(p.replicas))
 	for _, id := range p.replicas {
-		if id == me {
+		if id == me || p.followers.find(id) != nil {
 			continue
 		}
-		f := before[id]
+		f := before.find(id)
 		if f == nil || !wasLeader {
-			f = &follower{behind: unknownLag}
+			f = &follower{id: id, behind: unknownLag}
 		}
 		f.pause(now)
 		if slices.Contains(p.isr, id) {
 			f.lastCaughtUp, f.behind = now, 0
 		}
-		p.followers[id] = f
+		p.followers = append(p.followers, f)
 	}
 }
 
@@ -85,10 +99,10 @@ func (r *Replicas) Follows(tp model.TopicPartition, leader, epoch int32) bool {
 // returned session after that time. delay draws how long it takes from nothing.
 func (r *Replicas) fetches(now time.Time, tp model.TopicPartition, id int32, on bool, delay func() time.Duration) (session int, in time.Duration) {
 	p := r.leads(tp)
-	if p == nil || p.followers[id] == nil || p.followers[id].fetching == on {
+	if p == nil || p.followers.find(id) == nil || p.followers.find(id).fetching == on {
 		return 0, 0
 	}
-	f := p.followers[id]
+	f := p.followers.find(id)
 	if !on {
 		f.pause(now)
 		return 0, 0
@@ -111,10 +125,10 @@ func (r *Replicas) fetches(now time.Time, tp model.TopicPartition, id int32, on 
 // caughtUp: the follower has everything, if that session of fetching is still on.
 func (r *Replicas) caughtUp(now time.Time, tp model.TopicPartition, id int32, session int) {
 	p := r.leads(tp)
-	if p == nil || p.followers[id] == nil {
+	if p == nil || p.followers.find(id) == nil {
 		return
 	}
-	if f := p.followers[id]; f.fetching && f.session == session && !f.throttled {
+	if f := p.followers.find(id); f.fetching && f.session == session && !f.throttled {
 		f.caughtUp, f.lastCaughtUp = true, now
 		r.expand(p)
 	}
@@ -128,7 +142,7 @@ func (r *Replicas) expand(p *partition) {
 		return
 	}
 	for _, id := range p.replicas {
-		if f := p.followers[id]; f != nil && f.caughtUp && !slices.Contains(p.isr, id) && r.cache.alive(id) {
+		if f := p.followers.find(id); f != nil && f.caughtUp && !slices.Contains(p.isr, id) && r.cache.alive(id) {
 			r.propose(p, append(slices.Clone(p.isr), id))
 			return
 		}
@@ -143,9 +157,9 @@ func (r *Replicas) shrink(now time.Time, tp model.TopicPartition, lag time.Durat
 	if p == nil || p.pending != nil {
 		return time.Time{}
 	}
-	var stay []int32
+	stay := make([]int32, 0, 8) // on the stack
 	for _, id := range p.isr {
-		f := p.followers[id]
+		f := p.followers.find(id)
 		switch {
 		case id == r.id, f != nil && f.caughtUp:
 			stay = append(stay, id)
@@ -159,7 +173,7 @@ func (r *Replicas) shrink(now time.Time, tp model.TopicPartition, lag time.Durat
 		}
 	}
 	if len(stay) < len(p.isr) {
-		r.propose(p, stay)
+		r.propose(p, slices.Clone(stay))
 		return time.Time{}
 	}
 	return next

@@ -41,8 +41,8 @@ func TestFollowerCatchesUpAndIsProposed(t *testing.T) {
 
 func TestMembersOfTheISRNeedNoCatchingUp(t *testing.T) {
 	r, p := leading(t, 1, 2)
-	if _, in := r.fetches(epoch0, t0, 2, true, takes(time.Hour)); in != 0 || !p.followers[2].caughtUp {
-		t.Errorf("ready in %s, %+v", in, p.followers[2])
+	if _, in := r.fetches(epoch0, t0, 2, true, takes(time.Hour)); in != 0 || !p.followers.find(2).caughtUp {
+		t.Errorf("ready in %s, %+v", in, p.followers.find(2))
 	}
 }
 
@@ -52,7 +52,7 @@ func TestInterruptedCatchingUpGoesOn(t *testing.T) {
 	old, _ := r.fetches(epoch0, t0, 3, true, takes(10*time.Second))
 	r.fetches(after(4*time.Second), t0, 3, false, nil)
 	r.caughtUp(after(10*time.Second), t0, 3, old)
-	if p.followers[3].caughtUp {
+	if p.followers.find(3).caughtUp {
 		t.Error("caught up while it did not fetch")
 	}
 	if _, in := r.fetches(after(20*time.Second), t0, 3, true, takes(time.Hour)); in != 6*time.Second {

@@ -85,8 +85,8 @@ func (r *Replicas) reviewWaiting() {
 		if p.leader != r.id {
 			continue
 		}
-		for id, f := range p.followers {
-			if f.caughtUp && !slices.Contains(p.isr, id) {
+		for _, f := range p.followers {
+			if f.caughtUp && !slices.Contains(p.isr, f.id) {
 				r.Touch(tp)
 				break
 			}

@@ -111,7 +111,8 @@ func (x *Replication) Review(l *Replicas, lags Lags, lag time.Duration, tp model
 		return
 	}
 	now := x.Now()
-	for _, id := range p.replicas {
+	for _, f := range p.followers {
+		id := f.id
 		on := x.Fetches(id, tp, l.id, p.leaderEpoch)
 		session, in := l.fetches(now, tp, id, on, func() time.Duration { return x.CatchUp(id) })
 		if in > 0 {

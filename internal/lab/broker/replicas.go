@@ -31,7 +31,7 @@ type Replicas struct {
 	purgeDue []time.Time
 }
 
-// partition is one replica. Kafka: HostedPartition, Partition.
+// partition is one replica. Its lists of brokers are replaced, never changed. Kafka: HostedPartition, Partition.
 type partition struct {
 	tp              model.TopicPartition
 	offline         bool // its directory failed: nothing else counts
@@ -49,7 +49,7 @@ type partition struct {
 
 	isr       []int32   // as the leader: committed
 	pending   *Proposal // as the leader: a change that is not decided yet
-	followers map[int32]*follower
+	followers followers
 }
 
 // NewReplicas is a broker that has just started.
@@ -105,7 +105,11 @@ type leadership struct {
 }
 
 func leaderships(req *kmsg.LeaderAndISRRequest) []leadership {
-	var out []leadership
+	n := len(req.PartitionStates)
+	for i := range req.TopicStates {
+		n += len(req.TopicStates[i].PartitionStates)
+	}
+	out := make([]leadership, 0, n)
 	for i := range req.PartitionStates {
 		s := &req.PartitionStates[i]
 		out = append(out, leadership{tp: model.TP(s.Topic, s.Partition), state: s})
@@ -217,7 +221,7 @@ func (r *Replicas) makeLeader(now time.Time, s leadership) int16 {
 	}
 	wasLeader := p.leader == r.id
 	r.assign(p, s)
-	p.isr, p.pending, p.recovery = slices.Clone(s.state.ISR), nil, model.Recovered
+	p.isr, p.pending, p.recovery = s.state.ISR, nil, model.Recovered
 	if !r.openLog(p, s) {
 		return codeKafkaStorageError
 	}
@@ -257,8 +261,7 @@ func (r *Replicas) makeFollower(s leadership) int16 {
 
 func (r *Replicas) assign(p *partition, s leadership) {
 	p.controllerEpoch = s.state.ControllerEpoch
-	p.replicas = slices.Clone(s.state.Replicas)
-	p.adding, p.removing = slices.Clone(s.state.AddingReplicas), slices.Clone(s.state.RemovingReplicas)
+	p.replicas, p.adding, p.removing = s.state.Replicas, s.state.AddingReplicas, s.state.RemovingReplicas
 }
 
 // openLog finds or makes the log; false marks the replica offline. A log that

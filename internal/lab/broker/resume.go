@@ -1,18 +1,19 @@
 package broker
 
 import (
+	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
+	"net"
 
 	"kstate/model"
 )
 
 // Memory is what a broker takes over from the one whose place it takes.
 type Memory struct {
-	Epoch int64    // of that one's registration
-	Told  [][]byte // the controller's requests that it has carried out; see Replicas.HandleFrame
+	Epoch int64       // of that one's registration
+	Told  net.Buffers // the controller's requests that it has carried out, as they come on the wire; Resume uses them up
 
 	asked []*Proposal // see Broker.Await
 }
@@ -33,8 +34,12 @@ func (c *Cluster) Resume(memories map[int32]*Memory, state func(model.TopicParti
 func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.LeaderAndIsr) error {
 	r := b.run.replicas
 	r.Registered(m.Epoch)
-	for _, frame := range m.Told {
-		if _, err := r.HandleFrame(b.c.clock.Now(), b.set.Release, frame); err != nil {
+	for in := bufio.NewReaderSize(&m.Told, pieceBytes); len(m.Told) > 0 || in.Buffered() > 0; {
+		x, err := b.c.recent.read(in)
+		if err == nil {
+			_, _, err = r.carryOut(b.c.clock.Now(), b.set.Release, x)
+		}
+		if err != nil {
 			return fmt.Errorf("tell broker %d what it knew: %w", b.id, err)
 		}
 	}
@@ -87,13 +92,4 @@ func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(m
 			}
 		})
 	}
-}
-
-// Lost lists the logs in failed directories, and tells whether they will be back after a restart. It is
-// quick. Do not change the list.
-func (b *Broker) Lost() (logs []model.TopicPartition, repaired bool) {
-	b.c.look(func() {
-		logs, repaired = b.disk.lost, slices.ContainsFunc(b.disk.dirs, func(dir *logDir) bool { return dir.repaired })
-	})
-	return logs, repaired
 }

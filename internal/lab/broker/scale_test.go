@@ -1,85 +1,91 @@
 package broker
 
 import (
-	"runtime"
-	"sync"
+	"slices"
 	"testing"
-	"time"
-
-	"kstate/model"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/testkit/cost"
+	"kstate/model"
 )
 
-// TestScale: 20 brokers learn of 10,000 partitions with three replicas each, as
-// after a failover: one UpdateMetadata and one LeaderAndIsr to each. How long the
-// lab as a whole may take is a matter of BenchmarkLargeLab. Under
-// -short, with which the race detector runs, a tenth of the partitions do.
-func TestScale(t *testing.T) {
-	const brokers = 20
-	partitions := int32(10_000)
-	if testing.Short() {
-		partitions = 1_000
+// allPartitions is an UpdateMetadata about so many partitions of one topic.
+func allPartitions(n int, leader int32, live []int32) *kmsg.UpdateMetadataRequest {
+	req := request{8, 5, -1}.updateMetadata(9, live, cached{model.TP("t", 0), idA, leader})
+	t := &req.TopicStates[0]
+	t.PartitionStates = slices.Repeat(t.PartitionStates, n)
+	for i := range t.PartitionStates {
+		t.PartitionStates[i].Partition = int32(i)
 	}
-	ids := make([]int32, brokers)
-	for i := range ids {
-		ids[i] = int32(i + 1)
+	return req
+}
+
+// tellAll sends a request to brokers, each time with the epoch of that broker. It returns how many bytes they
+// have allocated.
+func (l *lab) tellAll(req *kmsg.UpdateMetadataRequest, ids ...int32) (bytes int) {
+	l.t.Helper()
+	for _, id := range ids {
+		req.BrokerEpoch = l.broker(id).Snapshot().Epoch
+		p, frame := l.peer(id), appendRequest(nil, req, id, "9")
+		_, n := cost.Allocations(func() {
+			if _, err := p.conn.Write(frame); err != nil {
+				l.t.Fatal(err)
+			}
+			answer, err := readFrame(p.in, maxRequestBytes)
+			if err != nil {
+				l.t.Fatal(err)
+			}
+			if resp, err := parseResponse(answer, req, id); err != nil || resp.(*kmsg.UpdateMetadataResponse).ErrorCode != codeNone {
+				l.t.Fatalf("broker %d: %+v, %v", id, resp, err)
+			}
+		})
+		bytes += n
+	}
+	return bytes
+}
+
+func (l *lab) cachedTopic(id int32) (t *topicMetadata) {
+	l.c.look(func() { t = l.c.brokers[id].run.replicas.cache.find("t") })
+	return t
+}
+
+func TestThirtyBrokersTakeLittleMoreMemoryThanThree(t *testing.T) {
+	const partitions = 10_000
+	var ids []int32
+	for id := range int32(30) {
+		ids = append(ids, id+1)
 	}
 	l := newLab(t, labOptions{brokers: ids, clock: newHandClock(), unseen: true})
-	before := heapBytes()
-	start := time.Now()
-	update := request{8, 5, -1}.updateMetadata(9, ids)
-	byBroker := map[int32]*kmsg.LeaderAndISRRequest{}
-	for _, id := range ids {
-		byBroker[id] = request{7, 5, -1}.leaderAndISR()
-	}
-	topic := kmsg.UpdateMetadataRequestTopicState{Topic: "big", TopicID: idA}
-	for n := range partitions {
-		replicas := []int32{n%brokers + 1, (n+1)%brokers + 1, (n+2)%brokers + 1}
-		p := kmsg.NewUpdateMetadataRequestTopicPartition()
-		p.Partition, p.Leader, p.ISR, p.Replicas = n, replicas[0], replicas, replicas
-		topic.PartitionStates = append(topic.PartitionStates, p)
-		for _, id := range replicas {
-			one := request{7, 5, -1}.leaderAndISR(state{tp: model.TP("big", n), id: idA, leader: replicas[0], isr: replicas, replicas: replicas})
-			if req := byBroker[id]; len(req.TopicStates) == 0 {
-				req.TopicStates = one.TopicStates
-			} else {
-				req.TopicStates[0].PartitionStates = append(req.TopicStates[0].PartitionStates, one.TopicStates[0].PartitionStates...)
-			}
+	for leader := range int32(2) { // a takeover, and an election
+		req := allPartitions(partitions, leader+1, ids)
+		if three, others := l.tellAll(req, ids[:3]...), l.tellAll(req, ids[3:]...); others > three/2 {
+			t.Errorf("three brokers allocate %d bytes, and the other 27 another %d", three, others)
 		}
 	}
-	update.TopicStates = []kmsg.UpdateMetadataRequestTopicState{topic}
-	var wg sync.WaitGroup
 	for _, id := range ids {
-		p := l.peer(id)
-		wg.Go(func() {
-			for _, req := range []kmsg.Request{update, byBroker[id]} {
-				if _, err := p.call(req); err != nil {
-					t.Errorf("broker %d: %v", id, err)
-				}
-			}
-		})
-	}
-	wg.Wait()
-	took := time.Since(start)
-	used := heapBytes() - before
-	t.Logf("%d brokers, %d partitions: %s, %d MB", brokers, partitions, took, used>>20)
-	if used > 300<<20 {
-		t.Errorf("%d MB: too much", used>>20)
-	}
-	for _, id := range ids {
-		l.c.look(func() {
-			r := l.c.brokers[id].run.replicas
-			if len(r.parts) != int(3*partitions/brokers) || len(r.cache.find("big").all()) != int(partitions) {
-				t.Errorf("broker %d hosts %d and knows %d", id, len(r.parts), len(r.cache.find("big").all()))
-			}
-		})
+		if got := l.cachedTopic(id); got != l.cachedTopic(2) || len(got.all()) != partitions || got.partition(7).Leader != 2 {
+			t.Fatalf("broker %d has a cache of its own", id)
+		}
 	}
 }
 
-func heapBytes() uint64 {
-	var m runtime.MemStats
-	runtime.GC()
-	runtime.ReadMemStats(&m)
-	return m.HeapAlloc
+func TestBrokersShareOnlyWhatTheyWereAllTold(t *testing.T) {
+	const partitions = 2000 // several pieces
+	ids := []int32{1, 2, 3}
+	l := newLab(t, labOptions{brokers: ids, clock: newHandClock()})
+	req := allPartitions(partitions, 1, ids)
+	l.tellAll(req, 1, 2)
+	req.TopicStates[0].PartitionStates[partitions-1].Leader = 3
+	l.tellAll(req, 3)
+	for id, want := range map[int32]int32{1: 1, 2: 1, 3: 3} {
+		got := l.saw(id, Received)[0].Request.(*kmsg.UpdateMetadataRequest).BrokerEpoch
+		if leader := l.cachedTopic(id).partition(partitions - 1).Leader; leader != want || got != l.broker(id).Snapshot().Epoch {
+			t.Errorf("broker %d has leader %d, and got broker epoch %d", id, leader, got)
+		}
+	}
+	req.ControllerEpoch++ // other bytes, but the same partitions
+	if l.tellAll(req, 1); l.cachedTopic(1) != l.cachedTopic(3) || l.cachedTopic(2).partition(partitions-1).Leader != 1 {
+		t.Error("a broker that has caught up does not share the topic again, or another one has changed with it")
+	}
 }

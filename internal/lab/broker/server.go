@@ -132,13 +132,8 @@ func (s *serverConn) handle(x incoming) bool {
 		s.bad(fmt.Errorf("request key %d version %d: %w", h.key, h.version, errVersion))
 		return false
 	}
-	req, shared, err := x.decode(h, body)
-	if err != nil {
-		s.bad(err)
-		return false
-	}
-	e := Event{Request: req, ClientID: h.clientID, Correlation: h.correlation}
-	resp, free := s.carryOut(e, shared)
+	e := Event{ClientID: h.clientID, Correlation: h.correlation}
+	resp, free := s.decodeAndCarryOut(&e, x, h, body)
 	if resp == nil && free == nil {
 		return false
 	}
@@ -167,6 +162,21 @@ func unsupportedApiVersions(limit int16) kmsg.Response {
 	k.ApiKey, k.MaxVersion = keyApiVersions, limit
 	resp.ApiKeys = append(resp.ApiKeys, k)
 	return resp
+}
+
+// decodeAndCarryOut is carryOut, after it has put the request into e.
+func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []byte) (resp kmsg.Response, free chan struct{}) {
+	if fromController(h.key) {
+		s.r.b.c.turn.Lock()
+		defer s.r.b.c.turn.Unlock()
+	}
+	req, shared, err := x.decode(h, body)
+	if err != nil {
+		s.bad(err)
+		return nil, nil
+	}
+	e.Request = req
+	return s.carryOut(*e, shared)
 }
 
 // carryOut has the broker do what a request asks, and returns the answer and, if

@@ -43,6 +43,10 @@ type quiet struct{}
 
 func (quiet) Printf(string, ...any) {}
 
+// smallZnodes is room for what a broker reads and writes: its registration, the cluster id and a
+// partition's state. The client's own buffers would take 3 MB for each broker.
+const smallZnodes = 64 << 10
+
 // openSession starts the client; it connects on its own goroutine. The lock is
 // held.
 func (r *run) openSession() error {
@@ -51,9 +55,13 @@ func (r *run) openSession() error {
 		return errors.New("no ZooKeeper address is configured")
 	}
 	s := &session{notify: make(chan struct{}, 1), ended: make(chan struct{}), wire: newZKWire(c.dialZooKeeper, r.b.behavior.ZooKeeperCut)}
+	sendBuffer := smallZnodes
+	if !r.b.set.InterBrokerProtocol.AlterPartition() {
+		sendBuffer += 1 << 20 // it announces all its changes of ISRs in one znode
+	}
 	conn, events, err := zk.Connect(c.cfg.ZooKeeper, r.b.set.SessionTimeout,
 		zk.WithDialer(s.wire.dial), zk.WithHostProvider(&hosts{}), zk.WithLogger(quiet{}), zk.WithLogInfo(false),
-		zk.WithMaxBufferSize(16<<20), zk.WithEventCallback(s.heard))
+		zk.WithMaxBufferSize(smallZnodes), zk.WithMaxConnBufferSize(sendBuffer), zk.WithEventCallback(s.heard))
 	if err != nil {
 		return fmt.Errorf("ZooKeeper client: %w", err)
 	}

@@ -26,8 +26,9 @@ type Settings struct {
 	ClientListener string
 	Rack           string // default: none
 	LogDirs        int    // number of log directories; default 1
-	// Logs are on its disk from the beginning. Those that are false are in the first directory, which has failed; a second is added if need be.
-	Logs map[model.TopicPartition]bool
+	// Logs and LostLogs are on its disk from the beginning. The lost ones are in the first directory, which has
+	// failed; a second is added if need be.
+	Logs, LostLogs []model.TopicPartition
 
 	SessionTimeout time.Duration // zookeeper.session.timeout.ms; default 18s
 	// AwaitOldRegistration: at a start, wait for a registration that an earlier

@@ -46,7 +46,7 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 		if r.alive() {
 			r.up = false // handlers stop; sockets close last
 			s = r.session
-			b.c.touched = append(b.c.touched, r.replicas.hosted()...)
+			r.touchAll()
 		}
 	})
 	if s == nil {

@@ -90,10 +90,11 @@ func (r *Replicas) describe(p *partition) Hosted {
 	if p.pending != nil {
 		h.Pending = slices.Clone(p.pending.To.ISR)
 	}
-	for _, id := range slices.Sorted(maps.Keys(p.followers)) {
-		if p.followers[id].caughtUp {
-			h.CaughtUp = append(h.CaughtUp, id)
+	for _, f := range p.followers {
+		if f.caughtUp {
+			h.CaughtUp = append(h.CaughtUp, f.id)
 		}
 	}
+	slices.Sort(h.CaughtUp)
 	return h
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/clock"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -46,7 +47,10 @@ const quiet = 200 * time.Millisecond
 // It stops with an error if a line can't be carried out, because the next lines rely on
 // it, or if ctx ends.
 func (r *Runner) Run(ctx context.Context, lines []Line) (failed int, err error) {
-	for _, l := range lines {
+	task := progress.Begin(ctx, "playing the scenario", "line")
+	defer task.End()
+	for i, l := range lines {
+		task.Set(i, len(lines))
 		if r.Begin != nil {
 			r.Begin(l)
 		}

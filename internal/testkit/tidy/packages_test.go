@@ -59,11 +59,11 @@ var packages = map[string]rule{
 
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.
-	"internal/lab":        {own: []string{"model", "internal/clock", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
+	"internal/lab":        {own: []string{"model", "internal/clock", "internal/progress", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
 	"internal/zk/server":  {own: []string{"model", "internal/clock", "internal/cow", "internal/zk/znodes", "internal/zk/jute"}},
 	"internal/lab/broker": {own: []string{"model", "internal/clock"}, modules: []string{kmsg, zookeeper}},
 	"internal/app/sim":    {modules: []string{kmsg}},
-	"internal/lab/script": {own: []string{"model", "internal/clock", "internal/limit"}},
+	"internal/lab/script": {own: []string{"model", "internal/clock", "internal/progress", "internal/limit"}},
 
 	// Packages for tests.
 	"internal/testkit/realkafka": {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
