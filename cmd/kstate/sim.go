@@ -14,6 +14,7 @@ import (
 
 	"kstate/internal/app/sim"
 	"kstate/internal/debug/journal"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -98,8 +99,11 @@ type simReport struct {
 // sweep plays seeds, and tells of those that fail as they do.
 func sweep(inv *invocation, opt sim.Options, seeds int) (r simReport, err error) {
 	r = simReport{From: opt.Seed, Plant: opt.Plant, Figures: sim.NewStats(), Failures: []sim.Failure{}}
-	began := time.Now()
+	began, task := time.Now(), progress.Begin(inv.ctx, "playing", "seed")
+	defer task.End()
+	task.Set(0, seeds)
 	sim.Sweep(inv.ctx, opt, seeds, inv.number("workers", runtime.GOMAXPROCS(0)), func(o sim.Outcome) bool {
+		task.Add(1)
 		r.Figures.Add(o.Stats)
 		if o.Failure != nil {
 			if r.Failures = append(r.Failures, *o.Failure); !inv.has("json") {
