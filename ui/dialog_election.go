@@ -222,12 +222,17 @@ func (e *election) take(f *model.Frame) {
 	if p == nil || p == e.asked.preview || !e.wants(p) {
 		return
 	}
-	if e.method == undecided && len(p.Drained) > 0 {
+	switch {
+	case e.method != undecided:
+	case undoesDrain(f.SavedOrder, p.Drained):
 		e.turn(methodOf(0, model.RestoreLeaders))
 		e.message = span{plain, "It looks as if you have drained broker " + model.JoinIDs(p.Drained) + ". If not, choose balance."}
 		return
-	}
-	if e.method == undecided && p.Uneven {
+	case p.Drained != nil:
+		e.turn(methodOf(model.PreferredStrategy, 0))
+		e.message = span{plain, "If you have drained broker " + model.JoinIDs(p.Drained) + ", run kstate elect restore. If not, choose balance."}
+		return
+	case p.Uneven:
 		e.turn(methodOf(0, model.BalanceLeaders))
 		e.message = span{plain, "No election helps, but the preferred replicas are uneven."}
 		return

@@ -44,6 +44,11 @@ func (e *election) lacksTarget() bool {
 	return !complete
 }
 
+// undoesDrain tells whether a saved order, which may be nil, makes one of these brokers first again.
+func undoesDrain(order *model.SavedOrder, drained []int32) bool {
+	return order != nil && slices.ContainsFunc(order.Partitions, func(p model.SavedPartition) bool { return slices.Contains(drained, p.Replicas[0]) })
+}
+
 // takePlan is take for the methods that reorder.
 func (e *election) takePlan(f *model.Frame) {
 	p := f.LeaderPreview

@@ -88,3 +88,12 @@ func TestBatchesCanBeStopped(t *testing.T) {
 		t.Errorf("s gives %#v", s.given())
 	}
 }
+
+func TestAnOrderOfAnotherChangeIsNotProposedAfterADrain(t *testing.T) {
+	s := newScreen(frameWith(labCluster()), 80, 24).typed("V")
+	f := *s.frame
+	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
+	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}
+	s.setFrame(&f)
+	holds(t, "drained", s.previewed().text(), "[preferred]", "If you have drained broker 2, run kstate elect restore.")
+}

@@ -26,7 +26,7 @@ func For(path, clusterID, what string, v *model.View) (*File, error) {
 		return last, nil
 	case path == "":
 		return newInStateDir(clusterID, what)
-	case unfinished: // it has been restored
+	case unfinished: // it has been restored, or has changed nothing
 		return &File{Path: path, ClusterID: clusterID, exists: true}, nil
 	}
 	if _, err := os.Lstat(path); err != nil { // Save reports any other cause than that it is missing
