@@ -4,11 +4,8 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"io"
 	"os"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -34,39 +31,20 @@ const (
 	askSilentLimit = 5 * time.Second
 )
 
-// auditCost is the result of a process that runs kstate audit.
-type auditCost struct {
-	Millis, CPUMillis int64
-	PeakMB, Code      int
-}
-
-func (c auditCost) String() string {
-	return fmt.Sprintf("%d ms, %d ms of CPU, peak %d MB", c.Millis, c.CPUMillis, c.PeakMB)
-}
-
 // Asks 30 simulated brokers with 100,000 partitions. They and their ZooKeeper share the machine with kstate.
 func BenchmarkAskingALargeCluster(b *testing.B) {
 	l := startLargeLab(b)
 	addr := l.Cluster().Addr()
-	audit := func(role string, code int) (best auditCost) {
-		for i := range 3 {
-			var c auditCost
-			if runRole(b, role+" 0 0 "+addr, &c); c.Code != code {
-				b.Fatalf("%s: exit code %d, want %d", role, c.Code, code)
-			}
-			if i == 0 || c.Millis < best.Millis {
-				best = c
-			}
-		}
-		return best
+	audit := func(code int, flags ...string) commandCost {
+		return costOfCommand(b, code, append([]string{"audit", "--zookeeper", addr}, flags...))
 	}
 	for b.Loop() {
-		without, with := audit("audit", exitOK), audit("audit-asking", exitOK)
+		without, with := audit(exitOK), audit(exitOK, "--ask-brokers")
 		b.Logf("audit: %v", without)
 		b.Logf("audit --ask-brokers: %v; %.2f times the time, %.2f times the memory (aim 2)", with, float64(with.Millis)/float64(without.Millis), float64(with.PeakMB)/float64(without.PeakMB))
 		frozen := l.Cluster().Cluster().Broker(askBrokers)
 		frozen.SetBehavior(broker.Behavior{Mode: model.Frozen})
-		silent := audit("audit-asking", exitFound)
+		silent := audit(exitFound, "--ask-brokers")
 		frozen.SetBehavior(broker.Behavior{})
 		b.Logf("with a silent broker: %v; that costs %d ms (aim %v)", silent, silent.Millis-with.Millis, askSilentLimit)
 		measureAskingScreen(b, addr)
@@ -107,17 +85,6 @@ func startLargeLab(b *testing.B) *app.Lab {
 	}
 	b.Fatal("the lab does not come up")
 	return nil
-}
-
-// auditRole runs kstate audit, and prints what that has cost.
-func auditRole(args ...string) (err error) {
-	began := time.Now()
-	c := auditCost{Code: run(context.Background(), append([]string{"audit"}, args...), console{strings.NewReader(""), io.Discard, os.Stderr})}
-	c.Millis, c.CPUMillis = time.Since(began).Milliseconds(), cpuTime().Milliseconds()
-	if c.PeakMB, err = cost.Peak(os.Getpid()); err != nil {
-		return err
-	}
-	return json.NewEncoder(os.Stdout).Encode(c)
 }
 
 // meteredProber counts the bytes of a screen's rounds.

@@ -102,9 +102,10 @@ func roleCommand(t testing.TB, role string) *exec.Cmd {
 }
 
 // runRole runs such a process and decodes its result.
-func runRole(t testing.TB, role string, into any) {
+func runRole(t testing.TB, role string, into any, args ...string) {
 	t.Helper()
 	cmd := roleCommand(t, role)
+	cmd.Args = append(cmd.Args, args...)
 	var errs strings.Builder
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
@@ -127,10 +128,8 @@ func costMain(role string) int {
 		err = serveRole()
 	case what == "observe":
 		err = observeRole(addr, w, h)
-	case what == "audit":
-		err = auditRole("--zookeeper", addr)
-	case what == "audit-asking":
-		err = auditRole("--zookeeper", addr, "--ask-brokers")
+	case what == "command":
+		err = commandRole(os.Args[1:])
 	case what == "lab":
 		err = labRole(w, h, addr)
 	default:

@@ -361,15 +361,3 @@ func TestAnAuditGrowsLikeTheCluster(t *testing.T) {
 		t.Error("that is too much")
 	}
 }
-
-// An audit should take at most twice as long as kstate state.
-func BenchmarkAudit(b *testing.B) {
-	file := treeWithADeadBroker(b, scaleTopics)
-	for _, command := range []string{"state", "audit"} {
-		b.Run(command, func(b *testing.B) {
-			for b.Loop() {
-				readTreeWith(b, command, file)
-			}
-		})
-	}
-}
