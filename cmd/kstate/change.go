@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
+	"kstate/internal/progress"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -112,7 +113,9 @@ func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation
 	if err := openPlanner(inv, a); err != nil {
 		return err
 	}
+	planning := progress.Begin(inv.ctx, "planning, and trying the plan on a copy", progress.Nothing)
 	ch, err := plan(a)
+	planning.End()
 	if err != nil {
 		return err
 	}

@@ -338,7 +338,7 @@ func tryConnection(inv *invocation, from source.Source) (id string, err error) {
 	if err != nil {
 		return "", err
 	}
-	cluster := state.ClusterOf(snap)
+	cluster := state.Decode(inv.ctx, snap)
 	if err := source.Unreadable(live.String(), cluster); err != nil {
 		return "", err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -30,12 +31,14 @@ Of --properties and --override, it saves the settings by which kstate judges a c
 			if err != nil {
 				return err
 			}
+			saving := progress.Begin(inv.ctx, "saving the cluster", progress.Bytes)
+			defer saving.End()
 			snap, secrets := snap.WithoutSecrets()
 			f := snap.File()
 			if inv.text("out") == "-" {
 				return state.Write(inv.console.out, f)
 			}
-			if err := writeFile(inv.text("out"), func(w io.Writer) error { return state.Write(w, f) }); err != nil {
+			if err := writeFile(inv.text("out"), func(w io.Writer) error { return state.Write(saving.Writer(inv.ctx, w), f) }); err != nil {
 				return err
 			}
 			fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), inv.text("out"), withoutSecrets(secrets))

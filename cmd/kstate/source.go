@@ -83,7 +83,7 @@ func openSource(inv *invocation, extent source.Extent) (*readCluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	src.unread, src.survey = snap.Unread, state.ClusterOf(snap)
+	src.unread, src.survey = snap.Unread, state.Decode(inv.ctx, snap)
 	return src, nil
 }
 

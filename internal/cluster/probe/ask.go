@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -20,6 +21,8 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	if r.view.KRaft || len(r.view.Brokers()) == 0 { // there are no registrations to go by
 		return state.BrokerAnswers{}, nil
 	}
+	r.task = progress.Begin(ctx, "asking the brokers", progress.Brokers)
+	defer r.task.End()
 	listener, bootstrapped, err := r.chooseListener(ctx)
 	if err != nil {
 		return state.BrokerAnswers{}, err

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/clock"
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/security"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -46,6 +47,7 @@ type round struct {
 	view    *model.View
 	brokers []*broker // by id
 	byID    map[int32]*broker
+	task    *progress.Task
 	// disputes are those of the last look.
 	disputes map[model.TopicPartition]state.Belief
 }
@@ -53,8 +55,12 @@ type round struct {
 // each runs a function for all brokers at once, and waits for it.
 func (r *round) each(do func(*broker)) {
 	var wg sync.WaitGroup
+	r.task.Set(0, len(r.brokers))
 	for _, b := range r.brokers {
-		wg.Go(func() { do(b) })
+		wg.Go(func() {
+			do(b)
+			r.task.Add(1)
+		})
 	}
 	wg.Wait()
 }

@@ -15,7 +15,7 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	if l.Brokers == nil {
 		return snap, nil
 	}
-	answers, err := l.Brokers.Ask(ctx, snap, state.ClusterOf(snap), conn.Do)
+	answers, err := l.Brokers.Ask(ctx, snap, state.Decode(ctx, snap), conn.Do)
 	switch {
 	case errors.Is(err, probe.ErrNoBootstrap):
 		l.OnUnasked("the brokers could not be asked: " + err.Error())

@@ -2,9 +2,11 @@ package state
 
 import (
 	"cmp"
+	"context"
 	"maps"
 
 	"kstate/internal/config"
+	"kstate/internal/progress"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -158,12 +160,19 @@ func (s *Snapshot) OnlyTopics(keep func(topic string) bool) *Snapshot {
 }
 
 // ClusterOf works out what follows from a snapshot.
-func ClusterOf(snap *Snapshot) *Cluster {
+func ClusterOf(snap *Snapshot) *Cluster { return Decode(context.Background(), snap) }
+
+// Decode is ClusterOf for those who wait for it: it shows its progress.
+func Decode(ctx context.Context, snap *Snapshot) *Cluster {
+	task := progress.Begin(ctx, "decoding the cluster", progress.Znodes)
+	defer task.End()
+	task.Set(0, snap.Znodes.Len())
 	s := NewCluster(snap.Config)
 	s.acls = snap.ACLs()
 	s.markerACL = snap.ACL(model.DeleteTopicsPath)
 	for z := range snap.All {
 		s.Apply(z)
+		task.Add(1)
 	}
 	s.SetBrokerAnswers(snap.Brokers)
 	s.NoteElections(snap.Elections)

@@ -37,7 +37,7 @@ func (a *Administrator) AskBrokers() error {
 			return err
 		}
 		read = read.With(p.Settings.Broker)
-		answers, err := a.Probe.Ask(a.Ctx, read, state.ClusterOf(read), a.Conn.Do)
+		answers, err := a.Probe.Ask(a.Ctx, read, state.Decode(a.Ctx, read), a.Conn.Do)
 		if err != nil {
 			p.unasked = "the brokers could not be asked: " + err.Error()
 			return a.Ctx.Err()
@@ -45,7 +45,7 @@ func (a *Administrator) AskBrokers() error {
 		snap = read.WithAnswers(answers)
 	}
 	if snap != nil && snap.Brokers.Asked() {
-		p.asked, p.unasked, p.Settings.Broker = state.ClusterOf(snap), snap.Brokers.Unasked(), snap.Config.Settings
+		p.asked, p.unasked, p.Settings.Broker = state.Decode(a.Ctx, snap), snap.Brokers.Unasked(), snap.Config.Settings
 	}
 	if p.asked != nil && a.Saved == nil {
 		p.readers = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.asked, topic) }

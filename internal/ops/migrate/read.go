@@ -97,7 +97,7 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 		if err != nil {
 			return nil, err
 		}
-		seen.Cluster = state.ClusterOf(snap)
+		seen.Cluster = state.Decode(ctx, snap)
 	}
 	if err := source.Unreadable(from.String(), seen.Cluster); err != nil {
 		return nil, err
