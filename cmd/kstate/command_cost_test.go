@@ -123,6 +123,7 @@ func BenchmarkQuestions(b *testing.B) {
 			addr, reads := serveSick(b, c.topics, c.partitions)
 			for _, q := range c.questions {
 				b.Run(q.line, func(b *testing.B) {
+					b.ReportAllocs()
 					var used commandCost
 					for b.Loop() {
 						reads.Store(0)
