@@ -12,6 +12,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
+	"kstate/internal/progress"
 )
 
 // milestones are what --until can wait for. A finalized migration has passed them.
@@ -93,6 +94,7 @@ func awaitStep(inv *invocation, until string, from source.Source, brokers *clien
 		ctx, cancel = context.WithTimeout(ctx, time.Duration(limit)*time.Millisecond)
 	}
 	defer cancel()
+	defer progress.Begin(ctx, "waiting for "+until, progress.Nothing).End()
 	var last *migrate.Status
 	for said := ""; ; {
 		st, err := migrate.ReadStatus(ctx, from, brokers)

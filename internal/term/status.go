@@ -53,7 +53,7 @@ func (l *StatusLine) Show(s progress.Status, busy bool) {
 		return
 	}
 	p := NewPrinter(l.terminal)
-	p.Progress(min(s.Done, s.Total), s.Total, fmt.Sprintf("%s (%d s; Ctrl-C cancels)", s, quiet/time.Second))
+	p.Progress(min(s.Done, s.Total), s.Total, fmt.Sprintf("%s (%d s; Ctrl-C quits)", s, quiet/time.Second))
 	p.Flush() // the command's own output will meet the same error
 	l.drawn = true
 }

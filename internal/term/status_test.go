@@ -29,7 +29,7 @@ func TestTheStatusLineGivesWayToOutput(t *testing.T) {
 		shows("at first", "")
 		time.Sleep(2 * time.Second)
 		line.Show(status, true)
-		shows("after two seconds", erase+"##########.......... reading: 5 of 10 znodes (2 s; Ctrl-C cancels)")
+		shows("after two seconds", erase+"##########.......... reading: 5 of 10 znodes (2 s; Ctrl-C quits)")
 		fmt.Fprintln(out, "a warning")
 		line.Show(status, true)
 		shows("with output", erase+"a warning\n")

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -129,6 +130,7 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
 	ctx, cancel := context.WithTimeout(c.a.Ctx, opt.Timeout)
 	defer cancel()
+	defer progress.Begin(ctx, "waiting for the outcome", progress.Nothing).End()
 	end, err := w.Follow(c.follower, ctx.Done(), opt.Tell)
 	if err != nil {
 		return nil, source.Unknown(err)
