@@ -24,6 +24,11 @@ type batch struct {
 	expect       int  // size of the current transition: a guess at how many entries there will be
 }
 
+// OmitStateRequests is for an engine that only follows another controller, and reaches no broker: it
+// proposes no LeaderAndIsr and no UpdateMetadata. They are many of its steps, and much of the memory of a
+// takeover. So it does not fail either if a leader lacks the inter-broker listener.
+func (e *Engine) OmitStateRequests() { e.terse = true }
+
 func newBatch(e *Engine, m model.Machine) *batch {
 	b := &batch{e: e, machine: m}
 	b.clear()
@@ -74,6 +79,10 @@ func ids[V any](m map[int32]V) []int32 { return slices.Sorted(maps.Keys(m)) }
 // the requests for all brokers.
 // Kafka: addLeaderAndIsrRequestForBrokers.
 func (b *batch) addLeaderAndIsr(brokers []int32, tp model.TopicPartition, l *model.LeaderIsrAndControllerEpoch, a *model.ReplicaAssignment, isNew bool) {
+	if b.e.terse {
+		b.addMetadataForAll(tp)
+		return
+	}
 	entry := model.LeaderAndIsrEntry{TopicPartition: tp, Leadership: l, Assignment: a}
 	if t := b.e.ctx.Topic(tp.Topic); t != nil {
 		entry.TopicID = t.ID
@@ -263,7 +272,9 @@ func (b *batch) flushMetadata() {
 	round := b.e.rounds
 	receivers = keep(receivers, b.e.ctx.IsLiveOrShuttingDown)
 	for _, id := range receivers {
-		b.e.send(id, &model.UpdateMetadataRequest{RequestHeader: b.header(version, id), Entries: list, LiveBrokers: live, Round: round})
+		if !b.e.terse {
+			b.e.send(id, &model.UpdateMetadataRequest{RequestHeader: b.header(version, id), Entries: list, LiveBrokers: live, Round: round})
+		}
 	}
 	b.e.metadataSent(list, receivers)
 }

@@ -82,6 +82,7 @@ type Engine struct {
 	scheduling    bool              // the timers were started since the last failover
 
 	origins map[callers]*model.Origin // nil unless they are traced
+	terse   bool                      // see OmitStateRequests
 	unclean int                       // elections since the process started
 
 	takeoverErr  error            // why the last attempt to take over failed

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"testing"
 
 	"kstate/engine"
@@ -164,5 +165,32 @@ func TestTakeOverOfAWideCluster(t *testing.T) {
 	v := e.View()
 	if v.PartitionCounts[model.OnlinePartition] != 100*topics || v.ReplicaCounts[model.OnlineReplica] != 300*topics || v.PreferredReplicaImbalanceCount != 0 {
 		t.Fatalf("partitions %v, replicas %v, imbalance %d", v.PartitionCounts, v.ReplicaCounts, v.PreferredReplicaImbalanceCount)
+	}
+}
+
+func TestWithoutStateRequestsTheTransitionsAreTheSame(t *testing.T) {
+	run := func(omit bool) (moves []string, sent map[model.RequestKind]int) {
+		store := wideTopics(t, 2, 6)
+		store.Apply(0, server.Delete(model.BrokerIDPath(2), -1))
+		w, e := world.New(world.Options{Store: store}), engine.New(engine.DefaultConfig(1000))
+		defer e.Close()
+		if sent = map[model.RequestKind]int{}; omit {
+			e.OmitStateRequests()
+		}
+		w.Push(&model.Started{})
+		for s, _ := w.TakeStep(e); s != nil; s, _ = w.TakeStep(e) {
+			switch s := s.(type) {
+			case *model.Send:
+				sent[s.Request.Kind()]++
+			case *model.MovePartition, *model.MoveReplica:
+				moves = append(moves, s.String())
+			}
+		}
+		return moves, sent
+	}
+	want, all := run(false)
+	got, few := run(true)
+	if !slices.Equal(got, want) || all[model.LeaderAndIsrKind] == 0 || few[model.LeaderAndIsrKind]+few[model.UpdateMetadataKind] != 0 {
+		t.Errorf("%d transitions and %v, want %d and less than %v", len(got), few, len(want), all)
 	}
 }

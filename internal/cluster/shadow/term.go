@@ -24,7 +24,9 @@ func (f *follower) start(quiet bool) bool {
 }
 
 func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
-	f.eng = engine.New(cfg)
+	if f.eng = engine.New(cfg); !f.adopting {
+		f.eng.OmitStateRequests()
+	}
 	f.term, f.began, f.quiet, f.electing, f.broken, f.restartAt, f.started = epoch, true, quiet, true, "", 0, f.now
 	f.early, f.removed = map[string]bool{}, map[string]bool{}
 	if markers := f.tree.Find(model.DeleteTopicsPath); quiet && markers != nil {
