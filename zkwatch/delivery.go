@@ -1,6 +1,9 @@
 package zkwatch
 
-import "sync"
+import (
+	"slices"
+	"sync"
+)
 
 // delivery passes changes to a receiver that may be slow. It never blocks the sender: if
 // the receiver is late, it gets only the newest change of each path.
@@ -8,27 +11,37 @@ type delivery struct {
 	out  chan []Change
 	stop <-chan struct{}
 
-	mu   sync.Mutex
-	list []Change
-	at   map[string]int // index in list of a path's change
-	gone int            // how many changes in list were replaced
-	bell chan struct{}
+	mu      sync.Mutex
+	list    []Change
+	at      map[string]int // index in list of a path's change
+	indexed int            // how many changes in list are in at
+	gone    int            // how many changes in list were replaced
+	bell    chan struct{}
 }
 
 func newDelivery(stop <-chan struct{}) *delivery {
 	return &delivery{out: make(chan []Change), stop: stop, at: map[string]int{}, bell: make(chan struct{}, 1)}
 }
 
-func (d *delivery) post(ch Change) {
+func (d *delivery) post(ch Change) { d.add(ch, false) }
+
+// add takes a change. isNew says that the znode did not exist before it. As long as only such changes
+// wait, none can replace another, and the first copy is spared the index.
+func (d *delivery) add(ch Change, isNew bool) {
 	d.mu.Lock()
-	if ch.Mark == NoMark {
-		if i, waits := d.at[ch.Path]; waits {
-			d.list[i] = Change{}
-			d.gone++
-		}
-		d.at[ch.Path] = len(d.list)
+	if len(d.list) == cap(d.list) { // append would copy a long list many times
+		d.list = slices.Grow(d.list, 3*min(len(d.list), mostWaiting))
 	}
 	d.list = append(d.list, ch)
+	for ; d.indexed < len(d.list) && (!isNew || d.indexed > 0); d.indexed++ {
+		if x := &d.list[d.indexed]; x.Mark == NoMark {
+			if i, waits := d.at[x.Path]; waits {
+				d.list[i] = Change{}
+				d.gone++
+			}
+			d.at[x.Path] = d.indexed
+		}
+	}
 	if d.gone > 1024 && d.gone > len(d.list)/2 {
 		d.compact()
 	}
@@ -59,7 +72,7 @@ func (d *delivery) compact() {
 		kept = append(kept, ch)
 	}
 	clear(d.list[len(kept):])
-	d.list, d.gone = kept, 0
+	d.list, d.indexed, d.gone = kept, len(kept), 0
 }
 
 func (d *delivery) take() []Change {
@@ -69,7 +82,7 @@ func (d *delivery) take() []Change {
 		d.compact()
 	}
 	list := d.list
-	d.list = nil
+	d.list, d.indexed = nil, 0
 	clear(d.at)
 	return list
 }

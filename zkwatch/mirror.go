@@ -204,7 +204,7 @@ func (m *Mirror) run() {
 
 // The first copy is not read faster than it is taken, or all of it would wait in memory.
 const (
-	mostWaiting  = 16 * batchReads // changes
+	mostWaiting  = 4 * batchReads // changes
 	receiverRest = 10 * time.Millisecond
 )
 
@@ -473,7 +473,7 @@ func (m *Mirror) apply(path string, e seen, v *value) seen {
 	case v.code != model.CodeOK:
 		m.out.post(Change{Path: path, Err: &PathError{Op: "get", Path: m.full(path), Code: v.code}, Zxid: v.zxid})
 	default:
-		m.out.post(Change{Path: path, Data: v.data, Stat: v.stat, Zxid: v.zxid})
+		m.out.add(Change{Path: path, Data: v.data, Stat: v.stat, Zxid: v.zxid}, !was.present)
 	}
 	return e
 }

@@ -67,3 +67,14 @@ func TestTheFirstCopyWaitsForItsReceiver(t *testing.T) {
 		t.Errorf("it waits for %v, with %d reads queued", wait, m.bulk.queued())
 	}
 }
+
+func TestOnlyTheNewestChangeOfANewZnodeIsDelivered(t *testing.T) {
+	d := newDelivery(nil)
+	d.add(Change{Path: "/a", Zxid: 1}, true)
+	d.add(Change{Path: "/b", Zxid: 2}, true)
+	d.post(Change{Path: "/a", Zxid: 3, Deleted: true})
+	d.add(Change{Path: "/a", Zxid: 4}, true)
+	if got := d.take(); len(got) != 2 || got[0].Zxid != 2 || got[1].Zxid != 4 {
+		t.Errorf("%+v", got)
+	}
+}
