@@ -239,7 +239,9 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 			o.notice(model.Error, "kstate is missing changes: "+o.lost.why)
 			o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: o.lost.why})
 		default:
-			if o.applyZnode(c, now); o.synced && o.lost == nil {
+			if o.zxid = max(o.zxid, c.Zxid, c.Stat.Mzxid); !o.synced {
+				o.loadZnode(c, now)
+			} else if o.applyZnode(c, now); o.lost == nil {
 				fed = append(fed, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
 			}
 		}
@@ -268,10 +270,25 @@ func (o *Observer) treeComplete(now int64) {
 	o.tellController(now)
 }
 
+// loadZnode takes a znode of the first picture. That is no news, and treeComplete looks at the topics.
+func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
+	z, ref := c.Znode(), model.ParsePath(c.Path)
+	if ref.Kind == model.TopicZnode && z.Missing {
+		o.deletions.goes(o, ref.Topic, now)
+	}
+	if ref.Kind == model.MigrationZnode {
+		o.takeOffset(&z, time.UnixMilli(now))
+	}
+	o.survey.Apply(z)
+	o.tree.Apply(&z)
+	if ref.Topic == "" {
+		o.silence.seen(ref, &z, nil, nil, now)
+	}
+}
+
+// applyZnode takes a later change.
 func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
-	z := c.Znode()
-	o.zxid = max(o.zxid, c.Zxid, c.Stat.Mzxid)
-	ref := model.ParsePath(z.Path)
+	z, ref := c.Znode(), model.ParsePath(c.Path)
 	if ref.Kind == model.MigrationZnode && o.takeOffset(&z, time.UnixMilli(now)) {
 		o.survey.Apply(z)
 		return
@@ -280,11 +297,9 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.goes(o, ref.Topic, now)
 	}
-	if o.synced {
-		r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
-		r.Keep(o.tree.Znode(c.Path), z)
-		o.record(r)
-	}
+	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
+	r.Keep(o.tree.Znode(c.Path), z)
+	o.record(r)
 	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
 	o.survey.Apply(z)
 	o.tree.Apply(&z)
@@ -294,9 +309,6 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		is = o.survey.View().Leadership(ref.TopicPartition())
 	}
 	o.silence.seen(ref, &z, was, is, now)
-	if !o.synced {
-		return
-	}
 	o.tellZnode(&z, ref, now, z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid)
 	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
 		o.silence.takeover(o.survey.View().PartitionCount(), now)
