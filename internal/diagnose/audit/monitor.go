@@ -55,7 +55,7 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	}
 	m.ofFrame = ofFrame
 	var blockers []state.ZnodeError
-	blockers, m.failed = whatif.StartupBlockers(m.part(setOf(whatif.Doubtful(m.cluster))), m.cluster)
+	blockers, m.failed = whatif.StartupBlockers(m.snap, m.cluster)
 	m.audit = newAudit(m.snap, m.cluster, blockers)
 	m.list = m.audit.checker.FindingsExcept(m.sound, nil)
 	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
@@ -92,8 +92,8 @@ func (m *Monitor) Jump() { m.last = nil }
 // Try tries on copies what helps. Call it once after each Look that has found a change.
 func (m *Monitor) Try() *model.Attention {
 	if len(m.list) > 0 {
-		part := *m.audit
-		part.Snapshot = m.part(m.worthTrying())
+		part, topics := *m.audit, m.worthTrying()
+		part.Snapshot = m.snap.OnlyTopics(func(topic string) bool { return topics[topic] })
 		part.AddRemedies(m.list)
 	}
 	a := m.attention(false)
@@ -141,11 +141,6 @@ func setOf(names []string) map[string]bool {
 		set[name] = true
 	}
 	return set
-}
-
-// part is the snapshot with only these topics.
-func (m *Monitor) part(topics map[string]bool) *state.Snapshot {
-	return m.snap.OnlyTopics(func(topic string) bool { return topics[topic] })
 }
 
 // worthTrying are the topics that a copy needs: those of the worst findings, and those that a remedy
