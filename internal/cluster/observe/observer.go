@@ -18,8 +18,8 @@ import (
 const (
 	framePeriod = time.Second / 30 // the shortest time between two frames
 	// loadingPeriod is the same while the tree is read: after each frame, the survey has
-	// to copy what it changes.
-	loadingPeriod = 100 * time.Millisecond
+	// to copy what it changes, and a large cluster is read for minutes.
+	loadingPeriod = 250 * time.Millisecond
 	// sliceChanges is how many changes are applied before the next frame: a first picture
 	// of 300,000 znodes must not stop the screen.
 	sliceChanges = 4096
