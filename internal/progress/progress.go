@@ -21,6 +21,7 @@ const (
 	Partitions   Unit = "partition"
 	Brokers      Unit = "broker"
 	Transactions Unit = "transaction"
+	Lines        Unit = "line"
 	Steps        Unit = "step"
 )
 

@@ -9,6 +9,8 @@
 // and last what brokers have received. That is told from the text, so it does not depend on the
 // layout, or on how the lines are spread over files.
 //
+// With Options.About, most lines of other topics are not even parsed; see skim.go.
+//
 // Duties of the caller: show the doubts and the notes. The space on disk is given back at the end of
 // the program, or by Close.
 package kafkalog

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/progress"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -134,8 +135,11 @@ func (l *Log) reportOrder() {
 
 // Play passes the lines in the order of time, and each doubt at its place. It ends with the first
 // error of line. copies counts the lines that were left out, because they were there more than once.
-func (l *Log) Play(line func(*Line) error, doubt func(Doubt)) (copies int, err error) {
-	p := &player{log: l, line: line, doubt: doubt, waiting: l.doubts, said: map[string]bool{}}
+func (l *Log) Play(ctx context.Context, line func(*Line) error, doubt func(Doubt)) (copies int, err error) {
+	task := progress.Begin(ctx, "going through the logs", progress.Lines)
+	defer task.End()
+	task.Set(0, l.sorter.count)
+	p := &player{log: l, task: task, line: line, doubt: doubt, waiting: l.doubts, said: map[string]bool{}}
 	if err = l.sorter.each(p.take); err == nil {
 		err = p.flush()
 		p.doubtsBefore(math.MaxInt64)
@@ -145,6 +149,7 @@ func (l *Log) Play(line func(*Line) error, doubt func(Doubt)) (copies int, err e
 
 type player struct {
 	log     *Log
+	task    *progress.Task
 	line    func(*Line) error
 	doubt   func(Doubt)
 	waiting []Doubt
@@ -158,6 +163,7 @@ type player struct {
 const largestGroup = 32 << 20
 
 func (p *player) take(r *record) error {
+	p.task.Add(1)
 	if len(p.group) > 0 && (r.at != p.group[0].at || p.bytes > largestGroup) {
 		if r.at == p.group[0].at {
 			p.doubtOnce(Ambiguous, "too many lines have the same time to sort them and to find those that are there twice")

@@ -27,7 +27,7 @@ func play(t *testing.T, zone string, texts ...string) (lines []Line, doubts stri
 		t.Fatal(err)
 	}
 	defer log.Close()
-	if _, err := log.Play(func(l *Line) error { lines = append(lines, *l); return nil }, func(d Doubt) { doubts += d.Text + "\n" }); err != nil {
+	if _, err := log.Play(t.Context(), func(l *Line) error { lines = append(lines, *l); return nil }, func(d Doubt) { doubts += d.Text + "\n" }); err != nil {
 		t.Fatal(err)
 	}
 	return lines, doubts

@@ -54,6 +54,7 @@ const recordBytes = 96
 type sorter struct {
 	memory  int // for records, in bytes
 	used    int
+	count   int // of all records
 	records []record
 	disk    *userfile.TempFile
 	runs    []*io.SectionReader
@@ -61,6 +62,7 @@ type sorter struct {
 
 func (s *sorter) add(r record) error {
 	s.records = append(s.records, r)
+	s.count++
 	if s.used += recordBytes + len(r.text); s.used > s.memory {
 		return s.spill()
 	}

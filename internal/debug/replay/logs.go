@@ -31,7 +31,7 @@ func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.
 	s.Play = func(p *Player) error {
 		k := &kafka{partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{}}
 		p.stage, p.remark = k, strings.Join(log.Notes, "; ")
-		copies, err := log.Play(func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) {
+		copies, err := log.Play(ctx, func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) {
 			if p.to == 0 || d.At <= p.to {
 				p.Doubt(string(d.Kind), d.Text)
 			}

@@ -149,7 +149,7 @@ func FuzzLogLayouts(f *testing.F) {
 				return
 			}
 			defer log.Close()
-			must(log.Play(func(l *kafkalog.Line) error {
+			must(log.Play(context.Background(), func(l *kafkalog.Line) error {
 				if n := len(plays[i]); n > 0 && l.At < plays[i][n-1].At {
 					t.Errorf("%v comes after %v", l, plays[i][n-1])
 				}
