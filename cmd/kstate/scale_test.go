@@ -14,6 +14,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -83,6 +84,10 @@ type observed struct {
 	PeakMB       int     // memory of the process
 	Idle         float64 // share of a core when nothing happens any more
 	Partitions   int
+	CPUMillis    int64  // until it was followed
+	AllocatedMB  uint64 // the same
+	Allocations  uint64
+	LiveMB       uint64 // the heap at rest
 }
 
 // Observes 100,000 partitions on an embedded server.
@@ -137,6 +142,7 @@ func observeLarge(t testing.TB, addr string) {
 		whole := time.Duration(o.WholeMillis) * time.Millisecond
 		t.Logf("%s: first screen after %d ms, whole picture after %v = %.1f bare multiReads and %d frames, followed after %d ms, peak %d MB, idle %.1f%% of a core",
 			c.what, o.FirstMillis, whole, float64(whole)/float64(bare), o.Frames, o.FollowMillis, o.PeakMB, 100*o.Idle)
+		t.Logf("%s: until then %d ms of CPU, and %d allocations of %d MB; %d MB are kept", c.what, o.CPUMillis, o.Allocations, o.AllocatedMB, o.LiveMB)
 		if o.Partitions != scaleTopics*scalePartitions {
 			t.Errorf("%s: %d partitions online", c.what, o.Partitions)
 		}
@@ -250,6 +256,12 @@ func measureObserver(ctx context.Context, o app.Screen, began time.Time, w, h in
 		return errors.New("the controller is not followed after a minute")
 	}
 	seen := report // a copy, because the goroutine continues to count
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	seen.CPUMillis, seen.AllocatedMB, seen.Allocations = cpuTime().Milliseconds(), m.TotalAlloc>>20, m.Mallocs
+	runtime.GC()
+	runtime.ReadMemStats(&m)
+	seen.LiveMB = m.HeapAlloc >> 20
 	time.Sleep(2 * costWarmUp)
 	cpu, from := cpuTime(), time.Now()
 	time.Sleep(2 * costWindow)

@@ -20,6 +20,8 @@
 //
 // Records that rest on such an assumption are marked as inferred.
 //
+// Its first takeover may wait for other work, but never past a change: see Options.After.
+//
 // Leaders, ISRs and counts do not come from here, but from the real tree.
 //
 // Duties of the caller:

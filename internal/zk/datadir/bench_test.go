@@ -68,6 +68,7 @@ func BusyCluster(t testing.TB, transactions int) string {
 func BenchmarkMillionRecords(b *testing.B) {
 	dir := BusyCluster(b, 1_000_000)
 	runtime.GC()
+	b.ReportAllocs()
 	for b.Loop() {
 		d := open(b, dir)
 		var peak uint64
