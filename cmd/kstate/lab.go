@@ -128,6 +128,9 @@ func runLab(inv *invocation) error {
 			return err
 		}
 	}
+	if cluster.Znodes != nil {
+		spareMemory(45) // it may be large, and the process holds its ZooKeeper, its brokers and its controller
+	}
 	opt.Cluster = cluster
 	if cluster.Brokers == 0 {
 		return serveZooKeeper(inv, cluster)
