@@ -133,7 +133,7 @@ func (t *trial) verdict(a model.Advice) *verdict {
 	t.verdicts[key] = v
 	if v.ruling != nil && !v.leavesDead(t.subject) {
 		var err error
-		v.after, err = explainUntried(v.outcome.after, v.cluster, t.subject)
+		v.after, err = explainUntried(v.outcome.after, t.clusterOf(v.outcome), t.subject)
 		_, v.gone = errors.AsType[*rules.UnknownError](err)
 	}
 	return v

@@ -32,14 +32,17 @@ type judge struct {
 	anyway    func() *whatif.Difference
 	rulings   map[string]*ruling       // by stepsKey
 	otherwise map[string]*model.Remedy // by its words
+	last      struct {                 // see clusterOf
+		of      *outcome
+		cluster *state.Cluster
+	}
 }
 
 // outcome is what steps have come to on a copy.
 type outcome struct {
-	after   *state.Snapshot
-	cluster *state.Cluster // of after
-	active  bool           // a controller is at work
-	harm    harm
+	after  *state.Snapshot
+	active bool // a controller is at work
+	harm   harm
 	// dead partitions have a broker that refuses the controller, now or after the next change of their leader
 	// or of the controller. Whatever ZooKeeper shows, the steps have not helped them.
 	dead map[model.TopicPartition]bool
@@ -116,8 +119,7 @@ func (j *judge) try(a model.Advice) (*outcome, error) {
 		return nil, err
 	}
 	o := &outcome{after: c.Snapshot(), active: c.Active(), dead: map[model.TopicPartition]bool{}}
-	o.cluster = state.ClusterOf(o.after)
-	now, later := &whatif.Difference{}, j.difference(c.NextController(o.cluster))
+	now, later := &whatif.Difference{}, j.difference(c.NextController(j.clusterOf(o)))
 	if o.active {
 		now = c.Since(j.before)
 	} else if later != nil && j.anyway() == nil { // the steps have let a controller start
@@ -130,6 +132,14 @@ func (j *judge) try(a model.Advice) (*outcome, error) {
 		o.harm.hidden = nil // unlike its copy, the present controller leaves a partition alone that it remembers
 	}
 	return o, nil
+}
+
+// clusterOf keeps only the last one, which is nearly always the one that is asked for next.
+func (j *judge) clusterOf(o *outcome) *state.Cluster {
+	if j.last.of != o {
+		j.last.of, j.last.cluster = o, state.ClusterOf(o.after)
+	}
+	return j.last.cluster
 }
 
 // difference is what has become of the part on a copy, which it closes. It is nil if no controller starts.

@@ -85,7 +85,7 @@ func (j *judge) effectOn(open []*model.Finding, a model.Advice) *effect {
 		return &effect{}
 	}
 	e := &effect{ruling: r, reached: map[*model.Finding]bool{}}
-	after := rules.OfCluster(r.cluster)
+	after := rules.OfCluster(j.clusterOf(r.outcome))
 	for _, f := range open {
 		e.reached[f] = rules.Of(f).Goal(after, f) && !r.leavesDead(f.About())
 	}

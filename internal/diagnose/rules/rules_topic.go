@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -108,9 +107,14 @@ var topicRules = []Rule{
 		Kind: TopicIDDuplicate, Severity: model.SeverityError,
 		Means: "topics have the same id", Many: "topic ids belong to several topics",
 		Cluster: func(r *finder) {
-			shared := maps.Clone(r.topicsByID())
-			maps.DeleteFunc(shared, func(id model.Uuid, names []string) bool { return id.IsZero() || len(names) < 2 })
-			for _, names := range slices.SortedFunc(maps.Values(shared), slices.Compare) {
+			var shared [][]string
+			for id, names := range r.topicsByID() {
+				if !id.IsZero() && len(names) > 1 {
+					shared = append(shared, names)
+				}
+			}
+			slices.SortFunc(shared, slices.Compare)
+			for _, names := range shared {
 				r.add(model.Finding{Topics: names}, "these topics have the same id: %s", strings.Join(names, ", "))
 			}
 		},
@@ -184,11 +188,10 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 func (c *Checker) TopicsByID() map[model.Uuid][]string { return c.topicsByID() }
 
 func (c *Checker) groupTopicsByID() map[model.Uuid][]string {
-	byID := map[model.Uuid][]string{}
-	for _, t := range c.topics() {
-		if t.Exists && t.Why == "" {
-			id := c.view.Topic(t.Name).ID
-			byID[id] = append(byID[id], t.Name)
+	byID := make(map[model.Uuid][]string, c.view.TopicCount)
+	for t := range c.view.Topics() {
+		if c.znodes != nil && t.Unreadable == "" {
+			byID[t.ID] = append(byID[t.ID], t.Name)
 		}
 	}
 	return byID

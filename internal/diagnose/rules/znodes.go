@@ -127,5 +127,5 @@ func (c *Checker) listTopics() []state.TopicStatus {
 	if c.znodes == nil {
 		return nil
 	}
-	return slices.Collect(c.znodes.Topics())
+	return slices.AppendSeq(make([]state.TopicStatus, 0, c.view.TopicCount), c.znodes.Topics())
 }

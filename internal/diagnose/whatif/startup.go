@@ -54,7 +54,7 @@ func StartupBlockers(f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, e
 // Doubtful are the topics that may keep a controller from starting, by name.
 func Doubtful(s *state.Cluster) (topics []string) {
 	asked := Requested(s)
-	ids := map[model.Uuid]int{}
+	ids := make(map[model.Uuid]int, s.View().TopicCount)
 	for t := range s.View().Topics() {
 		ids[t.ID]++
 	}
