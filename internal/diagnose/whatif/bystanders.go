@@ -30,6 +30,23 @@ func InTopics(topics map[string]bool) Concern {
 // Everything is the concern of a question about all partitions.
 func Everything(model.TopicPartition, *model.Partition) bool { return true }
 
+// touched is the concern of a comparison with the cluster that a copy was made of: the partitions to which
+// anything has happened since, and those with a replica that may yet catch up.
+func (b *brokers) touched(now *model.View) Concern {
+	return func(tp model.TopicPartition, p *model.Partition) bool {
+		was := b.past.View().Partition(tp)
+		if _, changed := b.changed[tp]; changed || was == nil || !p.IsOnline() || !atRest(b.past.View(), tp, was) {
+			return true
+		}
+		if !was.Assignment.Equal(*p.Assignment) || !sameLeadership(was.Leadership, p.Leadership) {
+			return true
+		}
+		return slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool {
+			return b.restarted[id] || b.emptied[id] || now.IsLive(id) && !slices.Contains(p.ISR(), id)
+		})
+	}
+}
+
 // AdoptFor is Adopt without the bystanders. whole is what follows from f.
 func AdoptFor(concern Concern, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
 	return copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) { return AdoptPart(part, whole) })
@@ -70,7 +87,7 @@ func withoutBystanders(concern Concern, f *state.Snapshot, whole *state.Cluster)
 	left := map[string][]model.PartitionAssignment{} // of the topics that have bystanders
 	var matter []model.PartitionAssignment
 	for t := range v.Topics() {
-		if indivisible[t.Name] {
+		if indivisible[t.Name] || f.Znodes.Find(model.TopicPath(t.Name)) == nil {
 			continue
 		}
 		matter = matter[:0]
@@ -124,6 +141,10 @@ func atRest(v *model.View, tp model.TopicPartition, p *model.Partition) bool {
 		}
 	}
 	return !slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return v.OnOfflineDir(id, tp) })
+}
+
+func sameLeadership(a, b *model.LeaderIsrAndControllerEpoch) bool {
+	return a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch && slices.Equal(a.ISR, b.ISR)
 }
 
 // copyPartitions adds a topic with only these partitions. The znodes keep their versions and permissions.

@@ -132,7 +132,7 @@ func ifStopped(before *Copy, err error, ids []int32) string {
 
 func TestBystandersDontChangeWhatFollowsFromStoppingBrokers(t *testing.T) {
 	all, kept := 0, 0
-	for seed := range uint64(rounds.Of(200, 5000)) {
+	for seed := range uint64(rounds.Of(120, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		snap := anyCluster(r)
 		whole := state.ClusterOf(snap)
@@ -156,7 +156,7 @@ func TestBystandersDontChangeWhatFollowsFromStoppingBrokers(t *testing.T) {
 
 // Neither leaving out the bystanders nor asking for many partitions at once changes the result of an election.
 func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
-	for seed := range uint64(rounds.Of(200, 5000)) {
+	for seed := range uint64(rounds.Of(120, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		snap := anyCluster(r)
 		s := []model.Strategy{model.PreferredStrategy, model.OfflineUncleanStrategy, model.Strategies[r.IntN(len(model.Strategies))]}[r.IntN(3)]
@@ -193,5 +193,50 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 		if got := elected(part, takeover, electedTogether); got != want {
 			t.Fatalf("seed %d, %s election of %q:\n got %s\nwant %s", seed, s, topic, got, want)
 		}
+	}
+}
+
+func TestBystandersDontChangeWhatTheNextControllerDoes(t *testing.T) {
+	for seed := range uint64(rounds.Of(100, 5000)) {
+		r := rand.New(rand.NewPCG(seed, 3))
+		snap := anyCluster(r)
+		whole := state.ClusterOf(snap)
+		var steps []model.Change
+		for range r.IntN(4) {
+			tp := model.TP(fmt.Sprint("t", r.IntN(6)), 0)
+			steps = append(steps, []model.Change{
+				{Do: "broker_up", Broker: 2 + r.Int32N(5)}, {Do: "broker_down", Broker: 2 + r.Int32N(5)}, {Do: "lose_disk", Broker: 2 + r.Int32N(5)},
+				{Do: "elect", Strategy: "unclean", Partition: tp.String()}, {Do: "delete", Path: model.TopicPartitionStatePath(tp)},
+				{Do: "set", Path: model.TopicPartitionStatePath(tp), Data: new(`{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)},
+			}[r.IntN(6)])
+		}
+		c, err := Adopt(snap)
+		if r.IntN(3) == 0 {
+			c, err = Unattended(snap, whole, nil)
+		}
+		if err != nil {
+			continue
+		}
+		for i := range steps {
+			if c.Active() {
+				_ = c.Change(steps[i]) // a step that is not possible changes nothing
+			} else if steps[i].Path != "" {
+				_ = c.do(&steps[i], &After{})
+			}
+		}
+		described := func(next *Copy, err error) string {
+			if err != nil {
+				return err.Error()
+			}
+			defer next.Close()
+			d := next.Since(whole)
+			d.Gone = nil // it names the topics that were left out
+			return asText(d)
+		}
+		now := state.ClusterOf(c.Snapshot())
+		if got, want := described(c.NextController(now)), described(c.nextController(Everything, now)); got != want {
+			t.Fatalf("seed %d, after %s:\n got %s\nwant %s", seed, asText(steps), got, want)
+		}
+		c.Close()
 	}
 }

@@ -60,13 +60,18 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change) error {
 
 // NextController returns another copy, on which a new controller has taken over from this one. The brokers
 // are as they are here. now is what follows from this copy's Snapshot; only those of its topics are kept that
-// a new controller does something about, or may fail at.
+// a new controller does something about, or may fail at, and of these no bystanders.
 func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
+	return c.nextController(c.brokers.touched(now.View()), now)
+}
+
+func (c *Copy) nextController(concern Concern, now *state.Cluster) (*Copy, error) {
 	topics := Unsettled(now)
 	for _, name := range Doubtful(now) {
 		topics[name] = true
 	}
-	return succeed(c.Snapshot().OnlyTopics(func(name string) bool { return topics[name] }), c.brokers.fork(), nil)
+	unsettled := c.Snapshot().OnlyTopics(func(name string) bool { return topics[name] })
+	return copyFor(concern, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
 }
 
 // Unattended carries out changes of znodes on a copy that has no controller.
