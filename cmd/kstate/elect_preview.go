@@ -12,7 +12,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/ops/toolfile"
-	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -83,9 +82,7 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	decoding := progress.Begin(inv.ctx, "decoding the cluster", progress.Nothing)
-	now := state.ClusterOf(f)
-	decoding.End()
+	now := state.Decode(inv.ctx, f)
 	elections, err := previewed(inv, f, now, strategy)
 	if err != nil {
 		return err

@@ -27,8 +27,9 @@ func New(snap *state.Snapshot) (*Audit, error) { return ofCluster(snap, state.Cl
 
 // Prepare is New for somebody who waits.
 func Prepare(ctx context.Context, snap *state.Snapshot) (*Audit, error) {
-	defer progress.Begin(ctx, "decoding the cluster", progress.Nothing).End()
-	return New(snap)
+	cluster := state.Decode(ctx, snap)
+	defer progress.Begin(ctx, "trying whether a controller could start", progress.Nothing).End()
+	return ofCluster(snap, cluster)
 }
 
 // CountTries shows how often advice is tried on a copy from now on, until the task is ended.
