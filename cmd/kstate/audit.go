@@ -41,6 +41,7 @@ func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
 		return nil, nil, err
 	}
 	a, err = audit.Run(inv.ctx, from)
+	collectOften()
 	return from, a, err
 }
 

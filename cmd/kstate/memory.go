@@ -40,6 +40,16 @@ func collectFrom(bytes int64, growth int) {
 	}, growth)
 }
 
+// collectOften is for a command that has all that it keeps, and goes on to make short-lived garbage beside
+// that. As long as there was no collection, the process is too small for it to matter.
+func collectOften() {
+	const growth = 20
+	var stats debug.GCStats
+	if debug.ReadGCStats(&stats); stats.NumGC > 0 {
+		spareMemory(growth)
+	}
+}
+
 // collectRarely is for work that keeps little and makes gigabytes of garbage: it allows 64 MB more of that.
 // A higher percentage would have no such bound. The ballast is never touched, so it takes no memory itself.
 func collectRarely() (end func()) {
