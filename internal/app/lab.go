@@ -152,10 +152,23 @@ func (l *Lab) Screen(ctx context.Context) Screen {
 
 func (l *Lab) timeOptions() TimeOptions {
 	opt := l.opt.Time
-	opt.like, opt.controller, opt.disk = l.like, l.Session().Config, l.disk
+	opt.like, opt.controller, opt.disk, opt.beforeAsking = l.like, l.Session().Config, l.disk, l.awaitBrokersTold
 	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: labAskPeriod, ContactTimeout: 2 * labAskPeriod, Clock: l.clock}
 	opt.brokers = analysis.NewPoller(prober, labAskPeriod, l.opt.ForkOf == nil) // a copy's logs are empty, which says nothing of the original's
 	return opt
+}
+
+// awaitBrokersTold waits, for a while, until a controller that runs has told the brokers of the cluster.
+// Before that they would differ from the znodes in every partition, and each would be looked into.
+func (l *Lab) awaitBrokersTold(ctx context.Context) {
+	ctx, cancel := l.clock.WithTimeout(ctx, labAskPeriod)
+	defer cancel()
+	for l.clock.Sleep(ctx, labAskPeriod/20) {
+		f, err := l.Session().Frame(ctx)
+		if err != nil || f.Run == model.Paused || f.At == nil && answered(&f) == len(f.Channels) {
+			return
+		}
+	}
 }
 
 func (l *Lab) disk(broker int32) []model.LogDir {

@@ -72,6 +72,7 @@ type TimeOptions struct {
 	controller   func() engine.Config              // nil unless the controller is kstate's own, and runs
 	disk         func(broker int32) []model.LogDir // of a lab
 	brokers      *analysis.Poller                  // nil if they can't be asked
+	beforeAsking func(context.Context)             // of a lab: waits until it is worth it
 	decode       analysis.Decoder                  // of an observer
 	judged       func()                            // is called with each frame whose findings are complete; may be nil
 }
@@ -103,7 +104,12 @@ func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) S
 	commands, do := sender(ctx)
 	if opt.brokers != nil {
 		opt.brokers.Decode = opt.decode
-		go opt.brokers.Run(ctx, func() (*state.Snapshot, error) { return now(ctx) })
+		go func() {
+			if opt.beforeAsking != nil {
+				opt.beforeAsking(ctx)
+			}
+			opt.brokers.Run(ctx, func() (*state.Snapshot, error) { return now(ctx) })
+		}()
 	}
 	present := func() analysis.Snapshot {
 		snap, err := now(ctx)
