@@ -457,6 +457,7 @@ func (m *Mirror) visitAll(path string, v *value) {
 		}
 		m.visit(child, v.seq)
 	}
+	m.c.opt.found(m.progress.Found)
 }
 
 // apply handles the data of a znode, and delivers it if it has changed.

@@ -79,6 +79,8 @@ type Options struct {
 	OnReadOnly func(server string)
 	// OnAnonymous is called with the reason before a connection is used without its SASL login.
 	OnAnonymous func(error)
+	// OnFound is told how many znodes a Walk or a Mirror has found so far, mostly long before they are read.
+	OnFound func(znodes int)
 	// OnResend is called for each request that is sent again because the connection broke
 	// before the answer came.
 	OnResend func(Resend)
@@ -218,5 +220,11 @@ func (o *Options) transport() string {
 func (o *Options) logf(format string, args ...any) {
 	if o.Log != nil {
 		o.Log(fmt.Sprintf(format, args...))
+	}
+}
+
+func (o *Options) found(znodes int) {
+	if o.OnFound != nil {
+		o.OnFound(znodes)
 	}
 }

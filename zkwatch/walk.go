@@ -220,6 +220,7 @@ func (w *walk) listed(r read, v *value) {
 	}
 	w.lists = append(w.lists, l)
 	w.progress.Found += l.weight * len(names)
+	w.c.opt.found(w.progress.Found)
 	if err := w.c.checkEnd(last, w.progress.Found); err != nil {
 		w.stop(err)
 	}

@@ -27,14 +27,21 @@ var collectLate = sync.OnceFunc(func() { collectFrom(100<<20, 45) })
 // collectAsObserver is the same for one that goes on. An observer asks for a collection when its start is over.
 var collectAsObserver = sync.OnceFunc(func() { collectFrom(200<<20, observerGrowth) })
 
-// collectFrom is spareMemory, but the first collection waits until the process has that many bytes.
+// collectFrom is spareMemory, but the first collection waits until the process has that many bytes, or more
+// if a larger cluster is found: see expectZnodes.
 func collectFrom(bytes int64, growth int) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(bytes)
+	firstCollection.Lock()
+	defer firstCollection.Unlock()
+	firstCollection.usual, firstCollection.at = bytes, bytes
 	runtime.AddCleanup(new(*int), func(growth int) { // after the first collection
+		firstCollection.Lock()
+		defer firstCollection.Unlock()
+		firstCollection.usual = 0
 		debug.SetGCPercent(growth)
 		debug.SetMemoryLimit(math.MaxInt64)
 	}, growth)
@@ -47,6 +54,26 @@ func collectOften() {
 	var stats debug.GCStats
 	if debug.ReadGCStats(&stats); stats.NumGC > 0 {
 		spareMemory(growth)
+	}
+}
+
+// firstCollection is when that is due, in bytes of the process.
+var firstCollection struct {
+	sync.Mutex
+	usual int64 // for usualZnodes; 0 if it is not being waited for
+	at    int64
+}
+
+// expectZnodes puts the first collection off in proportion to the cluster, so that ten times the partitions do not
+// take more collections as well.
+func expectZnodes(n int) {
+	const usualZnodes, latest = 205_000, 1000 << 20 // 100,000 partitions have so many
+	first := &firstCollection
+	first.Lock()
+	defer first.Unlock()
+	if at := min(first.usual*int64(n)/usualZnodes, latest); at > first.at+first.at/50 { // each change stops the world
+		first.at = at
+		debug.SetMemoryLimit(at)
 	}
 }
 

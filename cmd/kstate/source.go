@@ -256,7 +256,7 @@ func zookeeperOptions(inv *invocation) (zkwatch.Options, error) { return options
 func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 	timeout := time.Duration(inv.number("zookeeper-timeout", int(zkwatch.DefaultSessionTimeout/time.Millisecond))) * time.Millisecond
 	opt := zkwatch.Options{Servers: inv.text(flag), SessionTimeout: timeout,
-		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID}
+		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID, OnFound: expectZnodes}
 	servers, err := zkwatch.ParseServers(opt.Servers)
 	if err != nil && inv.addressInSettings {
 		return opt, inv.misuse("%s in %s: %v", config.ZooKeeperConnect, inv.defaults[flag], err)
