@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"sync"
+)
 
 // To change a graph on the screen, change its drawing here: the boxes and edges are read from it. A box
 // has a name, in its first row or in its border, and below that room for its members. An edge runs from a
@@ -9,7 +12,7 @@ import "kstate/model"
 
 // The large and the medium drawings have every legal edge; the tests follow each one.
 var (
-	largePartitions = readPicture(model.PartitionStateMachine, `
+	largePartitions = drawing(model.PartitionStateMachine, `
                                            ╭───────────────────────────────────────────╮
 ┌──────────────────────┐     ┌─────────────┴┐     ┌───────────────────┐     ┌──────────▼───────┐
 │ NonExistentPartition ├─────► NewPartition ├─────► OnlinePartition   ├─────► OfflinePartition ├╮
@@ -19,7 +22,7 @@ var (
        ╰───────────────────────────────────────────────────────────────────────────────╯
 `)
 
-	largeReplicas = readPicture(model.ReplicaStateMachine, `
+	largeReplicas = drawing(model.ReplicaStateMachine, `
                                            ╭───────────────────────────────────────────╮
 ┌──────────────────────┐     ┌─────────────┴┐     ┌───────────────────┐     ┌──────────▼───────┐
 │ NonExistentReplica   ├─────► NewReplica   ├─────► OnlineReplica     ├─────► OfflineReplica   ├╮
@@ -34,7 +37,7 @@ var (
        ╰───────────────────────────────────────────────────────────────────────────────╯
 `)
 
-	mediumPartitions = readPicture(model.PartitionStateMachine, `
+	mediumPartitions = drawing(model.PartitionStateMachine, `
                            ╭───────────────────────────────────────────╮
 ┌─────────────┐     ┌──────┴┐     ┌───────────────────┐     ┌──────────▼──────┐
 │ NonExistent ├─────► New   ├─────► Online            ├─────► Offline         ├╮
@@ -44,7 +47,7 @@ var (
        ╰───────────────────────────────────────────────────────────────╯
 `)
 
-	mediumReplicas = readPicture(model.ReplicaStateMachine, `
+	mediumReplicas = drawing(model.ReplicaStateMachine, `
                            ╭───────────────────────────────────────────╮
 ┌─────────────┐     ┌──────┴┐     ┌───────────────────┐     ┌──────────▼──────┐
 │ NonExistent ├─────► New   ├─────► Online            ├─────► Offline         ├╮
@@ -63,7 +66,7 @@ var (
 // The small drawings share a screen of 80x24 with other panes. They leave out the loops, and Ineligible to
 // Online; what takes those is counted in the border of the box.
 var (
-	smallPartitions = readPicture(model.PartitionStateMachine, `
+	smallPartitions = drawing(model.PartitionStateMachine, `
                             ╭───────────────────────────────────────────╮
 ┌─NonExistent─┐     ┌─New───┴┐     ┌─Online────────────┐     ┌─Offline──▼──────┐
 │             ├─────►        ├─────►                   ├─────►                 │
@@ -71,7 +74,7 @@ var (
        ╰────────────────────────────────────────────────────────────────╯
 `)
 
-	smallReplicas = readPicture(model.ReplicaStateMachine, `
+	smallReplicas = drawing(model.ReplicaStateMachine, `
                             ╭───────────────────────────────────────────╮
 ┌─NonExistent─┐     ┌─New───┴┐     ┌─Online────────────┐     ┌─Offline──▼──────┐
 │             ├─────►        ├─────►                   ├─────►                 │
@@ -84,7 +87,7 @@ var (
 )
 
 // partitionRow is the life of a partition in one row. Its brackets are not drawn.
-var partitionRow = readPicture(model.PartitionStateMachine, `
+var partitionRow = drawing(model.PartitionStateMachine, `
            [New   ]───►[Online       ]───►[Offline      ]───►[NonExistent      ]
 `)
 
@@ -92,18 +95,27 @@ var partitionRow = readPicture(model.PartitionStateMachine, `
 type graphPair struct{ partitions, replicas *picture }
 
 var (
-	largeGraphs  = &graphPair{largePartitions, largeReplicas}
-	mediumGraphs = &graphPair{mediumPartitions, mediumReplicas}
-	smallGraphs  = &graphPair{smallPartitions, smallReplicas}
-	tinyGraphs   = &graphPair{partitionRow, smallReplicas}
+	largeGraphs  = pairOf(largePartitions, largeReplicas)
+	mediumGraphs = pairOf(mediumPartitions, mediumReplicas)
+	smallGraphs  = pairOf(smallPartitions, smallReplicas)
+	tinyGraphs   = pairOf(partitionRow, smallReplicas)
 )
+
+// drawing and pairOf put off the reading: most commands show no screen.
+func drawing(m model.Machine, text string) func() *picture {
+	return sync.OnceValue(func() *picture { return readPicture(m, text) })
+}
+
+func pairOf(partitions, replicas func() *picture) func() *graphPair {
+	return sync.OnceValue(func() *graphPair { return &graphPair{partitions(), replicas()} })
+}
 
 func (p *graphPair) width() int  { return max(p.partitions.w, p.replicas.w) }
 func (p *graphPair) height() int { return p.partitions.h + p.replicas.h }
 
 // graphsFor are the largest drawings that fit, or nil.
 func graphsFor(w, h int) *graphPair {
-	for _, p := range []*graphPair{largeGraphs, mediumGraphs, smallGraphs, tinyGraphs} {
+	for _, p := range []*graphPair{largeGraphs(), mediumGraphs(), smallGraphs(), tinyGraphs()} {
 		if w >= p.width() && h >= p.height() {
 			return p
 		}

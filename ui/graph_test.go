@@ -284,7 +284,7 @@ func first[A, B any](a A, _ B) A { return a }
 
 // Whichever edge is taken, in drawings of any size, the graphs say by how many.
 func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
-	for _, pair := range []*graphPair{largeGraphs, mediumGraphs, smallGraphs} {
+	for _, pair := range []*graphPair{largeGraphs(), mediumGraphs(), smallGraphs()} {
 		for _, step := range transitions() {
 			x, _ := transitionOf(step)
 			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
@@ -351,12 +351,12 @@ func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
 
 // The small drawings have every legal edge but those that they are said to leave out.
 func TestEdgesOfTheSmallGraphs(t *testing.T) {
-	got := slices.Concat(undrawn(t, smallPartitions, model.PartitionStateMachine), undrawn(t, smallReplicas, model.ReplicaStateMachine))
+	got := slices.Concat(undrawn(t, smallPartitions(), model.PartitionStateMachine), undrawn(t, smallReplicas(), model.ReplicaStateMachine))
 	if want := []string{"{ReplicaDeletionIneligible OnlineReplica}"}; !slices.Equal(got, want) {
 		t.Errorf("left out: %v, want %v", got, want)
 	}
-	if undrawn(t, partitionRow, model.PartitionStateMachine); len(partitionRow.edges) != 3 {
-		t.Errorf("one row has %v", partitionRow.edges)
+	if undrawn(t, partitionRow(), model.PartitionStateMachine); len(partitionRow().edges) != 3 {
+		t.Errorf("one row has %v", partitionRow().edges)
 	}
 }
 

@@ -8,13 +8,13 @@ const (
 // drawHome shows what needs attention, the graphs, the deletion queue, and what just happened. Partitions
 // and brokers get the room that is left.
 func (d *dashboard) drawHome(a area) {
-	if a.w > largeGraphs.width()+wideSide && a.h >= largeGraphs.height()+attentionHeight {
+	if a.w > largeGraphs().width()+wideSide && a.h >= largeGraphs().height()+attentionHeight {
 		d.drawWideHome(a)
 		return
 	}
 	queue, wanted, log := d.queueOnHome(a.h/6), d.home.height(d.frame, a.w), logHeight
 	rest := a.h - queue - min(wanted, max(attentionHeight, a.h/3))
-	if rest-log < tinyGraphs.height() || welcomes(d.frame) && rest-log < smallGraphs.height() { // boxes matter more
+	if rest-log < tinyGraphs().height() || welcomes(d.frame) && rest-log < smallGraphs().height() { // boxes matter more
 		log = 0
 	}
 	g, graphs := graphsBeside(a.w, rest-log)
@@ -49,13 +49,13 @@ func (d *dashboard) queueOnHome(topics int) int {
 }
 
 func (d *dashboard) drawWideHome(a area) {
-	left, right := a.split(largeGraphs.width() + 1)
-	d.drawView(left.take(largeGraphs.height()), &d.graphs)
+	left, right := a.split(largeGraphs().width() + 1)
+	d.drawView(left.take(largeGraphs().height()), &d.graphs)
 	d.drawView(left.take(d.queueOnHome(left.h/4)), &d.deletion)
 	d.drawBrokersAndPartitions(left)
 	findings := max(attentionHeight, min(d.home.height(d.frame, right.w), right.h*2/3))
 	if welcomes(d.frame) {
-		findings = largeGraphs.height()
+		findings = largeGraphs().height()
 	}
 	d.drawView(right.take(findings), &d.home)
 	d.drawView(right, &d.episodes)

@@ -7,11 +7,11 @@ const leastGrid = 4
 // steps in sentences. A wide screen lists the steps on the right.
 func (d *dashboard) drawStepView(a area) {
 	f := d.frame
-	spare := a.h - narrationHeight - leastGrid - tinyGraphs.height()
+	spare := a.h - narrationHeight - leastGrid - tinyGraphs().height()
 	topics, details := max(1, spare/5), 1
 	if d.view == &d.deletion {
 		topics, details = max(3, a.h/3), deletionDetails
-	} else if spare > largeGraphs.height() {
+	} else if spare > largeGraphs().height() {
 		details = deletionDetails
 	}
 	d.drawView(a.take(min(d.deletion.height(f, topics, details), a.h-narrationHeight-countsHeight)), &d.deletion)

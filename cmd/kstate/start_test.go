@@ -11,7 +11,7 @@ import (
 
 // What packages do when they are initialised, every command pays for.
 func TestWhatTheStartCosts(t *testing.T) {
-	const mostOfOne, mostOfAll = 300_000, 1_200_000 // bytes
+	const mostOfOne, mostOfAll = 150_000, 800_000 // bytes
 	self := exec.Command(os.Args[0], "-test.run=^$")
 	self.Args[0] = "kstate" // see lazy.Regexp
 	self.Env = append(os.Environ(), "GODEBUG=inittrace=1")
@@ -25,7 +25,7 @@ func TestWhatTheStartCosts(t *testing.T) {
 		var began, took float64
 		var bytes int
 		_, err := fmt.Sscanf(line, "init %s @%f ms, %f ms clock, %d bytes", &name, &began, &took, &bytes)
-		if err != nil || name == "pgregory.net/rapid" { // only tests have that
+		if err != nil || name == "pgregory.net/rapid" || name == "kstate/cmd/kstate" { // these have the tables of tests
 			continue
 		}
 		if all += bytes; bytes > mostOfOne {

@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/config"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 
+	"kstate/internal/lazy"
 	"kstate/internal/userfile"
 )
 
@@ -133,7 +133,7 @@ func (r configReader) file(name string) error {
 }
 
 // includedName matches the files of a directory that count, and so leaves out backups.
-var includedName = regexp.MustCompile(`^([\w-]+|[^.].*\.conf)$`)
+var includedName = lazy.Regexp(`^([\w-]+|[^.].*\.conf)$`)
 
 func (r configReader) include(line string) error {
 	directive := strings.Fields(line)[0]
@@ -147,7 +147,7 @@ func (r configReader) include(line string) error {
 			return fmt.Errorf("cannot read the Kerberos configuration: %w", err)
 		}
 		for _, e := range entries {
-			if e.IsDir() || !includedName.MatchString(e.Name()) {
+			if e.IsDir() || !includedName().MatchString(e.Name()) {
 				continue
 			}
 			if err := r.file(filepath.Join(name, e.Name())); err != nil {

@@ -26,7 +26,7 @@ var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow"}},
 	"zkwatch": {own: []string{"model", "internal/progress"}, modules: []string{zookeeper}},
-	"ui": {own: []string{"model", "internal/query", "internal/term"}, modules: []string{
+	"ui": {own: []string{"model", "internal/query", "internal/term", "internal/lazy"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
@@ -42,7 +42,7 @@ var packages = map[string]rule{
 	"internal/userfile": {own: []string{"internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},
 	"internal/query":    {own: []string{"model", "internal/limit", "internal/lazy"}, modules: []string{"github.com/expr-lang/expr"}},
-	"internal/term": {own: []string{"model", "internal/progress"}, modules: []string{
+	"internal/term": {own: []string{"model", "internal/progress", "internal/lazy"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
