@@ -11,6 +11,7 @@ import (
 func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 	staged = pasted.Fork()
 	staged.Config.Paste = state.Paste{}
+	staged.Znodes.Make(model.ControllerEpochPath).Data = []byte("0")
 	cluster := state.ClusterOf(pasted)
 	for _, b := range cluster.Brokers() {
 		switch b.State {
