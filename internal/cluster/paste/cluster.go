@@ -33,11 +33,12 @@ type cluster struct {
 }
 
 type topic struct {
-	id         model.Uuid
-	count      int               // of its partitions; 0 if it is not shown
-	settings   map[string]string // nil if they are not shown
-	deleting   bool
-	partitions map[int32]partition
+	id           model.Uuid
+	count        int               // of its partitions; 0 if it is not shown
+	settings     map[string]string // nil if they are not shown
+	lacksSetting bool              // one of them is left out
+	deleting     bool
+	partitions   map[int32]partition
 }
 
 type partition struct {
@@ -56,6 +57,10 @@ func (c *cluster) skip(format string, args ...any) {
 	if c.nSkipped++; len(c.skipped) < named {
 		c.skipped = append(c.skipped, fmt.Sprintf(format, args...))
 	}
+}
+
+func (c *cluster) skipPartition(line int) {
+	c.skip("line %d is cut off, or has no partition that kstate can read", line)
 }
 
 // topicNamed adds the topic if it is new. It is nil for a name that no znode can have.
@@ -109,7 +114,7 @@ func (c *cluster) result() (*Result, error) {
 	var short []model.TopicPartition
 	for _, name := range slices.Sorted(maps.Keys(c.topics)) {
 		t := c.topics[name]
-		shown.Settings = shown.Settings && t.settings != nil
+		shown.Settings = shown.Settings && t.settings != nil && !t.lacksSetting
 		shown.Partitions = shown.Partitions && t.count > 0 && t.count == len(t.partitions)
 		for _, n := range slices.Sorted(maps.Keys(t.partitions)) {
 			p := t.partitions[n]

@@ -1,10 +1,12 @@
 package paste
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/lazy"
 	"kstate/internal/limit"
 	"kstate/model"
@@ -20,13 +22,19 @@ var (
 	entryStart = lazy.Regexp(`\bTopic:`)
 	fieldName  = lazy.Regexp(`(?:^|\s)((?:Adding |Removing )?[A-Z][A-Za-z]*):`)
 
-	// What is left of an entry on the next line, if a terminal or a mail has wrapped it.
-	restOfFields   = lazy.Regexp(`^(?:TopicId|PartitionCount|ReplicationFactor|Configs|Partition|Leader|Replicas|Isr|(?:Adding|Removing) Replicas|Offline|Observers|Elr|LastKnownElr|MarkedForDeletion|State):`)
-	restOfList     = lazy.Regexp(`^[\d,]+(?:$|\s+[A-Z][A-Za-z ]*:)`)
-	restOfSettings = lazy.Regexp(`^[\w.,=:*"{}\[\]-]+$`)
-
-	settingStart = lazy.Regexp(`^[a-z][\w.-]*=`)
+	// restOfFields is what is left of an entry on the next line, if a terminal or a mail has wrapped it.
+	restOfFields = lazy.Regexp(`^(?:` + strings.Join(fieldNames, "|") + `)`)
+	// cutMove is the end of an entry that is cut off within the name of a field.
+	cutMove = lazy.Regexp(`\s(?:Add|Remov)(?:in?|ing(?: R[a-z]*)?)?\s*$`)
 )
+
+// fieldNames are those that follow the topic.
+var fieldNames = []string{"TopicId:", "PartitionCount:", "ReplicationFactor:", "Configs:", "Partition:", "Leader:", "Replicas:", "Isr:",
+	"Adding Replicas:", "Removing Replicas:", "Offline:", "Observers:", "Elr:", "LastKnownElr:", "MarkedForDeletion:", "State:"}
+
+// phrases are what a line break may tear apart.
+var phrases = append([]string{"Elr: N/A", "LastKnownElr: N/A", "MarkedForDeletion: true", "MarkedForDeletion:true",
+	"State: " + model.OfflinePartition.String(), "State: " + state.UnknownState, "State: " + state.UnreadablePartition}, fieldNames...)
 
 // entry is the text about one topic or one partition.
 type entry struct {
@@ -37,9 +45,6 @@ type entry struct {
 	settings bool // that is Configs
 }
 
-// mostLines is how often an entry may be wrapped before its last field that matters.
-const mostLines = 4
-
 func (e *entry) add(part string) {
 	e.text.WriteString(part)
 	if e.lines++; !e.complete {
@@ -48,15 +53,17 @@ func (e *entry) add(part string) {
 	}
 }
 
-// continues adds a line to the entry, if it is a part of it.
-func (e *entry) continues(line string) bool {
-	rest := strings.TrimLeft(line, "> \t")
-	switch {
-	case e.line == 0, rest == "", e.text.Len() > int(limit.PastedLine.Max), !e.complete && e.lines > mostLines:
+// continues adds the rest of a line to the entry, if it is a part of it.
+func (e *entry) continues(rest string) bool {
+	if e.line == 0 || rest == "" || e.text.Len() > int(limit.PastedLine.Max) || !e.complete && e.lines > mostLines {
 		return false
+	}
+	switch gap, broken := brokenPhrase(e.text.String(), rest, phrases...); {
+	case broken:
+		e.add(gap + rest)
 	case restOfFields().MatchString(rest):
 		e.add(" " + rest)
-	case !e.complete, e.settings && restOfSettings().MatchString(strings.TrimSpace(rest)), !e.settings && restOfList().MatchString(rest):
+	case !e.complete, e.settings && continuesSettings(e.text.String(), rest), !e.settings && continuesList(e.text.String(), rest):
 		e.add(rest)
 	default:
 		return false
@@ -71,14 +78,16 @@ func (t *text) addDescription(line string) bool {
 		starts = entryStart().FindAllStringIndex(line, -1)
 	}
 	if starts == nil {
-		if t.entry.continues(line) {
+		if t.entry.continues(t.margin.rest(line)) {
 			return true
 		}
 		t.endEntry()
+		t.noteStray(line)
 		return false
 	}
-	if before := line[:starts[0][0]]; strings.Contains(before, "Isr:") || !t.entry.complete || restOfList().MatchString(strings.TrimSpace(before)) {
-		t.entry.continues(before) // joined first, and then wrapped
+	if before := line[:starts[0][0]]; !t.entry.continues(t.margin.rest(before)) { // it does if all was joined first, and then wrapped
+		t.noteStray(before)
+		t.margin = margin(before)
 	}
 	for i, start := range starts {
 		end := len(line)
@@ -90,6 +99,13 @@ func (t *text) addDescription(line string) bool {
 		t.entry.add(line[start[0]:end])
 	}
 	return true
+}
+
+// noteStray names what is left of a partition whose beginning is lost.
+func (t *text) noteStray(text string) {
+	if strings.Contains(text, "Replicas:") && strings.Contains(text, "Isr:") {
+		t.skipPartition(t.line)
+	}
 }
 
 // fields are the values of an entry, by name.
@@ -118,12 +134,13 @@ func (t *text) endEntry() {
 	if t.entry.line == 0 {
 		return
 	}
-	f, line := fieldsOf(t.entry.text.String()), t.entry.line
+	text, line := t.entry.text.String(), t.entry.line
+	f := fieldsOf(text)
 	t.entry = entry{}
 	switch {
 	case f.has("Partition"), f.has("Leader"), f.has("Isr"):
-		if p, ok := f.partition(); !ok || !t.putPartition(f["Topic"], p) {
-			t.skip("line %d is cut off, or has no partition that kstate can read", line)
+		if p, ok := f.partition(); !ok || endsWithinMove(text) || !t.putPartition(f["Topic"], p) {
+			t.skipPartition(line)
 			return
 		}
 	case (f.has("PartitionCount") || f.has("Configs")) && t.topicNamed(f["Topic"]) != nil:
@@ -131,7 +148,8 @@ func (t *text) endEntry() {
 		topic.count, _ = strconv.Atoi(f["PartitionCount"]) // 0: not known
 		topic.id, _ = model.ParseUuid(f["TopicId"])        // zero: not shown
 		if f.has("Configs") {
-			topic.settings = parseSettings(f["Configs"])
+			settings, _ := parseSettings(f["Configs"])
+			t.putSettings(topic, settings, fmt.Sprint("line ", line))
 		}
 	case f.has("PartitionCount"), f.has("Unreadable"):
 		t.skip("line %d has no topic that kstate can read", line)
@@ -143,6 +161,12 @@ func (t *text) endEntry() {
 	if strings.HasPrefix(f["MarkedForDeletion"], "true") {
 		t.topicNamed(f["Topic"]).deleting = true
 	}
+}
+
+func endsWithinMove(text string) bool {
+	const longest = len(" Removing Replicas")
+	text = strings.TrimSpace(text)
+	return cutMove().MatchString(text[max(0, len(text)-longest):])
 }
 
 func (f fields) partition() (p partition, ok bool) {
@@ -165,33 +189,5 @@ func (f fields) partition() (p partition, ok bool) {
 	if offline, _ := parseIDs(f["Offline"]); slices.Contains(offline, p.leader) { // Confluent's column
 		p.leader = model.NoLeader
 	}
-	word, _, _ := strings.Cut(f["State"], " ")
-	return p, p.noteState(word)
-}
-
-// parseIDs reads 1,2,3 or nothing. What follows after a space is somebody's remark, or the next prompt.
-func parseIDs(text string) (ids []int32, ok bool) {
-	if words := strings.Fields(strings.ReplaceAll(text, ", ", ",")); len(words) > 0 {
-		ids, err := model.ParseIDs(words[0], ",")
-		return ids, err == nil
-	}
-	return nil, true
-}
-
-// parseSettings reads a=1,b=2,3. Kafka does not escape the commas in a value.
-func parseSettings(text string) map[string]string {
-	parts, name := map[string][]string{}, ""
-	for part := range strings.SplitSeq(text, ",") {
-		if next := strings.TrimSpace(part); settingStart().MatchString(next) {
-			name, part, _ = strings.Cut(next, "=")
-			parts[name] = nil
-		}
-		parts[name] = append(parts[name], part)
-	}
-	delete(parts, "")
-	settings := map[string]string{}
-	for name, list := range parts {
-		settings[name] = strings.Join(list, ",")
-	}
-	return settings
+	return p, p.noteState(firstWord(f["State"]))
 }

@@ -1,27 +1,47 @@
 package paste
 
 import (
-	"encoding/json"
-	"errors"
-	"io"
+	"cmp"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"kstate/internal/lazy"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
 	"kstate/model"
 )
 
 const kcatTool = "kcat -L"
 
 var (
-	kcatBrokers   = lazy.Regexp(`(?:^|\s)(\d+) brokers:\s*$`)
-	kcatBroker    = lazy.Regexp(`(?:^|\s)broker (\d{1,9}) at (\S+)(\s+\(controller\))?\s*$`)
-	kcatTopic     = lazy.Regexp(`(?:^|\s)topic ["“](.*)["”] with (\d+) partitions:(.*)`)
-	kcatPartition = lazy.Regexp(`(?:^|\s)partition (\d{1,9}), leader (-1|\d{1,9}), replicas: ([\d,]*), isrs: ?((?:\d+(?:,\d+)*)?)(?:, (\S.*)|\s|$)`)
+	kcatBrokers = lazy.Regexp(`(?:^|\s)(\d+) brokers:\s*$`)
+	kcatBroker  = lazy.Regexp(`(?:^|\s)broker (\d{1,9}) at (\S+)(\s+\(controller\))?\s*$`)
+	kcatTopic   = lazy.Regexp(`\btopic ["“]([^"”]*)["”] with (\d+) partitions:(.*)`)
+
+	// A line break may have replaced any space in the line of a partition.
+	kcatPartitionStart = lazy.Regexp(`\bpartition \d+, leader`)
+	kcatPartition      = lazy.Regexp(`^partition (\d{1,9}), leader ?(-1|\d{1,9}), ?replicas: ?([\d, ]*), ?isrs:(.*?)(?:, ?([A-Z].*))?$`)
 )
+
+// listing has the lines that follow the line of a topic. They do not name it, so only their numbers can
+// show that they belong to another, whose line is lost.
+type listing struct {
+	topic      string // "" if the line is lost
+	count      int    // of its partitions
+	partitions []partition
+	seen       map[int32]bool
+	from, to   int // the lines of partitions
+
+	strays             int  // partitions that can't be the topic's
+	strayFrom, strayTo int  // their lines
+	beyond             bool // the first of them has a number that the topic has not
+}
+
+// wrappedLine is the line of a partition, until no more lines can belong to it.
+type wrappedLine struct {
+	text        string
+	line, lines int // where it begins, 0 if there is none; and how many it has
+}
 
 // addKcat takes a line of kcat -L.
 func (t *text) addKcat(line string) bool {
@@ -32,6 +52,7 @@ func (t *text) addKcat(line string) bool {
 		return e().FindStringSubmatch(line)
 	}
 	if m := find(" brokers:", kcatBrokers); m != nil {
+		t.endListing()
 		n, _ := strconv.Atoi(m[1]) // too many: the list is not whole
 		t.beginBrokers(n)
 	} else if m := find(" at ", kcatBroker); m != nil && t.brokers != nil {
@@ -39,28 +60,111 @@ func (t *text) addKcat(line string) bool {
 			t.controller = number(m[1])
 		}
 	} else if m := find(" partitions:", kcatTopic); m != nil {
+		t.endListing()
 		n, _ := strconv.Atoi(m[2]) // 0: not known
-		t.topic = m[1]
-		t.putKcatTopic(m[1], n, strings.TrimSpace(m[3]))
-	} else if t.topic != "" && strings.Contains(line, ", leader") {
-		if !t.addKcatPartition(kcatPartition().FindStringSubmatch(line)) {
-			t.skip("line %d is cut off, or has no partition that kstate can read", t.line)
+		if t.putKcatTopic(m[1], n, strings.TrimSpace(m[3])) != nil {
+			t.listing = listing{topic: m[1], count: n, seen: map[int32]bool{}}
 		}
-	} else {
+		if strings.Contains(m[3], ", leader") {
+			t.skipPartition(t.line)
+		}
+	} else if m := find(", leader", kcatPartitionStart); m != nil {
+		t.endKcatPartition()
+		start := strings.Index(line, m[0])
+		t.margin, t.listed = margin(line[:start]), wrappedLine{line[start:], t.line, 1}
+	} else if strings.Contains(line, `topic "`) {
+		t.endListing()
+		return false
+	} else if !t.listed.continues(t.margin.rest(line)) {
+		if t.endKcatPartition(); strings.Contains(line, ", isrs:") {
+			t.skipPartition(t.line)
+		}
 		return false
 	}
 	return true
 }
 
-func (t *text) addKcatPartition(m []string) bool {
-	if m == nil {
+// continues adds the rest of a line, if it is a part of this one.
+func (w *wrappedLine) continues(rest string) bool {
+	if w.line == 0 || w.lines > mostLines || rest == "" {
 		return false
+	}
+	gap, broken := brokenPhrase(w.text, rest, "Broker: "+replicaFailure)
+	switch {
+	case broken, !strings.Contains(w.text, "isrs:"), rest[0] == ',', continuesList(w.text, rest):
+	case strings.HasSuffix(strings.TrimSpace(w.text), ",") && strings.HasPrefix(rest, "Broker: "):
+	default:
+		return false
+	}
+	w.text += gap + rest
+	w.lines++
+	return true
+}
+
+func (t *text) endKcatPartition() {
+	w := t.listed
+	if t.listed = (wrappedLine{}); w.line == 0 {
+		return
+	}
+	if p, ok := parseKcatPartition(w.text); ok {
+		t.listing.add(p, w.line)
+	} else {
+		t.skipPartition(w.line)
+	}
+}
+
+func parseKcatPartition(text string) (p partition, ok bool) {
+	m := kcatPartition().FindStringSubmatch(text)
+	if m == nil || strings.Count(text, ", leader") > 1 {
+		return p, false
 	}
 	replicas, replicasOK := parseIDs(m[3])
 	isr, isrOK := parseIDs(m[4])
-	p := partition{leader: number(m[2]), isr: isr, lacksReplica: lacksReplica(m[5])}
+	p = partition{leader: number(m[2]), isr: isr, lacksReplica: lacksReplica(m[5])}
 	p.Partition, p.Replicas = number(m[1]), replicas
-	return replicasOK && isrOK && t.putPartition(t.topic, p)
+	return p, replicasOK && isrOK
+}
+
+func (l *listing) add(p partition, line int) {
+	beyond := int(p.Partition) >= l.count
+	if l.strays == 0 && !beyond && !l.seen[p.Partition] {
+		l.partitions, l.seen[p.Partition] = append(l.partitions, p), true
+		l.from, l.to = cmp.Or(l.from, line), line
+		return
+	}
+	if l.strays++; l.strays == 1 {
+		l.strayFrom, l.beyond = line, beyond
+	}
+	l.strayTo = line
+}
+
+// trusted tells whether the partitions before the strays are the topic's. Old releases of kcat list them
+// in any order; but if some are missing too, they may as well be picked from several topics.
+func (l *listing) trusted() bool {
+	if len(l.partitions) == l.count {
+		return !l.beyond
+	}
+	return l.strays == 0 && slices.IsSortedFunc(l.partitions, func(a, b partition) int { return cmp.Compare(a.Partition, b.Partition) })
+}
+
+func (t *text) endListing() {
+	t.endKcatPartition()
+	l := t.listing
+	t.listing = listing{}
+	if l.trusted() {
+		for _, p := range l.partitions {
+			t.putPartition(l.topic, p)
+		}
+	} else {
+		l.strayFrom, l.strayTo = cmp.Or(l.from, l.strayFrom), max(l.to, l.strayTo)
+	}
+	switch {
+	case l.strayFrom == 0:
+	case l.strayFrom == l.strayTo:
+		t.skip("line %d, whose topic is not clear", l.strayFrom)
+	default:
+		t.skip("lines %d to %d, whose topic is not clear", l.strayFrom, l.strayTo)
+	}
 }
 
 // putKcatTopic leaves out a topic of which the broker has told nothing but an error.
@@ -79,113 +183,14 @@ func (c *cluster) putKcatTopic(name string, partitions int, failure string) *top
 	return t
 }
 
-// lacksReplica finds the error with which a broker says that a replica is down. To old clients it
+// replicaFailure is the error with which a broker says that a replica is down. To old clients it
 // does not name that replica at all.
-func lacksReplica(failure string) bool { return strings.Contains(failure, "Replica not available") }
+const replicaFailure = "Replica not available"
+
+func lacksReplica(failure string) bool { return strings.Contains(failure, replicaFailure) }
 
 // number reads up to nine digits that an expression has matched.
 func number(digits string) int32 {
 	n, _ := strconv.ParseInt(digits, 10, 32)
 	return int32(n)
-}
-
-// metadataJSON has the fields of kcat -L -J, and those of kstate topics describe --json.
-type metadataJSON struct {
-	ControllerID *int32
-	Brokers      *[]struct {
-		ID   int32
-		Name string
-	}
-	Topics []struct {
-		Topic, Error   string
-		TopicID        model.Uuid `json:"topic_id"`
-		PartitionCount int        `json:"partition_count"`
-		Configs        map[string]string
-		Deleting       bool
-		Partitions     []partitionJSON
-	}
-}
-
-type partitionJSON struct {
-	Partition, Leader   *int32
-	Replicas, ISR, ISRs idsJSON
-	Adding, Removing    idsJSON
-	State, Error        string
-}
-
-// idsJSON is [1,2], or [{"id":1},{"id":2}] as kcat has it.
-type idsJSON []int32
-
-func (l *idsJSON) UnmarshalJSON(data []byte) error {
-	var objects []struct{ ID *int32 }
-	if json.Unmarshal(data, &objects) != nil || objects == nil {
-		return json.Unmarshal(data, (*[]int32)(l))
-	}
-	*l = idsJSON{}
-	for _, o := range objects {
-		if o.ID == nil {
-			return errors.New("a broker has no id")
-		}
-		*l = append(*l, *o.ID)
-	}
-	return nil
-}
-
-// readJSON reads one document. What follows it is the next prompt, unless it is about partitions too.
-func (t *text) readJSON(in io.Reader) error {
-	var m metadataJSON
-	decoder := userfile.NewJSONDecoder(in)
-	switch err := decoder.Decode(&m); {
-	case limit.Passed(err):
-		return err
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		return errors.New("it begins like the output of kcat -L -J, but is cut off")
-	case err != nil:
-		return errors.New("it begins like the output of kcat -L -J, but is damaged, or from another tool")
-	}
-	rest, _ := io.ReadAll(io.LimitReader(io.MultiReader(decoder.Buffered(), in), limit.PastedLine.Max)) // package userfile reports an error itself
-	if strings.Contains(strings.ToLower(string(rest)), "leader") {
-		t.skip("what follows the first JSON document")
-	}
-	t.putJSON(&m)
-	return nil
-}
-
-func (c *cluster) putJSON(m *metadataJSON) {
-	for _, j := range m.Topics {
-		if m.Brokers != nil {
-			j.PartitionCount = len(j.Partitions)
-		}
-		t := c.putKcatTopic(j.Topic, j.PartitionCount, j.Error)
-		if t == nil {
-			continue
-		}
-		t.id, t.settings, t.deleting = j.TopicID, j.Configs, j.Deleting
-		for i := range j.Partitions {
-			if p, ok := j.Partitions[i].partition(); !ok || !c.putPartition(j.Topic, p) {
-				c.skip("entry %d of topic %s is no partition that kstate can read", i+1, model.Printable(j.Topic))
-			}
-		}
-	}
-	if c.tool = "kstate topics describe"; m.Brokers == nil {
-		return
-	}
-	c.beginBrokers(len(*m.Brokers))
-	for _, b := range *m.Brokers {
-		if b.ID >= 0 {
-			c.brokers[b.ID] = b.Name
-		}
-	}
-	if m.ControllerID != nil {
-		c.controller = *m.ControllerID
-	}
-}
-
-func (j *partitionJSON) partition() (p partition, ok bool) {
-	if j.Partition == nil || j.Leader == nil || j.Replicas == nil || j.ISR == nil && j.ISRs == nil {
-		return p, false
-	}
-	p = partition{leader: *j.Leader, isr: append(j.ISR, j.ISRs...), lacksReplica: lacksReplica(j.Error)}
-	p.Partition, p.Replicas, p.Adding, p.Removing = *j.Partition, j.Replicas, j.Adding, j.Removing
-	return p, p.noteState(j.State)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"mime/quotedprintable"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -23,11 +24,17 @@ type Result struct {
 // headSize is how much of a JSON document tells what it is.
 const headSize = 512
 
+// mailHeadSize is how much of a text is searched for signs of quoted-printable.
+const mailHeadSize = 64 << 10
+
 var (
 	jsonStart     = lazy.Regexp(`^\s*\{`)
 	metadataStart = lazy.Regexp(`^\s*\{\s*"(originating_broker|query|controllerid|brokers|topics)"\s*:\s*[^\s"]`)
 	znodeStart    = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|partitions"\s*:\s*\{)`)
 	planStart     = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
+
+	// quotedPrintable finds the encoding of a mail's source, in places where no tool prints it.
+	quotedPrintable = lazy.Regexp(`(?m)\.[a-z]+=3D|(?:Configs|Isr|isrs):=20$|=09Topic:`)
 
 	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that has failed, or has found no such partition")
 	errZnode = errors.New("this is one znode, as zkCli or zookeeper-shell prints it, and no cluster. Give the output of kafka-topics --describe, or a file from kstate export")
@@ -36,7 +43,7 @@ var (
 
 // Read reads a tree file or a paste.
 func Read(r io.Reader) (*Result, error) {
-	in := bufio.NewReader(r)
+	in := bufio.NewReaderSize(r, mailHeadSize)
 	head, err := in.Peek(headSize)
 	blank := len(bytes.TrimSpace(head)) == 0
 	if blank && err == io.EOF {
@@ -75,38 +82,64 @@ func otherJSON(head []byte) error {
 // text reads a paste line by line. One paste may have the output of several commands.
 type text struct {
 	*cluster
-	line  int
-	entry entry  // of a description, until no more lines can belong to it
-	topic string // whose partitions kcat lists now
-	other error  // what the text is, if it is no paste
+	line    int
+	entry   entry       // of a description, until no more lines can belong to it
+	listed  wrappedLine // the same of kcat
+	listing listing
+	margin  margin // of the last entry or partition
+	other   error  // what the text is, if it is no paste
 }
 
 func (t *text) read(in *bufio.Reader) error {
+	head, _ := in.Peek(mailHeadSize)
+	encoded := bytes.Contains(head, []byte("=")) && quotedPrintable().Match(head)
 	for {
 		t.line++
 		if head, _ := in.Peek(headSize); opensObject(head) {
 			if metadataStart().Match(head) {
-				t.endEntry()
+				t.end()
 				return t.readJSON(in)
 			}
 			if other := otherJSON(head); other != nil {
 				t.other = other
 			}
 		}
-		line, err := readLine(in)
+		line, err := readLine(in, encoded)
 		if err != nil && err != io.EOF {
 			return fmt.Errorf("line %d: %w", t.line, err)
 		}
+		breaks := 0
+		if encoded {
+			breaks, line = bytes.Count(line, softBreak), decoded(line)
+		}
 		t.add(strings.TrimRight(noBreakSpaces.Replace(string(line)), "\n"))
-		if err == io.EOF || t.znodes > limit.Znodes.Max { // result refuses that
-			t.endEntry()
+		t.line += breaks
+		if err == io.EOF || t.znodes+int64(len(t.listing.partitions)) > limit.Znodes.Max { // result refuses that
+			t.end()
 			return nil
 		}
 	}
 }
 
-func readLine(in *bufio.Reader) (line []byte, err error) {
-	for err = bufio.ErrBufferFull; err == bufio.ErrBufferFull; {
+// end takes what has waited for more lines.
+func (t *text) end() {
+	t.endEntry()
+	t.endListing()
+}
+
+// softBreak is where quoted-printable has wrapped a line.
+var softBreak = []byte("=\n")
+
+// decoded leaves a line as it is if it is not quoted-printable after all.
+func decoded(line []byte) []byte {
+	if plain, err := io.ReadAll(quotedprintable.NewReader(bytes.NewReader(line))); err == nil {
+		return bytes.ToValidUTF8(plain, []byte(" ")) // the no-break space of ISO 8859-1
+	}
+	return line
+}
+
+func readLine(in *bufio.Reader, encoded bool) (line []byte, err error) {
+	for err = bufio.ErrBufferFull; err == bufio.ErrBufferFull || err == nil && encoded && bytes.HasSuffix(line, softBreak); {
 		var part []byte
 		part, err = in.ReadSlice('\n')
 		line = append(line, part...)

@@ -1,0 +1,80 @@
+package paste
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"kstate/engine"
+	"kstate/internal/lazy"
+	"kstate/model"
+)
+
+var (
+	settingStart   = lazy.Regexp(`^[a-z][\w.-]*=`)
+	restOfSettings = lazy.Regexp(`^[\w.,=:*"{}\[\]-]+$`)
+	topicSettings  = sync.OnceValue(engine.TopicSettingNames)
+)
+
+// parseSettings reads a=1,b=2,3. Kafka does not escape the commas in a value. last is the name of the last one.
+func parseSettings(text string) (settings map[string]string, last string) {
+	parts := map[string][]string{}
+	for part := range strings.SplitSeq(text, ",") {
+		if next := strings.TrimSpace(part); settingStart().MatchString(next) {
+			last, part, _ = strings.Cut(next, "=")
+			parts[last] = nil
+		}
+		parts[last] = append(parts[last], part)
+	}
+	delete(parts, "")
+	settings = map[string]string{}
+	for name, list := range parts {
+		settings[name] = strings.Join(list, ",")
+	}
+	if bare := firstWord(settings[last]); !valid(last, settings[last]) && valid(last, bare) {
+		settings[last] = bare
+	}
+	return settings, last
+}
+
+// valid is true for any value of a setting that Kafka does not have: a vendor may.
+func valid(name, value string) bool {
+	_, known := slices.BinarySearch(topicSettings(), name)
+	return !known || engine.CheckTopicConfig(name, value) == nil
+}
+
+// lookBack is how much of a list of settings is searched for the last of them, so that a long one costs no more.
+const lookBack = 200
+
+// continuesSettings tells whether rest is a part of the settings with which text ends. It is none if it
+// would spoil a value that is valid without it.
+func continuesSettings(text, rest string) bool {
+	word, after, _ := strings.Cut(strings.ReplaceAll(rest, "\t", " "), " ")
+	if after = strings.TrimSpace(after); !restOfFields().MatchString(after) && !strings.HasPrefix("MarkedForDeletion", after) { // that field, wrapped again, or nothing
+		return false
+	}
+	if word = cmp.Or(firstWord(word), word); !restOfSettings().MatchString(word) {
+		return false
+	}
+	text = text[max(0, len(text)-lookBack):]
+	if _, list, found := strings.Cut(text, "Configs:"); found {
+		text = list
+	}
+	settings, last := parseSettings(text)
+	more, _, _ := strings.Cut(word, ",")
+	return strings.HasSuffix(text, ",") || !valid(last, settings[last]) || valid(last, settings[last]+more)
+}
+
+// putSettings leaves out the values that no broker would take. where is the place in the paste.
+func (c *cluster) putSettings(t *topic, settings map[string]string, where string) {
+	t.settings, t.lacksSetting = settings, false
+	for _, name := range slices.Sorted(maps.Keys(settings)) {
+		if !valid(name, settings[name]) {
+			c.skip("%s has %s=%.40s, which is not valid", where, name, model.Printable(settings[name]))
+			delete(settings, name)
+			t.lacksSetting = true
+		}
+	}
+}

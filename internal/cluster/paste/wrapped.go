@@ -1,0 +1,103 @@
+package paste
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/internal/lazy"
+	"kstate/model"
+)
+
+// This file tells what a tool has printed from what a terminal, a mail or a chat has done to it: line
+// breaks within it, a margin before it, and marks behind it.
+
+// mostLines is how often a line may be wrapped before its last field that matters.
+const mostLines = 4
+
+var (
+	// closingMarks end a quotation or a sentence. Several dots are none: they stand for what is left out.
+	closingMarks = lazy.Regexp("(?:[`\"'”’)|*;!?]|</?[a-z]+ ?/?>|\\{[a-z]+\\}|\\[/[a-z]+\\])[^\\d]*$|\\.$")
+
+	restOfList  = lazy.Regexp(`^([\d,]+)(?:\s*$|\s+[A-Z][A-Za-z ]*:|\s+(?:Adding|Removing)\s*$|[^\w\s.,:-])`)
+	replicaList = lazy.Regexp(`[Rr]eplicas: ?(\d+(?:, ?\d+)*)`)
+)
+
+// firstWord is a value without what follows it: somebody's remark, the next prompt, or the end of a code block.
+func firstWord(text string) string {
+	words := strings.Fields(strings.ReplaceAll(text, ", ", ","))
+	if len(words) == 0 {
+		return ""
+	}
+	return closingMarks().ReplaceAllString(words[0], "")
+}
+
+// parseIDs reads 1,2,3 or nothing.
+func parseIDs(text string) (ids []int32, ok bool) {
+	if word := firstWord(text); word != "" {
+		ids, err := model.ParseIDs(word, ",")
+		return ids, err == nil
+	}
+	return nil, true
+}
+
+// continuesList tells whether rest is a part of the list of brokers with which text ends. Unless the
+// break is at a comma, the broker that they name together must be a replica: any line may begin with a number.
+func continuesList(text, rest string) bool {
+	m := restOfList().FindStringSubmatch(rest)
+	if m == nil || rest[0] == ',' || strings.HasSuffix(strings.TrimSpace(text), ",") {
+		return m != nil
+	}
+	digits, _, _ := strings.Cut(m[1], ",")
+	id := text[len(strings.TrimRight(text, "0123456789")):] + digits
+	replicas := replicaList().FindStringSubmatch(text)
+	return replicas != nil && slices.Contains(strings.Split(strings.ReplaceAll(replicas[1], " ", ""), ","), id)
+}
+
+// brokenPhrase tells whether text ends within one of the phrases, and rest has the remainder. gap is the
+// space that the line break has replaced.
+func brokenPhrase(text, rest string, phrases ...string) (gap string, broken bool) {
+	for _, phrase := range phrases {
+		for i := 1; i < len(phrase); i++ {
+			before, begins := strings.CutSuffix(text, phrase[:i])
+			if !begins || strings.TrimRight(before, " \t") == before {
+				continue
+			}
+			if remainder, spaced := strings.CutPrefix(phrase[i:], " "); spaced && strings.HasPrefix(rest, remainder) {
+				return " ", true
+			} else if strings.HasPrefix(rest, remainder) {
+				return "", true
+			}
+		}
+	}
+	return "", false
+}
+
+// margin is what stands before each line, such as its number, a time, or the name of a container.
+type margin string
+
+// quoting is the indentation of a line, also in a reply to a mail.
+const quoting = "> \t"
+
+// cut takes the margin off a line that has it, with whatever numbers in it.
+func (m margin) cut(line string) string {
+	const digits = "0123456789"
+	want, rest := strings.Trim(string(m), quoting), line
+	for want != "" {
+		rest = strings.TrimLeft(rest, quoting)
+		switch {
+		case rest == "":
+			return line
+		case strings.Contains(digits, want[:1]) && strings.Contains(digits, rest[:1]):
+			want, rest = strings.TrimLeft(want, digits), strings.TrimLeft(rest, digits)
+		case want[0] == rest[0], strings.Contains(":-", want[:1]) && strings.Contains(":-", rest[:1]): // grep has both
+			want, rest = want[1:], rest[1:]
+		default:
+			return line
+		}
+		want = strings.TrimLeft(want, quoting)
+	}
+	return rest
+}
+
+// rest is the text of a line that may continue the one before it.
+func (m margin) rest(line string) string { return strings.TrimLeft(m.cut(line), quoting) }
