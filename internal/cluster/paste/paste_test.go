@@ -3,6 +3,9 @@ package paste
 import (
 	"bytes"
 	"fmt"
+	"io"
+	"mime/quotedprintable"
+	"slices"
 	"strings"
 	"testing"
 
@@ -87,19 +90,127 @@ func TestFormsOfADescription(t *testing.T) {
 	}
 }
 
-// A terminal breaks lines anywhere. That must never give other values without a word.
-func TestLinesWrappedAtAnyWidth(t *testing.T) {
-	for width := 40; width < 140; width++ {
-		var wrapped strings.Builder
-		for line := range strings.Lines(withSpaces(described)) {
-			for ; len(line) > width+1; line = line[width:] {
-				wrapped.WriteString(line[:width] + "\n")
+// wrapped breaks lines as a terminal does, or between words as a mail does.
+func wrapped(text string, width int, words bool) string {
+	var b strings.Builder
+	for line := range strings.Lines(withSpaces(text)) {
+		for len(line) > width+1 {
+			head, rest := line[:width], line[width:]
+			if i := strings.LastIndexByte(head, ' '); words && i > 0 && strings.TrimSpace(head[:i]) != "" {
+				head, rest = strings.TrimRight(line[:i], " "), line[i+1:]
 			}
-			wrapped.WriteString(line)
+			b.WriteString(head + "\n")
+			line = rest
 		}
-		r := read(t, wrapped.String())
-		if got, least := summary(r.Snapshot), state.ClusterOf(r.Snapshot).Configs("jobs")["min.insync.replicas"]; got != byTopics || least != "2" {
-			t.Errorf("width %d: %s, min.insync.replicas=%s, %q", width, got, least, r.Doubts)
+		b.WriteString(line)
+	}
+	return b.String()
+}
+
+// exported has all that was read, and what was said about it.
+func exported(t *testing.T, text string) string {
+	t.Helper()
+	r := read(t, text)
+	var b strings.Builder
+	s := state.ClusterOf(r.Snapshot)
+	for topic := range s.View().Topics() {
+		fmt.Fprintln(&b, s.Configs(topic.Name), s.View().IsQueued(topic.Name))
+		for _, p := range topic.Partitions() {
+			fmt.Fprintln(&b, p.Assignment)
+		}
+	}
+	return fmt.Sprint(b.String(), summary(r.Snapshot), r.Snapshot.Config.Paste, r.Notes, r.Doubts)
+}
+
+// A terminal breaks lines anywhere. That must never give other values.
+func TestLinesWrappedAtAnyWidth(t *testing.T) {
+	const moved = "Topic: a\tPartitionCount: 1\tReplicationFactor: 2\tConfigs: retention.ms=604800000,min.insync.replicas=2\tMarkedForDeletion: true\n" +
+		"\tTopic: a\tPartition: 0\tLeader: 11\tReplicas: 11,13,12\tIsr: 11,12\tAdding Replicas: 13\tRemoving Replicas: 12\tElr: N/A\tLastKnownElr: N/A\n"
+	for _, text := range []string{described, moved, listed, strings.Replace(listed, "11,12,13, isrs: 11,12", "11,12, isrs: 11,12, Broker: Replica not available", 1)} {
+		want := exported(t, text)
+		for width := 40; width < 140; width++ {
+			for _, words := range []bool{false, true} {
+				if in := wrapped(text, width, words); exported(t, in) != want {
+					t.Errorf("%s\nis read as\n%s", in, exported(t, in))
+				}
+			}
+		}
+	}
+}
+
+const plainDescription = "Topic:a\tPartitionCount:2\tReplicationFactor:2\tConfigs:min.insync.replicas=2\n" +
+	"\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1,2,23\tIsr: 1,2\n\tTopic: a\tPartition: 1\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\n"
+
+func TestWhatSticksToTheEnd(t *testing.T) {
+	head, _, _ := strings.Cut(plainDescription, "\n")
+	kcat := strings.TrimSuffix(listed, ", Broker: Leader not available\n")
+	for _, text := range []string{kcat, strings.TrimSpace(plainDescription), head} {
+		want := exported(t, text)
+		for _, mark := range []string{"```", `"`, ".", "</pre>", "{code}", "”.", "  <-- here", "\n...", "\nThanks", "\n7 brokers are new"} {
+			if got := exported(t, text+mark); got != want {
+				t.Errorf("%q: %s, want %s", mark, got, want)
+			}
+		}
+		for _, cut := range []string{",", ",\nThanks", "...", ",…", "ops@k1:~$"} {
+			if r := read(t, text+cut); len(r.Doubts) != 1 || r.Snapshot.Config.Paste.Partitions {
+				t.Errorf("%q: %q, %s", cut, r.Doubts, summary(r.Snapshot))
+			}
+		}
+	}
+}
+
+func TestMarginsAreNoValues(t *testing.T) {
+	for _, text := range []string{plainDescription, strings.ReplaceAll(plainDescription, "\n", "\n\n"), wrapped(plainDescription, 50, true), listed + "\n"} {
+		for _, format := range []string{"%6d\t%s", "%d %s", "%d:%s", "2026-12-17T03:12:%02d.123Z %s"} {
+			var b strings.Builder
+			for i, line := range slices.Collect(strings.Lines(text)) {
+				fmt.Fprintf(&b, format, i+1, line)
+			}
+			if got, want := exported(t, b.String()), exported(t, text); got != want {
+				t.Errorf("%s\nis read as\n%s", &b, got)
+			}
+		}
+	}
+}
+
+func TestTheSourceOfAMail(t *testing.T) {
+	var b strings.Builder
+	w := quotedprintable.NewWriter(&b)
+	if _, err := io.WriteString(w, described); err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	if got := exported(t, strings.ReplaceAll(b.String(), "\r", "")); got != exported(t, described) {
+		t.Error(got)
+	}
+}
+
+func TestWhatCannotBeReadIsNamed(t *testing.T) {
+	const head = "topic \"a\" with 2 partitions:\n"
+	kcat := func(numbers ...int) (text string) {
+		for _, n := range numbers {
+			text += fmt.Sprintf("partition %d, leader 1, replicas: 1, isrs: 1\n", n)
+		}
+		return text
+	}
+	for _, c := range []struct {
+		text, doubt string
+		partitions  int
+	}{
+		{head + kcat(1, 0), "", 2},
+		{head + kcat(1), "", 1},
+		{head + kcat(0, 1, 0, 1, 2), "lines 4 to 6, whose topic is not clear", 2},
+		{head + kcat(0, 1, 2), "lines 2 to 4, whose", 0},
+		{head + kcat(1, 1), "lines 2 to 3, whose", 0},
+		{strings.Replace(head, "2", "3", 1) + kcat(1, 0), "lines 2 to 3, whose", 0},
+		{kcat(0) + head + kcat(0, 1), "line 1, whose", 2},
+		{strings.Replace(plainDescription, "=2", "=two", 1), "line 1 has min.insync.replicas=two, which is not valid", 2},
+		{strings.TrimSpace(plainDescription) + "\tAdding Repli", "line 3 is cut off", 1},
+		{strings.Replace(plainDescription, "\tTopic: a\tPartition: 1", "ic: a\tPartition: 1", 1), "line 3 is cut off", 1},
+	} {
+		r := read(t, c.text)
+		doubts, n := strings.Join(r.Doubts, "\n"), state.ClusterOf(r.Snapshot).View().Topic("a").PartitionCount()
+		if !strings.Contains(doubts, c.doubt) || c.doubt == "" && doubts != "" || n != c.partitions {
+			t.Errorf("%s\nhas %d partitions, and %q", c.text, n, doubts)
 		}
 	}
 }
@@ -154,6 +265,7 @@ func TestWhatIsNoPaste(t *testing.T) {
 		"WATCHER::\n{\"controller_epoch\":1,\"leader\":1}\ncZxid = 0x1":                   "one znode",
 		`{"version":1,"partitions":[{"topic":"t","partition":0}]}`:                        "this is a plan",
 		"Topic: a Partition: 0 Leader: 1 Isr: 1 Replicas: 1" + strings.Repeat(",1", 1000): "partition a-0: too large",
+		strings.Replace(listedJSON, `[{"id":13}]`, "[13,null]", 1):                        "is damaged",
 		listedJSON[:200]: "cut off",
 		"Topic: a/b Partition: 0 Leader: 1 Replicas: 1 Isr: 1": "no partition in it can be read: line 1",
 		`{"format": 1}`: "the field znodes is missing",
