@@ -29,14 +29,18 @@ func (inv *invocation) properties(flag, name string) (map[string]string, error) 
 	if values, ok := inv.files.properties[name]; ok {
 		return values, nil
 	}
-	values, err := userfile.Parse(inv.file(name), limit.SmallFile, config.ReadProperties)
+	file, err := userfile.Parse(inv.file(name), limit.SmallFile, config.ParseProperties)
 	if err != nil {
 		return nil, fmt.Errorf("--%s %s: %w", flag, name, err)
 	}
 	if inv.files.properties == nil {
 		inv.files.properties = map[string]map[string]string{}
 	}
+	values := file.Values
 	inv.files.properties[name] = values
+	for _, s := range file.Swallowed {
+		inv.say(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two", flag, name, s.Name, s.Line))
+	}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		meant := config.Meant(key)
 		if _, alsoThere := values[meant]; meant != "" && !alsoThere {

@@ -18,11 +18,30 @@ import (
 // and \t \n \r \f \uXXXX stand for characters. If a key occurs twice, the last value
 // counts. Unlike Java, it reads the file in any encoding. Java: java.util.Properties.load.
 func ReadProperties(r io.Reader) (map[string]string, error) {
+	p, err := ParseProperties(r)
+	return p.Values, err
+}
+
+// Properties is a properties file.
+type Properties struct {
+	Values    map[string]string
+	Swallowed []Swallowed
+}
+
+// Swallowed is a line that would set a setting, if the one before it did not end with a backslash, as a
+// path of Windows may.
+type Swallowed struct {
+	Line int
+	Name string
+}
+
+// ParseProperties is ReadProperties, and also finds the lines that are swallowed.
+func ParseProperties(r io.Reader) (Properties, error) {
 	text, err := userfile.Read(userfile.Stream("", r), limit.SmallFile)
 	if err != nil {
-		return nil, err
+		return Properties{}, err
 	}
-	out := map[string]string{}
+	out := Properties{Values: map[string]string{}}
 	lines := strings.Split(text, "\n")
 	for n := 0; n < len(lines); n++ {
 		line := strings.TrimLeftFunc(lines[n], unicode.IsSpace)
@@ -32,7 +51,11 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 		for continued(line) {
 			if line = line[:len(line)-1]; n+1 < len(lines) {
 				n++
-				line += strings.TrimLeftFunc(lines[n], unicode.IsSpace)
+				next := strings.TrimLeftFunc(lines[n], unicode.IsSpace)
+				if name, _ := splitProperty(next); Knows(name) {
+					out.Swallowed = append(out.Swallowed, Swallowed{n + 1, name})
+				}
+				line += next
 			}
 		}
 		key, value := splitProperty(line)
@@ -41,9 +64,9 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 			value, err = unescapeProperty(value)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", n+1, err)
+			return Properties{}, fmt.Errorf("line %d: %w", n+1, err)
 		}
-		out[strings.TrimSpace(k)] = value // a paste may have a no-break space before the =
+		out.Values[strings.TrimSpace(k)] = value // a paste may have a no-break space before the =
 	}
 	return out, nil
 }

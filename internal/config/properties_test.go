@@ -23,3 +23,10 @@ func TestLinesEndAsInJava(t *testing.T) {
 		}
 	}
 }
+
+func TestABackslashSwallowsASetting(t *testing.T) {
+	p, err := ParseProperties(strings.NewReader("sasl.jaas.config=Module required \\\n  username=\"a\";\nlog.dirs=C:\\logs\\\nmin.insync.replicas=2\n"))
+	if _, set := p.Values[MinISR]; err != nil || set || len(p.Swallowed) != 1 || p.Swallowed[0] != (Swallowed{4, MinISR}) {
+		t.Errorf("%+v, %v", p, err)
+	}
+}
