@@ -42,6 +42,7 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 		inv.showProgress()
 		defer inv.status.Close()
 		inv.sayUnknownOverrides()
+		inv.sayZone()
 		if err := inv.addDefaults(); err != nil {
 			return err
 		}

@@ -18,6 +18,7 @@ import (
 
 func main() {
 	abortOnCrash()
+	adoptZone()
 	if os.Getpid() == 1 { // in a container: this process can't die of a signal, so a crash would exit with 2 after all
 		if code, ended, err := ui.RunInChild(); ended {
 			os.Exit(cmp.Or(reportError(err, os.Stderr), code))
