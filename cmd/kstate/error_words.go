@@ -52,6 +52,9 @@ func inOurWords(err error) (words string, ok bool) {
 	case *strconv.NumError:
 		return fmt.Sprintf("%.40q is not a valid value", e.Num), true
 	case *syntax.Error:
+		if e.Code == syntax.ErrInvalidPerlOp {
+			return "kstate's regular expressions have no " + e.Expr, true
+		}
 		return fmt.Sprintf("not a regular expression (%s)", e.Code), true
 	case *json.SyntaxError:
 		if sign := quotedSign.FindString(e.Error()); sign != "" {

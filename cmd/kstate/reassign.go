@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/limit"
 	"kstate/internal/ops/admin"
 	"kstate/internal/ops/toolfile"
 	"kstate/internal/term"
@@ -93,6 +94,9 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 	var err error
 	if e.Replicas, err = model.ParseIDs(inv.text("replicas"), ","); err != nil {
 		return nil, inv.misuse("--replicas %s: %v; an example: 1,2,3", inv.text("replicas"), err)
+	}
+	if err := limit.Replicas.Check(int64(len(e.Replicas))); err != nil {
+		return nil, inv.misuse("--replicas: %v", err)
 	}
 	return []model.PartitionReassignment{e}, nil
 }

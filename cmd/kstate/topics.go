@@ -12,6 +12,7 @@ import (
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/lazy"
 	"kstate/internal/query"
 	"kstate/internal/spell"
 	"kstate/model"
@@ -97,6 +98,8 @@ func describeTopics(inv *invocation) error {
 	_, err = describe(inv.console.out, src.survey, filter)
 	return cmp.Or(src.close(err), doubt.err())
 }
+
+var looksAround = lazy.Regexp(`\(\?<?[=!]`)
 
 // wholeName compiles an expression of --topic.
 func wholeName(text string) (*regexp.Regexp, error) {
@@ -213,6 +216,9 @@ func topicFilter(inv *invocation) (report.TopicFilter, error) {
 	var expression *regexp.Regexp
 	if text := inv.text("topic"); text != "" {
 		e, err := wholeName(strings.ReplaceAll(text, ",", "|"))
+		if err != nil && looksAround().MatchString(text) {
+			return f, inv.misuse("--topic %s: unlike Java, kstate has no lookahead or lookbehind. To leave out Kafka's own topics, give --exclude-internal", text)
+		}
 		if err != nil {
 			return f, inv.misuse("--topic %s: %v; an example: 'orders.*'", text, err)
 		}

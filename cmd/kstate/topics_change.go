@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/limit"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 )
@@ -155,6 +156,11 @@ func readAssignment(inv *invocation) ([][]int32, error) {
 	lists, err := model.ParseAssignment(text, ",", ":")
 	if err != nil {
 		return nil, inv.misuse("--replica-assignment %s: %v; an example: 1:2,2:3", text, err)
+	}
+	for _, replicas := range lists {
+		if err := limit.Replicas.Check(int64(len(replicas))); err != nil {
+			return nil, inv.misuse("--replica-assignment: %v", err)
+		}
 	}
 	return lists, nil
 }

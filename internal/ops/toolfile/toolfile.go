@@ -48,7 +48,7 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 		Version    *int
 		Partitions []struct {
 			listedPartition
-			Replicas []int32
+			Replicas []*int32
 			LogDirs  []string `json:"log_dirs"`
 		}
 		Topics json.RawMessage
@@ -74,7 +74,14 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 		if slices.ContainsFunc(e.LogDirs, func(d string) bool { return d != "any" }) {
 			return out, fmt.Errorf("%s: kstate cannot move replicas between log directories (log_dirs): use kafka-reassign-partitions", tp)
 		}
-		out.List = append(out.List, model.PartitionReassignment{TopicPartition: tp, Replicas: e.Replicas})
+		move := model.PartitionReassignment{TopicPartition: tp}
+		for _, id := range e.Replicas {
+			if id == nil {
+				return out, fmt.Errorf("%s: replicas cannot have a JSON null", tp)
+			}
+			move.Replicas = append(move.Replicas, *id)
+		}
+		out.List = append(out.List, move)
 	}
 	return out, nil
 }

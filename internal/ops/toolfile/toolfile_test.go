@@ -23,6 +23,7 @@ func TestMovesThatAreNone(t *testing.T) {
 		one + one: "there is more text after the JSON object, which ends at byte",
 		`{"version":1,"partitions":[{"topic":"t","partition":99999999999}]}`: "partition cannot be a JSON number 99999999999",
 		`{"version":1,"partitions":[{"partition":0}]}`:                       "entry 1 has no topic",
+		strings.Replace(one, "[1]", "[1,null]", 1):                           "t-0: replicas cannot have a JSON null",
 		strings.Replace(one, "any", "/data", 1):                              "t-0: kstate cannot move replicas between log directories",
 	} {
 		if _, err := ReadReassignments(strings.NewReader(in)); err == nil || !strings.Contains(err.Error(), want) {
