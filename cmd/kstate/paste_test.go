@@ -39,6 +39,7 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 		{"state --json", exitOK, `"leader_epoch": null`},
 		{"why partition jobs:1", exitFound, "only broker 3 could lead it"},
 		{"why broker 3", exitFound, "It is not known whether broker 3 is up"},
+		{"why broker 7", exitUnknown, "it has 1, 2, 3"},
 		{"why topic other", exitUnknown, "The paste does not show topic other"},
 		{"why controller", exitUnknown, "It is not known who the controller is"},
 		{"why leadership", exitFound, "broker 3 is not known to be up"},
@@ -70,6 +71,11 @@ func TestAPasteWithoutFaultsIsNotHealthy(t *testing.T) {
 	kstateWith(t, pastedWell, "check", "--tree", "-").check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
 	kstateWith(t, pastedWell, "audit", "--tree", "-").check(t, exitOK, "Not known: the other partitions of these topics.", "")
 	kstateWith(t, pastedWell, "topics", "describe", "--json", "--tree", "-").check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
+}
+
+func TestADeletionInAPasteIsAFinding(t *testing.T) {
+	marked := strings.Replace(pasted, "\n", "\tMarkedForDeletion: true\n", 1)
+	kstateWith(t, marked, "audit", "--tree", "-").check(t, exitFound, "jobs is marked for deletion", "")
 }
 
 func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {

@@ -11,8 +11,11 @@ import (
 // This file judges a cluster that is known only from a paste. The other rules take a missing znode for a
 // fact, and their advice rests on a controller of which a paste says nothing.
 
-// BrokerSuspect is the kind of finding that stands in for BrokerDown.
-const BrokerSuspect Kind = "broker-suspect"
+// The kinds of findings that only a paste has.
+const (
+	BrokerSuspect  Kind = "broker-suspect"  // stands in for BrokerDown
+	DeletionMarked Kind = "deletion-marked" // stands in for DeletionBlocked and DeletionNotBlocked
+)
 
 var pasteRules = []Rule{{
 	Kind: BrokerSuspect, Severity: model.SeverityWarning,
@@ -23,6 +26,19 @@ var pasteRules = []Rule{{
 		}
 	},
 	Root: brokerAsRoot, Behind: anyHolding,
+}, {
+	Kind: DeletionMarked, Severity: model.SeverityWarning,
+	Means: "a topic in a paste is marked for deletion. The paste does not show whether something blocks that", Many: "topics are marked for deletion",
+	Cluster: func(r *finder) {
+		if !r.pasted() {
+			return
+		}
+		for t := range r.view.Topics() {
+			if r.view.IsQueued(t.Name) {
+				detailed(r.add(model.Finding{Topic: t.Name}, "%s is marked for deletion", t.Name), ": the paste does not show what that waits for")
+			}
+		}
+	},
 }}
 
 func (c *Checker) pasted() bool { return c.znodes != nil && c.znodes.Pasted() }
@@ -31,7 +47,7 @@ func (c *Checker) pasted() bool { return c.znodes != nil && c.znodes.Pasted() }
 func shownBy(p state.Paste, kind Kind) bool {
 	switch kind {
 	case OfflinePartition, UnderMinISR, UnderReplicated, MinISRAboveReplicas, LeaderNotInISR, ISRMemberNotAssigned, DuplicateReplica, LeaderNotPreferred,
-		ReassignmentInProgress, InternalTopicDeleting, TopicNameCollision, BrokerSuspect:
+		ReassignmentInProgress, InternalTopicDeleting, TopicNameCollision, BrokerSuspect, DeletionMarked:
 		return true
 	case BrokerDown, ReplicaOnMissingBroker, ISRMemberDown:
 		return p.Brokers
@@ -114,11 +130,22 @@ func (c *Checker) ofPaste(e *model.Explanation) {
 		e.Undecided, e.State, e.Answer = true, notKnown, "It is not known who the controller is: the paste does not show it"
 	default:
 		e.Undecided, e.State, e.Answer = true, notKnown, fmt.Sprintf("The paste does not show %s %s", s.Kind, model.Printable(s.Name()))
-		if near := c.near(s); len(near) > 0 {
+		if near := c.nearInPaste(s); len(near) > 0 {
 			e.Answer += "; it has " + model.Printable(model.FirstOf(near, nearShown, ", "))
 		}
 	}
 	e.NotKnown = append(e.NotKnown, c.znodes.NotKnown()...)
+}
+
+// nearInPaste is near, but also has the brokers that are not known to be up.
+func (c *Checker) nearInPaste(s model.Subject) (names []string) {
+	if s.Kind != model.BrokerSubject {
+		return c.near(s)
+	}
+	for _, b := range c.znodes.Brokers() {
+		names = append(names, fmt.Sprint(b.ID))
+	}
+	return names
 }
 
 func (c *Checker) topicOfPaste(e *model.Explanation, t *model.Topic) {
