@@ -212,7 +212,11 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *deletion, followed bool
 	put(c.age, faint, x.age)
 	put(c.retries, faint, x.retriesText())
 	if c.fix && x.waits != "" {
-		a.sub(at, 0, a.w, 1).putLine(0, fixLine(f, x.topic), 0)
+		fix := fixLine(f, x.topic)
+		if last := len(fix) - 1; fix != nil && fix[last].st == good && at+width(fix.text()) > a.w {
+			fix = fix[:last] // good news can be left out, but not a warning
+		}
+		a.sub(at, 0, a.w, 1).putLine(0, fix, 0)
 	}
 }
 
