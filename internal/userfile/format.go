@@ -1,14 +1,15 @@
 package userfile
 
 import (
+	"bufio"
 	"bytes"
 	"compress/bzip2"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"syscall"
 
-	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
@@ -23,6 +24,7 @@ const (
 	Text          Format = "text" // also an empty file
 	Binary        Format = "binary"
 	ZooKeeperData Format = "ZooKeeper's data" // a snapshot or a transaction log
+	Link          Format = "link"             // or a device, in an archive, which has only its name
 )
 
 const (
@@ -35,31 +37,40 @@ const (
 	finderFormat Format = "macOS" // what the Finder and macOS's tar put beside each file
 )
 
-const snappyMagic = "\x82SNAPPY\x00"
+const (
+	gzipMagic   = "\x1f\x8b\x08"
+	bzip2Magic  = "1AY&SY"
+	zstdMagic   = "\x28\xb5\x2f\xfd"
+	snappyMagic = "\x82SNAPPY\x00"
+	zipMagic    = "PK\x03\x04"
+	zipEndMagic = "PK\x05\x06"
+	xzMagic     = "\xfd7zXZ\x00"
+	lz4Magic    = "\x04\x22\x4d\x18"
+)
 
 var signatures = []struct {
 	format Format
 	at     int
 	magic  string
 }{
-	{gzipFormat, 0, "\x1f\x8b\x08"},
-	{bzip2Format, 4, "1AY&SY"},
+	{gzipFormat, 0, gzipMagic},
+	{bzip2Format, 4, bzip2Magic},
 	{bzip2Format, 4, "\x17rE8P\x90"}, // an empty one
-	{zstdFormat, 0, "\x28\xb5\x2f\xfd"},
+	{zstdFormat, 0, zstdMagic},
 	{zstdFormat, 0, "\x50\x2a\x4d\x18"}, // pzstd begins with a frame to skip
 	{snappyFormat, 0, snappyMagic},
-	{zipFormat, 0, "PK\x03\x04"},
-	{zipFormat, 0, "PK\x05\x06"}, // an empty one
+	{zipFormat, 0, zipMagic},
+	{zipFormat, 0, zipEndMagic}, // an empty one
 	{tarFormat, 257, "ustar\x00"},
 	{tarFormat, 257, "ustar  \x00"},
 	{ZooKeeperData, 0, "ZKSN\x00"},
 	{ZooKeeperData, 0, "ZKLG\x00"},
 	{finderFormat, 0, "\x00\x05\x16\x07"},
 	{finderFormat, 0, "\x00\x00\x00\x01Bud1"},
-	{"xz", 0, "\xfd7zXZ\x00"},
+	{"xz", 0, xzMagic},
 	{"7-Zip", 0, "7z\xbc\xaf\x27\x1c"},
 	{"RAR", 0, "Rar!\x1a\x07"},
-	{"LZ4", 0, "\x04\x22\x4d\x18"},
+	{"LZ4", 0, lz4Magic},
 }
 
 // headSize is how much of a file decides on its format and its encoding.
@@ -71,7 +82,7 @@ func formatOf(head []byte) Format {
 			return s.format
 		}
 	}
-	if isBinary(head) {
+	if isBinary(head[:packingIn(head)]) {
 		return Binary
 	}
 	return Text
@@ -96,13 +107,13 @@ func isBinary(head []byte) bool {
 const largestWindow = 128 << 20
 
 // decompressors return the content of a packed stream.
-var decompressors = map[Format]func(io.Reader) (io.Reader, error){
-	gzipFormat:  func(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) },
-	bzip2Format: func(r io.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil },
-	zstdFormat: func(r io.Reader) (io.Reader, error) { // without goroutines, it needs no Close
+var decompressors = map[Format]func(*bufio.Reader) (io.Reader, error){
+	gzipFormat:  newGzipPart,
+	bzip2Format: func(r *bufio.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil },
+	zstdFormat: func(r *bufio.Reader) (io.Reader, error) { // without goroutines, it needs no Close
 		return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(largestWindow))
 	},
-	snappyFormat: func(r io.Reader) (io.Reader, error) {
+	snappyFormat: func(r *bufio.Reader) (io.Reader, error) {
 		_, err := io.CopyN(io.Discard, r, int64(len(snappyMagic))+8) // two versions follow
 		return &snappyReader{in: r}, err
 	},
@@ -115,10 +126,15 @@ type damageError struct {
 }
 
 func (e *damageError) Error() string {
-	if errors.Is(e.cause, io.ErrUnexpectedEOF) || e.cause == io.EOF {
+	switch _, ofSystem := errors.AsType[syscall.Errno](e.cause); {
+	case ofSystem:
+		return e.cause.Error()
+	case errors.Is(e.cause, io.ErrUnexpectedEOF), e.cause == io.EOF:
 		return fmt.Sprintf("its %s data is cut off", e.format)
+	case errors.Is(e.cause, zstd.ErrWindowSizeExceeded), errors.Is(e.cause, zstd.ErrDecoderSizeExceeded):
+		return fmt.Sprintf("it takes more than %d MB of memory to unpack: unpack it first, with zstd -d --long=31", largestWindow>>20)
 	}
-	return fmt.Sprintf("its %s data is damaged (%v)", e.format, e.cause)
+	return fmt.Sprintf("its %s data is damaged", e.format)
 }
 
 // damaged blames the outermost packing that has failed.

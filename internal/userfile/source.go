@@ -74,7 +74,12 @@ func only[T any](s Source, read func(*File) (T, error)) (out T, err error) {
 	var names []string
 	var readErr error
 	enough := errors.New("enough")
+	none := errors.New("it is an archive without files")
 	err = Walk(s, func(f *File) error {
+		if f.Format == Link {
+			none = errLink
+			return nil
+		}
 		switch names = append(names, strings.TrimPrefix(f.Name, s.Name+"/")); {
 		case f.Err != nil:
 			return f.Err
@@ -94,7 +99,7 @@ func only[T any](s Source, read func(*File) (T, error)) (out T, err error) {
 	case err != nil && err != enough:
 		return out, err
 	case len(names) == 0:
-		return out, errors.New("it is an archive without files")
+		return out, none
 	case len(names) > 1:
 		return out, fmt.Errorf("it is an archive of several files (%s): take out the one that is meant", strings.Join(names, ", "))
 	}

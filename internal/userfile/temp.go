@@ -101,8 +101,8 @@ func (f *File) Keep() (Source, error) {
 // Copy is Keep, but always copies, so that Raw has the unpacked bytes.
 func (f *File) Copy() (s Source, err error) {
 	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0), board: f.walk.board}
-	if f.Err != nil {
-		return s, f.Err
+	if f.Err != nil || f.Format == Link {
+		return s, f.Unreadable()
 	}
 	if f.walk.store == nil {
 		if f.walk.store, err = NewTempFile(); err != nil {
@@ -147,8 +147,8 @@ func (s Source) Raw() (*Content, error) {
 func (s Source) Unpack() (c *Content, err error) {
 	err = Walk(s, func(f *File) (err error) {
 		switch {
-		case f.Err != nil:
-			return f.Err
+		case f.Unreadable() != nil:
+			return f.Unreadable()
 		case c != nil:
 			return errors.New("it is an archive of several files")
 		case !f.packed && f.origin != nil:

@@ -1,8 +1,6 @@
 package userfile
 
 import (
-	"archive/tar"
-	"archive/zip"
 	"bufio"
 	"context"
 	"errors"
@@ -40,19 +38,28 @@ func (f *File) Begins(text string) bool {
 	return string(head) == text
 }
 
-// NotText says why a file can't be read as text, or is nil.
-func (f *File) NotText() error {
+// Unreadable says why the content of a file can't be had, or is nil.
+func (f *File) Unreadable() error {
 	switch {
 	case f.Err != nil:
 		return f.Err
-	case f.Format == Text:
+	case f.Format == Text, f.Format == Binary, f.Format == ZooKeeperData:
 		return nil
-	case f.Format == Binary:
-		return errNotText
-	case f.Format == ZooKeeperData:
-		return ErrZooKeeperData
+	case f.Format == Link:
+		return errLink
 	}
 	return fmt.Errorf("it is packed with %s, which kstate does not read: unpack it first", f.Format)
+}
+
+// NotText says why a file can't be read as text, or is nil.
+func (f *File) NotText() error {
+	switch f.Format {
+	case Binary:
+		return errNotText
+	case ZooKeeperData:
+		return ErrZooKeeperData
+	}
+	return f.Unreadable()
 }
 
 // Walk visits each file in a source, through all directories and packings. It ends with the first
@@ -167,100 +174,47 @@ func (w *walk) content(at place, r io.Reader, whole *io.SectionReader) error {
 		return err
 	}
 	in := bufio.NewReaderSize(&stickyReader{in: r}, 32<<10)
+	for number, part := 1, at; ; {
+		more, err := w.part(part, in, whole)
+		if err != nil || !more {
+			return err
+		}
+		if err := w.count(); err != nil {
+			return err
+		}
+		number++
+		part, whole = at.part(number), nil
+	}
+}
+
+// part walks what comes next in a stream. more is true if it was read to its end, and another follows.
+func (w *walk) part(at place, in *bufio.Reader, whole *io.SectionReader) (more bool, err error) {
 	head, _ := in.Peek(headSize) // an error comes again
 	format := formatOf(head)
 	if decompress := decompressors[format]; decompress != nil {
 		content, err := decompress(in)
 		if err != nil {
-			return w.fail(at, damaged(format, err))
+			return false, w.fail(at, damaged(format, err))
 		}
 		at.depth++
-		return w.content(at, &unpackedReader{content, format, w}, nil)
+		err = w.content(at, &unpackedReader{content, format, w}, nil)
+		g, isGzip := content.(*gzipPart)
+		return isGzip && g.ended, err
 	}
 	switch format {
 	case tarFormat:
 		return w.tar(at, in)
 	case zipFormat:
-		return w.zip(at, in, whole)
+		return false, w.zip(at, in, whole)
 	case finderFormat:
-		return nil
+		return false, nil
 	}
-	return w.visit(&File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w})
-}
-
-func (w *walk) tar(at place, in io.Reader) error {
-	at.origin = nil
-	for archive := tar.NewReader(in); ; {
-		h, err := archive.Next()
-		if err == io.EOF {
-			if _, err = io.Copy(io.Discard, in); err == nil { // the checksum of a packing comes last
-				return nil
-			}
-		}
-		if err != nil {
-			return w.fail(at, damaged(tarFormat, err))
-		}
-		if err := w.count(); err != nil {
-			return err
-		}
-		if h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeGNUSparse { // a link has no content of its own
-			continue
-		}
-		if err := w.content(at.member(h.Name), &unpackedReader{archive, tarFormat, w}, nil); err != nil {
-			return err
-		}
+	text := &textPart{in: in}
+	if format == Text && wideEncoding(head) == nil {
+		in = bufio.NewReaderSize(text, headSize)
 	}
-}
-
-// zip needs the list at the end of the archive, so a stream goes to disk first.
-func (w *walk) zip(at place, in io.Reader, whole *io.SectionReader) error {
-	at.origin = nil
-	if whole == nil {
-		temp, err := NewTempFile()
-		if err != nil {
-			return err
-		}
-		defer temp.Close()
-		if whole, err = temp.Append(in); err != nil {
-			return w.fail(at, err)
-		}
-	} else {
-		w.packed += whole.Size()
-	}
-	archive, err := zip.NewReader(whole, whole.Size())
-	if err != nil {
-		return w.fail(at, damaged(zipFormat, io.ErrUnexpectedEOF))
-	}
-	for _, f := range archive.File {
-		if err := w.count(); err != nil {
-			return err
-		}
-		if !f.Mode().IsRegular() {
-			continue
-		}
-		if err := w.zipMember(at.member(f.Name), f); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (w *walk) zipMember(at place, f *zip.File) error {
-	const encrypted = 1
-	if f.Flags&encrypted != 0 {
-		return w.fail(at, errors.New("it is protected by a password: unpack it first"))
-	}
-	if err := limit.CheckUnpacked(int64(f.CompressedSize64), int64(f.UncompressedSize64)); err != nil {
-		return err
-	}
-	in, err := f.Open()
-	if errors.Is(err, zip.ErrAlgorithm) {
-		return w.fail(at, errors.New("it is packed with a method that kstate does not read: unpack it first"))
-	} else if err != nil {
-		return w.fail(at, damaged(zipFormat, err))
-	}
-	defer in.Close()
-	return w.content(at, &unpackedReader{in, zipFormat, w}, nil)
+	err = w.visit(&File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w})
+	return text.ended, err
 }
 
 // packedReader counts the bytes that come from outside.

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -110,5 +111,57 @@ func TestABombIsRefusedBeforeItIsUnpacked(t *testing.T) {
 	}
 	if err := NewJSONDecoder(strings.NewReader(strings.Repeat(`{"[":`, 1001))).Decode(new(any)); !limit.Passed(err) {
 		t.Error(err)
+	}
+}
+
+func TestNoPartOfAFileIsPassedOver(t *testing.T) {
+	withMode := func(mode fs.FileMode) string {
+		var b bytes.Buffer
+		w, h := zip.NewWriter(&b), &zip.FileHeader{Name: "x"}
+		h.SetMode(mode)
+		f, _ := w.CreateHeader(h)
+		io.WriteString(f, "a")
+		w.Close()
+		return b.String()
+	}
+	var linked bytes.Buffer
+	w := tar.NewWriter(&linked)
+	w.WriteHeader(&tar.Header{Name: "x", Typeflag: tar.TypeSymlink, Linkname: "/y"})
+	w.Close()
+	const zstdOfB = "\x28\xb5\x2f\xfd\x20\x01\x09\x00\x00b"
+	x, y, long := tarred("x", "a"), tarred("y", "b"), strings.Repeat("a", 32<<10-1)
+	for name, c := range map[string]struct{ data, want string }{
+		"text, gzip, text":    {"a" + gzipped("b") + gzipped("c") + "d", "in=a in (part 2)=bc in (part 3)=d"},
+		"at a buffer's end":   {long + gzipped("b"), "in=" + long + " in (part 2)=b"},
+		"text, zstd":          {"a" + zstdOfB, "in=a in (part 2)=b"},
+		"text, xz":            {"a" + xzMagic, "in=a in (part 2)=it is packed with xz"},
+		"padded gzip":         {gzipped("a") + "\x00\x00", "in=a"},
+		"a damaged member":    {gzipped("a") + "\x1e" + gzipped("b")[1:], "in=aits gzip data is damaged"},
+		"zstd --long":         {"\x28\xb5\x2f\xfd\x00\xa8\x09\x00\x00b", "in=it takes more than 128 MB of memory to unpack"},
+		"two tars":            {x + y, "in/x=a in/y=b"},
+		"two packed tars":     {gzipped(x) + gzipped(y), "in/x=a in/y=b"},
+		"tar, text":           {x + "b", "in/x=a in (part 2)=b"},
+		"tar without its end": {x[:1024], "in/x=a in=its tar data is cut off"},
+		"a link in a tar":     {linked.String(), "in/x=it is a link"},
+		"a link in a zip":     {withMode(fs.ModeSymlink), "in/x=it is a link"},
+		"zip from a pipe":     {withMode(fs.ModeNamedPipe), "in/x=a"},
+		"two zips":            {zipped("x", "a") + zipped("y", "b"), "in=it is several zip files that were joined"},
+	} {
+		var found []string
+		err := Walk(stream(c.data), func(f *File) error {
+			var text []byte
+			err := f.NotText()
+			if err == nil {
+				text, err = io.ReadAll(f)
+			}
+			if err != nil {
+				text = append(text, strings.FieldsFunc(err.Error(), func(r rune) bool { return r == ',' || r == ':' })[0]...)
+			}
+			found = append(found, f.Name+"="+string(text))
+			return nil
+		})
+		if got := strings.Join(found, " "); err != nil || got != c.want {
+			t.Errorf("%s: %.200q, %v", name, got, err)
+		}
 	}
 }

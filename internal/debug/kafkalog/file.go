@@ -69,9 +69,12 @@ func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
 // readFile reads one file. named is false for one that was found in a directory or an archive.
 func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error {
 	if err := f.NotText(); err != nil {
-		if f.Err == nil && !named && (f.Format == userfile.Binary || f.Format == userfile.ZooKeeperData) {
+		switch {
+		case f.Format == userfile.Link:
+			l.skip(f.Name, "a link, of which the archive has only the name")
+		case f.Unreadable() == nil && !named:
 			l.skip(f.Name, "not text")
-		} else {
+		default:
 			l.doubt(Unreadable, fmt.Sprintf("%s can't be read: %v", f.Name, err))
 		}
 		return nil

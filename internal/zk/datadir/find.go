@@ -55,8 +55,8 @@ func (d *Dir) find(s userfile.Source) error {
 			return within(s, f, err)
 		case f.Format == userfile.ZooKeeperData:
 			return within(s, f, errors.New("it is ZooKeeper's, but has lost its name, such as snapshot.5f3 or log.5f4; give the directory with the files as ZooKeeper named them"))
-		case f.Format != userfile.Text && f.Format != userfile.Binary: // the newest log may be in it
-			return within(s, f, f.NotText())
+		case f.Format != userfile.Link: // the newest log may be in it
+			return within(s, f, f.Unreadable())
 		}
 		return nil
 	})

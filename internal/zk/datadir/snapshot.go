@@ -18,8 +18,8 @@ const (
 // load reads a snapshot into a State, or says where the file is damaged.
 func (f *file) load() (s *State, damage *Anomaly) {
 	err := userfile.Walk(f.source, func(in *userfile.File) error {
-		if in.Format != userfile.ZooKeeperData && in.Format != userfile.Text && in.Format != userfile.Binary {
-			return in.NotText()
+		if err := in.Unreadable(); err != nil {
+			return err
 		}
 		d := jute.NewStreamDecoder(in)
 		var err error

@@ -1,0 +1,138 @@
+package userfile
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"bufio"
+	"encoding/binary"
+	"errors"
+	"io"
+	"io/fs"
+	"math"
+	"strings"
+
+	"kstate/internal/limit"
+)
+
+var errLink = errors.New("it is a link, of which the archive has only the name")
+
+func (w *walk) link(at place) error {
+	return w.visit(&File{Name: at.name, Format: Link, in: bufio.NewReader(strings.NewReader("")), walk: w})
+}
+
+// tar reads archives that were joined as one. more is true if something else follows.
+func (w *walk) tar(at place, in *bufio.Reader) (more bool, err error) {
+	at.origin = nil
+	blocks := &unendingReader{in}
+	for archive := tar.NewReader(blocks); ; {
+		h, err := archive.Next()
+		if err == io.EOF {
+			if err = skipZeros(in); err == io.EOF { // that has also checked the sum at the end of a packing
+				return false, nil
+			}
+		}
+		if err != nil {
+			return false, w.fail(at, damaged(tarFormat, err))
+		}
+		if err := w.count(); err != nil {
+			return false, err
+		}
+		switch {
+		case h == nil:
+			if head, _ := in.Peek(headSize); formatOf(head) != tarFormat {
+				return true, nil
+			}
+			archive = tar.NewReader(blocks)
+		case h.Typeflag == tar.TypeDir, h.Typeflag == tar.TypeXGlobalHeader:
+		case h.Typeflag != tar.TypeReg && h.Size == 0:
+			err = w.link(at.member(h.Name))
+		default:
+			err = w.content(at.member(h.Name), &unpackedReader{archive, tarFormat, w}, nil)
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+}
+
+// unendingReader is for tar, which marks its own end. Without the mark, members may be missing.
+type unendingReader struct{ in io.Reader }
+
+func (r *unendingReader) Read(p []byte) (int, error) {
+	n, err := r.in.Read(p)
+	if err == io.EOF && n == 0 {
+		return 0, io.ErrUnexpectedEOF
+	} else if err == io.EOF {
+		return n, nil
+	}
+	return n, err
+}
+
+// zip needs the list at the end of the archive, so a stream goes to disk first.
+func (w *walk) zip(at place, in io.Reader, whole *io.SectionReader) error {
+	at.origin = nil
+	if whole == nil {
+		temp, err := NewTempFile()
+		if err != nil {
+			return err
+		}
+		defer temp.Close()
+		if whole, err = temp.Append(in); err != nil {
+			return w.fail(at, err)
+		}
+	} else {
+		w.packed += whole.Size()
+	}
+	archive, err := zip.NewReader(whole, whole.Size())
+	if err != nil {
+		return w.fail(at, damaged(zipFormat, io.ErrUnexpectedEOF))
+	}
+	if areJoinedZips(whole, archive.Comment) {
+		return w.fail(at, errors.New("it is several zip files that were joined: give each by itself"))
+	}
+	for _, f := range archive.File {
+		if err := w.count(); err != nil {
+			return err
+		}
+		if err := w.zipMember(at.member(f.Name), f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// areJoinedZips compares where the list of the last zip says that it ends with where it does.
+func areJoinedZips(whole *io.SectionReader, comment string) bool {
+	const zip64Records = 76
+	var end [22]byte
+	at := whole.Size() - int64(len(end)+len(comment))
+	if _, err := whole.ReadAt(end[:], at); err != nil || !hasShape(end[:], zipEndMagic) {
+		return false
+	}
+	size, offset := binary.LittleEndian.Uint32(end[12:]), binary.LittleEndian.Uint32(end[16:])
+	return offset != math.MaxUint32 && at > int64(offset)+int64(size)+zip64Records
+}
+
+// zipMember reads a member of any mode: one that zip has got from a pipe has that of the pipe.
+func (w *walk) zipMember(at place, f *zip.File) error {
+	const encrypted = 1
+	switch {
+	case f.Mode().IsDir() && f.UncompressedSize64 == 0:
+		return nil
+	case f.Mode()&fs.ModeSymlink != 0:
+		return w.link(at)
+	case f.Flags&encrypted != 0:
+		return w.fail(at, errors.New("it is protected by a password: unpack it first"))
+	}
+	if err := limit.CheckUnpacked(int64(f.CompressedSize64), int64(f.UncompressedSize64)); err != nil {
+		return err
+	}
+	in, err := f.Open()
+	if errors.Is(err, zip.ErrAlgorithm) {
+		return w.fail(at, errors.New("it is packed with a method that kstate does not read: unpack it first"))
+	} else if err != nil {
+		return w.fail(at, damaged(zipFormat, err))
+	}
+	defer in.Close()
+	return w.content(at, &unpackedReader{in, zipFormat, w}, nil)
+}
