@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"math"
@@ -122,14 +123,14 @@ func (w *walk) zipMember(at place, f *zip.File) error {
 	case f.Mode()&fs.ModeSymlink != 0:
 		return w.link(at)
 	case f.Flags&encrypted != 0:
-		return w.fail(at, errors.New("it is protected by a password: unpack it first"))
+		return w.fail(at, fmt.Errorf("it is protected by a password: %w", ErrUnpackFirst))
 	}
 	if err := limit.CheckUnpacked(int64(f.CompressedSize64), int64(f.UncompressedSize64)); err != nil {
 		return err
 	}
 	in, err := f.Open()
 	if errors.Is(err, zip.ErrAlgorithm) {
-		return w.fail(at, errors.New("it is packed with a method that kstate does not read: unpack it first"))
+		return w.fail(at, fmt.Errorf("it is packed with a method that kstate does not read: %w", ErrUnpackFirst))
 	} else if err != nil {
 		return w.fail(at, damaged(zipFormat, err))
 	}

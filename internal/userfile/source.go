@@ -44,6 +44,8 @@ func (s Source) IsDir() bool {
 var (
 	// ErrDirectory refuses a directory where one file is needed.
 	ErrDirectory = errors.New("it is a directory")
+	// ErrUnpackFirst ends the error about a file that is whole, but that kstate can't unpack.
+	ErrUnpackFirst = errors.New("unpack it first")
 	// ErrZooKeeperData refuses a snapshot or a transaction log where a text is needed.
 	ErrZooKeeperData = errors.New("it is ZooKeeper's own data, which --zookeeper-data reads")
 )

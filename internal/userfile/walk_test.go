@@ -5,6 +5,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"io"
 	"io/fs"
 	"os"
@@ -111,6 +112,12 @@ func TestABombIsRefusedBeforeItIsUnpacked(t *testing.T) {
 	}
 	if err := NewJSONDecoder(strings.NewReader(strings.Repeat(`{"[":`, 1001))).Decode(new(any)); !limit.Passed(err) {
 		t.Error(err)
+	}
+}
+
+func TestAPackingThatCannotBeUndoneIsNotUnpacked(t *testing.T) {
+	if c, err := stream(xzMagic + "more").Unpack(); c != nil || !errors.Is(err, ErrUnpackFirst) {
+		t.Error(c, err)
 	}
 }
 

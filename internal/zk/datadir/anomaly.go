@@ -3,6 +3,7 @@ package datadir
 import (
 	"errors"
 	"fmt"
+	"kstate/internal/userfile"
 	"path/filepath"
 	"syscall"
 )
@@ -57,6 +58,9 @@ func (d Anomaly) AboutTree() bool {
 func unopened(path string, err error) *Anomaly {
 	if e, ok := errors.AsType[syscall.Errno](err); ok {
 		return &Anomaly{Kind: Unreadable, File: path, Why: e.Error(), rest: true}
+	}
+	if errors.Is(err, userfile.ErrUnpackFirst) {
+		return &Anomaly{Kind: Unreadable, File: path, Why: err.Error(), rest: true}
 	}
 	return &Anomaly{Kind: Damaged, File: path, Why: err.Error(), rest: true, cause: err}
 }
