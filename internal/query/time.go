@@ -83,7 +83,7 @@ func parseDay(text string, now time.Time) (time.Time, error) {
 var zoneHours = map[string]int{"Z": 0, "UTC": 0, "GMT": 0, "WET": 0, "WEST": 1, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3,
 	"SGT": 8, "HKT": 8, "JST": 9, "KST": 9, "AEST": 10, "AEDT": 11, "NZST": 12, "NZDT": 13, "EDT": -4, "EST": -5, "MDT": -6, "MST": -7, "PDT": -7, "PST": -8}
 
-// parseZone reads an offset or a name. The names of the local zone, in winter and in summer, come first.
+// parseZone reads an offset or a name.
 func parseZone(text string, year int, local *time.Location) (*time.Location, error) {
 	if text == "" {
 		return local, nil
@@ -95,15 +95,22 @@ func parseZone(text string, year int, local *time.Location) (*time.Location, err
 		}
 		return time.FixedZone("", int(number(m[1]+"60")*(60*hours+minutes))), nil
 	}
-	for _, month := range []time.Month{time.January, time.July} {
-		if name, offset := time.Date(year, month, 1, 0, 0, 0, 0, local).Zone(); name == text {
-			return time.FixedZone(name, offset), nil
-		}
-	}
-	if hours, ok := zoneHours[text]; ok {
-		return time.FixedZone(text, hours*3600), nil
+	if offset, ok := ZoneOffset(text, year, local); ok {
+		return time.FixedZone(text, int(offset/time.Second)), nil
 	}
 	return nil, fmt.Errorf("it is not clear which zone %s is: write its offset instead, as in +0100", text)
+}
+
+// ZoneOffset is what a name such as CET stands for, if that is clear. The names of the local zone, in
+// winter and in summer, come first.
+func ZoneOffset(name string, year int, local *time.Location) (offset time.Duration, ok bool) {
+	for _, month := range []time.Month{time.January, time.July} {
+		if own, seconds := time.Date(year, month, 1, 0, 0, 0, 0, local).Zone(); own == name {
+			return time.Duration(seconds) * time.Second, true
+		}
+	}
+	hours, ok := zoneHours[name]
+	return time.Duration(hours) * time.Hour, ok
 }
 
 // number reads digits that an expression has matched; none are 0.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"kstate/internal/query"
 )
 
 // zoneStep divides the offset of each zone, and the time of each change of one.
@@ -14,6 +16,7 @@ type zone struct {
 	location *time.Location
 	step     int64
 	cached   []int64
+	named    stamp // the last name of a zone, and what it means
 }
 
 // offsets are those that the zone may have had, the one of the earlier time first. An hour that comes
@@ -36,6 +39,18 @@ func (z *zone) offsetAt(at int64) int64 {
 	return int64(seconds) * second
 }
 
+// resolve gives a time the offset that the name of its zone stands for, if that is clear.
+func (z *zone) resolve(t *stamp) {
+	if t.name == "" {
+		return
+	}
+	if t.name != z.named.name {
+		offset, ok := query.ZoneOffset(t.name, time.UnixMilli(t.wall).Year(), z.location)
+		z.named = stamp{name: t.name, offset: offset.Milliseconds(), zoned: ok}
+	}
+	t.offset, t.zoned = z.named.offset, z.named.zoned
+}
+
 // clock follows the times of one origin.
 type clock struct {
 	shown    stamp // has the offset that the outer times have shown, if they have
@@ -52,6 +67,8 @@ const jitter = 5 * second
 // timeOf is the time of an entry in ms since 1970.
 func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 	wall, z := e.time.wall, &r.zone
+	z.resolve(&e.time)
+	z.resolve(&e.outer)
 	if e.time.zoned {
 		r.log.zones.stated = r.log.zones.stated || e.time.offset != z.offsetAt(wall-e.time.offset)
 		return wall - e.time.offset
@@ -65,7 +82,9 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 		}
 		return wall - c.shown.offset
 	}
-	r.log.zones.assumedFor = r.name
+	if r.log.zones.assumedFor = r.name; e.time.name != "" {
+		r.doubtOnce(Ambiguous, fmt.Sprintf("%s: it is not clear which zone %s is, so its times count as local: set TZ to the brokers' zone", r.name, e.time.name))
+	}
 	switch offsets := z.offsets(wall); len(offsets) {
 	case 0:
 		r.doubtOnce(Ambiguous, fmt.Sprintf("%s has times in %s, which this time zone leaves out: set TZ to the brokers' zone", r.name, hourOf(wall)))
@@ -89,13 +108,21 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 // learnZone takes by how much a broker's clock is ahead of an outer time.
 func (r *fileReader) learnZone(ahead int64, c *clock) {
 	offset := (ahead+24*hour+zoneStep/2)/zoneStep*zoneStep - 24*hour
-	if max(offset, -offset) > 14*hour || max(ahead-offset, offset-ahead) > longestDelay {
+	if !isOffset(offset) || max(ahead-offset, offset-ahead) > longestDelay {
 		return
 	}
 	if c.shown.zoned && offset != c.shown.offset && max(offset-c.shown.offset, c.shown.offset-offset) != hour {
 		r.doubtOnce(Ambiguous, r.name+" has two times in each line, and they don't agree on the brokers' time zone, so lines may be out of order")
 	}
 	c.shown = stamp{zoned: true, offset: offset}
+}
+
+// brokenHours are the offsets of zones that are not whole hours, in minutes.
+var brokenHours = []int64{-570, -210, -150, 210, 270, 330, 345, 390, 525, 570, 630, 765, 825}
+
+// isOffset is false for what no zone has, and is therefore the delay of a collector.
+func isOffset(offset int64) bool {
+	return offset%hour == 0 && offset >= -12*hour && offset <= 14*hour || slices.Contains(brokenHours, offset/minute)
 }
 
 func hourOf(wall int64) string {

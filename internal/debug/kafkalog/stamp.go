@@ -10,8 +10,9 @@ import (
 
 // stamp is a time as a log has it.
 type stamp struct {
-	wall   int64 // what the clock showed, in ms since 1970 as if it were UTC; 0 for no time
-	offset int64 // of the zone, in ms
+	wall   int64  // what the clock showed, in ms since 1970 as if it were UTC; 0 for no time
+	offset int64  // of the zone, in ms
+	name   string // of the zone, such as CET, if it has no offset
 	zoned  bool
 	coarse bool // whole seconds
 }
@@ -21,6 +22,8 @@ const (
 	minute = 60 * second
 	hour   = 60 * minute
 )
+
+func (t *stamp) hasZone() bool { return t.zoned || t.name != "" }
 
 func isDigit(b byte) bool { return b >= '0' && b <= '9' }
 
@@ -111,7 +114,25 @@ func (t *stamp) readZone(s string) int {
 	if length := t.readOffset(rest); length > 0 {
 		return n + length
 	}
+	if t.name = zoneNameAt(rest); t.name != "" {
+		return n + len(t.name)
+	}
 	return 0
+}
+
+// zoneNameAt knows a name by its shape. Nearly all end with T for time, which no level does.
+func zoneNameAt(s string) string {
+	n := 0
+	for n < len(s) && isUpper(s[n]) {
+		n++
+	}
+	if n < 3 || n > 5 || n < len(s) && !strings.ContainsRune(" \t])|,;\"", rune(s[n])) {
+		return ""
+	}
+	if name := s[:n]; name[n-1] == 'T' || name == "MSK" || name == "WIB" || name == "WITA" {
+		return name
+	}
+	return ""
 }
 
 func (t *stamp) readOffset(s string) (n int) {
