@@ -176,9 +176,11 @@ func (r *fileReader) add(e entry) error {
 		return nil
 	}
 	r.entries++
+	origins := len(r.origins)
 	index, o := r.originOf(e.origin)
 	o.name(e.text)
 	at := r.timeOf(&e, &o.clock)
+	r.order.takeRun(at, len(r.origins) > origins)
 	r.order.take(at, e.text)
 	if len(e.text) > keptOfText {
 		e.text = wholeWords(e.text[:keptOfText])
@@ -196,7 +198,7 @@ func (r *fileReader) add(e entry) error {
 	r.kept++
 	r.log.lines++
 	r.coarse = e.time.coarse && (r.coarse || r.kept == 1)
-	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level}
+	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level, opens: at == r.order.began}
 	if !e.time.zoned && !o.clock.shown.zoned && len(r.zone.offsets(e.time.wall)) == 1 && o.seemsSetBack(writerOf(e.text), e.time.wall) {
 		x.wentBack = e.time.wall
 	}

@@ -67,6 +67,9 @@ type order struct {
 
 	climbs, falls bool // it has a long streak of ascents, or of descents
 
+	earliest, latest int64
+	began            int64 // the time of its first line, or of that of the last of the files that it is made of
+
 	streak int // of ascents; negative for descents
 	at     int64
 	burst  int64                 // counts the runs of lines with the same time
@@ -82,8 +85,16 @@ const mostSubjects = 10_000
 // fewSubjects fit into a map that is cleared faster than a new one is made.
 const fewSubjects = 8
 
+// takeRun comes before take. cat and grep put rotated files one after the other, in the order of their names.
+func (o *order) takeRun(at int64, newOrigin bool) {
+	if o.burst == 0 || at < o.at-jitter || newOrigin && at > o.at+jitter {
+		o.began = at
+	}
+}
+
 func (o *order) take(at int64, text string) {
 	if at != o.at {
+		o.earliest, o.latest = min(cmp.Or(o.earliest, at), at), max(o.latest, at)
 		if o.burst > 0 && at > o.at {
 			o.ascents, o.streak = o.ascents+1, max(o.streak, 0)+1
 		} else if o.burst > 0 {
@@ -139,6 +150,19 @@ type placed struct {
 	*origin
 }
 
+// turn orders the lines of the millisecond in which a log was rotated: one file ends in it, and the next
+// begins. It is lower for the older file.
+func (x *placed) turn() (turn int) {
+	o := &x.file.order
+	if x.at == o.earliest || x.opens && !o.reversed() && !o.jumbled() {
+		turn += 2
+	}
+	if x.at < o.latest {
+		turn++
+	}
+	return turn
+}
+
 // arrange sorts the records of one millisecond, and drops those that are there twice.
 func (p *player) arrange(group []placed) []placed {
 	if len(group) < 2 {
@@ -152,7 +176,7 @@ func (p *player) arrange(group []placed) []placed {
 		} else if a.file.order.reversed() {
 			within = -within
 		}
-		if coarse {
+		if within = cmp.Or(cmp.Compare(a.turn(), b.turn()), within); coarse {
 			return within
 		}
 		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.id, b.id), within)

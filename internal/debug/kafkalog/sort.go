@@ -19,6 +19,7 @@ type record struct {
 	burst    int64 // see order
 	source   int64 // index in Log.origins
 	level    model.Level
+	opens    bool  // it has the time of order.began
 	wentBack int64 // the wall time, if the clock seems to have been set back before this line
 	text     string
 }
@@ -28,21 +29,25 @@ func compareRecords(a, b *record) int {
 }
 
 func (r *record) appendTo(out []byte) []byte {
-	for _, n := range [...]int64{r.at, r.number, r.burst, r.source, int64(r.level), r.wentBack, int64(len(r.text))} {
+	var opens int64
+	if r.opens {
+		opens = 1
+	}
+	for _, n := range [...]int64{r.at, r.number, r.burst, r.source, int64(r.level), opens, r.wentBack, int64(len(r.text))} {
 		out = binary.AppendVarint(out, n)
 	}
 	return append(out, r.text...)
 }
 
 func (r *record) readFrom(in *bufio.Reader) (err error) {
-	var level, length int64
-	for _, n := range [...]*int64{&r.at, &r.number, &r.burst, &r.source, &level, &r.wentBack, &length} {
+	var level, opens, length int64
+	for _, n := range [...]*int64{&r.at, &r.number, &r.burst, &r.source, &level, &opens, &r.wentBack, &length} {
 		if *n, err = binary.ReadVarint(in); err != nil {
 			return err
 		}
 	}
 	text, err := in.Peek(int(length))
-	r.level, r.text = model.Level(level), string(text)
+	r.level, r.opens, r.text = model.Level(level), opens == 1, string(text)
 	in.Discard(len(text))
 	return err
 }
