@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"kstate/internal/userfile"
+	"kstate/model"
 )
 
 // fields are a JSON object or a row of CSV. Their names are in lower case, and those within another
@@ -50,27 +51,42 @@ func (f fields) time() stamp {
 	return stamp{}
 }
 
+// syslogLevels are those that GELF has as numbers. journald's say nothing: all of stdout has 6.
+var syslogLevels = map[string]string{"0": "FATAL", "1": "FATAL", "2": "FATAL", "3": "ERROR", "4": "WARN", "5": "INFO", "6": "INFO", "7": "DEBUG"}
+
+func (f fields) level() (level model.Level, ok bool) {
+	name := strings.ToUpper(strings.TrimSpace(f.first(levelNames)))
+	if f["short_message"] != "" {
+		name = cmp.Or(syslogLevels[name], name)
+	}
+	level, ok = levels[name]
+	return level, ok
+}
+
 // dockerChunk is where Docker splits a line.
 const dockerChunk = 16 << 10
 
 // entry reads fields whose message is Kafka's bare message, its whole line, or JSON again.
 func (f fields) entry() entry {
 	message, _, ended := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
-	if message = plainSpaces(message); !ended && len(f["log"]) == dockerChunk {
+	if message = plain(message); !ended && len(f["log"]) == dockerChunk {
 		message = wholeWords(message)
 	}
-	level, leveled := levels[strings.ToUpper(strings.TrimSpace(f.first(levelNames)))]
+	level, leveled := f.level()
 	e := parsePattern(message)
 	if inner, _ := parseJSON(message); len(inner) == 1 {
 		e = inner[0].entry()
 	}
 	switch t := f.time(); {
 	case e.time.wall == 0 && leveled && !(e.leveled && strings.TrimLeft(e.origin, "[") == ""):
-		e = entry{time: t, level: level, leveled: true}
+		e = entry{time: t, level: level, leveled: true, bare: true}
 		e.text = e.withoutTail(message)
+		if head := f["kafka.log.component"]; head != "" && head != "unknown" { // Filebeat takes it off the message
+			e.text = "[" + head + "] " + e.text
+		}
 	case e.time.wall == 0:
 		e.time = t
-	case t.zoned && !e.outer.zoned:
+	case t.hasZone() && !e.outer.hasZone():
 		e.outer = t
 	}
 	e.origin = cmp.Or(f.first(originNames), e.origin)
@@ -113,6 +129,9 @@ func objectsIn(value any, found []fields) []fields {
 		if f.first(messageNames) != "" {
 			return append(found, f)
 		}
+		if values, ok := v["values"].([]any); ok && v["stream"] != nil {
+			return append(found, lokiLines(v["stream"], values)...)
+		}
 		before := len(found)
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			found = objectsIn(v[name], found)
@@ -123,6 +142,56 @@ func objectsIn(value any, found []fields) []fields {
 		}
 	}
 	return found
+}
+
+// lokiLines reads a stream in an answer of Loki's API: each value is a time and a line.
+func lokiLines(labels any, values []any) (found []fields) {
+	origin := fmt.Sprint(labels)
+	for _, value := range values {
+		if pair, _ := value.([]any); len(pair) >= 2 {
+			found = append(found, fields{"ts": fmt.Sprint(pair[0]), "line": fmt.Sprint(pair[1]), "host": origin})
+		}
+	}
+	return found
+}
+
+// textOfBytes reads a message of journald, which has one with colours as numbers.
+func textOfBytes(values []any) string {
+	text := make([]byte, len(values))
+	for i, value := range values {
+		number, _ := value.(json.Number)
+		b, err := strconv.ParseUint(number.String(), 10, 8)
+		if err != nil {
+			return ""
+		}
+		text[i] = byte(b)
+	}
+	return string(text)
+}
+
+// parseLogfmt reads a line such as level=info msg="...". It is nil unless all of it is pairs, and one
+// is a message.
+func parseLogfmt(line string) (f fields) {
+	if !isLetter(line[0]) {
+		return nil
+	}
+	for f = (fields{}); line != ""; line = strings.TrimLeft(line, " ") {
+		name, rest, ok := strings.Cut(line, "=")
+		if !ok || strings.Contains(name, " ") {
+			return nil
+		}
+		value, _, _ := strings.Cut(rest, " ")
+		line = rest[len(value):]
+		if quoted, err := strconv.QuotedPrefix(rest); err == nil && rest[0] == '"' {
+			value, _ = strconv.Unquote(quoted)
+			line = rest[len(quoted):]
+		}
+		f[strings.ToLower(name)] = value
+	}
+	if f.first(messageNames) == "" {
+		return nil
+	}
+	return f
 }
 
 // deepestField is that of kubernetes.pod.name.
@@ -136,6 +205,10 @@ func (f fields) add(prefix string, object map[string]any) {
 			f[name] = v
 		case json.Number:
 			f[name] = v.String()
+		case []any:
+			if name == "message" {
+				f[name] = textOfBytes(v)
+			}
 		case map[string]any:
 			if strings.Count(name, ".")+1 < deepestField {
 				f.add(name+".", v)

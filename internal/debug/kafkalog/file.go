@@ -52,11 +52,14 @@ type fileReader struct {
 	said    map[string]bool
 	about   []byte // Options.About
 	last    lastLine
+	ends    ends
+
+	pieces   map[string]*pieces // by stream
+	openJSON openJSON
 
 	filled, entries, kept int   // lines that are not empty, that have a time, and that matter
 	lost, unleveled       tally // of those that matter
 	collector             bool  // it is the log of the garbage collector
-	loggerLast            bool  // the last line has ended with the name of its logger
 }
 
 func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
@@ -80,29 +83,34 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		return nil
 	}
 	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone}, lines: f.Lines(keptOfLine),
-		origins: map[string]int64{}, said: map[string]bool{}, about: []byte(l.opt.About)}
+		origins: map[string]int64{}, said: map[string]bool{}, about: []byte(l.opt.About), pieces: map[string]*pieces{}}
 	for {
 		line, err := r.lines.Next()
 		switch {
 		case err == io.EOF:
+			err = r.finish()
 			r.report(named)
-			return nil
+			return err
 		case limit.Passed(err):
 			return err
 		case err != nil:
+			failed := r.finish()
 			r.reportDamage(err)
-			return nil
+			return failed
 		case r.skims(line):
 			continue
 		}
-		if err := cmp.Or(ctx.Err(), r.take(plainSpaces(string(line)))); err != nil {
+		if err := cmp.Or(ctx.Err(), r.take(plain(r.joinCRI(string(line))))); err != nil {
 			return err
 		}
 	}
 }
 
-// plainSpaces undoes what browsers and chat programs do to spaces.
-func plainSpaces(text string) string {
+// plain undoes what browsers and chat programs do to spaces, and rsyslog to colours.
+func plain(text string) string {
+	if strings.Contains(text, "#033[") {
+		text = userfile.Plain(strings.ReplaceAll(text, "#033[", "\x1b["))
+	}
 	return strings.TrimSpace(strings.ReplaceAll(text, "\u00a0", " "))
 }
 
@@ -123,12 +131,17 @@ func (r *fileReader) take(line string) error {
 	if r.table != nil {
 		return r.takeRow(line)
 	}
+	length := len(line)
+	line = r.closeJSON(line)
 	objects, isJSON := parseJSON(line)
 	switch {
 	case isJSON && objects == nil:
+		if len(line) == length { // a line is joined once
+			r.openJSON = openJSON{line, r.lost}
+		}
 		return r.add(entry{text: line})
 	case len(objects) == 1:
-		return r.addAllOf(line, objects[0].entry())
+		return r.takeObject(line, objects[0])
 	}
 	for _, f := range objects {
 		if err := r.add(f.entry()); err != nil {
@@ -138,12 +151,18 @@ func (r *fileReader) take(line string) error {
 	if isJSON {
 		return nil
 	}
+	if f := parseLogfmt(line); f != nil {
+		return r.addAllOf(line, f.entry())
+	}
 	e := parsePattern(line)
-	if r.lines.Unended && r.loggerLast && !e.logged && e.time.wall != 0 { // "ISR 1,2,3" may have become "ISR 1,2"
+	if r.lines.Unended && r.ends.loggerLast && !e.logged && e.time.wall != 0 {
 		r.log.doubts = append(r.log.doubts, Doubt{r.order.at, Torn, r.name + ": the last line is cut off, so it is left out"})
 		return nil
 	}
-	r.loggerLast, r.last = e.logged && strings.HasSuffix(line, ")"), lastLineOf(line, &e)
+	if e.time.wall != 0 {
+		r.ends.measure(line)
+	}
+	r.last = r.lastLineOf(line, &e)
 	return r.addAllOf(line, e)
 }
 
@@ -173,9 +192,11 @@ func (r *fileReader) add(e entry) error {
 		if looksLikeController(e.text) && !isRestOfMessage(e) {
 			r.lost.add(r.lines.Number)
 		}
+		r.ends.takeRest(e.text, r.lines.Number)
 		return nil
 	}
 	r.entries++
+	r.ends.loggerLast, r.ends.lastOpen = r.ends.loggerLast || e.ended, false
 	origins := len(r.origins)
 	index, o := r.originOf(e.origin)
 	o.name(e.text)
@@ -185,7 +206,8 @@ func (r *fileReader) add(e entry) error {
 	if len(e.text) > keptOfText {
 		e.text = wholeWords(e.text[:keptOfText])
 	}
-	if !r.log.opt.Matters(e.level, e.text) {
+	matters := r.log.opt.Matters(e.level, e.text)
+	if (matters || beginsWithSpeaker(e.text)) && r.ends.isCut(&e, r.lines.Number) || !matters {
 		return nil
 	}
 	if !e.leveled {
@@ -273,8 +295,11 @@ func (r *fileReader) report(named bool) {
 		l.skip(r.name, "no line with a time and a level")
 	case r.lost.count > 0:
 		l.doubt(Unreadable, fmt.Sprintf("%s: %s may tell of the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
-	case r.kept == 0:
+	case r.kept == 0 && r.ends.doubt() == "":
 		l.skip(r.name, "nothing about the controller")
+	}
+	if doubt := r.ends.doubt(); doubt != "" {
+		l.doubt(Unreadable, r.name+": "+doubt)
 	}
 	if r.unleveled.count > 0 {
 		l.doubt(Unreadable, fmt.Sprintf("%s: there is no level in %s, so warnings and errors may be missing", r.name, r.unleveled))

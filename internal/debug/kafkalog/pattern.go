@@ -14,6 +14,8 @@ type entry struct {
 	level   model.Level
 	leveled bool
 	logged  bool   // the name of the logger has been found
+	ended   bool   // that was after the message, which is therefore whole
+	bare    bool   // the message had a field of its own, and no layout
 	origin  string // the pod, host or file that the line is from
 	text    string
 }
@@ -107,7 +109,7 @@ func parsePattern(line string) entry {
 
 // setTime lets the last of several times count: the others were put before the line.
 func (e *entry) setTime(t stamp) {
-	if e.time.zoned {
+	if e.time.hasZone() {
 		e.outer = e.time
 	}
 	e.time = t
@@ -224,8 +226,10 @@ func (e *entry) withoutTail(s string) string {
 		case isLevel && !e.leveled:
 			e.level, e.leveled = level, true
 		case !e.logged && (enclosed || strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "state.")) && isLogger(name):
-			e.logged = true
+			e.logged, e.ended = true, true
 		case enclosed && isThread(name), word == "[]", word[0] == '[' && endsWithLogger(s[:i]):
+		case !e.logged && kafkasLoggerIn(s) >= 0: // more columns follow, or its name is cut off
+			e.logged, e.ended, i = true, true, kafkasLoggerIn(s)
 		default:
 			return s
 		}

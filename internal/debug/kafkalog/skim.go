@@ -1,6 +1,9 @@
 package kafkalog
 
-import "bytes"
+import (
+	"bytes"
+	"strings"
+)
 
 // A question about one topic has no use for nearly all lines of a large log.
 
@@ -14,19 +17,26 @@ func (r *fileReader) narrows() bool {
 	return r.log.opt.About != "" && r.kept >= keptAnyway && !r.order.jumbled()
 }
 
-// lastLine is the beginning of the last line that was parsed.
+// lastLine is the beginning and the end of the last line that was parsed.
 type lastLine struct {
 	second string // up to the milliseconds; empty if the layout is another
 	milli  int64
+	logger string // with which it has ended, if it has
 }
 
 const withMillis = "0000-00-00?00:00:00?000"
 
-func lastLineOf(line string, e *entry) lastLine {
+func (r *fileReader) lastLineOf(line string, e *entry) lastLine {
 	if !e.leveled || e.time.wall == 0 || e.time.coarse || !fits(line[len(e.origin):], withMillis) {
 		return lastLine{}
 	}
-	return lastLine{line[:len(e.origin)+len(withMillis)-3], e.time.wall % second}
+	last := lastLine{second: line[:len(e.origin)+len(withMillis)-3], milli: e.time.wall % second}
+	if e.ended {
+		last.logger = line[strings.LastIndexByte(line, ' ')+1:]
+	} else if r.ends.loggerLast {
+		return lastLine{}
+	}
+	return last
 }
 
 // skims passes over a line without parsing it, if that would show nothing new: it is one whole line, of
@@ -34,6 +44,9 @@ func lastLineOf(line string, e *entry) lastLine {
 func (r *fileReader) skims(line []byte) bool {
 	n := len(r.last.second)
 	if n == 0 || len(line) < n+3 || string(line[:n]) != r.last.second || !r.narrows() || r.lines.Unended {
+		return false
+	}
+	if end := len(line) - len(r.last.logger); end < 0 || string(line[end:]) != r.last.logger || line[len(line)-1] == '>' { // see isCut
 		return false
 	}
 	milli, length := digits(string(line[n : n+3]))

@@ -94,6 +94,7 @@ func TestAFilterHidesNoDoubt(t *testing.T) {
 		"no level": strings.Replace(last, "TRACE ", "", 1),
 		"no time":  last[strings.Index(last, "TRACE"):],
 		"cut off":  last[:100],
+		"wrapped":  last[:100] + "\n" + last[100:],
 	} {
 		doubts := func(topic string) (texts []string) {
 			for _, l := range leaders(about(topic, log+end), "busy-00000-0") {

@@ -28,7 +28,7 @@ func TestChangesOfAnISRWithoutTheLeader(t *testing.T) {
 	for name, c := range map[string]struct{ log, want []string }{
 		"controller of 2.8": {[]string{created, controller + "[5] and zkVersion updated to [1]", controller + "[5,6] and zkVersion updated to [2]"}, []string{first, "1 " + shrunk, "2 " + grown}},
 		"leader not named":  {[]string{controller + "[5,6] and zkVersion updated to [2]"}, []string{"0 leader not logged, ISR 5,6"}},
-		"leader of 0.11": {[]string{"INFO Partition [a,2] on broker 5: Shrinking ISR from 5,6 to 5 (kafka.cluster.Partition)", "INFO Partition [a,2] on broker 5: Expanding ISR from 5 to 5,6"},
+		"leader of 0.11": {[]string{"INFO Partition [a,2] on broker 5: Shrinking ISR from 5,6 to 5 (kafka.cluster.Partition)", "INFO Partition [a,2] on broker 5: Expanding ISR from 5 to 5,6 (kafka.cluster.Partition)"},
 			[]string{"0 leader 5, ISR 5", "1 leader 5, ISR 5 -> 5,6"}},
 		"leader of 2.4": {[]string{created, shrinking, leader + "ISR updated to [5] and zkVersion updated to [1]"}, []string{first, "2 " + shrunk}},
 		"leader of 2.7": {[]string{created, leader + "ISR updated from AlterIsr to 5 and version updated to [1]"}, []string{first, "1 " + shrunk}},
@@ -55,7 +55,7 @@ func TestAnExpiredSession(t *testing.T) {
 			"INFO kafka.controller.KafkaController: [Controller 58]: Broker 58 resigned as the controller",
 			"INFO kafka.server.KafkaHealthcheck$SessionExpireListener: re-registering broker info in ZK for broker 58"),
 		"2.8": logOf("WARN "+timedOut+" (org.apache.zookeeper.ClientCnxn)", "INFO [ZooKeeperClient Kafka server] Session expired. (kafka.zookeeper.ZooKeeperClient)",
-			"INFO [Controller id=58] Resigned (kafka.controller.KafkaController)", "INFO Registered broker 58 at path /brokers/ids/58 with addresses: PLAINTEXT://a:1"),
+			"INFO [Controller id=58] Resigned (kafka.controller.KafkaController)", "INFO Registered broker 58 at path /brokers/ids/58 with addresses: PLAINTEXT://a:1 (kafka.zk.KafkaZkClient)"),
 	} {
 		got := lines(t, logsOf(log))
 		want := []string{"broker 58 heard nothing from ZooKeeper for 7.3 s", "session of broker 58 expired", "esigned", "broker 58 "}

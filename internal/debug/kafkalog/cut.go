@@ -1,0 +1,95 @@
+package kafkalog
+
+import (
+	"strings"
+
+	"kstate/model"
+)
+
+// Terminals, pagers and mail cut lines off or wrap them. Half a line would be a false one: "ISR 1,2,3"
+// may have become "ISR 1,2".
+
+// ends is what a file shows of how its lines end.
+type ends struct {
+	loggerLast bool // its layout ends with the name of the logger
+	cut        tally
+	open       tally // lines that lack the logger, while loggerLast is not known
+	lastOpen   bool  // the last line was one of them, or has its logger elsewhere
+
+	lines, widest, ofWidest int
+	lastWords               map[string]bool // of the widest lines
+}
+
+// isCut takes a line that matters, or may have if it were whole. Warnings and errors may have several lines, and are only quoted.
+func (n *ends) isCut(e *entry, number int) bool {
+	switch {
+	case e.ended, e.bare, e.level >= model.Warn, len(e.text) > keptOfText/2:
+		return false
+	case n.loggerLast && !e.logged, strings.HasSuffix(e.text, ">"), strings.HasSuffix(e.text, "…"): // as less and journalctl mark it
+		n.cut.add(number)
+		return true
+	case !e.logged:
+		n.open.add(number)
+	}
+	n.lastOpen = true
+	return false
+}
+
+// takeRest takes a line without a time: the rest of a wrapped one, or of a stack trace.
+func (n *ends) takeRest(text string, number int) {
+	n.loggerLast = n.loggerLast || strings.HasSuffix(text, ")") && kafkasLoggerIn(" "+text) >= 0
+	if n.lastOpen && !strings.ContainsAny(text, "$#|/\"") && !strings.Contains(text, "Exception") && // not a prompt either
+		(strings.Contains(text, "artition") || strings.Contains(text, "eplica") || strings.Contains(text, "brokers")) {
+		n.cut.add(number - 1)
+	}
+	n.lastOpen = false
+}
+
+// kafkasLoggerIn is the place of the logger after a message, of which the end may be missing, or -1.
+func kafkasLoggerIn(text string) int {
+	i := strings.LastIndex(text, " (")
+	for _, begins := range []string{"state.change", "kafka.controller", "kafka.cluster", "kafka.server", "kafka.zk"} {
+		if i >= 0 && strings.HasPrefix(text[i+len(" ("):], begins) {
+			return i
+		}
+	}
+	return -1
+}
+
+// manyEndings is more than whole lines of one length have.
+const manyEndings = 4
+
+// measure takes a line with a time. If all are cut, only their width shows it.
+func (n *ends) measure(line string) {
+	if n.lines++; len(line) < n.widest || n.loggerLast {
+		return
+	}
+	if len(line) > n.widest {
+		n.widest, n.ofWidest, n.lastWords = len(line), 0, map[string]bool{}
+	}
+	if n.ofWidest++; len(n.lastWords) < manyEndings {
+		word := line[strings.LastIndexByte(line, ' ')+1:]
+		if strings.Contains(word, "-") { // a partition, or a time
+			word = "-"
+		}
+		n.lastWords[strings.Trim(word, "0123456789,.:()[]")] = true
+	}
+}
+
+// doubt is empty if all lines seem whole.
+func (n *ends) doubt() string {
+	const advice = ", so the history is not complete: give the log as Kafka has written it"
+	cut := n.cut
+	if n.loggerLast && n.open.count > 0 {
+		cut = tally{cut.count + n.open.count, n.open.first}
+	}
+	switch {
+	case cut.count == 1:
+		return cut.String() + " is cut off or wrapped" + advice
+	case cut.count > 1:
+		return cut.String() + " are cut off or wrapped" + advice
+	case !n.loggerLast && len(n.lastWords) == manyEndings && 4*n.ofWidest > n.lines:
+		return "many lines end in the same column, as if cut off or wrapped" + advice
+	}
+	return ""
+}

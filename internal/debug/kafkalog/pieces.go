@@ -1,0 +1,115 @@
+package kafkalog
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Containers store a long line in pieces, for stdout and stderr apart.
+
+// pieces are those of a line whose end has not come.
+type pieces struct {
+	text    strings.Builder
+	records []fields // of Docker
+}
+
+func (r *fileReader) piecesOf(stream string) *pieces {
+	if r.pieces[stream] == nil {
+		r.pieces[stream] = &pieces{}
+	}
+	return r.pieces[stream]
+}
+
+func (p *pieces) add(text string) {
+	p.text.WriteString(text[:min(len(text), keptOfLine-p.text.Len())])
+}
+
+// joinCRI takes a line of containerd or CRI-O, in which P marks a piece and F the last one. It returns
+// nothing for a piece, and any other line as it is.
+func (r *fileReader) joinCRI(line string) string {
+	const mark = len(" stdout F ")
+	i := strings.Index(line[:min(len(line), longestBetween)], " std")
+	if i < 1 || !fits(line[i:], " stdout ? ") && !fits(line[i:], " stderr ? ") || !isDigit(line[i-1]) && line[i-1] != 'Z' {
+		return line
+	}
+	stream, tag := line[i+1:i+len(" stdout")], line[i+mark-2]
+	switch p := r.pieces[stream]; {
+	case p == nil && tag == 'P':
+		r.piecesOf(stream).add(line[:i+mark-2] + "F " + line[i+mark:])
+	case p == nil:
+		return line
+	case tag == 'P':
+		p.add(line[i+mark:])
+	default:
+		delete(r.pieces, stream)
+		return p.text.String() + line[i+mark:]
+	}
+	r.last = lastLine{}
+	return ""
+}
+
+// takeObject takes the only object in a line. Docker's pieces lack the line end, but so do whole lines
+// that a collector has passed on. So they are joined only when a last piece comes.
+func (r *fileReader) takeObject(line string, f fields) error {
+	stream, text := f["stream"], f["log"]
+	last := strings.HasSuffix(text, "\n") || f["logtag"] == "F" || f["partial_last"] == "true"
+	if stream != "stdout" && stream != "stderr" || text == "" || last && r.pieces[stream] == nil {
+		return r.addAllOf(line, f.entry())
+	}
+	if p := r.pieces[stream]; p != nil && (beginsLine(text) || p.text.Len() == keptOfLine || len(p.records) > mostRemembered) {
+		if err := r.giveUp(stream); err != nil {
+			return err
+		}
+	}
+	p := r.piecesOf(stream)
+	p.add(text)
+	if p.records = append(p.records, f); !last {
+		return nil
+	}
+	delete(r.pieces, stream)
+	p.records[0]["log"] = p.text.String()
+	return r.addAllOf(p.text.String(), p.records[0].entry())
+}
+
+func beginsLine(text string) bool {
+	return strings.HasPrefix(text, `{"`) || parsePattern(text).time.wall != 0
+}
+
+// giveUp takes each piece of a line that has got no end for a line.
+func (r *fileReader) giveUp(stream string) (err error) {
+	p := r.pieces[stream]
+	delete(r.pieces, stream)
+	if p.records == nil && looksLikeController(p.text.String()) {
+		r.ends.cut.add(r.lines.Number)
+	}
+	for _, f := range p.records {
+		err = cmp.Or(err, r.addAllOf(f["log"], f.entry()))
+	}
+	return err
+}
+
+// closeJSON joins an answer of a search with its last brackets, if these have a line of their own.
+func (r *fileReader) closeJSON(line string) string {
+	open := r.openJSON
+	if r.openJSON = (openJSON{}); open.text == "" || strings.Trim(line, "]}") != "" {
+		return line
+	}
+	r.lost = open.lostBefore
+	return open.text + line
+}
+
+// openJSON is a line that can't be read, unless the next one closes its brackets.
+type openJSON struct {
+	text       string
+	lostBefore tally
+}
+
+// finish takes what has waited for more lines.
+func (r *fileReader) finish() (err error) {
+	for _, stream := range slices.Sorted(maps.Keys(r.pieces)) {
+		err = cmp.Or(err, r.giveUp(stream))
+	}
+	return err
+}
