@@ -1,6 +1,7 @@
 package kafkalog
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -59,6 +60,18 @@ func TestLayouts(t *testing.T) {
 		"{\n  \"message\": \"[" + day + "] WARN %s (" + logger + ")\",\n}",
 		"Export\nlevel;@timestamp;message\nWARN;" + iso + ";\"%s\n at \"\"x\"\"\"",
 		`"` + iso + `","WARN","%s","host"`,
+		"[2026-12-17 15:24:16,440 CET] WARN %s",
+		"2026-12-17 06:24:16,440 PST WARN %s",
+		`{"@timestamp":"2026-12-17T14:39:16.440Z","message":"[` + day + `] WARN %s"}`, // a delay, and no zone
+		`{"data":{"result":[{"stream":{"pod":"a"},"values":[["1797517456440000000","[` + day + `] WARN %s"]]}]}}`,
+		`{"hits":{"hits":[{"_source":{"message":"[` + day + `] WARN %s"}}` + "\n]}}",
+		`{"short_message":"%s","timestamp":1797517456.44,"level":4}`,
+		"ts=" + iso + ` level=warn logger=` + logger + ` msg="%s"`,
+		"k1 kafka[12]: [" + day + "] #033[33mWARN#033[m %s",
+		"EVENTS\tb-1\t[" + day + "] WARN %s (" + logger + ")\t1797517456440",
+		iso + " stderr P [" + day + "] WARN \n" + iso + " stdout P other\n" + iso + " stderr P %s (kafka.con\n" + iso + " stderr F troller.KafkaController)",
+		`{"log":"[` + day + `] WA","stream":"stdout"}` + "\n" + `{"log":"RN %s\n","stream":"stdout"}`,
+		`{"log":"[` + day + `] WARN %s","stream":"stdout"}` + "\n" + `{"log":"\tat x","stream":"stdout"}`, // a collector has dropped the line ends
 		`"Dec 17, 2026 @ 14:24:16.999","[` + day + `] WARN %s (` + logger + `)",host`,
 	} {
 		for _, text := range []string{"[Controller id=1] ISR updated to [3]", "zookeeper state changed (Expired)", "[ZooKeeperClient] Session expired."} {
@@ -91,28 +104,50 @@ func TestOrderAndDoubts(t *testing.T) {
 		upAndDown += logOf(day, fmt.Sprintf("10:00:%02d,000 %d", min(2*i, 59-2*i), i))
 	}
 	whole := logOf(day, "10:00:00,001 1", "10:00:00,002 ISR 1,2")
+	older, newer := logOf(day, "10:00:00,001 1", "10:01:00,000 2"), logOf(day, "10:01:00,000 3", "10:02:00,000 4")
+	bare := strings.ReplaceAll(whole, " (state.change.logger)", "")
+	bytes, _ := json.Marshal([]rune(whole[:strings.Index(whole, "\n")]))
+	inTurn := []string{"1", "2", "3", "4"}
 	for name, c := range map[string]struct {
 		zone  string
 		logs  []string
 		want  []string
 		doubt string
 	}{
-		"newest first":         {"UTC", []string{logOf(day, "10:00:00,002 3", "10:00:00,001 2", "10:00:00,001 1")}, []string{"1", "2", "3"}, ""},
-		"but not in each ms":   {"UTC", []string{logOf(day, "10:00:00,002 3", "10:00:00,001 "+ab, "10:00:00,001 "+bc)}, []string{ab, bc, "3"}, ""},
-		"overlapping exports":  {"UTC", []string{logOf(day, "10:00:00,001 2"), logOf(day, "10:00:00,001 1", "10:00:00,001 2")}, []string{"1", "2"}, ""},
-		"a transition twice":   {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa)}, []string{aa, aa}, ""},
-		"each line twice":      {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa, "10:00:00,002 "+ab, "10:00:00,002 "+ab)}, []string{aa, ab}, ""},
-		"an hour twice":        {"Europe/Berlin", []string{autumn}, []string{"1", "2", "3", "4", "5", "6"}, "the hour from 02:00 on 2026-10-25 comes twice"},
-		"in another zone":      {"UTC", []string{autumn}, nil, "the hour from 02:00 on 2026-10-25 seems to come twice"},
-		"an hour that is none": {"Europe/Berlin", []string{logOf("2026-03-29", "02:30:00,000 1")}, nil, "leaves out"},
-		"zones disagree":       {"Europe/Berlin", []string{"2026-12-17T10:00:00.001Z " + logOf(day, "10:00:00,001 1"), whole}, nil, "set TZ"},
-		"from a browser":       {"UTC", []string{strings.ReplaceAll(whole, " ", "\u00a0")}, []string{"1", "ISR 1,2"}, ""},
-		"cut off":              {"UTC", []string{whole[:strings.LastIndex(whole, ",2")]}, []string{"1"}, "cut off"},
-		"another date":         {"UTC", []string{whole + logOf("17/12/26", "10:00:00,003 3")}, []string{"1", "ISR 1,2"}, "line 3"},
-		"no line ends":         {"UTC", []string{strings.ReplaceAll(whole, "\n", " ")}, nil, "line 1"},
-		"up and down":          {"UTC", []string{upAndDown}, nil, "a part is not"},
-		"the wrong field":      {"UTC", []string{whole + `{"time":"2026-12-17T10:00:01.000Z","level":"INFO","log":"a","event":"[Controller id=1] b"}`}, nil, "line 3"},
-		"whole seconds":        {"UTC", []string{logOf(day, "10:00:00 1"), whole}, nil, "whole seconds"},
+		"newest first":              {"UTC", []string{logOf(day, "10:00:00,002 3", "10:00:00,001 2", "10:00:00,001 1")}, []string{"1", "2", "3"}, ""},
+		"but not in each ms":        {"UTC", []string{logOf(day, "10:00:00,002 3", "10:00:00,001 "+ab, "10:00:00,001 "+bc)}, []string{ab, bc, "3"}, ""},
+		"overlapping exports":       {"UTC", []string{logOf(day, "10:00:00,001 2"), logOf(day, "10:00:00,001 1", "10:00:00,001 2")}, []string{"1", "2"}, ""},
+		"a transition twice":        {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa)}, []string{aa, aa}, ""},
+		"each line twice":           {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa, "10:00:00,002 "+ab, "10:00:00,002 "+ab)}, []string{aa, ab}, ""},
+		"an hour twice":             {"Europe/Berlin", []string{autumn}, []string{"1", "2", "3", "4", "5", "6"}, "the hour from 02:00 on 2026-10-25 comes twice"},
+		"in another zone":           {"UTC", []string{autumn}, nil, "the hour from 02:00 on 2026-10-25 seems to come twice"},
+		"an hour that is none":      {"Europe/Berlin", []string{logOf("2026-03-29", "02:30:00,000 1")}, nil, "leaves out"},
+		"zones disagree":            {"Europe/Berlin", []string{"2026-12-17T10:00:00.001Z " + logOf(day, "10:00:00,001 1"), whole}, nil, "set TZ"},
+		"from a browser":            {"UTC", []string{strings.ReplaceAll(whole, " ", "\u00a0")}, []string{"1", "ISR 1,2"}, ""},
+		"cut off":                   {"UTC", []string{whole[:strings.LastIndex(whole, ",2")]}, []string{"1"}, "cut off"},
+		"another date":              {"UTC", []string{whole + logOf("17/12/26", "10:00:00,003 3")}, []string{"1", "ISR 1,2"}, "line 3"},
+		"no line ends":              {"UTC", []string{strings.ReplaceAll(whole, "\n", " ")}, nil, "line 1"},
+		"up and down":               {"UTC", []string{upAndDown}, nil, "a part is not"},
+		"the wrong field":           {"UTC", []string{whole + `{"time":"2026-12-17T10:00:01.000Z","level":"INFO","log":"a","event":"[Controller id=1] b"}`}, nil, "line 3"},
+		"whole seconds":             {"UTC", []string{logOf(day, "10:00:00 1"), whole}, nil, "whole seconds"},
+		"rotated":                   {"UTC", []string{newer, older}, inTurn, ""},
+		"rotated and joined":        {"UTC", []string{newer + older}, inTurn, ""},
+		"rotated at once":           {"UTC", []string{newer, logOf(day, "10:01:00,000 2")}, inTurn[1:], ""},
+		"threads overtake":          {"UTC", []string{logOf(day, "10:00:00,003 4", "10:00:00,002 2", "10:00:00,001 1", "10:00:00,002 3", "10:00:00,004 5")}, append(inTurn, "5"), ""},
+		"an unclear zone":           {"UTC", []string{logOf(day, "10:00:00,001\u00a0IST 1")}, nil, "which zone IST is"},
+		"your own zone":             {"Asia/Kolkata", []string{logOf(day, "10:00:00,001\u00a0IST 1")}, []string{"1"}, ""},
+		"with and without a zone":   {"UTC", []string{logOf(day, "10:00:00,001\u00a0CET 1"), whole}, nil, "set TZ"},
+		"journald's bytes":          {"UTC", []string{`{"MESSAGE":` + string(bytes) + "}"}, []string{"1"}, ""},
+		"Filebeat's module":         {"UTC", []string{`{"@timestamp":"2026-12-17T10:00:00.001Z","log":{"level":"INFO"},"kafka":{"log":{"component":"Controller id=1 epoch=1"}},"message":"1"}`}, []string{"1"}, ""},
+		"no logger":                 {"UTC", []string{bare}, []string{"1", "ISR 1,2"}, ""},
+		"one line is cut":           {"UTC", []string{whole[:strings.LastIndex(whole, ",2")] + "\n"}, []string{"1"}, "line 2 is cut off"},
+		"only its logger is":        {"UTC", []string{whole[:len(whole)-5] + "\n"}, []string{"1", "ISR 1,2"}, ""},
+		"by a pager":                {"UTC", []string{strings.Replace(bare, ",2", ">", 1)}, []string{"1"}, "line 2 is cut off"},
+		"all are cut":               {"UTC", []string{strings.ReplaceAll(logOf(day, "10:00:00,001 a bcd", "10:00:00,002 ab cd", "10:00:00,003 abc d", "10:00:00,004 abcde"), " (state.change.logger)", "")}, nil, "same column"},
+		"wrapped":                   {"UTC", []string{strings.ReplaceAll(whole, " (", "\n(")}, nil, "line 1 and 1 more are cut off or wrapped"},
+		"wrapped, without a logger": {"UTC", []string{bare + "for partition a-0\n"}, nil, "line 2 is cut off or wrapped"},
+		"a warning of two lines":    {"UTC", []string{whole + strings.Replace(logOf(day, "10:00:00,003 3\nfor partition a-0"), "INFO", "WARN", 1)}, []string{"1", "ISR 1,2", "3"}, ""},
+		"a piece without an end":    {"UTC", []string{whole + "2026-12-17T10:00:00.003Z stdout P " + logOf(day, "10:00:00,003 3")}, []string{"1", "ISR 1,2"}, "line 3 is cut off"},
 		"no order": {"UTC", []string{logOf(day, "10:00:00,005 a", "10:00:00,001 b", "10:00:00,004 c", "10:00:00,002 d", "10:00:00,005 e", "10:00:00,003 f", "10:00:00,006 g")},
 			nil, "in no order"},
 	} {
