@@ -30,8 +30,8 @@ func (p *pieces) add(text string) {
 // nothing for a piece, and any other line as it is.
 func (r *fileReader) joinCRI(line string) string {
 	const mark = len(" stdout F ")
-	i := strings.Index(line[:min(len(line), longestBetween)], " std")
-	if i < 1 || !fits(line[i:], " stdout ? ") && !fits(line[i:], " stderr ? ") || !isDigit(line[i-1]) && line[i-1] != 'Z' {
+	i := strings.IndexByte(line, ' ') // after the time
+	if i < 1 || !fits(line[i:], " stdout ? ") && !fits(line[i:], " stderr ? ") {
 		return line
 	}
 	stream, tag := line[i+1:i+len(" stdout")], line[i+mark-2]
