@@ -85,12 +85,13 @@ func FuzzPackings(f *testing.F) {
 	io.WriteString(w, "a\r\nb")
 	w.Close()
 	files := map[string]string{"../a.gz": gz.String()}
-	for _, seed := range []string{gz.String(), tarred(files), zipped(files), "\x28\xb5\x2f\xfd\x20\x01\x09\x00\x00a", "BZh91AY&SY", "\x82SNAPPY\x00\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x03\x01\x00a"} {
+	for _, seed := range []string{gz.String(), "a" + gz.String() + "b", tarred(files) + tarred(files), zipped(files), "\x28\xb5\x2f\xfd\x20\x01\x09\x00\x00a", "BZh91AY&SY", "\x82SNAPPY\x00\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x03\x01\x00a"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, data string) {
 		userfile.Walk(stream(data), func(f *userfile.File) error {
-			if f.Name != "file" && (!strings.HasPrefix(f.Name, "file/") || strings.Contains(f.Name, "/../")) {
+			outermost, _, _ := strings.Cut(f.Name, "/")
+			if outermost != "file" && !strings.HasPrefix(outermost, "file (part ") || strings.Contains(f.Name, "/../") {
 				t.Errorf("%q is outside its archive", f.Name)
 			}
 			if f.Err == nil {
