@@ -172,7 +172,9 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 	for _, args := range []string{"state --json", "state", "topics list", "topics list --json", "topics describe", "topics describe --json"} {
 		o := kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
 		o.check(t, exitOK, "clicks", "kstate: znode /brokers/topics/broken: ")
-		o.check(t, exitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
+		if !strings.HasPrefix(args, "topics list") { // that reads no states
+			o.check(t, exitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
+		}
 	}
 	kstate(t, "state", "--json", "--zookeeper", r.addr).check(t, exitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
 	w.await(testTimeout, "the partition is unreadable", func(f *model.Frame) bool {

@@ -83,6 +83,9 @@ func openSource(inv *invocation, extent source.Extent) (*readCluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	if _, live := from.(source.Live); live {
+		snap = snap.WithCodes()
+	}
 	src.unread, src.survey = snap.Unread, state.Decode(inv.ctx, snap)
 	return src, nil
 }

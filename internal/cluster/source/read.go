@@ -106,7 +106,7 @@ func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) 
 	if err != nil {
 		return nil, err
 	}
-	return state.Decode(ctx, snap.With(given)), nil
+	return state.Decode(ctx, snap.With(given).WithCodes()), nil
 }
 
 // controllerOf is a cluster that only knows the controller and its epoch.

@@ -110,6 +110,14 @@ func (s *Snapshot) noteError(z *model.Znode) {
 	s.readErrors[model.JoinChroot(s.Chroot, z.Path)] = z.Err
 }
 
+// WithCodes returns the snapshot with ZooKeeper's code for what can't be read (NOAUTH), in place of the words of a
+// tree file (NoAuth). Scripts may look for that in what kstate state says of a live cluster.
+func (s *Snapshot) WithCodes() *Snapshot {
+	f := s.Fork()
+	f.readErrors = nil
+	return f
+}
+
 // All yields the znodes of the cluster, parents first.
 func (s *Snapshot) All(yield func(model.Znode) bool) { s.walk("/", yield) }
 
