@@ -199,7 +199,7 @@ func TestTheBalancerIsOff(t *testing.T) {
 		for _, l := range e.Lines(0) {
 			text += l.Text + "\n"
 		}
-		if !strings.Contains(text, "100.0%  is off") || strings.Contains(text, "elects") {
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), "100.0% is off") || strings.Contains(text, "elects") {
 			t.Errorf("the balancer is off:\n%s", text)
 		}
 	})

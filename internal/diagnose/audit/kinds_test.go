@@ -26,6 +26,11 @@ var damage = map[rules.Kind]func(c *cluster){
 		c.lead("t", 1, 1, "1,2")
 		c.lead("u", 2, 1, "2,1")
 	},
+	rules.DeletionMarked: func(c *cluster) {
+		c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"}
+		c.Znodes.Remove(model.BrokerIDsPath)
+		c.put("/admin/delete_topics/t", "")
+	},
 	rules.ConfigUnparsable:          func(c *cluster) { c.put("/config/topics/t", "{") },
 	rules.ControllerEpochUnparsable: func(c *cluster) { c.put("/controller_epoch", "x") },
 	rules.ControllerZnodeUnparsable: func(c *cluster) { c.putEphemeral("/controller", "{") },

@@ -33,7 +33,7 @@ func TestADeletionSaysWhetherClientsCreateTopics(t *testing.T) {
 		return &state.BrokerAnswer{Contact: state.Answered, Settings: map[string]string{config.AutoCreateTopics: on}}
 	}
 	snap := world().Snapshot().WithAnswers(state.BrokerAnswers{Brokers: map[int32]*state.BrokerAnswer{1: told("false"), 2: told("true"), 3: told("false")}})
-	a := &Administrator{Planner: planner(world(), Settings{}), Saved: snap}
+	a := &Administrator{Ctx: t.Context(), Planner: planner(world(), Settings{}), Saved: snap}
 	if err := a.AskBrokers(); err != nil {
 		t.Fatal(err)
 	}
