@@ -22,10 +22,9 @@ func TestTheLatestTaskIsShown(t *testing.T) {
 		time.Sleep(showEvery)
 		outer.End()
 		time.Sleep(time.Hour)
-		close(shown)
 		var got []string
-		for text := range shown {
-			got = append(got, text)
+		for len(shown) > 0 {
+			got = append(got, <-shown)
 		}
 		if want := []string{"reading: 1 of 20 znodes", "unpacking: 3 MB", "reading: 1 of 20 znodes", ""}; !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
