@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -57,7 +58,8 @@ func TestRealRemediesHelp(t *testing.T) {
 			t.Fatalf("the first remedy for %s is %q, want %q", f.Kind, f.Fix[0].Do, want)
 		}
 		p.keys("/", clear, "kind="+f.Kind, "Enter")
-		p.await(testTimeout, "the same on the screen", holding("filter kind="+f.Kind, "f "+want))
+		title := fmt.Sprintf("filter kind=%.8s", f.Kind) // the pane is too narrow for the rest
+		p.await(testTimeout, "the same on the screen", holding(title, "f "+want))
 		do()
 		audits(t, c, f.Kind, false)
 		p.await(testTimeout, "that it is gone", func(text string) bool { return !strings.Contains(text, "f "+want) })
