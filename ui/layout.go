@@ -67,6 +67,10 @@ func (d *dashboard) drawFrame(a area) {
 
 // drawBody shows the view, and others around it as far as there is room.
 func (d *dashboard) drawBody(a area) {
+	if d.frame.Progress != nil { // of half a cluster, every count and state would be wrong
+		a.put(1, 1, faint, "The cluster is shown when all of it has been read.")
+		return
+	}
 	a = d.drawMigration(a)
 	switch {
 	case d.zoomed:

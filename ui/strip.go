@@ -129,7 +129,7 @@ func (d *dashboard) drawStrip(a area) {
 }
 
 func sizeText(f *model.Frame) string {
-	if f.View == nil || !f.Mode.Beside() && !f.Controller.Self {
+	if f.View == nil || f.Progress != nil || !f.Mode.Beside() && !f.Controller.Self {
 		return ""
 	}
 	text := model.Plural(len(f.Brokers), "broker") + ", " + model.Plural(f.View.TopicCount, "topic") + ", " + model.Plural(f.View.PartitionCount(), "partition")
