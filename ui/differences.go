@@ -79,7 +79,7 @@ func (x *differences) read(side int, who string) {
 		say(" is paused, and has " + model.Plural(f.QueueLen, "event") + " in its queue")
 	}
 	if x.lost[side].Partial {
-		say(" may have lost more: the beginning of its history is not in memory")
+		say("'s oldest steps are not in memory: a loss of records or replicas in them is not listed")
 	}
 }
 

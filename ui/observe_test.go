@@ -40,12 +40,12 @@ func TestAFollowedController(t *testing.T) {
 		f.Following.Diverged = 2
 		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 not as expected")
 		f.Following = &model.Following{Why: "nobody holds the role", Deletions: map[string]model.DeletionProgress{topic: {State: "queued", Why: "no such topic"}}}
-		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "cannot follow the controller: nobody")
+		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "not following the controller: nobody")
 		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "no such topic", "? of 2")
 		f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 		text := newScreen(f, size.w, size.h).text()
 		holds(t, "an alert", text, "NOT ANSWERING for 12 s: controller 1")
-		if strings.Contains(text, "cannot follow") {
+		if strings.Contains(text, "not following") {
 			t.Errorf("the alert does not stand alone:\n%s", text)
 		}
 	}

@@ -103,7 +103,7 @@ func followingText(f *model.Following) string {
 	case f == nil:
 		return "showing the znodes"
 	case !f.On:
-		return "showing the znodes; cannot follow the controller: " + f.Why
+		return "showing the znodes; not following the controller: " + f.Why
 	case f.Diverged > 0:
 		return fmt.Sprintf("following the controller; ~ is inferred; %d not as expected", f.Diverged)
 	}

@@ -158,7 +158,7 @@ func (s *Shadow) awaitTurn(ctx context.Context) bool {
 	}
 }
 
-const catchingUp = "it is catching up with the controller"
+const catchingUp = "kstate is still catching up"
 
 // publish hands over what the follower has found out.
 func (s *Shadow) publish(f *follower) {
