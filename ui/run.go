@@ -95,8 +95,12 @@ func Run(ctx context.Context, o Options) (err error) {
 // the caller must do the work itself.
 func RunInChild() (code int, ended bool, err error) { return term.RunInChild() }
 
+// framesASecond is how often Bubble Tea looks for something to draw. It wakes for that also while nothing moves,
+// which is most of what an idle screen costs.
+const framesASecond = 20
+
 func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOption {
-	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithOutput(out), tea.WithFPS(30)}
+	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithOutput(out), tea.WithFPS(framesASecond)}
 	if o.In != nil {
 		options = append(options, tea.WithInput(o.In))
 	}
@@ -145,7 +149,7 @@ type (
 
 // keyPause is the shortest time between two drawings because of keys. A terminal may send
 // thousands of keys at once, for example a pasted text, and Ctrl-C comes behind them.
-const keyPause = time.Second / 30
+const keyPause = time.Second / framesASecond
 
 // Init waits for the first frame and for other output.
 func (p *program) Init() tea.Cmd {

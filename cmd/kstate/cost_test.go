@@ -36,7 +36,7 @@ const (
 	costWindow = 2 * time.Second
 	costWarmUp = 700 * time.Millisecond
 	stepRate   = 1000 // per second
-	frameRate  = 30   // at most, per second
+	frameRate  = 20   // at most, per second
 )
 
 func init() {
