@@ -168,18 +168,21 @@ func (t *previewText) changes() {
 
 // changeText says what a change costs, and which replicas could lead.
 func changeText(e *whatif.Election) string {
-	text, candidates := "", e.Candidates
+	text, candidates, notAdvised := "", e.Candidates, e.NotAdvised
 	if p := e.Pending; p != nil {
 		text, candidates = fmt.Sprintf("has no leader now. The controller's next election picks broker %d", p.Leader), p.Candidates
 		if p.LosesRecords {
 			text += ", which is not in sync: records that it lacks are LOST"
 		}
-		text += p.Prospect.Text()
+		text, notAdvised = text+p.Prospect.Text(), p.NotAdvised
 	} else if e.Unclean {
 		text = "unclean: records that it lacks are lost"
 	}
 	text += e.Prospect.Text()
 	for _, c := range candidates {
+		if c.Unfit == notAdvised { // it has been said
+			c.Unfit = ""
+		}
 		text += "; " + c.String()
 	}
 	return strings.TrimPrefix(text, "; ")
