@@ -37,11 +37,11 @@ Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or
 
 // audited looks for everything that is wrong with the cluster that the flags name.
 func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
+	forAudits.grant()
 	if from, err = sourceOf(inv); err != nil {
 		return nil, nil, err
 	}
 	a, err = audit.Run(inv.ctx, from)
-	collectOften()
 	return from, a, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	runtimemetrics "runtime/metrics"
 	"sync"
 )
 
@@ -20,61 +21,83 @@ func spareMemory(growth int) {
 	}
 }
 
-// collectLate is spareMemory for a command that reads a cluster and ends. Nearly all that it allocates at first
-// it needs to its end, so collecting while the heap is small is wasted work: it took a third of the time.
-var collectLate = sync.OnceFunc(func() { collectFrom(100<<20, 45) })
-
-// collectAsObserver is the same for one that goes on. An observer asks for a collection when its start is over.
-var collectAsObserver = sync.OnceFunc(func() { collectFrom(200<<20, observerGrowth) })
-
-// collectFrom is spareMemory, but the first collection waits until the process has that many bytes, or more
-// if a larger cluster is found: see expectZnodes.
-func collectFrom(bytes int64, growth int) {
-	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
-		return
-	}
-	debug.SetGCPercent(-1)
-	debug.SetMemoryLimit(bytes)
-	firstCollection.Lock()
-	defer firstCollection.Unlock()
-	firstCollection.usual, firstCollection.at = bytes, bytes
-	runtime.AddCleanup(new(*int), func(growth int) { // after the first collection
-		firstCollection.Lock()
-		defer firstCollection.Unlock()
-		firstCollection.usual = 0
-		debug.SetGCPercent(growth)
-		debug.SetMemoryLimit(math.MaxInt64)
-	}, growth)
+// allowance is the memory that a command may take before the garbage collector runs. A command that reads a
+// cluster needs most of what it allocates to its end, so collecting a small heap is wasted work.
+type allowance struct {
+	bytes int64 // of the process, for 100,000 partitions; see expectZnodes
+	// growth is for spareMemory, once the heap has outgrown the allowance or a collection has been asked for.
+	growth int
 }
 
-// collectOften is for a command that has all that it keeps, and goes on to make short-lived garbage beside
-// that. As long as there was no collection, the process is too small for it to matter.
-func collectOften() {
-	const growth = 20
-	var stats debug.GCStats
-	if debug.ReadGCStats(&stats); stats.NumGC > 0 {
-		spareMemory(growth)
-	}
-}
+var (
+	forAnswers = allowance{100 << 20, 45}
+	// An audit keeps more, and the trials of its remedies make short-lived garbage beside that.
+	forAudits = allowance{135 << 20, 20}
+	// An observer asks for a collection when its start is over.
+	forObservers = allowance{200 << 20, observerGrowth}
+)
 
-// firstCollection is when that is due, in bytes of the process.
-var firstCollection struct {
+// granted is the allowance of this process.
+var granted struct {
 	sync.Mutex
-	usual int64 // for usualZnodes; 0 if it is not being waited for
-	at    int64
+	allowance
+	limit   int64 // bytes, for the cluster at hand
+	applies bool  // the collector goes by limit, and not by growth
+	over    bool  // for good
 }
 
-// expectZnodes puts the first collection off in proportion to the cluster, so that ten times the partitions do not
+// grant takes the place of a smaller allowance. GOGC and GOMEMLIMIT override it.
+func (a allowance) grant() {
+	granted.Lock()
+	defer granted.Unlock()
+	if a.bytes > granted.limit && os.Getenv("GOGC") == "" && os.Getenv("GOMEMLIMIT") == "" {
+		granted.allowance = a
+		raiseLimit(a.bytes)
+	}
+}
+
+// expectZnodes raises the allowance in proportion to the cluster, so that ten times the partitions do not
 // take more collections as well.
 func expectZnodes(n int) {
-	const usualZnodes, latest = 205_000, 1000 << 20 // 100,000 partitions have so many
-	first := &firstCollection
-	first.Lock()
-	defer first.Unlock()
-	if at := min(first.usual*int64(n)/usualZnodes, latest); at > first.at+first.at/50 { // each change stops the world
-		first.at = at
-		debug.SetMemoryLimit(at)
+	const usualZnodes, most = 205_000, 1200 << 20 // 100,000 partitions have so many
+	granted.Lock()
+	defer granted.Unlock()
+	if limit := min(granted.bytes*int64(n)/usualZnodes, most); limit > granted.limit+granted.limit/50 { // each change stops the world
+		raiseLimit(limit)
 	}
+}
+
+// raiseLimit needs the lock of granted.
+func raiseLimit(bytes int64) {
+	if granted.over {
+		return
+	}
+	if !granted.applies {
+		afterCollection(reviewAllowance)
+	}
+	granted.limit, granted.applies = bytes, true
+	debug.SetMemoryLimit(bytes)
+	debug.SetGCPercent(-1)
+}
+
+func afterCollection(do func()) {
+	runtime.AddCleanup(new(*int), func(struct{}) { do() }, struct{}{})
+}
+
+// reviewAllowance goes over to spareMemory when that would collect less often.
+func reviewAllowance() {
+	granted.Lock()
+	defer granted.Unlock()
+	samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/forced:gc-cycles"}}
+	runtimemetrics.Read(samples)
+	live, goal, asked := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
+	granted.over = asked > 0
+	if granted.applies = !granted.over && live+live*uint64(granted.growth)/100 < goal; granted.applies {
+		afterCollection(reviewAllowance)
+		return
+	}
+	spareMemory(granted.growth)
+	debug.SetMemoryLimit(math.MaxInt64)
 }
 
 // collectRarely is for work that keeps little and makes gigabytes of garbage: it allows 64 MB more of that.

@@ -23,7 +23,7 @@ func (inv *invocation) showProgress() {
 // at once, also in the midst of computing.
 func answering(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return running(func(inv *invocation) error {
-		collectLate()
+		forAnswers.grant()
 		_, err := untilInterrupted(inv, func() (struct{}, error) { return struct{}{}, run(inv) })
 		return err
 	})

@@ -195,7 +195,7 @@ func serveRole() error {
 // given.
 func observeRole(addr string, w, h int) error {
 	began := time.Now()
-	collectAsObserver()
+	forObservers.grant()
 	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		return err
