@@ -110,12 +110,11 @@ func runChange(inv *invocation, plan func(*admin.Planner) (*admin.Plan, error)) 
 func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation, error)) error {
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
-	if err := openPlanner(inv, a); err != nil {
+	var ch *admin.Operation
+	err := planning(inv, a, func() (err error) {
+		ch, err = plan(a)
 		return err
-	}
-	planning := progress.Begin(inv.ctx, "planning, and trying the plan on a copy", progress.Nothing)
-	ch, err := plan(a)
-	planning.End()
+	})
 	if err != nil {
 		return err
 	}
@@ -127,6 +126,21 @@ func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation
 		c.report.Error = plainly(err)
 	}
 	return errors.Join(err, writeJSON(inv.console.out, c.report))
+}
+
+// planning opens the cluster and calls plan. That changes nothing, so Ctrl-C ends it at once; its reads stop
+// when the caller closes a.
+func planning(inv *invocation, a *admin.Administrator, plan func() error) error {
+	if err := openPlanner(inv, a); err != nil {
+		return err
+	}
+	defer progress.Begin(inv.ctx, "planning, and trying the plan on a copy", progress.Nothing).End()
+	return doUntilInterrupted(inv, func() error {
+		if err := a.AskBrokers(); err != nil {
+			return err
+		}
+		return plan()
+	})
 }
 
 // openPlanner connects to the cluster in the flags, or reads the tree file.
@@ -147,7 +161,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 		if err != nil {
 			return err
 		}
-		if a.Saved, err = from.Snapshot(inv.ctx, source.ControllerZnodes); err != nil {
+		if a.Saved, err = readUntilInterrupted(inv, from, source.ControllerZnodes); err != nil {
 			return err
 		}
 		s.Broker = a.Saved.Config.Settings
@@ -161,10 +175,8 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 			return err
 		}
 	}
-	if a.Probe, err = proberOf(inv); err != nil {
-		return err
-	}
-	return a.AskBrokers()
+	a.Probe, err = proberOf(inv)
+	return err
 }
 
 func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) error {
@@ -176,7 +188,7 @@ func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) err
 		return err
 	}
 	sayConnecting(inv, opt)
-	return a.Connect(opt, s, inv.has("dry-run"))
+	return inv.interruptedOr(a.Connect(opt, s, inv.has("dry-run")))
 }
 
 // adminSettings are the settings from --properties and --override that a change needs.

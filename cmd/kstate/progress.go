@@ -24,13 +24,15 @@ func (inv *invocation) showProgress() {
 func answering(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return running(func(inv *invocation) error {
 		forAnswers.grant()
-		_, err := untilInterrupted(inv, func() (struct{}, error) { return struct{}{}, run(inv) })
-		return err
+		return doUntilInterrupted(inv, func() error { return run(inv) })
 	})
 }
 
+// errInterrupted ends a command that has changed nothing.
+var errInterrupted = source.Unknown(errors.New("interrupted"))
+
 // untilInterrupted does work that changes nothing, such as reading a large file, and gives it up at Ctrl-C.
-// The command must end then. Temporary files have no names, so none is left.
+// The command must end then, even if the work has just succeeded. Temporary files have no names, so none is left.
 func untilInterrupted[T any](inv *invocation, work func() (T, error)) (T, error) {
 	var out, none T
 	done := make(chan error, 1)
@@ -41,10 +43,24 @@ func untilInterrupted[T any](inv *invocation, work func() (T, error)) (T, error)
 	}()
 	select {
 	case err := <-done:
-		if err == nil || inv.ctx.Err() == nil {
+		if inv.ctx.Err() == nil {
 			return out, err
 		}
 	case <-inv.ctx.Done():
 	}
-	return none, source.Unknown(errors.New("interrupted"))
+	return none, errInterrupted
+}
+
+// doUntilInterrupted is untilInterrupted for work without a result.
+func doUntilInterrupted(inv *invocation, work func() error) error {
+	_, err := untilInterrupted(inv, func() (struct{}, error) { return struct{}{}, work() })
+	return err
+}
+
+// interruptedOr is for the error of work that ends by itself at Ctrl-C, and has changed nothing.
+func (inv *invocation) interruptedOr(err error) error {
+	if err != nil && inv.ctx.Err() != nil {
+		return errInterrupted
+	}
+	return err
 }

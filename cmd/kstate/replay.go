@@ -84,8 +84,7 @@ func runReplay(inv *invocation) error {
 	case inv.has("at"):
 		return inv.misuse("--at is for the screen: for a list, give --from and --to, or one of them")
 	}
-	_, err = untilInterrupted(inv, func() (struct{}, error) { return struct{}{}, listReplay(inv, opt) })
-	return err
+	return doUntilInterrupted(inv, func() error { return listReplay(inv, opt) })
 }
 
 func listReplay(inv *invocation, opt replay.PastOptions) error {

@@ -167,7 +167,11 @@ func snapshotOf(inv *invocation, extent source.Extent) (*state.Snapshot, error) 
 	if err != nil {
 		return nil, err
 	}
-	return from.Snapshot(inv.ctx, extent)
+	return readUntilInterrupted(inv, from, extent)
+}
+
+func readUntilInterrupted(inv *invocation, from source.Source, extent source.Extent) (*state.Snapshot, error) {
+	return untilInterrupted(inv, func() (*state.Snapshot, error) { return from.Snapshot(inv.ctx, extent) })
 }
 
 const whichCluster = "which cluster? Give --zookeeper, --tree or --zookeeper-data, or a broker's server.properties with --properties"
@@ -208,7 +212,7 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 		return source.OpenDataDir(inv.filesNamed(inv.given["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
 	})
 	if err != nil {
-		return nil, fmt.Errorf("--zookeeper-data: %w", err)
+		return nil, inv.interruptedOr(fmt.Errorf("--zookeeper-data: %w", err))
 	}
 	if !p.Asked.IsZero() {
 		inv.say(fmt.Sprintf("this is the cluster on %s, after transaction %s", p.Asked.Format("2006-01-02 at 15:04:05"), p.Moment))

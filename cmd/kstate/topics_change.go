@@ -132,19 +132,18 @@ func deletable(inv *invocation) error {
 	}
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
-	if err := openPlanner(inv, a); err != nil {
-		return err
-	}
-	for _, topic := range inv.given["topic"] {
-		p, err := a.Planner.DeleteTopic(topic)
-		if err != nil {
-			return err
+	return planning(inv, a, func() error {
+		for _, topic := range inv.given["topic"] {
+			p, err := a.Planner.DeleteTopic(topic)
+			if err != nil {
+				return err
+			}
+			if why := p.Refused(); why != "" {
+				return fmt.Errorf("nothing was deleted: cannot %s: %s", p.What, why)
+			}
 		}
-		if why := p.Refused(); why != "" {
-			return fmt.Errorf("nothing was deleted: cannot %s: %s", p.What, why)
-		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // readAssignment reads --replica-assignment, in the format of Kafka's tools.
