@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
+	"kstate/internal/progress"
 )
 
 func bundleCommand() *cobra.Command {
@@ -32,6 +33,10 @@ Secret settings, users, tokens and access control lists are never in it. --mask 
 
 func bundle(inv *invocation) (err error) {
 	now := time.Now()
+	name := cmp.Or(inv.text("out"), now.Format("kstate-bundle-20060102-150405.zip"))
+	if err := checkBundleOut(inv, name); err != nil {
+		return err
+	}
 	opt := replay.BundleOptions{Last: time.Duration(inv.number("minutes", 15)) * time.Minute,
 		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: strings.FieldsFunc(inv.text("mask"), unicode.IsPunct)}}
 	switch {
@@ -64,17 +69,8 @@ func bundle(inv *invocation) (err error) {
 	if err != nil {
 		return err
 	}
-	name := cmp.Or(inv.text("out"), now.Format("kstate-bundle-20060102-150405.zip"))
-	if name == "-" {
-		return b.Write(inv.console.out)
-	}
-	out, _ := os.Stat(name)
-	for _, flag := range []string{"journal", "tree"} {
-		if in, err := os.Stat(inv.text(flag)); err == nil && os.SameFile(in, out) {
-			return inv.misuse("--out %s would replace the file in --%s", name, flag)
-		}
-	}
-	if err := writeFile(name, b.Write); err != nil {
+	defer progress.Begin(inv.ctx, "writing the bundle", progress.Nothing).End()
+	if err := writeOut(inv, name, b.Write); err != nil || name == "-" {
 		return err
 	}
 	if b.Past == nil {
@@ -86,4 +82,15 @@ func bundle(inv *invocation) (err error) {
 	}
 	inv.say("written; open it with: kstate replay " + name)
 	return nil
+}
+
+// checkBundleOut is checkOut for a file that must not be one of those that are read.
+func checkBundleOut(inv *invocation, name string) error {
+	out, _ := os.Stat(name)
+	for _, flag := range []string{"journal", "tree"} {
+		if in, err := os.Stat(inv.text(flag)); err == nil && os.SameFile(in, out) {
+			return inv.misuse("--out %s would replace the file in --%s", name, flag)
+		}
+	}
+	return checkOut(name)
 }

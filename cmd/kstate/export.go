@@ -1,11 +1,8 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -27,6 +24,10 @@ Of --properties and --override, it saves the settings by which kstate judges a c
 			if !inv.has("out") {
 				return inv.misuse("which file? Give --out FILE")
 			}
+			name := inv.text("out")
+			if err := checkOut(name); err != nil {
+				return err
+			}
 			snap, err := snapshotOf(inv, source.AllZnodes)
 			if err != nil {
 				return err
@@ -35,13 +36,11 @@ Of --properties and --override, it saves the settings by which kstate judges a c
 			defer saving.End()
 			snap, secrets := snap.WithoutSecrets()
 			f := snap.File()
-			if inv.text("out") == "-" {
-				return state.Write(inv.console.out, f)
-			}
-			if err := writeFile(inv.text("out"), func(w io.Writer) error { return state.Write(saving.Writer(inv.ctx, w), f) }); err != nil {
+			err = writeOut(inv, name, func(w io.Writer) error { return state.Write(saving.Writer(inv.ctx, w), f) })
+			if err != nil || name == "-" {
 				return err
 			}
-			fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), inv.text("out"), withoutSecrets(secrets))
+			fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), name, withoutSecrets(secrets))
 			return nil
 		}),
 	}, sourceFlags(),
@@ -54,24 +53,4 @@ func withoutSecrets(n int) string {
 		return ""
 	}
 	return fmt.Sprintf("; secrets left out of %s", model.Plural(n, "znode"))
-}
-
-// writeFile replaces a file only if everything could be written.
-func writeFile(name string, write func(io.Writer) error) error {
-	file, err := os.CreateTemp(filepath.Dir(name), "."+filepath.Base(name)+".*")
-	if err != nil {
-		return fmt.Errorf("--out %s: %w", name, errors.Unwrap(err)) // without the temporary name
-	}
-	defer os.Remove(file.Name()) // does nothing if the file was renamed
-	err = write(file)
-	if closing := file.Close(); err == nil {
-		err = closing
-	}
-	if err == nil {
-		err = os.Rename(file.Name(), name)
-	}
-	if err != nil {
-		return fmt.Errorf("--out %s: %w", name, err)
-	}
-	return nil
 }
