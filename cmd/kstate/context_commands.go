@@ -330,11 +330,11 @@ func tryConnection(inv *invocation, from source.Source) (id string, err error) {
 	live := from.(source.Live) // a context has an address
 	conn, err := source.Connect(inv.ctx, live.ZooKeeper)
 	if err != nil {
-		return "", err
+		return "", inv.interruptedOr(err)
 	}
 	identity := conn.Identity()
 	conn.Close()
-	snap, err := live.Snapshot(inv.ctx, source.ControllerZnodes)
+	snap, err := readUntilInterrupted(inv, live, source.ControllerZnodes)
 	if err != nil {
 		return "", err
 	}

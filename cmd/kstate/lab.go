@@ -125,7 +125,7 @@ func runLab(inv *invocation) error {
 	}
 	if inv.has("fork") {
 		if cluster.Znodes, opt.ForkOf, err = fork(inv); err != nil {
-			return err
+			return inv.interruptedOr(err)
 		}
 	}
 	if cluster.Znodes != nil {

@@ -55,7 +55,7 @@ func migrateStatus(inv *invocation) error {
 	}
 	var st *migrate.Status
 	if until == "" {
-		st, err = migrate.ReadStatus(inv.ctx, from, brokers)
+		st, err = untilInterrupted(inv, func() (*migrate.Status, error) { return migrate.ReadStatus(inv.ctx, from, brokers) })
 	} else {
 		st, err = awaitStep(inv, until, from, brokers)
 	}

@@ -84,5 +84,6 @@ func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 		return nil, err
 	}
 	sayConnecting(inv, opt)
-	return source.Connect(inv.ctx, opt)
+	conn, err := source.Connect(inv.ctx, opt)
+	return conn, inv.interruptedOr(err)
 }

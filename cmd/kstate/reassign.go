@@ -46,7 +46,7 @@ func reassign(inv *invocation) error {
 		return inv.misuse("give only one of --execute, --cancel, --list and --verify")
 	}
 	if inv.has("list") {
-		return showMoves(inv, nil)
+		return doUntilInterrupted(inv, func() error { return showMoves(inv, nil) })
 	}
 	list, err := reassignmentList(inv)
 	if err != nil {
@@ -54,7 +54,7 @@ func reassign(inv *invocation) error {
 	}
 	switch {
 	case inv.has("verify"):
-		return showMoves(inv, list)
+		return doUntilInterrupted(inv, func() error { return showMoves(inv, list) })
 	case inv.has("cancel") && !inv.has("bootstrap-server"):
 		return errors.New(admin.NoCancelFromOutside)
 	case !inv.has("bootstrap-server"):

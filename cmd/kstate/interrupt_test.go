@@ -1,0 +1,105 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/ops/admin"
+	"kstate/internal/progress"
+)
+
+// interruptedAt is a context that ends when a task with this name is under way. It looks whenever the work
+// looks at the context, so no clock decides where that is.
+type interruptedAt struct {
+	context.Context
+	task      string
+	board     *progress.Board
+	interrupt func()
+}
+
+func (c interruptedAt) look() {
+	if s, _ := c.board.Current(); strings.HasPrefix(s.What, c.task) {
+		c.interrupt()
+	}
+}
+
+func (c interruptedAt) Err() error            { c.look(); return c.Context.Err() }
+func (c interruptedAt) Done() <-chan struct{} { c.look(); return c.Context.Done() }
+func (c interruptedAt) Value(key any) any     { c.look(); return c.Context.Value(key) }
+
+// expectInterrupted runs a command line with Ctrl-C during a task.
+func expectInterrupted(t *testing.T, task, line string) {
+	t.Helper()
+	board := &progress.Board{}
+	limited, stop := context.WithTimeout(progress.With(t.Context(), board), time.Minute)
+	defer stop()
+	ctx, cancel := context.WithCancelCause(limited)
+	defer cancel(nil)
+	var out, errs sharedText
+	code := run(interruptedAt{ctx, task, board, func() { cancel(errors.New("interrupt signal received")) }},
+		strings.Fields(line), console{strings.NewReader(troubledTree()), &out, &errs})
+	if limited.Err() != nil || code != exitUnknown || out.String() != "" || errs.String() != "kstate: interrupted\n" {
+		t.Errorf("%s, while %s: exit code %d\n%s%s", line, task, code, out.String(), errs.String())
+	}
+}
+
+func TestInterruptedCommandsSaySo(t *testing.T) {
+	_, c := plainCluster(t)
+	live := " --zookeeper " + c.addr
+	for _, line := range []string{"export --out -" + live, "reassign --list" + live, "migrate status" + live, "lab --headless --fork " + c.addr} {
+		expectInterrupted(t, "connecting", line)
+	}
+	for _, line := range []string{"elect balance", "elect drain --broker 1", "controller move", "topics delete --topic a --topic b"} {
+		expectInterrupted(t, "planning", line+" --dry-run --tree -")
+		expectInterrupted(t, "planning", line+" --yes --audit-log "+c.log+live)
+		expectInterrupted(t, "connecting", line+" --dry-run"+live)
+	}
+	if n := c.records(); n != 0 {
+		t.Errorf("%d records in the audit log", n)
+	}
+}
+
+func TestPlanningIsNotWaitedFor(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	inv := &invocation{ctx: ctx, command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
+		given: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
+	err := changing(inv, func(*admin.Administrator) (*admin.Operation, error) {
+		interrupt()
+		<-t.Context().Done()
+		return nil, nil
+	})
+	if err != errInterrupted {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAnInterruptedCommandKeepsTheOldFile(t *testing.T) {
+	for command, task := range map[string]string{"bundle": "writing the bundle", "export": "saving the cluster"} {
+		dir := t.TempDir()
+		name := filepath.Join(dir, "old")
+		if err := os.WriteFile(name, []byte("old"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		expectInterrupted(t, task, command+" --tree - --out "+name)
+		text, _ := os.ReadFile(name)
+		if files, _ := os.ReadDir(dir); string(text) != "old" || len(files) != 1 {
+			t.Errorf("%s has left %v, with %.20q", command, files, text)
+		}
+	}
+}
+
+func TestABadOutIsRefusedBeforeReading(t *testing.T) {
+	dir := t.TempDir()
+	for _, command := range []string{"bundle", "export"} {
+		for _, out := range []string{dir, filepath.Join(dir, "missing", "x")} {
+			kstateWith(t, "not a tree", command, "--tree", "-", "--out", out).check(t, exitError, "", "--out "+out+": ")
+		}
+	}
+}
