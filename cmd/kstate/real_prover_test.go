@@ -118,7 +118,7 @@ func (p *prover) configs(args string) {
 }
 
 var (
-	namedBrokers = regexp.MustCompile(`brokers? (?:with id )?(\d+(,\d+)*)`)
+	namedBrokers = regexp.MustCompile(`brokers? (?:with id )?(\d+((, | and )\d+)*)`)
 	namedLogs    = regexp.MustCompile(`stop the broker, remove (\S+) from its log.dirs and start it again`)
 )
 
@@ -127,7 +127,7 @@ func (p *prover) byHand(do, printed string) {
 	p.t.Helper()
 	var ids []int32
 	m := namedBrokers.FindStringSubmatch(do)
-	if m == nil || json.Unmarshal([]byte("["+m[1]+"]"), &ids) != nil || !strings.Contains(printed, do) {
+	if m == nil || json.Unmarshal([]byte("["+strings.Replace(m[1], " and ", ",", 1)+"]"), &ids) != nil || !strings.Contains(printed, do) {
 		p.t.Fatalf("%q names no broker, or is not printed:\n%s", do, printed)
 	}
 	for _, id := range ids {
