@@ -41,7 +41,7 @@ func TestSeveralBrokersStopTogether(t *testing.T) {
 		{"--if-down 4" + one, exitFound, "Waiting will not help: no other broker has a replica of orders-of-the-day-0000-2", ""},
 		{"--if-down 1,2 --format prometheus" + one, exitOK, "kstate_may_stop_broker{broker=\"1\"} 1\nkstate_may_stop_broker{broker=\"2\"} 1\n", ""},
 		{"--if-down 1,9", exitError, "", "there is no broker 9"},
-		{"--if-down 1,x", exitUsage, "", "must be a number"},
+		{"--if-down 1,x", exitUsage, "", "must be a whole number"},
 		{"--if-down-rack d", exitError, "", "the racks are a, b, c"},
 	} {
 		kstateWith(t, tree.String(), append([]string{"check", "--tree", "-"}, strings.Fields(c.line)...)...).check(t, c.code, c.out, c.err)

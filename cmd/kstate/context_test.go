@@ -134,7 +134,7 @@ func TestWhichClusterIsMeant(t *testing.T) {
 		{"DRY_RUN=true kstate topics create", "topics create", "give --dry-run on the command line"},
 		{"REAL=1 SWEEP=1 REQUIRE_KAFKA=1 CASES=1 COST_PROFILE=1 DIFF_SEED=1 SIM_HASH=1 TEST_AS_COMMAND=1 SCREEN_CHILD=1 kstate admin", "admin", ""},
 
-		{"READ_RATE=x kstate state", "refused", "KSTATE_READ_RATE: --read-rate x: must be a number"},
+		{"READ_RATE=x kstate state", "refused", "KSTATE_READ_RATE: --read-rate x: must be a whole number"},
 		{"ZOOKEEPER_TLS=on kstate state", "refused", "KSTATE_ZOOKEEPER_TLS: --zookeeper-tls must be true or false"},
 		{"CONTEXT=prd kstate state", "refused", `KSTATE_CONTEXT: there is no context "prd"; choose one of prod, secret, tls, typo`},
 		{"kstate state --context typo", "refused", `context typo: "yes" is not a connection flag`},
