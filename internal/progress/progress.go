@@ -19,6 +19,8 @@ const (
 	Bytes        Unit = "byte"
 	Znodes       Unit = "znode"
 	Partitions   Unit = "partition"
+	Topics       Unit = "topic"
+	Records      Unit = "record"
 	Brokers      Unit = "broker"
 	Transactions Unit = "transaction"
 	Lines        Unit = "line"
@@ -30,23 +32,28 @@ type Status struct {
 	What  string // such as "reading the cluster"
 	Unit  Unit
 	Done  int
-	Total int // 0 if it is not known. It can grow
+	Total int // 0 if it is not known
 }
 
 // String is such as "reading the cluster: 1,000 of 200,000 znodes".
 func (s Status) String() string {
+	if s.Unit == Nothing {
+		return s.What
+	}
+	return s.What + ": " + s.count()
+}
+
+func (s Status) count() string {
 	const megabyte = 1_000_000
 	switch {
-	case s.Unit == Nothing:
-		return s.What
 	case s.Unit == Bytes && s.Total == 0:
-		return fmt.Sprintf("%s: %d MB", s.What, s.Done/megabyte)
+		return fmt.Sprintf("%d MB", s.Done/megabyte)
 	case s.Unit == Bytes:
-		return fmt.Sprintf("%s: %d of %d MB", s.What, s.Done/megabyte, (s.Total+megabyte-1)/megabyte)
+		return fmt.Sprintf("%d of %d MB", s.Done/megabyte, (s.Total+megabyte-1)/megabyte)
 	case s.Total == 0:
-		return fmt.Sprintf("%s: %s", s.What, model.Plural(s.Done, string(s.Unit)))
+		return model.Plural(s.Done, string(s.Unit))
 	}
-	return fmt.Sprintf("%s: %d of %s", s.What, s.Done, model.Plural(s.Total, string(s.Unit)))
+	return fmt.Sprintf("%d of %s", s.Done, model.Plural(s.Total, string(s.Unit)))
 }
 
 // Task is a piece of work under way. Any goroutine may count, as often as it likes. A nil task does nothing.
@@ -92,12 +99,17 @@ func (t *Task) End() {
 
 // Board has the tasks that are under way.
 type Board struct {
-	// Show, if set, is called several times a second while there is a task, and then once with busy false.
+	// Show, if set, is called several times a second while there is a task and a moment longer, and then once
+	// with busy false.
 	Show func(s Status, busy bool)
 
 	mu      sync.Mutex
 	tasks   []*Task
 	showing bool
+
+	// only for show
+	last    Status
+	lingers int // how often last may still be shown
 }
 
 type boardKey struct{}
@@ -122,7 +134,11 @@ func (b *Board) current() (s Status, busy bool) {
 	return Status{What: t.what, Unit: t.unit, Done: int(t.done.Load()), Total: int(t.total.Load())}, true
 }
 
-const showEvery = 200 * time.Millisecond
+const (
+	showEvery = 200 * time.Millisecond
+	// lingering is how often a task is shown after its end, so that a line does not blink off before the next.
+	lingering = 4
+)
 
 func (b *Board) add(t *Task) {
 	b.mu.Lock()
@@ -143,6 +159,12 @@ func (b *Board) remove(t *Task) {
 // show does not hold the lock while it draws, or a terminal that is stopped would stop the work.
 func (b *Board) show() {
 	s, busy := b.Current()
+	if busy {
+		b.last, b.lingers = s, lingering
+	} else if b.lingers > 0 {
+		s, busy = b.last, true
+		b.lingers--
+	}
 	b.Show(s, busy)
 	b.mu.Lock()
 	defer b.mu.Unlock()

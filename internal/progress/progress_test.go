@@ -26,7 +26,8 @@ func TestTheLatestTaskIsShown(t *testing.T) {
 		for len(shown) > 0 {
 			got = append(got, <-shown)
 		}
-		if want := []string{"reading: 1 of 20 znodes", "unpacking: 3 MB", "reading: 1 of 20 znodes", ""}; !slices.Equal(got, want) {
+		want := slices.Concat([]string{"reading: 1 of 20 znodes", "unpacking: 3 MB"}, slices.Repeat([]string{"reading: 1 of 20 znodes"}, 1+lingering), []string{""})
+		if !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})

@@ -7,20 +7,25 @@ import (
 )
 
 // Progress draws a bar with a text in place of the last one. It leaves the cursor in its line: call EndProgress
-// before anything else is printed. Outside a terminal, it prints the text as a line.
+// before anything else is printed. Outside a terminal, it prints the text as a line. The bar gets the room that
+// the text leaves, and there is none without a total.
 func (p *Printer) Progress(done, total int, text string) {
 	if p.terminal == nil {
 		p.Line(Plain.Of(text))
 		return
 	}
-	const barWidth = 20
-	filled := barWidth * done / max(total, 1)
-	rest := escaped([]Span{Plain.Of(" " + text)})[0]
+	const widestBar, barStep = 20, 5 // in steps, so that it stays as it is while a count gets longer
+	rest, bar := escaped([]Span{Plain.Of(text)})[0], widestBar
 	if width := p.terminal.Width; width > 0 { // a line that wraps can't be drawn again
-		rest.Text = ansi.Truncate(rest.Text, max(width-barWidth-1, 0), "")
+		rest.Text = ansi.Truncate(rest.Text, width-1, "")
+		bar = min(bar, (width-2-ansi.StringWidth(rest.Text))/barStep*barStep)
 	}
 	p.EndProgress()
-	p.write(Good.Of(strings.Repeat(p.symbol(symbol{"█", "#"}), filled)), Faint.Of(strings.Repeat(p.symbol(symbol{"░", "."}), barWidth-filled)), rest)
+	if total > 0 && bar > 0 {
+		filled := bar * done / total
+		p.write(Good.Of(strings.Repeat(p.symbol(symbol{"█", "#"}), filled)), Faint.Of(strings.Repeat(p.symbol(symbol{"░", "."}), bar-filled)), Plain.Of(" "))
+	}
+	p.write(rest)
 }
 
 // EndProgress removes the bar.

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"kstate/internal/progress"
 )
 
@@ -53,9 +55,21 @@ func (l *StatusLine) Show(s progress.Status, busy bool) {
 		return
 	}
 	p := NewPrinter(l.terminal)
-	p.Progress(min(s.Done, s.Total), s.Total, fmt.Sprintf("%s (%d s; Ctrl-C quits)", s, quiet/time.Second))
+	p.Progress(min(s.Done, s.Total), s.Total, statusText(s, quiet, p.terminal.Width))
 	p.Flush() // the command's own output will meet the same error
 	l.drawn = true
+}
+
+// statusText fits into a line of that width; 0 for any. The count is the last to give way.
+func statusText(s progress.Status, quiet time.Duration, width int) string {
+	text := fmt.Sprintf("%s (%d s; Ctrl-C quits)", s, quiet/time.Second)
+	if width == 0 || ansi.StringWidth(text) < width {
+		return text
+	}
+	if over := ansi.StringWidth(s.String()) - (width - 1); over > 0 {
+		s.What = ansi.Truncate(s.What, max(ansi.StringWidth(s.What)-over, 0), "...")
+	}
+	return s.String()
 }
 
 func (l *StatusLine) erase() {

@@ -57,3 +57,25 @@ func TestNoStatusLineInAPipe(t *testing.T) {
 		t.Error("there is a line")
 	}
 }
+
+func TestTheCountIsTheLastToGiveWay(t *testing.T) {
+	for _, c := range []struct {
+		width, total int
+		want         string
+	}{
+		{120, 0, "reading the cluster: 100000 znodes (2 s; Ctrl-C quits)"},
+		{80, 200000, "#####..... reading the cluster: 100000 of 200000 znodes (2 s; Ctrl-C quits)"},
+		{60, 200000, "#####..... reading the cluster: 100000 of 200000 znodes"},
+		{40, 200000, "reading the...: 100000 of 200000 znodes"},
+	} {
+		var screen strings.Builder
+		line := StatusLine{terminal: &Terminal{Writer: &screen, ASCII: true, Width: c.width}}
+		synctest.Test(t, func(*testing.T) {
+			line.quietSince = time.Now().Add(-2 * time.Second)
+			line.Show(progress.Status{What: "reading the cluster", Unit: progress.Znodes, Done: 100000, Total: c.total}, true)
+		})
+		if got := strings.TrimPrefix(screen.String(), "\r\x1b[K"); got != c.want {
+			t.Errorf("%d columns: got %q, want %q", c.width, got, c.want)
+		}
+	}
+}
