@@ -26,7 +26,7 @@ func (c *Conn) DoCopyingACLs(ctx context.Context, call *model.Call, like map[str
 		}
 		acls[path] = list
 	}
-	return c.do(call, acls), nil
+	return c.do(call, acls, nil), nil
 }
 
 // isMasked finds a digest whose hash the server has hidden. Nobody could log in as that.

@@ -43,6 +43,7 @@ type read struct {
 	// For the caller's own use.
 	shallow  bool // its children are not to be read
 	hasGuess bool // its guessedChild has been read
+	leaf     bool // it is a partition or its state, below which nothing more is expected
 	index    int
 }
 

@@ -38,11 +38,17 @@ type unit struct {
 // For a fenced write, Check is the result of the fence. If the session ended, both Check
 // and Code are SESSIONEXPIRED. After a create, Stat has no times, because ZooKeeper's
 // answer has none.
-func (c *Conn) Do(call *model.Call) model.Result { return c.do(call, nil) }
+func (c *Conn) Do(call *model.Call) model.Result { return c.do(call, nil, nil) }
 
-// do is Do. acls has the lists of those new znodes that don't get the usual one.
-func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL) model.Result {
-	d := &doing{c: c, call: call, acls: acls, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
+// DoCounting is Do for a call that reads many znodes. Whenever answers come for gets that follow one another and
+// set no watch, it tells count how many they are.
+func (c *Conn) DoCounting(call *model.Call, count func(n int)) model.Result {
+	return c.do(call, nil, count)
+}
+
+// do is Do. acls has the lists of those new znodes that don't get the usual one. count may be nil.
+func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL, count func(int)) model.Result {
+	d := &doing{c: c, call: call, acls: acls, count: count, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
 	d.watchdog = c.newWatchdog(d.giveUp)
 	defer d.watchdog.stop()
 	for lo := 0; lo < len(call.Ops); {
@@ -68,6 +74,7 @@ type doing struct {
 	c       *Conn
 	call    *model.Call
 	acls    map[string][]zk.ACL
+	count   func(int)
 	sess    *session // all ops run in this session
 	results []model.OpResult
 	*watchdog
@@ -399,12 +406,15 @@ func (d *doing) readOnce(l *link, reads []read) (lost []read) {
 	b := newBulk(d.c, d.sess)
 	b.queue = reads
 	for b.busy() {
-		b.pumpWait(l, d.watchdog)
+		if b.pumpWait(l, d.watchdog); b.flying == 0 { // the session has ended during the wait
+			return append(lost, b.abandon()...)
+		}
 		batches, _ := b.done.wait(context.Background())
 		for _, batch := range batches {
 			if !batch.values[0].lost {
 				d.answered()
 			}
+			answered := 0
 			for i, r := range batch.reads {
 				v := &batch.values[i]
 				if v.lost {
@@ -412,6 +422,10 @@ func (d *doing) readOnce(l *link, reads []read) (lost []read) {
 					continue
 				}
 				d.results[r.index] = model.OpResult{Code: v.code, Data: v.data, Stat: v.stat}
+				answered++
+			}
+			if d.count != nil {
+				d.count(answered)
 			}
 			b.landed(batch)
 		}

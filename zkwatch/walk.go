@@ -98,6 +98,8 @@ func outermost(paths []string) (out []string) {
 	return out
 }
 
+const stateChild = "/state"
+
 // guessedChild is the only child that Kafka creates under a path (without the chroot), as "/name", or "".
 // Reading it together with its parent saves a request for the list of children.
 func guessedChild(path string) string {
@@ -105,7 +107,7 @@ func guessedChild(path string) string {
 	case model.TopicZnode:
 		return "/partitions"
 	case model.TopicPartitionZnode:
-		return "/state"
+		return stateChild
 	}
 	return ""
 }
@@ -130,13 +132,15 @@ type walk struct {
 	expanded []read
 	guessed  string // the guess that has just been found; its parent is next
 	progress Progress
+	open     int // reads and lists that can still add to progress.Found
 }
 
 // list has the children of a znode that are still to be read.
 type list struct {
 	parent string // with the chroot
 	names  []string
-	weight int // how many znodes each name has added to Progress.Found
+	weight int  // how many znodes each name has added to Progress.Found
+	leaves bool // the names are partitions
 }
 
 func (w *walk) inside(path string) string {
@@ -149,13 +153,20 @@ func (w *walk) ask(reads []read, path string, reach Reach) []read {
 	if reach == ReachNothing {
 		return reads
 	}
-	if child := guessedChild(w.inside(path)); child != "" && reach == ReachSubtree {
-		w.progress.Found++
+	child := guessedChild(w.inside(path))
+	leaf := child == stateChild
+	if child != "" && reach == ReachSubtree {
 		both := path + child
-		reads, path = append(reads, read{path: both, withNext: true}), both[:len(path)]
+		reads, path = append(reads, w.counted(read{path: both, withNext: true, leaf: leaf})), both[:len(path)]
 	}
-	w.progress.Found++
-	return append(reads, read{path: path, shallow: reach == ReachZnode})
+	return append(reads, w.counted(read{path: path, shallow: reach == ReachZnode, leaf: leaf}))
+}
+
+func (w *walk) counted(r read) read {
+	if w.progress.Found++; !r.leaf {
+		w.open++
+	}
+	return r
 }
 
 // expand returns the reads of some listed children. The result is valid until the next call.
@@ -170,6 +181,9 @@ func (w *walk) expand() []read {
 		w.progress.Found -= l.weight
 		w.expanded = w.ask(w.expanded, path, reach)
 		if l.names = l.names[1:]; len(l.names) == 0 {
+			if !l.leaves {
+				w.open--
+			}
 			w.lists[0], w.lists = list{}, w.lists[1:]
 		}
 	}
@@ -178,6 +192,9 @@ func (w *walk) expand() []read {
 
 func (w *walk) land(r read, v *value) []read {
 	defer w.report()
+	if !r.leaf {
+		w.open--
+	}
 	if r.kind == readChildren {
 		w.listed(r, v)
 		return nil
@@ -200,6 +217,7 @@ func (w *walk) land(r read, v *value) []read {
 	if r.shallow || v.stat.NumChildren == 0 || v.stat.NumChildren == 1 && hasGuess {
 		return nil
 	}
+	w.open++
 	return []read{{path: r.path, kind: readChildren, hasGuess: hasGuess}}
 }
 
@@ -215,8 +233,12 @@ func (w *walk) listed(r read, v *value) {
 		return
 	}
 	l, last := list{parent: r.path, names: names, weight: 1}, model.ChildPath(path, names[len(names)-1])
-	if guessedChild(last) != "" {
+	child := guessedChild(last)
+	if child != "" {
 		l.weight++
+	}
+	if l.leaves = child == stateChild; !l.leaves {
+		w.open++
 	}
 	w.lists = append(w.lists, l)
 	w.progress.Found += l.weight * len(names)
@@ -227,7 +249,11 @@ func (w *walk) listed(r read, v *value) {
 }
 
 func (w *walk) report() {
-	w.task.Set(w.progress.Read, w.progress.Found)
+	total := w.progress.Found
+	if w.open > 0 { // it may yet grow a thousandfold
+		total = 0
+	}
+	w.task.Set(w.progress.Read, total)
 	if w.opt.OnProgress != nil {
 		w.opt.OnProgress(w.progress)
 	}
