@@ -16,6 +16,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/ops/order"
+	"kstate/internal/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -42,6 +43,7 @@ type Planner struct {
 	Draw     func() model.Uuid // for topic ids, and for the first broker of a placement; nil for random ones
 	Pace     leaders.Pace      // of elections and reorders
 
+	board   context.Context // on which long reads show their progress; may be nil
 	made    atomic.Uint64
 	asked   *state.Cluster                   // with the brokers' answers; nil if there are none
 	unasked string                           // why some are missing
@@ -103,6 +105,8 @@ type draft struct {
 
 	known  *model.Release         // see survey; nil until then
 	topics map[string]model.Znode // as the last survey has read them
+
+	reading *progress.Task // counts the gets; may be nil
 
 	leftOut int  // partitions that can have no election
 	copies  bool // a move adds a replica
@@ -188,11 +192,18 @@ func (d *draft) note(format string, args ...any) {
 	d.plan.Notes = append(d.plan.Notes, fmt.Sprintf(format, args...))
 }
 
+func (d *draft) do(c *model.Call) model.Result {
+	if conn, live := d.p.Source.(*zkwatch.Conn); live && d.reading != nil {
+		return conn.DoCounting(c, d.reading.Add)
+	}
+	return d.p.Source.Do(c)
+}
+
 func (d *draft) call(ops ...model.Op) []model.OpResult {
 	if d.err != nil || len(ops) == 0 {
 		return make([]model.OpResult, len(ops))
 	}
-	r := d.p.Source.Do(&model.Call{Purpose: "plan", Ops: ops})
+	r := d.do(&model.Call{Purpose: "plan", Ops: ops})
 	if len(r.Ops) != len(ops) {
 		d.err = &ReadError{ops[0].Path, r.Code}
 		return make([]model.OpResult, len(ops))

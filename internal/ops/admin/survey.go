@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -32,10 +33,12 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 	for _, name := range topics {
 		paths = append(paths, model.TopicPath(name))
 	}
+	d.count(progress.Topics, len(paths))
 	for i, z := range d.getAll(paths...) {
 		d.topics[topics[i]] = z
 		s.Apply(z)
 	}
+	d.reading.End()
 	paths = nil
 	for t := range s.View().Topics() {
 		for n := range t.Partitions() {
@@ -45,13 +48,23 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 		}
 	}
 	const statesAtOnce = 20_000 // bounds the memory
+	d.count(progress.Partitions, len(paths))
 	for some := range slices.Chunk(paths, statesAtOnce) {
 		for _, z := range d.getAll(some...) {
 			s.Apply(z)
 		}
 	}
+	d.reading.End()
 	s.SetBrokerAnswers(d.p.answers())
 	return leaders.Cluster{View: s.View(), Release: s.Release(), Asked: d.p.asked}
+}
+
+// count shows how many of the next gets are answered, until d.reading is ended.
+func (d *draft) count(unit progress.Unit, total int) {
+	if d.p.board != nil {
+		d.reading = progress.Begin(d.p.board, "reading the cluster", unit)
+		d.reading.Set(0, total)
+	}
 }
 
 // surveyOf is survey for these partitions.
