@@ -17,6 +17,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
+	"kstate/internal/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -79,9 +80,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 	go func() { ended <- o.Run(ctx) }()
 	if show == nil {
 		n := notices{say: opt.Say}
-		for f := range o.Frames() {
-			n.see(&f)
-		}
+		takeFrames(ctx, o, n.see)
 	} else if err := show(observedScreen(ctx, o, opt.Given, opt.Time)); err != nil {
 		cancel(nil)
 		<-ended // before its recording is closed
@@ -118,7 +117,22 @@ func Watch(ctx context.Context, conn *zkwatch.Conn, source string, given *config
 			cancel(err)
 		}
 	}})
+	go takeFrames(ctx, o, func(*model.Frame) {})
 	return reason(ctx, lost(o.Run(ctx)))
+}
+
+// takeFrames passes on the frames of an observer without a screen, and shows how far its first read is.
+func takeFrames(ctx context.Context, o *observe.Observer, see func(*model.Frame)) {
+	reading := progress.Begin(ctx, "reading the cluster", progress.Znodes)
+	defer reading.End()
+	for f := range o.Frames() {
+		if f.Progress != nil {
+			reading.Set(f.Progress.Done, 0) // its total grows for most of the time
+		} else {
+			reading.End()
+		}
+		see(&f)
+	}
 }
 
 // lost is the error of an observer that has lost its cluster.
