@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"io"
 	"os"
 	"strings"
 	"time"
@@ -11,7 +12,6 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
-	"kstate/internal/progress"
 )
 
 func bundleCommand() *cobra.Command {
@@ -69,8 +69,7 @@ func bundle(inv *invocation) (err error) {
 	if err != nil {
 		return err
 	}
-	defer progress.Begin(inv.ctx, "writing the bundle", progress.Nothing).End()
-	if err := writeOut(inv, name, b.Write); err != nil || name == "-" {
+	if err := writeOut(inv, name, func(w io.Writer) error { return b.Write(inv.ctx, w) }); err != nil || name == "-" {
 		return err
 	}
 	if b.Past == nil {

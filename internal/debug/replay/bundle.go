@@ -3,6 +3,7 @@ package replay
 import (
 	"archive/zip"
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/journal"
 	"kstate/internal/limit"
+	"kstate/internal/progress"
 	"kstate/internal/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -88,11 +90,19 @@ type Bundle struct {
 }
 
 // Write writes the bundle, without secrets.
-func (b *Bundle) Write(w io.Writer) error {
+func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 	m, shown := newMask(b.Versions.Masked), state.NewSnapshot("")
-	for _, z := range m.changes(new(znodes.New()), &b.Snapshot.Znodes) {
-		shown.Apply(z.znode())
-	}
+	copying := progress.Begin(ctx, "choosing what goes into the bundle", progress.Znodes)
+	copying.Set(0, b.Snapshot.Znodes.Len())
+	znodes.Diff(new(znodes.New()), &b.Snapshot.Znodes, func(z model.Znode) {
+		if masked, ok := m.znode(z); ok {
+			shown.Apply(masked.znode())
+		}
+		copying.Add(1)
+	})
+	copying.End()
+	writing := progress.Begin(ctx, "writing the bundle", progress.Bytes)
+	defer writing.End()
 	var err error
 	if shown.Config, err = m.config(b.Snapshot.Config); err != nil {
 		return err
@@ -105,7 +115,7 @@ func (b *Bundle) Write(w io.Writer) error {
 		if err != nil {
 			return err
 		}
-		return write(w)
+		return write(writing.Writer(ctx, w))
 	}
 	return cmp.Or(
 		add(versionsFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(b.Versions) }),
@@ -187,8 +197,10 @@ func playBundle(p *Player, path string, files bundleFiles) error {
 		}
 	}
 	p.settings = v.Settings
-	err = files.read(pastFile, func(r io.Reader) error { return playPast(p, r) })
-	if _, found := files[pastFile]; !found || limit.Passed(err) {
+	reading := progress.Begin(p.ctx, "reading the bundle", progress.Bytes) // a single record has the whole tree
+	defer reading.End()
+	err = files.read(pastFile, func(r io.Reader) error { return playPast(p, io.TeeReader(r, reading.Writer(p.ctx, io.Discard))) })
+	if _, found := files[pastFile]; !found || limit.Passed(err) || p.ctx.Err() != nil {
 		return err
 	} else if err != nil {
 		p.Doubt("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, pastFile, err))

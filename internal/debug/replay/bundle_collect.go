@@ -11,6 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/diagnose/audit"
+	"kstate/internal/progress"
 )
 
 // BundleOptions say what goes into a bundle. It needs a Cluster, a Past, or both.
@@ -28,6 +29,7 @@ const bundleBytes = 512 << 20
 
 // CollectBundle collects a bundle.
 func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
+	defer progress.Begin(ctx, "collecting the bundle", progress.Nothing).End()
 	b := &Bundle{Versions: opt.Versions, At: opt.Versions.Made}
 	b.Audit = func(w io.Writer, f *state.Snapshot) error {
 		a, err := audit.Run(ctx, source.File{Saved: f})

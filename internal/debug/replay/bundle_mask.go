@@ -80,11 +80,20 @@ func (m *mask) path(path string) string {
 
 func (m *mask) changes(before, after *znodes.Tree) (out []bundleZnode) {
 	znodes.Diff(before, after, func(z model.Znode) {
-		if path := m.path(z.Path); path != "" {
-			out = append(out, bundleZnode{path, string(m.data(z.Path, z.Data)), z.Stat, z.Missing, z.Err})
+		if masked, ok := m.znode(z); ok {
+			out = append(out, masked)
 		}
 	})
 	return out
+}
+
+// znode is what a bundle shows of one. ok is false if it is left out.
+func (m *mask) znode(z model.Znode) (masked bundleZnode, ok bool) {
+	path := m.path(z.Path)
+	if path == "" {
+		return masked, false
+	}
+	return bundleZnode{path, string(m.data(z.Path, z.Data)), z.Stat, z.Missing, z.Err}, true
 }
 
 // harmless are values of settings that can't be a name or an address.

@@ -47,7 +47,7 @@ func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err erro
 			return nil, err
 		}
 	}
-	r.GivenUp = ctx.Err
+	r.ctx = ctx
 	var ends int64
 	for _, text := range []string{opt.From, opt.To, opt.At} {
 		if m, _ := source.ParseMoment(text); m.IsZxid {

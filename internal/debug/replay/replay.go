@@ -2,11 +2,13 @@ package replay
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/progress"
 	"kstate/internal/query"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -14,10 +16,11 @@ import (
 
 // Source is a past that can be played, any number of times.
 type Source struct {
-	Name    string
-	Mode    model.Mode // ReplayMode or TraceMode
-	Play    func(*Player) error
-	GivenUp func() error // ends a play if it returns an error; may be nil
+	Name string
+	Mode model.Mode // ReplayMode or TraceMode
+	Play func(*Player) error
+
+	ctx context.Context // ends a play, and shows its progress; may be nil
 }
 
 // Entry is a record of a past.
@@ -41,6 +44,7 @@ type Player struct {
 	to      int64                          // ms since 1970; 0 for no limit
 	origins bool                           // steps that are derived say where Kafka's controller would be; only a screen shows that
 
+	ctx      context.Context // of the source
 	stage    clusterState
 	settings []model.SettingValue
 	given    *config.Broker      // when a bundle was made
@@ -75,8 +79,12 @@ func (p *Player) Doubt(kind, text string) {
 
 func (p *Player) play(s *Source) error {
 	p.stage = newPartialCluster()
-	if visit := p.visit; s.GivenUp != nil {
-		p.visit = func(e *Entry) error { return cmp.Or(s.GivenUp(), visit(e)) }
+	p.ctx = cmp.Or(s.ctx, context.Background())
+	visit, task := p.visit, progress.Begin(p.ctx, "going through the past", progress.Records)
+	defer task.End()
+	p.visit = func(e *Entry) error {
+		task.Add(1)
+		return cmp.Or(p.ctx.Err(), visit(e))
 	}
 	if err := cmp.Or(s.Play(p), p.err); !errors.Is(err, errEnough) {
 		return err

@@ -75,7 +75,7 @@ func bundled(t *testing.T, opt replay.BundleOptions) (s *replay.Source, text str
 	var data bytes.Buffer
 	path := filepath.Join(t.TempDir(), "bundle")
 	opt.Last = time.Hour
-	must(0, must(replay.CollectBundle(t.Context(), opt)).Write(&data))
+	must(0, must(replay.CollectBundle(t.Context(), opt)).Write(t.Context(), &data))
 	must(0, os.WriteFile(path, data.Bytes(), 0o600))
 	for _, f := range must(zip.NewReader(bytes.NewReader(data.Bytes()), int64(data.Len()))).File {
 		text += string(must(io.ReadAll(must(f.Open()))))

@@ -26,7 +26,7 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 		return nil, err
 	}
 	dir, chroot, opens := p.Dir, p.Chroot, p.Moment.Zxid
-	r := &Recording{Source: &Source{Name: dir.String(), Mode: model.TraceMode, GivenUp: ctx.Err}}
+	r := &Recording{Source: &Source{Name: dir.String(), Mode: model.TraceMode, ctx: ctx}}
 	if from, _, _ := source.ParseRange(source.LatestIn(dir), opt.From, opt.To); opt.Only != "" && from != nil && !from.IsZxid {
 		span.From, r.Span.From = max(1, span.From-1), from.Time.UnixMilli() // the span itself may have no transaction to begin with
 	}
