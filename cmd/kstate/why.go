@@ -87,6 +87,11 @@ func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
 // snapshotAbout reads only the subject's topic if nothing is wrong with that. Otherwise it reads all: the cause
 // can be another topic, and advice is tried on a copy of the whole cluster.
 func snapshotAbout(ctx context.Context, from source.Source, subject model.Subject) (*state.Snapshot, error) {
+	from, end, err := source.InOneSession(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
 	if subject.Topic != "" {
 		f, err := from.Snapshot(ctx, source.Extent{Topics: func(topic string) bool { return topic == subject.Topic }, Outlines: true})
 		if err != nil || len(f.Unread) == 0 {

@@ -12,6 +12,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -174,4 +175,41 @@ func TestTheReadRateIsABound(t *testing.T) {
 		}
 		time.Sleep(time.Minute) // until go-zookeeper has ended
 	})
+}
+
+func TestATotalIsShownOnlyWhenItIsFinal(t *testing.T) {
+	board, totals := &progress.Board{}, map[int]bool{}
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: "127.0.0.1:2181", Dialer: newMeter(t).dial})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	var last zkwatch.Progress
+	err = conn.Walk(progress.With(t.Context(), board), zkwatch.WalkOptions{OnProgress: func(p zkwatch.Progress) {
+		if s, _ := board.Current(); p.Read < p.Found {
+			totals[s.Total] = true
+		}
+		last = p
+	}}, func(zkwatch.Znode) {})
+	if err != nil || len(totals) != 2 || !totals[0] || !totals[last.Found] {
+		t.Errorf("totals %v for %d znodes: %v", totals, last.Found, err)
+	}
+}
+
+func TestReadsCanShareASession(t *testing.T) {
+	m, dials := newMeter(t), 0
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		dials++
+		return m.dial(ctx, network, address)
+	}
+	from, end, err := source.InOneSession(t.Context(), source.Live{ZooKeeper: zkwatch.Options{Servers: "127.0.0.1:2181", Dialer: dial}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer end()
+	for range 2 {
+		if _, err := from.Snapshot(t.Context(), source.Extent{NoStates: true}); err != nil || dials != 1 {
+			t.Errorf("%d connections: %v", dials, err)
+		}
+	}
 }

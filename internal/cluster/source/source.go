@@ -34,13 +34,28 @@ func (s File) String() string { return s.Saved.Source }
 // Snapshot implements Source. It always has the whole file.
 func (s File) Snapshot(context.Context, Extent) (*state.Snapshot, error) { return s.Saved, nil }
 
-// Live is a cluster whose ZooKeeper is running. Each read has a connection of its own.
+// Live is a cluster whose ZooKeeper is running. Each read has a connection of its own, but see
+// InOneSession.
 type Live struct {
 	ZooKeeper zkwatch.Options
 	Given     *config.Broker // may be nil
 	Brokers   *probe.Prober  // nil if they are not to be asked
 	// OnUnasked is told if some brokers could not be asked. It must be set if Brokers is.
 	OnUnasked func(why string)
+
+	conn *zkwatch.Conn // for all reads; may be nil
+}
+
+// InOneSession returns a source whose reads share a connection, if they need one, until end is called.
+func InOneSession(ctx context.Context, from Source) (_ Source, end func(), err error) {
+	l, live := from.(Live)
+	if !live {
+		return from, func() {}, nil
+	}
+	if l.conn, err = Connect(ctx, l.ZooKeeper); err != nil {
+		return nil, nil, err
+	}
+	return l, l.conn.Close, nil
 }
 
 func (l Live) String() string {
@@ -99,11 +114,15 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 	if l.Brokers != nil { // what they say is held against all topics
 		extent = Extent{Foreign: extent.Foreign}
 	}
-	conn, err := connect(ctx, l.ZooKeeper)
-	if err != nil {
-		return nil, err
+	defer progress.Begin(ctx, "reading the cluster", progress.Nothing).End() // between the parts that count
+	conn := l.conn
+	if conn == nil {
+		var err error
+		if conn, err = connect(ctx, l.ZooKeeper); err != nil {
+			return nil, err
+		}
+		defer conn.Close()
 	}
-	defer conn.Close()
 	snap, err := ReadSnapshot(ctx, conn, extent)
 	if err != nil {
 		return nil, err
