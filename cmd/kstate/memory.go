@@ -41,19 +41,43 @@ var (
 var granted struct {
 	sync.Mutex
 	allowance
-	limit   int64 // bytes, for the cluster at hand
-	applies bool  // the collector goes by limit, and not by growth
-	over    bool  // for good
+	limit int64 // bytes, for the cluster at hand
+	over  bool
 }
 
 // grant takes the place of a smaller allowance. GOGC and GOMEMLIMIT override it.
 func (a allowance) grant() {
 	granted.Lock()
 	defer granted.Unlock()
-	if a.bytes > granted.limit && os.Getenv("GOGC") == "" && os.Getenv("GOMEMLIMIT") == "" {
-		granted.allowance = a
-		raiseLimit(a.bytes)
+	if granted.over || a.bytes <= granted.limit || os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return
 	}
+	if granted.limit == 0 {
+		afterCollection(reviewAllowance)
+	}
+	granted.allowance, granted.limit = a, a.bytes
+	debug.SetMemoryLimit(a.bytes)
+	debug.SetGCPercent(-1)
+}
+
+func afterCollection(do func()) {
+	runtime.AddCleanup(new(*int), func(struct{}) { do() }, struct{}{})
+}
+
+// reviewAllowance ends the allowance when spareMemory would collect less often.
+func reviewAllowance() {
+	granted.Lock()
+	defer granted.Unlock()
+	samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/forced:gc-cycles"}}
+	runtimemetrics.Read(samples)
+	live, goal, asked := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
+	if asked == 0 && live+live*uint64(granted.growth)/100 < goal {
+		afterCollection(reviewAllowance)
+		return
+	}
+	granted.over = true
+	spareMemory(granted.growth)
+	debug.SetMemoryLimit(math.MaxInt64)
 }
 
 // expectZnodes raises the allowance in proportion to the cluster, so that ten times the partitions do not
@@ -62,42 +86,11 @@ func expectZnodes(n int) {
 	const usualZnodes, most = 205_000, 1200 << 20 // 100,000 partitions have so many
 	granted.Lock()
 	defer granted.Unlock()
-	if limit := min(granted.bytes*int64(n)/usualZnodes, most); limit > granted.limit+granted.limit/50 { // each change stops the world
-		raiseLimit(limit)
+	limit := min(granted.bytes*int64(n)/usualZnodes, most)
+	if !granted.over && limit > granted.limit+granted.limit/50 { // each change stops the world
+		granted.limit = limit
+		debug.SetMemoryLimit(limit)
 	}
-}
-
-// raiseLimit needs the lock of granted.
-func raiseLimit(bytes int64) {
-	if granted.over {
-		return
-	}
-	if !granted.applies {
-		afterCollection(reviewAllowance)
-	}
-	granted.limit, granted.applies = bytes, true
-	debug.SetMemoryLimit(bytes)
-	debug.SetGCPercent(-1)
-}
-
-func afterCollection(do func()) {
-	runtime.AddCleanup(new(*int), func(struct{}) { do() }, struct{}{})
-}
-
-// reviewAllowance goes over to spareMemory when that would collect less often.
-func reviewAllowance() {
-	granted.Lock()
-	defer granted.Unlock()
-	samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/forced:gc-cycles"}}
-	runtimemetrics.Read(samples)
-	live, goal, asked := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
-	granted.over = asked > 0
-	if granted.applies = !granted.over && live+live*uint64(granted.growth)/100 < goal; granted.applies {
-		afterCollection(reviewAllowance)
-		return
-	}
-	spareMemory(granted.growth)
-	debug.SetMemoryLimit(math.MaxInt64)
 }
 
 // collectRarely is for work that keeps little and makes gigabytes of garbage: it allows 64 MB more of that.
