@@ -285,7 +285,9 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case turnOf(k) != 0:
 		e.turn(max(e.method, 0) + turnOf(k))
 	case len(s) == 1 && s[0] >= '1' && int(s[0]-'1') < len(methods):
-		e.turn(int(s[0] - '1'))
+		if method := int(s[0] - '1'); method != e.method { // the preview on the screen stays good for a y
+			e.turn(method)
+		}
 		return e.begin()
 	case s == "tab" && e.scoped() && len(e.scopes) > 1:
 		e.choose(e.nextScope())

@@ -70,6 +70,12 @@ func onlyUncleanHelps() *model.Frame {
 	return frameWith(c)
 }
 
+func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
+	s := newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed()
+	holds(t, "the strategy that helps", s.text(), "[unclean]")
+	holds(t, "3 and y", s.typed("3", "y").text(), "Are you sure?")
+}
+
 func TestTheElectionDialog(t *testing.T) {
 	big := electionFrame()
 	for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 36}, {160, 50}} {
