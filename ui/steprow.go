@@ -154,7 +154,7 @@ func progressText(p *model.Progress) string {
 	if p.Total <= 0 {
 		return fmt.Sprintf("loading %s: %d", what, p.Done)
 	}
-	return fmt.Sprintf("loading %s: %d of %d (%d%%)", what, p.Done, p.Total, int64(p.Done)*100/int64(p.Total))
+	return fmt.Sprintf("loading %s: %d of %d found so far", what, p.Done, p.Total)
 }
 
 // faultCount counts the faults that are armed and the responses that are held back.
