@@ -140,13 +140,6 @@ func (d *dashboard) pastText() string {
 	return at.Format(" 15:04:05, ") + duration(f.Present().Now-f.Now) + " ago "
 }
 
-func (d *dashboard) timelineRows() int {
-	if d.frame.Past == nil {
-		return 0
-	}
-	return 1
-}
-
 // atReplayEnd tells that the screen shows the last moment of a replay.
 func atReplayEnd(f *model.Frame) bool {
 	if f.Past == nil {
