@@ -158,7 +158,7 @@ func TestAFork(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~OBSERVE.*waits for broker 3 +>\d+s|~f start broker 3|f|~can't do this.*enter copy|esc|2|down|L|~LAB  COPY.*1 deletion blocked`)
+		o.play(`~OBSERVE.*waits for broker 3|~f start broker 3|f|~can't do this.*enter copy|esc|2|down|L|~LAB  COPY.*1 deletion blocked`)
 		if got := o.chosen().Topic; got != "orders" {
 			t.Errorf("the copy has %q selected", got)
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -268,11 +269,12 @@ var severitySigns = map[model.Severity]span{
 }
 
 func (b *concernBlock) head() []line {
-	age := ageText(b.frame.Now - b.Since)
+	millis := b.frame.Now - b.Since
 	if isStale(b.frame) {
-		age = ageText(b.frame.Connection.Since - b.Since)
+		millis = b.frame.Connection.Since - b.Since
 	}
-	if b.Earlier && age == ageText(0) { // that would say nothing
+	age := ageText(millis)
+	if b.Earlier && millis < time.Minute.Milliseconds() { // that would mostly count the seconds since kstate began to look
 		age = ""
 	} else if b.Earlier {
 		age = ">" + age
