@@ -9,6 +9,17 @@ import (
 	"sync"
 )
 
+// ownsProcess is false where commands run side by side, as in tests.
+var ownsProcess bool
+
+// useOneCore is for work that is done one thing after the other. With more cores it ends no sooner, and the
+// garbage collector on them takes a quarter more CPU. GOMAXPROCS overrides it.
+func useOneCore() {
+	if ownsProcess && os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(1)
+	}
+}
+
 // observerGrowth is for spareMemory. An observer makes little garbage once it has read the cluster.
 const observerGrowth = 30
 
@@ -32,7 +43,7 @@ type allowance struct {
 var (
 	forAnswers = allowance{100 << 20, 45}
 	// An audit keeps more, and the trials of its remedies make short-lived garbage beside that.
-	forAudits = allowance{135 << 20, 20}
+	forAudits = allowance{128 << 20, 15}
 	// An observer asks for a collection when its start is over.
 	forObservers = allowance{200 << 20, observerGrowth}
 )

@@ -24,6 +24,9 @@ func (inv *invocation) showProgress() {
 func answering(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return running(func(inv *invocation) error {
 		forAnswers.grant()
+		if !asksBrokers(inv) { // they answer all at once, and have a timeout
+			useOneCore()
+		}
 		return doUntilInterrupted(inv, func() error { return run(inv) })
 	})
 }
