@@ -88,6 +88,7 @@ func runReplay(inv *invocation) error {
 }
 
 func listReplay(inv *invocation, opt replay.PastOptions) error {
+	useOneCore()
 	if opt.Data != nil && !opt.Derive {
 		return listTransactions(inv, opt)
 	}
