@@ -148,7 +148,7 @@ func measureMonitor(b *testing.B) {
 		b.Errorf("%+v", a.Health)
 	}
 	now.Remove(model.BrokerIDPath(7))
-	if a := look("a broker dies", time.Second); a.Offline != 16_000 || a.Concerns[0].Fix[0].Do != "start broker 7" {
+	if a := look("a broker dies", time.Second); a.Offline != 16_000 || a.Concerns[0].Fix[0].Kind != rules.StartBroker {
 		b.Errorf("%+v, %+v", a.Health, a.Concerns[0].Fix)
 	}
 }
