@@ -124,6 +124,7 @@ func normalZkCli(text, addr string) []string {
 		}
 		switch {
 		case line == "" || line == "WATCHER::":
+		case strings.HasPrefix(line, "WatchedEvent state:Closed"): // the client's own; it may exit before it has printed that
 		case strings.HasPrefix(line, "WatchedEvent"), strings.HasPrefix(line, "ip: "), strings.HasPrefix(line, "digest: "):
 			loose = append(loose, line)
 		default:
