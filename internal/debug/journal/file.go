@@ -178,7 +178,7 @@ func (s *file) Close() error {
 	if s.f == nil {
 		return nil
 	}
-	return s.f.Close()
+	return errors.Join(unlock(s.f), s.f.Close())
 }
 
 // readHeader reads the first line of a recording. Format is 0 if the file is not a

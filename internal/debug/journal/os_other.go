@@ -7,6 +7,8 @@ import "os"
 // lock does nothing: there are no file locks on this system.
 func lock(*os.File) error { return nil }
 
+func unlock(*os.File) error { return nil }
+
 // syncDir does nothing: directories can't be synced on this system.
 func syncDir(string) error { return nil }
 

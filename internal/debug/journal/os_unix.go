@@ -17,6 +17,9 @@ func lock(f *os.File) error {
 	return err
 }
 
+// unlock must come before Close: a child process that is just being started shares the file, and its lock.
+func unlock(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_UN) }
+
 // syncDir makes new file names survive a power failure.
 func syncDir(dir string) error {
 	d, err := os.Open(dir)

@@ -80,7 +80,7 @@ func (s *Store) Close() error {
 		return nil
 	}
 	s.log.broken = os.ErrClosed
-	return s.log.file.Close()
+	return errors.Join(unlockFile(s.log.file), s.log.file.Close())
 }
 
 func (s *Store) logf(format string, args ...any) {
