@@ -51,7 +51,7 @@ func zookeeperFlags() flags {
 		contextFlag("take the connection flags from this context; see kstate context (default: $KSTATE_CONTEXT; none: no context)"),
 		number("zookeeper-timeout", "MS", 100, 3600000, "session timeout, and how long to try to connect (default 18000)"),
 		loginFlags(), zookeeperTLSFlags(),
-		number("read-rate", "N", 0, unbounded, "read at most N znodes per second (default 0: no limit)"))
+		number("read-rate", "N", 0, unbounded, "read at most N znodes per second, on average (default 0: no limit)"))
 }
 
 // readCluster is a cluster that a command has read.
