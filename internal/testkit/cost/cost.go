@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
+	"testing"
 )
 
 // Allocations runs do, and returns how many objects and bytes the process has allocated
@@ -17,6 +20,13 @@ func Allocations(do func()) (objects, bytes int) {
 	do()
 	runtime.ReadMemStats(&after)
 	return int(after.Mallocs - before.Mallocs), int(after.TotalAlloc - before.TotalAlloc)
+}
+
+// SkipUnderRace is for a test of how slices grow: with the race detector, slices.Grow allocates twice.
+func SkipUnderRace(t testing.TB) {
+	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		t.Skip("the race detector changes what is allocated")
+	}
 }
 
 // Peak returns the most memory that a running process has used, in MB. Don't take the peak from
