@@ -9,17 +9,6 @@ import (
 	"sync"
 )
 
-// ownsProcess is false where commands run side by side, as in tests.
-var ownsProcess bool
-
-// useOneCore is for work that is done one thing after the other. With more cores it ends no sooner, and the
-// garbage collector on them takes a quarter more CPU. GOMAXPROCS overrides it.
-func useOneCore() {
-	if ownsProcess && os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(1)
-	}
-}
-
 // observerGrowth is for spareMemory. An observer makes little garbage once it has read the cluster.
 const observerGrowth = 30
 
