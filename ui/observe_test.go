@@ -60,3 +60,15 @@ func TestEscCancelsACopyThatIsBeingMade(t *testing.T) {
 		t.Errorf("esc gives %#v", c)
 	}
 }
+
+func TestHalfAClusterIsNotShown(t *testing.T) {
+	f := labFrame()
+	f.Mode, f.Progress = model.ObserveMode, &model.Progress{Done: 10, Total: 20, What: "znodes"}
+	text := newScreen(f, 160, 50).text()
+	holds(t, "while it is read", text, "10 of 20 found so far")
+	for _, counted := range []string{"OnlinePartition", " topics, "} {
+		if strings.Contains(text, counted) {
+			t.Errorf("%q is shown:\n%s", counted, text)
+		}
+	}
+}
