@@ -19,13 +19,17 @@ type findingID struct {
 // News says in a few lines which errors and warnings are new, and which moves do not end. names is
 // how many subjects are named on a line.
 func News(before, after []model.Finding, names int) []string {
-	had := seen{}
+	had := make(seen, len(before))
 	for i := range before {
 		had[findingID{before[i].Kind, subjectOf(&before[i])}] = true
 	}
-	fresh := slices.DeleteFunc(slices.Clone(after), func(f model.Finding) bool {
-		return f.Severity == model.SeverityInfo && KindOf(&f) != ReassignmentInProgress || had[findingID{f.Kind, subjectOf(&f)}]
-	})
+	var fresh []model.Finding
+	for i := range after {
+		f := &after[i]
+		if (f.Severity != model.SeverityInfo || KindOf(f) == ReassignmentInProgress) && !had[findingID{f.Kind, subjectOf(f)}] {
+			fresh = append(fresh, *f)
+		}
+	}
 	var out []string
 	for _, p := range paragraphs(fresh) {
 		if p.cause != nil {
