@@ -123,7 +123,6 @@ func (e *forkEnvironment) Restart(ctx context.Context, c model.Command) (*engine
 
 // resume sets up in the lab what the fork had around it. Its session must exist, but not run yet.
 func (e *forkEnvironment) resume(ctx context.Context, o *forkPoint) error {
-	defer progress.Begin(ctx, "telling the brokers what they knew", progress.Nothing).End()
 	f := o.fork
 	e.protocol, e.owed = f.Engine.Config().IBP, map[uint64]func(model.Response){}
 	if err := e.resumeBrokers(ctx, o); err != nil {
@@ -215,6 +214,9 @@ func (e *forkEnvironment) resumeBrokers(ctx context.Context, o *forkPoint) error
 			knowing[l.Knows] = append(knowing[l.Knows], id)
 		}
 	}
+	task := progress.Begin(ctx, "working out what the brokers knew", progress.Brokers)
+	defer task.End()
+	task.Set(0, len(same))
 	told := map[int32][]model.ControlRequest{}
 	for view, ids := range knowing {
 		maps.Copy(told, engine.RecapAll(o.fork.Engine.Config(), view, ids))
@@ -228,9 +230,10 @@ func (e *forkEnvironment) resumeBrokers(ctx context.Context, o *forkPoint) error
 			}
 			memories[id].Told = append(memories[id].Told, frame...)
 		}
+		task.Add(1)
 	}
 	leaving := e.resumeRequests(ctx, o.fork.Engine, memories)
-	if err := e.Resume(memories, newest); err != nil {
+	if err := e.Resume(ctx, memories, newest); err != nil {
 		return err
 	}
 	o.breakBrokers(ctx, e.Lab)

@@ -2,6 +2,7 @@ package lab
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 
@@ -92,7 +93,7 @@ func (l *Lab) ClusterID() string {
 // Resume makes the brokers of a copy the same processes as those whose place they take, for a
 // controller that goes on with its memory: they get their epochs, and what they knew. No controller
 // may watch yet. Brokers that register later get an epoch above newest.
-func (l *Lab) Resume(memories map[int32]*broker.Memory, newest int64) error {
+func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, newest int64) error {
 	same := []server.Znode{{Path: model.BrokerIDsPath, Czxid: newest}}
 	for _, z := range l.opt.Znodes {
 		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
@@ -104,7 +105,7 @@ func (l *Lab) Resume(memories map[int32]*broker.Memory, newest int64) error {
 	if err := l.store.Load(same); err != nil {
 		return err
 	}
-	return l.brokers.Resume(memories, func(tp model.TopicPartition) *model.LeaderAndIsr {
+	return l.brokers.Resume(ctx, memories, func(tp model.TopicPartition) *model.LeaderAndIsr {
 		path := model.TopicPartitionStatePath(tp)
 		data, st, _ := l.store.Get(path)
 		s, present, err := model.DecodePartitionState(path, data)

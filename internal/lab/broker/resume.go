@@ -3,10 +3,12 @@ package broker
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net"
 
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -20,11 +22,15 @@ type Memory struct {
 
 // Resume gives brokers that have just started their memories, all at once, so that none seems to lag.
 // state reads a partition's state znode, or returns nil: a leader knows its own changes of the ISR.
-func (c *Cluster) Resume(memories map[int32]*Memory, state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
+func (c *Cluster) Resume(ctx context.Context, memories map[int32]*Memory, state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
+	task := progress.Begin(ctx, "telling the brokers what they knew", progress.Brokers)
+	defer task.End()
+	task.Set(0, len(memories))
 	c.do(func() {
 		for b := range c.running() {
 			if m := memories[b.id]; m != nil {
 				err = errors.Join(err, b.resume(m, state))
+				task.Add(1)
 			}
 		}
 	})
