@@ -11,7 +11,6 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
-	"kstate/internal/progress"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -134,7 +133,7 @@ func planning(inv *invocation, a *admin.Administrator, plan func() error) error 
 	if err := openPlanner(inv, a); err != nil {
 		return err
 	}
-	defer progress.Begin(inv.ctx, "planning, and trying the plan on a copy", progress.Nothing).End()
+	defer a.CountStages().End()
 	return doUntilInterrupted(inv, func() error {
 		if err := a.AskBrokers(); err != nil {
 			return err

@@ -3,9 +3,11 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,24 +16,15 @@ import (
 	"kstate/internal/progress"
 )
 
-// interruptedAt is a context that ends when a task with this name is under way. It looks whenever the work
-// looks at the context, so no clock decides where that is.
-type interruptedAt struct {
+// watching is a context that calls look whenever the work looks at it, so no clock decides where that is.
+type watching struct {
 	context.Context
-	task      string
-	board     *progress.Board
-	interrupt func()
+	look func()
 }
 
-func (c interruptedAt) look() {
-	if s, _ := c.board.Current(); strings.HasPrefix(s.What, c.task) {
-		c.interrupt()
-	}
-}
-
-func (c interruptedAt) Err() error            { c.look(); return c.Context.Err() }
-func (c interruptedAt) Done() <-chan struct{} { c.look(); return c.Context.Done() }
-func (c interruptedAt) Value(key any) any     { c.look(); return c.Context.Value(key) }
+func (c watching) Err() error            { c.look(); return c.Context.Err() }
+func (c watching) Done() <-chan struct{} { c.look(); return c.Context.Done() }
+func (c watching) Value(key any) any     { c.look(); return c.Context.Value(key) }
 
 // expectInterrupted runs a command line with Ctrl-C during a task.
 func expectInterrupted(t *testing.T, task, line string) {
@@ -42,8 +35,12 @@ func expectInterrupted(t *testing.T, task, line string) {
 	ctx, cancel := context.WithCancelCause(limited)
 	defer cancel(nil)
 	var out, errs sharedText
-	code := run(interruptedAt{ctx, task, board, func() { cancel(errors.New("interrupt signal received")) }},
-		strings.Fields(line), console{strings.NewReader(troubledTree()), &out, &errs})
+	interrupt := func() {
+		if s, _ := board.Current(); strings.HasPrefix(s.What, task) {
+			cancel(errors.New("interrupt signal received"))
+		}
+	}
+	code := run(watching{ctx, interrupt}, strings.Fields(line), console{strings.NewReader(troubledTree()), &out, &errs})
 	if limited.Err() != nil || code != exitUnknown || out.String() != "" || errs.String() != "kstate: interrupted\n" {
 		t.Errorf("%s, while %s: exit code %d\n%s%s", line, task, code, out.String(), errs.String())
 	}
@@ -100,6 +97,26 @@ func TestABadOutIsRefusedBeforeReading(t *testing.T) {
 	for _, command := range []string{"bundle", "export"} {
 		for _, out := range []string{dir, filepath.Join(dir, "missing", "x")} {
 			kstateWith(t, "not a tree", command, "--tree", "-", "--out", out).check(t, exitError, "", "--out "+out+": ")
+		}
+	}
+}
+
+func TestPlanningCountsItsStages(t *testing.T) {
+	board, seen := &progress.Board{}, []string{}
+	ctx := watching{progress.With(t.Context(), board), func() {
+		if s, busy := board.Current(); busy && !slices.Contains(seen, s.String()) {
+			seen = append(seen, s.String())
+		}
+	}}
+	a := &admin.Administrator{Ctx: ctx}
+	inv := &invocation{ctx: t.Context(), command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
+		given: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
+	if err := planning(inv, a, func() error { _, err := a.Planned(a.Planner.MoveController()); return err }); err != nil {
+		t.Fatal(err)
+	}
+	for stage := 1; stage < 6; stage++ {
+		if want := fmt.Sprintf("planning, and trying the plan on a copy: %d of 6 stages", stage); !slices.Contains(seen, want) {
+			t.Errorf("no %q in %q", want, seen)
 		}
 	}
 }

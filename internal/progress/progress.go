@@ -25,6 +25,7 @@ const (
 	Transactions Unit = "transaction"
 	Lines        Unit = "line"
 	Steps        Unit = "step"
+	Stages       Unit = "stage" // of work whose parts have nothing in common to count
 )
 
 // Status is how far a task has come.

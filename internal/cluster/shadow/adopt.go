@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"kstate/engine"
+	"kstate/internal/progress"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -23,8 +24,8 @@ type Adopted struct {
 // and its epoch. An error says why no engine can follow it.
 //
 // It can't know what the real controller has seen that the tree does not show: failed log
-// directories, brokers that are shutting down, events that wait in its queue.
-func Adopt(t znodes.Tree, cfg engine.Config) (*Adopted, error) {
+// directories, brokers that are shutting down, events that wait in its queue. steps may be nil.
+func Adopt(t znodes.Tree, cfg engine.Config, steps *progress.Task) (*Adopted, error) {
 	f := newFollower()
 	f.tree, f.synced, f.adopting = t, true, true
 	_, epoch, ok := f.role()
@@ -33,6 +34,7 @@ func Adopt(t znodes.Tree, cfg engine.Config) (*Adopted, error) {
 	}
 	f.begin(cfg, epoch, true)
 	for f.eng != nil && f.quiet && f.step() {
+		steps.Add(1)
 	}
 	if f.eng == nil {
 		return nil, errors.New(f.broken)

@@ -36,7 +36,9 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 		if err != nil {
 			return err
 		}
+		trying := a.CountTries(ctx)
 		a.AddRemedies(a.Findings)
+		trying.End()
 		return report.WriteAudit(w, a.Cluster, a.Findings)
 	}
 	var err error

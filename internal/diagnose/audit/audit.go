@@ -23,13 +23,11 @@ type Audit struct {
 
 // New prepares the audit of a snapshot. It lets a controller take over a copy, as far as anything
 // makes that doubtful.
-func New(snap *state.Snapshot) (*Audit, error) { return ofCluster(snap, state.ClusterOf(snap)) }
+func New(snap *state.Snapshot) (*Audit, error) { return Prepare(context.Background(), snap) }
 
 // Prepare is New for somebody who waits.
 func Prepare(ctx context.Context, snap *state.Snapshot) (*Audit, error) {
-	cluster := state.Decode(ctx, snap)
-	defer progress.Begin(ctx, "trying whether a controller could start", progress.Nothing).End()
-	return ofCluster(snap, cluster)
+	return ofCluster(ctx, snap, state.Decode(ctx, snap))
 }
 
 // CountTries shows how often advice is tried on a copy from now on, until the task is ended.
@@ -39,8 +37,8 @@ func (a *Audit) CountTries(ctx context.Context) *progress.Task {
 }
 
 // ofCluster is New for a snapshot whose cluster has been worked out already.
-func ofCluster(snap *state.Snapshot, cluster *state.Cluster) (*Audit, error) {
-	blockers, err := whatif.StartupBlockers(snap, cluster)
+func ofCluster(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster) (*Audit, error) {
+	blockers, err := whatif.StartupBlockers(ctx, snap, cluster)
 	if err != nil {
 		return nil, err
 	}

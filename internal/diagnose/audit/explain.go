@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"slices"
@@ -117,7 +118,7 @@ func (a *Audit) partFor(e *model.Explanation) *state.Snapshot {
 }
 
 func explainUntried(snap *state.Snapshot, cluster *state.Cluster, subject model.Subject) (*model.Explanation, error) {
-	a, err := ofCluster(snap, cluster)
+	a, err := ofCluster(context.Background(), snap, cluster)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package audit
 
 import (
 	"cmp"
+	"context"
 	"reflect"
 	"slices"
 	"strings"
@@ -55,7 +56,7 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	}
 	m.ofFrame = ofFrame
 	var blockers []state.ZnodeError
-	blockers, m.failed = whatif.StartupBlockers(m.snap, m.cluster)
+	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
 	m.audit = newAudit(m.snap, m.cluster, blockers)
 	m.list = m.audit.checker.FindingsExcept(m.sound, nil)
 	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {

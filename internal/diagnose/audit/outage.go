@@ -12,7 +12,6 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -57,8 +56,7 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	if o.Reason = a.nobodyActs(up); o.Reason != "" {
 		return o, nil
 	}
-	defer progress.Begin(ctx, "copying the cluster", progress.Nothing).End()
-	now, err := whatif.AdoptFor(whatif.OnBrokers(up), a.Snapshot, a.Cluster)
+	now, err := whatif.AdoptFor(ctx, whatif.OnBrokers(up), a.Snapshot, a.Cluster)
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -48,8 +49,10 @@ func (b *brokers) touched(now *model.View) Concern {
 }
 
 // AdoptFor is Adopt without the bystanders. whole is what follows from f.
-func AdoptFor(concern Concern, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
-	return copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) { return AdoptPart(part, whole) })
+func AdoptFor(ctx context.Context, concern Concern, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
+	steps := progress.Begin(ctx, "copying the controller", progress.Steps)
+	defer steps.End()
+	return copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) { return adopt(part, whole, steps) })
 }
 
 // TakingOver is for CountSteps.

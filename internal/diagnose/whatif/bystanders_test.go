@@ -141,7 +141,7 @@ func TestBystandersDontChangeWhatFollowsFromStoppingBrokers(t *testing.T) {
 		ids = ids[:min(len(ids), 1+r.IntN(2))]
 		full, err := Adopt(snap)
 		want := ifStopped(full, err, ids)
-		part, err := AdoptFor(OnBrokers(ids), snap, whole)
+		part, err := AdoptFor(t.Context(), OnBrokers(ids), snap, whole)
 		if err == nil {
 			all, kept = all+whole.View().PartitionCount(), kept+part.engine.View().PartitionCount()
 		}

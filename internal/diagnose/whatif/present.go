@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/shadow"
 	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -18,7 +19,9 @@ import (
 func Adopt(f *state.Snapshot) (*Copy, error) { return AdoptPart(f, state.ClusterOf(f)) }
 
 // AdoptPart is Adopt for some or all topics of a cluster. whole must not change while the copy is in use.
-func AdoptPart(f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
+func AdoptPart(f *state.Snapshot, whole *state.Cluster) (*Copy, error) { return adopt(f, whole, nil) }
+
+func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy, error) {
 	c, cfg, err := load(f, true)
 	if err != nil {
 		return nil, err
@@ -29,7 +32,7 @@ func AdoptPart(f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
 			return nil, fmt.Errorf("the controller, broker %d, is down", reg.Broker)
 		}
 	}
-	a, err := shadow.Adopt(c.store.Znodes(), cfg)
+	a, err := shadow.Adopt(c.store.Znodes(), cfg, steps)
 	if err != nil {
 		return nil, err
 	}

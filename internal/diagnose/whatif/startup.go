@@ -2,10 +2,12 @@ package whatif
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"sort"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -17,11 +19,13 @@ const maxStops = 10
 // stop one. Then it leaves out one thing after the other, until a controller starts. If no
 // single znode is to blame, Path is empty. Without a broker or the permission to read what a
 // controller needs, under a KRaft controller and in a paste, it finds nothing.
-func StartupBlockers(f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, error) {
+func StartupBlockers(ctx context.Context, f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, error) {
 	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || s.View().KRaft || s.Pasted() {
 		return nil, nil
 	}
 	l := &bisector{at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
+	l.steps = progress.Begin(ctx, "trying whether a controller could start", progress.Steps)
+	defer l.steps.End()
 	l.topics = Doubtful(s)
 	for i, name := range l.topics {
 		l.at[name] = i
@@ -116,6 +120,7 @@ type bisector struct {
 	topics []string        // the topics that matter, by name
 	at     map[string]int  // their places in that list
 	out    map[string]bool // what is left out, with everything below it
+	steps  *progress.Task
 }
 
 // try lets a controller take over with the first n topics. why is nil if it starts, or if
@@ -130,6 +135,7 @@ func (l *bisector) try(n int) (why, err error) {
 		return nil, err
 	}
 	defer c.Close()
+	c.steps = l.steps
 	t, err := c.Start()
 	if err != nil || t.Starts || c.Needed() != "" {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
+	"kstate/internal/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -30,6 +31,7 @@ type Administrator struct {
 	ProbeOff func() bool     // tells that the operator has switched that off; may be nil
 	Saved    *state.Snapshot // what the Planner reads if Conn is nil
 
+	stages  *progress.Task                   // see CountStages; may be nil
 	running atomic.Pointer[background]       // the last batches of the screen
 	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one, or see RecallOrder
 }

@@ -2,12 +2,14 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -15,35 +17,66 @@ const namesShown = 12
 
 const goesOn = "a controller works afterwards"
 
+// The stages of making a plan, by their ends.
+const (
+	planMade = iota + 1
+	clusterRead
+	writeTried
+	changeTried
+	takeoverTried
+	planChecked
+)
+
+// CountStages shows how far each plan is from now on, until the task is ended.
+func (a *Administrator) CountStages() *progress.Task {
+	a.stages = progress.Begin(a.Ctx, "planning, and trying the plan on a copy", progress.Stages)
+	a.reached(0)
+	return a.stages
+}
+
+func (a *Administrator) reached(stage int) { a.stages.Set(stage, planChecked) }
+
+// situation is a snapshot, and what follows from it.
+type situation struct {
+	snap    *state.Snapshot
+	cluster *state.Cluster
+}
+
+func decoded(ctx context.Context, snap *state.Snapshot) situation {
+	return situation{snap, state.Decode(ctx, snap)}
+}
+
 // preflight lets a planned change happen on a copy of the cluster, and adds to the plan what is
 // wrong afterwards. A change is refused if the present controller would stop working, if no other
 // could take over because of it, or if a move would leave a partition without a replica that is up.
 func (a *Administrator) preflight(p *Plan) error {
+	a.reached(planMade)
 	f, err := a.concerned(p)
 	if err != nil {
 		return err
 	}
-	f = f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.answers())
+	before := decoded(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.answers()))
+	a.reached(clusterRead)
 	if wrote(p, model.OpDelete, model.ControllerPath) {
-		s := state.ClusterOf(f)
-		if err := checkFailover(p, f, s); err != nil || p.Refused() != "" {
+		if err := checkFailover(a.Ctx, p, before); err != nil || p.Refused() != "" {
 			return err
 		}
-		unsettled := whatif.Unsettled(s)
-		f = f.OnlyTopics(func(topic string) bool { return unsettled[topic] })
+		unsettled := whatif.Unsettled(before.cluster)
+		before = decoded(a.Ctx, before.snap.OnlyTopics(func(topic string) bool { return unsettled[topic] }))
 	}
-	takeover := takeoverCheck{plan: p, before: f}
+	takeover := takeoverCheck{plan: p, before: before}
 	steps := p.steps()
 	if steps[0].ask == nil { // the controller may fail before it has seen the write
-		written, err := whatif.Written(f, steps[0].writes)
+		written, err := whatif.Written(before.snap, steps[0].writes)
 		if err != nil {
 			return err
 		}
-		if err := takeover.try(written); err != nil || p.Refused() != "" {
+		if err := takeover.try(a.Ctx, decoded(a.Ctx, written)); err != nil || p.Refused() != "" {
 			return err
 		}
 	}
-	now, err := whatif.Adopt(f)
+	a.reached(writeTried)
+	now, err := whatif.AdoptFor(a.Ctx, whatif.Everything, before.snap, before.cluster)
 	if err != nil {
 		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not test this on a copy, because nobody can tell what the controller does: %v", err))
 		return nil
@@ -51,25 +84,22 @@ func (a *Administrator) preflight(p *Plan) error {
 	defer now.Close()
 	after := now.Fork()
 	defer after.Close()
-	for _, s := range steps {
-		if s.ask != nil {
-			_, err = after.Ask(s.ask)
-		} else {
-			err = after.Write(s.writes)
-		}
-		if err != nil {
-			return err
-		}
+	if err := carryOutOn(a.Ctx, after, steps); err != nil {
+		return err
 	}
-	d, end := whatif.Compare(now, after), after.Snapshot()
+	a.reached(changeTried)
+	d := whatif.Compare(now, after)
 	if refuseHarm(p, d); p.Refused() != "" {
 		return nil
 	}
-	if err := takeover.try(end); err != nil || p.Refused() != "" {
+	end := decoded(a.Ctx, after.Snapshot())
+	if err := takeover.try(a.Ctx, end); err != nil || p.Refused() != "" {
 		return err
 	}
 	takeover.report()
-	describe(p, d, now.Snapshot(), end)
+	a.reached(takeoverTried)
+	describe(p, d, decoded(a.Ctx, now.Snapshot()), end)
+	a.reached(planChecked)
 	if len(d.Lost)+len(d.Erased)+len(d.Gone) > 0 {
 		p.Risk = model.MayLoseData
 	} else if p.Risk == model.Untested {
@@ -78,22 +108,37 @@ func (a *Administrator) preflight(p *Plan) error {
 	return nil
 }
 
+func carryOutOn(ctx context.Context, c *whatif.Copy, steps []step) (err error) {
+	defer c.CountSteps(ctx, "carrying the plan out on a copy").End()
+	for _, s := range steps {
+		if s.ask != nil {
+			_, err = c.Ask(s.ask)
+		} else {
+			err = c.Write(s.writes)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // takeoverCheck finds out whether a change keeps other brokers from becoming the controller.
 type takeoverCheck struct {
 	plan    *Plan
-	before  *state.Snapshot
+	before  situation
 	blocker string // a znode that did so before the change, and still does
 }
 
 // try lets a controller take over a tree that the change has led to. It refuses the plan if that
 // fails for a new reason.
-func (c *takeoverCheck) try(f *state.Snapshot) error {
+func (c *takeoverCheck) try(ctx context.Context, s situation) error {
 	c.blocker = ""
-	stops, err := whatif.StartupBlockers(f, state.ClusterOf(f))
+	stops, err := whatif.StartupBlockers(ctx, s.snap, s.cluster)
 	if err != nil || len(stops) == 0 {
 		return err
 	}
-	old, err := whatif.StartupBlockers(c.before, state.ClusterOf(c.before))
+	old, err := whatif.StartupBlockers(ctx, c.before.snap, c.before.cluster)
 	if err != nil {
 		return err
 	}
@@ -143,7 +188,7 @@ func refuseHarm(p *Plan, d *whatif.Difference) {
 }
 
 // describe adds to a plan what has become of the cluster.
-func describe(p *Plan, d *whatif.Difference, before, after *state.Snapshot) {
+func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	if len(d.Lost) > 0 {
 		p.Warnings = append(p.Warnings, "leaders are elected that are not in sync, and records are LOST: "+model.FirstOf(d.Lost, namesShown, ", "))
 	}
@@ -161,7 +206,7 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.Snapshot) {
 	}
 	if len(d.Online) > 0 {
 		p.Expect = append(p.Expect, "these partitions get a leader: "+model.FirstOf(d.Online, namesShown, ", "))
-		if !before.Brokers.Asked() {
+		if !before.snap.Brokers.Asked() {
 			p.Notes = append(p.Notes, "a partition stays offline if its log directory has failed, which only the brokers show (--ask-brokers)")
 		}
 	}
@@ -179,8 +224,8 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.Snapshot) {
 	for _, name := range append(whatif.Names(d.Lost), whatif.Names(d.Online)...) {
 		said[name] = true
 	}
-	findings := func(f *state.Snapshot) []model.Finding {
-		return slices.DeleteFunc(rules.OfCluster(state.ClusterOf(f)).Findings(), func(f model.Finding) bool {
+	findings := func(s situation) []model.Finding {
+		return slices.DeleteFunc(rules.OfCluster(s.cluster).Findings(), func(f model.Finding) bool {
 			return said[f.Partition] || rules.KindOf(&f) == rules.ControllerNotRegistered // the lab's controller is no broker
 		})
 	}
@@ -191,13 +236,13 @@ func describe(p *Plan, d *whatif.Difference, before, after *state.Snapshot) {
 
 // checkFailover looks at a change that makes another broker the controller. It is refused if none
 // can start. What a new controller breaks is a warning.
-func checkFailover(p *Plan, f *state.Snapshot, s *state.Cluster) error {
-	stops, err := whatif.StartupBlockers(f, s)
+func checkFailover(ctx context.Context, p *Plan, s situation) error {
+	stops, err := whatif.StartupBlockers(ctx, s.snap, s.cluster)
 	if err != nil {
 		return err
 	}
 	var harm []string
-	for _, x := range rules.OfCluster(s).With(rules.Facts{StartupBlockers: stops}).Findings() {
+	for _, x := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: stops}).Findings() {
 		switch kind := rules.KindOf(&x); {
 		case kind == rules.ControllerCannotStart:
 			p.Check(goesOn, false, x.Text)
