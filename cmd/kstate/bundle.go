@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"os"
 	"strings"
@@ -13,6 +14,9 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
 )
+
+// bundleMB is the memory for the past of a bundle, by default.
+const bundleMB = 512
 
 func bundleCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -27,6 +31,7 @@ Secret settings, users, tokens and access control lists are never in it. --mask 
 	}, sourceFlags(),
 		file("journal", "FILE", "take the past from this recording; without a cluster, also the tree"),
 		number("minutes", "N", 1, 1<<20, "how much of the past, up to its last record (default 15)"),
+		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the past (default %d)", bundleMB)),
 		word("mask", "NAMES", []string{"hosts", "topics", "hosts,topics", "topics,hosts"}, "replace these names"),
 		file("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
 }
@@ -37,7 +42,7 @@ func bundle(inv *invocation) (err error) {
 	if err := checkBundleOut(inv, name); err != nil {
 		return err
 	}
-	opt := replay.BundleOptions{Last: time.Duration(inv.number("minutes", 15)) * time.Minute,
+	opt := replay.BundleOptions{Last: time.Duration(inv.number("minutes", 15)) * time.Minute, Bytes: int64(inv.number("history-size", bundleMB)) << 20,
 		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: strings.FieldsFunc(inv.text("mask"), unicode.IsPunct)}}
 	switch {
 	case inv.has("zookeeper-data") && !inv.has("journal"):

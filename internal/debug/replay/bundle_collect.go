@@ -21,11 +21,9 @@ type BundleOptions struct {
 	Otherwise func() (source.Source, error)
 	Past      *PastOptions
 	Last      time.Duration // how much of the past
+	Bytes     int64         // of memory for the past
 	Versions  Versions
 }
-
-// bundleBytes is the memory for the past of a bundle.
-const bundleBytes = 512 << 20
 
 // CollectBundle collects a bundle.
 func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
@@ -43,7 +41,7 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 	}
 	var err error
 	if opt.Past != nil {
-		if b.Past, err = lastOf(ctx, *opt.Past, opt.Last); err != nil {
+		if b.Past, err = lastOf(ctx, *opt.Past, opt.Last, opt.Bytes); err != nil {
 			return nil, err
 		}
 	}
@@ -67,8 +65,8 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 }
 
 // lastOf loads the end of a past.
-func lastOf(ctx context.Context, opt PastOptions, last time.Duration) (*Loaded, error) {
-	opt.Derive, opt.MaxTransactions = true, bundleBytes/TransactionBytes
+func lastOf(ctx context.Context, opt PastOptions, last time.Duration, bytes int64) (*Loaded, error) {
+	opt.Derive, opt.MaxTransactions = true, int(bytes/TransactionBytes)
 	r, err := OpenRecording(ctx, opt)
 	if err != nil {
 		return nil, err
@@ -77,5 +75,5 @@ func lastOf(ctx context.Context, opt PastOptions, last time.Duration) (*Loaded, 
 	if err != nil {
 		return nil, err
 	}
-	return r.Load(Span{From: ends - last.Milliseconds()}, bundleBytes, r.Opens)
+	return r.Load(Span{From: ends - last.Milliseconds()}, bytes, r.Opens)
 }

@@ -193,7 +193,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.ReplayEnd{}})
 	l.given, l.answers = p.given, p.answers
 	l.Frame.History, l.Frame.Settings, l.Remark = h.Snapshot(), p.settings, p.remark
-	if l.Frame.History.First > 0 {
+	if _, said := l.doubts[Earlier]; !said && l.Frame.History.First > 0 {
 		l.Frame.Notices.Add(p.at, model.Warn, Earlier)
 	}
 	if !resigned || l.Last < l.Frame.History.First {

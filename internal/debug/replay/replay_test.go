@@ -74,7 +74,7 @@ func logsOf(texts ...string) *replay.Source {
 func bundled(t *testing.T, opt replay.BundleOptions) (s *replay.Source, text string) {
 	var data bytes.Buffer
 	path := filepath.Join(t.TempDir(), "bundle")
-	opt.Last = time.Hour
+	opt.Last, opt.Bytes = time.Hour, 1<<30
 	must(0, must(replay.CollectBundle(t.Context(), opt)).Write(t.Context(), &data))
 	must(0, os.WriteFile(path, data.Bytes(), 0o600))
 	for _, f := range must(zip.NewReader(bytes.NewReader(data.Bytes()), int64(data.Len()))).File {
@@ -289,5 +289,20 @@ func TestTheOldestReleases(t *testing.T) {
 				t.Errorf("%s, %s: the logs have %q, ZooKeeper has %q", dir, name, got, want)
 			}
 		}
+	}
+}
+
+func TestAPastThatDoesNotFitSaysSoOnce(t *testing.T) {
+	var log strings.Builder
+	for i := range 2000 {
+		fmt.Fprintf(&log, "[2026-01-01 00:01:00,001] TRACE [Controller id=1 epoch=1] Changed partition a-%d state from NonExistentPartition to NewPartition\n", i)
+	}
+	s := &replay.Source{Play: func(p *replay.Player) error {
+		p.Doubt("cut", replay.Earlier)
+		return logsOf(log.String()).Play(p)
+	}}
+	l := must(s.Load(replay.Span{}, 10_000, func(*replay.Entry) bool { return false }))
+	if l.Frame.History.First == 0 || len(l.Frame.Notices) != 1 {
+		t.Errorf("from record %d: %v", l.Frame.History.First, l.Frame.Notices)
 	}
 }
