@@ -151,6 +151,11 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 	if saved && !inv.has("dry-run") {
 		return inv.misuse("kstate only changes live clusters: give --dry-run")
 	}
+	if inv.has("audit-log") && !inv.has("dry-run") {
+		if err := admin.CheckAudit(inv.text("audit-log")); err != nil {
+			return err
+		}
+	}
 	s, err := adminSettings(inv)
 	if err != nil {
 		return err

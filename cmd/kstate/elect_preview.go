@@ -78,12 +78,16 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
+	tps, err := namedPartitions(inv)
+	if err != nil {
+		return err
+	}
 	f, err := snapshotOf(inv, source.ControllerZnodes)
 	if err != nil {
 		return err
 	}
 	now := state.Decode(inv.ctx, f)
-	elections, err := previewed(inv, f, now, strategy)
+	elections, err := previewed(inv, f, now, strategy, tps)
 	if err != nil {
 		return err
 	}
@@ -104,12 +108,8 @@ func electPreview(inv *invocation) error {
 	return err
 }
 
-// previewed holds the elections on a copy, or works them out from a paste.
-func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy) ([]whatif.Election, error) {
-	tps, err := namedPartitions(inv)
-	if err != nil {
-		return nil, err
-	}
+// previewed holds the elections on a copy, or works them out from a paste. tps are the partitions that are named.
+func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
 	if now.Pasted() {
 		return previewedInPaste(inv, now, s, tps)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -118,5 +119,34 @@ func TestPlanningCountsItsStages(t *testing.T) {
 		if want := fmt.Sprintf("planning, and trying the plan on a copy: %d of 6 stages", stage); !slices.Contains(seen, want) {
 			t.Errorf("no %q in %q", want, seen)
 		}
+	}
+}
+
+func TestWhatCanBeCheckedIsCheckedBeforeReading(t *testing.T) {
+	dir := t.TempDir()
+	letter := filepath.Join(dir, "letter")
+	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close() // it never answers, so a command that asks it ends with another error
+	_, port, _ := net.SplitHostPort(taken.Addr().String())
+	fork, live := "lab --headless --fork "+taken.Addr().String(), " --zookeeper "+taken.Addr().String()
+	for line, why := range map[string]string{
+		fork + " --journal " + letter:                        "not a kstate journal",
+		fork + " --journal " + filepath.Join(dir, "no", "j"): "cannot be written",
+		fork + " --zookeeper-data " + letter:                 "the lab's ZooKeeper data",
+		fork + " --zookeeper-port " + port:                   "cannot listen",
+		"lab --headless --tree - --journal " + letter:        "not a kstate journal",
+		"elect balance --yes --audit-log " + dir + live:      "audit log " + dir,
+		"elect preview --path-to-json-file " + letter + live: letter,
+	} {
+		kstateWith(t, "not a tree", strings.Fields(line)...).check(t, exitError, "", why)
+	}
+	if files, _ := os.ReadDir(dir); len(files) != 1 {
+		t.Errorf("left behind: %v", files)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/app"
+	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/internal/limit"
@@ -84,20 +85,12 @@ func runLab(inv *invocation) error {
 	if err := forkMisuse(inv); err != nil {
 		return err
 	}
-	given, err := brokerSettings(inv)
-	if err != nil {
+	var err error
+	if opt.Given, err = brokerSettings(inv); err != nil {
 		return err
 	}
-	if opt.Given = given; given != nil && len(inv.args) > 0 {
+	if opt.Given != nil && len(inv.args) > 0 {
 		return inv.misuse("--properties and --override: a scenario has its own settings")
-	}
-	if inv.has("tree") {
-		f, err := loadTree(inv)
-		if err != nil {
-			return err
-		}
-		cluster.Znodes, opt.Given = app.LabZnodes(staged(inv, f)), f.With(given).Config.Settings
-		opt.OfPaste = f.Config.Pasted()
 	}
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
 		return err
@@ -123,17 +116,13 @@ func runLab(inv *invocation) error {
 			return err
 		}
 	}
-	if inv.has("fork") {
-		if cluster.Znodes, opt.ForkOf, err = fork(inv); err != nil {
-			return inv.interruptedOr(err)
+	if opt.Cluster = cluster; inv.has("tree") || inv.has("fork") {
+		if err := copyCluster(inv, &opt); err != nil {
+			return err
 		}
 	}
-	if cluster.Znodes != nil {
-		spareMemory(45) // it may be large, and the process holds its ZooKeeper, its brokers and its controller
-	}
-	opt.Cluster = cluster
 	if cluster.Brokers == 0 {
-		return serveZooKeeper(inv, cluster)
+		return serveZooKeeper(inv, opt.Cluster)
 	}
 	l, err := app.StartLab(inv.ctx, opt)
 	if err != nil {
@@ -149,6 +138,29 @@ func runLab(inv *invocation) error {
 		return nil
 	}
 	return show(inv, l.Screen(inv.ctx))
+}
+
+// copyCluster reads the cluster in --tree or --fork. That can take long, so it first checks what else the lab needs.
+func copyCluster(inv *invocation, opt *app.LabOptions) (err error) {
+	if opt.Journal.Path != "" {
+		if err := journal.Check(opt.Journal.Path); err != nil {
+			return err
+		}
+	}
+	if err := opt.Cluster.CheckForCopy(); err != nil {
+		return err
+	}
+	defer spareMemory(45) // it may be large, and the process holds its ZooKeeper, its brokers and its controller
+	if inv.has("fork") {
+		opt.Cluster.Znodes, opt.ForkOf, err = fork(inv)
+		return inv.interruptedOr(err)
+	}
+	f, err := loadTree(inv)
+	if err != nil {
+		return err
+	}
+	opt.Cluster.Znodes, opt.Given, opt.OfPaste = app.LabZnodes(staged(inv, f)), f.With(opt.Given).Config.Settings, f.Config.Pasted()
+	return nil
 }
 
 // serveZooKeeper runs only the ZooKeeper, for --brokers 0.

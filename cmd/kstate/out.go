@@ -1,11 +1,10 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io"
+	"kstate/internal/userfile"
 	"os"
-	"path/filepath"
 )
 
 // checkOut refuses an --out that cannot be written, before the work for it is done.
@@ -16,11 +15,10 @@ func checkOut(name string) error {
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		return fmt.Errorf("--out %s: it is a directory; give the name of a file", name)
 	}
-	file, err := createBeside(name)
-	if err != nil {
-		return err
+	if err := userfile.CheckCreatable(name); err != nil {
+		return fmt.Errorf("--out %s: %w", name, err)
 	}
-	return errors.Join(file.Close(), os.Remove(file.Name()))
+	return nil
 }
 
 // writeOut writes the file in --out. Ctrl-C ends it at once, and leaves the old file as it is.
@@ -32,20 +30,11 @@ func writeOut(inv *invocation, name string, write func(io.Writer) error) error {
 	return inv.interruptedOr(writeFile(name, interruptible))
 }
 
-// createBeside makes a temporary file that can be renamed to name.
-func createBeside(name string) (*os.File, error) {
-	file, err := os.CreateTemp(filepath.Dir(name), "."+filepath.Base(name)+".*")
-	if err != nil {
-		return nil, fmt.Errorf("--out %s: %w", name, errors.Unwrap(err)) // without the temporary name
-	}
-	return file, nil
-}
-
 // writeFile replaces a file only if everything could be written.
 func writeFile(name string, write func(io.Writer) error) error {
-	file, err := createBeside(name)
+	file, err := userfile.CreateBeside(name)
 	if err != nil {
-		return err
+		return fmt.Errorf("--out %s: %w", name, err)
 	}
 	defer os.Remove(file.Name()) // does nothing if the file was renamed
 	err = write(file)

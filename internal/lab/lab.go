@@ -11,7 +11,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -97,11 +96,11 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 		return nil, err
 	}
 	l.server = server.NewServer(l.store, server.ServerOptions{TickTime: opt.TickTime, Clock: opt.Clock})
-	addr, err := l.server.Listen("127.0.0.1:" + strconv.Itoa(opt.Port))
+	addr, err := l.server.Listen(opt.address())
 	if err != nil {
 		l.server.Close()
 		l.store.Close()
-		return nil, fmt.Errorf("the lab's ZooKeeper cannot listen on port %d: %w", opt.Port, err)
+		return nil, opt.cannotListen(err)
 	}
 	l.addr = addr.String()
 	l.brokers = broker.New(broker.Config{ZooKeeper: []string{l.addr}, ClusterID: cmp.Or(opt.ClusterID, ClusterID), Observe: l.heard, Znode: l.data,
@@ -218,8 +217,7 @@ func (l *Lab) wipe() error {
 // populate writes the first znodes, unless the data directory already holds a cluster,
 // and starts the brokers.
 func (l *Lab) populate(ctx context.Context) error {
-	_, code := l.store.Exists(model.TopicsPath)
-	fresh := code != server.OK
+	fresh := l.isFresh()
 	if l.opt.Brokers == 0 {
 		if !fresh {
 			return nil
@@ -232,7 +230,7 @@ func (l *Lab) populate(ctx context.Context) error {
 	}
 	if l.opt.Znodes != nil {
 		if !fresh {
-			return fmt.Errorf("the data directory %s already has a cluster; choose an empty one for the copy", l.opt.DataDir)
+			return l.opt.notEmpty()
 		}
 		var znodes []server.Znode
 		ids, znodes = l.takeOver(l.opt.Znodes)

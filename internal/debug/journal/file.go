@@ -3,11 +3,13 @@ package journal
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"kstate/internal/limit"
+	"kstate/internal/userfile"
 	"os"
 	"path/filepath"
 
@@ -33,19 +35,31 @@ type file struct {
 // openFile creates a recording. If there is an old one, it is renamed.
 func openFile(path string, max int64, h Header) (*file, error) {
 	s := &file{path: path, max: max}
-	if err := s.makeRoom(); err != nil {
-		return nil, fmt.Errorf("the journal %s cannot be written: %w", path, err)
+	if err := ifReplaceable(path, s.shift); err != nil {
+		return nil, unwritable(path, err)
 	}
 	if err := s.begin(h); err != nil {
-		return nil, fmt.Errorf("the journal %s cannot be written: %w", path, err)
+		return nil, unwritable(path, err)
 	}
 	return s, nil
 }
 
-// makeRoom renames an old recording. It refuses if another process writes it, or if the
-// file is something else.
-func (s *file) makeRoom() error {
-	st, err := os.Stat(s.path)
+// Check tells why Create would refuse a path, and changes nothing.
+func Check(path string) error {
+	if err := cmp.Or(ifReplaceable(path, func() error { return nil }), userfile.CheckCreatable(path)); err != nil {
+		return unwritable(path, err)
+	}
+	return nil
+}
+
+func unwritable(path string, err error) error {
+	return fmt.Errorf("the journal %s cannot be written: %w", path, err)
+}
+
+// ifReplaceable calls replace if there is an old recording, and keeps that locked meanwhile. It refuses if
+// another process writes it, or if the file is something else.
+func ifReplaceable(path string, replace func() error) error {
+	st, err := os.Stat(path)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		return nil
@@ -54,7 +68,7 @@ func (s *file) makeRoom() error {
 	case !st.Mode().IsRegular():
 		return errors.New("it is not a regular file")
 	case st.Size() > 0:
-		f, err := os.Open(s.path)
+		f, err := os.Open(path)
 		if err != nil {
 			return err
 		}
@@ -67,7 +81,7 @@ func (s *file) makeRoom() error {
 			return errors.New("the file there is not a kstate journal; move it away, or choose another with --journal")
 		}
 	}
-	return s.shift()
+	return replace()
 }
 
 // shift renames each file to the next number and deletes the oldest.

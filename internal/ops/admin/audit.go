@@ -2,6 +2,7 @@ package admin
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/user"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"kstate/internal/config"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -39,6 +41,20 @@ func OpenAudit(path string) (*Audit, error) {
 		return nil, fmt.Errorf("audit log %s: %w", path, err)
 	}
 	return &Audit{file: f, by: whoami()}, nil
+}
+
+// CheckAudit tells why OpenAudit would refuse a path, as far as that shows without creating anything.
+func CheckAudit(path string) error {
+	f, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
+	if errors.Is(err, os.ErrNotExist) {
+		err = userfile.CheckCreatable(path)
+	} else if err == nil {
+		err = f.Close()
+	}
+	if err != nil && !errors.Is(err, os.ErrNotExist) { // a missing directory would be made
+		return fmt.Errorf("audit log %s: %w", path, err)
+	}
+	return nil
 }
 
 func whoami() string {

@@ -1,0 +1,43 @@
+package lab
+
+import (
+	"fmt"
+	"net"
+	"strconv"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// CheckForCopy tells why Start would refuse these options with any Znodes, which may take long to get.
+func (o Options) CheckForCopy() error {
+	l := &Lab{opt: o}
+	if err := l.openStore(); err != nil {
+		return err
+	}
+	defer l.store.Close()
+	if o.Brokers > 0 && !l.isFresh() {
+		return o.notEmpty()
+	}
+	listener, err := net.Listen("tcp", o.address())
+	if err != nil {
+		return o.cannotListen(err)
+	}
+	return listener.Close()
+}
+
+// isFresh is false if the data directory holds a cluster.
+func (l *Lab) isFresh() bool {
+	_, code := l.store.Exists(model.TopicsPath)
+	return code != server.OK
+}
+
+func (o Options) address() string { return "127.0.0.1:" + strconv.Itoa(o.Port) }
+
+func (o Options) cannotListen(err error) error {
+	return fmt.Errorf("the lab's ZooKeeper cannot listen on port %d: %w", o.Port, err)
+}
+
+func (o Options) notEmpty() error {
+	return fmt.Errorf("the data directory %s already has a cluster; choose an empty one for the copy", o.DataDir)
+}
