@@ -69,7 +69,7 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 			if p.Leadership == nil {
 				continue
 			}
-			tp, outOfSync := model.TP(t.Name, n), slices.DeleteFunc(model.Without(p.Assignment.Replicas, p.ISR()), p.IsObserver)
+			tp, outOfSync := model.TP(t.Name, n), slices.DeleteFunc(slices.Clone(model.Without(p.Assignment.Replicas, p.ISR())), p.IsObserver)
 			r.addQuestions(questions, tp, p, !p.IsOnline() || len(outOfSync) > 0)
 			if p.IsOnline() && slices.ContainsFunc(outOfSync, r.view.IsLive) {
 				s.partitions[tp], s.catchingUp[tp] = true, true

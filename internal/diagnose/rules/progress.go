@@ -106,7 +106,8 @@ func (c *Checker) catchingUp(tp model.TopicPartition, p *model.Partition) []int3
 	if !p.IsOnline() {
 		return nil
 	}
-	return slices.DeleteFunc(model.Without(p.Assignment.Replicas, p.ISR()), func(id int32) bool { return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false) })
+	outOfSync := slices.Clone(model.Without(p.Assignment.Replicas, p.ISR())) // Without may return the assignment itself
+	return slices.DeleteFunc(outOfSync, func(id int32) bool { return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false) })
 }
 
 // addProgress adds the numbers to a finding about followers that have to catch up.

@@ -1,0 +1,21 @@
+package rules
+
+import (
+	"slices"
+	"testing"
+
+	"kstate/model"
+)
+
+func TestAskingWhoCatchesUpLeavesTheAssignmentAlone(t *testing.T) {
+	c, tp := model.NewCluster(), model.TP("t", 0)
+	c.PutBroker(model.Broker{ID: 2})
+	c.PutBroker(model.Broker{ID: 3})
+	c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1, 2}})
+	c.PutLeadership(tp, &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 3, ISR: []int32{3}}})
+	c.PutPartitionState(tp, model.OnlinePartition)
+	got := (&Checker{view: c.Freeze()}).catchingUp(tp, c.Partition(tp))
+	if replicas := c.Assignment(tp).Replicas; !slices.Equal(got, []int32{2}) || !slices.Equal(replicas, []int32{1, 2}) {
+		t.Errorf("%v of %v catch up", got, replicas)
+	}
+}
