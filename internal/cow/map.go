@@ -24,21 +24,38 @@ const chunkMax = 128
 
 // find returns the chunk and the place where key is or would be.
 func (m *Map[V]) find(key string) (c, i int, ok bool) {
-	lo, hi := 0, len(m.chunks)
+	if m.n == 0 || m.chunks[len(m.chunks)-1].last() < key { // most maps are filled in order
+		return len(m.chunks), 0, false
+	}
+	lo, hi := 0, len(m.chunks)-1
 	for lo < hi {
-		mid := (lo + hi) / 2
-		keys := m.chunks[mid].keys
-		if keys[len(keys)-1] < key {
+		if mid := (lo + hi) / 2; m.chunks[mid].last() < key {
 			lo = mid + 1
 		} else {
 			hi = mid
 		}
 	}
-	if lo == len(m.chunks) {
-		return lo, 0, false
-	}
-	i, ok = slices.BinarySearch(m.chunks[lo].keys, key)
+	i, ok = search(m.chunks[lo].keys, key)
 	return lo, i, ok
+}
+
+func (ch *chunk[V]) last() string { return ch.keys[len(ch.keys)-1] }
+
+// search is slices.BinarySearch, but ends as soon as it meets the key.
+func search(keys []string, key string) (i int, ok bool) {
+	lo, hi := 0, len(keys)
+	for lo < hi {
+		mid := (lo + hi) / 2
+		switch order := strings.Compare(keys[mid], key); {
+		case order == 0:
+			return mid, true
+		case order < 0:
+			lo = mid + 1
+		default:
+			hi = mid
+		}
+	}
+	return lo, false
 }
 
 // Len is the number of keys.
@@ -51,6 +68,33 @@ func (m *Map[V]) Get(key string) (v V, ok bool) {
 		return v, false
 	}
 	return m.chunks[c].vals[i], true
+}
+
+// Finger is the place of the key that a reader has looked up last. It is only a hint, so any value
+// is right for any map.
+type Finger struct{ chunk, i int }
+
+// GetNear is Get for a reader who mostly asks for keys in order: it looks after the finger first,
+// in steps that double.
+func (m *Map[V]) GetNear(f *Finger, key string) (v V, ok bool) {
+	if f.chunk < len(m.chunks) {
+		ch := m.chunks[f.chunk]
+		for from, step := f.i, 2; from < len(ch.keys); from, step = from+step, 2*step {
+			part := ch.keys[from:min(from+step, len(ch.keys))]
+			if part[len(part)-1] < key {
+				continue
+			}
+			if i, ok := search(part, key); ok {
+				f.i = from + i
+				return ch.vals[f.i], true
+			}
+			break
+		}
+	}
+	if f.chunk, f.i, ok = m.find(key); !ok {
+		return v, false
+	}
+	return m.chunks[f.chunk].vals[f.i], true
 }
 
 // Has tells whether there is such a key.

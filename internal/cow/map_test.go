@@ -58,6 +58,25 @@ func TestCopiesAreIndependent(t *testing.T) {
 	})
 }
 
+// Whatever was asked before, and in whatever map, a finger does not change the answer.
+func TestGetNearIsGet(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var m Map[int]
+		for n := range rapid.IntRange(0, 3*chunkMax).Draw(t, "keys") {
+			m.Put(0, fmt.Sprintf("%04d", 2*n), n)
+		}
+		f, n := Finger{rapid.IntRange(0, 4).Draw(t, "chunk"), rapid.IntRange(0, chunkMax).Draw(t, "i")}, 0
+		for _, step := range rapid.SliceOfN(rapid.IntRange(-20, 100), 1, 30).Draw(t, "steps") {
+			n += step
+			key := fmt.Sprintf("%04d", n)
+			want, there := m.Get(key)
+			if got, ok := m.GetNear(&f, key); got != want || ok != there {
+				t.Fatalf("%s is %d %t, want %d %t", key, got, ok, want, there)
+			}
+		}
+	})
+}
+
 func (s *side) check(t *rapid.T) {
 	want := slices.Sorted(maps.Keys(s.twin))
 	if got := s.Keys(); !slices.Equal(got, want) || s.Len() != len(want) {
