@@ -18,7 +18,7 @@ type ReplicaStatus struct {
 }
 
 // Partition is what a controller remembers of one partition. Nil pointers and zero values
-// mean "not known". What the pointers point to never changes.
+// mean "not known". What the pointers point to never changes, and partitions may share it.
 type Partition struct {
 	Assignment  *ReplicaAssignment
 	Leadership  *LeaderIsrAndControllerEpoch

@@ -16,6 +16,9 @@ type Cluster struct {
 	gen  uint64
 	ids  cow.Map[string] // names of topics by the bytes of their id
 	last *Topic          // the topic that was used last
+	near cow.Finger      // its place in topics
+
+	assignments assignmentPool
 }
 
 // NewCluster is an empty cluster.
@@ -50,8 +53,8 @@ func (c *Cluster) Topic(name string) *Topic {
 	if c.last != nil && c.last.Name == name {
 		return c.last
 	}
-	t := c.View.Topic(name)
-	if t != nil {
+	t, ok := c.topics.GetNear(&c.near, name)
+	if ok {
 		c.last = t
 	}
 	return t
@@ -84,7 +87,7 @@ func (c *Cluster) editTopic(name string) *Topic {
 	if c.last != nil && c.last.gen == c.gen && c.last.Name == name {
 		return c.last
 	}
-	t, ok := c.topics.Get(name)
+	t, ok := c.topics.GetNear(&c.near, name)
 	if !ok || t.gen != c.gen {
 		c.copied += 208 + c.topics.Cost(c.gen, name)
 	}
@@ -123,16 +126,24 @@ func (c *Cluster) edit(tp TopicPartition) (*Topic, *Partition) {
 	p := pg.slots[slot]
 	switch {
 	case p == nil:
-		p = &Partition{gen: c.gen}
+		p = c.ownPartition(&Partition{})
 		pg.slots[slot] = p
 	case p.gen != c.gen:
 		c.copied += 180
-		copied := *p
-		p = &copied
-		p.gen, p.Replicas = c.gen, slices.Clone(p.Replicas)
+		p = c.ownPartition(p)
 		pg.slots[slot] = p
 	}
 	return t, p
+}
+
+// ownPartition returns a copy that may be changed. The usual three replicas are in the same allocation.
+func (c *Cluster) ownPartition(p *Partition) *Partition {
+	own := &struct {
+		Partition
+		room [3]ReplicaStatus
+	}{Partition: *p}
+	own.gen, own.Replicas = c.gen, append(own.room[:0], p.Replicas...)
+	return &own.Partition
 }
 
 func (c *Cluster) countPartition(t *Topic, s PartitionState, d int) {
@@ -154,7 +165,7 @@ func (c *Cluster) countReplica(t *Topic, s ReplicaState, d int) {
 
 // AddTopic adds the topic to allTopics.
 func (c *Cluster) AddTopic(name string) {
-	if c.KnowsTopic(name) {
+	if t := c.Topic(name); t != nil && t.Known {
 		return
 	}
 	t := c.editTopic(name)
@@ -177,10 +188,10 @@ func (c *Cluster) addCounts(t *Topic, sign int) {
 
 // SetTopicID pairs a topic with its id. Kafka: ControllerContext.addTopicId.
 func (c *Cluster) SetTopicID(name string, id Uuid) error {
-	if !c.KnowsTopic(name) {
+	t := c.Topic(name)
+	if t == nil || !t.Known {
 		return fmt.Errorf("topic %s is not contained in all topics", name)
 	}
-	t := c.Topic(name)
 	if (t.ID != Uuid{}) && t.ID != id {
 		return fmt.Errorf("topic ID map already contained ID for topic %s and new ID %s did not match existing ID %s", name, id, t.ID)
 	}
@@ -282,9 +293,6 @@ func (c *Cluster) RemoveReplicaState(r Replica) {
 func (p *Partition) slot(broker int32) *ReplicaStatus {
 	i, ok := slices.BinarySearchFunc(p.Replicas, broker, func(s ReplicaStatus, b int32) int { return int(s.Broker) - int(b) })
 	if !ok {
-		if p.Replicas == nil {
-			p.Replicas = make([]ReplicaStatus, 0, 3)
-		}
 		p.Replicas = slices.Insert(p.Replicas, i, ReplicaStatus{Broker: broker})
 	}
 	return &p.Replicas[i]
@@ -350,8 +358,9 @@ func (c *Cluster) UpdateAssignment(tp TopicPartition, a ReplicaAssignment) {
 		c.countPartition(t, p.State, +1)
 	}
 	c.countHosts(p.Assignment, -1)
-	c.countHosts(&a, +1)
-	c.updateImbalance(tp, p, func() { p.Assignment, p.observers = &a, 0 })
+	shared := c.assignments.intern(a)
+	c.countHosts(shared, +1)
+	c.updateImbalance(tp, p, func() { p.Assignment, p.observers = shared, 0 })
 }
 
 // PutLeadership records the leadership of a partition; l is not copied.

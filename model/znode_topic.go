@@ -1,6 +1,7 @@
 package model
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strconv"
@@ -254,7 +255,7 @@ type replicaList struct {
 func scanTopic(data []byte, t *TopicAssignment) bool {
 	s := byteScanner{data: data}
 	var lists [3][]replicaList
-	ids := make([]int32, 0, len(data)/4)
+	ids := make([]int32, 0, bytes.Count(data, []byte{','})+1)
 	seen := 0
 	for sep := byte('{'); s.lit(sep); sep = ',' {
 		field, list := 0, -1
@@ -302,7 +303,7 @@ func (s *byteScanner) replicaLists(ids []int32, many bool) ([]replicaList, []int
 	}
 	var out []replicaList
 	if many {
-		out = make([]replicaList, 0, (len(s.data)-s.i)/12+1)
+		out = make([]replicaList, 0, bytes.Count(s.data[s.i:], []byte{'['}))
 	}
 	for !s.bad {
 		s.want('"')
