@@ -135,16 +135,29 @@ func (s *entries[T]) index() {
 // afterwards.
 func (s *entries[T]) sorted() []T {
 	if s.topics != nil {
-		out := make([]T, 0, len(s.list))
+		from := make([]int32, 0, len(s.list))
 		for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
 			for at := range s.topics[topic].all {
-				out = append(out, s.list[at-1])
+				from = append(from, at-1)
 			}
 		}
-		s.list = out
+		permute(s.list, from)
 	}
 	s.topics, s.last = nil, nil
 	return s.list
+}
+
+// permute moves list[from[i]] to list[i], without a second list. It overwrites from.
+func permute[T any](list []T, from []int32) {
+	for start := range int32(len(list)) {
+		first, i := list[start], start
+		for from[i] != start {
+			next := from[i]
+			list[i], from[i] = list[next], i
+			i = next
+		}
+		list[i], from[i] = first, i
+	}
 }
 
 // take returns the same as sorted, and empties the list.

@@ -66,23 +66,17 @@ func (e *Engine) tryChangeReplicas(rs []model.Replica, to model.ReplicaState, re
 	if err := e.rsm.open(to.String(), len(rs), reason, members); err != nil {
 		return err
 	}
-	counts := map[int32]int{}
-	for i := range rs {
-		counts[rs[i].Broker]++
-	}
-	onBroker := make(map[int32][]model.Replica, len(counts))
-	for broker, n := range counts {
-		onBroker[broker] = make([]model.Replica, 0, n)
-	}
-	for _, r := range rs {
-		onBroker[r.Broker] = append(onBroker[r.Broker], r)
-	}
+	onBroker := placesByBroker(rs)
 	brokers := ids(onBroker)
 	if to == model.OfflineReplica || to == model.NonExistentReplica { // for other states the order does not matter
 		brokers = inHashOrder(brokers)
 	}
+	var group []model.Replica
 	for _, broker := range brokers {
-		group := onBroker[broker]
+		group = slices.Grow(group[:0], len(onBroker[broker]))
+		for _, i := range onBroker[broker] {
+			group = append(group, rs[i])
+		}
 		if !slices.IsSortedFunc(group, model.Replica.Compare) {
 			slices.SortFunc(group, model.Replica.Compare)
 		}
@@ -91,6 +85,22 @@ func (e *Engine) tryChangeReplicas(rs []model.Replica, to model.ReplicaState, re
 		}
 	}
 	return e.rsm.flush()
+}
+
+// placesByBroker finds each broker's replicas in a list. A place takes an eighth of the memory of a copy.
+func placesByBroker(rs []model.Replica) map[int32][]int32 {
+	counts := map[int32]int{}
+	for i := range rs {
+		counts[rs[i].Broker]++
+	}
+	onBroker := make(map[int32][]int32, len(counts))
+	for broker, n := range counts {
+		onBroker[broker] = make([]int32, 0, n)
+	}
+	for i := range rs {
+		onBroker[rs[i].Broker] = append(onBroker[rs[i].Broker], int32(i))
+	}
+	return onBroker
 }
 
 // changeOnBroker moves one broker's replicas. It overwrites rs.
