@@ -84,7 +84,7 @@ func (c *children) cost(gen uint64, name string) int64 {
 func (c *children) with(gen uint64, name string, child *Node) *children {
 	switch {
 	case c == nil:
-		return &children{name: strings.Clone(name), only: child} // a name must not keep its path in memory
+		return &children{name: ownName(name), only: child}
 	case c.many == nil && c.name == name:
 		c.only = child
 		return c
@@ -95,6 +95,17 @@ func (c *children) with(gen uint64, name string, child *Node) *children {
 	}
 	c.many.Put(gen, name, child)
 	return c
+}
+
+// ownName is a copy of a name, which must not keep its path in memory. Nearly all only children have
+// one of two names.
+func ownName(name string) string {
+	for _, usual := range [...]string{"state", "partitions"} {
+		if name == usual {
+			return usual
+		}
+	}
+	return strings.Clone(name)
 }
 
 // without removes a child that is there. Use the result from then on.
