@@ -95,6 +95,9 @@ func (b *bulk) add(r read) {
 // queued is the number of reads that have not been sent.
 func (b *bulk) queued() int { return len(b.queue) }
 
+// hungry tells that all queued reads could be sent at once.
+func (b *bulk) hungry() bool { return b.queued() <= (b.window.size()-b.flying)*batchReads }
+
 // busy reports whether a read is queued or in flight.
 func (b *bulk) busy() bool { return b.queued() > 0 || b.flying > 0 }
 

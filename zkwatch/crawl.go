@@ -104,7 +104,7 @@ func (c *Conn) crawlOnce(ctx context.Context, p *watchdog, s *session, l *link, 
 
 // refill queues as many reads as could be sent at once.
 func (job crawling) refill(b *bulk) {
-	for job.later != nil && b.queued() <= (b.window.size()-b.flying)*batchReads {
+	for job.later != nil && b.hungry() {
 		more := job.later()
 		if len(more) == 0 {
 			return

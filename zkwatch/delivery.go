@@ -8,11 +8,13 @@ import (
 // delivery passes changes to a receiver that may be slow. It never blocks the sender: if
 // the receiver is late, it gets only the newest change of each path.
 type delivery struct {
-	out  chan []Change
-	stop <-chan struct{}
+	out     chan []Change
+	stop    <-chan struct{}
+	recycle bool // see MirrorOptions
 
 	mu      sync.Mutex
 	list    []Change
+	spare   []Change       // empty, for the next list
 	at      map[string]int // index in list of a path's change
 	indexed int            // how many changes in list are in at
 	gone    int            // how many changes in list were replaced
@@ -82,13 +84,17 @@ func (d *delivery) take() []Change {
 		d.compact()
 	}
 	list := d.list
-	d.list, d.indexed = nil, 0
+	if len(list) == 0 {
+		return nil
+	}
+	d.list, d.spare, d.indexed = d.spare, nil, 0
 	clear(d.at)
 	return list
 }
 
 func (d *delivery) run() {
 	defer close(d.out)
+	var last []Change // the receiver has it
 	for {
 		select {
 		case <-d.bell:
@@ -104,5 +110,20 @@ func (d *delivery) run() {
 		case <-d.stop:
 			return
 		}
+		d.reuse(last)
+		if last = nil; d.recycle && cap(list) <= longestSpare {
+			last = list
+		}
 	}
+}
+
+// longestSpare is enough for the first copy. The list of a larger burst is not worth its memory.
+const longestSpare = 4 * mostWaiting
+
+// reuse keeps a list that the receiver is done with.
+func (d *delivery) reuse(list []Change) {
+	clear(list)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.spare = list[:0]
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -45,6 +46,9 @@ type MirrorOptions struct {
 	Paths []string // subtrees; nil for DefaultPaths
 	// OnProgress is called while the first copy is read.
 	OnProgress func(Progress)
+	// Recycle promises that the receiver is done with a slice of changes when it takes the next one.
+	// That spares a large first copy a third of its garbage. Paths and data may still be kept.
+	Recycle bool
 }
 
 // DefaultPaths are the subtrees that Kafka's controller watches or reads, the cluster id,
@@ -81,6 +85,10 @@ type Mirror struct {
 	link      *link // nil if disconnected
 	recursive bool
 	bulk      *bulk
+	listed    []listing // only with recursive watches
+	unvisited int       // names in listed
+	previous  string    // the path of the last answer with data
+	expected  int       // znodes, by the numbers of children that this pass has seen
 	synced    bool
 	first     bool // the first copy is not complete
 	patience  *watchdog
@@ -114,6 +122,7 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 		}
 	}
 	m.out = newDelivery(m.stop)
+	m.out.recycle = opt.Recycle
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed || len(c.mirrors) > 0 {
@@ -186,10 +195,11 @@ func (m *Mirror) run() {
 			m.hear(n)
 		}
 		m.land()
+		m.visitListed()
 		if m.endless != nil {
 			m.out.post(Change{Mark: Lost, Err: m.endless, Zxid: m.sess.zxid()})
 			m.bulk.abandon()
-			m.known, m.link = knownZnodes{}, nil
+			m.known, m.listed, m.link = knownZnodes{}, nil, nil
 			continue
 		}
 		if m.link != nil {
@@ -254,7 +264,7 @@ func (m *Mirror) linkUp(l *link) {
 	}
 	m.sess, m.recursive = l.s, recursive
 	m.gen++
-	m.progress = Progress{}
+	m.progress, m.listed, m.unvisited, m.expected = Progress{}, nil, 0, 0
 	m.bulk = newBulk(m.c, l.s)
 	m.bulk.single = !recursive
 	m.bulk.done.bell = m.box.bell
@@ -323,17 +333,23 @@ func (m *Mirror) visit(path string, seq uint64) {
 		m.visitOneShot(path)
 		return
 	}
-	if g := guess(path); g != "" && m.known.get(g).gen != m.gen {
+	child := guessedChild(path)
+	if child == "" {
+		m.ask(read{path: m.full(path)})
+		return
+	}
+	both := m.c.address.Chroot + path + child // one text for the two
+	if g := (read{path: both}); m.known.get(m.path(g)).gen != m.gen {
 		m.ask(g)
 	}
-	m.ask(path)
+	m.ask(read{path: both[:len(both)-len(child)]})
 }
 
 // ask reads a znode's data.
-func (m *Mirror) ask(path string) {
+func (m *Mirror) ask(r read) {
 	m.progress.Found++
-	m.visited(path)
-	m.add(path, read{})
+	m.visited(m.path(r))
+	m.queue(r)
 }
 
 func (m *Mirror) visited(path string) {
@@ -342,13 +358,19 @@ func (m *Mirror) visited(path string) {
 	m.known.put(path, e)
 }
 
-// add queues a read and counts it. A deleted znode is remembered until all its reads are
-// answered. Otherwise an old answer could bring it back.
+// add is queue for a path without the chroot.
 func (m *Mirror) add(path string, r read) {
+	r.path = m.full(path)
+	m.queue(r)
+}
+
+// queue queues a read and counts it. A deleted znode is remembered until all its reads are
+// answered. Otherwise an old answer could bring it back.
+func (m *Mirror) queue(r read) {
+	path := m.path(r)
 	e := m.known.get(path)
 	e.reads++
 	m.known.put(path, e)
-	r.path = m.full(path)
 	m.bulk.add(r)
 }
 
@@ -365,7 +387,7 @@ func (m *Mirror) event(n mirrorNews) {
 	e.want = n.seq
 	m.known.put(n.path, e)
 	if e.reads == 0 {
-		m.ask(n.path)
+		m.ask(read{path: m.full(n.path)})
 	}
 }
 
@@ -415,7 +437,7 @@ func (m *Mirror) land() {
 		m.bulk.landed(b)
 	}
 	if m.first && len(batches) > 0 && m.opt.OnProgress != nil {
-		m.opt.OnProgress(m.progress)
+		m.opt.OnProgress(Progress{Found: max(m.progress.Found, m.expected), Read: m.progress.Read, Bytes: m.progress.Bytes})
 	}
 }
 
@@ -429,7 +451,7 @@ func (m *Mirror) landed(r read, v *value) {
 			e = m.apply(path, e, v)
 		}
 		m.keep(path, e)
-		m.visitAll(path, v)
+		m.list(path, v)
 		return
 	}
 	m.progress.Read++
@@ -438,26 +460,31 @@ func (m *Mirror) landed(r read, v *value) {
 		e = m.apply(path, e, v)
 	}
 	m.keep(path, e)
-	switch g := guess(path); {
+	previous := m.previous
+	m.previous = path
+	switch {
 	case e.want > v.seq && e.reads == 0:
-		m.ask(path)
+		m.ask(read{path: r.path})
 	case m.synced || v.stat.NumChildren == 0 || v.code != model.CodeOK:
-	case v.stat.NumChildren == 1 && g != "" && m.known.get(g).present && m.known.get(g).gen == m.gen:
+	case v.stat.NumChildren == 1 && m.hasGuess(path, previous):
 	default:
-		m.add(path, read{kind: readChildren})
+		m.queue(read{path: r.path, kind: readChildren})
+		m.expect(path, int(v.stat.NumChildren))
 	}
 }
 
-func (m *Mirror) visitAll(path string, v *value) {
-	for _, name := range v.children {
-		child := model.ChildPath(path, name)
-		if err := m.c.checkEnd(child, m.known.count); err != nil {
-			m.endless = err
-			return
-		}
-		m.visit(child, v.seq)
+// hasGuess tells whether this pass has found the guessedChild of a znode. That was mostly read just
+// before it, so its path need not be put together.
+func (m *Mirror) hasGuess(path, previous string) bool {
+	child, guess := guessedChild(path), previous
+	if child == "" {
+		return false
 	}
-	m.c.opt.found(m.progress.Found)
+	if rest, below := strings.CutPrefix(guess, path); !below || rest != child {
+		guess = path + child
+	}
+	e := m.known.get(guess)
+	return e.present && e.gen == m.gen
 }
 
 // apply handles the data of a znode, and delivers it if it has changed.
@@ -482,7 +509,7 @@ func (m *Mirror) apply(path string, e seen, v *value) seen {
 // checkSynced ends a pass when all reads are answered. Znodes that the pass didn't visit
 // are gone.
 func (m *Mirror) checkSynced() {
-	if m.synced || m.link == nil || m.bulk.busy() {
+	if m.synced || m.link == nil || m.bulk.busy() || len(m.listed) > 0 {
 		return
 	}
 	zxid := m.sess.zxid()

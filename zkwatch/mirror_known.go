@@ -24,6 +24,9 @@ type seen struct {
 type knownZnodes struct {
 	groups map[string][]seen // see placeOf; a zero element stands for none
 	count  int
+	// The group that was used last: a znode is looked up several times in a row, and then its neighbours.
+	lastKey string
+	last    []seen
 }
 
 const stateSuffix = "/state"
@@ -54,9 +57,17 @@ func pathAt(key string, place int) string {
 // groupSizes are for one znode, for a topic of two partitions, and for ten.
 var groupSizes = [...]int{1, 5, 21}
 
+// group is nil if there is none.
+func (k *knownZnodes) group(key string) []seen {
+	if key != k.lastKey {
+		k.lastKey, k.last = key, k.groups[key]
+	}
+	return k.last
+}
+
 func (k *knownZnodes) get(path string) seen {
 	key, place := placeOf(path)
-	if group := k.groups[key]; place < len(group) {
+	if group := k.group(key); place < len(group) {
 		return group[place]
 	}
 	return seen{}
@@ -65,7 +76,7 @@ func (k *knownZnodes) get(path string) seen {
 // put forgets the znode if e is zero.
 func (k *knownZnodes) put(path string, e seen) {
 	key, place := placeOf(path)
-	group := k.groups[key]
+	group := k.group(key)
 	if place >= len(group) {
 		group = k.grow(key, place)
 	}
@@ -76,6 +87,7 @@ func (k *knownZnodes) put(path string, e seen) {
 		k.count++
 	} else if !slices.ContainsFunc(group, func(e seen) bool { return e != seen{} }) {
 		delete(k.groups, key)
+		k.last = nil
 	}
 }
 
@@ -84,8 +96,8 @@ func (k *knownZnodes) grow(key string, place int) []seen {
 		k.groups = map[string][]seen{}
 	}
 	group := make([]seen, groupSizes[slices.IndexFunc(groupSizes[:], func(size int) bool { return place < size })])
-	copy(group, k.groups[key])
-	k.groups[strings.Clone(key)] = group
+	copy(group, k.group(key))
+	k.groups[strings.Clone(key)], k.last = group, group
 	return group
 }
 

@@ -78,3 +78,57 @@ func TestOnlyTheNewestChangeOfANewZnodeIsDelivered(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+// The receiver of a recycled list sees each change once, and the lists are not made anew.
+func TestListsOfChangesAreRecycled(t *testing.T) {
+	stop := make(chan struct{})
+	defer close(stop)
+	d := newDelivery(stop)
+	d.recycle = true
+	go d.run()
+	const rounds = 50
+	lists := map[*Change]bool{}
+	var held []Change
+	for zxid := range int64(rounds) {
+		d.post(Change{Path: "/a", Zxid: zxid})
+		if zxid > 0 && held[0].Zxid != zxid-1 {
+			t.Fatalf("the list of zxid %d has become %+v while the receiver has it", zxid-1, held)
+		}
+		if held = <-d.out; len(held) != 1 || held[0].Zxid != zxid {
+			t.Fatalf("zxid %d comes as %+v", zxid, held)
+		}
+		lists[&held[0]] = true
+	}
+	if len(lists) > rounds/2 {
+		t.Errorf("%d lists for %d changes", len(lists), rounds)
+	}
+}
+
+func TestListedChildrenBecomeReadsInTheirTurn(t *testing.T) {
+	const partitions = 10_000
+	found := 0
+	m := &Mirror{c: &Conn{opt: Options{OnFound: func(n int) { found = n }}}, gen: 1, recursive: true, bulk: &bulk{}, out: newDelivery(nil)}
+	parent := read{path: model.TopicPartitionsPath("orders")}
+	m.ask(parent)
+	m.landed(parent, &value{seq: 1, stat: model.Stat{NumChildren: partitions}})
+	if found != 2*partitions {
+		t.Errorf("%d znodes are expected before they are listed", found)
+	}
+	list := value{seq: 2}
+	for n := range partitions {
+		list.children = append(list.children, strconv.Itoa(n))
+	}
+	m.bulk.abandon()
+	parent.kind = readChildren
+	m.landed(parent, &list)
+	reads := 0
+	for m.visitListed(); m.bulk.queued() > 0; m.visitListed() {
+		if m.bulk.queued() > nearBatches*batchReads+2 {
+			t.Fatalf("%d reads wait", m.bulk.queued())
+		}
+		reads += len(m.bulk.abandon())
+	}
+	if reads != 2*partitions || m.unvisited != 0 {
+		t.Errorf("%d reads, and %d children are left", reads, m.unvisited)
+	}
+}

@@ -112,14 +112,6 @@ func guessedChild(path string) string {
 	return ""
 }
 
-// guess is the path of the guessedChild, or "".
-func guess(path string) string {
-	if child := guessedChild(path); child != "" {
-		return path + child
-	}
-	return ""
-}
-
 // walk is the state of one Walk.
 type walk struct {
 	c     *Conn
