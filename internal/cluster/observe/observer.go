@@ -17,8 +17,7 @@ import (
 
 const (
 	framePeriod = time.Second / 30 // the shortest time between two frames
-	// loadingPeriod is the same while the tree is read: after each frame, the survey has
-	// to copy what it changes, and a large cluster is read for minutes.
+	// loadingPeriod is the same while the tree is read, when only a count changes.
 	loadingPeriod = 250 * time.Millisecond
 	// sliceChanges is how many changes are applied before the next frame: a first picture
 	// of 300,000 znodes must not stop the screen.
@@ -156,7 +155,7 @@ func (o *Observer) Run(ctx context.Context) error {
 	defer close(o.frames)
 	defer close(o.done)
 	o.send()
-	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: o.loading})
+	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: o.loading, Recycle: true})
 	if err != nil {
 		return err
 	}
@@ -224,6 +223,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 	defer func() { o.following.shadow.Feed(fed) }()
 	now := time.Now().UnixMilli()
 	o.dirty, o.brokers = true, nil
+	loader := o.tree.Loader() // nothing else touches the tree until it is complete
 	for i := range changes {
 		c := &changes[i]
 		switch c.Mark {
@@ -240,7 +240,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 			o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: o.lost.why})
 		default:
 			if o.zxid = max(o.zxid, c.Zxid, c.Stat.Mzxid); !o.synced {
-				o.loadZnode(c, now)
+				o.loadZnode(loader, c, now)
 			} else if o.applyZnode(c, now); o.lost == nil {
 				fed = append(fed, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
 			}
@@ -271,7 +271,7 @@ func (o *Observer) treeComplete(now int64) {
 }
 
 // loadZnode takes a znode of the first picture. That is no news, and treeComplete looks at the topics.
-func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
+func (o *Observer) loadZnode(loader *znodes.Loader, c *zkwatch.Change, now int64) {
 	z, ref := c.Znode(), model.ParsePath(c.Path)
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.goes(o, ref.Topic, now)
@@ -280,7 +280,7 @@ func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 		o.takeOffset(&z, time.UnixMilli(now))
 	}
 	o.survey.Apply(z)
-	o.tree.Apply(&z)
+	loader.Apply(&z)
 	if ref.Topic == "" {
 		o.silence.seen(ref, &z, nil, nil, now)
 	}
@@ -428,7 +428,7 @@ func (o *Observer) frame() model.Frame {
 		o.brokers = o.survey.Brokers()
 	}
 	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Context: o.opt.Context, Now: time.Now().UnixMilli(), Run: model.Running,
-		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.survey.Freeze(), Brokers: o.brokers,
+		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.view(), Brokers: o.brokers,
 		History: o.history.Snapshot(), Notices: o.notices,
 		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome}
 	if by := o.admin.by; by != nil {
@@ -438,6 +438,15 @@ func (o *Observer) frame() model.Frame {
 		f.Journal = o.opt.Journal()
 	}
 	return f
+}
+
+// view is empty until the whole tree has been read: half a cluster is not shown, and the survey would
+// copy every partition that it changes after a frame.
+func (o *Observer) view() *model.View {
+	if !o.synced {
+		return &model.View{}
+	}
+	return o.survey.Freeze()
 }
 
 // checkLogin tells when the connection goes on without its login, and when it has that again.
