@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"math/bits"
 	"strings"
 	"unicode/utf8"
 
@@ -108,26 +109,31 @@ type cleaner struct {
 
 func isPlain(b byte) bool { return b >= ' ' && b < utf8.RuneSelf || b == '\n' || b == '\t' }
 
-// plainRun counts the plain characters at the beginning. It tests sixteen at a time, as all of a log goes
-// through here: a byte below the space or above ASCII sets its high bit in one of the two terms.
+// plainRun counts the plain characters at the beginning. It tests 32 at a time, as all of a log goes through here.
 func plainRun(text []byte) int {
-	const spaces, highBits = 0x2020202020202020, 0x8080808080808080
 	rest := text
 	for {
-		for len(rest) >= 16 {
-			a, b := binary.LittleEndian.Uint64(rest), binary.LittleEndian.Uint64(rest[8:])
-			if (a|(a-spaces)|b|(b-spaces))&highBits != 0 {
-				break
-			}
-			rest = rest[16:]
+		for len(rest) >= 32 && unusual(rest)|unusual(rest[8:])|unusual(rest[16:])|unusual(rest[24:]) == 0 {
+			rest = rest[32:]
 		}
-		for range 16 {
-			if len(rest) == 0 || !isPlain(rest[0]) {
-				return len(text) - len(rest)
-			}
-			rest = rest[1:]
+		for len(rest) >= 8 && unusual(rest) == 0 {
+			rest = rest[8:]
 		}
+		if len(rest) >= 8 {
+			rest = rest[bits.TrailingZeros64(unusual(rest))/8:]
+		}
+		if len(rest) == 0 || !isPlain(rest[0]) {
+			return len(text) - len(rest)
+		}
+		rest = rest[1:]
 	}
+}
+
+// unusual is 0 unless one of eight bytes is below the space or above ASCII. Its lowest bit is in the first of those.
+func unusual(text []byte) uint64 {
+	const spaces, highBits = 0x2020202020202020, 0x8080808080808080
+	x := binary.LittleEndian.Uint64(text)
+	return (x | (x - spaces)) & highBits
 }
 
 // Transform implements transform.Transformer.
