@@ -50,7 +50,6 @@ type fileReader struct {
 	table   *table // nil unless it is CSV
 	origins map[string]int64
 	said    map[string]bool
-	about   []byte // Options.About
 	last    lastLine
 	ends    ends
 
@@ -83,7 +82,7 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		return nil
 	}
 	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone}, lines: f.Lines(keptOfLine),
-		origins: map[string]int64{}, said: map[string]bool{}, about: []byte(l.opt.About), pieces: map[string]*pieces{}}
+		origins: map[string]int64{}, said: map[string]bool{}, pieces: map[string]*pieces{}}
 	for {
 		line, err := r.lines.Next()
 		switch {

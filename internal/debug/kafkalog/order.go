@@ -35,7 +35,7 @@ func writerOf(text string) writer {
 	} else {
 		return writer{cause, -1}
 	}
-	id, n := digits(head[len(strings.TrimRight(head, "0123456789")):])
+	id, n := digits(head[len(strings.TrimRightFunc(head, func(r rune) bool { return r >= '0' && r <= '9' })):])
 	switch {
 	case n == 0:
 		return writer{cause, -1}
@@ -51,7 +51,10 @@ func writerOf(text string) writer {
 type transition struct{ subject, from, to string }
 
 func transitionIn(text string) (t transition, ok bool) {
-	_, rest, _ := strings.Cut(text[:min(len(text), longestHead)], "hanged ")
+	_, rest, ok := strings.Cut(text[:min(len(text), longestHead)], "hanged ")
+	if !ok {
+		return t, false
+	}
 	t.subject, rest, _ = strings.Cut(rest, " from ")
 	t.from, rest, ok = strings.Cut(rest, " to ")
 	t.to, _, _ = strings.Cut(rest, " ")

@@ -36,7 +36,7 @@ const mostRemembered = 1000
 // name looks for the id of the broker in a line.
 func (o *origin) name(text string) {
 	head := text[:min(len(text), longestHead)]
-	if end := strings.IndexByte(head, ']'); end > 0 && head[0] == '[' && !strings.Contains(head, "info in ZK") {
+	if end := strings.IndexByte(head, ']'); end > 0 && head[0] == '[' && !registersAgain(head) {
 		head = head[:end]
 	} else if !strings.Contains(head, "broker ") {
 		return
@@ -50,6 +50,11 @@ func (o *origin) name(text string) {
 	if m := ownID().FindStringSubmatch(head); m != nil {
 		o.mixed, o.broker = o.broker != "" && o.broker != m[1], strings.Clone(m[1])
 	}
+}
+
+// registersAgain first looks for what is rare, and so found fast.
+func registersAgain(text string) bool {
+	return strings.Contains(text, "ZK") && strings.Contains(text, "info in ZK")
 }
 
 // label is a prefix without what changes from line to line: times, and the line numbers of grep -n.

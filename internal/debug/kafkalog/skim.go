@@ -22,15 +22,18 @@ type lastLine struct {
 	second string // up to the milliseconds; empty if the layout is another
 	milli  int64
 	logger string // with which it has ended, if it has
+
+	about, again needle // Options.About; and second, as where lines were joined
 }
 
 const withMillis = "0000-00-00?00:00:00?000"
 
 func (r *fileReader) lastLineOf(line string, e *entry) lastLine {
-	if !e.leveled || e.time.wall == 0 || e.time.coarse || !fits(line[len(e.origin):], withMillis) {
+	if r.log.opt.About == "" || !e.leveled || e.time.wall == 0 || e.time.coarse || !fits(line[len(e.origin):], withMillis) {
 		return lastLine{}
 	}
 	last := lastLine{second: line[:len(e.origin)+len(withMillis)-3], milli: e.time.wall % second}
+	last.about, last.again = needleFor(r.log.opt.About, line[len(last.second):]), needleFor(last.second, line[len(last.second):])
 	if e.ended {
 		last.logger = line[strings.LastIndexByte(line, ' ')+1:]
 	} else if r.ends.loggerLast {
@@ -51,12 +54,48 @@ func (r *fileReader) skims(line []byte) bool {
 	}
 	milli, length := digits(string(line[n : n+3]))
 	rest := bytes.TrimLeft(line[n+3:], "] ")
-	if length < 3 || int64(milli) < r.last.milli || !beginsWithLevel(rest) || bytes.Contains(rest, r.about) || bytes.Contains(rest, line[:n]) {
+	if length < 3 || int64(milli) < r.last.milli || !beginsWithLevel(rest) || r.last.about.in(rest) || r.last.again.in(rest) {
 		return false
 	}
 	r.order.take(r.order.at+int64(milli)-r.last.milli, "")
 	r.last.milli = int64(milli)
 	return true
+}
+
+// needle is a text that is looked for by its rarest byte. bytes.Contains goes by the first, which most lines
+// have many times.
+type needle struct {
+	text string
+	rare int // the place of that byte
+}
+
+// needleFor takes a sample of the lines that will be searched. text is not empty.
+func needleFor(text, sample string) needle {
+	var counts [256]int32
+	for i := range min(len(sample), longestHead) {
+		counts[sample[i]]++
+	}
+	n := needle{text: text}
+	for i := range len(text) {
+		if counts[text[i]] < counts[text[n.rare]] {
+			n.rare = i
+		}
+	}
+	return n
+}
+
+func (n needle) in(line []byte) bool {
+	for len(line) >= len(n.text) {
+		i := bytes.IndexByte(line[n.rare:], n.text[n.rare])
+		if i < 0 || i+len(n.text) > len(line) {
+			break
+		}
+		if string(line[i:i+len(n.text)]) == n.text {
+			return true
+		}
+		line = line[i+1:]
+	}
+	return false
 }
 
 // beginsWithLevel knows the levels that have many lines.

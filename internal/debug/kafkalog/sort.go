@@ -66,6 +66,9 @@ type sorter struct {
 }
 
 func (s *sorter) add(r record) error {
+	if len(s.records) == cap(s.records) { // append would add only a quarter, and so copy all five times
+		s.records = slices.Grow(s.records, len(s.records))
+	}
 	s.records = append(s.records, r)
 	s.count++
 	if s.used += recordBytes + len(r.text); s.used > s.memory {
