@@ -90,8 +90,9 @@ func (l *Line) Spans() []term.Span {
 	if l.Inferred {
 		what.Text = "~ " + what.Text
 	}
-	out := term.Faint.Each(time.UnixMilli(l.At).Format("2006-01-02 15:04:05.000"))
-	for _, s := range []term.Span{term.Faint.Of(l.Zxid), term.Strong.Of(l.Who), what} {
+	columns := []term.Span{term.Faint.Of(l.Zxid), term.Strong.Of(l.Who), what}
+	out := append(make([]term.Span, 0, 1+2*len(columns)), term.Faint.Of(time.UnixMilli(l.At).Format("2006-01-02 15:04:05.000")))
+	for _, s := range columns {
 		if s.Text != "" {
 			out = append(out, term.Plain.Of("  "), s)
 		}

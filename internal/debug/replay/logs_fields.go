@@ -21,16 +21,27 @@ const (
 )
 
 // fieldNames are those of all releases. Each ends with a colon or an equals sign.
-var fieldNames = []struct {
-	name string
-	kind fieldKind
-}{
+var fieldNames = byLastLetter([]fieldName{
 	{"Leader:", leaderField}, {"leader=", leaderField}, {`"leader":`, leaderField},
 	{"LeaderEpoch:", leaderEpochField}, {"leaderEpoch=", leaderEpochField}, {`"leader_epoch":`, leaderEpochField},
 	{"ZkVersion:", versionField}, {"zkVersion=", versionField}, {"partitionEpoch=", versionField},
 	{"ISR:", isrField}, {"isr=", isrField}, {`"isr":`, isrField},
 	{"AllReplicas:", replicasField}, {"replicas=", replicasField},
 	{"brokerId=", memberField},
+})
+
+type fieldName struct {
+	name string
+	kind fieldKind
+}
+
+func byLastLetter(names []fieldName) *[256][]fieldName {
+	var out [256][]fieldName
+	for _, n := range names {
+		last := n.name[len(n.name)-2]
+		out[last] = append(out[last], n)
+	}
+	return &out
 }
 
 // fields are what a line says of a partition's state.
@@ -46,8 +57,8 @@ func fieldsIn(text string) fields {
 		if text[i] != '=' && text[i] != ':' {
 			continue
 		}
-		for _, n := range fieldNames {
-			if n.name[len(n.name)-2] == text[i-1] && strings.HasSuffix(text[:i+1], n.name) {
+		for _, n := range fieldNames[text[i-1]] {
+			if strings.HasSuffix(text[:i+1], n.name) {
 				f.take(n.kind, text[i+1:])
 			}
 		}
@@ -127,10 +138,13 @@ func charactersOf(all string) *characters {
 }
 
 var (
-	decimal        = charactersOf("0123456789")
-	listCharacters = charactersOf("0123456789, ")
-	wordCharacters = charactersOf("0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
+	decimal         = charactersOf("0123456789")
+	listCharacters  = charactersOf("0123456789, ")
+	wordCharacters  = charactersOf(inWords)
+	topicCharacters = charactersOf(inWords + ".-")
 )
+
+const inWords = "0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 // leading is the beginning of a text, as far as it has only these characters.
 func leading(text string, set *characters) string {

@@ -59,3 +59,25 @@ func TestAWordIsFoundAtEveryPlace(t *testing.T) {
 		}
 	}
 }
+
+func TestAFormatMatchesAsItsExpression(t *testing.T) {
+	pieces := []string{"a", "b.c", "_", "-", "-", "1", "23", ",", "[", "]", " from ", "a-1", "[a,1]", " "}
+	r, groups := rand.New(rand.NewPCG(1, 2)), strings.NewReplacer("%d", `(\d+)`, "%w", `(\w+)`, "%p", partitionName)
+	for _, source := range []string{"%p", "%p from %w", "%d from %p", " from %p "} {
+		fast, plain, found := format(source), expression("^"+groups.Replace(source)), 0
+		for range rounds.Of(20_000, 1_000_000) {
+			text := ""
+			for range r.IntN(7) {
+				text += pieces[r.IntN(len(pieces))]
+			}
+			if got, want := fast(text), plain(text); !reflect.DeepEqual(got, want) {
+				t.Fatalf("%q in %q: %q, want %q", source, text, got, want)
+			} else if got != nil {
+				found++
+			}
+		}
+		if found == 0 {
+			t.Errorf("%q has matched nothing", source)
+		}
+	}
+}

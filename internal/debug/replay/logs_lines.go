@@ -33,24 +33,26 @@ type kafka struct {
 const partitionName = `(\[[\w.-]+,\d+\]|[\w.-]+-\d+)`
 
 var lineRules = newTextRules([]textRule{
-	{"hanged state of replica ", lazy.Regexp(`^(\d+) for partition ` + partitionName + ` from (\w+) to (\w+)`), (*kafka).replicaMoved},
-	{"hanged partition ", lazy.Regexp(`^` + partitionName + `(?: state)? from (\w+) to (\w+)`), (*kafka).partitionMoved},
-	{"all live brokers: ", lazy.Regexp(`^([\d,]*)`), (*kafka).brokersListed},
-	{"Currently active brokers in the cluster: ", lazy.Regexp(`^\w*\(([\d, ]*)`), (*kafka).brokersListed},
-	{"successfully elected as the controller", lazy.Regexp(`^(?:. Epoch incremented to (\d+))?`), (*kafka).elected},
-	{"Starting topic deletion for topics ", lazy.Regexp(`^([\w.,-]+)`), (*kafka).deletionsQueued},
-	{"List of topics to be deleted: ", lazy.Regexp(`^([\w.,-]+)`), (*kafka).deletionsQueued},
-	{"Halted deletion of topics ", lazy.Regexp(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted},
-	{"Deletion of topic ", lazy.Regexp(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
-	{"eleted partition ", lazy.Regexp(`^` + partitionName + ` from metadata cache`), (*kafka).uncached},
-	{"Shutting down broker ", lazy.Regexp(`^\d`), (*kafka).remark},
-	{"New topics: ", lazy.Regexp(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
-	{"replica leader election ", lazy.Regexp(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
-	{"updated assignment of partition ", lazy.Regexp(`^` + partitionName), (*kafka).reassigned},
-	{"ISR for partition ", lazy.Regexp(`^` + partitionName + ` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated},
-	{"esigned", lazy.Regexp(`^(?: as the controller)?$`), (*kafka).resigned},
-	{"Partition ", lazy.Regexp(`^` + partitionName + ` state changed to`), (*kafka).leadershipNamed},
-	{"for partition ", lazy.Regexp(`^(?:being reassigned )?` + partitionName), (*kafka).leadershipNamed},
+	{"hanged state of replica ", format("%d for partition %p from %w to %w"), (*kafka).replicaMoved},
+	{"hanged partition ", format("%p from %w to %w"), (*kafka).partitionMoved},
+	{"hanged partition ", format("%p state from %w to %w"), (*kafka).partitionMoved},
+	{"all live brokers: ", expression(`^([\d,]*)`), (*kafka).brokersListed},
+	{"Currently active brokers in the cluster: ", expression(`^\w*\(([\d, ]*)`), (*kafka).brokersListed},
+	{"successfully elected as the controller", expression(`^(?:. Epoch incremented to (\d+))?`), (*kafka).elected},
+	{"Starting topic deletion for topics ", expression(`^([\w.,-]+)`), (*kafka).deletionsQueued},
+	{"List of topics to be deleted: ", expression(`^([\w.,-]+)`), (*kafka).deletionsQueued},
+	{"Halted deletion of topics ", expression(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted},
+	{"Deletion of topic ", expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
+	{"eleted partition ", format("%p from metadata cache"), (*kafka).uncached},
+	{"Shutting down broker ", expression(`^\d`), (*kafka).remark},
+	{"New topics: ", expression(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
+	{"replica leader election ", expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
+	{"updated assignment of partition ", expression(`^` + partitionName), (*kafka).reassigned},
+	{"ISR for partition ", expression(`^` + partitionName + ` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated},
+	{"esigned", expression(`^(?: as the controller)?$`), (*kafka).resigned},
+	{"Partition ", format("%p state changed to"), (*kafka).leadershipNamed},
+	{"for partition ", format("%p"), (*kafka).leadershipNamed},
+	{"for partition ", format("being reassigned %p"), (*kafka).leadershipNamed},
 })
 
 var failedElection = lazy.Regexp(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
@@ -111,14 +113,17 @@ func number(text string) int32 {
 
 func numbers(list string) (ids []int32) {
 	for text := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == ' ' }) {
+		if ids == nil {
+			ids = make([]int32, 0, strings.Count(list, ",")+1)
+		}
 		ids = append(ids, number(text))
 	}
 	return ids
 }
 
 func partitionOf(name string) model.TopicPartition {
-	name = strings.Trim(name, "[]")
-	i := strings.LastIndexAny(name, ",-")
+	name = strings.TrimSuffix(strings.TrimPrefix(name, "["), "]")
+	i := max(strings.LastIndexByte(name, ','), strings.LastIndexByte(name, '-'))
 	return model.TP(strings.Clone(name[:i]), number(name[i+1:]))
 }
 

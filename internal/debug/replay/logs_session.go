@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -12,12 +11,12 @@ import (
 
 // sessionRules are for lines of any level. In place of the text they get who has written it.
 var sessionRules = newTextRules([]textRule{
-	{"have not heard from server in ", lazy.Regexp(`^(\d+)ms`), (*kafka).silence},
-	{"Unable to reconnect to ZooKeeper service, session ", lazy.Regexp(`^\w+ has expired`), (*kafka).expired},
-	{"zookeeper state changed ", lazy.Regexp(`^\(Expired\)`), (*kafka).expired},
-	{"] Session expired", lazy.Regexp(`^\.`), (*kafka).expired},
-	{"re-registering broker info in ZK for broker ", lazy.Regexp(`^(\d+)`), (*kafka).registersAgain},
-	{"Registered broker ", lazy.Regexp(`^(\d+) at path`), (*kafka).registered},
+	{"have not heard from server in ", expression(`^(\d+)ms`), (*kafka).silence},
+	{"Unable to reconnect to ZooKeeper service, session ", expression(`^\w+ has expired`), (*kafka).expired},
+	{"zookeeper state changed ", expression(`^\(Expired\)`), (*kafka).expired},
+	{"] Session expired", expression(`^\.`), (*kafka).expired},
+	{"re-registering broker info in ZK for broker ", expression(`^(\d+)`), (*kafka).registersAgain},
+	{"Registered broker ", expression(`^(\d+) at path`), (*kafka).registered},
 })
 
 // readSessionLine is false for any other line. who has written it.

@@ -2,14 +2,13 @@ package replay
 
 import (
 	"math/bits"
-	"regexp"
 	"strings"
 )
 
-// textRule reads lines of one kind. The word saves trying the expression, which gets the text from there on.
+// textRule reads lines of one kind. The word saves trying the pattern, which gets the text from there on.
 type textRule struct {
 	word string // of at least seven bytes
-	rest func() *regexp.Regexp
+	rest pattern
 	read func(k *kafka, text string, m []string)
 }
 
@@ -41,13 +40,17 @@ func newTextRules(list []textRule) *textRules {
 // first is the first rule whose word a text has, and for which fits is true; nil if there is none.
 func (r *textRules) first(text string, fits func(rule *textRule, rest string) bool) *textRule {
 	var candidates uint32
+	var earliest [32]int // where the word of each can begin
 	for s := text; len(s) >= 4; s = s[4:] {
-		candidates |= r.byRun[hashOfRun(s)]
+		for fresh := r.byRun[hashOfRun(s)] &^ candidates; fresh != 0; fresh &= fresh - 1 {
+			earliest[bits.TrailingZeros32(fresh)] = max(0, len(text)-len(s)-3)
+			candidates |= fresh
+		}
 	}
 	for ; candidates != 0; candidates &= candidates - 1 {
-		rule := &r.list[bits.TrailingZeros32(candidates)]
-		if _, rest, ok := strings.Cut(text, rule.word); ok && fits(rule, rest) {
-			return rule
+		i := bits.TrailingZeros32(candidates)
+		if _, rest, ok := strings.Cut(text[earliest[i]:], r.list[i].word); ok && fits(&r.list[i], rest) {
+			return &r.list[i]
 		}
 	}
 	return nil
@@ -58,10 +61,10 @@ func (r *textRules) mention(text string) bool {
 	return r.first(text, func(*textRule, string) bool { return true }) != nil
 }
 
-// match finds the rule for a text, and the matches of its expression.
+// match finds the rule for a text, and the matches of its pattern.
 func (r *textRules) match(text string) (rule *textRule, m []string) {
 	rule = r.first(text, func(rule *textRule, rest string) bool {
-		m = rule.rest().FindStringSubmatch(rest)
+		m = rule.rest(rest)
 		return m != nil
 	})
 	return rule, m
