@@ -223,6 +223,9 @@ func (o *forkPoint) failures() (commands []model.Command) {
 // logs are those on each broker's disk; see broker.Settings.
 func (o *forkPoint) logs() (readable, lost map[int32][]model.TopicPartition) {
 	readable, lost = map[int32][]model.TopicPartition{}, map[int32][]model.TopicPartition{}
+	for _, b := range o.shown.Brokers {
+		readable[b.ID] = make([]model.TopicPartition, 0, o.shown.View.Hosts(b.ID))
+	}
 	for topic, n := range o.tree.Make(model.TopicsPath).Children() {
 		a, _, _ := model.DecodeTopic(model.TopicPath(topic), n.Data)
 		for _, p := range a.Partitions {

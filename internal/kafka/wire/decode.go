@@ -101,6 +101,9 @@ func decodeLeaderAndIsr(r *model.LeaderAndIsrRequest, body []byte) (model.Contro
 	}
 	out := model.ControlResponse{Error: model.KafkaError(answer.ErrorCode)}
 	add := func(topic string, p *kmsg.LeaderAndISRResponseTopicPartition) {
+		if out.Partitions == nil {
+			out.Partitions = make([]model.PartitionError, 0, len(r.Entries))
+		}
 		out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: model.TP(topic, p.Partition), Error: model.KafkaError(p.ErrorCode)})
 	}
 	for i := range answer.Partitions {

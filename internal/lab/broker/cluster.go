@@ -193,7 +193,11 @@ func (c *Cluster) settle() {
 		c.touched = nil
 		for b := range c.running() {
 			c.noteLeader(b)
-			tps = append(tps, b.run.replicas.touched...)
+			if tps == nil {
+				tps = b.run.replicas.touched
+			} else {
+				tps = append(tps, b.run.replicas.touched...)
+			}
 			b.run.replicas.touched = nil
 		}
 		if len(tps) == 0 {

@@ -51,6 +51,9 @@ func NewDisk(dir string, n int) *Disk {
 
 // fill puts logs on a new disk. One that is in both lists is lost.
 func (d *Disk) fill(logs, lost []model.TopicPartition) {
+	for _, dir := range d.dirs {
+		dir.logs = make(map[model.TopicPartition]*log, len(logs)/len(d.dirs))
+	}
 	first := d.dirs[0]
 	for _, tp := range lost {
 		first.logs[tp], first.failed = &log{dir: first}, true

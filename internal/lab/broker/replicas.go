@@ -132,6 +132,10 @@ func (r *Replicas) leaderAndISR(now time.Time, req *kmsg.LeaderAndISRRequest) km
 	if code := r.heed(req.BrokerEpoch, req.ControllerEpoch); code != codeNone {
 		return leaderAndISRAnswer(req, code, states, nil)
 	}
+	if len(r.parts) == 0 { // the first request has them all
+		r.parts = make(map[model.TopicPartition]*partition, len(states))
+	}
+	r.touched = slices.Grow(r.touched, len(states))
 	var leaders, followers []int
 	for i, s := range states {
 		var apply bool
@@ -326,26 +330,31 @@ func (r *Replicas) hosted() []model.TopicPartition {
 func leaderAndISRAnswer(req *kmsg.LeaderAndISRRequest, code int16, states []leadership, codes []int16) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.LeaderAndISRResponse)
 	resp.ErrorCode = code
-	byTopic := map[string]int{}
+	all := make([]kmsg.LeaderAndISRResponseTopicPartition, len(states))
 	for i, s := range states {
-		p := kmsg.NewLeaderAndISRResponseTopicPartition()
-		p.Topic, p.Partition, p.ErrorCode = s.tp.Topic, s.tp.Partition, code
+		all[i] = kmsg.NewLeaderAndISRResponseTopicPartition()
+		all[i].Topic, all[i].Partition, all[i].ErrorCode = s.tp.Topic, s.tp.Partition, code
 		if codes != nil {
-			p.ErrorCode = codes[i]
+			all[i].ErrorCode = codes[i]
 		}
-		if req.Version < 5 {
-			resp.Partitions = append(resp.Partitions, p)
-			continue
-		}
-		at, ok := byTopic[s.tp.Topic]
-		if !ok {
-			at = len(resp.Topics)
-			byTopic[s.tp.Topic] = at
+	}
+	if req.Version < 5 {
+		resp.Partitions = append(resp.Partitions, all...)
+		return resp
+	}
+	byTopic := make(map[string]int, len(req.TopicStates))
+	resp.Topics = slices.Grow(resp.Topics, len(req.TopicStates))
+	for i := range req.TopicStates {
+		asked := &req.TopicStates[i]
+		n := len(asked.PartitionStates)
+		if at, again := byTopic[asked.Topic]; again {
+			resp.Topics[at].Partitions = append(resp.Topics[at].Partitions, all[:n]...)
+		} else if n > 0 {
 			t := kmsg.NewLeaderAndISRResponseTopic()
-			t.TopicID = s.id
-			resp.Topics = append(resp.Topics, t)
+			t.TopicID, t.Partitions = asked.TopicID, all[:n:n]
+			byTopic[asked.Topic], resp.Topics = len(resp.Topics), append(resp.Topics, t)
 		}
-		resp.Topics[at].Partitions = append(resp.Topics[at].Partitions, p)
+		all = all[n:]
 	}
 	return resp
 }

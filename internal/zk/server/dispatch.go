@@ -316,7 +316,8 @@ func (c *conn) getACL(r *request) {
 // own. It refuses to build an answer larger than MaxBacklog: a small request could ask
 // for one large znode thousands of times.
 func (c *conn) multiRead(reads []readOp) ([]byte, Code) {
-	var b []byte
+	const usual = 200 // bytes, of a partition's state with its Stat
+	b := make([]byte, 0, min(usual*len(reads), c.server.opt.MaxBacklog))
 	for _, read := range reads {
 		n, code := c.store.read(c.who, read.path)
 		if code != OK {
