@@ -49,7 +49,7 @@ var granted struct {
 func (a allowance) grant() {
 	granted.Lock()
 	defer granted.Unlock()
-	if granted.over || a.bytes <= granted.limit || os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+	if granted.over || a.bytes <= granted.limit || memoryIsSet() {
 		return
 	}
 	if granted.limit == 0 {
@@ -59,6 +59,8 @@ func (a allowance) grant() {
 	debug.SetMemoryLimit(a.bytes)
 	debug.SetGCPercent(-1)
 }
+
+func memoryIsSet() bool { return os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" }
 
 func afterCollection(do func()) {
 	runtime.AddCleanup(new(*int), func(struct{}) { do() }, struct{}{})
@@ -91,6 +93,25 @@ func expectZnodes(n int) {
 		granted.limit = limit
 		debug.SetMemoryLimit(limit)
 	}
+}
+
+// expectCopy allows what a copy of so many znodes in the lab will keep anyway, beside what the process has.
+func expectCopy(znodes int) {
+	const bytesPerZnode = 2300
+	granted.Lock()
+	defer granted.Unlock()
+	if !ownsProcess || memoryIsSet() {
+		return
+	}
+	samples := []runtimemetrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	runtimemetrics.Read(samples)
+	limit := int64(samples[0].Value.Uint64()-samples[1].Value.Uint64()) + int64(znodes)*bytesPerZnode
+	if granted.over || granted.limit == 0 {
+		granted.over, granted.limit, granted.growth = false, 0, debug.SetGCPercent(-1)
+		afterCollection(reviewAllowance)
+	}
+	granted.limit = max(granted.limit, limit)
+	debug.SetMemoryLimit(granted.limit)
 }
 
 // collectRarely is for work that keeps little and makes gigabytes of garbage: it allows 64 MB more of that.
