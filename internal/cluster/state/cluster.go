@@ -39,7 +39,7 @@ type Cluster struct {
 	epochKnown bool                          // /controller_epoch exists and is valid
 	elections  int                           // see NoteElections
 
-	kept        map[string]model.Znode // these znodes are kept unchanged
+	kept        map[string]*model.Znode // these znodes are kept unchanged
 	znodeErrors map[string]ZnodeError
 	answered    bool // at least one znode with content could be read
 	refused     int  // number of znodes that could not be read at all
@@ -106,45 +106,46 @@ func NewCluster(config Config) *Cluster {
 	view.Unlisted = config.Pasted() && !config.Paste.Brokers
 	return &Cluster{config: config, releases: config.Release(), cluster: view, topics: map[string]*topic{},
 		registered: map[int32]model.Broker{}, serving: map[int32]int{}, placements: map[string]*placement{},
-		kept: map[string]model.Znode{}, znodeErrors: map[string]ZnodeError{}}
+		kept: map[string]*model.Znode{}, znodeErrors: map[string]ZnodeError{}}
 }
 
 // Apply updates the cluster with one znode. The path is without the chroot. Missing means
 // that the znode is gone, Err that it exists but can't be read. Unknown paths are ignored.
-func (s *Cluster) Apply(z model.Znode) {
-	ref := model.ParsePath(z.Path)
-	s.recordRead(ref.Kind, &z)
+func (s *Cluster) Apply(z model.Znode) { s.apply(model.ParsePath(z.Path), &z) }
+
+func (s *Cluster) apply(ref model.ZnodeRef, z *model.Znode) {
+	s.recordRead(ref.Kind, z)
 	switch ref.Kind {
 	case model.PartitionStateZnode:
-		s.applyState(ref.TopicPartition(), &z)
+		s.applyState(ref.TopicPartition(), z)
 	case model.TopicPartitionZnode:
 		s.applyPartitionZnode(ref.TopicPartition(), z.Missing)
 	case model.TopicPartitionsZnode:
 		s.applyPartitionsZnode(ref.Topic, !z.Missing)
 	case model.TopicZnode:
-		s.applyTopic(ref.Topic, &z)
+		s.applyTopic(ref.Topic, z)
 	case model.BrokerZnode:
-		s.applyBroker(ref.Broker, &z)
+		s.applyBroker(ref.Broker, z)
 	case model.DeleteTopicZnode:
 		s.applyMarker(ref.Topic, !z.Missing)
 	case model.ControllerZnode:
-		s.applyController(&z)
+		s.applyController(z)
 	case model.ControllerEpochZnode:
-		s.applyEpoch(&z)
+		s.applyEpoch(z)
 	case model.ConfigEntityZnode:
-		s.applyConfig(ref, &z)
+		s.applyConfig(ref, z)
 		if ref.Topic != "" {
-			s.applyPlacement(ref.Topic, &z)
+			s.applyPlacement(ref.Topic, z)
 		}
 	case model.ReassignPartitionsZnode:
-		s.applyMoveRequest(&z)
+		s.applyMoveRequest(z)
 	case model.UnknownZnode:
-		if s.applyUnknown(&z); z.Path == model.TopicDeletionFlagPath {
-			s.applyDeletionFlag(&z)
+		if s.applyUnknown(z); z.Path == model.TopicDeletionFlagPath {
+			s.applyDeletionFlag(z)
 		}
 	}
 	if s.keeps(ref.Kind, z.Path) {
-		s.keep(&z)
+		s.keep(z)
 	}
 	if t, ok := s.znodeErrors[z.Path]; ok {
 		t.Version = z.Stat.Version
@@ -225,7 +226,7 @@ func (s *Cluster) keep(z *model.Znode) {
 		delete(s.kept, z.Path)
 		return
 	}
-	s.kept[z.Path] = *z
+	s.kept[z.Path] = new(*z)
 }
 
 // View is the current state. It changes with the next Apply.
@@ -243,19 +244,17 @@ func (s *Cluster) Release() model.Release { return s.releases }
 // Znode finds a znode that is kept unchanged. That is everything except topics, what is
 // below them, and a few other kinds that can occur by the thousands.
 func (s *Cluster) Znode(path string) (model.Znode, bool) {
-	z, ok := s.kept[path]
-	return z, ok
+	if z := s.kept[path]; z != nil {
+		return *z, true
+	}
+	return model.Znode{}, false
 }
 
-// Znodes yields the znodes that are kept unchanged, sorted by path.
-func (s *Cluster) Znodes() iter.Seq[model.Znode] {
-	return func(yield func(model.Znode) bool) {
-		for _, path := range slices.Sorted(maps.Keys(s.kept)) {
-			if !yield(s.kept[path]) {
-				return
-			}
-		}
-	}
+// Znodes lists the znodes that are kept unchanged, sorted by path. Don't change them.
+func (s *Cluster) Znodes() []*model.Znode {
+	list := slices.AppendSeq(make([]*model.Znode, 0, len(s.kept)), maps.Values(s.kept))
+	slices.SortFunc(list, func(a, b *model.Znode) int { return strings.Compare(a.Path, b.Path) })
+	return list
 }
 
 // Children lists the direct children of a path that are kept unchanged, sorted by path.
@@ -263,7 +262,7 @@ func (s *Cluster) Children(path string) []model.Znode {
 	var out []model.Znode
 	for p, z := range s.kept {
 		if model.ParentPath(p) == path {
-			out = append(out, z)
+			out = append(out, *z)
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Znode) int { return cmp.Compare(a.Path, b.Path) })

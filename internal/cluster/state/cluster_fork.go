@@ -34,7 +34,7 @@ func (s *Cluster) SetConfig(c Config) {
 	s.applyMoveRequest(&model.Znode{Missing: true}) // how it is read depends on the release
 	s.SetDualWrite(c.DualWrite)
 	s.config, s.releases = c, c.Release()
-	if request, ok := s.kept[model.ReassignPartitionsPath]; ok {
+	if request, ok := s.Znode(model.ReassignPartitionsPath); ok {
 		s.applyMoveRequest(&request)
 	}
 	for _, te := range s.topics { // delete.topic.enable may be another

@@ -100,6 +100,7 @@ func (s *Cluster) assign(te *topic, listed []model.PartitionAssignment) {
 	for _, n := range gone {
 		s.unassign(te, n)
 	}
+	te.znodes = slices.Grow(te.znodes, max(0, len(listed)-len(te.znodes)))
 	for i := range listed {
 		s.assignPartition(te, &listed[i])
 	}
@@ -159,16 +160,19 @@ func (te *topic) putStray(n int32, st stray) {
 // applyState handles a partition's state znode. If the partition is not assigned, it is
 // kept as a stray.
 func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
-	te := s.topic(tp.Topic)
-	tp.Topic = te.name
 	st, err := decodeState(z)
 	if err != nil && z.Err == "" {
 		s.recordError(z.Path, err)
 	}
+	s.putState(s.topic(tp.Topic), tp.Partition, st, !z.Missing)
+}
+
+func (s *Cluster) putState(te *topic, n int32, st stray, exists bool) {
+	tp := model.TP(te.name, n)
 	p := s.cluster.Partition(tp)
 	if p == nil || p.Assignment == nil {
-		if delete(te.strays, tp.Partition); !z.Missing {
-			te.putStray(tp.Partition, st)
+		if delete(te.strays, n); exists {
+			te.putStray(n, st)
 		}
 		s.release(te)
 		return

@@ -59,7 +59,8 @@ func (s *Cluster) createsStates(topic string) bool {
 	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
 		return false
 	}
-	if topics, took := s.kept[model.TopicsPath].Stat.Czxid, s.controller.Stat.Czxid; took > 0 && topics > took {
+	parent, _ := s.Znode(model.TopicsPath)
+	if topics, took := parent.Stat.Czxid, s.controller.Stat.Czxid; took > 0 && topics > took {
 		return false // its watch is gone
 	}
 	for path := range s.znodeErrors {

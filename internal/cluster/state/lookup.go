@@ -52,7 +52,7 @@ func (s *Cluster) lookup(path string) ZnodeInfo {
 			return ZnodeInfo{Exists: true, Version: &l.PartitionEpoch}
 		}
 	}
-	if z, ok := s.kept[path]; ok {
+	if z, ok := s.Znode(path); ok {
 		return ZnodeInfo{Exists: true, Version: &z.Stat.Version}
 	}
 	return ZnodeInfo{}

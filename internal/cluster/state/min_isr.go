@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"cmp"
 	"strconv"
 	"strings"
@@ -19,6 +20,7 @@ type MinISR struct {
 
 	ofBroker map[int32]int
 	topic    string // most questions are about the same topic as the one before
+	settings []byte // of that topic
 	ofTopic  int
 }
 
@@ -50,8 +52,11 @@ func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
 func (m *MinISR) own(topic string) int {
 	if topic != m.topic {
 		path := model.TopicConfigPath(topic)
-		own, _ := model.DecodeConfig(path, m.read(path))
-		m.topic, m.ofTopic = topic, positive(own[config.MinISR])
+		if data := m.read(path); !bytes.Equal(data, m.settings) { // most topics have the same as the one before
+			own, _ := model.DecodeConfig(path, data)
+			m.settings, m.ofTopic = data, positive(own[config.MinISR])
+		}
+		m.topic = topic
 	}
 	return m.ofTopic
 }

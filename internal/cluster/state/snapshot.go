@@ -2,11 +2,9 @@ package state
 
 import (
 	"cmp"
-	"context"
 	"maps"
 
 	"kstate/internal/config"
-	"kstate/internal/progress"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -165,27 +163,4 @@ func (s *Snapshot) OnlyTopics(keep func(topic string) bool) *Snapshot {
 	f := s.Fork()
 	f.Znodes.KeepChildren(keep, model.TopicsPath, model.ConfigTopicsPath, model.DeleteTopicsPath)
 	return f
-}
-
-// ClusterOf works out what follows from a snapshot.
-func ClusterOf(snap *Snapshot) *Cluster { return Decode(context.Background(), snap) }
-
-// Decode is ClusterOf for those who wait for it: it shows its progress.
-func Decode(ctx context.Context, snap *Snapshot) *Cluster {
-	task := progress.Begin(ctx, "decoding the cluster", progress.Znodes)
-	defer task.End()
-	task.Set(0, snap.Znodes.Len())
-	s := NewCluster(snap.Config)
-	s.acls = snap.ACLs()
-	s.markerACL = snap.ACL(model.DeleteTopicsPath)
-	for z := range snap.All {
-		s.Apply(z)
-		task.Add(1)
-	}
-	s.SetBrokerAnswers(snap.Brokers)
-	s.NoteElections(snap.Elections)
-	for _, was := range snap.Ended {
-		s.NoteEnded(was)
-	}
-	return s
 }

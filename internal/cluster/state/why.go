@@ -89,7 +89,10 @@ func (s *Cluster) UncleanElectionEnabled(topic string) bool {
 }
 
 // data is that of a znode that is kept, or nil.
-func (s *Cluster) data(path string) []byte { return s.kept[path].Data }
+func (s *Cluster) data(path string) []byte {
+	z, _ := s.Znode(path)
+	return z.Data
+}
 
 // applyConfig checks that the settings of a topic or a broker can be read.
 func (s *Cluster) applyConfig(ref model.ZnodeRef, z *model.Znode) {

@@ -101,9 +101,9 @@ func (c *Checker) indexZnodes() *keptZnodes {
 	if c.znodes == nil {
 		return k
 	}
-	for z := range c.znodes.Znodes() {
+	for _, z := range c.znodes.Znodes() {
 		kind, parent := model.ParsePath(z.Path).Kind, model.ParentPath(z.Path)
-		k.byKind[kind], k.below[parent] = append(k.byKind[kind], &z), append(k.below[parent], &z)
+		k.byKind[kind], k.below[parent] = append(k.byKind[kind], z), append(k.below[parent], z)
 	}
 	k.errors = c.znodes.ZnodeErrors()
 	return k

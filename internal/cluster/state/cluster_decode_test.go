@@ -1,0 +1,30 @@
+package state
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+func TestDecodingIsApplyingEachZnode(t *testing.T) {
+	const valid = `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`
+	odd := NewSnapshot("")
+	odd.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1],"1":[1],"2":[1],"3":[1],"4":[1]}}`)})
+	for path, data := range map[string]string{"0/state": valid, "0/other": "", "1/state": valid, "1/state/below": "", "2/state": "{}", "3": "", "04/state": valid, "9/state": valid} {
+		odd.Apply(model.Znode{Path: model.TopicPartitionsPath("t") + "/" + path, Data: []byte(data)})
+	}
+	odd.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 4)), Err: "NoAuth"})
+	snaps := map[string]*Snapshot{"odd": odd}
+	for _, name := range reportFiles(t) {
+		snaps[name] = loadFile(t, name).Snapshot()
+	}
+	for name, snap := range snaps {
+		slow := NewCluster(snap.Config)
+		for z := range snap.All {
+			slow.Apply(z)
+		}
+		if got, want := picture(ClusterOf(snap)), picture(slow); got != want {
+			t.Errorf("%s:\n%s\nwant\n%s", name, got, want)
+		}
+	}
+}
