@@ -1,6 +1,7 @@
 package source
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"sync"
@@ -52,6 +53,9 @@ func leaderless(snap *state.Snapshot) (paths []string) {
 		}
 	}
 	for tp, n := range snap.States {
+		if id, ok := leaderIn(n.Data); ok && registered[id] {
+			continue
+		}
 		l, present, err := model.DecodePartitionState("", n.Data)
 		if !present || err != nil || registered[l.Leader] {
 			continue
@@ -61,4 +65,11 @@ func leaderless(snap *state.Snapshot) (paths []string) {
 		}
 	}
 	return paths
+}
+
+// leaderIn finds the leader in a state as Kafka writes it, which is much faster than to decode it.
+func leaderIn(state []byte) (id int32, ok bool) {
+	_, rest, _ := bytes.Cut(state, []byte(`"leader":`))
+	number, _, _ := bytes.Cut(rest, []byte(","))
+	return model.ParseZnodeNumber(string(number))
 }
