@@ -165,20 +165,21 @@ func partForFindings(f *state.Snapshot, list []model.Finding, also []string) *st
 			continue
 		}
 		if tp, err := model.ParseTopicPartition(x.Partition); err == nil && x.Partition != "" {
-			wanted[tp.Topic] = true
-			risky[tp.Topic] = risky[tp.Topic] || rules.KindOf(x) == rules.UncleanElectionImminent
+			if wanted[tp.Topic] = true; rules.KindOf(x) == rules.UncleanElectionImminent {
+				risky[tp.Topic] = true
+			}
 		}
-		wanted[x.Topic] = true
-		risky[x.Topic] = risky[x.Topic] || rules.KindOf(x) == rules.SettingStopsBrokers || model.IsInternalTopic(x.Topic)
-		wanted[model.ParsePath(x.Path).Topic] = true
+		if rules.KindOf(x) == rules.SettingStopsBrokers || model.IsInternalTopic(x.Topic) {
+			risky[x.Topic] = true
+		}
+		wanted[x.Topic], wanted[model.ParsePath(x.Path).Topic] = true, true
 	}
 	left := maxTried
 	if topics := f.Znodes.Find(model.TopicsPath); topics != nil {
 		for topic, n := range topics.Children() {
 			if left <= 0 && !risky[topic] || blamed[model.TopicPath(topic)] {
-				wanted[topic] = false
-			}
-			if partitions := n.Child("partitions"); wanted[topic] && partitions != nil {
+				delete(wanted, topic)
+			} else if partitions := n.Child("partitions"); wanted[topic] && partitions != nil {
 				left -= partitions.Len()
 			}
 		}

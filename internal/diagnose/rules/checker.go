@@ -61,6 +61,7 @@ type Checker struct {
 	failing           func() (model.TopicPartition, error) // see failingElection
 	harmByController  func() *model.Finding
 	backlogs          func() map[throttledSide][]int64
+	orphanedSettings  func() []string
 	stoppingBrokers   func() []model.Finding
 	localAddresses    func() map[int32]localAddress
 	rackCount         func() int
@@ -109,7 +110,7 @@ func (c *Checker) prepared() *Checker {
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.logDirAdvice = map[int32][]advice{}
-	c.backlogs = sync.OnceValue(c.measureBacklogs)
+	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	c.lastCopies, c.bootstrap = sync.OnceValue(c.findLastCopies), sync.OnceValue(c.findBootstrap)
 	return c

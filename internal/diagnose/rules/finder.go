@@ -205,12 +205,17 @@ func (r *finder) result() []model.Finding {
 
 // sortBySeverity is stable. A finding is large, so it sorts their places, and then moves each finding once.
 func sortBySeverity(list []model.Finding) {
-	places := make([][]int, len(worst))
+	ranks, from := make([]int8, len(list)), make([]int, 0, len(list))
 	for i := range list {
-		rank := worst[list[i].Severity]
-		places[rank] = append(places[rank], i)
+		ranks[i] = int8(worst[list[i].Severity])
 	}
-	from := slices.Concat(places...)
+	for rank := range int8(len(worst)) {
+		for i := range ranks {
+			if ranks[i] == rank {
+				from = append(from, i)
+			}
+		}
+	}
 	for start := range from {
 		if from[start] == start {
 			continue

@@ -149,8 +149,8 @@ var settingRules = []Rule{
 	},
 }
 
-// orphanedSettings lists the topics that have settings, and do not exist.
-func (c *Checker) orphanedSettings() (topics []string) {
+// findOrphanedSettings lists the topics that have settings, and do not exist.
+func (c *Checker) findOrphanedSettings() (topics []string) {
 	for _, z := range c.kept().below[model.ConfigTopicsPath] {
 		topic := model.ChildName(z.Path)
 		if c.view.KnowsTopic(topic) {
