@@ -248,3 +248,16 @@ func TestTheBrokerWithTheRecordsStartsFirst(t *testing.T) {
 	_, text := why(t, c.Snapshot, model.BrokerSubject, "2")
 	says(t, text, "if brokers 2 and 3 still have their data, start broker 3, then start broker 2")
 }
+
+// No broker starts with that setting, so the advice to start one has a step in the other topic.
+func TestABrokenSettingOfAnotherTopicDoesNotLeaveOnlyAnUncleanElection(t *testing.T) {
+	c := healthy()
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	c.lead("t", -1, 1, "3")
+	c.set("topics/u", "retention.ms", "soon")
+	e, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
+	says(t, text, "remove retention.ms from /config/topics/u, then start broker 3")
+	if first := e.Causes[0].Resumes; len(first) == 0 || !first[0].Tried || first[0].Worst() != model.Harmless {
+		t.Errorf("%s", text)
+	}
+}

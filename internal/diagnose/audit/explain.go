@@ -92,7 +92,7 @@ func hasSteps(e *model.Explanation) bool {
 // partFor has only those topics that an explanation is about, and those that matter to every new controller.
 func (a *Audit) partFor(e *model.Explanation) *state.Snapshot {
 	topics := whatif.Requested(a.Cluster)
-	maps.Copy(topics, setOf(endangered(a.Cluster)))
+	maps.Copy(topics, setOf(slices.Concat(endangered(a.Cluster), a.checker.PrerequisiteTopics())))
 	topics[e.Subject.Topic] = true
 	note := func(path string) { topics[model.ParsePath(path).Topic] = true }
 	for i := range e.Causes {

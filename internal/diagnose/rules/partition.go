@@ -449,7 +449,7 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 		config := model.TopicConfigPath(other.Topic)
 		x.Subject = fmt.Sprintf("the controller elects all offline partitions together, and that fails because of a setting of %s", other.Topic)
 		x.Evidence = append(x.Evidence, c.at(config, err.Error(), ""), c.stateEvidence(other))
-		x.Resumes = []advice{c.elect("elect a leader for "+tp.String()+" alone", model.OfflineUncleanStrategy, tp),
+		x.Resumes = []advice{c.elect("elect a leader for "+tp.String()+" alone, which loses no records", model.OfflineUncleanStrategy, tp),
 			then(c.write("correct the setting in "+config, config, model.EncodeConfig(nil)), moveController())}
 	}
 }

@@ -137,6 +137,15 @@ func cancelMoves(c *Checker, same []*model.Finding) []Proposal {
 	return []Proposal{{Advice: try("", model.Change{Do: "reassign", Partitions: list}), Single: c.cancelMove}}
 }
 
+// PrerequisiteTopics are those whose settings WithPrerequisites may change. A copy needs them, or no advice
+// that starts a broker could be followed on it.
+func (c *Checker) PrerequisiteTopics() (topics []string) {
+	for _, f := range c.stoppingBrokers() {
+		topics = append(topics, f.Topic)
+	}
+	return topics
+}
+
 // Forbids says why a step must not be advised on this cluster, although a copy of a few topics would
 // carry it out well. It is nil if nothing speaks against it.
 func (c *Checker) Forbids(step *model.Change) error {
