@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,40 +11,83 @@ import (
 // The help lists the commands in the order below, not alphabetically.
 func init() { cobra.EnableCommandSorting = false }
 
-// commands returns all commands of kstate. Each one is defined in its own file.
-func commands() *cobra.Command {
+// listed is a command of the first level. Each is defined in its own file.
+type listed struct {
+	name  string
+	build func() *cobra.Command
+}
+
+// sections are those of the help.
+var sections = []struct {
+	title    string
+	commands []listed
+}{
+	{"Lab", []listed{{"lab", labCommand}, {"run", runCommand}}},
+	{"Look at a cluster", []listed{
+		{"observe", observeCommand}, {"state", stateCommand}, {"audit", auditCommand}, {"check", checkCommand}, {"why", whyCommand},
+		{"topics", topicsCommand}, {"watch", watchCommand}, {"failover", failoverCommand}, {"export", exportCommand},
+	}},
+	{"Look at the past", []listed{{"replay", replayCommand}, {"history", historyCommand}, {"bundle", bundleCommand}}},
+	{"Change a cluster", []listed{
+		{"admin", adminCommand}, {"control", controlCommand}, {"reassign", reassignCommand}, {"elect", electCommand}, {"controller", controllerCommand},
+	}},
+	{"Leave ZooKeeper", []listed{{"migrate", migrateCommand}}},
+	{"Tools", []listed{{"context", contextCommand}, {"completion", completionCommand}, {"man", manCommand}, {"version", versionCommand}}},
+}
+
+// aboutAllCommands are those that describe the others.
+var aboutAllCommands = []string{"help", "completion", "man"}
+
+func topicsCommand() *cobra.Command {
+	return newGroup("topics", "List, describe, create, extend and delete topics",
+		topicsListCommand(), topicsDescribeCommand(), topicsCreateCommand(), topicsAlterCommand(), topicsDeleteCommand())
+}
+
+func electCommand() *cobra.Command {
+	return newGroup("elect", "Elect, balance and drain leaders",
+		electPreviewCommand(), electRunCommand(), electBalanceCommand(), electDrainCommand(), electRestoreCommand())
+}
+
+func controllerCommand() *cobra.Command {
+	return newGroup("controller", "Make another broker the controller", controllerMoveCommand())
+}
+
+func migrateCommand() *cobra.Command {
+	return newGroup("migrate", "Move a cluster from ZooKeeper to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand())
+}
+
+// commands returns all commands of kstate.
+func commands() *cobra.Command { return rootWith(func(string) bool { return true }) }
+
+// commandsFor leaves out the commands that a command line does not need: to make all their flags would be
+// an eighth of a quick command.
+func commandsFor(args []string) *cobra.Command {
+	if len(args) == 0 || slices.Contains(aboutAllCommands, args[0]) || slices.Contains(args, "--version") {
+		return commands()
+	}
+	root := rootWith(func(name string) bool { return name == args[0] })
+	if !slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == args[0] }) {
+		return commands()
+	}
+	return root
+}
+
+func rootWith(wanted func(name string) bool) *cobra.Command {
 	root := newGroup("kstate", "Debugger for the controller of Kafka clusters with ZooKeeper")
 	root.Long = "Without a command, kstate starts the lab.\n\nExit codes: " + exitCodes()
-	for _, g := range []struct {
-		title    string
-		commands []*cobra.Command
-	}{
-		{"Lab", []*cobra.Command{labCommand(), runCommand()}},
-		{"Look at a cluster", []*cobra.Command{
-			observeCommand(), stateCommand(), auditCommand(), checkCommand(), whyCommand(),
-			newGroup("topics", "List, describe, create, extend and delete topics",
-				topicsListCommand(), topicsDescribeCommand(), topicsCreateCommand(), topicsAlterCommand(), topicsDeleteCommand()),
-			watchCommand(), failoverCommand(), exportCommand(),
-		}},
-		{"Look at the past", []*cobra.Command{replayCommand(), historyCommand(), bundleCommand()}},
-		{"Change a cluster", []*cobra.Command{
-			adminCommand(), controlCommand(), reassignCommand(),
-			newGroup("elect", "Elect, balance and drain leaders",
-				electPreviewCommand(), electRunCommand(), electBalanceCommand(), electDrainCommand(), electRestoreCommand()),
-			newGroup("controller", "Make another broker the controller", controllerMoveCommand()),
-		}},
-		{"Leave ZooKeeper", []*cobra.Command{
-			newGroup("migrate", "Move a cluster from ZooKeeper to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand()),
-		}},
-		{"Tools", []*cobra.Command{contextCommand(), completionCommand(), manCommand(), versionCommand()}},
-	} {
-		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title + ":"})
-		for _, c := range g.commands {
-			c.GroupID = g.title
+	for _, s := range sections {
+		root.AddGroup(&cobra.Group{ID: s.title, Title: s.title + ":"})
+		for _, l := range s.commands {
+			if wanted(l.name) {
+				c := l.build()
+				c.GroupID = s.title
+				root.AddCommand(c)
+			}
 		}
-		root.AddCommand(g.commands...)
 	}
-	root.AddCommand(simCommand())
+	if wanted("sim") {
+		root.AddCommand(simCommand())
+	}
 	root.SetGlobalNormalizationFunc(currentFlagName)
 	root.SetHelpCommand(helpCommand())
 	root.SetHelpCommandGroupID("Tools")

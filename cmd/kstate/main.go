@@ -45,7 +45,7 @@ type console struct {
 
 // run runs the command line in args and returns the exit code.
 func run(ctx context.Context, args []string, c console) int {
-	root := commands()
+	root := commandsFor(args)
 	root.SetIn(c.in)
 	root.SetOut(c.out)
 	root.SetErr(c.err)
