@@ -3,6 +3,7 @@ package engine
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -30,8 +31,7 @@ func nameOf[T entry](x *T) model.TopicPartition {
 type entries[T entry] struct {
 	list   []T
 	topics map[string]*places // the index; nil while the list is sorted by name
-	topic  string             // the last one
-	last   *places            // its places
+	last   *places            // of the last topic
 }
 
 // newEntries has room for a guess at how many there will be.
@@ -40,6 +40,7 @@ func newEntries[T entry](expect int) *entries[T] { return &entries[T]{list: make
 // places has the position of each partition of a topic in the list, plus one; zero means
 // that there is none. Odd numbers are in sparse.
 type places struct {
+	topic  string
 	at     []int32
 	sparse map[int32]int32
 }
@@ -73,7 +74,10 @@ func (p *places) put(n, at int32) {
 
 // all goes through the positions in the order of the partition numbers.
 func (p *places) all(yield func(int32) bool) {
-	rest := slices.Sorted(maps.Keys(p.sparse))
+	var rest []int32
+	if p.sparse != nil {
+		rest = slices.Sorted(maps.Keys(p.sparse))
+	}
 	for ; len(rest) > 0 && rest[0] < 0; rest = rest[1:] {
 		if !yield(p.sparse[rest[0]]) {
 			return
@@ -92,15 +96,15 @@ func (p *places) all(yield func(int32) bool) {
 }
 
 func (s *entries[T]) of(topic string) *places {
-	if s.last != nil && s.topic == topic {
+	if s.last != nil && s.last.topic == topic {
 		return s.last
 	}
 	p := s.topics[topic]
 	if p == nil {
-		p = &places{}
+		p = &places{topic: topic}
 		s.topics[topic] = p
 	}
-	s.topic, s.last = topic, p
+	s.last = p
 	return p
 }
 
@@ -136,8 +140,10 @@ func (s *entries[T]) index() {
 func (s *entries[T]) sorted() []T {
 	if s.topics != nil {
 		from := make([]int32, 0, len(s.list))
-		for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
-			for at := range s.topics[topic].all {
+		topics := slices.AppendSeq(make([]*places, 0, len(s.topics)), maps.Values(s.topics))
+		slices.SortFunc(topics, func(a, b *places) int { return strings.Compare(a.topic, b.topic) })
+		for _, p := range topics {
+			for at := range p.all {
 				from = append(from, at-1)
 			}
 		}

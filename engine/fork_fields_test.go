@@ -21,12 +21,12 @@ func TestAForkHasEveryField(t *testing.T) {
 		b.e = e
 	}
 	f := e.Fork()
-	own(t, e, f, "at", "turn", "running", "asides", "origins") // only within an event, or for a screen
+	own(t, e, f, "at", "turn", "running", "asides", "origins", "decoded") // only within an event, for a screen, or to save memory
 	own(t, e.psm, f.psm)
 	own(t, e.rsm, f.rsm)
 	own(t, e.own, f.own)
-	own(t, e.psm.leaderAndIsr[0], f.psm.leaderAndIsr[0], "topic", "last") // only remembered to be quick
-	own(t, &e.psm.metadata, &f.psm.metadata, "topic", "last")
+	own(t, e.psm.leaderAndIsr[0], f.psm.leaderAndIsr[0], "last") // only remembered to be quick
+	own(t, &e.psm.metadata, &f.psm.metadata, "last")
 	own(t, e.untaken[0], f.untaken[0])
 	own(t, e.delayed[0], f.delayed[0])
 	if f.psm.e != f || f.rsm.e != f || f.own.e != f {

@@ -66,6 +66,11 @@ func (e *Engine) tryChangeReplicas(rs []model.Replica, to model.ReplicaState, re
 	if err := e.rsm.open(to.String(), len(rs), reason, members); err != nil {
 		return err
 	}
+	// Most batches have no refusal. That shows sooner in the caller's order, which is that of memory.
+	allValid := !slices.ContainsFunc(rs, func(r model.Replica) bool {
+		from := e.ctx.ReplicaState(r)
+		return from == model.NoReplicaState || !model.ReplicaGraph.Allows(from, to)
+	})
 	onBroker := placesByBroker(rs)
 	brokers := ids(onBroker)
 	if to == model.OfflineReplica || to == model.NonExistentReplica { // for other states the order does not matter
@@ -80,7 +85,7 @@ func (e *Engine) tryChangeReplicas(rs []model.Replica, to model.ReplicaState, re
 		if !slices.IsSortedFunc(group, model.Replica.Compare) {
 			slices.SortFunc(group, model.Replica.Compare)
 		}
-		if err := e.changeOnBroker(broker, slices.Compact(group), to, reason); err != nil {
+		if err := e.changeOnBroker(broker, slices.Compact(group), allValid, to, reason); err != nil {
 			return err
 		}
 	}
@@ -103,10 +108,9 @@ func placesByBroker(rs []model.Replica) map[int32][]int32 {
 	return onBroker
 }
 
-// changeOnBroker moves one broker's replicas. It overwrites rs.
-// Kafka: ZkReplicaStateMachine.doHandleStateChanges.
-func (e *Engine) changeOnBroker(broker int32, rs []model.Replica, to model.ReplicaState, reason string) error {
-	valid := rs[:0] // the caller has given a copy
+// refuseInvalid returns the replicas that may move to a state. It overwrites rs.
+func (e *Engine) refuseInvalid(rs []model.Replica, to model.ReplicaState) []model.Replica {
+	valid := rs[:0]
 	for _, r := range rs {
 		from := e.ctx.ReplicaState(r)
 		if from == model.NoReplicaState {
@@ -119,6 +123,16 @@ func (e *Engine) changeOnBroker(broker int32, rs []model.Replica, to model.Repli
 			e.step(&model.RefuseReplica{Replica: r, From: from, To: to, Invalid: true,
 				Reason: "must be in one of the states " + names(model.ReplicaGraph.Before(to))})
 		}
+	}
+	return valid
+}
+
+// changeOnBroker moves one broker's replicas. Unless all are known to be valid, it overwrites rs.
+// Kafka: ZkReplicaStateMachine.doHandleStateChanges.
+func (e *Engine) changeOnBroker(broker int32, rs []model.Replica, allValid bool, to model.ReplicaState, reason string) error {
+	valid := rs
+	if !allValid {
+		valid = e.refuseInvalid(rs, to)
 	}
 	switch to {
 	case model.NewReplica:

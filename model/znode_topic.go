@@ -246,7 +246,7 @@ func lastOfEach(list []PartitionAssignment) []PartitionAssignment {
 // replicaList is a list from the scan. Its ids are in the shared buffer.
 type replicaList struct {
 	partition int32
-	from, to  int
+	from, to  int32
 }
 
 // scanTopic reads the text that Kafka itself writes, with its keys in any order, and is
@@ -316,7 +316,7 @@ func (s *byteScanner) replicaLists(ids []int32, many bool) ([]replicaList, []int
 		s.want(':')
 		from := len(ids)
 		ids = s.int32s(ids)
-		out = append(out, replicaList{n, from, len(ids)})
+		out = append(out, replicaList{n, int32(from), int32(len(ids))})
 		if s.lit('}') {
 			break
 		}
