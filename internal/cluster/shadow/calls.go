@@ -39,8 +39,9 @@ func (f *follower) call(c *model.Call) {
 		return
 	}
 	if !c.Writes() {
+		finder := f.tree.Finder()
 		for i := range c.Ops {
-			results[i] = f.read(&c.Ops[i])
+			results[i] = f.read(&c.Ops[i], finder.Find(c.Ops[i].Path))
 		}
 		f.settle(model.Result{Ops: results})
 		return
@@ -74,9 +75,8 @@ func (f *follower) elected(c *model.Call, results []model.OpResult) []model.OpRe
 	return results
 }
 
-// read answers from the shadow's tree and sets the watch.
-func (f *follower) read(op *model.Op) model.OpResult {
-	z := f.tree.Find(op.Path)
+// read answers with a znode of the shadow's tree, or nil, and sets the watch.
+func (f *follower) read(op *model.Op, z *znodes.Node) model.OpResult {
 	if f.electing && op.Path == model.ControllerPath || f.removed[op.Path] {
 		z = nil
 	}
