@@ -83,6 +83,7 @@ type Engine struct {
 
 	origins map[callers]*model.Origin // nil unless they are traced
 	terse   bool                      // see OmitStateRequests
+	decoded *model.View               // see ShareWith
 	unclean int                       // elections since the process started
 
 	takeoverErr  error            // why the last attempt to take over failed

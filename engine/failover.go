@@ -113,6 +113,7 @@ func (e *Engine) deleteNotifications(parent string, names []string) error {
 // initializeContext reads the cluster into memory.
 // Kafka: KafkaController.initializeControllerContext.
 func (e *Engine) initializeContext() error {
+	defer func() { e.decoded = nil }() // or it would keep an old cluster in memory
 	brokers, err := e.getBrokers()
 	if err != nil {
 		return err

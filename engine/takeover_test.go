@@ -101,6 +101,47 @@ func TestWhatATakeoverCosts(t *testing.T) {
 	}
 }
 
+// An engine that shares with a view takes the same steps to the same memory, also if the view is out of date.
+func TestATakeoverSharesWhatIsEqual(t *testing.T) {
+	alone, steps := takeOver(t, wideStore(t, 2))
+	defer alone.Close()
+	want, stale := alone.View(), alone.View().Thaw()
+	for n, change := range []func(*model.LeaderIsrAndControllerEpoch){
+		func(l *model.LeaderIsrAndControllerEpoch) { l.ControllerEpoch++ },
+		func(l *model.LeaderIsrAndControllerEpoch) { l.PartitionEpoch++ },
+		func(l *model.LeaderIsrAndControllerEpoch) { l.ISR = l.ISR[:1] },
+	} {
+		tp := model.TP("topic-00000", int32(n))
+		l := *want.Leadership(tp)
+		change(&l)
+		stale.PutLeadership(tp, &l)
+	}
+	stale.DropPartition(model.TP("topic-00001", 0))
+
+	w, e := world.New(world.Options{Store: wideStore(t, 2)}), engine.New(engine.DefaultConfig(1000))
+	defer e.Close()
+	e.ShareWith(stale.Freeze())
+	w.Push(&model.Started{})
+	for s, _ := w.TakeStep(e); s != nil; s, _ = w.TakeStep(e) {
+		steps--
+	}
+	shared := 0
+	for topic := range e.View().Topics() {
+		for n, p := range topic.Partitions() {
+			l := want.Leadership(model.TP(topic.Name, n))
+			if p.Leadership.String() != l.String() {
+				t.Errorf("%s-%d has %s, want %s", topic.Name, n, p.Leadership, l)
+			}
+			if p.Leadership == l {
+				shared++
+			}
+		}
+	}
+	if shared != 196 || steps != 0 {
+		t.Errorf("%d of 200 records are shared, in %d steps less", shared, steps)
+	}
+}
+
 // The aim for 1,000 topics of 100 partitions is 0.6 s and 250 MB.
 func BenchmarkTakeover(b *testing.B) {
 	peak := 0

@@ -229,7 +229,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 		switch c.Mark {
 		case zkwatch.Synced:
 			o.treeComplete(now)
-			fed = append(fed, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
+			fed = append(fed, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork()), View: o.survey.Freeze()})
 		case zkwatch.Lost:
 			fed = append(fed, shadow.Update{Mark: shadow.Lost})
 			o.lost = &lost{since: now}

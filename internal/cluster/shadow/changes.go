@@ -25,6 +25,7 @@ type Update struct {
 	Znode model.Znode
 	Zxid  int64
 	Tree  *znodes.Tree // with Synced, in place of the changes before it; may be nil
+	View  *model.View  // what that Tree means, to save memory; may be nil
 }
 
 // pending is a change that has not entered the shadow's tree.

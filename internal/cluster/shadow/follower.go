@@ -58,6 +58,7 @@ type News struct {
 type follower struct {
 	now     int64
 	tree    znodes.Tree
+	decoded *model.View // for an engine that starts in the next advance; see engine.Engine.ShareWith
 	changes *changes
 	synced  bool
 	roles   int // pending changes of /controller and its epoch
@@ -114,7 +115,7 @@ func (f *follower) feed(list []Update, now int64) {
 		case c.Mark == Synced:
 			f.letIn()
 			if f.synced = true; c.Tree != nil {
-				f.tree = *c.Tree
+				f.tree, f.decoded = *c.Tree, c.View
 			}
 		case c.Mark == Lost:
 			f.stop()
@@ -172,6 +173,7 @@ func (f *follower) advance(now int64) int64 {
 	f.now, f.wakeAt = max(f.now, now), 0
 	for f.step() {
 	}
+	f.decoded = nil
 	return f.wakeAt
 }
 

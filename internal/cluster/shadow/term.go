@@ -27,6 +27,9 @@ func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
 	if f.eng = engine.New(cfg); !f.adopting {
 		f.eng.OmitStateRequests()
 	}
+	if f.decoded != nil {
+		f.eng.ShareWith(f.decoded)
+	}
 	f.term, f.began, f.quiet, f.electing, f.broken, f.restartAt, f.started = epoch, true, quiet, true, "", 0, f.now
 	f.early, f.removed = map[string]bool{}, map[string]bool{}
 	if markers := f.tree.Find(model.DeleteTopicsPath); quiet && markers != nil {
