@@ -318,31 +318,43 @@ func (m *Mirror) path(r read) string {
 	return path
 }
 
-// visit reads a znode, once in each pass. seq is when we learned that it exists. If an
-// older read says that it doesn't, it must be read again. So it must after an older one-shot event:
-// events and answers come through separate queues, and no second event would follow.
+// visit reads a znode, once in each pass. seq is when we learned that it exists.
 func (m *Mirror) visit(path string, seq uint64) {
-	if e := m.known.get(path); e.gen == m.gen && (m.recursive || e.armed) {
-		if !e.present || !m.recursive {
-			e.want = max(e.want, seq)
-			m.known.put(path, e)
-		}
-		return
-	}
-	if !m.recursive {
+	switch {
+	case m.recursive:
+		child := guessedChild(path)
+		m.visitWithGuess(m.full(path+child), len(child), seq)
+	case m.due(path, seq):
 		m.visitOneShot(path)
+	}
+}
+
+// visitWithGuess is visit with recursive watches. One text serves as two paths with the chroot: its last
+// guess bytes are the guessedChild of the znode.
+func (m *Mirror) visitWithGuess(both string, guess int, seq uint64) {
+	znode, child := read{path: both[:len(both)-guess]}, read{path: both}
+	if !m.due(m.path(znode), seq) {
 		return
 	}
-	child := guessedChild(path)
-	if child == "" {
-		m.ask(read{path: m.full(path)})
-		return
+	if guess > 0 && m.known.get(m.path(child)).gen != m.gen {
+		m.ask(child)
 	}
-	both := m.c.address.Chroot + path + child // one text for the two
-	if g := (read{path: both}); m.known.get(m.path(g)).gen != m.gen {
-		m.ask(g)
+	m.ask(znode)
+}
+
+// due tells whether this pass has still to visit a znode. Otherwise, if an older read than seq says that
+// it doesn't exist, it must be read again. So it must after an older one-shot event: events and answers
+// come through separate queues, and no second event would follow.
+func (m *Mirror) due(path string, seq uint64) bool {
+	e := m.known.get(path)
+	if e.gen != m.gen || !m.recursive && !e.armed {
+		return true
 	}
-	m.ask(read{path: both[:len(both)-len(child)]})
+	if !e.present || !m.recursive {
+		e.want = max(e.want, seq)
+		m.known.put(path, e)
+	}
+	return false
 }
 
 // ask reads a znode's data.
@@ -451,7 +463,7 @@ func (m *Mirror) landed(r read, v *value) {
 			e = m.apply(path, e, v)
 		}
 		m.keep(path, e)
-		m.list(path, v)
+		m.list(r, v)
 		return
 	}
 	m.progress.Read++

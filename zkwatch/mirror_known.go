@@ -29,7 +29,8 @@ type knownZnodes struct {
 	last    []seen
 }
 
-const stateSuffix = "/state"
+// partitionsSuffix ends a key that also has the first ten partitions, so that a small topic needs no other.
+const stateSuffix, partitionsSuffix = "/state", "/partitions"
 
 // placeOf splits a path. Place 0 is the key itself; then come key0, key0/state, key1, and so on.
 func placeOf(path string) (key string, place int) {
@@ -40,12 +41,21 @@ func placeOf(path string) (key string, place int) {
 	if place = 1 + 2*int(rest[len(rest)-1]-'0'); isState {
 		place++
 	}
-	return rest[:len(rest)-1], place
+	switch key = rest[:len(rest)-1]; {
+	case strings.HasSuffix(key, partitionsSuffix): // its places are taken
+		return path, 0
+	case strings.HasSuffix(key, partitionsSuffix+"/"):
+		return key[:len(key)-1], place
+	}
+	return key, place
 }
 
 func pathAt(key string, place int) string {
 	if place == 0 {
 		return key
+	}
+	if strings.HasSuffix(key, partitionsSuffix) {
+		key += "/"
 	}
 	path := key + string(rune('0'+(place-1)/2))
 	if place%2 == 0 {

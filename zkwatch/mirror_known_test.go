@@ -13,7 +13,7 @@ import (
 
 func TestKnownZnodesAreAMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	parts := []string{"/", "/a", "0", "1", "9", "/state"}
+	parts := []string{"/", "/a", "0", "1", "9", "/state", "/partitions"}
 	var known knownZnodes
 	want := map[string]seen{}
 	for i := range 5000 {
