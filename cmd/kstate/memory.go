@@ -27,14 +27,27 @@ type allowance struct {
 	bytes int64 // of the process, for 100,000 partitions; see expectZnodes
 	// growth is for spareMemory, once the heap has outgrown the allowance or a collection has been asked for.
 	growth int
+	// garbage is how many bytes that growth may be at most, as long as that is leastGrowth; 0 for no such bound.
+	garbage int64
+}
+
+// leastGrowth keeps the collector from running all the time.
+const leastGrowth = 15
+
+// growthAt is the growth for a heap that keeps so many bytes.
+func (a allowance) growthAt(live uint64) int {
+	if a.garbage == 0 {
+		return a.growth
+	}
+	return min(a.growth, max(leastGrowth, int(100*uint64(a.garbage)/max(live, 1))))
 }
 
 var (
-	forAnswers = allowance{100 << 20, 45}
+	forAnswers = allowance{bytes: 100 << 20, growth: 45}
 	// An audit keeps more, and the trials of its remedies make short-lived garbage beside that.
-	forAudits = allowance{128 << 20, 15}
+	forAudits = allowance{bytes: 128 << 20, growth: leastGrowth}
 	// An observer asks for a collection when its start is over.
-	forObservers = allowance{200 << 20, observerGrowth}
+	forObservers = allowance{bytes: 200 << 20, growth: observerGrowth, garbage: 128 << 20}
 )
 
 // granted is the allowance of this process.
@@ -73,19 +86,20 @@ func reviewAllowance() {
 	samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/forced:gc-cycles"}}
 	runtimemetrics.Read(samples)
 	live, goal, asked := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
-	if asked == 0 && live+live*uint64(granted.growth)/100 < goal {
+	growth := granted.growthAt(live)
+	if asked == 0 && live+live*uint64(growth)/100 < goal {
 		afterCollection(reviewAllowance)
 		return
 	}
 	granted.over = true
-	spareMemory(granted.growth)
+	spareMemory(growth)
 	debug.SetMemoryLimit(math.MaxInt64)
 }
 
 // expectZnodes raises the allowance in proportion to the cluster, so that ten times the partitions do not
 // take more collections as well.
 func expectZnodes(n int) {
-	const usualZnodes, most = 205_000, 1200 << 20 // 100,000 partitions have so many
+	const usualZnodes, most = 205_000, 1400 << 20 // 100,000 partitions have so many
 	granted.Lock()
 	defer granted.Unlock()
 	limit := min(granted.bytes*int64(n)/usualZnodes, most)
