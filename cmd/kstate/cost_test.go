@@ -125,7 +125,7 @@ func costMain(role string) int {
 	switch {
 	case err != nil:
 	case what == "serve":
-		err = serveRole()
+		err = serveRole(w, h)
 	case what == "observe":
 		err = observeRole(addr, w, h)
 	case what == "command":

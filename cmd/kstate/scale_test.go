@@ -43,8 +43,10 @@ const (
 // largeCluster returns the znodes of that cluster, parents first.
 func largeCluster() []server.Znode { return clusterOfTopics(scaleTopics) }
 
-func clusterOfTopics(topics int32) []server.Znode {
-	return clusterWith(scaleBrokers, int(topics), scalePartitions, func(topic, partition int) ([]int32, int32) {
+func clusterOfTopics(topics int32) []server.Znode { return clusterOfSize(int(topics), scalePartitions) }
+
+func clusterOfSize(topics, partitions int) []server.Znode {
+	return clusterWith(scaleBrokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		at := int32(topic + partition)
 		return []int32{at%scaleBrokers + 1, (at+1)%scaleBrokers + 1, (at+2)%scaleBrokers + 1}, at%scaleBrokers + 1
 	})
@@ -90,12 +92,26 @@ type observed struct {
 	LiveMB       uint64 // the heap at rest
 }
 
-// Observes 100,000 partitions on an embedded server.
+// Observes 100,000 partitions on an embedded server, then as many in small topics, and a million.
 func BenchmarkObservingALargeCluster(b *testing.B) {
-	stop, addr := serveLarge(b)
-	defer stop()
-	for b.Loop() {
-		observeLarge(b, addr)
+	const mostMB = 1500
+	b.Run("1000x100", func(b *testing.B) {
+		stop, addr := serveLarge(b, scaleTopics, scalePartitions)
+		defer stop()
+		for b.Loop() {
+			observeLarge(b, addr)
+		}
+	})
+	for _, c := range []struct{ topics, partitions int }{{50_000, 2}, {10_000, 100}} {
+		b.Run(fmt.Sprintf("%dx%d", c.topics, c.partitions), func(b *testing.B) {
+			stop, addr := serveLarge(b, c.topics, c.partitions)
+			defer stop()
+			for b.Loop() {
+				if o := observeOnce(b, "the dashboard at 160x50", 160, 50, addr); o.Partitions != c.topics*c.partitions || o.PeakMB > mostMB {
+					b.Errorf("%d partitions online, in %d MB", o.Partitions, o.PeakMB)
+				}
+			}
+		})
 	}
 }
 
@@ -137,22 +153,28 @@ func observeLarge(t testing.TB, addr string) {
 		what string
 		w, h int
 	}{{"the dashboard at 160x50", 160, 50}, {"--headless", 0, 0}} {
-		var o observed
-		runRole(t, fmt.Sprintf("observe %d %d %s", c.w, c.h, addr), &o)
-		whole := time.Duration(o.WholeMillis) * time.Millisecond
-		t.Logf("%s: first screen after %d ms, whole picture after %v = %.1f bare multiReads and %d frames, followed after %d ms, peak %d MB, idle %.1f%% of a core",
-			c.what, o.FirstMillis, whole, float64(whole)/float64(bare), o.Frames, o.FollowMillis, o.PeakMB, 100*o.Idle)
-		t.Logf("%s: until then %d ms of CPU, and %d allocations of %d MB; %d MB are kept", c.what, o.CPUMillis, o.Allocations, o.AllocatedMB, o.LiveMB)
+		o := observeOnce(t, c.what, c.w, c.h, addr)
+		t.Logf("%s: the whole picture takes %.1f bare multiReads", c.what, float64(o.WholeMillis)/(1000*bare.Seconds()))
 		if o.Partitions != scaleTopics*scalePartitions {
 			t.Errorf("%s: %d partitions online", c.what, o.Partitions)
 		}
 	}
 }
 
-// serveLarge runs an embedded server in its own process.
-func serveLarge(t testing.TB) (stop func(), addr string) {
+// observeOnce runs a process that observes, and prints its figures.
+func observeOnce(t testing.TB, what string, w, h int, addr string) (o observed) {
 	t.Helper()
-	cmd := roleCommand(t, "serve 0 0")
+	runRole(t, fmt.Sprintf("observe %d %d %s", w, h, addr), &o)
+	t.Logf("%s: first screen after %d ms, whole picture after %d ms and %d frames, followed after %d ms, peak %d MB, idle %.1f%% of a core",
+		what, o.FirstMillis, o.WholeMillis, o.Frames, o.FollowMillis, o.PeakMB, 100*o.Idle)
+	t.Logf("%s: until then %d ms of CPU, and %d allocations of %d MB; %d MB are kept", what, o.CPUMillis, o.Allocations, o.AllocatedMB, o.LiveMB)
+	return o
+}
+
+// serveLarge runs an embedded server in its own process.
+func serveLarge(t testing.TB, topics, partitions int) (stop func(), addr string) {
+	t.Helper()
+	cmd := roleCommand(t, fmt.Sprintf("serve %d %d", topics, partitions))
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -172,9 +194,9 @@ func serveLarge(t testing.TB) (stop func(), addr string) {
 }
 
 // serveRole runs the server until its standard input ends.
-func serveRole() error {
+func serveRole(topics, partitions int) error {
 	store := server.NewStore(server.Options{})
-	if err := store.Load(largeCluster()); err != nil {
+	if err := store.Load(clusterOfSize(topics, partitions)); err != nil {
 		return err
 	}
 	session, _ := store.CreateSession(time.Hour)
@@ -196,7 +218,7 @@ func serveRole() error {
 func observeRole(addr string, w, h int) error {
 	began := time.Now()
 	forObservers.grant()
-	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
+	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly(), OnFound: expectZnodes})
 	if err != nil {
 		return err
 	}
@@ -252,8 +274,8 @@ func measureObserver(ctx context.Context, o app.Screen, began time.Time, w, h in
 	}
 	select {
 	case <-follows:
-	case <-time.After(time.Minute):
-		return errors.New("the controller is not followed after a minute")
+	case <-time.After(5 * time.Minute):
+		return errors.New("the controller is not followed after 5 minutes")
 	}
 	seen := report // a copy, because the goroutine continues to count
 	var m runtime.MemStats

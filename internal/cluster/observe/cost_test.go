@@ -2,6 +2,8 @@ package observe
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -33,8 +35,28 @@ func TestWhatTheFirstPictureCosts(t *testing.T) {
 	loading, _ := cost.Allocations(func() { o.apply(changes) })
 	sharing, _ := cost.Allocations(func() { o.survey.Fork().MoveTo(&o.tree, state.SnapshotOf(o.tree, nil)) })
 	t.Logf("%d allocations to load %d partitions, %d to share them", loading, partitions, sharing)
-	if loading > 14*partitions || sharing > 10*topics || o.survey.View().PartitionCount() != partitions {
+	if loading > 9*partitions || sharing > 10*topics || o.survey.View().PartitionCount() != partitions {
 		t.Error("that is too many")
+	}
+}
+
+// Frames while the tree is read don't make the survey copy its partitions.
+func TestFramesDoNotMakeLoadingDearer(t *testing.T) {
+	const topics = 50
+	changes := firstPicture(topics)
+	slices.SortStableFunc(changes[:len(changes)-1], func(a, b zkwatch.Change) int { return strings.Count(a.Path, "/") - strings.Count(b.Path, "/") })
+	load := func(between func(*Observer)) int {
+		o := New(Options{Config: state.DefaultConfig()})
+		objects, _ := cost.Allocations(func() {
+			for part := range slices.Chunk(changes, 1000) {
+				o.apply(part)
+				between(o)
+			}
+		})
+		return objects
+	}
+	if with, without := load(func(o *Observer) { o.view() }), load(func(*Observer) {}); with > without+10*topics {
+		t.Errorf("%d allocations with frames, %d without", with, without)
 	}
 }
 
