@@ -88,9 +88,14 @@ func startAll(ids []int32) advice {
 // it then leads with an empty log.
 func (c *Checker) startEmpty(id int32) advice {
 	a := tryKind(StartEmptyBroker, fmt.Sprintf("start an empty broker with id %d", id), model.Change{Do: "lose_disk", Broker: id}, model.Change{Do: "broker_up", Broker: id})
-	for _, tp := range c.work(id).offline { // a copy has only some of them
-		if p := c.view.Partition(tp); p.Leadership != nil && len(p.ISR()) == 1 {
-			a.Loses = append(a.Loses, tp.String())
+	for t := range c.view.Topics() { // a copy has only some of them
+		if t.PartitionCounts[model.OnlinePartition] == t.PartitionCount() || c.view.IsQueued(t.Name) {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if p.State != model.OnlinePartition && slices.Equal(p.ISR(), []int32{id}) && slices.Contains(p.Assignment.Replicas, id) {
+				a.Loses = append(a.Loses, model.TP(t.Name, n).String())
+			}
 		}
 	}
 	return when(fmt.Sprintf("if broker %d has lost its disk", id), a)

@@ -102,9 +102,11 @@ func Size(s *state.Cluster) string {
 func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, flags string) error {
 	out := term.NewPrinter(w)
 	all := paragraphs(list)
-	if summary, _ := Summary(list, model.SeverityWarning); out.OnTerminal() && len(all) > 1 && summary != "" {
-		style := term.StyleOf(all[0].severity)
-		out.Verdict(style, style.Of(summary))
+	if out.OnTerminal() && len(all) > 1 {
+		if summary, _ := Summary(list, model.SeverityWarning); summary != "" {
+			style := term.StyleOf(all[0].severity)
+			out.Verdict(style, style.Of(summary))
+		}
 	}
 	out.Line(term.Plain.Of(Size(s)))
 	if assumed := s.Assumed(); assumed != "" {
