@@ -63,10 +63,10 @@ func (b *brokers) change(s *model.Change) {
 	switch s.Do {
 	case "broker_up":
 		b.restarted[s.Broker], b.unfit[s.Broker] = true, false
-		b.each(s.Broker, slices.Collect(maps.Keys(b.changed)), (*replica).restart)
+		b.each(s.Broker, b.changedOn(s.Broker), (*replica).restart)
 	case "lose_disk":
 		b.emptied[s.Broker] = true
-		b.each(s.Broker, slices.Collect(maps.Keys(b.changed)), (*replica).wipe)
+		b.each(s.Broker, b.changedOn(s.Broker), (*replica).wipe)
 	case "remove_logs":
 		var list []model.TopicPartition
 		topic := model.ParsePath(s.Path).Topic
@@ -76,6 +76,16 @@ func (b *brokers) change(s *model.Change) {
 		b.each(s.Broker, list, (*replica).wipe)
 	}
 	maps.DeleteFunc(b.behind, func(r model.Replica, _ bool) bool { return r.Broker == s.Broker })
+}
+
+// changedOn lists the changed partitions of which a broker has a replica.
+func (b *brokers) changedOn(broker int32) (list []model.TopicPartition) {
+	for tp, p := range b.changed {
+		if slices.ContainsFunc(p.replicas, func(r replica) bool { return r.broker == broker }) {
+			list = append(list, tp)
+		}
+	}
+	return list
 }
 
 func (b *brokers) each(broker int32, list []model.TopicPartition, change func(*replica)) {
