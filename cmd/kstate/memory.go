@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"math"
 	"os"
 	"runtime"
@@ -29,6 +30,9 @@ type allowance struct {
 	growth int
 	// garbage is how many bytes that growth may be at most, as long as that is leastGrowth; 0 for no such bound.
 	garbage int64
+	// first, if set, is the growth at first. It doubles with each collection, so that short work stays small, and
+	// long work does not spend half its time collecting.
+	first int
 }
 
 // leastGrowth keeps the collector from running all the time.
@@ -45,7 +49,7 @@ func (a allowance) growthAt(live uint64) int {
 var (
 	forAnswers = allowance{bytes: 100 << 20, growth: 45}
 	// An audit keeps more, and the trials of its remedies make short-lived garbage beside that.
-	forAudits = allowance{bytes: 128 << 20, growth: leastGrowth}
+	forAudits = allowance{bytes: 128 << 20, growth: 60, garbage: 192 << 20, first: 20}
 	// An observer asks for a collection when its start is over.
 	forObservers = allowance{bytes: 200 << 20, growth: observerGrowth, garbage: 128 << 20}
 )
@@ -86,14 +90,23 @@ func reviewAllowance() {
 	samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/forced:gc-cycles"}}
 	runtimemetrics.Read(samples)
 	live, goal, asked := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
-	growth := granted.growthAt(live)
+	most := granted.growthAt(live)
+	growth := min(cmp.Or(granted.first, most), most)
 	if asked == 0 && live+live*uint64(growth)/100 < goal {
 		afterCollection(reviewAllowance)
 		return
 	}
 	granted.over = true
-	spareMemory(growth)
+	backOff(growth, most)
 	debug.SetMemoryLimit(math.MaxInt64)
+}
+
+// backOff is spareMemory with a growth that doubles after each collection.
+func backOff(growth, most int) {
+	spareMemory(min(growth, most))
+	if growth < most {
+		afterCollection(func() { backOff(2*growth, most) })
+	}
 }
 
 // expectZnodes raises the allowance in proportion to the cluster, so that ten times the partitions do not
