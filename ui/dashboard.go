@@ -51,6 +51,8 @@ type dashboard struct {
 
 	unattended bool // no shell could continue this process if ctrl+z stopped it
 
+	toTell []tea.Cmd // for Bubble Tea, at the end of the key
+
 	canvas  canvas
 	content string
 	dirty   bool
@@ -91,6 +93,16 @@ func (d *dashboard) do(c model.Command) {
 		d.leading = nil
 	}
 	d.give(c)
+}
+
+// tell asks something of Bubble Tea: to quit, or to act on the terminal.
+func (d *dashboard) tell(c tea.Cmd) { d.toTell = append(d.toTell, c) }
+
+// takeTold returns what was asked since the last call; nil if nothing was.
+func (d *dashboard) takeTold() tea.Cmd {
+	c := tea.Batch(d.toTell...)
+	d.toTell = nil
+	return c
 }
 
 func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
@@ -140,37 +152,49 @@ func (d *dashboard) changeCluster() {
 }
 
 // press handles a key: a dialog gets it first, then the filter prompt, then the view.
-func (d *dashboard) press(k tea.KeyPressMsg) tea.Cmd {
+func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.dirty = true
 	d.notice, d.sent = notice{}, nil
 	switch s := k.String(); {
 	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()):
-		if !d.controls() {
-			return tea.Quit
-		}
-		d.dialogs = nil
-		return d.quit()
+		d.interrupt()
 	case d.tooSmall() && !d.quitting(): // nobody would see what a key does
 		if s == "q" {
-			return d.quit()
+			d.quit()
 		}
-		return nil
-	}
-	if n := len(d.dialogs); n > 0 {
-		o := d.dialogs[n-1].press(d, k)
-		if f, ok := d.dialogs[n-1].(*form); ok && o.command != nil {
-			d.sent = &sentForm{f, d.frame.Present().Now, d.seen}
-		}
-		return d.settle(o)
-	}
-	if d.prompt != nil {
+	case len(d.dialogs) > 0:
+		d.pressDialog(k)
+	case d.prompt != nil:
 		d.pressPrompt(k)
-		return nil
+	default:
+		d.pressView(k)
 	}
+}
+
+// interrupt quits at once, unless the cluster would lose its controller.
+func (d *dashboard) interrupt() {
+	if d.controls() {
+		d.dialogs = nil
+		d.quit()
+	} else {
+		d.tell(tea.Quit)
+	}
+}
+
+func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
+	g := d.topDialog()
+	o := g.press(d, k)
+	if f, ok := g.(*form); ok && o.command != nil {
+		d.sent = &sentForm{f, d.frame.Present().Now, d.seen}
+	}
+	d.settle(o)
+}
+
+func (d *dashboard) pressView(k tea.KeyPressMsg) {
 	b := d.bindingOf(k)
 	if b == nil {
 		d.say(model.Info, shownKey(k.String())+" does nothing here; ? lists all keys")
-		return nil
+		return
 	}
 	if !b.steps {
 		d.stepper.forget()
@@ -178,7 +202,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) tea.Cmd {
 	if v, ok := d.view.(searchable); ok && d.frame != nil && b.group != viewGroup && k.String() != "esc" {
 		v.await(d.frame)
 	}
-	return b.try(d)
+	b.try(d)
 }
 
 // paste puts text into the field that has the keyboard. It never counts as keys.
@@ -223,7 +247,7 @@ func (d *dashboard) quitting() bool {
 }
 
 // settle does what a dialog asks for.
-func (d *dashboard) settle(o outcome) tea.Cmd {
+func (d *dashboard) settle(o outcome) {
 	if o.close > 0 {
 		d.dialogs = d.dialogs[:max(0, len(d.dialogs)-o.close)]
 	}
@@ -238,31 +262,29 @@ func (d *dashboard) settle(o outcome) tea.Cmd {
 	if o.open != nil {
 		d.dialogs = append(d.dialogs, o.open)
 	}
-	defer d.follow()
 	if o.then != nil {
-		return o.then(d)
+		o.then(d)
 	}
 	if o.quit {
-		return tea.Quit
+		d.tell(tea.Quit)
 	}
-	return nil
+	d.follow()
 }
 
-func (d *dashboard) quit() tea.Cmd {
+func (d *dashboard) quit() {
 	if d.frame != nil && !d.frame.Mode.Beside() && !d.frame.Mode.Replays() {
 		d.dialogs = append(d.dialogs, newQuit(d))
-		return nil
+		return
 	}
-	return tea.Quit
+	d.tell(tea.Quit)
 }
 
-func (d *dashboard) togglePause() tea.Cmd {
+func (d *dashboard) togglePause() {
 	if d.frame.Run == model.Paused {
 		d.do(model.Continue{})
 	} else {
 		d.do(model.Pause{})
 	}
-	return nil
 }
 
 // isFiltered tells whether a filter hides rows of the current view.
@@ -281,20 +303,18 @@ func (d *dashboard) filter() (text string, invalid error) {
 
 func (d *dashboard) setFilter(text string) { d.view.(searchable).setFilter(text) }
 
-func (d *dashboard) nextBad() tea.Cmd {
+func (d *dashboard) nextBad() {
 	if !d.view.(searchable).nextBad(d.frame) {
 		d.say(model.Info, "nothing in this list is bad")
 	} else {
 		d.lookAtCursor(d.view)
 	}
-	return nil
 }
 
-func (d *dashboard) openPrompt() tea.Cmd {
+func (d *dashboard) openPrompt() {
 	text, _ := d.filter()
 	in := newInput(text)
 	d.prompt = &in
-	return nil
 }
 
 // pressPrompt handles a key while a filter is typed. The rows follow each key.

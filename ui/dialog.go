@@ -34,7 +34,7 @@ type outcome struct {
 	close   int
 	command model.Command
 	open    dialog
-	then    func(*dashboard) tea.Cmd // anything else, at the end
+	then    action // anything else, at the end
 	quit    bool
 
 	confirmed bool // the operator has typed the name that the command needs
@@ -112,7 +112,7 @@ func drawChoices(a area, names []string, chosen int, numbered bool) area {
 		}
 		place := a.sub(x, 0, w, 1)
 		if place.putLine(0, l, 0); numbered {
-			place.onClick(func(d *dashboard) tea.Cmd { return d.press(tea.KeyPressMsg{Code: rune('1' + i), Text: itoa(i + 1)}) })
+			place.onClick(func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + i), Text: itoa(i + 1)}) })
 		}
 		x += w + 1
 	}

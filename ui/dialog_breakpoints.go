@@ -129,11 +129,10 @@ func (b *breakpoints) keys() []key.Help {
 // newUntil sets a breakpoint, and lets a paused controller run to it.
 func newUntil(*dashboard) dialog {
 	f := breakpointForm(model.Breakpoint{})
-	f.yes, f.then = "set and run", func(d *dashboard) tea.Cmd {
+	f.yes, f.then = "set and run", func(d *dashboard) {
 		if d.frame.Run == model.Paused {
 			d.do(model.Continue{})
 		}
-		return nil
 	}
 	return f
 }

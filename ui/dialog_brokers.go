@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -100,12 +98,13 @@ func firstDown(d *dashboard) string {
 }
 
 // restartBroker restarts the selected broker at once, or asks for one.
-func restartBroker(d *dashboard) tea.Cmd {
+func restartBroker(d *dashboard) {
 	restart := func(id int32) model.Command { return model.RestartBroker{Broker: id} }
 	if s := d.row(); s.Kind == model.BrokerSubject {
 		d.say(model.Info, "restarting broker "+itoa(s.Broker)+" …")
-		return d.settle(outcome{command: restart(s.Broker)})
+		d.settle(outcome{command: restart(s.Broker)})
+		return
 	}
-	return d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},
+	d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},
 		"the lab has no broker", func(*model.BrokerStatus) bool { return true }, restart)})
 }

@@ -47,9 +47,9 @@ func newCopy(d *dashboard) dialog {
 }
 
 // copyText uses OSC 52, which also works over ssh. The terminal does not say whether it has worked.
-func copyText(text string) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd {
+func copyText(text string) action {
+	return func(d *dashboard) {
 		d.say(model.Info, "sent to your terminal's clipboard; if it has none, press m and select the text")
-		return tea.SetClipboard(text)
+		d.tell(tea.SetClipboard(text))
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -142,7 +140,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 		if i == next && i != e.group {
 			hint = "enter lists them"
 		}
-		open := func(*dashboard) tea.Cmd { e.list(i); return nil }
+		open := func(*dashboard) { e.list(i) }
 		if i == 0 || g.effect != groups[i-1].effect {
 			info := hint
 			if g.reason != "" {

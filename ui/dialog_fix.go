@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -168,7 +166,7 @@ func newFix(d *dashboard) dialog {
 			item.yes = "copy"
 			item.do = outcome{close: 1, then: copyText(cmp.Or(commandLine(d.frame, &x.Remedy), x.Do))}
 		} else {
-			item.do = outcome{close: 1, then: func(d *dashboard) tea.Cmd { return d.settle(d.applyFix(c.Key, x)) }}
+			item.do = outcome{close: 1, then: func(d *dashboard) { d.settle(d.applyFix(c.Key, x)) }}
 		}
 		m.items = append(m.items, item)
 	}

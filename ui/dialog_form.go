@@ -20,7 +20,7 @@ type form struct {
 	yes    string // what enter does
 	build  func(d *dashboard, values []string) (model.Command, error)
 	below  func(d *dashboard, values []string) []line // what the values come to; may be nil
-	then   func(*dashboard) tea.Cmd                   // after the command; may be nil
+	then   action                                     // after the command; may be nil
 	at     int
 	err    string
 

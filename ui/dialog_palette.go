@@ -29,7 +29,7 @@ var commonKeys = []string{"V", "f", "w", "D", "C", "K", "S", "Z", "x", "L", "R",
 
 func newPalette(d *dashboard) dialog {
 	p := &palette{menu: menu{name: "Commands", yes: "run", empty: "nothing matches", terse: true}, typed: newInput(""), view: clusterOf(d.frame)}
-	add := func(text, note, barred string, run func(*dashboard) tea.Cmd) {
+	add := func(text, note, barred string, run action) {
 		item := menuItem{text: text, note: note, do: outcome{close: 1, then: run}}
 		if barred == "" {
 			p.all = append(p.all, item)
@@ -52,13 +52,14 @@ func newPalette(d *dashboard) dialog {
 		addKey(&keys[i])
 	}
 	for i, m := range methods {
-		addKey(&binding{Binding: bind(m.command, "V"), does: m.means, disabled: cannotKnow, run: func(d *dashboard) tea.Cmd {
+		addKey(&binding{Binding: bind(m.command, "V"), does: m.means, disabled: cannotKnow, run: func(d *dashboard) {
 			scope := model.Scope{}
 			if m.goal == model.NamedLeader {
 				scope = scopesOf(d.row())[0]
 			}
 			e := electionOf(d, i, scope)
-			return tea.Batch(d.settle(outcome{open: e}), d.settle(e.begin()))
+			d.settle(outcome{open: e})
+			d.settle(e.begin())
 		}})
 	}
 	for _, c := range d.healthCounts() {
@@ -82,7 +83,7 @@ func newPalette(d *dashboard) dialog {
 }
 
 func subjectItem(s model.Subject) menuItem {
-	return menuItem{text: subjectName(s), do: outcome{close: 1, then: func(d *dashboard) tea.Cmd { return d.reveal(s) }}}
+	return menuItem{text: subjectName(s), do: outcome{close: 1, then: reveal(s)}}
 }
 
 // narrow keeps what matches the text, the best first.
@@ -184,7 +185,7 @@ func newSort(d *dashboard) dialog {
 	v := d.view.(searchable)
 	m := &menu{name: "Sort by", yes: "sort; again: reverse"}
 	for i, title := range v.titles() {
-		m.items = append(m.items, menuItem{text: title, do: outcome{close: 1, then: func(*dashboard) tea.Cmd { v.sortBy(i); return nil }}})
+		m.items = append(m.items, menuItem{text: title, do: outcome{close: 1, then: func(*dashboard) { v.sortBy(i) }}})
 	}
 	return m
 }

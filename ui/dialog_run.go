@@ -51,7 +51,7 @@ var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / 
 		}
 		return ""
 	},
-	run: command(func(d *dashboard) model.Command { return model.Rehearse{On: d.frame.Original == nil} })}
+	run: func(d *dashboard) { d.do(model.Rehearse{On: d.frame.Original == nil}) }}
 
 // copying tells that a copy is being made.
 func (d *dashboard) copying() bool { return d.frame != nil && d.frame.Copying != "" }

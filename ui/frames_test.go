@@ -245,6 +245,12 @@ func newScreen(f *model.Frame, w, h int) *screen {
 	return s
 }
 
+// press returns what the key asks of Bubble Tea.
+func (s *screen) press(k tea.KeyPressMsg) tea.Cmd {
+	s.dashboard.press(k)
+	return s.takeTold()
+}
+
 // viewNames are the names of all views.
 func viewNames() []string {
 	var names []string

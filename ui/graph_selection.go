@@ -3,8 +3,6 @@ package ui
 import (
 	"slices"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -65,7 +63,7 @@ func (x graphItem) condition() string {
 }
 
 // listMembers lists what is in a state now, or the transitions that have taken an edge: those of one topic, or of all.
-func (d *dashboard) listMembers(x graphItem, topic string) tea.Cmd {
+func (d *dashboard) listMembers(x graphItem, topic string) {
 	name, wanted := x.From.String(), func(t string) bool { return topic == "" || t == topic }
 	if !x.isState() {
 		name = x.From.noun() + "s " + edgeText(x.From, x.To)
@@ -86,7 +84,6 @@ func (d *dashboard) listMembers(x graphItem, topic string) tea.Cmd {
 			return wanted(p.Name.Topic) && slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == x.From.replica })
 		})))
 	}
-	return nil
 }
 
 // scopeOf is a scope that a row itself decides.

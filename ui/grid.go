@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -74,7 +72,7 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 	}
 	t := l.fit(texts, a.w)
 	t.place(a.w, func(i, x, w int) {
-		a.sub(x, 0, w, 1).onClick(func(*dashboard) tea.Cmd { l.sortBy(i); return nil })
+		a.sub(x, 0, w, 1).onClick(func(*dashboard) { l.sortBy(i) })
 	})
 	a = t.header(a)
 	l.drawRows(a, s, focused, func(y int, _ K) { t.row(a, y, styles[y], texts[y]...) })

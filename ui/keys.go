@@ -28,7 +28,7 @@ type binding struct {
 	disabled func(*dashboard) string
 	// idle tells that the key works but is of no use now.
 	idle func(*dashboard) bool
-	run  func(*dashboard) tea.Cmd
+	run  action
 }
 
 const (
@@ -133,7 +133,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("controller", "8"), does: "inspect the controller: its settings, watches and queue", disabled: noFrame, run: (*dashboard).inspectController},
 		countKey, followTopicKey,
 		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
-			disabled: cannotAsk, run: command(func(d *dashboard) model.Command { return model.AskBrokers{On: !d.frame.Asking.On} })},
+			disabled: cannotAsk, run: func(d *dashboard) { d.do(model.AskBrokers{On: !d.frame.Asking.On}) }},
 		{Binding: bind("leadership", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
 			disabled: noFrame, run: (*dashboard).explainLeadership},
 		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
@@ -145,7 +145,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
 		{Binding: bind("go to name", "o"), does: "go to a name in this view", disabled: noFrame, run: open(newNames)},
 		{Binding: bind("records", "v"), does: "show every record, and the event queue", near: &d.episodes, run: show(&d.log)},
-		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", run: func(d *dashboard) tea.Cmd { d.zoomed = !d.zoomed; return nil }},
+		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", run: func(d *dashboard) { d.zoomed = !d.zoomed }},
 		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", disabled: noFrame, run: open(newCopy)},
 	}
 }
@@ -220,9 +220,9 @@ func screenKeys() []binding {
 			disabled: noScenario, run: open(newExercise)},
 		{Binding: bind("messages", "N"), does: "list the last messages: those of the status row", run: open(newNotices)},
 		{Binding: bind("mouse", "m"), does: "free the mouse to select text, or take it back", run: (*dashboard).toggleMouse},
-		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: func(*dashboard) tea.Cmd { return tea.ClearScreen }},
+		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: tells(tea.ClearScreen)},
 		{Binding: bind("suspend", "ctrl+z"), does: "suspend kstate; not in control mode",
-			disabled: cannotSuspend, run: func(*dashboard) tea.Cmd { return tea.Suspend }},
+			disabled: cannotSuspend, run: tells(tea.Suspend)},
 		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; kstate asks first in control mode, and after q in the lab", footer: always, run: (*dashboard).quit},
 	}
 }
@@ -246,12 +246,12 @@ func (b *binding) why(d *dashboard) string {
 }
 
 // try does what the key does, or says why not.
-func (b *binding) try(d *dashboard) tea.Cmd {
+func (b *binding) try(d *dashboard) {
 	if why := b.why(d); why != "" {
 		d.say(model.Warn, shownKey(b.Keys()[0])+": "+why)
-		return nil
+		return
 	}
-	return b.run(d)
+	b.run(d)
 }
 
 // word says in the footer what the key would do now.
@@ -399,58 +399,6 @@ func cannotSuspend(d *dashboard) string {
 		return "no shell could wake kstate up again; quit instead"
 	}
 	return ""
-}
-
-// What keys run.
-
-func command(of func(*dashboard) model.Command) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd {
-		d.do(of(d))
-		return nil
-	}
-}
-
-func open(of func(*dashboard) dialog) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd {
-		return d.settle(outcome{open: of(d)})
-	}
-}
-
-func show(v view) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd {
-		d.show(v)
-		return nil
-	}
-}
-
-func showNext(by int) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd {
-		d.showNext(by)
-		return nil
-	}
-}
-
-func move(m movement) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd {
-		d.view.move(d.frame, m)
-		if m != moveLeft && m != moveRight {
-			d.lookAtCursor(d.view)
-		}
-		return nil
-	}
-}
-
-// sideways scrolls, or says why nothing has moved. How far a view goes is known only once it is drawn.
-func sideways(m movement) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd {
-		d.render()
-		before := d.canvas.text()
-		d.view.move(d.frame, m)
-		if d.render(); d.canvas.text() == before {
-			d.say(model.Info, "there is nothing more on that side")
-		}
-		return nil
-	}
 }
 
 // shownKey is a key as people write it.

@@ -13,21 +13,22 @@ import (
 type spot struct {
 	area
 	view  view // that has drawn it; may be nil
-	click func(*dashboard) tea.Cmd
+	click action
 }
 
 func (a area) has(x, y int) bool { return x >= a.x && x < a.x+a.w && y >= a.y && y < a.y+a.h }
 
-func (a area) onClick(click func(*dashboard) tea.Cmd) {
+func (a area) onClick(click action) {
 	a.c.spots = append(a.c.spots, spot{a, a.c.drawing, click})
 }
 
 // onRow selects a row at the first click, and opens it at the second.
 func (a area) onRow(chosen bool, choose func()) {
 	v := a.c.drawing
-	a.onClick(func(d *dashboard) tea.Cmd {
+	a.onClick(func(d *dashboard) {
 		if chosen {
-			return d.press(tea.KeyPressMsg{Code: tea.KeyEnter})
+			d.press(tea.KeyPressMsg{Code: tea.KeyEnter})
+			return
 		}
 		log, episode, deletion := d.log.cursor, d.episodes.cursor, d.deletion.cursor
 		if choose(); v != nil && v != d.view {
@@ -36,7 +37,6 @@ func (a area) onRow(chosen bool, choose func()) {
 		if log != d.log.cursor || episode != d.episodes.cursor || deletion != d.deletion.cursor {
 			d.lookAtCursor(v)
 		}
-		return nil
 	})
 }
 
@@ -46,7 +46,7 @@ func (a area) offerKeys() {
 		row := a.c.cells[(a.y+y)*a.c.w+a.x:][:a.w]
 		if x := slices.IndexFunc(row, func(k cell) bool { return k.style == keyName }); x >= 0 {
 			k := tea.KeyPressMsg{Code: rune(row[x].text[0]), Text: row[x].text}
-			a.c.spots = append(a.c.spots, spot{area: a.sub(x, y, a.w-x, 1), click: func(d *dashboard) tea.Cmd { return d.press(k) }})
+			a.c.spots = append(a.c.spots, spot{area: a.sub(x, y, a.w-x, 1), click: func(d *dashboard) { d.press(k) }})
 		}
 	}
 }
@@ -61,9 +61,9 @@ func (d *dashboard) spotAt(x, y int) spot {
 	return spot{}
 }
 
-func (d *dashboard) click(x, y int) tea.Cmd {
+func (d *dashboard) click(x, y int) {
 	if d.tooSmall() || d.frame == nil || d.prompt != nil {
-		return nil
+		return
 	}
 	d.draw() // a key may have come just before
 	d.dirty, d.notice = true, notice{}
@@ -72,14 +72,14 @@ func (d *dashboard) click(x, y int) tea.Cmd {
 	case &d.home, &d.episodes, &d.log, &d.inspector: // in other lists, a name stands for its row
 		for _, m := range mentions(d.canvas.all().sub(0, y, d.w, 1), d.frame) {
 			if m.has(x, y) {
-				return d.reveal(m.subject)
+				d.reveal(m.subject)
+				return
 			}
 		}
 	}
-	if s.click == nil {
-		return nil
+	if s.click != nil {
+		s.click(d)
 	}
-	return s.click(d)
 }
 
 const wheelRows = 3
@@ -103,11 +103,10 @@ func (d *dashboard) wheel(x, y int, up bool) {
 	}
 }
 
-func (d *dashboard) toggleMouse() tea.Cmd {
+func (d *dashboard) toggleMouse() {
 	if d.mouse = !d.mouse; d.mouse {
 		d.say(model.Info, "the mouse clicks and scrolls")
 	} else {
 		d.say(model.Info, "the mouse selects text now; press m to click again")
 	}
-	return nil
 }

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/internal/lazy"
 	"kstate/model"
 )
@@ -51,7 +49,7 @@ func (d *dashboard) focus(v view) {
 
 // back takes one step back: it clears the filter or the selection, ends the zoom, or returns to the
 // last place.
-func (d *dashboard) back() tea.Cmd {
+func (d *dashboard) back() {
 	switch {
 	case d.copying():
 		d.do(model.Rehearse{})
@@ -68,7 +66,6 @@ func (d *dashboard) back() tea.Cmd {
 	default:
 		d.leave()
 	}
-	return nil
 }
 
 func (d *dashboard) leave() {
@@ -96,7 +93,7 @@ func nowhereBack(d *dashboard) string {
 }
 
 // reveal shows a subject in its list.
-func (d *dashboard) reveal(s model.Subject) tea.Cmd {
+func (d *dashboard) reveal(s model.Subject) {
 	switch s.Kind {
 	case model.TopicSubject:
 		d.goTo(&d.topics, d.topics.narrow(nil))
@@ -112,11 +109,6 @@ func (d *dashboard) reveal(s model.Subject) tea.Cmd {
 			d.partitions.replica = &model.Replica{TopicPartition: tp, Broker: s.Broker}
 		}
 	}
-	return nil
-}
-
-func reveal(s model.Subject) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd { return d.reveal(s) }
 }
 
 // subjectNamed is the topic, partition or replica of that name, or no subject.

@@ -196,12 +196,12 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 		p.canvas.theme, p.dirty = newTheme(p.options.Palette, !m.IsDark()), true
 	case tea.MouseClickMsg:
 		if m.Button == tea.MouseLeft {
-			return p, p.click(m.X, m.Y)
+			p.click(m.X, m.Y)
 		}
 	case tea.MouseWheelMsg:
 		if m.Button == tea.MouseWheelUp || m.Button == tea.MouseWheelDown {
 			p.wheel(m.X, m.Y, m.Button == tea.MouseWheelUp)
-			return p, p.postpone()
+			p.postpone()
 		}
 	case framesEndMsg:
 		return p, tea.Quit
@@ -211,22 +211,23 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		p.resize(m.Width, m.Height)
 	case tea.KeyPressMsg:
-		return p, tea.Batch(p.press(m), p.postpone())
+		p.press(m)
+		p.postpone()
 	case redrawMsg:
 		p.waiting = false
 	case tea.PasteMsg:
 		p.paste(m.Content)
 	}
-	return p, nil
+	return p, p.takeTold()
 }
 
 // postpone lets the next drawing wait if the last one was just before.
-func (p *program) postpone() tea.Cmd {
+func (p *program) postpone() {
 	if p.waiting || time.Since(p.drawn) >= keyPause {
-		return nil
+		return
 	}
 	p.waiting = true
-	return tea.Tick(keyPause, func(time.Time) tea.Msg { return redrawMsg{} })
+	p.tell(tea.Tick(keyPause, func(time.Time) tea.Msg { return redrawMsg{} }))
 }
 
 // View draws the screen if anything has changed.

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -39,21 +37,20 @@ const keyWaitMillis = 1000
 func stepKeys() []binding {
 	return []binding{
 		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotGoOn,
-			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) tea.Cmd { return d.stepOn(d.stepper.size) }},
+			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) { d.stepOn(d.stepper.size) }},
 		{Binding: bind("step back", "left", "h"), does: "go one step back: only the screen does, not the cluster", shownAs: "←", steps: true, group: runGroup, footer: stepping, disabled: noFrame,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotGoOn(d) == "" },
-			run:  func(d *dashboard) tea.Cmd { return d.stepBack(d.stepper.size) }},
+			run:  func(d *dashboard) { d.stepBack(d.stepper.size) }},
 	}
 }
 
 var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", disabled: noFrame, run: (*dashboard).nextSize}
 
-func (d *dashboard) nextSize() tea.Cmd {
+func (d *dashboard) nextSize() {
 	s := &d.stepper
 	if s.size = stepSizes[(slices.Index(stepSizes, s.size)+1)%len(stepSizes)]; !d.showsSteps() {
 		d.say(model.Info, "step size: "+sizeName(s.size))
 	}
-	return nil
 }
 
 // showsSteps tells that the Step view is open.
@@ -83,17 +80,16 @@ func (d *dashboard) travel(g model.Grain, back bool) {
 	d.do(c)
 }
 
-func (d *dashboard) stepBack(g model.Grain) tea.Cmd {
+func (d *dashboard) stepBack(g model.Grain) {
 	s := &d.stepper
 	s.use(g)
 	if s.sentAt, s.waiting = 0, nil; d.frame.Past == nil {
 		s.backs++
 	}
 	d.travel(g, true)
-	return nil
 }
 
-func (d *dashboard) stepOn(g model.Grain) tea.Cmd {
+func (d *dashboard) stepOn(g model.Grain) {
 	f, s := d.frame, &d.stepper
 	s.use(g)
 	switch {
@@ -114,7 +110,6 @@ func (d *dashboard) stepOn(g model.Grain) tea.Cmd {
 		s.sentAt = f.Position
 		d.do(model.StepBy{Grain: g, Position: f.Position})
 	}
-	return nil
 }
 
 // use makes the sentences speak of the kind of step that was taken last.
@@ -163,7 +158,7 @@ func (d *dashboard) drawSizes(a area, x int) int {
 		} else {
 			x = a.put(from, 0, faint, sizeName(g))
 		}
-		a.sub(from, 0, x-from, 1).onClick(func(d *dashboard) tea.Cmd { d.stepper.size = g; return nil })
+		a.sub(from, 0, x-from, 1).onClick(func(d *dashboard) { d.stepper.size = g })
 	}
 	return x
 }

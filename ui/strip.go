@@ -3,8 +3,6 @@ package ui
 import (
 	"slices"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -50,13 +48,12 @@ func alsoDeleting(f *model.Frame, what string) string {
 }
 
 // open lists what is counted.
-func (c healthCount) open(d *dashboard) tea.Cmd {
+func (c healthCount) open(d *dashboard) {
 	if c.view != nil {
 		d.show(c.view)
 	} else {
 		d.listConcerned(c.text, func(x *model.Concern) bool { return x.Is(c.kinds...) })
 	}
-	return nil
 }
 
 // nextCount is the count of partitions after the one that is listed, or the first.
@@ -85,7 +82,7 @@ var countKey = binding{Binding: bind("list trouble", "!"), does: "list all offli
 		}
 		return cannotKnow(d)
 	},
-	run: func(d *dashboard) tea.Cmd { c, _ := d.nextCount(); return c.open(d) }}
+	run: func(d *dashboard) { c, _ := d.nextCount(); c.open(d) }}
 
 // drawStrip says in one row how the cluster is.
 func (d *dashboard) drawStrip(a area) {

@@ -6,8 +6,6 @@ import (
 	"math"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -26,10 +24,6 @@ var grainKeys = []struct {
 	{model.NoteGrain, "note", ",", "<", "note: a log line, a mark or an election"},
 }
 
-func gives(c model.Command) func(*dashboard) tea.Cmd {
-	return command(func(*dashboard) model.Command { return c })
-}
-
 func runKeys() []binding {
 	keys := []binding{
 		{Binding: bind("pause", "space"), does: "pause or continue", footer: stepping, label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
@@ -37,7 +31,7 @@ func runKeys() []binding {
 	}
 	for _, g := range grainKeys {
 		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, steps: true, disabled: cannotGoOn,
-			run: func(d *dashboard) tea.Cmd { return d.stepOn(g.grain) }})
+			run: func(d *dashboard) { d.stepOn(g.grain) }})
 	}
 	return append(keys, sizeKey,
 		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: gives(model.ChangePace{Slower: true})},
@@ -53,7 +47,7 @@ func runKeys() []binding {
 func pastKeys() (keys []binding) {
 	for _, g := range grainKeys {
 		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "go back to the last " + g.name, steps: true, disabled: noFrame,
-			run: func(d *dashboard) tea.Cmd { return d.stepBack(g.grain) }})
+			run: func(d *dashboard) { d.stepBack(g.grain) }})
 	}
 	return append(keys,
 		binding{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of an event",

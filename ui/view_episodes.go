@@ -4,8 +4,6 @@ import (
 	"strings"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -92,7 +90,7 @@ func (l *episodeList) keys() []binding {
 		followKey(&l.list))
 }
 
-func unfold(d *dashboard) tea.Cmd {
+func unfold(d *dashboard) {
 	e, _ := d.episodes.current(d.frame)
 	name := episodeTitle(e.Episode)
 	if e.First < d.frame.History.First {
@@ -106,7 +104,6 @@ func unfold(d *dashboard) tea.Cmd {
 		return func(r recordRow) bool { return r.Number >= e.First && r.Number <= last }
 	}}))
 	d.log.choose(e.First)
-	return nil
 }
 
 func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{} }

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/internal/query"
 	"kstate/internal/term"
 	"kstate/model"
@@ -64,11 +62,12 @@ func nothingOnHome(d *dashboard) string {
 	return noRow(d)
 }
 
-func homeEnter(d *dashboard) tea.Cmd {
+func homeEnter(d *dashboard) {
 	if welcomes(d.frame) {
-		return demos(d.frame)[d.home.demo].run(d)
+		demos(d.frame)[d.home.demo].run(d)
+	} else {
+		openConcern(d)
 	}
-	return openConcern(d)
 }
 
 func (h *home) move(f *model.Frame, m movement) {
@@ -120,7 +119,7 @@ func (h *home) chosen(f *model.Frame) model.Subject {
 	return model.Subject{}
 }
 
-func openConcern(d *dashboard) tea.Cmd {
+func openConcern(d *dashboard) {
 	c := d.home.concern(d.frame)
 	name := c.Label
 	switch {
@@ -135,9 +134,8 @@ func openConcern(d *dashboard) tea.Cmd {
 			return func(t topicRow) bool { _, ok := slices.BinarySearch(now.Topics, t.Name); return ok }
 		}}))
 	default:
-		return d.explainSubject(c.About)
+		d.explainSubject(c.About)
 	}
-	return nil
 }
 
 // listConcerned lists the partitions of some concerns.

@@ -1,8 +1,6 @@
 package ui
 
 import (
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -54,18 +52,16 @@ func (in *inspector) move(_ *model.Frame, m movement) { in.scroll.move(m) }
 func (in *inspector) chosen(*model.Frame) model.Subject { return in.subject }
 
 // inspect shows the selected row in the inspector.
-func (d *dashboard) inspect() tea.Cmd {
+func (d *dashboard) inspect() {
 	s := d.chosen()
 	d.show(&d.inspector)
 	d.look(s, false)
-	return nil
 }
 
 // inspectController shows the controller in the inspector.
-func (d *dashboard) inspectController() tea.Cmd {
+func (d *dashboard) inspectController() {
 	d.show(&d.inspector)
 	d.look(model.Subject{}, false)
-	return nil
 }
 
 // look gives the inspector a subject, and asks for its explanation or its znodes.

@@ -3,8 +3,6 @@ package ui
 import (
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -74,24 +72,24 @@ func whyStyle(k model.LineKind, e *model.Explanation) style {
 }
 
 // explain explains the selected row. Without one, it explains the controller.
-func (d *dashboard) explain() tea.Cmd {
+func (d *dashboard) explain() {
 	s := d.chosen()
 	if s.Kind == model.NoSubject {
 		s.Kind = model.ControllerSubject
 	}
-	return d.explainSubject(s)
+	d.explainSubject(s)
 }
 
 // turnOver switches between the explanation of the subject and its memory and znodes.
-func (d *dashboard) turnOver() tea.Cmd {
+func (d *dashboard) turnOver() {
 	switch {
 	case !d.inspector.why:
-		return d.explainSubject(d.inspector.subject)
+		d.explainSubject(d.inspector.subject)
 	case onlyExplained(d.inspector.subject):
 		d.leave()
-		return nil
+	default:
+		d.inspect()
 	}
-	return d.inspect()
 }
 
 func turnOverLabel(d *dashboard) string {
@@ -110,14 +108,13 @@ func onlyExplained(s model.Subject) bool {
 }
 
 // explainLeadership shows how leaders are spread over the brokers.
-func (d *dashboard) explainLeadership() tea.Cmd {
-	return d.explainSubject(model.Subject{Kind: model.LeadershipSubject})
+func (d *dashboard) explainLeadership() {
+	d.explainSubject(model.Subject{Kind: model.LeadershipSubject})
 }
 
-func (d *dashboard) explainSubject(s model.Subject) tea.Cmd {
+func (d *dashboard) explainSubject(s model.Subject) {
 	d.show(&d.inspector)
 	d.look(s, true)
-	return nil
 }
 
 // withFlags names the cluster in the commands of an explanation.

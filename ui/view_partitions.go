@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -88,15 +86,14 @@ func (l *partitionList) keys() []binding {
 	}
 }
 
-func chooseReplica(by int) func(*dashboard) tea.Cmd {
-	return func(d *dashboard) tea.Cmd {
+func chooseReplica(by int) action {
+	return func(d *dashboard) {
 		l := &d.partitions
 		p, _ := l.current(d.frame)
 		at := min(l.replicaOf(p)+by, len(p.Assignment.Replicas)-1)
 		if l.replica = nil; at >= 0 {
 			l.replica = &model.Replica{TopicPartition: p.Name, Broker: p.Assignment.Replicas[at]}
 		}
-		return nil
 	}
 }
 

@@ -3,8 +3,6 @@ package ui
 import (
 	"cmp"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -33,11 +31,12 @@ func graphsEnterLabel(d *dashboard) string {
 	return "details"
 }
 
-func graphsEnter(d *dashboard) tea.Cmd {
+func graphsEnter(d *dashboard) {
 	if d.graphs.hasSelection() {
-		return d.listMembers(d.graphs.selected, d.following.topic())
+		d.listMembers(d.graphs.selected, d.following.topic())
+	} else {
+		open(newStepDetail)(d)
 	}
-	return open(newStepDetail)(d)
 }
 
 func noStep(d *dashboard) string {
@@ -98,10 +97,9 @@ func nothingToFollow(d *dashboard) string {
 	return noFrame(d)
 }
 
-func (d *dashboard) followTopic() tea.Cmd {
+func (d *dashboard) followTopic() {
 	d.following.follow(d.frame, d.topicToFollow(), true)
 	d.show(&d.graphs)
-	return nil
 }
 
 // followCursor follows the topic that is selected in the queue.

@@ -3,8 +3,6 @@ package ui
 import (
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/internal/query"
 	"kstate/model"
 )
@@ -75,10 +73,10 @@ func (l *topicList) chosen(f *model.Frame) model.Subject {
 }
 
 // showPartitions goes from a topic to its partitions.
-func showPartitions(d *dashboard) tea.Cmd {
+func showPartitions(d *dashboard) {
 	t, _ := d.topics.current(d.frame)
 	n, _ := t.PartitionAfter(-1)
-	return d.reveal(model.Subject{Kind: model.PartitionSubject, Topic: t.Name, Partition: n})
+	d.reveal(model.Subject{Kind: model.PartitionSubject, Topic: t.Name, Partition: n})
 }
 
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {

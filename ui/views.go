@@ -5,8 +5,6 @@ import (
 	"strings"
 
 	"kstate/model"
-
-	tea "charm.land/bubbletea/v2"
 )
 
 // view is something that the screen can show: a list, a picture, a log. To add one, write
@@ -62,9 +60,8 @@ func (t *tab) index(v view) int {
 }
 
 // open shows the first page, or the next one if the tab is open already.
-func (t *tab) open(d *dashboard) tea.Cmd {
+func (t *tab) open(d *dashboard) {
 	d.show(t.pages[(t.index(d.view)+1)%len(t.pages)].view)
-	return nil
 }
 
 // currentTab is the index of the open tab, or of the one under the inspector.

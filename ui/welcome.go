@@ -12,7 +12,7 @@ import (
 // demo is something to try in a lab where nothing is wrong.
 type demo struct {
 	name, about string
-	run         func(*dashboard) tea.Cmd
+	run         action
 }
 
 func demos(f *model.Frame) []demo {
@@ -76,7 +76,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 const slowMotion model.Pace = 2
 
 // showDeletion deletes the topic with the most replicas, in slow motion.
-func (d *dashboard) showDeletion() tea.Cmd {
+func (d *dashboard) showDeletion() {
 	var largest *model.Topic
 	for t := range clusterOf(d.frame).Topics() {
 		if n := replicaCount(t); n <= mostDots && (largest == nil || n > replicaCount(largest)) {
@@ -85,14 +85,13 @@ func (d *dashboard) showDeletion() tea.Cmd {
 	}
 	if largest == nil {
 		d.say(model.Info, "there is no small topic to delete; C creates one, and X resets the lab")
-		return nil
+		return
 	}
 	d.slowed = largest.Name
 	d.do(model.SetPace{Pace: slowMotion})
 	d.do(model.Continue{})
 	d.do(model.DeleteTopic{Topic: largest.Name})
 	d.show(&d.graphs)
-	return nil
 }
 
 // endSlowMotion lets the controller run as usual once the deletion that was shown is over.
@@ -113,20 +112,20 @@ func leadingBroker(f *model.Frame) *model.BrokerStatus {
 	return new(slices.MaxFunc(live, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads }))
 }
 
-func (d *dashboard) showFailure() tea.Cmd {
+func (d *dashboard) showFailure() {
 	if b := leadingBroker(d.frame); b != nil {
 		d.do(model.KillBroker{Broker: b.ID})
 	}
-	return nil
 }
 
 // showElection restarts a broker first, so that there is something to elect.
-func (d *dashboard) showElection() tea.Cmd {
+func (d *dashboard) showElection() {
 	b := leadingBroker(d.frame)
 	if b == nil || b.Leads == 0 || len(d.frame.Brokers) == 1 {
-		return open(newElection)(d)
+		open(newElection)(d)
+		return
 	}
-	return d.settle(outcome{command: model.RestartBroker{Broker: b.ID}, open: &restarting{b}})
+	d.settle(outcome{command: model.RestartBroker{Broker: b.ID}, open: &restarting{b}})
 }
 
 // restarting waits until a broker is back and in sync, and then gives way to the election.
