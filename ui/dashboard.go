@@ -15,7 +15,7 @@ type dashboard struct {
 	give    func(model.Command)
 	zone    *time.Location
 	w, h    int
-	frame   *model.Frame // nil until the first one arrives
+	frame   *model.Frame // noFrame until the first one arrives
 	pace    pace
 	tabs    []tab
 	common  []binding // the keys of every view
@@ -58,12 +58,16 @@ type dashboard struct {
 	dirty   bool
 }
 
+var noFrame = &model.Frame{}
+
+func (d *dashboard) hasFrame() bool { return d.frame != noFrame }
+
 // newDashboard opens on Home. wake is that of a finder.
 func newDashboard(give func(model.Command), zone *time.Location, wake func()) *dashboard {
 	if zone == nil {
 		zone = time.Local
 	}
-	d := &dashboard{give: give, zone: zone, log: history{zone: zone}, episodes: episodeList{zone: zone}, canvas: canvas{theme: newTheme("", false)}, dirty: true}
+	d := &dashboard{give: give, frame: noFrame, zone: zone, log: history{zone: zone}, episodes: episodeList{zone: zone}, canvas: canvas{theme: newTheme("", false)}, dirty: true}
 	d.home.init(concernRows, wake)
 	d.topics.init(topicRows, wake)
 	d.partitions.init(partitionRows, wake)
@@ -109,9 +113,9 @@ func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
 
 // setFrame shows a newer frame.
 func (d *dashboard) setFrame(f *model.Frame) {
-	switched := d.frame != nil && (d.frame.Original == nil) != (f.Original == nil)
+	switched := d.hasFrame() && (d.frame.Original == nil) != (f.Original == nil)
 	begun := d.topDialog()
-	if switched || d.frame != nil && d.frame.Resets != f.Resets {
+	if switched || d.hasFrame() && d.frame.Resets != f.Resets {
 		d.changeCluster()
 	}
 	d.followMoment(f)
@@ -199,7 +203,7 @@ func (d *dashboard) pressView(k tea.KeyPressMsg) {
 	if !b.steps {
 		d.stepper.forget()
 	}
-	if v, ok := d.view.(searchable); ok && d.frame != nil && b.group != viewGroup && k.String() != "esc" {
+	if v, ok := d.view.(searchable); ok && d.hasFrame() && b.group != viewGroup && k.String() != "esc" {
 		v.await(d.frame)
 	}
 	b.try(d)
@@ -237,7 +241,7 @@ func (d *dashboard) follow() {
 
 // controls tells that kstate runs in control mode, even if the screen shows a copy.
 func (d *dashboard) controls() bool {
-	return d.frame != nil && cmp.Or(d.frame.Original, d.frame).Mode == model.ControlMode
+	return cmp.Or(d.frame.Original, d.frame).Mode == model.ControlMode
 }
 
 // quitting tells that kstate asks whether to quit.
@@ -272,7 +276,7 @@ func (d *dashboard) settle(o outcome) {
 }
 
 func (d *dashboard) quit() {
-	if d.frame != nil && !d.frame.Mode.Beside() && !d.frame.Mode.Replays() {
+	if d.hasFrame() && !d.frame.Mode.Beside() && !d.frame.Mode.Replays() {
 		d.dialogs = append(d.dialogs, newQuit(d))
 		return
 	}

@@ -9,10 +9,10 @@ import (
 
 var compareKey = binding{Binding: bind("compare", "="), does: "compare copy and original: how they differ now", footer: stepping, run: open(newComparison),
 	disabled: func(d *dashboard) string {
-		if d.frame != nil && d.frame.Original == nil {
+		if d.frame.Original == nil {
 			return "this is no copy; L makes one"
 		}
-		return noFrame(d)
+		return ""
 	}}
 
 // comparedPerMilli slows the comparison of a large cluster down: 200,000 partitions once in two seconds.

@@ -91,8 +91,8 @@ func advised(e *model.Explanation) *model.Concern {
 }
 
 func noFix(d *dashboard) string {
-	if d.frame == nil || d.fixable() != nil {
-		return noFrame(d)
+	if d.fixable() != nil {
+		return ""
 	}
 	a, s := d.frame.Attention, d.row()
 	if a == nil || a.Unknown != "" || isStale(d.frame) {

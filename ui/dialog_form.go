@@ -201,7 +201,7 @@ func number(what, text string, low int) (int, error) {
 
 // enterDoes says what enter does in a form. Admin mode shows a plan first.
 func enterDoes(d *dashboard, deed string) string {
-	if d.frame != nil && d.frame.Mode == model.AdminMode {
+	if d.frame.Mode == model.AdminMode {
 		return "show the plan"
 	}
 	return deed

@@ -136,7 +136,7 @@ func (h *help) draw(a area, d *dashboard) {
 }
 
 func (h *help) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	if k.String() == ":" && d.frame != nil {
+	if k.String() == ":" && d.hasFrame() {
 		return outcome{close: 1, open: newPalette(d)}
 	}
 	h.at = (h.at + turnOf(k) + len(h.pages)) % len(h.pages)

@@ -41,7 +41,7 @@ func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case "esc", "q", "?", "N", "enter":
 		return outcome{close: 1}
 	case "o":
-		if d.frame != nil {
+		if d.hasFrame() {
 			return outcome{open: newNames(d)}
 		}
 	}

@@ -28,7 +28,7 @@ type consent struct {
 
 // planned tells that a command needs a plan first.
 func planned(d *dashboard, c model.Command) bool {
-	return d.frame != nil && d.frame.Mode == model.AdminMode && model.IsPlanned(c)
+	return d.frame.Mode == model.AdminMode && model.IsPlanned(c)
 }
 
 func newConsent(d *dashboard) *consent {

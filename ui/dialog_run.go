@@ -42,7 +42,7 @@ var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / 
 	idle: func(d *dashboard) bool { f := d.frame; return !f.Mode.Beside() && f.Past == nil && f.Original == nil },
 	disabled: func(d *dashboard) string {
 		switch f := d.frame; {
-		case f == nil || f.Progress != nil:
+		case f.Progress != nil:
 			return "kstate is still reading the cluster"
 		case isStale(f):
 			return "the connection is lost, so a copy would be out of date"
@@ -54,4 +54,4 @@ var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / 
 	run: func(d *dashboard) { d.do(model.Rehearse{On: d.frame.Original == nil}) }}
 
 // copying tells that a copy is being made.
-func (d *dashboard) copying() bool { return d.frame != nil && d.frame.Copying != "" }
+func (d *dashboard) copying() bool { return d.frame.Copying != "" }

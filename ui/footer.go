@@ -78,7 +78,7 @@ func (d *dashboard) ranked() *[rankEnd][]key.Help {
 // drawKeys shows the keys that matter in this view, group by group, as many as fit.
 func (d *dashboard) drawKeys(a area) {
 	keys := d.ranked()
-	if d.frame == nil || !d.showsSteps() && d.frame.Past == nil { // elsewhere, what the view offers matters more
+	if !d.showsSteps() && d.frame.Past == nil { // elsewhere, what the view offers matters more
 		keys[stepping], keys[viewing] = keys[viewing], keys[stepping]
 	}
 	room, x := a.w-keysWidth(keys[always]), 0

@@ -21,6 +21,7 @@ type binding struct {
 	footer      rank
 	shownAs     string // in the footer, if it stands for several keys
 	steps       bool   // forwards or back
+	early       bool   // it works before the first frame
 	near        view   // the view whose rows it changes; there it comes earlier in the footer
 	// label is the word in the footer, if it changes.
 	label func(*dashboard) string
@@ -55,7 +56,7 @@ func keyTable(d *dashboard) []binding {
 	var all []binding
 	add := func(group string, keys []binding) {
 		for _, b := range keys {
-			b.group = group
+			b.group, b.early = group, b.early || group == viewGroup || group == screenGroup
 			all = append(all, b)
 		}
 	}
@@ -71,8 +72,8 @@ func keyTable(d *dashboard) []binding {
 
 // scrollLeft and scrollRight are for views with long lines.
 var (
-	scrollLeft  = binding{Binding: bind("sideways", "left", "h"), does: "scroll to the left", disabled: noFrame, run: sideways(moveLeft)}
-	scrollRight = binding{Binding: bind("sideways", "right", "l"), does: "scroll to the right", footer: viewing, disabled: noFrame, run: sideways(moveRight)}
+	scrollLeft  = binding{Binding: bind("sideways", "left", "h"), does: "scroll to the left", run: sideways(moveLeft)}
+	scrollRight = binding{Binding: bind("sideways", "right", "l"), does: "scroll to the right", footer: viewing, run: sideways(moveRight)}
 )
 
 // keysIn lists the keys that work in a view. The view's own keys replace common
@@ -119,6 +120,8 @@ func clusterKeys(d *dashboard) []binding {
 		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state",
 			disabled: labOnly, run: open(newReset)},
 		{Binding: bind("scenarios", "x"), does: "pick a scenario", disabled: noScenarios, run: open(newPicker)},
+		{Binding: bind("scenario", "H"), does: "show the scenario's goal, what is left to do, hints and the solution",
+			disabled: noScenario, run: open(newExercise)},
 		forkKey, compareKey,
 	}
 }
@@ -128,25 +131,25 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("inspect", "enter"), does: "inspect the row: what the controller remembers, and the znodes", footer: viewing,
 			disabled: nothingChosen, idle: isInspected, run: (*dashboard).inspect},
 		{Binding: bind("why", "w"), does: "explain what is wrong: with the selected row, with evidence and fixes; if none is selected, with the controller", footer: viewing,
-			disabled: noFrame, idle: (*dashboard).welcoming, run: (*dashboard).explain},
+			idle: (*dashboard).welcoming, run: (*dashboard).explain},
 		{Binding: bind("fix", "f"), does: "fix it: choose among the remedies for the selected finding or row", footer: viewing, disabled: noFix, run: open(newFix)},
-		{Binding: bind("controller", "8"), does: "inspect the controller: its settings, watches and queue", disabled: noFrame, run: (*dashboard).inspectController},
+		{Binding: bind("controller", "8"), does: "inspect the controller: its settings, watches and queue", run: (*dashboard).inspectController},
 		countKey, followTopicKey,
 		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
 			disabled: cannotAsk, run: func(d *dashboard) { d.do(model.AskBrokers{On: !d.frame.Asking.On}) }},
 		{Binding: bind("leadership", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
-			disabled: noFrame, run: (*dashboard).explainLeadership},
+			run: (*dashboard).explainLeadership},
 		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
 			disabled: noFilter, idle: func(d *dashboard) bool { return isFiltered(d) || d.welcoming() }, run: (*dashboard).openPrompt},
 		{Binding: bind("back", "esc"), does: "go back one step: cancel a copy that is being made, clear the filter, end the zoom, or return to the last view", footer: viewing,
-			label: backLabel, disabled: nowhereBack, run: (*dashboard).back},
-		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, disabled: noFrame, run: open(newPalette)},
+			early: true, label: backLabel, disabled: nowhereBack, run: (*dashboard).back},
+		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, run: open(newPalette)},
 		{Binding: bind("next bad", "n"), does: "go to the next bad row", disabled: noFilter, run: (*dashboard).nextBad},
 		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
-		{Binding: bind("go to name", "o"), does: "go to a name in this view", disabled: noFrame, run: open(newNames)},
-		{Binding: bind("records", "v"), does: "show every record, and the event queue", near: &d.episodes, run: show(&d.log)},
-		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", run: func(d *dashboard) { d.zoomed = !d.zoomed }},
-		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", disabled: noFrame, run: open(newCopy)},
+		{Binding: bind("go to name", "o"), does: "go to a name in this view", run: open(newNames)},
+		{Binding: bind("records", "v"), does: "show every record, and the event queue", early: true, near: &d.episodes, run: show(&d.log)},
+		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", early: true, run: func(d *dashboard) { d.zoomed = !d.zoomed }},
+		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", run: open(newCopy)},
 	}
 }
 
@@ -195,7 +198,7 @@ var movements = []struct {
 func moveKeys() []binding {
 	var keys []binding
 	for _, m := range movements {
-		keys = append(keys, binding{Binding: m.Binding, does: m.does, disabled: noFrame, run: move(m.movement)})
+		keys = append(keys, binding{Binding: m.Binding, does: m.does, run: move(m.movement)})
 	}
 	return keys
 }
@@ -216,8 +219,6 @@ func movementOf(k tea.KeyPressMsg) movement {
 func screenKeys() []binding {
 	return []binding{
 		{Binding: bind("help", "?"), does: "show the keys that matter, the filters and the symbols", footer: always, run: open(newHelp)},
-		{Binding: bind("scenario", "H"), does: "show the scenario's goal, what is left to do, hints and the solution",
-			disabled: noScenario, run: open(newExercise)},
 		{Binding: bind("messages", "N"), does: "list the last messages: those of the status row", run: open(newNotices)},
 		{Binding: bind("mouse", "m"), does: "free the mouse to select text, or take it back", run: (*dashboard).toggleMouse},
 		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: tells(tea.ClearScreen)},
@@ -239,7 +240,10 @@ func (d *dashboard) bindingOf(k tea.KeyPressMsg) *binding {
 
 // why says why a key does nothing now. It is empty if the key works.
 func (b *binding) why(d *dashboard) string {
-	if b.disabled == nil {
+	switch {
+	case !d.hasFrame() && !b.early:
+		return "there is no data yet"
+	case b.disabled == nil:
 		return ""
 	}
 	return b.disabled(d)
@@ -263,10 +267,10 @@ func (b *binding) word(d *dashboard) string {
 }
 
 func holdLabel(d *dashboard) string {
-	if d.frame != nil && d.frame.Run == model.Paused && d.frame.Past != nil {
+	if d.frame.Run == model.Paused && d.frame.Past != nil {
 		return "play"
 	}
-	if d.frame != nil && d.frame.Run == model.Paused {
+	if d.frame.Run == model.Paused {
 		return "continue"
 	}
 	return "pause"
@@ -274,18 +278,11 @@ func holdLabel(d *dashboard) string {
 
 // The reasons for which keys do nothing.
 
-func noFrame(d *dashboard) string {
-	if d.frame == nil {
-		return "there is no data yet"
-	}
-	return ""
-}
-
 func cannotHold(d *dashboard) string {
-	if d.frame != nil && d.frame.Mode.Beside() && d.frame.Past == nil {
+	if d.frame.Mode.Beside() && d.frame.Past == nil {
 		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", d.frame.Mode)
 	}
-	return noFrame(d)
+	return ""
 }
 
 func isRunning(d *dashboard) string {
@@ -309,28 +306,28 @@ func cannotStep(d *dashboard) string {
 }
 
 func cannotWrite(d *dashboard) string {
-	if d.frame != nil && d.frame.Past == nil && d.frame.ReadOnly {
+	if d.frame.Past == nil && d.frame.ReadOnly {
 		return fmt.Sprintf("%s mode is read-only", d.frame.Mode)
 	}
 	return cannotKnow(d)
 }
 
 func cannotKnow(d *dashboard) string {
-	if d.frame != nil && onStandby(d.frame) {
+	if onStandby(d.frame) {
 		return standbyText(d.frame) + "; to change the cluster now, run kstate admin"
 	}
 	return inPast(d)
 }
 
 func adminOnly(d *dashboard) string {
-	if d.frame != nil && d.frame.Past == nil && d.frame.Mode != model.AdminMode {
+	if d.frame.Past == nil && d.frame.Mode != model.AdminMode {
 		return fmt.Sprintf("works only in admin mode; this is %s mode", d.frame.Mode)
 	}
 	return cannotWrite(d)
 }
 
 func labOnly(d *dashboard) string {
-	if d.frame != nil && d.frame.Past == nil && d.frame.Mode != model.LabMode {
+	if d.frame.Past == nil && d.frame.Mode != model.LabMode {
 		return fmt.Sprintf("works only in the lab; this is %s mode", d.frame.Mode)
 	}
 	return cannotWrite(d)
@@ -349,46 +346,46 @@ func noFaults(d *dashboard) string {
 }
 
 func cannotAsk(d *dashboard) string {
-	if d.frame != nil && d.frame.Asking == nil {
+	if d.frame.Asking == nil {
 		return "the brokers can only be asked about the present of a running cluster"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func noScenario(d *dashboard) string {
-	if d.frame != nil && d.frame.Scenario == nil {
+	if d.frame.Scenario == nil {
 		return "no scenario is running; start one with kstate lab NAME"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func nothingChosen(d *dashboard) string {
-	if d.frame != nil && d.chosen().Kind == model.NoSubject {
+	if d.chosen().Kind == model.NoSubject {
 		return "no topic, partition, replica or broker is selected"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func noFilter(d *dashboard) string {
 	if _, ok := d.view.(searchable); !ok {
 		return "this view is no list"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func noColumns(d *dashboard) string {
 	if v, ok := d.view.(searchable); !ok || v.titles() == nil {
 		return "this view can't be sorted"
 	}
-	return noFrame(d)
+	return ""
 }
 
 // noRow is for the keys of a list that need a row.
 func noRow(d *dashboard) string {
-	if d.frame != nil && d.chosen().Kind == model.NoSubject {
+	if d.chosen().Kind == model.NoSubject {
 		return "no row is selected"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func cannotSuspend(d *dashboard) string {

@@ -40,7 +40,7 @@ func openScenario(t *testing.T, name, text string) (*operator, *app.Lab) {
 	}
 	t.Cleanup(func() { l.Close() })
 	o := newOperator(t, l.Screen(t.Context()))
-	o.until("the situation", func() bool { return o.frame != nil && o.frame.Scenario.Ready })
+	o.until("the situation", func() bool { return o.hasFrame() && o.frame.Scenario.Ready })
 	return o, l
 }
 

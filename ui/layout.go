@@ -25,7 +25,7 @@ func (d *dashboard) render() {
 		d.drawTooSmall(a)
 		return
 	}
-	if d.frame == nil {
+	if !d.hasFrame() {
 		a.put(1, 0, faint, "Waiting for data from the cluster. Press q to quit.")
 		d.drawNotice(a.sub(1, a.h-2, a.w, 1))
 	} else {

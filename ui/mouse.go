@@ -62,7 +62,7 @@ func (d *dashboard) spotAt(x, y int) spot {
 }
 
 func (d *dashboard) click(x, y int) {
-	if d.tooSmall() || d.frame == nil || d.prompt != nil {
+	if d.tooSmall() || !d.hasFrame() || d.prompt != nil {
 		return
 	}
 	d.draw() // a key may have come just before
@@ -91,7 +91,7 @@ func (d *dashboard) wheel(x, y int, up bool) {
 		m, k = moveUp, tea.KeyUp
 	}
 	switch v := d.spotAt(x, y).view; {
-	case d.tooSmall() || d.frame == nil:
+	case d.tooSmall() || !d.hasFrame():
 	case len(d.dialogs) > 0:
 		d.press(tea.KeyPressMsg{Code: k})
 	case v != nil && v != &d.graphs:

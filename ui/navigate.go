@@ -28,7 +28,7 @@ func (d *dashboard) show(v view) {
 	if v != d.view || undo != nil {
 		d.goTo(v, undo)
 	}
-	if v == &d.deletion && d.frame != nil {
+	if v == &d.deletion {
 		d.followCursor()
 	}
 }

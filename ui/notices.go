@@ -63,10 +63,7 @@ func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 
 // say shows a notice until the next key, or until its time is over.
 func (d *dashboard) say(l model.Level, text string) {
-	d.notice, d.dirty = notice{level: l, text: text}, true
-	if d.frame != nil {
-		d.notice.since = d.frame.Present().Now
-	}
+	d.notice, d.dirty = notice{level: l, text: text, since: d.frame.Present().Now}, true
 	if len(d.told) == noticesKept {
 		d.told = append(d.told[:0], d.told[1:]...)
 	}

@@ -255,7 +255,7 @@ func (d *dashboard) draw() string {
 }
 
 func (d *dashboard) windowTitle() string {
-	if d.frame == nil {
+	if !d.hasFrame() {
 		return "kstate"
 	}
 	return "kstate " + string(d.frame.Mode) + " " + clean(d.frame.Source)

@@ -38,13 +38,13 @@ func stepKeys() []binding {
 	return []binding{
 		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotGoOn,
 			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) { d.stepOn(d.stepper.size) }},
-		{Binding: bind("step back", "left", "h"), does: "go one step back: only the screen does, not the cluster", shownAs: "←", steps: true, group: runGroup, footer: stepping, disabled: noFrame,
+		{Binding: bind("step back", "left", "h"), does: "go one step back: only the screen does, not the cluster", shownAs: "←", steps: true, group: runGroup, footer: stepping,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotGoOn(d) == "" },
 			run:  func(d *dashboard) { d.stepBack(d.stepper.size) }},
 	}
 }
 
-var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", disabled: noFrame, run: (*dashboard).nextSize}
+var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", run: (*dashboard).nextSize}
 
 func (d *dashboard) nextSize() {
 	s := &d.stepper
@@ -59,7 +59,7 @@ func (d *dashboard) showsSteps() bool { return d.view == &d.graphs || d.view == 
 // cannotGoOn says why there is no step forwards. At the end of a deletion, that is the reason.
 func cannotGoOn(d *dashboard) string {
 	why := cannotStep(d)
-	if why == "" || d.frame == nil {
+	if why == "" {
 		return why
 	}
 	if d.stepper.backs > 0 || d.slowed != "" { // the frame is behind the keys

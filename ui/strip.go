@@ -72,12 +72,10 @@ func (d *dashboard) nextCount() (c healthCount, ok bool) {
 var countKey = binding{Binding: bind("list trouble", "!"), does: "list all offline partitions; again for the next count in the health strip", footer: changing,
 	label: func(d *dashboard) string { c, _ := d.nextCount(); return c.short },
 	disabled: func(d *dashboard) string {
-		if d.frame != nil {
-			if _, ok := d.nextCount(); !ok {
-				return "the health strip counts no partitions"
-			}
+		if _, ok := d.nextCount(); !ok {
+			return "the health strip counts no partitions"
 		}
-		if d.frame != nil && d.frame.Past != nil {
+		if d.frame.Past != nil {
 			return ""
 		}
 		return cannotKnow(d)

@@ -37,7 +37,7 @@ func runKeys() []binding {
 		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: gives(model.ChangePace{Slower: true})},
 		binding{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: gives(model.ChangePace{})},
 		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition",
-			disabled: noFrame, run: open(newBreakpoints)},
+			run: open(newBreakpoints)},
 		binding{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one",
 			disabled: noFaults, run: open(breakMenuAt(faultsPage))},
 		binding{Binding: bind("until", "U"), does: "run until a step contains some text: sets a breakpoint, and continues",
@@ -46,22 +46,22 @@ func runKeys() []binding {
 
 func pastKeys() (keys []binding) {
 	for _, g := range grainKeys {
-		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "go back to the last " + g.name, steps: true, disabled: noFrame,
+		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "go back to the last " + g.name, steps: true,
 			run: func(d *dashboard) { d.stepBack(g.grain) }})
 	}
 	return append(keys,
 		binding{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of an event",
-			disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain, Back: true})},
-		binding{Binding: bind("next stop", "]"), does: "go on to the next stop", disabled: noFrame, run: gives(model.Travel{Grain: model.StopGrain})},
-		binding{Binding: bind("go to a time", "@"), does: "go to a time", disabled: noFrame, run: open(newGoToTime)},
-		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: stepping, disabled: noFrame,
+			run: gives(model.Travel{Grain: model.StopGrain, Back: true})},
+		binding{Binding: bind("next stop", "]"), does: "go on to the next stop", run: gives(model.Travel{Grain: model.StopGrain})},
+		binding{Binding: bind("go to a time", "@"), does: "go to a time", run: open(newGoToTime)},
+		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: stepping,
 			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: gives(model.LookAt{Record: model.Now})})
 }
 
 func inPast(d *dashboard) string {
 	switch {
-	case d.frame == nil || d.frame.Past == nil:
-		return noFrame(d)
+	case d.frame.Past == nil:
+		return ""
 	case d.frame.Mode.Replays():
 		return "this is a replay; L continues from here on a copy"
 	}
@@ -70,7 +70,7 @@ func inPast(d *dashboard) string {
 
 // returnsToNow tells that the past is the last thing that esc can leave.
 func (d *dashboard) returnsToNow() bool {
-	return d.frame != nil && d.frame.Past != nil && !d.frame.Mode.Replays() && len(d.trail) == 0 && d.view == &d.home && !d.zoomed
+	return d.frame.Past != nil && !d.frame.Mode.Replays() && len(d.trail) == 0 && d.view == &d.home && !d.zoomed
 }
 
 // ahead tells that a record has not happened yet at the moment on the screen.
@@ -104,7 +104,7 @@ func (d *dashboard) lookAtCursor(v view) {
 // followMoment moves the cursors of the logs to the moment of a new frame.
 func (d *dashboard) followMoment(f *model.Frame) {
 	record := func(f *model.Frame) int {
-		if f == nil || f.Past == nil {
+		if f.Past == nil {
 			return model.Now
 		}
 		return f.Past.Record

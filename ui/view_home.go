@@ -44,7 +44,7 @@ func (h *home) keys() []binding {
 	return append(stepKeys(),
 		binding{Binding: bind("open", "enter"), does: "open the finding: list what it is about, or explain it; on the first screen, start what is selected", footer: viewing,
 			label: homeEnterLabel, disabled: nothingOnHome, run: homeEnter},
-		binding{Binding: bind("choose", "down", "j"), does: "move down one row", shownAs: "↑↓", footer: viewing, disabled: noFrame,
+		binding{Binding: bind("choose", "down", "j"), does: "move down one row", shownAs: "↑↓", footer: viewing,
 			idle: func(d *dashboard) bool { return !welcomes(d.frame) }, run: move(moveDown)})
 }
 
@@ -56,7 +56,7 @@ func homeEnterLabel(d *dashboard) string {
 }
 
 func nothingOnHome(d *dashboard) string {
-	if d.frame != nil && welcomes(d.frame) {
+	if welcomes(d.frame) {
 		return ""
 	}
 	return noRow(d)

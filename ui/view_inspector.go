@@ -39,7 +39,7 @@ func nothingInspected(d *dashboard) string {
 	if isControllerShown(d) {
 		return "no topic, partition, replica or broker is selected"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func isControllerShown(d *dashboard) bool { return d.inspector.subject.Kind == model.NoSubject }

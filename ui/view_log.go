@@ -39,15 +39,15 @@ func (h *history) keys() []binding {
 }
 
 func followKey(l *list[int]) binding {
-	return binding{Binding: bind("follow", "end", "G"), does: "go to the end and follow", footer: viewing, disabled: noFrame,
+	return binding{Binding: bind("follow", "end", "G"), does: "go to the end and follow", footer: viewing,
 		idle: func(*dashboard) bool { return !l.moved }, run: move(moveEnd)}
 }
 
 func noRecord(d *dashboard) string {
-	if d.frame != nil && d.view.(searchable).cells(d.frame) == nil {
+	if d.view.(searchable).cells(d.frame) == nil {
 		return "there is nothing in this list"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func (h *history) chosen(*model.Frame) model.Subject { return model.Subject{} }

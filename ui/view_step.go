@@ -19,7 +19,7 @@ func (g *graphs) keys() []binding {
 	return append(stepKeys(),
 		binding{Binding: bind("details", "enter"), does: "open the next step, or list the members of the selected state or edge", footer: viewing,
 			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
-		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, disabled: noFrame, run: move(moveDown)})
+		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(moveDown)})
 }
 
 func (g *graphs) hasSelection() bool { return g.selected != graphItem{} }
@@ -40,10 +40,10 @@ func graphsEnter(d *dashboard) {
 }
 
 func noStep(d *dashboard) string {
-	if d.frame != nil && d.frame.At == nil && !d.graphs.hasSelection() {
+	if d.frame.At == nil && !d.graphs.hasSelection() {
 		return "there is no next step: the controller is idle"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func (g *graphs) move(_ *model.Frame, m movement) { g.selected = g.selected.moved(m) }
@@ -91,10 +91,10 @@ func (d *dashboard) topicToFollow() string {
 }
 
 func nothingToFollow(d *dashboard) string {
-	if d.frame != nil && d.topicToFollow() == "" {
+	if d.topicToFollow() == "" {
 		return "select a topic first; 2 lists them"
 	}
-	return noFrame(d)
+	return ""
 }
 
 func (d *dashboard) followTopic() {
