@@ -32,6 +32,6 @@ func drawBanner(a *area, f *model.Frame) {
 		rows = append(rows[:bannerRows-1], slices.Concat(rows[bannerRows-1], rows[bannerRows][1:]))
 	}
 	banner := a.take(len(rows))
-	drawLines(banner.sub(0, 0, w, len(rows)), rows, scroll{})
-	banner.sub(w+1, 0, a.w, 1).putLine(0, more, 0)
+	banner.sub(0, 0, w, len(rows)).putLines(rows)
+	banner.sub(w+1, 0, a.w, 1).putLine(0, more)
 }

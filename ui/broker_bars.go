@@ -25,6 +25,6 @@ func drawBrokerBars(a area, f *model.Frame) {
 		} else {
 			row.put(x+1, 0, good, bar(b.Leads, most, min(w-x-2, 4*most)))
 		}
-		row.onClick(reveal(model.Subject{Kind: model.BrokerSubject, Broker: b.ID}))
+		row.onClick(reveal(brokerSubject(b.ID)))
 	}
 }

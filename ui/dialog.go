@@ -50,7 +50,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		for _, part := range []area{top, a, foot} {
 			part.clear()
 		}
-		top.putLine(0, line{{heading, " kstate  "}, {strong, g.title()}}, 0)
+		top.putLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
 		drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys())
 		if n := &d.notice; n.text != "" {
 			a.put(1, a.h-1, n.style(), n.text)
@@ -111,7 +111,7 @@ func drawChoices(a area, names []string, chosen int, numbered bool) area {
 			a, x = a.below(1), 0
 		}
 		place := a.sub(x, 0, w, 1)
-		if place.putLine(0, l, 0); numbered {
+		if place.putLine(0, l); numbered {
 			place.onClick(func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + i), Text: itoa(i + 1)}) })
 		}
 		x += w + 1
@@ -154,7 +154,7 @@ func (q *question) broken(w int) (out []line) {
 	return out
 }
 
-func (q *question) draw(a area, _ *dashboard) { drawLines(a, q.broken(a.w), scroll{}) }
+func (q *question) draw(a area, _ *dashboard) { a.putLines(q.broken(a.w)) }
 
 func (q *question) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {

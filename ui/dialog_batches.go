@@ -67,7 +67,7 @@ func progressBar(p *model.BatchProgress, w int) line {
 	return line{{good, strings.Repeat("▇", done)}, {faint, strings.Repeat("░", cells-done)}, {plain, text}}
 }
 
-func (b *batches) draw(a area, d *dashboard) { drawLines(a, b.lines(d, a.w), scroll{}) }
+func (b *batches) draw(a area, d *dashboard) { a.putLines(b.lines(d, a.w)) }
 
 var stopKey = key.Help{Key: "s", Desc: "stop after this batch"}
 

@@ -5,8 +5,6 @@ import (
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
-
-	"kstate/model"
 )
 
 // breakPage is one page of the menu that breaks and repairs things.
@@ -58,7 +56,7 @@ func breakMenuAt(page int) func(*dashboard) dialog {
 
 // newFailure opens the menu on the page that is about the selected row.
 func newFailure(d *dashboard) dialog {
-	if kind := d.row().Kind; kind == model.PartitionSubject || kind == model.ReplicaSubject {
+	if hasPartition(d.row()) {
 		return breakMenuAt(controllerPage)(d)
 	}
 	return breakMenuAt(brokersPage)(d)

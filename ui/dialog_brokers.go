@@ -13,19 +13,11 @@ func isUp(b *model.BrokerStatus) bool {
 	return b.State == model.BrokerLive || b.State == model.BrokerShuttingDown || b.State == model.BrokerRunning
 }
 
-// brokerChosen is the broker of the selected row, or -1.
-func brokerChosen(d *dashboard) int32 {
-	if s := d.chosen(); s.Kind == model.BrokerSubject || s.Kind == model.ReplicaSubject {
-		return s.Broker
-	}
-	return -1
-}
-
 // brokerForm asks for one of the brokers that fit. The hint is none if there is none.
 func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus) bool, make func(id int32) model.Command) *form {
 	var ids []int32
 	preset := ""
-	chosen := brokerChosen(d)
+	chosen := brokerIn(d.chosen())
 	for i := range d.frame.Brokers {
 		b := &d.frame.Brokers[i]
 		if !fits(b) {

@@ -137,10 +137,10 @@ func scopesOf(s model.Subject) (scopes []model.Scope) {
 	add := func(s model.Subject) { scopes = append(scopes, model.Scope{Subject: s}) }
 	switch s.Kind {
 	case model.ReplicaSubject, model.PartitionSubject:
-		add(model.Subject{Kind: model.PartitionSubject, Topic: s.Topic, Partition: s.Partition})
-		add(model.Subject{Kind: model.TopicSubject, Topic: s.Topic})
+		add(model.PartitionAsSubject(model.TP(s.Topic, s.Partition)))
+		add(topicSubject(s.Topic))
 		if s.Kind == model.ReplicaSubject {
-			add(model.Subject{Kind: model.BrokerSubject, Broker: s.Broker})
+			add(brokerSubject(s.Broker))
 		}
 	case model.TopicSubject, model.BrokerSubject:
 		add(s)
@@ -357,7 +357,7 @@ func (e *election) scopeForm() dialog {
 			case s.Kind != model.NoSubject:
 				e.choose(scopesOf(s)[0])
 			case isID && brokerOf(d.frame, id) != nil:
-				e.choose(model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: id}})
+				e.choose(model.Scope{Subject: brokerSubject(id)})
 			default:
 				return nil, fmt.Errorf("there is no topic, partition or broker %s", v[0])
 			}

@@ -21,7 +21,7 @@ func (e *election) draw(a area, d *dashboard) {
 	c := e.forecast
 	switch {
 	case e.lacksTarget():
-		a.putLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}}, 0)
+		a.putLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}})
 		drawLeaders(body(2), d.frame, leadersNow(d.frame))
 		return
 	case c == nil:
@@ -41,7 +41,7 @@ func (e *election) draw(a area, d *dashboard) {
 		}
 		head = append(head, wrapText(warn, sentence(text), a.w, 0)...)
 	}
-	drawLines(a, head, scroll{})
+	a.putLines(head)
 	if a.h > 2*reasonsRows {
 		head = append(head, nil)
 	}
@@ -190,7 +190,7 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		default:
 			leader = fmt.Sprintf("%4s stays ", model.LeaderName(r.from))
 		}
-		a.putLine(y, line{{plain, "   " + pad(shortMiddle(r.String(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}}, 0)
+		a.putLine(y, line{{plain, "   " + pad(shortMiddle(r.String(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}})
 		if e.top+y == e.row {
 			a.put(1, y, plain, "►")
 			a.mark(y)
@@ -218,7 +218,7 @@ func drawReasons(a area, r *forecastRow) {
 	for _, l := range r.why {
 		lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.w, 3)...)
 	}
-	drawLines(a, lines, scroll{})
+	a.putLines(lines)
 }
 
 // leadersNow counts the leaders where there is no change to show.

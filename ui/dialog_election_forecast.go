@@ -43,7 +43,7 @@ type forecastRow struct {
 }
 
 func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
-	c := &forecast{of: p, leaders: p.Leaders, outcome: line{{plain, ""}, {strong, p.Tally.String() + " "}}}
+	c := &forecast{of: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
 	for _, g := range p.Groups {
 		group := forecastGroup{effect: g.Effect, waitsFor: model.NoBroker, count: g.Count, rows: len(g.Shown),
 			row: func(f *model.Frame, i int) forecastRow { return resultRow(f, p, &p.Results[g.Shown[i]]) }}

@@ -18,7 +18,7 @@ type targets struct {
 
 // targetsOf proposes the broker of the selected row.
 func targetsOf(s model.Subject) targets {
-	if s.Kind == model.BrokerSubject || s.Kind == model.ReplicaSubject {
+	if brokerIn(s) != model.NoBroker {
 		return targets{drained: []int32{s.Broker}, leader: s.Broker}
 	}
 	return targets{leader: model.NoBroker}
@@ -109,7 +109,7 @@ func sentence(phrase string) string {
 func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 	c := &forecast{what: p.What, warnings: p.Warnings}
 	if p.Refused != "" {
-		c.outcome = line{{plain, ""}, {bad, "Not possible: " + p.Refused + "."}}
+		c.outcome = line{{bad, "Not possible: " + p.Refused + "."}}
 		return c
 	}
 	for _, b := range p.Brokers {
@@ -125,10 +125,10 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 			}})
 	}
 	if len(p.Changes) == 0 {
-		c.outcome = line{{plain, ""}, {strong, "No leader would change: " + p.Outcome + "."}}
+		c.outcome = line{{strong, "No leader would change: " + p.Outcome + "."}}
 		return c
 	}
-	c.outcome, c.verb = line{{plain, ""}, {strong, tally.String() + " "}}, "move "+model.Plural(tally.Changes(), "leader")
+	c.outcome, c.verb = line{{strong, tally.String() + " "}}, "move "+model.Plural(tally.Changes(), "leader")
 	if reordered > 0 {
 		c.outcome = append(c.outcome, span{plain, "It reorders the replicas of " + model.Plural(reordered, "partition") + " and copies nothing. "})
 	}

@@ -10,7 +10,7 @@ import (
 // brokerFailures lists what can happen to each broker of the lab, and how to repair it. The selected one comes first.
 func brokerFailures(d *dashboard) *menu {
 	m := &menu{yes: "apply", empty: "the lab has no broker"}
-	chosen := brokerChosen(d)
+	chosen := brokerIn(d.chosen())
 	if b := brokerOf(d.frame, chosen); b != nil {
 		addBroker(m, b)
 	}
@@ -112,7 +112,7 @@ func znodeForm(d *dashboard, remove bool) *form {
 // controller refuses them.
 func forced(m *menu, d *dashboard) {
 	sub, v := d.chosen(), d.frame.View
-	if v == nil || sub.Kind != model.PartitionSubject && sub.Kind != model.ReplicaSubject {
+	if v == nil || !hasPartition(sub) {
 		return
 	}
 	t := model.Transition{TopicPartition: model.TP(sub.Topic, sub.Partition), Broker: model.NoBroker}

@@ -109,7 +109,7 @@ func (f *form) aboutLines(w int) (lines []line) {
 
 func (f *form) draw(a area, d *dashboard) {
 	about := f.aboutLines(a.w)
-	drawLines(a, about, scroll{})
+	a.putLines(about)
 	y := len(about)
 	for i := range f.fields {
 		x := &f.fields[i]
@@ -127,11 +127,11 @@ func (f *form) draw(a area, d *dashboard) {
 		y++
 	}
 	if f.err == "" && f.below != nil {
-		drawLines(a.below(y+1), f.below(d, f.values()), scroll{})
+		a.below(y + 1).putLines(f.below(d, f.values()))
 	}
 	for i, l := range wrapText(bad, f.err, a.w, 0) {
 		if i < errorRows {
-			a.putLine(y+i, l, 0)
+			a.putLine(y+i, l)
 		}
 	}
 }

@@ -98,7 +98,7 @@ func underItem(w int, lines ...line) (out []line) {
 
 func (m *menu) draw(a area, _ *dashboard) {
 	if len(m.about) > 0 {
-		drawLines(a, m.about, scroll{})
+		a.putLines(m.about)
 		a = a.below(len(m.about) + 1)
 	}
 	if len(m.items) == 0 {
@@ -132,7 +132,7 @@ func (m *menu) draw(a area, _ *dashboard) {
 	}
 	for i := m.top; i < m.top+m.shown; i++ {
 		block := lines(i)
-		if drawLines(a, block, scroll{}); !m.items[i].heading {
+		if a.putLines(block); !m.items[i].heading {
 			a.sub(0, 0, a.w, len(block)).onRow(i == m.at, func() { m.at = i })
 			if i == m.at {
 				a.mark(0)

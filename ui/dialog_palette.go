@@ -71,7 +71,7 @@ func newPalette(d *dashboard) dialog {
 		}
 	}
 	for _, b := range d.frame.Brokers {
-		p.all = append(p.all, subjectItem(model.Subject{Kind: model.BrokerSubject, Broker: b.ID}))
+		p.all = append(p.all, subjectItem(brokerSubject(b.ID)))
 	}
 	for i, page := range breakPages {
 		if page.disabled(d) == "" && i != faultsPage { // a fault makes no sense without its heading
@@ -95,7 +95,7 @@ func (p *palette) narrow() {
 		items = append(items, subjectItem(s))
 	}
 	for _, name := range topics {
-		items = append(items, subjectItem(model.Subject{Kind: model.TopicSubject, Topic: name}))
+		items = append(items, subjectItem(topicSubject(name)))
 	}
 	p.items, p.at, p.top = items, 0, 0
 	if text != "" {
@@ -161,7 +161,7 @@ func (p *palette) draw(a area, d *dashboard) {
 	p.menu.draw(a.sub(0, 1, a.w, a.h-1-noteRows), d)
 	if len(p.items) > 0 {
 		x := &p.items[p.at]
-		drawLines(a.below(a.h-noteRows), wrapText(x.noteStyle, strings.TrimSpace(x.note), a.w, 0), scroll{})
+		a.below(a.h-noteRows).putText(x.noteStyle, strings.TrimSpace(x.note))
 	}
 }
 

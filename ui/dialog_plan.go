@@ -61,8 +61,7 @@ func (c *consent) follow(d *dashboard) {
 func planPages(lines []model.PlanText) pages {
 	p := pages{indent: ownIndent}
 	for _, l := range lines {
-		text := strings.TrimLeft(l.Text, " ")
-		p.lines = append(p.lines, line{{plain, l.Text[:len(l.Text)-len(text)]}, {planStyle(l.Kind), text}})
+		p.lines = append(p.lines, line{{planStyle(l.Kind), l.Text}})
 	}
 	return p
 }
@@ -159,10 +158,10 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 	switch {
 	case c.given:
 		if p := c.batches.progress; p != nil {
-			a.putLine(0, progressBar(p, a.w), 0)
+			a.putLine(0, progressBar(p, a.w))
 			a = a.below(1)
 		}
-		drawLines(a, c.outcomeLines(d, a.w, a.h), scroll{})
+		a.putLines(c.outcomeLines(d, a.w, a.h))
 	case c.needsName():
 		x := a.put(0, 0, plain, "To write this, type ")
 		x = a.put(x, 0, strong, c.plan.Confirm)
@@ -173,7 +172,7 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 			c.typed.draw(a.sub(0, 1, a.w, 1), true)
 		}
 	case c.asking():
-		a.putLine(0, line{{plain, "Press "}, {keyName, "y"}, {plain, " to write this."}}, 0)
+		a.putLine(0, line{{plain, "Press "}, {keyName, "y"}, {plain, " to write this."}})
 	}
 	if c.asking() {
 		a.put(0, a.h-1, bad, c.err)

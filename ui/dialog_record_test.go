@@ -171,7 +171,7 @@ func TestWrap(t *testing.T) {
 		{"", 5, 0, ""},
 	} {
 		var rows []string
-		for _, l := range wrap(line{{plain, ""}, {plain, c.text}}, c.w, c.own) {
+		for _, l := range wrap(line{{plain, c.text}}, c.w, c.own) {
 			if n := width(strings.TrimRight(l.text(), " ")); n > c.w {
 				t.Errorf("%q in %d: a row is %d wide: %q", c.text, c.w, n, l.text())
 			}

@@ -27,7 +27,7 @@ func (e *exercise) follow(d *dashboard) {
 	if s == nil {
 		return
 	}
-	put := func(l ...span) { e.lines = append(e.lines, append(line{{plain, ""}}, l...)) }
+	put := func(l ...span) { e.lines = append(e.lines, l) }
 	e.lines, e.rows = e.lines[:0], nil
 	put(span{heading, cmp.Or(s.Title, s.Name)})
 	put(span{plain, cmp.Or(s.Goal, "This scenario has no goal.")})

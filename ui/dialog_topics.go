@@ -221,7 +221,7 @@ func newReassign(d *dashboard) dialog {
 	name, target := "", ""
 	f := &form{name: "Reassign a partition", yes: enterDoes(d, "move"), build: buildReassign,
 		about: []string{"Leave brokers empty to cancel the running move."}}
-	if s.Kind == model.PartitionSubject || s.Kind == model.ReplicaSubject {
+	if hasPartition(s) {
 		tp := model.TP(s.Topic, s.Partition)
 		a := clusterOf(d.frame).Assignment(tp)
 		name, target = tp.String(), model.JoinIDs(a.Target())

@@ -23,29 +23,42 @@ func (l line) text() string {
 	return b.String()
 }
 
-// putLine draws a line, without its first skip columns.
-func (a area) putLine(y int, l line, skip int) {
+// putLine draws a line.
+func (a area) putLine(y int, l line) {
 	x := 0
 	for _, s := range l {
-		text := s.text
-		if skip > 0 {
-			w := width(text)
-			text = cutLeft(text, skip)
-			skip -= w - width(text)
-		}
-		if x >= a.w && strings.TrimSpace(text) != "" { // the row is full
+		if x >= a.w && strings.TrimSpace(s.text) != "" { // the row is full
 			a.put(a.w-1, y, s.st, ellipsis)
 			return
 		}
-		x = a.put(x, y, s.st, text)
+		x = a.put(x, y, s.st, s.text)
 	}
+}
+
+// putLines draws as many lines as fit.
+func (a area) putLines(lines []line) { drawLines(a, lines, scroll{}) }
+
+// putText draws a text in as many rows as it needs.
+func (a area) putText(st style, text string) { a.putLines(wrapText(st, text, a.w, 0)) }
+
+// from is a line without its first columns.
+func (l line) from(column int) line {
+	if column == 0 {
+		return l
+	}
+	rest := make(line, len(l))
+	for i, s := range l {
+		rest[i] = span{s.st, cutLeft(s.text, column)}
+		column -= width(s.text) - width(rest[i].text)
+	}
+	return rest
 }
 
 // ownIndent tells wrap to indent by two more columns than the line itself.
 const ownIndent = -1
 
 // wrap breaks a line at spaces, and indents the rows after the first. Words longer than
-// a row are broken too, but never the first span.
+// a row are broken too.
 func wrap(l line, w, indent int) []line {
 	if indent == ownIndent {
 		text := l.text()
@@ -58,12 +71,8 @@ func wrap(l line, w, indent int) []line {
 		out = append(out, row)
 		row, used = line{{plain, strings.Repeat(" ", indent)}}, indent
 	}
-	for i, s := range l {
-		if i == 0 {
-			put(s.st, s.text)
-			continue
-		}
-		for _, word := range words(s.text) {
+	for _, s := range l {
+		for word := range strings.SplitAfterSeq(s.text, " ") {
 			if short := strings.TrimRight(word, " "); used+width(word) > w && used+width(short) <= w {
 				word = short
 			}
@@ -87,20 +96,7 @@ func wrap(l line, w, indent int) []line {
 
 // wrapText breaks a text in one style.
 func wrapText(st style, text string, w, indent int) []line {
-	return wrap(line{{st, ""}, {st, text}}, w, indent)
-}
-
-// words cuts a text after each space.
-func words(s string) []string {
-	var out []string
-	from := 0
-	for i := range len(s) {
-		if s[i] == ' ' {
-			out = append(out, s[from:i+1])
-			from = i + 1
-		}
-	}
-	return append(out, s[from:])
+	return wrap(line{{st, text}}, w, indent)
 }
 
 // twoColumns is the width from which columns are side by side.
@@ -171,7 +167,7 @@ func leftColumn(w int) int { return w / 2 }
 
 func drawLines(a area, lines []line, s scroll) {
 	for y := 0; y < a.h && s.y+y < len(lines); y++ {
-		a.putLine(y, lines[s.y+y], s.x)
+		a.putLine(y, lines[s.y+y].from(s.x))
 	}
 }
 

@@ -157,7 +157,7 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 	l.top, l.page = l.visible[0], len(l.visible)
 	for i, k := range l.visible {
 		part := a.sub(0, 0, a.w, len(blocks[i]))
-		drawLines(part, blocks[i], scroll{})
+		part.putLines(blocks[i])
 		l.offer(part, k, focused && s.compare(k, l.cursor) == 0)
 		a = a.below(len(blocks[i]))
 	}

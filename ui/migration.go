@@ -38,9 +38,9 @@ func (d *dashboard) drawMigration(a area) area {
 		info += " for " + ageText(f.Now-m.Since)
 	}
 	pane := a.sub(0, 0, a.w, h).title("Migration to KRaft", false, info)
-	drawLines(pane, phase, scroll{})
+	pane.putLines(phase)
 	drawModes(pane.below(len(phase)), m)
-	drawLines(pane.below(len(phase)+modeBoxRows), next, scroll{})
+	pane.below(len(phase) + modeBoxRows).putLines(next)
 	return a.below(h)
 }
 

@@ -150,7 +150,7 @@ func fixHint(d *dashboard, topic string) line {
 func (d *dashboard) drawNarration(a area) {
 	row := func(y int, st style, label string, l line) {
 		a.put(1, y, st, label)
-		a.sub(width(" Last ━  "), y, a.w, 1).putLine(0, l, 0)
+		a.sub(width(" Last ━  "), y, a.w, 1).putLine(0, l)
 	}
 	sentence := func(s span, otherwise string) line {
 		if s.text == "" {
@@ -173,7 +173,7 @@ func (d *dashboard) drawNarration(a area) {
 			a.sub(0, 1, a.w, 1).clear()
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
-		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning(), 0)
+		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
 	case ending != nil && d.frame.At == nil:
 		row(2, strong, "Now", append(ending, span{plain, "."}))
 	case ending != nil:

@@ -117,7 +117,7 @@ func subjectNamed(v *model.View, name string) model.Subject {
 		return subjectCut(v, head, tail)
 	}
 	if v.KnowsTopic(name) {
-		return model.Subject{Kind: model.TopicSubject, Topic: name}
+		return topicSubject(name)
 	}
 	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject} {
 		if s, err := model.ParseSubject(kind, name); err == nil && (partitionSource{v}).has(model.TP(s.Topic, s.Partition)) {
@@ -184,7 +184,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 			from, list := m[0], row[m[2]:m[3]]
 			for _, n := range aNumber().FindAllIndex(list, -1) {
 				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && brokerOf(f, id) != nil {
-					out = append(out, mention{a.sub(from, y, m[2]+n[1]-from, 1), model.Subject{Kind: model.BrokerSubject, Broker: id}})
+					out = append(out, mention{a.sub(from, y, m[2]+n[1]-from, 1), brokerSubject(id)})
 				}
 				from = m[2] + n[1] + 1
 			}

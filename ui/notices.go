@@ -58,7 +58,7 @@ func (d *dashboard) refusedSince(seq uint64) string {
 // drawAwaited says what kstate waits for, and the last warning since notice seq.
 func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 	a.put(0, 0, faint, what)
-	drawLines(a.below(2), wrapText(warn, d.refusedSince(seq), a.w, 0), scroll{})
+	a.below(2).putText(warn, d.refusedSince(seq))
 }
 
 // say shows a notice until the next key, or until its time is over.

@@ -36,12 +36,12 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	}
 	for y, p := range rows[:n] {
 		g.drawRow(a, y, clusterOf(f), p)
-		a.sub(0, y, a.w, 1).onClick(reveal(model.Subject{Kind: model.PartitionSubject, Topic: p.Name.Topic, Partition: p.Name.Partition}))
+		a.sub(0, y, a.w, 1).onClick(reveal(model.PartitionAsSubject(p.Name)))
 	}
 	if legend := append(rest, signsLegend()...); !g.hasWords() && width(legend.text()) <= a.w {
 		rest = legend
 	}
-	a.putLine(n, rest, 0)
+	a.putLine(n, rest)
 }
 
 // partitionsSearched is how far a frame looks for trouble by itself. Beyond, only the findings lead there.

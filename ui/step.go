@@ -10,12 +10,12 @@ import (
 
 // stepLines shows a step in full, and its result.
 func stepLines(s model.Step, r *model.Result, p *payloads) []line {
-	out := []line{{{plain, ""}, {stepStyle(s), s.String()}}, nil}
+	out := []line{{{stepStyle(s), s.String()}}, nil}
 	switch s := s.(type) {
 	case *model.Elect:
 		return append(out[:0], electLines(s)...)
 	case *model.Call:
-		out[0] = line{{strong, ""}, {strong, callTitle(s)}}
+		out[0] = line{{strong, callTitle(s)}}
 		return append(out, callLines(s, r, p)...)
 	case *model.OpenBatch:
 		return append(out, batchLines(s)...)
@@ -93,14 +93,14 @@ func callTitle(s *model.Call) string {
 func callLines(s *model.Call, r *model.Result, p *payloads) []line {
 	var out []line
 	if r != nil && r.Code != model.CodeOK {
-		out = append(out, line{{bad, ""}, {bad, "no response: " + r.Code.String()}})
+		out = append(out, line{{bad, "no response: " + r.Code.String()}})
 	}
 	for i := range s.Ops {
 		if i == fieldsShown {
 			return append(out, line{{faint, fmt.Sprintf("and %d more operations", len(s.Ops)-i)}})
 		}
 		op := &s.Ops[i]
-		out = append(out, line{{faint, ""}, {faint, itoa(i+1) + " "}, {strong, op.Kind.String() + " " + op.Path}, {faint, versionText(op)}})
+		out = append(out, line{{faint, itoa(i+1) + " "}, {strong, op.Kind.String() + " " + op.Path}, {faint, versionText(op)}})
 		if op.Kind.Writes() && op.Kind != model.OpDelete {
 			out = append(out, indented("    ", p.ofZnode(op.Path, op.Data))...)
 		}
@@ -115,7 +115,7 @@ func callLines(s *model.Call, r *model.Result, p *payloads) []line {
 func resultLines(op *model.Op, r *model.OpResult, p *payloads) []line {
 	switch {
 	case r.Check != model.CodeOK:
-		return []line{{{bad, ""}, {bad, "  → not done, because /controller_epoch has changed: " + r.Check.String()}}}
+		return []line{{{bad, "  → not done, because /controller_epoch has changed: " + r.Check.String()}}}
 	case r.Code != model.CodeOK:
 		return []line{{{warn, "  → " + r.Code.String()}}}
 	}
@@ -124,7 +124,7 @@ func resultLines(op *model.Op, r *model.OpResult, p *payloads) []line {
 	case model.OpGet:
 		out = append(out, indented("    ", p.ofZnode(op.Path, r.Data))...)
 	case model.OpChildren:
-		out = append(out, line{{plain, ""}, {plain, "    " + orNone(strings.Join(r.Children, ", "))}})
+		out = append(out, line{{plain, "    " + orNone(strings.Join(r.Children, ", "))}})
 	}
 	return out
 }

@@ -18,7 +18,7 @@ func electLines(s *model.Elect) []line {
 	}
 	out := []line{
 		{{strong, "elect " + s.TopicPartition.String()}, {faint, " by strategy "}, {plain, v.Strategy.String()}},
-		{{st, ""}, {st, outcome}},
+		{{st, outcome}},
 	}
 	if text := cmp.Or(s.Setting, noUncleanNeeded(v)); text != "" {
 		out = append(out, line{{faint, text}})

@@ -61,14 +61,14 @@ func TestPutLineCutsBetweenSpans(t *testing.T) {
 		for _, s := range c.spans {
 			l = append(l, span{plain, s})
 		}
-		k.all().putLine(0, l, c.skip)
+		k.all().putLine(0, l.from(c.skip))
 		if got := k.text(); got != c.want {
 			t.Errorf("%q from column %d: %q, want %q", c.spans, c.skip, got, c.want)
 		}
 	}
 	var k canvas
 	k.reset(0, 0)
-	k.all().putLine(0, line{{plain, "a"}}, 0)
+	k.all().putLine(0, line{{plain, "a"}})
 }
 
 // Writing over half of a wide character removes the other half.

@@ -52,5 +52,5 @@ func (d *dashboard) drawUnknown(a area, v view, why string) {
 			a = a.title(p.name, d.view == v, "not known")
 		}
 	}
-	drawLines(a, wrapText(warn, why, a.w, 0), scroll{})
+	a.putText(warn, why)
 }

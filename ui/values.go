@@ -51,23 +51,6 @@ func recordText(l *model.LeaderIsrAndControllerEpoch) string {
 	return s
 }
 
-// subjectName is the name of a subject on the screen.
-func subjectName(s model.Subject) string {
-	switch s.Kind {
-	case model.TopicSubject:
-		return "topic " + s.Topic
-	case model.PartitionSubject:
-		return "partition " + model.TP(s.Topic, s.Partition).String()
-	case model.ReplicaSubject:
-		return "replica " + model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker}.String()
-	case model.BrokerSubject:
-		return "broker " + itoa(s.Broker)
-	case model.LeadershipSubject, model.ControllerSubject:
-		return s.Kind.String()
-	}
-	return ""
-}
-
 // duration is short for narrow columns: 12ms, 3.4s, 5m, 2h.
 func duration(ms int64) string {
 	switch {

@@ -109,7 +109,7 @@ func (l *brokerList) keys() []binding { return nil }
 
 func (l *brokerList) chosen(f *model.Frame) model.Subject {
 	if b, ok := l.current(f); ok {
-		return model.Subject{Kind: model.BrokerSubject, Broker: b.ID}
+		return brokerSubject(b.ID)
 	}
 	return model.Subject{}
 }

@@ -49,14 +49,14 @@ func (l *deletionList) keys() []binding { return stepKeys() }
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {
 	if r, ok := l.current(f); ok {
-		return model.Subject{Kind: model.TopicSubject, Topic: r.topic}
+		return topicSubject(r.topic)
 	}
 	return model.Subject{}
 }
 
 // bestFix is the first remedy for a topic, or nil.
 func bestFix(f *model.Frame, topic string) *model.Fix {
-	if c := fixesFor(f.Attention, model.Subject{Kind: model.TopicSubject, Topic: topic}); c != nil {
+	if c := fixesFor(f.Attention, topicSubject(topic)); c != nil {
 		return &c.Fix[0]
 	}
 	return nil
@@ -124,7 +124,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		if a = a.below(1); x.topic == followed {
 			lines := deletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
-			drawLines(a, lines, scroll{})
+			a.putLines(lines)
 			a = a.below(len(lines))
 		}
 	}
@@ -216,7 +216,7 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *deletion, followed bool
 		if last := len(fix) - 1; fix != nil && fix[last].st == good && at+width(fix.text()) > a.w {
 			fix = fix[:last] // good news can be left out, but not a warning
 		}
-		a.sub(at, 0, a.w, 1).putLine(0, fix, 0)
+		a.sub(at, 0, a.w, 1).putLine(0, fix)
 	}
 }
 

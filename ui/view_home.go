@@ -176,7 +176,7 @@ func (h *home) draw(a area, f *model.Frame, focused bool) {
 	if n == 0 {
 		a = a.title("Needs attention", focused, "")
 		st, text := allClear(f)
-		drawLines(a.sub(1, 0, a.w-1, a.h), wrapText(st, text, a.w-1, 0), scroll{})
+		a.sub(1, 0, a.w-1, a.h).putText(st, text)
 		return
 	}
 	a = a.title("Needs attention", focused, h.info(n)+", worst first")

@@ -53,7 +53,7 @@ func changeLines(changes []model.ZnodeChange, p *payloads) (out []line) {
 		if i > 0 {
 			out = append(out, nil)
 		}
-		out = append(out, line{{plain, ""}, {strong, op.Kind.String() + " " + op.Path}, {faint, "  " + about}})
+		out = append(out, line{{strong, op.Kind.String() + " " + op.Path}, {faint, "  " + about}})
 		out = append(out, content...)
 	}
 	return out

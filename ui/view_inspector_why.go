@@ -1,8 +1,6 @@
 package ui
 
 import (
-	"strings"
-
 	"kstate/model"
 )
 
@@ -43,8 +41,7 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 			out = append(out, line{{st, l.Text}})
 			continue
 		}
-		text := strings.TrimLeft(l.Text, " ")
-		out = append(out, wrap(line{{st, l.Text[:len(l.Text)-len(text)]}, {st, text}}, w, min(l.Indent, w/2))...)
+		out = append(out, wrapText(st, l.Text, w, min(l.Indent, w/2))...)
 	}
 	return out
 }

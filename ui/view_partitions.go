@@ -123,7 +123,7 @@ func partitionSubject(p query.Partition, ok bool) model.Subject {
 	if !ok {
 		return model.Subject{}
 	}
-	return model.Subject{Kind: model.PartitionSubject, Topic: p.Name.Topic, Partition: p.Name.Partition}
+	return model.PartitionAsSubject(p.Name)
 }
 
 func (l *partitionList) draw(a area, f *model.Frame, focused bool) {

@@ -52,5 +52,5 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 		}
 	})
 	m.drawEmpty(body, "no partitions")
-	a.putLine(a.h-1, signsLegend(), 0)
+	a.putLine(a.h-1, signsLegend())
 }

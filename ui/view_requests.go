@@ -82,7 +82,7 @@ func (r *requests) keys() []binding { return nil }
 
 func (r *requests) chosen(f *model.Frame) model.Subject {
 	if row, ok := r.current(f); ok && row.broker() >= 0 {
-		return model.Subject{Kind: model.BrokerSubject, Broker: int32(row.broker())}
+		return brokerSubject(int32(row.broker()))
 	}
 	return model.Subject{}
 }
@@ -104,7 +104,7 @@ func (r *requests) draw(a area, f *model.Frame, focused bool) {
 		case row.entry != nil:
 			drawBatchEntry(a, row.entry)
 		default:
-			a.putLine(0, line{row.heading}, 0)
+			a.putLine(0, line{row.heading})
 		}
 	})
 }

@@ -52,7 +52,7 @@ func (g *graphs) chosen(f *model.Frame) model.Subject {
 	if !clusterOf(f).KnowsTopic(g.topic()) {
 		return model.Subject{}
 	}
-	return model.Subject{Kind: model.TopicSubject, Topic: g.topic()}
+	return topicSubject(g.topic())
 }
 
 // draw lets the mouse select a state or an edge at the first click, and list its members at the second.

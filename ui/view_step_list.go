@@ -80,5 +80,5 @@ func (d *dashboard) drawNextStep(a area) {
 		}
 		add([]string{"in Kafka", "called by", ""}[min(i, 2)], name)
 	}
-	drawLines(a, lines, scroll{})
+	a.putLines(lines)
 }

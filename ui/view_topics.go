@@ -67,7 +67,7 @@ func (l *topicList) keys() []binding {
 
 func (l *topicList) chosen(f *model.Frame) model.Subject {
 	if t, ok := l.current(f); ok {
-		return model.Subject{Kind: model.TopicSubject, Topic: t.Name}
+		return topicSubject(t.Name)
 	}
 	return model.Subject{}
 }
@@ -76,7 +76,7 @@ func (l *topicList) chosen(f *model.Frame) model.Subject {
 func showPartitions(d *dashboard) {
 	t, _ := d.topics.current(d.frame)
 	n, _ := t.PartitionAfter(-1)
-	d.reveal(model.Subject{Kind: model.PartitionSubject, Topic: t.Name, Partition: n})
+	d.reveal(model.PartitionAsSubject(model.TP(t.Name, n)))
 }
 
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {

@@ -64,11 +64,11 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	a = a.below(rows * len(all))
 	own := line{{plain, "   "}, {plain, "Your own cluster, read-only: "}, {heading, ownCluster}}
 	if rows > 1 {
-		drawLines(a, []line{own[:2], {own[0], own[2]}}, scroll{})
+		a.putLines([]line{own[:2], {own[0], own[2]}})
 	} else if width(own.text()) > a.w {
-		a.putLine(0, line{own[0], {plain, "Your own: "}, own[2]}, 0)
+		a.putLine(0, line{own[0], {plain, "Your own: "}, own[2]})
 	} else {
-		a.putLine(0, own, 0)
+		a.putLine(0, own)
 	}
 }
 
