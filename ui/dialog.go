@@ -94,42 +94,6 @@ func drawKeyRow(a area, keys []key.Help) {
 	drawKey(a, room, last)
 }
 
-// drawChoices shows what ← and → go through, in as many rows as that takes, and returns the area below.
-// If they are numbered, a click on one presses its number.
-func drawChoices(a area, names []string, chosen int, numbered bool) area {
-	x := 0
-	for i, name := range names {
-		l := line{{plain, " " + name + " "}}
-		if i == chosen {
-			l = line{{heading, "[" + name + "]"}}
-		}
-		if numbered {
-			l = append(line{{keyName, itoa(i + 1)}}, l...)
-		}
-		w := width(l.text())
-		if x > 0 && x+w > a.w {
-			a, x = a.below(1), 0
-		}
-		place := a.sub(x, 0, w, 1)
-		if place.putLine(0, l); numbered {
-			place.onClick(func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + i), Text: itoa(i + 1)}) })
-		}
-		x += w + 1
-	}
-	return a.below(1)
-}
-
-// turnOf is by how many choices a key goes to the right: 1, -1 or 0.
-func turnOf(k tea.KeyPressMsg) int {
-	switch k.String() {
-	case "left", "h":
-		return -1
-	case "right", "l":
-		return 1
-	}
-	return 0
-}
-
 // question asks before something that cannot be undone.
 type question struct {
 	name  string

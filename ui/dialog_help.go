@@ -55,16 +55,12 @@ var helpColumns = [2][]helpGroup{{
 }}
 
 // help has a page each for the keys that matter, the filters of the view, and the symbols.
-type help struct {
-	names []string
-	pages []*pages
-	at    int
-}
+type help struct{ tabbed }
 
 func newHelp(d *dashboard) dialog {
-	h := &help{}
+	h := &help{tabbed{name: "Help"}}
 	add := func(name string, indent int, lines []line) {
-		h.names, h.pages = append(h.names, name), append(h.pages, &pages{indent: indent, width: 2 * helpColumn, lines: lines})
+		h.add(name, &pages{indent: indent, width: 2 * helpColumn, lines: lines})
 	}
 	add("Keys", helpKey, keyLines(d))
 	if v, ok := d.view.(searchable); ok {
@@ -120,29 +116,13 @@ func symbolLines() (lines []line) {
 	return lines
 }
 
-func (h *help) title() string { return "Help" }
-
-// size is that of the largest page, so that their names stay in place.
-func (h *help) size(d *dashboard) (w, rows int) {
-	for _, p := range h.pages {
-		_, n := p.size(d)
-		rows = max(rows, n)
-	}
-	return 2 * helpColumn, rows + 1
-}
-
-func (h *help) draw(a area, d *dashboard) {
-	h.pages[h.at].draw(drawChoices(a, h.names, h.at, false).below(1), d)
-}
-
 func (h *help) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	if k.String() == ":" && d.hasFrame() {
 		return outcome{close: 1, open: newPalette(d)}
 	}
-	h.at = (h.at + turnOf(k) + len(h.pages)) % len(h.pages)
-	return h.pages[h.at].press(d, k)
+	return h.tabbed.press(d, k)
 }
 
 func (h *help) keys() []key.Help {
-	return []key.Help{{Key: "← →", Desc: "page"}, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
+	return []key.Help{pageKey, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }
