@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"strings"
 
 	"kstate/model"
 )
@@ -97,8 +96,8 @@ func znodeForm(d *dashboard, remove bool) *form {
 		f.name, f.yes, f.fields = "Delete a znode", "delete", f.fields[:1]
 	}
 	f.build = func(_ *dashboard, v []string) (model.Command, error) {
-		if path := v[0]; !strings.HasPrefix(path, "/") || strings.HasSuffix(path, "/") || strings.Contains(path, "//") {
-			return nil, fmt.Errorf("a path begins with / and does not end with /")
+		if err := model.CheckPath(v[0]); err != nil {
+			return nil, fmt.Errorf("that is no path: %w", err)
 		}
 		if remove {
 			return model.WriteZnode{Path: v[0], Delete: true}, nil

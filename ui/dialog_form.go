@@ -176,9 +176,6 @@ func (f *form) keys() []key.Help {
 	return append(keys, cancelKey)
 }
 
-// topicChosen is the topic of the selected row, if it has one.
-func topicChosen(d *dashboard) string { return d.row().Topic }
-
 // knownTopic checks that a topic exists.
 func knownTopic(d *dashboard, topic string) error {
 	switch {

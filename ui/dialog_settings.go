@@ -12,7 +12,7 @@ func settingsMenu(d *dashboard) *menu {
 	ask := func(text, note string, f *form) {
 		m.items = append(m.items, menuItem{text: text + " …", note: note, do: outcome{close: 1, open: f}})
 	}
-	topic := topicChosen(d)
+	topic := d.row().Topic
 	if topic != "" {
 		m.head("topic " + clean(topic))
 		name := model.UncleanSetting

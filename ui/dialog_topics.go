@@ -156,7 +156,7 @@ func configPairs(text string) (map[string]string, error) {
 }
 
 func newAddPartitions(d *dashboard) dialog {
-	topic, total := topicChosen(d), ""
+	topic, total := d.row().Topic, ""
 	if t := clusterOf(d.frame).Topic(topic); t != nil {
 		total = itoa(t.PartitionCount() + 1)
 	}
@@ -182,7 +182,7 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 }
 
 func newDeleteTopic(d *dashboard) dialog {
-	topic := topicChosen(d)
+	topic := d.row().Topic
 	about := []string{"This deletes its data on all brokers, then its znodes."}
 	if d.frame.Mode == model.AdminMode && topic != "" && clusterOf(d.frame).IsQueued(topic) {
 		return &question{name: "Cancel a deletion", yes: "show the plan",

@@ -137,7 +137,7 @@ func (l *finder[K, R]) stale(f *model.Frame) bool {
 	case s.duration < searchWait || l.wake == nil:
 		return true
 	}
-	same := records(s.frame) == records(f) && s.frame.Position == f.Position && s.frame.Attention == f.Attention && s.frame.Progress == f.Progress && reflect.DeepEqual(s.frame.Brokers, f.Brokers)
+	same := s.frame.History.End() == f.History.End() && s.frame.Position == f.Position && s.frame.Attention == f.Attention && s.frame.Progress == f.Progress && reflect.DeepEqual(s.frame.Brokers, f.Brokers)
 	return !same && time.Since(s.began) > searchShare*s.duration
 }
 

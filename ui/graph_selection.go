@@ -51,7 +51,7 @@ func (x graphItem) meaning() line {
 	if x.isState() {
 		return line{{heading, x.From.String()}, {plain, ": it " + stateLooks[x.From].means + "."}}
 	}
-	return line{{heading, edgeText(x.From, x.To)}, {plain, ": " + edgeMeanings[edge(x)] + "."}}
+	return line{{heading, edgeText(edge(x))}, {plain, ": " + edgeMeanings[edge(x)] + "."}}
 }
 
 // condition is that of a breakpoint on the item.
@@ -66,7 +66,7 @@ func (x graphItem) condition() string {
 func (d *dashboard) listMembers(x graphItem, topic string) {
 	name, wanted := x.From.String(), func(t string) bool { return topic == "" || t == topic }
 	if !x.isState() {
-		name = x.From.noun() + "s " + edgeText(x.From, x.To)
+		name = x.From.noun() + "s " + edgeText(edge(x))
 	}
 	if topic != "" {
 		name += ", of " + topic

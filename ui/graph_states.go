@@ -32,6 +32,11 @@ func (s machineState) noun() string {
 // edge leads from one state to another.
 type edge = model.Edge[machineState]
 
+var stateWords = strings.NewReplacer("Partition", "", "Replica", "")
+
+// edgeText is "Online → Offline".
+func edgeText(e edge) string { return e.From.short() + " → " + e.To.short() }
+
 // graphOf is the legal graph of a machine, with its states in the order of a life.
 func graphOf(m model.Machine) model.Graph[machineState] {
 	if m == model.PartitionStateMachine {
@@ -56,6 +61,14 @@ type transition struct {
 	subject model.Replica
 	refused bool
 	reason  string
+}
+
+// memberName is that of a replica, or with model.NoBroker of a partition.
+func memberName(r model.Replica) string {
+	if r.Broker == model.NoBroker {
+		return r.TopicPartition.String()
+	}
+	return r.String()
 }
 
 func transitionOf(s model.Step) (t transition, ok bool) {

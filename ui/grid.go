@@ -71,7 +71,7 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 		texts, styles = append(texts, cells), append(styles, dress(r, cells))
 	}
 	t := l.fit(texts, a.w)
-	t.place(a.w, func(i, x, w int) {
+	t.place(func(i, x, w int) {
 		a.sub(x, 0, w, 1).onClick(func(*dashboard) { l.sortBy(i) })
 	})
 	a = t.header(a)

@@ -43,7 +43,7 @@ func batchLines(s *model.OpenBatch) (out []line) {
 	for _, g := range s.Groups {
 		var names []string
 		for _, r := range g.First {
-			names = append(names, strings.TrimSuffix(r.String(), "@"+itoa(model.NoBroker)))
+			names = append(names, memberName(r))
 		}
 		if more := g.Total - len(names); more > 0 {
 			names = append(names, "and "+itoa(more)+" more")

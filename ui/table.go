@@ -1,48 +1,34 @@
 package ui
 
-// column is one column of a table. Columns without a width share the rest of the row
-// by their weight.
+// column is one column of a table.
 type column struct {
-	title  string
-	width  int
-	right  bool
-	weight int
-	gap    int // cells behind it, besides the usual one
+	title string
+	width int
+	right bool
+	gap   int // cells behind it, besides the usual one
 }
 
 // table draws rows of text under titles.
 type table []column
 
-const leastShare = 4
-
-// place calls put with the place of each column in a row of width w.
-func (t table) place(w int, put func(i, x, w int)) {
-	rest, weights := w-len(t)+1, 0
-	for _, c := range t {
-		rest -= c.width
-		weights += c.weight
-	}
+// place calls put with the place of each column.
+func (t table) place(put func(i, x, w int)) {
 	x := 0
 	for i, c := range t {
-		cw := c.width
-		if c.weight > 0 {
-			cw = max(rest*c.weight/weights, leastShare)
-			rest, weights = rest-cw, weights-c.weight
-		}
-		put(i, x, cw)
-		x += cw + 1 + c.gap
+		put(i, x, c.width)
+		x += c.width + 1 + c.gap
 	}
 }
 
 // header draws the titles and returns the area below.
 func (t table) header(a area) area {
-	t.place(a.w, func(i, x, w int) { t.put(a, i, x, 0, w, faint, t[i].title) })
+	t.place(func(i, x, w int) { t.put(a, i, x, 0, w, faint, t[i].title) })
 	return a.below(1)
 }
 
 // row draws one text in each column.
 func (t table) row(a area, y int, st style, values ...string) {
-	t.place(a.w, func(i, x, w int) {
+	t.place(func(i, x, w int) {
 		if i < len(values) {
 			if i == 0 { // a name: its end has the number of the partition
 				values[0] = shortMiddle(values[0], w)

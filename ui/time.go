@@ -115,7 +115,7 @@ func (d *dashboard) followMoment(f *model.Frame) {
 	}
 	episode, _ := episodeSource{f.History.Episodes}.before(n)
 	if d.leading != &d.log {
-		d.log.choose(min(n, records(f)))
+		d.log.choose(min(n, f.History.End()))
 		d.log.moved = f.Past != nil
 	}
 	if d.leading != &d.episodes {

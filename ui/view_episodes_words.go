@@ -2,7 +2,6 @@ package ui
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -258,15 +257,12 @@ var markWords = map[model.DeletionSet]struct{ on, off string }{
 // stepParts says a step in few words: its subject, what happens to that, and why. what is empty if
 // the step has no such form.
 func stepParts(s model.Step) (name, what, why string) {
+	if t, ok := transitionOf(s); ok && t.refused {
+		return memberName(t.subject), "can't go " + edgeText(t.edge), t.reason
+	} else if ok {
+		return memberName(t.subject), edgeText(t.edge), t.reason
+	}
 	switch s := s.(type) {
-	case *model.MovePartition:
-		return s.TopicPartition.String(), edgeText(s.From, s.To), s.Reason
-	case *model.MoveReplica:
-		return s.Replica.String(), edgeText(s.From, s.To), s.Reason
-	case *model.RefusePartition:
-		return s.TopicPartition.String(), "can't go " + edgeText(s.From, s.To), s.Reason
-	case *model.RefuseReplica:
-		return s.Replica.String(), "can't go " + edgeText(s.From, s.To), s.Reason
 	case *model.Elect:
 		if s.Verdict.Leader == model.NoLeader {
 			return s.TopicPartition.String(), "found no leader", s.Verdict.Why
@@ -281,11 +277,4 @@ func stepParts(s model.Step) (name, what, why string) {
 		return s.Level.String(), s.Text, ""
 	}
 	return "", "", ""
-}
-
-var stateWords = strings.NewReplacer("Partition", "", "Replica", "")
-
-// edgeText is "Online → Offline".
-func edgeText(from, to fmt.Stringer) string {
-	return stateWords.Replace(from.String() + " → " + to.String())
 }

@@ -20,13 +20,10 @@ type history struct {
 
 type recordRow = query.Record
 
-// records is how many there have been.
-func records(f *model.Frame) int { return f.History.End() }
-
 var recordRows = &rowKind[int, recordRow]{
 	noun:   "record",
 	fields: query.Records,
-	source: func(f *model.Frame) rowSource[int] { return numbers{f.History.First, records(f)} },
+	source: func(f *model.Frame) rowSource[int] { return numbers{f.History.First, f.History.End()} },
 	row:    func(f *model.Frame, n int) recordRow { return recordRow{Record: f.History.Record(n), Number: n} },
 	bad:    recordRow.Bad,
 }
@@ -70,7 +67,7 @@ func (h *history) move(f *model.Frame, m movement) {
 func (h *history) draw(a area, f *model.Frame, focused bool) {
 	s, of := h.shown(f)
 	h.settle(s)
-	info := h.info(records(f))
+	info := h.info(f.History.End())
 	if f.History.First > 0 {
 		info += ", the first " + itoa(f.History.First) + " dropped"
 	}

@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"fmt"
+	"math"
 
 	"kstate/internal/query"
 	"kstate/model"
@@ -88,7 +89,7 @@ func (r *requests) chosen(f *model.Frame) model.Subject {
 }
 
 var channelTable = table{{title: "BROKER", width: 6, right: true}, {title: "LINK", width: 4}, {title: "QUEUED", width: 6, right: true},
-	{title: "AGE", width: 6, right: true}, {title: "SENT", width: 7, right: true}, {title: "FIRST IN QUEUE", weight: 1}}
+	{title: "AGE", width: 6, right: true}, {title: "SENT", width: 7, right: true}, {title: "FIRST IN QUEUE", width: math.MaxInt16}}
 
 func (r *requests) draw(a area, f *model.Frame, focused bool) {
 	s, f := r.shown(f)

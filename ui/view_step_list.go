@@ -68,7 +68,7 @@ func (d *dashboard) drawNextStep(a area) {
 			if e.n > 0 {
 				who = model.Plural(e.n, e.To.noun())
 			}
-			add("moves", who+" "+edgeText(e.From, e.To))
+			add("moves", who+" "+edgeText(e.edge))
 		}
 		if t, _ := transitionOf(f.At); t.reason != "" {
 			add("because", t.reason)

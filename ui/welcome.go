@@ -3,9 +3,6 @@ package ui
 import (
 	"slices"
 
-	"charm.land/bubbles/v2/key"
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -125,19 +122,15 @@ func (d *dashboard) showElection() {
 		open(newElection)(d)
 		return
 	}
-	d.settle(outcome{command: model.RestartBroker{Broker: b.ID}, open: &restarting{b}})
+	says := question{name: "Restarting broker " + itoa(b.ID),
+		lines: []string{"It hands its leaders to the other brokers.", "When it is back, an election can return them."}}
+	d.settle(outcome{command: model.RestartBroker{Broker: b.ID}, open: &restarting{says, b}})
 }
 
 // restarting waits until a broker is back and in sync, and then gives way to the election.
-type restarting struct{ before *model.BrokerStatus }
-
-func (r *restarting) title() string { return "Restarting broker " + itoa(r.before.ID) }
-
-func (r *restarting) size(*dashboard) (w, h int) { return 50, 2 }
-
-func (r *restarting) draw(a area, _ *dashboard) {
-	a.put(0, 0, plain, "It hands its leaders to the other brokers.")
-	a.put(0, 1, plain, "When it is back, an election can return them.")
+type restarting struct {
+	question
+	before *model.BrokerStatus
 }
 
 func (r *restarting) follow(d *dashboard) {
@@ -154,12 +147,3 @@ func (r *restarting) follow(d *dashboard) {
 		d.settle(outcome{close: 1, open: newElection(d)})
 	}
 }
-
-func (r *restarting) press(_ *dashboard, k tea.KeyPressMsg) outcome {
-	if k.String() == "esc" {
-		return outcome{close: 1}
-	}
-	return outcome{}
-}
-
-func (r *restarting) keys() []key.Help { return []key.Help{closeKey} }

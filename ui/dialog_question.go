@@ -1,0 +1,49 @@
+package ui
+
+import (
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
+)
+
+// question asks before something that cannot be undone. Without yes, it only says something.
+type question struct {
+	name  string
+	lines []string
+	yes   string // what enter does
+	do    outcome
+}
+
+func (q *question) title() string { return q.name }
+
+func (q *question) size(d *dashboard) (w, h int) {
+	for _, l := range q.lines {
+		w = max(w, width(l))
+	}
+	return w, len(q.broken(d.w - frameWidth))
+}
+
+func (q *question) broken(w int) (out []line) {
+	for _, l := range q.lines {
+		out = append(out, wrapText(plain, l, w, 0)...)
+	}
+	return out
+}
+
+func (q *question) draw(a area, _ *dashboard) { a.putLines(q.broken(a.w)) }
+
+func (q *question) press(_ *dashboard, k tea.KeyPressMsg) outcome {
+	switch k.String() {
+	case "enter", "y":
+		return q.do
+	case "esc", "n", "q":
+		return outcome{close: 1}
+	}
+	return outcome{}
+}
+
+func (q *question) keys() []key.Help {
+	if q.yes == "" {
+		return []key.Help{closeKey}
+	}
+	return []key.Help{{Key: "enter", Desc: q.yes}, cancelKey}
+}
