@@ -7,68 +7,90 @@ import (
 	"kstate/model"
 )
 
-// drawStepRow draws the last but one row: whether the controller runs, and its next
-// step.
+// drawStepRow draws the last but one row: whether the controller runs, what must not be forgotten, a
+// message, and the next step.
 func (d *dashboard) drawStepRow(a area) {
-	f := d.frame
-	run, st := f.Run.String(), alarm
-	if f.Run == model.Running || f.Run == model.Waiting && !d.pace.slow(f) {
-		run, st = model.Running.String(), badge
-	}
-	if f.Mode.Beside() { // the controller is the cluster's own
-		run = "follows"
-	}
-	if onStandby(f) && f.Run == model.Running && f.At == nil {
-		run, st = "standby", alarm
-	}
-	if f.Past != nil {
-		run = map[bool]string{true: "playing", false: "past"}[f.Run == model.Running]
-	}
-	if f.Pace > 0 && (f.Past == nil || f.Run == model.Running) {
-		run += " " + itoa(int(f.Pace)) + "/s"
-	}
-	x := a.put(0, 0, st, " "+strings.Replace(strings.ToUpper(run), "/S", "/s", 1)+" ") + 1
-	if f := f.Present(); f.ContinuesAt > 0 {
-		x = a.put(x, 0, alarm, fmt.Sprintf(" continues in %d s ", max(0, f.ContinuesAt-f.Now+999)/1000)) + 1
-	}
-	if o := f.Original; o != nil && o.Mode == model.ControlMode && (o.Run == model.Paused || o.Pace > 0) {
-		x = a.put(x, 0, alarm, " the real controller is held: L ") + 1
-	}
-	if n := armed(f); n > 0 {
-		x = a.put(x, 0, warn, "*"+itoa(n)) + 1
-	}
-	if text := faultCount(f); text != "" {
-		x = a.put(x, 0, alarm, text) + 1
-	}
-	if f.Copying != "" {
-		x = a.put(x, 0, warn, "copying into the lab, "+f.Copying) + 1
-		x = a.put(x, 0, faint, "(esc cancels)") + reasonGap
-		if d.notice.text != "" && len(d.dialogs) == 0 {
-			d.drawNotice(a.sub(x, 0, a.w-x, 1))
+	f, x := d.frame, 0
+	put := func(spans ...span) {
+		for _, s := range spans {
+			x = a.put(x, 0, s.st, s.text) + 1
 		}
+	}
+	put(d.runBadge())
+	put(reminders(f)...)
+	if f.Copying != "" {
+		put(span{warn, "copying into the lab, " + f.Copying}, span{faint, "(esc cancels)  "})
+	}
+	told := d.notice.text != "" && len(d.dialogs) == 0
+	if told {
+		d.drawNotice(a.sub(x, 0, a.w-x, 1))
+		x += width(d.notice.text) + reasonGap
+	}
+	if f.Copying != "" || told && a.w-x < besideNotice {
 		return
 	}
-	if d.notice.text != "" && len(d.dialogs) == 0 {
-		d.drawNotice(a.sub(x, 0, a.w-x, 1))
-		if x += width(d.notice.text) + reasonGap; a.w-x < besideNotice {
-			return
-		}
-	}
 	if !f.Connection.Connected {
-		x = a.put(x, 0, bad, "no connection: "+orNone(f.Connection.Text)) + 1
+		put(span{bad, "no connection: " + orNone(f.Connection.Text)})
 	}
-	if p := f.Progress; p != nil {
-		x = a.put(x, 0, warn, progressText(p)) + 1
+	if f.Progress != nil {
+		put(span{warn, progressText(f.Progress)})
+	}
+	x = d.drawActivity(a, x)
+	if w := width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.w {
+		a.put(a.w-w, 0, warn, f.StopReason)
+	}
+}
+
+// runBadge says whether time passes on the screen, and how quickly.
+func (d *dashboard) runBadge() span {
+	f := d.frame
+	run, st := strings.ToUpper(f.Run.String()), alarm
+	if f.Run == model.Running || f.Run == model.Waiting && !d.pace.slow(f) {
+		run, st = "RUNNING", badge
+	}
+	if onStandby(f) && f.Run == model.Running && f.At == nil {
+		run, st = "STANDBY", alarm
 	}
 	switch {
+	case f.Past != nil && f.Run != model.Running:
+		return span{st, " PAST "}
+	case f.Past != nil:
+		run = "PLAYING"
+	case f.Mode.Beside(): // the controller is the cluster's own
+		run = "FOLLOWS"
+	}
+	if f.Pace > 0 {
+		run += " " + itoa(int(f.Pace)) + "/s"
+	}
+	return span{st, " " + run + " "}
+}
+
+// reminders are what the operator has set up, and may have forgotten.
+func reminders(f *model.Frame) (out []span) {
+	if now := f.Present(); now.ContinuesAt > 0 {
+		out = append(out, span{alarm, fmt.Sprintf(" continues in %d s ", max(0, now.ContinuesAt-now.Now+999)/1000)})
+	}
+	if o := f.Original; o != nil && o.Mode == model.ControlMode && (o.Run == model.Paused || o.Pace > 0) {
+		out = append(out, span{alarm, " the real controller is held: L "})
+	}
+	if n := armed(f); n > 0 {
+		out = append(out, span{warn, "*" + itoa(n)})
+	}
+	if text := faultCount(f); text != "" {
+		out = append(out, span{alarm, text})
+	}
+	return out
+}
+
+// drawActivity says what the controller is at, and returns the column after that.
+func (d *dashboard) drawActivity(a area, x int) int {
+	switch f := d.frame; {
 	case f.Past != nil && f.Past.Differs != "":
-		x = a.put(x, 0, bad, f.Past.Differs)
+		return a.put(x, 0, bad, f.Past.Differs)
 	case atReplayEnd(f):
-		x = a.put(x, 0, faint, new(model.ReplayEnd).String())
+		return a.put(x, 0, faint, new(model.ReplayEnd).String())
 	case d.showsSteps() && (f.Past != nil || f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !onStandby(f)):
-		x = d.drawSizes(a, x)
-	case f.Past != nil && f.At == nil:
-		x = a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(f.History.Record(f.Past.Record)).text)
+		return d.drawSizes(a, x)
 	case f.At != nil:
 		when := doIt
 		if f.Mode.Beside() && f.Origin != nil { // derived from writes that the picture has already
@@ -77,24 +99,32 @@ func (d *dashboard) drawStepRow(a area) {
 			x = a.put(x, 0, faint, "next: ")
 		}
 		next, _ := d.nextSentence(when)
-		x = a.put(x, 0, next.st, next.text)
-	case f.QueueLen > 0:
-		x = a.put(x, 0, faint, fmt.Sprintf("between events, %d queued", f.QueueLen))
-	case f.Run == model.Paused && !onStandby(f):
-		x = a.put(x, 0, faint, "idle; will pause when there is work")
-	case !f.Connection.Connected || f.Progress != nil: // nothing to add
-	case f.Alert != "":
-		x = a.put(x, 0, alarm, " "+f.Alert+" ")
-	case f.Mode.Beside():
-		x = a.put(x, 0, faint, followingText(f.Following))
-	case onStandby(f):
-		x = a.put(x, 0, warn, standbyText(f))
+		return a.put(x, 0, next.st, next.text)
+	case f.Past != nil:
+		return a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).text)
 	default:
-		x = a.put(x, 0, faint, "idle")
+		idle := idleText(f)
+		return a.put(x, 0, idle.st, idle.text)
 	}
-	if w := width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.w {
-		a.put(a.w-w, 0, warn, f.StopReason)
+}
+
+// idleText says why there is no next step.
+func idleText(f *model.Frame) span {
+	switch {
+	case f.QueueLen > 0:
+		return span{faint, fmt.Sprintf("between events, %d queued", f.QueueLen)}
+	case f.Run == model.Paused && !onStandby(f):
+		return span{faint, "idle; will pause when there is work"}
+	case !f.Connection.Connected || f.Progress != nil: // the row has said so
+		return span{}
+	case f.Alert != "":
+		return span{alarm, " " + f.Alert + " "}
+	case f.Mode.Beside():
+		return span{faint, followingText(f.Following)}
+	case onStandby(f):
+		return span{warn, standbyText(f)}
 	}
+	return span{faint, "idle"}
 }
 
 // followingText says whether the cluster's own controller can be followed.
