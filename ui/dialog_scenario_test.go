@@ -121,7 +121,7 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 		t.Errorf("%#v", got)
 	}
 	s := newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "enter", "ctrl+u", "'/a/", "tab", "'{}", "enter")
-	if len(s.dialogs) != 1 || s.given() != nil || !strings.Contains(s.text(), "begins with / and does not end with /") {
+	if len(s.dialogs) != 1 || s.given() != nil || !strings.Contains(s.text(), "it ends in a slash") {
 		t.Fatalf("a path that ends in /:\n%s", s.text())
 	}
 	s.typed("shift+tab", "backspace", "enter")
