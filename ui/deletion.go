@@ -139,7 +139,7 @@ func (x *deletion) progress() (deleted, all int) {
 // deletionOf tells how far the deletion of a topic is. t is the topic with the states that the controller
 // has, or nil if it is gone. ok is false if the topic is not being deleted at that moment, nor was.
 func (l *deletionLog) deletionOf(f *model.Frame, topic string, t *model.Topic, inferred bool) (x deletion, ok bool) {
-	v, n, records := clusterOf(f), moment(f), l.topics[topic]
+	v, n, records := f.Cluster(), f.Moment(), l.topics[topic]
 	switch {
 	case t != nil && (v.IsQueued(topic) || inferred):
 		x = deletion{topic: topic, retries: -1, census: census{t.PartitionCounts, t.ReplicaCounts, !f.Mode.Beside() || inferred, true}, inferred: inferred}
@@ -168,7 +168,7 @@ func (l *deletionLog) deletionOf(f *model.Frame, topic string, t *model.Topic, i
 
 // takeNews adds what the findings and an observer know.
 func (x *deletion) takeNews(f *model.Frame, records *deletionRecords) {
-	v := clusterOf(f)
+	v := f.Cluster()
 	for set, has := range []bool{model.ToBeDeleted: v.IsQueued(x.topic), model.DeletionStarted: v.TopicsWithDeletionStarted.Has(x.topic),
 		model.IneligibleForDeletion: v.TopicsIneligibleForDeletion.Has(x.topic)} {
 		if has {
@@ -178,7 +178,7 @@ func (x *deletion) takeNews(f *model.Frame, records *deletionRecords) {
 	found := foundAbout(f.Attention, x.topic)
 	if x.waits = blockersText(found.Waits); found.Since > 0 {
 		x.age = ageText(f.Now - found.Since)
-	} else if records != nil && records.queued < moment(f) {
+	} else if records != nil && records.queued < f.Moment() {
 		x.age = ageText(f.Now - records.queuedAt)
 	}
 	if v.TopicsIneligibleForDeletion.Has(x.topic) { // the findings may not be ready
@@ -237,16 +237,16 @@ const mostInferred = 2000
 // as they follow from the steps of its deletion. The znodes show none of these states. It is nil if no
 // such steps are known, or if working them out would hold up the screen.
 func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.Topic {
-	n := moment(f)
+	n := f.Moment()
 	if records == nil || n < records.first || n > records.deleted || records.partitions > mostInferred {
 		return nil
 	}
-	if t := clusterOf(f).Topic(s.topic); t != nil && t.PartitionCount() > mostInferred {
+	if t := f.Cluster().Topic(s.topic); t != nil && t.PartitionCount() > mostInferred {
 		return nil
 	}
 	c := model.NewCluster()
 	c.AddTopic(s.topic)
-	for number, p := range clusterOf(f).Topic(s.topic).Partitions() {
+	for number, p := range f.Cluster().Topic(s.topic).Partitions() {
 		c.UpdateAssignment(model.TP(s.topic, number), *p.Assignment)
 		c.PutPartitionState(model.TP(s.topic, number), p.State)
 		for _, r := range p.Replicas {

@@ -42,7 +42,7 @@ func (c *comparison) size(d *dashboard) (int, int) {
 	now := compared{[2]int{a.History.End(), b.History.End()}, [2]*model.Attention{a.Attention, b.Attention}, d.w - frameWidth - 1}
 	if now != c.of && (b.Present().Now >= c.due || now.room != c.of.room) {
 		c.lay(differencesOf(a, b), difference{"", "the original, " + d.clock(a.Now), "this copy, " + d.clock(b.Now)}, now.room)
-		c.of, c.due = now, b.Present().Now+int64(clusterOf(b).PartitionCount()/comparedPerMilli)
+		c.of, c.due = now, b.Present().Now+int64(b.Cluster().PartitionCount()/comparedPerMilli)
 	}
 	return c.pages.size(d)
 }

@@ -55,7 +55,7 @@ func guard(f *model.Frame, c model.Command) dialog {
 		name, scope = s.Topic, "topic "+s.Topic
 	}
 	harm := "This allows unclean elections for " + scope + ". They lose records when all in-sync replicas of a partition are down."
-	if lossy := onlyUnclean(clusterOf(f), s.Topic); lossy != nil {
+	if lossy := onlyUnclean(f.Cluster(), s.Topic); lossy != nil {
 		harm += " That is the case for " + model.FirstOf(lossy, 3, ", ") + "."
 	}
 	return newHarm(c, "change the setting", name, harm)

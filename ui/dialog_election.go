@@ -194,7 +194,7 @@ func (e *election) follow(d *dashboard) {
 	}
 	// A question tells a paused controller that the operator is still there, so only a key may ask it one.
 	changed := e.asked == nil && f.Past == nil && f.Run != model.Paused && f.History.End() != e.basis.records
-	if e.stale || changed && f.Now >= e.basis.at+int64(clusterOf(f).PartitionCount()/previewedPerMilli) {
+	if e.stale || changed && f.Now >= e.basis.at+int64(f.Cluster().PartitionCount()/previewedPerMilli) {
 		e.ask(d)
 	}
 }
@@ -349,7 +349,7 @@ func (e *election) scopeForm() dialog {
 	return &form{name: "Elect leaders for", yes: "preview", fields: []formField{newField("name", "", "empty: all partitions")},
 		about: []string{"Enter a topic, a partition such as orders-0, or broker 3."},
 		build: func(d *dashboard, v []string) (model.Command, error) {
-			s := subjectNamed(clusterOf(d.frame), v[0])
+			s := subjectNamed(d.frame.Cluster(), v[0])
 			id, isID := model.ParseID(strings.TrimPrefix(v[0], "broker "))
 			switch {
 			case v[0] == "":

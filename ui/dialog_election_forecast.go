@@ -52,7 +52,7 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		}
 		c.groups = append(c.groups, group)
 	}
-	if text := beyondElections(clusterOf(f), p.Scope.Subject); text != "" {
+	if text := beyondElections(f.Cluster(), p.Scope.Subject); text != "" {
 		c.warnings = append(c.warnings, text)
 	}
 	changes, again := p.Tally.Changes(), p.Tally[model.ElectsAgain]

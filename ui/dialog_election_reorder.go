@@ -120,7 +120,7 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 		tally[model.CannotChange] += len(s.Partitions)
 		c.groups = append(c.groups, forecastGroup{effect: model.CannotChange, reason: model.Plural(len(s.Partitions), "partition") + ": " + s.Why,
 			waitsFor: model.NoBroker, count: len(s.Partitions), rows: len(s.Partitions), row: func(f *model.Frame, i int) forecastRow {
-				leader := clusterOf(f).Partition(s.Partitions[i]).Leader()
+				leader := f.Cluster().Partition(s.Partitions[i]).Leader()
 				return forecastRow{TopicPartition: s.Partitions[i], from: leader, to: leader, why: []line{{{plain, s.Why}}}}
 			}})
 	}

@@ -181,7 +181,7 @@ func knownTopic(d *dashboard, topic string) error {
 	switch {
 	case topic == "":
 		return errors.New("enter the name of a topic")
-	case !clusterOf(d.frame).KnowsTopic(topic):
+	case !d.frame.Cluster().KnowsTopic(topic):
 		return fmt.Errorf("there is no topic %s", clean(topic))
 	}
 	return nil

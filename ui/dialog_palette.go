@@ -28,7 +28,7 @@ const (
 var commonKeys = []string{"V", "f", "w", "D", "C", "K", "S", "Z", "x", "L", "R", "A", "M", "W", "*", "space"}
 
 func newPalette(d *dashboard) dialog {
-	p := &palette{menu: menu{name: "Commands", yes: "run", empty: "nothing matches", terse: true}, typed: newInput(""), view: clusterOf(d.frame)}
+	p := &palette{menu: menu{name: "Commands", yes: "run", empty: "nothing matches", terse: true}, typed: newInput(""), view: d.frame.Cluster()}
 	add := func(text, note, barred string, run action) {
 		item := menuItem{text: text, note: note, do: outcome{close: 1, then: run}}
 		if barred == "" {

@@ -49,7 +49,7 @@ const maxPlaced = 10_000
 
 // placeable are the brokers that can get replicas. For old brokers, kstate registers as one.
 func placeable(f *model.Frame) []model.Broker {
-	return slices.DeleteFunc(slices.Clone(clusterOf(f).Brokers()), func(b model.Broker) bool {
+	return slices.DeleteFunc(slices.Clone(f.Cluster().Brokers()), func(b model.Broker) bool {
 		return f.Controller.Self && f.Mode == model.ControlMode && b.ID == f.Controller.ID
 	})
 }
@@ -60,7 +60,7 @@ func layoutOf(f *model.Frame, c model.CreateTopic) [][]int32 {
 	if f.Mode == model.AdminMode || c.Partitions > maxPlaced {
 		return nil
 	}
-	brokers, v, start := placeable(f), clusterOf(f), 0
+	brokers, v, start := placeable(f), f.Cluster(), 0
 	for i := range brokers {
 		if v.Leads(brokers[i].ID) < v.Leads(brokers[start].ID) {
 			start = i
@@ -91,7 +91,7 @@ func layoutLines(d *dashboard, v []string) (out []line) {
 func buildCreateTopic(d *dashboard, v []string) (model.Command, error) {
 	c := model.CreateTopic{Topic: v[0]}
 	err := model.ValidateTopicName(c.Topic)
-	if err == nil && clusterOf(d.frame).KnowsTopic(c.Topic) {
+	if err == nil && d.frame.Cluster().KnowsTopic(c.Topic) {
 		err = fmt.Errorf("topic %s already exists", c.Topic)
 	}
 	if err == nil && v[3] != "" {
@@ -157,7 +157,7 @@ func configPairs(text string) (map[string]string, error) {
 
 func newAddPartitions(d *dashboard) dialog {
 	topic, total := d.row().Topic, ""
-	if t := clusterOf(d.frame).Topic(topic); t != nil {
+	if t := d.frame.Cluster().Topic(topic); t != nil {
 		total = itoa(t.PartitionCount() + 1)
 	}
 	f := &form{name: "Add partitions", yes: enterDoes(d, "add"),
@@ -173,7 +173,7 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 	if err := knownTopic(d, v[0]); err != nil {
 		return nil, err
 	}
-	have := clusterOf(d.frame).Topic(v[0]).PartitionCount()
+	have := d.frame.Cluster().Topic(v[0]).PartitionCount()
 	n, err := number("total partitions", v[1], have+1)
 	if err != nil {
 		return nil, err
@@ -184,7 +184,7 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 func newDeleteTopic(d *dashboard) dialog {
 	topic := d.row().Topic
 	about := []string{"This deletes its data on all brokers, then its znodes."}
-	if d.frame.Mode == model.AdminMode && topic != "" && clusterOf(d.frame).IsQueued(topic) {
+	if d.frame.Mode == model.AdminMode && topic != "" && d.frame.Cluster().IsQueued(topic) {
 		return &question{name: "Cancel a deletion", yes: "show the plan",
 			lines: []string{clean(topic) + " is being deleted.", "kstate shows what is left of it, and how to keep that."},
 			do:    outcome{close: 1, command: model.CancelDeletion{Topic: topic}}}
@@ -223,7 +223,7 @@ func newReassign(d *dashboard) dialog {
 		about: []string{"Leave brokers empty to cancel the running move."}}
 	if hasPartition(s) {
 		tp := model.TP(s.Topic, s.Partition)
-		a := clusterOf(d.frame).Assignment(tp)
+		a := d.frame.Cluster().Assignment(tp)
 		name, target = tp.String(), model.JoinIDs(a.Target())
 		f.at = 1
 		f.about = append(f.about, "The replicas are now on "+assignmentText(a)+".")
@@ -237,7 +237,7 @@ func buildReassign(d *dashboard, v []string) (model.Command, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := clusterOf(d.frame).Partition(tp)
+	p := d.frame.Cluster().Partition(tp)
 	if p == nil || p.Assignment == nil {
 		return nil, fmt.Errorf("there is no partition %s", clean(v[0]))
 	}

@@ -38,7 +38,7 @@ type differences struct {
 }
 
 func differencesOf(original, copied *model.Frame) *differences {
-	x := &differences{frames: [2]*model.Frame{original, copied}, known: true, adopted: original.Mode.Beside() || onStandby(original) && original.Controller.ID >= 0}
+	x := &differences{frames: [2]*model.Frame{original, copied}, known: true, adopted: original.Mode.Beside() || original.OnStandby() && original.Controller.ID >= 0}
 	x.lost[0], x.lost[1] = copied.Losses()
 	x.read(0, "The original")
 	x.read(1, "This copy")

@@ -54,7 +54,7 @@ func (w *following) update(f *model.Frame) {
 	w.cluster.update(f.History)
 	w.deletions.update(f.History)
 	w.follow(f, w.topic(), w.chosen)
-	began, v := w.deletions.queued != w.queued, clusterOf(f)
+	began, v := w.deletions.queued != w.queued, f.Cluster()
 	w.queued = w.deletions.queued
 	first, waiting := v.TopicsToBeDeleted.After("")
 	switch {
@@ -82,14 +82,14 @@ func (w *following) isOver(f *model.Frame) bool {
 
 // states is a topic with the states that the controller has at the moment of a frame; nil if it is gone.
 func (w *following) states(f *model.Frame, topic string) (t *model.Topic, inferred bool) {
-	if clusterOf(f).KnowsTopic(topic) {
+	if f.Cluster().KnowsTopic(topic) {
 		t = f.View.Topic(topic)
 	}
 	if !f.Mode.Beside() || topic != w.topic() {
 		return t, false
 	}
 	c := &w.inferred
-	n := min(moment(f), w.own.changed+1) // later records are about other topics
+	n := min(f.Moment(), w.own.changed+1) // later records are about other topics
 	if c.moment != n || c.changed != w.own.changed || c.from != t {
 		c.moment, c.changed, c.from, c.topic = n, w.own.changed, t, inferredTopic(f, &w.own, w.deletions.topics[topic])
 	}
@@ -116,7 +116,7 @@ const (
 func (w *following) scene(f *model.Frame, s *story, held bool) *scene {
 	out := &scene{of: s.topic, census: w.census(f, s.topic)}
 	if s.topic == "" {
-		out.remark = partitionRemark(clusterOf(f))
+		out.remark = partitionRemark(f.Cluster())
 	}
 	last, next := s.around(f)
 	done := s.phases[:s.done(f)]
@@ -138,7 +138,7 @@ func (w *following) scene(f *model.Frame, s *story, held bool) *scene {
 }
 
 func (w *following) census(f *model.Frame, topic string) census {
-	if f.View == nil || onStandby(f) || hasForgotten(f) {
+	if f.View == nil || f.Unaware() {
 		return census{}
 	}
 	if topic == "" {

@@ -313,7 +313,7 @@ func cannotWrite(d *dashboard) string {
 }
 
 func cannotKnow(d *dashboard) string {
-	if onStandby(d.frame) {
+	if d.frame.OnStandby() {
 		return standbyText(d.frame) + "; to change the cluster now, run kstate admin"
 	}
 	return inPast(d)

@@ -95,7 +95,7 @@ const listChrome = 2
 // drawTopics shows the replicas of the selected topic below a short list, or beside a long one.
 func (d *dashboard) drawTopics(a area) {
 	var grid area
-	if n := clusterOf(d.frame).TopicCount + listChrome + 1; n+leastGrid <= a.h {
+	if n := d.frame.Cluster().TopicCount + listChrome + 1; n+leastGrid <= a.h {
 		grid = a.takeLast(a.h - n)
 	} else if a.w >= 2*twoColumns {
 		a, grid = a.split(a.w - twoColumns)

@@ -63,7 +63,7 @@ func (d *dashboard) drawWideHome(a area) {
 
 func (d *dashboard) drawBrokersAndPartitions(a area) {
 	f := d.frame
-	if onStandby(f) || hasForgotten(f) || f.View == nil {
+	if f.Unaware() || f.View == nil {
 		return
 	}
 	brokers := 1 + (len(f.Brokers)+barColumns(a.w)-1)/barColumns(a.w)

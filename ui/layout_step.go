@@ -44,7 +44,7 @@ func (d *dashboard) drawBelowGraphs(a area, stepsBeside bool) {
 	f := d.frame
 	t, inferred := d.following.states(f, d.following.topic())
 	switch {
-	case a.h < 2 || onStandby(f) || hasForgotten(f):
+	case a.h < 2 || f.Unaware():
 		return
 	case t != nil && !stepsBeside && a.h > t.PartitionCount()+2+logHeight:
 		drawTopicGrid(a.take(t.PartitionCount()+2), f, t, inferred)

@@ -11,7 +11,7 @@ const narrationHeight = 3
 func (d *dashboard) lastSentence() span {
 	f, s, size := d.frame, d.following.story(), d.stepper.size
 	last, _ := s.around(f)
-	if n := moment(f) - 1; size == model.IOGrain {
+	if n := f.Moment() - 1; size == model.IOGrain {
 		for ; n >= f.History.First && f.History.Record(n).Step == nil && !f.Mode.Beside(); n-- { // inputs are no steps
 		}
 		if n < f.History.First {
@@ -42,7 +42,7 @@ func lastEvent(f *model.Frame) span {
 	if _, begins := f.At.(*model.Begin); f.Event != nil && !begins {
 		return span{plain, "Handled the event: " + eventTitle(episodeOf(f, f.Event.Event))}
 	}
-	for n := moment(f) - 1; n >= max(h.First, moment(f)-inputsBetween); n-- {
+	for n := f.Moment() - 1; n >= max(h.First, f.Moment()-inputsBetween); n-- {
 		if end, ok := h.Record(n).Step.(*model.End); ok {
 			return span{plain, "Finished the event: " + eventTitle(episodeOf(f, end.Event.Event))}
 		}
@@ -53,7 +53,7 @@ func lastEvent(f *model.Frame) span {
 // episodeOf is that of the last event before the moment of a frame, or one without effects.
 func episodeOf(f *model.Frame, ev model.Event) *model.Episode {
 	all := f.History.Episodes
-	if i := all.Search(moment(f)) - 1; i >= 0 && all.At(i).Event == ev {
+	if i := all.Search(f.Moment()) - 1; i >= 0 && all.At(i).Event == ev {
 		return all.At(i)
 	}
 	return &model.Episode{Event: ev}
@@ -112,7 +112,7 @@ func (d *dashboard) ending() line {
 	x, ok := d.following.deletion(f, d.following.topic())
 	name := shortMiddle(x.topic, nameInLine)
 	switch {
-	case !ok && d.following.topic() != "" && f.View != nil && !onStandby(f) && !hasForgotten(f) && !f.View.KnowsTopic(d.following.topic()):
+	case !ok && d.following.topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.topic()):
 		return line{{plain, "there is no topic " + shortMiddle(d.following.topic(), nameInLine) + " at this moment"}}
 	case !ok:
 		return nil
@@ -162,7 +162,7 @@ func (d *dashboard) drawNarration(a area) {
 	idle := "Nothing: the controller is idle."
 	if d.frame.Mode.Beside() {
 		idle = "Not known yet. ← goes back through what the controller did."
-	} else if onStandby(d.frame) {
+	} else if d.frame.OnStandby() {
 		idle = standbyText(d.frame) + "."
 	}
 	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "Nothing that kstate has seen."))

@@ -176,7 +176,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 		}
 		for _, m := range nameOrBrokers().FindAllSubmatchIndex(row, -1) {
 			if m[2] < 0 {
-				if s := subjectNamed(clusterOf(f), string(row[m[0]:m[1]])); s.Kind != model.NoSubject {
+				if s := subjectNamed(f.Cluster(), string(row[m[0]:m[1]])); s.Kind != model.NoSubject {
 					out = append(out, mention{a.sub(m[0], y, m[1]-m[0], 1), s})
 				}
 				continue

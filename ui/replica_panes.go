@@ -35,7 +35,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 		rest = append(line{{faint, " and " + model.Plural(total-n, "more partition") + " "}}, rest...)
 	}
 	for y, p := range rows[:n] {
-		g.drawRow(a, y, clusterOf(f), p)
+		g.drawRow(a, y, f.Cluster(), p)
 		a.sub(0, y, a.w, 1).onClick(reveal(model.PartitionAsSubject(p.Name)))
 	}
 	if legend := append(rest, signsLegend()...); !g.hasWords() && width(legend.text()) <= a.w {
@@ -50,7 +50,7 @@ const partitionsSearched = 1000
 // drawTopicGrid shows the replicas of a topic, the partitions in trouble first. inferred tells that its
 // states are not just those that the znodes show.
 func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
-	v := clusterOf(f)
+	v := f.Cluster()
 	row := func(n int32) gridRow {
 		p := query.Partition{Partition: t.Partition(n), Name: model.TP(t.Name, n), Deleting: inferred || v.IsQueued(t.Name)}
 		return gridRow{p, p.Deleting && f.Mode.Beside() && !inferred}
@@ -86,7 +86,7 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 
 // drawWorstPartitions shows those of the worst findings, and then the first ones.
 func drawWorstPartitions(a area, f *model.Frame) {
-	all := partitionSource{clusterOf(f)}
+	all := partitionSource{f.Cluster()}
 	var first []model.TopicPartition
 	for tp, ok := all.first(); ok && len(first) < a.h; tp, ok = all.after(tp) {
 		first = append(first, tp)

@@ -141,7 +141,7 @@ func controllerText(f *model.Frame, noun string) string {
 		who += " (" + strings.ReplaceAll(string(c.Status), "-", " ") + ")"
 	}
 	switch {
-	case onStandby(f) || hasForgotten(f): // the epoch is not known
+	case f.Unaware(): // the epoch is not known
 		return who
 	case c.Epoch < 0:
 		return who + " no epoch"

@@ -48,7 +48,7 @@ func (d *dashboard) runBadge() span {
 	if f.Run == model.Running || f.Run == model.Waiting && !d.pace.slow(f) {
 		run, st = "RUNNING", badge
 	}
-	if onStandby(f) && f.Run == model.Running && f.At == nil {
+	if f.OnStandby() && f.Run == model.Running && f.At == nil {
 		run, st = "STANDBY", alarm
 	}
 	switch {
@@ -89,7 +89,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		return a.put(x, 0, bad, f.Past.Differs)
 	case atReplayEnd(f):
 		return a.put(x, 0, faint, new(model.ReplayEnd).String())
-	case d.showsSteps() && (f.Past != nil || f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !onStandby(f)):
+	case d.showsSteps() && (f.Past != nil || f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby()):
 		return d.drawSizes(a, x)
 	case f.At != nil:
 		when := doIt
@@ -113,7 +113,7 @@ func idleText(f *model.Frame) span {
 	switch {
 	case f.QueueLen > 0:
 		return span{faint, fmt.Sprintf("between events, %d queued", f.QueueLen)}
-	case f.Run == model.Paused && !onStandby(f):
+	case f.Run == model.Paused && !f.OnStandby():
 		return span{faint, "idle; will pause when there is work"}
 	case !f.Connection.Connected || f.Progress != nil: // the row has said so
 		return span{}
@@ -121,7 +121,7 @@ func idleText(f *model.Frame) span {
 		return span{alarm, " " + f.Alert + " "}
 	case f.Mode.Beside():
 		return span{faint, followingText(f.Following)}
-	case onStandby(f):
+	case f.OnStandby():
 		return span{warn, standbyText(f)}
 	}
 	return span{faint, "idle"}

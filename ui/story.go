@@ -128,23 +128,15 @@ func (s *story) part(h model.HistoryView, first, last int) phase {
 	return part.phases[0]
 }
 
-// moment is the record before which a frame is.
-func moment(f *model.Frame) int {
-	if f.Past != nil {
-		return f.Past.Record
-	}
-	return f.History.End()
-}
-
 // done is how many phases have ended before the moment of a frame. In the present, the last one may go on.
 func (s *story) done(f *model.Frame) int {
-	return sort.Search(len(s.phases), func(i int) bool { return s.phases[i].last >= moment(f) })
+	return sort.Search(len(s.phases), func(i int) bool { return s.phases[i].last >= f.Moment() })
 }
 
 // around is what has happened last, and what happens next. Their count is 0 if there is nothing. A moment
 // in the middle of a phase divides it.
 func (s *story) around(f *model.Frame) (last, next phase) {
-	i, n := s.done(f), moment(f)
+	i, n := s.done(f), f.Moment()
 	if i > 0 {
 		last = s.phases[i-1]
 	}
@@ -185,7 +177,7 @@ func (s *story) upcoming(f *model.Frame) phase {
 	for _, r := range named {
 		if !moved[r] && s.follows(r.Topic) {
 			moved[r] = true
-			p.add(transition{edge: edge{From: stateBefore(clusterOf(f), r), To: t.To}, subject: r})
+			p.add(transition{edge: edge{From: stateBefore(f.Cluster(), r), To: t.To}, subject: r})
 		}
 	}
 	return p

@@ -41,7 +41,7 @@ func (d *dashboard) healthCounts() []healthCount {
 // alsoDeleting accounts for the rest of OfflinePartition in the graph.
 func alsoDeleting(f *model.Frame, what string) string {
 	a := f.Attention
-	if a.OfflineDeleting == 0 || clusterOf(f).PartitionCounts[model.OfflinePartition] <= a.Offline { // a controller's memory has them as NonExistent
+	if a.OfflineDeleting == 0 || f.Cluster().PartitionCounts[model.OfflinePartition] <= a.Offline { // a controller's memory has them as NonExistent
 		return ""
 	}
 	return " + " + itoa(a.OfflineDeleting) + " " + what

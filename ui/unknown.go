@@ -6,15 +6,6 @@ import (
 	"kstate/model"
 )
 
-// onStandby tells that kstate wants to be the controller and is not. Then it knows nothing
-// about the cluster, and an empty list would look like an empty cluster.
-func onStandby(f *model.Frame) bool { return f.Mode == model.ControlMode && !f.Controller.Self }
-
-// hasForgotten tells the same of a lab or a replay, whose controller has resigned or not started yet.
-func hasForgotten(f *model.Frame) bool {
-	return !f.Mode.Beside() && !f.Controller.Self && (f.View == nil || f.View.TopicCount == 0)
-}
-
 // isStale tells that the findings may be old, because they come over a connection that is lost.
 func isStale(f *model.Frame) bool { return f.Mode != model.LabMode && !f.Connection.Connected }
 
@@ -36,10 +27,10 @@ func (d *dashboard) unknown(v view) string {
 			return "Only the controller knows which requests it sends to the brokers."
 		}
 	}
-	if onStandby(d.frame) {
+	if d.frame.OnStandby() {
 		return standbyText(d.frame) + ". To see the cluster now, run kstate observe."
 	}
-	if hasForgotten(d.frame) && v != &d.brokers { // a lab knows its brokers
+	if d.frame.Unaware() && v != &d.brokers { // a lab knows its brokers
 		return standbyText(d.frame) + "."
 	}
 	return ""

@@ -28,7 +28,7 @@ func brokerRowOf(f *model.Frame, id int32) *brokerRow {
 
 // rackOf is the rack with which a broker is registered; empty if it has none, or is down.
 func rackOf(f *model.Frame, id int32) string {
-	if b := clusterOf(f).Broker(id); b != nil {
+	if b := f.Cluster().Broker(id); b != nil {
 		return b.Rack
 	}
 	return ""

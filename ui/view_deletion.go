@@ -30,7 +30,7 @@ var deletionRows = &rowKind[string, deletionRow]{
 		{Name: "topic", About: "its name", Text: func(r deletionRow) string { return r.topic }},
 		{Name: "stuck", About: "something blocks its deletion", Flag: deletionRow.stuck},
 	},
-	source: func(f *model.Frame) rowSource[string] { return queueSource{&clusterOf(f).TopicsToBeDeleted} },
+	source: func(f *model.Frame) rowSource[string] { return queueSource{&f.Cluster().TopicsToBeDeleted} },
 	row:    func(f *model.Frame, topic string) deletionRow { return deletionRow{topic, f} },
 	bad:    deletionRow.stuck,
 }
@@ -65,7 +65,7 @@ func bestFix(f *model.Frame, topic string) *model.Fix {
 // departed is the followed deletion if its topic is no longer in the queue.
 func (l *deletionList) departed(f *model.Frame) (deletion, bool) {
 	x, ok := l.following.deletion(f, l.following.topic())
-	return x, ok && !clusterOf(f).IsQueued(x.topic)
+	return x, ok && !f.Cluster().IsQueued(x.topic)
 }
 
 // deletionDetails is how many rows the followed topic has below its own, at most: its stages, its fix, and Kafka's sets.
@@ -73,7 +73,7 @@ const deletionDetails = 3
 
 // height is what the queue needs for a title, its first topics, and some details of the followed one.
 func (l *deletionList) height(f *model.Frame, topics, details int) int {
-	n := clusterOf(f).TopicsToBeDeleted.Len()
+	n := f.Cluster().TopicsToBeDeleted.Len()
 	if _, ok := l.departed(f); ok {
 		n++
 	}
@@ -86,7 +86,7 @@ func (l *deletionList) height(f *model.Frame, topics, details int) int {
 func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	now := f
 	s, f := l.shown(f)
-	n, followed := clusterOf(f).TopicsToBeDeleted.Len(), l.following.topic()
+	n, followed := f.Cluster().TopicsToBeDeleted.Len(), l.following.topic()
 	info := "empty"
 	if n > 0 || l.query != "" {
 		info = l.info(n)

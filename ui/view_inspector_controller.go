@@ -11,7 +11,7 @@ import (
 func (in *inspector) controllerFacts(f *model.Frame) []line {
 	fs := &facts{w: in.stepWidth}
 	fs.note(faint, "the controller: to inspect something else, select it and press enter")
-	if onStandby(f) {
+	if f.OnStandby() {
 		fs.note(warn, standbyText(f))
 	} else {
 		fs.memory(f.View)

@@ -139,7 +139,7 @@ func deletionFacts(fs *facts, v *model.View, d *decoded, topic string) {
 const comparedPartitions = 1000
 
 func topicFacts(fs *facts, f *model.Frame, d *decoded, topic string) {
-	v := clusterOf(f)
+	v := f.Cluster()
 	t := v.Topic(topic)
 	if t == nil {
 		fs.note(warn, "unknown to the controller")
@@ -225,7 +225,7 @@ func compareAssignments(fs *facts, t *model.Topic, d *decoded) {
 }
 
 func partitionFacts(fs *facts, f *model.Frame, d *decoded, tp model.TopicPartition) {
-	v := clusterOf(f)
+	v := f.Cluster()
 	p := v.Partition(tp)
 	if p == nil {
 		fs.note(warn, "unknown to the controller")
@@ -288,7 +288,7 @@ func assignmentFacts(fs *facts, p *model.Partition, d *decoded, n int32) {
 }
 
 func replicaFacts(fs *facts, f *model.Frame, d *decoded, r model.Replica) {
-	v := clusterOf(f)
+	v := f.Cluster()
 	p := v.Partition(r.TopicPartition)
 	if p == nil {
 		fs.note(warn, "unknown to the controller")
@@ -311,7 +311,7 @@ func replicaFacts(fs *facts, f *model.Frame, d *decoded, r model.Replica) {
 }
 
 func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
-	v := clusterOf(f)
+	v := f.Cluster()
 	b := v.Broker(id)
 	fs.fact("registered", model.YesNo(b != nil), model.YesNo(d.broker != nil), d.brokerRead)
 	fs.plainFact("state", brokerInMemory(v, id))

@@ -26,7 +26,7 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
 		{"LEADER", "leader", func(p query.Partition) string { return numberIf(p.Leadership != nil, p.Leader()) }},
 		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
-	source: func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{clusterOf(f)} },
+	source: func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{f.Cluster()} },
 	row: func(f *model.Frame, tp model.TopicPartition) query.Partition {
 		return query.Partition{Partition: f.View.Partition(tp), Name: tp, Deleting: f.View.IsQueued(tp.Topic), MinISR: minISROf(f)}
 	},
@@ -43,7 +43,7 @@ func minISROf(f *model.Frame) *model.MinISR {
 
 func allPartitions(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
 	return func(yield func(model.TopicPartition, query.Partition) bool) {
-		for t := range clusterOf(f).Topics() {
+		for t := range f.Cluster().Topics() {
 			deleting := f.View.IsQueued(t.Name)
 			for n, p := range t.Partitions() {
 				if tp := model.TP(t.Name, n); !yield(tp, query.Partition{Partition: p, Name: tp, Deleting: deleting, MinISR: minISROf(f)}) {
@@ -127,7 +127,7 @@ func partitionSubject(p query.Partition, ok bool) model.Subject {
 }
 
 func (l *partitionList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Partitions", clusterOf(f).PartitionCount(), func(p query.Partition, cells []string) style {
+	l.drawGrid(a, f, focused, "Partitions", f.Cluster().PartitionCount(), func(p query.Partition, cells []string) style {
 		if l.replicaOf(p) >= 0 {
 			cells[replicasColumn] = "replica " + itoa(l.replica.Broker)
 		}

@@ -31,7 +31,7 @@ func (m *replicaMap) chosen(f *model.Frame) model.Subject { return partitionSubj
 
 func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	s, f := m.shown(f)
-	v, body := clusterOf(f), a.sub(0, 2, a.w, a.h-3)
+	v, body := f.Cluster(), a.sub(0, 2, a.w, a.h-3)
 	for _, tp := range m.rows(s, body.h) {
 		m.names = max(m.names, width(tp.String()))
 	}

@@ -49,7 +49,7 @@ func noStep(d *dashboard) string {
 func (g *graphs) move(_ *model.Frame, m movement) { g.selected = g.selected.moved(m) }
 
 func (g *graphs) chosen(f *model.Frame) model.Subject {
-	if !clusterOf(f).KnowsTopic(g.topic()) {
+	if !f.Cluster().KnowsTopic(g.topic()) {
 		return model.Subject{}
 	}
 	return topicSubject(g.topic())
@@ -84,7 +84,7 @@ func (d *dashboard) topicToFollow() string {
 	if topic := d.chosen().Topic; topic != "" && d.view != &d.graphs {
 		return topic
 	}
-	queue := &clusterOf(d.frame).TopicsToBeDeleted
+	queue := &d.frame.Cluster().TopicsToBeDeleted
 	next, _ := queue.After(d.following.topic())
 	first, _ := queue.After("")
 	return cmp.Or(next, first)
@@ -112,14 +112,4 @@ func (d *dashboard) followCursor() {
 // leavesTopic tells that esc turns from the followed topic to the whole cluster.
 func (d *dashboard) leavesTopic() bool {
 	return d.view == &d.graphs && d.following.topic() != "" && !d.graphs.hasSelection() && !d.zoomed
-}
-
-var noView = &model.View{}
-
-// clusterOf is the cluster as the frame has it, or an empty one.
-func clusterOf(f *model.Frame) *model.View {
-	if f.View == nil {
-		return noView
-	}
-	return f.View
 }

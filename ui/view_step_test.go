@@ -94,9 +94,9 @@ func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
 		o.until("the other topic", func() bool { return o.frame.View.KnowsTopic("later") })
 		o.play("left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
 		for range 4 {
-			at := moment(o.frame)
+			at := o.frame.Moment()
 			o.typed("left").draw()
-			o.until("an earlier moment", func() bool { return moment(o.frame) < at })
+			o.until("an earlier moment", func() bool { return o.frame.Moment() < at })
 		}
 		o.play("~0 of 9.*9 ●●●●●●●●●.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
 		return nil

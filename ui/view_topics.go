@@ -54,7 +54,7 @@ var topicRows = &rowKind[string, topicRow]{
 	},
 	columns: []gridColumn[topicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
 		{"REPLICAS", "replicas", nil}, {"DOWN", "down", nil}, {"NOTES", "notes", nil}},
-	source: func(f *model.Frame) rowSource[string] { return topicSource{clusterOf(f)} },
+	source: func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster()} },
 	row:    func(f *model.Frame, name string) topicRow { return topicRow{f.View.Topic(name), f.View, f.Attention} },
 	bad: func(t topicRow) bool {
 		return t.Unreadable != "" || t.view.TopicsIneligibleForDeletion.Has(t.Name) || t.offline() || t.underReplicated()
@@ -80,7 +80,7 @@ func showPartitions(d *dashboard) {
 }
 
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Topics", clusterOf(f).TopicCount, func(t topicRow, _ []string) style { return topicStyle(t.Topic) })
+	l.drawGrid(a, f, focused, "Topics", f.Cluster().TopicCount, func(t topicRow, _ []string) style { return topicStyle(t.Topic) })
 }
 
 func replicaCount(t *model.Topic) int {

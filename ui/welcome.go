@@ -75,7 +75,7 @@ const slowMotion model.Pace = 2
 // showDeletion deletes the topic with the most replicas, in slow motion.
 func (d *dashboard) showDeletion() {
 	var largest *model.Topic
-	for t := range clusterOf(d.frame).Topics() {
+	for t := range d.frame.Cluster().Topics() {
 		if n := replicaCount(t); n <= mostDots && (largest == nil || n > replicaCount(largest)) {
 			largest = t
 		}
@@ -93,7 +93,7 @@ func (d *dashboard) showDeletion() {
 
 // endSlowMotion lets the controller run as usual once the deletion that was shown is over.
 func (d *dashboard) endSlowMotion() {
-	if f := d.frame; d.slowed != "" && f.Past == nil && !clusterOf(f).KnowsTopic(d.slowed) {
+	if f := d.frame; d.slowed != "" && f.Past == nil && !f.Cluster().KnowsTopic(d.slowed) {
 		d.slowed = ""
 		d.do(model.SetPace{})
 		d.do(model.Continue{})
