@@ -106,27 +106,16 @@ const (
 	stageUnknown // the znodes show only the request
 )
 
-// stageWords name each stage while it is under way, and after it.
-var stageWords = [...][2]string{
-	isQueued:          {"queued", "queued"},
-	removesPartitions: {"removing partitions", "partitions gone"},
-	deletesReplicas:   {"deleting replicas", "replicas deleted"},
-	removesZnodes:     {"removing znodes", "znodes removed"},
-	isDeleted:         {"deleted", "deleted"},
-	isRequested:       {"requested", "requested"},
-	stageUnknown:      {"requested", "requested"},
-}
-
 // deletion is the deletion of one topic at the moment of a frame.
 type deletion struct {
 	topic    string
 	stage    deletionStage
 	census   census // its replicas are unknown while another controller can't be followed
 	inferred bool
-	age      string // empty if it is not known
-	retries  int    // -1 if that is not known
-	waits    string // what it waits for; empty if nothing is known to block it
-	remark   string // why it does not go on, if no finding says so
+	since    int64           // ms since 1970; 0 if it is not known
+	retries  int             // -1 if that is not known
+	waits    *model.Blockers // nil if nothing is known to block it
+	remark   string          // why it does not go on, if no finding says so
 	sets     []model.DeletionSet
 }
 
@@ -176,10 +165,10 @@ func (x *deletion) takeNews(f *model.Frame, records *deletionRecords) {
 		}
 	}
 	found := foundAbout(f.Attention, x.topic)
-	if x.waits = blockersText(found.Waits); found.Since > 0 {
-		x.age = ageText(f.Now - found.Since)
+	if x.waits = found.Waits; found.Since > 0 {
+		x.since = found.Since
 	} else if records != nil && records.queued < f.Moment() {
-		x.age = ageText(f.Now - records.queuedAt)
+		x.since = records.queuedAt
 	}
 	if v.TopicsIneligibleForDeletion.Has(x.topic) { // the findings may not be ready
 		x.remark = v.IneligibleReason(x.topic).Text()
@@ -204,7 +193,7 @@ func (x *deletion) stageNow() deletionStage {
 		return removesZnodes
 	case gone == partitions || deleted+r[model.ReplicaDeletionStarted] > 0:
 		return deletesReplicas
-	case gone > 0 || x.census.partitions[model.OnlinePartition] < partitions && x.waits == "":
+	case gone > 0 || x.census.partitions[model.OnlinePartition] < partitions && x.waits == nil:
 		return removesPartitions
 	}
 	return isQueued
@@ -216,18 +205,6 @@ func foundAbout(a *model.Attention, topic string) model.Deletion {
 		return model.Deletion{}
 	}
 	return a.Deletions[topic]
-}
-
-func blockersText(b *model.Blockers) string {
-	switch {
-	case b == nil:
-		return ""
-	case b.Brokers == nil:
-		return b.Other
-	case b.Other == "":
-		return brokersText(b.Brokers)
-	}
-	return brokersText(b.Brokers) + ", and " + b.Other
 }
 
 // mostInferred is the most partitions of an inferredTopic.

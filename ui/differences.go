@@ -116,11 +116,11 @@ func (x *differences) controllers() {
 		case x.adopted && (side == 0 || remembersAll(f)):
 			return "works"
 		case !c.Self:
-			return "broker " + itoa(c.ID)
+			return "broker " + fmt.Sprint(c.ID)
 		case !remembersAll(f):
 			return "is changing"
 		default:
-			return "works, epoch " + itoa(c.Epoch)
+			return "works, epoch " + fmt.Sprint(c.Epoch)
 		}
 	})
 }
@@ -156,16 +156,16 @@ func (x *differences) health() {
 // states compares the counts in the graphs.
 func (x *differences) states() {
 	for _, s := range model.PartitionStates {
-		x.add(ofStates, s.String(), func(side int) string { return itoa(x.frames[side].View.PartitionCounts[s]) })
+		x.add(ofStates, s.String(), func(side int) string { return fmt.Sprint(x.frames[side].View.PartitionCounts[s]) })
 	}
 	for _, s := range model.ReplicaStates {
-		x.add(ofStates, strings.TrimPrefix(s.String(), "Replica"), func(side int) string { return itoa(x.frames[side].View.ReplicaCounts[s]) })
+		x.add(ofStates, strings.TrimPrefix(s.String(), "Replica"), func(side int) string { return fmt.Sprint(x.frames[side].View.ReplicaCounts[s]) })
 	}
 }
 
 func (x *differences) brokers(ids []int32) {
 	for _, id := range ids {
-		x.add(ofCluster, "broker "+itoa(id), func(side int) string {
+		x.add(ofCluster, "broker "+fmt.Sprint(id), func(side int) string {
 			if x.views[side].IsLiveOrShuttingDown(id) {
 				return "up"
 			}

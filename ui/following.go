@@ -105,38 +105,7 @@ func (w *following) deletion(f *model.Frame, topic string) (deletion, bool) {
 	return w.deletions.deletionOf(f, topic, t, inferred)
 }
 
-// An edge is bright for a moment after it was taken, and then fades.
-const (
-	brightMillis = 2000
-	fadedMillis  = 4000
-	phasesLit    = 64 // at most
-)
-
-// scene is what the graphs show of a story. If the screen is held, only the last phase is lit, however old it is.
-func (w *following) scene(f *model.Frame, s *story, held bool) *scene {
-	out := &scene{of: s.topic, census: w.census(f, s.topic)}
-	if s.topic == "" {
-		out.remark = partitionRemark(f.Cluster())
-	}
-	last, next := s.around(f)
-	done := s.phases[:s.done(f)]
-	if last.kind.deleted && len(done) > 1 { // one key takes both
-		last, done = done[len(done)-2], done[:len(done)-1]
-	}
-	for i := max(0, len(done)-phasesLit); i < len(done) && !held; i++ {
-		if p := &done[i]; f.Now-p.at < fadedMillis && (p.first != last.first || f.Now-p.at >= brightMillis) {
-			out.light(p, fadedEdge)
-		}
-	}
-	if held || f.Now-last.at < brightMillis {
-		out.light(&last, lastEdge)
-	}
-	if held || f.Pace > 0 {
-		out.light(&next, nextEdge)
-	}
-	return out
-}
-
+// census counts the members of each state, in a topic or with "" in the cluster.
 func (w *following) census(f *model.Frame, topic string) census {
 	if f.View == nil || f.Unaware() {
 		return census{}
@@ -151,15 +120,4 @@ func (w *following) census(f *model.Frame, topic string) census {
 		return census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, known: true}
 	}
 	return census{known: true}
-}
-
-// partitionRemark counts the partitions that are in no state.
-func partitionRemark(v *model.View) string {
-	if _, n := v.UnreadableCounts(); n > 0 {
-		return itoa(n) + " unreadable"
-	}
-	if n := v.PartitionCounts[model.NoPartitionState]; v.KRaft && n > 0 {
-		return itoa(n) + " unknown"
-	}
-	return ""
 }

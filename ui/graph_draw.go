@@ -21,6 +21,49 @@ type traffic struct {
 	st style // fadedEdge, lastEdge or nextEdge
 }
 
+// An edge is bright for a moment after it was taken, and then fades.
+const (
+	brightMillis = 2000
+	fadedMillis  = 4000
+	phasesLit    = 64 // at most
+)
+
+// sceneOf is what the graphs show of a story. If the screen is held, only the last phase is lit, however old it is.
+func sceneOf(w *following, f *model.Frame, s *story, held bool) *scene {
+	out := &scene{of: s.topic, census: w.census(f, s.topic)}
+	if s.topic == "" {
+		out.remark = partitionRemark(f.Cluster())
+	}
+	last, next := s.around(f)
+	done := s.phases[:s.done(f)]
+	if last.kind.deleted && len(done) > 1 { // one key takes both
+		last, done = done[len(done)-2], done[:len(done)-1]
+	}
+	for i := max(0, len(done)-phasesLit); i < len(done) && !held; i++ {
+		if p := &done[i]; f.Now-p.at < fadedMillis && (p.first != last.first || f.Now-p.at >= brightMillis) {
+			out.light(p, fadedEdge)
+		}
+	}
+	if held || f.Now-last.at < brightMillis {
+		out.light(&last, lastEdge)
+	}
+	if held || f.Pace > 0 {
+		out.light(&next, nextEdge)
+	}
+	return out
+}
+
+// partitionRemark counts the partitions that are in no state.
+func partitionRemark(v *model.View) string {
+	if _, n := v.UnreadableCounts(); n > 0 {
+		return itoa(n) + " unreadable"
+	}
+	if n := v.PartitionCounts[model.NoPartitionState]; v.KRaft && n > 0 {
+		return itoa(n) + " unknown"
+	}
+	return ""
+}
+
 // light adds the edges of a phase. What takes the same edge in the same light is added up.
 func (s *scene) light(p *phase, st style) {
 	for _, t := range p.edges {
@@ -67,26 +110,26 @@ func (s *scene) drawPicture(a area, p *picture, title, remark string, offer func
 		s.drawNode(a, &p.nodes[i])
 	}
 	for _, t := range s.traffic {
-		p.light(a, t)
+		lightEdge(a, p, t)
 	}
 	for i, t := range s.traffic { // an edge that is being taken says how many have taken it so far
 		if t.n > 0 && !slices.ContainsFunc(s.traffic[:i], func(x traffic) bool { return x.edge == t.edge && x.st == lastEdge }) {
-			p.label(a, t)
+			labelEdge(a, p, t)
 		}
 	}
-	p.offer(a, offer)
+	offerItems(a, p, offer)
 }
 
 func (s *scene) drawNode(a area, n *node) {
-	place := n.members(a)
-	members := s.members(n.state, place.w)
+	place := membersPlace(a, n)
+	members := membersOf(&s.census, n.state, place.w)
 	if members.st != faint {
 		a.sub(n.x, n.y, n.w, n.h).restyle(members.st)
 	}
 	place.put(0, 0, members.st, members.text)
 }
 
-func (p *picture) light(a area, t traffic) {
+func lightEdge(a area, p *picture, t traffic) {
 	for _, at := range p.edges[t.edge] {
 		g := p.at(at)
 		if lit, ok := strokeShapes[t.st][g]; ok {
@@ -96,8 +139,8 @@ func (p *picture) light(a area, t traffic) {
 	}
 }
 
-// label writes the number on an edge. Without room there, it goes into the border of the box that the edge leads to.
-func (p *picture) label(a area, t traffic) {
+// labelEdge writes the number on an edge. Without room there, it goes into the border of the box that the edge leads to.
+func labelEdge(a area, p *picture, t traffic) {
 	number := rounded(t.n)
 	for margin, text := range slices.Backward([]string{number, " " + number + " "}) {
 		if at, ok := p.labelPlace(t.edge, len(text), margin); ok {
@@ -114,9 +157,9 @@ func (p *picture) label(a area, t traffic) {
 	}
 }
 
-func (p *picture) offer(a area, offer func(graphItem, []area)) {
+func offerItems(a area, p *picture, offer func(graphItem, []area)) {
 	for _, n := range p.nodes {
-		offer(graphItem{From: n.state}, []area{a.sub(n.name.x, n.name.y, n.nameWidth, 1), n.members(a)})
+		offer(graphItem{From: n.state}, []area{a.sub(n.name.x, n.name.y, n.nameWidth, 1), membersPlace(a, &n)})
 	}
 	var cells []area
 	for e, path := range p.edges {
@@ -140,7 +183,7 @@ func (s *scene) drawCounts(a area, offer func(graphItem, []area)) {
 		}
 		for _, state := range graphOf(m).States {
 			if n, _ := s.count(state); n > 0 {
-				end := a.put(x, y, s.look(state).st, itoa(n)+" "+state.short())
+				end := a.put(x, y, lookOf(&s.census, state).st, itoa(n)+" "+state.short())
 				offer(graphItem{From: state}, []area{a.sub(x, y, end-x, 1)})
 				x = end + keyGap
 			}

@@ -27,14 +27,6 @@ type node struct {
 	nameWidth  int
 }
 
-// members is the place for them: below the name, or behind it.
-func (n *node) members(a area) area {
-	if n.h == 1 {
-		return a.sub(n.name.x+n.nameWidth+1, n.y, n.w-n.nameWidth-3, 1)
-	}
-	return a.sub(n.x+2, n.name.y+1, n.w-3, 1)
-}
-
 func (n *node) contains(p point) bool {
 	return p.x >= n.x && p.x < n.x+n.w && p.y >= n.y && p.y < n.y+n.h
 }

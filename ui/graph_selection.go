@@ -49,7 +49,7 @@ func (x graphItem) moved(m movement) graphItem {
 // meaning explains an item in a line.
 func (x graphItem) meaning() line {
 	if x.isState() {
-		return line{{heading, x.From.String()}, {plain, ": it " + stateLooks[x.From].means + "."}}
+		return line{{heading, x.From.String()}, {plain, ": it " + stateMeanings[x.From] + "."}}
 	}
 	return line{{heading, edgeText(edge(x))}, {plain, ": " + edgeMeanings[edge(x)] + "."}}
 }

@@ -379,7 +379,7 @@ func undrawn(t *testing.T, p *picture, m model.Machine) (out []string) {
 func TestEveryItemSaysWhatItMeans(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("4")
 	for _, item := range graphItems[1:] {
-		if s.typed("down"); s.graphs.selected != item || stateLooks[item.From].means == "" || !item.isState() && edgeMeanings[edge(item)] == "" {
+		if s.typed("down"); s.graphs.selected != item || stateMeanings[item.From] == "" || !item.isState() && edgeMeanings[edge(item)] == "" {
 			t.Fatalf("%v is selected, want %v with a meaning", s.graphs.selected, item)
 		}
 		holds(t, "its meaning", s.text(), item.meaning().text())

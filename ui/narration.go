@@ -7,6 +7,8 @@ import (
 // narrationHeight is a row each for the last step, the next one, and what comes of it.
 const narrationHeight = 3
 
+func told(p *phase, when tense) span { return span{phaseStyle(p), phaseSentence(p, when)} }
+
 // lastSentence says what the last step has done, or is empty.
 func (d *dashboard) lastSentence() span {
 	f, s, size := d.frame, d.following.story(), d.stepper.size
@@ -32,7 +34,7 @@ func (d *dashboard) lastSentence() span {
 	if last.count == 0 {
 		return span{}
 	}
-	return span{last.style(), last.sentence(didIt)}
+	return told(&last, didIt)
 }
 
 // lastEvent names the event that runs, or else the one that has just ended.
@@ -91,7 +93,7 @@ func (d *dashboard) nextPhase() phase {
 // nextSentence says what → would do, and what comes of it. It is empty if there is no next step.
 func (d *dashboard) nextSentence(when tense) (next span, then string) {
 	if p := d.nextPhase(); p.count > 0 {
-		return span{p.style(), p.sentence(when)}, p.words().then
+		return told(&p, when), wordsOf(&p).then
 	}
 	return d.recordSentence(nextRecord(d.frame), when), ""
 }
@@ -99,7 +101,7 @@ func (d *dashboard) nextSentence(when tense) (next span, then string) {
 func (d *dashboard) recordSentence(r *model.Record, when tense) span {
 	switch p := d.following.cluster.single(r); {
 	case p.count > 0:
-		return span{p.style(), p.sentence(when)}
+		return told(&p, when)
 	case r.Step != nil:
 		return span{plain, marked(stepSentence(r.Step, when), r.Inferred)}
 	}
@@ -118,12 +120,12 @@ func (d *dashboard) ending() line {
 		return nil
 	case x.stage == isDeleted:
 		return line{{good, name + " is deleted"}}
-	case x.waits == "":
+	case x.waits == nil:
 		return nil
 	case f.At != nil:
-		return append(line{{warn, name + " will wait for " + x.waits}}, fixHint(d, x.topic)...)
+		return append(line{{warn, name + " will wait for " + blockersText(x.waits)}}, fixHint(d, x.topic)...)
 	}
-	return append(line{{warn, name + " waits for " + x.waits}}, fixHint(d, x.topic)...)
+	return append(line{{warn, name + " waits for " + blockersText(x.waits)}}, fixHint(d, x.topic)...)
 }
 
 // fixHint says what f offers for a topic.

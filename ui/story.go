@@ -47,6 +47,9 @@ func memberOf(r *model.Record) (t transition, kind phaseKind, ok bool) {
 	return t, phaseKind{queued: mark.On, deleted: !mark.On}, true
 }
 
+// moves tells that its members are partitions or replicas, not topics.
+func (p *phase) moves() bool { return p.member.edge != edge{} }
+
 // add counts a member.
 func (p *phase) add(t transition) {
 	if p.count++; p.count == 1 {

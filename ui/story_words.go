@@ -43,7 +43,7 @@ var (
 	retryWords   = phaseWords{[2]string{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}, "The retry waits until their broker can delete them"}
 )
 
-func (p *phase) words() phaseWords {
+func wordsOf(p *phase) phaseWords {
 	switch t := p.member; {
 	case p.kind.queued:
 		return queuedWords
@@ -58,8 +58,8 @@ func (p *phase) words() phaseWords {
 	}
 }
 
-// who names the members: one by its name, several by their number.
-func (p *phase) who() string {
+// membersText names the members: one by its name, several by their number.
+func membersText(p *phase) string {
 	t, moves := p.member, p.moves()
 	switch {
 	case !moves && p.count == 1:
@@ -78,28 +78,25 @@ func (p *phase) who() string {
 	return model.Plural(p.count, t.To.noun())
 }
 
-// moves tells that its members are partitions or replicas, not topics.
-func (p *phase) moves() bool { return p.member.edge != edge{} }
-
-// sentence says what the phase does, without a full stop.
-func (p *phase) sentence(when tense) string {
+// phaseSentence says what the phase does, without a full stop.
+func phaseSentence(p *phase, when tense) string {
 	brokers, on := "the brokers", ""
 	if p.brokers != nil {
 		brokers = brokersText(p.brokers)
 		on = " on " + brokers
 	}
-	says := p.words().says[when]
+	says := wordsOf(p).says[when]
 	if strings.HasPrefix(says, "BROKERS") {
 		brokers = capitalized(brokers)
 	}
-	text := strings.NewReplacer("WHO", p.who(), "ON", on, "BROKERS", brokers).Replace(says)
+	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(says)
 	if t := p.member; t.refused && t.reason != "" {
 		text += ": " + t.reason
 	}
 	return marked(text, p.inferred)
 }
 
-func (p *phase) style() style {
+func phaseStyle(p *phase) style {
 	if p.member.refused {
 		return bad
 	}
@@ -151,11 +148,11 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	return does + op.Path
 }
 
-// brief is a phase in a list. It names the brokers if w columns have room for them.
-func (p *phase) brief(w int) string {
+// phaseBrief is a phase in a list. It names the brokers if w columns have room for them.
+func phaseBrief(p *phase, w int) string {
 	t := p.member
 	if !p.moves() || t.refused {
-		return p.sentence(didIt)
+		return phaseSentence(p, didIt)
 	}
 	text := model.Plural(p.count, t.To.noun()) + " → " + t.To.short()
 	text = marked(text, p.inferred)

@@ -1,8 +1,6 @@
 package ui
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"kstate/internal/query"
@@ -113,7 +111,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 			rows = append(rows, x)
 		}
 	}
-	columns := fitDeletions(rows, a.w)
+	columns := fitDeletions(now, rows, a.w)
 	for i := range rows {
 		x, c := &rows[i], columns
 		c.fix = c.fix && (x.topic != followed || details < 2) // or it has a row of its own
@@ -131,138 +129,4 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	if len(rows) == 0 && l.query != "" {
 		l.drawEmpty(a, "")
 	}
-}
-
-// deletionColumns are the widths of a row of the queue. Those that are 0 or false don't fit.
-type deletionColumns struct {
-	topic, bar, count, stage, waits, age, retries int
-	fix                                           bool
-}
-
-const (
-	barWidth = 10
-	fixWidth = len("fix: start broker 10")
-)
-
-func fitDeletions(rows []deletion, w int) (c deletionColumns) {
-	for i := range rows {
-		x := &rows[i]
-		c.topic, c.count = max(c.topic, min(width(x.topic), w/4)), max(c.count, width(x.countText()))
-		c.stage, c.waits = max(c.stage, len(stageWords[x.stage][0])), max(c.waits, width(x.waitsText()))
-		c.age, c.retries = max(c.age, len(x.age), len("59s")), max(c.retries, len(x.retriesText()))
-	}
-	w -= width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
-	if w -= c.waits + keyGap; slices.ContainsFunc(rows, func(x deletion) bool { return x.waits != "" }) && w >= fixWidth {
-		c.fix, w = true, w-fixWidth
-	}
-	if w > barWidth {
-		c.bar, w = barWidth, w-barWidth-1
-	}
-	if w < c.stage { // what it waits for says more than its stage
-		c.stage, c.waits = 0, max(c.stage, c.waits)
-	}
-	return c
-}
-
-func (x *deletion) countText() string {
-	deleted, all := x.progress()
-	if !x.census.known {
-		return fmt.Sprintf("? of %d", all)
-	}
-	return marked(fmt.Sprintf("%d of %d", deleted, all), x.inferred)
-}
-
-func (x *deletion) waitsText() string {
-	if x.waits == "" {
-		return x.remark
-	}
-	return "waits for " + x.waits
-}
-
-func (c deletionColumns) draw(a area, f *model.Frame, x *deletion, followed bool) {
-	at := 1
-	put := func(w int, st style, text string) {
-		if w > 0 {
-			a.putIn(at, 0, w, st, text)
-			at += w + keyGap
-		}
-	}
-	if followed {
-		a.put(at, 0, heading, "►")
-	}
-	at += keyGap
-	put(c.topic, strong, shortMiddle(x.topic, c.topic))
-	if deleted, all := x.progress(); c.bar > 0 {
-		a.fill(at, 0, c.bar, faint, "▱")
-		if x.census.known {
-			a.fill(at, 0, c.bar*deleted/max(all, 1), good, "▰")
-		}
-		at += c.bar + 1
-	}
-	put(c.count, plain, x.countText())
-	stage := span{plain, stageWords[x.stage][0]}
-	if x.stage == isDeleted {
-		stage.st = good
-	}
-	if put(c.stage, stage.st, stage.text); c.stage == 0 && x.waitsText() == "" {
-		put(c.waits, stage.st, stage.text)
-	} else {
-		put(c.waits, warn, x.waitsText())
-	}
-	put(c.age, faint, x.age)
-	put(c.retries, faint, x.retriesText())
-	if c.fix && x.waits != "" {
-		fix := fixLine(f, x.topic)
-		if last := len(fix) - 1; fix != nil && fix[last].st == good && at+width(fix.text()) > a.w {
-			fix = fix[:last] // good news can be left out, but not a warning
-		}
-		a.sub(at, 0, a.w, 1).putLine(0, fix)
-	}
-}
-
-func (x *deletion) retriesText() string {
-	switch x.retries {
-	case -1:
-		return ""
-	case 1:
-		return "1 retry"
-	}
-	return itoa(x.retries) + " retries"
-}
-
-func fixLine(f *model.Frame, topic string) line {
-	if x := bestFix(f, topic); x != nil {
-		return line{{faint, "fix: "}, {strong, x.Do + "  "}, fixCost(x, &model.Concern{})}
-	}
-	return nil
-}
-
-// deletionLines are the details of a deletion, the most useful first.
-func deletionLines(f *model.Frame, x *deletion) []line {
-	margin := span{plain, "   "}
-	stages := line{margin}
-	for s := range isDeleted {
-		if s > 0 {
-			stages = append(stages, span{border, " ─ "})
-		}
-		switch {
-		case s < x.stage && x.stage != isRequested:
-			stages = append(stages, span{good, "✓ "}, span{plain, stageWords[s][1]})
-		case s == x.stage:
-			stages = append(stages, span{warn, "● "}, span{strong, stageWords[s][0]})
-		default:
-			stages = append(stages, span{faint, "○ " + stageWords[s][1]})
-		}
-	}
-	lines := []line{stages}
-	if x.stage == stageUnknown {
-		lines[0] = line{margin, {faint, "ZooKeeper does not show how far it is, and kstate has not seen its steps"}}
-	}
-	if fix := fixLine(f, x.topic); fix != nil && x.waits != "" {
-		lines = append(lines, append(line{margin}, fix...))
-	}
-	if x.sets != nil {
-		lines = append(lines, line{margin, {faint, "in " + model.FirstOf(x.sets, len(x.sets), ", ")}})
-	}
-	return lines
 }

@@ -61,7 +61,7 @@ func (g *graphs) draw(a area, f *model.Frame, focused bool) {
 	if g.onHome {
 		s = &g.cluster
 	}
-	g.scene(f, s, g.pace.stands(f)).draw(a, func(item graphItem, parts []area) {
+	sceneOf(g.following, f, s, g.pace.stands(f)).draw(a, func(item graphItem, parts []area) {
 		chosen := focused && item == g.selected
 		choose := func() {
 			if g.selected = item; s.topic != g.topic() {

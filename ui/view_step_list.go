@@ -28,7 +28,7 @@ func (d *dashboard) drawSteps(a area) {
 			p = &s.phases[i]
 			row.onClick(gives(model.LookAt{Record: p.first}))
 		}
-		st := p.style()
+		st := phaseStyle(p)
 		switch {
 		case i == done-1:
 			st = lastEdge
@@ -43,7 +43,7 @@ func (d *dashboard) drawSteps(a area) {
 		if a.w >= timesWidth {
 			x = row.put(x, 0, faint, d.clock(cmp.Or(p.at, f.Now))+" ")
 		}
-		row.put(x, 0, st, p.brief(a.w-x))
+		row.put(x, 0, st, phaseBrief(p, a.w-x))
 	}
 	if n == 0 {
 		a.put(1, 0, faint, "none that kstate has seen")
