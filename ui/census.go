@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // census counts the members of each state, in a cluster or in one topic.
@@ -12,10 +13,10 @@ type census struct {
 	deleting   bool // it is of a topic that is being deleted, so to be offline is no trouble
 }
 
-func (c *census) count(s machineState) (n, total int) {
-	counts, i := c.partitions[:], int(s.partition)
-	if s.replica != model.NoReplicaState {
-		counts, i = c.replicas[:], int(s.replica)
+func (c *census) count(s graph.State) (n, total int) {
+	counts, i := c.partitions[:], int(s.Partition)
+	if s.Replica != model.NoReplicaState {
+		counts, i = c.replicas[:], int(s.Replica)
 	}
 	for _, n := range counts {
 		total += n

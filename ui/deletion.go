@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // deletionRecords are the records of one topic's deletion that its memory does not show.
@@ -121,7 +122,7 @@ type deletion struct {
 
 // progress is how many replicas are deleted, and how many there were.
 func (x *deletion) progress() (deleted, all int) {
-	deleted, all = x.census.count(ofReplicas(model.ReplicaDeletionSuccessful))
+	deleted, all = x.census.count(graph.OfReplicas(model.ReplicaDeletionSuccessful))
 	return deleted + x.census.replicas[model.NonExistentReplica], all
 }
 
@@ -185,7 +186,7 @@ func (x *deletion) takeNews(f *model.Frame, records *deletionRecords) {
 func (x *deletion) stageNow() deletionStage {
 	deleted, all := x.progress()
 	r, gone := &x.census.replicas, x.census.partitions[model.NonExistentPartition]
-	_, partitions := x.census.count(ofPartitions(model.NonExistentPartition))
+	_, partitions := x.census.count(graph.OfPartitions(model.NonExistentPartition))
 	switch {
 	case !x.census.known:
 		return stageUnknown
@@ -233,14 +234,14 @@ func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.To
 	seen := map[model.Replica]bool{}
 	for _, p := range s.phases {
 		for i := max(p.first, records.first, f.History.First); i <= min(p.last, records.deleted, f.History.End()-1); i++ {
-			switch t, ok := transitionOf(f.History.Record(i).Step); {
-			case !ok || t.refused || t.subject.Topic != s.topic:
+			switch t, ok := graph.TransitionOf(f.History.Record(i).Step); {
+			case !ok || t.Refused || t.Subject.Topic != s.topic:
 			case i < n:
-				putState(c, t.subject, t.To)
-				seen[t.subject] = true
-			case !seen[t.subject]:
-				putState(c, t.subject, t.From)
-				seen[t.subject] = true
+				putState(c, t.Subject, t.To)
+				seen[t.Subject] = true
+			case !seen[t.Subject]:
+				putState(c, t.Subject, t.From)
+				seen[t.Subject] = true
 			}
 		}
 	}
@@ -251,15 +252,15 @@ func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.To
 }
 
 // putState also assigns what has no place yet: a quick deletion has removed the znodes before its steps are known.
-func putState(c *model.Cluster, r model.Replica, s machineState) {
+func putState(c *model.Cluster, r model.Replica, s graph.State) {
 	replicas := c.Assignment(r.TopicPartition).Replicas
 	if r.Broker != model.NoBroker && !slices.Contains(replicas, r.Broker) {
 		replicas = append(slices.Clip(replicas), r.Broker)
 	}
 	c.UpdateAssignment(r.TopicPartition, model.ReplicaAssignment{Replicas: replicas})
 	if r.Broker == model.NoBroker {
-		c.PutPartitionState(r.TopicPartition, s.partition)
+		c.PutPartitionState(r.TopicPartition, s.Partition)
 	} else {
-		c.PutReplicaState(r, s.replica)
+		c.PutReplicaState(r, s.Replica)
 	}
 }

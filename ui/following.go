@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
 
 // following is what the graphs, the deletion queue and the steps tell about: the whole cluster, and in
 // the Step view one topic.
@@ -75,7 +78,7 @@ func (w *following) isOver(f *model.Frame) bool {
 	if w.deletions.topics[w.topic()] == nil || len(w.own.phases) == 0 { // there is nothing to tell about it
 		return f.Controller.Self && f.At == nil
 	}
-	_, moves := transitionOf(f.At)
+	_, moves := graph.TransitionOf(f.At)
 	lingered := f.Now-w.own.phases[len(w.own.phases)-1].at > lingerMillis
 	return moves && f.Run == model.Paused || w.cluster.changed > w.own.changed && (lingered || !f.Mode.Beside())
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // scene is what the graphs show: who is in which state, and what has moved or will move.
@@ -16,7 +17,7 @@ type scene struct {
 
 // traffic is how many have taken an edge, or are about to; 0 if that is not known.
 type traffic struct {
-	edge
+	graph.Edge
 	n  int
 	st style // fadedEdge, lastEdge or nextEdge
 }
@@ -67,10 +68,10 @@ func partitionRemark(v *model.View) string {
 // light adds the edges of a phase. What takes the same edge in the same light is added up.
 func (s *scene) light(p *phase, st style) {
 	for _, t := range p.edges {
-		if i := slices.IndexFunc(s.traffic, func(x traffic) bool { return x.edge == t.edge && x.st == st }); i >= 0 {
+		if i := slices.IndexFunc(s.traffic, func(x traffic) bool { return x.Edge == t.Edge && x.st == st }); i >= 0 {
 			s.traffic[i].n += t.n
 		} else {
-			s.traffic = append(s.traffic, traffic{t.edge, t.n, st})
+			s.traffic = append(s.traffic, traffic{t.Edge, t.n, st})
 		}
 	}
 }
@@ -83,89 +84,89 @@ var strokeShapes = map[style]map[string]string{
 
 // draw shows the largest graphs that fit, or only the counts. offer is told where each state and edge is.
 func (s *scene) draw(a area, offer func(graphItem, []area)) {
-	p := graphsFor(a.w, a.h)
+	p := graph.Fitting(a.w, a.h)
 	if p == nil {
 		s.drawCounts(a, offer)
 		return
 	}
-	s.drawPicture(a, p.partitions, "Partitions", s.remark, offer)
-	s.drawPicture(a.below(p.partitions.h), p.replicas, "Replicas", "", offer)
+	s.drawPicture(a, p.Partitions, "Partitions", s.remark, offer)
+	s.drawPicture(a.below(p.Partitions.H), p.Replicas, "Replicas", "", offer)
 }
 
-func (s *scene) drawPicture(a area, p *picture, title, remark string, offer func(graphItem, []area)) {
-	for y, row := range p.rows {
+func (s *scene) drawPicture(a area, p *graph.Picture, title, remark string, offer func(graphItem, []area)) {
+	for y, row := range p.Rows {
 		for x, g := range row {
 			if g != " " {
 				a.c.set(a.x+x, a.y+y, cell{g, faint})
 			}
 		}
 	}
-	corner := a.sub(0, 0, slices.IndexFunc(p.rows[0], func(g string) bool { return g != " " })-1, 1)
-	if x := corner.put(0, 0, heading, title); p.h > 1 && s.of != "" {
+	corner := a.sub(0, 0, slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " })-1, 1)
+	if x := corner.put(0, 0, heading, title); p.H > 1 && s.of != "" {
 		corner.put(x, 0, plain, " of "+shortMiddle(s.of, corner.w-x-len(" of ")))
-	} else if p.h > 1 {
+	} else if p.H > 1 {
 		corner.put(x+1, 0, warn, remark)
 	}
-	for i := range p.nodes {
-		s.drawNode(a, &p.nodes[i])
+	for i := range p.Nodes {
+		s.drawNode(a, &p.Nodes[i])
 	}
 	for _, t := range s.traffic {
 		lightEdge(a, p, t)
 	}
 	for i, t := range s.traffic { // an edge that is being taken says how many have taken it so far
-		if t.n > 0 && !slices.ContainsFunc(s.traffic[:i], func(x traffic) bool { return x.edge == t.edge && x.st == lastEdge }) {
+		if t.n > 0 && !slices.ContainsFunc(s.traffic[:i], func(x traffic) bool { return x.Edge == t.Edge && x.st == lastEdge }) {
 			labelEdge(a, p, t)
 		}
 	}
 	offerItems(a, p, offer)
 }
 
-func (s *scene) drawNode(a area, n *node) {
+func (s *scene) drawNode(a area, n *graph.Node) {
 	place := membersPlace(a, n)
-	members := membersOf(&s.census, n.state, place.w)
+	members := membersOf(&s.census, n.State, place.w)
 	if members.st != faint {
-		a.sub(n.x, n.y, n.w, n.h).restyle(members.st)
+		a.sub(n.X, n.Y, n.W, n.H).restyle(members.st)
 	}
 	place.put(0, 0, members.st, members.text)
 }
 
-func lightEdge(a area, p *picture, t traffic) {
-	for _, at := range p.edges[t.edge] {
-		g := p.at(at)
+func lightEdge(a area, p *graph.Picture, t traffic) {
+	for _, at := range p.Edges[t.Edge] {
+		g := p.At(at)
 		if lit, ok := strokeShapes[t.st][g]; ok {
 			g = lit
 		}
-		a.c.set(a.x+at.x, a.y+at.y, cell{g, t.st})
+		a.c.set(a.x+at.X, a.y+at.Y, cell{g, t.st})
 	}
 }
 
 // labelEdge writes the number on an edge. Without room there, it goes into the border of the box that the edge leads to.
-func labelEdge(a area, p *picture, t traffic) {
+func labelEdge(a area, p *graph.Picture, t traffic) {
 	number := rounded(t.n)
 	for margin, text := range slices.Backward([]string{number, " " + number + " "}) {
-		if at, ok := p.labelPlace(t.edge, len(text), margin); ok {
-			a.put(at.x, at.y, t.st, text)
+		if at, ok := p.LabelPlace(t.Edge, len(text), margin); ok {
+			a.put(at.X, at.Y, t.st, text)
 			return
 		}
 	}
-	if n := p.node(t.To); n != nil && n.h > 1 {
+	if n := p.Node(t.To); n != nil && n.H > 1 {
 		sign := "+"
 		if t.From == t.To {
 			sign = "↻"
 		}
-		a.put(n.x+min(6, n.w-3-len(number)), n.y+n.h-1, t.st, sign+number)
+		a.put(n.X+min(6, n.W-3-len(number)), n.Y+n.H-1, t.st, sign+number)
 	}
 }
 
-func offerItems(a area, p *picture, offer func(graphItem, []area)) {
-	for _, n := range p.nodes {
-		offer(graphItem{From: n.state}, []area{a.sub(n.name.x, n.name.y, n.nameWidth, 1), membersPlace(a, &n)})
+func offerItems(a area, p *graph.Picture, offer func(graphItem, []area)) {
+	for _, n := range p.Nodes {
+		offer(graphItem{From: n.State}, []area{a.sub(n.Name.X, n.Name.Y, n.NameWidth, 1), membersPlace(a, &n)})
 	}
 	var cells []area
-	for e, path := range p.edges {
+	for e, path := range p.Edges {
 		cells = cells[:0]
 		for _, at := range path {
-			cells = append(cells, a.sub(at.x, at.y, 1, 1))
+			cells = append(cells, a.sub(at.X, at.Y, 1, 1))
 		}
 		offer(graphItem(e), cells)
 	}
@@ -181,9 +182,9 @@ func (s *scene) drawCounts(a area, offer func(graphItem, []area)) {
 		if !s.known {
 			a.put(x, y, faint, "not known")
 		}
-		for _, state := range graphOf(m).States {
+		for _, state := range graph.Of(m).States {
 			if n, _ := s.count(state); n > 0 {
-				end := a.put(x, y, lookOf(&s.census, state).st, itoa(n)+" "+state.short())
+				end := a.put(x, y, lookOf(&s.census, state).st, itoa(n)+" "+state.Short())
 				offer(graphItem{From: state}, []area{a.sub(x, y, end-x, 1)})
 				x = end + keyGap
 			}

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/graph"
 	"strings"
 )
 
@@ -11,23 +12,23 @@ type stateLook struct {
 	dot string
 }
 
-var stateLooks = map[machineState]stateLook{
-	ofPartitions(model.NonExistentPartition):    {plain, "●"},
-	ofPartitions(model.NewPartition):            {plain, "●"},
-	ofPartitions(model.OnlinePartition):         {good, "●"},
-	ofPartitions(model.OfflinePartition):        {bad, "●"},
-	ofReplicas(model.NonExistentReplica):        {plain, "●"},
-	ofReplicas(model.NewReplica):                {plain, "●"},
-	ofReplicas(model.OnlineReplica):             {good, "●"},
-	ofReplicas(model.OfflineReplica):            {bad, "●"},
-	ofReplicas(model.ReplicaDeletionStarted):    {warn, "▾"},
-	ofReplicas(model.ReplicaDeletionSuccessful): {good, "✓"},
-	ofReplicas(model.ReplicaDeletionIneligible): {bad, "✗"},
+var stateLooks = map[graph.State]stateLook{
+	graph.OfPartitions(model.NonExistentPartition):    {plain, "●"},
+	graph.OfPartitions(model.NewPartition):            {plain, "●"},
+	graph.OfPartitions(model.OnlinePartition):         {good, "●"},
+	graph.OfPartitions(model.OfflinePartition):        {bad, "●"},
+	graph.OfReplicas(model.NonExistentReplica):        {plain, "●"},
+	graph.OfReplicas(model.NewReplica):                {plain, "●"},
+	graph.OfReplicas(model.OnlineReplica):             {good, "●"},
+	graph.OfReplicas(model.OfflineReplica):            {bad, "●"},
+	graph.OfReplicas(model.ReplicaDeletionStarted):    {warn, "▾"},
+	graph.OfReplicas(model.ReplicaDeletionSuccessful): {good, "✓"},
+	graph.OfReplicas(model.ReplicaDeletionIneligible): {bad, "✗"},
 }
 
-func lookOf(c *census, s machineState) stateLook {
+func lookOf(c *census, s graph.State) stateLook {
 	l := stateLooks[s]
-	if c.deleting && (s.partition == model.OfflinePartition || s.replica == model.OfflineReplica) {
+	if c.deleting && (s.Partition == model.OfflinePartition || s.Replica == model.OfflineReplica) {
 		l.st = warn
 	}
 	return l
@@ -40,7 +41,7 @@ const notKnown = "-"
 const mostDots = 24
 
 // membersOf says in w columns how many are in a state: with dots for few, and a bar for many.
-func membersOf(c *census, s machineState, w int) span {
+func membersOf(c *census, s graph.State, w int) span {
 	n, total := c.count(s)
 	look, text := lookOf(c, s), itoa(n)+" "
 	room := w - len(text)
@@ -62,9 +63,9 @@ func membersOf(c *census, s machineState, w int) span {
 }
 
 // membersPlace is below the name of a node, or behind it.
-func membersPlace(a area, n *node) area {
-	if n.h == 1 {
-		return a.sub(n.name.x+n.nameWidth+1, n.y, n.w-n.nameWidth-3, 1)
+func membersPlace(a area, n *graph.Node) area {
+	if n.H == 1 {
+		return a.sub(n.Name.X+n.NameWidth+1, n.Y, n.W-n.NameWidth-3, 1)
 	}
-	return a.sub(n.x+2, n.name.y+1, n.w-3, 1)
+	return a.sub(n.X+2, n.Name.Y+1, n.W-3, 1)
 }

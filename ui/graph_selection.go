@@ -5,17 +5,18 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // graphItem is what can be selected in the graphs: an edge, or with only From a state. Zero is nothing.
-type graphItem edge
+type graphItem graph.Edge
 
-func (x graphItem) isState() bool { return x.To == machineState{} }
+func (x graphItem) isState() bool { return x.To == graph.State{} }
 
 // graphItems begins with nothing. Then comes each state, followed by the edges that leave it.
 var graphItems = func() []graphItem {
 	items := []graphItem{{}}
-	for _, g := range []model.Graph[machineState]{graphOf(model.PartitionStateMachine), graphOf(model.ReplicaStateMachine)} {
+	for _, g := range []model.Graph[graph.State]{graph.Of(model.PartitionStateMachine), graph.Of(model.ReplicaStateMachine)} {
 		for _, s := range g.States {
 			items = append(items, graphItem{From: s})
 			for _, e := range g.Edges {
@@ -49,9 +50,9 @@ func (x graphItem) moved(m movement) graphItem {
 // meaning explains an item in a line.
 func (x graphItem) meaning() line {
 	if x.isState() {
-		return line{{heading, x.From.String()}, {plain, ": it " + stateMeanings[x.From] + "."}}
+		return line{{heading, x.From.String()}, {plain, ": it " + graph.StateMeanings[x.From] + "."}}
 	}
-	return line{{heading, edgeText(edge(x))}, {plain, ": " + edgeMeanings[edge(x)] + "."}}
+	return line{{heading, graph.EdgeText(graph.Edge(x))}, {plain, ": " + graph.EdgeMeanings[graph.Edge(x)] + "."}}
 }
 
 // condition is that of a breakpoint on the item.
@@ -66,7 +67,7 @@ func (x graphItem) condition() string {
 func (d *dashboard) listMembers(x graphItem, topic string) {
 	name, wanted := x.From.String(), func(t string) bool { return topic == "" || t == topic }
 	if !x.isState() {
-		name = x.From.noun() + "s " + edgeText(edge(x))
+		name = x.From.Noun() + "s " + graph.EdgeText(graph.Edge(x))
 	}
 	if topic != "" {
 		name += ", of " + topic
@@ -74,14 +75,14 @@ func (d *dashboard) listMembers(x graphItem, topic string) {
 	switch {
 	case !x.isState():
 		d.goTo(&d.log, d.log.narrow(scopeOf(name, func(r recordRow) bool {
-			t, _ := transitionOf(r.Step)
-			return t.edge == edge(x) && !t.refused && wanted(t.subject.Topic)
+			t, _ := graph.TransitionOf(r.Step)
+			return t.Edge == graph.Edge(x) && !t.Refused && wanted(t.Subject.Topic)
 		})))
-	case x.From.replica == model.NoReplicaState:
-		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(name, func(p query.Partition) bool { return p.State == x.From.partition && wanted(p.Name.Topic) })))
+	case x.From.Replica == model.NoReplicaState:
+		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(name, func(p query.Partition) bool { return p.State == x.From.Partition && wanted(p.Name.Topic) })))
 	default:
 		d.goTo(&d.replicas, d.replicas.narrow(scopeOf("with "+name, func(p query.Partition) bool {
-			return wanted(p.Name.Topic) && slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == x.From.replica })
+			return wanted(p.Name.Topic) && slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == x.From.Replica })
 		})))
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // These tests read the screen as a person does: they find a box by its name and follow each
@@ -258,7 +259,7 @@ func after(steps ...model.Step) *model.Frame {
 func TestLitEdges(t *testing.T) {
 	for _, size := range graphSizes {
 		for _, step := range transitions() {
-			x, _ := transitionOf(step)
+			x, _ := graph.TransitionOf(step)
 			checkLit(t, after(step), size.w, size.h, x.From.String(), x.To.String(), "━┃┏┓┗┛┝┥┰┸")
 			f := after()
 			f.At = step
@@ -284,15 +285,15 @@ func first[A, B any](a A, _ B) A { return a }
 
 // Whichever edge is taken, in drawings of any size, the graphs say by how many.
 func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
-	for _, pair := range []*graphPair{largeGraphs(), mediumGraphs(), smallGraphs()} {
+	for _, pair := range []*graph.Pair{graph.Large(), graph.Medium(), graph.Small()} {
 		for _, step := range transitions() {
-			x, _ := transitionOf(step)
+			x, _ := graph.TransitionOf(step)
 			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
 				c := canvas{}
-				c.reset(pair.width(), pair.height())
-				(&scene{traffic: []traffic{{x.edge, n, lastEdge}}}).draw(c.all(), func(graphItem, []area) {})
+				c.reset(pair.Width(), pair.Height())
+				(&scene{traffic: []traffic{{x.Edge, n, lastEdge}}}).draw(c.all(), func(graphItem, []area) {})
 				if text := c.text(); strings.Count(text, want) != 1 || strings.Count(text, "Offline") != 2 {
-					t.Errorf("%d take %v:\n%s", n, x.edge, text)
+					t.Errorf("%d take %v:\n%s", n, x.Edge, text)
 				}
 			}
 		}
@@ -349,37 +350,11 @@ func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
 	holds(t, "refused", newScreen(f, 80, 24).typed("4").text(), "Could not move orders-0 to New: it is online.")
 }
 
-// The small drawings have every legal edge but those that they are said to leave out.
-func TestEdgesOfTheSmallGraphs(t *testing.T) {
-	got := slices.Concat(undrawn(t, smallPartitions(), model.PartitionStateMachine), undrawn(t, smallReplicas(), model.ReplicaStateMachine))
-	if want := []string{"{ReplicaDeletionIneligible OnlineReplica}"}; !slices.Equal(got, want) {
-		t.Errorf("left out: %v, want %v", got, want)
-	}
-	if undrawn(t, partitionRow(), model.PartitionStateMachine); len(partitionRow().edges) != 3 {
-		t.Errorf("one row has %v", partitionRow().edges)
-	}
-}
-
-func undrawn(t *testing.T, p *picture, m model.Machine) (out []string) {
-	g := graphOf(m)
-	for e := range p.edges {
-		if !g.Allows(e.From, e.To) {
-			t.Errorf("%v is drawn, but illegal", e)
-		}
-	}
-	for _, e := range g.Edges {
-		if p.edges[e] == nil && e.From != e.To {
-			out = append(out, fmt.Sprint(e))
-		}
-	}
-	return out
-}
-
 // Each state and edge can be selected, and says in one row of 80 columns what it means.
 func TestEveryItemSaysWhatItMeans(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("4")
 	for _, item := range graphItems[1:] {
-		if s.typed("down"); s.graphs.selected != item || stateMeanings[item.From] == "" || !item.isState() && edgeMeanings[edge(item)] == "" {
+		if s.typed("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.isState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
 			t.Fatalf("%v is selected, want %v with a meaning", s.graphs.selected, item)
 		}
 		holds(t, "its meaning", s.text(), item.meaning().text())

@@ -3,6 +3,8 @@ package ui
 import (
 	"cmp"
 	"fmt"
+
+	"kstate/ui/internal/graph"
 )
 
 const (
@@ -108,12 +110,12 @@ func (d *dashboard) drawTopics(a area) {
 
 // graphsBeside are the largest drawings that fit, and their height; nil if there is room only for the counts.
 // A pane beside them matters more than long names.
-func graphsBeside(w, h int) (*graphPair, int) {
-	g := cmp.Or(graphsFor(w-narrowSide-1, h), graphsFor(w, h))
+func graphsBeside(w, h int) (*graph.Pair, int) {
+	g := cmp.Or(graph.Fitting(w-narrowSide-1, h), graph.Fitting(w, h))
 	if g == nil {
 		return nil, countsHeight
 	}
-	return g, g.height()
+	return g, g.Height()
 }
 
 // split draws a line behind w columns, and returns both sides.

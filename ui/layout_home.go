@@ -1,5 +1,7 @@
 package ui
 
+import "kstate/ui/internal/graph"
+
 const (
 	attentionHeight = 6 // least height of the findings, if there are that many
 	logHeight       = 3 // least height of the events
@@ -8,13 +10,13 @@ const (
 // drawHome shows what needs attention, the graphs, the deletion queue, and what just happened. Partitions
 // and brokers get the room that is left.
 func (d *dashboard) drawHome(a area) {
-	if a.w > largeGraphs().width()+wideSide && a.h >= largeGraphs().height()+attentionHeight {
+	if a.w > graph.Large().Width()+wideSide && a.h >= graph.Large().Height()+attentionHeight {
 		d.drawWideHome(a)
 		return
 	}
 	queue, wanted, log := d.queueOnHome(a.h/6), d.home.height(d.frame, a.w), logHeight
 	rest := a.h - queue - min(wanted, max(attentionHeight, a.h/3))
-	if rest-log < tinyGraphs().height() || welcomes(d.frame) && rest-log < smallGraphs().height() { // boxes matter more
+	if rest-log < graph.Tiny().Height() || welcomes(d.frame) && rest-log < graph.Small().Height() { // boxes matter more
 		log = 0
 	}
 	g, graphs := graphsBeside(a.w, rest-log)
@@ -27,9 +29,9 @@ func (d *dashboard) drawHome(a area) {
 	}
 	d.drawView(a.take(findings), &d.home)
 	middle := a.take(graphs)
-	if g != nil && a.w > g.width()+narrowSide {
+	if g != nil && a.w > g.Width()+narrowSide {
 		var side area
-		middle, side = middle.split(g.width() + 1)
+		middle, side = middle.split(g.Width() + 1)
 		d.drawBrokersAndPartitions(side)
 	}
 	d.drawView(middle, &d.graphs)
@@ -49,13 +51,13 @@ func (d *dashboard) queueOnHome(topics int) int {
 }
 
 func (d *dashboard) drawWideHome(a area) {
-	left, right := a.split(largeGraphs().width() + 1)
-	d.drawView(left.take(largeGraphs().height()), &d.graphs)
+	left, right := a.split(graph.Large().Width() + 1)
+	d.drawView(left.take(graph.Large().Height()), &d.graphs)
 	d.drawView(left.take(d.queueOnHome(left.h/4)), &d.deletion)
 	d.drawBrokersAndPartitions(left)
 	findings := max(attentionHeight, min(d.home.height(d.frame, right.w), right.h*2/3))
 	if welcomes(d.frame) {
-		findings = largeGraphs().height()
+		findings = graph.Large().Height()
 	}
 	d.drawView(right.take(findings), &d.home)
 	d.drawView(right, &d.episodes)

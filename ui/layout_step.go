@@ -1,5 +1,7 @@
 package ui
 
+import "kstate/ui/internal/graph"
+
 // leastGrid is a header and three partitions.
 const leastGrid = 4
 
@@ -7,11 +9,11 @@ const leastGrid = 4
 // steps in sentences. A wide screen lists the steps on the right.
 func (d *dashboard) drawStepView(a area) {
 	f := d.frame
-	spare := a.h - narrationHeight - leastGrid - tinyGraphs().height()
+	spare := a.h - narrationHeight - leastGrid - graph.Tiny().Height()
 	topics, details := max(1, spare/5), 1
 	if d.view == &d.deletion {
 		topics, details = max(3, a.h/3), deletionDetails
-	} else if spare > largeGraphs().height() {
+	} else if spare > graph.Large().Height() {
 		details = deletionDetails
 	}
 	d.drawView(a.take(min(d.deletion.height(f, topics, details), a.h-narrationHeight-countsHeight)), &d.deletion)
@@ -29,10 +31,10 @@ func (d *dashboard) drawStepView(a area) {
 		a.takeLast(1).fill(0, 0, a.w, border, "─")
 	}
 	d.drawNarration(narration)
-	beside := g != nil && a.w > g.width()+narrowSide
+	beside := g != nil && a.w > g.Width()+narrowSide
 	if beside {
 		var side area
-		a, side = a.split(g.width() + 1)
+		a, side = a.split(g.Width() + 1)
 		d.drawStepsAndDetails(side)
 	}
 	d.drawView(a.take(graphs), &d.graphs)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // brokerModes are the states of the third graph, in the order in which a broker goes through them.
@@ -16,7 +17,7 @@ const modeBoxRows = 3
 func (d *dashboard) drawMigration(a area) area {
 	f := d.frame
 	m := cmp.Or(f.Attention, &model.Attention{}).Migration
-	least, belongs := map[view]int{&d.home: logHeight + 2, &d.brokers: logHeight, &d.graphs: tinyGraphs().height() + narrationHeight + 1}[d.view]
+	least, belongs := map[view]int{&d.home: logHeight + 2, &d.brokers: logHeight, &d.graphs: graph.Tiny().Height() + narrationHeight + 1}[d.view]
 	if m == nil || !m.Exists || !belongs || d.zoomed {
 		return a
 	}

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // The pictures of README.md and docs/tour.md are what the screen draws.
@@ -37,7 +38,7 @@ func TestPictures(t *testing.T) {
 	var last model.Phase
 	shoot := func() { // once for each phase, and at rest
 		if r := (&model.Record{Step: s.engine.At(), EventSeq: s.engine.EventSeq()}); r.Step != nil {
-			if t, _ := transitionOf(r.Step); t.subject.Topic != "clicks" || r.Phase() == last {
+			if t, _ := graph.TransitionOf(r.Step); t.Subject.Topic != "clicks" || r.Phase() == last {
 				return
 			}
 			last = r.Phase()

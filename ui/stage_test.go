@@ -11,6 +11,7 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // stage is the real controller on a cluster in memory, with a clock that only the test moves. Its
@@ -86,7 +87,7 @@ func (s *stage) rest() { s.take(nil) }
 
 func (s *stage) take(paused func()) {
 	for {
-		if _, moves := transitionOf(s.engine.At()); moves && paused != nil {
+		if _, moves := graph.TransitionOf(s.engine.At()); moves && paused != nil {
 			paused()
 		}
 		step, result := s.TakeStep(s.engine)

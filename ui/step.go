@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // stepLines shows a step in full, and its result.
@@ -43,7 +44,7 @@ func batchLines(s *model.OpenBatch) (out []line) {
 	for _, g := range s.Groups {
 		var names []string
 		for _, r := range g.First {
-			names = append(names, memberName(r))
+			names = append(names, graph.MemberName(r))
 		}
 		if more := g.Total - len(names); more > 0 {
 			names = append(names, "and "+itoa(more)+" more")

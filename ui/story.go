@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // phase is some records that do the same, one after the other: transitions to one state in one event, or
@@ -14,7 +15,7 @@ type phase struct {
 	first, last int   // its records
 	at          int64 // of the last one, ms since 1970
 	kind        phaseKind
-	member      transition // the first one; without an edge if topics are queued or deleted
+	member      graph.Transition // the first one; without an edge if topics are queued or deleted
 	count       int
 	edges       []edgeCount // none if they were refused
 	brokers     []int32     // of replicas, sorted; nil if not known
@@ -24,7 +25,7 @@ type phase struct {
 }
 
 type edgeCount struct {
-	edge
+	graph.Edge
 	n int
 }
 
@@ -35,37 +36,37 @@ type phaseKind struct {
 }
 
 // memberOf is what a record adds to a phase. ok is false if it is part of none.
-func memberOf(r *model.Record) (t transition, kind phaseKind, ok bool) {
-	if t, ok = transitionOf(r.Step); ok {
+func memberOf(r *model.Record) (t graph.Transition, kind phaseKind, ok bool) {
+	if t, ok = graph.TransitionOf(r.Step); ok {
 		return t, phaseKind{Phase: r.Phase()}, true
 	}
 	mark, ok := r.Step.(*model.Mark)
 	if !ok || mark.Set != model.ToBeDeleted {
 		return t, kind, false
 	}
-	t.subject = model.Replica{TopicPartition: model.TP(mark.Topic, 0), Broker: model.NoBroker}
+	t.Subject = model.Replica{TopicPartition: model.TP(mark.Topic, 0), Broker: model.NoBroker}
 	return t, phaseKind{queued: mark.On, deleted: !mark.On}, true
 }
 
 // moves tells that its members are partitions or replicas, not topics.
-func (p *phase) moves() bool { return p.member.edge != edge{} }
+func (p *phase) moves() bool { return p.member.Edge != graph.Edge{} }
 
 // add counts a member.
-func (p *phase) add(t transition) {
+func (p *phase) add(t graph.Transition) {
 	if p.count++; p.count == 1 {
-		p.member, p.topic = t, t.subject.Topic
-	} else if p.topic != t.subject.Topic {
+		p.member, p.topic = t, t.Subject.Topic
+	} else if p.topic != t.Subject.Topic {
 		p.topic = ""
 	}
-	if at, found := slices.BinarySearch(p.brokers, t.subject.Broker); !found && t.subject.Broker != model.NoBroker {
-		p.brokers = slices.Insert(p.brokers, at, t.subject.Broker)
+	if at, found := slices.BinarySearch(p.brokers, t.Subject.Broker); !found && t.Subject.Broker != model.NoBroker {
+		p.brokers = slices.Insert(p.brokers, at, t.Subject.Broker)
 	}
-	if t.refused || t.edge == (edge{}) {
+	if t.Refused || t.Edge == (graph.Edge{}) {
 		return
 	}
-	i := slices.IndexFunc(p.edges, func(x edgeCount) bool { return x.edge == t.edge })
+	i := slices.IndexFunc(p.edges, func(x edgeCount) bool { return x.Edge == t.Edge })
 	if i < 0 {
-		i, p.edges = len(p.edges), append(p.edges, edgeCount{edge: t.edge})
+		i, p.edges = len(p.edges), append(p.edges, edgeCount{Edge: t.Edge})
 	}
 	p.edges[i].n++
 }
@@ -105,7 +106,7 @@ func (s *story) note(r *model.Record, n int) {
 	if r.IsTransition() {
 		s.taken++
 	}
-	if !ok || !s.follows(t.subject.Topic) {
+	if !ok || !s.follows(t.Subject.Topic) {
 		return
 	}
 	if last := len(s.phases) - 1; last < 0 || s.phases[last].kind != kind {
@@ -160,8 +161,8 @@ func (s *story) around(f *model.Frame) (last, next phase) {
 // they are too many: then only their number is known.
 func (s *story) upcoming(f *model.Frame) phase {
 	p := s.single(&model.Record{Step: f.At})
-	t, ok := transitionOf(f.At)
-	if !ok || t.refused || s.batch == nil || s.batch.Target != t.To.String() || s.batchAt < f.History.First {
+	t, ok := graph.TransitionOf(f.At)
+	if !ok || t.Refused || s.batch == nil || s.batch.Target != t.To.String() || s.batchAt < f.History.First {
 		return p
 	}
 	var named []model.Replica
@@ -169,18 +170,18 @@ func (s *story) upcoming(f *model.Frame) phase {
 		named = append(named, g.First...)
 	}
 	if len(named) < s.batch.Subjects {
-		return phase{member: t, count: max(1, s.batch.Subjects-s.taken), edges: []edgeCount{{edge: t.edge}}}
+		return phase{member: t, count: max(1, s.batch.Subjects-s.taken), edges: []edgeCount{{Edge: t.Edge}}}
 	}
-	moved := map[model.Replica]bool{t.subject: true}
+	moved := map[model.Replica]bool{t.Subject: true}
 	for n := s.batchAt; n < f.History.End(); n++ {
-		if x, ok := transitionOf(f.History.Record(n).Step); ok {
-			moved[x.subject] = true
+		if x, ok := graph.TransitionOf(f.History.Record(n).Step); ok {
+			moved[x.Subject] = true
 		}
 	}
 	for _, r := range named {
 		if !moved[r] && s.follows(r.Topic) {
 			moved[r] = true
-			p.add(transition{edge: edge{From: stateBefore(f.Cluster(), r), To: t.To}, subject: r})
+			p.add(graph.Transition{Edge: graph.Edge{From: stateBefore(f.Cluster(), r), To: t.To}, Subject: r})
 		}
 	}
 	return p
@@ -189,7 +190,7 @@ func (s *story) upcoming(f *model.Frame) phase {
 // single is the phase of just one record.
 func (s *story) single(r *model.Record) phase {
 	t, kind, ok := memberOf(r)
-	if !ok || !s.follows(t.subject.Topic) {
+	if !ok || !s.follows(t.Subject.Topic) {
 		return phase{}
 	}
 	p := phase{kind: kind, inferred: r.Inferred}
@@ -199,9 +200,9 @@ func (s *story) single(r *model.Record) phase {
 
 // stateBefore is the state that a partition or replica leaves at its next transition. As in Kafka, one
 // without a state counts as NonExistent.
-func stateBefore(v *model.View, r model.Replica) machineState {
+func stateBefore(v *model.View, r model.Replica) graph.State {
 	if r.Broker == model.NoBroker {
-		return ofPartitions(cmp.Or(v.PartitionState(r.TopicPartition), model.NonExistentPartition))
+		return graph.OfPartitions(cmp.Or(v.PartitionState(r.TopicPartition), model.NonExistentPartition))
 	}
-	return ofReplicas(cmp.Or(v.ReplicaState(r), model.NonExistentReplica))
+	return graph.OfReplicas(cmp.Or(v.ReplicaState(r), model.NonExistentReplica))
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // tense says whether something has happened, or is what the controller does next.
@@ -23,18 +24,18 @@ type phaseWords struct {
 	then string
 }
 
-var wordsByState = map[machineState]phaseWords{
-	ofPartitions(model.NewPartition):            {[2]string{"Created WHO", "Create WHO"}, "Replicas and a first leader come next"},
-	ofPartitions(model.OnlinePartition):         {[2]string{"Elected a leader for WHO", "Elect a leader for WHO"}, "The brokers are told who leads"},
-	ofPartitions(model.OfflinePartition):        {[2]string{"Took WHO offline", "Take WHO offline"}, "Without a leader, nobody can read or write"},
-	ofPartitions(model.NonExistentPartition):    {[2]string{"Removed WHO", "Remove WHO"}, "The brokers stop telling clients about the topic"},
-	ofReplicas(model.NewReplica):                {[2]string{"Created WHOON", "Create WHOON"}, "A new replica can only be a follower"},
-	ofReplicas(model.OnlineReplica):             {[2]string{"Set WHOON online", "Set WHOON online"}, "Their brokers are told who leads"},
-	ofReplicas(model.OfflineReplica):            {[2]string{"Took WHOON offline", "Take WHOON offline"}, "Brokers that are up stop these replicas"},
-	ofReplicas(model.ReplicaDeletionStarted):    {[2]string{"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"}, "The controller waits for each broker to answer"},
-	ofReplicas(model.ReplicaDeletionSuccessful): {[2]string{"BROKERS deleted WHO", "Record that BROKERS deleted WHO"}, "When all replicas are deleted, the controller forgets them"},
-	ofReplicas(model.ReplicaDeletionIneligible): {[2]string{"Set aside WHOON, which can't be deleted now", "Set aside WHOON, which can't be deleted now"}, "The deletion can't end without them"},
-	ofReplicas(model.NonExistentReplica):        {[2]string{"Removed WHO from memory", "Remove WHO from memory"}, "ZooKeeper is updated last"},
+var wordsByState = map[graph.State]phaseWords{
+	graph.OfPartitions(model.NewPartition):            {[2]string{"Created WHO", "Create WHO"}, "Replicas and a first leader come next"},
+	graph.OfPartitions(model.OnlinePartition):         {[2]string{"Elected a leader for WHO", "Elect a leader for WHO"}, "The brokers are told who leads"},
+	graph.OfPartitions(model.OfflinePartition):        {[2]string{"Took WHO offline", "Take WHO offline"}, "Without a leader, nobody can read or write"},
+	graph.OfPartitions(model.NonExistentPartition):    {[2]string{"Removed WHO", "Remove WHO"}, "The brokers stop telling clients about the topic"},
+	graph.OfReplicas(model.NewReplica):                {[2]string{"Created WHOON", "Create WHOON"}, "A new replica can only be a follower"},
+	graph.OfReplicas(model.OnlineReplica):             {[2]string{"Set WHOON online", "Set WHOON online"}, "Their brokers are told who leads"},
+	graph.OfReplicas(model.OfflineReplica):            {[2]string{"Took WHOON offline", "Take WHOON offline"}, "Brokers that are up stop these replicas"},
+	graph.OfReplicas(model.ReplicaDeletionStarted):    {[2]string{"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"}, "The controller waits for each broker to answer"},
+	graph.OfReplicas(model.ReplicaDeletionSuccessful): {[2]string{"BROKERS deleted WHO", "Record that BROKERS deleted WHO"}, "When all replicas are deleted, the controller forgets them"},
+	graph.OfReplicas(model.ReplicaDeletionIneligible): {[2]string{"Set aside WHOON, which can't be deleted now", "Set aside WHOON, which can't be deleted now"}, "The deletion can't end without them"},
+	graph.OfReplicas(model.NonExistentReplica):        {[2]string{"Removed WHO from memory", "Remove WHO from memory"}, "ZooKeeper is updated last"},
 }
 
 var (
@@ -49,9 +50,9 @@ func wordsOf(p *phase) phaseWords {
 		return queuedWords
 	case p.kind.deleted:
 		return deletedWords
-	case t.refused:
-		return phaseWords{says: [2]string{"Could not move WHO to " + t.To.short(), "Fail to move WHO to " + t.To.short()}}
-	case t.From.replica == model.ReplicaDeletionIneligible && t.To.replica == model.OfflineReplica:
+	case t.Refused:
+		return phaseWords{says: [2]string{"Could not move WHO to " + t.To.Short(), "Fail to move WHO to " + t.To.Short()}}
+	case t.From.Replica == model.ReplicaDeletionIneligible && t.To.Replica == model.OfflineReplica:
 		return retryWords
 	default:
 		return wordsByState[t.To]
@@ -66,16 +67,16 @@ func membersText(p *phase) string {
 		return shortMiddle(p.topic, nameInLine)
 	case !moves:
 		return model.Plural(p.count, "topic")
-	case p.count == 1 && t.subject.Broker == model.NoBroker:
-		return shortMiddle(t.subject.TopicPartition.String(), nameInLine)
+	case p.count == 1 && t.Subject.Broker == model.NoBroker:
+		return shortMiddle(t.Subject.TopicPartition.String(), nameInLine)
 	case p.count == 1:
-		return "the replica of " + shortMiddle(t.subject.TopicPartition.String(), nameInLine*2/3)
+		return "the replica of " + shortMiddle(t.Subject.TopicPartition.String(), nameInLine*2/3)
 	case p.aside && p.topic != "":
-		return model.Plural(p.count, t.To.noun()) + " of " + shortMiddle(p.topic, nameInLine)
+		return model.Plural(p.count, t.To.Noun()) + " of " + shortMiddle(p.topic, nameInLine)
 	case p.aside:
-		return model.Plural(p.count, t.To.noun()) + " of other topics"
+		return model.Plural(p.count, t.To.Noun()) + " of other topics"
 	}
-	return model.Plural(p.count, t.To.noun())
+	return model.Plural(p.count, t.To.Noun())
 }
 
 // phaseSentence says what the phase does, without a full stop.
@@ -90,14 +91,14 @@ func phaseSentence(p *phase, when tense) string {
 		brokers = capitalized(brokers)
 	}
 	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(says)
-	if t := p.member; t.refused && t.reason != "" {
-		text += ": " + t.reason
+	if t := p.member; t.Refused && t.Reason != "" {
+		text += ": " + t.Reason
 	}
 	return marked(text, p.inferred)
 }
 
 func phaseStyle(p *phase) style {
-	if p.member.refused {
+	if p.member.Refused {
 		return bad
 	}
 	return plain
@@ -151,10 +152,10 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 // phaseBrief is a phase in a list. It names the brokers if w columns have room for them.
 func phaseBrief(p *phase, w int) string {
 	t := p.member
-	if !p.moves() || t.refused {
+	if !p.moves() || t.Refused {
 		return phaseSentence(p, didIt)
 	}
-	text := model.Plural(p.count, t.To.noun()) + " → " + t.To.short()
+	text := model.Plural(p.count, t.To.Noun()) + " → " + t.To.Short()
 	text = marked(text, p.inferred)
 	for _, short := range []string{text, strings.Replace(text, "Deletion", "", 1)} {
 		if on := ", " + brokersText(p.brokers); p.brokers != nil && width(short+on) <= w {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // episodeTitle says what has caused an episode.
@@ -257,10 +258,10 @@ var markWords = map[model.DeletionSet]struct{ on, off string }{
 // stepParts says a step in few words: its subject, what happens to that, and why. what is empty if
 // the step has no such form.
 func stepParts(s model.Step) (name, what, why string) {
-	if t, ok := transitionOf(s); ok && t.refused {
-		return memberName(t.subject), "can't go " + edgeText(t.edge), t.reason
+	if t, ok := graph.TransitionOf(s); ok && t.Refused {
+		return graph.MemberName(t.Subject), "can't go " + graph.EdgeText(t.Edge), t.Reason
 	} else if ok {
-		return memberName(t.subject), edgeText(t.edge), t.reason
+		return graph.MemberName(t.Subject), graph.EdgeText(t.Edge), t.Reason
 	}
 	switch s := s.(type) {
 	case *model.Elect:

@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"kstate/model"
+	"kstate/ui/internal/graph"
 	"strings"
 )
 
@@ -64,14 +65,14 @@ func (d *dashboard) drawNextStep(a area) {
 		add("does", next.text)
 	} else {
 		for _, e := range p.edges {
-			who := e.To.noun() + "s"
+			who := e.To.Noun() + "s"
 			if e.n > 0 {
-				who = model.Plural(e.n, e.To.noun())
+				who = model.Plural(e.n, e.To.Noun())
 			}
-			add("moves", who+" "+edgeText(e.edge))
+			add("moves", who+" "+graph.EdgeText(e.Edge))
 		}
-		if t, _ := transitionOf(f.At); t.reason != "" {
-			add("because", t.reason)
+		if t, _ := graph.TransitionOf(f.At); t.Reason != "" {
+			add("because", t.Reason)
 		}
 	}
 	for i, name := range *cmp.Or(f.Origin, &model.Origin{}) {

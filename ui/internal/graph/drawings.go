@@ -1,8 +1,9 @@
-package ui
+package graph
 
 import (
-	"kstate/model"
 	"sync"
+
+	"kstate/model"
 )
 
 // To change a graph on the screen, change its drawing here: the boxes and edges are read from it. A box
@@ -91,32 +92,32 @@ var partitionRow = drawing(model.PartitionStateMachine, `
            [New   ]───►[Online       ]───►[Offline      ]───►[NonExistent      ]
 `)
 
-// graphPair is both drawings in one size.
-type graphPair struct{ partitions, replicas *picture }
+// Pair is both drawings in one size.
+type Pair struct{ Partitions, Replicas *Picture }
 
 var (
-	largeGraphs  = pairOf(largePartitions, largeReplicas)
-	mediumGraphs = pairOf(mediumPartitions, mediumReplicas)
-	smallGraphs  = pairOf(smallPartitions, smallReplicas)
-	tinyGraphs   = pairOf(partitionRow, smallReplicas)
+	Large  = pairOf(largePartitions, largeReplicas)
+	Medium = pairOf(mediumPartitions, mediumReplicas)
+	Small  = pairOf(smallPartitions, smallReplicas)
+	Tiny   = pairOf(partitionRow, smallReplicas)
 )
 
 // drawing and pairOf put off the reading: most commands show no screen.
-func drawing(m model.Machine, text string) func() *picture {
-	return sync.OnceValue(func() *picture { return readPicture(m, text) })
+func drawing(m model.Machine, text string) func() *Picture {
+	return sync.OnceValue(func() *Picture { return readPicture(m, text) })
 }
 
-func pairOf(partitions, replicas func() *picture) func() *graphPair {
-	return sync.OnceValue(func() *graphPair { return &graphPair{partitions(), replicas()} })
+func pairOf(partitions, replicas func() *Picture) func() *Pair {
+	return sync.OnceValue(func() *Pair { return &Pair{partitions(), replicas()} })
 }
 
-func (p *graphPair) width() int  { return max(p.partitions.w, p.replicas.w) }
-func (p *graphPair) height() int { return p.partitions.h + p.replicas.h }
+func (p *Pair) Width() int  { return max(p.Partitions.w, p.Replicas.w) }
+func (p *Pair) Height() int { return p.Partitions.H + p.Replicas.H }
 
-// graphsFor are the largest drawings that fit, or nil.
-func graphsFor(w, h int) *graphPair {
-	for _, p := range []*graphPair{largeGraphs(), mediumGraphs(), smallGraphs(), tinyGraphs()} {
-		if w >= p.width() && h >= p.height() {
+// Fitting are the largest drawings that fit, or nil.
+func Fitting(w, h int) *Pair {
+	for _, p := range []*Pair{Large(), Medium(), Small(), Tiny()} {
+		if w >= p.Width() && h >= p.Height() {
 			return p
 		}
 	}

@@ -1,0 +1,185 @@
+package graph
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// Point is a column and a row of a picture, from its upper left corner.
+type Point struct{ X, Y int }
+
+var (
+	right = Point{1, 0}
+	left  = Point{-1, 0}
+	down  = Point{0, 1}
+	up    = Point{0, -1}
+)
+
+func (p Point) plus(d Point) Point { return Point{p.X + d.X, p.Y + d.Y} }
+
+// Node is a box with its border, or a name in brackets.
+type Node struct {
+	State      State
+	X, Y, W, H int
+	Name       Point // where it begins
+	NameWidth  int
+}
+
+func (n *Node) contains(p Point) bool {
+	return p.X >= n.X && p.X < n.X+n.W && p.Y >= n.Y && p.Y < n.Y+n.H
+}
+
+// Picture is a drawing of a graph, with its boxes, and for each edge the cells of its
+// stroke from the port to the arrowhead.
+type Picture struct {
+	w, H  int
+	Rows  [][]string // one glyph a cell
+	Nodes []Node
+	Edges map[Edge][]Point
+}
+
+// ports are the places in a border where a stroke begins, with its direction.
+var ports = map[string]Point{"├": right, "┤": left, "┬": down, "┴": up}
+
+// heads are the arrowheads with the direction in which they point.
+var heads = map[string]Point{"►": right, "◄": left, "▼": down, "▲": up}
+
+// turns gives the new direction of a stroke that enters a glyph.
+var turns = map[string]map[Point]Point{
+	"─": {right: right, left: left},
+	"│": {up: up, down: down},
+	"╮": {right: down, up: left},
+	"╯": {right: up, down: left},
+	"╭": {left: down, up: right},
+	"╰": {left: up, down: right},
+}
+
+// readPicture finds the boxes and follows the strokes between them.
+func readPicture(m model.Machine, drawing string) *Picture {
+	p := &Picture{Edges: map[Edge][]Point{}}
+	for line := range strings.SplitSeq(strings.Trim(drawing, "\n"), "\n") {
+		p.Rows = append(p.Rows, strings.Split(line, ""))
+		p.w = max(p.w, len(p.Rows[len(p.Rows)-1]))
+	}
+	p.H = len(p.Rows)
+	for y, row := range p.Rows {
+		for x, g := range row {
+			if g == "┌" || g == "[" {
+				p.Nodes = append(p.Nodes, p.readNode(Of(m).States, Point{x, y}))
+			}
+		}
+	}
+	for i := range p.Nodes {
+		p.findEdges(&p.Nodes[i])
+	}
+	return p
+}
+
+func (p *Picture) At(q Point) string {
+	if q.Y < 0 || q.Y >= p.H || q.X < 0 || q.X >= len(p.Rows[q.Y]) {
+		return " "
+	}
+	return p.Rows[q.Y][q.X]
+}
+
+// readNode reads the node with that upper left corner.
+func (p *Picture) readNode(states []State, corner Point) Node {
+	n, row := Node{X: corner.X, Y: corner.Y, H: 1}, p.Rows[corner.Y]
+	n.W = 1 + slices.IndexFunc(row[n.X:], func(g string) bool { return g == "┐" || g == "]" })
+	if row[n.X] == "[" {
+		row[n.X], row[n.X+n.W-1], n.Name = " ", " ", Point{n.X + 1, n.Y}
+	} else if n.H, n.Name = 3, (Point{n.X + 2, n.Y}); !isLetter(p.At(n.Name)) {
+		n.H, n.Name = 4, n.Name.plus(down)
+	}
+	name := ""
+	for at := n.Name; isLetter(p.At(at)); at = at.plus(right) {
+		name += p.At(at)
+	}
+	n.State = states[slices.IndexFunc(states, func(s State) bool { return s.String() == name || s.Short() == name })]
+	n.NameWidth = len(name)
+	return n
+}
+
+func isLetter(g string) bool { return len(g) == 1 && g != " " }
+
+// findEdges follows every stroke that begins at the node.
+func (p *Picture) findEdges(from *Node) {
+	for y := from.Y; y < from.Y+from.H; y++ {
+		for x := from.X; x < from.X+from.W; x++ {
+			if _, port := ports[p.At(Point{x, y})]; port || from.H == 1 {
+				p.findEdgesAt(from, Point{x, y})
+			}
+		}
+	}
+}
+
+func (p *Picture) findEdgesAt(from *Node, at Point) {
+	for _, d := range ports {
+		path := p.follow(at, d)
+		end := path[len(path)-1]
+		if _, arrives := heads[p.At(end)]; !arrives || from.contains(at.plus(d)) {
+			continue
+		}
+		if ports[p.At(at)] != d { // a corner, or no border: it stays as it is when the edge is lit
+			path = path[1:]
+		}
+		if from.H == 1 {
+			end = end.plus(d)
+		}
+		to := p.Nodes[slices.IndexFunc(p.Nodes, func(n Node) bool { return n.contains(end) })]
+		p.Edges[Edge{From: from.State, To: to.State}] = path
+	}
+}
+
+// follow returns the cells of a stroke.
+func (p *Picture) follow(at, d Point) []Point {
+	path := []Point{at}
+	for {
+		at = at.plus(d)
+		g := p.At(at)
+		if heads[g] == d {
+			return append(path, at)
+		}
+		next, ok := turns[g][d]
+		if !ok {
+			return path
+		}
+		path, d = append(path, at), next
+	}
+}
+
+// Node is that of a state, or nil if the state is of the other machine.
+func (p *Picture) Node(s State) *Node {
+	if i := slices.IndexFunc(p.Nodes, func(n Node) bool { return n.State == s }); i >= 0 {
+		return &p.Nodes[i]
+	}
+	return nil
+}
+
+// LabelPlace finds room for w columns on an edge, which keeps margin more, or else beside it.
+func (p *Picture) LabelPlace(e Edge, w, margin int) (at Point, ok bool) {
+	path := p.Edges[e]
+	level := slices.DeleteFunc(slices.Clone(path), func(q Point) bool { return p.At(q) != "─" })
+	if len(level) >= w+margin {
+		return Point{min(level[0].X, level[len(level)-1].X) + (len(level)-w+1)/2, level[0].Y}, true
+	}
+	for _, q := range path {
+		for _, x := range []int{q.X + 1, q.X - w} {
+			if p.At(q) == "│" && x+w <= p.w && p.isBlank(Point{x, q.Y}, w) {
+				return Point{x, q.Y}, true
+			}
+		}
+	}
+	return at, false
+}
+
+func (p *Picture) isBlank(from Point, w int) bool {
+	for x := range w {
+		if p.At(Point{from.X + x, from.Y}) != " " {
+			return false
+		}
+	}
+	return true
+}

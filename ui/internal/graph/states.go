@@ -1,0 +1,89 @@
+package graph
+
+import (
+	"strings"
+
+	"kstate/model"
+)
+
+// State is a state of either machine. At most one of its fields is set.
+type State struct {
+	Partition model.PartitionState
+	Replica   model.ReplicaState
+}
+
+func OfPartitions(s model.PartitionState) State { return State{Partition: s} }
+func OfReplicas(s model.ReplicaState) State     { return State{Replica: s} }
+
+// String is Kafka's name.
+func (s State) String() string { return s.Partition.String() + s.Replica.String() }
+
+// Short is the name without "Partition" or "Replica".
+func (s State) Short() string { return stateWords.Replace(s.String()) }
+
+// Noun is what can be in the state.
+func (s State) Noun() string {
+	if s.Replica != model.NoReplicaState {
+		return "replica"
+	}
+	return "partition"
+}
+
+// Edge leads from one state to another.
+type Edge = model.Edge[State]
+
+var stateWords = strings.NewReplacer("Partition", "", "Replica", "")
+
+// EdgeText is "Online → Offline".
+func EdgeText(e Edge) string { return e.From.Short() + " → " + e.To.Short() }
+
+// Of is the legal graph of a machine, with its states in the order of a life.
+func Of(m model.Machine) model.Graph[State] {
+	if m == model.PartitionStateMachine {
+		return converted(model.PartitionGraph, OfPartitions)
+	}
+	return converted(model.ReplicaGraph, OfReplicas)
+}
+
+func converted[S comparable](g *model.Graph[S], of func(S) State) (out model.Graph[State]) {
+	for i := range g.States {
+		out.States = append(out.States, of(g.States[(i+len(g.States)-1)%len(g.States)])) // Kafka numbers NonExistent last
+	}
+	for _, e := range g.Edges {
+		out.Edges = append(out.Edges, Edge{From: of(e.From), To: of(e.To)})
+	}
+	return out
+}
+
+// Transition is a step of either machine. That of a partition has model.NoBroker.
+type Transition struct {
+	Edge
+	Subject model.Replica
+	Refused bool
+	Reason  string
+}
+
+// MemberName is that of a replica, or with model.NoBroker of a partition.
+func MemberName(r model.Replica) string {
+	if r.Broker == model.NoBroker {
+		return r.TopicPartition.String()
+	}
+	return r.String()
+}
+
+func TransitionOf(s model.Step) (t Transition, ok bool) {
+	whole := func(tp model.TopicPartition) model.Replica {
+		return model.Replica{TopicPartition: tp, Broker: model.NoBroker}
+	}
+	switch s := s.(type) {
+	case *model.MovePartition:
+		return Transition{Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}, whole(s.TopicPartition), false, s.Reason}, true
+	case *model.RefusePartition:
+		return Transition{Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}, whole(s.TopicPartition), true, s.Reason}, true
+	case *model.MoveReplica:
+		return Transition{Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}, s.Replica, false, s.Reason}, true
+	case *model.RefuseReplica:
+		return Transition{Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}, s.Replica, true, s.Reason}, true
+	}
+	return t, false
+}
