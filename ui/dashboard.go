@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/story"
 )
 
 // dashboard is the state of the screen. What the cluster looks like comes from
@@ -26,7 +27,7 @@ type dashboard struct {
 	zoomed  bool    // the view has the whole screen
 	mouse   bool    // kstate gets the clicks, not the terminal
 
-	following following
+	following story.Following
 	stepper   stepper
 	slowed    string // the topic whose deletion is shown in slow motion
 
@@ -78,7 +79,7 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 	d.episodes.init(episodeRows, wake)
 	d.log.init(recordRows, wake)
 	d.episodes.follows, d.log.follows = true, true
-	d.graphs.following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
+	d.graphs.Following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
 	d.stepper.size = model.PhaseGrain
 	d.tabs = tabTable(d)
 	d.common = keyTable(d)
@@ -92,7 +93,7 @@ func (d *dashboard) do(c model.Command) {
 	case nil:
 		return
 	case model.DeleteTopic:
-		d.following.follow(d.frame, c.Topic, false)
+		d.following.Follow(d.frame, c.Topic, false)
 	case model.Travel, model.LookAt, model.Continue:
 		d.leading = nil
 	}
@@ -121,7 +122,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.followMoment(f)
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
-	d.following.update(f)
+	d.following.Update(f)
 	d.inspector.held = d.pace.held
 	for i := range f.Notices {
 		if n := &f.Notices[i]; n.Seq > d.seen {
@@ -144,7 +145,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 func (d *dashboard) changeCluster() {
 	d.dialogs, d.sent, d.trail, d.episodes.moved = nil, nil, nil, false
 	d.log.narrow(nil)
-	d.following.restart()
+	d.following.Restart()
 	d.stepper.forget()
 	d.slowed = ""
 	for _, p := range d.pages() {

@@ -5,11 +5,12 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
 )
 
 // scene is what the graphs show: who is in which state, and what has moved or will move.
 type scene struct {
-	census
+	story.Census
 	of      string // the topic; empty for the whole cluster
 	remark  string // about the partitions
 	traffic []traffic
@@ -30,22 +31,22 @@ const (
 )
 
 // sceneOf is what the graphs show of a story. If the screen is held, only the last phase is lit, however old it is.
-func sceneOf(w *following, f *model.Frame, s *story, held bool) *scene {
-	out := &scene{of: s.topic, census: w.census(f, s.topic)}
-	if s.topic == "" {
+func sceneOf(w *story.Following, f *model.Frame, s *story.Story, held bool) *scene {
+	out := &scene{of: s.Topic, Census: w.Census(f, s.Topic)}
+	if s.Topic == "" {
 		out.remark = partitionRemark(f.Cluster())
 	}
-	last, next := s.around(f)
-	done := s.phases[:s.done(f)]
-	if last.kind.deleted && len(done) > 1 { // one key takes both
+	last, next := s.Around(f)
+	done := s.Phases[:s.Done(f)]
+	if last.Kind.Deleted && len(done) > 1 { // one key takes both
 		last, done = done[len(done)-2], done[:len(done)-1]
 	}
 	for i := max(0, len(done)-phasesLit); i < len(done) && !held; i++ {
-		if p := &done[i]; f.Now-p.at < fadedMillis && (p.first != last.first || f.Now-p.at >= brightMillis) {
+		if p := &done[i]; f.Now-p.At < fadedMillis && (p.First != last.First || f.Now-p.At >= brightMillis) {
 			out.light(p, fadedEdge)
 		}
 	}
-	if held || f.Now-last.at < brightMillis {
+	if held || f.Now-last.At < brightMillis {
 		out.light(&last, lastEdge)
 	}
 	if held || f.Pace > 0 {
@@ -66,12 +67,12 @@ func partitionRemark(v *model.View) string {
 }
 
 // light adds the edges of a phase. What takes the same edge in the same light is added up.
-func (s *scene) light(p *phase, st style) {
-	for _, t := range p.edges {
+func (s *scene) light(p *story.Phase, st style) {
+	for _, t := range p.Edges {
 		if i := slices.IndexFunc(s.traffic, func(x traffic) bool { return x.Edge == t.Edge && x.st == st }); i >= 0 {
-			s.traffic[i].n += t.n
+			s.traffic[i].n += t.N
 		} else {
-			s.traffic = append(s.traffic, traffic{t.Edge, t.n, st})
+			s.traffic = append(s.traffic, traffic{t.Edge, t.N, st})
 		}
 	}
 }
@@ -123,7 +124,7 @@ func (s *scene) drawPicture(a area, p *graph.Picture, title, remark string, offe
 
 func (s *scene) drawNode(a area, n *graph.Node) {
 	place := membersPlace(a, n)
-	members := membersOf(&s.census, n.State, place.w)
+	members := membersOf(&s.Census, n.State, place.w)
 	if members.st != faint {
 		a.sub(n.X, n.Y, n.W, n.H).restyle(members.st)
 	}
@@ -179,12 +180,12 @@ const countsHeight = 2
 func (s *scene) drawCounts(a area, offer func(graphItem, []area)) {
 	for y, m := range []model.Machine{model.PartitionStateMachine, model.ReplicaStateMachine} {
 		x := a.put(0, y, heading, pad([]string{"Partitions", "Replicas"}[y], len("Partitions")+1))
-		if !s.known {
+		if !s.Known {
 			a.put(x, y, faint, "not known")
 		}
 		for _, state := range graph.Of(m).States {
-			if n, _ := s.count(state); n > 0 {
-				end := a.put(x, y, lookOf(&s.census, state).st, itoa(n)+" "+state.Short())
+			if n, _ := s.Count(state); n > 0 {
+				end := a.put(x, y, lookOf(&s.Census, state).st, itoa(n)+" "+state.Short())
 				offer(graphItem{From: state}, []area{a.sub(x, y, end-x, 1)})
 				x = end + keyGap
 			}

@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
 	"strings"
 )
 
@@ -26,9 +27,9 @@ var stateLooks = map[graph.State]stateLook{
 	graph.OfReplicas(model.ReplicaDeletionIneligible): {bad, "✗"},
 }
 
-func lookOf(c *census, s graph.State) stateLook {
+func lookOf(c *story.Census, s graph.State) stateLook {
 	l := stateLooks[s]
-	if c.deleting && (s.Partition == model.OfflinePartition || s.Replica == model.OfflineReplica) {
+	if c.Deleting && (s.Partition == model.OfflinePartition || s.Replica == model.OfflineReplica) {
 		l.st = warn
 	}
 	return l
@@ -41,12 +42,12 @@ const notKnown = "-"
 const mostDots = 24
 
 // membersOf says in w columns how many are in a state: with dots for few, and a bar for many.
-func membersOf(c *census, s graph.State, w int) span {
-	n, total := c.count(s)
+func membersOf(c *story.Census, s graph.State, w int) span {
+	n, total := c.Count(s)
 	look, text := lookOf(c, s), itoa(n)+" "
 	room := w - len(text)
 	switch {
-	case !c.known:
+	case !c.Known:
 		return span{faint, notKnown}
 	case n == 0:
 		return span{faint, ""}

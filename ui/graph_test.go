@@ -196,7 +196,7 @@ var graphSizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
 // graphsAt shows the graphs. At the least size they need the whole screen for every edge.
 func graphsAt(f *model.Frame, w, h int) (partitions, replicas grid) {
 	s := newScreen(f, w, h).typed("4")
-	if s.following.follow(f, "", true); h == 24 {
+	if s.following.Follow(f, "", true); h == 24 {
 		s.typed("z")
 	}
 	s.dirty = true

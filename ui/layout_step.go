@@ -20,7 +20,7 @@ func (d *dashboard) drawStepView(a area) {
 
 	narration := a.takeLast(narrationHeight)
 	grid := leastGrid
-	if d.following.topic() == "" {
+	if d.following.Topic() == "" {
 		grid = 0
 	}
 	g, graphs := graphsBeside(a.w, a.h-grid)
@@ -44,7 +44,7 @@ func (d *dashboard) drawStepView(a area) {
 // drawBelowGraphs shows the followed topic's replicas, and the steps if they are not beside the graphs.
 func (d *dashboard) drawBelowGraphs(a area, stepsBeside bool) {
 	f := d.frame
-	t, inferred := d.following.states(f, d.following.topic())
+	t, inferred := d.following.States(f, d.following.Topic())
 	switch {
 	case a.h < 2 || f.Unaware():
 		return

@@ -2,17 +2,18 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/story"
 )
 
 // narrationHeight is a row each for the last step, the next one, and what comes of it.
 const narrationHeight = 3
 
-func told(p *phase, when tense) span { return span{phaseStyle(p), phaseSentence(p, when)} }
+func told(p *story.Phase, when tense) span { return span{phaseStyle(p), phaseSentence(p, when)} }
 
 // lastSentence says what the last step has done, or is empty.
 func (d *dashboard) lastSentence() span {
-	f, s, size := d.frame, d.following.story(), d.stepper.size
-	last, _ := s.around(f)
+	f, s, size := d.frame, d.following.Story(), d.stepper.size
+	last, _ := s.Around(f)
 	if n := f.Moment() - 1; size == model.IOGrain {
 		for ; n >= f.History.First && f.History.Record(n).Step == nil && !f.Mode.Beside(); n-- { // inputs are no steps
 		}
@@ -24,14 +25,14 @@ func (d *dashboard) lastSentence() span {
 	if size == model.EventGrain {
 		return lastEvent(f)
 	}
-	if other, _ := d.following.cluster.around(f); f.Past == nil && d.pace.held && other.first > last.last && s.topic != "" { // the last key took this
-		s, last = &d.following.cluster, other
-		last.aside = true
+	if other, _ := d.following.Cluster.Around(f); f.Past == nil && d.pace.held && other.First > last.Last && s.Topic != "" { // the last key took this
+		s, last = &d.following.Cluster, other
+		last.Aside = true
 	}
-	if size == model.TransitionGrain && last.count > 0 {
-		last = s.single(f.History.Record(last.last))
+	if size == model.TransitionGrain && last.Count > 0 {
+		last = s.Single(f.History.Record(last.Last))
 	}
-	if last.count == 0 {
+	if last.Count == 0 {
 		return span{}
 	}
 	return told(&last, didIt)
@@ -70,37 +71,37 @@ func nextRecord(f *model.Frame) *model.Record {
 }
 
 // nextPhase is what → would move, by the size of a step. Its count is 0 if the next record is in no phase.
-func (d *dashboard) nextPhase() phase {
+func (d *dashboard) nextPhase() story.Phase {
 	r := nextRecord(d.frame)
-	if d.following.cluster.single(r).count == 0 {
-		return phase{}
+	if d.following.Cluster.Single(r).Count == 0 {
+		return story.Phase{}
 	}
-	next := func(s *story) phase {
+	next := func(s *story.Story) story.Phase {
 		if size := d.stepper.size; size == model.PhaseGrain || size == model.EventGrain {
-			_, p := s.around(d.frame)
+			_, p := s.Around(d.frame)
 			return p
 		}
-		return s.single(r)
+		return s.Single(r)
 	}
-	p := next(d.following.story())
-	if p.count == 0 {
-		p = next(&d.following.cluster)
-		p.aside = true
+	p := next(d.following.Story())
+	if p.Count == 0 {
+		p = next(&d.following.Cluster)
+		p.Aside = true
 	}
 	return p
 }
 
 // nextSentence says what → would do, and what comes of it. It is empty if there is no next step.
 func (d *dashboard) nextSentence(when tense) (next span, then string) {
-	if p := d.nextPhase(); p.count > 0 {
+	if p := d.nextPhase(); p.Count > 0 {
 		return told(&p, when), wordsOf(&p).then
 	}
 	return d.recordSentence(nextRecord(d.frame), when), ""
 }
 
 func (d *dashboard) recordSentence(r *model.Record, when tense) span {
-	switch p := d.following.cluster.single(r); {
-	case p.count > 0:
+	switch p := d.following.Cluster.Single(r); {
+	case p.Count > 0:
 		return told(&p, when)
 	case r.Step != nil:
 		return span{plain, marked(stepSentence(r.Step, when), r.Inferred)}
@@ -111,21 +112,21 @@ func (d *dashboard) recordSentence(r *model.Record, when tense) span {
 // ending says how the followed deletion has ended, or what it waits for. It is empty while it goes on.
 func (d *dashboard) ending() line {
 	f := d.frame
-	x, ok := d.following.deletion(f, d.following.topic())
-	name := shortMiddle(x.topic, nameInLine)
+	x, ok := d.following.Deletion(f, d.following.Topic())
+	name := shortMiddle(x.Topic, nameInLine)
 	switch {
-	case !ok && d.following.topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.topic()):
-		return line{{plain, "there is no topic " + shortMiddle(d.following.topic(), nameInLine) + " at this moment"}}
+	case !ok && d.following.Topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.Topic()):
+		return line{{plain, "there is no topic " + shortMiddle(d.following.Topic(), nameInLine) + " at this moment"}}
 	case !ok:
 		return nil
-	case x.stage == isDeleted:
+	case x.Stage == story.Deleted:
 		return line{{good, name + " is deleted"}}
-	case x.waits == nil:
+	case x.Waits == nil:
 		return nil
 	case f.At != nil:
-		return append(line{{warn, name + " will wait for " + blockersText(x.waits)}}, fixHint(d, x.topic)...)
+		return append(line{{warn, name + " will wait for " + blockersText(x.Waits)}}, fixHint(d, x.Topic)...)
 	}
-	return append(line{{warn, name + " waits for " + blockersText(x.waits)}}, fixHint(d, x.topic)...)
+	return append(line{{warn, name + " waits for " + blockersText(x.Waits)}}, fixHint(d, x.Topic)...)
 }
 
 // fixHint says what f offers for a topic.

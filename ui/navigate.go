@@ -60,7 +60,7 @@ func (d *dashboard) back() {
 	case d.zoomed:
 		d.zoomed = false
 	case d.leavesTopic():
-		d.following.follow(d.frame, "", true)
+		d.following.Follow(d.frame, "", true)
 	case d.returnsToNow():
 		d.do(model.LookAt{Record: model.Now})
 	default:

@@ -46,7 +46,7 @@ func TestPictures(t *testing.T) {
 		f := s.frame()
 		f.Run = model.Paused
 		film = append(film, newScreen(f, 80, 24))
-		film[len(film)-1].following.follow(f, "clicks", true)
+		film[len(film)-1].following.Follow(f, "clicks", true)
 		film[len(film)-1].typed("4")
 	}
 	s.deleteTopic("clicks").run(shoot)

@@ -75,7 +75,7 @@ func cannotGoOn(d *dashboard) string {
 func (d *dashboard) travel(g model.Grain, back bool) {
 	c := model.Travel{Grain: g, Back: back}
 	if d.showsSteps() {
-		c.Topic = d.following.topic()
+		c.Topic = d.following.Topic()
 	}
 	d.do(c)
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
 )
 
 // tense says whether something has happened, or is what the controller does next.
@@ -44,11 +45,11 @@ var (
 	retryWords   = phaseWords{[2]string{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}, "The retry waits until their broker can delete them"}
 )
 
-func wordsOf(p *phase) phaseWords {
-	switch t := p.member; {
-	case p.kind.queued:
+func wordsOf(p *story.Phase) phaseWords {
+	switch t := p.Member; {
+	case p.Kind.Queued:
 		return queuedWords
-	case p.kind.deleted:
+	case p.Kind.Deleted:
 		return deletedWords
 	case t.Refused:
 		return phaseWords{says: [2]string{"Could not move WHO to " + t.To.Short(), "Fail to move WHO to " + t.To.Short()}}
@@ -60,30 +61,30 @@ func wordsOf(p *phase) phaseWords {
 }
 
 // membersText names the members: one by its name, several by their number.
-func membersText(p *phase) string {
-	t, moves := p.member, p.moves()
+func membersText(p *story.Phase) string {
+	t, moves := p.Member, p.Moves()
 	switch {
-	case !moves && p.count == 1:
-		return shortMiddle(p.topic, nameInLine)
+	case !moves && p.Count == 1:
+		return shortMiddle(p.Topic, nameInLine)
 	case !moves:
-		return model.Plural(p.count, "topic")
-	case p.count == 1 && t.Subject.Broker == model.NoBroker:
+		return model.Plural(p.Count, "topic")
+	case p.Count == 1 && t.Subject.Broker == model.NoBroker:
 		return shortMiddle(t.Subject.TopicPartition.String(), nameInLine)
-	case p.count == 1:
+	case p.Count == 1:
 		return "the replica of " + shortMiddle(t.Subject.TopicPartition.String(), nameInLine*2/3)
-	case p.aside && p.topic != "":
-		return model.Plural(p.count, t.To.Noun()) + " of " + shortMiddle(p.topic, nameInLine)
-	case p.aside:
-		return model.Plural(p.count, t.To.Noun()) + " of other topics"
+	case p.Aside && p.Topic != "":
+		return model.Plural(p.Count, t.To.Noun()) + " of " + shortMiddle(p.Topic, nameInLine)
+	case p.Aside:
+		return model.Plural(p.Count, t.To.Noun()) + " of other topics"
 	}
-	return model.Plural(p.count, t.To.Noun())
+	return model.Plural(p.Count, t.To.Noun())
 }
 
 // phaseSentence says what the phase does, without a full stop.
-func phaseSentence(p *phase, when tense) string {
+func phaseSentence(p *story.Phase, when tense) string {
 	brokers, on := "the brokers", ""
-	if p.brokers != nil {
-		brokers = brokersText(p.brokers)
+	if p.Brokers != nil {
+		brokers = brokersText(p.Brokers)
 		on = " on " + brokers
 	}
 	says := wordsOf(p).says[when]
@@ -91,14 +92,14 @@ func phaseSentence(p *phase, when tense) string {
 		brokers = capitalized(brokers)
 	}
 	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(says)
-	if t := p.member; t.Refused && t.Reason != "" {
+	if t := p.Member; t.Refused && t.Reason != "" {
 		text += ": " + t.Reason
 	}
-	return marked(text, p.inferred)
+	return marked(text, p.Inferred)
 }
 
-func phaseStyle(p *phase) style {
-	if p.member.Refused {
+func phaseStyle(p *story.Phase) style {
+	if p.Member.Refused {
 		return bad
 	}
 	return plain
@@ -150,15 +151,15 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 }
 
 // phaseBrief is a phase in a list. It names the brokers if w columns have room for them.
-func phaseBrief(p *phase, w int) string {
-	t := p.member
-	if !p.moves() || t.Refused {
+func phaseBrief(p *story.Phase, w int) string {
+	t := p.Member
+	if !p.Moves() || t.Refused {
 		return phaseSentence(p, didIt)
 	}
-	text := model.Plural(p.count, t.To.Noun()) + " → " + t.To.Short()
-	text = marked(text, p.inferred)
+	text := model.Plural(p.Count, t.To.Noun()) + " → " + t.To.Short()
+	text = marked(text, p.Inferred)
 	for _, short := range []string{text, strings.Replace(text, "Deletion", "", 1)} {
-		if on := ", " + brokersText(p.brokers); p.brokers != nil && width(short+on) <= w {
+		if on := ", " + brokersText(p.Brokers); p.Brokers != nil && width(short+on) <= w {
 			return short + on
 		}
 	}

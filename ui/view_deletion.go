@@ -5,12 +5,13 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/story"
 )
 
 // deletionList is the deletion queue, with one row for each topic. The Step view follows the selected one.
 type deletionList struct {
 	finder[string, deletionRow]
-	following *following
+	following *story.Following
 }
 
 type deletionRow struct {
@@ -19,7 +20,7 @@ type deletionRow struct {
 }
 
 func (r deletionRow) stuck() bool {
-	return foundAbout(r.frame.Attention, r.topic).Waits != nil || r.frame.View.TopicsIneligibleForDeletion.Has(r.topic)
+	return story.FoundAbout(r.frame.Attention, r.topic).Waits != nil || r.frame.View.TopicsIneligibleForDeletion.Has(r.topic)
 }
 
 var deletionRows = &rowKind[string, deletionRow]{
@@ -61,9 +62,9 @@ func bestFix(f *model.Frame, topic string) *model.Fix {
 }
 
 // departed is the followed deletion if its topic is no longer in the queue.
-func (l *deletionList) departed(f *model.Frame) (deletion, bool) {
-	x, ok := l.following.deletion(f, l.following.topic())
-	return x, ok && !f.Cluster().IsQueued(x.topic)
+func (l *deletionList) departed(f *model.Frame) (story.Deletion, bool) {
+	x, ok := l.following.Deletion(f, l.following.Topic())
+	return x, ok && !f.Cluster().IsQueued(x.Topic)
 }
 
 // deletionDetails is how many rows the followed topic has below its own, at most: its stages, its fix, and Kafka's sets.
@@ -75,7 +76,7 @@ func (l *deletionList) height(f *model.Frame, topics, details int) int {
 	if _, ok := l.departed(f); ok {
 		n++
 	}
-	if _, ok := l.following.deletion(f, l.following.topic()); !ok {
+	if _, ok := l.following.Deletion(f, l.following.Topic()); !ok {
 		details = 0
 	}
 	return 1 + min(n, topics) + details
@@ -84,7 +85,7 @@ func (l *deletionList) height(f *model.Frame, topics, details int) int {
 func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	now := f
 	s, f := l.shown(f)
-	n, followed := f.Cluster().TopicsToBeDeleted.Len(), l.following.topic()
+	n, followed := f.Cluster().TopicsToBeDeleted.Len(), l.following.Topic()
 	info := "empty"
 	if n > 0 || l.query != "" {
 		info = l.info(n)
@@ -97,7 +98,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	if s.has(followed) && !focused {
 		l.choose(followed)
 	}
-	var rows []deletion
+	var rows []story.Deletion
 	if x, ok := l.departed(now); ok {
 		rows = append(rows, x)
 	}
@@ -107,19 +108,19 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	}
 	listed := len(rows)
 	for _, topic := range l.rows(s, a.h-len(rows)-details) {
-		if x, ok := l.following.deletion(now, topic); ok {
+		if x, ok := l.following.Deletion(now, topic); ok {
 			rows = append(rows, x)
 		}
 	}
 	columns := fitDeletions(now, rows, a.w)
 	for i := range rows {
 		x, c := &rows[i], columns
-		c.fix = c.fix && (x.topic != followed || details < 2) // or it has a row of its own
-		c.draw(a.sub(0, 0, a.w, 1), now, x, x.topic == followed)
+		c.fix = c.fix && (x.Topic != followed || details < 2) // or it has a row of its own
+		c.draw(a.sub(0, 0, a.w, 1), now, x, x.Topic == followed)
 		if i >= listed {
-			l.offer(a.sub(0, 0, a.w, 1), x.topic, focused && x.topic == l.cursor)
+			l.offer(a.sub(0, 0, a.w, 1), x.Topic, focused && x.Topic == l.cursor)
 		}
-		if a = a.below(1); x.topic == followed {
+		if a = a.below(1); x.Topic == followed {
 			lines := deletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
 			a.putLines(lines)

@@ -3,18 +3,19 @@ package ui
 import (
 	"fmt"
 	"kstate/model"
+	"kstate/ui/internal/story"
 	"slices"
 )
 
 // stageWords name each stage while it is under way, and after it.
 var stageWords = [...][2]string{
-	isQueued:          {"queued", "queued"},
-	removesPartitions: {"removing partitions", "partitions gone"},
-	deletesReplicas:   {"deleting replicas", "replicas deleted"},
-	removesZnodes:     {"removing znodes", "znodes removed"},
-	isDeleted:         {"deleted", "deleted"},
-	isRequested:       {"requested", "requested"},
-	stageUnknown:      {"requested", "requested"},
+	story.Queued:            {"queued", "queued"},
+	story.RemovesPartitions: {"removing partitions", "partitions gone"},
+	story.DeletesReplicas:   {"deleting replicas", "replicas deleted"},
+	story.RemovesZnodes:     {"removing znodes", "znodes removed"},
+	story.Deleted:           {"deleted", "deleted"},
+	story.Requested:         {"requested", "requested"},
+	story.StageUnknown:      {"requested", "requested"},
 }
 
 func blockersText(b *model.Blockers) string {
@@ -40,15 +41,15 @@ const (
 	fixWidth = len("fix: start broker 10")
 )
 
-func fitDeletions(f *model.Frame, rows []deletion, w int) (c deletionColumns) {
+func fitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColumns) {
 	for i := range rows {
 		x := &rows[i]
-		c.topic, c.count = max(c.topic, min(width(x.topic), w/4)), max(c.count, width(countText(x)))
-		c.stage, c.waits = max(c.stage, len(stageWords[x.stage][0])), max(c.waits, width(waitsText(x)))
+		c.topic, c.count = max(c.topic, min(width(x.Topic), w/4)), max(c.count, width(countText(x)))
+		c.stage, c.waits = max(c.stage, len(stageWords[x.Stage][0])), max(c.waits, width(waitsText(x)))
 		c.age, c.retries = max(c.age, len(deletionAge(f, x)), len("59s")), max(c.retries, len(retriesText(x)))
 	}
 	w -= width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
-	if w -= c.waits + keyGap; slices.ContainsFunc(rows, func(x deletion) bool { return x.waits != nil }) && w >= fixWidth {
+	if w -= c.waits + keyGap; slices.ContainsFunc(rows, func(x story.Deletion) bool { return x.Waits != nil }) && w >= fixWidth {
 		c.fix, w = true, w-fixWidth
 	}
 	if w > barWidth {
@@ -60,22 +61,22 @@ func fitDeletions(f *model.Frame, rows []deletion, w int) (c deletionColumns) {
 	return c
 }
 
-func countText(x *deletion) string {
-	deleted, all := x.progress()
-	if !x.census.known {
+func countText(x *story.Deletion) string {
+	deleted, all := x.Progress()
+	if !x.Census.Known {
 		return fmt.Sprintf("? of %d", all)
 	}
-	return marked(fmt.Sprintf("%d of %d", deleted, all), x.inferred)
+	return marked(fmt.Sprintf("%d of %d", deleted, all), x.Inferred)
 }
 
-func waitsText(x *deletion) string {
-	if x.waits == nil {
-		return x.remark
+func waitsText(x *story.Deletion) string {
+	if x.Waits == nil {
+		return x.Remark
 	}
-	return "waits for " + blockersText(x.waits)
+	return "waits for " + blockersText(x.Waits)
 }
 
-func (c deletionColumns) draw(a area, f *model.Frame, x *deletion, followed bool) {
+func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followed bool) {
 	at := 1
 	put := func(w int, st style, text string) {
 		if w > 0 {
@@ -87,17 +88,17 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *deletion, followed bool
 		a.put(at, 0, heading, "►")
 	}
 	at += keyGap
-	put(c.topic, strong, shortMiddle(x.topic, c.topic))
-	if deleted, all := x.progress(); c.bar > 0 {
+	put(c.topic, strong, shortMiddle(x.Topic, c.topic))
+	if deleted, all := x.Progress(); c.bar > 0 {
 		a.fill(at, 0, c.bar, faint, "▱")
-		if x.census.known {
+		if x.Census.Known {
 			a.fill(at, 0, c.bar*deleted/max(all, 1), good, "▰")
 		}
 		at += c.bar + 1
 	}
 	put(c.count, plain, countText(x))
-	stage := span{plain, stageWords[x.stage][0]}
-	if x.stage == isDeleted {
+	stage := span{plain, stageWords[x.Stage][0]}
+	if x.Stage == story.Deleted {
 		stage.st = good
 	}
 	if put(c.stage, stage.st, stage.text); c.stage == 0 && waitsText(x) == "" {
@@ -107,8 +108,8 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *deletion, followed bool
 	}
 	put(c.age, faint, deletionAge(f, x))
 	put(c.retries, faint, retriesText(x))
-	if c.fix && x.waits != nil {
-		fix := fixLine(f, x.topic)
+	if c.fix && x.Waits != nil {
+		fix := fixLine(f, x.Topic)
 		if last := len(fix) - 1; fix != nil && fix[last].st == good && at+width(fix.text()) > a.w {
 			fix = fix[:last] // good news can be left out, but not a warning
 		}
@@ -116,21 +117,21 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *deletion, followed bool
 	}
 }
 
-func retriesText(x *deletion) string {
-	switch x.retries {
+func retriesText(x *story.Deletion) string {
+	switch x.Retries {
 	case -1:
 		return ""
 	case 1:
 		return "1 retry"
 	}
-	return itoa(x.retries) + " retries"
+	return itoa(x.Retries) + " retries"
 }
 
-func deletionAge(f *model.Frame, x *deletion) string {
-	if x.since == 0 {
+func deletionAge(f *model.Frame, x *story.Deletion) string {
+	if x.Since == 0 {
 		return ""
 	}
-	return ageText(f.Now - x.since)
+	return ageText(f.Now - x.Since)
 }
 
 func fixLine(f *model.Frame, topic string) line {
@@ -141,31 +142,31 @@ func fixLine(f *model.Frame, topic string) line {
 }
 
 // deletionLines are the details of a deletion, the most useful first.
-func deletionLines(f *model.Frame, x *deletion) []line {
+func deletionLines(f *model.Frame, x *story.Deletion) []line {
 	margin := span{plain, "   "}
 	stages := line{margin}
-	for s := range isDeleted {
+	for s := range story.Deleted {
 		if s > 0 {
 			stages = append(stages, span{border, " ─ "})
 		}
 		switch {
-		case s < x.stage && x.stage != isRequested:
+		case s < x.Stage && x.Stage != story.Requested:
 			stages = append(stages, span{good, "✓ "}, span{plain, stageWords[s][1]})
-		case s == x.stage:
+		case s == x.Stage:
 			stages = append(stages, span{warn, "● "}, span{strong, stageWords[s][0]})
 		default:
 			stages = append(stages, span{faint, "○ " + stageWords[s][1]})
 		}
 	}
 	lines := []line{stages}
-	if x.stage == stageUnknown {
+	if x.Stage == story.StageUnknown {
 		lines[0] = line{margin, {faint, "ZooKeeper does not show how far it is, and kstate has not seen its steps"}}
 	}
-	if fix := fixLine(f, x.topic); fix != nil && x.waits != nil {
+	if fix := fixLine(f, x.Topic); fix != nil && x.Waits != nil {
 		lines = append(lines, append(line{margin}, fix...))
 	}
-	if x.sets != nil {
-		lines = append(lines, line{margin, {faint, "in " + model.FirstOf(x.sets, len(x.sets), ", ")}})
+	if x.Sets != nil {
+		lines = append(lines, line{margin, {faint, "in " + model.FirstOf(x.Sets, len(x.Sets), ", ")}})
 	}
 	return lines
 }

@@ -4,12 +4,13 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/ui/internal/story"
 )
 
 // graphs is the view of both state graphs, which has the keyboard in the Step view. layout_step.go has
 // the panes around it.
 type graphs struct {
-	*following
+	*story.Following
 	pace     *pace
 	selected graphItem
 	onHome   bool // there they are always those of the whole cluster
@@ -33,7 +34,7 @@ func graphsEnterLabel(d *dashboard) string {
 
 func graphsEnter(d *dashboard) {
 	if d.graphs.hasSelection() {
-		d.listMembers(d.graphs.selected, d.following.topic())
+		d.listMembers(d.graphs.selected, d.following.Topic())
 	} else {
 		open(newStepDetail)(d)
 	}
@@ -49,23 +50,23 @@ func noStep(d *dashboard) string {
 func (g *graphs) move(_ *model.Frame, m movement) { g.selected = g.selected.moved(m) }
 
 func (g *graphs) chosen(f *model.Frame) model.Subject {
-	if !f.Cluster().KnowsTopic(g.topic()) {
+	if !f.Cluster().KnowsTopic(g.Topic()) {
 		return model.Subject{}
 	}
-	return topicSubject(g.topic())
+	return topicSubject(g.Topic())
 }
 
 // draw lets the mouse select a state or an edge at the first click, and list its members at the second.
 func (g *graphs) draw(a area, f *model.Frame, focused bool) {
-	s := g.story()
+	s := g.Story()
 	if g.onHome {
-		s = &g.cluster
+		s = &g.Cluster
 	}
-	sceneOf(g.following, f, s, g.pace.stands(f)).draw(a, func(item graphItem, parts []area) {
+	sceneOf(g.Following, f, s, g.pace.stands(f)).draw(a, func(item graphItem, parts []area) {
 		chosen := focused && item == g.selected
 		choose := func() {
-			if g.selected = item; s.topic != g.topic() {
-				g.follow(f, s.topic, true)
+			if g.selected = item; s.Topic != g.Topic() {
+				g.Follow(f, s.Topic, true)
 			}
 		}
 		for _, part := range parts {
@@ -85,7 +86,7 @@ func (d *dashboard) topicToFollow() string {
 		return topic
 	}
 	queue := &d.frame.Cluster().TopicsToBeDeleted
-	next, _ := queue.After(d.following.topic())
+	next, _ := queue.After(d.following.Topic())
 	first, _ := queue.After("")
 	return cmp.Or(next, first)
 }
@@ -98,18 +99,18 @@ func nothingToFollow(d *dashboard) string {
 }
 
 func (d *dashboard) followTopic() {
-	d.following.follow(d.frame, d.topicToFollow(), true)
+	d.following.Follow(d.frame, d.topicToFollow(), true)
 	d.show(&d.graphs)
 }
 
 // followCursor follows the topic that is selected in the queue.
 func (d *dashboard) followCursor() {
-	if topic := d.deletion.chosen(d.frame).Topic; topic != "" && topic != d.following.topic() {
-		d.following.follow(d.frame, topic, true)
+	if topic := d.deletion.chosen(d.frame).Topic; topic != "" && topic != d.following.Topic() {
+		d.following.Follow(d.frame, topic, true)
 	}
 }
 
 // leavesTopic tells that esc turns from the followed topic to the whole cluster.
 func (d *dashboard) leavesTopic() bool {
-	return d.view == &d.graphs && d.following.topic() != "" && !d.graphs.hasSelection() && !d.zoomed
+	return d.view == &d.graphs && d.following.Topic() != "" && !d.graphs.hasSelection() && !d.zoomed
 }

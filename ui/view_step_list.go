@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
 	"strings"
 )
 
@@ -12,22 +13,22 @@ const timesWidth = 56
 
 // drawSteps lists the phases up to the next one. A click goes there.
 func (d *dashboard) drawSteps(a area) {
-	f, s := d.frame, d.following.story()
-	a = a.title("Steps", false, shortMiddle(s.topic, a.w/2))
-	done, n := s.done(f), len(s.phases)
-	var upcoming phase
+	f, s := d.frame, d.following.Story()
+	a = a.title("Steps", false, shortMiddle(s.Topic, a.w/2))
+	done, n := s.Done(f), len(s.Phases)
+	var upcoming story.Phase
 	if f.Past == nil && (d.pace.held || f.Pace > 0) {
-		upcoming = s.upcoming(f)
+		upcoming = s.Upcoming(f)
 	}
-	if upcoming.count > 0 {
+	if upcoming.Count > 0 {
 		n++
 	}
 	top := max(0, min(done-a.h*2/3, n-a.h))
 	for i := top; i < min(n, top+a.h); i++ {
 		p, row := &upcoming, a.sub(0, i-top, a.w, 1)
-		if i < len(s.phases) {
-			p = &s.phases[i]
-			row.onClick(gives(model.LookAt{Record: p.first}))
+		if i < len(s.Phases) {
+			p = &s.Phases[i]
+			row.onClick(gives(model.LookAt{Record: p.First}))
 		}
 		st := phaseStyle(p)
 		switch {
@@ -42,7 +43,7 @@ func (d *dashboard) drawSteps(a area) {
 		}
 		x := 3
 		if a.w >= timesWidth {
-			x = row.put(x, 0, faint, d.clock(cmp.Or(p.at, f.Now))+" ")
+			x = row.put(x, 0, faint, d.clock(cmp.Or(p.At, f.Now))+" ")
 		}
 		row.put(x, 0, st, phaseBrief(p, a.w-x))
 	}
@@ -60,14 +61,14 @@ func (d *dashboard) drawNextStep(a area) {
 		const margin = len(" called by ")
 		lines = append(lines, wrap(line{{faint, pad(" "+label, margin)}, {plain, text}}, a.w, margin)...)
 	}
-	if p := d.nextPhase(); p.edges == nil {
+	if p := d.nextPhase(); p.Edges == nil {
 		next, _ := d.nextSentence(doIt)
 		add("does", next.text)
 	} else {
-		for _, e := range p.edges {
+		for _, e := range p.Edges {
 			who := e.To.Noun() + "s"
-			if e.n > 0 {
-				who = model.Plural(e.n, e.To.Noun())
+			if e.N > 0 {
+				who = model.Plural(e.N, e.To.Noun())
 			}
 			add("moves", who+" "+graph.EdgeText(e.Edge))
 		}

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/story"
 )
 
 // topicList is the view of topics.
@@ -107,7 +108,7 @@ func (t topicRow) notes() string {
 		}
 	}
 	add(t.Unreadable != "", "unreadable: "+t.Unreadable)
-	waits := blockersText(foundAbout(t.found, t.Name).Waits)
+	waits := blockersText(story.FoundAbout(t.found, t.Name).Waits)
 	add(t.deleting() && waits != "", "deletion waits for "+waits)
 	add(t.deleting() && waits == "", "being deleted")
 	add(t.Reassigning > 0, "reassigning "+itoa(t.Reassigning))

@@ -1,19 +1,19 @@
-package ui
+package story
 
 import (
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
 
-// census counts the members of each state, in a cluster or in one topic.
-type census struct {
+// Census counts the members of each state, in a cluster or in one topic.
+type Census struct {
 	partitions [5]int
 	replicas   [8]int
-	known      bool
-	deleting   bool // it is of a topic that is being deleted, so to be offline is no trouble
+	Known      bool
+	Deleting   bool // it is of a topic that is being deleted, so to be offline is no trouble
 }
 
-func (c *census) count(s graph.State) (n, total int) {
+func (c *Census) Count(s graph.State) (n, total int) {
 	counts, i := c.partitions[:], int(s.Partition)
 	if s.Replica != model.NoReplicaState {
 		counts, i = c.replicas[:], int(s.Replica)

@@ -1,4 +1,4 @@
-package ui
+package story
 
 import (
 	"cmp"
@@ -94,114 +94,114 @@ func countBefore(records []int, n int) int {
 	return i
 }
 
-// deletionStage is how far a deletion is.
-type deletionStage uint8
+// Stage is how far a deletion is.
+type Stage uint8
 
 const (
-	isQueued deletionStage = iota
-	removesPartitions
-	deletesReplicas
-	removesZnodes
-	isDeleted
-	isRequested  // the controller has not read the request yet
-	stageUnknown // the znodes show only the request
+	Queued Stage = iota
+	RemovesPartitions
+	DeletesReplicas
+	RemovesZnodes
+	Deleted
+	Requested    // the controller has not read the request yet
+	StageUnknown // the znodes show only the request
 )
 
-// deletion is the deletion of one topic at the moment of a frame.
-type deletion struct {
-	topic    string
-	stage    deletionStage
-	census   census // its replicas are unknown while another controller can't be followed
-	inferred bool
-	since    int64           // ms since 1970; 0 if it is not known
-	retries  int             // -1 if that is not known
-	waits    *model.Blockers // nil if nothing is known to block it
-	remark   string          // why it does not go on, if no finding says so
-	sets     []model.DeletionSet
+// Deletion is the deletion of one topic at the moment of a frame.
+type Deletion struct {
+	Topic    string
+	Stage    Stage
+	Census   Census // its replicas are unknown while another controller can't be followed
+	Inferred bool
+	Since    int64           // ms since 1970; 0 if it is not known
+	Retries  int             // -1 if that is not known
+	Waits    *model.Blockers // nil if nothing is known to block it
+	Remark   string          // why it does not go on, if no finding says so
+	Sets     []model.DeletionSet
 }
 
-// progress is how many replicas are deleted, and how many there were.
-func (x *deletion) progress() (deleted, all int) {
-	deleted, all = x.census.count(graph.OfReplicas(model.ReplicaDeletionSuccessful))
-	return deleted + x.census.replicas[model.NonExistentReplica], all
+// Progress is how many replicas are deleted, and how many there were.
+func (x *Deletion) Progress() (deleted, all int) {
+	deleted, all = x.Census.Count(graph.OfReplicas(model.ReplicaDeletionSuccessful))
+	return deleted + x.Census.replicas[model.NonExistentReplica], all
 }
 
 // deletionOf tells how far the deletion of a topic is. t is the topic with the states that the controller
 // has, or nil if it is gone. ok is false if the topic is not being deleted at that moment, nor was.
-func (l *deletionLog) deletionOf(f *model.Frame, topic string, t *model.Topic, inferred bool) (x deletion, ok bool) {
+func (l *deletionLog) deletionOf(f *model.Frame, topic string, t *model.Topic, inferred bool) (x Deletion, ok bool) {
 	v, n, records := f.Cluster(), f.Moment(), l.topics[topic]
 	switch {
 	case t != nil && (v.IsQueued(topic) || inferred):
-		x = deletion{topic: topic, retries: -1, census: census{t.PartitionCounts, t.ReplicaCounts, !f.Mode.Beside() || inferred, true}, inferred: inferred}
-	case t != nil && foundAbout(f.Attention, topic) != model.Deletion{}:
-		x = deletion{topic: topic, stage: isRequested, retries: -1, census: census{t.PartitionCounts, t.ReplicaCounts, true, false}}
+		x = Deletion{Topic: topic, Retries: -1, Census: Census{t.PartitionCounts, t.ReplicaCounts, !f.Mode.Beside() || inferred, true}, Inferred: inferred}
+	case t != nil && FoundAbout(f.Attention, topic) != model.Deletion{}:
+		x = Deletion{Topic: topic, Stage: Requested, Retries: -1, Census: Census{t.PartitionCounts, t.ReplicaCounts, true, false}}
 		x.takeNews(f, nil)
 		return x, true
 	case t == nil && records != nil && records.deleted < n:
-		x = deletion{topic: topic, stage: isDeleted, census: census{known: true, deleting: true}, inferred: f.Mode.Beside()}
-		x.census.partitions[model.NonExistentPartition] = records.partitions
+		x = Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: f.Mode.Beside()}
+		x.Census.partitions[model.NonExistentPartition] = records.partitions
 	default:
 		return x, false
 	}
 	if records != nil {
-		x.retries = countBefore(records.retries, n)
+		x.Retries = countBefore(records.retries, n)
 		if !inferred {
-			x.census.replicas[model.NonExistentReplica] += countBefore(records.forgotten, n)
+			x.Census.replicas[model.NonExistentReplica] += countBefore(records.forgotten, n)
 		}
 	}
-	if x.stage != isDeleted {
+	if x.Stage != Deleted {
 		x.takeNews(f, records)
-		x.stage = x.stageNow()
+		x.Stage = x.stageNow()
 	}
 	return x, true
 }
 
 // takeNews adds what the findings and an observer know.
-func (x *deletion) takeNews(f *model.Frame, records *deletionRecords) {
+func (x *Deletion) takeNews(f *model.Frame, records *deletionRecords) {
 	v := f.Cluster()
-	for set, has := range []bool{model.ToBeDeleted: v.IsQueued(x.topic), model.DeletionStarted: v.TopicsWithDeletionStarted.Has(x.topic),
-		model.IneligibleForDeletion: v.TopicsIneligibleForDeletion.Has(x.topic)} {
+	for set, has := range []bool{model.ToBeDeleted: v.IsQueued(x.Topic), model.DeletionStarted: v.TopicsWithDeletionStarted.Has(x.Topic),
+		model.IneligibleForDeletion: v.TopicsIneligibleForDeletion.Has(x.Topic)} {
 		if has {
-			x.sets = append(x.sets, model.DeletionSet(set))
+			x.Sets = append(x.Sets, model.DeletionSet(set))
 		}
 	}
-	found := foundAbout(f.Attention, x.topic)
-	if x.waits = found.Waits; found.Since > 0 {
-		x.since = found.Since
+	found := FoundAbout(f.Attention, x.Topic)
+	if x.Waits = found.Waits; found.Since > 0 {
+		x.Since = found.Since
 	} else if records != nil && records.queued < f.Moment() {
-		x.since = records.queuedAt
+		x.Since = records.queuedAt
 	}
-	if v.TopicsIneligibleForDeletion.Has(x.topic) { // the findings may not be ready
-		x.remark = v.IneligibleReason(x.topic).Text()
+	if v.TopicsIneligibleForDeletion.Has(x.Topic) { // the findings may not be ready
+		x.Remark = v.IneligibleReason(x.Topic).Text()
 	}
 	if f.Following == nil {
 		return
 	}
-	seen := f.Following.Deletions[x.topic]
-	if x.remark = cmp.Or(seen.Why, x.remark); seen.Replicas != nil && records != nil && records.queued != model.Now { // of an older one, it is a guess
-		x.census.replicas, x.census.known, x.inferred = *seen.Replicas, true, true
+	seen := f.Following.Deletions[x.Topic]
+	if x.Remark = cmp.Or(seen.Why, x.Remark); seen.Replicas != nil && records != nil && records.queued != model.Now { // of an older one, it is a guess
+		x.Census.replicas, x.Census.Known, x.Inferred = *seen.Replicas, true, true
 	}
 }
 
-func (x *deletion) stageNow() deletionStage {
-	deleted, all := x.progress()
-	r, gone := &x.census.replicas, x.census.partitions[model.NonExistentPartition]
-	_, partitions := x.census.count(graph.OfPartitions(model.NonExistentPartition))
+func (x *Deletion) stageNow() Stage {
+	deleted, all := x.Progress()
+	r, gone := &x.Census.replicas, x.Census.partitions[model.NonExistentPartition]
+	_, partitions := x.Census.Count(graph.OfPartitions(model.NonExistentPartition))
 	switch {
-	case !x.census.known:
-		return stageUnknown
+	case !x.Census.Known:
+		return StageUnknown
 	case deleted == all:
-		return removesZnodes
+		return RemovesZnodes
 	case gone == partitions || deleted+r[model.ReplicaDeletionStarted] > 0:
-		return deletesReplicas
-	case gone > 0 || x.census.partitions[model.OnlinePartition] < partitions && x.waits == nil:
-		return removesPartitions
+		return DeletesReplicas
+	case gone > 0 || x.Census.partitions[model.OnlinePartition] < partitions && x.Waits == nil:
+		return RemovesPartitions
 	}
-	return isQueued
+	return Queued
 }
 
-// foundAbout is what the findings say about the deletion of a topic; zero if they are not ready.
-func foundAbout(a *model.Attention, topic string) model.Deletion {
+// FoundAbout is what the findings say about the deletion of a topic; zero if they are not ready.
+func FoundAbout(a *model.Attention, topic string) model.Deletion {
 	if a == nil {
 		return model.Deletion{}
 	}
@@ -214,28 +214,28 @@ const mostInferred = 2000
 // inferredTopic is a topic with the states that another controller had at the moment of a frame, as far
 // as they follow from the steps of its deletion. The znodes show none of these states. It is nil if no
 // such steps are known, or if working them out would hold up the screen.
-func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.Topic {
+func inferredTopic(f *model.Frame, s *Story, records *deletionRecords) *model.Topic {
 	n := f.Moment()
 	if records == nil || n < records.first || n > records.deleted || records.partitions > mostInferred {
 		return nil
 	}
-	if t := f.Cluster().Topic(s.topic); t != nil && t.PartitionCount() > mostInferred {
+	if t := f.Cluster().Topic(s.Topic); t != nil && t.PartitionCount() > mostInferred {
 		return nil
 	}
 	c := model.NewCluster()
-	c.AddTopic(s.topic)
-	for number, p := range f.Cluster().Topic(s.topic).Partitions() {
-		c.UpdateAssignment(model.TP(s.topic, number), *p.Assignment)
-		c.PutPartitionState(model.TP(s.topic, number), p.State)
+	c.AddTopic(s.Topic)
+	for number, p := range f.Cluster().Topic(s.Topic).Partitions() {
+		c.UpdateAssignment(model.TP(s.Topic, number), *p.Assignment)
+		c.PutPartitionState(model.TP(s.Topic, number), p.State)
 		for _, r := range p.Replicas {
-			c.PutReplicaState(model.Replica{TopicPartition: model.TP(s.topic, number), Broker: r.Broker}, r.State)
+			c.PutReplicaState(model.Replica{TopicPartition: model.TP(s.Topic, number), Broker: r.Broker}, r.State)
 		}
 	}
 	seen := map[model.Replica]bool{}
-	for _, p := range s.phases {
-		for i := max(p.first, records.first, f.History.First); i <= min(p.last, records.deleted, f.History.End()-1); i++ {
+	for _, p := range s.Phases {
+		for i := max(p.First, records.first, f.History.First); i <= min(p.Last, records.deleted, f.History.End()-1); i++ {
 			switch t, ok := graph.TransitionOf(f.History.Record(i).Step); {
-			case !ok || t.Refused || t.Subject.Topic != s.topic:
+			case !ok || t.Refused || t.Subject.Topic != s.Topic:
 			case i < n:
 				putState(c, t.Subject, t.To)
 				seen[t.Subject] = true
@@ -248,7 +248,7 @@ func inferredTopic(f *model.Frame, s *story, records *deletionRecords) *model.To
 	if len(seen) == 0 && records.queued == model.Now {
 		return nil
 	}
-	return c.Freeze().Topic(s.topic)
+	return c.Freeze().Topic(s.Topic)
 }
 
 // putState also assigns what has no place yet: a quick deletion has removed the znodes before its steps are known.

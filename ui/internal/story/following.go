@@ -1,0 +1,126 @@
+package story
+
+import (
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// Following is what the graphs, the deletion queue and the steps tell about: the whole cluster, and in
+// the Step view one topic.
+type Following struct {
+	Cluster   Story
+	own       Story // of the followed topic; its topic is empty if there is none
+	deletions deletionLog
+
+	chosen bool // by the operator, so a new deletion does not take its place
+	queued int  // deletionLog.queued at the last frame
+
+	inferred struct { // the last result of inferredTopic, and what it was made from
+		moment, changed int
+		from, topic     *model.Topic
+	}
+}
+
+func (w *Following) Topic() string { return w.own.Topic }
+
+// Story is that of what is followed.
+func (w *Following) Story() *Story {
+	if w.Topic() == "" {
+		return &w.Cluster
+	}
+	return &w.own
+}
+
+// Follow turns to a topic, or with "" to the whole cluster.
+func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
+	if w.chosen = chosen; topic != w.Topic() {
+		w.own, w.inferred.moment = Story{Topic: topic}, -1
+	}
+	if topic != "" {
+		w.own.update(f.History)
+	}
+}
+
+// Restart forgets what was read, because another history begins. The topic stays if the new cluster has it.
+func (w *Following) Restart() {
+	*w = Following{own: Story{Topic: w.Topic()}, chosen: w.chosen && w.Topic() != ""}
+}
+
+// lingerMillis is for how long a deletion that has ended stays on the screen, if something else happens.
+const lingerMillis = 10_000
+
+// Update reads a new frame. A deletion that begins is followed, unless the operator is busy with something else.
+func (w *Following) Update(f *model.Frame) {
+	if f.Past == nil && f.History.End() < w.Cluster.read { // another history
+		w.Restart()
+	}
+	w.Cluster.update(f.History)
+	w.deletions.update(f.History)
+	w.Follow(f, w.Topic(), w.chosen)
+	began, v := w.deletions.queued != w.queued, f.Cluster()
+	w.queued = w.deletions.queued
+	first, waiting := v.TopicsToBeDeleted.After("")
+	switch {
+	case began && f.Past == nil && !(w.chosen && v.KnowsTopic(w.Topic())):
+		w.Follow(f, w.deletions.newest, false)
+	case w.Topic() == "" && waiting && !w.chosen:
+		w.Follow(f, first, false)
+	case w.isOver(f):
+		w.Follow(f, "", false)
+	}
+}
+
+// isOver tells that the followed topic is gone, and the controller has turned to something else.
+func (w *Following) isOver(f *model.Frame) bool {
+	if w.Topic() == "" || f.Past != nil || f.View == nil || f.View.KnowsTopic(w.Topic()) {
+		return false
+	}
+	if w.deletions.topics[w.Topic()] == nil || len(w.own.Phases) == 0 { // there is nothing to tell about it
+		return f.Controller.Self && f.At == nil
+	}
+	_, moves := graph.TransitionOf(f.At)
+	lingered := f.Now-w.own.Phases[len(w.own.Phases)-1].At > lingerMillis
+	return moves && f.Run == model.Paused || w.Cluster.changed > w.own.changed && (lingered || !f.Mode.Beside())
+}
+
+// States is a topic with the states that the controller has at the moment of a frame; nil if it is gone.
+func (w *Following) States(f *model.Frame, topic string) (t *model.Topic, inferred bool) {
+	if f.Cluster().KnowsTopic(topic) {
+		t = f.View.Topic(topic)
+	}
+	if !f.Mode.Beside() || topic != w.Topic() {
+		return t, false
+	}
+	c := &w.inferred
+	n := min(f.Moment(), w.own.changed+1) // later records are about other topics
+	if c.moment != n || c.changed != w.own.changed || c.from != t {
+		c.moment, c.changed, c.from, c.topic = n, w.own.changed, t, inferredTopic(f, &w.own, w.deletions.topics[topic])
+	}
+	if c.topic != nil {
+		return c.topic, true
+	}
+	return t, false
+}
+
+// Deletion is that of a topic, see deletionLog.deletionOf.
+func (w *Following) Deletion(f *model.Frame, topic string) (Deletion, bool) {
+	t, inferred := w.States(f, topic)
+	return w.deletions.deletionOf(f, topic, t, inferred)
+}
+
+// Census counts the members of each state, in a topic or with "" in the cluster.
+func (w *Following) Census(f *model.Frame, topic string) Census {
+	if f.View == nil || f.Unaware() {
+		return Census{}
+	}
+	if topic == "" {
+		return Census{partitions: f.View.PartitionCounts, replicas: f.View.ReplicaCounts, Known: true}
+	}
+	if x, ok := w.Deletion(f, topic); ok && x.Census.Known {
+		return x.Census
+	}
+	if t, _ := w.States(f, topic); t != nil {
+		return Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
+	}
+	return Census{Known: true}
+}
