@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/compare"
 )
 
 // twoOffline has two partitions whose only live replica is not in sync.
@@ -122,7 +123,7 @@ func TestACopyOfAStandbyHasNoOtherControllerThanItsOriginal(t *testing.T) {
 	original, copied := labFrame(), labFrame()
 	original.Mode, original.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: -1}
 	copied.Original, copied.Event = original, nil
-	if rows := differencesOf(original, copied).rows[ofCluster]; rows != nil {
+	if rows := compare.Frames(original, copied).Rows[compare.OfCluster]; rows != nil {
 		t.Error(rows)
 	}
 }

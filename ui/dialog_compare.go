@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/compare"
 )
 
 var compareKey = binding{Binding: bind("compare", "="), does: "compare copy and original: how they differ now", footer: stepping, run: open(newComparison),
@@ -41,17 +42,17 @@ func (c *comparison) size(d *dashboard) (int, int) {
 	}
 	now := compared{[2]int{a.History.End(), b.History.End()}, [2]*model.Attention{a.Attention, b.Attention}, d.w - frameWidth - 1}
 	if now != c.of && (b.Present().Now >= c.due || now.room != c.of.room) {
-		c.lay(differencesOf(a, b), difference{"", "the original, " + d.clock(a.Now), "this copy, " + d.clock(b.Now)}, now.room)
+		c.lay(compare.Frames(a, b), compare.Row{"", "the original, " + d.clock(a.Now), "this copy, " + d.clock(b.Now)}, now.room)
 		c.of, c.due = now, b.Present().Now+int64(b.Cluster().PartitionCount()/comparedPerMilli)
 	}
 	return c.pages.size(d)
 }
 
 // lay makes the lines: a table that is at most room columns wide, and the caveats.
-func (c *comparison) lay(x *differences, head difference, room int) {
+func (c *comparison) lay(x *compare.Differences, head compare.Row, room int) {
 	const gap, narrowest = 2, 13
 	widths := [3]int{narrowest, narrowest, narrowest}
-	for _, row := range slices.Concat(x.rows[:]...) {
+	for _, row := range slices.Concat(x.Rows[:]...) {
 		for i, cell := range row {
 			widths[i] = max(widths[i], width(cell))
 		}
@@ -65,7 +66,7 @@ func (c *comparison) lay(x *differences, head difference, room int) {
 	}
 	c.width = room - spare() + 1
 	c.lines, c.rows = nil, nil
-	put := func(row difference, styles ...style) { // a cell that is too long is broken within its column
+	put := func(row compare.Row, styles ...style) { // a cell that is too long is broken within its column
 		top, x := len(c.lines), 0
 		for i, cell := range row {
 			for y, part := range wrapText(styles[i], cell, widths[i], 0) {
@@ -80,18 +81,18 @@ func (c *comparison) lay(x *differences, head difference, room int) {
 	}
 	say := func(st style, text string) { c.lines = append(c.lines, wrapText(st, text, c.width-1, 0)...) }
 	put(head, heading, heading, heading)
-	for rank, rows := range x.rows {
+	for rank, rows := range x.Rows {
 		for _, row := range rows {
 			put(row, strong, plain, warn)
 		}
-		if more := x.counts[rank] - len(rows); more > 0 {
+		if more := x.Counts[rank] - len(rows); more > 0 {
 			say(faint, "and "+itoa(more)+" more like these")
 		}
 	}
-	if x.known && x.counts == [ranks]int{} {
+	if x.Known && x.Counts == [compare.Ranks]int{} {
 		say(good, "Brokers, topics, leaders and ISRs are the same.")
 	}
-	for _, text := range x.caveats {
+	for _, text := range x.Caveats {
 		say(faint, text)
 	}
 }

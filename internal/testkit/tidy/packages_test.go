@@ -26,14 +26,15 @@ var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow"}},
 	"zkwatch": {own: []string{"model", "internal/progress"}, modules: []string{zookeeper}},
-	"ui": {own: []string{"model", "internal/query", "internal/term", "internal/lazy", "ui/internal/graph", "ui/internal/story"}, modules: []string{
+	"ui": {own: []string{"model", "internal/query", "internal/term", "internal/lazy", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
 	}},
-	"ui/internal/graph": {own: []string{"model"}},
-	"ui/internal/story": {own: []string{"model", "ui/internal/graph"}},
-	"cmd/kstate":        {anything: true},
+	"ui/internal/graph":   {own: []string{"model"}},
+	"ui/internal/story":   {own: []string{"model", "ui/internal/graph"}},
+	"ui/internal/compare": {own: []string{"model"}},
+	"cmd/kstate":          {anything: true},
 
 	"internal/spell":    {},
 	"internal/clock":    {},

@@ -1,4 +1,4 @@
-package ui
+package compare
 
 import (
 	"fmt"
@@ -10,41 +10,41 @@ import (
 
 // The ranks of differences. In a large cluster, the few that matter would drown among the others.
 const (
-	ofCluster = iota
+	OfCluster = iota
 	ofTrouble // a partition is offline, or has lost records
 	ofTopics
 	ofLeaders
 	ofStates
-	ranks
+	Ranks
 )
 
 // differencesKept is the most of each rank.
 const differencesKept = 1000
 
-// difference is a subject, how it is in the original, and how in the copy.
-type difference [3]string
+// Row is a subject, how it is in the original, and how in the copy.
+type Row [3]string
 
-// differences are those between the original, which is side 0, and its copy, side 1.
-type differences struct {
+// Differences are those between the original, which is side 0, and its copy, side 1.
+type Differences struct {
 	frames [2]*model.Frame
 	views  [2]*model.View // of the znodes: a controller that is paused or has resigned doesn't know them
 	lost   [2]*model.Losses
 
 	adopted bool // the original's controller is not kstate's, so the copy has a new one
-	known   bool // there are both views
-	rows    [ranks][]difference
-	counts  [ranks]int
-	caveats []string // what the rows can't say
+	Known   bool // there are both views
+	Rows    [Ranks][]Row
+	Counts  [Ranks]int
+	Caveats []string // what the rows can't say
 }
 
-func differencesOf(original, copied *model.Frame) *differences {
-	x := &differences{frames: [2]*model.Frame{original, copied}, known: true, adopted: original.Mode.Beside() || original.OnStandby() && original.Controller.ID >= 0}
+func Frames(original, copied *model.Frame) *Differences {
+	x := &Differences{frames: [2]*model.Frame{original, copied}, Known: true, adopted: original.Mode.Beside() || original.OnStandby() && original.Controller.ID >= 0}
 	x.lost[0], x.lost[1] = copied.Losses()
 	x.read(0, "The original")
 	x.read(1, "This copy")
 	x.controllers()
 	x.losses()
-	if x.known {
+	if x.Known {
 		x.health()
 		diff := model.DiffViews(x.views[0], x.views[1])
 		x.brokers(diff.Brokers)
@@ -58,14 +58,14 @@ func differencesOf(original, copied *model.Frame) *differences {
 }
 
 // read takes the view of one side, and says what is uncertain about it.
-func (x *differences) read(side int, who string) {
-	f, say := x.frames[side], func(text string) { x.caveats = append(x.caveats, who+text+".") }
+func (x *Differences) read(side int, who string) {
+	f, say := x.frames[side], func(text string) { x.Caveats = append(x.Caveats, who+text+".") }
 	switch a := f.Attention; {
 	case a != nil && a.Unknown != "":
-		x.known = false
+		x.Known = false
 		say(" can't be compared: " + a.Unknown)
 	case a == nil || a.View == nil:
-		x.known = false
+		x.Known = false
 		say(" has not been read yet")
 	default:
 		x.views[side] = a.View
@@ -96,18 +96,18 @@ func remembersAll(f *model.Frame) bool {
 }
 
 // add makes a row if the two sides differ.
-func (x *differences) add(rank int, name string, of func(side int) string) {
-	row := difference{name, of(0), of(1)}
+func (x *Differences) add(rank int, name string, of func(side int) string) {
+	row := Row{name, of(0), of(1)}
 	if row[1] == row[2] {
 		return
 	}
-	if x.counts[rank]++; x.counts[rank] <= differencesKept {
-		x.rows[rank] = append(x.rows[rank], row)
+	if x.Counts[rank]++; x.Counts[rank] <= differencesKept {
+		x.Rows[rank] = append(x.Rows[rank], row)
 	}
 }
 
-func (x *differences) controllers() {
-	x.add(ofCluster, "controller", func(side int) string {
+func (x *Differences) controllers() {
+	x.add(OfCluster, "controller", func(side int) string {
 		switch f, c := x.frames[side], x.frames[side].Controller; {
 		case c.Status == model.ControllerKRaft:
 			return "KRaft"
@@ -125,22 +125,22 @@ func (x *differences) controllers() {
 	})
 }
 
-func (x *differences) losses() {
-	x.add(ofCluster, "lost records", func(side int) string {
+func (x *Differences) losses() {
+	x.add(OfCluster, "lost records", func(side int) string {
 		if n := len(x.lost[side].Records); n > 0 {
 			return "in " + model.Plural(n, "partition")
 		}
 		return "none seen"
 	})
 	if !x.adopted { // a new controller deletes again what is gone already
-		x.add(ofCluster, "deleted since", func(side int) string { return model.Plural(len(x.lost[side].Replicas), "replica") })
+		x.add(OfCluster, "deleted since", func(side int) string { return model.Plural(len(x.lost[side].Replicas), "replica") })
 	}
 }
 
 // health compares what the strips above the two screens say.
-func (x *differences) health() {
+func (x *Differences) health() {
 	a := [2]*model.Attention{x.frames[0].Attention, x.frames[1].Attention}
-	x.add(ofCluster, "a new controller", func(side int) string {
+	x.add(OfCluster, "a new controller", func(side int) string {
 		for c := range a[side].All {
 			if c.Is(model.FindingControllerCannotStart) {
 				return "cannot start"
@@ -148,13 +148,13 @@ func (x *differences) health() {
 		}
 		return "can start"
 	})
-	x.add(ofCluster, "offline", func(side int) string { return model.Plural(a[side].Offline, "partition") })
-	x.add(ofCluster, "refuse acks=all", func(side int) string { return model.Plural(a[side].UnderMinISR, "partition") })
-	x.add(ofCluster, "under-replicated", func(side int) string { return model.Plural(a[side].UnderReplicated, "partition") })
+	x.add(OfCluster, "offline", func(side int) string { return model.Plural(a[side].Offline, "partition") })
+	x.add(OfCluster, "refuse acks=all", func(side int) string { return model.Plural(a[side].UnderMinISR, "partition") })
+	x.add(OfCluster, "under-replicated", func(side int) string { return model.Plural(a[side].UnderReplicated, "partition") })
 }
 
 // states compares the counts in the graphs.
-func (x *differences) states() {
+func (x *Differences) states() {
 	for _, s := range model.PartitionStates {
 		x.add(ofStates, s.String(), func(side int) string { return fmt.Sprint(x.frames[side].View.PartitionCounts[s]) })
 	}
@@ -163,9 +163,9 @@ func (x *differences) states() {
 	}
 }
 
-func (x *differences) brokers(ids []int32) {
+func (x *Differences) brokers(ids []int32) {
 	for _, id := range ids {
-		x.add(ofCluster, "broker "+fmt.Sprint(id), func(side int) string {
+		x.add(OfCluster, "broker "+fmt.Sprint(id), func(side int) string {
 			if x.views[side].IsLiveOrShuttingDown(id) {
 				return "up"
 			}
@@ -175,7 +175,7 @@ func (x *differences) brokers(ids []int32) {
 }
 
 // topics lists first those that only the copy has.
-func (x *differences) topics(list []model.TopicDiff) {
+func (x *Differences) topics(list []model.TopicDiff) {
 	for _, t := range list {
 		if t.Before == nil {
 			x.topic(t.Name)
@@ -189,7 +189,7 @@ func (x *differences) topics(list []model.TopicDiff) {
 }
 
 // partitions adds those that have lost records on one side only: the views may not show that.
-func (x *differences) partitions(list []model.PartitionDiff) {
+func (x *Differences) partitions(list []model.PartitionDiff) {
 	var names []model.TopicPartition
 	for _, p := range list {
 		names = append(names, p.TopicPartition)
@@ -212,7 +212,7 @@ func (x *differences) partitions(list []model.PartitionDiff) {
 	}
 }
 
-func (x *differences) topic(name string) {
+func (x *Differences) topic(name string) {
 	x.add(ofTopics, name, func(side int) string {
 		switch v := x.views[side]; {
 		case !v.KnowsTopic(name):
@@ -227,7 +227,7 @@ func (x *differences) topic(name string) {
 	})
 }
 
-func (x *differences) partition(tp model.TopicPartition, p [2]*model.Partition) {
+func (x *Differences) partition(tp model.TopicPartition, p [2]*model.Partition) {
 	rank := ofLeaders
 	if p[0].IsOffline() != p[1].IsOffline() || x.lost[0].Records[tp] != x.lost[1].Records[tp] {
 		rank = ofTrouble
