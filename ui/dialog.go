@@ -69,18 +69,6 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 	g.draw(screen.c.front, d)
 }
 
-// dim takes the colours out of what lies behind a dialog.
-func (a area) dim() {
-	for y := range a.h {
-		row := a.c.cells[(a.y+y)*a.c.w+a.x:][:a.w]
-		for x := range row {
-			if row[x].style = faint; row[x].text == " " {
-				row[x] = blank
-			}
-		}
-	}
-}
-
 // drawKeyRow shows the first keys, as many as fit, and the last one on the right.
 func drawKeyRow(a area, keys []key.Help) {
 	last := keys[len(keys)-1]

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/model"
 )
@@ -96,14 +95,6 @@ func (e *election) targetForm() dialog {
 			}
 			return nil, err
 		}}
-}
-
-// sentence makes one of a phrase.
-func sentence(phrase string) string {
-	if phrase == "" {
-		return ""
-	}
-	return capitalized(strings.TrimSuffix(phrase, ".")) + "."
 }
 
 func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {

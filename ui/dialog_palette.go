@@ -179,13 +179,3 @@ func (p *palette) paste(text string) {
 	p.typed.insert(text)
 	p.narrow()
 }
-
-// newSort lists the columns of the view.
-func newSort(d *dashboard) dialog {
-	v := d.view.(searchable)
-	m := &menu{name: "Sort by", yes: "sort; again: reverse"}
-	for i, title := range v.titles() {
-		m.items = append(m.items, menuItem{text: title, do: outcome{close: 1, then: func(*dashboard) { v.sortBy(i) }}})
-	}
-	return m
-}

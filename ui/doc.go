@@ -3,18 +3,19 @@
 //
 // The dashboard (dashboard.go) is the only Bubble Tea model. It has five tabs, whose pages are views.
 // Each view has a file of its own (view_*.go) and a place in the table in views.go.
-// Over them lie dialogs (dialog_*.go), whose answer is a command. The footer, the help and
-// docs/keys.md are made from the table of keys (keys.go) and from the keys of each view.
+// Over them lie dialogs (dialog_*.go), whose answer is a command. The footer, the palette and
+// docs/keys.md are made from the table of keys (keys_common.go) and from the keys of each view. Whatever
+// a key, a click or a menu does is an action (action.go).
 //
 // Each list is a finder (finder.go), which filters and sorts it. layout*.go put the views on the
 // screen, and navigate.go remembers the way back.
 //
-// The graphs, the deletion queue and the sentences of the Step view all come from the history: story.go
-// folds it into phases, deletion.go reads how far a deletion is, and following.go chooses the topic.
+// What has to be worked out from frames before it can be drawn is in ui/internal, which knows nothing
+// of the dashboard: story reads the history for the graphs, the deletion queue and the Step view, graph
+// has the state machines and their drawings, and compare holds a copy against its original.
 //
 // Everything is drawn into a canvas of cells (canvas.go). That is why only the text
-// fields and key bindings are from Bubbles: the rest of it draws text. The state graphs
-// are read from their drawings (graph_drawings.go).
+// fields and key bindings are from Bubbles: the rest of it draws text.
 //
 // Package ui may import model, internal/query, internal/term and modules for terminals, and
 // never engine or internal/debug/debugger.

@@ -195,12 +195,3 @@ func (s *scene) drawCounts(a area, offer func(graphItem, []area)) {
 		}
 	}
 }
-
-// restyle changes the style of an area, not its text.
-func (a area) restyle(st style) {
-	for y := range a.h {
-		for x := range a.w {
-			a.c.cells[(a.y+y)*a.c.w+a.x+x].style = st
-		}
-	}
-}

@@ -115,3 +115,13 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 	}
 	return t
 }
+
+// newSort lists the columns of the view.
+func newSort(d *dashboard) dialog {
+	v := d.view.(searchable)
+	m := &menu{name: "Sort by", yes: "sort; again: reverse"}
+	for i, title := range v.titles() {
+		m.items = append(m.items, menuItem{text: title, do: outcome{close: 1, then: func(*dashboard) { v.sortBy(i) }}})
+	}
+	return m
+}

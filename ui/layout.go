@@ -118,14 +118,6 @@ func graphsBeside(w, h int) (*graph.Pair, int) {
 	return g, g.Height()
 }
 
-// split draws a line behind w columns, and returns both sides.
-func (a area) split(w int) (left, right area) {
-	for y := range a.h {
-		a.put(w, y, border, "│")
-	}
-	return a.sub(0, 0, w, a.h), a.sub(w+1, 0, a.w-w-1, a.h)
-}
-
 func (d *dashboard) drawView(a area, v view) {
 	if a.c.drawing = v; v == d.view {
 		a.c.front = a

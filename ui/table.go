@@ -46,17 +46,3 @@ func (t table) put(a area, i, x, y, w int, st style, s string) {
 	}
 	cut.put(0, 0, st, s)
 }
-
-// title draws the title of a view and returns the area below.
-func (a area) title(name string, focused bool, info string) area {
-	st := plain
-	if focused {
-		st = heading
-	}
-	a.fill(0, 0, a.w, border, "─")
-	x := a.put(1, 0, st, " "+name+" ")
-	if info != "" {
-		a.sub(x+1, 0, a.w-x-2, 1).put(0, 0, faint, " "+info+" ")
-	}
-	return a.below(1)
-}

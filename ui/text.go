@@ -140,3 +140,11 @@ func capitalized(s string) string {
 	first := min(len(s), 1)
 	return strings.ToUpper(s[:first]) + s[first:]
 }
+
+// sentence makes one of a phrase.
+func sentence(phrase string) string {
+	if phrase == "" {
+		return ""
+	}
+	return capitalized(strings.TrimSuffix(phrase, ".")) + "."
+}

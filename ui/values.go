@@ -97,3 +97,33 @@ func marked(text string, inferred bool) string {
 	}
 	return text
 }
+
+// brokersText is "broker 1" or "brokers 1, 2 and 3". Many are only counted.
+func brokersText(ids []int32) string {
+	const named = 6
+	switch last := len(ids) - 1; {
+	case last == 0:
+		return "broker " + itoa(ids[0])
+	case last < 0 || last >= named:
+		return model.Plural(len(ids), "broker")
+	default:
+		return "brokers " + model.FirstOf(ids[:last], named, ", ") + " and " + itoa(ids[last])
+	}
+}
+
+// nameInLine is the width of a name that shares its line with what is said about it.
+const nameInLine = 28
+
+// ageText is 12s, 2m, 5h03m or 12d. After the first minute, the screen can rest.
+func ageText(ms int64) string {
+	switch s := max(ms, 0) / 1000; {
+	case s < 60:
+		return itoa(s) + "s"
+	case s < 3600:
+		return itoa(s/60) + "m"
+	case s < 48*3600:
+		return fmt.Sprintf("%dh%02dm", s/3600, s/60%60)
+	default:
+		return itoa(s/(24*3600)) + "d"
+	}
+}

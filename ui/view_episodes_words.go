@@ -161,22 +161,6 @@ func deletionAnswer(ev *model.TopicDeletionStopReplicaResponseReceived) string {
 	return "broker " + itoa(ev.Broker) + " deleted " + model.Plural(len(ev.Partitions), "replica")
 }
 
-// brokersText is "broker 1" or "brokers 1, 2 and 3". Many are only counted.
-func brokersText(ids []int32) string {
-	const named = 6
-	switch last := len(ids) - 1; {
-	case last == 0:
-		return "broker " + itoa(ids[0])
-	case last < 0 || last >= named:
-		return model.Plural(len(ids), "broker")
-	default:
-		return "brokers " + model.FirstOf(ids[:last], named, ", ") + " and " + itoa(ids[last])
-	}
-}
-
-// nameInLine is the width of a name that shares its line with what is said about it.
-const nameInLine = 28
-
 // effectLines has a line for each effect: what happened, then why it did to the first subject. Writes
 // and requests share a line, and the changes from which an event was inferred come last.
 func effectLines(e *model.Episode) (out []line) {

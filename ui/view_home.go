@@ -2,13 +2,9 @@ package ui
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	"kstate/internal/query"
-	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -214,116 +210,4 @@ func unfoldedCauses(a *model.Attention, selected *model.Concern, rows int) map[*
 		}
 	}
 	return unfolded
-}
-
-// allClear says why there are no findings.
-func allClear(f *model.Frame) (style, string) {
-	switch {
-	case f.Attention == nil:
-		return faint, "Looking at the cluster …"
-	case f.Attention.Unknown != "":
-		return warn, "Not known: " + f.Attention.Unknown + "."
-	case isStale(f):
-		return warn, "Nothing was wrong when the connection was lost."
-	}
-	return verdict(f)
-}
-
-// verdict says what was looked at, if nothing was found.
-func verdict(f *model.Frame) (style, string) {
-	const zooKeeper = "ZooKeeper shows nothing wrong"
-	a, asking := f.Attention, f.Asking
-	unheard := func(b model.Broker) bool { _, heard := a.Brokers[b.ID]; return !heard }
-	switch {
-	case asking != nil && asking.Problem != "":
-		return warn, zooKeeper + ", but " + asking.Problem + "."
-	case asking != nil && !asking.On:
-		return good, "✓ " + zooKeeper + "; the brokers were not asked (a asks them)."
-	case asking != nil && (a.Brokers == nil || a.View != nil && slices.ContainsFunc(a.View.Brokers(), unheard)):
-		return faint, zooKeeper + "; asking the brokers …"
-	case a.Brokers == nil && f.Past != nil && !f.Mode.Replays(): // their answers are not kept
-		return good, "✓ " + zooKeeper + "."
-	case a.Brokers == nil:
-		return good, "✓ " + zooKeeper + "; the brokers were not asked."
-	case len(a.Gaps) > 0:
-		return warn, "Nothing was found. Not known: " + strings.Join(a.Gaps, "; ") + "."
-	}
-	return good, "✓ Nothing is wrong."
-}
-
-// concernBlock makes the lines of a concern.
-type concernBlock struct {
-	*model.Concern
-	frame   *model.Frame
-	w       int
-	margin  string
-	whole   bool // it may take several rows
-	focused bool // the keys are about it
-	folded  bool // its effects have no rows of their own
-}
-
-var severitySigns = map[model.Severity]span{
-	model.SeverityError: {bad, term.Bad.Sign() + " "}, model.SeverityWarning: {warn, term.Warn.Sign() + " "}, model.SeverityInfo: {faint, term.Faint.Sign() + " "},
-}
-
-func (b *concernBlock) head() []line {
-	millis := b.frame.Now - b.Since
-	if isStale(b.frame) {
-		millis = b.frame.Connection.Since - b.Since
-	}
-	age := ageText(millis)
-	if b.Earlier && millis < time.Minute.Milliseconds() { // that would mostly count the seconds since kstate began to look
-		age = ""
-	} else if b.Earlier {
-		age = ">" + age
-	}
-	text, sign, w := b.Text, severitySigns[b.Severity], b.w-len(" >47h59m")
-	sign.text = " " + b.margin + sign.text
-	if b.folded && b.Effects != nil {
-		text = b.Headline + " ▸ " + b.Effects[0].Headline
-	}
-	if room := w - width(sign.text); !b.whole && width(text) > room {
-		text = cutRight(text, room-1) + ellipsis
-	}
-	lines := wrap(line{sign, {plain, text}}, w, width(sign.text))
-	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-width(lines[0].text())-len(age))) + age})
-	return lines
-}
-
-// details are the cause of the first finding, and the best remedy.
-func (b *concernBlock) details() []line {
-	margin := span{plain, b.margin + "   "}
-	var out []line
-	if b.First != "" {
-		out = wrap(line{margin, {faint, b.First}}, b.w, len(margin.text))
-	}
-	l := line{margin, {keyName, "w "}, {faint, "details"}}
-	switch {
-	case len(b.Fix) > 0:
-		x := &b.Fix[0]
-		l = line{margin, {keyName, "f "}, {strong, x.Do + "  "}, fixCost(x, b.Concern)}
-	case b.frame.Attention.Trying:
-		l = line{margin, {faint, "testing fixes …"}}
-	}
-	if !b.focused && len(b.Fix) == 0 {
-		return out
-	}
-	if !b.focused {
-		l[1] = span{faint, "fix: "}
-	}
-	return append(out, wrap(l, b.w, len(margin.text)+2)...)
-}
-
-// ageText is 12s, 2m, 5h03m or 12d. After the first minute, the screen can rest.
-func ageText(ms int64) string {
-	switch s := max(ms, 0) / 1000; {
-	case s < 60:
-		return itoa(s) + "s"
-	case s < 3600:
-		return itoa(s/60) + "m"
-	case s < 48*3600:
-		return fmt.Sprintf("%dh%02dm", s/3600, s/60%60)
-	default:
-		return itoa(s/(24*3600)) + "d"
-	}
 }

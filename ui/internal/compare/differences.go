@@ -37,6 +37,7 @@ type Differences struct {
 	Caveats []string // what the rows can't say
 }
 
+// Frames compares the newest frames of both.
 func Frames(original, copied *model.Frame) *Differences {
 	x := &Differences{frames: [2]*model.Frame{original, copied}, Known: true, adopted: original.Mode.Beside() || original.OnStandby() && original.Controller.ID >= 0}
 	x.lost[0], x.lost[1] = copied.Losses()

@@ -87,7 +87,7 @@ type Story struct {
 	splits int      // that record
 }
 
-// Update reads the new records, and forgets the phases whose records are gone.
+// update reads the new records, and forgets the phases whose records are gone.
 func (s *Story) update(h model.HistoryView) {
 	for n := max(s.read, h.First); n < h.End(); n++ {
 		s.note(h.Record(n), n)

@@ -1,0 +1,196 @@
+package ui
+
+import (
+	"cmp"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// keyTable lists the keys that work in every view, in the order of docs/keys.md.
+func keyTable(d *dashboard) []binding {
+	var all []binding
+	add := func(group string, keys []binding) {
+		for _, b := range keys {
+			b.group, b.early = group, b.early || group == viewGroup || group == screenGroup
+			all = append(all, b)
+		}
+	}
+	add(runGroup, runKeys())
+	add(pastGroup, pastKeys())
+	add(clusterGroup, clusterKeys(d))
+	add(lookGroup, lookKeys(d))
+	add(viewGroup, viewKeys(d.tabs))
+	add(moveGroup, moveKeys())
+	add(screenGroup, screenKeys())
+	return all
+}
+
+// grainKeys step forwards, and shifted backwards.
+var grainKeys = []struct {
+	grain              model.Grain
+	name, key, shifted string
+	what               string
+}{
+	{model.EventGrain, "event", "e", "E", "event"},
+	{model.BatchGrain, "batch", "b", "B", "batch: where requests to brokers are collected or sent"},
+	{model.PhaseGrain, "phase", "p", "P", "phase: all that go to one state together"},
+	{model.TransitionGrain, "transition", "t", "T", "transition"},
+	{model.IOGrain, "step", "i", "I", "step: every read, write and request"},
+	{model.NoteGrain, "note", ",", "<", "note: a log line, a mark or an election"},
+}
+
+func runKeys() []binding {
+	keys := []binding{
+		{Binding: bind("pause", "space"), does: "pause or continue", footer: stepping, label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
+		{Binding: bind("continue", "c"), does: "continue", disabled: isRunning, run: gives(model.Continue{})},
+	}
+	for _, g := range grainKeys {
+		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, steps: true, disabled: cannotGoOn,
+			run: func(d *dashboard) { d.stepOn(g.grain) }})
+	}
+	return append(keys, sizeKey,
+		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: gives(model.ChangePace{Slower: true})},
+		binding{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: gives(model.ChangePace{})},
+		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition",
+			run: open(newBreakpoints)},
+		binding{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one",
+			disabled: noFaults, run: open(breakMenuAt(faultsPage))},
+		binding{Binding: bind("until", "U"), does: "run until a step contains some text: sets a breakpoint, and continues",
+			disabled: func(d *dashboard) string { return cmp.Or(inPast(d), cannotHold(d)) }, run: open(newUntil)})
+}
+
+func pastKeys() (keys []binding) {
+	for _, g := range grainKeys {
+		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "go back to the last " + g.name, steps: true,
+			run: func(d *dashboard) { d.stepBack(g.grain) }})
+	}
+	return append(keys,
+		binding{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of an event",
+			run: gives(model.Travel{Grain: model.StopGrain, Back: true})},
+		binding{Binding: bind("next stop", "]"), does: "go on to the next stop", run: gives(model.Travel{Grain: model.StopGrain})},
+		binding{Binding: bind("go to a time", "@"), does: "go to a time", run: open(newGoToTime)},
+		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: stepping,
+			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: gives(model.LookAt{Record: model.Now})})
+}
+
+func holdLabel(d *dashboard) string {
+	if d.frame.Run == model.Paused && d.frame.Past != nil {
+		return "play"
+	}
+	if d.frame.Run == model.Paused {
+		return "continue"
+	}
+	return "pause"
+}
+
+func clusterKeys(d *dashboard) []binding {
+	return []binding{
+		{Binding: bind("elect", "V"), does: "elect, balance or drain leaders, after a preview; it begins on what helps", footer: often, near: &d.partitions,
+			disabled: cannotKnow, run: open(newElection)},
+		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
+			disabled: cannotWrite, run: open(newCreateTopic)},
+		{Binding: bind("add partitions", "A"), does: "add partitions to a topic", near: &d.topics,
+			disabled: cannotWrite, run: open(newAddPartitions)},
+		{Binding: bind("delete", "D"), does: "delete a topic; you type its name to confirm", footer: often, near: &d.topics,
+			disabled: cannotWrite, run: open(newDeleteTopic)},
+		{Binding: bind("reassign", "R"), does: "move a partition: to other brokers, or cancel a running move", near: &d.partitions,
+			disabled: cannotWrite, run: open(newReassign)},
+		{Binding: bind("move controller", "M"), does: "move the controller: another broker becomes it; only in admin mode",
+			disabled: adminOnly, run: open(newMoveController)},
+		{Binding: bind("kill", "K"), does: "kill a broker of the lab, as kill -9 does", footer: often, near: &d.brokers,
+			disabled: labOnly, run: open(newKill)},
+		{Binding: bind("start", "S"), does: "start a broker of the lab: one that is down, or a new one", near: &d.brokers,
+			disabled: labOnly, run: open(newStart)},
+		{Binding: bind("shut down", "d"), does: "shut down a broker of the lab, with a controlled shutdown", near: &d.brokers,
+			disabled: labOnly, run: open(newShutDown)},
+		{Binding: bind("restart", "r"), does: "restart a broker of the lab; the selected one at once", near: &d.brokers, disabled: labOnly, run: restartBroker},
+		{Binding: bind("break", "Z"), does: "break or repair something in the lab: a broker, the controller, a step, a setting, a znode", near: &d.brokers,
+			disabled: labOnly, run: open(newFailure)},
+		{Binding: bind("settings", "O"), does: "change a setting: of the lab's brokers and controller, or of a topic",
+			disabled: labOnly, run: open(breakMenuAt(settingsPage))},
+		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state",
+			disabled: labOnly, run: open(newReset)},
+		{Binding: bind("scenarios", "x"), does: "pick a scenario", disabled: noScenarios, run: open(newPicker)},
+		{Binding: bind("scenario", "H"), does: "show the scenario's goal, what is left to do, hints and the solution",
+			disabled: noScenario, run: open(newExercise)},
+		forkKey, compareKey,
+	}
+}
+
+func lookKeys(d *dashboard) []binding {
+	return []binding{
+		{Binding: bind("inspect", "enter"), does: "inspect the row: what the controller remembers, and the znodes", footer: viewing,
+			disabled: nothingChosen, idle: isInspected, run: (*dashboard).inspect},
+		{Binding: bind("why", "w"), does: "explain what is wrong: with the selected row, with evidence and fixes; if none is selected, with the controller", footer: viewing,
+			idle: (*dashboard).welcoming, run: (*dashboard).explain},
+		{Binding: bind("fix", "f"), does: "fix it: choose among the remedies for the selected finding or row", footer: viewing, disabled: noFix, run: open(newFix)},
+		{Binding: bind("controller", "8"), does: "inspect the controller: its settings, watches and queue", run: (*dashboard).inspectController},
+		countKey, followTopicKey,
+		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
+			disabled: cannotAsk, run: func(d *dashboard) { d.do(model.AskBrokers{On: !d.frame.Asking.On}) }},
+		{Binding: bind("leadership", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
+			run: (*dashboard).explainLeadership},
+		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
+			disabled: noFilter, idle: func(d *dashboard) bool { return isFiltered(d) || d.welcoming() }, run: (*dashboard).openPrompt},
+		{Binding: bind("back", "esc"), does: "go back one step: cancel a copy that is being made, clear the filter, end the zoom, or return to the last view", footer: viewing,
+			early: true, label: backLabel, disabled: nowhereBack, run: (*dashboard).back},
+		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, run: open(newPalette)},
+		{Binding: bind("next bad", "n"), does: "go to the next bad row", disabled: noFilter, run: (*dashboard).nextBad},
+		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
+		{Binding: bind("go to name", "o"), does: "go to a name in this view", run: open(newNames)},
+		{Binding: bind("records", "v"), does: "show every record, and the event queue", early: true, near: &d.episodes, run: show(&d.log)},
+		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", early: true, run: func(d *dashboard) { d.zoomed = !d.zoomed }},
+		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", run: open(newCopy)},
+	}
+}
+
+func backLabel(d *dashboard) string {
+	if d.copying() {
+		return "cancel the copy"
+	}
+	if isFiltered(d) {
+		return "show all"
+	}
+	if d.returnsToNow() {
+		return "now"
+	}
+	if d.leavesTopic() {
+		return "whole cluster"
+	}
+	return "back"
+}
+
+func viewKeys(tabs []tab) []binding {
+	keys := []binding{
+		{Binding: bind("next view", "tab"), does: "go to the next view", run: showNext(+1)},
+		{Binding: bind("previous view", "shift+tab"), does: "go to the previous view", run: showNext(-1)},
+	}
+	for i := range tabs {
+		t := &tabs[i]
+		keys = append(keys, binding{Binding: bind(strings.ToLower(t.name), t.key), does: t.does, run: t.open})
+	}
+	return keys
+}
+
+func moveKeys() []binding {
+	var keys []binding
+	for _, m := range movements {
+		keys = append(keys, binding{Binding: m.Binding, does: m.does, run: move(m.movement)})
+	}
+	return keys
+}
+
+func screenKeys() []binding {
+	return []binding{
+		{Binding: bind("help", "?"), does: "show the keys that matter, the filters and the symbols", footer: always, run: open(newHelp)},
+		{Binding: bind("messages", "N"), does: "list the last messages: those of the status row", run: open(newNotices)},
+		{Binding: bind("mouse", "m"), does: "free the mouse to select text, or take it back", run: (*dashboard).toggleMouse},
+		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: tells(tea.ClearScreen)},
+		{Binding: bind("suspend", "ctrl+z"), does: "suspend kstate; not in control mode",
+			disabled: cannotSuspend, run: tells(tea.Suspend)},
+		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; kstate asks first in control mode, and after q in the lab", footer: always, run: (*dashboard).quit},
+	}
+}

@@ -1,0 +1,138 @@
+package ui
+
+import (
+	"fmt"
+	"kstate/model"
+)
+
+// The reasons for which keys do nothing.
+
+func cannotHold(d *dashboard) string {
+	if d.frame.Mode.Beside() && d.frame.Past == nil {
+		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", d.frame.Mode)
+	}
+	return ""
+}
+
+func isRunning(d *dashboard) string {
+	if why := cannotHold(d); why != "" {
+		return why
+	}
+	if d.frame.Run == model.Running {
+		return "the controller is already running"
+	}
+	return ""
+}
+
+func cannotStep(d *dashboard) string {
+	if why := cannotHold(d); why != "" {
+		return why
+	}
+	if d.frame.Run == model.Running && d.frame.Past == nil && d.frame.Pace == 0 {
+		return "the controller is running; press space to pause it"
+	}
+	return ""
+}
+
+func cannotWrite(d *dashboard) string {
+	if d.frame.Past == nil && d.frame.ReadOnly {
+		return fmt.Sprintf("%s mode is read-only", d.frame.Mode)
+	}
+	return cannotKnow(d)
+}
+
+func cannotKnow(d *dashboard) string {
+	if d.frame.OnStandby() {
+		return standbyText(d.frame) + "; to change the cluster now, run kstate admin"
+	}
+	return inPast(d)
+}
+
+func adminOnly(d *dashboard) string {
+	if d.frame.Past == nil && d.frame.Mode != model.AdminMode {
+		return fmt.Sprintf("works only in admin mode; this is %s mode", d.frame.Mode)
+	}
+	return cannotWrite(d)
+}
+
+func labOnly(d *dashboard) string {
+	if d.frame.Past == nil && d.frame.Mode != model.LabMode {
+		return fmt.Sprintf("works only in the lab; this is %s mode", d.frame.Mode)
+	}
+	return cannotWrite(d)
+}
+
+// noFaults also has the reason why control mode refuses faults, unless it was
+// started with them.
+func noFaults(d *dashboard) string {
+	switch {
+	case inPast(d) != "":
+		return inPast(d)
+	case d.frame.Mode != model.LabMode && d.frame.Mode != model.ControlMode:
+		return "faults can be injected only in lab and control mode"
+	}
+	return d.frame.NoFaults
+}
+
+func cannotAsk(d *dashboard) string {
+	if d.frame.Asking == nil {
+		return "the brokers can only be asked about the present of a running cluster"
+	}
+	return ""
+}
+
+func noScenario(d *dashboard) string {
+	if d.frame.Scenario == nil {
+		return "no scenario is running; start one with kstate lab NAME"
+	}
+	return ""
+}
+
+func nothingChosen(d *dashboard) string {
+	if d.chosen().Kind == model.NoSubject {
+		return "no topic, partition, replica or broker is selected"
+	}
+	return ""
+}
+
+func noFilter(d *dashboard) string {
+	if _, ok := d.view.(searchable); !ok {
+		return "this view is no list"
+	}
+	return ""
+}
+
+func noColumns(d *dashboard) string {
+	if v, ok := d.view.(searchable); !ok || v.titles() == nil {
+		return "this view can't be sorted"
+	}
+	return ""
+}
+
+// noRow is for the keys of a list that need a row.
+func noRow(d *dashboard) string {
+	if d.chosen().Kind == model.NoSubject {
+		return "no row is selected"
+	}
+	return ""
+}
+
+func cannotSuspend(d *dashboard) string {
+	if d.controls() {
+		return "the cluster would be left without a working controller; quit instead"
+	}
+	if d.unattended {
+		return "no shell could wake kstate up again; quit instead"
+	}
+	return ""
+}
+
+func inPast(d *dashboard) string {
+	switch {
+	case d.frame.Past == nil:
+		return ""
+	case d.frame.Mode.Replays():
+		return "this is a replay; L continues from here on a copy"
+	}
+	return "this is the past; . returns to now, and L continues from here on a copy"
+}
