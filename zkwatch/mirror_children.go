@@ -68,7 +68,7 @@ func (m *Mirror) visitAll(path string, v *value) {
 // plausible tells whether the tree can still be real, with that znode. If not, the mirror gives up.
 func (m *Mirror) plausible(path string) bool {
 	if m.endless == nil {
-		m.endless = m.c.checkEnd(path, m.known.count+m.unvisited)
+		m.endless = m.c.checkEnd(path, max(m.known.count, m.unvisited)) // after the first pass, most are in both
 	}
 	return m.endless == nil
 }

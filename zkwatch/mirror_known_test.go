@@ -132,3 +132,13 @@ func TestListedChildrenBecomeReadsInTheirTurn(t *testing.T) {
 		t.Errorf("%d reads, and %d children are left", reads, m.unvisited)
 	}
 }
+
+func TestASecondPassDoesNotCountZnodesTwice(t *testing.T) {
+	m := &Mirror{c: &Conn{opt: Options{mostZnodes: 3}}, recursive: true, bulk: &bulk{}}
+	for m.gen = 1; m.gen <= 2; m.gen++ {
+		m.list(read{path: "/a"}, &value{children: []string{"x", "y", "z"}})
+		if m.visitListed(); m.endless != nil || m.known.count != 3 {
+			t.Fatalf("pass %d knows %d znodes: %v", m.gen, m.known.count, m.endless)
+		}
+	}
+}
