@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/internal/lab/broker"
+	"kstate/internal/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -105,7 +106,10 @@ func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, new
 	if err := l.store.Load(same); err != nil {
 		return err
 	}
-	return l.brokers.Resume(ctx, memories, func(tp model.TopicPartition) *model.LeaderAndIsr {
+	task := progress.Begin(ctx, "telling the brokers what they knew", progress.Brokers)
+	defer task.End()
+	task.Set(0, len(memories))
+	return l.brokers.Resume(memories, func() { task.Add(1) }, func(tp model.TopicPartition) *model.LeaderAndIsr {
 		path := model.TopicPartitionStatePath(tp)
 		data, st, _ := l.store.Get(path)
 		s, present, err := model.DecodePartitionState(path, data)

@@ -3,12 +3,10 @@ package broker
 import (
 	"bufio"
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net"
 
-	"kstate/internal/progress"
 	"kstate/model"
 )
 
@@ -21,16 +19,14 @@ type Memory struct {
 }
 
 // Resume gives brokers that have just started their memories, all at once, so that none seems to lag.
-// state reads a partition's state znode, or returns nil: a leader knows its own changes of the ISR.
-func (c *Cluster) Resume(ctx context.Context, memories map[int32]*Memory, state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
-	task := progress.Begin(ctx, "telling the brokers what they knew", progress.Brokers)
-	defer task.End()
-	task.Set(0, len(memories))
+// resumed is called after each. state reads a partition's state znode, or returns nil: a leader knows its
+// own changes of the ISR.
+func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
 	c.do(func() {
 		for b := range c.running() {
 			if m := memories[b.id]; m != nil {
 				err = errors.Join(err, b.resume(m, state))
-				task.Add(1)
+				resumed()
 			}
 		}
 	})
