@@ -142,13 +142,13 @@ func runLab(inv *invocation) error {
 
 // copyCluster reads the cluster in --tree or --fork. That can take long, so it first checks what else the lab needs.
 func copyCluster(inv *invocation, opt *app.LabOptions) (err error) {
+	if err := opt.Cluster.CheckForCopy(); err != nil { // it makes the data directory, in which the journal may be
+		return err
+	}
 	if opt.Journal.Path != "" {
 		if err := journal.Check(opt.Journal.Path); err != nil {
 			return err
 		}
-	}
-	if err := opt.Cluster.CheckForCopy(); err != nil {
-		return err
 	}
 	defer spareMemory(45) // it may be large, and the process holds its ZooKeeper, its brokers and its controller
 	if inv.has("fork") {
