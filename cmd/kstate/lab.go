@@ -121,6 +121,8 @@ func runLab(inv *invocation) error {
 			return err
 		}
 	}
+	// The first screen offers an election, which the balancer would do first: it runs 5 s after the start.
+	opt.KeepLeaders = !inv.has("headless") && opt.Cluster.Znodes == nil && cluster.DataDir == ""
 	if cluster.Brokers == 0 {
 		return serveZooKeeper(inv, opt.Cluster)
 	}

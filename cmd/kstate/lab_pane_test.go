@@ -253,6 +253,15 @@ func TestADeletionByKeys(t *testing.T) {
 	p.agrees(addr, "the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 }
 
+// The election of the first screen is left to the operator.
+func TestThePlainLabHasNoBalancer(t *testing.T) {
+	t.Parallel()
+	p, _ := openLab(t, 120, 36)
+	p.await(testTimeout, "the first screen", holding("► Watch a topic being deleted"))
+	p.keys("8")
+	p.await(testTimeout, "the controller's settings", holding("auto.leader.rebalance.enable=false"))
+}
+
 // Runs an unclean election by key. The preview must say what it costs, and the result must
 // match the preview.
 func TestAnElectionByKeys(t *testing.T) {
