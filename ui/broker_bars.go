@@ -23,7 +23,7 @@ func drawBrokerBars(a area, f *model.Frame) {
 		if st != plain || b.Behavior != "" {
 			row.put(x+1, 0, st, brokerState(&b))
 		} else {
-			row.put(x+1, 0, good, bar(b.Leads, most, min(w-x-2, 4*most)))
+			row.put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 4*most)))
 		}
 		row.onClick(reveal(brokerSubject(b.ID)))
 	}

@@ -80,6 +80,7 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 	d.log.init(recordRows, wake)
 	d.episodes.follows, d.log.follows = true, true
 	d.graphs.Following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
+	d.inspector.pace = &d.pace
 	d.stepper.size = model.PhaseGrain
 	d.tabs = tabTable(d)
 	d.common = keyTable(d)
@@ -123,7 +124,6 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
 	d.following.Update(f)
-	d.inspector.held = d.pace.held
 	for i := range f.Notices {
 		if n := &f.Notices[i]; n.Seq > d.seen {
 			d.seen = n.Seq

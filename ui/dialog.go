@@ -16,7 +16,7 @@ type dialog interface {
 	draw(a area, d *dashboard)
 	press(d *dashboard, k tea.KeyPressMsg) outcome
 	// keys are shown in the lower border.
-	keys() []key.Help
+	keys(d *dashboard) []key.Help
 }
 
 // follower is a dialog that depends on the frames. It is called after each frame and each key, and may give commands.
@@ -51,20 +51,20 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 			part.clear()
 		}
 		top.putLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
-		drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys())
+		drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys(d))
 		if n := &d.notice; n.text != "" {
 			a.put(1, a.h-1, n.style(), n.text)
 			a.h--
 		}
 		screen.c.front = a
 	} else {
-		w = max(w, width(g.title())+2, keysWidth(g.keys())+2)
+		w = max(w, width(g.title())+2, keysWidth(g.keys(d))+2)
 		w, h = min(w+frameWidth, a.w), min(h+2, a.h)
 		x, y := (a.w-w)/2, (a.h-h)/2
 		top.dim()
 		a.dim()
 		a.sub(0, y, a.w, h).clear() // scraps of words beside a border are hard to read
-		screen.c.front = a.sub(x, y, w, h).frame(g.title(), g.keys())
+		screen.c.front = a.sub(x, y, w, h).frame(g.title(), g.keys(d))
 	}
 	g.draw(screen.c.front, d)
 }

@@ -81,7 +81,7 @@ func (b *batches) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
-func (b *batches) keys() []key.Help {
+func (b *batches) keys(*dashboard) []key.Help {
 	if b.running() {
 		return []key.Help{stopKey, {Key: "esc", Desc: "close; V shows it again"}}
 	}

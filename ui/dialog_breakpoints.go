@@ -118,8 +118,8 @@ func (b *breakpoints) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return b.menu.press(d, k)
 }
 
-func (b *breakpoints) keys() []key.Help {
-	keys := []key.Help{b.menu.keys()[0], {Key: "e", Desc: "edit"}}
+func (b *breakpoints) keys(d *dashboard) []key.Help {
+	keys := []key.Help{b.menu.keys(d)[0], {Key: "e", Desc: "edit"}}
 	if b.rows[b.at].ID != 0 {
 		keys = append(keys, key.Help{Key: "d", Desc: "remove"})
 	}

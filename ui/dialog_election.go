@@ -56,16 +56,14 @@ type election struct {
 	forecast *forecast              // nil until the first answer about this method and scope
 	changes  map[model.Strategy]int // as the last preview of an election has counted them; may be nil
 	sight    sight
-	barred   string   // why nothing can be run from here
 	stale    bool     // the preview has to be asked for
 	asked    *request // nil unless an answer is awaited
 	basis    basis    // of the forecast
 
-	group, row, top int  // the group that is listed, its selected row, and its first visible one
-	page            int  // how many of its rows are visible
-	wide            bool // the brokers and the reasons both fit
-	explains        bool // where only one fits, the reasons are shown instead of the brokers
-	message         span // the answer to the last key
+	group    int       // the one that is listed
+	rows     list[int] // of that group
+	explains bool      // where only one fits, the reasons are shown instead of the brokers
+	message  span      // the answer to the last key
 }
 
 // request is what was there before a preview was asked for.
@@ -171,7 +169,7 @@ func (e *election) choose(s model.Scope) {
 // forget drops the forecast after the method or the scope has changed.
 func (e *election) forget() {
 	e.forecast, e.stale, e.sight = nil, true, sight{}
-	e.group, e.row, e.top = 0, 0, 0
+	e.list(0)
 }
 
 // previewedPerMilli slows the previews of a large cluster down: 200,000 partitions once in ten seconds.
@@ -180,7 +178,6 @@ const previewedPerMilli = 20
 // follow takes the answer from a frame, and asks again when the cluster has changed.
 func (e *election) follow(d *dashboard) {
 	f := d.frame
-	e.barred = cannotWrite(d)
 	switch p := f.Preview; {
 	case e.lacksTarget():
 		return
@@ -302,10 +299,8 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{command: model.StartBroker{Broker: e.startable(d)}}
 	case s == "enter" && len(e.forecast.groups) > 1:
 		e.list((e.group + 1) % len(e.forecast.groups))
-	default:
-		cursor := scroll{y: e.row, page: e.page}
-		cursor.move(movementOf(k))
-		e.row = cursor.y
+	case movementOf(k) != 0 && e.group < len(e.forecast.groups):
+		e.rows.move(e.forecast.groups[e.group].rows, movementOf(k))
 	}
 	return outcome{}
 }
@@ -313,7 +308,7 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 func (e *election) nextScope() model.Scope { return e.scopes[(*e.scope()+1)%len(e.scopes)] }
 
 // list shows the partitions of another group.
-func (e *election) list(group int) { e.group, e.row, e.top = group, 0, 0 }
+func (e *election) list(group int) { e.group, e.rows = group, list[int]{} }
 
 // startable is the first broker of a lab that is in the way because it is down, or NoBroker.
 func (e *election) startable(d *dashboard) int32 {
@@ -331,8 +326,8 @@ func (e *election) run(d *dashboard) outcome {
 	switch {
 	case !e.sight.agrees():
 		e.message = span{warn, "Nothing was done: y came before the preview. Press it again."}
-	case e.barred != "":
-		e.message = span{warn, "Nothing was done: " + e.barred + "."}
+	case cannotWrite(d) != "":
+		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
 	case c.run == nil:
 		e.message = span{plain, "There is nothing to do."}
 	case c.harm == "" || planned(d, c.run):
@@ -377,14 +372,11 @@ func (e *election) title() string {
 	return "Elect leaders, for " + scopeName(scope)
 }
 
-func (e *election) size(d *dashboard) (w, h int) {
-	e.wide = d.w >= electionWide
-	return wholeScreen, wholeScreen
-}
+func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen }
 
 // keys are in the order of their use, because a narrow screen drops the last ones.
-func (e *election) keys() (keys []key.Help) {
-	if c := e.forecast; c != nil && c.run != nil && e.barred == "" {
+func (e *election) keys(d *dashboard) (keys []key.Help) {
+	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" {
 		keys = append(keys, key.Help{Key: "y", Desc: c.verb})
 	}
 	if e.targeted() {
@@ -397,7 +389,7 @@ func (e *election) keys() (keys []key.Help) {
 	if e.scoped() {
 		keys = append(keys, key.Help{Key: "/", Desc: "narrow down"})
 	}
-	if !e.wide {
+	if d.w < electionWide {
 		keys = append(keys, key.Help{Key: "w", Desc: map[bool]string{false: "why", true: "brokers"}[e.explains]})
 	}
 	return append(keys, key.Help{Key: "↑ ↓", Desc: "partition"}, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)

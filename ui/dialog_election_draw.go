@@ -53,8 +53,8 @@ func (e *election) remark(d *dashboard) span {
 	switch {
 	case e.message.text != "" || e.forecast.run == nil:
 		return e.message
-	case e.barred != "":
-		return span{warn, "Only a preview: " + e.barred + "."}
+	case cannotWrite(d) != "":
+		return span{warn, "Only a preview: " + cannotWrite(d) + "."}
 	case d.frame.Asking != nil && !d.frame.Asking.On:
 		return span{faint, "The brokers were not asked. To ask them, close this and press a."}
 	}
@@ -94,10 +94,10 @@ func (e *election) drawForecast(a area, d *dashboard) {
 	}
 	e.group = min(e.group, len(c.groups)-1)
 	g := &c.groups[e.group]
-	e.row = max(0, min(e.row, g.rows-1))
-	row, brokers := g.row(d.frame, e.row), len(c.leaders)+2
+	e.rows.settle(g.rows)
+	row, brokers := g.row(d.frame, e.rows.cursor), len(c.leaders)+2
 	switch {
-	case e.wide:
+	case d.w >= electionWide:
 		var side area
 		a, side = a.split(a.w * 11 / 20)
 		brokers = min(brokers, side.h-reasonsRows)
@@ -133,7 +133,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 	}
 	shown := min(reasons, max(1, (a.h-titles)/2))
 	first := slices.IndexFunc(groups, func(g forecastGroup) bool { return g.reason != "" })
-	from := first + window(0, max(0, min(e.group-first, reasons-1)), reasons, shown)
+	from := first + max(0, min(e.group-first+1, reasons)-shown)
 	room, next := a.h-titles-shown, (e.group+1)%len(groups)
 	for i, g := range groups {
 		hint := ""
@@ -163,7 +163,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 			a = a.below(1)
 		}
 		if i == e.group {
-			h := min(room, g.rows+1)
+			h := min(room, g.rows.to+1)
 			e.drawRows(a.sub(0, 0, a.w, h), d.frame, &g)
 			a = a.below(h)
 		}
@@ -172,11 +172,10 @@ func (e *election) drawGroups(a area, d *dashboard) {
 
 // drawRows lists partitions. The last line counts those that follow.
 func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
-	e.page = max(1, a.h-1)
-	e.top = window(e.top, e.row, g.rows, e.page)
+	places := e.rows.rows(g.rows, max(1, a.h-1))
 	var rows []forecastRow
 	names, details := 0, 0
-	for i := e.top; i < min(g.rows, e.top+e.page); i++ {
+	for _, i := range places {
 		r := g.row(f, i)
 		rows, names, details = append(rows, r), max(names, width(r.String())), max(details, width(r.detail))
 	}
@@ -191,14 +190,15 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 			leader = fmt.Sprintf("%4s stays ", model.LeaderName(r.from))
 		}
 		a.putLine(y, line{{plain, "   " + pad(shortMiddle(r.String(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}})
-		if e.top+y == e.row {
+		if places[y] == e.rows.cursor {
 			a.put(1, y, plain, "►")
 			a.mark(y)
 		}
-		a.sub(0, y, a.w, 1).onRow(false, func() { e.row = e.top + y })
+		a.sub(0, y, a.w, 1).onRow(false, func() { e.rows.choose(places[y]) })
 	}
-	switch more := g.count - e.top - len(rows); {
-	case more > 0 && e.top+len(rows) == g.rows:
+	end := e.rows.top + len(rows)
+	switch more := g.count - end; {
+	case more > 0 && end == g.rows.to:
 		a.put(3, len(rows), faint, itoa(more)+" more are not listed; / narrows down")
 	case more > 0:
 		a.put(3, len(rows), faint, "↓ "+itoa(more)+" more")
@@ -254,9 +254,9 @@ func drawLeaders(a area, f *model.Frame, all []model.LeaderCount) {
 			continue
 		}
 		x = a.put(x, y, plain, fmt.Sprintf("%*d → %*d  ", digits, c.Before, digits, c.After()))
-		st, bar := good, "▇"
+		st, changed := good, "▇"
 		if leaderGain(c) < 0 {
-			st, bar = warn, "░"
+			st, changed = warn, "░"
 		}
 		if gain := leaderGain(c); gain != 0 {
 			a.putRight(x+digits+1, y, st, fmt.Sprintf("%+d", gain))
@@ -264,9 +264,8 @@ func drawLeaders(a area, f *model.Frame, all []model.LeaderCount) {
 		x += digits + 1 + keyGap
 		const longestBar = 40
 		room := max(0, min(longestBar, a.w-x-1))
-		cells := func(n int) int { return (n*room + most - 1) / most }
-		kept, all := cells(min(c.Before, c.After())), cells(max(c.Before, c.After()))
-		a.put(a.put(x, y, faint, strings.Repeat("▇", kept)), y, st, strings.Repeat(bar, all-kept))
+		a.put(x, y, st, bar(changed, max(c.Before, c.After()), most, room))
+		a.put(x, y, faint, bar("▇", min(c.Before, c.After()), most, room))
 	}
 }
 

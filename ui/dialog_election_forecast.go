@@ -29,7 +29,7 @@ type forecastGroup struct {
 	reason   string // with the count; only for those that cannot change
 	waitsFor int32  // the broker that is in the way, or NoBroker
 	count    int
-	rows     int // may be fewer than count
+	rows     numbers // may be fewer than count
 	row      func(f *model.Frame, i int) forecastRow
 }
 
@@ -45,7 +45,7 @@ type forecastRow struct {
 func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	c := &forecast{of: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
 	for _, g := range p.Groups {
-		group := forecastGroup{effect: g.Effect, waitsFor: model.NoBroker, count: g.Count, rows: len(g.Shown),
+		group := forecastGroup{effect: g.Effect, waitsFor: model.NoBroker, count: g.Count, rows: numbers{0, len(g.Shown)},
 			row: func(f *model.Frame, i int) forecastRow { return resultRow(f, p, &p.Results[g.Shown[i]]) }}
 		if g.Effect == model.CannotChange {
 			group.reason, group.waitsFor = blockedText(&p.Results[g.Shown[0]], g.Count)

@@ -110,7 +110,7 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 	for _, s := range p.Skips {
 		tally[model.CannotChange] += len(s.Partitions)
 		c.groups = append(c.groups, forecastGroup{effect: model.CannotChange, reason: model.Plural(len(s.Partitions), "partition") + ": " + s.Why,
-			waitsFor: model.NoBroker, count: len(s.Partitions), rows: len(s.Partitions), row: func(f *model.Frame, i int) forecastRow {
+			waitsFor: model.NoBroker, count: len(s.Partitions), rows: numbers{0, len(s.Partitions)}, row: func(f *model.Frame, i int) forecastRow {
 				leader := f.Cluster().Partition(s.Partitions[i]).Leader()
 				return forecastRow{TopicPartition: s.Partitions[i], from: leader, to: leader, why: []line{{{plain, s.Why}}}}
 			}})
@@ -149,7 +149,7 @@ func (c *forecast) addChanges(p *model.LeaderPlan) (tally model.ElectionTally, r
 		}
 	}
 	for effect, list := range byEffect {
-		g := forecastGroup{effect: model.ElectionEffect(effect), waitsFor: model.NoBroker, count: len(list), rows: len(list),
+		g := forecastGroup{effect: model.ElectionEffect(effect), waitsFor: model.NoBroker, count: len(list), rows: numbers{0, len(list)},
 			row: func(_ *model.Frame, i int) forecastRow { return changeRow(list[i]) }}
 		if g.effect == model.ElectsAgain {
 			g.title = "Same leader, new order"

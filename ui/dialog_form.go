@@ -168,7 +168,7 @@ func (f *form) values() []string {
 
 func (f *form) paste(text string) { f.fields[f.at].input.insert(text) }
 
-func (f *form) keys() []key.Help {
+func (f *form) keys(*dashboard) []key.Help {
 	keys := []key.Help{{Key: "enter", Desc: f.yes}}
 	if len(f.fields) > 1 {
 		keys = append(keys, key.Help{Key: "tab", Desc: "next field"})

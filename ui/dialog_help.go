@@ -123,6 +123,6 @@ func (h *help) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return h.tabbed.press(d, k)
 }
 
-func (h *help) keys() []key.Help {
+func (h *help) keys(*dashboard) []key.Help {
 	return []key.Help{pageKey, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }

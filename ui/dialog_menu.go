@@ -217,7 +217,7 @@ func (m *menu) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
-func (m *menu) keys() []key.Help {
+func (m *menu) keys(*dashboard) []key.Help {
 	if len(m.items) == 0 {
 		return []key.Help{cancelKey}
 	}

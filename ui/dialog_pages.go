@@ -49,6 +49,6 @@ func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
-func (h *pages) keys() []key.Help {
+func (h *pages) keys(*dashboard) []key.Help {
 	return []key.Help{{Key: "↑ ↓ pgup pgdown", Desc: "scroll"}, closeKey}
 }

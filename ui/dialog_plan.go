@@ -251,7 +251,7 @@ func (c *consent) paste(text string) {
 	}
 }
 
-func (c *consent) keys() []key.Help {
+func (c *consent) keys(d *dashboard) []key.Help {
 	other, scrolling := key.Help{Key: "tab", Desc: "exact write"}, key.Help{Key: "↑ ↓", Desc: "scroll"}
 	switch {
 	case c.exact:
@@ -267,7 +267,7 @@ func (c *consent) keys() []key.Help {
 	case c.asking():
 		return []key.Help{{Key: "y", Desc: "write"}, other, scrolling, cancelKey}
 	case c.batches.running():
-		return append([]key.Help{other}, c.batches.keys()...)
+		return append([]key.Help{other}, c.batches.keys(d)...)
 	case c.given && !c.done:
 		return []key.Help{other, {Key: "esc", Desc: "close; kstate keeps watching"}}
 	}

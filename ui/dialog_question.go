@@ -41,7 +41,7 @@ func (q *question) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
-func (q *question) keys() []key.Help {
+func (q *question) keys(*dashboard) []key.Help {
 	if q.yes == "" {
 		return []key.Help{closeKey}
 	}

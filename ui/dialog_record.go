@@ -98,6 +98,6 @@ func (s *stepDetail) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
-func (s *stepDetail) keys() []key.Help {
-	return append([]key.Help{{Key: "← →", Desc: "step"}}, s.pages.keys()...)
+func (s *stepDetail) keys(d *dashboard) []key.Help {
+	return append([]key.Help{{Key: "← →", Desc: "step"}}, s.pages.keys(d)...)
 }

@@ -84,7 +84,7 @@ func (e *exercise) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
-func (e *exercise) keys() []key.Help {
+func (e *exercise) keys(*dashboard) []key.Help {
 	return []key.Help{{Key: "h", Desc: "hint"}, {Key: "s", Desc: "solution"}, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }
 

@@ -44,8 +44,8 @@ func (t *tabbed) press(d *dashboard, k tea.KeyPressMsg) outcome {
 
 var pageKey = key.Help{Key: "← →", Desc: "page"}
 
-func (t *tabbed) keys() []key.Help {
-	keys := t.pages[t.at].keys()
+func (t *tabbed) keys(d *dashboard) []key.Help {
+	keys := t.pages[t.at].keys(d)
 	if len(t.pages) > 1 {
 		keys = slices.Insert(keys, len(keys)-1, pageKey)
 	}

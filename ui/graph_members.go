@@ -58,7 +58,7 @@ func membersOf(c *story.Census, s graph.State, w int) span {
 	case total <= mostDots:
 		text += strings.Repeat(look.dot, n)
 	default:
-		text += bar(n, total, room)
+		text += bar("▇", n, total, room)
 	}
 	return span{look.st, text}
 }

@@ -1,12 +1,5 @@
 package ui
 
-// window moves top, the first of h visible rows out of n, as little as needed to show
-// row at.
-func window(top, at, n, h int) int {
-	top = min(max(top, at-h+1), at)
-	return max(min(top, n-h), 0)
-}
-
 // movement is a way to move a cursor or to scroll.
 type movement uint8
 

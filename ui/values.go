@@ -88,7 +88,9 @@ func rounded(n int) string {
 }
 
 // bar is n of most in up to w cells. Whatever is not nothing has one.
-func bar(n, most, w int) string { return strings.Repeat("▇", max(0, (n*w+most-1)/max(most, 1))) }
+func bar(cell string, n, most, w int) string {
+	return strings.Repeat(cell, max(0, (n*w+most-1)/max(most, 1)))
+}
 
 // marked marks what was inferred.
 func marked(text string, inferred bool) string {

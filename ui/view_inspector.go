@@ -13,11 +13,11 @@ type inspector struct {
 	payloads payloads
 	decoded  decoded
 	seen     seenZnodes
+	pace     *pace
 
-	held      bool // the controller is paused or stepped, see pace
-	lineWidth int  // width of a column
-	stepWidth int  // width of the next step
-	stepRows  int  // height of the tallest step since the pause
+	lineWidth int // width of a column
+	stepWidth int // width of the next step
+	stepRows  int // height of the tallest step since the pause
 }
 
 // factsKept is the least number of rows above the next step.

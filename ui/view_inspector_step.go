@@ -11,10 +11,10 @@ import (
 // stepColumns shows the next step: what it writes, before and after, or else its fields. It
 // is empty while the controller runs, because nobody could read it.
 func (in *inspector) stepColumns(f *model.Frame) columns {
-	if !in.held {
+	if !in.pace.held {
 		in.stepRows = 0
 	}
-	if f.At == nil || !in.held {
+	if f.At == nil || !in.pace.held {
 		return columns{}
 	}
 	if z := f.StepZnodes; z != nil && z.Position == f.Position {
