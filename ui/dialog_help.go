@@ -1,6 +1,9 @@
 package ui
 
 import (
+	"slices"
+	"strings"
+
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 )
@@ -11,48 +14,60 @@ const (
 	helpColumn = 38 // cells for a key and what it does
 )
 
-// helpGroup are keys under a heading. The palette and docs/keys.md have all the others.
+// helpGroup are keys under a heading. These are the keys that matter: the palette begins with them, and has
+// all the others, as docs/keys.md has.
 type helpGroup struct {
 	name string
 	keys []helpEntry
 }
 
-type helpEntry struct {
-	keys, does string
-	disabled   func(*dashboard) string // by the mode; may be nil
+type helpEntry struct{ keys, does string }
+
+var (
+	lookHelp = helpGroup{"Look", []helpEntry{
+		{"1-5", "go to a view, or its pages"},
+		{"enter", "inspect the selected row"},
+		{"w", "explain what is wrong"},
+		{"f", "fix it"},
+		{"!", "list partitions in trouble"},
+		{"/", "filter the list"},
+		{"esc", "go back"},
+	}}
+	anywhereHelp = helpGroup{"Anywhere", []helpEntry{
+		{":", "search all commands"},
+		{"x", "start a scenario"},
+		{"q", "quit"},
+	}}
+	stepHelp = helpGroup{"Step", []helpEntry{
+		{"space", "pause or continue"},
+		{"← →", "step back or forward"},
+		{"u", "change the size of a step"},
+		{"*", "set a breakpoint"},
+		{"L", "try things on a copy"},
+	}}
+	changeHelp = helpGroup{"Change", []helpEntry{
+		{"V", "elect or balance leaders"},
+		{"C", "create a topic"},
+		{"D", "delete a topic"},
+		{"K S", "kill or start a broker"},
+		{"Z", "break or repair something"},
+	}}
+)
+
+// bindings are those that the entry names, as far as the view has them.
+func (h helpEntry) bindings(d *dashboard) (out []*binding) {
+	for i := range d.keys {
+		if b := &d.keys[i]; slices.Contains(strings.Fields(h.keys), b.Keys()[0]) {
+			out = append(out, b)
+		}
+	}
+	return out
 }
 
-var helpColumns = [2][]helpGroup{{
-	{"Look", []helpEntry{
-		{"1-5", "go to a view, or its pages", nil},
-		{"enter", "inspect the selected row", nil},
-		{"w", "explain what is wrong", nil},
-		{"f", "fix it", nil},
-		{"!", "list partitions in trouble", nil},
-		{"/", "filter the list", nil},
-		{"esc", "go back", nil},
-	}},
-	{"Anywhere", []helpEntry{
-		{":", "search all commands", nil},
-		{"x", "start a scenario", noScenarios},
-		{"q", "quit", nil},
-	}},
-}, {
-	{"Step", []helpEntry{
-		{"space", "pause or continue", cannotHold},
-		{"← →", "step back or forward", nil},
-		{"u", "change the size of a step", nil},
-		{"*", "set a breakpoint", nil},
-		{"L", "try things on a copy", nil},
-	}},
-	{"Change", []helpEntry{
-		{"V", "elect or balance leaders", cannotKnow},
-		{"C", "create a topic", cannotWrite},
-		{"D", "delete a topic", cannotWrite},
-		{"K S", "kill or start a broker", labOnly},
-		{"Z", "break or repair something", labOnly},
-	}},
-}}
+// lacking tells that the mode has no such key. One that only looks may just wait for a selection.
+func (h helpEntry) lacking(d *dashboard) bool {
+	return slices.ContainsFunc(h.bindings(d), func(b *binding) bool { return b.group != lookGroup && b.why(d) != "" })
+}
 
 // help has a page each for the keys that matter, the filters of the view, and the symbols.
 type help struct{ tabbed }
@@ -77,12 +92,12 @@ func newHelp(d *dashboard) dialog {
 // keyLines has the groups in two columns, if they fit. Keys that this mode lacks are faint.
 func keyLines(d *dashboard) []line {
 	var sides [2][]line
-	for i, groups := range helpColumns {
+	for i, groups := range [][]helpGroup{{lookHelp, anywhereHelp}, {stepHelp, changeHelp}} {
 		for _, g := range groups {
 			sides[i] = append(sides[i], line{{heading, g.name}})
 			for _, k := range g.keys {
 				l := line{{keyName, pad(k.keys, helpKey)}, {plain, k.does}}
-				if k.disabled != nil && k.disabled(d) != "" {
+				if k.lacking(d) {
 					l = line{{faint, l.text()}}
 				}
 				sides[i] = append(sides[i], l)

@@ -10,7 +10,7 @@ import (
 
 func TestTheHelpHasTwentyKeysAndFits(t *testing.T) {
 	s, n := newScreen(labFrame(), 80, 24).typed("4"), 0
-	for _, g := range slices.Concat(helpColumns[:]...) {
+	for _, g := range []helpGroup{lookHelp, anywhereHelp, stepHelp, changeHelp} {
 		for _, entry := range g.keys {
 			n++
 			for name := range strings.FieldsSeq(strings.ReplaceAll(entry.keys, "-", " ")) {

@@ -24,9 +24,6 @@ const (
 	paletteTopics = 500 // that are ranked for one text
 )
 
-// commonKeys come first in the palette, in this order.
-var commonKeys = []string{"V", "f", "w", "D", "C", "K", "S", "Z", "x", "L", "R", "A", "M", "W", "*", "space"}
-
 func newPalette(d *dashboard) dialog {
 	p := &palette{menu: menu{name: "Commands", yes: "run", empty: "nothing matches", terse: true}, typed: newInput(""), view: d.frame.Cluster()}
 	add := func(text, note, barred string, run action) {
@@ -38,18 +35,17 @@ func newPalette(d *dashboard) dialog {
 		item.note, item.noteStyle = note+" (not now: "+barred+")", warn
 		p.barred = append(p.barred, item)
 	}
+	listed := map[*binding]bool{}
 	addKey := func(b *binding) {
-		add(b.Help().Desc, pad(shownKey(b.Keys()[0]), helpKey)+b.does, b.why(d), b.try)
-	}
-	place := func(b binding) int {
-		if i := slices.Index(commonKeys, b.Keys()[0]); i >= 0 {
-			return i
+		if !listed[b] && b.group != moveGroup && b.Keys()[0] != ":" {
+			add(b.Help().Desc, pad(shownKey(b.Keys()[0]), helpKey)+b.does, b.why(d), b.try)
 		}
-		return len(commonKeys)
+		listed[b] = true
 	}
-	keys := slices.SortedStableFunc(slices.Values(d.keys), func(a, b binding) int { return place(a) - place(b) })
-	for i := range commonKeys {
-		addKey(&keys[i])
+	for _, h := range slices.Concat(changeHelp.keys, lookHelp.keys, stepHelp.keys, anywhereHelp.keys) {
+		for _, b := range h.bindings(d) {
+			addKey(b)
+		}
 	}
 	for i, m := range methods {
 		addKey(&binding{Binding: bind(m.command, "V"), does: m.means, disabled: cannotKnow, run: func(d *dashboard) {
@@ -65,10 +61,8 @@ func newPalette(d *dashboard) dialog {
 	for _, c := range d.healthCounts() {
 		add(c.text, pad("", helpKey)+"list these "+itoa(c.n), "", c.open)
 	}
-	for _, b := range keys[len(commonKeys):] {
-		if b.group != moveGroup && b.Keys()[0] != ":" {
-			addKey(&b)
-		}
+	for i := range d.keys {
+		addKey(&d.keys[i])
 	}
 	for _, b := range d.frame.Brokers {
 		p.all = append(p.all, subjectItem(brokerSubject(b.ID)))
