@@ -37,13 +37,10 @@ func (b *batches) size(d *dashboard) (w, h int) {
 func (b *batches) lines(d *dashboard, w int) []line {
 	p := b.progress
 	if p == nil { // it may have been refused, or have nothing left to do
-		lines := []line{{{faint, "starting …"}}}
-		for _, n := range d.frame.Notices {
-			if n.Seq > b.seen {
-				lines = wrapText(warn, n.Text, w, 0)
-			}
+		if text := d.toldSince(b.seen, model.Info); text != "" {
+			return wrapText(warn, text, w, 0)
 		}
-		return lines
+		return []line{{{faint, "starting …"}}}
 	}
 	lines := append(wrapText(strong, sentence(p.What), w, 0), nil, progressBar(p, w), nil)
 	switch {

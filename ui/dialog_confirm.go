@@ -55,24 +55,8 @@ func guard(f *model.Frame, c model.Command) dialog {
 		name, scope = s.Topic, "topic "+s.Topic
 	}
 	harm := "This allows unclean elections for " + scope + ". They lose records when all in-sync replicas of a partition are down."
-	if lossy := onlyUnclean(f.Cluster(), s.Topic); lossy != nil {
+	if lossy := offlineIn(f.Cluster(), topicSubject(s.Topic)).lossy; lossy != nil {
 		harm += " That is the case for " + model.FirstOf(lossy, 3, ", ") + "."
 	}
 	return newHarm(c, "change the setting", name, harm)
-}
-
-// onlyUnclean are the offline partitions of a topic, or of all, that only an unclean election can give a leader.
-func onlyUnclean(v *model.View, topic string) (out []model.TopicPartition) {
-	for t := range v.Topics() {
-		if topic != "" && t.Name != topic || t.PartitionCounts[model.OfflinePartition] == 0 {
-			continue
-		}
-		for n, p := range t.Partitions() {
-			up := func(id int32) bool { return v.IsReplicaOnline(id, model.TP(t.Name, n), false) }
-			if p.IsOffline() && slices.ContainsFunc(p.Assignment.Replicas, up) && !slices.ContainsFunc(p.ISR(), up) {
-				out = append(out, model.TP(t.Name, n))
-			}
-		}
-	}
-	return out
 }

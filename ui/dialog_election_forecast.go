@@ -52,7 +52,7 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		}
 		c.groups = append(c.groups, group)
 	}
-	if text := beyondElections(f.Cluster(), p.Scope.Subject); text != "" {
+	if text := offlineIn(f.Cluster(), p.Scope.Subject).warning(f.Cluster()); text != "" {
 		c.warnings = append(c.warnings, text)
 	}
 	changes, again := p.Tally.Changes(), p.Tally[model.ElectsAgain]
@@ -67,41 +67,6 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	c.run = model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
 	c.judge(f)
 	return c
-}
-
-// beyondElections says which offline partitions of a scope have no replica to elect, and what helps them. It is empty
-// if there are none.
-func beyondElections(v *model.View, scope model.Subject) string {
-	var stranded []model.TopicPartition
-	var holders []int32
-	for t := range v.Topics() {
-		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) || scope.Topic != "" && scope.Topic != t.Name {
-			continue
-		}
-		for n, p := range t.Partitions() {
-			tp := model.TP(t.Name, n)
-			switch {
-			case p.State != model.OfflinePartition || p.Assignment == nil || len(p.ISR()) == 0:
-			case scope.Kind == model.PartitionSubject && scope.Partition != n:
-			case scope.Kind == model.BrokerSubject && !slices.Contains(p.Assignment.Replicas, scope.Broker):
-			case !slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return v.IsReplicaOnline(id, tp, false) }):
-				stranded, holders = append(stranded, tp), append(holders, p.ISR()...)
-			}
-		}
-	}
-	if stranded == nil {
-		return ""
-	}
-	slices.Sort(holders)
-	holders = slices.Compact(holders)
-	cure := "Start " + brokersText(holders)
-	if slices.ContainsFunc(holders, v.IsLive) {
-		cure = "Bring back the replicas on " + brokersText(holders)
-	}
-	if len(stranded) == 1 {
-		return "1 partition stays offline: none of its replicas is up, so no election helps. " + cure
-	}
-	return itoa(len(stranded)) + " partitions stay offline: none of their replicas is up, so no election helps. " + cure
 }
 
 // judge ends the outcome with what the change costs.

@@ -183,7 +183,7 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
 	p := d.frame.Outcome
 	if p == nil || p.Number != c.plan.Number {
-		text := d.refusedSince(c.seen)
+		text := d.toldSince(c.seen, model.Warn)
 		if text == "" {
 			return []line{{{faint, "writing …"}}}
 		}

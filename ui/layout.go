@@ -122,7 +122,7 @@ func (d *dashboard) drawView(a area, v view) {
 	if a.c.drawing = v; v == d.view {
 		a.c.front = a
 	}
-	a.onRow(false, func() {})
+	a.onClick(func(d *dashboard) { d.activate(v) })
 	if why := d.unknown(v); why != "" {
 		d.drawUnknown(a, v, why)
 	} else {

@@ -30,11 +30,9 @@ func (a area) onRow(chosen bool, choose func()) {
 			d.press(tea.KeyPressMsg{Code: tea.KeyEnter})
 			return
 		}
-		log, episode, deletion := d.log.cursor, d.episodes.cursor, d.deletion.cursor
-		if choose(); v != nil && v != d.view {
-			d.goTo(v, nil)
-		}
-		if log != d.log.cursor || episode != d.episodes.cursor || deletion != d.deletion.cursor {
+		choose()
+		if v != nil {
+			d.activate(v)
 			d.lookAtCursor(v)
 		}
 	})

@@ -33,6 +33,13 @@ func (d *dashboard) show(v view) {
 	}
 }
 
+// activate gives the keyboard to a view that is on the screen.
+func (d *dashboard) activate(v view) {
+	if v != d.view {
+		d.goTo(v, nil)
+	}
+}
+
 // goTo goes to a view, and remembers the way back.
 func (d *dashboard) goTo(v view, undo func()) {
 	if len(d.trail) == placesKept {

@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"slices"
+
 	"charm.land/bubbles/v2/key"
 
 	"kstate/model"
@@ -43,22 +45,21 @@ func (n *notice) style() style {
 	return strong
 }
 
-// refusedSince is the last warning after the notice with that number. It says why a
+// toldSince is the last notice of at least some level after the one with that number. It says why a
 // request is not answered.
-func (d *dashboard) refusedSince(seq uint64) string {
-	text := ""
-	for i := range d.frame.Notices {
-		if n := &d.frame.Notices[i]; n.Seq > seq && n.Level >= model.Warn {
-			text = n.Text
+func (d *dashboard) toldSince(seq uint64, least model.Level) string {
+	for _, n := range slices.Backward(d.frame.Notices) {
+		if n.Seq > seq && n.Level >= least {
+			return n.Text
 		}
 	}
-	return text
+	return ""
 }
 
 // drawAwaited says what kstate waits for, and the last warning since notice seq.
 func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 	a.put(0, 0, faint, what)
-	a.below(2).putText(warn, d.refusedSince(seq))
+	a.below(2).putText(warn, d.toldSince(seq, model.Warn))
 }
 
 // say shows a notice until the next key, or until its time is over.

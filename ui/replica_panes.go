@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"kstate/internal/query"
 	"kstate/model"
 )
 
@@ -52,7 +51,7 @@ const partitionsSearched = 1000
 func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 	v := f.Cluster()
 	row := func(n int32) gridRow {
-		p := query.Partition{Partition: t.Partition(n), Name: model.TP(t.Name, n), Deleting: inferred || v.IsQueued(t.Name)}
+		p := partitionRow(f, model.TP(t.Name, n), t.Partition(n), inferred || v.IsQueued(t.Name))
 		return gridRow{p, p.Deleting && f.Mode.Beside() && !inferred}
 	}
 	var blocked, others []model.TopicPartition

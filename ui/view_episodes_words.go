@@ -191,27 +191,41 @@ func effectLines(e *model.Episode) (out []line) {
 	return out
 }
 
+// effectText says in few words what has happened, and why it did to the first subject.
 func effectText(e *model.Episode, x *model.Effect) (what, why string) {
-	name, what, why := stepParts(x.Step)
-	name = shortMiddle(name, nameInLine)
+	who := func(first string) string {
+		if x.Count > 1 {
+			return shortMiddle(first, nameInLine) + " and " + itoa(x.Count-1) + " more "
+		}
+		return shortMiddle(first, nameInLine) + " "
+	}
 	switch s := x.Step.(type) {
 	case *model.Elect:
-		if s.Verdict.Leader != model.NoLeader {
-			return electedText(e, s, name, x.Count)
+		if s.Verdict.Leader == model.NoLeader {
+			return who(s.TopicPartition.String()) + "found no leader", s.Verdict.Why
 		}
+		return electedText(e, s, shortMiddle(s.TopicPartition.String(), nameInLine), x.Count)
+	case *model.Mark:
+		if s.On {
+			return who(s.Topic) + markWords[s.Set].on, s.Reason
+		}
+		return who(s.Topic) + markWords[s.Set].off, s.Reason
 	case *model.Log:
 		if x.Count > 1 {
-			return model.Plural(x.Count, name+" line") + ", first: " + what, why
+			return model.Plural(x.Count, s.Level.String()+" line") + ", first: " + s.Text, ""
 		}
-	case *model.MoveReplica:
-		if s.From == model.OnlineReplica && s.To == model.OnlineReplica {
-			return model.Plural(x.Count, "replica") + " confirmed online", why
-		}
+		return s.Level.String() + " " + s.Text, ""
 	}
-	if x.Count > 1 {
-		name += " and " + itoa(x.Count-1) + " more"
+	switch t, moves := graph.TransitionOf(x.Step); {
+	case !moves:
+		return x.Step.String(), ""
+	case t.Refused:
+		return who(graph.MemberName(t.Subject)) + "can't go " + graph.EdgeText(t.Edge), t.Reason
+	case t.From == t.To && t.To.Replica == model.OnlineReplica:
+		return model.Plural(x.Count, "replica") + " confirmed online", t.Reason
+	default:
+		return who(graph.MemberName(t.Subject)) + graph.EdgeText(t.Edge), t.Reason
 	}
-	return name + " " + what, why
 }
 
 // electedText words n elections by the first. A choice counts only once it is written, and the partition is online.
@@ -237,29 +251,4 @@ var markWords = map[model.DeletionSet]struct{ on, off string }{
 	model.ToBeDeleted:           {"queued for deletion", "removed from the deletion queue"},
 	model.DeletionStarted:       {"being deleted", "no longer being deleted"},
 	model.IneligibleForDeletion: {"blocked from deletion", "no longer blocked"},
-}
-
-// stepParts says a step in few words: its subject, what happens to that, and why. what is empty if
-// the step has no such form.
-func stepParts(s model.Step) (name, what, why string) {
-	if t, ok := graph.TransitionOf(s); ok && t.Refused {
-		return graph.MemberName(t.Subject), "can't go " + graph.EdgeText(t.Edge), t.Reason
-	} else if ok {
-		return graph.MemberName(t.Subject), graph.EdgeText(t.Edge), t.Reason
-	}
-	switch s := s.(type) {
-	case *model.Elect:
-		if s.Verdict.Leader == model.NoLeader {
-			return s.TopicPartition.String(), "found no leader", s.Verdict.Why
-		}
-		return s.TopicPartition.String(), "goes to broker " + itoa(s.Verdict.Leader), s.Verdict.Why
-	case *model.Mark:
-		if s.On {
-			return s.Topic, markWords[s.Set].on, s.Reason
-		}
-		return s.Topic, markWords[s.Set].off, s.Reason
-	case *model.Log:
-		return s.Level.String(), s.Text, ""
-	}
-	return "", "", ""
 }

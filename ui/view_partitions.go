@@ -28,17 +28,18 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
 	source: func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{f.Cluster()} },
 	row: func(f *model.Frame, tp model.TopicPartition) query.Partition {
-		return query.Partition{Partition: f.View.Partition(tp), Name: tp, Deleting: f.View.IsQueued(tp.Topic), MinISR: minISROf(f)}
+		return partitionRow(f, tp, f.View.Partition(tp), f.View.IsQueued(tp.Topic))
 	},
 	all: allPartitions,
 	bad: func(p query.Partition) bool { return partitionStyle(p) != plain },
 }
 
-func minISROf(f *model.Frame) *model.MinISR {
-	if f.Attention == nil {
-		return nil
+func partitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, deleting bool) query.Partition {
+	row := query.Partition{Partition: p, Name: tp, Deleting: deleting}
+	if f.Attention != nil {
+		row.MinISR = f.Attention.MinISR
 	}
-	return f.Attention.MinISR
+	return row
 }
 
 func allPartitions(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
@@ -46,7 +47,7 @@ func allPartitions(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partiti
 		for t := range f.Cluster().Topics() {
 			deleting := f.View.IsQueued(t.Name)
 			for n, p := range t.Partitions() {
-				if tp := model.TP(t.Name, n); !yield(tp, query.Partition{Partition: p, Name: tp, Deleting: deleting, MinISR: minISROf(f)}) {
+				if tp := model.TP(t.Name, n); !yield(tp, partitionRow(f, tp, p, deleting)) {
 					return
 				}
 			}

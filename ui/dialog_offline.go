@@ -1,0 +1,52 @@
+package ui
+
+import (
+	"kstate/model"
+	"slices"
+)
+
+// hopeless are the offline partitions that no clean election can give a leader.
+type hopeless struct {
+	lossy    []model.TopicPartition // a replica is up, but not in sync
+	stranded int                    // no replica is up
+	holders  []int32                // the ISRs of those, sorted
+}
+
+// offlineIn looks at the partitions of a topic or a broker, at one partition, or at all.
+func offlineIn(v *model.View, scope model.Subject) (h hopeless) {
+	for t := range v.Topics() {
+		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) || scope.Topic != "" && scope.Topic != t.Name {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			up := func(id int32) bool { return v.IsReplicaOnline(id, model.TP(t.Name, n), false) }
+			switch {
+			case !p.IsOffline() || slices.ContainsFunc(p.ISR(), up):
+			case scope.Kind == model.PartitionSubject && scope.Partition != n:
+			case scope.Kind == model.BrokerSubject && !slices.Contains(p.Assignment.Replicas, scope.Broker):
+			case slices.ContainsFunc(p.Assignment.Replicas, up):
+				h.lossy = append(h.lossy, model.TP(t.Name, n))
+			case len(p.ISR()) > 0:
+				h.stranded, h.holders = h.stranded+1, append(h.holders, p.ISR()...)
+			}
+		}
+	}
+	slices.Sort(h.holders)
+	h.holders = slices.Compact(h.holders)
+	return h
+}
+
+// warning says what helps those that have no replica to elect. It is empty if there are none.
+func (h hopeless) warning(v *model.View) string {
+	cure := "Start " + brokersText(h.holders)
+	if slices.ContainsFunc(h.holders, v.IsLive) {
+		cure = "Bring back the replicas on " + brokersText(h.holders)
+	}
+	switch h.stranded {
+	case 0:
+		return ""
+	case 1:
+		return "1 partition stays offline: none of its replicas is up, so no election helps. " + cure
+	}
+	return itoa(h.stranded) + " partitions stay offline: none of their replicas is up, so no election helps. " + cure
+}
