@@ -48,7 +48,8 @@ func sideways(m movement) action {
 		d.render()
 		before := d.canvas.text()
 		d.view.move(d.frame, m)
-		if d.render(); d.canvas.text() == before {
+		d.render()
+		if d.canvas.text() == before {
 			d.say(model.Info, "there is nothing more on that side")
 		}
 	}

@@ -16,7 +16,8 @@ func drawBanner(a *area, f *model.Frame) {
 	l := line{{heading, "Goal: "}, {strong, s.Goal}}
 	switch {
 	case s.Reached:
-		if l = (line{{good, "✓ Goal reached: "}, {good, s.Goal}}); f.Scenarios != nil {
+		l = (line{{good, "✓ Goal reached: "}, {good, s.Goal}})
+		if f.Scenarios != nil {
 			more = line{{keyName, "x"}, {faint, " next"}}
 		}
 	case s.Failed != "":

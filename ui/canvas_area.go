@@ -148,7 +148,8 @@ func (a area) dim() {
 	for y := range a.h {
 		row := a.c.cells[(a.y+y)*a.c.w+a.x:][:a.w]
 		for x := range row {
-			if row[x].style = faint; row[x].text == " " {
+			row[x].style = faint
+			if row[x].text == " " {
 				row[x] = blank
 			}
 		}

@@ -75,7 +75,8 @@ func (d *dashboard) conditions() (out []string) {
 	}
 	add("topic", s.Topic, "")
 	for _, path := range paths[:min(len(paths), 3)] {
-		if add("znode", path, " write"); d.view == &d.inspector || d.view == &d.log {
+		add("znode", path, " write")
+		if d.view == &d.inspector || d.view == &d.log {
 			add("znode", path, " read")
 		}
 	}

@@ -127,7 +127,8 @@ func (e *election) drawGroups(a area, d *dashboard) {
 		if tally[g.effect] == 0 {
 			titles++
 		}
-		if tally[g.effect] += g.count; g.reason != "" {
+		tally[g.effect] += g.count
+		if g.reason != "" {
 			reasons++
 		}
 	}
@@ -144,7 +145,8 @@ func (e *election) drawGroups(a area, d *dashboard) {
 		if i == 0 || g.effect != groups[i-1].effect {
 			info := hint
 			if g.reason != "" {
-				if info = ""; shown < reasons {
+				info = ""
+				if shown < reasons {
 					info = fmt.Sprintf("%d of %d reasons; enter goes through them", shown, reasons)
 				}
 			}

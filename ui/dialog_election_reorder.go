@@ -144,7 +144,8 @@ func (c *forecast) addChanges(p *model.LeaderPlan) (tally model.ElectionTally, r
 		case x.Leader != x.OldLeader:
 			effect = model.ChangesLeader
 		}
-		if byEffect[effect] = append(byEffect[effect], x); x.Reorders() {
+		byEffect[effect] = append(byEffect[effect], x)
+		if x.Reorders() {
 			reordered++
 		}
 	}

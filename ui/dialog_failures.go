@@ -81,7 +81,8 @@ func selectedZnode(d *dashboard) (path, data string) {
 		return paths[0], ""
 	}
 	raw := d.frame.Znodes.Znode(paths[0]).Data
-	if data = string(model.MaskedData(paths[0], raw)); data != string(raw) || data != printable(data) || len(data) > inputLimit {
+	data = string(model.MaskedData(paths[0], raw))
+	if data != string(raw) || data != printable(data) || len(data) > inputLimit {
 		data = ""
 	}
 	return paths[0], data

@@ -50,7 +50,8 @@ func (m *menu) size(d *dashboard) (w, h int) {
 	for i := 0; i < len(m.items) && h < d.h; i++ {
 		h += len(m.lines(i, w, notes))
 	}
-	if h = max(h, 1); len(m.about) > 0 {
+	h = max(h, 1)
+	if len(m.about) > 0 {
 		h += len(m.about) + 1
 	}
 	return menuWidth, h
@@ -111,13 +112,15 @@ func (m *menu) draw(a area, _ *dashboard) {
 	// fitting is how many items from top on fit into h rows; at least one.
 	fitting := func(top, h int) (n int) {
 		for ; top+n < len(m.items); n++ {
-			if h -= len(lines(top + n)); h < 0 {
+			h -= len(lines(top + n))
+			if h < 0 {
 				break
 			}
 		}
 		return max(n, 1)
 	}
-	if m.shown = fitting(0, a.h); m.shown == len(m.items) {
+	m.shown = fitting(0, a.h)
+	if m.shown == len(m.items) {
 		m.top = 0
 	} else {
 		m.top = min(max(m.top, m.at-a.h), m.at)
@@ -132,7 +135,8 @@ func (m *menu) draw(a area, _ *dashboard) {
 	}
 	for i := m.top; i < m.top+m.shown; i++ {
 		block := lines(i)
-		if a.putLines(block); !m.items[i].heading {
+		a.putLines(block)
+		if !m.items[i].heading {
 			a.sub(0, 0, a.w, len(block)).onRow(i == m.at, func() { m.at = i })
 			if i == m.at {
 				a.mark(0)

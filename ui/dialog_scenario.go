@@ -96,7 +96,8 @@ func newPicker(d *dashboard) dialog {
 		m.add(s.Title, "", model.ResetLab{Scenario: s.Name})
 		m.items[i].do.then = show(&d.home)
 		if f.Scenario != nil && f.Scenario.Name == s.Name {
-			if m.at = i; f.Scenario.Reached {
+			m.at = i
+			if f.Scenario.Reached {
 				m.items[i].note, m.at = "✓", (i+1)%len(f.Scenarios)
 			}
 		}

@@ -69,7 +69,8 @@ func drawChoices(a area, names []string, chosen int, numbered bool) area {
 			a, x = a.below(1), 0
 		}
 		place := a.sub(x, 0, w, 1)
-		if place.putLine(0, l); numbered {
+		place.putLine(0, l)
+		if numbered {
 			place.onClick(func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + i), Text: itoa(i + 1)}) })
 		}
 		x += w + 1

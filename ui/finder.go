@@ -104,7 +104,8 @@ func (l *finder[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
 	}
 	if l.polled != f || l.running == nil && l.searching() { // not in the middle of a key
 		l.polled = f
-		if l.poll(); l.running == nil && l.stale(f) {
+		l.poll()
+		if l.running == nil && l.stale(f) {
 			l.start(f)
 			l.poll()
 		}
@@ -197,7 +198,8 @@ func (s *search[K, R]) run(kind *rowKind[K, R]) {
 			s.rows = append(s.rows, key)
 		}
 	}
-	if s.order = kind.source(s.frame).compare; s.by != nil {
+	s.order = kind.source(s.frame).compare
+	if s.by != nil {
 		s.sort(kind)
 	}
 	s.duration = time.Since(s.began)
@@ -252,14 +254,16 @@ func (l *finder[K, R]) filter() (string, error) { return l.typed, l.invalid }
 
 func (l *finder[K, R]) setFilter(text string) {
 	l.typed = text
-	if _, l.invalid = l.kind.fields.Compile(text); l.invalid == nil {
+	_, l.invalid = l.kind.fields.Compile(text)
+	if l.invalid == nil {
 		l.query = text
 	}
 }
 
 // await waits for the rows of a new selection, so that the next key acts on them.
 func (l *finder[K, R]) await(f *model.Frame) {
-	if l.shown(f); l.searching() {
+	l.shown(f)
+	if l.searching() {
 		l.finish()
 	}
 }
@@ -328,7 +332,8 @@ func (l *finder[K, R]) nextBad(f *model.Frame) bool {
 		if later || !any {
 			l.choose(key)
 		}
-		if any = true; later {
+		any = true
+		if later {
 			break
 		}
 	}

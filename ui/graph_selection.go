@@ -41,7 +41,8 @@ func (x graphItem) moved(m movement) graphItem {
 		by = n - 1
 	}
 	for i := slices.Index(graphItems, x) + by; ; i += by {
-		if x = graphItems[i%n]; x.isState() || m == moveUp || m == moveDown {
+		x = graphItems[i%n]
+		if x.isState() || m == moveUp || m == moveDown {
 			return x
 		}
 	}

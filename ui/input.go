@@ -99,7 +99,8 @@ func (in *input) draw(a area, focused bool) {
 	text, at := []rune(in.value()), in.field.Position()
 	from := at
 	for w := 0; from > 0; from-- {
-		if w += width(string(text[from-1])); w >= a.w {
+		w += width(string(text[from-1]))
+		if w >= a.w {
 			break
 		}
 	}

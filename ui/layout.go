@@ -119,7 +119,8 @@ func graphsBeside(w, h int) (*graph.Pair, int) {
 }
 
 func (d *dashboard) drawView(a area, v view) {
-	if a.c.drawing = v; v == d.view {
+	a.c.drawing = v
+	if v == d.view {
 		a.c.front = a
 	}
 	a.onClick(func(d *dashboard) { d.activate(v) })

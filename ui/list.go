@@ -125,14 +125,16 @@ func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, row func(y int,
 
 // offer lets the mouse choose a row, and marks the chosen one.
 func (l *list[K]) offer(a area, k K, chosen bool) {
-	if a.onRow(chosen, func() { l.choose(k) }); chosen {
+	a.onRow(chosen, func() { l.choose(k) })
+	if chosen {
 		a.mark(0)
 	}
 }
 
 // drawBlocks is drawRows for rows of any number of lines.
 func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K) []line) {
-	if l.visible = l.visible[:0]; !l.settle(s) {
+	l.visible = l.visible[:0]
+	if !l.settle(s) {
 		return
 	}
 	l.visible = append(l.visible, l.cursor)

@@ -102,7 +102,8 @@ func (d *dashboard) wheel(x, y int, up bool) {
 }
 
 func (d *dashboard) toggleMouse() {
-	if d.mouse = !d.mouse; d.mouse {
+	d.mouse = !d.mouse
+	if d.mouse {
 		d.say(model.Info, "the mouse clicks and scrolls")
 	} else {
 		d.say(model.Info, "the mouse selects text now; press m to click again")

@@ -112,7 +112,8 @@ func (d *dashboard) reveal(s model.Subject) {
 		tp := model.TP(s.Topic, s.Partition)
 		d.goTo(&d.partitions, d.partitions.narrow(nil))
 		d.partitions.choose(tp)
-		if d.partitions.replica = nil; s.Kind == model.ReplicaSubject {
+		d.partitions.replica = nil
+		if s.Kind == model.ReplicaSubject {
 			d.partitions.replica = &model.Replica{TopicPartition: tp, Broker: s.Broker}
 		}
 	}

@@ -62,14 +62,16 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 			hosts[r.Broker] = true
 		}
 		for _, id := range p.Assignment.Replicas {
-			if hosts[id] = true; row(n).sign(v, id).st == bad {
+			hosts[id] = true
+			if row(n).sign(v, id).st == bad {
 				list = &blocked
 			}
 		}
 		if len(*list) < a.h {
 			*list = append(*list, model.TP(t.Name, n))
 		}
-		if searched++; searched == partitionsSearched {
+		searched++
+		if searched == partitionsSearched {
 			break
 		}
 	}

@@ -66,7 +66,8 @@ func shortSource(f *model.Frame, n int) string {
 		return shortMiddle(s, max(n, leastSource))
 	}
 	at := " at " + f.ForkOf.Time()
-	if n -= width("COPY of ") + width(at); n < leastSource/2 {
+	n -= width("COPY of ") + width(at)
+	if n < leastSource/2 {
 		return "COPY" + at
 	}
 	return "COPY of " + shortMiddle(clean(f.ForkOf.Source), n) + at

@@ -48,7 +48,8 @@ var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a st
 
 func (d *dashboard) nextSize() {
 	s := &d.stepper
-	if s.size = stepSizes[(slices.Index(stepSizes, s.size)+1)%len(stepSizes)]; !d.showsSteps() {
+	s.size = stepSizes[(slices.Index(stepSizes, s.size)+1)%len(stepSizes)]
+	if !d.showsSteps() {
 		d.say(model.Info, "step size: "+sizeName(s.size))
 	}
 }
@@ -83,7 +84,8 @@ func (d *dashboard) travel(g model.Grain, back bool) {
 func (d *dashboard) stepBack(g model.Grain) {
 	s := &d.stepper
 	s.use(g)
-	if s.sentAt, s.waiting = 0, nil; d.frame.Past == nil {
+	s.sentAt, s.waiting = 0, nil
+	if d.frame.Past == nil {
 		s.backs++
 	}
 	d.travel(g, true)
@@ -137,7 +139,8 @@ func (d *dashboard) catchUp() {
 	if f.Run != model.Paused || f.Past != nil || f.Position == s.sentAt {
 		return
 	}
-	switch s.sentAt = 0; {
+	s.sentAt = 0
+	switch {
 	case len(s.waiting) == 0:
 	case f.At != nil:
 		g := s.waiting[0]

@@ -109,7 +109,8 @@ func (d *dashboard) drawStrip(a area) {
 	}
 	texts := make([]string, len(counts))
 	for i, c := range slices.Backward(counts) {
-		if texts[i] = c.text; over > 0 {
+		texts[i] = c.text
+		if over > 0 {
 			texts[i], over = c.short, over-len(c.text)+len(c.short)
 		}
 	}

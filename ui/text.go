@@ -100,7 +100,8 @@ func cutRight(s string, n int) string {
 	end := 0
 	for end < len(s) {
 		_, w, size := glyph(s[end:])
-		if n -= w; n < 0 {
+		n -= w
+		if n < 0 {
 			break
 		}
 		end += size

@@ -120,7 +120,8 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		if i >= listed {
 			l.offer(a.sub(0, 0, a.w, 1), x.Topic, focused && x.Topic == l.cursor)
 		}
-		if a = a.below(1); x.Topic == followed {
+		a = a.below(1)
+		if x.Topic == followed {
 			lines := deletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
 			a.putLines(lines)

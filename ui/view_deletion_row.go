@@ -49,7 +49,8 @@ func fitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColum
 		c.age, c.retries = max(c.age, len(deletionAge(f, x)), len("59s")), max(c.retries, len(retriesText(x)))
 	}
 	w -= width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
-	if w -= c.waits + keyGap; slices.ContainsFunc(rows, func(x story.Deletion) bool { return x.Waits != nil }) && w >= fixWidth {
+	w -= c.waits + keyGap
+	if slices.ContainsFunc(rows, func(x story.Deletion) bool { return x.Waits != nil }) && w >= fixWidth {
 		c.fix, w = true, w-fixWidth
 	}
 	if w > barWidth {
@@ -101,7 +102,8 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	if x.Stage == story.Deleted {
 		stage.st = good
 	}
-	if put(c.stage, stage.st, stage.text); c.stage == 0 && waitsText(x) == "" {
+	put(c.stage, stage.st, stage.text)
+	if c.stage == 0 && waitsText(x) == "" {
 		put(c.waits, stage.st, stage.text)
 	} else {
 		put(c.waits, warn, waitsText(x))

@@ -30,7 +30,8 @@ func episodeTitle(e *model.Episode) string {
 func inputText(e *model.Episode) string {
 	text := e.Input.String()
 	if w, ok := e.Input.(*model.Written); ok {
-		if text = strings.ReplaceAll(w.What, " -> ", " → "); w.Who != "" && !strings.Contains(w.What, w.Who+" ") {
+		text = strings.ReplaceAll(w.What, " -> ", " → ")
+		if w.Who != "" && !strings.Contains(w.What, w.Who+" ") {
 			text += " (by " + w.Who + ")"
 		}
 	}
@@ -237,7 +238,8 @@ func electedText(e *model.Episode, s *model.Elect, name string, n int) (what, wh
 	}) {
 		verb = " now leads "
 	}
-	if what = "broker " + itoa(s.Verdict.Leader) + verb + name; n > 1 {
+	what = "broker " + itoa(s.Verdict.Leader) + verb + name
+	if n > 1 {
 		what, why = "leaders chosen for "+model.Plural(n, "partition"), what
 	}
 	if s.Verdict.Unclean {

@@ -90,7 +90,8 @@ func (h *home) height(f *model.Frame, w int) int {
 	rows := 0
 	for c := range f.Attention.All {
 		b := concernBlock{Concern: c, frame: f, w: w, margin: "  ", whole: true}
-		if rows += len(b.head()); rows > tallest {
+		rows += len(b.head())
+		if rows > tallest {
 			break
 		}
 	}

@@ -70,7 +70,8 @@ func (d *dashboard) look(s model.Subject, why bool) {
 		d.do(model.Explain{})
 	}
 	d.inspector.choose(s)
-	if d.inspector.why = why; why {
+	d.inspector.why = why
+	if why {
 		d.do(model.Explain{Subject: s})
 	} else {
 		d.do(model.Inspect{Subject: s})

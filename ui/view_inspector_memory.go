@@ -210,7 +210,8 @@ func compareAssignments(fs *facts, t *model.Topic, d *decoded) {
 	}
 	i := 0
 	for n, p := range t.Partitions() {
-		if i++; i > comparedPartitions {
+		i++
+		if i > comparedPartitions {
 			fs.note(faint, fmt.Sprintf("compared only the first %d assignments", comparedPartitions))
 			return
 		}

@@ -92,7 +92,8 @@ func chooseReplica(by int) action {
 		l := &d.partitions
 		p, _ := l.current(d.frame)
 		at := min(l.replicaOf(p)+by, len(p.Assignment.Replicas)-1)
-		if l.replica = nil; at >= 0 {
+		l.replica = nil
+		if at >= 0 {
 			l.replica = &model.Replica{TopicPartition: p.Name, Broker: p.Assignment.Replicas[at]}
 		}
 	}

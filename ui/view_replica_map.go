@@ -38,7 +38,8 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	g, info := fitGrid(a.w, m.names, f.Brokers), m.info(v.PartitionCount())
 	fit := len(g.brokers)
 	m.from = max(0, min(m.from, len(f.Brokers)-fit))
-	if g.brokers = f.Brokers[m.from : m.from+fit]; fit < len(f.Brokers) {
+	g.brokers = f.Brokers[m.from : m.from+fit]
+	if fit < len(f.Brokers) {
 		info += fmt.Sprintf(", %d of %d brokers", fit, len(f.Brokers))
 	}
 	header := a.title("Replica map", focused, info)

@@ -65,12 +65,14 @@ func (g *graphs) draw(a area, f *model.Frame, focused bool) {
 	sceneOf(g.Following, f, s, g.pace.stands(f)).draw(a, func(item graphItem, parts []area) {
 		chosen := focused && item == g.selected
 		choose := func() {
-			if g.selected = item; s.Topic != g.Topic() {
+			g.selected = item
+			if s.Topic != g.Topic() {
 				g.Follow(f, s.Topic, true)
 			}
 		}
 		for _, part := range parts {
-			if part.onRow(chosen, choose); chosen {
+			part.onRow(chosen, choose)
+			if chosen {
 				part.mark(0)
 			}
 		}

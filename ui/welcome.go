@@ -53,7 +53,8 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 		} else {
 			item.put(3, 1, plain, x.about)
 		}
-		if item.onRow(focused && i == h.demo, func() { h.demo = i }); i == h.demo {
+		item.onRow(focused && i == h.demo, func() { h.demo = i })
+		if i == h.demo {
 			item.put(1, 0, strong, "►")
 			item.sub(0, 0, end, 1).mark(0)
 		}

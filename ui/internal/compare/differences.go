@@ -102,7 +102,8 @@ func (x *Differences) add(rank int, name string, of func(side int) string) {
 	if row[1] == row[2] {
 		return
 	}
-	if x.Counts[rank]++; x.Counts[rank] <= differencesKept {
+	x.Counts[rank]++
+	if x.Counts[rank] <= differencesKept {
 		x.Rows[rank] = append(x.Rows[rank], row)
 	}
 }

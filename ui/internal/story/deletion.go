@@ -166,7 +166,8 @@ func (x *Deletion) takeNews(f *model.Frame, records *deletionRecords) {
 		}
 	}
 	found := FoundAbout(f.Attention, x.Topic)
-	if x.Waits = found.Waits; found.Since > 0 {
+	x.Waits = found.Waits
+	if found.Since > 0 {
 		x.Since = found.Since
 	} else if records != nil && records.queued < f.Moment() {
 		x.Since = records.queuedAt
@@ -178,7 +179,8 @@ func (x *Deletion) takeNews(f *model.Frame, records *deletionRecords) {
 		return
 	}
 	seen := f.Following.Deletions[x.Topic]
-	if x.Remark = cmp.Or(seen.Why, x.Remark); seen.Replicas != nil && records != nil && records.queued != model.Now { // of an older one, it is a guess
+	x.Remark = cmp.Or(seen.Why, x.Remark)
+	if seen.Replicas != nil && records != nil && records.queued != model.Now { // of an older one, it is a guess
 		x.Census.replicas, x.Census.Known, x.Inferred = *seen.Replicas, true, true
 	}
 }

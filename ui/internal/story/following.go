@@ -33,7 +33,8 @@ func (w *Following) Story() *Story {
 
 // Follow turns to a topic, or with "" to the whole cluster.
 func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
-	if w.chosen = chosen; topic != w.Topic() {
+	w.chosen = chosen
+	if topic != w.Topic() {
 		w.own, w.inferred.moment = Story{Topic: topic}, -1
 	}
 	if topic != "" {

@@ -37,7 +37,8 @@ type phaseKind struct {
 
 // memberOf is what a record adds to a phase. ok is false if it is part of none.
 func memberOf(r *model.Record) (t graph.Transition, kind phaseKind, ok bool) {
-	if t, ok = graph.TransitionOf(r.Step); ok {
+	t, ok = graph.TransitionOf(r.Step)
+	if ok {
 		return t, phaseKind{Phase: r.Phase()}, true
 	}
 	mark, ok := r.Step.(*model.Mark)
@@ -53,7 +54,8 @@ func (p *Phase) Moves() bool { return p.Member.Edge != graph.Edge{} }
 
 // add counts a member.
 func (p *Phase) add(t graph.Transition) {
-	if p.Count++; p.Count == 1 {
+	p.Count++
+	if p.Count == 1 {
 		p.Member, p.Topic = t, t.Subject.Topic
 	} else if p.Topic != t.Subject.Topic {
 		p.Topic = ""
