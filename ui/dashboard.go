@@ -40,7 +40,7 @@ type dashboard struct {
 	brokers    brokerList
 	deletion   deletionList
 	requests   requests
-	log        history
+	records    recordList
 	inspector  inspector
 
 	dialogs []dialog // the last one has the keyboard
@@ -68,7 +68,7 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 	if zone == nil {
 		zone = time.Local
 	}
-	d := &dashboard{give: give, frame: noFrame, zone: zone, log: history{zone: zone}, episodes: episodeList{zone: zone}, canvas: canvas{theme: newTheme("", false)}, dirty: true}
+	d := &dashboard{give: give, frame: noFrame, zone: zone, records: recordList{zone: zone}, episodes: episodeList{zone: zone}, canvas: canvas{theme: newTheme("", false)}, dirty: true}
 	d.home.init(concernRows, wake)
 	d.topics.init(topicRows, wake)
 	d.partitions.init(partitionRows, wake)
@@ -77,8 +77,8 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 	d.deletion.init(deletionRows, wake)
 	d.requests.init(requestRows, wake)
 	d.episodes.init(episodeRows, wake)
-	d.log.init(recordRows, wake)
-	d.episodes.follows, d.log.follows = true, true
+	d.records.init(recordRows, wake)
+	d.episodes.follows, d.records.follows = true, true
 	d.graphs.Following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
 	d.inspector.pace = &d.pace
 	d.stepper.size = model.PhaseGrain
@@ -144,7 +144,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 // It closes the dialogs: what was begun for one must not be done to the other.
 func (d *dashboard) changeCluster() {
 	d.dialogs, d.sent, d.trail, d.episodes.moved = nil, nil, nil, false
-	d.log.narrow(nil)
+	d.records.narrow(nil)
 	d.following.Restart()
 	d.stepper.forget()
 	d.slowed = ""

@@ -59,8 +59,8 @@ func (d *dashboard) conditions() (out []string) {
 		if e, ok := d.episodes.current(d.frame); ok && e.Event != nil {
 			add("event", strings.Split(e.Event.String(), "(")[0], "")
 		}
-	case &d.log:
-		if r, ok := d.log.current(d.frame); ok {
+	case &d.records:
+		if r, ok := d.records.current(d.frame); ok {
 			add("event", r.Event(), "")
 			add("request", r.Request(), "")
 			add("from", r.Parts().From, " state="+r.Parts().To)
@@ -76,7 +76,7 @@ func (d *dashboard) conditions() (out []string) {
 	add("topic", s.Topic, "")
 	for _, path := range paths[:min(len(paths), 3)] {
 		add("znode", path, " write")
-		if d.view == &d.inspector || d.view == &d.log {
+		if d.view == &d.inspector || d.view == &d.records {
 			add("znode", path, " read")
 		}
 	}

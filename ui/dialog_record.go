@@ -13,7 +13,7 @@ const detailWidth = 110
 
 // newRecordDetail shows the selected record of the log in full.
 func newRecordDetail(d *dashboard) dialog {
-	r, _ := d.log.current(d.frame)
+	r, _ := d.records.current(d.frame)
 	p := &pages{name: "Record " + itoa(r.Position), indent: ownIndent, width: detailWidth}
 	at := time.UnixMilli(r.At).In(d.zone).Format("2006-01-02 15:04:05.000")
 	if r.EventSeq > 0 {

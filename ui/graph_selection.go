@@ -75,7 +75,7 @@ func (d *dashboard) listMembers(x graphItem, topic string) {
 	}
 	switch {
 	case !x.isState():
-		d.goTo(&d.log, d.log.narrow(scopeOf(name, func(r recordRow) bool {
+		d.goTo(&d.records, d.records.narrow(scopeOf(name, func(r recordRow) bool {
 			t, _ := graph.TransitionOf(r.Step)
 			return t.Edge == graph.Edge(x) && !t.Refused && wanted(t.Subject.Topic)
 		})))

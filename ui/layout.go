@@ -64,7 +64,7 @@ func (d *dashboard) drawFrame(a area) {
 		d.drawTimeline(a.takeLast(1))
 	}
 	d.drawBody(a)
-	d.drawStepRow(status)
+	d.drawRunStatus(status)
 }
 
 // drawBody shows the view, and others around it as far as there is room.

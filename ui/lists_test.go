@@ -135,7 +135,7 @@ func TestLogStaysWhenScrolledBack(t *testing.T) {
 	}
 	s.typed("end")
 	more(1)
-	if !strings.Contains(lastRow(), "started") || s.log.moved {
+	if !strings.Contains(lastRow(), "started") || s.records.moved {
 		t.Errorf("after end the last row is %q", lastRow())
 	}
 	// Records that are dropped move a view that was on them.
@@ -158,8 +158,8 @@ func TestLogCursor(t *testing.T) {
 		back bool
 	}{{"up", 99, true}, {"up", 98, true}, {"down", 99, true}, {"down", 100, false}, {"down", 100, false}, {"home", 1, true}, {"up", 1, true}, {"pgdown", 16, true}, {"end", 100, false}, {"pgup", 85, true}} {
 		s.typed(c.key)
-		if r, _ := s.log.current(f); r.Position != c.at || s.log.moved != c.back {
-			t.Errorf("after %s the cursor is on %d, scrolled back %v, want %d, %v", c.key, r.Position, s.log.moved, c.at, c.back)
+		if r, _ := s.records.current(f); r.Position != c.at || s.records.moved != c.back {
+			t.Errorf("after %s the cursor is on %d, scrolled back %v, want %d, %v", c.key, r.Position, s.records.moved, c.at, c.back)
 		}
 	}
 	empty := newScreen(labFrame(), 80, 24).typed("v", "up", "enter")

@@ -67,7 +67,7 @@ func (d *dashboard) click(x, y int) {
 	d.dirty, d.notice = true, notice{}
 	s := d.spotAt(x, y)
 	switch s.view {
-	case &d.home, &d.episodes, &d.log, &d.inspector: // in other lists, a name stands for its row
+	case &d.home, &d.episodes, &d.records, &d.inspector: // in other lists, a name stands for its row
 		for _, m := range mentions(d.canvas.all().sub(0, y, d.w, 1), d.frame) {
 			if m.has(x, y) {
 				d.reveal(m.subject)

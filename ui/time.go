@@ -21,8 +21,8 @@ func ahead(f *model.Frame, record int) bool { return f.Past != nil && record >= 
 func (d *dashboard) lookAtCursor(v view) {
 	n := model.Now
 	switch v {
-	case &d.log:
-		if r, ok := d.log.current(d.frame); ok && (d.log.moved || d.log.found != nil) {
+	case &d.records:
+		if r, ok := d.records.current(d.frame); ok && (d.records.moved || d.records.found != nil) {
 			n = r.Number
 		}
 	case &d.episodes:
@@ -55,9 +55,9 @@ func (d *dashboard) followMoment(f *model.Frame) {
 		return
 	}
 	episode, _ := episodeSource{f.History.Episodes}.before(n)
-	if d.leading != &d.log {
-		d.log.choose(min(n, f.History.End()))
-		d.log.moved = f.Past != nil
+	if d.leading != &d.records {
+		d.records.choose(min(n, f.History.End()))
+		d.records.moved = f.Past != nil
 	}
 	if d.leading != &d.episodes {
 		d.episodes.choose(episode)

@@ -20,7 +20,7 @@ func standbyText(f *model.Frame) string {
 // unknown says why a view can't show what there is. It is empty if the view can.
 func (d *dashboard) unknown(v view) string {
 	switch v {
-	case &d.home, &d.episodes, &d.graphs, &d.log, &d.inspector:
+	case &d.home, &d.episodes, &d.graphs, &d.records, &d.inspector:
 		return ""
 	case &d.requests:
 		if d.frame.Mode.Beside() {

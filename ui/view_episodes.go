@@ -96,14 +96,14 @@ func unfold(d *dashboard) {
 	if e.First < d.frame.History.First {
 		name += " (records were dropped)"
 	}
-	d.goTo(&d.log, d.log.narrow(&scope[recordRow]{name, func(f *model.Frame) func(recordRow) bool {
+	d.goTo(&d.records, d.records.narrow(&scope[recordRow]{name, func(f *model.Frame) func(recordRow) bool {
 		last := e.Last
 		if episodeRows.source(f).has(e.First) { // it may have gone on
 			last = episodeRows.row(f, e.First).Last
 		}
 		return func(r recordRow) bool { return r.Number >= e.First && r.Number <= last }
 	}}))
-	d.log.choose(e.First)
+	d.records.choose(e.First)
 }
 
 func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{} }

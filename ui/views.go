@@ -42,7 +42,7 @@ func tabTable(d *dashboard) []tab {
 		{"2", "Topics", "all topics; again: their partitions, and the replica map", []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}}},
 		{"3", "Brokers", "all brokers; again: the controller's requests to them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
 		{"4", "Step", "the graphs, the deletion queue and the steps; again: choose a topic in the queue", []page{{"Step", &d.graphs}, {"Queue", &d.deletion}}},
-		{"5", "Log", "what happened, with its effects; again: every record", []page{{"Events", &d.episodes}, {"Records", &d.log}}},
+		{"5", "Log", "what happened, with its effects; again: every record", []page{{"Events", &d.episodes}, {"Records", &d.records}}},
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// history is the view of the event queue and of every record. The cursor follows the
+// recordList is the view of the event queue and of every record. The cursor follows the
 // newest record until the operator moves it back.
-type history struct {
+type recordList struct {
 	finder[int, recordRow]
 	x    int // columns scrolled to the right
 	zone *time.Location
@@ -28,7 +28,7 @@ var recordRows = &rowKind[int, recordRow]{
 	bad:    recordRow.Bad,
 }
 
-func (h *history) keys() []binding {
+func (h *recordList) keys() []binding {
 	return []binding{
 		{Binding: bind("record", "enter"), does: "show the record in full", footer: viewing, disabled: noRecord, run: open(newRecordDetail)},
 		followKey(&h.list), scrollLeft, scrollRight,
@@ -47,9 +47,9 @@ func noRecord(d *dashboard) string {
 	return ""
 }
 
-func (h *history) chosen(*model.Frame) model.Subject { return model.Subject{} }
+func (h *recordList) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
-func (h *history) move(f *model.Frame, m movement) {
+func (h *recordList) move(f *model.Frame, m movement) {
 	switch m {
 	case moveLeft:
 		h.x = max(0, h.x-sideStep)
@@ -64,7 +64,7 @@ func (h *history) move(f *model.Frame, m movement) {
 }
 
 // draw shows the current event and the queue, then the records.
-func (h *history) draw(a area, f *model.Frame, focused bool) {
+func (h *recordList) draw(a area, f *model.Frame, focused bool) {
 	s, of := h.shown(f)
 	h.settle(s)
 	info := h.info(f.History.End())
@@ -93,7 +93,7 @@ const longQueue = 100
 
 // drawQueue shows the current event and the first ones in the queue, and returns the
 // area below.
-func (h *history) drawQueue(a area, f *model.Frame) area {
+func (h *recordList) drawQueue(a area, f *model.Frame) area {
 	x := a.put(0, 0, faint, "event   ")
 	if e := f.Event; e != nil {
 		x = a.put(x, 0, strong, e.Event.String())
@@ -129,7 +129,7 @@ func (h *history) drawQueue(a area, f *model.Frame) area {
 	return a.below(y + 1)
 }
 
-func (h *history) drawPastQueue(a area, x int, f *model.Frame) area {
+func (h *recordList) drawPastQueue(a area, x int, f *model.Frame) area {
 	x += len(itoa(f.QueueLen))
 	for i := range f.Queue {
 		x = a.put(x+2, 1, plain, f.Queue[i].Event.String())
@@ -159,7 +159,7 @@ func recordLine(r *model.Record) span {
 	return span{}
 }
 
-func (h *history) drawRecord(a area, y int, r *model.Record, ahead bool) {
+func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
 	var clock [16]byte
 	x := a.put(0, y, faint, string(time.UnixMilli(r.At).In(h.zone).AppendFormat(clock[:0], "15:04:05.000")))
 	mark := "»"
@@ -206,7 +206,7 @@ const outcomesKept = 512
 
 // outcome says what went wrong in a call. It is remembered, because a call can have
 // very many operations.
-func (h *history) outcome(r *model.Result) string {
+func (h *recordList) outcome(r *model.Result) string {
 	if r == nil {
 		return ""
 	}

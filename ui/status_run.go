@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// drawStepRow draws the last but one row: whether the controller runs, what must not be forgotten, a
+// drawRunStatus draws the last but one row: whether the controller runs, what must not be forgotten, a
 // message, and the next step.
-func (d *dashboard) drawStepRow(a area) {
+func (d *dashboard) drawRunStatus(a area) {
 	f, x := d.frame, 0
 	put := func(spans ...span) {
 		for _, s := range spans {
@@ -146,35 +146,6 @@ const besideNotice = 45
 // reasonGap separates the next step from the reason for the pause. Without room for
 // both, the reason is left out: mostly it is a key that the operator just pressed.
 const reasonGap = 3
-
-// pace decides whether to show that a step waits for its result. While the controller
-// runs, most steps wait for a moment only, and the screen would flicker.
-type pace struct {
-	held     bool   // paused, or stepping
-	position uint64 // of the waiting step
-	since    int64  // when it was first seen, ms since 1970
-}
-
-const slowMillis = 500
-
-func (p *pace) note(f *model.Frame) {
-	switch {
-	case f.Run == model.Paused:
-		p.held = true
-	case f.Run == model.Running:
-		p.held = false
-	case p.position != f.Position:
-		p.position, p.since = f.Position, f.Now
-	}
-}
-
-// stands tells that the screen shows a moment that does not pass by itself.
-func (p *pace) stands(f *model.Frame) bool {
-	return f.Past != nil && f.Run == model.Paused || f.Past == nil && p.held
-}
-
-// slow tells that the waiting step is worth showing.
-func (p *pace) slow(f *model.Frame) bool { return p.held || f.Now-p.since >= slowMillis }
 
 func progressText(p *model.Progress) string {
 	what := p.What
