@@ -3,8 +3,9 @@ package main
 import (
 	"fmt"
 	"io"
-	"kstate/internal/userfile"
 	"os"
+
+	"kstate/internal/userfile"
 )
 
 // checkOut refuses an --out that cannot be written, before the work for it is done.

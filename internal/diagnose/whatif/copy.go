@@ -188,8 +188,16 @@ func (c *Copy) run() error {
 	return errRestless
 }
 
+// WriteError is a write that does not fit the znodes of a copy.
+type WriteError struct {
+	Path string
+	Code model.Code
+}
+
+func (e *WriteError) Error() string { return fmt.Sprintf("%s: ZooKeeper answered %v", e.Path, e.Code) }
+
 // apply changes the tree from outside. Parents that are missing are not a part of the copy, and
-// are created first. If it fails, the caller has made a mistake.
+// are created first.
 func (c *Copy) apply(op server.Op) error {
 	for i := 1; op.Kind == server.OpCreate && i < len(op.Path); i++ {
 		if op.Path[i] == '/' {
@@ -198,7 +206,7 @@ func (c *Copy) apply(op server.Op) error {
 	}
 	r, _ := c.store.Apply(c.owner, op)
 	if r.Code != server.OK {
-		return fmt.Errorf("%s: ZooKeeper answered %v", op.Path, r.Code)
+		return &WriteError{op.Path, r.Code}
 	}
 	return nil
 }

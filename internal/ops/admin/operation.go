@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/diagnose/whatif"
 	"kstate/internal/kafka/client"
 	"kstate/internal/progress"
 	"kstate/model"
@@ -35,9 +36,12 @@ func (a *Administrator) Planned(p *Plan, err error) (*Operation, error) {
 		return nil, err
 	}
 	if p.Refused() == "" && p.Nothing == "" {
-		if err := a.preflight(p); err != nil {
-			return nil, err
-		}
+		err = a.preflight(p)
+	}
+	if e, stale := errors.AsType[*whatif.WriteError](err); stale { // the copy is read after the plan was made
+		p.Check("the cluster is as the plan has found it", false, e.Path+" has changed while the plan was made: try again")
+	} else if err != nil {
+		return nil, err
 	}
 	return &Operation{a: a, plan: p}, nil
 }

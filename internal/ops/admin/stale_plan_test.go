@@ -1,0 +1,34 @@
+package admin_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/internal/ops/admin"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+func TestAPlanIsRefusedIfItsZnodeAppearsMeanwhile(t *testing.T) {
+	d := labtest.Start(t, lab.Options{Brokers: 1, Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1}}}}})
+	d.Online(1, 1)
+	a := &admin.Administrator{Ctx: context.Background()}
+	if err := a.Connect(zkwatch.Options{Servers: d.Cluster().Addr()}, admin.Settings{}, false); err != nil {
+		t.Fatal(err)
+	}
+	defer a.Close()
+	create := model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}}
+	plan, err := a.Planner.CreateTopic(create)
+	d.Do(create)
+	d.Online(2, 2)
+	change, err := a.Planned(plan, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if why := change.Plan().Refused(); !strings.HasSuffix(why, "/topics/new has changed while the plan was made: try again") {
+		t.Errorf("refused because %q", why)
+	}
+}
