@@ -1,9 +1,10 @@
 package engine
 
 import (
-	"kstate/model"
 	"maps"
 	"slices"
+
+	"kstate/model"
 )
 
 // failover turns this process into a working controller. If a step fails, the rest is

@@ -1,8 +1,9 @@
 package ui
 
 import (
-	"kstate/model"
 	"slices"
+
+	"kstate/model"
 )
 
 // hopeless are the offline partitions that no clean election can give a leader.

@@ -1,10 +1,11 @@
 package ui
 
 import (
+	"strings"
+
 	"kstate/model"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
-	"strings"
 )
 
 // stateLook is how a state is shown.

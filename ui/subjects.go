@@ -1,8 +1,9 @@
 package ui
 
 import (
-	"kstate/model"
 	"strings"
+
+	"kstate/model"
 )
 
 func topicSubject(name string) model.Subject {

@@ -2,9 +2,10 @@ package ui
 
 import (
 	"fmt"
+	"slices"
+
 	"kstate/model"
 	"kstate/ui/internal/story"
-	"slices"
 )
 
 // stageWords name each stage while it is under way, and after it.

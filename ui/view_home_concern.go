@@ -1,10 +1,11 @@
 package ui
 
 import (
-	"kstate/internal/term"
-	"kstate/model"
 	"strings"
 	"time"
+
+	"kstate/internal/term"
+	"kstate/model"
 )
 
 // concernBlock makes the lines of a concern.

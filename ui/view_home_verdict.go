@@ -1,9 +1,10 @@
 package ui
 
 import (
-	"kstate/model"
 	"slices"
 	"strings"
+
+	"kstate/model"
 )
 
 // allClear says why there are no findings.

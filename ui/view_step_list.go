@@ -2,10 +2,11 @@ package ui
 
 import (
 	"cmp"
+	"strings"
+
 	"kstate/model"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
-	"strings"
 )
 
 // timesWidth is the width from which the steps have their time.

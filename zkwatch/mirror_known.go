@@ -1,9 +1,10 @@
 package zkwatch
 
 import (
-	"kstate/model"
 	"slices"
 	"strings"
+
+	"kstate/model"
 )
 
 // seen is what a mirror remembers of a znode.

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"kstate/internal/userfile"
-	"kstate/ui"
 	"os"
 	"os/signal"
 	"slices"
@@ -14,6 +12,9 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"kstate/internal/userfile"
+	"kstate/ui"
 )
 
 func main() {

@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+
 	"kstate/internal/cluster/state"
 	"kstate/internal/progress"
 	"kstate/internal/zk/server"

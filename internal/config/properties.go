@@ -4,13 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 )
 
 // ReadProperties reads a properties file like Java: KEY=VALUE, KEY:VALUE or KEY VALUE.

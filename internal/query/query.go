@@ -3,8 +3,6 @@ package query
 import (
 	"errors"
 	"fmt"
-	"kstate/internal/lazy"
-	"kstate/internal/limit"
 	"maps"
 	"regexp"
 	"slices"
@@ -13,6 +11,9 @@ import (
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
+
+	"kstate/internal/lazy"
+	"kstate/internal/limit"
 )
 
 // Compile returns a function that tells whether a row matches a query. An empty query matches every

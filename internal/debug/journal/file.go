@@ -8,12 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
 	"os"
 	"path/filepath"
 
 	"github.com/klauspost/compress/gzip"
+
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 )
 
 // keptFiles is how many files a recording can have: the current FILE, and the older ones

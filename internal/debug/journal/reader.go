@@ -8,11 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
 	"os"
 
 	"github.com/klauspost/compress/gzip"
+
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 )
 
 // Beginning is how a journal begins when it is unpacked.

@@ -3,10 +3,11 @@ package kafkalog
 import (
 	"cmp"
 	"fmt"
-	"kstate/model"
 	"maps"
 	"slices"
 	"strings"
+
+	"kstate/model"
 )
 
 // The order of lines within one millisecond, and which of them are there twice.

@@ -3,9 +3,10 @@ package datadir
 import (
 	"errors"
 	"fmt"
-	"kstate/internal/userfile"
 	"path/filepath"
 	"syscall"
+
+	"kstate/internal/userfile"
 )
 
 // AnomalyKind is what is wrong with a part of the data.

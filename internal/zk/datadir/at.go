@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"kstate/internal/limit"
 	"math"
 	"slices"
 	"time"
+
+	"kstate/internal/limit"
 )
 
 // gapError means that a tree is not known because transactions before it are missing.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"errors"
-	"kstate/internal/userfile"
 	"math"
 	"net"
 	"os"
@@ -13,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kstate/internal/userfile"
 )
 
 // record says where a transaction is in a file.

@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
 	"math"
 	"strings"
+
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
 )
 
 // file is a snapshot or a log.

@@ -3,11 +3,12 @@ package datadir
 import (
 	"encoding/binary"
 	"hash/adler32"
-	"kstate/internal/userfile"
 	"math"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"kstate/internal/userfile"
 )
 
 // tryAll reads everything that a directory has. Damage must never cause a panic.

@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"kstate/internal/clock"
 	"net"
 	"slices"
 	"sync"
 	"time"
+
+	"kstate/internal/clock"
 )
 
 // ServerOptions configure a Server. A zero field means the default.

@@ -4,10 +4,11 @@ import (
 	"crypto/subtle"
 	"encoding/binary"
 	"io"
-	"kstate/internal/clock"
 	"maps"
 	"slices"
 	"time"
+
+	"kstate/internal/clock"
 )
 
 const passwdLen = 16
