@@ -97,7 +97,7 @@ func RunInChild() (code int, ended bool, err error) { return term.RunInChild() }
 
 // framesASecond is how often Bubble Tea looks for something to draw. It wakes for that also while nothing moves,
 // which is most of what an idle screen costs.
-const framesASecond = 20
+const framesASecond = 15
 
 func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOption {
 	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithOutput(out), tea.WithFPS(framesASecond)}
