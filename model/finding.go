@@ -43,6 +43,8 @@ type Finding struct {
 	// Since is when it was there at the latest, in ms since 1970; 0 if the source does not show that.
 	Since int64    `json:"since,omitempty"`
 	Try   []Remedy `json:"-"` // what may help, and can't be tried there
+	// LeftOut tells that no remedy was tried for it, because the copy has only a part of a large cluster.
+	LeftOut bool `json:"-"`
 	// Waits is what the deletion of Topic waits for, if that is what was found.
 	Waits *Blockers `json:"-"`
 

@@ -46,6 +46,7 @@ type Concern struct {
 	Headline string // Text without its details: "5 partitions are offline"
 	Label    string // for the list of its partitions or topics, without their number: "offline"
 	Count    int    // of its findings
+	LeftOut  int    // how many of them have no remedy because none was tried for them
 	First    string // the text of the first one, if there are several
 	About    Subject
 	// Since is when it began, in ms since 1970. Earlier: it was there by then, and nobody knows

@@ -132,8 +132,10 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 		return span{warn, "not tested"}
 	case !x.Tested:
 		return span{warn, "helped on a copy, unproven on real brokers"}
+	case len(x.Helps) < c.Count-c.LeftOut:
+		return span{good, fmt.Sprintf("helped %d of %d on a copy: no data loss", len(x.Helps), c.Count-c.LeftOut)}
 	case len(x.Helps) < c.Count:
-		return span{good, fmt.Sprintf("helped %d of %d on a copy: no data loss", len(x.Helps), c.Count)}
+		return span{good, fmt.Sprintf("helped all %d tried on a copy: no data loss", len(x.Helps))}
 	}
 	return span{good, "tested on a copy: no data loss"}
 }

@@ -64,15 +64,14 @@ func (a *Audit) addProposed(list []model.Finding) {
 	}
 }
 
-// unreached lists the findings with a goal that a part of the cluster does not meet already.
+// unreached lists the findings with a goal that a part of the cluster does not meet already. It marks
+// those that are left out of the part.
 func unreached(before *state.Cluster, list []model.Finding) (open []*model.Finding) {
 	checker := rules.OfCluster(before)
 	for i := range list {
 		f := &list[i]
-		if f.Partition != "" && before.View().Topic(f.About().Topic) == nil {
-			continue // left out of the part
-		}
-		if goal := rules.Of(f).Goal; goal != nil && !goal(checker, f) {
+		f.LeftOut = f.Partition != "" && before.View().Topic(f.About().Topic) == nil
+		if goal := rules.Of(f).Goal; !f.LeftOut && goal != nil && !goal(checker, f) {
 			open = append(open, f)
 		}
 	}

@@ -71,6 +71,9 @@ func (b bundle) concern() model.Concern {
 		c.First = model.Printable(first.Text)
 	}
 	for _, f := range b.same {
+		if f.LeftOut && f.Fix == nil {
+			c.LeftOut++
+		}
 		switch s := f.About(); s.Kind {
 		case model.PartitionSubject:
 			c.Partitions = append(c.Partitions, model.TP(s.Topic, s.Partition))
