@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"crypto/md5"
 	"fmt"
 	"time"
 
@@ -58,7 +59,7 @@ func (s *stage) write(op server.Op) *stage {
 }
 
 func (s *stage) topic(name string, replicas ...[]int32) {
-	a := model.TopicAssignment{Version: 3, ID: model.Uuid{name[0]}}
+	a := model.TopicAssignment{Version: 3, ID: md5.Sum([]byte(name))}
 	for n, ids := range replicas {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment{Replicas: ids}})
 	}

@@ -17,7 +17,7 @@ type home struct {
 var concernRows = &rowKind[string, *model.Concern]{
 	noun: "finding",
 	fields: query.Fields[*model.Concern]{
-		{Name: "text", About: "what is wrong", Text: func(c *model.Concern) string { return c.Text }},
+		{Name: "text", About: "what is wrong, and the names of all that it is about", Texts: concernTexts},
 		{Name: "kind", About: "as in kstate audit --json", Text: func(c *model.Concern) string { return c.Kind }},
 		{Name: "severity", About: "error, warning or info", Text: func(c *model.Concern) string { return string(c.Severity) }},
 	},
@@ -34,6 +34,22 @@ var concernRows = &rowKind[string, *model.Concern]{
 	},
 	row: func(f *model.Frame, key string) *model.Concern { return f.Attention.Find(key) },
 	bad: func(c *model.Concern) bool { return c.Severity != model.SeverityInfo },
+}
+
+// concernTexts has every name, because the text has only the first few.
+func concernTexts(c *model.Concern) []string {
+	texts := slices.Concat([]string{c.Text}, c.Topics, c.Others)
+	for _, tp := range c.Partitions {
+		texts = append(texts, tp.String())
+	}
+	return texts
+}
+
+func (h *home) cells(f *model.Frame) []string {
+	if c, ok := h.current(f); ok {
+		return []string{c.Text}
+	}
+	return nil
 }
 
 func (h *home) keys() []binding {

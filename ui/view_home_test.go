@@ -1,0 +1,26 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+// manyOffline has 30 topics of 100 partitions, of which the first is only on broker 3, which is down.
+func manyOffline() *screen {
+	s := newStage()
+	defer s.engine.Close()
+	for i := range 30 {
+		s.topic(fmt.Sprintf("t%02d", i), append([][]int32{{3}}, slices.Repeat([][]int32{{1}}, 99)...)...)
+	}
+	s.rest()
+	return newScreen(s.kill(3).run(nil), 120, 36)
+}
+
+// Only the first topics are tried on a copy, and only three partitions are named.
+func TestHomeOfManyTopics(t *testing.T) {
+	s := manyOffline()
+	holds(t, "the fix", s.typed("down").text(), "31 partitions are offline", "helped all 21 tried on a copy")
+	holds(t, "a topic that is not named", s.typed("/", "'t29", "enter").text(), "1 of ", "31 partitions are offline")
+	holds(t, "no topic", s.typed("esc", "/", "'t30", "enter").text(), "nothing matches t30")
+}
