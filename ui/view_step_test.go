@@ -20,7 +20,10 @@ func plainLab(t *testing.T) *operator {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
+	l.AwaitController(t.Context())
 	o := newOperator(t, l.Screen(t.Context()))
+	o.until("the first findings", func() bool { return o.frame.Attention != nil })
+	holds(t, "the first screen", o.text(), "► Watch a topic being deleted")
 	o.play("~kstate.*Nothing is wrong.*Watch a topic being deleted.*kstate observe --zookeeper.*6 ●●●●●●.*15 ●")
 	return o
 }

@@ -121,8 +121,8 @@ func runLab(inv *invocation) error {
 			return err
 		}
 	}
-	// The first screen offers an election, which the balancer would do first: it runs 5 s after the start.
-	opt.KeepLeaders = !inv.has("headless") && opt.Cluster.Znodes == nil && cluster.DataDir == ""
+	welcomes := !inv.has("headless") && opt.Scenario == nil && opt.Cluster.Znodes == nil && cluster.DataDir == ""
+	opt.KeepLeaders = welcomes // the first screen offers an election, which the balancer would do 5 s after the start
 	if cluster.Brokers == 0 {
 		return serveZooKeeper(inv, opt.Cluster)
 	}
@@ -138,6 +138,9 @@ func runLab(inv *invocation) error {
 		}
 		<-inv.ctx.Done()
 		return nil
+	}
+	if welcomes { // or the first frame would say that there is no controller
+		l.AwaitController(inv.ctx)
 	}
 	return show(inv, l.Screen(inv.ctx))
 }

@@ -171,6 +171,18 @@ func (l *Lab) awaitBrokersTold(ctx context.Context) {
 	}
 }
 
+// AwaitController waits, for a while, until the controller has taken over, or is paused.
+func (l *Lab) AwaitController(ctx context.Context) {
+	ctx, cancel := l.clock.WithTimeout(ctx, labAskPeriod)
+	defer cancel()
+	for l.clock.Sleep(ctx, time.Millisecond) {
+		f, err := l.Session().Frame(ctx)
+		if err != nil || f.Run == model.Paused || f.Controller.Self && f.At == nil {
+			return
+		}
+	}
+}
+
 func (l *Lab) disk(broker int32) []model.LogDir {
 	if c := l.Cluster(); c != nil {
 		return c.Disk(broker)
