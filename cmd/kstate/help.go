@@ -31,7 +31,9 @@ func helpCommand() *cobra.Command {
 	c.ValidArgsFunction = func(c *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
 		if group, _, err := c.Root().Find(args); err == nil {
 			for _, sub := range group.Commands() {
-				names = append(names, cobra.CompletionWithDesc(sub.Name(), sub.Short))
+				if !sub.Hidden {
+					names = append(names, cobra.CompletionWithDesc(sub.Name(), sub.Short))
+				}
 			}
 		}
 		return names, cobra.ShellCompDirectiveNoFileComp
