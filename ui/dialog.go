@@ -8,7 +8,7 @@ import (
 )
 
 // dialog lies over the views and has the keyboard until it is closed. It can open
-// another dialog, which is then the only one on the screen.
+// another dialog, which lies over it.
 type dialog interface {
 	title() string
 	// size is the space that it would like to have inside, in cells.

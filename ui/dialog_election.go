@@ -392,5 +392,9 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 	if d.w < electionWide {
 		keys = append(keys, key.Help{Key: "w", Desc: map[bool]string{false: "why", true: "brokers"}[e.explains]})
 	}
-	return append(keys, key.Help{Key: "↑ ↓", Desc: "partition"}, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
+	keys = append(keys, key.Help{Key: "↑ ↓", Desc: "partition"})
+	if e.forecast != nil && len(e.forecast.groups) > 1 {
+		keys = append(keys, key.Help{Key: "enter", Desc: "next group"})
+	}
+	return append(keys, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
 }

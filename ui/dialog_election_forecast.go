@@ -64,6 +64,9 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	default:
 		return c
 	}
+	if again > 0 {
+		c.outcome = append(c.outcome, span{plain, "A new leader epoch is written for " + itoa(again) + " of them. "})
+	}
 	c.run = model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
 	c.judge(f)
 	return c

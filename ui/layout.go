@@ -34,7 +34,7 @@ func (d *dashboard) render() {
 		d.drawFrame(a.sub(0, 0, a.w, a.h-1))
 	}
 	d.drawFooter(a.sub(0, a.h-1, a.w, 1))
-	if g := d.topDialog(); g != nil {
+	for _, g := range d.dialogs {
 		drawDialog(a, d, g)
 	}
 }

@@ -109,6 +109,9 @@ func (d *dashboard) recordSentence(r *model.Record, when tense) span {
 	return recordLine(r)
 }
 
+// goesOn tells that there is a next step, and that it is not about another topic than the followed one.
+func (d *dashboard) goesOn() bool { return d.frame.At != nil && !d.nextPhase().Aside }
+
 // ending says how the followed deletion has ended, or what it waits for. It is empty while it goes on.
 func (d *dashboard) ending() line {
 	f := d.frame
@@ -123,7 +126,7 @@ func (d *dashboard) ending() line {
 		return line{{good, name + " is deleted"}}
 	case x.Waits == nil:
 		return nil
-	case f.At != nil:
+	case d.goesOn():
 		return append(line{{warn, name + " will wait for " + blockersText(x.Waits)}}, fixHint(d, x.Topic)...)
 	}
 	return append(line{{warn, name + " waits for " + blockersText(x.Waits)}}, fixHint(d, x.Topic)...)
@@ -177,7 +180,7 @@ func (d *dashboard) drawNarration(a area) {
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
 		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
-	case ending != nil && d.frame.At == nil:
+	case ending != nil && !d.goesOn():
 		row(2, strong, "Now", append(ending, span{plain, "."}))
 	case ending != nil:
 		row(2, strong, "Then", append(ending, span{plain, "."}))

@@ -30,7 +30,9 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	if n < total || rest != nil {
 		n = max(0, min(n, a.h-1))
 	}
-	if n < total {
+	if n == 0 && total > 0 {
+		rest = line{{faint, " no room for " + model.Plural(total, "partition") + " "}}
+	} else if n < total {
 		rest = append(line{{faint, " and " + model.Plural(total-n, "more partition") + " "}}, rest...)
 	}
 	for y, p := range rows[:n] {

@@ -19,7 +19,7 @@ func (d *dashboard) drawRunStatus(a area) {
 	put(d.runBadge())
 	put(reminders(f)...)
 	if f.Copying != "" {
-		put(span{warn, "copying into the lab, " + f.Copying}, span{faint, "(esc cancels)  "})
+		put(span{keyName, "esc"}, span{plain, "cancels"}, span{warn, " copying into the lab, " + f.Copying + "  "})
 	}
 	told := d.notice.text != "" && len(d.dialogs) == 0
 	if told {

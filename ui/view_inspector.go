@@ -119,7 +119,11 @@ func (in *inspector) drawSubject(a area, f *model.Frame) {
 		return
 	}
 	if in.subject.Kind == model.NoSubject {
-		in.scroll.draw(a, columns{left: []line{{{faint, " Select a topic, partition or broker and press enter."}}}})
+		text := "Select a topic, partition or broker and press enter."
+		if f.Mode.Beside() {
+			text = "kstate can't look into the cluster's own controller. " + text
+		}
+		in.scroll.draw(a, columns{left: wrapText(faint, " "+text, a.w, 1)})
 		return
 	}
 	in.scroll.draw(a, columns{left: in.memory(f), right: in.znodes(f)})
