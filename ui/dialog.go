@@ -51,7 +51,9 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 			part.clear()
 		}
 		top.putLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
-		drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys(d))
+		if g == d.topDialog() {
+			drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys(d))
+		}
 		if n := &d.notice; n.text != "" {
 			a.put(1, a.h-1, n.style(), n.text)
 			a.h--
