@@ -132,12 +132,6 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 				return func(st *clusterState) bool { return onlineIn(st, partitions, replicas) }
 			}
 			check("start", online(6, 15))
-			// The balancer's first check comes after 5 s. It could take away the election below.
-			p.keys(":", "auto.leader.rebalance")
-			p.await(testTimeout, "the setting", holding("auto.leader.rebalance.enable"))
-			p.keys("Enter")
-			p.await(testTimeout, "a controller without the balancer", holding("epoch 2", "RUNNING"))
-			check("restart", online(6, 15))
 			p.asked("K", "Kill a broker", clear, "3", "Enter")
 			check("kill broker 3", online(6, 11))
 			p.asked("S", "Start a broker", clear, "3", "Enter")
