@@ -111,12 +111,18 @@ func runLab(inv *invocation) error {
 	}
 	defer closeLog()
 	opt.StateChangeLog = log
+	opt.Cluster = cluster
+	if inv.has("tree") { // a bad file is an error, with or without a terminal
+		if err := copyCluster(inv, &opt); err != nil {
+			return err
+		}
+	}
 	if cluster.Brokers > 0 {
 		if err := needTerminal(inv); err != nil {
 			return err
 		}
 	}
-	if opt.Cluster = cluster; inv.has("tree") || inv.has("fork") {
+	if inv.has("fork") {
 		if err := copyCluster(inv, &opt); err != nil {
 			return err
 		}

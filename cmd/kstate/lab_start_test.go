@@ -365,7 +365,7 @@ func TestWrongLabFlags(t *testing.T) {
 		{"--zookeeper-tick 5", exitUsage, "--zookeeper-tick 5: must be 50 at least"},
 		{"--zookeeper-port 70000", exitUsage, "--zookeeper-port 70000: must be a whole number from 0 to 65535"},
 		{"--state-change-log -", exitUsage, "the screen already uses standard output"},
-		{"--headless --tree " + missing, exitError, "missing"},
+		{"--tree " + missing, exitError, "missing"},
 		{"--state-change-log " + filepath.Join(missing, "x") + " --headless", exitError, "--state-change-log"},
 		{"somewhere", exitUsage, "neither a file nor one of the built-in scenarios"},
 	} {
