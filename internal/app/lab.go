@@ -161,23 +161,21 @@ func (l *Lab) timeOptions() TimeOptions {
 // awaitBrokersTold waits, for a while, until a controller that runs has told the brokers of the cluster.
 // Before that they would differ from the znodes in every partition, and each would be looked into.
 func (l *Lab) awaitBrokersTold(ctx context.Context) {
-	ctx, cancel := l.clock.WithTimeout(ctx, labAskPeriod)
-	defer cancel()
-	for l.clock.Sleep(ctx, labAskPeriod/20) {
-		f, err := l.Session().Frame(ctx)
-		if err != nil || f.Run == model.Paused || f.At == nil && answered(&f) == len(f.Channels) {
-			return
-		}
-	}
+	l.awaitRest(ctx, labAskPeriod/20, func(f *model.Frame) bool { return answered(f) == len(f.Channels) })
 }
 
-// AwaitController waits, for a while, until the controller has taken over, or is paused.
+// AwaitController waits, for a while, until the controller has taken over.
 func (l *Lab) AwaitController(ctx context.Context) {
+	l.awaitRest(ctx, time.Millisecond, func(f *model.Frame) bool { return f.Controller.Self })
+}
+
+// awaitRest looks once in a period until the controller is paused, or is between events with done true.
+func (l *Lab) awaitRest(ctx context.Context, period time.Duration, done func(*model.Frame) bool) {
 	ctx, cancel := l.clock.WithTimeout(ctx, labAskPeriod)
 	defer cancel()
-	for l.clock.Sleep(ctx, time.Millisecond) {
+	for l.clock.Sleep(ctx, period) {
 		f, err := l.Session().Frame(ctx)
-		if err != nil || f.Run == model.Paused || f.Controller.Self && f.At == nil {
+		if err != nil || f.Run == model.Paused || f.At == nil && done(&f) {
 			return
 		}
 	}
