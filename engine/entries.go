@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/permute"
 	"kstate/model"
 )
 
@@ -147,23 +148,10 @@ func (s *entries[T]) sorted() []T {
 				from = append(from, at-1)
 			}
 		}
-		permute(s.list, from)
+		permute.InPlace(s.list, from)
 	}
 	s.topics, s.last = nil, nil
 	return s.list
-}
-
-// permute moves list[from[i]] to list[i], without a second list. It overwrites from.
-func permute[T any](list []T, from []int32) {
-	for start := range int32(len(list)) {
-		first, i := list[start], start
-		for from[i] != start {
-			next := from[i]
-			list[i], from[i] = list[next], i
-			i = next
-		}
-		list[i], from[i] = first, i
-	}
 }
 
 // take returns the same as sorted, and empties the list.

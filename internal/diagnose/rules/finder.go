@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/permute"
 	"kstate/internal/progress"
 	"kstate/model"
 )
@@ -205,28 +206,18 @@ func (r *finder) result() []model.Finding {
 
 // sortBySeverity is stable. A finding is large, so it sorts their places, and then moves each finding once.
 func sortBySeverity(list []model.Finding) {
-	ranks, from := make([]int8, len(list)), make([]int, 0, len(list))
+	ranks, from := make([]int8, len(list)), make([]int32, 0, len(list))
 	for i := range list {
 		ranks[i] = int8(worst[list[i].Severity])
 	}
 	for rank := range int8(len(worst)) {
 		for i := range ranks {
 			if ranks[i] == rank {
-				from = append(from, i)
+				from = append(from, int32(i))
 			}
 		}
 	}
-	for start := range from {
-		if from[start] == start {
-			continue
-		}
-		first, i := list[start], start
-		for from[i] != start {
-			next := from[i]
-			list[i], from[i], i = list[next], i, next
-		}
-		list[i], from[i] = first, i
-	}
+	permute.InPlace(list, from)
 }
 
 // lastWritten is when the last of these znodes was written; 0 if that is not known of one.

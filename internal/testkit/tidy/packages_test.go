@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress", "internal/lazy"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress", "internal/lazy", "internal/permute"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -24,7 +24,7 @@ const (
 // modules or may import less than their group.
 var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
-	"engine":  {own: []string{"model", "internal/cow"}},
+	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
 	"zkwatch": {own: []string{"model", "internal/progress"}, modules: []string{zookeeper}},
 	"ui": {own: []string{"model", "internal/query", "internal/term", "internal/lazy", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
@@ -36,6 +36,7 @@ var packages = map[string]rule{
 	"ui/internal/compare": {own: []string{"model"}},
 	"cmd/kstate":          {anything: true},
 
+	"internal/permute":  {},
 	"internal/spell":    {},
 	"internal/clock":    {},
 	"internal/cow":      {},

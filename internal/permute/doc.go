@@ -1,0 +1,2 @@
+// Package permute reorders a list of large elements without a second list.
+package permute
