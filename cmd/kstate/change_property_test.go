@@ -242,7 +242,7 @@ func standingAfter(t *testing.T, before *state.Snapshot, command writingCommand,
 			ops = append(ops, op)
 		}
 	}
-	c, err := whatif.Adopt(before)
+	c, err := whatif.Adopt(before, state.ClusterOf(before))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -107,7 +107,7 @@ func TestPredictionsComeTrue(t *testing.T) {
 				d.Settled()
 				before := state.SnapshotOf(d.Cluster().Store().Znodes(), nil)
 				c := draw(d, r)
-				now, err := whatif.Adopt(before)
+				now, err := whatif.Adopt(before, state.ClusterOf(before))
 				if err != nil {
 					t.Fatal(err)
 				}

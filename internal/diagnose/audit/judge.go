@@ -60,7 +60,7 @@ func (a *Audit) newJudge(part *state.Snapshot) *judge {
 	j := &judge{checker: a.checker, whole: a.Cluster, tries: a.tries, holder: a.Cluster.Controller().ID, part: part, before: state.ClusterOf(part),
 		rulings: map[string]*ruling{}, otherwise: map[string]*model.Remedy{}}
 	j.anyway = sync.OnceValue(func() *whatif.Difference { return j.difference(whatif.Successor(part, j.whole, nil)) })
-	if present, err := whatif.AdoptPart(part, j.whole); err == nil {
+	if present, err := whatif.Adopt(part, j.whole); err == nil {
 		j.present = present
 	}
 	return j

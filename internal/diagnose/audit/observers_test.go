@@ -69,7 +69,7 @@ func TestAnObserverStaysOutOfTheISROfACopy(t *testing.T) {
 	observed(c)
 	c.Znodes.Remove("/brokers/ids/3")
 	c.lead("u", 2, 1, "2,1")
-	copied, err := whatif.Adopt(c.Snapshot)
+	copied, err := whatif.Adopt(c.Snapshot, state.ClusterOf(c.Snapshot))
 	if err != nil {
 		t.Fatal(err)
 	}

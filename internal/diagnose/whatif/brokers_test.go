@@ -32,7 +32,7 @@ func oneTopic(partitionState string) *state.Snapshot {
 
 func afterSteps(t *testing.T, snap *state.Snapshot, steps ...model.Change) *Difference {
 	t.Helper()
-	before, err := Adopt(snap)
+	before, err := Adopt(snap, state.ClusterOf(snap))
 	if err != nil {
 		t.Fatal(err)
 	}

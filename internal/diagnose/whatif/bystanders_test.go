@@ -139,7 +139,7 @@ func TestBystandersDontChangeWhatFollowsFromStoppingBrokers(t *testing.T) {
 		ids := whole.View().Live()
 		r.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
 		ids = ids[:min(len(ids), 1+r.IntN(2))]
-		full, err := Adopt(snap)
+		full, err := Adopt(snap, state.ClusterOf(snap))
 		want := ifStopped(full, err, ids)
 		part, err := AdoptFor(t.Context(), OnBrokers(ids), snap, whole)
 		if err == nil {
@@ -210,7 +210,7 @@ func TestBystandersDontChangeWhatTheNextControllerDoes(t *testing.T) {
 				{Do: "set", Path: model.TopicPartitionStatePath(tp), Data: new(`{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)},
 			}[r.IntN(6)])
 		}
-		c, err := Adopt(snap)
+		c, err := Adopt(snap, state.ClusterOf(snap))
 		if r.IntN(3) == 0 {
 			c, err = Unattended(snap, whole, nil)
 		}

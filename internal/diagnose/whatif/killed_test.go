@@ -40,7 +40,8 @@ func healthyCluster() *state.Snapshot {
 // Killed is what a controller leaves behind that dies amid deletions and moves.
 func Killed(t *testing.T, r *rand.Rand) *state.Snapshot {
 	t.Helper()
-	c, err := Adopt(healthyCluster())
+	snap := healthyCluster()
+	c, err := Adopt(snap, state.ClusterOf(snap))
 	if err != nil {
 		t.Fatal(err)
 	}

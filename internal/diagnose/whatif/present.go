@@ -16,10 +16,9 @@ import (
 // what that one must remember, and has not changed anything. Brokers answer at once, and
 // replicas of brokers that start catch up. The error says why the present controller can't be
 // copied; then a new one may still be able to take over.
-func Adopt(f *state.Snapshot) (*Copy, error) { return AdoptPart(f, state.ClusterOf(f)) }
-
-// AdoptPart is Adopt for some or all topics of a cluster. whole must not change while the copy is in use.
-func AdoptPart(f *state.Snapshot, whole *state.Cluster) (*Copy, error) { return adopt(f, whole, nil) }
+//
+// f has some or all topics of whole, which must not change while the copy is in use.
+func Adopt(f *state.Snapshot, whole *state.Cluster) (*Copy, error) { return adopt(f, whole, nil) }
 
 func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy, error) {
 	c, cfg, err := load(f, true)

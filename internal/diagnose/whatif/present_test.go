@@ -34,7 +34,7 @@ func TestNowIsWhatTheTreeShows(t *testing.T) {
 	copied := 0
 	for _, file := range files {
 		f := loadFile(t, file)
-		c, err := Adopt(f)
+		c, err := Adopt(f, state.ClusterOf(f))
 		if err != nil {
 			t.Logf("%s: %v", filepath.Base(file), err)
 			continue
@@ -91,7 +91,8 @@ func TestWhatWouldHelp(t *testing.T) {
 		{"69", up(4), ""},
 	} {
 		files, _ := filepath.Glob(reports + c.tree + "-*.json")
-		now, err := Adopt(loadFile(t, files[0]))
+		snap := loadFile(t, files[0])
+		now, err := Adopt(snap, state.ClusterOf(snap))
 		if err != nil {
 			t.Fatal(err)
 		}
