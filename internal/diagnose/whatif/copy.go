@@ -196,6 +196,11 @@ type WriteError struct {
 
 func (e *WriteError) Error() string { return fmt.Sprintf("%s: ZooKeeper answered %v", e.Path, e.Code) }
 
+// Conflict tells that the znode is not as the write expects it: there, gone, or of another version.
+func (e *WriteError) Conflict() bool {
+	return e.Code == model.CodeNodeExists || e.Code == model.CodeNoNode || e.Code == model.CodeBadVersion
+}
+
 // apply changes the tree from outside. Parents that are missing are not a part of the copy, and
 // are created first.
 func (c *Copy) apply(op server.Op) error {

@@ -38,7 +38,7 @@ func (a *Administrator) Planned(p *Plan, err error) (*Operation, error) {
 	if p.Refused() == "" && p.Nothing == "" {
 		err = a.preflight(p)
 	}
-	if e, stale := errors.AsType[*whatif.WriteError](err); stale { // the copy is read after the plan was made
+	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() { // the copy is read after the plan was made
 		p.Check("the cluster is as the plan has found it", false, e.Path+" has changed while the plan was made: try again")
 	} else if err != nil {
 		return nil, err
