@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"kstate/internal/cow"
 )
@@ -16,7 +15,6 @@ type Cluster struct {
 	gen  uint64
 	ids  cow.Map[string] // names of topics by the bytes of their id
 	last *Topic          // the topic that was used last
-	near cow.Finger      // its place in topics
 
 	assignments assignmentPool
 }
@@ -53,7 +51,7 @@ func (c *Cluster) Topic(name string) *Topic {
 	if c.last != nil && c.last.Name == name {
 		return c.last
 	}
-	t, ok := c.topics.GetNear(&c.near, name)
+	t, ok := c.topics.Get(name)
 	if ok {
 		c.last = t
 	}
@@ -87,14 +85,14 @@ func (c *Cluster) editTopic(name string) *Topic {
 	if c.last != nil && c.last.gen == c.gen && c.last.Name == name {
 		return c.last
 	}
-	t, ok := c.topics.GetNear(&c.near, name)
+	t, ok := c.topics.Get(name)
 	if !ok || t.gen != c.gen {
 		c.copied += 208 + c.topics.Cost(c.gen, name)
 	}
 	switch {
 	case !ok:
-		t = &Topic{Name: strings.Clone(name), gen: c.gen}
-		c.topics.Put(c.gen, t.Name, t)
+		t = &Topic{gen: c.gen}
+		t.Name = c.topics.Put(c.gen, name, t)
 	case t.gen != c.gen:
 		copied := *t
 		t = &copied

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"sync/atomic"
 )
 
 // Map is a map with string keys in order. Its zero value is empty. Keys are in chunks,
@@ -18,16 +19,48 @@ type chunk[V any] struct {
 	gen  uint64
 	keys []string
 	vals []V
+
+	// finger, of a map's first chunk, is the place that was found last: chunk*chunkMax + i. Copies and
+	// their readers share it. It is only a hint, so any value is right.
+	finger atomic.Uint32
 }
 
 const chunkMax = 128
 
-// find returns the chunk and the place where key is or would be.
+// find returns the chunk and the place where key is or would be. Most keys are asked for in order, so
+// it looks at the finger first.
 func (m *Map[V]) find(key string) (c, i int, ok bool) {
-	if m.n == 0 || m.chunks[len(m.chunks)-1].last() < key { // most maps are filled in order
+	if m.n == 0 {
+		return 0, 0, false
+	}
+	finger := &m.chunks[0].finger
+	was := finger.Load()
+	c, i = int(was/chunkMax), int(was%chunkMax)
+	if c < len(m.chunks) && i < len(m.chunks[c].keys) {
+		keys := m.chunks[c].keys
+		if keys[i] == key {
+			return c, i, true
+		}
+		if i+1 < len(keys) && keys[i+1] == key {
+			finger.Store(was + 1)
+			return c, i + 1, true
+		}
+	}
+	if m.chunks[len(m.chunks)-1].last() < key { // most maps are filled in order
 		return len(m.chunks), 0, false
 	}
+	c = m.chunkOf(key, c)
+	i, ok = search(m.chunks[c].keys, key)
+	finger.Store(uint32(c*chunkMax + i))
+	return c, i, ok
+}
+
+// chunkOf finds the first chunk whose last key is not before key. There must be one.
+func (m *Map[V]) chunkOf(key string, guess int) int {
 	lo, hi := 0, len(m.chunks)-1
+	if guess < hi && m.chunks[guess].keys[0] <= key && key <= m.chunks[guess].last() {
+		return guess
+	}
 	for lo < hi {
 		if mid := (lo + hi) / 2; m.chunks[mid].last() < key {
 			lo = mid + 1
@@ -35,8 +68,7 @@ func (m *Map[V]) find(key string) (c, i int, ok bool) {
 			hi = mid
 		}
 	}
-	i, ok = search(m.chunks[lo].keys, key)
-	return lo, i, ok
+	return lo
 }
 
 func (ch *chunk[V]) last() string { return ch.keys[len(ch.keys)-1] }
@@ -70,33 +102,6 @@ func (m *Map[V]) Get(key string) (v V, ok bool) {
 	return m.chunks[c].vals[i], true
 }
 
-// Finger is the place of the key that a reader has looked up last. It is only a hint, so any value
-// is right for any map.
-type Finger struct{ chunk, i int }
-
-// GetNear is Get for a reader who mostly asks for keys in order: it looks after the finger first,
-// in steps that double.
-func (m *Map[V]) GetNear(f *Finger, key string) (v V, ok bool) {
-	if f.chunk < len(m.chunks) {
-		ch := m.chunks[f.chunk]
-		for from, step := f.i, 2; from < len(ch.keys); from, step = from+step, 2*step {
-			part := ch.keys[from:min(from+step, len(ch.keys))]
-			if part[len(part)-1] < key {
-				continue
-			}
-			if i, ok := search(part, key); ok {
-				f.i = from + i
-				return ch.vals[f.i], true
-			}
-			break
-		}
-	}
-	if f.chunk, f.i, ok = m.find(key); !ok {
-		return v, false
-	}
-	return m.chunks[f.chunk].vals[f.i], true
-}
-
 // Has tells whether there is such a key.
 func (m *Map[V]) Has(key string) bool {
 	_, _, ok := m.find(key)
@@ -120,35 +125,61 @@ func (m *Map[V]) ownOuter(gen uint64) {
 	}
 }
 
-// Put inserts or replaces.
-func (m *Map[V]) Put(gen uint64, key string, v V) {
+// Put inserts or replaces. It returns the map's own copy of the key, which keeps nothing else in memory.
+func (m *Map[V]) Put(gen uint64, key string, v V) string {
 	c, i, ok := m.find(key)
 	if ok {
-		m.own(c, gen).vals[i] = v
-		return
+		ch := m.own(c, gen)
+		ch.vals[i] = v
+		return ch.keys[i]
 	}
-	key = strings.Clone(key) // a key must not keep a large payload in memory
+	key = strings.Clone(key)
+	c, i = m.makeRoom(gen, c, i)
+	ch := m.own(c, gen)
+	ch.keys, ch.vals = slices.Insert(ch.keys, i, key), slices.Insert(ch.vals, i, v)
 	m.n++
-	if len(m.chunks) == 0 {
-		m.ownOuter(gen)
-		m.chunks = append(m.chunks, &chunk[V]{gen: gen, keys: []string{key}, vals: []V{v}})
-		return
+	m.chunks[0].finger.Store(uint32(c*chunkMax + i))
+	return key
+}
+
+// makeRoom moves the place of a new key into a chunk that is not full.
+func (m *Map[V]) makeRoom(gen uint64, c, i int) (int, int) {
+	if m.n == 0 {
+		m.chunks, m.gen = firstChunk[V](gen), gen
+		return 0, 0
 	}
 	if c == len(m.chunks) {
 		c, i = c-1, len(m.chunks[c-1].keys)
 	}
-	ch := m.own(c, gen)
-	ch.keys, ch.vals = slices.Insert(ch.keys, i, key), slices.Insert(ch.vals, i, v)
-	if len(ch.keys) > chunkMax {
-		half := len(ch.keys) / 2
-		if i == len(ch.keys)-1 {
-			half = len(ch.keys) - 1 // if keys come in order, chunks stay full
-		}
-		right := &chunk[V]{gen: gen, keys: slices.Clone(ch.keys[half:]), vals: slices.Clone(ch.vals[half:])}
-		clear(ch.vals[half:])
-		ch.keys, ch.vals = ch.keys[:half], ch.vals[:half]
-		m.chunks = slices.Insert(m.chunks, c+1, right)
+	if len(m.chunks[c].keys) < chunkMax {
+		return c, i
 	}
+	half := chunkMax / 2
+	if i == chunkMax {
+		half = chunkMax // if keys come in order, chunks stay full
+	}
+	ch := m.own(c, gen)
+	right := &chunk[V]{gen: gen, keys: append(make([]string, 0, chunkMax), ch.keys[half:]...), vals: append(make([]V, 0, chunkMax), ch.vals[half:]...)}
+	clear(ch.vals[half:])
+	ch.keys, ch.vals = ch.keys[:half], ch.vals[:half]
+	m.chunks = slices.Insert(m.chunks, c+1, right)
+	if i < half {
+		return c, i
+	}
+	return c + 1, i - half
+}
+
+// firstChunk returns the chunks of a new map. Many maps stay tiny, so it has room for two keys in one allocation.
+func firstChunk[V any](gen uint64) []*chunk[V] {
+	all := &struct {
+		outer [1]*chunk[V]
+		chunk chunk[V]
+		keys  [2]string
+		vals  [2]V
+	}{}
+	all.outer[0] = &all.chunk
+	all.chunk.gen, all.chunk.keys, all.chunk.vals = gen, all.keys[:0], all.vals[:0]
+	return all.outer[:]
 }
 
 // Remove does nothing if there is no such key.

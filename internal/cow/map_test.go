@@ -58,20 +58,21 @@ func TestCopiesAreIndependent(t *testing.T) {
 	})
 }
 
-// Whatever was asked before, and in whatever map, a finger does not change the answer.
-func TestGetNearIsGet(t *testing.T) {
+// Whatever was asked before, and in whatever copy, the finger does not change the answer.
+func TestTheFingerIsOnlyAHint(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var m Map[int]
-		for n := range rapid.IntRange(0, 3*chunkMax).Draw(t, "keys") {
+		keys := rapid.IntRange(1, 3*chunkMax).Draw(t, "keys")
+		for n := range keys {
 			m.Put(0, fmt.Sprintf("%04d", 2*n), n)
 		}
-		f, n := Finger{rapid.IntRange(0, 4).Draw(t, "chunk"), rapid.IntRange(0, chunkMax).Draw(t, "i")}, 0
+		m.chunks[0].finger.Store(rapid.Uint32Range(0, 5*chunkMax).Draw(t, "finger"))
+		n := 0
 		for _, step := range rapid.SliceOfN(rapid.IntRange(-20, 100), 1, 30).Draw(t, "steps") {
 			n += step
-			key := fmt.Sprintf("%04d", n)
-			want, there := m.Get(key)
-			if got, ok := m.GetNear(&f, key); got != want || ok != there {
-				t.Fatalf("%s is %d %t, want %d %t", key, got, ok, want, there)
+			there := n >= 0 && n%2 == 0 && n/2 < keys
+			if got, ok := m.Get(fmt.Sprintf("%04d", n)); ok != there || there && got != n/2 {
+				t.Fatalf("%04d is %d %t among %d keys", n, got, ok, keys)
 			}
 		}
 	})

@@ -51,7 +51,7 @@ func (b Blocker) Code() string {
 
 // Blockers returns what blocks the deletion of a marked topic. Brokers come first, sorted by id.
 func (s *Cluster) Blockers(topic string) []Blocker {
-	te := s.topics[topic]
+	te := s.entry(topic)
 	if te == nil || len(s.ineligible(te)) == 0 {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/cow"
 	"kstate/model"
 )
 
@@ -23,7 +24,8 @@ type Cluster struct {
 	acls      *ACLs // nil if nothing is known of them
 	markerACL []ACL // of /admin/delete_topics; nil if it is open or not known
 	cluster   *model.Cluster
-	topics    map[string]*topic
+	topics    cow.Map[*topic]
+	gen       uint64 // of topics and kept, which forks share
 
 	registered map[int32]model.Broker // by /brokers/ids
 	serving    map[int32]int          // see serves
@@ -39,7 +41,7 @@ type Cluster struct {
 	epochKnown bool                          // /controller_epoch exists and is valid
 	elections  int                           // see NoteElections
 
-	kept        map[string]*model.Znode // these znodes are kept unchanged
+	kept        cow.Map[*model.Znode] // these znodes are kept unchanged
 	znodeErrors map[string]ZnodeError
 	answered    bool // at least one znode with content could be read
 	refused     int  // number of znodes that could not be read at all
@@ -78,6 +80,7 @@ func (e ZnodeError) Short() string { return model.Printable(cmp.Or(e.Problem, e.
 // topic has what a Cluster knows about a topic besides its assignment.
 type topic struct {
 	name    string
+	gen     uint64          // in which this copy was made
 	exists  bool            // its znode exists, readable or not
 	version int32           // data version of its znode
 	czxid   int64           // of its znode
@@ -104,9 +107,9 @@ type stray struct {
 func NewCluster(config Config) *Cluster {
 	view := model.NewCluster()
 	view.Unlisted = config.Pasted() && !config.Paste.Brokers
-	return &Cluster{config: config, releases: config.Release(), cluster: view, topics: map[string]*topic{},
+	return &Cluster{config: config, releases: config.Release(), cluster: view,
 		registered: map[int32]model.Broker{}, serving: map[int32]int{}, placements: map[string]*placement{},
-		kept: map[string]*model.Znode{}, znodeErrors: map[string]ZnodeError{}}
+		znodeErrors: map[string]ZnodeError{}}
 }
 
 // Apply updates the cluster with one znode. The path is without the chroot. Missing means
@@ -223,10 +226,11 @@ func underKafkaRoot(path string) bool {
 
 func (s *Cluster) keep(z *model.Znode) {
 	if z.Missing {
-		delete(s.kept, z.Path)
+		s.kept.Remove(s.gen, z.Path)
 		return
 	}
-	s.kept[z.Path] = new(*z)
+	own := new(*z)
+	own.Path = s.kept.Put(s.gen, z.Path, own)
 }
 
 // View is the current state. It changes with the next Apply.
@@ -244,28 +248,23 @@ func (s *Cluster) Release() model.Release { return s.releases }
 // Znode finds a znode that is kept unchanged. That is everything except topics, what is
 // below them, and a few other kinds that can occur by the thousands.
 func (s *Cluster) Znode(path string) (model.Znode, bool) {
-	if z := s.kept[path]; z != nil {
+	if z, ok := s.kept.Get(path); ok {
 		return *z, true
 	}
 	return model.Znode{}, false
 }
 
-// Znodes lists the znodes that are kept unchanged, sorted by path. Don't change them.
-func (s *Cluster) Znodes() []*model.Znode {
-	list := slices.AppendSeq(make([]*model.Znode, 0, len(s.kept)), maps.Values(s.kept))
-	slices.SortFunc(list, func(a, b *model.Znode) int { return strings.Compare(a.Path, b.Path) })
-	return list
-}
+// Znodes yields the znodes that are kept unchanged, with their paths, in the order of those. Don't change them.
+func (s *Cluster) Znodes() iter.Seq2[string, *model.Znode] { return s.kept.All() }
 
 // Children lists the direct children of a path that are kept unchanged, sorted by path.
 func (s *Cluster) Children(path string) []model.Znode {
 	var out []model.Znode
-	for p, z := range s.kept {
+	for p, z := range s.Znodes() {
 		if model.ParentPath(p) == path {
 			out = append(out, *z)
 		}
 	}
-	slices.SortFunc(out, func(a, b model.Znode) int { return cmp.Compare(a.Path, b.Path) })
 	return out
 }
 
@@ -330,7 +329,7 @@ func (s *Cluster) Topics() iter.Seq[TopicStatus] {
 // Orphans lists the partitions that have a znode, and that the topic's assignment does not
 // list. If the assignment can't be read, there are none.
 func (s *Cluster) Orphans(topic string) []int32 {
-	te := s.topics[topic]
+	te := s.entry(topic)
 	if te == nil || !te.exists || s.cluster.Topic(topic).Unreadable != "" {
 		return nil
 	}
@@ -346,7 +345,7 @@ func (s *Cluster) Orphans(topic string) []int32 {
 // TopicCzxid is the zxid that created the topic's znode, or 0. It distinguishes the topic
 // from an earlier or later one with the same name.
 func (s *Cluster) TopicCzxid(name string) int64 {
-	if te := s.topics[name]; te != nil && te.exists {
+	if te := s.entry(name); te != nil && te.exists {
 		return te.czxid
 	}
 	return 0

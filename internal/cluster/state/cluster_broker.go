@@ -60,8 +60,8 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 		s.resettle(id)
 	}
 	for name := range s.placements { // they depend on racks
-		if te := s.topics[name]; te != nil && te.exists && s.cluster.Hosts(id) > 0 {
-			s.markObservers(te)
+		if te := s.entry(name); te != nil && te.exists && s.cluster.Hosts(id) > 0 {
+			s.markObservers(s.topic(name))
 		}
 	}
 }
@@ -97,7 +97,7 @@ func (s *Cluster) resettle(id int32) {
 			}
 		}
 		if concerned {
-			s.judge(s.topics[t.Name])
+			s.judge(s.entry(t.Name))
 		}
 	}
 }

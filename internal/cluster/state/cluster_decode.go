@@ -19,9 +19,6 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	s := NewCluster(snap.Config)
 	s.acls = snap.ACLs()
 	s.markerACL = snap.ACL(model.DeleteTopicsPath)
-	if topics := snap.Znodes.Find(model.TopicsPath); topics != nil {
-		s.topics, s.kept = make(map[string]*topic, topics.Len()), make(map[string]*model.Znode, topics.Len())
-	}
 	if root := snap.Znodes.Find("/"); root != nil {
 		s.applyTree(snap, "/", root, task)
 	}

@@ -11,20 +11,15 @@ import (
 // Fork returns a copy that can be changed independently, also by another goroutine. The two share
 // what was decoded of each partition, so it takes a small part of the time and memory of ClusterOf.
 func (s *Cluster) Fork() *Cluster {
+	s.gen++
 	f := *s
 	f.cluster = s.cluster.Fork()
 	f.registered, f.serving = maps.Clone(s.registered), maps.Clone(s.serving)
 	f.moveTargets, f.placements = maps.Clone(s.moveTargets), maps.Clone(s.placements)
-	f.kept, f.znodeErrors = maps.Clone(s.kept), maps.Clone(s.znodeErrors)
+	f.znodeErrors = maps.Clone(s.znodeErrors)
 	f.ended, f.endedOrder = maps.Clone(s.ended), slices.Clone(s.endedOrder)
 	for name, list := range s.ended {
 		f.ended[name] = slices.Clone(list)
-	}
-	f.topics = make(map[string]*topic, len(s.topics))
-	for name, te := range s.topics {
-		copied := *te
-		copied.znodes, copied.strays = slices.Clone(te.znodes), maps.Clone(te.strays)
-		f.topics[name] = &copied
 	}
 	return &f
 }
@@ -37,7 +32,7 @@ func (s *Cluster) SetConfig(c Config) {
 	if request, ok := s.Znode(model.ReassignPartitionsPath); ok {
 		s.applyMoveRequest(&request)
 	}
-	for _, te := range s.topics { // delete.topic.enable may be another
+	for _, te := range s.topics.All() { // delete.topic.enable may be another
 		if te.marked {
 			s.judge(te)
 		}

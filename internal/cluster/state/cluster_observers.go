@@ -52,8 +52,8 @@ func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 	if s.placements[name] = p; p == nil {
 		delete(s.placements, name)
 	}
-	if te := s.topics[name]; te != nil && te.exists {
-		s.markObservers(te)
+	if te := s.entry(name); te != nil && te.exists {
+		s.markObservers(s.topic(name))
 	}
 }
 

@@ -29,7 +29,7 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 	for tp := range concerned {
 		if p := s.cluster.Partition(tp); p != nil && p.Assignment != nil {
 			s.markOldMove(tp)
-			s.judge(s.topics[tp.Topic])
+			s.judge(s.entry(tp.Topic))
 		}
 	}
 }
@@ -37,7 +37,7 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 // markOldMove works out the adding and removing replicas of an assigned partition. Which of the new
 // replicas it had before is not written down, so those that are in sync count as old ones.
 func (s *Cluster) markOldMove(tp model.TopicPartition) {
-	if !s.topics[tp.Topic].oldFormat {
+	if !s.entry(tp.Topic).oldFormat {
 		return
 	}
 	p := s.cluster.Partition(tp)
@@ -69,7 +69,7 @@ func isOldFormat(t *model.TopicAssignment) bool {
 // unclean election.
 func (s *Cluster) Predates24() bool {
 	for tp := range s.moveTargets {
-		if s.cluster.IsBeingReassigned(tp) && s.topics[tp.Topic].oldFormat {
+		if s.cluster.IsBeingReassigned(tp) && s.entry(tp.Topic).oldFormat {
 			return true
 		}
 	}

@@ -3,27 +3,38 @@ package state
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
-	"strings"
 
 	"kstate/model"
 )
 
-// topic returns the entry of a topic, and creates it if needed. release removes an entry
-// that has become empty.
+// entry is that of a topic, for reading; nil if there is none.
+func (s *Cluster) entry(name string) *topic {
+	te, _ := s.topics.Get(name)
+	return te
+}
+
+// topic returns the entry of a topic so that it can be changed, and creates it if needed. release removes an
+// entry that has become empty.
 func (s *Cluster) topic(name string) *topic {
-	te := s.topics[name]
-	if te == nil {
-		name = strings.Clone(name) // a part of the path would keep all of it in memory
-		te = &topic{name: name}
-		s.topics[name] = te
+	te := s.entry(name)
+	switch {
+	case te == nil:
+		te = &topic{}
+	case te.gen == s.gen:
+		return te
+	default:
+		te = new(*te)
+		te.znodes, te.strays = slices.Clone(te.znodes), maps.Clone(te.strays)
 	}
+	te.gen, te.name = s.gen, s.topics.Put(s.gen, name, te)
 	return te
 }
 
 func (s *Cluster) release(te *topic) {
 	if !te.exists && !te.marked && !te.hadPartitions && len(te.znodes) == 0 && len(te.strays) == 0 {
-		delete(s.topics, te.name)
+		s.topics.Remove(s.gen, te.name)
 	}
 }
 

@@ -85,6 +85,6 @@ func (s *Cluster) DeletionSwitch() (on bool, name string) {
 func (s *Cluster) applyDeletionFlag(z *model.Znode) {
 	s.keep(z)
 	for _, name := range s.cluster.TopicsToBeDeleted.Slice() {
-		s.judge(s.topics[name])
+		s.judge(s.entry(name))
 	}
 }

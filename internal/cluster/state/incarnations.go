@@ -54,7 +54,7 @@ type Comeback struct{ Old, New Incarnation }
 func (s *Cluster) Comeback(name string) (c Comeback, found bool) {
 	for _, was := range s.ended[name] {
 		if was.Czxid < s.TopicCzxid(name) && was.Czxid > c.Old.Czxid {
-			c, found = Comeback{was, s.incarnation(s.topics[name])}, true
+			c, found = Comeback{was, s.incarnation(s.entry(name))}, true
 		}
 	}
 	return c, found

@@ -69,7 +69,7 @@ func (s *Cluster) settleAll() {
 			s.updateBroker(id)
 		}
 	}
-	for _, te := range s.topics {
+	for _, te := range s.topics.All() {
 		for n := range s.cluster.Topic(te.name).Partitions() {
 			s.settle(model.TP(te.name, n))
 		}

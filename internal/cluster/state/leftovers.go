@@ -33,7 +33,7 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 		return LostState
 	case !s.hasLogs(tp, p):
 		return NoLeftover
-	case len(s.topics[tp.Topic].znodes) > 0 || s.topics[tp.Topic].hadPartitions || v.Topic(tp.Topic).ID.IsZero():
+	case len(s.entry(tp.Topic).znodes) > 0 || s.entry(tp.Topic).hadPartitions || v.Topic(tp.Topic).ID.IsZero():
 		return LostState
 	}
 	return EarlierTopic

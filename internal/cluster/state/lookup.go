@@ -36,7 +36,7 @@ func (s *Cluster) Lookup(path string) ZnodeInfo {
 
 func (s *Cluster) lookup(path string) ZnodeInfo {
 	ref := model.ParsePath(path)
-	te := s.topics[ref.Topic]
+	te := s.entry(ref.Topic)
 	switch {
 	case ref.Kind == model.TopicZnode && te != nil && te.exists:
 		version := te.version

@@ -111,7 +111,7 @@ func (s *Cluster) applyConfig(ref model.ZnodeRef, z *model.Znode) {
 // IneligibleReasons returns why the deletion of a marked topic has to wait, as far as the
 // tree shows it. Failed log directories don't show there.
 func (s *Cluster) IneligibleReasons(topic string) []model.IneligibleReason {
-	if te := s.topics[topic]; te != nil {
+	if te := s.entry(topic); te != nil {
 		return s.ineligible(te)
 	}
 	return nil

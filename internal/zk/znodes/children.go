@@ -38,15 +38,6 @@ func (c *children) get(name string) *Node {
 	return nil
 }
 
-// getNear is get with the hint of cow.Map.GetNear.
-func (c *children) getNear(near *cow.Finger, name string) *Node {
-	if c == nil || c.many == nil {
-		return c.get(name)
-	}
-	child, _ := c.many.GetNear(near, name)
-	return child
-}
-
 func (c *children) names() []string {
 	switch {
 	case c == nil:

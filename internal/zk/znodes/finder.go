@@ -2,8 +2,6 @@ package znodes
 
 import (
 	"strings"
-
-	"kstate/internal/cow"
 )
 
 // Finder is Tree.Find for many paths in a row. Most lie near the one before, so it does not begin each at
@@ -17,8 +15,7 @@ type Finder struct {
 type stop struct {
 	parent *Node
 	name   string
-	node   *Node      // nil if there is no such child
-	near   cow.Finger // its place among its siblings
+	node   *Node // nil if there is no such child
 }
 
 // Finder returns a finder for the tree.
@@ -41,7 +38,7 @@ func (f *Finder) Find(path string) *Node {
 		}
 		at := &f.way[depth]
 		if at.parent != n || at.name != name {
-			at.parent, at.name, at.node = n, name, n.kids.getNear(&at.near, name)
+			at.parent, at.name, at.node = n, name, n.Child(name)
 		}
 		if n = at.node; n == nil || !found {
 			return n
