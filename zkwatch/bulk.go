@@ -44,6 +44,7 @@ type read struct {
 	shallow  bool // its children are not to be read
 	hasGuess bool // its guessedChild has been read
 	leaf     bool // it is a partition or its state, below which nothing more is expected
+	guess    guess
 	index    int
 }
 

@@ -323,23 +323,24 @@ func (m *Mirror) visit(path string, seq uint64) {
 	switch {
 	case m.recursive:
 		child := guessedChild(path)
-		m.visitWithGuess(m.full(path+child), len(child), seq)
+		m.visitWithGuess(m.full(path+child), len(child), seq, 0)
 	case m.due(path, seq):
 		m.visitOneShot(path)
 	}
 }
 
 // visitWithGuess is visit with recursive watches. One text serves as two paths with the chroot: its last
-// guess bytes are the guessedChild of the znode.
-func (m *Mirror) visitWithGuess(both string, guess int, seq uint64) {
-	znode, child := read{path: both[:len(both)-guess]}, read{path: both}
+// childLen bytes are the guessedChild of the znode. It returns false if this pass has visited the znode before.
+func (m *Mirror) visitWithGuess(both string, childLen int, seq uint64, g guess) bool {
+	znode, child := read{path: both[:len(both)-childLen], guess: g}, read{path: both}
 	if !m.due(m.path(znode), seq) {
-		return
+		return false
 	}
-	if guess > 0 && m.known.get(m.path(child)).gen != m.gen {
+	if childLen > 0 && m.known.get(m.path(child)).gen != m.gen {
 		m.ask(child)
 	}
 	m.ask(znode)
+	return true
 }
 
 // due tells whether this pass has still to visit a znode. Otherwise, if an older read than seq says that
@@ -474,13 +475,18 @@ func (m *Mirror) landed(r read, v *value) {
 	m.keep(path, e)
 	previous := m.previous
 	m.previous = path
+	if r.guess.wrong(v) {
+		m.queue(read{path: model.ParentPath(r.path), kind: readChildren})
+	}
 	switch {
 	case e.want > v.seq && e.reads == 0:
 		m.ask(read{path: r.path})
 	case m.synced || v.stat.NumChildren == 0 || v.code != model.CodeOK:
 	case v.stat.NumChildren == 1 && m.hasGuess(path, previous):
 	default:
-		m.queue(read{path: r.path, kind: readChildren})
+		if !m.visitGuessed(r.path, v) {
+			m.queue(read{path: r.path, kind: readChildren})
+		}
 		m.expect(path, int(v.stat.NumChildren))
 	}
 }

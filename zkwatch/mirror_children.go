@@ -42,7 +42,7 @@ func (m *Mirror) list(r read, v *value) {
 func (m *Mirror) visitListed() {
 	for len(m.listed) > 0 && m.bulk.hungry() {
 		l := &m.listed[0]
-		m.visitWithGuess(l.parent+"/"+l.names[0]+l.guess, len(l.guess), l.seq)
+		m.visitWithGuess(l.parent+"/"+l.names[0]+l.guess, len(l.guess), l.seq, 0)
 		m.unvisited--
 		if l.names = l.names[1:]; len(l.names) == 0 {
 			m.listed[0], m.listed = listing{}, m.listed[1:]
@@ -51,6 +51,18 @@ func (m *Mirror) visitListed() {
 	if len(m.listed) == 0 {
 		m.listed = nil
 	}
+}
+
+// visitGuessed visits the partitions of a small topic. It returns false if the znode's children must be listed.
+func (m *Mirror) visitGuessed(parent string, v *value) bool {
+	path := m.path(read{path: parent})
+	states := guessedStates(path, &v.stat)
+	for _, end := range states {
+		if !m.visitWithGuess(parent+end, len(stateChild), v.seq, guessBelow(&v.stat)) {
+			return false
+		}
+	}
+	return states != nil && m.plausible(path)
 }
 
 // visitAll visits the children in an answer at once, as one-shot watches need it.

@@ -30,12 +30,10 @@ type knownZnodes struct {
 	last    []seen
 }
 
-// partitionsSuffix ends a key that also has the first ten partitions, so that a small topic needs no other.
-const stateSuffix, partitionsSuffix = "/state", "/partitions"
-
 // placeOf splits a path. Place 0 is the key itself; then come key0, key0/state, key1, and so on.
+// A key that ends with partitionsChild also has the first ten partitions, so that a small topic needs no other.
 func placeOf(path string) (key string, place int) {
-	rest, isState := strings.CutSuffix(path, stateSuffix)
+	rest, isState := strings.CutSuffix(path, stateChild)
 	if rest == "" || rest[len(rest)-1] < '0' || rest[len(rest)-1] > '9' {
 		return path, 0
 	}
@@ -43,9 +41,9 @@ func placeOf(path string) (key string, place int) {
 		place++
 	}
 	switch key = rest[:len(rest)-1]; {
-	case strings.HasSuffix(key, partitionsSuffix): // its places are taken
+	case strings.HasSuffix(key, partitionsChild): // its places are taken
 		return path, 0
-	case strings.HasSuffix(key, partitionsSuffix+"/"):
+	case strings.HasSuffix(key, partitionsChild+"/"):
 		return key[:len(key)-1], place
 	}
 	return key, place
@@ -55,12 +53,12 @@ func pathAt(key string, place int) string {
 	if place == 0 {
 		return key
 	}
-	if strings.HasSuffix(key, partitionsSuffix) {
+	if strings.HasSuffix(key, partitionsChild) {
 		key += "/"
 	}
 	path := key + string(rune('0'+(place-1)/2))
 	if place%2 == 0 {
-		path += stateSuffix
+		path += stateChild
 	}
 	return path
 }

@@ -98,20 +98,6 @@ func outermost(paths []string) (out []string) {
 	return out
 }
 
-const stateChild = "/state"
-
-// guessedChild is the only child that Kafka creates under a path (without the chroot), as "/name", or "".
-// Reading it together with its parent saves a request for the list of children.
-func guessedChild(path string) string {
-	switch model.ParsePath(path).Kind {
-	case model.TopicZnode:
-		return "/partitions"
-	case model.TopicPartitionZnode:
-		return stateChild
-	}
-	return ""
-}
-
 // walk is the state of one Walk.
 type walk struct {
 	c     *Conn
@@ -122,7 +108,9 @@ type walk struct {
 
 	lists    []list // a name becomes a read only when its turn comes, because a read is five times as large
 	expanded []read
-	guessed  string // the guess that has just been found; its parent is next
+	next     []read // what land has returned
+	guessed  string // the guessedChild that has just been found; its parent is next
+	relisted string // the parent of the last partition that was guessed wrong
 	progress Progress
 	open     int // reads and lists that can still add to progress.Found
 }
@@ -182,6 +170,7 @@ func (w *walk) expand() []read {
 	return w.expanded
 }
 
+// land returns what else to read. The result is valid until the next call.
 func (w *walk) land(r read, v *value) []read {
 	defer w.report()
 	if !r.leaf {
@@ -197,6 +186,9 @@ func (w *walk) land(r read, v *value) []read {
 	}
 	w.progress.Read++
 	w.progress.Bytes += int64(len(v.data))
+	if r.guess.wrong(v) {
+		return w.relist(model.ParentPath(r.path))
+	}
 	switch v.code {
 	case model.CodeNoNode:
 		return nil
@@ -209,8 +201,33 @@ func (w *walk) land(r read, v *value) []read {
 	if r.shallow || v.stat.NumChildren == 0 || v.stat.NumChildren == 1 && hasGuess {
 		return nil
 	}
+	if states := guessedStates(w.inside(r.path), &v.stat); states != nil {
+		return w.askGuessed(r.path, states, guessBelow(&v.stat))
+	}
 	w.open++
 	return []read{{path: r.path, kind: readChildren, hasGuess: hasGuess}}
+}
+
+// askGuessed returns the reads of some partitions and of their states.
+func (w *walk) askGuessed(parent string, states []string, g guess) []read {
+	w.next = w.next[:0]
+	for _, end := range states {
+		state := parent + end
+		w.next = append(w.next, w.counted(read{path: state, withNext: true, leaf: true}),
+			w.counted(read{path: state[:len(state)-len(stateChild)], leaf: true, guess: g}))
+	}
+	w.found(w.inside(parent))
+	return w.next
+}
+
+// relist asks for the children of a znode, once for all wrong guesses about them.
+func (w *walk) relist(parent string) []read {
+	if parent == w.relisted {
+		return nil
+	}
+	w.relisted = parent
+	w.open++
+	return []read{{path: parent, kind: readChildren}}
 }
 
 func (w *walk) listed(r read, v *value) {
@@ -234,6 +251,11 @@ func (w *walk) listed(r read, v *value) {
 	}
 	w.lists = append(w.lists, l)
 	w.progress.Found += l.weight * len(names)
+	w.found(last)
+}
+
+// found tells that there are more znodes, the last at path, and ends the walk if they can't be real.
+func (w *walk) found(last string) {
 	w.c.opt.found(w.progress.Found)
 	if err := w.c.checkEnd(last, w.progress.Found); err != nil {
 		w.stop(err)
