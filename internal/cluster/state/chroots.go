@@ -16,8 +16,8 @@ func FindChroots(t *znodes.Tree) []string {
 			found = append(found, path)
 		}
 		for name, child := range n.Children() {
-			if below := path + "/" + name; child.Len() > 0 && below != zooKeeperPath && name != "brokers" && name != "consumers" {
-				search(below, child)
+			if child.Len() > 0 && name != "brokers" && name != "consumers" && path+"/"+name != zooKeeperPath {
+				search(path+"/"+name, child)
 			}
 		}
 	}

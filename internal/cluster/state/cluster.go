@@ -81,18 +81,20 @@ func (e ZnodeError) Short() string { return model.Printable(cmp.Or(e.Problem, e.
 type topic struct {
 	name    string
 	gen     uint64          // in which this copy was made
-	exists  bool            // its znode exists, readable or not
-	version int32           // data version of its znode
 	czxid   int64           // of its znode
+	version int32           // data version of its znode
+	exists  bool            // its znode exists, readable or not
 	marked  bool            // it is in /admin/delete_topics
 	znodes  []int32         // partitions that have a znode, ascending
 	strays  map[int32]stray // state znodes of partitions that are not assigned
 
-	oldFormat     bool // see isOldFormat
-	hadPartitions bool // the parent of its partitions' znodes exists, so a controller has been at it
+	settings settings
 
 	observers    map[int32][]int32 // as its znode lists them
 	hasObservers bool              // partitions may be marked, see markObservers
+
+	oldFormat     bool // see isOldFormat
+	hadPartitions bool // the parent of its partitions' znodes exists, so a controller has been at it
 }
 
 // stray is the content of a state znode. It is kept here as long as its partition is not
@@ -137,9 +139,6 @@ func (s *Cluster) apply(ref model.ZnodeRef, z *model.Znode) {
 		s.applyEpoch(z)
 	case model.ConfigEntityZnode:
 		s.applyConfig(ref, z)
-		if ref.Topic != "" {
-			s.applyPlacement(ref.Topic, z)
-		}
 	case model.ReassignPartitionsZnode:
 		s.applyMoveRequest(z)
 	case model.UnknownZnode:
@@ -147,7 +146,7 @@ func (s *Cluster) apply(ref model.ZnodeRef, z *model.Znode) {
 			s.applyDeletionFlag(z)
 		}
 	}
-	if s.keeps(ref.Kind, z.Path) {
+	if s.keeps(ref, z.Path) {
 		s.keep(z)
 	}
 	if t, ok := s.znodeErrors[z.Path]; ok {
@@ -202,12 +201,14 @@ func isContainer(kind model.ZnodeKind) bool {
 func (s *Cluster) recordError(path string, err error) { s.znodeErrors[path] = NewZnodeError(path, err) }
 
 // keeps tells which znodes are kept unchanged. Kinds that can occur by the thousands are
-// not: topics, partitions, consumers, tokens, ACLs.
-func (s *Cluster) keeps(kind model.ZnodeKind, path string) bool {
-	switch kind {
+// not: topics with their settings and partitions, consumers, tokens, ACLs.
+func (s *Cluster) keeps(ref model.ZnodeRef, path string) bool {
+	switch ref.Kind {
 	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode, model.TopicZnode,
 		model.ConsumersZnode, model.DelegationTokenZnode, model.ACLZnode, model.RootZnode:
 		return false
+	case model.ConfigEntityZnode:
+		return ref.Topic == ""
 	case model.UnknownZnode:
 		return underKafkaRoot(path)
 	}
@@ -245,9 +246,12 @@ func (s *Cluster) Config() Config { return s.config }
 // Release is the range of releases that the brokers may run.
 func (s *Cluster) Release() model.Release { return s.releases }
 
-// Znode finds a znode that is kept unchanged. That is everything except topics, what is
-// below them, and a few other kinds that can occur by the thousands.
+// Znode finds the settings of a topic, or a znode that is kept unchanged. That is everything except topics,
+// what is below them, and a few other kinds that can occur by the thousands.
 func (s *Cluster) Znode(path string) (model.Znode, bool) {
+	if model.ParentPath(path) == model.ConfigTopicsPath {
+		return s.settingsZnode(model.ChildName(path), path)
+	}
 	if z, ok := s.kept.Get(path); ok {
 		return *z, true
 	}

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"context"
 
 	"kstate/internal/progress"
@@ -20,7 +21,8 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	s.acls = snap.ACLs()
 	s.markerACL = snap.ACL(model.DeleteTopicsPath)
 	if root := snap.Znodes.Find("/"); root != nil {
-		s.applyTree(snap, "/", root, task)
+		d := decoder{Cluster: s, snap: snap, task: task}
+		d.applyTree("/", root)
 	}
 	s.SetBrokerAnswers(snap.Brokers)
 	s.NoteElections(snap.Elections)
@@ -30,23 +32,64 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	return s
 }
 
+// decoder gives a new cluster the znodes of a snapshot. Nearly all of them are as Kafka writes them, and need no
+// path: for these it has the applyUsual methods. For any other znode, such a method does nothing and returns false.
+type decoder struct {
+	*Cluster
+	snap  *Snapshot
+	task  *progress.Task
+	plain []byte // the last usual settings; most topics have the same as the one before
+}
+
 // applyTree is Apply for a znode and all below it, parents first.
-func (s *Cluster) applyTree(snap *Snapshot, path string, n *znodes.Node, task *progress.Task) {
-	z, ref := snap.znode(snap.Chroot, path, n), model.ParsePath(path)
-	s.apply(ref, &z)
-	task.Add(1)
+func (d *decoder) applyTree(path string, n *znodes.Node) {
+	z, ref := d.snap.znode(d.snap.Chroot, path, n), model.ParsePath(path)
+	d.apply(ref, &z)
+	d.task.Add(1)
 	for name, child := range n.Children() {
-		if ref.Kind == model.TopicPartitionsZnode && s.applyUsualPartition(ref.Topic, name, child) {
-			task.Add(2)
-		} else {
-			s.applyTree(snap, model.ChildPath(path, name), child, task)
+		switch {
+		case ref.Kind == model.TopicZnode && name == "partitions" && child.Code == model.CodeOK:
+			d.applyPartitions(ref.Topic, child)
+		case path == model.ConfigTopicsPath && d.applyUsualSettings(name, child):
+			d.task.Add(1)
+		default:
+			d.applyTree(model.ChildPath(path, name), child)
 		}
 	}
 }
 
-// applyUsualPartition is applyTree for the znode of a partition that has a valid state and nothing else. Nearly
-// all znodes are of that kind, and need no path. For any other, it does nothing and returns false.
-func (s *Cluster) applyUsualPartition(topic, name string, n *znodes.Node) bool {
+// applyPartitions is applyTree for the readable parent of a topic's partitions.
+func (d *decoder) applyPartitions(topic string, parent *znodes.Node) {
+	te := d.topic(topic)
+	te.hadPartitions, d.answered = true, true
+	done := 1
+	for name, child := range parent.Children() {
+		if d.applyUsualPartition(te, name, child) {
+			done += 2
+		} else {
+			d.applyTree(model.TopicPath(topic)+"/partitions/"+name, child)
+		}
+	}
+	d.task.Add(done)
+}
+
+// applyUsualSettings is for valid settings that ask for no observers.
+func (d *decoder) applyUsualSettings(topic string, n *znodes.Node) bool {
+	if n.Code != model.CodeOK || n.Len() > 0 {
+		return false
+	}
+	if !bytes.Equal(n.Data, d.plain) {
+		if _, bad := configError("", n.Data); bad || bytes.Contains(n.Data, []byte(PlacementSetting)) {
+			return false
+		}
+		d.plain = n.Data
+	}
+	d.topic(topic).settings.node, d.answered = n, true
+	return true
+}
+
+// applyUsualPartition is for the znode of a partition that has a valid state and nothing else.
+func (d *decoder) applyUsualPartition(te *topic, name string, n *znodes.Node) bool {
 	number, ok := model.ParseZnodeNumber(name)
 	state := n.Child("state")
 	if !ok || n.Code != model.CodeOK || n.Len() != 1 || state == nil || state.Code != model.CodeOK || state.Len() > 0 {
@@ -56,9 +99,8 @@ func (s *Cluster) applyUsualPartition(topic, name string, n *znodes.Node) bool {
 	if !present || err != nil {
 		return false
 	}
-	l.PartitionEpoch, s.answered = state.Version, true
-	te := s.topic(topic)
+	l.PartitionEpoch = state.Version
 	te.znodes = setMember(te.znodes, number, true)
-	s.putState(te, number, stray{leadership: &l}, true)
+	d.putState(te, number, stray{leadership: &l}, true)
 	return true
 }

@@ -14,6 +14,14 @@ func TestDecodingIsApplyingEachZnode(t *testing.T) {
 		odd.Apply(model.Znode{Path: model.TopicPartitionsPath("t") + "/" + path, Data: []byte(data)})
 	}
 	odd.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 4)), Err: "NoAuth"})
+	for topic, data := range map[string]string{
+		"a": `{"version":1,"config":{"a":"1"}}`, "b": `{"version":1,"config":{"a":"1"}}`, "c": `{"config":{"a":1}}`, "d": `{"config":{"a":1}}`, "e": "", "f": "no JSON",
+		"t": `{"version":1,"config":{"` + PlacementSetting + `":"{\"observers\":[{\"count\":1}]}"}}`, "u/below": "",
+	} {
+		odd.Apply(model.Znode{Path: model.TopicConfigPath(topic), Data: []byte(data)})
+	}
+	odd.Apply(model.Znode{Path: model.TopicConfigPath("v"), Err: "NoAuth"})
+	odd.Apply(model.Znode{Path: model.TopicPartitionsPath("w"), Err: "NoAuth"})
 	snaps := map[string]*Snapshot{"odd": odd}
 	for _, name := range reportFiles(t) {
 		snaps[name] = loadFile(t, name).Snapshot()

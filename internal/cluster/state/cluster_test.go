@@ -197,6 +197,10 @@ func picture(s *Cluster) string {
 	for topic := range v.TopicsIneligibleForDeletion.All() {
 		fmt.Fprintln(&b, topic, v.IneligibleReason(topic))
 	}
+	for topic := range s.SettingsWithoutTopic() {
+		z, _ := s.Znode(model.TopicConfigPath(topic))
+		fmt.Fprintln(&b, "settings", z.Path, string(z.Data), z.Stat.Version, z.Err)
+	}
 	for topic := range s.Topics() {
 		fmt.Fprintln(&b, topic, s.UncleanElectionEnabled(topic.Name), s.Configs(topic.Name))
 		if topic.Deleting {

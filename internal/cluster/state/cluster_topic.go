@@ -33,7 +33,7 @@ func (s *Cluster) topic(name string) *topic {
 }
 
 func (s *Cluster) release(te *topic) {
-	if !te.exists && !te.marked && !te.hadPartitions && len(te.znodes) == 0 && len(te.strays) == 0 {
+	if !te.exists && !te.marked && !te.hadPartitions && len(te.znodes) == 0 && len(te.strays) == 0 && te.settings.node == nil {
 		s.topics.Remove(s.gen, te.name)
 	}
 }

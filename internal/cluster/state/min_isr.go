@@ -13,10 +13,11 @@ import (
 // MinISR works out how many replicas must be in sync for producers with acks=all. It remembers what it
 // has read, so it is for one goroutine and one state of a cluster.
 type MinISR struct {
-	read   func(path string) []byte
-	given  int // in server.properties; 0 if not known
-	capped bool
-	told   map[int32]*BrokerAnswer // brokers may differ
+	read    func(path string) []byte
+	readOwn func(topic string) []byte
+	given   int // in server.properties; 0 if not known
+	capped  bool
+	told    map[int32]*BrokerAnswer // brokers may differ
 
 	ofBroker map[int32]int
 	topic    string // most questions are about the same topic as the one before
@@ -24,15 +25,16 @@ type MinISR struct {
 	ofTopic  int
 }
 
-// NewMinISR finds the setting in the znodes that read returns, or else in the brokers' settings.
-func NewMinISR(read func(path string) []byte, settings *config.Broker, release model.Release) *MinISR {
+// NewMinISR finds the setting in the znodes that read returns, or else in the brokers' settings. readOwn is
+// read for the settings of a topic.
+func NewMinISR(read, readOwn func(string) []byte, settings *config.Broker, release model.Release) *MinISR {
 	given, _ := settings.MinISR()
-	return &MinISR{read: read, given: given, capped: !release.Lacks(model.IBP_3_7_IV0), ofBroker: map[int32]int{}}
+	return &MinISR{read: read, readOwn: readOwn, given: given, capped: !release.Lacks(model.IBP_3_7_IV0), ofBroker: map[int32]int{}}
 }
 
 // MinISR is NewMinISR for the cluster as it is now.
 func (s *Cluster) MinISR() *MinISR {
-	m := NewMinISR(s.data, s.config.Settings, s.Release())
+	m := NewMinISR(s.data, s.SettingsData, s.config.Settings, s.Release())
 	if !s.config.Settings.Overrides(config.MinISR) {
 		m.told = s.answers.Brokers
 	}
@@ -51,9 +53,8 @@ func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
 // own is the value in a topic's settings, or 0.
 func (m *MinISR) own(topic string) int {
 	if topic != m.topic {
-		path := model.TopicConfigPath(topic)
-		if data := m.read(path); !bytes.Equal(data, m.settings) { // most topics have the same as the one before
-			own, _ := model.DecodeConfig(path, data)
+		if data := m.readOwn(topic); !bytes.Equal(data, m.settings) { // most topics have the same as the one before
+			own, _ := model.DecodeConfig("", data)
 			m.settings, m.ofTopic = data, positive(own[config.MinISR])
 		}
 		m.topic = topic

@@ -94,20 +94,6 @@ func (s *Cluster) data(path string) []byte {
 	return z.Data
 }
 
-// applyConfig checks that the settings of a topic or a broker can be read.
-func (s *Cluster) applyConfig(ref model.ZnodeRef, z *model.Znode) {
-	if z.Missing || z.Err != "" || ref.Entity != model.ConfigTypeTopics && ref.Entity != model.ConfigTypeBrokers {
-		return
-	}
-	if _, err := model.DecodeConfig(z.Path, z.Data); err != nil {
-		s.recordError(z.Path, err)
-	} else if err := model.WhyNotJSON(z.Path, z.Data); err != nil && len(z.Data) > 0 {
-		bad := NewZnodeError(z.Path, err)
-		bad.Ignored = true
-		s.znodeErrors[z.Path] = bad
-	}
-}
-
 // IneligibleReasons returns why the deletion of a marked topic has to wait, as far as the
 // tree shows it. Failed log directories don't show there.
 func (s *Cluster) IneligibleReasons(topic string) []model.IneligibleReason {
@@ -153,18 +139,4 @@ func PartitionStateName(p *model.Partition) string {
 		return UnreadablePartition
 	}
 	return p.State.String()
-}
-
-// Configs are the topic's own settings. It is empty if they are missing or invalid;
-// ZnodeErrors has the error.
-func (s *Cluster) Configs(topic string) map[string]string {
-	z, ok := s.Znode(model.TopicConfigPath(topic))
-	if !ok || z.Err != "" {
-		return map[string]string{}
-	}
-	config, err := model.DecodeConfig(z.Path, z.Data)
-	if err != nil {
-		return map[string]string{}
-	}
-	return config
 }

@@ -98,7 +98,7 @@ func (c *Checker) With(facts Facts) *Checker {
 // OfMemory checks a controller's memory.
 func OfMemory(m Memory) *Checker {
 	c := &Checker{view: m.View, memory: &m, peeked: map[string]model.Znode{}}
-	c.minISR = state.NewMinISR(c.content, c.given(), c.release())
+	c.minISR = state.NewMinISR(c.content, c.settingsData, c.given(), c.release())
 	return c.prepared()
 }
 
@@ -323,10 +323,9 @@ func (c *Checker) traits() engine.BrokerTraits { return c.given().Traits(c.relea
 // most topics have the same as the one before.
 func (c *Checker) topicSettings(topic string) map[string]string {
 	if last := &c.lastSettings; last.topic != topic {
-		path := model.TopicConfigPath(topic)
-		if data := c.content(path); !bytes.Equal(data, last.data) {
+		if data := c.settingsData(topic); !bytes.Equal(data, last.data) {
 			last.data = data
-			last.values, _ = model.DecodeConfig(path, data) // ConfigUnparsable reports an error
+			last.values, _ = model.DecodeConfig("", data) // ConfigUnparsable reports an error
 		}
 		last.topic = topic
 	}

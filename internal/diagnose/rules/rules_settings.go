@@ -151,11 +151,10 @@ var settingRules = []Rule{
 
 // findOrphanedSettings lists the topics that have settings, and do not exist.
 func (c *Checker) findOrphanedSettings() (topics []string) {
-	for _, z := range c.kept().below[model.ConfigTopicsPath] {
-		topic := model.ChildName(z.Path)
-		if c.view.KnowsTopic(topic) {
-			continue
-		}
+	if c.znodes == nil {
+		return nil
+	}
+	for topic := range c.znodes.SettingsWithoutTopic() {
 		if see := c.lookup(model.TopicPath(topic)); !see.Exists && see.Err == "" {
 			topics = append(topics, topic)
 		}

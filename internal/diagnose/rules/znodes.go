@@ -88,7 +88,15 @@ func (c *Checker) content(path string) []byte {
 	return z.Data
 }
 
-// keptZnodes are the znodes that are neither topics nor partitions, sorted by path. A controller's memory
+// settingsData is content for the settings of a topic.
+func (c *Checker) settingsData(topic string) []byte {
+	if c.znodes != nil {
+		return c.znodes.SettingsData(topic)
+	}
+	return c.content(model.TopicConfigPath(topic))
+}
+
+// keptZnodes are the znodes that are not those of topics, their settings or partitions, sorted by path. A controller's memory
 // has none.
 type keptZnodes struct {
 	byKind map[model.ZnodeKind][]*model.Znode

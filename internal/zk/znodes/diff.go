@@ -59,8 +59,22 @@ func (t *Tree) Apply(z *model.Znode) {
 }
 
 func (t *Tree) show(n *Node, z *model.Znode) {
-	s := &z.Stat
 	t.copied += int64(max(0, len(n.Data)-128))
+	n.show(z)
+}
+
+// NodeOf is the reverse of Node.Znode; nil for a znode that is missing.
+func NodeOf(z *model.Znode) *Node {
+	if z.Missing {
+		return nil
+	}
+	n := &Node{}
+	n.show(z)
+	return n
+}
+
+func (n *Node) show(z *model.Znode) {
+	s := &z.Stat
 	n.Data, n.Czxid, n.Mzxid, n.Ctime, n.Mtime, n.Owner, n.Version = z.Data, s.Czxid, s.Mzxid, s.Ctime, s.Mtime, s.EphemeralOwner, s.Version
 	if n.Code = model.CodeOK; z.Err != "" {
 		n.Code = model.CodeNoAuth
