@@ -67,3 +67,8 @@ func FaultResult(c *model.Call, op, name string) *model.Result {
 	}
 	return r
 }
+
+// ToldLeader is the leader of a partition as the brokers were last told.
+func ToldLeader(e *Engine, tp model.TopicPartition) int32 {
+	return e.metadata.topic(tp.Topic).get(tp.Partition)
+}

@@ -11,6 +11,7 @@ import (
 // skipped and the process resigns.
 // Kafka: KafkaController.onControllerFailover.
 func (e *Engine) failover() error {
+	defer func() { e.headStart = headStart{} }() // or it would keep an old cluster in memory
 	if err := e.setUpFeatureVersioning(); err != nil {
 		return err
 	}
@@ -114,7 +115,6 @@ func (e *Engine) deleteNotifications(parent string, names []string) error {
 // initializeContext reads the cluster into memory.
 // Kafka: KafkaController.initializeControllerContext.
 func (e *Engine) initializeContext() error {
-	defer func() { e.decoded = nil }() // or it would keep an old cluster in memory
 	brokers, err := e.getBrokers()
 	if err != nil {
 		return err
@@ -161,6 +161,9 @@ func (e *Engine) initializeContext() error {
 	e.ctx.ClearLeadership()
 	e.ctx.ClearShuttingDown()
 	if err := e.listenBrokers(e.ctx.LiveOrShuttingDown()); err != nil {
+		return err
+	}
+	if tps, err = e.cacheKnownStates(tps); err != nil {
 		return err
 	}
 	if err := e.cacheStates(tps); err != nil {

@@ -12,11 +12,6 @@ import (
 // Kafka: ReplicaStateMachine.startup.
 func (e *Engine) startReplicas() error {
 	e.rsm.logf(model.Info, "initializing replica state")
-	total := 0
-	for _, b := range e.ctx.Brokers() {
-		total += e.ctx.Hosts(b.ID)
-	}
-	online := make([]model.Replica, 0, total)
 	var offline []model.Replica
 	for t := range e.ctx.Entries() {
 		for n, p := range t.Partitions() {
@@ -25,7 +20,6 @@ func (e *Engine) startReplicas() error {
 				r := model.Replica{TopicPartition: tp, Broker: b}
 				if e.ctx.IsReplicaOnline(b, tp, false) {
 					e.ctx.PutReplicaState(r, model.OnlineReplica)
-					online = append(online, r)
 				} else {
 					e.ctx.PutReplicaState(r, model.ReplicaDeletionIneligible)
 					offline = append(offline, r)
@@ -35,11 +29,29 @@ func (e *Engine) startReplicas() error {
 	}
 	e.rsm.logf(model.Debug, "initial states of replicas: %s", countsByState(model.ReplicaStates, e.ctx.ReplicaCounts[:]))
 	e.rsm.logf(model.Info, "triggering online replica state changes")
-	if err := e.changeReplicas(online, model.OnlineReplica, "controller startup: its broker is live"); err != nil {
+	if err := e.startOnlineReplicas("controller startup: its broker is live"); err != nil {
 		return err
 	}
 	e.rsm.logf(model.Info, "triggering offline replica state changes")
 	return e.changeReplicas(offline, model.OfflineReplica, "controller startup: its broker is not live")
+}
+
+// startOnlineReplicas moves the replicas that startReplicas has found online to OnlineReplica.
+func (e *Engine) startOnlineReplicas(reason string) error {
+	if e.headStart.resumes() {
+		return e.keepOnline(reason)
+	}
+	online := make([]model.Replica, 0, e.ctx.ReplicaCounts[model.OnlineReplica])
+	for t := range e.ctx.Entries() {
+		for n, p := range t.Partitions() {
+			for _, b := range p.Assignment.Replicas {
+				if r, _ := p.Replica(b); r.State == model.OnlineReplica {
+					online = append(online, model.Replica{TopicPartition: model.TP(t.Name, n), Broker: b})
+				}
+			}
+		}
+	}
+	return e.changeReplicas(online, model.OnlineReplica, reason)
 }
 
 // changeReplicas moves replicas to a state, broker by broker, and sends the requests that

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -62,19 +61,6 @@ func (e *Engine) getStates(tps []model.TopicPartition) (map[model.TopicPartition
 	return out, nil
 }
 
-// ShareWith is for a caller who has a frozen view of the same znodes: the next takeover keeps no
-// second copy of the leadership records that are equal there. The view may be out of date. It changes
-// no step.
-func (e *Engine) ShareWith(v *model.View) { e.decoded = v }
-
-// shared returns a record that is equal to l: known, if that is. known may be nil.
-func shared(l model.LeaderIsrAndControllerEpoch, known *model.LeaderIsrAndControllerEpoch) *model.LeaderIsrAndControllerEpoch {
-	if known != nil && known.ControllerEpoch == l.ControllerEpoch && known.Equal(l.LeaderAndIsr) {
-		return known
-	}
-	return new(l)
-}
-
 // cacheStates reads the records of partitions into memory. If a partition has none,
 // nothing changes for it.
 // Kafka: KafkaController.updateLeaderAndIsrCache.
@@ -83,7 +69,6 @@ func (e *Engine) cacheStates(tps []model.TopicPartition) error {
 	if err != nil {
 		return err
 	}
-	decoded := cmp.Or(e.decoded, &model.View{}).Thaw() // a Cluster remembers the last topic
 	records := make([]*model.LeaderIsrAndControllerEpoch, len(tps))
 	for i, tp := range tps { // if one can't be read, none is cached
 		l, present, err := e.decodeState(tp, &results[i])
@@ -91,7 +76,7 @@ func (e *Engine) cacheStates(tps []model.TopicPartition) error {
 			return err
 		}
 		if present {
-			records[i] = shared(l, decoded.Leadership(tp))
+			records[i] = e.headStart.shared(tp, l)
 		}
 	}
 	for i, tp := range tps {

@@ -35,7 +35,7 @@ func (e *Engine) readNewTopics(topics []string) ([]newTopic, error) {
 		out[i].topic = t
 		switch results[i].Code {
 		case model.CodeOK:
-			a, _, err := model.DecodeTopic(model.TopicPath(t), results[i].Data)
+			a, err := e.headStart.decodeTopic(t, results[i].Data)
 			if err != nil {
 				if out[i].unread = e.passOverTopic(err); out[i].unread {
 					continue

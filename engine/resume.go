@@ -1,0 +1,98 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/model"
+)
+
+// headStart is what spares the next takeover work.
+type headStart struct {
+	decoded *model.Cluster          // see ShareWith; a Cluster remembers the last topic. May be nil
+	changed func(topic string) bool // see Resume; nil unless that was called
+}
+
+// ShareWith is for a caller who has a frozen view of the same znodes: the next takeover keeps no
+// second copy of the leadership records that are equal there. The view may be out of date. It changes
+// no step.
+func (e *Engine) ShareWith(v *model.View) { e.headStart.decoded = cmp.Or(v, &model.View{}).Thaw() }
+
+// Resume is OmitStateRequests for an engine that begins to follow a controller which took over long ago. Its next
+// takeover comes to the same memory in fewer steps. It does not move the online replicas from online to online.
+// It takes assignments and states from the view of ShareWith, except for the topics of which a znode has
+// changed since that was decoded.
+func (e *Engine) Resume(changed func(topic string) bool) {
+	e.OmitStateRequests()
+	e.headStart.changed = changed
+}
+
+func (h *headStart) resumes() bool { return h.changed != nil }
+
+// topic is what the znodes of a topic are known to hold; nil if they must be decoded.
+func (h *headStart) topic(name string) *model.Topic {
+	if !h.resumes() || h.decoded == nil || h.changed(name) {
+		return nil
+	}
+	return h.decoded.Topic(name)
+}
+
+// decodeTopic is model.DecodeTopic, but for the version, which no controller reads.
+func (h *headStart) decodeTopic(name string, data []byte) (model.TopicAssignment, error) {
+	t := h.topic(name)
+	if t == nil || t.PartitionCount() == 0 || t.Reassigning > 0 { // a view can show a move that the znode does not
+		a, _, err := model.DecodeTopic(model.TopicPath(name), data)
+		return a, err
+	}
+	a := model.TopicAssignment{ID: t.ID, Partitions: make([]model.PartitionAssignment, 0, t.PartitionCount())}
+	for n, p := range t.Partitions() {
+		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
+	}
+	return a, nil
+}
+
+// shared returns a record that is equal to l: the one in the view, if that is.
+func (h *headStart) shared(tp model.TopicPartition, l model.LeaderIsrAndControllerEpoch) *model.LeaderIsrAndControllerEpoch {
+	if h.decoded != nil {
+		if known := h.decoded.Leadership(tp); known != nil && known.ControllerEpoch == l.ControllerEpoch && known.Equal(l.LeaderAndIsr) {
+			return known
+		}
+	}
+	return new(l)
+}
+
+// cacheKnownStates is cacheStates for the partitions whose states need not be read. It returns the others.
+func (e *Engine) cacheKnownStates(tps []model.TopicPartition) (rest []model.TopicPartition, err error) {
+	if !e.headStart.resumes() {
+		return tps, nil
+	}
+	for _, tp := range tps {
+		p := e.headStart.topic(tp.Topic).Partition(tp.Partition)
+		if p == nil || p.Leadership == nil {
+			rest = append(rest, tp)
+		} else if err := e.putLeadership(tp, p.Leadership); err != nil {
+			return nil, err
+		}
+	}
+	return rest, nil
+}
+
+// keepOnline leaves of a move of all online replicas to OnlineReplica what the controller remembers: the
+// metadata that the brokers were told.
+func (e *Engine) keepOnline(reason string) error {
+	if err := e.rsm.open(model.OnlineReplica.String(), e.ctx.PartitionCount(), reason); err != nil {
+		return err
+	}
+	for t := range e.ctx.Entries() {
+		for n, p := range t.Partitions() {
+			if p.Leadership != nil && hasOnlineReplica(p) {
+				e.rsm.addMetadataForAll(model.TP(t.Name, n))
+			}
+		}
+	}
+	return e.rsm.flush()
+}
+
+func hasOnlineReplica(p *model.Partition) bool {
+	return slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == model.OnlineReplica })
+}

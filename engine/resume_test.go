@@ -1,0 +1,56 @@
+package engine_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+func TestResumingComesToTheSameMemory(t *testing.T) {
+	const changedTopic = "topic-00001"
+	run := func(resume bool) (memory string, steps, stateReads int) {
+		store := wideTopics(t, 4, 6)
+		store.Apply(0, server.Delete(model.BrokerIDPath(2), -1))
+		store.Apply(0, server.Delete(model.TopicPartitionStatePath(model.TP("topic-00002", 0)), -1))
+		store.Apply(0, server.Set(model.TopicPath("topic-00003"), []byte(`{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`), -1))
+		decoded := state.ClusterOf(state.SnapshotOf(store.Znodes(), nil)).Freeze()
+		store.Apply(0, server.Set(model.TopicPartitionStatePath(model.TP(changedTopic, 3)),
+			model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 6, LeaderEpoch: 4, ISR: []int32{6}}, ControllerEpoch: 1}), -1))
+
+		w, e := world.New(world.Options{Store: store}), engine.New(engine.DefaultConfig(1000))
+		defer e.Close()
+		if resume {
+			e.ShareWith(decoded)
+			e.Resume(func(topic string) bool { return topic == changedTopic })
+		}
+		w.Push(&model.Started{})
+		for s, _ := w.TakeStep(e); s != nil; s, _ = w.TakeStep(e) {
+			if call, is := s.(*model.Call); is && call.Purpose == "get_state" {
+				stateReads += len(call.Ops)
+			}
+			steps++
+		}
+		var b strings.Builder
+		for topic := range e.View().Topics() {
+			for n, p := range topic.Partitions() {
+				fmt.Fprintln(&b, topic.Name, topic.ID, n, *p.Assignment, p.Leadership, p.State, p.Reassigning, p.Replicas, engine.ToldLeader(e, model.TP(topic.Name, n)))
+			}
+		}
+		return b.String(), steps, stateReads
+	}
+	want, allSteps, allReads := run(false)
+	got, steps, reads := run(true)
+	if got != want || strings.Count(want, "\n") != 19 {
+		t.Errorf("it remembers\n%s\nwant\n%s", got, want)
+	}
+	const known = 6 + 5 + 1 // states in the other topics
+	if steps >= allSteps || reads != allReads-known {
+		t.Errorf("%d steps and %d reads of states; without resuming %d and %d", steps, reads, allSteps, allReads)
+	}
+}
