@@ -56,12 +56,14 @@ type News struct {
 // follower is the shadow without goroutine and clock: it does everything when it is fed or
 // told the time.
 type follower struct {
-	now     int64
-	tree    znodes.Tree
-	decoded *model.View // for an engine that starts in the next advance; see engine.Engine.ShareWith
-	changes *changes
-	synced  bool
-	roles   int // pending changes of /controller and its epoch
+	now  int64
+	tree znodes.Tree
+	// decoded is of the tree as it came, and is for the first engine; see engine.Engine.Resume.
+	decoded       *model.View
+	changedTopics map[string]bool // since then
+	changes       *changes
+	synced        bool
+	roles         int // pending changes of /controller and its epoch
 
 	eng       *engine.Engine  // nil while there is no controller to follow
 	term      int32           // controller epoch of the last engine
@@ -115,7 +117,7 @@ func (f *follower) feed(list []Update, now int64) {
 		case c.Mark == Synced:
 			f.letIn()
 			if f.synced = true; c.Tree != nil {
-				f.tree, f.decoded = *c.Tree, c.View
+				f.tree, f.decoded, f.changedTopics = *c.Tree, c.View, map[string]bool{}
 			}
 		case c.Mark == Lost:
 			f.stop()
@@ -173,7 +175,9 @@ func (f *follower) advance(now int64) int64 {
 	f.now, f.wakeAt = max(f.now, now), 0
 	for f.step() {
 	}
-	f.decoded = nil
+	if f.changes.head() == nil { // no engine is about to start
+		f.decoded, f.changedTopics = nil, nil
+	}
 	return f.wakeAt
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -310,4 +311,25 @@ func TestATopicIsCreatedAgain(t *testing.T) {
 	s.pass(5000)
 	s.step("a topic of that name is created again", func() { s.topic("e", []int32{1, 2}) })
 	s.step("broker 1 dies", func() { s.kill(1) })
+}
+
+// The first engine trusts what was decoded of the tree, but not of a topic that has changed before it starts.
+func TestAChangeBeforeTheFirstEngineCounts(t *testing.T) {
+	s := newScene(t, nil, 1, 2)
+	s.topic("a", []int32{1, 2})
+	s.topic("b", []int32{1, 2})
+	s.run()
+	tree := s.store.Znodes()
+	decoded := state.ClusterOf(state.SnapshotOf(tree, nil)).Freeze()
+	s.f.feed([]Update{{Mark: Synced, Tree: &tree, View: decoded}}, s.now)
+	s.store.Watch(s, "/")
+	s.propose("b", 0, 1)
+	s.pass(2_000)
+	if s.f.eng == nil {
+		t.Fatalf("no engine follows: %s", s.f.broken)
+	}
+	v, a, b := s.f.eng.View(), model.TP("a", 0), model.TP("b", 0)
+	if v.Leadership(a) != decoded.Leadership(a) || len(v.Leadership(b).ISR) != 1 {
+		t.Errorf("it remembers %s and %s", v.Leadership(a), v.Leadership(b))
+	}
 }

@@ -30,6 +30,11 @@ func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
 	if f.decoded != nil {
 		f.eng.ShareWith(f.decoded)
 	}
+	if quiet && !f.adopting {
+		changed := f.changedTopics
+		f.eng.Resume(func(topic string) bool { return changed[topic] })
+	}
+	f.decoded, f.changedTopics = nil, nil
 	f.term, f.began, f.quiet, f.electing, f.broken, f.restartAt, f.started = epoch, true, quiet, true, "", 0, f.now
 	f.early, f.removed = map[string]bool{}, map[string]bool{}
 	if markers := f.tree.Find(model.DeleteTopicsPath); quiet && markers != nil {
