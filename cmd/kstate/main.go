@@ -31,12 +31,20 @@ func main() {
 
 // command runs the command line of this process and returns the exit code.
 func command() int {
+	args, c := os.Args[1:], console{os.Stdin, os.Stdout, os.Stderr}
+	if len(args) > 0 && slices.Contains(onlyPrint, args[0]) {
+		return run(context.Background(), args, c)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Minute, func() { os.Exit(exitError) }) }) // some commands only compute
 	defer stop()
 	defer userfile.RemoveTempFiles()
-	return run(ctx, os.Args[1:], console{os.Stdin, os.Stdout, os.Stderr})
+	return run(ctx, args, c)
 }
+
+// onlyPrint are commands that have nothing to clean up after a signal. To catch one takes two more threads, and
+// an eighth of their time.
+var onlyPrint = []string{"version", "help"}
 
 // console has the standard input and output of a command.
 type console struct {

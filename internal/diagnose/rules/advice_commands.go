@@ -2,9 +2,9 @@ package rules
 
 import (
 	"fmt"
-	"regexp"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -37,11 +37,11 @@ func (c *Checker) findBootstrap() string {
 	return " --bootstrap-server " + best
 }
 
-var plainAddress = regexp.MustCompile(`^\w[\w.-]*:\d+$`)
+var plainAddress = lazy.Regexp(`^\w[\w.-]*:\d+$`)
 
 // quoteAddress is an address for a shell. Anybody may have written it into a registration.
 func quoteAddress(address string) string {
-	if plainAddress.MatchString(address) {
+	if plainAddress().MatchString(address) {
 		return address
 	}
 	return model.QuoteTopic(address)
