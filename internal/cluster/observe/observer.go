@@ -220,7 +220,6 @@ func (o *Observer) loadingNow() *model.Progress {
 
 func (o *Observer) apply(changes []zkwatch.Change) {
 	var fed []shadow.Update
-	defer func() { o.following.shadow.Feed(fed) }()
 	now := time.Now().UnixMilli()
 	o.dirty, o.brokers = true, nil
 	loader := o.tree.Loader() // nothing else touches the tree until it is complete
@@ -229,7 +228,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 		switch c.Mark {
 		case zkwatch.Synced:
 			o.treeComplete(now)
-			fed = append(fed, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork()), View: o.survey.Freeze()})
+			fed = append(fed, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
 		case zkwatch.Lost:
 			fed = append(fed, shadow.Update{Mark: shadow.Lost})
 			o.lost = &lost{since: now}
@@ -246,6 +245,10 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 			}
 		}
 	}
+	if len(fed) > 0 && o.lost == nil {
+		fed[len(fed)-1].View = o.survey.Freeze()
+	}
+	o.following.shadow.Feed(fed)
 }
 
 // treeComplete notes that the whole tree has been read, at first or after a lost

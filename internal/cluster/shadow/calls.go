@@ -383,9 +383,6 @@ func byLeader(path string, before, after []byte) bool {
 func (f *follower) apply(c Update) {
 	path := c.Znode.Path
 	delete(f.removed, path)
-	if f.changedTopics != nil {
-		f.changedTopics[model.ParsePath(path).Topic] = true
-	}
 	if c.Znode.Missing {
 		if f.tree.Remove(path) != nil {
 			f.fire(path, model.NodeDeleted)

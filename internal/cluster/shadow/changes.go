@@ -25,7 +25,7 @@ type Update struct {
 	Znode model.Znode
 	Zxid  int64
 	Tree  *znodes.Tree // with Synced, in place of the changes before it; may be nil
-	View  *model.View  // what that Tree means, to save memory; may be nil
+	View  *model.View  // what the tree means with this update, so that no engine decodes it again; may be nil
 }
 
 // pending is a change that has not entered the shadow's tree.
@@ -109,6 +109,15 @@ func (q *changes) take(p *pending) {
 // any tells whether a condition holds for a pending change.
 func (q *changes) any(holds func(*pending) bool) bool {
 	return slices.ContainsFunc(q.list, func(p *pending) bool { return !p.taken && holds(p) })
+}
+
+// topics are those that have a pending change.
+func (q *changes) topics() map[string]bool {
+	out := map[string]bool{}
+	for _, list := range q.byPath {
+		out[list[0].ref.Topic] = true
+	}
+	return out
 }
 
 // byController tells whether the controller makes such a change, and not a broker, an

@@ -56,27 +56,26 @@ type News struct {
 // follower is the shadow without goroutine and clock: it does everything when it is fed or
 // told the time.
 type follower struct {
-	now  int64
-	tree znodes.Tree
-	// decoded is of the tree as it came, and is for the first engine; see engine.Engine.Resume.
-	decoded       *model.View
-	changedTopics map[string]bool // since then
-	changes       *changes
-	synced        bool
-	roles         int // pending changes of /controller and its epoch
+	now     int64
+	tree    znodes.Tree
+	decoded *model.View // of the tree with all pending changes; may be nil
+	changes *changes
+	synced  bool
+	roles   int // pending changes of /controller and its epoch
 
-	eng       *engine.Engine  // nil while there is no controller to follow
-	term      int32           // controller epoch of the last engine
-	began     bool            // there was an engine since the connection came
-	quiet     bool            // the engine starts from the tree, and reports nothing of that
-	adopting  bool            // brokers answer later
-	origins   bool            // see engine.Engine.TraceOrigins
-	removed   map[string]bool // znodes that it has deleted meanwhile, as it believes
-	electing  bool            // and it does not know yet that it is the controller
-	broken    string          // why the controller cannot be followed
-	restartAt int64           // when the engine starts again; 0 if that is not planned
-	pause     int64           // between restarts
-	started   int64
+	eng        *engine.Engine  // nil while there is no controller to follow
+	term       int32           // controller epoch of the last engine
+	began      bool            // there was an engine since the connection came
+	quiet      bool            // the engine starts from the tree, and reports nothing of that
+	adopting   bool            // brokers answer later
+	origins    bool            // see engine.Engine.TraceOrigins
+	removed    map[string]bool // znodes that it has deleted meanwhile, as it believes
+	electing   bool            // and it does not know yet that it is the controller
+	broken     string          // why the controller cannot be followed
+	restartAt  int64           // when the engine starts again; 0 if that is not planned
+	pause      int64           // between restarts
+	started    int64
+	mostListed int // see the constant
 
 	watches        znodes.Watches // of the engine
 	await          *await
@@ -106,18 +105,19 @@ type currentEvent struct {
 }
 
 func newFollower() *follower {
-	return &follower{tree: znodes.New(), changes: newChanges(), pause: restartMillis, doubted: map[string]bool{}, early: map[string]bool{}, diverged: map[string]Divergence{}}
+	return &follower{tree: znodes.New(), changes: newChanges(), pause: restartMillis, mostListed: mostListed, doubted: map[string]bool{}, early: map[string]bool{}, diverged: map[string]Divergence{}}
 }
 
 func (f *follower) feed(list []Update, now int64) {
 	f.now = max(f.now, now)
 	for i := range list {
 		c := &list[i]
+		f.decoded, c.View = c.View, nil // a pending change must not keep it
 		switch {
 		case c.Mark == Synced:
 			f.letIn()
 			if f.synced = true; c.Tree != nil {
-				f.tree, f.decoded, f.changedTopics = *c.Tree, c.View, map[string]bool{}
+				f.tree = *c.Tree
 			}
 		case c.Mark == Lost:
 			f.stop()
@@ -174,9 +174,6 @@ func (f *follower) enter(p *pending) {
 func (f *follower) advance(now int64) int64 {
 	f.now, f.wakeAt = max(f.now, now), 0
 	for f.step() {
-	}
-	if f.changes.head() == nil { // no engine is about to start
-		f.decoded, f.changedTopics = nil, nil
 	}
 	return f.wakeAt
 }

@@ -1,10 +1,11 @@
 package shadow
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -313,23 +314,31 @@ func TestATopicIsCreatedAgain(t *testing.T) {
 	s.step("broker 1 dies", func() { s.kill(1) })
 }
 
-// The first engine trusts what was decoded of the tree, but not of a topic that has changed before it starts.
-func TestAChangeBeforeTheFirstEngineCounts(t *testing.T) {
-	s := newScene(t, nil, 1, 2)
+func TestATakeoverOfALargeClusterLeavesOutWhatStaysOnline(t *testing.T) {
+	s := newScene(t, nil, 1, 2, 3)
 	s.topic("a", []int32{1, 2})
-	s.topic("b", []int32{1, 2})
+	s.topic("t", []int32{2, 3}, []int32{3, 1})
+	s.attach()
+	s.f.mostListed = 1
+	s.world.Expire()
+	s.kill(3)
 	s.run()
-	tree := s.store.Znodes()
-	decoded := state.ClusterOf(state.SnapshotOf(tree, nil)).Freeze()
-	s.f.feed([]Update{{Mark: Synced, Tree: &tree, View: decoded}}, s.now)
-	s.store.Watch(s, "/")
-	s.propose("b", 0, 1)
+	s.pass(500)
+	s.late = true // so the view is ahead of the engine that starts
+	s.world.Renew()
+	s.run()
+	s.grow("a", 2, 1)
+	s.run()
+	s.late = false
 	s.pass(2_000)
-	if s.f.eng == nil {
-		t.Fatalf("no engine follows: %s", s.f.broken)
+	want := slices.DeleteFunc(set(s.did), func(move string) bool { return strings.HasSuffix(move, "OnlineReplica>OnlineReplica") })
+	if told := set(s.told); !slices.Equal(told, want) || len(want) == 0 || len(s.news.Divergences) > 0 {
+		t.Errorf("it told %v, want %v; divergences %v", told, want, s.news.Divergences)
 	}
-	v, a, b := s.f.eng.View(), model.TP("a", 0), model.TP("b", 0)
-	if v.Leadership(a) != decoded.Leadership(a) || len(v.Leadership(b).ISR) != 1 {
-		t.Errorf("it remembers %s and %s", v.Leadership(a), v.Leadership(b))
+	if !slices.ContainsFunc(s.news.Notices, func(n Notice) bool { return strings.Contains(n.Text, "leave out the replicas that stay online") }) {
+		t.Errorf("notices: %v", s.news.Notices)
+	}
+	if a := model.TP("a", 0); s.f.eng.View().Leadership(a).String() != s.real.View().Leadership(a).String() {
+		t.Errorf("it remembers %s", s.f.eng.View().Leadership(a))
 	}
 }

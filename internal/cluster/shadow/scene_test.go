@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -29,6 +30,7 @@ type scene struct {
 	stopped bool           // the controller's process rests
 	paths   []string       // changed, not yet read by the mirror
 	blind   bool           // the mirror reads later: what is overwritten is never seen
+	late    bool           // the mirror reads nothing for now
 	did     []string       // transitions of the controller
 	told    []string       // transitions that the follower told
 	marked  map[string]bool
@@ -76,7 +78,7 @@ func (s *scene) attach() {
 		}
 		return true
 	})
-	s.f.feed(append(list, Update{Mark: Synced}), s.now)
+	s.f.feed(append(list, Update{Mark: Synced, View: s.decoded()}), s.now)
 	s.pass(1_000)
 	if s.f.eng == nil || s.f.quiet {
 		s.t.Fatalf("no engine follows: %s; %v", s.f.broken, s.f)
@@ -85,6 +87,10 @@ func (s *scene) attach() {
 	if len(s.told) > 0 {
 		s.t.Fatalf("told of its own takeover: %v", s.told)
 	}
+}
+
+func (s *scene) decoded() *model.View {
+	return state.ClusterOf(state.SnapshotOf(s.store.Znodes(), nil)).Freeze()
 }
 
 func (s *scene) respond(broker int32, r model.ControlRequest) (model.ControlResponse, bool) {
@@ -128,7 +134,7 @@ func (s *scene) run() {
 
 // see has the mirror read what changed.
 func (s *scene) see() {
-	if len(s.paths) == 0 {
+	if len(s.paths) == 0 || s.late {
 		return
 	}
 	var list []Update
@@ -136,7 +142,7 @@ func (s *scene) see() {
 		data, stat, code := s.store.Get(path)
 		list = append(list, Update{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}})
 	}
-	s.paths = nil
+	s.paths, list[len(list)-1].View = nil, s.decoded()
 	s.f.feed(list, s.now)
 	s.advance()
 }

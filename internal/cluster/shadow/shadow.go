@@ -66,6 +66,9 @@ func (s *Shadow) Feed(list []Update) {
 		return
 	}
 	s.mu.Lock()
+	if n := len(s.inbox); n > 0 {
+		s.inbox[n-1].View = nil // only the newest is of use
+	}
 	s.inbox = append(s.inbox, list...)
 	s.mu.Unlock()
 	s.signal()

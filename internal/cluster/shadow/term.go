@@ -27,14 +27,7 @@ func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
 	if f.eng = engine.New(cfg); !f.adopting {
 		f.eng.OmitStateRequests()
 	}
-	if f.decoded != nil {
-		f.eng.ShareWith(f.decoded)
-	}
-	if quiet && !f.adopting {
-		changed := f.changedTopics
-		f.eng.Resume(func(topic string) bool { return changed[topic] })
-	}
-	f.decoded, f.changedTopics = nil, nil
+	f.giveHeadStart(quiet)
 	f.term, f.began, f.quiet, f.electing, f.broken, f.restartAt, f.started = epoch, true, quiet, true, "", 0, f.now
 	f.early, f.removed = map[string]bool{}, map[string]bool{}
 	if markers := f.tree.Find(model.DeleteTopicsPath); quiet && markers != nil {
@@ -43,6 +36,26 @@ func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
 		}
 	}
 	f.eng.Accept(model.TimedInput{At: f.now, Of: &model.Started{}})
+}
+
+// mostListed is the number of replicas up to which a takeover is told in full. Beyond that, its records would take
+// as much memory as the cluster, and the history has no room for them.
+const mostListed = 750_000
+
+// giveHeadStart spares a new engine what is decoded already, and the steps that nobody will see.
+func (f *follower) giveHeadStart(quiet bool) {
+	large := f.decoded != nil && f.decoded.ReplicaCounts[model.OnlineReplica] > f.mostListed
+	if f.decoded != nil {
+		f.eng.ShareWith(f.decoded)
+	}
+	if f.adopting || !quiet && !large {
+		return
+	}
+	ahead := f.changes.topics()
+	f.eng.Resume(func(topic string) bool { return ahead[topic] })
+	if !quiet {
+		f.tell(model.Info, "the cluster is large, so the steps of the new controller leave out the replicas that stay online")
+	}
 }
 
 // stop ends the engine, and all that it waits for.
