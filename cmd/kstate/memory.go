@@ -98,7 +98,28 @@ func reviewAllowance() {
 	}
 	granted.over = true
 	backOff(growth, most)
-	debug.SetMemoryLimit(math.MaxInt64)
+	keepToMost(live)
+}
+
+// mostBytes is the largest allowance, with which a million partitions fit into 1.5 GB.
+const mostBytes = 1400 << 20
+
+// keepToMost limits the process to mostBytes as long as what it needs leaves room for leastGrowth. Without a limit,
+// Go is slow to give back the pages of a burst, such as a change of controller. granted must be locked.
+func keepToMost(live uint64) {
+	if live+live*leastGrowth/100 < mostBytes {
+		debug.SetMemoryLimit(mostBytes)
+	} else {
+		debug.SetMemoryLimit(math.MaxInt64)
+	}
+	afterCollection(func() {
+		granted.Lock()
+		defer granted.Unlock()
+		if samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}}; granted.over {
+			runtimemetrics.Read(samples)
+			keepToMost(samples[0].Value.Uint64())
+		}
+	})
 }
 
 // backOff is spareMemory with a growth that doubles after each collection.
@@ -112,10 +133,10 @@ func backOff(growth, most int) {
 // expectZnodes raises the allowance in proportion to the cluster, so that ten times the partitions do not
 // take more collections as well.
 func expectZnodes(n int) {
-	const usualZnodes, most = 205_000, 1400 << 20 // 100,000 partitions have so many
+	const usualZnodes = 205_000 // 100,000 partitions have so many
 	granted.Lock()
 	defer granted.Unlock()
-	limit := min(granted.bytes*int64(n)/usualZnodes, most)
+	limit := min(granted.bytes*int64(n)/usualZnodes, mostBytes)
 	if !granted.over && limit > granted.limit+granted.limit/50 { // each change stops the world
 		granted.limit = limit
 		debug.SetMemoryLimit(limit)
