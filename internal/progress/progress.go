@@ -60,7 +60,7 @@ func (s Status) count() string {
 // Task is a piece of work under way. Any goroutine may count, as often as it likes. A nil task does nothing.
 type Task struct {
 	board       *Board
-	what        string
+	what        string // guarded by board.mu
 	unit        Unit
 	done, total atomic.Int64
 }
@@ -88,6 +88,15 @@ func (t *Task) Set(done, total int) {
 func (t *Task) Add(n int) {
 	if t != nil {
 		t.done.Add(int64(n))
+	}
+}
+
+// Rename changes what the task is said to be doing.
+func (t *Task) Rename(what string) {
+	if t != nil {
+		t.board.mu.Lock()
+		defer t.board.mu.Unlock()
+		t.what = what
 	}
 }
 

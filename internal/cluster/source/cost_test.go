@@ -2,9 +2,11 @@ package source_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -211,5 +213,19 @@ func TestReadsCanShareASession(t *testing.T) {
 		if _, err := from.Snapshot(t.Context(), source.Extent{NoStates: true}); err != nil || dials != 1 {
 			t.Errorf("%d connections: %v", dials, err)
 		}
+	}
+}
+
+func TestWhyAConnectionFailsIsShownWhileItIsTried(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	board := &progress.Board{Show: func(s progress.Status, _ bool) {
+		if strings.Contains(s.What, "nobody is there") {
+			cancel()
+		}
+	}}
+	refuse := func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("nobody is there") }
+	if _, err := source.Dial(progress.With(ctx, board), zkwatch.Options{Servers: "127.0.0.1:2181", Dialer: refuse}); err == nil || ctx.Err() == nil {
+		t.Errorf("the reason was not shown before the end: %v", err)
 	}
 }

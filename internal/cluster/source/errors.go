@@ -25,3 +25,11 @@ func DialError(err error) error {
 	}
 	return Unknown(err)
 }
+
+// innermost is the cause of an error without what was being done, for a line with little room.
+func innermost(err error) error {
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return err
+}

@@ -139,7 +139,16 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 // Dial connects to a cluster, and gives up after the session timeout. It returns an error
 // if there is no cluster under the chroot.
 func Dial(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
-	defer progress.Begin(ctx, "connecting to ZooKeeper", progress.Nothing).End()
+	task, onState := progress.Begin(ctx, "connecting to ZooKeeper", progress.Nothing), opt.OnState
+	defer task.End()
+	opt.OnState = func(s zkwatch.State) {
+		if s.Err != nil { // or a wrong port would look like a slow server until the time is up
+			task.Rename("connecting to ZooKeeper; the last try: " + model.Printable(innermost(s.Err).Error()))
+		}
+		if onState != nil {
+			onState(s)
+		}
+	}
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(opt.SessionTimeout, zkwatch.DefaultSessionTimeout))
 	defer cancel()
 	conn, err := zkwatch.Dial(limited, opt)
