@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cow"
 	"kstate/model"
 )
 
@@ -23,7 +24,7 @@ type seen struct {
 // .../partitions/N/state, and their text would take more memory than the rest. So those that differ only
 // in the last digit of N share a key. The zero value is empty.
 type knownZnodes struct {
-	groups map[string][]seen // see placeOf; a zero element stands for none
+	groups cow.Map[[]seen] // see placeOf; a zero element stands for none. In order, as a tree is read
 	count  int
 	// The group that was used last: a znode is looked up several times in a row, and then its neighbours.
 	lastKey string
@@ -69,7 +70,8 @@ var groupSizes = [...]int{1, 5, 21}
 // group is nil if there is none.
 func (k *knownZnodes) group(key string) []seen {
 	if key != k.lastKey {
-		k.lastKey, k.last = key, k.groups[key]
+		k.lastKey = key
+		k.last, _ = k.groups.Get(key)
 	}
 	return k.last
 }
@@ -95,24 +97,22 @@ func (k *knownZnodes) put(path string, e seen) {
 	if group[place] = e; e != (seen{}) {
 		k.count++
 	} else if !slices.ContainsFunc(group, func(e seen) bool { return e != seen{} }) {
-		delete(k.groups, key)
+		k.groups.Remove(0, key)
 		k.last = nil
 	}
 }
 
 func (k *knownZnodes) grow(key string, place int) []seen {
-	if k.groups == nil {
-		k.groups = map[string][]seen{}
-	}
 	group := make([]seen, groupSizes[slices.IndexFunc(groupSizes[:], func(size int) bool { return place < size })])
 	copy(group, k.group(key))
-	k.groups[strings.Clone(key)], k.last = group, group
+	k.groups.Put(0, key, group)
+	k.last = group
 	return group
 }
 
 // paths lists the znodes of which a condition holds, in no order.
 func (k *knownZnodes) paths(holds func(seen) bool) (paths []string) {
-	for key, group := range k.groups {
+	for key, group := range k.groups.All() {
 		for place, e := range group {
 			if e != (seen{}) && holds(e) {
 				paths = append(paths, pathAt(key, place))

@@ -36,7 +36,7 @@ func TestKnownZnodesAreAMap(t *testing.T) {
 	for _, path := range all {
 		known.put(path, seen{})
 	}
-	if len(known.groups) != 0 {
+	if known.groups.Len() != 0 {
 		t.Errorf("left: %v", known.groups)
 	}
 }

@@ -25,7 +25,7 @@ const (
 var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
-	"zkwatch": {own: []string{"model", "internal/progress"}, modules: []string{zookeeper}},
+	"zkwatch": {own: []string{"model", "internal/cow", "internal/progress"}, modules: []string{zookeeper}},
 	"ui": {own: []string{"model", "internal/query", "internal/term", "internal/lazy", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
