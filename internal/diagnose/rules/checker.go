@@ -55,7 +55,6 @@ type Checker struct {
 	// What several rules need is worked out once, when the first one asks.
 	kept              func() *keptZnodes
 	topics            func() []state.TopicStatus
-	topicsByID        func() map[model.Uuid][]string
 	replication       func() *replicationSeen
 	controllerTrouble func() Kind
 	failing           func() (model.TopicPartition, error) // see failingElection
@@ -104,7 +103,7 @@ func OfMemory(m Memory) *Checker {
 
 func (c *Checker) prepared() *Checker {
 	c.kept, c.topics = sync.OnceValue(c.indexZnodes), sync.OnceValue(c.listTopics)
-	c.topicsByID, c.replication = sync.OnceValue(c.groupTopicsByID), sync.OnceValue(c.measureReplication)
+	c.replication = sync.OnceValue(c.measureReplication)
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"math"
-	"slices"
 	"strings"
 
 	"kstate/model"
@@ -92,8 +91,7 @@ var topicRules = []Rule{
 		Kind: TopicIDMissing, Severity: model.SeverityWarning,
 		Means: "a topic has no id, and others have one. The next controller invents one, and brokers then refuse to serve the topic", Many: "topics have lost their id",
 		Cluster: func(r *finder) {
-			byID := r.topicsByID()
-			if lost := byID[model.Uuid{}]; len(byID) > 1 && r.protocol().TopicIDs() {
+			if lost, others := r.TopicsWithoutID(); others && r.protocol().TopicIDs() {
 				for _, name := range lost {
 					r.add(model.Finding{Topic: name}, "%s has lost its topic id. The next controller invents one, and brokers then refuse to serve the topic", name)
 				}
@@ -107,14 +105,10 @@ var topicRules = []Rule{
 		Kind: TopicIDDuplicate, Severity: model.SeverityError,
 		Means: "topics have the same id", Many: "topic ids belong to several topics",
 		Cluster: func(r *finder) {
-			var shared [][]string
-			for id, names := range r.topicsByID() {
-				if !id.IsZero() && len(names) > 1 {
-					shared = append(shared, names)
-				}
+			if r.znodes == nil {
+				return
 			}
-			slices.SortFunc(shared, slices.Compare)
-			for _, names := range shared {
+			for _, names := range r.znodes.SharedIDs() {
 				r.add(model.Finding{Topics: names}, "these topics have the same id: %s", strings.Join(names, ", "))
 			}
 		},
@@ -183,16 +177,16 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 	r.add(model.Finding{Topic: t.Name}, "%s %s %s, and others of %s have up to %d", model.FirstOf(fewest, numbersShown, ", "), have, model.Plural(low, "replica"), t.Name, high)
 }
 
-// TopicsByID lists the topics whose znodes can be read, by name. Those without an id are under the zero
-// id. Don't change the result.
-func (c *Checker) TopicsByID() map[model.Uuid][]string { return c.topicsByID() }
-
-func (c *Checker) groupTopicsByID() map[model.Uuid][]string {
-	byID := make(map[model.Uuid][]string, c.view.TopicCount)
+// TopicsWithoutID lists the topics whose znodes can be read and have no id, by name. others tells that some have one.
+func (c *Checker) TopicsWithoutID() (names []string, others bool) {
 	for t := range c.view.Topics() {
-		if c.znodes != nil && t.Unreadable == "" {
-			byID[t.ID] = append(byID[t.ID], t.Name)
+		switch {
+		case c.znodes == nil || t.Unreadable != "":
+		case t.ID.IsZero():
+			names = append(names, t.Name)
+		default:
+			others = true
 		}
 	}
-	return byID
+	return names, others
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sort"
 
 	"kstate/internal/cluster/state"
@@ -57,14 +58,13 @@ func StartupBlockers(ctx context.Context, f *state.Snapshot, s *state.Cluster) (
 
 // Doubtful are the topics that may keep a controller from starting, by name.
 func Doubtful(s *state.Cluster) (topics []string) {
-	asked := Requested(s)
-	ids := make(map[model.Uuid]int, s.View().TopicCount)
-	for t := range s.View().Topics() {
-		ids[t.ID]++
+	named := Requested(s)
+	for _, name := range slices.Concat(s.SharedIDs()...) {
+		named[name] = true
 	}
 	for status := range s.Topics() {
 		t := s.View().Topic(status.Name)
-		if !healthy(t, status) || !t.ID.IsZero() && ids[t.ID] > 1 || asked[status.Name] || ofLaterEpoch(t, s.View().Epoch) {
+		if !healthy(t, status) || named[status.Name] || ofLaterEpoch(t, s.View().Epoch) {
 			topics = append(topics, status.Name)
 		}
 	}

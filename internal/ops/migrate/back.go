@@ -52,15 +52,13 @@ func (j *judge) against() string {
 // never have had any, unless a KRaft controller was in charge: that one needs them.
 func (j *judge) lostIDs() (lost []string) {
 	had := j.byKRaft || j.st.highest > j.st.epoch
-	for id, names := range rules.OfCluster(j.Cluster).TopicsByID() {
-		for _, name := range names {
-			switch {
-			case j.Cluster.Lookup(model.DeleteTopicPath(name)).Exists:
-			case id.IsZero():
-				lost = append(lost, name)
-			default:
-				had = true
-			}
+	for t := range j.Cluster.View().Topics() {
+		switch {
+		case t.Unreadable != "" || j.Cluster.Lookup(model.DeleteTopicPath(t.Name)).Exists:
+		case t.ID.IsZero():
+			lost = append(lost, t.Name)
+		default:
+			had = true
 		}
 	}
 	if !had {

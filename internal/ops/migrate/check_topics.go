@@ -63,7 +63,8 @@ func (c *checker) missingBrokers(used map[int32]bool) {
 
 // missingIDs reports every topic without an id, also in a cluster that never had any.
 func (c *checker) missingIDs(known map[string]model.Uuid) {
-	for _, name := range c.audit.TopicsByID()[model.Uuid{}] {
+	names, _ := c.audit.TopicsWithoutID()
+	for _, name := range names {
 		f := c.add("topic-without-id", name).at(c.firstRead(name, preparation))
 		if id := known[name]; !id.IsZero() {
 			f.because("the brokers use " + id.String())
