@@ -31,6 +31,7 @@ type Cluster struct {
 	serving    map[int32]int          // see serves
 
 	moveTargets map[model.TopicPartition][]int32 // see applyMoveRequest
+	plain       []byte                           // see isPlain; most topics have the same settings as the one before
 	placements  map[string]*placement            // by topic; only those with observers
 
 	ended      map[string][]Incarnation // see NoteEnded; by topic, in the order in which they were noted

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"bytes"
 	"context"
 
 	"kstate/internal/progress"
@@ -36,9 +35,8 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 // path: for these it has the applyUsual methods. For any other znode, such a method does nothing and returns false.
 type decoder struct {
 	*Cluster
-	snap  *Snapshot
-	task  *progress.Task
-	plain []byte // the last usual settings; most topics have the same as the one before
+	snap *Snapshot
+	task *progress.Task
 }
 
 // applyTree is Apply for a znode and all below it, parents first.
@@ -73,16 +71,10 @@ func (d *decoder) applyPartitions(topic string, parent *znodes.Node) {
 	d.task.Add(done)
 }
 
-// applyUsualSettings is for valid settings that ask for no observers.
+// applyUsualSettings is for plain settings.
 func (d *decoder) applyUsualSettings(topic string, n *znodes.Node) bool {
-	if n.Code != model.CodeOK || n.Len() > 0 {
+	if n.Code != model.CodeOK || n.Len() > 0 || !d.isPlain(n.Data) {
 		return false
-	}
-	if !bytes.Equal(n.Data, d.plain) {
-		if _, bad := configError("", n.Data); bad || bytes.Contains(n.Data, []byte(PlacementSetting)) {
-			return false
-		}
-		d.plain = n.Data
 	}
 	d.topic(topic).settings.node, d.answered = n, true
 	return true

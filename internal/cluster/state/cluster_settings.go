@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"iter"
 
 	"kstate/internal/zk/znodes"
@@ -21,12 +22,23 @@ func (s *Cluster) applyConfig(ref model.ZnodeRef, z *model.Znode) {
 		s.release(te)
 		s.applyPlacement(ref.Topic, z)
 	}
-	if z.Missing || z.Err != "" || ref.Entity != model.ConfigTypeTopics && ref.Entity != model.ConfigTypeBrokers {
+	if z.Missing || z.Err != "" || ref.Entity != model.ConfigTypeTopics && ref.Entity != model.ConfigTypeBrokers || s.isPlain(z.Data) {
 		return
 	}
 	if bad, is := configError(z.Path, z.Data); is {
 		s.znodeErrors[z.Path] = bad
 	}
+}
+
+// isPlain tells that settings are valid, and ask for no observers.
+func (s *Cluster) isPlain(data []byte) bool {
+	if !bytes.Equal(data, s.plain) {
+		if _, bad := configError("", data); bad || bytes.Contains(data, []byte(PlacementSetting)) {
+			return false
+		}
+		s.plain = data
+	}
+	return true
 }
 
 // configError says why settings can't be decoded.
