@@ -87,9 +87,7 @@ func afterCollection(do func()) {
 func reviewAllowance() {
 	granted.Lock()
 	defer granted.Unlock()
-	samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/forced:gc-cycles"}}
-	runtimemetrics.Read(samples)
-	live, goal, asked := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
+	live, goal, asked := heapSizes()
 	most := granted.growthAt(live)
 	growth := min(cmp.Or(granted.first, most), most)
 	if asked == 0 && live+live*uint64(growth)/100 < goal {
@@ -98,28 +96,33 @@ func reviewAllowance() {
 	}
 	granted.over = true
 	backOff(growth, most)
-	keepToMost(live)
+	keepToMost()
 }
 
 // mostBytes is the largest allowance, with which a million partitions fit into 1.5 GB.
 const mostBytes = 1400 << 20
 
-// keepToMost limits the process to mostBytes as long as what it needs leaves room for leastGrowth. Without a limit,
-// Go is slow to give back the pages of a burst, such as a change of controller. granted must be locked.
-func keepToMost(live uint64) {
-	if live+live*leastGrowth/100 < mostBytes {
-		debug.SetMemoryLimit(mostBytes)
-	} else {
+// keepToMost limits the process to mostBytes, except while the collector would have to run all the time for that.
+// Without a limit, Go is slow to give back the pages of a burst, such as a change of controller. granted must be locked.
+func keepToMost() {
+	debug.SetMemoryLimit(mostBytes)
+	if live, goal, _ := heapSizes(); goal < live+live/20 {
 		debug.SetMemoryLimit(math.MaxInt64)
 	}
 	afterCollection(func() {
 		granted.Lock()
 		defer granted.Unlock()
-		if samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}}; granted.over {
-			runtimemetrics.Read(samples)
-			keepToMost(samples[0].Value.Uint64())
+		if granted.over {
+			keepToMost()
 		}
 	})
+}
+
+// heapSizes are what the last collection has left, the size at which the next one ends, and how many were asked for.
+func heapSizes() (live, goal, asked uint64) {
+	samples := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/goal:bytes"}, {Name: "/gc/cycles/forced:gc-cycles"}}
+	runtimemetrics.Read(samples)
+	return samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
 }
 
 // backOff is spareMemory with a growth that doubles after each collection.
