@@ -10,7 +10,7 @@
 // Between two events an engine is only data, and can be forked: both engines then go on
 // independently, to find out what would happen. A fork takes microseconds (fork.go).
 //
-// It may import kstate/model, kstate/internal/cow and the standard library's pure packages.
+// It may import kstate/model, kstate/internal/cow, kstate/internal/permute and the standard library's pure packages.
 //
 // When you read the code, remember one rule: a line that calls step can wait there for an
 // hour. So can a line that calls a method which does (call, fenced, move..., mark, logf,

@@ -18,8 +18,8 @@ type headStart struct {
 // no step.
 func (e *Engine) ShareWith(v *model.View) { e.headStart.decoded = cmp.Or(v, &model.View{}).Thaw() }
 
-// Resume is OmitStateRequests for an engine that begins to follow a controller which took over long ago. Its next
-// takeover comes to the same memory in fewer steps. It does not move the online replicas from online to online.
+// Resume is OmitStateRequests for an engine that follows a controller, and need not show all of its takeover. Its
+// next one comes to the same memory in fewer steps. It does not move the online replicas from online to online.
 // It takes assignments and states from the view of ShareWith, except for the topics of which a znode has
 // changed since that was decoded.
 func (e *Engine) Resume(changed func(topic string) bool) {
@@ -77,8 +77,8 @@ func (e *Engine) cacheKnownStates(tps []model.TopicPartition) (rest []model.Topi
 	return rest, nil
 }
 
-// keepOnline leaves of a move of all online replicas to OnlineReplica what the controller remembers: the
-// metadata that the brokers were told.
+// keepOnline stands in for moving all online replicas to OnlineReplica. All that a controller keeps of that is the
+// metadata which it has sent.
 func (e *Engine) keepOnline(reason string) error {
 	if err := e.rsm.open(model.OnlineReplica.String(), e.ctx.PartitionCount(), reason); err != nil {
 		return err

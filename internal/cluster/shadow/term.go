@@ -38,8 +38,8 @@ func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
 	f.eng.Accept(model.TimedInput{At: f.now, Of: &model.Started{}})
 }
 
-// mostListed is the number of replicas up to which a takeover is told in full. Beyond that, its records would take
-// as much memory as the cluster, and the history has no room for them.
+// mostListed is the number of replicas up to which a takeover is told in full. Its records take about as much
+// memory as the cluster.
 const mostListed = 750_000
 
 // giveHeadStart spares a new engine what is decoded already, and the steps that nobody will see.
