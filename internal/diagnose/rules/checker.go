@@ -54,6 +54,7 @@ type Checker struct {
 
 	// What several rules need is worked out once, when the first one asks.
 	kept              func() *keptZnodes
+	clusterFindings   func() []model.Finding // each explanation needs them
 	topics            func() []state.TopicStatus
 	replication       func() *replicationSeen
 	controllerTrouble func() Kind
@@ -103,7 +104,7 @@ func OfMemory(m Memory) *Checker {
 
 func (c *Checker) prepared() *Checker {
 	c.kept, c.topics = sync.OnceValue(c.indexZnodes), sync.OnceValue(c.listTopics)
-	c.replication = sync.OnceValue(c.measureReplication)
+	c.clusterFindings, c.replication = sync.OnceValue(c.runClusterRules), sync.OnceValue(c.measureReplication)
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })

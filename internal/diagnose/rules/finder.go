@@ -148,14 +148,19 @@ func (c *Checker) applies(rule *Rule) bool {
 	return true
 }
 
+// checkCluster returns a finder that has the findings about the whole cluster.
 func (c *Checker) checkCluster() *finder {
+	return &finder{Checker: c, list: slices.Clone(c.clusterFindings())}
+}
+
+func (c *Checker) runClusterRules() []model.Finding {
 	r := &finder{Checker: c}
 	for i := range all {
 		if r.rule = &all[i]; r.rule.Cluster != nil && c.applies(r.rule) {
 			r.rule.Cluster(r)
 		}
 	}
-	return r
+	return r.list
 }
 
 // topicChecks are the rules that look into topics.
