@@ -15,8 +15,10 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -89,10 +91,11 @@ type observed struct {
 	CPUMillis    int64  // until it was followed
 	AllocatedMB  uint64 // the same
 	Allocations  uint64
-	LiveMB       uint64 // the heap at rest
+	LiveMB       uint64      // the heap at rest
+	Failover     commandCost // of following a change of controller; only for a million partitions
 }
 
-// Observes 100,000 partitions on an embedded server, then as many in small topics, and a million.
+// Observes 100,000 partitions on an embedded server, then as many in small topics, and a million with a change of controller.
 func BenchmarkObservingALargeCluster(b *testing.B) {
 	const mostMB = 1500
 	b.Run("1000x100", func(b *testing.B) {
@@ -107,8 +110,8 @@ func BenchmarkObservingALargeCluster(b *testing.B) {
 			stop, addr := serveLarge(b, c.topics, c.partitions)
 			defer stop()
 			for b.Loop() {
-				if o := observeOnce(b, "the dashboard at 160x50", 160, 50, addr); o.Partitions != c.topics*c.partitions || o.PeakMB > mostMB {
-					b.Errorf("%d partitions online, in %d MB", o.Partitions, o.PeakMB)
+				if o := observeOnce(b, "the dashboard at 160x50", 160, 50, addr); o.Partitions != c.topics*c.partitions || max(o.PeakMB, o.Failover.PeakMB) > mostMB {
+					b.Errorf("%d partitions online, in %d MB", o.Partitions, max(o.PeakMB, o.Failover.PeakMB))
 				}
 			}
 		})
@@ -168,6 +171,9 @@ func observeOnce(t testing.TB, what string, w, h int, addr string) (o observed) 
 	t.Logf("%s: first screen after %d ms, whole picture after %d ms and %d frames, followed after %d ms, peak %d MB, idle %.1f%% of a core",
 		what, o.FirstMillis, o.WholeMillis, o.Frames, o.FollowMillis, o.PeakMB, 100*o.Idle)
 	t.Logf("%s: until then %d ms of CPU, and %d allocations of %d MB; %d MB are kept", what, o.CPUMillis, o.Allocations, o.AllocatedMB, o.LiveMB)
+	if o.Failover.PeakMB > 0 {
+		t.Logf("%s: a change of controller: %v", what, o.Failover)
+	}
 	return o
 }
 
@@ -225,17 +231,18 @@ func observeRole(addr string, w, h int) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if w > 0 {
-		return app.Observe(ctx, app.ObserveOptions{Conn: conn, Source: addr}, func(s app.Screen) error { return measureObserver(ctx, s, began, w, h) })
+		return app.Observe(ctx, app.ObserveOptions{Conn: conn, Source: addr}, func(s app.Screen) error { return measureObserver(ctx, s, addr, began, w, h) })
 	}
 	o := observe.New(observe.Options{Conn: conn, Source: addr, Config: state.DefaultConfig()})
 	go o.Run(ctx)
-	return measureObserver(ctx, app.Screen{Frames: o.Frames()}, began, w, h)
+	return measureObserver(ctx, app.Screen{Frames: o.Frames()}, addr, began, w, h)
 }
 
-func measureObserver(ctx context.Context, o app.Screen, began time.Time, w, h int) (err error) {
+func measureObserver(ctx context.Context, o app.Screen, addr string, began time.Time, w, h int) (err error) {
 	var report observed
 	whole, follows := make(chan struct{}), make(chan struct{})
 	followed := sync.OnceFunc(func() { report.FollowMillis = time.Since(began).Milliseconds(); close(follows) })
+	var takenOver atomic.Bool // the steps of a second controller were told
 	frames := make(chan model.Frame, 1)
 	firstFrame := sync.OnceFunc(func() { report.FirstMillis = time.Since(began).Milliseconds() })
 	terminal := &progressTerminal{seen: firstFrame}
@@ -252,6 +259,9 @@ func measureObserver(ctx context.Context, o app.Screen, began time.Time, w, h in
 			}
 			if f.Following != nil && f.Following.On && (w == 0 || f.Attention != nil && !f.Attention.Trying) {
 				followed()
+			}
+			if slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return strings.Contains(n.Text, "steps of the new controller") }) {
+				takenOver.Store(true)
 			}
 			if w == 0 {
 				continue
@@ -291,7 +301,36 @@ func measureObserver(ctx context.Context, o app.Screen, began time.Time, w, h in
 	if seen.PeakMB, err = cost.Peak(os.Getpid()); err != nil {
 		return err
 	}
+	if seen.Partitions >= 1_000_000 {
+		if seen.Failover, err = measureFailover(addr); err != nil {
+			return err
+		} else if !takenOver.Load() {
+			return errors.New("the new controller was not followed")
+		}
+	}
 	return json.NewEncoder(os.Stdout).Encode(seen)
+}
+
+// measureFailover makes another broker the controller, and waits until this process has nothing left to do.
+func measureFailover(addr string) (c commandCost, err error) {
+	conn, _, err := zk.Connect([]string{addr}, time.Minute, zk.WithLogInfo(false))
+	if err != nil {
+		return c, err
+	}
+	defer conn.Close()
+	began, before := time.Now(), cpuTime()
+	if _, err := conn.Multi(&zk.DeleteRequest{Path: model.ControllerPath, Version: -1},
+		&zk.CreateRequest{Path: model.ControllerPath, Data: model.EncodeController(2, 2, 1, -1), Flags: zk.FlagEphemeral, Acl: zk.WorldACL(zk.PermAll)},
+		&zk.SetDataRequest{Path: model.ControllerEpochPath, Data: []byte("2"), Version: -1}); err != nil {
+		return c, err
+	}
+	const pause = 2 * time.Second
+	for was := before - pause; cpuTime()-was > pause/10; time.Sleep(pause) {
+		was, c.Millis = cpuTime(), time.Since(began).Milliseconds()
+	}
+	c.CPUMillis = (cpuTime() - before).Milliseconds()
+	c.PeakMB, err = cost.Peak(os.Getpid())
+	return c, err
 }
 
 // progressTerminal notices when the first progress is drawn.
