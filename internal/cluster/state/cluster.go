@@ -90,6 +90,7 @@ type topic struct {
 	strays  map[int32]stray // state znodes of partitions that are not assigned
 
 	settings settings
+	hidden   string // why its states can't be seen, if their parent can't be read
 
 	observers    map[int32][]int32 // as its znode lists them
 	hasObservers bool              // partitions may be marked, see markObservers
@@ -127,7 +128,7 @@ func (s *Cluster) apply(ref model.ZnodeRef, z *model.Znode) {
 	case model.TopicPartitionZnode:
 		s.applyPartitionZnode(ref.TopicPartition(), z.Missing)
 	case model.TopicPartitionsZnode:
-		s.applyPartitionsZnode(ref.Topic, !z.Missing)
+		s.applyPartitionsZnode(ref.Topic, z)
 	case model.TopicZnode:
 		s.applyTopic(ref.Topic, z)
 	case model.BrokerZnode:

@@ -130,7 +130,7 @@ func drawZnode(t *rapid.T) model.Znode {
 	broker := rapid.Int32Range(1, 3).Draw(t, "broker")
 	ids := rapid.SliceOfN(rapid.Int32Range(1, 4), 0, 3)
 	var z model.Znode
-	switch rapid.IntRange(0, 7).Draw(t, "kind") {
+	switch rapid.IntRange(0, 8).Draw(t, "kind") {
 	case 0, 1:
 		z = model.Znode{Path: model.TopicPath(topic), Data: drawTopic(t, ids)}
 	case 2, 3:
@@ -143,6 +143,8 @@ func drawZnode(t *rapid.T) model.Znode {
 		z = model.Znode{Path: model.DeleteTopicPath(topic)}
 	case 6:
 		z = model.Znode{Path: model.TopicPartitionPath(tp)}
+	case 7:
+		z = model.Znode{Path: model.TopicPartitionsPath(topic)}
 	default:
 		z = model.Znode{Path: model.TopicConfigPath(topic), Data: model.EncodeConfig(map[string]string{model.UncleanSetting: rapid.SampledFrom([]string{"true", "false"}).Draw(t, "unclean")})}
 	}

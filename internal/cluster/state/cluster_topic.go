@@ -130,9 +130,9 @@ func (s *Cluster) assignPartition(te *topic, listed *model.PartitionAssignment) 
 	}
 	s.cluster.UpdateAssignment(tp, listed.ReplicaAssignment)
 	s.cluster.SetReassigning(tp, listed.IsBeingReassigned())
-	if st, ok := te.strays[listed.Partition]; ok && !known {
+	if st, ok := te.strays[listed.Partition]; !known && (ok || te.hidden != "") {
 		delete(te.strays, listed.Partition)
-		s.putStray(tp, st)
+		s.putStray(te, tp, st)
 	}
 	s.markOldMove(tp)
 	s.settle(tp)
@@ -154,7 +154,7 @@ func (s *Cluster) unassign(te *topic, n int32) {
 	p := s.cluster.Partition(tp)
 	before := membersOf(p)
 	st := stray{leadership: p.Leadership, unreadable: p.Unreadable, noContent: p.Unreadable != "" && p.State == model.NewPartition}
-	if st != (stray{}) {
+	if st != (stray{}) && st != (stray{unreadable: te.hidden}) {
 		te.putStray(n, st)
 	}
 	s.cluster.DropPartition(tp)
@@ -189,7 +189,7 @@ func (s *Cluster) putState(te *topic, n int32, st stray, exists bool) {
 		return
 	}
 	before := membersOf(p)
-	s.putStray(tp, st)
+	s.putStray(te, tp, st)
 	if s.moveTargets[tp] != nil {
 		s.markOldMove(tp)
 		s.judge(te)
@@ -226,7 +226,10 @@ func isNoObject(err error) bool {
 
 // putStray gives an assigned partition the content of its state znode, and its state as far
 // as that doesn't depend on brokers.
-func (s *Cluster) putStray(tp model.TopicPartition, st stray) {
+func (s *Cluster) putStray(te *topic, tp model.TopicPartition, st stray) {
+	if st == (stray{}) {
+		st.unreadable = te.hidden
+	}
 	p := s.cluster.Partition(tp)
 	if p.Leadership != st.leadership {
 		s.cluster.PutLeadership(tp, st.leadership)
@@ -279,10 +282,23 @@ func (s *Cluster) settle(tp model.TopicPartition) {
 	}
 }
 
-func (s *Cluster) applyPartitionsZnode(name string, exists bool) {
+// applyPartitionsZnode handles the parent of a topic's partitions. If it can't be read, a partition that seems to
+// have no state may have one.
+func (s *Cluster) applyPartitionsZnode(name string, z *model.Znode) {
 	te := s.topic(name)
-	te.hadPartitions = exists
-	s.release(te)
+	defer s.release(te)
+	was := te.hidden
+	if te.hadPartitions, te.hidden = !z.Missing, ""; z.Err != "" {
+		te.hidden = "its parent cannot be read: " + z.Err
+	}
+	if te.hidden == was {
+		return
+	}
+	for n, p := range s.cluster.Topic(name).Partitions() {
+		if p.Leadership == nil && p.Unreadable == was {
+			s.putState(te, n, stray{}, false)
+		}
+	}
 }
 
 // applyPartitionZnode remembers which partitions have a znode.
