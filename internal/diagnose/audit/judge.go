@@ -20,9 +20,10 @@ const maxTried = 2000 // partitions on which remedies are tried
 // judge tries what may help, on copies of a part of the cluster. Every remedy that kstate shows as
 // tried has passed it.
 type judge struct {
-	checker *rules.Checker // of the whole cluster
-	whole   *state.Cluster
-	tries   *progress.Task
+	checker  *rules.Checker // of the whole cluster
+	whole    *state.Cluster
+	blockers []state.ZnodeError
+	tries    *progress.Task
 	// holder is the controller, or -1.
 	holder  int32
 	part    *state.Snapshot
@@ -57,7 +58,7 @@ type ruling struct {
 
 // newJudge takes a part of the audit's snapshot. Close the judge.
 func (a *Audit) newJudge(part *state.Snapshot) *judge {
-	j := &judge{checker: a.checker, whole: a.Cluster, tries: a.tries, holder: a.Cluster.Controller().ID, part: part, before: state.ClusterOf(part),
+	j := &judge{checker: a.checker, whole: a.Cluster, blockers: a.blockers, tries: a.tries, holder: a.Cluster.Controller().ID, part: part, before: state.ClusterOf(part),
 		rulings: map[string]*ruling{}, otherwise: map[string]*model.Remedy{}}
 	j.anyway = sync.OnceValue(func() *whatif.Difference { return j.difference(whatif.Successor(part, j.whole, nil)) })
 	if present, err := whatif.Adopt(part, j.whole); err == nil {
@@ -120,6 +121,9 @@ func (j *judge) try(a model.Advice) (*outcome, error) {
 	}
 	o := &outcome{after: c.Snapshot(), active: c.Active(), dead: map[model.TopicPartition]bool{}}
 	now, later := &whatif.Difference{}, j.difference(c.NextController(j.clusterOf(o)))
+	if later == nil && j.anyway() == nil {
+		later = j.onceUnblocked(c, o, steps)
+	}
 	if o.active {
 		now = c.Since(j.before)
 	} else if later != nil && j.anyway() == nil { // the steps have let a controller start
@@ -132,6 +136,25 @@ func (j *judge) try(a model.Advice) (*outcome, error) {
 		o.harm.hidden = nil // unlike its copy, the present controller leaves a partition alone that it remembers
 	}
 	return o, nil
+}
+
+// onceUnblocked is what the next controller does after steps that repair one of several topics which keep it from
+// starting, when the others have been repaired too. Their harm shows only then. It is nil for other steps.
+func (j *judge) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) *whatif.Difference {
+	others := map[string]bool{}
+	for _, blocker := range j.blockers {
+		others[model.ParsePath(blocker.Path).Topic] = true
+	}
+	all := len(others)
+	for i := range steps {
+		if topic := model.ParsePath(steps[i].Path).Topic; topic != "" {
+			delete(others, topic)
+		}
+	}
+	if len(others) == 0 || len(others) == all {
+		return nil
+	}
+	return j.difference(c.NextController(state.ClusterOf(o.after.OnlyTopics(func(topic string) bool { return !others[topic] }))))
 }
 
 // clusterOf keeps only the last one, which is nearly always the one that is asked for next.
