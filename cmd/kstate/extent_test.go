@@ -20,7 +20,7 @@ var times = regexp.MustCompile(`\n *"since": \d+,|,\s*\{[^{}]*"says": "created [
 // A live cluster is read only in part, and its export is whole. The cause of one topic's trouble can be another topic.
 func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 	t.Parallel()
-	trees := map[string]*state.File{"twins": withTwin(loadReport(t, "35-auto-rebalance-imbalance.json"))}
+	trees := map[string]*state.File{"twins": withTwin(loadReport(t, "35-auto-rebalance-imbalance.json")), "blocked": withTwoBlockers(t)}
 	files, _ := filepath.Glob(reports + "*.json")
 	for _, file := range files {
 		name := filepath.Base(file)
@@ -50,6 +50,31 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 		}
 	}
 	runs.Wait()
+}
+
+// withTwoBlockers has two topics whose first partition is well, and whose second keeps every controller from starting.
+func withTwoBlockers(t *testing.T) *state.File {
+	f := loadReport(t, "45-wide-cluster-counts.json")
+	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return model.ParsePath(z.Path).Topic > "wide-01" })
+	for i := range f.Znodes {
+		if z := &f.Znodes[i]; strings.HasSuffix(z.Path, "/partitions/1/state") {
+			z.Data = []byte("{}")
+		}
+	}
+	return f
+}
+
+func TestARepairHasItsPriceWhileAnotherTopicBlocksToo(t *testing.T) {
+	t.Parallel()
+	kstate(t, "why", "partition", "wide-00-0", "--zookeeper", serve(t, withTwoBlockers(t))).check(t, exitOK, "brokers refuse the controller for wide-00-1", "wide-00")
+}
+
+func TestStatesBelowAnUnreadableParentAreNotCalledMissing(t *testing.T) {
+	t.Parallel()
+	f := loadReport(t, "30-broker-out-of-every-isr.json")
+	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPartitionsPath("a") })
+	f.Znodes = append(f.Znodes, state.Znode{Path: model.TopicPartitionsPath("a"), Error: "NoAuth"})
+	kstate(t, "why", "partition", "a-0", "--zookeeper", serve(t, f)).check(t, exitUnknown, "It is not known whether a-0 is online", "cannot be read")
 }
 
 // withTwin adds two copies of a topic, which have its id and names that collide.

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,6 +12,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -97,11 +99,17 @@ func snapshotAbout(ctx context.Context, from source.Source, subject model.Subjec
 		if err != nil || len(f.Unread) == 0 {
 			return f, err
 		}
-		if e, err := rules.OfCluster(state.ClusterOf(f)).Explain(subject); err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided {
+		if isWell(state.ClusterOf(f), subject) {
 			return f, nil
 		}
 	}
 	return from.Snapshot(ctx, source.ControllerZnodes)
+}
+
+// isWell tells that nothing is wrong with a subject, and nothing in its topic may keep a controller from starting.
+func isWell(s *state.Cluster, subject model.Subject) bool {
+	e, err := rules.OfCluster(s).Explain(subject)
+	return err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided && !slices.Contains(whatif.Doubtful(s), subject.Topic)
 }
 
 func why(inv *invocation, kind model.SubjectKind) error {
