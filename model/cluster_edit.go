@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-
-	"kstate/internal/cow"
 )
 
 // Cluster is a View that can be changed. Freeze is cheap: it only starts a new
@@ -13,8 +11,8 @@ import (
 type Cluster struct {
 	View
 	gen  uint64
-	ids  cow.Map[string] // names of topics by the bytes of their id
-	last *Topic          // the topic that was used last
+	ids  topicIDs
+	last *Topic // the topic that was used last
 
 	assignments assignmentPool
 }
@@ -33,12 +31,12 @@ func (c *Cluster) Freeze() *View {
 
 // Fork returns a copy that can be changed independently. It is as cheap as Freeze.
 func (c *Cluster) Fork() *Cluster {
-	return &Cluster{View: *c.Freeze(), gen: c.gen, ids: c.ids}
+	return &Cluster{View: *c.Freeze(), gen: c.gen, ids: c.ids.fork()}
 }
 
 // Reset forgets everything. Kafka: ControllerContext.resetContext.
 func (c *Cluster) Reset() {
-	c.View, c.ids, c.last = View{}, cow.Map[string]{}, nil
+	c.View, c.ids, c.last = View{}, topicIDs{}, nil
 	c.gen++
 }
 
@@ -193,11 +191,11 @@ func (c *Cluster) SetTopicID(name string, id Uuid) error {
 	if (t.ID != Uuid{}) && t.ID != id {
 		return fmt.Errorf("topic ID map already contained ID for topic %s and new ID %s did not match existing ID %s", name, id, t.ID)
 	}
-	if old, ok := c.ids.Get(string(id[:])); ok && old != name {
+	if old := c.ids.name(id); old != "" && old != name {
 		return fmt.Errorf("topic name map already contained ID %s and new name %s did not match existing name %s", id, name, old)
 	}
 	c.editTopic(name).ID = id
-	c.ids.Put(c.gen, string(id[:]), name)
+	c.ids.put(c.gen, id, t.Name)
 	return nil
 }
 
@@ -211,10 +209,7 @@ func (c *Cluster) PutTopicID(name string, id Uuid) {
 }
 
 // TopicName is the topic with that id; empty if none is known.
-func (c *Cluster) TopicName(id Uuid) string {
-	name, _ := c.ids.Get(string(id[:]))
-	return name
-}
+func (c *Cluster) TopicName(id Uuid) string { return c.ids.name(id) }
 
 // RemoveTopic forgets a topic as Kafka does: its id, assignments, leaders and place in
 // the deletion queue go. States of partitions and replicas, the ineligible mark,
@@ -227,7 +222,7 @@ func (c *Cluster) RemoveTopic(name string) {
 		return
 	}
 	t := c.editTopic(name)
-	c.ids.Remove(c.gen, string(t.ID[:]))
+	c.ids.remove(c.gen, t.ID)
 	for n, p := range t.Partitions() {
 		if !queued && imbalanced(p) {
 			c.PreferredReplicaImbalanceCount--

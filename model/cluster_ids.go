@@ -1,0 +1,49 @@
+package model
+
+import "kstate/internal/cow"
+
+// topicIDs finds a topic's name by its id. The zero value is empty.
+//
+// Ids come in no order, which is slow for a cow.Map, and nearly all of them come at a takeover. So they
+// go into a plain map until the first fork, and only later changes into one that forks can share.
+type topicIDs struct {
+	first  map[Uuid]string
+	forked bool            // first is shared, and stays as it is
+	later  cow.Map[string] // by the bytes of the id; "" for one of first that is gone
+}
+
+// name is empty if no topic has that id.
+func (x *topicIDs) name(id Uuid) string {
+	if name, ok := x.later.Get(string(id[:])); ok {
+		return name
+	}
+	return x.first[id]
+}
+
+func (x *topicIDs) put(gen uint64, id Uuid, name string) {
+	switch {
+	case x.forked:
+		x.later.Put(gen, string(id[:]), name)
+	case x.first == nil:
+		x.first = map[Uuid]string{id: name}
+	default:
+		x.first[id] = name
+	}
+}
+
+func (x *topicIDs) remove(gen uint64, id Uuid) {
+	switch _, inFirst := x.first[id]; {
+	case !x.forked:
+		delete(x.first, id)
+	case inFirst:
+		x.later.Put(gen, string(id[:]), "")
+	default:
+		x.later.Remove(gen, string(id[:]))
+	}
+}
+
+// fork returns a copy. The caller begins a new generation for both.
+func (x *topicIDs) fork() topicIDs {
+	x.forked = x.first != nil
+	return *x
+}
