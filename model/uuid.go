@@ -3,6 +3,7 @@ package model
 import (
 	"encoding/base64"
 	"fmt"
+	"strconv"
 )
 
 // Uuid is a topic id; the zero value means that there is none. As text it is
@@ -31,7 +32,7 @@ var uuidEncodings = [2]*base64.Encoding{base64.RawURLEncoding, base64.URLEncodin
 // alphabet, not 16 bytes.
 func ParseUuid(s string) (Uuid, error) {
 	if len(s) > 24 {
-		return Uuid{}, fmt.Errorf("%q is not a topic id: longer than the 24 characters of a base64 UUID", shorten(s))
+		return Uuid{}, notAUuid(shorten(s), "longer than the 24 characters of a base64 UUID")
 	}
 	padding := 0
 	if n := len(s); n > 0 && s[n-1] == '=' {
@@ -40,12 +41,17 @@ func ParseUuid(s string) (Uuid, error) {
 	var buf [18]byte
 	n, err := decodeUuidText(buf[:], s, padding)
 	if err != nil {
-		return Uuid{}, fmt.Errorf("%q is not a topic id: not base64 of the URL alphabet", s)
+		return Uuid{}, notAUuid(s, "not base64 of the URL alphabet")
 	}
 	if n != len(Uuid{}) {
-		return Uuid{}, fmt.Errorf("%q is not a topic id: it has %d bytes, not 16", s, n)
+		return Uuid{}, notAUuid(s, fmt.Sprintf("it has %d bytes, not 16", n))
 	}
 	return Uuid(buf[:16]), nil
+}
+
+// notAUuid does not keep s, so that the text of a valid id needs no allocation.
+func notAUuid(s, why string) error {
+	return fmt.Errorf("%s is not a topic id: %s", strconv.Quote(s), why)
 }
 
 func decodeUuidText(dst []byte, s string, padding int) (int, error) {

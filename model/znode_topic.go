@@ -255,6 +255,7 @@ type replicaList struct {
 func scanTopic(data []byte, t *TopicAssignment) bool {
 	s := byteScanner{data: data}
 	var lists [3][]replicaList
+	var few [8]replicaList // spares a small topic an allocation
 	ids := make([]int32, 0, bytes.Count(data, []byte{','})+1)
 	seen := 0
 	for sep := byte('{'); s.lit(sep); sep = ',' {
@@ -278,8 +279,10 @@ func scanTopic(data []byte, t *TopicAssignment) bool {
 		}
 		seen |= field
 		switch {
-		case list >= 0:
-			lists[list], ids = s.replicaLists(ids, list == 0)
+		case list == 0:
+			lists[0], ids = s.replicaLists(slices.Grow(few[:0], bytes.Count(data, []byte{'['})), ids)
+		case list > 0:
+			lists[list], ids = s.replicaLists(nil, ids)
 		case field == 1:
 			t.Version = s.int32()
 		default:
@@ -294,16 +297,12 @@ func scanTopic(data []byte, t *TopicAssignment) bool {
 	return false
 }
 
-// replicaLists reads {"0":[1,2],...} and appends the ids to the buffer. Numbers must be
-// written as Kafka writes them.
-func (s *byteScanner) replicaLists(ids []int32, many bool) ([]replicaList, []int32) {
+// replicaLists reads {"0":[1,2],...} and appends the lists to out, and their ids to the buffer. Numbers
+// must be written as Kafka writes them.
+func (s *byteScanner) replicaLists(out []replicaList, ids []int32) ([]replicaList, []int32) {
 	s.want('{')
 	if s.lit('}') {
 		return nil, ids
-	}
-	var out []replicaList
-	if many {
-		out = make([]replicaList, 0, bytes.Count(s.data[s.i:], []byte{'['}))
 	}
 	for !s.bad {
 		s.want('"')
