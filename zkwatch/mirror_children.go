@@ -16,7 +16,15 @@ type listing struct {
 }
 
 // guessedGrandchild is the guessedChild that the children of a znode have, if Kafka has named them.
-func guessedGrandchild(path string) string { return guessedChild(model.ChildPath(path, "0")) }
+func guessedGrandchild(path string) string {
+	switch {
+	case path == model.TopicsPath:
+		return partitionsChild
+	case model.ParsePath(path).Kind == model.TopicPartitionsZnode:
+		return stateChild
+	}
+	return ""
+}
 
 // expect counts the children of a znode before they are listed, with the child that each probably has.
 func (m *Mirror) expect(path string, children int) {

@@ -31,41 +31,68 @@ type knownZnodes struct {
 	last    []seen
 }
 
-// placeOf splits a path. Place 0 is the key itself; then come key0, key0/state, key1, and so on.
-// A key that ends with partitionsChild also has the first ten partitions, so that a small topic needs no other.
-func placeOf(path string) (key string, place int) {
-	rest, isState := strings.CutSuffix(path, stateChild)
-	if rest == "" || rest[len(rest)-1] < '0' || rest[len(rest)-1] > '9' {
-		return path, 0
+// The places in a group. Its key is the path of a topic, or else a path without its last digit.
+const (
+	keyPlace        = 0
+	partitionsPlace = 1 // only of a topic
+	firstDigitPlace = 2 // each digit has two: the znode that ends with it, and its state
+)
+
+// groupSizes are for one znode, for a topic of two partitions, and for ten.
+var groupSizes = [...]int{1, firstDigitPlace + 2*2, firstDigitPlace + 2*10}
+
+// cutTopic splits the path of a topic, or one below it, after the topic's name. topic is "" for any other.
+func cutTopic(path string) (topic, below string) {
+	rest, ok := strings.CutPrefix(path, model.TopicsPath+"/")
+	switch slash := strings.IndexByte(rest, '/'); {
+	case !ok || rest == "" || slash == 0:
+		return "", path
+	case slash < 0:
+		return path, ""
+	default:
+		below = rest[slash:]
+		return path[:len(path)-len(below)], below
 	}
-	if place = 1 + 2*int(rest[len(rest)-1]-'0'); isState {
+}
+
+// placeOf splits a path. A topic shares its group with its first ten partitions, so that a small one needs no other.
+func placeOf(path string) (key string, place int) {
+	topic, below := cutTopic(path)
+	switch {
+	case below == "":
+		return path, keyPlace
+	case topic != "" && below == partitionsChild:
+		return topic, partitionsPlace
+	}
+	rest, isState := strings.CutSuffix(path, stateChild)
+	if len(rest) <= len(topic) || rest[len(rest)-1] < '0' || rest[len(rest)-1] > '9' {
+		return path, keyPlace
+	}
+	if place = firstDigitPlace + 2*int(rest[len(rest)-1]-'0'); isState {
 		place++
 	}
-	switch key = rest[:len(rest)-1]; {
-	case strings.HasSuffix(key, partitionsChild): // its places are taken
-		return path, 0
-	case strings.HasSuffix(key, partitionsChild+"/"):
-		return key[:len(key)-1], place
+	if key = rest[:len(rest)-1]; topic != "" && key[len(topic):] == partitionsChild+"/" {
+		return topic, place
 	}
 	return key, place
 }
 
 func pathAt(key string, place int) string {
-	if place == 0 {
+	switch place {
+	case keyPlace:
 		return key
+	case partitionsPlace:
+		return key + partitionsChild
 	}
-	if strings.HasSuffix(key, partitionsChild) {
-		key += "/"
+	if topic, below := cutTopic(key); topic != "" && below == "" {
+		key += partitionsChild + "/"
 	}
-	path := key + string(rune('0'+(place-1)/2))
-	if place%2 == 0 {
+	path := key + string(rune('0'+(place-firstDigitPlace)/2))
+	if (place-firstDigitPlace)%2 == 1 {
 		path += stateChild
 	}
 	return path
 }
-
-// groupSizes are for one znode, for a topic of two partitions, and for ten.
-var groupSizes = [...]int{1, 5, 21}
 
 // group is nil if there is none.
 func (k *knownZnodes) group(key string) []seen {

@@ -13,11 +13,12 @@ import (
 
 func TestKnownZnodesAreAMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	parts := []string{"/", "/a", "0", "1", "9", "/state", "/partitions"}
+	parts := []string{"/", "/a", "0", "1", "9", "/state", "/partitions", "/partitions/", "/partitions/1"}
+	starts := []string{"", model.TopicsPath, model.TopicsPath + "/a", model.TopicsPath + "/a1"}
 	var known knownZnodes
 	want := map[string]seen{}
-	for i := range 5000 {
-		path := ""
+	for i := range 20_000 {
+		path := starts[r.IntN(len(starts))]
 		for range 1 + r.IntN(4) {
 			path += parts[r.IntN(len(parts))]
 		}
