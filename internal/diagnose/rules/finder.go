@@ -12,15 +12,18 @@ import (
 // finder runs rules, and collects their findings.
 type finder struct {
 	*Checker
-	rule *Rule // that is running
-	list []model.Finding
+	// running is the rule's place in all. It changes for each rule and partition, and writing a pointer is slow
+	// while the garbage collector runs.
+	running int
+	list    []model.Finding
 	// evenIfDoomed lets the rules look at partitions of topics that are being deleted.
 	evenIfDoomed bool
 }
 
 // add notes a finding of the running rule. Its subject is in f. The result is valid until the next call.
 func (r *finder) add(f model.Finding, format string, args ...any) *model.Finding {
-	f.Kind, f.Severity, f.Text = string(r.rule.Kind), r.rule.Severity, fmt.Sprintf(format, args...)
+	rule := &all[r.running]
+	f.Kind, f.Severity, f.Text = string(rule.Kind), rule.Severity, fmt.Sprintf(format, args...)
 	r.list = append(r.list, f)
 	return &r.list[len(r.list)-1]
 }
@@ -102,16 +105,17 @@ func (c *Checker) FindingsAbout(s model.Subject) []model.Finding {
 func (c *Checker) FindingsOf(kinds ...Kind) []model.Finding {
 	r := &finder{Checker: c}
 	for _, kind := range kinds {
-		rule := byKind[kind]
-		if r.rule = rule; rule.Cluster != nil {
+		r.running = slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind })
+		rule := &all[r.running]
+		if rule.Cluster != nil {
 			rule.Cluster(r)
 		}
 		var checks topicChecks
 		if rule.Topic != nil {
-			checks.ofTopic = []*Rule{rule}
+			checks.ofTopic = []int{r.running}
 		}
 		if rule.Partition != nil {
-			checks.ofPartition = []*Rule{rule}
+			checks.ofPartition = []int{r.running}
 		}
 		if rule.Topic != nil || rule.Partition != nil {
 			for t := range c.view.Topics() {
@@ -125,8 +129,8 @@ func (c *Checker) FindingsOf(kinds ...Kind) []model.Finding {
 // ofDoomed lists what would be wrong with a partition if its topic were to stay.
 func (c *Checker) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.Finding {
 	r := &finder{Checker: c, evenIfDoomed: true}
-	for _, r.rule = range c.topicChecks().ofPartition {
-		r.rule.Partition(r, tp, p)
+	for _, r.running = range c.topicChecks().ofPartition {
+		all[r.running].Partition(r, tp, p)
 	}
 	return r.result()
 }
@@ -155,25 +159,25 @@ func (c *Checker) checkCluster() *finder {
 
 func (c *Checker) runClusterRules() []model.Finding {
 	r := &finder{Checker: c}
-	for i := range all {
-		if r.rule = &all[i]; r.rule.Cluster != nil && c.applies(r.rule) {
-			r.rule.Cluster(r)
+	for r.running = range all {
+		if rule := &all[r.running]; rule.Cluster != nil && c.applies(rule) {
+			rule.Cluster(r)
 		}
 	}
 	return r.list
 }
 
-// topicChecks are the rules that look into topics.
-type topicChecks struct{ ofTopic, ofPartition []*Rule }
+// topicChecks are the rules that look into topics, by their places in all.
+type topicChecks struct{ ofTopic, ofPartition []int }
 
 func (c *Checker) topicChecks() (out topicChecks) {
 	for i := range all {
 		rule := &all[i]
 		if rule.Topic != nil && c.znodes != nil && c.applies(rule) { // a controller's memory has no settings and no stray znodes
-			out.ofTopic = append(out.ofTopic, rule)
+			out.ofTopic = append(out.ofTopic, i)
 		}
 		if rule.Partition != nil && c.applies(rule) {
-			out.ofPartition = append(out.ofPartition, rule)
+			out.ofPartition = append(out.ofPartition, i)
 		}
 	}
 	return out
@@ -183,15 +187,15 @@ func (r *finder) checkTopic(t *model.Topic, rules topicChecks) {
 	if t.Unreadable != "" {
 		return
 	}
-	for _, r.rule = range rules.ofTopic {
-		r.rule.Topic(r, t)
+	for _, r.running = range rules.ofTopic {
+		all[r.running].Topic(r, t)
 	}
 	for n, p := range t.Partitions() {
 		if p.Assignment == nil {
 			continue
 		}
-		for _, r.rule = range rules.ofPartition {
-			r.rule.Partition(r, model.TP(t.Name, n), p)
+		for _, r.running = range rules.ofPartition {
+			all[r.running].Partition(r, model.TP(t.Name, n), p)
 		}
 	}
 }
@@ -257,9 +261,9 @@ func partitionOf(f *model.Finding) model.TopicPartition {
 // so the remedies can't be tried on it.
 func (c *Checker) OfFrame(f *model.Frame) []model.Finding {
 	r := &finder{Checker: c}
-	for i := range all {
-		if r.rule = &all[i]; r.rule.Frame != nil {
-			r.rule.Frame(r, f)
+	for r.running = range all {
+		if rule := &all[r.running]; rule.Frame != nil {
+			rule.Frame(r, f)
 		}
 	}
 	return r.list
@@ -300,9 +304,9 @@ func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 // changed, so there may be more.
 func OfTransitions(f *model.Frame) *model.Attention {
 	r := &finder{Checker: &Checker{view: f.View}}
-	for i := range all {
-		if r.rule = &all[i]; r.rule.Logged != nil {
-			r.rule.Logged(r, f)
+	for r.running = range all {
+		if rule := &all[r.running]; rule.Logged != nil {
+			rule.Logged(r, f)
 		}
 	}
 	out := &model.Attention{Unknown: "the logs cover only the partitions they mention", Concerns: Concerns(r.list), Deletions: Deletions(r.list)}
