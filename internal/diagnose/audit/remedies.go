@@ -1,10 +1,12 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -156,7 +158,7 @@ func (a *Audit) addExplained(list []model.Finding) {
 // partForFindings leaves out the topics that no finding is about and that are not also wanted, those that keep every controller from
 // starting, and others if there are too many. It keeps each topic that can lose records or stops brokers.
 func partForFindings(f *state.Snapshot, list []model.Finding, also []string) *state.Snapshot {
-	wanted, risky, blamed := setOf(also), map[string]bool{}, map[string]bool{}
+	wanted, risky, blamed := slices.Clone(also), map[string]bool{}, map[string]bool{}
 	for i := range list {
 		x := &list[i]
 		if rules.KindOf(x) == rules.ControllerCannotStart {
@@ -164,26 +166,33 @@ func partForFindings(f *state.Snapshot, list []model.Finding, also []string) *st
 			continue
 		}
 		if tp, err := model.ParseTopicPartition(x.Partition); err == nil && x.Partition != "" {
-			if wanted[tp.Topic] = true; rules.KindOf(x) == rules.UncleanElectionImminent {
+			if wanted = append(wanted, tp.Topic); rules.KindOf(x) == rules.UncleanElectionImminent {
 				risky[tp.Topic] = true
 			}
 		}
 		if rules.KindOf(x) == rules.SettingStopsBrokers || model.IsInternalTopic(x.Topic) {
 			risky[x.Topic] = true
 		}
-		wanted[x.Topic], wanted[model.ParsePath(x.Path).Topic] = true, true
-	}
-	left := maxTried
-	if topics := f.Znodes.Find(model.TopicsPath); topics != nil {
-		for topic, n := range topics.Children() {
-			if left <= 0 && !risky[topic] || blamed[model.TopicPath(topic)] {
-				delete(wanted, topic)
-			} else if partitions := n.Child("partitions"); wanted[topic] && partitions != nil {
-				left -= partitions.Len()
+		for _, topic := range [...]string{x.Topic, model.ParsePath(x.Path).Topic} {
+			if topic != "" {
+				wanted = append(wanted, topic)
 			}
 		}
 	}
-	out := f.OnlyTopics(func(topic string) bool { return wanted[topic] })
+	slices.Sort(wanted)
+	kept, left, topics := map[string]bool{}, maxTried, cmp.Or(f.Znodes.Find(model.TopicsPath), &znodes.Node{})
+	for _, topic := range slices.Compact(wanted) {
+		if n := topics.Child(topic); n != nil {
+			if left <= 0 && !risky[topic] || blamed[model.TopicPath(topic)] {
+				continue
+			}
+			if partitions := n.Child("partitions"); partitions != nil {
+				left -= partitions.Len()
+			}
+		}
+		kept[topic] = true
+	}
+	out := f.OnlyTopics(func(topic string) bool { return kept[topic] })
 	for path := range blamed {
 		out.Znodes.Remove(path)
 	}
