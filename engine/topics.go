@@ -19,12 +19,11 @@ type newTopic struct {
 // Kafka: KafkaController.registerPartitionModificationsHandlers,
 // KafkaZkClient.getReplicaAssignmentAndTopicIdForTopics.
 func (e *Engine) readNewTopics(topics []string) ([]newTopic, error) {
-	for _, t := range topics {
-		e.listenNode(model.TopicPath(t))
-	}
 	ops := make([]model.Op, len(topics))
 	for i, t := range topics {
-		ops[i] = e.getOp(model.TopicPath(t))
+		path := model.TopicPath(t)
+		e.listenNode(path)
+		ops[i] = e.getOp(path)
 	}
 	results, err := e.call("get_topic", ops)
 	if err != nil {

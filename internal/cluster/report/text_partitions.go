@@ -23,7 +23,8 @@ type partitionLists struct {
 
 func newPartitionLists(p *term.Printer, s *state.Cluster, limit int) *partitionLists {
 	v := s.View()
-	topics := slices.SortedFunc(v.Topics(), func(a, b *model.Topic) int {
+	topics := slices.AppendSeq(make([]*model.Topic, 0, v.TopicCount), v.Topics())
+	slices.SortFunc(topics, func(a, b *model.Topic) int {
 		return cmp.Or(term.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
 	})
 	return &partitionLists{Printer: p, cluster: s, topics: topics, limit: limit}

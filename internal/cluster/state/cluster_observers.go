@@ -36,8 +36,11 @@ func decodePlacement(z *model.Znode) *placement {
 
 // decodeObservers reads the observers that a topic's znode lists, by partition.
 func decodeObservers(data []byte) map[int32][]int32 {
+	if !bytes.Contains(data, []byte(`observers"`)) { // a search for a quote would stop at each key
+		return nil
+	}
 	var topic struct{ Observers map[int32][]int32 }
-	if !bytes.Contains(data, []byte(`"observers"`)) || json.Unmarshal(data, &topic) != nil {
+	if json.Unmarshal(data, &topic) != nil {
 		return nil
 	}
 	return topic.Observers

@@ -91,7 +91,7 @@ func (c *children) with(gen uint64, name string, child *Node) *children {
 	case c.many == nil:
 		many := &cow.Map[*Node]{}
 		many.Put(gen, c.name, c.only)
-		c = &children{many: many}
+		*c = children{many: many}
 	}
 	c.many.Put(gen, name, child)
 	return c
