@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
@@ -47,34 +48,31 @@ func commandRole(args []string) (err error) {
 
 const costRuns = 3
 
-// costOfCommand is the fastest of some runs, each in a process of its own.
+// costOfOneRun runs a command in a process of its own, which must end with that code.
+func costOfOneRun(b *testing.B, code int, args ...string) (c commandCost) {
+	if runRole(b, "command 0 0", &c, args...); c.Code != code {
+		b.Fatalf("%v: exit code %d, want %d", args, c.Code, code)
+	}
+	return c
+}
+
+// costOfCommand is the fastest of some runs.
 func costOfCommand(b *testing.B, code int, args []string) (best commandCost) {
 	for i := range costRuns {
-		var c commandCost
-		if runRole(b, "command 0 0", &c, args...); c.Code != code {
-			b.Fatalf("%v: exit code %d, want %d", args, c.Code, code)
-		}
-		if i == 0 || c.Millis < best.Millis {
+		if c := costOfOneRun(b, code, args...); i == 0 || c.Millis < best.Millis {
 			best = c
 		}
 	}
 	return best
 }
 
-// serveSick serves a cluster of 30 brokers, three of which are down, and counts the znodes that it is asked for.
-func serveSick(b *testing.B, topics, partitions int) (addr string, reads *atomic.Int64) {
+// sickCluster returns the znodes of 30 brokers, three of which are down, without /controller.
+func sickCluster(b *testing.B, topics, partitions int) []server.Znode {
 	const brokers, down = 30, 3
-	reads = new(atomic.Int64)
-	store := server.NewStore(server.Options{Intercept: func(r server.Request) server.Verdict {
-		reads.Add(int64(len(r.Paths)))
-		return server.Verdict{}
-	}})
 	znodes := clusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		first, shift := int32(topic+partition), int32(topic/brokers+partition/brokers)%(brokers-2)
 		return []int32{first%brokers + 1, (first+shift+1)%brokers + 1, (first+shift+2)%brokers + 1}, 0
 	})
-	session, _ := store.CreateSession(time.Hour)
-	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: model.EncodeController(2, brokers, 1, -1), Owner: session})
 	znodes = slices.DeleteFunc(znodes, func(z server.Znode) bool {
 		ref := model.ParsePath(z.Path)
 		return ref.Kind == model.BrokerZnode && ref.Broker <= down
@@ -92,7 +90,22 @@ func serveSick(b *testing.B, topics, partitions int) (addr string, reads *atomic
 		}
 		z.Data = model.EncodePartitionState(l)
 	}
-	if err := store.Load(znodes); err != nil {
+	return withIDsAndSettings(b, znodes)
+}
+
+// sickController is the data of /controller for a sickCluster.
+func sickController() []byte { return model.EncodeController(2, 30, 1, -1) }
+
+// serveSick serves a sickCluster, and counts the znodes that it is asked for.
+func serveSick(b *testing.B, topics, partitions int) (addr string, reads *atomic.Int64) {
+	reads = new(atomic.Int64)
+	store := server.NewStore(server.Options{Intercept: func(r server.Request) server.Verdict {
+		reads.Add(int64(len(r.Paths)))
+		return server.Verdict{}
+	}})
+	session, _ := store.CreateSession(time.Hour)
+	controller := server.Znode{Path: model.ControllerPath, Data: sickController(), Owner: session}
+	if err := store.Load(append(sickCluster(b, topics, partitions), controller)); err != nil {
 		b.Fatal(err)
 	}
 	zooKeeper := server.NewServer(store, server.ServerOptions{})
@@ -102,6 +115,26 @@ func serveSick(b *testing.B, topics, partitions int) (addr string, reads *atomic
 		b.Fatal(err)
 	}
 	return address.String(), reads
+}
+
+// withIDsAndSettings gives each topic what Kafka has written for it since 2.8.
+func withIDsAndSettings(b *testing.B, znodes []server.Znode) []server.Znode {
+	random := rand.NewChaCha8([32]byte{})
+	settings := []server.Znode{{Path: model.ConfigPath}, {Path: model.ConfigTopicsPath}}
+	for i := range znodes {
+		z := &znodes[i]
+		if ref := model.ParsePath(z.Path); ref.Kind == model.TopicZnode {
+			a, _, err := model.DecodeTopic(z.Path, z.Data)
+			if err != nil {
+				b.Fatal(err)
+			}
+			a.Version = 3
+			_, _ = random.Read(a.ID[:]) // it never fails
+			z.Data = model.EncodeTopic(a)
+			settings = append(settings, server.Znode{Path: model.TopicConfigPath(ref.Topic), Data: model.EncodeConfig(nil)})
+		}
+	}
+	return append(znodes, settings...)
 }
 
 // Only the command's own process counts, and not the server.
@@ -117,7 +150,6 @@ func BenchmarkQuestions(b *testing.B) {
 	}{
 		{scaleTopics, scalePartitions, append(whole, question{"check --if-down 7", exitFound}, question{"elect preview --all", exitFound},
 			question{"topics list", exitOK}, question{"topics describe orders-of-the-day-0000", exitOK})},
-		{50_000, 2, whole},
 		{10 * scaleTopics, scalePartitions, whole},
 	} {
 		b.Run(fmt.Sprintf("%dx%d", c.topics, c.partitions), func(b *testing.B) {

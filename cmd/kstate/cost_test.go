@@ -126,8 +126,8 @@ func costMain(role string) int {
 	case err != nil:
 	case what == "serve":
 		err = serveRole(w, h)
-	case what == "observe":
-		err = observeRole(addr, w, h)
+	case what == "observe" || what == "start":
+		err = observeRole(addr, w, h, what == "start")
 	case what == "command":
 		err = commandRole(os.Args[1:])
 	case what == "lab":

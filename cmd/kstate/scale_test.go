@@ -120,9 +120,16 @@ func BenchmarkObservingALargeCluster(b *testing.B) {
 
 // The same with a real ZooKeeper.
 func BenchmarkRealObservingALargeCluster(b *testing.B) {
+	addr := serveReal(b, largeCluster(), roleHolder())
+	for b.Loop() {
+		observeLarge(b, addr)
+	}
+}
+
+// serveReal starts a real ZooKeeper with these znodes, and with that data in /controller.
+func serveReal(b *testing.B, znodes []server.Znode, controller []byte) (addr string) {
 	z := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2"))
 	conn := realkafka.Dial(b, z.Addr)
-	znodes := largeCluster()
 	var ops []any
 	for i := range znodes {
 		ops = append(ops, &zk.CreateRequest{Path: znodes[i].Path, Data: znodes[i].Data, Acl: zk.WorldACL(zk.PermAll)})
@@ -133,12 +140,10 @@ func BenchmarkRealObservingALargeCluster(b *testing.B) {
 			ops = nil
 		}
 	}
-	if _, err := conn.Create(model.ControllerPath, roleHolder(), zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
+	if _, err := conn.Create(model.ControllerPath, controller, zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
 		b.Fatal(err)
 	}
-	for b.Loop() {
-		observeLarge(b, z.Addr)
-	}
+	return z.Addr
 }
 
 // observeLarge prints the figures. The aims: the first screen in 1 s, the whole picture in the
@@ -220,8 +225,8 @@ func serveRole(topics, partitions int) error {
 }
 
 // observeRole observes the cluster and prints the result. It only has a screen if a size is
-// given.
-func observeRole(addr string, w, h int) error {
+// given. With onlyStart, it does not wait to measure the time at rest.
+func observeRole(addr string, w, h int, onlyStart bool) error {
 	began := time.Now()
 	forObservers.grant()
 	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly(), OnFound: expectZnodes})
@@ -231,14 +236,14 @@ func observeRole(addr string, w, h int) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if w > 0 {
-		return app.Observe(ctx, app.ObserveOptions{Conn: conn, Source: addr}, func(s app.Screen) error { return measureObserver(ctx, s, addr, began, w, h) })
+		return app.Observe(ctx, app.ObserveOptions{Conn: conn, Source: addr}, func(s app.Screen) error { return measureObserver(ctx, s, addr, began, w, h, onlyStart) })
 	}
 	o := observe.New(observe.Options{Conn: conn, Source: addr, Config: state.DefaultConfig()})
 	go o.Run(ctx)
-	return measureObserver(ctx, app.Screen{Frames: o.Frames()}, addr, began, w, h)
+	return measureObserver(ctx, app.Screen{Frames: o.Frames()}, addr, began, w, h, onlyStart)
 }
 
-func measureObserver(ctx context.Context, o app.Screen, addr string, began time.Time, w, h int) (err error) {
+func measureObserver(ctx context.Context, o app.Screen, addr string, began time.Time, w, h int, onlyStart bool) (err error) {
 	var report observed
 	whole, follows := make(chan struct{}), make(chan struct{})
 	followed := sync.OnceFunc(func() { report.FollowMillis = time.Since(began).Milliseconds(); close(follows) })
@@ -294,10 +299,12 @@ func measureObserver(ctx context.Context, o app.Screen, addr string, began time.
 	runtime.GC()
 	runtime.ReadMemStats(&m)
 	seen.LiveMB = m.HeapAlloc >> 20
-	time.Sleep(2 * costWarmUp)
-	cpu, from := cpuTime(), time.Now()
-	time.Sleep(2 * costWindow)
-	seen.Idle = (cpuTime() - cpu).Seconds() / time.Since(from).Seconds()
+	if !onlyStart {
+		time.Sleep(2 * costWarmUp)
+		cpu, from := cpuTime(), time.Now()
+		time.Sleep(2 * costWindow)
+		seen.Idle = (cpuTime() - cpu).Seconds() / time.Since(from).Seconds()
+	}
 	if seen.PeakMB, err = cost.Peak(os.Getpid()); err != nil {
 		return err
 	}
