@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"kstate/engine"
+	"kstate/internal/testkit/property"
 	"kstate/model"
 )
 
@@ -106,7 +107,7 @@ func (x played) String() string {
 
 func TestForksGoTheirOwnWay(t *testing.T) {
 	waiting := 0
-	often(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		players := forks(t)
 		if _, n := players[1].Queue(0); n > 0 {
 			waiting++
@@ -130,7 +131,7 @@ func TestForksGoTheirOwnWay(t *testing.T) {
 
 // This is for the race detector.
 func TestForksInParallel(t *testing.T) {
-	often(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		players := forks(t)
 		errs := make([]error, len(players))
 		var group sync.WaitGroup

@@ -1,18 +1,16 @@
 package engine_test
 
 import (
-	"flag"
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"kstate/engine"
-	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/property"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -422,26 +420,8 @@ func describe(p *model.Partition) string {
 	return s
 }
 
-// often checks a property with a hundred histories, or with three hundred if the tests
-// run all their rounds. The histories are always the same, so that a failure comes from
-// the last change. -rapid.seed N tries others.
-func often(t *testing.T, property func(*rapid.T)) {
-	const name = "rapid.seed"
-	seed := flag.Lookup(name)
-	given := seed.Value.String()
-	defer func() { seed.Value.Set(given) }()
-	for round := range rounds.Of(1, 3) {
-		if given == "0" {
-			if err := seed.Value.Set(strconv.Itoa(round + 1)); err != nil {
-				t.Fatal(err)
-			}
-		}
-		rapid.Check(t, property)
-	}
-}
-
 func TestRandomHistoriesWithoutFaults(t *testing.T) {
-	often(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		s := live(rt, history(false).Draw(rt, "history"), false, nil)
 		defer s.engine.Close()
 		s.heal()
@@ -454,7 +434,7 @@ func TestRandomHistoriesWithoutFaults(t *testing.T) {
 }
 
 func TestRandomHistoriesWithFaults(t *testing.T) {
-	often(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		s := live(rt, history(true).Draw(rt, "history"), true, nil)
 		defer s.engine.Close()
 		if s.fault = nil; !s.stopped {
@@ -466,7 +446,7 @@ func TestRandomHistoriesWithFaults(t *testing.T) {
 
 // The same history always gives the same steps, byte for byte.
 func TestHistoriesRepeat(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		h := history(true).Draw(rt, "history")
 		var one, two strings.Builder
 		live(rt, h, true, &one).engine.Close()

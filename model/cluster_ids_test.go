@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"kstate/internal/testkit/property"
 )
 
 func TestEachForkHasItsOwnTopicIDs(t *testing.T) {
@@ -13,7 +15,7 @@ func TestEachForkHasItsOwnTopicIDs(t *testing.T) {
 		want map[Uuid]string
 	}
 	ids := []Uuid{{1}, {2}, {3}}
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		forks := []fork{{NewCluster(), map[Uuid]string{}}}
 		drawFork := func(t *rapid.T) fork { return forks[rapid.IntRange(0, len(forks)-1).Draw(t, "fork")] }
 		t.Repeat(map[string]func(*rapid.T){

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"kstate/internal/testkit/property"
 )
 
 // clusterWriter draws random writes to a cluster: every method that changes one.
@@ -109,7 +111,7 @@ func picture(v *View) string {
 }
 
 func TestAFrozenViewNeverChanges(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		c := NewCluster()
 		var views []*View
 		var pictures []string
@@ -128,7 +130,7 @@ func TestAFrozenViewNeverChanges(t *testing.T) {
 }
 
 func TestCountsEqualARecount(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		c := NewCluster()
 		actions := clusterWriter{c}.actions()
 		actions["Freeze"] = func(*rapid.T) { c.Freeze() }

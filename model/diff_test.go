@@ -5,12 +5,14 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"kstate/internal/testkit/property"
 )
 
 // Whatever is written to a cluster, the diff has each topic that comes or goes and each partition whose
 // leader or ISR changes, and nothing if nothing was written.
 func TestADiffMissesNothing(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		c := NewCluster()
 		t.Repeat(clusterWriter{c}.actions())
 		before := c.Freeze()

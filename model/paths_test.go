@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"kstate/internal/testkit/property"
 )
 
 // pathOf is the inverse of ParsePath for the kinds that have fields, or a fixed
@@ -87,7 +89,7 @@ func TestParsePath(t *testing.T) {
 
 func TestParsePathInverts(t *testing.T) {
 	name := rapid.StringMatching(`[^/]{1,12}`)
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		tp := TP(name.Draw(t, "topic"), rapid.Int32().Draw(t, "partition"))
 		entity := rapid.SampledFrom([]string{"topics", "clients", "users", "brokers", "ips"}).Draw(t, "entity")
 		for _, path := range append(PersistentPaths(), TopicPath(tp.Topic), TopicPartitionsPath(tp.Topic), TopicPartitionPath(tp), TopicPartitionStatePath(tp),

@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"kstate/internal/testkit/property"
 )
 
 // Leads and Hosts, kept as the cluster changes, equal a recount.
 func TestSharesEqualARecount(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		c := NewCluster()
 		broker := rapid.Int32Range(0, 3)
 		for range rapid.IntRange(1, 60).Draw(t, "writes") {

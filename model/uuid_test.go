@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"kstate/internal/testkit/property"
 )
 
 func TestUuid(t *testing.T) {
@@ -40,7 +42,7 @@ func TestUuidReserved(t *testing.T) {
 			t.Errorf("%s: reserved %v, zero %v, %v", text, id.Reserved(), id.IsZero(), err)
 		}
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		id := Uuid(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "id"))
 		back, err := ParseUuid(id.String())
 		if err != nil || back != id || len(id.String()) != 22 {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"kstate/internal/testkit/property"
 )
 
 func drawIDList(t *rapid.T, label string) []int32 {
@@ -51,7 +53,7 @@ func sameAgain[T any](t *rapid.T, what string, want, got T, err error) {
 
 // TestRoundTrips: what is encoded decodes to the same value.
 func TestRoundTrips(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		state := drawStateZnode(t)
 		gotState, present, err := DecodePartitionState("/s", EncodePartitionState(state))
 		sameAgain(t, "state", state, gotState, err)
@@ -88,7 +90,7 @@ func TestRoundTrips(t *testing.T) {
 }
 
 func TestBrokerRoundTrip(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		want := BrokerRegistration{Version: rapid.Int32Range(2, 5).Draw(t, "version"), JMXPort: rapid.Int32().Draw(t, "jmx"), Timestamp: "17"}
 		want.ID = rapid.Int32().Draw(t, "id")
 		listeners := rapid.SliceOfNDistinct(rapid.StringMatching(`[A-Z][A-Z_0-9]{0,8}`), 0, 6, rapid.ID).Draw(t, "listeners")
@@ -128,7 +130,7 @@ func mutated(t *rapid.T, text string) []byte {
 // TestScanAgreesWithTree: the scans for Kafka's own text say nothing that the
 // tree reader would not say.
 func TestScanAgreesWithTree(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		data := mutated(t, string(EncodePartitionState(drawStateZnode(t))))
 		var scanned LeaderIsrAndControllerEpoch
 		if scanPartitionState(data, &scanned) {
@@ -161,7 +163,7 @@ func TestScanAgreesWithTree(t *testing.T) {
 
 // TestScanReadsKafkasText: the scans do take what Kafka writes.
 func TestScanReadsKafkasText(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var l LeaderIsrAndControllerEpoch
 		if data := EncodePartitionState(drawStateZnode(t)); !scanPartitionState(data, &l) {
 			t.Fatalf("not scanned: %s", data)

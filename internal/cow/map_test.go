@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"kstate/internal/testkit/property"
 )
 
 // side is a copy of a map, with an ordinary map that has had the same changes.
@@ -18,7 +20,7 @@ type side struct {
 
 // However often a map is copied, and whichever copy is changed, each has its own content.
 func TestCopiesAreIndependent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		sides := []*side{{twin: map[string]int{}}}
 		any := func(t *rapid.T) *side { return sides[rapid.IntRange(0, len(sides)-1).Draw(t, "side")] }
 		// More keys than a chunk holds, in runs so that chunks split.
@@ -60,7 +62,7 @@ func TestCopiesAreIndependent(t *testing.T) {
 
 // Whatever was asked before, and in whatever copy, the finger does not change the answer.
 func TestTheFingerIsOnlyAHint(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var m Map[int]
 		keys := rapid.IntRange(1, 3*chunkMax).Draw(t, "keys")
 		for n := range keys {

@@ -7,11 +7,12 @@ import (
 	"pgregory.net/rapid"
 
 	"kstate/internal/config"
+	"kstate/internal/testkit/property"
 	"kstate/model"
 )
 
 func TestAForkAndItsOriginalGoTheirOwnWays(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		change := func(clusters ...*Cluster) {
 			for range rapid.IntRange(0, 30).Draw(t, "changes") {
 				z := drawZnode(t)

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/testkit/property"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 
@@ -215,7 +216,7 @@ func picture(s *Cluster) string {
 // A survey that gets change after change must give the same answers as a new one that gets
 // only the last state of each znode, in another order.
 func TestChangesInAnyOrderEndInTheSameSurvey(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		s := NewCluster(DefaultConfig())
 		tree := map[string]model.Znode{}
 		var frozen []*model.View

@@ -75,6 +75,7 @@ var packages = map[string]rule{
 	"internal/testkit/cireport":  {},
 	"internal/testkit/parsers":   {},
 	"internal/testkit/rounds":    {},
+	"internal/testkit/property":  {own: []string{"internal/testkit/rounds"}, modules: []string{"pgregory.net/rapid"}},
 	"internal/testkit/testmain":  {},
 	"internal/testkit/cost":      {},
 	"internal/testkit/compat":    {},

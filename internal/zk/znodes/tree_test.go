@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"kstate/internal/testkit/property"
 	"kstate/model"
 )
 
@@ -40,7 +41,7 @@ func (w *twin) check(t *rapid.T) {
 
 // TestForksAreIndependent forks trees again and again and changes them all in random ways.
 func TestForksAreIndependent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		all := []*twin{{New(), map[string]string{"/": ""}}}
 		name := rapid.SampledFrom([]string{"a", "b", "c", "d"})
 		for step := range rapid.IntRange(1, 80).Draw(t, "steps") {
