@@ -31,9 +31,9 @@ func (c *Checker) partition(e *model.Explanation, tp model.TopicPartition) bool 
 	e.Availability, e.Leadership = c.verdict(p)
 	e.Replicas = c.candidates(tp, p)
 	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p), c.epochEvidence(), c.controllerEvidence())
-	if see := c.lookup(model.TopicPartitionStatePath(tp)); p.State == model.NoPartitionState && see.Err != "" && see.Version == nil {
+	if why := c.whyUnseen(tp, p); why != "" {
 		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
-		e.Answer = "It is not known whether " + tp.String() + " is online: " + see.Err
+		e.Answer = "It is not known whether " + tp.String() + " is online: " + why
 		return true
 	}
 	if p.State != model.OnlinePartition && len(c.why(tp)) == 0 { // a takeover or a new topic, between two steps
@@ -507,4 +507,15 @@ func implied(word string, p *model.Partition, why []string) bool {
 		return isrDown && len(model.Without(p.Assignment.Replicas, p.ISR())) == 0
 	}
 	return false
+}
+
+// whyUnseen is why kstate could not read the state of a partition; empty if it could.
+func (c *Checker) whyUnseen(tp model.TopicPartition, p *model.Partition) string {
+	if p.State != model.NoPartitionState {
+		return ""
+	}
+	if see := c.lookup(model.TopicPartitionStatePath(tp)); see.Version == nil {
+		return see.Err
+	}
+	return ""
 }

@@ -86,10 +86,13 @@ func (c *Checker) notDeleting(e *model.Explanation, name string) {
 		e.Answer = name + " is broken: " + e.Causes[0].Subject
 		return
 	}
-	var bad []int32
+	var bad, unseen []int32
 	t := c.view.Topic(name)
 	for n, p := range t.Partitions() {
-		if p.State != model.OnlinePartition {
+		switch {
+		case c.whyUnseen(model.TP(name, n), p) != "":
+			unseen = append(unseen, n)
+		case p.State != model.OnlinePartition:
 			bad = append(bad, n)
 		}
 	}
@@ -100,6 +103,10 @@ func (c *Checker) notDeleting(e *model.Explanation, name string) {
 		e.Causes = append(e.Causes, model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("no leader for %d of %s: %s", len(bad), model.Plural(t.PartitionCount(), "partition"), model.FirstOf(bad, numbersShown, ",")), Holds: true,
 			Evidence: []model.Evidence{c.stateEvidence(model.TP(name, bad[0]))}, Resumes: seePartition(model.TP(name, bad[0]))})
 		e.Answer = name + " has " + e.Causes[0].Subject
+	case len(unseen) > 0:
+		e.Undecided = true
+		e.Answer = fmt.Sprintf("It is not known whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
+			c.whyUnseen(model.TP(name, unseen[0]), t.Partition(unseen[0])))
 	case t != nil && t.PartitionCount() > 0:
 		e.Answer += ", and each partition has a leader"
 	}
