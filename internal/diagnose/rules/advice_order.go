@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -179,8 +180,12 @@ func (c *Checker) IfDisksKept(a model.Advice) (conditional model.Advice, otherwi
 }
 
 // WithPrerequisites puts before an advice what a real cluster needs for it, and a copy does not: no broker
-// starts until the settings that stop it are gone.
+// starts until the settings that stop it are gone. Advice that no copy can try gets a warning if it
+// would end the last controller.
 func (c *Checker) WithPrerequisites(a model.Advice) model.Advice {
+	if a.Steps == nil && !c.hasSuccessor() && movesController(&a) {
+		a.Caveat = strings.TrimSuffix("no other broker can become the controller now, so fix that first: see kstate why controller; "+a.Caveat, "; ")
+	}
 	if !slices.ContainsFunc(a.Steps, func(s model.Change) bool { return s.Do == "broker_up" }) {
 		return a
 	}
@@ -197,4 +202,14 @@ func (c *Checker) WithPrerequisites(a model.Advice) model.Advice {
 		first.Do = fmt.Sprintf("remove the settings of %d topics with which no broker starts (kstate audit lists them)", len(fatal))
 	}
 	return then(first, a)
+}
+
+func movesController(a *model.Advice) bool {
+	move := moveController()
+	for _, action := range a.Actions() {
+		if action.Command == move.Command {
+			return true
+		}
+	}
+	return false
 }

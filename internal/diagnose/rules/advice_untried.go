@@ -27,7 +27,7 @@ func (c *Checker) AddUntried(list, ofFrame []model.Finding) {
 		}
 		for _, a := range c.causeOf(f).Resumes {
 			if a.Steps == nil && a.Do != seeWhyWords { // one with steps was tried, and has not helped
-				try = append(try, a.Remedy)
+				try = append(try, c.WithPrerequisites(a).Remedy)
 			}
 		}
 		f.Try = try
