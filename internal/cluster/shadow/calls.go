@@ -167,13 +167,13 @@ func (f *follower) answerAwaited() bool {
 		}
 	}
 	if len(w.left) > 0 {
-		limit := w.since + awaitMillis
-		if f.suspect {
-			limit = w.since + silentMillis
-		}
-		if f.now < limit {
+		if limit := f.deadline(w); f.now < limit {
 			f.wake(limit)
 			return false
+		}
+		if f.roles > 0 { // the controller went before it came to these writes
+			f.stop()
+			return true
 		}
 		f.abandon(w)
 	}
@@ -183,6 +183,17 @@ func (f *follower) answerAwaited() bool {
 	}
 	f.settle(model.Result{Ops: w.results})
 	return true
+}
+
+// deadline is when writes that are still missing are given up. That is soon, if none can be made any more.
+func (f *follower) deadline(w *await) int64 {
+	switch {
+	case f.roles > 0:
+		return max(w.since, f.roleAt) + unclaimedMillis
+	case f.suspect:
+		return w.since + silentMillis
+	}
+	return w.since + awaitMillis
 }
 
 // abandon refuses the writes that the real controller has not made in time.

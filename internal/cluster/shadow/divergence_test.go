@@ -215,3 +215,21 @@ func TestADeletionFromBeforeIsNoSurprise(t *testing.T) {
 		t.Errorf("status %+v", st)
 	}
 }
+
+// Writes that were due when the controller went are not waited for, and nobody is blamed for them.
+func TestAControllerGoesInTheMiddleOfItsWork(t *testing.T) {
+	s := newScene(t, nil, 1, 2)
+	s.topic("a", []int32{1, 2})
+	s.topic("b", []int32{1, 2})
+	s.attach()
+	s.stopped = true
+	s.grow("a", 2, 1)
+	s.pass(500)
+	s.grow("b", 2, 1)
+	s.create(model.TopicPartitionPath(model.TP("b", 1)), nil)
+	s.world.Expire()
+	s.pass(1_500)
+	if st := s.f.state(); st.Following || len(s.news.Divergences) > 0 {
+		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
+	}
+}

@@ -61,7 +61,8 @@ type follower struct {
 	decoded *model.View // of the tree with all pending changes; may be nil
 	changes *changes
 	synced  bool
-	roles   int // pending changes of /controller and its epoch
+	roles   int   // pending changes of /controller and its epoch
+	roleAt  int64 // when the last of them was seen
 
 	eng        *engine.Engine  // nil while there is no controller to follow
 	term       int32           // controller epoch of the last engine
@@ -141,7 +142,7 @@ func (f *follower) queue(c Update) {
 		f.await.fresh = append(f.await.fresh, c.Znode.Path)
 	}
 	if p := f.changes.add(c, known, f.now); isRole(p.ref.Kind) {
-		f.roles++
+		f.roles, f.roleAt = f.roles+1, f.now
 	}
 }
 
