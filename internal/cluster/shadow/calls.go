@@ -190,10 +190,22 @@ func (f *follower) deadline(w *await) int64 {
 	switch {
 	case f.roles > 0:
 		return max(w.since, f.roleAt) + unclaimedMillis
+	case f.inDeletedTopics(w):
+		return w.since + settleMillis
 	case f.suspect:
 		return w.since + silentMillis
 	}
 	return w.since + awaitMillis
+}
+
+// inDeletedTopics tells that the missing writes are all in topics that are gone by now.
+func (f *follower) inDeletedTopics(w *await) bool {
+	for path := range w.left {
+		if !f.changes.deletes(model.ParsePath(path).Topic) {
+			return false
+		}
+	}
+	return true
 }
 
 // abandon refuses the writes that the real controller has not made in time.
@@ -205,8 +217,10 @@ func (f *follower) abandon(w *await) {
 			continue
 		}
 		w.results[i] = model.OpResult{Code: refusal}
-		if n++; n <= divergencesTold {
-			ref := model.ParsePath(op.Path)
+		ref := model.ParsePath(op.Path)
+		if f.changes.deletes(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
+			f.early[ref.Topic] = true
+		} else if n++; n <= divergencesTold {
 			subject := op.Path
 			if ref.Kind == model.PartitionStateZnode {
 				subject = ref.TopicPartition().String()

@@ -111,6 +111,11 @@ func (q *changes) any(holds func(*pending) bool) bool {
 	return slices.ContainsFunc(q.list, func(p *pending) bool { return !p.taken && holds(p) })
 }
 
+// deletes tells whether a pending change removes a topic's own znode.
+func (q *changes) deletes(topic string) bool {
+	return topic != "" && slices.ContainsFunc(q.byPath[model.TopicPath(topic)], func(p *pending) bool { return p.Znode.Missing })
+}
+
 // topics are those that have a pending change.
 func (q *changes) topics() map[string]bool {
 	out := map[string]bool{}

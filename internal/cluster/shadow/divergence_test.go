@@ -233,3 +233,37 @@ func TestAControllerGoesInTheMiddleOfItsWork(t *testing.T) {
 		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
 	}
 }
+
+// A new controller reads the cluster some time after its election. If a topic has grown and is to be
+// deleted by then, it never creates the new partitions.
+func TestATopicGrowsAndIsDeletedDuringATakeover(t *testing.T) {
+	for name, blind := range map[string]bool{"each step is read": false, "only the end is read": true} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t, nil, 1, 2, 3)
+			s.topic("t", []int32{1, 2})
+			s.topic("u", []int32{3, 2})
+			s.attach()
+			s.world.Expire()
+			s.pass(500)
+			s.stopsAt = func() bool { return s.exists(model.ControllerPath) }
+			s.world.Renew()
+			s.pass(500)
+			s.grow("t", 2, 1)
+			s.pass(200)
+			s.create(model.DeleteTopicPath("t"), nil)
+			s.pass(200)
+			s.stopsAt, s.blind = nil, blind
+			s.pass(2_000)
+			if s.exists(model.TopicPath("t")) {
+				t.Fatal("the topic is still there")
+			}
+			if s.f.changes.head() != nil {
+				t.Errorf("the follower is behind: %v", s.f)
+			}
+			if s.pass(20_000); len(s.news.Divergences) > 0 {
+				t.Errorf("divergences %v", s.news.Divergences)
+			}
+			s.step("broker 3 dies", func() { s.kill(3) })
+		})
+	}
+}

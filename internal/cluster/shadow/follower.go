@@ -83,7 +83,7 @@ type follower struct {
 	event          currentEvent
 	held           []held
 	doubted        map[string]bool // topics whose replicas are no longer assumed to be deleted
-	early          map[string]bool // topics that were being deleted when the engine started
+	early          map[string]bool // topics whose deletion began before the engine knew of it
 	deleteOff      bool            // the controller drops requests to delete a topic
 	reread, verify []model.TopicPartition
 	draws          uint64 // random ids so far

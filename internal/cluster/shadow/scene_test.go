@@ -28,6 +28,7 @@ type scene struct {
 	asks    uint64
 	mute    map[int32]bool // brokers that do not answer StopReplica
 	stopped bool           // the controller's process rests
+	stopsAt func() bool    // and it rests while this holds; may be nil
 	paths   []string       // changed, not yet read by the mirror
 	blind   bool           // the mirror reads later: what is overwritten is never seen
 	late    bool           // the mirror reads nothing for now
@@ -108,7 +109,7 @@ func (s *scene) respond(broker int32, r model.ControlRequest) (model.ControlResp
 func (s *scene) run() {
 	s.t.Helper()
 	for range 100_000 {
-		if s.stopped {
+		if s.stopped || s.stopsAt != nil && s.stopsAt() {
 			break
 		}
 		for in, ok := s.world.Next(); ok; in, ok = s.world.Next() {
@@ -243,6 +244,11 @@ func (s *scene) remove(path string) {
 	if r, _ := s.store.Apply(0, server.Delete(path, -1)); r.Code != server.OK {
 		s.t.Fatalf("delete %s: %s", path, r.Code)
 	}
+}
+
+func (s *scene) exists(path string) bool {
+	_, _, code := s.store.Get(path)
+	return code == server.OK
 }
 
 func (s *scene) start(b int32) {
