@@ -53,6 +53,7 @@ type ZnodeError struct {
 	Path    string
 	Err     string // what failed and why, with the path
 	Problem string // the same without the path, if the content is at fault
+	Field   string // that has the problem; empty for the whole content
 	Refused bool   // reading it failed, for example with NoAuth
 	Failed  bool   // Refused, but not for lack of permission; only a tree file has such znodes
 	Version int32  // data version of the znode, unless Refused
@@ -64,7 +65,7 @@ type ZnodeError struct {
 func NewZnodeError(path string, err error) ZnodeError {
 	out := ZnodeError{Path: path, Err: err.Error()}
 	if bad, ok := errors.AsType[*model.DecodeError](err); ok && bad.Path == path {
-		out.Problem, out.NotJSON = bad.Problem(), bad.Category == model.NotJSON
+		out.Problem, out.Field, out.NotJSON = bad.Problem(), bad.Field, bad.Category == model.NotJSON
 	}
 	return out
 }

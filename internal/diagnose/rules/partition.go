@@ -132,9 +132,8 @@ func (c *Checker) unassigned(e *model.Explanation, tp model.TopicPartition) bool
 		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
 		e.Answer = "It is not known which partitions " + tp.Topic + " has: " + see.Err
 	case why != "":
-		e.Found, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
-		e.Causes = append(e.Causes, c.unparsable(tp.Topic, why))
-		e.Answer = tp.Topic + " is broken: " + e.Causes[0].Subject
+		e.State, e.Availability, e.Leadership = notKnown, notKnown, notKnown
+		c.brokenTopic(e, tp.Topic, why)
 	case see.Err != "" && c.znodes != nil:
 		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
 		e.Answer = "It is not known whether " + tp.String() + " exists: " + see.Err

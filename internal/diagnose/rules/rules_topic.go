@@ -98,7 +98,7 @@ var topicRules = []Rule{
 			}
 		},
 		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
-			x.Resumes = advise("write its topic_id into " + model.TopicPath(f.Topic) + " again; brokers have it in the file partition.metadata of each replica")
+			x.Resumes = restoreTopicID(f.Topic)
 		},
 	},
 	{

@@ -47,6 +47,9 @@ func (c *Checker) unblock(path string, ref model.ZnodeRef) []advice {
 	}
 	var out []advice
 	name := ref.Topic
+	if ref.Kind == model.TopicZnode && c.hasMalformedID(name) {
+		out = restoreTopicID(name)
+	}
 	t := c.view.Topic(name)
 	if t != nil && t.Reassigning > 0 {
 		out = append(out, c.rewrite("remove adding_replicas and removing_replicas from "+model.TopicPath(name), name,

@@ -81,9 +81,7 @@ func (c *Checker) notDeleting(e *model.Explanation, name string) {
 		e.Answer = "It is not known which partitions " + name + " has: " + why
 		return
 	} else if why != "" {
-		e.Found = true
-		e.Causes = append(e.Causes, c.unparsable(name, why))
-		e.Answer = name + " is broken: " + e.Causes[0].Subject
+		c.brokenTopic(e, name, why)
 		return
 	}
 	var bad, unseen []int32
@@ -144,10 +142,36 @@ func (c *Checker) unreadable(path, why string) string {
 	return model.Printable(why)
 }
 
+// brokenTopic answers for a topic whose znode cannot be decoded, and for its partitions.
+func (c *Checker) brokenTopic(e *model.Explanation, name, why string) {
+	e.Found = true
+	e.Causes = append(e.Causes, c.unparsable(name, why))
+	e.Answer = name + " is broken: " + e.Causes[0].Subject
+	e.Causes = append(e.Causes, c.blockersIn(name)...)
+}
+
 func (c *Checker) unparsable(name, why string) model.Cause {
-	return model.Cause{What: string(TopicZnodeUnparsable), Subject: "its partitions cannot be read from " + model.TopicPath(name), Holds: true,
-		Evidence: []model.Evidence{c.at(model.TopicPath(name), c.unreadable(model.TopicPath(name), why), "")},
+	path := model.TopicPath(name)
+	x := model.Cause{What: string(TopicZnodeUnparsable), Subject: "its partitions cannot be read from " + path, Holds: true,
+		Evidence: []model.Evidence{c.at(path, c.unreadable(path, why), "")},
 		Resumes:  advise("write the znode again, with the replicas of each partition")}
+	if c.hasMalformedID(name) {
+		x.Subject, x.Resumes = x.Subject+", because its topic_id is malformed", restoreTopicID(name)
+	}
+	return x
+}
+
+func (c *Checker) hasMalformedID(topic string) bool {
+	if c.znodes == nil {
+		return false
+	}
+	bad, _ := c.znodes.ZnodeError(model.TopicPath(topic))
+	return bad.Field == "topic_id"
+}
+
+// restoreTopicID: brokers refuse to serve a topic under any other id.
+func restoreTopicID(topic string) []advice {
+	return advise("write its topic_id into " + model.TopicPath(topic) + " again; brokers have it in the file partition.metadata of each replica")
 }
 
 // staleMarker: the topic is gone, but the request to delete it is still there.
