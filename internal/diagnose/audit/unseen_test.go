@@ -6,17 +6,45 @@ import (
 	"kstate/model"
 )
 
-func TestAStateThatMayNotBeReadIsNoMissingLeader(t *testing.T) {
-	refuse := func(path string) func(*cluster) {
-		return func(c *cluster) {
-			c.Znodes.Remove(path)
-			c.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String()})
-		}
+func refuse(path string) func(*cluster) {
+	return func(c *cluster) {
+		c.Znodes.Remove(path)
+		c.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String()})
 	}
+}
+
+func TestAStateThatMayNotBeReadIsNoMissingLeader(t *testing.T) {
 	says, never := []string{"It is not known whether t has a leader for 1 of 1 partition", "NOAUTH"}, []string{"has no leader"}
 	checkSpoken(t, []spokenCase{
 		{name: "the state", change: refuse("/brokers/topics/t/partitions/0/state"), why: "topic t", says: says, never: never},
 		{name: "its parent", change: refuse("/brokers/topics/t/partitions"), why: "topic t", says: says, never: never},
 		{name: "read, but broken", change: func(c *cluster) { c.put("/brokers/topics/t/partitions/0/state", "{") }, why: "topic t", says: never},
+	})
+}
+
+func TestAnAnswerThatNeedsPermissionSaysHowToLogIn(t *testing.T) {
+	const state = "/brokers/topics/t/partitions/0/state"
+	login := []string{"log in to ZooKeeper as the brokers do"}
+	checkSpoken(t, []spokenCase{
+		{name: "topic", change: refuse(state), why: "topic t", says: login},
+		{name: "partition", change: refuse(state), why: "partition t-0", says: login},
+		{name: "replica", change: refuse(state), why: "replica t-0@1", says: login},
+		{name: "broker", change: refuse("/brokers/ids"), why: "broker 2", says: login},
+		{name: "controller", change: refuse("/controller"), why: "controller", says: login},
+		{name: "not needed", change: refuse(state), why: "broker 2", never: login},
+	})
+}
+
+func TestAStateThatMayNotBeReadIsNotCounted(t *testing.T) {
+	unseen := refuse("/brokers/topics/t/partitions/0/state")
+	down := func(c *cluster) {
+		unseen(c)
+		c.Znodes.Remove("/brokers/ids/2")
+	}
+	checkSpoken(t, []spokenCase{
+		{name: "replica", change: unseen, why: "replica t-0@1", says: []string{"It is not known whether the replica of t-0 on broker 1 is in sync"}, never: []string{"no leader"}},
+		{name: "replica of a broker that is down", change: down, why: "replica t-0@2", says: []string{"is offline"}, never: []string{"no leader"}},
+		{name: "broker", change: unseen, why: "broker 2", says: []string{"not counting 1 partition whose state cannot be read"}},
+		{name: "leadership", change: unseen, why: "leadership", says: []string{"It is not known how leaders are spread", "log in"}, never: []string{"balanced"}},
 	})
 }

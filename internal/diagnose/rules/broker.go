@@ -12,6 +12,7 @@ import (
 type work struct {
 	hosts, leads, inSync, alone int                    // partitions; alone: it is the whole ISR
 	observes                    int                    // partitions of which it is an observer
+	unseen                      int                    // its partitions whose states could not be read
 	waiting                     []string               // topics whose deletion waits for it
 	moves                       []model.TopicPartition // reassignments that add it and wait
 	offline                     []model.TopicPartition // unavailable partitions that it could lead
@@ -31,6 +32,10 @@ func (c *Checker) work(id int32) work {
 				continue
 			}
 			hosts = true
+			if c.whyUnseen(tp, p) != "" {
+				w.hosts, w.unseen = w.hosts+1, w.unseen+1
+				continue
+			}
 			w.add(tp, p, id, c.view.IsQueued(t.Name))
 		}
 		if hosts && c.view.IsQueued(t.Name) && c.deleteEnabled() && c.holdsDeletion(t.Name, id) {
@@ -122,6 +127,7 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 	if w.observes > 0 {
 		e.Answer += fmt.Sprintf("; it is an observer of %d", w.observes)
 	}
+	e.Answer += notCountingUnseen(w.unseen)
 	switch {
 	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
 		e.Answer = sentence(e.Causes[0].Subject)

@@ -26,7 +26,7 @@ func (c *Checker) leadership(e *model.Explanation) {
 	preferring := map[int32]*balance{}
 	leads := map[int32]int{}
 	var unassigned []model.TopicPartition
-	queued, total := 0, 0
+	queued, total, unseen := 0, 0, 0
 	for t := range c.view.Topics() {
 		if c.view.IsQueued(t.Name) && c.deleteEnabled() {
 			queued++
@@ -39,6 +39,10 @@ func (c *Checker) leadership(e *model.Explanation) {
 			}
 			if len(p.Assignment.Replicas) == 0 {
 				unassigned = append(unassigned, tp)
+				continue
+			}
+			if c.whyUnseen(tp, p) != "" {
+				unseen++
 				continue
 			}
 			total++
@@ -81,7 +85,7 @@ func (c *Checker) leadership(e *model.Explanation) {
 	e.Causes = append(e.Causes, c.controllerCauses()...)
 	c.controllerUnread(e)
 	skew := c.skewCause()
-	c.concludeLeadership(e, total, queued, skew)
+	c.concludeLeadership(e, total, queued, unseen, skew)
 	if skew != nil {
 		e.Causes = append(e.Causes, *skew)
 	}
@@ -98,7 +102,7 @@ func lopsided(brokers []model.BrokerBalance) bool {
 	return most > 2*least+1
 }
 
-func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, skew *model.Cause) {
+func (c *Checker) concludeLeadership(e *model.Explanation, total, queued, unseen int, skew *model.Cause) {
 	e.State = "balanced"
 	elsewhere, acts := 0, false
 	for i := range e.Balance {
@@ -113,6 +117,10 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, sk
 	e.Found = slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
 	e.Answer = fmt.Sprintf("%d of %s would prefer another leader", elsewhere, model.Plural(total, "partition"))
 	switch {
+	case unseen > 0 && !e.Found:
+		e.Undecided, e.State = true, notKnown
+		e.Answer = fmt.Sprintf("It is not known how leaders are spread: the states of %d of %s cannot be read", unseen, model.Plural(total+unseen, "partition"))
+		return
 	case elsewhere == 0 && skew != nil && !e.Found:
 		e.Answer = sentence(skew.Subject)
 	case elsewhere == 0 && (skew != nil || lopsided(e.Balance)):
@@ -123,6 +131,7 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, sk
 	if queued > 0 {
 		e.Answer += fmt.Sprintf(", not counting %s to be deleted", model.Plural(queued, "topic"))
 	}
+	e.Answer += notCountingUnseen(unseen)
 	switch {
 	case acts:
 		e.Answer += ": " + e.Causes[0].Subject

@@ -26,6 +26,10 @@ func (c *Checker) replica(e *model.Explanation, r model.Replica) bool {
 		e.Answer = sentence(e.Causes[0].Subject)
 		return true
 	}
+	if why := c.whyUnseen(tp, p); why != "" {
+		c.unseenReplica(e, r, p, why)
+		return true
+	}
 	for _, v := range c.candidates(tp, p) {
 		if v.Broker == r.Broker {
 			e.Replicas = []model.ReplicaVerdict{v}
@@ -43,6 +47,17 @@ func (c *Checker) replica(e *model.Explanation, r model.Replica) bool {
 	e.Found = slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
 	c.concludeReplica(e, r, p)
 	return true
+}
+
+// unseenReplica answers without the state of the partition: only an outage still shows.
+func (c *Checker) unseenReplica(e *model.Explanation, r model.Replica, p *model.Partition, why string) {
+	c.replicaOffline(e, r)
+	if e.Found = len(e.Causes) > 0; e.Found {
+		c.concludeReplica(e, r, p)
+		return
+	}
+	e.Undecided, e.State = true, notKnown
+	e.Answer = fmt.Sprintf("It is not known whether the replica of %s on broker %d is in sync: %s", r.TopicPartition, r.Broker, why)
 }
 
 func (c *Checker) concludeReplica(e *model.Explanation, r model.Replica, p *model.Partition) {

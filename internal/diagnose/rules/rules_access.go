@@ -1,6 +1,11 @@
 package rules
 
-import "kstate/model"
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
 
 // Kinds of findings about what kstate could see.
 const (
@@ -9,6 +14,8 @@ const (
 	EmptyCluster Kind = "empty-cluster"
 	WrongChroot  Kind = "wrong-chroot"
 )
+
+const noPermissionFor = "kstate has no permission to read "
 
 var accessRules = []Rule{
 	{
@@ -33,7 +40,7 @@ var accessRules = []Rule{
 				if !bad.Refused || bad.Failed {
 					continue
 				}
-				f := r.add(ofZnode(bad.Path), "kstate has no permission to read %s", bad.Path)
+				f := r.add(ofZnode(bad.Path), "%s", noPermissionFor+bad.Path)
 				if bad.HiddenByKafka() {
 					f.Severity = model.SeverityInfo
 				}
@@ -63,4 +70,31 @@ var accessRules = []Rule{
 // isEmpty finds znodes without a cluster.
 func (c *Checker) isEmpty() bool {
 	return c.znodes != nil && len(c.view.Brokers()) == 0 && len(c.znodes.UnreadableRoots()) == 0 && !c.view.KRaft && len(c.topics()) == 0
+}
+
+// adviseLogin says how to get an answer, if there is none for lack of permission.
+func (c *Checker) adviseLogin(e *model.Explanation) {
+	if !e.Undecided || slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(NoPermission) }) {
+		return
+	}
+	refused := c.kept().errors
+	i := slices.IndexFunc(refused, func(bad state.ZnodeError) bool {
+		topic := model.ParsePath(bad.Path).Topic
+		needed := topic == "" || topic == e.Subject.Topic || e.Subject.Kind == model.LeadershipSubject
+		return needed && bad.Refused && !bad.Failed && !bad.HiddenByKafka()
+	})
+	if i < 0 {
+		return
+	}
+	f := ofZnode(refused[i].Path)
+	f.Kind, f.Text = string(NoPermission), noPermissionFor+f.Path
+	e.Causes = append(e.Causes, c.causeOf(&f))
+}
+
+// notCountingUnseen follows a count of partitions; it is empty if all states were read.
+func notCountingUnseen(partitions int) string {
+	if partitions == 0 {
+		return ""
+	}
+	return ", not counting " + model.Plural(partitions, "partition") + " whose state cannot be read"
 }
