@@ -63,7 +63,7 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: PartitionNotInitialized, Severity: model.SeverityError,
-		Means: "a partition never had a leader", Many: "partitions never had a leader",
+		Means: "a partition never had a leader, or its state is broken", Many: "partitions never had a leader, or have a broken state",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.NewPartition) {
 				return
