@@ -38,7 +38,9 @@ type Explanation struct {
 
 	Memory bool `json:"memory"` // made from a controller's memory, not only from the znodes
 	// Flags name the cluster for the commands in the text; empty if that is not known.
-	Flags        string `json:"-"`
+	Flags string `json:"-"`
+	// WhyFlags take their place for kstate why, which also reads a saved cluster; empty if they are the same.
+	WhyFlags     string `json:"-"`
 	BalancingOff bool   `json:"-"` // automatic balancing is known to be off
 }
 
@@ -153,7 +155,7 @@ const UnknownCell = "unknown"
 // was seen. At most max causes and rows of each table are shown (0: all); the rest
 // is counted.
 func (e *Explanation) Lines(max int) []ExplanationLine {
-	l := &explanationLines{max: max, said: map[string]bool{}, flags: cmp.Or(e.Flags, " --zookeeper ...")}
+	l := &explanationLines{max: max, said: map[string]bool{}, flags: cmp.Or(e.Flags, " --zookeeper ..."), whyFlags: e.WhyFlags}
 	l.add(AnswerLine, 2, e.Answer)
 	causes := slices.DeleteFunc(slices.Clone(e.Causes), func(c Cause) bool { return c.Implied })
 	for i := range l.shown(len(causes)) {
@@ -181,10 +183,11 @@ func endsWith(answer, cause string) bool {
 }
 
 type explanationLines struct {
-	out   []ExplanationLine
-	max   int
-	said  map[string]bool // causes often share their evidence and their fix
-	flags string
+	out  []ExplanationLine
+	max  int
+	said map[string]bool // causes often share their evidence and their fix
+
+	flags, whyFlags string
 }
 
 func (l *explanationLines) add(k LineKind, indent int, text string) {
@@ -192,7 +195,11 @@ func (l *explanationLines) add(k LineKind, indent int, text string) {
 }
 
 func (l *explanationLines) remedy(label string, r *Remedy) {
-	l.out = append(l.out, ExplanationLine{ResumesLine, label + r.Text(l.flags), len(label), &LineParts{Remedy: r.Parts(l.flags)}})
+	flags := l.flags
+	if strings.HasPrefix(r.Command, "kstate why ") {
+		flags = cmp.Or(l.whyFlags, flags)
+	}
+	l.out = append(l.out, ExplanationLine{ResumesLine, label + r.Text(flags), len(label), &LineParts{Remedy: r.Parts(flags)}})
 }
 
 func (l *explanationLines) shown(n int) int {

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -45,58 +43,6 @@ func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
 	return from, a, err
 }
 
-// clusterFlags name a live cluster and the brokers' settings, for the commands that kstate suggests.
-// Without the settings, those would judge differently.
-func clusterFlags(inv *invocation, from source.Source) string {
-	flags := " --zookeeper ..."
-	if _, live := from.(source.Live); live {
-		flags = addressArguments(inv, from) + zookeeperLogin(inv)
-	}
-	if saved, ok := from.(source.File); ok && saved.Saved.Config.Pasted() { // then all that is suggested only reads
-		flags = " --tree " + model.QuoteTopic(from.String())
-	}
-	if inv.typed("properties") {
-		flags += " --properties " + model.QuoteTopic(inv.text("properties"))
-	}
-	for _, override := range inv.given["override"] {
-		key, value, _ := strings.Cut(override, "=")
-		if key = strings.TrimSpace(key); !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
-			flags += " --override " + key + "=" + model.QuoteTopic(value)
-		}
-	}
-	return flags
-}
-
-// addressArguments prefer a context, which guards the suggested command as it does this one.
-func addressArguments(inv *invocation, from source.Source) (flags string) {
-	if name := cmp.Or(inv.context.name, inv.text("context")); name != "" {
-		flags = " --context " + name
-	}
-	if inv.context.name == "" || inv.typed("zookeeper") {
-		flags += " --zookeeper " + from.String()
-	}
-	return flags
-}
-
-// zookeeperLogin repeats how the operator has got into ZooKeeper, but never a password.
-func zookeeperLogin(inv *invocation) (flags string) {
-	if inv.typed("zookeeper-tls") {
-		flags = " --zookeeper-tls"
-	}
-	for _, name := range []string{"jaas", "zk-tls-config-file", "zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key", "zookeeper-tls-server-name", "zookeeper-digest"} {
-		if !inv.typed(name) {
-			continue
-		}
-		for _, value := range inv.given[name] {
-			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
-				value = "USER:PASSWORD"
-			}
-			flags += " --" + name + " " + model.QuoteTopic(value)
-		}
-	}
-	return flags
-}
-
 func runAudit(inv *invocation) error {
 	from, a, err := audited(inv)
 	if err != nil {
@@ -112,7 +58,7 @@ func runAudit(inv *invocation) error {
 	if inv.has("json") {
 		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings)
 	} else {
-		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.limit(terminalNames, defaultNames), clusterFlags(inv, from)+askingArguments(inv, a.Snapshot.Brokers))
+		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.limit(terminalNames, defaultNames), commandFlags(inv, from, a.Snapshot.Brokers))
 	}
 	if err == nil {
 		err = source.Doubtful(from.String(), a.Cluster)

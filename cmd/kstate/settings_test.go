@@ -155,6 +155,15 @@ func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
 	}
 }
 
+func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
+	tree := treeFile(t, "20")
+	o := kstate(t, "why", "topic", "payments", "--tree", tree, "--override", "min.insync.replicas=2")
+	o.check(t, exitFound, "kstate why partition payments-0 --tree '"+tree+"' --override min.insync.replicas=2\n", "")
+
+	tree = treeFile(t, "09")
+	kstate(t, "audit", "--tree", tree).check(t, exitFound, " --tree '"+tree+"'\n", "")
+}
+
 func TestStoredAnswers(t *testing.T) {
 	kstate(t, "audit", "--tree", "testdata/format3/tree.json").check(t, exitFound, "orders-0 is refused by its leader, broker 3", "")
 	if b := loadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {

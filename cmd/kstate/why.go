@@ -142,7 +142,8 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	}
 	trying.End()
 	if explainErr == nil {
-		e.Flags = clusterFlags(inv, from) + askingArguments(inv, f.Brokers)
+		flags := commandFlags(inv, from, f.Brokers)
+		e.Flags, e.WhyFlags = flags.Live, flags.Why
 		if inv.has("json") {
 			err = rules.WriteJSON(inv.console.out, e)
 		} else {

@@ -22,7 +22,7 @@ func auditText(t *testing.T, snap *state.Snapshot) string {
 	list := a.Check()
 	a.AddRemedies(list)
 	var b strings.Builder
-	if err := rules.WriteFindings(&b, a.Cluster, list, 0, " --zookeeper zk"); err != nil {
+	if err := rules.WriteFindings(&b, a.Cluster, list, 0, rules.CommandFlags{Live: " --zookeeper zk"}); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()

@@ -202,7 +202,7 @@ func TestAFindingIsPrintedWithItsOwnSeverity(t *testing.T) {
 	c.ask(1).Dirs[0].Usable, c.ask(2).Dirs[0].Usable = 1, 4e7
 	a := auditOf(t, c.Snapshot)
 	var text strings.Builder
-	if err := rules.WriteFindings(&text, a.Cluster, a.Check(), 0, ""); err != nil {
+	if err := rules.WriteFindings(&text, a.Cluster, a.Check(), 0, rules.CommandFlags{}); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(text.String(), "error    a disk of broker 1") || !strings.Contains(text.String(), "warning  a disk of broker 2") {

@@ -96,10 +96,15 @@ func Size(s *state.Cluster) string {
 	return fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
 }
 
+// CommandFlags name the cluster to the commands that a text suggests.
+type CommandFlags struct {
+	Live string
+	Why  string // for kstate why, which also reads a saved cluster; empty if they are the same
+}
+
 // WriteFindings writes findings as text, worst first. What follows from a cause is below it.
-// names is how many subjects are named on a line (0: all). flags are those that name the
-// cluster, for commands.
-func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, flags string) error {
+// names is how many subjects are named on a line (0: all).
+func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, flags CommandFlags) error {
 	out := term.NewPrinter(w)
 	all := paragraphs(list)
 	if out.OnTerminal() && len(all) > 1 {
@@ -145,7 +150,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 }
 
 // block words a paragraph, with its remedies.
-func (p *paragraph) block(bundles []bundle, names int, flags string) *Block {
+func (p *paragraph) block(bundles []bundle, names int, flags CommandFlags) *Block {
 	out := &Block{Severity: p.severity}
 	headline := term.Strong
 	if p.cause != nil {
@@ -162,16 +167,16 @@ func (p *paragraph) block(bundles []bundle, names int, flags string) *Block {
 		if i > 0 && label == fixes[i-1].Label() {
 			label = "and"
 		}
-		note(label+": ", remedySpans(r.Parts(flags))...)
+		note(label+": ", remedySpans(r.Parts(flags.Live))...)
 		if r.Else != nil && !slices.ContainsFunc(fixes[:i], func(x *model.Remedy) bool { return x.Else != nil && keyOf(x.Else) == keyOf(r.Else) }) {
-			note("else: ", remedySpans(r.Else.Parts(flags))...)
+			note("else: ", remedySpans(r.Else.Parts(flags.Live))...)
 		}
 	}
 	if more > 0 {
 		note("", term.Plain.Sprintf("and something else for %d more: --json has all", more))
 	}
 	if about := p.first().About(); len(fixes) == 0 && p.severity != model.SeverityInfo {
-		note("See: ", term.Command.Of("kstate why "+about.Arguments()+flags))
+		note("See: ", term.Command.Of("kstate why "+about.Arguments()+cmp.Or(flags.Why, flags.Live)))
 	}
 	return out
 }
