@@ -24,6 +24,7 @@ type Partition struct {
 	Leadership  *LeaderIsrAndControllerEpoch
 	State       PartitionState
 	Reassigning bool // member of partitionsBeingReassigned
+	unseen      bool // see IsUnseen
 	observers   observerSet
 	Unreadable  string          // only in a view of a tree: why the state znode cannot be read
 	Replicas    []ReplicaStatus // by broker id; some may no longer be assigned

@@ -479,7 +479,14 @@ func (c *Cluster) SetUnreadable(tp TopicPartition, why string) {
 			c.unreadable--
 		}
 	}
-	p.Unreadable = why
+	p.Unreadable, p.unseen = why, false
+}
+
+// SetUnseen is SetUnreadable for a state znode that ZooKeeper has not shown, so that it may be in order.
+func (c *Cluster) SetUnseen(tp TopicPartition, why string) {
+	c.SetUnreadable(tp, why)
+	_, p := c.edit(tp)
+	p.unseen = true
 }
 
 // SetTopicUnreadable records why a topic znode cannot be read; empty if it can. Only a

@@ -16,11 +16,14 @@ type Health struct {
 // IsUnknown tells that nothing shows the partition's state, as under a KRaft controller.
 func (p *Partition) IsUnknown() bool { return p.State == NoPartitionState && p.Unreadable == "" }
 
+// IsUnseen tells that ZooKeeper has not shown the partition's state, as for lack of permission.
+func (p *Partition) IsUnseen() bool { return p.unseen }
+
 // IsOnline tells that the partition serves producers and consumers.
 func (p *Partition) IsOnline() bool { return p.State == OnlinePartition && p.Leadership != nil }
 
 // IsOffline tells that it is known not to serve them.
-func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() }
+func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() && !p.IsUnseen() }
 
 // IsUnderReplicated tells that it is online, with fewer replicas in sync than it has. Observers, and
 // those that are still being added, don't count.

@@ -300,6 +300,8 @@ func describePartition(s *state.Cluster, topic string, n int32, p *model.Partiti
 	switch {
 	case p.IsUnknown():
 		condition.Style = term.Warn
+	case p.IsUnseen():
+		leader.Text, isr.Text, condition.Style = "Leader: "+model.UnknownCell, "Isr: "+model.UnknownCell, term.Warn
 	case p.IsOffline():
 		leader.Style, condition.Style = term.Bad, term.Removed
 	case p.IsUnderReplicated():

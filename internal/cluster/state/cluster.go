@@ -105,6 +105,7 @@ type topic struct {
 type stray struct {
 	leadership *model.LeaderIsrAndControllerEpoch
 	unreadable string
+	unseen     bool // ZooKeeper has not shown the content
 	noContent  bool // Kafka would ignore the content
 }
 

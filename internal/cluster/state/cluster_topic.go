@@ -153,13 +153,16 @@ func (s *Cluster) unassign(te *topic, n int32) {
 	tp := model.TP(te.name, n)
 	p := s.cluster.Partition(tp)
 	before := membersOf(p)
-	st := stray{leadership: p.Leadership, unreadable: p.Unreadable, noContent: p.Unreadable != "" && p.State == model.NewPartition}
-	if st != (stray{}) && st != (stray{unreadable: te.hidden}) {
+	st := stray{leadership: p.Leadership, unreadable: p.Unreadable, unseen: p.IsUnseen(), noContent: p.Unreadable != "" && p.State == model.NewPartition}
+	if st != (stray{}) && st != te.absentState() {
 		te.putStray(n, st)
 	}
 	s.cluster.DropPartition(tp)
 	s.countServing(tp, before)
 }
+
+// absentState stands for a state znode that was not found. It may be there all the same, if its parent can't be read.
+func (te *topic) absentState() stray { return stray{unreadable: te.hidden, unseen: te.hidden != ""} }
 
 func (te *topic) putStray(n int32, st stray) {
 	if te.strays == nil {
@@ -206,7 +209,7 @@ func decodeState(z *model.Znode) (stray, error) {
 	case z.Missing:
 		return stray{}, nil
 	case z.Err != "":
-		return stray{unreadable: "it cannot be read: " + z.Err}, nil
+		return stray{unreadable: "it cannot be read: " + z.Err, unseen: true}, nil
 	}
 	l, present, err := model.DecodePartitionState(z.Path, z.Data)
 	if err == nil && !present {
@@ -228,13 +231,17 @@ func isNoObject(err error) bool {
 // as that doesn't depend on brokers.
 func (s *Cluster) putStray(te *topic, tp model.TopicPartition, st stray) {
 	if st == (stray{}) {
-		st.unreadable = te.hidden
+		st = te.absentState()
 	}
 	p := s.cluster.Partition(tp)
 	if p.Leadership != st.leadership {
 		s.cluster.PutLeadership(tp, st.leadership)
 	}
-	if p.Unreadable != st.unreadable {
+	switch {
+	case p.Unreadable == st.unreadable:
+	case st.unseen:
+		s.cluster.SetUnseen(tp, st.unreadable)
+	default:
 		s.cluster.SetUnreadable(tp, st.unreadable)
 	}
 	to := model.NewPartition

@@ -42,9 +42,28 @@ func TestAStateThatMayNotBeReadIsNotCounted(t *testing.T) {
 		c.Znodes.Remove("/brokers/ids/2")
 	}
 	checkSpoken(t, []spokenCase{
+		{name: "partition", change: unseen, why: "partition t-0", says: []string{"It is not known whether t-0 is online"}, never: []string{"in sync"}},
 		{name: "replica", change: unseen, why: "replica t-0@1", says: []string{"It is not known whether the replica of t-0 on broker 1 is in sync"}, never: []string{"no leader"}},
 		{name: "replica of a broker that is down", change: down, why: "replica t-0@2", says: []string{"is offline"}, never: []string{"no leader"}},
 		{name: "broker", change: unseen, why: "broker 2", says: []string{"not counting 1 partition whose state cannot be read"}},
 		{name: "leadership", change: unseen, why: "leadership", says: []string{"It is not known how leaders are spread", "log in"}, never: []string{"balanced"}},
 	})
+}
+
+func TestOnlyAStateThatWasSeenCanBeOffline(t *testing.T) {
+	const state = "/brokers/topics/t/partitions/0/state"
+	for name, x := range map[string]struct {
+		change  func(*cluster)
+		offline int
+	}{
+		"refused":            {refuse(state), 0},
+		"its parent refused": {refuse("/brokers/topics/t/partitions"), 0},
+		"broken":             {func(c *cluster) { c.put(state, `{"leader":"x"}`) }, 1},
+	} {
+		c := healthy()
+		x.change(c)
+		if got := auditOf(t, c.Snapshot).Cluster.Health().Offline; got != x.offline {
+			t.Errorf("%s: %d offline, want %d", name, got, x.offline)
+		}
+	}
 }

@@ -29,13 +29,13 @@ func (c *Checker) partition(e *model.Explanation, tp model.TopicPartition) bool 
 	}
 	e.State = state.PartitionStateName(p)
 	e.Availability, e.Leadership = c.verdict(p)
-	e.Replicas = c.candidates(tp, p)
 	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p), c.epochEvidence(), c.controllerEvidence())
 	if why := c.whyUnseen(tp, p); why != "" {
 		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
 		e.Answer = "It is not known whether " + tp.String() + " is online: " + why
 		return true
 	}
+	e.Replicas = c.candidates(tp, p)
 	if p.State != model.OnlinePartition && len(c.why(tp)) == 0 { // a takeover or a new topic, between two steps
 		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
 		e.Answer = "It is not known yet whether " + tp.String() + " is online: the controller has not decided its state"
