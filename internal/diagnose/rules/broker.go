@@ -10,9 +10,9 @@ import (
 
 // work is what one broker has to do with, in the whole cluster.
 type work struct {
-	hosts, leads, inSync, alone int                    // partitions; alone: it is the whole ISR
-	observes                    int                    // partitions of which it is an observer
-	unseen                      int                    // its partitions whose states could not be read
+	hosts, leads, inSync, alone int // partitions; alone: it is the whole ISR
+	observes                    int // partitions of which it is an observer
+	uncounted                   uncounted
 	waiting                     []string               // topics whose deletion waits for it
 	moves                       []model.TopicPartition // reassignments that add it and wait
 	offline                     []model.TopicPartition // unavailable partitions that it could lead
@@ -22,6 +22,7 @@ type work struct {
 func (c *Checker) work(id int32) work {
 	var w work
 	for t := range c.view.Topics() {
+		w.uncounted.addTopic(c, t)
 		hosts := false
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
@@ -32,8 +33,8 @@ func (c *Checker) work(id int32) work {
 				continue
 			}
 			hosts = true
-			if c.whyUnseen(tp, p) != "" {
-				w.hosts, w.unseen = w.hosts+1, w.unseen+1
+			if w.uncounted.addState(p) {
+				w.hosts++
 				continue
 			}
 			w.add(tp, p, id, c.view.IsQueued(t.Name))
@@ -127,12 +128,12 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 	if w.observes > 0 {
 		e.Answer += fmt.Sprintf("; it is an observer of %d", w.observes)
 	}
-	e.Answer += notCountingUnseen(w.unseen)
+	e.Answer += w.uncounted.remark()
 	switch {
 	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
 		e.Answer = sentence(e.Causes[0].Subject)
 	case w.hosts+w.leads == 0 && len(e.Causes) == 0:
-		e.Answer = fmt.Sprintf("Broker %d is up and has no replicas", id)
+		e.Answer = fmt.Sprintf("Broker %d is up and has no replicas", id) + w.uncounted.remark()
 	case w.hosts+w.leads == 0 && !e.Found:
 		e.Answer = fmt.Sprintf("Broker %d is up, but %s", id, e.Causes[0].Subject)
 	case len(e.Causes) > 0:

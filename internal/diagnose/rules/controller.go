@@ -22,7 +22,7 @@ func (c *Checker) controller(e *model.Explanation) {
 	c.addCauses(e)
 	c.pendingFacts(e)
 	if see := c.lookup(model.ControllerPath); c.znodes != nil && see.Err != "" && see.Version == nil {
-		e.Undecided = true
+		e.Undecided, e.State = true, notKnown
 		c.controllerUnread(e)
 	}
 	e.Found = !e.Undecided && slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })

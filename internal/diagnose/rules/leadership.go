@@ -26,12 +26,14 @@ func (c *Checker) leadership(e *model.Explanation) {
 	preferring := map[int32]*balance{}
 	leads := map[int32]int{}
 	var unassigned []model.TopicPartition
-	queued, total, unseen := 0, 0, 0
+	var left uncounted
+	queued, total := 0, 0
 	for t := range c.view.Topics() {
 		if c.view.IsQueued(t.Name) && c.deleteEnabled() {
 			queued++
 			continue
 		}
+		left.addTopic(c, t)
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
 			if l := p.Leader(); l >= 0 {
@@ -41,8 +43,7 @@ func (c *Checker) leadership(e *model.Explanation) {
 				unassigned = append(unassigned, tp)
 				continue
 			}
-			if c.whyUnseen(tp, p) != "" {
-				unseen++
+			if left.addState(p) {
 				continue
 			}
 			total++
@@ -85,7 +86,7 @@ func (c *Checker) leadership(e *model.Explanation) {
 	e.Causes = append(e.Causes, c.controllerCauses()...)
 	c.controllerUnread(e)
 	skew := c.skewCause()
-	c.concludeLeadership(e, total, queued, unseen, skew)
+	c.concludeLeadership(e, total, queued, &left, skew)
 	if skew != nil {
 		e.Causes = append(e.Causes, *skew)
 	}
@@ -102,7 +103,7 @@ func lopsided(brokers []model.BrokerBalance) bool {
 	return most > 2*least+1
 }
 
-func (c *Checker) concludeLeadership(e *model.Explanation, total, queued, unseen int, skew *model.Cause) {
+func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, left *uncounted, skew *model.Cause) {
 	e.State = "balanced"
 	elsewhere, acts := 0, false
 	for i := range e.Balance {
@@ -117,9 +118,9 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued, unseen
 	e.Found = slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
 	e.Answer = fmt.Sprintf("%d of %s would prefer another leader", elsewhere, model.Plural(total, "partition"))
 	switch {
-	case unseen > 0 && !e.Found:
+	case left.refused && !e.Found:
 		e.Undecided, e.State = true, notKnown
-		e.Answer = fmt.Sprintf("It is not known how leaders are spread: the states of %d of %s cannot be read", unseen, model.Plural(total+unseen, "partition"))
+		e.Answer = "It is not known how leaders are spread: " + left.String() + " cannot be read"
 		return
 	case elsewhere == 0 && skew != nil && !e.Found:
 		e.Answer = sentence(skew.Subject)
@@ -131,7 +132,7 @@ func (c *Checker) concludeLeadership(e *model.Explanation, total, queued, unseen
 	if queued > 0 {
 		e.Answer += fmt.Sprintf(", not counting %s to be deleted", model.Plural(queued, "topic"))
 	}
-	e.Answer += notCountingUnseen(unseen)
+	e.Answer += left.remark()
 	switch {
 	case acts:
 		e.Answer += ": " + e.Causes[0].Subject

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -91,10 +92,43 @@ func (c *Checker) adviseLogin(e *model.Explanation) {
 	e.Causes = append(e.Causes, c.causeOf(&f))
 }
 
-// notCountingUnseen follows a count of partitions; it is empty if all states were read.
-func notCountingUnseen(partitions int) string {
-	if partitions == 0 {
+// uncounted is what a count over the cluster has to leave out.
+type uncounted struct {
+	topics  int  // whose own znodes cannot be read
+	states  int  // that ZooKeeper has not shown
+	refused bool // some of it may be in order
+}
+
+func (u *uncounted) addTopic(c *Checker, t *model.Topic) {
+	if t.Unreadable != "" {
+		u.topics++
+		u.refused = u.refused || c.lookup(model.TopicPath(t.Name)).Version == nil
+	}
+}
+
+// addState tells whether the partition is left out.
+func (u *uncounted) addState(p *model.Partition) bool {
+	if p.IsUnseen() {
+		u.states, u.refused = u.states+1, true
+	}
+	return p.IsUnseen()
+}
+
+func (u *uncounted) String() string {
+	var parts []string
+	if u.topics > 0 {
+		parts = append(parts, model.Plural(u.topics, "topic"))
+	}
+	if u.states > 0 {
+		parts = append(parts, "the state of "+model.Plural(u.states, "partition"))
+	}
+	return strings.Join(parts, " and ")
+}
+
+// remark follows the count; it is empty if nothing is left out.
+func (u *uncounted) remark() string {
+	if u.topics+u.states == 0 {
 		return ""
 	}
-	return ", not counting " + model.Plural(partitions, "partition") + " whose state cannot be read"
+	return " (without " + u.String() + ", which cannot be read)"
 }
