@@ -11,6 +11,7 @@ func TestABrokenTopicZnodeIsNamedForWhatItIs(t *testing.T) {
 		{name: "its id", change: badID, why: "topic t", says: []string{"its topic_id is malformed", id, blocks}, never: []string{replicas}},
 		{name: "its id, of a partition", change: badID, why: "partition t-0", says: []string{id, blocks}, never: []string{replicas}},
 		{name: "its id, of the controller", change: badID, why: "controller", says: []string{id, blocks}},
-		{name: "a replica", change: badReplica, why: "topic t", says: []string{replicas, blocks}, never: []string{"topic_id"}},
+		{name: "a replica", change: badReplica, why: "topic t", says: []string{replicas, "and with the topic_id", blocks}, never: []string{"malformed"}},
+		{name: "a state", change: func(c *cluster) { c.put("/brokers/topics/t/partitions/0/state", "{") }, why: "replica t-0@1", says: []string{"the state of the partition is broken"}, never: []string{"no leader yet"}},
 	})
 }

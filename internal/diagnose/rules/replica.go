@@ -147,6 +147,9 @@ func (c *Checker) outages(tp model.TopicPartition, list []int32) (blockedBy []st
 func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *model.Partition) {
 	x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(r.TopicPartition)}}
 	switch l := p.Leadership; {
+	case l == nil && p.Unreadable != "":
+		x.Subject = "the state of the partition is broken"
+		x.Resumes = seePartition(r.TopicPartition)
 	case l == nil:
 		x.Subject = "the partition has no leader yet"
 		x.Resumes = seePartition(r.TopicPartition)

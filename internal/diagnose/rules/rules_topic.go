@@ -112,7 +112,7 @@ var topicRules = []Rule{
 				r.add(model.Finding{Topics: names}, "these topics have the same id: %s", strings.Join(names, ", "))
 			}
 		},
-		Advice: "write each topic's own topic_id into its znode; brokers have it in the file partition.metadata of each replica",
+		Advice: "write each topic's own topic_id into its znode; brokers have it in " + idOnDisk,
 	},
 	{
 		Kind: TopicNameInvalid, Severity: model.SeverityWarning,

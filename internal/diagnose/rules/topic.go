@@ -154,7 +154,7 @@ func (c *Checker) unparsable(name, why string) model.Cause {
 	path := model.TopicPath(name)
 	x := model.Cause{What: string(TopicZnodeUnparsable), Subject: "its partitions cannot be read from " + path, Holds: true,
 		Evidence: []model.Evidence{c.at(path, c.unreadable(path, why), "")},
-		Resumes:  advise("write the znode again, with the replicas of each partition")}
+		Resumes:  advise("write the znode again, with the replicas of each partition, and with the topic_id that " + idOnDisk + " has, if there is one")}
 	if c.hasMalformedID(name) {
 		x.Subject, x.Resumes = x.Subject+", because its topic_id is malformed", restoreTopicID(name)
 	}
@@ -169,9 +169,11 @@ func (c *Checker) hasMalformedID(topic string) bool {
 	return bad.Field == "topic_id"
 }
 
+const idOnDisk = "the file partition.metadata of each replica"
+
 // restoreTopicID: brokers refuse to serve a topic under any other id.
 func restoreTopicID(topic string) []advice {
-	return advise("write its topic_id into " + model.TopicPath(topic) + " again; brokers have it in the file partition.metadata of each replica")
+	return advise("write its topic_id into " + model.TopicPath(topic) + " again; brokers have it in " + idOnDisk)
 }
 
 // staleMarker: the topic is gone, but the request to delete it is still there.
