@@ -14,3 +14,19 @@ func TestUntriedAdviceWarnsBeforeItEndsTheLastController(t *testing.T) {
 		{name: "without", change: blocked, why: "partition t-0", says: []string{move, warning}},
 	})
 }
+
+func TestWhyOfAnyTroubleSaysThatNoOtherControllerCanStart(t *testing.T) {
+	down := func(c *cluster) { c.Znodes.Remove("/brokers/ids/3") }
+	blocked := func(c *cluster) { c.put("/brokers/topics/b", `{"version":2,"partitions":{"0":["x"]}}`) }
+	both := func(c *cluster) {
+		down(c)
+		blocked(c)
+	}
+	warning := []string{"no other broker can become the controller: each fails at /brokers/topics/b"}
+	checkSpoken(t, []spokenCase{
+		{name: "a broker", change: both, why: "broker 3", says: warning},
+		{name: "a replica", change: both, why: "replica t-0@3", says: warning},
+		{name: "with a successor", change: down, why: "broker 3", never: warning},
+		{name: "without trouble", change: blocked, why: "replica t-0@1", never: warning},
+	})
+}

@@ -180,6 +180,7 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 	}
 	c.nameProblems(e)
 	c.addAnswers(e)
+	c.warnOfLastController(e)
 	c.blind(e)
 	c.adviseLogin(e)
 	complete(e)

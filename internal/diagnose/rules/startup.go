@@ -26,6 +26,17 @@ func (c *Checker) blockersIn(topic string) (out []model.Cause) {
 	return out
 }
 
+// warnOfLastController: much advice restarts a broker, and any of them may be the controller.
+func (c *Checker) warnOfLastController(e *model.Explanation) {
+	warned := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(ControllerCannotStart) })
+	if c.hasSuccessor() || warned || len(e.Causes) == 0 {
+		return
+	}
+	x := c.blockerCause(&c.facts.StartupBlockers[0])
+	x.Holds = false // here: it is about another subject
+	e.Causes = append(e.Causes, x)
+}
+
 func (c *Checker) blockerCause(t *state.ZnodeError) model.Cause {
 	x := model.Cause{What: string(ControllerCannotStart), Subject: c.blockerText(t), Holds: true}
 	if t.Path != "" {
