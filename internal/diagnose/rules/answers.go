@@ -34,10 +34,19 @@ func (c *Checker) addAnswers(e *model.Explanation) {
 		c.addBrokerFacts(e, s.Broker)
 	case model.ControllerSubject:
 		if x, out := c.outOfActionCause(c.status().ID); out {
-			e.Found, e.Causes, e.Answer = true, append(e.Causes, x), e.Answer+", but "+x.Subject
+			addToAnswer(e, x)
 		}
 	}
 	e.NotKnown = append(e.NotKnown, c.answers().NotKnown()...)
+}
+
+// addToAnswer adds a cause that only the brokers show.
+func addToAnswer(e *model.Explanation, x model.Cause) {
+	lead := ", but "
+	if len(e.Causes) > 0 { // the answer ends in the first of them
+		lead = ". Besides, "
+	}
+	e.Found, e.Causes, e.Answer = true, append(e.Causes, x), e.Answer+lead+x.Subject
 }
 
 // outOfActionCause is the cause that a broker is up, and of no use.
@@ -101,6 +110,7 @@ func (c *Checker) addReplicaAnswers(e *model.Explanation, r model.Replica) {
 func (c *Checker) addTopicAnswers(e *model.Explanation, topic string) {
 	e.Found = e.Found || First(e.Problems, LeaderNotServing, HighWatermarkStuck) != nil
 	if c.view.KnowsTopic(topic) && !c.view.IsQueued(topic) {
+		c.addLeadersOutOfAction(e, topic)
 		return
 	}
 	for _, id := range c.answers().IDs() {
@@ -118,6 +128,21 @@ func (c *Checker) addTopicAnswers(e *model.Explanation, topic string) {
 		}
 		if len(byDir) == 0 {
 			e.Facts = append(e.Facts, says(id, "it lists no log of %s", topic))
+		}
+	}
+}
+
+// addLeadersOutOfAction: a topic is not well if one of its leaders answers nobody.
+func (c *Checker) addLeadersOutOfAction(e *model.Explanation, topic string) {
+	var leaders []int32
+	for _, p := range c.view.Topic(topic).Partitions() {
+		if p.IsOnline() && !slices.Contains(leaders, p.Leader()) {
+			leaders = append(leaders, p.Leader())
+		}
+	}
+	for _, id := range leaders {
+		if x, out := c.outOfActionCause(id); out && c.outOfAction(id) != BrokerMetadataStale {
+			addToAnswer(e, x)
 		}
 	}
 }
