@@ -198,14 +198,22 @@ func (f *follower) deadline(w *await) int64 {
 	return w.since + awaitMillis
 }
 
-// inDeletedTopics tells that the missing writes are all in topics that are gone by now.
+// inDeletedTopics tells that the missing writes are all in topics that are gone by now, or in which the controller
+// has already left out a write because it deletes them.
 func (f *follower) inDeletedTopics(w *await) bool {
 	for path := range w.left {
-		if !f.changes.deletes(model.ParsePath(path).Topic) {
+		topic := model.ParsePath(path).Topic
+		if skipped := f.early[topic] && f.deletionAhead(topic); !skipped && !f.changes.deletes(topic) {
 			return false
 		}
 	}
 	return true
+}
+
+// deletionAhead tells that somebody has asked to delete the topic, and the engine has not come to that yet.
+func (f *follower) deletionAhead(topic string) bool {
+	request := model.DeleteTopicPath(topic)
+	return topic != "" && !f.eng.View().IsQueued(topic) && (f.tree.Find(request) != nil || f.changes.of(request) != nil)
 }
 
 // abandon refuses the writes that the real controller has not made in time.
@@ -218,7 +226,7 @@ func (f *follower) abandon(w *await) {
 		}
 		w.results[i] = model.OpResult{Code: refusal}
 		ref := model.ParsePath(op.Path)
-		if f.changes.deletes(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
+		if f.changes.deletes(ref.Topic) || f.deletionAhead(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
 			f.early[ref.Topic] = true
 		} else if n++; n <= divergencesTold {
 			subject := op.Path

@@ -234,6 +234,19 @@ func TestAControllerGoesInTheMiddleOfItsWork(t *testing.T) {
 	}
 }
 
+func (s *scene) growAndDeleteDuringATakeover(topic string) {
+	s.world.Expire()
+	s.pass(500)
+	s.stopsAt = func() bool { return s.exists(model.ControllerPath) }
+	s.world.Renew()
+	s.pass(500)
+	s.grow(topic, 2, 1)
+	s.pass(200)
+	s.create(model.DeleteTopicPath(topic), nil)
+	s.pass(200)
+	s.stopsAt = nil
+}
+
 // A new controller reads the cluster some time after its election. If a topic has grown and is to be
 // deleted by then, it never creates the new partitions.
 func TestATopicGrowsAndIsDeletedDuringATakeover(t *testing.T) {
@@ -243,16 +256,8 @@ func TestATopicGrowsAndIsDeletedDuringATakeover(t *testing.T) {
 			s.topic("t", []int32{1, 2})
 			s.topic("u", []int32{3, 2})
 			s.attach()
-			s.world.Expire()
-			s.pass(500)
-			s.stopsAt = func() bool { return s.exists(model.ControllerPath) }
-			s.world.Renew()
-			s.pass(500)
-			s.grow("t", 2, 1)
-			s.pass(200)
-			s.create(model.DeleteTopicPath("t"), nil)
-			s.pass(200)
-			s.stopsAt, s.blind = nil, blind
+			s.growAndDeleteDuringATakeover("t")
+			s.blind = blind
 			s.pass(2_000)
 			if s.exists(model.TopicPath("t")) {
 				t.Fatal("the topic is still there")
@@ -266,4 +271,19 @@ func TestATopicGrowsAndIsDeletedDuringATakeover(t *testing.T) {
 			s.step("broker 3 dies", func() { s.kill(3) })
 		})
 	}
+}
+
+// The same, but the deletion waits for a broker, so the topic stays.
+func TestATopicGrowsAndItsDeletionWaits(t *testing.T) {
+	s := newScene(t, nil, 1, 2, 3)
+	s.topic("t", []int32{1, 3})
+	s.topic("u", []int32{1, 2})
+	s.attach()
+	s.step("broker 3 dies", func() { s.kill(3) })
+	s.growAndDeleteDuringATakeover("t")
+	s.pass(20_000)
+	if st := s.f.state(); len(s.news.Divergences) > 0 || !st.Following || !s.f.eng.View().IsQueued("t") {
+		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
+	}
+	s.step("broker 2 dies", func() { s.kill(2) })
 }

@@ -3,6 +3,7 @@ package shadow
 import (
 	"encoding/binary"
 	"fmt"
+	"maps"
 
 	"kstate/engine"
 	"kstate/internal/zk/znodes"
@@ -29,7 +30,9 @@ func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
 	}
 	f.giveHeadStart(quiet)
 	f.term, f.began, f.quiet, f.electing, f.broken, f.restartAt, f.started = epoch, true, quiet, true, "", 0, f.now
-	f.early, f.removed = map[string]bool{}, map[string]bool{}
+	// A request that is still pending stays early: the new engine has yet to come to it.
+	maps.DeleteFunc(f.early, func(topic string, _ bool) bool { return !quiet || f.changes.of(model.DeleteTopicPath(topic)) == nil })
+	f.removed = map[string]bool{}
 	if markers := f.tree.Find(model.DeleteTopicsPath); quiet && markers != nil {
 		for topic := range markers.Children() {
 			f.early[topic] = true
