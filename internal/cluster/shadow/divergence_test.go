@@ -287,3 +287,28 @@ func TestATopicGrowsAndItsDeletionWaits(t *testing.T) {
 	}
 	s.step("broker 2 dies", func() { s.kill(2) })
 }
+
+// However often the engine has failed to start, a repair is followed at once, and the controller is not
+// expected to resign with the engine.
+func TestARepairIsFollowedAtOnce(t *testing.T) {
+	s := newScene(t, nil, 1, 2)
+	s.topic("t", []int32{1, 2})
+	s.topic("u", []int32{1, 2})
+	s.attach()
+	s.stopped = true
+	whole, _, _ := s.store.Get(model.TopicPath("t"))
+	s.set(model.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
+	s.pass(1_000)
+	s.f.stop()
+	s.news, s.f.pause = News{}, maxRestartMillis
+	s.f.start(false)
+	s.pass(1_000)
+	if st := s.f.state(); st.Following || !strings.Contains(st.Why, "topic_id") {
+		t.Errorf("status %+v", st)
+	}
+	s.set(model.TopicPath("t"), whole)
+	s.pass(10_000)
+	if st := s.f.state(); !st.Following || len(s.news.Divergences) > 0 {
+		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
+	}
+}

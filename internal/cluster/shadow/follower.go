@@ -73,6 +73,7 @@ type follower struct {
 	removed    map[string]bool // znodes that it has deleted meanwhile, as it believes
 	electing   bool            // and it does not know yet that it is the controller
 	broken     string          // why the controller cannot be followed
+	brokenAt   string          // the znode at which the engine has failed to start; may be empty
 	restartAt  int64           // when the engine starts again; 0 if that is not planned
 	pause      int64           // between restarts
 	started    int64
@@ -193,6 +194,9 @@ func (f *follower) step() bool {
 		return false
 	case f.eng == nil:
 		return f.withoutEngine()
+	case f.await != nil && f.eng.TakeoverError() != nil: // it resigns, which the real controller need not do
+		f.breakOff()
+		return true
 	case f.await != nil:
 		return f.answerAwaited()
 	}
@@ -242,6 +246,9 @@ func (f *follower) withoutEngine() bool {
 	if ready := p.at + settleMillis; f.now < ready {
 		f.wake(ready)
 		return false
+	}
+	if f.broken != "" && p.Znode.Path == f.brokenAt {
+		f.restartAt = 0 // it may be repaired
 	}
 	f.enter(p)
 	return true

@@ -2,6 +2,7 @@ package shadow
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"maps"
 
@@ -99,6 +100,10 @@ func (f *follower) breakOff() {
 	why := "the engine resigned"
 	if err := f.eng.TakeoverError(); err != nil {
 		why = err.Error()
+	}
+	f.brokenAt = ""
+	if bad, ok := errors.AsType[*model.DecodeError](f.eng.TakeoverError()); ok {
+		f.brokenAt = bad.Path
 	}
 	f.stop()
 	f.broken = why
