@@ -144,6 +144,7 @@ func TestAVanishedMarkerIsExplained(t *testing.T) {
 	s.await("the notice", told("deletion of t is dropped"))
 	s.write(server.Delete("/controller", -1))
 	l.find(t, "the role is free", func(e Event) bool { return e.Type == ControllerEvent && e.Status == "absent" })
+	s.await("the notice that there is none", told("there is no controller"))
 	z := l.find(t, "the znode", func(e Event) bool { return e.Type == ZnodeEvent && e.Path == "/controller" && e.What == "deleted" })
 	if z.Zxid == 0 {
 		t.Errorf("told %+v", z)
