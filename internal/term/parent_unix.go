@@ -55,13 +55,22 @@ func RunInChild() (code int, ended bool, err error) {
 		term.Restore(terminal.Fd(), before)
 		terminal.WriteString(leaveScreen)
 	}
-	if status, ok := end.Sys().(syscall.WaitStatus); ok && reason == nil && status.Signal() == syscall.SIGABRT {
-		return 0, true, errors.New("crashed; the report is above")
+	if reason != nil {
+		return 0, true, crashError(reason, output)
 	}
-	if reason == nil {
-		return 0, true, fmt.Errorf("killed from outside (%s); perhaps the machine ran out of memory", end)
+	status, _ := end.Sys().(syscall.WaitStatus)
+	return 0, true, signalError(status.Signal())
+}
+
+// signalError describes a child that a signal has ended, and that has left no reason.
+func signalError(s syscall.Signal) error {
+	switch s {
+	case syscall.SIGABRT:
+		return errors.New("crashed; the report is above")
+	case syscall.SIGKILL:
+		return fmt.Errorf("killed from outside (signal: %s); perhaps the machine ran out of memory", s)
 	}
-	return 0, true, crashError(reason, output)
+	return fmt.Errorf("killed from outside (signal: %s)", s)
 }
 
 // startChild starts this program again, with a socket between the two processes. While the
