@@ -170,6 +170,7 @@ func copyCluster(inv *invocation, opt *app.LabOptions) (err error) {
 	if err != nil {
 		return err
 	}
+	sayMissing(inv.console.err, f)
 	opt.Cluster.Znodes, opt.Given, opt.OfPaste = app.LabZnodes(staged(inv, f)), f.With(opt.Given).Config.Settings, f.Config.Pasted()
 	return nil
 }

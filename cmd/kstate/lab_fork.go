@@ -90,24 +90,29 @@ const maxUnreadable = 10
 // unreadable prints which znodes are missing in the copy. It returns an error if a
 // controller can't work without them.
 func unreadable(w io.Writer, f *state.Snapshot) error {
-	n := 0
+	for _, path := range sayMissing(w, f) {
+		kind := model.ParsePath(path).Kind
+		switch {
+		case path == "/", path == model.BrokersPath, // then everything below it is missing, too
+			kind == model.BrokerIDsZnode, kind == model.TopicsZnode:
+			return &source.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", model.JoinChroot(f.Chroot, path))}
+		}
+	}
+	return nil
+}
+
+// sayMissing prints and returns the znodes that a copy lacks, because they could not be read.
+func sayMissing(w io.Writer, f *state.Snapshot) (paths []string) {
 	for z := range f.All {
 		if z.Err == "" {
 			continue
 		}
-		whole := model.JoinChroot(f.Chroot, z.Path)
-		if n++; n <= maxUnreadable {
-			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(whole), z.Err)
-		}
-		kind := model.ParsePath(z.Path).Kind
-		switch {
-		case z.Path == "/", z.Path == model.BrokersPath, // then everything below it is missing, too
-			kind == model.BrokerIDsZnode, kind == model.TopicsZnode:
-			return &source.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", whole)}
+		if paths = append(paths, z.Path); len(paths) <= maxUnreadable {
+			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(model.JoinChroot(f.Chroot, z.Path)), model.Printable(z.Err))
 		}
 	}
-	if n > maxUnreadable {
-		fmt.Fprintf(w, "kstate: and %s more\n", model.Plural(n-maxUnreadable, "znode"))
+	if more := len(paths) - maxUnreadable; more > 0 {
+		fmt.Fprintf(w, "kstate: and %s more\n", model.Plural(more, "znode"))
 	}
-	return nil
+	return paths
 }

@@ -431,3 +431,16 @@ func TestALabIsEndedWhileItStarts(t *testing.T) {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
 }
+
+func TestALabFromAFileSaysWhatTheFileLacks(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "tree.json")
+	const tree = `{"format": 1, "znodes": [{"path": "/brokers/topics/a", "error": "NoAuth"}]}`
+	if err := os.WriteFile(file, []byte(tree), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p := launch(t, "lab", "--brokers", "0", "--tree", file)
+	err := p.end(syscall.SIGTERM)
+	if err != nil || !strings.Contains(p.said(), "/brokers/topics/a is not in the copy: NoAuth") {
+		t.Errorf("%v: %s", err, p.said())
+	}
+}
