@@ -27,6 +27,19 @@ func (t topicRow) any(is func(*model.Partition) bool) bool {
 	return false
 }
 
+// unreadable counts the partitions whose state znodes cannot be read.
+func (t topicRow) unreadable() (n int) {
+	if _, anywhere := t.view.UnreadableCounts(); anywhere == 0 {
+		return 0
+	}
+	for _, p := range t.Partitions() {
+		if p.Unreadable != "" {
+			n++
+		}
+	}
+	return n
+}
+
 func (t topicRow) deleting() bool { return t.view.IsQueued(t.Name) }
 func (t topicRow) offline() bool  { return !t.deleting() && t.any((*model.Partition).IsOffline) }
 func (t topicRow) underReplicated() bool {
@@ -58,7 +71,7 @@ var topicRows = &rowKind[string, topicRow]{
 	source: func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster()} },
 	row:    func(f *model.Frame, name string) topicRow { return topicRow{f.View.Topic(name), f.View, f.Attention} },
 	bad: func(t topicRow) bool {
-		return t.Unreadable != "" || t.view.TopicsIneligibleForDeletion.Has(t.Name) || t.offline() || t.underReplicated()
+		return t.Unreadable != "" || t.unreadable() > 0 || t.view.TopicsIneligibleForDeletion.Has(t.Name) || t.offline() || t.underReplicated()
 	},
 }
 
@@ -108,6 +121,8 @@ func (t topicRow) notes() string {
 		}
 	}
 	add(t.Unreadable != "", "unreadable: "+t.Unreadable)
+	unreadable := t.unreadable()
+	add(unreadable > 0, model.Plural(unreadable, "partition")+" unreadable")
 	waits := blockersText(story.FoundAbout(t.found, t.Name).Waits)
 	add(t.deleting() && waits != "", "deletion waits for "+waits)
 	add(t.deleting() && waits == "", "being deleted")
