@@ -129,3 +129,22 @@ func TestChangesAreForeseen(t *testing.T) {
 		kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", treeFile(t, c.tree))...).check(t, c.code, c.out, "")
 	}
 }
+
+// With --severity error, the warning about a znode that can't be read does not count. An outage may lie behind it.
+func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
+	for _, failure := range []string{"NoAuth", "ConnectionLoss"} {
+		f := labtest.LoadTree(t, treeFile(t, "52"))
+		i := slices.IndexFunc(f.Znodes, func(z state.Znode) bool { return strings.HasSuffix(z.Path, "/state") })
+		f.Znodes[i] = state.Znode{Path: f.Znodes[i].Path, Error: failure}
+		var tree strings.Builder
+		if err := state.Write(&tree, f); err != nil {
+			t.Fatal(err)
+		}
+		check := func(more ...string) output {
+			return kstateWith(t, tree.String(), append([]string{"check", "--tree", "-", "--severity", "error"}, more...)...)
+		}
+		check().check(t, exitUnknown, "", f.Znodes[i].Path)
+		check("--format", "nagios").check(t, exitUnknown, "KSTATE UNKNOWN - ", "")
+		check("--format", "prometheus").check(t, exitUnknown, "kstate_healthy 0\n", "")
+	}
+}

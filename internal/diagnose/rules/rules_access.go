@@ -16,7 +16,10 @@ const (
 	WrongChroot  Kind = "wrong-chroot"
 )
 
-const noPermissionFor = "kstate has no permission to read "
+const (
+	noPermissionFor = "kstate has no permission to read "
+	logIn           = "log in to ZooKeeper as the brokers do: give their files with --properties and --jaas"
+)
 
 var accessRules = []Rule{
 	{
@@ -35,7 +38,7 @@ var accessRules = []Rule{
 		Kind: NoPermission, Severity: model.SeverityWarning, Needs: AnyCluster, ByPath: true,
 		Means:  "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers`, which Kafka hides from all but the brokers)",
 		Many:   "znodes cannot be read without permission",
-		Advice: "log in to ZooKeeper as the brokers do: give their files with --properties and --jaas",
+		Advice: logIn,
 		Cluster: func(r *finder) {
 			for _, bad := range r.kept().errors {
 				if !bad.Refused || bad.Failed {
@@ -66,6 +69,16 @@ var accessRules = []Rule{
 			}
 		},
 	},
+}
+
+// FirstRefusal finds a znode that kstate may not read, unless Kafka hides that from everybody. It may return nil.
+func FirstRefusal(list []model.Finding) *model.Finding {
+	for i := range list {
+		if f := &list[i]; KindOf(f) == NoPermission && f.Severity != model.SeverityInfo {
+			return f
+		}
+	}
+	return nil
 }
 
 // isEmpty finds znodes without a cluster.
