@@ -139,6 +139,9 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 	case len(e.Causes) > 0:
 		e.Answer += ", but " + e.Causes[0].Subject
 	}
+	if b == nil && w.uncounted.refused {
+		e.NotKnown = append(e.NotKnown, "which partitions are offline without it: "+w.uncounted.String()+" cannot be read")
+	}
 	if c.memory == nil {
 		e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
 		c.unlessAsked(e, "whether it answers, and whether a log directory has failed")
@@ -183,7 +186,10 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		fix = []advice{restartBroker(id)}
 	}
 	elsewhere := advise("reassign its partitions to other brokers")
-	if len(w.offline) > 0 { // nobody could copy them
+	switch {
+	case w.uncounted.refused: // some may be offline
+		elsewhere = advise("to see what helps, " + logIn)
+	case len(w.offline) > 0: // nobody could copy them
 		elsewhere = nil
 	}
 	switch {
