@@ -1,6 +1,7 @@
 package zkwatch
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -49,6 +50,8 @@ type MirrorOptions struct {
 	// Recycle promises that the receiver is done with a slice of changes when it takes the next one.
 	// That spares a large first copy a third of its garbage. Paths and data may still be kept.
 	Recycle bool
+
+	retryPeriod time.Duration // in place of retryRefusedPeriod
 }
 
 // DefaultPaths are the subtrees that Kafka's controller watches or reads, the cluster id,
@@ -65,6 +68,9 @@ func DefaultPaths() []string {
 // multiRead, and then reads what the events name. With older servers, it needs one-shot
 // watches on the data and children of each znode. A new child then doesn't count as a
 // change of its parent, so the parent's Stat may be old.
+//
+// ZooKeeper sends no event for a new access control list. So znodes that may not be read are tried again
+// now and then, but one that is closed later keeps its last data.
 //
 // It doesn't keep the data of the znodes, only about 60 bytes for each.
 type Mirror struct {
@@ -94,6 +100,7 @@ type Mirror struct {
 	patience  *watchdog
 	progress  Progress
 	endless   error // ErrEndless: it follows nothing any more
+	denied    denials
 }
 
 // mirrorNews is a message from the connection: link up, link down, or an event.
@@ -180,10 +187,14 @@ func (m *Mirror) run() {
 	defer timer.Stop()
 	m.patience = m.c.newWatchdog(func(err error) { m.end(fmt.Errorf("ZooKeeper %s: %w", m.c.address, err)) })
 	defer m.patience.stop()
+	retry := time.NewTicker(cmp.Or(m.opt.retryPeriod, retryRefusedPeriod))
+	defer retry.Stop()
 	for {
 		select {
 		case <-m.box.bell:
 		case <-timer.C:
+		case <-retry.C:
+			m.retryRefused()
 		case <-m.stop:
 			return
 		}
@@ -195,6 +206,7 @@ func (m *Mirror) run() {
 			m.hear(n)
 		}
 		m.land()
+		m.readAgainIfAllowed()
 		m.visitListed()
 		if m.endless != nil {
 			m.out.post(Change{Mark: Lost, Err: m.endless, Zxid: m.sess.zxid()})
@@ -263,18 +275,24 @@ func (m *Mirror) linkUp(l *link) {
 		return
 	}
 	m.sess, m.recursive = l.s, recursive
+	if recursive {
+		m.arm(l)
+	}
+	m.beginPass()
+}
+
+// beginPass reads the whole tree again.
+func (m *Mirror) beginPass() {
 	m.gen++
+	m.denied.lifted = false
 	m.progress, m.listed, m.unvisited, m.expected = Progress{}, nil, 0, 0
-	m.bulk = newBulk(m.c, l.s)
-	m.bulk.single = !recursive
+	m.bulk = newBulk(m.c, m.sess)
+	m.bulk.single = !m.recursive
 	m.bulk.done.bell = m.box.bell
 	for _, path := range m.known.paths(func(e seen) bool { return e.reads > 0 }) { // those reads belonged to the old bulk
 		e := m.known.get(path)
 		e.reads = 0
 		m.known.put(path, e)
-	}
-	if recursive {
-		m.arm(l)
 	}
 	for _, root := range m.roots {
 		m.visit(root, 0)
@@ -510,6 +528,7 @@ func (m *Mirror) apply(path string, e seen, v *value) seen {
 	was := e
 	e.seq, e.code, e.czxid, e.mzxid = v.seq, v.code, v.stat.Czxid, v.stat.Mzxid
 	e.present = v.code != model.CodeNoNode
+	m.noteRefusal(path, was.code, e.code)
 	switch {
 	case !e.present:
 		if was.present {
