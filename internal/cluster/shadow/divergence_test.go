@@ -312,3 +312,20 @@ func TestARepairIsFollowedAtOnce(t *testing.T) {
 		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
 	}
 }
+
+// The cause of a long pause may have gone while the tree was read anew.
+func TestANewPictureEndsTheWait(t *testing.T) {
+	s := newScene(t, nil, 1, 2)
+	s.topic("t", []int32{1, 2})
+	s.attach()
+	s.f.pause = maxRestartMillis
+	s.f.breakOff()
+	s.f.feed([]Update{{Mark: Lost}, {Mark: Synced}}, s.now)
+	if st := s.f.state(); st.Why != catchingUp {
+		t.Errorf("status %+v", st)
+	}
+	s.pass(2_000)
+	if st := s.f.state(); !st.Following {
+		t.Errorf("status %+v", st)
+	}
+}

@@ -51,6 +51,7 @@ type News struct {
 	Records     []model.Record
 	Notices     []Notice
 	Divergences []Divergence
+	BrokeOff    bool // one of the notices says that the controller cannot be followed
 }
 
 // follower is the shadow without goroutine and clock: it does everything when it is fed or
@@ -124,6 +125,7 @@ func (f *follower) feed(list []Update, now int64) {
 		case c.Mark == Lost:
 			f.stop()
 			f.synced, f.began, f.broken = false, false, ""
+			f.restartAt = min(f.restartAt, f.now+1_000) // what has kept the engine from starting may be gone
 			f.letIn()
 		case !f.synced:
 			f.apply(*c)

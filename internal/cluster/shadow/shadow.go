@@ -172,6 +172,7 @@ func (s *Shadow) publish(f *follower) {
 	s.news.Records = append(s.news.Records, n.Records...)
 	s.news.Notices = append(s.news.Notices, n.Notices...)
 	s.news.Divergences = append(s.news.Divergences, n.Divergences...)
+	s.news.BrokeOff = s.news.BrokeOff || n.BrokeOff
 	s.status = st
 	s.mu.Unlock()
 	f.news = News{}
@@ -183,14 +184,15 @@ func (s *Shadow) publish(f *follower) {
 // state is the status of a follower.
 func (f *follower) state() Status {
 	st := Status{Following: f.eng != nil && !f.quiet, Epoch: f.term}
+	_, _, elected := f.role()
 	switch {
 	case !f.synced:
 		st.Why = "the cluster is being read"
 	case f.broken != "":
 		st.Why = f.broken
-	case f.eng == nil:
+	case f.eng == nil && !elected:
 		st.Why = "no broker is the controller"
-	case f.quiet:
+	case f.eng == nil, f.quiet:
 		st.Why = catchingUp
 	}
 	st.Diverged = slices.SortedFunc(maps.Values(f.diverged), func(a, b Divergence) int {

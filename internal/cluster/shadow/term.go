@@ -106,7 +106,7 @@ func (f *follower) breakOff() {
 		f.brokenAt = bad.Path
 	}
 	f.stop()
-	f.broken = why
+	f.broken, f.news.BrokeOff = why, true
 	f.restartAt = f.now + max(f.pause, 1_000)
 	f.pause = min(2*f.pause, maxRestartMillis)
 	f.tell(model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
