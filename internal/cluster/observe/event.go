@@ -155,7 +155,7 @@ func (o *Observer) tellController(at int64) {
 		return
 	}
 	news := c.Status != model.ControllerUnstable || c.Status != o.controller.Status
-	gone := c.Status == model.ControllerAbsent && o.controller.Status == model.ControllerActive
+	gone := c.Status == model.ControllerAbsent && o.controller.Status != model.ControllerAbsent
 	o.controller = c
 	if o.synced && news {
 		o.tell(Event{Type: ControllerEvent, At: at, What: string(c.Status), Status: string(c.Status), Controller: &c.ID, Term: &c.Epoch})

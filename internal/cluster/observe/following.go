@@ -50,11 +50,8 @@ func (f *following) start(ctx context.Context) (stop func()) {
 // takeShadowNews takes over what the shadow has found out.
 func (o *Observer) takeShadowNews() {
 	news, status := o.following.shadow.Take()
-	if was := o.following.status; status.Following && (!was.Following || status.Epoch != was.Epoch) && status.Epoch != o.following.term {
-		o.following.term = status.Epoch
-		o.notice(model.Info, fmt.Sprintf("kstate follows the controller of epoch %d; what it infers is marked with ~", status.Epoch))
-	}
-	if was := o.following.status; status.Following != was.Following {
+	was := o.following.status
+	if status.Following != was.Following {
 		e := Event{Type: FollowingEvent, At: time.Now().UnixMilli(), What: "on", Term: &status.Epoch}
 		if !status.Following {
 			e.What, e.Reason = "off", status.Why
@@ -82,9 +79,16 @@ func (o *Observer) takeShadowNews() {
 		}
 		o.notice(level, text)
 	}
+	if news.BrokeOff {
+		o.following.term = 0
+	}
 	for _, n := range news.Notices {
 		o.notice(n.Level, "~ "+n.Text)
 		o.tell(Event{Type: NoticeEvent, At: n.At, What: n.Text, Evidence: "inferred"})
+	}
+	if status.Following && status.Epoch != o.following.term { // last, because the notices may say that it could not
+		o.following.term = status.Epoch
+		o.notice(model.Info, fmt.Sprintf("kstate follows the controller of epoch %d; what it infers is marked with ~", status.Epoch))
 	}
 }
 

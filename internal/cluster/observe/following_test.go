@@ -144,7 +144,9 @@ func TestAVanishedMarkerIsExplained(t *testing.T) {
 	s.await("the notice", told("deletion of t is dropped"))
 	s.write(server.Delete("/controller", -1))
 	l.find(t, "the role is free", func(e Event) bool { return e.Type == ControllerEvent && e.Status == "absent" })
-	s.await("the notice that there is none", told("there is no controller"))
+	s.await("the notice that there is none, after that of the start", func(f *model.Frame) bool {
+		return told("there is no controller")(&model.Frame{Notices: f.Notices[1:]})
+	})
 	z := l.find(t, "the znode", func(e Event) bool { return e.Type == ZnodeEvent && e.Path == "/controller" && e.What == "deleted" })
 	if z.Zxid == 0 {
 		t.Errorf("told %+v", z)
@@ -239,4 +241,19 @@ func TestAChangeStartsAShadowThatWaits(t *testing.T) {
 		return e.Type == TransitionEvent && e.To == "OnlinePartition" && e.Evidence == "observed"
 	})
 	<-settled
+}
+
+// Without a screen, the last line must not be an error that is over.
+func TestFollowingAgainIsTold(t *testing.T) {
+	s, _ := withController(t)
+	follows := toldLast("kstate follows")
+	s.await("it follows", follows)
+	s.set("/brokers/topics/t", `{"version":3,"topic_id":"x!","partitions":{"0":[1,2],"1":[2,1]}}`)
+	s.away.Store(true) // the engine starts anew after a lost connection
+	s.server.Cut(s.conn.State().SessionID)
+	s.await("the connection is lost", func(f *model.Frame) bool { return !f.Connection.Connected })
+	s.away.Store(false)
+	s.await("it cannot follow", told("cannot follow the controller"))
+	s.set("/brokers/topics/t", cluster["/brokers/topics/t"])
+	s.await("it follows again", follows)
 }
