@@ -54,6 +54,7 @@ func TestCheck(t *testing.T) {
 		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=1"}, exitOK, "may be stopped: every partition that has a leader keeps one, and enough replicas in sync; the brokers were not asked", ""},
 		{"two-of-three-in-sync", []string{"--severity", "error"}, exitOK, "shows, assuming that min.insync.replicas is at most 2", ""},
 		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=2"}, exitFound, "1 partition would refuse producers with acks=all: t-0", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=3"}, exitOK, "in sync, except for 1 partition with too few already", ""},
 		{"negative-partition", []string{"--if-down", "2"}, exitOK, "may be stopped", ""},
 		{"no-permission", []string{"--format", "nagios"}, exitUnknown, "KSTATE UNKNOWN - ", ""},
 		{"07", []string{"--if-down", "2"}, exitUnknown, "", "the controller cannot be copied"},
@@ -146,5 +147,18 @@ func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
 		check().check(t, exitUnknown, "", f.Znodes[i].Path)
 		check("--format", "nagios").check(t, exitUnknown, "KSTATE UNKNOWN - ", "")
 		check("--format", "prometheus").check(t, exitUnknown, "kstate_healthy 0\n", "")
+	}
+}
+
+func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
+	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath} {
+		f := labtest.LoadTree(t, treeFile(t, "52"))
+		f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == f.Chroot+path })
+		f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + path, Error: "NoAuth"})
+		var tree strings.Builder
+		if err := state.Write(&tree, f); err != nil {
+			t.Fatal(err)
+		}
+		kstateWith(t, tree.String(), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").check(t, exitUnknown, "", path)
 	}
 }

@@ -58,6 +58,9 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	}
 	now, err := whatif.AdoptFor(ctx, whatif.OnBrokers(up), a.Snapshot, a.Cluster)
 	if err != nil {
+		if refusal := rules.FirstRefusal(a.Findings); refusal != nil { // to the copy, that znode is missing or broken
+			err = errors.New(refusal.Text)
+		}
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
 	}
 	defer now.Close()
@@ -86,6 +89,9 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	}
 	if !o.Safe {
 		return o, nil
+	}
+	if n := a.Cluster.Health().UnderMinISR; n > 0 {
+		o.Reason += fmt.Sprintf(", except for %s with too few already", model.Plural(n, "partition"))
 	}
 	if err := cmp.Or(a.unseen(brokers), o.assume(d.Unsure)); err != nil {
 		return nil, source.Unknown(err)
@@ -211,11 +217,12 @@ func (a *Result) unseen(brokers []int32) error {
 		switch ref := model.ParsePath(t.Path); {
 		case t.Refused && t.Path == model.ConfigBrokersPath:
 			if _, given := a.Cluster.Config().Settings.MinISR(); !given {
-				return fmt.Errorf("%s cannot be read, and it may have %s: give --properties instead", t.Path, config.MinISR)
+				return fmt.Errorf("%s cannot be read, and it may have %s: give --ask-brokers, or --properties if that is only set in the brokers' files", t.Path, config.MinISR)
 			}
-		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "",
-			t.Refused && (ref.Kind == model.ConfigTypeZnode || ref.Kind == model.ConfigZnode):
+		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "":
 			return fmt.Errorf("%s cannot be read, and it may need %s", t.Path, state.NameBrokers(brokers))
+		case t.Refused:
+			return fmt.Errorf("%s cannot be read, and it may change the answer", t.Path)
 		}
 	}
 	return nil
