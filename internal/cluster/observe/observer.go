@@ -304,6 +304,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	r.Keep(o.tree.Znode(c.Path), z)
 	o.record(r)
 	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
+	before, wasBad := o.survey.ZnodeError(c.Path)
 	o.survey.Apply(z)
 	o.tree.Apply(&z)
 	o.moment = nil
@@ -326,6 +327,8 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		if o.trouble(&t, now); !t.HiddenByKafka() {
 			o.notice(model.Warn, model.Printable(t.Err))
 		}
+	} else if wasBad && !before.Refused && !z.Missing { // the mirror tells of refusals that are lifted
+		o.notice(model.Info, "znode "+model.Printable(c.Path)+" can be read again")
 	}
 }
 

@@ -227,6 +227,7 @@ func TestWhatCannotBeReadIsTold(t *testing.T) {
 	}
 	s.set("/brokers/topics/t/partitions/1/state", `{"controller_epoch":3,"leader":2,"version":1,"leader_epoch":1,"isr":[2]}`)
 	s.await("it is well again", func(f *model.Frame) bool { return f.View.PartitionCounts[model.OnlinePartition] == 2 })
+	s.await("a notice of that", told("/brokers/topics/t/partitions/1/state can be read again"))
 }
 
 // A tree that goes, as with a chroot that is emptied, is no cluster that is well.
