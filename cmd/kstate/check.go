@@ -72,11 +72,11 @@ func check(inv *invocation) error {
 	if c.Healthy && a.Cluster.Pasted() {
 		inv.unsure = append(inv.unsure, "a paste does not show whether the controller and the brokers work. Give --zookeeper")
 	}
-	if refusal := rules.FirstRefusal(a.Findings); c.Healthy && refusal != nil { // only a warning, but an error may lie behind it
+	if withheld := source.Withheld(a.Cluster); c.Healthy && withheld != nil { // only a warning, but an error may lie behind it
 		if c.IfDown == nil {
-			inv.unsure = append(inv.unsure, refusal.Text)
+			inv.unsure = append(inv.unsure, withheld.Error())
 		} else { // that answer stands: it fails if it lacks a znode
-			c.Healthy, c.Verdict, c.Assumed = false, refusal.Text, ""
+			c.Healthy, c.Verdict, c.Assumed = false, withheld.Error(), ""
 		}
 	}
 	if c.passed() && len(inv.unsure) > 0 {

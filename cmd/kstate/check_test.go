@@ -150,15 +150,31 @@ func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
 	}
 }
 
+// healthyWithout is a tree file of a healthy cluster, in which one znode may not be read.
+func healthyWithout(t *testing.T, path string) string {
+	t.Helper()
+	f := labtest.LoadTree(t, treeFile(t, "52"))
+	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return strings.HasPrefix(z.Path+"/", f.Chroot+path+"/") })
+	f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + path, Error: "NoAuth"})
+	var tree strings.Builder
+	if err := state.Write(&tree, f); err != nil {
+		t.Fatal(err)
+	}
+	return tree.String()
+}
+
 func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
-	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath} {
-		f := labtest.LoadTree(t, treeFile(t, "52"))
-		f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == f.Chroot+path })
-		f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + path, Error: "NoAuth"})
-		var tree strings.Builder
-		if err := state.Write(&tree, f); err != nil {
-			t.Fatal(err)
-		}
-		kstateWith(t, tree.String(), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").check(t, exitUnknown, "", path)
+	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), "/config", model.ConfigTopicsPath,
+		model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath} {
+		kstateWith(t, healthyWithout(t, path), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").check(t, exitUnknown, "", path)
+	}
+}
+
+// An export has more than a controller needs, and Kafka itself closes some of that.
+func TestClosedZnodesOfOthersChangeNoAnswer(t *testing.T) {
+	for _, path := range []string{model.ConfigUsersPath, model.DelegationTokensPath, model.BrokerSequenceIDPath, "/hbase", "/controllers"} {
+		tree := healthyWithout(t, path)
+		kstateWith(t, tree, "check", "--tree", "-", "--severity", "error").check(t, exitOK, "healthy", "")
+		kstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").check(t, exitOK, "may be stopped", "")
 	}
 }

@@ -58,9 +58,7 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	}
 	now, err := whatif.AdoptFor(ctx, whatif.OnBrokers(up), a.Snapshot, a.Cluster)
 	if err != nil {
-		if refusal := rules.FirstRefusal(a.Findings); refusal != nil { // to the copy, that znode is missing or broken
-			err = errors.New(refusal.Text)
-		}
+		err = cmp.Or(source.Withheld(a.Cluster), err) // to the copy, such a znode is missing or broken
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
 	}
 	defer now.Close()
@@ -221,9 +219,10 @@ func (a *Result) unseen(brokers []int32) error {
 			}
 		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "":
 			return fmt.Errorf("%s cannot be read, and it may need %s", t.Path, state.NameBrokers(brokers))
-		case t.Refused:
-			return fmt.Errorf("%s cannot be read, and it may change the answer", t.Path)
 		}
+	}
+	if err := source.Withheld(a.Cluster); err != nil {
+		return fmt.Errorf("%w, and that may change the answer", err)
 	}
 	return nil
 }

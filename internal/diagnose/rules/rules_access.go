@@ -71,16 +71,6 @@ var accessRules = []Rule{
 	},
 }
 
-// FirstRefusal finds a znode that kstate may not read, unless Kafka hides that from everybody. It may return nil.
-func FirstRefusal(list []model.Finding) *model.Finding {
-	for i := range list {
-		if f := &list[i]; KindOf(f) == NoPermission && f.Severity != model.SeverityInfo {
-			return f
-		}
-	}
-	return nil
-}
-
 // isEmpty finds znodes without a cluster.
 func (c *Checker) isEmpty() bool {
 	return c.znodes != nil && len(c.view.Brokers()) == 0 && len(c.znodes.UnreadableRoots()) == 0 && !c.view.KRaft && len(c.topics()) == 0
