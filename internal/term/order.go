@@ -2,6 +2,7 @@ package term
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 )
 
@@ -44,6 +45,20 @@ func First[T any](list []T, limit int) []T {
 		return list
 	}
 	return list[:min(limit, len(list))]
+}
+
+// Least is First of the sorted list, without the cost of sorting the rest. It overwrites the list.
+func Least[T any](list []T, limit int, order func(a, b T) int) []T {
+	least := First(list, limit)
+	slices.SortFunc(least, order)
+	for _, x := range list[len(least):] {
+		if order(x, least[limit-1]) < 0 {
+			i, _ := slices.BinarySearchFunc(least, x, order)
+			copy(least[i+1:], least[i:])
+			least[i] = x
+		}
+	}
+	return least
 }
 
 // digits is how many a text begins with.

@@ -1,6 +1,7 @@
 package term
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -126,6 +127,27 @@ func TestNaturalOrder(t *testing.T) {
 	slices.Reverse(got)
 	if slices.SortFunc(got, NaturalOrder); !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestLeastIsTheBeginningOfTheSortedList(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for size := range 12 {
+		for limit := range 14 {
+			list := random.Perm(size)
+			want := First(slices.Sorted(slices.Values(list)), limit)
+			if got := Least(slices.Clone(list), limit, cmp.Compare); !slices.Equal(got, want) {
+				t.Errorf("%d of %v: got %v", limit, list, got)
+			}
+		}
+	}
+}
+
+func TestLeastComparesMostEntriesOnce(t *testing.T) {
+	list, compared := rand.New(rand.NewPCG(1, 2)).Perm(50_000), 0
+	Least(list, 40, func(a, b int) int { compared++; return a - b })
+	if compared > len(list)*11/10 {
+		t.Errorf("%d comparisons", compared)
 	}
 }
 

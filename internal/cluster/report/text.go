@@ -29,7 +29,7 @@ func (st *State) WriteText(w io.Writer, limit int) error {
 	if n := len(st.Unreadable); n > 0 {
 		p.Section("znodes that cannot be read: %d, named on standard error", n)
 	}
-	lists := newPartitionLists(p, st.cluster, limit)
+	lists := &partitionLists{Printer: p, cluster: st.cluster, limit: limit}
 	lists.list("partitions not online", term.Removed, func(x *model.Partition) bool { return x.State != model.OnlinePartition && !x.IsUnknown() })
 	st.deletionText(p, limit)
 	lists.list("partitions online, but under-replicated", term.Warn, (*model.Partition).IsUnderReplicated)

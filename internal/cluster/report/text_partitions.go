@@ -15,19 +15,15 @@ import (
 type partitionLists struct {
 	*term.Printer
 	cluster *state.Cluster
-	topics  []*model.Topic // in natural order, those that are being deleted last
-	limit   int            // 0 for all
+	limit   int // 0 for all
 	shown   int
 	cut     bool // a list has ended with the number that it leaves out
 }
 
-func newPartitionLists(p *term.Printer, s *state.Cluster, limit int) *partitionLists {
-	v := s.View()
-	topics := slices.AppendSeq(make([]*model.Topic, 0, v.TopicCount), v.Topics())
-	slices.SortFunc(topics, func(a, b *model.Topic) int {
-		return cmp.Or(term.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
-	})
-	return &partitionLists{Printer: p, cluster: s, topics: topics, limit: limit}
+// topicOrder is the natural order, with the topics that are being deleted last.
+func (l *partitionLists) topicOrder(a, b *model.Topic) int {
+	v := l.cluster.View()
+	return cmp.Or(term.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
 }
 
 // listedPartition is a row of such a list.
@@ -40,25 +36,22 @@ type listedPartition struct {
 // list prints the chosen partitions. An empty list is left out, and so is one for which earlier ones have
 // left no room: the counts have its number.
 func (l *partitionLists) list(title string, style term.Style, choose func(*model.Partition) bool) {
+	if l.cut {
+		return
+	}
+	topics, total, deleting := l.count(choose)
+	if total == 0 {
+		return
+	}
 	var rows []listedPartition
-	total, deleting := 0, 0
-	for _, topic := range l.topics {
+	for _, topic := range term.Least(topics, l.limit, l.topicOrder) {
 		for n, p := range topic.Partitions() {
-			if !choose(p) {
-				continue
-			}
-			if l.cluster.View().IsQueued(topic.Name) {
-				deleting++
-			}
-			if total++; l.limit == 0 || l.shown < l.limit {
+			if choose(p) && (l.limit == 0 || l.shown < l.limit) {
 				tp := model.TP(topic.Name, n)
 				rows = append(rows, listedPartition{tp, p, whyText(l.cluster.Why(tp))})
 				l.shown++
 			}
 		}
-	}
-	if total == 0 || l.cut {
-		return
 	}
 	if deleting > 0 {
 		l.Section("%s: %d, of which %d in topics to be deleted", title, total, deleting)
@@ -70,6 +63,27 @@ func (l *partitionLists) list(title string, style term.Style, choose func(*model
 	}
 	l.More(total - len(rows))
 	l.cut = len(rows) < total
+}
+
+// count finds the topics with chosen partitions. deleting are those of the total whose topics are to be deleted.
+func (l *partitionLists) count(choose func(*model.Partition) bool) (topics []*model.Topic, total, deleting int) {
+	v := l.cluster.View()
+	for topic := range v.Topics() {
+		chosen := 0
+		for _, p := range topic.Partitions() {
+			if choose(p) {
+				chosen++
+			}
+		}
+		if chosen == 0 {
+			continue
+		}
+		topics, total = append(topics, topic), total+chosen
+		if v.IsQueued(topic.Name) {
+			deleting += chosen
+		}
+	}
+	return topics, total, deleting
 }
 
 // table gives each row its reason. A terminal is too narrow for that, so there the rows are grouped by it.
