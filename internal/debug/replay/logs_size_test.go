@@ -53,10 +53,18 @@ func BenchmarkALargeLogInAPipe(b *testing.B) {
 		}
 		return cpuTime() - began
 	}
+	// The speed of a machine drifts. So the small log gets as much time as the large one, half before it and half after.
+	fiveSmall := func() (sum time.Duration) {
+		for range 5 {
+			sum += list(103)
+		}
+		return sum
+	}
 	debug.FreeOSMemory()
 	must(0, os.WriteFile("/proc/self/clear_refs", []byte("5"), 0)) // forgets the peak of earlier benchmarks
 	for b.Loop() {
-		small, large := list(103), list(1030)
+		before, large, after := fiveSmall(), list(1030), fiveSmall()
+		small := (before + after) / 10
 		peak := must(cost.Peak(os.Getpid()))
 		b.Logf("103 MB: %.1f s of CPU; 1030 MB: %.1f s; peak %d MB", small.Seconds(), large.Seconds(), peak)
 		if large > 11*small || peak >= 300 {
