@@ -75,7 +75,7 @@ func check(inv *invocation) error {
 	if withheld := source.Withheld(a.Cluster); c.Healthy && withheld != nil { // only a warning, but an error may lie behind it
 		if c.IfDown == nil {
 			inv.unsure = append(inv.unsure, withheld.Error())
-		} else { // that answer stands: it fails if it lacks a znode
+		} else { // IfDown has allowed for it, so only the health is in doubt
 			c.Healthy, c.Verdict, c.Assumed = false, withheld.Error(), ""
 		}
 	}

@@ -232,9 +232,11 @@ func Withheld(s *state.Cluster) error {
 }
 
 func controllerNeeds(path string) bool {
-	within := func(path, root string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(root, "/")+"/") }
-	return path != model.BrokerSequenceIDPath &&
-		slices.ContainsFunc(zkwatch.DefaultPaths(), func(root string) bool { return within(path, root) || within(root, path) })
+	return path != model.BrokerSequenceIDPath && slices.ContainsFunc(zkwatch.DefaultPaths(), func(root string) bool {
+		_, below := model.StripChroot(root, path)
+		_, above := model.StripChroot(path, root)
+		return below || above
+	})
 }
 
 // Doubtful returns an UnknownError if the znodes don't show how the cluster is: kstate may not
