@@ -1,0 +1,48 @@
+package zkwatch
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"kstate/model"
+)
+
+// Sync waits until the session's server has caught up with the ensemble's leader. A follower or an observer
+// answers reads from its own copy, which may be seconds old. It gives up after the session timeout.
+func (c *Conn) Sync(ctx context.Context) error {
+	limited, cancel := context.WithTimeout(ctx, c.opt.SessionTimeout)
+	defer cancel()
+	path := cmp.Or(c.address.Chroot, "/")
+	for try := 1; ; try++ {
+		code := c.trySync(limited, path)
+		switch {
+		case !failed(code):
+			return nil
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case limited.Err() != nil:
+			return fmt.Errorf("ZooKeeper %s: %w", c.address, c.silence(c.opt.SessionTimeout))
+		case try == maxReadTries:
+			return c.keepsFailing(&PathError{Op: "sync", Path: path, Code: code})
+		}
+		sleep(limited, c.retryPause(try))
+	}
+}
+
+func (c *Conn) trySync(ctx context.Context, path string) model.Code {
+	l := c.session().ready(ctx)
+	if l == nil {
+		return model.CodeConnectionLoss
+	}
+	answered := make(chan answer, 1)
+	l.send(opSync, func(e *encoder) { e.str(path) }, func(a answer) { answered <- a })
+	select {
+	case a := <-answered:
+		if !a.lost {
+			return a.code
+		}
+	case <-ctx.Done():
+	}
+	return model.CodeConnectionLoss
+}
