@@ -43,7 +43,13 @@ type Refusal struct {
 	Message string
 }
 
+// Unauthorized tells whether the client lacks the permission for the request.
+func (e *Refusal) Unauthorized() bool { return e.Code == model.ErrClusterAuthorizationFailed }
+
 func (e *Refusal) Error() string {
+	if e.Unauthorized() { // the broker's message is a dump of the request
+		return fmt.Sprintf("%s: permission denied (%s), so nothing was changed: the user in --command-config needs Alter on the cluster", e.Request, e.Code)
+	}
 	if e.Message == "" {
 		return fmt.Sprintf("%s: the controller answers %s", e.Request, e.Code)
 	}
