@@ -38,7 +38,7 @@ func changeFlags() flags {
 // changeDetail is the end of the help for these commands.
 const changeDetail = `
 
-kstate first prints the outcome and the risks, and then the exact write: each path, the version that it must have, and the old and new content. You confirm with y, or with the name if data can be lost (--yes for scripts). Everything is written in one transaction, which fails if something has changed in the meantime. Then kstate follows the outcome until --timeout.
+kstate first prints the outcome and the risks, and then the exact write: each path, the version that it must have, and the old and new content. You confirm with y, or with the name if data can be lost (--yes for scripts). After your answer, kstate plans again on current data, and writes nothing if the outcome or the risk has changed. Then it follows the change until --timeout, and checks that its goal holds.
 
 Exit codes: 0 done; 1 refused or failed; 2 partly done, or waiting until you do something, such as starting a broker; 3 not finished within --timeout, no permission, or the outcome is not known.`
 
@@ -101,8 +101,8 @@ func planAsJSON(p *model.Plan) *planJSON {
 
 // runChange makes one change by writing znodes: it plans, asks, writes and follows the
 // outcome.
-func runChange(inv *invocation, plan func(*admin.Planner) (*admin.Plan, error)) error {
-	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Planned(plan(a.Planner)) })
+func runChange(inv *invocation, plan admin.PlanFunc) error {
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Prepare(plan) })
 }
 
 // changing connects to the cluster, carries out a change, and prints the report.
@@ -134,12 +134,7 @@ func planning(inv *invocation, a *admin.Administrator, plan func() error) error 
 		return err
 	}
 	defer a.CountStages().End()
-	return doUntilInterrupted(inv, func() error {
-		if err := a.AskBrokers(); err != nil {
-			return err
-		}
-		return plan()
-	})
+	return doUntilInterrupted(inv, plan)
 }
 
 // openPlanner connects to the cluster in the flags, or reads the tree file.

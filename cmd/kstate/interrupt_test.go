@@ -112,7 +112,7 @@ func TestPlanningCountsItsStages(t *testing.T) {
 	a := &admin.Administrator{Ctx: ctx}
 	inv := &invocation{ctx: t.Context(), command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
 		given: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
-	if err := planning(inv, a, func() error { _, err := a.Planned(a.Planner.MoveController()); return err }); err != nil {
+	if err := planning(inv, a, func() error { _, err := a.Prepare((*admin.Planner).MoveController); return err }); err != nil {
 		t.Fatal(err)
 	}
 	for stage := 1; stage < 6; stage++ {

@@ -95,7 +95,7 @@ func (p *planner) drain() {
 			p.skip(tp, why, leads && !p.View.IsQueued(tp.Topic))
 			s.keep(part)
 		case leads:
-			s.add(tp, part, candidates)
+			s.add(tp, part, p.preferConfirmed(tp, candidates))
 		default:
 			plan(tp, part, part.Leader())
 			s.keep(part)
@@ -107,6 +107,19 @@ func (p *planner) drain() {
 	if len(p.plan.Skips) == 0 {
 		p.plan.Outcome = "no partition is led by " + state.NameBrokers(drained) + ", or would be after a preferred election"
 	}
+}
+
+// preferConfirmed narrows the candidates to the leader that the operator has agreed to, if it is among them.
+func (p *planner) preferConfirmed(tp model.TopicPartition, candidates []int32) []int32 {
+	if p.Confirmed == nil {
+		return candidates
+	}
+	changes := p.Confirmed.Changes
+	i, found := slices.BinarySearchFunc(changes, tp, model.LeaderChange.Compare)
+	if found && slices.Contains(candidates, changes[i].Leader) {
+		return []int32{changes[i].Leader}
+	}
+	return candidates
 }
 
 // drained lists the brokers of the command, and names the plan.

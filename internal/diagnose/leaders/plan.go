@@ -16,6 +16,9 @@ type Cluster struct {
 	View    *model.View
 	Release model.Release
 	Asked   *state.Cluster // has the brokers' answers; may be nil
+	// Confirmed is an earlier plan for the same command, or nil. A drain keeps its leaders as long as they can be
+	// elected, although changes elsewhere may have made others a little more even.
+	Confirmed *model.LeaderPlan
 }
 
 // Of is a cluster as its znodes show it.

@@ -80,20 +80,17 @@ func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 }
 
 func (a *Administrator) plan(c model.Command) (*Operation, error) {
-	if err := a.AskBrokers(); err != nil {
-		return nil, err
-	}
 	switch c := c.(type) {
 	case model.CreateTopic:
-		return a.Planned(a.Planner.CreateTopic(c))
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CreateTopic(c) })
 	case model.AddPartitions:
-		return a.Planned(a.Planner.AddPartitions(c))
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.AddPartitions(c) })
 	case model.DeleteTopic:
-		return a.Planned(a.Planner.DeleteTopic(c.Topic))
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.DeleteTopic(c.Topic) })
 	case model.CancelDeletion:
-		return a.Planned(a.Planner.CancelDeletion(c.Topic))
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CancelDeletion(c.Topic) })
 	case model.MoveController:
-		return a.Planned(a.Planner.MoveController())
+		return a.Prepare((*Planner).MoveController)
 	case model.Reassign:
 		return a.planReassignment(c)
 	case model.RunElection:
@@ -107,7 +104,9 @@ func (a *Administrator) plan(c model.Command) (*Operation, error) {
 
 func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
 	if !c.Cancel {
-		return a.Planned(a.Planner.Reassign([]model.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}}))
+		return a.Prepare(func(p *Planner) (*Plan, error) {
+			return p.Reassign([]model.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}})
+		})
 	}
 	if a.Brokers == nil {
 		return nil, errors.New(NoCancelFromOutside)
@@ -143,10 +142,10 @@ func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
 		if c.Strategy != model.PreferredStrategy {
 			return nil, errors.New("an unclean election is for a partition, a topic or all partitions, not for a broker")
 		}
-		return a.Planned(a.Planner.ElectOnBroker(s.Broker))
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(s.Broker) })
 	}
 	if c.Strategy == model.PreferredStrategy { // every release takes the znode
-		return a.Planned(a.Planner.Elect(c.Strategy, topic, partitions, ""))
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.Elect(c.Strategy, topic, partitions, "") })
 	}
 	return a.Elect(c.Strategy, topic, partitions)
 }

@@ -177,7 +177,7 @@ func (r *batchRun) timeout() time.Duration { return cmp.Or(r.opt.Timeout, batchT
 // draft begins a step. It is recorded under the number of its plan.
 func (r *batchRun) draft() *draft {
 	p := &r.plan.Plan
-	d := &draft{p: r.planner, known: &r.release, plan: &Plan{Plan: model.Plan{Number: p.Number, What: p.What, Source: p.Source, ClusterID: p.ClusterID, Context: p.Context}}}
+	d := &draft{p: r.planner, known: &r.release, plan: &Plan{effects: newEffects(), Plan: model.Plan{Number: p.Number, What: p.What, Source: p.Source, ClusterID: p.ClusterID, Context: p.Context}}}
 	if len(r.list) > 1 {
 		d.plan.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.list))
 	}

@@ -167,8 +167,10 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 	step := &Operation{a: r.a, plan: d.plan}
 	if r.via != "" {
 		step.ask = func(context.Context) (string, error) { return ask() }
+	} else {
+		d.holdEpoch()
 	}
-	if _, err := step.Write(); err != nil {
+	if _, err := step.send(); err != nil {
 		return err
 	}
 	if !r.wrote {

@@ -38,6 +38,7 @@ func TestTheZnodesDecideHowAnElectionHasEnded(t *testing.T) {
 func TestAReorderFailsIfItsTopicHasChanged(t *testing.T) {
 	const want = `check /brokers/topics/t v4 v4 
 create /admin/reassign_partitions v0 {"version":1,"partitions":[{"topic":"t","partition":1,"replicas":[3,2]}]}
+check /controller_epoch v4 v4 
 `
 	f := world("/brokers/ids/3", absent)
 	if p, err := moves(to("t", 1, 3, 2))(planner(f, Settings{})); err != nil || written(p) != want {

@@ -26,12 +26,15 @@ const (
 	notAnswering = "LEADER_NOT_ANSWERING"
 )
 
-// AskBrokers lets the next plan know what the brokers say now, or what a saved cluster has of that. If they can't
+// askBrokers lets the next plan know what the brokers say now, or what a saved cluster has of that. If they can't
 // be asked, the plan warns of it.
-func (a *Administrator) AskBrokers() error {
+func (a *Administrator) askBrokers() error {
 	p, snap := a.Planner, a.Saved
 	p.asked, p.unasked, p.readers = nil, "", nil
 	if snap == nil && a.probes() {
+		if err := catchUp(a.Ctx, a.Conn); err != nil {
+			return err
+		}
 		read, err := source.ReadSnapshot(a.Ctx, a.Conn, source.ControllerZnodes)
 		if err != nil {
 			return err

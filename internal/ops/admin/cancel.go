@@ -75,6 +75,9 @@ func (d *draft) keep(topic string, a *model.TopicAssignment) {
 			d.rewrite(z, model.EncodePartitionState(l))
 		}
 	}
+	for _, tp := range lost {
+		d.plan.effects.partitions[tp] = effect{deleted: true}
+	}
 	if untouched > 0 {
 		d.expect("%s: %s as before, because the deletion had not begun there", topic, model.Plural(untouched, "partition"))
 	}

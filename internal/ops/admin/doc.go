@@ -5,7 +5,7 @@
 // one transaction, and a Follower then watches the tree until the change has finished.
 //
 // An Administrator tries each plan on a copy (the preflight), and makes an Operation of it, which
-// is confirmed, recorded, written and followed.
+// is confirmed, planned again and compared (the recheck), recorded, written and followed.
 //
 // Elections and reorders go in batches instead. Each step of a batch is a plan of its own, made from
 // the cluster as it is just then, and is recorded and written like any other.

@@ -129,7 +129,7 @@ func TestAPlanIsWrittenAndRecorded(t *testing.T) {
 	if len(r) != 2 || r[0].Stage != "intent" || r[1].Stage != "outcome" || r[1].Outcome != "written" || !strings.Contains(r[0].By, "@") || r[0].Session == "" || r[0].Plan != r[1].Plan {
 		t.Fatalf("records: %+v", r)
 	}
-	if w := r[0].Writes; len(w) != 1 || w[0].Op != "set" || *w[0].Version != 4 || *w[0].Old != string(p.Writes[0].Before.Data) || *w[0].New != string(p.Writes[0].Op.Data) {
+	if w := r[0].Writes; len(w) != 2 || w[0].Op != "set" || *w[0].Version != 4 || *w[0].Old != string(p.Writes[0].Before.Data) || *w[0].New != string(p.Writes[0].Op.Data) {
 		t.Errorf("recorded: %+v", w)
 	}
 	if err := Execute(s.conn, p, s.audit); err == nil || !strings.Contains(err.Error(), "BADVERSION: somebody else has changed it in the meantime; nothing was written") {

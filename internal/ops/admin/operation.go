@@ -10,7 +10,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/diagnose/whatif"
 	"kstate/internal/kafka/client"
 	"kstate/internal/progress"
 	"kstate/model"
@@ -21,29 +20,13 @@ import (
 type Operation struct {
 	a        *Administrator
 	plan     *Plan
+	planFunc PlanFunc
+	planned  time.Time
+	seed     [32]byte                              // of the plan's random choices, which the recheck repeats
 	ask      func(context.Context) (string, error) // if set, asks the controller over Kafka's protocol instead of writing znodes
 	answer   func() *Progress                      // if set, how the request has failed; nil if it has not
 	follower Follower
 	running  *background // of its batches, after Write
-}
-
-// Planned takes what a method of the Planner has returned, and tries the change on a copy.
-func (a *Administrator) Planned(p *Plan, err error) (*Operation, error) {
-	if _, ok := errors.AsType[*ReadError](err); ok {
-		err = source.Unknown(err)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if p.Refused() == "" && p.Nothing == "" {
-		err = a.preflight(p)
-	}
-	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() { // the copy is read after the plan was made
-		p.Check("the cluster is as the plan has found it", false, e.Path+" has changed while the plan was made: try again")
-	} else if err != nil {
-		return nil, err
-	}
-	return &Operation{a: a, plan: p}, nil
 }
 
 // RunOptions says how to carry out a change by a command.
@@ -60,8 +43,11 @@ type RunOptions struct {
 // notFollowed is the last word on a change with a Timeout of 0.
 const notFollowed = "not followed (--timeout 0), so the outcome is not known"
 
-// Run carries out a change: it shows the plan, asks for confirmation, writes it and follows
-// the outcome. end is the last progress, or nil if there is none. The error says why the
+// stillFresh is the age up to which a plan that needs no confirmation is as current as a second one would be.
+const stillFresh = 250 * time.Millisecond
+
+// Run carries out a change: it shows the plan, asks for confirmation, checks the plan again, writes it and
+// follows the outcome. end is the last progress, or nil if there is none. The error says why the
 // change was refused, has failed, or has not reached its goal in time. It is an
 // UnknownError if kstate can't tell what will become of the change.
 func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
@@ -97,6 +83,11 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 			return nil, fmt.Errorf("you did not type %s: nothing was written", p.Asks())
 		}
 	}
+	if opt.Ask != nil || time.Since(c.planned) > stillFresh {
+		if err := c.recheck(); err != nil {
+			return nil, err
+		}
+	}
 	if c.plan.batches != nil {
 		return c.newRun(c.a.Ctx, opt).run()
 	}
@@ -112,7 +103,7 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 		}
 		defer w.Close()
 	}
-	if _, err := c.Write(); err != nil {
+	if _, err := c.send(); err != nil {
 		return nil, err
 	}
 	opt.Wrote()
@@ -161,12 +152,19 @@ func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
 // Plan is what the operator has to confirm.
 func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
 
-// Write records the plan and then carries it out, without asking. It returns a message for
-// the operator.
+// Write checks a confirmed plan again, and then carries it out. It returns a message for the operator.
 func (c *Operation) Write() (string, error) {
+	if err := c.recheck(); err != nil {
+		return "", err
+	}
 	if c.plan.batches != nil {
 		return c.startBatches()
 	}
+	return c.send()
+}
+
+// send records the plan, and writes its znodes or sends its request.
+func (c *Operation) send() (string, error) {
 	c.follower = c.plan.Follower()
 	if c.ask == nil {
 		err := Execute(c.a.Conn, c.plan, c.a.Audit)
@@ -189,7 +187,7 @@ func (c *Operation) Write() (string, error) {
 	if failed := c.a.Audit.Outcome(c.Plan(), session, outcome); failed != nil {
 		return text, errors.Join(err, fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", failed))
 	}
-	if _, refused := errors.AsType[*client.Refusal](err); err != nil && !refused {
+	if refusal, refused := errors.AsType[*client.Refusal](err); err != nil && (!refused || refusal.Unauthorized()) {
 		err = source.Unknown(err)
 	}
 	return text, err

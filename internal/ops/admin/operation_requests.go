@@ -11,10 +11,10 @@ import (
 	"kstate/model"
 )
 
-// requested is Planned for a request. For a live cluster, it also checks that the brokers
+// requested is Prepare for a request. For a live cluster, it also checks that the brokers
 // belong to the same cluster as the znodes, and adds the result to the plan.
-func (a *Administrator) requested(p *Plan, err error) (*Operation, error) {
-	ch, err := a.Planned(p, err)
+func (a *Administrator) requested(plan PlanFunc) (*Operation, error) {
+	ch, err := a.Prepare(plan)
 	if err != nil || a.Conn == nil || a.Brokers == nil {
 		return ch, err
 	}
@@ -24,13 +24,13 @@ func (a *Administrator) requested(p *Plan, err error) (*Operation, error) {
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
-	p.SameCluster(id, a.Brokers.Via)
+	ch.plan.SameCluster(id, a.Brokers.Via)
 	return ch, nil
 }
 
 // AskReassignment plans an AlterPartitionReassignments request.
 func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
-	ch, err := a.requested(a.Planner.AskReassignment(targets, a.Brokers.Via))
+	ch, err := a.requested(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.Brokers.Via) })
 	if err != nil || ch.plan.batches != nil {
 		return ch, err
 	}
@@ -70,25 +70,25 @@ func (a *Administrator) via() string {
 // Elect plans a preferred or an unclean election; see Planner.Elect. It asks the controller if it has the Brokers.
 func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.requested(a.Planner.Elect(s, topic, partitions, a.via()))
+	return a.requested(func(p *Planner) (*Plan, error) { return p.Elect(s, topic, partitions, a.via()) })
 }
 
 // ElectListed is the same for Planner.ElectListed.
 func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartition) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.requested(a.Planner.ElectListed(s, list, a.via()))
+	return a.requested(func(p *Planner) (*Plan, error) { return p.ElectListed(s, list, a.via()) })
 }
 
 // MoveLeaders is the same for Planner.MoveLeaders.
 func (a *Administrator) MoveLeaders(c model.MoveLeaders, saveTo string) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.requested(a.Planner.MoveLeaders(c, a.via(), saveTo))
+	return a.requested(func(p *Planner) (*Plan, error) { return p.MoveLeaders(c, a.via(), saveTo) })
 }
 
 // Restore is the same for Planner.Restore.
 func (a *Administrator) Restore(f *order.File) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.requested(a.Planner.Restore(f, a.via()))
+	return a.requested(func(p *Planner) (*Plan, error) { return p.Restore(f, a.via()) })
 }
 
 // lastBatchWait is how long the controller may still work on the batch of a kstate that was killed.

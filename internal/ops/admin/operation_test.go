@@ -41,7 +41,7 @@ func newDeleting(t *testing.T) *deleting {
 // happened.
 func (d *deleting) run(topic, typed string, change func(*admin.RunOptions), want string, did ...string) *admin.Progress {
 	d.t.Helper()
-	ch, err := d.Planned(d.Planner.DeleteTopic(topic))
+	ch, err := d.Prepare(func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
 	if err != nil {
 		d.t.Fatal(err)
 	}

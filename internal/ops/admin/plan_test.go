@@ -127,7 +127,8 @@ func TestWhatIsWritten(t *testing.T) {
 		"an election of all":          {world(), Settings{}, elects(""), "create /admin/preferred_replica_election v0 {\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0}]}\n"},
 		"an election of none":         {world(), Settings{}, elects("t", 1), ""},
 		"a reassignment": {world(), Settings{}, moves(to("t", 0, 2, 3), to("u", 0, 1)),
-			"create /admin/reassign_partitions v0 {\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[2,3]},{\"topic\":\"u\",\"partition\":0,\"replicas\":[1]}]}\n"},
+			"create /admin/reassign_partitions v0 {\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[2,3]},{\"topic\":\"u\",\"partition\":0,\"replicas\":[1]}]}\n" +
+				"check /brokers/topics/t v4 v4 \ncheck /brokers/topics/u v4 v4 \n"},
 		"a reassignment to what is": {world(), Settings{}, moves(to("t", 0, 1, 2)), ""},
 		"a move of the controller":  {world(), Settings{}, (*Planner).MoveController, "check /controller_epoch v4 v4 \ndelete /controller v4 v4 \n"},
 	} {
@@ -138,6 +139,10 @@ func TestWhatIsWritten(t *testing.T) {
 			}
 			if why := p.Refused(); why != "" {
 				t.Fatalf("refused: %s", why)
+			}
+			const epochHeld = "check /controller_epoch v4 v4 \n"
+			if c.want != "" && !strings.Contains(c.want, epochHeld) {
+				c.want += epochHeld
 			}
 			if got := written(p); got != c.want {
 				t.Errorf("it writes\n%swant\n%s", got, c.want)
@@ -264,7 +269,7 @@ func TestWhatIsSaidWithAPlan(t *testing.T) {
 func TestACLsOfNewZnodes(t *testing.T) {
 	for set, want := range map[bool]string{false: "world:anyone:cdrwa", true: "auth::cdrwa, world:anyone:r"} {
 		p, err := planner(world(), given(config.SetACL, fmt.Sprint(set))).DeleteTopic("t")
-		if err != nil || p.Writes[len(p.Writes)-1].ACL != want {
+		if err != nil || p.Writes[len(p.Writes)-2].ACL != want {
 			t.Errorf("zookeeper.set.acl=%v: %+v, %v", set, p, err)
 		}
 		p, err = planner(world(), Settings{Broker: given(config.SetACL, fmt.Sprint(set)).Broker, Identity: true}).DeleteTopic("t")

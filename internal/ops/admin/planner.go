@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -43,11 +44,13 @@ type Planner struct {
 	Draw     func() model.Uuid // for topic ids, and for the first broker of a placement; nil for random ones
 	Pace     leaders.Pace      // of elections and reorders
 
-	board   context.Context // on which long reads show their progress; may be nil
-	made    atomic.Uint64
-	asked   *state.Cluster                   // with the brokers' answers; nil if there are none
-	unasked string                           // why some are missing
-	readers func(topic string) probe.Readers // asks them; nil if they can't be asked now
+	board     context.Context // on which long reads show their progress; may be nil
+	made      atomic.Uint64
+	random    io.Reader                        // for draw; nil for the system's
+	confirmed *model.LeaderPlan                // during a recheck; see leaders.Cluster
+	asked     *state.Cluster                   // with the brokers' answers; nil if there are none
+	unasked   string                           // why some are missing
+	readers   func(topic string) probe.Readers // asks them; nil if they can't be asked now
 }
 
 // Plan is a plan for the operator, with what kstate needs to follow it.
@@ -59,6 +62,7 @@ type Plan struct {
 	ACLs     map[string]string // for a new znode, the one whose access control list it gets
 	follower func() Follower
 	recorded []string // Request with all its partitions, for the audit log
+	effects  effects
 
 	batches *batches          // nil unless it elects or reorders
 	file    *order.File       // nil if no order is saved
@@ -103,6 +107,7 @@ type draft struct {
 	err  error
 	live []model.Broker // see brokers; nil until they have been read
 
+	epoch  *model.Znode           // /controller_epoch, as checkController has read it; or nil
 	known  *model.Release         // see survey; nil until then
 	topics map[string]model.Znode // as the last survey has read them
 
@@ -122,7 +127,7 @@ func (p *Planner) start(what, subject string) *draft {
 
 // begin is start for a change that a cluster with a KRaft controller needs, too.
 func (p *Planner) begin(what, subject string) *draft {
-	d := &draft{p: p, plan: &Plan{}}
+	d := &draft{p: p, plan: &Plan{effects: newEffects()}}
 	d.plan.Number, d.plan.What, d.plan.Source, d.plan.Context = p.made.Add(1), what, p.Name, p.Settings.Context
 	if z := d.get(model.ClusterIDPath); !z.Missing {
 		if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
@@ -138,7 +143,9 @@ func (p *Planner) begin(what, subject string) *draft {
 // checkController refuses clusters that belong to a KRaft controller.
 func (d *draft) checkController() {
 	const what = "the cluster is not controlled by KRaft"
-	z := d.get(model.ControllerPath)
+	read := d.getAll(model.ControllerEpochPath, model.ControllerPath) // in this order, or the epoch could be a later controller's
+	z := read[1]
+	d.epoch = &read[0]
 	if d.err != nil {
 		return
 	}
@@ -170,6 +177,7 @@ func (d *draft) done() (*Plan, error) {
 		d.warnOfBrokers()
 	}
 	if len(p.Writes) > 0 {
+		d.holdEpoch()
 		d.note("kstate writes to ZooKeeper itself, so the brokers' policies and Kafka's ACLs are not asked")
 	}
 	return p, nil
@@ -259,6 +267,13 @@ func (d *draft) hold(z model.Znode) {
 	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpCheck, Path: z.Path, Version: z.Stat.Version}, Before: z})
 }
 
+// holdEpoch lets the write fail if another controller has taken over since the plan, a KRaft controller above all.
+func (d *draft) holdEpoch() {
+	if d.epoch != nil && !d.epoch.Missing && !wrote(d.plan, model.OpCheck, model.ControllerEpochPath) {
+		d.hold(*d.epoch)
+	}
+}
+
 // parents plans the missing parents of a path. Brokers create them when they start.
 func (d *draft) parents(path string) {
 	parent := model.ParentPath(path)
@@ -315,6 +330,7 @@ func (d *draft) existing(topic string) (z model.Znode, a model.TopicAssignment, 
 	if z.Missing {
 		return z, a, d.check("topic "+topic+" exists", false, "there is no topic %s%s", topic, d.near(topic))
 	}
+	d.plan.effects.topics[topic] = z.Stat.Czxid
 	a, present, err := model.DecodeTopic(z.Path, z.Data)
 	switch {
 	case err != nil:
@@ -354,7 +370,7 @@ func (p *Planner) draw() (id model.Uuid) {
 	if p.Draw != nil {
 		return p.Draw()
 	}
-	_, _ = rand.Read(id[:]) // never fails
+	_, _ = cmp.Or(p.random, rand.Reader).Read(id[:]) // never fails
 	return id
 }
 

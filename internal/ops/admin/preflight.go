@@ -98,7 +98,9 @@ func (a *Administrator) preflight(p *Plan) error {
 	}
 	takeover.report()
 	a.reached(takeoverTried)
-	describe(p, d, decoded(a.Ctx, now.Snapshot()), end)
+	start := decoded(a.Ctx, now.Snapshot())
+	p.effects.addTrial(d, start.cluster.View(), end.cluster.View())
+	describe(p, d, start, end)
 	a.reached(planChecked)
 	if len(d.Lost)+len(d.Erased)+len(d.Gone) > 0 {
 		p.Risk = model.MayLoseData

@@ -35,7 +35,7 @@ func TestAWriteThatStopsTheNextControllerIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	a := &admin.Administrator{Ctx: context.Background(), Saved: f, Planner: &admin.Planner{Source: admin.OfSnapshot(f)}}
-	if _, err := a.Planned(plan, nil); err != nil {
+	if _, err := a.Prepare(func(*admin.Planner) (*admin.Plan, error) { return plan, nil }); err != nil {
 		t.Fatal(err)
 	}
 	if why := plan.Refused(); !strings.Contains(why, "no broker could become the controller") || plan.Writes != nil {

@@ -27,12 +27,15 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	}
 	d := p.start(what, subject)
 	d.plan.Topics = names
-	d.judgeReassignment(list, names)
+	read := d.judgeReassignment(list, names)
 	if d.refused() || d.plan.Nothing != "" || d.onlyReorders(list, "") || !d.noneRequested(model.ReassignPartitionsPath, "reassignment") {
 		return d.done()
 	}
 	d.parents(model.ReassignPartitionsPath)
 	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
+	for _, z := range read {
+		d.hold(z)
+	}
 	d.checkSize()
 	d.warnOfLoad(list)
 	if release := d.release(); d.copies && !release.Has(model.IBP_2_4_IV0) {
@@ -81,17 +84,19 @@ func (d *draft) followMoves(what string, moves []model.PartitionReassignment, to
 	d.plan.follower = func() Follower { return &reassignment{list: moves} }
 }
 
-func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []string) {
+// judgeReassignment returns the znodes of the topics.
+func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []string) (read []model.Znode) {
 	if len(list) == 0 {
 		d.check("there is something to reassign", false, "the list of partitions is empty")
-		return
+		return nil
 	}
 	assignments := map[string]model.TopicAssignment{}
 	for _, name := range names {
-		_, a, ok := d.existing(name)
+		z, a, ok := d.existing(name)
 		if !ok || !d.notDeleted(name) {
-			return
+			return nil
 		}
+		read = append(read, z)
 		assignments[name] = a
 	}
 	seen := map[model.TopicPartition]bool{}
@@ -128,6 +133,7 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 	if same == len(list) {
 		d.plan.Nothing = "every partition already has this assignment"
 	}
+	return read
 }
 
 // listedOnce checks that a partition was not seen before, and notes it.
@@ -142,6 +148,7 @@ func (d *draft) listedOnce(tp model.TopicPartition, seen map[model.TopicPartitio
 // expectMove says where a partition goes.
 func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment, to []int32) {
 	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(now.Replicas), model.JoinIDs(to), changeOf(now.Replicas, to))
+	d.plan.effects.partitions[tp] = effect{from: now.Replicas, to: to}
 	d.copies = d.copies || len(model.Without(to, now.Origin())) > 0
 	if have := len(now.Origin()); have != len(to) {
 		d.warn("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to))

@@ -24,7 +24,7 @@ func TestAPlanIsRefusedIfItsZnodeAppearsMeanwhile(t *testing.T) {
 	plan, err := a.Planner.CreateTopic(create)
 	d.Do(create)
 	d.Online(2, 2)
-	change, err := a.Planned(plan, err)
+	change, err := a.Prepare(func(*admin.Planner) (*admin.Plan, error) { return plan, err })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,7 +56,7 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 	}
 	d.reading.End()
 	s.SetBrokerAnswers(d.p.answers())
-	return leaders.Cluster{View: s.View(), Release: s.Release(), Asked: d.p.asked}
+	return leaders.Cluster{View: s.View(), Release: s.Release(), Asked: d.p.asked, Confirmed: d.p.confirmed}
 }
 
 // count shows how many of the next gets are answered, until d.reading is ended.

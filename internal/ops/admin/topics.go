@@ -33,7 +33,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 		return d.done()
 	}
 	for i := range a.Partitions {
-		d.expect("%s: replicas %s", model.TP(c.Topic, a.Partitions[i].Partition), model.JoinIDs(a.Partitions[i].Replicas))
+		d.expectNew(c.Topic, &a.Partitions[i])
 	}
 	for _, figure := range model.Balance(assignment, brokers) {
 		d.expect("%s", figure)
@@ -56,6 +56,12 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
 	return d.done()
+}
+
+func (d *draft) expectNew(topic string, p *model.PartitionAssignment) {
+	tp := model.TP(topic, p.Partition)
+	d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas}
+	d.expect("%s: replicas %s", tp, model.JoinIDs(p.Replicas))
 }
 
 func (d *draft) checkCount(partitions int) {
@@ -297,7 +303,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	grown := a
 	grown.Partitions = append(slices.Clone(a.Partitions), numbered(lists, have)...)
 	for i := have; i < len(grown.Partitions); i++ {
-		d.expect("%s: replicas %s", model.TP(c.Topic, int32(i)), model.JoinIDs(grown.Partitions[i].Replicas))
+		d.expectNew(c.Topic, &grown.Partitions[i])
 	}
 	d.rewrite(before, encoderOf(a.Version)(grown))
 	d.checkSize()
@@ -328,7 +334,7 @@ func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
 func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d := p.start("delete topic "+topic, topic)
 	d.plan.Topics, d.plan.Risk = []string{topic}, model.MayLoseData
-	z, _, ok := d.existing(topic)
+	z, a, ok := d.existing(topic)
 	if !ok {
 		return d.done()
 	}
@@ -339,6 +345,9 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.checkDeletion()
 	if d.refused() {
 		return d.done()
+	}
+	for i := range a.Partitions {
+		d.plan.effects.partitions[model.TP(topic, a.Partitions[i].Partition)] = effect{deleted: true}
 	}
 	d.hold(z)
 	d.parents(model.DeleteTopicPath(topic))

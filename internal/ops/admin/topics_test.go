@@ -57,7 +57,7 @@ func TestANewTopicClaimsNoNewerRelease(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if topic := string(plan.Writes[len(plan.Writes)-1].Op.Data); !strings.Contains(topic, want) {
+		if topic := string(plan.Writes[len(plan.Writes)-2].Op.Data); !strings.Contains(topic, want) {
 			t.Errorf("protocol %s: %s has no %s", protocol, topic, want)
 		}
 	}

@@ -130,6 +130,10 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, noTopic
 // PlanBack plans the way back from a migration to KRaft, or with clean only the removal of what
 // an earlier one left behind.
 func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
+	return a.Prepare(func(*admin.Planner) (*admin.Plan, error) { return planBack(a, clean) })
+}
+
+func planBack(a *admin.Administrator, clean bool) (*admin.Plan, error) {
 	var seen Observation
 	var err error
 	if a.Conn == nil {
@@ -143,7 +147,7 @@ func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
 	if err := askAll(a.Ctx, a.Brokers, &seen); err != nil {
 		return nil, err
 	}
-	return a.Planned(a.Planner.TakeBack(Back(seen), clean))
+	return a.Planner.TakeBack(Back(seen), clean)
 }
 
 // SummaryByZnodes is the status for the screen, as far as the znodes alone show it.

@@ -1,0 +1,84 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	mathrand "math/rand/v2"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/diagnose/whatif"
+	"kstate/zkwatch"
+)
+
+// PlanFunc plans a change. It is called again after the confirmation, so it must read all that the plan rests on.
+type PlanFunc func(*Planner) (*Plan, error)
+
+// Prepare plans a change on current data, and tests it on a copy. Don't call it while another plan is being
+// made or written.
+func (a *Administrator) Prepare(plan PlanFunc) (*Operation, error) {
+	c := &Operation{a: a, planFunc: plan}
+	_, _ = rand.Read(c.seed[:]) // never fails
+	p, err := c.makePlan()
+	if err != nil {
+		return nil, err
+	}
+	c.plan, c.planned = p, time.Now()
+	return c, nil
+}
+
+func (c *Operation) makePlan() (*Plan, error) {
+	a := c.a
+	a.Planner.random, a.Planner.confirmed = mathrand.NewChaCha8(c.seed), nil
+	if c.plan != nil {
+		a.Planner.confirmed = c.plan.Leaders
+	}
+	if err := a.askBrokers(); err != nil {
+		return nil, err
+	}
+	if err := catchUp(a.Ctx, a.Conn); err != nil {
+		return nil, err
+	}
+	p, err := c.planFunc(a.Planner)
+	if err == nil && p.Refused() == "" && p.Nothing == "" {
+		err = a.preflight(p)
+	}
+	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() { // the copy is read after the plan was made
+		p.Check("the cluster is as the plan has found it", false, e.Path+" has changed while the plan was made: try again")
+		return p, nil
+	}
+	if _, ok := errors.AsType[*ReadError](err); ok {
+		err = source.Unknown(err)
+	}
+	return p, err
+}
+
+// catchUp makes the next reads current. conn is nil for a saved cluster.
+func catchUp(ctx context.Context, conn *zkwatch.Conn) error {
+	if conn == nil {
+		return nil
+	}
+	if err := conn.Sync(ctx); err != nil {
+		return source.Unknown(err)
+	}
+	return nil
+}
+
+// recheck plans and tests the change again. If the outcome is still the confirmed one, the new plan takes the
+// place of the old, because its transaction holds the current versions.
+func (c *Operation) recheck() error {
+	now, err := c.makePlan()
+	if err = cmp.Or(c.a.Ctx.Err(), err); err != nil {
+		return fmt.Errorf("nothing was written, because the plan could not be checked again: %w", err)
+	}
+	if changed := whatChanged(c.plan, now); changed != "" {
+		return fmt.Errorf("nothing was written, because the cluster has changed since the plan: %s. Try again to see the new plan", changed)
+	}
+	now.Number = c.plan.Number
+	now.OrderFile, now.file = c.plan.OrderFile, c.plan.file // the default name has the time in it
+	c.plan = now
+	return nil
+}
