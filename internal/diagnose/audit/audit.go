@@ -19,6 +19,8 @@ type Audit struct {
 	blockers []state.ZnodeError
 	checker  *rules.Checker
 	tries    *progress.Task // may be nil
+
+	maxPartitions int // of a copy; see whatif.PartFor
 }
 
 // New prepares the audit of a snapshot. It lets a controller take over a copy, as far as anything
@@ -60,7 +62,7 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 		return 0
 	}
 	facts := rules.Facts{Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written}
-	return &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, checker: rules.OfCluster(cluster).With(facts)}
+	return &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, maxPartitions: maxTried, checker: rules.OfCluster(cluster).With(facts)}
 }
 
 // Check runs all rules. The worst finding comes first.

@@ -3,13 +3,11 @@ package audit
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -69,7 +67,7 @@ func (a *Audit) newTrial(e *model.Explanation) *trial {
 	if a.Cluster.View().KRaft || a.Cluster.Pasted() || !hasSteps(e) { // a copy needs a controller in ZooKeeper
 		return nil
 	}
-	j := a.newJudge(a.partFor(e))
+	j := a.newJudge(a.questionOfCauses(e))
 	before, err := explainUntried(j.part, j.before, e.Subject)
 	if err != nil {
 		j.close()
@@ -87,34 +85,6 @@ func hasSteps(e *model.Explanation) bool {
 	return slices.ContainsFunc(e.Causes, func(x model.Cause) bool {
 		return slices.ContainsFunc(x.Resumes, func(a model.Advice) bool { return a.Steps != nil })
 	})
-}
-
-// partFor has only those topics that an explanation is about, and those that matter to every new controller.
-func (a *Audit) partFor(e *model.Explanation) *state.Snapshot {
-	topics := whatif.Requested(a.Cluster)
-	maps.Copy(topics, setOf(slices.Concat(endangered(a.Cluster), a.checker.PrerequisiteTopics())))
-	topics[e.Subject.Topic] = true
-	note := func(path string) { topics[model.ParsePath(path).Topic] = true }
-	for i := range e.Causes {
-		for _, evidence := range e.Causes[i].Evidence {
-			note(evidence.Path)
-		}
-		for _, advice := range e.Causes[i].Resumes {
-			for _, step := range advice.Steps {
-				note(step.Path)
-			}
-		}
-	}
-	for _, blocker := range a.blockers {
-		note(blocker.Path)
-	}
-	if e.Subject.Kind == model.LeadershipSubject {
-		maps.Copy(topics, setOf(a.checker.SkewSample()))
-	}
-	if e.Subject.Kind == model.BrokerSubject {
-		topics[inSyncTopic(a.Cluster, e.Subject.Broker)] = true // or the broker would seem to be in sync with nobody
-	}
-	return a.Snapshot.OnlyTopics(func(topic string) bool { return topics[topic] })
 }
 
 func explainUntried(snap *state.Snapshot, cluster *state.Cluster, subject model.Subject) (*model.Explanation, error) {

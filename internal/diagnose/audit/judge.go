@@ -25,10 +25,11 @@ type judge struct {
 	blockers []state.ZnodeError
 	tries    *progress.Task
 	// holder is the controller, or -1.
-	holder  int32
-	part    *state.Snapshot
-	before  *state.Cluster // of the part
-	present *whatif.Copy   // nil if the present controller can't be copied
+	holder    int32
+	part      *state.Snapshot
+	before    *state.Cluster // of the part
+	present   *whatif.Copy   // nil if the present controller can't be copied
+	unchecked int            // see whatif.Part
 	// anyway is what the next controller does if nobody does anything; nil if none starts.
 	anyway    func() *whatif.Difference
 	rulings   map[string]*ruling       // by stepsKey
@@ -56,10 +57,12 @@ type ruling struct {
 	*outcome  // with the safeguard
 }
 
-// newJudge takes a part of the audit's snapshot. Close the judge.
-func (a *Audit) newJudge(part *state.Snapshot) *judge {
+// newJudge copies what a question needs of the audit's snapshot. Close the judge.
+func (a *Audit) newJudge(q whatif.Question) *judge {
+	chosen := whatif.PartFor(q, a.Snapshot, a.Cluster, a.maxPartitions)
+	part := chosen.Snapshot
 	j := &judge{checker: a.checker, whole: a.Cluster, blockers: a.blockers, tries: a.tries, holder: a.Cluster.Controller().ID, part: part, before: state.ClusterOf(part),
-		rulings: map[string]*ruling{}, otherwise: map[string]*model.Remedy{}}
+		unchecked: chosen.Unchecked, rulings: map[string]*ruling{}, otherwise: map[string]*model.Remedy{}}
 	j.anyway = sync.OnceValue(func() *whatif.Difference { return j.difference(whatif.Successor(part, j.whole, nil)) })
 	if present, err := whatif.Adopt(part, j.whole); err == nil {
 		j.present = present
@@ -228,6 +231,9 @@ func (j *judge) approve(a model.Advice, s rules.Safeguard, h *harm) model.Advice
 	}
 	h.price(&a.Remedy)
 	a.Tried, a.Tested = true, slices.Contains(rules.TestedKinds, a.Kind)
+	if j.unchecked > 0 {
+		a.Tested, a.Caveat = false, "not tested on "+model.Plural(j.unchecked, "partition")+" at risk: the copy would be too large"
+	}
 	if a.Act == nil {
 		a.Act = commandsOf(j.part, a.Steps)
 	}
@@ -251,39 +257,4 @@ func (j *judge) instead(a *model.Advice) *model.Remedy {
 func stepsKey(steps []model.Change) string {
 	key, _ := json.Marshal(steps)
 	return string(key)
-}
-
-// endangered lists the topics that a remedy for something else can harm: those that lose records as soon
-// as a new controller starts, Kafka's own if their deletion waits, and some with partitions that have no leader.
-func endangered(s *state.Cluster) (out []string) {
-	left := maxTried
-	for t := range s.View().Topics() {
-		offline := t.PartitionCounts[model.OfflinePartition]
-		switch {
-		case offline > 0 && len(out) < maxTried && s.UncleanElectionEnabled(t.Name):
-		case model.IsInternalTopic(t.Name) && (offline > 0 || s.View().IsQueued(t.Name)):
-		case offline+t.PartitionCounts[model.NewPartition] > 0 && left > 0:
-			left -= t.PartitionCount()
-		default:
-			continue
-		}
-		out = append(out, t.Name)
-	}
-	return out
-}
-
-// inSyncTopic finds a topic for which the broker is in sync with another one, or else any that
-// has a replica on it.
-func inSyncTopic(s *state.Cluster, broker int32) (hosted string) {
-	for t := range s.View().Topics() {
-		for _, p := range t.Partitions() {
-			if p.Leadership != nil && len(p.Leadership.ISR) > 1 && slices.Contains(p.Leadership.ISR, broker) {
-				return t.Name
-			}
-			if hosted == "" && slices.Contains(p.Assignment.Replicas, broker) {
-				hosted = t.Name
-			}
-		}
-	}
-	return hosted
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"reflect"
-	"slices"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -92,11 +91,7 @@ func (m *Monitor) Jump() { m.last = nil }
 
 // Try tries on copies what helps. Call it once after each Look that has found a change.
 func (m *Monitor) Try() *model.Attention {
-	if len(m.list) > 0 {
-		part, topics := *m.audit, m.worthTrying()
-		part.Snapshot = m.snap.OnlyTopics(func(topic string) bool { return topics[topic] })
-		part.AddRemedies(m.list)
-	}
+	m.audit.AddRemedies(m.list)
 	a := m.attention(false)
 	m.list = nil
 	return a
@@ -142,28 +137,6 @@ func setOf(names []string) map[string]bool {
 		set[name] = true
 	}
 	return set
-}
-
-// worthTrying are the topics that a copy needs: those of the worst findings, and those that a remedy
-// could harm.
-func (m *Monitor) worthTrying() map[string]bool {
-	topics := setOf(slices.Concat(whatif.Doubtful(m.cluster), endangered(m.cluster), m.audit.checker.SkewSample()))
-	for _, id := range m.cluster.BrokerAnswers().IDs() {
-		if stale := m.cluster.StaleOn(id); len(stale) > 0 { // without one of these, the broker would be fit on the copy
-			topics[stale[0].Topic] = true
-		}
-	}
-	for i, left := 0, maxTried; i < len(m.list) && left > 0; i++ {
-		about := m.list[i].About()
-		if about.Kind == model.BrokerSubject {
-			about.Topic = inSyncTopic(m.cluster, about.Broker)
-		}
-		if t := m.cluster.View().Topic(about.Topic); t != nil && !topics[t.Name] {
-			left -= t.PartitionCount()
-		}
-		topics[about.Topic] = true
-	}
-	return topics
 }
 
 func (m *Monitor) attention(trying bool) *model.Attention {

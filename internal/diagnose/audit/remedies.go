@@ -1,12 +1,10 @@
 package audit
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -44,7 +42,7 @@ func (a *Audit) addProposed(list []model.Finding) {
 	if !slices.ContainsFunc(list, func(f model.Finding) bool { return rules.Of(&f).Remedies != nil }) {
 		return
 	}
-	j := a.newJudge(partForFindings(a.Snapshot, list, a.checker.SkewSample()))
+	j := a.newJudge(a.questionOf(list))
 	defer j.close()
 	if j.present == nil {
 		return // nobody can tell what the present controller would do
@@ -153,48 +151,4 @@ func (a *Audit) addExplained(list []model.Finding) {
 			}
 		}
 	}
-}
-
-// partForFindings leaves out the topics that no finding is about and that are not also wanted, those that keep every controller from
-// starting, and others if there are too many. It keeps each topic that can lose records or stops brokers.
-func partForFindings(f *state.Snapshot, list []model.Finding, also []string) *state.Snapshot {
-	wanted, risky, blamed := slices.Clone(also), map[string]bool{}, map[string]bool{}
-	for i := range list {
-		x := &list[i]
-		if rules.KindOf(x) == rules.ControllerCannotStart {
-			blamed[x.Path] = true
-			continue
-		}
-		if tp, err := model.ParseTopicPartition(x.Partition); err == nil && x.Partition != "" {
-			if wanted = append(wanted, tp.Topic); rules.KindOf(x) == rules.UncleanElectionImminent {
-				risky[tp.Topic] = true
-			}
-		}
-		if rules.KindOf(x) == rules.SettingStopsBrokers || model.IsInternalTopic(x.Topic) {
-			risky[x.Topic] = true
-		}
-		for _, topic := range [...]string{x.Topic, model.ParsePath(x.Path).Topic} {
-			if topic != "" {
-				wanted = append(wanted, topic)
-			}
-		}
-	}
-	slices.Sort(wanted)
-	kept, left, topics := map[string]bool{}, maxTried, cmp.Or(f.Znodes.Find(model.TopicsPath), &znodes.Node{})
-	for _, topic := range slices.Compact(wanted) {
-		if n := topics.Child(topic); n != nil {
-			if left <= 0 && !risky[topic] || blamed[model.TopicPath(topic)] {
-				continue
-			}
-			if partitions := n.Child("partitions"); partitions != nil {
-				left -= partitions.Len()
-			}
-		}
-		kept[topic] = true
-	}
-	out := f.OnlyTopics(func(topic string) bool { return kept[topic] })
-	for path := range blamed {
-		out.Znodes.Remove(path)
-	}
-	return out
 }

@@ -19,6 +19,8 @@ type brokers struct {
 	unfit     map[int32]bool         // they don't take the controller's requests
 	behind    map[model.Replica]bool // up, but out of sync for a reason that is not known: they don't catch up
 
+	outsiders []outsider // that are still at risk; forks share the list
+
 	losses []Loss
 	erased []string // topics
 }
@@ -34,7 +36,7 @@ func newBrokers(past *state.Cluster) *brokers {
 
 func (b *brokers) fork() *brokers {
 	return &brokers{past: b.past, changed: maps.Clone(b.changed), restarted: maps.Clone(b.restarted), emptied: maps.Clone(b.emptied),
-		unfit: maps.Clone(b.unfit), behind: maps.Clone(b.behind), losses: slices.Clone(b.losses), erased: slices.Clone(b.erased)}
+		unfit: maps.Clone(b.unfit), behind: maps.Clone(b.behind), outsiders: b.outsiders, losses: slices.Clone(b.losses), erased: slices.Clone(b.erased)}
 }
 
 // partition is the caller's to change. To keep that, put it into changed.

@@ -35,7 +35,8 @@ type Copy struct {
 	steps         *progress.Task // may be nil
 	keepsRequests bool           // for the report of TakeOver and Do; they are larger than the controller's memory
 
-	brokers *brokers // nil if a new controller takes over, and no broker answers
+	brokers    *brokers   // nil if a new controller takes over, and no broker answers
+	membership membership // at the last election of outsiders
 }
 
 // NewFailover copies a cluster. It leaves out an ephemeral /controller, because
@@ -242,6 +243,7 @@ func (c *Copy) ask(a model.Request) (model.Response, error) {
 	if err := c.run(); err != nil {
 		return nil, err
 	}
+	c.askOutsiders(a)
 	replies := c.world.Replies
 	c.world.Replies = nil
 	for _, r := range replies {

@@ -6,6 +6,7 @@
 //     same notation as the expectations in tree files.
 //   - Adopt, Fork, Change and Compare: what if this happened to the cluster as it is? The
 //     present controller goes on, brokers answer, and replicas catch up.
+//   - PartFor: which topics does a copy of a large cluster need?
 //   - StartFor and AdoptFor: the same without the partitions that don't matter to the question.
 //   - Successor and Unattended: the same where the present controller can't be copied.
 //   - NextController: does it still hold when the controller changes?

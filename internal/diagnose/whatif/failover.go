@@ -12,7 +12,7 @@ import (
 // Successor carries out steps on a copy of some or all topics of a cluster. A new controller takes over as
 // soon as a step lets it, or else after the last one.
 func Successor(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
-	return succeed(f, newBrokers(whole), steps)
+	return succeed(f, brokersOf(f, whole), steps)
 }
 
 func succeed(f *state.Snapshot, b *brokers, steps []model.Change) (*Copy, error) {
@@ -70,7 +70,7 @@ func (c *Copy) nextController(concern Concern, now *state.Cluster) (*Copy, error
 	for _, name := range Doubtful(now) {
 		topics[name] = true
 	}
-	unsettled := c.Snapshot().OnlyTopics(func(name string) bool { return topics[name] })
+	unsettled := onlyTopics(c.Snapshot(), topics, c.brokers.outsiders)
 	return copyFor(concern, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
 }
 
@@ -80,7 +80,7 @@ func Unattended(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (
 	if err != nil {
 		return nil, err
 	}
-	c.connect(newBrokers(whole))
+	c.connect(brokersOf(f, whole))
 	for i := 0; err == nil && i < len(steps); i++ {
 		if steps[i].Path == "" {
 			return nil, errors.New("nobody would do that")

@@ -37,16 +37,27 @@ func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy
 	}
 	c.engine = a.Engine
 	c.world.Adopt(a.Watches, a.Gen)
-	c.connect(newBrokers(whole))
+	c.connect(brokersOf(f, whole))
+	c.membership = membershipOf(c.engine.View())
 	for r := range c.outOfSync() {
 		c.brokers.behind[r] = true
 	}
 	for _, s := range a.Unanswered {
+		if endsMove(s.Request, whole.View()) {
+			continue
+		}
 		if answer, ok := c.brokers.respond(s.Broker, s.Request); ok {
 			c.world.Push(&model.Responded{Broker: s.Broker, Request: s.Request, Response: answer})
 		}
 	}
 	return c, nil
+}
+
+// endsMove recognises the last request of a reassignment. A new controller sends that at once, but while ZooKeeper
+// has the reassignment, the present one has not: the replicas still have their records.
+func endsMove(request model.ControlRequest, v *model.View) bool {
+	stop, ok := request.(*model.StopReplicaRequest)
+	return ok && !slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return v.IsQueued(e.Topic) })
 }
 
 // connect lets brokers answer the controller.
@@ -115,8 +126,12 @@ func (c *Copy) Ask(r model.Request) (model.Response, error) {
 // rest lets everything happen that now follows.
 func (c *Copy) rest() error {
 	for tried := map[model.Replica]bool{}; ; {
-		if err := c.run(); err != nil || !c.catchUp(tried) {
+		if err := c.run(); err != nil {
 			return err
+		}
+		c.updateOutsiders()
+		if !c.catchUp(tried) {
+			return nil
 		}
 	}
 }

@@ -121,7 +121,7 @@ func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
 			r.end = log.End
 		}
 		switch {
-		case slices.Contains(isr, id):
+		case slices.Contains(isr, id), p.IsOnline() && id == p.Leader():
 			r.has = all
 		case !found && s.BrokerAnswers().Knows(id, state.AboutLogs), erased && s.View().IsLive(id):
 			*r = emptyReplica(id)

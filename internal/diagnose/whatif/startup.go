@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"sort"
 
 	"kstate/internal/cluster/state"
@@ -54,64 +53,6 @@ func StartupBlockers(ctx context.Context, f *state.Snapshot, s *state.Cluster) (
 		l.out[path] = true
 	}
 	return stops, nil
-}
-
-// Doubtful are the topics that may keep a controller from starting, by name.
-func Doubtful(s *state.Cluster) (topics []string) {
-	named := Requested(s)
-	for _, name := range slices.Concat(s.SharedIDs()...) {
-		named[name] = true
-	}
-	for status := range s.Topics() {
-		t := s.View().Topic(status.Name)
-		if !healthy(t, status) || named[status.Name] || ofLaterEpoch(t, s.View().Epoch) {
-			topics = append(topics, status.Name)
-		}
-	}
-	return topics
-}
-
-// healthy topics are of no interest to a controller that starts. Partitions without a leader
-// are: it only tries to elect one.
-func healthy(t *model.Topic, status state.TopicStatus) bool {
-	if !status.Exists || status.Deleting || status.Why != "" || t.PartitionCount() == 0 {
-		return false
-	}
-	for _, p := range t.Partitions() {
-		if p.Leadership == nil || len(p.Assignment.Target()) == 0 || model.Repeats(p.Assignment.Replicas) {
-			return false
-		}
-	}
-	return true
-}
-
-// ofLaterEpoch tells whether a controller with a higher epoch has written a partition's state.
-func ofLaterEpoch(t *model.Topic, epoch int32) bool {
-	for _, p := range t.Partitions() {
-		if p.Leadership != nil && p.Leadership.ControllerEpoch > epoch {
-			return true
-		}
-	}
-	return false
-}
-
-// Requested are the topics of which a request in /admin moves or elects partitions.
-func Requested(s *state.Cluster) map[string]bool {
-	moves, _ := s.Znode(model.ReassignPartitionsPath)
-	elections, _ := s.Znode(model.PreferredReplicaElectionPath)
-	return state.RequestedTopics(moves, elections)
-}
-
-// Unsettled tells which topics a new controller does something about. For the others, it only
-// tells the brokers who leads them.
-func Unsettled(s *state.Cluster) map[string]bool {
-	out := Requested(s)
-	for status := range s.Topics() {
-		if t := s.View().Topic(status.Name); !healthy(t, status) || t.PartitionCounts[model.OfflinePartition]+t.Reassigning > 0 {
-			out[status.Name] = true
-		}
-	}
-	return out
 }
 
 // bisector lets controllers take over a tree from which something is left out.

@@ -1,0 +1,136 @@
+package whatif
+
+import (
+	"slices"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// An outsider is a partition that a copy does not hold, and whose next election can lose records. That depends only
+// on its replicas, its ISR, its settings and the brokers that are up, so it takes no controller to tell. This is
+// why a copy of a few topics knows what an order of starting brokers costs a cluster of any size.
+type outsider struct {
+	model.TopicPartition
+	was *model.Partition
+}
+
+func outsidersOf(whole *state.Cluster, held func(topic string) bool) (list []outsider) {
+	v := whole.View()
+	for t := range v.Topics() {
+		if v.IsQueued(t.Name) || held(t.Name) {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if p.Leadership != nil && (!atRest(v, model.TP(t.Name, n), p) || onlyLaggardsFollow(v, p)) {
+				list = append(list, outsider{model.TP(t.Name, n), p})
+			}
+		}
+	}
+	return list
+}
+
+// onlyLaggardsFollow tells that a partition has followers that are up, and none of them is in sync.
+func onlyLaggardsFollow(v *model.View, p *model.Partition) bool {
+	follows := func(id int32) bool { return id != p.Leader() && v.IsLive(id) }
+	return !slices.ContainsFunc(p.ISR(), follows) && slices.ContainsFunc(p.Assignment.Replicas, follows)
+}
+
+// brokersOf returns the brokers for a copy of part, which has some or all topics of whole.
+func brokersOf(part *state.Snapshot, whole *state.Cluster) *brokers {
+	b := newBrokers(whole)
+	b.outsiders = outsidersOf(whole, func(topic string) bool { return part.Znodes.Find(model.TopicPath(topic)) != nil })
+	return b
+}
+
+// membership is what makes a controller look for leaders of all offline partitions when it changes.
+// Kafka: PartitionStateMachine.triggerOnlinePartitionStateChange.
+type membership struct {
+	controllerEpoch int32
+	live            []int32
+}
+
+func membershipOf(v *model.View) membership { return membership{v.Epoch, v.Live()} }
+
+// updateOutsiders elects their leaders if the controller would have done so since the last call.
+func (c *Copy) updateOutsiders() {
+	now := membershipOf(c.engine.View())
+	if now.controllerEpoch == c.membership.controllerEpoch && slices.Equal(now.live, c.membership.live) {
+		return
+	}
+	c.membership = now
+	allowed := map[string]bool{}
+	c.electOutsiders(Everything, func(topic string) bool {
+		if _, known := allowed[topic]; !known {
+			allowed[topic] = c.allowsUnclean(topic)
+		}
+		return allowed[topic]
+	})
+}
+
+// askOutsiders does to them what a request for an unclean election does.
+func (c *Copy) askOutsiders(request model.Request) {
+	election, ok := request.(*model.ElectLeaders)
+	if !ok || election.Type != model.UncleanElection {
+		return
+	}
+	named := map[model.TopicPartition]bool{}
+	for _, tp := range election.Partitions {
+		named[tp] = true
+	}
+	c.electOutsiders(func(tp model.TopicPartition, _ *model.Partition) bool { return named[tp] }, func(string) bool { return true })
+}
+
+func (c *Copy) allowsUnclean(topic string) bool {
+	read := func(path string) []byte {
+		if data, _, code := c.store.Get(path); code == model.CodeOK {
+			return data
+		}
+		z, _ := c.brokers.past.Znode(path)
+		return z.Data
+	}
+	path := model.TopicConfigPath(topic)
+	defaults := engine.WithDynamicSettings(c.origin.Config.BrokerConfig(), c.engine.Config().ID, read)
+	on, err := engine.UncleanAllowed(defaults, model.Znode{Path: path, Data: read(path)})
+	return on && err == nil
+}
+
+// electOutsiders records what the elections lose. Once a partition has a new leader, the other replicas catch up,
+// and it is no longer at risk.
+func (c *Copy) electOutsiders(which Concern, unclean func(topic string) bool) {
+	b := c.brokers
+	if b == nil || !c.Active() {
+		return
+	}
+	b.outsiders = slices.DeleteFunc(slices.Clone(b.outsiders), func(o outsider) bool {
+		leader, elected := c.nextLeader(o, unclean)
+		if !elected || !which(o.TopicPartition, o.was) {
+			return false
+		}
+		p := b.partition(o.TopicPartition)
+		if loss, lost := p.lossBy(p.on(leader)); lost {
+			loss.TopicPartition = o.TopicPartition
+			b.losses = append(b.losses, loss)
+		}
+		return true
+	})
+}
+
+// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+func (c *Copy) nextLeader(o outsider, unclean func(topic string) bool) (leader int32, elected bool) {
+	online := func(id int32) bool {
+		return c.engine.View().IsLive(id) && (c.brokers.restarted[id] || !c.brokers.past.View().OnOfflineDir(id, o.TopicPartition))
+	}
+	if o.was.IsOnline() && online(o.was.Leader()) {
+		return model.NoLeader, false
+	}
+	replicas := o.was.Assignment.Replicas
+	if i := slices.IndexFunc(replicas, func(id int32) bool { return slices.Contains(o.was.ISR(), id) && online(id) }); i >= 0 {
+		return replicas[i], true
+	}
+	if i := slices.IndexFunc(replicas, online); i >= 0 && !slices.ContainsFunc(o.was.ISR(), online) && unclean(o.Topic) {
+		return replicas[i], true
+	}
+	return model.NoLeader, false
+}
