@@ -34,6 +34,7 @@ type Client struct {
 	cl        *kgo.Client
 	bootstrap []string
 	how       security.Channel
+	dial      dialFunc
 }
 
 // Refusal is an answer that refuses the whole request.
@@ -81,7 +82,7 @@ func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client
 		return nil, fmt.Errorf("make a Kafka client for %v: %w", bootstrap, err)
 	}
 	via := strings.Join(bootstrap, ",") + ", " + how.String()
-	return &Client{Via: via, cl: cl, bootstrap: bootstrap, how: how}, nil
+	return &Client{Via: via, cl: cl, bootstrap: bootstrap, how: how, dial: dial}, nil
 }
 
 // Close closes the connections.

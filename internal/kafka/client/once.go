@@ -27,8 +27,15 @@ func (e unsentError) Unwrap() error { return e.error }
 // franz-go would repeat it after a broken connection, and the controller would then refuse what
 // it has just done.
 func (c *Client) sendOnce(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+	// A connection of an earlier change may have outlived its login (connections.max.reauth.ms). The broker
+	// would close it at this request, and so leave the outcome open.
+	fresh, err := newClient(c.bootstrap, c.how, c.dial)
+	if err != nil {
+		return nil, err
+	}
+	defer fresh.Close()
 	for try := 1; ; try++ {
-		resp, err := c.sendToController(ctx, req)
+		resp, err := fresh.sendToController(ctx, req)
 		_, unsent := errors.AsType[unsentError](err)
 		switch {
 		case err == nil && !notController(resp):
