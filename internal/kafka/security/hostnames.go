@@ -1,6 +1,7 @@
 package security
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -24,11 +25,28 @@ func verifyWith(config *tls.Config, checkName func(tls.ConnectionState) error) {
 		if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
 			return fmt.Errorf("%w. Its issuer is %s: add that to the trust store. If it is signed with SHA-1, which is not supported, issue it again", err, s.PeerCertificates[0].Issuer)
 		}
+		if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
+			return outOfDate(invalid, s.PeerCertificates)
+		}
 		if err != nil {
 			return err
 		}
 		return checkName(s)
 	}
+}
+
+// outOfDate says which certificate it is. Java does not check the dates of one that is itself in the trust store.
+func outOfDate(err x509.CertificateInvalidError, sent []*x509.Certificate) error {
+	cert := err.Cert
+	which := "a CA certificate"
+	if cert.Equal(sent[0]) {
+		which = "the server's certificate"
+	}
+	advice := "renew it"
+	if bytes.Equal(cert.RawSubject, cert.RawIssuer) || !slices.ContainsFunc(sent, cert.Equal) {
+		advice += ", also in the trust store. Java clients may still connect, because they ignore the dates of certificates in their trust store"
+	}
+	return fmt.Errorf("%w. That is %s, %s: %s", err, which, cert.Subject, advice)
 }
 
 // ExpectNames makes a client accept a server's certificate only for one of these names, whatever
