@@ -99,7 +99,7 @@ func (c *change) noteLeaders(end *admin.Progress) {
 	for _, m := range end.Missed {
 		name := m.TopicPartition.String()
 		if c.report.Missed[name] = m.Why; c.report.Elections[name] == nil && !c.inv.has("json") {
-			c.say(term.Plain.Of(name+"  "), term.Bad.Of("not reordered: "+m.Why))
+			c.say(term.Plain.Of(name+"  "), term.Bad.Of("not done: "+m.Why))
 		}
 	}
 }

@@ -51,7 +51,7 @@ func (p *planner) balance() {
 		part := p.View.Partition(s.partitions[i])
 		p.change(s.partitions[i], part, withFirst(part.Assignment.Replicas, leader), leader)
 	}
-	if drained := LookDrained(p.View); drained != nil && len(model.Without(drained, Targets(p.plan.Changes))) < len(drained) {
+	if drained := p.drainedTargets(); len(drained) > 0 {
 		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you have drained %s, this undoes it; kstate elect restore puts the earlier order back instead", state.NameBrokers(drained)))
 	}
 	for _, id := range slices.Sorted(maps.Keys(behind)) {
@@ -104,9 +104,25 @@ func (p *planner) drain() {
 	for i, leader := range choose(s.choices, s.fixed) {
 		plan(s.partitions[i], p.View.Partition(s.partitions[i]), leader)
 	}
+	if earlier := p.drainedTargets(); len(earlier) > 0 {
+		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you have drained %s, this undoes it. To avoid that, drain them together: --broker %s",
+			state.NameBrokers(earlier), model.JoinIDs(slices.Concat(earlier, drained))))
+	}
 	if len(p.plan.Skips) == 0 {
 		p.plan.Outcome = "no partition is led by " + state.NameBrokers(drained) + ", or would be after a preferred election"
 	}
+}
+
+// drainedTargets lists the brokers that look drained, and get leaders from this plan.
+func (p *planner) drainedTargets() []int32 {
+	targets := Targets(p.plan.Changes)
+	return slices.DeleteFunc(LookDrained(p.View), func(id int32) bool { return !slices.Contains(targets, id) })
+}
+
+// Drained lists the brokers that a command drains.
+func Drained(v *model.View, c model.MoveLeaders) []int32 {
+	p := &planner{Cluster: Cluster{View: v}, plan: &model.LeaderPlan{Command: c}}
+	return p.drained()
 }
 
 // preferConfirmed narrows the candidates to the leader that the operator has agreed to, if it is among them.

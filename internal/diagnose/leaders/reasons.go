@@ -24,8 +24,8 @@ func Shortfall(p *model.LeaderPlan) string {
 	return text
 }
 
-// missesText groups partitions by why they are not as planned.
-func missesText(misses []Miss) string {
+// missesText groups partitions by why they are not as planned. format gets the names and the reason.
+func missesText(format string, misses []Miss) string {
 	var groups []model.LeaderSkip
 	index := map[string]int{}
 	for _, m := range misses {
@@ -38,7 +38,7 @@ func missesText(misses []Miss) string {
 	}
 	return byReason(groups, func(g *model.LeaderSkip) string {
 		const named = 3
-		return fmt.Sprintf("not %s: %s", model.FirstOf(g.Partitions, named, ", "), g.Why)
+		return fmt.Sprintf(format, model.FirstOf(g.Partitions, named, ", "), g.Why)
 	})
 }
 

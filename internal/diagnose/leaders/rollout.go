@@ -96,6 +96,7 @@ type Rollout struct {
 
 	dropped map[model.TopicPartition]string // of the batch under way
 	missed  []Miss
+	left    []Miss // see AddLeft
 }
 
 // Miss is a partition that is not as planned after its batch.
@@ -239,8 +240,8 @@ func (r *Rollout) EndBatch(v *model.View) {
 	clear(r.dropped)
 }
 
-// Misses are those of the batches that are over.
-func (r *Rollout) Misses() []Miss { return r.missed }
+// Misses are those of the batches that are over, and what is left besides.
+func (r *Rollout) Misses() []Miss { return slices.Concat(r.missed, r.left) }
 
 // Done is how many partitions are as planned.
 func (r *Rollout) Done() int { return r.done }
@@ -269,7 +270,10 @@ func (r *Rollout) Text() string {
 	}
 	text := fmt.Sprintf("%d of %s %s", r.done, model.Plural(r.total, "partition"), verb)
 	if len(r.missed) > 0 {
-		text += "; " + missesText(r.missed)
+		text += "; " + missesText("not %s: %s", r.missed)
+	}
+	if len(r.left) > 0 {
+		text += "; the cluster has changed meanwhile, so run it again for " + missesText("%s (%s)", r.left)
 	}
 	return text
 }
@@ -287,8 +291,8 @@ func (r *Rollout) ended(why, advice string) string {
 }
 
 // Worse says what has got worse between two moments of a cluster; empty if nothing has. It compares the
-// partitions that both have.
-func Worse(before, now *model.View) string {
+// partitions that both have. A broker that is being drained may fall out of sync: that is often why it is drained.
+func Worse(before, now *model.View, drained ...int32) string {
 	for _, b := range before.Brokers() {
 		switch is := now.Broker(b.ID); {
 		case is == nil:
@@ -316,7 +320,7 @@ func Worse(before, now *model.View) string {
 				return tp.String() + " has gone offline"
 			}
 			for _, id := range model.Without(was.ISR(), is.ISR()) {
-				if slices.Contains(is.Assignment.Replicas, id) && before.IsLive(id) {
+				if slices.Contains(is.Assignment.Replicas, id) && before.IsLive(id) && !slices.Contains(drained, id) {
 					return fmt.Sprintf("broker %d has fallen out of sync for %s", id, tp)
 				}
 			}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -18,7 +19,11 @@ type batches struct {
 	pause   time.Duration
 	release model.Release
 	tried   []model.LeaderChange // on the copy
+	goal    goal
 }
+
+// goal reads the cluster again after the last batch, and plans what would still have to be done.
+type goal func(*draft) (*model.View, *model.LeaderPlan)
 
 // step is a write or a request, for a copy.
 type step struct {
@@ -27,12 +32,11 @@ type step struct {
 }
 
 // inBatches plans changes of leaders and orders. c must be the draft's last survey.
-func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via string) {
-	b := &batches{list: leaders.Batches(changes, d.p.Pace.BatchSize), via: via, pause: d.p.Pace.Pause, release: c.Release, tried: changes}
+func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via string, g goal) {
+	b := &batches{list: leaders.Batches(changes, d.p.Pace.BatchSize), via: via, pause: d.p.Pace.Pause, release: c.Release, tried: d.toTry(changes), goal: g}
 	reorders, elects := leaders.Reorders(changes), leaders.Elects(changes)
-	if reorders && len(changes) > leaders.ReorderBatch { // a copy takes as long for a reorder as a controller does
-		b.tried = changes[:leaders.ReorderBatch]
-		d.note("the test on a copy has only the first %d partitions", len(b.tried))
+	if len(b.tried) < len(changes) {
+		d.note("the test on a copy has %d of the partitions, among them all that are unusual", len(b.tried))
 	}
 	if via != "" && reorders && c.Release.Lacks(model.IBP_2_4_IV0) {
 		d.check("the controller takes the request", false, "Kafka before 2.4 has no request to reorder replicas, and yours is %s: give --ask-brokers instead of --bootstrap-server", c.Release)
@@ -61,6 +65,21 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 			len(b.list), model.Plural(len(b.list[0]), "partition"), d.p.Pace.Pause)
 		d.warnOfUnaskedTargets(c.View, changes)
 	}
+}
+
+// toTry chooses the changes for the copy, which takes as long for a reorder as a controller does. It leaves out
+// only clean changes of topics at which no controller can fail.
+func (d *draft) toTry(changes []model.LeaderChange) (tried []model.LeaderChange) {
+	if !leaders.Reorders(changes) {
+		return changes
+	}
+	suspect := setOf(whatif.Doubtful(d.surveyed))
+	for i, c := range changes {
+		if i < leaders.ReorderBatch || c.Unclean || suspect[c.Topic] {
+			tried = append(tried, c)
+		}
+	}
+	return tried
 }
 
 // firstBatch describes the requests of the first batch, or its first write.

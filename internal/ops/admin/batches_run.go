@@ -94,8 +94,11 @@ func (r *batchRun) allBatches() (err error) {
 	}
 	for {
 		done := r.rollout.Batch()
-		if err := r.batch(); err != nil || r.rollout.Batch() == nil {
+		if err := r.batch(); err != nil {
 			return err
+		}
+		if r.rollout.Batch() == nil {
+			return r.checkGoal()
 		}
 		r.tell("running", r.rollout.Text())
 		if bad := badLeadersText(r.end.Leads); bad != "" {
@@ -112,6 +115,21 @@ func (r *batchRun) allBatches() (err error) {
 			return err
 		}
 	}
+}
+
+// checkGoal finds what is left to do after the last batch.
+func (r *batchRun) checkGoal() error {
+	if r.opt.Timeout == 0 {
+		return nil
+	}
+	d := r.draft()
+	now, left := r.goal(d)
+	if d.err != nil {
+		return d.failure()
+	}
+	r.rollout.Review(now)
+	r.rollout.AddLeft(r.plan.Leaders, left)
+	return nil
 }
 
 func (r *batchRun) tell(state, text string) {
@@ -174,13 +192,14 @@ func (r *batchRun) finishFile() error {
 
 func (r *batchRun) timeout() time.Duration { return cmp.Or(r.opt.Timeout, batchTimeout) }
 
-// draft begins a step. It is recorded under the number of its plan.
+// draft begins a step, on current data. It is recorded under the number of its plan.
 func (r *batchRun) draft() *draft {
 	p := &r.plan.Plan
 	d := &draft{p: r.planner, known: &r.release, plan: &Plan{effects: newEffects(), Plan: model.Plan{Number: p.Number, What: p.What, Source: p.Source, ClusterID: p.ClusterID, Context: p.Context}}}
 	if len(r.list) > 1 {
 		d.plan.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.list))
 	}
+	d.err = catchUp(context.WithoutCancel(r.work), r.a.Conn)
 	d.checkController()
 	return d
 }
@@ -217,7 +236,7 @@ func (r *batchRun) checkNotWorse(last []model.LeaderChange) (err error) {
 	if err != nil {
 		return err
 	}
-	if why := leaders.Worse(r.before, now); why != "" {
+	if why := leaders.Worse(r.before, now, leaders.Drained(r.before, r.plan.Leaders.Command)...); why != "" {
 		return errors.New(why)
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"kstate/internal/cluster/source"
@@ -104,11 +103,7 @@ func (r *batchRun) reorder() (now look, err error) {
 		if err != nil {
 			return now, err
 		}
-		return r.await(model.ReassignPartitionsPath, !leaders.Elects(r.rollout.Batch()), func(v *model.View) bool {
-			return !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool {
-				return r.rollout.Dropped(e.TopicPartition) == "" && !slices.Equal(v.Assignment(e.TopicPartition).Replicas, e.Replicas)
-			})
-		})
+		return r.await(model.ReassignPartitionsPath, !leaders.Elects(r.rollout.Batch()))
 	}
 }
 
@@ -136,12 +131,7 @@ func (r *batchRun) elect(now look, s model.Strategy) (look, error) {
 	if err := r.send(now.draft, func() (string, error) { return r.askElection(s, list) }); err != nil {
 		return now, err
 	}
-	return r.await(model.PreferredReplicaElectionPath, true, func(v *model.View) bool {
-		return !slices.ContainsFunc(r.rollout.Batch(), func(c model.LeaderChange) bool {
-			result, answered := r.results[c.TopicPartition]
-			return answered && result.Error == model.ErrNone && leaders.Missed(v, &c) != ""
-		})
-	})
+	return r.await(model.PreferredReplicaElectionPath, true)
 }
 
 func (r *batchRun) askElection(s model.Strategy, list []model.TopicPartition) (string, error) {
@@ -184,15 +174,10 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 // await waits until the controller has handled a step, and returns the batch as it is then. last tells that no
 // step of the batch follows.
 //
-// The controller removes a request's znode after all that it writes for it. If it has answered a request instead,
-// our ZooKeeper server may be a moment behind its own: then shown tells whether it has caught up.
-func (r *batchRun) await(path string, last bool, shown func(*model.View) bool) (look, error) {
+// The controller answers a request, or removes its znode, after all that it writes for it.
+func (r *batchRun) await(path string, last bool) (look, error) {
 	if r.via != "" {
-		for began := time.Now(); ; time.Sleep(pollPeriod) {
-			if now, err := r.look(); err != nil || shown(now.View) || time.Since(began) > settling {
-				return now, err
-			}
-		}
+		return r.look()
 	}
 	if p := r.rollout.Progress(); last && r.opt.Timeout == 0 && p.Batch == p.Of-1 {
 		return look{}, errNotFollowed

@@ -3,6 +3,7 @@ package admin
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -40,7 +41,29 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	}
 	d.moveController()
 	d.checkSize()
+	if p, move := d.plan, d.plan.follower; move != nil {
+		for _, topic := range topics {
+			p.Watch = append(p.Watch, model.TopicPath(topic))
+		}
+		p.follower = func() Follower { return &keeping{Follower: move(), topics: topics, czxids: p.effects.topics} }
+	}
 	return d.done()
+}
+
+// keeping follows the change of the controller, and then checks that the topics have survived the old one.
+type keeping struct {
+	Follower
+	topics []string
+	czxids map[string]int64
+}
+
+func (f *keeping) Look(s *state.Cluster, now time.Time) Progress {
+	o := f.Follower.Look(s, now)
+	gone := slices.DeleteFunc(slices.Clone(f.topics), func(topic string) bool { return s.TopicCzxid(topic) == f.czxids[topic] })
+	if o.Result != Done || len(gone) == 0 {
+		return o
+	}
+	return Progress{State: "partly", Result: Partly, Text: o.Text + ", but the old controller has finished the deletion of " + strings.Join(gone, ", ")}
 }
 
 // keep says what is left of each partition, and plans who still counts as in sync.

@@ -69,10 +69,10 @@ func (e *effects) addTrial(d *whatif.Difference, before, after *model.View) {
 	}
 }
 
-func setOf(list []model.TopicPartition) map[model.TopicPartition]bool {
-	set := make(map[model.TopicPartition]bool, len(list))
-	for _, tp := range list {
-		set[tp] = true
+func setOf[T comparable](list []T) map[T]bool {
+	set := make(map[T]bool, len(list))
+	for _, x := range list {
+		set[x] = true
 	}
 	return set
 }

@@ -165,7 +165,9 @@ func (f *deletion) Look(s *state.Cluster, now time.Time) Progress {
 
 // reassignment follows partitions that are being moved.
 type reassignment struct {
-	list []model.PartitionReassignment
+	list     []model.PartitionReassignment
+	expected map[model.TopicPartition]effect
+	ended    time.Time // when all moves were first seen to be over
 	request
 }
 
@@ -195,7 +197,7 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 	case moving != "":
 		return Progress{State: "running", Text: text + "; " + moving}
 	case done == len(f.list) && !(there && f.waitsIn(z)):
-		return Progress{State: "done", Result: Done, Text: text}
+		return f.conclude(v, text, now)
 	case there:
 		return Progress{State: "queued", Text: "requested; " + text}
 	case !over:
@@ -204,6 +206,28 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 		return Progress{State: "refused", Result: Refused, Text: "the controller dropped the request and moved nothing: " + stays + "; see its log for the reason"}
 	}
 	return Progress{State: "partly", Result: Partly, Text: text + "; " + stays}
+}
+
+// conclude is for moves that have all ended. A partition that was to have a leader then must have one.
+func (f *reassignment) conclude(v *model.View, text string, now time.Time) Progress {
+	var offline []model.TopicPartition
+	for i := range f.list {
+		tp := f.list[i].TopicPartition
+		if leader := f.expected[tp].leader; leader != nil && *leader != model.NoLeader && !v.Partition(tp).IsOnline() {
+			offline = append(offline, tp)
+		}
+	}
+	if f.ended.IsZero() {
+		f.ended = now
+	}
+	switch {
+	case offline == nil:
+		return Progress{State: "done", Result: Done, Text: text}
+	case now.Sub(f.ended) < settling:
+		return Progress{State: "running", Text: text}
+	}
+	return Progress{State: "partly", Result: Partly, Text: fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
+		text, model.FirstOf(offline, listed, ", "), model.PartitionAsSubject(offline[0]).Arguments())}
 }
 
 // waitsIn tells whether a request in ZooKeeper names one of the partitions. Moves of others may keep it

@@ -108,23 +108,28 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 	if d.refused() {
 		return d.done()
 	}
-	changes, total := d.toElect(c.View, s, scope)
+	plan, total := d.toElect(c.View, s, scope)
 	switch {
 	case d.refused():
-	case len(changes) > 0:
-		d.inBatches(c, changes, via)
+	case len(plan.Changes) > 0:
+		d.inBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
+			now := d.surveyElection(scope).View
+			left, _ := d.toElect(now, s, scope)
+			return now, left
+		})
 	case s == model.PreferredStrategy:
 		d.plan.Nothing = fmt.Sprintf("%s is led by its preferred replica already (%d)", d.every(), total)
 	default:
 		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.every(), total)
 	}
-	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
+	d.plan.Leaders = plan
 	return d.done()
 }
 
 // toElect lists the partitions that need the election, and notes for each what will
 // happen. total is how many could have one.
-func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (changes []model.LeaderChange, total int) {
+func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (plan *model.LeaderPlan, total int) {
+	plan = &model.LeaderPlan{What: d.plan.What}
 	var all []model.TopicPartition
 	for t := range v.Topics() {
 		if v.IsQueued(t.Name) {
@@ -150,7 +155,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (c
 		if r.Error != model.ErrNone {
 			failing = append(failing, r.TopicPartition)
 		}
-		changes = append(changes, leaders.OfElection(v, s, r))
+		plan.Changes = append(plan.Changes, leaders.OfElection(v, s, r))
 		d.expect("%s: %s%s", r.TopicPartition, outcome(r), d.loss(r))
 	}
 	d.plan.Outcome = tally.String()
@@ -160,7 +165,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (c
 	if len(stateless) > 0 {
 		d.leaveOut(stateless, scope.named() || len(stateless) == len(all))
 	}
-	return changes, len(all) - d.leftOut
+	return plan, len(all) - d.leftOut
 }
 
 // withoutMoves leaves out partitions that are being moved: their first replica may be one that is still copying.

@@ -46,7 +46,10 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 		}
 	}
 	d.noteWhoLeads()
-	d.inBatches(c, plan.Changes, via)
+	d.inBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
+		now := d.surveyScope(topic, command.Partitions)
+		return now.View, leaders.Plan(now, command)
+	})
 	return d.done()
 }
 

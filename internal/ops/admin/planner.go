@@ -107,9 +107,10 @@ type draft struct {
 	err  error
 	live []model.Broker // see brokers; nil until they have been read
 
-	epoch  *model.Znode           // /controller_epoch, as checkController has read it; or nil
-	known  *model.Release         // see survey; nil until then
-	topics map[string]model.Znode // as the last survey has read them
+	epoch    *model.Znode           // /controller_epoch, as checkController has read it; or nil
+	known    *model.Release         // see survey; nil until then
+	topics   map[string]model.Znode // as the last survey has read them
+	surveyed *state.Cluster         // by the last survey
 
 	reading *progress.Task // counts the gets; may be nil
 

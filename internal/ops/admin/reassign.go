@@ -54,7 +54,7 @@ func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) boo
 	for i := range list {
 		tps = append(tps, list[i].TopicPartition)
 	}
-	c := d.surveyOf(tps)
+	c := d.survey(topicsOf(tps), nil)
 	var changes []model.LeaderChange
 	for _, e := range list {
 		now := c.View.Assignment(e.TopicPartition).Replicas
@@ -70,7 +70,7 @@ func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) boo
 	}
 	slices.SortFunc(changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
 	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
-	d.inBatches(c, changes, via)
+	d.inBatches(c, changes, via, func(d *draft) (*model.View, *model.LeaderPlan) { return d.surveyOf(tps).View, &model.LeaderPlan{} })
 	return true
 }
 
@@ -81,7 +81,8 @@ func (d *draft) followMoves(what string, moves []model.PartitionReassignment, to
 	for _, name := range topics {
 		d.plan.Watch = append(d.plan.Watch, model.TopicPath(name))
 	}
-	d.plan.follower = func() Follower { return &reassignment{list: moves} }
+	p := d.plan
+	p.follower = func() Follower { return &reassignment{list: moves, expected: p.effects.partitions} }
 }
 
 // judgeReassignment returns the znodes of the topics.

@@ -56,6 +56,7 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 	}
 	d.reading.End()
 	s.SetBrokerAnswers(d.p.answers())
+	d.surveyed = s
 	return leaders.Cluster{View: s.View(), Release: s.Release(), Asked: d.p.asked, Confirmed: d.p.confirmed}
 }
 

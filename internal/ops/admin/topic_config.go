@@ -47,6 +47,9 @@ func (d *draft) checkConfig(config map[string]string) {
 
 // release is the range of releases that the brokers may run.
 func (d *draft) release() model.Release {
+	if d.p.asked != nil {
+		return d.p.asked.Release()
+	}
 	paths := []string{model.ControllerPath, model.FeaturePath}
 	for _, id := range model.BrokerIDs(d.brokers()) {
 		paths = append(paths, model.BrokerIDPath(id))
