@@ -122,8 +122,8 @@ func (c *Copy) nextLeader(o outsider, unclean func(topic string) bool) (leader i
 	online := func(id int32) bool {
 		return c.engine.View().IsLive(id) && (c.brokers.restarted[id] || !c.brokers.past.View().OnOfflineDir(id, o.TopicPartition))
 	}
-	if o.was.IsOnline() && online(o.was.Leader()) {
-		return model.NoLeader, false
+	if online(o.was.Leader()) { // if it comes back before it was replaced, it leads again without an election
+		return o.was.Leader(), !o.was.IsOnline()
 	}
 	replicas := o.was.Assignment.Replicas
 	if i := slices.IndexFunc(replicas, func(id int32) bool { return slices.Contains(o.was.ISR(), id) && online(id) }); i >= 0 {

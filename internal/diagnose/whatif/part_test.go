@@ -13,7 +13,7 @@ import (
 
 // Brokers start in any order, some with an empty disk, and then the controller changes.
 func TestAPartLosesWhatTheWholeClusterLoses(t *testing.T) {
-	losing := 0
+	losing, overstated := 0, 0
 	for seed := range uint64(rounds.Of(300, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		snap := anyCluster(r)
@@ -45,12 +45,19 @@ func TestAPartLosesWhatTheWholeClusterLoses(t *testing.T) {
 		}
 		want, ok := lost(snap)
 		part := PartFor(Question{Required: Doubtful(whole)}, snap, whole, 0)
-		if got, _ := lost(part.Snapshot); ok && !slices.Equal(got, want) {
+		got, _ := lost(part.Snapshot)
+		if !ok {
+			continue
+		}
+		if len(got) > len(want) { // a controller may fail at an election
+			overstated++
+		}
+		if slices.ContainsFunc(want, func(name string) bool { return !slices.Contains(got, name) }) {
 			t.Errorf("seed %d: the part loses %v, the whole cluster %v", seed, got, want)
 		}
 		losing += min(len(want), 1)
 	}
-	if losing < 10 {
-		t.Errorf("only %d clusters lose records", losing)
+	if losing < 10 || overstated > losing/10 {
+		t.Errorf("%d clusters lose records, and the part overstates the loss of %d", losing, overstated)
 	}
 }
