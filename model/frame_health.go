@@ -1,7 +1,5 @@
 package model
 
-import "cmp"
-
 // Health counts the partitions that need attention. Those of topics that are being deleted
 // are not among them.
 type Health struct {
@@ -49,7 +47,7 @@ func (p *Partition) ISR() []int32 {
 
 // MinISR is min.insync.replicas of a cluster, as far as it is known.
 type MinISR struct {
-	Topics  map[string]int // that have a value of their own
+	Topics  map[string]int // that have a value of their own; 0 if their settings could not be read
 	Brokers map[int32]int  // for the other partitions that they lead
 	Capped  bool           // a partition needs no more replicas than it has, as from Kafka 3.7 on
 }
@@ -60,7 +58,10 @@ func (m *MinISR) Of(topic string, p *Partition) int {
 	if m == nil {
 		return 0
 	}
-	n := cmp.Or(m.Topics[topic], m.Brokers[p.Leader()])
+	n, own := m.Topics[topic]
+	if !own {
+		n = m.Brokers[p.Leader()]
+	}
 	if m.Capped {
 		return min(n, len(p.Assignment.Replicas))
 	}

@@ -126,9 +126,6 @@ func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.S
 		return nil, fmt.Errorf("copy of the tree: %w", err)
 	}
 	defer c.Close()
-	if err := blindTakeover(c); err != nil {
-		return nil, err
-	}
 	if !t.Starts {
 		return nil, fmt.Errorf("no controller can start on this tree, so there is no election: %s %s", t.ErrorClass, t.Error)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/internal/term"
 )
 
@@ -78,6 +79,9 @@ func reportError(err error, stderr io.Writer) int {
 	}
 	code := exitError
 	if _, ok := errors.AsType[*source.UnknownError](err); ok {
+		code = exitUnknown
+	}
+	if _, ok := errors.AsType[*state.Lack](err); ok {
 		code = exitUnknown
 	}
 	if e, ok := errors.AsType[*exitCode](err); ok {

@@ -49,13 +49,13 @@ func failover(inv *invocation) error {
 	}
 	c, err := whatif.NewFailover(f)
 	if err != nil {
-		return fmt.Errorf("copy of the tree: %w", err)
+		return fmt.Errorf("cannot tell what a new controller would do: %w", err)
 	}
 	defer c.Close()
 	task := c.CountSteps(inv.ctx, whatif.TakingOver)
 	defer task.End()
 	t, err := c.TakeOver()
-	if err := cmp.Or(err, blindTakeover(c)); err != nil {
+	if err != nil {
 		return err
 	}
 	if t.Starts {
@@ -76,14 +76,6 @@ func failover(inv *invocation) error {
 		err = &exitCode{code: exitFound}
 	}
 	return err
-}
-
-// blindTakeover is an error if the controller of a copy has needed a znode that kstate may not read.
-func blindTakeover(c *whatif.Copy) error {
-	if path := c.Needed(); path != "" {
-		return source.Unknown(fmt.Errorf("no permission to read %s, which a controller needs", path))
-	}
-	return nil
 }
 
 func writeJSON(w io.Writer, v any) error {

@@ -5,7 +5,7 @@ import "maps"
 // The sources of settings that rank above all others, the higher one first.
 const (
 	OverrideSource = "--override"
-	brokersSource  = "the brokers"
+	BrokersSource  = "the brokers"
 )
 
 // Overrides tells whether the operator has given a setting with --override.
@@ -23,7 +23,7 @@ func (b *Broker) WithTold(values map[string]string) *Broker {
 	out := b.clone()
 	for name, text := range values {
 		if !b.Overrides(name) {
-			out.values[name] = Value{Text: text, Source: brokersSource}
+			out.values[name] = Value{Text: text, Source: BrokersSource}
 		}
 	}
 	return out
@@ -35,7 +35,7 @@ func WorthKeeping(values map[string]string) map[string]string {
 	out := maps.Clone(values)
 	maps.DeleteFunc(out, func(name, text string) bool {
 		// SetACL says how kstate itself writes, which is settled before the brokers are asked.
-		return !judgesBy(name) || name == SetACL || new(Broker).With(brokersSource, name, text).Check() != nil
+		return !judgesBy(name) || name == SetACL || new(Broker).With(BrokersSource, name, text).Check() != nil
 	})
 	return out
 }

@@ -70,10 +70,10 @@ func NewZnodeError(path string, err error) ZnodeError {
 	return out
 }
 
-// HiddenByKafka tells that this is /config/brokers, which only the brokers may read on a cluster with
-// zookeeper.set.acl. That is as it should be.
+// HiddenByKafka tells that only the brokers may read this znode on a cluster with zookeeper.set.acl, as
+// /config/brokers and /config/users, or that it is of no concern to kstate. That is as it should be.
 func (e ZnodeError) HiddenByKafka() bool {
-	return e.Refused && !e.Failed && e.Path == model.ConfigBrokersPath
+	return e.Refused && !e.Failed && FactsAt(e.Path)&AllFacts == 0
 }
 
 // Short is the error for a line that names the path already.
@@ -128,11 +128,13 @@ func (s *Cluster) apply(ref model.ZnodeRef, z *model.Znode) {
 	case model.PartitionStateZnode:
 		s.applyState(ref.TopicPartition(), z)
 	case model.TopicPartitionZnode:
-		s.applyPartitionZnode(ref.TopicPartition(), z.Missing)
+		s.applyPartitionZnode(ref.TopicPartition(), z)
 	case model.TopicPartitionsZnode:
 		s.applyPartitionsZnode(ref.Topic, z)
 	case model.TopicZnode:
 		s.applyTopic(ref.Topic, z)
+	case model.RootZnode, model.BrokersZnode, model.BrokerIDsZnode:
+		s.applyBrokerList()
 	case model.BrokerZnode:
 		s.applyBroker(ref.Broker, z)
 	case model.DeleteTopicZnode:

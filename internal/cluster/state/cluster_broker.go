@@ -66,6 +66,15 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	}
 }
 
+// applyBrokerList handles the znodes above the registrations. While one of them can't be read, no broker is known
+// to be down.
+func (s *Cluster) applyBrokerList() {
+	if unlisted := s.LackAt(model.BrokerIDsPath) != nil; unlisted != s.cluster.Unlisted && !s.Pasted() {
+		s.cluster.Unlisted = unlisted
+		s.settleAll()
+	}
+}
+
 // updateBroker updates whether a broker counts as live, and tells whether that has changed.
 func (s *Cluster) updateBroker(id int32) bool {
 	was := s.cluster.IsLive(id)
@@ -170,10 +179,12 @@ func (s *Cluster) Controller() model.ControllerStatus {
 		st.Epoch = s.cluster.Epoch
 	}
 	z := s.controller
+	if z == nil && s.Pasted() || s.LackAt(model.ControllerPath) != nil {
+		st.Status = model.ControllerUnknown
+		return st
+	}
 	if z == nil {
-		if st.Status = model.ControllerAbsent; s.Pasted() {
-			st.Status = model.ControllerUnknown
-		}
+		st.Status = model.ControllerAbsent
 		return st
 	}
 	reg := s.holder
@@ -187,6 +198,8 @@ func (s *Cluster) Controller() model.ControllerStatus {
 		st.Status = model.ControllerKRaft
 	case z.Stat.EphemeralOwner == 0:
 		st.Status = model.ControllerPersistent
+	case !reg.Outsider && s.LackAt(model.BrokerIDsPath) != nil:
+		st.Status = model.ControllerUnknown
 	case !s.cluster.IsLive(reg.Broker) && !reg.Outsider:
 		st.Status = model.ControllerNotRegistered
 	default:

@@ -275,7 +275,7 @@ func (s *Cluster) settle(tp model.TopicPartition) {
 	switch {
 	case p.Leader() >= 0 && s.cluster.IsLive(p.Leader()):
 		to = model.OnlinePartition
-	case s.outdated() && p.Unreadable == "":
+	case s.outdated() && p.Unreadable == "", p.Leader() >= 0 && s.cluster.Unlisted && !s.upByStates():
 		to = model.NoPartitionState
 	case p.Leadership == nil:
 		if to == model.NoPartitionState && p.Unreadable == "" {
@@ -308,10 +308,17 @@ func (s *Cluster) applyPartitionsZnode(name string, z *model.Znode) {
 	}
 }
 
-// applyPartitionZnode remembers which partitions have a znode.
-func (s *Cluster) applyPartitionZnode(tp model.TopicPartition, missing bool) {
+// applyPartitionZnode remembers which partitions have a znode. One that can't be read hides the state below it.
+func (s *Cluster) applyPartitionZnode(tp model.TopicPartition, z *model.Znode) {
+	const hidden = "the znode of its partition cannot be read"
 	te := s.topic(tp.Topic)
-	te.znodes = setMember(te.znodes, tp.Partition, !missing)
+	te.znodes = setMember(te.znodes, tp.Partition, !z.Missing)
+	switch p := s.cluster.Partition(tp); {
+	case z.Err != "" && !s.Lookup(model.TopicPartitionStatePath(tp)).Exists:
+		s.putState(te, tp.Partition, stray{unreadable: hidden, unseen: true}, true)
+	case p != nil && p.Unreadable == hidden, te.strays[tp.Partition].unreadable == hidden:
+		s.putState(te, tp.Partition, stray{}, false)
+	}
 	s.release(te)
 }
 

@@ -1,9 +1,8 @@
 package state
 
 import (
-	"fmt"
+	"math"
 
-	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -31,40 +30,31 @@ func (s *Cluster) addHealth(h *model.Health, t *model.Topic, least *MinISR) {
 			*n++
 		}
 	}
-	for _, p := range t.Partitions() {
-		count(&h.Offline, p.IsOffline())
+	for n, p := range t.Partitions() {
+		obstacle := least.TakesWrites(s.View(), model.TP(t.Name, n), p).Obstacle
+		count(&h.Offline, obstacle == Leaderless)
 		count(&h.UnderReplicated, p.IsUnderReplicated())
-		count(&h.UnderMinISR, p.IsOnline() && len(p.ISR()) < least.Effective(t.Name, p))
+		count(&h.UnderMinISR, obstacle == TooFewInSync)
 		count(&h.NotPreferred, p.IsNotPreferred())
 	}
 }
 
-// Assumed says which unknown setting kstate had to assume to call the partitions writable, and how
-// to give it. It is empty unless a partition whose setting is unknown has lost a replica, or has
-// only one on a release that may refuse writes for that.
+// Assumed says what kstate has to assume to call the partitions writable. It is empty if nothing.
 func (s *Cluster) Assumed() string {
-	wanted, fewest, capped := s.MinISR().Setting, 0, s.Release().Has(model.IBP_3_7_IV0)
+	var lack *Lack
+	minISR, fewest := s.MinISR(), math.MaxInt
 	for t := range s.View().Topics() {
-		for _, p := range t.Partitions() {
-			doubtful := p.IsUnderReplicated() || len(p.ISR()) == 1 && !capped
-			if !p.IsOnline() || !doubtful || s.View().IsQueued(t.Name) {
-				continue
-			}
-			if _, known := wanted(t.Name, p.Leader()); !known && (fewest == 0 || len(p.ISR()) < fewest) {
-				fewest = len(p.ISR())
+		if s.View().IsQueued(t.Name) {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if w := minISR.TakesWrites(s.View(), model.TP(t.Name, n), p); w.Lack != nil && len(p.ISR()) < fewest {
+				lack, fewest = w.Lack, len(p.ISR())
 			}
 		}
 	}
-	return AssumedMinISR(fewest)
-}
-
-// AssumedMinISR words the assumption that this many in-sync replicas are enough; empty for 0.
-func AssumedMinISR(n int) string {
-	switch n {
-	case 0:
+	if lack == nil {
 		return ""
-	case 1:
-		return config.MinISR + " is 1 (give --properties)"
 	}
-	return fmt.Sprintf("%s is at most %d (give --properties)", config.MinISR, n)
+	return EnoughInSync(fewest, lack).String()
 }

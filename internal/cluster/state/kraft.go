@@ -79,7 +79,7 @@ func (s *Cluster) settleAll() {
 
 // upByStates tells that the states of partitions show which brokers are up, in place of registrations.
 func (s *Cluster) upByStates() bool {
-	return s.cluster.KRaft && s.config.DualWrite || s.cluster.Unlisted
+	return s.cluster.KRaft && s.config.DualWrite || s.cluster.Unlisted && s.Pasted()
 }
 
 // serves yields the brokers that must be up if the state znode is true: the leader, and those

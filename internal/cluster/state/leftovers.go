@@ -27,7 +27,7 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 	v := s.View()
 	p := v.Partition(tp)
 	switch {
-	case p == nil || p.Assignment == nil || p.Leadership != nil || v.IsQueued(tp.Topic):
+	case p == nil || p.Assignment == nil || p.Leadership != nil || p.IsUnseen() || v.IsQueued(tp.Topic):
 		return NoLeftover
 	case p.Unreadable != "":
 		return LostState
@@ -58,6 +58,9 @@ func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
 func (s *Cluster) createsStates(topic string) bool {
 	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
 		return false
+	}
+	if s.LackAt(model.DeleteTopicPath(topic)) != nil {
+		return false // it may be half deleted
 	}
 	parent, _ := s.Znode(model.TopicsPath)
 	if topics, took := parent.Stat.Czxid, s.controller.Stat.Czxid; took > 0 && topics > took {

@@ -2,7 +2,6 @@ package state
 
 import (
 	"bytes"
-	"cmp"
 	"strconv"
 	"strings"
 
@@ -13,67 +12,71 @@ import (
 // MinISR works out how many replicas must be in sync for producers with acks=all. It remembers what it
 // has read, so it is for one goroutine and one state of a cluster.
 type MinISR struct {
-	read    func(path string) []byte
-	readOwn func(topic string) []byte
-	given   int // in server.properties; 0 if not known
-	capped  bool
-	told    map[int32]*BrokerAnswer // brokers may differ
+	settings Settings
+	capped   bool
+	faults   map[Observed]Obstacle // see TakesWrites
 
-	ofBroker map[int32]int
+	ofBroker map[int32]minISR
 	topic    string // most questions are about the same topic as the one before
-	settings []byte // of that topic
-	ofTopic  int
+	data     []byte // its settings
+	ofTopic  minISR // zero if it inherits the value
 }
 
-// NewMinISR finds the setting in the znodes that read returns, or else in the brokers' settings. readOwn is
-// read for the settings of a topic.
-func NewMinISR(read, readOwn func(string) []byte, settings *config.Broker, release model.Release) *MinISR {
-	given, _ := settings.MinISR()
-	return &MinISR{read: read, readOwn: readOwn, given: given, capped: !release.Lacks(model.IBP_3_7_IV0), ofBroker: map[int32]int{}}
+// minISR is the Setting as a number.
+type minISR struct {
+	n    int // 0 if nobody has given it
+	lack *Lack
 }
 
-// MinISR is NewMinISR for the cluster as it is now.
-func (s *Cluster) MinISR() *MinISR {
-	m := NewMinISR(s.data, s.SettingsData, s.config.Settings, s.Release())
-	if !s.config.Settings.Overrides(config.MinISR) {
-		m.told = s.answers.Brokers
+func minISROf(s Setting) minISR {
+	if s.Path == "" && s.Source == "" {
+		return minISR{lack: s.Lack}
 	}
-	return m
+	return minISR{positive(s.Value), s.Lack}
 }
 
-// Setting finds min.insync.replicas: the topic's own, or else that of the leader's broker in ZooKeeper,
-// or else that of server.properties. If it is not known, n is Kafka's default.
+// MinISR is for many questions about min.insync.replicas.
+func (s Settings) MinISR() *MinISR {
+	return &MinISR{settings: s, capped: !s.cluster.Release().Lacks(model.IBP_3_7_IV0), faults: s.cluster.writeFaults(), ofBroker: map[int32]minISR{}}
+}
+
+// MinISR is that of its Settings.
+func (s *Cluster) MinISR() *MinISR { return s.Settings().MinISR() }
+
+// Setting finds min.insync.replicas. If it is not known, n is the best guess.
 func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
-	if n = m.own(topic); n == 0 {
-		n = m.inherited(leader)
-	}
-	return max(n, 1), n > 0
+	v := m.find(topic, leader)
+	return max(v.n, 1), v.lack == nil
 }
 
-// own is the value in a topic's settings, or 0.
-func (m *MinISR) own(topic string) int {
-	if topic != m.topic {
-		if data := m.readOwn(topic); !bytes.Equal(data, m.settings) { // most topics have the same as the one before
-			own, _ := model.DecodeConfig("", data)
-			m.settings, m.ofTopic = data, positive(own[config.MinISR])
-		}
-		m.topic = topic
+func (m *MinISR) find(topic string, leader int32) minISR {
+	if own := m.own(topic); own != (minISR{}) {
+		return own
 	}
+	return m.inherited(leader)
+}
+
+func (m *MinISR) own(topic string) minISR {
+	if topic == m.topic {
+		return m.ofTopic
+	}
+	m.topic = topic
+	data := m.settings.readOwn(topic)
+	if len(data) > 0 && bytes.Equal(data, m.data) { // most topics have the same as the one before
+		return m.ofTopic
+	}
+	own, _ := model.DecodeConfig("", data)
+	m.data, m.ofTopic = data, minISR{positive(own[config.MinISR]), m.settings.lackOfOwn(topic)}
 	return m.ofTopic
 }
 
-// inherited is the value of a broker; 0 if it is not known.
-func (m *MinISR) inherited(leader int32) int {
-	n, seen := m.ofBroker[leader]
+func (m *MinISR) inherited(leader int32) minISR {
+	v, seen := m.ofBroker[leader]
 	if !seen {
-		value, _ := model.FindSetting(config.MinISR, "", leader, m.read)
-		if b := m.told[leader]; b != nil {
-			value = cmp.Or(value, b.Settings[config.MinISR])
-		}
-		n = cmp.Or(positive(value), m.given)
-		m.ofBroker[leader] = n
+		v = minISROf(m.settings.Find(config.MinISR, "", leader))
+		m.ofBroker[leader] = v
 	}
-	return n
+	return v
 }
 
 // MinISRs has all values at once, for any goroutine.
@@ -81,12 +84,12 @@ func (s *Cluster) MinISRs() *model.MinISR {
 	m := s.MinISR()
 	out := &model.MinISR{Topics: map[string]int{}, Brokers: map[int32]int{}, Capped: m.capped}
 	for t := range s.View().Topics() {
-		if n := m.own(t.Name); n > 0 {
-			out.Topics[t.Name] = n
+		if own := m.own(t.Name); own != (minISR{}) {
+			out.Topics[t.Name] = own.n
 		}
 	}
 	for _, id := range s.View().Assigned() {
-		out.Brokers[id] = m.inherited(id)
+		out.Brokers[id] = m.inherited(id).n
 	}
 	return out
 }

@@ -12,6 +12,21 @@ type Paste struct {
 	Partitions bool   `json:"partitions,omitempty"` // it has all partitions of each of its topics
 }
 
+// lacks are the facts that the paste does not show.
+func (p Paste) lacks() Facts {
+	shown := ZooKeeperMode | States | Deletions
+	if p.Brokers {
+		shown |= LiveBrokers
+	}
+	if p.Partitions {
+		shown |= Assignments
+	}
+	if p.Settings {
+		shown |= TopicSettings
+	}
+	return AllFacts &^ shown
+}
+
 // NoEpoch is the value of each epoch in the znodes of a paste.
 const NoEpoch = -1
 

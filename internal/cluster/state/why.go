@@ -32,11 +32,21 @@ var dependsOnBrokers = map[string]bool{NoLiveReplica: true, NoLiveIsrMember: tru
 // Why returns the reasons why a partition is not online, as far as the tree shows them. It
 // is nil if the partition is online or not assigned, or if its state is not known.
 func (s *Cluster) Why(tp model.TopicPartition) []string {
-	why := Why(s.View(), tp, s.UncleanElectionEnabled)
-	if s.Pasted() { // only the controller's settings tell
-		why = slices.DeleteFunc(why, func(word string) bool { return word == UncleanElectionDisabled })
+	return slices.DeleteFunc(Why(s.View(), tp, s.UncleanElectionEnabled), func(word string) bool { return s.CannotTell(word, tp.Topic) })
+}
+
+// CannotTell finds a word of Why that rests on something which kstate has not seen.
+func (s *Cluster) CannotTell(word, topic string) bool {
+	switch word {
+	case UncleanElectionDisabled:
+		lack := s.Setting(model.UncleanSetting, topic, s.Controller().ID).Lack
+		return s.Pasted() || lack != nil && lack.Path != ""
+	case NewerControllerEpoch:
+		return s.LackAt(model.ControllerEpochPath) != nil
+	case ElectableNow:
+		return s.LackAt(model.DeleteTopicPath(topic)) != nil
 	}
-	return why
+	return false
 }
 
 // Why does the same for any view, also for a controller's memory. There, a replica is not
@@ -44,7 +54,7 @@ func (s *Cluster) Why(tp model.TopicPartition) []string {
 // whether unclean.leader.election.enable is on for a topic.
 func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool) []string {
 	p := v.Partition(tp)
-	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() {
+	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() || p.IsUnseen() {
 		return nil
 	}
 	var why []string
@@ -78,14 +88,9 @@ func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool
 	return why
 }
 
-// UncleanElectionEnabled tells whether unclean.leader.election.enable is on for a topic, as
-// the controller sees it. It is off if the topic's config is invalid, since the election
-// fails then.
+// UncleanElectionEnabled is Settings.AllowsUnclean for the present controller.
 func (s *Cluster) UncleanElectionEnabled(topic string) bool {
-	z, ok := s.Znode(model.TopicConfigPath(topic))
-	z.Missing = !ok
-	on, err := engine.UncleanAllowed(engine.WithDynamicSettings(s.config.BrokerConfig(), s.Controller().ID, s.data), z)
-	return err == nil && on
+	return s.Settings().AllowsUnclean(topic, s.Controller().ID)
 }
 
 // data is that of a znode that is kept, or nil.

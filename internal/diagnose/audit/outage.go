@@ -75,9 +75,6 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	if err := after.Change(steps...); err != nil {
 		return nil, err
 	}
-	if path := after.Needed(); path != "" {
-		return nil, source.Unknown(fmt.Errorf("no permission to read %s, which the next controller needs", path))
-	}
 	d := whatif.Compare(now, after)
 	o.judge(d)
 	if o.Safe {
@@ -166,9 +163,9 @@ func (o *Outage) assume(unsure []whatif.Shrunk) error {
 	if len(unsure) == 0 {
 		return nil
 	}
-	fewest := slices.MinFunc(unsure, func(a, b whatif.Shrunk) int { return a.InSync - b.InSync }).InSync
-	if fewest > 1 {
-		o.Assumed = state.AssumedMinISR(fewest)
+	fewest := slices.MinFunc(unsure, func(a, b whatif.Shrunk) int { return a.InSync - b.InSync })
+	if fewest.InSync > 1 {
+		o.Assumed = state.EnoughInSync(fewest.InSync, fewest.Lack).String()
 		o.Reason += ", assuming that " + o.Assumed
 		return nil
 	}

@@ -98,7 +98,7 @@ func (c *Checker) With(facts Facts) *Checker {
 // OfMemory checks a controller's memory.
 func OfMemory(m Memory) *Checker {
 	c := &Checker{view: m.View, memory: &m, peeked: map[string]model.Znode{}}
-	c.minISR = state.NewMinISR(c.content, c.settingsData, c.given(), c.release())
+	c.minISR = state.NewCluster(state.Config{Settings: m.Settings, Inferred: state.Inferred{Release: c.release()}}).Settings().ReadWith(c.content).MinISR()
 	return c.prepared()
 }
 

@@ -123,9 +123,6 @@ func ifStopped(before *Copy, err error, ids []int32) string {
 		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath})
 	}
 	err = after.Change(steps...)
-	if after.Needed() != "" { // then there is no other answer
-		return after.Needed()
-	}
 	d := Compare(before, after)
 	return asText(fmt.Sprint(err, d.NoController), d)
 }
@@ -159,6 +156,9 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 	for seed := range uint64(rounds.Of(120, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		snap := anyCluster(r)
+		if state.ClusterOf(snap).Lacks(ControllerReads) != nil {
+			continue
+		}
 		s := []model.Strategy{model.PreferredStrategy, model.OfflineUncleanStrategy, model.Strategies[r.IntN(len(model.Strategies))]}[r.IntN(3)]
 		concern, topic := Concern(Everything), ""
 		if r.IntN(3) > 0 {
@@ -167,9 +167,6 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 		}
 		elected := func(c *Copy, takeover *Takeover, together int) string {
 			defer c.Close()
-			if c.Needed() != "" {
-				return c.Needed()
-			}
 			var all []Election
 			for some := range slices.Chunk(c.Partitions(topic), together) {
 				elections, err := c.Elect(t.Context(), s, some)

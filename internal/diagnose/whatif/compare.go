@@ -3,7 +3,6 @@ package whatif
 import (
 	"cmp"
 	"errors"
-	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -34,6 +33,7 @@ type Difference struct {
 type Shrunk struct {
 	model.TopicPartition
 	InSync int
+	Lack   *state.Lack // why min.insync.replicas is not known
 }
 
 // Compare returns what has changed from one copy to a fork of it that has gone on.
@@ -55,10 +55,6 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 		return d
 	}
 	minISR := before.past.MinISR()
-	refuses := func(v *model.View, topic string, p *model.Partition) bool {
-		gone := func(id int32) bool { return !v.IsLiveOrShuttingDown(id) }
-		return len(p.Leadership.ISR) < minISR.Effective(topic, p) || slices.ContainsFunc(p.Leadership.ISR, gone)
-	}
 	diff := model.DiffViews(was, is)
 	for _, t := range diff.Topics {
 		if t.After == nil {
@@ -80,11 +76,15 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 		case isLed && !wasLed:
 			d.Online = append(d.Online, tp)
 		}
-		if isLed && refuses(is, tp.Topic, q) && !(wasLed && refuses(was, tp.Topic, p)) {
+		if !isLed {
+			continue
+		}
+		writes := minISR.TakesWrites(is, tp, q)
+		if writes.Verdict == state.No && !(wasLed && minISR.TakesWrites(was, tp, p).Verdict == state.No) {
 			d.Refusing = append(d.Refusing, tp)
 		}
-		if _, known := minISR.Setting(tp.Topic, q.Leader()); wasLed && isLed && !known && len(q.ISR()) < len(p.ISR()) {
-			d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR())})
+		if wasLed && writes.Lack != nil && len(q.ISR()) < len(p.ISR()) {
+			d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR()), writes.Lack})
 		}
 	}
 	return d

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"kstate/engine"
@@ -25,11 +24,10 @@ type Copy struct {
 	world  *world.World
 	engine *engine.Engine
 
-	refused []string // paths, without the chroot, of znodes that could not be read
+	refused []string // znodes that kstate may not read, and that the controller finds empty
 	asked   uint64
 	failed  error // the first error of an event
-	needed  string
-	elected bool // the controller has got the role, for however short
+	elected bool  // the controller has got the role, for however short
 	drawn   map[model.Uuid]bool
 
 	steps         *progress.Task // may be nil
@@ -40,8 +38,8 @@ type Copy struct {
 }
 
 // NewFailover copies a cluster. It leaves out an ephemeral /controller, because
-// that controller is the one that has failed. An error means that the config of a tree
-// file is invalid.
+// that controller is the one that has failed. The error is a *state.Lack, or means that the
+// config of a tree file is invalid.
 func NewFailover(f *state.Snapshot) (*Copy, error) {
 	c, cfg, err := load(f, false)
 	if err == nil {
@@ -49,6 +47,10 @@ func NewFailover(f *state.Snapshot) (*Copy, error) {
 	}
 	return c, err
 }
+
+// ControllerReads are the facts without which there is no copy, but a *state.Lack: kstate's lack of permission is
+// not the controller's. Settings that could not be read count as not set; see state.Alternatives.
+const ControllerReads = state.AllFacts &^ (state.TopicSettings | state.OtherZnodes)
 
 // load makes a copy without an engine, and returns the settings that its controller has.
 func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, error) {
@@ -63,12 +65,17 @@ func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, erro
 		t.Remove(model.ControllerPath)
 	}
 	c.refused = refusedBelow(t.Find("/"))
+	for _, path := range c.refused {
+		if facts := state.FactsAt(path); facts&ControllerReads != 0 {
+			return nil, engine.Config{}, &state.Lack{Facts: facts, Reason: state.PermissionDenied, Path: path}
+		}
+	}
 	c.store, c.owner = server.NewStoreOf(t, server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	cfg, err := c.config(controller)
 	if err != nil {
 		return nil, cfg, err
 	}
-	c.world = world.New(world.Options{Store: c.store, Fault: c.refuse, May: snap.ACLs().May})
+	c.world = world.New(world.Options{Store: c.store, May: snap.ACLs().May})
 	return c, cfg, nil
 }
 
@@ -130,27 +137,6 @@ func (c *Copy) config(controller int32) (engine.Config, error) {
 		return data
 	})
 	return cfg, nil
-}
-
-// refuse answers calls that need a znode which is missing in the copy because it could
-// not be read.
-func (c *Copy) refuse(call *model.Call) *model.Result {
-	if c.refused == nil {
-		return nil
-	}
-	for i := range call.Ops {
-		for _, path := range c.refused {
-			if call.Ops[i].Path == path || strings.HasPrefix(call.Ops[i].Path, path+"/") {
-				c.needed = path
-				r := &model.Result{Ops: make([]model.OpResult, len(call.Ops))}
-				for j := range r.Ops {
-					r.Ops[j].Code = model.CodeNoAuth
-				}
-				return r
-			}
-		}
-	}
-	return nil
 }
 
 // stepLimit is far more than any event on a tree needs.

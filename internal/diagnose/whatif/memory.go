@@ -115,11 +115,6 @@ func (c *Copy) Start() (*Takeover, error) {
 	return out, nil
 }
 
-// Needed is a path that the controller had to read, but that is missing in the copy
-// because it could not be read. Then nobody knows what a real controller would do. It is
-// empty if there was no such path.
-func (c *Copy) Needed() string { return c.needed }
-
 // requests are those that were sent since the last call.
 func (c *Copy) requests() []Request {
 	var out []Request

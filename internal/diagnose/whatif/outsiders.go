@@ -3,7 +3,6 @@ package whatif
 import (
 	"slices"
 
-	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -90,10 +89,7 @@ func (c *Copy) allowsUnclean(topic string) bool {
 		z, _ := c.brokers.past.Znode(path)
 		return z.Data
 	}
-	path := model.TopicConfigPath(topic)
-	defaults := engine.WithDynamicSettings(c.origin.Config.BrokerConfig(), c.engine.Config().ID, read)
-	on, err := engine.UncleanAllowed(defaults, model.Znode{Path: path, Data: read(path)})
-	return on && err == nil
+	return c.brokers.past.Settings().ReadWith(read).AllowsUnclean(topic, c.engine.Config().ID)
 }
 
 // electOutsiders records what the elections lose. Once a partition has a new leader, the other replicas catch up,

@@ -2,6 +2,7 @@ package whatif
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -23,6 +24,8 @@ type Part struct {
 	// Unchecked counts the partitions that are at risk and did not fit. Unless it is 0, the copy does not prove
 	// that a change is harmless.
 	Unchecked int
+	// Lack is set if a topic is left out because it could not be read. It may be at risk, too.
+	Lack *state.Lack
 }
 
 // PartFor chooses the topics for a copy: those of the question, and those that a change for their sake can harm.
@@ -47,11 +50,13 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 			delete(s.topics, ref.Topic)
 		}
 	}
+	known := whole.Coverage()
+	maps.DeleteFunc(s.topics, func(topic string, _ bool) bool { return known.LacksOf(topic, state.States) != nil })
 	part := onlyTopics(snap, s.topics, outsidersOf(whole, func(topic string) bool { return s.topics[topic] }))
 	for _, path := range q.Repaired {
 		part.Znodes.Remove(path)
 	}
-	return Part{Snapshot: part, Unchecked: unchecked}
+	return Part{Snapshot: part, Unchecked: unchecked, Lack: known.Lacks(state.States)}
 }
 
 // onlyTopics keeps the settings of outsiders too: a remedy may change whether they allow an unclean election.

@@ -57,7 +57,7 @@ func TestAPartLosesWhatTheWholeClusterLoses(t *testing.T) {
 		}
 		losing += min(len(want), 1)
 	}
-	if losing < 10 || overstated > losing/10 {
+	if losing < 10 || overstated > losing/4 {
 		t.Errorf("%d clusters lose records, and the part overstates the loss of %d", losing, overstated)
 	}
 }

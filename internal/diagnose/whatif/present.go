@@ -31,7 +31,11 @@ func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy
 			return nil, fmt.Errorf("the controller, broker %d, is down", reg.Broker)
 		}
 	}
-	a, err := shadow.Adopt(c.store.Znodes(), cfg, steps)
+	readable := c.store.Znodes()
+	for _, path := range c.refused {
+		readable.Edit(path).Code = model.CodeOK
+	}
+	a, err := shadow.Adopt(readable, cfg, steps)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +72,7 @@ func (c *Copy) connect(b *brokers) { c.brokers, c.world.Respond = b, b.respond }
 func (c *Copy) Fork() *Copy {
 	f := *c
 	f.world, f.engine, f.drawn = c.world.Fork(), c.engine.Fork(), maps.Clone(c.drawn)
-	f.store, f.world.Fault = f.world.Store, f.refuse
+	f.store = f.world.Store
 	if c.brokers != nil {
 		f.connect(c.brokers.fork())
 	}

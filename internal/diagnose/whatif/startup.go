@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sort"
 
 	"kstate/internal/cluster/state"
@@ -20,13 +21,14 @@ const maxStops = 10
 // single znode is to blame, Path is empty. Without a broker or the permission to read what a
 // controller needs, under a KRaft controller and in a paste, it finds nothing.
 func StartupBlockers(ctx context.Context, f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, error) {
-	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || s.View().KRaft || s.Pasted() {
+	known := s.Coverage()
+	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || known.LacksOf("", ControllerReads&^state.ControllerID) != nil {
 		return nil, nil
 	}
 	l := &bisector{at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
 	l.steps = progress.Begin(ctx, "trying whether a controller could start", progress.Steps)
 	defer l.steps.End()
-	l.topics = Doubtful(s)
+	l.topics = slices.DeleteFunc(Doubtful(s), func(topic string) bool { return known.LacksOf(topic, state.States) != nil })
 	for i, name := range l.topics {
 		l.at[name] = i
 	}
@@ -78,7 +80,7 @@ func (l *bisector) try(n int) (why, err error) {
 	defer c.Close()
 	c.steps = l.steps
 	t, err := c.Start()
-	if err != nil || t.Starts || c.Needed() != "" {
+	if err != nil || t.Starts {
 		return nil, err
 	}
 	return cmp.Or(c.engine.TakeoverError(), c.failed), nil

@@ -2,6 +2,7 @@ package whatif
 
 import (
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 
@@ -73,16 +74,16 @@ func TestTakeOverBelowAChroot(t *testing.T) {
 	}
 }
 
-// TestUnreadableIsNotAbsent checks that Needed names a znode which could not be read, but
-// only if the controller reads it.
-func TestUnreadableIsNotAbsent(t *testing.T) {
-	for path, needed := range map[string]string{"/brokers/topics/t": "/brokers/topics/t", "/config/users": ""} {
-		c := copyOf(t, treeOf(broker("1"), `{"path":"/kafka`+path+`","error":"NoAuth"}`))
-		if _, err := c.TakeOver(); err != nil {
-			t.Fatal(err)
+func TestThereIsNoCopyWithoutAZnodeThatTheControllerReads(t *testing.T) {
+	for path, needed := range map[string]bool{"/brokers/topics/t": true, "/admin/delete_topics": true, "/config/users": false, "/config/topics": false} {
+		snap := state.NewSnapshot("")
+		snap.Apply(model.Znode{Path: path, Err: "NoAuth"})
+		c, err := NewFailover(snap)
+		if lack, lacks := errors.AsType[*state.Lack](err); lacks != needed || lacks && lack.Path != path {
+			t.Errorf("%s: %v", path, err)
 		}
-		if c.Needed() != needed {
-			t.Errorf("%s: needed %q", path, c.Needed())
+		if err == nil {
+			c.Close()
 		}
 	}
 }

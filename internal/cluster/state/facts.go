@@ -1,0 +1,142 @@
+package state
+
+import "kstate/model"
+
+// Verdict answers a question with yes or no, or says that the facts do not decide it.
+type Verdict uint8
+
+// The verdicts.
+const (
+	Undecided Verdict = iota
+	Yes
+	No
+)
+
+// Facts is a set of things that can be known of a cluster.
+type Facts uint32
+
+// The facts. Assignments, States and TopicSettings can be known of one topic, and not of another.
+const (
+	// Znodes are those of the cluster, so that a znode which is missing or malformed means something.
+	Znodes           Facts = 1 << iota
+	ZooKeeperMode          // what the controller does: it is no KRaft controller
+	LiveBrokers            // which brokers are down
+	Registrations          // the addresses, racks and sessions of those that are up
+	ControllerID           // who the controller is
+	ControllerEpoch        // which states it may change
+	TopicNames             // which topics exist
+	Assignments            // all partitions of a topic, with their replicas
+	States                 // whether they are online, their leaders and their ISRs
+	TopicSettings          // a topic's own
+	BrokerSettings         // those that were changed at runtime, in /config/brokers
+	Deletions              // which topics are marked for deletion
+	Requests               // what else a controller finds when it starts: elections, moves, notifications, features
+	OtherZnodes            // the cluster id, the state of a migration, and the like
+	ServerProperties       // see Setting
+
+	// AllFacts are all that ZooKeeper shows. On a secured cluster only the brokers may read BrokerSettings, so
+	// whatever depends on one of these asks for the Setting.
+	AllFacts = (ServerProperties - 1) &^ BrokerSettings
+)
+
+// Reason says why facts are not known.
+type Reason uint8
+
+// The reasons.
+const (
+	PermissionDenied Reason = iota
+	ReadFailed              // when the tree was exported
+	NotInPaste
+	OwnedByKRaft
+	NotGiven // by the operator
+)
+
+// Lack says which facts are not known, and why. As an error, it means that a question has no answer.
+type Lack struct {
+	Facts  Facts
+	Reason Reason
+	Path   string // of the znode that could not be read, if that is the reason
+}
+
+// Why is the reason in words.
+func (l *Lack) Why() string {
+	switch l.Reason {
+	case PermissionDenied:
+		return "no permission to read " + model.Printable(l.Path)
+	case ReadFailed:
+		return model.Printable(l.Path) + " could not be read"
+	case NotInPaste:
+		return "a paste does not show whether the controller and the brokers work"
+	case OwnedByKRaft:
+		return "a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"
+	}
+	return "ZooKeeper does not show server.properties"
+}
+
+// Supply tells the operator how to supply the facts.
+func (l *Lack) Supply() string {
+	switch {
+	case l.Reason == ReadFailed:
+		return "export the tree again"
+	case l.Reason == NotInPaste:
+		return "give --zookeeper"
+	case l.Reason == OwnedByKRaft:
+		return "see kstate migrate status"
+	case l.Reason == NotGiven:
+		return "give --properties"
+	case l.Facts == BrokerSettings:
+		return "give --ask-brokers"
+	}
+	return "log in to ZooKeeper with --properties and --jaas"
+}
+
+func (l *Lack) Error() string { return l.Why() + " (" + l.Supply() + ")" }
+
+// FactsAt are the facts that a znode and those below it hold. There are none in the znodes of users, tokens and
+// other programs.
+func FactsAt(path string) Facts {
+	const ofBrokers, ofTopics = LiveBrokers | Registrations | States, TopicNames | Assignments | States
+	switch ref := model.ParsePath(path); ref.Kind {
+	case model.RootZnode:
+		return AllFacts&^Znodes | BrokerSettings
+	case model.ControllerZnode:
+		return ControllerID
+	case model.ControllerEpochZnode:
+		return ControllerEpoch
+	case model.BrokersZnode:
+		return ofBrokers | ofTopics
+	case model.BrokerIDsZnode:
+		return ofBrokers
+	case model.BrokerZnode:
+		return Registrations
+	case model.TopicsZnode:
+		return ofTopics
+	case model.TopicZnode:
+		return Assignments | States
+	case model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
+		return States
+	case model.AdminZnode:
+		return Deletions | Requests
+	case model.DeleteTopicsZnode:
+		return Deletions
+	case model.ReassignPartitionsZnode, model.PreferredReplicaElectionZnode, model.IsrChangesZnode, model.IsrChangeZnode,
+		model.LogDirEventsZnode, model.LogDirEventZnode, model.FeatureZnode:
+		return Requests
+	case model.DeleteTopicZnode, model.ClusterZnode, model.ClusterIDZnode, model.MigrationZnode:
+		return OtherZnodes
+	case model.ConfigZnode:
+		return TopicSettings | BrokerSettings
+	case model.ConfigTypeZnode, model.ConfigEntityZnode:
+		switch ref.Entity {
+		case model.ConfigTypeTopics:
+			return TopicSettings
+		case model.ConfigTypeBrokers:
+			return BrokerSettings
+		}
+	case model.UnknownZnode:
+		if path == model.TopicDeletionFlagPath || model.ParentPath(path) == model.BrokerIDsPath {
+			return OtherZnodes
+		}
+	}
+	return 0
+}
