@@ -10,19 +10,6 @@ import (
 	"kstate/model"
 )
 
-// The limits of bulk reads.
-const (
-	// batchReads and batchBytes limit one multiRead: the number of reads, and the size of
-	// the answer, which is estimated from earlier answers.
-	batchReads = 1000
-	batchBytes = 1 << 20
-	// firstBatch is the size of the first batch, when the size of the znodes is still
-	// unknown: a topic znode can have 300 kB.
-	firstBatch = 32
-	// maxBatch has room for a read that belongs to the last one.
-	maxBatch = batchReads + 1
-)
-
 // readKind is what to read of a znode.
 type readKind uint8
 
@@ -39,6 +26,7 @@ type read struct {
 	watch bool // arm a one-shot watch; not possible with multiRead
 	// withNext keeps it in one batch with the next read, so that their answers come one after the other.
 	withNext bool
+	size     sizeClass // set when it joins a batch
 
 	// For the caller's own use.
 	shallow  bool // its children are not to be read
@@ -128,32 +116,14 @@ func newValues(n int) []value {
 	return spareValues.Get().(*[maxBatch]value)[:n]
 }
 
-// size is the number of reads in the next batch.
-func (b *bulk) size() int {
-	n := firstBatch
-	if avg := b.bytesPerRead.Load() / 16; avg > 0 {
-		n = int(max(1, min(batchReads, batchBytes/avg)))
-	}
-	n = min(n, b.queued(), b.c.pace.burst())
-	asked := 0
-	for i, r := range b.queue[:n] {
-		if asked += len(r.path) + 14; asked > batchBytes/4 {
-			n = max(i, 1)
-			break
-		}
-	}
-	if n < b.queued() && b.queue[n-1].withNext {
-		n++
-	}
-	return n
-}
-
 // pump sends as many batches as it may. If the result is positive, call it again after that
 // time.
 func (b *bulk) pump(l *link) time.Duration {
 	for b.queued() > 0 && b.window.admits(b.flying) {
 		if b.paid == 0 {
-			b.paid = b.size()
+			if b.paid = b.size(); b.paid == 0 {
+				return 0
+			}
 			b.payAt = time.Now().Add(b.c.pace.take(b.paid))
 		}
 		if wait := time.Until(b.payAt); wait > 0 {
@@ -190,8 +160,33 @@ func (b *bulk) pumpWait(l *link, p *watchdog) {
 	}
 }
 
+// byMultiRead sends a batch in as many requests as keep each answer small.
 func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
-	sent := time.Now()
+	sent, values := time.Now(), newValues(len(reads))
+	var answered, bytes atomic.Int64
+	var incomplete atomic.Bool
+	for from := 0; from < len(reads); {
+		n := b.requestSize(reads[from:])
+		b.multiRead(l, reads[from:from+n], values[from:from+n], func(size int, ok bool) {
+			bytes.Add(int64(size))
+			if !ok {
+				incomplete.Store(true)
+			}
+			if answered.Add(int64(n)) < int64(len(reads)) {
+				return
+			}
+			if !incomplete.Load() {
+				b.measure(bytes.Load(), len(reads))
+				b.window.answered(time.Since(sent))
+			}
+			done(values)
+		})
+		from += n
+	}
+}
+
+// multiRead sends one request, and fills in values. done gets the size of the answer.
+func (b *bulk) multiRead(l *link, reads []read, values []value, done func(size int, ok bool)) {
 	l.send(opMultiRead, func(e *encoder) {
 		size := 32
 		for i := range reads {
@@ -209,12 +204,15 @@ func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
 		}
 		e.multiHeader(opError, true)
 	}, func(a answer) {
-		values := newValues(len(reads))
 		err := decodeMultiRead(a, reads, values)
 		if err != nil {
 			l.broken(err)
 		}
-		if err != nil || a.lost || a.code != model.CodeOK {
+		if a.lost && len(reads) > 1 {
+			b.c.readLost.Store(time.Now().UnixMilli())
+		}
+		ok := err == nil && !a.lost && a.code == model.CodeOK
+		if !ok {
 			for i := range values {
 				values[i] = value{lost: a.lost || err != nil, code: a.code, zxid: a.zxid, seq: a.seq}
 			}
@@ -224,21 +222,9 @@ func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
 					values[i].lost = true // read them again, one by one
 				}
 			}
-		} else {
-			b.measure(len(a.body), len(reads))
-			b.window.answered(time.Since(sent))
 		}
-		done(values)
+		done(len(a.body), ok)
 	})
-}
-
-// measure updates the average size of an answer. Recent answers count more.
-func (b *bulk) measure(bytes, reads int) {
-	now := int64(bytes) * 16 / int64(reads)
-	if old := b.bytesPerRead.Load(); old > 0 {
-		now = (old + 3*now) / 4
-	}
-	b.bytesPerRead.Store(max(now, 16))
 }
 
 // decodeMultiRead copies the data, because the frame's buffer will be reused.

@@ -58,6 +58,7 @@ type Conn struct {
 	pace      pace
 	seq       atomic.Uint64 // counts the frames of all sessions, to tell what came first
 	heard     atomic.Int64  // when the last frame was read, ms since 1970
+	readLost  atomic.Int64  // when a multiRead was last lost with its connection, ms since 1970
 	window    chan struct{} // has a token for each request in flight
 
 	mu      sync.Mutex
