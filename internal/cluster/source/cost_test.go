@@ -45,7 +45,7 @@ func newMeter(t *testing.T) *meter {
 		}
 		return server.Verdict{}
 	}})
-	znodes := []server.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}}
+	znodes := []server.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}, {Path: model.ACLPath}, {Path: "/search"}}
 	replicas := []int32{1, 2, 3}
 	led := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: replicas}})
 	var assignment model.TopicAssignment
@@ -132,6 +132,13 @@ func TestAQuestionReadsWhatItNeeds(t *testing.T) {
 		if len(m.reads) > c.reads+others || s.View().PartitionCount() != c.partitions {
 			t.Errorf("%s: %d reads for %d partitions, want at most %d for %d", name, len(m.reads), s.View().PartitionCount(), c.reads+others, c.partitions)
 		}
+	}
+}
+
+func TestKafkaZnodesLeaveOutOtherPrograms(t *testing.T) {
+	snap := newMeter(t).read(t, source.KafkaZnodes, 0)
+	if acls, other := snap.Znodes.Edit(model.ACLPath), snap.Znodes.Edit("/search"); acls == nil || other != nil {
+		t.Errorf("Kafka's ACLs: %v; another program: %v", acls, other)
 	}
 }
 

@@ -111,11 +111,11 @@ func (p *DataDir) Elsewhere() string {
 // Snapshot implements Source. Unless the operator has named a chroot, AllZnodes include what other
 // programs have in the tree. ZooKeeper's own znodes are left out.
 func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
-	if !extent.Foreign && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
+	if extent.Scope == ScopeController && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
 		return nil, fmt.Errorf("%s has no cluster under %s%s: give --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
 	}
 	snap := state.SnapshotAt(asClientsSee(&p.tree.Tree), p.Chroot)
-	if snap.Source = p.String(); p.named || !extent.Foreign {
+	if snap.Source = p.String(); p.named || extent.Scope != ScopeAll {
 		snap.Outside = nil
 	}
 	return snap.With(p.Given), nil

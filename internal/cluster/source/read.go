@@ -10,9 +10,18 @@ import (
 	"kstate/zkwatch"
 )
 
+// Scope says whose znodes are read.
+type Scope uint8
+
+const (
+	ScopeController Scope = iota // those that a controller needs
+	ScopeKafka                   // all of Kafka's
+	ScopeAll                     // also those of other programs
+)
+
 // Extent says which znodes a snapshot must have. It may have more.
 type Extent struct {
-	Foreign bool // also those that no controller needs
+	Scope Scope
 
 	// Topics, if set, chooses the topics that are needed. The others may be in Snapshot.Unread.
 	Topics func(name string) bool
@@ -23,8 +32,9 @@ type Extent struct {
 }
 
 var (
-	ControllerZnodes = Extent{} // those that a controller needs
-	AllZnodes        = Extent{Foreign: true}
+	ControllerZnodes = Extent{Scope: ScopeController}
+	KafkaZnodes      = Extent{Scope: ScopeKafka}
+	AllZnodes        = Extent{Scope: ScopeAll}
 )
 
 // sampledTopics is how many other topics are read to see in which format the cluster writes them.
@@ -34,11 +44,11 @@ const sampledTopics = 20
 func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*state.Snapshot, error) {
 	snap := state.NewSnapshot(conn.Address().Chroot)
 	var walk zkwatch.WalkOptions
-	if !extent.Foreign {
+	if extent.Scope == ScopeController {
 		walk.Paths = zkwatch.DefaultPaths()
 	}
 	partial := extent.Topics != nil || extent.NoStates
-	if partial {
+	if partial || extent.Scope == ScopeKafka {
 		walk.Reach = func(path string) zkwatch.Reach { return extent.reach(snap, path) }
 	}
 	apply := snap.Loader()
@@ -55,7 +65,7 @@ func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*stat
 	snap.Source, snap.Config = conn.Address().String(), state.InferTree(&snap.Znodes)
 	controller := controllerOf(snap)
 	if partial && controller.View().KRaft { // then the states of all partitions show which brokers are up
-		return ReadSnapshot(ctx, conn, Extent{Foreign: extent.Foreign})
+		return ReadSnapshot(ctx, conn, Extent{Scope: extent.Scope})
 	}
 	if snap.Config.DualWrite, err = DetectDualWrite(ctx, conn, controller); err != nil {
 		return nil, Unknown(err)
@@ -73,6 +83,8 @@ func (e Extent) needs(topic string) bool { return e.Topics == nil || e.Topics(to
 func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	ref := model.ParsePath(path)
 	switch {
+	case e.Scope == ScopeKafka && ref.Kind == model.UnknownZnode && model.ParentPath(path) == "/" && path != model.TopicDeletionFlagPath:
+		return zkwatch.ReachNothing
 	case ref.Kind == model.ConfigEntityZnode && ref.Topic != "" && !e.needs(ref.Topic):
 		return zkwatch.ReachNothing
 	case ref.Kind != model.TopicZnode:

@@ -108,11 +108,11 @@ func stats(conn *zkwatch.Conn, purpose string, paths ...string) ([]model.OpResul
 // Snapshot implements Source.
 func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, error) {
 	connect := Connect
-	if extent.Foreign {
+	if extent.Scope != ScopeController {
 		connect = Dial // somebody may want to save an empty cluster, too
 	}
 	if l.Brokers != nil { // what they say is held against all topics
-		extent = Extent{Foreign: extent.Foreign}
+		extent = Extent{Scope: extent.Scope}
 	}
 	defer progress.Begin(ctx, "reading the cluster", progress.Nothing).End() // between the parts that count
 	conn := l.conn

@@ -56,7 +56,7 @@ func TestSourcesAreAlike(t *testing.T) {
 		t.Errorf("the file shows %q, the live cluster %q", counts[0], counts[1])
 	}
 	for _, extent := range []source.Extent{source.ControllerZnodes, source.AllZnodes} {
-		all := extent.Foreign
+		all := extent.Scope == source.ScopeAll
 		got, err := live.Snapshot(ctx, extent)
 		if err != nil {
 			t.Fatal(err)

@@ -21,7 +21,7 @@ import (
 // files are the settings of brokers and controllers. brokers may be nil; otherwise they are asked
 // for theirs. For overrides see Inputs.
 func CheckCluster(ctx context.Context, from source.Source, files []Process, overrides *config.Broker, brokers *client.Client) (*Report, error) {
-	f, err := from.Snapshot(ctx, source.AllZnodes)
+	f, err := from.Snapshot(ctx, source.KafkaZnodes)
 	if err != nil {
 		return nil, err
 	}
