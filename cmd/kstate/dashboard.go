@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/signal"
 	"slices"
 	"syscall"
@@ -14,6 +13,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/term"
+	"kstate/internal/userfile"
 	"kstate/model"
 	"kstate/ui"
 	"kstate/zkwatch"
@@ -115,7 +115,7 @@ func openLog(inv *invocation) (io.Writer, func() error, error) {
 	case path == "-":
 		return inv.console.out, func() error { return nil }, nil
 	default:
-		f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+		f, err := userfile.OpenLog(path)
 		if err != nil {
 			return nil, nil, fmt.Errorf("--state-change-log: %w", err)
 		}

@@ -28,24 +28,15 @@ func writeOut(inv *invocation, name string, write func(io.Writer) error) error {
 	if name == "-" {
 		return interruptible(inv.console.out)
 	}
+	if userfile.IsSpecial(name) { // opening a pipe waits for its reader
+		return doUntilInterrupted(inv, func() error { return writeFile(name, write) })
+	}
 	return inv.interruptedOr(writeFile(name, interruptible))
 }
 
 // writeFile replaces a file only if everything could be written.
 func writeFile(name string, write func(io.Writer) error) error {
-	file, err := userfile.CreateBeside(name)
-	if err != nil {
-		return fmt.Errorf("--out %s: %w", name, err)
-	}
-	defer os.Remove(file.Name()) // does nothing if the file was renamed
-	err = write(file)
-	if closing := file.Close(); err == nil {
-		err = closing
-	}
-	if err == nil {
-		err = os.Rename(file.Name(), name)
-	}
-	if err != nil {
+	if err := userfile.Replace(name, write); err != nil {
 		return fmt.Errorf("--out %s: %w", name, err)
 	}
 	return nil

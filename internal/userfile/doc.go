@@ -19,6 +19,8 @@
 // No name in an archive ever becomes a path. What must be on disk goes into a TempFile, which is in
 // a folder of its own and has no name once it is open.
 //
+// It is also the way out: Replace writes a whole file, and OpenLog adds lines to one.
+//
 // Duties of the caller: put the file's name before an error, and tell the user of each File that is
 // not used. No error repeats the content, which may be a password.
 package userfile

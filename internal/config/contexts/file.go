@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/filelock"
 	"kstate/internal/userfile"
 )
 
@@ -58,28 +59,18 @@ func (f File) Resolve(path string) string {
 // Update reads the file, lets change edit the contexts, and replaces the file in one step. After any
 // error, the file is as it was. Other updates wait meanwhile.
 func (f File) Update(change func(Set) error) error {
-	path := string(f)
-	if target, err := filepath.EvalSymlinks(path); err == nil { // a link into a repository of dotfiles must stay one
-		path = target
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(string(f)), 0o700); err != nil {
 		return err
 	}
-	next, err := lock(path + ".lock")
+	path, err := userfile.Target(string(f)) // all links to one file share its lock
+	if err != nil {
+		return fmt.Errorf("%s: %w", f, err)
+	}
+	held, err := lock(path + ".lock")
 	if err != nil {
 		return err
 	}
-	err = errors.Join(f.writeChanged(next, change), next.Close())
-	if err == nil {
-		err = os.Rename(next.Name(), path)
-	}
-	if err != nil {
-		os.Remove(next.Name())
-	}
-	return err
-}
-
-func (f File) writeChanged(to *os.File, change func(Set) error) error {
+	defer filelock.Remove(held)
 	s, err := f.Read()
 	if err != nil {
 		return err
@@ -94,24 +85,29 @@ func (f File) writeChanged(to *os.File, change func(Set) error) error {
 	if _, err := decode(data); err != nil {
 		return fmt.Errorf("not saved, because %s could not be read afterwards: %w", f, err)
 	}
-	if _, err := to.Write(data); err != nil {
-		return err
+	if err := userfile.WriteFile(path, data); err != nil {
+		return fmt.Errorf("%s: %w", f, err)
 	}
-	return to.Sync()
+	return nil
 }
 
 // lockTimeout is how long another update may keep the lock.
 const lockTimeout = 10 * time.Second
 
-// lock creates a file that only one process can have. As in git, that file then becomes the new version.
+// lock waits until no other process has a file locked.
 func lock(path string) (*os.File, error) {
-	for end := time.Now().Add(lockTimeout); ; time.Sleep(10 * time.Millisecond) {
-		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-		if !errors.Is(err, fs.ErrExist) {
-			return file, err
+	for end := time.Now().Add(lockTimeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
+		if err != nil {
+			return nil, err
 		}
-		if time.Now().After(end) {
-			return nil, fmt.Errorf("another kstate is changing the contexts. If none is running, remove %s", path)
+		if err = filelock.Try(file); err == nil {
+			return file, nil
+		}
+		file.Close()
+		if !errors.Is(err, filelock.ErrLocked) {
+			return nil, fmt.Errorf("cannot lock %s: %w", path, err)
 		}
 	}
+	return nil, fmt.Errorf("another kstate is changing the contexts: %s is still locked after %v", path, lockTimeout)
 }

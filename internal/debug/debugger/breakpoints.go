@@ -91,8 +91,8 @@ func (t *Breakpoints) save() error {
 		return nil
 	}
 	data, _ := json.MarshalIndent(append([]model.Breakpoint{}, t.List()...), "", "  ") // can't fail
-	if err := cmp.Or(os.MkdirAll(filepath.Dir(t.file), 0o700), os.WriteFile(t.file, append(data, '\n'), 0o600)); err != nil {
-		return fmt.Errorf("the breakpoints are changed, but not saved: %w", err)
+	if err := cmp.Or(os.MkdirAll(filepath.Dir(t.file), 0o700), userfile.WriteFile(t.file, append(data, '\n'))); err != nil {
+		return fmt.Errorf("the breakpoints are changed, but not saved: %s: %w", t.file, err)
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
+	"kstate/internal/filelock"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 )
@@ -35,7 +36,11 @@ type file struct {
 
 // openFile creates a recording. If there is an old one, it is renamed.
 func openFile(path string, max int64, h Header) (*file, error) {
-	s := &file{path: path, max: max}
+	target, err := userfile.Target(path) // or the rotation would move a link away
+	if err != nil {
+		return nil, unwritable(path, err)
+	}
+	s := &file{path: target, max: max}
 	if err := ifReplaceable(path, s.shift); err != nil {
 		return nil, unwritable(path, err)
 	}
@@ -66,14 +71,14 @@ func ifReplaceable(path string, replace func() error) error {
 		return nil
 	case err != nil:
 		return err
-	case !st.Mode().IsRegular():
+	case st.IsDir() || userfile.IsSpecial(path):
 		return errors.New("it is not a regular file")
 	case st.Size() > 0:
 		f, err := os.Open(path)
 		if err != nil {
 			return err
 		}
-		defer f.Close()
+		defer filelock.Close(f)
 		if err := lock(f); err != nil {
 			return err
 		}
@@ -83,6 +88,15 @@ func ifReplaceable(path string, replace func() error) error {
 		}
 	}
 	return replace()
+}
+
+// lock makes sure that no other kstate writes to this file until it is closed.
+func lock(f *os.File) error {
+	err := filelock.Try(f)
+	if errors.Is(err, filelock.ErrLocked) {
+		return errors.New("another kstate is writing to this file; choose another one with --journal")
+	}
+	return err
 }
 
 // shift renames each file to the next number and deletes the oldest.
@@ -122,7 +136,7 @@ func (s *file) begin(h Header) error {
 		err = s.Sync()
 	}
 	if err == nil {
-		err = syncDir(filepath.Dir(s.path))
+		err = userfile.SyncDir(filepath.Dir(s.path))
 	}
 	if err != nil { // the next attempt creates it again
 		f.Close()
@@ -193,7 +207,7 @@ func (s *file) Close() error {
 	if s.f == nil {
 		return nil
 	}
-	return errors.Join(unlock(s.f), s.f.Close())
+	return filelock.Close(s.f)
 }
 
 // readHeader reads the first line of a recording. Format is 0 if the file is not a

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ type keptFile struct {
 // OpenSource is Open for one that may be packed again, unpacked, or in a pipe.
 func OpenSource(from userfile.Source) (*Source, error) {
 	if s, err := journalOf(from.Name, func() (*journal.Reader, error) {
-		return journal.OpenFiles(from.Name, from.Beside)
+		return journal.OpenFiles(behindLink(from.Name), from.Beside)
 	}); err == nil {
 		return s, nil
 	}
@@ -45,6 +46,16 @@ func OpenSource(from userfile.Source) (*Source, error) {
 	default:
 		return c.journal(pasts[0])
 	}
+}
+
+// behindLink is the file that a link names: the older files of a journal are beside that.
+func behindLink(path string) string {
+	if _, err := os.Readlink(path); err == nil {
+		if target, err := userfile.Target(path); err == nil {
+			return target
+		}
+	}
+	return path
 }
 
 // contents are the files of kstate's in a directory or an archive.

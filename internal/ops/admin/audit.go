@@ -19,7 +19,7 @@ import (
 // before each write and after it. The line before is on the disk when the write is sent.
 type Audit struct {
 	mu   sync.Mutex
-	file *os.File
+	file *userfile.Log
 	by   string
 }
 
@@ -36,7 +36,7 @@ func OpenAudit(path string) (*Audit, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("audit log %s: %w", path, err)
 	}
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	f, err := userfile.OpenLog(path)
 	if err != nil {
 		return nil, fmt.Errorf("audit log %s: %w", path, err)
 	}
@@ -45,6 +45,9 @@ func OpenAudit(path string) (*Audit, error) {
 
 // CheckAudit tells why OpenAudit would refuse a path, as far as that shows without creating anything.
 func CheckAudit(path string) error {
+	if userfile.IsSpecial(path) { // a trial would end the reader of a pipe
+		return nil
+	}
 	f, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
 	if errors.Is(err, os.ErrNotExist) {
 		err = userfile.CheckCreatable(path)
@@ -149,7 +152,7 @@ func (a *Audit) record(p *model.Plan, stage string, session int64) *auditRecord 
 func (a *Audit) write(r *auditRecord) error {
 	line, err := json.Marshal(r)
 	if err != nil {
-		return fmt.Errorf("audit log %s: %w", a.file.Name(), err)
+		return fmt.Errorf("audit log: %w", err)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/lazy"
+	"kstate/internal/userfile"
 	"kstate/model"
 )
 
@@ -37,6 +38,9 @@ func For(path, clusterID, what string, v *model.View) (*File, error) {
 
 // Last is what the last run of a change has saved at a path or, without one, in config.StateDir; nil if there is none.
 func Last(path, clusterID, what string) *File {
+	if userfile.IsSpecial(path) { // reading a pipe would wait for ever
+		return nil
+	}
 	paths := []string{path}
 	if path == "" {
 		paths = inStateDir(clusterID, fileName(what)+"-")
@@ -120,15 +124,14 @@ func (f *File) Save(order model.SavedOrder) error {
 	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
 		return err
 	}
-	out, err := os.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	out, err := os.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // reserves the name
 	if err != nil {
 		return err
 	}
-	if err := f.writeTo(out); err != nil {
+	if err := cmp.Or(out.Close(), f.replace()); err != nil {
 		return errors.Join(err, os.Remove(f.Path))
 	}
 	f.exists = true
-	f.syncDir()
 	return nil
 }
 
@@ -136,39 +139,19 @@ func (f *File) Save(order model.SavedOrder) error {
 func (f *File) Finish() error {
 	f.Finished = true
 	if err := f.replace(); err != nil {
-		return fmt.Errorf("the change is over, but that could not be noted in %s: %w", f.Path, err)
+		return fmt.Errorf("the change is over, but that could not be noted in %w", err)
 	}
 	return nil
 }
 
 // replace leaves the old content or the new one, whenever the process ends.
 func (f *File) replace() error {
-	out, err := os.CreateTemp(filepath.Dir(f.Path), ".order-*")
+	data, err := f.encode()
 	if err != nil {
 		return err
 	}
-	if err = f.writeTo(out); err == nil {
-		err = os.Rename(out.Name(), f.Path)
+	if err := userfile.WriteFile(f.Path, data); err != nil {
+		return fmt.Errorf("%s: %w", f.Path, err)
 	}
-	if err != nil {
-		return errors.Join(err, os.Remove(out.Name()))
-	}
-	f.syncDir()
 	return nil
-}
-
-func (f *File) writeTo(out *os.File) error {
-	data, err := f.encode()
-	if err == nil {
-		_, err = out.Write(data)
-	}
-	return errors.Join(err, out.Sync(), out.Close())
-}
-
-// syncDir makes the name last, on the systems that can.
-func (f *File) syncDir() {
-	if dir, err := os.Open(filepath.Dir(f.Path)); err == nil {
-		_ = dir.Sync()
-		dir.Close()
-	}
 }

@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/limit", "internal/progress", "internal/lazy", "internal/permute"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/lazy", "internal/permute"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -43,7 +43,8 @@ var packages = map[string]rule{
 	"internal/progress": {own: []string{"model"}},
 	"internal/limit":    {},
 	"internal/lazy":     {},
-	"internal/userfile": {own: []string{"internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
+	"internal/filelock": {modules: []string{"golang.org/x/sys"}},
+	"internal/userfile": {own: []string{"internal/filelock", "internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},
 	"internal/query":    {own: []string{"model", "internal/limit", "internal/lazy"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/term": {own: []string{"model", "internal/progress", "internal/lazy"}, modules: []string{
@@ -52,7 +53,7 @@ var packages = map[string]rule{
 		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
 	}},
 
-	"internal/debug/journal":  {own: []string{"model", "internal/limit", "internal/userfile", "internal/lazy"}, modules: []string{"github.com/klauspost/compress"}},
+	"internal/debug/journal":  {own: []string{"model", "internal/filelock", "internal/limit", "internal/userfile", "internal/lazy"}, modules: []string{"github.com/klauspost/compress"}},
 	"internal/kafka/client":   {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
 	"internal/cluster/probe":  {modules: []string{kmsg}},
 	"internal/ops/migrate":    {modules: []string{kmsg}},
@@ -64,7 +65,7 @@ var packages = map[string]rule{
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.
 	"internal/lab":        {own: []string{"model", "internal/clock", "internal/progress", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
-	"internal/zk/server":  {own: []string{"model", "internal/clock", "internal/cow", "internal/zk/znodes", "internal/zk/jute"}},
+	"internal/zk/server":  {own: []string{"model", "internal/clock", "internal/cow", "internal/filelock", "internal/zk/znodes", "internal/zk/jute"}},
 	"internal/lab/broker": {own: []string{"model", "internal/clock"}, modules: []string{kmsg, zookeeper}},
 	"internal/app/sim":    {modules: []string{kmsg}},
 	"internal/lab/script": {own: []string{"model", "internal/clock", "internal/progress", "internal/limit"}},

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"kstate/internal/filelock"
 	"kstate/internal/zk/jute"
 	"kstate/model"
 )
@@ -51,7 +52,7 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, fmt.Errorf("zkserver: open the log: %w", err)
 	}
 	_ = file.Chmod(0o600) // an older kstate has let everybody read it; if it is not ours, it stays as it is
-	if err := lockFile(file); err != nil {
+	if err := filelock.Try(file); err != nil {
 		file.Close()
 		return nil, fmt.Errorf("zkserver: %s is in use by another process: %w", path, err)
 	}
@@ -80,7 +81,7 @@ func (s *Store) Close() error {
 		return nil
 	}
 	s.log.broken = os.ErrClosed
-	return errors.Join(unlockFile(s.log.file), s.log.file.Close())
+	return filelock.Close(s.log.file)
 }
 
 func (s *Store) logf(format string, args ...any) {

@@ -1,0 +1,50 @@
+package userfile
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+const maxLinks = 255
+
+// Target follows symbolic links to the file that they name, which need not exist.
+func Target(path string) (string, error) {
+	// The system refuses some links, such as those of other users in /tmp.
+	if _, err := os.Stat(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return "", withoutName(err)
+	}
+	for range maxLinks {
+		dir, name := filepath.Split(path)
+		dir, err := filepath.EvalSymlinks(dir + ".")
+		if err != nil {
+			return "", withoutName(err)
+		}
+		path = filepath.Join(dir, name)
+		next, err := os.Readlink(path)
+		if err != nil || isDescriptor(path) {
+			return path, nil
+		}
+		if !filepath.IsAbs(next) {
+			next = dir + string(filepath.Separator) + next // Join would drop a link that stands before ".."
+		}
+		path = next
+	}
+	return "", errors.New("too many levels of symbolic links")
+}
+
+// IsSpecial tells whether a path leads to a pipe, a device or an open descriptor such as /dev/stdout.
+func IsSpecial(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || info.IsDir() {
+		return false
+	}
+	target, _ := Target(path)
+	return !info.Mode().IsRegular() || isDescriptor(target)
+}
+
+func isDescriptor(path string) bool {
+	dir := filepath.Dir(path)
+	return dir == "/dev/fd" || strings.HasPrefix(dir, "/proc/") && filepath.Base(dir) == "fd"
+}
