@@ -48,6 +48,7 @@ type Checker struct {
 	view   *model.View
 	znodes *state.Cluster // nil if there is a memory
 	facts  Facts
+	known  state.Coverage
 	memory *Memory
 	peeked map[string]model.Znode
 	minISR *state.MinISR
@@ -86,7 +87,7 @@ type Facts struct {
 
 // OfCluster checks what the znodes show.
 func OfCluster(s *state.Cluster) *Checker {
-	return (&Checker{view: s.View(), znodes: s, minISR: s.MinISR()}).prepared()
+	return (&Checker{view: s.View(), znodes: s, known: s.Coverage(), minISR: s.MinISR()}).prepared()
 }
 
 // With adds facts. Call it before anything else.

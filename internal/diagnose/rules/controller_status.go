@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -106,7 +107,7 @@ func (c *Checker) lostWatch() *watchedZnode {
 // idleDeletion: a topic is to be deleted, and nothing prevents that.
 func (c *Checker) idleDeletion() bool {
 	for topic := range c.view.TopicsToBeDeleted.All() {
-		if t := c.view.Topic(topic); t != nil && t.Known && len(c.znodes.IneligibleReasons(topic)) == 0 {
+		if t := c.view.Topic(topic); t != nil && t.Known && c.known.LacksOf(topic, state.Assignments) == nil && len(c.znodes.IneligibleReasons(topic)) == 0 {
 			return true
 		}
 	}

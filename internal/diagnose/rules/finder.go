@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/permute"
 	"kstate/internal/progress"
 	"kstate/model"
@@ -135,21 +136,15 @@ func (c *Checker) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.
 	return r.result()
 }
 
-// applies tells whether a rule tells the truth about this cluster.
-func (c *Checker) applies(rule *Rule) bool {
-	switch {
-	case c.znodes == nil:
-		return true
-	case c.pasted():
-		return shownBy(c.znodes.Config().Paste, rule.Kind)
-	case c.isEmpty() && len(c.facts.Chroots) > 0:
-		return rule.Kind == WrongChroot // there is nothing else to say
-	case len(c.znodes.UnreadableRoots()) > 0:
-		return rule.Needs == AnyCluster
-	case c.view.KRaft:
-		return rule.Needs == AnyCluster || rule.Needs == CurrentStates && c.dualWrite()
+// applies tells whether the facts that concern every topic let a rule run at all.
+func (c *Checker) applies(rule *Rule) bool { return rule.needs()&c.known.Missing("") == 0 }
+
+// lacks says why one of these facts is not known of a subject. One that has no topic needs them of all topics.
+func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.Lack {
+	if s.Topic == "" {
+		return known.Lacks(facts)
 	}
-	return true
+	return known.LacksOf(s.Topic, facts)
 }
 
 // checkCluster returns a finder that has the findings about the whole cluster.
@@ -164,7 +159,10 @@ func (c *Checker) runClusterRules() []model.Finding {
 			rule.Cluster(r)
 		}
 	}
-	return r.list
+	if f := First(r.list, WrongChroot); f != nil {
+		return []model.Finding{*f} // there is nothing else to say
+	}
+	return slices.DeleteFunc(r.list, func(f model.Finding) bool { return lacks(c.known, f.About(), Of(&f).needs()) != nil })
 }
 
 // topicChecks are the rules that look into topics, by their places in all.
@@ -187,15 +185,24 @@ func (r *finder) checkTopic(t *model.Topic, rules topicChecks) {
 	if t.Unreadable != "" {
 		return
 	}
+	missing := r.known.Missing(t.Name) &^ r.known.Missing("") // the choice of the rules has allowed for the rest
 	for _, r.running = range rules.ofTopic {
-		all[r.running].Topic(r, t)
+		if rule := &all[r.running]; rule.needs()&missing == 0 {
+			rule.Topic(r, t)
+		}
 	}
 	for n, p := range t.Partitions() {
 		if p.Assignment == nil {
 			continue
 		}
+		missing &^= state.States
+		if p.IsUnseen() {
+			missing |= state.States
+		}
 		for _, r.running = range rules.ofPartition {
-			all[r.running].Partition(r, model.TP(t.Name, n), p)
+			if rule := &all[r.running]; rule.needs()&missing == 0 {
+				rule.Partition(r, model.TP(t.Name, n), p)
+			}
 		}
 	}
 }

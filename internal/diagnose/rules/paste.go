@@ -18,7 +18,7 @@ const (
 )
 
 var pasteRules = []Rule{{
-	Kind: BrokerSuspect, Severity: model.SeverityWarning,
+	Kind: BrokerSuspect, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.States,
 	Means: "partitions in a paste lack a broker that is in sync with no leader there. The paste does not show whether it is down",
 	Cluster: func(r *finder) {
 		for _, id := range r.suspects() {
@@ -27,7 +27,7 @@ var pasteRules = []Rule{{
 	},
 	Root: brokerAsRoot, Behind: anyHolding,
 }, {
-	Kind: DeletionMarked, Severity: model.SeverityWarning,
+	Kind: DeletionMarked, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.Deletions,
 	Means: "a topic in a paste is marked for deletion. The paste does not show whether something blocks that", Many: "topics are marked for deletion",
 	Cluster: func(r *finder) {
 		if !r.pasted() {
@@ -43,23 +43,9 @@ var pasteRules = []Rule{{
 
 func (c *Checker) pasted() bool { return c.znodes != nil && c.znodes.Pasted() }
 
-// shownBy tells whether a paste has all that a rule needs. A new rule judges no paste until it is listed here.
-func shownBy(p state.Paste, kind Kind) bool {
-	switch kind {
-	case OfflinePartition, UnderMinISR, UnderReplicated, MinISRAboveReplicas, LeaderNotInISR, ISRMemberNotAssigned, DuplicateReplica, LeaderNotPreferred,
-		ReassignmentInProgress, InternalTopicDeleting, TopicNameCollision, BrokerSuspect, DeletionMarked:
-		return true
-	case BrokerDown, ReplicaOnMissingBroker, ISRMemberDown:
-		return p.Brokers
-	case CoordinatorUnavailable, InternalTopicSingleReplica:
-		return p.Partitions
-	}
-	return false
-}
-
 // suspects are the brokers that are not known to be up, and that a partition misses.
 func (c *Checker) suspects() []int32 {
-	if !c.view.Unlisted {
+	if !c.view.Unlisted || !c.pasted() {
 		return nil
 	}
 	missed := map[int32]bool{}

@@ -1,8 +1,10 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -21,7 +23,9 @@ type Rule struct {
 	Many     string         // for "5 ...", if there are too many for a line each; empty if there can't be many
 	Label    string         // names the list of its partitions on the screen, if Many is too long for that
 	ByPath   bool           // that line lists the paths, not the topics or partitions
-	Needs    Needs
+	// Needs are the facts without which a finding might be false; state.AllFacts if none are named. A finding about a
+	// topic needs them only of that topic, any other of all topics.
+	Needs state.Facts
 
 	// The checks. Cluster runs once, Topic for each topic whose partitions can be read, and Partition
 	// for each of these. A Topic or Partition check must not depend on other topics: the screen
@@ -51,18 +55,7 @@ type Rule struct {
 	Goal     func(after *Checker, f *model.Finding) bool
 }
 
-// Needs says on which clusters a rule tells the truth.
-type Needs uint8
-
-const (
-	// ZooKeeperController is a cluster that KRaft has not taken over, and whose brokers and topics
-	// may be read. On others, brokers would seem to be down.
-	ZooKeeperController Needs = iota
-	// CurrentStates includes a cluster whose KRaft controller keeps the znodes up to date.
-	CurrentStates
-	// AnyCluster is for rules about single znodes.
-	AnyCluster
-)
+func (r *Rule) needs() state.Facts { return cmp.Or(r.Needs, state.AllFacts) }
 
 var (
 	all    []Rule

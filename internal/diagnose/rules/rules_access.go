@@ -23,7 +23,7 @@ const (
 
 var accessRules = []Rule{
 	{
-		Kind: ReadFailed, Severity: model.SeverityWarning, Needs: AnyCluster, ByPath: true,
+		Kind: ReadFailed, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
 		Means: "ZooKeeper answered with an error when the tree was exported, so kstate does not know what is in that znode", Many: "znodes could not be read",
 		Cluster: func(r *finder) {
 			for _, bad := range r.kept().errors {
@@ -35,8 +35,8 @@ var accessRules = []Rule{
 		Advice: "export the tree again",
 	},
 	{
-		Kind: NoPermission, Severity: model.SeverityWarning, Needs: AnyCluster, ByPath: true,
-		Means:  "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers`, which Kafka hides from all but the brokers)",
+		Kind: NoPermission, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
+		Means:  "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers` and `/config/users`, which Kafka hides from all but the brokers, and for znodes that no rule needs)",
 		Many:   "znodes cannot be read without permission",
 		Advice: logIn,
 		Cluster: func(r *finder) {
@@ -52,7 +52,7 @@ var accessRules = []Rule{
 		},
 	},
 	{
-		Kind: EmptyCluster, Severity: model.SeverityWarning,
+		Kind: EmptyCluster, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.TopicNames,
 		Means: "there are no brokers and no topics",
 		Cluster: func(r *finder) {
 			if r.isEmpty() {
@@ -61,7 +61,7 @@ var accessRules = []Rule{
 		},
 	},
 	{
-		Kind: WrongChroot, Severity: model.SeverityError,
+		Kind: WrongChroot, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames,
 		Means: "there are no brokers and no topics here, but under other chroots",
 		Cluster: func(r *finder) {
 			if others := r.facts.Chroots; r.isEmpty() && len(others) > 0 {
@@ -73,7 +73,7 @@ var accessRules = []Rule{
 
 // isEmpty finds znodes without a cluster.
 func (c *Checker) isEmpty() bool {
-	return c.znodes != nil && len(c.view.Brokers()) == 0 && len(c.znodes.UnreadableRoots()) == 0 && !c.view.KRaft && len(c.topics()) == 0
+	return c.znodes != nil && len(c.view.Brokers()) == 0 && len(c.topics()) == 0
 }
 
 // adviseLogin says how to get an answer, if there is none for lack of permission.

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -16,7 +17,7 @@ const AddressNotRoutable Kind = "address-not-routable"
 
 var addressRules = []Rule{
 	{
-		Kind: AddressNotRoutable, Severity: model.SeverityError,
+		Kind: AddressNotRoutable, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations,
 		Means: "a broker advertises a loopback, wildcard or link-local address, and other brokers do not (a warning if only clients use that listener; info while it is in sync and no deletion waits for it)",
 		Many:  "brokers advertise an address that no other machine can reach",
 		Cluster: func(r *finder) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -26,7 +27,7 @@ const (
 
 var brokerRules = []Rule{
 	{
-		Kind: BrokerDown, Severity: model.SeverityWarning,
+		Kind: BrokerDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers,
 		Means: "a broker that has replicas is not registered",
 		Cluster: func(r *finder) {
 			for _, id := range r.downBrokers() {
@@ -45,7 +46,7 @@ var brokerRules = []Rule{
 		Goal:     func(after *Checker, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 	{
-		Kind: BrokerZnodeUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: BrokerZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "a broker's registration can't be read", Many: "registrations cannot be read",
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.BrokerZnode) {
@@ -60,7 +61,7 @@ var brokerRules = []Rule{
 		},
 	},
 	{
-		Kind: BrokerIDNotInteger, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: BrokerIDNotInteger, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "a znode below `/brokers/ids` is not a broker id", Many: "registrations have no broker id",
 		Cluster: func(r *finder) {
 			for _, z := range r.kept().below[model.BrokerIDsPath] {
@@ -72,7 +73,7 @@ var brokerRules = []Rule{
 		Since: sinceItsZnode, Explain: adviseRemoval,
 	},
 	{
-		Kind: BrokerZnodePersistent, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: BrokerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "a registration belongs to no session, so it stays when the broker goes", Many: "registrations belong to no session",
 		Cluster: func(r *finder) {
 			for _, z := range r.znodesOf(model.BrokerZnode) {
@@ -87,7 +88,7 @@ var brokerRules = []Rule{
 		},
 	},
 	{
-		Kind: DuplicateEndpoint, Severity: model.SeverityError,
+		Kind: DuplicateEndpoint, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
 		Means: "two brokers have the same address", Many: "addresses belong to several brokers",
 		Cluster: func(r *finder) {
 			at := map[string][]int32{}
@@ -113,7 +114,7 @@ var brokerRules = []Rule{
 		},
 	},
 	{
-		Kind: ListenerMismatch, Severity: model.SeverityError,
+		Kind: ListenerMismatch, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations,
 		Means: "a broker lacks a listener that all others have", Many: "brokers lack a listener",
 		Cluster: func(r *finder) {
 			live, have := r.view.Brokers(), map[string][]int32{}
@@ -135,7 +136,7 @@ var brokerRules = []Rule{
 		Advice: "add the listener to its server.properties, and restart it",
 	},
 	{
-		Kind: NoFollowerInSync, Severity: model.SeverityError,
+		Kind: NoFollowerInSync, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames | state.States,
 		Means: "no broker is in sync with any other, so all of them have the same problem",
 		Cluster: func(r *finder) {
 			if r.replication().nobodyInSync {
@@ -149,7 +150,7 @@ var brokerRules = []Rule{
 		},
 	},
 	{
-		Kind: BrokerInNoISR, Severity: model.SeverityWarning,
+		Kind: BrokerInNoISR, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.TopicNames | state.States,
 		Means: "a broker is up, but out of sync with every leader on other brokers", Many: "brokers are not in sync with any other broker",
 		Cluster: func(r *finder) {
 			for _, id := range r.view.Live() {
@@ -167,7 +168,7 @@ var brokerRules = []Rule{
 		},
 	},
 	{
-		Kind: BrokerWithoutReplicas, Severity: model.SeverityInfo,
+		Kind: BrokerWithoutReplicas, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
 		Means: "a broker has no replicas while others that have some are down: perhaps it came back with another id",
 		Many:  "brokers have no replicas, while others that have some are down",
 		Cluster: func(r *finder) {
@@ -184,7 +185,7 @@ var brokerRules = []Rule{
 		},
 	},
 	{
-		Kind: BrokerIdle, Severity: model.SeverityInfo,
+		Kind: BrokerIdle, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
 		Means: "a broker has no replicas", Many: "brokers have no replicas",
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
@@ -196,7 +197,7 @@ var brokerRules = []Rule{
 		Advice: "reassign partitions to it (kstate reassign)",
 	},
 	{
-		Kind: RackMissing, Severity: model.SeverityInfo,
+		Kind: RackMissing, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.Registrations,
 		Means: "a broker has no rack, and others have one. Kafka then can't choose brokers for new topics", Many: "brokers have no rack, and others have one",
 		Cluster: func(r *finder) {
 			live := r.view.Brokers()
@@ -210,7 +211,7 @@ var brokerRules = []Rule{
 		Advice: "set broker.rack for each broker that has none, and restart it",
 	},
 	{
-		Kind: LogDirFailureNotified, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Kind: LogDirFailureNotified, Severity: model.SeverityWarning, Needs: state.Znodes,
 		Means: "a broker reported a failed log directory, and the controller has not read that yet",
 		Many:  "failed log directories were reported, and the controller has not read that yet",
 		Cluster: func(r *finder) {

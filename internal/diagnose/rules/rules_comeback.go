@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
 )
@@ -13,7 +14,7 @@ const TopicRecreated Kind = "topic-recreated"
 
 var comebackRules = []Rule{
 	{
-		Kind: TopicRecreated, Severity: model.SeverityInfo, Needs: CurrentStates,
+		Kind: TopicRecreated, Severity: model.SeverityInfo, Needs: state.Znodes | state.States,
 		Means: "a topic was deleted and created again. The screen knows that of the last 1000 deletions that it has seen, and `why topic` also from ZooKeeper's data",
 		Many:  "topics were deleted and created again",
 		Topic: func(r *finder, t *model.Topic) {

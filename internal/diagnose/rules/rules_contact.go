@@ -19,7 +19,7 @@ var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadata
 
 var contactRules = []Rule{
 	{
-		Kind: BrokerSilent, Severity: model.SeverityError,
+		Kind: BrokerSilent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
 		Means: "asked: a registered broker accepts a connection, and answers nothing. On the screen also, as a warning: it has not answered kstate's own controller for 10 s",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			if b.Contact != state.Silent {
@@ -47,7 +47,7 @@ var contactRules = []Rule{
 		}),
 	},
 	{
-		Kind: ListenerUnreachable, Severity: model.SeverityWarning,
+		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
 		Means: "asked: no connection can be made to the address that a registered broker advertises. This is seen from kstate's machine; others may reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			if b.Contact == state.Unreachable && r.answers().Reached() {
@@ -62,7 +62,7 @@ var contactRules = []Rule{
 		}),
 	},
 	{
-		Kind: BrokerMetadataStale, Severity: model.SeverityError,
+		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
 		Means: "asked: a broker tells its clients something older than the controller does, so the controller's requests don't reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, _ *state.BrokerAnswer) {
 			var names []string

@@ -30,7 +30,7 @@ var ControllerOutOfAction = []Kind{NoController, ControllerNotRegistered, Contro
 
 var controllerRules = []Rule{
 	{
-		Kind: NoController, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: NoController, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "no broker is the controller",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == NoController {
@@ -45,7 +45,7 @@ var controllerRules = []Rule{
 		},
 	},
 	{
-		Kind: ControllerNotRegistered, Severity: model.SeverityError,
+		Kind: ControllerNotRegistered, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
 		Means: "the broker in `/controller` is down",
 		Cluster: func(r *finder) {
 			switch id := r.status().ID; {
@@ -64,7 +64,7 @@ var controllerRules = []Rule{
 		},
 	},
 	{
-		Kind: ControllerZnodePersistent, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: ControllerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "`/controller` belongs to nobody and never expires, so no broker can become the controller",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerZnodePersistent {
@@ -74,7 +74,7 @@ var controllerRules = []Rule{
 		Since: sinceItsZnode, Explain: removeControllerZnode,
 	},
 	{
-		Kind: ControllerZnodeUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: ControllerZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "`/controller` names no broker",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerZnodeUnparsable {
@@ -84,7 +84,7 @@ var controllerRules = []Rule{
 		Since: sinceItsZnode, Explain: removeControllerZnode,
 	},
 	{
-		Kind: ControllerNotAnswering, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: ControllerNotAnswering, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "on a live cluster: one controller after another is elected, and none lasts. The screen also sees a controller that does not react",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerNotAnswering {
@@ -99,7 +99,7 @@ var controllerRules = []Rule{
 		Advice: "check controller.log on the broker that was elected last",
 	},
 	{
-		Kind: ControllerNotDraining, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: ControllerNotDraining, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
 		Means: "there are requests that a working controller would have handled long ago",
 		Cluster: func(r *finder) {
 			if id := r.status().ID; r.controllerTrouble() == ControllerNotDraining {
@@ -118,7 +118,7 @@ var controllerRules = []Rule{
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
 	},
 	{
-		Kind: ControllerWatchLost, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: ControllerWatchLost, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "the controller does not notice some changes, because a znode that it watches was deleted and created again",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerWatchLost {
@@ -136,7 +136,7 @@ var controllerRules = []Rule{
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
 	},
 	{
-		Kind: ControllerEpochUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: ControllerEpochUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "no broker can become the controller, because `/controller_epoch` can't be read",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerEpochUnparsable {
@@ -149,7 +149,7 @@ var controllerRules = []Rule{
 		},
 	},
 	{
-		Kind: KRaftController, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: KRaftController, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "a KRaft controller owns the cluster, or owned it and left `/controller` behind (info while it keeps ZooKeeper up to date)",
 		Cluster: func(r *finder) {
 			switch f, id := ofZnode(model.ControllerPath), r.status().ID; {
@@ -166,7 +166,7 @@ var controllerRules = []Rule{
 		},
 	},
 	{
-		Kind: ControllerEpochMissing, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: ControllerEpochMissing, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "`/controller_epoch` is missing, so the next controller begins again at epoch 1",
 		Cluster: func(r *finder) {
 			if r.EpochMissing() && r.view.TopicCount > 0 {
@@ -178,7 +178,7 @@ var controllerRules = []Rule{
 		},
 	},
 	{
-		Kind: ControllerCannotStart, Severity: model.SeverityError, ByPath: true,
+		Kind: ControllerCannotStart, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode, ByPath: true,
 		Means: "no controller could take over this cluster, because of that znode. This was tested on a copy",
 		Many:  "znodes keep every broker from becoming the controller",
 		Cluster: func(r *finder) {
@@ -194,7 +194,7 @@ var controllerRules = []Rule{
 		},
 	},
 	{
-		Kind: ISRNotificationsPending, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Kind: ISRNotificationsPending, Severity: model.SeverityWarning, Needs: state.Znodes,
 		Means: "the controller has not read the notifications about in-sync replicas",
 		Cluster: func(r *finder) {
 			if n := len(r.znodesOf(model.IsrChangeZnode)); n > 0 {

@@ -21,7 +21,7 @@ const (
 
 var deletionRules = []Rule{
 	{
-		Kind: DeletionBlocked, Severity: model.SeverityWarning,
+		Kind: DeletionBlocked, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
 		Means: "a topic is to be deleted, and something blocks it", Many: "deletions are blocked",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			switch f := (model.Finding{Topic: name, Waits: r.waits(blockers)}); {
@@ -57,7 +57,7 @@ var deletionRules = []Rule{
 		},
 	},
 	{
-		Kind: DeletionNotBlocked, Severity: model.SeverityInfo,
+		Kind: DeletionNotBlocked, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
 		Means: "a topic is being deleted", Many: "topics are being deleted",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			if len(blockers) == 0 && len(r.unreachableHosts(name)) == 0 {
@@ -68,7 +68,7 @@ var deletionRules = []Rule{
 		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) { x.Subject = "" }, // the answer says so
 	},
 	{
-		Kind: DeletionDisabled, Severity: model.SeverityWarning,
+		Kind: DeletionDisabled, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
 		Means: "a topic is to be deleted, but `delete.topic.enable` is false: it will be kept", Many: "topics will be kept, although they are to be deleted: deletion is disabled",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			if len(blockers) > 0 && blockers[0].Kind == state.DisabledDeletion {
@@ -78,7 +78,7 @@ var deletionRules = []Rule{
 		Since: sinceRequested, Behind: causeWords(string(model.DeleteTopicDisabled)),
 	},
 	{
-		Kind: StaleDeleteMarker, Severity: model.SeverityWarning,
+		Kind: StaleDeleteMarker, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
 		Means: "a request to delete a topic was left behind: the topic is gone", Many: "requests to delete a topic were left behind",
 		Cluster: func(r *finder) {
 			for _, t := range r.topics() {
@@ -91,7 +91,7 @@ var deletionRules = []Rule{
 		Remedies: usualRemedies, Goal: znodeGone,
 	},
 	{
-		Kind: DeleteMarkerNotRemovable, Severity: model.SeverityError,
+		Kind: DeleteMarkerNotRemovable, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "the controller can't remove a request to delete a topic, because it has children", Many: "requests to delete a topic cannot be removed",
 		Cluster: func(r *finder) {
 			for name := range r.view.TopicsToBeDeleted.All() {

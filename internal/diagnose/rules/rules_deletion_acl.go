@@ -3,6 +3,7 @@ package rules
 import (
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -11,7 +12,7 @@ const DeleteTopicsNotWritable Kind = "delete-topics-not-writable"
 
 var deletionACLRules = []Rule{
 	{
-		Kind: DeleteTopicsNotWritable, Severity: model.SeverityError,
+		Kind: DeleteTopicsNotWritable, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "the brokers may not create or remove requests below `/admin/delete_topics` (a warning if ZooKeeper does not show their identity)",
 		Cluster: func(r *finder) {
 			if text, sure := r.markerAccess(); text != "" {

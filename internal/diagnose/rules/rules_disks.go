@@ -26,7 +26,7 @@ const (
 
 var diskRules = []Rule{
 	{
-		Kind: LogDirOffline, Severity: model.SeverityError,
+		Kind: LogDirOffline, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
 		Means: "a broker is up, and one of its log directories has failed. Known if the brokers were asked, from an unread notification in ZooKeeper, or by kstate's own controller",
 		Cluster: func(r *finder) {
 			for _, id := range r.view.Live() {
@@ -54,7 +54,7 @@ var diskRules = []Rule{
 		},
 	},
 	{
-		Kind: DiskNearlyFull, Severity: model.SeverityWarning,
+		Kind: DiskNearlyFull, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
 		Means: "asked: less than 5% of the disk of a log directory is free (an error below 1%). Brokers tell that from Kafka 3.3 on", Many: "disks are nearly full",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, dir := range b.Dirs {
@@ -73,7 +73,7 @@ var diskRules = []Rule{
 		},
 	},
 	{
-		Kind: StrayReplica, Severity: model.SeverityInfo,
+		Kind: StrayReplica, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
 		Means: "asked: a broker has the log of a partition that is not assigned to it. It takes up space, and breaks a later topic with that name", Many: "logs belong to no replica",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, tp := range listPartitions(b.Strays) {

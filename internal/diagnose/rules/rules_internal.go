@@ -54,9 +54,23 @@ func IfDeleted(topic string) string { return internalTopics[topic].deleted }
 // IfDamaged says what follows if one of Kafka's own topics loses records. It is empty for others.
 func IfDamaged(topic string) string { return internalTopics[topic].damaged }
 
+// IfUnwritable says what clients would meet if n partitions of one of Kafka's own topics took no writes.
+func IfUnwritable(t *model.Topic, n int) string {
+	own := internalTopics[t.Name]
+	return fmt.Sprintf("%s then have no working coordinator and %s", own.share(n, t), own.stalled)
+}
+
+// share names the clients that belong to n partitions of the topic.
+func (own internalTopic) share(n int, t *model.Topic) string {
+	if n == t.PartitionCount() {
+		return "all " + own.client + "s"
+	}
+	return fmt.Sprintf("about %d%% of the %ss", max(100*n/t.PartitionCount(), 1), own.client)
+}
+
 var internalRules = []Rule{
 	{
-		Kind: InternalTopicDeleting, Severity: model.SeverityError,
+		Kind: InternalTopicDeleting, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.Deletions,
 		Means: "`__consumer_offsets` or `__transaction_state` is marked for deletion",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			if !model.IsInternalTopic(name) || !r.deleteEnabled() {
@@ -75,7 +89,7 @@ var internalRules = []Rule{
 		Remedies: []Proposer{cancelDeletions, startBrokers}, Goal: deletionSettled,
 	},
 	{
-		Kind: CoordinatorUnavailable, Severity: model.SeverityError, Needs: CurrentStates,
+		Kind: CoordinatorUnavailable, Severity: model.SeverityError, Needs: state.Assignments | state.States,
 		Means: "partitions of `__consumer_offsets` or `__transaction_state` are offline or refuse writes, so the consumer groups or transactions that belong to them stall",
 		Topic: func(r *finder, t *model.Topic) {
 			list := r.withoutCoordinator(t.Name)
@@ -83,11 +97,7 @@ var internalRules = []Rule{
 				return
 			}
 			own, p := internalTopics[t.Name], t.Partition(list[0])
-			share := fmt.Sprintf("about %d%% of the %ss", max(100*len(list)/t.PartitionCount(), 1), own.client)
-			if len(list) == t.PartitionCount() {
-				share = "all " + own.client + "s"
-			}
-			f := r.add(model.Finding{Topic: t.Name}, "%s have no working coordinator", share)
+			f := r.add(model.Finding{Topic: t.Name}, "%s have no working coordinator", own.share(len(list), t))
 			detailed(f, " and %s: %s takes no writes in %s %s", own.stalled, t.Name, partitionsWord(list), model.FirstOf(list, numbersShown, ","))
 			f.Because = r.firstDown(slices.Concat(p.ISR(), p.Assignment.Replicas))
 		},
@@ -109,7 +119,7 @@ var internalRules = []Rule{
 		},
 	},
 	{
-		Kind: InternalTopicNotCreatable, Severity: model.SeverityError,
+		Kind: InternalTopicNotCreatable, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames,
 		Means: "`__consumer_offsets` does not exist, and fewer brokers are up than it must have replicas, so no consumer group can start (info for `__transaction_state`)",
 		Cluster: func(r *finder) {
 			for _, name := range sorted(internalTopics) {
@@ -128,7 +138,7 @@ var internalRules = []Rule{
 		},
 	},
 	{
-		Kind: InternalTopicSingleReplica, Severity: model.SeverityInfo, Needs: CurrentStates,
+		Kind: InternalTopicSingleReplica, Severity: model.SeverityInfo, Needs: state.Assignments | state.States,
 		Means: "`__consumer_offsets` or `__transaction_state` has partitions with only one replica, on a cluster of several brokers. It is a warning while one of them is offline",
 		Topic: func(r *finder, t *model.Topic) {
 			own, internal := internalTopics[t.Name]
@@ -156,7 +166,7 @@ func (c *Checker) withoutCoordinator(topic string) (list []int32) {
 		return nil
 	}
 	for n, p := range c.view.Topic(topic).Partitions() {
-		if p.State != model.OnlinePartition || len(p.ISR()) < c.minISR.Effective(topic, p) {
+		if o := c.obstacle(model.TP(topic, n), p); o == state.Leaderless || o == state.TooFewInSync { // the others have findings of their own
 			list = append(list, n)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
@@ -18,7 +19,7 @@ const ReplicasUneven = "replicas-uneven"
 
 var leadershipRules = []Rule{
 	{
-		Kind: PreferredReplicasUneven, Severity: model.SeverityInfo,
+		Kind: PreferredReplicasUneven, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.States | state.Deletions,
 		Means: "some brokers are first in far more lists of replicas than others, so that no election evens the leaders out; another order of the same replicas does",
 		Cluster: func(r *finder) {
 			if !r.skew().Reordering {

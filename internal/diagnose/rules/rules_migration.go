@@ -17,7 +17,7 @@ const (
 
 var migrationRules = []Rule{
 	{
-		Kind: MigrationLeftBehind, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: MigrationLeftBehind, Severity: model.SeverityError, Needs: state.Znodes | state.ControllerID,
 		Means: "`/migration` was left behind by an earlier [migration](migration.md). The next one would delete all topics",
 		Cluster: func(r *finder) {
 			if r.leftBehind() {
@@ -27,7 +27,7 @@ var migrationRules = []Rule{
 		Advice: "stop all KRaft controllers, then run kstate migrate back --clean",
 	},
 	{
-		Kind: MigrationStatePresent, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Kind: MigrationStatePresent, Severity: model.SeverityWarning, Needs: state.Znodes,
 		Means: "`/migration` exists: a migration to KRaft may have begun (info while a KRaft controller keeps ZooKeeper up to date)",
 		Cluster: func(r *finder) {
 			if !r.lookup(model.MigrationPath).Exists {
@@ -44,7 +44,7 @@ var migrationRules = []Rule{
 		},
 	},
 	{
-		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: state.ControllerID | state.ControllerEpoch,
 		Means: "after rolling back a migration, the controller can't change some partitions (KAFKA-20488; a warning before that)",
 		Cluster: func(r *finder) {
 			switch f := ofZnode(model.MigrationPath); {

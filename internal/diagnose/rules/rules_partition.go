@@ -34,7 +34,7 @@ const (
 
 var partitionRules = []Rule{
 	{
-		Kind: OfflinePartition, Severity: model.SeverityError, Needs: CurrentStates,
+		Kind: OfflinePartition, Severity: model.SeverityError, Needs: state.States,
 		Means: "a partition has no leader that is up", Many: "partitions are offline", Label: "offline",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			switch {
@@ -62,7 +62,7 @@ var partitionRules = []Rule{
 		Remedies: []Proposer{startBrokers, anotherController, electUncleanly}, Goal: whenOnline(nil),
 	},
 	{
-		Kind: PartitionNotInitialized, Severity: model.SeverityError,
+		Kind: PartitionNotInitialized, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "a partition never had a leader, or its state is broken", Many: "partitions never had a leader, or have a broken state",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.NewPartition) {
@@ -78,7 +78,7 @@ var partitionRules = []Rule{
 		Remedies: []Proposer{startBrokers, anotherController, replaceEarlierTopics}, Goal: whenOnline(nil),
 	},
 	{
-		Kind: UncleanElectionImminent, Severity: model.SeverityError,
+		Kind: UncleanElectionImminent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States | state.TopicSettings | state.Deletions,
 		Means: "the next election loses records: only replicas that are out of sync are up, and unclean election is enabled", Many: "partitions lose records in the next election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OfflinePartition) {
@@ -100,7 +100,7 @@ var partitionRules = []Rule{
 		Remedies: usualRemedies, Goal: whenOnline(nil),
 	},
 	{
-		Kind: StateFromNewerEpoch, Severity: model.SeverityError,
+		Kind: StateFromNewerEpoch, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.ControllerEpoch | state.States,
 		Means: "a later controller epoch wrote a partition's state, so the controller may not change it",
 		Many:  "partitions were changed by a later controller epoch, so the controller may not change them",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
@@ -112,14 +112,14 @@ var partitionRules = []Rule{
 		Behind:  causeWords(state.NewerControllerEpoch),
 	},
 	{
-		Kind: UnderMinISR, Severity: model.SeverityError, Needs: CurrentStates,
+		Kind: UnderMinISR, Severity: model.SeverityError, Needs: state.States,
 		Means: "fewer replicas are in sync than `min.insync.replicas` asks for, so producers with acks=all are refused", Many: "partitions refuse producers with acks=all", Label: "under min ISR",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OnlinePartition) {
 				return
 			}
-			if least := r.minISR.Effective(tp.Topic, p); len(p.ISR()) < least {
-				detailed(r.add(ofPartition(tp), "%s refuses producers with acks=all", tp), ": it has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), least).Because = r.firstOffline(tp, outOfSync(p))
+			if r.obstacle(tp, p) == state.TooFewInSync {
+				detailed(r.add(ofPartition(tp), "%s refuses producers with acks=all", tp), ": it has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), r.minISR.Effective(tp.Topic, p)).Because = r.firstOffline(tp, outOfSync(p))
 			}
 		},
 		Since: func(c *Checker, f *model.Finding) []string {
@@ -139,11 +139,11 @@ var partitionRules = []Rule{
 		}),
 		Remedies: usualRemedies,
 		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {
-			return len(p.ISR()) >= after.minISR.Effective(tp.Topic, p)
+			return after.obstacle(tp, p) != state.TooFewInSync
 		}),
 	},
 	{
-		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: CurrentStates,
+		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: state.States,
 		Means: "not all replicas are in sync", Many: "partitions are under-replicated", Label: "under-replicated",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OnlinePartition) || !p.IsUnderReplicated() {
@@ -176,7 +176,7 @@ var partitionRules = []Rule{
 		}),
 	},
 	{
-		Kind: MinISRAboveReplicas, Severity: model.SeverityWarning, Needs: CurrentStates,
+		Kind: MinISRAboveReplicas, Severity: model.SeverityWarning, Needs: state.States | state.Deletions,
 		Means: "`min.insync.replicas` is greater than the number of replicas. Before Kafka 3.7, producers with acks=all are refused (info if the brokers are known to be newer)",
 		Many:  "partitions have fewer replicas than min.insync.replicas",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
@@ -194,7 +194,7 @@ var partitionRules = []Rule{
 		Advice: "lower min.insync.replicas of the topic, or add replicas",
 	},
 	{
-		Kind: LeaderRecovering, Severity: model.SeverityWarning,
+		Kind: LeaderRecovering, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "an unclean election has lost records", Many: "partitions have lost records in an unclean election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
@@ -204,7 +204,7 @@ var partitionRules = []Rule{
 		Since: sinceItsState, Advice: "wait until the leader has recovered",
 	},
 	{
-		Kind: LeaderNotInISR, Severity: model.SeverityError,
+		Kind: LeaderNotInISR, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
 		Means: "the leader is not among the in-sync replicas", Many: "partitions have a leader that is not in sync",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if len(p.ISR()) > 0 && p.Leader() >= 0 && !slices.Contains(p.ISR(), p.Leader()) {
@@ -214,7 +214,7 @@ var partitionRules = []Rule{
 		Since: sinceItsState, Advice: "elect another leader",
 	},
 	{
-		Kind: ISREmpty, Severity: model.SeverityError,
+		Kind: ISREmpty, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "no replica is in sync", Many: "partitions have no in-sync replica",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if p.Leadership != nil && len(p.ISR()) == 0 {
@@ -226,7 +226,7 @@ var partitionRules = []Rule{
 		Goal:     whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return len(p.ISR()) > 0 }),
 	},
 	{
-		Kind: ISRMemberDown, Severity: model.SeverityWarning,
+		Kind: ISRMemberDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.States,
 		Means: "a replica counts as in sync, although its broker is down", Many: "partitions still list a dead broker in their ISR",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for _, id := range p.ISR() {
@@ -242,7 +242,7 @@ var partitionRules = []Rule{
 		}),
 	},
 	{
-		Kind: ISRMemberNotAssigned, Severity: model.SeverityError,
+		Kind: ISRMemberNotAssigned, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
 		Means: "an in-sync replica does not belong to the partition", Many: "in-sync replicas do not belong to their partition",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for _, id := range model.Without(p.ISR(), p.Assignment.Replicas) {
@@ -252,7 +252,7 @@ var partitionRules = []Rule{
 		Since: sinceItsState,
 	},
 	{
-		Kind: StateZnodeUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: StateZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "a partition's state can't be read", Many: "partitions have a state that cannot be read",
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.PartitionStateZnode) {
@@ -263,7 +263,7 @@ var partitionRules = []Rule{
 		Since: sinceItsZnode,
 	},
 	{
-		Kind: ReplicaOnMissingBroker, Severity: model.SeverityWarning,
+		Kind: ReplicaOnMissingBroker, Severity: model.SeverityWarning, Needs: state.LiveBrokers,
 		Means: "a replica is on a broker that is down", Many: "replicas are on brokers that are down",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for i, id := range p.Assignment.Replicas {
@@ -276,7 +276,7 @@ var partitionRules = []Rule{
 			BrokerNotRegistered, state.NoLiveReplica, state.NoLiveIsrMember, state.LeaderNotLive),
 	},
 	{
-		Kind: AssignmentEmpty, Severity: model.SeverityError,
+		Kind: AssignmentEmpty, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a partition has no replicas", Many: "partitions have no replicas",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if len(p.Assignment.Replicas) == 0 {
@@ -286,7 +286,7 @@ var partitionRules = []Rule{
 		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) { x.Resumes = assignReplicas(partitionOf(f)) },
 	},
 	{
-		Kind: InvalidReplicaID, Severity: model.SeverityError,
+		Kind: InvalidReplicaID, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a replica has a negative broker id", Many: "replicas have a negative broker id",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for i, id := range p.Assignment.Replicas {
@@ -298,7 +298,7 @@ var partitionRules = []Rule{
 		Advice: "reassign the partition to brokers that exist",
 	},
 	{
-		Kind: DuplicateReplica, Severity: model.SeverityError,
+		Kind: DuplicateReplica, Severity: model.SeverityError, Needs: state.ZooKeeperMode,
 		Means: "a partition has two replicas on one broker", Many: "partitions have two replicas on one broker",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for i, id := range p.Assignment.Replicas {
@@ -310,7 +310,7 @@ var partitionRules = []Rule{
 		Advice: "reassign the partition to different brokers",
 	},
 	{
-		Kind: LeaderNotPreferred, Severity: model.SeverityInfo, Needs: CurrentStates,
+		Kind: LeaderNotPreferred, Severity: model.SeverityInfo, Needs: state.States,
 		Means: "the leader is not the first replica in the list", Many: "partitions are not led by their preferred broker", Label: "not preferred",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			replicas := p.Assignment.Replicas
@@ -339,6 +339,11 @@ func ofItsPartition(explain func(*Checker, model.TopicPartition, *model.Partitio
 // rule judges that.
 func (r *finder) isNeeded(tp model.TopicPartition, p *model.Partition, in model.PartitionState) bool {
 	return p.State == in && (p.Leadership != nil || in == model.NewPartition) && (r.evenIfDoomed || !r.view.IsQueued(tp.Topic))
+}
+
+// obstacle is what keeps a partition from taking writes with acks=all.
+func (c *Checker) obstacle(tp model.TopicPartition, p *model.Partition) state.Obstacle {
+	return c.minISR.TakesWrites(c.view, tp, p).Obstacle
 }
 
 func outOfSync(p *model.Partition) []int32 { return model.Without(p.SyncReplicas(), p.ISR()) }

@@ -12,7 +12,7 @@ const RackNotRedundant Kind = "rack-not-redundant"
 
 var rackRules = []Rule{
 	{
-		Kind: RackNotRedundant, Severity: model.SeverityWarning, Needs: CurrentStates,
+		Kind: RackNotRedundant, Severity: model.SeverityWarning, Needs: state.Registrations | state.States | state.TopicSettings | state.Deletions,
 		Means: "so many replicas of a partition share a rack that it would go offline with that rack, or refuse producers with acks=all; a better spread would prevent that",
 		Many:  "partitions have too many replicas in one rack",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {

@@ -24,7 +24,7 @@ const (
 
 var requestRules = []Rule{
 	{
-		Kind: ElectionPending, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Kind: ElectionPending, Severity: model.SeverityWarning, Needs: state.Znodes,
 		Means: "a preferred election is pending, and blocks any other",
 		Cluster: func(r *finder) {
 			if list, there, err := r.requestedElection(); there && err == nil {
@@ -35,7 +35,7 @@ var requestRules = []Rule{
 		Remedies: usualRemedies, Goal: znodeGone,
 	},
 	{
-		Kind: ElectionUnparsable, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Kind: ElectionUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes,
 		Means: "a request for a preferred election can't be read",
 		Cluster: func(r *finder) {
 			if _, _, err := r.requestedElection(); err != nil {
@@ -46,7 +46,7 @@ var requestRules = []Rule{
 		Remedies: usualRemedies, Goal: znodeGone,
 	},
 	{
-		Kind: ReassignmentThrottled, Severity: model.SeverityInfo,
+		Kind: ReassignmentThrottled, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "a partition is being moved, and the copying is limited", Many: "partitions are being moved, and the copying is throttled",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			if limits := r.throttle(tp, p); m.stage == copying && len(limits) > 0 {
@@ -56,7 +56,7 @@ var requestRules = []Rule{
 		Explain: ofItsPartition((*Checker).explainMove),
 	},
 	{
-		Kind: ReassignmentInProgress, Severity: model.SeverityInfo,
+		Kind: ReassignmentInProgress, Severity: model.SeverityInfo, Needs: state.ZooKeeperMode | state.States,
 		Means: "a partition is being moved", Many: "partitions are being moved",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			switch to := brokers(p.Assignment.Target()); {
@@ -76,7 +76,7 @@ var requestRules = []Rule{
 		Since: sinceAssigned, Explain: ofItsPartition((*Checker).explainMove),
 	},
 	{
-		Kind: ReassignmentTargetMissing, Severity: model.SeverityError,
+		Kind: ReassignmentTargetMissing, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "a partition is being moved to a broker that is down", Many: "partitions cannot be moved to a broker that is down",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, _ *model.Partition, m move) {
 			for _, id := range m.addedDown {
@@ -87,7 +87,7 @@ var requestRules = []Rule{
 		Remedies: []Proposer{startBrokers, anotherController, replaceMoves, cancelMoves}, Goal: moveEnded,
 	},
 	{
-		Kind: ReassignmentCompleteInISR, Severity: model.SeverityWarning,
+		Kind: ReassignmentCompleteInISR, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "a partition has been moved, and the controller has not noticed", Many: "partitions have been moved, and the controller has not noticed",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			if m.stage == copied && len(m.addedDown) == 0 {
@@ -98,7 +98,7 @@ var requestRules = []Rule{
 		Remedies: []Proposer{anotherController}, Goal: moveEnded,
 	},
 	{
-		Kind: ReassignmentZnodePresent, Severity: model.SeverityInfo, Needs: AnyCluster,
+		Kind: ReassignmentZnodePresent, Severity: model.SeverityInfo, Needs: state.Znodes | state.Assignments,
 		Means: "a requested reassignment is not done yet",
 		Cluster: func(r *finder) {
 			list, there, err := r.requestedMoves()
@@ -117,7 +117,7 @@ var requestRules = []Rule{
 		Advice: "wait until the controller has finished and deleted the znode. Do not overwrite it: the controller reads it only when it is created",
 	},
 	{
-		Kind: ReassignmentUnparsable, Severity: model.SeverityWarning, Needs: AnyCluster,
+		Kind: ReassignmentUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes,
 		Means: "a request for a reassignment can't be read",
 		Cluster: func(r *finder) {
 			if _, _, err := r.requestedMoves(); err != nil {
@@ -131,7 +131,7 @@ var requestRules = []Rule{
 		},
 	},
 	{
-		Kind: ReassignmentEntryStale, Severity: model.SeverityWarning, Needs: CurrentStates,
+		Kind: ReassignmentEntryStale, Severity: model.SeverityWarning, Needs: state.TopicNames | state.Assignments | state.States,
 		Means: "a requested reassignment has no effect", Many: "requested reassignments have no effect",
 		Cluster: func(r *finder) {
 			list, _, _ := r.requestedMoves()
@@ -149,7 +149,7 @@ var requestRules = []Rule{
 		Explain: showRequestedMoves,
 	},
 	{
-		Kind: ReassignmentDuplicateReplicas, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: ReassignmentDuplicateReplicas, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "a requested reassignment lists a broker twice", Many: "requested reassignments list a broker twice",
 		Cluster: func(r *finder) {
 			list, _, _ := r.requestedMoves()
@@ -215,7 +215,7 @@ func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
 	x.Evidence = []model.Evidence{c.at(f.Path, "a request for a preferred election", "")}
 	list, _, _ := c.requestedElection()
 	for _, tp := range list {
-		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !(c.view.IsQueued(tp.Topic) && c.znodes == nil) {
+		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(c.view.IsQueued(tp.Topic) && c.znodes == nil) {
 			x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
 			x.Holds, x.Evidence, x.Resumes = true, append(x.Evidence, c.stateEvidence(tp)), []advice{remove(f.Path)}
 			return

@@ -17,7 +17,7 @@ const (
 
 var servingRules = []Rule{
 	{
-		Kind: LeaderNotServing, Severity: model.SeverityError,
+		Kind: LeaderNotServing, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "asked: the broker that the controller names as the leader refuses to lead", Many: "partitions are refused by their leader",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, refusal := range b.Refusals {
@@ -34,7 +34,7 @@ var servingRules = []Rule{
 		},
 	},
 	{
-		Kind: StateDiffers, Severity: model.SeverityWarning,
+		Kind: StateDiffers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "asked: the znodes of a partition disagree with all brokers, the controller among them. Usually somebody has edited them",
 		Many:  "partitions are not served as their znodes say",
 		Cluster: func(r *finder) {
@@ -54,7 +54,7 @@ var servingRules = []Rule{
 		Explain: ofItsPartition((*Checker).explainDispute),
 	},
 	{
-		Kind: HighWatermarkStuck, Severity: model.SeverityError,
+		Kind: HighWatermarkStuck, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "asked: a follower counts as in sync and does not fetch, so producers with acks=all hang", Many: "in-sync replicas hold up producers with acks=all",
 		Cluster: eachAnswer(func(r *finder, _ int32, b *state.BrokerAnswer) {
 			for _, stall := range b.Stalls {

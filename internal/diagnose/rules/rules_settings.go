@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -24,7 +25,7 @@ const (
 
 var settingRules = []Rule{
 	{
-		Kind: TopicSettingInvalid, Severity: model.SeverityError,
+		Kind: TopicSettingInvalid, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a topic's setting is invalid. While no in-sync replica of one of its partitions is up, the controller elects no leader for any partition",
 		Many:  "topics have an invalid setting",
 		Topic: func(r *finder, t *model.Topic) {
@@ -42,7 +43,7 @@ var settingRules = []Rule{
 		},
 	},
 	{
-		Kind: SettingStopsBrokers, Severity: model.SeverityError,
+		Kind: SettingStopsBrokers, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "no broker can start while a topic has this setting, not even one without a replica of it. Running brokers are not affected",
 		Many:  "topics have a setting with which no broker starts",
 		Topic: func(r *finder, t *model.Topic) {
@@ -75,7 +76,7 @@ var settingRules = []Rule{
 		},
 	},
 	{
-		Kind: SettingMayStopBrokers, Severity: model.SeverityInfo,
+		Kind: SettingMayStopBrokers, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
 		Means: "the same, if the brokers' release or `server.properties` does not allow the setting: `--properties` tells. It is a warning while a broker is down",
 		Many:  "topics have a setting that may keep brokers from starting",
 		Topic: func(r *finder, t *model.Topic) {
@@ -94,7 +95,7 @@ var settingRules = []Rule{
 		Since: sinceItsZnode,
 	},
 	{
-		Kind: ConfigUnparsable, Severity: model.SeverityWarning, Needs: AnyCluster, ByPath: true,
+		Kind: ConfigUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
 		Means: "settings can't be read", Many: "settings cannot be read",
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.ConfigEntityZnode) {
@@ -104,7 +105,7 @@ var settingRules = []Rule{
 		Since: sinceItsZnode, Advice: "write the settings again",
 	},
 	{
-		Kind: OrphanTopicConfig, Severity: model.SeverityWarning,
+		Kind: OrphanTopicConfig, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "there are settings for a topic that does not exist; the next topic of that name gets them", Many: "settings belong to topics that do not exist",
 		Cluster: func(r *finder) {
 			for _, topic := range r.orphanedSettings() {
@@ -114,7 +115,7 @@ var settingRules = []Rule{
 		Advice: "delete that znode, unless the topic is just being created",
 	},
 	{
-		Kind: OrphanBrokerConfig, Severity: model.SeverityInfo,
+		Kind: OrphanBrokerConfig, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
 		Means: "there are settings for a broker that is down", Many: "settings belong to brokers that are down",
 		Cluster: func(r *finder) {
 			for _, z := range r.kept().below[model.ConfigBrokersPath] {
@@ -125,7 +126,7 @@ var settingRules = []Rule{
 		},
 	},
 	{
-		Kind: LeftoverThrottle, Severity: model.SeverityWarning,
+		Kind: LeftoverThrottle, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a topic's replication is throttled, but it is not being reassigned", Many: "topics are throttled without being reassigned",
 		Topic: func(r *finder, t *model.Topic) {
 			if set := r.topicSettings(t.Name); len(set) > 0 && t.Reassigning == 0 && set[leaderSide.listKey()]+set[followerSide.listKey()] != "" {
@@ -139,7 +140,7 @@ var settingRules = []Rule{
 		},
 	},
 	{
-		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: AnyCluster,
+		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: state.Znodes,
 		Means: "there are many notifications about changed settings",
 		Cluster: func(r *finder) {
 			if n := len(r.znodesOf(model.ConfigChangeZnode)); n >= backlog {

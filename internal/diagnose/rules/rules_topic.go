@@ -4,6 +4,7 @@ import (
 	"math"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -23,7 +24,7 @@ const (
 
 var topicRules = []Rule{
 	{
-		Kind: TopicZnodeUnparsable, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: TopicZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "a topic's partitions can't be read", Many: "topics cannot be read",
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.TopicZnode) {
@@ -37,7 +38,7 @@ var topicRules = []Rule{
 		},
 	},
 	{
-		Kind: TopicZnodeWillBeOverwritten, Severity: model.SeverityError, Needs: AnyCluster,
+		Kind: TopicZnodeWillBeOverwritten, Severity: model.SeverityError, Needs: state.Znodes,
 		Means: "the next controller replaces a topic's broken znode by one without partitions", Many: "topics lose their partitions when the controller changes",
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.TopicZnode) {
@@ -49,7 +50,7 @@ var topicRules = []Rule{
 		Since: sinceItsZnode, Advice: "keep the current controller until you have written the znode again",
 	},
 	{
-		Kind: TopicWithoutPartitions, Severity: model.SeverityWarning,
+		Kind: TopicWithoutPartitions, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a topic has no partitions", Many: "topics have no partitions",
 		Topic: func(r *finder, t *model.Topic) {
 			if t.PartitionCount() == 0 {
@@ -63,7 +64,7 @@ var topicRules = []Rule{
 		},
 	},
 	{
-		Kind: PartitionNumberMissing, Severity: model.SeverityWarning,
+		Kind: PartitionNumberMissing, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a topic's partitions are not numbered from 0 without a gap. Kafka then adds no partitions, or overwrites existing ones",
 		Many:  "topics have a gap in their partition numbers",
 		Topic: func(r *finder, t *model.Topic) {
@@ -82,13 +83,13 @@ var topicRules = []Rule{
 		Advice: "do not add partitions to it",
 	},
 	{
-		Kind: ReplicaCountsDiffer, Severity: model.SeverityInfo,
+		Kind: ReplicaCountsDiffer, Severity: model.SeverityInfo, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "the partitions of a topic have different numbers of replicas", Many: "topics have partitions with different numbers of replicas",
 		Topic:  checkReplicaCounts,
 		Advice: "reassign these partitions to as many brokers as the others",
 	},
 	{
-		Kind: TopicIDMissing, Severity: model.SeverityWarning,
+		Kind: TopicIDMissing, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a topic has no id, and others have one. The next controller invents one, and brokers then refuse to serve the topic", Many: "topics have lost their id",
 		Cluster: func(r *finder) {
 			if lost, others := r.TopicsWithoutID(); others && r.protocol().TopicIDs() {
@@ -102,7 +103,7 @@ var topicRules = []Rule{
 		},
 	},
 	{
-		Kind: TopicIDDuplicate, Severity: model.SeverityError,
+		Kind: TopicIDDuplicate, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "topics have the same id", Many: "topic ids belong to several topics",
 		Cluster: func(r *finder) {
 			if r.znodes == nil {
@@ -115,7 +116,7 @@ var topicRules = []Rule{
 		Advice: "write each topic's own topic_id into its znode; brokers have it in " + idOnDisk,
 	},
 	{
-		Kind: TopicNameInvalid, Severity: model.SeverityWarning,
+		Kind: TopicNameInvalid, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "Kafka would refuse to create a topic with this name", Many: "topics have names that Kafka would refuse",
 		Cluster: func(r *finder) {
 			for _, t := range r.topics() {
@@ -126,7 +127,7 @@ var topicRules = []Rule{
 		},
 	},
 	{
-		Kind: TopicNameCollision, Severity: model.SeverityWarning,
+		Kind: TopicNameCollision, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode,
 		Means: "topics differ only in `.` and `_`, so their metrics have the same names", Many: "groups of topics have the same metrics",
 		Cluster: func(r *finder) {
 			byMetric := map[string][]string{}
@@ -143,7 +144,7 @@ var topicRules = []Rule{
 		},
 	},
 	{
-		Kind: OrphanPartitionZnode, Severity: model.SeverityWarning,
+		Kind: OrphanPartitionZnode, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "there is a znode for a partition that its topic does not have", Many: "znodes belong to partitions that do not exist",
 		Topic: func(r *finder, t *model.Topic) {
 			for _, n := range r.znodes.Orphans(t.Name) {

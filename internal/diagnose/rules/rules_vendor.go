@@ -15,7 +15,7 @@ const (
 
 var vendorRules = []Rule{
 	{
-		Kind: VendorRegistration, Severity: model.SeverityWarning,
+		Kind: VendorRegistration, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a broker is registered with a security protocol that only a vendor's release knows, such as PLAINTEXTSASL. No controller of Apache Kafka can start meanwhile, nor can kstate's",
 		Many:  "brokers are registered with a protocol that only a vendor's release can read",
 		Cluster: func(r *finder) {
@@ -32,7 +32,7 @@ var vendorRules = []Rule{
 		},
 	},
 	{
-		Kind: DeletionFlagOff, Severity: model.SeverityInfo,
+		Kind: DeletionFlagOff, Severity: model.SeverityInfo, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "`/topic_deletion_flag` is false. LinkedIn's Kafka then drops requests to delete topics, whatever `delete.topic.enable` says",
 		Cluster: func(r *finder) {
 			if r.flaggedOff() {
