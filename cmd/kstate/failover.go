@@ -25,7 +25,7 @@ func failoverCommand() *cobra.Command {
 
 A tree file can say which broker takes over, and with which settings. With --steps, kstate then performs the steps in that file and shows the outcome of each.
 
-Exit codes: 0 the controller starts; 2 no controller can start on this tree.`,
+Exit codes: 0 the controller starts; 2 no controller can start on this tree; 3 a znode that a controller needs could not be read.`,
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
 		RunE:    answering(failover),
 	},
@@ -47,27 +47,11 @@ func failover(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	c, err := whatif.NewFailover(f)
-	if err != nil {
-		return fmt.Errorf("cannot tell what a new controller would do: %w", err)
-	}
-	defer c.Close()
-	task := c.CountSteps(inv.ctx, whatif.TakingOver)
-	defer task.End()
-	t, err := c.TakeOver()
+	t, err := whatif.Failover(inv.ctx, f, steps)
 	if err != nil {
 		return err
 	}
-	if t.Starts {
-		for _, s := range steps {
-			after, err := c.Do(s)
-			if err != nil {
-				return err
-			}
-			t.Steps = append(t.Steps, after)
-		}
-	}
-	if task.End(); inv.has("json") {
+	if inv.has("json") {
 		err = writeJSON(inv.console.out, t)
 	} else {
 		err = writeTakeover(inv.console.out, t, inv.number("limit", defaultLimit))
@@ -97,6 +81,9 @@ func writeTakeover(w io.Writer, t *whatif.Takeover, limit int) error {
 		return p.Flush()
 	}
 	p.Verdict(term.Good, term.Good.Sprintf("a new controller starts, with epoch %d", t.Epoch))
+	for _, assumed := range t.Assumed {
+		p.Line(term.Warn.Of("assuming that " + assumed))
+	}
 	printMemory(p, t.Memory, limit)
 	p.Line(term.Strong.Of("requests to brokers: "), term.Plain.Sprintf("%d", len(t.Requests)))
 	for i, s := range t.Steps {

@@ -21,6 +21,8 @@ type Takeover struct {
 	CrashLoop  *bool  `json:"crash_loop,omitempty"`
 	ErrorClass string `json:"error_class,omitempty"` // name of Kafka's exception
 	Error      string `json:"error,omitempty"`
+	// Assumed is what the outcome rests on, and kstate was not told.
+	Assumed []string `json:"assumed,omitempty"`
 	*Memory
 	Requests []Request `json:"requests,omitempty"` // sent to the brokers, in order
 	Steps    []*After  `json:"steps,omitempty"`

@@ -1,0 +1,73 @@
+package whatif
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// maxNamed is how many partitions an assumption names.
+const maxNamed = 12
+
+// Failover lets a controller take over a copy, and then runs the steps. It does the same for the other values of
+// unknown settings, and notes the assumptions without which partitions would have other leaders.
+func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
+	t, err := takeOverAndDo(ctx, f, steps)
+	if err != nil || !t.Starts || t.OfflinePartitionCount == 0 && len(steps) == 0 {
+		return t, err
+	}
+	for _, alt := range state.Alternatives(f, state.Decode(ctx, f)) {
+		other, err := takeOverAndDo(ctx, alt.Snapshot, steps)
+		if err != nil {
+			return nil, err
+		}
+		if names := otherLeaders(t.lastPartitions(), other.lastPartitions()); names != nil {
+			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election loses records of %s", alt.Assumption, model.FirstOf(names, maxNamed, ", ")))
+		}
+	}
+	return t, nil
+}
+
+func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
+	c, err := NewFailover(f)
+	if err != nil {
+		return nil, fmt.Errorf("cannot tell what a new controller would do: %w", err)
+	}
+	defer c.Close()
+	defer c.CountSteps(ctx, TakingOver).End()
+	t, err := c.TakeOver()
+	if err != nil || !t.Starts {
+		return t, err
+	}
+	for _, s := range steps {
+		after, err := c.Do(s)
+		if err != nil {
+			return nil, err
+		}
+		t.Steps = append(t.Steps, after)
+	}
+	return t, nil
+}
+
+// lastPartitions are those that the controller has remembered last.
+func (t *Takeover) lastPartitions() map[string]Partition {
+	last := cmp.Or(t.Memory, &Memory{})
+	for _, after := range t.Steps {
+		last = cmp.Or(after.Memory, last)
+	}
+	return last.Partitions
+}
+
+func otherLeaders(a, b map[string]Partition) (names []string) {
+	for name, p := range a {
+		if q := b[name]; p.Leader != nil && q.Leader != nil && *p.Leader != *q.Leader {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
