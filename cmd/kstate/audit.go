@@ -2,12 +2,12 @@ package main
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -24,7 +24,7 @@ func auditCommand() *cobra.Command {
 
 Each remedy was tried on a copy in memory, and is called a fix if its kind is tested on real brokers (docs/remedies.md). docs/findings.md explains the kinds of findings, and kstate why says more about one topic, partition or broker.
 
-Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or the topics could not be read, what ZooKeeper shows may be old, or a broker could not be asked.`,
+Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or the topics could not be listed, nothing is wrong but a znode could not be read, what ZooKeeper shows may be old, or a broker could not be asked.`,
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,
@@ -50,7 +50,7 @@ func runAudit(inv *invocation) error {
 	}
 	if len(a.Findings) == 0 && len(inv.unsure) > 0 && !inv.has("json") {
 		fmt.Fprintln(inv.console.out, rules.Size(a.Cluster))
-		return inv.uncertain()
+		return inv.uncertain(inv.unsure[0])
 	}
 	trying := a.CountTries(inv.ctx)
 	a.AddRemedies(a.Findings)
@@ -63,8 +63,13 @@ func runAudit(inv *invocation) error {
 	if err == nil {
 		err = source.Doubtful(from.String(), a.Cluster)
 	}
-	if err == nil && slices.ContainsFunc(a.Findings, func(f model.Finding) bool { return f.Severity != model.SeverityInfo }) {
-		err = &exitCode{code: exitFound}
+	switch v := a.Verdict(model.SeverityWarning, inv.unsure); {
+	case err != nil:
+		return err
+	case v.Healthy == state.No:
+		return &exitCode{code: exitFound}
+	case v.Healthy == state.Undecided && !a.Cluster.Pasted(): // the audit of a paste is about the paste
+		return &exitCode{code: exitUnknown}
 	}
-	return err
+	return nil
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +12,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -24,7 +24,7 @@ func checkCommand() *cobra.Command {
 
 Exit codes: 0 healthy, or safe to stop; 1 there is no such broker or rack; 2 not healthy, or not safe; 3 kstate could not find out.
 
-With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are only warnings; 2 CRITICAL; 3 UNKNOWN, for every error and bad flag. With --format prometheus, a check that fails writes kstate_up 0, and 0 for kstate_healthy or kstate_may_stop_broker.`,
+With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are only warnings; 2 CRITICAL; 3 UNKNOWN, for every error and bad flag. With --format prometheus, a check that fails writes kstate_up 0, and 0 for kstate_healthy or kstate_may_stop_broker. If a problem is certain but something could not be read, kstate_check_complete is 0, and a count that may be wrong is left out rather than reported as 0. kstate_assumptions is 1 if a yes rests on an assumed setting.`,
 		Example: `  kstate check --zookeeper zk1:2181/kafka
   kstate check --if-down 3 --zookeeper zk1:2181/kafka --properties server.properties && ssh broker3 systemctl restart kafka`,
 		RunE: answering(check),
@@ -41,11 +41,14 @@ type checked struct {
 	Healthy      bool                   `json:"healthy"`
 	Verdict      string                 `json:"verdict"`
 	Assumed      string                 `json:"assumed,omitempty"` // what Healthy rests on, and kstate was not told
+	Complete     bool                   `json:"complete"`          // otherwise the counts are lower bounds
 	BrokersAsked bool                   `json:"brokers_asked"`
 	NotKnown     []string               `json:"not_known,omitempty"` // what they have not told, or ZooKeeper hides
 	Found        map[model.Severity]int `json:"findings"`
 	Health       model.Health           `json:"health"`
 	IfDown       *audit.Outage          `json:"if_down,omitempty"`
+
+	unread state.Coverage
 }
 
 func check(inv *invocation) error {
@@ -56,34 +59,16 @@ func check(inv *invocation) error {
 	if err := source.Doubtful(from.String(), a.Cluster); err != nil {
 		return err
 	}
-	c := healthOf(a, inv.text("severity") == string(model.SeverityError))
-	stopping, err := stoppingBrokers(inv, a.Cluster.View())
-	if len(stopping) > 0 {
-		c.IfDown, err = a.IfDown(inv.ctx, stopping...)
-	}
-	if err != nil {
+	v := a.Verdict(cmp.Or(model.Severity(inv.text("severity")), model.SeverityWarning), inv.unsure)
+	c := checkedOf(a, &v)
+	if c.IfDown, err = ifDown(inv, a); err != nil {
 		return err
 	}
-	if inv.has("if-down-rack") {
-		if note := leaders.RackUnknown(a.Cluster.View(), stopping); note != "" {
-			c.IfDown.Reason += ". " + note
-		}
-	}
-	if c.Healthy && a.Cluster.Pasted() {
-		inv.unsure = append(inv.unsure, "a paste does not show whether the controller and the brokers work. Give --zookeeper")
-	}
-	if withheld := source.Withheld(a.Cluster); c.Healthy && withheld != nil { // only a warning, but an error may lie behind it
-		if c.IfDown == nil {
-			inv.unsure = append(inv.unsure, withheld.Error())
-		} else { // IfDown has allowed for it, so only the health is in doubt
-			c.Healthy, c.Verdict, c.Assumed = false, withheld.Error(), ""
-		}
-	}
-	if c.passed() && len(inv.unsure) > 0 {
-		return inv.uncertain()
-	}
-	if c.Healthy && len(inv.unsure) > 0 { // the broker must not stop; the rest is not known
-		c.Healthy, c.Verdict, c.Assumed = false, inv.uncertain().Error(), ""
+	switch {
+	case c.IfDown == nil && v.Healthy == state.Undecided:
+		return inv.uncertain(v.Doubt)
+	case c.passed() && len(inv.unsure) > 0:
+		return inv.uncertain(inv.unsure[0])
 	}
 	if err := c.write(inv); err != nil {
 		return err
@@ -95,6 +80,25 @@ func check(inv *invocation) error {
 		return &exitCode{code: exitFound}
 	}
 	return nil
+}
+
+// ifDown answers --if-down and --if-down-rack. Without them, it returns nil.
+func ifDown(inv *invocation, a *audit.Result) (*audit.Outage, error) {
+	if lack := a.Cluster.Coverage().Unread().Lacks(state.Registrations); lack != nil && inv.has("if-down-rack") {
+		return nil, fmt.Errorf("cannot tell which brokers are in the rack: %w", lack)
+	}
+	stopping, err := stoppingBrokers(inv, a.Cluster.View())
+	if len(stopping) == 0 {
+		return nil, err
+	}
+	o, err := a.IfDown(inv.ctx, stopping...)
+	if err != nil {
+		return nil, err
+	}
+	if note := leaders.RackUnknown(a.Cluster.View(), stopping); note != "" && inv.has("if-down-rack") {
+		o.Reason += ". " + note
+	}
+	return o, nil
 }
 
 // stoppingBrokers are those of --if-down and --if-down-rack.
@@ -110,29 +114,17 @@ func stoppingBrokers(inv *invocation, v *model.View) ([]int32, error) {
 	return slices.Compact(slices.Sorted(slices.Values(append(ids, inRack...)))), nil
 }
 
-// healthOf judges the findings. With errorsOnly, warnings don't count.
-func healthOf(a *audit.Result, errorsOnly bool) *checked {
-	c := &checked{Found: map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0}, Health: a.Cluster.Health()}
-	c.BrokersAsked, c.NotKnown = a.Snapshot.Brokers.Asked(), a.Cluster.NotKnown()
-	if e, ok := a.Cluster.ZnodeError(model.ConfigBrokersPath); ok && e.HiddenByKafka() {
-		c.NotKnown = append(slices.Clip(c.NotKnown), "the settings in "+e.Path+", which kstate may not read")
+func checkedOf(a *audit.Result, v *audit.Verdict) *checked {
+	c := &checked{
+		Healthy: v.Healthy == state.Yes, Verdict: v.Summary, Assumed: v.Assumed, NotKnown: v.NotKnown, Complete: v.Doubt == "",
+		BrokersAsked: a.Snapshot.Brokers.Asked(), Health: a.Cluster.Health(),
+		Found:  map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
+		unread: a.Cluster.Coverage().Unread(),
 	}
-	for _, f := range a.Findings {
-		if _, ok := c.Found[f.Severity]; ok {
-			c.Found[f.Severity]++
+	for i := range a.Findings {
+		if severity := a.Findings[i].Severity; severity != model.SeverityInfo {
+			c.Found[severity]++
 		}
-	}
-	least, counts := model.SeverityError, c.Found[model.SeverityError]
-	if !errorsOnly {
-		least, counts = model.SeverityWarning, counts+c.Found[model.SeverityWarning]
-	}
-	if c.Healthy = counts == 0; c.Healthy {
-		c.Verdict, c.Assumed = "healthy", a.Cluster.Assumed()
-		return c
-	}
-	var more int
-	if c.Verdict, more = rules.Summary(a.Findings, least); more > 0 {
-		c.Verdict += fmt.Sprintf(" (and %d more: kstate audit)", more)
 	}
 	return c
 }
@@ -162,6 +154,8 @@ func (c *checked) write(inv *invocation) error {
 	}
 	if c.passed() {
 		verdict += c.limits()
+	} else if lack := c.unread.Lacks(state.AllFacts); lack != nil && !strings.Contains(verdict, lack.Path) {
+		verdict += "; there may be more: " + lack.Why()
 	}
 	switch {
 	case inv.has("json"):

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -88,10 +90,44 @@ func (c *checked) nagiosState() nagiosState {
 	return nagiosCritical
 }
 
+// count is a number for a monitor, with the facts that it rests on.
+type count struct {
+	name  string
+	n     int
+	needs state.Facts
+}
+
+func (c *checked) partitionCounts() []count {
+	return []count{
+		{"offline", c.Health.Offline, state.States},
+		{"under_replicated", c.Health.UnderReplicated, state.States},
+		{"under_min_isr", c.Health.UnderMinISR, state.States | state.TopicSettings},
+		{"leader_not_preferred", c.Health.NotPreferred, state.States},
+	}
+}
+
+// vouches is false for a 0 that may only be one because a znode could not be read. It would end an alert.
+func (c *checked) vouches(x count) bool { return x.n > 0 || c.unread.Lacks(x.needs) == nil }
+
+func (c *checked) samples(label string, counts ...count) (list []string) {
+	for _, x := range counts {
+		if c.vouches(x) {
+			list = append(list, fmt.Sprintf("{%s=%q} %d", label, x.name, x.n))
+		}
+	}
+	return list
+}
+
 func (c *checked) writeNagios(out io.Writer, verdict string) error {
-	h := &c.Health
-	_, err := fmt.Fprintf(out, "%s | offline=%d under_replicated=%d under_min_isr=%d leader_not_preferred=%d\n",
-		c.nagiosState().line(verdict), h.Offline, h.UnderReplicated, h.UnderMinISR, h.NotPreferred)
+	line := c.nagiosState().line(verdict) + " |"
+	for _, x := range c.partitionCounts() {
+		value := "U" // undetermined
+		if c.vouches(x) {
+			value = strconv.Itoa(x.n)
+		}
+		line += " " + x.name + "=" + value
+	}
+	_, err := fmt.Fprintln(out, line)
 	return err
 }
 
@@ -133,19 +169,19 @@ func oneIf(yes bool) string {
 func (c *checked) writeMetrics(out io.Writer) error {
 	var m metrics
 	m.up(true)
+	assumed := c.Assumed
 	if c.IfDown != nil {
+		assumed = c.IfDown.Assumed
 		m.mayStop(c.IfDown.Brokers, c.passed())
 	} else {
 		m.healthy(c.passed())
 	}
-	m.gauge("kstate_findings", "what kstate audit lists",
-		fmt.Sprintf(`{severity="error"} %d`, c.Found[model.SeverityError]),
-		fmt.Sprintf(`{severity="warning"} %d`, c.Found[model.SeverityWarning]))
-	m.gauge("kstate_partitions", "partitions that need attention",
-		fmt.Sprintf(`{problem="offline"} %d`, c.Health.Offline),
-		fmt.Sprintf(`{problem="under_replicated"} %d`, c.Health.UnderReplicated),
-		fmt.Sprintf(`{problem="under_min_isr"} %d`, c.Health.UnderMinISR),
-		fmt.Sprintf(`{problem="leader_not_preferred"} %d`, c.Health.NotPreferred))
+	m.gauge("kstate_check_complete", "1 if all that the check needs could be read", " "+oneIf(c.Complete))
+	m.gauge("kstate_assumptions", "1 if the answer is yes only for an assumed value of a setting", " "+oneIf(assumed != ""))
+	m.gauge("kstate_findings", "what kstate audit lists", c.samples("severity",
+		count{"error", c.Found[model.SeverityError], state.AllFacts},
+		count{"warning", c.Found[model.SeverityWarning], state.AllFacts})...)
+	m.gauge("kstate_partitions", "partitions that need attention", c.samples("problem", c.partitionCounts()...)...)
 	_, err := io.WriteString(out, m.String())
 	return err
 }

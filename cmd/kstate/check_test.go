@@ -91,7 +91,7 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	kstateWith(t, secured.String(), "check", "--tree", "-").check(t, exitOK, "not known: the settings in /config/brokers", "")
+	kstateWith(t, secured.String(), "check", "--tree", "-").check(t, exitOK, "not known: what is in /config/brokers", "")
 	kstateWith(t, secured.String(), "state", "--tree", "-").check(t, exitOK, "brokers up", "/config/brokers")
 	kstateWith(t, secured.String(), "audit", "--tree", "-").check(t, exitOK, "no permission to read /config/brokers", "")
 	kstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).check(t, exitOK, "healthy", "")

@@ -151,14 +151,14 @@ func (inv *invocation) doubt(why string) {
 	}
 }
 
-// uncertain stands in for "nothing is wrong" if inv.unsure is not empty.
+// uncertain stands in for "nothing is wrong" if that is in doubt.
 // A person has just read the reason; a monitor reads only this.
-func (inv *invocation) uncertain() error {
+func (inv *invocation) uncertain(why string) error {
 	const text = "nothing is wrong in what can be read, but that is not certain"
-	if inv.doubted && !inv.has("json") && !inv.has("format") {
+	if inv.doubted && slices.Contains(inv.unsure, why) && !inv.has("json") && !inv.has("format") {
 		return source.Unknown(errors.New(text + ", for the reason above"))
 	}
-	return source.Unknown(errors.New(text + ": " + inv.unsure[0]))
+	return source.Unknown(errors.New(text + ": " + why))
 }
 
 // snapshotOf reads the cluster that the flags name; see source.Source.

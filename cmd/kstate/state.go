@@ -23,7 +23,7 @@ func stateCommand() *cobra.Command {
 
 After a KRaft controller has taken over, brokers need not be registered. While it keeps ZooKeeper up to date, the leaders and in-sync replicas in the state znodes are up. Otherwise the tree may be old, for example because the migration is finalized: what it doesn't show is unknown, and the exit code is 3.
 
-Znodes that cannot be read are listed on standard error. They do not change the exit code.`,
+Znodes that cannot be read are listed on standard error. The exit code is 3 if the brokers or the topics cannot be listed; other znodes do not change it.`,
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
 		RunE: answering(func(inv *invocation) error {

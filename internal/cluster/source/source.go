@@ -220,25 +220,6 @@ func Unreadable(source string, s *state.Cluster) error {
 	return nil
 }
 
-// Withheld names a znode that a controller needs, and that kstate may not read. It leaves out what Kafka hides
-// from everybody, and the znodes of others, which an export has too.
-func Withheld(s *state.Cluster) error {
-	for _, e := range s.ZnodeErrors() {
-		if e.Refused && !e.HiddenByKafka() && controllerNeeds(e.Path) {
-			return fmt.Errorf("kstate has no permission to read %s", model.Printable(e.Path))
-		}
-	}
-	return nil
-}
-
-func controllerNeeds(path string) bool {
-	return path != model.BrokerSequenceIDPath && slices.ContainsFunc(zkwatch.DefaultPaths(), func(root string) bool {
-		_, below := model.StripChroot(root, path)
-		_, above := model.StripChroot(path, root)
-		return below || above
-	})
-}
-
 // Doubtful returns an UnknownError if the znodes don't show how the cluster is: kstate may not
 // read them, or nobody keeps them up to date.
 func Doubtful(source string, s *state.Cluster) error {

@@ -3,7 +3,6 @@ package audit
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -31,6 +30,8 @@ type Outage struct {
 	Offline  []string `json:"offline"`
 	Refusing []string `json:"under_min_isr"`
 	Lost     []string `json:"records_lost"`
+	// Clients is what that means to consumer groups and transactions, if Kafka's own topics are among them.
+	Clients []string `json:"clients,omitempty"`
 	// Never are those of them that have too few replicas on other brokers, so that waiting does not help.
 	Never []string `json:"waiting_does_not_help,omitempty"`
 }
@@ -56,30 +57,15 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	if o.Reason = a.nobodyActs(up); o.Reason != "" {
 		return o, nil
 	}
-	now, err := whatif.AdoptFor(ctx, whatif.OnBrokers(up), a.Snapshot, a.Cluster)
+	d, err := stopOnCopy(ctx, a.Snapshot, a.Cluster, up)
 	if err != nil {
-		err = cmp.Or(source.Withheld(a.Cluster), err) // to the copy, such a znode is missing or broken
-		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
-	}
-	defer now.Close()
-	after := now.Fork()
-	defer after.Close()
-	defer after.CountSteps(ctx, "stopping "+state.NameBrokers(up)+" on a copy").End()
-	var steps []model.Change
-	for _, id := range up {
-		steps = append(steps, model.Change{Do: "broker_down", Broker: id})
-	}
-	if slices.Contains(up, a.Cluster.Controller().ID) {
-		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath}) // another one takes over
-	}
-	if err := after.Change(steps...); err != nil {
 		return nil, err
 	}
-	d := whatif.Compare(now, after)
 	o.judge(d)
 	if o.Safe {
 		a.onlyCandidate(o)
 	} else if d.NoController == nil {
+		a.noteClients(o, d)
 		a.noteHopeless(o, d)
 	}
 	if !o.Safe {
@@ -88,10 +74,71 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	if n := a.Cluster.Health().UnderMinISR; n > 0 {
 		o.Reason += fmt.Sprintf(", except for %s with too few already", model.Plural(n, "partition"))
 	}
-	if err := cmp.Or(a.unseen(brokers), o.assume(d.Unsure)); err != nil {
+	if err := cmp.Or(a.unseen(brokers), a.lossIfAssumedWrong(ctx, up), o.assume(d.Unsure)); err != nil {
 		return nil, source.Unknown(err)
 	}
 	return o, nil
+}
+
+// stopOnCopy leaves out the topics that could not be read: what happens to the others is certain all the same.
+func stopOnCopy(ctx context.Context, snap *state.Snapshot, whole *state.Cluster, brokers []int32) (*whatif.Difference, error) {
+	if known := whole.Coverage(); known.Lacks(state.States) != nil {
+		snap = snap.OnlyTopics(func(topic string) bool { return known.LacksOf(topic, state.States) == nil })
+	}
+	now, err := whatif.AdoptFor(ctx, whatif.OnBrokers(brokers), snap, whole)
+	if err != nil {
+		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
+	}
+	defer now.Close()
+	after := now.Fork()
+	defer after.Close()
+	defer after.CountSteps(ctx, "stopping "+state.NameBrokers(brokers)+" on a copy").End()
+	var steps []model.Change
+	for _, id := range brokers {
+		steps = append(steps, model.Change{Do: "broker_down", Broker: id})
+	}
+	if slices.Contains(brokers, whole.Controller().ID) {
+		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath}) // another one takes over
+	}
+	if err := after.Change(steps...); err != nil {
+		return nil, err
+	}
+	return whatif.Compare(now, after), nil
+}
+
+// lossIfAssumedWrong is an error if stopping the brokers loses records for another value of an unknown setting. As
+// all partitions keep their leaders, that can only hit those which have none.
+func (a *Result) lossIfAssumedWrong(ctx context.Context, brokers []int32) error {
+	if a.Cluster.Health().Offline == 0 {
+		return nil
+	}
+	for _, alt := range state.Alternatives(a.Snapshot, a.Cluster) {
+		d, err := stopOnCopy(ctx, alt.Snapshot, alt.Cluster, brokers)
+		if err != nil {
+			return err
+		}
+		if len(d.Lost) > 0 {
+			return fmt.Errorf("cannot tell whether %s may be stopped: %s would lose records, unless %s",
+				state.NameBrokers(brokers), model.FirstOf(d.Lost, outageNames, ", "), alt.Assumption)
+		}
+	}
+	return nil
+}
+
+// noteClients says what it means to clients that partitions of Kafka's own topics are hit.
+func (a *Result) noteClients(o *Outage, d *whatif.Difference) {
+	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
+		inTopic := func(tp model.TopicPartition) bool { return tp.Topic == topic }
+		if n := len(keep(slices.Concat(d.Offline, d.Refusing), inTopic)); n > 0 {
+			o.Clients = append(o.Clients, rules.IfUnwritable(a.Cluster.View().Topic(topic), n))
+		}
+		if slices.ContainsFunc(d.Lost, inTopic) {
+			o.Clients = append(o.Clients, rules.IfDamaged(topic))
+		}
+	}
+	for _, effect := range o.Clients {
+		o.Reason += "; " + effect
+	}
 }
 
 // ifDownInPaste goes by the in-sync replicas alone. A paste can show that brokers must not stop, but never
@@ -112,14 +159,17 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	if o.judge(d); o.Safe {
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: nothing in the paste is against it, but that shows neither the controller nor whether there are other topics. Give --zookeeper", state.NameBrokers(o.Brokers)))
 	}
+	if a.Cluster.Lacks(state.Assignments) == nil {
+		a.noteClients(o, d)
+	}
 	a.noteHopeless(o, d)
 	return o, nil
 }
 
 // upOf lists those of the brokers that are up.
 func (a *Result) upOf(brokers []int32) (up []int32, err error) {
-	if rules.First(a.Findings, rules.KRaftController) != nil {
-		return nil, source.Unknown(errors.New("a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"))
+	if lack := a.Cluster.Lacks(state.ZooKeeperMode); lack != nil {
+		return nil, source.Unknown(lack)
 	}
 	for _, id := range brokers {
 		switch see := a.Cluster.Lookup(model.BrokerIDPath(id)); {
@@ -128,6 +178,9 @@ func (a *Result) upOf(brokers []int32) (up []int32, err error) {
 		case see.Exists:
 			up = append(up, id)
 		case a.Cluster.View().Hosts(id) == 0:
+			if lack := a.Cluster.Lacks(state.Assignments); lack != nil {
+				return nil, fmt.Errorf("broker %d is not up, and it is not known whether it has replicas: %w", id, lack)
+			}
 			return nil, fmt.Errorf("there is no broker %d", id)
 		}
 	}
@@ -175,8 +228,12 @@ func (o *Outage) assume(unsure []whatif.Shrunk) error {
 			alone = append(alone, p.TopicPartition)
 		}
 	}
-	return fmt.Errorf("cannot tell whether %s may be stopped: %s would be left with one replica in sync (%s), and ZooKeeper does not show %s. Give --ask-brokers, --properties, or --override %[4]s=N",
-		state.NameBrokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), config.MinISR)
+	why := fmt.Sprintf("ZooKeeper does not show %s. Give --ask-brokers, --properties,", config.MinISR)
+	if path := fewest.Lack.Path; path != "" {
+		why = fmt.Sprintf("%s cannot be read, which may set %s. Give --ask-brokers,", path, config.MinISR)
+	}
+	return fmt.Errorf("cannot tell whether %s may be stopped: %s would be left with one replica in sync (%s), and %s or --override %s=N",
+		state.NameBrokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), why, config.MinISR)
 }
 
 // onlyCandidate looks for partitions without a leader that only these brokers could lead.
@@ -208,18 +265,13 @@ func (a *Result) unseen(brokers []int32) error {
 			return fmt.Errorf("it is not known whether broker %d is up: its registration belongs to no session", *f.Broker)
 		}
 	}
-	for _, t := range a.Cluster.ZnodeErrors() {
-		switch ref := model.ParsePath(t.Path); {
-		case t.Refused && t.Path == model.ConfigBrokersPath:
-			if _, given := a.Cluster.Config().Settings.MinISR(); !given {
-				return fmt.Errorf("%s cannot be read, and it may have %s: give --ask-brokers, or --properties if that is only set in the brokers' files", t.Path, config.MinISR)
-			}
-		case ref.Kind == model.TopicZnode, ref.Kind == model.PartitionStateZnode, ref.Kind == model.ConfigEntityZnode && ref.Topic != "":
-			return fmt.Errorf("%s cannot be read, and it may need %s", t.Path, state.NameBrokers(brokers))
-		}
+	// Every secured cluster hides all of /config/brokers. There, a value that was given is worth an assumption.
+	_, given := a.Cluster.Config().Settings.MinISR()
+	if lack := a.Cluster.Lacks(state.BrokerSettings); lack != nil && (!given || lack.Path != model.ConfigBrokersPath) {
+		return fmt.Errorf("cannot tell whether %s may be stopped, because %s is not known: %w", state.NameBrokers(brokers), config.MinISR, lack)
 	}
-	if err := source.Withheld(a.Cluster); err != nil {
-		return fmt.Errorf("%w, and that may change the answer", err)
+	if lack := a.Cluster.Lacks(state.AllFacts); lack != nil {
+		return fmt.Errorf("cannot tell whether %s may be stopped: %w", state.NameBrokers(brokers), lack)
 	}
 	return nil
 }

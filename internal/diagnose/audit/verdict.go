@@ -1,0 +1,59 @@
+package audit
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// Verdict says whether a cluster is healthy. A problem that is certain beats whatever is not known.
+type Verdict struct {
+	Healthy state.Verdict
+	Summary string // of the problems that count; or why it is undecided
+	Assumed string // what Yes rests on
+	// Doubt says why there may be more problems than were found. It is empty if all rules could run.
+	Doubt    string
+	NotKnown []string // what was not looked at, whether that leaves a doubt or not
+}
+
+// Verdict judges the findings of at least this severity. doubts are those of the source, such as a ZooKeeper
+// without a quorum.
+func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
+	v := Verdict{NotKnown: a.Cluster.NotKnown()}
+	known := a.Cluster.Coverage()
+	if paths := known.Paths(state.AllFacts | state.BrokerSettings); paths != nil {
+		v.NotKnown = append(v.NotKnown, "what is in "+model.FirstOf(paths, rules.FewLines, ", ")+", which kstate may not read")
+	}
+	if lack := known.Lacks(healthNeeds); lack != nil {
+		v.Doubt = lack.Error()
+	} else if len(doubts) > 0 {
+		v.Doubt = doubts[0]
+	}
+	switch {
+	case a.hasProblem(least):
+		summary, more := rules.Summary(a.Findings, least)
+		if more > 0 {
+			summary += fmt.Sprintf(" (and %d more: kstate audit)", more)
+		}
+		v.Healthy, v.Summary = state.No, summary
+	case v.Doubt != "":
+		v.Healthy, v.Summary = state.Undecided, "nothing is wrong in what can be read, but that is not certain: "+v.Doubt
+	default:
+		v.Healthy, v.Summary, v.Assumed = state.Yes, "healthy", a.Cluster.Assumed()
+	}
+	return v
+}
+
+// healthNeeds leaves out what a KRaft controller hides while it keeps the states up to date: those show whether
+// the cluster works.
+const healthNeeds = state.AllFacts &^ (state.ZooKeeperMode | state.LiveBrokers)
+
+// hasProblem does not count a znode that kstate could not read: that is no fault of the cluster.
+func (a *Result) hasProblem(least model.Severity) bool {
+	return slices.ContainsFunc(a.Findings, func(f model.Finding) bool {
+		return (f.Severity == model.SeverityError || f.Severity == least) && !f.Is(rules.NoPermission, rules.ReadFailed)
+	})
+}
