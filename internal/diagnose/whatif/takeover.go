@@ -17,10 +17,17 @@ const maxNamed = 12
 // unknown settings, and notes the assumptions without which partitions would have other leaders.
 func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
 	t, err := takeOverAndDo(ctx, f, steps)
-	if err != nil || !t.Starts || t.OfflinePartitionCount == 0 && len(steps) == 0 {
+	if err != nil || !t.Starts {
 		return t, err
 	}
-	for _, alt := range state.Alternatives(f, state.Decode(ctx, f)) {
+	now := state.Decode(ctx, f)
+	if now.Health().Offline == 0 && len(steps) == 0 {
+		return t, nil // there is no election
+	}
+	if paths := now.Coverage().Paths(state.TopicSettings); paths != nil {
+		t.Assumed = append(t.Assumed, "nothing is set in "+model.FirstOf(paths, maxNamed, ", ")+", which could not be read")
+	}
+	for _, alt := range state.Alternatives(f, now) {
 		other, err := takeOverAndDo(ctx, alt.Snapshot, steps)
 		if err != nil {
 			return nil, err
