@@ -68,7 +68,7 @@ const dockerChunk = 16 << 10
 
 // entry reads fields whose message is Kafka's bare message, its whole line, or JSON again.
 func (f fields) entry() entry {
-	message, _, ended := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
+	message, further, ended := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
 	if message = plain(message); !ended && len(f["log"]) == dockerChunk {
 		message = wholeWords(message)
 	}
@@ -89,6 +89,9 @@ func (f fields) entry() entry {
 	case t.hasZone() && !e.outer.hasZone():
 		e.outer = t
 	}
+	if e.level >= model.Warn && e.thrown.first == "" {
+		e.thrown = f.exception(further)
+	}
 	e.origin = cmp.Or(f.first(originNames), e.origin)
 	return e
 }
@@ -97,7 +100,7 @@ func (f fields) entry() entry {
 // prefix of docker or kubectl may come before it.
 func parseJSON(line string) (found []fields, isJSON bool) {
 	i := strings.Index(line[:min(len(line), longestHead)], "{")
-	if i < 0 || !strings.HasPrefix(strings.TrimLeft(line[i+1:], " "), `"`) || parsePattern(line[:i]).text != line[:i] {
+	if i < 0 || !strings.HasPrefix(strings.TrimLeft(line[i+1:], " \n"), `"`) || parsePattern(line[:i]).text != line[:i] {
 		return nil, false
 	}
 	if line[:i] == "[" {
@@ -248,7 +251,7 @@ func (t *table) split(row string) []string {
 	return values
 }
 
-// row takes a line. Of a field with several lines, such as a stack trace, only the first is kept.
+// row takes a line. Of a field with several lines, such as a stack trace, only the first and the exceptions are kept.
 // whole is false while the row goes on, and f is nil if it does not fit the header.
 func (t *table) row(line string) (f fields, whole bool) {
 	odd := strings.Count(line, `"`)%2 == 1
@@ -257,6 +260,9 @@ func (t *table) row(line string) (f fields, whole bool) {
 		t.open = line
 		return nil, false
 	case t.open != "" && !odd:
+		if len(t.open) < keptOfText && matchException(line) != nil {
+			t.open += "\n" + line
+		}
 		return nil, false
 	case t.open != "":
 		line, t.open = t.open+"\n"+line, ""

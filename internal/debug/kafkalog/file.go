@@ -56,6 +56,9 @@ type fileReader struct {
 	pieces   map[string]*pieces // by stream
 	openJSON openJSON
 
+	warnings   map[int64]*warning // by origin
+	lastOrigin int64
+
 	filled, entries, kept int   // lines that are not empty, that have a time, and that matter
 	lost, unleveled       tally // of those that matter
 	collector             bool  // it is the log of the garbage collector
@@ -82,7 +85,7 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		return nil
 	}
 	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone}, lines: f.Lines(keptOfLine),
-		origins: map[string]int64{}, said: map[string]bool{}, pieces: map[string]*pieces{}}
+		origins: map[string]int64{}, said: map[string]bool{}, pieces: map[string]*pieces{}, warnings: map[int64]*warning{}}
 	for {
 		line, err := r.lines.Next()
 		switch {
@@ -121,6 +124,11 @@ func (r *fileReader) take(line string) error {
 		return nil
 	}
 	r.last = lastLine{}
+	if r.openJSON.depth > 0 {
+		if taken, err := r.continueJSON(line); taken || err != nil {
+			return err
+		}
+	}
 	if r.filled++; r.filled <= headerRows && r.entries == 0 && r.table == nil {
 		r.collector = r.collector || collectorLine().MatchString(line[:min(len(line), longestHead)])
 		if r.table = tableOf(line[:min(len(line), keptOfText)]); r.table != nil {
@@ -130,25 +138,13 @@ func (r *fileReader) take(line string) error {
 	if r.table != nil {
 		return r.takeRow(line)
 	}
-	length := len(line)
-	line = r.closeJSON(line)
-	objects, isJSON := parseJSON(line)
-	switch {
-	case isJSON && objects == nil:
-		if len(line) == length { // a line is joined once
-			r.openJSON = openJSON{line, r.lost}
-		}
-		return r.add(entry{text: line})
-	case len(objects) == 1:
-		return r.takeObject(line, objects[0])
-	}
-	for _, f := range objects {
-		if err := r.add(f.entry()); err != nil {
-			return err
-		}
-	}
-	if isJSON {
-		return nil
+	switch objects, isJSON := parseJSON(line); {
+	case objects != nil:
+		return r.takeObjects(line, objects)
+	case isJSON:
+		return r.beginJSON(line)
+	case opensObject(line):
+		return r.beginJSON("{")
 	}
 	if f := parseLogfmt(line); f != nil {
 		return r.addAllOf(line, f.entry())
@@ -163,6 +159,18 @@ func (r *fileReader) take(line string) error {
 	}
 	r.last = r.lastLineOf(line, &e)
 	return r.addAllOf(line, e)
+}
+
+func (r *fileReader) takeObjects(line string, objects []fields) error {
+	if len(objects) == 1 {
+		return r.takeObject(line, objects[0])
+	}
+	for _, f := range objects {
+		if err := r.add(f.entry()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (r *fileReader) takeRow(line string) error {
@@ -187,6 +195,9 @@ func looksLikeController(text string) bool {
 }
 
 func (r *fileReader) add(e entry) error {
+	if r.takeException(&e) {
+		return nil
+	}
 	if e.time.wall == 0 || !e.leveled && !beginsWithSpeaker(e.text) {
 		if looksLikeController(e.text) && !isRestOfMessage(e) {
 			r.lost.add(r.lines.Number)
@@ -198,6 +209,10 @@ func (r *fileReader) add(e entry) error {
 	r.ends.loggerLast, r.ends.lastOpen = r.ends.loggerLast || e.ended, false
 	origins := len(r.origins)
 	index, o := r.originOf(e.origin)
+	r.lastOrigin = index
+	if err := r.release(index); err != nil {
+		return err
+	}
 	o.name(e.text)
 	at := r.timeOf(&e, &o.clock)
 	r.order.takeRun(at, len(r.origins) > origins)
@@ -219,14 +234,22 @@ func (r *fileReader) add(e entry) error {
 	r.kept++
 	r.log.lines++
 	r.coarse = e.time.coarse && (r.coarse || r.kept == 1)
-	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level, opens: at == r.order.began}
+	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level, opens: at == r.order.began, text: e.text}
 	if !e.time.zoned && !o.clock.shown.zoned && len(r.zone.offsets(e.time.wall)) == 1 && o.seemsSetBack(writerOf(e.text), e.time.wall) {
 		x.wentBack = e.time.wall
 	}
-	if r.narrows() && x.wentBack == 0 && !strings.Contains(e.text, r.log.opt.About) {
+	if e.level >= model.Warn {
+		r.warnings[index] = &warning{x, e.thrown}
 		return nil
 	}
-	x.text = strings.Clone(e.text)
+	return r.keep(x)
+}
+
+func (r *fileReader) keep(x record) error {
+	if about := r.log.opt.About; r.narrows() && x.wentBack == 0 && !strings.Contains(x.text, about) && !strings.Contains(x.exception, about) {
+		return nil
+	}
+	x.text = strings.Clone(x.text)
 	return r.log.sorter.add(x)
 }
 

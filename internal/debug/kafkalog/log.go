@@ -21,6 +21,8 @@ type Line struct {
 	Level  model.Level // Trace if the line has none
 	Text   string      // the first line of the message
 	Author string      // who has written the log: "broker 3", or "a broker"
+
+	Exception string // of a warning or an error, with its root cause; may be empty
 }
 
 // Doubt is a reason why the lines may not be the whole truth.
@@ -183,7 +185,10 @@ func (p *player) flush() error {
 		if o := &x.file.order; x.wentBack != 0 && !o.jumbled() && o.ascents > o.descents {
 			p.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s seems to come twice, as when daylight saving time ends, so its lines may be mixed up: set TZ to the brokers' zone", x.file.name, hourOf(x.wentBack)))
 		}
-		if err := p.line(&Line{At: x.at, Level: x.level, Text: x.text, Author: x.author()}); err != nil {
+		if x.apart && x.file.order.reversed() { // it may as well belong to the line after it
+			x.exception = ""
+		}
+		if err := p.line(&Line{At: x.at, Level: x.level, Text: x.text, Author: x.author(), Exception: x.exception}); err != nil {
 			return err
 		}
 	}

@@ -18,6 +18,7 @@ type entry struct {
 	bare    bool   // the message had a field of its own, and no layout
 	origin  string // the pod, host or file that the line is from
 	text    string
+	thrown  exception // if it has come in the same record
 }
 
 var levels = map[string]model.Level{"TRACE": model.Trace, "DEBUG": model.Debug, "INFO": model.Info,

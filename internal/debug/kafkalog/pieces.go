@@ -90,26 +90,16 @@ func (r *fileReader) giveUp(stream string) (err error) {
 	return err
 }
 
-// closeJSON joins an answer of a search with its last brackets, if these have a line of their own.
-func (r *fileReader) closeJSON(line string) string {
-	open := r.openJSON
-	if r.openJSON = (openJSON{}); open.text == "" || strings.Trim(line, "]}") != "" {
-		return line
-	}
-	r.lost = open.lostBefore
-	return open.text + line
-}
-
-// openJSON is a line that can't be read, unless the next one closes its brackets.
-type openJSON struct {
-	text       string
-	lostBefore tally
-}
-
 // finish takes what has waited for more lines.
 func (r *fileReader) finish() (err error) {
+	if r.openJSON.depth > 0 {
+		err = r.endJSON()
+	}
 	for _, stream := range slices.Sorted(maps.Keys(r.pieces)) {
 		err = cmp.Or(err, r.giveUp(stream))
+	}
+	for origin := range r.warnings {
+		err = cmp.Or(err, r.release(origin))
 	}
 	return err
 }

@@ -3,6 +3,8 @@ package kafkalog
 import (
 	"bytes"
 	"strings"
+
+	"kstate/model"
 )
 
 // A question about one topic has no use for nearly all lines of a large log.
@@ -29,7 +31,7 @@ type lastLine struct {
 const withMillis = "0000-00-00?00:00:00?000"
 
 func (r *fileReader) lastLineOf(line string, e *entry) lastLine {
-	if r.log.opt.About == "" || !e.leveled || e.time.wall == 0 || e.time.coarse || !fits(line[len(e.origin):], withMillis) {
+	if r.log.opt.About == "" || !e.leveled || e.level >= model.Warn || e.time.wall == 0 || e.time.coarse || !fits(line[len(e.origin):], withMillis) {
 		return lastLine{}
 	}
 	last := lastLine{second: line[:len(e.origin)+len(withMillis)-3], milli: e.time.wall % second}

@@ -22,38 +22,52 @@ type record struct {
 	opens    bool  // it has the time of order.began
 	wentBack int64 // the wall time, if the clock seems to have been set back before this line
 	text     string
+
+	exception string
+	apart     bool // the exception had a line of its own
 }
 
 func compareRecords(a, b *record) int {
 	return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.number, b.number))
 }
 
-func (r *record) appendTo(out []byte) []byte {
-	var opens int64
-	if r.opens {
-		opens = 1
+func bit(set bool) int64 {
+	if set {
+		return 1
 	}
-	for _, n := range [...]int64{r.at, r.number, r.burst, r.source, int64(r.level), opens, r.wentBack, int64(len(r.text))} {
+	return 0
+}
+
+func (r *record) appendTo(out []byte) []byte {
+	for _, n := range [...]int64{r.at, r.number, r.burst, r.source, int64(r.level), bit(r.opens), bit(r.apart), r.wentBack, int64(len(r.text)), int64(len(r.exception))} {
 		out = binary.AppendVarint(out, n)
 	}
-	return append(out, r.text...)
+	return append(append(out, r.text...), r.exception...)
 }
 
 func (r *record) readFrom(in *bufio.Reader) (err error) {
-	var level, opens, length int64
-	for _, n := range [...]*int64{&r.at, &r.number, &r.burst, &r.source, &level, &opens, &r.wentBack, &length} {
+	var level, opens, apart, textLength, exceptionLength int64
+	for _, n := range [...]*int64{&r.at, &r.number, &r.burst, &r.source, &level, &opens, &apart, &r.wentBack, &textLength, &exceptionLength} {
 		if *n, err = binary.ReadVarint(in); err != nil {
 			return err
 		}
 	}
-	text, err := in.Peek(int(length))
-	r.level, r.opens, r.text = model.Level(level), opens == 1, string(text)
-	in.Discard(len(text))
+	r.level, r.opens, r.apart = model.Level(level), opens == 1, apart == 1
+	if r.text, err = readText(in, textLength); err != nil {
+		return err
+	}
+	r.exception, err = readText(in, exceptionLength)
 	return err
 }
 
+func readText(in *bufio.Reader, length int64) (string, error) {
+	text, err := in.Peek(int(length))
+	defer in.Discard(len(text))
+	return string(text), err
+}
+
 // recordBytes is about the memory of a record without its text.
-const recordBytes = 96
+const recordBytes = 120
 
 // sorter is an external merge sort.
 type sorter struct {
@@ -71,7 +85,7 @@ func (s *sorter) add(r record) error {
 	}
 	s.records = append(s.records, r)
 	s.count++
-	if s.used += recordBytes + len(r.text); s.used > s.memory {
+	if s.used += recordBytes + len(r.text) + len(r.exception); s.used > s.memory {
 		return s.spill()
 	}
 	return nil
