@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/paste"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/debug/replay"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 )
@@ -17,10 +18,12 @@ import (
 // would take a missing znode for a fact.
 var readPastes = []string{"state", "audit", "check", "why", "topics list", "topics describe", "elect preview", "export", "lab"}
 
-// loadTree reads --tree: a tree file or a paste.
+// loadTree reads --tree: a tree file, a bundle or a paste.
 func loadTree(inv *invocation) (*state.Snapshot, error) {
 	name := inv.text("tree")
-	read, err := untilInterrupted(inv, func() (*paste.Result, error) { return userfile.Parse(inv.file(name), limit.Tree, paste.Read) })
+	read, err := untilInterrupted(inv, func() (*paste.Result, error) {
+		return userfile.Parse(replay.TreeOf(inv.file(name)), limit.Tree, paste.Read)
+	})
 	if errors.Is(err, userfile.ErrDirectory) {
 		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, give --zookeeper-data", name, err)
 	}

@@ -8,6 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"os/user"
+	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -22,6 +24,8 @@ type Source struct {
 	stream io.Reader
 	kept   *io.SectionReader // see File.Keep
 	board  context.Context   // see Counted; may be nil
+
+	ignored []string // see Ignoring
 }
 
 // Path is the file or directory with this name.
@@ -33,6 +37,12 @@ func Stream(name string, r io.Reader) Source { return Source{Name: name, stream:
 // Beside is another file on disk. ok is false if this one is not on disk.
 func (s Source) Beside(path string) (other Source, ok bool) {
 	return Path(path).Counted(s.board), s.path != ""
+}
+
+// Ignoring is the same source, in which Parse passes over the files of an archive that have these names.
+func (s Source) Ignoring(names ...string) Source {
+	s.ignored = names
+	return s
 }
 
 // IsDir reports whether it is a directory.
@@ -80,6 +90,9 @@ func only[T any](s Source, read func(*File) (T, error)) (out T, err error) {
 	err = Walk(s, func(f *File) error {
 		if f.Format == Link {
 			none = errLink
+			return nil
+		}
+		if f.Name != s.Name && slices.Contains(s.ignored, filepath.Base(f.Name)) {
 			return nil
 		}
 		switch names = append(names, strings.TrimPrefix(f.Name, s.Name+"/")); {

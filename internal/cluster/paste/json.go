@@ -15,7 +15,7 @@ import (
 type metadataJSON struct {
 	ControllerID *int32
 	Brokers      *[]struct {
-		ID   int32
+		ID   *int32
 		Name string
 	}
 	Topics []struct {
@@ -26,6 +26,23 @@ type metadataJSON struct {
 		Deleting       bool
 		Partitions     []partitionJSON
 	}
+}
+
+// understood is false for the document of another tool that has brokers or topics, too.
+func (m *metadataJSON) understood() bool {
+	if m.Brokers != nil {
+		for _, b := range *m.Brokers {
+			if b.ID == nil || b.Name == "" {
+				return false
+			}
+		}
+	}
+	for _, t := range m.Topics {
+		if t.Partitions != nil || t.Error != "" || t.PartitionCount > 0 {
+			return true
+		}
+	}
+	return m.Topics != nil && len(m.Topics) == 0
 }
 
 type partitionJSON struct {
@@ -69,10 +86,12 @@ func (t *text) readJSON(in io.Reader) error {
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("it begins like the output of kcat -L -J, but is cut off")
 	case err != nil:
-		return errors.New("it begins like the output of kcat -L -J, but is damaged, or from another tool")
+		return errors.New("it begins like the output of kcat -L -J, but is damaged, or from another tool. " + giveCluster)
+	case !m.understood():
+		return errors.New("this JSON is neither a tree file nor the output of kcat -L -J. " + giveCluster)
 	}
 	rest, _ := io.ReadAll(io.LimitReader(io.MultiReader(decoder.Buffered(), in), limit.PastedLine.Max)) // package userfile reports an error itself
-	if strings.Contains(strings.ToLower(string(rest)), "leader") {
+	if strings.Contains(strings.ToLower(string(rest)), "leader") || otherLine(string(rest)) != nil {
 		t.skip("what follows the first JSON document")
 	}
 	t.putJSON(&m)
@@ -101,8 +120,8 @@ func (c *cluster) putJSON(m *metadataJSON) {
 	}
 	c.beginBrokers(len(*m.Brokers))
 	for _, b := range *m.Brokers {
-		if b.ID >= 0 {
-			c.brokers[b.ID] = b.Name
+		if *b.ID >= 0 {
+			c.brokers[*b.ID] = b.Name
 		}
 	}
 	if m.ControllerID != nil {

@@ -30,15 +30,12 @@ const mailHeadSize = 64 << 10
 var (
 	jsonStart     = lazy.Regexp(`^\s*\{`)
 	metadataStart = lazy.Regexp(`^\s*\{\s*"(originating_broker|query|controllerid|brokers|topics)"\s*:\s*[^\s"]`)
-	znodeStart    = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|partitions"\s*:\s*\{)`)
-	planStart     = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
+	treeStart     = lazy.Regexp(`^\s*\{\s*"(format|znodes|chroot|config|broker_settings|broker_answers)"\s*:`)
 
 	// quotedPrintable finds the encoding of a mail's source, in places where no tool prints it.
 	quotedPrintable = lazy.Regexp(`(?m)\.[a-z]+=3D|(?:Configs|Isr|isrs):=20$|=09Topic:`)
 
 	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that has failed, or has found no such partition")
-	errZnode = errors.New("this is one znode, as zkCli or zookeeper-shell prints it, and no cluster. Give the output of kafka-topics --describe, or a file from kstate export")
-	errPlan  = errors.New("this is a plan, and no cluster. kstate reassign reads one with --reassignment-json-file, kstate elect run with --path-to-json-file")
 )
 
 // Read reads a tree file or a paste.
@@ -58,25 +55,19 @@ func Read(r io.Reader) (*Result, error) {
 		return nil, err
 	}
 	switch {
+	case t.tree != nil:
+		return &Result{Snapshot: t.tree}, nil
 	case len(t.topics) > 0 || t.listsBrokers():
+		if !t.looksForOther() {
+			t.skip("line %d begins %s", t.otherAt, t.other.name)
+		}
 		return t.result()
 	case len(t.skipped) > 0:
 		return nil, errors.New("no partition in it can be read: " + t.skipped[0])
 	case t.other != nil:
-		return nil, t.other
+		return nil, t.other.refusal()
 	}
-	return nil, errors.New("this is not a tree file from kstate export, nor the output of kafka-topics --describe or kcat -L with a partition in it")
-}
-
-// otherJSON names the documents that are given for a cluster by mistake.
-func otherJSON(head []byte) error {
-	switch {
-	case znodeStart().Match(head):
-		return errZnode
-	case planStart().Match(head):
-		return errPlan
-	}
-	return nil
+	return nil, errors.New("this is not a tree file from kstate export, nor the output of kafka-topics --describe or kcat -L with a partition in it. " + giveCluster)
 }
 
 // text reads a paste line by line. One paste may have the output of several commands.
@@ -86,22 +77,27 @@ type text struct {
 	entry   entry       // of a description, until no more lines can belong to it
 	listed  wrappedLine // the same of kcat
 	listing listing
-	margin  margin // of the last entry or partition
-	other   error  // what the text is, if it is no paste
+	margin  margin          // of the last entry or partition
+	other   *otherOutput    // the first in the text
+	otherAt int             // its line
+	tree    *state.Snapshot // if the text turns out to be around a tree file
 }
 
-func (t *text) read(in *bufio.Reader) error {
+func (t *text) read(in *bufio.Reader) (err error) {
 	head, _ := in.Peek(mailHeadSize)
 	encoded := bytes.Contains(head, []byte("=")) && quotedPrintable().Match(head)
 	for {
 		t.line++
 		if head, _ := in.Peek(headSize); opensObject(head) {
-			if metadataStart().Match(head) {
+			switch other := otherJSON(head); {
+			case other != nil:
+				t.noteOther(other)
+			case metadataStart().Match(head):
 				t.end()
 				return t.readJSON(in)
-			}
-			if other := otherJSON(head); other != nil {
-				t.other = other
+			case treeStart().Match(head) && len(t.topics) == 0 && t.entry.line == 0:
+				t.tree, err = state.ReadSnapshot(&fenced{in: in})
+				return err
 			}
 		}
 		line, err := readLine(in, encoded)
@@ -166,9 +162,9 @@ var noBreakSpaces = strings.NewReplacer("\u00a0", " ", "\u2003", " ", "\u200b", 
 func (t *text) add(line string) {
 	switch {
 	case t.addDescription(line), t.addKcat(line):
-	case strings.HasPrefix(line, "cZxid = "), strings.HasPrefix(line, "WatchedEvent "), strings.HasPrefix(line, "[zk: "):
-		t.other = errZnode
 	case strings.Contains(line, "Error while executing topic command"), strings.HasPrefix(line, "% ERROR"):
 		t.skip("line %d is an error of the tool", t.line)
+	case t.looksForOther():
+		t.noteOther(otherLine(line))
 	}
 }

@@ -1,6 +1,7 @@
 package paste
 
 import (
+	"io"
 	"slices"
 	"strings"
 
@@ -101,3 +102,24 @@ func (m margin) cut(line string) string {
 
 // rest is the text of a line that may continue the one before it.
 func (m margin) rest(line string) string { return strings.TrimLeft(m.cut(line), quoting) }
+
+// fenced reads JSON up to the line that closes a code block. No line of JSON begins with its marks.
+type fenced struct {
+	in             io.Reader
+	inLine, closed bool
+}
+
+func (f *fenced) Read(p []byte) (int, error) {
+	if f.closed {
+		return 0, io.EOF
+	}
+	n, err := f.in.Read(p)
+	for i, b := range p[:n] {
+		if !f.inLine && (b == '`' || b == '~') {
+			f.closed = true
+			return i, io.EOF
+		}
+		f.inLine = b != '\n' && (f.inLine || b != ' ')
+	}
+	return n, err
+}

@@ -30,6 +30,11 @@ const (
 	pastFile     = "past.jsonl"
 )
 
+// TreeOf is the tree file in a bundle. Any other source stays as it is.
+func TreeOf(s userfile.Source) userfile.Source {
+	return s.Ignoring(versionsFile, findingsFile, pastFile)
+}
+
 // The versions of the format of bundles. A bundle has the lowest one that can hold it.
 const (
 	firstBundleFormat    = 1

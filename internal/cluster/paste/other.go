@@ -1,0 +1,80 @@
+package paste
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/internal/lazy"
+)
+
+// otherOutput is something that is given for a cluster by mistake.
+type otherOutput struct {
+	name   string
+	advice string
+	signs  []string // one of its lines has one of them
+}
+
+const giveCluster = "Give the output of kafka-topics --bootstrap-server HOST:PORT --describe, or a file from kstate export --zookeeper HOST:PORT --out FILE"
+
+var (
+	planOutput  = &otherOutput{name: "a plan", advice: "kstate reassign reads one with --reassignment-json-file, kstate elect run with --path-to-json-file"}
+	znodeOutput = &otherOutput{"the output of zkCli or zookeeper-shell, with one znode at a time", giveCluster,
+		[]string{"cZxid = ", "WatchedEvent state:", "[zk: ", "Welcome to ZooKeeper!"}}
+	logDirsOutput = &otherOutput{"the output of kafka-log-dirs",
+		"It has no leaders and no ISR. To find failed log directories, run kstate audit --zookeeper HOST:PORT --ask-brokers",
+		[]string{"Querying brokers for log directories", `"logDirs"`}}
+
+	otherOutputs = []*otherOutput{znodeOutput, logDirsOutput,
+		{"the output of kafka-consumer-groups", giveCluster, []string{"CURRENT-OFFSET", "COORDINATOR (ID)"}},
+		{"the output of kafka-configs", giveCluster, []string{"onfigs for topic ", "onfigs for broker", " sensitive=false synonyms="}},
+		{"the output of kafka-reassign-partitions --verify or --list", "To see why a reassignment waits, run kstate reassign --list --zookeeper HOST:PORT",
+			[]string{"Status of partition reassignment", "Current partition reassignments:"}},
+		{"the output of kafka-metadata-quorum", "To follow a migration to KRaft, run kstate migrate status --zookeeper HOST:PORT", []string{"CurrentVoters:", "LastCaughtUpTimestamp"}},
+		{"the output of kafka-broker-api-versions", giveCluster, []string{"[usable: "}},
+		{"the output of kafka-acls", giveCluster, []string{"Current ACLs for resource"}},
+		{"the status of a ZooKeeper server", giveCluster, []string{"Zookeeper version: ", "zk_server_state", "Sessions with Ephemerals"}},
+		{"a log of Kafka's", "Read it with kstate replay --from-state-change-log FILE", []string{"(state.change.logger)", "(kafka.controller.", "(kafka.server.", "(kafka.cluster."}},
+	}
+
+	znodeStart   = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|jmx_port|removing_replicas|topic_id|partitions"\s*:\s*\{)`)
+	planStart    = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
+	logDirsStart = lazy.Regexp(`^\s*\{\s*("version"\s*:\s*\d+,\s*)?"brokers"\s*:\s*\[\s*\{\s*"(broker|logDirs)"`)
+)
+
+func (o *otherOutput) refusal() error {
+	return fmt.Errorf("this is %s, which kstate does not read as a cluster. %s", o.name, o.advice)
+}
+
+// otherJSON goes by the beginning of a document; nil if it does not know it.
+func otherJSON(head []byte) *otherOutput {
+	switch {
+	case znodeStart().Match(head):
+		return znodeOutput
+	case planStart().Match(head):
+		return planOutput
+	case logDirsStart().Match(head):
+		return logDirsOutput
+	}
+	return nil
+}
+
+// otherLine is nil for a line that has no sign.
+func otherLine(line string) *otherOutput {
+	for _, o := range otherOutputs {
+		for _, sign := range o.signs {
+			if strings.Contains(line, sign) {
+				return o
+			}
+		}
+	}
+	return nil
+}
+
+// looksForOther is true until the text is known to have something that may show a fault.
+func (t *text) looksForOther() bool { return t.other == nil || t.other == planOutput }
+
+func (t *text) noteOther(o *otherOutput) {
+	if o != nil && t.looksForOther() {
+		t.other, t.otherAt = o, t.line
+	}
+}
