@@ -15,6 +15,8 @@ func historyCommand() *cobra.Command {
 		Short: "List each change of a partition's leader and ISR: when, and who made it",
 		Long: `It reads what kstate replay reads: a journal or a bundle (FILE), ZooKeeper's data, also while the server runs, or Kafka's logs. To see the whole cluster at one of the changes, give its time or zxid to kstate replay --at.
 
+From Kafka's logs it also lists the warnings and errors about the partition, such as a failed election. Their type is failure, and they have no leader or isr.
+
 With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr, and as far as the source knows them who, zxid and session. Lines with doubt say what is damaged or missing.
 
 Exit codes: 0 everything is known; 1 the partition is not in this past; 3 something is damaged, missing or uncertain.`,

@@ -16,7 +16,7 @@ import (
 // Line is a record as it is printed, and as a bundle keeps it.
 type Line struct {
 	At          int64   `json:"at"`   // ms since 1970
-	Type        string  `json:"type"` // transition, event, input, step, write, leadership or doubt
+	Type        string  `json:"type"` // transition, event, input, step, write, leadership, failure or doubt
 	What        string  `json:"what"`
 	Who         string  `json:"who,omitempty"`
 	Zxid        string  `json:"zxid,omitempty"`
@@ -84,6 +84,8 @@ func (l *Line) Spans() []term.Span {
 	switch {
 	case l.Doubt != "":
 		return term.Warn.Each("! " + l.What)
+	case l.Type == "failure":
+		what.Style = term.Warn
 	case l.Leader != nil && *l.Leader == model.NoLeader:
 		what.Style = term.Removed
 	}
@@ -101,11 +103,12 @@ func (l *Line) Spans() []term.Span {
 }
 
 // Leadership passes each change of a partition's leader or ISR within a span, after how they were at its
-// beginning, and all doubts. found is false if the source does not know the partition then.
+// beginning, the failures that name it, and all doubts. found is false if the source does not know the partition then.
 func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line) error) (found bool, err error) {
 	var was *model.LeaderIsrAndControllerEpoch
 	var cause *Entry // the one before; nil at the beginning
 	p := &Player{to: span.To}
+	failures := newFailureList(tp, print)
 	look := func() error {
 		is := p.stage.leadership(tp)
 		if is == was || is != nil && was != nil && is.Leader == was.Leader && is.LeaderEpoch == was.LeaderEpoch && slices.Equal(is.ISR, was.ISR) {
@@ -120,7 +123,7 @@ func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line
 		}
 		l.lead(is)
 		was, found = is, true
-		return print(l)
+		return cmp.Or(failures.flush(), print(l))
 	}
 	p.settled = func(step model.Step, r model.Result) { // other records may have come while it waited
 		if call, ok := step.(*model.Call); ok && cause != nil && p.err == nil {
@@ -132,13 +135,17 @@ func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line
 			err = look()
 			cause = e
 		}
+		if e.At >= span.From && failures.concerns(e) {
+			found = true
+			return cmp.Or(err, failures.add(e))
+		}
 		if e.Doubt != "" {
 			return cmp.Or(err, print(lineOf(e)))
 		}
 		return err
 	}
 	if err = p.play(s); err == nil {
-		err = look()
+		err = cmp.Or(look(), failures.flush())
 	}
 	return found, err
 }

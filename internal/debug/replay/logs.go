@@ -29,7 +29,8 @@ func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.
 	}
 	var once sync.Once
 	s.Play = func(p *Player) error {
-		k := &kafka{partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{}}
+		k := &kafka{partialCluster: newPartialCluster(), p: p, unreached: map[link]int64{}, cutOff: map[string]bool{},
+			authors: map[string]*author{}, deleted: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{}}
 		p.stage, p.remark = k, strings.Join(log.Notes, "; ")
 		copies, err := log.Play(ctx, func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) {
 			if p.to == 0 || d.At <= p.to {
@@ -41,6 +42,9 @@ func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.
 		}
 		if k.settleProposal(); err == nil && p.count == 0 && p.err == nil {
 			return fmt.Errorf("%s: no line says what a controller did; give the state-change.log and controller.log of all brokers", s.Name)
+		}
+		if err == nil {
+			k.reportUnreached()
 		}
 		return err
 	}

@@ -16,6 +16,8 @@ type author struct {
 
 var authorHead = lazy.Regexp(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
 
+const seenByBroker = "seen by broker "
+
 // mostAuthors is more than the brokers and epochs of a real log.
 const mostAuthors = 1000
 
@@ -32,7 +34,7 @@ func (k *kafka) authorOf(text string) *author {
 	}
 	a := &author{length: len(m[0]), who: "controller " + m[2]}
 	if m[1] == "Broker" {
-		a.who = "seen by broker " + m[2]
+		a.who = seenByBroker + m[2]
 	} else if m[3] != "" {
 		a.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(m[2]), Epoch: number(m[3])}
 	}

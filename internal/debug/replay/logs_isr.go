@@ -73,7 +73,9 @@ func (k *kafka) readLeaderLine(text string) bool {
 		c.to, c.version = numbers(written[1]), number(written[2])
 		k.changeISR(c)
 	default:
-		k.remark(c.tp.String()+": ZooKeeper refused a change of the ISR, because somebody else had written the state", nil)
+		what := c.tp.String() + ": ZooKeeper refused a change of the ISR, because somebody else had written the state"
+		k.entry.failure = &failure{logged: what, what: what, meaning: what}
+		k.remark(what, nil)
 	}
 	return true
 }

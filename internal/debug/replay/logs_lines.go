@@ -21,6 +21,9 @@ type kafka struct {
 	authors map[string]*author // by the heads of lines
 	deleted map[string]bool    // topics whose leader epochs may begin at 0 again
 
+	unreached map[link]int64  // since when, in ms since 1970
+	cutOff    map[string]bool // the authors that have lost contact with ZooKeeper
+
 	proposed *isrChange                                                  // see readLeaderLine
 	isrOnly  map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch // see unnamedLeader
 	lastSaid struct {                                                    // see remarkOnce
@@ -49,13 +52,12 @@ var lineRules = newTextRules([]textRule{
 	{"replica leader election ", expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
 	{"updated assignment of partition ", expression(`^` + partitionName), (*kafka).reassigned},
 	{"ISR for partition ", expression(`^` + partitionName + ` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated},
+	{" for sending state change requests", expression(`^`), (*kafka).reached},
 	{"esigned", expression(`^(?: as the controller)?$`), (*kafka).resigned},
 	{"Partition ", format("%p state changed to"), (*kafka).leadershipNamed},
 	{"for partition ", format("%p"), (*kafka).leadershipNamed},
 	{"for partition ", format("being reassigned %p"), (*kafka).leadershipNamed},
 })
-
-var failedElection = lazy.Regexp(`for partition ` + partitionName + ` from OfflinePartition to OnlinePartition`)
 
 // longestText is how much of a line a record keeps.
 const longestText = 400
@@ -79,11 +81,7 @@ func (k *kafka) read(l *kafkalog.Line) {
 	}
 	if l.Level >= model.Warn {
 		k.settleProposal()
-		k.step(&model.Log{Logger: "kafka", Level: l.Level, Text: shortened(text)})
-		if m := failedElection().FindStringSubmatch(text); m != nil { // below TRACE, nothing else says that it is offline
-			k.meet(partitionOf(m[1]))
-			k.PutPartitionState(partitionOf(m[1]), model.OfflinePartition)
-		}
+		k.readFailure(l.Level, text, l.Exception)
 		return
 	}
 	if rule, m := lineRules.match(text); rule != nil {
@@ -243,11 +241,14 @@ func (k *kafka) brokersListed(text string, m []string) {
 		k.PutBroker(model.Broker{ID: id})
 	}
 	k.listed = true
+	live := k.LiveOrShuttingDown()
+	k.stopTrying(func(l link) bool { return !slices.Contains(live, l.broker) })
 }
 
 func (k *kafka) elected(text string, m []string) {
 	k.remark(text, nil)
 	k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(strings.Fields(text)[0]), Epoch: number(m[1])}
+	k.stopTrying(func(l link) bool { return l.controller != k.controller.ID })
 }
 
 func (k *kafka) deletionsQueued(text string, m []string) {

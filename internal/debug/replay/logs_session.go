@@ -15,6 +15,7 @@ var sessionRules = newTextRules([]textRule{
 	{"Unable to reconnect to ZooKeeper service, session ", expression(`^\w+ has expired`), (*kafka).expired},
 	{"zookeeper state changed ", expression(`^\(Expired\)`), (*kafka).expired},
 	{"] Session expired", expression(`^\.`), (*kafka).expired},
+	{"Session establishment complete on server", expression(`^`), (*kafka).reconnected},
 	{"re-registering broker info in ZK for broker ", expression(`^(\d+)`), (*kafka).registersAgain},
 	{"Registered broker ", expression(`^(\d+) at path`), (*kafka).registered},
 })
@@ -41,11 +42,20 @@ func (k *kafka) remarkOnce(text string) {
 }
 
 func (k *kafka) silence(who string, m []string) {
+	k.cutOff[who] = true
 	k.remarkOnce(fmt.Sprintf("%s heard nothing from ZooKeeper for %.1f s: either it stalled (a garbage collection, for example), or ZooKeeper or the network did", who, float64(number(m[1]))/1000))
 }
 
 func (k *kafka) expired(who string, _ []string) {
+	k.cutOff[who] = true
 	k.remarkOnce("the ZooKeeper session of " + who + " expired, so the cluster counts it as down")
+}
+
+func (k *kafka) reconnected(who string, _ []string) {
+	if k.cutOff[who] {
+		delete(k.cutOff, who)
+		k.remark(who+" is connected to ZooKeeper again", nil)
+	}
 }
 
 func (k *kafka) registersAgain(_ string, m []string) {

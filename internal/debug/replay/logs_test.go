@@ -34,7 +34,8 @@ func TestChangesOfAnISRWithoutTheLeader(t *testing.T) {
 		"leader of 2.7": {[]string{created, leader + "ISR updated from AlterIsr to 5 and version updated to [1]"}, []string{first, "1 " + shrunk}},
 		"both of 3.x": {[]string{created, shrinking, controller + "[5] and zkVersion updated to [1]", leader + "ISR updated to 5 (under-min-isr) and version updated to 1", leader + "ISR updated to 5,6  and version updated to 2"},
 			[]string{first, "1 " + shrunk, "4 " + grown}},
-		"refused":         {[]string{created, shrinking, leader + "Cached zkVersion [0] not equal to that in zookeeper, skip updating ISR"}, []string{first}},
+		"refused": {[]string{created, shrinking, leader + "Cached zkVersion [0] not equal to that in zookeeper, skip updating ISR"},
+			[]string{first, "2 a-2: ZooKeeper refused a change of the ISR, because somebody else had written the state"}},
 		"a former leader": {[]string{created, "INFO [Partition a-2 broker=6] Shrinking ISR from 6,5 to 6"}, []string{first}},
 	} {
 		var got []string

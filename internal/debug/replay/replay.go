@@ -28,6 +28,8 @@ type Entry struct {
 	model.Record
 	Who   string // empty if that is not known
 	Doubt string // the kind, if the record says what is damaged or missing: torn, damaged, missing, ...
+
+	failure *failure // if it is a warning or an error in Kafka's logs
 }
 
 // clusterState is the cluster while a source is played.

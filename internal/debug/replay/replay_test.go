@@ -279,7 +279,7 @@ func TestTheOldestReleases(t *testing.T) {
 					if l.Leader != nil {
 						out = append(out, fmt.Sprint(*l.Leader, " in epoch ", *l.LeaderEpoch))
 					}
-					if l.Who == "" {
+					if l.Who == "" && l.Type != "failure" {
 						t.Errorf("%s: nobody did this: %v", dir, l)
 					}
 				}

@@ -1,0 +1,84 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"kstate/internal/lazy"
+	"kstate/model"
+)
+
+// failureList prints the failures of one partition. A broker may log one for every request, so
+// repetitions are only counted.
+type failureList struct {
+	tp    model.TopicPartition
+	name  *regexp.Regexp
+	print func(*Line) error
+	open  []*repetition
+}
+
+type repetition struct {
+	key   string
+	count int
+	last  Line
+}
+
+// maxRepetitions is how many different failures are counted at a time.
+const maxRepetitions = 100
+
+func newFailureList(tp model.TopicPartition, print func(*Line) error) *failureList {
+	name := fmt.Sprintf(`(?:^|[^\w.-])%s-%d\.?(?:$|[^\w.-])|\[%[1]s,%[2]d\]`, regexp.QuoteMeta(tp.Topic), tp.Partition)
+	return &failureList{tp: tp, name: regexp.MustCompile(name), print: print}
+}
+
+// concerns leaves out the warnings that only list the partition among others.
+func (l *failureList) concerns(e *Entry) bool {
+	f := e.failure
+	switch {
+	case f == nil || !strings.Contains(f.logged, l.tp.Topic):
+		return false
+	case f.level == model.Error || f.meaning != "":
+		return l.name.MatchString(f.logged)
+	}
+	m := failedPartition().FindStringSubmatch(f.logged)
+	return m != nil && partitionOf(m[1]) == l.tp
+}
+
+// counter is what differs from one repetition to the next.
+var counter = lazy.Regexp(`(?i)(?:correlation ?id|offset|position|size)[ =:]*\d+`)
+
+func (l *failureList) add(e *Entry) error {
+	line := Line{At: e.At, Type: "failure", Subject: l.tp.String(), Who: e.Who, What: e.failure.what}
+	key := e.Who + counter().ReplaceAllString(line.What, "")
+	for _, r := range l.open {
+		if r.key == key {
+			r.count++
+			r.last = line
+			r.last.What = cmp.Or(e.failure.meaning, line.What)
+			return nil
+		}
+	}
+	if len(l.open) == maxRepetitions {
+		if err := l.flush(); err != nil {
+			return err
+		}
+	}
+	l.open = append(l.open, &repetition{key: key})
+	return l.print(&line)
+}
+
+// flush prints the last of each failure that was repeated.
+func (l *failureList) flush() (err error) {
+	slices.SortStableFunc(l.open, func(a, b *repetition) int { return cmp.Compare(a.last.At, b.last.At) })
+	for _, r := range l.open {
+		if r.count > 0 {
+			r.last.What = fmt.Sprintf("repeated %s, last at this time: %s", model.Plural(r.count, "time"), r.last.What)
+			err = cmp.Or(err, l.print(&r.last))
+		}
+	}
+	l.open = nil
+	return err
+}

@@ -1,0 +1,61 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/lazy"
+)
+
+// Whether a controller has reached a broker after it has warned of it. Kafka: RequestSendThread.
+
+type link struct{ controller, broker int32 }
+
+var linkLine = lazy.Regexp(`Controller (\d+)(?:'s connection to broker| connected to| epoch \d+ fails to send .* to broker) \S+ \(id: (\d+) `)
+
+func linkIn(text string) (l link, ok bool) {
+	if !strings.Contains(text, " (id: ") {
+		return l, false
+	}
+	m := linkLine().FindStringSubmatch(text)
+	if m == nil {
+		return l, false
+	}
+	return link{number(m[1]), number(m[2])}, true
+}
+
+// noteUnreached takes any warning.
+func (k *kafka) noteUnreached(text string) {
+	if l, ok := linkIn(text); ok && k.unreached[l] == 0 {
+		k.unreached[l] = k.entry.At
+	}
+}
+
+func (k *kafka) reached(text string, _ []string) {
+	if l, ok := linkIn(text); ok && k.unreached[l] != 0 {
+		took := time.Duration(k.entry.At-k.unreached[l]) * time.Millisecond
+		delete(k.unreached, l)
+		k.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over", l.controller, l.broker, took), nil)
+	}
+}
+
+// stopTrying forgets links that are no longer needed.
+func (k *kafka) stopTrying(gone func(link) bool) {
+	maps.DeleteFunc(k.unreached, func(l link, _ int64) bool { return gone(l) })
+}
+
+// reportUnreached is for the end of the logs.
+func (k *kafka) reportUnreached() {
+	k.entry = Entry{}
+	k.entry.At = k.p.at
+	byIDs := func(a, b link) int {
+		return cmp.Or(cmp.Compare(a.controller, b.controller), cmp.Compare(a.broker, b.broker))
+	}
+	for _, l := range slices.SortedFunc(maps.Keys(k.unreached), byIDs) {
+		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning", l.controller, l.broker), nil)
+	}
+}
