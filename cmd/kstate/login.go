@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"kstate/internal/config"
 	"kstate/internal/kafka/jaas"
 	"kstate/internal/kafka/security"
 	"kstate/internal/userfile"
@@ -27,7 +28,7 @@ func loginFlags() flags {
 
 // loginFiles has what an invocation has read to connect. A file may be a pipe, and so is read once.
 type loginFiles struct {
-	properties map[string]map[string]string // by the name of the file
+	properties map[string][]config.Process // by the name of the file
 	java       *security.Java
 	client     *security.Channel // of --command-config
 }

@@ -25,7 +25,8 @@ func TestTheAddressInABrokersProperties(t *testing.T) {
 	if r := kstateWith(t, here, "migrate", "check", "--json", "--properties", "-", "--properties", nowhere); !strings.Contains(r.out, `"outcome"`) {
 		t.Errorf("the first of two files: %+v", r)
 	}
-	kstateWith(t, "KAFKA_ZOOKEEPER_CONNECT="+address, "state", "--properties", "-").check(t, exitUsage, "", "has no zookeeper.connect")
+	kstateWith(t, "KAFKA_ZOOKEEPER_CONNECT="+address, "state", "--properties", "-").check(t, exitOK, "", "")
+	kstateWith(t, "broker.id=1", "state", "--properties", "-").check(t, exitUsage, "", "has no zookeeper.connect")
 }
 
 func TestWhereZooKeepersTLSComesFrom(t *testing.T) {

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
 )
@@ -82,11 +84,15 @@ func askedBrokers(inv *invocation) (*client.Client, error) {
 // processes reads the files in --properties.
 func processes(inv *invocation) (list []migrate.Process, err error) {
 	for _, name := range inv.given["properties"] {
-		values, err := inv.properties("properties", name)
+		inFile, err := inv.properties("properties", name)
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, migrate.Process{Name: name, Settings: values, Secrets: true})
+		understood, err := migrate.ProcessesOf(name, inFile)
+		if err != nil {
+			return nil, source.Unknown(fmt.Errorf("--properties %w", err))
+		}
+		list = append(list, understood...)
 	}
 	return list, nil
 }

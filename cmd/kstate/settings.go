@@ -24,39 +24,50 @@ func overrideFlag() flags {
 	return repeated(text("override", "KEY=VALUE", "one setting; it wins over --properties"))
 }
 
-// properties reads a properties file that a flag names.
-func (inv *invocation) properties(flag, name string) (map[string]string, error) {
-	if values, ok := inv.files.properties[name]; ok {
-		return values, nil
+// properties reads a properties file that a flag names. That of --properties may instead have the
+// variables of containers. There is at least one process.
+func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
+	if list, ok := inv.files.properties[name]; ok {
+		return list, nil
 	}
 	file, err := userfile.Parse(inv.file(name), limit.SmallFile, config.ParseProperties)
+	list := []config.Process{{Values: file.Values}}
+	if err == nil && flag == "properties" {
+		list, err = file.Processes()
+	}
 	if err != nil {
 		return nil, fmt.Errorf("--%s %s: %w", flag, name, err)
 	}
 	if inv.files.properties == nil {
-		inv.files.properties = map[string]map[string]string{}
+		inv.files.properties = map[string][]config.Process{}
 	}
-	values := file.Values
-	inv.files.properties[name] = values
+	inv.files.properties[name] = list
 	for _, s := range file.Swallowed {
 		inv.say(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two", flag, name, s.Name, s.Line))
 	}
-	for _, key := range slices.Sorted(maps.Keys(values)) {
-		meant := config.Meant(key)
-		if _, alsoThere := values[meant]; meant != "" && !alsoThere {
-			inv.say(fmt.Sprintf("--%s %s: %s is no setting, so it has no effect; did you mean %s?", flag, name, key, meant))
+	for _, p := range list {
+		for _, key := range slices.Sorted(maps.Keys(p.Values)) {
+			meant := config.Meant(key)
+			if _, alsoThere := p.Values[meant]; meant != "" && !alsoThere {
+				inv.say(fmt.Sprintf("--%s %s: %s is no setting, so it has no effect; did you mean %s?", flag, name, key, meant))
+			}
 		}
 	}
-	return values, nil
+	return list, nil
 }
 
 // settingsIn reads the file that a flag names, and resolves its providers.
 func settingsIn(inv *invocation, flag, name string) (*config.Broker, error) {
-	values, err := inv.properties(flag, name)
+	list, err := inv.properties(flag, name)
 	if err != nil {
 		return nil, err
 	}
-	return config.OfFile("--"+flag+" "+name, values), nil
+	origin := "--" + flag + " " + name
+	broker, err := config.OneBroker(list)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", origin, err)
+	}
+	return config.OfFile(origin, broker.Values), nil
 }
 
 // securitySettings are those for TLS and SASL in the file that a flag names.
@@ -119,10 +130,17 @@ func (inv *invocation) addAddress() error {
 // without these flags.
 func brokerSettings(inv *invocation) (*config.Broker, error) {
 	b, err := readSettings(inv)
-	if err == nil && inv.has("properties") && !b.Says() {
-		inv.say("--properties " + inv.text("properties") + " is not a broker's server.properties: it has no setting by which kstate judges a cluster, so those are still not known")
+	if err != nil || !inv.has("properties") {
+		return b, err
 	}
-	return b, err
+	name := inv.text("properties")
+	text := "--properties " + name + " is not a broker's server.properties: it has no setting by which kstate judges a cluster, so those are still not known"
+	if !config.HasSettings(inv.files.properties[name][0].Values) { // it may have them in a form that kstate does not read
+		inv.doubt(text + ". " + config.GiveSettings)
+	} else if !b.Says() {
+		inv.say(text)
+	}
+	return b, nil
 }
 
 // readSettings reads --properties, and then --override, which wins.

@@ -220,7 +220,7 @@ func (b *Broker) Check() error {
 	}
 	if v, given := b.Lookup(MinISR); given {
 		if _, valid := b.MinISR(); !valid {
-			return fmt.Errorf("%s: %s must be a number from 1 up", v.Source, MinISR)
+			return fmt.Errorf("%s: %s must be a number from 1 up, not %.40s", v.Source, MinISR, cmp.Or(model.Printable(v.Text), "empty"))
 		}
 	}
 	values := b.Texts()

@@ -27,6 +27,8 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 type Properties struct {
 	Values    map[string]string
 	Swallowed []Swallowed
+
+	text string
 }
 
 // Swallowed is a line that would set a setting, if the one before it did not end with a backslash, as a
@@ -42,7 +44,7 @@ func ParseProperties(r io.Reader) (Properties, error) {
 	if err != nil {
 		return Properties{}, err
 	}
-	out := Properties{Values: map[string]string{}}
+	out := Properties{Values: map[string]string{}, text: text}
 	lines := strings.Split(text, "\n")
 	for n := 0; n < len(lines); n++ {
 		line := strings.TrimLeftFunc(lines[n], unicode.IsSpace)

@@ -41,7 +41,7 @@ func Meant(name string) string {
 	if Knows(name) {
 		return ""
 	}
-	for _, prefix := range []string{"KAFKA_CFG_", "KAFKA_"} { // the variables from which images of Kafka write the file
+	for _, prefix := range []string{bitnamiPrefix, variablePrefix} { // the variables from which images of Kafka write the file
 		name = strings.TrimPrefix(name, prefix)
 	}
 	return spell.Meant(name, usedSettings())

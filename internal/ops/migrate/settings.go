@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kstate/internal/config"
+	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -18,6 +19,29 @@ type Process struct {
 	Name     string // for people: Broker 3, or the name of the file
 	Settings map[string]string
 	Secrets  bool // Settings has the secrets, too
+}
+
+// placeholder is what a template, a shell or a container fills in later.
+var placeholder = lazy.Regexp(`\$[{(A-Z]|\{\{|<%`)
+
+// ProcessesOf takes those of a file. It fails unless it understands enough of them for a verdict.
+func ProcessesOf(file string, found []config.Process) (list []Process, err error) {
+	for _, p := range found {
+		name := file
+		if len(found) > 1 {
+			name += " (" + p.Name + ")"
+		}
+		if !p.IsKafka() {
+			return nil, fmt.Errorf("%s is not understood, so there is no verdict: it has none of zookeeper.connect, broker.id, node.id and process.roles. %s", name, config.GiveSettings)
+		}
+		for _, setting := range []string{"process.roles", "node.id", "zookeeper.metadata.migration.enable", "controller.quorum.voters", config.Protocol} {
+			if value := p.Values[setting]; placeholder().MatchString(value) || strings.ContainsAny(value, `"'`) {
+				return nil, fmt.Errorf("%s is not understood, so there is no verdict: %s=%.60s has a placeholder or quotes. %s", name, setting, model.Printable(value), config.GiveSettings)
+			}
+		}
+		list = append(list, Process{Name: name, Settings: p.Values, Secrets: true})
+	}
+	return list, nil
 }
 
 // Inputs is what the znodes don't show.
@@ -118,6 +142,7 @@ func (c *checker) processes(list []Process) {
 	for i := range list {
 		p := &list[i]
 		c.chroot(p)
+		c.earlyBrokerRole(p)
 		if p.isController() {
 			c.kraftController(p)
 		} else if p.isKRaftBroker() {
@@ -179,6 +204,18 @@ func (c *checker) broker(p *Process) {
 		return
 	}
 	c.quorumSettings(p)
+}
+
+// earlyBrokerRole finds a KRaft broker before its time. With the settings for ZooKeeper, the file is meant
+// for the first restart. Kafka: ClusterControlManager.registerBroker.
+func (c *checker) earlyBrokerRole(p *Process) {
+	switch {
+	case c.begun || !strings.Contains(p.Settings["process.roles"], "broker"):
+	case isOn(p.Settings, "zookeeper.metadata.migration.enable") || p.Settings["zookeeper.connect"] != "":
+		c.add("kraft-broker-too-early", p.Name)
+	default:
+		c.add("kraft-broker-for-later", p.Name)
+	}
 }
 
 // quorumSettings checks whether a broker can find the KRaft controllers.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -38,8 +39,9 @@ func TestSettings(t *testing.T) {
 		{"an old protocol", with(broker, "inter.broker.protocol.version=3.3"), controller, "protocol-too-old B"},
 		{"several directories", with(broker, "inter.broker.protocol.version=3.7-IV1", "log.dirs=/a,/b"), controller, "protocol-too-old B"},
 		{"one directory and a comma", with(broker, "inter.broker.protocol.version=3.5", "log.dirs=/a, ,"), controller, ""},
-		{"the broker after the migration", later, controller, ""},
-		{"the same, without a quorum", with(later, "controller.quorum.voters="), controller, "migration-settings-wrong B"},
+		{"the broker after the migration", later, controller, "kraft-broker-for-later B"},
+		{"a broker skips a step", with(broker, "process.roles=broker"), controller, "kraft-broker-too-early B"},
+		{"the same, without a quorum", with(later, "controller.quorum.voters="), controller, "migration-settings-wrong B,kraft-broker-for-later B"},
 		{"the broker has another chroot", with(broker, "zookeeper.connect=zk:2181/other"), controller, "controller-other-chroot B"},
 		{"the controller is no voter", broker, with(controller, "node.id=3001"), "migration-settings-wrong C"},
 		{"the broker has other voters", with(broker, "controller.quorum.voters=3001@c:9093"), controller, "migration-settings-wrong B"},
@@ -91,6 +93,14 @@ func TestWhatBrokersKnow(t *testing.T) {
 	} {
 		if !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Text == want }) {
 			t.Errorf("%q is not among %v", want, r.Findings)
+		}
+	}
+}
+
+func TestNoVerdictOnAFileThatIsNotUnderstood(t *testing.T) {
+	for _, values := range []map[string]string{{}, {"replicaCount": "3"}, {"node.id": "${ID}"}, {"broker.id": "1", "zookeeper.metadata.migration.enable": `"true"`}} {
+		if _, err := ProcessesOf("file", []config.Process{{Values: values}}); err == nil {
+			t.Errorf("%v is understood", values)
 		}
 	}
 }

@@ -56,6 +56,7 @@ var packages = map[string]rule{
 	"internal/debug/journal":  {own: []string{"model", "internal/filelock", "internal/limit", "internal/userfile", "internal/lazy"}, modules: []string{"github.com/klauspost/compress"}},
 	"internal/kafka/client":   {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
 	"internal/cluster/probe":  {modules: []string{kmsg}},
+	"internal/config":         {modules: []string{"go.yaml.in/yaml/v3"}},
 	"internal/ops/migrate":    {modules: []string{kmsg}},
 	"internal/kafka/wire":     {modules: []string{kmsg}},
 	"internal/kafka/security": {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl"}},

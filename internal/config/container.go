@@ -1,0 +1,150 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/internal/lazy"
+)
+
+// Images of Kafka write server.properties from variables such as KAFKA_MIN_INSYNC_REPLICAS.
+
+const (
+	variablePrefix = "KAFKA_"
+	bitnamiPrefix  = "KAFKA_CFG_"
+)
+
+// GiveSettings says how to get a file that kstate understands.
+const GiveSettings = "Give a server.properties, or the output of env in the running container (docker exec NAME env, kubectl exec POD -- env)"
+
+// Process is the settings of one broker or KRaft controller.
+type Process struct {
+	Name   string // of its container; may be empty
+	Values map[string]string
+}
+
+// IsKafka tells whether the settings are those of a broker or a KRaft controller.
+func (p Process) IsKafka() bool {
+	return p.Values[processRoles] != "" || slices.ContainsFunc(signsOfABroker, func(name string) bool { return p.Values[name] != "" })
+}
+
+const processRoles = "process.roles"
+
+// HasSettings tells whether any name is one of Kafka's. Those without a dot, such as port, are in many other files too.
+func HasSettings(values map[string]string) bool {
+	for name := range values {
+		if strings.Contains(name, ".") && (Knows(name) || name == processRoles || slices.Contains(signsOfABroker, name)) {
+			return true
+		}
+	}
+	return false
+}
+
+// Processes are the containers whose variables the file has, or else the one of which it has the properties.
+func (p Properties) Processes() ([]Process, error) {
+	plain := []Process{{Values: p.Values}}
+	if HasSettings(p.Values) || !strings.Contains(p.text, variablePrefix) {
+		return plain, nil
+	}
+	found, err := containersInYAML(p.text)
+	if err == nil && found == nil {
+		found, err = containerInLines(p.text)
+	}
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%w. %s", err, GiveSettings)
+	case found == nil:
+		return plain, nil
+	case slices.ContainsFunc(found, Process.IsKafka): // the others are clients
+		return slices.DeleteFunc(found, func(p Process) bool { return !p.IsKafka() }), nil
+	}
+	return found, nil
+}
+
+// OneBroker is the first of some processes that runs in ZooKeeper mode, or else the first. It fails if
+// another choice could change an answer.
+func OneBroker(all []Process) (Process, error) {
+	brokers := slices.DeleteFunc(slices.Clone(all), func(p Process) bool { return p.Values[processRoles] != "" })
+	if len(brokers) == 0 {
+		return all[0], nil
+	}
+	first := brokers[0]
+	for _, other := range brokers[1:] {
+		for _, name := range knownSettings() {
+			if (judgesBy(name) || name == ZooKeeperConnect) && first.Values[name] != other.Values[name] {
+				return first, fmt.Errorf("the containers %s and %s differ in %s: give the settings of one broker", first.Name, other.Name, name)
+			}
+		}
+	}
+	return first, nil
+}
+
+var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
+
+// settingsOf is nil if no variable stands for a setting.
+func settingsOf(variables map[string]string) map[string]string {
+	values, bitnami := map[string]string{}, map[string]string{}
+	for name, value := range variables {
+		if rest, ok := strings.CutPrefix(name, bitnamiPrefix); ok {
+			bitnami[separators.Replace(strings.ToLower(rest))] = value
+		} else if rest, ok := strings.CutPrefix(name, variablePrefix); ok {
+			values[separators.Replace(strings.ToLower(rest))] = value
+		}
+	}
+	maps.Copy(values, bitnami)
+	if !HasSettings(values) {
+		return nil
+	}
+	return values
+}
+
+var (
+	// variableLine is one of an env file, a script, a Dockerfile or kubectl describe.
+	variableLine = lazy.Regexp(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
+	// variableWord is one among others, as in docker run -e NAME=VALUE.
+	variableWord = lazy.Regexp(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
+	variableName = lazy.Regexp(`(?:^|[\s"'])(KAFKA_\w+)`)
+)
+
+// containerInLines is nil if no variable stands for a setting.
+func containerInLines(text string) ([]Process, error) {
+	variables := map[string]string{}
+	for n, line := range strings.Split(text, "\n") {
+		if line = strings.TrimSpace(strings.ReplaceAll(line, "\u00a0", " ")); strings.HasPrefix(line, "#") {
+			continue
+		}
+		pairs := variableWord().FindAllStringSubmatch(line, -1)
+		if m := variableLine().FindStringSubmatch(line); m != nil && len(pairs) <= 1 {
+			pairs = [][]string{m}
+		}
+		if m := variableName().FindStringSubmatch(line); pairs == nil && m != nil && settingsOf(map[string]string{m[1]: ""}) != nil {
+			return nil, fmt.Errorf("line %d names %s, but kstate cannot read its value", n+1, m[1])
+		}
+		for _, m := range pairs {
+			name, value := m[1], unquote(m[2])
+			isID := strings.HasSuffix(name, "_BROKER_ID") || strings.HasSuffix(name, "_NODE_ID")
+			if old, twice := variables[name]; twice && isID && old != value {
+				return nil, errors.New("it has the variables of several containers, and kstate cannot tell them apart")
+			}
+			variables[name] = value
+		}
+	}
+	if values := settingsOf(variables); values != nil {
+		return []Process{{Values: values}}, nil
+	}
+	return nil, nil
+}
+
+func unquote(value string) string {
+	switch last := len(value) - 1; {
+	case last < 1 || value[0] != value[last]:
+	case value[0] == '\'':
+		return value[1:last]
+	case value[0] == '"':
+		return strings.ReplaceAll(value[1:last], `\"`, `"`)
+	}
+	return value
+}
