@@ -138,9 +138,9 @@ func (e *Engine) elect() error {
 	if wait, err := e.awaitsProtocol(); wait || err != nil {
 		return err
 	}
+	e.cfg.TakeOver = false // also if nobody had to be replaced, or a later election would replace a broker unasked
 	register := e.registerController
 	if id != NoController {
-		e.cfg.TakeOver = false
 		register = func() (int32, int32, error) { return e.takeOver(id) }
 	}
 	err = e.tryToBecomeController(register)
@@ -337,8 +337,7 @@ func (e *Engine) resign() {
 	e.ignoreChild(model.LogDirEventNotificationPath)
 	e.ignoreAll(model.BrokerZnode)
 	if e.rebalancing {
-		e.step(&model.Alarm{Name: rebalanceAlarm, Cancel: true})
-		e.rebalancing = false
+		e.cancelRebalance()
 	}
 	e.scheduling = false
 	e.ignoreAll(model.PartitionStateZnode)

@@ -174,11 +174,15 @@ func (e *Engine) put(ev model.Event, cause string) {
 // dropped events, they get their answers when the new event runs.
 // Kafka: ControllerEventManager.clearAndPut.
 func (e *Engine) clearAndPut(ev model.Event, cause string) {
-	for _, q := range e.queue {
-		e.preempt(q.Event)
-	}
+	dropped := e.queue
 	e.queue = e.queue[:0:0]
 	e.put(ev, cause)
+	for _, q := range dropped {
+		e.preempt(q.Event)
+		if _, settings := q.Event.(*model.SettingsChange); settings { // no failover reads these again
+			e.put(q.Event, q.Cause)
+		}
+	}
 }
 
 // View is the controller's present memory. The view never changes.

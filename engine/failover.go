@@ -84,9 +84,17 @@ func (e *Engine) resumePending() error {
 	}
 	e.scheduling = true
 	if e.cfg.AutoRebalance {
-		e.scheduleRebalance(5000)
+		e.scheduleRebalance(firstRebalanceMillis)
 	}
 	return nil
+}
+
+// firstRebalanceMillis is how long after a failover the balancer first runs.
+const firstRebalanceMillis = 5000
+
+func (e *Engine) cancelRebalance() {
+	e.step(&model.Alarm{Name: rebalanceAlarm, Cancel: true})
+	e.rebalancing = false
 }
 
 func (e *Engine) scheduleRebalance(afterMillis int64) {

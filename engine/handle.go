@@ -61,6 +61,10 @@ func (e *Engine) process(ev model.Event) error {
 		return e.processUpdateFeatures(ev)
 	case *model.ProtocolSettled:
 		return e.processProtocolSettled(ev.IBP)
+	case *model.SettingsChange:
+		return e.processSettingsChange(ev.Settings)
+	case *model.OperatorTakeover:
+		return e.processOperatorTakeover()
 	case *model.AllocateProducerIDsEvent:
 		return e.processAllocateProducerIDs(ev)
 	}

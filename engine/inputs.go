@@ -41,6 +41,10 @@ func (e *Engine) Accept(in model.TimedInput) {
 		e.clientLeft(s.ID)
 	case *model.ProtocolLearned:
 		e.put(&model.ProtocolSettled{IBP: s.IBP}, cause)
+	case *model.SettingsLearned:
+		e.put(new(model.SettingsChange(*s)), cause)
+	case *model.OperatorTakesOver:
+		e.put(&model.OperatorTakeover{From: s.From}, cause)
 	case *model.UncleanEnabled:
 		e.uncleanEnabled(s.Topic, cause)
 	case *model.UncleanDisabled: // Kafka has no event for it: elections read the setting

@@ -246,6 +246,15 @@ func (e *Engine) replaceSelf(t *newTopic) bool {
 	return changed
 }
 
+// processOperatorTakeover is an election that does not yield to the current controller.
+func (e *Engine) processOperatorTakeover() error {
+	if e.IsActive() {
+		return nil
+	}
+	e.cfg.TakeOver = true
+	return e.elect()
+}
+
 // takeOver takes the place of the current controller. This is one transaction, which
 // fails if another controller was elected since the epoch was read.
 func (e *Engine) takeOver(holder int32) (epoch, version int32, err error) {

@@ -139,7 +139,7 @@ var EventNames = []string{
 	"AutoPreferredReplicaLeaderElection", "ReplicaLeaderElection", "UncleanLeaderElectionEnable", "TopicUncleanLeaderElectionEnable",
 	"ControlledShutdown", "LeaderAndIsrResponseReceived", "UpdateMetadataResponseReceived", "LogDirEventNotification",
 	"IsrChangeNotification", "AlterPartitionReceived", "UpdateFeatures", "AllocateProducerIds", "ProtocolSettled",
-	"OperatorTransition", "OperatorElection",
+	"OperatorTransition", "OperatorElection", "OperatorTakeover", "SettingsChange",
 }
 
 // ElectionTrigger is who requested an election.

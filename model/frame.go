@@ -423,10 +423,14 @@ type Frame struct {
 	// ContinuesAt is when a paused controller continues by itself if no command comes, in
 	// ms since 1970; 0 if it does not.
 	ContinuesAt int64
-	Position    uint64 // of the next step; a StepBy has to name it
-	Connection  Connection
-	Controller  ControllerStatus
-	Progress    *Progress // nil if nothing is being loaded
+	// ContinuedAt is when the last pause ended by itself; 0 if the operator has paused or continued since.
+	ContinuedAt int64
+	// Urgent is what waits behind a pause while clients suffer, such as "broker 2 is down"; empty if nothing does.
+	Urgent     string
+	Position   uint64 // of the next step; a StepBy has to name it
+	Connection Connection
+	Controller ControllerStatus
+	Progress   *Progress // nil if nothing is being loaded
 	// Alert is something that is wrong now, such as a controller that does not answer;
 	// empty if nothing is.
 	Alert string

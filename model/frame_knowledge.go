@@ -27,3 +27,6 @@ func (f *Frame) OnStandby() bool { return f.Mode == ControlMode && !f.Controller
 func (f *Frame) Unaware() bool {
 	return f.OnStandby() || !f.Mode.Beside() && !f.Controller.Self && f.Cluster().TopicCount == 0
 }
+
+// Plans tells whether a change needs a plan and a confirmation first, because the cluster is a real one.
+func (m Mode) Plans() bool { return m == AdminMode || m == ControlMode }

@@ -107,11 +107,11 @@ type (
 func (Consent) command()  {}
 func (Withdraw) command() {}
 
-// IsPlanned tells whether a command changes a cluster, so that admin mode makes a plan
-// first.
+// IsPlanned tells whether a command changes a cluster, so that admin and control mode
+// make a plan first.
 func IsPlanned(c Command) bool {
 	switch c.(type) {
-	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion, Reassign, RunElection, MoveLeaders, MoveController:
+	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion, Reassign, RunElection, MoveLeaders, MoveController, TakeOver:
 		return true
 	}
 	return false

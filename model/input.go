@@ -65,6 +65,13 @@ type (
 	// OperatorMoves: kstate's operator wants an illegal transition of a partition or,
 	// with a broker, of its replica there.
 	OperatorMoves struct{ Transition }
+	// SettingsLearned: a broker has reported its settings after the controller had started.
+	SettingsLearned struct {
+		Broker   int32
+		Settings ControllerSettings
+	}
+	// OperatorTakesOver: kstate's operator has it replace the controller From.
+	OperatorTakesOver struct{ From int32 }
 	// OperatorElects: kstate's operator runs an election.
 	OperatorElects struct {
 		Strategy   Strategy
@@ -109,3 +116,9 @@ func (s *OperatorMoves) String() string { return "you ask for " + s.Transition.S
 func (s *OperatorElects) String() string {
 	return fmt.Sprintf("you ask for an election by %s (%s)", s.Strategy, Plural(len(s.Partitions), "partition"))
 }
+
+func (s *SettingsLearned) String() string {
+	return fmt.Sprintf("broker %d reported its settings", s.Broker)
+}
+
+func (s *OperatorTakesOver) String() string { return "you ask kstate to take over" }

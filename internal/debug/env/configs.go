@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"kstate/model"
 )
@@ -17,6 +18,7 @@ type settings struct {
 	tell       func(model.Input)
 	controller int32
 	notifier
+	wantStatic atomic.Bool // see Live.SetStaticUnclean
 
 	// only for the goroutine
 	last    int64 // the newest announcement that was read; -1 if none
@@ -27,6 +29,7 @@ type settings struct {
 
 func newSettings(do func(*model.Call) model.Result, opt *Options) *settings {
 	c := &settings{do: do, tell: opt.OnInput, controller: opt.ControllerID, notifier: newNotifier(), last: -1, unclean: opt.Unclean, static: opt.UncleanStatic}
+	c.wantStatic.Store(c.static)
 	c.notify()
 	return c
 }
@@ -38,6 +41,12 @@ func (c *settings) watches(path string) bool { return path == model.ConfigChange
 
 // look reads the new announcements, and sets the watch again.
 func (c *settings) look() {
+	if was, want := c.static, c.wantStatic.Load(); was != want {
+		c.static = want
+		if !c.reread(model.ParsePath(model.BrokerDefaultConfigPath())) {
+			c.static = was // the next look tries again
+		}
+	}
 	r := c.do(&model.Call{Purpose: "get_config_changes", Ops: []model.Op{{Kind: model.OpChildren, Path: model.ConfigChangesPath, Watch: true}}})
 	if len(r.Ops) == 1 && r.Ops[0].Code == model.CodeNoNode {
 		c.started = true // there were no announcements before
@@ -75,20 +84,30 @@ func (c *settings) look() {
 
 // changed follows one announcement. It is false if a read has failed that may succeed later.
 func (c *settings) changed(path string) (read bool) {
-	read = true
-	get := func(path string) []byte {
-		r := c.do(&model.Call{Purpose: "get_config", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
-		if len(r.Ops) != 1 || !slices.Contains([]model.Code{model.CodeOK, model.CodeNoNode, model.CodeNoAuth}, r.Ops[0].Code) {
-			read = false
-			return nil
-		}
-		return r.Ops[0].Data
-	}
-	change, present, err := model.DecodeConfigChange(path, get(path))
+	data, read := c.get(path)
+	change, present, err := model.DecodeConfigChange(path, data)
 	if err != nil || !present {
 		return read // brokers delete old announcements
 	}
-	of := model.ParsePath(model.ConfigPath + "/" + change.EntityPath)
+	return c.reread(model.ParsePath(model.ConfigPath + "/" + change.EntityPath))
+}
+
+func (c *settings) get(path string) (data []byte, read bool) {
+	r := c.do(&model.Call{Purpose: "get_config", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
+	if len(r.Ops) != 1 || !slices.Contains([]model.Code{model.CodeOK, model.CodeNoNode, model.CodeNoAuth}, r.Ops[0].Code) {
+		return nil, false
+	}
+	return r.Ops[0].Data, true
+}
+
+// reread tells the controller if unclean election has changed for a topic or for the brokers.
+func (c *settings) reread(of model.ZnodeRef) (read bool) {
+	read = true
+	get := func(path string) []byte {
+		data, ok := c.get(path)
+		read = read && ok
+		return data
+	}
 	news := model.UncleanChange(of, c.controller, c.unclean, c.static, get)
 	if news == nil || !read {
 		return read
@@ -98,4 +117,10 @@ func (c *settings) changed(path string) (read bool) {
 		c.unclean = !c.unclean
 	}
 	return true
+}
+
+// SetStaticUnclean changes Options.UncleanStatic. It needs Options.Configs.
+func (o *Live) SetStaticUnclean(on bool) {
+	o.settings.wantStatic.Store(on)
+	o.settings.notify()
 }

@@ -66,6 +66,7 @@ type Live struct {
 	clusterID atomic.Pointer[string]
 	brokers   *brokers
 	scram     scramUsers
+	settings  *settings  // nil without Configs
 	followers []follower // of settings and access control lists, if these matter
 
 	mu     sync.Mutex
@@ -129,7 +130,8 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 	zk := opt.ZooKeeper
 	zk.OnInput = o.onZooKeeperInput
 	if opt.Configs {
-		o.followers = append(o.followers, newSettings(do, &opt))
+		o.settings = newSettings(do, &opt)
+		o.followers = append(o.followers, o.settings)
 	}
 	var err error
 	if o.Conn, err = dialZooKeeper(ctx, zk, opt.Clock); err != nil {

@@ -35,6 +35,8 @@ var eventStates = map[string]model.ControllerState{
 	"UpdateFeatures":                           model.StateUpdateFeatures,
 	"ProtocolSettled":                          model.StateBrokerChange,
 	"OperatorTransition":                       model.StateManualLeaderBalance,
+	"OperatorTakeover":                         model.StateControllerChange,
+	"SettingsChange":                           model.StateControllerChange,
 	"OperatorElection":                         model.StateManualLeaderBalance,
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/engine"
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
@@ -199,8 +200,14 @@ func (c *controller) take(r model.Record) {
 	}
 }
 
-// followSettings notes a change of the one setting that can change while a controller runs.
+// followSettings notes a change of the settings while a controller runs.
 func (c *controller) followSettings(in model.Input) {
+	if learned, ok := in.(*model.SettingsLearned); ok {
+		var cfg engine.Config
+		config.Restore(&cfg, c.settings)
+		c.settings = config.Shown(cfg.WithSettings(learned.Settings))
+		return
+	}
 	enabled, on := in.(*model.UncleanEnabled)
 	if _, off := in.(*model.UncleanDisabled); !off && !(on && enabled.Topic == "") {
 		return

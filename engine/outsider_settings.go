@@ -1,0 +1,68 @@
+package engine
+
+import (
+	"maps"
+
+	"kstate/model"
+)
+
+// Settings are those of the Config that a model.SettingsLearned replaces.
+func (c Config) Settings() model.ControllerSettings {
+	defaults := maps.Clone(c.BrokerConfig)
+	delete(defaults, model.UncleanSetting)
+	return model.ControllerSettings{
+		DeleteTopicEnable:      c.DeleteTopicEnable,
+		AutoRebalance:          c.AutoRebalance,
+		ImbalancePercentage:    c.ImbalancePercentage,
+		ImbalanceCheckInterval: c.ImbalanceCheckInterval,
+		NumPartitions:          c.NumPartitions,
+		ReplicationFactor:      c.ReplicationFactor,
+		QuotaWindows:           c.QuotaWindows,
+		TopicDefaults:          defaults,
+	}
+}
+
+// WithSettings is the Config after a model.SettingsLearned.
+func (c Config) WithSettings(s model.ControllerSettings) Config {
+	c.DeleteTopicEnable = s.DeleteTopicEnable
+	c.AutoRebalance = s.AutoRebalance
+	c.ImbalancePercentage = s.ImbalancePercentage
+	c.ImbalanceCheckInterval = s.ImbalanceCheckInterval
+	c.NumPartitions = s.NumPartitions
+	c.ReplicationFactor = s.ReplicationFactor
+	c.QuotaWindows = s.QuotaWindows
+	unclean, set := c.BrokerConfig[model.UncleanSetting]
+	c.BrokerConfig = s.TopicDefaults
+	if set {
+		c.BrokerConfig = WithUnclean(s.TopicDefaults, unclean)
+	}
+	return c
+}
+
+// processSettingsChange applies settings that Kafka's controller has from its start.
+func (e *Engine) processSettingsChange(s model.ControllerSettings) error {
+	e.cfg = e.cfg.WithSettings(s)
+	switch {
+	case !e.IsActive():
+	case !s.DeleteTopicEnable && e.hasQueuedDeletion():
+		// Only a failover takes topics out of the deletion queue.
+		e.logf(controllerLogger, model.Warn, "the brokers forbid topic deletion: starting again without the queued deletions")
+		e.resign()
+		e.active = NoController
+		return e.processOperatorTakeover()
+	case s.AutoRebalance && !e.rebalancing:
+		e.scheduleRebalance(firstRebalanceMillis)
+	case !s.AutoRebalance && e.rebalancing:
+		e.cancelRebalance()
+	}
+	return nil
+}
+
+func (e *Engine) hasQueuedDeletion() bool {
+	for t := range e.ctx.Topics() {
+		if e.ctx.IsQueued(t.Name) {
+			return true
+		}
+	}
+	return false
+}
