@@ -88,7 +88,10 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
 	opt.Given.Configure(&l.config)
 	config.Restore(&l.config, opt.Settings)
-	l.config.Fix, l.config.AutoRebalance = opt.Fix, !opt.KeepLeaders
+	l.config.Fix = opt.Fix
+	if opt.KeepLeaders && !opt.Given.Overrides(config.AutoRebalance) {
+		l.config.AutoRebalance = false
+	}
 	if opt.forkPoint != nil {
 		l.opt.forkPoint = nil // it holds the original's history
 		l.adopt(opt.forkPoint)

@@ -61,7 +61,7 @@ func Restore(cfg *engine.Config, shown []model.SettingValue) {
 
 // Configure gives a controller of the lab those of the settings by which it decides differently.
 func (b *Broker) Configure(cfg *engine.Config) {
-	for _, name := range []string{model.UncleanSetting, DeleteTopicEnable} {
+	for _, name := range []string{model.UncleanSetting, DeleteTopicEnable, AutoRebalance, ImbalancePercentage, ImbalanceInterval} {
 		if v, known := b.Lookup(name); known {
 			Restore(cfg, []model.SettingValue{{Name: name, Value: v.Text}})
 		}

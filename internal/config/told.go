@@ -5,13 +5,15 @@ import "maps"
 // The sources of settings that rank above all others, the higher one first.
 const (
 	OverrideSource = "--override"
+	inForceSource  = "kstate as the controller"
 	BrokersSource  = "the brokers"
 )
 
-// Overrides tells whether the operator has given a setting with --override.
+// Overrides tells whether the operator has given a setting with --override, or kstate has it as the
+// controller of real brokers.
 func (b *Broker) Overrides(name string) bool {
 	v, _ := b.Lookup(name)
-	return v.Source == OverrideSource
+	return v.Source == OverrideSource || v.Source == inForceSource
 }
 
 // WithTold adds settings that the brokers have in force. They win over a file, which may be old or

@@ -1,0 +1,151 @@
+package config
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+const (
+	authorizerClass   = "authorizer.class.name"
+	superUsers        = "super.users"
+	alterConfigPolicy = "alter.config.policy.class.name"
+)
+
+// assumedSource is the source of a value that neither the operator nor a broker has given.
+const assumedSource = "assumed"
+
+// decisive are the settings by which a controller acts differently, each with the value that it has while it is
+// unknown. These are Kafka's defaults, except that no leader moves unless the cluster is known to want that.
+var decisive = []struct{ name, assumed string }{
+	{AutoRebalance, "false"},
+	{model.UncleanSetting, "false"},
+	{DeleteTopicEnable, "true"},
+	{"num.partitions", "1"},
+	{"default.replication.factor", "1"},
+}
+
+// tuning are adopted too, but Kafka's defaults for them need no warning.
+var tuning = []string{ImbalancePercentage, ImbalanceInterval, Protocol, "controller.quota.window.num", engine.TieredStorageSetting}
+
+// Reported are the settings that a broker has described. The zero value means that none has.
+type Reported struct {
+	Broker int32
+	Values map[string]string
+}
+
+// Adopted are the settings of a controller of kstate's that stands in for a cluster's own.
+type Adopted struct {
+	Engine engine.Config
+	Broker *Broker // the same with their sources, and all others that the operator has given
+}
+
+// Adopt fills in what the operator has not given from a broker's report. It never takes the authorizer: a broker
+// hides super.users, and the ACLs without them would lock the brokers out.
+func (c *Controller) Adopt(r Reported) Adopted {
+	own, all := *c, c.Given.clone()
+	fill := func(name, text, source string) {
+		if _, given := all.values[name]; given {
+			return
+		}
+		changed := own
+		if changed.Set(name, text) == nil { // a value that kstate does not understand stays unknown
+			own = changed
+			all.values[name] = Value{Text: text, Source: source}
+		}
+	}
+	if own.Engine.IBP != model.NoIBP {
+		fill(Protocol, own.Engine.IBP.String(), "--inter-broker-protocol")
+	}
+	broker := fmt.Sprintf("broker %d", r.Broker)
+	for name, text := range r.Values {
+		if name == MinISR || slices.Contains(tuning, name) || engine.IsTopicDefault(name) {
+			fill(name, text, broker)
+		}
+	}
+	for _, s := range decisive {
+		if text, reported := r.Values[s.name]; reported {
+			fill(s.name, text, broker)
+		}
+		fill(s.name, s.assumed, assumedSource)
+	}
+	return Adopted{own.Engine, all}
+}
+
+// InForce are the settings by which to judge a cluster that this controller runs. Its own decide, whatever the
+// brokers report.
+func (a Adopted) InForce() *Broker {
+	b := OfEngine(a.Engine).Over(a.Broker)
+	for _, s := range Shown(a.Engine) {
+		b = b.WithRecorded(inForceSource, s.Name, s.Value)
+	}
+	return b
+}
+
+// Origins has a line for each source of the controller's settings, but for those that are assumed.
+func (a Adopted) Origins() (lines []string) {
+	sources, settings := a.bySource()
+	for _, source := range sources {
+		if source != assumedSource {
+			lines = append(lines, "settings from "+source+": "+strings.Join(settings[source], ", "))
+		}
+	}
+	return lines
+}
+
+// Assumed lists the settings that are unknown, as NAME=VALUE.
+func (a Adopted) Assumed() []string {
+	_, settings := a.bySource()
+	return settings[assumedSource]
+}
+
+func (a Adopted) bySource() (sources []string, settings map[string][]string) {
+	var names []string
+	for _, s := range decisive {
+		names = append(names, s.name)
+	}
+	if a.Engine.AutoRebalance {
+		names = append(names, ImbalancePercentage, ImbalanceInterval)
+	}
+	settings = map[string][]string{}
+	for _, name := range append(names, Protocol) {
+		v, set := a.Broker.values[name]
+		if !set {
+			continue
+		}
+		if settings[v.Source] == nil {
+			sources = append(sources, v.Source)
+		}
+		settings[v.Source] = append(settings[v.Source], name+"="+strings.TrimSpace(v.Text))
+	}
+	return sources, settings
+}
+
+// NoAuthorizer ends a warning that the brokers have an authorizer and kstate has none.
+const NoAuthorizer = "kstate was not given its settings and checks no ACLs: every client that can connect may create, change and delete topics. " +
+	"Give a broker's server.properties with --properties, or rules with --authorization"
+
+// Unenforced warns of the rules that the cluster's own controller enforces and kstate does not. ownRules tells
+// that the operator has given rules with --authorization.
+func (c *Controller) Unenforced(r Reported, ownRules bool) (warnings []string) {
+	_, hasSuperUsers := c.Given.Lookup(superUsers)
+	switch class := strings.TrimSpace(r.Values[authorizerClass]); {
+	case ownRules:
+	case class != "" && c.Authorizer == "":
+		warnings = append(warnings, fmt.Sprintf("the brokers have an authorizer (%s). %s", class, NoAuthorizer))
+	case c.Authorizer != "" && !hasSuperUsers && !c.Given.Complete():
+		warnings = append(warnings, "you gave authorizer.class.name without super.users, which brokers do not report: kstate denies super users "+
+			"whatever no ACL allows them. Give a broker's server.properties with --properties")
+	}
+	for _, name := range []string{CreateTopicPolicy, alterConfigPolicy} {
+		given, _ := c.Given.Lookup(name)
+		if class := strings.TrimSpace(cmp.Or(r.Values[name], given.Text)); class != "" {
+			warnings = append(warnings, fmt.Sprintf("the brokers have a policy (%s=%s). kstate cannot run Java classes, so it does not apply to the requests that kstate answers", name, class))
+		}
+	}
+	return warnings
+}
