@@ -2,7 +2,6 @@ package observe
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -41,11 +40,19 @@ const (
 	followTimeout = time.Hour
 )
 
-// administration is the state of admin mode: one plan, and the written changes that are
-// still watched.
-type administration struct {
+// AdminHost is the loop that runs an Administration.
+type AdminHost struct {
+	Survey  func() *state.Cluster // nil while the cluster is being read, or the connection is lost
+	Notice  func(model.Level, string)
+	Changed func() // a new frame is due
+}
+
+// Administration takes the changes of a dashboard from plan to outcome, in admin and control mode. It has one
+// plan, and the written changes that are still watched. Only its host's goroutine may use it.
+type Administration struct {
+	host     AdminHost
 	by       Administrator // nil in observe mode
-	news     chan adminResult
+	news     chan AdminResult
 	busy     string    // what runs beside the loop; empty if nothing does
 	change   Operation // planned, but neither written nor withdrawn
 	plan     *model.Plan
@@ -62,39 +69,50 @@ type followed struct {
 	since    time.Time
 }
 
-// adminResult is what a goroutine brought: a plan, or the result of a write.
-type adminResult struct {
+// AdminResult is what a goroutine brought: a plan, or the result of a write.
+type AdminResult struct {
 	change Operation
 	wrote  bool
 	text   string
 	err    error
 }
 
-func newAdministration(by Administrator) administration {
-	return administration{by: by, news: make(chan adminResult, 4), deleting: map[string]bool{}}
+// NewAdministration takes no command if by is nil.
+func NewAdministration(by Administrator, host AdminHost) *Administration {
+	return &Administration{host: host, by: by, news: make(chan AdminResult, 4), deleting: map[string]bool{}}
 }
 
-// administer carries out a command of admin mode; false if it is not one.
-func (o *Observer) administer(c model.Command) bool {
-	a := &o.admin
+// Results has what was planned or written in the background. Pass each to Done.
+func (a *Administration) Results() <-chan AdminResult { return a.news }
+
+// Attach adds the plan and its progress to a frame.
+func (a *Administration) Attach(f *model.Frame) {
+	f.Plan, f.Outcome = a.plan, a.outcome
+	if a.by != nil {
+		f.Batches, f.SavedOrder = a.by.Batches(), a.by.SavedOrder()
+	}
+}
+
+// Command carries out a command that plans, confirms or stops a change; false if it is not one.
+func (a *Administration) Command(c model.Command) bool {
 	if a.by == nil {
 		return false
 	}
 	switch c := c.(type) {
 	case model.Consent:
-		o.consent(c)
+		a.consent(c)
 		return true
 	case model.StopBatches:
 		if a.by.StopBatches() {
-			o.notice(model.Info, "stopping after the batch under way")
+			a.host.Notice(model.Info, "stopping after the batch under way")
 		} else {
-			o.notice(model.Warn, "no change of leaders is under way")
+			a.host.Notice(model.Warn, "no change of leaders is under way")
 		}
 		return true
 	case model.Withdraw:
 		if a.plan != nil && a.plan.Number == c.Number && a.outcome == nil && a.change != nil {
 			a.change = nil
-			o.notice(model.Info, "cancelled: "+a.plan.What+"; nothing was written")
+			a.host.Notice(model.Info, "cancelled: "+a.plan.What+"; nothing was written")
 		}
 		return true
 	}
@@ -103,50 +121,49 @@ func (o *Observer) administer(c model.Command) bool {
 	}
 	switch {
 	case a.busy != "":
-		o.notice(model.Warn, "wait: "+a.busy)
-	case !o.synced || o.lost != nil:
-		o.notice(model.Warn, "wait: kstate has lost the connection, or is still reading the cluster")
+		a.host.Notice(model.Warn, "wait: "+a.busy)
+	case a.host.Survey() == nil:
+		a.host.Notice(model.Warn, "wait: kstate has lost the connection, or is still reading the cluster")
 	default:
 		a.busy, a.change = "a plan is being made", nil
 		by, news := a.by, a.news
 		go func() {
 			change, err := by.Plan(c)
-			news <- adminResult{change: change, err: err}
+			news <- AdminResult{change: change, err: err}
 		}()
 	}
 	return true
 }
 
 // consent writes the current plan, if the operator has agreed to that very plan.
-func (o *Observer) consent(c model.Consent) {
-	a := &o.admin
+func (a *Administration) consent(c model.Consent) {
 	switch {
 	case a.busy != "":
-		o.notice(model.Warn, "wait: "+a.busy)
+		a.host.Notice(model.Warn, "wait: "+a.busy)
 	case a.change == nil || a.plan == nil || a.plan.Number != c.Number:
-		o.notice(model.Warn, "nothing was written: there is a newer plan")
+		a.host.Notice(model.Warn, "nothing was written: there is a newer plan")
 	case a.plan.Refused() != "":
-		o.notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
+		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
 	case a.plan.Nothing != "":
-		o.notice(model.Warn, model.Printable("there is nothing to do: "+a.plan.Nothing))
+		a.host.Notice(model.Warn, model.Printable("there is nothing to do: "+a.plan.Nothing))
 	case !a.plan.Accepts(c.Typed):
-		o.notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Asks())+" to confirm")
+		a.host.Notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Asks())+" to confirm")
 	default:
 		change := a.change
 		a.busy, a.change = "a change is being written", nil
 		a.noteDeletions(a.plan)
 		a.outcome = a.progress(a.plan.Number, nil, "writing", model.PlanLine{Text: "writing"}, false)
-		o.dirty = true
+		a.host.Changed()
 		news := a.news
 		go func() {
 			text, err := change.Write()
-			news <- adminResult{change: change, wrote: true, text: text, err: err}
+			news <- AdminResult{change: change, wrote: true, text: text, err: err}
 		}()
 	}
 }
 
 // progress adds a line to the progress so far.
-func (a *administration) progress(number uint64, before *model.PlanProgress, state string, l model.PlanLine, done bool) *model.PlanProgress {
+func (a *Administration) progress(number uint64, before *model.PlanProgress, state string, l model.PlanLine, done bool) *model.PlanProgress {
 	if l.At == 0 {
 		l.At = time.Now().UnixMilli()
 	}
@@ -158,31 +175,32 @@ func (a *administration) progress(number uint64, before *model.PlanProgress, sta
 	return p
 }
 
-func (o *Observer) adminDone(n adminResult) {
-	a := &o.admin
-	a.busy, o.dirty = "", true
+// Done takes a value from Results.
+func (a *Administration) Done(n AdminResult) {
+	a.busy = ""
+	a.host.Changed()
 	switch {
 	case !n.wrote && n.err != nil:
-		o.notice(model.Error, model.Printable(n.err.Error()))
+		a.host.Notice(model.Error, model.Printable(n.err.Error()))
 	case !n.wrote:
 		a.plan, a.outcome, a.change = n.change.Plan(), nil, n.change
 		if why := a.plan.Refused(); why != "" {
-			o.notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
+			a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
 		}
 	case n.err != nil:
 		a.outcome = a.progress(a.plan.Number, a.outcome, "failed", model.PlanLine{Level: model.Error, Text: n.err.Error()}, true)
-		o.notice(model.Error, model.Printable(a.plan.What+": "+n.err.Error()))
+		a.host.Notice(model.Error, model.Printable(a.plan.What+": "+n.err.Error()))
 	default:
 		f := &followed{change: n.change, since: time.Now()}
 		f.progress = a.progress(a.plan.Number, a.outcome, "written", model.PlanLine{Text: n.text}, false)
 		a.followed = append(a.followed, f)
-		o.notice(model.Info, model.Printable(a.plan.What+": "+n.text))
-		o.show(f)
+		a.host.Notice(model.Info, model.Printable(a.plan.What+": "+n.text))
+		a.show(f)
 	}
 }
 
 // noteDeletions notes the topics that a plan deletes.
-func (a *administration) noteDeletions(p *model.Plan) {
+func (a *Administration) noteDeletions(p *model.Plan) {
 	for i := range p.Writes {
 		op := &p.Writes[i].Op
 		if ref := model.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
@@ -191,35 +209,27 @@ func (a *administration) noteDeletions(p *model.Plan) {
 	}
 }
 
-// forgetDeletions forgets deletions that have ended: a later one is reported again.
-func (o *Observer) forgetDeletions() {
-	if a := &o.admin; a.busy == "" && len(a.followed) == 0 {
-		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return o.deletions.followed[topic] == nil })
-	}
-}
-
 // show puts the progress of the current plan into the frame.
-func (o *Observer) show(f *followed) {
-	if p := o.admin.plan; p != nil && p.Number == f.progress.Number {
-		o.admin.outcome = f.progress
+func (a *Administration) show(f *followed) {
+	if p := a.plan; p != nil && p.Number == f.progress.Number {
+		a.outcome = f.progress
 	}
-	o.dirty = true
+	a.host.Changed()
 }
 
-// followChanges looks at the changes that were written.
-func (o *Observer) followChanges() {
-	a := &o.admin
+// Follow looks at the changes that were written.
+func (a *Administration) Follow() {
 	now := time.Now()
-	if len(a.followed) == 0 || o.lost != nil || now.Sub(a.looked) < changePeriod {
+	if len(a.followed) == 0 || a.host.Survey() == nil || now.Sub(a.looked) < changePeriod {
 		return
 	}
 	a.looked = now
-	a.followed = slices.DeleteFunc(a.followed, func(f *followed) bool { return o.followChange(f, now) })
+	a.followed = slices.DeleteFunc(a.followed, func(f *followed) bool { return a.followChange(f, now) })
 }
 
 // followChange reports whether the change has finished.
-func (o *Observer) followChange(f *followed, now time.Time) (over bool) {
-	state, l, done := f.change.Look(o.survey, now)
+func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
+	state, l, done := f.change.Look(a.host.Survey(), now)
 	last := f.progress.Lines[len(f.progress.Lines)-1]
 	what := f.change.Plan().What
 	if batched := f.change.Plan().Leaders != nil; !done && !batched && now.Sub(f.since) > followTimeout {
@@ -229,9 +239,9 @@ func (o *Observer) followChange(f *followed, now time.Time) (over bool) {
 		return false
 	}
 	if done || state != f.progress.State {
-		o.notice(l.Level, model.Printable(what+": "+l.Text))
+		a.host.Notice(l.Level, model.Printable(what+": "+l.Text))
 	}
-	f.progress = o.admin.progress(f.progress.Number, f.progress, state, l, done)
-	o.show(f)
+	f.progress = a.progress(f.progress.Number, f.progress, state, l, done)
+	a.show(f)
 	return done
 }

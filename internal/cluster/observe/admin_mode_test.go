@@ -70,7 +70,7 @@ func (d *desk) settle() {
 	d.t.Helper()
 	select {
 	case n := <-d.admin.news:
-		d.adminDone(n)
+		d.admin.Done(n)
 	case <-time.After(limit):
 		d.t.Fatal("nothing came")
 	}
@@ -120,7 +120,7 @@ func TestAWrittenChangeIsFollowed(t *testing.T) {
 	look := func(state string, done bool) {
 		first.state, first.done = state, done
 		d.admin.looked = time.Time{}
-		d.followChanges()
+		d.admin.Follow()
 	}
 	look("waiting", false)
 	look("waiting", false)
@@ -163,7 +163,7 @@ func TestADeletionIsToldOfOnce(t *testing.T) {
 	}
 	d.settle()
 	d.clerk.file.state, d.clerk.file.done = "done", true
-	d.followChanges()
+	d.admin.Follow()
 	if before = len(d.notices); d.last() != "a change: done: seen" {
 		t.Fatalf("%q", d.last())
 	}

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -254,4 +255,11 @@ func inWords(blockers []state.Blocker) string {
 		words = slices.Insert(words, 0, state.NameBrokers(down)+" are down")
 	}
 	return strings.Join(words, ", ")
+}
+
+// forgetDeletions forgets deletions that have ended: a later one is reported again.
+func (o *Observer) forgetDeletions() {
+	if a := o.admin; a.busy == "" && len(a.followed) == 0 {
+		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return o.deletions.followed[topic] == nil })
+	}
 }

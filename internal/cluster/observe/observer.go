@@ -92,7 +92,7 @@ type Observer struct {
 	elections  crashLoopDetector
 	controller model.ControllerStatus // as last reported
 	zxid       int64                  // the newest transaction seen
-	admin      administration
+	admin      *Administration
 }
 
 // lost says since when changes are missed, and why.
@@ -103,10 +103,12 @@ type lost struct {
 
 // New makes an observer; Run starts it.
 func New(opt Options) *Observer {
-	return &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), copies: make(chan chan surveyCopy), done: make(chan struct{}),
+	o := &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), copies: make(chan chan surveyCopy), done: make(chan struct{}),
 		survey: state.NewCluster(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
 		progress:  &model.Progress{What: "connecting"},
-		following: newFollowing(&opt), deletions: newDeletions(), silence: newStallDetector(), admin: newAdministration(opt.Admin)}
+		following: newFollowing(&opt), deletions: newDeletions(), silence: newStallDetector()}
+	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentSurvey, Notice: o.notice, Changed: func() { o.dirty = true }})
+	return o
 }
 
 // Frames sends the newest frame; older ones that nobody took are dropped. It is closed
@@ -181,13 +183,13 @@ func (o *Observer) Run(ctx context.Context) error {
 			o.command(c)
 		case answer := <-o.copies:
 			answer <- surveyCopy{o.survey.Fork(), o.tree.Fork()}
-		case n := <-o.admin.news:
-			o.adminDone(n)
+		case n := <-o.admin.Results():
+			o.admin.Done(n)
 		case <-tick.C:
 			o.watchUpkeep(time.Now())
 			o.checkRegularly()
 			o.checkLogin()
-			o.followChanges()
+			o.admin.Follow()
 			o.sendIfDue()
 			if !resting && o.synced && time.Since(stirred) > restPeriod {
 				resting = true
@@ -373,9 +375,17 @@ func (o *Observer) command(c model.Command) {
 	case model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders: // they are answered from the frames and the Tree
 		return
 	}
-	if !o.administer(c) {
+	if !o.admin.Command(c) {
 		o.notice(model.Warn, o.refusal(c))
 	}
+}
+
+// currentSurvey is nil unless the survey is complete and current.
+func (o *Observer) currentSurvey() *state.Cluster {
+	if !o.synced || o.lost != nil {
+		return nil
+	}
+	return o.survey
 }
 
 func (o *Observer) notice(l model.Level, text string) {
@@ -436,10 +446,8 @@ func (o *Observer) frame() model.Frame {
 	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Context: o.opt.Context, Now: time.Now().UnixMilli(), Run: model.Running,
 		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.view(), Brokers: o.brokers,
 		History: o.history.Snapshot(), Notices: o.notices,
-		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges, Plan: o.admin.plan, Outcome: o.admin.outcome}
-	if by := o.admin.by; by != nil {
-		f.Batches, f.SavedOrder = by.Batches(), by.SavedOrder()
-	}
+		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges}
+	o.admin.Attach(&f)
 	if o.opt.Journal != nil {
 		f.Journal = o.opt.Journal()
 	}
