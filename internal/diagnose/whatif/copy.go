@@ -224,6 +224,10 @@ func (c *Copy) path(p string) string {
 // ask sends a request to the controller and returns the answer. It returns nil if the
 // event has failed, since there is no answer then.
 func (c *Copy) ask(a model.Request) (model.Response, error) {
+	if election, ok := a.(*model.OperatorElects); ok {
+		c.world.Push(election)
+		return nil, c.run()
+	}
 	c.asked++
 	c.world.Push(&model.Asked{ID: c.asked, From: "kstate", Request: a})
 	if err := c.run(); err != nil {

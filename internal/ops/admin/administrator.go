@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 
 	"kstate/internal/cluster/observe"
@@ -20,13 +21,14 @@ import (
 )
 
 // Administrator plans changes of a cluster. It implements observe.Administrator, for the
-// dashboard in admin mode.
+// dashboard in admin and control mode.
 type Administrator struct {
 	Ctx      context.Context
 	Conn     *zkwatch.Conn // nil if the Planner reads a saved tree, so that nothing can be written
 	Planner  *Planner
 	Audit    *Audit          // Change.Run opens it if it is nil
-	Brokers  *client.Client  // nil if kstate can only write znodes
+	Brokers  *client.Client  // for requests to the controller; may be nil
+	Engine   Engine          // takes them instead in control mode; otherwise nil
 	Probe    *probe.Prober   // nil if the brokers are not asked for a plan
 	ProbeOff func() bool     // tells that the operator has switched that off; may be nil
 	Saved    *state.Snapshot // what the Planner reads if Conn is nil
@@ -91,6 +93,10 @@ func (a *Administrator) plan(c model.Command) (*Operation, error) {
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CancelDeletion(c.Topic) })
 	case model.MoveController:
 		return a.Prepare((*Planner).MoveController)
+	case model.TakeOver:
+		if a.Engine != nil {
+			return a.TakeOver()
+		}
 	case model.Reassign:
 		return a.planReassignment(c)
 	case model.RunElection:
@@ -103,21 +109,21 @@ func (a *Administrator) plan(c model.Command) (*Operation, error) {
 }
 
 func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
-	if !c.Cancel {
+	if !c.Cancel && a.Engine == nil {
 		return a.Prepare(func(p *Planner) (*Plan, error) {
 			return p.Reassign([]model.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}})
 		})
 	}
-	if a.Brokers == nil {
+	if a.via() == "" {
 		return nil, errors.New(NoCancelFromOutside)
 	}
-	targets := []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Cancel: true}}
+	targets := []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}
 	ch, err := a.AskReassignment(targets)
 	if err != nil {
 		return nil, err
 	}
 	ch.ask = func(ctx context.Context) (string, error) {
-		results, err := a.Brokers.Reassign(ctx, targets, a.Brokers.Timeout)
+		results, err := a.reassign(ctx, targets)
 		for _, r := range results {
 			if r.Error != model.ErrNone {
 				return "", fmt.Errorf("%s: %s %s", r.TopicPartition, r.Error, r.Message)
@@ -129,23 +135,27 @@ func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
 }
 
 func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
-	if why := NoWayFromOutside(c.Strategy, a.Brokers != nil); why != "" {
+	if why := NoWayFromOutside(c.Strategy, a.Brokers != nil); why != "" && a.Engine == nil {
 		return nil, errors.New(why)
 	}
-	topic, partitions := "", []int32(nil)
+	scope := electionScope{broker: model.NoBroker}
 	switch s := c.Scope.Subject; s.Kind {
 	case model.TopicSubject:
-		topic = s.Topic
-	case model.PartitionSubject:
-		topic, partitions = s.Topic, []int32{s.Partition}
+		scope.topic = s.Topic
+	case model.PartitionSubject, model.ReplicaSubject:
+		scope.topic, scope.partitions = s.Topic, []int32{s.Partition}
 	case model.BrokerSubject:
-		if c.Strategy != model.PreferredStrategy {
-			return nil, errors.New("an unclean election is for a partition, a topic or all partitions, not for a broker")
-		}
-		return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(s.Broker) })
+		scope.broker = s.Broker
 	}
-	if c.Strategy == model.PreferredStrategy { // every release takes the znode
-		return a.Prepare(func(p *Planner) (*Plan, error) { return p.Elect(c.Strategy, topic, partitions, "") })
+	switch preferred := c.Strategy == model.PreferredStrategy; {
+	case !slices.Contains(leaders.Elections, c.Strategy):
+		return a.electInEngine(c.Strategy, scope)
+	case scope.broker != model.NoBroker && !preferred:
+		return nil, errors.New("an unclean election is for a partition, a topic or all partitions, not for a broker")
+	case scope.broker != model.NoBroker:
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(scope.broker) })
+	case preferred: // every release takes the znode
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.Elect(c.Strategy, scope.topic, scope.partitions, "") })
 	}
-	return a.Elect(c.Strategy, topic, partitions)
+	return a.Elect(c.Strategy, scope.topic, scope.partitions)
 }

@@ -38,7 +38,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	if len(b.tried) < len(changes) {
 		d.note("the test on a copy has %d of the partitions, among them all that are unusual", len(b.tried))
 	}
-	if via != "" && reorders && c.Release.Lacks(model.IBP_2_4_IV0) {
+	if via != "" && via != viaEngine && reorders && c.Release.Lacks(model.IBP_2_4_IV0) {
 		d.check("the controller takes the request", false, "Kafka before 2.4 has no request to reorder replicas, and yours is %s: give --ask-brokers instead of --bootstrap-server", c.Release)
 	}
 	if via == "" && reorders {

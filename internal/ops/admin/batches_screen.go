@@ -23,7 +23,7 @@ type background struct {
 func (c *Operation) startBatches() (string, error) {
 	ctx, stop := context.WithCancel(c.a.Ctx)
 	b, wrote := &background{stop: stop, over: make(chan struct{})}, make(chan struct{})
-	run := c.newRun(ctx, RunOptions{Timeout: batchTimeout, Wrote: func() { close(wrote) }, Tell: func(p Progress) {
+	run := c.newRun(ctx, RunOptions{Timeout: c.a.stepTimeout(), Wrote: func() { close(wrote) }, Tell: func(p Progress) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.last = p

@@ -108,7 +108,7 @@ func (r *batchRun) reorder() (now look, err error) {
 }
 
 func (r *batchRun) askReorder(list []model.PartitionReassignment) (string, error) {
-	results, err := r.a.Brokers.Reassign(r.work, leaders.ReorderRequest(list).Partitions, r.a.Brokers.Timeout)
+	results, err := r.a.reassign(r.work, leaders.ReorderRequest(list).Partitions)
 	accepted := 0
 	for _, result := range results {
 		if result.Error == model.ErrNone {
@@ -135,7 +135,7 @@ func (r *batchRun) elect(now look, s model.Strategy) (look, error) {
 }
 
 func (r *batchRun) askElection(s model.Strategy, list []model.TopicPartition) (string, error) {
-	results, err := r.a.Brokers.ElectLeaders(r.work, electionRequest(s, list).Type, list, r.a.Brokers.Timeout)
+	results, err := r.a.electLeaders(r.work, electionRequest(s, list))
 	var failed []string
 	for _, result := range results {
 		if r.results[result.TopicPartition] = result; result.Error != model.ErrNone {

@@ -30,13 +30,13 @@ func (a *Administrator) requested(plan PlanFunc) (*Operation, error) {
 
 // AskReassignment plans an AlterPartitionReassignments request.
 func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
-	ch, err := a.requested(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.Brokers.Via) })
+	ch, err := a.requested(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
 	if err != nil || ch.plan.batches != nil {
 		return ch, err
 	}
 	var refused []client.ReassignResult
 	ch.ask = func(ctx context.Context) (string, error) {
-		results, err := a.Brokers.Reassign(ctx, targets, a.Brokers.Timeout)
+		results, err := a.reassign(ctx, targets)
 		for _, r := range results {
 			if r.Error != model.ErrNone {
 				refused = append(refused, r)
@@ -61,6 +61,9 @@ func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Op
 
 // via names the brokers that get requests; it is empty if kstate can only write znodes.
 func (a *Administrator) via() string {
+	if a.Engine != nil {
+		return viaEngine
+	}
 	if a.Brokers == nil {
 		return ""
 	}

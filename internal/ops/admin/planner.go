@@ -63,6 +63,7 @@ type Plan struct {
 	follower func() Follower
 	recorded []string // Request with all its partitions, for the audit log
 	effects  effects
+	takeover bool // by kstate's own controller
 
 	batches *batches          // nil unless it elects or reorders
 	file    *order.File       // nil if no order is saved

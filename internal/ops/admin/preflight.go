@@ -57,6 +57,9 @@ func (a *Administrator) preflight(p *Plan) error {
 	}
 	before := decoded(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.answers()))
 	a.reached(clusterRead)
+	if p.takeover {
+		return a.preflightTakeover(p, before)
+	}
 	if wrote(p, model.OpDelete, model.ControllerPath) {
 		if err := checkFailover(a.Ctx, p, before); err != nil || p.Refused() != "" {
 			return err
@@ -102,12 +105,17 @@ func (a *Administrator) preflight(p *Plan) error {
 	p.effects.addTrial(d, start.cluster.View(), end.cluster.View())
 	describe(p, d, start, end)
 	a.reached(planChecked)
+	p.rate(d)
+	return nil
+}
+
+// rate gives a plan the risk that its trial has shown.
+func (p *Plan) rate(d *whatif.Difference) {
 	if len(d.Lost)+len(d.Erased)+len(d.Gone) > 0 {
 		p.Risk = model.MayLoseData
 	} else if p.Risk == model.Untested {
 		p.Risk = model.NoDataLoss
 	}
-	return nil
 }
 
 func carryOutOn(ctx context.Context, c *whatif.Copy, steps []step) (err error) {

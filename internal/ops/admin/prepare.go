@@ -36,6 +36,9 @@ func (c *Operation) makePlan() (*Plan, error) {
 	if c.plan != nil {
 		a.Planner.confirmed = c.plan.Leaders
 	}
+	if a.Engine != nil {
+		a.Planner.Settings.Broker = a.Engine.Settings()
+	}
 	if err := a.askBrokers(); err != nil {
 		return nil, err
 	}
@@ -43,6 +46,9 @@ func (c *Operation) makePlan() (*Plan, error) {
 		return nil, err
 	}
 	p, err := c.planFunc(a.Planner)
+	if err == nil {
+		err = a.checkEngine(p)
+	}
 	if err == nil && p.Refused() == "" && p.Nothing == "" {
 		err = a.preflight(p)
 	}

@@ -1,0 +1,81 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"kstate/internal/config"
+	"kstate/internal/kafka/client"
+	"kstate/model"
+)
+
+// Engine is kstate's own controller, in control mode. It takes the requests that would otherwise go to a broker.
+type Engine interface {
+	// ID is its broker id.
+	ID() int32
+	// Settings are those in force while it is the controller.
+	Settings() *config.Broker
+	// Terms say where its settings come from, and warn of where it differs from the cluster's own controller.
+	Terms() (notes, warnings []string)
+	// Urgent is model.Frame.Urgent.
+	Urgent(context.Context) (string, error)
+	// TakeOver starts to replace a controller.
+	TakeOver(from int32)
+	// Ask waits for the answer to a request, however long the controller is paused.
+	Ask(context.Context, model.Request) (model.Response, error)
+}
+
+// viaEngine names the Engine in plans.
+const viaEngine = "kstate's own controller"
+
+// checkEngine refuses a plan that overlooks what a paused controller is about to do: ZooKeeper does not show that yet.
+func (a *Administrator) checkEngine(p *Plan) error {
+	if a.Engine == nil || p.takeover {
+		return nil
+	}
+	urgent, err := a.Engine.Urgent(a.Ctx)
+	if urgent != "" {
+		p.Check("the controller has nothing urgent to do", false, urgent+", and the paused controller has not handled that yet: let it continue first")
+	}
+	return err
+}
+
+// stepTimeout is how long the dashboard waits for a step of a batch. The operator may step through it.
+func (a *Administrator) stepTimeout() time.Duration {
+	if a.Engine != nil {
+		return time.Hour
+	}
+	return batchTimeout
+}
+
+// electLeaders sends ElectLeaders to the controller, whichever that is.
+func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders) ([]model.ElectionResult, error) {
+	if a.Engine == nil {
+		return a.Brokers.ElectLeaders(ctx, r.Type, r.Partitions, a.Brokers.Timeout)
+	}
+	response, err := a.Engine.Ask(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	return response.(*model.ElectLeadersResponse).Results, nil
+}
+
+// reassign sends AlterPartitionReassignments to the controller, whichever that is.
+func (a *Administrator) reassign(ctx context.Context, targets []model.ReassignmentTarget) (results []client.ReassignResult, err error) {
+	if a.Engine == nil {
+		return a.Brokers.Reassign(ctx, targets, a.Brokers.Timeout)
+	}
+	response, err := a.Engine.Ask(ctx, &model.AlterPartitionReassignments{Partitions: targets})
+	if err != nil {
+		return nil, err
+	}
+	answer := response.(*model.AlterPartitionReassignmentsResponse)
+	if answer.Error != model.ErrNone {
+		return nil, fmt.Errorf("the controller has refused the reassignment: %s", answer.Error)
+	}
+	for _, p := range answer.Partitions {
+		results = append(results, client.ReassignResult{TopicPartition: p.TopicPartition, Error: p.Error})
+	}
+	return results, nil
+}

@@ -1,0 +1,67 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// electInEngine plans an election by a strategy for which Kafka has neither a request nor a znode.
+func (a *Administrator) electInEngine(s model.Strategy, scope electionScope) (*Operation, error) {
+	op, err := a.Prepare(func(p *Planner) (*Plan, error) { return p.electInEngine(s, scope) })
+	if err != nil {
+		return nil, err
+	}
+	op.ask = func(ctx context.Context) (string, error) {
+		_, err := a.Engine.Ask(ctx, op.plan.Ask)
+		return "the controller has held the election", err
+	}
+	return op, nil
+}
+
+func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, error) {
+	d := p.start(fmt.Sprintf("elect leaders by the strategy %s", s), scope.topic)
+	c := d.surveyElection(scope)
+	if d.refused() {
+		return d.done()
+	}
+	planned, _ := d.toElect(c.View, s, scope)
+	changes := planned.Changes
+	if len(changes) == 0 {
+		d.plan.Nothing = "no partition can have this election"
+		return d.done()
+	}
+	list := partitionsOf(changes)
+	d.plan.Topics = topicsOf(list)
+	d.ask(fmt.Sprintf("%s election of %s", s, model.Plural(len(list), "partition")), viaEngine, whatif.Names(list), &model.OperatorElects{Strategy: s, Partitions: list})
+	d.plan.Follow = "the leaders"
+	d.plan.follower = func() Follower { return &heldElection{changes: changes} }
+	return d.done()
+}
+
+// heldElection looks at the leaders after the controller has finished an election.
+type heldElection struct {
+	changes []model.LeaderChange
+	request
+}
+
+func (f *heldElection) Look(s *state.Cluster, now time.Time) Progress {
+	var missed []model.TopicPartition
+	for _, c := range f.changes {
+		if l := s.View().Leadership(c.TopicPartition); l == nil || l.Leader != c.Leader || l.Leader == model.NoLeader {
+			missed = append(missed, c.TopicPartition)
+		}
+	}
+	text := fmt.Sprintf("%d of %s with the planned leader", len(f.changes)-len(missed), model.Plural(len(f.changes), "partition"))
+	switch {
+	case missed == nil:
+		return Progress{State: "done", Result: Done, Text: text}
+	case f.over(false, now):
+		return Progress{State: "partly", Result: Partly, Text: text + "; not " + model.FirstOf(missed, listed, ", ")}
+	}
+	return Progress{State: "running", Text: text}
+}

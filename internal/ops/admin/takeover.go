@@ -1,0 +1,138 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// TakeOver plans that the Engine becomes the controller.
+func (a *Administrator) TakeOver() (*Operation, error) {
+	holder := engine.NoController
+	op, err := a.Prepare(func(p *Planner) (*Plan, error) {
+		d := p.start("take over as the controller", "controller")
+		holder = d.takeOver(a.Engine)
+		return d.done()
+	})
+	if err != nil {
+		return nil, err
+	}
+	op.ask = func(context.Context) (string, error) {
+		a.Engine.TakeOver(holder)
+		return "requested", nil
+	}
+	return op, nil
+}
+
+// takeOver returns the controller that is replaced.
+func (d *draft) takeOver(e Engine) (holder int32) {
+	p := d.plan
+	p.takeover = true
+	p.Notes, p.Warnings = e.Terms() // in place of the warning that nothing happens without a controller
+	holder, how := engine.NoController, "create "+model.ControllerPath
+	if z := d.get(model.ControllerPath); !z.Missing {
+		holder, _, _ = model.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
+		p.What = fmt.Sprintf("take over from broker %d as the controller", holder)
+		how = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
+	}
+	p.Request = []string{fmt.Sprintf("kstate, with id %d, in one transaction:", e.ID()), how, "raise " + model.ControllerEpochPath}
+	p.recorded = p.Request
+	d.warnOfBrokers()
+	p.Follow = "who is the controller"
+	p.follower = func() Follower { return &takingOver{from: holder, self: e.ID()} }
+	return holder
+}
+
+// preflightTakeover is preflight for a takeover. It needs no copy of the present controller, which may be gone or hang.
+func (a *Administrator) preflightTakeover(p *Plan, whole situation) error {
+	if err := checkFailover(a.Ctx, p, whole); err != nil || p.Refused() != "" {
+		return err
+	}
+	unsettled := whatif.Unsettled(whole.cluster)
+	before := decoded(a.Ctx, whole.snap.OnlyTopics(func(topic string) bool { return unsettled[topic] }))
+	vacant := before.snap.Fork()
+	vacant.Znodes.Remove(model.ControllerPath)
+	vacant.Config.ControllerID = a.Engine.ID()
+	after, err := whatif.Successor(vacant, whole.cluster, nil)
+	if err != nil {
+		return err
+	}
+	defer after.Close()
+	d, end := after.Since(before.cluster), decoded(a.Ctx, after.Snapshot())
+	p.effects.addTrial(d, before.cluster.View(), end.cluster.View())
+	describe(p, d, before, end)
+	describeTakeover(p, before.cluster.View())
+	warnOfBalancer(p, whole)
+	p.rate(d)
+	return nil
+}
+
+// describeTakeover lists the leaders that change, and the deletions and reassignments that the new controller inherits.
+func describeTakeover(p *Plan, before *model.View) {
+	d := &draft{plan: p}
+	var elected, deletions, moves int
+	for _, tp := range slices.SortedFunc(maps.Keys(p.effects.partitions), model.TopicPartition.Compare) {
+		e, was := p.effects.partitions[tp], before.Partition(tp).Leader()
+		if e.leader != nil && *e.leader != was {
+			elected++
+			d.expect("%s: leader %s -> %s", tp, model.LeaderName(was), model.LeaderName(*e.leader))
+		}
+	}
+	for t := range before.Topics() {
+		if before.IsQueued(t.Name) {
+			deletions++
+			d.expect("the deletion of %s will %s", t.Name, p.effects.deletionOf(t.Name))
+		}
+		for n, partition := range t.Partitions() {
+			tp := model.TP(t.Name, n)
+			switch e := p.effects.partitions[tp]; {
+			case !slices.Equal(e.from, e.to):
+				moves++
+				d.expect("%s", reassignmentLine(tp, e.from, e.to))
+			case partition.Assignment.IsBeingReassigned():
+				moves++
+				d.expect("%s: the reassignment to %s continues", tp, model.JoinIDs(partition.Assignment.Target()))
+			}
+		}
+	}
+	p.Outcome = "The failover changes no leader, and resumes no deletion or reassignment."
+	if elected+deletions+moves > 0 {
+		p.Outcome = fmt.Sprintf("The failover changes %s, and resumes %s and %s.",
+			model.Plural(elected, "leader"), model.Plural(deletions, "deletion"), model.Plural(moves, "reassignment"))
+	}
+}
+
+// warnOfBalancer looks past the failover, because a copy has no timers.
+func warnOfBalancer(p *Plan, s situation) {
+	if on, _ := s.snap.Config.Settings.Switch(config.AutoRebalance); !on {
+		return
+	}
+	v := s.cluster.View()
+	needed, _ := state.ToElect(v, model.PreferredStrategy, engine.PartitionsOf(v, model.Subject{}))
+	needed = slices.DeleteFunc(needed, func(r model.PreviewResult) bool { return r.Error != model.ErrNone })
+	if len(needed) > 0 {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("5 seconds later the balancer moves up to %s to the preferred replicas. To prevent that, give --override %s=false",
+			model.Plural(len(needed), "leader"), config.AutoRebalance))
+	}
+}
+
+// takingOver follows a takeover.
+type takingOver struct{ from, self int32 }
+
+func (f *takingOver) Look(s *state.Cluster, _ time.Time) Progress {
+	switch c := s.Controller(); {
+	case c.ID == f.self:
+		return Progress{State: "done", Result: Done, Text: "kstate is the controller"}
+	case c.ID >= 0 && c.ID != f.from:
+		return Progress{State: "refused", Result: Refused, Text: fmt.Sprintf("broker %d has become the controller instead", c.ID)}
+	}
+	return Progress{State: "running", Text: "kstate is not the controller yet"}
+}
