@@ -160,6 +160,7 @@ func (d *dashboard) changeCluster() {
 func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.dirty = true
 	d.notice, d.sent = notice{}, nil
+	d.keepPaused()
 	switch s := k.String(); {
 	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()):
 		d.interrupt()
@@ -175,6 +176,16 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 		d.pressView(k)
 	}
 }
+
+// keepPaused tells a controller whose pause is running out that the operator is still there.
+func (d *dashboard) keepPaused() {
+	if liveFrame(d.frame).ContinuesAt > 0 {
+		d.give(model.KeepPaused{})
+	}
+}
+
+// liveFrame is the present of the cluster itself, whether the screen shows that, the past or a copy.
+func liveFrame(f *model.Frame) *model.Frame { return cmp.Or(f.Original, f.Present()) }
 
 // interrupt quits at once, unless the cluster would lose its controller.
 func (d *dashboard) interrupt() {

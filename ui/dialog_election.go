@@ -189,7 +189,6 @@ func (e *election) follow(d *dashboard) {
 	case p != nil && p != e.forecast.of && e.wants(p): // the brokers have answered
 		e.show(forecastOf(f, p))
 	}
-	// A question tells a paused controller that the operator is still there, so only a key may ask it one.
 	changed := e.asked == nil && f.Past == nil && f.Run != model.Paused && f.History.End() != e.basis.records
 	if e.stale || changed && f.Now >= e.basis.at+int64(f.Cluster().PartitionCount()/previewedPerMilli) {
 		e.ask(d)
@@ -320,7 +319,7 @@ func (e *election) startable(d *dashboard) int32 {
 	return model.NoBroker
 }
 
-// run gives the command that was previewed. Admin mode goes on to its plan, which has its own confirmation.
+// run gives the command that was previewed. On a real cluster that leads to its plan, which has its own confirmation.
 func (e *election) run(d *dashboard) outcome {
 	c := e.forecast
 	switch {

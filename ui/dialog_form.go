@@ -196,9 +196,9 @@ func number(what, text string, low int) (int, error) {
 	return n, nil
 }
 
-// enterDoes says what enter does in a form. Admin mode shows a plan first.
+// enterDoes says what enter does in a form. A real cluster gets a plan first.
 func enterDoes(d *dashboard, deed string) string {
-	if d.frame.Mode == model.AdminMode {
+	if d.frame.Mode.Plans() {
 		return "show the plan"
 	}
 	return deed

@@ -28,7 +28,7 @@ type consent struct {
 
 // planned tells that a command needs a plan first.
 func planned(d *dashboard, c model.Command) bool {
-	return d.frame.Mode == model.AdminMode && model.IsPlanned(c)
+	return d.frame.Mode.Plans() && model.IsPlanned(c)
 }
 
 func newConsent(d *dashboard) *consent {
@@ -206,7 +206,7 @@ func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
 	return out[max(0, len(out)-h):]
 }
 
-func (c *consent) press(_ *dashboard, k tea.KeyPressMsg) outcome {
+func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	c.err = ""
 	switch s := k.String(); {
 	case s == "esc", s == "q" && c.plan != nil && !c.needsName():
@@ -216,7 +216,7 @@ func (c *consent) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{close: 1}
 	case s == "y" && (c.plan == nil || c.asking() && !c.needsName()):
 		if c.sight.agrees() {
-			return c.agree(s)
+			return c.agree(d, s)
 		}
 		c.err = "Nothing was written: y came before the plan."
 	case c.plan == nil:
@@ -232,16 +232,21 @@ func (c *consent) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 	case s != "enter":
 		c.typed.press(k)
 	case c.typed.value() == c.plan.Confirm, c.typed.value() == clean(c.plan.Confirm):
-		return c.agree(c.plan.Confirm)
+		return c.agree(d, c.plan.Confirm)
 	default:
 		c.err = "Type " + clean(c.plan.Confirm) + " to confirm."
 	}
 	return outcome{}
 }
 
-func (c *consent) agree(typed string) outcome {
+func (c *consent) agree(d *dashboard, typed string) outcome {
 	c.given = true
-	return outcome{command: model.Consent{Number: c.plan.Number, Typed: typed}}
+	o := outcome{command: model.Consent{Number: c.plan.Number, Typed: typed}}
+	if d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused { // nothing happens until the operator steps
+		o.close = 1
+		d.say(model.Info, "checking the plan again")
+	}
+	return o
 }
 
 func (c *consent) paste(text string) {

@@ -1,8 +1,6 @@
 package ui
 
 import (
-	"cmp"
-
 	"kstate/model"
 )
 
@@ -23,11 +21,31 @@ func newQuit(d *dashboard) dialog {
 		means = "If you quit, kstate ends. To leave only the copy, press esc and L."
 	case !d.controls():
 		means = "If you quit, the lab ends."
-	case cmp.Or(d.frame.Original, d.frame.Present()).Controller.Self:
+	case liveFrame(d.frame).Controller.Self:
 		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
+		if liveFrame(d.frame).At != nil {
+			means += " Quitting cancels nothing: a deletion or an election that you have confirmed continues."
+		}
 	}
 	return &question{name: "Quit", yes: "quit", lines: []string{means}, do: outcome{close: 1, quit: true}}
 }
+
+var moveControllerKey = binding{Binding: bind("move controller", "M"), footer: stepping, disabled: cannotMoveController,
+	does: "take over or move the controller: in control mode kstate becomes it, in admin mode another broker",
+	idle: func(d *dashboard) bool { return !d.frame.OnStandby() },
+	label: func(d *dashboard) string {
+		if d.frame.OnStandby() {
+			return "take over"
+		}
+		return "move controller"
+	},
+	run: func(d *dashboard) {
+		if d.frame.OnStandby() {
+			d.settle(outcome{command: model.TakeOver{}})
+		} else {
+			d.settle(outcome{open: newMoveController(d)})
+		}
+	}}
 
 func newMoveController(d *dashboard) dialog {
 	return &question{name: "Move the controller", yes: "show the plan",

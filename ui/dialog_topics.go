@@ -55,9 +55,9 @@ func placeable(f *model.Frame) []model.Broker {
 }
 
 // layoutOf chooses the brokers as Kafka does, so that what is shown is what is created. Kafka begins with a
-// random broker; this begins with the one that leads least. In admin mode the plan has the layout.
+// random broker; this begins with the one that leads least. On a real cluster the plan has the layout.
 func layoutOf(f *model.Frame, c model.CreateTopic) [][]int32 {
-	if f.Mode == model.AdminMode || c.Partitions > maxPlaced {
+	if f.Mode.Plans() || c.Partitions > maxPlaced {
 		return nil
 	}
 	brokers, v, start := placeable(f), f.Cluster(), 0
@@ -189,7 +189,7 @@ func newDeleteTopic(d *dashboard) dialog {
 			lines: []string{clean(topic) + " is being deleted.", "kstate shows what is left of it, and how to keep that."},
 			do:    outcome{close: 1, command: model.CancelDeletion{Topic: topic}}}
 	}
-	if d.frame.Mode == model.AdminMode { // the operator types the name below the plan
+	if d.frame.Mode.Plans() { // the operator types the name below the plan
 		return &form{name: "Delete a topic", yes: enterDoes(d, "delete"), about: about, fields: []formField{newField("topic", topic, "")},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				if v[0] == clean(topic) {

@@ -9,6 +9,9 @@ import (
 // The reasons for which keys do nothing.
 
 func cannotHold(d *dashboard) string {
+	if d.frame.OnStandby() && d.frame.Past == nil {
+		return standbyText(d.frame)
+	}
 	if d.frame.Mode.Beside() && d.frame.Past == nil {
 		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", d.frame.Mode)
 	}
@@ -44,16 +47,21 @@ func cannotWrite(d *dashboard) string {
 
 func cannotKnow(d *dashboard) string {
 	if d.frame.OnStandby() {
-		return standbyText(d.frame) + "; to change the cluster now, run kstate admin"
+		return standbyText(d.frame) + ", or run kstate admin"
 	}
 	return inPast(d)
 }
 
-func adminOnly(d *dashboard) string {
-	if d.frame.Past == nil && d.frame.Mode != model.AdminMode {
-		return fmt.Sprintf("works only in admin mode; this is %s mode", d.frame.Mode)
+func cannotMoveController(d *dashboard) string {
+	switch f := d.frame; {
+	case f.Past != nil:
+		return inPast(d)
+	case !f.Mode.Plans():
+		return fmt.Sprintf("works only in admin and control mode; this is %s mode", f.Mode)
+	case f.Controller.Self && f.Mode == model.ControlMode:
+		return "kstate is the controller; when you quit, a broker takes over"
 	}
-	return cannotWrite(d)
+	return ""
 }
 
 func labOnly(d *dashboard) string {

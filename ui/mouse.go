@@ -60,6 +60,7 @@ func (d *dashboard) spotAt(x, y int) spot {
 }
 
 func (d *dashboard) click(x, y int) {
+	d.keepPaused()
 	if d.tooSmall() || !d.hasFrame() || d.prompt != nil {
 		return
 	}
@@ -84,6 +85,7 @@ const wheelRows = 3
 
 // wheel scrolls the dialog, or else the view under the pointer.
 func (d *dashboard) wheel(x, y int, up bool) {
+	d.keepPaused()
 	m, k := moveDown, tea.KeyDown
 	if up {
 		m, k = moveUp, tea.KeyUp

@@ -94,7 +94,7 @@ func (d *dashboard) nextPhase() story.Phase {
 // nextSentence says what → would do, and what comes of it. It is empty if there is no next step.
 func (d *dashboard) nextSentence(when tense) (next span, then string) {
 	if p := d.nextPhase(); p.Count > 0 {
-		return told(&p, when), wordsOf(&p).then
+		return told(&p, when), d.consequence(&p)
 	}
 	return d.recordSentence(nextRecord(d.frame), when), ""
 }
@@ -174,6 +174,8 @@ func (d *dashboard) drawNarration(a area) {
 	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "Nothing that kstate has seen."))
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.ending(); {
+	case d.destroysData():
+		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " The brokers delete the logs: the data is gone."}})
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		if ending != nil && next.text == "" { // that says more than "idle"
 			a.sub(0, 1, a.w, 1).clear()

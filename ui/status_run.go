@@ -17,7 +17,7 @@ func (d *dashboard) drawRunStatus(a area) {
 		}
 	}
 	put(d.runBadge())
-	put(reminders(f)...)
+	put(d.reminders()...)
 	if f.Copying != "" {
 		put(span{keyName, "esc"}, span{plain, "cancels"}, span{warn, " copying into the lab, " + f.Copying + "  "})
 	}
@@ -66,10 +66,9 @@ func (d *dashboard) runBadge() span {
 }
 
 // reminders are what the operator has set up, and may have forgotten.
-func reminders(f *model.Frame) (out []span) {
-	if now := f.Present(); now.ContinuesAt > 0 {
-		out = append(out, span{alarm, fmt.Sprintf(" continues in %d s ", max(0, now.ContinuesAt-now.Now+999)/1000)})
-	}
+func (d *dashboard) reminders() (out []span) {
+	f := d.frame
+	out = d.pauseWarnings()
 	if o := f.Original; o != nil && o.Mode == model.ControlMode && (o.Run == model.Paused || o.Pace > 0) {
 		out = append(out, span{alarm, " the real controller is held: L "})
 	}
@@ -78,6 +77,23 @@ func reminders(f *model.Frame) (out []span) {
 	}
 	if text := faultCount(f); text != "" {
 		out = append(out, span{alarm, text})
+	}
+	return out
+}
+
+// pauseWarnings say when a pause of a real cluster's controller ends, and what waits for that.
+func (d *dashboard) pauseWarnings() (out []span) {
+	f := liveFrame(d.frame)
+	st := warn
+	if f.Urgent != "" {
+		st = alarm
+		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
+	}
+	if f.ContinuesAt > 0 {
+		out = append(out, span{st, fmt.Sprintf(" continues in %d s ", max(0, f.ContinuesAt-f.Now+999)/1000)})
+	}
+	if f.ContinuedAt > 0 && d.notice.text == "" {
+		out = append(out, span{warn, "the pause timed out at " + d.clock(f.ContinuedAt) + " "})
 	}
 	return out
 }
@@ -97,6 +113,9 @@ func (d *dashboard) drawActivity(a area, x int) int {
 			x, when = a.put(x, 0, faint, "it did: "), didIt
 		} else if f.Run == model.Paused {
 			x = a.put(x, 0, faint, "next: ")
+		}
+		if when == doIt && f.Run == model.Paused && d.destroysData() {
+			x = a.put(x, 0, alarm, noReturn) + 1
 		}
 		next, _ := d.nextSentence(when)
 		return a.put(x, 0, next.st, next.text)

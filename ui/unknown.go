@@ -14,6 +14,9 @@ func standbyText(f *model.Frame) string {
 	if f.Controller.ID >= 0 {
 		who = fmt.Sprintf("Broker %d is the controller", f.Controller.ID)
 	}
+	if f.OnStandby() && f.Past == nil && f.Controller.ID >= 0 {
+		return who + "; press M to take over"
+	}
 	return who + "; kstate knows nothing until it takes over"
 }
 

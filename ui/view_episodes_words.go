@@ -43,15 +43,20 @@ func inputText(e *model.Episode) string {
 
 func isControllerChange(ev model.Event) bool {
 	switch ev.(type) {
-	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.Expire:
+	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.OperatorTakeover, *model.Expire:
 		return true
 	}
 	return false
 }
 
-// controllerChange says how an election has ended: only a winner connects to the brokers.
+// wasElected relies on the fact that only a winner connects to the brokers.
+func wasElected(e *model.Episode) bool {
+	return slices.ContainsFunc(e.Effects, func(x model.Effect) bool { _, link := x.Step.(*model.Link); return link })
+}
+
+// controllerChange says how an election has ended.
 func controllerChange(e *model.Episode) string {
-	elected := slices.ContainsFunc(e.Effects, func(x model.Effect) bool { _, link := x.Step.(*model.Link); return link })
+	elected := wasElected(e)
 	switch {
 	case elected && e.Resigned:
 		return "controller elected, but it resigned"
@@ -67,6 +72,15 @@ func eventTitle(e *model.Episode) string {
 	switch ev := e.Event.(type) {
 	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange:
 		return controllerChange(e)
+	case *model.OperatorTakeover:
+		if ev.From >= 0 && wasElected(e) && !e.Resigned {
+			return "kstate took over from broker " + itoa(ev.From)
+		}
+		return controllerChange(e)
+	case *model.ProtocolSettled:
+		return "kstate connects to the brokers, with protocol " + ev.IBP.String()
+	case *model.SettingsChange:
+		return "kstate takes the settings of broker " + itoa(ev.Broker)
 	case *model.Expire:
 		return "the controller's session expired"
 	case *model.BrokerChange:

@@ -219,3 +219,15 @@ func walk(path string, n *Node, visit func(path string, n *Node) bool) bool {
 	}
 	return true
 }
+
+// HasChildren is false for a znode that does not exist.
+func (t *Tree) HasChildren(path string) bool {
+	n := t.Find(path)
+	if n == nil {
+		return false
+	}
+	for range n.Children() {
+		return true
+	}
+	return false
+}
