@@ -20,9 +20,11 @@ const followMillis = 60_000
 
 // writeFlags are the flags of all commands that can write to a live cluster.
 func writeFlags() flags {
-	return slices.Concat(
-		file("audit-log", "FILE", "record every change here, as JSON lines (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); without this record nothing is changed"),
-		settingsFlags())
+	return slices.Concat(auditLogFlag(), settingsFlags())
+}
+
+func auditLogFlag() flags {
+	return file("audit-log", "FILE", "record every change here, as JSON lines (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); without this record nothing is changed")
 }
 
 // changeFlags are the flags of the commands that make one change.

@@ -29,27 +29,33 @@ func controlCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "control",
 		Short: "Be the controller of real brokers, and step through what it does",
-		Long: `kstate tries to become the controller, as every broker does. While another broker is the controller, kstate waits, and tells you which one it is. On an empty ZooKeeper, it creates the paths that the first broker would create, and waits for brokers. To brokers and clients, kstate looks like a broker without replicas.
+		Long: `kstate runs Kafka's controller in its own process. To brokers and clients it looks like a broker without replicas. While a broker is the controller, kstate waits on standby. It takes over if you press M, if you give --take-over, or if it wins the election for a vacant /controller.
 
-kstate always records what it learns and does. It prints the name of the recording when it starts, and refuses to start if it cannot write there.
+To step through a topic deletion:
+  1. M shows what the takeover will do. Confirm with y, and close with esc.
+  2. 4 opens the Step view, and space pauses the controller.
+  3. D, the topic's name and enter show the plan. Type the name to confirm.
+  4. The right arrow takes a step. The step that destroys the data is marked.
+  5. space continues. V previews a preferred election; y plans it, y runs it.
+  6. q and enter quit, and a broker takes over.
 
-While you pause the controller, it does not react when a broker fails. When you quit, or lose the terminal, another broker becomes the controller.
+A paused controller does not react when a broker fails, so it continues by itself after 20 seconds without a key. If something urgent waits, only a step extends the pause.
 
-Settings: ` + strings.Join(config.Names(), ", ") + `; and those of TLS and SASL: ssl.*, sasl.*, listener.name.* (docs/security.md). Others are ignored.`,
+kstate takes the controller's settings from the brokers; --properties and --override win. It does not take their authorizer: give that with --properties. Every change has a plan, a confirmation and a record in the audit log, and the journal records every step. More: docs/control.md.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: running(runControl),
 	}, zookeeperFlags(),
 		repeated(text("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
 		number("id", "N", 0, unbounded, "broker id for kstate, which no broker may have (default: the lowest free one from 1000)"),
-		toggle("take-over", "replace the current controller at once, instead of waiting until it is gone"),
-		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: what all brokers speak)"),
+		toggle("take-over", "print what the takeover will do, and replace the current controller without asking"),
+		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the brokers' own)"),
 		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, the listeners' security, and the controller's settings"),
-		overrideFlag(),
+		overrideFlag(), auditLogFlag(),
 		file("authorization", "FILE", "file that says who may do what, written like the options of kafka-acls (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everybody may do everything)"),
-		toggle("paused", "stop before the controller's first step"),
+		toggle("paused", "pause as soon as kstate has taken over"),
 		toggle("allow-faults", "let you inject faults: errors from ZooKeeper, an expired session, responses that are held, dropped or changed; never use it on a cluster that matters"),
-		number("dead-man", "SECONDS", 0, unbounded, "a controller that you have paused continues by itself if you give no command for this long (default 20; 0: never)"),
+		number("dead-man", "SECONDS", 0, unbounded, "a controller that you have paused continues by itself if you press no key for this long (default 20; 0: never)"),
 		fixFlag(), askFlags(), recordingFlags(), dashboardFlags())
 }
 
@@ -62,11 +68,14 @@ func runControl(inv *invocation) error {
 		return err
 	}
 	opt := app.ControlOptions{Settings: s, Context: inv.context.name, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
-		DeadMan: time.Duration(inv.number("dead-man", deadManSeconds)) * time.Second, Journal: journalOptions(inv), Say: inv.say}
+		DeadMan: time.Duration(inv.number("dead-man", deadManSeconds)) * time.Second, Journal: journalOptions(inv), AuditLog: inv.text("audit-log"), Say: inv.say}
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err
 	}
 	if opt.Poller, err = pollerOf(inv); err != nil {
+		return err
+	}
+	if opt.Probe, err = newProber(inv); err != nil {
 		return err
 	}
 	if opt.Listeners, err = listeners(inv, s); err != nil {

@@ -9,9 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
 	"kstate/internal/debug/analysis"
@@ -20,14 +22,10 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/security"
 	"kstate/internal/lazy"
-	"kstate/internal/ops/order"
+	"kstate/internal/ops/admin"
 	"kstate/model"
 	"kstate/zkwatch"
 )
-
-// resignTimeout is how long the controller may take to resign properly. After that, closing
-// the session has the same effect.
-const resignTimeout = 5 * time.Second
 
 // noFaults explains why faults can't be injected without AllowFaults.
 const noFaults = "to inject faults into a live cluster, start kstate control with --allow-faults"
@@ -41,10 +39,12 @@ type ControlOptions struct {
 	Rules          *security.Rules // who may do what; nil to use the authorizer from Settings
 	ID             int32           // if negative, the first free id from 1000 on
 	TakeOver       bool            // become controller even if there is one
-	Paused         bool            // pause at the first step
+	Paused         bool            // pause after the takeover
 	AllowFaults    bool
 	Time           TimeOptions      // only with a screen
 	Poller         *analysis.Poller // asks the brokers for the screen; may be nil
+	Probe          *probe.Prober    // asks them for plans; may be nil
+	AuditLog       string           // see admin.OpenAudit
 	DeadMan        time.Duration    // how long the controller may be paused without a command
 	StateChangeLog io.Writer
 	Journal        journal.Options // the default Path is a file in StateDir; the Header is set here
@@ -62,6 +62,9 @@ type Control struct {
 	brokerConfig map[string]string // with what ZooKeeper has for this id
 	journal      *journal.Writer
 	outside      *env.Live
+	admin        *admin.Administrator
+	settings     clusterSettings
+	term         atomic.Pointer[term] // nil on standby
 	headless     bool
 	znodes       func() model.Znodes // nil if headless
 
@@ -72,7 +75,7 @@ type Control struct {
 // NewControl checks whether the cluster may have a ZooKeeper controller, chooses an id for
 // it, and creates the recording. Call Run next.
 func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
-	c := &Control{opt: opt}
+	c := &Control{opt: opt, settings: clusterSettings{given: opt.Settings, ownRules: opt.Rules != nil, wake: make(chan struct{}, 1)}}
 	clusterID, err := c.prepare(ctx)
 	if err != nil {
 		return nil, err
@@ -101,10 +104,14 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	c.headless = show == nil
+	c.admin = &admin.Administrator{Ctx: ctx, Engine: ownEngine{c}, Probe: c.opt.Probe}
+	defer c.admin.Close()
+	if err := c.openAuditLog(); err != nil {
+		return err
+	}
 	if err := c.connect(ctx); err != nil {
 		return err
 	}
-	defer c.outside.Close()
 	self := c.outside.Self()
 	status, _ := c.journal.Status()
 	c.opt.Say(fmt.Sprintf("id %d, listening on %s", c.id, endpoints(self)))
@@ -112,11 +119,17 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 		c.opt.Say(fmt.Sprintf("anyone who can reach %s can create, change and delete topics: there is no authentication and no authorization (docs/security.md)", strings.Join(open, ", ")))
 	}
 	c.opt.Say("recording to " + status.Path)
-	var now snapshot // only a screen needs it
+	var znodes *mirror // only a screen needs it
 	if !c.headless {
-		now, c.znodes = mirrored(ctx, c.opt.ZooKeeper, config.OfEngine(c.opt.Settings.Engine).Over(c.opt.Settings.Given))
+		znodes = startMirror(ctx, c.opt.ZooKeeper, ownEngine{c}.Settings)
+		c.znodes = znodes.znodes
 	}
 	session := c.start(self, cancel)
+	if err := c.announce(); err != nil || ctx.Err() != nil {
+		c.outside.Close()
+		return err
+	}
+	go c.followSettings(ctx)
 	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign
 	defer stop()
 	var err error
@@ -125,8 +138,9 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	} else {
 		opt := c.opt.Time
 		opt.controller, opt.brokers = session.Config, c.opt.Poller
-		err = show(ctx, withForks(ctx, Screen{session.Frames(), session.Do}, now, opt))
+		err = show(ctx, withForks(ctx, c.withPlans(ctx, znodes), znodes.snapshot, opt))
 	}
+	c.admin.StopBatches()
 	c.resign(session)
 	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) {
 		err = why
@@ -134,13 +148,23 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	return err
 }
 
+func (c *Control) openAuditLog() (err error) {
+	path := c.opt.AuditLog
+	if _, noHome := config.StateDir(); path == "" && noHome != nil { // --journal alone has always been enough
+		path = filepath.Join(filepath.Dir(c.opt.Journal.Path), "audit.log")
+	}
+	c.admin.Audit, err = admin.OpenAudit(path)
+	return err
+}
+
 // connect connects to ZooKeeper and opens the listeners.
 func (c *Control) connect(ctx context.Context) error {
-	s := c.opt.Settings
+	s, static := c.opt.Settings, c.settings.current.Load().Engine.BrokerConfig
 	zk := c.opt.ZooKeeper
 	zk.Gate, zk.OnResend = zkwatch.Outsider(c.id), c.resent
 	opt := env.Options{ZooKeeper: zk, ControllerID: c.id, Listener: s.Engine.InterBrokerListener, Listeners: c.opt.Listeners, BrokerConfig: s.Security, Rules: c.opt.Rules,
-		Rack: s.Rack, QueuedBytes: s.QueuedBytes, Relay: true, Configs: true, Unclean: model.IsOn(c.brokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(s.Engine.BrokerConfig[model.UncleanSetting]), RequestTimeout: s.RequestTimeout, OnInput: c.input, OnFailure: c.failed}
+		Rack: s.Rack, QueuedBytes: s.QueuedBytes, Relay: true, Configs: true, Unclean: model.IsOn(c.brokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(static[model.UncleanSetting]),
+		RequestTimeout: s.RequestTimeout, OnInput: func(in model.Input) { c.onInput(ctx, in) }, OnFailure: c.failed}
 	if c.opt.Rules == nil && s.Authorizer != "" {
 		opt.Authorizer = &env.Authorizer{SuperUsers: s.SuperUsers, EveryoneIfNone: s.EveryoneIfNone}
 	}
@@ -151,21 +175,24 @@ func (c *Control) connect(ctx context.Context) error {
 	if c.outside, err = env.Dial(ctx, opt); err != nil {
 		return source.Unknown(err)
 	}
-	if err := makePersistentPaths(c.outside.Conn); err != nil {
+	err = makePersistentPaths(c.outside.Conn)
+	if err == nil { // the operator's changes have a connection of their own, with the gate of admin mode
+		err = c.admin.Connect(c.opt.ZooKeeper, admin.Settings{Broker: s.Given, Context: c.opt.Context}, false)
+	}
+	if err != nil {
 		c.outside.Close()
 		return err
 	}
+	c.admin.RecallOrder()
 	return nil
 }
 
 func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debugger.Session {
-	cfg := c.opt.Settings.Engine
-	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers, cfg.TakeOver = c.id, c.brokerConfig, &self, true, c.opt.TakeOver
+	cfg := c.settings.current.Load().Engine
+	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers = c.id, c.brokerConfig, &self, true
 	eng := engine.New(cfg)
-	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, eng, cancel}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
+	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, c, eng, cancel}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
-	options.OrderFile = func(what string, v *model.View) (*order.File, error) { return order.For("", c.clusterID, what, v) }
-	options.SavedOrder = order.Newest(c.clusterID)
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
 	}
@@ -177,16 +204,21 @@ func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debu
 	return s
 }
 
-// controlEnvironment ends control mode if the controller can't go on.
+// controlEnvironment tells a Control what its controller does, and ends control mode if the controller can't go on.
 type controlEnvironment struct {
 	*env.Live
-	engine *engine.Engine
-	end    context.CancelCauseFunc
+	control *Control
+	engine  *engine.Engine
+	end     context.CancelCauseFunc
 }
 
 // EventEnded implements debugger.Environment.
 func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bool) {
 	e.Live.EventEnded(ev, v, active)
+	e.control.noteRole(active, e.engine.Epoch())
+	if _, brokers := ev.(*model.BrokerChange); brokers {
+		replace(e.control.settings.wake, struct{}{})
+	}
 	if why := hopeless(e.engine); why != nil {
 		e.end(why)
 	}
@@ -231,54 +263,6 @@ func (c *Control) failed(err error) {
 	if c.headless {
 		c.opt.Say(text)
 	}
-}
-
-// resign gives up the controller's role. If that takes too long, closing the session has
-// the same effect.
-func (c *Control) resign(s *debugger.Session) {
-	ctx, cancel := context.WithTimeout(context.Background(), resignTimeout)
-	defer cancel()
-	if err := s.Resign(ctx); err != nil {
-		c.opt.Say(fmt.Sprintf("the controller did not stop within %s; its session is closed anyway", resignTimeout))
-		return
-	}
-	left := make(chan error, 1)
-	go func() { left <- c.leave() }() // if the connection is lost, this waits until it is closed
-	var err error
-	select {
-	case err = <-left:
-	case <-ctx.Done():
-		err = fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, resignTimeout)
-	}
-	if err != nil {
-		c.opt.Say(err.Error() + "; it will disappear with the session")
-		return
-	}
-	c.opt.Say("stopped; kstate is not the controller")
-}
-
-// leave deletes /controller if it belongs to this session, so that the brokers elect a new
-// controller at once. ZooKeeper might notice the end of the session only later. The check
-// of the epoch makes sure that we don't delete the znode of a successor.
-func (c *Control) leave() error {
-	conn := c.outside.Conn
-	if st := conn.State(); st.Phase != zkwatch.Connected {
-		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", model.ControllerPath, st.Phase)
-	}
-	r := conn.Do(&model.Call{Purpose: "leave", Ops: []model.Op{{Kind: model.OpGet, Path: model.ControllerEpochPath}, {Kind: model.OpExists, Path: model.ControllerPath}}})
-	if len(r.Ops) != 2 || r.Ops[1].Code != model.CodeOK || r.Ops[1].Stat.EphemeralOwner != conn.State().SessionID {
-		return nil // there is none, or it belongs to somebody else
-	}
-	r = conn.Do(&model.Call{Purpose: "leave", Atomic: true, Ops: []model.Op{
-		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: r.Ops[0].Stat.Version},
-		{Kind: model.OpDelete, Path: model.ControllerPath, Version: r.Ops[1].Stat.Version}}})
-	if len(r.Ops) != 2 {
-		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, r.Code)
-	}
-	if code := r.Ops[1].Code; code != model.CodeOK {
-		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, code)
-	}
-	return nil
 }
 
 func endpoints(b model.Broker) string {

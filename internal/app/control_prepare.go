@@ -57,7 +57,9 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 	if c.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener); err != nil {
 		return "", err
 	}
-	if c.brokerConfig, err = zr.dynamicSettings(c.opt.Settings.Engine.BrokerConfig, c.id); err != nil {
+	known := c.settings.ask(context.WithoutCancel(ctx), zr) // it has a timeout of its own
+	c.settings.current.Store(known)
+	if c.brokerConfig, err = zr.dynamicSettings(known.Engine.BrokerConfig, c.id); err != nil {
 		return "", err
 	}
 	return zr.clusterID()

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	"kstate/internal/cluster/state"
@@ -17,43 +18,69 @@ import (
 // is nil or incomplete.
 type snapshot func(context.Context) (*state.Snapshot, error)
 
-// mirrored keeps a copy of a cluster's znodes until ctx ends. It has a read-only connection of its own,
-// so that it never delays a controller.
-func mirrored(ctx context.Context, opt zkwatch.Options, settings *config.Broker) (snapshot, func() model.Znodes) {
-	type picture struct {
-		tree  znodes.Tree
-		state error
-	}
-	var last atomic.Pointer[picture]
-	t, current := znodes.New(), analysis.ErrLoading
-	take := func(changes ...zkwatch.Change) {
-		defer func() { last.Store(&picture{t.Fork(), current}) }()
+// mirror is a copy of the znodes of a cluster that kstate controls.
+type mirror struct {
+	settings func() *config.Broker
+	last     atomic.Pointer[picture]
+
+	mu      sync.Mutex
+	decoded *state.Cluster
+}
+
+type picture struct {
+	tree znodes.Tree
+	err  error // why it is not current
+}
+
+// startMirror follows a cluster until ctx ends. It has a read-only connection of its own, so that it never delays
+// a controller.
+func startMirror(ctx context.Context, opt zkwatch.Options, settings func() *config.Broker) *mirror {
+	m := &mirror{settings: settings, decoded: state.NewCluster(state.DefaultConfig())}
+	t, stale := znodes.New(), analysis.ErrLoading
+	apply := func(changes ...zkwatch.Change) {
+		m.mu.Lock()
+		defer m.mu.Unlock()
 		for i := range changes {
 			switch c := &changes[i]; c.Mark {
 			case zkwatch.Synced:
-				current = nil
+				stale = nil
 			case zkwatch.Lost:
-				current = fmt.Errorf("kstate is missing changes: %v", c.Err)
+				stale = fmt.Errorf("kstate is missing changes: %v", c.Err)
 			default:
 				t.Apply(new(c.Znode()))
+				m.decoded.Apply(c.Znode())
 			}
 		}
+		m.last.Store(&picture{t.Fork(), stale})
 	}
-	take()
-	go func() { take(zkwatch.Change{Mark: zkwatch.Lost, Err: mirror(ctx, opt, take)}) }()
-	return func(context.Context) (*state.Snapshot, error) {
-			p := *last.Load()
-			return state.SnapshotOf(p.tree, settings), p.state
-		}, func() model.Znodes {
-			if p := last.Load(); p.state == nil {
-				return &p.tree
-			}
-			return nil
-		}
+	apply()
+	go func() { apply(zkwatch.Change{Mark: zkwatch.Lost, Err: watchChanges(ctx, opt, apply)}) }()
+	return m
 }
 
-// mirror passes on the changes of a cluster, and returns why that has ended.
-func mirror(ctx context.Context, opt zkwatch.Options, take func(...zkwatch.Change)) error {
+func (m *mirror) snapshot(context.Context) (*state.Snapshot, error) {
+	p := *m.last.Load()
+	return state.SnapshotOf(p.tree, m.settings()), p.err
+}
+
+// znodes is nil unless they are current.
+func (m *mirror) znodes() model.Znodes {
+	if p := m.last.Load(); p.err == nil {
+		return &p.tree
+	}
+	return nil
+}
+
+// survey is nil unless it is current. The caller holds mu.
+func (m *mirror) survey() *state.Cluster {
+	if m.last.Load().err != nil {
+		return nil
+	}
+	return m.decoded
+}
+
+// watchChanges passes on the changes of a cluster, and returns why that has ended.
+func watchChanges(ctx context.Context, opt zkwatch.Options, take func(...zkwatch.Change)) error {
 	opt.Gate = zkwatch.ReadOnly()
 	conn, err := zkwatch.Dial(ctx, opt)
 	if err != nil {

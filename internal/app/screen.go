@@ -192,7 +192,10 @@ func (r *forkSwitch) run(ctx context.Context, commands <-chan model.Command) {
 func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 	want, switches := c.(model.Rehearse)
 	_, resets := c.(model.ResetLab)
+	_, keeps := c.(model.KeepPaused)
 	switch inLab := r.fork.Frames != nil; {
+	case keeps:
+		r.live.Do(c)
 	case r.making != nil && switches && !want.On:
 		r.making.cancel()
 		r.making = nil

@@ -14,11 +14,11 @@ import (
 // command handles one command of the operator, in the loop.
 func (s *Session) command(ctx context.Context, o pendingCommand) {
 	s.dirty = true
-	if p, ok := o.command.(model.Pause); !ok || p.Why == "" { // a breakpoint is no sign that somebody is there
+	if s.extendsPause(o.command) {
 		s.commandedAt = s.opt.Clock()
 	}
 	switch o.command.(type) {
-	case model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders: // these change nothing
+	case model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders, model.KeepPaused: // these change nothing
 	case model.Sequence: // its commands come here one by one
 	default:
 		s.opt.Journal.Command(s.opt.Clock(), o.command)
@@ -38,6 +38,10 @@ func (s *Session) command(ctx context.Context, o pendingCommand) {
 
 // carryOut does what a command says; true if its result comes later.
 func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
+	if s.opt.Mode.Plans() && model.IsPlanned(o.command) {
+		s.notice(model.Warn, "nothing was done: a change of a real cluster needs a plan")
+		return false
+	}
 	switch c := o.command.(type) {
 	case model.Pause:
 		if s.mode == seeking {
@@ -47,7 +51,9 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 			s.pause(cmp.Or(c.Why, "paused on request"))
 		}
 	case model.Continue:
-		s.mode, s.stopReason, s.stepZnodes = running, "", nil
+		s.run()
+		s.deferred.due, s.continuedAt = false, 0
+	case model.KeepPaused:
 	case model.ChangePace:
 		s.pace = s.pace.Changed(c)
 		s.notice(model.Info, "pace: "+s.pace.String())
@@ -84,10 +90,6 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 	case model.ChangeSetting:
 		return s.changeSetting(ctx, o, c)
 	default:
-		if s.asksItself(c) {
-			s.askFor(c)
-			return false
-		}
 		return s.operate(ctx, o)
 	}
 	return false
@@ -101,7 +103,7 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	case s.inFlight != nil:
 		s.notice(model.Warn, "not stepped: the last step still waits for ZooKeeper")
 	case at == nil:
-		s.mode, s.grain = stepping, c.Grain
+		s.mode, s.grain, s.ranDry = stepping, c.Grain, false
 		s.notice(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.taken+1:
 		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.taken+1, c.Position))

@@ -22,7 +22,7 @@ func controlled(t *testing.T, deadMan time.Duration) (*outside, *front, *atomic.
 	return o, f, clock
 }
 
-// A held controller goes on when no command came for that long; each command
+// A held controller goes on when no key came for that long; each key
 // begins the time anew, and no time runs while there is nothing to hold.
 func TestTheDeadManTimer(t *testing.T) {
 	t.Parallel()
@@ -37,8 +37,8 @@ func TestTheDeadManTimer(t *testing.T) {
 	}
 	clock.Add(19_000)
 	f.await("a second is left", func(x *model.Frame) bool { return held(x) && x.ContinuesAt-x.Now == 1000 })
-	f.Do(model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "late"}})
-	f.await("a command gave it time", func(x *model.Frame) bool { return held(x) && x.ContinuesAt-x.Now == 20_000 })
+	f.Do(model.KeepPaused{})
+	f.await("a key gave it time", func(x *model.Frame) bool { return held(x) && x.ContinuesAt-x.Now == 20_000 })
 	clock.Add(20_000)
 	x = f.await("it goes on", func(x *model.Frame) bool { return idle(x) && x.View.KnowsTopic("late") && x.Run == model.Running })
 	if n := x.Notices; len(n) == 0 || !strings.Contains(n[len(n)-1].Text, "paused for 20s without a command") || x.ContinuesAt != 0 {
@@ -61,35 +61,58 @@ func TestResigning(t *testing.T) {
 	f.await("its memory is empty", func(x *model.Frame) bool { return idle(x) && len(x.View.Brokers()) == 0 })
 }
 
-// The operator's requests go to the controller, and its answers are told.
-func TestTheOperatorAsksForTopics(t *testing.T) {
-	_, f, _ := controlled(t, 0)
-	last := uint64(0)
-	told := func(c model.Command, want string) {
-		t.Helper()
-		f.Do(c)
-		n := f.notice(last)
-		if last = n.Seq; !strings.Contains(n.Text, want) {
-			t.Errorf("%T: told %q, want %q", c, n.Text, want)
+func TestOnlyAStepExtendsAnUrgentPause(t *testing.T) {
+	t.Parallel()
+	for want, input := range map[string]model.Input{
+		"a broker has stopped or started": &model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.BrokerIDsPath},
+		"an ISR change waits":             &model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.IsrChangeNotificationPath},
+		"broker 1 is shutting down":       &model.Asked{ID: 1, Request: &model.ControlledShutdown{BrokerID: 1}},
+	} {
+		o, f, clock := controlled(t, 20*time.Second)
+		left := func(ms int64) func(*model.Frame) bool {
+			return func(x *model.Frame) bool { return held(x) && x.Urgent == want && x.ContinuesAt-x.Now == ms }
 		}
+		f.Do(model.Pause{})
+		f.await("it is paused", paused)
+		o.change(func() { o.createTopic("late") })
+		if x := f.await("the event is held", held); x.Urgent != "" {
+			t.Errorf("a new topic is urgent: %s", x.Urgent)
+		}
+		f.Input(input)
+		f.await(want, left(20_000))
+		clock.Add(15_000)
+		if _, err := f.Execute(t.Context(), model.KeepPaused{}); err != nil {
+			t.Fatal(err)
+		}
+		x := f.await("a key gave no time", left(5000))
+		clock.Add(1)
+		f.Do(model.StepBy{Grain: model.IOGrain, Position: x.Position})
+		f.await("a step gave time", left(20_000))
+		clock.Add(20_000)
+		f.await("it continues", func(x *model.Frame) bool { return x.Run == model.Running && x.ContinuedAt == x.Now && x.Urgent == "" })
 	}
-	told(model.CreateTopic{Topic: "made", Partitions: 2, ReplicationFactor: 2}, "creation of topic made is done: 2 partitions with a leader")
-	told(model.CreateTopic{Topic: "made", Partitions: 2, ReplicationFactor: 2}, "refused: TOPIC_ALREADY_EXISTS: topic 'made' already exists")
-	told(model.CreateTopic{Topic: "placed", Assignment: [][]int32{{1, 0}}}, "creation of topic placed is done")
-	told(model.AddPartitions{Topic: "made", Total: 3}, "creation of partitions for topic made is done")
-	told(model.AddPartitions{Topic: "made", Total: 3}, "refused: INVALID_PARTITIONS")
-	f.Do(model.Pause{}) // a held controller takes them, and they wait for it
+}
+
+func TestAStepThatEmptiesTheQueueIsOver(t *testing.T) {
+	o, f, _ := controlled(t, 0)
+	f.Do(model.Pause{})
 	f.await("it is paused", paused)
-	f.Do(model.DeleteTopic{Topic: "made"})
-	f.await("the deletion is held", held)
-	f.Do(model.Continue{})
-	n := f.notice(last)
-	if last = n.Seq; !strings.Contains(n.Text, "deletion of topic made has begun") {
-		t.Errorf("told %q", n.Text)
+	f.Input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath})
+	x := f.await("an event without a transition is held", held)
+	f.Do(model.StepBy{Grain: model.PhaseGrain, Position: x.Position})
+	f.await("the queue is empty", func(y *model.Frame) bool { return y.Position > x.Position && y.At == nil })
+	o.change(func() { o.createTopic("late") })
+	if x := f.await("the next event is held", held); x.View.KnowsTopic("late") || x.Event != nil {
+		t.Errorf("it ran on to %v", x.At)
 	}
-	f.await("the topic is gone", func(x *model.Frame) bool { return idle(x) && !x.View.KnowsTopic("made") })
-	told(model.KillBroker{Broker: 1}, "this is possible only in the lab")
-	if x := f.frame(); x.ReadOnly {
-		t.Error("control mode is read only")
+}
+
+func TestTheControllerOfRealBrokersTakesNoChangeWithoutAPlan(t *testing.T) {
+	_, f, _ := controlled(t, 0)
+	for _, c := range []model.Command{model.CreateTopic{Topic: "t"}, model.DeleteTopic{Topic: "t"}, model.Reassign{}, model.MoveLeaders{},
+		model.Sequence{Commands: []model.Command{model.RunElection{Strategy: model.PreferredStrategy}}}} {
+		if _, err := f.Execute(t.Context(), c); err == nil || !strings.Contains(err.Error(), "needs a plan") {
+			t.Errorf("%T: %v", c, err)
+		}
 	}
 }

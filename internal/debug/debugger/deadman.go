@@ -11,7 +11,7 @@ import (
 // holding tells whether the controller is paused or slowed down. The cluster then has no
 // controller that acts.
 func (s *Session) holding() bool {
-	return (s.mode == paused && s.inFlight == nil || s.pace > 0) && !s.resetting && !s.gone && s.opt.Engine.At() != nil
+	return (s.mode == paused && s.inFlight == nil || s.pace > 0) && !s.resetting && !s.gone && !s.onStandby() && s.opt.Engine.At() != nil
 }
 
 // deadMan continues if the pause lasted too long without a command. It returns how long it
@@ -28,13 +28,29 @@ func (s *Session) deadMan() time.Duration {
 	if left := time.Duration(s.continuesAt()-now) * time.Millisecond; left > 0 {
 		return left
 	}
-	s.mode, s.stopReason, s.stepZnodes, s.heldSince = running, "", nil, 0
 	text := fmt.Sprintf("paused for %s without a command: the controller continues, because the cluster needs it", s.opt.DeadMan)
+	if urgent := s.urgent(); urgent != "" {
+		text = fmt.Sprintf("paused for %s without a step: the controller continues, because %s", s.opt.DeadMan, urgent)
+	}
+	s.run()
+	s.heldSince, s.continuedAt = 0, now
 	if s.opt.Breakpoints.disarm() || s.pace > 0 { // they would hold it again at once
 		s.pace, text = 0, text+"; breakpoints and slow motion are off"
 	}
 	s.notice(model.Warn, text)
 	return 0
+}
+
+// extendsPause tells whether a command gives the operator more time. While something urgent waits, only one that
+// moves the controller on does.
+func (s *Session) extendsPause(c model.Command) bool {
+	switch c.(type) {
+	case model.StepBy, model.RunUntil, model.Continue:
+		return true
+	case model.KeepPaused:
+		return s.urgent() == ""
+	}
+	return false // the screen and breakpoints give other commands without an operator, too
 }
 
 // continuesAt is when the pause ends by itself, in ms since 1970; 0 if it does not.
@@ -49,7 +65,7 @@ func (s *Session) continuesAt() int64 {
 // that of ctx.
 func (s *Session) Resign(ctx context.Context) error {
 	s.inLoop(func() {
-		s.mode, s.stopReason, s.stepZnodes = running, "", nil
+		s.run()
 		s.resigning = true
 		s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Stopping{}})
 	})

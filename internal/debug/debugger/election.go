@@ -20,6 +20,10 @@ func (s *Session) noteElection(at model.Step) {
 		if e, ok := at.Event.Event.(*model.OperatorElection); ok {
 			s.notice(model.Info, electionResult(e, s.beforeElection, s.opt.Engine.View()))
 			s.beforeElection = nil
+			if s.awaitsElection != nil {
+				close(s.awaitsElection)
+				s.awaitsElection = nil
+			}
 		}
 	}
 }

@@ -100,3 +100,14 @@ func (s *Session) runUntil(c model.RunUntil) {
 func (s *Session) found(at model.Step) bool {
 	return s.mode == seeking && s.taken+1 != s.heldAt && s.until.InLine(at)
 }
+
+// Notify tells the operator something, and records that in the journal. Any goroutine may call it.
+func (s *Session) Notify(l model.Level, text string) { s.inLoop(func() { s.notice(l, text) }) }
+
+// RecordCommand records in the journal a command that is carried out elsewhere. Any goroutine may call it.
+func (s *Session) RecordCommand(c model.Command) {
+	s.inLoop(func() { s.opt.Journal.Command(s.opt.Clock(), c) })
+}
+
+// Redraw has a new frame sent. Any goroutine may call it.
+func (s *Session) Redraw() { s.inLoop(func() {}) }

@@ -67,7 +67,7 @@ func (s *Session) frame() model.Frame {
 	default:
 		f.Run = model.Running
 	}
-	f.ContinuesAt = s.continuesAt()
+	f.ContinuesAt, f.ContinuedAt, f.Urgent = s.continuesAt(), s.continuedAt, s.urgent()
 	f.Queue, f.QueueLen = e.Queue(queueShown)
 	f.Edges.Take(&model.Record{Step: s.partitionMove})
 	f.Edges.Take(&model.Record{Step: s.replicaMove})

@@ -91,17 +91,24 @@ func TestAJournalIsEnoughToTakeTheSameStepsAgain(t *testing.T) {
 	})
 	secret := model.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"sasl.jaas.config": "hunter2"}}
 	f.Do(secret)
-	f.Do(model.CreateTopic{Topic: "made", Partitions: 4, ReplicationFactor: 3, Config: map[string]string{"cleanup.policy": "compact"}})
+	ask := func(r model.Request) {
+		if _, err := f.Ask(t.Context(), r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	mutation := model.Mutation{From: "operator", TimeoutMillis: 30_000}
+	ask(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{{Topic: secret.Topic, Partitions: 1, ReplicationFactor: 1, Config: secret.Config}}})
+	ask(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{{Topic: "made", Partitions: 4, ReplicationFactor: 3, Config: map[string]string{"cleanup.policy": "compact"}}}})
 	f.await("a topic that was asked for", func(m *model.Frame) bool { return idle(m) && m.View.PartitionCounts[model.OnlinePartition] == 10 })
 	f.Do(model.KillBroker{Broker: 2})
 	f.await("broker 2 is gone", func(m *model.Frame) bool { return idle(m) && !m.View.IsLive(2) })
-	f.Do(model.DeleteTopic{Topic: "orders"})
+	ask(&model.DeleteTopics{Mutation: mutation, Version: 5, Topics: []model.TopicOrID{{Topic: "orders"}}})
 	f.await("a deletion that waits", func(m *model.Frame) bool { return idle(m) && m.View.TopicsIneligibleForDeletion.Has("orders") })
 	f.Do(model.StartBroker{Broker: 2})
 	f.await("the deletion is done", func(m *model.Frame) bool {
 		return idle(m) && !m.View.TopicsToBeDeleted.Has("orders") && m.View.IsLive(2)
 	})
-	f.Do(model.RunElection{Strategy: model.PreferredStrategy})
+	ask(&model.OperatorElects{Strategy: model.PreferredStrategy, Partitions: []model.TopicPartition{model.TP("made", 0), model.TP("made", 1)}})
 	f.Do(model.Pause{})
 	f.await("a stop", func(m *model.Frame) bool { return m.Run == model.Paused })
 	f.Do(model.Continue{})

@@ -8,7 +8,6 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/ops/order"
 	"kstate/model"
 )
 
@@ -26,7 +25,6 @@ type leaderMoves struct {
 type leaderRun struct {
 	plan    *model.LeaderPlan
 	rollout *leaders.Rollout
-	file    *order.File // nil if there is none
 	before  *model.View
 	step    int       // of the batch: 0 before its reorder, then one for each of leaders.Elections
 	resume  time.Time // the end of the pause
@@ -72,33 +70,20 @@ func (s *Session) startLeaders(plan *model.LeaderPlan) {
 	}
 	run := &leaderRun{plan: plan, rollout: leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, 0)), before: v}
 	if leaders.Saves(plan.Command) {
-		if err := s.saveOrder(run, v); err != nil {
-			s.notice(model.Error, model.Printable("nothing was changed, because the earlier order could not be saved: "+err.Error()))
-			return
-		}
+		s.saveOrder(run, v)
 	}
 	m.run, m.progress = run, run.rollout.Progress()
 	s.notice(model.Info, model.Printable(plan.What+": "+plan.Outcome))
 }
 
-func (s *Session) saveOrder(run *leaderRun, v *model.View) (err error) {
+// saveOrder keeps the order in memory: it ends with the lab.
+func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 	m := &s.leaders
-	if s.opt.OrderFile == nil {
-		var interrupted *model.SavedOrder
-		if m.interrupted && m.saved.What == run.plan.What && leaders.InEffect(v, m.saved) {
-			interrupted = m.saved
-		}
-		m.saved, m.interrupted = leaders.Remember(v, run.plan, interrupted), true
-		return nil
+	var interrupted *model.SavedOrder
+	if m.interrupted && m.saved.What == run.plan.What && leaders.InEffect(v, m.saved) {
+		interrupted = m.saved
 	}
-	if run.file, err = s.opt.OrderFile(run.plan.What, v); err != nil {
-		return err
-	}
-	if err := run.file.Save(*leaders.Remember(v, run.plan, run.file.Order)); err != nil {
-		return err
-	}
-	m.saved = run.file.Order
-	return nil
+	m.saved, m.interrupted = leaders.Remember(v, run.plan, interrupted), true
 }
 
 func (s *Session) stopBatches() {
@@ -181,11 +166,6 @@ func (s *Session) finishLeaders(run *leaderRun) {
 	whole := len(run.rollout.Misses()) == 0 && run.plan.Unmet() == nil
 	if whole && leaders.Saves(run.plan.Command) {
 		s.leaders.interrupted = false
-	}
-	if whole && run.file != nil {
-		if err := run.file.Finish(); err != nil {
-			level, text = model.Warn, text+"; "+err.Error()
-		}
 	}
 	s.endLeaders(level, text)
 }

@@ -11,7 +11,6 @@ import (
 	"kstate/engine"
 	"kstate/internal/clock"
 	"kstate/internal/debug/journal"
-	"kstate/internal/ops/order"
 	"kstate/model"
 )
 
@@ -35,15 +34,12 @@ type Options struct {
 	Znodes func() model.Znodes
 
 	Scenarios []model.Scenario // that a lab can start
-	// OrderFile finds the file for the order of the replicas before a change; nil keeps that only in memory.
-	OrderFile  func(what string, v *model.View) (*order.File, error)
-	SavedOrder *model.SavedOrder // by an earlier run; may be nil
 
 	NoFaults string        // why no faults may be injected; empty if they may
 	DeadMan  time.Duration // how long a pause may last without a command; 0 for no limit
 	Clock    func() int64  // ms since 1970; nil for the real time
 	LabClock *clock.Clock  // is told when the controller works; nil outside a lab
-	Paused   bool          // pause at the first step
+	Paused   bool          // pause at the first step; in control mode, after the takeover
 	Begun    bool          // the engine has already had its Started input
 	Fork     *Fork         // if the engine is that of a fork; it needs Begun
 }
@@ -97,8 +93,10 @@ type Session struct {
 	partitionMove  model.Step     // the last one
 	replicaMove    model.Step     // the last one
 	notices        model.Notices
-	asked          uint64 // requests of the operator
-	takeoverFailed string // why the last takeover failed, as reported
+	asked          uint64                           // requests of the operator
+	awaited        map[uint64]chan<- model.Response // see Ask
+	awaitsElection chan<- model.Response            // is closed at the end of an OperatorElection; may be nil
+	takeoverFailed string                           // why the last takeover failed, as reported
 	stepZnodes     *model.StepZnodes
 	beforeElection *model.View // while an election of the operator runs
 	leaders        leaderMoves
@@ -110,7 +108,10 @@ type Session struct {
 	calls          chan callJob
 	asideAt        map[uint64]model.Step // steps of admin requests that are being performed
 	heldSince      int64                 // of a pause that has a time limit; 0 if there is none
-	commandedAt    int64                 // when the last command came
+	commandedAt    int64                 // when the operator last extended a pause
+	continuedAt    int64                 // see model.Frame
+	deferred       deferredPause
+	ranDry         bool // the step under way has emptied the event queue
 	resigning      bool
 	resigned       chan struct{}
 	generation     int // one more with each reset, so that late results of an old engine are dropped
@@ -140,7 +141,7 @@ func NewSession(opt Options) *Session {
 	}
 	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
 	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1), calls: make(chan callJob, 1), resigned: make(chan struct{})}
-	s.leaders.saved = opt.SavedOrder
+	s.awaited = map[uint64]chan<- model.Response{}
 	if opt.StateChangeLog != nil {
 		s.log = &StateChangeLog{W: opt.StateChangeLog}
 	}
@@ -257,6 +258,7 @@ func (s *Session) Run(ctx context.Context) {
 			}
 		}
 
+		s.deferPause()
 		left, pause := s.deadMan(), s.nextBatchStep()
 		wait := s.showFrame()
 		if pause > 0 {
@@ -484,6 +486,7 @@ func (s *Session) settle(at model.Step, r model.Result) {
 	s.noteElection(at)
 	s.opt.Engine.Settle(r)
 	s.taken++
+	s.ranDry = false
 	end, ok := at.(*model.End)
 	if !ok {
 		return
@@ -492,6 +495,7 @@ func (s *Session) settle(at model.Step, r model.Result) {
 		s.gone = true // it will not become the controller again
 		close(s.resigned)
 	}
+	s.ranDry = s.mode == stepping && s.opt.Engine.At() == nil
 	s.noteTakeover()
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())
 }

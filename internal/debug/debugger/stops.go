@@ -22,6 +22,8 @@ func (s *Session) mayTake() model.Step {
 	}
 	switch {
 	case s.mode == paused:
+	case s.mode == stepping && s.ranDry && !beginsAnswer(at):
+		s.pause("a new event has arrived")
 	case s.mode == stepping && s.grain.StopsAt(&s.next, s.phase):
 		s.pause(stepped(s.grain))
 	case s.found(at):
@@ -52,10 +54,23 @@ func (s *Session) paceWait() time.Duration {
 	return time.Duration(max(0, s.movedAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond
 }
 
-// resting tells that a step by a grain has run out of events. It goes on with the next one, which may
-// be a broker's answer that is already on its way.
+// resting tells that a step by a grain has run out of events. It goes on only with a broker's answer,
+// which may already be on its way.
 func (s *Session) resting() bool {
 	return s.mode == stepping && s.inFlight == nil && s.opt.Engine.At() == nil
+}
+
+// beginsAnswer tells whether a step begins to handle a broker's answer.
+func beginsAnswer(at model.Step) bool {
+	begin, ok := at.(*model.Begin)
+	if !ok {
+		return false
+	}
+	switch begin.Event.Event.(type) {
+	case *model.LeaderAndIsrResponseReceived, *model.UpdateMetadataResponseReceived, *model.TopicDeletionStopReplicaResponseReceived:
+		return true
+	}
+	return false
 }
 
 // stepped is why the controller is paused after a step.
@@ -66,7 +81,13 @@ func stepped(g model.Grain) string {
 	return "stepped to the next " + g.String()
 }
 
+// run ends a pause.
+func (s *Session) run() {
+	s.mode, s.stopReason, s.stepZnodes, s.dirty = running, "", nil, true
+}
+
 func (s *Session) pause(reason string) {
+	s.deferred.due, s.continuedAt = false, 0
 	s.mode, s.stopReason, s.dirty = paused, reason, true
 	s.stepZnodes, s.heldAt = nil, 0
 	if s.inFlight == nil && s.opt.Engine.At() != nil {

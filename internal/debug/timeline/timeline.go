@@ -215,8 +215,7 @@ func (t *timeline) hit(r query.Record) {
 	}
 }
 
-// command carries out a command, or tells that it is one for the present. That gets the questions to the
-// workers, too: they tell a paused controller that the operator is still there.
+// command carries out a command, or tells that it is one for the present.
 func (t *timeline) command(c model.Command) (pass bool) {
 	switch c := c.(type) {
 	case model.Travel:
@@ -229,6 +228,8 @@ func (t *timeline) command(c model.Command) (pass bool) {
 		if err := t.Breakpoints.Set(c); err != nil {
 			t.say(model.Error, err.Error())
 		}
+	case model.KeepPaused:
+		return true
 	case model.AskBrokers:
 		t.askBrokers(c.On)
 	case model.Inspect:

@@ -1,0 +1,99 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/cluster/observe"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// followPeriod is how often control mode looks at the changes that it has written.
+const followPeriod = 250 * time.Millisecond
+
+// withPlans is the controller's screen. The operator's changes take the same way as in admin mode.
+func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
+	session, out := c.Session(), make(chan model.Frame, 1)
+	commands, do := sender(ctx)
+	changes := observe.NewAdministration(c.admin, observe.AdminHost{Survey: m.survey, Notice: session.Notify, Changed: session.Redraw})
+	go func() {
+		tick := time.NewTicker(followPeriod)
+		defer tick.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case f := <-session.Frames():
+				changes.Attach(&f)
+				replace(out, f)
+			case command := <-commands:
+				m.mu.Lock()
+				planned := changes.Command(command)
+				m.mu.Unlock()
+				if planned {
+					session.RecordCommand(command)
+				} else {
+					session.Do(command)
+				}
+			case result := <-changes.Results():
+				changes.Done(result)
+			case <-tick.C:
+				m.mu.Lock()
+				changes.Follow()
+				m.mu.Unlock()
+			}
+		}
+	}()
+	return Screen{out, do}
+}
+
+// ownEngine implements admin.Engine.
+type ownEngine struct{ *Control }
+
+func (e ownEngine) ID() int32 { return e.id }
+
+func (e ownEngine) Settings() *config.Broker { return e.settings.current.Load().InForce() }
+
+func (e ownEngine) Terms() (notes, warnings []string) {
+	known := e.settings.current.Load()
+	notes = known.Origins()
+	z, _ := (&znodeReader{e.admin.Conn}).get(model.BrokerConfigPath(e.id), model.BrokerDefaultConfigPath()) // prepare has read them
+	if value, path := model.FindSetting(model.UncleanSetting, "", e.id, func(path string) []byte { return z[path].Data }); path != "" {
+		notes = append(notes, "the dynamic setting in "+path+" wins: "+model.UncleanSetting+"="+value)
+	}
+	return notes, slices.Clone(known.warnings)
+}
+
+func (e ownEngine) Urgent(ctx context.Context) (string, error) {
+	f, err := e.Session().Frame(ctx)
+	return f.Urgent, err
+}
+
+// TakeOver leaves a vacant /controller to the ordinary election, unless --take-over says to replace a broker
+// that wins it.
+func (e ownEngine) TakeOver(from int32) {
+	if from != engine.NoController || e.opt.TakeOver {
+		e.input(&model.OperatorTakesOver{From: from})
+	}
+}
+
+var errNotController = errors.New("kstate is no longer the controller")
+
+func (e ownEngine) Ask(ctx context.Context, r model.Request) (model.Response, error) {
+	t := e.term.Load()
+	if t == nil {
+		return nil, errNotController
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer context.AfterFunc(t, func() { cancel(errNotController) })()
+	response, err := e.Session().Ask(ctx, r)
+	if err != nil {
+		return nil, context.Cause(ctx)
+	}
+	return response, nil
+}

@@ -1,0 +1,46 @@
+package debugger
+
+import (
+	"slices"
+	"time"
+
+	"kstate/model"
+)
+
+// settleTimeout is how long a pause that is due after a takeover waits for brokers that do not answer.
+const settleTimeout = 3 * time.Second
+
+// deferredPause is a pause that begins when kstate has taken over. On standby it would only keep kstate from
+// knowing who the controller is, and during the takeover it would leave the cluster without one.
+type deferredPause struct {
+	due         bool
+	activeSince int64 // ms since 1970; 0 on standby
+}
+
+func (s *Session) onStandby() bool {
+	return s.opt.Mode == model.ControlMode && !s.opt.Engine.IsActive()
+}
+
+// deferPause lets a controller on standby run, and pauses it again once the brokers have answered its takeover.
+func (s *Session) deferPause() {
+	p := &s.deferred
+	if s.onStandby() {
+		p.activeSince = 0
+		if s.mode == paused || s.mode == stepping {
+			p.due = true
+			s.run()
+		}
+		return
+	}
+	if !p.due || s.inFlight != nil || s.opt.Engine.At() != nil {
+		return
+	}
+	now := s.opt.Clock()
+	if p.activeSince == 0 {
+		p.activeSince = now
+	}
+	awaitsAnswer := slices.ContainsFunc(s.opt.Env.Channels(), func(c model.Channel) bool { return c.Depth > 0 }) || s.pending()
+	if !awaitsAnswer || now-p.activeSince >= settleTimeout.Milliseconds() {
+		s.pause("paused after the takeover")
+	}
+}

@@ -1,0 +1,65 @@
+package debugger
+
+import (
+	"fmt"
+	"math"
+
+	"kstate/model"
+)
+
+// urgent says what a held controller of real brokers keeps waiting at the clients' expense; empty if nothing.
+func (s *Session) urgent() string {
+	if s.opt.Mode != model.ControlMode || s.mode == running && s.pace == 0 || !s.opt.Engine.IsActive() {
+		return ""
+	}
+	events, _ := s.opt.Engine.Queue(math.MaxInt)
+	if current := s.opt.Engine.Current(); current != nil {
+		events = append(events, *current)
+	}
+	first := ""
+	for _, q := range events {
+		if _, brokers := q.Event.(*model.BrokerChange); brokers { // usually the cause of all the others
+			return s.brokerChange()
+		}
+		if first == "" {
+			first = urgency(q.Event)
+		}
+	}
+	if !s.opt.Env.Connection().Connected { // a broker could fail unnoticed
+		return "ZooKeeper is unreachable"
+	}
+	return first
+}
+
+func urgency(e model.Event) string {
+	switch e := e.(type) {
+	case *model.ControlledShutdownEvent:
+		return fmt.Sprintf("broker %d is shutting down", e.Request.BrokerID)
+	case *model.AlterPartitionReceived, *model.IsrChangeNotification:
+		return "an ISR change waits"
+	case *model.LogDirEventNotification:
+		return "a log directory has failed"
+	case *model.AllocateProducerIDsEvent:
+		return "new producers wait for ids"
+	case *model.Expire:
+		return "the ZooKeeper session has expired"
+	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.OperatorTakeover, *model.ProtocolSettled:
+		return "a controller failover waits"
+	}
+	return ""
+}
+
+// brokerChange names a dead broker from the znodes, because the controller has not read them yet.
+func (s *Session) brokerChange() string {
+	const unnamed = "a broker has stopped or started"
+	if s.opt.Znodes == nil {
+		return unnamed
+	}
+	znodes := s.opt.Znodes()
+	for _, id := range s.opt.Engine.View().LiveOrShuttingDown() {
+		if znodes != nil && znodes.Znode(model.BrokerIDPath(id)).Missing {
+			return fmt.Sprintf("broker %d is down", id)
+		}
+	}
+	return unnamed
+}
