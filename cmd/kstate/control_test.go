@@ -71,8 +71,12 @@ func (c *controlled) says(pattern string) []string {
 	c.t.Helper()
 	re := regexp.MustCompile(pattern)
 	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+		ended := len(c.done) > 0
 		if m := re.FindStringSubmatch(c.errs.String()); m != nil {
 			return m
+		}
+		if ended {
+			break
 		}
 	}
 	c.t.Fatalf("within %v it did not say %q:\n%s", testTimeout, pattern, c.errs.String())
