@@ -34,3 +34,11 @@ func (b *Broker) SetBehavior(x Behavior) {
 		b.behaviorChanged()
 	})
 }
+
+// CutFromLeader keeps the broker from fetching from one other broker, or lets it again. That survives restarts.
+func (b *Broker) CutFromLeader(leader int32, cut bool) {
+	b.c.do(func() {
+		b.cutFrom[leader] = cut
+		b.behaviorChanged()
+	})
+}

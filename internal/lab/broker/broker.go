@@ -25,7 +25,8 @@ type Broker struct {
 	clientPort int32 // of Settings.ClientListener
 	disk       *Disk
 	behavior   Behavior
-	run        *run // nil: down
+	cutFrom    map[int32]bool // the leaders that it can't fetch from
+	run        *run           // nil: down
 
 	throttledUntil time.Time // it has used up its replication quota until then
 }
@@ -332,5 +333,21 @@ func (b *Broker) FailLogDir(path string) error {
 func (b *Broker) RepairLogDir(path string) error {
 	var err error
 	b.c.do(func() { err = b.disk.Repair(path) })
+	return err
+}
+
+// EraseLogDir loses all logs of a directory. It must have failed, or the broker must be down.
+func (b *Broker) EraseLogDir(path string) (err error) {
+	b.c.do(func() {
+		switch i := slices.Index(b.disk.paths(), path); {
+		case i < 0:
+			err = fmt.Errorf("no log directory %s; there are %v", path, b.disk.paths())
+		case b.run != nil && !b.disk.dirs[i].failed:
+			err = fmt.Errorf("broker %d uses %s", b.id, path)
+		default:
+			clear(b.disk.dirs[i].logs)
+			b.disk.findLost()
+		}
+	})
 	return err
 }

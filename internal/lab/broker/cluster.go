@@ -97,7 +97,7 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 	if id < 0 {
 		return nil, fmt.Errorf("broker id %d is negative", id)
 	}
-	b := &Broker{c: c, id: id, set: s, port: s.Port,
+	b := &Broker{c: c, id: id, set: s, port: s.Port, cutFrom: map[int32]bool{},
 		disk: NewDisk(fmt.Sprintf("/lab/broker-%d", id), s.LogDirs)}
 	b.disk.fill(s.Logs, s.LostLogs)
 	c.do(func() {
@@ -277,7 +277,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 // fetches: that broker is up and fetches the partition from that leader.
 func (c *Cluster) fetches(id int32, tp model.TopicPartition, leader, epoch int32) bool {
 	b := c.brokers[id]
-	return b != nil && b.works() && b.behavior.Mode != model.Lagging && b.run.replicas.Follows(tp, leader, epoch)
+	return b != nil && b.works() && b.behavior.Mode != model.Lagging && !b.cutFrom[leader] && b.run.replicas.Follows(tp, leader, epoch)
 }
 
 // catchUp draws how long that broker takes to catch up with a leader.

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -22,10 +23,7 @@ func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32,
 		if b, p, err = c.leaderOf(tp); err != nil {
 			return
 		}
-		p.log.records = p.log.records.with(p.leaderEpoch, n, size)
-		c.written[tp] = true
-		leader, end = b.id, p.log.records.end().offset
-		c.replicate(b, p)
+		leader, end = b.id, b.append(p, n, size).End
 	})
 	return leader, end, err
 }
@@ -43,9 +41,7 @@ func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
 				err = fmt.Errorf("broker %d is in the ISR of %s, but does not fetch", id, tp)
 			}
 		}
-		if need, _ := strconv.Atoi(b.setting(minISRSetting, tp.Topic).value); len(p.isr) < need {
-			err = fmt.Errorf("%s has %d in-sync replicas, and needs %d", tp, len(p.isr), need)
-		}
+		err = cmp.Or(b.checkMinISR(p), err)
 	})
 	return err
 }
@@ -76,14 +72,9 @@ func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error)
 		return nil, nil, fmt.Errorf("no broker knows %s", tp)
 	case b == nil:
 		return nil, nil, fmt.Errorf("%s has no leader", tp)
-	case !b.works():
-		return nil, nil, fmt.Errorf("broker %d, the leader of %s, does not answer", leader, tp)
 	}
-	p := b.run.replicas.leads(tp)
-	if p == nil {
-		return nil, nil, fmt.Errorf("broker %d should lead %s, but does not", leader, tp)
-	}
-	return b, p, nil
+	p, err := b.leading(tp)
+	return b, p, err
 }
 
 // replicate brings the logs of the followers that fetch into line with their leader's, and moves the
@@ -115,7 +106,7 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 				leader.run.later(leader.set.FetchInterval, func() { c.copyStep(leader, p, id, f) })
 			}
 		}
-		if slices.Contains(p.isr, id) {
+		if slices.Contains(p.isr, id) || p.pending != nil && slices.Contains(p.pending.To.ISR, id) { // Kafka: PartitionState.maximalIsr
 			watermark = min(watermark, has)
 		}
 	}

@@ -7,7 +7,7 @@
 //
 // They answer a client's questions: ApiVersions, Metadata, DescribeLogDirs,
 // ListOffsets and DescribeConfigs. They serve neither Produce nor Fetch: a log is
-// only a length, which Cluster.Produce adds to.
+// a range of offsets for each leader epoch, which Cluster.Produce and Broker.Write add to.
 //
 // Replication is simulated: the brokers of one Cluster see in each other who
 // follows whom. Followers truncate and copy, within the throttles that ZooKeeper

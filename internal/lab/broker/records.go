@@ -59,3 +59,18 @@ func (rs records) common(other records) (offset int64) {
 	}
 	return offset
 }
+
+// Range is the records that were written in one leader epoch. End is the offset after the last.
+type Range struct {
+	Epoch      int32
+	Start, End int64
+}
+
+func (rs records) ranges() (all []Range) {
+	var start int64
+	for _, e := range rs {
+		all = append(all, Range{e.epoch, start, e.offset})
+		start = e.offset
+	}
+	return all
+}

@@ -50,3 +50,20 @@ func (s Status) same(o Status) bool {
 	sameLost := len(s.Lost) == len(o.Lost) && (len(s.Lost) == 0 || &s.Lost[0] == &o.Lost[0]) // the list is replaced, never changed
 	return sameLost && s.ID == o.ID && s.Up == o.Up && s.Session == o.Session && s.Behavior == o.Behavior && s.Repaired == o.Repaired
 }
+
+// ChangesISR tells whether the broker, as a leader, is going to change an ISR without anything else happening.
+// A follower that a throttle holds back does not count.
+func (b *Broker) ChangesISR() (changes bool) {
+	b.c.look(func() {
+		if !b.works() {
+			return
+		}
+		changes = len(b.run.replicas.unsent) > 0
+		for _, p := range b.run.replicas.parts {
+			changes = changes || p.pending == nil && slices.ContainsFunc(p.followers, func(f *follower) bool {
+				return !f.caughtUp && (slices.Contains(p.isr, f.id) || f.fetching && !f.throttled)
+			})
+		}
+	})
+	return changes
+}

@@ -1,0 +1,76 @@
+package broker
+
+import (
+	"fmt"
+	"strconv"
+
+	"kstate/model"
+)
+
+// Write appends n records of that size, as a producer with acks=all that does not wait. If a replica of the ISR
+// does not fetch them, they stay in the log without being acknowledged. Kafka: Partition.appendRecordsToLeader.
+func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, err error) {
+	b.c.do(func() {
+		var p *partition
+		if p, err = b.leading(tp); err != nil {
+			return
+		}
+		if err = b.checkMinISR(p); err != nil {
+			return
+		}
+		if written = b.append(p, n, size); p.log.watermark < written.End {
+			err = fmt.Errorf("the high watermark of %s does not move", tp)
+		}
+	})
+	return written, err
+}
+
+// Read returns what a consumer gets from the broker: the records below the high watermark.
+func (b *Broker) Read(tp model.TopicPartition) (read []Range, err error) {
+	b.c.look(func() {
+		var p *partition
+		if p, err = b.leading(tp); err == nil {
+			read = p.log.records.upTo(p.log.watermark).ranges()
+		}
+	})
+	return read, err
+}
+
+// Stored returns what the broker's disk has of a partition, also in a failed directory. The broker may be down.
+func (b *Broker) Stored(tp model.TopicPartition) (stored []Range) {
+	b.c.look(func() {
+		for _, dir := range b.disk.dirs {
+			if l := dir.logs[tp]; l != nil {
+				stored = append(stored, l.records.ranges()...)
+			}
+		}
+	})
+	return stored
+}
+
+// leading finds a partition for a client that takes this broker for its leader.
+func (b *Broker) leading(tp model.TopicPartition) (*partition, error) {
+	if !b.works() {
+		return nil, fmt.Errorf("broker %d, the leader of %s, does not answer", b.id, tp)
+	}
+	p := b.run.replicas.leads(tp)
+	if p == nil {
+		return nil, fmt.Errorf("broker %d should lead %s, but does not", b.id, tp)
+	}
+	return p, nil
+}
+
+func (b *Broker) checkMinISR(p *partition) error {
+	if need, _ := strconv.Atoi(b.setting(minISRSetting, p.tp.Topic).value); len(p.isr) < need {
+		return fmt.Errorf("%s has %d in-sync replicas, and needs %d", p.tp, len(p.isr), need)
+	}
+	return nil
+}
+
+func (b *Broker) append(p *partition, n, size int64) Range {
+	start := p.log.records.end().offset
+	p.log.records = p.log.records.with(p.leaderEpoch, n, size)
+	b.c.written[p.tp] = true
+	b.c.replicate(b, p)
+	return Range{p.leaderEpoch, start, start + n}
+}
