@@ -123,6 +123,9 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 		}
 		defer conn.Close()
 	}
+	if err := conn.Sync(ctx); err != nil { // even a new session may be behind, if it is a local one
+		return nil, Unknown(err)
+	}
 	snap, err := ReadSnapshot(ctx, conn, extent)
 	if err != nil {
 		return nil, err
