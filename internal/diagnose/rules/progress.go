@@ -25,7 +25,7 @@ func (c *Checker) Progress(tp model.TopicPartition, followers []int32) *model.Co
 		if !known {
 			return nil
 		}
-		out.BytesTotal, out.BytesCopied = out.BytesTotal+leader.Bytes, out.BytesCopied+min(log.Bytes, leader.Bytes)
+		out.BytesTotal, out.BytesCopied = out.BytesTotal+leader.Bytes, out.BytesCopied+copiedBytes(leader, log)
 		if behind := leader.End - log.End; log.End != state.Unknown && behind > 0 && (out.RecordsBehind == nil || behind > *out.RecordsBehind) {
 			out.RecordsBehind = &behind
 		}
@@ -35,6 +35,15 @@ func (c *Checker) Progress(tp model.TopicPartition, followers []int32) *model.Co
 		out.SecondsLeft = new(int64(math.Ceil(seconds)))
 	}
 	return out
+}
+
+// copiedBytes is how much of the leader's log a follower has. One that is less compacted than its leader can be
+// larger and still behind; then the offsets give an estimate.
+func copiedBytes(leader, follower state.Log) int64 {
+	if follower.Bytes >= leader.Bytes && follower.End != state.Unknown && follower.End < leader.End {
+		return int64(float64(leader.Bytes) * float64(follower.End) / float64(leader.End))
+	}
+	return min(follower.Bytes, leader.Bytes)
 }
 
 // sizedLog is a broker's log, if its size is known. A new replica may have none yet.
@@ -52,7 +61,7 @@ func (c *Checker) sizedLog(id int32, tp model.TopicPartition) (log state.Log, kn
 // secondsLeft is infinite if the follower does not come closer. A throttled log grows in steps, with seconds
 // between them, so there the throttle says more than two measurements do.
 func (c *Checker) secondsLeft(r model.Replica, leader, follower state.Log) float64 {
-	missing := leader.Bytes - follower.Bytes
+	missing := leader.Bytes - copiedBytes(leader, follower)
 	if missing <= 0 {
 		return 0
 	}
@@ -94,7 +103,7 @@ func (c *Checker) measureBacklogs() map[throttledSide][]int64 {
 			follower, _ := c.sizedLog(id, tp)
 			for _, l := range c.limits(tp, p.Leader(), id) {
 				key := throttledSide{l.side, l.broker}
-				out[key] = append(out[key], max(leader.Bytes-follower.Bytes, 0))
+				out[key] = append(out[key], leader.Bytes-copiedBytes(leader, follower))
 			}
 		}
 	}

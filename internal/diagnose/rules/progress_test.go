@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -17,5 +18,11 @@ func TestAskingWhoCatchesUpLeavesTheAssignmentAlone(t *testing.T) {
 	got := (&Checker{view: c.Freeze()}).catchingUp(tp, c.Partition(tp))
 	if replicas := c.Assignment(tp).Replicas; !slices.Equal(got, []int32{2}) || !slices.Equal(replicas, []int32{1, 2}) {
 		t.Errorf("%v of %v catch up", got, replicas)
+	}
+}
+
+func TestALessCompactedFollowerIsNotComplete(t *testing.T) {
+	if copied := copiedBytes(state.Log{Bytes: 1000, End: 400}, state.Log{Bytes: 3000, End: 100}); copied != 250 {
+		t.Errorf("it has copied %d of 1000 bytes", copied)
 	}
 }
