@@ -12,6 +12,8 @@ type BrokerReport struct {
 	Answers string // in one word: yes, stale, silent, unreachable, ...
 	Unfit   string // why it must not be made a leader; empty if nothing speaks against it
 	Disks   []Disk // nil if they are not known
+	// UnfitFor is Unfit for single partitions.
+	UnfitFor map[TopicPartition]string `json:"-"`
 }
 
 // Disk is that of one of a broker's log directories.

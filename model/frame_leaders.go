@@ -36,6 +36,8 @@ type (
 		Order *SavedOrder `json:"-"` // to restore; nil for Frame.SavedOrder
 		// Unfit are brokers that must not get a leader, and why. A preview fills it in from the brokers' answers.
 		Unfit map[int32]string `json:",omitempty"`
+		// UnfitReplicas is the same for single replicas of other brokers.
+		UnfitReplicas map[Replica]string `json:"-"`
 	}
 	// PreviewLeaders works out what MoveLeaders would do. The answer is a new Frame.LeaderPreview.
 	PreviewLeaders MoveLeaders

@@ -68,6 +68,14 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		c.outcome = append(c.outcome, span{plain, "A new leader epoch is written for " + itoa(again) + " of them. "})
 	}
 	c.run = model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
+	for i := range p.Results {
+		r := &p.Results[i]
+		if why := reportOf(f, r.Verdict.Leader).UnfitFor[r.TopicPartition]; why != "" && r.Effect() == model.ChangesLeader {
+			c.harm = fmt.Sprintf("Not advised for %s: %s. ", r.TopicPartition, why)
+			c.outcome = append(c.outcome, span{bad, c.harm})
+			break
+		}
+	}
 	c.judge(f)
 	return c
 }
@@ -115,7 +123,7 @@ func blockedText(r *model.PreviewResult, n int) (text string, broker int32) {
 func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) forecastRow {
 	v := &r.Verdict
 	row := forecastRow{TopicPartition: r.TopicPartition, from: r.OldLeader, to: r.OldLeader}
-	row.why = askedCandidates(f, v, p.Logs[r.TopicPartition])
+	row.why = askedCandidates(f, r.TopicPartition, v, p.Logs[r.TopicPartition])
 	if r.Error != model.ErrNone {
 		row.why = append(row.why, line{{faint, r.Error.String() + ": " + r.Why}})
 	}
@@ -130,10 +138,16 @@ func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult)
 	if v.Unclean {
 		row.warning = "unclean: loses records"
 	}
-	if why := reportOf(f, v.Leader).Unfit; why != "" {
+	if why := objectionTo(f, r.TopicPartition, v.Leader); why != "" {
 		row.warning = "not advised: " + why
 	}
 	return row
+}
+
+// objectionTo says why a replica must not be made the leader; empty if nothing speaks against it.
+func objectionTo(f *model.Frame, tp model.TopicPartition, broker int32) string {
+	said := reportOf(f, broker)
+	return cmp.Or(said.UnfitFor[tp], said.Unfit)
 }
 
 // settingOf says whether a partition may be elected uncleanly, if the strategy asks for that.
@@ -146,13 +160,13 @@ func settingOf(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult)
 }
 
 // askedCandidates lists the candidates, with what their brokers have said.
-func askedCandidates(f *model.Frame, v *model.Verdict, logs model.LogEnds) []line {
+func askedCandidates(f *model.Frame, tp model.TopicPartition, v *model.Verdict, logs model.LogEnds) []line {
 	lines := candidateLines(v)
 	for i, c := range v.Candidates {
 		if end, known := logs.ByBroker[c.Broker]; known {
 			lines[i] = append(lines[i], span{plain, "; its log ends at " + itoa(end)})
 		}
-		if why := reportOf(f, c.Broker).Unfit; why != "" {
+		if why := objectionTo(f, tp, c.Broker); why != "" {
 			lines[i] = append(lines[i], span{bad, "; but " + why})
 		}
 	}

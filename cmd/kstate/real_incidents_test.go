@@ -293,7 +293,7 @@ func (x *realIncident) uncleanChoice() {
 	x.c.TermBroker(3)
 	x.c.Link(3).Repair()
 	x.expect("offline-partition partition=far-0")
-	const loss = "at least 300 records lost: broker 2 is furthest, at offset 400"
+	const loss = "at least 300 offsets lost: broker 2 is furthest, at offset 400"
 	x.says(exitOK, "elect preview --strategy unclean --topic far", "unclean: records that it lacks are lost; "+loss)
 	x.says(exitOK, "elect run --strategy unclean --topic far --dry-run", loss)
 	x.says(exitFound, "why partition far-0", "ending at offset 400")

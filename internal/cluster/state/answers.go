@@ -56,7 +56,7 @@ type Contact string
 
 const (
 	Answered    Contact = "answered"
-	Silent      Contact = "silent"      // it accepts a connection, and answers nothing
+	Silent      Contact = "silent"      // it accepts a connection, and answers nothing that clients need
 	Unreachable Contact = "unreachable" // no connection can be made
 	// Rejected is a broker that is there, but with which kstate can't talk: the login or TLS has failed.
 	Rejected Contact = "rejected"
@@ -83,6 +83,9 @@ type Gap struct {
 	About Question `json:"about"`
 	Why   string   `json:"why"`
 }
+
+// TimedOut is the Why of a request that a broker has accepted, and never answered.
+const TimedOut = "timed out"
 
 // Unknown stands for an offset, an epoch or a size that a broker has not given.
 const Unknown = -1

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -57,7 +56,7 @@ func (a BrokerAnswers) release() (r model.Release, known bool) {
 // offline. Their settings are part of the Config: see Snapshot.WithAnswers.
 func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	before := s.answers
-	s.answers = a
+	s.answers, s.doubts = a, doubtsOf(a)
 	for id := range before.Brokers {
 		if s.cluster.OnOfflineDirs(id) > 0 {
 			s.cluster.ClearOfflineDirs(id)
@@ -122,22 +121,6 @@ func (s *Cluster) StaleOn(id int32) (list []Belief) {
 func (s *Cluster) IsStale(id int32) bool {
 	b := s.Answer(id)
 	return b != nil && slices.ContainsFunc(b.Stale, func(x Belief) bool { return s.Holds(x.Observed) })
-}
-
-// Unfit says why a broker that is up must not be made a leader. It is empty if nothing that the brokers
-// have said speaks against it.
-func (s *Cluster) Unfit(id int32) string {
-	b := s.Answer(id)
-	switch {
-	case b == nil:
-	case b.Contact == Silent:
-		return fmt.Sprintf("broker %d does not answer", id)
-	case b.Contact == Unreachable && s.answers.Reached():
-		return fmt.Sprintf("broker %d can't be reached at %s", id, b.Address)
-	case s.IsStale(id):
-		return fmt.Sprintf("broker %d does not hear from the controller", id)
-	}
-	return ""
 }
 
 // IsStray tells whether a log on a broker would belong to no replica. It is false if the topic's znode

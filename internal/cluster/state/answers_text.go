@@ -13,11 +13,7 @@ const NotAsked = "the brokers were not asked (--ask-brokers)"
 // Unasked says which brokers kstate has failed to ask for a reason that may be on its own side. It is empty
 // if there are none.
 func (a BrokerAnswers) Unasked() string {
-	reached := a.Reached()
-	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool {
-		c := a.Brokers[id].Contact
-		return c == Answered || c == Silent || c == Unreachable && reached
-	})
+	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool { return !a.failedToAsk(a.Brokers[id]) })
 	if len(ids) == 0 {
 		return ""
 	}
@@ -72,8 +68,8 @@ func (b *BrokerAnswer) ReleaseText() string {
 type Furthest struct {
 	Broker int32
 	End    int64
-	// Lost is how many more records it has than the one that is elected. What only a broker that is down
-	// has can't be known.
+	// Lost is by how many offsets it is ahead of the one that is elected. A compacted or transactional topic has
+	// fewer records than offsets. What only a broker that is down has can't be known.
 	Lost int64
 }
 
@@ -98,7 +94,7 @@ func (f Furthest) String() string {
 	if f.Lost == 0 {
 		return fmt.Sprintf("no broker that is up has a longer log than broker %d", f.Broker)
 	}
-	return fmt.Sprintf("at least %s lost: broker %d is furthest, at offset %d", model.Plural(int(f.Lost), "record"), f.Broker, f.End)
+	return fmt.Sprintf("at least %s lost: broker %d is furthest, at offset %d", model.Plural(int(f.Lost), "offset"), f.Broker, f.End)
 }
 
 // LogEnd is where the log of a broker that is still up ended when it was asked.

@@ -21,6 +21,7 @@ type Cluster struct {
 	config    Config
 	releases  model.Release // of the config
 	answers   BrokerAnswers
+	doubts    doubts
 	acls      *ACLs // nil if nothing is known of them
 	markerACL []ACL // of /admin/delete_topics; nil if it is open or not known
 	cluster   *model.Cluster

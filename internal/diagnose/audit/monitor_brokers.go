@@ -16,7 +16,7 @@ func brokerReports(c *state.Cluster) map[int32]model.BrokerReport {
 		if b == nil {
 			continue
 		}
-		r := model.BrokerReport{Answers: string(b.Contact), Unfit: c.Unfit(id)}
+		r := model.BrokerReport{Answers: string(b.Contact), Unfit: c.MayLead(id).Objection(), UnfitFor: map[model.TopicPartition]string{}}
 		switch {
 		case c.IsStale(id):
 			r.Answers = "stale"
@@ -27,6 +27,9 @@ func brokerReports(c *state.Cluster) map[int32]model.BrokerReport {
 			r.Disks = append(r.Disks, model.Disk{Failed: d.Failed, Total: d.Total, Usable: d.Usable})
 		}
 		reports[id] = r
+	}
+	for r, why := range c.UnfitReplicas() {
+		reports[r.Broker].UnfitFor[r.TopicPartition] = why
 	}
 	return reports
 }

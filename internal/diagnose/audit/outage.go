@@ -260,6 +260,11 @@ func (a *Result) onlyCandidate(o *Outage) {
 
 // unseen names what could change the answer, and can't be known.
 func (a *Result) unseen(brokers []int32) error {
+	for _, id := range model.Without(a.Cluster.View().Live(), brokers) {
+		if why := a.Cluster.MayLead(id).Objection(); why != "" {
+			return fmt.Errorf("it is not known whether broker %d can take over: %s", id, why)
+		}
+	}
 	for _, f := range a.Findings {
 		if rules.KindOf(&f) == rules.BrokerZnodePersistent && !slices.Contains(brokers, *f.Broker) {
 			return fmt.Errorf("it is not known whether broker %d is up: its registration belongs to no session", *f.Broker)
@@ -293,8 +298,10 @@ func (a *Result) nobodyActs(brokers []int32) string {
 			return "another broker is already in trouble: " + f.Text
 		}
 	}
-	if f := rules.First(a.Findings, rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing); f != nil && (f.Broker == nil || !stops(*f.Broker)) {
-		return "ZooKeeper does not show who is in sync: " + f.Text
+	for _, f := range a.Findings {
+		if f.Is(rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing) && (f.Broker == nil || !stops(*f.Broker)) {
+			return "ZooKeeper does not show who is in sync: " + f.Text
+		}
 	}
 	if len(model.Without(a.Cluster.View().LiveOrShuttingDown(), brokers)) == 0 {
 		return "no other broker is up"

@@ -236,7 +236,7 @@ func (p *planner) restore() {
 		switch {
 		case why == "" || part.Leader() == first:
 			p.change(tp, part, saved.Replicas, first)
-		case p.plan.Command.Unfit[first] != "": // it counts as in sync, so the balancer would elect it
+		case p.objection(tp, first) != "": // it counts as in sync, so the balancer would elect it
 			p.skip(tp, why, true)
 		default:
 			p.change(tp, part, saved.Replicas, part.Leader())
@@ -315,7 +315,7 @@ func (p *planner) elect(tp model.TopicPartition, part *model.Partition, id int32
 	c, order := p.candidate(tp, part, id), withFirst(part.Assignment.Replicas, id)
 	inSync := c.InISR
 	c.InISR = true
-	if why := cmp.Or(c.Obstacle(), p.plan.Command.Unfit[id]); why != "" {
+	if why := cmp.Or(c.Obstacle(), p.objection(tp, id)); why != "" {
 		return why
 	}
 	if inSync {

@@ -1,9 +1,11 @@
 package leaders
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -45,12 +47,29 @@ func (c Cluster) Unorderable(tp model.TopicPartition) string {
 		return BeingMoved
 	case model.Repeats(replicas) || slices.Min(replicas) < 0 || part.IsOnline() && !slices.Contains(replicas, part.Leader()):
 		return "the list of replicas is not valid"
+	case c.Edited(tp) != "":
+		return c.Edited(tp)
 	case len(part.SyncReplicas()) < len(replicas):
 		return "a reorder could drop the observers"
 	case c.Release.Has(model.IBP_2_4_IV0):
 	case len(model.Without(replicas, part.ISR())) > 0 || slices.ContainsFunc(replicas, func(id int32) bool { return !c.View.IsLive(id) }):
 		// Kafka 2.3: KafkaController.onPartitionReassignment.
 		return fmt.Sprintf("a replica is out of sync, and a reorder would wait for it before Kafka 2.4; yours is %s", c.Release)
+	}
+	return ""
+}
+
+// Edited says why the controller may have other replicas of a partition in its memory than the topic's znode has;
+// empty if nothing shows that. It compares a reorder with its memory, and so would move data.
+// Kafka: KafkaController.maybeBuildReassignment.
+func (c Cluster) Edited(tp model.TopicPartition) string {
+	if c.Asked != nil && c.Asked.IsDisputed(tp) {
+		return state.WhyDisputed
+	}
+	if l := c.View.Leadership(tp); l != nil {
+		if others := model.Without(l.ISR, c.View.Assignment(tp).Replicas); len(others) > 0 {
+			return fmt.Sprintf("broker %d is in the ISR without being a replica", others[0])
+		}
 	}
 	return ""
 }
@@ -77,7 +96,13 @@ func (p *planner) obstacle(tp model.TopicPartition, part *model.Partition, id in
 	if why := c.Obstacle(); why != "" {
 		return why
 	}
-	return p.plan.Command.Unfit[id]
+	return p.objection(tp, id)
+}
+
+// objection is that of state.Cluster.ReplicaMayLead. The command has it, so that the lab does what was previewed.
+func (p *planner) objection(tp model.TopicPartition, id int32) string {
+	c := &p.plan.Command
+	return cmp.Or(c.UnfitReplicas[model.Replica{TopicPartition: tp, Broker: id}], c.Unfit[id])
 }
 
 // electable lists the replicas without an obstacle, by id.

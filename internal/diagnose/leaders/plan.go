@@ -68,9 +68,9 @@ func (p *planner) noteUnfit() {
 	if p.Asked == nil || !p.Asked.BrokerAnswers().Asked() {
 		return
 	}
-	p.plan.Command.Unfit = map[int32]string{}
+	p.plan.Command.Unfit, p.plan.Command.UnfitReplicas = map[int32]string{}, p.Asked.UnfitReplicas()
 	for _, id := range p.View.LiveOrShuttingDown() {
-		if why := p.Asked.Unfit(id); why != "" {
+		if why := p.Asked.MayLead(id).Objection(); why != "" {
 			p.plan.Command.Unfit[id] = why
 		}
 	}

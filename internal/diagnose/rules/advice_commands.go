@@ -60,4 +60,4 @@ func (c *Checker) alterConfig(path, change string) string {
 }
 
 // unfit tells whether a broker must not be made a leader.
-func (c *Checker) unfit(id int32) bool { return c.znodes != nil && c.znodes.Unfit(id) != "" }
+func (c *Checker) unfit(id int32) bool { return c.mayLead(id).Objection() != "" }

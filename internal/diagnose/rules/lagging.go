@@ -23,7 +23,7 @@ func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int3
 		return new(c.addressCause(a))
 	}
 	if kind := c.outOfAction(id); kind != "" {
-		return &model.Cause{What: string(kind), Subject: c.znodes.Unfit(id), Resumes: seeBroker(id)}
+		return &model.Cause{What: string(kind), Subject: c.mayLead(id).Why, Resumes: seeBroker(id)}
 	}
 	if log, _ := c.answers().Log(id, tp); log.Unserved && c.answer(id) != nil {
 		return new(c.oldLogCause(id, tp, log))

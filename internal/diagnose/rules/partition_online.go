@@ -67,8 +67,8 @@ func (c *Checker) notElectable(tp model.TopicPartition) string {
 	if p := c.view.Partition(tp); c.view.KRaft && !c.view.IsLive(p.Assignment.Replicas[0]) {
 		return fmt.Sprintf("broker %d is not in sync", p.Assignment.Replicas[0])
 	}
-	if id := c.view.Assignment(tp).Replicas[0]; c.outOfAction(id) != "" {
-		return c.znodes.Unfit(id)
+	if why := c.objection(tp, c.view.Assignment(tp).Replicas[0]); why != "" {
+		return why
 	}
 	return c.preview(tp, model.PreferredStrategy).Why
 }

@@ -78,7 +78,7 @@ func electPreferred(c *Checker, same []*model.Finding) []Proposal {
 	}
 	needed, _ := state.ToElect(c.view, model.PreferredStrategy, all)
 	for i := range needed {
-		if tp := needed[i].TopicPartition; !c.unfit(c.view.Assignment(tp).Replicas[0]) && !leaders.IsMoving(c.view.Partition(tp)) {
+		if tp := needed[i].TopicPartition; c.objection(tp, c.view.Assignment(tp).Replicas[0]) == "" && !leaders.IsMoving(c.view.Partition(tp)) {
 			list = append(list, tp)
 		}
 	}
@@ -87,7 +87,7 @@ func electPreferred(c *Checker, same []*model.Finding) []Proposal {
 	a.Caveat = c.unaskedLeaders()
 	out := []Proposal{{Advice: a}}
 	for _, f := range same { // that command leaves out a partition that is being moved, unless it is named
-		if tp := partitionOf(f); len(out) <= maxOneByOne && leaders.IsMoving(c.view.Partition(tp)) && !c.unfit(c.view.Assignment(tp).Replicas[0]) {
+		if tp := partitionOf(f); len(out) <= maxOneByOne && leaders.IsMoving(c.view.Partition(tp)) && c.objection(tp, c.view.Assignment(tp).Replicas[0]) == "" {
 			out = append(out, Proposal{Advice: c.elect("elect its preferred leader", model.PreferredStrategy, tp)})
 		}
 	}

@@ -20,9 +20,9 @@ var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadata
 var contactRules = []Rule{
 	{
 		Kind: BrokerSilent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a registered broker accepts a connection, and answers nothing. On the screen also, as a warning: it has not answered kstate's own controller for 10 s",
+		Means: "asked: a registered broker accepts a connection, and answers nothing that clients need. On the screen also, as a warning: it has not answered kstate's own controller for 10 s",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			if b.Contact != state.Silent {
+			if r.outOfAction(id) != BrokerSilent {
 				return
 			}
 			f := r.add(ofListener(id, b), "broker %d accepts connections, but does not answer", id)
@@ -48,10 +48,10 @@ var contactRules = []Rule{
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: no connection can be made to the address that a registered broker advertises. This is seen from kstate's machine; others may reach it",
+		Means: "asked: no connection can be made to the address that a registered broker advertises, it leads to another broker, or TLS or authentication fails only there. This is seen from kstate's machine; others may reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			if b.Contact == state.Unreachable && r.answers().Reached() {
-				detailed(r.add(ofListener(id, b), "broker %d can't be reached at %s", id, b.Address), ", which it advertises for listener %s: %s", b.Listener, b.Err)
+			if r.outOfAction(id) == ListenerUnreachable {
+				detailed(r.add(ofListener(id, b), "%s", r.mayLead(id).Why), ", which it advertises for listener %s: %s", b.Listener, b.Err)
 			}
 		}),
 		Root: kindAndBrokerAsRoot,
@@ -59,6 +59,9 @@ var contactRules = []Rule{
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
 			x.Resumes = advise(fmt.Sprintf("if broker %d is running, correct %s in its advertised.listeners, or open the network path to that address", id, b.Listener),
 				"if it has just died, wait until its ZooKeeper session ends; the controller then elects other leaders")
+			if b.Contact == state.Rejected {
+				x.Resumes = advise(fmt.Sprintf("check the certificate, the authentication and the connection limits of listener %s on broker %d: other brokers accept the same client settings", b.Listener, id))
+			}
 		}),
 	},
 	{
@@ -150,15 +153,31 @@ func describeBelief(b *state.Belief) string {
 
 // outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
 func (c *Checker) outOfAction(id int32) Kind {
-	switch b := c.answer(id); {
-	case !c.unfit(id):
-		return ""
-	case b.Contact == state.Silent:
+	switch c.mayLead(id).Defect {
+	case state.NotAnswering:
 		return BrokerSilent
-	case b.Contact == state.Unreachable:
+	case state.NotConnecting:
 		return ListenerUnreachable
+	case state.StaleMetadata:
+		return BrokerMetadataStale
 	}
-	return BrokerMetadataStale
+	return ""
+}
+
+// mayLead is state.Cluster.MayLead.
+func (c *Checker) mayLead(id int32) state.Fitness {
+	if c.znodes == nil {
+		return state.Fitness{}
+	}
+	return c.znodes.MayLead(id)
+}
+
+// objection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
+func (c *Checker) objection(tp model.TopicPartition, id int32) string {
+	if c.znodes == nil {
+		return ""
+	}
+	return c.znodes.ReplicaMayLead(tp, id).Objection()
 }
 
 // firstOutOfAction names the first of these brokers that is up and of no use, for the field Because.

@@ -129,7 +129,7 @@ var settingRules = []Rule{
 		Kind: LeftoverThrottle, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a topic's replication is throttled, but it is not being reassigned", Many: "topics are throttled without being reassigned",
 		Topic: func(r *finder, t *model.Topic) {
-			if set := r.topicSettings(t.Name); len(set) > 0 && t.Reassigning == 0 && set[leaderSide.listKey()]+set[followerSide.listKey()] != "" {
+			if t.Reassigning == 0 && r.HasThrottle(t.Name) {
 				r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
 			}
 		},

@@ -29,7 +29,7 @@ func newBrokers(past *state.Cluster) *brokers {
 	b := &brokers{past: past, changed: map[model.TopicPartition]partition{}, restarted: map[int32]bool{}, emptied: map[int32]bool{},
 		unfit: map[int32]bool{}, behind: map[model.Replica]bool{}}
 	for _, id := range past.BrokerAnswers().IDs() {
-		b.unfit[id] = past.Unfit(id) != ""
+		b.unfit[id] = past.MayLead(id).Verdict == state.No
 	}
 	return b
 }

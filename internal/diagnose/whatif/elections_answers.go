@@ -94,12 +94,12 @@ func noteCandidates(list []Candidate, now *state.Cluster, tp model.TopicPartitio
 		if stale := now.IsStale(c.Broker); stale || now.BrokerAnswers().Knows(c.Broker, state.AboutLeaders) {
 			c.MetadataStale = &stale
 		}
-		c.Unfit = now.Unfit(c.Broker)
+		c.Unfit = now.ReplicaMayLead(tp, c.Broker).Objection()
 	}
 }
 
 func prospectOf(now *state.Cluster, tp model.TopicPartition, leader int32, unclean bool) Prospect {
-	p := Prospect{NotAdvised: now.Unfit(leader)}
+	p := Prospect{NotAdvised: now.ReplicaMayLead(tp, leader).Objection()}
 	if f, known := now.Furthest(tp, leader); known && unclean {
 		p.Furthest, p.Lost, p.loss = &f.Broker, &f.Lost, f.String()
 	}

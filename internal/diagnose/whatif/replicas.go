@@ -31,8 +31,9 @@ type replica struct {
 	broker int32
 
 	// In memory, so a restart forgets them.
-	epoch  int32
-	leader int32
+	epoch   int32
+	leader  int32
+	stalled bool // it counts as in sync, and does not fetch
 
 	// On disk.
 	topicID  model.Uuid // zero without a log, and before Kafka 2.8
@@ -46,7 +47,7 @@ func emptyReplica(broker int32) replica {
 	return replica{broker: broker, epoch: noEpoch, leader: model.NoLeader}
 }
 
-func (r *replica) restart() { r.epoch, r.leader = noEpoch, model.NoLeader }
+func (r *replica) restart() { r.epoch, r.leader, r.stalled = noEpoch, model.NoLeader, false }
 
 func (r *replica) wipe() {
 	wiped := r.wiped || r.has == all
@@ -122,7 +123,7 @@ func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
 		}
 		switch {
 		case slices.Contains(isr, id), p.IsOnline() && id == p.Leader():
-			r.has = all
+			r.has, r.stalled = all, s.ReplicaMayLead(tp, id).Defect == state.NotFetching
 		case !found && s.BrokerAnswers().Knows(id, state.AboutLogs), erased && s.View().IsLive(id):
 			*r = emptyReplica(id)
 			continue
@@ -160,7 +161,7 @@ type Loss struct {
 // lossBy is what is lost if a replica begins to lead: the others cut their logs to its own.
 // Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
 func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
-	if !p.written || leader.has == all {
+	if !p.written || leader.has == all && !leader.stalled {
 		return loss, false
 	}
 	loss = Loss{All: leader.has == nothing}
@@ -183,7 +184,7 @@ func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 
 // ledBy makes the leader's log the one that counts. Producers go on, so whoever is not in sync falls behind.
 func (p *partition) ledBy(leader *replica, isr []int32) {
-	p.written, leader.logEpoch = true, leader.epoch
+	p.written, leader.logEpoch, leader.stalled = true, leader.epoch, false
 	for i := range p.replicas {
 		r := &p.replicas[i]
 		r.wiped = false

@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -66,12 +67,22 @@ func (p *Planner) answers() state.BrokerAnswers {
 	return p.asked.BrokerAnswers()
 }
 
-// unfit is state.Cluster.Unfit.
-func (d *draft) unfit(broker int32) string {
+// objection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
+func (d *draft) objection(tp model.TopicPartition, broker int32) string {
 	if d.p.asked == nil {
 		return ""
 	}
-	return d.p.asked.Unfit(broker)
+	return d.p.asked.ReplicaMayLead(tp, broker).Objection()
+}
+
+const leadersAreFit = "the new leaders can lead"
+
+// checkPreferred refuses a new list of replicas whose first one must not lead. That one is elected when the old leader
+// leaves, or by the automatic balancer. advice says how to choose another.
+func (d *draft) checkPreferred(tp model.TopicPartition, replicas []int32, advice string) {
+	if why := d.objection(tp, replicas[0]); why != "" && !d.refused() {
+		d.check(leadersAreFit, false, "broker %d must not become the leader of %s: %s. %s", replicas[0], tp, why, advice)
+	}
 }
 
 // warnOfBrokers names those that would not do their part of any change.
@@ -80,7 +91,7 @@ func (d *draft) warnOfBrokers() {
 		d.warn("%s", d.p.unasked)
 	}
 	for _, id := range d.p.answers().IDs() {
-		if why := d.unfit(id); why != "" {
+		if why := d.p.asked.MayLead(id).Objection(); why != "" {
 			d.warn("%s. See: kstate why broker %d --ask-brokers", why, id)
 		}
 	}
@@ -103,30 +114,30 @@ func (d *draft) warnOfUnaskedTargets(v *model.View, changes []model.LeaderChange
 	}
 }
 
-// withoutUnfitLeaders leaves out the elections of brokers that would not lead. If nothing is left, the plan is refused.
-func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) []model.PreviewResult {
-	const what = "the new leaders answer, and hear from the controller"
+// withoutUnfitLeaders leaves out the elections of replicas that must not lead. If nothing is left, the plan is refused.
+func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) (fit []model.PreviewResult, skips []model.LeaderSkip) {
 	if len(needed) > 0 {
 		d.noteWhoLeads()
 	}
-	byBroker := map[int32][]model.TopicPartition{}
-	needed = slices.DeleteFunc(needed, func(r model.PreviewResult) bool {
-		unfit := r.Error == model.ErrNone && d.unfit(r.Verdict.Leader) != ""
-		if unfit {
-			byBroker[r.Verdict.Leader] = append(byBroker[r.Verdict.Leader], r.TopicPartition)
+	byReason := map[string][]model.TopicPartition{}
+	fit = slices.DeleteFunc(needed, func(r model.PreviewResult) bool {
+		why := d.objection(r.TopicPartition, r.Verdict.Leader)
+		if r.Error != model.ErrNone || why == "" {
+			return false
 		}
-		return unfit
+		byReason[why] = append(byReason[why], r.TopicPartition)
+		return true
 	})
-	for _, id := range d.p.answers().IDs() {
-		switch list := byBroker[id]; {
-		case list == nil:
-		case len(needed) == 0:
-			d.check(what, false, "%s, so nobody could write to %s afterwards", d.unfit(id), model.FirstOf(list, listed, ", "))
-		default:
-			d.warn("%s left out, because %s: %s", model.Plural(len(list), "partition"), d.unfit(id), model.FirstOf(list, listed, ", "))
+	for _, why := range slices.Sorted(maps.Keys(byReason)) {
+		skip := model.LeaderSkip{Why: why, Partitions: byReason[why], Unmet: true}
+		skips = append(skips, skip)
+		if len(fit) == 0 {
+			d.check(leadersAreFit, false, "%s", &skip)
+		} else {
+			d.warn("%s", &skip)
 		}
 	}
-	return needed
+	return fit, skips
 }
 
 // loss is the end of the line about an unclean election: what the brokers say of their logs, or what only they know.

@@ -146,7 +146,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 	if s == model.PreferredStrategy && !scope.named() {
 		needed = d.withoutMoves(v, needed)
 	}
-	needed = d.withoutUnfitLeaders(needed)
+	needed, plan.Skips = d.withoutUnfitLeaders(needed)
 	var failing []model.TopicPartition
 	var tally model.ElectionTally
 	for i := range needed {

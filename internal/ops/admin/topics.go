@@ -60,6 +60,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 
 func (d *draft) expectNew(topic string, p *model.PartitionAssignment) {
 	tp := model.TP(topic, p.Partition)
+	d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
 	d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas}
 	d.expect("%s: replicas %s", tp, model.JoinIDs(p.Replicas))
 }

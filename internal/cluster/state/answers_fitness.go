@@ -1,0 +1,158 @@
+package state
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// Fitness says whether a broker or a replica may be made a leader, by what the brokers have said. Whether Kafka
+// would elect it at all, being up and in the ISR, is the engine's answer: see model.Candidate.
+type Fitness struct {
+	Verdict Verdict
+	// Defect is what was seen to fail. Such a broker or replica gets no leader, even if the Verdict is Undecided.
+	Defect Defect
+	Why    string // empty if the Verdict is Yes
+}
+
+// Defect is what keeps a broker that is up from leading.
+type Defect uint8
+
+// The defects of a broker, and then those of one replica.
+const (
+	NoDefect      Defect = iota
+	NotAnswering         // it answers nothing that clients need
+	NotConnecting        // its address, TLS or authentication fails, and those of other brokers work
+	StaleMetadata        // it does not hear from the controller
+	TimingOut            // it answers clients, and another request has timed out, as with a hanging disk
+	NotFetching          // it counts as in sync, and lacks records
+	NotServing           // it has a log, and does not count it as its replica
+	Disputed             // the controller goes by something else than the partition's znodes
+)
+
+// Objection says why it must get no leader; empty if it may, or if nothing is known.
+func (f Fitness) Objection() string {
+	if f.Defect == NoDefect {
+		return ""
+	}
+	return f.Why
+}
+
+func unfit(d Defect, format string, args ...any) Fitness {
+	return Fitness{No, d, fmt.Sprintf(format, args...)}
+}
+
+// MayLead judges a broker that is up.
+func (s *Cluster) MayLead(id int32) Fitness {
+	b := s.Answer(id)
+	switch {
+	case !s.answers.Asked():
+		return Fitness{Why: NotAsked}
+	case b == nil || s.answers.failedToAsk(b):
+		return Fitness{Why: fmt.Sprintf("broker %d could not be asked", id)}
+	case b.Contact == Silent:
+		return unfit(NotAnswering, "broker %d does not answer", id)
+	case b.Contact == Unreachable:
+		return unfit(NotConnecting, "broker %d can't be reached at %s", id, b.Address)
+	case b.Contact == Rejected:
+		return unfit(NotConnecting, "connections to broker %d fail at %s", id, b.Address)
+	case s.IsStale(id):
+		return unfit(StaleMetadata, "broker %d does not hear from the controller", id)
+	case slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.Why == TimedOut }):
+		return Fitness{Undecided, TimingOut, fmt.Sprintf("a request to broker %d has timed out", id)}
+	case !s.answers.Knows(id, AboutLeaders) || !s.answers.Knows(id, AboutOffsets):
+		return Fitness{Why: fmt.Sprintf("broker %d has not answered for all topics", id)}
+	}
+	return Fitness{Verdict: Yes}
+}
+
+// ReplicaMayLead is MayLead for one partition.
+func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
+	broker := s.MayLead(id)
+	stall, stalled := s.doubts.stalled[model.Replica{TopicPartition: tp, Broker: id}]
+	log, _ := s.answers.Log(id, tp)
+	switch p := s.cluster.Partition(tp); {
+	case broker.Verdict == No || s.Answer(id) == nil || p == nil:
+	case s.IsDisputed(tp):
+		return unfit(Disputed, "%s", WhyDisputed)
+	case stalled && s.Holds(stall):
+		return unfit(NotFetching, "broker %d counts as in sync, but does not fetch", id)
+	case log.Unserved && p.IsOnline():
+		return unfit(NotServing, "broker %d does not serve its log", id)
+	}
+	return broker
+}
+
+// UnfitReplicas has the objections to replicas, but for those to their whole broker. It is nil if there are none.
+func (s *Cluster) UnfitReplicas() (objections map[model.Replica]string) {
+	for tp := range s.doubts.partitions {
+		for _, id := range s.cluster.Assignment(tp).Replicas {
+			f := s.ReplicaMayLead(tp, id)
+			if f == s.MayLead(id) {
+				continue
+			}
+			if objections == nil {
+				objections = map[model.Replica]string{}
+			}
+			objections[model.Replica{TopicPartition: tp, Broker: id}] = f.Why
+		}
+	}
+	return objections
+}
+
+// WhyDisputed is what speaks against changing a partition for which IsDisputed is true.
+const WhyDisputed = "the brokers don't follow the partition's znodes"
+
+// IsDisputed tells whether Disputes lists a partition.
+func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
+	seen, disputed := s.doubts.disputed[tp]
+	return disputed && s.answers.ControllerEpoch == s.cluster.Epoch && s.Holds(seen)
+}
+
+// failedToAsk tells that a broker has not answered for a reason that may be on kstate's side.
+func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
+	switch b.Contact {
+	case Answered, Silent:
+		return false
+	case Unreachable:
+		return !a.Reached()
+	case Rejected:
+		return !slices.ContainsFunc(a.IDs(), a.HasAnswered)
+	}
+	return true
+}
+
+// doubts is an index of the answers that speak against single replicas. It never changes.
+type doubts struct {
+	partitions map[model.TopicPartition]bool
+	stalled    map[model.Replica]Observed
+	disputed   map[model.TopicPartition]Observed
+}
+
+func doubtsOf(a BrokerAnswers) doubts {
+	if !a.Asked() {
+		return doubts{}
+	}
+	d := doubts{map[model.TopicPartition]bool{}, map[model.Replica]Observed{}, map[model.TopicPartition]Observed{}}
+	for _, told := range a.Disputes {
+		d.partitions[told.TopicPartition()] = true
+		d.disputed[told.TopicPartition()] = told.Observed
+	}
+	for _, b := range a.Brokers {
+		for _, stall := range b.Stalls {
+			d.partitions[stall.TopicPartition()] = true
+			for _, id := range stall.Followers {
+				d.stalled[model.Replica{TopicPartition: stall.TopicPartition(), Broker: id}] = stall.Observed
+			}
+		}
+		for topic, logs := range b.Logs {
+			for _, log := range logs {
+				if log.Unserved {
+					d.partitions[model.TP(topic, log.Partition)] = true
+				}
+			}
+		}
+	}
+	return d
+}
