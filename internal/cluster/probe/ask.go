@@ -27,10 +27,10 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	if err != nil {
 		return state.BrokerAnswers{}, err
 	}
+	defer r.close()
 	answers.Bootstrapped = bootstrapped
 	for _, registered := range r.view.Brokers() {
 		b := p.newBroker(&registered, listener)
-		defer b.close()
 		r.brokers, r.byID[b.id], answers.Brokers[b.id] = append(r.brokers, b), b, &b.BrokerAnswer
 	}
 	var topics map[int32][]string
@@ -43,6 +43,9 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	}
 	if err := ctx.Err(); err != nil { // the brokers would seem to be silent
 		return state.BrokerAnswers{}, err
+	}
+	if !answers.Reached() {
+		r.suggestListeners()
 	}
 	return answers, nil
 }

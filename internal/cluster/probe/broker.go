@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -24,11 +25,13 @@ import (
 // broker is one that is being asked, by one goroutine at a time.
 type broker struct {
 	state.BrokerAnswer
-	id      int32
-	clock   *clock.Clock
-	node    *client.Node // nil if it has no address
-	refused bool         // the connection, at once
-	hung    bool         // in a request, after it had answered others
+	id           int32
+	clock        *clock.Clock
+	timeout      time.Duration // of a request
+	node         *client.Node  // nil if it has no address
+	refused      bool          // the connection, at once
+	controlPlane string        // its control.plane.listener.name
+	failed       bool          // a request has timed out or lost its connection, after it had answered others
 
 	first, look *look // look is the present one
 }
@@ -46,7 +49,7 @@ func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 
 // newBrokerAt counts the broker as one that answers, until it is seen not to.
 func (p *Prober) newBrokerAt(id int32, address string) *broker {
-	b := &broker{id: id, clock: p.Clock, look: newLook()}
+	b := &broker{id: id, clock: p.Clock, timeout: p.requestTimeout(), look: newLook()}
 	b.Address, b.Contact = address, state.Answered
 	// Dialling ends before the request does, so that its error tells a lost packet from a silent broker.
 	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout()*9/10)
@@ -65,10 +68,19 @@ func (b *broker) close() {
 
 // contact finds out whether the broker is there, and asks what does not depend on a topic.
 func (r *round) contact(ctx context.Context, b *broker) {
-	if r.greet(ctx, b); b.Contact == state.Answered {
-		b.askSettings(ctx)
-		b.askLogs(ctx)
+	r.greet(ctx, b)
+	b.askSettings(ctx)
+	if r.guessesListener() && strings.EqualFold(b.controlPlane, b.Listener) {
+		// One thread serves that listener, so kstate's questions would hold up the controller's requests.
+		if other, err := r.listenerOfProtocol(b.Listener); err == nil {
+			b.close()
+			*b = *r.newBroker(r.view.Broker(b.id), other)
+			b.first = newLook()
+			r.greet(ctx, b)
+			b.askSettings(ctx)
+		}
 	}
+	b.askLogs(ctx)
 }
 
 // greet finds out whether the broker is there.
@@ -108,7 +120,7 @@ func describe(err error) string {
 	}
 	switch {
 	case isTimeout(err):
-		return "timed out"
+		return state.TimedOut
 	case errors.Is(err, io.EOF):
 		return "the broker closed the connection"
 	case client.WantsTLS(err):
@@ -118,24 +130,53 @@ func describe(err error) string {
 }
 
 // ask sends a request with a timeout. If that fails, the question is a gap, and ok is false.
+//
+// After the first request without an answer, only what clients need is still asked, on a new connection. A broker
+// that fails at that too no longer counts as one that answers.
 func (b *broker) ask(ctx context.Context, about state.Question, send func(context.Context) error) (ok bool) {
+	vital := about == state.AboutLeaders || about == state.AboutOffsets
 	if b.Contact != state.Answered {
 		return false
 	}
-	if b.hung {
-		b.gap(about, "an earlier request timed out")
+	if b.failed && !vital {
+		b.gap(about, "an earlier request got no answer")
 		return false
 	}
-	ctx, cancel := b.clock.WithTimeout(ctx, requestTimeout)
+	limited, cancel := b.clock.WithTimeout(ctx, b.timeout)
 	defer cancel()
-	err := send(ctx)
+	err := send(limited)
+	if err == nil {
+		return true
+	}
 	if refusal, ok := errors.AsType[*client.NodeError](err); ok {
 		b.gap(about, describeCode(refusal.Request, refusal.Code))
-	} else if err != nil {
-		b.hung, b.look.unanswered = isTimeout(err), true
-		b.gap(about, describe(err))
+		return false
 	}
-	return err == nil
+	switch {
+	case !isTimeout(err) && !isDisconnect(err):
+	case !b.failed:
+		b.failed = true
+		if vital {
+			return b.ask(ctx, about, send)
+		}
+	case isTimeout(err):
+		b.Contact, b.Err = state.Silent, fmt.Sprintf("it answers ApiVersions, and then nothing within %v", b.timeout)
+	default:
+		b.Contact, b.Err = state.Rejected, describe(err)+" after ApiVersions (if this listener needs authentication, see --command-config)"
+	}
+	b.look.unanswered = true
+	b.gap(about, describe(err))
+	return false
+}
+
+func isDisconnect(err error) bool {
+	_, network := errors.AsType[*net.OpError](err)
+	return network || errors.Is(err, io.EOF)
+}
+
+// leadsElsewhere drops all that was said at the broker's address, because another one has said it.
+func (b *broker) leadsElsewhere(why string) {
+	b.BrokerAnswer = state.BrokerAnswer{Epoch: b.Epoch, Listener: b.Listener, Address: b.Address, Contact: state.Unreachable, Err: why}
 }
 
 // describeCode names the right that is missing, or else the error.
@@ -161,7 +202,11 @@ func (b *broker) gap(about state.Question, why string) {
 func (b *broker) askSettings(ctx context.Context) {
 	b.ask(ctx, state.AboutSettings, func(ctx context.Context) error {
 		all, err := b.node.Settings(ctx, b.id)
-		b.Settings = config.WorthKeeping(all)
+		if other, ok := errors.AsType[*client.OtherBrokerError](err); ok {
+			b.leadsElsewhere(other.Error())
+			return nil
+		}
+		b.Settings, b.controlPlane = config.WorthKeeping(all), all["control.plane.listener.name"]
 		return err
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
 	"kstate/model"
 )
@@ -23,8 +24,8 @@ func (r *round) chooseListener(ctx context.Context) (name string, bootstrapped b
 	switch {
 	case r.Listener != "":
 		name, err = r.namedListener()
-	case len(r.Bootstrap) == 0:
-		name, err = r.listenerOfProtocol()
+	case r.guessesListener():
+		name, err = r.listenerOfProtocol("")
 	default:
 		if name = r.listenerAt(r.Bootstrap); name == "" {
 			name, err = r.listenerOfBootstrap(ctx)
@@ -32,6 +33,21 @@ func (r *round) chooseListener(ctx context.Context) (name string, bootstrapped b
 		}
 	}
 	return name, bootstrapped, err
+}
+
+func (p *Prober) guessesListener() bool { return p.Listener == "" && len(p.Bootstrap) == 0 }
+
+// suggestListeners is for a round in which no broker has answered. A guessed listener may be closed to clients, as
+// REPLICATION is on Amazon MSK.
+func (r *round) suggestListeners() {
+	if !r.guessesListener() || len(r.listeners()) < 2 {
+		return
+	}
+	for _, b := range r.brokers {
+		if b.Contact == state.Unreachable || b.Contact == state.Rejected {
+			b.Err += fmt.Sprintf(". kstate tried the brokers' listener %s; %s. Choose another with --listener-name, and give its client settings with --command-config", b.Listener, r.describeListeners())
+		}
+	}
 }
 
 // listeners has one endpoint for each name. Those of the first broker come first, in its order.
@@ -71,10 +87,10 @@ func (r *round) namedListener() (string, error) {
 }
 
 // listenerOfProtocol prefers a listener of clients to the one that brokers are known to use among themselves.
-func (r *round) listenerOfProtocol() (name string, err error) {
+func (r *round) listenerOfProtocol(except string) (name string, err error) {
 	internal := r.cluster.Config().Settings.Listener()
 	for _, e := range r.listeners() {
-		if e.Protocol == string(r.Channel.Protocol) && (name == "" || name == internal) {
+		if e.Protocol == string(r.Channel.Protocol) && e.Listener != except && (name == "" || name == internal) {
 			name = e.Listener
 		}
 	}
@@ -131,7 +147,7 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 	if name := r.listenerAt(advertised); name != "" {
 		return name, nil
 	}
-	return r.listenerOfProtocol() // a proxy may have rewritten the addresses
+	return r.listenerOfProtocol("") // a proxy may have rewritten the addresses
 }
 
 func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.MetadataResponse, error) {

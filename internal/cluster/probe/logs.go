@@ -67,7 +67,11 @@ func (b *broker) askLogs(ctx context.Context) {
 	}
 	for i := range a.Dirs {
 		d := &a.Dirs[i]
-		dir := state.LogDir{Path: d.Dir, Failed: d.ErrorCode != 0, Total: state.Unknown, Usable: state.Unknown}
+		code := model.KafkaError(d.ErrorCode)
+		dir := state.LogDir{Path: d.Dir, Failed: code == model.ErrKafkaStorageError, Total: state.Unknown, Usable: state.Unknown}
+		if code != model.ErrNone && !dir.Failed { // Kafka: ReplicaManager.describeLogDirs.
+			b.gap(state.AboutLogs, describeCode(kmsg.DescribeLogDirs, code))
+		}
 		if a.Version < 4 {
 			b.gap(state.AboutSpace, "that needs Kafka 3.3")
 		} else if d.TotalBytes > 0 {

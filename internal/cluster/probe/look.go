@@ -78,9 +78,11 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 	}
 	r.askOffsets(ctx, questions)
 	needed := false
+	someAnswer := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Answered })
 	for _, b := range r.brokers {
+		b.refused = b.refused || someAnswer && b.Contact == state.Rejected
 		b.look.strays = b.strays(r.cluster)
-		needed = needed || len(b.look.strays) > 0 || b.Contact == state.Silent || b.Contact == state.Unreachable
+		needed = needed || b.refused || len(b.look.strays) > 0 || b.Contact == state.Silent || b.Contact == state.Unreachable
 		addKeys(s.partitions, b.look.beliefs)
 		addKeys(s.partitions, b.look.offline)
 		addKeys(s.partitions, b.look.refusals)
@@ -116,8 +118,11 @@ func (r *round) secondLook(ctx context.Context, s *suspects) {
 	r.Clock.Sleep(ctx, r.pause(s))
 	list, topics := sorted(s.partitions), r.topicsToAskAgain()
 	r.each(func(b *broker) {
-		if b.first, b.look = b.look, newLook(); b.refused { // it may have been starting
+		b.first, b.look = b.look, newLook()
+		if b.refused { // it may have been starting
+			b.Gaps, b.Dirs, b.failed = nil, nil, false
 			r.contact(ctx, b)
+			r.askMetadata(ctx, b, nil)
 		}
 		if len(topics[b.id]) > 0 {
 			r.askMetadata(ctx, b, topics[b.id])

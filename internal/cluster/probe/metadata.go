@@ -34,7 +34,7 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 		return
 	}
 	if other := r.otherCluster(a); other != "" {
-		b.BrokerAnswer = state.BrokerAnswer{Epoch: b.Epoch, Listener: b.Listener, Address: b.Address, Contact: state.Unreachable, Err: other}
+		b.leadsElsewhere(other)
 		return
 	}
 	for i := range a.Topics {

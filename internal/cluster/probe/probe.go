@@ -18,8 +18,8 @@ const (
 	defaultPause = 3 * time.Second
 	// defaultContactTimeout keeps the cost of a silent broker below 5 s, with the short pause that follows it.
 	defaultContactTimeout = 3500 * time.Millisecond
-	// requestTimeout is for a broker that has answered already. Its answers may be large.
-	requestTimeout = 10 * time.Second
+	// defaultRequestTimeout is for a broker that has answered already. Its answers may be large.
+	defaultRequestTimeout = 10 * time.Second
 )
 
 // Prober says how to ask the brokers. The zero value is not ready for use: it needs a Channel.
@@ -38,6 +38,7 @@ type Prober struct {
 	Pause          time.Duration // between the two looks; 0 for the default
 	Clock          *clock.Clock  // of a lab, for these and the other timeouts; nil for the wall's
 	ContactTimeout time.Duration // after which a broker counts as silent; 0 for the default
+	RequestTimeout time.Duration // for each later request; 0 for the default
 }
 
 // round is one run of Ask.
@@ -67,6 +68,10 @@ func (r *round) each(do func(*broker)) {
 
 func (p *Prober) contactTimeout() time.Duration {
 	return cmp.Or(p.ContactTimeout, defaultContactTimeout)
+}
+
+func (p *Prober) requestTimeout() time.Duration {
+	return cmp.Or(p.RequestTimeout, defaultRequestTimeout)
 }
 
 func sorted[V any](m map[model.TopicPartition]V) []model.TopicPartition {

@@ -3,6 +3,8 @@ package probe
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -11,17 +13,29 @@ import (
 
 const verifyPause = 200 * time.Millisecond
 
+// roundAgain has those of the brokers that have answered earlier. It does not connect yet.
+func (p *Prober) roundAgain(earlier state.BrokerAnswers, ids []int32) *round {
+	r := &round{Prober: p, byID: map[int32]*broker{}}
+	for _, id := range ids {
+		if earlier.HasAnswered(id) {
+			r.byID[id] = p.newBrokerAt(id, earlier.Brokers[id].Address)
+			r.brokers = append(r.brokers, r.byID[id])
+		}
+	}
+	return r
+}
+
+func (r *round) close() {
+	for _, b := range r.brokers {
+		b.close()
+	}
+}
+
 // Lost asks those of the brokers that have answered earlier whether they still do. It says why the first one does
 // not; empty if all do.
 func (p *Prober) Lost(ctx context.Context, earlier state.BrokerAnswers, ids []int32) string {
-	r := &round{Prober: p}
-	for _, id := range ids {
-		if earlier.HasAnswered(id) {
-			b := p.newBrokerAt(id, earlier.Brokers[id].Address)
-			defer b.close()
-			r.brokers = append(r.brokers, b)
-		}
-	}
+	r := p.roundAgain(earlier, ids)
+	defer r.close()
 	r.each(func(b *broker) {
 		if r.greet(ctx, b); b.Contact == state.Silent { // it may be busy with the last batch
 			r.greet(ctx, b)
@@ -38,7 +52,7 @@ func (p *Prober) Lost(ctx context.Context, earlier state.BrokerAnswers, ids []in
 // NotLeading asks new leaders whether they lead, again and again until all do or the time is over. earlier has
 // their addresses. It returns why each partition's leader is not known to lead.
 func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, leaders map[model.TopicPartition]int32, timeout time.Duration) map[model.TopicPartition]Doubt {
-	r, open := &round{Prober: p}, map[int32][]lead{}
+	open := map[int32][]lead{}
 	doubts := map[model.TopicPartition]Doubt{}
 	for _, tp := range sorted(leaders) {
 		id := leaders[tp]
@@ -48,11 +62,8 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 		}
 		open[id] = append(open[id], lead{tp, state.Unknown})
 	}
-	for id := range open {
-		b := p.newBrokerAt(id, earlier.Brokers[id].Address)
-		defer b.close()
-		r.brokers = append(r.brokers, b)
-	}
+	r := p.roundAgain(earlier, slices.Collect(maps.Keys(open)))
+	defer r.close()
 	deadline := p.Clock.Now().Add(timeout)
 	r.each(func(b *broker) { b.awaitLeading(ctx, open[b.id], deadline) })
 	for _, b := range r.brokers {
@@ -82,9 +93,9 @@ type Doubt struct {
 // awaitLeading leaves the last refusals in the broker's look.
 func (b *broker) awaitLeading(ctx context.Context, list []lead, deadline time.Time) {
 	for {
-		b.look, b.Gaps, b.hung = newLook(), nil, false
+		b.look, b.Gaps, b.Contact = newLook(), nil, state.Answered
 		b.askLeader(ctx, list)
-		if len(b.look.refusals) == 0 && !b.hung || b.clock.Now().After(deadline) || !b.clock.Sleep(ctx, verifyPause) {
+		if len(b.look.refusals) == 0 && b.Contact != state.Silent || b.clock.Now().After(deadline) || !b.clock.Sleep(ctx, verifyPause) {
 			return
 		}
 	}

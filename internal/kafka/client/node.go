@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -97,6 +98,9 @@ func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error
 		return nil, errors.New("DescribeConfigs: the answer is empty")
 	}
 	if code := a.Resources[0].ErrorCode; code != 0 {
+		if other, named := expectedID(text(a.Resources[0].ErrorMessage)); named && other != id && model.KafkaError(code) == model.ErrInvalidRequest {
+			return nil, &OtherBrokerError{other}
+		}
 		return nil, &NodeError{kmsg.DescribeConfigs, model.KafkaError(code)}
 	}
 	settings := map[string]string{}
@@ -106,6 +110,19 @@ func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error
 		}
 	}
 	return settings, nil
+}
+
+// OtherBrokerError says that an address belongs to another broker than the one that was asked for.
+type OtherBrokerError struct{ ID int32 }
+
+func (e *OtherBrokerError) Error() string { return fmt.Sprintf("the address leads to broker %d", e.ID) }
+
+// expectedID finds a broker's own id in its refusal to describe another one. No field has it.
+// Kafka: ConfigHelper.describeConfigs.
+func expectedID(message string) (id int32, found bool) {
+	_, rest, _ := strings.Cut(message, " expected ")
+	_, err := fmt.Sscanf(rest, "%d", &id)
+	return id, err == nil
 }
 
 // NodeError is an error code in a node's answer.

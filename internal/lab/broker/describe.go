@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -137,6 +138,8 @@ func (b *Broker) describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response
 		case want.ResourceType == kmsg.ConfigResourceTypeBroker && want.ResourceName == strconv.Itoa(int(b.id)):
 			names = slices.Concat(slices.Collect(maps.Keys(kafkaDefaults)), slices.Collect(maps.Keys(b.properties())),
 				b.namesIn(model.BrokerConfigPath(b.id)), b.namesIn(model.BrokerDefaultConfigPath()))
+		case want.ResourceType == kmsg.ConfigResourceTypeBroker:
+			out.ErrorCode, out.ErrorMessage = codeInvalidRequest, new(fmt.Sprintf("wrong broker id: expected %d", b.id))
 		case want.ResourceType != kmsg.ConfigResourceTypeTopic:
 			out.ErrorCode = codeInvalidRequest
 		case !b.run.replicas.cache.knows(want.ResourceName):

@@ -1,0 +1,52 @@
+package probe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// NotFetching asks whether the new leaders of clean elections still fetch from the old ones. It says which is the
+// first that lacks records, and gets none within the timeout; empty if there is none. changes are sorted, and
+// earlier has the addresses.
+func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, changes []model.LeaderChange) string {
+	open := slices.DeleteFunc(slices.Clone(changes), func(c model.LeaderChange) bool {
+		return c.Unclean || c.Leader == c.OldLeader || !earlier.HasAnswered(c.OldLeader) || !earlier.HasAnswered(c.Leader)
+	})
+	r := p.roundAgain(earlier, earlier.IDs())
+	defer r.close()
+	newLeader := func(c model.LeaderChange) int32 { return c.Leader }
+	goal := r.logEnds(ctx, open, func(c model.LeaderChange) int32 { return c.OldLeader })
+	first := r.logEnds(ctx, open, newLeader)
+	deadline := p.Clock.Now().Add(p.requestTimeout())
+	for now := first; ; now = r.logEnds(ctx, open, newLeader) {
+		open = slices.DeleteFunc(open, func(c model.LeaderChange) bool {
+			end := now[c.TopicPartition]
+			unknown := end == state.Unknown && !r.byID[c.Leader].look.unanswered
+			return unknown || end > first[c.TopicPartition] || end >= goal[c.TopicPartition]
+		})
+		if len(open) == 0 || !p.Clock.Sleep(ctx, verifyPause) {
+			return ""
+		}
+		if p.Clock.Now().After(deadline) {
+			return fmt.Sprintf("broker %d has stopped fetching %s, and would lose records as its leader", open[0].Leader, open[0].TopicPartition)
+		}
+	}
+}
+
+// logEnds asks one broker of each change where its log ends.
+func (r *round) logEnds(ctx context.Context, changes []model.LeaderChange, who func(model.LeaderChange) int32) map[model.TopicPartition]int64 {
+	questions := map[int32][]lead{}
+	for _, c := range changes {
+		questions[who(c)] = append(questions[who(c)], lead{TopicPartition: c.TopicPartition})
+	}
+	r.each(func(b *broker) { b.askEnds(ctx, questions[b.id]) })
+	ends := map[model.TopicPartition]int64{}
+	for _, c := range changes {
+		ends[c.TopicPartition] = r.byID[who(c)].log(c.TopicPartition).End
+	}
+	return ends
+}
