@@ -110,6 +110,13 @@ func TestIncidentStuckHighWatermark(t *testing.T) {
 		return h.Pending != nil
 	})
 	x.expect(exitFound, "high-watermark-stuck partition=orders-0 broker=2 severity=error")
+	for _, line := range []string{"elect run --leader 2", "reassign --replicas 2,3"} {
+		var r changeReport
+		x.ask(&r, strings.Fields(line+" --topic orders --partition 0 --dry-run")...)
+		if !strings.Contains(r.Error, "broker 2 counts as in sync, but does not fetch") {
+			t.Errorf("%s: %q", line, r.Error)
+		}
+	}
 	x.heal(model.HealBroker{Broker: 2})
 }
 

@@ -101,6 +101,12 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 	return []model.PartitionReassignment{e}, nil
 }
 
+// movesReport is the output of --list and --verify with --json.
+type movesReport struct {
+	Moves          []admin.Move `json:"reassignments"`
+	StillThrottled []string     `json:"still_throttled,omitempty"`
+}
+
 // showMoves prints the running moves, or with --verify how far those in the list are.
 func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 	src, err := openSource(inv, source.ControllerZnodes)
@@ -112,8 +118,9 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 		moves, left = admin.VerifyMoves(src.survey.View(), list)
 	}
 	admin.AddProgress(moves, src.survey)
+	throttled := admin.StillThrottled(moves, src.survey)
 	if inv.has("json") {
-		err = writeJSON(inv.console.out, map[string]any{"reassignments": moves})
+		err = writeJSON(inv.console.out, movesReport{moves, throttled})
 	} else {
 		p := term.NewPrinter(inv.console.out)
 		for i := range moves {
@@ -123,6 +130,9 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 			p.Line(term.Plain.Of("no partition is being reassigned"))
 		} else if inv.has("list") && src.survey.Predates24() {
 			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4, and cannot cancel a move"))
+		}
+		for _, topic := range throttled {
+			p.Line(term.Warn.Sprintf("WARNING: the throttle of %s is still set. kstate does not remove it; kafka-reassign-partitions --verify does", topic))
 		}
 		err = p.Flush()
 	}

@@ -35,12 +35,12 @@ func (r *batchRun) look() (look, error) {
 // batch reorders, elects, and notes what has come of it.
 func (r *batchRun) batch() error {
 	r.results = map[model.TopicPartition]model.ElectionResult{}
-	if err := r.checkTargets(); err != nil {
+	if err := r.checkTargets(true); err != nil {
 		return err
 	}
 	now, err := r.reorder()
 	if batch := r.rollout.Batch(); err == nil && leaders.Reorders(batch) && leaders.Elects(batch) { // the reorder has taken a while
-		err = r.checkTargets()
+		err = r.checkTargets(false)
 	}
 	for i := 0; err == nil && i < len(leaders.Elections); i++ {
 		now, err = r.elect(now, leaders.Elections[i])
@@ -70,12 +70,17 @@ func (r *batchRun) batch() error {
 }
 
 // checkTargets asks the new leaders of the batch whether they are still there: ZooKeeper shows a killed broker as
-// up, and as in sync, until its session ends.
-func (r *batchRun) checkTargets() error {
+// up, and as in sync, until its session ends. With fetching, they must also keep up with the old leaders; right
+// after a reorder, healthy followers pause too.
+func (r *batchRun) checkTargets(fetching bool) error {
 	if !r.a.probes() {
 		return nil
 	}
-	switch why := r.a.Probe.Lost(r.work, r.planner.answers(), leaders.Targets(r.rollout.Batch())); {
+	why := r.a.Probe.Lost(r.work, r.planner.answers(), leaders.Targets(r.rollout.Batch()))
+	if why == "" && fetching {
+		why = r.a.Probe.NotFetching(r.work, r.planner.answers(), r.rollout.Batch())
+	}
+	switch {
 	case why == "":
 		return nil
 	case r.wrote:

@@ -43,6 +43,18 @@ func AddProgress(moves []Move, s *state.Cluster) {
 	}
 }
 
+// StillThrottled lists the topics of these moves that have a throttle, and no running move.
+func StillThrottled(moves []Move, s *state.Cluster) (topics []string) {
+	checker := rules.OfCluster(s)
+	for i := range moves {
+		if t := s.View().Topic(moves[i].Topic); t != nil && t.Reassigning == 0 && checker.HasThrottle(t.Name) {
+			topics = append(topics, t.Name)
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
+
 func moveOf(tp model.TopicPartition, a model.ReplicaAssignment) Move {
 	list := func(l []int32) []int32 { return append([]int32{}, l...) }
 	return Move{Topic: tp.Topic, Partition: tp.Partition, Replicas: list(a.Replicas), Adding: list(a.Adding), Removing: list(a.Removing)}

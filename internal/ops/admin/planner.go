@@ -63,7 +63,8 @@ type Plan struct {
 	follower func() Follower
 	recorded []string // Request with all its partitions, for the audit log
 	effects  effects
-	takeover bool // by kstate's own controller
+	takeover bool                          // by kstate's own controller
+	copies   []model.PartitionReassignment // the replicas that its moves add
 
 	batches *batches          // nil unless it elects or reorders
 	file    *order.File       // nil if no order is saved
@@ -115,8 +116,7 @@ type draft struct {
 
 	reading *progress.Task // counts the gets; may be nil
 
-	leftOut int  // partitions that can have no election
-	copies  bool // a move adds a replica
+	leftOut int // partitions that can have no election
 }
 
 // start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator
@@ -194,8 +194,10 @@ func (d *draft) check(what string, ok bool, saw string, args ...any) bool {
 	return ok && d.err == nil
 }
 
-func (d *draft) warn(format string, args ...any) {
-	d.plan.Warnings = append(d.plan.Warnings, fmt.Sprintf(format, args...))
+func (d *draft) warn(format string, args ...any) { d.plan.warn(format, args...) }
+
+func (p *Plan) warn(format string, args ...any) {
+	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
 func (d *draft) note(format string, args ...any) {

@@ -57,62 +57,92 @@ func (a *Administrator) preflight(p *Plan) error {
 	}
 	before := decoded(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.answers()))
 	a.reached(clusterRead)
-	if p.takeover {
-		return a.preflightTakeover(p, before)
-	}
-	if wrote(p, model.OpDelete, model.ControllerPath) {
+	warnOfCopying(p, before.cluster)
+	unproven := disputed(p, before.cluster)
+	if p.movesController() {
 		if err := checkFailover(a.Ctx, p, before); err != nil || p.Refused() != "" {
 			return err
 		}
-		unsettled := whatif.Unsettled(before.cluster)
-		before = decoded(a.Ctx, before.snap.OnlyTopics(func(topic string) bool { return unsettled[topic] }))
+	}
+	run := a.tryChange
+	if p.takeover {
+		run = a.tryTakeover
+	}
+	t, err := run(p, before)
+	if t == nil {
+		return err
+	}
+	p.effects.addTrial(t.Difference, t.start.cluster.View(), t.end.cluster.View())
+	describe(p, t.Difference, t.start, t.end)
+	if p.takeover {
+		describeTakeover(p, t.start.cluster.View())
+	}
+	p.rate(t.Difference, unproven)
+	a.reached(planChecked)
+	return nil
+}
+
+// trial is what has happened on a copy.
+type trial struct {
+	*whatif.Difference
+	start, end situation
+}
+
+// unsettled is the part of a cluster that a new controller does something about.
+func (s situation) unsettled(ctx context.Context) situation {
+	topics := whatif.Unsettled(s.cluster)
+	return decoded(ctx, s.snap.OnlyTopics(func(topic string) bool { return topics[topic] }))
+}
+
+// tryChange carries a plan out under a copy of the present controller. The trial is nil if that can't be copied, or
+// if the plan is refused.
+func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
+	if p.movesController() {
+		before = before.unsettled(a.Ctx)
 	}
 	takeover := takeoverCheck{plan: p, before: before}
 	steps := p.steps()
 	if steps[0].ask == nil { // the controller may fail before it has seen the write
 		written, err := whatif.Written(before.snap, steps[0].writes)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if err := takeover.try(a.Ctx, decoded(a.Ctx, written)); err != nil || p.Refused() != "" {
-			return err
+			return nil, err
 		}
 	}
 	a.reached(writeTried)
 	now, err := whatif.AdoptFor(a.Ctx, whatif.Everything, before.snap, before.cluster)
 	if err != nil {
 		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not test this on a copy, because nobody can tell what the controller does: %v", err))
-		return nil
+		return nil, nil
 	}
 	defer now.Close()
 	after := now.Fork()
 	defer after.Close()
 	if err := carryOutOn(a.Ctx, after, steps); err != nil {
-		return err
+		return nil, err
 	}
 	a.reached(changeTried)
 	d := whatif.Compare(now, after)
 	if refuseHarm(p, d); p.Refused() != "" {
-		return nil
+		return nil, nil
 	}
-	end := decoded(a.Ctx, after.Snapshot())
+	end := decoded(a.Ctx, withoutLogs(after.Snapshot(), d.Erased))
 	if err := takeover.try(a.Ctx, end); err != nil || p.Refused() != "" {
-		return err
+		return nil, err
 	}
 	takeover.report()
 	a.reached(takeoverTried)
-	start := decoded(a.Ctx, now.Snapshot())
-	p.effects.addTrial(d, start.cluster.View(), end.cluster.View())
-	describe(p, d, start, end)
-	a.reached(planChecked)
-	p.rate(d)
-	return nil
+	return &trial{d, decoded(a.Ctx, now.Snapshot()), end}, nil
 }
 
-// rate gives a plan the risk that its trial has shown.
-func (p *Plan) rate(d *whatif.Difference) {
+// rate gives a plan the risk that its trial has shown. unproven is the result of disputed.
+func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
 	if len(d.Lost)+len(d.Erased)+len(d.Gone) > 0 {
 		p.Risk = model.MayLoseData
+	} else if unproven != nil {
+		p.warn("a copy can't show what this does, because the brokers don't follow the znodes of %s. See: kstate audit --ask-brokers", model.FirstOf(unproven, namesShown, ", "))
 	} else if p.Risk == model.Untested {
 		p.Risk = model.NoDataLoss
 	}
@@ -172,6 +202,10 @@ func (c *takeoverCheck) report() {
 	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: each fails at "+c.blocker+". See: kstate why controller")
 }
 
+func (p *Plan) movesController() bool {
+	return p.takeover || wrote(p, model.OpDelete, model.ControllerPath)
+}
+
 // wrote tells whether a plan writes that.
 func wrote(p *Plan, kind model.OpKind, path string) bool {
 	return slices.ContainsFunc(p.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind == kind && w.Op.Path == path })
@@ -203,6 +237,9 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		p.Warnings = append(p.Warnings, "leaders are elected that are not in sync, and records are LOST: "+model.FirstOf(d.Lost, namesShown, ", "))
 	}
 	for _, topic := range d.Erased {
+		if !slices.Contains(d.Gone, topic) {
+			p.Expect = append(p.Expect, whoDeletes(before.cluster, topic))
+		}
 		if effect := rules.IfDeleted(topic); effect != "" {
 			p.Warnings = append(p.Warnings, "the deletion of "+topic+" goes on: "+effect)
 		}

@@ -38,23 +38,27 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	}
 	d.checkSize()
 	d.warnOfLoad(list)
-	if release := d.release(); d.copies && !release.Has(model.IBP_2_4_IV0) {
+	if release := d.release(); d.plan.copies != nil && !release.Has(model.IBP_2_4_IV0) {
 		d.warn("Kafka before 2.4 cannot cancel a move, and yours is %s", release)
 	}
 	d.followMoves("the request and each partition, until the controller has removed the old replicas", list, names)
 	return d.done()
 }
 
-// onlyReorders plans a reassignment in batches, if all that it changes is the order of replicas.
+// onlyReorders plans a reassignment in batches, if all that it changes is the order of replicas. It tells
+// whether the plan is finished, or refused.
 func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) bool {
-	if d.copies {
-		return false
-	}
 	var tps []model.TopicPartition
 	for i := range list {
 		tps = append(tps, list[i].TopicPartition)
 	}
 	c := d.survey(topicsOf(tps), nil)
+	for _, e := range list {
+		if why := c.Edited(e.TopicPartition); why != "" && leaders.SameReplicas(c.View.Assignment(e.TopicPartition).Replicas, e.Replicas) {
+			d.check("a reorder copies no data", false, "a reorder of %s could move its data: %s. See: kstate why %s", e.TopicPartition, why, model.PartitionAsSubject(e.TopicPartition).Arguments())
+			return true
+		}
+	}
 	var changes []model.LeaderChange
 	for _, e := range list {
 		now := c.View.Assignment(e.TopicPartition).Replicas
@@ -150,18 +154,30 @@ func (d *draft) listedOnce(tp model.TopicPartition, seen map[model.TopicPartitio
 func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment, to []int32) {
 	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(now.Replicas), model.JoinIDs(to), changeOf(now.Replicas, to))
 	d.plan.effects.partitions[tp] = effect{from: now.Replicas, to: to}
-	d.copies = d.copies || len(model.Without(to, now.Origin())) > 0
+	if added := model.Without(to, now.Origin()); len(added) > 0 {
+		d.plan.copies = append(d.plan.copies, model.PartitionReassignment{TopicPartition: tp, Replicas: added})
+	}
+	if d.promotes(tp, to) {
+		d.checkPreferred(tp, to, "Put another broker first")
+	}
 	if have := len(now.Origin()); have != len(to) {
 		d.warn("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to))
 	}
 }
 
+// promotes tells whether new replicas make their first one the leader or the preferred replica, as far as the
+// brokers were asked.
+func (d *draft) promotes(tp model.TopicPartition, to []int32) bool {
+	if d.p.asked == nil || d.p.asked.IsDisputed(tp) { // the preflight says that it can't be tested
+		return false
+	}
+	p := d.p.asked.View().Partition(tp)
+	return p != nil && p.Leader() != to[0] && (!slices.Contains(to, p.Leader()) || slices.Index(p.Assignment.Replicas, to[0]) != 0)
+}
+
 // warnOfLoad says what the copying of these moves does to the brokers. While other moves run,
 // Kafka's tool starts none without --additional.
 func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
-	if d.copies {
-		d.warn("the data is copied at full speed; kafka-reassign-partitions --throttle can limit it")
-	}
 	own := map[model.TopicPartition]bool{}
 	for i := range moves {
 		own[moves[i].TopicPartition] = true

@@ -51,28 +51,20 @@ func (d *draft) takeOver(e Engine) (holder int32) {
 	return holder
 }
 
-// preflightTakeover is preflight for a takeover. It needs no copy of the present controller, which may be gone or hang.
-func (a *Administrator) preflightTakeover(p *Plan, whole situation) error {
-	if err := checkFailover(a.Ctx, p, whole); err != nil || p.Refused() != "" {
-		return err
-	}
-	unsettled := whatif.Unsettled(whole.cluster)
-	before := decoded(a.Ctx, whole.snap.OnlyTopics(func(topic string) bool { return unsettled[topic] }))
+// tryTakeover is tryChange for a takeover. It needs no copy of the present controller, which may be gone or hang.
+func (a *Administrator) tryTakeover(p *Plan, whole situation) (*trial, error) {
+	before := whole.unsettled(a.Ctx)
 	vacant := before.snap.Fork()
 	vacant.Znodes.Remove(model.ControllerPath)
 	vacant.Config.ControllerID = a.Engine.ID()
 	after, err := whatif.Successor(vacant, whole.cluster, nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer after.Close()
-	d, end := after.Since(before.cluster), decoded(a.Ctx, after.Snapshot())
-	p.effects.addTrial(d, before.cluster.View(), end.cluster.View())
-	describe(p, d, before, end)
-	describeTakeover(p, before.cluster.View())
 	warnOfBalancer(p, whole)
-	p.rate(d)
-	return nil
+	d := after.Since(before.cluster)
+	return &trial{d, before, decoded(a.Ctx, withoutLogs(after.Snapshot(), d.Erased))}, nil
 }
 
 // describeTakeover lists the leaders that change, and the deletions and reassignments that the new controller inherits.

@@ -63,18 +63,6 @@ func TestANewTopicClaimsNoNewerRelease(t *testing.T) {
 	}
 }
 
-func TestOnlyAMoveThatCopiesWarnsOfIt(t *testing.T) {
-	for _, c := range []struct {
-		to     []int32
-		copies bool
-	}{{[]int32{2, 1}, false}, {[]int32{2}, false}, {[]int32{2, 3}, true}} {
-		p, _ := planner(world(), Settings{}).Reassign([]model.PartitionReassignment{{TopicPartition: model.TP("t", 0), Replicas: c.to}})
-		if strings.Contains(strings.Join(p.Warnings, "\n"), "full speed") != c.copies {
-			t.Errorf("from 1,2 to %v: %q", c.to, p.Warnings)
-		}
-	}
-}
-
 func TestLinkedInsFlagWinsOverTheSetting(t *testing.T) {
 	for flag, setting := range map[string]string{"false": "true", "true": "false"} {
 		p, _ := planner(world(model.TopicDeletionFlagPath, flag), given(config.DeleteTopicEnable, setting)).DeleteTopic("t")

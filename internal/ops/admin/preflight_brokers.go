@@ -1,0 +1,92 @@
+package admin
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// warnOfCopying says how fast the new replicas of a plan get their data.
+func warnOfCopying(p *Plan, s *state.Cluster) {
+	checker := rules.OfCluster(s)
+	var throttled []model.TopicPartition
+	var limit string
+	var lack *state.Lack
+	for _, move := range p.copies {
+		why := checker.Throttle(move.TopicPartition, move.Replicas)
+		switch {
+		case why != "":
+			throttled, limit = append(throttled, move.TopicPartition), cmp.Or(limit, why)
+		case checker.HasThrottle(move.Topic):
+			lack = cmp.Or(lack, s.Lacks(state.BrokerSettings))
+		default:
+			lack = cmp.Or(lack, s.LacksOf(move.Topic, state.TopicSettings))
+		}
+	}
+	rest := "the data"
+	if throttled != nil {
+		rest = "the other data"
+		p.warn("a throttle that is already set limits the copying of %s: %s. kafka-configs can change it", model.FirstOf(throttled, listed, ", "), limit)
+	}
+	if lack != nil {
+		p.warn("it is not known whether a throttle limits the copying of %s: %s", rest, lack.Why())
+	} else if len(throttled) < len(p.copies) {
+		p.warn("%s is copied at full speed; kafka-reassign-partitions --throttle can limit it", rest)
+	}
+}
+
+// disputed lists the partitions for which the copy proves nothing, because it has what the znodes say, and the brokers
+// have something else: those that the plan changes, and those that a new controller would give to a replica that
+// the brokers don't have in sync.
+func disputed(p *Plan, s *state.Cluster) (list []model.TopicPartition) {
+	for _, told := range s.Disputes() {
+		tp := told.TopicPartition()
+		_, changed := p.effects.partitions[tp]
+		if changed || p.movesController() && !told.Missing && len(model.Without(s.View().Partition(tp).ISR(), told.ISR)) > 0 {
+			list = append(list, tp)
+		}
+	}
+	return list
+}
+
+// withoutLogs returns a snapshot whose brokers have deleted their logs of these topics.
+func withoutLogs(snap *state.Snapshot, topics []string) *state.Snapshot {
+	f := snap.Fork()
+	f.Brokers.Brokers = maps.Clone(snap.Brokers.Brokers)
+	for id, b := range f.Brokers.Brokers {
+		after := *b
+		after.Logs = maps.Clone(b.Logs)
+		for _, topic := range topics {
+			delete(after.Logs, topic)
+		}
+		f.Brokers.Brokers[id] = &after
+	}
+	return f
+}
+
+// whoDeletes is for a deletion that begins, and does not finish.
+func whoDeletes(s *state.Cluster, topic string) string {
+	now, later := map[int32]bool{}, map[int32]bool{}
+	for n, p := range s.View().Topic(topic).Partitions() {
+		for _, id := range p.Assignment.Replicas {
+			if s.View().IsReplicaOnline(id, model.TP(topic, n), true) && s.MayLead(id).Verdict != state.No {
+				now[id] = true
+			} else {
+				later[id] = true
+			}
+		}
+	}
+	text := fmt.Sprintf("the logs of %s are deleted now on %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(now))))
+	switch ids := slices.Sorted(maps.Keys(later)); {
+	case len(ids) == 1:
+		text += fmt.Sprintf(", and on broker %d when it is back", ids[0])
+	case len(ids) > 1:
+		text += fmt.Sprintf(", and on %s when they are back", state.NameBrokers(ids))
+	}
+	return text
+}
