@@ -179,7 +179,7 @@ func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 		loss.On = maybe
 	}
 	slices.Sort(loss.On)
-	return loss, loss.All || loss.On != nil
+	return loss, loss.All || loss.On != nil || leader.stalled
 }
 
 // ledBy makes the leader's log the one that counts. Producers go on, so whoever is not in sync falls behind.
