@@ -78,7 +78,7 @@ func TestPlans(t *testing.T) {
 			"t-1: leader 1 -> 2, replicas 1,2,3 -> 2,1,3\nt-2: leader 1 -> 3, replicas 1,2,3 -> 3,1,2"},
 		"balance elects the preferred replica where it can":   {balance, nil, []string{"1,2 1 1,2", "2,1 1 1,2"}, "t-1: leader 1 -> 2"},
 		"balance makes a leader that stays the preferred one": {balance, nil, []string{"1,2 1 1", "1,2 2 1,2"}, "t-1: leader 2 stays, replicas 1,2 -> 2,1"},
-		"balance leaves out": {balance, []int32{4}, []string{"4,1,2 1 1,2", "1,2,3 1 1,2 +3", "1,2", "1,2 -1 4"},
+		"balance leaves out": {balance, []int32{4}, []string{"4,1,2 1 1,2", "1,2,3 1 1,2 +3", "1,2", "1,4 -1 4"},
 			"1 partition left out (the first replica is on broker 4, which is down): t-0\n1 partition left out (being moved to other brokers): t-1\n" +
 				"1 partition left out (never had a leader): t-2\n1 partition left out (offline): t-3"},
 		"balance passes over a broker that does not answer": {model.MoveLeaders{Goal: model.BalanceLeaders, Unfit: map[int32]string{2: "silent"}}, nil, []string{all1, all1},
