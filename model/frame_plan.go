@@ -13,6 +13,7 @@ type Plan struct {
 	Confirm   string // what the operator has to type to agree; see Accepts
 	Outcome   string // what will happen, in a sentence; empty if What says it
 	Risk      Risk
+	Assumed   []string       // what Risk rests on, and kstate was not told; each can follow "assuming that"
 	Writes    []PlannedWrite // one transaction, with checks of versions
 	Request   []string       // instead of writes: the request to the controller, in lines
 	Checks    []PlanCheck    // conditions, in the order in which they were checked
@@ -32,14 +33,27 @@ type Risk uint8
 
 // The risks.
 const (
-	Untested    Risk = iota // nobody knows
-	NoDataLoss              // it was tested on a copy
-	MayLoseData             // by its nature, or as seen on a copy
+	Untested          Risk = iota // nobody knows
+	NoDataLoss                    // it was tested on a copy
+	MayLoseData                   // by its nature, or as seen on a copy
+	NoDataLossAssumed             // it was tested on a copy, and loses data only if Plan.Assumed is wrong
 )
 
 // String is the sentence in a plan.
 func (r Risk) String() string {
-	return [...]string{"Not tested on a copy.", "Tested on a copy: no data loss.", "This can lose data."}[r]
+	return [...]string{"Not tested on a copy.", "Tested on a copy: no data loss.", "This can lose data.", "This can lose data if an assumption is wrong."}[r]
+}
+
+// RiskText is the sentence about the plan's Risk, with what is Assumed.
+func (p *Plan) RiskText() string {
+	assumed := strings.Join(p.Assumed, ", and that ")
+	switch {
+	case assumed == "":
+		return p.Risk.String()
+	case p.Risk == NoDataLossAssumed:
+		return "No data loss, assuming that " + assumed + "."
+	}
+	return p.Risk.String() + " The plan assumes that " + assumed + "."
 }
 
 // Asks is the least that the operator has to type to agree: y if nothing can be lost, or else Confirm.

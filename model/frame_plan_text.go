@@ -60,7 +60,7 @@ func (p *Plan) Summary() []PlanText {
 		if p.Outcome != "" {
 			out.add(PlanOutcome, "%s", p.Outcome)
 		}
-		out.add([...]PlanTextKind{Untested: PlanWarning, NoDataLoss: PlanSafe, MayLoseData: PlanFails}[p.Risk], "%s", p.Risk)
+		out.add([...]PlanTextKind{Untested: PlanWarning, NoDataLoss: PlanSafe, MayLoseData: PlanFails, NoDataLossAssumed: PlanWarning}[p.Risk], "%s", p.RiskText())
 	}
 	for _, l := range p.Warnings {
 		out.add(PlanWarning, "WARNING: %s", l)

@@ -60,6 +60,8 @@ type planJSON struct {
 	Source    string              `json:"source"`
 	Context   string              `json:"context,omitempty"`
 	ClusterID string              `json:"cluster_id"`
+	Verdict   planVerdict         `json:"verdict"`
+	Assumed   []string            `json:"assumed,omitempty"`
 	Writes    []admin.WriteRecord `json:"writes"`
 	Request   []string            `json:"request,omitempty"`
 	Checks    []checkJSON         `json:"checks"`
@@ -67,6 +69,31 @@ type planJSON struct {
 	Expect    []string            `json:"expect"`
 	Notes     []string            `json:"notes"`
 	Warnings  []string            `json:"warnings"`
+}
+
+// planVerdict is what a script reads before it gives --yes.
+type planVerdict string
+
+const (
+	planRefused        planVerdict = "refused"
+	planChangesNothing planVerdict = "nothing-to-do"
+)
+
+var riskVerdicts = [...]planVerdict{
+	model.Untested:          "not-tested",
+	model.NoDataLoss:        "no-data-loss",
+	model.NoDataLossAssumed: "depends-on-assumption",
+	model.MayLoseData:       "may-lose-data",
+}
+
+func verdictOfPlan(p *model.Plan) planVerdict {
+	switch {
+	case p.Refused() != "":
+		return planRefused
+	case p.Nothing != "":
+		return planChangesNothing
+	}
+	return riskVerdicts[p.Risk]
 }
 
 type checkJSON struct {
@@ -91,7 +118,7 @@ type electionJSON struct {
 func planAsJSON(p *model.Plan) *planJSON {
 	list := func(l []string) []string { return append([]string{}, l...) }
 	j := &planJSON{What: p.What, Source: p.Source, Context: p.Context, ClusterID: p.ClusterID, Writes: []admin.WriteRecord{}, Request: p.Request, Checks: []checkJSON{},
-		Nothing: p.Nothing, Expect: list(p.Expect), Notes: list(p.Notes), Warnings: list(p.Warnings)}
+		Verdict: verdictOfPlan(p), Assumed: p.Assumed, Nothing: p.Nothing, Expect: list(p.Expect), Notes: list(p.Notes), Warnings: list(p.Warnings)}
 	for i := range p.Writes {
 		j.Writes = append(j.Writes, admin.RecordOf(&p.Writes[i]))
 	}

@@ -17,7 +17,7 @@ var planStyles = map[model.PlanTextKind]term.Style{
 	model.PlanOld: term.Removed, model.PlanNew: term.Good,
 }
 
-var riskStyles = [...]term.Style{model.Untested: term.Warn, model.NoDataLoss: term.Good, model.MayLoseData: term.Bad}
+var riskStyles = [...]term.Style{model.Untested: term.Warn, model.NoDataLoss: term.Good, model.MayLoseData: term.Bad, model.NoDataLossAssumed: term.Warn}
 
 // writePlan prints at most limit lines of what is expected (0: all). If data can be lost, it prints all.
 func writePlan(w io.Writer, whole *model.Plan, limit int) error {

@@ -16,8 +16,10 @@ import (
 type effects struct {
 	topics     map[string]int64 // the czxid of each, which tells it from a later topic with its name
 	partitions map[model.TopicPartition]effect
-	erased     []string // topics of which brokers delete records
-	gone       []string // topics whose deletion finishes
+	erased     []string               // topics of which brokers delete records
+	gone       []string               // topics whose deletion finishes
+	lost       []model.TopicPartition // lose records by an election
+	atRisk     []model.TopicPartition // do so if an assumption is wrong
 }
 
 // effect is what becomes of one partition.
@@ -58,6 +60,7 @@ func newEffects() effects {
 // addTrial adds what has happened on a copy.
 func (e *effects) addTrial(d *whatif.Difference, before, after *model.View) {
 	e.erased, e.gone = slices.Sorted(slices.Values(d.Erased)), d.Gone
+	e.lost = d.Lost
 	lost, refusing := setOf(d.Lost), setOf(d.Refusing)
 	for _, x := range model.DiffViews(before, after).Partitions {
 		tp := x.TopicPartition
@@ -171,8 +174,14 @@ func changedWrite(was, now *Plan) string {
 }
 
 func changedRisk(was, now *Plan) string {
-	if was.Risk == now.Risk {
+	announced := setOf(slices.Concat(was.effects.lost, was.effects.atRisk))
+	for _, tp := range slices.Concat(now.effects.lost, now.effects.atRisk) {
+		if !announced[tp] {
+			return tp.String() + " could now lose records"
+		}
+	}
+	if was.RiskText() == now.RiskText() {
 		return ""
 	}
-	return fmt.Sprintf("you confirmed %q, and now it is %q", was.Risk, now.Risk)
+	return fmt.Sprintf("you confirmed %q, and now it is %q", was.RiskText(), now.RiskText())
 }

@@ -58,6 +58,11 @@ func (a *Administrator) preflight(p *Plan) error {
 	before := decoded(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.answers()))
 	a.reached(clusterRead)
 	warnOfCopying(p, before.cluster)
+	return a.tryForAllValues(p, before)
+}
+
+// try is preflight for a cluster whose settings are taken to be known.
+func (a *Administrator) try(p *Plan, before situation) error {
 	unproven := disputed(p, before.cluster)
 	if p.movesController() {
 		if err := checkFailover(a.Ctx, p, before); err != nil || p.Refused() != "" {

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -23,7 +24,7 @@ func (s SnapshotSource) Do(c *model.Call) model.Result {
 		case c.Ops[i].Kind.Writes():
 			r.Ops[i].Code = model.CodeReadOnlyMode
 		case n == nil:
-			r.Ops[i].Code = model.CodeNoNode
+			r.Ops[i].Code = s.codeOfUnlisted(c.Ops[i].Path)
 		case n.Code != model.CodeOK:
 			r.Ops[i].Code = n.Code
 		default:
@@ -32,6 +33,16 @@ func (s SnapshotSource) Do(c *model.Call) model.Result {
 		}
 	}
 	return r
+}
+
+// codeOfUnlisted is NONODE only if the snapshot would have the znode, because its nearest ancestor could be read.
+func (s SnapshotSource) codeOfUnlisted(path string) model.Code {
+	for up := model.ParentPath(path); up != ""; up = model.ParentPath(up) {
+		if n := s.snap.Znodes.Find(up); n != nil {
+			return cmp.Or(n.Code, model.CodeNoNode)
+		}
+	}
+	return model.CodeNoNode
 }
 
 // Grants implements Source.

@@ -1,0 +1,66 @@
+package admin
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// tryForAllValues tests a plan with the best guess for each unknown setting, and again with its other value. If that
+// does more harm, the plan names the guess. The error is a *state.Lack if the plan can't be tested.
+func (a *Administrator) tryForAllValues(p *Plan, before situation) error {
+	if lack := before.cluster.Coverage().Unread().Lacks(whatif.ControllerReads); lack != nil {
+		return untestable(p, lack)
+	}
+	untried := p.forTrial()
+	if err := a.try(p, before); err != nil || p.Refused() != "" {
+		return err
+	}
+	if v := before.cluster.View(); p.batches != nil && v.PartitionCounts[model.OnlinePartition] == v.PartitionCount() {
+		return nil // no setting decides an election or a reorder of a partition that is online
+	}
+	for _, alt := range state.Alternatives(before.snap, before.cluster) {
+		other := untried.forTrial()
+		if err := a.try(other, situation{alt.Snapshot, alt.Cluster}); err != nil {
+			return err
+		}
+		if other.Refused() != "" {
+			return untestable(p, alt.Assumption.Lack)
+		}
+		p.assume(alt.Assumption, other)
+	}
+	return nil
+}
+
+func untestable(p *Plan, lack *state.Lack) error {
+	return fmt.Errorf("cannot test the plan to %s: %w", p.What, lack)
+}
+
+// forTrial returns a copy to which a trial may add its results.
+func (p *Plan) forTrial() *Plan {
+	c := *p
+	c.Checks, c.Expect, c.Notes, c.Warnings = nil, nil, nil, nil
+	c.effects.partitions = maps.Clone(p.effects.partitions)
+	return &c
+}
+
+// assume names an assumption if the plan loses more without it. other is the plan as it is then.
+func (p *Plan) assume(a state.Assumption, other *Plan) {
+	announced := setOf(p.effects.lost)
+	more := slices.DeleteFunc(other.effects.lost, func(tp model.TopicPartition) bool { return announced[tp] })
+	if len(more) == 0 && other.Risk == p.Risk {
+		return
+	}
+	p.Assumed = append(p.Assumed, a.String())
+	if p.Risk == model.NoDataLoss {
+		p.Risk = model.NoDataLossAssumed
+	}
+	if len(more) > 0 {
+		p.effects.atRisk = append(p.effects.atRisk, more...)
+		p.warn("unless %s is %s, records are LOST: %s", a.Setting, a.Value, model.FirstOf(more, namesShown, ", "))
+	}
+}
