@@ -19,9 +19,9 @@ func electPreviewCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "preview",
 		Short: "Show who would be elected, and why",
-		Long: `kstate copies the tree, lets a controller take over the copy, and runs the election there. The cluster is not touched. You see the outcome, how many partitions each broker leads before and after, the changes with the replicas that could lead, and the other partitions grouped by reason. For a partition without a leader, you see what the next election does by itself, and whether that loses records (in JSON: pending). If the brokers are asked, you also see where each log ends, how many records an unclean election loses at least, and which leader is not advised.
+		Long: `kstate copies the tree, lets a controller take over the copy, and runs the election there. The cluster is not touched. You see the outcome, how many partitions each broker leads before and after, the changes with the replicas that could lead, and the other partitions grouped by reason. For a partition without a leader, you see what the next election does by itself, and whether that loses records (in JSON: pending). If the brokers are asked, you also see where each log ends, how many offsets an unclean election loses at least, and which leader is not advised.
 
-Exit codes: 0 every partition gets a new leader; 2 some do not, need no election, or would get one that can't lead.`,
+Exit codes: 0 every partition gets a new leader; 2 some do not, need no election, or would get one that can't lead; 3 no permission to read what a controller needs.`,
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
   kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
 		RunE: answering(electPreview),
@@ -93,19 +93,47 @@ func electPreview(inv *invocation) error {
 	}
 	whatif.NotePending(elections, now)
 	whatif.NoteAnswers(elections, now, strategy)
+	provisos := whatif.Provisos(elections, f, now)
 	if inv.has("json") {
-		report := map[string]any{"strategy": strategy.String(), "elections": whatif.ByName(elections), "brokers_asked": f.Brokers.Asked()}
-		if now.Pasted() {
-			report["not_known"] = now.NotKnown()
+		report := previewReport{Strategy: strategy.String(), Elections: whatif.ByName(elections), BrokersAsked: f.Brokers.Asked(), NotKnown: notKnownToPreview(now)}
+		for _, p := range provisos {
+			report.Assumed = append(report.Assumed, p.Assumption.String())
 		}
 		err = writeJSON(inv.console.out, report)
 	} else {
-		err = writePreview(inv, strategy, elections, now)
+		err = writePreview(inv, strategy, elections, provisos, now)
 	}
 	if err == nil && slices.ContainsFunc(elections, func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
 		err = &exitCode{code: exitFound}
 	}
 	return err
+}
+
+// previewReport is the output with --json.
+type previewReport struct {
+	Assumed      []string                    `json:"assumed,omitempty"`
+	BrokersAsked bool                        `json:"brokers_asked"`
+	Elections    map[string]*whatif.Election `json:"elections"`
+	NotKnown     []string                    `json:"not_known,omitempty"`
+	Strategy     string                      `json:"strategy"`
+}
+
+// notKnownToPreview names settings that could not be read only if a partition is offline: they decide no other election.
+func notKnownToPreview(now *state.Cluster) (lines []string) {
+	if now.Pasted() {
+		return now.NotKnown()
+	}
+	if now.View().PartitionCounts[model.OfflinePartition] == 0 {
+		return nil
+	}
+	settings := state.TopicSettings
+	if !now.BrokerAnswers().Asked() {
+		settings |= state.BrokerSettings
+	}
+	if paths := now.Coverage().Paths(settings); paths != nil {
+		lines = append(lines, "the settings in "+model.FirstOf(paths, terminalLimit, ", ")+", which cannot be read")
+	}
+	return lines
 }
 
 // previewed holds the elections on a copy, or works them out from a paste. tps are the partitions that are named.

@@ -25,7 +25,7 @@ type previewText struct {
 }
 
 // writePreview sorts the elections.
-func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.Election, now *state.Cluster) error {
+func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.Election, provisos []whatif.Proviso, now *state.Cluster) error {
 	t := &previewText{Printer: term.NewPrinter(inv.console.out), elections: elections, limit: inv.limit(terminalLimit, 0)}
 	slices.SortFunc(elections, func(a, b whatif.Election) int {
 		if a.Partition.Topic == b.Partition.Topic {
@@ -39,7 +39,7 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 	}
 	t.summary.Summarize(now.View(), t.results)
 
-	t.outcome()
+	t.outcome(provisos)
 	t.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(elections), "partition")))
 	t.leaders()
 	t.changes()
@@ -57,12 +57,12 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 		if absent := model.Without(now.View().Assigned(), now.View().Live()); now.View().Unlisted && len(absent) > 0 {
 			t.Line(term.Faint.Of("Assuming that " + state.NameBrokers(absent) + " cannot lead."))
 		}
-		for _, line := range now.NotKnown() {
-			t.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
-		}
 	} else if t.summary.Tally.Changes() > 0 && !now.BrokerAnswers().Asked() {
 		t.Line()
 		t.Line(term.Faint.Of("ZooKeeper does not show whether the new leaders can lead; " + state.NotAsked + "."))
+	}
+	for _, line := range notKnownToPreview(now) {
+		t.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
 	}
 	return t.Flush()
 }
@@ -99,7 +99,7 @@ func obstacles(e *whatif.Election) string {
 	return strings.TrimSpace(strings.TrimPrefix(text, "; ") + " (" + *e.Error + ")")
 }
 
-func (t *previewText) outcome() {
+func (t *previewText) outcome(provisos []whatif.Proviso) {
 	tally, notAdvised := t.summary.Tally, 0
 	for i := range t.elections {
 		if e := &t.elections[i]; e.NotAdvised != "" || e.Pending != nil && e.Pending.NotAdvised != "" {
@@ -117,13 +117,16 @@ func (t *previewText) outcome() {
 	switch loss := model.LossText(lossy, len(lossy)) + " "; {
 	case len(lossy) > 0:
 		style, line = term.Bad, append(line, term.Bad.Of(loss))
-	case tally.Changes() > 0:
+	case tally.Changes() > 0 && notAdvised == 0 && provisos == nil:
 		line = append(line, term.Good.Of(loss))
 	}
 	if notAdvised > 0 {
 		style, line = term.Bad, append(line, term.Bad.Sprintf("NOT ADVISED for %s.", model.Plural(notAdvised, "partition")))
 	}
 	t.Verdict(style, line...)
+	for _, p := range provisos {
+		t.Line(term.Warn.Sprintf("Assuming that %s. Otherwise the controller's next election loses records of %s.", p.Assumption, model.FirstOf(p.Lost, terminalLimit, ", ")))
+	}
 }
 
 // leaders lists the brokers that gain or lose leaders, those that gain most first.

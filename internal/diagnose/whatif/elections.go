@@ -66,6 +66,39 @@ func NotePending(elections []Election, now *state.Cluster) {
 	}
 }
 
+// Proviso is an assumption of a preview, with the partitions that lose records if it is wrong.
+type Proviso struct {
+	Assumption state.Assumption
+	Lost       []model.TopicPartition
+}
+
+// Provisos repeats NotePending for the other value of each unknown setting. No setting decides the election of a
+// partition that is online. Call NotePending first.
+func Provisos(elections []Election, snap *state.Snapshot, now *state.Cluster) (list []Proviso) {
+	var offline []model.TopicPartition
+	for i := range elections {
+		e := &elections[i]
+		if p := now.View().Partition(e.Partition); p != nil && !p.IsOnline() && !e.Unclean && e.Pending == nil {
+			offline = append(offline, e.Partition)
+		}
+	}
+	if offline == nil {
+		return nil
+	}
+	for _, alt := range state.Alternatives(snap, now) {
+		p := Proviso{Assumption: alt.Assumption}
+		for _, r := range previewIn(alt.Cluster, model.NoIBP, model.OfflineStrategy, offline) {
+			if r.Error == model.ErrNone && r.Verdict.Unclean {
+				p.Lost = append(p.Lost, r.TopicPartition)
+			}
+		}
+		if p.Lost != nil {
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
 // previewIn applies a strategy to the cluster as it is.
 func previewIn(now *state.Cluster, protocol model.InterBrokerProtocol, s model.Strategy, tps []model.TopicPartition) []model.PreviewResult {
 	return engine.Preview(now.View(), protocol, s, tps, func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil })
