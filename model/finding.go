@@ -40,9 +40,13 @@ type Finding struct {
 	// empty if this one is a cause itself.
 	Because string   `json:"because,omitempty"`
 	Fix     []Remedy `json:"fix,omitempty"` // what has helped on a copy, the least harmful first
+	// Advice is all that may help, the best first: the remedies of Fix, and those that no copy can try.
+	Advice []Advice `json:"-"`
+	// Past tells that the harm is done, and that no remedy undoes it.
+	Past bool `json:"past,omitempty"`
 	// Since is when it was there at the latest, in ms since 1970; 0 if the source does not show that.
 	Since int64    `json:"since,omitempty"`
-	Try   []Remedy `json:"-"` // what may help, and can't be tried there
+	Try   []Remedy `json:"-"` // what may help against something that the znodes don't show
 	// LeftOut tells that no remedy was tried for it, because the copy has only a part of a large cluster.
 	LeftOut bool `json:"-"`
 	// Waits is what the deletion of Topic waits for, if that is what was found.

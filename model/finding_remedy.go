@@ -2,7 +2,6 @@ package model
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -11,9 +10,10 @@ import (
 type Remedy struct {
 	Kind RemedyKind `json:"kind,omitempty"`
 	// Tested tells that it has helped on a copy, and that remedies of its kind have helped on real brokers.
-	Tested bool   `json:"tested"`
-	Do     string `json:"do"`           // all of it in words, as an order
-	If     string `json:"if,omitempty"` // the condition with which Do begins
+	Tested bool        `json:"tested"`
+	Do     string      `json:"do"`             // all of it in words, as an order
+	If     string      `json:"if,omitempty"`   // the condition with which Do begins
+	When   []Condition `json:"when,omitempty"` // must all hold
 	// Command is a command of kstate, without the cluster's address. If there is an Order, it is that
 	// of the first action.
 	Command string   `json:"command,omitempty"`
@@ -26,18 +26,18 @@ type Remedy struct {
 	Loses  []string `json:"loses,omitempty"`      // partitions that lose records by it
 	More   int      `json:"loses_more,omitempty"` // how many others do
 	Caveat string   `json:"caveat,omitempty"`     // what matters, and a copy can't know
+	// AllLosses is Loses with the others that More counts.
+	AllLosses []string `json:"-"`
+	// Retreat tells that it undoes the operator's work or lowers durability, so that a cure comes before it.
+	Retreat bool `json:"-"`
+	// Implied tells that the case before it in a chain of Else says it already, so that a text leaves it out.
+	Implied bool `json:"-"`
 	// Act are the commands that do it from the screen, in order; empty if there are none.
 	Act []Command `json:"-"`
 }
 
 // RemedyKind names what a remedy does, as in start-broker. Several things are joined by "+", in their order.
 type RemedyKind string
-
-// Action is one part of a remedy.
-type Action struct {
-	Do      string `json:"do"`
-	Command string `json:"command,omitempty"` // one of kstate lacks the cluster's address
-}
 
 // Harm orders the prices of remedies.
 type Harm uint8
@@ -59,8 +59,15 @@ func (r *Remedy) Worst() Harm {
 	return r.Harm
 }
 
-// LeastHarmFirst orders remedies.
-func LeastHarmFirst(a, b Remedy) int { return int(a.Worst()) - int(b.Worst()) }
+// LeastHarmFirst orders remedies: cures, then retreats, then what loses records.
+func LeastHarmFirst(a, b Remedy) int { return a.rank() - b.rank() }
+
+func (r *Remedy) rank() int {
+	if r.Retreat || r.Worst() >= LosesRecords {
+		return int(LosesRecords + r.Worst())
+	}
+	return int(r.Worst())
+}
 
 // Label is the word before a remedy in a text. Only one that is tested is called a fix.
 func (r *Remedy) Label() string {
@@ -141,18 +148,4 @@ func (r *Remedy) priceText() string {
 		text += fmt.Sprintf(" and %d more", r.More)
 	}
 	return text
-}
-
-var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
-
-// CommandLine is the command for a shell. flags name the cluster to kstate, and may know a better way
-// to the brokers than their registrations do.
-func (a Action) CommandLine(flags string) string {
-	switch {
-	case !strings.HasPrefix(a.Command, "kstate "):
-		return a.Command
-	case bootstrapFlag.MatchString(flags):
-		return bootstrapFlag.ReplaceAllString(a.Command, "") + flags
-	}
-	return a.Command + flags
 }

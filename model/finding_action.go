@@ -1,0 +1,71 @@
+package model
+
+import (
+	"regexp"
+	"strings"
+)
+
+// Action is one step of a remedy.
+type Action struct {
+	Do        string     `json:"do"`
+	Kind      ActionKind `json:"action,omitempty"`
+	Command   string     `json:"command,omitempty"` // one of kstate lacks the cluster's address
+	*Operands            // nil if its kind needs none
+}
+
+// Operands are what a program needs to carry out an action.
+type Operands struct {
+	Brokers []int32  `json:"brokers,omitempty"`
+	Argv    []string `json:"argv,omitempty"` // runs as given, without a shell
+}
+
+// ActionKind tells a program what an action does.
+type ActionKind string
+
+// The kinds of actions. All but the last four have brokers.
+const (
+	ActionStart         ActionKind = "start"       // with whatever is on their disks
+	ActionStartEmpty    ActionKind = "start-empty" // with empty disks
+	ActionStop          ActionKind = "stop"
+	ActionRestart       ActionKind = "restart"    // one after the other
+	ActionRepairDir     ActionKind = "repair-dir" // stop them, and put the failed log directory back
+	ActionDropDir       ActionKind = "drop-dir"   // the same without its data
+	ActionRepairNetwork ActionKind = "repair-network"
+	ActionSaveLogs      ActionKind = "save-logs"
+	ActionRun           ActionKind = "run" // has Argv
+	ActionWait          ActionKind = "wait"
+	ActionLook          ActionKind = "look"  // changes nothing
+	ActionOther         ActionKind = "other" // needs a person
+)
+
+// Condition is something that kstate cannot see, and on which a remedy depends.
+type Condition struct {
+	Fact   ConditionFact `json:"fact"`
+	Broker *int32        `json:"broker,omitempty"`
+}
+
+// ConditionFact is what a condition says about its broker.
+type ConditionFact string
+
+// The facts of conditions.
+const (
+	FactDiskKept ConditionFact = "disk-kept"
+	FactDiskLost ConditionFact = "disk-lost"
+	FactDirKept  ConditionFact = "dir-kept" // the data of its failed log directory
+	FactDirLost  ConditionFact = "dir-lost"
+	FactOther    ConditionFact = "other" // only a person can tell; it has no broker
+)
+
+var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
+
+// CommandLine is the command for a shell. flags name the cluster to kstate, and may know a better way
+// to the brokers than their registrations do.
+func (a Action) CommandLine(flags string) string {
+	switch {
+	case !strings.HasPrefix(a.Command, "kstate "):
+		return a.Command
+	case bootstrapFlag.MatchString(flags):
+		return bootstrapFlag.ReplaceAllString(a.Command, "") + flags
+	}
+	return a.Command + flags
+}
