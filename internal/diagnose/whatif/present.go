@@ -87,6 +87,9 @@ func (c *Copy) Change(steps ...model.Change) error {
 		if err := c.do(s, &After{}); err != nil {
 			return fmt.Errorf("step %s: %w", s.Do, err)
 		}
+		if model.ParsePath(s.Path).Kind == model.ConfigEntityZnode && i < len(steps)-1 {
+			continue // no controller watches it, and there may be a step for each topic
+		}
 		if err := c.rest(); err != nil {
 			return err
 		}

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/userfile"
 	"kstate/internal/zk/server"
@@ -69,6 +71,8 @@ func (c *Copy) do(s *model.Change, a *After) error {
 		return nil
 	case "elect":
 		return c.elect(s)
+	case "elect_all_preferred":
+		return c.electAllPreferred()
 	case "balance":
 		return c.balance()
 	case "create":
@@ -156,6 +160,21 @@ func (c *Copy) elect(s *model.Change) error {
 	}
 	_, err := c.ask(ask)
 	return err
+}
+
+// electAllPreferred writes what kstate elect run --strategy preferred --all writes for the topics of the copy.
+func (c *Copy) electAllPreferred() error {
+	v := c.engine.View()
+	needed, _ := state.ToElect(v, model.PreferredStrategy, engine.PartitionsOf(v, model.Subject{}))
+	var list []model.TopicPartition
+	for i := range needed {
+		tp := needed[i].TopicPartition
+		unfit := c.brokers != nil && c.brokers.unfit[v.Assignment(tp).Replicas[0]]
+		if !unfit && !v.IsQueued(tp.Topic) && !leaders.IsMoving(v.Partition(tp)) {
+			list = append(list, tp)
+		}
+	}
+	return c.apply(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list), server.Persistent))
 }
 
 // balance does what kstate elect balance does to the topics of the copy.
