@@ -42,6 +42,8 @@ type Finding struct {
 	Fix     []Remedy `json:"fix,omitempty"` // what has helped on a copy, the least harmful first
 	// Advice is all that may help, the best first: the remedies of Fix, and those that no copy can try.
 	Advice []Advice `json:"-"`
+	// OfFrame tells that the znodes don't show it, so that no copy of them can try its remedies.
+	OfFrame bool `json:"-"`
 	// Past tells that the harm is done, and that no remedy undoes it.
 	Past bool `json:"past,omitempty"`
 	// Since is when it was there at the latest, in ms since 1970; 0 if the source does not show that.
@@ -56,12 +58,12 @@ type Finding struct {
 	Topic      string   `json:"topic,omitempty"`
 	Topics     []string `json:"topics,omitempty"`
 	Broker     *int32   `json:"broker,omitempty"`
-	Brokers    []int32  `json:"brokers,omitempty"`
+	Brokers    []int32  `json:"brokers,omitempty"` // beside a Broker: the two ends of a broken link
 	Path       string   `json:"path,omitempty"`
 	Endpoint   string   `json:"endpoint,omitempty"`
 	Count      int      `json:"count,omitempty"`
 	Candidates []string `json:"candidates,omitempty"` // chroots that have a cluster
-	*Reported           // nil unless the brokers were asked
+	*Reported           // nil unless the brokers were asked, or it is about several partitions
 }
 
 // About is the subject to explain for a finding.

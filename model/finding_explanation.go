@@ -155,7 +155,7 @@ const UnknownCell = "unknown"
 // was seen. At most max causes and rows of each table are shown (0: all); the rest
 // is counted.
 func (e *Explanation) Lines(max int) []ExplanationLine {
-	l := &explanationLines{max: max, said: map[string]bool{}, flags: cmp.Or(e.Flags, " --zookeeper ..."), whyFlags: e.WhyFlags}
+	l := &explanationLines{max: max, remedies: RemedyWriter{Flags: cmp.Or(e.Flags, " --zookeeper ..."), WhyFlags: e.WhyFlags, Margin: "  "}}
 	l.add(AnswerLine, 2, e.Answer)
 	causes := slices.DeleteFunc(slices.Clone(e.Causes), func(c Cause) bool { return c.Implied })
 	for i := range l.shown(len(causes)) {
@@ -164,12 +164,7 @@ func (e *Explanation) Lines(max int) []ExplanationLine {
 	l.more(len(causes))
 	l.replicas(e.Replicas)
 	l.balance(e.Balance, e.BalancingOff)
-	var facts []string
-	for i := range e.Facts {
-		if text := e.Facts[i].String(); !l.said[text] {
-			facts = append(facts, text)
-		}
-	}
+	facts := distinctEvidence(causes[:l.shown(len(causes))], e.Facts)
 	l.section("Evidence", EvidenceLine, facts[:l.shown(len(facts))])
 	l.more(len(facts))
 	l.section("Not known", NotKnownLine, e.NotKnown)
@@ -183,23 +178,14 @@ func endsWith(answer, cause string) bool {
 }
 
 type explanationLines struct {
-	out  []ExplanationLine
-	max  int
-	said map[string]bool // causes often share their evidence and their fix
+	out []ExplanationLine
+	max int
 
-	flags, whyFlags string
+	remedies RemedyWriter
 }
 
 func (l *explanationLines) add(k LineKind, indent int, text string) {
 	l.out = append(l.out, ExplanationLine{Kind: k, Text: text, Indent: indent})
-}
-
-func (l *explanationLines) remedy(label string, r *Remedy) {
-	flags := l.flags
-	if strings.HasPrefix(r.Command, "kstate why ") {
-		flags = cmp.Or(l.whyFlags, flags)
-	}
-	l.out = append(l.out, ExplanationLine{ResumesLine, label + r.Text(flags), len(label), &LineParts{Remedy: r.Parts(flags)}})
 }
 
 func (l *explanationLines) shown(n int) int {
@@ -226,51 +212,43 @@ func (l *explanationLines) section(heading string, kind LineKind, lines []string
 	}
 }
 
-// cause leaves out what was said before, and its sentence if the answer has it.
-func (l *explanationLines) cause(c *Cause, answered bool) {
-	if !answered {
-		kind, lead := RemarkLine, "Note: "
-		if c.Holds {
-			kind, lead = HoldsLine, "Also: "
-		}
-		l.add(BlankLine, 0, "")
-		l.add(kind, 2, lead+c.Subject)
+// distinctEvidence is that of the causes, which often share theirs, and then the other facts.
+func distinctEvidence(causes []Cause, facts []Evidence) (texts []string) {
+	var all []Evidence
+	for i := range causes {
+		all = append(all, causes[i].Evidence...)
 	}
-	l.advice(c.Resumes)
-	for i := range c.Evidence {
-		text := c.Evidence[i].String()
-		if !l.said[text] {
-			l.add(EvidenceLine, 4, "  "+text)
+	said := map[string]bool{}
+	for _, evidence := range append(all, facts...) {
+		if text := evidence.String(); !said[text] {
+			said[text] = true
+			texts = append(texts, text)
 		}
-		l.said[text] = true
 	}
+	return texts
 }
 
-// advice begins with what has helped on a copy, and ends with what has a price.
-func (l *explanationLines) advice(list []Advice) {
-	place := func(a Advice) int {
-		switch {
-		case !a.Tried:
-			return 1
-		case a.Worst() == Harmless:
-			return 0
+// cause leaves out the advice that was given before, and its sentence if the answer has it.
+func (l *explanationLines) cause(c *Cause, answered bool) {
+	if !answered {
+		if last := l.out[len(l.out)-1].Kind; last != HoldsLine && last != RemarkLine {
+			l.add(BlankLine, 0, "")
 		}
-		return 2
+		kind := RemarkLine
+		if c.Holds {
+			kind = HoldsLine
+		}
+		l.add(kind, 2, "Also: "+c.Subject)
 	}
-	last := ""
-	for _, a := range slices.SortedStableFunc(slices.Values(list), func(a, b Advice) int { return place(a) - place(b) }) {
-		if l.said[a.Do] {
-			continue
+	var previous *Remedy
+	for i := range c.Resumes {
+		r := &c.Resumes[i].Remedy
+		label := r.labelAfter(previous)
+		if previous == nil && i > 0 && r.rank() > c.Resumes[0].rank() { // the better one stands further up
+			label = OrLabel
 		}
-		lead := "  " + a.Label() + ": "
-		if a.Label() == last {
-			lead = "   or: "
-		}
-		l.remedy(lead, &a.Remedy)
-		l.said[a.Do], last = true, a.Label()
-		if other := a.Else; other != nil && !l.said[other.Do] {
-			l.remedy(" else: ", other)
-			l.said[other.Do] = true
+		if lines := l.remedies.Lines(label, r); lines != nil {
+			l.out, previous = append(l.out, lines...), r
 		}
 	}
 }

@@ -85,7 +85,8 @@ func (r *Remedy) Actions() []Action {
 	return []Action{{Do: strings.TrimPrefix(r.Do, r.If+", "), Command: r.Command}}
 }
 
-// Text says how to do it, and what it costs. flags name the cluster, for the commands.
+// Text says in one line how to do it, and what it costs; RemedyWriter is easier to read.
+// flags name the cluster, for the commands.
 func (r *Remedy) Text(flags string) string {
 	var text strings.Builder
 	for _, part := range r.Parts(flags) {

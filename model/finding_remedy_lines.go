@@ -1,0 +1,142 @@
+package model
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// RemedyWriter lays out remedies for people: the condition and the loss first, then numbered steps, and each
+// command on a line of its own. It gives nothing twice.
+type RemedyWriter struct {
+	Flags    string // name the cluster to kstate
+	WhyFlags string // take their place for kstate why; empty if they are the same
+	Margin   string // before each line
+
+	said map[string]bool
+}
+
+// OrLabel stands before another way to the same goal.
+const OrLabel = "Or"
+
+const remedyIndent = "     " // as wide as a label
+
+// Lines is a remedy with all its cases, or nil if it has been given already. Each line is a ResumesLine.
+func (w *RemedyWriter) Lines(label string, r *Remedy) (lines []ExplanationLine) {
+	if w.said == nil {
+		w.said = map[string]bool{}
+	}
+	lead := fmt.Sprintf("%-*s", len(remedyIndent), label+":")
+	if len(r.Order) == 1 && r.Else == nil && r.Command != "" && w.said[r.Command] { // as the case of another remedy
+		return nil
+	}
+	for ; r != nil && !w.said[r.Do]; r = r.Else {
+		w.said[r.Do] = true
+		if len(r.Order) == 1 {
+			w.said[r.Command] = true
+		}
+		if !r.Implied {
+			lines = append(lines, w.oneCase(lead, r)...)
+		}
+		lead = ""
+	}
+	return lines
+}
+
+// oneCase begins with its condition alone if there is no label.
+func (w *RemedyWriter) oneCase(label string, r *Remedy) []ExplanationLine {
+	loses := r.Worst() >= LosesRecords
+	head, worded := "", false
+	switch {
+	case label == "":
+		head = capitalized(cmp.Or(r.If, "otherwise")) + ":"
+	case len(r.Actions()) == 1 && !loses:
+		head, worded = r.Do, true
+	case r.If != "":
+		head = r.If + ":"
+	case !loses:
+		head = "in this order:"
+	}
+	lines := w.body(r, worded)
+	if head != "" {
+		lines = slices.Insert(lines, 0, remedyLine("", RemedyWords, head))
+	}
+	for i := range lines {
+		lines[i].Text = w.Margin + label + lines[i].Text
+		lines[i].Indent += len(w.Margin + label)
+		label = remedyIndent
+	}
+	return lines
+}
+
+// Details are the lines below a title that has the remedy's words. They lack its other cases.
+func (w *RemedyWriter) Details(r *Remedy) []ExplanationLine { return w.body(r, len(r.Actions()) == 1) }
+
+// body has the price, the steps and the caveats. worded tells that the words of the only step have been given.
+func (w *RemedyWriter) body(r *Remedy, worded bool) (lines []ExplanationLine) {
+	for _, price := range r.priceLines() {
+		lines = append(lines, remedyLine("", RemedyPrice, price))
+	}
+	for i, a := range r.Actions() {
+		number := ""
+		if len(r.Order) > 1 {
+			number = fmt.Sprintf("%d. ", i+1)
+		}
+		if !worded {
+			lines = append(lines, remedyLine(number, RemedyWords, a.Do))
+		}
+		if a.Command != "" {
+			lines = append(lines, remedyLine(strings.Repeat(" ", len(number)), RemedyCommand, w.commandLine(a)))
+		}
+	}
+	for _, caveat := range clauses(r.Caveat) {
+		lines = append(lines, remedyLine("", RemedyWords, "("+caveat+")"))
+	}
+	return lines
+}
+
+func remedyLine(lead string, kind RemedyPartKind, text string) ExplanationLine {
+	return ExplanationLine{ResumesLine, lead + Printable(text), len(lead), &LineParts{Remedy: []RemedyPart{{kind, text}}}}
+}
+
+func (w *RemedyWriter) commandLine(a Action) string {
+	if strings.HasPrefix(a.Command, "kstate why ") {
+		return a.CommandLine(cmp.Or(w.WhyFlags, w.Flags))
+	}
+	return a.CommandLine(w.Flags)
+}
+
+// priceLines relies on a price that begins with its worst part.
+func (r *Remedy) priceLines() []string {
+	lines := clauses(r.priceText())
+	for i := range lines {
+		lead := "Side effect: "
+		if r.Worst() >= LosesRecords {
+			lead = "DATA LOSS: "
+		}
+		if i > 0 {
+			lead = "and "
+		}
+		lines[i] = lead + lines[i]
+	}
+	return lines
+}
+
+func clauses(text string) []string {
+	if text == "" {
+		return nil
+	}
+	return strings.Split(text, "; ")
+}
+
+func capitalized(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+
+// labelAfter is the label of a remedy that is an alternative to another, which may be nil. One that is not tested
+// never hides behind a fix.
+func (r *Remedy) labelAfter(previous *Remedy) string {
+	if previous == nil || previous.Tested && !r.Tested {
+		return r.Label()
+	}
+	return OrLabel
+}
