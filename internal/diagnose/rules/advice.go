@@ -45,7 +45,7 @@ func stepsFor(do string, ids []int32) (steps []model.Change) {
 }
 
 // then does one thing after the other. The condition of a part is that of the whole.
-func then(parts ...advice) (out advice) {
+func oldThen(parts ...advice) (out advice) {
 	if len(parts) == 1 {
 		return parts[0]
 	}
@@ -72,7 +72,7 @@ func when(condition string, a advice) advice {
 	return a
 }
 
-func moveController() advice {
+func oldMoveController() advice {
 	a := tryKind(MoveController, "move the controller to another broker", model.Change{Do: "delete", Path: model.ControllerPath})
 	a.Command = "kstate controller move"
 	return a
@@ -84,9 +84,9 @@ func startAll(ids []int32) advice {
 	return tryKind(StartBroker, "start "+brokers(ids), stepsFor("broker_up", ids)...)
 }
 
-// startEmpty looks like any start to the controller. But where that broker is the last replica in sync,
+// oldStartEmpty looks like any start to the controller. But where that broker is the last replica in sync,
 // it then leads with an empty log.
-func (c *Checker) startEmpty(id int32) advice {
+func (c *Checker) oldStartEmpty(id int32) advice {
 	a := tryKind(StartEmptyBroker, fmt.Sprintf("start an empty broker with id %d", id), model.Change{Do: "lose_disk", Broker: id}, model.Change{Do: "broker_up", Broker: id})
 	for t := range c.view.Topics() { // a copy has only some of them
 		if t.PartitionCounts[model.OnlinePartition] == t.PartitionCount() || c.view.IsQueued(t.Name) {
@@ -102,7 +102,7 @@ func (c *Checker) startEmpty(id int32) advice {
 }
 
 // restart ends a broker that is up, and starts it again.
-func (c *Checker) restart(id int32, do string) advice {
+func (c *Checker) oldRestart(id int32, do string) advice {
 	steps := []model.Change{{Do: "broker_down", Broker: id}, {Do: "broker_up", Broker: id}}
 	if c.status().ID == id {
 		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath})
@@ -116,16 +116,16 @@ func restartBroker(id int32) advice { return try(fmt.Sprintf("restart broker %d"
 func (c *Checker) restartAny(do string) advice {
 	for _, b := range c.view.Brokers() {
 		if b.ID != c.status().ID {
-			return c.restart(b.ID, do)
+			return c.oldRestart(b.ID, do)
 		}
 	}
 	return try(do)
 }
 
-// waitFor can't be tried: only the leader knows whether the broker comes closer.
-func waitFor(id int32) advice { return try(fmt.Sprintf("wait for broker %d to catch up", id)) }
+// oldWaitFor can't be tried: only the leader knows whether the broker comes closer.
+func oldWaitFor(id int32) advice { return try(fmt.Sprintf("wait for broker %d to catch up", id)) }
 
-func remove(paths ...string) advice {
+func oldRemove(paths ...string) advice {
 	var steps []model.Change
 	for _, path := range paths {
 		steps = append(steps, model.Change{Do: "delete", Path: path})
@@ -134,7 +134,7 @@ func remove(paths ...string) advice {
 }
 
 // write gives a znode new data, whether it exists or not.
-func (c *Checker) write(do, path string, data []byte) advice {
+func (c *Checker) oldWrite(do, path string, data []byte) advice {
 	if c.znodes == nil && c.memory.Peek == nil {
 		return try(do)
 	}
@@ -147,7 +147,7 @@ func (c *Checker) write(do, path string, data []byte) advice {
 }
 
 // reassign asks the controller to move a partition. Without a target, it cancels the move that is running.
-func (c *Checker) reassign(kind model.RemedyKind, do string, tp model.TopicPartition, target []int32) advice {
+func (c *Checker) oldReassign(kind model.RemedyKind, do string, tp model.TopicPartition, target []int32) advice {
 	targets, _ := json.Marshal(map[string][]int32{tp.String(): target})
 	a := tryKind(kind, do, model.Change{Do: "reassign", Partitions: targets})
 	a.Command = "kstate reassign --cancel" + model.PartitionFlags(tp) + c.bootstrap()
@@ -157,8 +157,8 @@ func (c *Checker) reassign(kind model.RemedyKind, do string, tp model.TopicParti
 	return a
 }
 
-func (c *Checker) cancelMove(tp model.TopicPartition) advice {
-	return c.reassign(CancelMove, "cancel the move, which leaves the partition on "+brokers(c.view.Assignment(tp).Origin()), tp, nil)
+func (c *Checker) oldCancelMove(tp model.TopicPartition) advice {
+	return c.oldReassign(CancelMove, "cancel the move, which leaves the partition on "+brokers(c.view.Assignment(tp).Origin()), tp, nil)
 }
 
 // replaceMove takes replicas that the partition has now for the targets that are offline, those in sync
@@ -167,21 +167,21 @@ func (c *Checker) replaceMove(tp model.TopicPartition) (a advice, possible bool)
 	p := c.view.Partition(tp)
 	wanted := len(p.Assignment.Target())
 	target := slices.DeleteFunc(model.Distinct(slices.Concat(p.Assignment.Target(), p.ISR(), p.Assignment.Replicas)), func(id int32) bool {
-		return !c.view.IsReplicaOnline(id, tp, false) || c.unfit(id)
+		return !c.view.IsReplicaOnline(id, tp, false) || c.oldUnfit(id)
 	})
 	target = target[:min(len(target), wanted)]
 	if c.predates24() || len(model.Without(target, p.Assignment.Origin())) == 0 {
 		return a, false
 	}
-	a = c.reassign(ReplaceMove, "replace the move by one to "+brokers(target), tp, target)
+	a = c.oldReassign(ReplaceMove, "replace the move by one to "+brokers(target), tp, target)
 	if len(target) < wanted {
 		a.Harm, a.Price = model.HarmsWrites, fmt.Sprintf("it then has only %d of the %d replicas that it should have", len(target), wanted)
 	}
 	return a, true
 }
 
-// cancelDeletion writes what its command writes.
-func (c *Checker) cancelDeletion(topics ...string) advice {
+// oldCancelDeletion writes what its command writes.
+func (c *Checker) oldCancelDeletion(topics ...string) advice {
 	a := tryKind(CancelDeletion, "cancel the deletion of "+strings.Join(topics, " and "))
 	a.Command = "kstate topics delete --cancel"
 	for _, topic := range topics {
@@ -200,15 +200,15 @@ func (c *Checker) cancelDeletion(topics ...string) advice {
 				a.Steps = append(a.Steps, model.Change{Do: "set", Path: model.TopicPartitionStatePath(tp), Data: new(string(model.EncodePartitionState(l)))})
 			}
 		}
-		a.Steps = append(a.Steps, remove(model.DeleteTopicPath(topic)).Steps...)
+		a.Steps = append(a.Steps, oldRemove(model.DeleteTopicPath(topic)).Steps...)
 		a.Act = append(a.Act, model.CancelDeletion{Topic: topic})
 	}
-	a.Steps = append(a.Steps, moveController().Steps...)
+	a.Steps = append(a.Steps, oldMoveController().Steps...)
 	return a
 }
 
 // rewrite changes the assignment of a topic in its znode.
-func (c *Checker) rewrite(do, topic string, change func(n int32, a *model.ReplicaAssignment)) advice {
+func (c *Checker) oldRewrite(do, topic string, change func(n int32, a *model.ReplicaAssignment)) advice {
 	t := c.view.Topic(topic)
 	out := model.TopicAssignment{ID: t.ID, Version: 3}
 	for n, p := range t.Partitions() {
@@ -216,38 +216,38 @@ func (c *Checker) rewrite(do, topic string, change func(n int32, a *model.Replic
 		change(n, &a)
 		out.Partitions = append(out.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: a})
 	}
-	return c.write(do, model.TopicPath(topic), model.EncodeTopic(out))
+	return c.oldWrite(do, model.TopicPath(topic), model.EncodeTopic(out))
 }
 
-// lowerMinISR lets a topic take writes with the replicas that are in sync.
-func (c *Checker) lowerMinISR(topic string, n int) advice {
+// oldLowerMinISR lets a topic take writes with the replicas that are in sync.
+func (c *Checker) oldLowerMinISR(topic string, n int) advice {
 	path := model.TopicConfigPath(topic)
 	settings, err := model.DecodeConfig(path, c.content(path))
 	if err != nil || settings == nil {
 		settings = map[string]string{}
 	}
 	settings[config.MinISR] = strconv.Itoa(n)
-	a := c.write(fmt.Sprintf("set min.insync.replicas of the topic to %d", n), path, model.EncodeConfig(settings))
-	a.Order = []model.Action{{Do: a.Do, Command: c.alterConfig(path, fmt.Sprintf("--add-config %s=%d", config.MinISR, n))}}
+	a := c.oldWrite(fmt.Sprintf("set min.insync.replicas of the topic to %d", n), path, model.EncodeConfig(settings))
+	a.Order = []model.Action{{Do: a.Do, Command: c.oldAlterConfig(path, fmt.Sprintf("--add-config %s=%d", config.MinISR, n))}}
 	a.Kind, a.Harm, a.Price = LowerMinISR, model.HarmsWrites, "fewer copies then protect new records"
 	return a
 }
 
 const seeWhyWords = "see why"
 
-// seeWhy is for what has an explanation of its own.
-func seeWhy(s model.Subject) []advice {
+// oldSeeWhy is for what has an explanation of its own.
+func oldSeeWhy(s model.Subject) []advice {
 	a := try(seeWhyWords)
 	a.Command = "kstate why " + s.Arguments()
 	return []advice{a}
 }
 
-func seePartition(tp model.TopicPartition) []advice { return seeWhy(model.PartitionAsSubject(tp)) }
+func seePartition(tp model.TopicPartition) []advice { return oldSeeWhy(model.PartitionAsSubject(tp)) }
 
 func seeTopic(name string) []advice {
-	return seeWhy(model.Subject{Kind: model.TopicSubject, Topic: name})
+	return oldSeeWhy(model.Subject{Kind: model.TopicSubject, Topic: name})
 }
 
 func seeBroker(id int32) []advice {
-	return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id})
+	return oldSeeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id})
 }

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// findBootstrap is the flag that names a broker to a command: one that has answered, or else one that needs
+// oldFindBootstrap is the flag that names a broker to a command: one that has answered, or else one that needs
 // no login. Without a broker that is up, the operator has to fill it in.
-func (c *Checker) findBootstrap() string {
+func (c *Checker) oldFindBootstrap() string {
 	best, bestRank := "...", 0
 	offer := func(address string, rank int) {
 		if rank > bestRank {
@@ -18,7 +18,7 @@ func (c *Checker) findBootstrap() string {
 		}
 	}
 	for _, b := range c.view.Brokers() {
-		if c.unfit(b.ID) {
+		if c.oldUnfit(b.ID) {
 			continue
 		}
 		if said := c.answer(b.ID); said != nil && said.Contact == state.Answered && said.Address != "" {
@@ -47,8 +47,8 @@ func quoteAddress(address string) string {
 	return model.QuoteTopic(address)
 }
 
-// alterConfig is the command of Kafka's that changes the settings of a topic, a broker or all brokers.
-func (c *Checker) alterConfig(path, change string) string {
+// oldAlterConfig is the command of Kafka's that changes the settings of a topic, a broker or all brokers.
+func (c *Checker) oldAlterConfig(path, change string) string {
 	entity := "brokers --entity-name " + model.QuoteTopic(model.ChildName(path))
 	switch topic := model.ParsePath(path).Topic; {
 	case topic != "":
@@ -60,4 +60,4 @@ func (c *Checker) alterConfig(path, change string) string {
 }
 
 // unfit tells whether a broker must not be made a leader.
-func (c *Checker) unfit(id int32) bool { return c.mayLead(id).Objection() != "" }
+func (c *Checker) oldUnfit(id int32) bool { return c.mayLead(id).Objection() != "" }

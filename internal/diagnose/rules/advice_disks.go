@@ -43,7 +43,7 @@ func (c *Checker) giveUpLogDir(id int32, last []model.TopicPartition) advice {
 	}) {
 		first = c.electAllUnclean(last)
 	}
-	a := when("if its data is lost", then(first, try(fmt.Sprintf("remove the directory from log.dirs of broker %d and restart it", id))))
+	a := when("if its data is lost", oldThen(first, try(fmt.Sprintf("remove the directory from log.dirs of broker %d and restart it", id))))
 	a.Steps, a.Harm, a.Price = nil, model.LosesRecords, fmt.Sprintf("records that only broker %d had are lost", id)
 	a.Caveat = fmt.Sprintf("keep this order: if restarted first, broker %d leads %s with an empty log, and ALL records are lost", id, names)
 	return a

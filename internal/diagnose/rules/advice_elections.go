@@ -13,9 +13,9 @@ import (
 // elect asks the controller for an election of one partition.
 func (c *Checker) elect(do string, s model.Strategy, tp model.TopicPartition) advice {
 	a := tryKind(ElectPreferred, do, model.Change{Do: "elect", Strategy: s.String(), Partition: tp.String()})
-	a.Command, a.Caveat = "kstate elect run --strategy "+s.String()+model.PartitionFlags(tp), c.unaskedLeaders()
+	a.Command, a.Caveat = "kstate elect run --strategy "+s.String()+model.PartitionFlags(tp), c.oldUnaskedLeaders()
 	if s == model.OfflineUncleanStrategy {
-		a.Kind, a.Caveat = ElectUnclean, c.unaskedLogs(tp)
+		a.Kind, a.Caveat = ElectUnclean, c.oldUnaskedLogs(tp)
 		a.Command += c.bootstrap()
 		return c.uncleanByRelease(a, tp.Topic)
 	}
@@ -37,16 +37,16 @@ func (c *Checker) uncleanByRelease(a advice, topics ...string) advice {
 	return a
 }
 
-// unaskedLeaders is the caveat of an election that takes partitions from leaders that work.
-func (c *Checker) unaskedLeaders() string {
+// oldUnaskedLeaders is the caveat of an election that takes partitions from leaders that work.
+func (c *Checker) oldUnaskedLeaders() string {
 	if c.znodes == nil || c.answers().Asked() {
 		return ""
 	}
 	return "it assumes that the new leaders hear the controller"
 }
 
-// unaskedLogs is the caveat of an unclean election that has several candidates.
-func (c *Checker) unaskedLogs(tp model.TopicPartition) string {
+// oldUnaskedLogs is the caveat of an unclean election that has several candidates.
+func (c *Checker) oldUnaskedLogs(tp model.TopicPartition) string {
 	live := slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
 	unknown := func(id int32) bool { _, known := c.answers().LogEnd(id, tp); return !known }
 	if v := c.elected(tp, model.OfflineUncleanStrategy); v == nil || !v.Unclean || len(live) < 2 || !slices.ContainsFunc(live, unknown) {
@@ -55,27 +55,27 @@ func (c *Checker) unaskedLogs(tp model.TopicPartition) string {
 	return "it is not known which of " + brokers(live) + " has the most records"
 }
 
-// inSyncIsUp tells that a replica could lead without a loss. An unclean election is then never advised.
-func (c *Checker) inSyncIsUp(tp model.TopicPartition) bool {
+// oldInSyncIsUp tells that a replica could lead without a loss. An unclean election is then never advised.
+func (c *Checker) oldInSyncIsUp(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
 }
 
 // uncleanElections are the ways to give a partition a leader that is not in sync, the best first.
 func (c *Checker) uncleanElections(tp model.TopicPartition) []advice {
-	if c.inSyncIsUp(tp) {
+	if c.oldInSyncIsUp(tp) {
 		return nil
 	}
-	plain := c.electUnclean(tp)
+	plain := c.oldElectUnclean(tp)
 	if v := c.elected(tp, model.OfflineUncleanStrategy); v != nil {
 		plain.Do += fmt.Sprintf(", which makes broker %d the leader", v.Leader)
 	}
-	if furthest, needed := c.electFurthest(tp); needed {
+	if furthest, needed := c.oldElectFurthest(tp); needed {
 		return []advice{furthest, plain}
 	}
 	return []advice{plain}
 }
 
-func (c *Checker) electUnclean(tp model.TopicPartition) advice {
+func (c *Checker) oldElectUnclean(tp model.TopicPartition) advice {
 	a := c.elect("run an unclean election", model.OfflineUncleanStrategy, tp)
 	if v := c.elected(tp, model.OfflineUncleanStrategy); v != nil && v.Unclean {
 		a.Loses = []string{tp.String()}
@@ -83,21 +83,21 @@ func (c *Checker) electUnclean(tp model.TopicPartition) advice {
 	return a
 }
 
-// electFurthest makes an unclean election choose the longest log. Kafka takes the first replica that is up,
+// oldElectFurthest makes an unclean election choose the longest log. Kafka takes the first replica that is up,
 // whatever it has. needed is false if no better one is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (c *Checker) electFurthest(tp model.TopicPartition) (a advice, needed bool) {
+func (c *Checker) oldElectFurthest(tp model.TopicPartition) (a advice, needed bool) {
 	v, assigned := c.elected(tp, model.OfflineUncleanStrategy), c.view.Assignment(tp)
 	if v == nil || !v.Unclean || assigned.IsBeingReassigned() || c.znodes == nil || c.predates24() {
 		return a, false
 	}
 	furthest, known := c.znodes.Furthest(tp, v.Leader)
 	best := furthest.Broker
-	if !known || best == v.Leader || c.unfit(best) {
+	if !known || best == v.Leader || c.oldUnfit(best) {
 		return a, false
 	}
 	order := append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
-	a = then(c.reassign(ReorderReplicas, "", tp, order), c.electUnclean(tp))
+	a = oldThen(c.oldReassign(ReorderReplicas, "", tp, order), c.oldElectUnclean(tp))
 	a.Do, a.Order = fmt.Sprintf("make broker %d the leader of %s by an unclean election, because it has the most records", best, tp), nil
 	a.Command = fmt.Sprintf("kstate elect run --leader %d", best) + model.PartitionFlags(tp) + c.bootstrap()
 	scope := model.Scope{Subject: model.Subject{Kind: model.PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}}
@@ -105,8 +105,8 @@ func (c *Checker) electFurthest(tp model.TopicPartition) (a advice, needed bool)
 	return a, true
 }
 
-// maxCommands is how many commands one part of a remedy may have.
-const maxCommands = 5
+// oldMaxCommands is how many commands one part of a remedy may have.
+const oldMaxCommands = 5
 
 // electAllUnclean elects leaders for these partitions, which are sorted, and for no others.
 func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
@@ -115,10 +115,10 @@ func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
 	flags := map[string]string{}
 	all := len(list) == c.view.OfflinePartitionCount
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
-		if len(parts) == maxCommands {
+		if len(parts) == oldMaxCommands {
 			return false
 		}
-		furthest, needed := c.electFurthest(tp)
+		furthest, needed := c.oldElectFurthest(tp)
 		if needed {
 			parts = append(parts, furthest)
 		}
@@ -128,7 +128,7 @@ func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
 		parts[i].Kind = ReorderReplicas // so that the whole has one kind, however many parts it has
 	}
 	if len(list) == 0 {
-		return then(parts...)
+		return oldThen(parts...)
 	}
 	for _, tp := range list {
 		if flags[tp.Topic] == "" {
@@ -140,8 +140,8 @@ func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
 	a := tryKind(ElectUnclean, "run an unclean election for "+model.FirstOf(names, FewLines, ", "),
 		model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: encoded})
 	for _, tp := range list {
-		if !c.inSyncIsUp(tp) {
-			a.Loses, a.Caveat = append(a.Loses, tp.String()), cmp.Or(a.Caveat, c.unaskedLogs(tp))
+		if !c.oldInSyncIsUp(tp) {
+			a.Loses, a.Caveat = append(a.Loses, tp.String()), cmp.Or(a.Caveat, c.oldUnaskedLogs(tp))
 		}
 	}
 	const command = "kstate elect run --strategy unclean"
@@ -150,10 +150,10 @@ func (c *Checker) electAllUnclean(list []model.TopicPartition) advice {
 		a.Command = command + " --topic " + model.QuoteTopic(topics[0]) + flags[topics[0]] + c.bootstrap()
 	case all:
 		a.Command = command + " --all" + c.bootstrap()
-	case len(topics) <= maxCommands:
+	case len(topics) <= oldMaxCommands:
 		for _, topic := range topics {
 			a.Order = append(a.Order, model.Action{Do: "run an unclean election in " + topic, Command: command + " --topic " + model.QuoteTopic(topic) + flags[topic] + c.bootstrap()})
 		}
 	}
-	return then(append(parts, c.uncleanByRelease(a, topics...))...)
+	return oldThen(append(parts, c.uncleanByRelease(a, topics...))...)
 }

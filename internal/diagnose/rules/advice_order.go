@@ -26,7 +26,7 @@ func (s Safeguard) Around(a model.Advice) model.Advice {
 	if s.IsZero() {
 		return a
 	}
-	out := then(slices.Concat(s.before, []advice{a}, s.after)...)
+	out := oldThen(slices.Concat(s.before, []advice{a}, s.after)...)
 	up := map[int32]bool{}
 	out.Steps = slices.DeleteFunc(out.Steps, func(step model.Change) bool {
 		again := step.Do == "broker_up" && up[step.Broker]
@@ -41,7 +41,7 @@ func (s Safeguard) Around(a model.Advice) model.Advice {
 // CancelFirst keeps topics whose deletion would go on.
 func (c *Checker) CancelFirst(topics []string) (s Safeguard) {
 	if len(topics) > 0 && c.hasSuccessor() {
-		s.before = []advice{c.cancelDeletion(topics...)}
+		s.before = []advice{c.oldCancelDeletion(topics...)}
 	}
 	return s
 }
@@ -83,7 +83,7 @@ func (c *Checker) LeadersFirst(id int32) (s Safeguard) {
 	var unclean []model.TopicPartition
 	overdue := false // the controller could have elected a replica in sync
 	for _, tp := range c.lastCopies()[id] {
-		if c.inSyncIsUp(tp) {
+		if c.oldInSyncIsUp(tp) {
 			overdue = true
 			continue
 		}
@@ -98,7 +98,7 @@ func (c *Checker) LeadersFirst(id int32) (s Safeguard) {
 		unclean = append(unclean, tp)
 	}
 	if s = c.StartFirst(start); overdue {
-		s.before = append(s.before, moveController())
+		s.before = append(s.before, oldMoveController())
 	}
 	if unclean != nil {
 		s.before = append(s.before, c.electAllUnclean(unclean))
@@ -132,7 +132,7 @@ func RestartAfter(ids []int32) (s Safeguard) {
 		return s
 	}
 	ids = slices.Sorted(slices.Values(model.Distinct(ids)))
-	a := tryKind(RestartBroker, "restart "+inTurn(ids)+", to clear the old leader epoch")
+	a := tryKind(RestartBroker, "restart "+oldInTurn(ids)+", to clear the old leader epoch")
 	for _, id := range ids {
 		a.Steps = append(a.Steps, model.Change{Do: "broker_down", Broker: id}, model.Change{Do: "broker_up", Broker: id})
 	}
@@ -140,7 +140,7 @@ func RestartAfter(ids []int32) (s Safeguard) {
 	return Safeguard{after: []advice{a}}
 }
 
-func inTurn(ids []int32) string {
+func oldInTurn(ids []int32) string {
 	if len(ids) == 1 {
 		return brokers(ids)
 	}
@@ -176,7 +176,7 @@ func (c *Checker) IfDisksKept(a model.Advice) (conditional model.Advice, otherwi
 		a.Caveat = cmp.Or(a.Caveat, "for one that has lost its disk, see kstate why broker")
 		return a, nil
 	}
-	return a, new(c.startEmpty(leading[0]))
+	return a, new(c.oldStartEmpty(leading[0]))
 }
 
 // WithPrerequisites puts before an advice what a real cluster needs for it, and a copy does not: no broker
@@ -201,11 +201,11 @@ func (c *Checker) WithPrerequisites(a model.Advice) model.Advice {
 	if len(fatal) > 1 {
 		first.Do = fmt.Sprintf("remove the settings of %d topics with which no broker starts (kstate audit lists them)", len(fatal))
 	}
-	return then(first, a)
+	return oldThen(first, a)
 }
 
 func movesController(a *model.Advice) bool {
-	move := moveController()
+	move := oldMoveController()
 	for _, action := range a.Actions() {
 		if action.Command == move.Command {
 			return true

@@ -174,7 +174,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	own := c.registration(id, b)
 	block := []string{because(id)}
 	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
-	fix, catchUp := []advice{startBroker(id)}, []advice{waitFor(id)}
+	fix, catchUp := []advice{startBroker(id)}, []advice{oldWaitFor(id)}
 	switch {
 	case b == nil:
 	case c.view.OnOfflineDirs(id) > 0: // a restart alone brings nothing back

@@ -68,7 +68,7 @@ type Checker struct {
 	rackCount         func() int
 	skew              func() leaders.Skew
 	lastCopies        func() map[int32][]model.TopicPartition
-	bootstrap         func() string      // see findBootstrap
+	bootstrap         func() string      // see oldFindBootstrap
 	logDirAdvice      map[int32][]advice // see repairLogDir
 	lastSettings      struct {
 		topic  string
@@ -79,6 +79,7 @@ type Checker struct {
 
 // Facts are what the rules need besides the content of the znodes. Each may be missing.
 type Facts struct {
+	Snapshot        *state.Snapshot         // for remedies that edit znodes
 	StartupBlockers []state.ZnodeError      // the znodes that would keep every controller from starting
 	Chroots         []string                // where else the source has a cluster
 	Written         func(path string) int64 // when a znode was last written, in ms since 1970; 0 if that is not known
@@ -113,7 +114,7 @@ func (c *Checker) prepared() *Checker {
 	c.logDirAdvice = map[int32][]advice{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
-	c.lastCopies, c.bootstrap = sync.OnceValue(c.findLastCopies), sync.OnceValue(c.findBootstrap)
+	c.lastCopies, c.bootstrap = sync.OnceValue(c.findLastCopies), sync.OnceValue(c.oldFindBootstrap)
 	return c
 }
 

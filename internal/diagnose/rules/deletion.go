@@ -12,7 +12,7 @@ import (
 
 // tryAgain makes the controller try a failed deletion again: it has no timer for that.
 func tryAgain(brokers []int32) []advice {
-	return append(advise("restart a broker that has one of its replicas: "+model.IDsOrNone(brokers), "complete a reassignment of one of its partitions"), moveController())
+	return append(advise("restart a broker that has one of its replicas: "+model.IDsOrNone(brokers), "complete a reassignment of one of its partitions"), oldMoveController())
 }
 
 func (c *Checker) hosts(name string) []int32 {
@@ -87,13 +87,13 @@ func (c *Checker) stalled(name string) []model.Cause {
 				rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
 				out = append(out, model.Cause{What: ReplicaDeletionUnanswered, Subject: fmt.Sprintf("broker %d answered, but did not confirm that it deleted replica %s", r.Broker, rep), Holds: true,
 					Evidence: []model.Evidence{remembers("replica %s is %s, though no request or event is waiting; broker %d probably refused the request because of a stale epoch", rep, r.State, r.Broker)},
-					Resumes:  []advice{restartBroker(r.Broker), moveController()}})
+					Resumes:  []advice{restartBroker(r.Broker), oldMoveController()}})
 			}
 		}
 		if c.refusedOffline(name, p) && !c.lookup(model.TopicPartitionStatePath(tp)).Exists && c.lookup(model.TopicPartitionStatePath(tp)).Err == "" {
 			out = append(out, model.Cause{What: state.NoStateZnode, Subject: "the controller needs the state znode of " + tp.String() + ", which is gone", Holds: true,
 				Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"), remembers("replicas of %s: %s", tp, replicaStatesText(p))},
-				Resumes:  []advice{moveController()}})
+				Resumes:  []advice{oldMoveController()}})
 		}
 	}
 	return out

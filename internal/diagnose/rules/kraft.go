@@ -17,7 +17,7 @@ func (c *Checker) dualWrite() bool {
 	return c.znodes != nil && c.view.KRaft && c.znodes.Config().DualWrite
 }
 
-func seeMigration() []advice {
+func oldSeeMigration() []advice {
 	a := try("see how far the migration is, and whether you can roll it back")
 	a.Command = "kstate migrate status"
 	return []advice{a}

@@ -26,7 +26,7 @@ func (c *Checker) restoreState(tp model.TopicPartition) []advice {
 			live = append(live, c.liveReplicas(other)...)
 		}
 	}
-	return append([]advice{RestartAfter(live).Around(moveController())}, c.writeStateBack(tp))
+	return append([]advice{RestartAfter(live).Around(oldMoveController())}, c.writeStateBack(tp))
 }
 
 func (c *Checker) liveReplicas(tp model.TopicPartition) []int32 {
@@ -41,7 +41,7 @@ func (c *Checker) writeStateBack(tp model.TopicPartition) advice {
 			above, highest = fmt.Sprint(log.Epoch), log.Epoch
 		}
 	}
-	a := then(try("write its last leader and ISR into "+model.TopicPartitionStatePath(tp)+", with a leader epoch above "+above), moveController())
+	a := oldThen(try("write its last leader and ISR into "+model.TopicPartitionStatePath(tp)+", with a leader epoch above "+above), oldMoveController())
 	a.Steps = nil
 	return a
 }
@@ -55,9 +55,9 @@ func (c *Checker) replaceEarlierTopic(name string) []advice {
 	for n := range c.view.Topic(name).Partitions() {
 		partitions = append(partitions, model.TP(name, n).String())
 	}
-	out := []advice{then(c.removeLogs(name, partitions), moveController())}
+	out := []advice{oldThen(c.oldRemoveLogs(name, partitions), oldMoveController())}
 	if !model.IsInternalTopic(name) { // kstate does not delete those
-		out = append(out, then(moveController(), c.recreate(name)))
+		out = append(out, oldThen(oldMoveController(), c.oldRecreate(name)))
 	}
 	for i := range out {
 		out[i].Loses, out[i].Harm, out[i].Price = partitions, model.LosesAll, "the records of the earlier topic are lost"
@@ -68,14 +68,14 @@ func (c *Checker) replaceEarlierTopic(name string) []advice {
 	return out
 }
 
-// removeLogs names the directories one by one, because a pattern could match those of other topics.
-func (c *Checker) removeLogs(topic string, partitions []string) advice {
+// oldRemoveLogs names the directories one by one, because a pattern could match those of other topics.
+func (c *Checker) oldRemoveLogs(topic string, partitions []string) advice {
 	dirs := strings.Join(partitions, ", ")
 	if len(partitions) > FewLines {
 		dirs = partitions[0] + " to " + partitions[len(partitions)-1]
 	}
 	hosts := c.hosts(topic)
-	a := tryKind(RemoveLogs, fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again", inTurn(hosts), dirs))
+	a := tryKind(RemoveLogs, fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again", oldInTurn(hosts), dirs))
 	for _, id := range hosts {
 		if c.view.IsLiveOrShuttingDown(id) {
 			a.Steps = append(a.Steps, model.Change{Do: "broker_down", Broker: id})
@@ -86,7 +86,7 @@ func (c *Checker) removeLogs(topic string, partitions []string) advice {
 }
 
 // recreate deletes a topic as Kafka does, and creates it with the same replicas and settings.
-func (c *Checker) recreate(topic string) advice {
+func (c *Checker) oldRecreate(topic string) advice {
 	assignment := model.TopicAssignment{Version: 3}
 	var replicas []string
 	for n, p := range c.view.Topic(topic).Partitions() {
@@ -105,7 +105,7 @@ func (c *Checker) recreate(topic string) advice {
 	for _, key := range sorted(settings) {
 		create.Command += " --config " + model.QuoteTopic(key+"="+settings[key])
 	}
-	return then(remove, create)
+	return oldThen(remove, create)
 }
 
 // replaceEarlierTopics is a Proposer.

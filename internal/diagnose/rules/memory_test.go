@@ -134,7 +134,7 @@ func (b *bench) create(topic string, replicas ...int32) {
 }
 
 // remove takes a topic's znodes away, behind the controller's back.
-func (b *bench) remove(topic string) {
+func (b *bench) oldRemove(topic string) {
 	for _, path := range []string{"/partitions/0/state", "/partitions/0", "/partitions", ""} {
 		b.store.Apply(0, server.Delete(model.TopicPath(topic)+path, -1))
 	}
@@ -363,7 +363,7 @@ func TestLeftoverMark(t *testing.T) {
 	b.delete("t")
 	b.expect("halted", deletionWaiting, "replica-deletion-failed", "broker:2")
 	delete(b.answers, 2)
-	b.remove("t")
+	b.oldRemove("t")
 	b.store.Apply(0, server.Delete(model.DeleteTopicPath("t"), -1))
 	b.run()
 	if !b.engine.View().TopicsIneligibleForDeletion.Has("t") {
@@ -388,7 +388,7 @@ func TestLeftoverMark(t *testing.T) {
 func TestTopicReplacedFromOutside(t *testing.T) {
 	b := newBench(t, 1, 2)
 	b.create("t", 1, 2)
-	b.remove("t")
+	b.oldRemove("t")
 	b.create("t", 1, 2)
 	e := b.why(model.PartitionSubject, "t-0")
 	if !e.Found || e.State != "OnlinePartition" || !slices.Equal(e.Why, []string{"no-state-znode"}) || !strings.Contains(e.Causes[0].Resumes[0].Do, "move the controller") {

@@ -151,7 +151,7 @@ func (c *Checker) unassigned(e *model.Explanation, tp model.TopicPartition) bool
 func (c *Checker) orphan(tp model.TopicPartition, path string) model.Cause {
 	return model.Cause{What: string(OrphanPartitionZnode), Subject: "its topic does not list it", Holds: true,
 		Evidence: []model.Evidence{c.at(path, "a znode of the partition", ""), c.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")},
-		Resumes:  append([]advice{remove(model.TopicPartitionPath(tp))}, advise("if the partition is needed, add it to "+model.TopicPath(tp.Topic))...)}
+		Resumes:  append([]advice{oldRemove(model.TopicPartitionPath(tp))}, advise("if the partition is needed, add it to "+model.TopicPath(tp.Topic))...)}
 }
 
 // verdict is the availability and the leadership of a partition, a word each.
@@ -255,7 +255,7 @@ func (c *Checker) elected(tp model.TopicPartition, s model.Strategy) *model.Verd
 
 // removeState lets the next controller begin anew, with the first replica that is up as the leader.
 func removeState(tp model.TopicPartition) advice {
-	a := remove(model.TopicPartitionStatePath(tp))
+	a := oldRemove(model.TopicPartitionStatePath(tp))
 	a.Loses, a.Price = []string{tp.String()}, "the first replica that is up then leads, and records that it lacks are lost"
 	return a
 }
@@ -269,7 +269,7 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 		c.notCreated(&x, tp)
 	case state.StateZnodeUnparsable:
 		x.Subject = "its state znode cannot be read"
-		x.Resumes = []advice{c.writeStateBack(tp), then(removeState(tp), moveController())}
+		x.Resumes = []advice{c.writeStateBack(tp), oldThen(removeState(tp), oldMoveController())}
 	case state.AssignmentEmpty:
 		x.Subject = "no broker has a replica of it"
 		x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
@@ -360,9 +360,9 @@ func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
 		x.Resumes = c.replaceEarlierTopic(tp.Topic)
 	case c.missedState(tp):
 		x.Evidence = append(x.Evidence, remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)))
-		x.Resumes = []advice{moveController()}
+		x.Resumes = []advice{oldMoveController()}
 	case v != nil:
-		x.Resumes = []advice{moveController(), c.restartAny(fmt.Sprintf("restart any broker; the controller then makes broker %d the leader", v.Leader))}
+		x.Resumes = []advice{oldMoveController(), c.restartAny(fmt.Sprintf("restart any broker; the controller then makes broker %d the leader", v.Leader))}
 	}
 }
 
@@ -411,15 +411,15 @@ func (c *Checker) newerEpoch(x *model.Cause, p *model.Partition) {
 	x.Resumes = []advice{c.raiseEpoch(p.Leadership.ControllerEpoch)}
 	const few = 5
 	if n := int(p.Leadership.ControllerEpoch) - int(c.view.Epoch); 0 < n && n <= few {
-		x.Resumes = append(x.Resumes, tryKind(MoveController, fmt.Sprintf("move the controller %d times; each time adds 1 to the epoch", n), slices.Repeat(moveController().Steps, n)...))
+		x.Resumes = append(x.Resumes, tryKind(MoveController, fmt.Sprintf("move the controller %d times; each time adds 1 to the epoch", n), slices.Repeat(oldMoveController().Steps, n)...))
 	}
 }
 
 // raiseEpoch lets the next controller change what one of a later epoch wrote.
 func (c *Checker) raiseEpoch(epoch int32) advice {
-	a := c.write(fmt.Sprintf("write %d or more into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
+	a := c.oldWrite(fmt.Sprintf("write %d or more into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
 	if c.status().ID >= 0 {
-		a = then(a, moveController())
+		a = oldThen(a, oldMoveController())
 	}
 	return a
 }
@@ -430,7 +430,7 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
 	}
-	x.Resumes = []advice{moveController(), c.restartAny("restart any broker; the controller then elects a leader")}
+	x.Resumes = []advice{oldMoveController(), c.restartAny("restart any broker; the controller then elects a leader")}
 	if c.znodes == nil {
 		return
 	}
@@ -449,7 +449,7 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 		x.Subject = fmt.Sprintf("the controller elects all offline partitions together, and that fails because of a setting of %s", other.Topic)
 		x.Evidence = append(x.Evidence, c.at(config, err.Error(), ""), c.stateEvidence(other))
 		x.Resumes = []advice{c.elect("elect a leader for "+tp.String()+" alone, which loses no records", model.OfflineUncleanStrategy, tp),
-			then(c.write("correct the setting in "+config, config, model.EncodeConfig(nil)), moveController())}
+			oldThen(c.oldWrite("correct the setting in "+config, config, model.EncodeConfig(nil)), oldMoveController())}
 	}
 }
 

@@ -96,7 +96,7 @@ func (c *Checker) throttle(tp model.TopicPartition, p *model.Partition) []model.
 func (c *Checker) unthrottle(tp model.TopicPartition, p *model.Partition, lagging []int32) []advice {
 	a := tryKind(RemoveThrottle, "remove the limits", stepsFor("catch_up", lagging)...)
 	for _, l := range c.limits(tp, p.Leader(), p.Assignment.Adding...) {
-		action := model.Action{Do: fmt.Sprintf("remove the limit of broker %d", l.broker), Command: c.alterConfig(l.path, "--delete-config "+l.key())}
+		action := model.Action{Do: fmt.Sprintf("remove the limit of broker %d", l.broker), Command: c.oldAlterConfig(l.path, "--delete-config "+l.key())}
 		if l.path == model.BrokerDefaultConfigPath() {
 			action.Do = "remove the limit of all brokers"
 		}
@@ -122,14 +122,14 @@ func (c *Checker) moveResumes(tp model.TopicPartition, p *model.Partition) []adv
 	case len(lagging) > 0:
 		out = advise("wait for " + brokers(lagging) + " to catch up")
 	default:
-		out = append([]advice{moveController()}, advise("restart one of these brokers; the controller then finishes the move: "+model.IDsOrNone(p.Assignment.Target()))...)
+		out = append([]advice{oldMoveController()}, advise("restart one of these brokers; the controller then finishes the move: "+model.IDsOrNone(p.Assignment.Target()))...)
 	}
 	switch {
 	case c.view.IsQueued(tp.Topic):
 	case c.predates24():
 		out = append(out, try(state.NoCancelBefore24))
 	default:
-		out = append(out, c.cancelMove(tp))
+		out = append(out, c.oldCancelMove(tp))
 	}
 	return out
 }

@@ -35,7 +35,7 @@ func (c *Checker) catchUp(tp model.TopicPartition, p *model.Partition) (blockedB
 		if why := c.hindrance(tp, p, id); why != nil {
 			blockedBy, resumes, evidence = append(blockedBy, why.BlockedBy...), append(resumes, why.Resumes...), append(evidence, why.Evidence...)
 		} else {
-			resumes = append(resumes, waitFor(id))
+			resumes = append(resumes, oldWaitFor(id))
 		}
 	}
 	return blockedBy, resumes, evidence

@@ -54,7 +54,7 @@ func anotherController(c *Checker, same []*model.Finding) []Proposal {
 	if !c.hasSuccessor() {
 		return nil
 	}
-	a := moveController()
+	a := oldMoveController()
 	for _, f := range same {
 		if f.Is(OfflinePartition) {
 			a.Caveat = cmp.Or(a.Caveat, c.hiddenLogDir(c.view.Partition(partitionOf(f))))
@@ -66,8 +66,8 @@ func anotherController(c *Checker, same []*model.Finding) []Proposal {
 // hasSuccessor tells whether another controller could start. A copy for findings leaves out what stops one.
 func (c *Checker) hasSuccessor() bool { return len(c.facts.StartupBlockers) == 0 }
 
-// electPreferred writes what its command writes, as far as the topics of the findings go.
-func electPreferred(c *Checker, same []*model.Finding) []Proposal {
+// oldElectPreferred writes what its command writes, as far as the topics of the findings go.
+func oldElectPreferred(c *Checker, same []*model.Finding) []Proposal {
 	var all, list []model.TopicPartition
 	seen := map[string]bool{}
 	for _, f := range same {
@@ -78,16 +78,16 @@ func electPreferred(c *Checker, same []*model.Finding) []Proposal {
 	}
 	needed, _ := state.ToElect(c.view, model.PreferredStrategy, all)
 	for i := range needed {
-		if tp := needed[i].TopicPartition; c.objection(tp, c.view.Assignment(tp).Replicas[0]) == "" && !leaders.IsMoving(c.view.Partition(tp)) {
+		if tp := needed[i].TopicPartition; !c.oldUnfit(c.view.Assignment(tp).Replicas[0]) && !leaders.IsMoving(c.view.Partition(tp)) {
 			list = append(list, tp)
 		}
 	}
 	a := tryKind(ElectPreferred, "elect the preferred leaders", model.Change{Do: "create", Path: model.PreferredReplicaElectionPath, Data: new(string(model.EncodePreferredReplicaElection(list)))})
 	a.Command, a.Act = "kstate elect run --strategy preferred --all", []model.Command{model.RunElection{Strategy: model.PreferredStrategy}}
-	a.Caveat = c.unaskedLeaders()
+	a.Caveat = c.oldUnaskedLeaders()
 	out := []Proposal{{Advice: a}}
 	for _, f := range same { // that command leaves out a partition that is being moved, unless it is named
-		if tp := partitionOf(f); len(out) <= maxOneByOne && leaders.IsMoving(c.view.Partition(tp)) && c.objection(tp, c.view.Assignment(tp).Replicas[0]) == "" {
+		if tp := partitionOf(f); len(out) <= maxOneByOne && leaders.IsMoving(c.view.Partition(tp)) && !c.oldUnfit(c.view.Assignment(tp).Replicas[0]) {
 			out = append(out, Proposal{Advice: c.elect("elect its preferred leader", model.PreferredStrategy, tp)})
 		}
 	}
@@ -98,7 +98,7 @@ func electPreferred(c *Checker, same []*model.Finding) []Proposal {
 func electUncleanly(c *Checker, same []*model.Finding) (out []Proposal) {
 	var names []string
 	for _, f := range same {
-		if c.inSyncIsUp(partitionOf(f)) {
+		if c.oldInSyncIsUp(partitionOf(f)) {
 			continue
 		}
 		names = append(names, f.Partition)
@@ -113,7 +113,7 @@ func electUncleanly(c *Checker, same []*model.Finding) (out []Proposal) {
 		return nil
 	}
 	list, _ := json.Marshal(names)
-	return append(out, Proposal{Advice: try("", model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: list}), Single: c.electUnclean})
+	return append(out, Proposal{Advice: try("", model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: list}), Single: c.oldElectUnclean})
 }
 
 func replaceMoves(c *Checker, same []*model.Finding) (out []Proposal) {
@@ -134,7 +134,7 @@ func cancelMoves(c *Checker, same []*model.Finding) []Proposal {
 		targets[f.Partition] = nil // null cancels
 	}
 	list, _ := json.Marshal(targets)
-	return []Proposal{{Advice: try("", model.Change{Do: "reassign", Partitions: list}), Single: c.cancelMove}}
+	return []Proposal{{Advice: try("", model.Change{Do: "reassign", Partitions: list}), Single: c.oldCancelMove}}
 }
 
 // PrerequisiteTopics are those whose settings WithPrerequisites may change. A copy needs them, or no advice

@@ -165,7 +165,7 @@ func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *mod
 		x.Subject = "the partition has no leader to copy from"
 		x.Resumes = seePartition(r.TopicPartition)
 	default:
-		x.Resumes = []advice{waitFor(r.Broker)}
+		x.Resumes = []advice{oldWaitFor(r.Broker)}
 		if why := c.hindrance(r.TopicPartition, p, r.Broker); why != nil {
 			x.Subject, x.BlockedBy, x.Resumes = why.Subject, why.BlockedBy, why.Resumes
 			x.Evidence = append(x.Evidence, why.Evidence...)

@@ -57,7 +57,7 @@ var brokerRules = []Rule{
 		Root: brokerAsRoot, Since: sinceItsZnode,
 		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject = "its registration cannot be read, and no other broker can become the controller while it is there"
-			x.Holds, x.Resumes = true, []advice{remove(f.Path)}
+			x.Holds, x.Resumes = true, []advice{oldRemove(f.Path)}
 		},
 	},
 	{
@@ -163,7 +163,7 @@ var brokerRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "it is not in sync with any other broker", true
 			x.Evidence = append(x.Evidence, c.someStates(c.work(*f.Broker).lagging)...)
-			x.Resumes = []advice{waitFor(*f.Broker), restartBroker(*f.Broker)}
+			x.Resumes = []advice{oldWaitFor(*f.Broker), restartBroker(*f.Broker)}
 			c.blameHindrance(x, *f.Broker, c.work(*f.Broker).lagging)
 		},
 	},

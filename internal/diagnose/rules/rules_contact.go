@@ -153,8 +153,10 @@ func describeBelief(b *state.Belief) string {
 
 // outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
 func (c *Checker) outOfAction(id int32) Kind {
-	switch c.mayLead(id).Defect {
-	case state.NotAnswering:
+	switch b := c.answer(id); {
+	case !c.oldUnfit(id):
+		return ""
+	case b.Contact == state.Silent:
 		return BrokerSilent
 	case state.NotConnecting:
 		return ListenerUnreachable

@@ -58,7 +58,7 @@ var controllerRules = []Rule{
 		},
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, c.brokerEvidence(*f.Broker))
-			if x.Resumes = []advice{startBroker(*f.Broker), moveController()}; c.illegible(*f.Broker) {
+			if x.Resumes = []advice{startBroker(*f.Broker), oldMoveController()}; c.illegible(*f.Broker) {
 				x.Resumes = correctRegistration(*f.Broker)
 			}
 		},
@@ -107,7 +107,7 @@ var controllerRules = []Rule{
 			}
 		},
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Resumes = true, []advice{moveController()}
+			x.Holds, x.Resumes = true, []advice{oldMoveController()}
 			if n := c.children(model.IsrChangeNotificationPath); n > 0 {
 				x.Evidence = append(x.Evidence, c.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), ""))
 			}
@@ -130,7 +130,7 @@ var controllerRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			role, _ := c.data(model.ControllerPath)
 			z, _ := c.data(f.Path)
-			x.Holds, x.Resumes = true, []advice{moveController()}
+			x.Holds, x.Resumes = true, []advice{oldMoveController()}
 			x.Evidence = []model.Evidence{c.at(f.Path, fmt.Sprintf("created by transaction 0x%x, after the controller took over (0x%x)", z.Stat.Czxid, role.Stat.Czxid), "")}
 		},
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
@@ -162,7 +162,7 @@ var controllerRules = []Rule{
 		},
 		Since: sinceItsZnode,
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence, x.Resumes = !c.dualWrite(), []model.Evidence{c.controllerEvidence()}, seeMigration()
+			x.Holds, x.Evidence, x.Resumes = !c.dualWrite(), []model.Evidence{c.controllerEvidence()}, oldSeeMigration()
 		},
 	},
 	{
@@ -214,7 +214,7 @@ func (c *Checker) EpochMissing() bool {
 }
 
 func removeControllerZnode(c *Checker, _ *model.Finding, x *model.Cause) {
-	x.Holds, x.Evidence, x.Resumes = true, []model.Evidence{c.controllerEvidence()}, []advice{remove(model.ControllerPath)}
+	x.Holds, x.Evidence, x.Resumes = true, []model.Evidence{c.controllerEvidence()}, []advice{oldRemove(model.ControllerPath)}
 }
 
 // newControllerWorks is a Rule.Goal.

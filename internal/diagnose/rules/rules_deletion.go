@@ -106,7 +106,7 @@ var deletionRules = []Rule{
 			below := tryKind(EditZnode, "delete all znodes below "+f.Path)
 			for _, z := range c.kept().below[f.Path] {
 				x.Evidence = append(x.Evidence, c.at(z.Path, "it must be deleted first", ""))
-				below.Steps = append(below.Steps, remove(z.Path).Steps...)
+				below.Steps = append(below.Steps, oldRemove(z.Path).Steps...)
 			}
 			x.Resumes = []advice{below}
 		},

@@ -84,7 +84,7 @@ var internalRules = []Rule{
 		Since: sinceRequested,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "it is one of Kafka's own topics: if it is deleted, "+IfDeleted(f.Topic), true
-			x.Evidence, x.Resumes = []model.Evidence{c.markerEvidence(f.Topic)}, []advice{c.cancelDeletion(f.Topic)}
+			x.Evidence, x.Resumes = []model.Evidence{c.markerEvidence(f.Topic)}, []advice{c.oldCancelDeletion(f.Topic)}
 		},
 		Remedies: []Proposer{cancelDeletions, startBrokers}, Goal: deletionSettled,
 	},
@@ -228,7 +228,7 @@ func cancelDeletions(c *Checker, same []*model.Finding) (out []Proposal) {
 		return nil
 	}
 	for _, f := range same {
-		out = append(out, Proposal{Advice: c.cancelDeletion(f.Topic)})
+		out = append(out, Proposal{Advice: c.oldCancelDeletion(f.Topic)})
 	}
 	return out
 }

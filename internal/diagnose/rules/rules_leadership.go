@@ -31,7 +31,7 @@ var leadershipRules = []Rule{
 			}
 			detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; %s", r.skewText(), helps)
 		},
-		Remedies: []Proposer{func(c *Checker, _ []*model.Finding) []Proposal { return []Proposal{{Advice: c.balanceLeaders()}} }},
+		Remedies: []Proposer{func(c *Checker, _ []*model.Finding) []Proposal { return []Proposal{{Advice: c.oldBalanceLeaders()}} }},
 		Goal:     func(after *Checker, _ *model.Finding) bool { return !after.skew().Reordering },
 	},
 }
@@ -53,9 +53,9 @@ func (c *Checker) skewText() string {
 	return fmt.Sprintf("broker %d is first for %s, and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }
 
-func (c *Checker) balanceLeaders() advice {
+func (c *Checker) oldBalanceLeaders() advice {
 	a := tryKind(BalanceLeaders, "balance the leaders, which copies no data", model.Change{Do: "balance"})
-	a.Command, a.Act, a.Caveat = "kstate elect balance", []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}}, c.unaskedLeaders()
+	a.Command, a.Act, a.Caveat = "kstate elect balance", []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}}, c.oldUnaskedLeaders()
 	if drained := leaders.LookDrained(c.view); drained != nil {
 		return when("if you have not drained "+brokers(drained), a)
 	}
@@ -112,7 +112,7 @@ func (c *Checker) skewCause() *model.Cause {
 		return nil
 	}
 	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + c.skewText(),
-		Resumes: []advice{c.balanceLeaders()}}
+		Resumes: []advice{c.oldBalanceLeaders()}}
 	most, fewest := c.skewExtremes()
 	switch drained := leaders.LookDrained(c.view); {
 	case !skew.Reordering:

@@ -107,18 +107,18 @@ func (c *Checker) migrationState() (text string, todo []advice) {
 	m, err := model.DecodeMigration(z.Path, z.Data)
 	switch {
 	case !ok:
-		return "/migration exists, but kstate cannot read how far the migration to KRaft is", seeMigration()
+		return "/migration exists, but kstate cannot read how far the migration to KRaft is", oldSeeMigration()
 	case len(z.Data) == 0:
 		return "/migration exists, but has no data: no migration has begun, and none can while it is there",
 			advise("delete /migration before you begin a migration to KRaft; kstate migrate check says what else is in the way")
 	case err != nil:
 	case c.dualWrite():
-		return "/migration exists, because a migration to KRaft is under way", seeMigration()
+		return "/migration exists, because a migration to KRaft is under way", oldSeeMigration()
 	case c.leftBehind():
-		return "/migration exists, although no KRaft controller owns the cluster", seeMigration()
+		return "/migration exists, although no KRaft controller owns the cluster", oldSeeMigration()
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
 		return "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them",
 			advise("restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
 	}
-	return "/migration exists: a migration to KRaft has begun", seeMigration()
+	return "/migration exists: a migration to KRaft has begun", oldSeeMigration()
 }

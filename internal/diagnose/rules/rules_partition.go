@@ -135,7 +135,7 @@ var partitionRules = []Rule{
 			x.Subject = fmt.Sprintf("producers with acks=all are refused: it has %s in sync and needs %d", model.Plural(inSync, "replica"), c.minISR.Effective(tp.Topic, p))
 			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR, "1")}
 			x.BlockedBy, x.Resumes, _ = c.catchUp(tp, p)
-			x.Resumes = append(x.Resumes, c.lowerMinISR(tp.Topic, inSync))
+			x.Resumes = append(x.Resumes, c.oldLowerMinISR(tp.Topic, inSync))
 		}),
 		Remedies: usualRemedies,
 		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {
@@ -235,7 +235,7 @@ var partitionRules = []Rule{
 				}
 			}
 		},
-		Explain:  func(_ *Checker, _ *model.Finding, x *model.Cause) { x.Resumes = []advice{moveController()} },
+		Explain:  func(_ *Checker, _ *model.Finding, x *model.Cause) { x.Resumes = []advice{oldMoveController()} },
 		Remedies: usualRemedies,
 		Goal: whenOnline(func(after *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return !slices.ContainsFunc(p.ISR(), func(id int32) bool { return !after.view.IsLive(id) })
@@ -319,7 +319,7 @@ var partitionRules = []Rule{
 			}
 		},
 		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainNotPreferred),
-		Remedies: []Proposer{startBrokers, electPreferred, anotherController},
+		Remedies: []Proposer{startBrokers, oldElectPreferred, anotherController},
 		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return p.Leader() == p.Assignment.Replicas[0] || model.HasPreferredLeader(p.Assignment, p.Leadership)
 		}),
@@ -366,7 +366,7 @@ func checkUntoldLeaders(r *finder, f *model.Frame) {
 	}
 	for tp, p := range neededPartitions(f.View) {
 		if p.State == model.NewPartition && r.view.PartitionState(tp) == model.OnlinePartition {
-			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp).Try = untried(moveController().Do, model.MoveController{})
+			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp).Try = untried(oldMoveController().Do, model.MoveController{})
 		}
 	}
 }

@@ -127,7 +127,7 @@ var requestRules = []Rule{
 		Since: sinceItsZnode,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			_, _, err := c.requestedMoves()
-			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}, []advice{remove(f.Path)}
+			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}, []advice{oldRemove(f.Path)}
 		},
 	},
 	{
@@ -180,7 +180,7 @@ func sinceAssigned(_ *Checker, f *model.Finding) []string {
 
 // adviseRemoval is a Rule.Explain for a znode that only has to go.
 func adviseRemoval(_ *Checker, f *model.Finding, x *model.Cause) {
-	x.Resumes = []advice{remove(f.Path)}
+	x.Resumes = []advice{oldRemove(f.Path)}
 }
 
 func showRequestedMoves(c *Checker, _ *model.Finding, x *model.Cause) {
@@ -217,7 +217,7 @@ func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
 	for _, tp := range list {
 		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(c.view.IsQueued(tp.Topic) && c.znodes == nil) {
 			x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
-			x.Holds, x.Evidence, x.Resumes = true, append(x.Evidence, c.stateEvidence(tp)), []advice{remove(f.Path)}
+			x.Holds, x.Evidence, x.Resumes = true, append(x.Evidence, c.stateEvidence(tp)), []advice{oldRemove(f.Path)}
 			return
 		}
 	}

@@ -136,13 +136,13 @@ func (c *Checker) explainDispute(tp model.TopicPartition, p *model.Partition, x 
 	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
 	hasAllRecords := len(model.Without(l.ISR, told.ISR)) == 0 && slices.Contains(told.ISR, l.Leader)
 	if told.Missing || hasAllRecords && (sameLeader || accepted) {
-		x.Resumes = []advice{moveController()}
+		x.Resumes = []advice{oldMoveController()}
 		return
 	}
 	l.Leader, l.ISR, l.LeaderEpoch = told.Leader, told.ISR, max(l.LeaderEpoch, told.Epoch)+1
 	path := model.TopicPartitionStatePath(tp)
 	data := model.EncodePartitionState(l)
-	x.Resumes = []advice{then(c.write(fmt.Sprintf("write %s into %s, which is what the brokers have", data, path), path, data), moveController())}
+	x.Resumes = []advice{oldThen(c.oldWrite(fmt.Sprintf("write %s into %s, which is what the brokers have", data, path), path, data), oldMoveController())}
 }
 
 // anyAnswering is the first broker that has answered.

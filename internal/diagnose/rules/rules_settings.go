@@ -72,7 +72,7 @@ var settingRules = []Rule{
 			if slices.ContainsFunc(fatal.problems, func(p engine.TopicConfigProblem) bool { return p.Setting == "remote.storage.enable" }) { // records in the remote tier would be out of reach
 				do = "enable tiered storage again or, if the topic has never used it, " + do
 			}
-			x.Resumes = []advice{c.write(do, f.Path, model.EncodeConfig(rest))}
+			x.Resumes = []advice{c.oldWrite(do, f.Path, model.EncodeConfig(rest))}
 		},
 	},
 	{
@@ -209,4 +209,7 @@ func (c *Checker) warnIfABrokerIsDown(f *model.Finding) {
 	if c.firstDown(c.view.Assigned()) != "" {
 		f.Severity = model.SeverityWarning
 	}
+}
+func removal(settings []string, path string) string {
+	return fmt.Sprintf("remove %s from %s", strings.Join(settings, " and "), path)
 }

@@ -49,7 +49,7 @@ func (c *Checker) blockerCause(t *state.ZnodeError) model.Cause {
 func (c *Checker) unblock(path string, ref model.ZnodeRef) []advice {
 	switch ref.Kind {
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
-		return []advice{remove(path)}
+		return []advice{oldRemove(path)}
 	case model.ControllerEpochZnode:
 		return []advice{c.raiseEpoch(max(HighestEpoch(c.view), 1))}
 	case model.TopicZnode, model.PartitionStateZnode:
@@ -63,7 +63,7 @@ func (c *Checker) unblock(path string, ref model.ZnodeRef) []advice {
 	}
 	t := c.view.Topic(name)
 	if t != nil && t.Reassigning > 0 {
-		out = append(out, c.rewrite("remove adding_replicas and removing_replicas from "+model.TopicPath(name), name,
+		out = append(out, c.oldRewrite("remove adding_replicas and removing_replicas from "+model.TopicPath(name), name,
 			func(_ int32, a *model.ReplicaAssignment) { a.Adding, a.Removing = nil, nil }))
 	}
 	if ref.Kind == model.PartitionStateZnode {
@@ -72,7 +72,7 @@ func (c *Checker) unblock(path string, ref model.ZnodeRef) []advice {
 	if c.view.IsQueued(name) && c.deleteEnabled() {
 		rest := slices.DeleteFunc([]string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)},
 			func(path string) bool { return !c.lookup(path).Exists })
-		out = append(out, remove(rest...))
+		out = append(out, oldRemove(rest...))
 		out = append(out, advise("let kstate be the controller, which can skip it: kstate control --fix half-deleted-topics")...)
 	}
 	if out == nil {

@@ -110,7 +110,7 @@ func (c *Checker) notDeleting(e *model.Explanation, name string) {
 	}
 	if c.memory != nil && c.view.TopicsIneligibleForDeletion.Has(name) {
 		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
-			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: []advice{moveController()}})
+			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: []advice{oldMoveController()}})
 	}
 }
 
@@ -193,7 +193,7 @@ func (c *Checker) staleMarker(e *model.Explanation, name string) {
 func (c *Checker) staleMarkerCause(name string) model.Cause {
 	return model.Cause{What: string(StaleDeleteMarker), Subject: "the request to delete it was left behind", Holds: true,
 		Evidence: []model.Evidence{c.markerEvidence(name), c.at(model.TopicPath(name), "", "there is no such topic")},
-		Resumes:  append(advise("wait until another topic is deleted; the controller then drops this request too"), moveController())}
+		Resumes:  append(advise("wait until another topic is deleted; the controller then drops this request too"), oldMoveController())}
 }
 
 // deletion explains a topic that is to be deleted.
@@ -302,8 +302,8 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 			x.Evidence = append(x.Evidence, c.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
 			x.Evidence = append(x.Evidence, c.replicaStates(name, id, list)...)
 			if what == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
-				x.Resumes = append(x.Resumes, c.startEmpty(id), then(c.rewrite(fmt.Sprintf("remove broker %d from %s", id, model.TopicPath(name)), name,
-					func(_ int32, a *model.ReplicaAssignment) { a.Replicas = model.Without(a.Replicas, []int32{id}) }), moveController()))
+				x.Resumes = append(x.Resumes, c.oldStartEmpty(id), oldThen(c.oldRewrite(fmt.Sprintf("remove broker %d from %s", id, model.TopicPath(name)), name,
+					func(_ int32, a *model.ReplicaAssignment) { a.Replicas = model.Without(a.Replicas, []int32{id}) }), oldMoveController()))
 				x.Resumes = append(x.Resumes, advice{Remedy: model.Remedy{Do: "keep what is left of the topic", Command: "kstate topics delete --cancel --topic " + model.QuoteTopic(name)}})
 			}
 			out = append(out, x)
@@ -339,7 +339,7 @@ func (c *Checker) moves(name string) []model.Cause {
 			Holds:     c.memory == nil || c.view.IneligibleReason(name) == model.ReassignmentInProgress,
 			BlockedBy: []string{"reassignment:" + tp.String()},
 			Evidence:  []model.Evidence{c.at(model.TopicPath(name), fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
-		abandon := then(c.withoutMove(tp), moveController())
+		abandon := oldThen(c.withoutMove(tp), oldMoveController())
 		if c.predates24() {
 			abandon = try(state.NoCancelBefore24)
 		}
@@ -356,7 +356,7 @@ func (c *Checker) moves(name string) []model.Cause {
 
 // withoutMove makes a new controller forget that the partition is being reassigned.
 func (c *Checker) withoutMove(tp model.TopicPartition) advice {
-	return c.rewrite(fmt.Sprintf("remove adding_replicas and removing_replicas of partition %d from %s", tp.Partition, model.TopicPath(tp.Topic)), tp.Topic,
+	return c.oldRewrite(fmt.Sprintf("remove adding_replicas and removing_replicas of partition %d from %s", tp.Partition, model.TopicPath(tp.Topic)), tp.Topic,
 		func(n int32, a *model.ReplicaAssignment) {
 			if n == tp.Partition {
 				a.Adding, a.Removing = nil, nil
@@ -378,7 +378,7 @@ func (c *Checker) halfDeleted(name string) []model.Cause {
 	}
 	return []model.Cause{{What: state.NoStateZnode, Subject: "half deleted, or never created: " + partitionsWord(gone) + " " + model.FirstOf(gone, numbersShown, ","),
 		Evidence: []model.Evidence{c.stateEvidence(model.TP(name, gone[0]))},
-		Resumes:  []advice{moveController()}}}
+		Resumes:  []advice{oldMoveController()}}}
 }
 
 // dirNotices: a broker that has replicas of the topic reported a failed log

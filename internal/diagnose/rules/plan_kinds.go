@@ -13,6 +13,10 @@ const (
 	StartEmptyBroker model.RemedyKind = "start-empty-broker"
 	RestartBroker    model.RemedyKind = "restart-broker"
 	AwaitReplica     model.RemedyKind = "await-replica"
+	AwaitMove        model.RemedyKind = "await-move"
+	AddReplicas      model.RemedyKind = "add-replicas"
+	DisableUnclean   model.RemedyKind = "disable-unclean"
+	AllowUnclean     model.RemedyKind = "allow-unclean"
 	RemoveLogs       model.RemedyKind = "remove-logs"
 	MoveController   model.RemedyKind = "move-controller"
 	ElectPreferred   model.RemedyKind = "elect-preferred"
@@ -43,11 +47,20 @@ func InOrder(kinds ...model.RemedyKind) model.RemedyKind {
 // TestedKinds are the kinds of remedies that TestRealRemediesHold carries out on real brokers.
 var TestedKinds = []model.RemedyKind{
 	StartBroker, StartEmptyBroker, MoveController, ElectPreferred, ElectUnclean, BalanceLeaders,
-	CancelMove, ReplaceMove, RemoveThrottle, LowerMinISR, CancelDeletion,
+	CancelMove, ReplaceMove, RemoveThrottle, LowerMinISR, CancelDeletion, AwaitMove, AddReplicas,
+	InOrder(DisableUnclean, StartBroker),
 	InOrder(ReorderReplicas, ElectUnclean),
 	InOrder(ElectUnclean, StartEmptyBroker),
 	InOrder(StartBroker, CancelMove),
 	InOrder(CancelDeletion, StartBroker),
 	InOrder(MoveController, RecreateTopic),
 	InOrder(RemoveLogs, MoveController),
+}
+
+// IsTested tells whether a kind is among TestedKinds. One stays so if unclean election is switched off before it, or
+// if it elects the longest log several times.
+func IsTested(kind model.RemedyKind) bool {
+	parts := strings.Split(strings.TrimPrefix(string(kind), string(DisableUnclean)+"+"), "+")
+	parts = slices.DeleteFunc(parts, func(part string) bool { return part == string(ReorderReplicas) })
+	return slices.Contains(TestedKinds, model.RemedyKind(strings.Join(slices.Compact(parts), "+")))
 }

@@ -1,0 +1,117 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// The steps of a copy that happen to a broker.
+const (
+	brokerUp        = "broker_up"
+	brokerDown      = "broker_down"
+	diskLost        = "lose_disk"
+	logsRemoved     = "remove_logs"
+	replicasCatchUp = "catch_up"
+)
+
+// onEach takes all steps on one broker before it turns to the next.
+func onEach(ids []int32, steps ...string) (list []model.Change) {
+	for _, id := range ids {
+		for _, step := range steps {
+			list = append(list, model.Change{Do: step, Broker: id})
+		}
+	}
+	return list
+}
+
+// start is the bare action. Checker.bringBack knows the order and the conditions that make it safe.
+func start(ids ...int32) Plan {
+	a := action{kind: StartBroker, verb: model.ActionStart, words: "start " + brokers(ids), brokers: ids, changes: onEach(ids, brokerUp)}
+	for _, id := range ids {
+		a.screen = append(a.screen, model.StartBroker{Broker: id})
+	}
+	return planOf(a)
+}
+
+// startEmpty looks like any start to the controller. But where such a broker is the last replica in sync,
+// it then leads with an empty log.
+func startEmpty(ids ...int32) Plan {
+	words := byNumber(ids, fmt.Sprintf("start an empty broker with id %d", ids[0]), "start "+brokers(ids)+" with empty disks")
+	return planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
+		changes: append(onEach(ids, diskLost), onEach(ids, brokerUp)...)})
+}
+
+func (c *Checker) restart(ids ...int32) Plan {
+	a := action{kind: RestartBroker, verb: model.ActionRestart, words: "restart " + inTurn(ids), brokers: ids, changes: onEach(ids, brokerDown, brokerUp)}
+	for _, id := range ids {
+		a.screen = append(a.screen, model.RestartBroker{Broker: id})
+	}
+	if slices.Contains(ids, c.status().ID) {
+		a.changes = append(a.changes, moveController().Changes()...)
+	}
+	return planOf(a)
+}
+
+func stop(id int32) Plan {
+	return planOf(action{verb: model.ActionStop, words: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
+}
+
+func moveController() Plan {
+	return planOf(action{kind: MoveController, verb: model.ActionRun, words: "move the controller to another broker", command: kstate("controller move"),
+		screen: []model.Command{model.MoveController{}}, changes: []model.Change{{Do: znodeDeleted, Path: model.ControllerPath}}})
+}
+
+// awaitSync shows on a copy what follows once the brokers are in sync, not that they will be.
+func awaitSync(kind model.RemedyKind, ids ...int32) Plan {
+	return planOf(action{kind: kind, verb: model.ActionWait, words: "wait for " + brokers(ids) + " to catch up", brokers: ids, changes: onEach(ids, replicasCatchUp)})
+}
+
+func waitFor(ids ...int32) Plan { return awaitSync(AwaitReplica, ids...).withoutTrial() }
+
+// repairNetwork mends the link between two brokers, or all links of one.
+func repairNetwork(words string, ids ...int32) Plan {
+	ids = slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 })
+	return planOf(action{verb: model.ActionRepairNetwork, words: words, brokers: ids})
+}
+
+// repairDir and dropDir can't be tried, because a copy's broker can't lose one directory.
+func repairDir(id int32, how string) Plan {
+	repair := action{verb: model.ActionRepairDir, words: fmt.Sprintf("%s the failed log directory of broker %d", how, id), brokers: []int32{id},
+		screen: []model.Command{model.RepairLogDirs{Broker: id}}}
+	return planOf(repair)
+}
+
+func dropDir(id int32) Plan {
+	return planOf(action{verb: model.ActionDropDir, words: fmt.Sprintf("remove the directory from log.dirs of broker %d", id), brokers: []int32{id}})
+}
+
+// removeLogs names the directories of a topic's partitions one by one, because a pattern could match those of
+// other topics.
+func (c *Checker) removeLogs(list []model.TopicPartition) Plan {
+	first, last := list[0], list[len(list)-1]
+	dirs := model.FirstOf(list, len(list), ", ")
+	if len(list) > FewLines && int(last.Partition-first.Partition) == len(list)-1 {
+		dirs = first.String() + " to " + last.String()
+	}
+	hosts := c.hosts(first.Topic)
+	a := action{kind: RemoveLogs, verb: model.ActionOther, brokers: hosts,
+		words: fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again", inTurn(hosts), dirs)}
+	for _, id := range hosts {
+		if c.view.IsLiveOrShuttingDown(id) {
+			a.changes = append(a.changes, model.Change{Do: brokerDown, Broker: id})
+		}
+		a.changes = append(a.changes, model.Change{Do: logsRemoved, Broker: id, Path: model.TopicPath(first.Topic)}, model.Change{Do: brokerUp, Broker: id})
+	}
+	return planOf(a)
+}
+
+func inTurn(ids []int32) string { return brokers(ids) + byNumber(ids, "", " one after the other") }
+
+func byNumber[T any](list []T, one, several string) string {
+	if len(list) == 1 {
+		return one
+	}
+	return several
+}

@@ -1,0 +1,177 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Target names the cluster to the commands of remedies. With the zero value, the operator has to fill that in.
+type Target struct {
+	Flags         string // for kstate, quoted for a shell
+	WhyFlags      string // for kstate why, which also reads a saved cluster; empty if they are the same
+	ZooKeeper     string // the connection string, for Kafka's tools
+	ZooKeeperTLS  string // their --zk-tls-config-file
+	CommandConfig string // their --command-config
+}
+
+// What the operator has to replace in a command.
+const (
+	placeholder      = "..."
+	LoginPlaceholder = "USER:PASSWORD"
+)
+
+// program is what runs a command, and how that reaches the cluster.
+type program uint8
+
+const (
+	noProgram program = iota
+	kstateProgram
+	configsByBroker
+	configsByZooKeeper
+	zookeeperShell
+)
+
+// command is a command line without what a Target adds.
+type command struct {
+	program program
+	args    []string
+}
+
+// kstate takes its fixed words as one string, and then arguments that may contain anything.
+func kstate(words string, args ...[]string) command {
+	return command{kstateProgram, append(strings.Fields(words), slices.Concat(args...)...)}
+}
+
+// option is a flag with its value, or nothing if that is empty.
+func option(name, value string) []string {
+	if value == "" {
+		return nil
+	}
+	return []string{name, value}
+}
+
+// partitionOptions names partitions of one topic.
+func partitionOptions(list ...model.TopicPartition) []string {
+	args := option("--topic", list[0].Topic)
+	for _, tp := range list {
+		args = append(args, "--partition", fmt.Sprint(tp.Partition))
+	}
+	return args
+}
+
+// words lacks the flags of kstate, which model.Action.CommandLine adds.
+func (c command) words(to Target) []string {
+	zookeeper := cmp.Or(to.ZooKeeper, placeholder)
+	switch c.program {
+	case kstateProgram:
+		return slices.Concat([]string{"kstate"}, c.args)
+	case configsByBroker:
+		return slices.Concat([]string{"kafka-configs.sh"}, c.args, option("--command-config", to.CommandConfig))
+	case configsByZooKeeper:
+		return slices.Concat([]string{"kafka-configs.sh", "--zookeeper", zookeeper}, option("--zk-tls-config-file", to.ZooKeeperTLS), c.args)
+	case zookeeperShell:
+		return slices.Concat([]string{"zookeeper-shell.sh", zookeeper}, option("-zk-tls-config-file", to.ZooKeeperTLS), c.args)
+	}
+	return nil
+}
+
+func (c command) line(to Target) string {
+	words := c.words(to)
+	for i, word := range words {
+		words[i] = shellQuote(word)
+	}
+	return strings.Join(words, " ")
+}
+
+// argv is what a shell makes of the printed command. It is not complete if the operator has to fill something in.
+func (c command) argv(to Target) (argv []string, complete bool) {
+	argv = shellSplit(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
+	return argv, !slices.Contains(argv, placeholder) && !slices.Contains(argv, LoginPlaceholder)
+}
+
+// shellQuote keeps a word one word. Anybody may have written it into a znode.
+func shellQuote(word string) string {
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.,:/=@-"
+	if word != "" && word[0] != '=' && strings.Trim(word, plain) == "" {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// shellSplit undoes shellQuote for each word of a line.
+func shellSplit(line string) (words []string) {
+	var word []byte
+	var quoted, escaped, begun bool
+	for _, b := range []byte(line + " ") {
+		switch {
+		case escaped, quoted && b != '\'':
+			word, escaped = append(word, b), false
+		case b == '\'':
+			quoted, begun = !quoted, true
+		case b == '\\':
+			escaped, begun = true, true
+		case b != ' ':
+			word, begun = append(word, b), true
+		case begun:
+			words = append(words, string(word))
+			word, begun = nil, false
+		}
+	}
+	return words
+}
+
+func (c *Checker) bootstrapOption() []string { return option("--bootstrap-server", c.bootstrap()) }
+
+// findBootstrap chooses a broker for commands: one that has answered, or else one that needs no login.
+func (c *Checker) findBootstrap() string {
+	best, bestRank := placeholder, 0
+	offer := func(address string, rank int) {
+		if rank > bestRank {
+			best, bestRank = address, rank
+		}
+	}
+	for _, b := range c.view.Brokers() {
+		if c.unfit(b.ID) {
+			continue
+		}
+		if said := c.answer(b.ID); said != nil && said.Contact == state.Answered && said.Address != "" {
+			offer(said.Address, 3)
+		}
+		for _, e := range b.Endpoints {
+			switch address := addressOf(e); {
+			case e.Host == "":
+			case e.Protocol == "PLAINTEXT":
+				offer(address, 2)
+			default:
+				offer(address, 1)
+			}
+		}
+	}
+	return best
+}
+
+// unfit tells whether a broker must not be made a leader.
+func (c *Checker) unfit(id int32) bool { return c.mayLead(id).Objection() != "" }
+
+// seeWhy is for what has an explanation of its own.
+func seeWhy(s model.Subject) Plan {
+	words := strings.TrimSpace(fmt.Sprintf("look at %s %s", s.Kind, s.Name()))
+	if s.Name() == "" {
+		words = "look at the " + s.Kind.String()
+	}
+	return planOf(action{verb: model.ActionLook, words: words, command: kstate("why", shellSplit(s.Arguments()))})
+}
+
+func seeMigration() Plan {
+	return planOf(action{verb: model.ActionLook, words: "see how far the migration is, and whether you can roll it back", command: kstate("migrate status")})
+}
+
+// migrateBack needs a person, who has to know what the KRaft controllers are doing.
+func migrateBack(words string, flags ...string) Plan {
+	return planOf(action{verb: model.ActionOther, words: words, command: kstate("migrate back", flags)})
+}

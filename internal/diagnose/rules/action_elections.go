@@ -1,0 +1,186 @@
+package rules
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// maxCommands is how many commands one part of a remedy may have.
+const maxCommands = 8
+
+func electionOf(s model.Strategy, subject model.Subject) []model.Command {
+	return []model.Command{model.RunElection{Strategy: s, Scope: model.Scope{Subject: subject}}}
+}
+
+// electPreferred writes the znode, as its command does. That fails while an earlier request is there.
+func (c *Checker) electPreferred(tp model.TopicPartition) Plan {
+	request := model.EncodePreferredReplicaElection([]model.TopicPartition{tp})
+	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leader of " + tp.String(),
+		command: kstate("elect run --strategy preferred", partitionOptions(tp)),
+		screen:  electionOf(model.PreferredStrategy, model.PartitionAsSubject(tp)),
+		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)}}).noting(c.unaskedLeaders())
+}
+
+func (c *Checker) electAllPreferred() Plan {
+	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leaders",
+		command: kstate("elect run --strategy preferred --all"),
+		screen:  electionOf(model.PreferredStrategy, model.Subject{}),
+		changes: []model.Change{{Do: "elect_all_preferred"}}}).noting(c.unaskedLeaders())
+}
+
+func (c *Checker) balanceLeaders() Plan {
+	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "balance the leaders, which copies no data",
+		command: kstate("elect balance"),
+		screen:  []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}},
+		changes: []model.Change{{Do: "balance"}}}).noting(c.unaskedLeaders())
+}
+
+// unaskedLeaders is the caveat of an election that takes partitions from leaders that work.
+func (c *Checker) unaskedLeaders() string {
+	if c.answers().Asked() {
+		return ""
+	}
+	return "it assumes that the new leaders hear the controller"
+}
+
+func uncleanRequest(list ...model.TopicPartition) model.Change {
+	names, _ := json.Marshal(partitionNames(list))
+	return model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: names}
+}
+
+// requestUnclean asks for an unclean election of the partitions that scope selects.
+func (c *Checker) requestUnclean(list []model.TopicPartition, scope []string) Plan {
+	a := action{kind: ElectUnclean, verb: model.ActionRun, words: "run an unclean election for " + NamePartitions(list),
+		command: kstate("elect run --strategy unclean", scope, c.bootstrapOption()), changes: []model.Change{uncleanRequest(list...)}}
+	if len(list) == 1 {
+		a.screen = electionOf(model.OfflineUncleanStrategy, model.PartitionAsSubject(list[0]))
+	}
+	if len(list) == 1 && c.inSyncIsUp(list[0]) { // such a request takes a replica in sync if there is one
+		a.words = fmt.Sprintf("elect a leader for %s alone", list[0])
+	}
+	if !c.release().Has(model.IBP_2_4_IV0) {
+		return planOf(a).noting("before Kafka 2.4, allow unclean election for the topic instead, and move the controller")
+	}
+	return planOf(a)
+}
+
+// electUnclean gives leaders to these offline partitions, which are sorted. last tells that no others are offline
+// by then, so that a command need not name very many.
+func (c *Checker) electUnclean(list []model.TopicPartition, last bool) Plan {
+	const widens = "the election also takes partitions that go offline before you run it: check its plan"
+	groups := groupByTopic(list)
+	plan := c.givingUp(list)
+	switch {
+	case c.mayPredate24():
+		return then(plan, c.allowUncleanOnce(topicsOf(list)))
+	case len(groups) > maxCommands && last:
+		return then(plan, c.requestUnclean(list, []string{"--all"})).noting(widens)
+	case len(groups) > maxCommands:
+		return then(plan, c.requestUnclean(list, option("--path-to-json-file", placeholder))).noting("with --json, advice lists them in loses")
+	}
+	for _, same := range groups {
+		topic := c.view.Topic(same[0].Topic)
+		if len(same) > maxCommands && (last || len(same) == topic.PartitionCounts[model.OfflinePartition]) {
+			plan = then(plan, c.requestUnclean(same, option("--topic", topic.Name))).noting(widens)
+		} else {
+			plan = then(plan, c.requestUnclean(same, partitionOptions(same...)))
+		}
+	}
+	return plan
+}
+
+// givingUp is the price of an unclean election. The only replica of a partition has all that there is.
+func (c *Checker) givingUp(list []model.TopicPartition) (plan Plan) {
+	for _, tp := range list {
+		p := c.view.Partition(tp)
+		if !c.inSyncIsUp(tp) && len(model.Distinct(slices.Concat(p.Assignment.Replicas, p.ISR()))) > 1 {
+			plan.loses = append(plan.loses, tp)
+			plan.caveat = cmp.Or(plan.caveat, c.unaskedLogs(tp))
+		}
+	}
+	return plan
+}
+
+// allowUncleanOnce works on every release. The request for an unclean election came with Kafka 2.4, and
+// a controller older than 2.1 does not notice the setting by itself.
+// Kafka 2.1: KafkaController.TopicUncleanLeaderElectionEnable.
+func (c *Checker) allowUncleanOnce(topics []string) Plan {
+	topics = slices.DeleteFunc(topics, c.unclean)
+	undo := c.configureAll(AllowUnclean, topics, model.UncleanSetting, "false")
+	for i := range undo.actions {
+		for j := range undo.actions[i].changes {
+			undo.actions[i].changes[j].Do = znodeSet // the znode exists by then
+		}
+	}
+	return then(c.configureAll(AllowUnclean, topics, model.UncleanSetting, "true"), moveController().adding(" and wait until it has elected leaders"), undo)
+}
+
+// unaskedLogs is the caveat of an unclean election that has several candidates.
+func (c *Checker) unaskedLogs(tp model.TopicPartition) string {
+	live := c.onlineReplicas(tp)
+	unknown := func(id int32) bool {
+		_, known := c.answers().LogEnd(id, tp)
+		return !known
+	}
+	if len(live) < 2 || !slices.ContainsFunc(live, unknown) {
+		return ""
+	}
+	return "it is not known which of " + brokers(live) + " has the most records"
+}
+
+func (c *Checker) onlineReplicas(tp model.TopicPartition) []int32 {
+	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
+}
+
+// inSyncIsUp tells that a replica could lead without a loss. An unclean election is then never advised.
+func (c *Checker) inSyncIsUp(tp model.TopicPartition) bool {
+	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
+}
+
+// electFurthest makes an unclean election choose the longest log. Kafka takes the first replica that is up,
+// whatever it has. needed is false if no better one is known.
+// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, needed bool) {
+	assigned := c.view.Assignment(tp)
+	if !c.answers().Asked() || assigned.IsBeingReassigned() || c.mayPredate24() {
+		return plan, false
+	}
+	v := c.elected(tp, model.OfflineUncleanStrategy)
+	if v == nil || !v.Unclean {
+		return plan, false
+	}
+	furthest, known := c.znodes.Furthest(tp, v.Leader)
+	best := furthest.Broker
+	if !known || best == v.Leader || c.unfit(best) {
+		return plan, false
+	}
+	order := append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
+	plan = c.givingUp([]model.TopicPartition{tp})
+	plan.actions = []action{{kind: InOrder(ReorderReplicas, ElectUnclean), verb: model.ActionRun,
+		words:   fmt.Sprintf("make broker %d the leader of %s by an unclean election, because it has the most records", best, tp),
+		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), c.bootstrapOption()),
+		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: best, Unclean: true}},
+		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)}}}
+	return plan, true
+}
+
+// electBest is electUnclean, but begins with the partitions whose longest log Kafka would pass over.
+func (c *Checker) electBest(list []model.TopicPartition, last bool) Plan {
+	var steps []Plan
+	var rest []model.TopicPartition
+	for _, tp := range list {
+		if furthest, needed := c.electFurthest(tp); needed && len(steps) < maxCommands {
+			steps = append(steps, furthest)
+		} else {
+			rest = append(rest, tp)
+		}
+	}
+	if rest != nil {
+		steps = append(steps, c.electUnclean(rest, last))
+	}
+	return then(steps...)
+}

@@ -1,0 +1,151 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/engine"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// alterConfig changes the settings of a topic, a broker or all brokers with Kafka's tool. That goes through
+// ZooKeeper before Kafka 2.5, and through a broker from 3.0 on. In between, a topic can be changed either way.
+// Kafka: ConfigCommand.
+func (c *Checker) alterConfig(a action, path string, change ...string) Plan {
+	release := c.release()
+	entity := []string{"brokers", "--entity-name", model.ChildName(path)}
+	byZooKeeper := c.predates24() || release.Lacks(model.IBP_2_5_IV0)
+	switch topic := model.ParsePath(path).Topic; {
+	case topic != "":
+		entity = []string{"topics", "--entity-name", topic}
+		byZooKeeper = byZooKeeper || !release.Has(model.IBP_2_5_IV0) && release.Lacks(model.IBP_3_0_IV0)
+	case path == model.BrokerDefaultConfigPath():
+		entity = []string{"brokers", "--entity-default"}
+	}
+	a.verb = model.ActionRun
+	a.command = command{configsByZooKeeper, slices.Concat([]string{"--alter", "--entity-type"}, entity, change)}
+	if byZooKeeper {
+		return planOf(a)
+	}
+	a.command = command{configsByBroker, append(c.bootstrapOption(), a.command.args...)}
+	if !release.Has(model.IBP_2_5_IV0) {
+		return planOf(a).noting("before Kafka 2.5, give kafka-configs.sh --zookeeper in place of --bootstrap-server")
+	}
+	return planOf(a)
+}
+
+// changedSettings is the content of a topic's config znode after a change.
+func (c *Checker) changedSettings(topic string, removed []string, set map[string]string) []byte {
+	settings := map[string]string{}
+	maps.Copy(settings, c.topicSettings(topic))
+	for _, key := range removed {
+		delete(settings, key)
+	}
+	maps.Copy(settings, set)
+	return model.EncodeConfig(settings)
+}
+
+// removeSettings edits the znode, because a broker would fail at broken settings. These may be all that has
+// prevented an unclean election so far.
+func (c *Checker) removeSettings(topic string, broken []string) Plan {
+	path := model.TopicConfigPath(topic)
+	plan := c.write(removal(broken, path), path, c.changedSettings(topic, broken, nil))
+	if t := c.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (c.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {
+		data := c.changedSettings(topic, broken, map[string]string{model.UncleanSetting: "false"})
+		plan = c.write(removal(broken, path)+", and switch unclean election off there", path, data)
+	}
+	return plan
+}
+
+// configure sets one setting of a topic. Without a broker that is up, it edits the znode.
+func (c *Checker) configure(kind model.RemedyKind, topic, key, value string) Plan {
+	path, data := model.TopicConfigPath(topic), c.changedSettings(topic, nil, map[string]string{key: value})
+	words := fmt.Sprintf("set %s=%s for %s", key, value, topic)
+	if len(c.view.Live()) == 0 && c.lookup(path).Err == "" {
+		return c.write(words, path, data)
+	}
+	a := action{kind: kind, words: words, screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{c.written(path, data)}}
+	return c.alterConfig(a, path, "--add-config", key+"="+value)
+}
+
+// unconfigure removes settings that a topic has. Kafka's tool fails at one that is not there.
+func (c *Checker) unconfigure(kind model.RemedyKind, topic string, keys ...string) Plan {
+	path, data := model.TopicConfigPath(topic), c.changedSettings(topic, keys, nil)
+	a := action{kind: kind, words: fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
+		screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{writing(znodeSet, path, data)}}
+	return c.alterConfig(a, path, "--delete-config", strings.Join(keys, ","))
+}
+
+// configureAll is configure for several topics. If they are many, one command stands for all.
+func (c *Checker) configureAll(kind model.RemedyKind, topics []string, key, value string) Plan {
+	var steps []Plan
+	for _, topic := range topics {
+		steps = append(steps, c.configure(kind, topic, key, value))
+	}
+	all := then(steps...)
+	if len(topics) <= maxCommands {
+		return all
+	}
+	a := action{kind: kind, verb: model.ActionOther, screen: all.screenCommands(), changes: all.Changes(),
+		words: fmt.Sprintf("set %s=%s for each of %d topics: %s", key, value, len(topics), model.FirstOf(topics, FewLines, ", "))}
+	if len(c.view.Live()) == 0 {
+		return planOf(a).adding(" (in their znodes below %s)", model.ConfigTopicsPath)
+	}
+	return c.alterConfig(a, model.TopicConfigPath(placeholder), "--add-config", key+"="+value)
+}
+
+// disableUnclean keeps the controller from electing replicas of these topics that are not in sync. For a few topics it
+// does so even if it is only not known whether the controller would.
+func (c *Checker) disableUnclean(topics []string) Plan {
+	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { // removeSettings does it for these
+		return c.fatalSettings(topic).certainty == engine.Certainly && c.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
+	})
+	if len(topics) <= FewLines && len(c.view.Live()) > 0 {
+		return c.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
+	}
+	return c.ruleOutUnclean(topics)
+}
+
+// ruleOutUnclean switches unclean election off where it is known to be on, and asks the operator to check the rest.
+func (c *Checker) ruleOutUnclean(topics []string) Plan {
+	on := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !c.unclean(topic) })
+	plan := c.configureAll(DisableUnclean, on, model.UncleanSetting, "false")
+	if unknown := slices.DeleteFunc(slices.Clone(topics), c.unclean); len(unknown) > 0 {
+		plan = then(plan, planOf(action{kind: DisableUnclean, verb: model.ActionLook,
+			words:   "make sure that " + model.UncleanSetting + " is false on the brokers, or what follows can lose records (--properties tells kstate)",
+			changes: c.configureAll(DisableUnclean, unknown, model.UncleanSetting, "false").Changes()}))
+	}
+	return plan
+}
+
+// lowerMinISR lets a topic take writes with the replicas that are in sync.
+func (c *Checker) lowerMinISR(topic string, n int) Plan {
+	return c.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).costing(model.HarmsWrites, "fewer copies then protect new records").asRetreat()
+}
+
+// removeLimits lets followers catch up. They never do while more is produced than the limits allow.
+func (c *Checker) removeLimits(limits []limit, followers ...int32) Plan {
+	var steps []Plan
+	for i, l := range limits {
+		if slices.ContainsFunc(limits[:i], func(other limit) bool { return other.path == l.path && other.side == l.side }) {
+			continue
+		}
+		whose := fmt.Sprintf("broker %d", l.broker)
+		if l.path == model.BrokerDefaultConfigPath() {
+			whose = "all brokers"
+		}
+		a := action{kind: RemoveThrottle, words: fmt.Sprintf("remove the %s limit of %s", l.side, whose), changes: onEach(followers, replicasCatchUp)}
+		steps = append(steps, c.alterConfig(a, l.path, "--delete-config", l.key()))
+	}
+	return then(steps...)
+}
+
+// mayBeUnclean tells that unclean election is on for a topic, or that this is not known.
+func (c *Checker) mayBeUnclean(topic string) bool {
+	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
+	return model.IsOn(setting.Value) || setting.Lack != nil
+}

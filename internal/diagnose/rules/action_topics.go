@@ -1,0 +1,96 @@
+package rules
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// reassign moves a partition: by a request, or by the znode if the controller may be older than Kafka 2.4.
+func (c *Checker) reassign(kind model.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
+	a := action{kind: kind, verb: model.ActionRun, words: words, screen: []model.Command{model.Reassign{TopicPartition: tp, Target: target}},
+		command: kstate("reassign", partitionOptions(tp), option("--replicas", model.JoinIDs(target)))}
+	if c.predates24() || c.mayPredate24() && !c.view.Partition(tp).Reassigning {
+		request := model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: target}})
+		a.changes = []model.Change{writing(znodeCreated, model.ReassignPartitionsPath, request)}
+		return planOf(a)
+	}
+	a.command.args = append(a.command.args, c.bootstrapOption()...)
+	a.changes = []model.Change{reassignRequest(tp, target)}
+	return planOf(a)
+}
+
+// mayPredate24 tells that the brokers are old, and not known to have the requests and tools of Kafka 2.4.
+func (c *Checker) mayPredate24() bool {
+	return c.predates24() || !c.release().Has(model.IBP_2_4_IV0) && c.release().Lacks(model.IBP_3_0_IV0)
+}
+
+// reassignRequest cancels the move if there is no target.
+func reassignRequest(tp model.TopicPartition, target []int32) model.Change {
+	targets, _ := json.Marshal(map[string][]int32{tp.String(): target})
+	return model.Change{Do: "reassign", Partitions: targets}
+}
+
+func (c *Checker) cancelMove(tp model.TopicPartition) Plan {
+	return planOf(action{kind: CancelMove, verb: model.ActionRun,
+		words:   fmt.Sprintf("cancel the move, which leaves %s on %s", tp, brokers(c.view.Assignment(tp).Origin())),
+		command: kstate("reassign --cancel", partitionOptions(tp), c.bootstrapOption()),
+		screen:  []model.Command{model.Reassign{TopicPartition: tp, Cancel: true}},
+		changes: []model.Change{reassignRequest(tp, nil)}}).asRetreat()
+}
+
+// cancelDeletion writes what its command writes.
+func (c *Checker) cancelDeletion(topics ...string) (plan Plan) {
+	a := action{kind: CancelDeletion, verb: model.ActionRun, words: "cancel the deletion of " + strings.Join(topics, " and "), command: kstate("topics delete --cancel")}
+	for _, topic := range topics {
+		a.command.args = append(a.command.args, "--topic", topic)
+		for n, p := range c.view.Topic(topic).Partitions() {
+			if p.Leadership == nil {
+				continue
+			}
+			l, tp := *p.Leadership, model.TP(topic, n)
+			switch isr, begun := state.KeptISR(&l.LeaderAndIsr, p.Assignment.Replicas, c.view.Live()); {
+			case !begun:
+			case len(isr) == 0:
+				plan.loses = append(plan.loses, tp)
+			default:
+				l.ISR = isr
+				plan.caveat = "the deletion has begun: only the brokers that are down may still have its records"
+				a.changes = append(a.changes, writing(znodeSet, model.TopicPartitionStatePath(tp), model.EncodePartitionState(l)))
+			}
+		}
+		a.changes = append(a.changes, model.Change{Do: znodeDeleted, Path: model.DeleteTopicPath(topic)})
+		a.screen = append(a.screen, model.CancelDeletion{Topic: topic})
+	}
+	if c.status().Status != model.ControllerAbsent {
+		a.changes = append(a.changes, moveController().Changes()...)
+	}
+	plan.actions = []action{a}
+	return plan
+}
+
+// recreate deletes a topic as Kafka does, and creates it with the same replicas and settings.
+func (c *Checker) recreate(topic string) Plan {
+	assignment := model.TopicAssignment{Version: 3}
+	var replicas, configs []string
+	for n, p := range c.view.Topic(topic).Partitions() {
+		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: p.Assignment.Replicas}})
+		replicas = append(replicas, strings.ReplaceAll(model.JoinIDs(p.Assignment.Replicas), ",", ":"))
+	}
+	settings := c.topicSettings(topic)
+	for _, key := range sorted(settings) {
+		configs = append(configs, "--config", key+"="+settings[key])
+	}
+	remove := action{kind: RecreateTopic, verb: model.ActionRun, words: "delete the topic " + topic, command: kstate("topics delete", option("--topic", topic)),
+		changes: []model.Change{{Do: znodeCreated, Path: model.DeleteTopicPath(topic)}}}
+	create := action{kind: RecreateTopic, verb: model.ActionRun, words: "create it again",
+		command: kstate("topics create", option("--topic", topic), option("--replica-assignment", strings.Join(replicas, ",")), configs),
+		changes: []model.Change{
+			writing(znodeCreated, model.TopicConfigPath(topic), model.EncodeConfig(settings)),
+			writing(znodeCreated, model.TopicPath(topic), model.EncodeTopic(assignment)),
+		}}
+	return Plan{actions: []action{remove, create}}
+}

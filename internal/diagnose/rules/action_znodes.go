@@ -1,0 +1,133 @@
+package rules
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// The steps of a copy that happen to a znode.
+const (
+	znodeCreated = "create"
+	znodeSet     = "set"
+	znodeDeleted = "delete"
+)
+
+// maxDataShown is how many bytes of a znode's new value a command may have. Nobody checks more.
+const maxDataShown = 2000
+
+func writing(step, path string, data []byte) model.Change {
+	return model.Change{Do: step, Path: path, Data: new(string(data))}
+}
+
+// written is the change that gives a znode new data, whether it exists or not.
+func (c *Checker) written(path string, data []byte) model.Change {
+	if c.lookup(path).Exists {
+		return writing(znodeSet, path, data)
+	}
+	return writing(znodeCreated, path, data)
+}
+
+// versioned is a command that fails if the znode has changed since kstate read it. The shell of Kafka before 2.4
+// takes the version last, and calls deleteall rmr. Up to Kafka 2.8, it still runs such commands.
+func (c *Checker) versioned(verb, path string, data ...string) command {
+	args := append([]string{verb, path}, data...)
+	switch version := c.lookup(path).Version; {
+	case version == nil:
+	case c.mayPredate24():
+		args = append(args, fmt.Sprint(*version))
+	default:
+		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
+	}
+	return command{zookeeperShell, args}
+}
+
+func saveValue(path string) Plan {
+	return planOf(action{verb: model.ActionLook, words: "save the old value", preparatory: true, command: command{zookeeperShell, []string{"get", path}}})
+}
+
+// write gives a znode new data. If that is nil, only the operator knows it.
+func (c *Checker) write(words, path string, data []byte) Plan {
+	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path}
+	shown := placeholder
+	if data != nil {
+		a.screen = []model.Command{model.WriteZnode{Path: path, Data: data}}
+		a.changes = []model.Change{c.written(path, data)}
+		if len(data) <= maxDataShown {
+			shown = string(data)
+		}
+	}
+	if !c.lookup(path).Exists {
+		a.command = command{zookeeperShell, []string{"create", path, shown}}
+		return planOf(a)
+	}
+	a.command = c.versioned("set", path, shown)
+	return then(saveValue(path), planOf(a))
+}
+
+// remove deletes znodes with all that is below them.
+func (c *Checker) remove(paths ...string) Plan {
+	var steps []Plan
+	for _, path := range paths {
+		a := action{kind: EditZnode, verb: model.ActionRun, words: "delete " + path, path: path, command: c.versioned("delete", path),
+			changes: []model.Change{{Do: znodeDeleted, Path: path}}}
+		subtree := c.subtree(path)
+		for _, below := range slices.Backward(subtree) {
+			a.screen = append(a.screen, model.WriteZnode{Path: below, Delete: true})
+		}
+		switch {
+		case len(subtree) <= 1:
+		case c.mayPredate24():
+			a.command.args = []string{"rmr", path}
+		default:
+			a.command.args = []string{"deleteall", path}
+		}
+		saved := path
+		if model.ParsePath(path).Kind == model.TopicPartitionZnode && len(subtree) > 1 { // only its state has a value
+			saved = subtree[1]
+		}
+		steps = append(steps, saveValue(saved), planOf(a))
+	}
+	return then(steps...)
+}
+
+// subtree lists the paths of a znode and of all below it, parents first.
+func (c *Checker) subtree(path string) (paths []string) {
+	if c.facts.Snapshot == nil {
+		return []string{path}
+	}
+	for z := range c.facts.Snapshot.Below(path) {
+		paths = append(paths, z.Path)
+	}
+	return paths
+}
+
+// rewrite changes the assignment of a topic in its znode. That keeps its version of the format, and the fields
+// that other distributions of Kafka add.
+func (c *Checker) rewrite(words, topic string, change func(n int32, a *model.ReplicaAssignment)) Plan {
+	path := model.TopicPath(topic)
+	var fields, changed map[string]json.RawMessage
+	if c.facts.Snapshot == nil || json.Unmarshal(c.facts.Snapshot.Znodes.Znode(path).Data, &fields) != nil {
+		return c.write(words, path, nil)
+	}
+	var assignment model.TopicAssignment
+	for n, p := range c.view.Topic(topic).Partitions() {
+		a := *p.Assignment
+		change(n, &a)
+		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: a})
+	}
+	_ = json.Unmarshal(model.EncodeTopic(assignment), &changed) // it is JSON
+	for name, value := range changed {
+		if fields[name] != nil && name != "version" {
+			fields[name] = value
+		}
+	}
+	data, _ := json.Marshal(fields)
+	return c.write(words, path, data)
+}
+
+func createParent(path string) Plan {
+	return planOf(action{kind: EditZnode, verb: model.ActionRun, words: "create " + path, preparatory: true, command: command{zookeeperShell, []string{"create", path, ""}}})
+}

@@ -1,0 +1,74 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// NamePartitions names a few partitions, and counts many by topic, the largest share first.
+func NamePartitions(list []model.TopicPartition) string {
+	if len(list) <= FewLines+1 {
+		return model.FirstOf(list, len(list), ", ")
+	}
+	if topics := topicsOf(list); len(topics) == 1 {
+		return fmt.Sprintf("%d partitions of %s", len(list), topics[0])
+	}
+	return fmt.Sprintf("%d partitions (%s)", len(list), countByTopic(list, FewLines))
+}
+
+// countByTopic names at most n topics.
+func countByTopic(list []model.TopicPartition, n int) string {
+	groups := groupByTopic(list)
+	slices.SortStableFunc(groups, func(a, b []model.TopicPartition) int { return len(b) - len(a) })
+	var shares []string
+	left := len(list)
+	for _, same := range term.First(groups, n) {
+		shares = append(shares, byNumber(same, same[0].String(), fmt.Sprintf("%d of %s", len(same), same[0].Topic)))
+		left -= len(same)
+	}
+	if left > 0 {
+		shares = append(shares, fmt.Sprintf("and %d in %s", left, model.Plural(len(groups)-n, "more topic")))
+	}
+	return strings.Join(shares, ", ")
+}
+
+// groupByTopic keeps the order in which the topics first occur.
+func groupByTopic(list []model.TopicPartition) (groups [][]model.TopicPartition) {
+	at := map[string]int{}
+	for _, tp := range list {
+		i, seen := at[tp.Topic]
+		if !seen {
+			i = len(groups)
+			at[tp.Topic] = i
+			groups = append(groups, nil)
+		}
+		groups[i] = append(groups[i], tp)
+	}
+	return groups
+}
+
+// topicsOf is sorted.
+func topicsOf(list []model.TopicPartition) []string {
+	topics := map[string]bool{}
+	for _, tp := range list {
+		topics[tp.Topic] = true
+	}
+	return sorted(topics)
+}
+
+func partitionNames(list []model.TopicPartition) []string {
+	names := make([]string, len(list))
+	for i, tp := range list {
+		names[i] = tp.String()
+	}
+	return names
+}
+
+// naming is for a finding about several partitions.
+func naming(list []model.TopicPartition) *model.Reported {
+	return &model.Reported{Partitions: partitionNames(list)}
+}

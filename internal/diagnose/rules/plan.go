@@ -1,0 +1,252 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// An action is one thing that an operator does, in all its forms. The constructors in the files action_*.go
+// derive these from the same arguments, so that what is tried is what is printed.
+type action struct {
+	kind    model.RemedyKind // empty if there are only words
+	verb    model.ActionKind
+	words   string
+	brokers []int32
+	path    string // of the znode that it edits
+	command command
+	screen  []model.Command // nil if the dashboard can't do it
+	changes []model.Change  // the same way as the command, by a znode or a request; nil if no copy can try it
+	// preparatory tells that it belongs to the next action, so that the plan's one sentence leaves it out.
+	preparatory bool
+}
+
+// onlyLooks tells that the action changes nothing.
+func (a *action) onlyLooks() bool { return a.verb == model.ActionLook && a.changes == nil }
+
+// Plan is a remedy before it has been judged: actions in their order, and the case that they are for.
+// Its methods return changed copies.
+type Plan struct {
+	actions []action
+
+	condition string // in words, beginning with "if"
+	trailing  string // a shorter form that follows the words, as long as there is only one action
+	facts     []model.Condition
+	Else      *Plan // for the cases in which the condition does not hold
+
+	// What it costs whatever a copy shows. The judge adds to that.
+	loses  []model.TopicPartition
+	harm   model.Harm
+	price  string
+	caveat string
+
+	retreat, implied bool // see model.Remedy
+	untriable        bool // a copy would carry it out, and prove nothing
+}
+
+func planOf(a action) Plan { return Plan{actions: []action{a}} }
+
+// byHand is for what only a person can do.
+func byHand(format string, args ...any) Plan {
+	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...)})
+}
+
+func look(format string, args ...any) Plan {
+	return planOf(action{verb: model.ActionLook, words: fmt.Sprintf(format, args...)})
+}
+
+func wait(words string) Plan { return planOf(action{verb: model.ActionWait, words: words}) }
+
+// then does one thing after the other. The conditions and prices of the parts are those of the whole.
+func then(parts ...Plan) (out Plan) {
+	for i := range parts {
+		p := &parts[i]
+		out.actions = append(out.actions, p.actions...)
+		out.condition = joinDistinct(out.condition, ", and ", p.condition)
+		out.trailing = cmp.Or(out.trailing, p.trailing)
+		out.facts = append(out.facts, p.facts...)
+		out.Else = cmp.Or(out.Else, p.Else)
+		out.loses = append(out.loses, p.loses...)
+		out.harm = max(out.harm, p.harm)
+		out.price = joinDistinct(out.price, "; ", p.price)
+		out.caveat = joinDistinct(out.caveat, "; ", p.caveat)
+		out.retreat = out.retreat || p.retreat
+		out.implied = out.implied || p.implied
+		out.untriable = out.untriable || p.untriable
+	}
+	return out
+}
+
+func joinDistinct(text, separator, more string) string {
+	if text == "" || strings.Contains(text, more) {
+		return cmp.Or(text, more)
+	}
+	return text + separator + more
+}
+
+// when limits the plan to a case. Without facts, only a person can tell whether that holds.
+func (p Plan) when(condition string, facts ...model.Condition) Plan {
+	if facts == nil {
+		facts = []model.Condition{{Fact: model.FactOther}}
+	}
+	return then(Plan{condition: condition, facts: facts}, p)
+}
+
+func factsAbout(fact model.ConditionFact, ids ...int32) (list []model.Condition) {
+	for _, id := range ids {
+		list = append(list, model.Condition{Fact: fact, Broker: &id})
+	}
+	return list
+}
+
+// firstCase chains plans, of which the first applies whose condition holds.
+func firstCase(cases ...Plan) Plan {
+	first := cases[0]
+	if len(cases) > 1 {
+		first.Else = new(firstCase(cases[1:]...))
+	}
+	return first
+}
+
+// adding continues the words of the last action.
+func (p Plan) adding(format string, args ...any) Plan {
+	p.actions = slices.Clone(p.actions)
+	p.actions[len(p.actions)-1].words += fmt.Sprintf(format, args...)
+	return p
+}
+
+func (p Plan) noting(caveat string) Plan { return then(p, Plan{caveat: caveat}) }
+
+func (p Plan) costing(harm model.Harm, price string) Plan {
+	return then(p, Plan{harm: harm, price: price})
+}
+
+func (p Plan) asRetreat() Plan { return then(p, Plan{retreat: true}) }
+
+func (p Plan) withoutTrial() Plan { return then(p, Plan{untriable: true}) }
+
+// Triable tells whether a copy can carry out all of the plan.
+func (p Plan) Triable() bool {
+	triable := false
+	for i := range p.actions {
+		a := &p.actions[i]
+		if a.changes == nil && !a.onlyLooks() {
+			return false
+		}
+		triable = triable || a.changes != nil
+	}
+	return triable && !p.untriable
+}
+
+// Changes are what the plan does to a copy.
+func (p Plan) Changes() (list []model.Change) {
+	for i := range p.actions {
+		list = append(list, p.actions[i].changes...)
+	}
+	return list
+}
+
+// Has tells whether one of the actions is of one of these kinds.
+func (p Plan) Has(kinds ...model.RemedyKind) bool {
+	return slices.ContainsFunc(p.actions, func(a action) bool { return slices.Contains(kinds, a.kind) })
+}
+
+func (p Plan) edits(path string) bool {
+	return slices.ContainsFunc(p.actions, func(a action) bool { return a.kind == EditZnode && a.path == path })
+}
+
+// Brokers are those to which the plan does one of these things.
+func (p Plan) Brokers(verbs ...model.ActionKind) (ids []int32) {
+	for i := range p.actions {
+		if slices.Contains(verbs, p.actions[i].verb) {
+			ids = append(ids, p.actions[i].brokers...)
+		}
+	}
+	return ids
+}
+
+// StartsBrokers also counts a restart.
+func (p Plan) StartsBrokers() bool {
+	return p.Has(StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs)
+}
+
+// Loses lists the partitions of which the plan gives up records on purpose.
+func (p Plan) Loses() []model.TopicPartition { return p.loses }
+
+// Kind is that of all actions that change something.
+func (p Plan) Kind() model.RemedyKind {
+	var kinds []model.RemedyKind
+	for i := range p.actions {
+		if a := &p.actions[i]; !a.onlyLooks() {
+			kinds = append(kinds, a.kind)
+		}
+	}
+	return InOrder(kinds...)
+}
+
+// Words is the plan in one sentence. The same plan has the same words everywhere, so that a text gives it once.
+func (p Plan) Words() string {
+	var steps []string
+	for i := range p.actions {
+		if a := &p.actions[i]; !a.preparatory {
+			steps = append(steps, a.words)
+		}
+	}
+	words := strings.Join(steps, ", then ")
+	switch {
+	case p.endsInCondition():
+		return words + " " + p.trailing
+	case p.condition != "":
+		return p.condition + ", " + words
+	}
+	return words
+}
+
+func (p Plan) endsInCondition() bool { return p.trailing != "" && len(p.actions) == 1 }
+
+// Remedy is the plan for people and programs, as far as it is known without a trial.
+func (p Plan) Remedy(to Target) model.Remedy {
+	r := model.Remedy{Kind: p.Kind(), Do: p.Words(), If: p.condition, When: p.facts, Act: p.screenCommands(),
+		Harm: p.harm, Price: p.price, Caveat: p.caveat, Retreat: p.retreat, Implied: p.implied}
+	for i := range p.actions {
+		r.Order = append(r.Order, p.actions[i].step(to))
+	}
+	if p.endsInCondition() {
+		r.If, r.Order[0].Do = "", r.Do
+	}
+	if p.actions[0].command.program == kstateProgram {
+		r.Command = r.Order[0].Command
+	}
+	return r
+}
+
+// screenCommands is nil unless the dashboard can do all of the plan.
+func (p Plan) screenCommands() (list []model.Command) {
+	for i := range p.actions {
+		a := &p.actions[i]
+		if a.screen == nil && !a.onlyLooks() {
+			return nil
+		}
+		list = append(list, a.screen...)
+	}
+	return list
+}
+
+func (a *action) step(to Target) model.Action {
+	step := model.Action{Do: a.words, Kind: a.verb, Command: a.command.line(to)}
+	if a.brokers != nil {
+		step.Operands = &model.Operands{Brokers: a.brokers}
+	}
+	if a.verb != model.ActionRun {
+		return step
+	}
+	if argv, complete := a.command.argv(to); complete {
+		step.Operands = &model.Operands{Argv: argv}
+	} else {
+		step.Kind = model.ActionOther
+	}
+	return step
+}
