@@ -113,6 +113,15 @@ func noFix(d *dashboard) string {
 	return "nothing to fix"
 }
 
+// fixTitle cuts a long remedy after its first step. The dialog has them all.
+func fixTitle(r *model.Remedy) string {
+	const long = 120
+	if first, _, several := strings.Cut(r.Do, ", then "); several && len(r.Do) > long {
+		return fmt.Sprintf("%s, … (%d steps)", first, len(r.Order))
+	}
+	return r.Do
+}
+
 // fixCost says what a remedy loses, and how far it helps.
 func fixCost(x *model.Fix, c *model.Concern) span {
 	switch {
@@ -147,21 +156,17 @@ func newFix(d *dashboard) dialog {
 	for i := range c.Fix {
 		x := &c.Fix[i]
 		cost := fixCost(x, c)
-		item := menuItem{text: x.Do, note: cost.text, noteStyle: cost.st}
+		item := menuItem{text: fixTitle(&x.Remedy), note: cost.text, noteStyle: cost.st}
 		more := func(st style, text string) {
 			if text != "" {
 				item.more = append(item.more, line{{st, text}})
 			}
 		}
-		more(plain, x.Price)
-		more(plain, x.Caveat)
-		for _, a := range x.Actions() {
-			more(faint, a.CommandLine(flags))
+		for _, l := range (&model.RemedyWriter{Flags: flags}).Details(&x.Remedy) {
+			more(remedyStyle(&l), l.Text)
 		}
-		if other := x.Else; other != nil && other.Worst() >= model.LosesRecords {
-			more(warn, "But "+other.Do+". That loses records; w has the details.")
-		} else if other != nil {
-			more(plain, "But "+other.Do+"; w has the details.")
+		if other := x.Else; other != nil {
+			more(warn, "But not "+cmp.Or(other.If, "in every case")+": w has the other cases.")
 		}
 		if why := cannotAct(d, x.Act); why != "" {
 			more(warn, why)
@@ -173,6 +178,17 @@ func newFix(d *dashboard) dialog {
 		m.items = append(m.items, item)
 	}
 	return m
+}
+
+// remedyStyle sets off what a remedy costs.
+func remedyStyle(l *model.ExplanationLine) style {
+	switch l.Parts.Remedy[0].Kind {
+	case model.RemedyPrice:
+		return bad
+	case model.RemedyCommand:
+		return faint
+	}
+	return plain
 }
 
 // cannotAct says why this mode can't give the commands of a remedy; empty if it can.
@@ -227,10 +243,14 @@ func clusterFlags(f *model.Frame) string {
 	return " --zookeeper " + cmp.Or(f.Address, f.Source)
 }
 
-// commandLine is the remedy for a shell; empty if it has no command.
+// commandLine is the remedy for a shell; empty unless it begins with kstate, and each step has a command.
 func commandLine(f *model.Frame, r *model.Remedy) string {
-	if r.Command == "" {
-		return ""
+	var lines []string
+	for _, a := range r.Actions() {
+		if r.Command == "" || a.Command == "" {
+			return ""
+		}
+		lines = append(lines, a.CommandLine(clusterFlags(f)))
 	}
-	return model.Action{Command: r.Command}.CommandLine(clusterFlags(f))
+	return strings.Join(lines, " && ")
 }

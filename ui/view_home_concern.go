@@ -58,7 +58,7 @@ func (b *concernBlock) details() []line {
 	switch {
 	case len(b.Fix) > 0:
 		x := &b.Fix[0]
-		l = line{margin, {keyName, "f "}, {strong, x.Do + "  "}, fixCost(x, b.Concern)}
+		l = line{margin, {keyName, "f "}, {strong, fixTitle(&x.Remedy) + "  "}, fixCost(x, b.Concern)}
 	case b.frame.Attention.Trying:
 		l = line{margin, {faint, "testing fixes …"}}
 	}

@@ -37,6 +37,9 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 	var out []line
 	for _, l := range withFlags(e, f).Lines(causesShown) {
 		st := whyStyle(l.Kind, e)
+		if l.Kind == model.ResumesLine && l.Parts.Remedy[0].Kind == model.RemedyPrice {
+			st = bad
+		}
 		if l.Kind == model.TableLine || l.Kind == model.HeadingLine {
 			out = append(out, line{{st, l.Text}})
 			continue

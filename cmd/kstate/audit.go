@@ -22,7 +22,7 @@ func auditCommand() *cobra.Command {
 		Short: "List everything that is wrong, worst first",
 		Long: `What follows from one cause is listed below it: a broker that is down, and the partitions, deletions and moves that wait for it.
 
-Each remedy was tried on a copy in memory, and is called a fix if its kind is tested on real brokers (docs/remedies.md). docs/findings.md explains the kinds of findings, and kstate why says more about one topic, partition or broker.
+A "Fix" has helped on a copy in memory, and its kind is tested on real brokers; a "Try" lacks one of the two. With --json, "advice" has the remedies in a form that a program can follow (docs/remedies.md). docs/findings.md explains the kinds of findings, and kstate why says more about one topic, partition or broker.
 
 Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or the topics could not be listed, nothing is wrong but a znode could not be read, what ZooKeeper shows may be old, or a broker could not be asked.`,
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
@@ -52,13 +52,14 @@ func runAudit(inv *invocation) error {
 		fmt.Fprintln(inv.console.out, rules.Size(a.Cluster))
 		return inv.uncertain(inv.unsure[0])
 	}
+	a.Target = commandTarget(inv, from, a.Snapshot.Brokers)
 	trying := a.CountTries(inv.ctx)
 	a.AddRemedies(a.Findings)
 	trying.End()
 	if inv.has("json") {
-		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings)
+		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings, rules.Advice(a.Findings))
 	} else {
-		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.limit(terminalNames, defaultNames), commandFlags(inv, from, a.Snapshot.Brokers))
+		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.limit(terminalNames, defaultNames), a.Target)
 	}
 	if err == nil {
 		err = source.Doubtful(from.String(), a.Cluster)

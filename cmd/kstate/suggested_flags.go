@@ -10,19 +10,27 @@ import (
 	"kstate/model"
 )
 
-// commandFlags lead the commands that an answer suggests to the cluster that it is about.
-func commandFlags(inv *invocation, from source.Source, answers state.BrokerAnswers) rules.CommandFlags {
-	flags := rules.CommandFlags{Live: clusterFlags(inv, from) + askingArguments(inv, answers)}
+// commandTarget leads the commands that an answer suggests to the cluster that it is about.
+func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnswers) rules.Target {
+	to := rules.Target{Flags: clusterFlags(inv, from) + askingArguments(inv, answers)}
 	if saved := savedArguments(inv); saved != "" {
-		flags.Why = saved + settingsArguments(inv)
+		to.WhyFlags = saved + settingsArguments(inv)
 	}
-	return flags
+	if _, live := from.(source.Live); live {
+		to.ZooKeeper = from.String()
+		to.ZooKeeperTLS = inv.text("zk-tls-config-file")
+		to.CommandConfig = inv.text("command-config")
+	}
+	return to
 }
 
 // savedArguments repeat the files that the cluster was read from; empty for a live one.
 func savedArguments(inv *invocation) (flags string) {
 	for _, name := range []string{"tree", "zookeeper-data", "chroot", "at"} {
 		for _, value := range inv.given[name] {
+			if value == "-" { // standard input can't be read again
+				value = "..."
+			}
 			flags += " --" + name + " " + model.QuoteTopic(value)
 		}
 	}
@@ -77,7 +85,7 @@ func zookeeperLogin(inv *invocation) (flags string) {
 		}
 		for _, value := range inv.given[name] {
 			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
-				value = "USER:PASSWORD"
+				value = rules.LoginPlaceholder
 			}
 			flags += " --" + name + " " + model.QuoteTopic(value)
 		}

@@ -135,15 +135,12 @@ func why(inv *invocation, kind model.SubjectKind) error {
 		return err
 	}
 	src := &readCluster{survey: a.Cluster, name: from.String(), stderr: inv.console.err}
+	a.Target = commandTarget(inv, from, f.Brokers)
 	trying := a.CountTries(inv.ctx)
 	e, explainErr := a.Explain(subject)
-	if explainErr == nil && inv.has("json") {
-		a.AddRemedies(e.Problems)
-	}
 	trying.End()
 	if explainErr == nil {
-		flags := commandFlags(inv, from, f.Brokers)
-		e.Flags, e.WhyFlags = flags.Live, flags.Why
+		e.Flags, e.WhyFlags = a.Target.Flags, a.Target.WhyFlags
 		if inv.has("json") {
 			err = rules.WriteJSON(inv.console.out, e)
 		} else {

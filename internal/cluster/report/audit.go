@@ -20,7 +20,7 @@ type auditTopic struct {
 
 // WriteAudit writes what `kstate audit --json` prints: the controller, the live brokers, the
 // topics by name, the partitions by name, and the findings.
-func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding) error {
+func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice []model.Remedy) error {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
 	o.text("{")
 	o.field("controller", describeController(s.Controller()))
@@ -50,6 +50,12 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding) error {
 		for i := range findings {
 			next()
 			o.bytes(jsonText(&findings[i]))
+		}
+	})
+	o.list("advice", func(next func()) {
+		for i := range advice {
+			next()
+			o.bytes(jsonText(&advice[i]))
 		}
 	})
 	o.text("}\n")

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/diagnose/audit"
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/progress"
 )
 
@@ -37,7 +38,7 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 		trying := a.CountTries(ctx)
 		a.AddRemedies(a.Findings)
 		trying.End()
-		return report.WriteAudit(w, a.Cluster, a.Findings)
+		return report.WriteAudit(w, a.Cluster, a.Findings, rules.Advice(a.Findings))
 	}
 	var err error
 	if opt.Past != nil {

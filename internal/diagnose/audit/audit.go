@@ -15,6 +15,7 @@ import (
 type Audit struct {
 	Snapshot *state.Snapshot
 	Cluster  *state.Cluster // what follows from it
+	Target   rules.Target   // for the commands of remedies
 
 	blockers []state.ZnodeError
 	checker  *rules.Checker
@@ -61,7 +62,7 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 		}
 		return 0
 	}
-	facts := rules.Facts{Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written}
+	facts := rules.Facts{Snapshot: snap, Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written}
 	return &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, maxPartitions: maxTried, checker: rules.OfCluster(cluster).With(facts)}
 }
 

@@ -3,7 +3,7 @@
 // in which order its steps come, and what it costs.
 //
 //   - Audit.Check and AddRemedies: kstate audit.
-//   - Audit.Explain: kstate why. TryAdvice is for an explanation from a controller's memory.
+//   - Audit.Explain: kstate why. It shows the remedies of the same findings.
 //   - Result.IfDown: kstate check --if-down.
 //   - Monitor: the findings of the screen, kept up to date while the cluster changes.
 //

@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-const maxNamed = 10 // partitions that a price names
+const maxNamed = 10 // partitions in Remedy.Loses
 
 // harm is what steps cost the cluster, now or after the next change of the controller.
 type harm struct {
@@ -21,6 +21,9 @@ type harm struct {
 	stranded []model.TopicPartition // have a follower that can't catch up
 	refusing []model.TopicPartition // refuse producers with acks=all
 	alone    []model.TopicPartition // are left with one replica in sync, and nobody knows how many they need
+
+	perhaps    []whatif.Loss // further losses, unless the assumption is right
+	assumption state.Assumption
 }
 
 func harmOf(d *whatif.Difference, before *model.View) harm {
@@ -43,70 +46,77 @@ func keep[T any](list []T, wanted func(T) bool) (out []T) {
 	return out
 }
 
-// to is the harm to one partition.
-func (h *harm) to(tp model.TopicPartition) harm {
-	same := func(other model.TopicPartition) bool { return other == tp }
-	return harm{
-		losses:   keep(h.losses, func(l whatif.Loss) bool { return l.TopicPartition == tp }),
-		hidden:   keep(h.hidden, func(d whatif.Defiance) bool { return d.TopicPartition == tp }),
-		stranded: keep(h.stranded, same),
-		refusing: keep(h.refusing, same),
-		alone:    keep(h.alone, same),
-	}
-}
-
 // less compares by the worst first.
 func (h *harm) less(other *harm) bool { return slices.Compare(h.counts(), other.counts()) < 0 }
 
 func (h *harm) counts() []int {
 	emptied := keep(h.losses, func(l whatif.Loss) bool { return l.All })
-	return []int{len(h.erased), len(emptied), len(h.losses), len(h.hidden), len(h.refusing), len(h.alone)}
+	return []int{len(h.erased), len(emptied), len(h.losses), len(h.perhaps), len(h.hidden), len(h.refusing), len(h.alone)}
 }
 
-// price writes the harm into a remedy. That may name losses already, which a copy of some topics can't show.
-func (h *harm) price(r *model.Remedy) {
+// addPerhaps notes the losses of a trial in which an assumption was wrong.
+func (h *harm) addPerhaps(losses []whatif.Loss, assumption state.Assumption) {
+	if more := lossesWithout(losses, partitionsOf(h.losses)); more != nil {
+		h.perhaps, h.assumption = append(h.perhaps, more...), assumption
+	}
+}
+
+// needless is an error if a broker that the plan starts empty makes others delete their records.
+func (h *harm) needless(p rules.Plan) error {
+	empty, intended := p.Brokers(model.ActionStartEmpty), setOf(p.Loses())
+	for _, loss := range h.losses {
+		if empty != nil && loss.All && (!intended[loss.TopicPartition] || len(model.Without(loss.On, empty)) > 0) {
+			return fmt.Errorf("an empty replica would lead %s", loss.TopicPartition)
+		}
+	}
+	return nil
+}
+
+// price writes the harm into a remedy, the worst first. intended are the losses that its plan names itself.
+func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	var words []string
+	own, ownHarm := r.Price, r.Harm
 	say := func(level model.Harm, text string) { r.Harm, words = max(r.Harm, level), append(words, text) }
+	sayOf := func(list []model.TopicPartition, level model.Harm, before, after string) {
+		if len(list) > 0 {
+			say(level, before+rules.NamePartitions(list)+after)
+		}
+	}
 	for _, topic := range h.erased {
 		say(model.LosesOffsets, topic+" is deleted: "+rules.IfDeleted(topic))
 	}
-	if r.Price != "" {
-		say(r.Harm, r.Price)
+	unseen := without(intended, partitionsOf(h.losses))
+	if ownHarm >= model.LosesRecords {
+		say(ownHarm, own)
+		own, unseen = "", nil
 	}
 	emptied, cut := keep(h.losses, func(l whatif.Loss) bool { return l.All }), keep(h.losses, func(l whatif.Loss) bool { return !l.All })
-	unseen := without(r.Loses, namesOf(h.losses))
-	if emptied != nil {
-		say(model.LosesAll, "all records are lost: "+model.FirstOf(namesOf(emptied), maxNamed, ", ")+whereLost(emptied))
+	sayOf(partitionsOf(emptied), model.LosesAll, "all records of ", " are lost"+whereLost(emptied))
+	sayOf(partitionsOf(cut), model.LosesRecords, "the newest records of ", " are lost"+whereLost(cut))
+	sayOf(unseen, model.LosesRecords, "records of ", " may be lost")
+	if perhaps := without(partitionsOf(h.perhaps), intended); perhaps != nil {
+		sayOf(perhaps, model.LosesRecords, "records of ", " are lost unless "+h.assumption.String())
 	}
-	switch {
-	case unseen != nil && r.Price == "":
-		say(model.LosesRecords, "records are lost: "+model.FirstOf(append(namesOf(cut), unseen...), maxNamed, ", "))
-	case cut != nil:
-		say(model.LosesRecords, "records are lost: "+model.FirstOf(namesOf(cut), maxNamed, ", ")+whereLost(cut))
-	}
-	lost := append(namesOf(h.losses), unseen...)
+	lost := without(slices.Concat(partitionsOf(h.losses), intended, partitionsOf(h.perhaps)), nil)
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
-		if slices.ContainsFunc(lost, func(name string) bool { tp, _ := model.ParseTopicPartition(name); return tp.Topic == topic }) {
+		if slices.ContainsFunc(lost, func(tp model.TopicPartition) bool { return tp.Topic == topic }) {
 			say(model.LosesOffsets, rules.IfDamaged(topic))
 		}
 	}
-	if h.hidden != nil {
-		var list []model.TopicPartition
-		for _, d := range h.hidden {
-			list = append(list, d.TopicPartition)
-		}
-		say(model.HarmsWrites, "brokers refuse the controller for "+model.FirstOf(slices.Compact(list), maxNamed, ", ")+", which ZooKeeper then no longer shows")
+	if own != "" {
+		say(ownHarm, own)
 	}
-	if h.stranded != nil { // it had no leader before, so nothing gets worse
-		say(model.Harmless, "followers stay out of sync until you raise the state's leader epoch above that of their logs, and move the controller: "+model.FirstOf(h.stranded, maxNamed, ", "))
+	var hidden []model.TopicPartition
+	for _, d := range h.hidden {
+		hidden = append(hidden, d.TopicPartition)
 	}
-	if h.refusing != nil {
-		say(model.HarmsWrites, "producers with acks=all are then refused: "+model.FirstOf(h.refusing, maxNamed, ", "))
-	}
-	if h.alone != nil {
-		say(model.HarmsWrites, "only one replica is then in sync, too few if min.insync.replicas is 2: "+model.FirstOf(h.alone, maxNamed, ", "))
-	}
-	r.Price, r.Loses = strings.Join(words, "; "), lost[:min(len(lost), maxNamed)]
+	sayOf(slices.Compact(hidden), model.HarmsWrites, "brokers refuse the controller for ", ", which ZooKeeper then no longer shows")
+	sayOf(h.refusing, model.HarmsWrites, "producers with acks=all are then refused: ", "")
+	sayOf(h.alone, model.HarmsWrites, "only one replica is then in sync, too few if min.insync.replicas is 2: ", "")
+	// These had no leader before, so nothing gets worse.
+	sayOf(h.stranded, model.Harmless, "followers stay out of sync until you raise the state's leader epoch above that of their logs, and move the controller: ", "")
+	r.Price, r.AllLosses = strings.Join(words, "; "), whatif.Names(lost)
+	r.Loses = r.AllLosses[:min(len(lost), maxNamed)]
 	r.More = len(lost) - len(r.Loses)
 }
 
@@ -122,25 +132,38 @@ func whereLost(losses []whatif.Loss) string {
 	switch {
 	case on == nil:
 		return ""
-	case atLeast == 0 && !losses[0].All:
-		return fmt.Sprintf(" (the newest, %s)", where)
 	case atLeast > 0:
-		return fmt.Sprintf(" (at least %d, %s)", atLeast, where)
+		return fmt.Sprintf(" (at least %d offsets, %s)", atLeast, where)
 	}
 	return fmt.Sprintf(" (%s)", where)
 }
 
-func namesOf(losses []whatif.Loss) (names []string) {
+func partitionsOf(losses []whatif.Loss) (list []model.TopicPartition) {
 	for i := range losses {
-		names = append(names, losses[i].TopicPartition.String())
+		list = append(list, losses[i].TopicPartition)
 	}
-	return without(names, nil)
+	list = without(list, nil)
+	slices.SortFunc(list, model.TopicPartition.Compare)
+	return list
+}
+
+func lossesWithout(losses []whatif.Loss, others []model.TopicPartition) []whatif.Loss {
+	known := setOf(others)
+	return keep(losses, func(l whatif.Loss) bool { return !known[l.TopicPartition] })
+}
+
+func setOf[T comparable](list []T) map[T]bool {
+	set := map[T]bool{}
+	for _, x := range list {
+		set[x] = true
+	}
+	return set
 }
 
 // without lists each of the names once, but not the others.
-func without(names, others []string) []string {
+func without[T comparable](names, others []T) []T {
 	seen := setOf(others)
-	return keep(names, func(name string) bool {
+	return keep(names, func(name T) bool {
 		first := !seen[name]
 		seen[name] = true
 		return first

@@ -1,260 +1,149 @@
 package audit
 
 import (
-	"cmp"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"slices"
+	"strings"
 	"sync"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/progress"
 	"kstate/model"
 )
 
 const maxTried = 2000 // partitions on which remedies are tried
 
-// judge tries what may help, on copies of a part of the cluster. Every remedy that kstate shows as
-// tried has passed it.
+// judge decides whether a plan is advised, with which safeguards, and at what price. Every remedy of a finding
+// has passed it.
 type judge struct {
-	checker  *rules.Checker // of the whole cluster
-	whole    *state.Cluster
-	blockers []state.ZnodeError
-	tries    *progress.Task
-	// holder is the controller, or -1.
-	holder    int32
-	part      *state.Snapshot
-	before    *state.Cluster // of the part
-	present   *whatif.Copy   // nil if the present controller can't be copied
-	unchecked int            // see whatif.Part
-	// anyway is what the next controller does if nobody does anything; nil if none starts.
-	anyway    func() *whatif.Difference
-	rulings   map[string]*ruling       // by stepsKey
-	otherwise map[string]*model.Remedy // by its words
-	last      struct {                 // see clusterOf
-		of      *outcome
-		cluster *state.Cluster
-	}
+	*Audit
+	findings []model.Finding
+	benches  map[bool]*bench    // by whether the znodes that stop a controller are left out
+	rulings  map[string]*ruling // so that a plan is tried once
+	hints    map[string]model.Advice
 }
 
-// outcome is what steps have come to on a copy.
-type outcome struct {
-	after  *state.Snapshot
-	active bool // a controller is at work
-	harm   harm
-	// dead partitions have a broker that refuses the controller, now or after the next change of their leader
-	// or of the controller. Whatever ZooKeeper shows, the steps have not helped them.
-	dead map[model.TopicPartition]bool
-}
-
-// ruling is the judge's opinion of some steps.
+// ruling is the judge's opinion of a plan.
 type ruling struct {
-	plain     *outcome // of the steps alone
-	safeguard rules.Safeguard
-	*outcome  // with the safeguard
+	err      error // why it can't be followed, or must not be advised
+	*outcome       // with its safeguards
+	advice   func() model.Advice
 }
 
-// newJudge copies what a question needs of the audit's snapshot. Close the judge.
-func (a *Audit) newJudge(q whatif.Question) *judge {
-	chosen := whatif.PartFor(q, a.Snapshot, a.Cluster, a.maxPartitions)
-	part := chosen.Snapshot
-	j := &judge{checker: a.checker, whole: a.Cluster, blockers: a.blockers, tries: a.tries, holder: a.Cluster.Controller().ID, part: part, before: state.ClusterOf(part),
-		unchecked: chosen.Unchecked, rulings: map[string]*ruling{}, otherwise: map[string]*model.Remedy{}}
-	j.anyway = sync.OnceValue(func() *whatif.Difference { return j.difference(whatif.Successor(part, j.whole, nil)) })
-	if present, err := whatif.Adopt(part, j.whole); err == nil {
-		j.present = present
-	}
-	return j
+// newJudge copies nothing until there is something to try. Close the judge.
+func (a *Audit) newJudge(findings []model.Finding) *judge {
+	return &judge{Audit: a, findings: findings, benches: map[bool]*bench{}, rulings: map[string]*ruling{}, hints: map[string]model.Advice{}}
 }
 
 func (j *judge) close() {
-	if j.present != nil {
-		j.present.Close()
+	for _, b := range j.benches {
+		b.close()
 	}
 }
 
-// rule tries an advice, and looks for an order in which it does less harm. It returns nil if the advice
-// can't be followed, or must not be given.
-func (j *judge) rule(a model.Advice) *ruling {
-	key := stepsKey(a.Steps)
-	if r, known := j.rulings[key]; known {
+// benchFor chooses the copy for a plan. A controller that is at work does not mind the znodes that would stop the
+// next one, but can only be copied without them.
+func (j *judge) benchFor(p rules.Plan) *bench {
+	repairs := p.Has(rules.EditZnode) && !p.StartsBrokers()
+	repaired := len(j.blockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive && !repairs && !j.checker.EndsController(p)
+	if j.benches[repaired] == nil {
+		part := whatif.PartFor(j.questionOf(j.findings, repaired), j.Snapshot, j.Cluster, j.maxPartitions)
+		j.benches[repaired] = newBench(part, j.Cluster, j.blockers)
+	}
+	return j.benches[repaired]
+}
+
+// rule tries a plan, and looks for safeguards with which it does less harm.
+func (j *judge) rule(p rules.Plan) *ruling {
+	changes, _ := json.Marshal(p.Changes())
+	key := p.Words() + string(changes)
+	if j.rulings[key] != nil {
+		return j.rulings[key]
+	}
+	r, b := &ruling{}, j.benchFor(p)
+	j.rulings[key] = r
+	r.outcome, r.err = j.try(b, p)
+	if r.err != nil {
 		return r
 	}
-	j.rulings[key] = nil
-	plain, err := j.try(a)
-	if err != nil {
-		return nil
-	}
-	r := &ruling{plain: plain, outcome: plain}
-	for _, propose := range safeguards {
-		more := propose(j.checker, a.Steps, &r.harm)
-		if more.IsZero() {
+	for _, guard := range safeguards {
+		guarded := guard(j.checker, p, &r.harm)
+		if guarded.Words() == p.Words() {
 			continue
 		}
-		both := r.safeguard.Within(more)
-		if o, err := j.try(both.Around(a)); err == nil && o.harm.less(&r.harm) {
-			r.safeguard, r.outcome = both, o
+		if o, err := j.try(b, guarded); err == nil && (o.harm.less(&r.harm) || len(o.dead) < len(r.dead) && len(o.harm.losses) <= len(r.harm.losses)) {
+			p, r.outcome = guarded, o
 		}
 	}
-	j.rulings[key] = r
+	r.err = r.harm.needless(p)
+	r.advice = sync.OnceValue(func() model.Advice { return j.approve(p, &r.harm, &b.part) })
 	return r
 }
 
-// try follows an advice, and then lets the controller change.
-func (j *judge) try(a model.Advice) (*outcome, error) {
-	steps := j.checker.WithPrerequisites(a).Steps
-	if b := j.whole.Answer(j.holder); b != nil && b.Contact == state.Silent && !j.replaces(steps) {
-		return nil, errors.New("the controller does not answer, unlike its copy")
-	}
-	for i := range steps {
-		if err := j.checker.Forbids(&steps[i]); err != nil {
-			return nil, err
-		}
+// try follows a plan, also with the other value of each unknown setting that could turn it harmful.
+func (j *judge) try(b *bench, p rules.Plan) (*outcome, error) {
+	p = j.checker.WithPrerequisites(p)
+	if err := j.checker.Forbids(p); err != nil {
+		return nil, err
 	}
 	j.tries.Add(1)
-	c, err := j.follow(steps)
-	if c != nil {
-		defer c.Close()
+	o, err := b.try(p)
+	if err != nil || j.Cluster.View().OfflinePartitionCount == 0 && !p.Has(rules.RestartBroker, rules.RemoveLogs) {
+		return o, err // no partition is ever without a leader, so there is no unclean election
 	}
-	if err != nil {
-		return nil, err
-	}
-	o := &outcome{after: c.Snapshot(), active: c.Active(), dead: map[model.TopicPartition]bool{}}
-	now, later := &whatif.Difference{}, j.difference(c.NextController(j.clusterOf(o)))
-	if later == nil && j.anyway() == nil {
-		later = j.onceUnblocked(c, o, steps)
-	}
-	if o.active {
-		now = c.Since(j.before)
-	} else if later != nil && j.anyway() == nil { // the steps have let a controller start
-		now = later
-	}
-	if err := j.weigh(o, now, later); err != nil {
-		return nil, err
-	}
-	if j.present != nil && !j.replaces(steps) {
-		o.harm.hidden = nil // unlike its copy, the present controller leaves a partition alone that it remembers
+	for _, other := range b.alternatives() {
+		otherwise, err := other.try(p)
+		if err != nil {
+			return nil, err
+		}
+		o.harm.addPerhaps(otherwise.harm.losses, other.assumption)
 	}
 	return o, nil
 }
 
-// onceUnblocked is what the next controller does after steps that repair one of several topics which keep it from
-// starting, when the others have been repaired too. Their harm shows only then. It is nil for other steps.
-func (j *judge) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) *whatif.Difference {
-	others := map[string]bool{}
-	for _, blocker := range j.blockers {
-		others[model.ParsePath(blocker.Path).Topic] = true
+// approve words a plan that a copy has carried out. It is no fix if the copy has lacked something at risk.
+func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
+	a := j.word(j.checker.WithPrerequisites(p), h)
+	a.Tried, a.Tested = true, rules.IsTested(a.Kind)
+	untested := func(why string) {
+		a.Tested, a.Caveat = false, strings.TrimPrefix(a.Caveat+"; not tested on "+why, "; ")
 	}
-	all := len(others)
-	for i := range steps {
-		if topic := model.ParsePath(steps[i].Path).Topic; topic != "" {
-			delete(others, topic)
-		}
+	if part.Unchecked > 0 {
+		untested(model.Plural(part.Unchecked, "partition") + " at risk: the copy would be too large")
 	}
-	if len(others) == 0 || len(others) == all {
-		return nil
-	}
-	return j.difference(c.NextController(state.ClusterOf(o.after.OnlyTopics(func(topic string) bool { return !others[topic] }))))
-}
-
-// clusterOf keeps only the last one, which is nearly always the one that is asked for next.
-func (j *judge) clusterOf(o *outcome) *state.Cluster {
-	if j.last.of != o {
-		j.last.of, j.last.cluster = o, state.ClusterOf(o.after)
-	}
-	return j.last.cluster
-}
-
-// difference is what has become of the part on a copy, which it closes. It is nil if no controller starts.
-func (j *judge) difference(c *whatif.Copy, err error) *whatif.Difference {
-	if err != nil {
-		return nil
-	}
-	defer c.Close()
-	return c.Since(j.before)
-}
-
-// weigh notes the harm of now, and that of later as far as the next controller would not do it anyway.
-func (j *judge) weigh(o *outcome, now, later *whatif.Difference) error {
-	if later == nil && j.anyway() != nil {
-		return errors.New("no other controller could take over afterwards")
-	}
-	o.harm, later = harmOf(now, j.before.View()), cmp.Or(later, now)
-	anyway := func() *whatif.Difference { return cmp.Or(j.anyway(), &whatif.Difference{}) }
-	for _, tp := range slices.Concat(now.Offline, later.Offline) {
-		if !j.before.View().IsQueued(tp.Topic) && !slices.Contains(anyway().Offline, tp) {
-			return fmt.Errorf("%s would go offline", tp)
-		}
-	}
-	for _, d := range slices.Concat(now.Defiant, later.Defiant) {
-		o.dead[d.TopicPartition] = true
-	}
-	for _, loss := range later.Losses[min(len(now.Losses), len(later.Losses)):] { // it begins with those of now
-		if !slices.Contains(anyway().Lost, loss.TopicPartition) {
-			o.harm.losses = append(slices.Clip(o.harm.losses), loss)
-		}
-	}
-	for _, topic := range without(keep(later.Erased, model.IsInternalTopic), o.harm.erased) {
-		if !slices.Contains(anyway().Erased, topic) {
-			o.harm.erased = append(o.harm.erased, topic)
-		}
-	}
-	return nil
-}
-
-func (j *judge) replaces(steps []model.Change) bool {
-	return slices.ContainsFunc(steps, func(s model.Change) bool { return s.EndsController(j.holder) })
-}
-
-// follow lets the present controller go on, if it can be copied.
-func (j *judge) follow(steps []model.Change) (*whatif.Copy, error) {
-	switch replaces := j.replaces(steps); {
-	case replaces && j.holder < 0:
-		return nil, errors.New("there is no controller")
-	case j.present != nil:
-		c := j.present.Fork()
-		return c, c.Change(steps...)
-	case replaces || slices.ContainsFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" }):
-		return whatif.Successor(j.part, j.whole, steps)
-	}
-	return whatif.Unattended(j.part, j.whole, steps)
-}
-
-// approve completes an advice that has helped: with its order, its condition and its price.
-func (j *judge) approve(a model.Advice, s rules.Safeguard, h *harm) model.Advice {
-	a, otherwise := j.checker.IfDisksKept(j.checker.WithPrerequisites(s.Around(a)))
-	if otherwise != nil {
-		a.Else = j.instead(otherwise)
-	}
-	h.price(&a.Remedy)
-	a.Tried, a.Tested = true, slices.Contains(rules.TestedKinds, a.Kind)
-	if j.unchecked > 0 {
-		a.Tested, a.Caveat = false, "not tested on "+model.Plural(j.unchecked, "partition")+" at risk: the copy would be too large"
-	}
-	if a.Act == nil {
-		a.Act = commandsOf(j.part, a.Steps)
+	if part.Lack != nil {
+		untested("all topics: " + part.Lack.Why())
 	}
 	return a
 }
 
-// instead approves what to do if a condition does not hold; nil if that can't be advised.
-func (j *judge) instead(a *model.Advice) *model.Remedy {
-	remedy, known := j.otherwise[a.Do]
-	if known {
-		return remedy
+// untried words a plan that no copy has carried out.
+func (j *judge) untried(p rules.Plan) model.Advice {
+	key := p.Words()
+	if _, known := j.hints[key]; !known {
+		j.hints[key] = j.word(j.checker.WithPrecautions(p), &harm{})
 	}
-	if r := j.rule(*a); r != nil {
-		remedy = new(j.approve(*a, r.safeguard, &r.harm).Remedy)
-	}
-	j.otherwise[a.Do] = remedy
-	return remedy
+	return j.hints[key]
 }
 
-// stepsKey is the same for the same steps, so that they are tried once.
-func stepsKey(steps []model.Change) string {
-	key, _ := json.Marshal(steps)
-	return string(key)
+func (j *judge) word(p rules.Plan, h *harm) model.Advice {
+	a := model.Advice{Remedy: p.Remedy(j.Target)}
+	if p.Triable() {
+		a.Steps = p.Changes()
+	}
+	h.price(&a.Remedy, p.Loses())
+	if p.Else != nil {
+		a.Else = new(j.otherCase(*p.Else).Remedy)
+	}
+	return a
+}
+
+// otherCase judges what to do if a condition does not hold. There is always an answer.
+func (j *judge) otherCase(p rules.Plan) model.Advice {
+	if !p.Triable() {
+		return j.untried(p)
+	}
+	if r := j.rule(p); r.err == nil {
+		return r.advice()
+	}
+	return j.untried(rules.Postponed(p))
 }

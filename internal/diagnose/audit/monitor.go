@@ -50,6 +50,7 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if m.migration != nil {
 		ofFrame = append(ofFrame, m.migration.Dangers...)
 	}
+	rules.MarkOfFrame(ofFrame)
 	if !changed && m.last != nil && m.migration == was && reflect.DeepEqual(ofFrame, m.ofFrame) {
 		return nil
 	}
@@ -57,6 +58,9 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	var blockers []state.ZnodeError
 	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
 	m.audit = newAudit(m.snap, m.cluster, blockers)
+	if !f.Mode.Replays() {
+		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
+	}
 	m.list = m.audit.checker.FindingsExcept(m.sound, nil)
 	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
 		if x := &m.list[i]; rules.KindOf(x) == rules.KRaftController && x.Severity == model.SeverityError { // in a known phase, that is intended
@@ -67,7 +71,7 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	return m.attention(true)
 }
 
-// Explain explains a subject by the znodes of the last Look. With try, the advice is tried on a copy.
+// Explain explains a subject by the znodes of the last Look. With try, it has the remedies too.
 func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, error) {
 	e, err := m.audit.checker.Explain(subject)
 	if err == nil {
@@ -77,12 +81,12 @@ func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, 
 }
 
 // Complete gives an explanation, also one from a controller's memory, the problems that the last Look
-// has found with its subject. With try, the advice is tried on a copy.
+// has found with its subject. With try, it gets their remedies too.
 func (m *Monitor) Complete(e *model.Explanation, try bool) {
 	checker := m.audit.checker
 	checker.AddProblems(e, rules.Join(checker.FindingsAbout(e.Subject), rules.About(m.ofFrame, e.Subject)))
 	if try {
-		m.audit.TryAdvice(e)
+		m.audit.addRemediesTo(e, m.ofFrame)
 	}
 }
 
@@ -131,18 +135,10 @@ func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
 	return changed
 }
 
-func setOf(names []string) map[string]bool {
-	set := map[string]bool{}
-	for _, name := range names {
-		set[name] = true
-	}
-	return set
-}
-
 func (m *Monitor) attention(trying bool) *model.Attention {
 	list, unborn := rules.BehindPause(rules.Join(m.list, m.ofFrame))
 	if !trying {
-		m.audit.checker.AddUntried(list, m.ofFrame)
+		rules.ShareRemedies(list, m.ofFrame)
 	}
 	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(list), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
 	a.Deletions = rules.Deletions(m.list, m.ofFrame)

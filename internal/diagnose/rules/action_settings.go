@@ -143,9 +143,3 @@ func (c *Checker) removeLimits(limits []limit, followers ...int32) Plan {
 	}
 	return then(steps...)
 }
-
-// mayBeUnclean tells that unclean election is on for a topic, or that this is not known.
-func (c *Checker) mayBeUnclean(topic string) bool {
-	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
-	return model.IsOn(setting.Value) || setting.Lack != nil
-}

@@ -87,6 +87,6 @@ func (c *Checker) pausedBalancer(b balancer) model.Cause {
 	if !b.paused {
 		x.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing elects nothing %s, and these brokers may run any release from %s", moving, c.release())
 	}
-	x.Resumes = append(advise("run the preferred election by hand"), try("let the move finish, or see how to end it: "+seePartition(moves[0])[0].Do))
+	x.Resumes = append(advise("run the preferred election by hand", "let the move finish"), seePartition(moves[0])...)
 	return x
 }

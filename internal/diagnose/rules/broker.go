@@ -174,34 +174,26 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	own := c.registration(id, b)
 	block := []string{because(id)}
 	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
-	fix, catchUp := []advice{startBroker(id)}, []advice{oldWaitFor(id)}
-	switch {
-	case b == nil:
-	case c.view.OnOfflineDirs(id) > 0: // a restart alone brings nothing back
-		fix = c.repairLogDir(id)
-		if c.memory != nil {
-			catchUp = fix
-		}
-	default:
-		fix = []advice{restartBroker(id)}
+	var fix, catchUp []model.Advice // a broker that is down, or has a failed directory, has a finding with remedies
+	if b != nil && c.view.OnOfflineDirs(id) == 0 {
+		fix, catchUp = hints(c.restart(id)), hints(waitFor(id))
 	}
-	elsewhere := advise("reassign its partitions to other brokers")
+	elsewhere := hints(byHand("reassign its partitions to other brokers").when("if it is gone for good").asRetreat())
 	switch {
 	case w.uncounted.refused: // some may be offline
 		elsewhere = advise("to see what helps, " + logIn)
-	case len(w.offline) > 0: // nobody could copy them
+	case len(w.offline)+len(w.moves)+len(w.waiting) > 0: // nobody could copy them, or the controller would refuse
 		elsewhere = nil
 	}
 	switch {
 	case b == nil && c.lookup(model.BrokerIDPath(id)).Exists:
 		c.addCauses(e, BrokerZnodeUnparsable)
 	case b == nil:
-		catchUp = fix
 		say(model.Cause{What: BrokerNotRegistered, Subject: fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica")), Holds: true, BlockedBy: block,
-			Evidence: []model.Evidence{own}, Resumes: slices.Concat(fix, elsewhere)})
+			Evidence: []model.Evidence{own}, Resumes: elsewhere})
 	case !c.view.IsLive(id):
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
-			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: []advice{startBroker(id)}})
+			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: startAgain(id)})
 	}
 	c.addCauses(e, append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
 	if c.znodes != nil { // that cause has the replicas in a failed directory
@@ -231,7 +223,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	}
 	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
 		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
-			Evidence: c.someStates(w.lagging), Resumes: catchUp}
+			Evidence: c.someStates(w.lagging)}
 		c.blameHindrance(&x, id, w.lagging)
 		say(x)
 	}
@@ -265,4 +257,8 @@ func (c *Checker) someStates(list []model.TopicPartition) []model.Evidence {
 		out = append(out, c.stateEvidence(tp))
 	}
 	return out
+}
+
+func startAgain(id int32) []model.Advice {
+	return hints(start(id).adding(" again when it has stopped"))
 }

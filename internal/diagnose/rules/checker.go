@@ -54,23 +54,25 @@ type Checker struct {
 	minISR *state.MinISR
 
 	// What several rules need is worked out once, when the first one asks.
-	kept              func() *keptZnodes
-	clusterFindings   func() []model.Finding // each explanation needs them
-	topics            func() []state.TopicStatus
-	replication       func() *replicationSeen
-	controllerTrouble func() Kind
-	failing           func() (model.TopicPartition, error) // see failingElection
-	harmByController  func() *model.Finding
-	backlogs          func() map[throttledSide][]int64
-	orphanedSettings  func() []string
-	stoppingBrokers   func() []model.Finding
-	localAddresses    func() map[int32]localAddress
-	rackCount         func() int
-	skew              func() leaders.Skew
-	lastCopies        func() map[int32][]model.TopicPartition
-	bootstrap         func() string      // see oldFindBootstrap
-	logDirAdvice      map[int32][]advice // see repairLogDir
-	lastSettings      struct {
+	kept                 func() *keptZnodes
+	clusterFindings      func() []model.Finding // each explanation needs them
+	topics               func() []state.TopicStatus
+	replication          func() *replicationSeen
+	controllerTrouble    func() Kind
+	failing              func() (model.TopicPartition, error) // see failingElection
+	harmByController     func() *model.Finding
+	backlogs             func() map[throttledSide][]int64
+	orphanedSettings     func() []string
+	stoppingBrokers      func() []model.Finding
+	localAddresses       func() map[int32]localAddress
+	rackCount            func() int
+	skew                 func() leaders.Skew
+	leaderlessPartitions func() []leaderless
+	stateless            func() []model.TopicPartition
+	starts               func() []Proposal
+	bootstrap            func() string            // see findBootstrap
+	subjects             map[Kind]map[string]bool // of findings; see Reached
+	lastSettings         struct {
 		topic  string
 		data   []byte
 		values map[string]string
@@ -111,10 +113,11 @@ func (c *Checker) prepared() *Checker {
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
-	c.logDirAdvice = map[int32][]advice{}
+	c.subjects = map[Kind]map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
-	c.lastCopies, c.bootstrap = sync.OnceValue(c.findLastCopies), sync.OnceValue(c.oldFindBootstrap)
+	c.stateless, c.starts = sync.OnceValue(c.findStateless), sync.OnceValue(c.proposeStarts)
+	c.leaderlessPartitions, c.bootstrap = sync.OnceValue(c.findLeaderless), sync.OnceValue(c.findBootstrap)
 	return c
 }
 

@@ -88,23 +88,20 @@ func (b bundle) concern() model.Concern {
 	return c
 }
 
-// alternatives are the remedies of some findings, each once. The least harmful comes first, then
-// what was tried.
+// alternatives are the remedies of some findings, each once. The least harmful comes first.
 func alternatives(list []*model.Finding) []model.Fix {
 	var out []model.Fix
 	at := map[string]int{}
 	for _, f := range list {
-		for i, r := range slices.Concat(f.Fix, f.Try) {
-			j, known := at[keyOf(&r)]
+		for _, a := range f.Advice {
+			j, known := at[a.Do]
 			if !known {
-				j, at[keyOf(&r)] = len(out), len(out)
-				out = append(out, model.Fix{Remedy: r, Tried: i < len(f.Fix)})
+				j, at[a.Do] = len(out), len(out)
+				out = append(out, model.Fix{Remedy: a.Remedy, Tried: a.Tried})
 			}
 			out[j].Helps = append(out[j].Helps, f.About())
 		}
 	}
-	slices.SortStableFunc(out, func(x, y model.Fix) int {
-		return cmp.Or(model.LeastHarmFirst(x.Remedy, y.Remedy), order(x.Tried)-order(y.Tried))
-	})
+	slices.SortStableFunc(out, func(x, y model.Fix) int { return model.LeastHarmFirst(x.Remedy, y.Remedy) })
 	return out
 }

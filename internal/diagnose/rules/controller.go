@@ -76,7 +76,7 @@ func (c *Checker) laterEpochs(e *model.Explanation) {
 	}
 	if len(newer) > 0 {
 		e.Causes = append(e.Causes, model.Cause{What: string(StateFromNewerEpoch), Subject: fmt.Sprintf("it may not change %s of a later controller epoch: %s", model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")), Holds: true,
-			Evidence: append([]model.Evidence{c.epochEvidence()}, c.someStates(newer)...), Resumes: []advice{c.raiseEpoch(HighestEpoch(c.view))}})
+			Evidence: append([]model.Evidence{c.epochEvidence()}, c.someStates(newer)...)})
 	}
 }
 

@@ -137,8 +137,8 @@ func (c *Checker) illegible(id int32) bool {
 	return ok && !t.Refused
 }
 
-func correctRegistration(id int32) []advice {
-	return advise(fmt.Sprintf("restart broker %d with listeners that each have a security protocol (listener.security.protocol.map); no newer controller can start before that", id))
+func correctRegistration(id int32) Plan {
+	return byHand("restart broker %d with listeners that each have a security protocol (listener.security.protocol.map); no newer controller can start before that", id)
 }
 
 // holder says in words who the controller is.

@@ -11,8 +11,8 @@ import (
 // What only a controller's memory shows of a deletion.
 
 // tryAgain makes the controller try a failed deletion again: it has no timer for that.
-func tryAgain(brokers []int32) []advice {
-	return append(advise("restart a broker that has one of its replicas: "+model.IDsOrNone(brokers), "complete a reassignment of one of its partitions"), oldMoveController())
+func tryAgain(brokers []int32) []model.Advice {
+	return append(advise("restart a broker that has one of its replicas: "+model.IDsOrNone(brokers), "complete a reassignment of one of its partitions"), hints(moveController())...)
 }
 
 func (c *Checker) hosts(name string) []int32 {
@@ -45,7 +45,7 @@ func (c *Checker) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) 
 		Resumes:  tryAgain(c.hosts(tp.Topic))}
 	if r.DeletionError == model.ErrKafkaStorageError {
 		x.BlockedBy = []string{fmt.Sprintf("log-dir:%d", r.Broker)}
-		x.Resumes = c.repairLogDir(r.Broker)
+		x.Resumes = hints(c.repairLogDir(r.Broker))
 	}
 	return x
 }
@@ -87,13 +87,13 @@ func (c *Checker) stalled(name string) []model.Cause {
 				rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
 				out = append(out, model.Cause{What: ReplicaDeletionUnanswered, Subject: fmt.Sprintf("broker %d answered, but did not confirm that it deleted replica %s", r.Broker, rep), Holds: true,
 					Evidence: []model.Evidence{remembers("replica %s is %s, though no request or event is waiting; broker %d probably refused the request because of a stale epoch", rep, r.State, r.Broker)},
-					Resumes:  []advice{restartBroker(r.Broker), oldMoveController()}})
+					Resumes:  hints(c.restart(r.Broker), moveController())})
 			}
 		}
 		if c.refusedOffline(name, p) && !c.lookup(model.TopicPartitionStatePath(tp)).Exists && c.lookup(model.TopicPartitionStatePath(tp)).Err == "" {
 			out = append(out, model.Cause{What: state.NoStateZnode, Subject: "the controller needs the state znode of " + tp.String() + ", which is gone", Holds: true,
 				Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"), remembers("replicas of %s: %s", tp, replicaStatesText(p))},
-				Resumes:  []advice{oldMoveController()}})
+				Resumes:  hints(moveController())})
 		}
 	}
 	return out
@@ -128,7 +128,7 @@ func (c *Checker) silence(ch *model.Channel) model.Cause {
 	id := ch.Broker
 	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(c.memory.Now)/1000), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), c.brokerEvidence(id)},
-		Resumes: []advice{try(fmt.Sprintf("restart broker %d if it does not answer soon; the controller repeats the request until then", id))}}
+		Resumes: hints(c.restart(id).adding(" if it does not answer soon; the controller repeats the request until then"))}
 }
 
 func unanswered(ch *model.Channel) model.Evidence {

@@ -14,9 +14,6 @@ import (
 	"kstate/model"
 )
 
-// maxFixes is how many remedies a cause gets.
-const maxFixes = 3
-
 // rootName is how other findings name this one in their field Because. It is empty if none can follow from it.
 func rootName(f *model.Finding) string {
 	if root := Of(f).Root; root != nil {
@@ -96,15 +93,9 @@ func Size(s *state.Cluster) string {
 	return fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
 }
 
-// CommandFlags name the cluster to the commands that a text suggests.
-type CommandFlags struct {
-	Live string
-	Why  string // for kstate why, which also reads a saved cluster; empty if they are the same
-}
-
 // WriteFindings writes findings as text, worst first. What follows from a cause is below it.
 // names is how many subjects are named on a line (0: all).
-func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, flags CommandFlags) error {
+func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, to Target) error {
 	out := term.NewPrinter(w)
 	all := paragraphs(list)
 	if out.OnTerminal() && len(all) > 1 {
@@ -118,12 +109,15 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 		out.Line(term.Faint.Of("Assuming that " + assumed + "."))
 	}
 	cut := false
-	for _, p := range all {
+	choices, writer := chooseAll(all), &model.RemedyWriter{Flags: to.Flags, WhyFlags: to.WhyFlags}
+	for i, p := range all {
 		if out.OnTerminal() {
 			out.Line()
 		}
 		bundles := p.bundles(FewLines)
-		p.block(bundles, names, flags).Print(out)
+		block := p.block(bundles, names)
+		block.Notes = p.notes(&choices[i], writer)
+		block.Print(out)
 		cut = cut || names > 0 && slices.ContainsFunc(bundles, func(b bundle) bool { return len(b.same) > names })
 	}
 	answers := s.BrokerAnswers()
@@ -149,8 +143,8 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 	return out.Flush()
 }
 
-// block words a paragraph, with its remedies.
-func (p *paragraph) block(bundles []bundle, names int, flags CommandFlags) *Block {
+// block words a paragraph's findings.
+func (p *paragraph) block(bundles []bundle, names int) *Block {
 	out := &Block{Severity: p.severity}
 	headline := term.Strong
 	if p.cause != nil {
@@ -160,25 +154,46 @@ func (p *paragraph) block(bundles []bundle, names int, flags CommandFlags) *Bloc
 		out.Lines = append(out.Lines, BlockLine{b.severity(), b.spans(headline, names)})
 	}
 	slices.SortStableFunc(out.Lines, func(x, y BlockLine) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) })
-	note := func(label string, text ...term.Span) { out.Notes = append(out.Notes, BlockNote{label, text}) }
-	fixes, more := p.fixes()
-	for i, r := range fixes {
-		label := r.Label()
-		if i > 0 && label == fixes[i-1].Label() {
-			label = "and"
-		}
-		note(label+": ", remedySpans(r.Parts(flags.Live))...)
-		if r.Else != nil && !slices.ContainsFunc(fixes[:i], func(x *model.Remedy) bool { return x.Else != nil && keyOf(x.Else) == keyOf(r.Else) }) {
-			note("else: ", remedySpans(r.Else.Parts(flags.Live))...)
-		}
-	}
-	if more > 0 {
-		note("", term.Plain.Sprintf("and something else for %d more: --json has all", more))
-	}
-	if about := p.first().About(); len(fixes) == 0 && p.severity != model.SeverityInfo {
-		note("See: ", term.Command.Of("kstate why "+about.Arguments()+cmp.Or(flags.Why, flags.Live)))
-	}
 	return out
+}
+
+// notes word what to do. Without a remedy, they point to the explanation.
+func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) {
+	write := func(label string, r *model.Remedy) {
+		for _, l := range w.Lines(label, r) {
+			notes = append(notes, BlockNote{l.Text[:l.Indent], remedySpans(l.Parts.Remedy)})
+		}
+	}
+	switch {
+	case c.justAbove:
+		notes = append(notes, BlockNote{Text: term.Faint.Each("(see the remedy above)")})
+	case c.sameAs != nil:
+		notes = append(notes, BlockNote{Text: term.Faint.Each("(see the remedy above, under: " + c.sameAs.headline() + ")")})
+	}
+	for i := range c.needed {
+		write(c.needed[i].Label(), &c.needed[i].Remedy)
+	}
+	for i := range c.alternatives {
+		write(model.OrLabel, &c.alternatives[i].Remedy)
+	}
+	if c.more > 0 {
+		notes = append(notes, BlockNote{Text: term.Faint.Each(fmt.Sprintf("(other remedies for %d more: --json has them)", c.more))})
+	}
+	if notes == nil && p.severity != model.SeverityInfo {
+		see := seeWhy(p.first().About()).Remedy(Target{})
+		write(see.Label(), &see)
+	}
+	return notes
+}
+
+// headline is that of its first line, up to any colon.
+func (p *paragraph) headline() string {
+	first := bundle{[]*model.Finding{p.first()}, Of(p.first())}
+	if p.cause == nil {
+		first = p.bundles(FewLines)[0]
+	}
+	text, _, _ := strings.Cut(first.headline(), ": ")
+	return text
 }
 
 // first is the cause, or else the first finding.
@@ -187,65 +202,6 @@ func (p *paragraph) first() *model.Finding {
 		return p.cause
 	}
 	return p.effects[0]
-}
-
-// fixes are as few remedies as possible that help with as many findings as possible. What
-// does harm is only among them if nothing does less. more is the number of findings that
-// need something else.
-func (p *paragraph) fixes() (out []*model.Remedy, more int) {
-	left := slices.Clone(p.effects)
-	if !slices.ContainsFunc(left, func(f *model.Finding) bool { return f.Fix != nil }) && p.cause != nil {
-		left = []*model.Finding{p.cause}
-	}
-	left = slices.DeleteFunc(left, func(f *model.Finding) bool { return f.Fix == nil })
-	for len(out) < maxFixes {
-		var best *model.Remedy
-		helps := map[string]int{}
-		for _, f := range left {
-			for i := range f.Fix {
-				r := &f.Fix[i]
-				if r.Worst() > f.Fix[0].Worst() {
-					continue
-				}
-				key := keyOf(r)
-				if helps[key]++; r.Command != "" && f.Severity == model.SeverityError && KindOf(f) != ReassignmentTargetMissing {
-					helps[key] += atOnce
-				}
-				if best == nil || helps[key] > helps[keyOf(best)] {
-					best = r
-				}
-			}
-		}
-		if best == nil {
-			return out, len(left)
-		}
-		out = append(slices.DeleteFunc(out, func(r *model.Remedy) bool { return startsToo(best, r) }), best)
-		left = slices.DeleteFunc(left, func(f *model.Finding) bool {
-			return slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return keyOf(&r) == keyOf(best) || startsToo(best, &r) })
-		})
-	}
-	return out, len(left)
-}
-
-// startsToo tells that a remedy starts all brokers that another does, on the same terms. The other is
-// then no step of its own.
-func startsToo(r, other *model.Remedy) bool {
-	if r.Kind != StartBroker || other.Kind != StartBroker || len(other.Act) == 0 || r.Worst() > other.Worst() || other.Else != nil && r.Else == nil {
-		return false
-	}
-	return !slices.ContainsFunc(other.Act, func(start model.Command) bool { return !slices.Contains(r.Act, start) })
-}
-
-// atOnce is the weight of a command that helps now against an error: a broker may take long to
-// start. A move can wait for that.
-const atOnce = 1_000_000
-
-// keyOf tells remedies apart.
-func keyOf(r *model.Remedy) string {
-	if r.Order == nil {
-		return cmp.Or(r.Command, r.Do)
-	}
-	return fmt.Sprint(r.Order)
 }
 
 // bundle is findings of one kind that share a line.
@@ -282,6 +238,15 @@ func (p *paragraph) bundles(few int) []bundle {
 func (b bundle) text(names int) string {
 	if len(b.same) == 1 {
 		return model.Printable(b.same[0].Text)
+	}
+	if names > 0 && len(b.same) > names && b.same[0].Partition != "" && !b.rule.ByPath {
+		list := make([]model.TopicPartition, len(b.same))
+		for i, f := range b.same {
+			list[i] = partitionOf(f)
+		}
+		if list[0].Topic != list[len(list)-1].Topic {
+			return b.headline() + ": " + model.Printable(countByTopic(list, names))
+		}
 	}
 	subjects := make([]string, len(b.same))
 	for i, f := range b.same {

@@ -17,12 +17,6 @@ func (c *Checker) dualWrite() bool {
 	return c.znodes != nil && c.view.KRaft && c.znodes.Config().DualWrite
 }
 
-func oldSeeMigration() []advice {
-	a := try("see how far the migration is, and whether you can roll it back")
-	a.Command = "kstate migrate status"
-	return []advice{a}
-}
-
 // underKRaft explains a subject of such a cluster. It returns false if the usual rules apply.
 func (c *Checker) underKRaft(e *model.Explanation) bool {
 	if c.znodes == nil || len(c.znodes.UnreadableRoots()) > 0 || !c.dualWrite() && c.znodes.Outdated() == "" {
@@ -86,14 +80,15 @@ func (c *Checker) partitionByState(e *model.Explanation, tp model.TopicPartition
 	}
 }
 
-// adviseUnderKRaft stands in for Rule.Explain, whose advice is for a controller in ZooKeeper.
-func (c *Checker) adviseUnderKRaft(f *model.Finding, x *model.Cause) {
-	kind := KindOf(f)
-	if kind == UnderReplicated || kind == UnderMinISR {
-		if out := outOfSync(c.view.Partition(partitionOf(f))); len(out) > 0 {
-			x.Resumes = advise("start " + brokers(out) + ", or wait until all replicas have caught up")
-		}
+// adviseUnderKRaft stands in for Rule.Remedies, which are for a controller in ZooKeeper.
+func (c *Checker) adviseUnderKRaft(f *model.Finding) []Plan {
+	switch p := c.view.Partition(partitionOf(f)); {
+	case f.Is(OfflinePartition) && len(p.ISR()) > 0:
+		return []Plan{ifDisks(start(p.ISR()...), p.ISR(), nil).withoutTrial()}
+	case f.Is(UnderReplicated, UnderMinISR) && len(outOfSync(p)) > 0:
+		return []Plan{start(outOfSync(p)...).adding(", or wait until all replicas have caught up").withoutTrial()}
 	}
+	return nil
 }
 
 // leaderless is the cause that a controller of which nothing more is known finds no leader for a partition. It elects one
@@ -103,10 +98,6 @@ func (c *Checker) leaderless(tp model.TopicPartition, p *model.Partition) model.
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
 		isr := brokers(p.Leadership.ISR)
 		x.Subject = "it has no leader, and only " + isr + " could lead it without losing records"
-		x.Resumes = advise("start " + isr)
-	}
-	if c.pasted() {
-		x.Resumes = c.lookAt(missing(p))
 	}
 	return x
 }
@@ -125,6 +116,7 @@ func (c *Checker) replicaByState(e *model.Explanation, tp model.TopicPartition, 
 		c.outdated(e, "how "+name+" is")
 	case p.State != model.OnlinePartition:
 		x := c.leaderless(tp, p)
+		x.Resumes = seePartition(tp)
 		e.Found, e.Causes, e.Answer = true, append(e.Causes, x), sentence(name)+" cannot be used: "+x.Subject
 	case p.Leader() == id:
 		e.Answer = sentence(name) + " is online and leads"

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -16,29 +17,24 @@ import (
 // ReplicationThrottled is the word for a cause: a limit slows a replica that is out of sync.
 const ReplicationThrottled = "replication-throttled"
 
-// hindrance is what keeps an online replica of an online partition from catching up; nil if
-// nothing shows that.
-func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int32) *model.Cause {
+// hindrance is what keeps an online replica of an online partition from catching up, and what cures that;
+// nil if nothing shows that.
+func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
 	if a, cut := c.cutOff(p, id); cut {
-		return new(c.addressCause(a))
+		return new(c.addressCause(a)), []Plan{correctAddress(a.broker)}
 	}
 	if kind := c.outOfAction(id); kind != "" {
-		return &model.Cause{What: string(kind), Subject: c.mayLead(id).Why, Resumes: seeBroker(id)}
+		return &model.Cause{What: string(kind), Subject: c.mayLead(id).Why}, []Plan{seeBroker(id)}
 	}
 	if log, _ := c.answers().Log(id, tp); log.Unserved && c.answer(id) != nil {
-		return new(c.oldLogCause(id, tp, log))
+		return new(c.oldLogCause(id, log)), c.removeOldLog(id, tp, log)
 	}
 	limits := c.limits(tp, p.Leader(), id)
 	if len(limits) == 0 {
-		return nil
+		return nil, nil
 	}
 	x := &model.Cause{What: ReplicationThrottled, Subject: "its copying is throttled: " + limits[0].String(), Evidence: c.limitEvidence(tp, limits)}
-	var paths []string
-	for _, l := range limits {
-		paths = append(paths, l.key()+" in "+l.path)
-	}
-	x.Resumes = advise("raise or remove " + strings.Join(slices.Compact(paths), " and ") + " (kafka-configs.sh); a restart does not help")
-	return x
+	return x, []Plan{c.removeLimits(limits, id)}
 }
 
 // cutOff finds the address that keeps a follower from copying: with its own it is not told whom to
@@ -50,22 +46,24 @@ func (c *Checker) cutOff(p *model.Partition, follower int32) (localAddress, bool
 	return c.outOfReach(p.Leader())
 }
 
-// blameHindrance corrects a cause that says that a broker is behind with these partitions. Its own advice
-// stays for those of the first few that nothing hinders.
+// firstHindrance is that of the first few partitions with which a broker is behind. all tells that each has one.
+func (c *Checker) firstHindrance(id int32, lagging []model.TopicPartition) (first *model.Cause, cures []Plan, all bool) {
+	all = len(lagging) > 0
+	for _, tp := range term.First(lagging, numbersShown) {
+		why, cure := c.hindrance(tp, c.view.Partition(tp), id)
+		if first == nil {
+			first, cures = why, cure
+		}
+		all = all && why != nil
+	}
+	return first, cures, all
+}
+
+// blameHindrance adds its evidence to a cause that says that a broker is behind with these partitions.
 func (c *Checker) blameHindrance(x *model.Cause, id int32, lagging []model.TopicPartition) {
-	var first *model.Cause
-	all := true
-	for _, tp := range lagging[:min(len(lagging), numbersShown)] {
-		why := c.hindrance(tp, c.view.Partition(tp), id)
-		first, all = cmp.Or(first, why), all && why != nil
+	if first, _, _ := c.firstHindrance(id, lagging); first != nil {
+		x.Evidence = append(x.Evidence, first.Evidence...)
 	}
-	if first == nil {
-		return
-	}
-	if all {
-		x.Resumes = nil
-	}
-	x.Evidence, x.Resumes = append(x.Evidence, first.Evidence...), append(first.Resumes, x.Resumes...)
 }
 
 // hindranceRoot is the field Because of a finding about replicas that are out of sync.

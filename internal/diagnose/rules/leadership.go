@@ -81,7 +81,7 @@ func (c *Checker) leadership(e *model.Explanation) {
 	if len(unassigned) > 0 {
 		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing does nothing, because it fails at partitions without replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
 			Evidence: []model.Evidence{c.at(model.TopicPath(unassigned[0].Topic), fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
-			Resumes:  assignReplicas(unassigned[0])})
+			Resumes:  seePartition(unassigned[0])})
 	}
 	e.Causes = append(e.Causes, c.controllerCauses()...)
 	c.controllerUnread(e)
@@ -165,10 +165,8 @@ func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.Broker
 func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: c.someStates(b.elsewhere),
 		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
-	if len(row.Elects) > 0 {
-		a := try("run a preferred election for " + model.FirstOf(row.Elects, numbersShown, ", "))
-		a.Command, a.Caveat = "kstate elect run --strategy preferred --all", auto.promise()
-		x.Resumes = append(x.Resumes, a)
+	if promise := auto.promise(); len(row.Elects) > 0 && promise != "" {
+		x.Resumes = hints(wait("wait: " + promise))
 	}
 	waiting := map[string][]string{}
 	for _, n := range row.CannotBe {

@@ -1,15 +1,17 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// What follows if znodes of a topic were removed by hand, while its brokers kept their logs.
+// What follows if znodes of a topic were removed by hand, while its brokers kept their logs. A partition without a
+// state may have lost it, or belong to a topic that was created again. The znodes only suggest which, and the cure of
+// each harms the other: so every plan here begins with how to tell.
 
 func (c *Checker) leftover(tp model.TopicPartition) state.Leftover {
 	if c.znodes == nil {
@@ -18,109 +20,104 @@ func (c *Checker) leftover(tp model.TopicPartition) state.Leftover {
 	return c.znodes.Leftover(tp)
 }
 
-// restoreState is what to do if a state znode is missing, although the partition has had one.
-func (c *Checker) restoreState(tp model.TopicPartition) []advice {
-	var live []int32 // the next controller gives all such partitions a state
-	for other, p := range neededPartitions(c.view) {
-		if p.Unreadable == "" && c.leftover(other) == state.LostState {
-			live = append(live, c.liveReplicas(other)...)
+// findStateless lists the partitions that have logs and no state znode.
+func (c *Checker) findStateless() (list []model.TopicPartition) {
+	for tp, p := range neededPartitions(c.view) {
+		if p.Leadership == nil && p.Unreadable == "" && c.leftover(tp) != state.NoLeftover {
+			list = append(list, tp)
 		}
 	}
-	return append([]advice{RestartAfter(live).Around(oldMoveController())}, c.writeStateBack(tp))
+	return list
+}
+
+// repairLeftover begins with the likelier cause. A copy's brokers know only that one.
+func (c *Checker) repairLeftover(tp model.TopicPartition) []Plan {
+	if c.leftover(tp) == state.LostState {
+		return []Plan{c.ifStatesWereLost(c.restoreStates()), c.ifSameID(c.writeStateBack(tp), tp)}
+	}
+	own := c.statelessOf(tp.Topic)
+	plans := []Plan{then(c.removeLogs(own), moveController())}
+	if !model.IsInternalTopic(tp.Topic) { // kstate does not delete those
+		plans = append(plans, then(moveController(), c.recreate(tp.Topic)))
+	}
+	for i, plan := range plans {
+		plans[i] = firstCase(c.ifOtherID(plan, own), c.ifSameID(c.restoreStates(), own[0]).withoutTrial())
+	}
+	return plans
+}
+
+func (c *Checker) statelessOf(topic string) []model.TopicPartition {
+	return slices.DeleteFunc(slices.Clone(c.stateless()), func(tp model.TopicPartition) bool { return tp.Topic != topic })
+}
+
+// restoreStates lets the next controller give all such partitions a state.
+func (c *Checker) restoreStates() Plan {
+	live := map[int32]bool{}
+	for _, tp := range c.stateless() {
+		for _, id := range c.liveReplicas(tp) {
+			live[id] = true
+		}
+	}
+	return then(moveController(), c.clearEpochs(sorted(live)))
+}
+
+// ifStatesWereLost is for a plan that restarts the brokers of partitions without a state. Those that still serve an
+// earlier topic would stop doing so.
+func (c *Checker) ifStatesWereLost(p Plan) Plan {
+	topics := slices.DeleteFunc(topicsOf(c.stateless()), func(topic string) bool { return c.view.Topic(topic).ID.IsZero() })
+	if len(topics) == 0 {
+		return p
+	}
+	own := c.statelessOf(topics[0])
+	p = c.ifSameID(p, own[0])
+	if len(topics) > 1 {
+		p.condition += ", and likewise for " + model.FirstOf(topics[1:], FewLines, ", ")
+	}
+	p.Else = cmp.Or(p.Else, new(c.ifOtherID(then(c.removeLogs(own), moveController()), own).withoutTrial()))
+	return p
+}
+
+func (c *Checker) ifSameID(p Plan, tp model.TopicPartition) Plan {
+	id := c.view.Topic(tp.Topic).ID
+	if id.IsZero() { // before Kafka 2.8, brokers can't tell the topics apart either
+		return p
+	}
+	return p.when(fmt.Sprintf("if %s has the topic id %s (only the state was lost)", c.idFile(tp), id))
+}
+
+func (c *Checker) ifOtherID(p Plan, list []model.TopicPartition) Plan {
+	topic := c.view.Topic(list[0].Topic)
+	p.loses = list
+	return p.costing(model.LosesAll, "the records of the earlier topic "+topic.Name+" are lost").
+		when(fmt.Sprintf("if %s has another topic id than %s (the topic was removed by hand and created again)", c.idFile(list[0]), topic.ID))
+}
+
+func (c *Checker) idFile(tp model.TopicPartition) string {
+	return fmt.Sprintf("%s/partition.metadata on %s", tp, brokers(c.liveReplicas(tp)))
 }
 
 func (c *Checker) liveReplicas(tp model.TopicPartition) []int32 {
-	return slices.DeleteFunc(slices.Clone(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsLive(id) })
+	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsLive(id) })
 }
 
 // writeStateBack can't be tried: only the operator knows what the state was.
-func (c *Checker) writeStateBack(tp model.TopicPartition) advice {
+func (c *Checker) writeStateBack(tp model.TopicPartition) Plan {
 	above, highest := "that of its brokers", int32(state.Unknown)
 	for _, id := range c.liveReplicas(tp) {
 		if log, found := c.answers().Log(id, tp); found && log.Epoch > highest {
 			above, highest = fmt.Sprint(log.Epoch), log.Epoch
 		}
 	}
-	a := oldThen(try("write its last leader and ISR into "+model.TopicPartitionStatePath(tp)+", with a leader epoch above "+above), oldMoveController())
-	a.Steps = nil
-	return a
+	var plan Plan
+	for _, parent := range []string{model.TopicPartitionsPath(tp.Topic), model.TopicPartitionPath(tp)} {
+		if len(c.subtree(parent)) == 0 {
+			plan = then(plan, createParent(parent))
+		}
+	}
+	path := model.TopicPartitionStatePath(tp)
+	return then(plan, c.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil), moveController()).
+		noting(fmt.Sprintf(`the value has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, c.view.Epoch))
 }
 
 // earlierTopicHarm is why it does not help to move the controller.
 const earlierTopicHarm = "the brokers still have its logs and refuse the new topic id, which a new controller would only hide"
-
-// replaceEarlierTopic is how to get rid of the logs of an earlier topic with this name.
-func (c *Checker) replaceEarlierTopic(name string) []advice {
-	var partitions []string
-	for n := range c.view.Topic(name).Partitions() {
-		partitions = append(partitions, model.TP(name, n).String())
-	}
-	out := []advice{oldThen(c.oldRemoveLogs(name, partitions), oldMoveController())}
-	if !model.IsInternalTopic(name) { // kstate does not delete those
-		out = append(out, oldThen(oldMoveController(), c.oldRecreate(name)))
-	}
-	for i := range out {
-		out[i].Loses, out[i].Harm, out[i].Price = partitions, model.LosesAll, "the records of the earlier topic are lost"
-		if !c.answers().Asked() {
-			out[i].Caveat = "it assumes that the brokers still have them"
-		}
-	}
-	return out
-}
-
-// oldRemoveLogs names the directories one by one, because a pattern could match those of other topics.
-func (c *Checker) oldRemoveLogs(topic string, partitions []string) advice {
-	dirs := strings.Join(partitions, ", ")
-	if len(partitions) > FewLines {
-		dirs = partitions[0] + " to " + partitions[len(partitions)-1]
-	}
-	hosts := c.hosts(topic)
-	a := tryKind(RemoveLogs, fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again", oldInTurn(hosts), dirs))
-	for _, id := range hosts {
-		if c.view.IsLiveOrShuttingDown(id) {
-			a.Steps = append(a.Steps, model.Change{Do: "broker_down", Broker: id})
-		}
-		a.Steps = append(a.Steps, model.Change{Do: "remove_logs", Broker: id, Path: model.TopicPath(topic)}, model.Change{Do: "broker_up", Broker: id})
-	}
-	return a
-}
-
-// recreate deletes a topic as Kafka does, and creates it with the same replicas and settings.
-func (c *Checker) oldRecreate(topic string) advice {
-	assignment := model.TopicAssignment{Version: 3}
-	var replicas []string
-	for n, p := range c.view.Topic(topic).Partitions() {
-		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: p.Assignment.Replicas}})
-		replicas = append(replicas, strings.ReplaceAll(model.JoinIDs(p.Assignment.Replicas), ",", ":"))
-	}
-	path := model.TopicConfigPath(topic)
-	settings, _ := model.DecodeConfig(path, c.content(path))
-
-	remove := tryKind(RecreateTopic, "delete the topic", model.Change{Do: "create", Path: model.DeleteTopicPath(topic)})
-	remove.Command = "kstate topics delete --topic " + model.QuoteTopic(topic)
-	create := tryKind(RecreateTopic, "create it again",
-		model.Change{Do: "create", Path: path, Data: new(string(model.EncodeConfig(settings)))},
-		model.Change{Do: "create", Path: model.TopicPath(topic), Data: new(string(model.EncodeTopic(assignment)))})
-	create.Command = "kstate topics create --topic " + model.QuoteTopic(topic) + " --replica-assignment " + strings.Join(replicas, ",")
-	for _, key := range sorted(settings) {
-		create.Command += " --config " + model.QuoteTopic(key+"="+settings[key])
-	}
-	return oldThen(remove, create)
-}
-
-// replaceEarlierTopics is a Proposer.
-func replaceEarlierTopics(c *Checker, same []*model.Finding) (out []Proposal) {
-	if !c.hasSuccessor() {
-		return nil
-	}
-	seen := map[string]bool{}
-	for _, f := range same {
-		if tp := partitionOf(f); !seen[tp.Topic] && len(seen) < maxOneByOne && c.leftover(tp) == state.EarlierTopic {
-			seen[tp.Topic] = true
-			for _, a := range c.replaceEarlierTopic(tp.Topic) {
-				out = append(out, Proposal{Advice: a, Topic: tp.Topic})
-			}
-		}
-	}
-	return out
-}

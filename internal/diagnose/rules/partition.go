@@ -80,7 +80,7 @@ func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) stri
 	if i < 0 {
 		return "the controller has not decided its state" // between two of its steps
 	}
-	switch rootFirst[i] { // these can hit all partitions at once, and their advice is dear
+	switch rootFirst[i] { // these can hit all partitions at once, and their evidence is dear
 	case state.NoStateZnode:
 		return c.whyNotCreated(tp)
 	case state.NoLiveIsrMember:
@@ -102,14 +102,6 @@ func (c *Checker) unavailable(e *model.Explanation, tp model.TopicPartition, p *
 	if p.State == model.OnlinePartition { // but without a leader, or it would be available
 		e.Why = append(e.Why, state.NoStateZnode)
 		e.Causes = append(e.Causes, c.rememberedOnline(tp))
-	}
-	fix := advise("elect a leader")
-	for i := range e.Causes {
-		if x := &e.Causes[i]; x.Resumes == nil {
-			x.Resumes = fix
-		} else if i == 0 {
-			fix = x.Resumes
-		}
 	}
 	if f := First(e.Problems, UncleanElectionImminent); f != nil {
 		e.Causes = slices.Insert(e.Causes, 1, c.causeOf(f))
@@ -150,8 +142,7 @@ func (c *Checker) unassigned(e *model.Explanation, tp model.TopicPartition) bool
 // orphan is the cause that there is a znode at path for a partition that its topic does not list.
 func (c *Checker) orphan(tp model.TopicPartition, path string) model.Cause {
 	return model.Cause{What: string(OrphanPartitionZnode), Subject: "its topic does not list it", Holds: true,
-		Evidence: []model.Evidence{c.at(path, "a znode of the partition", ""), c.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")},
-		Resumes:  append([]advice{oldRemove(model.TopicPartitionPath(tp))}, advise("if the partition is needed, add it to "+model.TopicPath(tp.Topic))...)}
+		Evidence: []model.Evidence{c.at(path, "a znode of the partition", ""), c.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
 }
 
 // verdict is the availability and the leadership of a partition, a word each.
@@ -253,15 +244,7 @@ func (c *Checker) elected(tp model.TopicPartition, s model.Strategy) *model.Verd
 	return nil
 }
 
-// removeState lets the next controller begin anew, with the first replica that is up as the leader.
-func removeState(tp model.TopicPartition) advice {
-	a := oldRemove(model.TopicPartitionStatePath(tp))
-	a.Loses, a.Price = []string{tp.String()}, "the first replica that is up then leads, and records that it lacks are lost"
-	return a
-}
-
-// notOnline is the cause for one word of why. One without Resumes follows from the
-// first cause and is fixed with it.
+// notOnline is the cause for one word of why.
 func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
 	x := model.Cause{What: word, Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 	switch word {
@@ -269,15 +252,13 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 		c.notCreated(&x, tp)
 	case state.StateZnodeUnparsable:
 		x.Subject = "its state znode cannot be read"
-		x.Resumes = []advice{c.writeStateBack(tp), oldThen(removeState(tp), oldMoveController())}
 	case state.AssignmentEmpty:
 		x.Subject = "no broker has a replica of it"
 		x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
-		x.Resumes = assignReplicas(tp)
 	case state.NoLiveReplica:
 		x.Subject = "all its replicas are offline"
 		x.Evidence = append([]model.Evidence{c.assignmentEvidence(tp, p)}, c.offlineReplicas(tp, p.Assignment.Replicas)...)
-		x.BlockedBy, x.Resumes = c.mustStart(tp, c.returning(p))
+		x.BlockedBy, _ = c.outages(tp, c.returning(p))
 	case state.LeaderNone:
 		x.Subject = "it has no leader"
 	case state.LeaderNotLive:
@@ -285,31 +266,25 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 		x.Evidence = append(x.Evidence, c.offlineReplicas(tp, []int32{p.Leadership.Leader})...)
 	case state.IsrEmpty:
 		x.Subject = "no replica is in sync"
-		x.Resumes = append(c.uncleanElections(tp), advise("write an ISR into "+model.TopicPartitionStatePath(tp)+", then move the controller to another broker")...)
 	case state.NoLiveIsrMember:
 		x.Subject = c.lostISR(p.Leadership.ISR)
 		x.Evidence = append(x.Evidence, c.offlineReplicas(tp, p.Leadership.ISR)...)
-		x.BlockedBy, x.Resumes = c.mustStart(tp, c.returning(p))
+		x.BlockedBy, _ = c.outages(tp, c.returning(p))
 	case state.LiveIsrNotAssigned:
 		x.Subject = "its ISR lists only brokers that are not in its assignment"
 		x.Evidence = append(x.Evidence, c.assignmentEvidence(tp, p))
-		x.BlockedBy, x.Resumes = c.mustStart(tp, c.returning(p))
-		x.Resumes = append(x.Resumes, advise("reassign the partition to one of the brokers that are in sync")...)
+		x.BlockedBy, _ = c.outages(tp, c.returning(p))
 	case state.NewerControllerEpoch:
 		c.newerEpoch(&x, p)
 	case state.ElectableNow:
 		c.electable(&x, tp)
 	case state.UncleanElectionDisabled:
-		c.uncleanOff(&x, tp, p)
+		c.uncleanOff(&x, tp)
 	case state.TopicDeleting:
 		x = c.topicDeleting(tp.Topic)
 		x.Holds = true
 	}
 	return x
-}
-
-func assignReplicas(tp model.TopicPartition) []advice {
-	return advise(fmt.Sprintf("write replicas for partition %d into %s, then move the controller to another broker", tp.Partition, model.TopicPath(tp.Topic)))
 }
 
 // lostISR says where the replicas are that could lead without losing records.
@@ -352,17 +327,8 @@ func (c *Checker) missedState(tp model.TopicPartition) bool {
 
 func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
 	x.Subject = c.whyNotCreated(tp)
-	switch v := c.elected(tp, model.OfflineStrategy); {
-	case c.view.IsQueued(tp.Topic):
-	case c.leftover(tp) == state.LostState:
-		x.Resumes = c.restoreState(tp)
-	case c.leftover(tp) == state.EarlierTopic:
-		x.Resumes = c.replaceEarlierTopic(tp.Topic)
-	case c.missedState(tp):
+	if c.missedState(tp) {
 		x.Evidence = append(x.Evidence, remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)))
-		x.Resumes = []advice{oldMoveController()}
-	case v != nil:
-		x.Resumes = []advice{oldMoveController(), c.restartAny(fmt.Sprintf("restart any broker; the controller then makes broker %d the leader", v.Leader))}
 	}
 }
 
@@ -370,13 +336,12 @@ func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
 // again. The partition is still online in memory, so the controller elects nobody.
 func (c *Checker) rememberedOnline(tp model.TopicPartition) model.Cause {
 	return model.Cause{What: state.NoStateZnode, Subject: "the controller still remembers it as online, from an earlier topic of this name that was deleted behind its back; " + earlierTopicHarm, Holds: true,
-		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)), c.stateEvidence(tp)},
-		Resumes:  c.replaceEarlierTopic(tp.Topic)}
+		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)), c.stateEvidence(tp)}}
 }
 
 // offlineReplicas says why the replicas on these brokers are offline.
 func (c *Checker) offlineReplicas(tp model.TopicPartition, list []int32) []model.Evidence {
-	_, _, evidence := c.outages(tp, list)
+	_, evidence := c.outages(tp, list)
 	return evidence
 }
 
@@ -392,36 +357,9 @@ func (c *Checker) returning(p *model.Partition) []int32 {
 	return out
 }
 
-// mustStart says which brokers to start to bring a partition back.
-func (c *Checker) mustStart(tp model.TopicPartition, brokers []int32) (blockedBy []string, resumes []advice) {
-	blockedBy, resumes, _ = c.outages(tp, brokers)
-	switch p := c.view.Partition(tp); {
-	case resumes != nil:
-	case len(p.Assignment.Replicas) == 0:
-		resumes = assignReplicas(tp)
-	default:
-		resumes = c.uncleanElections(tp)
-	}
-	return blockedBy, resumes
-}
-
 func (c *Checker) newerEpoch(x *model.Cause, p *model.Partition) {
 	x.Subject = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it", p.Leadership.ControllerEpoch, c.view.Epoch)
 	x.Evidence = append(x.Evidence, c.epochEvidence())
-	x.Resumes = []advice{c.raiseEpoch(p.Leadership.ControllerEpoch)}
-	const few = 5
-	if n := int(p.Leadership.ControllerEpoch) - int(c.view.Epoch); 0 < n && n <= few {
-		x.Resumes = append(x.Resumes, tryKind(MoveController, fmt.Sprintf("move the controller %d times; each time adds 1 to the epoch", n), slices.Repeat(oldMoveController().Steps, n)...))
-	}
-}
-
-// raiseEpoch lets the next controller change what one of a later epoch wrote.
-func (c *Checker) raiseEpoch(epoch int32) advice {
-	a := c.oldWrite(fmt.Sprintf("write %d or more into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
-	if c.status().ID >= 0 {
-		a = oldThen(a, oldMoveController())
-	}
-	return a
 }
 
 func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
@@ -430,26 +368,19 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
 	}
-	x.Resumes = []advice{oldMoveController(), c.restartAny("restart any broker; the controller then elects a leader")}
 	if c.znodes == nil {
 		return
-	}
-	if doubt := c.hiddenLogDir(c.view.Partition(tp)); doubt != "" {
-		x.Resumes[0].Caveat = doubt
 	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {
 		x.Subject = fmt.Sprintf("the controller may not write its state: only %s may", strings.Join(writers, ", "))
 		x.Evidence = append(x.Evidence, c.at(path, "its access control list lets only "+strings.Join(writers, ", ")+" write", ""))
-		x.Resumes = advise("let all brokers write " + model.TopicPath(tp.Topic) + " and the znodes below it (access control list), then move the controller to another broker")
 		return
 	}
 	if other, err := c.failing(); err != nil {
 		config := model.TopicConfigPath(other.Topic)
 		x.Subject = fmt.Sprintf("the controller elects all offline partitions together, and that fails because of a setting of %s", other.Topic)
 		x.Evidence = append(x.Evidence, c.at(config, err.Error(), ""), c.stateEvidence(other))
-		x.Resumes = []advice{c.elect("elect a leader for "+tp.String()+" alone, which loses no records", model.OfflineUncleanStrategy, tp),
-			oldThen(c.oldWrite("correct the setting in "+config, config, model.EncodeConfig(nil)), oldMoveController())}
 	}
 }
 
@@ -475,11 +406,10 @@ func (c *Checker) failingElection() (model.TopicPartition, error) {
 	return model.TopicPartition{}, nil
 }
 
-func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition, p *model.Partition) {
+func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 	from := c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting, "false")
 	x.Subject = "its other replicas are not in sync, and unclean election is off"
 	x.Evidence = append(x.Evidence, from)
-	x.Resumes = c.uncleanElections(tp)
 }
 
 // loss is what an unclean election would cost.

@@ -24,21 +24,15 @@ func (c *Checker) remarks(e *model.Explanation, tp model.TopicPartition, p *mode
 	c.addCausesOf(found, e)
 }
 
-// catchUp says what keeps the replicas of a partition out of sync, and how they come back.
-func (c *Checker) catchUp(tp model.TopicPartition, p *model.Partition) (blockedBy []string, resumes []advice, evidence []model.Evidence) {
-	out := model.Distinct(outOfSync(p))
-	blockedBy, resumes, evidence = c.outages(tp, out)
-	for _, id := range out {
-		if !c.view.IsReplicaOnline(id, tp, false) {
-			continue
-		}
-		if why := c.hindrance(tp, p, id); why != nil {
-			blockedBy, resumes, evidence = append(blockedBy, why.BlockedBy...), append(resumes, why.Resumes...), append(evidence, why.Evidence...)
-		} else {
-			resumes = append(resumes, oldWaitFor(id))
+// whyBehind says what keeps the replicas of a partition out of sync.
+func (c *Checker) whyBehind(tp model.TopicPartition, p *model.Partition) (blockedBy []string, evidence []model.Evidence) {
+	blockedBy, evidence = c.outages(tp, outOfSync(p))
+	for _, id := range c.catchingUp(tp, p) {
+		if why, _ := c.hindrance(tp, p, id); why != nil {
+			blockedBy, evidence = append(blockedBy, why.BlockedBy...), append(evidence, why.Evidence...)
 		}
 	}
-	return blockedBy, resumes, evidence
+	return blockedBy, evidence
 }
 
 func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
@@ -46,17 +40,16 @@ func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partitio
 	x.Subject = fmt.Sprintf("broker %d is preferred", head)
 	if why := c.notElectable(tp); why != "" {
 		x.Subject += ", which cannot be elected: " + why
-		x.Resumes = advise(fmt.Sprintf("bring broker %d back in sync, then run a preferred election", head))
+		x.Resumes = advise(fmt.Sprintf("when broker %d is in sync, run a preferred election", head))
 		if c.outOfAction(head) != "" {
-			x.Resumes = seeBroker(head)
+			x.Resumes = hints(seeBroker(head))
 		}
 	} else {
-		x.Resumes = []advice{c.elect("run a preferred election", model.PreferredStrategy, tp)}
 		switch auto := c.balancer(); {
 		case auto.paused || auto.perhapsPaused:
 			x.Subject += "; " + c.pausedBalancer(auto).Subject
 		case auto.on:
-			x.Resumes = append(x.Resumes, advise("wait for automatic balancing")...)
+			x.Resumes = hints(wait("wait for automatic balancing"))
 		}
 	}
 }

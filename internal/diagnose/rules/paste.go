@@ -76,16 +76,24 @@ func inPaste(format string, args ...any) model.Evidence {
 	return model.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
 }
 
+// adviseByPaste stands in for Rule.Remedies, which need the znodes.
+func (c *Checker) adviseByPaste(f *model.Finding) []Plan {
+	if f.Is(OfflinePartition, UnderReplicated, UnderMinISR) {
+		return c.lookAt(missing(c.view.Partition(partitionOf(f))))
+	}
+	return nil
+}
+
 // lookAt is the advice about brokers that a partition misses.
-func (c *Checker) lookAt(ids []int32) (list []advice) {
+func (c *Checker) lookAt(ids []int32) (list []Plan) {
 	for _, id := range ids {
 		switch c.view.BrokerStatus(id).State {
 		case model.BrokerDead:
-			list = append(list, advise(fmt.Sprintf("start broker %d", id))...)
+			list = append(list, start(id).withoutTrial())
 		case model.BrokerUnknown:
-			list = append(list, advise(fmt.Sprintf("look at broker %d, and start it if it is down", id))...)
+			list = append(list, byHand("look at broker %d, and start it if it is down", id))
 		default:
-			list = append(list, advise(fmt.Sprintf("look at the log and the disks of broker %d, which seems to be up", id))...)
+			list = append(list, byHand("look at the log and the disks of broker %d, which seems to be up", id))
 		}
 	}
 	return list
@@ -176,7 +184,7 @@ func (c *Checker) brokerOfPaste(e *model.Explanation, id int32) {
 	cause := func(kind Kind, list []model.TopicPartition, format string) {
 		if len(list) > 0 {
 			e.Found = e.Found || kind == OfflinePartition
-			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: c.someStates(list), Resumes: c.lookAt([]int32{id}),
+			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: c.someStates(list), Resumes: hints(c.lookAt([]int32{id})...),
 				Subject: fmt.Sprintf(format, model.Plural(len(list), "partition"), model.FirstOf(list, numbersShown, ", "))})
 		}
 	}

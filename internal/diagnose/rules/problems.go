@@ -29,11 +29,11 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 	case model.ReplicaSubject:
 		return about.Kind == model.PartitionSubject && about.Topic == s.Topic && about.Partition == s.Partition && itsBroker
 	case model.BrokerSubject:
-		return f.Partition == "" && itsBroker || slices.Contains(f.Brokers, s.Broker)
+		return f.Partition == "" && itsBroker || f.Broker == nil && slices.Contains(f.Brokers, s.Broker)
 	case model.LeadershipSubject:
 		return f.Is(LeaderNotPreferred, PreferredReplicasUneven)
 	}
-	return about.Kind == model.ControllerSubject || len(f.Brokers) > 0 || f.Is(ControllerCannotStart, VendorRegistration)
+	return about.Kind == model.ControllerSubject || f.Broker == nil && len(f.Brokers) > 0 || f.Is(ControllerCannotStart, VendorRegistration)
 }
 
 // AddProblems gives an explanation these findings about its subject, and a cause for each that it
@@ -156,24 +156,12 @@ func withPronoun(text string, e *model.Explanation) string {
 	return text
 }
 
-// causeOf is a finding with its evidence and its advice.
+// causeOf is a finding with its evidence.
 func (c *Checker) causeOf(f *model.Finding) model.Cause {
 	rule := Of(f)
 	x := model.Cause{What: f.Kind, Subject: f.Text, Evidence: c.evidenceOf(f)}
-	if rule.Advice != "" {
-		x.Resumes = advise(rule.Advice)
-	}
-	for _, r := range f.Try {
-		x.Resumes = append(x.Resumes, advice{Remedy: r})
-	}
-	switch {
-	case c.pasted():
-		if f.Is(UnderReplicated, UnderMinISR) {
-			x.Resumes = c.lookAt(missing(c.view.Partition(partitionOf(f))))
-		}
-	case c.view.KRaft && f.Partition != "":
-		c.adviseUnderKRaft(f, &x)
-	case rule.Explain != nil && f.Try == nil:
+	byState := c.pasted() || c.view.KRaft && f.Partition != "" // Explain is for a controller in ZooKeeper
+	if rule.Explain != nil && f.Try == nil && !byState {
 		rule.Explain(c, f, &x)
 	}
 	return x

@@ -2,164 +2,140 @@ package rules
 
 import (
 	"cmp"
-	"encoding/json"
-	"fmt"
 
-	"kstate/engine"
-	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
-// Proposer proposes what may help against findings of one kind. Package audit tries that.
+// Proposer proposes what may help against findings of one kind, the best first. Package audit tries that.
 type Proposer func(c *Checker, same []*model.Finding) []Proposal
 
-// Proposal is something that may help against many findings at once.
+// Proposal is a plan that may help.
 type Proposal struct {
-	model.Advice
-	// Single, if set, is the part that concerns one partition. It is what the operator is shown.
-	Single func(tp model.TopicPartition) model.Advice
-	// Topic, if set, is the only one for whose findings it is meant.
-	Topic string
-	// LastResort: it is several things, so it is only for what nothing simpler helps with.
+	Plan
+	For *model.Finding // nil if it is for all whose goal it reaches
+	// LastResort is only for findings without a harmless fix: it does several things, or is one of many trials.
 	LastResort bool
+	// Proven tells that it is safe by construction. If no copy can confirm that it helps, it is given as not tested.
+	Proven bool
 }
+
+// maxOneByOne is how many findings of a kind get plans of their own. kstate why has them for any other.
+const maxOneByOne = 20
 
 // usualRemedies help with most that is wrong with a partition or a request.
 var usualRemedies = []Proposer{startBrokers, anotherController}
 
-const (
-	maxStarts   = 50 // brokers of which the start is tried
-	maxOneByOne = 20 // topics or partitions for which something is tried that helps no others
-)
-
-// startBrokers starts each broker that is down, and then all of them.
-func startBrokers(c *Checker, _ []*model.Finding) (out []Proposal) {
-	down := c.downBrokers()
-	together := Proposal{Advice: tryKind(StartBroker, "start "+state.NameFirstBrokers(down, maxStarts)), LastResort: true}
-	for i, id := range down {
-		if i < maxStarts {
-			out = append(out, Proposal{Advice: startBroker(id)})
-		}
-		together.Steps = append(together.Steps, startBroker(id).Steps...)
+// Proposals are all that the rule of these findings, which are of one kind, has for them.
+func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
+	rule := Of(same[0])
+	proposers := rule.Remedies
+	switch {
+	case c.pasted():
+		proposers = []Proposer{each((*Checker).adviseByPaste)}
+	case c.view.KRaft && same[0].Partition != "":
+		proposers = []Proposer{each((*Checker).adviseUnderKRaft)}
 	}
-	if len(down) > 1 {
-		out = append(out, together)
+	for _, propose := range proposers {
+		for _, p := range propose(c, same) {
+			if c.view.KRaft && p.Triable() { // a copy has no KRaft controller
+				if p.Kind() != EditZnode {
+					continue
+				}
+				p.Plan = p.withoutTrial()
+			}
+			out = append(out, p)
+		}
+	}
+	if rule.Advice != "" {
+		out = append(out, Proposal{Plan: byHand("%s", rule.Advice)})
 	}
 	return out
 }
+
+// each makes a Proposer of a function that has plans for one finding.
+func each(plans func(c *Checker, f *model.Finding) []Plan) Proposer {
+	return func(c *Checker, same []*model.Finding) (out []Proposal) {
+		served := 0
+		for _, f := range same {
+			list := plans(c, f)
+			for _, plan := range list {
+				out = append(out, Proposal{Plan: plan, For: f, LastResort: len(same) > maxOneByOne})
+			}
+			served += min(len(list), 1)
+			if served == maxOneByOne {
+				break
+			}
+		}
+		return out
+	}
+}
+
+// eachPartition is each for findings about partitions.
+func eachPartition(plans func(*Checker, model.TopicPartition, *model.Partition) []Plan) Proposer {
+	return each(func(c *Checker, f *model.Finding) []Plan {
+		tp := partitionOf(f)
+		if p := c.view.Partition(tp); p != nil && p.Assignment != nil {
+			return plans(c, tp, p)
+		}
+		return nil
+	})
+}
+
+// only is Rule.Remedies for a rule with one plan for each finding.
+func only(plan func(c *Checker, f *model.Finding) Plan) []Proposer {
+	return []Proposer{each(func(c *Checker, f *model.Finding) []Plan { return []Plan{plan(c, f)} })}
+}
+
+// fixed is a Proposer of a plan that is the same on every cluster.
+func fixed(plan Plan) Proposer {
+	return func(*Checker, []*model.Finding) []Proposal { return []Proposal{{Plan: plan}} }
+}
+
+// removeItsZnode is a Proposer for a znode that only has to go.
+var removeItsZnode = each(func(c *Checker, f *model.Finding) []Plan { return []Plan{c.remove(f.Path)} })
 
 // anotherController moves the controller, unless there would be none afterwards.
 func anotherController(c *Checker, same []*model.Finding) []Proposal {
-	if !c.hasSuccessor() {
+	if !c.hasSuccessor() || c.status().ID < 0 {
 		return nil
 	}
-	a := oldMoveController()
+	if same[0].Is(ReassignmentTargetMissing) && c.predates24() { // unlike its copy, such a controller takes up the move again
+		return nil
+	}
+	plan := moveController()
 	for _, f := range same {
 		if f.Is(OfflinePartition) {
-			a.Caveat = cmp.Or(a.Caveat, c.hiddenLogDir(c.view.Partition(partitionOf(f))))
+			plan.caveat = cmp.Or(plan.caveat, c.hiddenLogDir(c.view.Partition(partitionOf(f))))
 		}
 	}
-	return []Proposal{{Advice: a}}
+	return []Proposal{{Plan: plan}}
 }
 
-// hasSuccessor tells whether another controller could start. A copy for findings leaves out what stops one.
-func (c *Checker) hasSuccessor() bool { return len(c.facts.StartupBlockers) == 0 }
-
-// oldElectPreferred writes what its command writes, as far as the topics of the findings go.
-func oldElectPreferred(c *Checker, same []*model.Finding) []Proposal {
-	var all, list []model.TopicPartition
-	seen := map[string]bool{}
-	for _, f := range same {
-		if topic := partitionOf(f).Topic; !seen[topic] {
-			seen[topic] = true
-			all = append(all, engine.PartitionsOf(c.view, model.Subject{Kind: model.TopicSubject, Topic: topic})...)
+// restartAny restarts the first broker that is up and not the controller. It doesn't matter which one it is.
+func (c *Checker) restartAny(effect string) []Plan {
+	for _, id := range c.view.Live() {
+		if id != c.status().ID {
+			return []Plan{c.restart(id).adding(", %s", effect)}
 		}
-	}
-	needed, _ := state.ToElect(c.view, model.PreferredStrategy, all)
-	for i := range needed {
-		if tp := needed[i].TopicPartition; !c.oldUnfit(c.view.Assignment(tp).Replicas[0]) && !leaders.IsMoving(c.view.Partition(tp)) {
-			list = append(list, tp)
-		}
-	}
-	a := tryKind(ElectPreferred, "elect the preferred leaders", model.Change{Do: "create", Path: model.PreferredReplicaElectionPath, Data: new(string(model.EncodePreferredReplicaElection(list)))})
-	a.Command, a.Act = "kstate elect run --strategy preferred --all", []model.Command{model.RunElection{Strategy: model.PreferredStrategy}}
-	a.Caveat = c.oldUnaskedLeaders()
-	out := []Proposal{{Advice: a}}
-	for _, f := range same { // that command leaves out a partition that is being moved, unless it is named
-		if tp := partitionOf(f); len(out) <= maxOneByOne && leaders.IsMoving(c.view.Partition(tp)) && !c.oldUnfit(c.view.Assignment(tp).Replicas[0]) {
-			out = append(out, Proposal{Advice: c.elect("elect its preferred leader", model.PreferredStrategy, tp)})
-		}
-	}
-	return out
-}
-
-// electUncleanly begins with the partitions whose longest log Kafka would pass over.
-func electUncleanly(c *Checker, same []*model.Finding) (out []Proposal) {
-	var names []string
-	for _, f := range same {
-		if c.oldInSyncIsUp(partitionOf(f)) {
-			continue
-		}
-		names = append(names, f.Partition)
-		if len(out) == maxOneByOne || !c.answers().Asked() {
-			continue
-		}
-		if ways := c.uncleanElections(partitionOf(f)); len(ways) > 1 {
-			out = append(out, Proposal{Advice: ways[0]})
-		}
-	}
-	if names == nil {
-		return nil
-	}
-	list, _ := json.Marshal(names)
-	return append(out, Proposal{Advice: try("", model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: list}), Single: c.oldElectUnclean})
-}
-
-func replaceMoves(c *Checker, same []*model.Finding) (out []Proposal) {
-	for _, f := range same[:min(len(same), maxOneByOne)] {
-		if a, possible := c.replaceMove(partitionOf(f)); possible {
-			out = append(out, Proposal{Advice: a})
-		}
-	}
-	return out
-}
-
-func cancelMoves(c *Checker, same []*model.Finding) []Proposal {
-	if c.predates24() {
-		return nil
-	}
-	targets := map[string][]int32{}
-	for _, f := range same {
-		targets[f.Partition] = nil // null cancels
-	}
-	list, _ := json.Marshal(targets)
-	return []Proposal{{Advice: try("", model.Change{Do: "reassign", Partitions: list}), Single: c.oldCancelMove}}
-}
-
-// PrerequisiteTopics are those whose settings WithPrerequisites may change. A copy needs them, or no advice
-// that starts a broker could be followed on it.
-func (c *Checker) PrerequisiteTopics() (topics []string) {
-	for _, f := range c.stoppingBrokers() {
-		topics = append(topics, f.Topic)
-	}
-	return topics
-}
-
-// Forbids says why a step must not be advised on this cluster, although a copy of a few topics would
-// carry it out well. It is nil if nothing speaks against it.
-func (c *Checker) Forbids(step *model.Change) error {
-	if !step.EndsController(c.status().ID) {
-		return nil
-	}
-	if f := c.harmByController(); f != nil {
-		return fmt.Errorf("another controller would do harm: %s", f.Text)
 	}
 	return nil
 }
 
-// HarmByNextController are the kinds of findings that a change of the controller makes worse.
-var HarmByNextController = []Kind{TopicIDMissing, TopicZnodeWillBeOverwritten}
+// Reached tells whether this cluster meets the goal of a finding's remedies.
+func (c *Checker) Reached(f *model.Finding) bool {
+	rule := Of(f)
+	if rule.Goal != nil {
+		return rule.Goal(c, f)
+	}
+	identity := func(f *model.Finding) string { return subjectOf(f) + " " + f.Path }
+	if c.subjects[rule.Kind] == nil {
+		c.subjects[rule.Kind] = map[string]bool{}
+		for _, other := range c.FindingsOf(rule.Kind) {
+			c.subjects[rule.Kind][identity(&other)] = true
+		}
+	}
+	return !c.subjects[rule.Kind][identity(f)]
+}
 
 // firstOf runs only these rules on the whole cluster, and returns their first finding.
 func (c *Checker) firstOf(kinds ...Kind) *model.Finding {

@@ -113,35 +113,33 @@ func (c *Checker) outage(id int32, tp model.TopicPartition) string {
 // shows the outage itself.
 func (c *Checker) offline(outage string, id int32) model.Cause {
 	x := model.Cause{What: outage, Subject: c.down(id), Holds: true,
-		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}, Resumes: []advice{startBroker(id)}}
+		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}}
 	switch outage {
 	case BrokerNotRegistered:
 		if c.illegible(id) {
-			x.Resumes = correctRegistration(id)
 			x.Evidence = []model.Evidence{c.registration(id, nil)}
 		}
 	case OfflineLogDir:
 		x.Subject, x.BlockedBy = fmt.Sprintf("broker %d has a failed log directory", id), []string{logDirRoot(id)}
 		x.Evidence = append(x.Evidence, c.logDirEvidence(id))
-		x.Resumes = c.repairLogDir(id)
 	case BrokerShuttingDown:
 		x.Subject = fmt.Sprintf("broker %d is shutting down", id)
 		x.Evidence = append(x.Evidence, remembers("broker %d asked for a controlled shutdown", id))
-		x.Resumes = []advice{startBroker(id)}
+		x.Resumes = startAgain(id)
 	}
 	return x
 }
 
-// outages are what blocks the replicas on these brokers, and how to bring them back. Those
+// outages are what blocks the replicas on these brokers. Those
 // that are online are passed over.
-func (c *Checker) outages(tp model.TopicPartition, list []int32) (blockedBy []string, resumes []advice, evidence []model.Evidence) {
+func (c *Checker) outages(tp model.TopicPartition, list []int32) (blockedBy []string, evidence []model.Evidence) {
 	for i, id := range list {
 		if what := c.outage(id, tp); what != "" && !slices.Contains(list[:i], id) {
 			x := c.offline(what, id)
-			blockedBy, resumes, evidence = append(blockedBy, x.BlockedBy...), append(resumes, x.Resumes...), append(evidence, x.Evidence[len(x.Evidence)-1])
+			blockedBy, evidence = append(blockedBy, x.BlockedBy...), append(evidence, x.Evidence[len(x.Evidence)-1])
 		}
 	}
-	return blockedBy, resumes, evidence
+	return blockedBy, evidence
 }
 
 func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *model.Partition) {
@@ -160,21 +158,19 @@ func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *mod
 		return
 	case !c.view.IsReplicaOnline(r.Broker, r.TopicPartition, false):
 		x.Subject = "it is not in sync"
-		_, x.Resumes, _ = c.outages(r.TopicPartition, []int32{r.Broker})
+		x.BlockedBy, _ = c.outages(r.TopicPartition, []int32{r.Broker})
 	case p.State != model.OnlinePartition:
 		x.Subject = "the partition has no leader to copy from"
 		x.Resumes = seePartition(r.TopicPartition)
 	default:
-		x.Resumes = []advice{oldWaitFor(r.Broker)}
-		if why := c.hindrance(r.TopicPartition, p, r.Broker); why != nil {
-			x.Subject, x.BlockedBy, x.Resumes = why.Subject, why.BlockedBy, why.Resumes
+		if why, _ := c.hindrance(r.TopicPartition, p, r.Broker); why != nil {
+			x.Subject, x.BlockedBy = why.Subject, why.BlockedBy
 			x.Evidence = append(x.Evidence, why.Evidence...)
 		} else if slices.Contains(p.Assignment.Adding, r.Broker) {
 			x.Subject = "it is new and has not caught up with its leader"
 		} else if other, ok := c.copies(r.Broker, l.Leader); ok {
 			x.Subject = fmt.Sprintf("it does not copy from its leader, although broker %d copies %s from the same leader", r.Broker, other)
 			x.Evidence = append(x.Evidence, c.stateEvidence(other))
-			x.Resumes = append(x.Resumes, try(fmt.Sprintf("restart broker %d if this takes more than a minute: it probably gave up copying this partition after an error (see its server.log)", r.Broker)))
 		}
 	}
 	e.Causes = append(e.Causes, x)

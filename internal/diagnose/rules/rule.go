@@ -41,16 +41,16 @@ type Rule struct {
 	// Since lists the znodes that alone make up a finding. It is there since the last of them was written.
 	Since func(c *Checker, f *model.Finding) (paths []string)
 
-	// Advice is what to do, if that can't be tried on a copy.
+	// Advice is a last remedy that has only words, and needs a person.
 	Advice string
 	// Explain improves the cause that kstate why shows for a finding. It gets one with the finding's
-	// text, its znode as evidence, and Advice. Without a Subject, the cause is left out.
+	// text, and its znode as evidence. Without a Subject, the cause is left out.
 	Explain func(c *Checker, f *model.Finding, x *model.Cause)
 	// Behind recognises a more exact cause in the answer of kstate why, which then stands for the finding.
 	Behind func(x *model.Cause) bool
 
-	// Remedies may help. Each is tried on a copy, and shown if the Goal is reached there. A goal is
-	// more than the end of the finding, because that also comes if the topic is deleted.
+	// Remedies may help. Each that a copy can try is shown only if the Goal is reached there. Without a goal,
+	// the finding has to be gone; mind that it also goes if its topic is deleted.
 	Remedies []Proposer
 	Goal     func(after *Checker, f *model.Finding) bool
 }

@@ -92,7 +92,9 @@ func (c *Checker) adviseLogin(e *model.Explanation) {
 	}
 	f := ofZnode(refused[i].Path)
 	f.Kind, f.Text = string(NoPermission), noPermissionFor+f.Path
-	e.Causes = append(e.Causes, c.causeOf(&f))
+	x := c.causeOf(&f)
+	x.Resumes = advise(logIn)
+	e.Causes = append(e.Causes, x)
 }
 
 // uncounted is what a count over the cluster has to leave out.

@@ -37,6 +37,9 @@ var addressRules = []Rule{
 			*x = c.addressCause(c.localAddresses()[*f.Broker])
 			x.Holds = f.Severity == model.SeverityError
 		},
+		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+			return correctAddress(*f.Broker)
+		}),
 	},
 }
 
@@ -117,7 +120,7 @@ func (c *Checker) outOfReach(id int32) (localAddress, bool) {
 func (c *Checker) addressCause(a localAddress) model.Cause {
 	return model.Cause{What: string(AddressNotRoutable), Subject: a.String(), Holds: true, BlockedBy: []string{because(a.broker)},
 		Evidence: []model.Evidence{c.registration(a.broker, c.view.Broker(a.broker))},
-		Resumes:  advise(fmt.Sprintf("set advertised.listeners of broker %d to an address that other machines can reach, and restart it", a.broker))}
+		Resumes:  hints(correctAddress(a.broker))}
 }
 
 // unreachableHosts are the addresses of the brokers with a replica of a topic that the controller
@@ -138,9 +141,12 @@ func (c *Checker) unreachableHosts(topic string) (out []localAddress) {
 func (c *Checker) unreachableReplicas(topic string) (out []model.Cause) {
 	for _, a := range c.unreachableHosts(topic) {
 		x := c.addressCause(a)
-		x.Subject += ", so the controller cannot tell it to delete its replicas"
-		x.Resumes[0].Do += "; another controller could not reach it either"
+		x.Subject += ", so the controller cannot tell it to delete its replicas; another controller could not reach it either"
 		out = append(out, x)
 	}
 	return out
+}
+
+func correctAddress(id int32) Plan {
+	return byHand("set advertised.listeners of broker %d to an address that other machines can reach, and restart it", id)
 }

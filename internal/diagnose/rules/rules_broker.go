@@ -31,7 +31,12 @@ var brokerRules = []Rule{
 		Means: "a broker that has replicas is not registered",
 		Cluster: func(r *finder) {
 			for _, id := range r.downBrokers() {
-				detailed(r.add(ofBroker(id), "broker %d is down", id), "; it has %s", model.Plural(r.view.Hosts(id), "replica"))
+				f := r.add(ofBroker(id), "broker %d is down", id)
+				if moves := r.onlyTargetOf(id); moves != nil {
+					detailed(f, ", or has never run: it is only the target of the move of %s", NamePartitions(moves))
+				} else {
+					detailed(f, "; it has %s", model.Plural(r.view.Hosts(id), "replica"))
+				}
 			}
 		},
 		Logged: func(r *finder, f *model.Frame) {
@@ -42,7 +47,7 @@ var brokerRules = []Rule{
 			}
 		},
 		Root: brokerAsRoot, Behind: anyHolding,
-		Remedies: []Proposer{startBrokers},
+		Remedies: []Proposer{startItself},
 		Goal:     func(after *Checker, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 	{
@@ -55,10 +60,13 @@ var brokerRules = []Rule{
 			}
 		},
 		Root: brokerAsRoot, Since: sinceItsZnode,
-		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) {
 			x.Subject = "its registration cannot be read, and no other broker can become the controller while it is there"
-			x.Holds, x.Resumes = true, []advice{oldRemove(f.Path)}
+			x.Holds = true
 		},
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			return []Plan{correctRegistration(*f.Broker), c.remove(f.Path)}
+		})},
 	},
 	{
 		Kind: BrokerIDNotInteger, Severity: model.SeverityError, Needs: state.Znodes,
@@ -70,7 +78,8 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Since: sinceItsZnode, Explain: adviseRemoval,
+		Since:    sinceItsZnode,
+		Remedies: []Proposer{removeItsZnode},
 	},
 	{
 		Kind: BrokerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
@@ -83,9 +92,9 @@ var brokerRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
-			x.Resumes = advise("stop the broker, delete " + f.Path + ", and start it again")
-		},
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			return then(stop(*f.Broker), c.remove(f.Path), start(*f.Broker))
+		}),
 	},
 	{
 		Kind: DuplicateEndpoint, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
@@ -163,9 +172,15 @@ var brokerRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "it is not in sync with any other broker", true
 			x.Evidence = append(x.Evidence, c.someStates(c.work(*f.Broker).lagging)...)
-			x.Resumes = []advice{oldWaitFor(*f.Broker), restartBroker(*f.Broker)}
 			c.blameHindrance(x, *f.Broker, c.work(*f.Broker).lagging)
 		},
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			_, cures, all := c.firstHindrance(*f.Broker, c.work(*f.Broker).lagging)
+			if all {
+				return cures
+			}
+			return append(cures, waitFor(*f.Broker), c.restartStalled(*f.Broker))
+		})},
 	},
 	{
 		Kind: BrokerWithoutReplicas, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
@@ -178,11 +193,12 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
 			if down := c.downBefore(*f.Broker); len(down) == 1 {
-				x.Resumes = advise(fmt.Sprintf("if it is the same machine, start it again with broker.id=%d", down[0]))
+				return []Plan{byHand("start it again with broker.id=%d", down[0]).when("if it is the same machine")}
 			}
-		},
+			return nil
+		})},
 	},
 	{
 		Kind: BrokerIdle, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
@@ -222,8 +238,9 @@ var brokerRules = []Rule{
 		Since: sinceItsZnode,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject = "it reported a failed log directory; which replicas were on it is not known"
-			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, "an unread notification", "")}, c.repairLogDir(*f.Broker)
+			x.Evidence = []model.Evidence{c.at(f.Path, "an unread notification", "")}
 		},
+		Remedies: only(repairItsLogDir),
 	},
 }
 

@@ -26,13 +26,14 @@ var comebackRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			back, _ := c.znodes.Comeback(f.Topic)
 			x.Evidence = []model.Evidence{c.at(model.TopicPath(f.Topic), fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x", back.New.Czxid, back.Old.Czxid), "")}
-			switch on, known := c.given().Switch(config.AutoCreateTopics); {
-			case known && !on:
-				x.Resumes = advise("if nobody meant to create it, find the program that does (" + config.AutoCreateTopics + " is false), stop that, and delete the topic again")
-			default:
-				x.Resumes = advise("if nobody meant to create it, stop its producers and consumers, and delete it again: with " + config.AutoCreateTopics + ", a client that asks for a topic creates it")
-			}
 		},
+		Remedies: only(func(c *Checker, _ *model.Finding) Plan {
+			plan := byHand("stop its producers and consumers, and delete it again: with %s, a client that asks for a topic creates it", config.AutoCreateTopics)
+			if on, known := c.given().Switch(config.AutoCreateTopics); known && !on {
+				plan = byHand("find the program that does (%s is false), stop that, and delete the topic again", config.AutoCreateTopics)
+			}
+			return plan.when("if nobody meant to create it")
+		}),
 	},
 }
 

@@ -36,14 +36,17 @@ var contactRules = []Rule{
 			for i := range f.Channels {
 				if id := f.Channels[i].Broker; f.Controller.Self && f.Channels[i].Silent(f.Now) > 0 {
 					x := r.add(ofBroker(id), "broker %d is up, but does not answer the controller", id)
-					x.Severity, x.Try = model.SeverityWarning, untried(restartBroker(id).Do, model.RestartBroker{Broker: id})
+					x.Severity, x.Try = model.SeverityWarning, untried(r.restart(id))
 				}
 			}
 		},
 		Root: kindAndBrokerAsRoot,
 		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "%s at %s", b.Err, b.Address))
-			x.Resumes = advise(fmt.Sprintf("check broker %d for a long garbage collection or a hanging disk; if it stays silent, kill it and start it again", id))
+		}),
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			return then(look("check broker %d for a long garbage collection or a hanging disk", *f.Broker),
+				c.restart(*f.Broker).adding(" if it stays silent, by force if need be")).withoutTrial()
 		}),
 	},
 	{
@@ -57,12 +60,13 @@ var contactRules = []Rule{
 		Root: kindAndBrokerAsRoot,
 		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
-			x.Resumes = advise(fmt.Sprintf("if broker %d is running, correct %s in its advertised.listeners, or open the network path to that address", id, b.Listener),
-				"if it has just died, wait until its ZooKeeper session ends; the controller then elects other leaders")
-			if b.Contact == state.Rejected {
-				x.Resumes = advise(fmt.Sprintf("check the certificate, the authentication and the connection limits of listener %s on broker %d: other brokers accept the same client settings", b.Listener, id))
-			}
 		}),
+		Remedies: []Proposer{each(func(_ *Checker, f *model.Finding) []Plan {
+			return []Plan{
+				repairNetwork(fmt.Sprintf("open the network path to broker %d, or correct %s in its advertised.listeners", *f.Broker, f.Listener), *f.Broker),
+				wait(fmt.Sprintf("if broker %d has just died, wait until its ZooKeeper session ends; the controller then elects other leaders", *f.Broker)),
+			}
+		})},
 	},
 	{
 		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
@@ -80,6 +84,9 @@ var contactRules = []Rule{
 				count = "at least " + count
 			}
 			f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: names}}, "broker %d does not hear from the controller", id)
+			if controller := r.status().ID; controller != id && r.view.IsLive(controller) {
+				f.Brokers = []int32{id, controller}
+			}
 			detailed(f, ": it gives clients old metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", "))
 		}),
 		Root: kindAndBrokerAsRoot,
@@ -89,9 +96,15 @@ var contactRules = []Rule{
 			for i := range stale[:min(len(stale), FewLines)] {
 				x.Evidence = append(x.Evidence, says(id, "%s", describeBelief(&stale[i])), c.stateEvidence(stale[i].TopicPartition()))
 			}
-			x.Resumes = advise(fmt.Sprintf("repair the connection from the controller (broker %d) to broker %d, which then catches up by itself; controller.log names the error. Until then, run no election towards it", c.status().ID, id),
-				fmt.Sprintf("if that takes long, stop broker %d, so that other replicas lead", id))
 		}),
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			controller, id := c.status().ID, *f.Broker
+			repair := repairNetwork(fmt.Sprintf("repair the connection from the controller (broker %d) to broker %d, which then catches up by itself", controller, id), controller, id)
+			return []Plan{
+				repair.noting("controller.log names the error; until then, run no election towards it"),
+				stop(id).adding(" if that takes long, so that other replicas lead").asRetreat(),
+			}
+		})},
 	},
 }
 
@@ -154,7 +167,7 @@ func describeBelief(b *state.Belief) string {
 // outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
 func (c *Checker) outOfAction(id int32) Kind {
 	switch b := c.answer(id); {
-	case !c.oldUnfit(id):
+	case !c.unfit(id):
 		return ""
 	case b.Contact == state.Silent:
 		return BrokerSilent

@@ -37,12 +37,8 @@ var controllerRules = []Rule{
 				r.add(model.Finding{}, "there is no controller")
 			}
 		},
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Resumes = true, advise("start a broker")
-			if len(c.view.Brokers()) > 0 {
-				x.Resumes = []advice{c.restartAny("restart a broker, which then becomes the controller")}
-			}
-		},
+		Explain:  holding,
+		Remedies: []Proposer{(*Checker).startController},
 	},
 	{
 		Kind: ControllerNotRegistered, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
@@ -58,10 +54,13 @@ var controllerRules = []Rule{
 		},
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, c.brokerEvidence(*f.Broker))
-			if x.Resumes = []advice{startBroker(*f.Broker), oldMoveController()}; c.illegible(*f.Broker) {
-				x.Resumes = correctRegistration(*f.Broker)
-			}
 		},
+		Remedies: []Proposer{startBrokers, anotherController, each(func(c *Checker, f *model.Finding) []Plan {
+			if c.illegible(*f.Broker) {
+				return []Plan{correctRegistration(*f.Broker)}
+			}
+			return nil
+		})},
 	},
 	{
 		Kind: ControllerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
@@ -71,7 +70,8 @@ var controllerRules = []Rule{
 				r.add(ofZnode(model.ControllerPath), "there is no controller, and an old /controller prevents the election of a new one")
 			}
 		},
-		Since: sinceItsZnode, Explain: removeControllerZnode,
+		Since: sinceItsZnode, Explain: showControllerZnode,
+		Remedies: []Proposer{removeItsZnode},
 	},
 	{
 		Kind: ControllerZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
@@ -81,7 +81,8 @@ var controllerRules = []Rule{
 				r.add(ofZnode(model.ControllerPath), "/controller cannot be read, so it is not known who the controller is")
 			}
 		},
-		Since: sinceItsZnode, Explain: removeControllerZnode,
+		Since: sinceItsZnode, Explain: showControllerZnode,
+		Remedies: []Proposer{removeItsZnode},
 	},
 	{
 		Kind: ControllerNotAnswering, Severity: model.SeverityError, Needs: state.Znodes,
@@ -107,7 +108,7 @@ var controllerRules = []Rule{
 			}
 		},
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Resumes = true, []advice{oldMoveController()}
+			x.Holds = true
 			if n := c.children(model.IsrChangeNotificationPath); n > 0 {
 				x.Evidence = append(x.Evidence, c.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), ""))
 			}
@@ -130,7 +131,7 @@ var controllerRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			role, _ := c.data(model.ControllerPath)
 			z, _ := c.data(f.Path)
-			x.Holds, x.Resumes = true, []advice{oldMoveController()}
+			x.Holds = true
 			x.Evidence = []model.Evidence{c.at(f.Path, fmt.Sprintf("created by transaction 0x%x, after the controller took over (0x%x)", z.Stat.Czxid, role.Stat.Czxid), "")}
 		},
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
@@ -143,10 +144,9 @@ var controllerRules = []Rule{
 				r.add(ofZnode(model.ControllerEpochPath), "no broker can become the controller, because /controller_epoch cannot be read")
 			}
 		},
-		Since: sinceItsZnode,
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Resumes = true, []advice{c.raiseEpoch(max(HighestEpoch(c.view), 1))}
-		},
+		Since:    sinceItsZnode,
+		Explain:  holding,
+		Remedies: []Proposer{raiseToHighestEpoch},
 	},
 	{
 		Kind: KRaftController, Severity: model.SeverityError, Needs: state.Znodes,
@@ -162,8 +162,9 @@ var controllerRules = []Rule{
 		},
 		Since: sinceItsZnode,
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence, x.Resumes = !c.dualWrite(), []model.Evidence{c.controllerEvidence()}, oldSeeMigration()
+			x.Holds, x.Evidence = !c.dualWrite(), []model.Evidence{c.controllerEvidence()}
 		},
+		Remedies: []Proposer{fixed(seeMigration())},
 	},
 	{
 		Kind: ControllerEpochMissing, Severity: model.SeverityError, Needs: state.Znodes,
@@ -174,8 +175,9 @@ var controllerRules = []Rule{
 			}
 		},
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence, x.Resumes = true, []model.Evidence{c.epochEvidence()}, []advice{c.raiseEpoch(HighestEpoch(c.view))}
+			x.Holds, x.Evidence = true, []model.Evidence{c.epochEvidence()}
 		},
+		Remedies: []Proposer{raiseToHighestEpoch},
 	},
 	{
 		Kind: ControllerCannotStart, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode, ByPath: true,
@@ -192,6 +194,7 @@ var controllerRules = []Rule{
 			i := slices.IndexFunc(c.facts.StartupBlockers, func(b state.ZnodeError) bool { return b.Path == f.Path })
 			*x = c.blockerCause(&c.facts.StartupBlockers[i])
 		},
+		Remedies: []Proposer{each((*Checker).unblock)},
 	},
 	{
 		Kind: ISRNotificationsPending, Severity: model.SeverityWarning, Needs: state.Znodes,
@@ -213,11 +216,26 @@ func (c *Checker) EpochMissing() bool {
 	return !see.Exists && see.Err == ""
 }
 
-func removeControllerZnode(c *Checker, _ *model.Finding, x *model.Cause) {
-	x.Holds, x.Evidence, x.Resumes = true, []model.Evidence{c.controllerEvidence()}, []advice{oldRemove(model.ControllerPath)}
+func showControllerZnode(c *Checker, _ *model.Finding, x *model.Cause) {
+	x.Holds, x.Evidence = true, []model.Evidence{c.controllerEvidence()}
 }
 
 // newControllerWorks is a Rule.Goal.
 func newControllerWorks(after *Checker, f *model.Finding) bool {
 	return after.controllerTrouble() != KindOf(f)
+}
+
+// holding is Rule.Explain for a finding that is enough to make its subject unavailable.
+func holding(_ *Checker, _ *model.Finding, x *model.Cause) { x.Holds = true }
+
+// startController is a Proposer. A broker tries to become the controller when it starts.
+func (c *Checker) startController([]*model.Finding) []Proposal {
+	out := slices.Clone(c.starts())
+	for _, restart := range c.restartAny("which then becomes the controller") {
+		out = append(out, Proposal{Plan: restart, LastResort: true})
+	}
+	if out == nil {
+		return []Proposal{{Plan: byHand("start a broker")}}
+	}
+	return out
 }

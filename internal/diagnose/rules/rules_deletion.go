@@ -51,10 +51,10 @@ var deletionRules = []Rule{
 			}
 		},
 		Since: sinceRequested, Behind: anyHolding,
-		Remedies: usualRemedies,
 		Goal: func(after *Checker, f *model.Finding) bool { // a copy ignores the flag, and its brokers answer at any address
 			return deletionSettled(after, f) && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
 		},
+		Remedies: []Proposer{startBrokers, anotherController, each((*Checker).unblockDeletion)},
 	},
 	{
 		Kind: DeletionNotBlocked, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
@@ -76,6 +76,7 @@ var deletionRules = []Rule{
 			}
 		}),
 		Since: sinceRequested, Behind: causeWords(string(model.DeleteTopicDisabled)),
+		Remedies: only((*Checker).enableDeletion),
 	},
 	{
 		Kind: StaleDeleteMarker, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
@@ -103,13 +104,17 @@ var deletionRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "the controller cannot remove the request to delete it, which has children", true
 			x.Evidence = []model.Evidence{c.at(f.Path, model.Plural(c.children(f.Path), "znode")+" below it", "")}
-			below := tryKind(EditZnode, "delete all znodes below "+f.Path)
 			for _, z := range c.kept().below[f.Path] {
 				x.Evidence = append(x.Evidence, c.at(z.Path, "it must be deleted first", ""))
-				below.Steps = append(below.Steps, oldRemove(z.Path).Steps...)
 			}
-			x.Resumes = []advice{below}
 		},
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			var below []string
+			for _, z := range c.kept().below[f.Path] {
+				below = append(below, z.Path)
+			}
+			return c.remove(below...)
+		}),
 	},
 }
 

@@ -21,7 +21,8 @@ var deletionACLRules = []Rule{
 				}
 			}
 		},
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) { *x = c.markerAccessCauses()[0] },
+		Explain:  func(c *Checker, _ *model.Finding, x *model.Cause) { *x = c.markerAccessCauses()[0] },
+		Remedies: []Proposer{fixed(openMarkers())},
 	},
 }
 
@@ -59,5 +60,9 @@ func (c *Checker) markerAccessCauses() []model.Cause {
 	}
 	return []model.Cause{{What: string(DeleteTopicsNotWritable), Subject: text, Holds: sure && m.NoDelete,
 		Evidence: []model.Evidence{c.at(model.DeleteTopicsPath, "its access control list lets "+owners+" do that", "")},
-		Resumes:  advise("give " + model.DeleteTopicsPath + " the access control list of " + model.TopicsPath + " (setAcl in zkCli); if a deletion is waiting, then move the controller to another broker")}}
+		Resumes:  hints(openMarkers())}}
+}
+
+func openMarkers() Plan {
+	return byHand("give %s the access control list of %s (setAcl in zookeeper-shell.sh); if a deletion is waiting, then move the controller to another broker", model.DeleteTopicsPath, model.TopicsPath)
 }

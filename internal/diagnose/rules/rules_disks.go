@@ -40,18 +40,19 @@ var diskRules = []Rule{
 			for _, id := range f.View.LiveOrShuttingDown() {
 				if n := f.View.OnOfflineDirs(id); n > 0 {
 					x := detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
-					x.Try = untried(r.repairLogDir(id)[0].Do, model.RepairLogDirs{Broker: id}, model.RestartBroker{Broker: id})
+					x.Try = untried(r.repairLogDir(id))
 				}
 			}
 		},
 		Root:   func(f *model.Finding) string { return logDirRoot(*f.Broker) },
 		Behind: causeWords(string(LogDirFailureNotified)),
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Holds, x.Resumes = true, c.repairLogDir(*f.Broker)
+			x.Holds = true
 			if f.Reported != nil {
 				x.Evidence = append(x.Evidence, c.logDirEvidence(*f.Broker))
 			}
 		},
+		Remedies: only(repairItsLogDir),
 	},
 	{
 		Kind: DiskNearlyFull, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
@@ -69,8 +70,8 @@ var diskRules = []Rule{
 		}),
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, c.largestTopics(*f.Broker, f.Dir))}
-			x.Resumes = advise("enlarge the disk, lower the retention of these topics, or move partitions away. A directory that fills up fails, and its replicas go offline")
 		},
+		Advice: "enlarge the disk, lower the retention of its largest topics, or move partitions away. A directory that fills up fails, and its replicas go offline",
 	},
 	{
 		Kind: StrayReplica, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
@@ -88,8 +89,10 @@ var diskRules = []Rule{
 			id, tp := *f.Broker, partitionOf(f)
 			log, _ := c.answers().Log(id, tp)
 			x.Evidence = append(x.Evidence, says(id, "it has a log of %s: %s", tp, c.describeLog(id, log)))
-			x.Resumes = advise(fmt.Sprintf("if nobody needs its records: stop broker %d, remove %s, and start it again", id, c.logPath(id, tp, log)))
 		},
+		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+			return byHand("stop broker %d, remove %s, and start it again", *f.Broker, path.Join(f.Dir, f.Partition)).when("if nobody needs its records")
+		}),
 	},
 }
 

@@ -84,7 +84,7 @@ var internalRules = []Rule{
 		Since: sinceRequested,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "it is one of Kafka's own topics: if it is deleted, "+IfDeleted(f.Topic), true
-			x.Evidence, x.Resumes = []model.Evidence{c.markerEvidence(f.Topic)}, []advice{c.oldCancelDeletion(f.Topic)}
+			x.Evidence = []model.Evidence{c.markerEvidence(f.Topic)}
 		},
 		Remedies: []Proposer{cancelDeletions, startBrokers}, Goal: deletionSettled,
 	},
@@ -99,6 +99,10 @@ var internalRules = []Rule{
 			own, p := internalTopics[t.Name], t.Partition(list[0])
 			f := r.add(model.Finding{Topic: t.Name}, "%s have no working coordinator", own.share(len(list), t))
 			detailed(f, " and %s: %s takes no writes in %s %s", own.stalled, t.Name, partitionsWord(list), model.FirstOf(list, numbersShown, ","))
+			f.Reported = &model.Reported{}
+			for _, n := range list {
+				f.Partitions = append(f.Partitions, model.TP(t.Name, n).String())
+			}
 			f.Because = r.firstDown(slices.Concat(p.ISR(), p.Assignment.Replicas))
 		},
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
@@ -109,14 +113,20 @@ var internalRules = []Rule{
 				missing = c.returning(p)
 			}
 			x.Holds, x.Evidence = true, []model.Evidence{c.stateEvidence(tp)}
-			if _, x.Resumes, _ = c.outages(tp, missing); x.Resumes == nil {
+			if down, _ := c.outages(tp, missing); down == nil {
 				x.Resumes = seePartition(tp)
 			}
 		},
-		Remedies: usualRemedies,
 		Goal: func(after *Checker, f *model.Finding) bool {
 			return after.view.KnowsTopic(f.Topic) && after.withoutCoordinator(f.Topic) == nil
 		},
+		Remedies: []Proposer{startBrokers, anotherController, each(func(c *Checker, f *model.Finding) []Plan {
+			tp := model.TP(f.Topic, c.withoutCoordinator(f.Topic)[0])
+			if p := c.view.Partition(tp); p.IsOnline() {
+				return append(c.letCatchUp(tp, p), c.meetMinISR(tp, p)...)
+			}
+			return nil
+		})},
 	},
 	{
 		Kind: InternalTopicNotCreatable, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames,
@@ -133,9 +143,8 @@ var internalRules = []Rule{
 				}
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Holds, x.Resumes = true, c.letCreate(f.Topic)
-		},
+		Explain:  holding,
+		Remedies: []Proposer{each((*Checker).letCreate)},
 	},
 	{
 		Kind: InternalTopicSingleReplica, Severity: model.SeverityInfo, Needs: state.Assignments | state.States,
@@ -198,8 +207,8 @@ func (c *Checker) internalFactor(topic string) (n int, known bool) {
 	return n, err == nil
 }
 
-func (c *Checker) letCreate(topic string) []advice {
-	return advise("start more brokers", fmt.Sprintf("set %s=%d in server.properties, and restart the brokers", internalTopics[topic].factor, len(c.view.Live())))
+func (c *Checker) letCreate(f *model.Finding) []Plan {
+	return []Plan{byHand("start more brokers"), byHand("set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(c.view.Live())).asRetreat()}
 }
 
 // absentInternal explains one of Kafka's own topics that does not exist.
@@ -228,7 +237,7 @@ func cancelDeletions(c *Checker, same []*model.Finding) (out []Proposal) {
 		return nil
 	}
 	for _, f := range same {
-		out = append(out, Proposal{Advice: c.oldCancelDeletion(f.Topic)})
+		out = append(out, Proposal{Plan: c.cancelDeletion(f.Topic)})
 	}
 	return out
 }

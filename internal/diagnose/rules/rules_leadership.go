@@ -27,12 +27,12 @@ var leadershipRules = []Rule{
 			}
 			helps := "only reordering helps (kstate elect balance)"
 			if drained := leaders.LookDrained(r.view); drained != nil {
-				helps = restoreOrder(drained).Do
+				helps = restoreOrder(drained).Words()
 			}
 			detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; %s", r.skewText(), helps)
 		},
-		Remedies: []Proposer{func(c *Checker, _ []*model.Finding) []Proposal { return []Proposal{{Advice: c.oldBalanceLeaders()}} }},
 		Goal:     func(after *Checker, _ *model.Finding) bool { return !after.skew().Reordering },
+		Remedies: []Proposer{each((*Checker).evenOut)},
 	},
 }
 
@@ -53,18 +53,16 @@ func (c *Checker) skewText() string {
 	return fmt.Sprintf("broker %d is first for %s, and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }
 
-func (c *Checker) oldBalanceLeaders() advice {
-	a := tryKind(BalanceLeaders, "balance the leaders, which copies no data", model.Change{Do: "balance"})
-	a.Command, a.Act, a.Caveat = "kstate elect balance", []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}}, c.oldUnaskedLeaders()
+func (c *Checker) evenOut(*model.Finding) []Plan {
 	if drained := leaders.LookDrained(c.view); drained != nil {
-		return when("if you have not drained "+brokers(drained), a)
+		return []Plan{restoreOrder(drained), c.balanceLeaders().when("if you have not drained " + brokers(drained))}
 	}
-	return a
+	return []Plan{c.balanceLeaders()}
 }
 
 // restoreOrder can't be tried: only its file has the order.
-func restoreOrder(drained []int32) advice {
-	return when("if you have drained "+brokers(drained), try("put the saved order back when you are done (kstate elect restore FILE)"))
+func restoreOrder(drained []int32) Plan {
+	return byHand("put the saved order back when you are done (kstate elect restore FILE)").when("if you have drained " + brokers(drained))
 }
 
 // SkewSample lists a few topics that make the preferred replicas uneven, for a copy; none if they are even. A copy
@@ -111,16 +109,11 @@ func (c *Checker) skewCause() *model.Cause {
 	if c.view.KRaft || c.pasted() || !skew.Reordering && !skew.Placement {
 		return nil
 	}
-	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + c.skewText(),
-		Resumes: []advice{c.oldBalanceLeaders()}}
+	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + c.skewText()}
 	most, fewest := c.skewExtremes()
-	switch drained := leaders.LookDrained(c.view); {
-	case !skew.Reordering:
+	if !skew.Reordering {
 		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+c.skewText()
 		x.Resumes = advise(fmt.Sprintf("move replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
-	case drained != nil:
-		x.Resumes[0].Steps = nil // what is tested on a copy would come first
-		x.Resumes = append([]advice{restoreOrder(drained)}, x.Resumes...)
 	}
 	for t := range c.topicsPreferring() {
 		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, c.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))

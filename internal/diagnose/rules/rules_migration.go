@@ -24,7 +24,7 @@ var migrationRules = []Rule{
 				r.add(ofZnode(model.MigrationPath), "/migration was left behind by an earlier migration: the next one would copy nothing, and delete all topics")
 			}
 		},
-		Advice: "stop all KRaft controllers, then run kstate migrate back --clean",
+		Remedies: []Proposer{fixed(then(byHand("stop all KRaft controllers"), migrateBack("remove /migration", "--clean")))},
 	},
 	{
 		Kind: MigrationStatePresent, Severity: model.SeverityWarning, Needs: state.Znodes,
@@ -40,8 +40,11 @@ var migrationRules = []Rule{
 		},
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{c.at(model.MigrationPath, "the state of a migration", "")}
-			_, x.Resumes = c.migrationState()
 		},
+		Remedies: only(func(c *Checker, _ *model.Finding) Plan {
+			_, todo := c.migrationState()
+			return todo
+		}),
 	},
 	{
 		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: state.ControllerID | state.ControllerEpoch,
@@ -55,7 +58,7 @@ var migrationRules = []Rule{
 				r.add(f, "the controller can't change some partitions since a migration was rolled back (KAFKA-20488)")
 			}
 		},
-		Advice: "let kstate migrate back raise the controller's epoch",
+		Remedies: []Proposer{fixed(migrateBack("raise the controller's epoch"))},
 	},
 	{
 		Kind: CopySkipped, Severity: model.SeverityError,
@@ -102,23 +105,23 @@ func HighestEpoch(v *model.View) (highest int32) {
 }
 
 // migrationState says how far a migration to KRaft is, by its znode.
-func (c *Checker) migrationState() (text string, todo []advice) {
+func (c *Checker) migrationState() (text string, todo Plan) {
 	z, ok := c.data(model.MigrationPath)
 	m, err := model.DecodeMigration(z.Path, z.Data)
 	switch {
 	case !ok:
-		return "/migration exists, but kstate cannot read how far the migration to KRaft is", oldSeeMigration()
+		return "/migration exists, but kstate cannot read how far the migration to KRaft is", seeMigration()
 	case len(z.Data) == 0:
 		return "/migration exists, but has no data: no migration has begun, and none can while it is there",
-			advise("delete /migration before you begin a migration to KRaft; kstate migrate check says what else is in the way")
+			c.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check says what else is in the way")
 	case err != nil:
 	case c.dualWrite():
-		return "/migration exists, because a migration to KRaft is under way", oldSeeMigration()
+		return "/migration exists, because a migration to KRaft is under way", seeMigration()
 	case c.leftBehind():
-		return "/migration exists, although no KRaft controller owns the cluster", oldSeeMigration()
+		return "/migration exists, although no KRaft controller owns the cluster", seeMigration()
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
 		return "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them",
-			advise("restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
+			byHand("restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
 	}
-	return "/migration exists: a migration to KRaft has begun", oldSeeMigration()
+	return "/migration exists: a migration to KRaft has begun", seeMigration()
 }

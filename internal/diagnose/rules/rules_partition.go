@@ -59,7 +59,8 @@ var partitionRules = []Rule{
 			return sinceItsState(c, f)
 		},
 		Behind:   anyHolding,
-		Remedies: []Proposer{startBrokers, anotherController, electUncleanly}, Goal: whenOnline(nil),
+		Remedies: []Proposer{eachPartition((*Checker).repairState), startBrokers, anotherController, electUncleanly, eachPartition((*Checker).forceElection)},
+		Goal:     whenOnline(nil),
 	},
 	{
 		Kind: PartitionNotInitialized, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -75,7 +76,8 @@ var partitionRules = []Rule{
 		},
 		Frame:    checkUntoldLeaders,
 		Behind:   anyHolding,
-		Remedies: []Proposer{startBrokers, anotherController, replaceEarlierTopics}, Goal: whenOnline(nil),
+		Remedies: []Proposer{eachPartition((*Checker).repairState), startBrokers, eachPartition((*Checker).createState), eachPartition((*Checker).forceElection)},
+		Goal:     whenOnline(nil),
 	},
 	{
 		Kind: UncleanElectionImminent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States | state.TopicSettings | state.Deletions,
@@ -89,15 +91,13 @@ var partitionRules = []Rule{
 			}
 		},
 		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			fix := "set unclean.leader.election.enable=false for the topic"
-			if inSync := c.returning(p); len(inSync) > 0 {
-				fix = "start " + brokers(inSync)
-			}
 			x.Subject, x.Holds = "the next election loses records"+c.loss(tp, p), true
 			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting, "false")}
-			x.Resumes = advise(fix + " before any other broker starts or stops, and before the controller changes")
 		}),
-		Remedies: usualRemedies, Goal: whenOnline(nil),
+		Remedies: []Proposer{startBrokers, each(func(c *Checker, f *model.Finding) []Plan {
+			plan := c.disableUnclean([]string{partitionOf(f).Topic})
+			return []Plan{plan.adding(" before any other broker starts or stops, and before the controller changes")}
+		})},
 	},
 	{
 		Kind: StateFromNewerEpoch, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.ControllerEpoch | state.States,
@@ -108,8 +108,9 @@ var partitionRules = []Rule{
 				r.add(ofZnode(model.TopicPartitionStatePath(tp)), "the controller may not change %s: its state is from controller epoch %d, and /controller_epoch is %d", tp, p.Leadership.ControllerEpoch, r.view.Epoch)
 			}
 		},
-		Explain: ofItsPartition(func(c *Checker, _ model.TopicPartition, p *model.Partition, x *model.Cause) { c.newerEpoch(x, p) }),
-		Behind:  causeWords(state.NewerControllerEpoch),
+		Explain:  ofItsPartition(func(c *Checker, _ model.TopicPartition, p *model.Partition, x *model.Cause) { c.newerEpoch(x, p) }),
+		Behind:   causeWords(state.NewerControllerEpoch),
+		Remedies: []Proposer{raiseToHighestEpoch},
 	},
 	{
 		Kind: UnderMinISR, Severity: model.SeverityError, Needs: state.States,
@@ -134,13 +135,12 @@ var partitionRules = []Rule{
 			inSync := len(p.ISR())
 			x.Subject = fmt.Sprintf("producers with acks=all are refused: it has %s in sync and needs %d", model.Plural(inSync, "replica"), c.minISR.Effective(tp.Topic, p))
 			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR, "1")}
-			x.BlockedBy, x.Resumes, _ = c.catchUp(tp, p)
-			x.Resumes = append(x.Resumes, c.oldLowerMinISR(tp.Topic, inSync))
+			x.BlockedBy, _ = c.whyBehind(tp, p)
 		}),
-		Remedies: usualRemedies,
 		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {
 			return after.obstacle(tp, p) != state.TooFewInSync
 		}),
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), eachPartition((*Checker).meetMinISR)},
 	},
 	{
 		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: state.States,
@@ -167,13 +167,13 @@ var partitionRules = []Rule{
 		Since: sinceItsState,
 		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 			var outages []model.Evidence
-			x.BlockedBy, x.Resumes, outages = c.catchUp(tp, p)
+			x.BlockedBy, outages = c.whyBehind(tp, p)
 			x.Evidence = append([]model.Evidence{c.stateEvidence(tp)}, outages...)
 		}),
-		Remedies: usualRemedies,
 		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return !p.IsUnderReplicated()
 		}),
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), eachPartition((*Checker).restartLaggards)},
 	},
 	{
 		Kind: MinISRAboveReplicas, Severity: model.SeverityWarning, Needs: state.States | state.Deletions,
@@ -191,17 +191,18 @@ var partitionRules = []Rule{
 				}
 			}
 		},
-		Advice: "lower min.insync.replicas of the topic, or add replicas",
+		Remedies: []Proposer{eachPartition((*Checker).meetMinISR)},
 	},
 	{
 		Kind: LeaderRecovering, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "an unclean election has lost records", Many: "partitions have lost records in an unclean election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
-				r.add(ofPartition(tp), "%s has lost records in an unclean election", tp)
+				r.add(ofPartition(tp), "%s has lost records in an unclean election", tp).Past = true
 			}
 		},
-		Since: sinceItsState, Advice: "wait until the leader has recovered",
+		Since:    sinceItsState,
+		Remedies: []Proposer{fixed(wait("wait until the leader has recovered"))},
 	},
 	{
 		Kind: LeaderNotInISR, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
@@ -222,8 +223,8 @@ var partitionRules = []Rule{
 			}
 		},
 		Since:    sinceItsState,
-		Remedies: usualRemedies,
 		Goal:     whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return len(p.ISR()) > 0 }),
+		Remedies: []Proposer{startBrokers, anotherController, electUncleanly},
 	},
 	{
 		Kind: ISRMemberDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.States,
@@ -235,7 +236,6 @@ var partitionRules = []Rule{
 				}
 			}
 		},
-		Explain:  func(_ *Checker, _ *model.Finding, x *model.Cause) { x.Resumes = []advice{oldMoveController()} },
 		Remedies: usualRemedies,
 		Goal: whenOnline(func(after *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return !slices.ContainsFunc(p.ISR(), func(id int32) bool { return !after.view.IsLive(id) })
@@ -260,7 +260,8 @@ var partitionRules = []Rule{
 				r.add(f, "the state of %s cannot be read", f.Partition)
 			}
 		},
-		Since: sinceItsZnode,
+		Since:    sinceItsZnode,
+		Remedies: []Proposer{eachPartition((*Checker).repairState)},
 	},
 	{
 		Kind: ReplicaOnMissingBroker, Severity: model.SeverityWarning, Needs: state.LiveBrokers,
@@ -283,7 +284,7 @@ var partitionRules = []Rule{
 				r.add(ofPartition(tp), "%s has no replicas", tp)
 			}
 		},
-		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) { x.Resumes = assignReplicas(partitionOf(f)) },
+		Remedies: []Proposer{eachPartition((*Checker).repairState)},
 	},
 	{
 		Kind: InvalidReplicaID, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
@@ -319,7 +320,7 @@ var partitionRules = []Rule{
 			}
 		},
 		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainNotPreferred),
-		Remedies: []Proposer{startBrokers, oldElectPreferred, anotherController},
+		Remedies: []Proposer{startBrokers, electAllPreferred, eachPartition((*Checker).restorePreferred), anotherController},
 		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return p.Leader() == p.Assignment.Replicas[0] || model.HasPreferredLeader(p.Assignment, p.Leadership)
 		}),
@@ -366,7 +367,7 @@ func checkUntoldLeaders(r *finder, f *model.Frame) {
 	}
 	for tp, p := range neededPartitions(f.View) {
 		if p.State == model.NewPartition && r.view.PartitionState(tp) == model.OnlinePartition {
-			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp).Try = untried(oldMoveController().Do, model.MoveController{})
+			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp).Try = untried(moveController())
 		}
 	}
 }

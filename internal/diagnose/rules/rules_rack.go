@@ -30,12 +30,14 @@ var rackRules = []Rule{
 			}
 		},
 		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			rack, _ := c.crowdedRack(p)
 			x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
 			for _, id := range model.Distinct(p.Assignment.Target()) {
 				x.Evidence = append(x.Evidence, c.at(model.BrokerIDPath(id), "rack "+model.Printable(c.view.Broker(id).Rack), ""))
 			}
-			x.Resumes = advise("move a replica from rack " + model.Printable(rack) + " to a broker in another rack (kstate reassign)")
+		}),
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			rack, _ := c.crowdedRack(c.view.Partition(partitionOf(f)))
+			return byHand("move a replica from rack %s to a broker in another rack (kstate reassign)", model.Printable(rack))
 		}),
 	},
 }

@@ -28,11 +28,12 @@ var requestRules = []Rule{
 		Means: "a preferred election is pending, and blocks any other",
 		Cluster: func(r *finder) {
 			if list, there, err := r.requestedElection(); there && err == nil {
-				r.add(ofZnode(model.PreferredReplicaElectionPath), "a preferred election of %s is pending, and blocks any other", model.Plural(len(list), "partition"))
+				r.add(ofZnode(model.PreferredReplicaElectionPath), "a preferred election of %s is pending, and blocks any other", model.Plural(len(list), "partition")).Reported = naming(list)
 			}
 		},
-		Since: sinceItsZnode, Advice: "wait until the controller has done it and deleted the znode", Explain: (*Checker).explainPendingElection,
-		Remedies: usualRemedies, Goal: znodeGone,
+		Since: sinceItsZnode, Explain: (*Checker).explainPendingElection,
+		Goal:     znodeGone,
+		Remedies: []Proposer{anotherController, each((*Checker).endElection)},
 	},
 	{
 		Kind: ElectionUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes,
@@ -42,8 +43,9 @@ var requestRules = []Rule{
 				r.add(ofZnode(model.PreferredReplicaElectionPath), "the request for a preferred election cannot be read, and blocks any other")
 			}
 		},
-		Since: sinceItsZnode, Explain: adviseRemoval,
-		Remedies: usualRemedies, Goal: znodeGone,
+		Since:    sinceItsZnode,
+		Goal:     znodeGone,
+		Remedies: []Proposer{anotherController, removeItsZnode},
 	},
 	{
 		Kind: ReassignmentThrottled, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -53,7 +55,8 @@ var requestRules = []Rule{
 				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says)
 			}
 		}),
-		Explain: ofItsPartition((*Checker).explainMove),
+		Explain:  ofItsPartition((*Checker).explainMove),
+		Remedies: []Proposer{eachPartition((*Checker).finishMove)},
 	},
 	{
 		Kind: ReassignmentInProgress, Severity: model.SeverityInfo, Needs: state.ZooKeeperMode | state.States,
@@ -74,6 +77,7 @@ var requestRules = []Rule{
 			}
 		}),
 		Since: sinceAssigned, Explain: ofItsPartition((*Checker).explainMove),
+		Remedies: []Proposer{startBrokers, eachPartition((*Checker).finishMove)}, Goal: moveEnded,
 	},
 	{
 		Kind: ReassignmentTargetMissing, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -84,7 +88,7 @@ var requestRules = []Rule{
 			}
 		}),
 		Explain:  ofItsPartition((*Checker).explainMove),
-		Remedies: []Proposer{startBrokers, anotherController, replaceMoves, cancelMoves}, Goal: moveEnded,
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).finishMove)}, Goal: moveEnded,
 	},
 	{
 		Kind: ReassignmentCompleteInISR, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -127,8 +131,9 @@ var requestRules = []Rule{
 		Since: sinceItsZnode,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			_, _, err := c.requestedMoves()
-			x.Evidence, x.Resumes = []model.Evidence{c.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}, []advice{oldRemove(f.Path)}
+			x.Evidence = []model.Evidence{c.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}
 		},
+		Remedies: []Proposer{removeItsZnode},
 	},
 	{
 		Kind: ReassignmentEntryStale, Severity: model.SeverityWarning, Needs: state.TopicNames | state.Assignments | state.States,
@@ -178,11 +183,6 @@ func sinceAssigned(_ *Checker, f *model.Finding) []string {
 	return []string{model.TopicPath(partitionOf(f).Topic)}
 }
 
-// adviseRemoval is a Rule.Explain for a znode that only has to go.
-func adviseRemoval(_ *Checker, f *model.Finding, x *model.Cause) {
-	x.Resumes = []advice{oldRemove(f.Path)}
-}
-
 func showRequestedMoves(c *Checker, _ *model.Finding, x *model.Cause) {
 	x.Evidence = []model.Evidence{c.at(model.ReassignPartitionsPath, "a request for reassignments", "")}
 }
@@ -217,8 +217,16 @@ func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
 	for _, tp := range list {
 		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(c.view.IsQueued(tp.Topic) && c.znodes == nil) {
 			x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
-			x.Holds, x.Evidence, x.Resumes = true, append(x.Evidence, c.stateEvidence(tp)), []advice{oldRemove(f.Path)}
+			x.Holds, x.Evidence = true, append(x.Evidence, c.stateEvidence(tp))
 			return
 		}
 	}
+}
+
+// endElection withdraws a request at which the next controller would fail.
+func (c *Checker) endElection(f *model.Finding) []Plan {
+	if c.causeOf(f).Holds {
+		return []Plan{c.remove(f.Path)}
+	}
+	return []Plan{wait("wait until the controller has done it and deleted the znode")}
 }

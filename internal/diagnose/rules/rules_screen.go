@@ -26,7 +26,7 @@ var screenRules = []Rule{
 			case f.Past != nil:
 				r.add(model.Finding{}, "the controller has not finished at this moment")
 			case f.Run == model.Paused:
-				r.add(model.Finding{}, "the controller is paused; space continues").Try = untried("let the controller continue", model.Continue{})
+				r.add(model.Finding{}, "the controller is paused; space continues").Try = onScreen("let the controller continue", model.Continue{})
 			case f.Pace > 0:
 				r.add(model.Finding{}, "the controller runs in slow motion; + speeds it up")
 			}
@@ -51,7 +51,7 @@ var screenRules = []Rule{
 		Means: "only on the screen: in the lab, another process is the controller, and does nothing",
 		Frame: func(r *finder, f *model.Frame) {
 			if holder := r.status(); f.Mode == model.LabMode && !f.Controller.Self && holder.ID >= 0 && holder.ID == f.Controller.ID {
-				r.add(model.Finding{}, "another process is the controller, and does nothing").Try = untried("stop the other controller", model.RivalLeaves{})
+				r.add(model.Finding{}, "another process is the controller, and does nothing").Try = onScreen("stop the other controller", model.RivalLeaves{})
 			}
 		},
 	},
@@ -62,7 +62,7 @@ var screenRules = []Rule{
 			for _, b := range f.Brokers {
 				if b.State == model.BrokerKilled && r.view.IsLive(b.ID) {
 					x := detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; the controller learns of it when its ZooKeeper session ends")
-					x.Try = []model.Remedy{{Kind: StartBroker, Do: startBroker(b.ID).Do, Act: []model.Command{model.StartBroker{Broker: b.ID}}}}
+					x.Try = untried(start(b.ID))
 				} else {
 					r.addBroken(&b)
 				}
@@ -91,7 +91,7 @@ func (r *finder) addBroken(b *model.BrokerStatus) {
 		}
 	}
 	if symptoms != nil {
-		r.add(ofBroker(b.ID), "broker %d %s", b.ID, strings.Join(symptoms, " and ")).Try = untried(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
+		r.add(ofBroker(b.ID), "broker %d %s", b.ID, strings.Join(symptoms, " and ")).Try = onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
 	}
 }
 
@@ -138,7 +138,8 @@ func BehindPause(list []model.Finding) (out []model.Finding, unborn int) {
 		case !slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return r.Kind == MoveController }):
 			continue
 		}
-		f.Because, f.Fix, f.Try, waiting = string(ControllerPaused), nil, nil, true
+		f.Because, waiting = string(ControllerPaused), true
+		f.Fix, f.Try, f.Advice = nil, nil, nil
 	}
 	if !waiting {
 		out = slices.DeleteFunc(out, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
@@ -146,9 +147,39 @@ func BehindPause(list []model.Finding) (out []model.Finding, unborn int) {
 	return out, unborn
 }
 
-// untried is a remedy that can't be tried on a copy.
-func untried(do string, act ...model.Command) []model.Remedy {
-	return []model.Remedy{{Do: do, Act: act}}
+// untried is a plan for Finding.Try.
+func untried(p Plan) []model.Remedy { return []model.Remedy{p.Remedy(Target{})} }
+
+// onScreen is untried for what only the dashboard can do.
+func onScreen(words string, act model.Command) []model.Remedy {
+	return untried(planOf(action{verb: model.ActionOther, words: words, screen: []model.Command{act}}))
+}
+
+// MarkOfFrame says of findings that the znodes don't show them. Their remedies are those that they came with.
+func MarkOfFrame(list []model.Finding) {
+	for i := range list {
+		f := &list[i]
+		f.OfFrame = true
+		for _, r := range f.Try {
+			f.Advice = append(f.Advice, model.Advice{Remedy: r})
+		}
+		if words := Of(f).Advice; words != "" && f.Try == nil {
+			f.Advice = advise(words)
+		}
+	}
+}
+
+// ShareRemedies puts what helps with a broker's trouble in the frame before the remedies of the same trouble in the znodes.
+func ShareRemedies(list, ofFrame []model.Finding) {
+	for _, known := range ofFrame {
+		for i := 0; i < len(list) && known.About().Kind == model.BrokerSubject; i++ {
+			f := &list[i]
+			same := f.Kind == known.Kind || known.Is(LabFailure) && f.Is(BrokerOutOfAction...)
+			if same && !f.OfFrame && f.About() == known.About() {
+				f.Advice = slices.Concat(known.Advice, f.Advice)
+			}
+		}
+	}
 }
 
 // rootOf names a finding about a broker that is up, for the field Because.

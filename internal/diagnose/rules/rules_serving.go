@@ -23,15 +23,19 @@ var servingRules = []Rule{
 			for _, refusal := range b.Refusals {
 				if tp := refusal.TopicPartition(); r.znodes.Holds(refusal.Observed) {
 					f := r.add(ofReplica(tp, id), "%s is refused by its leader, broker %d", tp, id)
-					detailed(f, ": %s", r.whyRefused(id, &refusal).Subject).Because = r.firstOutOfAction(id)
+					why, _ := r.whyRefused(id, &refusal)
+					detailed(f, ": %s", why.Subject).Because = r.firstOutOfAction(id)
 				}
 			}
 		}),
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			refusals := c.answer(*f.Broker).Refusals
-			why := c.whyRefused(*f.Broker, &refusals[slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == partitionOf(f) })])
-			x.Holds, x.Evidence, x.Resumes = true, append(why.Evidence, x.Evidence...), why.Resumes
+			why, _ := c.whyRefused(*f.Broker, c.refusalOf(f))
+			x.Holds, x.Evidence = true, append(why.Evidence, x.Evidence...)
 		},
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			_, plans := c.whyRefused(*f.Broker, c.refusalOf(f))
+			return plans
+		})},
 	},
 	{
 		Kind: StateDiffers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -51,12 +55,13 @@ var servingRules = []Rule{
 				}
 			}
 		},
-		Explain: ofItsPartition((*Checker).explainDispute),
+		Explain:  ofItsPartition((*Checker).explainDispute),
+		Remedies: []Proposer{eachPartition((*Checker).settleDispute)},
 	},
 	{
 		Kind: HighWatermarkStuck, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "asked: a follower counts as in sync and does not fetch, so producers with acks=all hang", Many: "in-sync replicas hold up producers with acks=all",
-		Cluster: eachAnswer(func(r *finder, _ int32, b *state.BrokerAnswer) {
+		Cluster: eachAnswer(func(r *finder, leader int32, b *state.BrokerAnswer) {
 			for _, stall := range b.Stalls {
 				if !r.znodes.Holds(stall.Observed) {
 					continue
@@ -64,43 +69,63 @@ var servingRules = []Rule{
 				for _, follower := range stall.Followers {
 					f := r.add(ofReplica(stall.TopicPartition(), follower), "writes to %s with acks=all hang", stall.TopicPartition())
 					detailed(f, ": broker %d counts as in sync, and does not fetch the last %s", follower, model.Plural(int(stall.End-stall.HighWatermark), "record"))
+					f.Brokers = []int32{follower, leader}
 					f.Because = r.firstOutOfAction(follower, r.status().ID)
 				}
 			}
 		}),
 		Explain: (*Checker).explainStall,
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			follower, leader := *f.Broker, c.view.Partition(partitionOf(f)).Leader()
+			repair := repairNetwork(fmt.Sprintf("repair the connection from broker %d to the leader, broker %d", follower, leader), follower, leader)
+			return []Plan{
+				repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader can't take it out of the ISR"),
+				stop(follower).asRetreat(),
+			}
+		})},
 	},
 }
 
-// whyRefused has the reason, the evidence and the advice for a leader that does not lead.
-func (c *Checker) whyRefused(id int32, refusal *state.Refusal) model.Cause {
+func (c *Checker) refusalOf(f *model.Finding) *state.Refusal {
+	refusals := c.answer(*f.Broker).Refusals
+	return &refusals[slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == partitionOf(f) })]
+}
+
+// whyRefused has the reason, the evidence and the plans for a leader that does not lead.
+func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (x model.Cause, plans []Plan) {
 	tp := refusal.TopicPartition()
-	x := model.Cause{Evidence: []model.Evidence{says(id, "a consumer of %s gets %s", tp, refusal.Code)}}
+	x.Evidence = []model.Evidence{says(id, "a consumer of %s gets %s", tp, refusal.Code)}
 	log, found := c.answers().Log(id, tp)
 	switch {
 	case c.znodes.IsStale(id):
-		x.Subject, x.Resumes = "it has not heard of its election", seeBroker(id)
+		x.Subject, plans = "it has not heard of its election", []Plan{seeBroker(id)}
 	case found && log.Unserved:
-		old := c.oldLogCause(id, tp, log)
-		x.Subject, x.Evidence, x.Resumes = old.Subject, append(x.Evidence, old.Evidence...), old.Resumes
+		old := c.oldLogCause(id, log)
+		x.Subject, x.Evidence = old.Subject, append(x.Evidence, old.Evidence...)
+		plans = c.removeOldLog(id, tp, log)
 	case refusal.Code == model.ErrKafkaStorageError:
-		x.Subject, x.Resumes = "its log directory has failed", c.repairLogDir(id)
+		x.Subject, plans = "its log directory has failed", []Plan{seeBroker(id)}
 	case refusal.Code == model.ErrFencedLeaderEpoch:
 		x.Subject = "it is at a higher leader epoch than the state znode, and ignores the controller"
-		x.Resumes = advise("restart the brokers of the partition, one after the other: " + model.JoinIDs(c.view.Assignment(tp).Replicas))
+		plans = []Plan{c.restart(c.liveReplicas(tp)...).withoutTrial()}
 	default:
 		x.Subject = "it has not applied the controller's request"
-		x.Resumes = advise(fmt.Sprintf("look for %s in the state-change.log of broker %d, then restart the broker", tp, id))
+		plans = []Plan{then(look("look for %s in the state-change.log of broker %d", tp, id), c.restart(id)).withoutTrial()}
 	}
-	return x
+	return x, plans
 }
 
 // oldLogCause is for a broker that has a log of one of its partitions, and does not serve it.
-func (c *Checker) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
+func (c *Checker) oldLogCause(id int32, log state.Log) model.Cause {
 	return model.Cause{What: string(StrayReplica), Subject: "it has the log of an earlier topic with this name",
-		Evidence: []model.Evidence{says(id, "it does not serve its log: %s", c.describeLog(id, log))},
-		Resumes: advise(fmt.Sprintf("stop broker %d, move %s out of its log directory, and start it again", id, c.logPath(id, tp, log)),
-			"if the new topic has no records yet, delete it, which removes the old log too, and create it again")}
+		Evidence: []model.Evidence{says(id, "it does not serve its log: %s", c.describeLog(id, log))}}
+}
+
+func (c *Checker) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
+	return []Plan{
+		byHand("stop broker %d, move %s out of its log directory, and start it again", id, c.logPath(id, tp, log)),
+		byHand("delete it, which removes the old log too, and create it again").when("if the new topic has no records yet"),
+	}
 }
 
 // difference names the first thing in which the znodes and the brokers differ.
@@ -121,28 +146,34 @@ func difference(p *model.Partition, told *state.Belief) string {
 	return both("the ISR", model.IDsOrNone(p.ISR()), model.IDsOrNone(told.ISR))
 }
 
-// explainDispute: a new controller tells the brokers what the znodes have. That is only good if they accept it,
-// and if the leader in the znode has all records.
-func (c *Checker) explainDispute(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+func (c *Checker) disputeOf(tp model.TopicPartition) *state.Belief {
 	disputes := c.znodes.Disputes()
-	told := &disputes[slices.IndexFunc(disputes, func(b state.Belief) bool { return b.TopicPartition() == tp })]
+	return &disputes[slices.IndexFunc(disputes, func(b state.Belief) bool { return b.TopicPartition() == tp })]
+}
+
+func (c *Checker) explainDispute(tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
+	told := c.disputeOf(tp)
 	x.Holds = told.Leader == model.NoLeader
 	x.Evidence = append(x.Evidence, says(c.status().ID, "%s", describeBelief(told)))
 	if c.outOfAction(c.status().ID) != "" {
 		x.Evidence[len(x.Evidence)-1] = says(c.anyAnswering(), "%s", describeBelief(told))
 	}
-	l := *p.Leadership
+}
+
+// settleDispute lets a new controller tell the brokers what the znodes have. That is only good if they accept it,
+// and if the leader in the znode has all records.
+func (c *Checker) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
+	told, l := c.disputeOf(tp), *p.Leadership
 	sameLeader := told.Missing || l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
 	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
 	hasAllRecords := len(model.Without(l.ISR, told.ISR)) == 0 && slices.Contains(told.ISR, l.Leader)
 	if told.Missing || hasAllRecords && (sameLeader || accepted) {
-		x.Resumes = []advice{oldMoveController()}
-		return
+		return []Plan{moveController()}
 	}
 	l.Leader, l.ISR, l.LeaderEpoch = told.Leader, told.ISR, max(l.LeaderEpoch, told.Epoch)+1
 	path := model.TopicPartitionStatePath(tp)
 	data := model.EncodePartitionState(l)
-	x.Resumes = []advice{oldThen(c.oldWrite(fmt.Sprintf("write %s into %s, which is what the brokers have", data, path), path, data), oldMoveController())}
+	return []Plan{then(c.write("write the leader and the ISR that the brokers have into "+path, path, data), moveController())}
 }
 
 // anyAnswering is the first broker that has answered.
@@ -164,5 +195,4 @@ func (c *Checker) explainStall(f *model.Finding, x *model.Cause) {
 		x.Evidence = append(x.Evidence, says(follower, "its log ends at offset %d", end))
 	}
 	x.Holds = true
-	x.Resumes = advise(fmt.Sprintf("if this lasts longer than replica.lag.time.max.ms, the leader can't take broker %d out of the ISR: repair its connection to the leader, or stop it", follower))
 }

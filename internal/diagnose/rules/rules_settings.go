@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -38,9 +37,9 @@ var settingRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
-			x.Resumes = advise("correct the setting in " + f.Path)
-		},
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			return c.removeInvalidSettings(f.Topic)
+		}),
 	},
 	{
 		Kind: SettingStopsBrokers, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
@@ -58,22 +57,8 @@ var settingRules = []Rule{
 				}
 			}
 		},
-		Since: sinceItsZnode,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			if !c.lookup(model.TopicPath(f.Topic)).Exists {
-				adviseRemoval(c, f, x)
-				return
-			}
-			fatal, rest := c.fatalSettings(f.Topic), maps.Clone(c.topicSettings(f.Topic))
-			for _, p := range fatal.problems {
-				delete(rest, p.Setting)
-			}
-			do := fatal.removal(f.Path)
-			if slices.ContainsFunc(fatal.problems, func(p engine.TopicConfigProblem) bool { return p.Setting == "remote.storage.enable" }) { // records in the remote tier would be out of reach
-				do = "enable tiered storage again or, if the topic has never used it, " + do
-			}
-			x.Resumes = []advice{c.oldWrite(do, f.Path, model.EncodeConfig(rest))}
-		},
+		Since:    sinceItsZnode,
+		Remedies: only((*Checker).removeFatalSettings),
 	},
 	{
 		Kind: SettingMayStopBrokers, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
@@ -82,7 +67,7 @@ var settingRules = []Rule{
 		Topic: func(r *finder, t *model.Topic) {
 			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Perhaps {
 				path := model.TopicConfigPath(t.Name)
-				r.warnIfABrokerIsDown(r.add(ofZnode(path), "a setting of %s may keep brokers from starting: %s; if a broker fails on it, %s", t.Name, fatal.problems[0].Text, fatal.removal(path)))
+				r.warnIfABrokerIsDown(r.add(ofZnode(path), "a setting of %s may keep brokers from starting: %s; if a broker fails on it, %s", t.Name, fatal.problems[0].Text, removal(fatal.names(), path)))
 			}
 		},
 		Cluster: func(r *finder) {
@@ -102,7 +87,10 @@ var settingRules = []Rule{
 				r.add(ofZnode(bad.Path), "the settings in %s cannot be read", bad.Path)
 			}
 		},
-		Since: sinceItsZnode, Advice: "write the settings again",
+		Since: sinceItsZnode,
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			return c.write("write the settings into "+f.Path+" again", f.Path, nil)
+		}),
 	},
 	{
 		Kind: OrphanTopicConfig, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
@@ -112,7 +100,9 @@ var settingRules = []Rule{
 				r.add(ofZnode(model.TopicConfigPath(topic)), "there are settings for %s, but no such topic", topic)
 			}
 		},
-		Advice: "delete that znode, unless the topic is just being created",
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			return c.remove(f.Path).when("if the topic is not just being created")
+		}),
 	},
 	{
 		Kind: OrphanBrokerConfig, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
@@ -133,11 +123,14 @@ var settingRules = []Rule{
 				r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
 			}
 		},
-		Root:   func(f *model.Finding) string { return throttleRoot(f.Topic) },
-		Advice: "remove leader.replication.throttled.replicas and follower.replication.throttled.replicas from the topic's settings",
+		Root: func(f *model.Finding) string { return throttleRoot(f.Topic) },
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{c.znodeEvidence(model.TopicConfigPath(f.Topic))}
 		},
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			keys := slices.DeleteFunc([]string{leaderSide.listKey(), followerSide.listKey()}, func(key string) bool { return c.topicSettings(f.Topic)[key] == "" })
+			return c.unconfigure(RemoveThrottle, f.Topic, keys...)
+		}),
 	},
 	{
 		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: state.Znodes,
@@ -196,12 +189,40 @@ func (c *Checker) fatalLeftovers(topic string) fatalSettings {
 	return fatal
 }
 
-func (f fatalSettings) removal(path string) string {
-	var names []string
+func (f fatalSettings) names() (names []string) {
 	for _, p := range f.problems {
 		names = append(names, p.Setting)
 	}
-	return fmt.Sprintf("remove %s from %s", strings.Join(names, " and "), path)
+	return names
+}
+
+func removal(settings []string, path string) string {
+	return fmt.Sprintf("remove %s from %s", strings.Join(settings, " and "), path)
+}
+
+func (c *Checker) removeFatalSettings(f *model.Finding) Plan {
+	if !c.lookup(model.TopicPath(f.Topic)).Exists {
+		return c.remove(f.Path)
+	}
+	names := c.fatalSettings(f.Topic).names()
+	plan := c.removeSettings(f.Topic, names)
+	if slices.Contains(names, "remote.storage.enable") { // records in the remote tier would be out of reach
+		return plan.when("if " + f.Topic + " has never used tiered storage (otherwise enable tiered storage again)")
+	}
+	return plan
+}
+
+// removeInvalidSettings removes those at which the controller fails.
+func (c *Checker) removeInvalidSettings(topic string) Plan {
+	path, settings := model.TopicConfigPath(topic), c.topicSettings(topic)
+	invalid := slices.DeleteFunc(sorted(settings), func(key string) bool {
+		_, err := engine.UncleanAllowed(nil, model.Znode{Data: model.EncodeConfig(map[string]string{key: settings[key]})})
+		return err == nil
+	})
+	if len(invalid) == 0 {
+		return c.write("write the settings into "+path+" again", path, nil)
+	}
+	return c.removeSettings(topic, invalid)
 }
 
 // warnIfABrokerIsDown makes a warning of a finding that may be the reason for that.
@@ -209,7 +230,4 @@ func (c *Checker) warnIfABrokerIsDown(f *model.Finding) {
 	if c.firstDown(c.view.Assigned()) != "" {
 		f.Severity = model.SeverityWarning
 	}
-}
-func removal(settings []string, path string) string {
-	return fmt.Sprintf("remove %s from %s", strings.Join(settings, " and "), path)
 }

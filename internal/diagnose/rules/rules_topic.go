@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -36,6 +37,9 @@ var topicRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			*x = c.unparsable(f.Topic, c.unreadableTopic(f.Topic))
 		},
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			return c.repairTopic(f.Topic)
+		}),
 	},
 	{
 		Kind: TopicZnodeWillBeOverwritten, Severity: model.SeverityError, Needs: state.Znodes,
@@ -57,11 +61,12 @@ var topicRules = []Rule{
 				r.add(model.Finding{Topic: t.Name}, "%s has no partitions", t.Name)
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			if !c.view.IsQueued(f.Topic) {
-				x.Resumes = advise("delete the topic, or write its partitions into its znode")
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			if c.view.IsQueued(f.Topic) {
+				return nil
 			}
-		},
+			return []Plan{byHand("delete the topic %s (kstate topics delete)", f.Topic), c.repairTopic(f.Topic)}
+		})},
 	},
 	{
 		Kind: PartitionNumberMissing, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
@@ -98,9 +103,9 @@ var topicRules = []Rule{
 				}
 			}
 		},
-		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
-			x.Resumes = restoreTopicID(f.Topic)
-		},
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			return c.restoreTopicID(f.Topic)
+		}),
 	},
 	{
 		Kind: TopicIDDuplicate, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
@@ -113,7 +118,12 @@ var topicRules = []Rule{
 				r.add(model.Finding{Topics: names}, "these topics have the same id: %s", strings.Join(names, ", "))
 			}
 		},
-		Advice: "write each topic's own topic_id into its znode; brokers have it in " + idOnDisk,
+		Remedies: only(func(c *Checker, f *model.Finding) (plan Plan) {
+			for _, topic := range term.First(f.Topics, FewLines) {
+				plan = then(plan, c.restoreTopicID(topic))
+			}
+			return plan
+		}),
 	},
 	{
 		Kind: TopicNameInvalid, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
@@ -153,6 +163,10 @@ var topicRules = []Rule{
 			}
 		},
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.orphan(partitionOf(f), f.Path) },
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			path := model.TopicPath(partitionOf(f).Topic)
+			return []Plan{c.remove(f.Path), c.write("add it to "+path, path, nil).when("if " + f.Partition + " is needed")}
+		})},
 	},
 }
 
@@ -175,7 +189,7 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 	if len(fewest) == 1 {
 		have = "has"
 	}
-	r.add(model.Finding{Topic: t.Name}, "%s %s %s, and others of %s have up to %d", model.FirstOf(fewest, numbersShown, ", "), have, model.Plural(low, "replica"), t.Name, high)
+	r.add(model.Finding{Topic: t.Name, Reported: naming(fewest)}, "%s %s %s, and others of %s have up to %d", model.FirstOf(fewest, numbersShown, ", "), have, model.Plural(low, "replica"), t.Name, high)
 }
 
 // TopicsWithoutID lists the topics whose znodes can be read and have no id, by name. others tells that some have one.

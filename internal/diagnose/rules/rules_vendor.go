@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"fmt"
-
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -28,8 +26,10 @@ var vendorRules = []Rule{
 		Since: sinceItsZnode,
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{c.registration(*f.Broker, c.view.Broker(*f.Broker))}
-			x.Resumes = advise(fmt.Sprintf("before you upgrade to another release, restart broker %d with a protocol of Apache Kafka in its listeners, such as SASL_PLAINTEXT", *f.Broker))
 		},
+		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+			return byHand("before you upgrade to another release, restart broker %d with a protocol of Apache Kafka in its listeners, such as SASL_PLAINTEXT", *f.Broker)
+		}),
 	},
 	{
 		Kind: DeletionFlagOff, Severity: model.SeverityInfo, Needs: state.Znodes | state.ZooKeeperMode,
@@ -39,11 +39,16 @@ var vendorRules = []Rule{
 				r.add(ofZnode(model.TopicDeletionFlagPath), "%s is false, so LinkedIn's Kafka deletes no topics", model.TopicDeletionFlagPath)
 			}
 		},
-		Since: sinceItsZnode, Advice: raiseFlag,
+		Since: sinceItsZnode,
+		Remedies: only(func(c *Checker, _ *model.Finding) Plan {
+			return c.raiseFlag().withoutTrial()
+		}),
 	},
 }
 
-const raiseFlag = "write true into " + model.TopicDeletionFlagPath
+func (c *Checker) raiseFlag() Plan {
+	return c.write("write true into "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
+}
 
 // flaggedOff tells whether LinkedIn's znode switches deletions off. kstate's own controller ignores it.
 func (c *Checker) flaggedOff() bool {

@@ -40,43 +40,43 @@ func (c *Checker) warnOfLastController(e *model.Explanation) {
 func (c *Checker) blockerCause(t *state.ZnodeError) model.Cause {
 	x := model.Cause{What: string(ControllerCannotStart), Subject: c.blockerText(t), Holds: true}
 	if t.Path != "" {
-		x.Evidence, x.Resumes = []model.Evidence{c.at(t.Path, t.Short(), "")}, c.unblock(t.Path, model.ParsePath(t.Path))
+		x.Evidence = []model.Evidence{c.at(t.Path, t.Short(), "")}
 	}
 	return x
 }
 
 // unblock is what may let a controller start again.
-func (c *Checker) unblock(path string, ref model.ZnodeRef) []advice {
+func (c *Checker) unblock(f *model.Finding) (plans []Plan) {
+	ref := model.ParsePath(f.Path)
 	switch ref.Kind {
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
-		return []advice{oldRemove(path)}
-	case model.ControllerEpochZnode:
-		return []advice{c.raiseEpoch(max(HighestEpoch(c.view), 1))}
+		return []Plan{c.remove(f.Path)}
+	case model.BrokerZnode:
+		return []Plan{correctRegistration(ref.Broker)}
 	case model.TopicZnode, model.PartitionStateZnode:
-	default:
-		return advise("correct " + path)
+		plans = c.unblockTopic(ref.Topic)
 	}
-	var out []advice
-	name := ref.Topic
-	if ref.Kind == model.TopicZnode && c.hasMalformedID(name) {
-		out = restoreTopicID(name)
+	switch {
+	case ref.Kind == model.PartitionStateZnode:
+		return append(plans, c.write("correct "+f.Path, f.Path, nil), c.removeState(ref.TopicPartition()))
+	case plans == nil && f.Path != "":
+		return []Plan{c.write("correct "+f.Path, f.Path, nil)}
 	}
-	t := c.view.Topic(name)
-	if t != nil && t.Reassigning > 0 {
-		out = append(out, c.oldRewrite("remove adding_replicas and removing_replicas from "+model.TopicPath(name), name,
-			func(_ int32, a *model.ReplicaAssignment) { a.Adding, a.Removing = nil, nil }))
+	return plans
+}
+
+func (c *Checker) unblockTopic(name string) (plans []Plan) {
+	if c.unreadableTopic(name) != "" {
+		plans = append(plans, c.repairTopic(name))
 	}
-	if ref.Kind == model.PartitionStateZnode {
-		out = append(out, advise("correct " + path)[0], removeState(ref.TopicPartition()))
+	if t := c.view.Topic(name); t != nil && t.Reassigning > 0 {
+		plans = append(plans, c.withoutAnyMove(name))
 	}
 	if c.view.IsQueued(name) && c.deleteEnabled() {
 		rest := slices.DeleteFunc([]string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)},
 			func(path string) bool { return !c.lookup(path).Exists })
-		out = append(out, oldRemove(rest...))
-		out = append(out, advise("let kstate be the controller, which can skip it: kstate control --fix half-deleted-topics")...)
+		control := action{verb: model.ActionOther, words: "let kstate be the controller, which can skip it", command: kstate("control --fix half-deleted-topics")}
+		plans = append(plans, c.remove(rest...), planOf(control))
 	}
-	if out == nil {
-		out = advise("correct " + path)
-	}
-	return out
+	return plans
 }

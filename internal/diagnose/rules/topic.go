@@ -110,7 +110,7 @@ func (c *Checker) notDeleting(e *model.Explanation, name string) {
 	}
 	if c.memory != nil && c.view.TopicsIneligibleForDeletion.Has(name) {
 		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
-			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: []advice{oldMoveController()}})
+			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: hints(moveController())})
 	}
 }
 
@@ -153,10 +153,9 @@ func (c *Checker) brokenTopic(e *model.Explanation, name, why string) {
 func (c *Checker) unparsable(name, why string) model.Cause {
 	path := model.TopicPath(name)
 	x := model.Cause{What: string(TopicZnodeUnparsable), Subject: "its partitions cannot be read from " + path, Holds: true,
-		Evidence: []model.Evidence{c.at(path, c.unreadable(path, why), "")},
-		Resumes:  advise("write the znode again, with the replicas of each partition, and with the topic_id that " + idOnDisk + " has, if there is one")}
+		Evidence: []model.Evidence{c.at(path, c.unreadable(path, why), "")}}
 	if c.hasMalformedID(name) {
-		x.Subject, x.Resumes = x.Subject+", because its topic_id is malformed", restoreTopicID(name)
+		x.Subject += ", because its topic_id is malformed"
 	}
 	return x
 }
@@ -172,8 +171,17 @@ func (c *Checker) hasMalformedID(topic string) bool {
 const idOnDisk = "the file partition.metadata of each replica"
 
 // restoreTopicID: brokers refuse to serve a topic under any other id.
-func restoreTopicID(topic string) []advice {
-	return advise("write its topic_id into " + model.TopicPath(topic) + " again; brokers have it in " + idOnDisk)
+func (c *Checker) restoreTopicID(topic string) Plan {
+	path := model.TopicPath(topic)
+	return c.write("write its topic_id into "+path+" again; brokers have it in "+idOnDisk, path, nil)
+}
+
+func (c *Checker) repairTopic(topic string) Plan {
+	if c.hasMalformedID(topic) {
+		return c.restoreTopicID(topic)
+	}
+	path := model.TopicPath(topic)
+	return c.write("write "+path+" again, with the replicas of each partition, and with the topic_id that "+idOnDisk+" has, if there is one", path, nil)
 }
 
 // staleMarker: the topic is gone, but the request to delete it is still there.
@@ -193,7 +201,7 @@ func (c *Checker) staleMarker(e *model.Explanation, name string) {
 func (c *Checker) staleMarkerCause(name string) model.Cause {
 	return model.Cause{What: string(StaleDeleteMarker), Subject: "the request to delete it was left behind", Holds: true,
 		Evidence: []model.Evidence{c.markerEvidence(name), c.at(model.TopicPath(name), "", "there is no such topic")},
-		Resumes:  append(advise("wait until another topic is deleted; the controller then drops this request too"), oldMoveController())}
+		Resumes:  hints(wait("wait until another topic is deleted; the controller then drops this request too"))}
 }
 
 // deletion explains a topic that is to be deleted.
@@ -271,11 +279,9 @@ func (c *Checker) deletionState(e *model.Explanation, name string) string {
 
 func (c *Checker) disabled(name string) model.Cause {
 	x := model.Cause{What: string(model.DeleteTopicDisabled), Subject: "delete.topic.enable is false", Holds: true,
-		BlockedBy: []string{"config:delete.topic.enable"}, Evidence: []model.Evidence{c.markerEvidence(name)},
-		Resumes: advise("set delete.topic.enable=true in server.properties of the controller, restart it, and delete the topic again")}
+		BlockedBy: []string{"config:delete.topic.enable"}, Evidence: []model.Evidence{c.markerEvidence(name)}}
 	if c.flaggedOff() {
 		x.Subject, x.Evidence = model.TopicDeletionFlagPath+" is false", append(x.Evidence, c.flagEvidence())
-		x.Resumes = advise(raiseFlag + ", and delete the topic again")
 	}
 	return x
 }
@@ -294,6 +300,7 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 		}
 	}
 	var out []model.Cause
+	keep := hints(c.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())
 	for _, what := range []string{BrokerNotRegistered, OfflineLogDir, BrokerShuttingDown} {
 		for _, id := range slices.Sorted(maps.Keys(partitions[what])) {
 			list := partitions[what][id]
@@ -302,9 +309,7 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 			x.Evidence = append(x.Evidence, c.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
 			x.Evidence = append(x.Evidence, c.replicaStates(name, id, list)...)
 			if what == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
-				x.Resumes = append(x.Resumes, c.oldStartEmpty(id), oldThen(c.oldRewrite(fmt.Sprintf("remove broker %d from %s", id, model.TopicPath(name)), name,
-					func(_ int32, a *model.ReplicaAssignment) { a.Replicas = model.Without(a.Replicas, []int32{id}) }), oldMoveController()))
-				x.Resumes = append(x.Resumes, advice{Remedy: model.Remedy{Do: "keep what is left of the topic", Command: "kstate topics delete --cancel --topic " + model.QuoteTopic(name)}})
+				x.Resumes = keep
 			}
 			out = append(out, x)
 		}
@@ -339,29 +344,13 @@ func (c *Checker) moves(name string) []model.Cause {
 			Holds:     c.memory == nil || c.view.IneligibleReason(name) == model.ReassignmentInProgress,
 			BlockedBy: []string{"reassignment:" + tp.String()},
 			Evidence:  []model.Evidence{c.at(model.TopicPath(name), fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
-		abandon := oldThen(c.withoutMove(tp), oldMoveController())
-		if c.predates24() {
-			abandon = try(state.NoCancelBefore24)
-		}
-		x.Resumes = append(c.moveResumes(tp, p), abandon)
 		if !x.Holds {
 			x.BlockedBy = nil
 			x.Evidence = append(x.Evidence, remembers("the deletion does not wait for the reassignment"))
-			x.Resumes = nil
 		}
 		out = append(out, x)
 	}
 	return out
-}
-
-// withoutMove makes a new controller forget that the partition is being reassigned.
-func (c *Checker) withoutMove(tp model.TopicPartition) advice {
-	return c.oldRewrite(fmt.Sprintf("remove adding_replicas and removing_replicas of partition %d from %s", tp.Partition, model.TopicPath(tp.Topic)), tp.Topic,
-		func(n int32, a *model.ReplicaAssignment) {
-			if n == tp.Partition {
-				a.Adding, a.Removing = nil, nil
-			}
-		})
 }
 
 // halfDeleted: state znodes of a topic that is to be deleted are gone, or never were.
@@ -377,8 +366,7 @@ func (c *Checker) halfDeleted(name string) []model.Cause {
 		return nil
 	}
 	return []model.Cause{{What: state.NoStateZnode, Subject: "half deleted, or never created: " + partitionsWord(gone) + " " + model.FirstOf(gone, numbersShown, ","),
-		Evidence: []model.Evidence{c.stateEvidence(model.TP(name, gone[0]))},
-		Resumes:  []advice{oldMoveController()}}}
+		Evidence: []model.Evidence{c.stateEvidence(model.TP(name, gone[0]))}}}
 }
 
 // dirNotices: a broker that has replicas of the topic reported a failed log
@@ -394,8 +382,7 @@ func (c *Checker) dirNotices(name string) []model.Cause {
 	for _, n := range c.dirFailures() {
 		if hosts[n.broker] {
 			out = append(out, model.Cause{What: string(LogDirFailureNotified), Subject: fmt.Sprintf("broker %d reported a failed log directory, perhaps with a replica of the topic", n.broker),
-				Evidence: []model.Evidence{c.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")},
-				Resumes:  c.repairLogDir(n.broker)})
+				Evidence: []model.Evidence{c.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")}})
 		}
 	}
 	return out

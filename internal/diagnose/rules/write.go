@@ -23,7 +23,7 @@ func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 		printLine(p, first, e)
 		lines = lines[1:]
 		n = leading(lines, func(l *model.ExplanationLine) bool { return l.Kind == model.EvidenceLine })
-		if p.OnTerminal() && limit > 0 && first.Kind != model.HeadingLine && first.Kind != model.EvidenceLine && n > evidenceShown+1 {
+		if p.OnTerminal() && limit > 0 && first.Kind == model.HeadingLine && n > evidenceShown+1 {
 			for i := range evidenceShown {
 				printLine(p, &lines[i], e)
 			}
@@ -34,8 +34,8 @@ func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 	return p.Flush()
 }
 
-// evidenceShown is how much evidence a terminal gets below each cause.
-const evidenceShown = 4
+// evidenceShown is how much evidence a terminal gets, so that the answer stays in sight.
+const evidenceShown = 8
 
 // leading is how many lines at the beginning are of one sort.
 func leading(lines []model.ExplanationLine, is func(*model.ExplanationLine) bool) (n int) {

@@ -1,0 +1,214 @@
+package audit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// bench is a part of a cluster on whose copies plans are tried.
+type bench struct {
+	whole    *state.Cluster
+	blockers []state.ZnodeError
+	part     whatif.Part
+	before   *state.Cluster // of the part
+	checker  *rules.Checker // of before
+	present  *whatif.Copy   // nil if the present controller can't be copied
+	// anyway is what the next controller does if nobody does anything; nil if none starts.
+	anyway func() *whatif.Difference
+
+	others     []*bench         // see alternatives
+	assumption state.Assumption // that is wrong on one of those
+	last       afterwards
+}
+
+// outcome is what a plan has come to on a copy.
+type outcome struct {
+	after *state.Snapshot
+	harm  harm
+	// dead partitions have a broker that refuses the controller, now or after the next change of their leader
+	// or of the controller. Whatever ZooKeeper shows, the plan has not helped them.
+	dead map[model.TopicPartition]bool
+}
+
+// afterwards is what follows from an outcome.
+type afterwards struct {
+	of      *outcome
+	cluster *state.Cluster
+	checker func() *rules.Checker
+}
+
+func newBench(part whatif.Part, whole *state.Cluster, blockers []state.ZnodeError) *bench {
+	b := &bench{whole: whole, blockers: blockers, part: part, before: state.ClusterOf(part.Snapshot)}
+	b.checker = newAudit(part.Snapshot, b.before, blockers).checker
+	b.anyway = sync.OnceValue(func() *whatif.Difference { return b.difference(whatif.Successor(part.Snapshot, whole, nil)) })
+	if present, err := whatif.Adopt(part.Snapshot, whole); err == nil {
+		b.present = present
+	}
+	return b
+}
+
+func (b *bench) close() {
+	if b.present != nil {
+		b.present.Close()
+	}
+	for _, other := range b.others {
+		other.close()
+	}
+}
+
+// alternatives are the same part with the other values of unknown settings.
+func (b *bench) alternatives() []*bench {
+	if b.others != nil {
+		return b.others
+	}
+	b.others = []*bench{}
+	for _, alt := range state.Alternatives(b.part.Snapshot, b.whole) {
+		other := newBench(whatif.Part{Snapshot: alt.Snapshot}, alt.Cluster, b.blockers)
+		other.assumption = alt.Assumption
+		b.others = append(b.others, other)
+	}
+	return b.others
+}
+
+// helps tells whether a plan has reached the goal of a finding.
+func (b *bench) helps(r *ruling, f *model.Finding) bool {
+	return r.err == nil && b.after(r.outcome).checker().Reached(f) && (f.Is(rules.ControllerCannotStart) || !r.leavesDead(f.About()))
+}
+
+// leavesDead tells whether a subject only looks well afterwards.
+func (o *outcome) leavesDead(s model.Subject) bool {
+	if s.Kind == model.PartitionSubject {
+		return o.dead[model.TP(s.Topic, s.Partition)]
+	}
+	for tp := range o.dead {
+		if s.Kind == model.TopicSubject && tp.Topic == s.Topic {
+			return true
+		}
+	}
+	return false
+}
+
+// after keeps only the last one, which is nearly always the one that is asked for next.
+func (b *bench) after(o *outcome) *afterwards {
+	if b.last.of != o {
+		cluster := state.ClusterOf(o.after)
+		b.last = afterwards{o, cluster, sync.OnceValue(func() *rules.Checker { return b.checkerOf(o.after, cluster) })}
+	}
+	return &b.last
+}
+
+// checkerOf looks for what stops a controller only if something did before: a plan that adds such a thing has failed.
+func (b *bench) checkerOf(snap *state.Snapshot, cluster *state.Cluster) *rules.Checker {
+	if len(b.blockers) > 0 {
+		if a, err := ofCluster(context.Background(), snap, cluster); err == nil {
+			return a.checker
+		}
+	}
+	return newAudit(snap, cluster, b.blockers).checker
+}
+
+// try follows a plan, and then lets the controller change.
+func (b *bench) try(p rules.Plan) (*outcome, error) {
+	c, err := b.follow(p)
+	if c != nil {
+		defer c.Close()
+	}
+	if err != nil {
+		return nil, err
+	}
+	o := &outcome{after: c.Snapshot(), dead: map[model.TopicPartition]bool{}}
+	now, later := &whatif.Difference{}, b.difference(c.NextController(b.after(o).cluster))
+	if later == nil && b.anyway() == nil {
+		later = b.onceUnblocked(c, o, p.Changes())
+	}
+	switch {
+	case c.Active():
+		now = c.Since(b.before)
+	case b.present != nil:
+		return nil, errors.New("there would be no controller")
+	case later != nil && b.anyway() == nil: // the plan has let a controller start
+		now = later
+	}
+	if err := b.weigh(o, now, later); err != nil {
+		return nil, err
+	}
+	if b.present != nil && !b.checker.EndsController(p) {
+		o.harm.hidden = nil // unlike its copy, the present controller leaves a partition alone that it remembers
+	}
+	return o, nil
+}
+
+// follow lets the present controller go on, if it can be copied.
+func (b *bench) follow(p rules.Plan) (*whatif.Copy, error) {
+	switch {
+	case p.Has(rules.MoveController) && !p.Has(rules.StartBroker) && b.whole.Controller().ID < 0:
+		return nil, errors.New("there is no controller")
+	case b.present != nil:
+		c := b.present.Fork()
+		return c, c.Change(p.Changes()...)
+	case b.checker.EndsController(p) || p.StartsBrokers():
+		return whatif.Successor(b.part.Snapshot, b.whole, p.Changes())
+	}
+	return whatif.Unattended(b.part.Snapshot, b.whole, p.Changes())
+}
+
+// onceUnblocked is what the next controller does after steps that repair one of several topics which keep it from
+// starting, when the others have been repaired too. Their harm shows only then. It is nil for other steps.
+func (b *bench) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) *whatif.Difference {
+	others := map[string]bool{}
+	for _, blocker := range b.blockers {
+		others[model.ParsePath(blocker.Path).Topic] = true
+	}
+	all := len(others)
+	for i := range steps {
+		if topic := model.ParsePath(steps[i].Path).Topic; topic != "" {
+			delete(others, topic)
+		}
+	}
+	if len(others) == 0 || len(others) == all {
+		return nil
+	}
+	return b.difference(c.NextController(state.ClusterOf(o.after.OnlyTopics(func(topic string) bool { return !others[topic] }))))
+}
+
+// difference is what has become of the part on a copy, which it closes. It is nil if no controller starts.
+func (b *bench) difference(c *whatif.Copy, err error) *whatif.Difference {
+	if err != nil {
+		return nil
+	}
+	defer c.Close()
+	return c.Since(b.before)
+}
+
+// weigh notes the harm of now, and that of later as far as the next controller would not do it anyway.
+func (b *bench) weigh(o *outcome, now, later *whatif.Difference) error {
+	if later == nil && b.anyway() != nil {
+		return errors.New("no other controller could take over afterwards")
+	}
+	o.harm, later = harmOf(now, b.before.View()), cmp.Or(later, now)
+	for _, d := range slices.Concat(now.Defiant, later.Defiant) {
+		o.dead[d.TopicPartition] = true
+	}
+	offline := keep(slices.Concat(now.Offline, later.Offline), func(tp model.TopicPartition) bool { return !b.before.View().IsQueued(tp.Topic) })
+	losses := later.Losses[min(len(now.Losses), len(later.Losses)):] // it begins with those of now
+	erased := without(keep(later.Erased, model.IsInternalTopic), o.harm.erased)
+	if len(offline)+len(losses)+len(erased) == 0 { // that spares a takeover
+		return nil
+	}
+	anyway := cmp.Or(b.anyway(), &whatif.Difference{})
+	if caused := without(offline, anyway.Offline); caused != nil {
+		return fmt.Errorf("%s would go offline", caused[0])
+	}
+	o.harm.losses = slices.Concat(o.harm.losses, lossesWithout(losses, anyway.Lost))
+	o.harm.erased = append(o.harm.erased, without(erased, anyway.Erased)...)
+	return nil
+}

@@ -1,0 +1,145 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// Remedies belong to findings. A cause in the answer of kstate why shows those of the findings behind it, and has
+// advice of its own only for what no finding is about. That is never tried, and never called a fix.
+
+// hints are plans as the advice of a cause.
+func hints(plans ...Plan) (list []model.Advice) {
+	for _, p := range plans {
+		list = append(list, model.Advice{Remedy: p.Remedy(Target{})})
+	}
+	return list
+}
+
+// advise is hints for what only a person can do.
+func advise(texts ...string) (list []model.Advice) {
+	for _, text := range texts {
+		list = append(list, hints(byHand("%s", text))...)
+	}
+	return list
+}
+
+func seePartition(tp model.TopicPartition) []model.Advice {
+	return hints(seeWhy(model.PartitionAsSubject(tp)))
+}
+
+func seeTopic(name string) []model.Advice {
+	return hints(seeWhy(model.Subject{Kind: model.TopicSubject, Topic: name}))
+}
+
+func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id}) }
+
+// Related lists the findings that are not about the subject of an explanation, but behind one of its causes: a
+// broker that is down, the controller's trouble, or a partition with which a replica or a broker is behind.
+func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list []model.Finding) {
+	for _, f := range Join(c.clusterFindings(), ofFrame) {
+		behind := func(x model.Cause) bool {
+			return blocks(&f, &x) || isCause(&f, &x) && (f.Path != "" || f.Text == x.Subject)
+		}
+		if !isAbout(&f, e.Subject) && slices.ContainsFunc(e.Causes, behind) {
+			list = append(list, f)
+		}
+	}
+	for i := range e.Causes {
+		if x := &e.Causes[i]; e.Subject.Topic == "" || e.Subject.Kind == model.ReplicaSubject {
+			list = append(list, c.behindState(x, e.Subject)...)
+		}
+	}
+	return list
+}
+
+// behindState has the findings for a cause that sums up partitions, as far as they are about the first of these.
+func (c *Checker) behindState(x *model.Cause, subject model.Subject) []model.Finding {
+	i := slices.IndexFunc(x.Evidence, func(e model.Evidence) bool { return model.ParsePath(e.Path).Kind == model.PartitionStateZnode })
+	if i < 0 || summedUp[x.What] == nil {
+		return nil
+	}
+	list := c.FindingsAbout(model.PartitionAsSubject(model.ParsePath(x.Evidence[i].Path).TopicPartition()))
+	return slices.DeleteFunc(list, func(f model.Finding) bool { return !f.Is(summedUp[x.What]...) || isAbout(&f, subject) })
+}
+
+// summedUp has the kinds of findings about partitions for which a cause of another subject stands.
+var summedUp = map[string][]Kind{
+	NotInISR:                    {UnderReplicated, ReassignmentInProgress},
+	LeaderImbalance:             {LeaderNotPreferred},
+	string(UnderReplicated):     {UnderReplicated},
+	string(StateFromNewerEpoch): {StateFromNewerEpoch},
+}
+
+func blocks(f *model.Finding, x *model.Cause) bool {
+	return slices.Contains(x.BlockedBy, rootName(f)) || f.Is(LogDirOffline) && slices.Contains(x.BlockedBy, because(*f.Broker))
+}
+
+// isCause tells that a cause is the finding itself, and no more exact one.
+func isCause(f *model.Finding, x *model.Cause) bool { return x.What == f.Kind && Explains(x, f) }
+
+// ShowRemedies gives each cause the remedies of the findings behind it: the explanation's problems, and related ones.
+func ShowRemedies(e *model.Explanation, related []model.Finding) {
+	var findings []*model.Finding
+	for _, list := range [][]model.Finding{e.Problems, related} {
+		for i := range list {
+			if list[i].Advice != nil {
+				findings = append(findings, &list[i])
+			}
+		}
+	}
+	behind := make([][]*model.Finding, len(e.Causes))
+	shown := map[*model.Finding]bool{}
+	for i := range e.Causes {
+		behind[i] = findingsBehind(&e.Causes[i], findings, e.Subject)
+		for _, f := range behind[i] {
+			shown[f] = true
+		}
+	}
+	for _, f := range findings {
+		if !shown[f] && len(behind) > 0 && f.About() == e.Subject {
+			behind[0] = append(behind[0], f)
+		}
+	}
+	for i := range e.Causes {
+		showRemedies(&e.Causes[i], behind[i], e.Subject)
+	}
+}
+
+func findingsBehind(x *model.Cause, findings []*model.Finding, subject model.Subject) []*model.Finding {
+	itself := slices.ContainsFunc(findings, func(f *model.Finding) bool { return isCause(f, x) })
+	return slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool {
+		standsFor := !itself && isAbout(f, subject) && Explains(x, f)
+		return !standsFor && !f.Is(summedUp[x.What]...) && !isCause(f, x) && !blocks(f, x)
+	})
+}
+
+// showRemedies has all remedies of the subject itself, and only the best for its many partitions.
+func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject) {
+	var own []model.Advice
+	var ofPartitions []*model.Finding
+	for _, f := range behind {
+		if f.Partition == "" || f.About() == subject || subject.Kind == model.ReplicaSubject {
+			own = append(own, f.Advice...)
+		} else {
+			ofPartitions = append(ofPartitions, f)
+		}
+	}
+	best, _ := fewestRemedies(ofPartitions)
+	list := []model.Advice{}
+	for _, a := range slices.Concat(own, best, x.Resumes) {
+		if !slices.ContainsFunc(list, func(earlier model.Advice) bool {
+			return earlier.Do == a.Do || earlier.Kind == a.Kind && !a.Tried && includes(&earlier.Remedy, &a.Remedy)
+		}) {
+			list = append(list, a)
+		}
+	}
+	x.Fix = SortAdvice(list)
+	x.Resumes = list
+	for i := range list { // JSON has only the words of what was not tried, so its other cases need entries of their own
+		for other := list[i].Else; other != nil && !list[i].Tried; other = other.Else {
+			x.Resumes = append(x.Resumes, model.Advice{Remedy: *other})
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// repairLogDir is what to do about a failed log directory. A broker that comes back without it still counts as
+// in sync where it was the last one. It then leads with an empty log, and the other replicas cut theirs to nothing.
+func (c *Checker) repairLogDir(id int32) Plan {
+	last := c.lastInSyncOnFailedDir(id)
+	if last == nil {
+		return then(repairDir(id, "repair or replace"), c.restart(id))
+	}
+	kept := then(repairDir(id, "repair"), c.restart(id)).when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
+	return firstCase(kept, c.giveUpLogDir(id, last).when("if its data is lost", factsAbout(model.FactDirLost, id)...))
+}
+
+func repairItsLogDir(c *Checker, f *model.Finding) Plan { return c.repairLogDir(*f.Broker) }
+
+// lastInSyncOnFailedDir lists the partitions of which other brokers have records too, but none in sync. If it is not
+// known which replicas were in the directory, any may have been.
+func (c *Checker) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition) {
+	for tp, p := range neededPartitions(c.view) {
+		other := slices.ContainsFunc(p.ISR(), func(o int32) bool { return o != id && c.view.IsReplicaOnline(o, tp, false) })
+		failed := c.view.OnOfflineDir(id, tp) || c.view.OnOfflineDirs(id) == 0
+		if slices.Contains(p.ISR(), id) && !other && failed && len(model.Distinct(p.Assignment.Replicas)) > 1 {
+			list = append(list, tp)
+		}
+	}
+	return list
+}
+
+// giveUpLogDir elects other leaders first.
+func (c *Checker) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
+	names := NamePartitions(last)
+	first := byHand("bring other replicas of %s up, and run an unclean election for those without a leader", names)
+	if !slices.ContainsFunc(last, func(tp model.TopicPartition) bool {
+		return !c.view.OnOfflineDir(id, tp) || len(c.onlineReplicas(tp)) == 0
+	}) {
+		first = c.electBest(last, len(last) == c.view.OfflinePartitionCount)
+	}
+	first.loses = last
+	return then(first, dropDir(id), c.restart(id)).
+		costing(model.LosesRecords, fmt.Sprintf("records of %s that only broker %d had are lost", names, id)).
+		noting(fmt.Sprintf("keep this order: if restarted first, broker %d leads with an empty log, and ALL records are lost", id))
+}
+
+// hiddenLogDir is for an offline partition that a broker seems able to lead. If the controller itself has taken its
+// leader away, the usual reason is a failed log directory. It is empty if that is known not to be so.
+func (c *Checker) hiddenLogDir(p *model.Partition) string {
+	if c.answers().Asked() || p.Leadership == nil || p.Leader() != model.NoLeader || !slices.ContainsFunc(p.ISR(), c.view.IsLive) {
+		return ""
+	}
+	return "that does not help if a log directory has failed, which only the brokers show (--ask-brokers)"
+}

@@ -1,0 +1,181 @@
+package rules
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file has what must be done before or after a plan, so that it does less harm. The judge asks for a guard when it
+// has seen the harm on a copy, and keeps it if that is less then. Each returns the plan unchanged if it can't help.
+
+// CancelFirst keeps topics whose deletion would go on.
+func (c *Checker) CancelFirst(p Plan, topics []string) Plan {
+	if len(topics) == 0 || !c.hasSuccessor() {
+		return p
+	}
+	return then(c.cancelDeletion(topics...), p)
+}
+
+// DisableUncleanFirst prevents unclean elections that nobody has asked for.
+func (c *Checker) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) Plan {
+	return then(c.disableUnclean(c.toProtect(p, exposed)), p)
+}
+
+// toProtect lists the topics in which an unclean election may happen that the plan does not intend.
+func (c *Checker) toProtect(p Plan, exposed []model.TopicPartition) []string {
+	intended := map[model.TopicPartition]bool{}
+	for _, tp := range p.loses {
+		intended[tp] = true
+	}
+	topics := topicsOf(slices.DeleteFunc(slices.Clone(exposed), func(tp model.TopicPartition) bool { return intended[tp] }))
+	return slices.DeleteFunc(topics, func(topic string) bool { return !c.mayBeUnclean(topic) })
+}
+
+// CatchUpFirst brings the replicas of partitions back in sync, where they take writes now.
+func (c *Checker) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
+	behind := map[int32]bool{}
+	for _, tp := range list {
+		if partition := c.view.Partition(tp); partition != nil && partition.Assignment != nil && partition.IsOnline() {
+			for _, id := range model.Without(outOfSync(partition), partition.Assignment.Adding) {
+				behind[id] = true
+			}
+		}
+	}
+	if p.Has(StartBroker, StartEmptyBroker) {
+		return p
+	}
+	if up := model.Without(sorted(behind), c.downOf(sorted(behind))); len(up) > 0 {
+		p = then(awaitSync(AwaitReplica, up...), p)
+	}
+	if down := c.entangled(sorted(behind)); len(down) > 0 {
+		p = then(c.bringBack(down).adding(" and wait until %s in sync", byNumber(down, "it is", "they are")), p)
+	}
+	return p
+}
+
+// RestartAfter makes brokers forget the leader epochs that they have in memory.
+func (c *Checker) RestartAfter(p Plan, ids []int32) Plan {
+	if len(ids) == 0 || p.Has(RestartBroker) {
+		return p
+	}
+	return c.ifStatesWereLost(then(p, c.clearEpochs(ids)))
+}
+
+func (c *Checker) clearEpochs(ids []int32) Plan {
+	return c.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(", to clear the old leader epoch").
+		noting("ZooKeeper no longer shows who was in sync: records that the new leader lacks are lost")
+}
+
+// WithPrerequisites puts before a plan what a real cluster needs for it, and a copy does not: no broker
+// starts until the settings that stop it are gone.
+func (c *Checker) WithPrerequisites(p Plan) Plan {
+	if !p.StartsBrokers() {
+		return p
+	}
+	var steps []Plan
+	for _, f := range c.stoppingBrokers() {
+		steps = append(steps, c.removeFatalSettings(&f))
+	}
+	first := then(steps...)
+	if len(steps) > FewLines {
+		first = planOf(action{kind: EditZnode, verb: model.ActionOther, changes: first.Changes(), screen: first.screenCommands(),
+			words: fmt.Sprintf("remove the settings of %d topics with which no broker starts (kstate audit lists them)", len(steps))})
+	}
+	return then(first, p)
+}
+
+// WithPrecautions guards a plan that no copy has tried against the harm that the znodes let one foresee.
+func (c *Checker) WithPrecautions(p Plan) Plan {
+	stopped := p.Brokers(model.ActionStop, model.ActionRestart)
+	if !p.StartsBrokers() && !p.Has(MoveController) && stopped == nil || c.pasted() || c.view.KRaft {
+		return p
+	}
+	ends := p.Has(MoveController) || slices.Contains(stopped, c.status().ID)
+	switch {
+	case ends && slices.ContainsFunc(c.facts.StartupBlockers, func(b state.ZnodeError) bool { return !p.edits(b.Path) }):
+		p = then(byHand("no other broker can become the controller now, so fix that first (see kstate why controller)"), p)
+	case ends && c.harmByController() != nil:
+		p = then(byHand("repair the znode of %s first, or the next controller damages that topic", c.harmByController().Topic), p)
+	}
+	if stopped != nil || !p.Has(StartBroker, StartEmptyBroker) { // those have a safe order
+		exposed, interrupted := c.dependingOn(stopped)
+		p = then(c.ruleOutUnclean(c.toProtect(p, exposed)), p)
+		if interrupted != nil {
+			p = p.costing(model.HarmsWrites, "offline while the broker is down: "+NamePartitions(interrupted))
+		}
+	}
+	doomed := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool { return !c.view.IsQueued(topic) || !c.view.KnowsTopic(topic) })
+	if len(doomed) > 0 && c.deleteEnabled() {
+		p = then(c.cancelDeletion(doomed...), p)
+	}
+	return c.WithPrerequisites(p)
+}
+
+// dependingOn looks at the partitions that have no replica in sync while one of these brokers is down, or already now.
+// exposed have one out of sync that could be elected, and interrupted are online now.
+func (c *Checker) dependingOn(stopped []int32) (exposed, interrupted []model.TopicPartition) {
+	for tp, p := range neededPartitions(c.view) {
+		online := func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) }
+		first := slices.IndexFunc(p.ISR(), online)
+		if p.Leadership == nil || first >= 0 && (!slices.Contains(stopped, p.ISR()[first]) || slices.ContainsFunc(p.ISR()[first+1:], online)) {
+			continue
+		}
+		if slices.ContainsFunc(model.Without(p.Assignment.Replicas, p.ISR()), online) {
+			exposed = append(exposed, tp)
+		}
+		if p.IsOnline() {
+			interrupted = append(interrupted, tp)
+		}
+	}
+	return exposed, interrupted
+}
+
+// Postponed stands in for a case whose plan has failed on a copy, so that the conditions still cover every case.
+func Postponed(p Plan) Plan {
+	other := look("fix the other findings first, then run kstate audit again")
+	if empty := p.Brokers(model.ActionStartEmpty); empty != nil {
+		other = look("do not start %s yet, or other replicas may delete their records: fix the other findings, then run kstate audit again", brokers(empty))
+	}
+	other.Else = p.Else
+	return other.when(p.condition, p.facts...)
+}
+
+// PrerequisiteTopics are those whose settings WithPrerequisites may change. A copy needs them, or no plan
+// that starts a broker could be followed on it.
+func (c *Checker) PrerequisiteTopics() (topics []string) {
+	for _, f := range c.stoppingBrokers() {
+		topics = append(topics, f.Topic)
+	}
+	return topics
+}
+
+// HarmByNextController are the kinds of findings that a change of the controller makes worse.
+var HarmByNextController = []Kind{TopicIDMissing, TopicZnodeWillBeOverwritten}
+
+// EndsController tells whether a plan takes the role from the present controller.
+func (c *Checker) EndsController(p Plan) bool {
+	return slices.ContainsFunc(p.Changes(), func(s model.Change) bool { return s.EndsController(c.status().ID) })
+}
+
+// Forbids says why a plan must not be advised on this cluster, although a copy of a few topics would
+// carry it out well. It is nil if nothing speaks against it.
+func (c *Checker) Forbids(p Plan) error {
+	ends := c.EndsController(p)
+	answer := c.answer(c.status().ID)
+	switch {
+	case !ends && answer != nil && answer.Contact == state.Silent:
+		return errors.New("the controller does not answer, unlike its copy")
+	case ends && c.harmByController() != nil:
+		return fmt.Errorf("another controller would do harm: %s", c.harmByController().Text)
+	case p.Has(MoveController, CancelDeletion) && !p.Has(EditZnode) && (c.EpochMissing() || c.status().Status == model.ControllerPersistent):
+		return errors.New("kstate refuses to move such a controller")
+	}
+	return nil
+}
+
+// hasSuccessor tells whether another controller could start.
+func (c *Checker) hasSuccessor() bool { return len(c.facts.StartupBlockers) == 0 }

@@ -1,0 +1,213 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// repairState has the plans for a partition without a leader whose brokers are not what it waits for.
+func (c *Checker) repairState(tp model.TopicPartition, p *model.Partition) []Plan {
+	switch {
+	case len(p.Assignment.Replicas) == 0:
+		return []Plan{c.assignReplicas(tp)}
+	case p.Unreadable != "":
+		return []Plan{c.writeStateBack(tp), then(c.removeState(tp), moveController())}
+	case c.leftover(tp) != state.NoLeftover:
+		return c.repairLeftover(tp)
+	case c.fromLaterEpoch(p):
+		return []Plan{c.raiseEpoch(HighestEpoch(c.view))}
+	}
+	return nil
+}
+
+// forceElection has the last ways to a leader for a partition whose state is sound.
+func (c *Checker) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
+	switch {
+	case c.leftover(tp) != state.NoLeftover:
+	case c.inSyncIsUp(tp):
+		return c.letElect(tp)
+	case p.Leadership != nil && len(c.returning(p)) == 0 && len(p.Assignment.Replicas) > 1:
+		path := model.TopicPartitionStatePath(tp)
+		plan := then(c.write("write the replica with the most records as the ISR into "+path, path, nil), moveController())
+		plan.loses = []model.TopicPartition{tp}
+		return []Plan{plan.costing(model.LosesRecords, fmt.Sprintf("records of %s that this replica lacks are lost", tp))}
+	}
+	return nil
+}
+
+// createState is for a partition that has never had a leader: a new controller tries again.
+func (c *Checker) createState(tp model.TopicPartition, _ *model.Partition) []Plan {
+	if c.leftover(tp) != state.NoLeftover || !c.inSyncIsUp(tp) {
+		return nil
+	}
+	return []Plan{moveController()}
+}
+
+// letElect is for a partition that the controller could give a leader.
+func (c *Checker) letElect(tp model.TopicPartition) []Plan {
+	if c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil {
+		return []Plan{then(byHand("let all brokers write %s and the znodes below it (setAcl in zookeeper-shell.sh)", model.TopicPath(tp.Topic)), moveController())}
+	}
+	other, err := c.failing()
+	if err == nil {
+		return c.restartAny("so that the controller elects leaders")
+	}
+	corrected := then(c.removeInvalidSettings(other.Topic), moveController())
+	if c.mayPredate24() {
+		return []Plan{corrected}
+	}
+	return []Plan{c.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), corrected}
+}
+
+// electUncleanly is a Proposer. Many partitions also get one election for all.
+func electUncleanly(c *Checker, same []*model.Finding) (out []Proposal) {
+	var list []model.TopicPartition
+	for _, f := range same {
+		if tp := partitionOf(f); c.needsUnclean(tp) {
+			list = append(list, tp)
+		}
+	}
+	if len(list) > maxOneByOne {
+		return []Proposal{{Plan: c.electBest(list, len(list) == c.view.OfflinePartitionCount), LastResort: true}}
+	}
+	return eachPartition((*Checker).uncleanElections)(c, same)
+}
+
+func (c *Checker) needsUnclean(tp model.TopicPartition) bool {
+	return c.view.PartitionState(tp) == model.OfflinePartition && !c.inSyncIsUp(tp) && len(c.onlineReplicas(tp)) > 0
+}
+
+// uncleanElections are the ways to give a partition a leader that is not in sync, the best first.
+func (c *Checker) uncleanElections(tp model.TopicPartition, _ *model.Partition) []Plan {
+	if !c.needsUnclean(tp) {
+		return nil
+	}
+	leader := c.onlineReplicas(tp)[0]
+	plain := c.electUnclean([]model.TopicPartition{tp}, false)
+	if plain.Has(ElectUnclean) {
+		plain = plain.adding(", which makes broker %d the leader", leader)
+	}
+	if plain.loses == nil {
+		plain = plain.noting(fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp))
+	}
+	if furthest, needed := c.electFurthest(tp); needed {
+		return []Plan{furthest, plain}
+	}
+	return []Plan{plain}
+}
+
+// removeState lets the next controller begin anew, with the first replica that is up as the leader.
+func (c *Checker) removeState(tp model.TopicPartition) Plan {
+	plan := c.remove(model.TopicPartitionStatePath(tp))
+	plan.loses = []model.TopicPartition{tp}
+	return plan.costing(model.LosesRecords, fmt.Sprintf("the first replica that is up then leads %s, and records that it lacks are lost", tp))
+}
+
+func (c *Checker) assignReplicas(tp model.TopicPartition) Plan {
+	path := model.TopicPath(tp.Topic)
+	return then(c.write(fmt.Sprintf("write replicas for partition %d into %s", tp.Partition, path), path, nil), moveController())
+}
+
+// raiseEpoch lets the next controller change what one of a later epoch wrote.
+func (c *Checker) raiseEpoch(epoch int32) Plan {
+	plan := c.write(fmt.Sprintf("write %d or more into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
+	if c.status().ID >= 0 {
+		plan = then(plan, moveController())
+	}
+	return plan
+}
+
+func raiseToHighestEpoch(c *Checker, _ []*model.Finding) []Proposal {
+	return []Proposal{{Plan: c.raiseEpoch(max(HighestEpoch(c.view), 1)), Proven: true}}
+}
+
+// letCatchUp is for the replicas that are up and not in sync. Waiting comes first while they come closer.
+func (c *Checker) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
+	lagging := c.catchingUp(tp, p)
+	var waiting []int32
+	var cures []Plan
+	for _, id := range lagging {
+		why, cure := c.hindrance(tp, p, id)
+		if why == nil || c.comesCloser(tp, id) {
+			waiting = append(waiting, id)
+		}
+		cures = append(cures, cure...)
+	}
+	if waiting == nil {
+		return cures
+	}
+	slices.Sort(waiting)
+	return append([]Plan{waitFor(waiting...)}, cures...)
+}
+
+// restartLaggards is for followers that stay behind without a reason that shows.
+func (c *Checker) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
+	for _, id := range model.Without(c.catchingUp(tp, p), p.Assignment.Adding) {
+		if why, _ := c.hindrance(tp, p, id); why == nil && !c.comesCloser(tp, id) {
+			plans = append(plans, c.restartStalled(id))
+		}
+	}
+	return plans
+}
+
+// restartStalled is not tried, because on a copy it always helps.
+func (c *Checker) restartStalled(id int32) Plan {
+	return c.restart(id).adding(" if it comes no closer: it may have given up copying after an error (see its server.log)").withoutTrial()
+}
+
+// comesCloser tells that the brokers' answers show these followers catching up.
+func (c *Checker) comesCloser(tp model.TopicPartition, followers ...int32) bool {
+	progress := c.Progress(tp, followers)
+	return progress != nil && progress.SecondsLeft != nil
+}
+
+// meetMinISR gives a topic the replicas that its min.insync.replicas needs, or lowers that.
+func (c *Checker) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
+	wanted, _ := c.minISR.Setting(tp.Topic, p.Leader())
+	have := len(p.Assignment.Replicas)
+	if have < wanted && len(c.view.Live()) >= wanted {
+		plans = append(plans, c.addReplicas(tp.Topic, wanted))
+	}
+	if len(p.ISR()) < c.minISR.Effective(tp.Topic, p) {
+		have = len(p.ISR())
+	}
+	return append(plans, c.lowerMinISR(tp.Topic, max(have, 1)))
+}
+
+// addReplicas chooses brokers only for a few partitions: kstate does not plan where much data goes.
+func (c *Checker) addReplicas(topic string, wanted int) Plan {
+	var steps []Plan
+	for n, p := range c.view.Topic(topic).Partitions() {
+		if len(p.Assignment.Replicas) >= wanted {
+			continue
+		}
+		tp, target := model.TP(topic, n), c.filledUp(p.Assignment.Replicas, wanted)
+		if len(steps) == FewLines || !p.IsOnline() || p.Reassigning || len(target) < wanted {
+			return byHand("give each partition of %s at least %d replicas (kstate reassign, or kafka-reassign-partitions.sh)", topic, wanted)
+		}
+		steps = append(steps, c.reassign(AddReplicas, fmt.Sprintf("give %s %d replicas", tp, wanted), tp, target))
+	}
+	return then(steps...)
+}
+
+// filledUp adds the brokers with the fewest replicas to a list, until it has n or there are no more.
+func (c *Checker) filledUp(replicas []int32, n int) []int32 {
+	spare := slices.DeleteFunc(slices.Clone(c.view.Live()), func(id int32) bool { return slices.Contains(replicas, id) || c.unfit(id) })
+	slices.SortStableFunc(spare, func(a, b int32) int { return c.view.Hosts(a) - c.view.Hosts(b) })
+	all := slices.Concat(replicas, spare)
+	return all[:min(n, len(all))]
+}
+
+func electAllPreferred(c *Checker, _ []*model.Finding) []Proposal {
+	return []Proposal{{Plan: c.electAllPreferred()}}
+}
+
+func (c *Checker) restorePreferred(tp model.TopicPartition, _ *model.Partition) []Plan {
+	if !c.view.IsLive(c.view.Assignment(tp).Replicas[0]) || c.notElectable(tp) != "" {
+		return nil
+	}
+	return []Plan{c.electPreferred(tp)}
+}

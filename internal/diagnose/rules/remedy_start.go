@@ -1,0 +1,255 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// This file brings back brokers that are down. Two things can lose records then, and the ISRs show both: a replica
+// that is not in sync is elected before one that is has started; or one in sync returns with an empty disk and leads.
+
+// leaderless is an offline partition that waits for brokers that are down.
+type leaderless struct {
+	model.TopicPartition
+	replicas []int32
+	holders  []int32 // in sync, and down
+	overdue  bool    // another one in sync is up, and the controller has not elected it
+	// rivals are the brokers whose start may cause an unclean election, as long as no holder is up.
+	rivals []int32
+}
+
+func (c *Checker) findLeaderless() (list []leaderless) {
+	down := c.downBrokers()
+	for t := range c.view.Topics() {
+		if t.PartitionCounts[model.OfflinePartition] == 0 || c.view.IsQueued(t.Name) {
+			continue
+		}
+		unclean := c.mayBeUnclean(t.Name)
+		for n, p := range t.Partitions() {
+			if p.Leadership == nil || p.State != model.OfflinePartition {
+				continue
+			}
+			tp := model.TP(t.Name, n)
+			x := leaderless{TopicPartition: tp, replicas: p.Assignment.Replicas, holders: c.downOf(c.returning(p)), overdue: c.inSyncIsUp(tp)}
+			switch {
+			case !unclean || x.overdue || len(x.replicas) < 2:
+			case len(c.onlineReplicas(tp)) > 0: // the controller looks for leaders whenever any broker starts
+				x.rivals = model.Without(down, x.holders)
+			default:
+				x.rivals = c.downOf(model.Without(x.replicas, x.holders))
+			}
+			list = append(list, x)
+		}
+	}
+	return list
+}
+
+// mayBeUnclean tells that unclean election is on for a topic, or that this is not known.
+func (c *Checker) mayBeUnclean(topic string) bool {
+	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
+	return model.IsOn(setting.Value) || setting.Lack != nil
+}
+
+// downOf is sorted.
+func (c *Checker) downOf(ids []int32) []int32 {
+	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
+	slices.Sort(down)
+	return down
+}
+
+func overlap(a, b []int32) bool {
+	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
+}
+
+// entangled adds the brokers that are down and share an offline partition with these, or have to start before or
+// after them. Only one plan for all of them can be safe.
+func (c *Checker) entangled(ids []int32) []int32 {
+	group := c.downOf(ids)
+	for size := 0; size < len(group); {
+		size = len(group)
+		lacks := func(id int32) bool { return !slices.Contains(group, id) && !c.view.IsLiveOrShuttingDown(id) }
+		for _, x := range c.leaderlessPartitions() {
+			linked := overlap(x.replicas, group) || overlap(x.rivals, group)
+			if linked && len(x.holders) > 0 && (slices.ContainsFunc(x.replicas, lacks) || slices.ContainsFunc(x.rivals, lacks)) {
+				group = c.downOf(slices.Concat(group, x.replicas, x.rivals))
+			}
+		}
+	}
+	return slices.DeleteFunc(group, c.illegible)
+}
+
+// startOrder divides brokers into stages, so that a holder of each partition is up before any of its rivals.
+// Starting a broker only ever frees others, so this finds an order if there is one. If there is none, exposed has
+// the partitions for which unclean election has to be off.
+func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []model.TopicPartition) {
+	var guarded []*leaderless
+	for i := range waiting {
+		switch x := &waiting[i]; {
+		case !overlap(x.rivals, ids):
+		case overlap(x.holders, ids):
+			guarded = append(guarded, x)
+		default:
+			exposed = append(exposed, x.TopicPartition)
+		}
+	}
+	for len(ids) > 0 {
+		stage := ids
+		for _, x := range guarded {
+			stage = model.Without(stage, x.rivals)
+		}
+		if len(stage) == 0 {
+			for _, x := range guarded {
+				exposed = append(exposed, x.TopicPartition)
+			}
+			stage = ids
+		}
+		stages = append(stages, stage)
+		ids = model.Without(ids, stage)
+		guarded = slices.DeleteFunc(guarded, func(x *leaderless) bool { return overlap(x.holders, stage) })
+	}
+	return stages, exposed
+}
+
+// startInOrder starts brokers that have their data.
+func (c *Checker) startInOrder(ids []int32, waiting []leaderless) Plan {
+	stages, exposed := startOrder(ids, waiting)
+	plan := c.disableUnclean(topicsOf(exposed))
+	for i, stage := range stages {
+		plan = then(plan, start(stage...))
+		if i < len(stages)-1 {
+			plan = plan.adding(" and wait until %s up", byNumber(stage, "it is", "they are"))
+		}
+	}
+	return plan
+}
+
+// bringBack starts a group of entangled brokers, with a case for each way in which their disks may be lost.
+func (c *Checker) bringBack(group []int32) Plan {
+	plan := c.startInOrder(group, c.leaderlessPartitions())
+	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !c.holdsLastCopy(id) })
+	if len(holders) == 0 {
+		plan.Else = c.ifNeverRan(group)
+		return plan
+	}
+	plan = ifDisks(plan, holders, nil)
+	if len(holders) == len(group) {
+		plan.trailing = byNumber(group, "if it still has its data", "if they still have their data")
+	}
+	cases := []Plan{plan}
+	switch len(holders) {
+	case 1:
+	case 2:
+		first, second := holders[:1], holders[1:]
+		cases = append(cases, ifDisks(c.replaceDisks(group, first), second, first), ifDisks(c.replaceDisks(group, second), first, second))
+	default:
+		cases = append(cases, c.startSurvivors(holders)...)
+	}
+	return firstCase(append(cases, ifDisks(c.replaceDisks(group, holders), nil, holders))...)
+}
+
+// holdsLastCopy tells that a broker would lead with whatever is on its disk. If that is empty, the other replicas
+// cut their logs to nothing.
+func (c *Checker) holdsLastCopy(id int32) bool {
+	return slices.ContainsFunc(c.leaderlessPartitions(), func(x leaderless) bool { return len(x.replicas) > 1 && slices.Contains(x.holders, id) })
+}
+
+func ifDisks(p Plan, kept, lost []int32) Plan {
+	var words []string
+	if len(lost) > 0 {
+		words = append(words, brokers(lost)+byNumber(lost, " has lost its disk", " have lost their disks"))
+	}
+	if len(kept) > 0 {
+		words = append(words, brokers(kept)+byNumber(kept, " still has its data", " still have their data"))
+	}
+	return p.when("if "+strings.Join(words, " and "), append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)...)
+}
+
+// startSurvivors covers the cases in which some of many disks are lost, without listing them all: whoever has its
+// data starts, and the next audit has fewer cases. People get one sentence for that, and programs a case for each broker.
+func (c *Checker) startSurvivors(holders []int32) []Plan {
+	var exposed []model.TopicPartition
+	for _, x := range c.leaderlessPartitions() {
+		if overlap(x.rivals, holders) {
+			exposed = append(exposed, x.TopicPartition)
+		}
+	}
+	guard := c.disableUnclean(topicsOf(exposed))
+	cases := []Plan{then(guard, byHand("start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
+	for _, id := range holders {
+		one := ifDisks(then(guard, start(id)), []int32{id}, nil).withoutTrial()
+		one.implied = true
+		cases = append(cases, one)
+	}
+	return cases
+}
+
+func auditAgain() Plan { return look("run kstate audit again") }
+
+// replaceDisks brings back a group of which some have lost their disks. Those start last, when other replicas lead.
+func (c *Checker) replaceDisks(group, lost []int32) Plan {
+	kept := model.Without(group, lost)
+	var waiting []leaderless
+	var unclean, emptied, exposed []model.TopicPartition
+	overdue, last := false, true
+	for _, x := range c.leaderlessPartitions() {
+		switch {
+		case x.overdue:
+			overdue = overdue || overlap(x.holders, lost)
+		case overlap(x.holders, kept):
+			waiting = append(waiting, x)
+		case !overlap(x.holders, lost):
+			last = false
+			if overlap(x.rivals, group) {
+				exposed = append(exposed, x.TopicPartition)
+			}
+		case overlap(x.replicas, kept) || len(c.onlineReplicas(x.TopicPartition)) > 0:
+			unclean = append(unclean, x.TopicPartition)
+		default:
+			emptied = append(emptied, x.TopicPartition)
+		}
+	}
+	plan := then(Plan{loses: emptied}, c.disableUnclean(topicsOf(exposed)))
+	switch {
+	case len(kept) > 0:
+		plan = then(plan, c.startInOrder(kept, waiting)).adding(" and wait until %s up", byNumber(kept, "it is", "they are"))
+	case overdue:
+		plan = then(plan, moveController())
+	}
+	if unclean != nil && len(c.view.Live()) == 0 { // no broker has an address yet at which to ask for the election
+		return then(c.startInOrder(kept, c.leaderlessPartitions()), auditAgain().adding(" before you start %s", brokers(lost)))
+	}
+	return then(plan, c.electBest(unclean, last), startEmpty(lost...))
+}
+
+// startBrokers is a Proposer. A few brokers may have failed for reasons of their own, so it also proposes each
+// group alone. Many have one remedy.
+func startBrokers(c *Checker, _ []*model.Finding) []Proposal { return c.starts() }
+
+func (c *Checker) proposeStarts() (out []Proposal) {
+	down := c.downBrokers()
+	for left := down; len(left) > 0 && len(down) <= FewLines; {
+		group := c.entangled(left[:1])
+		out = append(out, Proposal{Plan: c.bringBack(group)})
+		left = model.Without(left, group)
+	}
+	if len(down) > 0 && len(out) != 1 {
+		out = append(out, Proposal{Plan: c.bringBack(down), LastResort: true})
+	}
+	return out
+}
+
+// startItself is startBrokers for the findings that brokers are down. Those get their remedy even if no copy can
+// be made, because the ISRs prove its order.
+func startItself(c *Checker, same []*model.Finding) (out []Proposal) {
+	for _, p := range c.starts() {
+		for _, f := range same {
+			if slices.Contains(p.Brokers(model.ActionStart), *f.Broker) {
+				p.For, p.Proven = f, true
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
