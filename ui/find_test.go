@@ -116,7 +116,7 @@ func TestTheMouse(t *testing.T) {
 
 func TestCopy(t *testing.T) {
 	f := troubleFrame()
-	f.Attention.Concerns[0].Fix[0].Command = "kstate controller move"
+	f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Command: "kstate controller move"}
 	f.Explanation = &model.Explanation{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}, Answer: "It is \x1bdown"}
 	for keys, want := range map[string]string{">Partitions|y": "audit-0", ">Partitions|y|j": "audit-0  Offline  no  -1  1  3  3", ">Partitions|y|j|j": "Offline",
 		"y|j|j": "kstate controller move --zookeeper 127.0.0.1:42811", "w|y": "It is ␛down"} {

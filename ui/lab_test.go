@@ -91,7 +91,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 	ways := map[string]string{
 		"delete-topic":                 "D|'orders|enter",
 		"deletion-dead-broker":         "~f start broker 3|f|enter",
-		"deletion-failed-log-dir":      "~f repair or remove|f|enter",
+		"deletion-failed-log-dir":      "~f repair or replace|f|enter",
 		"deletion-silent-broker":       "~f get broker 2 to answer|f|enter",
 		"deletion-during-reassignment": "~f get broker 4 to replicate|f|enter",
 		"deletion-failover":            ":|'restart c|enter|~was restarted|space",
@@ -109,7 +109,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"badversion-race":              "F|enter|~faults: 1|space",
 		"lost-reply":                   "~missed that.*f move the controller|f|enter",
 		"migration-left-behind":        "~f remove /migration|f|enter",
-		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~Try: write 9|f|enter",
+		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~2. write 9|f|enter",
 		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f reconnect broker 3|f|enter",
 		"unclean-choice":               ">Partitions|R|'2,1,3|enter|~2,1,3|V|~its log ends at 400|y|'orders-0|enter",
 		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~0 topics|C|'orders|tab|'1|tab|'3|enter",

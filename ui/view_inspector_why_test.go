@@ -23,7 +23,7 @@ func blocked() *model.Explanation {
 			{What: "offline-replica", Subject: "broker 3 is down and still has 3 replicas", Holds: true, BlockedBy: []string{"broker:3"}, Evidence: []model.Evidence{
 				{Path: "/brokers/ids/3", Missing: true, Says: "broker 3 is not registered"}, znode("/brokers/topics/orders", "broker 3 has a replica of partitions 0,1,2"),
 				{Says: "replica orders-0@3 is OfflineReplica"}},
-				Resumes: []model.Advice{{Remedy: model.Remedy{Do: "if broker 3 is gone for good, start an empty broker with its id"}}, {Remedy: model.Remedy{Do: "start broker 3", Tested: true}, Tried: true}}},
+				Resumes: []model.Advice{{Remedy: model.Remedy{Do: "start broker 3", Tested: true}, Tried: true}, {Remedy: model.Remedy{Do: "if broker 3 is gone for good, start an empty broker with its id"}}}},
 			{What: "reassignment-in-progress", Subject: "orders-1 is being reassigned", Evidence: []model.Evidence{znode("/brokers/topics/orders", "partition 1: adding 3, removing 1")}},
 		},
 		Facts:    []model.Evidence{znode("/admin/delete_topics/orders", "the request to delete the topic"), {Says: "orders is in topicsToBeDeleted"}},

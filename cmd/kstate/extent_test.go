@@ -42,7 +42,7 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 					{"topics", "describe", "--topic"}, {"topics", "list", "--json", "--topic"}} {
 					live := kstate(t, slices.Concat(question, []string{topic, "--zookeeper", addr})...)
 					saved := kstate(t, slices.Concat(question, []string{topic, "--tree", export})...)
-					if out := strings.ReplaceAll(times.ReplaceAllString(live.out, ""), "--zookeeper "+addr, "--tree "+export); live.code != saved.code || out != saved.out {
+					if out := strings.ReplaceAll(times.ReplaceAllString(live.out, ""), "--zookeeper "+addr, "--tree "+export); live.code != saved.code || withoutSteps(out) != withoutSteps(saved.out) {
 						t.Errorf("%s: %v %s: live, exit code %d:\n%s\nfrom the export, exit code %d:\n%s", name, question, topic, live.code, out, saved.code, saved.out)
 					}
 				}
@@ -96,4 +96,22 @@ func withTwin(f *state.File) *state.File {
 		}
 	}
 	return f
+}
+
+// withoutSteps drops the steps of remedies from a JSON answer: only those of a live cluster have its address.
+func withoutSteps(answer string) string {
+	var kept []string
+	end := ""
+	for line := range strings.Lines(answer) {
+		indent, isOrder := strings.CutSuffix(line, "\"order\": [\n")
+		switch {
+		case isOrder:
+			end = indent + "]"
+		case end == "":
+			kept = append(kept, line)
+		case strings.HasPrefix(line, end):
+			end = ""
+		}
+	}
+	return strings.Join(kept, "")
 }

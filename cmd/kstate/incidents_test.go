@@ -300,7 +300,7 @@ start:
 	x.ask(&why, "why", "broker", "2")
 	advice := strings.Join(why.Causes[0].Resumes, "\n")
 	election, removal := strings.Index(advice, "run an unclean election for orders-0"), strings.Index(advice, "remove the directory")
-	if !strings.Contains(why.Answer, "has failed") || election < 0 || removal < election || strings.Contains(advice, "repair or remove") {
+	if !strings.Contains(why.Answer, "has failed") || election < 0 || removal < election || strings.Contains(advice, "repair or replace") {
 		t.Errorf("%s\n%s", why.Answer, advice)
 	}
 	kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).check(t, exitFound, "that does not help if a log directory has failed", "")

@@ -88,25 +88,27 @@ func (p *prover) follow(kind model.RemedyKind, finding rules.Kind, subject strin
 	return r
 }
 
-// carryOut takes a command from the text that kstate has printed. It only adds the consent.
+// carryOut runs a command as the JSON has it, if that is the one in the text. It only adds the consent.
 func (p *prover) carryOut(a model.Action, printed string) {
 	p.t.Helper()
-	if a.Command == "" {
-		p.byHand(a.Do, printed)
+	if a.Kind != model.ActionRun {
+		p.byHand(a, printed)
 		return
 	}
-	line := regexp.MustCompile(regexp.QuoteMeta(a.Command) + `[^;\n]*`).FindString(printed)
-	program, rest, _ := strings.Cut(strings.ReplaceAll(line, "'", ""), " ")
-	switch program {
+	line := strings.Join(a.Argv, " ")
+	if !strings.Contains(strings.ReplaceAll(printed, "'", ""), " "+line+"\n") {
+		p.t.Fatalf("%q is not printed:\n%s", line, printed)
+	}
+	switch a.Argv[0] {
 	case "kstate":
-		o := kstate(p.t, append(strings.Fields(rest), "--yes", "--audit-log", filepath.Join(p.t.TempDir(), "audit.log"))...)
+		o := kstate(p.t, append(a.Argv[1:], "--yes", "--audit-log", filepath.Join(p.t.TempDir(), "audit.log"))...)
 		if o.code != exitOK && o.code != exitFound { // some wait for a broker that is down
 			p.t.Fatalf("%s: exit code %d\n%s%s", line, o.code, o.out, o.err)
 		}
 	case "kafka-configs.sh":
-		p.configs(rest)
+		p.configs(strings.Join(a.Argv[1:], " "))
 	default:
-		p.t.Fatalf("%q is not printed, or is no command:\n%s", a.Command, printed)
+		p.t.Fatalf("nobody knows how to run %s", line)
 	}
 }
 
@@ -117,33 +119,31 @@ func (p *prover) configs(args string) {
 	}
 }
 
-var (
-	namedBrokers = regexp.MustCompile(`brokers? (?:with id )?(\d+((, | and )\d+)*)`)
-	namedLogs    = regexp.MustCompile(`stop the broker, remove (\S+) from its log.dirs and start it again`)
-)
+var namedLogs = regexp.MustCompile(`stop the broker, remove (\S+) from its log.dirs and start it again`)
 
 // byHand does what has no command.
-func (p *prover) byHand(do, printed string) {
+func (p *prover) byHand(a model.Action, printed string) {
 	p.t.Helper()
-	var ids []int32
-	m := namedBrokers.FindStringSubmatch(do)
-	if m == nil || json.Unmarshal([]byte("["+strings.Replace(m[1], " and ", ",", 1)+"]"), &ids) != nil || !strings.Contains(printed, do) {
-		p.t.Fatalf("%q names no broker, or is not printed:\n%s", do, printed)
+	if !strings.Contains(printed, a.Do) {
+		p.t.Fatalf("%q is not printed:\n%s", a.Do, printed)
 	}
-	for _, id := range ids {
-		switch logs := namedLogs.FindStringSubmatch(do); {
+	if a.Kind == model.ActionWait || a.Kind == model.ActionLook {
+		return
+	}
+	for _, id := range a.Brokers {
+		switch logs := namedLogs.FindStringSubmatch(a.Do); {
 		case logs != nil:
 			p.stop(id)
 			p.removeData(id, logs[1])
-		case strings.HasPrefix(do, "restart "):
+		case a.Kind == model.ActionRestart:
 			p.stop(id)
-		case !strings.HasPrefix(do, "start "):
-			p.t.Fatalf("nobody knows how to %s", do)
+		case a.Kind != model.ActionStart && a.Kind != model.ActionStartEmpty:
+			p.t.Fatalf("nobody knows how to %s", a.Do)
 		}
 		p.start(id)
 	}
-	if strings.Contains(do, "wait until it is in sync") {
-		await(p.t, "that it is in sync", func() bool { return p.inSyncEverywhere(ids[0]) })
+	if strings.Contains(a.Do, "wait until it is in sync") {
+		await(p.t, "that it is in sync", func() bool { return p.inSyncEverywhere(a.Brokers[0]) })
 	}
 }
 

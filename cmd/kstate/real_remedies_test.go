@@ -16,6 +16,7 @@ import (
 
 var (
 	cancelThenStart  = rules.InOrder(rules.CancelDeletion, rules.StartBroker)
+	disableThenStart = rules.InOrder(rules.DisableUnclean, rules.StartBroker)
 	startThenCancel  = rules.InOrder(rules.StartBroker, rules.CancelMove)
 	reorderThenElect = rules.InOrder(rules.ReorderReplicas, rules.ElectUnclean)
 	electThenEmpty   = rules.InOrder(rules.ElectUnclean, rules.StartEmptyBroker)
@@ -32,6 +33,9 @@ var proofs = []struct {
 }{
 	{"lost-watch", []model.RemedyKind{rules.MoveController}, proveLostWatch},
 	{"throttle", []model.RemedyKind{rules.RemoveThrottle}, proveThrottle},
+	{"slow-move", []model.RemedyKind{rules.AwaitMove, rules.RemoveThrottle}, proveSlowMove},
+	{"few-replicas", []model.RemedyKind{rules.AddReplicas}, proveFewReplicas},
+	{"no-safe-order", []model.RemedyKind{disableThenStart}, proveNoSafeOrder},
 	{"stuck-moves", []model.RemedyKind{rules.CancelMove, rules.ReplaceMove, rules.LowerMinISR, startThenCancel}, proveStuckMoves},
 	{"broker-down", []model.RemedyKind{rules.StartBroker, rules.ElectPreferred}, proveBrokerDown},
 	{"uneven", []model.RemedyKind{rules.BalanceLeaders}, proveUneven},
@@ -89,6 +93,47 @@ func proveThrottle(p *prover) {
 	r := p.follow(rules.RemoveThrottle, rules.ReassignmentThrottled, "partition throttled-0")
 	p.awaitReplicas(w.topic, 3, 1)
 	p.holds(w, r)
+}
+
+// proveSlowMove waits for a move that makes progress, and then removes the throttle that it has left behind.
+func proveSlowMove(p *prover) {
+	w := p.topic("slow", map[string]string{"follower.replication.throttled.replicas": "*"}, 1, 2)
+	produceMegabytes(p.t, p.c, w.topic, 0, 12)
+	p.configs("--bootstrap-server " + p.c.Bootstrap() + " --alter --entity-type brokers --entity-name 3 --add-config follower.replication.throttled.rate=500000")
+	p.reassign(w.topic, 3, 1)
+	r := p.follow(rules.AwaitMove, rules.ReassignmentInProgress, "partition slow-0 --ask-brokers")
+	p.awaitReplicas(w.topic, 3, 1)
+	p.follow(rules.RemoveThrottle, rules.LeftoverThrottle, "topic slow")
+	p.holds(w, r)
+}
+
+func proveFewReplicas(p *prover) {
+	w := p.topic("lonely", map[string]string{"min.insync.replicas": "2"}, 1)
+	p.holds(w, p.follow(rules.AddReplicas, rules.MinISRAboveReplicas, "partition lonely-0"))
+}
+
+// proveNoSafeOrder leaves each of brokers 2 and 3 as the last in sync of a partition that allows an unclean election.
+func proveNoSafeOrder(p *prover) {
+	first, second := p.topic("first", nil, 2, 3), p.topic("second", nil, 3, 1)
+	p.stop(1)
+	second.succeeds()
+	p.stop(3)
+	first.succeeds()
+	p.start(1)
+	p.stop(2)
+	for _, w := range []*writer{first, second} { // without a notification, so that the controller does not act on it yet
+		allowed := model.EncodeConfig(map[string]string{model.UncleanSetting: "true"})
+		await(p.t, "that "+w.topic+" is offline", func() bool {
+			leader, _, _ := p.partition0(w.topic)
+			return leader == model.NoLeader
+		})
+		if _, err := p.c.Conn.Set(p.c.Chroot+model.TopicConfigPath(w.topic), allowed, -1); err != nil {
+			p.t.Fatal(err)
+		}
+	}
+	r := p.follow(disableThenStart, rules.BrokerDown, "broker 2")
+	p.holds(first, r)
+	p.holds(second, r)
 }
 
 // proveStuckMoves moves partitions to broker 9, which never starts.

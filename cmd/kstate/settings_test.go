@@ -160,7 +160,7 @@ func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
 	o := kstate(t, "why", "topic", "payments", "--tree", tree, "--override", "min.insync.replicas=2")
 	o.check(t, exitFound, "kstate why partition payments-0 --tree '"+tree+"' --override min.insync.replicas=2\n", "")
 
-	tree = treeFile(t, "09")
+	tree = treeFile(t, "67")
 	kstate(t, "audit", "--tree", tree).check(t, exitFound, " --tree '"+tree+"'\n", "")
 }
 

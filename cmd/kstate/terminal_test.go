@@ -72,17 +72,17 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 	}{
 		{"audit",
 			[]string{"✗ brokers 4 and 5 are down; 12 partitions are offline", "4 of 6 brokers", "✗ broker 4 is down", "events-3, events-9, events-15", "and 7 more", "--limit 0 shows all"},
-			[]string{"4 of 6 brokers, 3 topics, 79 partitions\n", "error    broker 4 is down", "events-63, events-69\n", "if brokers 4 and 5 still have their data, start them\n"}, "and: "},
+			[]string{"4 of 6 brokers, 3 topics, 79 partitions\n", "error    broker 4 is down", "events-63, events-69\n", "2. start broker 5\n"}, "and: "},
 		{"check",
 			[]string{"✗ brokers 4 and 5 are down; 12 partitions are offline"},
 			[]string{"brokers 4 and 5 are down; 12 partitions are offline; "}, "events-3"},
 		{"why partition events-3",
-			[]string{"✗ events-3 is offline", "Fix: ", "\n       kstate elect run --strategy unclean", "Evidence"},
-			[]string{"events-3 is offline", "Fix: ", ": kstate elect run --strategy unclean"}, "it has no leader"},
+			[]string{"✗ events-3 is offline", "Fix: ", "\n          kstate controller move", "Evidence"},
+			[]string{"events-3 is offline", "Fix: ", "\n          kstate controller move"}, "it has no leader"},
 		{"why topic logs",
 			[]string{"✗ Deletion of logs is stuck", "Fix: ", "start broker", "✗ Also: broker 5"},
 			[]string{"Deletion of logs is stuck", "Fix: ", "start broker"}, "%!"},
-		{"why leadership", []string{"/brokers/topics/events/partitions/18/state", "... and 8 more: --limit 0 shows all"}, []string{"/brokers/topics/events/partitions/66/state"}, "%!"},
+		{"why leadership", []string{"/brokers/topics/events/partitions/18/state", " more: --limit 0 shows all"}, []string{"/brokers/topics/events/partitions/66/state"}, "%!"},
 		{"state --limit 37",
 			[]string{"✗ 12 partitions offline", "partitions not online: 13, of which 1 in topics to be deleted", "events-9 ", "events-15 ", "logs-3", "brokers: 6", "\n  4 ", "\n  1 "},
 			[]string{"12 partitions offline, 24 partitions under-replicated, 2 of 6 brokers down, 1 deletion blocked\n", "why\n", "... and 2 more: --limit 0 shows all"}, "partitions online:"},
@@ -114,7 +114,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 			}
 		}
 		for line := range strings.Lines(shown) {
-			if ansi.StringWidth(line) > 80 && !strings.HasPrefix(strings.TrimSpace(line), "kstate ") {
+			if ansi.StringWidth(line) > 80 && !strings.HasPrefix(strings.TrimSpace(line), "kstate ") && !strings.Contains(line, "kafka-configs.sh ") {
 				t.Errorf("%s: too wide: %s", c.args, line)
 			}
 		}

@@ -95,7 +95,7 @@ func TestADeletionBehindAFailedLogDirectoryNamesIt(t *testing.T) {
 			return false
 		}
 		waits := f.Attention.Deletions["orders"].Waits
-		return waits != nil && waits.Other == "a log directory of broker 2" &&
+		return waits != nil && waits.Other == "a log directory of broker 2" && len(f.Explanation.Causes) > 0 && len(f.Explanation.Causes[0].Resumes) > 0 &&
 			slices.ContainsFunc(f.Explanation.Causes, func(x model.Cause) bool { return x.What == rules.WaitsForBroker })
 	})
 	if first := f.Explanation.Causes[0].Resumes[0].Do; !strings.Contains(first, "repair") {

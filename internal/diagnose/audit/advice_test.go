@@ -22,7 +22,7 @@ func auditText(t *testing.T, snap *state.Snapshot) string {
 	list := a.Check()
 	a.AddRemedies(list)
 	var b strings.Builder
-	if err := rules.WriteFindings(&b, a.Cluster, list, 0, rules.CommandFlags{Live: " --zookeeper zk"}); err != nil {
+	if err := rules.WriteFindings(&b, a.Cluster, list, 0, rules.Target{Flags: " --zookeeper zk"}); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -71,22 +71,22 @@ func TestAnEmptyBrokerStartsOnlyAfterAnElection(t *testing.T) {
 	_, ofTopic := why(t, snap, model.TopicSubject, "scratch")
 	_, ofBroker := why(t, snap, model.BrokerSubject, "3")
 	for _, text := range []string{ofTopic, ofBroker, auditText(t, snap)} {
-		says(t, text, "Fix: start broker 3 if it still has its data", "else: if broker 3 has lost its disk",
+		says(t, text, "Fix: start broker 3 if it still has its data", "If broker 3 has lost its disk:", "DATA LOSS: the newest records of ledger-0 are lost (on broker 3)",
 			"kstate elect run --strategy unclean --topic ledger --partition 0 --bootstrap-server 127.0.0.1:26901 ",
-			"then start an empty broker", "records are lost: ledger-0 (the newest, on broker 3)")
+			"2. start an empty broker")
 	}
 
 	snap.Znodes.Remove(model.BrokerIDPath(2))
 	c := &cluster{snap}
 	c.put(model.TopicPath("ledger"), `{"version":1,"partitions":{"0":[3,2]}}`)
 	_, text := why(t, snap, model.BrokerSubject, "3")
-	says(t, text, "if broker 3 has lost its disk, start broker 2; then run an unclean election", "then start an empty broker")
+	says(t, text, "If broker 3 has lost its disk", "1. start broker 2", "2. run an unclean election", "3. start an empty broker")
 }
 
 func TestTheDeletionOfKafkasOwnTopicIsCancelledFirst(t *testing.T) {
 	snap := incident(t, "offsets-topic-marked")
 	says(t, auditText(t, snap), "error ", "every consumer group loses its committed offsets",
-		"Fix: cancel the deletion of __consumer_offsets: kstate topics delete --cancel --topic __consumer_offsets --zookeeper zk; then start broker 3")
+		"Fix: in this order:", "1. cancel the deletion of __consumer_offsets", "kstate topics delete --cancel --topic __consumer_offsets --zookeeper zk\n", "2. start broker 3")
 	for kind, name := range map[model.SubjectKind]string{model.BrokerSubject: "3", model.TopicSubject: model.GroupMetadataTopic} {
 		e, _ := why(t, snap, kind, name)
 		advises(t, e, rules.InOrder(rules.CancelDeletion, rules.StartBroker))
@@ -105,7 +105,7 @@ func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
 	snap := incident(t, "way-back-of-a-move-is-down")
 	e, text := why(t, snap, model.PartitionSubject, "orders-0")
 	advises(t, e, rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
-	says(t, text, "start broker 5", "--replicas 3,4,1", "start broker 2 and wait until it is in sync; then cancel the move")
+	says(t, text, "start broker 5", "--replicas 3,4,1", "start broker 2 and wait until it is in sync", "2. cancel the move")
 	says(t, auditText(t, snap), "cannot be moved to broker 5", "Fix: start broker 5")
 
 	c := &cluster{snap} // both old replicas are down, so a cancellation would leave no leader
@@ -114,15 +114,16 @@ func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
 	c.lead("orders", 3, 7, "3,4")
 	e, text = why(t, snap, model.PartitionSubject, "orders-0")
 	advises(t, e, rules.StartBroker, rules.ReplaceMove)
-	says(t, text, "--replicas 3,4 ", "only 2 of the 3 replicas")
+	says(t, text, "only 2 of the 3 replicas", "--replicas 3,4 ")
 }
 
 func TestANewControllerDoesNotCureAnEarlierTopic(t *testing.T) {
 	snap := incident(t, "removed-by-hand-and-made-again")
 	e, text := why(t, snap, model.PartitionSubject, "carts-0")
 	advises(t, e, rules.InOrder(rules.RemoveLogs, rules.MoveController), rules.InOrder(rules.MoveController, rules.RecreateTopic))
-	says(t, text, "topic id", "stop the broker, remove carts-0, carts-1", "the records of the earlier topic are lost")
-	says(t, auditText(t, snap), "Fix: move the controller", "kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
+	says(t, text, "topic id", "the records of the earlier topic carts are lost", "stop the broker, remove carts-0, carts-1", "If carts-0/partition.metadata", "only the state was lost")
+	says(t, auditText(t, snap), "Fix: if carts-0/partition.metadata", "another topic id", "DATA LOSS", "only the state was lost")
+	says(t, text, "kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
 
 	snap.Brokers = answers(map[int32]map[string][]state.Log{1: nil, 2: nil, 3: nil}) // they have no earlier topic
 	e, _ = why(t, snap, model.PartitionSubject, "carts-0")
@@ -133,8 +134,8 @@ func TestBrokersMustForgetTheEpochOfARemovedState(t *testing.T) {
 	snap := incident(t, "state-removed-by-hand")
 	e, text := why(t, snap, model.PartitionSubject, "meters-0")
 	advises(t, e, rules.InOrder(rules.MoveController, rules.RestartBroker))
-	says(t, text, "leader epoch", "Try: move the controller", "then restart brokers 1 and 2", "followers stay out of sync", "or: write", "with a leader epoch above")
-	says(t, auditText(t, snap), "Try: move the controller", "then restart brokers 1 and 2")
+	says(t, text, "leader epoch", "Try: if meters-0/partition.metadata", "followers stay out of sync", "1. move the controller", "2. restart brokers 1 and 2", "Or: ", "write its last", "with a leader epoch above")
+	says(t, auditText(t, snap), "only the state was lost", "1. move the controller", "2. restart brokers 1 and 2", "another topic id", "DATA LOSS")
 }
 
 func TestWhatKafkasOwnTopicsMeanToClients(t *testing.T) {
@@ -170,8 +171,8 @@ func TestAnUncleanElectionKeepsTheLongestLog(t *testing.T) {
 	c.lead("t", -1, 1, "3")
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{End: 100}}}, 2: {"t": {{End: 400}}}})
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "make broker 2 the leader of t-0 by an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(the newest, on broker 3)",
-		"which makes broker 1 the leader", "records are lost: t-0 (at least 300, on brokers 2 and 3)")
+	says(t, text, "make broker 2 the leader of t-0 by an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(on broker 3)",
+		"t-0 are lost (at least 300 offsets, on brokers 2 and 3)", "which makes broker 1 the leader")
 }
 
 // firstEverywhere makes broker 1 the preferred replica and the leader of 12 partitions.
@@ -187,7 +188,7 @@ func firstEverywhere(c *cluster) {
 func TestUnevenPreferredReplicasAreNotCalledBalanced(t *testing.T) {
 	c := healthy()
 	firstEverywhere(c)
-	const fix = "Fix: balance the leaders, which copies no data: kstate elect balance"
+	const fix = "Fix: balance the leaders, which copies no data"
 	e, text := why(t, c.Snapshot, model.LeadershipSubject, "")
 	says(t, text, "The preferred replicas are uneven, so elections alone won't even out the leaders: broker 1 is first for 12 partitions, and broker 3 for 0", fix)
 	says(t, auditText(t, c.Snapshot), fix)
@@ -246,7 +247,7 @@ func TestTheBrokerWithTheRecordsStartsFirst(t *testing.T) {
 	c.Znodes.Remove(model.BrokerIDPath(2))
 	c.Znodes.Remove(model.BrokerIDPath(3))
 	_, text := why(t, c.Snapshot, model.BrokerSubject, "2")
-	says(t, text, "if brokers 2 and 3 still have their data, start broker 3, then start broker 2")
+	says(t, text, "Fix: if broker 3 still has its data:", "1. start broker 3 and wait until it is up", "2. start broker 2")
 }
 
 // No broker starts with that setting, so the advice to start one has a step in the other topic.
@@ -256,7 +257,7 @@ func TestABrokenSettingOfAnotherTopicDoesNotLeaveOnlyAnUncleanElection(t *testin
 	c.lead("t", -1, 1, "3")
 	c.set("topics/u", "retention.ms", "soon")
 	e, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "remove retention.ms from /config/topics/u, then start broker 3")
+	says(t, text, "remove retention.ms from /config/topics/u", "3. start broker 3")
 	if first := e.Causes[0].Resumes; len(first) == 0 || !first[0].Tried || first[0].Worst() != model.Harmless {
 		t.Errorf("%s", text)
 	}

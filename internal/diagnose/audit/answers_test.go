@@ -132,11 +132,11 @@ func TestNoBrokerMayStopWhileAnotherIsInTrouble(t *testing.T) {
 
 // With the same leader epoch, the brokers would ignore a new controller, and send their clients to a follower.
 func TestAnEditedStateIsNotHandedToBrokersThatWouldIgnoreIt(t *testing.T) {
-	e, err := auditOf(t, damaged(rules.StateDiffers)).checker.Explain(model.Subject{Kind: model.PartitionSubject, Topic: "t"})
+	e, err := auditOf(t, damaged(rules.StateDiffers)).Explain(model.Subject{Kind: model.PartitionSubject, Topic: "t"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if do := e.Causes[0].Resumes[0].Do; !strings.HasPrefix(do, "write ") || !strings.Contains(do, `"leader":2`) || !strings.Contains(do, `"leader_epoch":1`) {
+	if do := e.Causes[0].Resumes[0].Order[1].Command; !strings.Contains(do, " set -v 0 ") || !strings.Contains(do, `"leader":2`) || !strings.Contains(do, `"leader_epoch":1`) {
 		t.Errorf("the advice is to %s", do)
 	}
 }
@@ -210,7 +210,7 @@ func TestAFindingIsPrintedWithItsOwnSeverity(t *testing.T) {
 	c.ask(1).Dirs[0].Usable, c.ask(2).Dirs[0].Usable = 1, 4e7
 	a := auditOf(t, c.Snapshot)
 	var text strings.Builder
-	if err := rules.WriteFindings(&text, a.Cluster, a.Check(), 0, rules.CommandFlags{}); err != nil {
+	if err := rules.WriteFindings(&text, a.Cluster, a.Check(), 0, rules.Target{}); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(text.String(), "error    a disk of broker 1") || !strings.Contains(text.String(), "warning  a disk of broker 2") {

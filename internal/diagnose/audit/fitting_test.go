@@ -31,8 +31,8 @@ func TestSeveralBrokersAreStartedByOneFix(t *testing.T) {
 		c.lead(topic, 2, 1, "2")
 	}
 	text := auditText(t, c.Snapshot)
-	says(t, text, "Fix: if brokers 4 and 5 still have their data, start them", "else: if broker 4 has lost its disk")
-	if strings.Contains(text, "and: ") || strings.Count(text, "else: ") != 1 {
+	says(t, text, "Fix: if broker 4 still has its data:", "1. start broker 4", "2. start broker 5", "If broker 4 has lost its disk")
+	if strings.Count(text, "Fix: ") != 1 || strings.Count(text, "If ") != 1 {
 		t.Errorf("something is said twice:\n%s", text)
 	}
 }

@@ -57,7 +57,6 @@ func TestAMonitorAgreesWithAnAudit(t *testing.T) {
 			a := auditOf(t, whole)
 			s, list := a.Cluster, a.Check()
 			a.AddRemedies(list)
-			a.checker.AddUntried(list, nil)
 			if have, want := concernsText(got.Concerns), concernsText(rules.Concerns(list)); have != want || got.Health != s.Health() {
 				t.Fatalf("%s, round %d:\n%swant\n%s", name, round, have, want)
 			}

@@ -64,12 +64,13 @@ func TestAnUncleanElectionFollowsTheRelease(t *testing.T) {
 			c.lead("t", -1, 1, "3")
 		}
 	}
-	const command, setting, doubt = "--strategy unclean", "set unclean.leader.election.enable=true for t", "needs Kafka 2.4"
+	const command, setting, doubt = "--strategy unclean", "set unclean.leader.election.enable=true for t", "before Kafka 2.4"
 	old := offline(model.IBP_1_1_IV0, model.IBP_2_3_IV0)
 	checkSpoken(t, []spokenCase{
 		{name: "old", change: old, why: "partition t-0", says: []string{setting}, never: []string{command}},
 		{name: "old, in an audit", change: old, never: []string{command}},
-		{name: "not known", change: offline(model.IBP_1_1_IV0, model.IBP_2_6_IV0), why: "partition t-0", says: []string{command, doubt + ", and yours is 1.1 to 2.6"}},
+		{name: "perhaps old", change: offline(model.IBP_1_1_IV0, model.IBP_2_6_IV0), why: "partition t-0", says: []string{setting, "kafka-configs.sh --zookeeper", "move the controller"}, never: []string{command}},
+		{name: "not known", change: offline(model.IBP_1_1_IV0, model.LatestIBP), why: "partition t-0", says: []string{command, doubt}},
 		{name: "new", change: offline(model.IBP_2_4_IV0, model.LatestIBP), why: "partition t-0", says: []string{command}, never: []string{setting, doubt}},
 	})
 }

@@ -46,7 +46,7 @@ func spoken(t *testing.T, a *Audit, why string) string {
 	if why == "" {
 		list := a.Check()
 		a.AddRemedies(list)
-		if err := rules.WriteFindings(&out, a.Cluster, list, 0, rules.CommandFlags{}); err != nil {
+		if err := rules.WriteFindings(&out, a.Cluster, list, 0, rules.Target{}); err != nil {
 			t.Fatal(err)
 		}
 		return out.String()

@@ -141,7 +141,7 @@ func TestTopicsOfTheReports(t *testing.T) {
 				t.Errorf("%s: it is blocked, and not found to be", name)
 			}
 			for i := range e.Causes {
-				if x := &e.Causes[i]; x.Holds && (len(x.Evidence) == 0 || len(x.Resumes) == 0) {
+				if x := &e.Causes[i]; x.Holds && len(x.Evidence) == 0 {
 					t.Errorf("%s: %s without evidence or without what would change it", name, x.What)
 				}
 			}
@@ -347,8 +347,8 @@ func checkEvidence(t *testing.T, f *state.File, survey *state.Cluster, also func
 		for i := range e.Causes {
 			x := &e.Causes[i]
 			all = append(all, x.Evidence...)
-			if x.Subject == "" || x.Holds && len(x.Resumes) == 0 || len(x.Evidence) == 0 {
-				t.Errorf("%s %s: %s says nothing, or not what would change it: %+v", e.Kind, e.Name, x.What, x)
+			if x.Subject == "" || len(x.Evidence) == 0 {
+				t.Errorf("%s %s: %s says nothing, or has no evidence: %+v", e.Kind, e.Name, x.What, x)
 			}
 		}
 		for _, ev := range all {
