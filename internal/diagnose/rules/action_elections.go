@@ -155,7 +155,7 @@ func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, needed bool
 	}
 	furthest, known := c.znodes.Furthest(tp, v.Leader)
 	best := furthest.Broker
-	if !known || best == v.Leader || c.unfit(best) {
+	if !known || best == v.Leader || c.objection(tp, best) != "" {
 		return plan, false
 	}
 	order := append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)

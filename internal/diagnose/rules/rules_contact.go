@@ -61,7 +61,10 @@ var contactRules = []Rule{
 		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
 		}),
-		Remedies: []Proposer{each(func(_ *Checker, f *model.Finding) []Plan {
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			if c.answer(*f.Broker).Contact == state.Rejected {
+				return []Plan{byHand("check the certificate, the authentication and the connection limits of listener %s on broker %d: other brokers accept the same client settings", f.Listener, *f.Broker)}
+			}
 			return []Plan{
 				repairNetwork(fmt.Sprintf("open the network path to broker %d, or correct %s in its advertised.listeners", *f.Broker, f.Listener), *f.Broker),
 				wait(fmt.Sprintf("if broker %d has just died, wait until its ZooKeeper session ends; the controller then elects other leaders", *f.Broker)),
@@ -166,10 +169,8 @@ func describeBelief(b *state.Belief) string {
 
 // outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
 func (c *Checker) outOfAction(id int32) Kind {
-	switch b := c.answer(id); {
-	case !c.unfit(id):
-		return ""
-	case b.Contact == state.Silent:
+	switch c.mayLead(id).Defect {
+	case state.NotAnswering:
 		return BrokerSilent
 	case state.NotConnecting:
 		return ListenerUnreachable

@@ -169,7 +169,7 @@ func (c *Copy) electAllPreferred() error {
 	var list []model.TopicPartition
 	for i := range needed {
 		tp := needed[i].TopicPartition
-		unfit := c.brokers != nil && c.brokers.unfit[v.Assignment(tp).Replicas[0]]
+		unfit := c.brokers != nil && c.brokers.past.ReplicaMayLead(tp, v.Assignment(tp).Replicas[0]).Objection() != ""
 		if !unfit && !v.IsQueued(tp.Topic) && !leaders.IsMoving(v.Partition(tp)) {
 			list = append(list, tp)
 		}
