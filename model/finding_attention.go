@@ -1,6 +1,9 @@
 package model
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Attention is what is wrong with a cluster, ready for the screen: counted, grouped by cause, and
 // with what helps. It never changes; a newer one replaces it.
@@ -23,6 +26,24 @@ type Attention struct {
 	Deletions map[string]Deletion
 	// Gaps are what the brokers have not told, and why.
 	Gaps []string
+	// Assumed is what kstate assumes to call the partitions with ServiceAssumed writable; empty if there are none.
+	Assumed string
+
+	Services *Services           // nil if there are no znodes
+	Departed map[int32]Departure // the brokers that kstate has seen go down
+	Drained  map[int32]Drain     // the brokers that kstate has drained, and not restored
+}
+
+// Departure is the last registration of a broker, and when kstate saw it end.
+type Departure struct {
+	Broker Broker
+	At     time.Time
+}
+
+// Drain is the state of a drained broker.
+type Drain struct {
+	Since time.Time
+	Sole  int // partitions of which it is the only in-sync replica
 }
 
 // Deletion is what the findings say about the deletion of a topic.

@@ -461,6 +461,7 @@ type Frame struct {
 	StepZnodes  *StepZnodes
 	Preview     *ElectionPreview
 	Plan        *Plan         // the last one; nil before the first
+	Planned     Command       // that the plan is for; may be nil
 	Outcome     *PlanProgress // of that plan; nil before the operator has agreed
 	Notices     Notices
 

@@ -12,6 +12,7 @@ type BrokerReport struct {
 	Answers string // in one word: yes, stale, silent, unreachable, ...
 	Unfit   string // why it must not be made a leader; empty if nothing speaks against it
 	Disks   []Disk // nil if they are not known
+	Stopped bool   // it has answered at its address before, and no longer takes connections
 	// UnfitFor is Unfit for single partitions.
 	UnfitFor map[TopicPartition]string `json:"-"`
 }

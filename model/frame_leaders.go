@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -53,6 +54,7 @@ func (StopBatches) command()    {}
 type LeaderPlan struct {
 	Command MoveLeaders // carries it out
 	What    string      // in a few words: drain broker 1
+	Done    string      `json:"-"` // the same once it has happened: broker 1 drained; may be empty
 	Refused string      // why it can't be done; then there is nothing else
 	Outcome string      // what will happen or, without Changes, why nothing has to
 
@@ -157,7 +159,30 @@ type BatchProgress struct {
 	What        string
 	Done, Total int // partitions of the batches that are over, and of all
 	Batch, Of   int // batches that are over, and all
+	Moved       int `json:"-"` // leaders that have changed as planned
 	Over        bool
 	Result      string // once it is over
 	Level       Level  // of the Result
+}
+
+// Moves is how many partitions get another leader.
+func (p *LeaderPlan) Moves() (n int) {
+	for i := range p.Changes {
+		if c := &p.Changes[i]; c.Leader != c.OldLeader {
+			n++
+		}
+	}
+	return n
+}
+
+// Result says in a line how the plan has ended: "broker 1 drained: 54 leaders moved".
+func (p *LeaderPlan) Result(end *BatchProgress) string {
+	if end.Done < end.Total || end.Moved < p.Moves() {
+		return end.What + ": " + end.Result
+	}
+	text := cmp.Or(p.Done, end.What) + ": " + Plural(end.Moved, "leader") + " moved"
+	if end.Level >= Warn {
+		text += "; " + end.Result
+	}
+	return text
 }

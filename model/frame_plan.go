@@ -26,6 +26,9 @@ type Plan struct {
 	// Leaders has all that an election or a reorder changes; Writes or Request are then only its first step.
 	Leaders   *LeaderPlan
 	OrderFile string // has the earlier order of the replicas; empty if none is saved
+
+	// UnknownSettings has the Warnings that only say that a setting is not known, each with that setting.
+	UnknownSettings map[string]string `json:"-"`
 }
 
 // Risk says whether a plan can lose data.

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"maps"
 	"slices"
 	"sort"
 )
@@ -18,11 +19,14 @@ type Episode struct {
 	Seen     int  // how many records are such changes
 	Folded   int  // how many routine events of the same kind have followed, and are part of it
 	Inferred bool // some of it is not certain
+	Assumed  bool // its cause is not
 	Resigned bool // the controller gave up its role
 	Trouble  bool // something failed or went offline, and nobody had asked for that
 	Effects  []Effect
 
-	otherZnodes bool // more than the states of partitions was seen to change
+	otherZnodes   bool  // more than the states of partitions was seen to change
+	beyondLeaders bool  // more than a change of leaders writes
+	ended         int64 // when a change of leaders did
 }
 
 // Effect is all steps of an episode that do the same, such as taking one edge.
@@ -32,8 +36,11 @@ type Effect struct {
 	Brokers []int32 // of replicas, requests and links; sorted
 	// SeveralTopics tells that the partitions that were moved are not all of the first one's topic.
 	SeveralTopics bool
+	Topics        int  // how many topics its transitions or elections are about
+	Inferred      bool // one of the steps is not certain
 
-	kind effectKind
+	kind   effectKind
+	topics map[string]bool // only for the history, and only while the episode can grow
 }
 
 // effectKind tells effects apart.
@@ -79,7 +86,8 @@ func effectOf(s Step) (k effectKind, broker int32) {
 	return k, NoBroker
 }
 
-func (e *Episode) add(s Step, k effectKind, broker int32) {
+func (e *Episode) add(r *Record, k effectKind, broker int32) {
+	s := r.Step
 	e.Trouble = e.Trouble || e.isTrouble(s)
 	if link, ok := s.(*Link); ok {
 		if e.Resigned = !link.Up && !e.relinking(); e.Resigned { // it closes all links, also to brokers that are up
@@ -94,6 +102,15 @@ func (e *Episode) add(s Step, k effectKind, broker int32) {
 		x.SeveralTopics = true
 	}
 	x.addBroker(broker)
+	x.Inferred = x.Inferred || r.Inferred
+	switch s := s.(type) {
+	case *MovePartition:
+		x.addTopic(s.Topic)
+	case *MoveReplica:
+		x.addTopic(s.Topic)
+	case *Elect:
+		x.addTopic(s.Topic)
+	}
 }
 
 // relinking tells that the controller is taking note of brokers that have come or gone, which it does first.
@@ -136,6 +153,33 @@ func (e *Episode) effect(s Step, k effectKind) *Effect {
 	return &e.Effects[len(e.Effects)-1]
 }
 
+func (x *Effect) addTopic(topic string) {
+	if x.topics == nil {
+		x.topics = map[string]bool{}
+	}
+	x.topics[topic] = true
+	x.Topics = len(x.topics)
+}
+
+// addTopics takes a first set without copying it, because each snapshot joins the open episode again.
+func (x *Effect) addTopics(topics map[string]bool) {
+	if x.topics == nil {
+		x.topics = topics
+	} else {
+		maps.Copy(x.topics, topics)
+	}
+	x.Topics = len(x.topics)
+}
+
+// settled is the episode without what it only needs to grow.
+func (e Episode) settled() Episode {
+	e.Effects = slices.Clone(e.Effects) // a snapshot may have them
+	for i := range e.Effects {
+		e.Effects[i].topics = nil
+	}
+	return e
+}
+
 func (x *Effect) addBroker(id int32) {
 	if at, found := slices.BinarySearch(x.Brokers, id); !found && id != NoBroker {
 		x.Brokers = slices.Insert(slices.Clip(x.Brokers), at, id) // a snapshot may have the old list
@@ -158,7 +202,7 @@ type episodes struct {
 }
 
 func (h *episodes) note(r *Record, n int) {
-	fresh := Episode{First: n, Last: n, At: r.At, Input: r.Input, Inferred: r.Inferred}
+	fresh := Episode{First: n, Last: n, At: r.At, Input: r.Input, Inferred: r.Inferred, Assumed: r.Inferred}
 	if begin, ok := r.Step.(*Begin); ok {
 		fresh.Event = begin.Event.Event
 		h.start(fresh)
@@ -184,7 +228,7 @@ func (h *episodes) note(r *Record, n int) {
 		h.open.see(r)
 	}
 	if k.step != 0 {
-		h.open.add(r.Step, k, broker)
+		h.open.add(r, k, broker)
 		h.open.Inferred = h.open.Inferred || r.Inferred
 	}
 	if _, end := r.Step.(*End); end {
@@ -199,9 +243,13 @@ func (h *episodes) start(next Episode) {
 	if !h.open.empty() {
 		h.recent = joinLast(append(h.recent, h.open))
 	}
-	h.recent = append(h.recent, h.remarks...)
+	for _, remark := range h.remarks {
+		h.recent = joinLast(append(h.recent, remark))
+	}
 	if settled := len(h.recent) - episodesJoined; settled > 0 {
-		h.done = append(h.done, h.recent[:settled]...)
+		for _, e := range h.recent[:settled] {
+			h.done = append(h.done, e.settled())
+		}
 		h.recent = slices.Delete(h.recent, 0, settled)
 	}
 	h.open, h.remarks = next, nil

@@ -22,6 +22,7 @@ func (e *Episode) see(r *Record) {
 	case *Written:
 		paths = in.Paths
 	}
+	e.beyondLeaders = e.beyondLeaders || slices.ContainsFunc(paths, beyondLeaders)
 	e.otherZnodes = e.otherZnodes || slices.ContainsFunc(paths, func(path string) bool {
 		kind := ParsePath(path).Kind
 		return kind != PartitionStateZnode && kind != IsrChangeZnode
@@ -39,9 +40,12 @@ func joinLast(list []Episode) []Episode {
 // join takes in the next episode: an event that was inferred from these changes of znodes, or one more
 // routine event. It is false if next is neither.
 func (e *Episode) join(next *Episode) bool {
+	if e.joinLeaders(next) {
+		return true
+	}
 	switch after := next.At - e.At; {
 	case e.Event == nil && e.Seen > 0 && next.Event != nil && next.Seen == 0 && after <= inferredMillis:
-		e.Event = next.Event
+		e.Event, e.Assumed = next.Event, next.Assumed
 	case e.routine() != notRoutine && e.routine() == next.routine() && after <= routineMillis:
 		e.Folded += next.Folded + 1
 	default:
@@ -56,6 +60,8 @@ func (e *Episode) join(next *Episode) bool {
 	for _, more := range next.Effects {
 		x := e.effect(more.Step, more.kind)
 		x.Count += more.Count
+		x.Inferred = x.Inferred || more.Inferred
+		x.addTopics(more.topics)
 		if m, ok := more.Step.(*MovePartition); ok {
 			x.SeveralTopics = x.SeveralTopics || more.SeveralTopics || m.Topic != x.Step.(*MovePartition).Topic
 		}

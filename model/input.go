@@ -61,7 +61,10 @@ type (
 	ProtocolLearned struct{ IBP InterBrokerProtocol }
 	// Remarked: something happened around the controller: a fault struck, an operator did
 	// something, a request was sent again. Engines do not get it.
-	Remarked struct{ Text string }
+	Remarked struct {
+		Text    string
+		Leaders Bracket `json:"-"` // set if it begins or ends a change of leaders
+	}
 	// OperatorMoves: kstate's operator wants an illegal transition of a partition or,
 	// with a broker, of its replica there.
 	OperatorMoves struct{ Transition }

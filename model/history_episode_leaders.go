@@ -1,0 +1,70 @@
+package model
+
+import "slices"
+
+// Bracket marks the two remarks around a change of leaders. Its reorders and elections become one episode.
+type Bracket uint8
+
+// The brackets.
+const (
+	Begins Bracket = iota + 1
+	Ends
+)
+
+// Leaders is the last bracket of an episode that is a change of leaders, or else 0.
+func (e *Episode) Leaders() Bracket {
+	if r, ok := e.Input.(*Remarked); ok {
+		return r.Leaders
+	}
+	return 0
+}
+
+// joinLeaders is join for the parts of a change of leaders. Its last remark sums up their effects.
+func (e *Episode) joinLeaders(next *Episode) bool {
+	switch {
+	case e.Leaders() == Begins && next.Leaders() == Ends:
+		e.Input, e.ended = next.Input, next.At
+	case next.Leaders() == Begins && e.Event == nil && e.movesLeaders() && next.At-e.At <= burstMillis: // its request
+		e.Input, e.Seen = next.Input, 0
+	case e.Leaders() == Begins && next.movesLeaders():
+	case e.Leaders() == Ends && next.movesLeaders() && next.At-e.ended <= burstMillis: // an observer is a little behind
+	default:
+		return false
+	}
+	e.Last = max(e.Last, next.Last)
+	return true
+}
+
+// movesLeaders tells that an episode has nothing but what reorders and clean elections cause.
+func (e *Episode) movesLeaders() bool {
+	if e.Trouble || e.Resigned || e.beyondLeaders || slices.ContainsFunc(e.Effects, Effect.changesData) {
+		return false
+	}
+	switch e.Event.(type) {
+	case nil:
+		return e.Seen > 0
+	case *ApiPartitionReassignment, *ZkPartitionReassignment, *ReplicaLeaderElection, *OperatorElection, *AlterPartitionReceived, *IsrChangeNotification:
+		return true
+	}
+	return false
+}
+
+// changesData tells that replicas come or go, or lose records.
+func (x Effect) changesData() bool {
+	switch s := x.Step.(type) {
+	case *MoveReplica:
+		return s.To != OnlineReplica
+	case *Elect:
+		return s.Verdict.Unclean
+	}
+	return false
+}
+
+// beyondLeaders tells that no change of leaders writes the znode.
+func beyondLeaders(path string) bool {
+	switch ParsePath(path).Kind {
+	case TopicZnode, PartitionStateZnode, IsrChangeZnode:
+		return false
+	}
+	return path != ReassignPartitionsPath && path != PreferredReplicaElectionPath
+}
