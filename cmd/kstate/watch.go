@@ -18,7 +18,7 @@ func watchCommand() *cobra.Command {
 		Long: `Every object has type, at (milliseconds since 1970), zxid (the newest transaction seen so far) and what. The other fields depend on the type:
 - znode: what is created, changed, deleted or unreadable; path and version; where they apply, topic, partition, broker, leader, isr and leader_epoch.
 - transition: what is partition or replica; topic, partition, broker, from, to, reason, and evidence (observed, inferred or diverged).
-- diverged: the controller did something unexpected; subject, topic, and evidence (diverged).
+- diverged: a partition's state was written in a way that Kafka's controller never would; subject, topic, and evidence (diverged).
 - deletion: state is queued, running, waiting, retrying, done, refused, withdrawn or dropped (refused or withdrawn: ZooKeeper does not show which); topic, reason, blocked_by, evidence.
 - recreated: a topic that was deleted while kstate watched was created again; topic, and from and to (its old and its new id, if it has one).
 - controller: who the controller is; status, controller, controller_epoch.

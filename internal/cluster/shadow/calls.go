@@ -17,8 +17,8 @@ const phantomPath = model.IsrChangeNotificationPath + "/isr_change_9999999999"
 // refusal answers a write that the real controller has not made.
 const refusal = model.CodeNoAuth
 
-// divergencesTold is how many divergences of one call are reported: they have one cause.
-const divergencesTold = 20
+// missingTold is how many missing writes of one call are reported: they have one cause.
+const missingTold = 20
 
 // await is a call of the engine whose writes wait for those of the real controller.
 type await struct {
@@ -228,12 +228,12 @@ func (f *follower) abandon(w *await) {
 		ref := model.ParsePath(op.Path)
 		if f.changes.deletes(ref.Topic) || f.deletionAhead(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
 			f.early[ref.Topic] = true
-		} else if n++; n <= divergencesTold {
+		} else if n++; n <= missingTold && !f.early[ref.Topic] {
 			subject := op.Path
 			if ref.Kind == model.PartitionStateZnode {
 				subject = ref.TopicPartition().String()
 			}
-			f.wroteOtherwise(ref.Topic, subject, "expected "+describe(op)+", which it did not write")
+			f.loseTrack(subject, "expected "+describe(op)+", which it did not write")
 		}
 	}
 	f.event.abandoned = true
@@ -348,6 +348,7 @@ func (f *follower) matchDelete(op *model.Op) (model.OpResult, bool) {
 // put is a write that was never read, because another one followed.
 func (f *follower) put(path string, data []byte, st model.Stat) {
 	f.apply(Update{Znode: model.Znode{Path: path, Data: data, Stat: st}})
+	f.guessed[path] = true
 }
 
 // confirm applies a change that was made as proposed.
@@ -361,15 +362,12 @@ func (f *follower) confirm(p *pending) {
 
 // adoptFor applies a change that was made instead of the proposed one.
 func (f *follower) adoptFor(op *model.Op, p *pending) {
-	f.enter(p)
-	if p.ref.Kind != model.PartitionStateZnode {
-		f.wroteOtherwise(p.ref.Topic, p.Znode.Path, "it wrote something unexpected")
-		f.planRestart()
-		return
+	if p.ref.Kind == model.PartitionStateZnode {
+		f.unforeseen(p, "expected "+content(op.Path, op.Data)+", but it wrote "+content(op.Path, p.Znode.Data))
+	} else {
+		f.loseTrack(p.Znode.Path, "it wrote something unexpected")
 	}
-	tp := p.ref.TopicPartition()
-	f.wroteOtherwise(tp.Topic, tp.String(), "expected "+content(op.Path, op.Data)+", but it wrote "+content(op.Path, p.Znode.Data))
-	f.reread = append(f.reread, tp)
+	f.enter(p)
 }
 
 // same tells whether two contents of a znode mean the same. The order of an ISR, fields of
@@ -416,6 +414,7 @@ func byLeader(path string, before, after []byte) bool {
 func (f *follower) apply(c Update) {
 	path := c.Znode.Path
 	delete(f.removed, path)
+	delete(f.guessed, path)
 	if c.Znode.Missing {
 		if f.tree.Remove(path) != nil {
 			f.fire(path, model.NodeDeleted)

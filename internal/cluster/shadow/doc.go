@@ -10,8 +10,9 @@
 //
 //   - The real controller does not write what was proposed within 5 s: the write is
 //     refused, the event is not reported, and the engine starts again from the tree.
-//   - It writes something else: that is accepted, and the partition counts as diverged.
-//   - It writes what nobody proposed: then it got a request that cannot be seen. The
+//   - It writes something else: that is accepted. The partition counts as diverged only if
+//     Kafka's controller would never write that; otherwise the engine starts again.
+//   - It writes what nobody proposed: then it got a request or an answer that cannot be seen. The
 //     shadow works out which one, and gives it to the engine.
 //   - It reorders the replicas of a partition: the shadow waits until that is over, and
 //     starts again from the tree.

@@ -30,11 +30,11 @@ const (
 	divergencesKept  = 1_000
 )
 
-// Divergence is something that the controller did, and the engine had proposed otherwise.
+// Divergence is a write that Kafka's controller would not make, whatever it knows.
 type Divergence struct {
 	At      int64
 	Topic   string
-	Subject string // a partition or a path
+	Subject string // a partition
 	Text    string // what was expected, and what the controller did
 }
 
@@ -87,6 +87,8 @@ type follower struct {
 	doubted        map[string]bool // topics whose replicas are no longer assumed to be deleted
 	early          map[string]bool // topics whose deletion began before the engine knew of it
 	deleteOff      bool            // the controller drops requests to delete a topic
+	guessed        map[string]bool // znodes in the tree that have what the engine has proposed, and nobody has read
+	dirEvent       dirEvent
 	reread, verify []model.TopicPartition
 	draws          uint64 // random ids so far
 	phantom        []byte // see phantomPath
@@ -108,7 +110,8 @@ type currentEvent struct {
 }
 
 func newFollower() *follower {
-	return &follower{tree: znodes.New(), changes: newChanges(), pause: restartMillis, mostListed: mostListed, doubted: map[string]bool{}, early: map[string]bool{}, diverged: map[string]Divergence{}}
+	return &follower{tree: znodes.New(), changes: newChanges(), pause: restartMillis, mostListed: mostListed,
+		guessed: map[string]bool{}, doubted: map[string]bool{}, early: map[string]bool{}, diverged: map[string]Divergence{}}
 }
 
 func (f *follower) feed(list []Update, now int64) {
@@ -144,7 +147,9 @@ func (f *follower) queue(c Update) {
 	if f.await != nil {
 		f.await.fresh = append(f.await.fresh, c.Znode.Path)
 	}
-	if p := f.changes.add(c, known, f.now); isRole(p.ref.Kind) {
+	p := f.changes.add(c, known, f.now)
+	f.noteDirEvent(p)
+	if isRole(p.ref.Kind) {
 		f.roles, f.roleAt = f.roles+1, f.now
 	}
 }
@@ -365,19 +370,15 @@ func (f *follower) tell(l model.Level, text string) {
 	f.news.Notices = append(f.news.Notices, Notice{f.now, l, text})
 }
 
-// wroteOtherwise reports a write that the engine has not foreseen, unless it could not have: it does not
-// know how far a deletion was when it started.
-func (f *follower) wroteOtherwise(topic, subject, text string) {
-	if !f.early[topic] {
-		f.diverge(topic, subject, text)
-	}
-}
-
 func (f *follower) diverge(topic, subject, text string) {
 	d := Divergence{f.now, topic, subject, text}
 	if len(f.diverged) < divergencesKept || f.diverged[subject] != (Divergence{}) {
 		f.diverged[subject] = d
 	}
 	f.news.Divergences = append(f.news.Divergences, d)
-	f.news.Records = append(f.news.Records, model.Record{At: f.now, Inferred: true, Step: &model.Log{Logger: "shadow", Level: model.Warn, Text: fmt.Sprintf("diverged: %s: %s", subject, text)}})
+	f.log(model.Warn, fmt.Sprintf("diverged: %s: %s", subject, text))
+}
+
+func (f *follower) log(l model.Level, text string) {
+	f.news.Records = append(f.news.Records, model.Record{At: f.now, Inferred: true, Step: &model.Log{Logger: "shadow", Level: l, Text: text}})
 }

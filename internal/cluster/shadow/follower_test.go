@@ -155,12 +155,12 @@ func TestAnAssumedAnswerIsTakenBack(t *testing.T) {
 	s.mute[2] = true
 	s.create(model.DeleteTopicPath("t"), nil)
 	s.pass(10_000)
-	if len(s.news.Divergences) > 0 || s.marked["t-0@2 ReplicaDeletionStarted>ReplicaDeletionSuccessful"] {
-		t.Errorf("too soon: %v, told %v", s.news.Divergences, s.told)
+	if len(s.news.Notices) > 0 || s.marked["t-0@2 ReplicaDeletionStarted>ReplicaDeletionSuccessful"] {
+		t.Errorf("too soon: %v, told %v", s.news.Notices, s.told)
 	}
 	s.pass(10_000)
-	if len(s.news.Divergences) != 1 || s.news.Divergences[0].Topic != "t" {
-		t.Errorf("not taken back: %v", s.news.Divergences)
+	if len(s.news.Divergences) > 0 || len(s.news.Notices) != 1 || !strings.Contains(s.news.Notices[0].Text, "deletion of t,") {
+		t.Errorf("not taken back: %v, %v", s.news.Notices, s.news.Divergences)
 	}
 	s.pass(10_000)
 	if counts := s.f.state().Deleting["t"]; counts[model.ReplicaDeletionStarted] != 2 {

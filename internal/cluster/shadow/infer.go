@@ -85,7 +85,7 @@ func (f *follower) doubt(topic string, h *held) {
 		return
 	}
 	f.doubted[topic] = true
-	f.diverge(topic, topic, fmt.Sprintf("nothing blocks the deletion, but it is not done after %d s; perhaps a broker has not deleted its replica", trustMillis/1000))
+	f.tell(model.Warn, fmt.Sprintf("nothing blocks the deletion of %s, but it is not done after %d s; perhaps a broker has not deleted its replica", topic, trustMillis/1000))
 	f.planRestart()
 }
 
@@ -126,6 +126,10 @@ func (f *follower) follow(p *pending) {
 	}
 	if !p.tried {
 		p.tried = true
+		if answer := f.failedDirectory(p); answer != nil {
+			f.eng.Accept(model.TimedInput{At: f.now, Of: answer})
+			return
+		}
 		if ask := f.cause(p); ask != nil {
 			f.asks++
 			f.eng.Accept(model.TimedInput{At: f.now, Of: &model.Asked{ID: f.asks, From: "somebody", Request: ask}})
@@ -150,10 +154,7 @@ func (f *follower) cause(p *pending) model.Request {
 	case model.TopicZnode:
 		return reassigned(p, z)
 	case model.PartitionStateZnode:
-		was, okWas, errWas := model.DecodePartitionState(p.Znode.Path, z.Data)
-		now, okNow, errNow := model.DecodePartitionState(p.Znode.Path, p.Znode.Data)
-		if errWas == nil && errNow == nil && okWas && okNow {
-			now.PartitionEpoch = p.Znode.Stat.Version
+		if was, now, ok := f.states(p); ok {
 			return f.stateCause(p.ref.TopicPartition(), &was, &now, z.Version)
 		}
 	}
@@ -161,7 +162,7 @@ func (f *follower) cause(p *pending) model.Request {
 }
 
 // stateCause is the same for a state znode: a leader's AlterPartition, a controlled
-// shutdown, or an election that somebody asked for.
+// shutdown, a reassignment to the same replicas, or an election that somebody asked for.
 func (f *follower) stateCause(tp model.TopicPartition, was, now *model.LeaderIsrAndControllerEpoch, version int32) model.Request {
 	v := f.eng.View()
 	live := func(id int32) *model.Broker {
@@ -185,6 +186,8 @@ func (f *follower) stateCause(tp model.TopicPartition, was, now *model.LeaderIsr
 		}
 	}
 	switch {
+	case now.Leader == was.Leader && now.LeaderEpoch > was.LeaderEpoch && sameIDs(now.ISR, was.ISR) && !v.IsQueued(tp.Topic):
+		return &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: replicas.Target()}}}
 	case now.Leader == was.Leader || now.Leader < 0:
 		return nil
 	case live(was.Leader) == nil && !slices.Contains(was.ISR, now.Leader):
@@ -251,13 +254,11 @@ func (f *follower) adopt(p *pending) {
 		f.markerGone(v, p.ref.Topic)
 	case p.Znode.Missing, p.ref.Kind != model.PartitionStateZnode, v.IsQueued(p.ref.Topic):
 	default:
-		tp := p.ref.TopicPartition()
 		before := "nothing"
 		if z := f.tree.Find(p.Znode.Path); z != nil {
 			before = content(p.Znode.Path, z.Data)
 		}
-		f.wroteOtherwise(tp.Topic, tp.String(), fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, content(p.Znode.Path, p.Znode.Data)))
-		f.reread = append(f.reread, tp)
+		f.unforeseen(p, fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, content(p.Znode.Path, p.Znode.Data)))
 	}
 	f.enter(p)
 }

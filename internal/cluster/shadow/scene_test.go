@@ -26,14 +26,15 @@ type scene struct {
 	session map[int32]int64
 	now     int64
 	asks    uint64
-	mute    map[int32]bool // brokers that do not answer StopReplica
-	stopped bool           // the controller's process rests
-	stopsAt func() bool    // and it rests while this holds; may be nil
-	paths   []string       // changed, not yet read by the mirror
-	blind   bool           // the mirror reads later: what is overwritten is never seen
-	late    bool           // the mirror reads nothing for now
-	did     []string       // transitions of the controller
-	told    []string       // transitions that the follower told
+	mute    map[int32]bool         // brokers that do not answer StopReplica
+	failed  map[model.Replica]bool // in a log directory that has failed
+	stopped bool                   // the controller's process rests
+	stopsAt func() bool            // and it rests while this holds; may be nil
+	paths   []string               // changed, not yet read by the mirror
+	blind   bool                   // the mirror reads later: what is overwritten is never seen
+	late    bool                   // the mirror reads nothing for now
+	did     []string               // transitions of the controller
+	told    []string               // transitions that the follower told
 	marked  map[string]bool
 	news    News
 }
@@ -43,7 +44,7 @@ func (s *scene) Notify(e server.Event) { s.paths = append(s.paths, e.Path) }
 
 func newScene(t *testing.T, change func(*engine.Config), brokers ...int32) *scene {
 	t.Helper()
-	s := &scene{t: t, session: map[int32]int64{}, now: 1_000_000, mute: map[int32]bool{}, marked: map[string]bool{}}
+	s := &scene{t: t, session: map[int32]int64{}, now: 1_000_000, mute: map[int32]bool{}, failed: map[model.Replica]bool{}, marked: map[string]bool{}}
 	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(s.now) }})
 	s.world = world.New(world.Options{Store: s.store, Respond: s.respond})
 	cfg := engine.DefaultConfig(1000)
@@ -101,6 +102,13 @@ func (s *scene) respond(broker int32, r model.ControlRequest) (model.ControlResp
 			out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: e.TopicPartition})
 		}
 		return out, !s.mute[broker]
+	}
+	if q, ok := r.(*model.LeaderAndIsrRequest); ok {
+		for _, e := range q.Entries {
+			if s.failed[model.Replica{TopicPartition: e.TopicPartition, Broker: broker}] {
+				out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: e.TopicPartition, Error: model.ErrKafkaStorageError})
+			}
+		}
 	}
 	return out, true
 }

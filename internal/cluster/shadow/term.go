@@ -194,7 +194,7 @@ func (f *follower) settle(r model.Result) {
 func assumed(e model.Event) bool {
 	switch e := e.(type) {
 	case *model.AlterPartitionReceived, *model.ControlledShutdownEvent, *model.ApiPartitionReassignment, *model.OperatorElection, *model.OperatorTransition,
-		*model.TopicDeletionStopReplicaResponseReceived:
+		*model.TopicDeletionStopReplicaResponseReceived, *model.LeaderAndIsrResponseReceived:
 		return true
 	case *model.ReplicaLeaderElection:
 		return e.Request != nil

@@ -1,0 +1,82 @@
+package shadow
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// The engine lacks much that the real controller knows: requests, answers of brokers, settings, and the order of
+// its queue. So a write that it has not foreseen proves nothing, unless no such knowledge could explain it.
+
+// states decodes a state znode before and after a pending change. ok is false for any other change.
+func (f *follower) states(p *pending) (was, now model.LeaderIsrAndControllerEpoch, ok bool) {
+	z := f.tree.Find(p.Znode.Path)
+	if z == nil || p.Znode.Missing || p.ref.Kind != model.PartitionStateZnode {
+		return was, now, false
+	}
+	was, hadState, errWas := model.DecodePartitionState(p.Znode.Path, z.Data)
+	now, hasState, errNow := model.DecodePartitionState(p.Znode.Path, p.Znode.Data)
+	was.PartitionEpoch, now.PartitionEpoch = z.Version, p.Znode.Stat.Version
+	return was, now, hadState && hasState && errWas == nil && errNow == nil
+}
+
+// lawful tells whether Kafka could have made a change of a state znode. Kafka: LeaderAndIsr, Election.
+func (f *follower) lawful(p *pending) bool {
+	if _, present, err := model.DecodePartitionState(p.Znode.Path, p.Znode.Data); err != nil || !present {
+		return false
+	}
+	was, now, ok := f.states(p)
+	if !ok || f.guessed[p.Znode.Path] || f.tree.Find(p.Znode.Path).Czxid != p.Znode.Stat.Czxid {
+		return true // what it had before is not known
+	}
+	writes, epochs := now.PartitionEpoch-was.PartitionEpoch, now.LeaderEpoch-was.LeaderEpoch
+	switch {
+	case epochs < 0 || epochs > writes || now.Leader >= 0 && !slices.Contains(now.ISR, now.Leader):
+		return false
+	case epochs == 0:
+		return now.Leader == was.Leader
+	case writes > 1:
+		return true
+	case len(model.Without(now.ISR, was.ISR)) > 0: // only an unclean election adds to the ISR
+		return slices.Equal(now.ISR, []int32{now.Leader})
+	}
+	return now.Leader == was.Leader || now.Leader == model.NoLeader || f.isFirstChoice(p.ref.TopicPartition(), &now)
+}
+
+// isFirstChoice tells whether a new leader is the first replica that is up and in sync, as in every election
+// but that of a reassignment.
+func (f *follower) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAndControllerEpoch) bool {
+	path := model.TopicPath(tp.Topic)
+	v := f.eng.View()
+	a := v.Assignment(tp)
+	if a.IsBeingReassigned() || f.changes.of(path) != nil || f.restartAt != 0 { // the engine's assignment may be outdated
+		return true
+	}
+	for _, id := range a.Replicas {
+		if id == now.Leader || slices.Contains(now.ISR, id) && v.IsReplicaOnline(id, tp, false) {
+			return id == now.Leader
+		}
+	}
+	return false
+}
+
+// unforeseen reports a change of a state znode that the engine has not proposed, before it enters the tree.
+func (f *follower) unforeseen(p *pending, text string) {
+	tp := p.ref.TopicPartition()
+	f.reread = append(f.reread, tp)
+	switch {
+	case f.early[tp.Topic]: // the engine does not know how far the deletion was when it started
+	case f.lawful(p):
+		f.loseTrack(tp.String(), text)
+	default:
+		f.diverge(tp.Topic, tp.String(), text)
+	}
+}
+
+// loseTrack notes that the engine has guessed wrong, and lets it start again from the tree.
+func (f *follower) loseTrack(subject, text string) {
+	f.event.assumed = true
+	f.log(model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)
+	f.planRestart()
+}

@@ -1,0 +1,55 @@
+package shadow
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// dirEvent is the last notification of a failed log directory.
+type dirEvent struct {
+	at     int64
+	broker int32 // -1 if the controller has deleted it before it was read
+}
+
+func (f *follower) noteDirEvent(p *pending) {
+	if p.ref.Kind != model.LogDirEventZnode {
+		return
+	}
+	if id, present, err := model.DecodeLogDirEvent(p.Znode.Path, p.Znode.Data); present && err == nil {
+		f.dirEvent = dirEvent{p.at, id}
+	} else if f.changes.of(p.Znode.Path) == p && f.tree.Find(p.Znode.Path) == nil {
+		f.dirEvent = dirEvent{p.at, -1}
+	}
+}
+
+// takesOffline tells whether a change takes a broker's replica offline.
+func (f *follower) takesOffline(p *pending, broker int32) bool {
+	was, now, ok := f.states(p)
+	return ok && now.LeaderEpoch > was.LeaderEpoch && slices.Contains(was.ISR, broker) &&
+		(!slices.Contains(now.ISR, broker) || was.Leader == broker && now.Leader == model.NoLeader)
+}
+
+// failedDirectory is the answer in which a broker names its offline replicas, if that explains a change; or nil.
+func (f *follower) failedDirectory(p *pending) *model.Responded {
+	was, now, ok := f.states(p)
+	v := f.eng.View()
+	if !ok || v.IsQueued(p.ref.Topic) || f.deletionAhead(p.ref.Topic) || f.changes.deletes(p.ref.Topic) {
+		return nil
+	}
+	for _, id := range was.ISR {
+		notified := p.at < f.dirEvent.at+awaitMillis && (f.dirEvent.broker == id || f.dirEvent.broker < 0)
+		leaderless := now.Leader == model.NoLeader && was.Leader == id // a controlled shutdown would have left it the leader
+		if !v.IsLive(id) || !f.takesOffline(p, id) || !notified && !leaderless {
+			continue
+		}
+		answer := &model.Responded{Broker: id, Request: &model.LeaderAndIsrRequest{}}
+		for _, o := range f.changes.list {
+			if !o.taken && f.takesOffline(o, id) {
+				answer.Response.Partitions = append(answer.Response.Partitions, model.PartitionError{TopicPartition: o.ref.TopicPartition(), Error: model.ErrKafkaStorageError})
+			}
+		}
+		return answer
+	}
+	return nil
+}
