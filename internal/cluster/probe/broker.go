@@ -88,6 +88,7 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	if b.node == nil {
 		return
 	}
+	r.Channel.FetchTickets(ctx, b.Address)
 	limited, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
 	defer cancel()
 	versions, err := b.node.APIVersions(limited)

@@ -114,6 +114,7 @@ func (r *round) listenerAt(addresses []string) string {
 
 // listenerOfBootstrap asks the bootstrap servers, all at once, where they send their clients.
 func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
+	r.Channel.FetchTickets(ctx, r.Bootstrap...)
 	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
 	defer cancel()
 	type result struct {

@@ -13,6 +13,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/iana/flags"
 	"github.com/jcmturner/gokrb5/v8/iana/keyusage"
 	"github.com/jcmturner/gokrb5/v8/iana/msgtype"
+	"github.com/jcmturner/gokrb5/v8/keytab"
 	"github.com/jcmturner/gokrb5/v8/messages"
 	"github.com/jcmturner/gokrb5/v8/service"
 	"github.com/jcmturner/gokrb5/v8/types"
@@ -59,6 +60,7 @@ func (a *Acceptor) verify(token []byte) ([]byte, bool, error) {
 	}
 	valid := false
 	err = guarded(func() (err error) {
+		matchVersion(&request.Ticket, keys)
 		valid, _, err = service.VerifyAPREQ(&request, service.NewSettings(keys, service.DecodePAC(false)))
 		return err
 	})
@@ -82,6 +84,16 @@ func (a *Acceptor) verify(token []byte) ([]byte, bool, error) {
 	a.next = a.offer
 	reply, err := mutualReply(proof, granted.Key)
 	return reply, false, err
+}
+
+// matchVersion gives a ticket the version that its key has in the keytab, which need not be the KDC's.
+func matchVersion(t *messages.Ticket, keys *keytab.Keytab) {
+	for _, e := range keys.Entries {
+		if e.Key.KeyType == t.EncPart.EType && slices.Equal(e.Principal.Components, t.SName.NameString) && t.Decrypt(e.Key) == nil {
+			t.EncPart.KVNO = int(e.KVNO)
+			return
+		}
+	}
 }
 
 func (a *Acceptor) offer([]byte) ([]byte, bool, error) {

@@ -78,7 +78,7 @@ func (c *Client) ticketFor(ctx context.Context, s Service) (*ticket, error) {
 		err    error
 	}
 	done := make(chan result, 1)
-	go func() { // gokrb5 takes no context. A late ticket serves the next connection.
+	go func() { // a late ticket serves the next connection
 		t, err := c.fetch(ctx, s)
 		done <- result{t, err}
 	}()
@@ -227,13 +227,7 @@ func (c *Client) grantFor(tgt *ticket, s Service) (*ticket, error) {
 	if host != "" {
 		service.Name += "/" + host
 	}
-	if service.Realm != tgt.client.Realm {
-		var err error
-		if tgt, err = config.grant(tgt, ticketService(service.Realm, tgt.client.Realm), false); err != nil {
-			return nil, err
-		}
-	}
-	return config.grant(tgt, service, false)
+	return config.reach(tgt, service)
 }
 
 // otherNames are the names that the host's addresses have.

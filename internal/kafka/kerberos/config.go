@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/jcmturner/gokrb5/v8/config"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
@@ -25,6 +26,9 @@ type Config struct {
 	krb5          *config.Config
 	defaultCache  string
 	defaultKeytab string
+	capaths       map[[2]string][]string // the realms between those of a client and of a service
+
+	answered sync.Map // by realm, the route of the last answer
 }
 
 // aes are the types of session key that are asked for. gokrb5 can't read GSSAPI's tokens for others.
@@ -33,7 +37,7 @@ var aes = []int32{etypeID.AES256_CTS_HMAC_SHA1_96, etypeID.AES128_CTS_HMAC_SHA1_
 // ReadConfig reads a list of files, as KRB5_CONFIG has it. Without one it reads the system's file,
 // if there is one. gokrb5's own parser ignores includes, and fails on settings that are common.
 func ReadConfig(files string) (*Config, error) {
-	c := &Config{name: files, krb5: config.New()}
+	c := &Config{name: files, krb5: config.New(), capaths: map[[2]string][]string{}}
 	c.krb5.LibDefaults.DNSLookupKDC, c.krb5.LibDefaults.DefaultTGSEnctypeIDs = true, aes
 	if files == "" {
 		c.name = systemConfig()
@@ -161,6 +165,10 @@ func (r configReader) include(line string) error {
 func (r configReader) set(path []string, key, value string) {
 	if len(path) == 2 && path[0] == "realms" && key == "kdc" {
 		r.addKDC(path[1], value)
+	}
+	if len(path) == 2 && path[0] == "capaths" {
+		ends := [2]string{path[1], key}
+		r.capaths[ends] = append(r.capaths[ends], value)
 	}
 	if len(path) != 1 || !r.first(path[0]+" "+key) {
 		return

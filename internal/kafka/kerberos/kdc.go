@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jcmturner/gokrb5/v8/client"
 	"github.com/jcmturner/gokrb5/v8/iana/errorcode"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 	"github.com/jcmturner/gokrb5/v8/keytab"
@@ -54,34 +53,23 @@ func (c *Config) logIn(who Principal, keys *keytab.Keytab) (*ticket, error) {
 	if len(newest.Entries) == 0 {
 		return nil, errors.New("the types of the keytab's keys are not supported: export it with AES keys")
 	}
-	cl := client.NewWithKeytab(who.Name, who.Realm, newest, &settings, client.DisablePAFXFAST(true)) // Active Directory has no FAST by default
-	var reply messages.ASRep
-	err := guarded(func() error {
-		request, err := messages.NewASReqForTGT(who.Realm, &settings, who.wireName())
-		if err == nil {
-			reply, err = cl.ASExchange(who.Realm, request, 0)
-		}
-		return err
-	})
-	if err != nil {
-		return nil, c.explain(err, who)
-	}
-	return ticketOf(who, &reply.KDCRepFields), nil
+	return c.ask(who, func() (*ticket, error) { return c.asExchange(who, newest, &settings) })
 }
 
 // grant gets a ticket for a service from the KDC of its realm, or with renew, the same one again.
 func (c *Config) grant(tgt *ticket, service Principal, renew bool) (*ticket, error) {
-	cl := client.NewWithPassword(tgt.client.Name, tgt.client.Realm, "", c.krb5)
-	defer cl.Destroy() // a referral leaves a goroutine behind
-	var reply messages.TGSRep
-	err := guarded(func() (err error) {
-		_, reply, err = cl.TGSREQGenerateAndExchange(service.wireName(), service.Realm, tgt.Ticket, tgt.key, renew)
+	return c.ask(service, func() (*ticket, error) { return c.tgsExchange(tgt, service, renew) })
+}
+
+func (c *Config) ask(about Principal, exchange func() (*ticket, error)) (t *ticket, err error) {
+	err = guarded(func() (err error) {
+		t, err = exchange()
 		return err
 	})
 	if err != nil {
-		return nil, c.explain(err, service)
+		return nil, c.explain(err, about)
 	}
-	return ticketOf(tgt.client, &reply.KDCRepFields), nil
+	return t, nil
 }
 
 var (
@@ -90,10 +78,9 @@ var (
 	errNoKDC          = errors.New("no KDC answers")
 )
 
-// explain says what an error of gokrb5 means for the principal that was asked about. gokrb5 keeps
-// the KDC's code only as text.
+// explain says what an error means for the principal that was asked about.
 func (c *Config) explain(err error, about Principal) error {
-	is := func(code int32) bool { return strings.Contains(err.Error(), errorcode.Lookup(code)) }
+	is := func(code int32) bool { return codeOf(err) == code }
 	cause, _ := errors.AsType[krberror.Krberror](err)
 	switch {
 	case is(errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN):
@@ -110,17 +97,15 @@ func (c *Config) explain(err error, about Principal) error {
 		return errors.New("the clocks of this host and of the KDC are too far apart")
 	case is(errorcode.KDC_ERR_ETYPE_NOSUPP):
 		return fmt.Errorf("the KDC has no suitable key for %s. RC4 and DES are not supported: give it AES keys", about)
-	case cause.RootCause == krberror.NetworkingError, cause.RootCause == krberror.ConfigError:
+	case errors.Is(err, errNoKDC):
 		return fmt.Errorf("%w for the realm %s: %s", errNoKDC, about.Realm, c.describeKDCs(about.Realm))
 	}
 	return fmt.Errorf("no ticket for %s: %w", about, err)
 }
 
 func (c *Config) describeKDCs(realm string) string {
-	for _, r := range c.krb5.Realms {
-		if r.Realm == realm && len(r.KDC) > 0 {
-			return "tried " + strings.Join(slices.Sorted(slices.Values(r.KDC)), ", ") + " from " + c.name
-		}
+	if listed := c.listedKDCs(realm); len(listed) > 0 {
+		return "tried " + strings.Join(listed, ", ") + " from " + c.name
 	}
 	return c.name + " names none. Add the realm there, or set KRB5_CONFIG to a file that has it"
 }

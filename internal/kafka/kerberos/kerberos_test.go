@@ -129,6 +129,7 @@ func TestAListenerAcceptsOnlyItsOwnTickets(t *testing.T) {
 		return &ticket{Ticket: raw, client: Principal{"ann", "A.TEST"}, key: key} // the client names another realm than the KDC
 	}
 	valid := issue(own, now.Add(time.Hour))
+	valid.EncPart.KVNO = 3 // the keytab has the same key as version 1
 	finish := func(client *Initiator, server *Acceptor, offer []byte) {
 		t.Helper()
 		if _, done, err := server.Next(must(client.Second(offer))); !done || err != nil || server.Client() != ann {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/sasl"
 
@@ -19,6 +20,23 @@ func (c *Credential) beginGSSAPI(ctx context.Context, host string) (sasl.Session
 		return nil, nil, err
 	}
 	return gssapiSession{i}, i.First, nil
+}
+
+const ticketTimeout = 10 * time.Second
+
+// FetchTickets gets the Kerberos tickets for some brokers, if the channel needs any, so that a slow KDC does not
+// use up the time of a connection. A failure shows when the broker is dialled.
+func (c Channel) FetchTickets(ctx context.Context, addresses ...string) {
+	if c.Credential == nil || c.Credential.Mechanism != GSSAPI {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, ticketTimeout)
+	defer cancel()
+	for _, address := range addresses {
+		if host, _, err := net.SplitHostPort(address); err == nil {
+			_, _, _ = c.Credential.beginGSSAPI(ctx, host)
+		}
+	}
 }
 
 type gssapiSession struct{ initiator *kerberos.Initiator }
