@@ -68,6 +68,7 @@ type Connection struct {
 	Since     int64
 	Heard     int64
 	Text      string
+	Ensemble  *Ensemble // nil if the servers were not asked
 }
 
 // Progress of loading a tree. Total is 0 if not known.

@@ -59,6 +59,7 @@ type Conn struct {
 	seq       atomic.Uint64 // counts the frames of all sessions, to tell what came first
 	heard     atomic.Int64  // when the last frame was read, ms since 1970
 	readLost  atomic.Int64  // when a multiRead was last lost with its connection, ms since 1970
+	ensemble  atomic.Pointer[model.Ensemble]
 	window    chan struct{} // has a token for each request in flight
 
 	mu      sync.Mutex
@@ -69,7 +70,8 @@ type Conn struct {
 	state   State
 	outage  time.Time // when the last useful link broke
 	mirrors []*Mirror
-	gaveUp  error // see GaveUp
+	gaveUp  error     // see GaveUp
+	askedAt time.Time // see Ensemble
 
 	states *inbox[State]
 	failed chan error // gets the error if the credentials or the cluster are refused
@@ -79,7 +81,7 @@ type Conn struct {
 // Dial opens a session. It fails if the options are wrong, the server refuses the
 // credentials, or no server answers a request before ctx ends. The error then names the last
 // server that was tried, and its answer. If ctx has no deadline, Dial gives up after the
-// session timeout.
+// session timeout. It does so sooner if the servers say that they have no quorum.
 func Dial(ctx context.Context, opt Options) (*Conn, error) {
 	address, err := opt.check()
 	if err != nil {
@@ -124,6 +126,11 @@ func (c *Conn) awaitSession(ctx context.Context) error {
 		}
 		up <- l
 	}()
+	go func() {
+		if c.awaitLostQuorum(wait) {
+			cancel()
+		}
+	}()
 	select {
 	case err := <-c.failed:
 		return err
@@ -131,6 +138,9 @@ func (c *Conn) awaitSession(ctx context.Context) error {
 		if l != nil {
 			return nil
 		}
+	}
+	if c.ensemble.Load().LacksQuorum() {
+		return c.noQuorum()
 	}
 	st, took := c.State(), time.Since(began).Round(10*time.Millisecond)
 	if st.Err == nil {

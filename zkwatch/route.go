@@ -103,9 +103,22 @@ func (r *route) lastClose() error {
 // attempt begins with another one. Go would take the first that accepts a connection every time,
 // and a member without a quorum accepts it, too. ZooKeeper: StaticHostProvider.resolve.
 func (c *Conn) addresses(ctx context.Context, server string) ([]string, error) {
+	list, err := c.resolve(ctx, server)
+	if err != nil || c.dialerResolves() {
+		return list, err
+	}
+	first := c.route.rotate(server, len(list))
+	return slices.Concat(list[first:], list[:first]), nil
+}
+
+// dialerResolves tells that names are not looked up, because they may mean something only to the Dialer.
+func (c *Conn) dialerResolves() bool { return c.opt.lookupHost == nil && c.opt.Dialer != nil }
+
+// resolve returns at least one address, sorted.
+func (c *Conn) resolve(ctx context.Context, server string) ([]string, error) {
 	lookup := c.opt.lookupHost
-	if lookup == nil && c.opt.Dialer != nil {
-		return []string{server}, nil // the name may mean something only to the Dialer
+	if c.dialerResolves() {
+		return []string{server}, nil
 	}
 	if lookup == nil {
 		lookup = net.DefaultResolver.LookupHost
@@ -122,8 +135,7 @@ func (c *Conn) addresses(ctx context.Context, server string) ([]string, error) {
 	for _, ip := range slices.Sorted(slices.Values(found)) { // name servers change the order
 		list = append(list, net.JoinHostPort(ip, port))
 	}
-	first := c.route.rotate(server, len(list))
-	return slices.Concat(list[first:], list[:first]), nil
+	return list, nil
 }
 
 // rotate returns the index of the address to begin with.

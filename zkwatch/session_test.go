@@ -423,8 +423,8 @@ func TestAServerThatSaysNothing(t *testing.T) {
 	defer silent.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
-	go func() { // the second connection comes after the first one was given up
-		for range 2 {
+	go func() { // one connection is for srvr; the last comes after the first one was given up
+		for range 3 {
 			if conn, err := silent.Accept(); err == nil {
 				defer conn.Close()
 			}

@@ -1,0 +1,164 @@
+package zkwatch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"kstate/model"
+)
+
+const (
+	askTimeout  = time.Second
+	askInterval = 10 * time.Second
+	// slowDial is how long Dial tries before it asks the servers what is wrong.
+	slowDial = 300 * time.Millisecond
+	// usualElection is how long an ensemble may be without a leader although it has a majority.
+	usualElection = time.Second
+)
+
+// AskServers sends srvr, the only four-letter word that ZooKeeper allows by default, to all servers at once.
+// It takes at most a second.
+func (c *Conn) AskServers(ctx context.Context) *model.Ensemble {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	byName := make([][]model.EnsembleServer, len(c.address.Servers))
+	var all sync.WaitGroup
+	for i, name := range c.address.Servers {
+		all.Go(func() { byName[i] = c.askName(ctx, name) })
+	}
+	all.Wait()
+	return &model.Ensemble{Servers: slices.Concat(byName...)}
+}
+
+// HasOtherServers tells whether the connection string stands for more than one address.
+func (c *Conn) HasOtherServers() bool {
+	c.route.mu.Lock()
+	defer c.route.mu.Unlock()
+	return c.route.servers(c.address) > 1
+}
+
+// askName asks each address of a name. These may be several servers, or one that listens on only some of them.
+func (c *Conn) askName(ctx context.Context, name string) []model.EnsembleServer {
+	addresses, err := c.resolve(ctx, name)
+	if err != nil {
+		return []model.EnsembleServer{{Address: name, State: model.ServerUnreachable}}
+	}
+	found := make([]model.EnsembleServer, len(addresses))
+	var all sync.WaitGroup
+	for i, address := range addresses {
+		all.Go(func() {
+			found[i] = c.askAddress(ctx, name, address)
+			found[i].Address = address
+		})
+	}
+	all.Wait()
+	listens := func(s model.EnsembleServer) bool {
+		return s.State != model.ServerRefusing && s.State != model.ServerUnreachable
+	}
+	isIPv6 := func(s model.EnsembleServer) bool { return strings.HasPrefix(s.Address, "[") }
+	first := found[max(0, slices.IndexFunc(found, listens))]
+	found = slices.DeleteFunc(found, func(s model.EnsembleServer) bool { return s != first && (!listens(s) || isIPv6(s) != isIPv6(first)) })
+	if len(found) == 1 {
+		found[0].Address = name
+	}
+	return found
+}
+
+// refusedOnWindows is WSAECONNREFUSED.
+const refusedOnWindows = syscall.Errno(10061)
+
+func (c *Conn) askAddress(ctx context.Context, name, address string) model.EnsembleServer {
+	socket, err := c.dialFirst(ctx, "tcp", []string{address})
+	switch {
+	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, refusedOnWindows):
+		return model.EnsembleServer{State: model.ServerRefusing}
+	case err != nil:
+		return model.EnsembleServer{State: model.ServerUnreachable}
+	}
+	context.AfterFunc(ctx, func() { socket.Close() })
+	conn := socket
+	if c.opt.TLS != nil {
+		conn, err = secure(ctx, socket, c.opt.TLS, name)
+	}
+	if err == nil {
+		_, err = io.WriteString(conn, "srvr")
+	}
+	if err != nil {
+		return model.EnsembleServer{}
+	}
+	answer, _ := io.ReadAll(io.LimitReader(conn, 4<<10)) // a server may reset the connection after its answer
+	return parseSrvr(string(answer))
+}
+
+// parseSrvr reads the answer. ZooKeeper: StatCommand, ServerStats.toString.
+func parseSrvr(answer string) (s model.EnsembleServer) {
+	for line := range strings.Lines(answer) {
+		switch name, value, _ := strings.Cut(strings.TrimSpace(line), ": "); {
+		case strings.Contains(line, "not currently serving requests"):
+			s.State = model.ServerNotServing
+		case name == "Mode" && value == "read-only":
+			s.State = model.ServerReadOnly
+		case name == "Mode":
+			s.State, s.Role = model.ServerServing, model.Printable(value)
+		case name == "Latency min/avg/max":
+			if millis := strings.Split(value, "/"); len(millis) == 3 {
+				s.Latency, _ = time.ParseDuration(millis[1] + "ms")
+				s.MaxLatency, _ = time.ParseDuration(millis[2] + "ms")
+			}
+		}
+	}
+	return s
+}
+
+// Ensemble is the last result of AskServers, or nil. It never waits: if that is old, it asks again for a
+// later call. That is every 10 s, and more often without a connection.
+func (c *Conn) Ensemble() *model.Ensemble {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	interval := askInterval
+	if c.state.Phase != Connected || c.ensemble.Load().LacksQuorum() {
+		interval = 2 * askTimeout
+	}
+	if !c.closed && time.Since(c.askedAt) >= interval {
+		c.askedAt = time.Now()
+		go func() { c.ensemble.Store(c.AskServers(context.Background())) }()
+	}
+	return c.ensemble.Load()
+}
+
+// awaitLostQuorum is true as soon as waiting for a session has no point, and false if the cause is another
+// or ctx ends. It leaves the last answers in c.ensemble.
+func (c *Conn) awaitLostQuorum(ctx context.Context) bool {
+	sleep(ctx, slowDial)
+	for again := false; ctx.Err() == nil; again = true {
+		e := c.AskServers(ctx)
+		if ctx.Err() != nil {
+			break
+		}
+		c.ensemble.Store(e)
+		if !e.LacksQuorum() {
+			break
+		}
+		if again && e.Count(model.ServerUnknown, model.ServerReadOnly) == 0 { // those may yet grant a session
+			return true
+		}
+		sleep(ctx, usualElection)
+	}
+	return false
+}
+
+func (c *Conn) noQuorum() error {
+	var states []string
+	for _, s := range c.ensemble.Load().Servers {
+		states = append(states, s.Address+" "+s.State.String())
+	}
+	return fmt.Errorf("ZooKeeper has no quorum, as far as these servers show: %s. Start a majority of the ensemble, and check that its servers reach each other. Until then, --zookeeper-data reads a server's files",
+		strings.Join(states, "; "))
+}
