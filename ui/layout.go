@@ -74,6 +74,9 @@ func (d *dashboard) drawBody(a area) {
 		return
 	}
 	a = d.drawMigration(a)
+	if d.view == &d.brokers && !d.zoomed {
+		a = drawEnsemble(a, d.frame.Connection.Ensemble)
+	}
 	switch {
 	case d.zoomed:
 		d.drawView(a, d.view)

@@ -30,7 +30,7 @@ func (d *dashboard) drawRunStatus(a area) {
 		return
 	}
 	if !f.Connection.Connected {
-		put(span{bad, "no connection: " + orNone(f.Connection.Text)})
+		put(span{bad, "no connection: " + whyNoConnection(f.Connection)})
 	}
 	if f.Progress != nil {
 		put(span{warn, progressText(f.Progress)})

@@ -480,6 +480,7 @@ func (o *Observer) checkLogin() {
 func (o *Observer) connection() model.Connection {
 	state := o.opt.Conn.State()
 	c := model.Connection{Connected: state.Phase == zkwatch.Connected && o.lost == nil, Since: state.Since.UnixMilli(), Heard: o.opt.Conn.Heard(), Text: state.Phase.String()}
+	c.Ensemble = o.opt.Conn.Ensemble()
 	if state.Err != nil && state.Phase != zkwatch.Connected {
 		c.Text += ": " + state.Err.Error()
 	}

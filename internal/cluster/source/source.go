@@ -126,6 +126,7 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 	if err := conn.Sync(ctx); err != nil { // even a new session may be behind, if it is a local one
 		return nil, Unknown(err)
 	}
+	ensemble := askEnsemble(ctx, conn)
 	snap, err := ReadSnapshot(ctx, conn, extent)
 	if err != nil {
 		return nil, err
@@ -136,7 +137,19 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 	if err := ReadACLs(ctx, conn, snap); err != nil {
 		return nil, err
 	}
+	snap.Ensemble = <-ensemble
 	return l.askBrokers(ctx, conn, snap.With(l.Given))
+}
+
+// askEnsemble asks the servers while the znodes are read. A single one has shown its state by granting a session.
+func askEnsemble(ctx context.Context, conn *zkwatch.Conn) <-chan *model.Ensemble {
+	answer := make(chan *model.Ensemble, 1)
+	if conn.HasOtherServers() {
+		go func() { answer <- conn.AskServers(ctx) }()
+	} else {
+		close(answer)
+	}
+	return answer
 }
 
 // Dial connects to a cluster, and gives up after the session timeout. It returns an error

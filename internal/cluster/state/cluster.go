@@ -42,6 +42,7 @@ type Cluster struct {
 	holder     *model.ControllerRegistration // what it says; nil if that can't be read
 	epochKnown bool                          // /controller_epoch exists and is valid
 	elections  int                           // see NoteElections
+	ensemble   *model.Ensemble
 
 	kept        cow.Map[*model.Znode] // these znodes are kept unchanged
 	znodeErrors map[string]ZnodeError

@@ -216,6 +216,9 @@ func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) 
 	return *s.holder, s.holder.IsKRaft()
 }
 
+// Ensemble is that of the snapshot; it may be nil.
+func (s *Cluster) Ensemble() *model.Ensemble { return s.ensemble }
+
 // NoteElections says how many controllers were elected while the tree was read.
 func (s *Cluster) NoteElections(n int) { s.elections = n }
 

@@ -24,6 +24,7 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 		d.applyTree("/", root)
 	}
 	s.SetBrokerAnswers(snap.Brokers)
+	s.ensemble = snap.Ensemble
 	s.NoteElections(snap.Elections)
 	for _, was := range snap.Ended {
 		s.NoteEnded(was)

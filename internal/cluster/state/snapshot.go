@@ -30,6 +30,8 @@ type Snapshot struct {
 	// Elections is how many controllers were elected just after the znodes were read. Only a live
 	// source can count them.
 	Elections int
+	// Ensemble is what ZooKeeper's servers have said of themselves; nil if they were not asked.
+	Ensemble *model.Ensemble
 	// Ended are topics that were deleted earlier, as far as the source has a past and was asked for it.
 	Ended []Incarnation
 

@@ -328,6 +328,9 @@ func (o *Live) Peek(path string) model.Znode {
 func (o *Live) Connection() model.Connection {
 	s := o.Conn.State()
 	c := model.Connection{Session: s.SessionID, Connected: s.Phase == zkwatch.Connected, Since: s.Since.UnixMilli(), Text: s.Phase.String()}
+	if o.opt.Clock == nil { // a lab has no ensemble
+		c.Ensemble = o.Conn.Ensemble()
+	}
 	if s.Err != nil && !c.Connected {
 		c.Text += ": " + s.Err.Error()
 	}

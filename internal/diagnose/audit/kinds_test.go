@@ -35,6 +35,7 @@ var damage = map[rules.Kind]func(c *cluster){
 	rules.ControllerEpochUnparsable: func(c *cluster) { c.put("/controller_epoch", "x") },
 	rules.ControllerZnodeUnparsable: func(c *cluster) { c.putEphemeral("/controller", "{") },
 	rules.ControllerNotAnswering:    func(c *cluster) { c.Elections = 5 },
+	rules.ZooKeeperServerOut:        func(c *cluster) { c.Ensemble = oneServerOut },
 	rules.DeleteMarkerNotRemovable:  func(c *cluster) { c.put("/admin/delete_topics/t/x", "") },
 	rules.DeleteTopicsNotWritable:   guarded(true, alice),
 	rules.DeletionFlagOff:           flagged("false"),
@@ -278,3 +279,5 @@ func TestSinceNeedsEveryZnodeOfAFinding(t *testing.T) {
 		t.Errorf("with a setting of unknown age: since %d", at)
 	}
 }
+
+var oneServerOut = &model.Ensemble{Servers: []model.EnsembleServer{{Address: "zk1:2181", State: model.ServerNotServing}}}

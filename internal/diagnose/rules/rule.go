@@ -65,7 +65,7 @@ var (
 // The rules refer to functions that read the table, so it can't be the value of its declaration.
 func init() {
 	all = slices.Concat(controllerRules, migrationRules, brokerRules, pasteRules, addressRules, contactRules, diskRules, vendorRules,
-		topicRules, comebackRules, partitionRules, servingRules, rackRules, leadershipRules, internalRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, screenRules)
+		topicRules, comebackRules, partitionRules, servingRules, rackRules, leadershipRules, internalRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, ensembleRules, screenRules)
 	for i := range all {
 		byKind[all[i].Kind] = &all[i]
 	}

@@ -1,0 +1,41 @@
+package ui
+
+import (
+	"fmt"
+	"time"
+
+	"kstate/model"
+)
+
+// drawEnsemble lists ZooKeeper's servers at the bottom of an area, and returns the rest. e may be nil.
+func drawEnsemble(a area, e *model.Ensemble) area {
+	if e == nil {
+		return a
+	}
+	height := min(len(e.Servers)+listChrome, a.h/2)
+	info := fmt.Sprintf("%d of %d known to be serving", e.Count(model.ServerServing), len(e.Servers))
+	t := table{{title: "SERVER", width: len("SERVER"), gap: 1}, {title: "ROLE", width: 24}, {title: "LATENCY AVG / MAX", width: 20}}
+	for _, s := range e.Servers {
+		t[0].width = max(t[0].width, min(len(s.Address), a.w/2))
+	}
+	rows := t.header(a.takeLast(height).title("ZooKeeper", false, info))
+	for y, s := range e.Servers {
+		switch {
+		case s.State == model.ServerServing:
+			latency := fmt.Sprintf("%.1f / %d ms", float64(s.Latency)/float64(time.Millisecond), s.MaxLatency.Milliseconds())
+			t.row(rows, y, plain, s.Address, s.Role, latency)
+		case s.State.Out():
+			t.row(rows, y, bad, s.Address, s.State.String(), notKnown)
+		default:
+			t.row(rows, y, faint, s.Address, s.State.String(), notKnown)
+		}
+	}
+	return a
+}
+
+func whyNoConnection(c model.Connection) string {
+	if c.Ensemble.LacksQuorum() {
+		return "ZooKeeper has no quorum"
+	}
+	return orNone(c.Text)
+}
