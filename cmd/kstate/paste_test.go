@@ -171,3 +171,9 @@ func TestErrorsHaveNoWordsOfGo(t *testing.T) {
 		}
 	}
 }
+
+func TestABundleServesAsATree(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "bundle.zip")
+	kstate(t, "bundle", "--tree", treeFile(t, "52"), "--out", name).check(t, exitOK, "", "written")
+	kstate(t, "topics", "list", "--tree", name).check(t, exitOK, kstate(t, "topics", "list", "--tree", treeFile(t, "52")).out, "")
+}
