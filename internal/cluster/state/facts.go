@@ -33,6 +33,7 @@ const (
 	Requests               // what else a controller finds when it starts: elections, moves, notifications, features
 	OtherZnodes            // the cluster id, the state of a migration, and the like
 	ServerProperties       // see Setting
+	ControllerMemory       // its queues, the progress of deletions, and which brokers are shutting down
 
 	// AllFacts are all that ZooKeeper shows. On a secured cluster only the brokers may read BrokerSettings, so
 	// whatever depends on one of these asks for the Setting.
@@ -48,6 +49,7 @@ const (
 	ReadFailed              // when the tree was exported
 	NotInPaste
 	OwnedByKRaft
+	NotInZooKeeper
 	NotGiven // by the operator
 )
 
@@ -67,6 +69,8 @@ func (l *Lack) Why() string {
 		return model.Printable(l.Path) + " could not be read"
 	case NotInPaste:
 		return "a paste does not show whether the controller and the brokers work"
+	case NotInZooKeeper:
+		return "only the controller knows"
 	case OwnedByKRaft:
 		return "a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"
 	}
@@ -82,6 +86,8 @@ func (l *Lack) Supply() string {
 		return "give --zookeeper"
 	case l.Reason == OwnedByKRaft:
 		return "see kstate migrate status"
+	case l.Reason == NotInZooKeeper:
+		return "see its controller.log"
 	case l.Reason == NotGiven:
 		return "give --properties"
 	case l.Facts == BrokerSettings:

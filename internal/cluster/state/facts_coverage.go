@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Coverage tells which facts of a cluster are not known, at one moment.
+// Coverage tells which facts of a cluster are not known, at one moment. The zero value lacks nothing.
 type Coverage struct {
 	all     []*Lack
 	byTopic map[string][]*Lack // under "", those that concern every topic
@@ -21,6 +21,7 @@ func (s *Cluster) Coverage() Coverage {
 		c.all = append(c.all, l)
 		c.byTopic[topic] = append(c.byTopic[topic], l)
 	}
+	add("", &Lack{Facts: ControllerMemory, Reason: NotInZooKeeper})
 	if s.Pasted() {
 		add("", &Lack{Facts: s.config.Paste.lacks(), Reason: NotInPaste})
 	}
@@ -55,6 +56,9 @@ func (c Coverage) LacksOf(topic string, facts Facts) *Lack {
 
 // Unread is the coverage with only what is lacking because a znode could not be read.
 func (c Coverage) Unread() Coverage {
+	if c.all == nil {
+		return c
+	}
 	other := func(l *Lack) bool { return l.Path == "" }
 	out := Coverage{all: slices.DeleteFunc(slices.Clone(c.all), other), byTopic: maps.Clone(c.byTopic)}
 	out.byTopic[""] = slices.DeleteFunc(slices.Clone(c.byTopic[""]), other)

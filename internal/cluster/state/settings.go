@@ -75,6 +75,9 @@ func (s Settings) Find(name, topic string, broker int32) Setting {
 	return out
 }
 
+// Own is the content of a topic's own settings, or nil.
+func (s Settings) Own(topic string) []byte { return s.readOwn(topic) }
+
 func (s Settings) lackOfOwn(topic string) *Lack {
 	if topic == "" || s.cluster.refused == 0 {
 		return nil

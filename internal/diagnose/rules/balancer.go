@@ -25,19 +25,13 @@ type balancer struct {
 
 func (c *Checker) balancer() balancer {
 	cfg := engine.DefaultConfig(0)
-	if c.memory != nil {
-		cfg = c.memory.Config
-	}
-	b := balancer{on: cfg.AutoRebalance, known: true, percentage: cfg.ImbalancePercentage, seconds: int(cfg.ImbalanceCheckInterval / 1000)}
-	if c.memory != nil {
-		return b
-	}
+	b := balancer{percentage: cfg.ImbalancePercentage, seconds: int(cfg.ImbalanceCheckInterval / 1000)}
 	on, onKnown := c.given().Switch(config.AutoRebalance)
 	b.on = on || !onKnown
 	limitKnown := c.givenNumber(config.ImbalancePercentage, &b.percentage)
 	c.givenNumber(config.ImbalanceInterval, &b.seconds)
 	b.known = c.given().Complete() || onKnown && limitKnown
-	if release := c.release(); b.on && c.view.ReassigningCount() > 0 && !release.Has(model.IBP_3_4_IV0) {
+	if release := c.release(); b.on && !c.status().Self && c.view.ReassigningCount() > 0 && !release.Has(model.IBP_3_4_IV0) {
 		b.paused = release.Lacks(model.IBP_3_4_IV0)
 		b.perhapsPaused = !b.paused
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -102,11 +103,7 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 	w := c.work(id)
 	see := c.lookup(model.BrokerIDPath(id))
 	if b == nil && w.hosts+w.leads == 0 && !see.Exists {
-		if see.Err == "" || c.znodes == nil {
-			return false
-		}
-		e.Undecided, e.State, e.Answer = true, notKnown, fmt.Sprintf("It is not known whether broker %d is up: %s", id, see.Err)
-		return true
+		return false
 	}
 	e.State = string(model.BrokerDead)
 	switch {
@@ -114,9 +111,6 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 		e.State = string(model.BrokerShuttingDown)
 	case b != nil:
 		e.State = string(model.BrokerLive)
-	case see.Err != "" && !see.Exists && c.znodes != nil:
-		e.State, e.Undecided = notKnown, true
-		e.NotKnown = append(e.NotKnown, "whether it is up: "+see.Err)
 	}
 	e.Facts = append(e.Facts, c.registration(id, b))
 	if st := c.status(); st.ID == id {
@@ -142,7 +136,7 @@ func (c *Checker) broker(e *model.Explanation, id int32) bool {
 	if b == nil && w.uncounted.refused {
 		e.NotKnown = append(e.NotKnown, "which partitions are offline without it: "+w.uncounted.String()+" cannot be read")
 	}
-	if c.memory == nil {
+	if !c.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
 		c.unlessAsked(e, "whether it answers, and whether a log directory has failed")
 	}
@@ -162,7 +156,7 @@ func (c *Checker) registration(id int32, b *model.Broker) model.Evidence {
 		}
 	}
 	ev := c.at(model.BrokerIDPath(id), says, fmt.Sprintf("broker %d is not registered", id))
-	if b == nil && c.znodes != nil {
+	if b == nil {
 		if t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id)); ok {
 			ev.Says = t.Short()
 		}
@@ -196,7 +190,7 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: startAgain(id)})
 	}
 	c.addCauses(e, append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
-	if c.znodes != nil { // that cause has the replicas in a failed directory
+	if c.answers().Asked() { // that cause has the replicas in a failed directory
 		onFailedDir := func(tp model.TopicPartition) bool { return c.view.OnOfflineDir(id, tp) }
 		w.offline, w.lagging = slices.DeleteFunc(w.offline, onFailedDir), slices.DeleteFunc(w.lagging, onFailedDir)
 	}
@@ -232,11 +226,8 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 
 // brokerSilent: a broker that does not answer holds up the deletion of its replicas.
 func (c *Checker) brokerSilent(id int32, say func(model.Cause)) {
-	if c.memory == nil {
-		return
-	}
-	for i := range c.memory.Channels {
-		if ch := &c.memory.Channels[i]; ch.Broker == id && ch.Silent(c.memory.Now) > 0 {
+	for i := range c.channels {
+		if ch := &c.channels[i]; ch.Broker == id && ch.Silent(c.now) > 0 {
 			x := c.silence(ch)
 			if topics := c.deletingOn(id); len(topics) > 0 {
 				x.Subject += "; " + deletionWaits(topics)

@@ -11,7 +11,6 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
@@ -30,27 +29,11 @@ const (
 	BrokerNotAnswering        = "broker-not-answering" // for model.SilentAfter or longer
 )
 
-// Memory is what the process of a controller knows.
-type Memory struct {
-	View       *model.View
-	Controller model.ControllerStatus
-	Config     engine.Config
-	Settings   *config.Broker // of the brokers; may be nil
-	Channels   []model.Channel
-	Now        int64                         // ms since 1970
-	Queued     int                           // events not finished, the running one included
-	Peek       func(path string) model.Znode // reads a znode; nil if none can be read
-}
-
 // Checker applies the rules to a cluster: to what its znodes show, or to a controller's memory. It is for
 // one goroutine, and the cluster must not change while it is in use.
 type Checker struct {
-	view   *model.View
-	znodes *state.Cluster // nil if there is a memory
+	input
 	facts  Facts
-	known  state.Coverage
-	memory *Memory
-	peeked map[string]model.Znode
 	minISR *state.MinISR
 
 	// What several rules need is worked out once, when the first one asks.
@@ -88,25 +71,14 @@ type Facts struct {
 	Created         func(path string) int64 // the same for its creation
 }
 
-// OfCluster checks what the znodes show.
-func OfCluster(s *state.Cluster) *Checker {
-	return (&Checker{view: s.View(), znodes: s, known: s.Coverage(), minISR: s.MinISR()}).prepared()
-}
-
 // With adds facts. Call it before anything else.
 func (c *Checker) With(facts Facts) *Checker {
 	c.facts = facts
 	return c
 }
 
-// OfMemory checks a controller's memory.
-func OfMemory(m Memory) *Checker {
-	c := &Checker{view: m.View, memory: &m, peeked: map[string]model.Znode{}}
-	c.minISR = state.NewCluster(state.Config{Settings: m.Settings, Inferred: state.Inferred{Release: c.release()}}).Settings().ReadWith(c.content).MinISR()
-	return c.prepared()
-}
-
 func (c *Checker) prepared() *Checker {
+	c.minISR = c.settings.MinISR()
 	c.kept, c.topics = sync.OnceValue(c.indexZnodes), sync.OnceValue(c.listTopics)
 	c.clusterFindings, c.replication = sync.OnceValue(c.runClusterRules), sync.OnceValue(c.measureReplication)
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
@@ -139,10 +111,10 @@ func (e *UnknownError) Error() string {
 // Explain says what is wrong with a subject. The error is an UnknownError if there
 // is no such subject.
 func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
-	e := &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.memory != nil}
+	e := &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.knows(state.ControllerMemory)}
 	e.Problems = c.FindingsAbout(s)
 	known := true
-	if c.memory != nil && !c.memory.Controller.Self && s.Kind != model.ControllerSubject && s.Kind != model.NoSubject {
+	if c.knows(state.ControllerMemory) && !c.status().Self && s.Kind != model.ControllerSubject && s.Kind != model.NoSubject {
 		e.Undecided, e.State = true, notKnown
 		e.Causes = c.otherController()
 		e.Answer = sentence(e.Causes[0].Subject)
@@ -195,9 +167,6 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 // blind: if kstate may not read the list of brokers or of topics, it saw none, and
 // the answer may be wrong.
 func (c *Checker) blind(e *model.Explanation) {
-	if c.znodes == nil {
-		return
-	}
 	paths := c.znodes.UnreadableRoots()
 	if len(paths) == 0 {
 		return
@@ -248,89 +217,13 @@ func listed[T any](list []T) []T {
 	return list
 }
 
-func (c *Checker) deleteEnabled() bool {
-	if c.memory != nil {
-		return c.memory.Config.DeleteTopicEnable
-	}
-	on, _ := c.znodes.DeletionSwitch()
-	return on
-}
-
-func (c *Checker) status() model.ControllerStatus {
-	if c.memory != nil {
-		return c.memory.Controller
-	}
-	return c.znodes.Controller()
-}
-
-func (c *Checker) protocol() model.InterBrokerProtocol {
-	if c.memory != nil {
-		return c.memory.Config.IBP
-	}
-	if ibp, err := c.znodes.Config().Protocol(); err == nil {
-		return ibp
-	}
-	return model.IBP_3_9_IV0
-}
-
-// unclean tells whether unclean election is allowed for a topic.
-func (c *Checker) unclean(topic string) bool {
-	if c.znodes != nil {
-		return c.znodes.UncleanElectionEnabled(topic)
-	}
-	config, ok := c.peek(model.TopicConfigPath(topic))
-	config.Missing = config.Missing || !ok
-	on, err := engine.UncleanAllowed(c.memory.Config.BrokerConfig, config)
-	return err == nil && on
-}
-
-// settingEvidence says which value of a setting counts for a topic, and where it comes from: the topic,
-// the broker, all brokers, or server.properties.
-func (c *Checker) settingEvidence(topic string, broker int32, key, byDefault string) model.Evidence {
-	if value, path := model.FindSetting(key, topic, broker, c.content); path != "" {
-		return c.at(path, key+"="+value, "")
-	}
-	if c.memory != nil {
-		if v, ok := c.memory.Config.BrokerConfig[key]; ok {
-			return remembers("%s=%s in the controller's settings", key, v)
-		}
-		if key == model.UncleanSetting { // only the controller reads it, and that is kstate
-			return remembers("%s=%s by default", key, byDefault)
-		}
-	}
-	says := key + " is not set here, and kstate cannot see server.properties; taken as " + byDefault
-	if v, known := c.given().Lookup(key); known {
-		says = fmt.Sprintf("%s is not set here; it is %s (from %s)", key, v.Text, v.Source)
-	}
-	return c.at(model.TopicConfigPath(topic), says, says)
-}
-
-// given are the brokers' settings, as far as they are known.
-func (c *Checker) given() *config.Broker {
-	if c.memory != nil {
-		return c.memory.Settings
-	}
-	return c.znodes.Config().Settings
-}
-
-// release is the range of releases that the brokers may run. A controller's memory does not show it.
-func (c *Checker) release() model.Release {
-	if c.memory != nil {
-		return model.Release{}.Since(c.memory.Config.IBP)
-	}
-	return c.znodes.Release()
-}
-
-// predates24 is false for kstate's own controller, whichever protocol it speaks.
-func (c *Checker) predates24() bool { return c.znodes != nil && c.znodes.Predates24() }
-
 func (c *Checker) traits() engine.BrokerTraits { return c.given().Traits(c.release()) }
 
 // topicSettings are a topic's own; don't change them. Several rules ask for them, one after the other, and
 // most topics have the same as the one before.
 func (c *Checker) topicSettings(topic string) map[string]string {
 	if last := &c.lastSettings; last.topic != topic {
-		if data := c.settingsData(topic); !bytes.Equal(data, last.data) {
+		if data := c.settings.Own(topic); !bytes.Equal(data, last.data) {
 			last.data = data
 			last.values, _ = model.DecodeConfig("", data) // ConfigUnparsable reports an error
 		}

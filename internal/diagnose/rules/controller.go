@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -21,7 +22,7 @@ func (c *Checker) controller(e *model.Explanation) {
 	c.laterEpochs(e)
 	c.addCauses(e)
 	c.pendingFacts(e)
-	if see := c.lookup(model.ControllerPath); c.znodes != nil && see.Err != "" && see.Version == nil {
+	if st.Status == model.ControllerUnknown {
 		e.Undecided, e.State = true, notKnown
 		c.controllerUnread(e)
 	}
@@ -39,13 +40,13 @@ func (c *Checker) controller(e *model.Explanation) {
 			e.Answer += butFirstCause(e)
 		}
 	}
-	if c.memory == nil {
+	if !c.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "what the controller remembers, and which events it has queued")
 		return
 	}
-	e.Facts = append(e.Facts, remembers("%s in the queue or running", model.Plural(c.memory.Queued, "event")))
-	for i := range c.memory.Channels {
-		if ch := &c.memory.Channels[i]; ch.Depth > 0 {
+	e.Facts = append(e.Facts, remembers("%s in the queue or running", model.Plural(c.queued, "event")))
+	for i := range c.channels {
+		if ch := &c.channels[i]; ch.Depth > 0 {
 			e.Facts = append(e.Facts, unanswered(ch))
 		}
 	}
@@ -54,18 +55,12 @@ func (c *Checker) controller(e *model.Explanation) {
 // noEpoch: /controller_epoch has no valid number. Then nobody knows what the controller may
 // change.
 func (c *Checker) noEpoch() bool {
-	if c.znodes == nil {
-		return false
-	}
 	_, ok := c.znodes.ZnodeError(model.ControllerEpochPath)
 	return ok
 }
 
 // laterEpochs sums up the partitions that the controller may not change.
 func (c *Checker) laterEpochs(e *model.Explanation) {
-	if c.memory != nil {
-		return
-	}
 	var newer []model.TopicPartition
 	for t := range c.view.Topics() {
 		for n, p := range t.Partitions() {

@@ -14,7 +14,7 @@ const backlog = 10
 // classifyController says why no controller does what has to be done. It is empty if one does, or if
 // that is not known.
 func (c *Checker) classifyController() Kind {
-	if see := c.lookup(model.ControllerPath); c.memory != nil || c.pasted() || see.Err != "" && see.Version == nil {
+	if c.knows(state.ControllerMemory) || !c.knows(state.ControllerID) {
 		return ""
 	}
 	if bad, ok := c.znodes.ZnodeError(model.ControllerEpochPath); ok && !bad.Refused {
@@ -45,7 +45,7 @@ func (c *Checker) classifyController() Kind {
 
 // controllerCauses says the same for the explanation of something that waits for the controller.
 func (c *Checker) controllerCauses() []model.Cause {
-	if c.memory != nil {
+	if c.knows(state.ControllerMemory) {
 		return c.otherController()
 	}
 	if kind := c.controllerTrouble(); kind != "" && c.applies(byKind[kind]) {
@@ -130,9 +130,6 @@ func (c *Checker) down(id int32) string {
 // illegible: a broker is registered, but neither kstate nor Kafka's controller can read how
 // to reach it. Older controllers perhaps can.
 func (c *Checker) illegible(id int32) bool {
-	if c.znodes == nil {
-		return false
-	}
 	t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id))
 	return ok && !t.Refused
 }
@@ -164,7 +161,7 @@ func (c *Checker) controllerEvidence() model.Evidence {
 	st := c.status()
 	ev := c.at(model.ControllerPath, holder(st), "there is no controller")
 	z, ok := c.data(model.ControllerPath)
-	if c.memory == nil || !ok {
+	if !c.knows(state.ControllerMemory) || !ok {
 		return ev
 	}
 	switch id, present, err := model.DecodeController(z.Path, z.Data); {
@@ -178,7 +175,7 @@ func (c *Checker) controllerEvidence() model.Evidence {
 
 // controllerUnread notes that it may not be read who the controller is.
 func (c *Checker) controllerUnread(e *model.Explanation) {
-	if see := c.lookup(model.ControllerPath); c.znodes != nil && see.Err != "" && see.Version == nil {
+	if see := c.lookup(model.ControllerPath); see.Err != "" && see.Version == nil {
 		e.NotKnown = append(e.NotKnown, "whether there is a controller: "+see.Err)
 	}
 }

@@ -111,9 +111,9 @@ func (c *Checker) unansweredDeletions(name string) []model.Cause {
 		}
 	}
 	var out []model.Cause
-	for i := range c.memory.Channels {
-		ch := &c.memory.Channels[i]
-		if n := started[ch.Broker]; n > 0 && ch.Silent(c.memory.Now) > 0 {
+	for i := range c.channels {
+		ch := &c.channels[i]
+		if n := started[ch.Broker]; n > 0 && ch.Silent(c.now) > 0 {
 			x := c.silence(ch)
 			x.Subject += "; it has to delete " + model.Plural(n, "replica")
 			x.Evidence = append(x.Evidence, remembers("%s on broker %d in ReplicaDeletionStarted", model.Plural(n, "replica"), ch.Broker))
@@ -126,7 +126,7 @@ func (c *Checker) unansweredDeletions(name string) []model.Cause {
 // silence is the cause that a broker does not answer.
 func (c *Checker) silence(ch *model.Channel) model.Cause {
 	id := ch.Broker
-	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(c.memory.Now)/1000), Holds: true,
+	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(c.now)/1000), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), c.brokerEvidence(id)},
 		Resumes: hints(c.restart(id).adding(" if it does not answer soon; the controller repeats the request until then"))}
 }
@@ -141,11 +141,11 @@ func unanswered(ch *model.Channel) model.Evidence {
 
 // answeredAll: no request to the broker is waiting, and no answer is being handled.
 func (c *Checker) answeredAll(id int32) bool {
-	if c.memory.Queued > 0 {
+	if c.queued > 0 {
 		return false
 	}
-	for i := range c.memory.Channels {
-		if ch := &c.memory.Channels[i]; ch.Broker == id {
+	for i := range c.channels {
+		if ch := &c.channels[i]; ch.Broker == id {
 			return ch.Connected && ch.Depth == 0
 		}
 	}
@@ -155,7 +155,7 @@ func (c *Checker) answeredAll(id int32) bool {
 // refusedOffline: the deletion has started, but the controller could not take the
 // replicas offline, and so deletes none.
 func (c *Checker) refusedOffline(name string, p *model.Partition) bool {
-	if !c.view.TopicsWithDeletionStarted.Has(name) || c.view.TopicsIneligibleForDeletion.Has(name) || p.Leadership == nil || c.memory.Queued > 0 {
+	if !c.view.TopicsWithDeletionStarted.Has(name) || c.view.TopicsIneligibleForDeletion.Has(name) || p.Leadership == nil || c.queued > 0 {
 		return false
 	}
 	stayed := false

@@ -137,7 +137,7 @@ func (c *Checker) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.
 }
 
 // applies tells whether the facts that concern every topic let a rule run at all.
-func (c *Checker) applies(rule *Rule) bool { return rule.needs()&c.known.Missing("") == 0 }
+func (c *Checker) applies(rule *Rule) bool { return c.knows(rule.needs()) }
 
 // lacks says why one of these facts is not known of a subject. One that has no topic needs them of all topics.
 func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.Lack {
@@ -171,7 +171,7 @@ type topicChecks struct{ ofTopic, ofPartition []int }
 func (c *Checker) topicChecks() (out topicChecks) {
 	for i := range all {
 		rule := &all[i]
-		if rule.Topic != nil && c.znodes != nil && c.applies(rule) { // a controller's memory has no settings and no stray znodes
+		if rule.Topic != nil && c.applies(rule) {
 			out.ofTopic = append(out.ofTopic, i)
 		}
 		if rule.Partition != nil && c.applies(rule) {
@@ -310,7 +310,7 @@ func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 // OfTransitions lists what is wrong with a cluster that is known only from logs. They name only what has
 // changed, so there may be more.
 func OfTransitions(f *model.Frame) *model.Attention {
-	r := &finder{Checker: &Checker{view: f.View}}
+	r := &finder{Checker: &Checker{input: input{view: f.View}}}
 	for r.running = range all {
 		if rule := &all[r.running]; rule.Logged != nil {
 			rule.Logged(r, f)

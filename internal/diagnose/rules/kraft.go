@@ -14,12 +14,12 @@ import (
 
 // dualWrite: a KRaft controller is in charge, and keeps the znodes up to date.
 func (c *Checker) dualWrite() bool {
-	return c.znodes != nil && c.view.KRaft && c.znodes.Config().DualWrite
+	return c.view.KRaft && c.znodes.Config().DualWrite
 }
 
 // underKRaft explains a subject of such a cluster. It returns false if the usual rules apply.
 func (c *Checker) underKRaft(e *model.Explanation) bool {
-	if c.znodes == nil || len(c.znodes.UnreadableRoots()) > 0 || !c.dualWrite() && c.znodes.Outdated() == "" {
+	if len(c.znodes.UnreadableRoots()) > 0 || !c.dualWrite() && c.znodes.Outdated() == "" {
 		return false
 	}
 	s := e.Subject

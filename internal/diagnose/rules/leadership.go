@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -178,7 +179,7 @@ func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, auto balancer)
 	if !row.Live && !row.Unknown {
 		x.BlockedBy = []string{because(row.Broker)}
 	}
-	if c.memory != nil && !auto.on {
+	if c.knows(state.ControllerMemory) && !auto.on {
 		x.Evidence = append(x.Evidence, remembers("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
 	}
 	return x

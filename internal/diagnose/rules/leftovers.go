@@ -14,9 +14,6 @@ import (
 // each harms the other: so every plan here begins with how to tell.
 
 func (c *Checker) leftover(tp model.TopicPartition) state.Leftover {
-	if c.znodes == nil {
-		return state.NoLeftover
-	}
 	return c.znodes.Leftover(tp)
 }
 

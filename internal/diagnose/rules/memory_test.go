@@ -151,13 +151,15 @@ func (b *bench) peek(path string) model.Znode {
 	return model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}
 }
 
-func (b *bench) cluster() *Checker {
+func (b *bench) cluster() *Checker { return OfMemory(b.memory()) }
+
+func (b *bench) memory() Memory {
 	st := model.ControllerStatus{Status: "active", ID: b.engine.ActiveController(), Epoch: b.engine.Epoch(), Self: b.engine.IsActive()}
 	m := Memory{View: b.engine.View(), Controller: st, Config: b.engine.Config(), Peek: b.peek}
 	for _, br := range m.View.Brokers() {
 		m.Channels = append(m.Channels, model.Channel{Broker: br.ID, Connected: true, Depth: len(b.owed)})
 	}
-	return OfMemory(m)
+	return m
 }
 
 func (b *bench) why(kind model.SubjectKind, name string) *model.Explanation {
@@ -437,7 +439,7 @@ func TestPartitionOfAMemory(t *testing.T) {
 func TestMemoryOfNoController(t *testing.T) {
 	b := newBench(t, 1, 2)
 	b.create("t", 1, 2)
-	m := *b.cluster().memory
+	m := b.memory()
 	m.View = model.NewCluster().Freeze()
 	m.Controller = model.ControllerStatus{Status: "active", ID: 1, Epoch: -1}
 	for kind, name := range map[model.SubjectKind]string{model.TopicSubject: "t", model.PartitionSubject: "t-0", model.BrokerSubject: "1", model.LeadershipSubject: ""} {
@@ -463,7 +465,7 @@ func TestMemoryOfAnEarlierEpoch(t *testing.T) {
 		}
 		return ""
 	}
-	nobody := *b.cluster().memory
+	nobody := b.memory()
 	nobody.Controller = model.ControllerStatus{Status: "absent", ID: -1, Epoch: -1}
 	nobody.Peek = func(path string) model.Znode {
 		return model.Znode{Path: path, Data: []byte(`{"version":1,"brokerid":7,"timestamp":"1"}`)}
@@ -477,7 +479,7 @@ func TestMemoryOfAnEarlierEpoch(t *testing.T) {
 		{"two", `{"version":1}`, "cannot be read; in memory controller epoch 1", "cannot be read; in memory broker 1000 is the controller"},
 		{"2", `{`, "controller epoch 2; in memory 1", "cannot be read; in memory broker 1000 is the controller"},
 	} {
-		m := *b.cluster().memory
+		m := b.memory()
 		m.Peek = func(path string) model.Znode {
 			z := b.peek(path)
 			switch path {

@@ -54,7 +54,7 @@ func (c *Checker) partition(e *model.Explanation, tp model.TopicPartition) bool 
 	} else {
 		c.unavailable(e, tp, p)
 	}
-	if c.memory == nil {
+	if !c.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "whether a broker is shutting down: ZooKeeper does not show that")
 		c.unlessAsked(e, "whether its brokers serve it, and whether a replica is on a failed log directory")
 		if p.State == model.NewPartition {
@@ -68,9 +68,11 @@ func (c *Checker) partition(e *model.Explanation, tp model.TopicPartition) bool 
 var rootFirst = []string{state.TopicDeleting, state.StateZnodeUnparsable, state.AssignmentEmpty, state.NewerControllerEpoch, state.ElectableNow, state.NoLiveIsrMember,
 	state.IsrEmpty, state.LiveIsrNotAssigned, state.NoLiveReplica, state.NoStateZnode, state.UncleanElectionDisabled, state.LeaderNone, state.LeaderNotLive}
 
-// why is state.Why, without what only seems so because /controller_epoch can't be read.
+// why is state.Why, without what only seems so because a znode can't be read.
 func (c *Checker) why(tp model.TopicPartition) []string {
-	return slices.DeleteFunc(state.Why(c.view, tp, c.unclean), func(word string) bool { return word == state.NewerControllerEpoch && c.noEpoch() })
+	return slices.DeleteFunc(state.Why(c.view, tp, c.unclean), func(word string) bool {
+		return word == state.NewerControllerEpoch && c.noEpoch() || c.znodes.CannotTell(word, tp.Topic)
+	})
 }
 
 // whyNotOnline is the root cause in a few words.
@@ -118,7 +120,6 @@ func (c *Checker) unavailable(e *model.Explanation, tp model.TopicPartition, p *
 // read and there is no such partition.
 func (c *Checker) unassigned(e *model.Explanation, tp model.TopicPartition) bool {
 	see := c.lookup(model.TopicPath(tp.Topic))
-	state := c.lookup(model.TopicPartitionStatePath(tp))
 	switch why := c.unreadableTopic(tp.Topic); {
 	case why != "" && see.Version == nil:
 		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
@@ -126,10 +127,10 @@ func (c *Checker) unassigned(e *model.Explanation, tp model.TopicPartition) bool
 	case why != "":
 		e.State, e.Availability, e.Leadership = notKnown, notKnown, notKnown
 		c.brokenTopic(e, tp.Topic, why)
-	case see.Err != "" && c.znodes != nil:
+	case see.Err != "":
 		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
 		e.Answer = "It is not known whether " + tp.String() + " exists: " + see.Err
-	case state.Exists && c.znodes != nil:
+	case c.znodes.Lookup(model.TopicPartitionStatePath(tp)).Exists:
 		e.Found, e.State, e.Availability, e.Leadership = true, "orphan", unavailable, noLeader
 		e.Causes = append(e.Causes, c.orphan(tp, model.TopicPartitionStatePath(tp)))
 		e.Answer = tp.String() + " has a znode, but no broker serves it: " + e.Causes[0].Subject
@@ -167,7 +168,7 @@ func (c *Checker) candidates(tp model.TopicPartition, p *model.Partition) []mode
 		v := model.ReplicaVerdict{Broker: x.Broker, Live: c.view.IsLive(x.Broker), InISR: x.InISR && p.Leadership != nil, Clean: x.Electable(), Unclean: x.Online && !inSync,
 			Leader: p.Leader() == x.Broker, Adding: slices.Contains(p.Assignment.Adding, x.Broker),
 			Removing: slices.Contains(p.Assignment.Removing, x.Broker), Observer: p.IsObserver(x.Broker), State: r.State.String()}
-		if c.memory != nil {
+		if c.knows(state.ControllerMemory) {
 			v.ShuttingDown, v.OfflineDir = new(x.ShuttingDown), new(x.OfflineDir)
 		} else if !v.Live {
 			v.ShuttingDown = new(false) // it has gone
@@ -199,7 +200,7 @@ func (c *Checker) stateEvidence(tp model.TopicPartition) model.Evidence {
 		says += ", recovering from an unclean election"
 	}
 	ev := c.at(path, says, "in memory "+says)
-	if c.memory != nil && ev.Version != nil && *ev.Version != l.PartitionEpoch {
+	if ev.Version != nil && *ev.Version != l.PartitionEpoch {
 		ev.Says = fmt.Sprintf("changed since the controller read version %d: %s", l.PartitionEpoch, says)
 	}
 	return ev
@@ -219,7 +220,7 @@ func (c *Checker) assignmentEvidence(tp model.TopicPartition, p *model.Partition
 func (c *Checker) epochEvidence() model.Evidence {
 	ev := c.at(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "it counts as 0")
 	z, ok := c.data(model.ControllerEpochPath)
-	if c.memory == nil || !ok {
+	if !c.knows(state.ControllerMemory) || !ok {
 		return ev
 	}
 	switch epoch, err := model.DecodeControllerEpoch(z.Path, z.Data); {
@@ -322,7 +323,7 @@ func (c *Checker) whyNotCreated(tp model.TopicPartition) string {
 
 // missedState tells that a controller tries to create a state znode which is there.
 func (c *Checker) missedState(tp model.TopicPartition) bool {
-	return c.memory != nil && c.elected(tp, model.OfflineStrategy) != nil && c.lookup(model.TopicPartitionStatePath(tp)).Exists
+	return c.knows(state.ControllerMemory) && c.elected(tp, model.OfflineStrategy) != nil && c.lookup(model.TopicPartitionStatePath(tp)).Exists
 }
 
 func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
@@ -368,9 +369,6 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
 	}
-	if c.znodes == nil {
-		return
-	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {
 		x.Subject = fmt.Sprintf("the controller may not write its state: only %s may", strings.Join(writers, ", "))
@@ -407,7 +405,7 @@ func (c *Checker) failingElection() (model.TopicPartition, error) {
 }
 
 func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition) {
-	from := c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting, "false")
+	from := c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting)
 	x.Subject = "its other replicas are not in sync, and unclean election is off"
 	x.Evidence = append(x.Evidence, from)
 }

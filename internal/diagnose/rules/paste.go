@@ -41,7 +41,7 @@ var pasteRules = []Rule{{
 	},
 }}
 
-func (c *Checker) pasted() bool { return c.znodes != nil && c.znodes.Pasted() }
+func (c *Checker) pasted() bool { return c.znodes.Pasted() }
 
 // suspects are the brokers that are not known to be up, and that a partition misses.
 func (c *Checker) suspects() []int32 {

@@ -216,10 +216,8 @@ func (c *Checker) znodeEvidence(path string) model.Evidence {
 	case model.PartitionStateZnode:
 		return c.stateEvidence(ref.TopicPartition())
 	}
-	if c.znodes != nil {
-		if bad, ok := c.znodes.ZnodeError(path); ok {
-			says = bad.Short()
-		}
+	if bad, ok := c.znodes.ZnodeError(path); ok {
+		says = bad.Short()
 	}
 	return c.at(path, says, "there is no such znode")
 }

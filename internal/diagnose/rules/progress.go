@@ -12,7 +12,7 @@ import (
 // told the size of their logs.
 func (c *Checker) Progress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
 	p := c.view.Partition(tp)
-	if c.znodes == nil || p == nil || !p.IsOnline() || len(followers) == 0 {
+	if p == nil || !p.IsOnline() || len(followers) == 0 {
 		return nil
 	}
 	leader, known := c.sizedLog(p.Leader(), tp)

@@ -76,7 +76,7 @@ func (c *Checker) concludeReplica(e *model.Explanation, r model.Replica, p *mode
 	default:
 		e.Answer += "online and in sync"
 	}
-	if c.memory == nil {
+	if !c.knows(state.ControllerMemory) {
 		c.unlessAsked(e, "how far it is behind its leader, and whether it is on a failed log directory")
 	} else {
 		e.NotKnown = append(e.NotKnown, "how far it is behind its leader: only the leader knows")
@@ -90,10 +90,6 @@ func (c *Checker) replicaOffline(e *model.Explanation, r model.Replica) {
 		return
 	}
 	e.Causes = append(e.Causes, c.offline(what, id))
-	if see := c.lookup(model.BrokerIDPath(id)); what == BrokerNotRegistered && c.znodes != nil && see.Err != "" && !see.Exists {
-		e.Undecided = true
-		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether broker %d is up: %s", id, see.Err))
-	}
 }
 
 // outage is the word for why a replica is offline; empty if it is online.

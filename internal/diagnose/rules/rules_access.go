@@ -73,7 +73,7 @@ var accessRules = []Rule{
 
 // isEmpty finds znodes without a cluster.
 func (c *Checker) isEmpty() bool {
-	return c.znodes != nil && len(c.view.Brokers()) == 0 && len(c.topics()) == 0
+	return len(c.view.Brokers()) == 0 && c.view.TopicCount == 0 && len(c.topics()) == 0
 }
 
 // adviseLogin says how to get an answer, if there is none for lack of permission.

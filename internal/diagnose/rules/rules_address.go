@@ -105,9 +105,6 @@ func (c *Checker) seemsReached(id int32) bool {
 
 // interBrokerListener may be a guess.
 func (c *Checker) interBrokerListener() string {
-	if c.memory != nil {
-		return c.memory.Config.InterBrokerListener
-	}
 	return c.znodes.Config().Listener()
 }
 

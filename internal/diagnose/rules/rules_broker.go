@@ -280,11 +280,7 @@ func (c *Checker) firstOffline(tp model.TopicPartition, ids []int32) string {
 // Unregistered lists the ids that have replicas and no znode below /brokers/ids. A broker in KRaft mode
 // may be up all the same.
 func (c *Checker) Unregistered() []int32 {
-	registered := c.view.IsLiveOrShuttingDown
-	if c.znodes != nil {
-		registered = c.znodes.IsRegistered
-	}
-	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return registered(id) || c.illegible(id) })
+	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return c.znodes.IsRegistered(id) || c.illegible(id) })
 }
 
 // downBrokers have replicas, and no registration.

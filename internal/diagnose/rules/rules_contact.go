@@ -113,17 +113,11 @@ var contactRules = []Rule{
 
 // answers is what the brokers have said. A controller's memory has nothing of it.
 func (c *Checker) answers() state.BrokerAnswers {
-	if c.znodes == nil {
-		return state.BrokerAnswers{}
-	}
 	return c.znodes.BrokerAnswers()
 }
 
 // answer is state.Cluster.Answer.
 func (c *Checker) answer(id int32) *state.BrokerAnswer {
-	if c.znodes == nil {
-		return nil
-	}
 	return c.znodes.Answer(id)
 }
 
@@ -182,17 +176,11 @@ func (c *Checker) outOfAction(id int32) Kind {
 
 // mayLead is state.Cluster.MayLead.
 func (c *Checker) mayLead(id int32) state.Fitness {
-	if c.znodes == nil {
-		return state.Fitness{}
-	}
 	return c.znodes.MayLead(id)
 }
 
 // objection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
 func (c *Checker) objection(tp model.TopicPartition, id int32) string {
-	if c.znodes == nil {
-		return ""
-	}
 	return c.znodes.ReplicaMayLead(tp, id).Objection()
 }
 

@@ -28,9 +28,6 @@ var deletionACLRules = []Rule{
 
 // markerAccess says what the brokers may not do below /admin/delete_topics; empty if they may do all.
 func (c *Checker) markerAccess() (text string, sure bool) {
-	if c.znodes == nil {
-		return "", false
-	}
 	m := c.znodes.MarkerAccess()
 	switch {
 	case m.NoCreate && m.NoDelete:

@@ -51,7 +51,7 @@ var migrationRules = []Rule{
 		Means: "after rolling back a migration, the controller can't change some partitions (KAFKA-20488; a warning before that)",
 		Cluster: func(r *finder) {
 			switch f := ofZnode(model.MigrationPath); {
-			case r.znodes == nil || !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes):
+			case !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes):
 			case r.dualWrite():
 				r.add(f, "if you roll the migration back by deleting znodes, the controller can't change some partitions (KAFKA-20488)").Severity = model.SeverityWarning
 			case !r.view.KRaft: // else the migration may be finalized, and then it does not matter

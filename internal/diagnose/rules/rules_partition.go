@@ -92,7 +92,7 @@ var partitionRules = []Rule{
 		},
 		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 			x.Subject, x.Holds = "the next election loses records"+c.loss(tp, p), true
-			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting, "false")}
+			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting)}
 		}),
 		Remedies: []Proposer{startBrokers, each(func(c *Checker, f *model.Finding) []Plan {
 			plan := c.disableUnclean([]string{partitionOf(f).Topic})
@@ -125,7 +125,7 @@ var partitionRules = []Rule{
 		},
 		Since: func(c *Checker, f *model.Finding) []string {
 			tp := partitionOf(f)
-			_, setting := model.FindSetting(config.MinISR, tp.Topic, c.view.Partition(tp).Leader(), c.content)
+			setting := c.settings.Find(config.MinISR, tp.Topic, c.view.Partition(tp).Leader()).Path
 			if setting == "" {
 				return nil // server.properties may have changed at any time
 			}
@@ -134,7 +134,7 @@ var partitionRules = []Rule{
 		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 			inSync := len(p.ISR())
 			x.Subject = fmt.Sprintf("producers with acks=all are refused: it has %s in sync and needs %d", model.Plural(inSync, "replica"), c.minISR.Effective(tp.Topic, p))
-			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR, "1")}
+			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}
 			x.BlockedBy, _ = c.whyBehind(tp, p)
 		}),
 		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {

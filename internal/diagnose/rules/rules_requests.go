@@ -215,7 +215,7 @@ func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
 	x.Evidence = []model.Evidence{c.at(f.Path, "a request for a preferred election", "")}
 	list, _, _ := c.requestedElection()
 	for _, tp := range list {
-		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(c.view.IsQueued(tp.Topic) && c.znodes == nil) {
+		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(c.view.IsQueued(tp.Topic) && c.knows(state.ControllerMemory)) {
 			x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
 			x.Holds, x.Evidence = true, append(x.Evidence, c.stateEvidence(tp))
 			return

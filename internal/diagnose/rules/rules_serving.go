@@ -42,9 +42,6 @@ var servingRules = []Rule{
 		Means: "asked: the znodes of a partition disagree with all brokers, the controller among them. Usually somebody has edited them",
 		Many:  "partitions are not served as their znodes say",
 		Cluster: func(r *finder) {
-			if r.znodes == nil {
-				return
-			}
 			for _, told := range r.znodes.Disputes() {
 				tp := told.TopicPartition()
 				f := ofPartition(tp)

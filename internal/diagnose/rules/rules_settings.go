@@ -145,9 +145,6 @@ var settingRules = []Rule{
 
 // findOrphanedSettings lists the topics that have settings, and do not exist.
 func (c *Checker) findOrphanedSettings() (topics []string) {
-	if c.znodes == nil {
-		return nil
-	}
 	for topic := range c.znodes.SettingsWithoutTopic() {
 		if see := c.lookup(model.TopicPath(topic)); !see.Exists && see.Err == "" {
 			topics = append(topics, topic)

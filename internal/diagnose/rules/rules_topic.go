@@ -111,9 +111,6 @@ var topicRules = []Rule{
 		Kind: TopicIDDuplicate, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "topics have the same id", Many: "topic ids belong to several topics",
 		Cluster: func(r *finder) {
-			if r.znodes == nil {
-				return
-			}
 			for _, names := range r.znodes.SharedIDs() {
 				r.add(model.Finding{Topics: names}, "these topics have the same id: %s", strings.Join(names, ", "))
 			}
@@ -196,7 +193,7 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 func (c *Checker) TopicsWithoutID() (names []string, others bool) {
 	for t := range c.view.Topics() {
 		switch {
-		case c.znodes == nil || t.Unreadable != "":
+		case t.Unreadable != "":
 		case t.ID.IsZero():
 			names = append(names, t.Name)
 		default:

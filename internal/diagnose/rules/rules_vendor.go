@@ -52,9 +52,6 @@ func (c *Checker) raiseFlag() Plan {
 
 // flaggedOff tells whether LinkedIn's znode switches deletions off. kstate's own controller ignores it.
 func (c *Checker) flaggedOff() bool {
-	if c.znodes == nil {
-		return false
-	}
 	on, name := c.znodes.DeletionSwitch()
 	return !on && name == model.TopicDeletionFlagPath
 }

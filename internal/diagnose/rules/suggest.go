@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"kstate/internal/spell"
 	"kstate/model"
 )
@@ -43,16 +45,12 @@ func partitionsOf(t *model.Topic) []string {
 	return []string{model.TP(t.Name, first).String() + " to " + model.TP(t.Name, last).String()}
 }
 
+// topicNames include those that have only a request to delete them.
 func (c *Checker) topicNames() []string {
-	var names []string
-	if c.znodes != nil {
-		for t := range c.znodes.Topics() {
-			names = append(names, t.Name)
-		}
-		return names
-	}
+	names := c.view.TopicsToBeDeleted.Slice()
 	for t := range c.view.Topics() {
 		names = append(names, t.Name)
 	}
-	return names
+	slices.Sort(names)
+	return slices.Compact(names)
 }

@@ -25,7 +25,7 @@ func (c *Checker) topic(e *model.Explanation, name string) bool {
 	marker := c.lookup(model.DeleteTopicPath(name))
 	exists := c.lookup(model.TopicPath(name))
 	known := exists.Exists || c.view.KnowsTopic(name)
-	queued := c.memory != nil && c.view.IsQueued(name)
+	queued := c.knows(state.ControllerMemory) && c.view.IsQueued(name)
 	if !known && !marker.Exists && !queued {
 		if exists.Err == "" && marker.Err == "" {
 			if model.IsInternalTopic(name) {
@@ -54,7 +54,7 @@ func (c *Checker) topic(e *model.Explanation, name string) bool {
 // markerEvidence is the request to delete a topic, or that there is none.
 func (c *Checker) markerEvidence(name string) model.Evidence {
 	missing := "nobody asked to delete the topic"
-	if c.memory != nil && c.view.IsQueued(name) {
+	if c.view.IsQueued(name) {
 		missing = "the request is gone, but the controller still deletes the topic"
 	}
 	return c.at(model.DeleteTopicPath(name), "the request to delete the topic", missing)
@@ -108,7 +108,7 @@ func (c *Checker) notDeleting(e *model.Explanation, name string) {
 	case t != nil && t.PartitionCount() > 0:
 		e.Answer += ", and each partition has a leader"
 	}
-	if c.memory != nil && c.view.TopicsIneligibleForDeletion.Has(name) {
+	if c.view.TopicsIneligibleForDeletion.Has(name) {
 		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
 			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: hints(moveController())})
 	}
@@ -134,10 +134,8 @@ func (c *Checker) unreadableTopic(name string) string {
 
 // unreadable is what is wrong with a znode, without its path. why is what the view says of it.
 func (c *Checker) unreadable(path, why string) string {
-	if c.znodes != nil {
-		if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
-			return bad.Short()
-		}
+	if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
+		return bad.Short()
 	}
 	return model.Printable(why)
 }
@@ -161,9 +159,6 @@ func (c *Checker) unparsable(name, why string) model.Cause {
 }
 
 func (c *Checker) hasMalformedID(topic string) bool {
-	if c.znodes == nil {
-		return false
-	}
 	bad, _ := c.znodes.ZnodeError(model.TopicPath(topic))
 	return bad.Field == "topic_id"
 }
@@ -217,7 +212,7 @@ func (c *Checker) deletion(e *model.Explanation, name string) {
 		e.Causes = append(e.Causes, c.absentReplicas(name)...)
 		e.Causes = append(e.Causes, c.unreachableReplicas(name)...)
 		e.Causes = append(e.Causes, c.moves(name)...)
-		if c.memory != nil {
+		if c.knows(state.ControllerMemory) {
 			e.Causes = append(e.Causes, c.failedReplicas(name)...)
 			e.Causes = append(e.Causes, c.leftoverMark(name, e.Causes)...)
 			e.Causes = append(e.Causes, c.stalled(name)...)
@@ -257,7 +252,7 @@ func (c *Checker) concludeDeletion(e *model.Explanation, name string) {
 		e.Answer = "Deletion of " + name + " is stuck: " + e.Causes[first].Subject
 	case e.State == deletionRunning:
 		e.Answer = "Deletion of " + name + " is running: some brokers have not answered yet"
-	case c.memory != nil:
+	case c.knows(state.ControllerMemory):
 		e.Answer = "Deletion of " + name + " is queued, and nothing blocks it"
 	default:
 		e.Answer = "Deletion of " + name + " is requested, and nothing in ZooKeeper blocks it. If it takes more than a few seconds, see kstate why controller"
@@ -269,7 +264,7 @@ func (c *Checker) deletionState(e *model.Explanation, name string) string {
 	switch t := c.view.Topic(name); {
 	case !c.deleteEnabled():
 		return deletionRefused
-	case c.memory != nil && t != nil && t.ReplicaCounts[model.ReplicaDeletionStarted] > 0 && !silent:
+	case t != nil && t.ReplicaCounts[model.ReplicaDeletionStarted] > 0 && !silent:
 		return deletionRunning
 	case e.Found:
 		return deletionWaiting
@@ -319,7 +314,7 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 
 // replicaStates is what the controller remembers of replicas on a broker.
 func (c *Checker) replicaStates(name string, id int32, list []int32) []model.Evidence {
-	if c.memory == nil {
+	if !c.knows(state.ControllerMemory) {
 		return nil
 	}
 	var out []model.Evidence
@@ -341,7 +336,7 @@ func (c *Checker) moves(name string) []model.Cause {
 		tp := model.TP(name, n)
 		a := p.Assignment
 		x := model.Cause{What: string(model.ReassignmentInProgress), Subject: tp.String() + " is being reassigned",
-			Holds:     c.memory == nil || c.view.IneligibleReason(name) == model.ReassignmentInProgress,
+			Holds:     !c.knows(state.ControllerMemory) || c.view.IneligibleReason(name) == model.ReassignmentInProgress,
 			BlockedBy: []string{"reassignment:" + tp.String()},
 			Evidence:  []model.Evidence{c.at(model.TopicPath(name), fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
 		if !x.Holds {

@@ -8,35 +8,8 @@ import (
 	"kstate/model"
 )
 
-// peek reads a znode, at most once.
-func (c *Checker) peek(path string) (model.Znode, bool) {
-	if c.memory == nil || c.memory.Peek == nil {
-		return model.Znode{}, false
-	}
-	z, ok := c.peeked[path]
-	if !ok {
-		z = c.memory.Peek(path)
-		c.peeked[path] = z
-	}
-	return z, true
-}
-
 // lookup tells whether a znode exists, and its version.
-func (c *Checker) lookup(path string) state.ZnodeInfo {
-	if c.znodes != nil {
-		return c.znodes.Lookup(path)
-	}
-	z, ok := c.peek(path)
-	switch {
-	case !ok:
-		return state.ZnodeInfo{Err: "it was not read"}
-	case z.Err != "":
-		return state.ZnodeInfo{Err: z.Err}
-	case z.Missing:
-		return state.ZnodeInfo{}
-	}
-	return state.ZnodeInfo{Exists: true, Version: &z.Stat.Version}
-}
+func (c *Checker) lookup(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
 
 // at is the znode at path as evidence: what it says, or what it means that it is
 // missing.
@@ -60,40 +33,39 @@ func remembers(format string, args ...any) model.Evidence {
 	return model.Evidence{Says: fmt.Sprintf(format, args...)}
 }
 
+// settingEvidence says which value of a setting counts for a topic, and where it comes from.
+func (c *Checker) settingEvidence(topic string, broker int32, key string) model.Evidence {
+	s := c.settings.Find(key, topic, broker)
+	says := fmt.Sprintf("%s is not set here; it is %s (from %s)", key, s.Value, s.Source)
+	switch {
+	case s.Path != "":
+		return c.at(s.Path, key+"="+s.Value, "")
+	case s.Lack != nil && s.Lack.Path != "":
+		says = fmt.Sprintf("%s is not set here, and kstate cannot see %s; taken as %s", key, s.Lack.Path, s.Value)
+	case s.Lack != nil:
+		says = key + " is not set here, and kstate cannot see server.properties; taken as " + s.Value
+	}
+	return c.at(model.TopicConfigPath(topic), says, says)
+}
+
 // data is a znode with its content; false if it is missing or cannot be read.
 func (c *Checker) data(path string) (model.Znode, bool) {
-	if c.znodes != nil {
-		z, ok := c.znodes.Znode(path)
-		return z, ok && z.Err == ""
-	}
-	z, ok := c.peek(path)
-	return z, ok && !z.Missing && z.Err == ""
+	z, ok := c.reader.Znode(path)
+	return z, ok && z.Err == ""
 }
 
 // children counts the znodes directly below a path; -1 if that is not known.
 func (c *Checker) children(path string) int {
-	if see := c.lookup(path); see.Err != "" {
+	if c.lookup(path).Err != "" {
 		return -1
 	}
-	if c.znodes != nil {
-		return len(c.kept().below[path])
-	}
-	z, _ := c.peek(path)
-	return int(z.Stat.NumChildren)
+	return c.reader.childCount(path)
 }
 
 // content is the data of a znode, or nil.
 func (c *Checker) content(path string) []byte {
 	z, _ := c.data(path)
 	return z.Data
-}
-
-// settingsData is content for the settings of a topic.
-func (c *Checker) settingsData(topic string) []byte {
-	if c.znodes != nil {
-		return c.znodes.SettingsData(topic)
-	}
-	return c.content(model.TopicConfigPath(topic))
 }
 
 // keptZnodes are the znodes that are not those of topics, their settings or partitions, sorted by path. A controller's memory
@@ -106,9 +78,6 @@ type keptZnodes struct {
 
 func (c *Checker) indexZnodes() *keptZnodes {
 	k := &keptZnodes{byKind: map[model.ZnodeKind][]*model.Znode{}, below: map[string][]*model.Znode{}}
-	if c.znodes == nil {
-		return k
-	}
 	for _, z := range c.znodes.Znodes() {
 		kind, parent := model.ParsePath(z.Path).Kind, model.ParentPath(z.Path)
 		k.byKind[kind], k.below[parent] = append(k.byKind[kind], z), append(k.below[parent], z)
@@ -132,8 +101,5 @@ func (c *Checker) undecodable(kind model.ZnodeKind) (out []state.ZnodeError) {
 // listTopics lists the topics by name, also those that have only a request to delete them. A
 // controller's memory has none.
 func (c *Checker) listTopics() []state.TopicStatus {
-	if c.znodes == nil {
-		return nil
-	}
 	return slices.AppendSeq(make([]state.TopicStatus, 0, c.view.TopicCount), c.znodes.Topics())
 }
