@@ -20,6 +20,10 @@ func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Ta
 	if err != nil || !t.Starts {
 		return t, err
 	}
+	concern := Concern(Everything)
+	if len(steps) == 0 {
+		f, concern = t.undecidedTopics(f), InTopics(nil)
+	}
 	now := state.Decode(ctx, f)
 	if now.Health().Offline == 0 && len(steps) == 0 {
 		return t, nil // there is no election
@@ -28,7 +32,7 @@ func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Ta
 		t.Assumed = append(t.Assumed, "nothing is set in "+model.FirstOf(paths, maxNamed, ", ")+", which could not be read")
 	}
 	for _, alt := range state.Alternatives(f, now) {
-		other, err := takeOverAndDo(ctx, alt.Snapshot, steps)
+		other, err := takeOverAndDo(ctx, withoutBystanders(concern, alt.Snapshot, alt.Cluster), steps)
 		if err != nil {
 			return nil, err
 		}
@@ -58,6 +62,24 @@ func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change)
 		t.Steps = append(t.Steps, after)
 	}
 	return t, nil
+}
+
+// undecidedTopics are those in which a setting may change the outcome: a partition has stayed offline, or the
+// settings could not be read.
+func (t *Takeover) undecidedTopics(f *state.Snapshot) *state.Snapshot {
+	topics := map[string]bool{}
+	for _, path := range refusedBelow(f.Znodes.Find("/")) {
+		if state.FactsAt(path)&state.TopicSettings != 0 {
+			return f
+		}
+	}
+	for name, p := range t.Partitions {
+		if p.State == model.OfflinePartition.String() {
+			tp, _ := model.ParseTopicPartition(name)
+			topics[tp.Topic] = true
+		}
+	}
+	return f.OnlyTopics(func(topic string) bool { return topics[topic] })
 }
 
 // lastPartitions are those that the controller has remembered last.
