@@ -151,17 +151,7 @@ func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
 }
 
 // healthyWithout is a tree file of a healthy cluster, in which one znode may not be read.
-func healthyWithout(t *testing.T, path string) string {
-	t.Helper()
-	f := labtest.LoadTree(t, treeFile(t, "52"))
-	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return strings.HasPrefix(z.Path+"/", f.Chroot+path+"/") })
-	f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + path, Error: "NoAuth"})
-	var tree strings.Builder
-	if err := state.Write(&tree, f); err != nil {
-		t.Fatal(err)
-	}
-	return tree.String()
-}
+func healthyWithout(t *testing.T, path string) string { return reportWithout(t, "52", path) }
 
 func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
 	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), "/config", model.ConfigTopicsPath,

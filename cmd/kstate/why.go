@@ -21,7 +21,7 @@ const defaultCauses = 40
 
 const whyDetail = `Each cause comes with its evidence (path, version and content of the znode) and with the way to fix it. What kstate audit finds about the subject is among the causes, and with --json also in "problems". kstate does not guess: it says what ZooKeeper cannot show.
 
-Exit codes: 0 nothing is blocked or unavailable, although there may be problems (kstate check judges those); 1 there is no such name; 2 something is blocked or unavailable, or audit finds an error in the topic, the broker or the controller itself; 3 the evidence could not be read.`
+Exit codes: 0 nothing is blocked or unavailable, although there may be warnings (kstate check judges those); 1 there is no such name; 2 something is blocked or unavailable, or audit finds an error in the subject, or in a partition of the topic; 3 nothing was found, but evidence could not be read.`
 
 // whyCommand explains one subject.
 func whyCommand() *cobra.Command {

@@ -86,6 +86,15 @@ func (c Coverage) Paths(facts Facts) (paths []string) {
 	return paths
 }
 
+// NotRead is Paths as one line for a list of what is not known, or nil.
+func (c Coverage) NotRead(facts Facts) []string {
+	const named = 5
+	if paths := c.Paths(facts); paths != nil {
+		return []string{"what is in " + model.Printable(model.FirstOf(paths, named, ", ")) + ", which could not be read"}
+	}
+	return nil
+}
+
 func firstLack(list []*Lack, facts Facts) *Lack {
 	for _, l := range list {
 		if l.Facts&facts != 0 {

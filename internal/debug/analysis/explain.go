@@ -68,13 +68,10 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 	switch {
 	case errors.Is(s.Err, ErrNoZnodes):
 		return model.NoExplanation(subject, "Not known: "+s.Err.Error()+". The log (v) has what the controller wrote about it.")
+	case !f.Mode.Beside() && s.Err != nil:
+		e, err = rules.OfMemory(memory(f, s)).Explain(subject)
 	case !f.Mode.Beside():
-		if e, err = rules.OfMemory(memory(f, s)).Explain(subject); err != nil {
-			break
-		}
-		if s.Err == nil {
-			a.monitor.Complete(e, try)
-		}
+		e, err = a.monitor.ExplainBy(rules.OfMemory(memory(f, s)), subject, try)
 	case s.Err != nil:
 		return model.NoExplanation(subject, "Not known: "+s.Err.Error()+".")
 	default:

@@ -71,23 +71,18 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	return m.attention(true)
 }
 
-// Explain explains a subject by the znodes of the last Look. With try, it has the remedies too.
+// Explain explains a subject by the znodes of the last Look. With try, it gets the remedies too.
 func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, error) {
-	e, err := m.audit.checker.Explain(subject)
-	if err == nil {
-		m.Complete(e, try)
-	}
-	return e, err
+	return m.ExplainBy(m.audit.checker, subject, try)
 }
 
-// Complete gives an explanation, also one from a controller's memory, the problems that the last Look
-// has found with its subject. With try, it gets their remedies too.
-func (m *Monitor) Complete(e *model.Explanation, try bool) {
-	checker := m.audit.checker
-	checker.AddProblems(e, rules.Join(checker.FindingsAbout(e.Subject), rules.About(m.ofFrame, e.Subject)))
-	if try {
+// ExplainBy is Explain with the state that another checker has, such as a controller's memory.
+func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (*model.Explanation, error) {
+	e, err := c.ExplainWith(subject, m.audit.checker, m.ofFrame)
+	if err == nil && try {
 		m.audit.addRemediesTo(e, m.ofFrame)
 	}
+	return e, err
 }
 
 // Jump says that the next look is at another time, so that nothing is carried over from the last one.

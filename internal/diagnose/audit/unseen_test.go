@@ -31,7 +31,7 @@ func TestAnAnswerThatNeedsPermissionSaysHowToLogIn(t *testing.T) {
 		{name: "replica", change: refuse(state), why: "replica t-0@1", says: login},
 		{name: "broker", change: refuse("/brokers/ids"), why: "broker 2", says: login},
 		{name: "controller", change: refuse("/controller"), why: "controller", says: login},
-		{name: "not needed", change: refuse(state), why: "broker 2", never: login},
+		{name: "not needed", change: refuse(state), why: "partition u-0", never: login},
 	})
 }
 

@@ -22,11 +22,8 @@ type Verdict struct {
 // Verdict judges the findings of at least this severity. doubts are those of the source, such as a ZooKeeper
 // without a quorum.
 func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
-	v := Verdict{NotKnown: a.Cluster.NotKnown()}
 	known := a.Cluster.Coverage()
-	if paths := known.Paths(state.AllFacts | state.BrokerSettings); paths != nil {
-		v.NotKnown = append(v.NotKnown, "what is in "+model.FirstOf(paths, rules.FewLines, ", ")+", which kstate may not read")
-	}
+	v := Verdict{NotKnown: append(a.Cluster.NotKnown(), known.NotRead(state.AllFacts|state.BrokerSettings)...)}
 	if lack := known.Lacks(healthNeeds); lack != nil {
 		v.Doubt = lack.Error()
 	} else if len(doubts) > 0 {

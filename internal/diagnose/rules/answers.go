@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -9,44 +8,48 @@ import (
 )
 
 // unlessAsked notes that only the brokers know something, if they were not asked.
-func (c *Checker) unlessAsked(e *model.Explanation, what string) {
-	if !c.answers().Asked() {
+func (e *explainer) unlessAsked(what string) {
+	if !e.answers().Asked() {
 		e.NotKnown = append(e.NotKnown, what+": "+state.NotAsked)
 	}
 }
 
-// addAnswers adds to an explanation what the brokers have said about its subject, and corrects a verdict that
-// ZooKeeper alone gets wrong.
-func (c *Checker) addAnswers(e *model.Explanation) {
-	if !c.answers().Asked() {
-		return
+// testimony is what the brokers add to the conclusion.
+type testimony struct {
+	instead opening  // replaces that of the state, if they contradict it
+	remark  string   // follows the opening
+	faults  []string // the causes that only they show, in words
+}
+
+// fromBrokers collects what the brokers have said about the subject.
+func (e *explainer) fromBrokers() (t testimony) {
+	if !e.answers().Asked() {
+		return t
 	}
 	switch s := e.Subject; s.Kind {
 	case model.PartitionSubject:
 		tp := model.TP(s.Topic, s.Partition)
-		c.addLogFacts(e, tp, c.view.Assignment(tp).Replicas...)
-		c.correctAvailability(e, tp)
+		e.addLogFacts(tp, e.view.Assignment(tp).Replicas...)
+		t.instead = e.unserved(tp)
 	case model.ReplicaSubject:
-		c.addReplicaAnswers(e, model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker})
+		e.addReplicaAnswers(&t, model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker})
 	case model.TopicSubject:
-		c.addTopicAnswers(e, s.Topic)
+		e.addTopicAnswers(&t, s.Topic)
 	case model.BrokerSubject:
-		c.addBrokerFacts(e, s.Broker)
+		e.addBrokerFacts(s.Broker)
 	case model.ControllerSubject:
-		if x, out := c.outOfActionCause(c.status().ID); out {
-			addToAnswer(e, x)
+		if x, out := e.outOfActionCause(e.status().ID); out {
+			e.addFault(&t, x)
 		}
 	}
-	e.NotKnown = append(e.NotKnown, c.answers().NotKnown()...)
+	e.NotKnown = append(e.NotKnown, e.answers().NotKnown()...)
+	return t
 }
 
-// addToAnswer adds a cause that only the brokers show.
-func addToAnswer(e *model.Explanation, x model.Cause) {
-	lead := ", but "
-	if len(e.Causes) > 0 { // the answer ends in the first of them
-		lead = ". Besides, "
-	}
-	e.Found, e.Causes, e.Answer = true, append(e.Causes, x), e.Answer+lead+x.Subject
+// addFault adds a cause that only the brokers show.
+func (e *explainer) addFault(t *testimony, x model.Cause) {
+	e.Causes = append(e.Causes, x)
+	t.faults = append(t.faults, x.Subject)
 }
 
 // outOfActionCause is the cause that a broker is up, and of no use.
@@ -59,66 +62,66 @@ func (c *Checker) outOfActionCause(id int32) (x model.Cause, out bool) {
 	return c.causeOf(&list[slices.IndexFunc(list, func(f model.Finding) bool { return *f.Broker == id })]), true
 }
 
-func (c *Checker) addLogFacts(e *model.Explanation, tp model.TopicPartition, ids ...int32) {
+func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 	for _, id := range model.Distinct(ids) {
-		if log, found := c.answers().Log(id, tp); found && c.answer(id) != nil {
-			e.Facts = append(e.Facts, says(id, "its log of %s: %s", tp, c.describeLog(id, log)))
+		if log, found := e.answers().Log(id, tp); found && e.answer(id) != nil {
+			e.Facts = append(e.Facts, says(id, "its log of %s: %s", tp, e.describeLog(id, log)))
 		}
 	}
 }
 
-// correctAvailability: a partition is not available if its leader refuses it, or answers nobody.
-func (c *Checker) correctAvailability(e *model.Explanation, tp model.TopicPartition) {
+// unserved is the opening for a partition whose leader refuses it, or answers nobody. It is zero for others.
+func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 	if e.Availability != available {
-		return
+		return o
 	}
-	leader := c.view.Partition(tp).Leader()
-	x, out := c.outOfActionCause(leader)
+	leader := e.view.Partition(tp).Leader()
+	x, out := e.outOfActionCause(leader)
 	if out {
 		e.Causes = append(e.Causes, x)
 	}
-	e.Found = e.Found || First(e.Problems, HighWatermarkStuck) != nil
 	i := slices.IndexFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == LeaderNotServing })
-	if i < 0 && out && c.outOfAction(leader) != BrokerMetadataStale {
+	if i < 0 && out && e.outOfAction(leader) != BrokerMetadataStale {
 		i = len(e.Causes) - 1
 	}
 	if i >= 0 {
 		first := e.Causes[i]
 		e.Causes = slices.Insert(slices.Delete(e.Causes, i, i+1), 0, first)
-		e.Found, e.Availability, e.Answer = true, unavailable, fmt.Sprintf("%s has a leader in ZooKeeper, but %s", tp, first.Subject)
+		e.Availability = unavailable
+		o = unwell("%s has a leader in ZooKeeper, but %s", tp, first.Subject)
 	}
+	return o
 }
 
-func (c *Checker) addReplicaAnswers(e *model.Explanation, r model.Replica) {
-	p := c.view.Partition(r.TopicPartition)
+func (e *explainer) addReplicaAnswers(t *testimony, r model.Replica) {
+	p := e.view.Partition(r.TopicPartition)
 	if p == nil || p.Assignment == nil {
 		return
 	}
-	c.addLogFacts(e, r.TopicPartition, r.Broker, p.Leader())
-	if !slices.Contains(c.catchingUp(r.TopicPartition, p), r.Broker) { // otherwise the answer has its hindrance
-		if x, out := c.outOfActionCause(r.Broker); out {
-			e.Found, e.Causes, e.Answer = true, append(e.Causes, x), e.Answer+"; "+x.Subject
+	e.addLogFacts(r.TopicPartition, r.Broker, p.Leader())
+	if !slices.Contains(e.catchingUp(r.TopicPartition, p), r.Broker) { // otherwise the answer has its hindrance
+		if x, out := e.outOfActionCause(r.Broker); out {
+			e.addFault(t, x)
 		}
 		return
 	}
-	if progress := c.Progress(r.TopicPartition, []int32{r.Broker}); progress != nil {
-		e.Answer += " (" + progress.String() + ")"
+	if progress := e.Progress(r.TopicPartition, []int32{r.Broker}); progress != nil {
+		t.remark = " (" + progress.String() + ")"
 	}
 }
 
 // addTopicAnswers says of a topic that is being deleted, or gone, which of its logs are still on which disk.
-func (c *Checker) addTopicAnswers(e *model.Explanation, topic string) {
-	e.Found = e.Found || First(e.Problems, LeaderNotServing, HighWatermarkStuck) != nil
-	if c.view.KnowsTopic(topic) && !c.view.IsQueued(topic) {
-		c.addLeadersOutOfAction(e, topic)
+func (e *explainer) addTopicAnswers(t *testimony, topic string) {
+	if e.view.KnowsTopic(topic) && !e.view.IsQueued(topic) {
+		e.addLeadersOutOfAction(t, topic)
 		return
 	}
-	for _, id := range c.answers().IDs() {
-		if c.answer(id) == nil || !c.answers().Knows(id, state.AboutLogs) {
+	for _, id := range e.answers().IDs() {
+		if e.answer(id) == nil || !e.answers().Knows(id, state.AboutLogs) {
 			continue
 		}
 		byDir, bytes := map[string][]string{}, map[string]int64{}
-		for _, log := range c.logsOnDisk(topic) {
+		for _, log := range e.logsOnDisk(topic) {
 			if log.Broker == id {
 				byDir[log.Dir], bytes[log.Dir] = append(byDir[log.Dir], log.Partition), bytes[log.Dir]+log.Bytes
 			}
@@ -133,22 +136,22 @@ func (c *Checker) addTopicAnswers(e *model.Explanation, topic string) {
 }
 
 // addLeadersOutOfAction: a topic is not well if one of its leaders answers nobody.
-func (c *Checker) addLeadersOutOfAction(e *model.Explanation, topic string) {
+func (e *explainer) addLeadersOutOfAction(t *testimony, topic string) {
 	var leaders []int32
-	for _, p := range c.view.Topic(topic).Partitions() {
+	for _, p := range e.view.Topic(topic).Partitions() {
 		if p.IsOnline() && !slices.Contains(leaders, p.Leader()) {
 			leaders = append(leaders, p.Leader())
 		}
 	}
 	for _, id := range leaders {
-		if x, out := c.outOfActionCause(id); out && c.outOfAction(id) != BrokerMetadataStale {
-			addToAnswer(e, x)
+		if x, out := e.outOfActionCause(id); out && e.outOfAction(id) != BrokerMetadataStale {
+			e.addFault(t, x)
 		}
 	}
 }
 
-func (c *Checker) addBrokerFacts(e *model.Explanation, id int32) {
-	b := c.answer(id)
+func (e *explainer) addBrokerFacts(id int32) {
+	b := e.answer(id)
 	if b == nil || b.Contact != state.Answered {
 		return
 	}

@@ -96,51 +96,53 @@ func (c *Checker) deletingOn(id int32) []string {
 	return out
 }
 
-// broker explains what is wrong with a broker, and what waits for it; false if it is
-// neither registered nor has replicas.
-func (c *Checker) broker(e *model.Explanation, id int32) bool {
-	b := c.view.Broker(id)
-	w := c.work(id)
-	see := c.lookup(model.BrokerIDPath(id))
+// broker explains what is wrong with a broker, and what waits for it.
+func (e *explainer) broker(id int32) opening {
+	b := e.view.Broker(id)
+	w := e.work(id)
+	see := e.lookup(model.BrokerIDPath(id))
 	if b == nil && w.hosts+w.leads == 0 && !see.Exists {
-		return false
+		if lack := e.known.Lacks(state.Assignments); lack != nil {
+			return e.unread(lack) // it may be down, and have replicas
+		}
+		return noSuchSubject
 	}
 	e.State = string(model.BrokerDead)
 	switch {
-	case b != nil && !c.view.IsLive(id):
+	case b != nil && !e.view.IsLive(id):
 		e.State = string(model.BrokerShuttingDown)
 	case b != nil:
 		e.State = string(model.BrokerLive)
 	}
-	e.Facts = append(e.Facts, c.registration(id, b))
-	if st := c.status(); st.ID == id {
-		e.Facts = append(e.Facts, c.controllerEvidence())
+	e.Facts = append(e.Facts, e.registration(id, b))
+	if st := e.status(); st.ID == id {
+		e.Facts = append(e.Facts, e.controllerEvidence())
 	}
-	c.brokerCauses(e, id, b, &w)
-	e.Found = !e.Undecided && slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
-	e.Answer = fmt.Sprintf("Broker %d has %s, leads %d and is in sync for %d", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
-	if w.observes > 0 {
-		e.Answer += fmt.Sprintf("; it is an observer of %d", w.observes)
-	}
-	e.Answer += w.uncounted.remark()
-	switch {
-	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
-		e.Answer = sentence(e.Causes[0].Subject)
-	case w.hosts+w.leads == 0 && len(e.Causes) == 0:
-		e.Answer = fmt.Sprintf("Broker %d is up and has no replicas", id) + w.uncounted.remark()
-	case w.hosts+w.leads == 0 && !e.Found:
-		e.Answer = fmt.Sprintf("Broker %d is up, but %s", id, e.Causes[0].Subject)
-	case len(e.Causes) > 0:
-		e.Answer += ", but " + e.Causes[0].Subject
-	}
+	e.brokerCauses(id, b, &w)
 	if b == nil && w.uncounted.refused {
 		e.NotKnown = append(e.NotKnown, "which partitions are offline without it: "+w.uncounted.String()+" cannot be read")
 	}
-	if !c.knows(state.ControllerMemory) {
+	if !e.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
-		c.unlessAsked(e, "whether it answers, and whether a log directory has failed")
+		e.unlessAsked("whether it answers, and whether a log directory has failed")
 	}
-	return true
+	return e.brokerOpening(id, &w)
+}
+
+func (e *explainer) brokerOpening(id int32, w *work) opening {
+	switch idle := w.hosts+w.leads == 0; {
+	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
+		return unwell("%s", sentence(e.Causes[0].Subject))
+	case idle && len(e.Causes) == 0 && !w.uncounted.refused:
+		return well("Broker %d is up and has no replicas%s", id, w.uncounted.remark())
+	case idle && !e.held():
+		return well("Broker %d is up", id)
+	}
+	words := fmt.Sprintf("Broker %d has %s, leads %d and is in sync for %d", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+	if w.observes > 0 {
+		words += fmt.Sprintf("; it is an observer of %d", w.observes)
+	}
+	return e.byCauses(words + w.uncounted.remark()).then(but)
 }
 
 func (c *Checker) registration(id int32, b *model.Broker) model.Evidence {
@@ -164,13 +166,13 @@ func (c *Checker) registration(id int32, b *model.Broker) model.Evidence {
 	return ev
 }
 
-func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, w *work) {
-	own := c.registration(id, b)
+func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
+	own := e.registration(id, b)
 	block := []string{because(id)}
 	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
 	var fix, catchUp []model.Advice // a broker that is down, or has a failed directory, has a finding with remedies
-	if b != nil && c.view.OnOfflineDirs(id) == 0 {
-		fix, catchUp = hints(c.restart(id)), hints(waitFor(id))
+	if b != nil && e.view.OnOfflineDirs(id) == 0 {
+		fix, catchUp = hints(e.restart(id)), hints(waitFor(id))
 	}
 	elsewhere := hints(byHand("reassign its partitions to other brokers").when("if it is gone for good").asRetreat())
 	switch {
@@ -180,32 +182,32 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 		elsewhere = nil
 	}
 	switch {
-	case b == nil && c.lookup(model.BrokerIDPath(id)).Exists:
-		c.addCauses(e, BrokerZnodeUnparsable)
+	case b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
+		e.addCauses(BrokerZnodeUnparsable)
 	case b == nil:
 		say(model.Cause{What: BrokerNotRegistered, Subject: fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica")), Holds: true, BlockedBy: block,
 			Evidence: []model.Evidence{own}, Resumes: elsewhere})
-	case !c.view.IsLive(id):
+	case !e.view.IsLive(id):
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
 			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: startAgain(id)})
 	}
-	c.addCauses(e, append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
-	if c.answers().Asked() { // that cause has the replicas in a failed directory
-		onFailedDir := func(tp model.TopicPartition) bool { return c.view.OnOfflineDir(id, tp) }
+	e.addCauses(append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
+	if e.answers().Asked() { // that cause has the replicas in a failed directory
+		onFailedDir := func(tp model.TopicPartition) bool { return e.view.OnOfflineDir(id, tp) }
 		w.offline, w.lagging = slices.DeleteFunc(w.offline, onFailedDir), slices.DeleteFunc(w.lagging, onFailedDir)
 	}
-	c.addCauses(e, AddressNotRoutable, NoFollowerInSync, BrokerInNoISR)
-	c.brokerSilent(id, say)
+	e.addCauses(AddressNotRoutable, NoFollowerInSync, BrokerInNoISR)
+	e.brokerSilent(id, say)
 	if n := len(w.waiting); n > 0 {
 		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: fix}
 		for _, t := range w.waiting[:min(n, numbersShown)] {
-			x.Evidence = append(x.Evidence, c.markerEvidence(t))
+			x.Evidence = append(x.Evidence, e.markerEvidence(t))
 		}
 		say(x)
 	}
 	if n := len(w.offline); n > 0 {
 		x := model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("it could lead %s: %s", model.Plural(n, "offline partition"), model.FirstOf(w.offline, numbersShown, ", ")), Holds: true, BlockedBy: block,
-			Evidence: c.someStates(w.offline), Resumes: fix}
+			Evidence: e.someStates(w.offline), Resumes: fix}
 		if b != nil {
 			x.Resumes = seePartition(w.offline[0])
 		}
@@ -213,15 +215,15 @@ func (c *Checker) brokerCauses(e *model.Explanation, id int32, b *model.Broker, 
 	}
 	if n := len(w.moves); n > 0 {
 		say(model.Cause{What: string(ReassignmentInProgress), Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), model.FirstOf(w.moves, numbersShown, ", ")), Holds: b == nil,
-			Evidence: c.someStates(w.moves), Resumes: catchUp})
+			Evidence: e.someStates(w.moves), Resumes: catchUp})
 	}
 	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
 		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
-			Evidence: c.someStates(w.lagging)}
-		c.blameHindrance(&x, id, w.lagging)
+			Evidence: e.someStates(w.lagging)}
+		e.blameHindrance(&x, id, w.lagging)
 		say(x)
 	}
-	c.addCauses(e)
+	e.addCauses()
 }
 
 // brokerSilent: a broker that does not answer holds up the deletion of its replicas.

@@ -3,7 +3,6 @@ package rules
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -91,130 +90,6 @@ func (c *Checker) prepared() *Checker {
 	c.stateless, c.starts = sync.OnceValue(c.findStateless), sync.OnceValue(c.proposeStarts)
 	c.leaderlessPartitions, c.bootstrap = sync.OnceValue(c.findLeaderless), sync.OnceValue(c.findBootstrap)
 	return c
-}
-
-// UnknownError says that there is no such subject. Near lists names that exist and
-// may be meant.
-type UnknownError struct {
-	Subject model.Subject
-	Near    []string
-}
-
-func (e *UnknownError) Error() string {
-	text := fmt.Sprintf("there is no %s %s", e.Subject.Kind, model.Printable(e.Subject.Name()))
-	if len(e.Near) > 0 {
-		text += "; try " + model.Printable(strings.Join(e.Near, ", "))
-	}
-	return text
-}
-
-// Explain says what is wrong with a subject. The error is an UnknownError if there
-// is no such subject.
-func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
-	e := &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.knows(state.ControllerMemory)}
-	e.Problems = c.FindingsAbout(s)
-	known := true
-	if c.knows(state.ControllerMemory) && !c.status().Self && s.Kind != model.ControllerSubject && s.Kind != model.NoSubject {
-		e.Undecided, e.State = true, notKnown
-		e.Causes = c.otherController()
-		e.Answer = sentence(e.Causes[0].Subject)
-		complete(e)
-		return e, nil
-	}
-	if c.pasted() {
-		c.ofPaste(e)
-		complete(e)
-		return e, nil
-	}
-	if c.underKRaft(e) {
-		c.nameProblems(e)
-		complete(e)
-		return e, nil
-	}
-	switch s.Kind {
-	case model.TopicSubject:
-		known = c.topic(e, s.Topic)
-	case model.PartitionSubject:
-		known = c.partition(e, model.TP(s.Topic, s.Partition))
-	case model.ReplicaSubject:
-		known = c.replica(e, model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker})
-	case model.BrokerSubject:
-		known = c.broker(e, s.Broker)
-	case model.LeadershipSubject:
-		c.leadership(e)
-	case model.ControllerSubject:
-		c.controller(e)
-	default:
-		return nil, fmt.Errorf("no subject to explain")
-	}
-	switch {
-	case known:
-	case len(e.Problems) == 0:
-		return nil, &UnknownError{s, c.near(s)}
-	default: // something is left of it, or names it
-		e.Found, e.State = true, notKnown
-		e.Answer = fmt.Sprintf("There is no %s %s", s.Kind, model.Printable(s.Name()))
-	}
-	c.nameProblems(e)
-	c.addAnswers(e)
-	c.warnOfLastController(e)
-	c.blind(e)
-	c.adviseLogin(e)
-	complete(e)
-	return e, nil
-}
-
-// blind: if kstate may not read the list of brokers or of topics, it saw none, and
-// the answer may be wrong.
-func (c *Checker) blind(e *model.Explanation) {
-	paths := c.znodes.UnreadableRoots()
-	if len(paths) == 0 {
-		return
-	}
-	e.Found, e.Undecided = false, true
-	e.Answer = "kstate may not read " + strings.Join(paths, ", ") + ", so this may be wrong: " + e.Answer
-	if e.Availability != "" {
-		e.Availability, e.Leadership = notKnown, notKnown
-	}
-	for _, path := range paths {
-		see := c.znodes.Lookup(path)
-		e.NotKnown = append(e.NotKnown, "what is below "+path+": "+see.Err)
-	}
-}
-
-// complete sorts the causes, collects what blocks the subject, and replaces nil by
-// empty lists.
-func complete(e *model.Explanation) {
-	slices.SortStableFunc(e.Causes, func(a, b model.Cause) int { return order(a.Holds) - order(b.Holds) })
-	for i := range e.Causes {
-		x := &e.Causes[i]
-		x.BlockedBy, x.Evidence, x.Resumes = listed(x.BlockedBy), listed(x.Evidence), listed(x.Resumes)
-		if !x.Holds {
-			continue
-		}
-		for _, b := range x.BlockedBy {
-			if !slices.Contains(e.BlockedBy, b) {
-				e.BlockedBy = append(e.BlockedBy, b)
-			}
-		}
-	}
-	e.Problems = listed(e.Problems)
-	e.Why, e.IneligibleReasons, e.BlockedBy = listed(e.Why), listed(e.IneligibleReasons), listed(e.BlockedBy)
-	e.Causes, e.Facts, e.Replicas, e.Balance, e.NotKnown = listed(e.Causes), listed(e.Facts), listed(e.Replicas), listed(e.Balance), listed(e.NotKnown)
-}
-
-func order(holds bool) int {
-	if holds {
-		return 0
-	}
-	return 1
-}
-
-func listed[T any](list []T) []T {
-	if list == nil {
-		return []T{}
-	}
-	return list
 }
 
 func (c *Checker) traits() engine.BrokerTraits { return c.given().Traits(c.release()) }

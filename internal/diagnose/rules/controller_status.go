@@ -172,10 +172,3 @@ func (c *Checker) controllerEvidence() model.Evidence {
 	}
 	return ev
 }
-
-// controllerUnread notes that it may not be read who the controller is.
-func (c *Checker) controllerUnread(e *model.Explanation) {
-	if see := c.lookup(model.ControllerPath); see.Err != "" && see.Version == nil {
-		e.NotKnown = append(e.NotKnown, "whether there is a controller: "+see.Err)
-	}
-}

@@ -184,8 +184,8 @@ func replicaStatesText(p *model.Partition) string {
 // startFacts shows the three conditions under which the controller starts the
 // deletion, and what it tries again.
 // Kafka: TopicDeletionManager.isTopicEligibleForDeletion, resumeDeletions.
-func (c *Checker) startFacts(e *model.Explanation, name string) {
-	v := c.view
+func (e *explainer) startFacts(name string) {
+	v := e.view
 	if !v.TopicsToBeDeleted.Has(name) {
 		return
 	}
@@ -215,8 +215,8 @@ func (c *Checker) startFacts(e *model.Explanation, name string) {
 }
 
 // memoryFacts are the controller's deletion sets and the states of the replicas.
-func (c *Checker) memoryFacts(e *model.Explanation, name string) {
-	v := c.view
+func (e *explainer) memoryFacts(name string) {
+	v := e.view
 	for _, set := range []struct {
 		which model.DeletionSet
 		has   bool
@@ -241,5 +241,5 @@ func (c *Checker) memoryFacts(e *model.Explanation, name string) {
 	if text != "" {
 		e.Facts = append(e.Facts, remembers("replicas: %s", text[2:]))
 	}
-	c.startFacts(e, name)
+	e.startFacts(name)
 }

@@ -17,67 +17,56 @@ func (c *Checker) dualWrite() bool {
 	return c.view.KRaft && c.znodes.Config().DualWrite
 }
 
-// underKRaft explains a subject of such a cluster. It returns false if the usual rules apply.
-func (c *Checker) underKRaft(e *model.Explanation) bool {
-	if len(c.znodes.UnreadableRoots()) > 0 || !c.dualWrite() && c.znodes.Outdated() == "" {
-		return false
+// underKRaft explains a subject of such a cluster. It returns noSuchSubject if the usual rules apply.
+func (e *explainer) underKRaft() opening {
+	if !e.dualWrite() && e.znodes.Outdated() == "" {
+		return noSuchSubject
 	}
 	s := e.Subject
 	tp := model.TP(s.Topic, s.Partition)
-	p := c.view.Partition(tp)
+	p := e.view.Partition(tp)
 	assigned := p != nil && p.Assignment != nil && p.Unreadable == ""
 	switch {
 	case s.Kind == model.PartitionSubject && assigned:
-		c.partitionByState(e, tp, p)
+		return e.partitionByState(tp, p)
 	case s.Kind == model.ReplicaSubject && assigned && slices.Contains(p.Assignment.Replicas, s.Broker):
-		c.replicaByState(e, tp, p)
-	case s.Kind == model.BrokerSubject && (c.view.Hosts(s.Broker)+c.view.Leads(s.Broker) > 0 || c.view.Broker(s.Broker) != nil):
-		c.brokerOfKRaft(e, s.Broker)
-	case s.Kind == model.TopicSubject && c.view.KnowsTopic(s.Topic) && !c.lookup(model.DeleteTopicPath(s.Topic)).Exists && !c.dualWrite():
+		return e.replicaByState(tp, p)
+	case s.Kind == model.BrokerSubject && (e.view.Hosts(s.Broker)+e.view.Leads(s.Broker) > 0 || e.view.Broker(s.Broker) != nil):
+		return e.brokerOfKRaft(s.Broker)
+	case s.Kind == model.TopicSubject && e.view.KnowsTopic(s.Topic) && !e.lookup(model.DeleteTopicPath(s.Topic)).Exists && !e.dualWrite():
 		e.State = NotDeleting
-		c.topicFact(e, s.Topic)
-		c.outdated(e, "how "+s.Topic+" is")
-	case s.Kind == model.LeadershipSubject && !c.dualWrite():
+		e.topicFact(s.Topic)
+		return e.outdated("how " + s.Topic + " is")
+	case s.Kind == model.LeadershipSubject && !e.dualWrite():
 		e.State = notKnown
-		c.outdated(e, "who leads")
-	default:
-		return false
+		return e.outdated("who leads")
 	}
-	e.Facts = append(e.Facts, c.controllerEvidence())
-	return true
+	return noSuchSubject
 }
 
 // outdated: the znodes may be old, so they answer nothing.
-func (c *Checker) outdated(e *model.Explanation, what string) {
-	e.Undecided = true
-	e.Answer = "It is not known " + what + ": " + c.znodes.Outdated()
+func (e *explainer) outdated(what string) opening {
+	return undecided("It is not known %s: %s", what, e.znodes.Outdated())
 }
 
 // partitionByState explains a partition by its state alone, also for a paste.
-func (c *Checker) partitionByState(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
+func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition) opening {
 	e.State = state.PartitionStateName(p)
-	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p))
-	switch e.Availability, e.Leadership = c.verdict(p); {
-	case c.dualWrite(), c.pasted():
+	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
+	switch e.Availability, e.Leadership = e.verdict(p); {
+	case e.dualWrite(), e.pasted():
 	case p.State == model.OnlinePartition:
-		e.Undecided = true
-		e.Answer = fmt.Sprintf("%s seems to be online: broker %d is up, and was its last leader. But %s", tp, p.Leader(), c.znodes.Outdated())
-		return
+		return undecided("%s seems to be online: broker %d is up, and was its last leader. But %s", tp, p.Leader(), e.znodes.Outdated())
 	default:
 		e.Availability, e.Leadership = notKnown, notKnown
-		c.outdated(e, "whether "+tp.String()+" is online")
-		return
+		return e.outdated("whether " + tp.String() + " is online")
 	}
 	if p.State != model.OnlinePartition {
-		x := c.leaderless(tp, p)
-		e.Found, e.Why, e.Causes = true, c.why(tp), append(e.Causes, x)
-		e.Answer = tp.String() + " is offline: " + x.Subject
-		return
+		x := e.leaderless(tp, p)
+		e.Why, e.Causes = e.why(tp), append(e.Causes, x)
+		return unwell("%s is offline: %s", tp, x.Subject)
 	}
-	e.Answer = fmt.Sprintf("%s is online, led by broker %d", tp, p.Leader())
-	if c.addCauses(e); len(e.Causes) > 0 {
-		e.Answer += ", but " + e.Causes[0].Subject
-	}
+	return well("%s is online, led by broker %d", tp, p.Leader())
 }
 
 // adviseUnderKRaft stands in for Rule.Remedies, which are for a controller in ZooKeeper.
@@ -103,51 +92,52 @@ func (c *Checker) leaderless(tp model.TopicPartition, p *model.Partition) model.
 }
 
 // replicaByState does the same for a replica.
-func (c *Checker) replicaByState(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
+func (e *explainer) replicaByState(tp model.TopicPartition, p *model.Partition) opening {
 	id := e.Subject.Broker
 	r, _ := p.Replica(id)
 	if e.State = r.State.String(); r.State == model.NoReplicaState {
 		e.State = notKnown
 	}
-	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p))
+	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
 	name := fmt.Sprintf("the replica of %s on broker %d", tp, id)
 	switch {
-	case !c.dualWrite() && !c.pasted():
-		c.outdated(e, "how "+name+" is")
+	case !e.dualWrite() && !e.pasted():
+		return e.outdated("how " + name + " is")
 	case p.State != model.OnlinePartition:
-		x := c.leaderless(tp, p)
+		x := e.leaderless(tp, p)
 		x.Resumes = seePartition(tp)
-		e.Found, e.Causes, e.Answer = true, append(e.Causes, x), sentence(name)+" cannot be used: "+x.Subject
+		e.Causes = append(e.Causes, x)
+		return unwell("%s cannot be used: %s", sentence(name), x.Subject)
 	case p.Leader() == id:
-		e.Answer = sentence(name) + " is online and leads"
+		return well("%s is online and leads", sentence(name))
 	case slices.Contains(p.Leadership.ISR, id):
-		e.Answer = sentence(name) + " is online and in sync"
+		return well("%s is online and in sync", sentence(name))
 	case p.IsObserver(id):
-		e.Answer = sentence(name) + " is an observer, and need not be in sync"
+		return well("%s is an observer, and need not be in sync", sentence(name))
 	default:
-		x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)},
+		x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{e.stateEvidence(tp)},
 			Resumes: advise(fmt.Sprintf("start broker %d if it is down, or wait until it has caught up", id))}
-		e.Found, e.Causes, e.Answer = true, append(e.Causes, x), sentence(name)+" is not in sync: "+x.Subject
+		e.Causes = append(e.Causes, x)
+		return unwell("%s is not in sync: %s", sentence(name), x.Subject)
 	}
 }
 
-func (c *Checker) brokerOfKRaft(e *model.Explanation, id int32) {
-	st := c.view.BrokerStatus(id)
+func (e *explainer) brokerOfKRaft(id int32) opening {
+	st := e.view.BrokerStatus(id)
 	e.State = string(st.State)
-	w := c.work(id)
-	registered := c.lookup(model.BrokerIDPath(id)).Exists
+	w := e.work(id)
+	registered := e.lookup(model.BrokerIDPath(id)).Exists
 	serves := fmt.Sprintf("It has %s, leads %d and is in sync for %d", model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
 	switch {
-	case !c.dualWrite() && registered:
-		c.outdated(e, fmt.Sprintf("what broker %d does, although it is up", id))
-	case !c.dualWrite():
-		c.outdated(e, fmt.Sprintf("whether broker %d is up", id))
+	case !e.dualWrite() && registered:
+		return e.outdated(fmt.Sprintf("what broker %d does, although it is up", id))
+	case !e.dualWrite():
+		return e.outdated(fmt.Sprintf("whether broker %d is up", id))
 	case st.State == model.BrokerUnknown:
-		e.Undecided = true
-		e.Answer = fmt.Sprintf("It is not known whether broker %d is up: it is in sync for no partition that has a leader, and brokers in KRaft mode are not registered in ZooKeeper", id)
+		return undecided("It is not known whether broker %d is up: it is in sync for no partition that has a leader, and brokers in KRaft mode are not registered in ZooKeeper", id)
 	case registered:
-		e.Answer = fmt.Sprintf("Broker %d is up, still in ZooKeeper mode. %s", id, serves)
+		return well("Broker %d is up, still in ZooKeeper mode. %s", id, serves)
 	default:
-		e.Answer = fmt.Sprintf("Broker %d is up, in KRaft mode. %s", id, serves)
+		return well("Broker %d is up, in KRaft mode. %s", id, serves)
 	}
 }

@@ -18,8 +18,8 @@ type balance struct {
 
 // leadership explains how leaders are spread over the brokers, and what automatic
 // balancing would do at its next check.
-func (c *Checker) leadership(e *model.Explanation) {
-	auto := c.balancer()
+func (e *explainer) leadership() opening {
+	auto := e.balancer()
 	e.BalancingOff = !auto.on
 	if !auto.known && auto.on {
 		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether automatic balancing is on, and its limit (taken as %d%%): see auto.leader.rebalance.enable and leader.imbalance.per.broker.percentage in the brokers' server.properties", auto.percentage))
@@ -29,12 +29,12 @@ func (c *Checker) leadership(e *model.Explanation) {
 	var unassigned []model.TopicPartition
 	var left uncounted
 	queued, total := 0, 0
-	for t := range c.view.Topics() {
-		if c.view.IsQueued(t.Name) && c.deleteEnabled() {
+	for t := range e.view.Topics() {
+		if e.view.IsQueued(t.Name) && e.deleteEnabled() {
 			queued++
 			continue
 		}
-		left.addTopic(c, t)
+		left.addTopic(e.Checker, t)
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
 			if l := p.Leader(); l >= 0 {
@@ -60,16 +60,16 @@ func (c *Checker) leadership(e *model.Explanation) {
 			}
 		}
 	}
-	for _, b := range c.view.Brokers() {
+	for _, b := range e.view.Brokers() {
 		if preferring[b.ID] == nil {
 			preferring[b.ID] = &balance{}
 		}
 	}
 	electable := false
 	for _, id := range slices.Sorted(maps.Keys(preferring)) {
-		row := c.balanceOf(id, preferring[id], leads[id], auto.percentage)
-		if row.Acts {
-			e.Causes = append(e.Causes, c.imbalance(&row, preferring[id], auto))
+		row := e.balanceOf(id, preferring[id], leads[id], auto.percentage)
+		if row.Acts && e.known.Unread().Lacks(state.States|state.Deletions) == nil { // a share of some partitions says nothing
+			e.Causes = append(e.Causes, e.imbalance(&row, preferring[id], auto))
 		}
 		if electable = electable || len(row.Elects) > 0; auto.paused {
 			row.Elects = []string{}
@@ -77,20 +77,20 @@ func (c *Checker) leadership(e *model.Explanation) {
 		e.Balance = append(e.Balance, row)
 	}
 	if electable && (auto.paused || auto.perhapsPaused) {
-		e.Causes = append(e.Causes, c.pausedBalancer(auto))
+		e.Causes = append(e.Causes, e.pausedBalancer(auto))
 	}
 	if len(unassigned) > 0 {
 		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing does nothing, because it fails at partitions without replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
-			Evidence: []model.Evidence{c.at(model.TopicPath(unassigned[0].Topic), fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
+			Evidence: []model.Evidence{e.at(model.TopicPath(unassigned[0].Topic), fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
 			Resumes:  seePartition(unassigned[0])})
 	}
-	e.Causes = append(e.Causes, c.controllerCauses()...)
-	c.controllerUnread(e)
-	skew := c.skewCause()
-	c.concludeLeadership(e, total, queued, &left, skew)
+	e.Causes = append(e.Causes, e.controllerCauses()...)
+	skew := e.skewCause()
+	o := e.leadershipOpening(total, queued, &left, skew)
 	if skew != nil {
 		e.Causes = append(e.Causes, *skew)
 	}
+	return o
 }
 
 // lopsided tells that the table would contradict "balanced", although the difference is too small for a finding.
@@ -104,45 +104,43 @@ func lopsided(brokers []model.BrokerBalance) bool {
 	return most > 2*least+1
 }
 
-func (c *Checker) concludeLeadership(e *model.Explanation, total, queued int, left *uncounted, skew *model.Cause) {
+func (e *explainer) leadershipOpening(total, queued int, left *uncounted, skew *model.Cause) opening {
 	e.State = "balanced"
-	elsewhere, acts := 0, false
+	elsewhere, acts := 0, len(e.Causes) > 0 && e.Causes[0].What == LeaderImbalance
 	for i := range e.Balance {
 		elsewhere += e.Balance[i].Elsewhere
-		acts = acts || e.Balance[i].Acts
 	}
 	if acts {
 		e.State = "imbalanced"
 	} else if skew != nil {
 		e.State = "uneven"
 	}
-	e.Found = slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
-	e.Answer = fmt.Sprintf("%d of %s would prefer another leader", elsewhere, model.Plural(total, "partition"))
+	words := fmt.Sprintf("%d of %s would prefer another leader", elsewhere, model.Plural(total, "partition"))
 	switch {
-	case left.refused && !e.Found:
-		e.Undecided, e.State = true, notKnown
-		e.Answer = "It is not known how leaders are spread: " + left.String() + " cannot be read"
-		return
-	case elsewhere == 0 && skew != nil && !e.Found:
-		e.Answer = sentence(skew.Subject)
+	case left.refused && !e.held():
+		e.State = notKnown
+		return undecided("It is not known how leaders are spread: %s cannot be read", left)
+	case elsewhere == 0 && skew != nil && !e.held():
+		words = sentence(skew.Subject)
 	case elsewhere == 0 && (skew != nil || lopsided(e.Balance)):
-		e.Answer = "Every partition is led by its preferred replica"
+		words = "Every partition is led by its preferred replica"
 	case elsewhere == 0:
-		e.Answer = "Leaders are balanced"
+		words = "Leaders are balanced"
 	}
 	if queued > 0 {
-		e.Answer += fmt.Sprintf(", not counting %s to be deleted", model.Plural(queued, "topic"))
+		words += fmt.Sprintf(", not counting %s to be deleted", model.Plural(queued, "topic"))
 	}
-	e.Answer += left.remark()
+	words += left.remark()
 	switch {
 	case acts:
-		e.Answer += ": " + e.Causes[0].Subject
-	case e.Found:
-		e.Answer += ", but " + e.Causes[0].Subject
+		words += ": " + e.Causes[0].Subject
+	case e.held():
+		words += ", but " + e.Causes[0].Subject
 	case skew != nil && elsewhere > 0:
-		e.Answer += ". Besides, " + skew.Subject
+		words += ". Besides, " + skew.Subject
 	}
-	e.Facts = append(e.Facts, c.controllerEvidence())
+	e.Facts = append(e.Facts, e.controllerEvidence())
+	return e.byCauses(words)
 }
 
 func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.BrokerBalance {

@@ -20,48 +20,40 @@ const (
 	notKnown     = "unknown"
 )
 
-// partition explains why a partition is unavailable, or what else is wrong with it;
-// false if there is no such partition.
-func (c *Checker) partition(e *model.Explanation, tp model.TopicPartition) bool {
-	p := c.view.Partition(tp)
+// partition explains why a partition is unavailable, or what else is wrong with it.
+func (e *explainer) partition(tp model.TopicPartition) opening {
+	p := e.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
-		return c.unassigned(e, tp)
+		return e.unassigned(tp)
 	}
 	e.State = state.PartitionStateName(p)
-	e.Availability, e.Leadership = c.verdict(p)
-	e.Facts = append(e.Facts, c.stateEvidence(tp), c.assignmentEvidence(tp, p), c.epochEvidence(), c.controllerEvidence())
-	if why := c.whyUnseen(tp, p); why != "" {
-		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
-		e.Answer = "It is not known whether " + tp.String() + " is online: " + why
-		return true
+	e.Availability, e.Leadership = e.verdict(p)
+	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p), e.epochEvidence(), e.controllerEvidence())
+	if why := e.whyUnseen(tp, p); why != "" {
+		e.Availability, e.Leadership = notKnown, notKnown
+		return undecided("It is not known whether %s is online: %s", tp, why)
 	}
-	e.Replicas = c.candidates(tp, p)
-	if p.State != model.OnlinePartition && len(c.why(tp)) == 0 { // a takeover or a new topic, between two steps
-		e.Undecided, e.Availability, e.Leadership = true, notKnown, notKnown
-		e.Answer = "It is not known yet whether " + tp.String() + " is online: the controller has not decided its state"
-		return true
+	e.Replicas = e.candidates(tp, p)
+	if p.State != model.OnlinePartition && len(e.why(tp)) == 0 { // a takeover or a new topic, between two steps
+		e.Availability, e.Leadership = notKnown, notKnown
+		return undecided("It is not known yet whether %s is online: the controller has not decided its state", tp)
 	}
-	if e.Availability == available {
-		c.remarks(e, tp, p)
-		for _, x := range c.blockersIn(tp.Topic) {
-			x.Holds = false // here: the partition itself is available
-			e.Causes = append(e.Causes, x)
-		}
-		e.Answer = fmt.Sprintf("%s is online, led by broker %d", tp, p.Leader())
-		if len(e.Causes) > 0 {
-			e.Answer += ", but " + e.Causes[0].Subject
-		}
-	} else {
-		c.unavailable(e, tp, p)
-	}
-	if !c.knows(state.ControllerMemory) {
+	if !e.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "whether a broker is shutting down: ZooKeeper does not show that")
-		c.unlessAsked(e, "whether its brokers serve it, and whether a replica is on a failed log directory")
+		e.unlessAsked("whether its brokers serve it, and whether a replica is on a failed log directory")
 		if p.State == model.NewPartition {
 			e.NotKnown = append(e.NotKnown, "whether the controller still tries to create the state znode: it does not if it remembers the partition as online")
 		}
 	}
-	return true
+	if e.Availability != available {
+		return e.unavailable(tp, p)
+	}
+	e.remarks(tp, p)
+	for _, x := range e.blockersIn(tp.Topic) {
+		x.Holds = false // here: the partition itself is available
+		e.Causes = append(e.Causes, x)
+	}
+	return well("%s is online, led by broker %d", tp, p.Leader())
 }
 
 // rootFirst sorts the words of why: first what explains the others.
@@ -91,53 +83,45 @@ func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) stri
 	return c.notOnline(tp, p, rootFirst[i]).Subject
 }
 
-func (c *Checker) unavailable(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
-	e.Found = true
-	e.Why = c.why(tp)
+func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) opening {
+	e.Why = e.why(tp)
 	for _, word := range rootFirst {
 		if slices.Contains(e.Why, word) {
-			x := c.notOnline(tp, p, word)
+			x := e.notOnline(tp, p, word)
 			x.Implied = len(e.Causes) > 0 && implied(word, p, e.Why)
 			e.Causes = append(e.Causes, x)
 		}
 	}
 	if p.State == model.OnlinePartition { // but without a leader, or it would be available
 		e.Why = append(e.Why, state.NoStateZnode)
-		e.Causes = append(e.Causes, c.rememberedOnline(tp))
+		e.Causes = append(e.Causes, e.rememberedOnline(tp))
 	}
 	if f := First(e.Problems, UncleanElectionImminent); f != nil {
-		e.Causes = slices.Insert(e.Causes, 1, c.causeOf(f))
+		e.Causes = slices.Insert(e.Causes, 1, e.causeOf(f))
 	}
-	e.Causes = slices.Concat(e.Causes, c.coordinatorCause(tp), c.controllerCauses())
-	e.Answer = tp.String() + " is offline: " + e.Causes[0].Subject
+	e.Causes = slices.Concat(e.Causes, e.coordinatorCause(tp), e.controllerCauses())
 	if p.State == model.NewPartition {
-		e.Answer = tp.String() + " has no leader: " + e.Causes[0].Subject
+		return unwell("%s has no leader: %s", tp, e.Causes[0].Subject)
 	}
-	c.controllerUnread(e)
+	return unwell("%s is offline: %s", tp, e.Causes[0].Subject)
 }
 
-// unassigned explains a partition that its topic does not list; false if the topic was
-// read and there is no such partition.
-func (c *Checker) unassigned(e *model.Explanation, tp model.TopicPartition) bool {
-	see := c.lookup(model.TopicPath(tp.Topic))
-	switch why := c.unreadableTopic(tp.Topic); {
-	case why != "" && see.Version == nil:
-		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
-		e.Answer = "It is not known which partitions " + tp.Topic + " has: " + see.Err
-	case why != "":
+// unassigned explains a partition that its topic does not list.
+func (e *explainer) unassigned(tp model.TopicPartition) opening {
+	if why := e.unreadableTopic(tp.Topic); why != "" {
 		e.State, e.Availability, e.Leadership = notKnown, notKnown, notKnown
-		c.brokenTopic(e, tp.Topic, why)
-	case see.Err != "":
-		e.Undecided, e.State, e.Availability, e.Leadership = true, notKnown, notKnown, notKnown
-		e.Answer = "It is not known whether " + tp.String() + " exists: " + see.Err
-	case c.znodes.Lookup(model.TopicPartitionStatePath(tp)).Exists:
-		e.Found, e.State, e.Availability, e.Leadership = true, "orphan", unavailable, noLeader
-		e.Causes = append(e.Causes, c.orphan(tp, model.TopicPartitionStatePath(tp)))
-		e.Answer = tp.String() + " has a znode, but no broker serves it: " + e.Causes[0].Subject
-	default:
-		return false
+		return e.brokenTopic(tp.Topic, why)
 	}
-	return true
+	path := model.TopicPartitionStatePath(tp)
+	if lack := e.znodes.LackAt(path); lack != nil {
+		return e.unread(lack)
+	}
+	if !e.znodes.Lookup(path).Exists {
+		return noSuchSubject
+	}
+	e.State, e.Availability, e.Leadership = "orphan", unavailable, noLeader
+	e.Causes = append(e.Causes, e.orphan(tp, path))
+	return unwell("%s has a znode, but no broker serves it: %s", tp, e.Causes[0].Subject)
 }
 
 // orphan is the cause that there is a znode at path for a partition that its topic does not list.

@@ -8,20 +8,20 @@ import (
 )
 
 // remarks are what is wrong with a partition that is available.
-func (c *Checker) remarks(e *model.Explanation, tp model.TopicPartition, p *model.Partition) {
-	if c.view.IsQueued(tp.Topic) {
-		e.Causes = append(e.Causes, c.topicDeleting(tp.Topic))
+func (e *explainer) remarks(tp model.TopicPartition, p *model.Partition) {
+	if e.view.IsQueued(tp.Topic) {
+		e.Causes = append(e.Causes, e.topicDeleting(tp.Topic))
 	}
-	if leader := p.Leader(); !c.view.IsReplicaOnline(leader, tp, false) {
-		e.Causes = append(e.Causes, model.Cause{What: state.LeaderNotLive, Evidence: c.offlineReplicas(tp, []int32{leader}),
+	if leader := p.Leader(); !e.view.IsReplicaOnline(leader, tp, false) {
+		e.Causes = append(e.Causes, model.Cause{What: state.LeaderNotLive, Evidence: e.offlineReplicas(tp, []int32{leader}),
 			Subject: fmt.Sprintf("its leader, broker %d, is offline, and the controller has not replaced it yet", leader)})
 	}
 	found := e.Problems
-	if c.view.IsQueued(tp.Topic) { // audit says nothing of it, but whoever asks wants to know
-		found = c.ofDoomed(tp, p)
+	if e.view.IsQueued(tp.Topic) { // audit says nothing of it, but whoever asks wants to know
+		found = e.ofDoomed(tp, p)
 	}
-	c.addCausesOf(found, e, LeaderRecovering) // lost records come first
-	c.addCausesOf(found, e)
+	e.addCausesOf(found, LeaderRecovering) // lost records come first
+	e.addCausesOf(found)
 }
 
 // whyBehind says what keeps the replicas of a partition out of sync.

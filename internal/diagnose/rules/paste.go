@@ -100,35 +100,37 @@ func (c *Checker) lookAt(ids []int32) (list []Plan) {
 }
 
 // ofPaste explains a subject by a paste.
-func (c *Checker) ofPaste(e *model.Explanation) {
+func (e *explainer) ofPaste() opening {
+	e.State, e.NotKnown = notKnown, e.znodes.NotKnown()
 	s := e.Subject
 	tp := model.TP(s.Topic, s.Partition)
-	p := c.view.Partition(tp)
+	p := e.view.Partition(tp)
 	switch {
 	case s.Kind == model.PartitionSubject && p != nil:
-		c.partitionByState(e, tp, p)
+		return e.partitionByState(tp, p)
 	case s.Kind == model.ReplicaSubject && p != nil && slices.Contains(p.Assignment.Replicas, s.Broker):
-		c.replicaByState(e, tp, p)
-	case s.Kind == model.TopicSubject && c.view.KnowsTopic(s.Topic):
-		c.topicOfPaste(e, c.view.Topic(s.Topic))
-	case s.Kind == model.BrokerSubject && (c.view.Hosts(s.Broker) > 0 || c.view.IsLive(s.Broker)):
-		c.brokerOfPaste(e, s.Broker)
-	case s.Kind == model.LeadershipSubject && c.znodes.Config().Paste.Partitions:
-		c.leadership(e)
-		e.Answer = "By the topics in the paste: " + e.Answer
+		return e.replicaByState(tp, p)
+	case s.Kind == model.TopicSubject && e.view.KnowsTopic(s.Topic):
+		return e.topicOfPaste(e.view.Topic(s.Topic))
+	case s.Kind == model.BrokerSubject && (e.view.Hosts(s.Broker) > 0 || e.view.IsLive(s.Broker)):
+		return e.brokerOfPaste(s.Broker)
+	case s.Kind == model.LeadershipSubject && e.znodes.Config().Paste.Partitions:
+		o := e.leadership()
+		o.words = "By the topics in the paste: " + o.words
+		return o
 	case s.Kind == model.LeadershipSubject:
-		e.Undecided, e.State, e.Answer = true, notKnown, "It is not known how leaders are spread: the paste has only some partitions"
-	case s.Kind == model.ControllerSubject && c.status().ID >= 0:
-		e.State, e.Answer = string(c.status().Status), fmt.Sprintf("The paste names broker %d as the controller", c.status().ID)
+		return undecided("It is not known how leaders are spread: the paste has only some partitions")
+	case s.Kind == model.ControllerSubject && e.status().ID >= 0:
+		e.State = string(e.status().Status)
+		return well("The paste names broker %d as the controller", e.status().ID)
 	case s.Kind == model.ControllerSubject:
-		e.Undecided, e.State, e.Answer = true, notKnown, "It is not known who the controller is: the paste does not show it"
-	default:
-		e.Undecided, e.State, e.Answer = true, notKnown, fmt.Sprintf("The paste does not show %s %s", s.Kind, model.Printable(s.Name()))
-		if near := c.nearInPaste(s); len(near) > 0 {
-			e.Answer += "; it has " + model.Printable(model.FirstOf(near, nearShown, ", "))
-		}
+		return undecided("It is not known who the controller is: the paste does not show it")
 	}
-	e.NotKnown = append(e.NotKnown, c.znodes.NotKnown()...)
+	o := undecided("The paste does not show %s %s", s.Kind, model.Printable(s.Name()))
+	if near := e.nearInPaste(s); len(near) > 0 {
+		o.words += "; it has " + model.Printable(model.FirstOf(near, nearShown, ", "))
+	}
+	return o
 }
 
 // nearInPaste is near, but also has the brokers that are not known to be up.
@@ -142,20 +144,16 @@ func (c *Checker) nearInPaste(s model.Subject) (names []string) {
 	return names
 }
 
-func (c *Checker) topicOfPaste(e *model.Explanation, t *model.Topic) {
-	e.State, e.Found = notKnown, t.PartitionCounts[model.OfflinePartition] > 0
-	e.Answer = fmt.Sprintf("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name)
-	if c.view.IsQueued(t.Name) {
-		e.State, e.Found, e.Undecided = deletionQueued, false, true
-		e.Answer = t.Name + " is marked for deletion. The paste does not show what that waits for"
-		if absent := slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return c.view.IsLive(id) || !hasReplicaOn(t, id) }); len(absent) > 0 {
-			e.Answer += fmt.Sprintf("; it needs %s, which %s not known to be up", brokers(absent), is(len(absent)))
+func (e *explainer) topicOfPaste(t *model.Topic) opening {
+	if e.view.IsQueued(t.Name) {
+		e.State = deletionQueued
+		o := undecided("%s is marked for deletion. The paste does not show what that waits for", t.Name)
+		if absent := slices.DeleteFunc(slices.Clone(e.view.Assigned()), func(id int32) bool { return e.view.IsLive(id) || !hasReplicaOn(t, id) }); len(absent) > 0 {
+			o.words += fmt.Sprintf("; it needs %s, which %s not known to be up", brokers(absent), is(len(absent)))
 		}
-		return
+		return o
 	}
-	if c.addCauses(e); len(e.Causes) > 0 {
-		e.Answer += ", and " + e.Causes[0].Subject
-	}
+	return well("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name).then(and)
 }
 
 func hasReplicaOn(t *model.Topic, id int32) bool {
@@ -167,28 +165,31 @@ func hasReplicaOn(t *model.Topic, id int32) bool {
 	return false
 }
 
-func (c *Checker) brokerOfPaste(e *model.Explanation, id int32) {
-	w, st := c.work(id), c.view.BrokerStatus(id).State
+func (e *explainer) brokerOfPaste(id int32) opening {
+	w, st := e.work(id), e.view.BrokerStatus(id).State
 	e.State = string(st)
+	var o opening
 	switch {
 	case st == model.BrokerDead:
-		e.Found, e.Answer = true, fmt.Sprintf("Broker %d is down: the list of brokers lacks it", id)
+		o = unwell("Broker %d is down: the list of brokers lacks it", id)
 	case st == model.BrokerUnknown:
-		e.Answer = fmt.Sprintf("It is not known whether broker %d is up: no partition with a leader has it in sync", id)
-	case c.view.Unlisted:
-		e.Answer = fmt.Sprintf("Broker %d seems to be up", id)
+		o = undecided("It is not known whether broker %d is up: no partition with a leader has it in sync", id)
+	case e.view.Unlisted:
+		o = well("Broker %d seems to be up", id)
 	default:
-		e.Answer = fmt.Sprintf("Broker %d is up", id)
+		o = well("Broker %d is up", id)
 	}
-	e.Answer += fmt.Sprintf(". In the paste it has %s and leads %d", model.Plural(w.hosts, "replica"), w.leads)
+	o.words += fmt.Sprintf(". In the paste it has %s and leads %d", model.Plural(w.hosts, "replica"), w.leads)
 	cause := func(kind Kind, list []model.TopicPartition, format string) {
 		if len(list) > 0 {
-			e.Found = e.Found || kind == OfflinePartition
-			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: c.someStates(list), Resumes: hints(c.lookAt([]int32{id})...),
+			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: e.someStates(list), Resumes: hints(e.lookAt([]int32{id})...),
 				Subject: fmt.Sprintf(format, model.Plural(len(list), "partition"), model.FirstOf(list, numbersShown, ", "))})
 		}
 	}
 	cause(OfflinePartition, w.offline, "it was last in sync for %s without a leader: %s")
 	cause(UnderReplicated, w.lagging, "it is not in sync for %s: %s")
-	e.Undecided = st == model.BrokerUnknown && !e.Found
+	if len(w.offline) > 0 {
+		o.well = state.No
+	}
+	return o
 }

@@ -36,55 +36,12 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 	return about.Kind == model.ControllerSubject || f.Broker == nil && len(f.Brokers) > 0 || f.Is(ControllerCannotStart, VendorRegistration)
 }
 
-// AddProblems gives an explanation these findings about its subject, and a cause for each that it
-// does not name yet. It is for an explanation from a controller's memory, and for findings that the
-// znodes don't show.
-func (c *Checker) AddProblems(e *model.Explanation, problems []model.Finding) {
-	e.Problems = slices.Clone(problems)
-	sortBySeverity(e.Problems)
-	c.nameProblems(e)
-	if e.Memory { // Explain has done it for others
-		c.addAnswers(e)
-	}
-	complete(e)
-}
-
-// nameProblems adds the causes that are missing, and lets the answer and the verdict follow.
-func (c *Checker) nameProblems(e *model.Explanation) {
-	if e.Undecided || e.Subject.Kind == model.LeadershipSubject { // its table names them
-		return
-	}
-	nothingSoFar := len(e.Causes) == 0
-	c.addCauses(e)
-	if len(e.Problems) == 0 {
-		return
-	}
-	// For a partition, the verdict is about its availability alone.
-	e.Found = e.Found || slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Severity == model.SeverityError && f.Partition == "" })
-	switch {
-	case !nothingSoFar || len(e.Causes) == 0:
-	case e.Subject.Kind == model.TopicSubject && e.State != NotDeleting && e.State != notKnown: // the answer is about the deletion
-		e.Answer += ". Besides, " + e.Causes[0].Subject
-	default:
-		e.Answer += butFirstCause(e)
-	}
-}
-
-// butFirstCause continues an answer that has named its subject.
-func butFirstCause(e *model.Explanation) string {
-	text := e.Causes[0].Subject
-	if rest, ok := strings.CutPrefix(text, "the controller "); ok && e.Subject.Kind == model.ControllerSubject {
-		text = "it " + rest
-	}
-	return ", but " + text
-}
-
 // addCauses adds a cause for each problem that no cause stands for yet. With kinds, it adds only those.
-func (c *Checker) addCauses(e *model.Explanation, kinds ...Kind) {
-	c.addCausesOf(e.Problems, e, kinds...)
+func (e *explainer) addCauses(kinds ...Kind) {
+	e.addCausesOf(e.Problems, kinds...)
 }
 
-func (c *Checker) addCausesOf(list []model.Finding, e *model.Explanation, kinds ...Kind) {
+func (e *explainer) addCausesOf(list []model.Finding, kinds ...Kind) {
 	problems := make([]*model.Finding, len(list))
 	for i := range problems {
 		problems[i] = &list[i]
@@ -95,13 +52,13 @@ func (c *Checker) addCausesOf(list []model.Finding, e *model.Explanation, kinds 
 			continue
 		}
 		if same[0].Partition != "" && e.Subject.Kind != model.PartitionSubject {
-			e.Causes = append(e.Causes, c.summary(same))
+			e.Causes = append(e.Causes, e.summary(same))
 			continue
 		}
 		for _, f := range same {
-			x := c.causeOf(f)
+			x := e.causeOf(f)
 			if x.Subject == f.Text {
-				x.Subject = withPronoun(f.Text, e)
+				x.Subject = withPronoun(f.Text, e.Explanation)
 			}
 			if x.Subject != "" && !slices.ContainsFunc(e.Causes, func(y model.Cause) bool { return y.What == x.What && y.Subject == x.Subject }) {
 				e.Causes = append(e.Causes, x)

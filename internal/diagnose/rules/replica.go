@@ -8,88 +8,81 @@ import (
 	"kstate/model"
 )
 
-// replica explains why a replica is offline or out of sync; false if there is no such
-// partition. That the broker has no replica of it is an answer.
-func (c *Checker) replica(e *model.Explanation, r model.Replica) bool {
+// replica explains why a replica is offline or out of sync.
+// That the broker has no replica of it is an answer.
+func (e *explainer) replica(r model.Replica) opening {
 	tp := r.TopicPartition
-	p := c.view.Partition(tp)
+	p := e.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
-		return c.unassigned(e, tp)
+		return e.unassigned(tp)
 	}
-	e.Facts = append(e.Facts, c.brokerEvidence(r.Broker), c.stateEvidence(tp), c.assignmentEvidence(tp, p))
+	e.Facts = append(e.Facts, e.brokerEvidence(r.Broker), e.stateEvidence(tp), e.assignmentEvidence(tp, p))
 	status, _ := p.Replica(r.Broker)
 	e.State = status.State.String()
 	if !slices.Contains(p.Assignment.Replicas, r.Broker) {
-		e.Found = true
 		e.Causes = append(e.Causes, model.Cause{What: NotAssigned, Subject: fmt.Sprintf("broker %d has no replica of %s", r.Broker, tp), Holds: true,
-			Evidence: []model.Evidence{c.assignmentEvidence(tp, p)}, Resumes: advise("reassign the partition to brokers that include this one")})
-		e.Answer = sentence(e.Causes[0].Subject)
-		return true
+			Evidence: []model.Evidence{e.assignmentEvidence(tp, p)}, Resumes: advise("reassign the partition to brokers that include this one")})
+		return unwell("%s", sentence(e.Causes[0].Subject))
 	}
-	if why := c.whyUnseen(tp, p); why != "" {
-		c.unseenReplica(e, r, p, why)
-		return true
+	if why := e.whyUnseen(tp, p); why != "" {
+		return e.unseenReplica(r, p, why)
 	}
-	for _, v := range c.candidates(tp, p) {
+	for _, v := range e.candidates(tp, p) {
 		if v.Broker == r.Broker {
 			e.Replicas = []model.ReplicaVerdict{v}
 			break
 		}
 	}
-	c.replicaOffline(e, r)
-	c.replicaOutOfSync(e, r, p)
+	e.replicaOffline(r)
+	e.replicaOutOfSync(r, p)
 	if status.DeletionError != model.ErrNone {
-		e.Causes = append(e.Causes, c.failedReplica(tp, status))
+		e.Causes = append(e.Causes, e.failedReplica(tp, status))
 	}
-	if c.view.IsQueued(tp.Topic) {
-		e.Causes = append(e.Causes, c.topicDeleting(tp.Topic))
+	if e.view.IsQueued(tp.Topic) {
+		e.Causes = append(e.Causes, e.topicDeleting(tp.Topic))
 	}
-	e.Found = slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
-	c.concludeReplica(e, r, p)
-	return true
+	return e.replicaOpening(r, p)
 }
 
 // unseenReplica answers without the state of the partition: only an outage still shows.
-func (c *Checker) unseenReplica(e *model.Explanation, r model.Replica, p *model.Partition, why string) {
-	c.replicaOffline(e, r)
-	if e.Found = len(e.Causes) > 0; e.Found {
-		c.concludeReplica(e, r, p)
-		return
+func (e *explainer) unseenReplica(r model.Replica, p *model.Partition, why string) opening {
+	e.replicaOffline(r)
+	if len(e.Causes) > 0 {
+		return e.replicaOpening(r, p)
 	}
-	e.Undecided, e.State = true, notKnown
-	e.Answer = fmt.Sprintf("It is not known whether the replica of %s on broker %d is in sync: %s", r.TopicPartition, r.Broker, why)
+	e.State = notKnown
+	return undecided("It is not known whether the replica of %s on broker %d is in sync: %s", r.TopicPartition, r.Broker, why)
 }
 
-func (c *Checker) concludeReplica(e *model.Explanation, r model.Replica, p *model.Partition) {
-	e.Answer = fmt.Sprintf("The replica of %s on broker %d is ", r.TopicPartition, r.Broker)
-	switch {
-	case e.Found && e.Causes[0].What == NotInISR:
-		e.Answer += "not in sync: " + e.Causes[0].Subject
-	case e.Found:
-		e.Answer += "offline: " + e.Causes[0].Subject
-	case p.IsObserver(r.Broker) && !slices.Contains(p.ISR(), r.Broker):
-		e.Answer += "an observer: it stays out of the ISR on purpose"
-	case e.State != model.OnlineReplica.String():
-		e.Answer += "in sync, and in state " + e.State
-	case p.Leader() == r.Broker:
-		e.Answer += "online and leads"
-	default:
-		e.Answer += "online and in sync"
-	}
-	if !c.knows(state.ControllerMemory) {
-		c.unlessAsked(e, "how far it is behind its leader, and whether it is on a failed log directory")
+func (e *explainer) replicaOpening(r model.Replica, p *model.Partition) opening {
+	if !e.knows(state.ControllerMemory) {
+		e.unlessAsked("how far it is behind its leader, and whether it is on a failed log directory")
 	} else {
 		e.NotKnown = append(e.NotKnown, "how far it is behind its leader: only the leader knows")
 	}
+	name := fmt.Sprintf("The replica of %s on broker %d", r.TopicPartition, r.Broker)
+	switch {
+	case e.held() && e.Causes[0].What == NotInISR:
+		return unwell("%s is not in sync: %s", name, e.Causes[0].Subject)
+	case e.held():
+		return unwell("%s is offline: %s", name, e.Causes[0].Subject)
+	case p.IsObserver(r.Broker) && !slices.Contains(p.ISR(), r.Broker):
+		return well("%s is an observer: it stays out of the ISR on purpose", name)
+	case e.State != model.OnlineReplica.String():
+		return well("%s is in sync, and in state %s", name, e.State)
+	case p.Leader() == r.Broker:
+		return well("%s is online and leads", name)
+	}
+	return well("%s is online and in sync", name)
 }
 
-func (c *Checker) replicaOffline(e *model.Explanation, r model.Replica) {
+func (e *explainer) replicaOffline(r model.Replica) {
 	id := r.Broker
-	what := c.outage(id, r.TopicPartition)
+	what := e.outage(id, r.TopicPartition)
 	if what == "" {
 		return
 	}
-	e.Causes = append(e.Causes, c.offline(what, id))
+	e.Causes = append(e.Causes, e.offline(what, id))
 }
 
 // outage is the word for why a replica is offline; empty if it is online.
@@ -138,8 +131,8 @@ func (c *Checker) outages(tp model.TopicPartition, list []int32) (blockedBy []st
 	return blockedBy, evidence
 }
 
-func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *model.Partition) {
-	x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(r.TopicPartition)}}
+func (e *explainer) replicaOutOfSync(r model.Replica, p *model.Partition) {
+	x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{e.stateEvidence(r.TopicPartition)}}
 	switch l := p.Leadership; {
 	case l == nil && p.Unreadable != "":
 		x.Subject = "the state of the partition is broken"
@@ -150,23 +143,23 @@ func (c *Checker) replicaOutOfSync(e *model.Explanation, r model.Replica, p *mod
 	case slices.Contains(l.ISR, r.Broker):
 		return
 	case p.IsObserver(r.Broker):
-		e.Facts = append(e.Facts, c.observerEvidence(r.Topic))
+		e.Facts = append(e.Facts, e.observerEvidence(r.Topic))
 		return
-	case !c.view.IsReplicaOnline(r.Broker, r.TopicPartition, false):
+	case !e.view.IsReplicaOnline(r.Broker, r.TopicPartition, false):
 		x.Subject = "it is not in sync"
-		x.BlockedBy, _ = c.outages(r.TopicPartition, []int32{r.Broker})
+		x.BlockedBy, _ = e.outages(r.TopicPartition, []int32{r.Broker})
 	case p.State != model.OnlinePartition:
 		x.Subject = "the partition has no leader to copy from"
 		x.Resumes = seePartition(r.TopicPartition)
 	default:
-		if why, _ := c.hindrance(r.TopicPartition, p, r.Broker); why != nil {
+		if why, _ := e.hindrance(r.TopicPartition, p, r.Broker); why != nil {
 			x.Subject, x.BlockedBy = why.Subject, why.BlockedBy
 			x.Evidence = append(x.Evidence, why.Evidence...)
 		} else if slices.Contains(p.Assignment.Adding, r.Broker) {
 			x.Subject = "it is new and has not caught up with its leader"
-		} else if other, ok := c.copies(r.Broker, l.Leader); ok {
+		} else if other, ok := e.copies(r.Broker, l.Leader); ok {
 			x.Subject = fmt.Sprintf("it does not copy from its leader, although broker %d copies %s from the same leader", r.Broker, other)
-			x.Evidence = append(x.Evidence, c.stateEvidence(other))
+			x.Evidence = append(x.Evidence, e.stateEvidence(other))
 		}
 	}
 	e.Causes = append(e.Causes, x)

@@ -165,7 +165,7 @@ func TestPartitionsOfTheReports(t *testing.T) {
 			if e.State != w.State || !sameSet(e.Why, w.Why) {
 				t.Errorf("%s: %s %v, want %s %v", name, e.State, e.Why, w.State, w.Why)
 			}
-			if online := w.State == "OnlinePartition"; (e.Availability == available) != online || e.Found == online {
+			if online := w.State == "OnlinePartition"; (e.Availability == available) != online || e.Found != (!online || hasError(e)) {
 				t.Errorf("%s: %s, availability %s, found %t", name, w.State, e.Availability, e.Found)
 			}
 			for _, word := range w.Why {

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"slices"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -74,27 +73,6 @@ var accessRules = []Rule{
 // isEmpty finds znodes without a cluster.
 func (c *Checker) isEmpty() bool {
 	return len(c.view.Brokers()) == 0 && c.view.TopicCount == 0 && len(c.topics()) == 0
-}
-
-// adviseLogin says how to get an answer, if there is none for lack of permission.
-func (c *Checker) adviseLogin(e *model.Explanation) {
-	if !e.Undecided || slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(NoPermission) }) {
-		return
-	}
-	refused := c.kept().errors
-	i := slices.IndexFunc(refused, func(bad state.ZnodeError) bool {
-		topic := model.ParsePath(bad.Path).Topic
-		needed := topic == "" || topic == e.Subject.Topic || e.Subject.Kind == model.LeadershipSubject
-		return needed && bad.Refused && !bad.Failed && !bad.HiddenByKafka()
-	})
-	if i < 0 {
-		return
-	}
-	f := ofZnode(refused[i].Path)
-	f.Kind, f.Text = string(NoPermission), noPermissionFor+f.Path
-	x := c.causeOf(&f)
-	x.Resumes = advise(logIn)
-	e.Causes = append(e.Causes, x)
 }
 
 // uncounted is what a count over the cluster has to leave out.

@@ -145,7 +145,7 @@ var brokerRules = []Rule{
 		Advice: "add the listener to its server.properties, and restart it",
 	},
 	{
-		Kind: NoFollowerInSync, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames | state.States,
+		Kind: NoFollowerInSync, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations | state.States,
 		Means: "no broker is in sync with any other, so all of them have the same problem",
 		Cluster: func(r *finder) {
 			if r.replication().nobodyInSync {
@@ -159,7 +159,7 @@ var brokerRules = []Rule{
 		},
 	},
 	{
-		Kind: BrokerInNoISR, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.TopicNames | state.States,
+		Kind: BrokerInNoISR, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.Registrations | state.States,
 		Means: "a broker is up, but out of sync with every leader on other brokers", Many: "brokers are not in sync with any other broker",
 		Cluster: func(r *finder) {
 			for _, id := range r.view.Live() {

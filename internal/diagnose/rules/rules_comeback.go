@@ -38,11 +38,11 @@ var comebackRules = []Rule{
 }
 
 // creationFact is all that the znodes of one moment show to somebody who has deleted a topic, and finds it there.
-func (c *Checker) creationFact(e *model.Explanation, name string) {
-	if c.facts.Created == nil || First(e.Problems, TopicRecreated) != nil {
+func (e *explainer) creationFact(name string) {
+	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil {
 		return
 	}
-	if at := c.facts.Created(model.TopicPath(name)); at > 0 {
-		e.Facts = append(e.Facts, c.at(model.TopicPath(name), "created "+time.UnixMilli(at).Format(time.DateTime)+"; if you deleted it before that, it has come back", ""))
+	if at := e.facts.Created(model.TopicPath(name)); at > 0 {
+		e.Facts = append(e.Facts, e.at(model.TopicPath(name), "created "+time.UnixMilli(at).Format(time.DateTime)+"; if you deleted it before that, it has come back", ""))
 	}
 }

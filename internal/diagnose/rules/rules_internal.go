@@ -213,15 +213,16 @@ func (c *Checker) letCreate(f *model.Finding) []Plan {
 
 // absentInternal explains one of Kafka's own topics that does not exist.
 // Kafka: DefaultAutoTopicCreationManager.creatableTopic.
-func (c *Checker) absentInternal(e *model.Explanation, name string) {
-	own, up := internalTopics[name], len(c.view.Live())
-	e.State, e.Answer = NotDeleting, fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, own.client)
-	c.topicFact(e, name)
-	if need, known := c.internalFactor(name); !known && up < need {
-		e.Undecided = true
-		e.Answer += fmt.Sprintf(", but not if %s is above %d, the number of brokers that are up. Its default is %d; then no %s can start", own.factor, up, need, own.client)
+func (e *explainer) absentInternal(name string) opening {
+	own, up := internalTopics[name], len(e.view.Live())
+	e.State = NotDeleting
+	words := fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, own.client)
+	e.topicFact(name)
+	if need, known := e.internalFactor(name); !known && up < need {
 		e.NotKnown = append(e.NotKnown, own.factor+": give --properties, or --override "+own.factor+"=N")
+		return undecided("%s, but not if %s is above %d, the number of brokers that are up. Its default is %d; then no %s can start", words, own.factor, up, need, own.client)
 	}
+	return well("%s", words)
 }
 
 // deletionSettled is a Rule.Goal: the topic is gone or, if it is one of Kafka's own, it is kept.

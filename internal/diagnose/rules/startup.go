@@ -27,12 +27,12 @@ func (c *Checker) blockersIn(topic string) (out []model.Cause) {
 }
 
 // warnOfLastController: much advice restarts a broker, and any of them may be the controller.
-func (c *Checker) warnOfLastController(e *model.Explanation) {
+func (e *explainer) warnOfLastController() {
 	warned := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(ControllerCannotStart) })
-	if c.hasSuccessor() || warned || len(e.Causes) == 0 {
+	if e.hasSuccessor() || warned || len(e.Causes) == 0 || Kind(e.Causes[0].What) == NoPermission {
 		return
 	}
-	x := c.blockerCause(&c.facts.StartupBlockers[0])
+	x := e.blockerCause(&e.facts.StartupBlockers[0])
 	x.Holds = false // here: it is about another subject
 	e.Causes = append(e.Causes, x)
 }

@@ -20,35 +20,33 @@ const (
 )
 
 // topic explains why the deletion of a topic is stuck, or what is wrong with a topic
-// that nobody deletes; false if there is no such topic.
-func (c *Checker) topic(e *model.Explanation, name string) bool {
-	marker := c.lookup(model.DeleteTopicPath(name))
-	exists := c.lookup(model.TopicPath(name))
-	known := exists.Exists || c.view.KnowsTopic(name)
-	queued := c.knows(state.ControllerMemory) && c.view.IsQueued(name)
+// that nobody deletes.
+func (e *explainer) topic(name string) opening {
+	marker := e.lookup(model.DeleteTopicPath(name))
+	exists := e.lookup(model.TopicPath(name))
+	known := exists.Exists || e.view.KnowsTopic(name)
+	queued := e.knows(state.ControllerMemory) && e.view.IsQueued(name)
 	if !known && !marker.Exists && !queued {
-		if exists.Err == "" && marker.Err == "" {
-			if model.IsInternalTopic(name) {
-				c.absentInternal(e, name)
-			}
-			return model.IsInternalTopic(name)
+		if why := cmp.Or(exists.Err, marker.Err); why != "" {
+			e.State = notKnown
+			return undecided("It is not known whether %s exists: %s", name, why)
 		}
-		e.Undecided, e.State, e.Answer = true, notKnown, "It is not known whether "+name+" exists: "+cmp.Or(exists.Err, marker.Err)
-		return true
+		if model.IsInternalTopic(name) {
+			return e.absentInternal(name)
+		}
+		return noSuchSubject
 	}
-	e.Facts = append(e.Facts, c.markerEvidence(name))
+	e.Facts = append(e.Facts, e.markerEvidence(name))
 	switch {
 	case !marker.Exists && !queued && marker.Err != "":
-		e.Undecided, e.State = true, NotDeleting
-		e.Answer = "It is not known whether " + name + " is to be deleted: " + marker.Err
+		e.State = notKnown
+		return undecided("It is not known whether %s is to be deleted: %s", name, marker.Err)
 	case !marker.Exists && !queued:
-		c.notDeleting(e, name)
+		return e.notDeleting(name)
 	case !known && !queued:
-		c.staleMarker(e, name)
-	default:
-		c.deletion(e, name)
+		return e.staleMarker(name)
 	}
-	return true
+	return e.deletion(name)
 }
 
 // markerEvidence is the request to delete a topic, or that there is none.
@@ -66,63 +64,57 @@ func (c *Checker) topicDeleting(name string) model.Cause {
 }
 
 // notDeleting says briefly how a topic is that nobody deletes.
-func (c *Checker) notDeleting(e *model.Explanation, name string) {
+func (e *explainer) notDeleting(name string) opening {
 	e.State = NotDeleting
-	c.topicFact(e, name)
-	c.creationFact(e, name)
-	if c.flaggedOff() {
-		e.Facts = append(e.Facts, c.flagEvidence())
+	e.topicFact(name)
+	e.creationFact(name)
+	if e.flaggedOff() {
+		e.Facts = append(e.Facts, e.flagEvidence())
 	}
-	for _, x := range c.markerAccessCauses() { // somebody may wonder why the request is not there
-		e.Facts = append(e.Facts, c.at(model.DeleteTopicsPath, x.Subject+"; "+x.Evidence[0].Says, ""))
+	for _, x := range e.markerAccessCauses() { // somebody may wonder why the request is not there
+		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, x.Subject+"; "+x.Evidence[0].Says, ""))
 	}
-	if why := c.unreadableTopic(name); why != "" && c.lookup(model.TopicPath(name)).Version == nil {
-		e.Undecided = true
-		e.Answer = "It is not known which partitions " + name + " has: " + why
-		return
-	} else if why != "" {
-		c.brokenTopic(e, name, why)
-		return
+	if why := e.unreadableTopic(name); why != "" {
+		return e.brokenTopic(name, why)
 	}
 	var bad, unseen []int32
-	t := c.view.Topic(name)
+	t := e.view.Topic(name)
 	for n, p := range t.Partitions() {
 		switch {
-		case c.whyUnseen(model.TP(name, n), p) != "":
+		case e.whyUnseen(model.TP(name, n), p) != "":
 			unseen = append(unseen, n)
 		case p.State != model.OnlinePartition:
 			bad = append(bad, n)
 		}
 	}
-	e.Answer = name + " is not being deleted"
+	o := well("%s is not being deleted", name)
 	switch {
 	case len(bad) > 0:
-		e.Found = true
 		e.Causes = append(e.Causes, model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("no leader for %d of %s: %s", len(bad), model.Plural(t.PartitionCount(), "partition"), model.FirstOf(bad, numbersShown, ",")), Holds: true,
-			Evidence: []model.Evidence{c.stateEvidence(model.TP(name, bad[0]))}, Resumes: seePartition(model.TP(name, bad[0]))})
-		e.Answer = name + " has " + e.Causes[0].Subject
+			Evidence: []model.Evidence{e.stateEvidence(model.TP(name, bad[0]))}, Resumes: seePartition(model.TP(name, bad[0]))})
+		o = unwell("%s has %s", name, e.Causes[0].Subject)
 	case len(unseen) > 0:
-		e.Undecided = true
-		e.Answer = fmt.Sprintf("It is not known whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
-			c.whyUnseen(model.TP(name, unseen[0]), t.Partition(unseen[0])))
+		o = undecided("It is not known whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
+			e.whyUnseen(model.TP(name, unseen[0]), t.Partition(unseen[0])))
 	case t != nil && t.PartitionCount() > 0:
-		e.Answer += ", and each partition has a leader"
+		o = well("%s is not being deleted, and each partition has a leader", name)
 	}
-	if c.view.TopicsIneligibleForDeletion.Has(name) {
+	if e.view.TopicsIneligibleForDeletion.Has(name) {
 		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
 			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: hints(moveController())})
 	}
+	return o
 }
 
-func (c *Checker) topicFact(e *model.Explanation, name string) {
-	if c.unreadableTopic(name) != "" {
+func (e *explainer) topicFact(name string) {
+	if e.unreadableTopic(name) != "" {
 		return // the cause says so
 	}
 	n := 0
-	if t := c.view.Topic(name); t != nil {
+	if t := e.view.Topic(name); t != nil {
 		n = t.PartitionCount()
 	}
-	e.Facts = append(e.Facts, c.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
+	e.Facts = append(e.Facts, e.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
 }
 
 func (c *Checker) unreadableTopic(name string) string {
@@ -141,11 +133,10 @@ func (c *Checker) unreadable(path, why string) string {
 }
 
 // brokenTopic answers for a topic whose znode cannot be decoded, and for its partitions.
-func (c *Checker) brokenTopic(e *model.Explanation, name, why string) {
-	e.Found = true
-	e.Causes = append(e.Causes, c.unparsable(name, why))
-	e.Answer = name + " is broken: " + e.Causes[0].Subject
-	e.Causes = append(e.Causes, c.blockersIn(name)...)
+func (e *explainer) brokenTopic(name, why string) opening {
+	e.Causes = append(e.Causes, e.unparsable(name, why))
+	e.Causes = append(e.Causes, e.blockersIn(name)...)
+	return unwell("%s is broken: %s", name, e.Causes[0].Subject)
 }
 
 func (c *Checker) unparsable(name, why string) model.Cause {
@@ -180,17 +171,16 @@ func (c *Checker) repairTopic(topic string) Plan {
 }
 
 // staleMarker: the topic is gone, but the request to delete it is still there.
-func (c *Checker) staleMarker(e *model.Explanation, name string) {
-	e.Found, e.State = true, deletionQueued
-	e.Causes = append(e.Causes, c.staleMarkerCause(name))
-	e.Answer = name + " is gone, but " + e.Causes[0].Subject
-	if c.lookup(model.TopicConfigPath(name)).Exists {
-		e.Facts = append(e.Facts, c.at(model.TopicConfigPath(name), "its config was left behind too", ""))
+func (e *explainer) staleMarker(name string) opening {
+	e.State = deletionQueued
+	e.Causes = append(e.Causes, e.staleMarkerCause(name))
+	if e.lookup(model.TopicConfigPath(name)).Exists {
+		e.Facts = append(e.Facts, e.at(model.TopicConfigPath(name), "its config was left behind too", ""))
 	}
-	c.addCauses(e, DeleteMarkerNotRemovable)
-	e.Causes = append(e.Causes, c.markerAccessCauses()...)
-	e.Causes = append(e.Causes, c.controllerCauses()...)
-	c.controllerUnread(e)
+	e.addCauses(DeleteMarkerNotRemovable)
+	e.Causes = append(e.Causes, e.markerAccessCauses()...)
+	e.Causes = append(e.Causes, e.controllerCauses()...)
+	return unwell("%s is gone", name).then(but)
 }
 
 func (c *Checker) staleMarkerCause(name string) model.Cause {
@@ -200,73 +190,70 @@ func (c *Checker) staleMarkerCause(name string) model.Cause {
 }
 
 // deletion explains a topic that is to be deleted.
-func (c *Checker) deletion(e *model.Explanation, name string) {
-	c.topicFact(e, name)
-	e.Facts = append(e.Facts, c.controllerEvidence())
-	if why := c.unreadableTopic(name); why != "" {
-		e.Causes = append(e.Causes, c.unparsable(name, why))
+func (e *explainer) deletion(name string) opening {
+	e.topicFact(name)
+	e.Facts = append(e.Facts, e.controllerEvidence())
+	if why := e.unreadableTopic(name); why != "" {
+		e.Causes = append(e.Causes, e.unparsable(name, why))
 	}
-	if !c.deleteEnabled() {
-		e.Causes = append(e.Causes, c.disabled(name))
+	if !e.deleteEnabled() {
+		e.Causes = append(e.Causes, e.disabled(name))
 	} else {
-		e.Causes = append(e.Causes, c.absentReplicas(name)...)
-		e.Causes = append(e.Causes, c.unreachableReplicas(name)...)
-		e.Causes = append(e.Causes, c.moves(name)...)
-		if c.knows(state.ControllerMemory) {
-			e.Causes = append(e.Causes, c.failedReplicas(name)...)
-			e.Causes = append(e.Causes, c.leftoverMark(name, e.Causes)...)
-			e.Causes = append(e.Causes, c.stalled(name)...)
-			c.memoryFacts(e, name)
+		e.Causes = append(e.Causes, e.absentReplicas(name)...)
+		e.Causes = append(e.Causes, e.unreachableReplicas(name)...)
+		e.Causes = append(e.Causes, e.moves(name)...)
+		if e.knows(state.ControllerMemory) {
+			e.Causes = append(e.Causes, e.failedReplicas(name)...)
+			e.Causes = append(e.Causes, e.leftoverMark(name, e.Causes)...)
+			e.Causes = append(e.Causes, e.stalled(name)...)
+			e.memoryFacts(name)
 		} else {
-			e.Causes = append(e.Causes, c.halfDeleted(name)...)
-			e.Causes = append(e.Causes, c.dirNotices(name)...)
+			e.Causes = append(e.Causes, e.halfDeleted(name)...)
+			e.Causes = append(e.Causes, e.dirNotices(name)...)
 			e.NotKnown = append(e.NotKnown,
 				"how far the deletion is, and whether a broker failed to delete a replica: only the controller knows")
-			c.unlessAsked(e, "which replicas are still on a disk, and whether one is on a failed log directory")
-			if t := c.view.Topic(name); t != nil && t.Reassigning > 0 {
+			e.unlessAsked("which replicas are still on a disk, and whether one is on a failed log directory")
+			if t := e.view.Topic(name); t != nil && t.Reassigning > 0 {
 				e.NotKnown = append(e.NotKnown, "whether the controller waits for the reassignment: it does only if it became the controller after the deletion was requested")
 			}
 		}
-		c.addCauses(e, DeleteMarkerNotRemovable)
-		e.Causes = append(e.Causes, c.markerAccessCauses()...)
+		e.addCauses(DeleteMarkerNotRemovable)
+		e.Causes = append(e.Causes, e.markerAccessCauses()...)
 	}
-	e.Causes = append(e.Causes, c.blockersIn(name)...)
-	e.Causes = append(e.Causes, c.controllerCauses()...)
-	c.controllerUnread(e)
-	c.concludeDeletion(e, name)
+	e.Causes = append(e.Causes, e.blockersIn(name)...)
+	e.Causes = append(e.Causes, e.controllerCauses()...)
+	return e.deletionOpening(name)
 }
 
-func (c *Checker) concludeDeletion(e *model.Explanation, name string) {
+func (e *explainer) deletionOpening(name string) opening {
 	for _, reason := range []model.IneligibleReason{model.DeleteTopicDisabled, model.OfflineReplicas, model.ReassignmentInProgress, model.ReplicaDeletionFailed} {
 		if slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
 			e.IneligibleReasons = append(e.IneligibleReasons, reason)
 		}
 	}
 	first := slices.IndexFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
-	e.Found = first >= 0
-	e.State = c.deletionState(e, name)
+	e.State = e.deletionState(name)
 	switch {
 	case e.State == deletionRefused:
-		e.Answer = name + " will not be deleted: " + e.Causes[first].Subject
-	case e.Found:
-		e.Answer = "Deletion of " + name + " is stuck: " + e.Causes[first].Subject
+		return unwell("%s will not be deleted: %s", name, e.Causes[first].Subject)
+	case first >= 0:
+		return unwell("Deletion of %s is stuck: %s", name, e.Causes[first].Subject)
 	case e.State == deletionRunning:
-		e.Answer = "Deletion of " + name + " is running: some brokers have not answered yet"
-	case c.knows(state.ControllerMemory):
-		e.Answer = "Deletion of " + name + " is queued, and nothing blocks it"
-	default:
-		e.Answer = "Deletion of " + name + " is requested, and nothing in ZooKeeper blocks it. If it takes more than a few seconds, see kstate why controller"
+		return well("Deletion of %s is running: some brokers have not answered yet", name).then(besides)
+	case e.knows(state.ControllerMemory):
+		return well("Deletion of %s is queued, and nothing blocks it", name).then(besides)
 	}
+	return well("Deletion of %s is requested, and nothing in ZooKeeper blocks it. If it takes more than a few seconds, see kstate why controller", name).then(besides)
 }
 
-func (c *Checker) deletionState(e *model.Explanation, name string) string {
+func (e *explainer) deletionState(name string) string {
 	silent := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == BrokerNotAnswering || x.What == ReplicaDeletionUnanswered })
-	switch t := c.view.Topic(name); {
-	case !c.deleteEnabled():
+	switch t := e.view.Topic(name); {
+	case !e.deleteEnabled():
 		return deletionRefused
 	case t != nil && t.ReplicaCounts[model.ReplicaDeletionStarted] > 0 && !silent:
 		return deletionRunning
-	case e.Found:
+	case e.held():
 		return deletionWaiting
 	}
 	return deletionQueued

@@ -1,0 +1,119 @@
+package rules
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// UnknownError says that there is no such subject. Near lists names that exist and
+// may be meant.
+type UnknownError struct {
+	Subject model.Subject
+	Near    []string
+}
+
+func (e *UnknownError) Error() string {
+	text := fmt.Sprintf("there is no %s %s", e.Subject.Kind, model.Printable(e.Subject.Name()))
+	if len(e.Near) > 0 {
+		text += "; try " + model.Printable(strings.Join(e.Near, ", "))
+	}
+	return text
+}
+
+// explainer collects the causes and the evidence for one subject. Rules can't reach its methods.
+type explainer struct {
+	*Checker
+	*model.Explanation
+}
+
+// Explain says what is wrong with a subject. The error is an UnknownError if there is no such subject.
+func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
+	return c.ExplainWith(s, c, nil)
+}
+
+// ExplainWith takes the state of the subject from c, and the findings and the brokers' answers from witness: a
+// controller's memory has neither. ofFrame are findings that no znode shows.
+func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model.Finding) (*model.Explanation, error) {
+	if s.Kind == model.NoSubject {
+		return nil, errors.New("no subject to explain")
+	}
+	e := &explainer{c, &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.knows(state.ControllerMemory), Problems: c.FindingsAbout(s)}}
+	o := e.fromState()
+	if witness != c {
+		e.Checker, e.Problems = witness, witness.FindingsAbout(s)
+	}
+	e.Problems = Join(e.Problems, About(ofFrame, s))
+	sortBySeverity(e.Problems)
+	if o == noSuchSubject {
+		if len(e.Problems) == 0 {
+			return nil, &UnknownError{s, c.near(s)}
+		}
+		e.State = notKnown // something is left of it, or names it
+		o = unwell("There is no %s %s", s.Kind, model.Printable(s.Name())).then(but)
+	}
+	if s.Kind != model.LeadershipSubject { // its table names them
+		e.addCauses()
+	}
+	told := e.fromBrokers()
+	e.warnOfLastController()
+	e.conclude(o, told, lacks(e.known.Unread(), s, needsOf(s.Kind)))
+	return e.Explanation, nil
+}
+
+// needsOf are the facts without which a subject can't be called well.
+func needsOf(kind model.SubjectKind) state.Facts {
+	switch kind {
+	case model.TopicSubject:
+		return state.AllFacts
+	case model.PartitionSubject:
+		return state.AllFacts &^ state.OtherZnodes
+	case model.ControllerSubject:
+		return state.AllFacts &^ state.TopicSettings
+	}
+	return state.AllFacts &^ (state.OtherZnodes | state.TopicSettings)
+}
+
+// fromState collects what the view shows of the subject.
+func (e *explainer) fromState() opening {
+	s := e.Subject
+	tp := model.TP(s.Topic, s.Partition)
+	switch lack := e.known.Unread().LacksOf(s.Topic, state.LiveBrokers|state.Assignments); {
+	case e.pasted():
+		return e.ofPaste()
+	case s.Kind == model.ControllerSubject:
+		return e.controller()
+	case lack != nil:
+		return e.unread(lack)
+	case e.Memory && !e.status().Self:
+		e.State, e.Causes = notKnown, e.otherController()
+		return undecided("%s", sentence(e.Causes[0].Subject))
+	}
+	if o := e.underKRaft(); o != noSuchSubject {
+		e.Facts = append(e.Facts, e.controllerEvidence())
+		return o
+	}
+	switch s.Kind {
+	case model.TopicSubject:
+		return e.topic(s.Topic)
+	case model.PartitionSubject:
+		return e.partition(tp)
+	case model.ReplicaSubject:
+		return e.replica(model.Replica{TopicPartition: tp, Broker: s.Broker})
+	case model.BrokerSubject:
+		return e.broker(s.Broker)
+	}
+	return e.leadership()
+}
+
+// unread is for a subject of which the view shows nothing true: brokers would seem to be down, or partitions absent.
+func (e *explainer) unread(lack *state.Lack) opening {
+	e.State = notKnown
+	if e.Subject.Kind == model.PartitionSubject {
+		e.Availability, e.Leadership = notKnown, notKnown
+	}
+	return undecided("The state of %s is not known: %s", strings.TrimSpace(e.Kind+" "+model.Printable(e.Name)), lack.Why())
+}

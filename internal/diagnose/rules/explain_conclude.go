@@ -1,0 +1,140 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// opening is what the state of a subject says by itself. The answer begins with it.
+type opening struct {
+	well  state.Verdict
+	words string
+	link  link // to the first cause, if the words don't name it
+}
+
+// link continues an answer with a cause.
+type link string
+
+const (
+	but     link = ", but "
+	and     link = ", and "
+	besides link = ". Besides, "
+)
+
+var noSuchSubject opening
+
+func well(format string, args ...any) opening {
+	return opening{state.Yes, fmt.Sprintf(format, args...), but}
+}
+
+func unwell(format string, args ...any) opening {
+	return opening{well: state.No, words: fmt.Sprintf(format, args...)}
+}
+
+func undecided(format string, args ...any) opening {
+	return opening{well: state.Undecided, words: fmt.Sprintf(format, args...)}
+}
+
+func (o opening) then(l link) opening {
+	o.link = l
+	return o
+}
+
+// byCauses is an opening that is unwell if one of the causes so far holds the subject up.
+func (e *explainer) byCauses(words string) opening {
+	if e.held() {
+		return opening{well: state.No, words: words}
+	}
+	return opening{well: state.Yes, words: words}
+}
+
+func (e *explainer) held() bool {
+	return slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
+}
+
+// conclude gives the verdict and words the answer, when all causes are there. A problem that is certain beats
+// whatever is not known. lack is nil if all could be read that the subject needs.
+func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
+	o = cmp.Or(told.instead, o)
+	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
+	e.Found = o.well == state.No || hasError || told.faults != nil
+	e.Undecided = !e.Found && (o.well == state.Undecided || lack != nil)
+
+	answer, named := o.words+told.remark, ""
+	if hasError && o.well == state.Undecided {
+		o.link = besides
+	}
+	if o.link != "" && len(e.Causes) > 0 && Kind(e.Causes[0].What) != NoPermission {
+		named = e.Causes[0].Subject
+		answer += string(o.link) + e.shortened(named)
+	}
+	for _, fault := range told.faults {
+		if fault != named {
+			answer += string(besides) + fault
+		}
+	}
+	if e.Undecided && o.well == state.Yes {
+		answer += ". There may be more: " + lack.Why()
+	}
+	e.Answer = answer
+	e.noteUnread(lack)
+	complete(e.Explanation)
+}
+
+// shortened writes "it" for the controller, which the answer has named.
+func (e *explainer) shortened(cause string) string {
+	if rest, ok := strings.CutPrefix(cause, "the controller "); ok && e.Subject.Kind == model.ControllerSubject {
+		return "it " + rest
+	}
+	return cause
+}
+
+// noteUnread names what could not be read, and says how to get an answer if there is none without it.
+func (e *explainer) noteUnread(lack *state.Lack) {
+	e.NotKnown = append(e.NotKnown, e.known.NotRead(needsOf(e.Subject.Kind))...)
+	said := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == NoPermission })
+	if e.Undecided && lack != nil && lack.Reason == state.PermissionDenied && !said {
+		e.Causes = append(e.Causes, model.Cause{What: string(NoPermission), Subject: noPermissionFor + lack.Path,
+			Evidence: []model.Evidence{e.znodeEvidence(lack.Path)}, Resumes: advise(logIn)})
+	}
+}
+
+// complete sorts the causes, collects what blocks the subject, and replaces nil by
+// empty lists.
+func complete(e *model.Explanation) {
+	slices.SortStableFunc(e.Causes, func(a, b model.Cause) int { return order(a.Holds) - order(b.Holds) })
+	for i := range e.Causes {
+		x := &e.Causes[i]
+		x.BlockedBy, x.Evidence, x.Resumes = listed(x.BlockedBy), listed(x.Evidence), listed(x.Resumes)
+		if !x.Holds {
+			continue
+		}
+		for _, b := range x.BlockedBy {
+			if !slices.Contains(e.BlockedBy, b) {
+				e.BlockedBy = append(e.BlockedBy, b)
+			}
+		}
+	}
+	e.Problems = listed(e.Problems)
+	e.Why, e.IneligibleReasons, e.BlockedBy = listed(e.Why), listed(e.IneligibleReasons), listed(e.BlockedBy)
+	e.Causes, e.Facts, e.Replicas, e.Balance, e.NotKnown = listed(e.Causes), listed(e.Facts), listed(e.Replicas), listed(e.Balance), listed(e.NotKnown)
+}
+
+func order(holds bool) int {
+	if holds {
+		return 0
+	}
+	return 1
+}
+
+func listed[T any](list []T) []T {
+	if list == nil {
+		return []T{}
+	}
+	return list
+}
