@@ -3,6 +3,7 @@ package broker
 import (
 	"fmt"
 	"strconv"
+	"time"
 
 	"kstate/model"
 )
@@ -69,7 +70,7 @@ func (b *Broker) checkMinISR(p *partition) error {
 
 func (b *Broker) append(p *partition, n, size int64) Range {
 	start := p.log.records.end().offset
-	p.log.records = p.log.records.with(p.leaderEpoch, n, size)
+	p.log.records = p.log.records.with(p.leaderEpoch, n, size, time.Now().UnixMilli())
 	b.c.written[p.tp] = true
 	b.c.replicate(b, p)
 	return Range{p.leaderEpoch, start, start + n}

@@ -17,10 +17,11 @@ const (
 	consumerReplica   = -1
 	latestTimestamp   = -1
 	earliestTimestamp = -2
+	maxTimestamp      = -3
 	noOffset          = -1
 )
 
-// listOffsets tells where logs begin and end. Records have no time, so none is found by its time.
+// listOffsets tells where logs begin and end, and finds records by their time.
 // Kafka: KafkaApis.handleListOffsetRequest.
 func (r *Replicas) listOffsets(req *kmsg.ListOffsetsRequest) *kmsg.ListOffsetsResponse {
 	resp := req.ResponseKind().(*kmsg.ListOffsetsResponse)
@@ -55,10 +56,15 @@ func (r *Replicas) offset(req *kmsg.ListOffsetsRequest, tp model.TopicPartition,
 		out.ErrorCode = codeNotLeaderOrFollower
 	case want.Timestamp == earliestTimestamp:
 		out.Offset = 0
+		_, _, out.LeaderEpoch = p.log.records.search(0)
 	case want.Timestamp == latestTimestamp && req.ReplicaID == consumerReplica:
 		out.Offset, out.LeaderEpoch = p.log.watermark, p.leaderEpoch
 	case want.Timestamp == latestTimestamp:
 		out.Offset, out.LeaderEpoch = p.log.records.end().offset, p.leaderEpoch
+	case want.Timestamp == maxTimestamp:
+		out.Offset, out.Timestamp, out.LeaderEpoch = p.log.records.search(p.log.records.end().newest)
+	case want.Timestamp >= 0:
+		out.Offset, out.Timestamp, out.LeaderEpoch = p.log.records.search(want.Timestamp)
 	}
 	if req.Version == 0 && out.Offset != noOffset {
 		out.OldStyleOffsets = []int64{out.Offset}

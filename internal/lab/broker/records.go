@@ -10,6 +10,8 @@ type records []epochEnd
 type epochEnd struct {
 	epoch         int32
 	offset, bytes int64
+	// The last record of the epoch has the time newest, and the others oldest; in ms since 1970.
+	oldest, newest int64
 }
 
 // end is the length of the whole log.
@@ -21,12 +23,12 @@ func (rs records) end() epochEnd {
 }
 
 // with adds n records of that size.
-func (rs records) with(epoch int32, n, size int64) records {
-	last := rs.end()
+func (rs records) with(epoch int32, n, size, now int64) records {
+	last, oldest := rs.end(), now
 	if len(rs) > 0 && last.epoch == epoch {
-		rs = rs[:len(rs)-1]
+		rs, oldest = rs[:len(rs)-1], last.oldest
 	}
-	return append(slices.Clip(rs), epochEnd{epoch, last.offset + n, last.bytes + n*size})
+	return append(slices.Clip(rs), epochEnd{epoch, last.offset + n, last.bytes + n*size, oldest, now})
 }
 
 // upTo is the log truncated to an offset. The records of one epoch count as equally large.
@@ -38,11 +40,26 @@ func (rs records) upTo(offset int64) records {
 			return rs[:i]
 		case offset < e.offset:
 			share := float64(offset-start.offset) / float64(e.offset-start.offset)
-			return append(rs[:i:i], epochEnd{e.epoch, offset, start.bytes + int64(share*float64(e.bytes-start.bytes)+0.5)})
+			return append(rs[:i:i], epochEnd{e.epoch, offset, start.bytes + int64(share*float64(e.bytes-start.bytes)+0.5), e.oldest, e.oldest})
 		}
 		start = e
 	}
 	return rs
+}
+
+// search finds the first record from a time on. Kafka: UnifiedLog.fetchOffsetByTimestamp.
+func (rs records) search(from int64) (offset, timestamp int64, epoch int32) {
+	var start int64
+	for _, e := range rs {
+		switch {
+		case e.oldest >= from:
+			return start, e.oldest, e.epoch
+		case e.newest >= from:
+			return e.offset - 1, e.newest, e.epoch
+		}
+		start = e.offset
+	}
+	return noOffset, noOffset, noOffset
 }
 
 // common is the offset up to which two logs have the same records.
