@@ -23,6 +23,8 @@ type BrokerAnswers struct {
 	Bootstrapped bool `json:"bootstrapped,omitempty"`
 	// Sampled tells that each broker was asked about the leaders of only some topics.
 	Sampled bool `json:"sampled,omitempty"`
+
+	Symptoms Symptoms `json:"symptoms,omitzero"`
 }
 
 // BrokerAnswer is what one broker has said. Whatever Gaps names is not known, however empty it looks.
@@ -42,6 +44,8 @@ type BrokerAnswer struct {
 
 	Dirs []LogDir         `json:"dirs,omitempty"`
 	Logs map[string][]Log `json:"logs,omitempty"` // by topic, sorted by partition
+	// Positions are those of the partitions that it leads, for a LossTracker.
+	Positions []Position `json:"-"`
 
 	// The following were still so at a second look, and the znodes had not changed until then.
 	Stale    []Belief           `json:"stale,omitempty"`    // what differs from what the controller has decided
@@ -76,6 +80,10 @@ const (
 	AboutSpace    Question = "disk-space"
 	AboutOffsets  Question = "offsets"
 	AboutSettings Question = "settings"
+
+	AboutCommits      Question = "committed-offsets"
+	AboutTransactions Question = "transactions"
+	AboutHistory      Question = "log-history"
 )
 
 // Gap is a question that a broker has not answered, or not for all topics.

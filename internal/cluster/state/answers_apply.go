@@ -99,10 +99,15 @@ func (s *Cluster) Holds(o Observed) bool {
 
 // Disputes lists what the brokers say, where none of them agrees with the znodes.
 func (s *Cluster) Disputes() []Belief {
-	if s.answers.ControllerEpoch != s.cluster.Epoch {
+	if s.controllerChanged() {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(s.answers.Disputes), func(x Belief) bool { return !s.Holds(x.Observed) })
+}
+
+// controllerChanged tells that another one is known to have been elected since the brokers were asked.
+func (s *Cluster) controllerChanged() bool {
+	return s.epochKnown && s.answers.ControllerEpoch != s.cluster.Epoch
 }
 
 // StaleOn lists what a broker wrongly tells its clients.

@@ -107,7 +107,7 @@ const WhyDisputed = "the brokers don't follow the partition's znodes"
 // IsDisputed tells whether Disputes lists a partition.
 func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
 	seen, disputed := s.doubts.disputed[tp]
-	return disputed && s.answers.ControllerEpoch == s.cluster.Epoch && s.Holds(seen)
+	return disputed && !s.controllerChanged() && s.Holds(seen)
 }
 
 // failedToAsk tells that a broker has not answered for a reason that may be on kstate's side.
@@ -128,13 +128,17 @@ type doubts struct {
 	partitions map[model.TopicPartition]bool
 	stalled    map[model.Replica]Observed
 	disputed   map[model.TopicPartition]Observed
+	diverged   map[model.TopicPartition][]Divergence
 }
 
 func doubtsOf(a BrokerAnswers) doubts {
 	if !a.Asked() {
 		return doubts{}
 	}
-	d := doubts{map[model.TopicPartition]bool{}, map[model.Replica]Observed{}, map[model.TopicPartition]Observed{}}
+	d := doubts{map[model.TopicPartition]bool{}, map[model.Replica]Observed{}, map[model.TopicPartition]Observed{}, map[model.TopicPartition][]Divergence{}}
+	for _, x := range a.Symptoms.Divergences {
+		d.diverged[x.TopicPartition()] = append(d.diverged[x.TopicPartition()], x)
+	}
 	for _, told := range a.Disputes {
 		d.partitions[told.TopicPartition()] = true
 		d.disputed[told.TopicPartition()] = told.Observed

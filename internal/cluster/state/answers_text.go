@@ -31,6 +31,10 @@ var questionTexts = map[Question]string{
 	AboutSpace:    "the free disk space of",
 	AboutOffsets:  "whether the leaders lead on",
 	AboutSettings: "the settings of",
+
+	AboutCommits:      "the committed offsets of the groups on",
+	AboutTransactions: "whether a transaction hangs on",
+	AboutHistory:      "whether logs have diverged or were emptied on",
 }
 
 // NotKnown says what the brokers that have answered have not told, and why: a line for each.
@@ -62,39 +66,6 @@ func (b *BrokerAnswer) ReleaseText() string {
 		return ""
 	}
 	return model.Release{Oldest: b.Oldest, Newest: b.Newest}.String()
-}
-
-// Furthest is the replica of a partition whose log is the longest, of those that are up.
-type Furthest struct {
-	Broker int32
-	End    int64
-	// Lost is by how many offsets it is ahead of the one that is elected. A compacted or transactional topic has
-	// fewer records than offsets. What only a broker that is down has can't be known.
-	Lost int64
-}
-
-// Furthest compares the logs of a partition with that of a new leader. known is false if the leader has
-// not said where its log ends.
-func (s *Cluster) Furthest(tp model.TopicPartition, leader int32) (f Furthest, known bool) {
-	own, known := s.LogEnd(leader, tp)
-	if !known {
-		return Furthest{}, false
-	}
-	f = Furthest{Broker: leader, End: own}
-	for _, id := range s.cluster.Assignment(tp).Replicas {
-		if end, known := s.LogEnd(id, tp); known && end > f.End {
-			f = Furthest{Broker: id, End: end, Lost: end - own}
-		}
-	}
-	return f, true
-}
-
-// String is the rest of a sentence about an unclean election.
-func (f Furthest) String() string {
-	if f.Lost == 0 {
-		return fmt.Sprintf("no broker that is up has a longer log than broker %d", f.Broker)
-	}
-	return fmt.Sprintf("at least %s lost: broker %d is furthest, at offset %d", model.Plural(int(f.Lost), "offset"), f.Broker, f.End)
 }
 
 // LogEnd is where the log of a broker that is still up ended when it was asked.

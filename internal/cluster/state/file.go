@@ -23,6 +23,7 @@ const (
 	settingsFormat = 2 // has broker_settings
 	answersFormat  = 3 // has broker_answers
 	pasteFormat    = 4 // has paste
+	symptomsFormat = 5 // has broker_answers.symptoms
 )
 
 // File is the content of a tree file. It is only the format: what judges a cluster takes a Snapshot.
@@ -148,8 +149,8 @@ func (l *loader) field(name string) error {
 		if err := l.dec.Decode(&format); err != nil {
 			return l.broken("field format: ", err)
 		}
-		if n, err := strconv.Atoi(strings.Trim(string(format), `"`)); err != nil || n < firstFormat || n > pasteFormat {
-			return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d", format, firstFormat, pasteFormat)
+		if n, err := strconv.Atoi(strings.Trim(string(format), `"`)); err != nil || n < firstFormat || n > symptomsFormat {
+			return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d", format, firstFormat, symptomsFormat)
 		}
 		l.hasFormat = true
 	case "chroot":
@@ -271,7 +272,7 @@ func (l *loader) broken(where string, err error) error {
 // finish checks what needs the whole file, because its fields may come in any order.
 func (l *loader) finish() (*Snapshot, error) {
 	if !l.hasFormat {
-		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, pasteFormat)
+		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, symptomsFormat)
 	}
 	if !l.hasZnodes {
 		return nil, errors.New("the field znodes is missing")

@@ -27,6 +27,9 @@ func Write(w io.Writer, f *File) error {
 	if f.Config.Pasted() {
 		format = pasteFormat
 	}
+	if !f.Brokers.Symptoms.IsZero() {
+		format = symptomsFormat
+	}
 	out.line(`{"format": %d,`, format)
 	out.field("chroot", f.Chroot)
 	if c := f.Config.json(); c != (configJSON{}) {

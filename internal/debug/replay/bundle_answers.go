@@ -23,9 +23,7 @@ func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 	for _, id := range a.IDs() {
 		b := *a.Brokers[id]
 		b.Listener = m.listener(b.Listener)
-		if host, port, err := net.SplitHostPort(b.Address); err == nil {
-			b.Address = net.JoinHostPort(m.hosts.of("host", host), port)
-		}
+		b.Address = m.brokerAddress(b.Address)
 		if b.Err != "" {
 			b.Err = maskedText
 		}
@@ -47,7 +45,37 @@ func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 		b.Stale, b.Logs, b.Offline, b.Strays = m.beliefs(b.Stale), byMaskedTopic(m, b.Logs), byMaskedTopic(m, b.Offline), byMaskedTopic(m, b.Strays)
 		out.Brokers[id] = &b
 	}
+	out.Symptoms = m.symptoms(a.Symptoms)
 	return out
+}
+
+func (m *mask) brokerAddress(address string) string {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return address
+	}
+	return net.JoinHostPort(m.hosts.of("host", host), port)
+}
+
+func (m *mask) symptoms(s state.Symptoms) state.Symptoms {
+	groups := aliases{}
+	return state.Symptoms{
+		Zombies:       editedCopy(s.Zombies, func(z *state.Zombie) { z.Address, z.Leads = m.brokerAddress(z.Address), byMaskedTopic(m, z.Leads) }),
+		MissingTopics: editedCopy(s.MissingTopics, func(topic *string) { *topic = m.topic(*topic) }),
+		Standstills:   editedCopy(s.Standstills, func(x *state.Standstill) { x.Topic = m.topic(x.Topic) }),
+		Divergences:   editedCopy(s.Divergences, func(x *state.Divergence) { x.Topic = m.topic(x.Topic) }),
+		EmptyStarts:   editedCopy(s.EmptyStarts, func(x *state.Observed) { x.Topic = m.topic(x.Topic) }),
+		Overruns:      editedCopy(s.Overruns, func(x *state.Overrun) { x.Topic, x.Group = m.topic(x.Topic), groups.of("group", x.Group) }),
+		Hanging:       editedCopy(s.Hanging, func(x *state.Transaction) { x.Topic = m.topic(x.Topic) }),
+	}
+}
+
+func editedCopy[T any](list []T, edit func(*T)) []T {
+	list = slices.Clone(list)
+	for i := range list {
+		edit(&list[i])
+	}
+	return list
 }
 
 // mayNameSomething finds the settings that a masked bundle leaves out.
@@ -56,11 +84,7 @@ func mayNameSomething(name, text string) bool {
 }
 
 func (m *mask) beliefs(list []state.Belief) []state.Belief {
-	list = slices.Clone(list)
-	for i := range list {
-		list[i].Topic = m.topic(list[i].Topic)
-	}
-	return list
+	return editedCopy(list, func(b *state.Belief) { b.Topic = m.topic(b.Topic) })
 }
 
 func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {

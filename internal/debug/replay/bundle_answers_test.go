@@ -17,6 +17,11 @@ func TestAMaskHidesEveryNameInTheBrokersAnswers(t *testing.T) {
 		Stale: []state.Belief{{Observed: at}}, Refusals: []state.Refusal{{Observed: at}}, Stalls: []state.Stall{{Observed: at}},
 		Offline: map[string][]int32{"secret-topic": {0}}, Strays: map[string][]int32{"secret-old": {0}},
 	}}}
+	answers.Symptoms = state.Symptoms{
+		Zombies: []state.Zombie{{Address: "secret-host:9092", Leads: map[string][]int32{"secret-topic": {0}}}}, MissingTopics: []string{"secret-new"},
+		Standstills: []state.Standstill{{Observed: at}}, Divergences: []state.Divergence{{Observed: at}}, EmptyStarts: []state.Observed{at},
+		Overruns: []state.Overrun{{Observed: at, Group: "secret-group"}}, Hanging: []state.Transaction{{Observed: at}},
+	}
 	before, _ := json.Marshal(answers)
 	masked := newMask([]string{"hosts", "topics"}).answers(answers)
 	text, _ := json.Marshal(masked)

@@ -90,7 +90,8 @@ func (r *replica) longer(other *replica) bool {
 // partition is the replicas of one partition.
 type partition struct {
 	replicas []replica
-	written  bool // it has had a leader, and so records
+	written  bool              // it has had a leader, and so records
+	diverged state.Divergences // until it has a leader again
 }
 
 // on finds the replica on a broker, or adds an empty one. The result is valid until the next call.
@@ -109,6 +110,7 @@ func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
 		return out
 	}
 	out.written = leftover != state.EarlierTopic
+	out.diverged = s.Divergences(tp)
 	out.replicas = make([]replica, 0, len(p.Assignment.Replicas))
 	isr, erased := p.ISR(), false
 	if p.Leadership != nil && s.View().IsQueued(tp.Topic) {
@@ -167,7 +169,11 @@ func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 	loss = Loss{All: leader.has == nothing}
 	var maybe []int32
 	for i := range p.replicas {
-		switch r := &p.replicas[i]; {
+		r := &p.replicas[i]
+		switch from, diverged := p.diverged.Between(r.broker, leader.broker); {
+		case diverged && r.has != nothing:
+			loss.On = append(loss.On, r.broker)
+			loss.AtLeast = max(loss.AtLeast, r.end-from)
 		case r.wiped || r.longer(leader):
 			loss.On = append(loss.On, r.broker)
 			loss.AtLeast = max(loss.AtLeast, r.ahead(leader))
@@ -185,6 +191,7 @@ func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 // ledBy makes the leader's log the one that counts. Producers go on, so whoever is not in sync falls behind.
 func (p *partition) ledBy(leader *replica, isr []int32) {
 	p.written, leader.logEpoch, leader.stalled = true, leader.epoch, false
+	p.diverged = nil
 	for i := range p.replicas {
 		r := &p.replicas[i]
 		r.wiped = false

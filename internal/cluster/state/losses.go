@@ -1,0 +1,117 @@
+package state
+
+import (
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// Position is how far a partition was when its leader answered.
+type Position struct {
+	model.TopicPartition
+	TopicCzxid         int64
+	HighWatermark, End int64
+}
+
+// Loss is one of records that shows only to somebody who has seen the partition before.
+type Loss struct {
+	model.TopicPartition
+	At     int64 // in ms since 1970
+	Leader int32 // the broker that lacked them
+	// From is the high watermark before, and To the end of the log afterwards. Both are 0 if only the unclean
+	// election was seen.
+	From, To int64
+	Holders  []int32 // replicas that may have had the records, and have not been in sync since
+
+	topicCzxid  int64
+	leaderEpoch int32
+}
+
+// UncleanElection tells whether a znode that is yet to be applied proves one. States in between may have been
+// missed, in which the new leader has joined the ISR.
+func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
+	ref := model.ParsePath(z.Path)
+	if ref.Kind != model.PartitionStateZnode {
+		return loss, false
+	}
+	tp := ref.TopicPartition()
+	was := s.cluster.Leadership(tp)
+	if was == nil || len(was.ISR) == 0 {
+		return loss, false
+	}
+	decoded, _ := decodeState(z) // Apply reports an error
+	now := decoded.leadership
+	if now == nil || now.Leader < 0 || now.LeaderEpoch <= was.LeaderEpoch || slices.Contains(was.ISR, now.Leader) {
+		return loss, false
+	}
+	nextState := now.PartitionEpoch == was.PartitionEpoch+1
+	nextLeader := was.Leader == model.NoLeader && now.LeaderEpoch == was.LeaderEpoch+1
+	loss = Loss{TopicPartition: tp, At: z.Stat.Mtime, Leader: now.Leader, Holders: was.ISR, topicCzxid: s.TopicCzxid(tp.Topic), leaderEpoch: now.LeaderEpoch}
+	return loss, nextState || nextLeader || now.Recovery == model.Recovering
+}
+
+// LossTracker remembers the last loss of each partition of a changing cluster. The zero value is ready for use.
+type LossTracker struct {
+	losses    map[model.TopicPartition]Loss
+	positions map[model.TopicPartition]Position
+	answersAt int64
+}
+
+// NoteZnode takes each znode before the cluster does.
+func (t *LossTracker) NoteZnode(s *Cluster, z *model.Znode) {
+	if loss, proven := s.UncleanElection(z); proven {
+		t.note(loss)
+	}
+}
+
+func (t *LossTracker) note(loss Loss) {
+	if t.losses == nil {
+		t.losses = map[model.TopicPartition]Loss{}
+	}
+	t.losses[loss.TopicPartition] = loss
+}
+
+// Losses takes the cluster after each change, and lists what it has lost so far, by partition.
+func (t *LossTracker) Losses(s *Cluster, now int64) (list []Loss) {
+	if s.answers.At > t.answersAt {
+		t.answersAt = s.answers.At
+		t.comparePositions(s, now)
+	}
+	for _, tp := range slices.SortedFunc(maps.Keys(t.losses), model.TopicPartition.Compare) {
+		loss, l := t.losses[tp], s.cluster.Leadership(tp)
+		switch {
+		case l == nil || loss.topicCzxid != s.TopicCzxid(tp.Topic):
+			delete(t.losses, tp)
+		case l.LeaderEpoch >= loss.leaderEpoch: // or else this is a look at the time before
+			loss.Holders = model.Without(loss.Holders, l.ISR)
+			t.losses[tp] = loss
+			list = append(list, loss)
+		}
+	}
+	return list
+}
+
+// comparePositions finds logs that end below an earlier high watermark. What is above that may go in any election.
+func (t *LossTracker) comparePositions(s *Cluster, now int64) {
+	if t.positions == nil {
+		t.positions = map[model.TopicPartition]Position{}
+	}
+	maps.DeleteFunc(t.positions, func(tp model.TopicPartition, p Position) bool { return p.TopicCzxid != s.TopicCzxid(tp.Topic) })
+	for id, b := range s.answers.Brokers {
+		for _, p := range b.Positions {
+			tp := p.TopicPartition
+			l := s.cluster.Leadership(tp)
+			if l == nil || p.TopicCzxid != s.TopicCzxid(tp.Topic) {
+				continue
+			}
+			if before := t.positions[tp].HighWatermark; p.End < before {
+				t.note(Loss{TopicPartition: tp, At: now, Leader: id, From: before, To: p.End, Holders: s.cluster.Assignment(tp).Replicas,
+					topicCzxid: p.TopicCzxid, leaderEpoch: l.LeaderEpoch})
+			} else {
+				p.HighWatermark = max(p.HighWatermark, before) // a leader that has restarted may be behind with it
+			}
+			t.positions[tp] = p
+		}
+	}
+}
