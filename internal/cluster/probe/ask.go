@@ -14,10 +14,11 @@ type Read func(*model.Call) model.Result
 
 // Ask asks all registered brokers at once. cluster is what follows from snap. A broker that does not answer
 // is no error. It is one if there is no listener to use, if the bootstrap servers belong to another cluster,
-// or if ZooKeeper can't be read again.
+// or if ZooKeeper can't be read again. If snap has earlier answers, they tell where to look for brokers that have lost
+// their registration.
 func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read) (state.BrokerAnswers, error) {
 	answers := state.BrokerAnswers{At: time.Now().UnixMilli(), ControllerEpoch: cluster.View().Epoch, Brokers: map[int32]*state.BrokerAnswer{}}
-	r := &round{Prober: p, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}
+	r := &round{Prober: p, snap: snap, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}
 	if r.view.KRaft || len(r.view.Brokers()) == 0 { // there are no registrations to go by
 		return state.BrokerAnswers{}, nil
 	}
@@ -35,9 +36,12 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	}
 	var topics map[int32][]string
 	topics, answers.Sampled = r.sample(snap)
-	if suspects := r.firstLook(ctx, topics); suspects != nil {
-		r.secondLook(ctx, suspects)
-		if answers.Disputes, err = r.confirm(suspects, read); err != nil {
+	s := r.firstLook(ctx, topics)
+	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s)
+	answers.Symptoms.Divergences = r.findDivergences(ctx, s)
+	if s.needSecondLook {
+		r.secondLook(ctx, s)
+		if err := r.confirm(ctx, s, read, &answers); err != nil {
 			return state.BrokerAnswers{}, err
 		}
 	}

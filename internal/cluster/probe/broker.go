@@ -33,6 +33,12 @@ type broker struct {
 	controlPlane string        // its control.plane.listener.name
 	failed       bool          // a request has timed out or lost its connection, after it had answered others
 
+	versions           []kmsg.ApiVersionsResponseApiKey
+	lagTime            time.Duration                 // its replica.lag.time.max.ms
+	transactionTimeout time.Duration                 // its transaction.max.timeout.ms
+	peers              []kmsg.MetadataResponseBroker // that it names to clients
+	newest             foundOffsets                  // records of its offline partitions
+
 	first, look *look // look is the present one
 }
 
@@ -96,6 +102,7 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	b.refused = errors.Is(err, syscall.ECONNREFUSED)
 	switch {
 	case err == nil:
+		b.versions = versions.ApiKeys
 		release := releaseOf(versions)
 		b.Contact, b.Err, b.Oldest, b.Newest = state.Answered, "", release.Oldest, release.Newest
 	case failed != nil && failed.Op == "dial":
@@ -105,6 +112,12 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	default:
 		b.Contact, b.Err = state.Rejected, fmt.Sprintf("%s (kstate uses %s; see --command-config)", describe(err), r.Channel.Describe(err))
 	}
+}
+
+func (b *broker) supports(request kmsg.Key, version int16) bool {
+	return slices.ContainsFunc(b.versions, func(k kmsg.ApiVersionsResponseApiKey) bool {
+		return k.ApiKey == request.Int16() && k.MaxVersion >= version
+	})
 }
 
 func isTimeout(err error) bool {
@@ -183,6 +196,10 @@ func (b *broker) leadsElsewhere(why string) {
 // describeCode names the right that is missing, or else the error.
 func describeCode(request kmsg.Key, code model.KafkaError) string {
 	switch {
+	case code == groupAuthorizationFailed:
+		return "kstate lacks Describe on some groups"
+	case code == model.ErrTopicAuthorizationFailed && request == kmsg.DescribeProducers:
+		return "kstate lacks Read on some topics"
 	case code == model.ErrTopicAuthorizationFailed:
 		return "kstate lacks Describe on some topics"
 	case code == model.ErrClusterAuthorizationFailed && request == kmsg.DescribeConfigs:
@@ -208,8 +225,24 @@ func (b *broker) askSettings(ctx context.Context) {
 			return nil
 		}
 		b.Settings, b.controlPlane = config.WorthKeeping(all), all["control.plane.listener.name"]
+		b.lagTime = millisOr(all["replica.lag.time.max.ms"], defaultLagTime)
+		b.transactionTimeout = millisOr(all["transaction.max.timeout.ms"], defaultTransactionTimeout)
 		return err
 	})
+}
+
+// Kafka's defaults, for a broker that does not tell its settings.
+const (
+	defaultLagTime            = 30 * time.Second
+	defaultTransactionTimeout = 15 * time.Minute
+)
+
+func millisOr(text string, otherwise time.Duration) time.Duration {
+	d, err := time.ParseDuration(text + "ms")
+	if err != nil {
+		return otherwise
+	}
+	return d
 }
 
 // look is what one broker has said at one look, as far as it is unusual.
@@ -222,11 +255,21 @@ type look struct {
 	strays     []model.TopicPartition
 	measured   time.Time // when it gave the sizes of its logs
 	unanswered bool      // a request has got no answer at all
+
+	leading   map[model.TopicPartition]int64 // the high watermarks of all that it leads
+	unstable  map[model.TopicPartition]int64 // last stable offsets that are below those
+	overdue   map[model.TopicPartition]state.Transaction
+	commits   map[model.TopicPartition]commit   // of the groups that it coordinates
+	distances map[model.TopicPartition]distance // of its replicas that are out of sync
+
+	listedTransactions bool // that it coordinates
 }
 
 func newLook() *look {
 	return &look{topics: map[string]bool{}, beliefs: map[model.TopicPartition]state.Belief{}, offline: map[model.TopicPartition][]int32{},
-		refusals: map[model.TopicPartition]model.KafkaError{}, watermarks: map[model.TopicPartition]int64{}}
+		refusals: map[model.TopicPartition]model.KafkaError{}, watermarks: map[model.TopicPartition]int64{},
+		leading: map[model.TopicPartition]int64{}, unstable: map[model.TopicPartition]int64{}, overdue: map[model.TopicPartition]state.Transaction{},
+		commits: map[model.TopicPartition]commit{}, distances: map[model.TopicPartition]distance{}}
 }
 
 func (l *look) agreesWithZnodes(tp model.TopicPartition) bool {

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -15,25 +16,27 @@ import (
 var ErrNoSecondRead = errors.New("ZooKeeper can't be read again, to compare it with the brokers")
 
 // confirm reads the znodes again, and puts into the brokers' answers what the second look has shown, as far as
-// they are still the same. It returns the disputes.
-func (r *round) confirm(s *suspects, read Read) (disputes []state.Belief, err error) {
+// they are still the same.
+func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *state.BrokerAnswers) error {
 	now, err := r.readAgain(s, read)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for _, b := range r.brokers {
 		if registered := now.View().Broker(b.id); registered == nil || registered.Epoch != b.Epoch {
 			b.Contact, b.Err = state.Left, "it stopped or restarted meanwhile"
 		}
 	}
+	unchanged := map[model.TopicPartition]bool{}
 	for _, tp := range sorted(s.partitions) {
 		p := r.view.Partition(tp)
-		if !sameZnodes(p, now.View().Partition(tp)) || now.View().IsQueued(tp.Topic) {
+		if !sameZnodes(p, now.View().Partition(tp)) || now.View().IsQueued(tp.Topic) || now.TopicCzxid(tp.Topic) != r.cluster.TopicCzxid(tp.Topic) {
 			continue
 		}
+		unchanged[tp] = true
 		decided := r.decided(tp, p)
 		if r.isDisputed(tp, p) {
-			disputes = append(disputes, decided)
+			answers.Disputes = append(answers.Disputes, decided)
 		}
 		r.confirmStale(tp, &decided)
 		r.confirmOffline(tp)
@@ -48,7 +51,17 @@ func (r *round) confirm(s *suspects, read Read) (disputes []state.Belief, err er
 			}
 		}
 	}
-	return disputes, nil
+	symptoms := &answers.Symptoms
+	for _, z := range s.zombies {
+		if !now.IsRegistered(z.Broker) {
+			symptoms.Zombies = append(symptoms.Zombies, z)
+		}
+	}
+	symptoms.MissingTopics = r.findMissingTopics(ctx, now)
+	symptoms.Standstills = r.findStandstills(ctx, unchanged)
+	symptoms.Overruns = r.findOverruns(unchanged)
+	symptoms.Hanging = r.findHanging(unchanged)
+	return nil
 }
 
 // readAgain reads the registrations, and the znodes of the suspects and the strays.
@@ -64,6 +77,9 @@ func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
 		for _, tp := range b.look.strays {
 			addTopic(tp.Topic)
 		}
+	}
+	for _, z := range s.zombies {
+		paths[model.BrokerIDPath(z.Broker)] = true
 	}
 	for tp := range s.partitions {
 		addTopic(tp.Topic)

@@ -8,7 +8,8 @@
 //
 // Readers is a question of its own, for a topic that is to be deleted: which consumer groups read it.
 //
-// The cost grows with the number of replicas, not with brokers times partitions: see sample.go.
+// The cost grows with the number of replicas, not with brokers times partitions: see sample.go. Questions
+// about groups, producers and the records in logs have limits; what those leave out is a state.Gap.
 //
 // Duties of the caller:
 //   - Give the whole cluster. Logs of topics that were left out would look like strays.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -185,5 +186,23 @@ func TestAFollowerThatStopsFetchingAfterThePlan(t *testing.T) {
 	d.Do(produce)
 	if why := d.prober.NotFetching(t.Context(), earlier, changes); !strings.HasPrefix(why, "broker 2 has stopped fetching t-0") {
 		t.Errorf("%q", why)
+	}
+}
+
+func TestAHealthyBrokerGetsFiveQuestions(t *testing.T) {
+	var questions atomic.Int32
+	startAskedLab(t).ask(func(b *model.Broker) {
+		if b.ID != 1 {
+			return
+		}
+		b.Endpoints[0].Port = startProxy(t, b.Endpoints[0], func(key kmsg.Key) fate {
+			if key != kmsg.ApiVersions {
+				questions.Add(1)
+			}
+			return passed
+		})
+	})
+	if n := questions.Load(); n != 5 { // its settings, logs and metadata, and ListOffsets twice
+		t.Errorf("it gets %d", n)
 	}
 }

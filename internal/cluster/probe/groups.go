@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -16,6 +17,8 @@ const aboutGroups state.Question = "consumer-groups"
 
 // groupAuthorizationFailed is the code of GROUP_AUTHORIZATION_FAILED.
 const groupAuthorizationFailed = 30
+
+const groupsMayBeHidden = "kstate may lack Describe on the cluster, and then does not see all groups"
 
 // Readers are the consumer groups of a topic. Each list is sorted.
 type Readers struct {
@@ -56,7 +59,7 @@ func (p *Prober) Readers(ctx context.Context, cluster *state.Cluster, topic stri
 			own.gap(fmt.Sprintf("broker %d: %s", b.id, gap.Why))
 		}
 		if !answers.Knows(b.id, state.AboutLogs) { // that needs the same right; without it, ListGroups leaves groups out in silence
-			own.gap("kstate may lack Describe on the cluster, and then does not see all groups")
+			own.gap(groupsMayBeHidden)
 		}
 		all.Subscribed, all.Committed = append(all.Subscribed, own.Subscribed...), append(all.Committed, own.Committed...)
 		for _, why := range own.Gaps {
@@ -79,22 +82,12 @@ func (r *Readers) gap(why string) {
 
 // ask adds the groups that one broker coordinates.
 func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, partitions []int32) error {
-	listed, err := kmsg.NewPtrListGroupsRequest().RequestWith(ctx, node)
-	if err != nil {
+	groups, err := listConsumerGroups(ctx, node)
+	if err != nil || groups == nil {
 		return err
 	}
-	if listed.ErrorCode != 0 {
-		return &client.NodeError{Request: kmsg.ListGroups, Code: model.KafkaError(listed.ErrorCode)}
-	}
 	q := kmsg.NewPtrDescribeGroupsRequest()
-	for _, g := range listed.Groups {
-		if g.ProtocolType == "consumer" || g.ProtocolType == "" { // the others are of Connect and the like
-			q.Groups = append(q.Groups, g.Group)
-		}
-	}
-	if q.Groups == nil {
-		return nil
-	}
+	q.Groups = groups
 	described, err := q.RequestWith(ctx, node)
 	if err != nil {
 		return err
@@ -103,7 +96,7 @@ func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, pa
 	for i := range described.Groups {
 		switch g := &described.Groups[i]; {
 		case g.ErrorCode != 0:
-			r.refused(kmsg.DescribeGroups, g.ErrorCode)
+			r.gap(describeCode(kmsg.DescribeGroups, model.KafkaError(g.ErrorCode)))
 		case r.subscribes(g, topic):
 			r.Subscribed = append(r.Subscribed, g.Group)
 		default:
@@ -116,14 +109,6 @@ func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, pa
 		}
 	}
 	return nil
-}
-
-func (r *Readers) refused(request kmsg.Key, code int16) {
-	if code == groupAuthorizationFailed {
-		r.gap("kstate lacks Describe on some groups")
-	} else {
-		r.gap(describeCode(request, model.KafkaError(code)))
-	}
 }
 
 func (r *Readers) subscribes(g *kmsg.DescribeGroupsResponseGroup, topic string) bool {
@@ -140,39 +125,73 @@ func (r *Readers) subscribes(g *kmsg.DescribeGroupsResponseGroup, topic string) 
 	return false
 }
 
-// askOffsets fills in both forms of the request: it has a list of groups from version 8 on.
 func (r *Readers) askOffsets(ctx context.Context, node kmsg.Requestor, group, topic string, partitions []int32) error {
-	q, listed := kmsg.NewPtrOffsetFetchRequest(), kmsg.NewOffsetFetchRequestGroup()
-	q.Group, q.Topics = group, []kmsg.OffsetFetchRequestTopic{{Topic: topic, Partitions: partitions}}
-	listed.Group, listed.Topics = group, []kmsg.OffsetFetchRequestGroupTopic{{Topic: topic, Partitions: partitions}}
-	q.Groups = append(q.Groups, listed)
-	a, err := q.RequestWith(ctx, node)
-	if err != nil {
-		return err
-	}
 	committed := false
-	note := func(code int16, offset int64) {
-		if code != 0 {
-			r.refused(kmsg.OffsetFetch, code)
-		}
-		committed = committed || code == 0 && offset >= 0
-	}
-	note(a.ErrorCode, state.Unknown)
-	for _, t := range a.Topics {
-		for _, p := range t.Partitions {
-			note(p.ErrorCode, p.Offset)
-		}
-	}
-	for _, g := range a.Groups {
-		note(g.ErrorCode, state.Unknown)
-		for _, t := range g.Topics {
-			for _, p := range t.Partitions {
-				note(p.ErrorCode, p.Offset)
-			}
-		}
+	only := []kmsg.OffsetFetchRequestTopic{{Topic: topic, Partitions: partitions}}
+	refusal, err := fetchOffsets(ctx, node, []string{group}, only, func(model.TopicPartition, commit) { committed = true })
+	if refusal != model.ErrNone {
+		r.gap(describeCode(kmsg.OffsetFetch, refusal))
 	}
 	if committed {
 		r.Committed = append(r.Committed, group)
 	}
-	return nil
+	return err
+}
+
+// listConsumerGroups lists those that a broker coordinates, sorted.
+func listConsumerGroups(ctx context.Context, node kmsg.Requestor) (groups []string, err error) {
+	listed, err := kmsg.NewPtrListGroupsRequest().RequestWith(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	if listed.ErrorCode != 0 {
+		return nil, &client.NodeError{Request: kmsg.ListGroups, Code: model.KafkaError(listed.ErrorCode)}
+	}
+	for _, g := range listed.Groups {
+		if g.ProtocolType == "consumer" || g.ProtocolType == "" { // the others are of Connect and the like
+			groups = append(groups, g.Group)
+		}
+	}
+	slices.Sort(groups)
+	return groups, nil
+}
+
+// fetchOffsets passes on what groups have committed for these topics; nil means all. It fills in both forms of the
+// request: before firstWithGroups, that takes only one group. refusal is the first error code in the answer.
+func fetchOffsets(ctx context.Context, node kmsg.Requestor, groups []string, topics []kmsg.OffsetFetchRequestTopic, each func(model.TopicPartition, commit)) (refusal model.KafkaError, err error) {
+	q := kmsg.NewPtrOffsetFetchRequest()
+	q.Group, q.Topics = groups[0], topics
+	for _, name := range groups {
+		g := kmsg.NewOffsetFetchRequestGroup()
+		g.Group = name
+		for _, t := range topics {
+			g.Topics = append(g.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: t.Topic, Partitions: t.Partitions})
+		}
+		q.Groups = append(q.Groups, g)
+	}
+	a, err := q.RequestWith(ctx, node)
+	if err != nil {
+		return model.ErrNone, err
+	}
+	first := a.ErrorCode
+	note := func(code int16, tp model.TopicPartition, c commit) {
+		first = cmp.Or(first, code)
+		if code == 0 && c.offset >= 0 {
+			each(tp, c)
+		}
+	}
+	for _, t := range a.Topics {
+		for _, p := range t.Partitions {
+			note(p.ErrorCode, model.TP(t.Topic, p.Partition), commit{q.Group, p.Offset})
+		}
+	}
+	for _, g := range a.Groups {
+		first = cmp.Or(first, g.ErrorCode)
+		for _, t := range g.Topics {
+			for _, p := range t.Partitions {
+				note(p.ErrorCode, model.TP(t.Topic, p.Partition), commit{g.Group, p.Offset})
+			}
+		}
+	}
+	return model.KafkaError(first), nil
 }

@@ -15,6 +15,10 @@ import (
 type suspects struct {
 	partitions map[model.TopicPartition]bool // that have a state
 	catchingUp map[model.TopicPartition]bool // those of them whose logs are measured again
+	zombies    []state.Zombie
+
+	needSecondLook           bool
+	offline, underReplicated []model.TopicPartition // one look is enough for these
 }
 
 // offsetQuestions are those for one broker.
@@ -47,16 +51,16 @@ func (r *round) newQuestions() map[int32]*offsetQuestions {
 func (r *round) askOffsets(ctx context.Context, questions map[int32]*offsetQuestions) {
 	r.each(func(b *broker) {
 		b.askEnds(ctx, questions[b.id].ends)
-		b.askLeader(ctx, questions[b.id].leads)
+		b.askLeader(ctx, b.askStable(ctx, questions[b.id].leads))
 	})
 }
 
-// firstLook asks each broker about itself, about these topics, and about the partitions that it leads. The
-// result is nil if nothing needs a second look.
+// firstLook asks each broker about itself, about these topics, and about the partitions that it leads.
 func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspects {
 	r.each(func(b *broker) {
 		r.contact(ctx, b)
 		r.askMetadata(ctx, b, topics[b.id])
+		r.askCommits(ctx, b)
 	})
 	r.findDisputes()
 	s := &suspects{partitions: map[model.TopicPartition]bool{}, catchingUp: map[model.TopicPartition]bool{}}
@@ -71,13 +75,25 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 			}
 			tp, outOfSync := model.TP(t.Name, n), slices.DeleteFunc(slices.Clone(model.Without(p.Assignment.Replicas, p.ISR())), p.IsObserver)
 			r.addQuestions(questions, tp, p, !p.IsOnline() || len(outOfSync) > 0)
+			switch {
+			case !p.IsOnline():
+				s.offline = append(s.offline, tp)
+			case len(model.Without(outOfSync, p.Assignment.Adding)) > 0:
+				s.underReplicated = append(s.underReplicated, tp)
+			}
 			if p.IsOnline() && slices.ContainsFunc(outOfSync, r.view.IsLive) {
 				s.partitions[tp], s.catchingUp[tp] = true, true
 			}
 		}
 	}
 	r.askOffsets(ctx, questions)
-	needed := false
+	r.measureFollowers(ctx, s)
+	r.each(func(b *broker) {
+		r.notePositions(b, questions[b.id].leads)
+		r.askProducers(ctx, b)
+	})
+	s.zombies = r.findZombies(ctx)
+	needed := s.zombies != nil
 	someAnswer := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Answered })
 	for _, b := range r.brokers {
 		b.refused = b.refused || someAnswer && b.Contact == state.Rejected
@@ -87,10 +103,11 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 		addKeys(s.partitions, b.look.offline)
 		addKeys(s.partitions, b.look.refusals)
 		addKeys(s.partitions, b.look.watermarks)
+		addKeys(s.partitions, b.look.overdue)
+		r.keepOverruns(b)
+		addKeys(s.partitions, b.look.commits)
 	}
-	if !needed && len(s.partitions) == 0 {
-		return nil
-	}
+	s.needSecondLook = needed || len(s.partitions) > 0
 	return s
 }
 
@@ -105,7 +122,7 @@ func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicParti
 func (r *round) pause(s *suspects) time.Duration {
 	pause := cmp.Or(r.Pause, defaultPause)
 	switch {
-	case len(s.partitions) == 0 && !slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.refused || len(b.look.strays) > 0 }):
+	case len(s.partitions) == 0 && s.zombies == nil && !slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.refused || len(b.look.strays) > 0 }):
 		return 0
 	case slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Silent }):
 		return pause / 3
@@ -129,13 +146,17 @@ func (r *round) secondLook(ctx context.Context, s *suspects) {
 		}
 		there := b.measureAgain(ctx, r.logsToMeasure(b, s))
 		b.look.strays = slices.DeleteFunc(b.first.strays, func(tp model.TopicPartition) bool { return !there[tp] })
+		r.askCommitsAgain(ctx, b)
 	})
+	r.dropCoordinated(ctx)
 	r.findDisputes()
 	questions := r.newQuestions()
 	for _, tp := range list {
 		r.addQuestions(questions, tp, r.view.Partition(tp), true)
 	}
 	r.askOffsets(ctx, questions)
+	r.measureFollowers(ctx, s)
+	s.zombies = r.askZombies(ctx, s.zombies)
 }
 
 // witnesses is how many brokers are asked about all suspects, to tell who is right. The controller is one.

@@ -24,19 +24,28 @@ func metadataRequest(topics []string) *kmsg.MetadataRequest {
 	return q
 }
 
-// askMetadata notes what a broker tells its clients about these topics, where the znodes say otherwise.
-func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
-	var a *kmsg.MetadataResponse
+// metadata is nil if the request fails.
+func (b *broker) metadata(ctx context.Context, q *kmsg.MetadataRequest) (a *kmsg.MetadataResponse) {
 	if !b.ask(ctx, state.AboutLeaders, func(ctx context.Context) (err error) {
-		a, err = metadataRequest(topics).RequestWith(ctx, b.node)
+		a, err = q.RequestWith(ctx, b.node)
 		return err
 	}) {
+		return nil
+	}
+	return a
+}
+
+// askMetadata notes what a broker tells its clients about these topics, where the znodes say otherwise.
+func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
+	a := b.metadata(ctx, metadataRequest(topics))
+	if a == nil {
 		return
 	}
 	if other := r.otherCluster(a); other != "" {
 		b.leadsElsewhere(other)
 		return
 	}
+	b.peers = a.Brokers
 	for i := range a.Topics {
 		switch t, code := &a.Topics[i], model.KafkaError(a.Topics[i].ErrorCode); {
 		case code != model.ErrNone && code != model.ErrUnknownTopicOrPartition:
@@ -54,8 +63,12 @@ func (r *round) compareTopic(l *look, t *model.Topic, told []kmsg.MetadataRespon
 		byNumber[told[i].Partition] = &told[i]
 	}
 	for n, p := range t.Partitions() {
-		// Brokers hide a leader that is down, whatever they know.
-		if p.Leadership == nil || p.Leader() != model.NoLeader && !p.IsOnline() {
+		if p.Leadership == nil {
+			continue
+		}
+		// Brokers hide a leader that is down, whatever they know. Then only a later epoch means something.
+		ahead := byNumber[n] != nil && byNumber[n].LeaderEpoch > p.Leadership.LeaderEpoch
+		if p.Leader() != model.NoLeader && !p.IsOnline() && !ahead {
 			continue
 		}
 		tp := model.TP(t.Name, n)

@@ -17,7 +17,14 @@ const (
 	asDebugger int32 = -2
 )
 
-const latestOffset = -1
+// What ListOffsets finds in place of the first record from a time on.
+const (
+	latestOffset   = -1
+	earliestOffset = -2
+	maxTimestamp   = -3
+)
+
+const readCommitted = 1 // an isolation level
 
 // lead is a partition that a broker should lead, and the leader epoch that it should have.
 type lead struct {
@@ -30,26 +37,42 @@ type lead struct {
 var notLeading = []model.KafkaError{model.ErrUnknownTopicOrPartition, model.ErrNotLeaderOrFollower, model.ErrKafkaStorageError,
 	model.ErrFencedLeaderEpoch, model.ErrUnknownLeaderEpoch}
 
-// listOffsets asks for the latest offsets of a sorted list, and passes on each answer.
-func (b *broker) listOffsets(ctx context.Context, as int32, list []lead, each func(model.TopicPartition, *kmsg.ListOffsetsResponseTopicPartition)) {
-	if len(list) == 0 {
-		return
-	}
+// offsetsRequest takes partitions that are sorted.
+type offsetsRequest struct{ *kmsg.ListOffsetsRequest }
+
+func newOffsetsRequest(as int32) offsetsRequest {
 	q := kmsg.NewPtrListOffsetsRequest()
 	q.ReplicaID = as
-	for _, l := range list {
-		if n := len(q.Topics); n == 0 || q.Topics[n-1].Topic != l.Topic {
-			q.Topics = append(q.Topics, kmsg.ListOffsetsRequestTopic{Topic: l.Topic})
-		}
-		p := kmsg.NewListOffsetsRequestTopicPartition()
-		p.Partition, p.Timestamp = l.Partition, latestOffset
-		if as == asConsumer {
-			p.CurrentLeaderEpoch = l.epoch
-		}
-		t := &q.Topics[len(q.Topics)-1]
-		t.Partitions = append(t.Partitions, p)
+	return offsetsRequest{q}
+}
+
+func (q offsetsRequest) add(l lead, timestamp int64) {
+	if n := len(q.Topics); n == 0 || q.Topics[n-1].Topic != l.Topic {
+		q.Topics = append(q.Topics, kmsg.ListOffsetsRequestTopic{Topic: l.Topic})
 	}
-	b.ask(ctx, state.AboutOffsets, func(ctx context.Context) error {
+	p := kmsg.NewListOffsetsRequestTopicPartition()
+	p.Partition, p.Timestamp = l.Partition, timestamp
+	if q.ReplicaID == asConsumer {
+		p.CurrentLeaderEpoch = l.epoch
+	}
+	t := &q.Topics[len(q.Topics)-1]
+	t.Partitions = append(t.Partitions, p)
+}
+
+func latestOffsets(as int32, list []lead) offsetsRequest {
+	q := newOffsetsRequest(as)
+	for _, l := range list {
+		q.add(l, latestOffset)
+	}
+	return q
+}
+
+// listOffsets passes on the answer for each partition.
+func (b *broker) listOffsets(ctx context.Context, about state.Question, q offsetsRequest, each func(model.TopicPartition, *kmsg.ListOffsetsResponseTopicPartition)) {
+	if len(q.Topics) == 0 {
+		return
+	}
+	b.ask(ctx, about, func(ctx context.Context) error {
 		a, err := q.RequestWith(ctx, b.node)
 		if err != nil {
 			return err
@@ -69,7 +92,7 @@ func (b *broker) listOffsets(ctx context.Context, as int32, list []lead, each fu
 
 // askEnds asks where the broker's logs end.
 func (b *broker) askEnds(ctx context.Context, list []lead) {
-	b.listOffsets(ctx, asDebugger, list, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(asDebugger, list), func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 		if p.ErrorCode == 0 && p.Offset >= 0 {
 			log := b.log(tp)
 			log.End, log.Epoch = p.Offset, p.LeaderEpoch
@@ -80,12 +103,94 @@ func (b *broker) askEnds(ctx context.Context, list []lead) {
 // askLeader asks for the high watermarks, as a consumer does. Call askEnds first: on a busy partition, the high
 // watermark has mostly passed the earlier end by then.
 func (b *broker) askLeader(ctx context.Context, list []lead) {
-	b.listOffsets(ctx, asConsumer, list, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(asConsumer, list), func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 		switch code := model.KafkaError(p.ErrorCode); {
 		case slices.Contains(notLeading, code):
 			b.look.refusals[tp] = code
-		case code == model.ErrNone && p.Offset < b.log(tp).End:
-			b.look.watermarks[tp] = p.Offset
+		case code == model.ErrNone:
+			b.look.leading[tp] = p.Offset
+			if p.Offset < b.log(tp).End {
+				b.look.watermarks[tp] = p.Offset
+			}
+			if p.Offset <= b.look.unstable[tp] {
+				delete(b.look.unstable, tp)
+			}
 		}
 	})
+}
+
+// askStable asks for the last stable offsets, after askEnds. Where one has reached the end, so has the high watermark.
+// It returns the other partitions, for askLeader.
+func (b *broker) askStable(ctx context.Context, list []lead) (open []lead) {
+	q := latestOffsets(asConsumer, list)
+	q.IsolationLevel = readCommitted
+	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+		switch {
+		case p.ErrorCode != 0:
+		case p.Offset < b.log(tp).End:
+			b.look.unstable[tp] = p.Offset
+		default:
+			b.look.leading[tp] = p.Offset
+		}
+	})
+	for _, l := range list {
+		if _, settled := b.look.leading[l.TopicPartition]; !settled {
+			open = append(open, l)
+		}
+	}
+	return open
+}
+
+// position is known if the leader in the znodes has led at the present look.
+func (r *round) position(tp model.TopicPartition) (p state.Position, known bool) {
+	l := r.view.Leadership(tp)
+	if l == nil || r.byID[l.Leader] == nil {
+		return p, false
+	}
+	return r.byID[l.Leader].position(tp)
+}
+
+func (b *broker) position(tp model.TopicPartition) (p state.Position, known bool) {
+	watermark, leads := b.look.leading[tp]
+	log, _ := b.FindLog(tp)
+	return state.Position{TopicPartition: tp, HighWatermark: watermark, End: max(log.End, watermark)}, leads && log.End != state.Unknown
+}
+
+func (r *round) notePositions(b *broker, leads []lead) {
+	b.Positions = slices.Grow(b.Positions, len(leads))
+	for _, l := range leads {
+		if p, known := b.position(l.TopicPartition); known {
+			p.TopicCzxid = r.cluster.TopicCzxid(l.Topic)
+			b.Positions = append(b.Positions, p)
+		}
+	}
+}
+
+// offsetQuery asks for the first record from a time on.
+type offsetQuery struct {
+	model.TopicPartition
+	timestamp int64
+}
+
+func queriesAt(list []model.TopicPartition, timestamp int64) (queries []offsetQuery) {
+	for _, tp := range list {
+		queries = append(queries, offsetQuery{tp, timestamp})
+	}
+	return queries
+}
+
+type foundOffsets map[model.TopicPartition]kmsg.ListOffsetsResponseTopicPartition
+
+// findOffsets searches the broker's own logs, whether it leads or not. The queries are sorted.
+func (b *broker) findOffsets(ctx context.Context, queries []offsetQuery) foundOffsets {
+	q, found := newOffsetsRequest(asDebugger), foundOffsets{}
+	for _, query := range queries {
+		q.add(lead{TopicPartition: query.TopicPartition}, query.timestamp)
+	}
+	b.listOffsets(ctx, state.AboutHistory, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+		if p.ErrorCode == 0 && p.Offset >= 0 {
+			found[tp] = *p
+		}
+	})
+	return found
 }

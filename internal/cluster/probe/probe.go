@@ -32,7 +32,7 @@ type Prober struct {
 	Bootstrap []string
 	// Listener chooses it by name. Without either, it is the first that has the Channel's protocol.
 	Listener string
-	// Everything asks each broker about all topics, also on a large cluster.
+	// Everything asks each broker about all topics and groups, also on a large cluster.
 	Everything bool
 
 	Pause          time.Duration // between the two looks; 0 for the default
@@ -44,6 +44,7 @@ type Prober struct {
 // round is one run of Ask.
 type round struct {
 	*Prober
+	snap    *state.Snapshot
 	cluster *state.Cluster
 	view    *model.View
 	brokers []*broker // by id
@@ -64,6 +65,27 @@ func (r *round) each(do func(*broker)) {
 		})
 	}
 	wg.Wait()
+}
+
+// inParallel runs a function for all items at once, and joins the results in their order. That is nil if it is empty.
+func inParallel[I, R any](items []I, do func(I) []R) []R {
+	var wg sync.WaitGroup
+	results := make([][]R, len(items))
+	for i, item := range items {
+		wg.Go(func() { results[i] = do(item) })
+	}
+	wg.Wait()
+	return slices.Concat(results...)
+}
+
+// lastWritten is when the last of these znodes was written, in ms since 1970.
+func (r *round) lastWritten(paths ...string) (at int64) {
+	for _, path := range paths {
+		if n := r.snap.Znodes.Find(path); n != nil {
+			at = max(at, n.Mtime)
+		}
+	}
+	return at
 }
 
 func (p *Prober) contactTimeout() time.Duration {

@@ -143,6 +143,8 @@ func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error))
 	began := time.Now()
 	cluster := p.Decode.clusterOf(snap)
 	rest = max(p.period, decodeShare*time.Since(began))
+	snap = snap.Fork()
+	snap.Brokers = p.Answers() // for the addresses of brokers that have lost their registration
 	answers, err := p.asker.Ask(ctx, snap, cluster, func(c *model.Call) model.Result {
 		again, err := now()
 		if err != nil {
@@ -185,7 +187,7 @@ func (p *Poller) take(round context.Context, a state.BrokerAnswers, err error) {
 // keepComparisons replaces all that a round has found by comparing the brokers with the znodes by what
 // the round before had found. That counts only as long as those znodes have not changed.
 func keepComparisons(a *state.BrokerAnswers, before state.BrokerAnswers) {
-	a.Disputes = before.Disputes
+	a.Disputes, a.Symptoms = before.Disputes, before.Symptoms
 	for id, b := range a.Brokers {
 		was := before.Brokers[id]
 		if was == nil || was.Epoch != b.Epoch {

@@ -14,7 +14,8 @@ import (
 // readingRequests are all that may pass the connection of a Node. FindCoordinator is not among them:
 // it creates __consumer_offsets.
 var readingRequests = []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.DescribeConfigs, kmsg.DescribeLogDirs, kmsg.ListOffsets,
-	kmsg.ListGroups, kmsg.DescribeGroups, kmsg.OffsetFetch, kmsg.DescribeQuorum, kmsg.Fetch}
+	kmsg.ListGroups, kmsg.DescribeGroups, kmsg.OffsetFetch, kmsg.DescribeQuorum, kmsg.Fetch,
+	kmsg.DescribeProducers, kmsg.ListTransactions, kmsg.DescribeTransactions}
 
 // firstHarmlessMetadata is the first version of Metadata that can name a topic without creating it.
 const firstHarmlessMetadata = 4

@@ -1,0 +1,129 @@
+package probe
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+const (
+	// The coordinators share these limits. None asks for further groups once it has its share of the offsets.
+	maxGroups  = 1_000
+	maxCommits = 100_000
+
+	groupsPerRequest = 20
+	firstWithGroups  = 8 // the version of OffsetFetch from which it takes several
+)
+
+// commit is the offset that a group has committed.
+type commit struct {
+	group  string
+	offset int64
+}
+
+// coordinators lists the brokers that lead a part of one of Kafka's own topics. complete is false if a part is offline.
+func (r *round) coordinators(topic string) (ids []int32, complete bool) {
+	if !r.view.KnowsTopic(topic) {
+		return nil, true
+	}
+	complete = true
+	for _, p := range r.view.Topic(topic).Partitions() {
+		if p.IsOnline() {
+			ids = append(ids, p.Leader())
+		} else {
+			complete = false
+		}
+	}
+	return model.Distinct(ids), complete
+}
+
+// askCommits notes the highest committed offset of each partition. Call it before the leaders are asked: their logs
+// must then reach at least as far.
+func (r *round) askCommits(ctx context.Context, b *broker) {
+	ids, _ := r.coordinators(model.GroupMetadataTopic)
+	if !slices.Contains(ids, b.id) || !b.supports(kmsg.ListGroups, 0) {
+		return
+	}
+	b.ask(ctx, state.AboutCommits, func(ctx context.Context) error {
+		groups, err := listConsumerGroups(ctx, b.node)
+		if err != nil {
+			return err
+		}
+		return r.fetchCommits(ctx, b, b.node, groups, len(ids))
+	})
+	if b.Contact == state.Answered && b.Dirs == nil { // those need the same right
+		b.gap(state.AboutCommits, groupsMayBeHidden)
+	}
+}
+
+// fetchCommits stays within the share of one of so many coordinators.
+func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor, groups []string, coordinators int) error {
+	size := 1
+	if b.supports(kmsg.OffsetFetch, firstWithGroups) {
+		size = groupsPerRequest
+	}
+	asked, offsets := 0, 0
+	for batch := range slices.Chunk(groups, size) {
+		if !r.Everything && (asked*coordinators >= maxGroups || offsets*coordinators >= maxCommits) {
+			b.leaveOut(state.AboutCommits, asked, len(groups), "groups")
+			break
+		}
+		asked += len(batch)
+		refusal, err := fetchOffsets(ctx, node, batch, nil, func(tp model.TopicPartition, c commit) {
+			offsets++
+			if c.offset > b.look.commits[tp].offset {
+				b.look.commits[tp] = c
+			}
+		})
+		if err != nil {
+			return err
+		}
+		if refusal != model.ErrNone {
+			b.gap(state.AboutCommits, describeCode(kmsg.OffsetFetch, refusal))
+		}
+	}
+	return nil
+}
+
+// keepOverruns drops the commits that are within their logs.
+func (r *round) keepOverruns(b *broker) {
+	for tp, c := range b.look.commits {
+		if position, known := r.position(tp); !known || c.offset <= position.End {
+			delete(b.look.commits, tp)
+		}
+	}
+}
+
+// askCommitsAgain is for the second look: the offsets of a deleted topic go a moment after it.
+func (r *round) askCommitsAgain(ctx context.Context, b *broker) {
+	var groups []string
+	for _, c := range b.first.commits {
+		groups = append(groups, c.group)
+	}
+	if groups == nil {
+		return
+	}
+	slices.Sort(groups)
+	b.ask(ctx, state.AboutCommits, func(ctx context.Context) error { return r.fetchCommits(ctx, b, b.node, slices.Compact(groups), 1) })
+}
+
+func (r *round) findOverruns(unchanged map[model.TopicPartition]bool) (list []state.Overrun) {
+	highest := map[model.TopicPartition]commit{}
+	for _, b := range r.brokers {
+		r.keepOverruns(b)
+		for tp, c := range b.look.commits {
+			if unchanged[tp] && c.offset > highest[tp].offset {
+				highest[tp] = c
+			}
+		}
+	}
+	for _, tp := range sorted(highest) {
+		position, _ := r.position(tp)
+		list = append(list, state.Overrun{Observed: observed(tp, r.view.Partition(tp)), Group: highest[tp].group, Committed: highest[tp].offset, End: position.End})
+	}
+	return list
+}

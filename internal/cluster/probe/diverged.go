@@ -1,0 +1,70 @@
+package probe
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// firstWithMaxTimestamp is the first version of ListOffsets that finds the newest record.
+const firstWithMaxTimestamp = 7
+
+// findDivergences compares the logs of offline partitions. A record that is newer than all of another log is not in
+// that log. If that has a record at the same offset, the two have diverged. OffsetForLeaderEpoch would be exact, but
+// only a leader answers it.
+func (r *round) findDivergences(ctx context.Context, s *suspects) []state.Divergence {
+	rivals := map[int32][]model.TopicPartition{}
+	for _, tp := range s.offline {
+		ids := slices.DeleteFunc(model.Distinct(r.view.Assignment(tp).Replicas), func(id int32) bool { return r.logEnd(id, tp) <= 0 })
+		if len(ids) < 2 {
+			continue
+		}
+		for _, id := range ids {
+			rivals[id] = append(rivals[id], tp)
+		}
+	}
+	r.each(func(b *broker) {
+		list := rivals[b.id]
+		if len(list) > 0 && !b.supports(kmsg.ListOffsets, firstWithMaxTimestamp) {
+			b.gap(state.AboutHistory, "that needs Kafka 3.0")
+			return
+		}
+		list = list[:r.allowance(b, state.AboutHistory, len(list), "partitions")]
+		b.newest = b.findOffsets(ctx, queriesAt(list, maxTimestamp))
+	})
+	return inParallel(r.brokers, func(b *broker) (list []state.Divergence) {
+		for _, other := range r.brokers {
+			list = append(list, r.divergences(ctx, b, other)...)
+		}
+		return list
+	})
+}
+
+func (r *round) divergences(ctx context.Context, newer, older *broker) (list []state.Divergence) {
+	var questions []offsetQuery
+	for _, tp := range sorted(newer.newest) {
+		if last, known := older.newest[tp]; known && last.Timestamp >= 0 && last.LeaderEpoch < newer.newest[tp].LeaderEpoch {
+			questions = append(questions, offsetQuery{tp, last.Timestamp + 1})
+		}
+	}
+	later := newer.findOffsets(ctx, questions)
+	for _, tp := range sorted(later) {
+		if offset := later[tp].Offset; offset < r.logEnd(older.id, tp) {
+			list = append(list, state.Divergence{Observed: observed(tp, r.view.Partition(tp)), Newer: newer.id, Older: older.id, Offset: offset})
+		}
+	}
+	return list
+}
+
+// logEnd is not positive if the log is empty, or its end is not known.
+func (r *round) logEnd(id int32, tp model.TopicPartition) int64 {
+	if r.byID[id] == nil {
+		return state.Unknown
+	}
+	log, _ := r.byID[id].FindLog(tp)
+	return log.End
+}

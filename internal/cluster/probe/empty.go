@@ -1,0 +1,74 @@
+package probe
+
+import (
+	"context"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// sameEvent is how many ms apart a controller may write two states for one event.
+const sameEvent = 1000
+
+// findEmptyStarts finds leaders that may have come back without their data, while a replica is out of sync that may
+// still have it.
+func (r *round) findEmptyStarts(ctx context.Context, s *suspects) []state.Observed {
+	restarted := map[int32][]model.TopicPartition{}
+	for _, tp := range s.underReplicated {
+		leader := r.byID[r.view.Partition(tp).Leader()]
+		if n := r.snap.Znodes.Find(model.TopicPartitionStatePath(tp)); leader != nil && n != nil && n.Czxid < leader.Epoch {
+			restarted[leader.id] = append(restarted[leader.id], tp)
+		}
+	}
+	return inParallel(r.brokers, func(b *broker) (list []state.Observed) {
+		empty, kept := r.splitByAge(ctx, b, restarted[b.id])
+		// A partition may never have had a record. So a directory is beyond suspicion from the time at which the
+		// broker led with older records in it. Later, it may have copied them from another leader.
+		intactSince := map[int16]int64{}
+		for _, tp := range kept {
+			dir, at := b.log(tp).Dir, r.lastWritten(model.TopicPartitionStatePath(tp))
+			if since, intact := intactSince[dir]; !intact || at < since {
+				intactSince[dir] = at
+			}
+		}
+		for _, tp := range empty {
+			log, _ := b.FindLog(tp)
+			if since, intact := intactSince[log.Dir]; !intact || r.lastWritten(model.TopicPartitionStatePath(tp))+sameEvent < since {
+				list = append(list, observed(tp, r.view.Partition(tp)))
+			}
+		}
+		return list
+	})
+}
+
+// splitByAge tells the logs that were empty when the broker registered from those that were not.
+func (r *round) splitByAge(ctx context.Context, b *broker, led []model.TopicPartition) (empty, kept []model.TopicPartition) {
+	var undated []model.TopicPartition
+	starts := b.findOffsets(ctx, queriesAt(led, earliestOffset))
+	for _, tp := range led {
+		log, exists := b.FindLog(tp)
+		switch start, known := starts[tp]; {
+		case !exists && b.Dirs != nil && !slices.ContainsFunc(b.Dirs, func(d state.LogDir) bool { return d.Failed }):
+			empty = append(empty, tp)
+		case !known:
+		case start.Offset > 0:
+			kept = append(kept, tp)
+		case log.End == 0 || start.LeaderEpoch >= r.view.Leadership(tp).LeaderEpoch:
+			empty = append(empty, tp)
+		default:
+			undated = append(undated, tp)
+		}
+	}
+	undated = undated[:r.allowance(b, state.AboutHistory, len(undated), "partitions")]
+	oldest := b.findOffsets(ctx, queriesAt(undated, 0))
+	for _, tp := range undated {
+		if first := oldest[tp]; first.Offset == 0 && first.Timestamp > r.lastWritten(model.BrokerIDPath(b.id)) {
+			empty = append(empty, tp)
+		} else {
+			kept = append(kept, tp)
+		}
+	}
+	slices.SortFunc(empty, model.TopicPartition.Compare)
+	return empty, kept
+}

@@ -1,0 +1,116 @@
+package probe
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+const (
+	// maxGrace limits the time that a follower gets to begin fetching, which is otherwise replica.lag.time.max.ms.
+	maxGrace = time.Minute
+	// maxLinkSamples is how many logs in sync are searched for a sign that a follower fetches from a leader.
+	maxLinkSamples = 20
+)
+
+// distance is where an out-of-sync follower and its leader were at one look.
+type distance struct{ end, leaderEnd, watermark int64 }
+
+// measureFollowers asks after the leaders have answered, so that a follower that keeps up is never seen behind.
+func (r *round) measureFollowers(ctx context.Context, s *suspects) {
+	questions := map[int32][]offsetQuery{}
+	for _, tp := range sorted(s.catchingUp) {
+		p := r.view.Partition(tp)
+		position, leads := r.position(tp)
+		for _, id := range model.Without(model.Distinct(p.Assignment.Replicas), p.ISR()) {
+			if b := r.byID[id]; b != nil && leads && !p.IsObserver(id) {
+				b.look.distances[tp] = distance{state.Unknown, position.End, position.HighWatermark}
+				questions[id] = append(questions[id], offsetQuery{tp, latestOffset})
+			}
+		}
+	}
+	r.each(func(b *broker) {
+		for tp, found := range b.findOffsets(ctx, questions[b.id]) {
+			d := b.look.distances[tp]
+			d.end = found.Offset
+			b.look.distances[tp] = d
+		}
+	})
+}
+
+// findStandstills compares the two looks at each follower.
+func (r *round) findStandstills(ctx context.Context, unchanged map[model.TopicPartition]bool) []state.Standstill {
+	return inParallel(r.brokers, func(b *broker) (list []state.Standstill) {
+		byLeader := map[int32][]model.TopicPartition{}
+		for _, tp := range sorted(b.look.distances) {
+			leader := r.view.Partition(tp).Leader()
+			byLeader[leader] = append(byLeader[leader], tp)
+		}
+		for _, leader := range r.brokers {
+			list = append(list, r.standstills(ctx, b, leader, byLeader[leader.id])...)
+		}
+		return slices.DeleteFunc(list, func(x state.Standstill) bool { return !unchanged[x.TopicPartition()] })
+	})
+}
+
+// standstills judges the partitions with which a follower is behind one leader.
+func (r *round) standstills(ctx context.Context, b, leader *broker, behind []model.TopicPartition) (list []state.Standstill) {
+	var still, caughtUp []model.TopicPartition
+	var busy bool
+	var since int64
+	for _, tp := range behind {
+		first, measured := b.first.distances[tp]
+		second := b.look.distances[tp]
+		if !measured || first.end == state.Unknown || second.end == state.Unknown {
+			continue
+		}
+		changed := r.lastWritten(model.TopicPartitionStatePath(tp), model.BrokerIDPath(b.id), model.BrokerIDPath(leader.id), model.ControllerPath)
+		keepsUp := first.end >= first.watermark && second.end >= second.watermark && first.end <= second.leaderEnd
+		switch {
+		case !keepsUp && first.end != second.end:
+			busy = true
+		case time.Since(time.UnixMilli(changed)) < min(leader.lagTime, maxGrace):
+		case keepsUp:
+			caughtUp = append(caughtUp, tp)
+		default:
+			still = append(still, tp)
+			since = max(since, changed)
+		}
+	}
+	add := func(kind state.StandstillKind, partitions []model.TopicPartition) {
+		for _, tp := range partitions {
+			list = append(list, state.Standstill{Observed: observed(tp, r.view.Partition(tp)), Follower: b.id, Kind: kind})
+		}
+	}
+	switch {
+	case busy: // a fetcher with a backlog takes its partitions in turn
+	case still == nil || r.hasFetchedSince(ctx, b, leader.id, since):
+		add(state.FetchesOthers, still)
+		add(state.CaughtUp, caughtUp)
+	default:
+		add(state.FetchesNothing, slices.Concat(still, caughtUp))
+	}
+	return list
+}
+
+// hasFetchedSince looks for a newer record in the logs that are in sync with a leader, the largest first. That they
+// are in sync proves nothing: without writes, they stay so.
+func (r *round) hasFetchedSince(ctx context.Context, b *broker, leader int32, since int64) bool {
+	sizes := map[model.TopicPartition]int64{}
+	for topic, logs := range b.Logs {
+		for _, log := range logs {
+			tp := model.TP(topic, log.Partition)
+			if l := r.view.Leadership(tp); l != nil && l.Leader == leader && slices.Contains(l.ISR, b.id) {
+				sizes[tp] = log.Bytes
+			}
+		}
+	}
+	var questions []offsetQuery
+	for _, tp := range largest(sizes, maxLinkSamples) {
+		questions = append(questions, offsetQuery{tp, max(since, r.lastWritten(model.TopicPartitionStatePath(tp)))})
+	}
+	return len(b.findOffsets(ctx, questions)) > 0
+}

@@ -1,0 +1,35 @@
+package probe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// maxInspected is for how many partitions a broker is asked what makes it read its disk, or list producers.
+const maxInspected = 500
+
+// allowance is how many of some things a broker is asked about. If that is not all, it is a gap.
+func (r *round) allowance(b *broker, about state.Question, all int, things string) int {
+	if r.Everything || all <= maxInspected {
+		return all
+	}
+	b.leaveOut(about, maxInspected, all, things)
+	return maxInspected
+}
+
+func (b *broker) leaveOut(about state.Question, asked, all int, things string) {
+	b.gap(about, fmt.Sprintf("kstate has asked about %d of %d %s (--ask-everything asks about all)", asked, all, things))
+}
+
+// largest chooses at most n partitions, and sorts them by name.
+func largest(sizes map[model.TopicPartition]int64, n int) []model.TopicPartition {
+	list := sorted(sizes)
+	slices.SortStableFunc(list, func(x, y model.TopicPartition) int { return cmp.Compare(sizes[y], sizes[x]) })
+	list = list[:min(n, len(list))]
+	slices.SortFunc(list, model.TopicPartition.Compare)
+	return list
+}

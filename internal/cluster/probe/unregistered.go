@@ -1,0 +1,119 @@
+package probe
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file finds the brokers and the topics that work, although ZooKeeper does not have them.
+
+// findZombies looks for brokers that have replicas and no registration. Their addresses went with that, so it tries
+// those of the last answers, and those that any broker or bootstrap server still gives to clients.
+func (r *round) findZombies(ctx context.Context) []state.Zombie {
+	if !slices.ContainsFunc(r.view.Assigned(), r.isMissing) {
+		return nil
+	}
+	addresses := map[int32]string{}
+	for id, b := range r.snap.Brokers.Brokers {
+		addresses[id] = b.Address
+	}
+	for _, z := range r.snap.Brokers.Symptoms.Zombies {
+		addresses[z.Broker] = z.Address
+	}
+	advertised := r.askOtherBootstrapServers(ctx)
+	for _, b := range r.brokers {
+		advertised = append(advertised, b.peers...)
+	}
+	for _, b := range advertised {
+		addresses[b.NodeID] = addressOf(b.Host, b.Port)
+	}
+	var candidates []state.Zombie
+	for _, id := range slices.Sorted(maps.Keys(addresses)) {
+		if r.isMissing(id) && addresses[id] != "" && r.listenerAt([]string{addresses[id]}) == "" {
+			candidates = append(candidates, state.Zombie{Broker: id, Address: addresses[id]})
+		}
+	}
+	return r.askZombies(ctx, candidates)
+}
+
+func (r *round) isMissing(id int32) bool {
+	return r.view.Hosts(id) > 0 && !r.cluster.Lookup(model.BrokerIDPath(id)).Exists
+}
+
+// askOtherBootstrapServers asks those that no registration has which brokers they know.
+func (r *round) askOtherBootstrapServers(ctx context.Context) []kmsg.MetadataResponseBroker {
+	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
+	defer cancel()
+	return inParallel(r.Bootstrap, func(address string) []kmsg.MetadataResponseBroker {
+		if r.listenerAt([]string{address}) != "" {
+			return nil
+		}
+		a, err := r.askBootstrap(ctx, address)
+		if err != nil || r.otherCluster(a) != "" {
+			return nil
+		}
+		return a.Brokers
+	})
+}
+
+// askZombies returns those that answer, with what they lead.
+func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []state.Zombie {
+	return inParallel(candidates, func(z state.Zombie) []state.Zombie {
+		b := r.newBrokerAt(z.Broker, z.Address)
+		defer b.close()
+		r.greet(ctx, b)
+		b.askSettings(ctx) // that shows if it is another broker
+		everything := metadataRequest(nil)
+		everything.Topics = nil
+		a := b.metadata(ctx, everything)
+		if a == nil || r.otherCluster(a) != "" {
+			return nil
+		}
+		z.Leads = nil
+		for _, t := range a.Topics {
+			for _, p := range t.Partitions {
+				if t.Topic != nil && p.Leader == z.Broker {
+					z.Leads = addPartition(z.Leads, model.TP(*t.Topic, p.Partition))
+				}
+			}
+		}
+		for _, numbers := range z.Leads {
+			slices.Sort(numbers)
+		}
+		return []state.Zombie{z}
+	})
+}
+
+// findMissingTopics asks about the strays of topics that ZooKeeper lacks. Call it after the znodes were read again:
+// the brokers forget a deleted topic before its znode goes.
+func (r *round) findMissingTopics(ctx context.Context, now *state.Cluster) []string {
+	missing := inParallel(r.brokers, func(b *broker) (served []string) {
+		var topics []string
+		for topic, numbers := range b.Strays {
+			if log, _ := b.FindLog(model.TP(topic, numbers[0])); !log.Unserved && !now.View().KnowsTopic(topic) {
+				topics = append(topics, topic)
+			}
+		}
+		if topics == nil {
+			return nil
+		}
+		a := b.metadata(ctx, metadataRequest(topics))
+		if a == nil {
+			return nil
+		}
+		for _, t := range a.Topics {
+			if t.Topic != nil && slices.ContainsFunc(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Leader >= 0 }) {
+				served = append(served, *t.Topic)
+			}
+		}
+		return served
+	})
+	slices.Sort(missing)
+	return slices.Compact(missing)
+}
