@@ -126,7 +126,7 @@ func (j *judge) untried(p rules.Plan) model.Advice {
 }
 
 func (j *judge) word(p rules.Plan, h *harm) model.Advice {
-	a := model.Advice{Remedy: p.Remedy(j.Target)}
+	a := model.Advice{Remedy: j.checker.WithFirstAid(p).Remedy(j.Target)}
 	if p.Triable() {
 		a.Steps = p.Changes()
 	}

@@ -91,6 +91,8 @@ const copiedMigration = `{"version":0,"kraft_metadata_offset":40,"kraft_controll
 
 // beyondTheZnodes are the kinds that no snapshot shows, each with the test that raises it.
 var beyondTheZnodes = map[rules.Kind]string{
+	rules.LogEndFell:         "TestALogEndThatFalls",
+	rules.UncleanElection:    "TestAnUncleanElectionThatWasSeen",
 	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",
 	rules.ControllerRival:    "app.TestWhyListsWhatTheScreenFinds",
 	rules.CopySkipped:        "migrate.TestDangers",

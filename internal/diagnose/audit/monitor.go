@@ -29,6 +29,9 @@ type Monitor struct {
 	sound     map[string]bool // topics without findings that have not changed since
 	list      []model.Finding // of the znodes, until their remedies were tried
 	ofFrame   []model.Finding
+	tracker   state.LossTracker
+	losses    []state.Loss
+	resets    int // of the last frame
 	minISR    *model.MinISR
 	failed    error // of a copy
 	last      *model.Attention
@@ -40,7 +43,13 @@ type Monitor struct {
 // time: call Try for the new ones.
 func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	changed := m.update(snap)
-	ofFrame := rules.OfCluster(m.cluster).OfFrame(f)
+	if f.Resets != m.resets { // this is another cluster, with the same names
+		m.resets, m.tracker = f.Resets, state.LossTracker{}
+	}
+	if changed {
+		m.losses = m.tracker.Losses(m.cluster, f.Now)
+	}
+	ofFrame := rules.OfCluster(m.cluster).WithLosses(m.losses).OfFrame(f)
 	was := m.migration
 	if f.Mode.Beside() && f.Past == nil || m.Migration == nil { // an observer knows more than the znodes
 		m.migration = f.Migration
@@ -58,6 +67,7 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	var blockers []state.ZnodeError
 	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
 	m.audit = newAudit(m.snap, m.cluster, blockers)
+	m.audit.checker.WithLosses(m.losses)
 	if !f.Mode.Replays() {
 		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
 	}
@@ -109,6 +119,7 @@ func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
 		changed = true
 	}
 	znodes.Diff(&m.snap.Znodes, &snap.Znodes, func(z model.Znode) {
+		m.tracker.NoteZnode(m.cluster, &z)
 		m.cluster.Apply(z)
 		changed = true
 		switch ref := model.ParsePath(z.Path); {

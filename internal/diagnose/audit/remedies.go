@@ -27,6 +27,11 @@ func (a *Audit) AddRemedies(list []model.Finding) {
 	}
 	for _, f := range open {
 		f.Fix = rules.SortAdvice(f.Advice)
+		for _, a := range f.Advice {
+			if !a.Tried && rules.Of(f).BeyondCopies {
+				f.Fix = append(f.Fix, a.Remedy)
+			}
+		}
 	}
 }
 

@@ -34,6 +34,8 @@ const (
 	configsByBroker
 	configsByZooKeeper
 	zookeeperShell
+	consumerGroups
+	transactions
 )
 
 // command is a command line without what a Target adds.
@@ -72,6 +74,10 @@ func (c command) words(to Target) []string {
 		return slices.Concat([]string{"kstate"}, c.args)
 	case configsByBroker:
 		return slices.Concat([]string{"kafka-configs.sh"}, c.args, option("--command-config", to.CommandConfig))
+	case consumerGroups:
+		return slices.Concat([]string{"kafka-consumer-groups.sh"}, c.args, option("--command-config", to.CommandConfig))
+	case transactions:
+		return slices.Concat([]string{"kafka-transactions.sh"}, option("--command-config", to.CommandConfig), c.args)
 	case configsByZooKeeper:
 		return slices.Concat([]string{"kafka-configs.sh", "--zookeeper", zookeeper}, option("--zk-tls-config-file", to.ZooKeeperTLS), c.args)
 	case zookeeperShell:

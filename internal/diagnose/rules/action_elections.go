@@ -141,8 +141,8 @@ func (c *Checker) inSyncIsUp(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
 }
 
-// electFurthest makes an unclean election choose the longest log. Kafka takes the first replica that is up,
-// whatever it has. needed is false if no better one is known.
+// electFurthest makes an unclean election choose the longest log, or the newest if they have diverged.
+// Kafka takes the first replica that is up, whatever it has. needed is false if no better one is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, needed bool) {
 	assigned := c.view.Assignment(tp)
@@ -154,14 +154,17 @@ func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, needed bool
 		return plan, false
 	}
 	furthest, known := c.znodes.Furthest(tp, v.Leader)
-	best := furthest.Broker
+	best, because := furthest.Broker, "it has the most records"
+	if furthest.Diverged != nil {
+		best, because = furthest.Diverged.Newer, fmt.Sprintf("it has the newest records: the longer log of broker %d has diverged", furthest.Broker)
+	}
 	if !known || best == v.Leader || c.objection(tp, best) != "" {
 		return plan, false
 	}
 	order := append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
 	plan = c.givingUp([]model.TopicPartition{tp})
 	plan.actions = []action{{kind: InOrder(ReorderReplicas, ElectUnclean), verb: model.ActionRun,
-		words:   fmt.Sprintf("make broker %d the leader of %s by an unclean election, because it has the most records", best, tp),
+		words:   fmt.Sprintf("make broker %d the leader of %s by an unclean election, because %s", best, tp, because),
 		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), c.bootstrapOption()),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: best, Unclean: true}},
 		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)}}}

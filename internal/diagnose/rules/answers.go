@@ -72,6 +72,10 @@ func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 
 // unserved is the opening for a partition whose leader refuses it, or answers nobody. It is zero for others.
 func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
+	if e.servedAnyway(tp) {
+		e.Availability = available
+		return unwell("The brokers serve %s, but ZooKeeper has an older state of it", tp)
+	}
 	if e.Availability != available {
 		return o
 	}

@@ -184,6 +184,8 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	switch {
 	case b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
 		e.addCauses(BrokerZnodeUnparsable)
+	case e.isZombie(id):
+		e.addCauses(ZombieBroker)
 	case b == nil:
 		say(model.Cause{What: BrokerNotRegistered, Subject: fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica")), Holds: true, BlockedBy: block,
 			Evidence: []model.Evidence{own}, Resumes: elsewhere})

@@ -51,6 +51,9 @@ type Checker struct {
 	skew                 func() leaders.Skew
 	leaderlessPartitions func() []leaderless
 	stateless            func() []model.TopicPartition
+	blockages            func() blockages
+	rolledBack           func() []state.Belief
+	lastCopies           func() map[model.TopicPartition][]int32
 	starts               func() []Proposal
 	bootstrap            func() string            // see findBootstrap
 	subjects             map[Kind]map[string]bool // of findings; see Reached
@@ -65,6 +68,7 @@ type Checker struct {
 type Facts struct {
 	Snapshot        *state.Snapshot         // for remedies that edit znodes
 	StartupBlockers []state.ZnodeError      // the znodes that would keep every controller from starting
+	Losses          []state.Loss            // that a running kstate has seen happen
 	Chroots         []string                // where else the source has a cluster
 	Written         func(path string) int64 // when a znode was last written, in ms since 1970; 0 if that is not known
 	Created         func(path string) int64 // the same for its creation
@@ -76,6 +80,12 @@ func (c *Checker) With(facts Facts) *Checker {
 	return c
 }
 
+// WithLosses is With for Facts.Losses alone.
+func (c *Checker) WithLosses(losses []state.Loss) *Checker {
+	c.facts.Losses = losses
+	return c
+}
+
 func (c *Checker) prepared() *Checker {
 	c.minISR = c.settings.MinISR()
 	c.kept, c.topics = sync.OnceValue(c.indexZnodes), sync.OnceValue(c.listTopics)
@@ -84,6 +94,8 @@ func (c *Checker) prepared() *Checker {
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
+	c.blockages, c.lastCopies = sync.OnceValue(c.findBlockages), sync.OnceValue(c.findLastCopies)
+	c.rolledBack = sync.OnceValue(c.znodes.AheadOfZnodes)
 	c.subjects = map[Kind]map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })

@@ -124,7 +124,7 @@ func (c *Checker) down(id int32) string {
 	if c.illegible(id) {
 		return fmt.Sprintf("broker %d has a registration that cannot be read", id)
 	}
-	return fmt.Sprintf("broker %d is down", id)
+	return fmt.Sprintf("broker %d is %s", id, c.absence(id))
 }
 
 // illegible: a broker is registered, but neither kstate nor Kafka's controller can read how

@@ -20,6 +20,16 @@ const ReplicationThrottled = "replication-throttled"
 // hindrance is what keeps an online replica of an online partition from catching up, and what cures that;
 // nil if nothing shows that.
 func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
+	b := c.blockageOf(tp, id)
+	if b == nil {
+		return c.evidentHindrance(tp, p, id)
+	}
+	headline, _ := c.describeBlockage(b)
+	return &model.Cause{What: string(b.kind), Subject: headline, Evidence: c.logEndEvidence(tp)}, b.cures()
+}
+
+// evidentHindrance is one that shows without watching the replica.
+func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
 	if a, cut := c.cutOff(p, id); cut {
 		return new(c.addressCause(a)), []Plan{correctAddress(a.broker)}
 	}
@@ -76,7 +86,7 @@ func (c *Checker) hindranceRoot(tp model.TopicPartition, p *model.Partition, out
 			return throttleRoot(tp.Topic)
 		}
 	}
-	return ""
+	return c.blockageOf(tp, out...).root()
 }
 
 func throttleRoot(topic string) string { return "throttle:" + topic }

@@ -279,11 +279,11 @@ func (c *Checker) lostISR(isr []int32) string {
 	case slices.ContainsFunc(isr, c.illegible):
 		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", brokers(isr))
 	case len(isr) == 1 && down:
-		return fmt.Sprintf("its only in-sync replica is on broker %d, which is down", isr[0])
+		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], c.absence(isr[0]))
 	case len(isr) == 1:
 		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
 	case down:
-		return fmt.Sprintf("its in-sync replicas are on %s, which are all down", brokers(isr))
+		return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", brokers(isr), c.absence(isr...))
 	}
 	return fmt.Sprintf("its in-sync replicas, on %s, are all offline", brokers(isr))
 }

@@ -21,6 +21,7 @@ const (
 	MoveController   model.RemedyKind = "move-controller"
 	ElectPreferred   model.RemedyKind = "elect-preferred"
 	ElectUnclean     model.RemedyKind = "elect-unclean"
+	ElectNamed       model.RemedyKind = "elect-named"
 	ReorderReplicas  model.RemedyKind = "reorder-replicas"
 	BalanceLeaders   model.RemedyKind = "balance-leaders"
 	CancelMove       model.RemedyKind = "cancel-move"

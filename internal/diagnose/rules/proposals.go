@@ -30,6 +30,8 @@ func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
 	rule := Of(same[0])
 	proposers := rule.Remedies
 	switch {
+	case len(c.rolledBack()) > 0 && !same[0].Is(ZooKeeperRolledBack): // they would go by znodes that are wrong
+		proposers = nil
 	case c.pasted():
 		proposers = []Proposer{each((*Checker).adviseByPaste)}
 	case c.view.KRaft && same[0].Partition != "":

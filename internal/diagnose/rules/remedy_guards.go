@@ -88,6 +88,9 @@ func (c *Checker) WithPrerequisites(p Plan) Plan {
 	return then(first, p)
 }
 
+// WithFirstAid puts before a plan what only the brokers' answers call for, and no copy would miss.
+func (c *Checker) WithFirstAid(p Plan) Plan { return then(c.saveLastCopies(p), c.stopZombies(p), p) }
+
 // WithPrecautions guards a plan that no copy has tried against the harm that the znodes let one foresee.
 func (c *Checker) WithPrecautions(p Plan) Plan {
 	stopped := p.Brokers(model.ActionStop, model.ActionRestart)
@@ -154,7 +157,7 @@ func (c *Checker) PrerequisiteTopics() (topics []string) {
 }
 
 // HarmByNextController are the kinds of findings that a change of the controller makes worse.
-var HarmByNextController = []Kind{TopicIDMissing, TopicZnodeWillBeOverwritten}
+var HarmByNextController = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnodeWillBeOverwritten}
 
 // EndsController tells whether a plan takes the role from the present controller.
 func (c *Checker) EndsController(p Plan) bool {

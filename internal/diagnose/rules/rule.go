@@ -53,6 +53,9 @@ type Rule struct {
 	// the finding has to be gone; mind that it also goes if its topic is deleted.
 	Remedies []Proposer
 	Goal     func(after *Checker, f *model.Finding) bool
+	// BeyondCopies tells that a copy lacks what the finding is about. Its field Fix then has all its remedies, as
+	// not tested.
+	BeyondCopies bool
 }
 
 func (r *Rule) needs() state.Facts { return cmp.Or(r.Needs, state.AllFacts) }
@@ -64,8 +67,8 @@ var (
 
 // The rules refer to functions that read the table, so it can't be the value of its declaration.
 func init() {
-	all = slices.Concat(controllerRules, migrationRules, brokerRules, pasteRules, addressRules, contactRules, diskRules, vendorRules,
-		topicRules, comebackRules, partitionRules, servingRules, rackRules, leadershipRules, internalRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, ensembleRules, screenRules)
+	all = slices.Concat(witnessRules, controllerRules, migrationRules, brokerRules, pasteRules, addressRules, contactRules, diskRules, vendorRules,
+		topicRules, comebackRules, partitionRules, standstillRules, servingRules, recordRules, rackRules, leadershipRules, internalRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, ensembleRules, screenRules)
 	for i := range all {
 		byKind[all[i].Kind] = &all[i]
 	}

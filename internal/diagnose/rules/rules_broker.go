@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -30,7 +31,7 @@ var brokerRules = []Rule{
 		Kind: BrokerDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers,
 		Means: "a broker that has replicas is not registered",
 		Cluster: func(r *finder) {
-			for _, id := range r.downBrokers() {
+			for _, id := range slices.DeleteFunc(r.downBrokers(), r.isZombie) {
 				f := r.add(ofBroker(id), "broker %d is down", id)
 				if moves := r.onlyTargetOf(id); moves != nil {
 					detailed(f, ", or has never run: it is only the target of the move of %s", NamePartitions(moves))
@@ -165,7 +166,7 @@ var brokerRules = []Rule{
 			for _, id := range r.view.Live() {
 				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
 					n := seen.behind[id]
-					detailed(r.add(ofBroker(id), "broker %d is up, but none of its replicas is in sync with another broker", id), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = seen.root()
+					detailed(r.add(ofBroker(id), "broker %d is up, but none of its replicas is in sync with another broker", id), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = cmp.Or(seen.root(), r.firstBlockage(id).root())
 				}
 			}
 		},
@@ -292,7 +293,7 @@ func (c *Checker) downBrokers() []int32 {
 // have come back under its id. The controller rewrites a broker's partitions when it goes down, so
 // the oldest of their states tells when that was at the earliest.
 func (c *Checker) downBefore(newcomer int32) []int32 {
-	down := c.downBrokers()
+	down := slices.DeleteFunc(c.downBrokers(), c.isZombie)
 	if len(down) == 0 || c.facts.Created == nil {
 		return down
 	}

@@ -78,7 +78,7 @@ var diskRules = []Rule{
 		Means: "asked: a broker has the log of a partition that is not assigned to it. It takes up space, and breaks a later topic with that name", Many: "logs belong to no replica",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, tp := range listPartitions(b.Strays) {
-				if log, found := b.FindLog(tp); found && r.znodes.IsStray(id, tp) {
+				if log, found := b.FindLog(tp); found && r.znodes.IsStray(id, tp) && !r.mayBeServed(tp, log) {
 					f := ofReplica(tp, id)
 					f.Reported = &model.Reported{Dir: dirOf(b, log), Bytes: &log.Bytes}
 					detailed(r.add(f, "broker %d has a stray log of %s", id, tp), ", which is not assigned to it: %s", r.describeLog(id, log))

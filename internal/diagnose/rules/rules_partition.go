@@ -38,7 +38,7 @@ var partitionRules = []Rule{
 		Means: "a partition has no leader that is up", Many: "partitions are offline", Label: "offline",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			switch {
-			case !r.isNeeded(tp, p, model.OfflinePartition):
+			case !r.isNeeded(tp, p, model.OfflinePartition), r.servedAnyway(tp):
 			case r.view.KRaft, r.pasted():
 				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.leaderless(tp, p).Subject).Because = r.firstDown(missing(p))
 			default:
@@ -120,7 +120,8 @@ var partitionRules = []Rule{
 				return
 			}
 			if r.obstacle(tp, p) == state.TooFewInSync {
-				detailed(r.add(ofPartition(tp), "%s refuses producers with acks=all", tp), ": it has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), r.minISR.Effective(tp.Topic, p)).Because = r.firstOffline(tp, outOfSync(p))
+				f := detailed(r.add(ofPartition(tp), "%s refuses producers with acks=all", tp), ": it has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), r.minISR.Effective(tp.Topic, p))
+				f.Because = cmp.Or(r.firstOffline(tp, outOfSync(p)), r.blockageOf(tp, outOfSync(p)...).root())
 			}
 		},
 		Since: func(c *Checker, f *model.Finding) []string {
@@ -232,7 +233,7 @@ var partitionRules = []Rule{
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for _, id := range p.ISR() {
 				if id != p.Leader() && p.State == model.OnlinePartition && !r.view.IsLiveOrShuttingDown(id) && slices.Contains(p.Assignment.Replicas, id) {
-					detailed(r.add(ofReplica(tp, id), "broker %d is down, but still counts as in sync for %s", id, tp), ": the controller has not removed it").Because = because(id)
+					detailed(r.add(ofReplica(tp, id), "broker %d is %s, but still counts as in sync for %s", id, r.absence(id), tp), ": the controller has not removed it").Because = because(id)
 				}
 			}
 		},
@@ -269,7 +270,7 @@ var partitionRules = []Rule{
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for i, id := range p.Assignment.Replicas {
 				if id >= 0 && !r.view.IsLiveOrShuttingDown(id) && !slices.Contains(p.Assignment.Replicas[:i], id) {
-					r.add(ofReplica(tp, id), "%s has a replica on broker %d, which is down", tp, id).Because = because(id)
+					r.add(ofReplica(tp, id), "%s has a replica on broker %d, which is %s", tp, id, r.absence(id)).Because = because(id)
 				}
 			}
 		},

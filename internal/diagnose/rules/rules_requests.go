@@ -71,7 +71,7 @@ var requestRules = []Rule{
 			case m.stage == withoutLeader:
 				r.add(ofPartition(tp), "%s is being moved to %s, but needs a leader first", tp, to)
 			case m.stage == targetsOffline:
-				r.add(ofPartition(tp), "%s is being moved to %s, and waits for %s, which %s down", tp, to, brokers(m.offline), is(len(m.offline))).Because = r.firstOffline(tp, m.offline)
+				r.add(ofPartition(tp), "%s is being moved to %s, and waits for %s, which %s %s", tp, to, brokers(m.offline), is(len(m.offline)), r.absence(m.offline...)).Because = r.firstOffline(tp, m.offline)
 			case m.stage == copying:
 				r.addProgress(r.add(ofPartition(tp), "%s is being moved to %s", tp, to), tp, m.lagging)
 			}
@@ -84,7 +84,7 @@ var requestRules = []Rule{
 		Means: "a partition is being moved to a broker that is down", Many: "partitions cannot be moved to a broker that is down",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, _ *model.Partition, m move) {
 			for _, id := range m.addedDown {
-				r.add(ofReplica(tp, id), "%s cannot be moved to broker %d, which is down", tp, id).Because = because(id)
+				r.add(ofReplica(tp, id), "%s cannot be moved to broker %d, which is %s", tp, id, r.absence(id)).Because = because(id)
 			}
 		}),
 		Explain:  ofItsPartition((*Checker).explainMove),

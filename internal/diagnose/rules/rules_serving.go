@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -47,7 +48,7 @@ var servingRules = []Rule{
 				f := ofPartition(tp)
 				f.Reported = &model.Reported{ZooKeeperLeader: new(r.view.Partition(tp).Leader()), BrokersLeader: &told.Leader}
 				x := detailed(r.add(f, "the brokers don't follow the znodes of %s", tp), ": %s", difference(r.view.Partition(tp), &told))
-				if x.Because = r.firstOutOfAction(r.status().ID); told.Leader == model.NoLeader {
+				if x.Because = cmp.Or(r.ifRolledBack(), r.firstOutOfAction(r.status().ID)); told.Leader == model.NoLeader {
 					x.Severity = model.SeverityError
 				}
 			}
@@ -74,7 +75,7 @@ var servingRules = []Rule{
 		Explain: (*Checker).explainStall,
 		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
 			follower, leader := *f.Broker, c.view.Partition(partitionOf(f)).Leader()
-			repair := repairNetwork(fmt.Sprintf("repair the connection from broker %d to the leader, broker %d", follower, leader), follower, leader)
+			repair := repairFetching(follower, leader)
 			return []Plan{
 				repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader can't take it out of the ISR"),
 				stop(follower).asRetreat(),
@@ -103,7 +104,7 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (x model.Cause, p
 	case refusal.Code == model.ErrKafkaStorageError:
 		x.Subject, plans = "its log directory has failed", []Plan{seeBroker(id)}
 	case refusal.Code == model.ErrFencedLeaderEpoch:
-		x.Subject = "it is at a higher leader epoch than the state znode, and ignores the controller"
+		x.Subject = "it is at a higher leader epoch than the state znode, and ignores the controller (the znode was recreated, or restored from a backup)"
 		plans = []Plan{c.restart(c.liveReplicas(tp)...).withoutTrial()}
 	default:
 		x.Subject = "it has not applied the controller's request"
@@ -167,10 +168,17 @@ func (c *Checker) settleDispute(tp model.TopicPartition, p *model.Partition) []P
 	if told.Missing || hasAllRecords && (sameLeader || accepted) {
 		return []Plan{moveController()}
 	}
+	return []Plan{then(c.writeBelief(told), moveController())}
+}
+
+// writeBelief raises the leader epoch, so that the brokers accept the state from the next controller.
+func (c *Checker) writeBelief(told *state.Belief) Plan {
+	tp := told.TopicPartition()
+	l := *c.view.Leadership(tp)
 	l.Leader, l.ISR, l.LeaderEpoch = told.Leader, told.ISR, max(l.LeaderEpoch, told.Epoch)+1
 	path := model.TopicPartitionStatePath(tp)
 	data := model.EncodePartitionState(l)
-	return []Plan{then(c.write("write the leader and the ISR that the brokers have into "+path, path, data), moveController())}
+	return c.write("write the leader and the ISR that the brokers have into "+path, path, data)
 }
 
 // anyAnswering is the first broker that has answered.

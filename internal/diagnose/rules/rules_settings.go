@@ -110,7 +110,7 @@ var settingRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, z := range r.kept().below[model.ConfigBrokersPath] {
 				if id, ok := model.ParseID(model.ChildName(z.Path)); ok && !r.view.IsLiveOrShuttingDown(id) {
-					r.add(model.Finding{Path: z.Path, Broker: &id}, "there are settings for broker %d, which is down", id)
+					r.add(model.Finding{Path: z.Path, Broker: &id}, "there are settings for broker %d, which is %s", id, r.absence(id))
 				}
 			}
 		},

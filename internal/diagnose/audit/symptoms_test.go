@@ -1,0 +1,192 @@
+package audit
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+func (c *cluster) symptoms() *state.Symptoms {
+	c.ask(1)
+	return &c.Brokers.Symptoms
+}
+
+func (c *cluster) withoutBroker3() {
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	c.lead("t", 1, 1, "1,2")
+	c.lead("u", 2, 1, "2,1")
+}
+
+// standingStill keeps broker 3 behind broker 2.
+func standingStill(kind state.StandstillKind) func(*cluster) {
+	return func(c *cluster) {
+		c.lead("u", 2, 1, "2,1")
+		c.symptoms().Standstills = []state.Standstill{{Observed: state.Observed{Topic: "u"}, Follower: 3, Kind: kind}}
+	}
+}
+
+func init() {
+	maps.Copy(damage, map[rules.Kind]func(c *cluster){
+		rules.FollowerNotFetching: standingStill(state.FetchesNothing),
+		rules.LogNotReplicating:   standingStill(state.FetchesOthers),
+		rules.ISRNotExpanding:     standingStill(state.CaughtUp),
+		rules.TopicOnlyOnBrokers:  func(c *cluster) { c.symptoms().MissingTopics = []string{"newer"} },
+		rules.ZooKeeperRolledBack: func(c *cluster) {
+			c.ask(1)
+			c.Znodes.Remove(model.BrokerIDPath(2))
+			c.Brokers.Disputes = []state.Belief{{Observed: state.Observed{Topic: "u"}, Leader: 3, Epoch: 7, Replicas: []int32{2, 3, 1}, ISR: []int32{3, 1}}}
+		},
+		rules.ZombieBroker: func(c *cluster) {
+			c.withoutBroker3()
+			c.symptoms().Zombies = []state.Zombie{{Broker: 3, Address: "a:3", Leads: map[string][]int32{"t": {0}}}}
+		},
+		rules.LeaderStartedEmpty: func(c *cluster) {
+			c.withoutBroker3()
+			c.symptoms().EmptyStarts = []state.Observed{observedT0}
+		},
+		rules.OffsetBeyondLogEnd: func(c *cluster) {
+			c.withoutBroker3()
+			c.symptoms().Overruns = []state.Overrun{{Observed: observedT0, Group: "billing", Committed: 500, End: 10}}
+		},
+		rules.HangingTransaction: func(c *cluster) {
+			c.symptoms().Hanging = []state.Transaction{{Observed: observedT0, Producer: 42, Start: 4}}
+		},
+	})
+}
+
+// actionsOf is a remedy as a program reads it.
+func actionsOf(r *model.Remedy) string {
+	var steps []string
+	for _, a := range r.Order {
+		switch {
+		case a.Kind == model.ActionLook:
+		case a.Command != "":
+			steps = append(steps, a.Command)
+		case a.Operands != nil:
+			steps = append(steps, fmt.Sprintf("%s %v", a.Kind, a.Brokers))
+		}
+	}
+	return strings.Join(steps, "; ")
+}
+
+func TestTheAdviceForSymptoms(t *testing.T) {
+	for kind, want := range map[rules.Kind]struct{ first, never string }{
+		rules.FollowerNotFetching: {"repair-network [3 2]", "wait"},
+		rules.ISRNotExpanding:     {"repair-network [2 1]", "wait"},
+		rules.LogNotReplicating:   {"kstate elect run --leader 1 --topic u", "wait"},
+		rules.ZombieBroker:        {"stop [3]; repair-network [3]; start [3]", "is down"},
+		rules.LeaderStartedEmpty:  {"save-logs [3]; start [3]", "no data loss"},
+		rules.OffsetBeyondLogEnd:  {"save-logs [3]; ", "no data loss"},
+		rules.ZooKeeperRolledBack: {`"leader_epoch":8`, "is offline|move the controller|start broker"},
+		rules.HangingTransaction:  {"abort --topic t --partition 0 --start-offset 4", "no data loss"},
+	} {
+		a := auditOf(t, damaged(kind))
+		list := a.Check()
+		a.AddRemedies(list)
+		var text strings.Builder
+		if err := rules.WriteFindings(&text, a.Cluster, list, 0, rules.Target{}); err != nil {
+			t.Fatal(err)
+		}
+		t.Log(&text)
+		if first := actionsOf(&rules.Advice(list)[0]); !strings.Contains(first, want.first) || regexp.MustCompile(want.never).MatchString(text.String()) {
+			t.Errorf("%s: the first advice is %s; want %+v", kind, first, want)
+		}
+		if fix := rules.First(list, kind).Fix; len(fix) == 0 || slices.ContainsFunc(fix, func(r model.Remedy) bool { return r.Tested }) {
+			t.Errorf("%s: %+v", kind, fix)
+		}
+	}
+}
+
+func TestAStandstillWithAnotherCauseBlamesNoLink(t *testing.T) {
+	for name, change := range map[string]func(*cluster){
+		"a throttle": func(c *cluster) {
+			c.set("topics/u", "follower.replication.throttled.replicas", "*")
+			c.set("brokers/3", "follower.replication.throttled.rate", "10")
+		},
+		"a silent leader":     func(c *cluster) { c.ask(2).Contact = state.Silent },
+		"a silent controller": func(c *cluster) { c.ask(1).Contact = state.Silent },
+		"a restart since":     func(c *cluster) { c.Znodes.Edit(model.BrokerIDPath(3)).Czxid++ },
+	} {
+		c := &cluster{damaged(rules.ISRNotExpanding)}
+		change(c)
+		if f := rules.First(auditOf(t, c.Snapshot).Check(), rules.ISRNotExpanding); f != nil {
+			t.Errorf("%s: %s", name, f.Text)
+		}
+	}
+}
+
+// concernAt lets a monitor look at a cluster. It is zero if there is none of this kind.
+func concernAt(m *Monitor, c *cluster, at time.Duration, kind rules.Kind) model.Concern {
+	m.Look(c.Fork(), &model.Frame{Now: at.Milliseconds(), View: state.ClusterOf(c.Snapshot).View()})
+	for x := range m.last.All {
+		if rules.Kind(x.Kind) == kind {
+			return *x
+		}
+	}
+	return model.Concern{}
+}
+
+func TestALogEndThatFalls(t *testing.T) {
+	var m Monitor
+	c := healthy()
+	c.withoutBroker3()
+	for _, step := range []struct {
+		at                    time.Duration
+		czxid, watermark, end int64
+		want                  model.Severity
+	}{
+		{1 * time.Minute, 1, 100, 120, ""},
+		{2 * time.Minute, 1, 50, 100, ""}, // what was not committed may go
+		{3 * time.Minute, 1, 70, 70, model.SeverityError},
+		{62 * time.Minute, 1, 80, 80, model.SeverityError},
+		{63 * time.Minute, 1, 200, 200, model.SeverityInfo},
+		{64 * time.Minute, 2, 0, 0, ""}, // another topic with that name
+	} {
+		c.Snapshot = c.Fork()
+		c.Znodes.Edit(model.TopicPath("t")).Czxid = step.czxid
+		c.Brokers = state.BrokerAnswers{}
+		c.ask(1).Positions = []state.Position{{TopicPartition: model.TP("t", 0), TopicCzxid: step.czxid, HighWatermark: step.watermark, End: step.end}}
+		c.Brokers.At = step.at.Milliseconds()
+		x := concernAt(&m, c, step.at, rules.LogEndFell)
+		if x.Severity != step.want || step.want != "" && !strings.Contains(x.Text, "100 to 70 on broker 1; broker 3 may still have") {
+			t.Errorf("%+v: %s %s", step, x.Severity, x.Text)
+		}
+	}
+}
+
+func TestAnUncleanElectionThatWasSeen(t *testing.T) {
+	for name, test := range map[string]struct {
+		leader  int32
+		isr     string
+		version int32
+		unclean bool
+	}{
+		"the next state":                {3, "3", 1, true},
+		"the next leader":               {-1, "3", 3, true},
+		"in sync":                       {3, "3,1", 1, false},
+		"it may have caught up, unseen": {3, "3", 2, false},
+	} {
+		var m Monitor
+		c := healthy()
+		c.withoutBroker3()
+		c.lead("t", test.leader, 1, test.isr)
+		concernAt(&m, c, 0, rules.UncleanElection)
+		c.Snapshot = c.Fork()
+		c.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)), Stat: model.Stat{Version: test.version},
+			Data: []byte(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`)})
+		if x := concernAt(&m, c, time.Minute, rules.UncleanElection); (x.Severity == model.SeverityWarning) != test.unclean {
+			t.Errorf("%s: %+v", name, x)
+		}
+		if do := actionsOf(&m.Try().Concerns[0].Fix[0].Remedy); strings.HasPrefix(do, "save-logs [3]") != test.unclean {
+			t.Errorf("%s: %s", name, do)
+		}
+	}
+}

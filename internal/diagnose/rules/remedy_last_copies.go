@@ -1,0 +1,75 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// A follower cuts its log back to the leader's as soon as it fetches. If the leader has lost records, that destroys
+// their last copy. Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
+
+// findLastCopies lists the replicas that may have records which their leader has lost.
+func (c *Checker) findLastCopies() map[model.TopicPartition][]int32 {
+	holders := map[model.TopicPartition][]int32{}
+	add := func(tp model.TopicPartition, candidates []int32) {
+		for _, id := range candidates {
+			if !slices.Contains(holders[tp], id) && c.mayKeepOldLog(tp, id) {
+				holders[tp] = append(holders[tp], id)
+			}
+		}
+	}
+	seen := slices.Clone(c.answers().Symptoms.EmptyStarts)
+	for _, o := range c.answers().Symptoms.Overruns {
+		seen = append(seen, o.Observed)
+	}
+	for _, o := range seen {
+		if tp := o.TopicPartition(); c.znodes.Holds(o) {
+			add(tp, model.Without(c.view.Assignment(tp).Origin(), c.view.Partition(tp).ISR()))
+		}
+	}
+	for _, l := range c.facts.Losses {
+		add(l.TopicPartition, l.Holders)
+	}
+	return holders
+}
+
+// mayKeepOldLog is false for a replica that is seen to be empty, or to follow the leader.
+func (c *Checker) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
+	if end, known := c.znodes.LogEnd(id, tp); known && end == 0 {
+		return false
+	}
+	return !c.view.IsReplicaOnline(id, tp, false) || c.outOfAction(id) != "" || c.blockageOf(tp, id) != nil
+}
+
+// saveLogs is empty if none of these brokers may have a last copy.
+func (c *Checker) saveLogs(ids []int32) Plan {
+	var list []model.TopicPartition
+	holders := map[int32]bool{}
+	for tp, own := range c.lastCopies() {
+		if overlap(own, ids) {
+			list = append(list, tp)
+		}
+		for _, id := range own {
+			holders[id] = true
+		}
+	}
+	if list == nil {
+		return Plan{}
+	}
+	slices.SortFunc(list, model.TopicPartition.Compare)
+	from := slices.DeleteFunc(sorted(holders), func(id int32) bool { return !slices.Contains(ids, id) })
+	save := action{verb: model.ActionSaveLogs, brokers: from, screen: []model.Command{},
+		words: fmt.Sprintf("save a copy of the logs of %s on %s", NamePartitions(list), brokers(from))}
+	return planOf(save).noting("a replica deletes the records that its leader lacks as soon as it follows that leader")
+}
+
+// saveLastCopies is what a plan needs first if it lets such a replica fetch again.
+func (c *Checker) saveLastCopies(p Plan) Plan {
+	ids := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork)
+	if ids != nil || p.Has(MoveController, ElectNamed) { // the cure of a follower that is up may be on another broker
+		ids = append(ids, c.view.Live()...)
+	}
+	return c.saveLogs(ids)
+}

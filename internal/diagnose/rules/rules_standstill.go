@@ -1,0 +1,235 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// Kinds of findings about followers for which waiting does not help.
+const (
+	FollowerNotFetching Kind = "follower-not-fetching"
+	LogNotReplicating   Kind = "log-not-replicating"
+	ISRNotExpanding     Kind = "isr-not-expanding"
+)
+
+var standstillRules = []Rule{
+	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and gets no records from one leader. Usually the connection between the two is broken"),
+	standstillRule(LogNotReplicating, "asked: some logs of a follower stand still, while it fetches others from the same leader. Usually its log or the leader's is damaged"),
+	standstillRule(ISRNotExpanding, "asked: a follower has caught up, and the leader does not add it to the ISR. Usually the leader can't reach the controller"),
+}
+
+func standstillRule(kind Kind, means string) Rule {
+	return Rule{
+		Kind: kind, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
+		Means: means, BeyondCopies: true,
+		Cluster: func(r *finder) {
+			for _, b := range r.blockages().list {
+				if b.kind == kind {
+					f := model.Finding{Broker: &b.ends[0], Brokers: b.ends, Reported: &model.Reported{Partitions: partitionNames(b.partitions)}}
+					headline, details := r.describeBlockage(b)
+					detailed(r.add(f, "%s", headline), ": %s", details)
+				}
+			}
+		},
+		Root: func(f *model.Finding) string { return blockageRoot(kind, f.Brokers) },
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			b := c.blockages().byRoot[rootName(f)]
+			x.Evidence = c.logEndEvidence(b.partitions[0])
+		},
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan { return c.blockages().byRoot[rootName(f)].cures() })},
+	}
+}
+
+// blockage is one reason for which followers of one leader stay out of sync.
+type blockage struct {
+	kind       Kind
+	ends       []int32 // of the connection; the first opens it
+	leader     int32
+	followers  []int32
+	partitions []model.TopicPartition
+	cures      func() []Plan
+}
+
+type blockages struct {
+	list      []*blockage
+	byRoot    map[string]*blockage
+	byReplica map[model.Replica]*blockage
+}
+
+// blockageRoot ends in the broker that the finding is about, as all roots do.
+func blockageRoot(kind Kind, ends []int32) string {
+	if kind == ISRNotExpanding {
+		return rootOf(kind, ends[0])
+	}
+	return fmt.Sprintf("%s:%d:%d", kind, ends[1], ends[0])
+}
+
+func (c *Checker) findBlockages() blockages {
+	all := blockages{byRoot: map[string]*blockage{}, byReplica: map[model.Replica]*blockage{}}
+	for _, seen := range c.answers().Symptoms.Standstills {
+		b := c.classifyStandstill(seen)
+		if b == nil {
+			continue
+		}
+		root := blockageRoot(b.kind, b.ends)
+		if all.byRoot[root] == nil {
+			all.byRoot[root] = b
+			all.list = append(all.list, b)
+		}
+		b = all.byRoot[root]
+		b.followers = model.Distinct(append(b.followers, seen.Follower))
+		b.partitions = append(b.partitions, seen.TopicPartition())
+		all.byReplica[model.Replica{TopicPartition: seen.TopicPartition(), Broker: seen.Follower}] = b
+	}
+	for _, b := range all.list {
+		slices.SortFunc(b.partitions, model.TopicPartition.Compare)
+		b.partitions = slices.Compact(b.partitions)
+		b.cures = sync.OnceValue(func() []Plan { return slices.Clip(c.cureBlockage(b)) })
+	}
+	return all
+}
+
+// classifyStandstill is nil if it is over, or if something else explains it.
+func (c *Checker) classifyStandstill(seen state.Standstill) *blockage {
+	tp, follower := seen.TopicPartition(), seen.Follower
+	if !c.znodes.Holds(seen.Observed) || c.znodes.IsDisputed(tp) {
+		return nil
+	}
+	p := c.view.Partition(tp)
+	leader, controller := p.Leader(), c.status().ID
+	if why, _ := c.evidentHindrance(tp, p, follower); why != nil || c.answer(follower) == nil || c.answer(leader) == nil || c.outOfAction(leader) != "" {
+		return nil
+	}
+	switch {
+	case c.HasThrottle(tp.Topic) && c.znodes.Lacks(state.BrokerSettings) != nil, c.znodes.LacksOf(tp.Topic, state.TopicSettings) != nil:
+		return nil // it may be throttled
+	case seen.Kind == state.FetchesOthers:
+		return &blockage{kind: LogNotReplicating, ends: []int32{follower, leader}, leader: leader}
+	case seen.Kind != state.CaughtUp:
+		return &blockage{kind: FollowerNotFetching, ends: []int32{follower, leader}, leader: leader}
+	case c.controllerTrouble() != "" || c.outOfAction(controller) != "":
+		return nil
+	case leader == controller || !c.view.IsLive(controller) || !c.protocol().AlterPartition():
+		return &blockage{kind: ISRNotExpanding, ends: []int32{leader}, leader: leader}
+	}
+	return &blockage{kind: ISRNotExpanding, ends: []int32{leader, controller}, leader: leader}
+}
+
+// blockageOf is nil unless one of these followers stands still.
+func (c *Checker) blockageOf(tp model.TopicPartition, followers ...int32) *blockage {
+	for _, id := range followers {
+		if b := c.blockages().byReplica[model.Replica{TopicPartition: tp, Broker: id}]; b != nil {
+			return b
+		}
+	}
+	return nil
+}
+
+// firstBlockage is nil unless a broker stands still with some partition.
+func (c *Checker) firstBlockage(follower int32) *blockage {
+	for _, b := range c.blockages().list {
+		if slices.Contains(b.followers, follower) {
+			return b
+		}
+	}
+	return nil
+}
+
+// root is the field Because of what follows from it; empty for nil.
+func (b *blockage) root() string {
+	if b == nil {
+		return ""
+	}
+	return blockageRoot(b.kind, b.ends)
+}
+
+func (c *Checker) describeBlockage(b *blockage) (headline, details string) {
+	followers, partitions := brokers(b.followers), NamePartitions(b.partitions)
+	switch b.kind {
+	case FollowerNotFetching:
+		return fmt.Sprintf("%s does not fetch from broker %d", followers, b.leader), "it makes no progress with " + partitions
+	case LogNotReplicating:
+		return fmt.Sprintf("%s has stopped copying %s", followers, partitions),
+			fmt.Sprintf("it fetches other partitions from broker %d, so a log may be damaged on one of the two", b.leader)
+	}
+	details = fmt.Sprintf("%s %s caught up with %s", followers, byNumber(b.followers, "has", "have"), partitions)
+	if b.leader != c.status().ID {
+		details += ", so the leader may be cut off from " + c.isrWriter()
+	}
+	return fmt.Sprintf("broker %d does not add %s to the ISR", b.leader, followers), details
+}
+
+// isrWriter is where a leader sends a new ISR. Kafka: AlterPartitionManager.
+func (c *Checker) isrWriter() string {
+	if c.protocol().AlterPartition() {
+		return fmt.Sprintf("the controller (broker %d)", c.status().ID)
+	}
+	return "ZooKeeper"
+}
+
+func (c *Checker) logEndEvidence(tp model.TopicPartition) []model.Evidence {
+	list := []model.Evidence{c.stateEvidence(tp)}
+	for _, id := range c.view.Assignment(tp).Replicas {
+		if end, known := c.znodes.LogEnd(id, tp); known {
+			list = append(list, says(id, "its log of %s ends at offset %d", tp, end))
+		}
+	}
+	return list
+}
+
+// cureBlockage has the likeliest cure first. None is tried: on a copy, every follower catches up.
+func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
+	if b.kind == ISRNotExpanding && b.leader != c.status().ID {
+		plans = append(plans, repairNetwork(fmt.Sprintf("repair the connection from broker %d to %s", b.leader, c.isrWriter()), b.ends...))
+	}
+	if b.kind != LogNotReplicating { // without writes, a follower that is cut off also looks as if it had caught up
+		for _, id := range b.followers {
+			plans = append(plans, repairFetching(id, b.leader))
+		}
+	}
+	plans = append(plans, c.electOthers(b)...)
+	if b.kind == ISRNotExpanding {
+		return append(plans, moveController().withoutTrial(), c.restart(b.leader).withoutTrial())
+	}
+	follower := b.followers[0]
+	return append(plans,
+		then(look("look for %s in the server.log of %s", b.partitions[0], brokers(b.ends)), c.restart(follower)).withoutTrial(),
+		byHand("stop broker %d, move %s out of its log directories, and start it again", follower, NamePartitions(b.partitions)).when("if the follower's own log is damaged"))
+}
+
+func repairFetching(follower, leader int32) Plan {
+	return repairNetwork(fmt.Sprintf("repair the connection from broker %d to the leader, broker %d", follower, leader), follower, leader)
+}
+
+// electOthers gives the first partitions of a blockage to replicas in sync that have no such trouble.
+func (c *Checker) electOthers(b *blockage) []Plan {
+	var steps []Plan
+	for _, tp := range term.First(b.partitions, maxCommands) {
+		p := c.view.Partition(tp)
+		i := slices.IndexFunc(p.ISR(), func(id int32) bool {
+			troubled := slices.ContainsFunc(c.blockages().list, func(other *blockage) bool { return other.leader == id })
+			return !troubled && c.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
+		})
+		if i >= 0 && !p.Reassigning {
+			steps = append(steps, electInSync(tp, p.ISR()[i]))
+		}
+	}
+	if steps == nil {
+		return nil
+	}
+	if len(b.partitions) > maxCommands {
+		steps = append(steps, auditAgain().adding(" for the other partitions"))
+	}
+	return []Plan{then(steps...)}
+}
+
+func electInSync(tp model.TopicPartition, leader int32) Plan {
+	return planOf(action{kind: ElectNamed, verb: model.ActionRun, words: fmt.Sprintf("make broker %d the leader of %s", leader, tp),
+		command: kstate("elect run", option("--leader", fmt.Sprint(leader)), partitionOptions(tp)),
+		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: leader}}})
+}
