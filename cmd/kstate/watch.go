@@ -21,6 +21,7 @@ func watchCommand() *cobra.Command {
 - diverged: a partition's state was written in a way that Kafka's controller never would; subject, topic, and evidence (diverged).
 - deletion: state is queued, running, waiting, retrying, done, refused, withdrawn or dropped (refused or withdrawn: ZooKeeper does not show which); topic, reason, blocked_by, evidence.
 - recreated: a topic that was deleted while kstate watched was created again; topic, and from and to (its old and its new id, if it has one).
+- unclean_election: a replica that was not in sync has become the leader; topic, partition, leader, and isr (the brokers that were in sync, and may still have the lost records).
 - controller: who the controller is; status, controller, controller_epoch.
 - not_answering: what is on or off; reason says what the controller has not reacted to.
 - connection: what is lost or synced.

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/shadow"
@@ -9,17 +10,18 @@ import (
 
 // The types of events. "what" is a field of Event.
 const (
-	ZnodeEvent        = "znode"         // a znode was created, changed or deleted, or can't be read
-	TransitionEvent   = "transition"    // a partition or replica changed its state in the controller's memory
-	DivergedEvent     = "diverged"      // the controller did not do what was expected
-	ControllerEvent   = "controller"    // another controller, or none
-	NotAnsweringEvent = "not_answering" // what: on, off
-	DeletionEvent     = "deletion"      // how far the deletion of a topic is
-	RecreatedEvent    = "recreated"     // a deleted topic was created again; from and to are its ids
-	ConnectionEvent   = "connection"    // what: lost, synced
-	FollowingEvent    = "following"     // what: on, off; there are transitions only while it is on
-	MigrationEvent    = "migration"     // the phase, a broker's mode or a danger of a migration to KRaft has changed
-	NoticeEvent       = "notice"        // any other message for the operator
+	ZnodeEvent        = "znode"            // a znode was created, changed or deleted, or can't be read
+	TransitionEvent   = "transition"       // a partition or replica changed its state in the controller's memory
+	DivergedEvent     = "diverged"         // the controller did not do what was expected
+	ControllerEvent   = "controller"       // another controller, or none
+	NotAnsweringEvent = "not_answering"    // what: on, off
+	DeletionEvent     = "deletion"         // how far the deletion of a topic is
+	RecreatedEvent    = "recreated"        // a deleted topic was created again; from and to are its ids
+	UncleanEvent      = "unclean_election" // leader was not in isr, the ISR before
+	ConnectionEvent   = "connection"       // what: lost, synced
+	FollowingEvent    = "following"        // what: on, off; there are transitions only while it is on
+	MigrationEvent    = "migration"        // the phase, a broker's mode or a danger of a migration to KRaft has changed
+	NoticeEvent       = "notice"           // any other message for the operator
 )
 
 // Event is one thing that happened, as kstate watch prints it. At is in ms since 1970.
@@ -124,6 +126,14 @@ func (o *Observer) tellComeback(topic string, at int64) {
 	}
 	o.notice(model.Warn, model.Printable(e.What))
 	o.tell(e)
+}
+
+// tellUncleanElection takes a znode before it is applied.
+func (o *Observer) tellUncleanElection(z *model.Znode, at int64) {
+	if l, proven := o.survey.UncleanElection(z); proven {
+		what := fmt.Sprintf("%s has had an unclean election: the records that broker %d lacked are lost", l.TopicPartition, l.Leader)
+		o.tell(Event{Type: UncleanEvent, At: at, What: what, Topic: l.Topic, Partition: &l.Partition, Leader: &l.Leader, ISR: l.Holders})
+	}
 }
 
 // tellRecord reports a transition.

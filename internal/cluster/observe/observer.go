@@ -306,6 +306,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	r.Keep(o.tree.Znode(c.Path), z)
 	o.record(r)
 	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
+	o.tellUncleanElection(&z, now)
 	before, wasBad := o.survey.ZnodeError(c.Path)
 	o.survey.Apply(z)
 	o.tree.Apply(&z)
