@@ -89,6 +89,8 @@ func Size(s *state.Cluster) string {
 	}
 	if s.Pasted() {
 		brokers = "In the paste: " + brokers
+	} else if s.Lacks(state.Assignments) != nil {
+		brokers = "In what can be read: " + brokers
 	}
 	return fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
 }

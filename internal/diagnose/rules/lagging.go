@@ -137,9 +137,9 @@ func (c *Checker) limits(tp model.TopicPartition, leader int32, followers ...int
 			return
 		}
 		l := limit{side: side, broker: broker}
-		text, path := model.FindSetting(l.key(), "", broker, c.content)
-		rate, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
-		if err == nil && rate < math.MaxInt64 { // which stands for no limit
+		setting := c.settings.Find(l.key(), "", broker)
+		rate, err := strconv.ParseInt(strings.TrimSpace(setting.Value), 10, 64)
+		if path := setting.Path; path != "" && err == nil && rate < math.MaxInt64 { // which stands for no limit
 			l.rate, l.path = rate, path
 			l.doubtful = path == model.BrokerDefaultConfigPath() && !c.release().Has(model.IBP_3_9_IV0)
 			out = append(out, l)

@@ -171,7 +171,7 @@ func (c *Checker) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans
 	if have < wanted && len(c.view.Live()) >= wanted {
 		plans = append(plans, c.addReplicas(tp.Topic, wanted))
 	}
-	if len(p.ISR()) < c.minISR.Effective(tp.Topic, p) {
+	if c.obstacle(tp, p) == state.TooFewInSync {
 		have = len(p.ISR())
 	}
 	return append(plans, c.lowerMinISR(tp.Topic, max(have, 1)))
