@@ -130,7 +130,7 @@ func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject
 	list := []model.Advice{}
 	for _, a := range slices.Concat(own, best, x.Resumes) {
 		if !slices.ContainsFunc(list, func(earlier model.Advice) bool {
-			return earlier.Do == a.Do || earlier.Kind == a.Kind && !a.Tried && includes(&earlier.Remedy, &a.Remedy)
+			return earlier.Do == a.Do
 		}) {
 			list = append(list, a)
 		}

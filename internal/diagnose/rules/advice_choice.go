@@ -123,7 +123,7 @@ func (p *paragraph) worthFixing() []*model.Finding {
 	})
 }
 
-// choose gives alternatives only if it is not sure that the first remedy helps.
+// choose gives alternatives only if it is not sure that the first remedy helps, or that has to copy data first.
 func (p *paragraph) choose() (c choice) {
 	findings := p.worthFixing()
 	curable := findings
@@ -133,7 +133,7 @@ func (p *paragraph) choose() (c choice) {
 		})
 	}
 	c.needed, c.more = fewestRemedies(curable)
-	if len(c.needed) != 1 || c.needed[0].Tested || c.needed[0].Else != nil {
+	if len(c.needed) != 1 || c.needed[0].Tested && c.needed[0].Kind != AddReplicas || c.needed[0].Else != nil {
 		return c
 	}
 	for _, a := range distinctAdvice(findings) {

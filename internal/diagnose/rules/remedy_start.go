@@ -185,7 +185,7 @@ func (c *Checker) startSurvivors(holders []int32) []Plan {
 	return cases
 }
 
-func auditAgain() Plan { return look("run kstate audit again") }
+func auditAgain() Plan { return look("run kstate audit again, with --ask-brokers") }
 
 // replaceDisks brings back a group of which some have lost their disks. Those start last, when other replicas lead.
 func (c *Checker) replaceDisks(group, lost []int32) Plan {
@@ -193,6 +193,7 @@ func (c *Checker) replaceDisks(group, lost []int32) Plan {
 	var waiting []leaderless
 	var unclean, emptied, exposed []model.TopicPartition
 	overdue, last := false, true
+	later := len(c.view.Live()) == 0 // no broker has an address yet at which to ask for an election
 	for _, x := range c.leaderlessPartitions() {
 		switch {
 		case x.overdue:
@@ -206,9 +207,13 @@ func (c *Checker) replaceDisks(group, lost []int32) Plan {
 			}
 		case overlap(x.replicas, kept) || len(c.onlineReplicas(x.TopicPartition)) > 0:
 			unclean = append(unclean, x.TopicPartition)
+			later = later || overlap(x.replicas, kept) && len(model.Without(x.replicas, lost)) > 1 // their logs can be compared only when they are up
 		default:
 			emptied = append(emptied, x.TopicPartition)
 		}
+	}
+	if unclean != nil && later {
+		return then(c.startInOrder(kept, c.leaderlessPartitions()), auditAgain().adding(", before you start %s", brokers(lost)))
 	}
 	plan := then(Plan{loses: emptied}, c.disableUnclean(topicsOf(exposed)))
 	switch {
@@ -216,9 +221,6 @@ func (c *Checker) replaceDisks(group, lost []int32) Plan {
 		plan = then(plan, c.startInOrder(kept, waiting)).adding(" and wait until %s up", byNumber(kept, "it is", "they are"))
 	case overdue:
 		plan = then(plan, moveController())
-	}
-	if unclean != nil && len(c.view.Live()) == 0 { // no broker has an address yet at which to ask for the election
-		return then(c.startInOrder(kept, c.leaderlessPartitions()), auditAgain().adding(" before you start %s", brokers(lost)))
 	}
 	return then(plan, c.electBest(unclean, last), startEmpty(lost...))
 }

@@ -1,0 +1,171 @@
+package audit
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/config"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/term"
+	"kstate/internal/testkit/rounds"
+	"kstate/model"
+)
+
+// eachTrouble audits clusters that have every kind of finding among them, and random ones.
+func eachTrouble(t *testing.T, test func(t *testing.T, a *Audit, list []model.Finding)) {
+	all := brokenClusters(t)
+	files, _ := filepath.Glob("testdata/advice/*.json")
+	for _, file := range files {
+		all[file] = loadFile(t, file)
+	}
+	for seed := range uint64(rounds.Of(10, 500)) {
+		all[fmt.Sprint("seed ", seed)] = randomAccident(seed, ascending).truth
+	}
+	for name, snap := range all {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			a := auditOf(t, snap)
+			a.Target = rules.Target{Flags: " --zookeeper zk", ZooKeeper: "zk"}
+			list := a.Check()
+			a.AddRemedies(list)
+			test(t, a, list)
+		})
+	}
+}
+
+func TestWhyHasTheRemediesOfAudit(t *testing.T) {
+	eachTrouble(t, func(t *testing.T, a *Audit, list []model.Finding) {
+		asked := map[string]int{}
+		for _, f := range list {
+			asked[f.Kind]++
+			if f.Advice == nil || asked[f.Kind] > rounds.Of(2, 100) {
+				continue
+			}
+			e, err := a.Explain(f.About())
+			if err != nil {
+				t.Fatal(err)
+			}
+			shown := map[string]bool{}
+			for i := range e.Causes {
+				for _, advice := range e.Causes[i].Resumes {
+					shown[advice.Do] = true
+				}
+			}
+			for _, advice := range f.Advice {
+				if !shown[advice.Do] && !e.Undecided {
+					t.Errorf("%s: why lacks %q", f.Text, advice.Do)
+				}
+			}
+		}
+	})
+}
+
+func TestWhatIsStuckHasAdvice(t *testing.T) {
+	eachTrouble(t, func(t *testing.T, a *Audit, _ []model.Finding) {
+		for _, subject := range term.First(subjects(a.Cluster), rounds.Of(12, 0)) {
+			e, err := a.Explain(subject)
+			if err != nil {
+				t.Fatal(err)
+			}
+			stuck := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
+			if stuck && !slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return len(x.Resumes) > 0 }) {
+				t.Errorf("no advice for: %s", e.Answer)
+			}
+		}
+	})
+}
+
+func TestAProgramCanReadAllAdvice(t *testing.T) {
+	eachTrouble(t, func(t *testing.T, _ *Audit, list []model.Finding) {
+		for _, first := range rules.Advice(list) {
+			for r := &first; r != nil; r = r.Else {
+				if len(r.Order) == 0 || r.More > 0 || r.If != "" && r.When == nil || r.Worst() >= model.LosesRecords && r.Loses == nil {
+					t.Errorf("incomplete: %+v", r)
+				}
+				for i := range r.Order {
+					checkStep(t, r.Order, i)
+				}
+			}
+		}
+	})
+}
+
+func checkStep(t *testing.T, order []model.Action, i int) {
+	a := order[i]
+	switch a.Kind {
+	case model.ActionWait, model.ActionLook, model.ActionOther:
+	case model.ActionRun:
+		unquoted := strings.NewReplacer(`'\''`, "'", "'", "").Replace(a.CommandLine(" --zookeeper zk"))
+		if strings.Join(a.Argv, " ") != unquoted || slices.Contains(a.Argv, "...") {
+			t.Errorf("%q is not %s", a.Argv, a.Command)
+		}
+	default:
+		if a.Kind == "" || a.Operands == nil || len(a.Brokers) == 0 {
+			t.Errorf("%q has no kind, or no brokers", a.Do)
+		}
+	}
+	overwrites := strings.HasPrefix(a.Command, "zookeeper-shell.sh zk set ") || strings.HasPrefix(a.Command, "zookeeper-shell.sh zk delete")
+	if overwrites && (i == 0 || !strings.HasPrefix(order[i-1].Command, "zookeeper-shell.sh zk get ")) {
+		t.Errorf("%s does not save the old value first", a.Command)
+	}
+}
+
+func TestAdviceIsPrintedOnceInShortLines(t *testing.T) {
+	command := regexp.MustCompile(`(kstate \w+ .*--zookeeper|\.sh (--bootstrap-server \S+ |zk |--zookeeper zk))`)
+	eachTrouble(t, func(t *testing.T, a *Audit, list []model.Finding) {
+		var b strings.Builder
+		if err := rules.WriteFindings(&b, a.Cluster, list, 12, a.Target); err != nil {
+			t.Fatal(err)
+		}
+		said := map[string]bool{}
+		for line := range strings.Lines(b.String()) {
+			text := strings.TrimSpace(line)
+			program, _, _ := strings.Cut(text, " ")
+			isCommand := program == "kstate" || strings.HasSuffix(program, ".sh")
+			labelled := slices.Contains([]string{"Fix:", "Try:", "Or:"}, program)
+			switch {
+			case !isCommand && command.MatchString(text):
+				t.Errorf("a command shares its line: %s", text)
+			case !isCommand && len(text) > 200 && (labelled || strings.HasPrefix(line, strings.Repeat(" ", 14))):
+				t.Errorf("too long: %s", text)
+			case labelled && said[text] && !strings.HasSuffix(text, ":"):
+				t.Errorf("twice: %s", text)
+			}
+			said[text] = true
+		}
+	})
+}
+
+func TestWaitingComesBeforeCancelling(t *testing.T) {
+	e, text := why(t, incident(t, "move-that-is-going-well"), model.PartitionSubject, "scans-0")
+	advises(t, e, rules.AwaitMove, rules.CancelMove)
+	says(t, text, "Fix: wait for broker 13", "Or:  cancel the move")
+}
+
+func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
+	text := auditText(t, incident(t, "only-replica-with-an-empty-isr"))
+	says(t, text, "enable=true for meters", "kafka-configs.sh --zookeeper", "move the controller", "enable=false for meters", "loses nothing")
+	if strings.Contains(text, "DATA LOSS") {
+		t.Error(text)
+	}
+}
+
+func TestMoreReplicasComeBeforeALowerMinimum(t *testing.T) {
+	snap := incident(t, "offsets-below-the-minimum-on-kafka-1").With(new(config.Broker).With(config.OverrideSource, config.MinISR, "2"))
+	says(t, auditText(t, snap), "2 replicas", "Or:  set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
+	says(t, auditText(t, incident(t, "transactions-below-the-minimum-on-kafka-2-4")), "Fix: set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
+}
+
+func TestAMoveToABrokerThatNeverRanHasAWayOut(t *testing.T) {
+	snap := incident(t, "wrong-id-in-the-plan")
+	_, explained := why(t, snap, model.BrokerSubject, "7")
+	for _, text := range []string{explained, auditText(t, snap)} {
+		says(t, text, "Fix: start broker 7", "If there is no broker 7", "delete /admin/reassign_partitions 0\n", "move the controller", "--replicas 5,6 --zookeeper")
+		if strings.Count(text, "Fix: ")+strings.Count(text, "Try: ") != 1 {
+			t.Error(text)
+		}
+	}
+}
