@@ -44,7 +44,9 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	untried := sync.OnceValue(func() model.Advice { return j.untried(p.Plan) })
 	if !p.Triable() {
 		for _, f := range findings {
-			give(f, untried())
+			if !p.LastResort || !hasCure(f) {
+				give(f, untried())
+			}
 		}
 		return
 	}

@@ -112,7 +112,7 @@ func (c *Checker) writeStateBack(tp model.TopicPartition) Plan {
 		}
 	}
 	path := model.TopicPartitionStatePath(tp)
-	return then(plan, c.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil), moveController()).
+	return c.thenReread(then(plan, c.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil))).
 		noting(fmt.Sprintf(`the value has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, c.view.Epoch))
 }
 

@@ -14,7 +14,7 @@ func (c *Checker) repairState(tp model.TopicPartition, p *model.Partition) []Pla
 	case len(p.Assignment.Replicas) == 0:
 		return []Plan{c.assignReplicas(tp)}
 	case p.Unreadable != "":
-		return []Plan{c.writeStateBack(tp), then(c.removeState(tp), moveController())}
+		return []Plan{c.writeStateBack(tp), c.thenReread(c.removeState(tp))}
 	case c.leftover(tp) != state.NoLeftover:
 		return c.repairLeftover(tp)
 	case c.fromLaterEpoch(p):
@@ -64,11 +64,10 @@ func (c *Checker) letElect(tp model.TopicPartition) []Plan {
 
 // electUncleanly is a Proposer. Many partitions also get one election for all.
 func electUncleanly(c *Checker, same []*model.Finding) (out []Proposal) {
+	same = slices.DeleteFunc(slices.Clone(same), func(f *model.Finding) bool { return !c.needsUnclean(partitionOf(f)) })
 	var list []model.TopicPartition
 	for _, f := range same {
-		if tp := partitionOf(f); c.needsUnclean(tp) {
-			list = append(list, tp)
-		}
+		list = append(list, partitionOf(f))
 	}
 	if len(list) > maxOneByOne {
 		return []Proposal{{Plan: c.electBest(list, len(list) == c.view.OfflinePartitionCount), LastResort: true}}
@@ -82,9 +81,6 @@ func (c *Checker) needsUnclean(tp model.TopicPartition) bool {
 
 // uncleanElections are the ways to give a partition a leader that is not in sync, the best first.
 func (c *Checker) uncleanElections(tp model.TopicPartition, _ *model.Partition) []Plan {
-	if !c.needsUnclean(tp) {
-		return nil
-	}
 	leader := c.onlineReplicas(tp)[0]
 	plain := c.electUnclean([]model.TopicPartition{tp}, false)
 	if plain.Has(ElectUnclean) {
@@ -108,16 +104,21 @@ func (c *Checker) removeState(tp model.TopicPartition) Plan {
 
 func (c *Checker) assignReplicas(tp model.TopicPartition) Plan {
 	path := model.TopicPath(tp.Topic)
-	return then(c.write(fmt.Sprintf("write replicas for partition %d into %s", tp.Partition, path), path, nil), moveController())
+	return c.thenReread(c.write(fmt.Sprintf("write replicas for partition %d into %s", tp.Partition, path), path, nil))
 }
 
 // raiseEpoch lets the next controller change what one of a later epoch wrote.
 func (c *Checker) raiseEpoch(epoch int32) Plan {
 	plan := c.write(fmt.Sprintf("write %d or more into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
-	if c.status().ID >= 0 {
-		plan = then(plan, moveController())
+	return c.thenReread(plan)
+}
+
+// thenReread follows the edit of a znode that only a new controller reads.
+func (c *Checker) thenReread(edit Plan) Plan {
+	if c.status().ID < 0 {
+		return edit
 	}
-	return plan
+	return then(edit, moveController())
 }
 
 func raiseToHighestEpoch(c *Checker, _ []*model.Finding) []Proposal {

@@ -67,6 +67,7 @@ var accessRules = []Rule{
 				r.add(model.Finding{Candidates: others}, "there are no brokers and no topics here. Is the chroot wrong? There are clusters under %s", model.FirstOf(others, numbersShown, ", "))
 			}
 		},
+		Advice: "put the chroot of your cluster at the end of --zookeeper",
 	},
 }
 

@@ -194,7 +194,7 @@ var controllerRules = []Rule{
 			i := slices.IndexFunc(c.facts.StartupBlockers, func(b state.ZnodeError) bool { return b.Path == f.Path })
 			*x = c.blockerCause(&c.facts.StartupBlockers[i])
 		},
-		Remedies: []Proposer{each((*Checker).unblock)},
+		Remedies: []Proposer{each((*Checker).unblock), correctBlockers},
 	},
 	{
 		Kind: ISRNotificationsPending, Severity: model.SeverityWarning, Needs: state.Znodes,

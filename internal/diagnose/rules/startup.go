@@ -56,13 +56,25 @@ func (c *Checker) unblock(f *model.Finding) (plans []Plan) {
 	case model.TopicZnode, model.PartitionStateZnode:
 		plans = c.unblockTopic(ref.Topic)
 	}
-	switch {
-	case ref.Kind == model.PartitionStateZnode:
-		return append(plans, c.write("correct "+f.Path, f.Path, nil), c.removeState(ref.TopicPartition()))
-	case plans == nil && f.Path != "":
-		return []Plan{c.write("correct "+f.Path, f.Path, nil)}
+	if ref.Kind != model.PartitionStateZnode {
+		return plans
 	}
-	return plans
+	tp := ref.TopicPartition()
+	if len(c.facts.StartupBlockers) > 1 { // the controller must stay until all are repaired
+		return append(plans, c.removeState(tp))
+	}
+	return append(plans, c.writeStateBack(tp), c.thenReread(c.removeState(tp)))
+}
+
+// correctBlockers is a Proposer for the znodes that nothing else repairs without a loss.
+func correctBlockers(c *Checker, same []*model.Finding) (out []Proposal) {
+	for _, f := range same {
+		byHand := slices.ContainsFunc(c.unblock(f), func(p Plan) bool { return !p.Triable() })
+		if f.Path != "" && !byHand {
+			out = append(out, Proposal{Plan: c.write("correct "+f.Path, f.Path, nil), For: f, LastResort: true})
+		}
+	}
+	return out
 }
 
 func (c *Checker) unblockTopic(name string) (plans []Plan) {
