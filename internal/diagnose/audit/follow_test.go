@@ -108,6 +108,7 @@ func (x *accident) changes(t *testing.T, r *model.Remedy, reversed bool) (list [
 			}
 		case model.ActionRun:
 			list = append(list, changeOf(t, a.Argv))
+		case model.ActionSaveLogs:
 		case model.ActionLook:
 			if strings.HasPrefix(a.Do, "make sure that "+model.UncleanSetting) {
 				x.truth = x.truth.With(new(config.Broker).With(config.OverrideSource, model.UncleanSetting, "false"))

@@ -31,7 +31,7 @@ func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
 	proposers := rule.Remedies
 	switch {
 	case len(c.rolledBack()) > 0 && !same[0].Is(ZooKeeperRolledBack): // they would go by znodes that are wrong
-		proposers = nil
+		proposers = []Proposer{fixed(seeWhy(model.Subject{Kind: model.ControllerSubject}).adding(" first: ZooKeeper has gone back in time"))}
 	case c.pasted():
 		proposers = []Proposer{each((*Checker).adviseByPaste)}
 	case c.view.KRaft && same[0].Partition != "":
