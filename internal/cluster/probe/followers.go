@@ -19,6 +19,11 @@ const (
 // distance is where an out-of-sync follower and its leader were at one look.
 type distance struct{ end, leaderEnd, watermark int64 }
 
+// reaches tells whether the follower has all that the leader has committed.
+func (d distance) reaches() bool {
+	return d.end >= d.leaderEnd || d.watermark != state.Unknown && d.end >= d.watermark
+}
+
 // measureFollowers asks after the leaders have answered, so that a follower that keeps up is never seen behind.
 func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 	questions := map[int32][]offsetQuery{}
@@ -68,7 +73,7 @@ func (r *round) standstills(ctx context.Context, b, leader *broker, behind []mod
 			continue
 		}
 		changed := r.lastWritten(model.TopicPartitionStatePath(tp), model.BrokerIDPath(b.id), model.BrokerIDPath(leader.id), model.ControllerPath)
-		keepsUp := first.end >= first.watermark && second.end >= second.watermark && first.end <= second.leaderEnd
+		keepsUp := first.reaches() && second.reaches() && first.end <= second.leaderEnd
 		switch {
 		case !keepsUp && first.end != second.end:
 			busy = true

@@ -32,10 +32,13 @@ type lead struct {
 	epoch int32
 }
 
-// notLeading are the errors with which a broker says that it does not lead a partition. Others pass, as
-// OFFSET_NOT_AVAILABLE does after an election.
+// notLeading are the errors with which a broker says that it does not lead a partition.
 var notLeading = []model.KafkaError{model.ErrUnknownTopicOrPartition, model.ErrNotLeaderOrFollower, model.ErrKafkaStorageError,
 	model.ErrFencedLeaderEpoch, model.ErrUnknownLeaderEpoch}
+
+// errOffsetNotAvailable is from a leader whose high watermark has not reached the start of its epoch. From Kafka 3.7 on,
+// that lasts as long as too few replicas are in sync. Kafka: Partition.maybeIncrementLeaderHW.
+const errOffsetNotAvailable model.KafkaError = 78
 
 // offsetsRequest takes partitions that are sorted.
 type offsetsRequest struct{ *kmsg.ListOffsetsRequest }
@@ -103,20 +106,24 @@ func (b *broker) askEnds(ctx context.Context, list []lead) {
 // askLeader asks for the high watermarks, as a consumer does. Call askEnds first: on a busy partition, the high
 // watermark has mostly passed the earlier end by then.
 func (b *broker) askLeader(ctx context.Context, list []lead) {
-	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(asConsumer, list), func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
-		switch code := model.KafkaError(p.ErrorCode); {
-		case slices.Contains(notLeading, code):
-			b.look.refusals[tp] = code
-		case code == model.ErrNone:
-			b.look.leading[tp] = p.Offset
-			if p.Offset < b.log(tp).End {
-				b.look.watermarks[tp] = p.Offset
-			}
-			if p.Offset <= b.look.unstable[tp] {
-				delete(b.look.unstable, tp)
-			}
+	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(asConsumer, list), b.noteWatermark)
+}
+
+func (b *broker) noteWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+	switch code := model.KafkaError(p.ErrorCode); {
+	case slices.Contains(notLeading, code):
+		b.look.refusals[tp] = code
+	case code == errOffsetNotAvailable:
+		b.look.leading[tp] = state.Unknown
+	case code == model.ErrNone:
+		b.look.leading[tp] = p.Offset
+		if p.Offset < b.log(tp).End {
+			b.look.watermarks[tp] = p.Offset
 		}
-	})
+		if p.Offset <= b.look.unstable[tp] {
+			delete(b.look.unstable, tp)
+		}
+	}
 }
 
 // askStable asks for the last stable offsets, after askEnds. Where one has reached the end, so has the high watermark.

@@ -104,3 +104,15 @@ func TestTheChoiceOfAListener(t *testing.T) {
 		}
 	}
 }
+
+func TestFollowersAreMeasuredIfALeaderHidesItsHighWatermark(t *testing.T) {
+	b, tp := &broker{look: newLook()}, model.TP("t", 0)
+	b.log(tp).End = 4
+	b.noteWatermark(tp, &kmsg.ListOffsetsResponseTopicPartition{ErrorCode: int16(errOffsetNotAvailable)})
+	p, known := b.position(tp)
+	for end, want := range map[int64]bool{3: false, 4: true} {
+		if d := (distance{end, p.End, p.HighWatermark}); !known || d.reaches() != want {
+			t.Errorf("%+v, known: %t", d, known)
+		}
+	}
+}

@@ -10,8 +10,9 @@ import (
 // Position is how far a partition was when its leader answered.
 type Position struct {
 	model.TopicPartition
-	TopicCzxid         int64
-	HighWatermark, End int64
+	TopicCzxid    int64
+	HighWatermark int64 // may be Unknown
+	End           int64
 }
 
 // Loss is one of records that shows only to somebody who has seen the partition before.
