@@ -60,7 +60,7 @@ func (c *Checker) saveLogs(ids []int32) Plan {
 	}
 	slices.SortFunc(list, model.TopicPartition.Compare)
 	from := slices.DeleteFunc(sorted(holders), func(id int32) bool { return !slices.Contains(ids, id) })
-	save := action{verb: model.ActionSaveLogs, brokers: from, screen: []model.Command{},
+	save := action{verb: model.ActionSaveLogs, brokers: from,
 		words: fmt.Sprintf("save a copy of the logs of %s on %s", NamePartitions(list), brokers(from))}
 	return planOf(save).noting("a replica deletes the records that its leader lacks as soon as it follows that leader")
 }
@@ -71,5 +71,9 @@ func (c *Checker) saveLastCopies(p Plan) Plan {
 	if ids != nil || p.Has(MoveController, ElectNamed) { // the cure of a follower that is up may be on another broker
 		ids = append(ids, c.view.Live()...)
 	}
-	return c.saveLogs(ids)
+	save := c.saveLogs(ids)
+	if save.actions != nil && p.StartsBrokers() { // only the lab's dashboard does that, and it has no files to save
+		save.actions[0].screen = []model.Command{}
+	}
+	return save
 }
