@@ -118,3 +118,7 @@ write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\
 		t.Error(a.output.out)
 	}
 }
+
+func TestStoredSymptoms(t *testing.T) {
+	kstate(t, "audit", "--tree", "testdata/format5/tree.json").check(t, exitFound, "may have come back empty", "")
+}
