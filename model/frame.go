@@ -392,7 +392,7 @@ type JournalStatus struct {
 type Following struct {
 	On       bool
 	Why      string // why not
-	Diverged int    // partitions and znodes with which it did something unexpected
+	Diverged int    // partitions and znodes with which it has just done something unexpected
 	// Deletions is the progress of each topic that is being deleted. The states of its
 	// replicas are only there if On.
 	Deletions map[string]DeletionProgress

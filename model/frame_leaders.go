@@ -92,6 +92,9 @@ type LeaderChange struct {
 // Reorders tells whether the order of the replicas changes.
 func (c *LeaderChange) Reorders() bool { return !slices.Equal(c.From, c.To) }
 
+// Moves tells whether the partition gets another leader.
+func (c *LeaderChange) Moves() bool { return c.Leader != c.OldLeader }
+
 // String is a line of a plan.
 func (c *LeaderChange) String() string {
 	text := fmt.Sprintf("%s: leader %s", c.TopicPartition, LeaderName(c.OldLeader))
@@ -168,7 +171,7 @@ type BatchProgress struct {
 // Moves is how many partitions get another leader.
 func (p *LeaderPlan) Moves() (n int) {
 	for i := range p.Changes {
-		if c := &p.Changes[i]; c.Leader != c.OldLeader {
+		if p.Changes[i].Moves() {
 			n++
 		}
 	}

@@ -104,6 +104,17 @@ type PlanProgress struct {
 	Done   bool       // it has ended
 }
 
+// The states of a PlanProgress before its change has reached the cluster.
+const (
+	PlanWriting = "writing"
+	PlanFailed  = "failed"
+)
+
+// Written tells that the change has reached the cluster. p may be nil.
+func (p *PlanProgress) Written() bool {
+	return p != nil && p.State != PlanWriting && p.State != PlanFailed
+}
+
 // PlanLine is one thing that was done or seen.
 type PlanLine struct {
 	At    int64 // ms since 1970

@@ -108,6 +108,10 @@ func (e *Episode) add(r *Record, k effectKind, broker int32) {
 		x.addTopic(s.Topic)
 	case *MoveReplica:
 		x.addTopic(s.Topic)
+	case *RefusePartition:
+		x.addTopic(s.Topic)
+	case *RefuseReplica:
+		x.addTopic(s.Topic)
 	case *Elect:
 		x.addTopic(s.Topic)
 	}

@@ -10,8 +10,9 @@ import (
 type Partition struct {
 	*model.Partition
 	Name     model.TopicPartition
-	Deleting bool          // its topic is to be deleted
-	MinISR   *model.MinISR // of its cluster; nil if that is not known
+	Deleting bool             // its topic is to be deleted
+	MinISR   *model.MinISR    // of its cluster; nil if that is not known
+	Found    *model.Attention // has its verdict; nil except on the screen
 }
 
 // spare is how many replicas are in sync beyond min.insync.replicas. It is false if the setting is not
