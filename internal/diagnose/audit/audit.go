@@ -48,7 +48,7 @@ func ofCluster(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster
 	return newAudit(snap, cluster, blockers), nil
 }
 
-func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.ZnodeError) *Audit {
+func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.ZnodeError, stopped ...int32) *Audit {
 	znodes := snap.Znodes.Finder()
 	written := func(path string) int64 {
 		if n := znodes.Find(path); n != nil {
@@ -62,7 +62,7 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 		}
 		return 0
 	}
-	facts := rules.Facts{Snapshot: snap, Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written}
+	facts := rules.Facts{Snapshot: snap, Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written, Stopped: stopped}
 	return &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, maxPartitions: maxTried, checker: rules.OfCluster(cluster).With(facts)}
 }
 

@@ -91,6 +91,7 @@ const copiedMigration = `{"version":0,"kraft_metadata_offset":40,"kraft_controll
 
 // beyondTheZnodes are the kinds that no snapshot shows, each with the test that raises it.
 var beyondTheZnodes = map[rules.Kind]string{
+	rules.BrokerDrained:      "TestADrainIsRememberedAndIsOneEvent",
 	rules.LogEndFell:         "TestALogEndThatFalls",
 	rules.UncleanElection:    "TestAnUncleanElectionThatWasSeen",
 	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",

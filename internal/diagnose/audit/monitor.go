@@ -33,6 +33,10 @@ type Monitor struct {
 	losses    []state.Loss
 	resets    int // of the last frame
 	minISR    *model.MinISR
+	brokers   brokerMemory
+	stopped   []int32
+	order     *model.SavedOrder // of the last frame
+	drained   map[int32]model.Drain
 	failed    error // of a copy
 	last      *model.Attention
 	now       int64 // of the last look
@@ -49,7 +53,13 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if changed {
 		m.losses = m.tracker.Losses(m.cluster, f.Now)
 	}
-	ofFrame := rules.OfCluster(m.cluster).WithLosses(m.losses).OfFrame(f)
+	if changed || m.last == nil {
+		m.brokers.note(m.cluster, f.Now)
+	}
+	if changed || f.SavedOrder != m.order {
+		m.order, m.drained = f.SavedOrder, drains(snap, m.cluster.View(), f.SavedOrder)
+	}
+	ofFrame := rules.OfCluster(m.cluster).With(rules.Facts{Drained: m.drained}).WithLosses(m.losses).OfFrame(f)
 	was := m.migration
 	if f.Mode.Beside() && f.Past == nil || m.Migration == nil { // an observer knows more than the znodes
 		m.migration = f.Migration
@@ -66,7 +76,8 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	m.ofFrame = ofFrame
 	var blockers []state.ZnodeError
 	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
-	m.audit = newAudit(m.snap, m.cluster, blockers)
+	m.stopped = m.brokers.stopped(m.cluster, f)
+	m.audit = newAudit(m.snap, m.cluster, blockers, m.stopped...)
 	m.audit.checker.WithLosses(m.losses)
 	if !f.Mode.Replays() {
 		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
@@ -96,7 +107,7 @@ func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (
 }
 
 // Jump says that the next look is at another time, so that nothing is carried over from the last one.
-func (m *Monitor) Jump() { m.last = nil }
+func (m *Monitor) Jump() { m.last, m.brokers = nil, brokerMemory{} }
 
 // Try tries on copies what helps. Call it once after each Look that has found a change.
 func (m *Monitor) Try() *model.Attention {
@@ -142,24 +153,25 @@ func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
 }
 
 func (m *Monitor) attention(trying bool) *model.Attention {
-	list, unborn := rules.BehindPause(rules.Join(m.list, m.ofFrame))
+	list := rules.BehindPause(rules.Join(m.list, m.ofFrame))
 	if !trying {
 		rules.ShareRemedies(list, m.ofFrame)
 	}
 	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(list), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
 	a.Deletions = rules.Deletions(m.list, m.ofFrame)
-	a.Offline -= unborn
+	if trying || m.last == nil {
+		a.Services, a.Assumed = services(m.cluster, list), m.cluster.Assumed()
+	} else {
+		a.Services, a.Assumed = m.last.Services, m.last.Assumed
+	}
+	a.Offline = a.Services.Counts[model.ServiceOffline]
+	a.Departed, a.Drained = m.brokers.departed, m.drained
 	a.OfflineDeleting, a.MinISR = offlineDeleting(a.View), m.minISR
-	a.Brokers, a.Gaps = brokerReports(m.cluster), gaps(m.cluster.BrokerAnswers())
+	a.Brokers, a.Gaps = brokerReports(m.cluster, m.stopped), gaps(m.cluster.BrokerAnswers())
 	if blind := m.cluster.UnreadableRoots(); blind != nil {
 		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
 	} else if m.failed != nil {
 		a.Unknown = "kstate could not copy the cluster: " + m.failed.Error()
-	}
-	for i := range m.ofFrame {
-		if rules.KindOf(&m.ofFrame[i]) == rules.PartitionNotInitialized {
-			a.Offline++
-		}
 	}
 	for c := range a.All {
 		switch rules.Kind(c.Kind) {

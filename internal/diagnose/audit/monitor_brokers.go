@@ -1,12 +1,14 @@
 package audit
 
 import (
+	"slices"
+
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
 // brokerReports is model.Attention.Brokers.
-func brokerReports(c *state.Cluster) map[int32]model.BrokerReport {
+func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerReport {
 	if !c.BrokerAnswers().Asked() {
 		return nil
 	}
@@ -26,6 +28,7 @@ func brokerReports(c *state.Cluster) map[int32]model.BrokerReport {
 		for _, d := range b.Dirs {
 			r.Disks = append(r.Disks, model.Disk{Failed: d.Failed, Total: d.Total, Usable: d.Usable})
 		}
+		r.Stopped = slices.Contains(stopped, id)
 		reports[id] = r
 	}
 	for r, why := range c.UnfitReplicas() {

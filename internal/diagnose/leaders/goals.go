@@ -63,7 +63,9 @@ func (p *planner) balance() {
 func (p *planner) drain() {
 	drained := p.drained()
 	if scope := p.useScope(); p.plan.Command.Scope.Subject.Kind != model.NoSubject {
-		p.plan.What += " of " + scope
+		p.plan.What += ofScope + scope
+	} else {
+		p.plan.Done = drainedBy(p.plan.What) + " drained"
 	}
 	p.plan.Outcome = "no other broker can take a leadership from " + state.NameBrokers(drained)
 	isDrained := func(id int32) bool { return slices.Contains(drained, id) }
@@ -162,8 +164,8 @@ func (p *planner) drained() []int32 {
 	if len(ids) == 0 {
 		p.refuse("no broker is named")
 	}
-	if p.plan.What = "drain " + state.NameBrokers(ids); len(c.Brokers) == 0 && c.Rack != "" {
-		p.plan.What = "drain rack " + c.Rack
+	if p.plan.What = drainVerb + state.NameBrokers(ids); len(c.Brokers) == 0 && c.Rack != "" {
+		p.plan.What = drainVerb + "rack " + c.Rack
 	}
 	return ids
 }
@@ -211,6 +213,9 @@ func (p *planner) restore() {
 	if p.plan.What = "restore the order of the replicas"; order == nil {
 		p.refuse("kstate knows of no saved order; give its file to kstate elect restore")
 		return
+	}
+	if who := drainedBy(order.What); who != "" {
+		p.plan.Done = who + " restored"
 	}
 	if order.What != "" {
 		p.plan.What += " from before: " + order.What

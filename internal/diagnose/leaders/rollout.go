@@ -93,6 +93,7 @@ type Rollout struct {
 	total   int
 	over    int // partitions of the batches before next
 	done    int // those of them that are as planned
+	moved   int // those of these that have another leader
 
 	dropped map[model.TopicPartition]string // of the batch under way
 	missed  []Miss
@@ -233,6 +234,9 @@ func (r *Rollout) EndBatch(v *model.View) {
 			r.missed = append(r.missed, Miss{change.TopicPartition, why})
 		} else {
 			r.done++
+			if change.Moves() {
+				r.moved++
+			}
 		}
 		r.over++
 	}
@@ -248,7 +252,7 @@ func (r *Rollout) Done() int { return r.done }
 
 // Progress is how far it is.
 func (r *Rollout) Progress() *model.BatchProgress {
-	return &model.BatchProgress{What: r.what, Done: r.over, Total: r.total, Batch: r.next, Of: len(r.batches)}
+	return &model.BatchProgress{What: r.what, Done: r.over, Moved: r.moved, Total: r.total, Batch: r.next, Of: len(r.batches)}
 }
 
 // Pending lists the partitions of the batches that are not over.

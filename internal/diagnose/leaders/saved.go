@@ -3,6 +3,7 @@ package leaders
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -44,4 +45,45 @@ func InEffect(v *model.View, order *model.SavedOrder) bool {
 	return slices.ContainsFunc(order.Partitions, func(saved model.SavedPartition) bool {
 		return changedSince(v, &saved) == "" && !slices.Equal(v.Assignment(saved.TopicPartition).Replicas, saved.Replicas)
 	})
+}
+
+// These are parts of the What of a drain, which is all that a saved order has of its command.
+const (
+	drainVerb = "drain "
+	ofScope   = " of "
+)
+
+// drainedBy is "broker 3" for "drain broker 3". It is empty unless whole brokers are drained.
+func drainedBy(what string) string {
+	if who, drains := strings.CutPrefix(what, drainVerb); drains && !strings.Contains(who, ofScope) {
+		return who
+	}
+	return ""
+}
+
+// StillDrained lists the live brokers that are still drained by the change that has saved an order, and the topics
+// that it has reordered. order may be nil.
+func StillDrained(v *model.View, order *model.SavedOrder) (brokers []int32, topics []string) {
+	if order == nil || drainedBy(order.What) == "" {
+		return nil, nil
+	}
+	demoted, first := map[int32]bool{}, map[int32]bool{}
+	for i := range order.Partitions {
+		saved := &order.Partitions[i]
+		now := v.Assignment(saved.TopicPartition).Replicas
+		if len(now) == 0 {
+			continue
+		}
+		first[now[0]] = true
+		if changedSince(v, saved) == "" && now[0] != saved.Replicas[0] {
+			demoted[saved.Replicas[0]] = true
+			topics = append(topics, saved.Topic)
+		}
+	}
+	for _, id := range v.Live() {
+		if demoted[id] && !first[id] {
+			brokers = append(brokers, id)
+		}
+	}
+	return brokers, slices.Compact(topics)
 }

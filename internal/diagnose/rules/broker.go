@@ -208,7 +208,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		say(x)
 	}
 	if n := len(w.offline); n > 0 {
-		x := model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("it could lead %s: %s", model.Plural(n, "offline partition"), model.FirstOf(w.offline, numbersShown, ", ")), Holds: true, BlockedBy: block,
+		x := model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("it could lead %s: %s", model.Plural(n, "offline partition"), Examples(w.offline)), Holds: true, BlockedBy: block,
 			Evidence: e.someStates(w.offline), Resumes: fix}
 		if b != nil {
 			x.Resumes = seePartition(w.offline[0])
@@ -216,11 +216,11 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		say(x)
 	}
 	if n := len(w.moves); n > 0 {
-		say(model.Cause{What: string(ReassignmentInProgress), Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), model.FirstOf(w.moves, numbersShown, ", ")), Holds: b == nil,
+		say(model.Cause{What: string(ReassignmentInProgress), Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), Examples(w.moves)), Holds: b == nil,
 			Evidence: e.someStates(w.moves), Resumes: catchUp})
 	}
 	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
-		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), model.FirstOf(w.lagging, numbersShown, ", ")),
+		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), Examples(w.lagging)),
 			Evidence: e.someStates(w.lagging)}
 		e.blameHindrance(&x, id, w.lagging)
 		say(x)

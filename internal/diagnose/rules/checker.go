@@ -72,6 +72,10 @@ type Facts struct {
 	Chroots         []string                // where else the source has a cluster
 	Written         func(path string) int64 // when a znode was last written, in ms since 1970; 0 if that is not known
 	Created         func(path string) int64 // the same for its creation
+
+	// Only the dashboard knows these.
+	Stopped []int32 // brokers that are still registered, and were seen to stop
+	Drained map[int32]model.Drain
 }
 
 // With adds facts. Call it before anything else.

@@ -295,7 +295,9 @@ func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 		switch kind := KindOf(&f); kind {
 		case DeletionNotBlocked:
 			return held[f.Topic]
-		case ListenerUnreachable: // nothing is wrong with its address
+		case PreferredReplicasUneven: // that is intended
+			return said[BrokerDrained]
+		case ListenerUnreachable, BrokerInNoISR: // it is not up, and nothing is wrong with its address
 			return slices.ContainsFunc(ofFrame, func(x model.Finding) bool { return isKill(&x) && *x.Broker == *f.Broker })
 		case MigrationStatePresent:
 			return said[MigrationLeftBehind]

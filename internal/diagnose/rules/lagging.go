@@ -30,6 +30,9 @@ func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int3
 
 // evidentHindrance is one that shows without watching the replica.
 func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
+	if c.stopped(id) {
+		return &model.Cause{What: string(ListenerUnreachable), Subject: stoppedText(id)}, nil
+	}
 	if a, cut := c.cutOff(p, id); cut {
 		return new(c.addressCause(a)), []Plan{correctAddress(a.broker)}
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,7 +24,9 @@ func NamePartitions(list []model.TopicPartition) string {
 // countByTopic names at most n topics.
 func countByTopic(list []model.TopicPartition, n int) string {
 	groups := groupByTopic(list)
-	slices.SortStableFunc(groups, func(a, b []model.TopicPartition) int { return len(b) - len(a) })
+	slices.SortStableFunc(groups, func(a, b []model.TopicPartition) int {
+		return cmp.Or(model.InternalLast(a[0].Topic, b[0].Topic), len(b)-len(a))
+	})
 	var shares []string
 	left := len(list)
 	for _, same := range term.First(groups, n) {
@@ -71,4 +74,12 @@ func partitionNames(list []model.TopicPartition) []string {
 // naming is for a finding about several partitions.
 func naming(list []model.TopicPartition) *model.Reported {
 	return &model.Reported{Partitions: partitionNames(list)}
+}
+
+// Examples lists a few partitions, and counts many by topic.
+func Examples(list []model.TopicPartition) string {
+	if len(list) <= numbersShown {
+		return model.FirstOf(list, numbersShown, ", ")
+	}
+	return countByTopic(list, FewLines)
 }

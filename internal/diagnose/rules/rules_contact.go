@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -53,7 +54,11 @@ var contactRules = []Rule{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
 		Means: "asked: no connection can be made to the address that a registered broker advertises, it leads to another broker, or TLS or authentication fails only there. This is seen from kstate's machine; others may reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			if r.outOfAction(id) == ListenerUnreachable {
+			switch {
+			case r.outOfAction(id) != ListenerUnreachable:
+			case r.stopped(id):
+				detailed(r.add(ofListener(id, b), "%s", stoppedText(id)), ": it answered at %s before", b.Address)
+			default:
 				detailed(r.add(ofListener(id, b), "%s", r.mayLead(id).Why), ", which it advertises for listener %s: %s", b.Listener, b.Err)
 			}
 		}),
@@ -62,6 +67,9 @@ var contactRules = []Rule{
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
 		}),
 		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+			if c.stopped(*f.Broker) {
+				return []Plan{byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", *f.Broker, f.Address)}
+			}
 			if c.answer(*f.Broker).Contact == state.Rejected {
 				return []Plan{byHand("check the certificate, the authentication and the connection limits of listener %s on broker %d: other brokers accept the same client settings", f.Listener, *f.Broker)}
 			}
@@ -139,6 +147,12 @@ func ofItsAnswer(explain func(c *Checker, id int32, b *state.BrokerAnswer, x *mo
 			explain(c, *f.Broker, b, x)
 		}
 	}
+}
+
+func (c *Checker) stopped(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
+
+func stoppedText(id int32) string {
+	return fmt.Sprintf("broker %d has stopped answering, and is probably dead", id)
 }
 
 func ofListener(id int32, b *state.BrokerAnswer) model.Finding {

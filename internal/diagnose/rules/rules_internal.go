@@ -136,7 +136,12 @@ var internalRules = []Rule{
 				own, up := internalTopics[name], len(r.view.Live())
 				if need, known := r.internalFactor(name); known && 0 < up && up < need && r.isAbsent(name) {
 					f := r.add(model.Finding{Topic: name}, "no %s can start", own.client)
-					detailed(f, ": %s cannot be created, because %s is %d and only %s %s up; add a broker, or lower the setting", name, own.factor, need, model.Plural(up, "broker"), is(up))
+					detailed(f, ": %s cannot be created, because %s is %d and only %s %s up", name, own.factor, need, model.Plural(up, "broker"), is(up))
+					if down := r.downBrokers(); up+len(down) >= need {
+						f.Because = r.firstDown(down)
+					} else {
+						f.Text += "; add a broker, or lower the setting"
+					}
 					if own.optional {
 						f.Severity = model.SeverityInfo
 					}
@@ -144,7 +149,11 @@ var internalRules = []Rule{
 			}
 		},
 		Explain:  holding,
-		Remedies: []Proposer{each((*Checker).letCreate)},
+		Remedies: []Proposer{startBrokers, each((*Checker).letCreate)},
+		Goal: func(after *Checker, f *model.Finding) bool {
+			need, _ := after.internalFactor(f.Topic)
+			return len(after.view.Live()) >= need
+		},
 	},
 	{
 		Kind: InternalTopicSingleReplica, Severity: model.SeverityInfo, Needs: state.Assignments | state.States,
@@ -208,6 +217,9 @@ func (c *Checker) internalFactor(topic string) (n int, known bool) {
 }
 
 func (c *Checker) letCreate(f *model.Finding) []Plan {
+	if f.Because != "" { // the cluster has enough brokers
+		return nil
+	}
 	return []Plan{byHand("start more brokers"), byHand("set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(c.view.Live())).asRetreat()}
 }
 

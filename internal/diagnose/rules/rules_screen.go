@@ -8,12 +8,13 @@ import (
 	"kstate/model"
 )
 
-// Kinds of findings that need the lab, or kstate's own controller.
+// Kinds of findings that need the lab, kstate's own controller, or what kstate has done.
 const (
 	ControllerPaused   Kind = "controller-paused"
 	ControllerReplaced Kind = "controller-replaced"
 	ControllerRival    Kind = "controller-rival"
 	LabFailure         Kind = "lab-failure"
+	BrokerDrained      Kind = "broker-drained"
 )
 
 var screenRules = []Rule{
@@ -52,6 +53,21 @@ var screenRules = []Rule{
 		Frame: func(r *finder, f *model.Frame) {
 			if holder := r.status(); f.Mode == model.LabMode && !f.Controller.Self && holder.ID >= 0 && holder.ID == f.Controller.ID {
 				r.add(model.Finding{}, "another process is the controller, and does nothing").Try = onScreen("stop the other controller", model.RivalLeaves{})
+			}
+		},
+	},
+	{
+		Kind: BrokerDrained, Severity: model.SeverityInfo,
+		Means: "only on the screen: kstate has drained a broker, and has not restored it yet",
+		Frame: func(r *finder, _ *model.Frame) {
+			for _, id := range sorted(r.facts.Drained) {
+				drain := r.facts.Drained[id]
+				f := r.add(ofBroker(id), "broker %d is drained since %s", id, drain.Since.Format("Jan 2 15:04"))
+				if drain.Sole > 0 {
+					detailed(f, "; stopping it takes %s offline", model.Plural(drain.Sole, "partition"))
+				}
+				f.Since = drain.Since.UnixMilli()
+				f.Try = onScreen(fmt.Sprintf("restore the leaders of broker %d when you are done", id), model.MoveLeaders{Goal: model.RestoreLeaders})
 			}
 		},
 	},
@@ -120,11 +136,10 @@ func repairOf(id int32, c model.Command) string {
 }
 
 // BehindPause puts what waits for a paused controller below that finding: it needs no other remedy. If
-// nothing waits, the pause is not worth a line. unborn counts the partitions that have no leader only
-// because they are new.
-func BehindPause(list []model.Finding) (out []model.Finding, unborn int) {
+// nothing waits, the pause is not worth a line.
+func BehindPause(list []model.Finding) []model.Finding {
 	if First(list, ControllerPaused) == nil {
-		return list, 0
+		return list
 	}
 	out, waiting := slices.Clone(list), false
 	for i := range out {
@@ -132,7 +147,6 @@ func BehindPause(list []model.Finding) (out []model.Finding, unborn int) {
 		switch kind := KindOf(f); {
 		case kind == PartitionNotInitialized && f.Because == "":
 			f.Severity, f.Text, f.Headline = model.SeverityInfo, f.Partition+" is new, and has no leader yet", ""
-			unborn++
 		case kind == DeletionNotBlocked:
 			f.Text, f.Headline = f.Topic+" is being deleted", ""
 		case !slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return r.Kind == MoveController }):
@@ -144,7 +158,7 @@ func BehindPause(list []model.Finding) (out []model.Finding, unborn int) {
 	if !waiting {
 		out = slices.DeleteFunc(out, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
 	}
-	return out, unborn
+	return out
 }
 
 // untried is a plan for Finding.Try.

@@ -1,0 +1,86 @@
+package audit
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+// brokerMemory is what a Monitor has seen of the brokers, and the znodes no longer show.
+type brokerMemory struct {
+	registered []model.Broker            // at the last look
+	answered   map[int32]contact         // the last time that each did
+	departed   map[int32]model.Departure // replaced, never changed: frames hold it
+}
+
+// contact is a broker process at an address.
+type contact struct {
+	epoch   int64
+	address string
+}
+
+func (m *brokerMemory) note(c *state.Cluster, now int64) {
+	v := c.View()
+	departed := map[int32]model.Departure{}
+	maps.Copy(departed, m.departed)
+	for _, b := range m.registered {
+		departed[b.ID] = model.Departure{Broker: b, At: time.UnixMilli(now)}
+	}
+	maps.DeleteFunc(departed, func(id int32, _ model.Departure) bool {
+		return v.Broker(id) != nil || v.Hosts(id) == 0 || !v.ShowsWhoIsDown()
+	})
+
+	answered := map[int32]contact{}
+	for _, b := range v.Brokers() {
+		answered[b.ID] = m.answered[b.ID]
+		if a := c.Answer(b.ID); a != nil && a.Contact == state.Answered {
+			answered[b.ID] = contact{a.Epoch, a.Address}
+		}
+	}
+	*m = brokerMemory{slices.Clone(v.Brokers()), answered, departed}
+}
+
+// stopped is rules.Facts.Stopped.
+func (m *brokerMemory) stopped(c *state.Cluster, f *model.Frame) (ids []int32) {
+	for _, b := range c.View().Brokers() {
+		a := c.Answer(b.ID)
+		lost := c.MayLead(b.ID).Defect == state.NotConnecting && a.Contact == state.Unreachable && m.answered[b.ID] == contact{a.Epoch, a.Address}
+		if f.Mode == model.LabMode { // it knows its processes
+			lost = slices.ContainsFunc(f.Brokers, func(s model.BrokerStatus) bool { return s.ID == b.ID && s.State == model.BrokerKilled })
+		}
+		if lost {
+			ids = append(ids, b.ID)
+		}
+	}
+	return ids
+}
+
+// drains is model.Attention.Drained. order may be nil.
+func drains(snap *state.Snapshot, v *model.View, order *model.SavedOrder) map[int32]model.Drain {
+	ids, topics := leaders.StillDrained(v, order)
+	if ids == nil {
+		return nil
+	}
+	since := int64(math.MaxInt64)
+	for _, topic := range topics { // the reorder has written their znodes
+		since = min(since, snap.Znodes.Znode(model.TopicPath(topic)).Stat.Mtime)
+	}
+	sole := map[int32]int{}
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			if p.IsOnline() && len(p.ISR()) == 1 && !v.IsQueued(t.Name) {
+				sole[p.Leader()]++
+			}
+		}
+	}
+	all := map[int32]model.Drain{}
+	for _, id := range ids {
+		all[id] = model.Drain{Since: time.UnixMilli(since), Sole: sole[id]}
+	}
+	return all
+}
