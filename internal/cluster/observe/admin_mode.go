@@ -44,7 +44,8 @@ const (
 type AdminHost struct {
 	Survey  func() *state.Cluster // nil while the cluster is being read, or the connection is lost
 	Notice  func(model.Level, string)
-	Changed func() // a new frame is due
+	Remark  func(*model.Remarked) // adds to the log
+	Changed func()                // a new frame is due
 }
 
 // Administration takes the changes of a dashboard from plan to outcome, in admin and control mode. It has one
@@ -53,8 +54,11 @@ type Administration struct {
 	host     AdminHost
 	by       Administrator // nil in observe mode
 	news     chan AdminResult
-	busy     string    // what runs beside the loop; empty if nothing does
-	change   Operation // planned, but neither written nor withdrawn
+	busy     string        // what runs beside the loop; empty if nothing does
+	wanted   model.Command // to be planned when that has ended; nil if there is none
+	planned  model.Command // of plan
+	moving   *model.Plan   // the change of leaders under way, or nil
+	change   Operation     // planned, but neither written nor withdrawn
 	plan     *model.Plan
 	outcome  *model.PlanProgress // of plan
 	followed []*followed
@@ -71,10 +75,11 @@ type followed struct {
 
 // AdminResult is what a goroutine brought: a plan, or the result of a write.
 type AdminResult struct {
-	change Operation
-	wrote  bool
-	text   string
-	err    error
+	change  Operation
+	command model.Command // of a plan
+	wrote   bool
+	text    string
+	err     error
 }
 
 // NewAdministration takes no command if by is nil.
@@ -87,7 +92,7 @@ func (a *Administration) Results() <-chan AdminResult { return a.news }
 
 // Attach adds the plan and its progress to a frame.
 func (a *Administration) Attach(f *model.Frame) {
-	f.Plan, f.Outcome = a.plan, a.outcome
+	f.Plan, f.Planned, f.Outcome = a.plan, a.planned, a.outcome
 	if a.by != nil {
 		f.Batches, f.SavedOrder = a.by.Batches(), a.by.SavedOrder()
 	}
@@ -120,19 +125,23 @@ func (a *Administration) Command(c model.Command) bool {
 		return false
 	}
 	switch {
-	case a.busy != "":
-		a.host.Notice(model.Warn, "wait: "+a.busy)
+	case a.busy != "": // a preview may ask for one plan after the other
+		a.wanted = c
 	case a.host.Survey() == nil:
 		a.host.Notice(model.Warn, "wait: kstate has lost the connection, or is still reading the cluster")
 	default:
-		a.busy, a.change = "a plan is being made", nil
-		by, news := a.by, a.news
-		go func() {
-			change, err := by.Plan(c)
-			news <- AdminResult{change: change, err: err}
-		}()
+		a.startPlan(c)
 	}
 	return true
+}
+
+func (a *Administration) startPlan(c model.Command) {
+	a.busy, a.change, a.wanted = "a plan is being made", nil, nil
+	by, news := a.by, a.news
+	go func() {
+		change, err := by.Plan(c)
+		news <- AdminResult{change: change, command: c, err: err}
+	}()
 }
 
 // consent writes the current plan, if the operator has agreed to that very plan.
@@ -152,7 +161,11 @@ func (a *Administration) consent(c model.Consent) {
 		change := a.change
 		a.busy, a.change = "a change is being written", nil
 		a.noteDeletions(a.plan)
-		a.outcome = a.progress(a.plan.Number, nil, "writing", model.PlanLine{Text: "writing"}, false)
+		if a.plan.Leaders != nil {
+			a.moving = a.plan
+			a.host.Remark(&model.Remarked{Text: model.Printable(a.plan.What), Leaders: model.Begins})
+		}
+		a.outcome = a.progress(a.plan.Number, nil, model.PlanWriting, model.PlanLine{Text: "writing"}, false)
 		a.host.Changed()
 		news := a.news
 		go func() {
@@ -180,16 +193,21 @@ func (a *Administration) Done(n AdminResult) {
 	a.busy = ""
 	a.host.Changed()
 	switch {
+	case !n.wrote && a.wanted != nil: // nobody waits for this plan any more
 	case !n.wrote && n.err != nil:
 		a.host.Notice(model.Error, model.Printable(n.err.Error()))
 	case !n.wrote:
 		a.plan, a.outcome, a.change = n.change.Plan(), nil, n.change
+		a.planned = n.command
 		if why := a.plan.Refused(); why != "" {
 			a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
 		}
 	case n.err != nil:
-		a.outcome = a.progress(a.plan.Number, a.outcome, "failed", model.PlanLine{Level: model.Error, Text: n.err.Error()}, true)
+		a.outcome = a.progress(a.plan.Number, a.outcome, model.PlanFailed, model.PlanLine{Level: model.Error, Text: n.err.Error()}, true)
 		a.host.Notice(model.Error, model.Printable(a.plan.What+": "+n.err.Error()))
+		if a.moving == a.plan {
+			a.endMoving(a.plan.What + ": " + n.err.Error())
+		}
 	default:
 		f := &followed{change: n.change, since: time.Now()}
 		f.progress = a.progress(a.plan.Number, a.outcome, "written", model.PlanLine{Text: n.text}, false)
@@ -197,6 +215,15 @@ func (a *Administration) Done(n AdminResult) {
 		a.host.Notice(model.Info, model.Printable(a.plan.What+": "+n.text))
 		a.show(f)
 	}
+	if a.wanted != nil {
+		a.startPlan(a.wanted)
+	}
+}
+
+// endMoving sums up a change of leaders in the log.
+func (a *Administration) endMoving(text string) {
+	a.moving = nil
+	a.host.Remark(&model.Remarked{Text: model.Printable(text), Leaders: model.Ends})
 }
 
 // noteDeletions notes the topics that a plan deletes.
@@ -240,6 +267,9 @@ func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 	}
 	if done || state != f.progress.State {
 		a.host.Notice(l.Level, model.Printable(what+": "+l.Text))
+	}
+	if done && a.moving != nil && a.moving.Number == f.progress.Number {
+		a.endMoving(a.moving.Leaders.Result(a.by.Batches()))
 	}
 	f.progress = a.progress(f.progress.Number, f.progress, state, l, done)
 	a.show(f)

@@ -83,13 +83,21 @@ func (d *desk) last() string {
 	return d.notices[len(d.notices)-1].Text
 }
 
+func TestOnlyTheNewestCommandGetsItsPlan(t *testing.T) {
+	d := newDesk(t)
+	d.command(model.DeleteTopic{Topic: "t"})
+	d.command(model.MoveController{}) // while the first is being planned
+	if d.settle(); d.admin.plan != nil {
+		t.Errorf("the first plan is offered: %+v", d.admin.plan)
+	}
+	if d.settle(); d.admin.plan.Number != 2 || d.admin.planned != (model.MoveController{}) {
+		t.Errorf("plan %+v is for %#v", d.admin.plan, d.admin.planned)
+	}
+}
+
 func TestAChangeNeedsConsent(t *testing.T) {
 	d := newDesk(t)
 	d.command(model.DeleteTopic{Topic: "t"})
-	d.command(model.CreateTopic{Topic: "u"}) // while the first is being planned
-	if !strings.Contains(d.last(), "wait: a plan is being made") {
-		t.Errorf("two plans at a time: %q", d.last())
-	}
 	d.settle()
 	if d.admin.plan == nil || d.admin.plan.Number != 1 {
 		t.Fatalf("plan %+v", d.admin.plan)

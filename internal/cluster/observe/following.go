@@ -107,15 +107,24 @@ func (o *Observer) checkRegularly() {
 	now := o.following.looked.UnixMilli()
 	o.deletions.look(o, now)
 	o.forgetDeletions()
+	o.endReorder(now)
 	o.checkElections(now)
 	o.checkSilence(now)
 	o.checkMigration(now)
 }
 
+// surpriseShown is for how long the screen counts a divergence. The log keeps it.
+const surpriseShown = 30 * time.Second
+
 // followed is the part of a frame that says how well the controller can be followed.
 func (o *Observer) followed() *model.Following {
 	st := &o.following.status
-	f := &model.Following{On: st.Following, Why: st.Why, Diverged: len(st.Diverged), Deletions: map[string]model.DeletionProgress{}}
+	f := &model.Following{On: st.Following, Why: st.Why, Deletions: map[string]model.DeletionProgress{}}
+	for _, d := range st.Diverged {
+		if time.Since(time.UnixMilli(d.At)) < surpriseShown {
+			f.Diverged++
+		}
+	}
 	for topic, d := range o.deletions.followed {
 		p := model.DeletionProgress{State: string(d.status.State), Why: d.status.Why}
 		if counts, ok := st.Deleting[topic]; ok && st.Following {

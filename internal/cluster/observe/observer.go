@@ -86,6 +86,7 @@ type Observer struct {
 
 	following  following
 	deletions  deletions
+	reorder    reorder
 	silence    stallDetector
 	upkeep     dualWriteDetector
 	migration  *model.Migration
@@ -107,7 +108,7 @@ func New(opt Options) *Observer {
 		survey: state.NewCluster(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
 		progress:  &model.Progress{What: "connecting"},
 		following: newFollowing(&opt), deletions: newDeletions(), silence: newStallDetector()}
-	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentSurvey, Notice: o.notice, Changed: func() { o.dirty = true }})
+	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentSurvey, Notice: o.notice, Remark: o.remark, Changed: func() { o.dirty = true }})
 	return o
 }
 
@@ -302,6 +303,9 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.goes(o, ref.Topic, now)
 	}
+	if ref.Kind == model.TopicZnode {
+		o.noteReorder(&z, now)
+	}
 	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
 	r.Keep(o.tree.Znode(c.Path), z)
 	o.record(r)
@@ -316,6 +320,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		is = o.survey.View().Leadership(ref.TopicPartition())
 	}
 	o.silence.seen(ref, &z, was, is, now)
+	o.reorder.noteLeader(was, is, now)
 	o.tellZnode(&z, ref, now, z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid)
 	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
 		o.silence.takeover(o.survey.View().PartitionCount(), now)
@@ -349,6 +354,11 @@ func (o *Observer) record(r model.Record) {
 	for _, tell := range o.opt.Recorded {
 		tell(r)
 	}
+}
+
+func (o *Observer) remark(r *model.Remarked) {
+	o.record(model.Record{At: time.Now().UnixMilli(), Input: r})
+	o.dirty = true
 }
 
 // trouble records a znode that cannot be read.

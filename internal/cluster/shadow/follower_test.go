@@ -136,8 +136,9 @@ func TestADeletionIsInferred(t *testing.T) {
 	s.attach()
 	s.step("it is deleted", func() { s.create(model.DeleteTopicPath("t"), nil) })
 	for text, want := range map[string]bool{
-		"t-0 OnlinePartition>OfflinePartition":                   false,
-		"t-0@1 OfflineReplica>ReplicaDeletionStarted":            false,
+		"t-0 OnlinePartition>OfflinePartition":                   true,
+		"t-0@1 OnlineReplica>OfflineReplica":                     false,
+		"t-0@1 OfflineReplica>ReplicaDeletionStarted":            true,
 		"t-0@1 ReplicaDeletionStarted>ReplicaDeletionSuccessful": true,
 		"t-1@3 ReplicaDeletionSuccessful>NonExistentReplica":     true,
 	} {

@@ -210,16 +210,20 @@ func (f *follower) note(at model.Step) {
 	r := model.Record{At: f.now, EventSeq: f.eng.EventSeq(), Step: at, Origin: f.eng.Origin(0), Inferred: f.event.assumed}
 	switch s := at.(type) {
 	case *model.MovePartition:
-		r.Inferred = f.inferred(s.TopicPartition)
+		r.Inferred = f.inferred(s.TopicPartition) || f.deleting(s.Topic)
 	case *model.MoveReplica:
 		r.Inferred = f.inferred(s.TopicPartition) || s.To == model.ReplicaDeletionSuccessful
+		if f.deleting(s.Topic) { // of a deletion, the znodes show only that replicas leave the ISR
+			r.Inferred = s.To != model.OfflineReplica || !f.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
+		}
 	case *model.Mark:
-		r.Inferred = r.Inferred || f.early[s.Topic]
+		r.Inferred = s.Set != model.ToBeDeleted || s.On && f.early[s.Topic] // the request comes and goes with that set
 	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica, *model.Link:
 	case *model.Call:
 		if !s.Writes() {
 			return
 		}
+		r.Inferred = false // it is reported only if the controller has made it
 	case *model.Send:
 		if s.Request.Kind() != model.StopReplicaKind { // the others come all the time
 			return
@@ -234,6 +238,10 @@ func (f *follower) note(at model.Step) {
 	default:
 		f.event.stirred = true
 	}
+}
+
+func (f *follower) deleting(topic string) bool {
+	return f.tree.Find(model.DeleteTopicPath(topic)) != nil
 }
 
 // inferred: nothing in the tree confirms what the engine does with the partition. If its

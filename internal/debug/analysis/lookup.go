@@ -135,6 +135,10 @@ func preview(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.Electi
 	if !f.Mode.Beside() {
 		return engine.PreviewScope(f.View, s.Controller.IBP, c, s.Controller.BrokerConfig, read)
 	}
-	broker := engine.WithDynamicSettings(nil, f.Controller.ID, func(path string) []byte { return read(path).Data })
+	var given map[string]string
+	if setting, known := s.Config.Settings.Lookup(model.UncleanSetting); known {
+		given = engine.WithUnclean(nil, setting.Text)
+	}
+	broker := engine.WithDynamicSettings(given, f.Controller.ID, func(path string) []byte { return read(path).Data })
 	return engine.PreviewScope(f.View, model.NoIBP, c, broker, read)
 }

@@ -2,6 +2,7 @@ package debugger
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/model"
 )
@@ -41,5 +42,6 @@ func electionResult(e *model.OperatorElection, before, after *model.View) string
 	case 1:
 		return fmt.Sprintf("1 leader changed: broker %d now leads %s", after.Partition(moved[0]).Leader(), moved[0])
 	}
+	slices.SortStableFunc(moved, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
 	return fmt.Sprintf("%d leaders changed: %s", len(moved), model.FirstOf(moved, electionsNamed, ", "))
 }

@@ -73,6 +73,7 @@ func (s *Session) startLeaders(plan *model.LeaderPlan) {
 		s.saveOrder(run, v)
 	}
 	m.run, m.progress = run, run.rollout.Progress()
+	s.bracket(model.Begins, plan.What)
 	s.notice(model.Info, model.Printable(plan.What+": "+plan.Outcome))
 }
 
@@ -177,6 +178,11 @@ func (s *Session) stopLeaders(why string) {
 func (s *Session) endLeaders(level model.Level, text string) {
 	p := s.leaders.run.rollout.Progress()
 	p.Over, p.Result, p.Level = true, model.Printable(text), level
+	s.bracket(model.Ends, s.leaders.run.plan.Result(p))
 	s.leaders.run, s.leaders.progress, s.dirty = nil, p, true
 	s.notice(level, model.Printable(p.What)+": "+p.Result)
+}
+
+func (s *Session) bracket(b model.Bracket, text string) {
+	s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: model.Printable(text), Leaders: b}})
 }

@@ -25,7 +25,7 @@ func (s *Session) mayTake() model.Step {
 	case s.mode == stepping && s.ranDry && !beginsAnswer(at):
 		s.pause("a new event has arrived")
 	case s.mode == stepping && s.grain.StopsAt(&s.next, s.phase):
-		s.pause(stepped(s.grain))
+		s.pause("") // the operator has just pressed the key
 	case s.found(at):
 		s.pause("ran until " + string(s.until))
 	case s.paceWait() == 0:
@@ -71,14 +71,6 @@ func beginsAnswer(at model.Step) bool {
 		return true
 	}
 	return false
-}
-
-// stepped is why the controller is paused after a step.
-func stepped(g model.Grain) string {
-	if g == model.IOGrain {
-		return "took one step"
-	}
-	return "stepped to the next " + g.String()
 }
 
 // run ends a pause.

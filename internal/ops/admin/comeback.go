@@ -23,9 +23,9 @@ func (d *draft) warnOfComeback(topic string) {
 	case known:
 		d.note("%s is false (from %s), so producers and consumers do not create the topic again", config.AutoCreateTopics, given.Source)
 	case answers.Asked():
-		d.warn("the brokers have not said whether %s is on. If it is, as by default, %s. Give --properties to find out", config.AutoCreateTopics, danger)
+		d.warnOfUnknown(config.AutoCreateTopics, "the brokers have not said whether %s is on. If it is, as by default, %s. Give --properties to find out", config.AutoCreateTopics, danger)
 	default:
-		d.warn("ZooKeeper does not show %s. If it is on, as by default, %s. Give --ask-brokers or --properties to find out", config.AutoCreateTopics, danger)
+		d.warnOfUnknown(config.AutoCreateTopics, "ZooKeeper does not show %s. If it is on, as by default, %s. Give --ask-brokers or --properties to find out", config.AutoCreateTopics, danger)
 	}
 	d.warnOfReaders(topic)
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -156,11 +157,15 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 			failing = append(failing, r.TopicPartition)
 		}
 		plan.Changes = append(plan.Changes, leaders.OfElection(v, s, r))
+	}
+	slices.SortStableFunc(needed, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
+	for i := range needed {
+		r := &needed[i]
 		d.expect("%s: %s%s", r.TopicPartition, outcome(r), d.loss(r))
 	}
 	d.plan.Outcome = tally.String()
 	if len(failing) > 0 {
-		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), model.FirstOf(failing, listed, ", "))
+		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
 	}
 	if len(stateless) > 0 {
 		d.leaveOut(stateless, scope.named() || len(stateless) == len(all))

@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/ops/order"
@@ -81,8 +82,9 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 		}
 	}
 	rest := 0
-	for i := range plan.Changes {
-		if c := &plan.Changes[i]; i < changesShown || c.Unclean {
+	changes := slices.SortedStableFunc(slices.Values(plan.Changes), func(a, b model.LeaderChange) int { return model.InternalLast(a.Topic, b.Topic) })
+	for i := range changes {
+		if c := &changes[i]; i < changesShown || c.Unclean {
 			d.expect("%s", c)
 		} else {
 			rest++

@@ -196,6 +196,15 @@ func (d *draft) check(what string, ok bool, saw string, args ...any) bool {
 
 func (d *draft) warn(format string, args ...any) { d.plan.warn(format, args...) }
 
+// warnOfUnknown is for a warning that only says that a setting is not known.
+func (d *draft) warnOfUnknown(setting, format string, args ...any) {
+	d.warn(format, args...)
+	if d.plan.UnknownSettings == nil {
+		d.plan.UnknownSettings = map[string]string{}
+	}
+	d.plan.UnknownSettings[fmt.Sprintf(format, args...)] = setting
+}
+
 func (p *Plan) warn(format string, args ...any) {
 	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }

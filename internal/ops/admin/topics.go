@@ -176,7 +176,7 @@ func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []b
 		d.note("topic id: %s, by inter-broker protocol %s of %s", model.YesNo(withID), protocol, given.Source)
 	case found.seen > 0:
 		withID, version = found.withID > 0, found.version
-		d.note("topic id: %s, because %d of %d topics have one; the newest format of a topic znode here is version %d", model.YesNo(withID), found.withID, found.seen, version)
+		d.note("topic id: %s, like the other topics; the newest format of a topic znode here is version %d", model.YesNo(withID), version)
 	default:
 		z := d.get(model.FeaturePath)
 		f, err := model.DecodeFeatures(z.Path, z.Data)
@@ -383,5 +383,5 @@ func (d *draft) checkDeletion() {
 		d.check(what, true, "%s is not set, and true by default since Kafka 1.0", config.DeleteTopicEnable)
 		return
 	}
-	d.warn("ZooKeeper does not show %s. If it is false, the controller ignores the request and keeps the topic. Give it with --properties or --override, and kstate checks it", config.DeleteTopicEnable)
+	d.warnOfUnknown(config.DeleteTopicEnable, "ZooKeeper does not show %s. If it is false, the controller ignores the request and keeps the topic. Give it with --properties or --override, and kstate checks it", config.DeleteTopicEnable)
 }
