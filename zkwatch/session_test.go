@@ -433,7 +433,7 @@ func TestAServerThatSaysNothing(t *testing.T) {
 		<-t.Context().Done()
 	}()
 	_, err = Dial(ctx, Options{Servers: silent.Addr().String(), SessionTimeout: 300 * time.Millisecond})
-	if err == nil || !strings.Contains(err.Error(), "accepted the connection, but did not answer") || !strings.Contains(err.Error(), "plain text?") {
+	if err == nil || !strings.Contains(err.Error(), "accepted the connection, but did not answer") || !strings.Contains(err.Error(), "may be a Kafka broker") {
 		t.Errorf("error %v", err)
 	}
 }

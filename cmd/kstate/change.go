@@ -215,7 +215,8 @@ func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) err
 	if err != nil {
 		return err
 	}
-	sayConnecting(inv, opt)
+	defer showConnecting(inv, &opt)()
+	a.Ctx = inv.ctx
 	return inv.interruptedOr(a.Connect(opt, s, inv.has("dry-run")))
 }
 

@@ -34,10 +34,10 @@ func controlCommand() *cobra.Command {
 To step through a topic deletion:
   1. M shows what the takeover will do. Confirm with y, and close with esc.
   2. 4 opens the Step view, and space pauses the controller.
-  3. D, the topic's name and enter show the plan. Type the name to confirm.
+  3. D lists the topics. Choose one, press enter, and type its name to confirm.
   4. The right arrow takes a step. The step that destroys the data is marked.
-  5. space continues. V previews a preferred election; y plans it, y runs it.
-  6. q and enter quit, and a broker takes over.
+  5. space continues. V previews a preferred election, and y runs it.
+  6. q and y quit, and a broker takes over.
 
 A paused controller does not react when a broker fails, so it continues by itself after 20 seconds without a key. If something urgent waits, only a step extends the pause.
 
@@ -90,14 +90,15 @@ func runControl(inv *invocation) error {
 	if err := needTerminal(inv); err != nil {
 		return err
 	}
-	sayConnecting(inv, opt.ZooKeeper)
 	log, closeLog, err := openLog(inv)
 	if err != nil {
 		return err
 	}
 	defer closeLog()
 	opt.StateChangeLog = log
+	connected := showConnecting(inv, &opt.ZooKeeper)
 	c, err := app.NewControl(inv.ctx, opt)
+	connected()
 	if taken, ok := errors.AsType[*app.TakenError](err); ok {
 		return inv.misuse("--id %v", taken)
 	}

@@ -16,7 +16,6 @@ import (
 	"kstate/internal/userfile"
 	"kstate/model"
 	"kstate/ui"
-	"kstate/zkwatch"
 )
 
 // dashboardFlags are the flags of all commands with a dashboard.
@@ -77,13 +76,6 @@ func needTerminal(inv *invocation) error {
 		return nil
 	}
 	return inv.misuse("standard output is not a terminal: give --headless to run without one")
-}
-
-// sayConnecting keeps a terminal from staying blank while ZooKeeper does not answer.
-func sayConnecting(inv *invocation, opt zkwatch.Options) {
-	if inv.command.Flags().Lookup("headless") != nil && term.IsTerminal(inv.console.err) {
-		inv.say(fmt.Sprintf("connecting to ZooKeeper at %s (for up to %s; Ctrl-C cancels)", opt.Servers, opt.SessionTimeout))
-	}
 }
 
 // show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.

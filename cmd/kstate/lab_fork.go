@@ -63,8 +63,9 @@ func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err e
 		return nil, nil, err
 	}
 	opt.ReadRate = inv.number("read-rate", forkReadRate)
-	sayConnecting(inv, opt)
+	connected := showConnecting(inv, &opt)
 	conn, err := source.Connect(inv.ctx, opt)
+	connected()
 	if err != nil {
 		return nil, nil, err
 	}

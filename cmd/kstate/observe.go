@@ -83,7 +83,7 @@ func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	sayConnecting(inv, opt)
+	defer showConnecting(inv, &opt)()
 	conn, err := source.Connect(inv.ctx, opt)
 	return conn, inv.interruptedOr(err)
 }

@@ -50,7 +50,8 @@ var packages = map[string]rule{
 	"internal/term": {own: []string{"model", "internal/progress", "internal/lazy"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
-		"golang.org/x/sys/unix", // dup2, to keep other output off the screen
+		"github.com/muesli/cancelreader", // and reads keys with
+		"golang.org/x/sys/unix",          // dup2, to keep other output off the screen
 	}},
 
 	"internal/debug/journal":  {own: []string{"model", "internal/filelock", "internal/limit", "internal/userfile", "internal/lazy"}, modules: []string{"github.com/klauspost/compress"}},
