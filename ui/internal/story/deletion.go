@@ -182,6 +182,9 @@ func (x *Deletion) takeNews(f *model.Frame, records *deletionRecords) {
 	x.Remark = cmp.Or(seen.Why, x.Remark)
 	if seen.Replicas != nil && records != nil && records.queued != model.Now { // of an older one, it is a guess
 		x.Census.replicas, x.Census.Known, x.Inferred = *seen.Replicas, true, true
+		if records.partitions > 0 { // they go all at once
+			x.Census.partitions = [5]int{model.NonExistentPartition: records.partitions}
+		}
 	}
 }
 

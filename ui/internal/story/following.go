@@ -35,11 +35,26 @@ func (w *Following) Story() *Story {
 func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
 	w.chosen = chosen
 	if topic != w.Topic() {
-		w.own, w.inferred.moment = Story{Topic: topic}, -1
+		w.tell(topic, 0)
+	}
+	if x := w.deletions.topics[topic]; x != nil && x.first > w.own.From { // what came before is not part of the deletion
+		w.tell(topic, x.first)
 	}
 	if topic != "" {
 		w.own.update(f.History)
 	}
+}
+
+// AwaitDeletion follows a topic whose deletion is about to be requested.
+func (w *Following) AwaitDeletion(f *model.Frame, topic string) {
+	if !f.Cluster().IsQueued(topic) {
+		w.tell(topic, f.History.End())
+	}
+	w.Follow(f, topic, false)
+}
+
+func (w *Following) tell(topic string, from int) {
+	w.own, w.inferred.moment = Story{Topic: topic, From: from}, -1
 }
 
 // Restart forgets what was read, because another history begins. The topic stays if the new cluster has it.
@@ -115,7 +130,7 @@ func (w *Following) Census(f *model.Frame, topic string) Census {
 		return Census{}
 	}
 	if topic == "" {
-		return Census{partitions: f.View.PartitionCounts, replicas: f.View.ReplicaCounts, Known: true}
+		return w.clusterCensus(f)
 	}
 	if x, ok := w.Deletion(f, topic); ok && x.Census.Known {
 		return x.Census
@@ -124,4 +139,25 @@ func (w *Following) Census(f *model.Frame, topic string) Census {
 		return Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
 	}
 	return Census{Known: true}
+}
+
+// clusterCensus counts each topic as its own Census does. The znodes don't show the states of a deletion.
+func (w *Following) clusterCensus(f *model.Frame) Census {
+	c := Census{partitions: f.View.PartitionCounts, replicas: f.View.ReplicaCounts, Known: true}
+	if !f.Mode.Beside() {
+		return c
+	}
+	for topic := range w.deletions.topics {
+		if !f.View.IsQueued(topic) || !f.View.KnowsTopic(topic) {
+			continue
+		}
+		own, t := w.Census(f, topic), f.View.Topic(topic)
+		for state, n := range own.partitions {
+			c.partitions[state] += n - t.PartitionCounts[state]
+		}
+		for state, n := range own.replicas {
+			c.replicas[state] += n - t.ReplicaCounts[state]
+		}
+	}
+	return c
 }

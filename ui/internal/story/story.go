@@ -77,6 +77,7 @@ func (p *Phase) add(t graph.Transition) {
 // no more than the records that are new in it.
 type Story struct {
 	Topic   string
+	From    int // it leaves out the records before
 	read    int // how many records
 	changed int // the last one that is in a phase
 	Phases  []Phase
@@ -91,7 +92,7 @@ type Story struct {
 
 // update reads the new records, and forgets the phases whose records are gone.
 func (s *Story) update(h model.HistoryView) {
-	for n := max(s.read, h.First); n < h.End(); n++ {
+	for n := max(s.read, s.From, h.First); n < h.End(); n++ {
 		s.note(h.Record(n), n)
 	}
 	s.read = max(s.read, h.End())
