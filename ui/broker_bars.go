@@ -17,14 +17,32 @@ func drawBrokerBars(a area, f *model.Frame) {
 		most, ids = max(most, b.Leads), max(ids, len(itoa(b.ID)))
 	}
 	for i, b := range worstBrokers(f, f.Brokers, n) {
-		row, st := a.sub(i/a.h*w, i%a.h, w, 1), brokerRowOf(f, b.ID).style()
-		x := row.put(1, 0, st, "broker "+pad(itoa(b.ID), ids+1)) + len(itoa(most)) + 1
-		row.putRight(x, 0, st, itoa(b.Leads))
+		row, broker := a.sub(i/a.h*w, i%a.h, w, 1), newBrokerRow(f, &b)
+		st := broker.style()
+		x := row.put(1, 0, st, "broker "+pad(itoa(b.ID), ids+1))
 		if st != plain || b.Behavior != "" {
-			row.put(x+1, 0, st, brokerState(&b))
+			row.put(x, 0, st, brokerTrouble(broker))
 		} else {
+			x += len(itoa(most)) + 1
+			row.putRight(x, 0, st, itoa(b.Leads))
 			row.put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 4*most)))
 		}
 		row.onClick(reveal(brokerSubject(b.ID)))
 	}
+}
+
+// brokerTrouble takes the place of a broker's bar.
+func brokerTrouble(b *brokerRow) string {
+	text := b.state()
+	switch {
+	case text != model.BrokerLive.Text():
+	case b.said.Unfit != "":
+		text = b.said.Answers
+	case b.reportsTrouble():
+		text = "disk failed"
+	}
+	if b.Leads > 0 {
+		text += ", leads " + itoa(b.Leads)
+	}
+	return text
 }

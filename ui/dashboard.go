@@ -18,6 +18,7 @@ type dashboard struct {
 	w, h    int
 	frame   *model.Frame // noFrame until the first one arrives
 	pace    pace
+	trends  healthTrends
 	tabs    []tab
 	common  []binding // the keys of every view
 	keys    []binding // the keys of the current view
@@ -94,7 +95,10 @@ func (d *dashboard) do(c model.Command) {
 	case nil:
 		return
 	case model.DeleteTopic:
-		d.following.Follow(d.frame, c.Topic, false)
+		if !planned(d, c) {
+			d.following.AwaitDeletion(d.frame, c.Topic)
+			d.show(&d.graphs)
+		}
 	case model.Travel, model.LookAt, model.Continue:
 		d.leading = nil
 	}
@@ -123,6 +127,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.followMoment(f)
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
+	d.trends.note(f.Present())
 	d.following.Update(f)
 	for i := range f.Notices {
 		if n := &f.Notices[i]; n.Seq > d.seen {
@@ -148,6 +153,7 @@ func (d *dashboard) changeCluster() {
 	d.following.Restart()
 	d.stepper.forget()
 	d.slowed = ""
+	d.trends = healthTrends{}
 	for _, p := range d.pages() {
 		if v, ok := p.view.(searchable); ok {
 			v.forget()
@@ -268,11 +274,11 @@ func (d *dashboard) settle(o outcome) {
 		d.dialogs = d.dialogs[:max(0, len(d.dialogs)-o.close)]
 	}
 	if planned(d, o.command) {
-		o.open = newConsent(d)
+		o.open = newConsent(d, o.command)
 	} else if g := guard(d.frame, o.command); g != nil && !o.confirmed {
 		o.open, o.command = g, nil
-	} else if _, moves := o.command.(model.MoveLeaders); moves {
-		o.open = newBatches(d)
+	} else if _, moves := o.command.(model.MoveLeaders); moves && o.open == nil {
+		o.open = newBatches(d, nil, nil)
 	}
 	d.do(o.command)
 	if o.open != nil {

@@ -1,7 +1,9 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"charm.land/bubbles/v2/key"
@@ -10,48 +12,80 @@ import (
 	"kstate/model"
 )
 
-// batches shows how far a change of leaders is, and can stop it.
+// batches takes the place of a preview that was confirmed. Its bars follow the leaders, and it can stop the change.
 type batches struct {
+	plan     *model.Plan          // nil in the lab
+	goal     []model.LeaderCount  // as previewed; may be nil
+	led      map[int32]int        // by each broker at the start
 	before   *model.BatchProgress // of the change before this one
-	progress *model.BatchProgress // nil until it has begun
+	progress *model.BatchProgress // nil until it has begun, and for a single election in the lab
 	seen     uint64               // the newest notice when the dialog opened
+	reached  bool                 // the goal of a scenario, by then
 }
 
 // newBatches is for a change that is about to begin.
-func newBatches(d *dashboard) *batches { return &batches{before: d.frame.Batches, seen: d.seen} }
+func newBatches(d *dashboard, plan *model.Plan, goal []model.LeaderCount) *batches {
+	b := &batches{plan: plan, goal: goal, led: map[int32]int{}, before: d.frame.Batches, seen: d.seen, reached: goalReached(d.frame)}
+	for _, broker := range d.frame.Brokers {
+		b.led[broker.ID] = broker.Leads
+	}
+	return b
+}
+
+func goalReached(f *model.Frame) bool { return f.Scenario != nil && f.Scenario.Reached }
 
 func (b *batches) follow(d *dashboard) {
-	if p := d.frame.Batches; p != b.before {
-		b.progress = p
+	f := d.frame
+	if f.Batches != b.before && (b.plan == nil || outcomeOf(f, b.plan).Written()) {
+		b.progress = f.Batches
+	}
+	if goalReached(f) && !b.reached && !b.running() { // the dialog would hide that
+		d.settle(outcome{close: 1})
 	}
 }
 
 func (b *batches) running() bool { return b.progress != nil && !b.progress.Over }
 
-func (b *batches) title() string { return "Changing leaders" }
-
-func (b *batches) size(d *dashboard) (w, h int) {
-	return menuWidth, max(5, len(b.lines(d, min(menuWidth, d.w-frameWidth))))
+func (b *batches) title() string {
+	if b.progress != nil {
+		return capitalized(b.progress.What)
+	}
+	return "Changing leaders"
 }
 
-func (b *batches) lines(d *dashboard, w int) []line {
-	p := b.progress
-	if p == nil { // it may have been refused, or have nothing left to do
-		if text := d.toldSince(b.seen, model.Info); text != "" {
-			return wrapText(warn, text, w, 0)
-		}
-		return []line{{{faint, "starting …"}}}
-	}
-	lines := append(wrapText(strong, sentence(p.What), w, 0), nil, progressBar(p, w), nil)
+func (b *batches) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen }
+
+// status says how the change has ended, or what it waits for.
+func (b *batches) status(d *dashboard) span {
+	p, o := b.progress, outcomeOf(d.frame, b.plan)
 	switch {
-	case p.Over && p.Level >= model.Warn:
-		return append(lines, wrapText(warn, sentence(p.Result), w, 0)...)
-	case p.Over:
-		return append(lines, wrapText(good, sentence(p.Result), w, 0)...)
+	case p != nil && p.Over && p.Level >= model.Warn:
+		return span{warn, sentence(p.Result)}
+	case p != nil && p.Over:
+		return span{good, sentence(p.Result)}
+	case o != nil && o.State == model.PlanFailed:
+		return span{bad, sentence(o.Lines[len(o.Lines)-1].Text)}
 	case d.frame.Run == model.Paused && !d.frame.Mode.Beside():
-		return append(lines, line{{warn, "The controller is paused: press esc, then space."}})
+		return span{warn, "The controller is paused: press esc, then space."}
+	case o.Written():
+		return span{plain, sentence(o.Lines[len(o.Lines)-1].Text)}
+	case o != nil:
+		return span{faint, "Checking the plan again …"}
+	case p != nil:
+		return span{}
 	}
-	return lines
+	return span{strong, cmp.Or(sentence(d.toldSince(b.seen, model.Info)), "Starting …")}
+}
+
+// leaders are the bars of the preview, from where each broker is now.
+func (b *batches) leaders(f *model.Frame) (counts []model.LeaderCount) {
+	if b.goal == nil {
+		return leadersNow(f)
+	}
+	for _, c := range b.goal {
+		counts = append(counts, leaderCount(c.Broker, max(0, c.Before+f.Cluster().Leads(c.Broker)-b.led[c.Broker]), c.After()))
+	}
+	return counts
 }
 
 func progressBar(p *model.BatchProgress, w int) line {
@@ -64,16 +98,28 @@ func progressBar(p *model.BatchProgress, w int) line {
 	return line{{good, strings.Repeat("▇", done)}, {faint, strings.Repeat("░", cells-done)}, {plain, text}}
 }
 
-func (b *batches) draw(a area, d *dashboard) { a.putLines(b.lines(d, a.w)) }
+func (b *batches) draw(a area, d *dashboard) {
+	lines := []line{nil, nil}
+	if b.progress != nil {
+		lines[1] = progressBar(b.progress, a.w-1)
+	}
+	status := b.status(d)
+	lines = append(lines, wrapText(status.st, status.text, a.w-1, 0)...)
+	a.take(len(lines) + 1).putLines(indented(" ", lines))
+	drawLeaders(a, d.frame, b.leaders(d.frame))
+}
 
 var stopKey = key.Help{Key: "s", Desc: "stop after this batch"}
 
-func (b *batches) press(_ *dashboard, k tea.KeyPressMsg) outcome {
+// press leaves the keys of the tabs and V to the view, so that nobody has to close a result first.
+func (b *batches) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch s := k.String(); {
 	case s == "esc", s == "q", s == "enter":
 		return outcome{close: 1}
 	case s == stopKey.Key && b.running():
 		return outcome{command: model.StopBatches{}}
+	case s == "V", slices.ContainsFunc(d.tabs, func(t tab) bool { return t.key == s }):
+		return outcome{close: 1, then: func(d *dashboard) { d.pressView(k) }}
 	}
 	return outcome{}
 }

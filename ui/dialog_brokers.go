@@ -15,24 +15,19 @@ func isUp(b *model.BrokerStatus) bool {
 
 // brokerForm asks for one of the brokers that fit. The hint is none if there is none.
 func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus) bool, make func(id int32) model.Command) *form {
-	var ids []int32
-	preset := ""
+	preset, hint := "", none
 	chosen := brokerIn(d.chosen())
 	for i := range d.frame.Brokers {
 		b := &d.frame.Brokers[i]
 		if !fits(b) {
 			continue
 		}
-		ids = append(ids, b.ID)
+		hint = "its id, rack or host"
 		if b.ID == chosen {
 			preset = itoa(b.ID)
 		}
 	}
-	hint := "one of " + model.JoinIDs(ids)
-	if ids == nil {
-		hint = none
-	}
-	f.fields = []formField{newField("broker", preset, hint)}
+	f.fields = []formField{newField("broker", preset, hint).picking(offerBrokers(fits))}
 	f.build = func(d *dashboard, v []string) (model.Command, error) {
 		id, err := strconv.ParseInt(v[0], 10, 32)
 		if err != nil {
@@ -98,5 +93,5 @@ func restartBroker(d *dashboard) {
 		return
 	}
 	d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},
-		"the lab has no broker", func(*model.BrokerStatus) bool { return true }, restart)})
+		"the lab has no broker", anyBroker, restart)})
 }

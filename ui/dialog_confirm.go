@@ -30,7 +30,7 @@ func (s *sight) agrees() bool {
 // newHarm asks for the name of what is harmed, before a command is given.
 func newHarm(c model.Command, deed, name, harm string) dialog {
 	name = clean(name)
-	return &form{name: "Are you sure?", yes: deed, confirms: true, fields: []formField{newField("name", "", "")},
+	return &form{name: "Are you sure?", yes: deed, confirms: true, fields: []formField{{label: "name", input: newInput(""), long: true}},
 		about: []string{strings.TrimSpace(harm), "To " + deed + ", type " + name + "."},
 		build: func(_ *dashboard, v []string) (model.Command, error) {
 			if v[0] != name {
@@ -42,6 +42,9 @@ func newHarm(c model.Command, deed, name, harm string) dialog {
 
 // guard is the dialog that has to come before a command of the lab, from whichever key or menu; nil if none has to.
 func guard(f *model.Frame, c model.Command) dialog {
+	if deletion, ok := c.(model.DeleteTopic); ok {
+		return newHarm(c, "delete it", deletion.Topic, deletionMeans)
+	}
 	s, ok := c.(model.ChangeSetting)
 	if !ok || s.Name != model.UncleanSetting {
 		return nil

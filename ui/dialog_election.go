@@ -59,6 +59,8 @@ type election struct {
 	stale    bool     // the preview has to be asked for
 	asked    *request // nil unless an answer is awaited
 	basis    basis    // of the forecast
+	consent  *consent // has its plan; nil unless it needs one
+	hidden   int      // warnings for which the screen had no room
 
 	group    int       // the one that is listed
 	rows     list[int] // of that group
@@ -83,7 +85,7 @@ type basis struct {
 // changed in batches, it shows that instead.
 func newElection(d *dashboard) dialog {
 	if p := d.frame.Batches; p != nil && !p.Over {
-		return &batches{}
+		return &batches{reached: true}
 	}
 	return electionOf(d, undecided, scopesOf(d.row())[0])
 }
@@ -169,6 +171,7 @@ func (e *election) choose(s model.Scope) {
 // forget drops the forecast after the method or the scope has changed.
 func (e *election) forget() {
 	e.forecast, e.stale, e.sight = nil, true, sight{}
+	e.consent = nil
 	e.list(0)
 }
 
@@ -181,6 +184,9 @@ func (e *election) follow(d *dashboard) {
 	switch p := f.Preview; {
 	case e.lacksTarget():
 		return
+	case e.consent != nil: // it stays as it is read, and is checked again after the y
+		e.followPlan(f)
+		return
 	case e.stale:
 	case e.asked != nil && e.chosen().goal != 0:
 		e.takePlan(f)
@@ -188,6 +194,9 @@ func (e *election) follow(d *dashboard) {
 		e.take(f)
 	case p != nil && p != e.forecast.of && e.wants(p): // the brokers have answered
 		e.show(forecastOf(f, p))
+	}
+	if e.requestPlan(d); e.consent != nil {
+		return
 	}
 	changed := e.asked == nil && f.Past == nil && f.Run != model.Paused && f.History.End() != e.basis.records
 	if e.stale || changed && f.Now >= e.basis.at+int64(f.Cluster().PartitionCount()/previewedPerMilli) {
@@ -222,7 +231,7 @@ func (e *election) take(f *model.Frame) {
 	case e.method != undecided:
 	case undoesDrain(f.SavedOrder, p.Drained):
 		e.turn(methodOf(0, model.RestoreLeaders))
-		e.message = span{plain, "It looks as if you have drained broker " + model.JoinIDs(p.Drained) + ". If not, choose balance."}
+		e.message = span{plain, "kstate has drained " + brokersText(p.Drained) + "; this undoes that."}
 		return
 	case p.Drained != nil:
 		e.turn(methodOf(model.PreferredStrategy, 0))
@@ -249,8 +258,26 @@ func (e *election) show(c *forecast) {
 }
 
 func (e *election) turn(method int) {
-	e.method = (method + len(methods)) % len(methods)
+	e.method = method
 	e.forget()
+}
+
+// offered are the chosen method, and those that can help now. The controller runs three of Kafka's strategies by
+// itself whenever they help. The palette has all methods.
+func (e *election) offered(f *model.Frame) (list []int) {
+	for i, m := range methods {
+		helps := m.goal != 0 || m.strategy == model.PreferredStrategy
+		switch changes, counted := e.changes[m.strategy]; {
+		case m.strategy == model.OfflineUncleanStrategy:
+			helps = changes > 0 || !counted && f.Cluster().PartitionCounts[model.OfflinePartition] > 0
+		case m.goal == model.RestoreLeaders:
+			helps = f.SavedOrder != nil
+		}
+		if helps || i == e.method {
+			list = append(list, i)
+		}
+	}
+	return list
 }
 
 // begin asks for a broker if the method needs one.
@@ -273,13 +300,18 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
 	switch s := k.String(); {
 	case s == "esc", s == "q":
+		if e.consent != nil {
+			return e.consent.cancel()
+		}
 		return outcome{close: 1}
 	case s == "b" && e.targeted(), (s == "y" || s == "enter") && e.lacksTarget():
 		return outcome{open: e.targetForm()}
 	case s == "y":
 		return e.run(d)
 	case turnOf(k) != 0:
-		e.turn(max(e.method, 0) + turnOf(k))
+		offered := e.offered(d.frame)
+		at := max(0, slices.Index(offered, e.method)) + turnOf(k)
+		e.turn(offered[(at+len(offered))%len(offered)])
 	case len(s) == 1 && s[0] >= '1' && int(s[0]-'1') < len(methods):
 		if method := int(s[0] - '1'); method != e.method { // the preview on the screen stays good for a y
 			e.turn(method)
@@ -292,6 +324,8 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case s == "L":
 		return outcome{close: 1, then: forkKey.try}
 	case e.forecast == nil:
+	case s == "p" && e.planReady():
+		return outcome{close: 1, open: e.consent}
 	case s == "w":
 		e.explains = !e.explains
 	case s == "f" && e.startable(d) != model.NoBroker:
@@ -319,18 +353,22 @@ func (e *election) startable(d *dashboard) int32 {
 	return model.NoBroker
 }
 
-// run gives the command that was previewed. On a real cluster that leads to its plan, which has its own confirmation.
+// run gives the command that was previewed, or on a real cluster confirms its plan.
 func (e *election) run(d *dashboard) outcome {
 	c := e.forecast
 	switch {
 	case !e.sight.agrees():
-		e.message = span{warn, "Nothing was done: y came before the preview. Press it again."}
+		e.message = span{warn, "Nothing was done: y came before the preview was complete. Press it again."}
 	case cannotWrite(d) != "":
 		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
+	case e.consent != nil:
+		return e.confirm(d)
 	case c.run == nil:
 		e.message = span{plain, "There is nothing to do."}
-	case c.harm == "" || planned(d, c.run):
+	case c.harm == "" && d.frame.Run == model.Paused: // nothing happens until the operator steps
 		return outcome{close: 1, command: c.run}
+	case c.harm == "":
+		return outcome{close: 1, command: c.run, open: newBatches(d, nil, c.leaders)}
 	default:
 		name := cmp.Or(e.scopes[*e.scope()].Subject.Name(), "all")
 		return outcome{close: 1, open: newHarm(c.run, "run the election", name, c.harm)}
@@ -340,7 +378,7 @@ func (e *election) run(d *dashboard) outcome {
 
 // scopeForm asks for any topic, partition or broker.
 func (e *election) scopeForm() dialog {
-	return &form{name: "Elect leaders for", yes: "preview", fields: []formField{newField("name", "", "empty: all partitions")},
+	return &form{name: "Elect leaders for", yes: "preview", fields: []formField{newField("name", "", "empty: all partitions").picking(offerScopes)},
 		about: []string{"Enter a topic, a partition such as orders-0, or broker 3."},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			s := subjectNamed(d.frame.Cluster(), v[0])
@@ -375,8 +413,11 @@ func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen
 
 // keys are in the order of their use, because a narrow screen drops the last ones.
 func (e *election) keys(d *dashboard) (keys []key.Help) {
-	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" {
+	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" && (e.consent == nil || e.consent.asking()) {
 		keys = append(keys, key.Help{Key: "y", Desc: c.verb})
+	}
+	if e.planReady() {
+		keys = append(keys, key.Help{Key: "p", Desc: "plan"})
 	}
 	if e.targeted() {
 		keys = append(keys, key.Help{Key: "b", Desc: "broker"})
@@ -391,7 +432,7 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 	if d.w < electionWide {
 		keys = append(keys, key.Help{Key: "w", Desc: map[bool]string{false: "why", true: "brokers"}[e.explains]})
 	}
-	keys = append(keys, key.Help{Key: "↑ ↓", Desc: "partition"})
+	keys = append(keys, key.Help{Key: "↑ ↓", Desc: "row"})
 	if e.forecast != nil && len(e.forecast.groups) > 1 {
 		keys = append(keys, key.Help{Key: "enter", Desc: "next group"})
 	}

@@ -16,7 +16,7 @@ const (
 
 func (e *election) draw(a area, d *dashboard) {
 	whole := a
-	a = e.drawMethods(a.sub(1, 0, a.w-1, a.h))
+	a = e.drawMethods(a.sub(1, 0, a.w-1, a.h), d.frame)
 	body := func(y int) area { return whole.below(a.y - whole.y + y) } // its rules begin at the edge
 	c := e.forecast
 	switch {
@@ -29,18 +29,8 @@ func (e *election) draw(a area, d *dashboard) {
 		a.put(0, 1, e.message.st, e.message.text)
 		return
 	}
-	e.sight.drawn = true
-	head := wrap(c.outcome, a.w, 0)
-	if remark := e.remark(d); remark.text != "" {
-		head = append(head, wrapText(remark.st, remark.text, a.w, 0)...)
-	}
-	shown := min(len(c.warnings), max(1, a.h/reasonsRows-1))
-	for i, text := range c.warnings[:shown] {
-		if more := len(c.warnings) - shown; more > 0 && i == shown-1 {
-			text += " (and " + model.Plural(more, "more warning") + ")"
-		}
-		head = append(head, wrapText(warn, sentence(text), a.w, 0)...)
-	}
+	e.sight.drawn = e.consent == nil || e.planReady()
+	head := e.head(d, a.w, a.h)
 	a.putLines(head)
 	if a.h > 2*reasonsRows {
 		head = append(head, nil)
@@ -48,11 +38,36 @@ func (e *election) draw(a area, d *dashboard) {
 	e.drawForecast(body(len(head)), d)
 }
 
+// head is the outcome, the risk, and the warnings that fit.
+func (e *election) head(d *dashboard, w, h int) []line {
+	risk, warnings := e.verdict(d)
+	lines := wrap(slices.Concat(e.forecast.outcome, risk), w, 0)
+	if remark := e.remark(d); remark.text != "" {
+		lines = append(lines, wrapText(remark.st, remark.text, w, 0)...)
+	}
+	room, more := h/2, ""
+	if e.planReady() { // they matter more than the bars
+		room, more = h-1, "; p shows the whole plan"
+	}
+	e.hidden = len(warnings)
+	for _, text := range warnings {
+		warning := wrapText(warn, "! "+strings.TrimSuffix(text, ".")+".", w, 2)
+		if len(lines)+len(warning) > room {
+			return append(lines, line{{warn, "and " + model.Plural(e.hidden, "more warning") + more}})
+		}
+		lines = append(lines, warning...)
+		e.hidden--
+	}
+	return lines
+}
+
 // remark is the line below the outcome.
 func (e *election) remark(d *dashboard) span {
 	switch {
 	case e.message.text != "" || e.forecast.run == nil:
 		return e.message
+	case d.frame.Mode == model.ObserveMode:
+		return span{warn, "Only a preview: observe mode is read-only. To do it, run kstate admin."}
 	case cannotWrite(d) != "":
 		return span{warn, "Only a preview: " + cannotWrite(d) + "."}
 	case d.frame.Asking != nil && !d.frame.Asking.On:
@@ -61,18 +76,20 @@ func (e *election) remark(d *dashboard) span {
 	return span{}
 }
 
-// drawMethods shows all methods and what the chosen one means, and returns the area below.
-func (e *election) drawMethods(a area) area {
+// drawMethods shows the methods on offer and what the chosen one means, and returns the area below.
+func (e *election) drawMethods(a area, f *model.Frame) area {
 	const countsWidth = 140 // from which the counts fit into the same row
 	counted := a.w >= countsWidth && *e.scope() == e.rowScope
-	names := make([]string, len(methods))
-	for i, m := range methods {
+	offered := e.offered(f)
+	names := make([]string, len(offered))
+	for i, number := range offered {
+		m := methods[number]
 		names[i] = m.name
 		if n, known := e.changes[m.strategy]; known && counted {
 			names[i] += ": " + itoa(n)
 		}
 	}
-	a = drawChoices(a, names, e.method, true)
+	a = drawChoices(a, names, slices.Index(offered, e.method), offered)
 	if e.method != undecided {
 		a.put(0, 0, faint, methods[e.method].means)
 	}
@@ -108,7 +125,9 @@ func (e *election) drawForecast(a area, d *dashboard) {
 		drawReasons(a.sub(0, 0, a.w, h), &row)
 		a = a.below(h)
 	default:
-		brokers = min(brokers, a.h*2/5)
+		if brokers > min(reasonsRows, a.h-leastGrid) { // a few are shown in full
+			brokers = min(brokers, a.h*2/5)
+		}
 		drawLeaders(a.sub(0, 0, a.w, brokers-1), d.frame, c.leaders)
 		a = a.below(brokers)
 	}
@@ -179,19 +198,31 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 	names, details := 0, 0
 	for _, i := range places {
 		r := g.row(f, i)
-		rows, names, details = append(rows, r), max(names, width(r.String())), max(details, width(r.detail))
+		rows, names, details = append(rows, r), max(names, width(r.name(f.Cluster(), a.w))), max(details, width(r.detail))
 	}
-	names = min(names, a.w/2)
+	room := a.w - width("   ") - keyGap - width("1001 → 1002")
+	if g.byTopic {
+		room -= len("100 partitions") - width("1001 → 1002")
+	}
+	names = min(names, room)
+	if names+details+keyGap > room { // the reasons have them whole
+		details = 0
+	}
 	for y, r := range rows {
 		leader := fmt.Sprintf("%4s → %-4s", model.LeaderName(r.from), model.LeaderName(r.to))
 		switch {
+		case r.partitions > 0:
+			leader = pad(model.Plural(r.partitions, "partition"), len("100 partitions"))
 		case r.from != r.to:
 		case r.to == model.NoLeader:
 			leader = "  no leader"
 		default:
 			leader = fmt.Sprintf("%4s stays ", model.LeaderName(r.from))
 		}
-		a.putLine(y, line{{plain, "   " + pad(shortMiddle(r.String(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}})
+		if details == 0 {
+			r.detail = ""
+		}
+		a.putLine(y, line{{plain, "   " + pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}})
 		if places[y] == e.rows.cursor {
 			a.put(1, y, plain, "►")
 			a.mark(y)
@@ -199,9 +230,9 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		a.sub(0, y, a.w, 1).onRow(false, func() { e.rows.choose(places[y]) })
 	}
 	end := e.rows.top + len(rows)
-	switch more := g.count - end; {
-	case more > 0 && end == g.rows.to:
-		a.put(3, len(rows), faint, itoa(more)+" more are not listed; / narrows down")
+	switch more := g.rows.to - end; {
+	case more == 0 && g.unlisted > 0:
+		a.put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed; / narrows down")
 	case more > 0:
 		a.put(3, len(rows), faint, "↓ "+itoa(more)+" more")
 	}
@@ -215,7 +246,7 @@ func drawReasons(a area, r *forecastRow) {
 	case r.from == r.to:
 		title = "Why " + r.String() + " stays on broker " + itoa(r.to)
 	}
-	a = a.title(title, false, "")
+	a = a.title(withoutTopic(line{{plain, title}}, r.Topic, a.w-frameWidth).text(), false, "")
 	var lines []line
 	for _, l := range r.why {
 		lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.w, 3)...)
@@ -229,6 +260,10 @@ func leadersNow(f *model.Frame) (counts []model.LeaderCount) {
 		counts = append(counts, model.LeaderCount{Broker: b.ID, Before: b.Leads})
 	}
 	return counts
+}
+
+func leaderCount(broker int32, before, after int) model.LeaderCount {
+	return model.LeaderCount{Broker: broker, Before: before, Gains: max(0, after-before), Loses: max(0, before-after)}
 }
 
 func leaderGain(c model.LeaderCount) int { return c.After() - c.Before }

@@ -13,6 +13,7 @@ type forecast struct {
 	of       *model.ElectionPreview // nil if replicas are reordered
 	what     string                 // of such a change
 	outcome  line
+	risk     line
 	warnings []string
 	groups   []forecastGroup
 	leaders  []model.LeaderCount
@@ -29,7 +30,9 @@ type forecastGroup struct {
 	reason   string // with the count; only for those that cannot change
 	waitsFor int32  // the broker that is in the way, or NoBroker
 	count    int
-	rows     numbers // may be fewer than count
+	rows     numbers
+	byTopic  bool // each row is a topic
+	unlisted int  // partitions that are in no row
 	row      func(f *model.Frame, i int) forecastRow
 }
 
@@ -40,6 +43,44 @@ type forecastRow struct {
 	detail   string
 	warning  string
 	why      []line
+
+	partitions int // of a row that is a topic; the other fields are about the first of them
+}
+
+func (r *forecastRow) name(v *model.View, w int) string {
+	if r.partitions > 0 {
+		return shortName(v, r.Topic, w)
+	}
+	return shortPartition(v, r.TopicPartition, w)
+}
+
+// add adds a group, whose rows are sorted partitions. Many of several topics get a row for each topic instead,
+// Kafka's own last.
+func (c *forecast) add(g forecastGroup, topicOf func(row int) string) {
+	const few = 12
+	g.unlisted = g.count - g.rows.to
+	var topics []numbers
+	for i := range g.rows.to {
+		if i == 0 || topicOf(i) != topicOf(i-1) {
+			topics = append(topics, numbers{from: i})
+		}
+		topics[len(topics)-1].to = i + 1
+	}
+	if g.count > few && len(topics) > 1 {
+		if g.unlisted > 0 { // the last topic may have more
+			last := len(topics) - 1
+			g.unlisted, topics = g.count-topics[last].from, topics[:last]
+		}
+		slices.SortStableFunc(topics, func(a, b numbers) int { return model.InternalLast(topicOf(a.from), topicOf(b.from)) })
+		partition := g.row
+		g.byTopic, g.rows.to = true, len(topics)
+		g.row = func(f *model.Frame, i int) forecastRow {
+			row := partition(f, topics[i].from)
+			row.partitions, row.detail = topics[i].to-topics[i].from, ""
+			return row
+		}
+	}
+	c.groups = append(c.groups, g)
 }
 
 func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
@@ -50,7 +91,7 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		if g.Effect == model.CannotChange {
 			group.reason, group.waitsFor = blockedText(&p.Results[g.Shown[0]], g.Count)
 		}
-		c.groups = append(c.groups, group)
+		c.add(group, func(i int) string { return p.Results[g.Shown[i]].Topic })
 	}
 	if text := offlineIn(f.Cluster(), p.Scope.Subject).warning(f.Cluster()); text != "" {
 		c.warnings = append(c.warnings, text)
@@ -72,7 +113,7 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		r := &p.Results[i]
 		if why := reportOf(f, r.Verdict.Leader).UnfitFor[r.TopicPartition]; why != "" && r.Effect() == model.ChangesLeader {
 			c.harm = fmt.Sprintf("Not advised for %s: %s. ", r.TopicPartition, why)
-			c.outcome = append(c.outcome, span{bad, c.harm})
+			c.risk = append(c.risk, span{bad, c.harm})
 			break
 		}
 	}
@@ -80,10 +121,10 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	return c
 }
 
-// judge ends the outcome with what the change costs.
+// judge says what the change costs.
 func (c *forecast) judge(f *model.Frame) {
 	add := func(text string) {
-		c.outcome = append(c.outcome, span{bad, text + " "})
+		c.risk = append(c.risk, span{bad, text + " "})
 		c.harm += text + " "
 	}
 	if g := &c.groups[0]; g.effect == model.ChangesUncleanly {
@@ -95,7 +136,7 @@ func (c *forecast) judge(f *model.Frame) {
 		}
 	}
 	if c.harm == "" {
-		c.outcome = append(c.outcome, span{good, model.LossText(nil, 0)})
+		c.risk = append(c.risk, span{good, model.LossText(nil, 0)})
 	}
 }
 

@@ -63,7 +63,7 @@ func (e *election) takePlan(f *model.Frame) {
 // targetForm asks whom to drain, or whom to elect.
 func (e *election) targetForm() dialog {
 	if e.chosen().goal == model.NamedLeader {
-		return &form{name: "Elect a named leader", yes: "preview", fields: []formField{newField("broker", "", "it must have a replica")},
+		return &form{name: "Elect a named leader", yes: "preview", fields: []formField{newField("broker", "", "it must have a replica").picking(offerBrokers(isUp))},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				id, ok := model.ParseID(v[0])
 				if !ok {
@@ -78,7 +78,7 @@ func (e *election) targetForm() dialog {
 			}}
 	}
 	return &form{name: "Drain", yes: "preview", about: []string{"Name the brokers, or a rack."},
-		fields: []formField{newField("brokers", model.JoinIDs(e.drained), "like 1,2"), newField("rack", e.rack, "")},
+		fields: []formField{newField("brokers", model.JoinIDs(e.drained), "like 1,2").pickingBrokers(), newField("rack", e.rack, "")},
 		build: func(d *dashboard, v []string) (_ model.Command, err error) {
 			var ids []int32
 			switch {
@@ -104,16 +104,16 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 		return c
 	}
 	for _, b := range p.Brokers {
-		c.leaders = append(c.leaders, model.LeaderCount{Broker: b.Broker, Before: b.Before, Gains: max(0, b.After-b.Before), Loses: max(0, b.Before-b.After)})
+		c.leaders = append(c.leaders, leaderCount(b.Broker, b.Before, b.After))
 	}
 	tally, reordered := c.addChanges(p)
 	for _, s := range p.Skips {
 		tally[model.CannotChange] += len(s.Partitions)
-		c.groups = append(c.groups, forecastGroup{effect: model.CannotChange, reason: model.Plural(len(s.Partitions), "partition") + ": " + s.Why,
+		c.add(forecastGroup{effect: model.CannotChange, reason: model.Plural(len(s.Partitions), "partition") + ": " + s.Why,
 			waitsFor: model.NoBroker, count: len(s.Partitions), rows: numbers{0, len(s.Partitions)}, row: func(f *model.Frame, i int) forecastRow {
 				leader := f.Cluster().Partition(s.Partitions[i]).Leader()
 				return forecastRow{TopicPartition: s.Partitions[i], from: leader, to: leader, why: []line{{{plain, s.Why}}}}
-			}})
+			}}, func(i int) string { return s.Partitions[i].Topic })
 	}
 	if len(p.Changes) == 0 {
 		c.outcome = line{{strong, "No leader would change: " + p.Outcome + "."}}
@@ -141,8 +141,10 @@ func (c *forecast) addChanges(p *model.LeaderPlan) (tally model.ElectionTally, r
 		switch {
 		case x.Unclean:
 			effect = model.ChangesUncleanly
-		case x.Leader != x.OldLeader:
+		case x.Moves():
 			effect = model.ChangesLeader
+		case !x.Reorders():
+			effect = model.CannotChange
 		}
 		byEffect[effect] = append(byEffect[effect], x)
 		if x.Reorders() {
@@ -158,7 +160,7 @@ func (c *forecast) addChanges(p *model.LeaderPlan) (tally model.ElectionTally, r
 			tally[effect] = len(list)
 		}
 		if list != nil {
-			c.groups = append(c.groups, g)
+			c.add(g, func(i int) string { return list[i].Topic })
 		}
 	}
 	return tally, reordered
@@ -169,13 +171,14 @@ func changeRow(x *model.LeaderChange) forecastRow {
 	add := func(st style, text string) { row.why = append(row.why, line{{st, text}}) }
 	if x.Reorders() {
 		row.detail += " → " + model.JoinIDs(x.To)
+		add(plain, sentence(row.detail))
 		add(plain, fmt.Sprintf("Broker %d becomes the first replica, so that the automatic balancer prefers it.", x.To[0]))
 	}
 	switch {
 	case x.Unclean:
 		row.warning = "unclean: loses records"
 		add(bad, fmt.Sprintf("Broker %d is not in sync: the records that it lacks are lost. %s", x.Leader, sentence(x.Loss)))
-	case x.Election != 0:
+	case x.Election != 0 && x.Moves():
 		add(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election makes it the leader.", x.Leader))
 	}
 	return row

@@ -78,7 +78,7 @@ func isAbout(c *model.Concern, s model.Subject) bool {
 
 // advised has the remedies of an explanation that were tried.
 func advised(e *model.Explanation) *model.Concern {
-	c := &model.Concern{Text: e.Answer}
+	c := &model.Concern{Text: e.Answer, About: e.Subject}
 	for i := range min(len(e.Causes), causesShown) {
 		for _, r := range e.Causes[i].Fix {
 			if !slices.ContainsFunc(c.Fix, func(x model.Fix) bool { return x.Do == r.Do }) {
@@ -134,7 +134,7 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 	case x.Harm >= model.LosesRecords:
 		return span{bad, "loses records"}
 	case x.Harm != model.Harmless:
-		return span{warn, "may stop producers"}
+		return span{warn, "has a side effect"}
 	case len(x.Act) == 1 && x.Act[0] == model.Command(model.Continue{}): // there is nothing to test
 		return span{}
 	case !x.Tried:
@@ -149,9 +149,33 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 	return span{good, "tested on a copy: no data loss"}
 }
 
-// newFix lists the remedies. What this mode can't do is copied instead.
-func newFix(d *dashboard) dialog {
-	c, flags := d.fixable(), clusterFlags(d.frame)
+// fix opens the list of remedies only if it has something to choose or to read first.
+func (d *dashboard) fix() {
+	c := d.fixable()
+	usable := func(x model.Fix) bool { return cannotAct(d, x.Act) == "" || commandLine(d.frame, &x.Remedy) != "" }
+	switch x := &c.Fix[0]; {
+	case !slices.ContainsFunc(c.Fix, usable):
+		d.explainFix(c, x)
+	case len(c.Fix) == 1 && x.If+x.Price == "" && x.Else == nil && len(x.Act) == 1 && cannotAct(d, x.Act) == "" && previewOf(d, x.Act[0]) != nil:
+		d.settle(d.applyFix(c.Key, x))
+	default:
+		d.settle(outcome{open: newFix(d, c)})
+	}
+}
+
+// explainFix is for a remedy that the operator has to carry out. The explanation has its steps and its other cases.
+func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
+	d.explainSubject(c.About)
+	if d.frame.Past != nil {
+		d.say(model.Info, inPast(d))
+	} else {
+		d.say(model.Info, "do this outside kstate: "+fixTitle(&x.Remedy))
+	}
+}
+
+// newFix lists the remedies. What this mode can't do is copied as a command, or explained.
+func newFix(d *dashboard, c *model.Concern) dialog {
+	flags := clusterFlags(d.frame)
 	m := &menu{name: "Fix", yes: "apply", about: wrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
 	for i := range c.Fix {
 		x := &c.Fix[i]
@@ -159,7 +183,7 @@ func newFix(d *dashboard) dialog {
 		item := menuItem{text: fixTitle(&x.Remedy), note: cost.text, noteStyle: cost.st}
 		more := func(st style, text string) {
 			if text != "" {
-				item.more = append(item.more, line{{st, text}})
+				item.more = append(item.more, line{{st, withAskKey(d.frame, text, closeAndAsk)}})
 			}
 		}
 		for _, l := range (&model.RemedyWriter{Flags: flags}).Details(&x.Remedy) {
@@ -170,8 +194,10 @@ func newFix(d *dashboard) dialog {
 		}
 		if why := cannotAct(d, x.Act); why != "" {
 			more(warn, why)
-			item.yes = "copy"
-			item.do = outcome{close: 1, then: copyText(cmp.Or(commandLine(d.frame, &x.Remedy), x.Do))}
+			item.yes, item.do = "explain", outcome{close: 1, then: func(d *dashboard) { d.explainFix(c, x) }}
+			if command := commandLine(d.frame, &x.Remedy); command != "" {
+				item.yes, item.do.then = "copy the command", copyText(command)
+			}
 		} else {
 			item.do = outcome{close: 1, then: func(d *dashboard) { d.settle(d.applyFix(c.Key, x)) }}
 		}
@@ -223,9 +249,9 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 		c = model.Sequence{Commands: x.Act}
 	}
 	switch preview := previewOf(d, c); {
-	case planned(d, c):
 	case preview != nil:
 		return outcome{open: preview}
+	case planned(d, c):
 	case len(x.Loses) > 0:
 		return outcome{open: newHarm(c, "apply the fix", x.Loses[0], "This "+fixCost(x, now).text+".")}
 	}

@@ -3,6 +3,7 @@ package ui
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,6 +33,9 @@ type form struct {
 type formField struct {
 	label, hint string
 	input       input
+	long        bool    // it takes the whole width, and shows its hint only while it is empty
+	picker      *picker // may be nil
+	picked      bool    // its text is from the list
 }
 
 const (
@@ -87,6 +91,12 @@ func (f *form) size(d *dashboard) (w, h int) {
 	for i := range f.fields {
 		w = max(w, labelWidth+inputWidth+2+width(f.fields[i].hint))
 	}
+	if slices.ContainsFunc(f.fields, func(x formField) bool { return x.long || x.picker != nil }) {
+		w = max(w, menuWidth)
+	}
+	if slices.ContainsFunc(f.fields, func(x formField) bool { return x.picker != nil }) {
+		h = pickerRows + 1 - errorRows
+	}
 	if f.wide {
 		w = detailWidth
 	}
@@ -120,11 +130,16 @@ func (f *form) draw(a area, d *dashboard) {
 		a.put(0, y, st, x.label)
 		if f.wide {
 			x.input.draw(a.sub(labelWidth/2, y, a.w, 1), i == f.at)
+		} else if x.long && x.input.value() != "" {
+			x.input.draw(a.sub(labelWidth, y, a.w, 1), i == f.at)
 		} else {
 			x.input.draw(a.sub(labelWidth, y, inputWidth, 1), i == f.at)
+			a.put(labelWidth+inputWidth+2, y, faint, x.hint)
 		}
-		a.put(labelWidth+inputWidth+2, y, faint, x.hint)
 		y++
+	}
+	if p := f.picker(d); p != nil && f.err == "" {
+		p.draw(a.below(y), d.frame.Cluster())
 	}
 	if f.err == "" && f.below != nil {
 		a.below(y + 1).putLines(f.below(d, f.values()))
@@ -136,7 +151,28 @@ func (f *form) draw(a area, d *dashboard) {
 	}
 }
 
+// picker is that of the field with the cursor, or nil.
+func (f *form) picker(d *dashboard) *picker {
+	x := &f.fields[f.at]
+	if x.picker != nil {
+		x.picker.narrow(d.frame, &x.input)
+	}
+	return x.picker
+}
+
 func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	if p := f.picker(d); p != nil {
+		switch s := k.String(); s {
+		case "up", "down", "pgup", "pgdown":
+			f.err = ""
+			p.move(map[string]int{"up": -1, "down": 1, "pgup": -pickerRows, "pgdown": pickerRows}[s])
+			return outcome{}
+		case "enter", "tab", "shift+tab":
+			if x := &f.fields[f.at]; p.accept(&x.input) {
+				x.picked = true
+			}
+		}
+	}
 	switch k.String() {
 	case "esc":
 		return outcome{close: 1}
@@ -150,7 +186,7 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			f.err = err.Error()
 			return outcome{}
 		}
-		return outcome{close: 1, command: c, confirmed: f.confirms, then: f.then}
+		return outcome{close: 1, command: c, confirmed: f.confirms && !f.fields[0].picked, then: f.then}
 	default:
 		f.err = ""
 		f.fields[f.at].input.press(k)
@@ -170,6 +206,9 @@ func (f *form) paste(text string) { f.fields[f.at].input.insert(text) }
 
 func (f *form) keys(*dashboard) []key.Help {
 	keys := []key.Help{{Key: "enter", Desc: f.yes}}
+	if f.fields[f.at].picker != nil {
+		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "choose"})
+	}
 	if len(f.fields) > 1 {
 		keys = append(keys, key.Help{Key: "tab", Desc: "next field"})
 	}

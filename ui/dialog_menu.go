@@ -13,7 +13,7 @@ import (
 type menu struct {
 	name  string
 	about []line
-	yes   string // what enter does
+	yes   string // what y or enter does
 	items []menuItem
 	empty string // shown if there are none
 	terse bool   // each item has one row, and its note may be cut
@@ -27,7 +27,7 @@ type menuItem struct {
 	text, note string
 	noteStyle  style  // plain stands for faint
 	more       []line // below it, indented
-	yes        string // what enter does, if not what the menu says
+	yes        string // what y does, if not what the menu says
 	do         outcome
 	heading    bool
 }
@@ -213,7 +213,7 @@ func (m *menu) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 		m.step(+1)
 	case "shift+tab":
 		m.step(-1)
-	case "enter":
+	case "enter", "y":
 		if !m.items[m.at].heading {
 			return m.items[m.at].do
 		}
@@ -225,5 +225,5 @@ func (m *menu) keys(*dashboard) []key.Help {
 	if len(m.items) == 0 {
 		return []key.Help{cancelKey}
 	}
-	return []key.Help{{Key: "enter", Desc: cmp.Or(m.items[m.at].yes, m.yes)}, {Key: "↑ ↓", Desc: "choose"}, cancelKey}
+	return []key.Help{{Key: "y", Desc: cmp.Or(m.items[m.at].yes, m.yes)}, {Key: "↑ ↓", Desc: "choose"}, cancelKey}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"charm.land/bubbles/v2/key"
+
 	tea "charm.land/bubbletea/v2"
 	"github.com/sahilm/fuzzy"
 
@@ -129,7 +131,7 @@ func ranked(items []menuItem, text string) []menuItem {
 // contain the text in one piece come first.
 func (p *palette) topics(text string) (names []string, more int) {
 	var scattered []string
-	for t := range p.view.Topics() {
+	for t := range (topicSource{v: p.view}).all {
 		name, rest := strings.ToLower(t.Name), text
 		for i := 0; i < len(name) && rest != ""; i++ {
 			if name[i] == rest[0] {
@@ -172,4 +174,13 @@ func (p *palette) press(d *dashboard, k tea.KeyPressMsg) outcome {
 func (p *palette) paste(text string) {
 	p.typed.insert(text)
 	p.narrow()
+}
+
+// keys name enter, because y is a letter here.
+func (p *palette) keys(d *dashboard) []key.Help {
+	keys := p.menu.keys(d)
+	if len(p.items) > 0 {
+		keys[0].Key = "enter"
+	}
+	return keys
 }

@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"reflect"
+	"slices"
 	"strings"
 
 	"charm.land/bubbles/v2/key"
@@ -12,6 +14,7 @@ import (
 // consent shows the plan of a change, asks for y or a name, and then shows how the change
 // goes on. It opens before the plan is ready.
 type consent struct {
+	command model.Command
 	before  *model.Plan // the previous plan
 	seen    uint64      // the newest notice when the dialog opened
 	plan    *model.Plan // nil until it is ready
@@ -20,7 +23,6 @@ type consent struct {
 	done    bool // the change is complete
 	err     string
 	sight   sight
-	batches *batches // of a change of leaders
 
 	summary, details pages
 	exact            bool // the details are shown
@@ -31,31 +33,67 @@ func planned(d *dashboard, c model.Command) bool {
 	return d.frame.Mode.Plans() && model.IsPlanned(c)
 }
 
-func newConsent(d *dashboard) *consent {
-	return &consent{before: d.frame.Plan, seen: d.seen, typed: newInput(""), batches: newBatches(d)}
+func newConsent(d *dashboard, c model.Command) *consent {
+	return &consent{command: c, before: d.frame.Plan, seen: d.seen, typed: newInput("")}
 }
 
 // payloadLimit is the most bytes of a payload on the screen.
 const payloadLimit = 4000
 
-// follow shows a newer frame.
+// follow shows a newer frame. Once a deletion is written, the Step view shows the rest.
 func (c *consent) follow(d *dashboard) {
-	if o := d.frame.Outcome; o != nil && c.plan != nil && o.Number == c.plan.Number {
-		c.done = o.Done
-	}
-	if c.given && c.plan.Leaders != nil {
-		c.batches.follow(d)
-	}
-	p := d.frame.Plan
-	if c.plan != nil || p == nil || p == c.before {
+	c.takePlan(d.frame)
+	o := outcomeOf(d.frame, c.plan)
+	if o == nil {
 		return
 	}
-	c.plan = p
-	summary := p.Summary()
-	for i := range summary { // the details stay exact
-		summary[i].Text = strings.ReplaceAll(summary[i].Text, " -> ", " → ")
+	c.done = o.Done
+	if _, deletes := c.command.(model.DeleteTopic); deletes && o.Written() {
+		d.settle(outcome{close: 1, then: show(&d.graphs)})
 	}
-	c.summary, c.details = planPages(summary), planPages(p.Details(payloadLimit))
+}
+
+// outcomeOf is nil until the operator has agreed to that plan, which may be nil.
+func outcomeOf(f *model.Frame, p *model.Plan) *model.PlanProgress {
+	if p == nil || f.Outcome == nil || f.Outcome.Number != p.Number {
+		return nil
+	}
+	return f.Outcome
+}
+
+// takePlan is true if the frame has a new plan for the command. That one has to be seen before it can be confirmed.
+func (c *consent) takePlan(f *model.Frame) bool {
+	p := f.Plan
+	if c.given || p == nil || p == c.before || c.plan != nil && p.Number == c.plan.Number || f.Planned != nil && !reflect.DeepEqual(f.Planned, c.command) {
+		return false
+	}
+	c.plan, c.sight.drawn, c.typed = p, false, newInput("")
+	summary, details := planTexts(f, p)
+	c.summary, c.details = planPages(summary), planPages(details)
+	return true
+}
+
+// planTexts sums up the warnings about unknown settings in one line, and moves them to the details.
+func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText) {
+	short := *p
+	short.Warnings = nil
+	var unknown []string
+	for _, text := range p.Warnings {
+		if setting := p.UnknownSettings[text]; setting != "" {
+			unknown = append(unknown, setting)
+			details = append(details, model.PlanText{Kind: model.PlanWarning, Text: withAskKey(f, text, closeAndAsk)})
+		} else {
+			short.Warnings = append(short.Warnings, text)
+		}
+	}
+	if unknown != nil {
+		short.Notes = append(slices.Clip(p.Notes), "not known: "+strings.Join(unknown, ", ")+" (tab says more)")
+	}
+	summary = short.Summary()
+	for i := range summary { // the details stay exact
+		summary[i].Text = withAskKey(f, strings.ReplaceAll(summary[i].Text, " -> ", " → "), closeAndAsk)
+	}
+	return summary, append(p.Details(payloadLimit), details...)
 }
 
 func planPages(lines []model.PlanText) pages {
@@ -101,7 +139,7 @@ func (c *consent) title() string {
 	case c.plan == nil:
 		return "Planning"
 	case c.given:
-		return "Written"
+		return "Confirmed"
 	case c.writable():
 		return "Confirm"
 	}
@@ -157,10 +195,6 @@ func (c *consent) draw(a area, d *dashboard) {
 func (c *consent) drawFoot(a area, d *dashboard) {
 	switch {
 	case c.given:
-		if p := c.batches.progress; p != nil {
-			a.putLine(0, progressBar(p, a.w))
-			a = a.below(1)
-		}
 		a.putLines(c.outcomeLines(d, a.w, a.h))
 	case c.needsName():
 		x := a.put(0, 0, plain, "To write this, type ")
@@ -181,8 +215,8 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 
 // outcomeLines returns the last lines about the change, as many as fit.
 func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
-	p := d.frame.Outcome
-	if p == nil || p.Number != c.plan.Number {
+	p := outcomeOf(d.frame, c.plan)
+	if p == nil {
 		text := d.toldSince(c.seen, model.Warn)
 		if text == "" {
 			return []line{{{faint, "writing …"}}}
@@ -210,18 +244,13 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	c.err = ""
 	switch s := k.String(); {
 	case s == "esc", s == "q" && c.plan != nil && !c.needsName():
-		if c.asking() {
-			return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
-		}
-		return outcome{close: 1}
+		return c.cancel()
 	case s == "y" && (c.plan == nil || c.asking() && !c.needsName()):
 		if c.sight.agrees() {
 			return c.agree(d, s)
 		}
 		c.err = "Nothing was written: y came before the plan."
 	case c.plan == nil:
-	case s == stopKey.Key && c.batches.running():
-		return outcome{command: model.StopBatches{}}
 	case s == "tab":
 		c.exact = !c.exact
 	case s == "up", s == "down", s == "pgup", s == "pgdown":
@@ -239,12 +268,29 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
+func (c *consent) cancel() outcome {
+	if c.asking() {
+		return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
+	}
+	return outcome{close: 1}
+}
+
 func (c *consent) agree(d *dashboard, typed string) outcome {
 	c.given = true
 	o := outcome{command: model.Consent{Number: c.plan.Number, Typed: typed}}
-	if d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused { // nothing happens until the operator steps
+	deletion, deletes := c.command.(model.DeleteTopic)
+	if deletes {
+		d.following.AwaitDeletion(d.frame, deletion.Topic)
+	}
+	switch {
+	case d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused: // nothing happens until the operator steps
 		o.close = 1
 		d.say(model.Info, "checking the plan again")
+		if deletes {
+			o.then = show(&d.graphs)
+		}
+	case c.plan.Leaders != nil:
+		o.close, o.open = 1, newBatches(d, c.plan, leadersAfter(d.frame, c.plan.Leaders))
 	}
 	return o
 }
@@ -271,8 +317,6 @@ func (c *consent) keys(d *dashboard) []key.Help {
 		return []key.Help{{Key: "enter", Desc: "write"}, other, scrolling, cancelKey}
 	case c.asking():
 		return []key.Help{{Key: "y", Desc: "write"}, other, scrolling, cancelKey}
-	case c.batches.running():
-		return append([]key.Help{other}, c.batches.keys(d)...)
 	case c.given && !c.done:
 		return []key.Help{other, {Key: "esc", Desc: "close; kstate keeps watching"}}
 	}

@@ -9,7 +9,7 @@ import (
 type question struct {
 	name  string
 	lines []string
-	yes   string // what enter does
+	yes   string // what y does
 	do    outcome
 }
 
@@ -45,5 +45,5 @@ func (q *question) keys(*dashboard) []key.Help {
 	if q.yes == "" {
 		return []key.Help{closeKey}
 	}
-	return []key.Help{{Key: "enter", Desc: q.yes}, cancelKey}
+	return []key.Help{{Key: "y", Desc: q.yes}, cancelKey}
 }

@@ -43,15 +43,9 @@ var moveControllerKey = binding{Binding: bind("move controller", "M"), footer: s
 		if d.frame.OnStandby() {
 			d.settle(outcome{command: model.TakeOver{}})
 		} else {
-			d.settle(outcome{open: newMoveController(d)})
+			d.settle(outcome{command: model.MoveController{}})
 		}
 	}}
-
-func newMoveController(d *dashboard) dialog {
-	return &question{name: "Move the controller", yes: "show the plan",
-		lines: []string{"Now: " + controllerText(d.frame, "controller") + ".", "kstate deletes /controller, and the brokers elect a new controller."},
-		do:    outcome{close: 1, command: model.MoveController{}}}
-}
 
 var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / go back: the moment on the screen is copied into a lab, where you can break it and step it; the same key throws the copy away", footer: stepping,
 	label: func(d *dashboard) string {

@@ -42,7 +42,7 @@ func settingsMenu(d *dashboard) *menu {
 
 func settingForm(topic, name, value string) *form {
 	return &form{name: "Change a setting", yes: "change",
-		fields: []formField{newField("setting", name, ""), newField("value", value, "empty: default"), newField("topic", topic, "empty: all brokers")},
+		fields: []formField{newField("setting", name, ""), newField("value", value, "empty: default"), newField("topic", topic, "empty: all brokers").picking(offerTopics)},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			if v[0] == "" {
 				return nil, fmt.Errorf("enter the name of a setting")

@@ -31,7 +31,7 @@ func (t *tabbed) size(d *dashboard) (w, h int) {
 }
 
 func (t *tabbed) draw(a area, d *dashboard) {
-	t.pages[t.at].draw(drawChoices(a, t.names, t.at, false).below(1), d)
+	t.pages[t.at].draw(drawChoices(a, t.names, t.at, nil).below(1), d)
 }
 
 func (t *tabbed) press(d *dashboard, k tea.KeyPressMsg) outcome {
@@ -53,16 +53,16 @@ func (t *tabbed) keys(d *dashboard) []key.Help {
 }
 
 // drawChoices shows what ← and → go through, in as many rows as that takes, and returns the area below.
-// If they are numbered, a click on one presses its number.
-func drawChoices(a area, names []string, chosen int, numbered bool) area {
+// If they have numbers, which count from 0, a click on one presses its number.
+func drawChoices(a area, names []string, chosen int, numbers []int) area {
 	x := 0
 	for i, name := range names {
 		l := line{{plain, " " + name + " "}}
 		if i == chosen {
 			l = line{{heading, "[" + name + "]"}}
 		}
-		if numbered {
-			l = append(line{{keyName, itoa(i + 1)}}, l...)
+		if numbers != nil {
+			l = append(line{{keyName, itoa(numbers[i] + 1)}}, l...)
 		}
 		w := width(l.text())
 		if x > 0 && x+w > a.w {
@@ -70,8 +70,8 @@ func drawChoices(a area, names []string, chosen int, numbered bool) area {
 		}
 		place := a.sub(x, 0, w, 1)
 		place.putLine(0, l)
-		if numbered {
-			place.onClick(func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + i), Text: itoa(i + 1)}) })
+		if numbers != nil {
+			place.onClick(func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + numbers[i]), Text: itoa(numbers[i] + 1)}) })
 		}
 		x += w + 1
 	}

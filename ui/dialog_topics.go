@@ -39,7 +39,7 @@ func knownBrokers(d *dashboard, ids []int32) error {
 
 func newCreateTopic(d *dashboard) dialog {
 	return &form{name: "Create a topic", yes: enterDoes(d, "create"),
-		fields: []formField{newField("name", "", ""), newField("partitions", "1", ""), newField("replication factor", "1", ""),
+		fields: []formField{{label: "name", input: newInput(""), long: true}, newField("partitions", "1", ""), newField("replication factor", "1", ""),
 			newField("assignment", "", "or brokers: 1,2;2,3"), newField("config", "", "key=value,...")},
 		build: buildCreateTopic, below: layoutLines}
 }
@@ -161,7 +161,7 @@ func newAddPartitions(d *dashboard) dialog {
 		total = itoa(t.PartitionCount() + 1)
 	}
 	f := &form{name: "Add partitions", yes: enterDoes(d, "add"),
-		fields: []formField{newField("topic", topic, ""), newField("total partitions", total, "more than now")},
+		fields: []formField{newField("topic", topic, "").picking(offerTopics), newField("total partitions", total, "more than now")},
 		build:  buildAddPartitions}
 	if topic != "" {
 		f.at = 1
@@ -181,39 +181,26 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 	return model.AddPartitions{Topic: v[0], Total: n}, nil
 }
 
-func newDeleteTopic(d *dashboard) dialog {
+const deletionMeans = "This deletes its data on all brokers, then its znodes."
+
+// deleteTopic asks which topic. Its name is typed once: below the plan, or in the lab here or after it was picked.
+func deleteTopic(d *dashboard) {
 	topic := d.row().Topic
-	about := []string{"This deletes its data on all brokers, then its znodes."}
-	if d.frame.Mode == model.AdminMode && topic != "" && d.frame.Cluster().IsQueued(topic) {
-		return &question{name: "Cancel a deletion", yes: "show the plan",
-			lines: []string{clean(topic) + " is being deleted.", "kstate shows what is left of it, and how to keep that."},
-			do:    outcome{close: 1, command: model.CancelDeletion{Topic: topic}}}
-	}
-	if d.frame.Mode.Plans() { // the operator types the name below the plan
-		return &form{name: "Delete a topic", yes: enterDoes(d, "delete"), about: about, fields: []formField{newField("topic", topic, "")},
+	switch {
+	case d.frame.Mode == model.AdminMode && d.frame.Cluster().IsQueued(topic):
+		d.settle(outcome{command: model.CancelDeletion{Topic: topic}})
+	case topic != "" && !d.frame.Mode.Plans():
+		d.settle(outcome{command: model.DeleteTopic{Topic: topic}})
+	default:
+		d.settle(outcome{open: &form{name: "Delete a topic", yes: enterDoes(d, "delete"), about: []string{deletionMeans}, confirms: true,
+			fields: []formField{newField("topic", topic, "a part of its name").picking(offerTopics)},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				if v[0] == clean(topic) {
 					v[0] = topic
 				}
 				return model.DeleteTopic{Topic: v[0]}, knownTopic(d, v[0])
-			}}
+			}}})
 	}
-	if topic != "" {
-		about = append(about, "To delete "+clean(topic)+", type its name.")
-	} else {
-		about = append(about, "Type the name of the topic to delete.")
-	}
-	return &form{name: "Delete a topic", yes: "delete", about: about,
-		fields: []formField{newField("topic", "", "")},
-		build: func(d *dashboard, v []string) (model.Command, error) {
-			if topic == "" {
-				return model.DeleteTopic{Topic: v[0]}, knownTopic(d, v[0])
-			}
-			if v[0] != topic && v[0] != clean(topic) {
-				return nil, fmt.Errorf("type %s to delete it", clean(topic))
-			}
-			return model.DeleteTopic{Topic: topic}, knownTopic(d, topic)
-		}}
 }
 
 func newReassign(d *dashboard) dialog {
@@ -228,7 +215,7 @@ func newReassign(d *dashboard) dialog {
 		f.at = 1
 		f.about = append(f.about, "The replicas are now on "+assignmentText(a)+".")
 	}
-	f.fields = []formField{newField("partition", name, "like orders-0"), newField("brokers", target, "like 1,2,3, or empty")}
+	f.fields = []formField{newField("partition", name, "like orders-0").picking(offerPartitions), newField("brokers", target, "like 1,2,3, or empty").pickingBrokers()}
 	return f
 }
 

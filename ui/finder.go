@@ -27,7 +27,11 @@ type rowKind[K, R any] struct {
 	heading  func(R) bool                       // no filter hides such a row
 	unsorted func(R) bool                       // such rows stay at the end, in their order
 	columns  []gridColumn[R]
-	optional []string // fields whose columns appear only once a row has a value
+	optional []string                                 // fields whose columns appear only once a row has a value
+	spare    []string                                 // fields whose columns go, in this order, before a name is cut
+	short    func(v *model.View, key K, w int) string // the first column, if it is a name that may be too long
+	// rank sets source and all, for a kind whose rows are in the order of their topics.
+	rank func(k *rowKind[K, R], by *model.Services)
 }
 
 func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
@@ -70,6 +74,9 @@ type finder[K, R any] struct {
 	running *search[K, R]
 	polled  *model.Frame // the rows change only with the frame or the selection
 	widths  []int        // that the columns have needed so far
+
+	ranked  bool
+	ranking *model.Services // by which the rows are ordered
 }
 
 func (l *finder[K, R]) init(kind *rowKind[K, R], wake func()) { l.kind, l.wake = kind, wake }
@@ -94,6 +101,7 @@ const (
 
 // shown returns the rows, and the frame to draw them from, which may be a little older than f.
 func (l *finder[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
+	l.rank(f)
 	if l.running != nil && l.running.selection != l.selection {
 		l.running.given.Store(true)
 		l.running = nil
@@ -247,12 +255,14 @@ type searchable interface {
 	nextBad(f *model.Frame) bool
 	cells(f *model.Frame) []string
 	unscope() (undo func())
+	rankAgain()
 	forget()
 }
 
 func (l *finder[K, R]) filter() (string, error) { return l.typed, l.invalid }
 
 func (l *finder[K, R]) setFilter(text string) {
+	l.moved = l.moved || l.kind.rank != nil && l.typed != "" && text == "" // the row that was found stays selected
 	l.typed = text
 	_, l.invalid = l.kind.fields.Compile(text)
 	if l.invalid == nil {
@@ -296,6 +306,9 @@ func (l *finder[K, R]) unscope() (undo func()) {
 func (l *finder[K, R]) move(f *model.Frame, m movement) {
 	s, _ := l.shown(f)
 	l.list.move(s, m)
+	if m == moveHome && l.kind.rank != nil {
+		l.moved = false
+	}
 }
 
 // current is the row under the cursor.

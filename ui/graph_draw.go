@@ -14,6 +14,7 @@ type scene struct {
 	of      string // the topic; empty for the whole cluster
 	remark  string // about the partitions
 	traffic []traffic
+	view    *model.View
 }
 
 // traffic is how many have taken an edge, or are about to; 0 if that is not known.
@@ -32,7 +33,7 @@ const (
 
 // sceneOf is what the graphs show of a story. If the screen is held, only the last phase is lit, however old it is.
 func sceneOf(w *story.Following, f *model.Frame, s *story.Story, held bool) *scene {
-	out := &scene{of: s.Topic, Census: w.Census(f, s.Topic)}
+	out := &scene{of: s.Topic, view: f.Cluster(), Census: w.Census(f, s.Topic)}
 	if s.Topic == "" {
 		out.remark = partitionRemark(f.Cluster())
 	}
@@ -104,7 +105,7 @@ func (s *scene) drawPicture(a area, p *graph.Picture, title, remark string, offe
 	}
 	corner := a.sub(0, 0, slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " })-1, 1)
 	if x := corner.put(0, 0, heading, title); p.H > 1 && s.of != "" {
-		corner.put(x, 0, plain, " of "+shortMiddle(s.of, corner.w-x-len(" of ")))
+		corner.put(x, 0, plain, " of "+s.topicName(corner.w-x-len(" of ")))
 	} else if p.H > 1 {
 		corner.put(x+1, 0, warn, remark)
 	}
@@ -120,6 +121,13 @@ func (s *scene) drawPicture(a area, p *graph.Picture, title, remark string, offe
 		}
 	}
 	offerItems(a, p, offer)
+}
+
+func (s *scene) topicName(w int) string {
+	if width(s.of) > w && s.Deleting { // the queue above has its name
+		return "this topic"
+	}
+	return shortName(s.view, s.of, w)
 }
 
 func (s *scene) drawNode(a area, n *graph.Node) {

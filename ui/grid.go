@@ -52,8 +52,13 @@ func (l *finder[K, R]) titles() (out []string) {
 // sortBy sorts by a column, or the other way round if the list is sorted by it already.
 func (l *finder[K, R]) sortBy(column int) {
 	first, by := &l.kind.fields[0], l.kind.fields.Find(l.kind.columns[column].field)
-	l.by, l.reversed, l.set = by, by == cmp.Or(l.by, first) && !l.reversed, false
-	if by == first && !l.reversed {
+	was := l.by
+	if l.kind.rank == nil { // its own order is that of the first column
+		was = cmp.Or(was, first)
+	}
+	l.by, l.reversed = by, by == was && !l.reversed
+	l.set, l.ranked = false, false
+	if by == first && !l.reversed && (l.kind.rank == nil || was == first) {
 		l.by = nil
 	}
 }
@@ -62,7 +67,7 @@ func (l *finder[K, R]) sortBy(column int) {
 // row its style; it may also change the texts.
 func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name string, n int, dress func(R, []string) style) {
 	s, f := l.shown(f)
-	a = a.title(name, focused, l.info(n))
+	a = a.title(name, focused, l.info(n)+l.rankInfo(f))
 	var texts [][]string
 	var styles []style
 	for _, key := range l.rows(s, a.h-1) {
@@ -75,12 +80,17 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 		a.sub(x, 0, w, 1).onClick(func(*dashboard) { l.sortBy(i) })
 	})
 	a = t.header(a)
-	l.drawRows(a, s, focused, func(y int, _ K) { t.row(a, y, styles[y], texts[y]...) })
+	l.drawRows(a, s, focused, func(y int, key K) {
+		if l.kind.short != nil {
+			texts[y][0] = l.kind.short(f.Cluster(), key, t[0].width)
+		}
+		t.row(a, y, styles[y], texts[y]...)
+	})
 	l.drawEmpty(a, "no "+l.kind.noun+"s")
 }
 
 // fit shares w cells among the columns. They only grow, so that they don't jump while the list
-// scrolls. If there is not enough room, the widest ones give way.
+// scrolls. If there is not enough room, the spare ones go, and then the widest give way.
 func (l *finder[K, R]) fit(rows [][]string, w int) table {
 	t := make(table, len(l.kind.columns))
 	if l.widths == nil {
@@ -104,12 +114,23 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 		over += l.widths[i]
 	}
 	widths := slices.Clone(l.widths)
+	for _, field := range l.kind.spare {
+		i := slices.IndexFunc(l.kind.columns, func(c gridColumn[R]) bool { return c.field == field })
+		if over > 0 && widths[i] > 0 && l.kind.fields.Find(field) != l.by {
+			over -= widths[i] + 1
+			widths[i] = 0
+		}
+	}
+	const leastNotes = 24
+	for last := len(t) - 1; over > 0 && l.kind.short != nil && widths[last] > leastNotes; over-- { // they begin with the worst
+		widths[last]--
+	}
 	for ; over > 0; over-- {
 		widths[slices.Index(widths, slices.Max(widths))]--
 	}
 	for i := range t {
 		t[i].width, t[i].gap = widths[i], min(-over/len(t), 2)
-		if l.widths[i] == 0 {
+		if widths[i] == 0 {
 			t[i].gap = -1
 		}
 	}

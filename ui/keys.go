@@ -52,8 +52,8 @@ func bind(name string, keys ...string) key.Binding {
 
 // scrollLeft and scrollRight are for views with long lines.
 var (
-	scrollLeft  = binding{Binding: bind("sideways", "left", "h"), does: "scroll to the left", run: sideways(moveLeft)}
-	scrollRight = binding{Binding: bind("sideways", "right", "l"), does: "scroll to the right", footer: viewing, run: sideways(moveRight)}
+	scrollLeft  = binding{Binding: bind("scroll left", "left", "h"), does: "scroll to the left", run: sideways(moveLeft)}
+	scrollRight = binding{Binding: bind("scroll right", "right", "l"), does: "scroll to the right", footer: viewing, run: sideways(moveRight)}
 )
 
 // keysIn lists the keys that work in a view. The view's own keys replace common

@@ -58,6 +58,8 @@ func (d *dashboard) drawFrame(a area) {
 	}
 	if !d.showsSteps() || d.h > usualHeight+4 { // the Step view needs every row
 		d.drawStrip(a.take(1))
+		lines := assumptionLines(d.frame, a.w)
+		a.take(len(lines)).putLines(lines)
 	}
 	status := a.takeLast(1)
 	if d.frame.Past != nil {
@@ -102,8 +104,8 @@ func (d *dashboard) drawTopics(a area) {
 	var grid area
 	if n := d.frame.Cluster().TopicCount + listChrome + 1; n+leastGrid <= a.h {
 		grid = a.takeLast(a.h - n)
-	} else if a.w >= 2*twoColumns {
-		a, grid = a.split(a.w - twoColumns)
+	} else if a.w >= roomy+wideSide {
+		a, grid = a.split(a.w - wideSide)
 	}
 	d.drawView(a, &d.topics)
 	if t, ok := d.topics.current(d.frame); ok && grid.h > 0 && t.view == d.frame.View {

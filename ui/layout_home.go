@@ -15,16 +15,19 @@ func (d *dashboard) drawHome(a area) {
 		return
 	}
 	queue, wanted, log := d.queueOnHome(a.h/6), d.home.height(d.frame, a.w), logHeight
-	rest := a.h - queue - min(wanted, max(attentionHeight, a.h/3))
+	rest := a.h - queue - wanted
+	if a.h > usualHeight { // there is room for many findings, and the graphs
+		rest = max(rest, graph.Tiny().Height())
+	}
 	if rest-log < graph.Tiny().Height() || welcomes(d.frame) && rest-log < graph.Small().Height() { // boxes matter more
 		log = 0
 	}
 	g, graphs := graphsBeside(a.w, rest-log)
-	if g == nil {
+	if g == nil && rest >= countsHeight+logHeight {
 		log = logHeight
 	}
 	findings := min(wanted, a.h-queue-graphs-log)
-	if findings == wanted && a.h-queue-graphs-findings == 1 { // its last row is mostly empty, and the events need two
+	if welcomes(d.frame) && findings == wanted && a.h-queue-graphs-findings == 1 { // its last row is mostly empty, and the events need two
 		findings--
 	}
 	d.drawView(a.take(findings), &d.home)
@@ -73,7 +76,7 @@ func (d *dashboard) drawBrokersAndPartitions(a area) {
 		brokers = 1 + len(f.Brokers)
 	}
 	if names := len("PARTITION") * 2; a.w >= names+3*len(f.Brokers) {
-		brokers = min(brokers, max(a.h/2, a.h-f.View.PartitionCount()-2))
+		brokers = min(brokers, max(a.h/2+1, a.h-f.View.PartitionCount()-2))
 	}
 	drawBrokerBars(a.take(brokers), f)
 	if a.h > logHeight {

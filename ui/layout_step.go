@@ -53,6 +53,8 @@ func (d *dashboard) drawBelowGraphs(a area, stepsBeside bool) {
 	case t != nil:
 		drawTopicGrid(a, f, t, inferred)
 		return
+	case stepsBeside && d.following.Topic() != "": // it is gone
+		return
 	case stepsBeside:
 		drawWorstPartitions(a, f)
 		return

@@ -25,17 +25,32 @@ func (d *dashboard) lastSentence() span {
 	if size == model.EventGrain {
 		return lastEvent(f)
 	}
-	if other, _ := d.following.Cluster.Around(f); f.Past == nil && d.pace.held && other.First > last.Last && s.Topic != "" { // the last key took this
+	if other, _ := d.following.Cluster.Around(f); f.Past == nil && d.pace.held && other.First > last.Last && other.First >= s.From && s.Topic != "" { // the last key took this
 		s, last = &d.following.Cluster, other
 		last.Aside = true
 	}
 	if size == model.TransitionGrain && last.Count > 0 {
 		last = s.Single(f.History.Record(last.Last))
 	}
+	if e := lastLeaderChange(f); e != nil && f.Mode.Beside() && s.Topic == "" && f.Past == nil && e.Last >= last.Last {
+		return span{plain, capitalized(episodeTitle(e))}
+	}
 	if last.Count == 0 {
 		return span{}
 	}
 	return told(&last, didIt)
+}
+
+// lastLeaderChange is nil unless one of the last events is a change of leaders. An observer can't follow its steps.
+func lastLeaderChange(f *model.Frame) *model.Episode {
+	const searched = 8
+	all := f.History.Episodes
+	for i := all.Len() - 1; i >= max(0, all.Len()-searched); i-- {
+		if e := all.At(i); e.Leaders() != 0 {
+			return e
+		}
+	}
+	return nil
 }
 
 // lastEvent names the event that runs, or else the one that has just ended.
@@ -116,10 +131,10 @@ func (d *dashboard) goesOn() bool { return d.frame.At != nil && !d.nextPhase().A
 func (d *dashboard) ending() line {
 	f := d.frame
 	x, ok := d.following.Deletion(f, d.following.Topic())
-	name := shortMiddle(x.Topic, nameInLine)
+	name := x.Topic
 	switch {
 	case !ok && d.following.Topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.Topic()):
-		return line{{plain, "there is no topic " + shortMiddle(d.following.Topic(), nameInLine) + " at this moment"}}
+		return line{{plain, "there is no topic " + d.following.Topic() + " at this moment"}}
 	case !ok:
 		return nil
 	case x.Stage == story.Deleted:
@@ -156,7 +171,8 @@ func fixHint(d *dashboard, topic string) line {
 func (d *dashboard) drawNarration(a area) {
 	row := func(y int, st style, label string, l line) {
 		a.put(1, y, st, label)
-		a.sub(width(" Last ━  "), y, a.w, 1).putLine(0, l)
+		rest := a.sub(width(" Last ━  "), y, a.w, 1)
+		rest.putLine(0, fitNames(d.frame.Cluster(), withoutTopic(l, d.following.Topic(), rest.w), rest.w))
 	}
 	sentence := func(s span, otherwise string) line {
 		if s.text == "" {
@@ -171,7 +187,7 @@ func (d *dashboard) drawNarration(a area) {
 	} else if d.frame.OnStandby() {
 		idle = standbyText(d.frame) + "."
 	}
-	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "Nothing that kstate has seen."))
+	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "No step yet."))
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.ending(); {
 	case d.destroysData():

@@ -24,6 +24,7 @@ func (d *dashboard) show(v view) {
 	var undo func()
 	if s, ok := v.(searchable); ok {
 		undo = s.unscope()
+		s.rankAgain()
 	}
 	if v != d.view || undo != nil {
 		d.goTo(v, undo)
@@ -121,14 +122,14 @@ func (d *dashboard) reveal(s model.Subject) {
 
 // subjectNamed is the topic, partition or replica of that name, or no subject.
 func subjectNamed(v *model.View, name string) model.Subject {
-	if head, tail, cut := strings.Cut(name, cutMark); cut {
-		return subjectCut(v, head, tail)
+	if strings.Contains(name, cutMark) {
+		return subjectCut(v, name)
 	}
 	if v.KnowsTopic(name) {
 		return topicSubject(name)
 	}
 	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject} {
-		if s, err := model.ParseSubject(kind, name); err == nil && (partitionSource{v}).has(model.TP(s.Topic, s.Partition)) {
+		if s, err := model.ParseSubject(kind, name); err == nil && (partitionSource{v: v}).has(model.TP(s.Topic, s.Partition)) {
 			return s
 		}
 	}
@@ -140,15 +141,14 @@ const cutMark = "\x01"
 
 var partitionSuffix = lazy.Regexp(`-\d+(@\d+)?$`)
 
-// subjectCut finds a name that has lost its middle, unless several fit.
-func subjectCut(v *model.View, head, tail string) (only model.Subject) {
-	if head == "" || tail == "" {
-		return only
-	}
-	suffixes := slices.Compact([]string{"", partitionSuffix().FindString(tail)})
-	for t := range v.Topics() {
-		for _, suffix := range suffixes {
-			if !strings.HasPrefix(t.Name, head) || !strings.HasSuffix(t.Name, strings.TrimSuffix(tail, suffix)) {
+// subjectCut finds a name that shortName has cut, unless several fit.
+func subjectCut(v *model.View, name string) (only model.Subject) {
+	for _, suffix := range slices.Compact([]string{"", partitionSuffix().FindString(name)}) {
+		short := strings.TrimSuffix(name, suffix)
+		head, tail := short[:strings.Index(short, cutMark)], short[strings.LastIndex(short, cutMark)+1:]
+		shown := strings.ReplaceAll(short, cutMark, ellipsis)
+		for t := range v.Topics() {
+			if head == "" || !strings.HasPrefix(t.Name, head) || !strings.HasSuffix(t.Name, tail) || shortName(v, t.Name, len(short)) != shown {
 				continue
 			}
 			if only.Kind != model.NoSubject {

@@ -77,6 +77,7 @@ func (p gridRow) sign(v *model.View, id int32) replicaSign {
 type replicaGrid struct {
 	brokers     []model.BrokerStatus // those that fit
 	names, cell int                  // widths
+	numbered    bool                 // the rows are of one topic, whose long name is not repeated
 }
 
 // wordsWidth is that of a cell with a word.
@@ -116,7 +117,11 @@ func (g *replicaGrid) drawHeader(a area) {
 }
 
 func (g *replicaGrid) drawRow(a area, y int, v *model.View, p gridRow) {
-	a.put(1, y, partitionStyle(p.Partition), shortMiddle(p.Name.String(), g.names-1))
+	name := "partition " + itoa(p.Name.Partition)
+	if !g.numbered {
+		name = shortPartition(v, p.Name, g.names-1)
+	}
+	a.put(1, y, partitionStyle(p.Partition), name)
 	for i := range g.brokers {
 		if s, x := p.sign(v, g.brokers[i].ID), g.names+g.cell*i; g.hasWords() {
 			a.put(x, y, s.st, s.symbol+" "+s.word)

@@ -9,13 +9,17 @@ import (
 
 // drawGridPane shows the first of some partitions, of which there are total, in a pane that has no keys.
 // Brokers that are down are never the ones that are left out.
-func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []model.BrokerStatus) {
+func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []model.BrokerStatus, numbered bool) {
 	const title = "By broker"
 	names := len(title) + 3
 	for _, p := range rows {
 		names = max(names, width(p.Name.String()))
 	}
+	if numbered {
+		names = len("partition " + itoa(total))
+	}
 	g := fitGrid(a.w, names, brokers)
+	g.numbered = numbered
 	if len(g.brokers) < len(brokers) {
 		g.brokers = worstBrokers(f, brokers, len(g.brokers))
 		slices.SortFunc(g.brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
@@ -84,12 +88,17 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 		}
 	}
 	brokers := slices.DeleteFunc(slices.Clone(f.Brokers), func(b model.BrokerStatus) bool { return !hosts[b.ID] && searched == t.PartitionCount() })
-	drawGridPane(a, f, rows, t.PartitionCount(), brokers)
+	drawGridPane(a, f, rows, t.PartitionCount(), brokers, width(t.Name) > leastName)
 }
 
-// drawWorstPartitions shows those of the worst findings, and then the first ones.
+// drawWorstPartitions shows those of the worst findings, and then the first ones. In a larger
+// cluster these would say nothing about the rest, so it shows topics.
 func drawWorstPartitions(a area, f *model.Frame) {
-	all := partitionSource{f.Cluster()}
+	if f.Cluster().PartitionCount() > mostDots {
+		drawTroubledTopics(a, f)
+		return
+	}
+	all := partitionSource(worstFirst(f))
 	var first []model.TopicPartition
 	for tp, ok := all.first(); ok && len(first) < a.h; tp, ok = all.after(tp) {
 		first = append(first, tp)
@@ -100,7 +109,7 @@ func drawWorstPartitions(a area, f *model.Frame) {
 			rows = append(rows, gridRowOf(f, partitionRows.row(f, tp)))
 		}
 	}
-	drawGridPane(a, f, rows, all.v.PartitionCount(), f.Brokers)
+	drawGridPane(a, f, rows, all.v.PartitionCount(), f.Brokers, false)
 }
 
 // troubled are the partitions of the errors, and then of the warnings: up to n of each concern, and only

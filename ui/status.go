@@ -17,12 +17,16 @@ func (d *dashboard) drawStatus(a area) {
 	if mode.Replays() {
 		mode = model.ReplayMode
 	}
-	x := a.put(0, 0, badge, " "+strings.ToUpper(string(mode))+" ")
+	look := badge
+	if mode.Plans() && !f.ReadOnly {
+		look = alarm
+	}
+	x := a.put(0, 0, look, " "+strings.ToUpper(string(mode))+" ")
 	if f.Context != "" {
 		x = a.put(x, 0, strong, " "+clean(f.Context)+" ")
 	}
 	if f.ReadOnly && !mode.Replays() {
-		x = a.put(x, 0, alarm, " READ-ONLY ")
+		x = a.put(x, 0, good, " READ-ONLY ")
 	}
 	if f.Journal != nil {
 		x = drawJournal(a, x, f.Journal)

@@ -57,7 +57,7 @@ func (d *dashboard) runBadge() span {
 	case f.Past != nil:
 		run = "PLAYING"
 	case f.Mode.Beside(): // the controller is the cluster's own
-		run = "FOLLOWS"
+		run = "LIVE"
 	}
 	if f.Pace > 0 {
 		run += " " + itoa(int(f.Pace)) + "/s"
@@ -118,11 +118,14 @@ func (d *dashboard) drawActivity(a area, x int) int {
 			x = a.put(x, 0, alarm, noReturn) + 1
 		}
 		next, _ := d.nextSentence(when)
-		return a.put(x, 0, next.st, next.text)
+		return a.put(x, 0, next.st, fitNames(f.Cluster(), line{next}, a.w-x).text())
 	case f.Past != nil:
 		return a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).text)
 	default:
 		idle := idleText(f)
+		if idle.text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {
+			idle = span{faint, "~ is inferred"}
+		}
 		return a.put(x, 0, idle.st, idle.text)
 	}
 }
@@ -146,7 +149,7 @@ func idleText(f *model.Frame) span {
 	return span{faint, "idle"}
 }
 
-// followingText says whether the cluster's own controller can be followed.
+// followingText is empty while the cluster's own controller is followed without a surprise.
 func followingText(f *model.Following) string {
 	switch {
 	case f == nil:
@@ -154,16 +157,16 @@ func followingText(f *model.Following) string {
 	case !f.On:
 		return "showing the znodes; not following the controller: " + f.Why
 	case f.Diverged > 0:
-		return fmt.Sprintf("following the controller; ~ is inferred; %d not as expected", f.Diverged)
+		return "the controller has just done " + model.Plural(f.Diverged, "unexpected thing") + "; N says what"
 	}
-	return "following the controller; ~ is inferred"
+	return ""
 }
 
 // besideNotice is the least room in which the status row says more than a message.
 const besideNotice = 45
 
 // reasonGap separates the next step from the reason for the pause. Without room for
-// both, the reason is left out: mostly it is a key that the operator just pressed.
+// both, the reason is left out.
 const reasonGap = 3
 
 func progressText(p *model.Progress) string {

@@ -65,15 +65,15 @@ func membersText(p *story.Phase) string {
 	t, moves := p.Member, p.Moves()
 	switch {
 	case !moves && p.Count == 1:
-		return shortMiddle(p.Topic, nameInLine)
+		return p.Topic
 	case !moves:
 		return model.Plural(p.Count, "topic")
 	case p.Count == 1 && t.Subject.Broker == model.NoBroker:
-		return shortMiddle(t.Subject.TopicPartition.String(), nameInLine)
+		return t.Subject.TopicPartition.String()
 	case p.Count == 1:
-		return "the replica of " + shortMiddle(t.Subject.TopicPartition.String(), nameInLine*2/3)
+		return "the replica of " + t.Subject.TopicPartition.String()
 	case p.Aside && p.Topic != "":
-		return model.Plural(p.Count, t.To.Noun()) + " of " + shortMiddle(p.Topic, nameInLine)
+		return model.Plural(p.Count, t.To.Noun()) + " of " + p.Topic
 	case p.Aside:
 		return model.Plural(p.Count, t.To.Noun()) + " of other topics"
 	}
@@ -150,11 +150,11 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	return does + op.Path
 }
 
-// phaseBrief is a phase in a list. It names the brokers if w columns have room for them.
-func phaseBrief(p *story.Phase, w int) string {
+// phaseBrief is a phase in the list of a topic, or of all. It names the brokers if w columns have room for them.
+func phaseBrief(p *story.Phase, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused {
-		return phaseSentence(p, didIt)
+		return withoutTopic(line{told(p, didIt)}, topic, w).text()
 	}
 	text := model.Plural(p.Count, t.To.Noun()) + " → " + t.To.Short()
 	text = marked(text, p.Inferred)

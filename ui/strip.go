@@ -3,7 +3,9 @@ package ui
 import (
 	"slices"
 
+	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // healthCount is one number of the health strip.
@@ -11,8 +13,9 @@ type healthCount struct {
 	n           int
 	st          style
 	text, short string
-	kinds       []model.FindingKind // of the findings that name its partitions
-	view        view                // that lists it, if it does not count partitions
+	counts      func(query.Partition) bool
+	trend       string // may be empty
+	view        view   // that lists it, if it does not count partitions
 }
 
 // healthCounts are those that are not zero, worst first.
@@ -28,23 +31,35 @@ func (d *dashboard) healthCounts() []healthCount {
 	if a.DeletionsWaiting == 1 {
 		deletions = "deletion blocked"
 	}
+	var services model.ServiceCounts
+	if a.Services != nil {
+		services = a.Services.Counts
+	}
+	with := func(wanted ...model.Service) func(query.Partition) bool {
+		return func(p query.Partition) bool { return slices.Contains(wanted, p.Found.Service(p.Name)) }
+	}
+	trends := d.trends
+	if d.frame.Past != nil {
+		trends = healthTrends{}
+	}
 	return slices.DeleteFunc([]healthCount{
-		{a.Offline, bad, "offline", "offline", []model.FindingKind{model.FindingOfflinePartition, model.FindingPartitionNotInitialized, model.FindingStateZnodeUnparsable}, nil},
-		{a.UnderMinISR, bad, "under min ISR", "<min ISR", []model.FindingKind{model.FindingUnderMinISR}, nil},
-		{a.UnderReplicated, warn, "under-replicated", "under-repl.", []model.FindingKind{model.FindingUnderReplicated}, nil},
-		{a.BrokersDown, warn, brokers, "down", nil, &d.brokers},
-		{a.DeletionsWaiting, warn, deletions, "to delete", nil, &d.deletion},
-		{a.NotPreferred, plain, "not preferred", "not pref.", []model.FindingKind{model.FindingLeaderNotPreferred}, nil},
+		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), trend: trends.offline.sparkline()},
+		{n: services.Refusing(), st: bad, text: refusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
+		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, trend: trends.underReplicated.sparkline()},
+		{n: a.BrokersDown, st: warn, text: brokers, short: "down", view: &d.brokers},
+		{n: a.DeletionsWaiting, st: warn, text: deletions, short: "to delete", view: &d.deletion},
+		{n: a.NotPreferred, st: plain, text: "not preferred", short: "not pref.", counts: query.Partitions.Find("not-preferred").Flag},
 	}, func(c healthCount) bool { return c.n == 0 })
 }
 
 // alsoDeleting accounts for the rest of OfflinePartition in the graph.
-func alsoDeleting(f *model.Frame, what string) string {
-	a := f.Attention
-	if a.OfflineDeleting == 0 || f.Cluster().PartitionCounts[model.OfflinePartition] <= a.Offline { // a controller's memory has them as NonExistent
+func (d *dashboard) alsoDeleting(what string) string {
+	a, census := d.frame.Attention, d.following.Census(d.frame, "")
+	drawn, _ := census.Count(graph.OfPartitions(model.OfflinePartition))
+	if a.OfflineDeleting == 0 || drawn <= a.Offline { // a controller's memory has them as NonExistent
 		return ""
 	}
-	return " + " + itoa(a.OfflineDeleting) + " " + what
+	return " + " + itoa(min(a.OfflineDeleting, drawn-a.Offline)) + " " + what
 }
 
 // open lists what is counted.
@@ -52,7 +67,7 @@ func (c healthCount) open(d *dashboard) {
 	if c.view != nil {
 		d.show(c.view)
 	} else {
-		d.listConcerned(c.text, func(x *model.Concern) bool { return x.Is(c.kinds...) })
+		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(c.text, c.counts)))
 	}
 }
 
@@ -94,18 +109,18 @@ func (d *dashboard) drawStrip(a area) {
 	case f.Attention.Unknown != "":
 		x, counts = a.put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil
 	case len(counts) == 0:
-		x = a.put(x, 0, faint, "0 offline"+alsoDeleting(f, "being deleted")+"  0 under-replicated  ")
+		x = a.put(x, 0, faint, "0 offline"+d.alsoDeleting("being deleted")+"  0 under-replicated  ")
 		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
 			x = a.put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
 		}
 	}
 	if len(counts) > 0 && f.Attention.Offline > 0 { // it is the first
-		counts[0].text += alsoDeleting(f, "being deleted")
-		counts[0].short += alsoDeleting(f, "deleting")
+		counts[0].text += d.alsoDeleting("being deleted")
+		counts[0].short += d.alsoDeleting("deleting")
 	}
 	over := x - keyGap - a.w
 	for _, c := range counts {
-		over += len(itoa(c.n)) + 1 + len(c.text) + keyGap
+		over += len(itoa(c.n)) + 1 + len(c.text) + width(c.trend) + keyGap
 	}
 	texts := make([]string, len(counts))
 	for i, c := range slices.Backward(counts) {
@@ -115,8 +130,15 @@ func (d *dashboard) drawStrip(a area) {
 		}
 	}
 	for i, c := range d.healthCounts()[:len(counts)] {
-		end := a.put(x, 0, c.st, itoa(c.n)+" "+texts[i])
+		text := itoa(c.n) + " " + texts[i] + c.trend
+		if x+width(text) > a.w && i > 0 {
+			text = ellipsis
+		}
+		end := a.put(x, 0, c.st, text)
 		a.sub(x, 0, end-x, 1).onClick(c.open)
+		if text == ellipsis {
+			return
+		}
 		x = end + keyGap
 	}
 	if size := sizeText(f); x+width(size) < a.w {

@@ -21,7 +21,7 @@ const (
 	warn
 	bad
 	badge     // the mode in the first row
-	alarm     // READ-ONLY, STALE
+	alarm     // the modes that can write, STALE
 	current   // the current tab
 	keyName   // a key in the footer and the help
 	lastEdge  // the last transition
@@ -73,7 +73,7 @@ func newTheme(palette string, light bool) *theme {
 // asciiOf replaces kstate's own symbols on terminals that have only ASCII.
 var asciiOf = func() map[string]string {
 	m := map[string]string{}
-	for to, from := range map[string]string{"@": "↻", "-": "▱─╌◌", "|": "│", "+": "┌┐└┘╭╮╯╰├┤┬┴✓", "#": "▇━┃┓┛┏┗┝┥┰┸≠▰", "=": "═║╗╝╔╚╞╡╥╨",
+	for to, from := range map[string]string{"@": "↻", "_": "▁", "-": "▱─╌◌▂▃", "|": "│", "+": "┌┐└┘╭╮╯╰├┤┬┴✓", "#": "▆▇━┃┓┛┏┗┝┥┰┸≠▰", "=": "▄▅═║╗╝╔╚╞╡╥╨",
 		">": "►→»▸", "<": "◄←", "v": "▼↓▾", "^": "▲↑", "x": "✗", "*": "●", "o": "○", ".": "·░", "~": "…"} {
 		for _, r := range from {
 			m[string(r)] = to

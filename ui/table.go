@@ -30,9 +30,6 @@ func (t table) header(a area) area {
 func (t table) row(a area, y int, st style, values ...string) {
 	t.place(func(i, x, w int) {
 		if i < len(values) {
-			if i == 0 { // a name: its end has the number of the partition
-				values[0] = shortMiddle(values[0], w)
-			}
 			t.put(a, i, x, y, w, st, values[i])
 		}
 	})

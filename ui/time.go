@@ -89,7 +89,7 @@ func (d *dashboard) drawTimeline(a area) {
 	const textWidth = 26
 	p, h := d.frame.Past, d.frame.History
 	if p.Behind > 0 {
-		a.putRight(a.w, 0, warn, model.Plural(p.Behind, "record")+" behind")
+		a.putRight(a.w, 0, warn, model.Plural(p.Behind, "step")+" behind")
 	}
 	x := a.put(0, 0, faint, d.clock(h.At(0).At)+" ")
 	w := a.w - x - textWidth - 5

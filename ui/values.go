@@ -113,9 +113,6 @@ func brokersText(ids []int32) string {
 	}
 }
 
-// nameInLine is the width of a name that shares its line with what is said about it.
-const nameInLine = 28
-
 // ageText is 12s, 2m, 5h03m or 12d. After the first minute, the screen can rest.
 func ageText(ms int64) string {
 	switch s := max(ms, 0) / 1000; {

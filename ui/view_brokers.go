@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"kstate/internal/query"
 	"kstate/model"
@@ -15,15 +16,44 @@ type brokerList struct{ finder[int32, *brokerRow] }
 
 type brokerRow struct {
 	*model.BrokerStatus
-	said model.BrokerReport // zero if it was not asked
-	rack string
+	said  model.BrokerReport // zero if it was not asked
+	rack  string
+	gone  model.Departure // zero unless kstate saw it go down
+	drain model.Drain     // zero unless it is drained
 }
 
 func brokerRowOf(f *model.Frame, id int32) *brokerRow {
 	if b := brokerOf(f, id); b != nil {
-		return &brokerRow{b, reportOf(f, id), rackOf(f, id)}
+		return newBrokerRow(f, b)
 	}
 	return nil
+}
+
+func newBrokerRow(f *model.Frame, b *model.BrokerStatus) *brokerRow {
+	row := &brokerRow{BrokerStatus: b, said: reportOf(f, b.ID)}
+	row.gone, _ = departureOf(f, b.ID)
+	row.rack = cmp.Or(rackOf(f, b.ID), row.gone.Broker.Rack)
+	if f.Attention != nil {
+		row.drain = f.Attention.Drained[b.ID]
+	}
+	return row
+}
+
+// departureOf is false unless a broker is down, and kstate saw it go.
+func departureOf(f *model.Frame, id int32) (gone model.Departure, seen bool) {
+	if f.Attention != nil && f.Cluster().Broker(id) == nil {
+		gone, seen = f.Attention.Departed[id]
+	}
+	return gone, seen
+}
+
+// lastSeen can follow the name of a broker. It is empty unless kstate saw it go down.
+func lastSeen(f *model.Frame, id int32) string {
+	gone, seen := departureOf(f, id)
+	if !seen {
+		return ""
+	}
+	return "was at " + endpointText(gone.Broker.Endpoints) + " until " + gone.At.Format(time.TimeOnly)
 }
 
 // rackOf is the rack with which a broker is registered; empty if it has none, or is down.
@@ -48,18 +78,19 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		{Name: "text", About: "its id, state and endpoints", Text: func(b *brokerRow) string { return itoa(b.ID) + " " + brokerState(b.BrokerStatus) + " " + endpoints(b) }},
 		{Name: "down", About: "it is not running", Flag: func(b *brokerRow) bool { return brokerStyle(b.State) == bad }},
 		{Name: "broker", About: "its id", Number: func(b *brokerRow) int { return int(b.ID) }},
-		{Name: "state", About: "up, shutting down or down; in the lab also killed", Text: func(b *brokerRow) string { return brokerState(b.BrokerStatus) }},
-		{Name: "rack", About: "its rack; - if it has none, or is down", Text: func(b *brokerRow) string { return cmp.Or(b.rack, notKnown) }},
+		{Name: "state", About: "up, drained, shutting down or down; in the lab also killed", Text: (*brokerRow).state},
+		{Name: "rack", About: "its rack; - if it has none, or that is not known", Text: func(b *brokerRow) string { return cmp.Or(b.rack, notKnown) }},
 		{Name: "epoch", About: "its broker epoch", Number: func(b *brokerRow) int { return int(b.Epoch) }},
 		{Name: "leads", About: "how many partitions it leads", Number: func(b *brokerRow) int { return b.Leads }},
 		{Name: "replicas", About: "how many replicas it has", Number: func(b *brokerRow) int { return b.Replicas }},
 		{Name: "answers", About: "yes, stale, silent, unreachable, ...; - if it was not asked", Text: func(b *brokerRow) string { return cmp.Or(b.said.Answers, notKnown) }},
 		{Name: "disks", About: "how full each log directory's disk is, or failed", Text: disks},
-		{Name: "endpoints", About: "its addresses", Text: endpoints},
+		{Name: "endpoints", About: "its addresses; of one that is down, the last ones", Text: endpoints},
 	},
 	columns: []gridColumn[*brokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", nil},
 		{"RACK", "rack", nil}, {"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ANSWERS", "answers", nil}, {"DISKS", "disks", nil}, {"ENDPOINTS", "endpoints", nil}},
 	optional: []string{"rack", "answers", "disks"},
+	spare:    []string{"replicas"},
 	source: func(f *model.Frame) rowSource[int32] {
 		ids := make([]int32, len(f.Brokers))
 		for i := range ids {
@@ -68,7 +99,9 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		return few[int32]{ids, cmp.Compare[int32]}
 	},
 	row: brokerRowOf,
-	bad: func(b *brokerRow) bool { return b.State != model.BrokerLive || b.Behavior != "" || b.reportsTrouble() },
+	bad: func(b *brokerRow) bool {
+		return b.State != model.BrokerLive || b.Behavior != "" || b.reportsTrouble() || b.drained()
+	},
 }
 
 func (b *brokerRow) reportsTrouble() bool {
@@ -103,7 +136,28 @@ func brokerState(b *model.BrokerStatus) string {
 	return strings.TrimSuffix(b.State.Text()+", "+b.Behavior, ", ")
 }
 
-func endpoints(b *brokerRow) string { return strings.Join(b.Endpoints, " ") }
+func (b *brokerRow) drained() bool { return !b.drain.Since.IsZero() }
+
+// state has the time since which it is so, if kstate knows that.
+func (b *brokerRow) state() string {
+	switch text := brokerState(b.BrokerStatus); {
+	case !b.gone.At.IsZero():
+		return text + " since " + b.gone.At.Format(time.TimeOnly)
+	case b.said.Stopped && b.State == model.BrokerLive && b.Behavior == "":
+		return "probably dead"
+	case b.drained() && b.State == model.BrokerLive:
+		return text + ", drained"
+	default:
+		return text
+	}
+}
+
+func endpoints(b *brokerRow) string {
+	if b.Endpoints == nil && !b.gone.At.IsZero() {
+		return endpointText(b.gone.Broker.Endpoints)
+	}
+	return strings.Join(b.Endpoints, " ")
+}
 
 func (l *brokerList) keys() []binding { return nil }
 
@@ -115,12 +169,20 @@ func (l *brokerList) chosen(f *model.Frame) model.Subject {
 }
 
 func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Brokers"+askedAgo(f), len(f.Brokers), func(b *brokerRow, _ []string) style { return b.style() })
+	l.drawGrid(a, f, focused, "Brokers"+askedAgo(f), len(f.Brokers), func(b *brokerRow, cells []string) style {
+		if _, address, named := strings.Cut(cells[len(cells)-1], "://"); named && a.w < roomy { // the host matters more than the listener
+			cells[len(cells)-1] = address
+		}
+		return b.style()
+	})
 }
 
 func (b *brokerRow) style() style {
 	if b.reportsTrouble() {
 		return bad
+	}
+	if b.drained() {
+		return warn
 	}
 	return brokerStyle(b.State)
 }
@@ -129,7 +191,7 @@ func (b *brokerRow) style() style {
 func worstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.BrokerStatus {
 	var troubled, others []model.BrokerStatus
 	for i := range brokers {
-		if b := &brokers[i]; brokerRows.bad(&brokerRow{BrokerStatus: b, said: reportOf(f, b.ID)}) {
+		if b := &brokers[i]; brokerRows.bad(newBrokerRow(f, b)) {
 			troubled = append(troubled, *b)
 		} else {
 			others = append(others, *b)

@@ -45,9 +45,13 @@ const (
 func fitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColumns) {
 	for i := range rows {
 		x := &rows[i]
-		c.topic, c.count = max(c.topic, min(width(x.Topic), w/4)), max(c.count, width(countText(x)))
+		c.topic, c.count = max(c.topic, width(x.Topic)), max(c.count, width(countText(x)))
 		c.stage, c.waits = max(c.stage, len(stageWords[x.Stage][0])), max(c.waits, width(waitsText(x)))
 		c.age, c.retries = max(c.age, len(deletionAge(f, x)), len("59s")), max(c.retries, len(retriesText(x)))
+	}
+	room := w - width(" ► ") - c.count - max(c.stage, c.waits) - 2*keyGap
+	if c.topic+c.age+c.retries+2*keyGap > room && c.topic > w/4 { // the name matters more
+		c.topic, c.age, c.retries = min(c.topic, max(room, w/4)), 0, 0
 	}
 	w -= width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
 	w -= c.waits + keyGap
@@ -90,7 +94,7 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 		a.put(at, 0, heading, "►")
 	}
 	at += keyGap
-	put(c.topic, strong, shortMiddle(x.Topic, c.topic))
+	put(c.topic, strong, shortName(f.Cluster(), x.Topic, c.topic))
 	if deleted, all := x.Progress(); c.bar > 0 {
 		a.fill(at, 0, c.bar, faint, "▱")
 		if x.Census.Known {
@@ -139,7 +143,7 @@ func deletionAge(f *model.Frame, x *story.Deletion) string {
 
 func fixLine(f *model.Frame, topic string) line {
 	if x := bestFix(f, topic); x != nil {
-		return line{{faint, "fix: "}, {strong, x.Do + "  "}, fixCost(x, &model.Concern{})}
+		return line{{faint, "fix: "}, {strong, fixTitle(&x.Remedy) + "  "}, fixCost(x, &model.Concern{})}
 	}
 	return nil
 }

@@ -129,15 +129,23 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		if a.h < effectsHeight {
 			return []line{append(line{clock}, e.summary()...)}
 		}
-		out, effects := []line{{clock, {strong, episodeTitle(e.Episode)}}}, effectLines(e.Episode)
+		out, effects := wrap(line{clock, {strong, episodeTitle(e.Episode)}}, a.w, len(clock.text)), effectLines(e.Episode)
 		for i, x := range effects {
 			branch := "├ "
 			if i == len(effects)-1 {
 				branch = "╰ "
 			}
-			out = append(out, append(line{{faint, pad("", len(clock.text)) + branch}}, x...))
+			margin := pad("", len(clock.text)) + branch
+			w := a.w - width(ellipsis) // the reason may be cut, but not what has happened
+			what := fitNames(f.Cluster(), x[:1], 2*(w-width(margin)))
+			out = append(out, wrap(append(line{{faint, margin}}, what...), w, width(margin))...)
+			out[len(out)-1] = append(out[len(out)-1], x[1:]...)
 		}
 		return out
 	})
-	l.drawEmpty(a, "nothing has happened yet")
+	if f.Mode.Replays() {
+		l.drawEmpty(a, "no event was recorded")
+	} else {
+		l.drawEmpty(a, "nothing has happened since kstate started")
+	}
 }

@@ -23,7 +23,7 @@ func episodeTitle(e *model.Episode) string {
 	if e.Resigned && !isControllerChange(e.Event) {
 		text += ", then the controller resigned"
 	}
-	return marked(text, e.Inferred)
+	return marked(text, e.Assumed)
 }
 
 // inputText is the remark of an episode, or its changes of znodes.
@@ -143,7 +143,7 @@ func topicChange(e *model.Episode) string {
 			if x.SeveralTopics {
 				return "new topics"
 			}
-			return "new topic " + shortMiddle(move.Topic, nameInLine)
+			return "new topic " + move.Topic
 		}
 	}
 	return "the list of topics changed"
@@ -156,7 +156,7 @@ func deletionRequest(e *model.Episode) string {
 			if x.Count > 1 {
 				return "deletion of " + model.Plural(x.Count, "topic") + " requested"
 			}
-			return "deletion of " + shortMiddle(mark.Topic, nameInLine) + " requested"
+			return "deletion of " + mark.Topic + " requested"
 		}
 	}
 	return "the list of deletions changed"
@@ -187,14 +187,14 @@ func effectLines(e *model.Episode) (out []line) {
 		case *model.Call:
 			io = slices.Insert(io, 0, model.Plural(x.Count, "write")+" to ZooKeeper")
 		case *model.Send:
-			io = append(io, model.Plural(x.Count, "request")+" to "+brokersText(x.Brokers))
+			io = append(io, marked(model.Plural(x.Count, "request")+" to "+brokersText(x.Brokers), x.Inferred))
 		default:
 			st := plain
 			if e.Trouble && model.IsBadStep(x.Step) {
 				st = warn
 			}
 			what, why := effectText(e, x)
-			out = append(out, line{{st, what}, {faint, "  " + why}})
+			out = append(out, line{{st, marked(what, x.Inferred)}, {faint, "  " + why}})
 		}
 	}
 	if io != nil {
@@ -209,17 +209,22 @@ func effectLines(e *model.Episode) (out []line) {
 // effectText says in few words what has happened, and why it did to the first subject.
 func effectText(e *model.Episode, x *model.Effect) (what, why string) {
 	who := func(first string) string {
-		if x.Count > 1 {
-			return shortMiddle(first, nameInLine) + " and " + itoa(x.Count-1) + " more "
+		if t, moves := graph.TransitionOf(x.Step); moves && x.Topics > 1 {
+			return byTopic(x, t.To.Noun()) + " "
+		} else if x.Topics > 1 {
+			return byTopic(x, "partition") + " "
 		}
-		return shortMiddle(first, nameInLine) + " "
+		if x.Count > 1 {
+			return first + " and " + itoa(x.Count-1) + " more "
+		}
+		return first + " "
 	}
 	switch s := x.Step.(type) {
 	case *model.Elect:
 		if s.Verdict.Leader == model.NoLeader {
 			return who(s.TopicPartition.String()) + "found no leader", s.Verdict.Why
 		}
-		return electedText(e, s, shortMiddle(s.TopicPartition.String(), nameInLine), x.Count)
+		return electedText(e, s, x)
 	case *model.Mark:
 		if s.On {
 			return who(s.Topic) + markWords[s.Set].on, s.Reason
@@ -243,8 +248,13 @@ func effectText(e *model.Episode, x *model.Effect) (what, why string) {
 	}
 }
 
-// electedText words n elections by the first. A choice counts only once it is written, and the partition is online.
-func electedText(e *model.Episode, s *model.Elect, name string, n int) (what, why string) {
+func byTopic(x *model.Effect, noun string) string {
+	return model.Plural(x.Count, noun) + " of " + model.Plural(x.Topics, "topic")
+}
+
+// electedText words some elections. A choice counts only once it is written, and the partition is online.
+func electedText(e *model.Episode, s *model.Elect, all *model.Effect) (what, why string) {
+	name, n := s.TopicPartition.String(), all.Count
 	verb := " was chosen to lead "
 	if slices.ContainsFunc(e.Effects, func(x model.Effect) bool {
 		move, ok := x.Step.(*model.MovePartition)
@@ -253,7 +263,9 @@ func electedText(e *model.Episode, s *model.Elect, name string, n int) (what, wh
 		verb = " now leads "
 	}
 	what = "broker " + itoa(s.Verdict.Leader) + verb + name
-	if n > 1 {
+	if all.Topics > 1 {
+		what = "leaders chosen for " + byTopic(all, "partition")
+	} else if n > 1 {
 		what, why = "leaders chosen for "+model.Plural(n, "partition"), what
 	}
 	if s.Verdict.Unclean {

@@ -103,10 +103,15 @@ func (h *home) height(f *model.Frame, w int) int {
 	if welcomes(f) {
 		return welcomeHeight
 	}
-	rows := 0
+	rows, opened := 0, selectedRows
 	for c := range f.Attention.All {
 		b := concernBlock{Concern: c, frame: f, w: w, margin: "  ", whole: true}
-		rows += len(b.head())
+		closed := len(b.head())
+		rows += closed
+		if c.Key == h.cursor && h.moved || rows == closed {
+			b.selected, b.focused = true, true
+			opened = max(opened, len(b.head())-closed+len(b.details()))
+		}
 		if rows > tallest {
 			break
 		}
@@ -115,7 +120,7 @@ func (h *home) height(f *model.Frame, w int) int {
 		_, text := allClear(f)
 		return 1 + len(wrapText(plain, text, w-1, 0))
 	}
-	return 1 + rows + selectedRows
+	return 1 + rows + opened
 }
 
 // concern is the selected one, or nil.
@@ -204,7 +209,7 @@ func (h *home) draw(a area, f *model.Frame, focused bool) {
 		if folded && place >= 0 || tight && cause.Key == open.Key && place >= spare {
 			return nil
 		}
-		b := concernBlock{Concern: c, frame: f, w: a.w, whole: key == open.Key || fits, folded: folded, focused: focused}
+		b := concernBlock{Concern: c, frame: f, w: a.w, whole: key == open.Key || fits, folded: folded, selected: key == open.Key, focused: focused}
 		if cause != c {
 			b.margin = "  "
 		}

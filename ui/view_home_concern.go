@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"sort"
 	"strings"
 	"time"
 
@@ -11,12 +12,13 @@ import (
 // concernBlock makes the lines of a concern.
 type concernBlock struct {
 	*model.Concern
-	frame   *model.Frame
-	w       int
-	margin  string
-	whole   bool // it may take several rows
-	focused bool // the keys are about it
-	folded  bool // its effects have no rows of their own
+	frame    *model.Frame
+	w        int
+	margin   string
+	whole    bool // it may take several rows
+	selected bool
+	focused  bool // the keys are about it
+	folded   bool // its effects have no rows of their own
 }
 
 var severitySigns = map[model.Severity]span{
@@ -39,6 +41,9 @@ func (b *concernBlock) head() []line {
 	if b.folded && b.Effects != nil {
 		text = b.Headline + " ▸ " + b.Effects[0].Headline
 	}
+	if b.Partitions != nil && b.Count > 1 && width(text) > w-width(sign.text) && !b.selected {
+		text = b.Headline + topicsText(b.Partitions)
+	}
 	if room := w - width(sign.text); !b.whole && width(text) > room {
 		text = cutRight(text, room-1) + ellipsis
 	}
@@ -53,6 +58,9 @@ func (b *concernBlock) details() []line {
 	var out []line
 	if b.First != "" {
 		out = wrap(line{margin, {faint, b.First}}, b.w, len(margin.text))
+	}
+	if seen := lastSeen(b.frame, brokerIn(b.About)); seen != "" {
+		out = append(out, wrap(line{margin, {faint, "it " + seen}}, b.w, len(margin.text))...)
 	}
 	l := line{margin, {keyName, "w "}, {faint, "details"}}
 	switch {
@@ -69,4 +77,20 @@ func (b *concernBlock) details() []line {
 		l[1] = span{faint, "fix: "}
 	}
 	return append(out, wrap(l, b.w, len(margin.text)+2)...)
+}
+
+// topicsText says in which topics some sorted partitions are: one by its name, several by their number.
+func topicsText(list []model.TopicPartition) string {
+	const counted = 1000 // topics; a frame has no time for more
+	first, topics := list[0].Topic, 0
+	for ; len(list) > 0; topics++ {
+		if topics == counted {
+			return ", in over " + model.Plural(counted, "topic")
+		}
+		list = list[sort.Search(len(list), func(i int) bool { return list[i].Topic != list[0].Topic }):]
+	}
+	if topics == 1 {
+		return ", in " + first
+	}
+	return ", in " + model.Plural(topics, "topic")
 }

@@ -17,7 +17,11 @@ func allClear(f *model.Frame) (style, string) {
 	case isStale(f):
 		return warn, "Nothing was wrong when the connection was lost."
 	}
-	return verdict(f)
+	st, text := verdict(f)
+	if assumed := f.Attention.Assumed; assumed != "" {
+		text += " Assuming that " + assumed + "."
+	}
+	return st, text
 }
 
 // verdict says what was looked at, if nothing was found.
@@ -29,7 +33,7 @@ func verdict(f *model.Frame) (style, string) {
 	case asking != nil && asking.Problem != "":
 		return warn, zooKeeper + ", but " + asking.Problem + "."
 	case asking != nil && !asking.On:
-		return good, "✓ " + zooKeeper + "; the brokers were not asked (a asks them)."
+		return good, "✓ " + zooKeeper + "; the brokers were not asked: press a to ask them."
 	case asking != nil && (a.Brokers == nil || a.View != nil && slices.ContainsFunc(a.View.Brokers(), unheard)):
 		return faint, zooKeeper + "; asking the brokers …"
 	case a.Brokers == nil && f.Past != nil && !f.Mode.Replays(): // their answers are not kept

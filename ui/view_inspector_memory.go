@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"kstate/model"
 )
@@ -332,6 +333,10 @@ func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
 	}
 	if s := brokerOf(f, id); s != nil {
 		fs.plainFact("process", s.State.Text())
+		if gone, seen := departureOf(f, id); seen {
+			fs.plainFact("went down", gone.At.Format(time.DateTime))
+			fs.plainFact("last endpoints", endpointText(gone.Broker.Endpoints))
+		}
 		if s.Behavior != "" {
 			fs.plainFact("behavior", s.Behavior)
 		}

@@ -8,10 +8,11 @@ import (
 const causesShown = 200
 
 func (in *inspector) title(a area, f *model.Frame, focused bool) area {
+	name := fitNames(f.Cluster(), line{{plain, subjectName(in.subject)}}, a.w-width("─ Inspector ─  ─")).text()
 	if !in.why {
-		return a.title("Inspector", focused, shortMiddle(subjectName(in.subject), a.w*2/3))
+		return a.title("Inspector", focused, name)
 	}
-	info := shortMiddle(subjectName(in.subject), a.w*2/3)
+	info := name
 	if e := in.explanation(f); e != nil && e.Memory {
 		info += ", from the controller's memory"
 	} else if e != nil {
@@ -44,7 +45,10 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 			out = append(out, line{{st, l.Text}})
 			continue
 		}
-		out = append(out, wrapText(st, l.Text, w, min(l.Indent, w/2))...)
+		out = append(out, wrapText(st, withAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
+		if seen := lastSeen(f, brokerIn(e.Subject)); seen != "" && l.Kind == model.AnswerLine {
+			out = append(out, wrapText(plain, sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
+		}
 	}
 	return out
 }
@@ -99,7 +103,7 @@ func turnOverLabel(d *dashboard) string {
 	case onlyExplained(d.inspector.subject):
 		return "back"
 	}
-	return "memory"
+	return "inspect"
 }
 
 // onlyExplained tells that a subject has an explanation, but nothing to inspect.

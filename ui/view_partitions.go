@@ -21,45 +21,37 @@ const replicasColumn = 6
 var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 	noun: "partition",
 	fields: slices.Concat(query.Partitions, query.Fields[query.Partition]{
-		{Name: "serves", About: "yes if it is online; only on the screen", Text: serves},
+		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if that is not known; only on the screen", Text: serves},
 		{Name: "notes", About: "the last column; only on the screen", Text: partitionNotes}}),
 	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
 		{"LEADER", "leader", func(p query.Partition) string { return numberIf(p.Leadership != nil, p.Leader()) }},
 		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
-	source: func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{f.Cluster()} },
+	spare: []string{"epoch", "state", "notes"},
+	short: shortPartition,
+	rank: func(k *rowKind[model.TopicPartition, query.Partition], by *model.Services) {
+		k.source = func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{f.Cluster(), by} }
+		k.all = func(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] { return allPartitions(f, by) }
+	},
 	row: func(f *model.Frame, tp model.TopicPartition) query.Partition {
 		return partitionRow(f, tp, f.View.Partition(tp), f.View.IsQueued(tp.Topic))
 	},
-	all: allPartitions,
 	bad: func(p query.Partition) bool { return partitionStyle(p) != plain },
 }
 
 func partitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, deleting bool) query.Partition {
-	row := query.Partition{Partition: p, Name: tp, Deleting: deleting}
+	row := query.Partition{Partition: p, Name: tp, Deleting: deleting, Found: f.Attention}
 	if f.Attention != nil {
 		row.MinISR = f.Attention.MinISR
 	}
 	return row
 }
 
-func allPartitions(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
-	return func(yield func(model.TopicPartition, query.Partition) bool) {
-		for t := range f.Cluster().Topics() {
-			deleting := f.View.IsQueued(t.Name)
-			for n, p := range t.Partitions() {
-				if tp := model.TP(t.Name, n); !yield(tp, partitionRow(f, tp, p, deleting)) {
-					return
-				}
-			}
-		}
-	}
-}
-
 func serves(p query.Partition) string {
-	if p.State == model.NoPartitionState || p.Deleting && p.IsOnline() { // znodes don't show whether it was stopped
-		return "?"
+	service := p.Found.Service(p.Name)
+	if service == model.ServiceUnknown && p.IsOffline() { // it is being deleted, or only the controller's log shows it
+		service = model.ServiceOffline
 	}
-	return model.YesNo(p.IsOnline())
+	return servesWords[service]
 }
 
 func leaderEpoch(p query.Partition) string {
@@ -72,7 +64,7 @@ func leaderEpoch(p query.Partition) string {
 func partitionStyle(p query.Partition) style {
 	switch {
 	case p.Deleting:
-	case p.IsOffline():
+	case p.IsOffline() || p.Found.Service(p.Name) >= model.ServiceNoAcksAll:
 		return bad
 	case p.IsUnderReplicated():
 		return warn
@@ -91,6 +83,7 @@ func chooseReplica(by int) action {
 	return func(d *dashboard) {
 		l := &d.partitions
 		p, _ := l.current(d.frame)
+		l.choose(p.Name)
 		at := min(l.replicaOf(p)+by, len(p.Assignment.Replicas)-1)
 		l.replica = nil
 		if at >= 0 {
@@ -159,69 +152,4 @@ func partitionNotes(p query.Partition) string {
 		notes = append(notes, "not preferred")
 	}
 	return strings.Join(notes, ", ")
-}
-
-// partitionSource is all partitions.
-type partitionSource struct{ v *model.View }
-
-func (s partitionSource) topics() topicSource { return topicSource(s) }
-
-func (s partitionSource) compare(a, b model.TopicPartition) int { return a.Compare(b) }
-
-func (s partitionSource) has(k model.TopicPartition) bool {
-	p := s.v.Partition(k)
-	return p != nil && p.Assignment != nil && s.v.KnowsTopic(k.Topic)
-}
-
-// within is the partition after or before number n in a topic.
-func (s partitionSource) within(topic string, n int32, forth bool) (model.TopicPartition, bool) {
-	next := s.v.Topic(topic).PartitionBefore
-	if forth {
-		next = s.v.Topic(topic).PartitionAfter
-	}
-	n, p := next(n)
-	return model.TP(topic, n), p != nil
-}
-
-const maxPartition = 1<<31 - 1
-
-func (s partitionSource) first() (model.TopicPartition, bool) {
-	return s.after(model.TP("", maxPartition))
-}
-
-func (s partitionSource) after(k model.TopicPartition) (model.TopicPartition, bool) {
-	if k.Topic != "" && k.Partition < maxPartition && s.topics().has(k.Topic) {
-		if tp, ok := s.within(k.Topic, k.Partition, true); ok {
-			return tp, true
-		}
-	}
-	for t, ok := s.topics().after(k.Topic); ok; t, ok = s.topics().after(t) {
-		if tp, ok := s.within(t, -1, true); ok {
-			return tp, true
-		}
-	}
-	return model.TopicPartition{}, false
-}
-
-func (s partitionSource) last() (model.TopicPartition, bool) {
-	for t, ok := s.topics().last(); ok; t, ok = s.topics().before(t) {
-		if tp, ok := s.within(t, maxPartition, false); ok {
-			return tp, true
-		}
-	}
-	return model.TopicPartition{}, false
-}
-
-func (s partitionSource) before(k model.TopicPartition) (model.TopicPartition, bool) {
-	if s.topics().has(k.Topic) {
-		if tp, ok := s.within(k.Topic, k.Partition, false); ok {
-			return tp, true
-		}
-	}
-	for t, ok := s.topics().before(k.Topic); ok; t, ok = s.topics().before(t) {
-		if tp, ok := s.within(t, maxPartition, false); ok {
-			return tp, true
-		}
-	}
-	return model.TopicPartition{}, false
 }

@@ -35,7 +35,7 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	for _, tp := range m.rows(s, body.h) {
 		m.names = max(m.names, width(tp.String()))
 	}
-	g, info := fitGrid(a.w, m.names, f.Brokers), m.info(v.PartitionCount())
+	g, info := fitGrid(a.w, m.names, f.Brokers), m.info(v.PartitionCount())+m.rankInfo(f)
 	fit := len(g.brokers)
 	m.from = max(0, min(m.from, len(f.Brokers)-fit))
 	g.brokers = f.Brokers[m.from : m.from+fit]

@@ -15,7 +15,11 @@ const timesWidth = 56
 // drawSteps lists the phases up to the next one. A click goes there.
 func (d *dashboard) drawSteps(a area) {
 	f, s := d.frame, d.following.Story()
-	a = a.title("Steps", false, shortMiddle(s.Topic, a.w/2))
+	of := s.Topic
+	if width("─ Steps ─  ─"+of) > a.w {
+		of = "of this topic"
+	}
+	a = a.title("Steps", false, of)
 	done, n := s.Done(f), len(s.Phases)
 	var upcoming story.Phase
 	if f.Past == nil && (d.pace.held || f.Pace > 0) {
@@ -46,7 +50,7 @@ func (d *dashboard) drawSteps(a area) {
 		if a.w >= timesWidth {
 			x = row.put(x, 0, faint, d.clock(cmp.Or(p.At, f.Now))+" ")
 		}
-		row.put(x, 0, st, phaseBrief(p, a.w-x))
+		row.put(x, 0, st, phaseBrief(p, s.Topic, a.w-x))
 	}
 	if n == 0 {
 		a.put(1, 0, faint, "none that kstate has seen")

@@ -13,18 +13,9 @@ type topicList struct{ finder[string, topicRow] }
 
 type topicRow struct {
 	*model.Topic
-	view  *model.View
-	found *model.Attention // may be nil
-}
-
-// any tells whether something is true of one of the topic's partitions.
-func (t topicRow) any(is func(*model.Partition) bool) bool {
-	for _, p := range t.Partitions() {
-		if is(p) {
-			return true
-		}
-	}
-	return false
+	view    *model.View
+	found   *model.Attention // may be nil
+	service model.TopicService
 }
 
 // unreadable counts the partitions whose state znodes cannot be read.
@@ -41,16 +32,17 @@ func (t topicRow) unreadable() (n int) {
 }
 
 func (t topicRow) deleting() bool { return t.view.IsQueued(t.Name) }
-func (t topicRow) offline() bool  { return !t.deleting() && t.any((*model.Partition).IsOffline) }
-func (t topicRow) underReplicated() bool {
-	return !t.deleting() && t.any((*model.Partition).IsUnderReplicated)
-}
+
+func (t topicRow) offline() bool         { return t.service.Counts[model.ServiceOffline] > 0 }
+func (t topicRow) refusing() bool        { return t.service.Counts.Refusing() > 0 }
+func (t topicRow) underReplicated() bool { return t.service.UnderReplicated > 0 }
 
 var topicRows = &rowKind[string, topicRow]{
 	noun: "topic",
 	fields: query.Fields[topicRow]{
 		{Name: "topic", About: "its name", Text: func(t topicRow) string { return t.Name }},
 		{Name: "offline", About: "one of its partitions is", Flag: topicRow.offline},
+		{Name: "refusing", About: "one of its partitions has a leader, and takes no write with acks=all", Flag: topicRow.refusing},
 		{Name: "under-replicated", About: "one of its partitions is", Flag: topicRow.underReplicated},
 		{Name: "reassigning", About: "one of its partitions is being moved", Flag: func(t topicRow) bool { return t.Reassigning > 0 }},
 		{Name: "deleting", About: "it is being deleted", Flag: topicRow.deleting},
@@ -68,15 +60,19 @@ var topicRows = &rowKind[string, topicRow]{
 	},
 	columns: []gridColumn[topicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
 		{"REPLICAS", "replicas", nil}, {"DOWN", "down", nil}, {"NOTES", "notes", nil}},
-	source: func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster()} },
-	row:    func(f *model.Frame, name string) topicRow { return topicRow{f.View.Topic(name), f.View, f.Attention} },
-	bad: func(t topicRow) bool {
-		return t.Unreadable != "" || t.unreadable() > 0 || t.view.TopicsIneligibleForDeletion.Has(t.Name) || t.offline() || t.underReplicated()
+	spare: []string{"leaderless", "down", "replicas", "partitions"},
+	short: shortName,
+	rank: func(k *rowKind[string, topicRow], by *model.Services) {
+		k.source = func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster(), by} }
 	},
+	row: func(f *model.Frame, name string) topicRow {
+		return topicRow{f.View.Topic(name), f.View, f.Attention, servicesOf(f).Topic(name)}
+	},
+	bad: func(t topicRow) bool { return t.style() != plain },
 }
 
 func (l *topicList) keys() []binding {
-	return []binding{{Binding: bind("parts", "right", "l"), does: "go to the topic's partitions", footer: viewing, disabled: noRow, run: showPartitions}}
+	return []binding{{Binding: bind("partitions", "right", "l"), does: "go to the topic's partitions", footer: viewing, disabled: noRow, run: showPartitions}}
 }
 
 func (l *topicList) chosen(f *model.Frame) model.Subject {
@@ -89,12 +85,12 @@ func (l *topicList) chosen(f *model.Frame) model.Subject {
 // showPartitions goes from a topic to its partitions.
 func showPartitions(d *dashboard) {
 	t, _ := d.topics.current(d.frame)
-	n, _ := t.PartitionAfter(-1)
-	d.reveal(model.PartitionAsSubject(model.TP(t.Name, n)))
+	first, _ := partitionSource(worstFirst(d.frame)).firstOf(t.Name)
+	d.reveal(model.PartitionAsSubject(first))
 }
 
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Topics", f.Cluster().TopicCount, func(t topicRow, _ []string) style { return topicStyle(t.Topic) })
+	l.drawGrid(a, f, focused, "Topics", f.Cluster().TopicCount, func(t topicRow, _ []string) style { return t.style() })
 }
 
 func replicaCount(t *model.Topic) int {
@@ -105,9 +101,14 @@ func replicaCount(t *model.Topic) int {
 	return n
 }
 
-func topicStyle(t *model.Topic) style {
-	if t.Unreadable != "" || t.PartitionCounts[model.OfflinePartition] > 0 {
+func (t topicRow) style() style {
+	switch {
+	case t.Unreadable != "" || t.unreadable() > 0 || t.offline() || t.refusing():
 		return bad
+	case t.PartitionCounts[model.OfflinePartition] > 0 && !t.deleting(): // as in the graphs; a replay of logs has no verdict
+		return bad
+	case t.underReplicated() || t.view.TopicsIneligibleForDeletion.Has(t.Name) || story.FoundAbout(t.found, t.Name).Waits != nil:
+		return warn
 	}
 	return plain
 }
@@ -123,26 +124,10 @@ func (t topicRow) notes() string {
 	add(t.Unreadable != "", "unreadable: "+t.Unreadable)
 	unreadable := t.unreadable()
 	add(unreadable > 0, model.Plural(unreadable, "partition")+" unreadable")
+	notes = append(notes, serviceNotes(t.service)...)
 	waits := blockersText(story.FoundAbout(t.found, t.Name).Waits)
 	add(t.deleting() && waits != "", "deletion waits for "+waits)
 	add(t.deleting() && waits == "", "being deleted")
 	add(t.Reassigning > 0, "reassigning "+itoa(t.Reassigning))
 	return strings.Join(notes, ", ")
-}
-
-// topicSource is all topics.
-type topicSource struct{ v *model.View }
-
-func (s topicSource) compare(a, b string) int        { return strings.Compare(a, b) }
-func (s topicSource) has(k string) bool              { return s.v.KnowsTopic(k) }
-func (s topicSource) first() (string, bool)          { return s.after("") }
-func (s topicSource) last() (string, bool)           { return nameOf(s.v.LastTopic()) }
-func (s topicSource) after(k string) (string, bool)  { return nameOf(s.v.TopicAfter(k)) }
-func (s topicSource) before(k string) (string, bool) { return nameOf(s.v.TopicBefore(k)) }
-
-func nameOf(t *model.Topic) (string, bool) {
-	if t == nil {
-		return "", false
-	}
-	return t.Name, true
 }

@@ -89,7 +89,6 @@ func (d *dashboard) showDeletion() {
 	d.do(model.SetPace{Pace: slowMotion})
 	d.do(model.Continue{})
 	d.do(model.DeleteTopic{Topic: largest.Name})
-	d.show(&d.graphs)
 }
 
 // endSlowMotion lets the controller run as usual once the deletion that was shown is over.
@@ -139,7 +138,7 @@ func (r *restarting) follow(d *dashboard) {
 	if b := brokerOf(f, id); b == nil || b.State != model.BrokerLive || b.Epoch == r.before.Epoch {
 		return
 	}
-	for _, p := range allPartitions(f) {
+	for _, p := range allPartitions(f, nil) {
 		if slices.Contains(p.Assignment.Replicas, id) && !slices.Contains(p.ISR(), id) {
 			return
 		}

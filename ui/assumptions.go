@@ -1,0 +1,54 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// assumptionLines say, below the health strip, what its counts rest on. While nothing is wrong, Home says that.
+func assumptionLines(f *model.Frame, w int) []line {
+	a, asking := f.Attention, f.Asking
+	if a == nil || a.Unknown != "" || len(a.Concerns) == 0 {
+		return nil
+	}
+	assumed, unasked := a.Assumed, ""
+	switch {
+	case asking == nil:
+	case !asking.On:
+		assumed, _, _ = strings.Cut(assumed, " (") // the key does as much as the flag
+		unasked = "brokers not asked: press a to ask them"
+	case asking.Problem != "" && f.Mode != model.LabMode: // there, the operator has caused it
+		unasked = asking.Problem
+	case len(a.Gaps) > 0 && f.Mode != model.LabMode:
+		unasked = "not known: " + model.FirstOf(a.Gaps, 1, "")
+	}
+	text := unasked
+	if assumed != "" {
+		text = strings.TrimSuffix("assuming that "+assumed+"; "+unasked, "; ")
+	}
+	if text == "" {
+		return nil
+	}
+	lines := wrapText(warn, " "+capitalized(text), w, 1)
+	if len(lines) > 2 {
+		return []line{lines[0], slices.Concat(lines[1:]...)}
+	}
+	return lines
+}
+
+// withAskKey names the key where a text, which the command line shares, names the flag that asks the brokers.
+// press says how to get to the key. Commands keep their flag.
+func withAskKey(f *model.Frame, text, press string) string {
+	const flag = "--ask-brokers"
+	if f.Asking == nil || f.Asking.On || !strings.Contains(text, flag) {
+		return text
+	}
+	return strings.NewReplacer("("+flag+")", "("+press+" to ask them)",
+		"give "+flag+")", press+" to ask the brokers)",
+		"Give "+flag+" or", capitalized(press)+", or give").Replace(text)
+}
+
+// closeAndAsk is the way to the key from a dialog.
+const closeAndAsk = "close this and press a"

@@ -1,0 +1,104 @@
+package ui
+
+import (
+	"slices"
+	"time"
+
+	"kstate/model"
+)
+
+// On a real cluster, the election dialog asks for the plan of what it previews, and y confirms that plan.
+
+// requestPlan is called with each new forecast.
+func (e *election) requestPlan(d *dashboard) {
+	if c := e.forecast; e.consent == nil && e.asked == nil && c != nil && planned(d, c.run) && cannotWrite(d) == "" {
+		e.consent = newConsent(d, c.run)
+		d.do(c.run)
+	}
+}
+
+// followPlan shows the plan's own changes if they are not those of the preview: the plan has read the cluster
+// later, and leaves out replicas that must not lead.
+func (e *election) followPlan(f *model.Frame) {
+	if !e.consent.takePlan(f) {
+		return
+	}
+	e.sight.drawn = false
+	p := e.consent.plan.Leaders
+	if p == nil || !e.consent.writable() {
+		return
+	}
+	if after := leadersAfter(f, p); e.forecast.of == nil || !slices.Equal(after, e.forecast.leaders) {
+		e.forecast = forecastOfPlan(f, p)
+		if e.forecast.leaders == nil {
+			e.forecast.leaders = after
+		}
+	}
+}
+
+// leadersAfter counts the leaders of the whole cluster, before and after a plan.
+func leadersAfter(f *model.Frame, p *model.LeaderPlan) []model.LeaderCount {
+	gains, loses := map[int32]int{}, map[int32]int{}
+	for i := range p.Changes {
+		if c := &p.Changes[i]; c.Moves() {
+			gains[c.Leader]++
+			loses[c.OldLeader]++
+		}
+	}
+	counts := leadersNow(f)
+	for i := range counts {
+		c := &counts[i]
+		c.Gains, c.Loses = gains[c.Broker], loses[c.Broker]
+	}
+	return counts
+}
+
+// verdict is what the change costs, and what to consider first: by the plan, if it needs one.
+func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
+	c := e.forecast
+	if e.consent == nil {
+		return c.risk, c.warnings
+	}
+	if c.harm != "" {
+		risk = slices.Clone(c.risk)
+	}
+	p := e.consent.plan
+	switch {
+	case p == nil:
+		if why := d.toldSince(e.consent.seen, model.Warn); why != "" {
+			return append(risk, span{warn, "No plan: " + why + "."}), c.warnings
+		}
+		return append(risk, span{faint, "Testing it on a copy …"}), c.warnings
+	case p.Refused() != "":
+		return line{{bad, sentence("not possible: " + p.Refused())}}, nil
+	case p.Nothing != "":
+		return line{{warn, sentence("nothing to do: " + p.Nothing)}}, nil
+	case p.Risk == model.NoDataLoss:
+		risk = append(risk, span{good, p.RiskText()})
+	default:
+		risk = append(risk, span{bad, p.RiskText()})
+	}
+	for _, text := range slices.Concat(p.Warnings, c.warnings) {
+		if text = withAskKey(d.frame, text, closeAndAsk); !slices.Contains(warnings, text) {
+			warnings = append(warnings, text)
+		}
+	}
+	return risk, warnings
+}
+
+// confirm agrees to the plan if y is enough, and all its warnings were on the screen. Otherwise it opens the plan.
+func (e *election) confirm(d *dashboard) outcome {
+	c := e.consent
+	if !c.asking() || c.needsName() || e.hidden > 0 {
+		c.sight.early = time.Now() // the key may be held down
+		return outcome{close: 1, open: c}
+	}
+	o := c.agree(d, "y")
+	if o.close == 0 { // it has no batches, so the plan shows the outcome
+		o.close, o.open = 1, c
+	}
+	return o
+}
+
+// planReady tells that the plan has come.
+func (e *election) planReady() bool { return e.consent != nil && e.consent.plan != nil }

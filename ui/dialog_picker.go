@@ -1,0 +1,204 @@
+package ui
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// choice is a value that a field offers.
+type choice struct {
+	value string
+	note  span
+}
+
+// offer yields the choices that match what was typed, the most likely first.
+type offer func(f *model.Frame, typed string) iter.Seq[choice]
+
+// picker is the list below a field. Typing narrows it down.
+type picker struct {
+	offer   offer
+	several bool // the field is a list, whose last item is picked
+
+	typed   string   // for which the choices are
+	choices []choice // nil until they are needed
+	at      int      // -1 while the text counts as it is
+}
+
+const (
+	pickerRows  = 8
+	mostChoices = 500
+)
+
+// picking gives a field a list. Names can be long, so it gets the whole width.
+func (x formField) picking(o offer) formField {
+	x.picker, x.long = &picker{offer: o}, true
+	return x
+}
+
+// pickingBrokers is picking for a list of ids.
+func (x formField) pickingBrokers() formField {
+	x.picker = &picker{offer: offerBrokers(anyBroker), several: true}
+	return x
+}
+
+// split divides the text of a field into what stays, and what a choice replaces.
+func (p *picker) split(in *input) (kept, last string) {
+	text, at := in.value(), 0
+	if p.several {
+		at = strings.LastIndex(text, ",") + 1
+	}
+	return text[:at], strings.TrimSpace(text[at:])
+}
+
+// narrow follows the text, and not the frames: the list must not change under the operator's keys.
+func (p *picker) narrow(f *model.Frame, in *input) {
+	_, typed := p.split(in)
+	if in.proposed {
+		typed = ""
+	}
+	if p.choices != nil && typed == p.typed {
+		return
+	}
+	p.typed, p.choices, p.at = typed, []choice{}, -1
+	for c := range p.offer(f, typed) {
+		if len(p.choices) == mostChoices {
+			break
+		}
+		p.choices = append(p.choices, c)
+	}
+	p.at = slices.IndexFunc(p.choices, func(c choice) bool { return c.value == typed })
+	_, isID := model.ParseID(strings.TrimPrefix(typed, "broker ")) // 1 is not short for 10
+	if p.at < 0 && typed != "" && len(p.choices) > 0 && !isID {
+		p.at = 0
+	}
+}
+
+func (p *picker) move(by int) { p.at = min(max(p.at+by, 0), len(p.choices)-1) }
+
+// accept puts the selected choice into the field. It is false if that changes nothing.
+func (p *picker) accept(in *input) bool {
+	if p.at < 0 || p.choices[p.at].value == p.typed {
+		return false
+	}
+	kept, _ := p.split(in)
+	if in.proposed {
+		kept = ""
+	}
+	*in = newInput(kept + clean(p.choices[p.at].value))
+	return true
+}
+
+func (p *picker) draw(a area, v *model.View) {
+	info := itoa(len(p.choices))
+	switch len(p.choices) {
+	case 0:
+		info = "nothing matches"
+	case mostChoices:
+		info = "the first " + info + "; type more"
+	}
+	a = a.title("Type to filter", false, info)
+	top := max(0, p.at-a.h+1)
+	shown, names := p.choices[top:min(len(p.choices), top+a.h)], 0
+	for _, c := range shown {
+		names = max(names, width(c.value))
+	}
+	for y, c := range shown {
+		name := fitNames(v, line{{plain, c.value}}, a.w-1).text()
+		a.putLine(y, line{{plain, " " + pad(name, names+keyGap)}, c.note})
+		a.sub(0, y, a.w, 1).onRow(top+y == p.at, func() { p.at = top + y })
+		if top+y == p.at {
+			a.mark(y)
+		}
+	}
+}
+
+// hasWords tells whether each word that was typed is a part of the text.
+func hasWords(text, typed string) bool {
+	text = strings.ToLower(text)
+	for word := range strings.FieldsSeq(strings.ToLower(typed)) {
+		if !strings.Contains(text, word) {
+			return false
+		}
+	}
+	return true
+}
+
+func offerTopics(f *model.Frame, typed string) iter.Seq[choice] {
+	of := func(name string) choice {
+		t := topicRows.row(f, name)
+		return choice{name, span{cmp.Or(t.style(), faint), cmp.Or(t.notes(), model.Plural(t.PartitionCount(), "partition"))}}
+	}
+	return func(yield func(choice) bool) {
+		if f.Cluster().KnowsTopic(typed) && !yield(of(typed)) {
+			return
+		}
+		for t := range worstFirst(f).all {
+			if t.Name != typed && hasWords(t.Name, typed) && !yield(of(t.Name)) {
+				return
+			}
+		}
+	}
+}
+
+// offerPartitions takes a part of a topic's name, which may end in the number of a partition.
+func offerPartitions(f *model.Frame, typed string) iter.Seq[choice] {
+	named, err := model.ParseTopicPartition(typed)
+	numbered := err == nil && !f.Cluster().KnowsTopic(typed)
+	if numbered {
+		typed = named.Topic
+	}
+	return func(yield func(choice) bool) {
+		for topic := range offerTopics(f, typed) {
+			for n, p := range f.View.Topic(topic.value).Partitions() {
+				if numbered && n != named.Partition {
+					continue
+				}
+				if !yield(choice{model.TP(topic.value, n).String(), span{faint, "on " + assignmentText(*p.Assignment)}}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func anyBroker(*model.BrokerStatus) bool { return true }
+
+// offerBrokers finds those that fit by the beginning of their id, or by rack or address.
+func offerBrokers(fits func(*model.BrokerStatus) bool) offer {
+	return func(f *model.Frame, typed string) iter.Seq[choice] {
+		_, isID := model.ParseID(typed)
+		return func(yield func(choice) bool) {
+			for i := range f.Brokers {
+				b := newBrokerRow(f, &f.Brokers[i])
+				_, hosts, _ := strings.Cut(endpoints(b), "://")
+				place := strings.TrimSpace(b.rack + "  " + endpoints(b))
+				if !fits(b.BrokerStatus) || !strings.HasPrefix(itoa(b.ID), typed) && (isID || !hasWords(b.rack+" "+hosts, typed)) {
+					continue
+				}
+				if !yield(choice{itoa(b.ID), span{cmp.Or(b.style(), faint), b.state() + ", leads " + itoa(b.Leads) + "  " + place}}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// offerScopes has the topics and the brokers, and nothing for a text that names a partition.
+func offerScopes(f *model.Frame, typed string) iter.Seq[choice] {
+	return func(yield func(choice) bool) {
+		if hasPartition(subjectNamed(f.Cluster(), typed)) {
+			return
+		}
+		for c := range offerBrokers(anyBroker)(f, "") {
+			c.value = "broker " + c.value
+			if hasWords(c.value, typed) && !yield(c) {
+				return
+			}
+		}
+		offerTopics(f, typed)(yield)
+	}
+}
