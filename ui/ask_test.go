@@ -37,11 +37,13 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 	opt := app.ObserveOptions{Conn: conn, Source: "zk1:2181", Poller: analysis.NewPoller(prober, 20*time.Millisecond, false)}
 	err = app.Observe(t.Context(), opt, func(s app.Screen) error {
 		o, brokers := newOperator(t, s), live.Cluster().Cluster()
-		o.play(`~ZooKeeper shows nothing wrong; the brokers were not asked \(a asks|a|~✓ Nothing is wrong`)
+		o.play(`~ZooKeeper shows nothing wrong; the brokers were not asked: press a|a|~✓ Nothing is wrong`)
 		brokers.Broker(2).SetBehavior(broker.Behavior{DiskFilled: 60})
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Frozen})
 		// The broker is chosen in its list: on a busy machine, another one may be silent for a moment, and come first on Home.
 		o.play(`~broker 3 accepts connections, but does not answer|3|~2 +up.* yes +60%.*3 +up.* silent +-|G|w|~asked broker 3: no answer`)
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Refusing})
+		o.play(`1|~broker 3 has stopped answering, and is probably dead`)
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
 		o.play(`1|~Nothing was found. Not known: .*broker 3|a|~the brokers were not asked`)
 		return nil

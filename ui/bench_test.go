@@ -152,12 +152,20 @@ func BenchmarkFramesAndKeys(b *testing.B) {
 
 func slowestKeyAndFrame() (slowestKey, slowestFrame time.Duration) {
 	trouble := troubleFrame()
+	found := *trouble.Attention
+	found.View, found.Services = many().View, &model.Services{Topics: map[string]model.TopicService{}}
+	for t := range found.View.Topics() { // an outage that reaches every topic
+		all := found.Services
+		all.Troubled = append(all.Troubled, t.Name)
+		all.Topics[t.Name] = model.TopicService{Rank: len(all.Troubled), Counts: model.ServiceCounts{model.ServiceOffline: 1},
+			Partitions: []model.PartitionService{{Partition: 50, Service: model.ServiceOffline}}}
+	}
 	frame := func() *model.Frame {
 		f := many()
-		f.Attention, f.History = trouble.Attention, trouble.History
+		f.Attention, f.History = &found, trouble.History
 		return f
 	}
-	for _, keys := range []string{"1", "2|n", ">Partitions|G", ">Partitions|n", ">Partitions|s|j|enter", ">Partitions|/|7|7", ">Map|pgdown", "!", "5", ":|t|1", "4|j|j|j|enter"} {
+	for _, keys := range []string{"1", "2|n", "2|G", "D|9|9", ">Partitions|G", ">Partitions|n", ">Partitions|s|j|enter", ">Partitions|/|7|7", ">Map|pgdown", "!", "5", ":|t|1", "4|j|j|j|enter"} {
 		bestKey, bestFrame := time.Hour, time.Hour // of several runs, because other programs disturb some
 		for range 5 {
 			s := &screen{dashboard: newDashboard(func(model.Command) {}, time.UTC, func() {})}

@@ -83,6 +83,7 @@ func TestBatchesCanBeStopped(t *testing.T) {
 	s.setFrame(with(s.frame, plan, nil))
 	running := *s.typed("y").frame
 	running.Batches = f.Batches
+	running.Outcome = &model.PlanProgress{Number: 1, State: "running", Lines: []model.PlanLine{{Text: "requested"}}}
 	s.setFrame(&running)
 	if holds(t, "admin mode", s.text(), "200 of 450 partitions"); s.typed("s").given() != model.Command(model.StopBatches{}) {
 		t.Errorf("s gives %#v", s.given())

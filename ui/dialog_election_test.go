@@ -93,7 +93,7 @@ func TestTheElectionDialog(t *testing.T) {
 func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
 	s := newScreen(electionFrame(), 80, 24).typed("V").previewed()
 	holds(t, "preferred", s.text(), "[preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
-	if s.typed("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) || len(s.dialogs) != 0 {
+	if s.typed("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
 		t.Errorf("V y gives %#v", s.given())
 	}
 	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[unclean]", "orders-0 loses records.")
@@ -120,7 +120,7 @@ func TestTheScopeOfAnElection(t *testing.T) {
 
 // y runs only the preview that is on the screen.
 func TestAnElectionIsPreviewedFirst(t *testing.T) {
-	s := newScreen(electionFrame(), 80, 24).typed("V").previewed().typed("right")
+	s := newScreen(electionFrame(), 80, 24).typed("V").previewed().typed("2")
 	ran := func() bool { _, is := s.given().(model.RunElection); return is }
 	if s.setFrame(s.frame); s.typed("y").given() != model.Command(model.PreviewElection{Strategy: model.OfflineStrategy}) {
 		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
@@ -161,7 +161,7 @@ func TestALossNeedsTheName(t *testing.T) {
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
 	s := newScreen(frameWith(c), 80, 24).typed("V", "3").previewed()
-	holds(t, "the rest", s.typed("enter", "end").text(), "1005 more are not listed")
+	holds(t, "the rest", s.typed("enter", "end").text(), "2999 more are not listed")
 	holds(t, "y", s.typed("y", "y", "enter").text(), "wide-2999 loses records.", "type all to run the election")
 	if s.typed("ctrl+u", "'all", "enter"); s.given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy}) {
 		t.Errorf("the name gives %#v", s.given())
@@ -190,19 +190,6 @@ func TestPreviewInReadOnlyMode(t *testing.T) {
 		t.Errorf("the election is offered:\n%s", text)
 	}
 	if s.typed("y"); len(s.commands) != 1 {
-		t.Errorf("commands %#v", s.commands)
-	}
-}
-
-func TestAnElectionInAdminModeTakesThreeKeys(t *testing.T) {
-	f := electionFrame()
-	f.Mode = model.AdminMode
-	s := newScreen(f, 80, 24).typed("V").previewed().typed("y")
-	plan := samplePlan(1)
-	plan.Risk = model.NoDataLoss
-	s.setFrame(with(f, plan, nil))
-	want := []model.Command{model.PreviewElection{}, model.RunElection{Strategy: model.PreferredStrategy}, model.Consent{Number: 1, Typed: "y"}}
-	if s.typed("y"); !slices.Equal(s.commands, want) {
 		t.Errorf("commands %#v", s.commands)
 	}
 }

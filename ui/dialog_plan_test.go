@@ -59,7 +59,7 @@ func TestConsentIsTyped(t *testing.T) {
 
 func TestTheOutcomeIsShown(t *testing.T) {
 	f := adminFrame()
-	s := newScreen(f, 160, 50).typed("2", "down", "D", "enter")
+	s := newScreen(f, 160, 50).typed("2", "down", "A", "enter")
 	s.setFrame(with(f, samplePlan(2), nil))
 	s.typed("'orders", "enter")
 	if !strings.Contains(s.text(), "writing …") {
@@ -107,7 +107,7 @@ func TestWhatCannotBeConsentedTo(t *testing.T) {
 func TestYIsNotTypedAhead(t *testing.T) {
 	f, plan := adminFrame(), samplePlan(2)
 	plan.Risk = model.NoDataLoss
-	s := newScreen(f, 80, 24).typed("M", "enter", "y")
+	s := newScreen(f, 80, 24).typed("M", "y")
 	c := s.topDialog().(*consent)
 	c.sight.early = time.Time{}
 	s.setFrame(with(f, plan, nil))
@@ -148,7 +148,7 @@ func TestAdminKeys(t *testing.T) {
 		{[]string{"C", "'new", "tab", "'2", "enter"}, model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 1}},
 		{[]string{"2", "down", "A", "enter"}, model.AddPartitions{Topic: "orders", Total: 4}},
 		{[]string{">Partitions", "R", "'3,1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}}},
-		{[]string{"M", "enter"}, model.MoveController{}},
+		{[]string{"M"}, model.MoveController{}},
 	} {
 		f := adminFrame()
 		s := newScreen(f, 80, 24).typed(c.keys...)
@@ -163,7 +163,7 @@ func TestAdminKeys(t *testing.T) {
 		}
 	}
 	for _, f := range []*model.Frame{labFrame(), disconnectedFrame()} {
-		if s := newScreen(f, 80, 24).typed("M", "enter"); len(s.commands) != 0 {
+		if s := newScreen(f, 80, 24).typed("M"); len(s.commands) != 0 {
 			t.Errorf("%s mode: M gives %#v", f.Mode, s.commands)
 		}
 	}
@@ -176,7 +176,7 @@ func TestAdminKeys(t *testing.T) {
 // If a plan cannot be made, the dialog says why.
 func TestNoPlanComes(t *testing.T) {
 	f := adminFrame()
-	s := newScreen(f, 80, 24).typed("M", "enter")
+	s := newScreen(f, 80, 24).typed("M")
 	g := *f
 	g.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: the connection is lost"}}
 	s.setFrame(&g)

@@ -114,7 +114,7 @@ func TestListsWithinAnEntry(t *testing.T) {
 // Enter in the graphs shows the next step in full, and why the controller is paused.
 func TestStepDetail(t *testing.T) {
 	s := newScreen(paused(), 80, 24).typed("4", "enter")
-	if text := s.text(); !strings.Contains(text, "Not taken yet: stepped to the next transition") || !strings.Contains(text, "broker 2 has deleted it") || !strings.Contains(text, "Not taken yet") {
+	if text := s.text(); !strings.Contains(text, "Not taken yet.") || !strings.Contains(text, "broker 2 has deleted it") || !strings.Contains(text, "Not taken yet") {
 		t.Errorf("the step at hand is not shown whole:\n%s", text)
 	}
 	// Of a call that writes, the znodes before and after.

@@ -29,7 +29,7 @@ func TestFindingAndGoingBack(t *testing.T) {
 		{"!|!", "3 of 6 partitions: under-replicated"},
 		{"!|!|esc", "partitions: offline"},
 		{"!|!|esc|esc", "Needs attention"},
-		{"!|>Partitions", "─ 6 partitions ─"},
+		{"!|>Partitions", "─ 6 partitions, worst first ─"},
 		{">Partitions|/|'clicks|enter|!|esc", "filter clicks"},
 		{"j|j|enter", "3 of 6 partitions: under-replicated, because of broker 3"},
 		{"j|enter", "Why ─ partition audit-0"},
@@ -59,8 +59,8 @@ func TestWhereTheCursorGoes(t *testing.T) {
 	f := troubleFrame()
 	for keys, want := range map[string]string{
 		">Partitions|n": "orders-0", ">Partitions|G|n": "audit-0", "3|n": "3", "2|n": "clicks",
-		">Partitions|s|enter": "orders-2", ">Partitions|s|enter|s|enter": "audit-0", ">Partitions|s|j|j|j|enter|s|j|j|j|enter": "orders-1", "2|s|j|enter|G": "orders",
-		">Partitions|s|enter|n|n|n": "audit-0", ">Partitions|/|'orders-1|enter|esc": "orders-1",
+		">Partitions|s|enter": "audit-0", ">Partitions|s|enter|s|enter": "orders-2", ">Partitions|s|j|j|j|enter|s|j|j|j|enter": "orders-1", "2|s|j|enter|G": "orders",
+		">Partitions|s|enter|s|enter|n|n|n": "audit-0", ">Partitions|/|'orders-1|enter|esc": "orders-1",
 		":|'topic ordrs|enter": "orders", ":|'broker 2|enter": "2", ":|'orders-1@3|enter": "orders-1@3",
 		"o|enter": "3", "j|o|enter": "audit-0",
 	} {
@@ -102,7 +102,7 @@ func TestTheMouse(t *testing.T) {
 		"Online": "OnlinePartition: it has a leader", "Online|Online": "partitions: OnlinePartition", "───► Online": "New → Online: the partition gets its first leader",
 		"4 Step|DeletionSuccessful|DeletionSuccessful": "with ReplicaDeletionSuccessful",
 	} {
-		holds(t, clicks, newScreen(f, 80, 24).clickOn(t, strings.Split(clicks, "|")...).text(), want)
+		holds(t, clicks, newScreen(f, 80, 26).clickOn(t, strings.Split(clicks, "|")...).text(), want)
 	}
 	s := newScreen(f, 80, 24).typed(">Partitions")
 	s.draw()

@@ -24,7 +24,7 @@ func TestFooterByView(t *testing.T) {
 		{"Requests", nil, []string{"enter inspect", "w why"}},
 		{"Events", nil, []string{"enter unfold", "w why", "/ filter"}},
 		{"Records", nil, []string{"enter record", "w why", "/ filter"}},
-		{"Inspector", nil, []string{"esc back", "→ sideways"}},
+		{"Inspector", nil, []string{"esc back", "→ scroll right"}},
 	} {
 		s := newScreen(paused(), 80, 24)
 		s.at(c.view)
@@ -105,7 +105,7 @@ func TestObserveCannotHold(t *testing.T) {
 	f := disconnectedFrame()
 	f.Notices = nil
 	s := newScreen(f, 160, 50)
-	if text := s.text(); strings.Contains(text, "space pause") || strings.Contains(text, "RUNNING") || !strings.Contains(text, "FOLLOWS") {
+	if text := s.text(); strings.Contains(text, "space pause") || strings.Contains(text, "RUNNING") || !strings.Contains(text, "LIVE") {
 		t.Errorf("observe mode looks like a controller of one's own:\n%s", text)
 	}
 	s.typed("space", "c", "e", "t")

@@ -95,7 +95,7 @@ func deletionFrame() *model.Frame {
 	}
 	f := labFrame()
 	f.View = c.Freeze()
-	f.Run, f.StopReason, f.Position = model.Paused, "stepped to the next transition", 977
+	f.Run, f.Position = model.Paused, 977
 	f.At = &model.MoveReplica{Replica: r, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful, Reason: "broker 2 has deleted it"}
 	f.Event = &model.QueuedEvent{Seq: 31, Event: &model.TopicDeletionStopReplicaResponseReceived{Broker: 2, Partitions: []model.PartitionError{{TopicPartition: r.TopicPartition}}}, EnqueuedAt: testNow - 1300, Cause: "broker 2 answered StopReplica"}
 	f.Queue = []model.QueuedEvent{{Seq: 32, Event: &model.BrokerChange{}, EnqueuedAt: testNow - 900, Cause: "watch fired: NodeChildrenChanged /brokers/ids"}, {Seq: 33, Event: &model.TopicDeletion{}, EnqueuedAt: testNow - 20}}

@@ -264,7 +264,7 @@ func TestFormsRefuse(t *testing.T) {
 		{[]string{"2", "down", "A", "ctrl+u", "'3", "enter"}, "number of at least 4"},
 		{[]string{"2", "down", "D", "'order", "enter"}, "type orders to delete it"},
 		{[]string{"D", "enter"}, "enter the name of a topic"},
-		{[]string{"R", "'orders", "enter"}, "is not a partition"},
+		{[]string{"R", "'nope", "enter"}, "is not a partition"},
 		{[]string{"R", "'orders-9", "tab", "'1", "enter"}, "there is no partition orders-9"},
 		{[]string{"R", "'orders-0", "enter"}, "enter the brokers"},
 		{[]string{"R", "'orders-0", "tab", "'1,x", "enter"}, "is not a broker id"},

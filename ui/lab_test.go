@@ -75,7 +75,14 @@ func (o *operator) play(steps string) (keys int) {
 			continue
 		}
 		if step == "in sync" {
-			o.until(step, func() bool { return !topicRows.bad(topicRows.row(o.frame, "orders")) })
+			o.until(step, func() bool {
+				for _, p := range o.frame.View.Topic("orders").Partitions() {
+					if p.IsUnderReplicated() {
+						return false
+					}
+				}
+				return true
+			})
 			continue
 		}
 		o.typed(step)
@@ -90,31 +97,32 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 	const inSync = "~restarted|in sync"
 	ways := map[string]string{
 		"delete-topic":                 "D|'orders|enter",
-		"deletion-dead-broker":         "~f start broker 3|f|enter",
-		"deletion-failed-log-dir":      "~f repair or replace|f|enter",
-		"deletion-silent-broker":       "~f get broker 2 to answer|f|enter",
-		"deletion-during-reassignment": "~f get broker 4 to replicate|f|enter",
+		"deletion-dead-broker":         "~f start broker 3|f|y",
+		"deletion-failed-log-dir":      "~f repair or replace|f|y",
+		"deletion-silent-broker":       "~f get broker 2 to answer|f|y",
+		"deletion-during-reassignment": "~f get broker 4 to replicate|f|y",
 		"deletion-failover":            ":|'restart c|enter|~was restarted|space",
-		"deletion-partitions-added":    "~f start broker 3|f|enter",
-		"recreation":                   "~f start broker 2|f|enter|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
-		"offline-restart":              "~1 offline.*f start broker 1|f|enter",
+		"deletion-partitions-added":    "~f start broker 3|f|y",
+		"recreation":                   "~f start broker 2|f|y|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
+		"offline-restart":              "~1 offline.*f start broker 1|f|y",
 		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~1 leader changed: broker 2 now leads orders-0",
 		"offline-unclean-setting":      "2|O|enter|~the case for orders-0|'orders|enter",
-		"unclean-loses":                "~f get broker 2 to replicate|f|enter|~f start broker 1|f|enter",
-		"preferred-election":           "~f elect the preferred|f|enter|~will change|y|~1 leader changed: broker 1 now leads orders-0",
+		"unclean-loses":                "~f get broker 2 to replicate|f|y|~f save a copy .*then start broker 1|f|y",
+		"preferred-election":           "~f elect the preferred|f|y|~will change|y|~1 leader changed: broker 1 now leads orders-0",
 		"balancer":                     ":|'auto|enter",
 		"reassignment":                 ">Partitions|R|'3,4|enter",
 		"rolling-restart":              "3|r|" + inSync + "|down|r|" + inSync + "|down|r",
-		"zombie-controller":            "space|~f stop the other|f|enter",
+		"zombie-controller":            "space|~f stop the other|f|y",
 		"badversion-race":              "F|enter|~faults: 1|space",
-		"lost-reply":                   "~missed that.*f move the controller|f|enter",
-		"migration-left-behind":        "~f remove /migration|f|enter",
-		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~2. write 9|f|enter",
-		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f reconnect broker 3|f|enter",
+		"lost-reply":                   "~missed that.*f move the controller|f|y",
+		"migration-left-behind":        "~f remove /migration|f|y",
+		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~2. write 9|f|y",
+		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f reconnect broker 3|f|y",
 		"unclean-choice":               ">Partitions|R|'2,1,3|enter|~2,1,3|V|~its log ends at 400|y|'orders-0|enter",
-		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~0 topics|C|'orders|tab|'1|tab|'3|enter",
+		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~orders is deleted|C|'orders|tab|'1|tab|'3|enter",
+		"production":                   "2|~refuse acks=all|1|~f start broker 5|f|y",
 		"session-expires":              "space",
-		"half-deleted-topic":           "~f remove adding|f|enter|~set /brokers|space",
+		"half-deleted-topic":           "~f remove adding|f|y|~set /brokers|space",
 	}
 	for _, name := range script.Names() {
 		t.Run(name, func(t *testing.T) {
@@ -131,7 +139,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 func TestOfflinePartitionsAmongMany(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "many", "brokers 20\ntopic orders 600x3\ntopic audit 100x1\nstart:\n wait idle\n kill broker 3\n kill broker 7\n kill broker 11\n")
-	o.play("~15 offline  270 under-replicated  3 brokers down|~broker 3 is down.*broker 7 is down.*broker 11 is down")
+	o.play("~15 offline.* 270 under-repl.* 3 (brokers )?down|~broker 3 is down.*broker 7 is down.*broker 11 is down")
 	o.play("down|~audit-2 is offline: its only in-sync replica is on broker 3|~f start broker 3")
 	o.play("!|~15 of 700 partitions: offline|~audit-2 .*audit-90")
 	o.play("f|enter|~10 of 700 partitions: offline")
@@ -143,7 +151,7 @@ func TestTheNextScenario(t *testing.T) {
 	o, _ := openScenario(t, "delete-topic", text)
 	o.play("D|'orders|enter|~Goal reached.*x next|5|enter|x|enter|~Goal: Unblock the deletion|esc")
 	o.until("the situation", func() bool { return o.frame.Scenario.Ready })
-	o.play("~1 deletion blocked|~f start broker 3|f|enter|~Goal reached")
+	o.play("~1 deletion blocked|~f start broker 3|f|y|~Goal reached")
 }
 
 // What is done to the copy of an observed cluster never reaches the cluster.
@@ -158,11 +166,11 @@ func TestAFork(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~OBSERVE.*waits for broker 3|~f start broker 3|f|~can't do this.*enter copy|esc|2|down|L|~LAB  COPY.*1 deletion blocked`)
+		o.play(`~OBSERVE.*waits for broker 3|~f start broker 3|f|~Why.*do this outside kstate: start broker 3|esc|2|L|~LAB  COPY.*1 deletion blocked`)
 		if got := o.chosen().Topic; got != "orders" {
 			t.Errorf("the copy has %q selected", got)
 		}
-		o.play("w|~from the controller's memory.*Fix: start broker 3|f|enter|~there is no topic orders")
+		o.play("w|~from the controller's memory.*Fix: start broker 3|f|y|~there is no topic orders")
 		o.play("L|~OBSERVE.*1 deletion blocked.*topic orders, from the znodes")
 		return nil
 	})
@@ -179,12 +187,12 @@ func TestTheTour(t *testing.T) {
 		t.Fatal(err)
 	}
 	o, _ := openScenario(t, "tour", string(text))
-	o.play("K|'3|enter|~1 offline  5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
-	o.play("4|space|~PAUSED|D|'clicks|enter|before PAUSED begin|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
+	o.play("K|'3|enter|~1 offline.* 5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
+	o.play("4|space|~PAUSED|D|'clicks|enter|before PAUSED begin|" + strings.Repeat("right|", 12) + "~2 of 4.*clicks waits for broker 3; f starts it")
 	o.play("left|~ PAST |.|~PAUSED|down|~NonExistentPartition: it|esc|w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|esc|esc")
-	o.play("space|~RUNNING|f|enter|~clicks is deleted|1")
+	o.play("space|~RUNNING|f|y|~clicks is deleted|1")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
-	o.play("~2 topics.*f elect the preferred|V|~1 leader will change|y|~1 leader changed: broker 3 now leads orders-2|~Nothing is wrong")
+	o.play("~2 topics.*f elect the preferred|V|~1 leader will change|y|~1 leader changed: broker 3 now leads orders-2|esc|~Nothing is wrong")
 }
 
 func TestNoMessageIsLeftFromTheSetup(t *testing.T) {
@@ -200,4 +208,13 @@ func TestAReplacedControllerKnowsNothing(t *testing.T) {
 	text, _ := script.Text("zombie-controller")
 	o, _ := openScenario(t, "zombie-controller", text)
 	o.play("~broker 2 has taken over|space|5|~broker 1 went down, then the controller resigned|2|~Broker 2 is the controller; kstate knows nothing")
+}
+
+func TestNobodyWaitsForAKilledBroker(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "killed", "topic orders 3x3\nlag 200ms\nbury 1m\nsession 1m\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1,3\n")
+	o.resize(160, 50)
+	if o.play("~2 under-replicated|3|down|w|~was killed.*start broker 2"); strings.Contains(o.text(), "catch up") {
+		t.Errorf("it can't catch up:\n%s", o.text())
+	}
 }

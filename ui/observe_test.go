@@ -4,7 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 // besideFrame is a deletion by a controller that kstate follows.
@@ -38,7 +41,7 @@ func TestAFollowedController(t *testing.T) {
 		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true}).History
 		holds(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).typed("4").text(), "~ 6 of 9")
 		f.Following.Diverged = 2
-		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 not as expected")
+		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected things; N says what")
 		f.Following = &model.Following{Why: "nobody holds the role", Deletions: map[string]model.DeletionProgress{topic: {State: "queued", Why: "no such topic"}}}
 		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "not following the controller: nobody")
 		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "no such topic", "? of 2")
@@ -70,5 +73,33 @@ func TestHalfAClusterIsNotShown(t *testing.T) {
 		if strings.Contains(text, counted) {
 			t.Errorf("%q is shown:\n%s", counted, text)
 		}
+	}
+}
+
+// The znodes show none of the states of a deletion, but they do show its end.
+func TestAnObservedDeletion(t *testing.T) {
+	t.Parallel()
+	lab, live := openScenario(t, "live", deadBroker)
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
+		o := newOperator(t, s)
+		o.resize(160, 50)
+		o.until("the shadow", func() bool { return o.frame.Following != nil && o.frame.Following.On })
+		lab.give(model.DeleteTopic{Topic: "orders"})
+		o.play("4|~6 of 9|~~ 6 replicas → DeletionStarted")
+		home, step := o.following.Census(o.frame, ""), o.following.Census(o.frame, "orders")
+		if home.Deleting = true; home != step {
+			t.Errorf("Home has %+v, and Step %+v", home, step)
+		}
+		lab.give(model.StartBroker{Broker: 3})
+		o.play("~Last ━  Removed the znodes of orders")
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }

@@ -19,6 +19,8 @@ func TestPictures(t *testing.T) {
 	picture := func(name string, screens ...*screen) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(screens)) }
 	picture("home-wide", newScreen(troubleFrame(), 160, 50))
 
+	picture("production", newScreen(productionFrame(t), 100, 24).typed("2"))
+
 	s := newStage()
 	defer s.engine.Close()
 	f := s.kill(3).run(nil)
@@ -60,7 +62,7 @@ func TestPictures(t *testing.T) {
 		s.Push(&model.Asked{ID: uint64(n + 1), Request: &model.AlterPartition{Version: 1, BrokerID: l.Leader, BrokerEpoch: s.engine.View().Broker(l.Leader).Epoch,
 			Partitions: []model.AlterPartitionEntry{{TopicPartition: model.TP("orders", n), ISR: p.Assignment.Replicas, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}}})
 	}
-	election := newScreen(s.run(nil), 80, 24).typed("f", "enter")
+	election := newScreen(s.run(nil), 80, 24).typed("V")
 	picture("election", election.previewed())
 }
 

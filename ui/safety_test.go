@@ -39,7 +39,7 @@ func TestRemediesAreGuarded(t *testing.T) {
 	fix := func(mode model.Mode, loses ...string) *screen {
 		f := troubleFrame()
 		f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
-		f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Loses: loses, Act: []model.Command{model.MoveController{}}}
+		f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Command: "kstate controller move", Loses: loses, Act: []model.Command{model.MoveController{}}}
 		return newScreen(f, 80, 24).typed("f")
 	}
 	lossy, late := fix(model.LabMode, "audit-0").typed("enter", "enter"), fix(model.LabMode)

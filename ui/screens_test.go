@@ -50,7 +50,7 @@ func inspectedFrame() *model.Frame {
 		{Path: "/brokers/ids/2", Missing: true},
 		{Path: "/controller", Err: "NOAUTH"},
 	}}
-	f.Run, f.StopReason = model.Paused, "took one step"
+	f.Run = model.Paused
 	call := &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{
 		{Kind: model.OpSet, Path: state.Path, Data: []byte(`{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":1,"isr":[3,1]}`)},
 		{Kind: model.OpDelete, Path: "/admin/delete_topics/orders", Version: model.AnyVersion}}}

@@ -7,6 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/lab/script"
@@ -19,19 +20,36 @@ import (
 // frames have real findings and records, and are the same in each run.
 type stage struct {
 	*world.World
-	engine  *engine.Engine
-	history *model.History
-	monitor audit.Monitor
-	found   *model.Attention
-	brokers int64 // their session
-	steps   uint64
+	engine   *engine.Engine
+	history  *model.History
+	monitor  audit.Monitor
+	found    *model.Attention
+	brokers  int64 // their session
+	steps    uint64
+	settings *config.Broker // that the findings know
 }
 
 // newStage has brokers 1 to 3, and the topics audit, clicks and orders.
 func newStage() *stage {
+	return stageOf(func(s *stage) {
+		for id := range int32(3) {
+			s.start(id + 1)
+		}
+		s.topic("audit", []int32{3})
+		s.topic("clicks", []int32{1, 3}, []int32{2, 3})
+		s.topic("orders", []int32{1, 2, 3}, []int32{2, 3, 1}, []int32{3, 1, 2})
+	})
+}
+
+func withMinISR(n int) *config.Broker {
+	return config.OfShown([]model.SettingValue{{Name: config.MinISR, Value: itoa(n)}, {Name: model.UncleanSetting, Value: "false"}})
+}
+
+// stageOf has the brokers and topics that fill gives it.
+func stageOf(fill func(*stage)) *stage {
 	cfg := engine.DefaultConfig(1000)
 	cfg.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
-	s := &stage{engine: engine.New(cfg), history: model.NewHistory(0)}
+	s := &stage{engine: engine.New(cfg), history: model.NewHistory(0), settings: withMinISR(1)}
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
 	s.World = world.New(world.Options{Store: store, Respond: world.Obey})
 	s.Now = testNow - 600_000
@@ -39,12 +57,7 @@ func newStage() *stage {
 	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
 		s.write(server.Create(path, nil, 0))
 	}
-	for id := range int32(3) {
-		s.start(id + 1)
-	}
-	s.topic("audit", []int32{3})
-	s.topic("clicks", []int32{1, 3}, []int32{2, 3})
-	s.topic("orders", []int32{1, 2, 3}, []int32{2, 3, 1}, []int32{3, 1, 2})
+	fill(s)
 	s.Push(&model.Started{Session: s.Session})
 	s.run(nil)
 	s.Now = testNow - 130_000
@@ -66,8 +79,10 @@ func (s *stage) topic(name string, replicas ...[]int32) {
 	s.write(server.Create(model.TopicPath(name), model.EncodeTopic(a), 0))
 }
 
-func (s *stage) start(id int32) *stage {
-	b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}}}
+func (s *stage) start(id int32) *stage { return s.startIn(id, "") }
+
+func (s *stage) startIn(id int32, rack string) *stage {
+	b := &model.Broker{Rack: rack, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}}}
 	return s.write(server.Create(model.BrokerIDPath(id), model.EncodeBroker(b, 5, -1, 0), server.Ephemeral))
 }
 
@@ -107,7 +122,7 @@ func (s *stage) frame() *model.Frame {
 		f.Run = model.Paused
 	}
 	f.Brokers = f.View.BrokerStatuses()
-	if s.monitor.Look(state.SnapshotOf(s.Store.Znodes(), nil), f) != nil {
+	if s.monitor.Look(state.SnapshotOf(s.Store.Znodes(), s.settings), f) != nil {
 		s.found = s.monitor.Try()
 	}
 	f.Attention = s.found

@@ -23,7 +23,7 @@ func nextIs(badge, text string) string { return "before " + badge + " " + text }
 func TestADeletionByPhasesAndBack(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "phases", deadBroker)
-	o.play("space|~PAUSED|D|'orders|enter|before PAUSED begin|4")
+	o.play("space|~PAUSED|D|'orders|enter|before PAUSED begin")
 	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "-> ReplicaDeletionSuccessful"}
 	for _, phase := range phases {
 		o.play("p|" + nextIs("PAUSED", phase))
@@ -47,7 +47,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	t.Parallel()
 	o, l := openScenario(t, "log", deadBroker)
-	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.*records behind|>Partitions|G|enter|~\"leader\": ?3")
+	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.*steps behind|>Partitions|G|enter|~\"leader\": ?3")
 	o.give(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
 	o.play("~nothing was done, because this is the past")
 	l.Session().Do(model.StartBroker{Broker: 3})
@@ -162,7 +162,7 @@ func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 		hangs := func() bool {
 			return o.frame.At == nil && o.frame.View.ReplicaCounts[model.ReplicaDeletionSuccessful] >= 6
 		}
-		o.play("~" + shown + "|D|'orders|enter")
+		o.play("~" + shown + "|D|'orders|enter|1")
 		o.until("the deletion", hangs)
 		o.play("L|~COPY.*" + shown)
 		o.until("the deletion in the copy", hangs)
@@ -245,7 +245,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
-	o.play(`5|~…\S*v2-0@3 and 2 more Online → Offline|4|u|~Took the replica of \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions|w|~Why[^\n]*v2-0`)
+	o.play(`5|~production-v2-0@3\s+and\s+2\s+more\s+Online → Offline|4|u|~Took the replica of \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions|w|~Why[^\n]*v2-0`)
 }
 
 func TestKeysThatChangeNothingSayWhy(t *testing.T) {

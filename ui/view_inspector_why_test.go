@@ -95,10 +95,10 @@ func TestFromTheExplanationOfTheController(t *testing.T) {
 		return rows[len(rows)-1]
 	}
 	s := newScreen(deletionFrame(), 160, 50).typed("w")
-	if got := footer(s); !strings.Contains(got, "w back") || strings.Contains(got, "w memory") {
+	if got := footer(s); !strings.Contains(got, "w back") || strings.Contains(got, "w inspect") {
 		t.Errorf("of the controller: %q", got)
 	}
-	if got := footer(newScreen(deletionFrame(), 160, 50).typed("2", "w")); !strings.Contains(got, "w memory") {
+	if got := footer(newScreen(deletionFrame(), 160, 50).typed("2", "w")); !strings.Contains(got, "w inspect") {
 		t.Errorf("of a topic: %q", got)
 	}
 	if text := s.typed("8").text(); strings.Contains(text, "─ Why ─") || s.inspector.subject.Kind != model.NoSubject {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -43,7 +44,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.asked("D", "Delete a topic", "Enter")
 	p.await(testTimeout, "the plan", holding("Confirm", "type clicks"))
 	p.keys("clicks", "Enter")
-	p.await(testTimeout, "its end", holding("Written", "done: the topic is gone"))
+	p.await(testTimeout, "its end", holding("[4 Step]", "clicks is deleted"))
 	d.Await("the topic is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") })
 	p.leaveDialogs()
 
@@ -55,15 +56,14 @@ func TestChangesByKeys(t *testing.T) {
 	p.leaveDialogs()
 
 	p.asked("V", "Elect leaders", "2")
-	p.asked("Down", "y elect them again", "y")
-	p.await(testTimeout, "why not", holding("you cannot ask for an offline election"))
+	p.await(testTimeout, "why not", holding("No plan", "you cannot ask for an offline election"))
 	p.leaveDialogs()
 	p.asked("V", "No leader would change.", "y")
 	p.await(testTimeout, "that there is nothing to do", holding("There is nothing to do."))
 	p.leaveDialogs()
 
 	epoch := d.Frame().Controller.Epoch
-	p.asked("M", "Move the controller", "Enter")
+	p.keys("M")
 	p.await(testTimeout, "the plan", holding("Confirm", "move the controller", "Press y"))
 	p.keys("y")
 	p.await(testTimeout, "its end", holding("is the controller again, epoch"))
@@ -82,4 +82,33 @@ func TestAdminNeedsATerminal(t *testing.T) {
 	kstate(t, "admin", "--zookeeper", c.addr, "--audit-log", c.log).check(t, exitUsage, "", "standard output is not a terminal")
 	kstate(t, "admin", "--zookeeper", "h:1", "--audit-log", "/dev/null/x").check(t, exitError, "", "audit log /dev/null/x")
 	kstate(t, "admin", "--zookeeper", "h:1", "--bootstrap-server", "nowhere").check(t, exitUsage, "", "must be HOST:PORT")
+}
+
+func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
+	t.Parallel()
+	needTmux(t)
+	d := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "drained-on-the-screen1"})
+	d.Up()
+	beside := openPane(t, 80, 24, "observe", "--zookeeper", d.Cluster().Addr())
+	beside.await(testTimeout, "Home", holding("nothing has happened since kstate started"))
+	p := openPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", filepath.Join(t.TempDir(), "audit.log"))
+	p.await(testTimeout, "Home", holding("ZooKeeper shows nothing wrong"))
+	p.follow([][]string{{"3", "ENDPOINTS"}, {"V", "7 drain"}, {"7", "y move"}, {"y", "changed as planned", "broker 1  0 → 0"},
+		{"1", "broker 1 is drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
+	beside.await(testTimeout, "one event", holding("reordered: 2 leaders moved", "1 event"))
+	p.follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "2 events"}})
+}
+
+func TestQEndsTheWaitForZooKeeper(t *testing.T) {
+	t.Parallel()
+	needTmux(t)
+	closed, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	closed.Close()
+	p := openPane(t, 160, 24, "observe", "--zookeeper", closed.Addr().String())
+	p.await(testTimeout, "the refusal", holding("q cancels", "connection refused; trying again"))
+	p.keys("q")
+	p.await(testTimeout, "its end", holding(errInterrupted.Error()))
 }

@@ -144,6 +144,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.await(testTimeout, "the preview", holding("[preferred", "will change"))
 			p.keys("y")
 			p.await(testTimeout, "the election", holding("1 leader changed: broker 3 now leads orders-2"))
+			p.leaveDialogs()
 			check("elect", online(12, 27))
 			p.asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter")
 			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })
@@ -175,7 +176,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
 			p.asked("K", "Kill a broker", clear, "3", "Enter")
 			p.agrees(addr, "kill broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 11) })
-			p.asked("D", "Delete a topic", "orders", "Enter")
+			p.asked("D", "Delete a topic", "orders", "Enter", "1")
 			awaitState(t, addr, "orders is queued", func(st *clusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
 			st, err := liveState(t, addr)
 			if err != nil {

@@ -157,7 +157,7 @@ func (p *pane) quiet(words ...string) {
 	})
 }
 
-var dialogCorner = regexp.MustCompile(`╭─ [A-Z]|Elect leaders, for|enter keeps`)
+var dialogCorner = regexp.MustCompile(`╭─ [A-Z]|Elect leaders, for|Leaders per broker|enter keeps`)
 
 // leaveDialogs presses Escape until no dialog is open. It waits after each one, because a
 // key that follows at once would count as one key together with Escape.
@@ -213,6 +213,13 @@ func graphCounts(text string) map[string]int {
 
 // nodeCount reads the number below the name of a state, or behind it if the graph has only one row; or is -1.
 func nodeCount(graph, state string) int {
+	if row, _, _ := strings.Cut(strings.TrimLeft(graph, "\n"), "\n"); !strings.ContainsAny(row, "─━═") { // findings have left it one row
+		n := 0
+		if m := regexp.MustCompile(`(\d+) ` + strings.NewReplacer("Partition", "", "Replica", "").Replace(state) + `\b`).FindStringSubmatch(row); m != nil {
+			n, _ = strconv.Atoi(m[1])
+		}
+		return n
+	}
 	lines := strings.Split(graph, "\n")
 	name := regexp.MustCompile(`(?:┌─|[│►◄┤┥╡ ] )(` + state + `|` + stateWords.Replace(state) + `)\b`)
 	for y := range lines {

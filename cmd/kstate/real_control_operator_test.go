@@ -119,11 +119,11 @@ func TestRealControlByItsHelp(t *testing.T) {
 		return strings.Contains(text, "doomed is deleted")
 	})
 	p.quiet("PAUSED")
-	p.follow([][]string{{"Space", "RUNNING"}, {"V", "orders-0", "y elect"}, {"y", "Press y"}})
+	p.follow([][]string{{"Space", "RUNNING"}, {"V", "orders-0", "no data loss", "y elect"}})
 	if leader := stateInZooKeeper(t, c, skewed).Leader; leader != 1 {
 		t.Errorf("broker %d became the leader unasked", leader)
 	}
-	p.follow([][]string{{"y", "done:"}, {"Enter"}, {"q", "a broker takes over"}, {"Enter", "is the controller now"}})
+	p.follow([][]string{{"y", "Done:"}, {"Enter"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
 	p.await(testTimeout, "the successor", holding(fmt.Sprintf("broker %d is the controller now", c.ControllerID())))
 	stop()
 

@@ -43,7 +43,7 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	p.await(testTimeout, "the restart", holding("the controller was restarted, because Kafka"))
 	p.await(testTimeout, "the controller again", holding("(self) epoch 2"))
 	p.keys("2")
-	p.asked("D", "Delete a topic", "clicks", "Enter")
+	p.asked("D", "type clicks", "clicks", "Enter")
 	p.keys("v")
 	p.await(testTimeout, "that the marker is dropped", holding("removing topics [clicks] since delete topic is disab"))
 	p.keys("q", "y")

@@ -48,7 +48,7 @@ func TestScreensJudgeByTheGivenSettings(t *testing.T) {
 			eachWayToGive(t, "min.insync.replicas=3", func(t *testing.T, flags ...string) {
 				address := serve(t, labtest.LoadTree(t, treeFile(t, "two-of-three-in-sync")))
 				p := openPane(t, 120, 30, slices.Concat([]string{mode, "--zookeeper", address}, own(t), flags)...)
-				p.await(testTimeout, "the finding", holding("1 under min ISR", refusesProducers))
+				p.await(testTimeout, "the finding", holding("1 refuses acks=all", refusesProducers))
 			})
 		})
 	}

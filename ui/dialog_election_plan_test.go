@@ -1,0 +1,66 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+var electPreferred = model.RunElection{Strategy: model.PreferredStrategy}
+
+// plannedElection is V in admin mode, at the moment when a plan has come.
+func plannedElection(change func(*model.Frame)) *screen {
+	f := electionFrame()
+	f.Mode = model.AdminMode
+	s := newScreen(f, 80, 24).typed("V").previewed()
+	f = with(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{"broker 11 is slow"},
+		Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{{TopicPartition: model.TP("events", 10), OldLeader: 13, Leader: 11}}}}, nil)
+	f.Planned = electPreferred
+	change(f)
+	s.setFrame(f)
+	return s
+}
+
+func TestYConfirmsThePlanOnThePreview(t *testing.T) {
+	s := plannedElection(func(*model.Frame) {})
+	holds(t, "the preview", s.text(), "1 leader will change", "Tested on a copy: no data loss.", "broker 11 is slow")
+	want := []model.Command{model.PreviewElection{}, electPreferred, model.Consent{Number: 1, Typed: "y"}}
+	if s.typed("y"); !slices.Equal(s.commands, want) {
+		t.Errorf("commands %#v", s.commands)
+	}
+	f := with(s.frame, s.frame.Plan, &model.PlanProgress{Number: 1, State: model.PlanFailed, Lines: []model.PlanLine{{Text: "nothing was written"}}})
+	f.Batches = &model.BatchProgress{Over: true, Result: "of an earlier change"}
+	s.setFrame(f)
+	holds(t, "a failed check", s.text(), "Nothing was written.")
+}
+
+func TestYConfirmsNothingThatWasNotOnTheScreen(t *testing.T) {
+	for name, change := range map[string]func(*model.Frame){
+		"no plan yet":      func(f *model.Frame) { f.Plan = nil },
+		"another plan":     func(f *model.Frame) { f.Planned = model.MoveController{} },
+		"refused":          func(f *model.Frame) { f.Plan.Checks = []model.PlanCheck{{Saw: "no"}} },
+		"an assumption":    func(f *model.Frame) { f.Plan.Risk = model.NoDataLossAssumed },
+		"a hidden warning": func(f *model.Frame) { f.Plan.Warnings = []string{strings.Repeat("long ", 400)} },
+	} {
+		if s := plannedElection(change).typed("y"); s.given() != model.Command(electPreferred) {
+			t.Errorf("%s: y gives %#v", name, s.given())
+		}
+	}
+	s := plannedElection(func(*model.Frame) {})
+	if s.press(keyPress("y")); s.given() != model.Command(electPreferred) {
+		t.Errorf("a plan that was not drawn: y gives %#v", s.given())
+	}
+}
+
+func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "drain", "brokers 3\ntopic orders 6x3\ntopic audit assignment 3\nstart:\n wait idle\n")
+	o.play("3|G|V|7|~2 leaders will change|y|~changed as planned.*broker 3 +1 → 1|3|3|~up, drained")
+	o.play("1|~broker 3 is drained since .*stopping it takes 1 partition.*f restore|f|~2 leaders will change|y|~changed as planned")
+	o.play("5|~broker 3 drained: 2 leaders moved.*broker 3 restored: 2 leaders moved")
+	if text := o.text(); strings.Contains(text, "reassignment") || strings.Contains(text, "election") {
+		t.Errorf("their parts have rows of their own:\n%s", text)
+	}
+}

@@ -1,0 +1,131 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/config"
+	"kstate/internal/lab/script"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// productionStage is the cluster of the shipped scenario, before its broker dies.
+func productionStage(t *testing.T) *stage {
+	scenario, err := script.Shipped("production")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := stageOf(func(s *stage) {
+		for _, b := range scenario.Special {
+			s.startIn(b.Broker, b.Rack)
+		}
+		s.write(server.Create(model.ConfigPath, nil, 0)).write(server.Create(model.ConfigTopicsPath, nil, 0))
+		for _, topic := range scenario.Topics {
+			s.write(server.Create(model.TopicConfigPath(topic.Topic), model.EncodeConfig(topic.Config), 0))
+			s.topic(topic.Topic, topic.Assignment...)
+		}
+	})
+	t.Cleanup(s.engine.Close)
+	return s
+}
+
+func productionFrame(t *testing.T) *model.Frame { return productionStage(t).kill(5).run(nil) }
+
+const cartTopic = "prod.eu-west-1.checkout.cart-abandoned.v1"
+
+func TestProductionScreens(t *testing.T) {
+	s := productionStage(t)
+	healthy, down := s.frame(), s.kill(5).run(nil)
+	deleting := s.deleteTopic(cartTopic).run(nil)
+	for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 55}} {
+		var b strings.Builder
+		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
+		at := func(f *model.Frame) *screen { return newScreen(f, size[0], size[1]) }
+		shoot("healthy", at(healthy))
+		for _, v := range []string{"Home", "Topics", "Partitions", "Brokers", "Events"} {
+			shoot(v, at(down).at(v))
+		}
+		shoot("an election", at(down).typed("V").previewed())
+		shoot("picking a topic", at(down).typed("D", "'west cart"))
+		shoot("its deletion", at(deleting).typed("4"))
+		golden(t, fmt.Sprintf("screens/production_%dx%d", size[0], size[1]), b.String())
+	}
+}
+
+func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
+	stage := productionStage(t)
+	idle, busy := newScreen(stage.frame(), 80, 24).typed("2"), newScreen(stage.frame(), 80, 24).typed("2", "down", "down")
+	busy.draw()
+	rows, cursor := slices.Clone(busy.topics.visible), busy.chosen()
+	f := stage.kill(5).run(nil)
+	idle.setFrame(f)
+	busy.setFrame(f)
+	holds(t, "an untouched list", idle.text(), "trace-span.v1", "refuse acks=all, 2")
+	holds(t, "a list in use", busy.text(), "g puts the worst first")
+	if !slices.Equal(busy.topics.visible, rows) || busy.chosen() != cursor {
+		t.Errorf("the rows have moved:\n%s", busy.text())
+	}
+	if busy.typed("g").chosen() != idle.chosen() {
+		t.Errorf("g does not sort again:\n%s", busy.text())
+	}
+}
+
+func TestCutNamesStayDistinct(t *testing.T) {
+	v := productionStage(t).frame().View
+	for w := 20; w < 60; w++ {
+		seen := map[string]string{}
+		for topic := range v.Topics() {
+			short := shortName(v, topic.Name, w)
+			if width(short) > w || len(topic.Name) <= w && short != topic.Name || seen[short] != "" {
+				t.Fatalf("in %d columns, %s is %s; the same as %q", w, topic.Name, short, seen[short])
+			}
+			seen[short] = topic.Name
+		}
+	}
+	short := strings.ReplaceAll(shortName(v, cartTopic, leastName), ellipsis, cutMark)
+	if got := subjectNamed(v, short+"-0"); got.Name() != cartTopic+"-0" {
+		t.Errorf("a click on %q leads to %v", short, got)
+	}
+}
+
+func TestAPickedTopicNeedsItsNameOnce(t *testing.T) {
+	s := newScreen(productionFrame(t), 80, 24).typed("D", "'prod eu-west abandoned", "enter", "enter")
+	if len(s.commands) > 0 {
+		t.Fatalf("without the name: %#v", s.commands)
+	}
+	if s.typed("'"+cartTopic, "enter"); s.given() != model.Command(model.DeleteTopic{Topic: cartTopic}) || !s.showsSteps() {
+		t.Errorf("the name gives %#v:\n%s", s.commands, s.text())
+	}
+	holds(t, "before its first step", s.text(), "No step yet")
+}
+
+func TestAnIncidentShowsItsAssumptionsAndItsTrend(t *testing.T) {
+	stage := newStage()
+	defer stage.engine.Close()
+	stage.settings = nil
+	s := newScreen(stage.frame(), 80, 24)
+	f := stage.kill(3).run(nil)
+	f.Mode, f.Asking = model.ObserveMode, &model.Asking{}
+	s.setFrame(f)
+	holds(t, "Home", s.text(), "offline ▁▆", "Assuming that min.insync.replicas is 1", "press a to ask them", "127.0.0.1:9093 until 18:36:04")
+	holds(t, "Topics", s.typed("2").text(), "may refuse acks=all", "press a to ask them")
+	holds(t, "Brokers", s.typed("3").text(), "down since 18:36:04", "127.0.0.1:9093")
+	if got := (trend{0, 100}).advanced(2, 40).advanced(1, 1).sparkline(); got != " ▁▆▆▃▂" {
+		t.Errorf("a recovery is %q", got)
+	}
+}
+
+func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	s.settings = config.OfShown([]model.SettingValue{{Name: config.OffsetsFactor, Value: "3"}})
+	causes := s.kill(3).run(nil).Attention.Concerns
+	at := slices.IndexFunc(causes[0].Effects, func(c model.Concern) bool { return c.Kind == "internal-topic-not-creatable" })
+	if at < 0 || len(causes[0].Effects[at].Fix) == 0 {
+		t.Fatalf("it is no effect with a fix: %+v", causes)
+	}
+	holds(t, "its fix", causes[0].Effects[at].Fix[0].Do, "start broker 3")
+}
