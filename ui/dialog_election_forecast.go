@@ -66,7 +66,7 @@ func (c *forecast) add(g forecastGroup, topicOf func(row int) string) {
 		}
 		topics[len(topics)-1].to = i + 1
 	}
-	if g.count > few && len(topics) > 1 {
+	if len(topics) > 1 && (g.count > few || model.IsInternalTopic(topicOf(0))) {
 		if g.unlisted > 0 { // the last topic may have more
 			last := len(topics) - 1
 			g.unlisted, topics = g.count-topics[last].from, topics[:last]

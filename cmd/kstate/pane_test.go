@@ -213,9 +213,9 @@ func graphCounts(text string) map[string]int {
 
 // nodeCount reads the number below the name of a state, or behind it if the graph has only one row; or is -1.
 func nodeCount(graph, state string) int {
-	if row, _, _ := strings.Cut(strings.TrimLeft(graph, "\n"), "\n"); !strings.ContainsAny(row, "─━═") { // findings have left it one row
+	if row, _, _ := strings.Cut(strings.TrimLeft(graph, "\n"), "\n"); strings.ContainsAny(row, "123456789") && !strings.ContainsAny(row, "─━═") { // findings have left it one row
 		n := 0
-		if m := regexp.MustCompile(`(\d+) ` + strings.NewReplacer("Partition", "", "Replica", "").Replace(state) + `\b`).FindStringSubmatch(row); m != nil {
+		if m := regexp.MustCompile(`(\d+) ` + stateWords.Replace(state) + `\b`).FindStringSubmatch(row); m != nil {
 			n, _ = strconv.Atoi(m[1])
 		}
 		return n
