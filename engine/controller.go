@@ -135,8 +135,10 @@ func (e *Engine) elect() error {
 		e.logf(controllerLogger, model.Debug, "broker %d has been elected as the controller, so stopping the election process", e.ActiveController())
 		return nil
 	}
-	if wait, err := e.awaitsProtocol(); wait || err != nil {
-		return err
+	if id != e.cfg.ID { // a controller that replaces itself must not wait: it holds /controller, with an empty memory
+		if wait, err := e.awaitsProtocol(); wait || err != nil {
+			return err
+		}
 	}
 	e.cfg.TakeOver = false // also if nobody had to be replaced, or a later election would replace a broker unasked
 	register := e.registerController
