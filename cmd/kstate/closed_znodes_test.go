@@ -37,6 +37,8 @@ func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
 		says, never          string
 	}{
 		{"01", orders, "why topic orders", exitUnknown, "log in", "write the znode"},
+		{"09", model.BrokerIDsPath, "audit", exitUnknown, "do not restart it without", "log.dirs"},
+		{"20", "/config/topics/payments", "audit", exitFound, "start broker 2", "write the settings"},
 		{"20", payments, "audit", exitUnknown, payments, "has no replicas"},
 		{"20", payments, "check --format prometheus", exitUnknown, "kstate_up 0", "offline"},
 		{"20", payments, "check --format nagios", exitUnknown, "UNKNOWN", "offline=0"},
@@ -54,7 +56,7 @@ func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
 		{"52", model.ConfigBrokersPath, "check --if-down 1,2 --properties " + properties, exitUnknown, "", "may be stopped"},
 		{"52", model.ConfigBrokersPath, "check --if-down 2 --format prometheus --properties " + properties, exitOK, "kstate_assumptions 1\n", "kstate_up 0"},
 	} {
-		t.Run(c.line, func(t *testing.T) {
+		t.Run(c.report+c.closed, func(t *testing.T) {
 			o := kstateWith(t, reportWithout(t, c.report, c.closed), append(strings.Fields(c.line), "--tree", "-")...)
 			o.check(t, c.code, c.says, "")
 			if strings.Contains(o.out, c.never) {

@@ -4,12 +4,17 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
 // repairLogDir is what to do about a failed log directory. A broker that comes back without it still counts as
 // in sync where it was the last one. It then leads with an empty log, and the other replicas cut theirs to nothing.
 func (c *Checker) repairLogDir(id int32) Plan {
+	if lack := c.known.Unread().Lacks(state.States); lack != nil {
+		return then(repairDir(id, "repair"), c.restart(id)).when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...).
+			noting("do not restart it without that data, which may be the last in-sync copy: " + lack.Error())
+	}
 	last := c.lastInSyncOnFailedDir(id)
 	if last == nil {
 		return then(repairDir(id, "repair or replace"), c.restart(id))

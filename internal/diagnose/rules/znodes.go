@@ -51,7 +51,10 @@ func (c *Checker) settingEvidence(topic string, broker int32, key string) model.
 // data is a znode with its content; false if it is missing or cannot be read.
 func (c *Checker) data(path string) (model.Znode, bool) {
 	z, ok := c.reader.Znode(path)
-	return z, ok && z.Err == ""
+	if !ok || z.Err != "" {
+		return model.Znode{Path: path}, false // kstate's error must not pass for one of the controller
+	}
+	return z, true
 }
 
 // children counts the znodes directly below a path; -1 if that is not known.
