@@ -155,7 +155,7 @@ func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
 
 func TestMoreReplicasComeBeforeALowerMinimum(t *testing.T) {
 	snap := incident(t, "offsets-below-the-minimum-on-kafka-1").With(new(config.Broker).With(config.OverrideSource, config.MinISR, "2"))
-	says(t, auditText(t, snap), "2 replicas", "Or:  set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
+	says(t, auditText(t, snap), "Fix: ", "raise the replication factor", "Or:  set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
 	says(t, auditText(t, incident(t, "transactions-below-the-minimum-on-kafka-2-4")), "Fix: set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
 }
 
@@ -163,7 +163,7 @@ func TestAMoveToABrokerThatNeverRanHasAWayOut(t *testing.T) {
 	snap := incident(t, "wrong-id-in-the-plan")
 	_, explained := why(t, snap, model.BrokerSubject, "7")
 	for _, text := range []string{explained, auditText(t, snap)} {
-		says(t, text, "Fix: start broker 7", "If there is no broker 7", "delete /admin/reassign_partitions 0\n", "move the controller", "--replicas 5,6 --zookeeper")
+		says(t, text, "has never run", "Fix: start broker 7", "If there is no broker 7", "delete /admin/reassign_partitions 0\n", "move the controller", "--replicas 5,6 --zookeeper")
 		if strings.Count(text, "Fix: ")+strings.Count(text, "Try: ") != 1 {
 			t.Error(text)
 		}

@@ -187,7 +187,11 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	case e.isZombie(id):
 		e.addCauses(ZombieBroker)
 	case b == nil:
-		say(model.Cause{What: BrokerNotRegistered, Subject: fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica")), Holds: true, BlockedBy: block,
+		subject := fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica"))
+		if e.onlyTargetOf(id) != nil {
+			subject = fmt.Sprintf("broker %d is down, or has never run: only a reassignment names it", id)
+		}
+		say(model.Cause{What: BrokerNotRegistered, Subject: subject, Holds: true, BlockedBy: block,
 			Evidence: []model.Evidence{own}, Resumes: elsewhere})
 	case !e.view.IsLive(id):
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,

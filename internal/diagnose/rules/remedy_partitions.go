@@ -189,7 +189,7 @@ func (c *Checker) addReplicas(topic string, wanted int) Plan {
 		if len(steps) == FewLines || !p.IsOnline() || p.Reassigning || len(target) < wanted {
 			return byHand("give each partition of %s at least %d replicas (kstate reassign, or kafka-reassign-partitions.sh)", topic, wanted)
 		}
-		steps = append(steps, c.reassign(AddReplicas, fmt.Sprintf("give %s %d replicas", tp, wanted), tp, target))
+		steps = append(steps, c.reassign(AddReplicas, fmt.Sprintf("raise the replication factor of %s to %d", tp, wanted), tp, target))
 	}
 	return then(steps...)
 }
