@@ -247,7 +247,7 @@ func (b bundle) text(names int) string {
 			list[i] = partitionOf(f)
 		}
 		if list[0].Topic != list[len(list)-1].Topic {
-			return b.headline() + ": " + model.Printable(countByTopic(list, names))
+			return b.headline() + ": " + model.Printable(countByTopic(list, min(names, FewLines)))
 		}
 	}
 	subjects := make([]string, len(b.same))

@@ -122,6 +122,9 @@ func (c *Checker) startInOrder(ids []int32, waiting []leaderless) Plan {
 			plan = plan.adding(" and wait until %s up", byNumber(stage, "it is", "they are"))
 		}
 	}
+	if len(stages) > FewLines {
+		return plan.noting("the order matters only while unclean election is on, for the brokers or for a topic")
+	}
 	return plan
 }
 
