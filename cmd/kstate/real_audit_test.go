@@ -107,5 +107,5 @@ func TestRealRemediesHelp(t *testing.T) {
 	configure(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", kmsg.StringPtr("*"))
 	configure(kmsg.ConfigResourceTypeBroker, "3", rate, kmsg.StringPtr("1000"))
 	ch.json(exitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
-	follow(audits(t, c, "reassignment-throttled", true), "remove the limits", func() { configure(kmsg.ConfigResourceTypeBroker, "3", rate, nil) })
+	follow(audits(t, c, "reassignment-throttled", true), "remove the follower limit of broker 3", func() { configure(kmsg.ConfigResourceTypeBroker, "3", rate, nil) })
 }

@@ -27,6 +27,7 @@ type prover struct {
 	down     map[int32]bool
 	writers  []*writer
 	followed []model.RemedyKind
+	waiting  func() // lets happen what a remedy waits for
 }
 
 // explained is what the prover reads of kstate why --json.
@@ -127,7 +128,11 @@ func (p *prover) byHand(a model.Action, printed string) {
 	if !strings.Contains(printed, a.Do) {
 		p.t.Fatalf("%q is not printed:\n%s", a.Do, printed)
 	}
-	if a.Kind == model.ActionWait || a.Kind == model.ActionLook {
+	switch a.Kind {
+	case model.ActionWait:
+		p.waiting()
+		return
+	case model.ActionLook, model.ActionSaveLogs:
 		return
 	}
 	for _, id := range a.Brokers {

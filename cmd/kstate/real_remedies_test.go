@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -98,10 +99,22 @@ func proveThrottle(p *prover) {
 // proveSlowMove waits for a move that makes progress, and then removes the throttle that it has left behind.
 func proveSlowMove(p *prover) {
 	w := p.topic("slow", map[string]string{"follower.replication.throttled.replicas": "*"}, 1, 2)
-	produceMegabytes(p.t, p.c, w.topic, 0, 12)
-	p.configs("--bootstrap-server " + p.c.Bootstrap() + " --alter --entity-type brokers --entity-name 3 --add-config follower.replication.throttled.rate=500000")
+	produceMegabytes(p.t, p.c, w.topic, 0, 8)
+	limit := func(rate string) {
+		p.configs("--bootstrap-server " + p.c.Bootstrap() + " --alter --entity-type brokers --entity-name 3 --add-config follower.replication.throttled.rate=" + rate)
+	}
+	limit("1001")
+	await(p.t, "that broker 3 has the limit", func() bool {
+		log, _ := os.ReadFile(p.c.LogPath(3))
+		return strings.Contains(string(log), "throttled.rate -> 1001")
+	})
+	// Without a notification the broker keeps its limit, so kstate sees a plain move that lasts as long as the test needs.
+	if _, err := p.c.Conn.Set(p.c.Chroot+model.BrokerConfigPath(3), model.EncodeConfig(nil), -1); err != nil {
+		p.t.Fatal(err)
+	}
+	p.waiting = func() { limit("1000000000") }
 	p.reassign(w.topic, 3, 1)
-	r := p.follow(rules.AwaitMove, rules.ReassignmentInProgress, "partition slow-0 --ask-brokers")
+	r := p.follow(rules.AwaitMove, rules.ReassignmentInProgress, "partition slow-0")
 	p.awaitReplicas(w.topic, 3, 1)
 	p.follow(rules.RemoveThrottle, rules.LeftoverThrottle, "topic slow")
 	p.holds(w, r)
