@@ -205,6 +205,18 @@ func (c *Cluster) KillBroker(id int32) { c.t.Helper(); c.procs[id].stop(c.t, sig
 // until the process has ended.
 func (c *Cluster) TermBroker(id int32) { c.t.Helper(); c.procs[id].stop(c.t, sigTerm) }
 
+// StopBroker is what a service manager does: SIGTERM, and SIGKILL if the broker still runs after some time.
+func (c *Cluster) StopBroker(id int32, grace time.Duration) {
+	c.t.Helper()
+	p := c.procs[id]
+	kill := time.AfterFunc(grace, func() { _ = signalGroup(p.cmd.Process.Pid, sigKill) }) // it may have just ended
+	defer kill.Stop()
+	p.stop(c.t, sigTerm)
+}
+
+// Runs tells whether a broker's process is there, even if it is paused.
+func (c *Cluster) Runs(id int32) bool { return c.procs[id].running() }
+
 // WaitBrokerExit waits until a broker ends by itself, as one does that fails to start.
 func (c *Cluster) WaitBrokerExit(id int32) {
 	c.t.Helper()

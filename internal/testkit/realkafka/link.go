@@ -22,17 +22,23 @@ type Link struct {
 func startLink(t testing.TB) *Link {
 	t.Helper()
 	l := &Link{address: loopback(freePort(t)), target: loopback(freePort(t)), refused: map[string]bool{}, peers: map[net.Conn]string{}}
-	server, err := net.Listen("tcp", l.address)
+	listen(t, l.address, l.serve)
+	return l
+}
+
+// listen serves each connection to an address, until the test ends.
+func listen(t testing.TB, address string, serve func(net.Conn)) {
+	t.Helper()
+	server, err := net.Listen("tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { server.Close() })
 	go func() {
 		for peer, err := server.Accept(); err == nil; peer, err = server.Accept() {
-			go l.serve(peer)
+			go serve(peer)
 		}
 	}()
-	return l
 }
 
 // Link returns the link in front of a broker. It needs Options.Links.
@@ -49,7 +55,9 @@ func (l *Link) addTo(conf map[string]string, client, advertised string) {
 func (l *Link) CutController(id int32) { l.cut(fmt.Sprint(id)) }
 
 // CutFollower shuts out the fetcher of this broker.
-func (l *Link) CutFollower(id int32) { l.cut(fmt.Sprintf("broker-%d-fetcher-0", id)) }
+func (l *Link) CutFollower(id int32) { l.cut(fetcherOf(id)) }
+
+func fetcherOf(id int32) string { return fmt.Sprintf("broker-%d-fetcher-0", id) }
 
 func (l *Link) cut(clientID string) {
 	l.mu.Lock()
@@ -60,6 +68,14 @@ func (l *Link) cut(clientID string) {
 			peer.Close()
 		}
 	}
+}
+
+// Admit lets one broker in again.
+func (l *Link) Admit(id int32) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.refused, fmt.Sprint(id))
+	delete(l.refused, fetcherOf(id))
 }
 
 // Repair lets everybody in again.
@@ -88,11 +104,16 @@ func (l *Link) serve(peer net.Conn) {
 	if _, err := broker.Write(append(head, name...)); err != nil {
 		return
 	}
+	relay(peer, broker)
+}
+
+// relay copies both ways until either side hangs up.
+func relay(peer, server net.Conn) {
 	go func() {
-		_, _ = io.Copy(peer, broker) // either side may hang up
+		_, _ = io.Copy(peer, server)
 		peer.Close()
 	}()
-	_, _ = io.Copy(broker, peer)
+	_, _ = io.Copy(server, peer)
 }
 
 func (l *Link) admit(peer net.Conn, name string) bool {
