@@ -1,0 +1,106 @@
+package drill
+
+import (
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"kstate/model"
+)
+
+// Site is where rounds are played: OnLab or OnKafka.
+type Site struct {
+	start func(t testing.TB, brokers []int32) cluster
+	// A cluster has settled if ZooKeeper shows no change for so long.
+	quiet, quietIfBusy time.Duration
+	// waits is how often the operator waits in vain before giving up.
+	waits int
+}
+
+// cluster is all that differs between the lab and Kafka. Each broker has two log directories, and its session
+// with ZooKeeper ends only by endSession or stop. What can't be done fails the test.
+type cluster interface {
+	zooKeeper() (conn *zk.Conn, address, chroot string)
+	address(id int32) string
+	createTopic(name string, replicas [][]int32, settings map[string]string)
+	// tool runs one of Kafka's scripts.
+	tool(argv []string) error
+	// busy tells whether the cluster may yet change by itself.
+	busy(w *world, t tree) bool
+
+	runs(id int32) bool
+	start(id int32)
+	stop(id int32)
+	kill(id int32)
+	pause(id int32, paused bool)
+	// withoutController keeps a controller that is no broker dead while do runs.
+	withoutController(do func())
+
+	// endSession also keeps the broker from getting a new one, until allowSession.
+	endSession(id int32)
+	allowSession(id int32)
+	cut(l link, cut bool)
+
+	failDir(id int32, dir string)
+	repairDir(id int32, dir string)
+	eraseDir(id int32, dir string)
+	// logs lists the partitions in each directory, also in a failed one.
+	logs(id int32) map[string][]model.TopicPartition
+
+	// write sends one record with acks=all. Any goroutine may call it.
+	write(leader int32, tp model.TopicPartition, bytes int) (record, error)
+	read(leader int32, tp model.TopicPartition) (set[record], error)
+	stored(id int32, tp model.TopicPartition) set[record]
+}
+
+// link is the connections of one kind that a broker, or the controller, opens to another.
+type link struct {
+	from, to int32
+	traffic  traffic
+}
+
+type traffic uint8
+
+const (
+	fetching traffic = iota
+	control          // requests of the controller, and to it
+)
+
+// record differs from all others of a round.
+type record struct {
+	tp model.TopicPartition
+	id string
+}
+
+type set[T comparable] map[T]bool
+
+func (s set[T]) add(members ...T) {
+	for _, m := range members {
+		s[m] = true
+	}
+}
+
+func (s set[T]) has(member T) bool { return s[member] }
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatalf("the round can't be played: %v", err)
+	}
+}
+
+const (
+	poll = 100 * time.Millisecond
+	// hangsAfter only guards against waiting for ever.
+	hangsAfter = 2 * time.Minute
+)
+
+func await(t testing.TB, what string, holds func() bool) {
+	t.Helper()
+	for limit := time.Now().Add(hangsAfter); !holds(); time.Sleep(poll) {
+		if time.Now().After(limit) {
+			t.Fatalf("the round can't be played: waited %v until %s", hangsAfter, what)
+		}
+	}
+}
