@@ -1,0 +1,90 @@
+package drill
+
+import (
+	"math/rand/v2"
+	"slices"
+)
+
+// Draw makes the plan of a seed.
+func Draw(seed uint64) Plan {
+	d := dice{Rand: rand.New(rand.NewPCG(seed, 0))}
+	d.brokers = 3 + d.IntN(2)
+	for range 2 + d.IntN(2) {
+		replicas := pick(d.Rand, 1, 2, 2, 2, 3, 3, 3)
+		d.addTopic(replicas, min(replicas, pick(d.Rand, 1, 2)))
+	}
+	if seed%3 == 0 {
+		d.endangerRecords()
+	} else {
+		d.plan.actions = append(d.plan.actions, d.action(faults))
+	}
+	for more := pick(d.Rand, 0, 1, 1, 2, 2, 2); more > 0 && len(d.plan.actions) < 4; more-- {
+		d.plan.actions = slices.Insert(d.plan.actions, d.IntN(len(d.plan.actions)+1), d.action(slices.Concat(faults, routine)))
+	}
+	if d.IntN(2) == 0 {
+		d.plan.actions = append(d.plan.actions, action{verb: ifDown, brokers: d.some(d.brokers)})
+	}
+	return d.plan
+}
+
+type dice struct {
+	*rand.Rand
+	brokers int
+	plan    Plan
+}
+
+func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
+
+// some are n different brokers.
+func (d *dice) some(n int) (some letters) {
+	for _, i := range d.Perm(d.brokers)[:n] {
+		some += allLetters[i : i+1]
+	}
+	return some
+}
+
+func (d *dice) addTopic(replicas, minISR int) topicPlan {
+	t := topicPlan{minISR: minISR}
+	for range 1 + d.IntN(3) {
+		t.partitions = append(t.partitions, d.some(replicas))
+	}
+	d.plan.topics = append(d.plan.topics, t)
+	return t
+}
+
+// endangerRecords lets a follower fall behind, and then hits its leader. Faults that are drawn one by one
+// seldom do that.
+func (d *dice) endangerRecords() {
+	d.plan.topics = d.plan.topics[1:]
+	replicas := d.addTopic(2, 1).partitions[0]
+	leader, follower := replicas[:1], replicas[1:]
+	d.plan.actions = []action{
+		{verb: verbNamed(pick(d.Rand, "stop", "kill", "freeze")), brokers: follower},
+		{verb: verbNamed(pick(d.Rand, "kill", "stop", "lose", "lose", "wipe", "faildir", "losedir")), brokers: leader},
+	}
+	if d.IntN(2) == 0 {
+		d.plan.actions = append(d.plan.actions, action{verb: verbNamed("start"), brokers: follower})
+	}
+}
+
+func (d *dice) action(from []*verb) action {
+	var weighted []*verb
+	for _, v := range from {
+		weighted = append(weighted, slices.Repeat([]*verb{v}, v.weight)...)
+	}
+	a := action{verb: pick(d.Rand, weighted...)}
+	if a.verb.takes.haveTopic() {
+		a.topic = d.IntN(len(d.plan.topics))
+	}
+	switch a.verb.takes {
+	case oneBroker:
+		a.brokers = d.some(1)
+	case twoBrokers:
+		a.brokers = d.some(2)
+	case someBrokers:
+		a.brokers = d.some(1 + d.IntN(d.brokers-1))
+	case topicAndBrokers:
+		a.brokers = d.some(min(3, len(d.plan.topics[a.topic].partitions[0])+pick(d.Rand, 0, 0, 1)))
+	}
+	return a
+}

@@ -1,0 +1,153 @@
+package drill
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+// fact is what a remedy may depend on. The operator knows which disks are lost, and nothing else.
+type fact string
+
+const otherFact fact = "other"
+
+var facts = map[fact]func(*world, int32) bool{
+	"disk-lost": (*world).lostDisk,
+	"disk-kept": func(w *world, id int32) bool { return !w.lostDisk(id) },
+	"dir-lost":  func(w *world, id int32) bool { return w.lostDir[id] },
+	"dir-kept":  func(w *world, id int32) bool { return !w.lostDir[id] },
+	otherFact:   func(*world, int32) bool { return false },
+}
+
+func (w *world) lostDisk(id int32) bool { return w.diskless[id] || w.emptied[id] && w.registered(id) }
+
+// deed is the action of a step.
+type deed string
+
+const (
+	start         deed = "start"
+	repairNetwork deed = "repair-network"
+	run           deed = "run"
+	wait          deed = "wait"
+	lookUp        deed = "look"
+	otherDeed     deed = "other"
+)
+
+// onEachBroker are the deeds that are done to one broker after the other.
+var onEachBroker = map[deed]func(*round, int32){
+	"stop":       (*round).stop,
+	"repair-dir": (*round).repairDir,
+	"restart": func(r *round, id int32) {
+		r.stop(id)
+		r.start(id)
+	},
+	"start-empty": func(r *round, id int32) {
+		r.stop(id)
+		r.loseDisk(id)
+		r.start(id)
+	},
+	"drop-dir": func(r *round, id int32) {
+		r.loseDir(id)
+		r.repairDir(id)
+	},
+	"save-logs": func(r *round, id int32) {
+		for tp := range r.tree().partitions {
+			maps.Copy(r.saved, r.onDisks(tp, id))
+		}
+	},
+}
+
+// applicable lists the remedies whose conditions hold, and that need no person.
+func (r *round) applicable(l *look) (all []remedy) {
+	r.expect(WellFormed, l.audit.Advice != nil, "audit --json has no advice: %v", l.said[audit])
+	for _, first := range l.audit.Advice {
+		for x := &first; x != nil; x = x.Else {
+			if !r.expect(WellFormed, r.wellFormed(x, l.tree), "%v if %v", x, x.When) {
+				break
+			}
+			if slices.ContainsFunc(x.When, func(c condition) bool { return !facts[c.Fact](r.world, c.Broker) }) {
+				continue
+			}
+			if !slices.ContainsFunc(x.Order, step.needsPerson) {
+				all = append(all, *x)
+			}
+			break
+		}
+	}
+	return all
+}
+
+func (r *round) wellFormed(x *remedy, t tree) bool {
+	for _, c := range x.When {
+		if facts[c.Fact] == nil || c.Fact != otherFact && !r.isBroker(c.Broker) {
+			return false
+		}
+	}
+	return len(x.Order) > 0 && every(x.Order, func(s step) bool {
+		switch s.Action {
+		case wait, lookUp, otherDeed:
+			return true
+		case run:
+			return len(s.Argv) > 0
+		case repairNetwork:
+			return len(s.Brokers) > 0 && every(s.Brokers, func(id int32) bool { return r.isBroker(id) || id == t.controller })
+		}
+		return (s.Action == start || onEachBroker[s.Action] != nil) && len(s.Brokers) > 0 && every(s.Brokers, r.isBroker)
+	})
+}
+
+func every[T any](list []T, holds func(T) bool) bool {
+	return !slices.ContainsFunc(list, func(x T) bool { return !holds(x) })
+}
+
+func (s step) needsPerson() bool {
+	return s.Action == otherDeed || s.Action == run && s.Argv[0] != "kstate" && tools[s.Argv[0]] == nil
+}
+
+func (x remedy) onlyWaits() bool {
+	return slices.ContainsFunc(x.Order, func(s step) bool { return s.Action == wait }) &&
+		every(x.Order, func(s step) bool { return s.Action == wait || s.Action == lookUp })
+}
+
+// follow does all steps of a remedy, up to a command that fails.
+func (r *round) follow(x remedy) {
+	r.note("FOLLOW %v, which loses %v", x, x.Loses)
+	r.announced.add(x.Loses...)
+	for _, s := range x.Order {
+		switch s.Action {
+		case lookUp:
+		case start:
+			r.start(s.Brokers...)
+		case repairNetwork:
+			r.mend(s.Brokers...)
+		case wait:
+			r.liftRates()
+			time.Sleep(3 * r.site.quiet)
+			r.settle()
+		case run:
+			if !r.runCommand(s) {
+				return
+			}
+		default:
+			for _, id := range s.Brokers {
+				onEachBroker[s.Action](r, id)
+			}
+		}
+	}
+}
+
+func (r *round) runCommand(s step) (ran bool) {
+	t := r.settle()
+	for tp, p := range t.partitions {
+		if !slices.Contains(t.live, p.leader) {
+			r.harmed.add(tp)
+		}
+	}
+	if s.Argv[0] != "kstate" {
+		err := r.cluster.tool(s.Argv)
+		return r.expect(CommandsRun, err == nil, "%v: %v", s, err)
+	}
+	a := r.ask(slices.Concat(s.Argv[1:], []string{"--yes", "--timeout", "20000"}))
+	r.note("%v: %v", s, a)
+	return r.expect(CommandsRun, a.code != exitError && a.code != exitUsage, "%v: %v", s, a)
+}

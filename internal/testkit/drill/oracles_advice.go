@@ -1,0 +1,101 @@
+package drill
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+const mostRemedies = 15
+
+// followAdvice does the first remedy that applies, and asks again, until kstate says that all is well. A remedy
+// that has changed nothing gives way to the next. Only waiting is repeated.
+func (r *round) followAdvice(l *look) {
+	tried := set[string]{}
+	for waited := 0; !l.healthy() && len(r.followed) < mostRemedies; {
+		before, patient := l.tree, waited < r.site.waits
+		attempt := func(x remedy) string { return fmt.Sprint(x, before.live, before.deleting, before.partitions) }
+		remedies := slices.DeleteFunc(r.applicable(l), func(x remedy) bool { return tried[attempt(x)] && !(patient && x.onlyWaits()) })
+		if len(remedies) == 0 && !patient {
+			break
+		}
+		if len(remedies) == 0 || remedies[0].onlyWaits() {
+			waited++
+		}
+		if len(remedies) > 0 {
+			x := remedies[0]
+			if !tried[attempt(x)] {
+				r.followed = append(r.followed, x)
+			}
+			tried.add(attempt(x))
+			r.follow(x)
+		}
+		if l = r.diagnose(); !l.tree.equal(before) {
+			waited = 0
+		}
+		r.checkRecords(l, r.stranded)
+	}
+	if r.expect(AdviceEnds, l.healthy(), "after %v, audit exits with %d and has %q", r.followed, l.said[audit].code, l.alarms) {
+		r.expect(EndsWritable, l.writes.allTaken(), "after %v, audit finds nothing, but writes are %v", r.followed, l.writes)
+	}
+	r.checkRecords(l, r.rescued(l))
+}
+
+// ledger says for which acknowledged records the advice has to answer.
+type ledger struct {
+	gone      set[record] // were on no disk before any advice
+	stranded  set[record] // were missing by then on a replica of the ISR that had come back empty
+	saved     set[record] // by the operator
+	announced set[string] // the partitions that some remedy has said it loses
+}
+
+// openLedger takes stock before any advice. Records are at risk if some disk has them, but the leader does not; or
+// if there is no leader, and a replica that could become it lacks them.
+func (r *round) openLedger(l *look) (atRisk bool) {
+	r.ledger = ledger{maps.Clone(r.acked), set[record]{}, set[record]{}, set[string]{}}
+	for tp, p := range l.tree.partitions {
+		existing := r.onDisks(tp, r.ids...)
+		maps.DeleteFunc(r.gone, func(x record, _ bool) bool { return existing[x] })
+		for _, id := range p.replicas {
+			own := r.onDisks(tp, id)
+			if len(own) < len(existing) && (id == p.leader || !slices.Contains(l.tree.live, p.leader)) {
+				atRisk = true
+			}
+			for x := range existing {
+				if !own[x] && slices.Contains(p.isr, id) && r.emptied[id] && !r.diskless[id] {
+					r.stranded.add(x)
+				}
+			}
+		}
+	}
+	return atRisk
+}
+
+// rescued are the stranded records that were saved, or that are reported as lost while a disk still has them.
+// No advice can bring them back into their partition.
+func (r *round) rescued(l *look) set[record] {
+	safe := maps.Clone(r.saved)
+	for _, f := range l.past {
+		for _, tp := range f.partitions() {
+			maps.Copy(safe, r.onDisks(tp, r.ids...))
+		}
+	}
+	maps.DeleteFunc(safe, func(x record, _ bool) bool { return !r.stranded[x] })
+	return safe
+}
+
+// checkRecords reads the partitions that take writes: their high watermark is past all that was acknowledged.
+func (r *round) checkRecords(l *look, excused set[record]) {
+	views := r.views(l.tree)
+	for _, tp := range l.writes.that(taken) {
+		read, err := r.cluster.read(views[0].partitions[tp].leader, tp)
+		must(r.t, err)
+		lost := 0
+		for x := range r.acked {
+			if x.tp == tp && !read[x] && !r.gone[x] && !excused[x] {
+				lost++
+			}
+		}
+		r.expect(RecordsKept, lost == 0 || r.announced[tp.String()], "after %v, %v lacks %d acknowledged records, and no remedy has said so", r.followed, tp, lost)
+	}
+}

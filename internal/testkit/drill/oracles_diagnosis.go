@@ -1,0 +1,115 @@
+package drill
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// outageKinds are the findings which say that a partition takes no writes.
+var outageKinds = []string{"offline-partition", "partition-not-initialized", "under-min-isr", "leader-not-serving", "high-watermark-stuck"}
+
+// diagnose takes a look, and holds what kstate has found against the truth.
+func (r *round) diagnose(more ...question) *look {
+	for _, topic := range r.tree().topics {
+		more = append(more, whyTopic(topic))
+	}
+	l := r.look(append(more, check, auditText)...)
+	r.note("audit: %v", l.said[auditText])
+	for _, tp := range l.writes.that(refused) {
+		r.checkOutageIsSeen(l, tp)
+	}
+	for _, tp := range l.writes.that(taken) {
+		r.checkNoOutageIsClaimed(l, tp)
+	}
+	r.checkCauses(l)
+	return l
+}
+
+func (r *round) checkOutageIsSeen(l *look, tp model.TopicPartition) {
+	seen := slices.ContainsFunc(l.alarms, func(f finding) bool {
+		general := f.Partition == "" && f.Kind != "offline-log-dir" // that lists what it affects
+		concerned := f.Broker == nil || *f.Broker == l.tree.controller || slices.Contains(l.tree.partitions[tp].replicas, *f.Broker)
+		return f.Severity == "error" && (f.names(tp) || general && concerned)
+	})
+	why := l.said[whyTopic(tp.Topic)]
+	r.expect(AuditSees, seen, "%v takes no write, but audit has only %q", tp, l.alarms)
+	r.expect(CheckSees, l.said[check].code == exitFound, "%v takes no write, but check gives %v", tp, l.said[check])
+	r.expect(WhySees, why.code == exitFound, "%v takes no write, but why gives %v", tp, why)
+}
+
+func (r *round) checkNoOutageIsClaimed(l *look, tp model.TopicPartition) {
+	for _, f := range l.alarms {
+		unregistered := f.Broker != nil && r.answers(*f.Broker) && !slices.Contains(l.tree.live, *f.Broker) // our producers don't ask it
+		claimed := slices.Contains(outageKinds, f.Kind) && f.names(tp) && !unregistered
+		r.expect(NoFalseOutage, !claimed, "%v takes writes, but audit has %v", tp, f)
+	}
+}
+
+func (r *round) checkCauses(l *look) {
+	involved := maps.Clone(r.hit)
+	for _, f := range l.alarms {
+		if len(f.Brokers) == 2 && slices.ContainsFunc(f.Brokers, r.hit.has) { // either end of a link may be at fault
+			involved.add(f.Brokers...)
+		}
+	}
+	for _, f := range l.alarms {
+		id := f.blamed()
+		r.expect(RightCause, !r.isBroker(id) || involved[id], "nothing has happened to broker %d, but audit has %v", id, f)
+	}
+}
+
+// stopIfAllowed stops the first of these brokers that check --if-down lets go.
+func (r *round) stopIfAllowed(ids []int32) {
+	ids = slices.DeleteFunc(ids, func(id int32) bool { return !r.registered(id) })
+	var questions []question
+	for _, id := range ids {
+		questions = append(questions, question(fmt.Sprint("check --if-down ", id)))
+	}
+	before := r.diagnose(questions...)
+	i := slices.IndexFunc(questions, func(q question) bool { return before.said[q].code == exitOK })
+	if i < 0 {
+		return
+	}
+	unknowable := r.endsOfHiddenCuts(before.tree)
+	r.note("STOP broker %d", ids[i])
+	r.stop(ids[i])
+	r.writeAll(r.tree())
+	for _, tp := range r.look().writes.that(refused) {
+		excused := slices.ContainsFunc(before.tree.partitions[tp].replicas, unknowable.has)
+		r.expect(SafeToStop, before.writes[tp] != taken || excused, "%v takes no write without broker %d, but check gave %v", tp, ids[i], before.said[questions[i]])
+	}
+}
+
+// endsOfHiddenCuts are the brokers of cut links that have had no effect so far, so that no request could show them.
+func (r *round) endsOfHiddenCuts(t tree) set[int32] {
+	if !r.brokersAgree(t) {
+		return nil
+	}
+	hidden := maps.Clone(r.cuts)
+	for _, p := range t.partitions {
+		for _, behind := range model.Without(p.replicas, p.isr) {
+			if slices.Contains(t.live, behind) {
+				delete(hidden, link{behind, p.leader, fetching})
+				delete(hidden, link{behind, p.leader, control})
+				delete(hidden, link{p.leader, t.controller, control})
+			}
+		}
+	}
+	ends := set[int32]{}
+	for l := range hidden {
+		ends.add(l.from, l.to)
+	}
+	return ends
+}
+
+// checkHealed asks nothing of kstate if Kafka itself does not recover.
+func (r *round) checkHealed() {
+	r.note("HEAL")
+	r.heal()
+	if l := r.look(); r.whole(l.tree) && l.writes.allTaken() {
+		r.expect(HealedIsWell, l.healthy(), "all is healed, but audit exits with %d and has %q", l.said[audit].code, l.alarms)
+	}
+}

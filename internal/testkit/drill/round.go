@@ -1,0 +1,80 @@
+package drill
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"testing"
+)
+
+// Kstate runs a command line until it or ctx ends, and returns the exit code. Several run at a time.
+type Kstate func(ctx context.Context, args []string, stdout, stderr io.Writer) int
+
+// Oracle is something that must hold in every round.
+type Oracle string
+
+// docs/drill.md says what each means.
+const (
+	AuditSees     Oracle = "audit-sees"
+	CheckSees     Oracle = "check-sees"
+	WhySees       Oracle = "why-sees"
+	NoFalseOutage Oracle = "no-false-outage"
+	HealedIsWell  Oracle = "healed-is-well"
+	RightCause    Oracle = "right-cause"
+	WellFormed    Oracle = "well-formed"
+	CommandsRun   Oracle = "commands-run"
+	AdviceEnds    Oracle = "advice-ends"
+	EndsWritable  Oracle = "ends-writable"
+	RecordsKept   Oracle = "records-kept"
+	SafeToStop    Oracle = "safe-to-stop"
+	KeepsRunning  Oracle = "keeps-running"
+	NoDivergence  Oracle = "no-divergence"
+)
+
+// Result is how a round went.
+type Result struct {
+	Wrong  map[Oracle]string // the first violation of each
+	AtRisk bool              // wrong advice could have lost acknowledged records
+	Diary  string            // what was done, and what kstate said
+}
+
+type round struct {
+	*world
+	ledger
+	kstate   Kstate
+	wrong    map[Oracle]string
+	followed []remedy
+}
+
+// Play plays a round on a new cluster.
+func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
+	r := &round{world: newWorld(t, site, p.brokers()), kstate: kstate, wrong: map[Oracle]string{}}
+	defer func() {
+		if t.Failed() {
+			t.Logf("%v\n%s", p, &r.diary)
+		}
+	}()
+	watchers := r.startWatchers()
+	r.createTopics(p.topics)
+	for _, a := range p.actions {
+		r.writeAll(r.settle())
+		r.note("DO %v", a)
+		a.verb.do(r, a)
+		r.writeAll(r.tree()) // a real leader only misses a follower if there is something to fetch
+	}
+	first := r.diagnose()
+	atRisk := r.openLedger(first)
+	r.followAdvice(first)
+	r.checkHealed()
+	r.checkWatchers(watchers)
+	return Result{r.wrong, atRisk, r.diary.String()}
+}
+
+// expect notes a violation unless holds, which it returns.
+func (r *round) expect(o Oracle, holds bool, format string, args ...any) bool {
+	if !holds && r.wrong[o] == "" {
+		r.wrong[o] = fmt.Sprintf(format, args...)
+		r.note("WRONG %s: %s", o, r.wrong[o])
+	}
+	return holds
+}

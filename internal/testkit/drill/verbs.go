@@ -1,0 +1,72 @@
+package drill
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// verb is a kind of action. One that is not possible in the cluster's state does nothing.
+type verb struct {
+	name   string
+	takes  operands
+	weight int // how often it is drawn
+	do     func(*round, action)
+}
+
+var faults = []*verb{
+	{"kill", oneBroker, 4, func(r *round, a action) { r.kill(a.broker()) }},
+	{"stop", oneBroker, 3, func(r *round, a action) { r.stop(a.broker()) }},
+	{"killctl", nothing, 2, func(r *round, _ action) { r.killController() }},
+	{"blackout", someBrokers, 3, func(r *round, a action) { r.blackout(a.brokers.ids()) }},
+	{"hang", oneBroker, 2, func(r *round, a action) { r.hang(a.broker()) }},
+	{"freeze", oneBroker, 2, func(r *round, a action) {
+		r.hang(a.broker())
+		r.endSession(a.broker())
+	}},
+	{"nozk", oneBroker, 2, func(r *round, a action) { r.endSession(a.broker()) }},
+	{"deaf", oneBroker, 2, func(r *round, a action) { r.deafen(a.broker()) }},
+	{"nofetch", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetching) }},
+	{"cut", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetching, control) }},
+	{"lose", oneBroker, 4, func(r *round, a action) { r.loseDisk(a.broker()) }},
+	{"wipe", oneBroker, 3, func(r *round, a action) {
+		r.loseDisk(a.broker())
+		r.start(a.broker())
+	}},
+	{"faildir", oneBroker, 3, func(r *round, a action) { r.failDir(a.broker()) }},
+	{"losedir", oneBroker, 3, func(r *round, a action) {
+		r.failDir(a.broker())
+		r.loseDir(a.broker())
+	}},
+}
+
+var routine = []*verb{
+	{"start", oneBroker, 2, func(r *round, a action) { r.start(a.broker()) }},
+	{"delete", oneTopic, 4, onTopic(func(w *world, topic string, _ []int32) { w.put(model.DeleteTopicPath(topic), nil) })},
+	{"move", topicAndBrokers, 4, onTopic((*world).move)},
+	{"slowmove", topicAndBrokers, 4, onTopic((*world).moveSlowly)},
+	{"grow", topicAndBrokers, 4, onTopic((*world).grow)},
+	{"prefer", nothing, 2, func(r *round, _ action) { r.electPreferred() }},
+	{"roll", nothing, 1, func(r *round, _ action) { r.roll() }},
+}
+
+var ifDown = &verb{name: "ifdown", takes: someBrokers, do: func(r *round, a action) { r.stopIfAllowed(a.brokers.ids()) }}
+
+// onTopic is for what Kafka's tools do. They need the topic, and a controller that answers.
+func onTopic(do func(w *world, topic string, brokers []int32)) func(*round, action) {
+	return func(r *round, a action) {
+		if t := r.tree(); r.answers(t.controller) && slices.Contains(t.topics, topicName(a.topic)) {
+			do(r.world, topicName(a.topic), a.brokers.ids())
+		}
+	}
+}
+
+// verbNamed is nil if there is none.
+func verbNamed(name string) *verb {
+	for _, v := range slices.Concat(faults, routine, []*verb{ifDown}) {
+		if v.name == name {
+			return v
+		}
+	}
+	return nil
+}
