@@ -297,6 +297,9 @@ func (a *Result) nobodyActs(brokers []int32) string {
 		if f.Is(rules.BrokerOutOfAction...) && !stops(*f.Broker) {
 			return "another broker is already in trouble: " + f.Text
 		}
+		if f.Is(rules.FollowerNotFetching, rules.ISRNotExpanding) && !slices.ContainsFunc(f.Brokers, stops) {
+			return "the brokers that would take over don't replicate as they should: " + f.Text
+		}
 	}
 	for _, f := range a.Findings {
 		if f.Is(rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing) && (f.Broker == nil || !stops(*f.Broker)) {

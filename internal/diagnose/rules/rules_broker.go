@@ -324,13 +324,17 @@ func (c *Checker) idleBrokers() []int32 {
 // replicationSeen is how well the brokers copy from each other, by the partitions that are online.
 type replicationSeen struct {
 	synced       map[int32]bool // with any other broker
-	behind       map[int32]int  // replicas that are not in sync
+	behind       map[int32]int  // replicas that are not in sync, although their directory and both brokers work
 	nobodyInSync bool
 }
 
 func (c *Checker) measureReplication() *replicationSeen {
 	seen := &replicationSeen{synced: map[int32]bool{}, behind: map[int32]int{}}
-	for _, p := range neededPartitions(c.view) {
+	outOfAction := map[int32]bool{}
+	for _, id := range c.view.Live() {
+		outOfAction[id] = c.outOfAction(id) != ""
+	}
+	for tp, p := range neededPartitions(c.view) {
 		if p.Leadership == nil || p.State != model.OnlinePartition {
 			continue
 		}
@@ -340,7 +344,7 @@ func (c *Checker) measureReplication() *replicationSeen {
 			}
 		}
 		for _, id := range p.SyncReplicas() {
-			if !slices.Contains(p.Leadership.ISR, id) {
+			if !slices.Contains(p.Leadership.ISR, id) && !outOfAction[id] && !outOfAction[p.Leader()] && !c.view.OnOfflineDir(id, tp) {
 				seen.behind[id]++
 			}
 		}
