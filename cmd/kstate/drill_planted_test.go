@@ -42,6 +42,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 		degraded = "m1=bc | kill:b"
 		lostDisk = "m1=bc | stop:c lose:b start:c"
 	)
+	liftAllowances(t)
 	var playing sync.WaitGroup
 	play := func(name, line string, kstate drill.Kstate, holds func(drill.Result) bool) {
 		playing.Go(func() {

@@ -45,6 +45,9 @@ func drilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer)
 	return run(ctx, args, console{strings.NewReader(""), stdout, stderr})
 }
 
+// liftAllowances keeps the memory limit of one command from holding for all clusters in this process.
+func liftAllowances(t *testing.T) { t.Setenv("GOGC", "100") }
+
 type driller struct {
 	site        drill.Site
 	atOnce      int
@@ -53,6 +56,7 @@ type driller struct {
 
 // hold fails unless the rounds of these seeds, or those that the flags name, are all right.
 func (d driller) hold(t *testing.T, first, last int) {
+	liftAllowances(t)
 	plans := chosenPlans(t, first, last)
 	results := d.play(t, plans)
 	var wrong []int

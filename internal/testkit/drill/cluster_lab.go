@@ -27,7 +27,8 @@ type labCluster struct {
 }
 
 func startLab(t testing.TB, brokers []int32) cluster {
-	l := labtest.Start(t, lab.Options{Brokers: len(brokers), NoTopics: true, SessionTimeout: 40 * time.Second, Seed: 1,
+	const tick = time.Minute // no session is shorter than two, so none ends because the machine is busy
+	l := labtest.Start(t, lab.Options{Brokers: len(brokers), NoTopics: true, TickTime: tick, Seed: 1,
 		Setup: func(_ int32, s *broker.Settings) {
 			s.LogDirs = 2
 			s.CatchUp, s.CatchUpJitter = poll, 0

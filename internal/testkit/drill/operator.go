@@ -104,9 +104,9 @@ func (s step) needsPerson() bool {
 	return s.Action == otherDeed || s.Action == run && s.Argv[0] != "kstate" && tools[s.Argv[0]] == nil
 }
 
-func (x remedy) onlyWaits() bool {
-	return slices.ContainsFunc(x.Order, func(s step) bool { return s.Action == wait }) &&
-		every(x.Order, func(s step) bool { return s.Action == wait || s.Action == lookUp })
+func (r remedy) onlyWaits() bool {
+	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action == wait }) &&
+		every(r.Order, func(s step) bool { return s.Action == wait || s.Action == lookUp })
 }
 
 // follow does all steps of a remedy, up to a command that fails.
