@@ -82,3 +82,12 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	}
 	playing.Wait()
 }
+
+func TestTheDrillShrinksAWrongRound(t *testing.T) {
+	liftAllowances(t)
+	d := driller{lying("check", exitOK, ""), drill.OnLab(), labsAtOnce, ""}
+	failed := drill.Result{Wrong: map[drill.Oracle]string{drill.CheckSees: "planted"}}
+	if small := d.shrink(t, drillPlan(t, "m1=ac m1=b | kill:b"), failed); small.String() != "m1=b | kill:b" {
+		t.Errorf("it is shrunk to %v", small)
+	}
+}

@@ -30,15 +30,15 @@ func TestDrill(t *testing.T) {
 	if testing.Short() {
 		seeds = 6
 	}
-	driller{drill.OnLab(), labsAtOnce, ""}.hold(t, 1, seeds)
+	driller{drilledKstate, drill.OnLab(), labsAtOnce, ""}.hold(t, 1, seeds)
 }
 
 func TestRealDrill(t *testing.T) {
-	driller{drill.OnKafka(realkafka.Require(t, "3.9.2")), 1, "KSTATE_REAL=1 "}.hold(t, 1, 3)
+	driller{drilledKstate, drill.OnKafka(realkafka.Require(t, "3.9.2")), 1, "KSTATE_REAL=1 "}.hold(t, 1, 3)
 }
 
 func TestRealDrillOnOlderReleases(t *testing.T) {
-	driller{drill.OnKafka(realkafka.Require(t, "2.4.1")), 1, "KSTATE_REAL=1 "}.hold(t, 4, 6)
+	driller{drilledKstate, drill.OnKafka(realkafka.Require(t, "2.4.1")), 1, "KSTATE_REAL=1 "}.hold(t, 4, 6)
 }
 
 func drilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer) int {
@@ -49,6 +49,7 @@ func drilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer)
 func liftAllowances(t *testing.T) { t.Setenv("GOGC", "100") }
 
 type driller struct {
+	kstate      drill.Kstate
 	site        drill.Site
 	atOnce      int
 	environment string // of the command that plays a round again
@@ -80,7 +81,10 @@ func (d driller) hold(t *testing.T, first, last int) {
 		t.Error("less than a fifth of the rounds have put records at risk")
 	}
 	if wrong != nil {
-		small := d.shrink(t, plans[wrong[0]], results[wrong[0]])
+		small := plans[wrong[0]]
+		if *drillShrink {
+			small = d.shrink(t, small, results[wrong[0]])
+		}
 		t.Logf("to play it again:\n%sgo test ./cmd/kstate -v -run '^%s$' -drill '%v'", d.environment, t.Name(), small)
 	}
 }
@@ -120,7 +124,7 @@ func (d driller) play(t *testing.T, plans []drill.Plan) []drill.Result {
 	for i, plan := range plans {
 		places <- struct{}{}
 		playing.Go(func() {
-			t.Run("round", func(t *testing.T) { results[i] = drill.Play(t, d.site, drilledKstate, plan) })
+			t.Run("round", func(t *testing.T) { results[i] = drill.Play(t, d.site, d.kstate, plan) })
 			<-places
 		})
 	}
@@ -130,9 +134,6 @@ func (d driller) play(t *testing.T, plans []drill.Plan) []drill.Result {
 
 // shrink keeps to one oracle, so that it does not end at another fault.
 func (d driller) shrink(t *testing.T, plan drill.Plan, failed drill.Result) drill.Plan {
-	if !*drillShrink {
-		return plan
-	}
 	oracle := slices.Min(slices.Collect(maps.Keys(failed.Wrong)))
 	return drill.Shrink(plan, func(plans []drill.Plan) int {
 		for from := 0; from < len(plans); from += d.atOnce {
