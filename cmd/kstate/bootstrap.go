@@ -22,7 +22,7 @@ func requestFlags() flags {
 // clientFlags say how to reach the brokers.
 func clientFlags(bootstrapUsage string) flags {
 	return slices.Concat(
-		text("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage),
+		normalized(text("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage), trimComma),
 		file("command-config", "FILE", "client settings for the brokers, as for Kafka's tools: security.protocol, sasl.*, ssl.*"))
 }
 
@@ -86,7 +86,7 @@ func openBrokers(inv *invocation) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Timeout = max(time.Duration(inv.number("timeout", followMillis))*time.Millisecond, time.Second)
+	c.Timeout = max(inv.duration("timeout", followTimeout), time.Second)
 	return c, nil
 }
 

@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"time"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -30,9 +28,9 @@ Secret settings, users, tokens and access control lists are never in it. --mask 
 		RunE: running(bundle),
 	}, sourceFlags(),
 		file("journal", "FILE", "take the past from this recording; without a cluster, also the tree"),
-		number("minutes", "N", 1, 1<<20, "how much of the past, up to its last record (default 15)"),
+		duration("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, up to its last record (default 15m)"),
 		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the past (default %d)", bundleMB)),
-		word("mask", "NAMES", []string{"hosts", "topics", "hosts,topics", "topics,hosts"}, "replace these names"),
+		commaSeparated(word("mask", "NAMES", []string{"hosts", "topics"}, "anonymize the names of hosts or topics")),
 		file("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
 }
 
@@ -42,8 +40,8 @@ func bundle(inv *invocation) (err error) {
 	if err := checkBundleOut(inv, name); err != nil {
 		return err
 	}
-	opt := replay.BundleOptions{Last: time.Duration(inv.number("minutes", 15)) * time.Minute, Bytes: int64(inv.number("history-size", bundleMB)) << 20,
-		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: strings.FieldsFunc(inv.text("mask"), unicode.IsPunct)}}
+	opt := replay.BundleOptions{Last: inv.duration("minutes", 15*time.Minute), Bytes: int64(inv.number("history-size", bundleMB)) << 20,
+		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: append([]string{}, inv.given["mask"]...)}}
 	switch {
 	case inv.has("zookeeper-data") && !inv.has("journal"):
 		err = cmp.Or(oneSource(inv), checkChroot(inv))

@@ -15,8 +15,8 @@ import (
 	"kstate/model"
 )
 
-// followMillis is how long kstate follows the outcome of a change by default.
-const followMillis = 60_000
+// followTimeout is how long kstate follows the outcome of a change by default.
+const followTimeout = time.Minute
 
 // writeFlags are the flags of all commands that can write to a live cluster.
 func writeFlags() flags {
@@ -32,7 +32,7 @@ func changeFlags() flags {
 	return slices.Concat(znodeFlags(),
 		toggle("dry-run", "print the exact write, but write nothing; needed with --tree and --zookeeper-data"),
 		toggle("yes", "do not ask for confirmation, for scripts"),
-		number("timeout", "MS", 0, unbounded, "how long to follow the outcome (default 60000; 0: not at all)"),
+		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
 		number("limit", "N", 0, unbounded, "show at most N lines of what is expected, and N elected leaders (default: 40 on a terminal, otherwise all; 0: all)"),
 		writeFlags(), jsonFlag())
 }
@@ -236,7 +236,7 @@ type change struct {
 // run carries out a change and decides on the exit code.
 func (c *change) run(ch *admin.Operation) error {
 	opt := admin.RunOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"), Ask: c.ask,
-		Timeout: time.Duration(c.inv.number("timeout", followMillis)) * time.Millisecond,
+		Timeout: c.inv.duration("timeout", followTimeout),
 		Wrote: func() {
 			if c.report.Written = true; len(ch.Plan().Request) == 0 {
 				c.say(term.Strong.Of("written"))

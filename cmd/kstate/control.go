@@ -55,7 +55,7 @@ kstate takes the controller's settings from the brokers; --properties and --over
 		file("authorization", "FILE", "file that says who may do what, written like the options of kafka-acls (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everybody may do everything)"),
 		toggle("paused", "pause as soon as kstate has taken over"),
 		toggle("allow-faults", "let you inject faults: errors from ZooKeeper, an expired session, responses that are held, dropped or changed; never use it on a cluster that matters"),
-		number("dead-man", "SECONDS", 0, unbounded, "a controller that you have paused continues by itself if you press no key for this long (default 20; 0: never)"),
+		duration("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller if you press no key for this long (default 20s; 0: never)"),
 		fixFlag(), askFlags(), recordingFlags(), dashboardFlags())
 }
 
@@ -68,7 +68,7 @@ func runControl(inv *invocation) error {
 		return err
 	}
 	opt := app.ControlOptions{Settings: s, Context: inv.context.name, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
-		DeadMan: time.Duration(inv.number("dead-man", deadManSeconds)) * time.Second, Journal: journalOptions(inv), AuditLog: inv.text("audit-log"), Say: inv.say}
+		DeadMan: inv.duration("dead-man", deadManSeconds*time.Second), Journal: journalOptions(inv), AuditLog: inv.text("audit-log"), Say: inv.say}
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err
 	}

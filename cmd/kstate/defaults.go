@@ -146,15 +146,15 @@ func (inv *invocation) unlessOtherCluster(env, saved layer) layer {
 
 // sharesServer reports whether two addresses of ZooKeeper have a server in common, and the same chroot.
 func sharesServer(a, b string) bool {
-	x, errX := zkwatch.ParseServers(a)
-	y, errY := zkwatch.ParseServers(b)
+	x, errX := zkwatch.ParseServers(trimServerComma(a))
+	y, errY := zkwatch.ParseServers(trimServerComma(b))
 	return errX == nil && errY == nil && x.Chroot == y.Chroot && slices.ContainsFunc(x.Servers, func(s string) bool { return slices.Contains(y.Servers, s) })
 }
 
 // sameAddress reports whether two addresses of ZooKeeper have the same servers and chroot.
 func sameAddress(a, b string) bool {
-	x, errX := zkwatch.ParseServers(a)
-	y, errY := zkwatch.ParseServers(b)
+	x, errX := zkwatch.ParseServers(trimServerComma(a))
+	y, errY := zkwatch.ParseServers(trimServerComma(b))
 	slices.Sort(x.Servers)
 	slices.Sort(y.Servers)
 	return errX == nil && errY == nil && x.String() == y.String()
@@ -214,7 +214,7 @@ func (inv *invocation) checkProperties(address string, ofContext bool) error {
 	connect, _ := b.Resolved(config.ZooKeeperConnect) // an address that is not in use need not be resolved
 	setting, _ := b.Lookup(config.ZooKeeperConnect)
 	at := inv.text(address)
-	if _, invalid := zkwatch.ParseServers(connect); err != nil || invalid != nil || sameAddress(connect, at) { // an invalid one may hold a password
+	if _, invalid := zkwatch.ParseServers(trimServerComma(connect)); err != nil || invalid != nil || sameAddress(connect, at) { // an invalid one may hold a password
 		return err
 	}
 	switch {

@@ -43,7 +43,7 @@ func electDrainCommand() *cobra.Command {
 			return moveLeaders(inv, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: inv.brokers("broker"), Rack: inv.text("rack")})
 		}),
 	},
-		repeated(brokerList("broker", "these brokers")),
+		brokerList("broker", "the brokers to drain"),
 		text("rack", "RACK", "the brokers with this broker.rack"),
 		topicFlag("only the partitions of this topic"),
 		saveFlag(), paceFlags(), requestFlags(), changeFlags())

@@ -27,10 +27,10 @@ Exit codes: 0 every partition gets a new leader; 2 some do not, need no election
 		RunE: answering(electPreview),
 	},
 		sourceFlags(),
-		word("strategy", "STRATEGY", strategyWords(), "how to elect (default preferred)"),
+		word("strategy", "STRATEGY", strategyWords(), "one of "+strings.Join(strategyWords(), ", ")+" (default preferred)"),
 		toggle("all", "all partitions (the default)"),
 		topicFlag("the partitions of this topic"),
-		number("partition", "N", 0, unbounded, "only this partition of the topic"),
+		partitionsFlag(),
 		electionFileFlag(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "show at most N entries of a list (default: 10 on a terminal, otherwise all; 0: all)"))
 }
@@ -39,9 +39,6 @@ Exit codes: 0 every partition gets a new leader; 2 some do not, need no election
 // names everything that is missing at once.
 func electionFlags(inv *invocation) (model.Strategy, error) {
 	var missing []string
-	if !inv.has("strategy") && !inv.has("leader") {
-		missing = append(missing, "which strategy? Give --strategy")
-	}
 	if !inv.has("all") && !inv.has("topic") && !inv.has(electionFile) {
 		missing = append(missing, "which partitions? Give --all or --topic")
 	}
@@ -57,6 +54,8 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 		return 0, inv.misuse("--%s names the partitions: leave out --all, --topic and --leader", electionFile)
 	case inv.has("partition") && !inv.has("topic"):
 		return 0, inv.misuse("--partition needs --topic")
+	case !inv.has("strategy") && !inv.has("leader"):
+		return model.PreferredStrategy, nil
 	case !inv.has("strategy"): // the named leader is elected even if it is not in sync
 		return model.OfflineUncleanStrategy, nil
 	}
@@ -68,9 +67,6 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 }
 
 func electPreview(inv *invocation) error {
-	if !inv.has("strategy") {
-		inv.given["strategy"] = []string{model.PreferredStrategy.String()}
-	}
 	if !inv.has("topic") && !inv.has(electionFile) {
 		inv.given["all"] = []string{"true"}
 	}
@@ -185,11 +181,12 @@ func previewedInPaste(inv *invocation, now *state.Cluster, s model.Strategy, tps
 
 // namedPartitions are those that the flags name one by one; nil if they mean a whole topic, or all.
 func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
-	switch {
-	case inv.has(electionFile):
+	if inv.has(electionFile) {
 		return readFile(inv, electionFile, toolfile.ReadElection)
-	case inv.has("partition"):
-		return []model.TopicPartition{model.TP(inv.text("topic"), int32(inv.number("partition", 0)))}, nil
 	}
-	return nil, nil
+	var named []model.TopicPartition
+	for _, n := range partitionsOf(inv) {
+		named = append(named, model.TP(inv.text("topic"), n))
+	}
+	return named, nil
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,11 +25,11 @@ func electRunCommand() *cobra.Command {
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
 		RunE: running(electRun),
 	},
-		word("strategy", "STRATEGY", strategyWords(), "how to elect"),
+		word("strategy", "STRATEGY", strategyWords(), "preferred or unclean (default preferred, except with --leader)"),
 		completed(number("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), brokerNames),
 		toggle("all", "all partitions"),
 		topicFlag("the partitions of this topic"),
-		repeated(number("partition", "N", 0, unbounded, "only this partition of the topic")),
+		partitionsFlag(),
 		electionFileFlag(), paceFlags(), requestFlags(), changeFlags())
 }
 
@@ -50,30 +49,25 @@ Many partitions go in batches. Before each, kstate leaves out what has changed s
 func paceFlags() flags {
 	return slices.Concat(
 		number("batch-size", "N", 1, unbounded, fmt.Sprintf("partitions in a batch (default %d, or %d if replicas are reordered); fewer if ZooKeeper's limit of 1 MB demands it", leaders.ElectionBatch, leaders.ReorderBatch)),
-		newFlag("pause", fmt.Sprintf("between two batches: milliseconds, or with a unit such as 2s (default %d)", leaders.DefaultPause.Milliseconds()),
-			value{kind: "MS", complete: cobra.NoFileCompletions, check: func(text string) error {
-				_, err := parsePause(text)
-				return err
-			}}))
-}
-
-func parsePause(text string) (time.Duration, error) {
-	pause, err := time.ParseDuration(text)
-	if err != nil {
-		pause, err = time.ParseDuration(text + "ms")
-	}
-	if err != nil || pause < 0 {
-		return 0, fmt.Errorf("%s: must be milliseconds from 0 up, or a time such as 2s", text)
-	}
-	return pause, nil
+		duration("pause", inMilliseconds, 0, maxTimeout, fmt.Sprintf("pause between two batches (default %s)", leaders.DefaultPause)))
 }
 
 func paceOf(inv *invocation) leaders.Pace {
-	pace := leaders.Pace{BatchSize: inv.number("batch-size", 0), Pause: leaders.DefaultPause}
-	if inv.has("pause") {
-		pace.Pause, _ = parsePause(inv.text("pause")) // the flag has already checked its value
+	return leaders.Pace{BatchSize: inv.number("batch-size", 0), Pause: inv.duration("pause", leaders.DefaultPause)}
+}
+
+func partitionsFlag() flags {
+	return commaSeparated(number("partition", "N", 0, unbounded, "only this partition of the topic"))
+}
+
+// partitionsOf reads --partition. Each is listed once.
+func partitionsOf(inv *invocation) (partitions []int32) {
+	for _, text := range inv.given["partition"] {
+		n, _ := strconv.Atoi(text) // the flag has already checked its value
+		partitions = append(partitions, int32(n))
 	}
-	return pace
+	slices.Sort(partitions)
+	return slices.Compact(partitions)
 }
 
 func strategyWords() (words []string) {
@@ -88,11 +82,7 @@ func electRun(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	var partitions []int32
-	for _, text := range inv.given["partition"] {
-		n, _ := strconv.Atoi(text) // the flag has already checked its value
-		partitions = append(partitions, int32(n))
-	}
+	partitions := partitionsOf(inv)
 	if inv.has("leader") {
 		if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
 			return inv.misuse("--leader goes with --strategy preferred or unclean, or with none")

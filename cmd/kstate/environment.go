@@ -24,7 +24,7 @@ func environment() layer {
 		switch text := os.Getenv(variableOf(f.Name)); {
 		case text == "":
 		case f.Value.(*value).repeat:
-			env[f.Name] = strings.Split(text, ",")
+			env[f.Name] = strings.Split(trimComma(text), ",")
 		default:
 			env[f.Name] = []string{text}
 		}

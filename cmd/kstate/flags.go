@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -20,21 +21,23 @@ type flags []*pflag.Flag
 
 // value is the value of a flag. It implements pflag.Value.
 type value struct {
-	kind     string // its name in the help, such as N or FILE
-	check    func(string) error
-	complete cobra.CompletionFunc // nil to complete file names
-	repeat   bool
-	path     bool     // it names a file
-	words    []string // values that name no file, although path is set
-	anyCase  bool     // its value is kept in lower case
-	given    []string
+	kind      string // its name in the help, such as N or FILE
+	check     func(string) error
+	complete  cobra.CompletionFunc // nil to complete file names
+	repeat    bool
+	path      bool                // it names a file
+	words     []string            // values that name no file, although path is set
+	normalize func(string) string // may be nil
+	split     bool                // commas separate several values
+	unit      timeUnit            // of a duration
+	given     []string
 }
 
 // isSwitch is the kind of a flag without a value. pflag requires this name.
 const isSwitch = "bool"
 
-// unbounded is the limit for numbers that have no other limit. Ids, partitions and
-// durations must fit into 32 bits.
+// unbounded is the limit for numbers that have no other limit. Ids and partitions
+// must fit into 32 bits.
 const unbounded = math.MaxInt32
 
 func (v *value) Type() string   { return v.kind }
@@ -45,13 +48,22 @@ func (v *value) Set(text string) error {
 	if v.kind != isSwitch && (text == "" || strings.HasPrefix(text, "--")) {
 		return errors.New("needs a value: " + v.kind)
 	}
-	if v.anyCase {
-		text = strings.ToLower(text)
+	if v.normalize != nil {
+		text = v.normalize(text)
 	}
-	if err := v.check(text); err != nil {
-		return err
+	values := []string{text}
+	if v.split {
+		values = strings.Split(trimComma(text), ",")
+		for i := range values {
+			values[i] = strings.TrimSpace(values[i])
+		}
 	}
-	v.given = append(v.given, text)
+	for _, one := range values {
+		if err := v.check(one); err != nil {
+			return err
+		}
+	}
+	v.given = append(v.given, values...)
 	return nil
 }
 
@@ -90,9 +102,9 @@ func dir(name, kind, usage string) flags {
 	}})
 }
 
-// word is a flag that accepts only certain words, in upper or lower case.
+// word is a flag that accepts only certain words, in upper or lower case. Its usage should name them.
 func word(name, kind string, words []string, usage string) flags {
-	return newFlag(name, usage+": "+strings.Join(words, ", "), value{kind: kind, anyCase: true, complete: cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp),
+	return newFlag(name, usage, value{kind: kind, normalize: strings.ToLower, complete: cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp),
 		check: func(text string) error {
 			if !slices.Contains(words, text) {
 				return fmt.Errorf("%s: must be one of %s", text, strings.Join(words, ", "))
@@ -122,6 +134,31 @@ func repeated(f flags) flags {
 	return f
 }
 
+// commaSeparated allows a flag to be repeated, and to have several values with commas between them.
+func commaSeparated(f flags) flags {
+	v := f[0].Value.(*value)
+	v.repeat, v.split = true, true
+	f[0].Usage += "; takes a comma-separated list"
+	return f
+}
+
+// normalized rewrites a flag's value before it is checked.
+func normalized(f flags, normalize func(string) string) flags {
+	f[0].Value.(*value).normalize = normalize
+	return f
+}
+
+// trimComma removes the comma that a script's loop leaves at the end of a list. A lone comma stays, and is refused.
+func trimComma(list string) string {
+	return cmp.Or(strings.TrimSuffix(strings.TrimSpace(list), ","), list)
+}
+
+// trimServerComma is trimComma for a ZooKeeper address, where the chroot follows the list.
+func trimServerComma(address string) string {
+	servers, _, _ := strings.Cut(address, "/")
+	return trimComma(servers) + address[len(servers):]
+}
+
 // completed adds completion to a flag's values.
 func completed(f flags, complete cobra.CompletionFunc) flags {
 	f[0].Value.(*value).complete = complete
@@ -132,7 +169,7 @@ func jsonFlag() flags { return toggle("json", "write JSON") }
 
 // brokerList is a flag for brokers with commas between them. invocation.brokers reads it.
 func brokerList(name, usage string) flags {
-	return newFlag(name, usage, value{kind: "BROKER[,...]", complete: brokerNames, check: func(text string) error {
+	return newFlag(name, usage, value{kind: "BROKER[,...]", repeat: true, normalize: trimComma, complete: brokerNames, check: func(text string) error {
 		if ids, err := model.ParseIDs(text, ","); err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
 			return fmt.Errorf("%s: must be a whole number from 0 up, or several with commas between them", text)
 		}

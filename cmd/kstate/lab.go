@@ -25,9 +25,9 @@ import (
 // With shorter ticks, a busy machine could cause that.
 const leastTick = 50 * time.Millisecond
 
-// maxTick is the longest allowed tickTime, in ms. The shortest session timeout is two
+// maxTick is the longest allowed tickTime. The shortest session timeout is two
 // ticks, and the lab's controller can't ask for more than an hour.
-const maxTick = 1800000
+const maxTick = 30 * time.Minute
 
 // maxBrokers is the largest number of simulated brokers. Each needs a listener and several
 // connections, and a process may only have so many open files.
@@ -51,9 +51,9 @@ With a scenario (a name from --list, or a file) the lab sets up a situation, sho
 		number("seed", "N", 0, unbounded, "the same seed gives the same ids of the cluster and its topics, and the same speed of replication (default 0: random)"),
 		toggle("paused", "stop before the controller's first step"),
 		file("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
-		text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster, which is only read; simulated brokers replace the real ones"),
+		normalized(text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster, which is only read; simulated brokers replace the real ones"), trimServerComma),
 		number("zookeeper-port", "N", 0, 65535, "port of the built-in ZooKeeper (default 0: any free port)"),
-		number("zookeeper-tick", "MS", 0, maxTick, "tickTime of the built-in ZooKeeper (default 2000)"),
+		duration("zookeeper-tick", inMilliseconds, leastTick, maxTick, "tickTime of the built-in ZooKeeper (default 2s)"),
 		dir("zookeeper-data", "DIR", "keep the ZooKeeper's data and the breakpoints in this directory, and continue from it at the next start"),
 		settingsFlags(), fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
 }
@@ -63,7 +63,7 @@ func runLab(inv *invocation) error {
 		return listScenarios(inv)
 	}
 	cluster := lab.Options{Brokers: inv.number("brokers", 3), Seed: uint64(inv.number("seed", 0)), Port: inv.number("zookeeper-port", 0), DataDir: inv.text("zookeeper-data"),
-		TickTime: time.Duration(inv.number("zookeeper-tick", 2000)) * time.Millisecond}
+		TickTime: inv.duration("zookeeper-tick", 2*time.Second)}
 	if cluster.Seed == 0 { // so that a context or a saved order can tell two labs apart
 		var id model.Uuid
 		rand.Read(id[:]) // it never fails
@@ -74,9 +74,6 @@ func runLab(inv *invocation) error {
 	}
 	if !inv.has("headless") { // on the screen, a partition called unclean-0 looks like an alarm; scripts know it by that name
 		cluster.RiskyTopic = "visits"
-	}
-	if cluster.TickTime < leastTick {
-		return inv.misuse("--zookeeper-tick %s: must be %d at least, or sessions end too early", inv.text("zookeeper-tick"), leastTick.Milliseconds())
 	}
 	if inv.has("journal") && cluster.Brokers == 0 {
 		return inv.misuse("--journal: without brokers there is no controller to record")

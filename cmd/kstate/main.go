@@ -96,7 +96,7 @@ func complete(root *cobra.Command, args []string) []string {
 // flags with one dash, but what looks like one that lacks a dash is left for the error about it.
 func namesLast(root *cobra.Command, args []string) []string {
 	c, _, _ := root.Find(args)
-	if !strings.Contains(c.Use, "TOPIC") || slices.Contains(args, "--") {
+	if !strings.Contains(c.Use, "TOPIC") || slices.Contains(args, "--") || c.Flags().Lookup("yes") != nil { // a change must not take -y for a topic
 		return args
 	}
 	var others, names []string

@@ -30,11 +30,11 @@ func migrateStatusCommand() *cobra.Command {
 
 Exit codes: 0 all is well, or --until was reached; 2 something strikes later unless you act, or with --until, strikes now; 3 kstate could not find out, or --until was not reached in time.`,
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
-  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 600000`,
+  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,
 		RunE: running(migrateStatus),
 	}, znodeFlags(), settingsFlags(), brokerFlags(),
-		word("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait until the copy is done, until all brokers run in KRaft mode, or until you may finalize"),
-		number("timeout", "MS", 0, unbounded, "how long to wait with --until (default 0: no limit)"), jsonFlag())
+		word("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
+		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"), jsonFlag())
 }
 
 func migrateStatus(inv *invocation) error {
@@ -90,8 +90,8 @@ func statusCode(st *migrate.Status, waited bool) int {
 // deleted. Errors on the way are normal: brokers restart.
 func awaitStep(inv *invocation, until string, from source.Source, brokers *client.Client) (*migrate.Status, error) {
 	ctx, cancel := inv.ctx, context.CancelFunc(func() {})
-	if limit := inv.number("timeout", 0); limit > 0 {
-		ctx, cancel = context.WithTimeout(ctx, time.Duration(limit)*time.Millisecond)
+	if limit := inv.duration("timeout", 0); limit > 0 {
+		ctx, cancel = context.WithTimeout(ctx, limit)
 	}
 	defer cancel()
 	defer progress.Begin(ctx, "waiting for "+until, progress.Nothing).End()

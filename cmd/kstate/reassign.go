@@ -26,7 +26,7 @@ func reassignCommand() *cobra.Command {
 	},
 		topicFlag("topic of the partition"),
 		number("partition", "N", 0, unbounded, "number of the partition"),
-		text("replicas", "1,2,3", "its new brokers, the preferred leader first"),
+		normalized(text("replicas", "1,2,3", "its new brokers, the preferred leader first"), trimComma),
 		file("reassignment-json-file", "FILE", "move the partitions in this file, a plan for kafka-reassign-partitions or the output of its --generate (-: standard input)"),
 		toggle("execute", "start the moves (the default)"),
 		toggle("cancel", "cancel the running moves of these partitions; needs --bootstrap-server"),

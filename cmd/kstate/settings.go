@@ -118,7 +118,7 @@ func (inv *invocation) addAddress() error {
 	case err != nil:
 		return err
 	case connect != "":
-		inv.given["zookeeper"], inv.defaults["zookeeper"] = []string{connect}, from.Source
+		inv.given["zookeeper"], inv.defaults["zookeeper"] = []string{trimServerComma(connect)}, from.Source
 		inv.addressInSettings = true
 	case inv.has("properties"):
 		return inv.misuse("which cluster? --properties %s has no zookeeper.connect. Give a broker's server.properties, or --zookeeper", inv.text("properties"))

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,7 +39,7 @@ Exit codes: 0 no seed has failed; 2 one has.`,
 		simNumber("from", "SEED", "the first of them (default 1)"),
 		simNumber("seed", "SEED", "play only this seed, and leave its trace"),
 		number("max-steps", "N", 1, unbounded, fmt.Sprintf("a seed fails if it has not settled after so many steps (default %d)", sim.DefaultSteps)),
-		word("plant", "BUG", plants, "add a bug, to see that it is found"),
+		word("plant", "BUG", plants, "add a bug, to see that it is found: "+strings.Join(plants, ", ")),
 		dir("traces", "DIR", "where traces and journals are written (default: here)"),
 		number("workers", "N", 1, 1024, "seeds at a time (default: the number of processors)"),
 		jsonFlag(),

@@ -47,9 +47,9 @@ func moment(name, usage string) flags {
 // zookeeperFlags say how to reach a live cluster.
 func zookeeperFlags() flags {
 	return slices.Concat(
-		text("zookeeper", "HOST:PORT[,...]/CHROOT", "the cluster's ZooKeeper; the port defaults to 2181, and the chroot is written once, at the end (default: zookeeper.connect in --properties)"),
+		normalized(text("zookeeper", "HOST:PORT[,...]/CHROOT", "the cluster's ZooKeeper; the port defaults to 2181, and the chroot is written once, at the end (default: zookeeper.connect in --properties)"), trimServerComma),
 		contextFlag("take the connection flags from this context; see kstate context (default: $KSTATE_CONTEXT; none: no context)"),
-		number("zookeeper-timeout", "MS", 100, 3600000, "session timeout, and how long to try to connect (default 18000)"),
+		duration("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session timeout, and how long to try to connect (default 18s)"),
 		loginFlags(), zookeeperTLSFlags(),
 		number("read-rate", "N", 0, unbounded, "read at most N znodes per second, on average (default 0: no limit)"))
 }
@@ -261,7 +261,7 @@ func zookeeperOptions(inv *invocation) (zkwatch.Options, error) { return options
 // optionsOf returns the options for a read-only connection. flag is the one with the
 // address.
 func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
-	timeout := time.Duration(inv.number("zookeeper-timeout", int(zkwatch.DefaultSessionTimeout/time.Millisecond))) * time.Millisecond
+	timeout := inv.duration("zookeeper-timeout", zkwatch.DefaultSessionTimeout)
 	opt := zkwatch.Options{Servers: inv.text(flag), SessionTimeout: timeout,
 		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID, OnFound: expectZnodes}
 	servers, err := zkwatch.ParseServers(opt.Servers)

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -13,13 +14,13 @@ import (
 
 func topicsCreateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:     "create",
+		Use:     "create TOPIC",
 		Short:   "Create a topic",
 		Long:    "Replicas are spread over the live brokers as Kafka does it, and over racks if every broker has one." + changeDetail,
-		Example: `  kstate topics create --topic orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
-		RunE:    running(createTopic),
+		Example: `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
+		RunE:    running(withTopic(createTopic)),
 	},
-		text("topic", "TOPIC", "name of the topic"),
+		text("topic", "TOPIC", "the topic, in place of the argument"),
 		number("partitions", "N", 1, unbounded, "number of partitions"),
 		number("replication-factor", "N", 1, 32767, "number of replicas of each partition"),
 		assignmentFlag(),
@@ -29,41 +30,60 @@ func topicsCreateCommand() *cobra.Command {
 
 func topicsAlterCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:     "alter",
-		Short:   "Add partitions to a topic",
-		Long:    "This command cannot change settings. --replica-assignment lists only the new partitions; that of kafka-topics lists the old ones too." + changeDetail,
-		Example: `  kstate topics alter --topic orders --partitions 12 --zookeeper zk1:2181/kafka`,
-		RunE:    running(alterTopic),
+		Use:               "alter TOPIC",
+		ValidArgsFunction: topicNames,
+		Short:             "Add partitions to a topic",
+		Long:              "This command cannot change settings. --replica-assignment lists only the new partitions; that of kafka-topics lists the old ones too." + changeDetail,
+		Example:           `  kstate topics alter orders --partitions 12 --zookeeper zk1:2181/kafka`,
+		RunE:              running(withTopic(alterTopic)),
 	},
-		topicFlag("name of the topic"),
+		topicFlag("the topic, in place of the argument"),
 		number("partitions", "N", 1, unbounded, "new number of partitions, the old ones included"),
 		assignmentFlag(), askFlags(), changeFlags())
 }
 
 func topicsDeleteCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:   "delete",
-		Short: "Delete topics, or cancel a deletion",
+		Use:               "delete TOPIC...",
+		ValidArgsFunction: topicNames,
+		Short:             "Delete topics, or cancel a deletion",
 		Long: `--topic is a name, not a regular expression as in kafka-topics. Several topics are deleted one after the other: each one follows when the one before is gone, or has to wait. kstate stops if one is refused or fails.
 
 A client that still uses a deleted topic creates it again if auto.create.topics.enable is on. With --ask-brokers, the plan says whether it is, and which consumer groups read the topic.
 
 --cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. Another broker becomes the controller, because the present one remembers the deletion.` + changeDetail,
-		Example: `  kstate topics delete --topic orders --zookeeper zk1:2181/kafka`,
-		RunE:    running(deleteTopics),
-	}, repeated(topicFlag("name of the topic")), toggle("cancel", "keep the topic"), askFlags(), changeFlags())
+		Example: `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
+		RunE:    running(withTopic(deleteTopics)),
+	}, repeated(topicFlag("the topic, in place of the argument")), toggle("cancel", "keep the topic"), askFlags(), changeFlags())
+}
+
+// withTopic requires a topic, and turns the arguments into --topic.
+func withTopic(run func(*invocation) error) func(*invocation) error {
+	return func(inv *invocation) error {
+		several := inv.command.Flags().Lookup("topic").Value.(*value).repeat
+		switch {
+		case inv.has("topic") && len(inv.args) > 0: // a stray word must not become a topic to delete
+			return inv.misuse("name topics either as arguments or with --topic, not both")
+		case inv.has("topic"):
+			return run(inv)
+		case len(inv.args) == 0 || slices.Contains(inv.args, ""):
+			return inv.misuse("which topic? Give --topic, or the name as an argument")
+		case len(inv.args) > 1 && !several:
+			return inv.misuse("%s takes one topic", nameOf(inv.command))
+		}
+		inv.given["topic"] = inv.args
+		return run(inv)
+	}
 }
 
 func assignmentFlag() flags {
-	return text("replica-assignment", "1:2,2:3", "choose the brokers yourself: colons between brokers, commas between partitions")
+	return normalized(text("replica-assignment", "1:2,2:3", "choose the brokers yourself: colons between brokers, commas between partitions"), trimComma)
 }
 
 func createTopic(inv *invocation) error {
 	c := model.CreateTopic{Topic: inv.text("topic"), Partitions: inv.number("partitions", 0), ReplicationFactor: inv.number("replication-factor", 0)}
 	byNumber := inv.has("partitions") || inv.has("replication-factor")
 	switch {
-	case !inv.has("topic"):
-		return inv.misuse("which topic? Give --topic")
 	case inv.has("replica-assignment") && byNumber:
 		return inv.misuse("--replica-assignment already gives the number of partitions and replicas: leave out --partitions and --replication-factor")
 	case !inv.has("replica-assignment") && (c.Partitions == 0 || c.ReplicationFactor == 0):
@@ -87,10 +107,7 @@ func createTopic(inv *invocation) error {
 }
 
 func alterTopic(inv *invocation) error {
-	switch {
-	case !inv.has("topic"):
-		return inv.misuse("which topic? Give --topic")
-	case !inv.has("partitions"):
+	if !inv.has("partitions") {
 		return inv.misuse("how many partitions? Give --partitions")
 	}
 	c := model.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0)}
@@ -104,9 +121,6 @@ func alterTopic(inv *invocation) error {
 // deleteTopics deletes one topic after the other, or cancels their deletions. One that has to
 // wait does not hold up the others.
 func deleteTopics(inv *invocation) error {
-	if !inv.has("topic") {
-		return inv.misuse("which topic? Give --topic")
-	}
 	if inv.has("cancel") { // all together: the controller has to change for it, and then deletes the others
 		return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(inv.given["topic"]...) })
 	}
