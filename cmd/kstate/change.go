@@ -52,7 +52,7 @@ type changeReport struct {
 	Outcome   *outcomeJSON             `json:"outcome"`
 	Elections map[string]*electionJSON `json:"elections,omitempty"`
 	leadersReport
-	Error string `json:"error,omitempty"`
+	failureJSON
 }
 
 type planJSON struct {
@@ -143,6 +143,9 @@ func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation
 		ch, err = plan(a)
 		return err
 	})
+	if err != nil && inv.has("json") { // here, because the error of an earlier deletion may be joined to it
+		return writeFailure(inv.console.out, inv.command, err)
+	}
 	if err != nil {
 		return err
 	}
@@ -151,7 +154,8 @@ func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation
 		return err
 	}
 	if err != nil {
-		c.report.Error = plainly(err)
+		c.report.failureJSON = failureOf(err)
+		err = &reportedError{err}
 	}
 	return errors.Join(err, writeJSON(inv.console.out, c.report))
 }
@@ -209,7 +213,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 
 func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) error {
 	if err := inv.mayWrite(); err != nil && !inv.has("dry-run") {
-		return err
+		return source.Tag(errReadOnly, err)
 	}
 	opt, err := zookeeperOptions(inv)
 	if err != nil {
@@ -249,6 +253,12 @@ func (c *change) run(ch *admin.Operation) error {
 	end, err := ch.Run(opt)
 	if p := ch.Plan(); p.OrderFile != "" && (c.report.Written || p.Nothing != "" && !opt.DryRun) {
 		defer c.sayHowToRestore(p.OrderFile)
+	}
+	if err != nil && ch.Plan().Refused() != "" {
+		return source.Tag(errRefused, err)
+	}
+	if c.report.Written && hasType[*source.UnknownError](err) {
+		err = source.Tag(errUnfinished, err)
 	}
 	if end == nil {
 		return err
@@ -326,7 +336,7 @@ func (c *change) ask(word string) (string, error) {
 	switch {
 	case c.inv.ctx.Err() != nil: // then it doesn't matter what was typed
 		fmt.Fprintln(c.human())
-		return "", errors.New("interrupted: nothing was written")
+		return "", source.Tag(errInterrupted, errors.New("interrupted: nothing was written"))
 	case typed == "":
 		return "", errors.New("not confirmed: nothing was written")
 	}

@@ -32,8 +32,8 @@ With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are onl
 		brokerList("if-down", "what would happen if these brokers stopped together"),
 		text("if-down-rack", "RACK", "the same for the brokers with this broker.rack"),
 		word("severity", "WORD", []string{string(model.SeverityError), string(model.SeverityWarning)}, "the least severity that counts (default warning)"),
-		word("format", "WORD", []string{"text", formatNagios, formatPrometheus}, "the output (default text)"),
-		jsonFlag())
+		word("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
+		jsonToggle())
 }
 
 // checked is the result of a check.
@@ -109,7 +109,7 @@ func stoppingBrokers(inv *invocation, v *model.View) ([]int32, error) {
 	}
 	inRack, err := leaders.InRack(v, inv.text("if-down-rack"))
 	if err != nil {
-		return nil, err
+		return nil, source.Tag(source.ErrNotFound, err)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(append(ids, inRack...)))), nil
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -21,8 +20,8 @@ const (
 // tellMonitor writes the failure of a check in the monitor's format, because monitors ignore
 // standard error. It returns the error that is left to report.
 func tellMonitor(out io.Writer, args []string, err error) error {
-	if e, ok := errors.AsType[*exitCode](err); ok && e.err == nil {
-		return err // a verdict, which is written already
+	if isVerdict(err) {
+		return err
 	}
 	switch rawFlag(args, "format") {
 	case formatNagios:
@@ -40,20 +39,6 @@ func tellMonitor(out io.Writer, args []string, err error) error {
 		fmt.Fprint(out, m.String())
 	}
 	return err
-}
-
-// rawFlag finds a flag's value in a command line that may be invalid. The parser can't do
-// that: it stops at the first bad flag.
-func rawFlag(args []string, name string) string {
-	for i, arg := range args {
-		if value, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
-			return value
-		}
-		if arg == "--"+name && i+1 < len(args) {
-			return args[i+1]
-		}
-	}
-	return ""
 }
 
 // nagiosState is the result of a Nagios plugin, and also its exit code.

@@ -36,6 +36,7 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 		if err := inv.check(); err != nil {
 			return err
 		}
+		inv.resolveFormat()
 		if ended, err := runInChild(inv); ended {
 			return err
 		}
@@ -43,15 +44,25 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 		defer inv.status.Close()
 		inv.sayUnknownOverrides()
 		inv.sayZone()
-		if err := inv.addDefaults(); err != nil {
-			return err
+		if !inv.has("json") || printsStream(c) {
+			return inv.execute(run)
 		}
-		err := inv.withOrigins(run(inv))
-		if err == nil && len(inv.unsure) > 0 {
-			return &exitCode{code: exitUnknown}
-		}
+		document := &jsonDocument{out: inv.console.out}
+		inv.console.out = document
+		return document.finish(inv.execute(run))
+	}
+}
+
+// execute completes the connection flags, and runs the command.
+func (inv *invocation) execute(run func(*invocation) error) error {
+	if err := inv.addDefaults(); err != nil {
 		return err
 	}
+	err := inv.withOrigins(run(inv))
+	if err == nil && len(inv.unsure) > 0 {
+		return &exitCode{code: exitUnknown}
+	}
+	return err
 }
 
 // newGroup is a command like "topics", which needs a second word.

@@ -157,7 +157,7 @@ func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.S
 		tps = c.Partitions(inv.text("topic"))
 	}
 	if len(tps) == 0 && inv.has("topic") {
-		return nil, fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic"))
+		return nil, source.Tag(source.ErrNotFound, fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic")))
 	}
 	return c.Elect(inv.ctx, s, tps)
 }

@@ -77,20 +77,28 @@ func reportError(err error, stderr io.Writer) int {
 		fmt.Fprint(stderr, "\n", usage.help)
 		return exitUsage
 	}
-	code := exitError
-	if _, ok := errors.AsType[*source.UnknownError](err); ok {
-		code = exitUnknown
+	if !isVerdict(err) {
+		printMessage(stderr, term.Bad, plainly(err)+note)
 	}
-	if _, ok := errors.AsType[*state.Lack](err); ok {
-		code = exitUnknown
+	return exitCodeOf(err)
+}
+
+// isVerdict tells that an error is only the exit code of an answer that has been printed.
+func isVerdict(err error) bool {
+	e, ok := errors.AsType[*exitCode](err)
+	return ok && e.err == nil
+}
+
+func exitCodeOf(err error) int {
+	switch e, explicit := errors.AsType[*exitCode](err); {
+	case hasType[*usageError](err):
+		return exitUsage
+	case explicit:
+		return e.code
+	case hasType[*source.UnknownError](err), hasType[*state.Lack](err):
+		return exitUnknown
 	}
-	if e, ok := errors.AsType[*exitCode](err); ok {
-		if code = e.code; e.err == nil {
-			return code
-		}
-	}
-	printMessage(stderr, term.Bad, plainly(err)+note)
-	return code
+	return exitError
 }
 
 // say prints a message for the operator on standard error.

@@ -12,7 +12,6 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/jsonout"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -60,10 +59,6 @@ func failover(inv *invocation) error {
 		err = &exitCode{code: exitFound}
 	}
 	return err
-}
-
-func writeJSON(w io.Writer, v any) error {
-	return jsonout.NewEncoder(w, jsonout.Indented|jsonout.EscapeHTML).Encode(v)
 }
 
 // writeTakeover prints the result as text. Each list has at most limit entries (0 for all),

@@ -165,8 +165,6 @@ func completed(f flags, complete cobra.CompletionFunc) flags {
 	return f
 }
 
-func jsonFlag() flags { return toggle("json", "write JSON") }
-
 // brokerList is a flag for brokers with commas between them. invocation.brokers reads it.
 func brokerList(name, usage string) flags {
 	return newFlag(name, usage, value{kind: "BROKER[,...]", repeat: true, normalize: trimComma, complete: brokerNames, check: func(text string) error {

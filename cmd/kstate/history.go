@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
 	"kstate/model"
 )
@@ -42,7 +43,7 @@ func partitionHistory(inv *invocation) error {
 	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) error {
 		found, err := r.Leadership(tp, r.Span, print)
 		if err == nil && !found {
-			err = fmt.Errorf("there is nothing about the leader of %s in %s", tp, r.Name)
+			err = source.Tag(source.ErrNotFound, fmt.Errorf("there is nothing about the leader of %s in %s", tp, r.Name))
 		}
 		return err
 	})

@@ -60,10 +60,41 @@ func run(ctx context.Context, args []string, c console) int {
 	root.SetErr(c.err)
 	root.SetArgs(complete(root, args))
 	ran, err := root.ExecuteContextC(ctx)
-	if err != nil && nameOf(ran) == "check" {
+	switch {
+	case err == nil:
+		return exitOK
+	case wantsJSON(args) || nameOf(ran) == "watch":
+		err = writeFailure(c.out, ran, err)
+	case nameOf(ran) == "check":
 		err = tellMonitor(c.out, args, err)
 	}
-	return reportError(err, c.err)
+	code := reportError(err, c.err)
+	if nameOf(ran) == "check" && !isVerdict(err) && rawFlag(args, "format") == formatNagios { // with --json
+		return int(nagiosUnknown)
+	}
+	return code
+}
+
+// flagsIn is the part of a command line that may have flags.
+func flagsIn(args []string) []string {
+	if i := slices.Index(args, "--"); i >= 0 {
+		return args[:i]
+	}
+	return args
+}
+
+// rawFlag finds a flag's values in a command line that may be invalid, and joins them with commas, in lower case.
+// The parser can't do that: it stops at the first bad flag.
+func rawFlag(args []string, name string) string {
+	var values []string
+	for i, arg := range flagsIn(args) {
+		if value, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
+			values = append(values, trimComma(value))
+		} else if arg == "--"+name && i+1 < len(args) {
+			values = append(values, trimComma(args[i+1]))
+		}
+	}
+	return strings.ToLower(strings.Join(slices.Compact(values), ","))
 }
 
 // complete fills in what a command line leaves out. Without a command, it adds "lab".
@@ -72,14 +103,13 @@ func complete(root *cobra.Command, args []string) []string {
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		return args // a shell asks for completions
 	}
-	flags := args
-	if i := slices.Index(args, "--"); i >= 0 {
-		flags = args[:i]
-	}
+	flags := flagsIn(args)
 	switch {
 	case slices.Contains(flags, "--help"), slices.Contains(flags, "-h"):
 		asked, _, _ := root.Find(flags) // the root if there is no such command
 		return append([]string{"help"}, strings.Fields(nameOf(asked))...)
+	case slices.Contains(flags, "--version") && wantsJSON(args):
+		return []string{"version", "--json"}
 	case slices.Contains(flags, "--version"):
 		return []string{"version"}
 	case len(args) > 0 && (args[0] == "--context" || strings.HasPrefix(args[0], "--context=")):

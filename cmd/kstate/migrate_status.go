@@ -101,7 +101,7 @@ func awaitStep(inv *invocation, until string, from source.Source, brokers *clien
 		text := ""
 		switch {
 		case ctx.Err() != nil:
-			return last, &source.UnknownError{Err: fmt.Errorf("%s was not reached in time", until)}
+			return last, inv.interruptedOr(source.Unknown(source.Tag(errTimeout, fmt.Errorf("%s was not reached in time", until))))
 		case err != nil:
 			text = plainly(err)
 		case milestones[until](st) || len(st.Dangers) > 0 && st.Dangers[0] == migrate.CopySkipped:

@@ -28,7 +28,7 @@ Exit codes: 0 all checks passed; 1 a check failed; 64 the scenario has a mistake
 		RunE: running(runScript),
 	},
 		toggle("solution", "play the solution too, and check that it reaches the goal"),
-		toggle("json", "write one JSON object per line"),
+		jsonFlag(),
 		toggle("quiet", "leave out the controller's steps"),
 		number("seed", "N", 0, unbounded, "the same seed gives the same topic ids and speed of replication (default 1; 0: random)"))
 }

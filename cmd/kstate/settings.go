@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/engine"
+	"kstate/internal/cluster/source"
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
 	"kstate/internal/limit"
@@ -36,7 +37,7 @@ func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
 		list, err = file.Processes()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("--%s %s: %w", flag, name, err)
+		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, name, err))
 	}
 	if inv.files.properties == nil {
 		inv.files.properties = map[string][]config.Process{}

@@ -251,7 +251,7 @@ func (inv *invocation) filesNamed(names []string) (files []userfile.Source) {
 func readFile[T any](inv *invocation, flag string, parse func(io.Reader) (T, error)) (T, error) {
 	out, err := userfile.Parse(inv.file(inv.text(flag)), limit.Plan, parse)
 	if err != nil {
-		err = fmt.Errorf("--%s %s: %w", flag, inv.text(flag), err)
+		err = source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, inv.text(flag), err))
 	}
 	return out, err
 }

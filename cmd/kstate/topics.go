@@ -197,7 +197,7 @@ func allThere(s *state.Cluster, names []string) error {
 	if s.Pasted() {
 		return source.Unknown(fmt.Errorf("the paste does not show %s", strings.Join(missing, ", ")))
 	}
-	return fmt.Errorf("no such topic: %s", strings.Join(missing, ", "))
+	return source.Tag(source.ErrNotFound, fmt.Errorf("no such topic: %s", strings.Join(missing, ", ")))
 }
 
 func topicFilter(inv *invocation) (report.TopicFilter, error) {

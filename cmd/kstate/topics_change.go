@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/limit"
 	"kstate/internal/ops/admin"
 	"kstate/model"
@@ -153,7 +154,7 @@ func deletable(inv *invocation) error {
 				return err
 			}
 			if why := p.Refused(); why != "" {
-				return fmt.Errorf("nothing was deleted: cannot %s: %s", p.What, why)
+				return source.Tag(errRefused, fmt.Errorf("nothing was deleted: cannot %s: %s", p.What, why))
 			}
 		}
 		return nil

@@ -28,7 +28,7 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, give --zookeeper-data", name, err)
 	}
 	if err != nil {
-		return nil, inv.interruptedOr(fmt.Errorf("tree file %s: %w", name, err))
+		return nil, inv.interruptedOr(source.Tag(errBadFile, fmt.Errorf("tree file %s: %w", name, err)))
 	}
 	snap, command := read.Snapshot, nameOf(inv.command)
 	if snap.Config.Pasted() && !slices.Contains(readPastes, command) && !slices.Contains(readPastes, nameOf(inv.command.Parent())) {

@@ -20,19 +20,34 @@ func versionCommand() *cobra.Command {
 		Short: "Print the release and the commit",
 		Long:  "The commit is unknown if kstate was built outside a git clone, or with -buildvcs=false.",
 		RunE: running(func(inv *invocation) error {
+			if inv.has("json") {
+				return writeJSON(inv.console.out, currentBuild())
+			}
 			_, err := fmt.Fprintln(inv.console.out, "kstate", version())
 			return err
 		}),
-	})
+	}, jsonFlag())
 }
 
-// version is the release, the commit, and what it was built with and for.
-func version() string {
-	from := commit
-	if info, ok := debug.ReadBuildInfo(); ok && from == "" {
-		from = recordedCommit(info.Settings)
+// buildInfo is the release, the commit, and what it was built with and for.
+type buildInfo struct {
+	Version  string `json:"version"`
+	Commit   string `json:"commit"`
+	Go       string `json:"go"`
+	Platform string `json:"platform"`
+}
+
+func currentBuild() buildInfo {
+	b := buildInfo{release, commit, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
+	if info, ok := debug.ReadBuildInfo(); ok && b.Commit == "" {
+		b.Commit = recordedCommit(info.Settings)
 	}
-	return fmt.Sprintf("%s (commit %s, %s, %s/%s)", release, from, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return b
+}
+
+func version() string {
+	b := currentBuild()
+	return fmt.Sprintf("%s (commit %s, %s, %s)", b.Version, b.Commit, b.Go, b.Platform)
 }
 
 // recordedCommit ends in -dirty if the clone had changes, as git describe says it.

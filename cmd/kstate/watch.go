@@ -32,7 +32,8 @@ func watchCommand() *cobra.Command {
 Ctrl-C ends it, and so does the end of the program that reads it. Nothing is written to the cluster.`,
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    running(runWatch),
-	}, zookeeperFlags(), settingsFlags(), brokerFlags())
+	}, zookeeperFlags(), settingsFlags(), brokerFlags(),
+		toggle("json", "print JSON, as without this flag"), word("format", "FORMAT", []string{formatJSON}, "json, the only format"))
 }
 
 func runWatch(inv *invocation) error {

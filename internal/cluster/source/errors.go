@@ -23,8 +23,28 @@ func DialError(err error) error {
 	if _, wrong := errors.AsType[*zkwatch.WrongClusterError](err); wrong {
 		return err
 	}
-	return Unknown(err)
+	return Unknown(Tag(ErrNoConnection, err))
 }
+
+// Causes that a program may want to tell apart, for errors.Is.
+var (
+	ErrNoConnection = errors.New("no connection")
+	ErrNoPermission = errors.New("no permission")
+	ErrWrongChroot  = errors.New("wrong chroot")
+	ErrNotFound     = errors.New("no such topic, partition, broker or rack")
+)
+
+// Tag makes an error match a cause, without changing its text.
+func Tag(cause, err error) error { return &taggedError{err, cause} }
+
+type taggedError struct {
+	error
+	cause error
+}
+
+func (e *taggedError) Is(target error) bool { return target == e.cause }
+
+func (e *taggedError) Unwrap() error { return e.error }
 
 // innermost is the cause of an error without what was being done, for a line with little room.
 func innermost(err error) error {

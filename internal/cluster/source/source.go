@@ -215,8 +215,8 @@ func notElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
 	if len(others) == 0 {
 		return nil
 	}
-	return fmt.Errorf("ZooKeeper %s has no brokers and no topics here, but there are Kafka trees under %s: is the chroot wrong?",
-		conn.Address(), strings.Join(others, ", "))
+	return Tag(ErrWrongChroot, fmt.Errorf("ZooKeeper %s has no brokers and no topics here, but there are Kafka trees under %s: is the chroot wrong?",
+		conn.Address(), strings.Join(others, ", ")))
 }
 
 // Unreadable returns an UnknownError if kstate has no permission to read what every answer
@@ -228,10 +228,10 @@ func Unreadable(source string, s *state.Cluster) error {
 		}
 	}
 	if s.Refused() {
-		return Unknown(fmt.Errorf("%s: no permission to read anything; perhaps only the brokers may read it", source))
+		return Unknown(Tag(ErrNoPermission, fmt.Errorf("%s: no permission to read anything; perhaps only the brokers may read it", source)))
 	}
 	if blind := s.UnreadableRoots(); len(blind) > 0 {
-		return Unknown(fmt.Errorf("%s: no permission to read %s, so the answer is incomplete", source, strings.Join(blind, ", ")))
+		return Unknown(Tag(ErrNoPermission, fmt.Errorf("%s: no permission to read %s, so the answer is incomplete", source, strings.Join(blind, ", "))))
 	}
 	return nil
 }

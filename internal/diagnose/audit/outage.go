@@ -181,7 +181,7 @@ func (a *Result) upOf(brokers []int32) (up []int32, err error) {
 			if lack := a.Cluster.Lacks(state.Assignments); lack != nil {
 				return nil, fmt.Errorf("broker %d is not up, and it is not known whether it has replicas: %w", id, lack)
 			}
-			return nil, fmt.Errorf("there is no broker %d", id)
+			return nil, source.Tag(source.ErrNotFound, fmt.Errorf("there is no broker %d", id))
 		}
 	}
 	return up, nil
