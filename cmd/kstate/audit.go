@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -29,7 +31,8 @@ Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or
   kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,
 		RunE: answering(runAudit),
-	}, sourceFlags(), jsonFlag(),
+	}, sourceFlags(),
+		severityFlag("warning or error: leave out less severe findings, unless they cause a listed one"), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))
 }
 
@@ -56,15 +59,11 @@ func runAudit(inv *invocation) error {
 	trying := a.CountTries(inv.ctx)
 	a.AddRemedies(a.Findings)
 	trying.End()
-	if inv.has("json") {
-		err = report.WriteAudit(inv.console.out, a.Cluster, a.Findings, rules.Advice(a.Findings))
-	} else {
-		err = rules.WriteFindings(inv.console.out, a.Cluster, a.Findings, inv.limit(terminalNames, defaultNames), a.Target)
-	}
+	err = writeAudit(inv, a)
 	if err == nil {
 		err = source.Doubtful(from.String(), a.Cluster)
 	}
-	switch v := a.Verdict(model.SeverityWarning, inv.unsure); {
+	switch v := a.Verdict(severityOf(inv), inv.unsure); {
 	case err != nil:
 		return err
 	case v.Healthy == state.No:
@@ -73,4 +72,46 @@ func runAudit(inv *invocation) error {
 		return &exitCode{code: exitUnknown}
 	}
 	return nil
+}
+
+func writeAudit(inv *invocation, a *audit.Result) error {
+	out, shown := inv.console.out, a.Findings
+	if inv.has("severity") {
+		shown = severeFindings(shown, severityOf(inv))
+	}
+	hidden := len(a.Findings) - len(shown)
+	if hidden > 0 {
+		inv.say(fmt.Sprintf("--severity %s leaves out %s", severityOf(inv), model.Plural(hidden, "finding")))
+	}
+	switch {
+	case inv.has("json"):
+		return report.WriteAudit(out, a.Cluster, shown, rules.Advice(shown))
+	case hidden > 0 && len(shown) == 0:
+		_, err := fmt.Fprintf(out, "%s\nNo finding reaches the severity %s.\n", rules.Size(a.Cluster), severityOf(inv))
+		return err
+	}
+	return rules.WriteFindings(out, a.Cluster, shown, inv.limit(terminalNames, defaultNames), a.Target)
+}
+
+func severityFlag(usage string) flags {
+	return word("severity", "LEVEL", []string{string(model.SeverityError), string(model.SeverityWarning)}, usage)
+}
+
+func severityOf(inv *invocation) model.Severity {
+	return cmp.Or(model.Severity(inv.text("severity")), model.SeverityWarning)
+}
+
+// severeFindings are those of at least this severity, and their causes, which have the remedies.
+func severeFindings(all []model.Finding, least model.Severity) []model.Finding {
+	severe := func(f *model.Finding) bool { return f.Severity == model.SeverityError || f.Severity == least }
+	causes := map[string]bool{}
+	for i := range all {
+		if f := &all[i]; severe(f) && f.Because != "" {
+			causes[f.Because] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(f model.Finding) bool {
+		root := rules.Of(&f).Root
+		return !severe(&f) && (root == nil || !causes[root(&f)])
+	})
 }

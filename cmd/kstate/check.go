@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -27,11 +27,13 @@ Exit codes: 0 healthy, or safe to stop; 1 there is no such broker or rack; 2 not
 With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are only warnings; 2 CRITICAL; 3 UNKNOWN, for every error and bad flag. With --format prometheus, a check that fails writes kstate_up 0, and 0 for kstate_healthy or kstate_may_stop_broker. If a problem is certain but something could not be read, kstate_check_complete is 0, and a count that may be wrong is left out rather than reported as 0. kstate_assumptions is 1 if a yes rests on an assumed setting.`,
 		Example: `  kstate check --zookeeper zk1:2181/kafka
   kstate check --if-down 3 --zookeeper zk1:2181/kafka --properties server.properties && ssh broker3 systemctl restart kafka`,
-		RunE: answering(check),
+		RunE: withDeadline(running(check)),
 	}, sourceFlags(),
 		brokerList("if-down", "what would happen if these brokers stopped together"),
 		text("if-down-rack", "RACK", "the same for the brokers with this broker.rack"),
-		word("severity", "WORD", []string{string(model.SeverityError), string(model.SeverityWarning)}, "the least severity that counts (default warning)"),
+		ignoreFlag(),
+		severityFlag("lowest severity that counts: warning (the default) or error"),
+		duration("timeout", inMilliseconds, 0, maxTimeout, "deadline for the whole command, such as 30s (default: none)"),
 		word("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
 		jsonToggle())
 }
@@ -46,29 +48,61 @@ type checked struct {
 	NotKnown     []string               `json:"not_known,omitempty"` // what they have not told, or ZooKeeper hides
 	Found        map[model.Severity]int `json:"findings"`
 	Health       model.Health           `json:"health"`
+	Ignored      int                    `json:"ignored"` // findings, and partitions of IfDown
 	IfDown       *audit.Outage          `json:"if_down,omitempty"`
 
 	unread state.Coverage
+	result *audit.Result
+}
+
+func ignoreFlag() flags {
+	return commaSeparated(newFlag("ignore", "accept a kind of finding, in all topics or in one (kstate help findings)", value{
+		kind:     "KIND[:TOPIC]",
+		complete: cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp),
+		check: func(text string) error {
+			_, err := audit.ParseIgnore(text)
+			return err
+		},
+	}))
+}
+
+// evaluate prints no answer, so that none can follow the report of a timeout.
+func evaluate(inv *invocation) (*checked, error) {
+	from, a, err := audited(inv)
+	if err != nil {
+		return nil, err
+	}
+	if err := source.Doubtful(from.String(), a.Cluster); err != nil {
+		return nil, err
+	}
+	for _, text := range inv.given["ignore"] {
+		ignore, _ := audit.ParseIgnore(text) // the flag has already checked its value
+		a.Ignore = append(a.Ignore, ignore)
+	}
+	v := a.Verdict(severityOf(inv), inv.unsure)
+	c := checkedOf(a, &v)
+	if c.IfDown, err = ifDown(inv, a); err != nil {
+		return nil, err
+	}
+	switch lack := c.unread.Lacks(state.AllFacts); {
+	case c.IfDown != nil:
+		c.Ignored += len(c.IfDown.Ignored)
+	case v.Healthy == state.Undecided && lack != nil && lack.Reason == state.PermissionDenied:
+		return nil, source.Tag(source.ErrNoPermission, inv.uncertain(v.Doubt))
+	case v.Healthy == state.Undecided:
+		return nil, inv.uncertain(v.Doubt)
+	}
+	if c.passed() && len(inv.unsure) > 0 {
+		return nil, inv.uncertain(inv.unsure[0])
+	}
+	return c, nil
 }
 
 func check(inv *invocation) error {
-	from, a, err := audited(inv)
+	tuneForAnswer(inv)
+	c, err := untilInterrupted(inv, func() (*checked, error) { return evaluate(inv) })
 	if err != nil {
 		return err
-	}
-	if err := source.Doubtful(from.String(), a.Cluster); err != nil {
-		return err
-	}
-	v := a.Verdict(cmp.Or(model.Severity(inv.text("severity")), model.SeverityWarning), inv.unsure)
-	c := checkedOf(a, &v)
-	if c.IfDown, err = ifDown(inv, a); err != nil {
-		return err
-	}
-	switch {
-	case c.IfDown == nil && v.Healthy == state.Undecided:
-		return inv.uncertain(v.Doubt)
-	case c.passed() && len(inv.unsure) > 0:
-		return inv.uncertain(inv.unsure[0])
 	}
 	if err := c.write(inv); err != nil {
 		return err
@@ -119,10 +153,12 @@ func checkedOf(a *audit.Result, v *audit.Verdict) *checked {
 		Healthy: v.Healthy == state.Yes, Verdict: v.Summary, Assumed: v.Assumed, NotKnown: v.NotKnown, Complete: v.Doubt == "",
 		BrokersAsked: a.Snapshot.Brokers.Asked(), Health: a.Cluster.Health(),
 		Found:  map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
-		unread: a.Cluster.Coverage().Unread(),
+		unread: a.Cluster.Coverage().Unread(), result: a,
 	}
-	for i := range a.Findings {
-		if severity := a.Findings[i].Severity; severity != model.SeverityInfo {
+	counted := a.Counted()
+	c.Ignored = len(a.Findings) - len(counted)
+	for i := range counted {
+		if severity := counted[i].Severity; severity != model.SeverityInfo {
 			c.Found[severity]++
 		}
 	}
@@ -151,6 +187,9 @@ func (c *checked) write(inv *invocation) error {
 		if o.Safe {
 			verdict = fmt.Sprintf("%s may be stopped: %s", state.NameBrokers(o.Brokers), o.Reason)
 		}
+	}
+	if inv.has("ignore") {
+		verdict += "; " + model.Plural(c.Ignored, "finding") + " ignored"
 	}
 	if c.passed() {
 		verdict += c.limits()

@@ -7,12 +7,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"kstate/internal/spell"
 	"kstate/internal/term"
+	"kstate/zkwatch"
 )
 
 // withFlags adds flags to a command. The help lists them in this order.
@@ -55,7 +57,7 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 
 // execute completes the connection flags, and runs the command.
 func (inv *invocation) execute(run func(*invocation) error) error {
-	if err := inv.addDefaults(); err != nil {
+	if err := doUntilInterrupted(inv, inv.addDefaults); err != nil { // it reads files, which may be pipes
 		return err
 	}
 	err := inv.withOrigins(run(inv))
@@ -108,6 +110,8 @@ type invocation struct {
 	doubted bool                // doubt has printed a reason
 	files   loginFiles
 	status  *term.StatusLine // nil without a terminal
+
+	failedAttempt atomic.Pointer[zkwatch.State] // to connect; nil while there is a connection
 
 	defaults           map[string]string // for each flag in given that was not typed, where it is from
 	addressInSettings  bool              // --zookeeper is from zookeeper.connect

@@ -23,12 +23,16 @@ func (inv *invocation) showProgress() {
 // at once, also in the midst of computing.
 func answering(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return running(func(inv *invocation) error {
-		forAnswers.grant()
-		if !asksBrokers(inv) { // they answer all at once, and have a timeout
-			useOneCore()
-		}
+		tuneForAnswer(inv)
 		return doUntilInterrupted(inv, func() error { return run(inv) })
 	})
+}
+
+func tuneForAnswer(inv *invocation) {
+	forAnswers.grant()
+	if !asksBrokers(inv) { // they answer all at once, and have a timeout
+		useOneCore()
+	}
 }
 
 // errInterrupted ends a command that has changed nothing.
@@ -51,7 +55,7 @@ func untilInterrupted[T any](inv *invocation, work func() (T, error)) (T, error)
 		}
 	case <-inv.ctx.Done():
 	}
-	return none, errInterrupted
+	return none, inv.whyStopped()
 }
 
 // doUntilInterrupted is untilInterrupted for work without a result.
@@ -63,7 +67,7 @@ func doUntilInterrupted(inv *invocation, work func() error) error {
 // interruptedOr is for the error of work that ends by itself at Ctrl-C, and has changed nothing.
 func (inv *invocation) interruptedOr(err error) error {
 	if err != nil && inv.ctx.Err() != nil {
-		return errInterrupted
+		return inv.whyStopped()
 	}
 	return err
 }

@@ -133,6 +133,7 @@ func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
 		return nil, err
 	}
 	opt.OnReadOnly = inv.readsStaleData
+	opt.OnState = inv.noteAttempt
 	brokers, err := proberOf(inv)
 	return source.Live{ZooKeeper: opt, Given: given, Brokers: brokers, OnUnasked: inv.doubt}, err
 }

@@ -16,6 +16,7 @@ type Audit struct {
 	Snapshot *state.Snapshot
 	Cluster  *state.Cluster // what follows from it
 	Target   rules.Target   // for the commands of remedies
+	Ignore   IgnoreList     // for Verdict and IfDown
 
 	blockers []state.ZnodeError
 	checker  *rules.Checker

@@ -34,6 +34,8 @@ type Outage struct {
 	Clients []string `json:"clients,omitempty"`
 	// Never are those of them that have too few replicas on other brokers, so that waiting does not help.
 	Never []string `json:"waiting_does_not_help,omitempty"`
+	// Ignored partitions are or may be affected too, which the operator has accepted.
+	Ignored []string `json:"ignored,omitempty"`
 }
 
 // IfDown tells what happens if these brokers stop. It stops them on a copy, one after the other, where the
@@ -61,6 +63,7 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	if err != nil {
 		return nil, err
 	}
+	a.dropIgnored(o, d)
 	o.judge(d)
 	if o.Safe {
 		a.onlyCandidate(o)
@@ -70,6 +73,9 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	}
 	if !o.Safe {
 		return o, nil
+	}
+	if len(o.Ignored) > 0 {
+		o.Reason = "apart from " + model.FirstOf(o.Ignored, outageNames, ", ") + ", " + o.Reason
 	}
 	if n := a.Cluster.Health().UnderMinISR; n > 0 {
 		o.Reason += fmt.Sprintf(", except for %s with too few already", model.Plural(n, "partition"))
@@ -156,6 +162,7 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 			}
 		}
 	}
+	a.dropIgnored(o, d)
 	if o.judge(d); o.Safe {
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: nothing in the paste is against it, but that shows neither the controller nor whether there are other topics. Give --zookeeper", state.NameBrokers(o.Brokers)))
 	}
@@ -248,7 +255,7 @@ func (a *Result) onlyCandidate(o *Outage) {
 				continue
 			}
 			live := slices.DeleteFunc(slices.Clone(p.Leadership.ISR), func(id int32) bool { return !v.IsLive(id) })
-			if len(live) > 0 && len(model.Without(live, o.Brokers)) == 0 {
+			if len(live) > 0 && len(model.Without(live, o.Brokers)) == 0 && !a.ignores(o, rules.OfflinePartition, model.TP(t.Name, n)) {
 				o.Offline = append(o.Offline, model.TP(t.Name, n).String())
 			}
 		}

@@ -29,9 +29,9 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 	} else if len(doubts) > 0 {
 		v.Doubt = doubts[0]
 	}
-	switch {
-	case a.hasProblem(least):
-		summary, more := rules.Summary(a.Findings, least)
+	switch findings := a.Counted(); {
+	case hasProblem(findings, least):
+		summary, more := rules.Summary(findings, least)
 		if more > 0 {
 			summary += fmt.Sprintf(" (and %d more: kstate audit)", more)
 		}
@@ -49,8 +49,8 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 const healthNeeds = state.AllFacts &^ (state.ZooKeeperMode | state.LiveBrokers)
 
 // hasProblem does not count a znode that kstate could not read: that is no fault of the cluster.
-func (a *Result) hasProblem(least model.Severity) bool {
-	return slices.ContainsFunc(a.Findings, func(f model.Finding) bool {
+func hasProblem(findings []model.Finding, least model.Severity) bool {
+	return slices.ContainsFunc(findings, func(f model.Finding) bool {
 		return (f.Severity == model.SeverityError || f.Severity == least) && !f.Is(rules.NoPermission, rules.ReadFailed)
 	})
 }
