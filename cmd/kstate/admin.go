@@ -10,7 +10,7 @@ func adminCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "admin",
 		Short: "Watch a live cluster, and change it after you confirm",
-		Long: `The lab's keys work here too: create, extend and delete topics, elect preferred leaders, reassign partitions; M moves the controller. kstate first shows the outcome and the risks, and on tab the exact write. You confirm with y, or with the name if data can be lost. Then it follows the outcome. It writes nothing else.
+		Long: `This is the dashboard of observe, with keys to create, extend and delete topics, elect leaders, reassign partitions and move the controller. Each change shows its plan and asks for confirmation. Nothing else is written.
 
 With --headless nobody can confirm, so nothing is written. Unclean elections and cancelling a reassignment need --bootstrap-server.`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,

@@ -13,13 +13,15 @@ import (
 )
 
 // askFlags let a command ask the brokers what ZooKeeper does not show.
-func askFlags() flags { return askFlagsWith("ask the brokers too, at the listener of these addresses") }
+func askFlags() flags {
+	return askFlagsWith("also query the brokers, on the listener of these addresses")
+}
 
 // askFlagsWith is askFlags for a command in which --bootstrap-server means more.
 func askFlagsWith(bootstrapUsage string) flags {
 	return slices.Concat(
-		toggle("ask-brokers", "ask the brokers too, at the addresses in their registrations: whether they answer and lead, and what is on their disks. That only reads"),
-		text("listener-name", "NAME", "ask them at this listener (default: the first with the security.protocol of --command-config)"),
+		toggle("ask-brokers", "also query the brokers at their registered addresses, read-only: whether they respond and lead, and what is on their disks"),
+		text("listener-name", "NAME", "query the brokers on this listener (default: the first with the security.protocol of --command-config)"),
 		toggle("ask-everything", "ask every broker about every topic; on a large cluster, the default is the topics that changed last and a share of the others"),
 		clientFlags(bootstrapUsage))
 }
@@ -45,7 +47,7 @@ const askPeriod = 5 * time.Second
 // pollerOf asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
 func pollerOf(inv *invocation) (*analysis.Poller, error) {
 	if inv.has("headless") && slices.ContainsFunc(askingFlags, inv.typed) {
-		return nil, inv.misuse("only the screen shows what the brokers say. Without one, use: kstate check --ask-brokers")
+		return nil, inv.misuse("only the dashboard shows what the brokers say. Without one, use: kstate check --ask-brokers")
 	}
 	p, err := newProber(inv)
 	return analysis.NewPoller(p, askPeriod, asksBrokers(inv)), err

@@ -22,11 +22,14 @@ func auditCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "audit",
 		Short: "List everything that is wrong, worst first",
-		Long: `What follows from one cause is listed below it: a broker that is down, and the partitions, deletions and moves that wait for it.
+		Long: `Findings are grouped by cause: a broker that is down is followed by the partitions, deletions and reassignments that wait for it. For their kinds, see kstate help findings.
 
-A "Fix" has helped on a copy in memory, and its kind is tested on real brokers; a "Try" lacks one of the two. With --json, "advice" has the remedies in a form that a program can follow (docs/remedies.md). docs/findings.md explains the kinds of findings, and kstate why says more about one topic, partition or broker.
-
-Exit codes: 0 nothing is wrong; 2 there are errors or warnings; 3 the brokers or the topics could not be listed, nothing is wrong but a znode could not be read, what ZooKeeper shows may be old, or a broker could not be asked.`,
+A remedy marked "Fix" has worked on an in-memory copy, and its kind is tested on real brokers. One marked "Try" has not passed both tests. With --json, "advice" has the remedies in a form that a program can follow.`,
+		Annotations: exits{
+			exitOK:      "nothing is wrong",
+			exitFound:   "there are errors or warnings; with --severity error, there are errors",
+			exitUnknown: "the cluster could not be read or its data may be stale; or nothing was found, but a znode or a broker could not be read",
+		}.annotations(),
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,

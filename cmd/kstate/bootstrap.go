@@ -23,7 +23,7 @@ func requestFlags() flags {
 func clientFlags(bootstrapUsage string) flags {
 	return slices.Concat(
 		normalized(text("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage), trimComma),
-		file("command-config", "FILE", "client settings for the brokers, as for Kafka's tools: security.protocol, sasl.*, ssl.*"))
+		file("command-config", "FILE", "client configuration for the brokers, as for Kafka's tools: security.protocol, sasl.*, ssl.*"))
 }
 
 // listenerName may stand before an address. As for Kafka's clients, it does not choose the protocol.
@@ -32,7 +32,7 @@ var listenerName = lazy.Regexp(`^[\w.-]+://`)
 func bootstrapServers(inv *invocation) ([]string, error) {
 	var servers []string
 	if _, after, login := strings.Cut(inv.text("bootstrap-server"), "@"); login { // don't repeat what may be a password
-		return nil, inv.misuse("--bootstrap-server ...@%s: must be HOST:PORT[,...], and a login stands in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
+		return nil, inv.misuse("--bootstrap-server ...@%s: must be HOST:PORT[,...], and credentials belong in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
 	}
 	for s := range strings.SplitSeq(inv.text("bootstrap-server"), ",") {
 		address := listenerName().ReplaceAllString(strings.TrimSpace(s), "")
@@ -62,7 +62,7 @@ func clientChannel(inv *invocation) (security.Channel, error) {
 		return how, fmt.Errorf("--command-config: %w", err)
 	}
 	if _, given := settings.Values["security.protocol"]; !given {
-		inv.say(fmt.Sprintf("--command-config %s has no line security.protocol=..., so kstate connects to brokers in PLAINTEXT and does not log in", settings.Origin))
+		inv.say(fmt.Sprintf("--command-config %s has no line security.protocol=..., so kstate connects to brokers in PLAINTEXT and does not authenticate", settings.Origin))
 	}
 	inv.files.client = &how
 	return how, nil

@@ -19,17 +19,17 @@ const bundleMB = 512
 func bundleCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "bundle",
-		Short: "Pack a cluster and its last minutes into one file for a colleague",
-		Long: `A bundle is a zip file with the tree, the findings, the versions, and what happened in the last minutes of --journal or --zookeeper-data. The settings from --properties and --override by which kstate judges are in it, too. kstate replay opens it. All of it is text, so you can read what you give away.
+		Short: "Save a cluster and its recent history in one file to share",
+		Long: `A bundle is a zip archive of text files: the ZooKeeper tree, the findings, the versions, the broker configs that affect the result, and the last minutes of --journal or --zookeeper-data. Open it with kstate replay.
 
-Secret settings, users, tokens and access control lists are never in it. --mask also replaces names: hosts, racks and listeners by host1, rack2, ..., topics by topic1, .... A masked bundle has no free text, and only settings that are numbers or switches. Findings are those of what is in the bundle. Names of settings are not masked.`,
+It never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics those of topics. A masked bundle has no free text, and only numeric and boolean configs, whose names are kept. The findings describe the bundle's own contents.`,
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: running(bundle),
 	}, sourceFlags(),
-		file("journal", "FILE", "take the past from this recording; without a cluster, also the tree"),
+		file("journal", "FILE", "take the history from this recording; without a cluster, also the tree"),
 		duration("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, up to its last record (default 15m)"),
-		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the past (default %d)", bundleMB)),
+		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the history (default %d)", bundleMB)),
 		commaSeparated(word("mask", "NAMES", []string{"hosts", "topics"}, "anonymize the names of hosts or topics")),
 		file("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
 }
@@ -76,7 +76,7 @@ func bundle(inv *invocation) (err error) {
 		return err
 	}
 	if b.Past == nil {
-		inv.say("the bundle has no past; give --journal or --zookeeper-data for one")
+		inv.say("the bundle has no history; give --journal or --zookeeper-data to add it")
 	} else {
 		for _, n := range b.Past.Frame.Notices {
 			inv.say(n.Text)

@@ -40,9 +40,14 @@ func changeFlags() flags {
 // changeDetail is the end of the help for these commands.
 const changeDetail = `
 
-kstate first prints the outcome and the risks, and then the exact write: each path, the version that it must have, and the old and new content. You confirm with y, or with the name if data can be lost (--yes for scripts). After your answer, kstate plans again on current data, and writes nothing if the outcome or the risk has changed. Then it follows the change until --timeout, and checks that its goal holds.
+The plan is printed first, for you to confirm; see kstate help changes.`
 
-Exit codes: 0 done; 1 refused or failed; 2 partly done, or waiting until you do something, such as starting a broker; 3 not finished within --timeout, no permission, or the outcome is not known.`
+var changeExits = exits{
+	exitOK:      "done, or the dry run has passed",
+	exitError:   "refused or failed",
+	exitFound:   "partly done, or blocked until you act, for example by starting a broker",
+	exitUnknown: "not finished within --timeout, no connection, permission denied, or the outcome is unknown",
+}
 
 // changeReport is the output of such a command with --json.
 type changeReport struct {

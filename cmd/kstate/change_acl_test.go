@@ -62,7 +62,7 @@ func TestControlNeedsTheBrokersIdentity(t *testing.T) {
 	refused := func(flags ...string) output {
 		return kstate(t, slices.Concat([]string{"control", "--headless"}, control, flags)...)
 	}
-	refused().check(t, exitUsage, "", "there is no login to ZooKeeper")
+	refused().check(t, exitUsage, "", "there are no credentials for ZooKeeper")
 	refused("--zookeeper-digest", "ops:other").check(t, exitError, "", "ZooKeeper knows them as digest:kafka, and kstate as ")
 	startControl(t, append(control, "--zookeeper-digest", "kafka:secret")...).says("listening on")
 }

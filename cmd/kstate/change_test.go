@@ -221,7 +221,6 @@ func TestChangesThatMeanNothing(t *testing.T) {
 		{"reassign --zookeeper h:1 --list --verify", "give only one of", exitUsage},
 		{"reassign --zookeeper h:1 --reassignment-json-file -", "give --yes or --dry-run", exitUsage},
 		{"reassign --zookeeper h:1 --topic t --partition 0 --cancel", "give --bootstrap-server", exitError},
-		{"elect run --zookeeper h:1 --all", "which strategy?", exitUsage},
 		{"elect run --zookeeper h:1 --strategy preferred", "which partitions?", exitUsage},
 		{"elect run --zookeeper h:1 --all --strategy offline", "you cannot ask for an offline election", exitError},
 		{"elect run --zookeeper h:1 --all --strategy reassign", "kstate reassign", exitError},

@@ -19,17 +19,19 @@ import (
 func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
-		Short: "Say in one line whether the cluster is healthy, or whether brokers may be stopped",
-		Long: `This is for monitors and scripts. With --if-down, kstate stops the brokers together on a copy in memory, and looks at what the controller then does. If the answer stays no however long you wait, as for a partition with a single replica, it says so. ZooKeeper does not show min.insync.replicas: give --ask-brokers, or a broker's server.properties with --properties. Without either, the answer says what it assumes, and there is none if a partition would be left with one replica in sync.
-
-Exit codes: 0 healthy, or safe to stop; 1 there is no such broker or rack; 2 not healthy, or not safe; 3 kstate could not find out.
-
-With --format nagios they are those of Nagios: 0 OK; 1 WARNING, if there are only warnings; 2 CRITICAL; 3 UNKNOWN, for every error and bad flag. With --format prometheus, a check that fails writes kstate_up 0, and 0 for kstate_healthy or kstate_may_stop_broker. If a problem is certain but something could not be read, kstate_check_complete is 0, and a count that may be wrong is left out rather than reported as 0. kstate_assumptions is 1 if a yes rests on an assumed setting.`,
+		Short: "Check that the cluster is healthy, or that brokers may be stopped",
+		Long:  `The answer is one line, for monitors and scripts. --if-down simulates the stop on an in-memory copy. It needs min.insync.replicas, which ZooKeeper may not show: give --ask-brokers or --properties. With --format nagios, the exit codes are those of a Nagios plugin.`,
+		Annotations: exits{
+			exitOK:    "healthy, or safe to stop",
+			exitError: "there is no such broker or rack, or another error",
+			exitFound: "not healthy, or not safe to stop",
+		}.annotations(),
 		Example: `  kstate check --zookeeper zk1:2181/kafka
-  kstate check --if-down 3 --zookeeper zk1:2181/kafka --properties server.properties && ssh broker3 systemctl restart kafka`,
+  kstate check --context prod --if-down 3 --ignore offline-partition:scratch
+  kstate check --context prod --format prometheus --timeout 30s`,
 		RunE: withDeadline(running(check)),
 	}, sourceFlags(),
-		brokerList("if-down", "what would happen if these brokers stopped together"),
+		brokerList("if-down", "check that these brokers may be stopped together"),
 		text("if-down-rack", "RACK", "the same for the brokers with this broker.rack"),
 		ignoreFlag(),
 		severityFlag("lowest severity that counts: warning (the default) or error"),

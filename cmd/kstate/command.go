@@ -17,7 +17,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// withFlags adds flags to a command. The help lists them in this order.
+// withFlags adds flags to a command. The help lists them in this order; see helpTopics for the shared ones.
 func withFlags(c *cobra.Command, groups ...flags) *cobra.Command {
 	c.Flags().SortFlags = false
 	for _, f := range slices.Concat(groups...) {

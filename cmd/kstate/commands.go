@@ -1,9 +1,7 @@
 package main
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 )
@@ -23,15 +21,16 @@ var sections = []struct {
 	commands []listed
 }{
 	{"Lab", []listed{{"lab", labCommand}, {"run", runCommand}}},
-	{"Look at a cluster", []listed{
+	{"Inspect a cluster", []listed{
 		{"observe", observeCommand}, {"state", stateCommand}, {"audit", auditCommand}, {"check", checkCommand}, {"why", whyCommand},
-		{"topics", topicsCommand}, {"watch", watchCommand}, {"failover", failoverCommand}, {"export", exportCommand},
+		{"watch", watchCommand}, {"failover", failoverCommand}, {"export", exportCommand},
 	}},
-	{"Look at the past", []listed{{"replay", replayCommand}, {"history", historyCommand}, {"bundle", bundleCommand}}},
-	{"Change a cluster", []listed{
-		{"admin", adminCommand}, {"control", controlCommand}, {"reassign", reassignCommand}, {"elect", electCommand}, {"controller", controllerCommand},
+	{"Analyze history", []listed{{"replay", replayCommand}, {"history", historyCommand}, {"bundle", bundleCommand}}},
+	{"Manage a cluster", []listed{
+		{"admin", adminCommand}, {"control", controlCommand}, {"topics", topicsCommand},
+		{"reassign", reassignCommand}, {"elect", electCommand}, {"controller", controllerCommand},
 	}},
-	{"Leave ZooKeeper", []listed{{"migrate", migrateCommand}}},
+	{"Migrate to KRaft", []listed{{"migrate", migrateCommand}}},
 	{"Tools", []listed{{"context", contextCommand}, {"completion", completionCommand}, {"man", manCommand}, {"version", versionCommand}}},
 }
 
@@ -53,7 +52,7 @@ func controllerCommand() *cobra.Command {
 }
 
 func migrateCommand() *cobra.Command {
-	return newGroup("migrate", "Move a cluster from ZooKeeper to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand())
+	return newGroup("migrate", "Check, follow or roll back a migration to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand())
 }
 
 // commands returns all commands of kstate.
@@ -74,7 +73,10 @@ func commandsFor(args []string) *cobra.Command {
 
 func rootWith(wanted func(name string) bool) *cobra.Command {
 	root := newGroup("kstate", "Debugger for the controller of Kafka clusters with ZooKeeper")
-	root.Long = "Without a command, kstate starts the lab.\n\nExit codes: " + exitCodes()
+	root.Long = "Without a command, kstate starts the lab."
+	root.Example = `  kstate observe --zookeeper zk1:2181/kafka
+  kstate audit --zookeeper zk1:2181/kafka
+  kstate why topic orders --zookeeper zk1:2181/kafka`
 	for _, s := range sections {
 		root.AddGroup(&cobra.Group{ID: s.title, Title: s.title + ":"})
 		for _, l := range s.commands {
@@ -95,12 +97,4 @@ func rootWith(wanted func(name string) bool) *cobra.Command {
 	root.SetFlagErrorFunc(flagMisuse)
 	root.SilenceErrors, root.SilenceUsage = true, true // report prints them
 	return root
-}
-
-func exitCodes() string {
-	var codes []string
-	for _, e := range exitMeanings {
-		codes = append(codes, fmt.Sprintf("%d %s", e.code, e.meaning))
-	}
-	return strings.Join(codes, "; ") + "."
 }

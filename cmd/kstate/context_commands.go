@@ -25,14 +25,14 @@ import (
 func contextCommand() *cobra.Command {
 	list := withFlags(&cobra.Command{Use: "list", Short: "List the saved contexts", RunE: running(listContexts),
 		Long: "A * marks the one in KSTATE_CONTEXT. kstate context alone does the same."}, jsonFlag())
-	group := newGroup("context", "Save how to reach a cluster under a name, for --context",
+	group := newGroup("context", "Save connection flags under a name, for --context",
 		list,
 		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show what a context holds", ValidArgsFunction: contextNames, RunE: running(showContext),
 			Long: "Without a name, it is the one in KSTATE_CONTEXT."}, jsonFlag()),
 		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
 			Long: `kstate connects first, and remembers the cluster's id: another cluster at that address is refused from then on. A context holds paths, never passwords. Only flags on this command line are saved.
 
-Use it with --context NAME, or set KSTATE_CONTEXT. docs/contexts.md has the rules.`,
+Use it with --context NAME, or set KSTATE_CONTEXT. See kstate help connection.`,
 			Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
   kstate context save test --zookeeper zk1:2181/kafka --ask-brokers`},
 			connectionFlags(),
@@ -40,11 +40,14 @@ Use it with --context NAME, or set KSTATE_CONTEXT. docs/contexts.md has the rule
 			toggle("read-write", "with --replace: allow changes, although the context was read-only"),
 			toggle("replace", "replace the context of this name, with all its flags and its cluster's id; a read-only one stays read-only"),
 			toggle("offline", "do not connect; kstate context test learns the cluster's id later")),
-		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Connect with a context, and say what answers", ValidArgsFunction: contextNames, RunE: running(testContext),
-			Long: `Without a name, it is the one in KSTATE_CONTEXT. It only reads: ZooKeeper, and the brokers if the context says to ask them. A context without a cluster's id learns it.
-
-Exit codes: 0 it works; 1 it is another cluster, or the context is not valid; 3 no connection or no permission.`}),
-		withFlags(&cobra.Command{Use: "delete NAME", Short: "Forget a context", ValidArgsFunction: contextNames, RunE: running(deleteContext)}))
+		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test the connection and authentication of a context", ValidArgsFunction: contextNames, RunE: running(testContext),
+			Long: `Without a name, it is the one in KSTATE_CONTEXT. It only reads: ZooKeeper, and the brokers if the context says to ask them. A context without a cluster's id learns it.`,
+			Annotations: exits{
+				exitOK:      "it works",
+				exitError:   "it is another cluster, or the context is not valid",
+				exitUnknown: "no connection or no permission",
+			}.annotations()}),
+		withFlags(&cobra.Command{Use: "delete NAME", Short: "Delete a context", ValidArgsFunction: contextNames, RunE: running(deleteContext)}))
 	group.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) > 0 {
 			return noCommand(c, args)
@@ -351,9 +354,9 @@ func tryConnection(inv *invocation, from source.Source) (id string, err error) {
 	out := term.NewPrinter(inv.console.out)
 	out.Verdict(term.Good, term.Plain.Sprintf("ZooKeeper %s has %s: %s.", live, which, rules.Size(cluster)))
 	if identity == "" {
-		out.Line(term.Plain.Of("kstate has not logged in to ZooKeeper."))
+		out.Line(term.Plain.Of("kstate has not authenticated to ZooKeeper."))
 	} else {
-		out.Line(term.Plain.Sprintf("kstate has logged in to ZooKeeper as %s.", identity))
+		out.Line(term.Plain.Sprintf("kstate has authenticated to ZooKeeper as %s.", identity))
 	}
 	if answers := cluster.BrokerAnswers(); answers.Asked() {
 		printContacts(out, answers, live.Brokers.Channel)

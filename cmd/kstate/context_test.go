@@ -225,8 +225,8 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 	line("context save rw --offline --zookeeper "+addr).check(t, exitOK, "Saved", "")
 	line("topics delete --topic orders --dry-run --context rw").check(t, exitOK, "", "would not notice another cluster")
 	line("context test rw").check(t, exitOK, "remembers this cluster's id", "")
-	line("context test prod").check(t, exitOK, "has not logged in", "")
-	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+pemFile(t, "ann:hush")).check(t, exitOK, "logged in to ZooKeeper as digest:ann", "")
+	line("context test prod").check(t, exitOK, "has not authenticated", "")
+	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+pemFile(t, "ann:hush")).check(t, exitOK, "authenticated to ZooKeeper as digest:ann", "")
 	line("context save rw --replace --read-write --offline --zookeeper "+addr).check(t, exitOK, "Saved", "")
 	line("context show rw").check(t, exitOK, id, "")
 

@@ -41,7 +41,7 @@ To step through a topic deletion:
 
 A paused controller does not react when a broker fails, so it continues by itself after 20 seconds without a key. If something urgent waits, only a step extends the pause.
 
-kstate takes the controller's settings from the brokers; --properties and --override win. It does not take their authorizer: give that with --properties. Every change has a plan, a confirmation and a record in the audit log, and the journal records every step. More: docs/control.md.`,
+kstate takes the controller's configuration from the brokers; --properties and --override win. It does not take their authorizer: give that with --properties. Every change has a plan, a confirmation and a record in the audit log, and the journal records every step. More: docs/control.md.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: running(runControl),
@@ -50,9 +50,9 @@ kstate takes the controller's settings from the brokers; --properties and --over
 		number("id", "N", 0, unbounded, "broker id for kstate, which no broker may have (default: the lowest free one from 1000)"),
 		toggle("take-over", "print what the takeover will do, and replace the current controller without asking"),
 		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the brokers' own)"),
-		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, the listeners' security, and the controller's settings"),
+		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, the listeners' security, and the controller's configuration"),
 		overrideFlag(), auditLogFlag(),
-		file("authorization", "FILE", "file that says who may do what, written like the options of kafka-acls (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everybody may do everything)"),
+		file("authorization", "FILE", "authorization rules, written like the options of kafka-acls (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
 		toggle("paused", "pause as soon as kstate has taken over"),
 		toggle("allow-faults", "let you inject faults: errors from ZooKeeper, an expired session, responses that are held, dropped or changed; never use it on a cluster that matters"),
 		duration("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller if you press no key for this long (default 20s; 0: never)"),
@@ -232,7 +232,7 @@ func controlledZooKeeper(inv *invocation, s *config.Controller) (zkwatch.Options
 	if s.SetACL { // it can't protect a znode without an identity. Kafka: KafkaZkClient.createZkClient
 		zk.SASLOptional = false
 		if zk.SASL == nil && zk.Digest == "" && zk.TLSIdentity == "" {
-			return zk, inv.misuse("zookeeper.set.acl is true, but there is no login to ZooKeeper. Give the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
+			return zk, inv.misuse("zookeeper.set.acl is true, but there are no credentials for ZooKeeper. Give the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
 		}
 	}
 	return zk, nil

@@ -24,9 +24,9 @@ func dashboardFlags() flags {
 		toggle("headless", "run without a terminal"),
 		repeated(text("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition")),
 		file("breakpoints", "FILE", "load the breakpoints from this file, and save them there"),
-		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for looking back (default %d; in a replay %d)", historyMB, replayMB)),
+		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the history (default %d; in a replay %d)", historyMB, replayMB)),
 		toggle("no-color", "use no colours; setting NO_COLOR does the same"),
-		word("colors", "PALETTE", ui.Palettes, "normal, or red-green or blue-yellow if you confuse these colours"),
+		word("colors", "PALETTE", ui.Palettes, "normal, or red-green or blue-yellow for colour blindness"),
 		word("background", "SHADE", []string{"dark", "light"}, "dark or light (default: ask the terminal)"),
 		toggle("ascii", "draw with ASCII only; the default if TERM is vt100 or the like"),
 		toggle("no-mouse", "leave the mouse to the terminal"))
@@ -38,7 +38,7 @@ const historyMB, replayMB = 128, 512
 func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOptions, err error) {
 	if inv.has("headless") {
 		if inv.has("break") || inv.has("breakpoints") {
-			err = inv.misuse("breakpoints need the screen: nobody could continue")
+			err = inv.misuse("breakpoints need the dashboard: nobody could continue")
 		}
 		return opt, err
 	}
@@ -103,7 +103,7 @@ func openLog(inv *invocation) (io.Writer, func() error, error) {
 	case path == "":
 		return nil, func() error { return nil }, nil
 	case path == "-" && !inv.has("headless"):
-		return nil, nil, inv.misuse("--state-change-log -: the screen already uses standard output; give a file, or --headless")
+		return nil, nil, inv.misuse("--state-change-log -: the dashboard already uses standard output; give a file, or --headless")
 	case path == "-":
 		return inv.console.out, func() error { return nil }, nil
 	default:

@@ -256,7 +256,7 @@ func (inv *invocation) withOrigins(err error) error {
 		parts[0] = "with " + parts[0]
 	}
 	if _, login := errors.AsType[*zkwatch.LoginError](err); login && inv.hasJAAS() {
-		parts = append(parts, "most clusters can be read without a login: --jaas "+noJAAS)
+		parts = append(parts, "most clusters can be read without authentication: --jaas "+noJAAS)
 	}
 	if err == nil || len(parts) == 0 {
 		return err

@@ -8,10 +8,10 @@ import (
 	"kstate/model"
 )
 
-const savingDetail = ` kstate first saves the present order in a file, for kstate elect restore.`
+const savingDetail = ` kstate first saves the current replica order in a file, for kstate elect restore.`
 
 func saveFlag() flags {
-	return file("save", "FILE", "save the present order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); only the file of an unfinished run of the same command may exist")
+	return file("save", "FILE", "save the current replica order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); only the file of an unfinished run of the same command may exist")
 }
 
 func electBalanceCommand() *cobra.Command {
@@ -20,8 +20,9 @@ func electBalanceCommand() *cobra.Command {
 		Short: "Spread the leaders evenly over the brokers",
 		Long: `kstate finds the most even spread that the in-sync replicas allow, with the fewest changes of leader. It puts each leader first among its replicas, and elects it. No data is copied. Partitions whose first replica is down are left alone.` +
 			savingDetail + batchDetail + changeDetail,
-		Example: `  kstate elect balance --zookeeper zk1:2181/kafka`,
-		RunE:    running(func(inv *invocation) error { return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders}) }),
+		Annotations: changeExits.annotations(),
+		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
+		RunE:        running(func(inv *invocation) error { return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders}) }),
 	},
 		toggle("all", "all partitions, as without --topic"),
 		topicFlag("only this topic, whose own leaders are then even"),
@@ -31,9 +32,10 @@ func electBalanceCommand() *cobra.Command {
 func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "drain",
-		Short: "Take the leaders off some brokers",
+		Short: "Move leadership away from some brokers",
 		Long: `Each partition that these brokers lead gets another in-sync replica as its leader, so that the others lead as evenly as possible. The drained brokers go to the end of its replicas, or the automatic balancer would bring the leaders back. No data is copied. Partitions that can't get a new leader are named, and the exit code is then 2, also with --dry-run.` +
 			savingDetail + batchDetail + changeDetail,
+		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
 		RunE: running(func(inv *invocation) error {
@@ -62,11 +64,12 @@ func moveLeaders(inv *invocation, c model.MoveLeaders) error {
 func electRestoreCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "restore FILE",
-		Short: "Put back the order that balance or drain has saved",
+		Short: "Restore the replica order that balance or drain has saved",
 		Long: `Each partition in the file gets its earlier order, and its first replica as the leader. One that somebody has changed since is left out, with a note. If a first replica is not in sync yet, its partition gets only the order, and the exit code is 2: run the command again later. A file of another cluster is refused.` +
 			batchDetail + changeDetail,
-		Example: `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
-		RunE:    running(electRestore),
+		Annotations: changeExits.annotations(),
+		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
+		RunE:        running(electRestore),
 	}, paceFlags(), requestFlags(), changeFlags())
 }
 

@@ -19,9 +19,14 @@ func electPreviewCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "preview",
 		Short: "Show who would be elected, and why",
-		Long: `kstate copies the tree, lets a controller take over the copy, and runs the election there. The cluster is not touched. You see the outcome, how many partitions each broker leads before and after, the changes with the replicas that could lead, and the other partitions grouped by reason. For a partition without a leader, you see what the next election does by itself, and whether that loses records (in JSON: pending). If the brokers are asked, you also see where each log ends, how many offsets an unclean election loses at least, and which leader is not advised.
+		Long: `The election runs on an in-memory copy; the cluster is not changed. The preview shows the leader counts before and after, each change with its candidates, and why other partitions keep their leaders.
 
-Exit codes: 0 every partition gets a new leader; 2 some do not, need no election, or would get one that can't lead; 3 no permission to read what a controller needs.`,
+For an offline partition, it also shows what the controller's next election will do, and whether that loses records. With --ask-brokers, it shows the log end offsets, the minimum loss of an unclean election, and leaders that are not advised.`,
+		Annotations: exits{
+			exitOK:      "every partition gets a new leader",
+			exitFound:   "some need no election (as on a balanced cluster), get no leader, or would get one that cannot lead",
+			exitUnknown: "no connection, or permission denied on a znode that a controller needs",
+		}.annotations(),
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
   kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
 		RunE: answering(electPreview),

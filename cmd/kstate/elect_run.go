@@ -21,6 +21,7 @@ func electRunCommand() *cobra.Command {
 		Long: `Only partitions that need it get an election: with preferred, those that another replica leads; with unclean, those without a live leader. unclean needs --bootstrap-server. The other strategies cannot be started from outside; kstate says what to do instead.
 
 --leader puts that broker first among the replicas, and then elects it. If it is not in sync, that is an unclean election, which Kafka holds only for a partition without a leader; --strategy preferred rules it out.` + batchDetail + changeDetail,
+		Annotations: changeExits.annotations(),
 		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
 		RunE: running(electRun),
@@ -43,7 +44,7 @@ func electionFileFlag() flags {
 // batchDetail is a part of the help for commands that elect or reorder.
 const batchDetail = `
 
-Many partitions go in batches. Before each, kstate leaves out what has changed since the plan, and stops if the cluster has got worse. Ctrl-C ends it after the batch under way; the same command goes on from there.`
+Many partitions are changed in batches. If the command is interrupted, run it again to continue.`
 
 // paceFlags are the flags of those commands.
 func paceFlags() flags {

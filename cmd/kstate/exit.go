@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 
 	"kstate/internal/cluster/source"
@@ -27,8 +28,20 @@ var exitMeanings = []struct {
 	{exitOK, "success"},
 	{exitError, "error"},
 	{exitFound, "found a problem, or a change is only partly done"},
-	{exitUnknown, "could not find out: no connection, no permission, or not finished in time"},
+	{exitUnknown, "unknown: no connection, permission denied, or a timeout"},
 	{exitUsage, "usage error"},
+}
+
+// exits say what exit codes mean in one command.
+type exits map[int]string
+
+// annotations are for cobra.Command.Annotations, where exitEntries finds them.
+func (e exits) annotations() map[string]string {
+	byText := map[string]string{}
+	for code, meaning := range e {
+		byText[strconv.Itoa(code)] = meaning
+	}
+	return byText
 }
 
 // exitCode is an error with an exit code of its own.

@@ -16,9 +16,9 @@ func exportCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "export",
 		Short: "Save the cluster's ZooKeeper tree to a file, for --tree",
-		Long: `The file holds every znode under the chroot except delegation tokens. Secret settings (passwords, SCRAM credentials, JAAS, keys) are left out, and so are brokers' settings that Kafka does not know. Znodes that kstate has no permission to read are listed as such.
+		Long: `The file holds every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are left out, and so are broker configs that Kafka does not know. Of --properties and --override, it saves only the configs that affect the result.
 
-Of --properties and --override, it saves the settings by which kstate judges a cluster, and no others. So whoever reads the file gets the same answers.`,
+A znode on which permission is denied is recorded as unreadable. Answers that depend on it are unknown for every reader of the file.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
 		RunE: running(func(inv *invocation) error {
 			if !inv.has("out") {

@@ -22,9 +22,12 @@ func failoverCommand() *cobra.Command {
 		Short: "Show what a new controller would do if it took over now",
 		Long: `kstate lets its own controller take over a copy of the tree, with brokers that never answer. The cluster itself is not touched. You see whether the controller starts, what it remembers, what it writes and which requests it sends. An ephemeral /controller counts as gone.
 
-A tree file can say which broker takes over, and with which settings. With --steps, kstate then performs the steps in that file and shows the outcome of each.
-
-Exit codes: 0 the controller starts; 2 no controller can start on this tree; 3 a znode that a controller needs could not be read.`,
+A tree file can say which broker takes over, and with which settings. With --steps, kstate then performs the steps in that file and shows the outcome of each.`,
+		Annotations: exits{
+			exitOK:      "the controller starts",
+			exitFound:   "no controller can start on this tree",
+			exitUnknown: "a znode that a controller needs could not be read",
+		}.annotations(),
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
 		RunE:    answering(failover),
 	},

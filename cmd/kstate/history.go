@@ -18,9 +18,12 @@ func historyCommand() *cobra.Command {
 
 From Kafka's logs it also lists the warnings and errors about the partition, such as a failed election. Their type is failure, and they have no leader or isr.
 
-With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr, and as far as the source knows them who, zxid and session. Lines with doubt say what is damaged or missing.
-
-Exit codes: 0 everything is known; 1 the partition is not in this past; 3 something is damaged, missing or uncertain.`,
+With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr, and as far as the source knows them who, zxid and session. Lines with doubt say what is damaged or missing.`,
+		Annotations: exits{
+			exitOK:      "the history is complete",
+			exitError:   "the recording does not contain this partition, or another error",
+			exitUnknown: "something is damaged, missing or uncertain",
+		}.annotations(),
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
   kstate history partition orders-3 --from-state-change-log broker-*/state-change.log*`,
 		RunE: answering(partitionHistory),

@@ -24,9 +24,9 @@ func actionAsCommand(args []string) []string {
 }
 
 const (
-	noThrottle = "kstate sets no throttle. Start the move with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
-	noPlans    = "kstate does not plan moves. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
-	noSettings = "kafka-configs --alter changes the settings of a topic"
+	noThrottle = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
+	noPlans    = "kstate does not plan reassignments. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
+	noSettings = "kafka-configs --alter changes the configuration of a topic"
 	noBrokers  = "topics are read from ZooKeeper: give --zookeeper, or save the output of kafka-topics --describe and give it to --tree"
 	oneAction  = "give one of list, describe, create, alter and delete"
 )
@@ -48,7 +48,7 @@ var instead = map[string]map[string]string{
 		"--throttle": noThrottle, "--replica-alter-log-dirs-throttle": noThrottle,
 		"--generate": noPlans, "--topics-to-move-json-file": noPlans, "--broker-list": noPlans, "--disable-rack-aware": noPlans,
 		"--preserve-throttles":                 "leave it out: kstate removes no throttle, as kafka-reassign-partitions --verify does",
-		"--additional":                         "leave it out: with --bootstrap-server, kstate adds to the moves that are running",
+		"--additional":                         "leave it out: with --bootstrap-server, kstate adds to the running reassignments",
 		"--disallow-replication-factor-change": "--dry-run shows the replicas before and after",
 		"--bootstrap-controller":               "that is for KRaft, which kstate does not manage: use kafka-reassign-partitions",
 	},

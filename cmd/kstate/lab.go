@@ -43,7 +43,7 @@ func labCommand() *cobra.Command {
 With a scenario (a name from --list, or a file) the lab sets up a situation, shows the goal (H), and tells you when you have reached it. With --headless, it ends with an error if the setup fails.`,
 		Example: `  kstate lab
   kstate lab deletion-dead-broker
-  kstate lab --fork zk1:2181/kafka    # try things on a copy of your cluster`,
+  kstate lab --fork zk1:2181/kafka`,
 		RunE: running(runLab),
 	},
 		number("brokers", "N", 0, maxBrokers, "how many brokers to start (default 3); with 0 there is only the ZooKeeper"),

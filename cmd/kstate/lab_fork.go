@@ -28,9 +28,8 @@ func forkFlags() flags {
 			out = append(out, contextFlag("start from a copy of this context's cluster, as with --fork")...)
 			continue
 		case "read-rate":
-			f.Usage = fmt.Sprintf("read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
+			f.Usage = fmt.Sprintf("with --fork: read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
 		}
-		f.Usage = "for --fork: " + f.Usage
 		out = append(out, f)
 	}
 	return out

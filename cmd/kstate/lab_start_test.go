@@ -361,10 +361,10 @@ func TestWrongLabFlags(t *testing.T) {
 	}{
 		{"--brokers -1", exitUsage, "must be a whole number from 0 to 200"},
 		{"--brokers many", exitUsage, "must be a whole number from 0 to 200"},
-		{"--zookeeper-tick 0", exitUsage, "--zookeeper-tick 0: must be 50 at least"},
-		{"--zookeeper-tick 5", exitUsage, "--zookeeper-tick 5: must be 50 at least"},
+		{"--zookeeper-tick 0", exitUsage, "--zookeeper-tick 0: must be at least 50ms"},
+		{"--zookeeper-tick 5", exitUsage, "--zookeeper-tick 5: must be at least 50ms"},
 		{"--zookeeper-port 70000", exitUsage, "--zookeeper-port 70000: must be a whole number from 0 to 65535"},
-		{"--state-change-log -", exitUsage, "the screen already uses standard output"},
+		{"--state-change-log -", exitUsage, "the dashboard already uses standard output"},
 		{"--tree " + missing, exitError, "missing"},
 		{"--state-change-log " + filepath.Join(missing, "x") + " --headless", exitError, "--state-change-log"},
 		{"somewhere", exitUsage, "neither a file nor one of the built-in scenarios"},

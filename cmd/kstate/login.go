@@ -20,10 +20,10 @@ const noJAAS = "none"
 
 // loginFlags say as whom to log in, apart from a certificate.
 func loginFlags() flags {
-	jaasFlag := file("jaas", "FILE", "a JAAS file: its section Client logs in to ZooKeeper with Kerberos or DIGEST-MD5, KafkaClient and KafkaServer to brokers (default: the file that KAFKA_OPTS names; none: no file)")
+	jaasFlag := file("jaas", "FILE", "a JAAS file: its section Client authenticates to ZooKeeper with Kerberos or DIGEST-MD5, KafkaClient and KafkaServer to brokers (default: the file that KAFKA_OPTS names; none: no file)")
 	jaasFlag[0].Value.(*value).words = []string{noJAAS}
 	return slices.Concat(jaasFlag,
-		text("zookeeper-digest", "USER:PASSWORD", "log in with the digest scheme, which is not SASL; @FILE reads the value from a file, which is safer: other users can see command lines"))
+		text("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme, which is not SASL; @FILE reads the value from a file, which is safer: other users can see command lines"))
 }
 
 // loginFiles has what an invocation has read to connect. A file may be a pipe, and so is read once.
@@ -64,7 +64,9 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	}
 	var once sync.Once // a command may connect several times
 	opt.OnAnonymous = func(why error) {
-		once.Do(func() { inv.say(fmt.Sprintf("%v. Going on without this login. To leave it out: --jaas none", why)) })
+		once.Do(func() {
+			inv.say(fmt.Sprintf("%v. Continuing without SASL authentication. To skip it: --jaas none", why))
+		})
 	}
 	opt.SASL, err = inv.java().ZooKeeperLogin()
 	if err != nil && opt.SASLOptional {
@@ -75,7 +77,7 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 		return fmt.Errorf("--jaas: %w", err)
 	}
 	if opt.SASL == nil && inv.hasJAAS() && !asksBrokers(inv) && nameOf(inv.command) != "control" { // those may need it for the brokers
-		inv.say(fmt.Sprintf("--jaas %s has no section Client, so it gives no login to ZooKeeper", inv.text("jaas")))
+		inv.say(fmt.Sprintf("--jaas %s has no section Client, so it has no credentials for ZooKeeper", inv.text("jaas")))
 	}
 	return nil
 }

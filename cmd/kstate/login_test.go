@@ -89,7 +89,7 @@ func TestAFailedConnectionSaysWhatToDo(t *testing.T) {
 	address := serve(t, labtest.LoadTree(t, treeFile(t, "20")))
 	kerberos := pemFile(t, `Client { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="`+t.TempDir()+`/gone" principal="ann@A.TEST"; };`)
 	o := kstate(t, "check", "--properties", pemFile(t, "zookeeper.connect="+address), "--jaas", kerberos)
-	o.check(t, exitUnknown, "", "\n(most clusters can be read without a login: --jaas none)")
+	o.check(t, exitUnknown, "", "\n(most clusters can be read without authentication: --jaas none)")
 
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -67,7 +67,7 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 		{"state --tree a --zookeeper b:1", "give only one of --zookeeper, --tree and --zookeeper-data"},
 		{"state --tree a --at 03:12", "--at and --chroot need --zookeeper-data"},
 		{"state --zookeeper-data a --chroot b", "--chroot b: not a path"},
-		{"replay", "which past?"},
+		{"replay", "which recording?"},
 		{"state --tree", "--tree needs a value: FILE"},
 		{"state --tree --json", "--tree needs a value: FILE"},
 		{"state --tree a --tree b", "--tree is given twice"},
@@ -169,8 +169,8 @@ func TestErrorsHoldNoPassword(t *testing.T) {
 
 func TestHelpAndVersion(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
-		{"help", "\nLook at a cluster:\n"},
-		{"--help", "\nLook at a cluster:\n"},
+		{"help", "\nInspect a cluster:\n"},
+		{"--help", "\nInspect a cluster:\n"},
 		{"help topics list", "Usage:\n  kstate topics list [flags]\n"},
 		{"topics describe x --help", "Usage:\n  kstate topics describe [TOPIC...] [flags]\n"},
 		{"topics --help", "\n  describe "},

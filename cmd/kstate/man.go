@@ -56,11 +56,7 @@ func manPage(c *cobra.Command) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".TH %s 1 \"\" \"kstate %s\" \"kstate manual\"\n.nh\n.ad l\n", roff(strings.ToUpper(manName(c))), release)
 	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", roff(manName(c)), roff(c.Short))
-	synopsis := c.UseLine()
-	if c.HasSubCommands() {
-		synopsis = c.CommandPath() + " COMMAND [flags]"
-	}
-	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", roff(synopsis))
+	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", roff(synopsis(c)))
 	if c.Long != "" {
 		fmt.Fprintf(&b, ".SH DESCRIPTION\n%s\n", strings.ReplaceAll(roff(c.Long), "\n\n", "\n.PP\n"))
 	}
@@ -77,6 +73,10 @@ func manPage(c *cobra.Command) string {
 		kind, usage := pflag.UnquoteUsage(f)
 		fmt.Fprintf(&b, ".TP\n\\fB%s\\fR \\fI%s\\fR\n%s\n", roff("--"+f.Name), roff(kind), roff(usage))
 	})
+	b.WriteString(".SH EXIT STATUS\n")
+	for _, e := range exitEntries(c) {
+		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", e.label, roff(e.text))
+	}
 	if c.Example != "" {
 		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", roff(c.Example))
 	}

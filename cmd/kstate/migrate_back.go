@@ -10,10 +10,11 @@ import (
 func migrateBackCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "back",
-		Short: "Take a migration to KRaft back, so that a broker is the controller again",
-		Long: `Stop all KRaft controllers first, and restart brokers in KRaft mode with the migration flag, in ZooKeeper mode. kstate refuses while one of them still runs.
+		Short: "Roll back a migration to KRaft, so that a broker is the controller again",
+		Long: `First stop all KRaft controllers, and restart each KRaft broker in ZooKeeper mode, with the migration flag. The command is refused until you have done so.
 
-It raises the controller's epoch above every other, and deletes /controller and /migration, all in one transaction. Without the first, some partitions would refuse producers with acks=all after the next failure (KAFKA-20488).` + changeDetail,
+It raises the controller's epoch above every other, and deletes /controller and /migration, all in one transaction. Without the higher epoch, some partitions would refuse producers with acks=all after the next failure (KAFKA-20488).` + changeDetail,
+		Annotations: changeExits.annotations(),
 		Example: `  kstate migrate back --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate back --clean --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092`,
 		RunE: running(func(inv *invocation) error {

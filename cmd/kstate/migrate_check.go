@@ -14,10 +14,13 @@ import (
 func migrateCheckCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
-		Short: "Say whether a migration to KRaft would go through, and what to do first",
-		Long: `The answer is for a migration through Kafka 3.9.2 that is started now, with a new KRaft quorum. docs/migration.md explains each finding.
-
-Exit codes: 0 it goes through, perhaps with warnings; 2 something stands in the way; 3 kstate may not read enough to know.`,
+		Short: "Check whether a migration to KRaft would succeed, and what to do first",
+		Long:  `The answer is for a migration through Kafka 3.9.2 that is started now, with a new KRaft quorum. Each finding says what would happen, and how to prevent it.`,
+		Annotations: exits{
+			exitOK:      "it would succeed, perhaps with warnings",
+			exitFound:   "something blocks it",
+			exitUnknown: "no connection, or permission denied on a znode that matters",
+		}.annotations(),
 		Example: `  kstate migrate check --zookeeper zk1:2181/kafka
   kstate migrate check --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --properties broker.properties --properties controller.properties
   kstate migrate check --tree tree.json --json`,

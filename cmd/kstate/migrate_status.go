@@ -25,10 +25,13 @@ var milestones = map[string]func(*migrate.Status) bool{
 func migrateStatusCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "status",
-		Short: "Say how far a migration to KRaft is, and whether you may finalize it or go back",
-		Long: `If several phases fit what can be seen, all of them are named. It takes two seconds, because only that shows whether ZooKeeper is still kept up to date.
-
-Exit codes: 0 all is well, or --until was reached; 2 something strikes later unless you act, or with --until, strikes now; 3 kstate could not find out, or --until was not reached in time.`,
+		Short: "Show the phase of a migration, and whether you can finalize or roll back",
+		Long:  `If the evidence fits several phases, all are listed. The command takes two seconds, to see whether ZooKeeper is still being updated.`,
+		Annotations: exits{
+			exitOK:      "all is well, or --until was reached",
+			exitFound:   "a problem needs action; with --until, only an urgent one counts",
+			exitUnknown: "the status is unknown, or --until was not reached in time",
+		}.annotations(),
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,
 		RunE: running(migrateStatus),

@@ -16,10 +16,11 @@ import (
 func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "reassign",
-		Short: "Move partitions to other brokers, or list and cancel moves",
-		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a move that is running. If all that changes is the order of replicas, it goes in batches, as elections do.
+		Short: "Start, list, verify or cancel partition reassignments",
+		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a running reassignment. If only the order of replicas changes, it runs in batches.
 
 --list and --verify only read; if they ask the brokers, they say how much is copied and how long the rest takes. --verify ends with exit code 2 if some partitions are not where they should be.` + changeDetail,
+		Annotations: changeExits.annotations(),
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
   kstate reassign --list --zookeeper zk1:2181/kafka`,
 		RunE: running(reassign),
@@ -27,11 +28,11 @@ func reassignCommand() *cobra.Command {
 		topicFlag("topic of the partition"),
 		number("partition", "N", 0, unbounded, "number of the partition"),
 		normalized(text("replicas", "1,2,3", "its new brokers, the preferred leader first"), trimComma),
-		file("reassignment-json-file", "FILE", "move the partitions in this file, a plan for kafka-reassign-partitions or the output of its --generate (-: standard input)"),
-		toggle("execute", "start the moves (the default)"),
-		toggle("cancel", "cancel the running moves of these partitions; needs --bootstrap-server"),
-		toggle("list", "list the running moves"),
-		toggle("verify", "show how far the moves of these partitions are"),
+		file("reassignment-json-file", "FILE", "reassign the partitions in this file, a plan for kafka-reassign-partitions or the output of its --generate (-: standard input)"),
+		toggle("execute", "start the reassignment (the default)"),
+		toggle("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
+		toggle("list", "list the running reassignments"),
+		toggle("verify", "show the progress of these partitions"),
 		paceFlags(), requestFlags(), changeFlags())
 }
 
@@ -129,7 +130,7 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 		if len(moves) == 0 && inv.has("list") {
 			p.Line(term.Plain.Of("no partition is being reassigned"))
 		} else if inv.has("list") && src.survey.Predates24() {
-			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4, and cannot cancel a move"))
+			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4, and cannot cancel a reassignment"))
 		}
 		for _, topic := range throttled {
 			p.Line(term.Warn.Sprintf("WARNING: the throttle of %s is still set. kstate does not remove it; kafka-reassign-partitions --verify does", topic))

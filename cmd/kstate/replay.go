@@ -22,28 +22,30 @@ import (
 func replayCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "replay [FILE...]",
-		Short: "Go through the past: a journal, a bundle, ZooKeeper's data or Kafka's logs",
-		Long: `FILE is a journal of kstate's, or a bundle. On a terminal the past opens on the dashboard: [ and ] go from cause to cause, the keys that step go forwards and, shifted, backwards, and L goes on from any moment in a lab. docs/time.md says what each source knows.
+		Short: "Replay a journal, a bundle, ZooKeeper's data or Kafka's logs",
+		Long: `FILE is a journal or a bundle. On a terminal, it opens in the dashboard: [ and ] jump between events, the step keys go forwards, or backwards with Shift, and L continues from any moment in a lab.
 
-With --headless, with --json or in a pipe, the records are listed. Lines that begin with ! say what is damaged, missing or uncertain, and ~ marks what is inferred. As JSON each has at (milliseconds since 1970), type and what; a transition also subject, from and to; and where they apply who, zxid, session, event, reason, leader, leader_epoch, isr, inferred and doubt.
+With --headless, with --json or in a pipe, the records are listed. ! marks what is damaged, missing or uncertain, and ~ what is inferred.
 
-Of ZooKeeper's data, unless you give --transitions, each line is a transaction: when, which one, who, and what changed. Who is the broker that the session belongs to, or else the session: ZooKeeper records no hosts and no users. Requests through a broker, such as those of Kafka's admin tools, are that broker's. Requests that ZooKeeper refused changed nothing; they are only counted, and listed with --json. The last transactions in the log of one server of an ensemble may never have taken effect. As JSON, transactions have zxid, at, session, cxid, type, what, and where they apply broker, path, ops, deleted (ephemeral znodes of a session that ended), failed and doubt. Other lines have doubt, what, and where they apply file, offset, from and to.
-
-Exit codes: 0 everything is known; 3 something is damaged, missing or uncertain. A record that was cut off at the end of a file, as after a crash, does not count.`,
+ZooKeeper's data is listed as transactions, unless you give --transitions. Each is attributed to a broker or a session, because ZooKeeper records no hosts or users; requests of admin tools that go through a broker count as that broker's. Refused requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
+		Annotations: exits{
+			exitOK:      "the history is complete, except perhaps for a truncated last record",
+			exitUnknown: "something is damaged, missing or uncertain",
+		}.annotations(),
 		Example: `  kstate replay incident.journal
   kstate replay --zookeeper-data /var/lib/zookeeper --chroot /kafka --at 03:12
   kstate replay --from-state-change-log broker-*/state-change.log* broker-*/controller.log*
   kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
 		RunE: running(runReplay),
 	}, recordedFlags(),
-		moment("at", "open the screen at this moment (default: the end)"),
-		toggle("transitions", "list of ZooKeeper's data only the cluster's changes, with the controller's steps that are derived from them"),
+		moment("at", "open the dashboard at this moment (default: the end)"),
+		toggle("transitions", "with --zookeeper-data: list the cluster's state changes and the inferred controller steps, instead of transactions"),
 		settingsFlags(), jsonFlag(), dashboardFlags())
 }
 
 // recordedFlags say which past to read, together with the files in the arguments.
 func recordedFlags() flags {
-	return slices.Concat(dataFlag(),
+	return slices.Concat(dataFlag("read the history in ZooKeeper's transaction logs"),
 		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
 		repeated(file("from-state-change-log", "FILE...", "read Kafka's state-change.log and controller.log, of any brokers: files, directories or archives, in any layout and order (-: standard input); times without a zone count as local, so set TZ to the brokers' zone")),
 		moment("from", "begin here: "+source.MomentHelp+" (default: the beginning of the data)"),
@@ -59,7 +61,7 @@ func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	case opt.Data != nil && len(logs)+len(files) == 0:
 		return opt, checkChroot(inv)
 	case opt.Data != nil || logs == nil && len(files) != 1:
-		return opt, inv.misuse("which past? Give one journal or bundle, or --zookeeper-data, or --from-state-change-log")
+		return opt, inv.misuse("which recording? Give one journal or bundle, or --zookeeper-data, or --from-state-change-log")
 	case inv.has("chroot"):
 		return opt, inv.misuse("--chroot needs --zookeeper-data")
 	case logs == nil:
@@ -78,11 +80,11 @@ func runReplay(inv *invocation) error {
 	case !inv.has("headless") && !inv.has("json") && term.IsTerminal(inv.console.out):
 		return showReplay(inv, opt)
 	case inv.has("break") || inv.has("breakpoints"):
-		return inv.misuse("breakpoints are for the screen")
+		return inv.misuse("breakpoints are for the dashboard")
 	case inv.has("properties") || inv.has("override"):
-		return inv.misuse("--properties and --override are for the screen: a list judges nothing")
+		return inv.misuse("--properties and --override are for the dashboard: they do not affect a list")
 	case inv.has("at"):
-		return inv.misuse("--at is for the screen: for a list, give --from and --to, or one of them")
+		return inv.misuse("--at is for the dashboard: for a list, give --from and --to, or one of them")
 	}
 	return doUntilInterrupted(inv, func() error { return listReplay(inv, opt) })
 }

@@ -147,7 +147,7 @@ func TestTimesWithoutADay(t *testing.T) {
 
 func TestRangesThatMeanNothing(t *testing.T) {
 	for args, want := range map[string]string{
-		"--at 16:25":                       "--at is for the screen: for a list, give --from and --to",
+		"--at 16:25":                       "--at is for the dashboard: for a list, give --from and --to",
 		"--from 0x9 --to 0x7":              "--to 0x7 is before --from 0x9",
 		"--from 0x88 --to 0x87":            "--to 0x87 is before --from 0x88",
 		"--from 2030-01-01T00:00 --to 0x7": "--to 0x7 is before --from 2030-01-01 00:00:00",

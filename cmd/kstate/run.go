@@ -20,9 +20,12 @@ func runCommand() *cobra.Command {
 		Use:               "run SCENARIO",
 		ValidArgsFunction: scenarioNames,
 		Short:             "Play a scenario in the lab and print its steps",
-		Long: `Each line is an action (>), a step of the controller, a fault (!) or a check (ok, FAIL). Without --solution only the scenario's start is played, and the goal is not checked. kstate lab --list names the built-in scenarios; docs/scenarios.md describes how to write one.
-
-Exit codes: 0 all checks passed; 1 a check failed; 64 the scenario has a mistake in it.`,
+		Long:              `Each line is an action (>), a step of the controller, a fault (!) or a check (ok, FAIL). Without --solution only the scenario's start is played, and the goal is not checked. kstate lab --list names the built-in scenarios; docs/scenarios.md describes how to write one.`,
+		Annotations: exits{
+			exitOK:    "all checks passed",
+			exitError: "a check failed",
+			exitUsage: "the scenario has a mistake in it",
+		}.annotations(),
 		Example: `  kstate run --solution deletion-dead-broker
   kstate run --quiet my-scenario.kstate`,
 		RunE: running(runScript),

@@ -17,12 +17,12 @@ import (
 // settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
 func settingsFlags() flags {
 	return slices.Concat(
-		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, and for settings that ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and inter.broker.protocol.version"),
+		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, and for broker configs that ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and inter.broker.protocol.version"),
 		overrideFlag())
 }
 
 func overrideFlag() flags {
-	return repeated(text("override", "KEY=VALUE", "one setting; it wins over --properties"))
+	return repeated(text("override", "KEY=VALUE", "one broker config; overrides --properties"))
 }
 
 // properties reads a properties file that a flag names. That of --properties may instead have the
@@ -135,7 +135,7 @@ func brokerSettings(inv *invocation) (*config.Broker, error) {
 		return b, err
 	}
 	name := inv.text("properties")
-	text := "--properties " + name + " is not a broker's server.properties: it has no setting by which kstate judges a cluster, so those are still not known"
+	text := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still not known"
 	if !config.HasSettings(inv.files.properties[name][0].Values) { // it may have them in a form that kstate does not read
 		inv.doubt(text + ". " + config.GiveSettings)
 	} else if !b.Says() {

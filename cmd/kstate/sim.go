@@ -31,9 +31,11 @@ func simCommand() *cobra.Command {
 		Use:    "sim",
 		Hidden: true, // it tests kstate, and says nothing about a cluster
 		Short:  "Test the controller on random clusters with faults, in simulated time",
-		Long: `Each seed is a cluster and its faults. After they end, the cluster has to settle in good order. A seed that fails leaves a trace and a journal. docs/sim.md lists the faults and the checks.
-
-Exit codes: 0 no seed has failed; 2 one has.`,
+		Long:   `Each seed is a cluster and its faults. After they end, the cluster has to settle in good order. A seed that fails leaves a trace and a journal. docs/sim.md lists the faults and the checks.`,
+		Annotations: exits{
+			exitOK:    "no seed has failed",
+			exitFound: "one has",
+		}.annotations(),
 		RunE: running(runSim),
 	}, number("seeds", "N", 1, 10_000_000, "play N seeds (default 100)"),
 		simNumber("from", "SEED", "the first of them (default 1)"),

@@ -30,13 +30,13 @@ func znodeFlags() flags {
 
 // pastFlags say which past to read.
 func pastFlags() flags {
-	return slices.Concat(dataFlag(), text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree (default: the only one)"),
+	return slices.Concat(dataFlag("read ZooKeeper's snapshots and transaction logs, without a server"), text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree (default: the only one)"),
 		moment("at", "with --zookeeper-data: the cluster as it was then: "+source.MomentHelp+" (default: the end of the data)"))
 }
 
 // dataFlag says where ZooKeeper's own files are.
-func dataFlag() flags {
-	return repeated(file("zookeeper-data", "DIR", "read ZooKeeper's own snapshots and transaction logs, without a server: its data directory, a folder above it, or an archive; if it keeps them apart, name both"))
+func dataFlag(purpose string) flags {
+	return repeated(file("zookeeper-data", "DIR", purpose+": its data directory, a folder above it, or an archive; name both if dataDir and dataLogDir differ"))
 }
 
 // moment is a flag for a moment in ZooKeeper's data.

@@ -14,7 +14,7 @@ func stateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "state",
 		Short: "Show brokers, partitions, replicas and deletion queues",
-		Long: `The states are worked out from the znodes:
+		Long: `The states are derived from the znodes:
 - OnlinePartition: the state znode names a leader, and that broker is registered.
 - OfflinePartition: it names no leader, or one that is not registered.
 - NewPartition: there is no usable state znode.
@@ -23,7 +23,11 @@ func stateCommand() *cobra.Command {
 
 After a KRaft controller has taken over, brokers need not be registered. While it keeps ZooKeeper up to date, the leaders and in-sync replicas in the state znodes are up. Otherwise the tree may be old, for example because the migration is finalized: what it doesn't show is unknown, and the exit code is 3.
 
-Znodes that cannot be read are listed on standard error. The exit code is 3 if the brokers or the topics cannot be listed; other znodes do not change it.`,
+Znodes that cannot be read are listed on standard error.`,
+		Annotations: exits{
+			exitOK:      "the state was printed, healthy or not",
+			exitUnknown: "no connection, the brokers or the topics cannot be listed, a read has failed, or the data may be stale",
+		}.annotations(),
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
 		RunE: answering(func(inv *invocation) error {

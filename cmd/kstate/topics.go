@@ -62,9 +62,9 @@ func topicsDescribeCommand() *cobra.Command {
 		toggle("unavailable-partitions", "only partitions that are not online"),
 		toggle("under-replicated-partitions", "only partitions with replicas that are out of sync"),
 		toggle("under-min-isr-partitions", "only partitions that are online, with fewer replicas in sync than min.insync.replicas"),
-		toggle("at-min-isr-partitions", "only partitions that are online, with just that many"),
-		toggle("topics-with-overrides", "only topics with settings of their own, without their partitions"),
-		text("where", "FILTER", "only partitions that match, as in 'isr<3 broker:2'; the screen has the same filters (docs/filters.md)"),
+		toggle("at-min-isr-partitions", "only partitions that are online, with exactly min.insync.replicas in sync"),
+		toggle("topics-with-overrides", "only topics with config overrides, without their partitions"),
+		text("where", "FILTER", "only partitions that match, as in 'isr<3 broker:2'; see kstate help filters"),
 		jsonFlag())
 }
 

@@ -15,17 +15,18 @@ import (
 
 func topicsCreateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:     "create TOPIC",
-		Short:   "Create a topic",
-		Long:    "Replicas are spread over the live brokers as Kafka does it, and over racks if every broker has one." + changeDetail,
-		Example: `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
-		RunE:    running(withTopic(createTopic)),
+		Use:         "create TOPIC",
+		Short:       "Create a topic",
+		Long:        "Replicas are spread over the live brokers as Kafka does it, and over racks if every broker has one." + changeDetail,
+		Annotations: changeExits.annotations(),
+		Example:     `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
+		RunE:        running(withTopic(createTopic)),
 	},
 		text("topic", "TOPIC", "the topic, in place of the argument"),
 		number("partitions", "N", 1, unbounded, "number of partitions"),
 		number("replication-factor", "N", 1, 32767, "number of replicas of each partition"),
 		assignmentFlag(),
-		repeated(text("config", "KEY=VALUE", "a setting of the topic")),
+		repeated(text("config", "KEY=VALUE", "a topic config")),
 		askFlags(), changeFlags())
 }
 
@@ -34,7 +35,8 @@ func topicsAlterCommand() *cobra.Command {
 		Use:               "alter TOPIC",
 		ValidArgsFunction: topicNames,
 		Short:             "Add partitions to a topic",
-		Long:              "This command cannot change settings. --replica-assignment lists only the new partitions; that of kafka-topics lists the old ones too." + changeDetail,
+		Long:              "This command cannot change the topic's configuration. --replica-assignment lists only the new partitions; that of kafka-topics lists the old ones too." + changeDetail,
+		Annotations:       changeExits.annotations(),
 		Example:           `  kstate topics alter orders --partitions 12 --zookeeper zk1:2181/kafka`,
 		RunE:              running(withTopic(alterTopic)),
 	},
@@ -48,13 +50,14 @@ func topicsDeleteCommand() *cobra.Command {
 		Use:               "delete TOPIC...",
 		ValidArgsFunction: topicNames,
 		Short:             "Delete topics, or cancel a deletion",
-		Long: `--topic is a name, not a regular expression as in kafka-topics. Several topics are deleted one after the other: each one follows when the one before is gone, or has to wait. kstate stops if one is refused or fails.
+		Long: `A topic is a name, not a regular expression as in kafka-topics. Several topics are deleted one after the other: each one follows when the one before is gone, or has to wait. kstate stops if one is refused or fails.
 
 A client that still uses a deleted topic creates it again if auto.create.topics.enable is on. With --ask-brokers, the plan says whether it is, and which consumer groups read the topic.
 
---cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. Another broker becomes the controller, because the present one remembers the deletion.` + changeDetail,
-		Example: `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
-		RunE:    running(withTopic(deleteTopics)),
+--cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. Another broker becomes the controller, because the current one remembers the deletion.` + changeDetail,
+		Annotations: changeExits.annotations(),
+		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
+		RunE:        running(withTopic(deleteTopics)),
 	}, repeated(topicFlag("the topic, in place of the argument")), toggle("cancel", "keep the topic"), askFlags(), changeFlags())
 }
 

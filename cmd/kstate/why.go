@@ -19,9 +19,14 @@ import (
 // defaultCauses is how many causes and table rows the text output shows.
 const defaultCauses = 40
 
-const whyDetail = `Each cause comes with its evidence (path, version and content of the znode) and with the way to fix it. What kstate audit finds about the subject is among the causes, and with --json also in "problems". kstate does not guess: it says what ZooKeeper cannot show.
+const whyDetail = `Each cause comes with its evidence (path, version and content of the znode) and its remedy. The causes include what audit finds about the subject. The answer also says what ZooKeeper cannot show.`
 
-Exit codes: 0 nothing is blocked or unavailable, although there may be warnings (kstate check judges those); 1 there is no such name; 2 something is blocked or unavailable, or audit finds an error in the subject, or in a partition of the topic; 3 nothing was found, but evidence could not be read.`
+var whyExits = exits{
+	exitOK:      "nothing is blocked or unavailable; there may be warnings",
+	exitError:   "there is no such name, or another error",
+	exitFound:   "something is blocked or unavailable, or audit finds an error in the subject or in a partition of the topic",
+	exitUnknown: "the cluster or some evidence could not be read",
+}
 
 // whyCommand explains one subject.
 func whyCommand() *cobra.Command {
@@ -40,6 +45,7 @@ func whyOne(kind model.SubjectKind, args, example string, names cobra.Completion
 		ValidArgsFunction: names,
 		Short:             summary,
 		Long:              whyDetail,
+		Annotations:       whyExits.annotations(),
 		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
 		RunE:              answering(func(inv *invocation) error { return why(inv, kind) }),
 	}, sourceFlags(), subjectFlags(kind), jsonFlag(),

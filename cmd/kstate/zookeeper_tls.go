@@ -18,7 +18,7 @@ import (
 func zookeeperTLSFlags() flags {
 	return slices.Concat(
 		file("zk-tls-config-file", "FILE", "the zookeeper.ssl.* settings, as for Kafka's tools (default: those in --properties)"),
-		toggle("zookeeper-tls", "connect with TLS; implied by the four flags below, which win over the settings"),
+		toggle("zookeeper-tls", "connect with TLS; implied by the --zookeeper-tls-* flags, which override the configuration files"),
 		file("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
 		file("zookeeper-tls-cert", "PEM", "client certificate"),
 		file("zookeeper-tls-key", "PEM", "private key of the client certificate"),
