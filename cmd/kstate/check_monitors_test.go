@@ -1,9 +1,12 @@
 package main
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"kstate/internal/diagnose/rules"
 )
 
 func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
@@ -51,4 +54,71 @@ func TestPrometheusAlwaysGetsSamples(t *testing.T) {
 		}
 	}
 	kstate(t, "check", "--format", "prometheus", "--tree", treeFile(t, "35")).check(t, exitFound, "\nkstate_up 1\n", "")
+}
+
+func TestCheckIgnores(t *testing.T) {
+	for _, c := range []struct {
+		tree, args string
+		code       int
+		out        string
+	}{
+		{"35", "--ignore under-replicated:t,", exitOK, "1 finding ignored"},
+		{"35", "--ignore under-replicated --format prometheus", exitOK, "kstate_ignored_findings 1\n"},
+		{"35", "--ignore under-replicated:other", exitFound, "0 findings ignored"},
+		{"35", "--ignore under-replicated:", exitUsage, ""},
+		{"35", "--ignore under-replicate", exitUsage, ""},
+		{"20", "--ignore broker-down", exitFound, "2 partitions are offline"},
+		{"20", "--if-down 3 --override unclean.leader.election.enable=false --ignore offline-partition:payments", exitOK, "apart from payments-1"},
+		{"20", "--if-down 3 --override unclean.leader.election.enable=true --ignore offline-partition", exitFound, "lose records"},
+		{"20", "--if-down 3 --ignore offline-partition:other", exitFound, "would go offline"},
+		{"two-of-three-in-sync", "--if-down 2 --override min.insync.replicas=2 --ignore under-min-isr:t", exitOK, "1 finding ignored"},
+		{"41", "--if-down 1 --ignore no-controller", exitFound, "nobody would elect"},
+		{"no-permission", "--ignore no-permission", exitUnknown, ""},
+	} {
+		kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, strings.Fields(c.args)...)...).check(t, c.code, c.out, "")
+	}
+}
+
+func TestMetricsTellProblemsApart(t *testing.T) {
+	for tree, samples := range map[string][]string{
+		"01":                     {"topic_deletions 1", "topic_deletions_blocked 1", `broker_up{broker="3"} 0`, `brokers{state="dead"} 1`, "controller_active 1"},
+		"20":                     {`findings_by_kind{kind="offline-partition",severity="error"} 2`, "topic_deletions 0", "reassignments 0"},
+		"17":                     {"controller_active 0"},
+		"41":                     {"controller_active 0"},
+		"moved-to-the-only-copy": {"reassignments 1"},
+	} {
+		o := kstate(t, "check", "--format", "prometheus", "--tree", treeFile(t, tree))
+		for _, sample := range samples {
+			o.check(t, exitFound, "\nkstate_"+sample+"\n", "")
+		}
+	}
+	o := kstateWith(t, reportWithout(t, "20", "/brokers/topics/payments/partitions/1/state"), "check", "--format", "prometheus", "--tree", "-")
+	o.check(t, exitFound, "\nkstate_unknown_partitions 1\n", "")
+	if strings.Contains(o.out, "kstate_topic_deletions_blocked") {
+		t.Errorf("a count that is not known:\n%s", o.out)
+	}
+}
+
+func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
+	alerts := string(contents(t, projectRoot+"packaging/monitoring/kstate-alerts.yml"))
+	known := rules.Kinds()
+	for _, g := range gauges {
+		known = append(known, g.name)
+	}
+	for _, m := range regexp.MustCompile(`(kstate_\w+)|kind[=!]~?"([^"]+)"`).FindAllStringSubmatch(alerts, -1) {
+		for name := range strings.SplitSeq(m[1]+m[2], "|") {
+			if !slices.Contains(known, name) {
+				t.Errorf("there is no metric or kind %s", name)
+			}
+		}
+	}
+}
+
+func TestTheMonitoringGuideShowsRealOutput(t *testing.T) {
+	guide := string(contents(t, projectRoot+"docs/monitoring.md"))
+	for _, format := range []string{formatText, formatNagios} {
+		if out := kstate(t, "check", "--format", format, "--tree", promised+"offline.json").out; out == "" || !strings.Contains(guide, "\n"+out) {
+			t.Errorf("docs/monitoring.md lacks %q", out)
+		}
+	}
 }
