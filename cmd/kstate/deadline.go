@@ -30,7 +30,7 @@ func (inv *invocation) whyStopped() error {
 		return errInterrupted
 	}
 	if attempt := inv.failedAttempt.Load(); attempt != nil {
-		cause = fmt.Errorf("%w; ZooKeeper %s: %w", cause, attempt.Server, attempt.Err)
+		cause = fmt.Errorf("%w; %w", cause, attempt.Err)
 	}
 	return source.Unknown(cause)
 }
