@@ -59,9 +59,12 @@ commands=$(readme package)
 installed=yes
 bash -euxc "${commands//amd64/$arch}"
 try /usr/bin/kstate
-for file in /usr/share/man/man1/kstate-topics-delete.1.gz /usr/share/bash-completion/completions/kstate; do
+for file in /usr/share/man/man1/kstate-topics-delete.1.gz /usr/share/bash-completion/completions/kstate \
+	/usr/share/kstate/kstate-alerts.yml /usr/lib/systemd/system/kstate-metrics.timer; do
 	holds "$(dpkg -L kstate)" $file # a slim system does not unpack man pages
 done
+[[ -x /usr/libexec/kstate/kstate-metrics ]] || fail "the script of the timer is not executable"
+[[ ! -L /etc/systemd/system/timers.target.wants/kstate-metrics.timer ]] || fail "the package has enabled the timer"
 sudo dpkg --purge kstate
 installed=
 

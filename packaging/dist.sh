@@ -49,6 +49,8 @@ common_files() { # DIRECTORY
 	"$work/kstate" completion zsh >"$1/completions/_kstate"
 	"$work/kstate" completion fish >"$1/completions/kstate.fish"
 	"$work/kstate" completion powershell >"$1/completions/kstate.ps1"
+	mkdir "$1/monitoring"
+	cp packaging/monitoring/kstate-* "$1/monitoring"
 	cp -R ./*.md LICENSE docs "$1"
 }
 

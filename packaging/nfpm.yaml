@@ -19,6 +19,11 @@ contents:
   - { src: completions/kstate.fish, dst: /usr/share/fish/vendor_completions.d/kstate.fish }
   - { src: completions/_kstate, dst: /usr/share/zsh/vendor-completions/_kstate, packager: deb }
   - { src: completions/_kstate, dst: /usr/share/zsh/site-functions/_kstate, packager: rpm }
+  - { src: monitoring/kstate-alerts.yml, dst: /usr/share/kstate/kstate-alerts.yml }
+  - { src: monitoring/kstate-metrics, dst: /usr/libexec/kstate/kstate-metrics }
+  - { src: monitoring/kstate-metrics.env, dst: /etc/default/kstate-metrics, type: config|noreplace }
+  - { src: monitoring/kstate-metrics.service, dst: /usr/lib/systemd/system/kstate-metrics.service }
+  - { src: monitoring/kstate-metrics.timer, dst: /usr/lib/systemd/system/kstate-metrics.timer }
   - { dst: /usr/share/doc/kstate, type: dir }
   - { src: docs, dst: /usr/share/doc/kstate/docs, type: tree }
   - { src: "*.md", dst: /usr/share/doc/kstate/ }
