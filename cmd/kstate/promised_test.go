@@ -36,6 +36,12 @@ func TestPromisedCommands(t *testing.T) {
 	for _, e := range exitMeanings {
 		facts = append(facts, fmt.Sprintf("exit code %d", e.code))
 	}
+	for _, e := range errorCodes {
+		facts = append(facts, "error code "+string(e.code))
+	}
+	for _, g := range gauges {
+		facts = append(facts, fmt.Sprint("metric ", g.name, " ", g.labels))
+	}
 	for _, c := range runnable(commands()) {
 		facts = append(facts, c.CommandPath())
 		describe := func(name string, f *pflag.Flag) {
@@ -113,6 +119,7 @@ func TestPromisedFields(t *testing.T) {
 			facts = append(facts, "check --format prometheus: "+m)
 		}
 	}
+	facts = append(facts, fields(t, "version --json", kstate(t, "version", "--json").out)...)
 	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
 	simulated.check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
 	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t)))

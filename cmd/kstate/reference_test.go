@@ -9,96 +9,93 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/cli.md")
+var update = flag.Bool("update", false, "rewrite the generated pages, and add to the promised lists")
+
+const generated = "<!-- Made by go test ./cmd/kstate -run TestTheReferenceIsUpToDate -update -->\n"
 
 func TestTheReferenceIsUpToDate(t *testing.T) {
-	const path = "../../docs/cli.md"
-	have := reference(commands())
-	if *update {
-		if err := os.WriteFile(path, []byte(have), 0o644); err != nil {
-			t.Fatal(err)
+	for page, have := range map[string]string{"docs/cli.md": commandReference(commands()), "docs/json.md": outputReference(t)} {
+		if *update {
+			if err := os.WriteFile(projectRoot+page, []byte(have), 0o644); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil || have != string(want) {
-		t.Errorf("docs/cli.md is not what the table of commands says (%v): go test ./cmd/kstate -update", err)
+		if have != string(contents(t, projectRoot+page)) {
+			t.Errorf("%s is out of date: go test ./cmd/kstate -run %s -update", page, t.Name())
+		}
 	}
 }
 
-// reference generates docs/cli.md.
-func reference(root *cobra.Command) string {
-	var index, details strings.Builder
-	var describe func(c *cobra.Command)
-	describe = func(c *cobra.Command) {
-		if c.HasSubCommands() {
-			for _, sub := range c.Commands() {
-				describe(sub)
-			}
-			return
+func documented(c *cobra.Command) []*cobra.Command {
+	return slices.DeleteFunc(runnable(c), func(c *cobra.Command) bool { return c.Hidden })
+}
+
+// flagGroups are the help topics with flags. Unlike the help, the page does not repeat those of changes.
+func flagGroups() (groups []helpTopic) {
+	for _, topic := range helpTopics() {
+		if topic.name == "changes" {
+			topic.flags, _ = splitShared(slices.Concat(changeFlags(), paceFlags(), requestFlags()), slices.Concat(sourceFlags(), jsonFlag()))
 		}
-		fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", c.CommandPath(), strings.ReplaceAll(c.CommandPath(), " ", "-"), cell(c.Short))
-		writeReference(&details, c)
+		if topic.flags != nil {
+			groups = append(groups, topic)
+		}
 	}
+	return append(groups, helpTopic{name: "output", text: "See [JSON, metrics and exit codes](json.md).", flags: jsonFlag()})
+}
+
+// commandReference generates docs/cli.md.
+func commandReference(root *cobra.Command) string {
+	var b strings.Builder
+	b.WriteString("# Command line\n\n" + generated + "\nFlags are written `--name VALUE` or `--name=VALUE`, before or after the arguments. Everything after `--` is an argument. " +
+		"A duration takes a unit, as in `500ms`, `30s` or `5m`. A list may end with a comma. [Exit codes](json.md#exit-codes) are listed by command.\n")
 	for _, g := range root.Groups() {
-		fmt.Fprintf(&index, "\n| %s | |\n|---|---|\n", strings.TrimSuffix(g.Title, ":"))
-		for _, c := range root.Commands() {
-			if c.GroupID == g.ID {
-				describe(c)
+		fmt.Fprintf(&b, "\n| %s | |\n|---|---|\n", strings.TrimSuffix(g.Title, ":"))
+		for _, c := range documented(root) {
+			if c.GroupID == g.ID || c.Parent().GroupID == g.ID {
+				fmt.Fprintf(&b, "| [`%s`](#%s) | %s |\n", c.CommandPath(), manName(c), cell(c.Short))
 			}
 		}
 	}
-	var codes strings.Builder
-	for _, e := range exitMeanings {
-		fmt.Fprintf(&codes, "| %d | %s |\n", e.code, e.meaning)
+	for _, group := range flagGroups() {
+		fmt.Fprintf(&b, "\n## Shared flags: %s\n\n%s\n", group.name, group.text)
+		writeTable(&b, "flag | meaning", flagEntries(group.flags))
 	}
-	var zookeeper strings.Builder
-	for _, f := range zookeeperFlags() {
-		writeFlag(&zookeeper, f)
+	for _, c := range documented(root) {
+		writeReference(&b, c)
 	}
-	var past strings.Builder
-	for _, f := range pastFlags() {
-		writeFlag(&past, f)
-	}
-	return "# Command line\n\nThis page is generated: `go test ./cmd/kstate -update`.\n" + index.String() +
-		"\nFlags are written `--name VALUE` or `--name=VALUE`, before or after the arguments. Everything after `--` is an argument.\n\n" +
-		"| exit code | |\n|---|---|\n" + codes.String() +
-		"\n## ZooKeeper flags\n\nEvery command that reads a live cluster takes these. They may also come from [the environment or a context](contexts.md).\n\n| flag | |\n|---|---|\n" + zookeeper.String() +
-		"\n## Flags for the past\n\nEvery command that can also read a file takes these:\n\n| flag | |\n|---|---|\n" + past.String() + details.String()
+	return b.String()
 }
 
 func writeReference(b *strings.Builder, c *cobra.Command) {
 	fmt.Fprintf(b, "\n## %s\n\n%s.\n\n`%s`\n", c.CommandPath(), c.Short, c.UseLine())
-	if c.Long != "" {
-		fmt.Fprintf(b, "\n%s\n", c.Long)
-	}
 	if c.Example != "" {
 		fmt.Fprintf(b, "\n```sh\n%s\n```\n", strings.ReplaceAll(strings.TrimPrefix(c.Example, "  "), "\n  ", "\n"))
 	}
-	if c.HasFlags() {
-		b.WriteString("\n| flag | |\n|---|---|\n")
+	if c.Long != "" {
+		fmt.Fprintf(b, "\n%s\n", strings.TrimSuffix(c.Long, changeDetail))
 	}
-	live := c.Flags().Lookup("zookeeper") != nil
-	if live {
-		b.WriteString("| `--zookeeper ...` | the live cluster: see [ZooKeeper flags](#zookeeper-flags) |\n")
-	}
-	common := zookeeperFlags()
-	if c.Flags().Lookup("at") != nil {
-		b.WriteString("| `--zookeeper-data DIR ...` | ZooKeeper's own files, without a server: see [Flags for the past](#flags-for-the-past) |\n")
-		common = append(common, pastFlags()...)
-	}
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if !live || !slices.ContainsFunc(common, func(z *pflag.Flag) bool { return z.Name == f.Name }) {
-			writeFlag(b, f)
+	own, links := flagsOf(c), []string{}
+	for _, group := range flagGroups() {
+		var names []string
+		if own, names = splitShared(own, group.flags); names != nil {
+			links = append(links, fmt.Sprintf("[%s](#shared-flags-%[1]s)", group.name))
 		}
-	})
+	}
+	writeTable(b, "flag | meaning", flagEntries(own))
+	if len(links) > 0 {
+		fmt.Fprintf(b, "\nShared flags: %s.\n", strings.Join(links, ", "))
+	}
 }
 
-func writeFlag(b *strings.Builder, f *pflag.Flag) {
-	kind, usage := pflag.UnquoteUsage(f)
-	fmt.Fprintf(b, "| `%s` | %s |\n", cell(strings.TrimSpace("--"+f.Name+" "+kind)), cell(usage))
+func writeTable(b *strings.Builder, header string, entries []entry) {
+	if len(entries) > 0 {
+		fmt.Fprintf(b, "\n| %s |\n|---|---|\n", header)
+	}
+	for _, e := range entries {
+		fmt.Fprintf(b, "| `%s` | %s |\n", cell(e.label), cell(e.text))
+	}
 }
 
 // cell escapes characters that would end a cell of a table.
