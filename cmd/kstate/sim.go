@@ -31,7 +31,7 @@ func simCommand() *cobra.Command {
 		Use:    "sim",
 		Hidden: true, // it tests kstate, and says nothing about a cluster
 		Short:  "Test the controller on random clusters with faults, in simulated time",
-		Long:   `Each seed is a cluster and its faults. After they end, the cluster has to settle in good order. A seed that fails leaves a trace and a journal. docs/sim.md lists the faults and the checks.`,
+		Long:   `Each seed is a cluster and its faults. After they end, the cluster has to settle in good order. A seed that fails leaves a trace and a journal. docs/dev/sim.md lists the faults and the checks.`,
 		Annotations: exits{
 			exitOK:    "no seed has failed",
 			exitFound: "one has",

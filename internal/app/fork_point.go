@@ -13,7 +13,7 @@ import (
 	"kstate/model"
 )
 
-// forkPoint is where another future begins; see "The past is in the history" in docs/decisions.md.
+// forkPoint is where another future begins; see "The past is in the history" in docs/dev/decisions.md.
 type forkPoint struct {
 	shown  *model.Frame
 	record int // before which that is

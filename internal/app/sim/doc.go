@@ -14,7 +14,7 @@
 // transaction and each request to a broker, watch.go checks invariants of the whole
 // cluster. When all faults have ended, liveness.go checks that everything recovers. Kafka
 // itself has some dead ends, from which it does not recover. These are recognized one by
-// one, by name, and counted instead of reported as failures. docs/sim.md lists all of
+// one, by name, and counted instead of reported as failures. docs/dev/sim.md lists all of
 // this.
 //
 // It is not a lab: it opens no ports, and nobody can connect. It tests the engine, the

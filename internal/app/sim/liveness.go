@@ -408,7 +408,7 @@ func describe(p *model.Partition) string {
 	return text
 }
 
-// Kafka's own dead ends. Problems that they explain are not failures. docs/sim.md
+// Kafka's own dead ends. Problems that they explain are not failures. docs/dev/sim.md
 // describes each of them.
 const (
 	deletedOutside = "znodes of the topic were deleted from outside"

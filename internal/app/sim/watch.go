@@ -10,7 +10,7 @@ import (
 
 // watch checks what must always be true for the whole cluster. (invariants.Checker checks
 // each controller on its own.) These invariants are called SIM1 to SIM9, as in
-// docs/sim.md.
+// docs/dev/sim.md.
 type watch struct {
 	s    *Sim
 	by   *controller // the controller whose call ZooKeeper is carrying out

@@ -1,6 +1,6 @@
 // Package invariants checks what must be true for Kafka's controller at all times. It
 // looks at the steps of an engine, at its memory and at the znodes. The invariants have
-// numbers; docs/kafka-map.md says where Kafka itself breaks them, and which only tests check.
+// numbers; docs/dev/kafka-map.md says where Kafka itself breaks them, and which only tests check.
 //
 // Only tests and the simulation use it. It may import model and engine.
 //

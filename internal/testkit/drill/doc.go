@@ -1,5 +1,5 @@
 // Package drill breaks a cluster at random, follows kstate's advice, and holds kstate against what producers and
-// consumers get. docs/drill.md describes rounds and oracles.
+// consumers get. docs/dev/drill.md describes rounds and oracles.
 //
 // It knows kstate only as a program does: by command lines, exit codes and JSON. It reads no sentence, and it
 // has types of its own for the JSON, so that a renamed field is noticed.

@@ -118,7 +118,7 @@ func Parse(line string) (p Plan, err error) {
 		name, rest, _ := strings.Cut(word, ":")
 		a := action{verb: verbNamed(name)}
 		if a.verb == nil || !matches(name+string(a.verb.takes), word) {
-			return p, fmt.Errorf("%q is not an action of docs/drill.md", word)
+			return p, fmt.Errorf("%q is not an action of docs/dev/drill.md", word)
 		}
 		if a.verb.takes.haveTopic() {
 			if a.topic, rest = int(rest[0]-'0'), rest[1:]; a.topic >= len(p.topics) {

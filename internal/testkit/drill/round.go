@@ -13,7 +13,7 @@ type Kstate func(ctx context.Context, args []string, stdout, stderr io.Writer) i
 // Oracle is something that must hold in every round.
 type Oracle string
 
-// docs/drill.md says what each means.
+// docs/dev/drill.md says what each means.
 const (
 	AuditSees     Oracle = "audit-sees"
 	CheckSees     Oracle = "check-sees"

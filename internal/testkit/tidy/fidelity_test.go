@@ -11,7 +11,7 @@ import (
 )
 
 // ledger says where we implement each part of Kafka's controller, and which tests check it.
-const ledger = "docs/kafka-map.md"
+const ledger = "docs/dev/kafka-map.md"
 
 // Every file, function, test and case that the ledger names must exist.
 func TestTheMapOfKafka(t *testing.T) {

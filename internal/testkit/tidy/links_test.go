@@ -19,7 +19,11 @@ func TestLinksInDocuments(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	documents = append(documents, pages...)
+	devPages, err := filepath.Glob(filepath.Join(root, "docs", "dev", "*.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	documents = slices.Concat(documents, pages, devPages)
 	link := regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`)
 	seen := 0
 	for _, document := range documents {

@@ -9,7 +9,7 @@ import (
 // deviations provokes each of them, which proves that the list is correct. The random
 // sequences run into the first three, and excuse removes exactly these from the
 // comparison. The sequences avoid the others. Differences that appear only with an
-// expired session, a limit or a race are not in this list, but in docs/kafka-map.md.
+// expired session, a limit or a race are not in this list, but in docs/dev/kafka-map.md.
 const (
 	// 3.8.4 does not answer a successful check outside a multi.
 	silentCheck = "a check on its own that succeeds is answered"
