@@ -1,6 +1,6 @@
 // Package journal reads and writes recordings of a controller: its inputs, its steps with
 // their results, and the operator's commands. A recording consists of JSON lines in
-// compressed blocks, each with its own checksum. docs/journal.md describes the format.
+// compressed blocks, each with its own checksum. docs/dev/formats.md describes the format.
 //
 // The package doesn't run a controller, and needs none to read a step: see Record.StepAt.
 // Package debugger runs one when it plays a recording again.
