@@ -18,6 +18,10 @@ import (
 // first. All run in ZooKeeper mode on Java 17.
 var Versions = []string{"3.9.2", "3.4.1", "2.8.2", "2.4.1"}
 
+// Oldest is the oldest release that the README names. It has no recording, and needs the
+// ZooKeeper of a newer release (Options.ZooKeeper).
+const Oldest = "0.11.0.3"
+
 const (
 	// realEnv must be 1, otherwise tests with real processes are skipped.
 	realEnv = "KSTATE_REAL"
@@ -64,7 +68,7 @@ func Require(t testing.TB, version string) *Jars {
 }
 
 func open(version string) (*Jars, error) {
-	if !slices.Contains(Versions, version) {
+	if version != Oldest && !slices.Contains(Versions, version) {
 		return nil, fmt.Errorf("version %s is not one of %s", version, strings.Join(Versions, ", "))
 	}
 	if !processGroups {
@@ -134,16 +138,27 @@ func fetchOnce(dir string, fetch func(into string) error) error {
 	return nil
 }
 
+// brokerArtifact is the broker's name in Maven, which includes the version of Scala.
+func brokerArtifact(version string) string {
+	if version == Oldest {
+		return "kafka_2.12"
+	}
+	return "kafka_2.13"
+}
+
 // pom returns a Maven project with the jars that a broker, Kafka's command-line tools and
 // ZooKeeper need. The jars log through slf4j. reload4j adds log4j 1, for which
 // log4j.properties is written.
 func pom(version string) string {
 	artifacts := [][3]string{
-		{"org.apache.kafka", "kafka_2.13", version},
+		{"org.apache.kafka", brokerArtifact(version), version},
 		{"org.slf4j", "slf4j-reload4j", "1.7.36"},
 	}
 	if strings.HasPrefix(version, "3.9.") { // since 3.9, the tools are in a jar of their own
 		artifacts = append(artifacts, [3]string{"org.apache.kafka", "kafka-tools", version})
+	}
+	if version == Oldest { // it uses JAXB, which Java 11 removed
+		artifacts = append(artifacts, [3]string{"javax.xml.bind", "jaxb-api", "2.3.1"})
 	}
 	var b strings.Builder
 	b.WriteString(`<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>` + "\n" +
@@ -179,7 +194,7 @@ func fetchJars(version, into string) error {
 	if err != nil {
 		return fmt.Errorf("fetch Kafka %s: %s: %w\n%s", version, strings.Join(cmd.Args, " "), err, lastLines(out.Bytes(), 20))
 	}
-	for _, want := range []string{"kafka_2.13-" + version + ".jar", "zookeeper-*.jar", "slf4j-reload4j-*.jar"} {
+	for _, want := range []string{brokerArtifact(version) + "-" + version + ".jar", "zookeeper-*.jar", "slf4j-reload4j-*.jar"} {
 		if found, _ := filepath.Glob(filepath.Join(into, want)); len(found) == 0 {
 			return fmt.Errorf("fetch Kafka %s: Maven ended well but left no %s in %s", version, want, into)
 		}
