@@ -23,6 +23,8 @@ type Difference struct {
 	Defiant []Defiance
 	// Stranded partitions have a follower that stays out of sync until the leader epoch reaches that of its log.
 	Stranded []model.TopicPartition
+	// Guessed partitions had lost their state, and have got a leader of which nobody knows whether it was in sync.
+	Guessed []model.TopicPartition
 	// Unsure partitions have fewer replicas in sync than before, and nobody knows how many they need.
 	Unsure []Shrunk
 	// NoController says why no controller works any more. It is nil if one does.
@@ -69,6 +71,9 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 		}
 		if led(is, q) && !is.IsQueued(tp.Topic) {
 			d.Defiant = append(d.Defiant, after.brokers.defiant(is, tp, q)...)
+		}
+		if led(is, q) && !wasLed && before.past.Leftover(tp) == state.LostState && len(q.Assignment.Replicas) > 1 {
+			d.Guessed = append(d.Guessed, tp)
 		}
 		switch {
 		case wasLed && !isLed:

@@ -61,6 +61,7 @@ func newEffects() effects {
 func (e *effects) addTrial(d *whatif.Difference, before, after *model.View) {
 	e.erased, e.gone = slices.Sorted(slices.Values(d.Erased)), d.Gone
 	e.lost = d.Lost
+	e.atRisk = slices.Concat(e.atRisk, d.Guessed)
 	lost, refusing := setOf(d.Lost), setOf(d.Refusing)
 	for _, x := range model.DiffViews(before, after).Partitions {
 		tp := x.TopicPartition

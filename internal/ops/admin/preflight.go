@@ -144,7 +144,7 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 
 // rate gives a plan the risk that its trial has shown. unproven is the result of disputed.
 func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
-	if len(d.Lost)+len(d.Erased)+len(d.Gone) > 0 {
+	if len(d.Lost)+len(d.Guessed)+len(d.Erased)+len(d.Gone) > 0 {
 		p.Risk = model.MayLoseData
 	} else if unproven != nil {
 		p.warn("a copy can't show what this does, because the brokers don't follow the znodes of %s. See: kstate audit --ask-brokers", model.FirstOf(unproven, namesShown, ", "))
@@ -240,6 +240,9 @@ func refuseHarm(p *Plan, d *whatif.Difference) {
 func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	if len(d.Lost) > 0 {
 		p.Warnings = append(p.Warnings, "leaders are elected that are not in sync, and records are LOST: "+model.FirstOf(d.Lost, namesShown, ", "))
+	}
+	if len(d.Guessed) > 0 {
+		p.warn("records are LOST if the new leader was not in sync, which ZooKeeper no longer shows: %s", model.FirstOf(d.Guessed, namesShown, ", "))
 	}
 	for _, topic := range d.Erased {
 		if !slices.Contains(d.Gone, topic) {

@@ -103,3 +103,11 @@ func somePlans(v *model.View, random *rand.Rand) []planning {
 	return []planning{(*Planner).MoveController, elects(""), drains(broker, ""), deletes(topic), moves(to(topic, 0, broker)),
 		grows(model.AddPartitions{Topic: topic, Total: 20}), func(p *Planner) (*Plan, error) { return p.CancelDeletion(topic) }}
 }
+
+func TestALeaderForALostStateMayLoseData(t *testing.T) {
+	snap := world("/brokers/topics/t/partitions/0/state", absent).Snapshot()
+	p, err := prepared(t, snap, (*Planner).MoveController)
+	if err != nil || p.Risk != model.MayLoseData {
+		t.Errorf("%v %+v", err, p)
+	}
+}
