@@ -73,7 +73,7 @@ func TestAnEmptyBrokerStartsOnlyAfterAnElection(t *testing.T) {
 	for _, text := range []string{ofTopic, ofBroker, auditText(t, snap)} {
 		says(t, text, "Fix: start broker 3 if it still has its data", "If broker 3 has lost its disk:", "DATA LOSS: the newest records of ledger-0 are lost (on broker 3)",
 			"kstate elect run --strategy unclean --topic ledger --partition 0 --bootstrap-server 127.0.0.1:26901 ",
-			"2. start an empty broker")
+			"3. start an empty broker")
 	}
 
 	snap.Znodes.Remove(model.BrokerIDPath(2))

@@ -74,9 +74,11 @@ func (c *Checker) electUnclean(list []model.TopicPartition, last bool) Plan {
 	const widens = "the election also takes partitions that go offline before you run it: check its plan"
 	groups := groupByTopic(list)
 	plan := c.givingUp(list)
-	switch {
-	case c.mayPredate24():
+	if c.mayPredate24() {
 		return then(plan, c.allowUncleanOnce(topicsOf(list)))
+	}
+	plan = then(plan, c.compareLogs(plan.loses))
+	switch {
 	case len(groups) > maxCommands && last:
 		return then(plan, c.requestUnclean(list, []string{"--all"})).noting(widens)
 	case len(groups) > maxCommands:
@@ -91,6 +93,15 @@ func (c *Checker) electUnclean(list []model.TopicPartition, last bool) Plan {
 		}
 	}
 	return plan
+}
+
+// compareLogs is empty unless the brokers' answers could lead to a better election.
+func (c *Checker) compareLogs(list []model.TopicPartition) Plan {
+	if c.answers().Asked() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return c.unaskedLogs(tp) != "" }) {
+		return Plan{}
+	}
+	return planOf(action{verb: model.ActionLook, preparatory: true,
+		words: "if you can, ask again with --ask-brokers and follow that advice: it elects the longest log"})
 }
 
 // givingUp is the price of an unclean election. The only replica of a partition has all that there is.

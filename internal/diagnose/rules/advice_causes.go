@@ -12,7 +12,11 @@ import (
 // hints are plans as the advice of a cause.
 func hints(plans ...Plan) (list []model.Advice) {
 	for _, p := range plans {
-		list = append(list, model.Advice{Remedy: p.Remedy(Target{})})
+		r := p.Remedy(Target{})
+		if p.Else != nil {
+			r.Else = &hints(*p.Else)[0].Remedy
+		}
+		list = append(list, model.Advice{Remedy: r})
 	}
 	return list
 }

@@ -34,10 +34,15 @@ func includes(r, other *model.Remedy) bool {
 	if awaited(r) != nil && awaited(other) != nil {
 		return len(model.Without(awaited(other), awaited(r))) == 0
 	}
-	if r.Kind != StartBroker || other.Kind != StartBroker || len(other.Act) == 0 || r.Worst() > other.Worst() {
+	if !onlyStarts(r) || !onlyStarts(other) || len(other.Act) == 0 || r.Worst() > other.Worst() {
 		return false
 	}
 	return !slices.ContainsFunc(other.Act, func(start model.Command) bool { return !slices.Contains(r.Act, start) })
+}
+
+// onlyStarts allows for saving the brokers' logs first.
+func onlyStarts(r *model.Remedy) bool {
+	return r.Kind == StartBroker || len(r.Order) == 2 && r.Order[0].Kind == model.ActionSaveLogs && r.Order[1].Kind == model.ActionStart
 }
 
 // awaited lists the brokers of a remedy that only waits for them; nil for others.
@@ -137,7 +142,11 @@ func (p *paragraph) choose() (c choice) {
 		return c
 	}
 	for _, a := range distinctAdvice(findings) {
-		if len(c.alternatives) < maxFixes-1 && !includes(&c.needed[0].Remedy, &a.Remedy) && !onlyLooks(&a.Remedy) {
+		room := maxFixes - 1
+		if a.Kind == LowerMinISR { // it sorts after the cures, but is the only one that helps at once
+			room++
+		}
+		if len(c.alternatives) < room && !includes(&c.needed[0].Remedy, &a.Remedy) && !onlyLooks(&a.Remedy) {
 			c.alternatives = append(c.alternatives, a)
 		}
 	}

@@ -125,6 +125,9 @@ func (e *explainer) broker(id int32) opening {
 	if !e.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
 		e.unlessAsked("whether it answers, and whether a log directory has failed")
+		if !see.Exists && !e.isZombie(id) {
+			e.NotKnown = append(e.NotKnown, "whether it still runs, cut off from ZooKeeper: that shows only if --bootstrap-server lists its address")
+		}
 	}
 	return e.brokerOpening(id, &w)
 }

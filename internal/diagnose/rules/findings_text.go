@@ -50,9 +50,10 @@ func paragraphs(list []model.Finding) []*paragraph {
 			start(subject, list[i].Severity, &list[i])
 		}
 	}
+	repeated := emptyAndOffline(list)
 	for i := range list {
 		f := &list[i]
-		if rootName(f) != "" {
+		if rootName(f) != "" || f.Is(ISREmpty) && repeated[f.Partition] {
 			continue
 		}
 		key := f.Because
@@ -66,6 +67,20 @@ func paragraphs(list []model.Finding) []*paragraph {
 	}
 	slices.SortStableFunc(out, func(x, y *paragraph) int { return cmp.Compare(worst[x.severity], worst[y.severity]) })
 	return out
+}
+
+// emptyAndOffline has the partitions whose empty ISR needs no line, because they are reported as offline.
+func emptyAndOffline(list []model.Finding) map[string]bool {
+	if First(list, ISREmpty) == nil {
+		return nil
+	}
+	offline := map[string]bool{}
+	for i := range list {
+		if list[i].Is(OfflinePartition) {
+			offline[list[i].Partition] = true
+		}
+	}
+	return offline
 }
 
 // Size counts the brokers, topics and partitions, for the first line of an audit.
@@ -246,9 +261,7 @@ func (b bundle) text(names int) string {
 		for i, f := range b.same {
 			list[i] = partitionOf(f)
 		}
-		if list[0].Topic != list[len(list)-1].Topic {
-			return b.headline() + ": " + model.Printable(countByTopic(list, min(names, FewLines)))
-		}
+		return b.headline() + ": " + model.Printable(countByTopic(list, min(names, FewLines)))
 	}
 	subjects := make([]string, len(b.same))
 	for i, f := range b.same {

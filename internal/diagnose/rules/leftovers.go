@@ -30,7 +30,7 @@ func (c *Checker) findStateless() (list []model.TopicPartition) {
 // repairLeftover begins with the likelier cause. A copy's brokers know only that one.
 func (c *Checker) repairLeftover(tp model.TopicPartition) []Plan {
 	if c.leftover(tp) == state.LostState {
-		return []Plan{c.ifStatesWereLost(c.restoreStates()), c.ifSameID(c.writeStateBack(tp), tp)}
+		return []Plan{c.ifStatesWereLost(c.restoreStates()), c.ifSameID(c.withUnknownISR(c.writeStateBack(tp), tp), tp)}
 	}
 	own := c.statelessOf(tp.Topic)
 	plans := []Plan{then(c.removeLogs(own), moveController())}
@@ -57,6 +57,18 @@ func (c *Checker) restoreStates() Plan {
 	}
 	return then(moveController(), c.clearEpochs(sorted(live)))
 }
+
+// withUnknownISR prices a plan that gives leaders to partitions without a state. An only replica has all that there is.
+func (c *Checker) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
+	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return len(c.view.Assignment(tp).Replicas) < 2 })
+	if len(list) == 0 {
+		return p
+	}
+	return then(p, Plan{loses: list}).
+		costing(model.LosesRecords, "records of "+NamePartitions(list)+" are lost if the new leader was not in sync, which ZooKeeper no longer shows")
+}
+
+const whereEpochsAre = "the leader epoch of a log is the first number in the last line of its file leader-epoch-checkpoint"
 
 // ifStatesWereLost is for a plan that restarts the brokers of partitions without a state. Those that still serve an
 // earlier topic would stop doing so.
@@ -113,6 +125,7 @@ func (c *Checker) writeStateBack(tp model.TopicPartition) Plan {
 	}
 	path := model.TopicPartitionStatePath(tp)
 	return c.thenReread(then(plan, c.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil))).
+		noting("the state-change.log of its brokers has the last leader and leader epoch").
 		noting(fmt.Sprintf(`the value has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, c.view.Epoch))
 }
 

@@ -391,6 +391,9 @@ func (c *Checker) failingElection() (model.TopicPartition, error) {
 func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 	from := c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting)
 	x.Subject = "its other replicas are not in sync, and unclean election is off"
+	if c.mayBeUnclean(tp.Topic) {
+		x.Subject += " by default (kstate cannot see the setting)"
+	}
 	x.Evidence = append(x.Evidence, from)
 }
 

@@ -20,7 +20,7 @@ func (e *explainer) remarks(tp model.TopicPartition, p *model.Partition) {
 	if e.view.IsQueued(tp.Topic) { // audit says nothing of it, but whoever asks wants to know
 		found = e.ofDoomed(tp, p)
 	}
-	e.addCausesOf(found, LeaderRecovering) // lost records come first
+	e.addCausesOf(found, UnderMinISR, LeaderRecovering) // refused and lost records come first
 	e.addCausesOf(found)
 }
 

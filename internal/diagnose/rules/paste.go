@@ -89,14 +89,24 @@ func (c *Checker) lookAt(ids []int32) (list []Plan) {
 	for _, id := range ids {
 		switch c.view.BrokerStatus(id).State {
 		case model.BrokerDead:
-			list = append(list, start(id).withoutTrial())
+			list = append(list, c.unlessEmpty(start(id).withoutTrial(), id))
 		case model.BrokerUnknown:
-			list = append(list, byHand("look at broker %d, and start it if it is down", id))
+			list = append(list, c.unlessEmpty(byHand("look at broker %d, and start it if it is down", id), id))
 		default:
 			list = append(list, byHand("look at the log and the disks of broker %d, which seems to be up", id))
 		}
 	}
 	return list
+}
+
+// unlessEmpty limits the start of a broker that was last in sync. The way around a lost disk needs the znodes.
+func (c *Checker) unlessEmpty(starting Plan, id int32) Plan {
+	if !c.holdsLastCopy(id) {
+		return starting
+	}
+	ids := []int32{id}
+	postpone := look("do not start it yet, or the other replicas delete their records: give --zookeeper to see what must come first")
+	return firstCase(ifDisks(starting, ids, nil), ifDisks(postpone, nil, ids))
 }
 
 // ofPaste explains a subject by a paste.

@@ -217,8 +217,9 @@ func (p Plan) Remedy(to Target) model.Remedy {
 	if p.endsInCondition() {
 		r.If, r.Order[0].Do = "", r.Do
 	}
-	if p.actions[0].command.program == kstateProgram {
-		r.Command = r.Order[0].Command
+	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.preparatory })
+	if first >= 0 && p.actions[first].command.program == kstateProgram {
+		r.Command = r.Order[first].Command
 	}
 	return r
 }

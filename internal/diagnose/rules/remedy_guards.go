@@ -66,8 +66,9 @@ func (c *Checker) RestartAfter(p Plan, ids []int32) Plan {
 }
 
 func (c *Checker) clearEpochs(ids []int32) Plan {
-	return c.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(", to clear the old leader epoch").
-		noting("ZooKeeper no longer shows who was in sync: records that the new leader lacks are lost")
+	plan := c.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(", to clear the old leader epoch")
+	return c.withUnknownISR(plan, c.stateless()...).noting(whereEpochsAre).
+		noting("to raise a state's epoch, get and set /brokers/topics/TOPIC/partitions/N/state in zookeeper-shell.sh, and change only leader_epoch")
 }
 
 // WithPrerequisites puts before a plan what a real cluster needs for it, and a copy does not: no broker

@@ -32,7 +32,20 @@ func (c *Checker) findLastCopies() map[model.TopicPartition][]int32 {
 	for _, l := range c.facts.Losses {
 		add(l.TopicPartition, l.Holders)
 	}
+	for tp, p := range neededPartitions(c.view) {
+		if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
+			add(tp, model.Without(p.Assignment.Replicas, p.ISR()))
+		}
+	}
 	return holders
+}
+
+// salvage is what is left to do about records that a leader has lost.
+func (c *Checker) salvage(f *model.Finding) Plan {
+	if holders := c.lastCopies()[partitionOf(f)]; holders != nil {
+		return c.saveLogs(holders)
+	}
+	return look("find out which records the producers have to send again: Kafka does not bring them back")
 }
 
 // mayKeepOldLog is false for a replica that is seen to be empty, or to follow the leader.

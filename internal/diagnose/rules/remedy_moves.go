@@ -52,11 +52,16 @@ func (c *Checker) letCopy(tp model.TopicPartition, p *model.Partition, lagging [
 }
 
 // replaceMove takes replicas that the partition has now for the targets that are offline, those in sync
-// first. There is no plan if that comes to the same as to cancel the move, and before Kafka 2.4.
+// first, and other brokers as far as min.insync.replicas needs them.
+// There is no plan if that comes to the same as to cancel the move, and before Kafka 2.4.
 func (c *Checker) replaceMove(tp model.TopicPartition, p *model.Partition) []Plan {
 	target := c.usableTarget(tp, p)
 	if c.predates24() || c.view.IsQueued(tp.Topic) || len(model.Without(target, p.Assignment.Origin())) == 0 {
 		return nil
+	}
+	minISR, _ := c.minISR.Setting(tp.Topic, p.Leader())
+	if needed := min(minISR, len(p.Assignment.Target())); len(target) < needed {
+		target = c.filledUp(target, needed)
 	}
 	return []Plan{c.retarget(fmt.Sprintf("replace the move of %s by one to %s", tp, brokers(target)), tp, target)}
 }
@@ -64,7 +69,10 @@ func (c *Checker) replaceMove(tp model.TopicPartition, p *model.Partition) []Pla
 func (c *Checker) retarget(words string, tp model.TopicPartition, target []int32) Plan {
 	plan := c.reassign(ReplaceMove, words, tp, target).asRetreat()
 	if wanted := len(c.view.Assignment(tp).Target()); len(target) < wanted {
-		return plan.costing(model.HarmsWrites, fmt.Sprintf("%s then has only %d of the %d replicas that it should have", tp, len(target), wanted))
+		plan = plan.costing(model.HarmsWrites, fmt.Sprintf("%s then has only %d of the %d replicas that it should have", tp, len(target), wanted))
+	}
+	if minISR, _ := c.minISR.Setting(tp.Topic, c.view.Partition(tp).Leader()); len(target) < minISR {
+		plan = plan.costing(model.HarmsWrites, "before Kafka 3.7, producers with acks=all are refused until you add replicas")
 	}
 	return plan
 }

@@ -187,11 +187,17 @@ func (c *Checker) addReplicas(topic string, wanted int) Plan {
 		}
 		tp, target := model.TP(topic, n), c.filledUp(p.Assignment.Replicas, wanted)
 		if len(steps) == FewLines || !p.IsOnline() || p.Reassigning || len(target) < wanted {
-			return byHand("give each partition of %s at least %d replicas (kstate reassign, or kafka-reassign-partitions.sh)", topic, wanted)
+			return addReplicasByFile(topic, wanted)
 		}
 		steps = append(steps, c.reassign(AddReplicas, fmt.Sprintf("raise the replication factor of %s to %d", tp, wanted), tp, target))
 	}
 	return then(steps...)
+}
+
+func addReplicasByFile(topic string, wanted int) Plan {
+	a := action{verb: model.ActionOther, words: fmt.Sprintf("give each partition of %s at least %d replicas", topic, wanted),
+		command: kstate("reassign", option("--reassignment-json-file", placeholder))}
+	return planOf(a).noting(fmt.Sprintf(`the file has the form {"version":1,"partitions":[{"topic":%q,"partition":0,"replicas":[OLD,NEW]},...]}`, topic))
 }
 
 // filledUp adds the brokers with the fewest replicas to a list, until it has n or there are no more.

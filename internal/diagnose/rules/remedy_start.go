@@ -245,6 +245,31 @@ func (c *Checker) proposeStarts() (out []Proposal) {
 	return out
 }
 
+// gatherReplicas is a Proposer for partitions of which no replica is in sync. Any may have the most records, so all
+// should be up before one is elected. That alone gives no leader, so no copy can confirm it.
+func gatherReplicas(c *Checker, same []*model.Finding) (out []Proposal) {
+	var down []int32
+	incomplete := map[model.TopicPartition]bool{}
+	for _, x := range c.leaderlessPartitions() {
+		if len(x.holders) > 0 || x.overdue || len(x.replicas) < 2 {
+			continue
+		}
+		absent := slices.DeleteFunc(c.downOf(x.replicas), c.illegible)
+		incomplete[x.TopicPartition] = len(absent) > 0
+		down = append(down, model.Without(absent, down)...)
+	}
+	if len(down) == 0 {
+		return nil
+	}
+	plan := then(c.bringBack(c.entangled(down)), auditAgain().adding(", to elect the replica with the most records")).withoutTrial()
+	for _, f := range same {
+		if incomplete[partitionOf(f)] {
+			out = append(out, Proposal{Plan: plan, For: f})
+		}
+	}
+	return out
+}
+
 // startItself is startBrokers for the findings that brokers are down. Those get their remedy even if no copy can
 // be made, because the ISRs prove its order.
 func startItself(c *Checker, same []*model.Finding) (out []Proposal) {

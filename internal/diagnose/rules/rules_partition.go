@@ -59,7 +59,7 @@ var partitionRules = []Rule{
 			return sinceItsState(c, f)
 		},
 		Behind:   anyHolding,
-		Remedies: []Proposer{eachPartition((*Checker).repairState), startBrokers, anotherController, electUncleanly, eachPartition((*Checker).forceElection)},
+		Remedies: []Proposer{eachPartition((*Checker).repairState), startBrokers, anotherController, gatherReplicas, electUncleanly, eachPartition((*Checker).forceElection)},
 		Goal:     whenOnline(nil),
 	},
 	{
@@ -137,11 +137,15 @@ var partitionRules = []Rule{
 			x.Subject = fmt.Sprintf("producers with acks=all are refused: it has %s in sync and needs %d", model.Plural(inSync, "replica"), c.minISR.Effective(tp.Topic, p))
 			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}
 			x.BlockedBy, _ = c.whyBehind(tp, p)
+			if b := c.blockageOf(tp, outOfSync(p)...); b != nil {
+				headline, _ := c.describeBlockage(b)
+				x.Subject += "; " + headline
+			}
 		}),
 		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {
 			return after.obstacle(tp, p) != state.TooFewInSync
 		}),
-		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), eachPartition((*Checker).meetMinISR)},
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), eachPartition((*Checker).restartLaggards), eachPartition((*Checker).meetMinISR)},
 	},
 	{
 		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: state.States,
@@ -199,11 +203,11 @@ var partitionRules = []Rule{
 		Means: "an unclean election has lost records", Many: "partitions have lost records in an unclean election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
-				r.add(ofPartition(tp), "%s has lost records in an unclean election", tp).Past = true
+				detailed(r.add(ofLoss(tp), "%s has lost records in an unclean election", tp), "%s", r.whoMayHave(tp))
 			}
 		},
 		Since:    sinceItsState,
-		Remedies: []Proposer{fixed(wait("wait until the leader has recovered"))},
+		Remedies: only((*Checker).salvage),
 	},
 	{
 		Kind: LeaderNotInISR, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
@@ -225,7 +229,7 @@ var partitionRules = []Rule{
 		},
 		Since:    sinceItsState,
 		Goal:     whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return len(p.ISR()) > 0 }),
-		Remedies: []Proposer{startBrokers, anotherController, electUncleanly},
+		Remedies: []Proposer{startBrokers, anotherController, gatherReplicas, electUncleanly},
 	},
 	{
 		Kind: ISRMemberDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.States,

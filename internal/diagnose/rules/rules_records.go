@@ -50,10 +50,8 @@ var recordRules = []Rule{
 				}
 			}
 		},
-		Explain: ofItsPartition(explainByLogEnds),
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return c.saveLogs(c.lastCopies()[partitionOf(f)])
-		}),
+		Explain:      ofItsPartition(explainByLogEnds),
+		Remedies:     only((*Checker).salvage),
 		BeyondCopies: true,
 	},
 	{

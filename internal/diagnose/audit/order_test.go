@@ -1,0 +1,119 @@
+package audit
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/paste"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// withoutBroker3 has only the topic t.
+func withoutBroker3(leader int32, isr string) *cluster {
+	c := healthy()
+	c.Znodes.Remove(model.TopicPath("u"))
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	c.lead("t", leader, 1, isr)
+	c.set("topics/t", config.MinISR, "2")
+	return c
+}
+
+func TestLogsAreSavedAfterAnUncleanElection(t *testing.T) {
+	c := withoutBroker3(1, "1")
+	c.put(model.TopicPartitionStatePath(model.TP("t", 0)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":2,"isr":[1],"leader_recovery_state":1}`)
+	_, explained := why(t, c.Snapshot, model.PartitionSubject, "t-0")
+	for _, text := range []string{explained, auditText(t, c.Snapshot)} {
+		says(t, text, "acks=all", "1. save a copy of the logs of t-0 on broker 3", "2. start broker 3", "broker 3 may still have the records")
+	}
+	c.Znodes.Remove(model.BrokerIDPath(2))
+	if text := auditText(t, c.Snapshot); strings.Count(text, "save a copy") != 1 {
+		t.Error(text)
+	}
+	c.putEphemeral(model.BrokerIDPath(2), registration(2))
+	c.putEphemeral(model.BrokerIDPath(3), registration(3))
+	says(t, auditText(t, c.Snapshot), "has lost records", "Kafka does not bring them back")
+}
+
+func TestTheRiskOfALostStateComesBeforeTheSteps(t *testing.T) {
+	says(t, auditText(t, incident(t, "state-removed-by-hand")), "DATA LOSS: records of meters-0", "1. move the controller", "leader-epoch-checkpoint")
+}
+
+func TestAllReplicasStartBeforeAnEmptyISRGetsALeader(t *testing.T) {
+	c := withoutBroker3(-1, "")
+	_, explained := why(t, c.Snapshot, model.PartitionSubject, "t-0")
+	audited := auditText(t, c.Snapshot)
+	for _, text := range []string{explained, audited} {
+		says(t, text, "enable=false for t", "start broker 3", "--ask-brokers", "DATA LOSS", "run an unclean election")
+	}
+	says(t, explained, "off by default (kstate cannot see the setting)")
+	if strings.Count(audited, "\nerror ") != 1 {
+		t.Error(audited)
+	}
+}
+
+func TestLogsAreComparedBeforeAnUncleanElection(t *testing.T) {
+	says(t, auditText(t, withoutBroker3(-1, "3").Snapshot), "1. if you can, ask again with --ask-brokers", "2. run an unclean election")
+}
+
+func TestAnUnregisteredBrokerMayStillRun(t *testing.T) {
+	_, text := why(t, withoutBroker3(1, "1,2").Snapshot, model.BrokerSubject, "3")
+	says(t, text, "Not known", "cut off from ZooKeeper", "--bootstrap-server")
+}
+
+func TestNobodyWaitsForAFailedDirectory(t *testing.T) {
+	c := &cluster{damaged(rules.LogDirOffline)}
+	c.Znodes.Remove(model.TopicPath("u"))
+	if text := auditText(t, c.Snapshot); strings.Contains(text, "catch up") {
+		t.Error(text)
+	}
+}
+
+func TestAReplacedMoveMeetsTheMinimum(t *testing.T) {
+	c := withoutBroker3(1, "1")
+	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,5,3]},"adding_replicas":{"0":[1,5]},"removing_replicas":{"0":[3]}}`)
+	if _, text := why(t, c.Snapshot, model.PartitionSubject, "t-0"); strings.Contains(text, "--replicas 1 ") {
+		t.Error(text)
+	}
+	c.Znodes.Remove(model.BrokerIDPath(2))
+	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
+	says(t, text, "refused until you add replicas", "--replicas 1 ")
+}
+
+func TestCausesAndCuresComeBeforeALowerMinimum(t *testing.T) {
+	c := healthy()
+	c.lead("t", 1, 1, "1")
+	c.set("topics/t", config.MinISR, "2")
+	says(t, auditText(t, c.Snapshot), "wait for brokers 2 and 3", "restart broker 2", "restart broker 3", "set min.insync.replicas=1")
+
+	c = &cluster{damaged(rules.FollowerNotFetching)}
+	c.set("topics/u", config.MinISR, "3")
+	e, _ := why(t, c.Snapshot, model.PartitionSubject, "u-0")
+	says(t, e.Answer, "acks=all", "does not fetch from")
+}
+
+func TestManyPartitionsOfOneTopicAreCountedAndGetACommand(t *testing.T) {
+	c := healthy()
+	firstEverywhere(c)
+	c.putEphemeral(model.BrokerIDPath(4), registration(4))
+	c.set("topics/t", config.MinISR, "4")
+	says(t, auditText(t, c.Snapshot), "kstate reassign --reassignment-json-file", "the file has the form")
+	var b strings.Builder
+	if err := rules.WriteFindings(&b, state.ClusterOf(c.Snapshot), auditOf(t, c.Snapshot).Check(), 5, rules.Target{}); err != nil {
+		t.Fatal(err)
+	}
+	says(t, b.String(), "min.insync.replicas: 12 of t")
+}
+
+func TestAPasteHasTheCaseOfALostDisk(t *testing.T) {
+	read, err := paste.Read(strings.NewReader("Topic: pay\tPartition: 0\tLeader: none\tReplicas: 1,2,3\tIsr: 3\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, explained := why(t, read.Snapshot, model.BrokerSubject, "3")
+	for _, text := range []string{explained, auditText(t, read.Snapshot)} {
+		says(t, text, "if broker 3 still has its data", "start it", "If broker 3 has lost its disk", "do not start it yet")
+	}
+}
