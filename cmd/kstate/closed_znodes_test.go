@@ -39,6 +39,7 @@ func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
 		{"01", orders, "why topic orders", exitUnknown, "log in", "write the znode"},
 		{"09", model.BrokerIDsPath, "audit", exitUnknown, "do not restart it without", "log.dirs"},
 		{"20", "/config/topics/payments", "audit", exitFound, "start broker 2", "write the settings"},
+		{"49", model.BrokerIDPath(7), "state --json", exitOK, `"unknown"`, "unparsable"},
 		{"20", payments, "audit", exitUnknown, payments, "has no replicas"},
 		{"20", payments, "check --format prometheus", exitUnknown, "kstate_up 0", "offline"},
 		{"20", payments, "check --format nagios", exitUnknown, "UNKNOWN", "offline=0"},

@@ -123,7 +123,11 @@ func (s *Cluster) Brokers() []model.BrokerStatus {
 	slices.Sort(ids)
 	var out []model.BrokerStatus
 	for _, id := range ids {
-		out = append(out, s.cluster.BrokerStatus(id))
+		b := s.cluster.BrokerStatus(id)
+		if s.LackAt(model.BrokerIDPath(id)) != nil { // it has a znode, but no controller may be able to use that
+			b.State = model.BrokerUnknown
+		}
+		out = append(out, b)
 	}
 	return out
 }
