@@ -38,6 +38,9 @@ func (e *Engine) Term() *model.Term {
 		"inter.broker.listener.name=" + c.InterBrokerListener,
 		fmt.Sprintf("%s=%t", model.UncleanSetting, model.IsOn(c.BrokerConfig[model.UncleanSetting])),
 	}}
+	if e.outside() {
+		out.Settings = append(out.Settings, fmt.Sprintf("num.partitions=%d", c.NumPartitions), fmt.Sprintf("default.replication.factor=%d", c.ReplicationFactor))
+	}
 	if on := c.Fix.String(); on != "" {
 		out.Settings = append(out.Settings, "--fix "+on)
 	}

@@ -37,9 +37,33 @@ func knownBrokers(d *dashboard, ids []int32) error {
 	return nil
 }
 
+// usualFactor is proposed for a real cluster whose default replication factor is not known.
+const usualFactor = 3
+
+// topicDefaults are the partitions and the replication factor that the form proposes.
+func topicDefaults(f *model.Frame) (partitions, factor string) {
+	partitions, factor = "1", "1"
+	if f.Mode == model.AdminMode {
+		factor = itoa(max(1, min(usualFactor, len(placeable(f)))))
+	}
+	if f.Term == nil {
+		return partitions, factor
+	}
+	for _, setting := range f.Term.Settings {
+		switch name, value, _ := strings.Cut(setting, "="); name {
+		case "num.partitions":
+			partitions = value
+		case "default.replication.factor":
+			factor = value
+		}
+	}
+	return partitions, factor
+}
+
 func newCreateTopic(d *dashboard) dialog {
+	partitions, factor := topicDefaults(d.frame)
 	return &form{name: "Create a topic", yes: enterDoes(d, "create"),
-		fields: []formField{{label: "name", input: newInput(""), long: true}, newField("partitions", "1", ""), newField("replication factor", "1", ""),
+		fields: []formField{{label: "name", input: newInput(""), long: true}, newField("partitions", partitions, ""), newField("replication factor", factor, ""),
 			newField("assignment", "", "or brokers: 1,2;2,3"), newField("config", "", "key=value,...")},
 		build: buildCreateTopic, below: layoutLines}
 }

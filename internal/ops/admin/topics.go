@@ -38,6 +38,9 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	for _, figure := range model.Balance(assignment, brokers) {
 		d.expect("%s", figure)
 	}
+	if len(assignment) > 0 && len(assignment[0]) == 1 && len(brokers) > 1 {
+		d.warn("the replication factor is 1: a partition is offline while its broker is down, and is lost with that broker's disk")
+	}
 	d.warnOfOldLogs(c.Topic)
 	d.parents(cfg.Path)
 	if cfg.Missing {

@@ -21,7 +21,7 @@ func TestWhatKafkaRefusesForItsOwnTopics(t *testing.T) {
 }
 
 func TestAPlanSaysThatTheBrokersRulesAreNotAsked(t *testing.T) {
-	create := model.CreateTopic{Topic: "x", Partitions: 1, ReplicationFactor: 1}
+	create := model.CreateTopic{Topic: "x", Partitions: 1, ReplicationFactor: 2}
 	p, _ := planner(world(), Settings{}).CreateTopic(create)
 	if notes := strings.Join(p.Notes, "\n"); len(p.Warnings) > 0 || !strings.Contains(notes, "policies and Kafka's ACLs are not asked") {
 		t.Errorf("warnings %q, notes %q", p.Warnings, notes)
