@@ -55,6 +55,6 @@ func runAdmin(inv *invocation) error {
 	if err := connectAdmin(inv, a, s); err != nil {
 		return err
 	}
-	a.RecallOrder()
+	a.FollowOrders()
 	return runObserver(inv, a.Conn, s.Broker, a, poller, log)
 }

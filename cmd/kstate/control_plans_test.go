@@ -110,6 +110,10 @@ func TestEveryChangeInControlModeHasAPlanAndARecord(t *testing.T) {
 			t.Error("it would delete __consumer_offsets")
 		}
 		d.Do(model.Pause{})
+		unfinished := d.plan(model.DeleteTopic{Topic: "orders"})
+		d.Do(model.Consent{Number: unfinished.Number, Typed: unfinished.Confirm})
+		d.await("the request", func(f *model.Frame) bool { return f.Outcome != nil && f.Outcome.State != "writing" })
+		done = append(done, unfinished.What)
 		p := d.plan(model.DeleteTopic{Topic: "clicks"})
 		l.Do(model.KillBroker{Broker: 2})
 		d.await("the death waits behind the pause", func(f *model.Frame) bool { return f.Urgent == "broker 2 is down" })

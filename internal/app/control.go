@@ -183,7 +183,9 @@ func (c *Control) connect(ctx context.Context) error {
 		c.outside.Close()
 		return err
 	}
-	c.admin.RecallOrder()
+	if !c.headless {
+		c.admin.FollowOrders()
+	}
 	return nil
 }
 

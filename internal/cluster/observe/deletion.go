@@ -156,7 +156,7 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	case d.waited:
 		out.State, out.Inferred, out.Why = DeletionRetrying, true, "nothing blocks it any more"
 	case d.begun:
-		out.State, out.Why = DeletionRunning, "the brokers are deleting the replicas"
+		out.State, out.Why = DeletionRunning, "the replicas are offline; ZooKeeper does not show whether their logs are deleted yet"
 	}
 	if d.existed && !d.gone && d.begun && at-d.stirred >= retryLimit {
 		out.State, out.Inferred = DeletionWaiting, true

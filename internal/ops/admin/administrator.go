@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"kstate/internal/cluster/observe"
@@ -34,8 +35,9 @@ type Administrator struct {
 	Saved    *state.Snapshot // what the Planner reads if Conn is nil
 
 	stages  *progress.Task                   // see CountStages; may be nil
+	open    sync.Map                         // has each *Operation of the dashboard that was written, and has not ended
 	running atomic.Pointer[background]       // the last batches of the screen
-	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one, or see RecallOrder
+	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one, or see FollowOrders
 }
 
 // Connect connects to the cluster that is to be changed. With dryRun, it can only be read.
@@ -57,6 +59,9 @@ func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (e
 func (a *Administrator) Close() {
 	if a.StopBatches() {
 		<-a.running.Load().over
+	}
+	for op := range a.open.Range { // a failure could no longer be shown
+		_ = a.Audit.End(op.(*Operation).Plan(), a.Conn.State().SessionID, "kstate was stopped before it saw the end; the request stands")
 	}
 	if a.Conn != nil {
 		a.Conn.Close()

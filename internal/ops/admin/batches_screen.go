@@ -99,7 +99,25 @@ func (a *Administrator) StopBatches() bool {
 // SavedOrder implements observe.Administrator.
 func (a *Administrator) SavedOrder() *model.SavedOrder { return a.saved.Load() }
 
-// RecallOrder makes the newest order that an earlier run has saved the one that the screen restores.
-func (a *Administrator) RecallOrder() {
-	a.saved.Store(order.Newest(a.Planner.begin("", "").plan.ClusterID))
+// orderPeriod is how often a dashboard looks for an order that another kstate has saved.
+const orderPeriod = 3 * time.Second
+
+// FollowOrders makes the newest order that any kstate has saved the one that the dashboard restores, until Ctx ends.
+func (a *Administrator) FollowOrders() {
+	id := a.Planner.begin("", "").plan.ClusterID
+	seen := order.NewestPath(id)
+	a.saved.Store(order.Newest(id))
+	go func() {
+		for tick := time.Tick(orderPeriod); ; {
+			select {
+			case <-a.Ctx.Done():
+				return
+			case <-tick:
+			}
+			if path := order.NewestPath(id); path != seen {
+				seen = path
+				a.saved.Store(order.Newest(id))
+			}
+		}
+	}()
 }

@@ -59,7 +59,7 @@ func TestBatchesRunBesideTheScreen(t *testing.T) {
 	endsWith("interrupted; after 1 of 4 batches", 3)
 	start(drain, 0)
 	endsWith("done: 3 of 3", 0)
-	a.RecallOrder() // as after a restart
+	a.FollowOrders() // as after a restart
 	start(model.MoveLeaders{Goal: model.RestoreLeaders}, 0)
 	endsWith("done: 4 of 4", 4)
 }

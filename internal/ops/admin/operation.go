@@ -160,7 +160,11 @@ func (c *Operation) Write() (string, error) {
 	if c.plan.batches != nil {
 		return c.startBatches()
 	}
-	return c.send()
+	text, err := c.send()
+	if err == nil && c.follower != nil {
+		c.a.open.Store(c, nil)
+	}
+	return text, err
 }
 
 // send records the plan, and writes its znodes or sends its request.
@@ -208,6 +212,7 @@ func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model
 		l.Level = model.Warn
 	}
 	if o.Result != Open {
+		c.a.open.Delete(c)
 		if err := c.a.Audit.End(c.Plan(), c.a.Conn.State().SessionID, l.Text); err != nil {
 			l.Level, l.Text = model.Error, l.Text+"; "+err.Error()
 		}

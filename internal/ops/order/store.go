@@ -55,12 +55,20 @@ func Last(path, clusterID, what string) *File {
 
 // Newest is the last order that any change has saved in config.StateDir; nil if there is none, or it can't be read.
 func Newest(clusterID string) *model.SavedOrder {
-	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
-		if f, err := Open(paths[0]); err == nil && f.ClusterID == clusterID {
+	if path := NewestPath(clusterID); path != "" {
+		if f, err := Open(path); err == nil && f.ClusterID == clusterID {
 			return f.Order
 		}
 	}
 	return nil
+}
+
+// NewestPath is the file of Newest; empty if there is none.
+func NewestPath(clusterID string) string {
+	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
+		return paths[0]
+	}
+	return ""
 }
 
 // nameEnding is the layout of the time with which the name of a file in config.StateDir ends.
