@@ -1,7 +1,5 @@
 package model
 
-import "fmt"
-
 // This file has the events and commands that exist only while kstate is the controller of real brokers.
 // Kafka has none of them.
 
@@ -25,9 +23,6 @@ type (
 	// OperatorTakeover is the event for OperatorTakesOver.
 	OperatorTakeover OperatorTakesOver
 )
-
-func (e *SettingsChange) String() string   { return fmt.Sprintf("SettingsChange(%d)", e.Broker) }
-func (e *OperatorTakeover) String() string { return fmt.Sprintf("OperatorTakeover(%d)", e.From) }
 
 func (*SettingsChange) State() ControllerState   { return StateControllerChange }
 func (*OperatorTakeover) State() ControllerState { return StateControllerChange }

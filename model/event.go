@@ -215,6 +215,8 @@ func (e *OperatorTransition) String() string {
 func (e *OperatorElection) String() string {
 	return fmt.Sprintf("OperatorElection(%s, %s)", e.Strategy, Plural(len(e.Partitions), "partition"))
 }
+func (e *OperatorTakeover) String() string { return fmt.Sprintf("OperatorTakeover(%d)", e.From) }
+func (e *SettingsChange) String() string   { return fmt.Sprintf("SettingsChange(%d)", e.Broker) }
 
 func (*Startup) State() ControllerState                                  { return StateControllerChange }
 func (*ControllerChange) State() ControllerState                         { return StateControllerChange }

@@ -149,13 +149,13 @@ func proveNoSafeOrder(p *prover) {
 	p.holds(second, r)
 }
 
-// proveStuckMoves moves partitions to broker 9, which never starts.
+// proveStuckMoves moves partitions to brokers 8 and 9, which never start. A remedy covers all moves to one broker.
 func proveStuckMoves(p *prover) {
 	two := map[string]string{"min.insync.replicas": "2"}
 	cancelled, replaced := p.topic("cancelled", two, 1, 2), p.topic("replaced", two, 1, 2)
 	wayBack, lowered := p.topic("wayback", two, 1, 3), p.topic("lowered", two, 1, 3)
 	p.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"cancelled","partition":0,"replicas":[1,9]},
-		{"topic":"replaced","partition":0,"replicas":[3,9]},{"topic":"wayback","partition":0,"replicas":[2,9]}]}`)
+		{"topic":"replaced","partition":0,"replicas":[3,9]},{"topic":"wayback","partition":0,"replicas":[2,8]}]}`)
 	p.awaitISR("replaced", 1, 2, 3)
 	p.awaitISR("wayback", 1, 2, 3)
 	p.holds(cancelled, p.follow(rules.CancelMove, rules.ReassignmentTargetMissing, "partition cancelled-0"))

@@ -25,7 +25,7 @@ func TestALargeFileShowsHowFarItIsRead(t *testing.T) {
 		}
 		return err
 	}
-	for source, total := range map[Source]int{Path(dir): len(data), Stream(name, bytes.NewReader(data)): 0} {
+	for total, source := range map[int]Source{len(data): Path(dir), 0: Stream(name, bytes.NewReader(data))} {
 		if err := Walk(source.Counted(ctx), func(f *File) error { return halfway(f, total) }); err != nil {
 			t.Fatal(err)
 		}

@@ -28,6 +28,7 @@ func (a answer) String() string {
 
 // report is the JSON of kstate audit.
 type report struct {
+	Code     string // of a failure
 	Problems []finding
 	Advice   []remedy
 }

@@ -42,7 +42,7 @@ func (r *round) look(more ...question) (l *look) {
 		l.writes = r.writeAll(l.tree)
 		l.said = r.askAll(append(more, audit))
 		err := json.Unmarshal([]byte(l.said[audit].out), &l.audit)
-		r.expect(WellFormed, err == nil, "audit --json: %v: %v", err, l.said[audit])
+		r.expect(WellFormed, err == nil && (l.audit.Code == "" || l.audit.Problems != nil), "audit --json: %v: %v", err, l.said[audit])
 		return maps.Equal(l.writes, r.writeAll(l.tree)) && l.tree.equal(r.tree()) && !slices.ContainsFunc(l.audit.Problems, r.wasOnlySlow)
 	})
 	for _, f := range l.audit.Problems {
