@@ -27,7 +27,7 @@ start:
 
 func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", "lag 10m\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n wait idle\n")
+	_, live := openScenario(t, "live", "session 40s\nlag 10m\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n wait idle\n")
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -43,9 +43,11 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 		// The broker is chosen in its list: on a busy machine, another one may be silent for a moment, and come first on Home.
 		o.play(`~broker 3 accepts connections, but does not answer|3|~2 +up.* yes +60%.*3 +up.* silent +-|G|w|~asked broker 3: no answer`)
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Refusing})
-		o.play(`1|~broker 3 has stopped answering, and is probably dead`)
+		o.play(`1|~connections to broker 3 fail`)
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
-		o.play(`1|~Nothing was found. Not known: .*broker 3|a|~the brokers were not asked`)
+		o.play(`1|~Nothing was found. Not known: .*broker 3`)
+		brokers.Broker(3).Kill()
+		o.play(`~broker 3 has stopped answering, and is probably dead|a|~the brokers were not asked`)
 		return nil
 	})
 	if err != nil {
