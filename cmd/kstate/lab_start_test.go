@@ -427,7 +427,7 @@ func TestALabIsEndedWhileItStarts(t *testing.T) {
 	cancel()
 	var errs strings.Builder
 	code := run(ctx, []string{"lab", "--headless"}, console{strings.NewReader(""), &strings.Builder{}, &errs})
-	if code != exitOK && code != exitError {
+	if code != exitOK && code != exitUnknown {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
 }
