@@ -3,10 +3,10 @@ package ui
 import (
 	"fmt"
 	"iter"
+	"regexp"
 	"slices"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -134,7 +134,7 @@ func gapsIn(marks []bool) iter.Seq2[int, int] {
 // leastName is the width up to which a name counts as short.
 const leastName = 28
 
-var longName = lazy.Regexp(fmt.Sprintf(`[\w.@/-]{%d,}\w`, leastName))
+var longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, leastName))
 
 // fitNames cuts the long names of a line, but only as far as it is wider than w.
 func fitNames(v *model.View, l line, w int) line {
@@ -144,11 +144,11 @@ func fitNames(v *model.View, l line, w int) line {
 	}
 	l = slices.Clone(l)
 	for i := range l {
-		l[i].text = longName().ReplaceAllStringFunc(l[i].text, func(name string) string {
+		l[i].text = longName.ReplaceAllStringFunc(l[i].text, func(name string) string {
 			if !strings.ContainsAny(name, ".-_") || strings.Contains(name, "/") { // one of Kafka's events, or a path
 				return name
 			}
-			suffix := partitionSuffix().FindString(name)
+			suffix := partitionSuffix.FindString(name)
 			short := shortName(v, strings.TrimSuffix(name, suffix), max(1, max(leastName*2/3, len(name)-over)-len(suffix))) + suffix
 			over -= len(name) - width(short)
 			return short
@@ -164,7 +164,7 @@ func withoutTopic(l line, topic string, w int) line {
 	}
 	l = slices.Clone(l)
 	for i := range l {
-		l[i].text = longName().ReplaceAllStringFunc(l[i].text, func(name string) string {
+		l[i].text = longName.ReplaceAllStringFunc(l[i].text, func(name string) string {
 			if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
 				return "partition " + itoa(tp.Partition)
 			}

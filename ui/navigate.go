@@ -1,10 +1,10 @@
 package ui
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -139,11 +139,11 @@ func subjectNamed(v *model.View, name string) model.Subject {
 // cutMark stands for an ellipsis in a name.
 const cutMark = "\x01"
 
-var partitionSuffix = lazy.Regexp(`-\d+(@\d+)?$`)
+var partitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)
 
 // subjectCut finds a name that shortName has cut, unless several fit.
 func subjectCut(v *model.View, name string) (only model.Subject) {
-	for _, suffix := range slices.Compact([]string{"", partitionSuffix().FindString(name)}) {
+	for _, suffix := range slices.Compact([]string{"", partitionSuffix.FindString(name)}) {
 		short := strings.TrimSuffix(name, suffix)
 		head, tail := short[:strings.Index(short, cutMark)], short[strings.LastIndex(short, cutMark)+1:]
 		shown := strings.ReplaceAll(short, cutMark, ellipsis)
@@ -166,9 +166,9 @@ type mention struct {
 	subject model.Subject
 }
 
-var nameOrBrokers = lazy.Regexp(`(?i:brokers? |leader |/ids/)(\d+(?:, ?\d+)*(?: and \d+\b)?)|[\w.@\x01-]*[\w\x01]`)
+var nameOrBrokers = regexp.MustCompile(`(?i:brokers? |leader |/ids/)(\d+(?:, ?\d+)*(?: and \d+\b)?)|[\w.@\x01-]*[\w\x01]`)
 
-var aNumber = lazy.Regexp(`\d+`)
+var aNumber = regexp.MustCompile(`\d+`)
 
 // mentions finds the names in what was drawn, so that no view has to mark them.
 func mentions(a area, f *model.Frame) (out []mention) {
@@ -182,7 +182,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 				row[x] = cutMark[0]
 			}
 		}
-		for _, m := range nameOrBrokers().FindAllSubmatchIndex(row, -1) {
+		for _, m := range nameOrBrokers.FindAllSubmatchIndex(row, -1) {
 			if m[2] < 0 {
 				if s := subjectNamed(f.Cluster(), string(row[m[0]:m[1]])); s.Kind != model.NoSubject {
 					out = append(out, mention{a.sub(m[0], y, m[1]-m[0], 1), s})
@@ -190,7 +190,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 				continue
 			}
 			from, list := m[0], row[m[2]:m[3]]
-			for _, n := range aNumber().FindAllIndex(list, -1) {
+			for _, n := range aNumber.FindAllIndex(list, -1) {
 				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && brokerOf(f, id) != nil {
 					out = append(out, mention{a.sub(from, y, m[2]+n[1]-from, 1), brokerSubject(id)})
 				}

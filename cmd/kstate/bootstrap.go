@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,7 +11,6 @@ import (
 
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
-	"kstate/internal/lazy"
 )
 
 // requestFlags are askFlags for a command that can also send its change to the controller. That is for what
@@ -27,7 +27,7 @@ func clientFlags(bootstrapUsage string) flags {
 }
 
 // listenerName may stand before an address. As for Kafka's clients, it does not choose the protocol.
-var listenerName = lazy.Regexp(`^[\w.-]+://`)
+var listenerName = regexp.MustCompile(`^[\w.-]+://`)
 
 func bootstrapServers(inv *invocation) ([]string, error) {
 	var servers []string
@@ -35,7 +35,7 @@ func bootstrapServers(inv *invocation) ([]string, error) {
 		return nil, inv.misuse("--bootstrap-server ...@%s: must be HOST:PORT[,...], and credentials belong in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
 	}
 	for s := range strings.SplitSeq(inv.text("bootstrap-server"), ",") {
-		address := listenerName().ReplaceAllString(strings.TrimSpace(s), "")
+		address := listenerName.ReplaceAllString(strings.TrimSpace(s), "")
 		host, port, err := splitPort(address)
 		if err != nil || host == "" || port < 1 || port > 65535 {
 			return nil, inv.misuse("--bootstrap-server %s: must be HOST:PORT[,...]", s)

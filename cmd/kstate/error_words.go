@@ -7,11 +7,10 @@ import (
 	"io/fs"
 	"net"
 	"os"
+	"regexp"
 	"regexp/syntax"
 	"strconv"
 	"strings"
-
-	"kstate/internal/lazy"
 )
 
 // plainly is the text of an error without the names of Go's functions and types, which the standard
@@ -37,7 +36,7 @@ func plainly(err error) string {
 	return text
 }
 
-var quotedSign = lazy.Regexp(`'(\\.[0-9a-f]*|.)'`)
+var quotedSign = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
 
 func inOurWords(err error) (words string, ok bool) {
 	switch e := err.(type) {
@@ -58,7 +57,7 @@ func inOurWords(err error) (words string, ok bool) {
 		}
 		return fmt.Sprintf("not a regular expression (%s)", e.Code), true
 	case *json.SyntaxError:
-		if sign := quotedSign().FindString(e.Error()); sign != "" {
+		if sign := quotedSign.FindString(e.Error()); sign != "" {
 			return "JSON cannot have " + sign + " there", true
 		}
 		return "the JSON is cut off", true

@@ -2,13 +2,13 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/lazy"
 	"kstate/internal/query"
 )
 
@@ -82,12 +82,12 @@ func fieldEntries[R any](fields query.Fields[R]) (entries []entry) {
 	return entries
 }
 
-var markdownLink = lazy.Regexp(`\[([^]]*)\]\([^)]*\)`)
+var markdownLink = regexp.MustCompile(`\[([^]]*)\]\([^)]*\)`)
 
 func listFindings(p helpPrinter, _ *cobra.Command) {
 	var entries []entry
 	for _, r := range rules.All() {
-		meaning := markdownLink().ReplaceAllString(strings.ReplaceAll(r.Means, "`", ""), "$1")
+		meaning := markdownLink.ReplaceAllString(strings.ReplaceAll(r.Means, "`", ""), "$1")
 		entries = append(entries, entry{string(r.Kind), fmt.Sprintf("(%s) %s", r.Severity, meaning)})
 	}
 	p.list("Kinds:", entries)

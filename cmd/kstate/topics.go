@@ -12,7 +12,6 @@ import (
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	"kstate/internal/lazy"
 	"kstate/internal/query"
 	"kstate/internal/spell"
 	"kstate/model"
@@ -99,7 +98,7 @@ func describeTopics(inv *invocation) error {
 	return cmp.Or(src.close(err), doubt.err())
 }
 
-var looksAround = lazy.Regexp(`\(\?<?[=!]`)
+var looksAround = regexp.MustCompile(`\(\?<?[=!]`)
 
 // wholeName compiles an expression of --topic.
 func wholeName(text string) (*regexp.Regexp, error) {
@@ -216,7 +215,7 @@ func topicFilter(inv *invocation) (report.TopicFilter, error) {
 	var expression *regexp.Regexp
 	if text := inv.text("topic"); text != "" {
 		e, err := wholeName(strings.ReplaceAll(text, ",", "|"))
-		if err != nil && looksAround().MatchString(text) {
+		if err != nil && looksAround.MatchString(text) {
 			return f, inv.misuse("--topic %s: unlike Java, kstate has no lookahead or lookbehind. To leave out Kafka's own topics, give --exclude-internal", text)
 		}
 		if err != nil {

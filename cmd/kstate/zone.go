@@ -4,19 +4,18 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"time"
 	_ "time/tzdata" // a container may have no zones
 
 	"github.com/spf13/pflag"
-
-	"kstate/internal/lazy"
 )
 
 // Go takes a TZ that is no name of a zone for UTC, without a word.
 
 // posixText has the groups name, name in summer, and the days on which they change.
-var posixText = lazy.Regexp(`^([A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[\d:]*(?:([A-Za-z]{3,}|<[\w+-]+>)[\d:+-]*(,.+)?)?$`)
+var posixText = regexp.MustCompile(`^([A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[\d:]*(?:([A-Za-z]{3,}|<[\w+-]+>)[\d:+-]*(,.+)?)?$`)
 
 // zoneRemark is what there is to say about TZ. Only adoptZone sets it.
 var zoneRemark struct {
@@ -38,7 +37,7 @@ func adoptZone() {
 
 // posixZone reads a zone such as CET-1CEST,M3.5.0,M10.5.0/3; it is nil if tz is none. remark says what may surprise.
 func posixZone(tz string) (zone *time.Location, remark string) {
-	m := posixText().FindStringSubmatch(tz)
+	m := posixText.FindStringSubmatch(tz)
 	zone, err := time.LoadLocationFromTZData(tz, zoneFile(tz))
 	if m == nil || err != nil || time.Now().In(zone).Format("MST") == noZone {
 		return nil, fmt.Sprintf("TZ=%.60s is no time zone, so kstate uses UTC; an example: TZ=Europe/Berlin", tz)

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -21,7 +22,6 @@ import (
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/security"
-	"kstate/internal/lazy"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -242,13 +242,13 @@ func hopeless(e *engine.Engine) error {
 // maxFailures is how many kinds of failures are reported.
 const maxFailures = 50
 
-var digits = lazy.Regexp(`[0-9]+`)
+var digits = regexp.MustCompile(`[0-9]+`)
 
 // failed reports a problem with a connection to a broker or client. It reports each kind
 // only once, because failing attempts can repeat many times a second.
 func (c *Control) failed(err error) {
 	text := err.Error()
-	kind := digits().ReplaceAllString(text, "#")
+	kind := digits.ReplaceAllString(text, "#")
 	c.mu.Lock()
 	said := c.failures[kind] || len(c.failures) >= maxFailures
 	if !said {

@@ -4,10 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
-
-	"kstate/internal/lazy"
 )
 
 // Images of Kafka write server.properties from variables such as KAFKA_MIN_INSYNC_REPLICAS.
@@ -103,10 +102,10 @@ func settingsOf(variables map[string]string) map[string]string {
 
 var (
 	// variableLine is one of an env file, a script, a Dockerfile or kubectl describe.
-	variableLine = lazy.Regexp(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
+	variableLine = regexp.MustCompile(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
 	// variableWord is one among others, as in docker run -e NAME=VALUE.
-	variableWord = lazy.Regexp(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
-	variableName = lazy.Regexp(`(?:^|[\s"'])(KAFKA_\w+)`)
+	variableWord = regexp.MustCompile(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
+	variableName = regexp.MustCompile(`(?:^|[\s"'])(KAFKA_\w+)`)
 )
 
 // containerInLines is nil if no variable stands for a setting.
@@ -116,11 +115,11 @@ func containerInLines(text string) ([]Process, error) {
 		if line = strings.TrimSpace(strings.ReplaceAll(line, "\u00a0", " ")); strings.HasPrefix(line, "#") {
 			continue
 		}
-		pairs := variableWord().FindAllStringSubmatch(line, -1)
-		if m := variableLine().FindStringSubmatch(line); m != nil && len(pairs) <= 1 {
+		pairs := variableWord.FindAllStringSubmatch(line, -1)
+		if m := variableLine.FindStringSubmatch(line); m != nil && len(pairs) <= 1 {
 			pairs = [][]string{m}
 		}
-		if m := variableName().FindStringSubmatch(line); pairs == nil && m != nil && settingsOf(map[string]string{m[1]: ""}) != nil {
+		if m := variableName.FindStringSubmatch(line); pairs == nil && m != nil && settingsOf(map[string]string{m[1]: ""}) != nil {
 			return nil, fmt.Errorf("line %d names %s, but kstate cannot read its value", n+1, m[1])
 		}
 		for _, m := range pairs {

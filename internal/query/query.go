@@ -12,7 +12,6 @@ import (
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
 
-	"kstate/internal/lazy"
 	"kstate/internal/limit"
 )
 
@@ -111,8 +110,8 @@ type translation[R any] struct {
 }
 
 var (
-	connective = lazy.Regexp(`^(?i:([()!]|&&|\|\|)|(and|or|not)(?:[\s(!]|$))`)
-	comparison = lazy.Regexp(`^([a-zA-Z][a-zA-Z-]*)\s*(<=|>=|!=|==|[<>=:~])\s*`)
+	connective = regexp.MustCompile(`^(?i:([()!]|&&|\|\|)|(and|or|not)(?:[\s(!]|$))`)
+	comparison = regexp.MustCompile(`^([a-zA-Z][a-zA-Z-]*)\s*(<=|>=|!=|==|[<>=:~])\s*`)
 )
 
 func (t *translation[R]) translate(rest string) (string, error) {
@@ -120,7 +119,7 @@ func (t *translation[R]) translate(rest string) (string, error) {
 	complete := false // what is there could be the end
 	for ; rest != ""; rest = strings.TrimSpace(rest) {
 		part := ""
-		if m := connective().FindStringSubmatch(rest); m != nil {
+		if m := connective.FindStringSubmatch(rest); m != nil {
 			part = strings.ToLower(m[1] + m[2])
 		}
 		begins, ends := part == "" || part == "(" || part == "!" || part == "not", part == "" || part == ")"
@@ -141,7 +140,7 @@ func (t *translation[R]) translate(rest string) (string, error) {
 
 // term translates the comparison, flag or word at the beginning of a text.
 func (t *translation[R]) term(text string) (code, rest string, err error) {
-	m := comparison().FindStringSubmatch(text)
+	m := comparison.FindStringSubmatch(text)
 	if m == nil {
 		value, rest := word(text)
 		if f := t.fields.Find(value); f != nil && f.Flag != nil && text[0] != '"' {

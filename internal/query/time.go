@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
-
-	"kstate/internal/lazy"
 )
 
 // ErrNoTime is the error of ParseTime for a text that looks like no time that it knows. Callers word
@@ -16,14 +15,14 @@ import (
 var ErrNoTime = errors.New("not a time")
 
 var (
-	sinceEpoch = lazy.Regexp(`^@?(?:(\d{13})|(\d{10})(?:[.,](\d{1,9}))?)$`)
+	sinceEpoch = regexp.MustCompile(`^@?(?:(\d{13})|(\d{10})(?:[.,](\d{1,9}))?)$`)
 	// clockText has the groups hour, minute, second, fraction, AM or PM, and zone. Go prints an offset
 	// and a name; the offset is enough then.
-	clockText = lazy.Regexp(`(?i)(?:^|[ T_])(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([AP]M)\b)?` +
+	clockText = regexp.MustCompile(`(?i)(?:^|[ T_])(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([AP]M)\b)?` +
 		`(?: ?((?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|[A-Z]{1,5})(?: [A-Z]{3,5})?)?(?: |$)`)
-	offsetText = lazy.Regexp(`^(?:UTC|GMT)?([+-])(\d\d?):?(\d\d)?$`)
-	weekday    = lazy.Regexp(`(?i)^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]* `)
-	znodeField = lazy.Regexp(`^[cm]time ?= ?`)
+	offsetText = regexp.MustCompile(`^(?:UTC|GMT)?([+-])(\d\d?):?(\d\d)?$`)
+	weekday    = regexp.MustCompile(`(?i)^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]* `)
+	znodeField = regexp.MustCompile(`^[cm]time ?= ?`)
 )
 
 // ParseTime reads a time as people copy it: from a log, from date, zkCli or Kibana, in RFC 3339, or as
@@ -31,12 +30,12 @@ var (
 // year in which the day has come, or the day itself. In that last case daily is true, and the
 // caller may choose another day.
 func ParseTime(text string, now time.Time) (at time.Time, daily bool, err error) {
-	text = znodeField().ReplaceAllString(strings.Join(strings.Fields(strings.Trim(text, "[]\"' \t\n")), " "), "")
-	if m := sinceEpoch().FindStringSubmatch(text); m != nil {
+	text = znodeField.ReplaceAllString(strings.Join(strings.Fields(strings.Trim(text, "[]\"' \t\n")), " "), "")
+	if m := sinceEpoch.FindStringSubmatch(text); m != nil {
 		return time.UnixMilli(number(m[1]) + 1000*number(m[2])).Add(fraction(m[3])).In(now.Location()), false, nil
 	}
-	clock := make([]string, clockText().NumSubexp()+1) // a day alone is its beginning
-	if m := clockText().FindStringSubmatch(text); m != nil {
+	clock := make([]string, clockText.NumSubexp()+1) // a day alone is its beginning
+	if m := clockText.FindStringSubmatch(text); m != nil {
 		clock, text = m, strings.Replace(text, m[0], " ", 1)
 	} else if text == "" {
 		return at, false, ErrNoTime
@@ -65,7 +64,7 @@ func ParseTime(text string, now time.Time) (at time.Time, daily bool, err error)
 
 // parseDay knows no form such as 03/12/26, whose order depends on the country.
 func parseDay(text string, now time.Time) (time.Time, error) {
-	text = weekday().ReplaceAllString(strings.Join(strings.Fields(strings.NewReplacer(",", " ", "@", " ").Replace(text)), " "), "")
+	text = weekday.ReplaceAllString(strings.Join(strings.Fields(strings.NewReplacer(",", " ", "@", " ").Replace(text)), " "), "")
 	for _, layout := range []string{"2006-1-2", "2006/1/2", "Jan 2 2006", "2 Jan 2006", "January 2 2006", "2 January 2006"} {
 		if day, err := time.Parse(layout, text); err == nil {
 			return day, nil
@@ -88,7 +87,7 @@ func parseZone(text string, year int, local *time.Location) (*time.Location, err
 	if text == "" {
 		return local, nil
 	}
-	if m := offsetText().FindStringSubmatch(text); m != nil {
+	if m := offsetText.FindStringSubmatch(text); m != nil {
 		hours, minutes := number(m[2]), number(m[3])
 		if hours > 14 || minutes > 59 {
 			return nil, ErrNoTime

@@ -8,14 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"regexp"
 	"sync"
 	"syscall"
 
 	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/term"
 	"golang.org/x/sys/unix"
-
-	"kstate/internal/lazy"
 )
 
 // childEnv is set in the environment of a child that RunInChild has started.
@@ -47,7 +46,7 @@ func RunInChild() (code int, ended bool, err error) {
 	output := echo(socket)
 	child.Wait()
 	end := child.ProcessState
-	reason := crashReason().Find(output)
+	reason := crashReason.Find(output)
 	if end.Exited() && (end.ExitCode() != crashCode || reason == nil) {
 		return end.ExitCode(), true, nil
 	}
@@ -133,7 +132,7 @@ func echo(socket *os.File) (output []byte) {
 const crashCode = 2
 
 // crashReason finds the line that says why a Go program has crashed.
-var crashReason = lazy.Regexp(`(?m)^(panic|fatal error|SIG[A-Z]+): .*`)
+var crashReason = regexp.MustCompile(`(?m)^(panic|fatal error|SIG[A-Z]+): .*`)
 
 // crashError saves the report of a crash, which is often longer than a terminal.
 func crashError(reason, report []byte) error {

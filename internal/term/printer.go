@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/term"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -24,10 +24,10 @@ type Terminal struct {
 	ASCII  bool // it has no other characters
 }
 
-var onlyASCII = lazy.Regexp(`^(vt\d+|ansi|dumb)$`)
+var onlyASCII = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
 
 // OnlyASCII tells whether TERM names a terminal that has no Unicode.
-func OnlyASCII() bool { return onlyASCII().MatchString(os.Getenv("TERM")) }
+func OnlyASCII() bool { return onlyASCII.MatchString(os.Getenv("TERM")) }
 
 // descriptor is what a file has.
 type descriptor interface{ Fd() uintptr }

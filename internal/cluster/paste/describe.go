@@ -2,12 +2,12 @@ package paste
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/lazy"
 	"kstate/internal/limit"
 	"kstate/model"
 )
@@ -19,13 +19,13 @@ import (
 const describeTool = "kafka-topics --describe"
 
 var (
-	entryStart = lazy.Regexp(`\bTopic:`)
-	fieldName  = lazy.Regexp(`(?:^|\s)((?:Adding |Removing )?[A-Z][A-Za-z]*):`)
+	entryStart = regexp.MustCompile(`\bTopic:`)
+	fieldName  = regexp.MustCompile(`(?:^|\s)((?:Adding |Removing )?[A-Z][A-Za-z]*):`)
 
 	// restOfFields is what is left of an entry on the next line, if a terminal or a mail has wrapped it.
-	restOfFields = lazy.Regexp(`^(?:` + strings.Join(fieldNames, "|") + `)`)
+	restOfFields = regexp.MustCompile(`^(?:` + strings.Join(fieldNames, "|") + `)`)
 	// cutMove is the end of an entry that is cut off within the name of a field.
-	cutMove = lazy.Regexp(`\s(?:Add|Remov)(?:in?|ing(?: R[a-z]*)?)?\s*$`)
+	cutMove = regexp.MustCompile(`\s(?:Add|Remov)(?:in?|ing(?: R[a-z]*)?)?\s*$`)
 )
 
 // fieldNames are those that follow the topic.
@@ -61,7 +61,7 @@ func (e *entry) continues(rest string) bool {
 	switch gap, broken := brokenPhrase(e.text.String(), rest, phrases...); {
 	case broken:
 		e.add(gap + rest)
-	case restOfFields().MatchString(rest):
+	case restOfFields.MatchString(rest):
 		e.add(" " + rest)
 	case !e.complete, e.settings && continuesSettings(e.text.String(), rest), !e.settings && continuesList(e.text.String(), rest):
 		e.add(rest)
@@ -75,7 +75,7 @@ func (e *entry) continues(rest string) bool {
 func (t *text) addDescription(line string) bool {
 	var starts [][]int
 	if strings.Contains(line, "Topic:") {
-		starts = entryStart().FindAllStringIndex(line, -1)
+		starts = entryStart.FindAllStringIndex(line, -1)
 	}
 	if starts == nil {
 		if t.entry.continues(t.margin.rest(line)) {
@@ -112,7 +112,7 @@ func (t *text) noteStray(text string) {
 type fields map[string]string
 
 func fieldsOf(text string) fields {
-	f, names := fields{}, fieldName().FindAllStringSubmatchIndex(text, -1)
+	f, names := fields{}, fieldName.FindAllStringSubmatchIndex(text, -1)
 	for i, at := range names {
 		end := len(text)
 		if i+1 < len(names) {
@@ -166,7 +166,7 @@ func (t *text) endEntry() {
 func endsWithinMove(text string) bool {
 	const longest = len(" Removing Replicas")
 	text = strings.TrimSpace(text)
-	return cutMove().MatchString(text[max(0, len(text)-longest):])
+	return cutMove.MatchString(text[max(0, len(text)-longest):])
 }
 
 func (f fields) partition() (p partition, ok bool) {

@@ -7,20 +7,19 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
 const kcatTool = "kcat -L"
 
 var (
-	kcatBrokers = lazy.Regexp(`(?:^|\s)(\d+) brokers:\s*$`)
-	kcatBroker  = lazy.Regexp(`(?:^|\s)broker (\d{1,9}) at (\S+)(\s+\(controller\))?\s*$`)
-	kcatTopic   = lazy.Regexp(`\btopic ["“]([^"”]*)["”] with (\d+) partitions:(.*)`)
+	kcatBrokers = regexp.MustCompile(`(?:^|\s)(\d+) brokers:\s*$`)
+	kcatBroker  = regexp.MustCompile(`(?:^|\s)broker (\d{1,9}) at (\S+)(\s+\(controller\))?\s*$`)
+	kcatTopic   = regexp.MustCompile(`\btopic ["“]([^"”]*)["”] with (\d+) partitions:(.*)`)
 
 	// A line break may have replaced any space in the line of a partition.
-	kcatPartitionStart = lazy.Regexp(`\bpartition \d+, leader`)
-	kcatPartition      = lazy.Regexp(`^partition (\d{1,9}), leader ?(-1|\d{1,9}), ?replicas: ?([\d, ]*), ?isrs:(.*?)(?:, ?([A-Z].*))?$`)
+	kcatPartitionStart = regexp.MustCompile(`\bpartition \d+, leader`)
+	kcatPartition      = regexp.MustCompile(`^partition (\d{1,9}), leader ?(-1|\d{1,9}), ?replicas: ?([\d, ]*), ?isrs:(.*?)(?:, ?([A-Z].*))?$`)
 )
 
 // listing has the lines that follow the line of a topic. They do not name it, so only their numbers can
@@ -45,11 +44,11 @@ type wrappedLine struct {
 
 // addKcat takes a line of kcat -L.
 func (t *text) addKcat(line string) bool {
-	find := func(word string, e func() *regexp.Regexp) []string {
+	find := func(word string, e *regexp.Regexp) []string {
 		if !strings.Contains(line, word) {
 			return nil
 		}
-		return e().FindStringSubmatch(line)
+		return e.FindStringSubmatch(line)
 	}
 	if m := find(" brokers:", kcatBrokers); m != nil {
 		t.endListing()
@@ -114,7 +113,7 @@ func (t *text) endKcatPartition() {
 }
 
 func parseKcatPartition(text string) (p partition, ok bool) {
-	m := kcatPartition().FindStringSubmatch(text)
+	m := kcatPartition.FindStringSubmatch(text)
 	if m == nil || strings.Count(text, ", leader") > 1 {
 		return p, false
 	}

@@ -2,9 +2,8 @@ package paste
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
-
-	"kstate/internal/lazy"
 )
 
 // otherOutput is something that is given for a cluster by mistake.
@@ -36,9 +35,9 @@ var (
 		{"a log of Kafka's", "Read it with kstate replay --from-state-change-log FILE", []string{"(state.change.logger)", "(kafka.controller.", "(kafka.server.", "(kafka.cluster."}},
 	}
 
-	znodeStart   = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|jmx_port|removing_replicas|topic_id|partitions"\s*:\s*\{)`)
-	planStart    = lazy.Regexp(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
-	logDirsStart = lazy.Regexp(`^\s*\{\s*("version"\s*:\s*\d+,\s*)?"brokers"\s*:\s*\[\s*\{\s*"(broker|logDirs)"`)
+	znodeStart   = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|jmx_port|removing_replicas|topic_id|partitions"\s*:\s*\{)`)
+	planStart    = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"partitions"\s*:\s*\[`)
+	logDirsStart = regexp.MustCompile(`^\s*\{\s*("version"\s*:\s*\d+,\s*)?"brokers"\s*:\s*\[\s*\{\s*"(broker|logDirs)"`)
 )
 
 func (o *otherOutput) refusal() error {
@@ -48,11 +47,11 @@ func (o *otherOutput) refusal() error {
 // otherJSON goes by the beginning of a document; nil if it does not know it.
 func otherJSON(head []byte) *otherOutput {
 	switch {
-	case znodeStart().Match(head):
+	case znodeStart.Match(head):
 		return znodeOutput
-	case planStart().Match(head):
+	case planStart.Match(head):
 		return planOutput
-	case logDirsStart().Match(head):
+	case logDirsStart.Match(head):
 		return logDirsOutput
 	}
 	return nil

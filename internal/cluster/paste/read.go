@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"mime/quotedprintable"
+	"regexp"
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/lazy"
 	"kstate/internal/limit"
 )
 
@@ -28,12 +28,12 @@ const headSize = 512
 const mailHeadSize = 64 << 10
 
 var (
-	jsonStart     = lazy.Regexp(`^\s*\{`)
-	metadataStart = lazy.Regexp(`^\s*\{\s*"(originating_broker|query|controllerid|brokers|topics)"\s*:\s*[^\s"]`)
-	treeStart     = lazy.Regexp(`^\s*\{\s*"(format|znodes|chroot|config|broker_settings|broker_answers)"\s*:`)
+	jsonStart     = regexp.MustCompile(`^\s*\{`)
+	metadataStart = regexp.MustCompile(`^\s*\{\s*"(originating_broker|query|controllerid|brokers|topics)"\s*:\s*[^\s"]`)
+	treeStart     = regexp.MustCompile(`^\s*\{\s*"(format|znodes|chroot|config|broker_settings|broker_answers)"\s*:`)
 
 	// quotedPrintable finds the encoding of a mail's source, in places where no tool prints it.
-	quotedPrintable = lazy.Regexp(`(?m)\.[a-z]+=3D|(?:Configs|Isr|isrs):=20$|=09Topic:`)
+	quotedPrintable = regexp.MustCompile(`(?m)\.[a-z]+=3D|(?:Configs|Isr|isrs):=20$|=09Topic:`)
 
 	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that has failed, or has found no such partition")
 )
@@ -46,7 +46,7 @@ func Read(r io.Reader) (*Result, error) {
 	if blank && err == io.EOF {
 		return nil, errEmpty
 	}
-	if blank || jsonStart().Match(head) && !metadataStart().Match(head) && otherJSON(head) == nil {
+	if blank || jsonStart.Match(head) && !metadataStart.Match(head) && otherJSON(head) == nil {
 		snap, err := state.ReadSnapshot(in)
 		return &Result{Snapshot: snap}, err
 	}
@@ -85,17 +85,17 @@ type text struct {
 
 func (t *text) read(in *bufio.Reader) (err error) {
 	head, _ := in.Peek(mailHeadSize)
-	encoded := bytes.Contains(head, []byte("=")) && quotedPrintable().Match(head)
+	encoded := bytes.Contains(head, []byte("=")) && quotedPrintable.Match(head)
 	for {
 		t.line++
 		if head, _ := in.Peek(headSize); opensObject(head) {
 			switch other := otherJSON(head); {
 			case other != nil:
 				t.noteOther(other)
-			case metadataStart().Match(head):
+			case metadataStart.Match(head):
 				t.end()
 				return t.readJSON(in)
-			case treeStart().Match(head) && len(t.topics) == 0 && t.entry.line == 0:
+			case treeStart.Match(head) && len(t.topics) == 0 && t.entry.line == 0:
 				t.tree, err = state.ReadSnapshot(&fenced{in: in})
 				return err
 			}

@@ -3,18 +3,18 @@ package paste
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"kstate/engine"
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
 var (
-	settingStart   = lazy.Regexp(`^[a-z][\w.-]*=`)
-	restOfSettings = lazy.Regexp(`^[\w.,=:*"{}\[\]-]+$`)
+	settingStart   = regexp.MustCompile(`^[a-z][\w.-]*=`)
+	restOfSettings = regexp.MustCompile(`^[\w.,=:*"{}\[\]-]+$`)
 	topicSettings  = sync.OnceValue(engine.TopicSettingNames)
 )
 
@@ -22,7 +22,7 @@ var (
 func parseSettings(text string) (settings map[string]string, last string) {
 	parts := map[string][]string{}
 	for part := range strings.SplitSeq(text, ",") {
-		if next := strings.TrimSpace(part); settingStart().MatchString(next) {
+		if next := strings.TrimSpace(part); settingStart.MatchString(next) {
 			last, part, _ = strings.Cut(next, "=")
 			parts[last] = nil
 		}
@@ -52,10 +52,10 @@ const lookBack = 200
 // would spoil a value that is valid without it.
 func continuesSettings(text, rest string) bool {
 	word, after, _ := strings.Cut(strings.ReplaceAll(rest, "\t", " "), " ")
-	if after = strings.TrimSpace(after); !restOfFields().MatchString(after) && !strings.HasPrefix("MarkedForDeletion", after) { // that field, wrapped again, or nothing
+	if after = strings.TrimSpace(after); !restOfFields.MatchString(after) && !strings.HasPrefix("MarkedForDeletion", after) { // that field, wrapped again, or nothing
 		return false
 	}
-	if word = cmp.Or(firstWord(word), word); !restOfSettings().MatchString(word) {
+	if word = cmp.Or(firstWord(word), word); !restOfSettings.MatchString(word) {
 		return false
 	}
 	text = text[max(0, len(text)-lookBack):]

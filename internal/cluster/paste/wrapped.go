@@ -2,10 +2,10 @@ package paste
 
 import (
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -17,10 +17,10 @@ const mostLines = 4
 
 var (
 	// closingMarks end a quotation or a sentence. Several dots are none: they stand for what is left out.
-	closingMarks = lazy.Regexp("(?:[`\"'”’)|*;!?]|</?[a-z]+ ?/?>|\\{[a-z]+\\}|\\[/[a-z]+\\])[^\\d]*$|\\.$")
+	closingMarks = regexp.MustCompile("(?:[`\"'”’)|*;!?]|</?[a-z]+ ?/?>|\\{[a-z]+\\}|\\[/[a-z]+\\])[^\\d]*$|\\.$")
 
-	restOfList  = lazy.Regexp(`^([\d,]+)(?:\s*$|\s+[A-Z][A-Za-z ]*:|\s+(?:Adding|Removing)\s*$|[^\w\s.,:-])`)
-	replicaList = lazy.Regexp(`[Rr]eplicas: ?(\d+(?:, ?\d+)*)`)
+	restOfList  = regexp.MustCompile(`^([\d,]+)(?:\s*$|\s+[A-Z][A-Za-z ]*:|\s+(?:Adding|Removing)\s*$|[^\w\s.,:-])`)
+	replicaList = regexp.MustCompile(`[Rr]eplicas: ?(\d+(?:, ?\d+)*)`)
 )
 
 // firstWord is a value without what follows it: somebody's remark, the next prompt, or the end of a code block.
@@ -29,7 +29,7 @@ func firstWord(text string) string {
 	if len(words) == 0 {
 		return ""
 	}
-	return closingMarks().ReplaceAllString(words[0], "")
+	return closingMarks.ReplaceAllString(words[0], "")
 }
 
 // parseIDs reads 1,2,3 or nothing.
@@ -44,13 +44,13 @@ func parseIDs(text string) (ids []int32, ok bool) {
 // continuesList tells whether rest is a part of the list of brokers with which text ends. Unless the
 // break is at a comma, the broker that they name together must be a replica: any line may begin with a number.
 func continuesList(text, rest string) bool {
-	m := restOfList().FindStringSubmatch(rest)
+	m := restOfList.FindStringSubmatch(rest)
 	if m == nil || rest[0] == ',' || strings.HasSuffix(strings.TrimSpace(text), ",") {
 		return m != nil
 	}
 	digits, _, _ := strings.Cut(m[1], ",")
 	id := text[len(strings.TrimRight(text, "0123456789")):] + digits
-	replicas := replicaList().FindStringSubmatch(text)
+	replicas := replicaList.FindStringSubmatch(text)
 	return replicas != nil && slices.Contains(strings.Split(strings.ReplaceAll(replicas[1], " ", ""), ","), id)
 }
 

@@ -3,11 +3,10 @@ package contexts
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
-
-	"kstate/internal/lazy"
 )
 
 // Context is a cluster that the operator has saved.
@@ -29,7 +28,7 @@ type Set map[string]Context
 const None = "none"
 
 // Names go into suggested commands as they are, so they must need no quotes.
-var validName = lazy.Regexp(`^[\pL\pN][\pL\pN._-]*$`)
+var validName = regexp.MustCompile(`^[\pL\pN][\pL\pN._-]*$`)
 
 // longestName is not part of the expression, which would then take milliseconds to compile.
 const longestName = 40
@@ -39,7 +38,7 @@ func CheckName(name string) error {
 	switch {
 	case name == None:
 		return fmt.Errorf("a context cannot be called %s: --context %[1]s means no context", None)
-	case !validName().MatchString(name) || utf8.RuneCountInString(name) > longestName:
+	case !validName.MatchString(name) || utf8.RuneCountInString(name) > longestName:
 		return fmt.Errorf("%q is not a name for a context: use up to %d letters, digits, dots, dashes and underscores, and begin with a letter or digit", name, longestName)
 	}
 	return nil

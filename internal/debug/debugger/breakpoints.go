@@ -8,12 +8,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/lazy"
 	"kstate/internal/query"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -41,7 +41,7 @@ var conditions = func() query.Fields[query.Record] {
 	return fields
 }()
 
-var namesFinding = lazy.Regexp(`(?i)(^|[\s(!])finding\s*[:=~!]`)
+var namesFinding = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
 
 // Keep adds the breakpoints in a file, if it exists, and writes the list there after each Set.
 func (t *Breakpoints) Keep(file string) error {
@@ -70,7 +70,7 @@ func (t *Breakpoints) Set(c model.SetBreakpoint) error {
 		return cmp.Or(err, errors.New("a breakpoint needs a condition, such as state=OfflinePartition"))
 	}
 	t.mu.Lock()
-	b := breakpoint{c.Breakpoint, matches, namesFinding().MatchString(c.When)}
+	b := breakpoint{c.Breakpoint, matches, namesFinding.MatchString(c.When)}
 	switch i := slices.IndexFunc(t.list, func(x breakpoint) bool { return x.ID == c.ID || c.ID == 0 && x.When == c.When }); {
 	case i >= 0 && c.Remove:
 		t.list = slices.Delete(t.list, i, i+1)

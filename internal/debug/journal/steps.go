@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -164,15 +163,15 @@ func named[T fmt.Stringer](name string, values ...T) (found T) {
 
 // stepTexts are the forms of the steps that are recorded as text. They belong to the format: if a
 // String of model changes, the form of the old text has to stay readable.
-var stepTexts = map[string]func() *regexp.Regexp{
-	"Begin":      lazy.Regexp(`(?s)^begin (.*)$`),
-	"End":        lazy.Regexp(`(?s)^end (.*?)(?:: (.*))?$`),
-	"OpenBatch":  lazy.Regexp(`^open batch (\w+)(?: -> (\w+) \((\d+)\))?$`),
-	"CloseBatch": lazy.Regexp(`^close batch (\w+): LeaderAndIsr to (\d+), UpdateMetadata to (\d+), StopReplica to (\d+) brokers$`),
-	"Elect":      lazy.Regexp(`(?s)^elect (\S+) (\S+): (?:no leader|leader (\d+)( UNCLEAN)?)(?: isr (\S*) epoch (-?\d+))?(?: \((.*)\))?$`),
-	"Mark":       lazy.Regexp(`(?s)^mark (.*?) ([+-])(\w+) \((.*)\)$`),
-	"Log":        lazy.Regexp(`(?s)^log (\S+) (\w+) (.*)$`),
-	"Watch":      lazy.Regexp(`(?s)^(un)?watch (node|children) (.*)$`),
+var stepTexts = map[string]*regexp.Regexp{
+	"Begin":      regexp.MustCompile(`(?s)^begin (.*)$`),
+	"End":        regexp.MustCompile(`(?s)^end (.*?)(?:: (.*))?$`),
+	"OpenBatch":  regexp.MustCompile(`^open batch (\w+)(?: -> (\w+) \((\d+)\))?$`),
+	"CloseBatch": regexp.MustCompile(`^close batch (\w+): LeaderAndIsr to (\d+), UpdateMetadata to (\d+), StopReplica to (\d+) brokers$`),
+	"Elect":      regexp.MustCompile(`(?s)^elect (\S+) (\S+): (?:no leader|leader (\d+)( UNCLEAN)?)(?: isr (\S*) epoch (-?\d+))?(?: \((.*)\))?$`),
+	"Mark":       regexp.MustCompile(`(?s)^mark (.*?) ([+-])(\w+) \((.*)\)$`),
+	"Log":        regexp.MustCompile(`(?s)^log (\S+) (\w+) (.*)$`),
+	"Watch":      regexp.MustCompile(`(?s)^(un)?watch (node|children) (.*)$`),
 }
 
 // fromText reads the steps that have only a text. The caller checks that the result has the same text.
@@ -181,7 +180,7 @@ func (rec *Record) fromText() model.Step {
 	if !ok {
 		return nil
 	}
-	m := form().FindStringSubmatch(rec.Text)
+	m := form.FindStringSubmatch(rec.Text)
 	if m == nil {
 		return nil
 	}

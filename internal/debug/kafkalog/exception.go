@@ -2,15 +2,14 @@ package kafkalog
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
-
-	"kstate/internal/lazy"
 )
 
 // The reason for a warning or an error is mostly in the exception below it.
 
 // exceptionLine has what stands before an exception, "Caused by: ", and the class without its package with the message.
-var exceptionLine = lazy.Regexp(`^(|.*?[\s:|\]-])(Caused by: )?(?:[a-z]\w*\.)+(?:\w+\$)*(\w*(?:Exception|Error)(?::.*)?)$`)
+var exceptionLine = regexp.MustCompile(`^(|.*?[\s:|\]-])(Caused by: )?(?:[a-z]\w*\.)+(?:\w+\$)*(\w*(?:Exception|Error)(?::.*)?)$`)
 
 const keptOfException = 1000
 
@@ -20,7 +19,7 @@ func matchException(line string) []string {
 	if !strings.Contains(line, "Exception") && !strings.Contains(line, "Error") {
 		return nil
 	}
-	return exceptionLine().FindStringSubmatch(strings.TrimSpace(line))
+	return exceptionLine.FindStringSubmatch(strings.TrimSpace(line))
 }
 
 // exception is the first of a stack trace, and its root cause.

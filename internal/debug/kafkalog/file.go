@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -117,7 +117,7 @@ func plain(text string) string {
 }
 
 // collectorLine is one of the JVM's garbage collector, before or since Java 9.
-var collectorLine = lazy.Regexp(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
+var collectorLine = regexp.MustCompile(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
 
 func (r *fileReader) take(line string) error {
 	if line == "" {
@@ -130,7 +130,7 @@ func (r *fileReader) take(line string) error {
 		}
 	}
 	if r.filled++; r.filled <= headerRows && r.entries == 0 && r.table == nil {
-		r.collector = r.collector || collectorLine().MatchString(line[:min(len(line), longestHead)])
+		r.collector = r.collector || collectorLine.MatchString(line[:min(len(line), longestHead)])
 		if r.table = tableOf(line[:min(len(line), keptOfText)]); r.table != nil {
 			return nil
 		}

@@ -1,10 +1,9 @@
 package kafkalog
 
 import (
+	"regexp"
 	"slices"
 	"strings"
-
-	"kstate/internal/lazy"
 )
 
 // origin is a file, or the lines of one pod or host in it.
@@ -28,7 +27,7 @@ func (o *origin) author() string {
 }
 
 // ownID finds the id of the broker that writes a log.
-var ownID = lazy.Regexp(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|(?:ReplicaFetcher replicaId|GroupMetadataManager brokerId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
+var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|(?:ReplicaFetcher replicaId|GroupMetadataManager brokerId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
 
 // mostRemembered bounds each of the maps that grow with the content of a file.
 const mostRemembered = 1000
@@ -47,7 +46,7 @@ func (o *origin) name(text string) {
 	if len(o.scanned) < mostRemembered {
 		o.scanned[strings.Clone(head)] = true
 	}
-	if m := ownID().FindStringSubmatch(head); m != nil {
+	if m := ownID.FindStringSubmatch(head); m != nil {
 		o.mixed, o.broker = o.broker != "" && o.broker != m[1], strings.Clone(m[1])
 	}
 }

@@ -1,9 +1,9 @@
 package kafkalog
 
 import (
+	"regexp"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -192,8 +192,8 @@ func firstWord(s string) (word, rest string) {
 
 var (
 	// loggerName may be shortened, as in k.c.KafkaController, and have a method or a line after it.
-	loggerName = lazy.Regexp(`^(?:(?:[a-z]+\.)+(?:logger|[A-Z][\w$]*)|logger|KafkaController|TopicDeletionManager|RequestSendThread)(?:[.:#@(][\w$.:()]*)?$`)
-	threadName = lazy.Regexp(`^(?:main|[\w/][^\s=,]*-[^\s=,]*(?:[tT]hread|handler|scheduler|hook)[^\s=,]*|[tT]hread-\d+)$`)
+	loggerName = regexp.MustCompile(`^(?:(?:[a-z]+\.)+(?:logger|[A-Z][\w$]*)|logger|KafkaController|TopicDeletionManager|RequestSendThread)(?:[.:#@(][\w$.:()]*)?$`)
+	threadName = regexp.MustCompile(`^(?:main|[\w/][^\s=,]*-[^\s=,]*(?:[tT]hread|handler|scheduler|hook)[^\s=,]*|[tT]hread-\d+)$`)
 )
 
 func isLogger(name string) bool {
@@ -201,11 +201,11 @@ func isLogger(name string) bool {
 	case "state.change.logger", "kafka.controller.KafkaController": // nearly all lines, so they are spared the expression
 		return true
 	}
-	return !strings.HasSuffix(name, "Exception") && loggerName().MatchString(name)
+	return !strings.HasSuffix(name, "Exception") && loggerName.MatchString(name)
 }
 
 func isThread(name string) bool {
-	return name == "controller-event-thread" || (name == "main" || strings.Contains(name, "-")) && threadName().MatchString(name)
+	return name == "controller-event-thread" || (name == "main" || strings.Contains(name, "-")) && threadName.MatchString(name)
 }
 
 // withoutTail drops what follows the message: a logger, a thread, a level or a time.

@@ -1,11 +1,10 @@
 package kafkalog
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
-
-	"kstate/internal/lazy"
 )
 
 // stamp is a time as a log has it.
@@ -54,7 +53,7 @@ func numberAt(s string, from, to int) int {
 }
 
 // namedDate is a date of log4j's DATE, of Tomcat or of Kibana.
-var namedDate = lazy.Regexp(`^(?:(\d\d?)[ /-]([A-Z][a-z][a-z])[ /-]|([A-Z][a-z][a-z]) (\d\d?),? )(\d{4})(?: @ |,? |:)`)
+var namedDate = regexp.MustCompile(`^(?:(\d\d?)[ /-]([A-Z][a-z][a-z])[ /-]|([A-Z][a-z][a-z]) (\d\d?),? )(\d{4})(?: @ |,? |:)`)
 
 // stampAt reads the time at the beginning of s. n is 0 if there is none. Dates such as 01/02/26
 // are not guessed at.
@@ -64,7 +63,7 @@ func stampAt(s string) (t stamp, n int) {
 	case fits(s, "0000-00-00?"), fits(s, "0000/00/00?"), fits(s, "0000.00.00?"):
 		year, month, day, n = numberAt(s, 0, 4), numberAt(s, 5, 7), numberAt(s, 8, 10), 11
 	case fits(s, "00????") && !isDigit(s[3]) && s[2] != ':', fits(s, "0 ???"), fits(s, "??? 0"):
-		m := namedDate().FindStringSubmatch(s)
+		m := namedDate.FindStringSubmatch(s)
 		if m == nil {
 			return t, 0
 		}

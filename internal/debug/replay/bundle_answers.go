@@ -80,7 +80,7 @@ func editedCopy[T any](list []T, edit func(*T)) []T {
 
 // mayNameSomething finds the settings that a masked bundle leaves out.
 func mayNameSomething(name, text string) bool {
-	return name != config.Protocol && !harmless().MatchString(text)
+	return name != config.Protocol && !harmless.MatchString(text)
 }
 
 func (m *mask) beliefs(list []state.Belief) []state.Belief {

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/internal/query"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -97,12 +97,12 @@ func (m *mask) znode(z model.Znode) (masked bundleZnode, ok bool) {
 }
 
 // harmless are values of settings that can't be a name or an address.
-var harmless = lazy.Regexp(`^(?i:true|false|(?:compact|delete|,)+|[-\d:,* ]*|\d\.\d+)$`)
+var harmless = regexp.MustCompile(`^(?i:true|false|(?:compact|delete|,)+|[-\d:,* ]*|\d\.\d+)$`)
 
 // Tools may add fields of their own to a znode. Kafka's have simple names, and nothing but numbers in them.
 var (
-	kafkaFields = lazy.Regexp(`^\w+$`)
-	numeric     = lazy.Regexp(`^(?:null|true|false|[-\d\s",:{}\[\]])*$`)
+	kafkaFields = regexp.MustCompile(`^\w+$`)
+	numeric     = regexp.MustCompile(`^(?:null|true|false|[-\d\s",:{}\[\]])*$`)
 )
 
 // data is that of a znode. What can't be decoded stays undecodable.
@@ -121,7 +121,7 @@ func (m *mask) data(path string, data []byte) []byte {
 			return []byte("masked")
 		}
 		maps.DeleteFunc(config, func(name, value string) bool {
-			return slices.Contains(secret, name) || m.on() && (!harmless().MatchString(value) || strings.HasPrefix(name, "listener.name."))
+			return slices.Contains(secret, name) || m.on() && (!harmless.MatchString(value) || strings.HasPrefix(name, "listener.name."))
 		})
 		return model.EncodeConfig(config)
 	case model.BrokerZnode:
@@ -152,7 +152,7 @@ func (m *mask) data(path string, data []byte) []byte {
 		var fields map[string]json.RawMessage
 		if err = json.Unmarshal(data, &fields); err == nil {
 			maps.DeleteFunc(fields, func(name string, value json.RawMessage) bool {
-				return !kafkaFields().MatchString(name) || !numeric().Match(value) && name != "topic_id" && string(value) != `"kstate"` // see EncodeOutsider
+				return !kafkaFields.MatchString(name) || !numeric.Match(value) && name != "topic_id" && string(value) != `"kstate"` // see EncodeOutsider
 			})
 			data, err = json.Marshal(fields)
 		}

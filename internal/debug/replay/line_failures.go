@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -43,16 +42,16 @@ func (l *failureList) concerns(e *Entry) bool {
 	case f.level == model.Error || f.meaning != "":
 		return l.name.MatchString(f.logged)
 	}
-	m := failedPartition().FindStringSubmatch(f.logged)
+	m := failedPartition.FindStringSubmatch(f.logged)
 	return m != nil && partitionOf(m[1]) == l.tp
 }
 
 // counter is what differs from one repetition to the next.
-var counter = lazy.Regexp(`(?i)(?:correlation ?id|offset|position|size)[ =:]*\d+`)
+var counter = regexp.MustCompile(`(?i)(?:correlation ?id|offset|position|size)[ =:]*\d+`)
 
 func (l *failureList) add(e *Entry) error {
 	line := Line{At: e.At, Type: "failure", Subject: l.tp.String(), Who: e.Who, What: e.failure.what}
-	key := e.Who + counter().ReplaceAllString(line.What, "")
+	key := e.Who + counter.ReplaceAllString(line.What, "")
 	for _, r := range l.open {
 		if r.key == key {
 			r.count++

@@ -1,9 +1,9 @@
 package replay
 
 import (
+	"regexp"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -14,7 +14,7 @@ type author struct {
 	controller model.ControllerStatus // zero unless it names one with its epoch
 }
 
-var authorHead = lazy.Regexp(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
+var authorHead = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
 
 const seenByBroker = "seen by broker "
 
@@ -28,7 +28,7 @@ func (k *kafka) authorOf(text string) *author {
 	if a := k.authors[head]; a != nil {
 		return a
 	}
-	m := authorHead().FindStringSubmatch(text)
+	m := authorHead.FindStringSubmatch(text)
 	if m == nil {
 		return nil
 	}

@@ -2,9 +2,9 @@ package replay
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -40,9 +40,9 @@ var meaningRules = []meaningRule{
 }
 
 var (
-	failedPartition = lazy.Regexp(`[Pp]artition[ =]` + partitionName)
-	tooFewByCount   = lazy.Regexp(`is \[(\d+)\], below required minimum \[(\d+)`)
-	tooFewByList    = lazy.Regexp(`ISR \w*[(\[]([\d, ]*)[)\]] is insufficient to satisfy the min.isr requirement of (\d+)`)
+	failedPartition = regexp.MustCompile(`[Pp]artition[ =]` + partitionName)
+	tooFewByCount   = regexp.MustCompile(`is \[(\d+)\], below required minimum \[(\d+)`)
+	tooFewByList    = regexp.MustCompile(`ISR \w*[(\[]([\d, ]*)[)\]] is insufficient to satisfy the min.isr requirement of (\d+)`)
 )
 
 func (k *kafka) readFailure(level model.Level, text, exception string) {
@@ -64,7 +64,7 @@ func (k *kafka) meaningOf(logged string) string {
 		if !strings.Contains(logged, rule.words) {
 			continue
 		}
-		if m := failedPartition().FindStringSubmatch(logged); m != nil {
+		if m := failedPartition.FindStringSubmatch(logged); m != nil {
 			return rule.explain(k, partitionOf(m[1]), logged)
 		}
 	}
@@ -100,10 +100,10 @@ func refuses(why string) func(*kafka, model.TopicPartition, string) string {
 
 func (*kafka) tooFewInSync(tp model.TopicPartition, logged string) string {
 	text := tp.String() + " refuses writes with acks=all: too few replicas are in sync"
-	if m := tooFewByCount().FindStringSubmatch(logged); m != nil {
+	if m := tooFewByCount.FindStringSubmatch(logged); m != nil {
 		return fmt.Sprintf("%s (%s, and it needs %s)", text, m[1], m[2])
 	}
-	if m := tooFewByList().FindStringSubmatch(logged); m != nil {
+	if m := tooFewByList.FindStringSubmatch(logged); m != nil {
 		return fmt.Sprintf("%s (%d, and it needs %s)", text, len(numbers(m[1])), m[2])
 	}
 	return text

@@ -2,10 +2,10 @@ package replay
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -14,9 +14,9 @@ import (
 
 var (
 	// leaderLine is the head of a line of a leader's Partition.
-	leaderLine  = lazy.Regexp(`^\[?Partition ` + partitionName + `(?: broker=| on broker )(\d+)[\]:] *`)
-	isrProposed = lazy.Regexp(`^(?:Shrinking|Expanding) ISR (?:for partition \S+ )?from ([\d,]+) to ([\d,]+)`)
-	isrWritten  = lazy.Regexp(`^ISR updated (?:from AlterIsr )?to \[?([\d,]+)\]? .*ersion updated to \[?(\d+)`)
+	leaderLine  = regexp.MustCompile(`^\[?Partition ` + partitionName + `(?: broker=| on broker )(\d+)[\]:] *`)
+	isrProposed = regexp.MustCompile(`^(?:Shrinking|Expanding) ISR (?:for partition \S+ )?from ([\d,]+) to ([\d,]+)`)
+	isrWritten  = regexp.MustCompile(`^ISR updated (?:from AlterIsr )?to \[?([\d,]+)\]? .*ersion updated to \[?(\d+)`)
 )
 
 const isrRefused = "not equal to that in zookeeper"
@@ -52,13 +52,13 @@ func (k *kafka) readLeaderLine(text string) bool {
 	if !strings.HasPrefix(strings.TrimPrefix(text, "["), "Partition ") {
 		return false
 	}
-	head := leaderLine().FindStringSubmatch(text)
+	head := leaderLine.FindStringSubmatch(text)
 	if head == nil {
 		return false
 	}
 	text, k.entry.Who = text[len(head[0]):], "broker "+head[2]
 	c := &isrChange{entry: k.entry, tp: partitionOf(head[1]), leader: number(head[2]), version: unknown}
-	proposed, written, refused := isrProposed().FindStringSubmatch(text), isrWritten().FindStringSubmatch(text), strings.Contains(text, isrRefused)
+	proposed, written, refused := isrProposed.FindStringSubmatch(text), isrWritten.FindStringSubmatch(text), strings.Contains(text, isrRefused)
 	if proposed == nil && written == nil && !refused {
 		return false
 	}

@@ -3,13 +3,13 @@ package replay
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/kafkalog"
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -91,13 +91,13 @@ func (k *kafka) read(l *kafkalog.Line) {
 }
 
 // secretValue is a setting that an exception may quote.
-var secretValue = lazy.Regexp(`(?i)(password|secret|jaas|token|credential)[\w.]*["']? ?[=:].*`)
+var secretValue = regexp.MustCompile(`(?i)(password|secret|jaas|token|credential)[\w.]*["']? ?[=:].*`)
 
 func shortened(text string) string {
 	if len(text) > longestText {
 		text = text[:longestText] + " ..."
 	}
-	return secretValue().ReplaceAllString(text, "$1 ... (masked)")
+	return secretValue.ReplaceAllString(text, "$1 ... (masked)")
 }
 
 // number is -1 if the text is none.

@@ -4,24 +4,23 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
-
-	"kstate/internal/lazy"
 )
 
 // Whether a controller has reached a broker after it has warned of it. Kafka: RequestSendThread.
 
 type link struct{ controller, broker int32 }
 
-var linkLine = lazy.Regexp(`Controller (\d+)(?:'s connection to broker| connected to| epoch \d+ fails to send .* to broker) \S+ \(id: (\d+) `)
+var linkLine = regexp.MustCompile(`Controller (\d+)(?:'s connection to broker| connected to| epoch \d+ fails to send .* to broker) \S+ \(id: (\d+) `)
 
 func linkIn(text string) (l link, ok bool) {
 	if !strings.Contains(text, " (id: ") {
 		return l, false
 	}
-	m := linkLine().FindStringSubmatch(text)
+	m := linkLine.FindStringSubmatch(text)
 	if m == nil {
 		return l, false
 	}

@@ -1,17 +1,15 @@
 package replay
 
 import (
+	"regexp"
 	"strings"
-
-	"kstate/internal/lazy"
 )
 
 // pattern returns the beginning of a text that it matches, and then its groups; nil if there is none.
 type pattern func(text string) []string
 
 func expression(source string) pattern {
-	x := lazy.Regexp(source)
-	return func(text string) []string { return x().FindStringSubmatch(text) }
+	return regexp.MustCompile(source).FindStringSubmatch
 }
 
 // format is the pattern for lines that come by the million, for which an expression is too slow. %d stands for

@@ -3,9 +3,8 @@ package jaas
 import (
 	"os"
 	"os/user"
+	"regexp"
 	"strings"
-
-	"kstate/internal/lazy"
 )
 
 // Properties are Java's system properties.
@@ -38,11 +37,11 @@ func Path(name string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(name, "file://"), "file:")
 }
 
-var reference = lazy.Regexp(`\$\{[^}]+\}`)
+var reference = regexp.MustCompile(`\$\{[^}]+\}`)
 
 // expand replaces ${NAME}, and leaves alone what it doesn't know. Java: PropertyExpander.
 func (p Properties) expand(text string) string {
-	return reference().ReplaceAllStringFunc(text, func(whole string) string {
+	return reference.ReplaceAllStringFunc(text, func(whole string) string {
 		if value, ok := p.lookup(whole[2 : len(whole)-1]); ok {
 			return value
 		}

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -16,7 +17,6 @@ import (
 	"github.com/jcmturner/gokrb5/v8/config"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 
-	"kstate/internal/lazy"
 	"kstate/internal/userfile"
 )
 
@@ -137,7 +137,7 @@ func (r configReader) file(name string) error {
 }
 
 // includedName matches the files of a directory that count, and so leaves out backups.
-var includedName = lazy.Regexp(`^([\w-]+|[^.].*\.conf)$`)
+var includedName = regexp.MustCompile(`^([\w-]+|[^.].*\.conf)$`)
 
 func (r configReader) include(line string) error {
 	directive := strings.Fields(line)[0]
@@ -151,7 +151,7 @@ func (r configReader) include(line string) error {
 			return fmt.Errorf("cannot read the Kerberos configuration: %w", err)
 		}
 		for _, e := range entries {
-			if e.IsDir() || !includedName().MatchString(e.Name()) {
+			if e.IsDir() || !includedName.MatchString(e.Name()) {
 				continue
 			}
 			if err := r.file(filepath.Join(name, e.Name())); err != nil {

@@ -6,8 +6,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-
-	"kstate/internal/lazy"
 )
 
 // ShortNamer turns principals into the names of users, by rules as in auth_to_local.
@@ -29,8 +27,8 @@ type nameRule struct {
 }
 
 var (
-	ruleSyntax = lazy.Regexp(`^RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s/([^/]*)/([^/]*)/(g)?)?/?([LU])?$`)
-	numbered   = lazy.Regexp(`\$(\d+)`)
+	ruleSyntax = regexp.MustCompile(`^RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s/([^/]*)/([^/]*)/(g)?)?/?([LU])?$`)
+	numbered   = regexp.MustCompile(`\$(\d+)`)
 )
 
 // NewShortNamer reads rules. None means DEFAULT.
@@ -53,11 +51,11 @@ func parseNameRule(text string) (r nameRule, err error) {
 	if text == "DEFAULT" {
 		return nameRule{isDefault: true}, nil
 	}
-	parts := ruleSyntax().FindStringSubmatch(text)
+	parts := ruleSyntax.FindStringSubmatch(text)
 	if parts == nil {
 		return r, errors.New("it is neither DEFAULT nor RULE:[N:FORMAT](MATCH)s/FROM/TO/")
 	}
-	r = nameRule{format: parts[2], to: numbered().ReplaceAllString(parts[5], "$${$1}"), everywhere: parts[6] != "", letterCase: parts[7]}
+	r = nameRule{format: parts[2], to: numbered.ReplaceAllString(parts[5], "$${$1}"), everywhere: parts[6] != "", letterCase: parts[7]}
 	if r.components, err = strconv.Atoi(parts[1]); err == nil && parts[3] != "" {
 		r.match, err = regexp.Compile("^(?:" + parts[3] + ")$")
 	}
@@ -91,7 +89,7 @@ func (r nameRule) apply(components []string, realm string) (name string, applies
 		return "", false
 	}
 	values := append([]string{realm}, components...)
-	name = numbered().ReplaceAllStringFunc(r.format, func(parameter string) string {
+	name = numbered.ReplaceAllStringFunc(r.format, func(parameter string) string {
 		if i, err := strconv.Atoi(parameter[1:]); err == nil && i < len(values) {
 			return values[i]
 		}

@@ -7,15 +7,15 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/internal/userfile"
 )
 
 // pemBlock also matches a block on one line, as a properties file makes it of continued lines.
 // encoding/pem doesn't. Kafka: DefaultSslEngineFactory.PemParser.
-var pemBlock = lazy.Regexp(`(?s)-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END`)
+var pemBlock = regexp.MustCompile(`(?s)-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END`)
 
 type block struct{ kind, body string }
 
@@ -26,7 +26,7 @@ func blocks(data []byte, suffix string) ([]block, error) {
 		return nil, errors.New("it is not a store in JKS, PKCS12 or PEM")
 	}
 	var list []block
-	for _, match := range pemBlock().FindAllStringSubmatch(text, -1) {
+	for _, match := range pemBlock.FindAllStringSubmatch(text, -1) {
 		if strings.HasSuffix(match[1], suffix) {
 			list = append(list, block{match[1], match[2]})
 		}

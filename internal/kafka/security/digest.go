@@ -7,10 +7,10 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/internal/userfile"
 	"kstate/zkwatch"
 )
@@ -85,15 +85,15 @@ func latin1IfPossible(text string) string {
 }
 
 var (
-	digestField = lazy.Regexp(`([\w-]+)=(?:"((?:[^"\\]|\\.)*)"|([^,\s]*))`)
-	escaped     = lazy.Regexp(`\\(.)`)
+	digestField = regexp.MustCompile(`([\w-]+)=(?:"((?:[^"\\]|\\.)*)"|([^,\s]*))`)
+	escaped     = regexp.MustCompile(`\\(.)`)
 	quoter      = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 )
 
 func digestFields(message string) map[string]string {
 	fields := map[string]string{}
-	for _, match := range digestField().FindAllStringSubmatch(message, -1) {
-		fields[match[1]] = escaped().ReplaceAllString(match[2], "$1") + match[3]
+	for _, match := range digestField.FindAllStringSubmatch(message, -1) {
+		fields[match[1]] = escaped.ReplaceAllString(match[2], "$1") + match[3]
 	}
 	return fields
 }

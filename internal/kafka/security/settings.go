@@ -3,11 +3,11 @@ package security
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -113,7 +113,7 @@ func Redacted(name, value string) string {
 const maxExcerpt = 120
 
 // firstWord matches what a name, a number or a path consists of.
-var firstWord = lazy.Regexp(`^[\pL\pN./_-]*`)
+var firstWord = regexp.MustCompile(`^[\pL\pN./_-]*`)
 
 // Excerpt is as much of a setting's value as an error may repeat. A value can hold other
 // settings, and so passwords: after a lost line end, or a stray backslash. Such a value is cut
@@ -123,7 +123,7 @@ func Excerpt(value string) string {
 	if len(value) <= maxExcerpt && !strings.ContainsFunc(value, mayEndKey) && !model.IsSecret(value) {
 		return value
 	}
-	word := firstWord().FindString(value[:min(len(value), maxExcerpt)])
+	word := firstWord.FindString(value[:min(len(value), maxExcerpt)])
 	if word == value {
 		return value
 	}

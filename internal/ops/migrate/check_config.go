@@ -3,11 +3,11 @@ package migrate
 import (
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -136,13 +136,13 @@ func fits(n float64, t quotaType) bool {
 	return math.IsNaN(n) || math.Abs(whole-n) <= epsilon
 }
 
-var javaNumber = lazy.Regexp(`^[+-]?(NaN|Infinity|(([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?|0[xX]([0-9a-fA-F]+\.?[0-9a-fA-F]*|\.[0-9a-fA-F]+)[pP][+-]?[0-9]+)[fFdD]?)$`)
+var javaNumber = regexp.MustCompile(`^[+-]?(NaN|Infinity|(([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?|0[xX]([0-9a-fA-F]+\.?[0-9a-fA-F]*|\.[0-9a-fA-F]+)[pP][+-]?[0-9]+)[fFdD]?)$`)
 
 // javaDouble reads a number like Java's Double.parseDouble: spaces around it and a type at its
 // end are allowed, and what is too large is infinite.
 func javaDouble(s string) (float64, bool) {
 	s = strings.TrimFunc(s, func(r rune) bool { return r <= ' ' })
-	if !javaNumber().MatchString(s) {
+	if !javaNumber.MatchString(s) {
 		return 0, false
 	}
 	if !strings.HasSuffix(s, "Infinity") && !strings.ContainsAny(s, "xX") || strings.ContainsAny(s, "pP") {

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"kstate/internal/config"
-	"kstate/internal/lazy"
 	"kstate/model"
 )
 
@@ -22,7 +22,7 @@ type Process struct {
 }
 
 // placeholder is what a template, a shell or a container fills in later.
-var placeholder = lazy.Regexp(`\$[{(A-Z]|\{\{|<%`)
+var placeholder = regexp.MustCompile(`\$[{(A-Z]|\{\{|<%`)
 
 // ProcessesOf takes those of a file. It fails unless it understands enough of them for a verdict.
 func ProcessesOf(file string, found []config.Process) (list []Process, err error) {
@@ -35,7 +35,7 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 			return nil, fmt.Errorf("%s is not understood, so there is no verdict: it has none of zookeeper.connect, broker.id, node.id and process.roles. %s", name, config.GiveSettings)
 		}
 		for _, setting := range []string{"process.roles", "node.id", "zookeeper.metadata.migration.enable", "controller.quorum.voters", config.Protocol} {
-			if value := p.Values[setting]; placeholder().MatchString(value) || strings.ContainsAny(value, `"'`) {
+			if value := p.Values[setting]; placeholder.MatchString(value) || strings.ContainsAny(value, `"'`) {
 				return nil, fmt.Errorf("%s is not understood, so there is no verdict: %s=%.60s has a placeholder or quotes. %s", name, setting, model.Printable(value), config.GiveSettings)
 			}
 		}

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/lazy"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -112,11 +112,11 @@ func newInStateDir(clusterID, what string) (*File, error) {
 	return &File{Path: filepath.Join(dir, fileName(what)+"-"+at.Format(nameEnding)), ClusterID: clusterID}, nil
 }
 
-var unsafeInNames = lazy.Regexp(`[^A-Za-z0-9_]+`)
+var unsafeInNames = regexp.MustCompile(`[^A-Za-z0-9_]+`)
 
 func fileName(text string) string {
 	const longest = 100
-	name := strings.Trim(unsafeInNames().ReplaceAllString(text, "-"), "-")
+	name := strings.Trim(unsafeInNames.ReplaceAllString(text, "-"), "-")
 	return name[:min(len(name), longest)]
 }
 

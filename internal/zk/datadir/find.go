@@ -6,20 +6,20 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"kstate/internal/lazy"
 	"kstate/internal/userfile"
 )
 
 // fileName is what ZooKeeper calls its files. Only the name says which transaction a snapshot is of.
-var fileName = lazy.Regexp(`^(log|snapshot)\.([0-9a-fA-F]{1,16})(?:\.(?:gz|snappy|bz2|zst|zip|xz|lz4))?$`)
+var fileName = regexp.MustCompile(`^(log|snapshot)\.([0-9a-fA-F]{1,16})(?:\.(?:gz|snappy|bz2|zst|zip|xz|lz4))?$`)
 
 // listFor is where a file with this path belongs, or nil.
 func (d *Dir) listFor(path string) (list *[]file, zxid int64) {
-	name := fileName().FindStringSubmatch(filepath.Base(path))
+	name := fileName.FindStringSubmatch(filepath.Base(path))
 	if name == nil {
 		return nil, 0
 	}
@@ -100,7 +100,7 @@ func foldersOf(files []file) []string {
 	var dirs []string
 	for _, f := range files {
 		dir := filepath.Dir(f.path)
-		if fileName().MatchString(filepath.Base(dir)) { // log.1.zip/log.1
+		if fileName.MatchString(filepath.Base(dir)) { // log.1.zip/log.1
 			dir = filepath.Dir(dir)
 		}
 		dirs = append(dirs, dir)
