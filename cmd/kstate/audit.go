@@ -41,7 +41,6 @@ A remedy marked "Fix" has worked on an in-memory copy, and its kind is tested on
 
 // audited looks for everything that is wrong with the cluster that the flags name.
 func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
-	forAudits.grant()
 	if from, err = sourceOf(inv); err != nil {
 		return nil, nil, err
 	}

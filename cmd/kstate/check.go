@@ -101,7 +101,7 @@ func evaluate(inv *invocation) (*checked, error) {
 }
 
 func check(inv *invocation) error {
-	tuneForAnswer(inv)
+	spareMemory(answerGrowth)
 	c, err := untilInterrupted(inv, func() (*checked, error) { return evaluate(inv) })
 	if err != nil {
 		return err

@@ -33,7 +33,6 @@ func (c commandCost) String() string {
 
 // commandRole runs a command, and prints what that has cost.
 func commandRole(args []string) (err error) {
-	ownsProcess = true
 	var c commandCost
 	began := time.Now()
 	c.Objects, c.Bytes = cost.Allocations(func() {

@@ -42,7 +42,7 @@ func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOpti
 		}
 		return opt, err
 	}
-	opt = app.TimeOptions{HistoryBytes: int64(inv.number("history-size", megabytes)) << 20, Breakpoints: &debugger.Breakpoints{}, BeforeCopy: expectCopy}
+	opt = app.TimeOptions{HistoryBytes: int64(inv.number("history-size", megabytes)) << 20, Breakpoints: &debugger.Breakpoints{}}
 	if saved = cmp.Or(inv.text("breakpoints"), saved); saved != "" {
 		if err := opt.Breakpoints.Keep(saved); err != nil {
 			return opt, err

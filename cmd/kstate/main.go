@@ -18,7 +18,6 @@ import (
 )
 
 func main() {
-	ownsProcess = true
 	abortOnCrash()
 	adoptZone()
 	if os.Getpid() == 1 { // in a container: this process can't die of a signal, so a crash would exit with 2 after all

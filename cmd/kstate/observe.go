@@ -55,7 +55,7 @@ func runObserve(inv *invocation) error {
 // runObserver shows a cluster until the operator quits. log gets the state changes, and may
 // be nil.
 func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admin observe.Administrator, poller *analysis.Poller, log io.Writer) error {
-	forObservers.grant()
+	spareMemory(observerGrowth)
 	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Context: inv.context.name, Given: given, Admin: admin, Poller: poller, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
 	var err error
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {

@@ -23,16 +23,9 @@ func (inv *invocation) showProgress() {
 // at once, also in the midst of computing.
 func answering(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return running(func(inv *invocation) error {
-		tuneForAnswer(inv)
+		spareMemory(answerGrowth)
 		return doUntilInterrupted(inv, func() error { return run(inv) })
 	})
-}
-
-func tuneForAnswer(inv *invocation) {
-	forAnswers.grant()
-	if !asksBrokers(inv) { // they answer all at once, and have a timeout
-		useOneCore()
-	}
 }
 
 // errInterrupted ends a command that has changed nothing.

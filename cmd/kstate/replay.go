@@ -90,12 +90,8 @@ func runReplay(inv *invocation) error {
 }
 
 func listReplay(inv *invocation, opt replay.PastOptions) error {
-	useOneCore()
 	if opt.Data != nil && !opt.Derive {
 		return listTransactions(inv, opt)
-	}
-	if opt.Data != nil {
-		defer collectRarely()()
 	}
 	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) error { return r.Lines(r.Span, print) })
 }

@@ -228,8 +228,8 @@ func serveRole(topics, partitions int) error {
 // given. With onlyStart, it does not wait to measure the time at rest.
 func observeRole(addr string, w, h int, onlyStart bool) error {
 	began := time.Now()
-	forObservers.grant()
-	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly(), OnFound: expectZnodes})
+	spareMemory(observerGrowth)
+	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		return err
 	}

@@ -264,7 +264,7 @@ func zookeeperOptions(inv *invocation) (zkwatch.Options, error) { return options
 func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 	timeout := inv.duration("zookeeper-timeout", zkwatch.DefaultSessionTimeout)
 	opt := zkwatch.Options{Servers: inv.text(flag), SessionTimeout: timeout,
-		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID, OnFound: expectZnodes}
+		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID}
 	servers, err := zkwatch.ParseServers(opt.Servers)
 	if err != nil && inv.addressInSettings {
 		return opt, inv.misuse("%s in %s: %v", config.ZooKeeperConnect, inv.defaults[flag], err)

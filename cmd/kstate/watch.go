@@ -54,7 +54,7 @@ func runWatch(inv *invocation) error {
 		return err
 	}
 	defer conn.Close()
-	forObservers.grant()
+	spareMemory(observerGrowth)
 	lines := jsonout.NewEncoder(inv.console.out, jsonout.Compact)
 	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), given, brokers, func(e observe.Event) error { return lines.Encode(e) })
 }

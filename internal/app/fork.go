@@ -22,9 +22,6 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 	if err != nil {
 		return fork{err: err}
 	}
-	if opt.BeforeCopy != nil {
-		opt.BeforeCopy(snap.Znodes.Len())
-	}
 	o, err := forkPointOf(shown, snap.Fork().Znodes)
 	if err != nil {
 		return fork{err: err}

@@ -67,7 +67,6 @@ const commandsWaiting = 1024
 type TimeOptions struct {
 	HistoryBytes int64
 	Breakpoints  *debugger.Breakpoints
-	BeforeCopy   func(znodes int)                  // is called when a cluster is to be copied into the lab; may be nil
 	start        model.LookAt                      // see timeline.Options
 	like         func() lab.Options                // of a lab: what its copies keep of it
 	controller   func() engine.Config              // nil unless the controller is kstate's own, and runs
