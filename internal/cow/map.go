@@ -3,8 +3,8 @@ package cow
 import (
 	"iter"
 	"slices"
+	"sort"
 	"strings"
-	"sync/atomic"
 )
 
 // Map is a map with string keys in order. Its zero value is empty. Keys are in chunks,
@@ -19,76 +19,24 @@ type chunk[V any] struct {
 	gen  uint64
 	keys []string
 	vals []V
-
-	// finger, of a map's first chunk, is the place that was found last: chunk*chunkMax + i. Copies and
-	// their readers share it. It is only a hint, so any value is right.
-	finger atomic.Uint32
 }
 
 const chunkMax = 128
 
-// find returns the chunk and the place where key is or would be. Most keys are asked for in order, so
-// it looks at the finger first.
+// find returns the chunk and the place where key is or would be.
 func (m *Map[V]) find(key string) (c, i int, ok bool) {
 	if m.n == 0 {
 		return 0, 0, false
 	}
-	finger := &m.chunks[0].finger
-	was := finger.Load()
-	c, i = int(was/chunkMax), int(was%chunkMax)
-	if c < len(m.chunks) && i < len(m.chunks[c].keys) {
-		keys := m.chunks[c].keys
-		if keys[i] == key {
-			return c, i, true
-		}
-		if i+1 < len(keys) && keys[i+1] == key {
-			finger.Store(was + 1)
-			return c, i + 1, true
-		}
+	c = sort.Search(len(m.chunks), func(c int) bool { return m.chunks[c].last() >= key })
+	if c == len(m.chunks) {
+		return c, 0, false
 	}
-	if m.chunks[len(m.chunks)-1].last() < key { // most maps are filled in order
-		return len(m.chunks), 0, false
-	}
-	c = m.chunkOf(key, c)
-	i, ok = search(m.chunks[c].keys, key)
-	finger.Store(uint32(c*chunkMax + i))
+	i, ok = slices.BinarySearch(m.chunks[c].keys, key)
 	return c, i, ok
 }
 
-// chunkOf finds the first chunk whose last key is not before key. There must be one.
-func (m *Map[V]) chunkOf(key string, guess int) int {
-	lo, hi := 0, len(m.chunks)-1
-	if guess < hi && m.chunks[guess].keys[0] <= key && key <= m.chunks[guess].last() {
-		return guess
-	}
-	for lo < hi {
-		if mid := (lo + hi) / 2; m.chunks[mid].last() < key {
-			lo = mid + 1
-		} else {
-			hi = mid
-		}
-	}
-	return lo
-}
-
 func (ch *chunk[V]) last() string { return ch.keys[len(ch.keys)-1] }
-
-// search is slices.BinarySearch, but ends as soon as it meets the key.
-func search(keys []string, key string) (i int, ok bool) {
-	lo, hi := 0, len(keys)
-	for lo < hi {
-		mid := (lo + hi) / 2
-		switch order := strings.Compare(keys[mid], key); {
-		case order == 0:
-			return mid, true
-		case order < 0:
-			lo = mid + 1
-		default:
-			hi = mid
-		}
-	}
-	return lo, false
-}
 
 // Len is the number of keys.
 func (m *Map[V]) Len() int { return m.n }
@@ -138,7 +86,6 @@ func (m *Map[V]) Put(gen uint64, key string, v V) string {
 	ch := m.own(c, gen)
 	ch.keys, ch.vals = slices.Insert(ch.keys, i, key), slices.Insert(ch.vals, i, v)
 	m.n++
-	m.chunks[0].finger.Store(uint32(c*chunkMax + i))
 	return key
 }
 

@@ -60,26 +60,6 @@ func TestCopiesAreIndependent(t *testing.T) {
 	})
 }
 
-// Whatever was asked before, and in whatever copy, the finger does not change the answer.
-func TestTheFingerIsOnlyAHint(t *testing.T) {
-	property.Check(t, func(t *rapid.T) {
-		var m Map[int]
-		keys := rapid.IntRange(1, 3*chunkMax).Draw(t, "keys")
-		for n := range keys {
-			m.Put(0, fmt.Sprintf("%04d", 2*n), n)
-		}
-		m.chunks[0].finger.Store(rapid.Uint32Range(0, 5*chunkMax).Draw(t, "finger"))
-		n := 0
-		for _, step := range rapid.SliceOfN(rapid.IntRange(-20, 100), 1, 30).Draw(t, "steps") {
-			n += step
-			there := n >= 0 && n%2 == 0 && n/2 < keys
-			if got, ok := m.Get(fmt.Sprintf("%04d", n)); ok != there || there && got != n/2 {
-				t.Fatalf("%04d is %d %t among %d keys", n, got, ok, keys)
-			}
-		}
-	})
-}
-
 func (s *side) check(t *rapid.T) {
 	want := slices.Sorted(maps.Keys(s.twin))
 	if got := s.Keys(); !slices.Equal(got, want) || s.Len() != len(want) {

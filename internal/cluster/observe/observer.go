@@ -225,7 +225,6 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 	var fed []shadow.Update
 	now := time.Now().UnixMilli()
 	o.dirty, o.brokers = true, nil
-	loader := o.tree.Loader() // nothing else touches the tree until it is complete
 	for i := range changes {
 		c := &changes[i]
 		switch c.Mark {
@@ -242,7 +241,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 			o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: o.lost.why})
 		default:
 			if o.zxid = max(o.zxid, c.Zxid, c.Stat.Mzxid); !o.synced {
-				o.loadZnode(loader, c, now)
+				o.loadZnode(c, now)
 			} else if o.applyZnode(c, now); o.lost == nil {
 				fed = append(fed, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
 			}
@@ -277,7 +276,7 @@ func (o *Observer) treeComplete(now int64) {
 }
 
 // loadZnode takes a znode of the first picture. That is no news, and treeComplete looks at the topics.
-func (o *Observer) loadZnode(loader *znodes.Loader, c *zkwatch.Change, now int64) {
+func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 	z, ref := c.Znode(), model.ParsePath(c.Path)
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.goes(o, ref.Topic, now)
@@ -286,7 +285,7 @@ func (o *Observer) loadZnode(loader *znodes.Loader, c *zkwatch.Change, now int64
 		o.takeOffset(&z, time.UnixMilli(now))
 	}
 	o.survey.Apply(z)
-	loader.Apply(&z)
+	o.tree.Apply(&z)
 	if ref.Topic == "" {
 		o.silence.seen(ref, &z, nil, nil, now)
 	}

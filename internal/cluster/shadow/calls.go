@@ -39,9 +39,8 @@ func (f *follower) call(c *model.Call) {
 		return
 	}
 	if !c.Writes() {
-		finder := f.tree.Finder()
 		for i := range c.Ops {
-			results[i] = f.read(&c.Ops[i], finder.Find(c.Ops[i].Path))
+			results[i] = f.read(&c.Ops[i], f.tree.Find(c.Ops[i].Path))
 		}
 		f.settle(model.Result{Ops: results})
 		return

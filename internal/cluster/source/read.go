@@ -51,13 +51,12 @@ func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*stat
 	if partial || extent.Scope == ScopeKafka {
 		walk.Reach = func(path string) zkwatch.Reach { return extent.reach(snap, path) }
 	}
-	apply := snap.Loader()
 	err := conn.Walk(ctx, walk, func(read zkwatch.Znode) {
 		z := read.Model()
 		if z.Err != "" && z.Err == model.CodeNoAuth.String() {
 			z.Err = "NoAuth" // tree files spell it this way
 		}
-		apply(z)
+		snap.Apply(z)
 	})
 	if err != nil {
 		return nil, Unknown(err)

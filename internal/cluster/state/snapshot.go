@@ -88,19 +88,6 @@ func (s *Snapshot) With(settings *config.Broker) *Snapshot {
 // Apply makes the snapshot show a znode as it was read. The path is without the chroot.
 func (s *Snapshot) Apply(z model.Znode) {
 	s.Znodes.Apply(&z)
-	s.noteError(&z)
-}
-
-// Loader returns an Apply for many znodes in a row. Don't use the snapshot otherwise until the last one.
-func (s *Snapshot) Loader() func(model.Znode) {
-	l := s.Znodes.Loader()
-	return func(z model.Znode) {
-		l.Apply(&z)
-		s.noteError(&z)
-	}
-}
-
-func (s *Snapshot) noteError(z *model.Znode) {
 	if z.Err == "" {
 		return
 	}

@@ -50,15 +50,14 @@ func ofCluster(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster
 }
 
 func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.ZnodeError, stopped ...int32) *Audit {
-	znodes := snap.Znodes.Finder()
 	written := func(path string) int64 {
-		if n := znodes.Find(path); n != nil {
+		if n := snap.Znodes.Find(path); n != nil {
 			return n.Mtime
 		}
 		return 0
 	}
 	created := func(path string) int64 {
-		if n := znodes.Find(path); n != nil {
+		if n := snap.Znodes.Find(path); n != nil {
 			return n.Ctime
 		}
 		return 0
