@@ -1,11 +1,11 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/permute"
 	"kstate/internal/progress"
 	"kstate/model"
 )
@@ -220,20 +220,8 @@ func (r *finder) result() []model.Finding {
 	return r.list
 }
 
-// sortBySeverity is stable. A finding is large, so it sorts their places, and then moves each finding once.
 func sortBySeverity(list []model.Finding) {
-	ranks, from := make([]int8, len(list)), make([]int32, 0, len(list))
-	for i := range list {
-		ranks[i] = int8(worst[list[i].Severity])
-	}
-	for rank := range int8(len(worst)) {
-		for i := range ranks {
-			if ranks[i] == rank {
-				from = append(from, int32(i))
-			}
-		}
-	}
-	permute.InPlace(list, from)
+	slices.SortStableFunc(list, func(a, b model.Finding) int { return cmp.Compare(worst[a.Severity], worst[b.Severity]) })
 }
 
 // lastWritten is when the last of these znodes was written; 0 if that is not known of one.
