@@ -1,5 +1,7 @@
 package model
 
+import "slices"
+
 // Health counts the partitions that need attention. Those of topics that are being deleted
 // are not among them.
 type Health struct {
@@ -27,7 +29,7 @@ func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() &&
 // those that are still being added, don't count.
 func (p *Partition) IsUnderReplicated() bool {
 	if p.observers != 0 { // one may have been promoted, in place of a replica that is behind
-		return p.IsOnline() && len(Without(p.SyncReplicas(), p.Leadership.ISR)) > 0
+		return p.IsOnline() && slices.ContainsFunc(p.SyncReplicas(), func(id int32) bool { return !slices.Contains(p.Leadership.ISR, id) })
 	}
 	return p.IsOnline() && len(p.Leadership.ISR) < len(p.Assignment.Replicas) && len(p.Leadership.ISR) < len(p.Assignment.Origin())
 }

@@ -139,29 +139,17 @@ func (a ReplicaAssignment) Equal(o ReplicaAssignment) bool {
 	return slices.Equal(a.Replicas, o.Replicas) && slices.Equal(a.Adding, o.Adding) && slices.Equal(a.Removing, o.Removing)
 }
 
-// Without returns the ids of list that are not in gone, in order. If none is removed, it
-// returns list itself.
+// Without returns the ids of list that are not in gone, in order. The result is always a copy:
+// partitions share their replica lists, so a caller that changed one would change them all.
 func Without(list, gone []int32) []int32 {
-	keep := func(id int32) bool { return !slices.Contains(gone, id) }
-	for i, id := range list {
-		if !keep(id) {
-			out := slices.Clone(list[:i])
-			for _, id := range list[i:] {
-				if keep(id) {
-					out = append(out, id)
-				}
-			}
-			return out
-		}
-	}
-	return list
+	return slices.DeleteFunc(slices.Clone(list), func(id int32) bool { return slices.Contains(gone, id) })
 }
 
 // Diff removes each id of gone from list once: an id that is twice in list and once in
-// gone stays once. Kafka uses Scala's Seq.diff on replica lists, which does that.
+// gone stays once. Kafka uses Scala's Seq.diff on replica lists, which does that. The result is a copy.
 func Diff(list, gone []int32) []int32 {
 	if len(gone) == 0 {
-		return list
+		return slices.Clone(list)
 	}
 	left := slices.Clone(gone)
 	out := make([]int32, 0, len(list))
