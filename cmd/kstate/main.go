@@ -53,7 +53,7 @@ type console struct {
 
 // run runs the command line in args and returns the exit code.
 func run(ctx context.Context, args []string, c console) int {
-	root := commandsFor(args)
+	root := commands()
 	root.SetIn(c.in)
 	root.SetOut(c.out)
 	root.SetErr(c.err)

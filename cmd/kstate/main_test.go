@@ -467,13 +467,3 @@ func TestCompletionScripts(t *testing.T) {
 		}
 	}
 }
-
-func TestACommandIsListedByItsName(t *testing.T) {
-	for _, s := range sections {
-		for _, l := range s.commands {
-			if name := l.build().Name(); name != l.name {
-				t.Errorf("%s is listed as %s", name, l.name)
-			}
-		}
-	}
-}
