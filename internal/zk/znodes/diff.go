@@ -55,10 +55,7 @@ func (t *Tree) Apply(z *model.Znode) {
 		t.Remove(z.Path)
 		return
 	}
-	t.show(t.Make(z.Path), z)
-}
-
-func (t *Tree) show(n *Node, z *model.Znode) {
+	n := t.Make(z.Path)
 	t.copied += int64(max(0, len(n.Data)-128))
 	n.show(z)
 }

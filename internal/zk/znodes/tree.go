@@ -118,11 +118,7 @@ func (t *Tree) reach(path string, create bool) *Node {
 	if path == "/" {
 		return t.root
 	}
-	return t.descend(t.root, path[1:], create)
-}
-
-// descend is reach from a node that is the tree's own.
-func (t *Tree) descend(n *Node, rest string, create bool) *Node {
+	n, rest := t.root, path[1:]
 	for {
 		name, more, found := strings.Cut(rest, "/")
 		child := n.Child(name)
