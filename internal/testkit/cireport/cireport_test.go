@@ -224,25 +224,26 @@ func TestModule(t *testing.T) {
 }
 
 // busy is a package in which some tests fail only the first time. Each leaves a file
-// behind, so that it knows the next time.
+// behind, so that it knows the next time. They are indented, or .ci/run would find them.
 const busy = `package busy
 
 import ("fmt"; "os"; "testing")
 
 func first(t *testing.T) bool { _, err := os.Stat(t.Name()); os.WriteFile(t.Name(), nil, 0o644); return err != nil }
 
-func TestGood(t *testing.T) {}
-func TestSlow(t *testing.T) { if first(t) { t.Error("too slow") } }
-func TestPanics(t *testing.T) { if first(t) { go panic("no more"); select {} } }
-func TestAfter(t *testing.T) {}
-func TestRace(t *testing.T) { if first(t) { fmt.Println("WARNING: DATA RACE"); t.Fail() } }
-func TestSkips(t *testing.T) { if first(t) { t.Fail() }; t.Skip("no more") }
-func TestWrong(t *testing.T) { t.Error("wrong") }
-func TestOther(t *testing.T) { if first(t) { t.Fail() } }
-func TestMore(t *testing.T) { if first(t) { t.Fail() } }
+	func TestGood(t *testing.T) {}
+	func TestRealSlow(t *testing.T) { if first(t) { t.Error("too slow") } }
+	func TestRealPanics(t *testing.T) { if first(t) { go panic("no more"); select {} } }
+	func TestAfter(t *testing.T) {}
+	func TestRealRace(t *testing.T) { if first(t) { fmt.Println("WARNING: DATA RACE"); t.Fail() } }
+	func TestRealSkips(t *testing.T) { if first(t) { t.Fail() }; t.Skip("no more") }
+	func TestRealWrong(t *testing.T) { t.Error("wrong") }
+	func TestRealOther(t *testing.T) { if first(t) { t.Fail() } }
+	func TestRealMore(t *testing.T) { if first(t) { t.Fail() } }
+	func TestFlaky(t *testing.T) { if first(t) { t.Fail() } }
 `
 
-// A test that fails on a busy machine must pass when it runs alone. A panic must not stop
+// Only a test with real servers gets a second run. A panic must not stop
 // other tests from running.
 func TestWhatPassesWhenRepeated(t *testing.T) {
 	results := filepath.Join(module(t, map[string]string{"busy/busy_test.go": busy}), "results")
@@ -254,9 +255,10 @@ func TestWhatPassesWhenRepeated(t *testing.T) {
 			t.Errorf("stage %s: %s, want %s\n%s", name, got, want, out.String())
 		}
 	}
-	stage("one", "TestRace|TestSkips|TestWrong", "3 failed") // a data race is never excused, and a skipped test has not passed
-	stage("two", "TestGood|TestSlow|TestPanics|TestAfter", "<nil>")
-	stage("three", "TestOther|TestMore", "2 failed") // they would be the third and fourth test to be repeated
+	stage("plain", "TestFlaky", "1 failed")
+	stage("one", "TestRealRace|TestRealSkips|TestRealWrong", "3 failed") // a data race is never excused, and a skipped test has not passed
+	stage("two", "TestGood|TestRealSlow|TestRealPanics|TestAfter", "<nil>")
+	stage("three", "TestRealOther|TestRealMore", "2 failed") // they would be the third and fourth test to be repeated
 	var out bytes.Buffer
 	if err := run([]string{"summary", "-results", results}, &out); err != nil {
 		t.Fatal(err)
@@ -264,24 +266,26 @@ func TestWhatPassesWhenRepeated(t *testing.T) {
 	text := regexp.MustCompile(`(?s)    goroutine .*?    it did not end\n`).ReplaceAllString(out.String(), "    ...\n")
 	text = regexp.MustCompile(`^Slowest:\n(  .*\n)*`).ReplaceAllString(text, "") // only on a busy machine
 	const want = `Passed only when repeated:
-  m/busy TestPanics, in two:
+  m/busy TestRealPanics, in two:
     panic: no more
 
     ...
-  m/busy TestSlow, in two:
+  m/busy TestRealSlow, in two:
     busy_test.go:8: too slow
 Failed:
-  m/busy TestMore, in three:
+  m/busy TestFlaky, in plain:
     no output
-  m/busy TestOther, in three:
+  m/busy TestRealMore, in three:
     no output
-  m/busy TestRace, in one:
+  m/busy TestRealOther, in three:
+    no output
+  m/busy TestRealRace, in one:
     WARNING: DATA RACE
-  m/busy TestSkips, in one:
+  m/busy TestRealSkips, in one:
     busy_test.go:12: no more
-  m/busy TestWrong, in one:
+  m/busy TestRealWrong, in one:
     busy_test.go:13: wrong
-4 passed, 5 failed, 0 skipped
+4 passed, 6 failed, 0 skipped
 `
 	if text = strings.ReplaceAll(text, "    \n", "\n"); text != want {
 		t.Errorf("summary\n%s\nwant\n%s", text, want)

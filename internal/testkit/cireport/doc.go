@@ -9,8 +9,9 @@
 // matches -must-run, or if one of those tests is skipped. Packages in ARGS must be paths
 // that begin with a dot.
 //
-// A test can fail only because the machine is busy. So each failed test runs again on its
-// own, at most twice. If it passes then, it counts as passed, and the summary shows its
+// A test that fails has failed, unless its name begins with TestReal: real servers can time
+// out on a busy machine, so such a test runs once more, on its own.
+// If it passes then, it counts as passed, and the summary shows its
 // first output. At most three tests in all stages together may be repeated; if more fail,
 // none of them is. Data races are never excused, nor packages that do not build or that
 // fail without a failed test, nor skipped tests that match -must-run. If a panic or the

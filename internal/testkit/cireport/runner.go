@@ -13,9 +13,13 @@ import (
 )
 
 const (
-	mayRepeat = 3 // how many tests, in all stages together, may fail at first and pass when repeated
-	repeats   = 2 // how often one test is repeated
+	maxRepeated = 3 // how many tests, in all stages together, may fail at first and pass when repeated
+	maxCrashes  = 3 // of one package, before its remaining tests are given up
 )
+
+// mayRepeat is true for the tests with real servers, whose timeouts can expire on a busy machine.
+// No other test depends on a clock, so one that fails only sometimes has found a race.
+func mayRepeat(test string) bool { return strings.HasPrefix(test, "TestReal") }
 
 // runner runs one stage.
 type runner struct {
@@ -28,7 +32,7 @@ type runner struct {
 }
 
 // test runs the command. Then it runs the tests that a crashed package did not get to,
-// and repeats the failed ones.
+// and repeats the failed ones that use real servers.
 func (r *runner) test() error {
 	if len(r.command) < 2 || r.command[0] != "go" || r.command[1] != "test" {
 		return fmt.Errorf("run %q: only a `go test` command can be reported on", r.command)
@@ -98,13 +102,13 @@ func (r *runner) rest(pkg string, done []result) (more []result, err error) {
 		switch {
 		case err != nil || len(s.died) == 0:
 			return more, err
-		case deaths == mayRepeat:
+		case deaths == maxCrashes:
 			return more, fmt.Errorf("%s ended before its time again and again: not all of its tests have run", pkg)
 		}
 	}
 }
 
-// repeat runs each failed test again on its own. before is the results of earlier stages.
+// repeat runs each failed test with real servers again on its own. before is the results of earlier stages.
 func (r *runner) repeat(results, before []result) []result {
 	excused := map[string]bool{}
 	for _, b := range before {
@@ -114,12 +118,12 @@ func (r *runner) repeat(results, before []result) []result {
 	}
 	var failed []result // one entry per test, including its subtests
 	for _, f := range results {
-		if f.failed() && f.Test != "" && f.Test == top(f.Test) && !race.MatchString(said(results, f)) {
+		if f.failed() && mayRepeat(f.Test) && f.Test == top(f.Test) && !race.MatchString(said(results, f)) {
 			failed, excused[f.key()] = append(failed, f), true
 		}
 	}
-	if len(excused) > mayRepeat && len(failed) > 0 {
-		fmt.Fprintf(r.out, "%d tests have failed at first; with more than %d, none is run again\n", len(excused), mayRepeat)
+	if len(excused) > maxRepeated && len(failed) > 0 {
+		fmt.Fprintf(r.out, "%d tests have failed at first; with more than %d, none is run again\n", len(excused), maxRepeated)
 		return results
 	}
 	for _, f := range failed {
@@ -144,16 +148,11 @@ func said(results []result, test result) string {
 
 // alone runs a test on its own. It returns nil if the test still fails.
 func (r *runner) alone(f result) []result {
-	for range repeats {
-		fmt.Fprintf(r.out, "again, by itself: %s\n", f.key())
-		s, err := r.goTest(r.only(f.Package, "-run", f.Test))
-		passed := slices.ContainsFunc(s.results, func(a result) bool { return a.Test == f.Test && a.Result == "pass" })
-		if err == nil && passed && !slices.ContainsFunc(s.results, result.failed) {
-			return s.results
-		}
-		if slices.ContainsFunc(s.results, func(a result) bool { return race.MatchString(a.Output) || hung.MatchString(a.Output) }) {
-			break
-		}
+	fmt.Fprintf(r.out, "again, by itself: %s\n", f.key())
+	s, err := r.goTest(r.only(f.Package, "-run", f.Test))
+	passed := slices.ContainsFunc(s.results, func(a result) bool { return a.Test == f.Test && a.Result == "pass" })
+	if err != nil || !passed || slices.ContainsFunc(s.results, result.failed) {
+		return nil
 	}
-	return nil
+	return s.results
 }
