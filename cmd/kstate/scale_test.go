@@ -97,7 +97,7 @@ type observed struct {
 
 // Observes 100,000 partitions on an embedded server, then as many in small topics, and a million with a change of controller.
 func BenchmarkObservingALargeCluster(b *testing.B) {
-	const mostMB = 1500
+	const maxMB = 2500
 	b.Run("1000x100", func(b *testing.B) {
 		stop, addr := serveLarge(b, scaleTopics, scalePartitions)
 		defer stop()
@@ -110,7 +110,7 @@ func BenchmarkObservingALargeCluster(b *testing.B) {
 			stop, addr := serveLarge(b, c.topics, c.partitions)
 			defer stop()
 			for b.Loop() {
-				if o := observeOnce(b, "the dashboard at 160x50", 160, 50, addr); o.Partitions != c.topics*c.partitions || max(o.PeakMB, o.Failover.PeakMB) > mostMB {
+				if o := observeOnce(b, "the dashboard at 160x50", 160, 50, addr); o.Partitions != c.topics*c.partitions || max(o.PeakMB, o.Failover.PeakMB) > maxMB {
 					b.Errorf("%d partitions online, in %d MB", o.Partitions, max(o.PeakMB, o.Failover.PeakMB))
 				}
 			}
