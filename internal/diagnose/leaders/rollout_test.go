@@ -73,3 +73,13 @@ func TestWorse(t *testing.T) {
 		}
 	}
 }
+
+func TestADrainedBrokerMayFallOutOfSync(t *testing.T) {
+	before, now := clusterOf(t, nil, "1,2,3 1 1,2,3").View, clusterOf(t, nil, "1,2,3 1 1,3").View
+	if worse := Worse(before, now, 2); worse != "" {
+		t.Errorf("the drain of broker 2 stops because %s", worse)
+	}
+	if Worse(before, now, 3) == "" {
+		t.Error("the drain of broker 3 continues although broker 2 has fallen out of sync")
+	}
+}

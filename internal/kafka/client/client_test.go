@@ -22,9 +22,11 @@ const hangUp model.KafkaError = -100
 // scriptedBroker is a cluster of one broker. It answers the requests that change something
 // with the codes of its script, one after the other.
 type scriptedBroker struct {
-	port    int32
-	script  []model.KafkaError
-	old     bool // as Kafka 2.3
+	port   int32
+	script []model.KafkaError
+	old    bool // as Kafka 2.3
+	// expires closes a connection at the request after a change, as after connections.max.reauth.ms.
+	expires bool
 	changes atomic.Int32
 }
 
@@ -50,6 +52,7 @@ func (b *scriptedBroker) client(t *testing.T) *Client {
 
 func (b *scriptedBroker) serve(conn net.Conn) {
 	defer conn.Close()
+	expired := false
 	for {
 		var size uint32
 		if binary.Read(conn, binary.BigEndian, &size) != nil {
@@ -61,9 +64,11 @@ func (b *scriptedBroker) serve(conn net.Conn) {
 		}
 		resp := kmsg.ResponseForKey(int16(binary.BigEndian.Uint16(frame)))
 		resp.SetVersion(int16(binary.BigEndian.Uint16(frame[2:])))
-		if !b.fill(resp) {
+		if expired || !b.fill(resp) {
 			return
 		}
+		key := kmsg.Key(resp.Key())
+		expired = b.expires && (key == kmsg.ElectLeaders || key == kmsg.AlterPartitionAssignments)
 		out := append(make([]byte, 4), frame[4:8]...) // the correlation id
 		if resp.IsFlexible() && resp.Key() != kmsg.ApiVersions.Int16() {
 			out = append(out, 0)
@@ -121,9 +126,11 @@ func TestAChangeIsCarriedOutAtMostOnce(t *testing.T) {
 			sent   int32
 			err    string
 		}{
-			"the connection breaks":    {&scriptedBroker{script: []model.KafkaError{model.ErrNone, hangUp, model.ErrElectionNotNeeded}}, 2, "it may have been carried out"},
-			"the controller has moved": {&scriptedBroker{script: []model.KafkaError{model.ErrNone, model.ErrNotController, model.ErrNone}}, 3, ""},
-			"the controller is old":    {&scriptedBroker{old: true, script: []model.KafkaError{model.ErrNone}}, 0, "nothing was sent: the controller is too old"},
+			"the connection breaks":      {&scriptedBroker{script: []model.KafkaError{model.ErrNone, hangUp, model.ErrElectionNotNeeded}}, 2, "it may have been carried out"},
+			"the controller has moved":   {&scriptedBroker{script: []model.KafkaError{model.ErrNone, model.ErrNotController, model.ErrNone}}, 3, ""},
+			"the authentication expires": {&scriptedBroker{expires: true, script: []model.KafkaError{model.ErrNone}}, 2, ""},
+			"a permission is missing":    {&scriptedBroker{script: []model.KafkaError{model.ErrClusterAuthorizationFailed}}, 1, "Alter"},
+			"the controller is old":      {&scriptedBroker{old: true, script: []model.KafkaError{model.ErrNone}}, 0, "nothing was sent: the controller is too old"},
 		} {
 			client := c.broker.client(t)
 			err := send(t.Context(), client)
