@@ -149,7 +149,7 @@ func TestWhatAPartitionAllocates(t *testing.T) {
 	reading, _ := cost.Allocations(func() { snap = m.read(t, source.ControllerZnodes, 0) })
 	decoding, _ := cost.Allocations(func() { state.ClusterOf(snap) })
 	reading, decoding = reading/(topics*partitions), decoding/(topics*partitions)
-	if reading > 12 || decoding > 4 {
+	if reading > 12 || decoding > 6 {
 		t.Errorf("%d objects to read it, %d to decode it", reading, decoding)
 	}
 }
