@@ -145,7 +145,7 @@ func TestAdminKeys(t *testing.T) {
 		keys []string
 		want model.Command
 	}{
-		{[]string{"C", "'new", "tab", "'2", "enter"}, model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 1}},
+		{[]string{"C", "'new", "tab", "'2", "enter"}, model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 3}},
 		{[]string{"2", "down", "A", "enter"}, model.AddPartitions{Topic: "orders", Total: 4}},
 		{[]string{">Partitions", "R", "'3,1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}}},
 		{[]string{"M"}, model.MoveController{}},
