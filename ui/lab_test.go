@@ -188,7 +188,7 @@ func TestTheTour(t *testing.T) {
 	}
 	o, _ := openScenario(t, "tour", string(text))
 	o.play("K|'3|enter|~1 offline.* 5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
-	o.play("4|space|~PAUSED|D|'clicks|enter|before PAUSED begin|" + strings.Repeat("right|", 12) + "~2 of 4.*clicks waits for broker 3; f starts it")
+	o.play("4|space|~PAUSED|D|'clicks|enter|before PAUSED begin TopicDeletion|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
 	o.play("left|~ PAST |.|~PAUSED|down|~NonExistentPartition: it|esc|w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|esc|esc")
 	o.play("space|~RUNNING|f|y|~clicks is deleted|1")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })

@@ -23,14 +23,14 @@ type stepper struct {
 
 	// In the lab, keys that come quicker than the frames wait their turn. Elsewhere a key must never take a
 	// step that the operator has not seen.
-	sentAt  uint64 // the position of a step whose end has not been seen yet, or 0
-	waiting []model.Grain
-	since   int64 // when the last of them came, ms since 1970
+	sentAt    uint64 // the position of a step whose end has not been seen yet, or 0
+	waiting   []model.Grain
+	idleSince int64 // since when they have had nothing to wait for, ms since 1970; otherwise 0
 
 	backs int // steps back that no frame has shown yet
 }
 
-// keyWaitMillis is for how long a key waits for a controller that is idle: a broker's answer may be on its way.
+// keyWaitMillis is for how long a key waits for a controller that is idle: a watch may be about to fire.
 const keyWaitMillis = 1000
 
 // stepKeys are for the views that have no other use for ← and →.
@@ -99,7 +99,7 @@ func (d *dashboard) stepOn(g model.Grain) {
 		s.backs = max(0, s.backs-1)
 		d.travel(g, false)
 	case f.At == nil && s.sentAt == 0 && f.Run != model.Waiting && (f.Run == model.Paused || d.slowed == ""):
-		d.say(model.Info, cmp.Or(d.ending().text(), "nothing to step: the controller is idle"))
+		d.sayIdle()
 		s.wait(f, g)
 	case f.Mode != model.LabMode:
 		d.do(model.StepBy{Grain: g, Position: f.Position})
@@ -123,7 +123,7 @@ func (s *stepper) use(g model.Grain) {
 
 func (s *stepper) wait(f *model.Frame, g model.Grain) {
 	if f.Mode == model.LabMode {
-		s.waiting, s.since = append(s.waiting, g), f.Now
+		s.waiting, s.idleSince = append(s.waiting, g), 0
 	}
 }
 
@@ -145,9 +145,26 @@ func (d *dashboard) catchUp() {
 	case f.At != nil:
 		g := s.waiting[0]
 		s.waiting, d.notice = s.waiting[1:], notice{}
+		s.idleSince = 0
 		d.stepOn(g)
-	case f.Now-s.since > keyWaitMillis:
+	case awaitsAnswer(f):
+		s.idleSince = 0
+	case s.idleSince == 0:
+		s.idleSince = f.Now
+	case f.Now-s.idleSince >= keyWaitMillis:
 		s.forget()
+		d.sayIdle()
+	}
+}
+
+// awaitsAnswer tells that a broker that still answers has a request.
+func awaitsAnswer(f *model.Frame) bool {
+	return slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 })
+}
+
+func (d *dashboard) sayIdle() {
+	if text := cmp.Or(d.ending().text(), "nothing to step: the controller is idle"); text != d.notice.text {
+		d.say(model.Info, text)
 	}
 }
 

@@ -182,3 +182,29 @@ func TestOnlyInTheLabKeysWaitTheirTurn(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysOutlastSlowStepsAndSlowBrokers(t *testing.T) {
+	f := labFrame()
+	f.Run, f.Position, f.At = model.Paused, 1, &model.Log{}
+	s := newScreen(f, 80, 24).typed("4", "right", "right", "right")
+	later := func(position uint64, at model.Step, channels ...model.Channel) {
+		next := *s.frame
+		next.Now += 2 * keyWaitMillis
+		next.Position, next.At, next.Channels = position, at, channels
+		s.setFrame(&next)
+	}
+	later(2, nil, model.Channel{Depth: 1})
+	later(2, nil, model.Channel{Depth: 1})
+	later(2, nil)
+	later(3, f.At)
+	if len(s.commands) != 2 {
+		t.Fatalf("after the answer: %v", s.commands)
+	}
+	later(4, nil)
+	later(4, nil)
+	holds(t, "a key too many", s.text(), "nothing to step")
+	later(4, f.At)
+	if len(s.commands) != 2 {
+		t.Errorf("an old key steps a new event: %v", s.commands)
+	}
+}
