@@ -133,6 +133,8 @@ func (d *dashboard) ending() line {
 	x, ok := d.following.Deletion(f, d.following.Topic())
 	name := x.Topic
 	switch {
+	case !ok && d.following.Vanished(f):
+		return line{{good, d.following.Topic() + " is deleted"}}
 	case !ok && d.following.Topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.Topic()):
 		return line{{plain, "there is no topic " + d.following.Topic() + " at this moment"}}
 	case !ok:

@@ -103,3 +103,15 @@ func TestAnObservedDeletion(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestADeletionEndsWithoutItsSteps(t *testing.T) {
+	stage := newStage()
+	defer stage.engine.Close()
+	znodesOnly := func(f *model.Frame) *model.Frame {
+		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
+	}
+	s := newScreen(znodesOnly(stage.frame()), 80, 24).typed("4")
+	s.following.AwaitDeletion(s.frame, "clicks")
+	s.setFrame(znodesOnly(stage.deleteTopic("clicks").run(nil)))
+	holds(t, "its end", s.text(), "clicks is deleted")
+}

@@ -44,7 +44,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.asked("D", "Delete a topic", "Enter")
 	p.await(testTimeout, "the plan", holding("Confirm", "type clicks"))
 	p.keys("clicks", "Enter")
-	p.await(testTimeout, "its end", holding("[4 Step]", "clicks is deleted"))
+	p.await(testTimeout, "its end", holding("[4 Step]", "clicks is deleted", "Removed the znodes of clicks"))
 	d.Await("the topic is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") })
 	p.leaveDialogs()
 

@@ -144,7 +144,7 @@ type deletions struct {
 }
 
 // goneTopic is a topic that vanished without a request to delete it. A quick deletion is
-// over before the request has been read, so the request may be seen after it.
+// over before the request has been read, so the request may be seen after it, or only its removal.
 type goneTopic struct{ czxid, at int64 }
 
 // markerDelay is how many ms later that can be.
@@ -169,15 +169,18 @@ func (d *deletions) add(o *Observer, topic string, now int64) {
 	if czxid == 0 {
 		czxid = d.gone[topic].czxid
 	}
+	delete(d.gone, topic)
 	f := FollowDeletion(topic, czxid, o.survey, now)
-	d.followed[topic] = f
+	if !f.Status().State.Over() {
+		d.followed[topic] = f
+	}
 	o.tellDeletion(f.Status(), now)
 }
 
 // goes notes a topic before it leaves the survey.
 func (d *deletions) goes(o *Observer, topic string, now int64) {
-	if d.followed[topic] == nil {
-		d.gone[topic] = goneTopic{o.survey.TopicCzxid(topic), now}
+	if czxid := o.survey.TopicCzxid(topic); czxid != 0 && d.followed[topic] == nil {
+		d.gone[topic] = goneTopic{czxid, now}
 	}
 }
 
@@ -185,7 +188,7 @@ func (d *deletions) goes(o *Observer, topic string, now int64) {
 func (d *deletions) seen(o *Observer, ref model.ZnodeRef, missing bool, now int64) {
 	switch ref.Kind {
 	case model.DeleteTopicZnode:
-		if !missing {
+		if _, unexplained := d.gone[ref.Topic]; !missing || unexplained {
 			d.add(o, ref.Topic, now)
 			return
 		}

@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 // listener keeps what an observer tells.
@@ -256,4 +258,19 @@ func TestFollowingAgainIsTold(t *testing.T) {
 	s.await("it cannot follow", told("cannot follow the controller"))
 	s.set("/brokers/topics/t", cluster["/brokers/topics/t"])
 	s.await("it follows again", follows)
+}
+
+func TestADeletionWhoseRequestWasNeverRead(t *testing.T) {
+	var states []string
+	o := New(Options{Config: state.DefaultConfig(), Reported: func(e Event) {
+		if e.Type == DeletionEvent {
+			states = append(states, e.State)
+		}
+	}})
+	topic, request := model.TopicPath("t"), model.DeleteTopicPath("t")
+	o.apply([]zkwatch.Change{{Path: topic, Data: []byte(`{"version":1,"partitions":{"0":[1]}}`), Stat: model.Stat{Czxid: 5, Mzxid: 5}}, {Mark: zkwatch.Synced}})
+	o.apply([]zkwatch.Change{{Path: topic, Deleted: true}, {Path: request, Deleted: true}, {Path: request, Deleted: true}})
+	if len(states) != 1 || states[0] != "done" || len(o.deletions.followed) > 0 {
+		t.Errorf("reported %v, and follows %v", states, o.deletions.followed)
+	}
 }

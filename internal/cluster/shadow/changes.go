@@ -38,6 +38,15 @@ type pending struct {
 	tried bool  // the engine got a request for it, and did not propose it
 }
 
+// removesPartOf tells whether it deletes the znode of a topic, or one below that.
+func (p *pending) removesPartOf(topic string) bool {
+	switch p.ref.Kind {
+	case model.TopicZnode, model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
+		return p.Znode.Missing && p.ref.Topic == topic
+	}
+	return false
+}
+
 // changes are the pending ones in the order of their zxids. They do not come in order:
 // the mirror reports a deletion at once, but any other change only when it has read it.
 type changes struct {
@@ -70,9 +79,14 @@ func (q *changes) add(c Update, known, at int64) *pending {
 	for i > 0 && q.list[i-1].key > p.key {
 		i--
 	}
-	q.list = slices.Insert(q.list, i, p)
-	q.byPath[c.Znode.Path] = append(before, p)
+	q.insert(i, p)
 	return p
+}
+
+// insert takes a change that is the newest of its path.
+func (q *changes) insert(i int, p *pending) {
+	q.list = slices.Insert(q.list, i, p)
+	q.byPath[p.Znode.Path] = append(q.byPath[p.Znode.Path], p)
 }
 
 // head is the oldest pending change; nil if there is none.

@@ -103,6 +103,7 @@ type follower struct {
 // currentEvent is what is known of the engine's event.
 type currentEvent struct {
 	assumed   bool            // its input was assumed, not seen
+	standIn   bool            // the real controller had another event, which is not known; see withoutOperator
 	abandoned bool            // the controller did not make one of its writes
 	stirred   bool            // it did something worth reporting
 	confirmed map[string]bool // state znodes that the controller wrote as proposed
@@ -134,7 +135,9 @@ func (f *follower) feed(list []Update, now int64) {
 			f.apply(*c)
 		default:
 			f.sitOutReorders(c)
-			f.queue(*c)
+			if !f.queueLateRequest(*c) {
+				f.queue(*c)
+			}
 		}
 	}
 }

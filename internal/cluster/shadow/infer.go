@@ -91,16 +91,7 @@ func (f *follower) doubt(topic string, h *held) {
 
 // leaving: the topic's znodes begin to go.
 func (f *follower) leaving(topic string) bool {
-	return f.changes.any(func(p *pending) bool {
-		if !p.Znode.Missing || p.ref.Topic != topic {
-			return false
-		}
-		switch p.ref.Kind {
-		case model.TopicZnode, model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
-			return true
-		}
-		return false
-	})
+	return f.changes.any(func(p *pending) bool { return p.removesPartOf(topic) })
 }
 
 // completes: with the answer of this broker, all replicas of the topic are deleted.

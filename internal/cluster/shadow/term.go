@@ -163,6 +163,7 @@ func (f *follower) perform(at model.Step) {
 	switch s := at.(type) {
 	case *model.Begin:
 		f.event = currentEvent{assumed: assumed(s.Event.Event), confirmed: map[string]bool{}}
+		_, f.event.standIn = s.Event.Event.(*model.OperatorElection)
 	case *model.Call:
 		f.call(s)
 		return
@@ -207,6 +208,9 @@ func (f *follower) note(at model.Step) {
 	if f.quiet {
 		return
 	}
+	if f.event.standIn {
+		at = withoutOperator(at)
+	}
 	r := model.Record{At: f.now, EventSeq: f.eng.EventSeq(), Step: at, Origin: f.eng.Origin(0), Inferred: f.event.assumed}
 	switch s := at.(type) {
 	case *model.MovePartition:
@@ -238,6 +242,23 @@ func (f *follower) note(at model.Step) {
 	default:
 		f.event.stirred = true
 	}
+}
+
+// withoutOperator is what may be reported of a step, or nil. The shadow uses the operator's election to repeat one
+// whose cause it has missed, but nobody has asked for that one.
+func withoutOperator(at model.Step) model.Step {
+	switch s := at.(type) {
+	case *model.Begin, *model.End:
+		return nil
+	case *model.MovePartition:
+		move := *s
+		move.Reason = "kstate has not seen the cause"
+		if s.From == model.NewPartition {
+			move.Reason = "the partition is new"
+		}
+		return &move
+	}
+	return at
 }
 
 func (f *follower) deleting(topic string) bool {

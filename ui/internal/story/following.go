@@ -12,8 +12,9 @@ type Following struct {
 	own       Story // of the followed topic; its topic is empty if there is none
 	deletions deletionLog
 
-	chosen bool // by the operator, so a new deletion does not take its place
-	queued int  // deletionLog.queued at the last frame
+	chosen  bool // by the operator, so a new deletion does not take its place
+	existed bool // the followed topic, in a frame of the present
+	queued  int  // deletionLog.queued at the last frame
 
 	inferred struct { // the last result of inferredTopic, and what it was made from
 		moment, changed int
@@ -43,6 +44,12 @@ func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
 	if topic != "" {
 		w.own.update(f.History)
 	}
+	w.existed = w.existed || f.Past == nil && f.Cluster().KnowsTopic(topic)
+}
+
+// Vanished tells that an observer has seen the followed topic's znode go. The steps of that may never be known.
+func (w *Following) Vanished(f *model.Frame) bool {
+	return w.existed && f.Mode.Beside() && f.Past == nil && !f.Cluster().KnowsTopic(w.Topic())
 }
 
 // AwaitDeletion follows a topic whose deletion is about to be requested.
@@ -54,6 +61,7 @@ func (w *Following) AwaitDeletion(f *model.Frame, topic string) {
 }
 
 func (w *Following) tell(topic string, from int) {
+	w.existed = w.existed && topic == w.Topic()
 	w.own, w.inferred.moment = Story{Topic: topic, From: from}, -1
 }
 
