@@ -3,6 +3,8 @@
 package main
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/go-zookeeper/zk"
@@ -50,9 +52,14 @@ func TestRealDeadEndOfADeletionAndAMove(t *testing.T) {
 	if !there() {
 		t.Fatal("Kafka's controller has deleted the topic: this is no dead end")
 	}
-	kstate(t, "why", "topic", topic, "--zookeeper", f.zk.Addr+f.chroot).check(t, exitFound,
-		"Try: remove adding_replicas and removing_replicas of partition 0 from /brokers/topics/"+topic+"; then move the controller to another broker", "")
-	set(model.TopicPath(topic), assignment(model.ReplicaAssignment{Replicas: []int32{103, 101, 102}}))
+	o := kstate(t, "why", "topic", topic, "--zookeeper", f.zk.Addr+f.chroot)
+	o.check(t, exitFound, "kstate controller move", "")
+	for _, command := range regexp.MustCompile(`zookeeper-shell\.sh (.*)`).FindAllStringSubmatch(o.out, -1) {
+		args := strings.Fields("-server " + strings.ReplaceAll(command[1], "'", "")) // the quoted JSON has no spaces
+		if out, err := jars.Tool(t, "", "org.apache.zookeeper.ZooKeeperMain", args...); err != nil {
+			t.Fatalf("%s: %v\n%s", command[0], err, out)
+		}
+	}
 	if err := f.conn.Delete(f.chroot+model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}

@@ -214,8 +214,8 @@ func (x *realIncident) deafBroker() {
 	x.ch.json(exitError, "elect run --strategy preferred --all --ask-brokers")
 
 	x.ch.json(exitOK, "reassign --topic deaf --partition 1 --replicas 2,1,3")
-	r := x.ch.json(exitOK, "elect run --strategy preferred --all --ask-brokers")
-	if len(r.Elections) != 1 || !r.Elections["deaf-1"].Verified || !strings.Contains(r.Plan.Warnings[0], "1 partition left out") {
+	r := x.ch.json(exitFound, "elect run --strategy preferred --all --ask-brokers")
+	if len(r.Elections) != 1 || !r.Elections["deaf-1"].Verified || !strings.Contains(r.Plan.Warnings[0], "does not hear from the controller): deaf-0") {
 		x.t.Errorf("only deaf-1 must be elected: %+v, %+v", r.Elections, r.Plan)
 	}
 
@@ -336,7 +336,7 @@ func (x *realIncident) lostLogDir() {
 	x.expect("offline-partition partition=pair-0 because=log-dir:2")
 	x.c.Link(2).Repair()
 	o := x.run("why broker 2")
-	command := regexp.MustCompile(`if its data is lost, [^:]*: kstate (elect run [^;]*); then remove the directory`).FindStringSubmatch(o.out)
+	command := regexp.MustCompile(`(?s)its data is lost.*? kstate (elect run [^\n]*)\n.*remove the directory`).FindStringSubmatch(o.out)
 	if x.t.Log(o.out); command == nil {
 		x.t.Fatal("no election comes first")
 	}

@@ -194,7 +194,10 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 	}
 	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless"} {
 		o := kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
-		if o.check(t, exitUnknown, "", "NOAUTH"); o.out != "" {
+		o.check(t, exitUnknown, "", "NOAUTH")
+		if strings.HasSuffix(args, "--json") {
+			o.check(t, exitUnknown, `"code":"permission-denied"`, "NOAUTH")
+		} else if o.out != "" {
 			t.Errorf("%s answers although it may read nothing:\n%s", args, o.out)
 		}
 	}
