@@ -43,7 +43,8 @@ type Departure struct {
 // Drain is the state of a drained broker.
 type Drain struct {
 	Since time.Time
-	Sole  int // partitions of which it is the only in-sync replica
+	Sole  int    // partitions of which it is the only in-sync replica
+	Later string // a later change that has to be undone first; empty if there is none
 }
 
 // Deletion is what the findings say about the deletion of a topic.

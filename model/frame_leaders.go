@@ -145,6 +145,7 @@ type SavedOrder struct {
 	What       string           // the change: drain broker 1
 	File       string           // empty if it is only in memory, as in the lab
 	Partitions []SavedPartition // sorted
+	Earlier    *SavedOrder      `json:"-"` // of the change before it; nil if that is not known
 }
 
 // SavedPartition is one partition of a SavedOrder.

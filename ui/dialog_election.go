@@ -227,11 +227,11 @@ func (e *election) take(f *model.Frame) {
 	if p == nil || p == e.asked.preview || !e.wants(p) {
 		return
 	}
-	switch {
+	switch drained := restorable(f, p.Drained); {
 	case e.method != undecided:
-	case undoesDrain(f.SavedOrder, p.Drained):
+	case len(drained) > 0:
 		e.turn(methodOf(0, model.RestoreLeaders))
-		e.message = span{plain, "kstate has drained " + brokersText(p.Drained) + "; this undoes that."}
+		e.message = span{plain, "kstate has drained " + brokersText(drained) + "; this undoes that."}
 		return
 	case p.Drained != nil:
 		e.turn(methodOf(model.PreferredStrategy, 0))

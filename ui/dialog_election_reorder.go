@@ -43,9 +43,16 @@ func (e *election) lacksTarget() bool {
 	return !complete
 }
 
-// undoesDrain tells whether a saved order, which may be nil, makes one of these brokers first again.
-func undoesDrain(order *model.SavedOrder, drained []int32) bool {
-	return order != nil && slices.ContainsFunc(order.Partitions, func(p model.SavedPartition) bool { return slices.Contains(drained, p.Replicas[0]) })
+// restorable are the drained brokers that the next restore gives their leaders back.
+func restorable(f *model.Frame, drained []int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(drained), func(id int32) bool {
+		if f.Attention != nil {
+			if drain, known := f.Attention.Drained[id]; known {
+				return drain.Later != ""
+			}
+		}
+		return f.SavedOrder == nil || !slices.ContainsFunc(f.SavedOrder.Partitions, func(p model.SavedPartition) bool { return p.Replicas[0] == id })
+	})
 }
 
 // takePlan is take for the methods that reorder.
@@ -63,7 +70,7 @@ func (e *election) takePlan(f *model.Frame) {
 // targetForm asks whom to drain, or whom to elect.
 func (e *election) targetForm() dialog {
 	if e.chosen().goal == model.NamedLeader {
-		return &form{name: "Elect a named leader", yes: "preview", fields: []formField{newField("broker", "", "it must have a replica").picking(offerBrokers(isUp))},
+		return &form{name: "Elect a named leader", yes: "preview", ofBroker: true, fields: []formField{newField("broker", "", "it must have a replica").picking(offerBrokers(isUp))},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				id, ok := model.ParseID(v[0])
 				if !ok {

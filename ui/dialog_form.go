@@ -26,6 +26,7 @@ type form struct {
 	err    string
 
 	wide     bool // the fields are for long texts, and have no hints
+	ofBroker bool // its only field is a broker
 	confirms bool // it asks for the name that its command needs
 }
 
@@ -160,7 +161,20 @@ func (f *form) picker(d *dashboard) *picker {
 	return x.picker
 }
 
+// takesY tells that y confirms, as in other dialogs, because a broker is chosen. Otherwise it is a letter of the text.
+func (f *form) takesY(d *dashboard) bool {
+	if !f.ofBroker {
+		return false
+	}
+	text := f.fields[0].input.value()
+	_, isID := model.ParseID(text)
+	return isID || text == "" && f.picker(d).at >= 0
+}
+
 func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	if k.String() == "y" && f.takesY(d) {
+		k = tea.KeyPressMsg{Code: tea.KeyEnter}
+	}
 	if p := f.picker(d); p != nil {
 		switch s := k.String(); s {
 		case "up", "down", "pgup", "pgdown":
@@ -204,8 +218,11 @@ func (f *form) values() []string {
 
 func (f *form) paste(text string) { f.fields[f.at].input.insert(text) }
 
-func (f *form) keys(*dashboard) []key.Help {
+func (f *form) keys(d *dashboard) []key.Help {
 	keys := []key.Help{{Key: "enter", Desc: f.yes}}
+	if f.takesY(d) {
+		keys[0].Key = "y"
+	}
 	if f.fields[f.at].picker != nil {
 		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "choose"})
 	}

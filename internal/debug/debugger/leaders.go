@@ -84,7 +84,11 @@ func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 	if m.interrupted && m.saved.What == run.plan.What && leaders.InEffect(v, m.saved) {
 		interrupted = m.saved
 	}
-	m.saved, m.interrupted = leaders.Remember(v, run.plan, interrupted), true
+	order := leaders.Remember(v, run.plan, interrupted)
+	if leaders.Drains(v, m.saved) != nil {
+		order.Earlier = m.saved
+	}
+	m.saved, m.interrupted = order, true
 }
 
 func (s *Session) stopBatches() {

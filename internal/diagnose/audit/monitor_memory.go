@@ -62,13 +62,9 @@ func (m *brokerMemory) stopped(c *state.Cluster, f *model.Frame) (ids []int32) {
 
 // drains is model.Attention.Drained. order may be nil.
 func drains(snap *state.Snapshot, v *model.View, order *model.SavedOrder) map[int32]model.Drain {
-	ids, topics := leaders.StillDrained(v, order)
-	if ids == nil {
+	found := leaders.Drains(v, order)
+	if found == nil {
 		return nil
-	}
-	since := int64(math.MaxInt64)
-	for _, topic := range topics { // the reorder has written their znodes
-		since = min(since, snap.Znodes.Znode(model.TopicPath(topic)).Stat.Mtime)
 	}
 	sole := map[int32]int{}
 	for t := range v.Topics() {
@@ -79,8 +75,21 @@ func drains(snap *state.Snapshot, v *model.View, order *model.SavedOrder) map[in
 		}
 	}
 	all := map[int32]model.Drain{}
-	for _, id := range ids {
-		all[id] = model.Drain{Since: time.UnixMilli(since), Sole: sole[id]}
+	next := leaders.ToRestore(v, order)
+	for _, drain := range found {
+		since := int64(math.MaxInt64)
+		for _, topic := range drain.Topics { // the reorder has written their znodes
+			since = min(since, snap.Znodes.Znode(model.TopicPath(topic)).Stat.Mtime)
+		}
+		later := ""
+		if drain.Order != next {
+			later = next.What
+		}
+		for _, id := range drain.Brokers {
+			if _, again := all[id]; !again {
+				all[id] = model.Drain{Since: time.UnixMilli(since), Sole: sole[id], Later: later}
+			}
+		}
 	}
 	return all
 }

@@ -209,7 +209,7 @@ func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, dra
 
 // restore puts an order back even if its first replica can't lead yet: the automatic balancer elects it later.
 func (p *planner) restore() {
-	order := p.plan.Command.Order
+	order := ToRestore(p.View, p.plan.Command.Order)
 	if p.plan.What = "restore the order of the replicas"; order == nil {
 		p.refuse("kstate knows of no saved order; give its file to kstate elect restore")
 		return

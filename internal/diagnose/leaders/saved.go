@@ -61,29 +61,63 @@ func drainedBy(what string) string {
 	return ""
 }
 
-// StillDrained lists the live brokers that are still drained by the change that has saved an order, and the topics
-// that it has reordered. order may be nil.
-func StillDrained(v *model.View, order *model.SavedOrder) (brokers []int32, topics []string) {
-	if order == nil || drainedBy(order.What) == "" {
-		return nil, nil
-	}
-	demoted, first := map[int32]bool{}, map[int32]bool{}
-	for i := range order.Partitions {
-		saved := &order.Partitions[i]
-		now := v.Assignment(saved.TopicPartition).Replicas
-		if len(now) == 0 {
-			continue
+// Drain is a saved change that still keeps the leaders off some live brokers.
+type Drain struct {
+	Order   *model.SavedOrder
+	Brokers []int32
+	Topics  []string // that it has reordered
+}
+
+// Drains finds them among an order, which may be nil, and the earlier ones. The newest comes first.
+func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
+	undone := map[model.TopicPartition][]int32{} // the replicas without the later changes
+	first := map[int32]bool{}                    // a later change may have given a drained broker leaders again
+	for ; order != nil; order = order.Earlier {
+		drain, demoted := Drain{Order: order}, map[int32]bool{}
+		for i := range order.Partitions {
+			saved := &order.Partitions[i]
+			now := v.Assignment(saved.TopicPartition).Replicas
+			if len(now) == 0 {
+				continue
+			}
+			first[now[0]] = true
+			if before, later := undone[saved.TopicPartition]; later {
+				now = before
+			} else if changedSince(v, saved) != "" {
+				continue
+			}
+			if !slices.ContainsFunc(saved.Reordered, func(planned []int32) bool { return slices.Equal(planned, now) }) {
+				continue
+			}
+			undone[saved.TopicPartition] = saved.Replicas
+			if now[0] != saved.Replicas[0] {
+				demoted[saved.Replicas[0]] = true
+				drain.Topics = append(drain.Topics, saved.Topic)
+			}
 		}
-		first[now[0]] = true
-		if changedSince(v, saved) == "" && now[0] != saved.Replicas[0] {
-			demoted[saved.Replicas[0]] = true
-			topics = append(topics, saved.Topic)
+		for _, id := range v.Live() {
+			if demoted[id] && !first[id] {
+				drain.Brokers = append(drain.Brokers, id)
+			}
+		}
+		if drain.Brokers != nil && drainedBy(order.What) != "" {
+			drain.Topics = slices.Compact(drain.Topics)
+			drains = append(drains, drain)
 		}
 	}
-	for _, id := range v.Live() {
-		if demoted[id] && !first[id] {
-			brokers = append(brokers, id)
+	return drains
+}
+
+// ToRestore is the order that a restore goes back to: the newest one or, if that is restored and brokers are still
+// drained, the next earlier one. Changes are undone in reverse, because each may have reordered the same partitions.
+func ToRestore(v *model.View, newest *model.SavedOrder) *model.SavedOrder {
+	if newest == nil || newest.Earlier == nil || Drains(v, newest) == nil {
+		return newest
+	}
+	for order := newest; order != nil; order = order.Earlier {
+		if InEffect(v, order) {
+			return order
 		}
 	}
-	return brokers, slices.Compact(topics)
+	return newest
 }

@@ -67,7 +67,11 @@ var screenRules = []Rule{
 					detailed(f, "; stopping it takes %s offline", model.Plural(drain.Sole, "partition"))
 				}
 				f.Since = drain.Since.UnixMilli()
-				f.Try = onScreen(fmt.Sprintf("restore the leaders of broker %d when you are done", id), model.MoveLeaders{Goal: model.RestoreLeaders})
+				restore := fmt.Sprintf("restore the leaders of broker %d when you are done", id)
+				if drain.Later != "" {
+					restore = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", drain.Later, id)
+				}
+				f.Try = onScreen(restore, model.MoveLeaders{Goal: model.RestoreLeaders})
 			}
 		},
 	},

@@ -44,7 +44,7 @@ func (c *Operation) startBatches() (string, error) {
 		}
 	}
 	if f := c.plan.file; f != nil {
-		c.a.saved.Store(&model.SavedOrder{What: c.plan.order.What, File: f.Path, Partitions: c.plan.order.Partitions})
+		c.a.saved.Store(&model.SavedOrder{What: c.plan.order.What, File: f.Path, Partitions: c.plan.order.Partitions, Earlier: c.a.SavedOrder()})
 	}
 	return "requested", nil
 }

@@ -120,4 +120,7 @@ func TestTheNewestOrderOfAClusterIsFound(t *testing.T) {
 			t.Errorf("after %s: %+v", what, o)
 		}
 	}
+	if o := Newest("a").Earlier; o == nil || o.What != "balance" || o.Earlier == nil {
+		t.Errorf("before the newest: %+v", o)
+	}
 }

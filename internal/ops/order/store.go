@@ -53,14 +53,22 @@ func Last(path, clusterID, what string) *File {
 	return nil
 }
 
-// Newest is the last order that any change has saved in config.StateDir; nil if there is none, or it can't be read.
-func Newest(clusterID string) *model.SavedOrder {
-	if path := NewestPath(clusterID); path != "" {
-		if f, err := Open(path); err == nil && f.ClusterID == clusterID {
-			return f.Order
+// maxLinked is how many orders Newest reads. Each can list most partitions of the cluster.
+const maxLinked = 10
+
+// Newest is the last order that any change has saved in config.StateDir, linked to the ones before it; nil if there
+// is none, or it can't be read.
+func Newest(clusterID string) (newest *model.SavedOrder) {
+	paths, link := inStateDir(clusterID, ""), &newest
+	for _, path := range paths[:min(len(paths), maxLinked)] {
+		f, err := Open(path)
+		if err != nil || f.ClusterID != clusterID {
+			break
 		}
+		*link = f.Order
+		link = &f.Order.Earlier
 	}
-	return nil
+	return newest
 }
 
 // NewestPath is the file of Newest; empty if there is none.
