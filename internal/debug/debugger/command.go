@@ -18,7 +18,7 @@ func (s *Session) command(ctx context.Context, o pendingCommand) {
 		s.commandedAt = s.opt.Clock()
 	}
 	switch o.command.(type) {
-	case model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders, model.KeepPaused: // these change nothing
+	case model.KeepPaused: // it changes nothing
 	case model.Sequence: // its commands come here one by one
 	default:
 		s.opt.Journal.Command(s.opt.Clock(), o.command)
@@ -69,7 +69,6 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 		s.clearFault(c)
 	case model.ReleaseAnswers:
 		s.releaseAnswers(c)
-	case model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders: // an analysis.Worker answers them
 	case model.ForceMove:
 		s.forceMove(c)
 	case model.RunElection:

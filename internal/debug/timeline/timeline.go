@@ -235,17 +235,13 @@ func (t *timeline) command(c model.Command) (pass bool) {
 	case model.Inspect:
 		t.subjects.Inspect = c.Subject
 		t.submit()
-		return true
 	case model.Explain:
 		t.subjects.Explain = c.Subject
 		t.submit()
-		return true
 	case model.PreviewElection:
 		t.preview(func(w *analysis.Worker) { w.Preview(c) })
-		return true
 	case model.PreviewLeaders:
 		t.preview(func(w *analysis.Worker) { w.PreviewLeaders(c) })
-		return true
 	default:
 		if t.past == nil {
 			return true

@@ -14,6 +14,9 @@ import (
 // searchTimeout is how long a search may keep the screen waiting. The next key goes on from there.
 const searchTimeout = 2 * time.Second
 
+// stepped is the reason of a stop that needs no words: the operator has just pressed the key.
+const stepped = "stepped"
+
 // seek goes to the nearest place for which stops gives a reason. It is false if there is none.
 func (t *timeline) seek(back bool, stops func(n int) string) bool {
 	by, began := 1, time.Now()
@@ -25,6 +28,10 @@ func (t *timeline) seek(back bool, stops func(n int) string) bool {
 		if why == "" && time.Since(began) > searchTimeout {
 			why = "no stop found yet; press the key again to keep searching"
 			t.say(model.Info, why)
+		}
+		if why == stepped {
+			t.goTo(n, "")
+			return true
 		}
 		if why != "" {
 			t.goTo(n, why)
@@ -41,7 +48,7 @@ func (t *timeline) travel(c model.Travel) {
 		switch {
 		case c.Grain != model.StopGrain:
 			if t.stopsAt(c, n) {
-				return "stepped"
+				return stepped
 			}
 		case armed:
 			broke = t.breakpointAt(n)
