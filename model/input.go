@@ -63,7 +63,7 @@ type (
 	// something, a request was sent again. Engines do not get it.
 	Remarked struct {
 		Text    string
-		Leaders Bracket `json:"-"` // set if it begins or ends a change of leaders
+		Leaders Bracket `json:",omitempty"` // set if it begins or ends a change of leaders
 	}
 	// OperatorMoves: kstate's operator wants an illegal transition of a partition or,
 	// with a broker, of its replica there.

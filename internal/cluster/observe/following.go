@@ -107,7 +107,7 @@ func (o *Observer) checkRegularly() {
 	now := o.following.looked.UnixMilli()
 	o.deletions.look(o, now)
 	o.forgetDeletions()
-	o.endReorder(now)
+	o.remark(o.reorders.End(now))
 	o.checkElections(now)
 	o.checkSilence(now)
 	o.checkMigration(now)

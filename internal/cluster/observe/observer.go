@@ -86,7 +86,7 @@ type Observer struct {
 
 	following  following
 	deletions  deletions
-	reorder    reorder
+	reorders   shadow.ReorderLog // of other processes
 	silence    stallDetector
 	upkeep     dualWriteDetector
 	migration  *model.Migration
@@ -302,11 +302,12 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.goes(o, ref.Topic, now)
 	}
-	if ref.Kind == model.TopicZnode {
-		o.noteReorder(&z, now)
+	old := o.tree.Znode(c.Path)
+	if o.admin.moving == nil {
+		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
 	}
 	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
-	r.Keep(o.tree.Znode(c.Path), z)
+	r.Keep(old, z)
 	o.record(r)
 	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
 	o.tellUncleanElection(&z, now)
@@ -319,7 +320,6 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		is = o.survey.View().Leadership(ref.TopicPartition())
 	}
 	o.silence.seen(ref, &z, was, is, now)
-	o.reorder.noteLeader(was, is, now)
 	o.tellZnode(&z, ref, now, z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid)
 	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
 		o.silence.takeover(o.survey.View().PartitionCount(), now)
@@ -355,7 +355,11 @@ func (o *Observer) record(r model.Record) {
 	}
 }
 
+// remark adds to the log, unless r is nil.
 func (o *Observer) remark(r *model.Remarked) {
+	if r == nil {
+		return
+	}
 	o.record(model.Record{At: time.Now().UnixMilli(), Input: r})
 	o.dirty = true
 }
@@ -381,10 +385,6 @@ func (o *Observer) firstTroubles(now int64) {
 }
 
 func (o *Observer) command(c model.Command) {
-	switch c.(type) {
-	case model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders: // they are answered from the frames and the Tree
-		return
-	}
 	if !o.admin.Command(c) {
 		o.notice(model.Warn, o.refusal(c))
 	}

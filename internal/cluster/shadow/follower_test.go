@@ -36,6 +36,9 @@ func tour(s *scene) {
 		s.pass(300)
 		s.propose("clicks", 0, 1, 2, 3)
 	})
+	if !s.marks("clicks-0@1 OfflineReplica>ReplicaDeletionStarted") {
+		s.t.Error("a request to a broker counts as seen")
+	}
 	s.step("broker 3 dies", func() { s.kill(3) })
 	s.step("broker 2 dies too", func() { s.kill(2) })
 	s.step("broker 3 returns", func() { s.start(3) })

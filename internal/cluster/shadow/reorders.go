@@ -23,14 +23,14 @@ func (f *follower) sitOutReorders(c *Update) {
 	} else if z := f.tree.Find(path); z != nil {
 		before = z.Data
 	}
-	if Reorders(path, before, c.Znode.Data) {
+	if reorders(path, before, c.Znode.Data) {
 		f.stop()
 		f.broken, f.restartAt = "it is reordering replicas", f.now+calmMillis
 	}
 }
 
-// Reorders tells whether a partition of a topic znode has the same replicas in another order.
-func Reorders(path string, before, after []byte) bool {
+// reorders tells whether a partition of a topic znode has the same replicas in another order.
+func reorders(path string, before, after []byte) bool {
 	was, _, _ := model.DecodeTopic(path, before) // what can't be read has no partitions
 	now, _, _ := model.DecodeTopic(path, after)
 	return slices.ContainsFunc(now.Partitions, func(p model.PartitionAssignment) bool {

@@ -216,7 +216,7 @@ func (f *follower) note(at model.Step) {
 	case *model.MovePartition:
 		r.Inferred = f.inferred(s.TopicPartition) || f.deleting(s.Topic)
 	case *model.MoveReplica:
-		r.Inferred = f.inferred(s.TopicPartition) || s.To == model.ReplicaDeletionSuccessful
+		r.Inferred = f.inferred(s.TopicPartition) || removesReplica(s.To)
 		if f.deleting(s.Topic) { // of a deletion, the znodes show only that replicas leave the ISR
 			r.Inferred = s.To != model.OfflineReplica || !f.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
 		}
@@ -259,6 +259,15 @@ func withoutOperator(at model.Step) model.Step {
 		return &move
 	}
 	return at
+}
+
+// removesReplica is true for the states in which a log is deleted, also after a reassignment. No znode shows them.
+func removesReplica(s model.ReplicaState) bool {
+	switch s {
+	case model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.ReplicaDeletionIneligible, model.NonExistentReplica:
+		return true
+	}
+	return false
 }
 
 func (f *follower) deleting(topic string) bool {

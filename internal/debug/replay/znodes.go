@@ -3,6 +3,7 @@ package replay
 import (
 	"bytes"
 	"cmp"
+	"math"
 
 	"kstate/internal/cluster/shadow"
 	"kstate/internal/cluster/state"
@@ -17,6 +18,8 @@ type Znodes struct {
 	survey *state.Cluster // nil until a moment is needed
 	moment *model.Moment  // nil after a change
 	trail  *shadow.Trail  // nil if no transitions are derived
+
+	reorders shadow.ReorderLog
 }
 
 // states is a tree in which the state of one partition is looked up again and again.
@@ -55,11 +58,23 @@ func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
 		fed = append(fed, shadow.Update{Znode: changes[i], Zxid: zxid})
 	}
 	z.derive(r.At, fed)
-	for i := range changes {
-		r.Keep(z.tree.Znode(changes[i].Path), changes[i])
+	z.remark(z.reorders.End(r.At), z.p.at)
+	for _, c := range changes {
+		old := z.tree.Znode(c.Path)
+		if z.trail != nil && z.p.origins { // only the dashboard folds records into events
+			z.remark(z.reorders.Note(c.Path, old.Data, c.Data, r.At), r.At)
+		}
+		r.Keep(old, c)
 	}
 	z.p.emit(Entry{Record: r})
 	z.apply(changes)
+}
+
+// remark adds to the log, unless r is nil. It takes no position, so that the others are the same as in Lines.
+func (z *Znodes) remark(r *model.Remarked, at int64) {
+	if p := z.p; r != nil && p.err == nil && (p.to == 0 || at <= p.to) {
+		p.err = p.visit(&Entry{Record: model.Record{Position: p.count, At: at, Input: r}})
+	}
 }
 
 func (z *Znodes) apply(changes []model.Znode) {
@@ -86,6 +101,7 @@ func (z *Znodes) derive(until int64, next []shadow.Update) {
 func (z *Znodes) Close() {
 	if z != nil && z.trail != nil {
 		z.derive(z.p.at+1000, nil)
+		z.remark(z.reorders.End(math.MaxInt64), z.p.at)
 		z.trail.Close()
 	}
 }
