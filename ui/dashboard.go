@@ -50,6 +50,7 @@ type dashboard struct {
 	notice  notice
 	told    []notice // the last notices, oldest first
 	seen    uint64   // number of the newest notice that came with a frame
+	backAt  int64    // the time of the first key after a pause has timed out, ms since 1970
 
 	unattended bool // no shell could continue this process if ctrl+z stopped it
 
@@ -167,6 +168,9 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.dirty = true
 	d.notice, d.sent = notice{}, nil
 	d.keepPaused()
+	if f := liveFrame(d.frame); d.backAt < f.ContinuedAt {
+		d.backAt = f.Now
+	}
 	switch s := k.String(); {
 	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()):
 		d.interrupt()

@@ -64,3 +64,31 @@ func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
 		t.Errorf("their parts have rows of their own:\n%s", text)
 	}
 }
+
+func TestEachDrainIsRememberedAndRestored(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "drains", "brokers 4\ntopic a assignment 1,3;3,1\ntopic b assignment 2,4;4,2\nstart:\n wait idle\n")
+	o.resize(160, 50)
+	const run = "|~1 leader will change|y|~changed as planned|"
+	o.play("3|V|7" + run + "1|~broker 1 is drained|3|down|V|7" + run + "1|~broker 2 is drained|~broker 1 is drained|~undo the later change first")
+	o.play("V|8" + run + "5|~broker 2 restored|1|~restore the leaders of broker 1|f" + run + "5|~broker 1 restored")
+}
+
+func TestAPlanOfManyLeadersGoesByTopic(t *testing.T) {
+	p := &model.Plan{Risk: model.NoDataLoss, Leaders: &model.LeaderPlan{}, Expect: []string{"broker 1: 20 -> 0 leaders"}}
+	for _, topic := range []string{"__consumer_offsets", "orders"} {
+		for n := range int32(10) {
+			c := model.LeaderChange{TopicPartition: model.TP(topic, n), OldLeader: 1, Leader: 2}
+			p.Leaders.Changes = append(p.Leaders.Changes, c)
+			p.Expect = append(p.Expect, c.String())
+		}
+	}
+	s := newScreen(adminFrame(), 120, 40).typed("M")
+	s.setFrame(with(s.frame, p, nil))
+	own, internal, _ := strings.Cut(s.text(), "__consumer_offsets")
+	holds(t, "first", own, "broker 1: 20 → 0", "orders: 10 new leaders")
+	if strings.Contains(internal, "orders-0") {
+		t.Errorf("it lists partitions:\n%s", s.text())
+	}
+	holds(t, "the details", s.typed("tab").text(), "orders-9: leader 1 -> 2")
+}

@@ -89,6 +89,13 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	if unknown != nil {
 		short.Notes = append(slices.Clip(p.Notes), "not known: "+strings.Join(unknown, ", ")+" (tab says more)")
 	}
+	if lines := expectedByTopic(p); lines != nil {
+		short.Expect = lines
+		details = append(details, model.PlanText{Kind: model.PlanHeading, Text: "expected:"})
+		for _, text := range p.Expect {
+			details = append(details, model.PlanText{Kind: model.PlanFact, Text: "  " + text})
+		}
+	}
 	summary = short.Summary()
 	for i := range summary { // the details stay exact
 		summary[i].Text = withAskKey(f, strings.ReplaceAll(summary[i].Text, " -> ", " → "), closeAndAsk)

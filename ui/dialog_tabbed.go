@@ -53,16 +53,14 @@ func (t *tabbed) keys(d *dashboard) []key.Help {
 }
 
 // drawChoices shows what ← and → go through, in as many rows as that takes, and returns the area below.
-// If they have numbers, which count from 0, a click on one presses its number.
+// If they have numbers, which count from 0, a click on one presses its number. These are not drawn, because
+// a choice keeps its number while others come and go.
 func drawChoices(a area, names []string, chosen int, numbers []int) area {
 	x := 0
 	for i, name := range names {
 		l := line{{plain, " " + name + " "}}
 		if i == chosen {
 			l = line{{heading, "[" + name + "]"}}
-		}
-		if numbers != nil {
-			l = append(line{{keyName, itoa(numbers[i] + 1)}}, l...)
 		}
 		w := width(l.text())
 		if x > 0 && x+w > a.w {

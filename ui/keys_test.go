@@ -341,3 +341,23 @@ func TestNoBrokerIsMadeUp(t *testing.T) {
 		t.Errorf("commands %#v", s.commands)
 	}
 }
+
+func TestYConfirmsAChosenBroker(t *testing.T) {
+	if c := newScreen(labFrame(), 80, 24).typed("K", "2", "y").given(); c != (model.KillBroker{Broker: 2}) {
+		t.Errorf("y after an id gives %#v", c)
+	}
+	holds(t, "y in a filter", newScreen(labFrame(), 80, 24).typed("K", "'sydney").text(), "sydney", "enter kill")
+}
+
+func TestATimeoutIsShownUntilTheOperatorIsBack(t *testing.T) {
+	f := labFrame()
+	f.ContinuedAt = f.Now - 10*errorMillis
+	s := newScreen(f, 120, 24)
+	holds(t, "after a key", s.typed("2").text(), "the pause timed out")
+	later := *f
+	later.Now += errorMillis
+	s.setFrame(&later)
+	if strings.Contains(s.text(), "the pause timed out") {
+		t.Errorf("it stays:\n%s", s.text())
+	}
+}

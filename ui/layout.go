@@ -58,9 +58,9 @@ func (d *dashboard) drawFrame(a area) {
 	}
 	if !d.showsSteps() || d.h > usualHeight+4 { // the Step view needs every row
 		d.drawStrip(a.take(1))
-		lines := assumptionLines(d.frame, a.w)
-		a.take(len(lines)).putLines(lines)
 	}
+	assumptions := assumptionLines(d.frame, a.w)
+	a.take(len(assumptions)).putLines(assumptions)
 	status := a.takeLast(1)
 	if d.frame.Past != nil {
 		d.drawTimeline(a.takeLast(1))

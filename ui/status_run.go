@@ -92,7 +92,8 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	if f.ContinuesAt > 0 {
 		out = append(out, span{st, fmt.Sprintf(" continues in %d s ", max(0, f.ContinuesAt-f.Now+999)/1000)})
 	}
-	if f.ContinuedAt > 0 && d.notice.text == "" {
+	read := d.backAt >= f.ContinuedAt && f.Now-d.backAt >= errorMillis
+	if f.ContinuedAt > 0 && !read && d.notice.text == "" {
 		out = append(out, span{warn, "the pause timed out at " + d.clock(f.ContinuedAt) + " "})
 	}
 	return out

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -67,6 +68,45 @@ func (e episodeRow) summary() line {
 	return l
 }
 
+// brief is the summary with the effects that fit into w columns. It counts the others.
+func (e episodeRow) brief(w int) line {
+	l := e.summary()
+	for n := len(l); n > 1; n -= 2 { // each effect has a separator
+		short := slices.Clip(l[:n])
+		if n < len(l) {
+			short = append(short, span{faint, "; " + itoa((len(l)-n)/2) + " more"})
+		}
+		if width(short.text()) <= w {
+			return short
+		}
+	}
+	counted := line{l[0], {faint, ": " + model.Plural(len(l)/2, "effect")}}
+	if len(l) > 1 && width(counted.text()) <= w {
+		return counted
+	}
+	return l[:1]
+}
+
+// block is the cause with its effects below it. Without allReasons, it has only those that take no further row.
+func (e episodeRow) block(clock span, w int, allReasons bool) []line {
+	out, effects := wrap(line{clock, {strong, episodeTitle(e.Episode)}}, w, len(clock.text)), effectLines(e.Episode)
+	for i, x := range effects {
+		branch := "├ "
+		if i == len(effects)-1 {
+			branch = "╰ "
+		}
+		margin := span{faint, pad("", len(clock.text)) + branch}
+		rows := wrap(line{margin, x[0]}, w, width(margin.text))
+		if strings.TrimSpace(x[1:].text()) != "" {
+			if whole := wrap(append(line{margin}, x...), w, width(margin.text)); allReasons || len(whole) == len(rows) {
+				rows = whole
+			}
+		}
+		out = append(out, rows...)
+	}
+	return out
+}
+
 // searched also has the records, because an effect names only the first of its partitions.
 func (e episodeRow) searched() string {
 	var b strings.Builder
@@ -127,21 +167,12 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 			return []line{{clock, {faint, "later: " + episodeTitle(e.Episode)}}}
 		}
 		if a.h < effectsHeight {
-			return []line{append(line{clock}, e.summary()...)}
+			return wrap(append(line{clock}, e.brief(a.w-len(clock.text))...), a.w, len(clock.text))
 		}
-		out, effects := wrap(line{clock, {strong, episodeTitle(e.Episode)}}, a.w, len(clock.text)), effectLines(e.Episode)
-		for i, x := range effects {
-			branch := "├ "
-			if i == len(effects)-1 {
-				branch = "╰ "
-			}
-			margin := pad("", len(clock.text)) + branch
-			w := a.w - width(ellipsis) // the reason may be cut, but not what has happened
-			what := fitNames(f.Cluster(), x[:1], 2*(w-width(margin)))
-			out = append(out, wrap(append(line{{faint, margin}}, what...), w, width(margin))...)
-			out[len(out)-1] = append(out[len(out)-1], x[1:]...)
+		if whole := e.block(clock, a.w, focused); !focused || len(whole) <= a.h {
+			return whole
 		}
-		return out
+		return e.block(clock, a.w, false)
 	})
 	if f.Mode.Replays() {
 		l.drawEmpty(a, "no event was recorded")
