@@ -137,7 +137,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 		}
 	}
 	if switched && begun != nil {
-		d.say(model.Warn, `"`+begun.title()+`" was closed, because the screen has switched between copy and original`)
+		d.say(model.Warn, `"`+begun.title()+`" was closed, because the dashboard has switched between copy and original`)
 	}
 	d.reopenRefused()
 	d.catchUp()
@@ -331,7 +331,7 @@ func (d *dashboard) setFilter(text string) { d.view.(searchable).setFilter(text)
 
 func (d *dashboard) nextBad() {
 	if !d.view.(searchable).nextBad(d.frame) {
-		d.say(model.Info, "nothing in this list is bad")
+		d.say(model.Info, "no row in this list has a problem")
 	} else {
 		d.lookAtCursor(d.view)
 	}

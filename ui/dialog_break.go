@@ -19,7 +19,7 @@ var breakPages = [...]breakPage{
 	brokersPage:    {"Brokers", labOnly, brokerFailures},
 	controllerPage: {"Controller", labOnly, controllerFailures},
 	faultsPage:     {"Faults", noFaults, faultMenu},
-	settingsPage:   {"Settings", labOnly, settingsMenu},
+	settingsPage:   {"Configuration", labOnly, settingsMenu},
 	znodesPage:     {"Znodes", labOnly, znodeMenu},
 }
 

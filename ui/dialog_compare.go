@@ -11,7 +11,7 @@ import (
 var compareKey = binding{Binding: bind("compare", "="), does: "compare copy and original: how they differ now", footer: stepping, run: open(newComparison),
 	disabled: func(d *dashboard) string {
 		if d.frame.Original == nil {
-			return "this is no copy; L makes one"
+			return "this is not a copy; L makes one"
 		}
 		return ""
 	}}

@@ -61,5 +61,5 @@ func guard(f *model.Frame, c model.Command) dialog {
 	if lossy := offlineIn(f.Cluster(), topicSubject(s.Topic)).lossy; lossy != nil {
 		harm += " That is the case for " + model.FirstOf(lossy, 3, ", ") + "."
 	}
-	return newHarm(c, "change the setting", name, harm)
+	return newHarm(c, "change the config", name, harm)
 }

@@ -26,7 +26,7 @@ var methods = []method{
 	{"preferred", "preferred leader election", "Give each partition back to its first replica, if that is in sync.", model.PreferredStrategy, 0},
 	{"offline", "offline leader election", "Elect the first replica that is up and in sync, as when a leader fails.", model.OfflineStrategy, 0},
 	{"unclean", "unclean leader election", "Give offline partitions a leader, even one that lacks records.", model.OfflineUncleanStrategy, 0},
-	{"reassign", "reassign leader election", "Elect the first new replica that is in sync, as at the end of a move.", model.ReassignStrategy, 0},
+	{"reassign", "reassign leader election", "Elect the first new replica that is in sync, as after a reassignment.", model.ReassignStrategy, 0},
 	{"controlled shutdown", "controlled shutdown leader election", "Elect the first replica in sync whose broker is not shutting down.", model.ControlledShutdownStrategy, 0},
 	{"balance", "balance leaders", "Spread the leaders evenly over the brokers, with the fewest changes.", 0, model.BalanceLeaders},
 	{"drain", "drain brokers or a rack", "Take all leaders off some brokers or a rack, and keep them off.", 0, model.DrainLeaders},

@@ -25,7 +25,7 @@ func (e *election) draw(a area, d *dashboard) {
 		drawLeaders(body(2), d.frame, leadersNow(d.frame))
 		return
 	case c == nil:
-		d.drawAwaited(a, "working it out …", e.asked.notice)
+		d.drawAwaited(a, "computing the preview …", e.asked.notice)
 		a.put(0, 1, e.message.st, e.message.text)
 		return
 	}

@@ -98,7 +98,7 @@ func znodeForm(d *dashboard, remove bool) *form {
 	}
 	f.build = func(_ *dashboard, v []string) (model.Command, error) {
 		if err := model.CheckPath(v[0]); err != nil {
-			return nil, fmt.Errorf("that is no path: %w", err)
+			return nil, fmt.Errorf("invalid path: %w", err)
 		}
 		if remove {
 			return model.WriteZnode{Path: v[0], Delete: true}, nil

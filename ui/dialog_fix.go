@@ -222,7 +222,7 @@ func cannotAct(d *dashboard, act []model.Command) string {
 	f := d.frame
 	switch {
 	case f.Past != nil:
-		return "Not in the past: to try it in a lab, press esc and L."
+		return "The history is read-only: to try it in a lab, press esc and L."
 	case len(act) > 0 && f.Mode == model.LabMode:
 		return ""
 	case len(act) != 1 || !model.IsPlanned(act[0]) || f.Mode == model.ControlMode && act[0] == model.Command(model.MoveController{}):

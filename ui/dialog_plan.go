@@ -204,7 +204,7 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 	case c.given:
 		a.putLines(c.outcomeLines(d, a.w, a.h))
 	case c.needsName():
-		x := a.put(0, 0, plain, "To write this, type ")
+		x := a.put(0, 0, plain, "To confirm, type ")
 		x = a.put(x, 0, strong, c.plan.Confirm)
 		x = a.put(x, 0, plain, ": ")
 		if room := a.w - x; room >= len(c.plan.Confirm)+2 {
@@ -213,7 +213,7 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 			c.typed.draw(a.sub(0, 1, a.w, 1), true)
 		}
 	case c.asking():
-		a.putLine(0, line{{plain, "Press "}, {keyName, "y"}, {plain, " to write this."}})
+		a.putLine(0, line{{plain, "Press "}, {keyName, "y"}, {plain, " to confirm."}})
 	}
 	if c.asking() {
 		a.put(0, a.h-1, bad, c.err)

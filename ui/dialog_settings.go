@@ -20,7 +20,7 @@ func settingsMenu(d *dashboard) *menu {
 			m.add(name+": "+v, "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: v})
 		}
 		m.add(name+": default", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Unset: true})
-		ask("another setting of this topic", "", settingForm(topic, "", ""))
+		ask("another config of this topic", "", settingForm(topic, "", ""))
 	}
 	m.head("all brokers and the controller")
 	for _, s := range d.frame.Settings {
@@ -35,17 +35,17 @@ func settingsMenu(d *dashboard) *menu {
 		}
 	}
 	if topic == "" {
-		ask("a setting of a topic", "or select the topic first", settingForm("", "", ""))
+		ask("a topic config", "or select the topic first", settingForm("", "", ""))
 	}
 	return m
 }
 
 func settingForm(topic, name, value string) *form {
-	return &form{name: "Change a setting", yes: "change",
-		fields: []formField{newField("setting", name, ""), newField("value", value, "empty: default"), newField("topic", topic, "empty: all brokers").picking(offerTopics)},
+	return &form{name: "Change a config", yes: "change",
+		fields: []formField{newField("config", name, ""), newField("value", value, "empty: default"), newField("topic", topic, "empty: all brokers").picking(offerTopics)},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			if v[0] == "" {
-				return nil, fmt.Errorf("enter the name of a setting")
+				return nil, fmt.Errorf("enter the name of a config")
 			}
 			if v[2] != "" {
 				if err := knownTopic(d, v[2]); err != nil {

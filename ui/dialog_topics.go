@@ -230,8 +230,8 @@ func deleteTopic(d *dashboard) {
 func newReassign(d *dashboard) dialog {
 	s := d.row()
 	name, target := "", ""
-	f := &form{name: "Reassign a partition", yes: enterDoes(d, "move"), build: buildReassign,
-		about: []string{"Leave brokers empty to cancel the running move."}}
+	f := &form{name: "Reassign a partition", yes: enterDoes(d, "reassign"), build: buildReassign,
+		about: []string{"Leave brokers empty to cancel the reassignment."}}
 	if hasPartition(s) {
 		tp := model.TP(s.Topic, s.Partition)
 		a := d.frame.Cluster().Assignment(tp)
@@ -254,7 +254,7 @@ func buildReassign(d *dashboard, v []string) (model.Command, error) {
 	}
 	if v[1] == "" {
 		if !p.Reassigning && !p.Assignment.IsBeingReassigned() {
-			return nil, errors.New("no move is running that you could cancel; enter the brokers")
+			return nil, errors.New("there is no reassignment to cancel; enter the brokers")
 		}
 		return model.Reassign{TopicPartition: tp, Cancel: true}, nil
 	}

@@ -85,7 +85,7 @@ func noFaults(d *dashboard) string {
 
 func cannotAsk(d *dashboard) string {
 	if d.frame.Asking == nil {
-		return "the brokers can only be asked about the present of a running cluster"
+		return "asking the brokers needs a live cluster; it does not work in the history"
 	}
 	return ""
 }
@@ -106,7 +106,7 @@ func nothingChosen(d *dashboard) string {
 
 func noFilter(d *dashboard) string {
 	if _, ok := d.view.(searchable); !ok {
-		return "this view is no list"
+		return "this view is not a list"
 	}
 	return ""
 }
@@ -131,7 +131,7 @@ func cannotSuspend(d *dashboard) string {
 		return "the cluster would be left without a working controller; quit instead"
 	}
 	if d.unattended {
-		return "no shell could wake kstate up again; quit instead"
+		return "no shell could resume kstate; quit instead"
 	}
 	return ""
 }
@@ -143,5 +143,5 @@ func inPast(d *dashboard) string {
 	case d.frame.Mode.Replays():
 		return "this is a replay; L continues from here on a copy"
 	}
-	return "this is the past; . returns to now, and L continues from here on a copy"
+	return "you are viewing the history; . returns to now, and L continues from here on a copy"
 }

@@ -95,7 +95,7 @@ func (d *dashboard) leave() {
 
 func nowhereBack(d *dashboard) string {
 	if len(d.trail) == 0 && d.view == &d.home && !d.zoomed && !isFiltered(d) && !d.returnsToNow() && !d.copying() {
-		return "this is the first screen; q quits"
+		return "there is no view to go back to; q quits"
 	}
 	return ""
 }

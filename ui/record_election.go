@@ -55,7 +55,7 @@ func candidateLines(v *model.Verdict) []line {
 // noUncleanNeeded says so if an election that could be unclean has not looked at the setting.
 func noUncleanNeeded(v *model.Verdict) string {
 	if v.Strategy == model.OfflineStrategy && v.New != nil && !v.Unclean {
-		return "its ISR has an online replica, so the unclean setting is not read"
+		return "its ISR has an online replica, so the unclean election config is not read"
 	}
 	return ""
 }

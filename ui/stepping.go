@@ -38,7 +38,7 @@ func stepKeys() []binding {
 	return []binding{
 		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotGoOn,
 			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) { d.stepOn(d.stepper.size) }},
-		{Binding: bind("step back", "left", "h"), does: "go one step back: only the screen does, not the cluster", shownAs: "←", steps: true, group: runGroup, footer: stepping,
+		{Binding: bind("step back", "left", "h"), does: "step back through the history; the cluster is not affected", shownAs: "←", steps: true, group: runGroup, footer: stepping,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotGoOn(d) == "" },
 			run:  func(d *dashboard) { d.stepBack(d.stepper.size) }},
 	}

@@ -116,7 +116,7 @@ func newGoToTime(d *dashboard) dialog {
 			h := d.frame.History
 			at, err := timeNear(v[0], time.UnixMilli(d.frame.Now).In(d.zone))
 			if err == nil && h.N > 0 && at.Unix() < h.At(0).At/1000 {
-				err = errors.New("the past begins at " + time.UnixMilli(h.At(0).At).In(d.zone).Format(time.DateTime))
+				err = errors.New("the history begins at " + time.UnixMilli(h.At(0).At).In(d.zone).Format(time.DateTime))
 			}
 			return model.LookAt{Record: h.After(at.UnixMilli()), Time: at.UnixMilli()}, err
 		}}

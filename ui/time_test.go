@@ -38,7 +38,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 		{"I", "begin"}, {",", "brought the topics|<|~ PAST"}} {
 		o.play(x[0] + "|" + nextIs("PAST", x[1]))
 	}
-	o.play("K|~this is the past|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "@1 OnlineReplica") + "|]|" + nextIs("PAST", "Started"))
+	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "@1 OnlineReplica") + "|]|" + nextIs("PAST", "Started"))
 	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
 	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s")
@@ -49,7 +49,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	o, l := openScenario(t, "log", deadBroker)
 	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.*steps behind|>Partitions|G|enter|~\"leader\": ?3")
 	o.give(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
-	o.play("~nothing was done, because this is the past")
+	o.play("~nothing was done, because you are viewing the history")
 	l.Session().Do(model.StartBroker{Broker: 3})
 	o.until("that the controller goes on", func() bool { return o.frame.Past.Present.View.IsLive(3) })
 	o.play(".|~RUNNING.*|~\"leader\": ?1")
@@ -72,7 +72,7 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 	o, _ := openScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
 	o.resize(100, 40)
 	o.play(`4|before PAUSED open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
-	o.play(",|~elect b-0.*enable=true, set for the topic|,|~elect a-0.*setting is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean +0 elections")
+	o.play(",|~elect b-0.*enable=true, set for the topic|,|~elect a-0.*config is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean +0 elections")
 }
 
 func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {

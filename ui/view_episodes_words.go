@@ -80,7 +80,7 @@ func eventTitle(e *model.Episode) string {
 	case *model.ProtocolSettled:
 		return "kstate connects to the brokers, with protocol " + ev.IBP.String()
 	case *model.SettingsChange:
-		return "kstate takes the settings of broker " + itoa(ev.Broker)
+		return "kstate uses the configuration of broker " + itoa(ev.Broker)
 	case *model.Expire:
 		return "the controller's session expired"
 	case *model.BrokerChange:

@@ -54,7 +54,7 @@ func (h *home) cells(f *model.Frame) []string {
 
 func (h *home) keys() []binding {
 	return append(stepKeys(),
-		binding{Binding: bind("open", "enter"), does: "open the finding: list what it is about, or explain it; on the first screen, start what is selected", footer: viewing,
+		binding{Binding: bind("open", "enter"), does: "open the finding: list what it is about, or explain it; in a new lab, start the selected demo", footer: viewing,
 			label: homeEnterLabel, disabled: nothingOnHome, run: homeEnter},
 		binding{Binding: bind("choose", "down", "j"), does: "move down one row", shownAs: "↑↓", footer: viewing,
 			idle: func(d *dashboard) bool { return !welcomes(d.frame) }, run: move(moveDown)})

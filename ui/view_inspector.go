@@ -121,7 +121,7 @@ func (in *inspector) drawSubject(a area, f *model.Frame) {
 	if in.subject.Kind == model.NoSubject {
 		text := "Select a topic, partition or broker and press enter."
 		if f.Mode.Beside() {
-			text = "kstate can't look into the cluster's own controller. " + text
+			text = "kstate cannot read the memory of the cluster's own controller. " + text
 		}
 		in.scroll.draw(a, columns{left: wrapText(faint, " "+text, a.w, 1)})
 		return

@@ -22,7 +22,7 @@ func (in *inspector) controllerFacts(f *model.Frame) []line {
 	if f.Past != nil {
 		return fs.lines
 	}
-	fs.note(faint, "settings")
+	fs.note(faint, "configuration")
 	for _, s := range f.Term.Settings {
 		fs.note(plain, "  "+s)
 	}

@@ -21,8 +21,8 @@ const replicasColumn = 6
 var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 	noun: "partition",
 	fields: slices.Concat(query.Partitions, query.Fields[query.Partition]{
-		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if that is not known; only on the screen", Text: serves},
-		{Name: "notes", About: "the last column; only on the screen", Text: partitionNotes}}),
+		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if that is not known; only in the dashboard", Text: serves},
+		{Name: "notes", About: "the last column; only in the dashboard", Text: partitionNotes}}),
 	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
 		{"LEADER", "leader", func(p query.Partition) string { return numberIf(p.Leadership != nil, p.Leader()) }},
 		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},

@@ -44,7 +44,7 @@ var topicRows = &rowKind[string, topicRow]{
 		{Name: "offline", About: "one of its partitions is", Flag: topicRow.offline},
 		{Name: "refusing", About: "one of its partitions has a leader, and takes no write with acks=all", Flag: topicRow.refusing},
 		{Name: "under-replicated", About: "one of its partitions is", Flag: topicRow.underReplicated},
-		{Name: "reassigning", About: "one of its partitions is being moved", Flag: func(t topicRow) bool { return t.Reassigning > 0 }},
+		{Name: "reassigning", About: "one of its partitions is being reassigned", Flag: func(t topicRow) bool { return t.Reassigning > 0 }},
 		{Name: "deleting", About: "it is being deleted", Flag: topicRow.deleting},
 		{Name: "partitions", About: "how many it has", Number: topicRow.PartitionCount},
 		{Name: "leaderless", About: "how many are in OfflinePartition", Number: func(t topicRow) int { return t.PartitionCounts[model.OfflinePartition] }},

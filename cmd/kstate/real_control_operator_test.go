@@ -83,7 +83,7 @@ func auditedStages(t *testing.T, path string) (all []string) {
 
 // pauseBeforeTheDataGoes requests a deletion of a paused controller, and steps up to the marked step.
 func (p *pane) pauseBeforeTheDataGoes(topic string) {
-	p.follow([][]string{{"D", "Delete a topic"}, {topic}, {"Enter", "To write this, type " + topic}, {topic}, {"Enter", "Handle the event", "continues in"},
+	p.follow([][]string{{"D", "Delete a topic"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic}, {"Enter", "Handle the event", "continues in"},
 		{"Right", "clients notice nothing yet"}, {"Right", "can no longer read or write"}, {"Right", "Take 3 replicas"}, {"Right", "NO WAY BACK"}})
 }
 

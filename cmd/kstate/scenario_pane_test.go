@@ -39,7 +39,7 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	p.keys("3")
 	p.keys("Enter")
 	p.await(testTimeout, "the disk", holding("log directories", "/lab/broker-1/0", "orders-0"))
-	p.asked("O", "Settings", "Down", "Enter") // delete.topic.enable
+	p.asked("O", "Configuration", "Down", "Enter") // delete.topic.enable
 	p.await(testTimeout, "the restart", holding("the controller was restarted, because Kafka"))
 	p.await(testTimeout, "the controller again", holding("(self) epoch 2"))
 	p.keys("2")

@@ -261,7 +261,7 @@ func (o *Observer) treeComplete(now int64) {
 		o.firstTroubles(now)
 	}
 	if o.lost != nil {
-		o.notice(model.Info, fmt.Sprintf("the screen is up to date again after %v", (time.Duration(now-o.lost.since)*time.Millisecond).Round(100*time.Millisecond)))
+		o.notice(model.Info, fmt.Sprintf("the dashboard is up to date again after %v", (time.Duration(now-o.lost.since)*time.Millisecond).Round(100*time.Millisecond)))
 	}
 	first := !o.synced
 	o.synced, o.lost = true, nil
@@ -480,7 +480,7 @@ func (o *Observer) checkLogin() {
 	case why != nil && !o.anonymous:
 		o.notice(model.Warn, model.Printable(why.Error()))
 	case why == nil && o.anonymous:
-		o.notice(model.Info, "logged in to ZooKeeper")
+		o.notice(model.Info, "authenticated to ZooKeeper")
 	}
 	o.anonymous = why != nil
 }

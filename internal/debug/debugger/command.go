@@ -221,7 +221,7 @@ func (s *Session) restart(ctx context.Context, o pendingCommand) bool {
 		}
 		text := "the controller was restarted"
 		if c, ok := o.command.(model.ChangeSetting); ok {
-			text = "the controller was restarted, because Kafka reads this setting only at the start: " + model.CommandText(c)
+			text = "the controller was restarted, because Kafka reads this config only at startup: " + model.CommandText(c)
 		}
 		s.begin()
 		s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: text}})

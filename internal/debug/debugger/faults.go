@@ -394,7 +394,7 @@ func (s *Session) releaseAnswers(c model.ReleaseAnswers) {
 	n := s.faults.release(c.Broker)
 	s.faults.mu.Unlock()
 	if n == 0 {
-		s.notice(model.Warn, "no answers are held")
+		s.notice(model.Warn, "no responses are held back")
 		return
 	}
 	s.notice(model.Info, "released "+model.Plural(n, "answer"))

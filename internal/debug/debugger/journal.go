@@ -29,7 +29,7 @@ func Settings(cfg engine.Config) []byte {
 func engineOf(settings []byte) (*engine.Engine, error) {
 	var cfg recordedConfig
 	if err := json.Unmarshal(settings, &cfg); err != nil {
-		return nil, fmt.Errorf("read the engine's settings in the journal: %w", err)
+		return nil, fmt.Errorf("read the controller's configuration in the journal: %w", err)
 	}
 	if cfg.Mend != nil {
 		cfg.Fix = *cfg.Mend

@@ -211,7 +211,7 @@ func (t *timeline) hit(r query.Record) {
 		t.say(model.Info, "stopped at "+stop)
 	case t.past == nil:
 		t.goTo(r.Number, stop)
-		t.say(model.Info, "the screen stopped at "+stop+"; the cluster keeps running")
+		t.say(model.Info, "the dashboard stopped at "+stop+"; the cluster keeps running")
 	}
 }
 
@@ -263,7 +263,7 @@ func (t *timeline) commandInPast(c model.Command) {
 		t.pace = t.pace.Changed(c)
 		t.say(model.Info, "replay speed: "+t.pace.String())
 	default:
-		t.say(model.Warn, "nothing was done, because this is the past; L continues from here on a copy")
+		t.say(model.Warn, "nothing was done, because you are viewing the history; L continues from here on a copy")
 	}
 }
 
@@ -304,7 +304,7 @@ func (t *timeline) goTo(n int, why string) {
 	}
 	f := FrameAt(&t.present, h, n)
 	if f == nil {
-		t.say(model.Warn, "no history is kept, so there is nothing to look back at")
+		t.say(model.Warn, "no history is kept; --history-size enables it")
 		return
 	}
 	t.past, f.StopReason = f, why
