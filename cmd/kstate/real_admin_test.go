@@ -46,7 +46,8 @@ func administered(t *testing.T, c *realkafka.Cluster) {
 	done("reassign --topic changed --partition 0 --replicas 2,1")
 	elected(done("elect run --strategy preferred --topic changed --partition 0"), "changed-0", 2)
 	done("reassign --topic changed --partition 1 --replicas 1,2" + wire)
-	elected(done("elect run --strategy preferred --topic changed --partition 1"+wire), "changed-1", 1)
+	// Kafka can elect at once, and still answer only when the request times out.
+	elected(done("elect run --timeout 20s --strategy preferred --topic changed --partition 1"+wire), "changed-1", 1)
 	if r := ch.json(exitError, "reassign --topic changed --partition 1 --cancel"+wire); r.Written || !strings.Contains(r.Error, "is not being reassigned") {
 		t.Errorf("taken back what does not run: %+v", r)
 	}

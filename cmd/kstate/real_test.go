@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -184,8 +185,7 @@ func (f *follower) run(chroot string, w *watcher, p *pane) {
 			if err != nil {
 				text = err.Error()
 			}
-			shown := want
-			shown.Brokers = "" // another view shows them
+			shown := graphsOfTree(s)
 			inPane = f.compare("the pane", pictureOfPane(text), shown.String(), since)
 		}
 		if inFrame && inPane {
@@ -266,6 +266,20 @@ func pictureOfTree(s *realkafka.Step) picture {
 	brokers := slices.Clone(s.Brokers)
 	slices.Sort(brokers)
 	p.Brokers, p.Queued = strings.Join(brokers, " "), strings.Join(s.DeleteTopics, " ")
+	return p
+}
+
+// graphsOfTree is pictureOfTree for the graphs, which have the controller's states. Of a topic that is
+// being deleted, only the replicas of dead brokers stay offline.
+func graphsOfTree(s realkafka.Step) picture {
+	whole := pictureOfTree(&s)
+	s.Topics = maps.Clone(s.Topics)
+	for _, topic := range s.DeleteTopics {
+		delete(s.Topics, topic)
+	}
+	p := pictureOfTree(&s)
+	p.Replicas.Offline = whole.Replicas.Offline
+	p.Brokers = "" // another view shows them
 	return p
 }
 
