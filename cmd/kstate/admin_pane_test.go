@@ -70,7 +70,7 @@ func TestChangesByKeys(t *testing.T) {
 	d.Await("another epoch", func(f *model.Frame) bool { return f.Controller.Epoch == epoch+1 })
 	p.leaveDialogs()
 	p.keys("q")
-	p.await(testTimeout, "its end", func(text string) bool { return !strings.Contains(text, "ADMIN") })
+	p.ended()
 	if n := strings.Count(recorded(), "\n"); n != 9 || strings.Count(recorded(), `"stage":"intent"`) != 3 {
 		t.Errorf("%d records:\n%s", n, recorded())
 	}
@@ -99,7 +99,7 @@ func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
 	beside.await(testTimeout, "one event", holding("reordered: 2 leaders moved", "1 event"))
 	p.follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "2 events"}})
 	p.keys("q")
-	p.await(testTimeout, "its end", holding("Pane is dead"))
+	p.ended()
 	replayed := openPane(t, 80, 24, "replay", journal)
 	replayed.home()
 	replayed.follow([][]string{{"5", "broker 1 restored: 2 leaders moved", "2 events"}})

@@ -145,6 +145,12 @@ func (p *pane) home() {
 	p.await(testTimeout, "the first screen", holding("[1 Home]"))
 }
 
+// ended waits until kstate has exited. It leaves the screen earlier, before it closes its files.
+func (p *pane) ended() {
+	p.t.Helper()
+	p.await(testTimeout, "its end", func(string) bool { return p.tmux("display-message", "-p", "#{pane_dead}") == "1\n" })
+}
+
 // quiet waits until the terminal shows these words and has stopped changing.
 func (p *pane) quiet(words ...string) {
 	p.t.Helper()
