@@ -21,8 +21,8 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, treeFile(t, "52")), operator, everybody)
 	c := newChanger(t, addr)
 	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
-	c.with("", create).check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "has not logged in. To log in, give that user with --zookeeper-digest")
-	c.with("", create+" --zookeeper-digest eve:other").check(t, exitUnknown, "digest:eve", "as digest:eve. That login lacks the right")
+	c.with("", create).check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, give that user with --zookeeper-digest")
+	c.with("", create+" --zookeeper-digest eve:other").check(t, exitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
 	allowed := c.with("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true")
 	if allowed.check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.out, "may create") {
 		t.Errorf("a warning for who has the right:\n%s", allowed.out)

@@ -120,7 +120,7 @@ func (c *change) noteElection(o *admin.ElectionOutcome) {
 
 // sayHowToRestore gives the command that undoes a change.
 func (c *change) sayHowToRestore(file string) {
-	c.say(term.Plain.Of("To put the earlier order back: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+clusterFlagsOf(c.inv)+brokerFlagsOf(c.inv)))
+	c.say(term.Plain.Of("To restore the replica order: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+clusterFlagsOf(c.inv)+brokerFlagsOf(c.inv)))
 }
 
 // brokerFlagsOf repeat a command's way to the brokers.

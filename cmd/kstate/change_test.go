@@ -179,7 +179,7 @@ func TestConsent(t *testing.T) {
 func TestWithoutPermission(t *testing.T) {
 	store, c := plainCluster(t, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
 	topic, marker := topicOf(t)
-	c.with("", "topics delete --topic "+topic+" --yes").check(t, exitUnknown, "", "NOAUTH: no permission; nothing was written")
+	c.with("", "topics delete --topic "+topic+" --yes").check(t, exitUnknown, "", "NOAUTH: permission denied; nothing was written")
 	if _, code := store.Exists(marker); code != server.NoNode || c.records() != 2 {
 		t.Errorf("the marker: %v; %d records", code, c.records())
 	}

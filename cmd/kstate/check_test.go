@@ -114,10 +114,10 @@ func TestChangesAreForeseen(t *testing.T) {
 		{"56", move, exitOK, "WARNING: the next controller replaces the broken znode of broken by one without partitions"},
 		{"no-replicas", move, exitError, "NO  no other broker can become the controller: each fails at /brokers/topics/void"},
 		{"stray-znode", move, exitOK, "ok  a controller works afterwards: tested on a copy"},
-		{"17", move, exitOK, "WARNING: a deletion that was waiting goes on: scratch is deleted"},
+		{"17", move, exitOK, "WARNING: a blocked deletion resumes: scratch is deleted"},
 
 		{"20", remove + "payments", exitOK, "WARNING: afterwards, the deletion of payments waits for broker 2"},
-		{"01", remove + "clicks", exitOK, "nothing holds the deletion up"},
+		{"01", remove + "clicks", exitOK, "nothing blocks the deletion"},
 		{"moved-to-the-only-copy", "reassign --cancel --topic t --partition 0 --bootstrap-server 127.0.0.1:1", exitError, "NO  the only replica in sync would be removed from t-0"},
 		{"20", "elect run --strategy unclean --topic payments --bootstrap-server 127.0.0.1:1", exitOK, "WARNING: leaders are elected that are not in sync, and records are LOST: payments-0"},
 

@@ -83,7 +83,7 @@ func noCommand(group *cobra.Command, args []string) error {
 		for _, c := range group.Commands() {
 			names = append(names, nameOf(c))
 		}
-		return &usageError{fmt.Sprintf("%s needs another word. Choose one of %s", nameOf(group), strings.Join(names, ", ")), help}
+		return &usageError{fmt.Sprintf("%s needs a subcommand. Choose one of %s", nameOf(group), strings.Join(names, ", ")), help}
 	}
 	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(nameOf(group)+" "+args[0]))
 	if like := group.SuggestionsFor(args[0]); len(like) > 0 {

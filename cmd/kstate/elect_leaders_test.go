@@ -209,7 +209,7 @@ func TestADrainThatHasMissedAPartitionCanBeRepeated(t *testing.T) {
 		d.Do(model.Reassign{TopicPartition: last, Target: []int32{1, 3, 2}})
 		d.Await("it is reordered", func(f *model.Frame) bool { return f.View.Assignment(last).Replicas[1] == 3 && labtest.Idle(f) })
 	})
-	if code != exitFound || !strings.HasSuffix(strings.Split(said[strings.Index(said, "To put")+1:], "\n")[0], " --ask-brokers") {
+	if code != exitFound || !strings.HasSuffix(strings.Split(said[strings.Index(said, "To restore")+1:], "\n")[0], " --ask-brokers") {
 		t.Errorf("exit code %d\n%s", code, said)
 	}
 	c.json(exitOK, drain)

@@ -100,7 +100,7 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 	for path, why := range map[string]string{letter: "not a kstate journal", filepath.Join(t.TempDir(), "none", "j"): "no such file or directory"} {
 		o := kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
 		o.check(t, exitError, "", why)
-		if !strings.Contains(o.err, "a controller always records") {
+		if !strings.Contains(o.err, "control mode requires a journal") {
 			t.Error(o.err)
 		}
 	}

@@ -43,7 +43,7 @@ error    A quota in /config/users/alice is not a number: producer_byte_rate
    "text": "Broker 4 is down, and has replicas",
 `},
 		{"healthy-one-broker", []string{"--json"}, exitOK, `"findings": [],`},
-		{"report-77-no-auth-on-some-paths", nil, exitUnknown, "kstate may not read /config/users\n"},
+		{"report-77-no-auth-on-some-paths", nil, exitUnknown, "Permission denied on /config/users\n"},
 		{"secured-hidden-and-broker-gone", nil, exitFound, "Broker 4 is down"},
 	} {
 		args := append([]string{"migrate", "check", "--tree", migrationTrees + c.tree + ".json"}, c.args...)
@@ -178,5 +178,5 @@ func TestMigrateBack(t *testing.T) {
 	if data, _, _ := store.Get(f.Chroot + "/controller_epoch"); string(data) != "13" {
 		t.Errorf("epoch %s, want 13", data)
 	}
-	back("--yes").check(t, exitOK, "there is nothing to take back", "")
+	back("--yes").check(t, exitOK, "there is nothing to roll back", "")
 }

@@ -49,7 +49,7 @@ func (s *securedSetup) run(c *realkafka.SecuredCluster, inOut string, args ...st
 	s.t.Helper()
 	r := kstate(s.t, slices.Concat(args, []string{"--properties", c.Properties}, s.flags)...)
 	r.check(s.t, exitOK, inOut, "")
-	if strings.Contains(r.err, "log in") {
+	if strings.Contains(r.err, "log in") || strings.Contains(r.err, "cannot authenticate") {
 		s.t.Errorf("%s: %s", args, r.err)
 	}
 	s.keptSecret(args[0], r.out+r.err)

@@ -87,7 +87,7 @@ func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 	}
 	c.journal, err = record(opt.Journal, journal.Header{Mode: model.ControlMode, Source: opt.ZooKeeper.Servers, ClusterID: clusterID})
 	if err != nil {
-		return nil, fmt.Errorf("a controller always records what it does: %w", err)
+		return nil, fmt.Errorf("control mode requires a journal: %w", err)
 	}
 	return c, nil
 }
@@ -116,7 +116,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	status, _ := c.journal.Status()
 	c.opt.Say(fmt.Sprintf("id %d, listening on %s", c.id, endpoints(self)))
 	if open := c.outside.Unprotected(); len(open) > 0 {
-		c.opt.Say(fmt.Sprintf("anyone who can reach %s can create, change and delete topics: there is no authentication and no authorization (docs/security.md)", strings.Join(open, ", ")))
+		c.opt.Say(fmt.Sprintf("anyone who can reach %s can create, change and delete topics: there is no authentication and no authorization (docs/control-security.md)", strings.Join(open, ", ")))
 	}
 	c.opt.Say("recording to " + status.Path)
 	var znodes *mirror // only a screen needs it
@@ -229,14 +229,14 @@ func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bo
 // hopeless returns why the controller can't go on, or nil.
 func hopeless(e *engine.Engine) error {
 	if err := e.Disqualified(); err != nil {
-		return fmt.Errorf("gave up the role: %w", err)
+		return fmt.Errorf("resigned as the controller: %w", err)
 	}
 	err := e.TakeoverError()
 	switch engine.ExceptionClass(err) {
 	case "", "ControllerMovedException", "SessionExpiredException", "ConnectionLossException":
 		return nil
 	}
-	return fmt.Errorf("no controller can start on this tree, so kstate gave up the role: %w", err)
+	return fmt.Errorf("no controller can start on this tree, so kstate resigned: %w", err)
 }
 
 // maxFailures is how many kinds of failures are reported.
@@ -280,10 +280,10 @@ func endpoints(b model.Broker) string {
 func controlJournal(cluster string, id int32) (string, error) {
 	dir, err := config.StateDir()
 	if err != nil {
-		return "", errors.New("a controller always records what it does, but XDG_STATE_HOME and HOME are not set: give --journal FILE")
+		return "", errors.New("control mode requires a journal, but XDG_STATE_HOME and HOME are not set: give --journal FILE")
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return "", fmt.Errorf("a controller always records what it does: %w; give another place with --journal FILE", err)
+		return "", fmt.Errorf("control mode requires a journal: %w; choose another file with --journal FILE", err)
 	}
 	name := strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-' {

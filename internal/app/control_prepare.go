@@ -87,7 +87,7 @@ func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
 	if own == nil || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(brokers, id) }) {
 		return nil
 	}
-	return fmt.Errorf("the brokers could not change the znodes that kstate would create: ZooKeeper knows them as %s, and kstate as %s. Log in as they do: give their files with --properties and --jaas",
+	return fmt.Errorf("the brokers could not change the znodes that kstate would create: ZooKeeper knows them as %s, and kstate as %s. Authenticate as they do: give their files with --properties and --jaas",
 		strings.Join(brokers, ", "), strings.Join(own, ", "))
 }
 

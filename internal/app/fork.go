@@ -116,7 +116,7 @@ func (o *forkPoint) describe(ctx context.Context, c *lab.Options) error {
 	f, _ := state.SnapshotOf(t, nil).WithoutSecrets()
 	list, unreadable := labZnodes(ctx, f)
 	if i := slices.IndexFunc(unreadable, func(path string) bool { return !strings.HasPrefix(path, model.ConfigBrokersPath) }); i >= 0 {
-		return fmt.Errorf("kstate may not read %s", unreadable[i])
+		return fmt.Errorf("permission denied on %s", unreadable[i])
 	}
 	logs, lost := o.logs()
 	setup := c.Setup

@@ -214,7 +214,7 @@ func (e *forkEnvironment) resumeBrokers(ctx context.Context, o *forkPoint) error
 			knowing[l.Knows] = append(knowing[l.Knows], id)
 		}
 	}
-	task := progress.Begin(ctx, "working out what the brokers knew", progress.Brokers)
+	task := progress.Begin(ctx, "reconstructing the brokers' state", progress.Brokers)
 	defer task.End()
 	task.Set(0, len(same))
 	told := map[int32][]model.ControlRequest{}

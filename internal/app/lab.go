@@ -265,7 +265,7 @@ func (l *Lab) Close() error {
 // source is the name of the cluster on the screen.
 func (l *Lab) source() string {
 	if l.opt.OfPaste {
-		return "made up from a paste, here " + l.cluster.Addr()
+		return "generated from pasted output, here " + l.cluster.Addr()
 	}
 	if l.opt.ForkOf == nil {
 		return l.cluster.Addr()

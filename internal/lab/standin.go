@@ -106,7 +106,7 @@ func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, new
 	if err := l.store.Load(same); err != nil {
 		return err
 	}
-	task := progress.Begin(ctx, "telling the brokers what they knew", progress.Brokers)
+	task := progress.Begin(ctx, "restoring the brokers' state", progress.Brokers)
 	defer task.End()
 	task.Set(0, len(memories))
 	return l.brokers.Resume(memories, func() { task.Add(1) }, func(tp model.TopicPartition) *model.LeaderAndIsr {

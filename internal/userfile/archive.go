@@ -15,7 +15,7 @@ import (
 	"kstate/internal/limit"
 )
 
-var errLink = errors.New("it is a link, of which the archive has only the name")
+var errLink = errors.New("it is a link whose target is not stored with it")
 
 func (w *walk) link(at place) error {
 	return w.visit(&File{Name: at.name, Format: Link, in: bufio.NewReader(strings.NewReader("")), walk: w})
@@ -89,7 +89,7 @@ func (w *walk) zip(at place, in io.Reader, whole *io.SectionReader) error {
 		return w.fail(at, damaged(zipFormat, io.ErrUnexpectedEOF))
 	}
 	if areJoinedZips(whole, archive.Comment) {
-		return w.fail(at, errors.New("it is several zip files that were joined: give each by itself"))
+		return w.fail(at, errors.New("it is several zip files that were concatenated: give each separately"))
 	}
 	for _, f := range archive.File {
 		if err := w.count(); err != nil {
@@ -130,7 +130,7 @@ func (w *walk) zipMember(at place, f *zip.File) error {
 	}
 	in, err := f.Open()
 	if errors.Is(err, zip.ErrAlgorithm) {
-		return w.fail(at, fmt.Errorf("it is packed with a method that kstate does not read: %w", ErrUnpackFirst))
+		return w.fail(at, fmt.Errorf("it is compressed with a method that kstate does not read: %w", ErrUnpackFirst))
 	} else if err != nil {
 		return w.fail(at, damaged(zipFormat, err))
 	}

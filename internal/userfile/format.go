@@ -132,7 +132,7 @@ func (e *damageError) Error() string {
 	case errors.Is(e.cause, io.ErrUnexpectedEOF), e.cause == io.EOF:
 		return fmt.Sprintf("its %s data is cut off", e.format)
 	case errors.Is(e.cause, zstd.ErrWindowSizeExceeded), errors.Is(e.cause, zstd.ErrDecoderSizeExceeded):
-		return fmt.Sprintf("it takes more than %d MB of memory to unpack: unpack it first, with zstd -d --long=31", largestWindow>>20)
+		return fmt.Sprintf("it takes more than %d MB of memory to decompress: decompress it first, with zstd -d --long=31", largestWindow>>20)
 	}
 	return fmt.Sprintf("its %s data is damaged", e.format)
 }

@@ -55,7 +55,7 @@ var (
 	// ErrDirectory refuses a directory where one file is needed.
 	ErrDirectory = errors.New("it is a directory")
 	// ErrUnpackFirst ends the error about a file that is whole, but that kstate can't unpack.
-	ErrUnpackFirst = errors.New("unpack it first")
+	ErrUnpackFirst = errors.New("decompress it first")
 	// ErrZooKeeperData refuses a snapshot or a transaction log where a text is needed.
 	ErrZooKeeperData = errors.New("it is ZooKeeper's own data, which --zookeeper-data reads")
 )
@@ -116,7 +116,7 @@ func only[T any](s Source, read func(*File) (T, error)) (out T, err error) {
 	case len(names) == 0:
 		return out, none
 	case len(names) > 1:
-		return out, fmt.Errorf("it is an archive of several files (%s): take out the one that is meant", strings.Join(names, ", "))
+		return out, fmt.Errorf("it is an archive of several files (%s): extract the one that you need", strings.Join(names, ", "))
 	}
 	return out, readErr
 }

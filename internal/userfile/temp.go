@@ -39,7 +39,7 @@ func NewTempFile() (*TempFile, error) {
 }
 
 func tempError(err error) error {
-	return fmt.Errorf("cannot write a temporary file in %s (%v); TMPDIR names another place", os.TempDir(), withoutName(err))
+	return fmt.Errorf("cannot write a temporary file in %s (%v); set TMPDIR to another directory", os.TempDir(), withoutName(err))
 }
 
 // Close gives its space back.

@@ -48,7 +48,7 @@ func (f *File) Unreadable() error {
 	case f.Format == Link:
 		return errLink
 	}
-	return fmt.Errorf("it is packed with %s, which kstate does not read: %w", f.Format, ErrUnpackFirst)
+	return fmt.Errorf("it is compressed with %s, which kstate does not read: %w", f.Format, ErrUnpackFirst)
 }
 
 // NotText says why a file can't be read as text, or is nil.

@@ -141,7 +141,7 @@ func TestNoPartOfAFileIsPassedOver(t *testing.T) {
 		"text, gzip, text":    {"a" + gzipped("b") + gzipped("c") + "d", "in=a in (part 2)=bc in (part 3)=d"},
 		"at a buffer's end":   {long + gzipped("b"), "in=" + long + " in (part 2)=b"},
 		"text, zstd":          {"a" + zstdOfB, "in=a in (part 2)=b"},
-		"text, xz":            {"a" + xzMagic, "in=a in (part 2)=it is packed with xz"},
+		"text, xz":            {"a" + xzMagic, "in=a in (part 2)=it is compressed with xz"},
 		"padded gzip":         {gzipped("a") + "\x00\x00", "in=a"},
 		"a damaged member":    {gzipped("a") + "\x1e" + gzipped("b")[1:], "in=aits gzip data is damaged"},
 		"zstd --long":         {"\x28\xb5\x2f\xfd\x00\xa8\x09\x00\x00b", "in=it takes more than 128 MB of memory to unpack"},

@@ -111,7 +111,7 @@ func (c *cluster) putJSON(m *metadataJSON) {
 		c.putSettings(t, j.Configs, "topic "+model.Printable(j.Topic))
 		for i := range j.Partitions {
 			if p, ok := j.Partitions[i].partition(); !ok || !c.putPartition(j.Topic, p) {
-				c.skip("entry %d of topic %s is no partition that kstate can read", i+1, model.Printable(j.Topic))
+				c.skip("entry %d of topic %s is not a partition that kstate can read", i+1, model.Printable(j.Topic))
 			}
 		}
 	}

@@ -175,7 +175,7 @@ func (c *cluster) putKcatTopic(name string, partitions int, failure string) *top
 	}
 	t := c.topicNamed(name)
 	if t == nil {
-		c.skip("%q is no name of a topic", name)
+		c.skip("%q is not a valid topic name", name)
 		return nil
 	}
 	t.count = partitions

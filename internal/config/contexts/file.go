@@ -22,7 +22,7 @@ func DefaultFile() (File, error) {
 	if !filepath.IsAbs(dir) { // os.UserConfigDir heeds it only on some systems
 		var err error
 		if dir, err = os.UserConfigDir(); err != nil {
-			return "", fmt.Errorf("cannot find the file of contexts: %w", err)
+			return "", fmt.Errorf("cannot find the contexts file: %w", err)
 		}
 	}
 	return File(filepath.Join(dir, "kstate", "contexts.json")), nil

@@ -91,7 +91,7 @@ func noKeyTwice(in *json.Decoder, data []byte) error {
 			}
 			key := strings.ToLower(fmt.Sprint(token))
 			if seen[key] {
-				return fmt.Errorf("line %d: %q is there twice; capitals make no difference", lineAt(data, in.InputOffset()), token)
+				return fmt.Errorf("line %d: %q appears twice; names are case-insensitive", lineAt(data, in.InputOffset()), token)
 			}
 			seen[key] = true
 		}

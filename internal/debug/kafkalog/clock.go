@@ -87,13 +87,13 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 	}
 	switch offsets := z.offsets(wall); len(offsets) {
 	case 0:
-		r.doubtOnce(Ambiguous, fmt.Sprintf("%s has times in %s, which this time zone leaves out: set TZ to the brokers' zone", r.name, hourOf(wall)))
+		r.doubtOnce(Ambiguous, fmt.Sprintf("%s has times in %s, which does not exist in this time zone: set TZ to the brokers' zone", r.name, hourOf(wall)))
 		return wall - z.offsetAt(wall-24*hour)
 	case 1:
 		c.last, c.repeated = 0, false
 		return wall - offsets[0]
 	default:
-		r.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s comes twice, because daylight saving time ends. A line counts as of the first, unless the file's times have gone back before it, so it may be an hour off", r.name, hourOf(wall)))
+		r.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s comes twice, because daylight saving time ends. Lines are assigned to the first until the file's timestamps jump back, so they may be an hour off", r.name, hourOf(wall)))
 		backwards := r.order.descents > r.order.ascents
 		if c.last != 0 && (!backwards && wall < c.last-jitter || backwards && wall > c.last+jitter) && r.order.ascents+r.order.descents > 0 {
 			c.repeated = true

@@ -76,7 +76,7 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 	if err := f.NotText(); err != nil {
 		switch {
 		case f.Format == userfile.Link:
-			l.skip(f.Name, "a link, of which the archive has only the name")
+			l.skip(f.Name, "a link whose target is not stored with it")
 		case f.Unreadable() == nil && !named:
 			l.skip(f.Name, "not text")
 		default:
@@ -316,7 +316,7 @@ func (r *fileReader) report(named bool) {
 	case r.entries == 0:
 		l.skip(r.name, "no line with a time and a level")
 	case r.lost.count > 0:
-		l.doubt(Unreadable, fmt.Sprintf("%s: %s may tell of the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
+		l.doubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
 	case r.kept == 0 && r.ends.doubt() == "":
 		l.skip(r.name, "nothing about the controller")
 	}

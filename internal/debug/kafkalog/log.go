@@ -121,7 +121,7 @@ func (l *Log) reportOrder() {
 			jumbled = append(jumbled, f.name)
 		}
 		if f.order.climbs && f.order.falls {
-			l.doubt(Ambiguous, "a part of "+f.name+" is newest first and a part is not, so the lines of one millisecond may be in the wrong order: give the parts as files of their own")
+			l.doubt(Ambiguous, "a part of "+f.name+" is newest first and a part is not, so the lines of one millisecond may be in the wrong order: give the parts as separate files")
 		}
 		if f.coarse && (len(l.files) > 1 || f.order.descents > 0) {
 			l.doubt(Ambiguous, f.name+" has only whole seconds, so the lines of one second may be in the wrong order")
@@ -138,7 +138,7 @@ func (l *Log) reportOrder() {
 // Play passes the lines in the order of time, and each doubt at its place. It ends with the first
 // error of line. copies counts the lines that were left out, because they were there more than once.
 func (l *Log) Play(ctx context.Context, line func(*Line) error, doubt func(Doubt)) (copies int, err error) {
-	task := progress.Begin(ctx, "going through the logs", progress.Lines)
+	task := progress.Begin(ctx, "analyzing the logs", progress.Lines)
 	defer task.End()
 	task.Set(0, l.sorter.count)
 	p := &player{log: l, task: task, line: line, doubt: doubt, waiting: l.doubts, said: map[string]bool{}}
@@ -168,7 +168,7 @@ func (p *player) take(r *record) error {
 	p.task.Add(1)
 	if len(p.group) > 0 && (r.at != p.group[0].at || p.bytes > largestGroup) {
 		if r.at == p.group[0].at {
-			p.doubtOnce(Ambiguous, "too many lines have the same time to sort them and to find those that are there twice")
+			p.doubtOnce(Ambiguous, "too many lines have the same time to sort them and to find duplicates")
 		}
 		if err := p.flush(); err != nil {
 			return err

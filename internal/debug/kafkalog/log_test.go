@@ -121,7 +121,7 @@ func TestOrderAndDoubts(t *testing.T) {
 		"each line twice":           {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa, "10:00:00,002 "+ab, "10:00:00,002 "+ab)}, []string{aa, ab}, ""},
 		"an hour twice":             {"Europe/Berlin", []string{autumn}, []string{"1", "2", "3", "4", "5", "6"}, "the hour from 02:00 on 2026-10-25 comes twice"},
 		"in another zone":           {"UTC", []string{autumn}, nil, "the hour from 02:00 on 2026-10-25 seems to come twice"},
-		"an hour that is none":      {"Europe/Berlin", []string{logOf("2026-03-29", "02:30:00,000 1")}, nil, "leaves out"},
+		"an hour that is none":      {"Europe/Berlin", []string{logOf("2026-03-29", "02:30:00,000 1")}, nil, "does not exist in this time zone"},
 		"zones disagree":            {"Europe/Berlin", []string{"2026-12-17T10:00:00.001Z " + logOf(day, "10:00:00,001 1"), whole}, nil, "set TZ"},
 		"from a browser":            {"UTC", []string{strings.ReplaceAll(whole, " ", "\u00a0")}, []string{"1", "ISR 1,2"}, ""},
 		"cut off":                   {"UTC", []string{whole[:strings.LastIndex(whole, ",2")]}, []string{"1"}, "cut off"},
@@ -149,7 +149,7 @@ func TestOrderAndDoubts(t *testing.T) {
 		"a warning of two lines":    {"UTC", []string{whole + strings.Replace(logOf(day, "10:00:00,003 3\nfor partition a-0"), "INFO", "WARN", 1)}, []string{"1", "ISR 1,2", "3"}, ""},
 		"a piece without an end":    {"UTC", []string{whole + "2026-12-17T10:00:00.003Z stdout P " + logOf(day, "10:00:00,003 3")}, []string{"1", "ISR 1,2"}, "line 3 is cut off"},
 		"no order": {"UTC", []string{logOf(day, "10:00:00,005 a", "10:00:00,001 b", "10:00:00,004 c", "10:00:00,002 d", "10:00:00,005 e", "10:00:00,003 f", "10:00:00,006 g")},
-			nil, "in no order"},
+			nil, "are unsorted"},
 	} {
 		lines, doubts := play(t, c.zone, c.logs...)
 		var got []string

@@ -188,7 +188,7 @@ func (p *player) arrange(group []placed) []placed {
 	group = p.withoutCopies(group)
 	for i := 1; i < len(group); i++ {
 		if a, b := &group[i-1], &group[i]; a.file == b.file && a.writer == b.writer && a.burst != b.burst && a.file.order.jumbled() {
-			p.doubtOnce(Ambiguous, fmt.Sprintf("the lines of %s are in no order, so those of one millisecond may be in the wrong one", a.file.name))
+			p.doubtOnce(Ambiguous, fmt.Sprintf("the lines of %s are unsorted, so those of one millisecond may be in the wrong order", a.file.name))
 		}
 	}
 	return group

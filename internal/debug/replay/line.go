@@ -173,7 +173,7 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if was != nil && was.LeaderEpoch != unknown && is.LeaderEpoch > was.LeaderEpoch+1 {
 		text += " (epochs are missing, so this may have happened earlier)"
 	} else if was != nil && was.PartitionEpoch >= 0 && is.PartitionEpoch > was.PartitionEpoch+1 {
-		text += " (a write before it is missing, so the ISR may have been another)"
+		text += " (a write before it is missing, so the ISR may have been different)"
 	}
 	return text
 }

@@ -38,7 +38,7 @@ func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.
 			}
 		})
 		if copies > 0 {
-			once.Do(func() { say("skipped (there more than once): " + model.Plural(copies, "line")) })
+			once.Do(func() { say("skipped (duplicate): " + model.Plural(copies, "line")) })
 		}
 		if k.settleProposal(); err == nil && p.count == 0 && p.err == nil {
 			return fmt.Errorf("%s: no line says what a controller did; give the state-change.log and controller.log of all brokers", s.Name)

@@ -82,7 +82,7 @@ func (p *Player) Doubt(kind, text string) {
 func (p *Player) play(s *Source) error {
 	p.stage = newPartialCluster()
 	p.ctx = cmp.Or(s.ctx, context.Background())
-	visit, task := p.visit, progress.Begin(p.ctx, "going through the past", progress.Records)
+	visit, task := p.visit, progress.Begin(p.ctx, "reading the history", progress.Records)
 	defer task.End()
 	p.visit = func(e *Entry) error {
 		task.Add(1)

@@ -103,7 +103,7 @@ func (c *Client) failedAtFirst(request string, err error) error {
 	case WantsTLS(err):
 		err = errors.New("this listener uses TLS. " + advice)
 	case !c.how.Protocol.SASL() && (closed || errors.Is(err, io.EOF)):
-		err = errors.New("the broker closed the connection, so this listener may want a login. " + advice)
+		err = errors.New("the broker closed the connection, so this listener may require authentication. " + advice)
 	}
 	return c.failed(request, err)
 }

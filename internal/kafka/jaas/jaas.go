@@ -98,7 +98,7 @@ func (p *parser) section(f File, file string) error {
 		return errors.New("a section must begin here, such as Client {")
 	}
 	if _, twice := f[name]; twice {
-		return fmt.Errorf("the section %s is there twice", name)
+		return fmt.Errorf("the section %s appears twice", name)
 	}
 	f[name] = nil
 	for !p.sign("}") {

@@ -22,7 +22,7 @@ import (
 // CanAccept returns an error unless the login has keys with which clients' tickets can be read.
 func (l Login) CanAccept() error {
 	if !l.UseKeytab {
-		return errors.New("a listener needs the keytab of its service: a ticket cache won't do")
+		return errors.New("a listener needs the keytab of its service: a ticket cache is not enough")
 	}
 	_, err := l.readKeytab()
 	return err

@@ -186,7 +186,7 @@ func (s Settings) credential(m Mechanism, e jaas.Entry) (*Credential, error) {
 func userAndPassword(e jaas.Entry) (user, password string, err error) {
 	switch user, password = e.Options["username"], e.Options["password"]; {
 	case e.On("tokenauth"):
-		err = errors.New("delegation tokens (tokenauth) are not supported: log in as the token's owner")
+		err = errors.New("delegation tokens (tokenauth) are not supported: authenticate as the token's owner")
 	case user == "":
 		err = errors.New("it has no username")
 	case password == "":

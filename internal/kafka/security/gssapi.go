@@ -60,7 +60,7 @@ func newGSSAPIServer(s Settings, e jaas.Entry) (*gssapiServer, error) {
 		return nil, bad(e.Origin, "%v", err)
 	}
 	if err := login.CanAccept(); err != nil {
-		return nil, bad(e.Origin, "cannot accept logins as %s: %v", login, err)
+		return nil, bad(e.Origin, "cannot authenticate clients as %s: %v", login, err)
 	}
 	names, err := kerberos.NewShortNamer(login.Config.DefaultRealm(), words(s.get(nameRulesSetting)))
 	if err != nil {

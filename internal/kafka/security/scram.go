@@ -158,7 +158,7 @@ func (x *scramExchange) begin(message string) ([]byte, error) {
 		return nil, err
 	}
 	if slices.Contains(fields[2:], "tokenauth=true") {
-		return nil, &Refusal{"delegation tokens are not taken here"}
+		return nil, &Refusal{"delegation tokens are not supported here"}
 	}
 	if as := strings.TrimPrefix(parts[1], "a="); as != "" && as != fields[0][2:] {
 		return nil, &Refusal{"Authentication failed: Client requested an authorization id that is different from username"}

@@ -108,7 +108,7 @@ func (j Java) checkSections(wanted string, required bool) error {
 	case len(names) == 0:
 		return fmt.Errorf("the JAAS file %s is empty", j.file)
 	}
-	return fmt.Errorf("the JAAS file %s has no login in a section %s, which is for ZooKeeper. It has: %s", j.file, wanted, strings.Join(names, ", "))
+	return fmt.Errorf("the JAAS file %s has no login module in a section %s, which is for ZooKeeper. It has: %s", j.file, wanted, strings.Join(names, ", "))
 }
 
 // zooKeeperGSSAPI logs in to ZooKeeper with Kerberos.

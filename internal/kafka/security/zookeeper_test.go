@@ -45,7 +45,7 @@ func TestWhichSectionLogsInToZooKeeper(t *testing.T) {
 		{"", section("KafkaServer", "Plain", "bob") + section("Client", "Plain", "ann"), "ann with DIGEST-MD5 (section Client of"},
 		{"-Dzookeeper.sasl.clientconfig=Other", section("Client", "Digest", "bob") + section("Other", "Digest", "ann"), "ann with"},
 		{"", section("KafkaClient", "Plain", "bob"), "<nil> <nil>"},
-		{"", section("KafkaClient", "Plain", "bob") + section("client", "Plain", "ann"), "no login in a section Client, which is for ZooKeeper. It has: KafkaClient, client"},
+		{"", section("KafkaClient", "Plain", "bob") + section("client", "Plain", "ann"), "no login module in a section Client, which is for ZooKeeper. It has: KafkaClient, client"},
 		{"", section("Server", "Digest", "bob"), "It has: Server"},
 		{"", "// nothing", "is empty"},
 		{"", "Client { a.DigestLoginModule required password=hush; };", "it has no username"},

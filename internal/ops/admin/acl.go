@@ -35,7 +35,7 @@ func (d *draft) aclFor(path string) string {
 		return aclText(grants)
 	case setACL:
 		if d.p.Settings.Identity {
-			d.warnOnce("only kstate's own identity may change the new znodes: the brokers must log in to ZooKeeper with the same")
+			d.warnOnce("only kstate's own identity may change the new znodes: the brokers must authenticate to ZooKeeper with the same identity")
 		} else {
 			d.warnOnce("ZooKeeper will refuse this: %s", setACLWithoutLogin)
 		}
@@ -47,8 +47,8 @@ func (d *draft) aclFor(path string) string {
 }
 
 // setACLWithoutLogin is why ZooKeeper answers INVALIDACL: the ACL "auth" stands for nobody then.
-const setACLWithoutLogin = "zookeeper.set.acl in the given settings reserves new znodes for whoever creates them, and kstate has not logged in. " +
-	"Check that these are the settings of this cluster, and log in as its brokers do, with --jaas"
+const setACLWithoutLogin = "zookeeper.set.acl in the given settings reserves new znodes for whoever creates them, and kstate is not authenticated. " +
+	"Check that these are the settings of this cluster, and authenticate as its brokers do, with --jaas"
 
 // warnOfRights warns if a list does not let kstate create children, as far as that is known.
 func (d *draft) warnOfRights(grants []zkwatch.Grant) {
@@ -59,7 +59,7 @@ func (d *draft) warnOfRights(grants []zkwatch.Grant) {
 	switch {
 	case !protects(grants), slices.ContainsFunc(grants, mayCreate), slices.Contains(s.KnownAs, "super:"):
 	case !s.Identity:
-		d.warnOnce("only %s may create these znodes, and kstate has not logged in. %s", writers(grants), howToLogIn(grants, false))
+		d.warnOnce("only %s may create these znodes, and kstate is not authenticated. %s", writers(grants), howToLogIn(grants, false))
 	case s.KnownAs != nil:
 		d.warnOnce("only %s may create these znodes, and ZooKeeper knows kstate as %s. %s", writers(grants), strings.Join(s.KnownAs, ", "), howToLogIn(grants, true))
 	}
@@ -81,20 +81,20 @@ func howToLogIn(grants []zkwatch.Grant, loggedIn bool) string {
 		}
 	}
 	if ways == nil {
-		return "Log in as the brokers do: give their files with --properties and --jaas"
+		return "Authenticate as the brokers do: give their files with --properties and --jaas"
 	}
 	if loggedIn {
-		return "That login lacks the right. Instead, " + strings.Join(ways, ", or ")
+		return "That identity lacks the permission. Instead, " + strings.Join(ways, ", or ")
 	}
-	return "To log in, " + strings.Join(ways, ", or ")
+	return "To authenticate, " + strings.Join(ways, ", or ")
 }
 
 // whyRefused explains a write that ZooKeeper has refused for lack of permission.
 func whyRefused(conn *zkwatch.Conn, op model.Op) string {
-	who := "kstate has not logged in"
+	who := "kstate is not authenticated"
 	identity := conn.Identity()
 	if identity != "" {
-		who = "kstate has logged in as " + identity
+		who = "kstate is authenticated as " + identity
 	}
 	guard := op.Path
 	if op.Kind != model.OpSet {
@@ -104,13 +104,13 @@ func whyRefused(conn *zkwatch.Conn, op model.Op) string {
 	if len(grants) > 0 {
 		who = fmt.Sprintf("%s has the ACL %s, and %s", guard, aclText(grants), who)
 	}
-	return fmt.Sprintf("no permission; nothing was written. %s. %s", who, howToLogIn(grants, identity != ""))
+	return fmt.Sprintf("permission denied; nothing was written. %s. %s", who, howToLogIn(grants, identity != ""))
 }
 
 // whyInvalid explains a write of which ZooKeeper has refused the access control list.
 func whyInvalid(conn *zkwatch.Conn) string {
 	if identity := conn.Identity(); identity != "" {
-		return "nothing was written: ZooKeeper does not accept the ACL of the new znode from " + identity + ". Log in as the brokers do: give their files with --properties and --jaas"
+		return "nothing was written: ZooKeeper does not accept the ACL of the new znode from " + identity + ". Authenticate as the brokers do: give their files with --properties and --jaas"
 	}
 	return "nothing was written: " + setACLWithoutLogin
 }

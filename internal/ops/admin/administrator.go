@@ -61,7 +61,7 @@ func (a *Administrator) Close() {
 		<-a.running.Load().over
 	}
 	for op := range a.open.Range { // a failure could no longer be shown
-		_ = a.Audit.End(op.(*Operation).Plan(), a.Conn.State().SessionID, "kstate was stopped before it saw the end; the request stands")
+		_ = a.Audit.End(op.(*Operation).Plan(), a.Conn.State().SessionID, "kstate was stopped before the change finished; the request remains in effect")
 	}
 	if a.Conn != nil {
 		a.Conn.Close()

@@ -61,7 +61,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 		d.note("the elections follow once the controller has changed the order")
 	}
 	if len(b.list) > 1 {
-		d.note("this is the first of %d batches of up to %s, with a pause of %v. Before each, kstate leaves out what has changed, and stops if the cluster has got worse",
+		d.note("this is the first of %d batches of up to %s, with a pause of %v. Before each, kstate skips partitions that have changed, and stops if the cluster's health has degraded",
 			len(b.list), model.Plural(len(b.list[0]), "partition"), d.p.Pace.Pause)
 		d.warnOfUnaskedTargets(c.View, changes)
 	}

@@ -100,7 +100,7 @@ func (d *draft) warnOfBrokers() {
 // noteWhoLeads says how much is known of new leaders.
 func (d *draft) noteWhoLeads() {
 	if d.p.asked != nil {
-		d.note("a broker that has lost the controller shows that only after the next change, which may be this one; kstate checks the new leaders afterwards")
+		d.note("a broker that is cut off from the controller is detected only after a change, so kstate checks the new leaders afterwards")
 	} else if d.p.unasked == "" {
 		d.note("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
 	}
@@ -110,7 +110,7 @@ func (d *draft) noteWhoLeads() {
 func (d *draft) warnOfUnaskedTargets(v *model.View, changes []model.LeaderChange) {
 	ids := slices.DeleteFunc(leaders.Targets(changes), func(id int32) bool { return !v.IsLive(id) || d.p.answers().HasAnswered(id) })
 	if len(ids) > 0 {
-		d.warn("kstate can't ask %s between the batches (--ask-brokers). A broker that dies or hangs meanwhile goes on getting leaders, until ZooKeeper shows it as down or out of sync", state.NameBrokers(ids))
+		d.warn("kstate can't ask %s between the batches (--ask-brokers). A broker that dies or hangs meanwhile is still elected until ZooKeeper shows it as down or out of sync", state.NameBrokers(ids))
 	}
 }
 

@@ -114,11 +114,11 @@ func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
 		d.check("the earlier order can be saved", false, "%v", err)
 		return
 	case f.Order != nil:
-		d.note("this goes on with the run of %s, and keeps the order from before it in %s", f.SavedAt, f.Path)
+		d.note("this resumes the run of %s, and keeps the original order in %s", f.SavedAt, f.Path)
 	case len(plan.Changes) == 0:
 		d.note("%s will say that there is nothing to restore", f.Path)
 	default:
-		d.note("kstate first saves the present order in %s", f.Path)
+		d.note("kstate first saves the current replica order in %s", f.Path)
 	}
 	d.plan.OrderFile, d.plan.file, d.plan.order = f.Path, f, leaders.Remember(v, plan, f.Order)
 }

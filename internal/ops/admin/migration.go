@@ -13,7 +13,7 @@ import (
 // Migration is what is known of a migration to KRaft that is to be taken back.
 type Migration struct {
 	Highest  int32    // the highest controller epoch that is found anywhere
-	Hidden   string   // a znode that may have a higher one, but kstate may not read it; or empty
+	Hidden   string   // a znode that may have a higher one, but permission denied; or empty
 	Lost     []string // topics that have lost their id
 	Against  string   // why it can't be taken back now, or empty
 	Warnings []string // what the operator must make sure of
@@ -50,10 +50,10 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 		d.check("no topic would be emptied", len(m.Lost) == 0, "%s", lostText(m.Lost))
 	}
 	if raise && highest >= maxEpoch {
-		d.check("the controller's epoch can be raised", false, "the highest epoch is %d, and Kafka can't count further. Correct it where it stands: in %s, %s, %s or the state of a partition", highest, epoch.Path, controller.Path, migration.Path)
+		d.check("the controller's epoch can be raised", false, "the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, %s or the state of a partition", highest, epoch.Path, controller.Path, migration.Path)
 	}
 	if migration.Missing && !raise && !d.refused() {
-		d.plan.Nothing = "there is nothing to take back"
+		d.plan.Nothing = "there is nothing to roll back"
 	}
 	if d.refused() || d.plan.Nothing != "" {
 		return d.done()

@@ -29,7 +29,7 @@ func TestTakingAMigrationBack(t *testing.T) {
 		"somebody deleted znodes":  {world(), Migration{Highest: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \n"},
 		"the epoch is gone":        {world("/controller", kraftOwner, "/controller_epoch", absent), Migration{Highest: 41}, false, "create /controller_epoch v0 42\ndelete /controller v4 v4 \n"},
 		"no controller at all":     {world("/controller", absent, "/migration", copied), Migration{Highest: 41}, false, "set /controller_epoch v4 v4 42\ndelete /migration v4 v4 \n"},
-		"nothing is left":          {world(), Migration{Highest: 7}, false, "there is nothing to take back"},
+		"nothing is left":          {world(), Migration{Highest: 7}, false, "there is nothing to roll back"},
 		"a quorum is alive":        {both, Migration{Against: "a KRaft controller is running"}, false, "a KRaft controller is running"},
 		"clean":                    {world("/migration", copied), Migration{Highest: 41}, true, "delete /migration v4 v4 \n"},
 		"clean, KRaft still there": {both, Migration{Highest: 41}, true, "/controller belongs to KRaft controller 3000: leave out --clean"},
@@ -37,8 +37,8 @@ func TestTakingAMigrationBack(t *testing.T) {
 		"a topic has lost its id":  {both, Migration{Lost: []string{"t"}}, false, lostText([]string{"t"})},
 		"the same, clean":          {world("/migration", copied), Migration{Lost: []string{"t"}, Hidden: "/brokers/topics/t"}, true, "delete /migration v4 v4 \n"},
 		"the last epoch but one":   {both, Migration{Highest: 2147483645}, false, "set /controller_epoch v4 v4 2147483646\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
-		"the last epoch":           {both, Migration{Highest: 2147483646}, false, "the highest epoch is 2147483646, and Kafka can't count further. Correct it where it stands: in /controller_epoch, /controller, /migration or the state of a partition"},
-		"clean, nothing is left":   {world(), Migration{Highest: 41}, true, "there is nothing to take back"},
+		"the last epoch":           {both, Migration{Highest: 2147483646}, false, "the highest epoch is 2147483646, and Kafka can't count further. Correct it in /controller_epoch, /controller, /migration or the state of a partition"},
+		"clean, nothing is left":   {world(), Migration{Highest: 41}, true, "there is nothing to roll back"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, err := planner(c.tree, Settings{}).TakeBack(c.m, c.clean)

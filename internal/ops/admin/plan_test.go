@@ -191,7 +191,7 @@ func TestWhatIsRefused(t *testing.T) {
 		"growth of the offsets":     {world("/brokers/topics/__consumer_offsets", `{"version":1,"partitions":{"0":[1]}}`), Settings{}, grows(model.AddPartitions{Topic: "__consumer_offsets", Total: 3}), "cannot get more partitions"},
 		"deletion of no topic":      {world(), Settings{}, deletes("T"), "did you mean t?"},
 		"deletion twice":            {world("/admin/delete_topics/t", ""), Settings{}, deletes("t"), "topic t is being deleted"},
-		"deletion of Kafka's own":   {world("/brokers/topics/__consumer_offsets", `{"version":1,"partitions":{"0":[1]}}`), Settings{}, deletes("__consumer_offsets"), "one of Kafka's own topics"},
+		"deletion of Kafka's own":   {world("/brokers/topics/__consumer_offsets", `{"version":1,"partitions":{"0":[1]}}`), Settings{}, deletes("__consumer_offsets"), "one of Kafka's internal topics"},
 		"deletion off, said so":     {world(), given(config.DeleteTopicEnable, "false"), deletes("t"), "false in --properties x"},
 		"an election of no topic":   {world(), Settings{}, elects("x"), "there is no topic x"},
 		"an election of no part":    {world(), Settings{}, elects("t", 7), "there is no partition t-7"},

@@ -180,7 +180,7 @@ func (d *draft) done() (*Plan, error) {
 	}
 	if len(p.Writes) > 0 {
 		d.holdEpoch()
-		d.note("kstate writes to ZooKeeper itself, so the brokers' policies and Kafka's ACLs are not asked")
+		d.note("kstate writes directly to ZooKeeper, which bypasses the brokers' policies and Kafka's ACLs")
 	}
 	return p, nil
 }

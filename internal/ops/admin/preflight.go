@@ -119,7 +119,7 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 	a.reached(writeTried)
 	now, err := whatif.AdoptFor(a.Ctx, whatif.Everything, before.snap, before.cluster)
 	if err != nil {
-		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not test this on a copy, because nobody can tell what the controller does: %v", err))
+		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not test this on a copy, because the controller's behaviour cannot be predicted: %v", err))
 		return nil, nil
 	}
 	defer now.Close()
@@ -154,7 +154,7 @@ func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
 }
 
 func carryOutOn(ctx context.Context, c *whatif.Copy, steps []step) (err error) {
-	defer c.CountSteps(ctx, "carrying the plan out on a copy").End()
+	defer c.CountSteps(ctx, "simulating the plan on a copy").End()
 	for _, s := range steps {
 		if s.ask != nil {
 			_, err = c.Ask(s.ask)
@@ -203,7 +203,7 @@ func (c *takeoverCheck) report() {
 		c.plan.Check(goesOn, true, "tested on a copy of the topics concerned, also with a new controller")
 		return
 	}
-	c.plan.Check("the present controller works afterwards", true, "tested on a copy")
+	c.plan.Check("the current controller works afterwards", true, "tested on a copy")
 	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: each fails at "+c.blocker+". See: kstate why controller")
 }
 
@@ -257,7 +257,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		refused = append(refused, r.TopicPartition)
 	}
 	if refused != nil {
-		p.Warnings = append(p.Warnings, "afterwards ZooKeeper looks well, but brokers don't follow the controller for "+model.FirstOf(slices.Compact(refused), namesShown, ", ")+". See: kstate audit")
+		p.Warnings = append(p.Warnings, "afterwards ZooKeeper looks healthy, but brokers don't follow the controller for "+model.FirstOf(slices.Compact(refused), namesShown, ", ")+". See: kstate audit")
 	}
 	if len(d.Online) > 0 {
 		p.Expect = append(p.Expect, "these partitions get a leader: "+model.FirstOf(d.Online, namesShown, ", "))
@@ -268,11 +268,11 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	for _, topic := range d.Gone {
 		switch marker := model.DeleteTopicPath(topic); {
 		case wrote(p, model.OpCreate, marker):
-			p.Expect = append(p.Expect, "nothing holds the deletion up")
+			p.Expect = append(p.Expect, "nothing blocks the deletion")
 		case wrote(p, model.OpDelete, marker):
-			p.Warnings = append(p.Warnings, "nothing holds the deletion of "+topic+" up: it may be over before you cancel it")
+			p.Warnings = append(p.Warnings, "nothing blocks the deletion of "+topic+": it may finish before you cancel it")
 		default:
-			p.Warnings = append(p.Warnings, "a deletion that was waiting goes on: "+topic+" is deleted")
+			p.Warnings = append(p.Warnings, "a blocked deletion resumes: "+topic+" is deleted")
 		}
 	}
 	said := map[string]bool{}

@@ -53,7 +53,7 @@ func (c *Operation) makePlan() (*Plan, error) {
 		err = a.preflight(p)
 	}
 	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() { // the copy is read after the plan was made
-		p.Check("the cluster is as the plan has found it", false, e.Path+" has changed while the plan was made: try again")
+		p.Check("the cluster has not changed since the plan", false, e.Path+" has changed while the plan was made: try again")
 		return p, nil
 	}
 	if _, ok := errors.AsType[*ReadError](err); ok {

@@ -39,7 +39,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	d.checkSize()
 	d.warnOfLoad(list)
 	if release := d.release(); d.plan.copies != nil && !release.Has(model.IBP_2_4_IV0) {
-		d.warn("Kafka before 2.4 cannot cancel a move, and yours is %s", release)
+		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
 	}
 	d.followMoves("the request and each partition, until the controller has removed the old replicas", list, names)
 	return d.done()
@@ -184,7 +184,7 @@ func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
 	}
 	running, unread := d.runningMoves()
 	if others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] }); len(others) > 0 {
-		d.warn("other partitions are being reassigned, and these moves add to their load: %s", model.FirstOf(others, listed, ", "))
+		d.warn("other partitions are being reassigned, and this reassignment adds to the load: %s", model.FirstOf(others, listed, ", "))
 	}
 	if len(unread) > 0 {
 		d.note("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, listed, ", "))

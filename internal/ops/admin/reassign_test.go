@@ -19,7 +19,7 @@ func TestMovesAreJudgedAlikeBothWays(t *testing.T) {
 	}{
 		{"a partition twice", absent, [][]int32{{2, 3}, {3, 1}}, true, "t-0 is in the list twice"},
 		{"fewer replicas", absent, [][]int32{{3}}, false, "t-0 has 2 replicas and will have 1"},
-		{"another move runs", moving, [][]int32{{2, 3}}, false, "add to their load: u-0"},
+		{"another move runs", moving, [][]int32{{2, 3}}, false, "adds to the load: u-0"},
 		{"another topic is closed", "NOAUTH", [][]int32{{2, 3}}, false, "cannot read them: u"},
 	} {
 		var list []model.PartitionReassignment

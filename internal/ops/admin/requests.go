@@ -83,7 +83,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	}
 	d.plan.Topics = topics
 	d.ask("AlterPartitionReassignments: "+what, via, lines, &model.AlterPartitionReassignments{Partitions: list})
-	d.followMoves("each partition, until it has been moved", moves, topics)
+	d.followMoves("each partition, until it has been reassigned", moves, topics)
 	return d.done()
 }
 
@@ -103,7 +103,7 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 	case !there:
 		return nil, d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
 	case e.Cancel && d.movesTheOldWay(e.TopicPartition, a):
-		return nil, d.check("the move can be cancelled", false, "%s", state.NoCancelBefore24)
+		return nil, d.check("the reassignment can be cancelled", false, "%s", state.NoCancelBefore24)
 	case e.Cancel && !now.IsBeingReassigned():
 		return nil, d.check("a reassignment is running", false, "%s is not being reassigned: it stays on %s", e.TopicPartition, model.JoinIDs(now.Replicas))
 	case e.Cancel:

@@ -53,7 +53,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.create(model.TopicPath(c.Topic), encode(a))
 	d.checkSize()
 	if policy, _ := p.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
-		d.warn("the brokers have the policy %s for new topics, and kstate cannot ask it. To keep to it, use kafka-topics --bootstrap-server", policy.Text)
+		d.warn("the brokers have the policy %s for new topics, and kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server", policy.Text)
 	}
 	d.plan.Follow = "each partition, until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
@@ -343,7 +343,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 		return d.done()
 	}
 	if model.IsInternalTopic(topic) {
-		d.check("the topic is not one of Kafka's own", false, "%s is one of Kafka's own topics, and kstate does not delete them: without it, %s", topic, rules.IfDeleted(topic))
+		d.check("the topic is not internal", false, "%s is one of Kafka's internal topics, and kstate does not delete them: without it, %s", topic, rules.IfDeleted(topic))
 	}
 	d.notDeleted(topic)
 	d.checkDeletion()

@@ -23,7 +23,7 @@ func TestWhatKafkaRefusesForItsOwnTopics(t *testing.T) {
 func TestAPlanSaysThatTheBrokersRulesAreNotAsked(t *testing.T) {
 	create := model.CreateTopic{Topic: "x", Partitions: 1, ReplicationFactor: 2}
 	p, _ := planner(world(), Settings{}).CreateTopic(create)
-	if notes := strings.Join(p.Notes, "\n"); len(p.Warnings) > 0 || !strings.Contains(notes, "policies and Kafka's ACLs are not asked") {
+	if notes := strings.Join(p.Notes, "\n"); len(p.Warnings) > 0 || !strings.Contains(notes, "bypasses the brokers' policies and Kafka's ACLs") {
 		t.Errorf("warnings %q, notes %q", p.Warnings, notes)
 	}
 	p, _ = planner(world(), given(config.CreateTopicPolicy, "com.example.Rules")).CreateTopic(create)
@@ -79,7 +79,7 @@ func TestAMoveBefore24CannotBeCancelled(t *testing.T) {
 	}
 	u := model.TP("u", 0)
 	p, _ := planner(world(old...), Settings{}).Reassign([]model.PartitionReassignment{{TopicPartition: u, Replicas: []int32{2, 3}}})
-	if !strings.Contains(strings.Join(p.Warnings, "\n"), "cannot cancel a move, and yours is 0.11") {
+	if !strings.Contains(strings.Join(p.Warnings, "\n"), "cannot cancel a reassignment, and yours is 0.11") {
 		t.Errorf("warnings %q", p.Warnings)
 	}
 	moving := world(append(old, model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`)...)

@@ -38,7 +38,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 		for _, id := range slices.Sorted(maps.Keys(nodes)) {
 			name := fmt.Sprintf("Broker %d", id)
 			if nodes[id].Settings == nil {
-				not = append(not, "the settings of "+strings.ToLower(name)+": it does not answer, or does not tell them")
+				not = append(not, "the settings of "+strings.ToLower(name)+": it does not answer, or does not report them")
 				continue
 			}
 			also.Processes = append(also.Processes, Process{Name: name, Settings: nodes[id].Settings})

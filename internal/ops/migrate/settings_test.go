@@ -85,10 +85,10 @@ func TestWhatBrokersKnow(t *testing.T) {
 		"broker.id": "1", "delete.topic.enable": "false", "inter.broker.listener.name": "INTERNAL", "zookeeper.metadata.migration.enable": "false"}}}}
 	r := Check(f, also)
 	for _, want := range []string{
-		"Topic t has another id in ZooKeeper than on the brokers: xtfaipVqkKd8BeGcG_8VrQ on the brokers, fkLVZOomBwqA2buCC5ZTsA in ZooKeeper",
+		"Topic t has a different id in ZooKeeper than on the brokers: xtfaipVqkKd8BeGcG_8VrQ on the brokers, fkLVZOomBwqA2buCC5ZTsA in ZooKeeper",
 		"Topic u has no id: the brokers use xtfaipVqkKd8BeGcG_8VrQ",
 		"Topic gone is marked for deletion, and delete.topic.enable is false",
-		"Broker 1 lacks the listener that brokers use among themselves: it has PLAINTEXT, but not INTERNAL",
+		"Broker 1 lacks the inter-broker listener: it has PLAINTEXT, but not INTERNAL",
 		"Broker 1 has no migration flag",
 	} {
 		if !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Text == want }) {

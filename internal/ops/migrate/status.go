@@ -295,7 +295,7 @@ func (j *judge) finalize() Verdict {
 	case len(old) > 0:
 		return verdict(false, "%s in ZooKeeper mode, and would be cut off", runs(old))
 	case len(j.brokers(Down, unknownMode)) > 0:
-		return verdict(false, "nobody knows the mode of %s", naming(j.brokers(Down, unknownMode)))
+		return verdict(false, "kstate cannot determine the mode of %s", naming(j.brokers(Down, unknownMode)))
 	}
 	return verdict(true, "KRaft controllers are in charge, and every broker runs in KRaft mode")
 }
@@ -317,7 +317,7 @@ func (j *judge) back() Verdict {
 	case !j.byKRaft && !j.maybe(Waiting):
 		return Verdict{Reason: "there is nothing to go back from"}
 	case j.hidden != "":
-		return verdict(false, "kstate may not read %s, which it needs for that", j.hidden)
+		return verdict(false, "permission denied on %s, which the rollback needs", j.hidden)
 	}
 	if why := j.against(); why != "" {
 		return verdict(false, "%s", why)
@@ -359,7 +359,7 @@ func (j *judge) waitsFor() {
 	}
 	for _, id := range j.Cluster.View().Assigned() {
 		if name := strconv.Itoa(int(id)); id >= 0 && j.st.Modes[name] == "" {
-			j.st.WaitsFor = append(j.st.WaitsFor, "broker "+name+": it never existed, but partitions are being moved to it. Cancel the move")
+			j.st.WaitsFor = append(j.st.WaitsFor, "broker "+name+": it never existed, but partitions are being reassigned to it. Cancel the reassignment")
 		}
 	}
 }

@@ -160,7 +160,7 @@ func TestWhomAMigrationWaitsFor(t *testing.T) {
 		"broker 3: restart it with the migration flag",
 		"broker 2: it does not reach the KRaft controllers. Check controller.quorum.voters and the network",
 		"broker 4: it is down",
-		"broker 7: it never existed, but partitions are being moved to it. Cancel the move",
+		"broker 7: it never existed, but partitions are being reassigned to it. Cancel the reassignment",
 	}
 	if st := StatusOf(seen); !slices.Equal(st.WaitsFor, want) {
 		t.Errorf("%q", st.WaitsFor)

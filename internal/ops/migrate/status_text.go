@@ -111,7 +111,7 @@ func (st *Status) Next() string {
 		if len(st.WaitsFor) == 0 {
 			return "wait up to a minute. If nothing happens, ask kstate migrate check what is in the way"
 		}
-		return "see to the brokers above. The migration goes on within a minute after that"
+		return "fix the brokers above. The migration continues within a minute after that"
 	case Claimed, Copying, WritingBack:
 		return "wait. If it takes more than a few minutes, read the log of the KRaft controller"
 	case DualWrite:

@@ -32,7 +32,7 @@ func Summary(seen Observation, unasked string) *model.Migration {
 	}
 	switch {
 	case len(st.Dangers) > 0:
-		m.Next = "see to the danger first"
+		m.Next = "resolve the danger first"
 	case len(st.WaitsFor) > 0:
 		m.Next = model.FirstOf(st.WaitsFor, 1, "")
 	case len(st.NotKnown) > 0:

@@ -79,12 +79,12 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 		want    string
 	}{
 		"all is well":                 {nil, true, "No migration is under way|nothing to go back from|not:|Not known|Danger"},
-		"/migration is hidden":        {[]string{"?/migration"}, false, "Either no|or the new controllers wait|Not known: what is in /migration|Go back:  no, kstate may not read /migration|not:|Next:"},
+		"/migration is hidden":        {[]string{"?/migration"}, false, "Either no|or the new controllers wait|Not known: what is in /migration|Go back:  no, permission denied on /migration|not:|Next:"},
 		"/migration is broken":        {[]string{"/migration {"}, false, "Either no|or the new controllers wait|Not known: what /migration means"},
 		"/migration is gone":          {[]string{kraft}, false, "or KRaft controllers are in charge|or the migration is finalized|Not known: whether there is a controller"},
 		"/migration is broken, KRaft": {[]string{kraft, "/migration {"}, false, "Either the metadata is being copied|or the migration is finalized|not:|no migration is"},
 		"/controller is hidden":       {[]string{"?/controller", wrote}, false, "Either no|or the new controllers wait|or the migration is finalized|Not known: what is in /controller"},
-		"a partition is hidden":       {[]string{kraft, wrote, "?/brokers/topics/t/partitions/0/state"}, false, "Not known: the controller epochs of all partitions|Go back:  no, kstate may not read"},
+		"a partition is hidden":       {[]string{kraft, wrote, "?/brokers/topics/t/partitions/0/state"}, false, "Not known: the controller epochs of all partitions|Go back:  no, permission denied on"},
 		"nobody was asked":            {[]string{kraft, wrote}, false, "Either the copy|or the migration is finalized|Go back:  yes, unless you have finalized"},
 		"brokers in KRaft mode":       {[]string{kraft, wrote, "-/brokers/ids"}, false, "Go back:  no, not registered in ZooKeeper|Give --bootstrap-server"},
 		"a topic has lost its id":     {[]string{kraft, wrote, noID}, false, "Go back:  no, the next controller would empty topics"},

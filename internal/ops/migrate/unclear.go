@@ -33,7 +33,7 @@ func (j *judge) read() (began int64) {
 	for _, t := range j.Cluster.ZnodeErrors() {
 		if t.Refused && strings.HasPrefix(t.Path, model.TopicsPath+"/") {
 			j.hidden = t.Path
-			j.notKnown("the controller epochs of all partitions: kstate may not read %s", t.Path)
+			j.notKnown("the controller epochs of all partitions: permission denied on %s", t.Path)
 			break
 		}
 	}
@@ -49,7 +49,7 @@ func (j *judge) known(z *model.Znode, err error) bool {
 	switch {
 	case z.Err != "":
 		j.hidden = z.Path
-		j.notKnown("what is in %s: kstate may not read it", z.Path)
+		j.notKnown("what is in %s: permission denied", z.Path)
 	case err != nil:
 		j.notKnown("what %s means: %s", z.Path, seen(err))
 	default:

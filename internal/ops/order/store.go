@@ -38,7 +38,7 @@ func For(path, clusterID, what string, v *model.View) (*File, error) {
 
 // Last is what the last run of a change has saved at a path or, without one, in config.StateDir; nil if there is none.
 func Last(path, clusterID, what string) *File {
-	if userfile.IsSpecial(path) { // reading a pipe would wait for ever
+	if userfile.IsSpecial(path) { // reading a pipe would wait forever
 		return nil
 	}
 	paths := []string{path}
@@ -155,7 +155,7 @@ func (f *File) Save(order model.SavedOrder) error {
 func (f *File) Finish() error {
 	f.Finished = true
 	if err := f.replace(); err != nil {
-		return fmt.Errorf("the change is over, but that could not be noted in %w", err)
+		return fmt.Errorf("the change has finished, but that could not be recorded in %w", err)
 	}
 	return nil
 }

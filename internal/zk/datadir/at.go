@@ -20,7 +20,7 @@ type gapError struct {
 }
 
 func (e *gapError) Error() string {
-	text := fmt.Sprintf("the tree at 0x%x is not known: %s. Known is the tree at %s", e.at, e.gap, e.known)
+	text := fmt.Sprintf("the tree at 0x%x is not known: %s. The tree is known at %s", e.at, e.gap, e.known)
 	if e.why != nil {
 		text += ". " + e.why.String()
 	}
@@ -242,7 +242,7 @@ func (d *Dir) Find(at time.Time) (Moment, error) {
 		return before, fmt.Errorf("%s begins only at %s", d.path, d.First)
 	case after.Zxid != 0:
 		if gap := gapBetween(before.Zxid, after.Zxid); gap != nil {
-			return before, fmt.Errorf("the tree at that time is not known: %s. Known are the trees at %s and at %s", gap, before, after)
+			return before, fmt.Errorf("the tree at that time is not known: %s. The tree is known at %s and at %s", gap, before, after)
 		}
 	case before.Zxid > d.Last.Zxid:
 		return d.Last, nil

@@ -213,7 +213,7 @@ func TestOldLeader(t *testing.T) {
 		t.Error("there is a tree in the gap")
 	}
 	between := time.UnixMilli(1797524374000) // the old leader was dead then
-	if _, err := d.Find(between); err == nil || !strings.Contains(err.Error(), "are missing. Known are the trees at 0x100000097") {
+	if _, err := d.Find(between); err == nil || !strings.Contains(err.Error(), "are missing. The tree is known at 0x100000097") {
 		t.Errorf("a time in the gap: %v", err)
 	}
 }
@@ -272,8 +272,8 @@ func TestFilesThatCannotBeOpened(t *testing.T) {
 		closed, want string
 	}{
 		{"log.55", ", so what happened after 0x54 (2026-"},
-		{"log.1", "the tree at 0x88 is not known: transaction 0x54 is missing. Known is the tree at 0x53. log.1 cannot be read: "},
-		{"log.1 snapshot.53", "transactions 0x1 to 0x54 are missing. Known is the tree at 0x0. log.1 cannot be read: "},
+		{"log.1", "the tree at 0x88 is not known: transaction 0x54 is missing. The tree is known at 0x53. log.1 cannot be read: "},
+		{"log.1 snapshot.53", "transactions 0x1 to 0x54 are missing. The tree is known at 0x0. log.1 cannot be read: "},
 		{"snapshot.53", ""}, // the tree is known without it
 	} {
 		dir := unpackData(t, "kafka-3.9.2")
