@@ -27,6 +27,8 @@ func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener strin
 		return r.cache.answer(req, b.c.clusterID(), listener)
 	case *kmsg.ListOffsetsRequest:
 		return r.listOffsets(req)
+	case *kmsg.ListGroupsRequest:
+		return req.ResponseKind() // the lab has no consumers
 	case *kmsg.DescribeLogDirsRequest:
 		return b.describeLogDirs(req)
 	case *kmsg.DescribeConfigsRequest:

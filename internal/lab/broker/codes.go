@@ -42,6 +42,7 @@ const (
 	keyStopReplica                 int16 = 5
 	keyUpdateMetadata              int16 = 6
 	keyControlledShutdown          int16 = 7
+	keyListGroups                  int16 = 16
 	keyApiVersions                 int16 = 18
 	keyCreateTopics                int16 = 19
 	keyDeleteTopics                int16 = 20

@@ -159,6 +159,14 @@ func TestDescribeLogDirs(t *testing.T) {
 	}
 }
 
+// The plan of a deletion asks for them, and warns if it gets no answer.
+func TestABrokerListsNoGroups(t *testing.T) {
+	l := newLab(t, labOptions{brokers: []int32{1}})
+	if got := ask[*kmsg.ListGroupsResponse](l, 1, kmsg.NewPtrListGroupsRequest()); got.ErrorCode != 0 || len(got.Groups) != 0 {
+		t.Errorf("got %+v, want an empty list", got)
+	}
+}
+
 func configsOf(ids ...string) *kmsg.DescribeConfigsRequest {
 	req := kmsg.NewPtrDescribeConfigsRequest()
 	for _, id := range ids {

@@ -5,7 +5,7 @@
 // followers catch up after a time of your choice, change the ISR by
 // AlterPartition or by znode, and ask the controller before they stop.
 //
-// They answer a client's questions: ApiVersions, Metadata, DescribeLogDirs,
+// They answer a client's questions: ApiVersions, Metadata, ListGroups, DescribeLogDirs,
 // ListOffsets and DescribeConfigs. They serve neither Produce nor Fetch: a log is
 // a range of offsets for each leader epoch, which Cluster.Produce and Broker.Write add to.
 //

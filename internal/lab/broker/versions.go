@@ -12,6 +12,7 @@ var served = map[int16][]struct {
 	keyListOffsets:                 {{model.IBP_0_8_0, 0}, {model.IBP_0_10_1_IV0, 1}, {model.IBP_0_11_0_IV0, 2}, {model.IBP_2_0_IV0, 3}, {model.IBP_2_1_IV0, 4}, {model.IBP_2_2_IV0, 5}, {model.IBP_2_8_IV0, 6}, {model.IBP_3_0_IV0, 7}, {model.IBP_3_5_IV0, 8}, {model.IBP_3_9_IV0, 9}},
 	keyDescribeConfigs:             {{model.IBP_0_11_0_IV0, 0}, {model.IBP_1_1_IV0, 1}, {model.IBP_2_0_IV0, 2}, {model.IBP_2_6_IV0, 3}, {model.IBP_2_8_IV0, 4}},
 	keyDescribeLogDirs:             {{model.IBP_1_0_IV0, 0}, {model.IBP_2_0_IV0, 1}, {model.IBP_2_6_IV0, 2}, {model.IBP_3_2_IV0, 3}, {model.IBP_3_3_IV0, 4}},
+	keyListGroups:                  {{model.IBP_0_9_0, 0}, {model.IBP_0_11_0_IV0, 1}, {model.IBP_2_0_IV0, 2}, {model.IBP_2_4_IV0, 3}, {model.IBP_2_6_IV0, 4}, {model.IBP_3_8_IV0, 5}},
 	keyMetadata:                    {{model.IBP_0_8_0, 1}, {model.IBP_0_10_1_IV0, 2}, {model.IBP_0_10_2_IV0, 3}, {model.IBP_0_11_0_IV0, 4}, {model.IBP_1_0_IV0, 5}, {model.IBP_2_0_IV0, 6}, {model.IBP_2_1_IV0, 7}, {model.IBP_2_3_IV0, 8}, {model.IBP_2_4_IV0, 9}, {model.IBP_2_8_IV0, 11}, {model.IBP_3_1_IV0, 12}},
 	keyLeaderAndISR:                {{model.IBP_0_8_0, 0}, {model.IBP_1_0_IV0, 1}, {model.IBP_2_2_IV0, 2}, {model.IBP_2_4_IV0, 4}, {model.IBP_2_8_IV0, 5}, {model.IBP_3_2_IV0, 6}, {model.IBP_3_4_IV0, 7}},
 	keyStopReplica:                 {{model.IBP_0_8_0, 0}, {model.IBP_2_2_IV0, 1}, {model.IBP_2_4_IV0, 2}, {model.IBP_2_6_IV0, 3}, {model.IBP_3_4_IV0, 4}},
