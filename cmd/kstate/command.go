@@ -90,6 +90,8 @@ func noCommand(group *cobra.Command, args []string) error {
 		text += "; did you mean " + strings.Join(like, " or ") + "?"
 	} else if group.Name() == "why" {
 		text += "; did you mean kstate why topic " + args[0] + "?"
+	} else if subcommands := group.Commands(); len(subcommands) == 1 {
+		text += "; did you mean " + subcommands[0].CommandPath() + " " + args[0] + "?"
 	}
 	return &usageError{text, help}
 }
