@@ -135,6 +135,16 @@ func TestStoredJournals(t *testing.T) {
 	})
 }
 
+// In this recording, kstate learns the brokers' settings, takes over, and deletes a topic.
+func TestAJournalOfFormat2(t *testing.T) {
+	const path = "testdata/format2/control.journal"
+	kstate(t, "replay", path).check(t, exitOK, "ReplicaDeletionSuccessful", "")
+	l := loadPast(t, path)
+	if got, want := l.Frame.History.N-1, len(recordedSteps(t, path)); got != want || l.Frame.Doubts > 0 {
+		t.Errorf("%d records with %d doubts, want %d", got, l.Frame.Doubts, want)
+	}
+}
+
 func loadPast(t *testing.T, path string) *replay.Loaded {
 	s, err := replay.Open(path)
 	if err != nil {
