@@ -68,7 +68,7 @@ func TestOneTextInAnyPacking(t *testing.T) {
 		"8 levels":             deep,
 		"gzip data is cut off": long[:len(long)-10],
 		"zip data is cut off":  zipped("x", "a")[:40],
-		"packed with xz":       "\xfd7zXZ\x00\x00",
+		"compressed with xz":       "\xfd7zXZ\x00\x00",
 		"--zookeeper-data":     tarred("myid", "1", "snapshot.0", "ZKSN\x00\x00\x00\x02"),
 	} {
 		if _, err := Read(stream(data), limit.SmallFile); err == nil || !strings.Contains(err.Error(), why) {
@@ -144,15 +144,15 @@ func TestNoPartOfAFileIsPassedOver(t *testing.T) {
 		"text, xz":            {"a" + xzMagic, "in=a in (part 2)=it is compressed with xz"},
 		"padded gzip":         {gzipped("a") + "\x00\x00", "in=a"},
 		"a damaged member":    {gzipped("a") + "\x1e" + gzipped("b")[1:], "in=aits gzip data is damaged"},
-		"zstd --long":         {"\x28\xb5\x2f\xfd\x00\xa8\x09\x00\x00b", "in=it takes more than 128 MB of memory to unpack"},
+		"zstd --long":         {"\x28\xb5\x2f\xfd\x00\xa8\x09\x00\x00b", "in=it takes more than 128 MB of memory to decompress"},
 		"two tars":            {x + y, "in/x=a in/y=b"},
 		"two packed tars":     {gzipped(x) + gzipped(y), "in/x=a in/y=b"},
 		"tar, text":           {x + "b", "in/x=a in (part 2)=b"},
 		"tar without its end": {x[:1024], "in/x=a in=its tar data is cut off"},
-		"a link in a tar":     {linked.String(), "in/x=it is a link"},
-		"a link in a zip":     {withMode(fs.ModeSymlink), "in/x=it is a link"},
+		"a link in a tar":     {linked.String(), "in/x=it is a link whose target is not stored with it"},
+		"a link in a zip":     {withMode(fs.ModeSymlink), "in/x=it is a link whose target is not stored with it"},
 		"zip from a pipe":     {withMode(fs.ModeNamedPipe), "in/x=a"},
-		"two zips":            {zipped("x", "a") + zipped("y", "b"), "in=it is several zip files that were joined"},
+		"two zips":            {zipped("x", "a") + zipped("y", "b"), "in=it is several zip files that were concatenated"},
 	} {
 		var found []string
 		err := Walk(stream(c.data), func(f *File) error {

@@ -60,8 +60,8 @@ func TestABadFileIsRefusedAndKept(t *testing.T) {
 		"ab\x00c":                              "not a text file",
 		head + `{"a": {"readonly": true}}}`:    `unknown field "readonly"`,
 		head + `{"a": {"read_only": "hush"}}}`: "read_only must be true or false",
-		head + `{"a": {"read_only": true, "READ_ONLY": false}}}`: `"READ_ONLY" is there twice`,
-		head + "{\"a\": {},\n\"a\": {}}}":                        `line 2: "a" is there twice`,
+		head + `{"a": {"read_only": true, "READ_ONLY": false}}}`: `"READ_ONLY" appears twice`,
+		head + "{\"a\": {},\n\"a\": {}}}":                        `line 2: "a" appears twice`,
 		head + `{"a b": {}}}`:                                    "is not a name",
 		head + `{"a": {"flags": {"x": {"y": "hush"}}}}}`:         "the value of a flag must be",
 	} {

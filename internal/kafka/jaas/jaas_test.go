@@ -53,7 +53,7 @@ Client { };`, "k.jaas", Properties{"keys": "/etc"})
 		"\npassword=hush": "line 2: a section must begin here",
 		"Client {\n a required\n password=hush\n};":    "line 3: the semicolon",
 		"Client {\n a required password=hush;":         "line 2: the section Client does not end",
-		"Client {};\nClient {};":                       "line 2: the section Client is there twice",
+		"Client {};\nClient {};":                       "line 2: the section Client appears twice",
 		"/*\n*/\n# hush\nClient {};":                   "line 3: a comment begins with //",
 		"Client {\n a required password=\"hush;\n};\"": "line 2: a quotation mark is not closed",
 		"Client {}; /* hush":                           "line 1: a comment is not closed",
