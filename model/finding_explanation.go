@@ -248,6 +248,9 @@ func (l *explanationLines) cause(c *Cause, answered bool) {
 			label = OrLabel
 		}
 		if lines := l.remedies.Lines(label, r); lines != nil {
+			if previous == nil && label == OrLabel {
+				l.out = append(l.out, remedyLine(l.remedies.Margin, RemedyWords, SeeAbove))
+			}
 			l.out, previous = append(l.out, lines...), r
 		}
 	}

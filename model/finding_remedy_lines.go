@@ -20,6 +20,9 @@ type RemedyWriter struct {
 // OrLabel stands before another way to the same goal.
 const OrLabel = "Or"
 
+// SeeAbove stands for a remedy that a text has given already.
+const SeeAbove = "(see the remedy above)"
+
 const remedyIndent = "     " // as wide as a label
 
 // Lines is a remedy with all its cases, or nil if it has been given already. Each line is a ResumesLine.
