@@ -40,16 +40,20 @@ A remedy marked "Fix" has worked on an in-memory copy, and its kind is tested on
 }
 
 // audited looks for everything that is wrong with the cluster that the flags name.
-func audited(inv *invocation) (from source.Source, a *audit.Result, err error) {
+func audited(inv *invocation, detail rules.Detail) (from source.Source, a *audit.Result, err error) {
 	if from, err = sourceOf(inv); err != nil {
 		return nil, nil, err
 	}
-	a, err = audit.Run(inv.ctx, from)
+	a, err = audit.RunWith(inv.ctx, from, detail)
 	return from, a, err
 }
 
 func runAudit(inv *invocation) error {
-	from, a, err := audited(inv)
+	detail := rules.ByBroker
+	if inv.has("json") {
+		detail = rules.ByReplica
+	}
+	from, a, err := audited(inv, detail)
 	if err != nil {
 		return err
 	}
@@ -61,20 +65,24 @@ func runAudit(inv *invocation) error {
 	trying := a.CountTries(inv.ctx)
 	a.AddRemedies(a.Findings)
 	trying.End()
-	err = writeAudit(inv, a)
-	if err == nil {
-		err = source.Doubtful(from.String(), a.Cluster)
-	}
-	switch v := a.Verdict(severityOf(inv), inv.unsure); {
-	case err != nil:
+	if err := writeAudit(inv, a); err != nil {
 		return err
-	case v.Healthy == state.No:
+	}
+	v := a.Verdict(severityOf(inv), inv.unsure)
+	switch doubt := source.Doubtful(from.String(), a.Cluster); {
+	case isCertain(v.Healthy == state.No, a.Cluster):
 		return &exitCode{code: exitFound}
+	case doubt != nil:
+		return doubt
 	case v.Healthy == state.Undecided && !a.Cluster.Pasted(): // the audit of a paste is about the paste
 		return &exitCode{code: exitUnknown}
 	}
 	return nil
 }
+
+// isCertain tells that a problem was found which beats whatever could not be read. None does if the znodes may be
+// out of date.
+func isCertain(found bool, s *state.Cluster) bool { return found && s.Outdated() == "" }
 
 func writeAudit(inv *invocation, a *audit.Result) error {
 	out, shown := inv.console.out, a.Findings

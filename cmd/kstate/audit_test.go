@@ -220,3 +220,19 @@ func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
 		}
 	}
 }
+
+func TestACertainProblemBeatsWhatCannotBeListed(t *testing.T) {
+	for _, closed := range []string{"/brokers/ids", "/brokers/topics"} {
+		for epoch, want := range map[string]int{"1": exitUnknown, "x": exitFound} {
+			tree := `{"format": 1, "znodes": [{"path": "` + closed + `", "error": "NoAuth"}, {"path": "/controller_epoch", "data": "` + epoch + `"},
+				{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1}", "ephemeral": true},
+				{"path": "/controller", "data": "{\"version\":1,\"brokerid\":1}", "ephemeral": true}]}`
+			for _, command := range []string{"audit", "check", "why controller"} {
+				o := kstateWith(t, tree, strings.Fields(command+" --tree -")...)
+				if o.code != want || !strings.Contains(o.out+o.err, closed) {
+					t.Errorf("%s with epoch %s and without %s: want exit code %d, have %+v", command, epoch, closed, want, o)
+				}
+			}
+		}
+	}
+}

@@ -70,11 +70,8 @@ func ignoreFlag() flags {
 
 // evaluate prints no answer, so that none can follow the report of a timeout.
 func evaluate(inv *invocation) (*checked, error) {
-	from, a, err := audited(inv)
+	from, a, err := audited(inv, rules.ByReplica)
 	if err != nil {
-		return nil, err
-	}
-	if err := source.Doubtful(from.String(), a.Cluster); err != nil {
 		return nil, err
 	}
 	for _, text := range inv.given["ignore"] {
@@ -82,6 +79,10 @@ func evaluate(inv *invocation) (*checked, error) {
 		a.Ignore = append(a.Ignore, ignore)
 	}
 	v := a.Verdict(severityOf(inv), inv.unsure)
+	aboutHealth := !inv.has("if-down") && !inv.has("if-down-rack")
+	if doubt := source.Doubtful(from.String(), a.Cluster); doubt != nil && !isCertain(aboutHealth && v.Healthy == state.No, a.Cluster) {
+		return nil, doubt
+	}
 	c := checkedOf(a, &v)
 	if c.IfDown, err = ifDown(inv, a); err != nil {
 		return nil, err

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -153,16 +152,17 @@ func why(inv *invocation, kind model.SubjectKind) error {
 			err = rules.WriteText(inv.console.out, e, inv.number("limit", defaultCauses))
 		}
 	}
-	if err := errors.Join(err, src.close(nil)); err != nil { // if the tree can't be read, we can't tell whether the name exists
+	switch doubt := src.close(nil); {
+	case err != nil:
 		return err
-	}
-	switch {
+	case explainErr == nil && isCertain(e.Found, a.Cluster):
+		return &exitCode{code: exitFound}
+	case doubt != nil: // if the tree can't be read, we can't tell whether the name exists
+		return doubt
 	case explainErr != nil:
 		return explainErr
 	case e.Undecided:
 		return &exitCode{code: exitUnknown}
-	case e.Found:
-		return &exitCode{code: exitFound}
 	}
 	return nil
 }

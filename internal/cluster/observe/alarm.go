@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -44,7 +45,7 @@ func (o *Observer) notTheCluster() string {
 	if o.survey.Refused() {
 		return "no permission to read anything, so the screen does not show the cluster"
 	}
-	if blind := o.survey.UnreadableRoots(); len(blind) > 0 {
+	if blind := o.survey.Coverage().Paths(state.Listings); len(blind) > 0 {
 		return "no permission to read " + strings.Join(blind, ", ") + ", so the screen does not show the whole cluster"
 	}
 	if _, there := o.survey.Znode(model.BrokerIDsPath); !there {

@@ -230,7 +230,7 @@ func Unreadable(source string, s *state.Cluster) error {
 	if s.Refused() {
 		return Unknown(Tag(ErrNoPermission, fmt.Errorf("%s: no permission to read anything; perhaps only the brokers may read it", source)))
 	}
-	if blind := s.UnreadableRoots(); len(blind) > 0 {
+	if blind := s.Coverage().Paths(state.Listings); len(blind) > 0 {
 		return Unknown(Tag(ErrNoPermission, fmt.Errorf("%s: no permission to read %s, so the answer is incomplete", source, strings.Join(blind, ", "))))
 	}
 	return nil

@@ -295,18 +295,6 @@ func (s *Cluster) ZnodeError(path string) (ZnodeError, bool) {
 // cluster.
 func (s *Cluster) Refused() bool { return s.refused > 0 && !s.answered }
 
-// UnreadableRoots lists the unreadable parents that we need most: without /brokers/ids we don't know
-// the live brokers, and without /brokers/topics we don't know the topics.
-func (s *Cluster) UnreadableRoots() []string {
-	var blind []string
-	for _, path := range []string{model.BrokersPath, model.BrokerIDsPath, model.TopicsPath} {
-		if t, ok := s.znodeErrors[path]; ok && t.Refused {
-			blind = append(blind, path)
-		}
-	}
-	return blind
-}
-
 // TopicStatus is what the tree says about a topic.
 type TopicStatus struct {
 	Name     string

@@ -326,7 +326,7 @@ func TestTheWordsOfTroubles(t *testing.T) {
 	equal(t, "troubles", paths, []string{"/brokers/ids/1", "/brokers/topics/t/partitions/0/state", "/brokers/topics/t/partitions/1/state",
 		"/brokers/topics/t/partitions/2/state", "/brokers/topics/t/partitions/3/state", "/brokers/topics/u", "/controller_epoch"})
 	equal(t, "controller", s.Controller(), model.ControllerStatus{Status: model.ControllerAbsent, ID: -1, Epoch: -1})
-	if s.Refused() || len(s.UnreadableRoots()) != 0 {
+	if s.Refused() || len(s.Coverage().Paths(Listings)) != 0 {
 		t.Error("a survey that could read says that it could not")
 	}
 }
@@ -365,7 +365,7 @@ func TestNothingMayBeRead(t *testing.T) {
 	if !s.Refused() {
 		t.Error("everything was refused, and the survey does not say so")
 	}
-	equal(t, "blind", s.UnreadableRoots(), []string{"/brokers", "/brokers/ids", "/brokers/topics"})
+	equal(t, "blind", s.Coverage().Paths(Listings), []string{"/brokers", "/brokers/ids", "/brokers/topics"})
 	equal(t, "status of a controller that may not be read", s.Controller().Status, model.ControllerUnknown)
 }
 

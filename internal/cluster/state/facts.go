@@ -98,6 +98,9 @@ func (l *Lack) Supply() string {
 
 func (l *Lack) Error() string { return l.Why() + " (" + l.Supply() + ")" }
 
+// Listings are the facts that nearly every answer needs: which brokers are up, and which topics exist.
+const Listings = LiveBrokers | TopicNames
+
 // FactsAt are the facts that a znode and those below it hold. There are none in the znodes of users, tokens and
 // other programs.
 func FactsAt(path string) Facts {

@@ -77,6 +77,11 @@ type Result struct {
 
 // Run reads a cluster and looks for everything that is wrong.
 func Run(ctx context.Context, from source.Source) (*Result, error) {
+	return RunWith(ctx, from, rules.ByReplica)
+}
+
+// RunWith is Run with a choice of the detail.
+func RunWith(ctx context.Context, from source.Source, detail rules.Detail) (*Result, error) {
 	snap, err := from.Snapshot(ctx, source.ControllerZnodes)
 	if err != nil {
 		return nil, err
@@ -87,5 +92,5 @@ func Run(ctx context.Context, from source.Source) (*Result, error) {
 	}
 	task := progress.Begin(ctx, "checking the cluster", progress.Partitions)
 	defer task.End()
-	return &Result{a, a.checker.FindingsExcept(nil, task)}, nil
+	return &Result{a, a.checker.FindingsExcept(nil, detail, task)}, nil
 }

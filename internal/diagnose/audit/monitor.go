@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"reflect"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -39,7 +38,8 @@ type Monitor struct {
 	drained   map[int32]model.Drain
 	failed    error // of a copy
 	last      *model.Attention
-	now       int64 // of the last look
+	forkedAt  *model.Attention // the last one of the monitor that this is a fork of
+	now       int64            // of the last look
 }
 
 // Look finds what is wrong now. f is the frame of about that
@@ -82,7 +82,7 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if !f.Mode.Replays() {
 		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
 	}
-	m.list = m.audit.checker.FindingsExcept(m.sound, nil)
+	m.list = m.audit.checker.FindingsExcept(m.sound, rules.ByBroker, nil)
 	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
 		if x := &m.list[i]; rules.KindOf(x) == rules.KRaftController && x.Severity == model.SeverityError { // in a known phase, that is intended
 			x.Severity, x.Text = model.SeverityWarning, "KRaft controllers own the cluster: "+m.migration.Text
@@ -168,8 +168,8 @@ func (m *Monitor) attention(trying bool) *model.Attention {
 	a.Departed, a.Drained = m.brokers.departed, m.drained
 	a.OfflineDeleting, a.MinISR = offlineDeleting(a.View), m.minISR
 	a.Brokers, a.Gaps = brokerReports(m.cluster, m.stopped), gaps(m.cluster.BrokerAnswers())
-	if blind := m.cluster.UnreadableRoots(); blind != nil {
-		a.Unknown = "kstate may not read " + strings.Join(blind, ", ")
+	if lack := m.cluster.Coverage().Unread().Lacks(state.Listings); lack != nil {
+		a.Unknown = lack.Why()
 	} else if m.failed != nil {
 		a.Unknown = "kstate could not copy the cluster: " + m.failed.Error()
 	}

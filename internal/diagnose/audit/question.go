@@ -12,11 +12,11 @@ import (
 func (a *Audit) questionOf(list []model.Finding, repaired bool) whatif.Question {
 	q := whatif.Question{Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample())}
 	for i := range list {
-		switch f := &list[i]; {
-		case f.About().Kind == model.BrokerSubject:
-			q.Brokers = append(q.Brokers, f.About().Broker)
-		default:
-			q.About = append(q.About, f.About().Topic)
+		switch subject := list[i].About(); {
+		case subject.Kind == model.BrokerSubject:
+			q.Brokers = append(q.Brokers, subject.Broker)
+		case len(q.About) == 0 || q.About[len(q.About)-1] != subject.Topic:
+			q.About = append(q.About, subject.Topic)
 		}
 	}
 	for _, blocker := range a.blockers {

@@ -11,7 +11,7 @@ import (
 // AddRemedies finds out what helps, and notes it with each finding, the least harmful first. It tries that on a
 // copy of a part of the cluster: findings about partitions outside it get only remedies that need no trial.
 func (a *Audit) AddRemedies(list []model.Finding) {
-	var open []*model.Finding
+	open := make([]*model.Finding, 0, len(list))
 	for i := range list {
 		if f := &list[i]; !f.OfFrame {
 			f.Advice = nil

@@ -119,7 +119,7 @@ type choice struct {
 
 // worthFixing leaves out mere infos among worse findings.
 func (p *paragraph) worthFixing() []*model.Finding {
-	return slices.DeleteFunc(append(slices.Clone(p.effects), p.cause), func(f *model.Finding) bool {
+	return slices.DeleteFunc(slices.Concat(p.effects, []*model.Finding{p.cause}), func(f *model.Finding) bool {
 		if f == nil || f.Advice == nil {
 			return true
 		}
@@ -201,7 +201,7 @@ func chooseAll(all []*paragraph) []choice {
 // Advice lists the remedies for all errors and warnings, each once and with all its losses: those of the text in
 // its order, and then the others, the least harmful first.
 func Advice(list []model.Finding) []model.Remedy {
-	all := slices.DeleteFunc(paragraphs(list), func(p *paragraph) bool { return p.severity == model.SeverityInfo })
+	all := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool { return p.severity == model.SeverityInfo })
 	var printed []model.Advice
 	var findings []*model.Finding
 	for i, c := range chooseAll(all) {

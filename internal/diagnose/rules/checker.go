@@ -47,6 +47,7 @@ type Checker struct {
 	orphanedSettings     func() []string
 	stoppingBrokers      func() []model.Finding
 	localAddresses       func() map[int32]localAddress
+	protocol             func() model.InterBrokerProtocol
 	rackCount            func() int
 	skew                 func() leaders.Skew
 	leaderlessPartitions func() []leaderless
@@ -100,6 +101,7 @@ func (c *Checker) prepared() *Checker {
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.blockages, c.lastCopies = sync.OnceValue(c.findBlockages), sync.OnceValue(c.findLastCopies)
 	c.rolledBack = sync.OnceValue(c.znodes.AheadOfZnodes)
+	c.protocol = sync.OnceValue(c.parseProtocol)
 	c.subjects = map[Kind]map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })

@@ -19,7 +19,19 @@ type finder struct {
 	list    []model.Finding
 	// evenIfDoomed lets the rules look at partitions of topics that are being deleted.
 	evenIfDoomed bool
+	// summedUp are the brokers whose own finding stands for those of their replicas.
+	summedUp map[int32]bool
 }
+
+// Detail says how the replicas of a broker that is down are reported.
+type Detail uint8
+
+const (
+	// ByReplica gives each a finding, for programs.
+	ByReplica Detail = iota
+	// ByBroker leaves those out. No text shows them, and in a large outage they are most of the findings.
+	ByBroker
+)
 
 // add notes a finding of the running rule. Its subject is in f. The result is valid until the next call.
 func (r *finder) add(f model.Finding, format string, args ...any) *model.Finding {
@@ -32,8 +44,9 @@ func (r *finder) add(f model.Finding, format string, args ...any) *model.Finding
 // detailed continues the text of a finding. What it said so far becomes its headline, which the screen
 // shows of a cause and its first effect when they share a line.
 func detailed(f *model.Finding, format string, args ...any) *model.Finding {
-	f.Headline = f.Text
+	end := len(f.Text)
 	f.Text += fmt.Sprintf(format, args...)
+	f.Headline = f.Text[:end]
 	return f
 }
 
@@ -57,14 +70,20 @@ func ofZnode(path string) model.Finding {
 }
 
 // Findings lists what is wrong with a cluster, and what is worth knowing, worst first.
-func (c *Checker) Findings() []model.Finding { return c.FindingsExcept(nil, nil) }
+func (c *Checker) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
 
 // FindingsExcept is like Findings, but does not look into the topics that are known to be sound. It
 // adds those in which it finds nothing. The task counts partitions. Both may be nil.
-func (c *Checker) FindingsExcept(sound map[string]bool, task *progress.Task) []model.Finding {
+func (c *Checker) FindingsExcept(sound map[string]bool, detail Detail, task *progress.Task) []model.Finding {
 	task.Set(0, c.view.PartitionCount())
 	r := c.checkCluster()
-	r.list = slices.Grow(r.list, c.expectedFindings())
+	r.summedUp = map[int32]bool{}
+	for i := range r.list {
+		if f := &r.list[i]; detail == ByBroker && f.Is(BrokerDown) {
+			r.summedUp[*f.Broker] = true
+		}
+	}
+	r.list = slices.Grow(r.list, c.expectedFindings(detail))
 	rules := c.topicChecks()
 	for t := range c.view.Topics() {
 		if before := len(r.list); !sound[t.Name] {
@@ -79,14 +98,21 @@ func (c *Checker) FindingsExcept(sound map[string]bool, task *progress.Task) []m
 }
 
 // expectedFindings is a guess, so that a long list is not copied again and again while it grows.
-func (c *Checker) expectedFindings() int {
-	n := c.view.ReplicaCounts[model.OfflineReplica] + c.view.PreferredReplicaImbalanceCount
-	for _, p := range neededPartitions(c.view) {
-		if !p.IsOnline() || p.IsUnderReplicated() {
+func (c *Checker) expectedFindings(detail Detail) int {
+	n := c.view.PreferredReplicaImbalanceCount
+	if detail == ByReplica {
+		n += c.view.ReplicaCounts[model.OfflineReplica]
+	}
+	for tp, p := range neededPartitions(c.view) {
+		switch {
+		case p.IsOnline() && !p.IsUnderReplicated():
+		case c.obstacle(tp, p) == state.TooFewInSync:
+			n += 2
+		default:
 			n++
 		}
 	}
-	return n
+	return n + n/32 // for rarer kinds
 }
 
 // FindingsAbout lists the findings about a subject, and looks into no other topic than its own.

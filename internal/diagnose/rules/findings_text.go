@@ -114,7 +114,7 @@ func Size(s *state.Cluster) string {
 // names is how many subjects are named on a line (0: all).
 func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, to Target) error {
 	out := term.NewPrinter(w)
-	all := paragraphs(list)
+	all := asOneOutage(paragraphs(list))
 	if out.OnTerminal() && len(all) > 1 {
 		if summary, _ := Summary(list, model.SeverityWarning); summary != "" {
 			style := term.StyleOf(all[0].severity)
@@ -177,18 +177,21 @@ func (p *paragraph) block(bundles []bundle, names int) *Block {
 // notes word what to do. Without a remedy, they point to the explanation.
 func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) {
 	write := func(label string, r *model.Remedy) {
-		for _, l := range w.Lines(label, r) {
+		for _, l := range w.Lines(label, withStagesJoined(*r)) {
 			notes = append(notes, BlockNote{l.Text[:l.Indent], remedySpans(l.Parts.Remedy)})
 		}
 	}
 	switch {
 	case c.justAbove:
-		notes = append(notes, BlockNote{Text: term.Faint.Each("(see the remedy above)")})
+		notes = append(notes, BlockNote{Text: term.Faint.Each(model.SeeAbove)})
 	case c.sameAs != nil:
 		notes = append(notes, BlockNote{Text: term.Faint.Each("(see the remedy above, under: " + c.sameAs.headline() + ")")})
 	}
 	for i := range c.needed {
 		write(c.needed[i].Label(), &c.needed[i].Remedy)
+	}
+	if notes == nil && len(c.needed) > 0 { // it was a case of an earlier remedy
+		notes = append(notes, BlockNote{Text: term.Faint.Each(model.SeeAbove)})
 	}
 	for i := range c.alternatives {
 		write(model.OrLabel, &c.alternatives[i].Remedy)

@@ -70,7 +70,7 @@ func (in *input) deleteEnabled() bool {
 	return on
 }
 
-func (in *input) protocol() model.InterBrokerProtocol {
+func (in *input) parseProtocol() model.InterBrokerProtocol {
 	if ibp, err := in.znodes.Config().Protocol(); err == nil {
 		return ibp
 	}

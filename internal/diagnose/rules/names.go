@@ -23,18 +23,29 @@ func NamePartitions(list []model.TopicPartition) string {
 
 // countByTopic names at most n topics.
 func countByTopic(list []model.TopicPartition, n int) string {
-	groups := groupByTopic(list)
-	slices.SortStableFunc(groups, func(a, b []model.TopicPartition) int {
-		return cmp.Or(model.InternalLast(a[0].Topic, b[0].Topic), len(b)-len(a))
+	counts := map[string]int{}
+	var firsts []model.TopicPartition // of each topic
+	for _, tp := range list {
+		if counts[tp.Topic] == 0 {
+			firsts = append(firsts, tp)
+		}
+		counts[tp.Topic]++
+	}
+	slices.SortStableFunc(firsts, func(a, b model.TopicPartition) int {
+		return cmp.Or(model.InternalLast(a.Topic, b.Topic), counts[b.Topic]-counts[a.Topic])
 	})
 	var shares []string
 	left := len(list)
-	for _, same := range term.First(groups, n) {
-		shares = append(shares, byNumber(same, same[0].String(), fmt.Sprintf("%d of %s", len(same), same[0].Topic)))
-		left -= len(same)
+	for _, tp := range term.First(firsts, n) {
+		share := tp.String()
+		if counts[tp.Topic] > 1 {
+			share = fmt.Sprintf("%d of %s", counts[tp.Topic], tp.Topic)
+		}
+		shares = append(shares, share)
+		left -= counts[tp.Topic]
 	}
 	if left > 0 {
-		shares = append(shares, fmt.Sprintf("and %d in %s", left, model.Plural(len(groups)-n, "more topic")))
+		shares = append(shares, fmt.Sprintf("and %d in %s", left, model.Plural(len(firsts)-n, "more topic")))
 	}
 	return strings.Join(shares, ", ")
 }

@@ -20,7 +20,8 @@ type leaderless struct {
 	rivals []int32
 }
 
-func (c *Checker) findLeaderless() (list []leaderless) {
+func (c *Checker) findLeaderless() []leaderless {
+	list := make([]leaderless, 0, c.view.OfflinePartitionCount)
 	down := c.downBrokers()
 	for t := range c.view.Topics() {
 		if t.PartitionCounts[model.OfflinePartition] == 0 || c.view.IsQueued(t.Name) {
@@ -95,9 +96,9 @@ func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []
 		}
 	}
 	for len(ids) > 0 {
-		stage := ids
+		stage := slices.Clone(ids)
 		for _, x := range guarded {
-			stage = model.Without(stage, x.rivals)
+			stage = slices.DeleteFunc(stage, func(id int32) bool { return slices.Contains(x.rivals, id) })
 		}
 		if len(stage) == 0 {
 			for _, x := range guarded {

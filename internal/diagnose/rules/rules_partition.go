@@ -83,7 +83,7 @@ var partitionRules = []Rule{
 		Kind: UncleanElectionImminent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States | state.TopicSettings | state.Deletions,
 		Means: "the next election loses records: only replicas that are out of sync are up, and unclean election is enabled", Many: "partitions lose records in the next election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
-			if !r.isNeeded(tp, p, model.OfflinePartition) {
+			if !r.isNeeded(tp, p, model.OfflinePartition) || len(r.onlineReplicas(tp)) == 0 {
 				return
 			}
 			if v := r.elected(tp, model.OfflineStrategy); v != nil && v.Unclean {
@@ -273,7 +273,7 @@ var partitionRules = []Rule{
 		Means: "a replica is on a broker that is down", Many: "replicas are on brokers that are down",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for i, id := range p.Assignment.Replicas {
-				if id >= 0 && !r.view.IsLiveOrShuttingDown(id) && !slices.Contains(p.Assignment.Replicas[:i], id) {
+				if id >= 0 && !r.view.IsLiveOrShuttingDown(id) && !r.summedUp[id] && !slices.Contains(p.Assignment.Replicas[:i], id) {
 					r.add(ofReplica(tp, id), "%s has a replica on broker %d, which is %s", tp, id, r.absence(id)).Because = because(id)
 				}
 			}

@@ -40,7 +40,9 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 	for _, topic := range q.About {
 		s.add(topic)
 	}
-	s.addEachClass(func(_ model.TopicPartition, p *model.Partition) bool { return !p.IsOnline() || p.Reassigning })
+	if s.room > 0 {
+		s.addEachClass(func(_ model.TopicPartition, p *model.Partition) bool { return !p.IsOnline() || p.Reassigning })
+	}
 	s.room = maxPartitions
 	unchecked := s.addEachClass(func(tp model.TopicPartition, p *model.Partition) bool {
 		return p.Leadership == nil && whole.Leftover(tp) != state.NoLeftover

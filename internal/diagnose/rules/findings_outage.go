@@ -1,0 +1,60 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// This file keeps the text of a large outage short.
+
+// asOneOutage makes one paragraph of those of many brokers that are down. They have one remedy: see startBrokers.
+func asOneOutage(all []*paragraph) []*paragraph {
+	isDown := func(p *paragraph) bool { return p.cause != nil && p.cause.Is(BrokerDown) }
+	var ids []int32
+	var effects [][]*model.Finding
+	for _, p := range all {
+		if isDown(p) {
+			ids = append(ids, *p.cause.Broker)
+			effects = append(effects, p.effects)
+		}
+	}
+	if len(ids) <= FewLines {
+		return all
+	}
+	slices.Sort(ids)
+	first := slices.IndexFunc(all, isDown) // it is the worst of them
+	cause := *all[first].cause
+	cause.Text = fmt.Sprintf("%d brokers are down", len(ids))
+	detailed(&cause, ": %s", model.FirstOf(ids, len(ids), ", "))
+	outage := &paragraph{severity: all[first].severity, cause: &cause, effects: slices.Concat(effects...)}
+	return slices.Insert(slices.DeleteFunc(all, isDown), first, outage)
+}
+
+// maxStages is how many lines a text has for the order in which to start brokers.
+const maxStages = 30
+
+// withStagesJoined puts several stages of a very long start on each line.
+func withStagesJoined(r model.Remedy) *model.Remedy {
+	isStart := func(a model.Action) bool { return a.Kind == model.ActionStart }
+	first := max(slices.IndexFunc(r.Order, isStart), 0)
+	last := first // it keeps its line, because it may wait for something else
+	for last+1 < len(r.Order) && isStart(r.Order[last+1]) {
+		last++
+	}
+	if last-first < maxStages {
+		return &r
+	}
+	var joined []model.Action
+	for stages := range slices.Chunk(r.Order[first:last], (last-first)/maxStages+1) {
+		var names []string
+		for _, stage := range stages {
+			names = append(names, brokers(stage.Brokers))
+		}
+		joined = append(joined, model.Action{Do: "start " + strings.Join(names, ", then ") + ", and wait each time until they are up"})
+	}
+	r.Order = slices.Concat(r.Order[:first], joined, r.Order[last:])
+	return &r
+}
