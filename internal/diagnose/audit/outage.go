@@ -153,11 +153,11 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	d, minISR := &whatif.Difference{}, a.Cluster.MinISR()
 	for t := range a.Cluster.View().Topics() {
 		for n, p := range t.Partitions() {
-			switch left := len(model.Without(p.ISR(), o.Brokers)); {
-			case !p.IsOnline() || left == len(p.ISR()) || a.Cluster.View().IsQueued(t.Name):
-			case left == 0:
+			switch left := model.Without(p.ISR(), o.Brokers); {
+			case !p.IsOnline() || len(left) == len(p.ISR()) || a.Cluster.View().IsQueued(t.Name):
+			case len(left) == 0:
 				d.Offline = append(d.Offline, model.TP(t.Name, n))
-			case left < minISR.Effective(t.Name, p):
+			case a.tooFew(minISR, model.TP(t.Name, n), left):
 				d.Refusing = append(d.Refusing, model.TP(t.Name, n))
 			}
 		}
@@ -171,6 +171,18 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	}
 	a.noteHopeless(o, d)
 	return o, nil
+}
+
+// tooFew tells whether a partition would refuse producers with acks=all if only these replicas were in sync.
+func (a *Result) tooFew(minISR *state.MinISR, tp model.TopicPartition, isr []int32) bool {
+	p := *a.Cluster.View().Partition(tp)
+	leader := p.Leader()
+	if !slices.Contains(isr, leader) {
+		leader = isr[0]
+	}
+	p.State = model.OnlinePartition
+	p.Leadership = &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: isr}}
+	return minISR.TakesWrites(a.Cluster.View(), tp, &p).Obstacle == state.TooFewInSync
 }
 
 // upOf lists those of the brokers that are up.
@@ -200,11 +212,10 @@ func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 	v, minISR := a.Cluster.View(), a.Cluster.MinISR()
 	var alone, few []string
 	for _, tp := range slices.Concat(d.Offline, d.Refusing) {
-		p := v.Partition(tp)
-		switch left := len(model.Without(p.Assignment.Target(), o.Brokers)); {
-		case left == 0:
+		switch left := model.Without(v.Assignment(tp).Target(), o.Brokers); {
+		case len(left) == 0:
 			alone = append(alone, tp.String())
-		case left < minISR.Effective(tp.Topic, p):
+		case a.tooFew(minISR, tp, left):
 			few = append(few, tp.String())
 		}
 	}
