@@ -6,7 +6,8 @@
 //
 // Not obvious:
 //   - A Worker has two goroutines. Findings and explanations take seconds on a large cluster, and
-//     the inspector must not wait for them.
+//     the inspector must not wait for them. Remedies are tried on further goroutines, each with a fork of
+//     the cluster, so that newer findings do not wait either.
 //   - The present is one moment that changes: an answer stays until a newer one replaces it. With
 //     another moment or subject, it is gone as soon as Submit returns.
 //   - A Poller rests for as long as the bytes of its last round demand. So on a large cluster, the answers

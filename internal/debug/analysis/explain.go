@@ -20,6 +20,7 @@ type explained struct {
 	records  int   // the end of the history
 	now      int64 // of the frame
 	outdated bool  // the znodes or the findings have changed since
+	untried  bool  // it still needs its trial, because another one was running
 	next     time.Time
 }
 
@@ -29,7 +30,7 @@ func (e *explained) due(j *job) bool {
 	switch {
 	case j.Explain.Kind == model.NoSubject:
 		return false
-	case j.answers.Explanation == nil:
+	case j.answers.Explanation == nil, e.untried:
 		return true
 	case f.Past != nil || time.Now().Before(e.next):
 		return false
@@ -40,7 +41,7 @@ func (e *explained) due(j *job) bool {
 }
 
 func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
-	f, began := j.frame, time.Now()
+	f := j.frame
 	if f.Mode.Beside() && errors.Is(s.Err, ErrLoading) {
 		return
 	}
@@ -48,15 +49,39 @@ func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
 	if j.answers.Explanation == nil {
 		untried = d.explain(f, s, j.Explain, false)
 	}
-	try := func() *model.Explanation { return d.explain(f, s, j.Explain, true) }
-	publishTried(f, untried, try, func(e *model.Explanation) {
+	publish := func(e *model.Explanation) {
 		d.worker.publish(j, func(newest *job) {
 			if newest.Explain == j.Explain {
 				newest.answers.Explanation = e
 			}
 		})
+	}
+	inTime := false
+	if d.ofExplanation.running() {
+		d.explained.untried = d.explained.untried || untried != nil
+	} else {
+		inTime = d.tryExplanation(j, s, publish)
+	}
+	if !inTime && untried != nil {
+		publish(untried)
+	}
+}
+
+// tryExplanation is trial.start for the explanation of a job.
+func (d *diagnosis) tryExplanation(j *job, s *Snapshot, publish func(*model.Explanation)) (inTime bool) {
+	f, began := j.frame, time.Now()
+	d.explained = explained{records: f.History.End(), now: f.Now}
+	fork := Auditor{*d.monitor.Fork()}
+	var tried *model.Explanation
+	var next time.Time
+	try := func() {
+		tried = fork.explain(f, s, j.Explain, true)
+		next = time.Now().Add(max(explainPeriod, explainShare*time.Since(began)))
+	}
+	return d.ofExplanation.start(f, try, func() {
+		publish(tried)
+		d.explained.next = next
 	})
-	d.explained = explained{records: f.History.End(), now: f.Now, next: time.Now().Add(max(explainPeriod, explainShare*time.Since(began)))}
 }
 
 // explain makes every explanation of the screen: from the memory of kstate's own controller, or else

@@ -8,3 +8,6 @@ func Explain(f *model.Frame, s Snapshot, subject model.Subject) *model.Explanati
 	a.next(f, &s)
 	return a.explain(f, &s, subject, false)
 }
+
+// StartWith is Start with control over when trials run.
+var StartWith = start

@@ -1,7 +1,6 @@
 package analysis
 
 import (
-	"cmp"
 	"errors"
 	"time"
 
@@ -10,10 +9,6 @@ import (
 	"kstate/internal/ops/migrate"
 	"kstate/model"
 )
-
-// tryTimeout is how long an answer about the present waits for its remedies to be tried, so that both
-// usually appear together.
-const tryTimeout = 200 * time.Millisecond
 
 // Auditor finds what needs attention. It decodes only what differs from the last snapshot. The zero
 // value is ready for use, by one goroutine.
@@ -53,10 +48,12 @@ type diagnosis struct {
 	moment    int // of the last job
 	explained explained
 	untried   time.Time // since when the findings wait for their remedies; zero if they don't
+
+	ofFindings, ofExplanation trial
 }
 
 // busyTimeout is how long remedies wait for a controller that is at work. Trying them takes long, and
-// meanwhile the screen would keep findings that its next steps put an end to.
+// its next steps put an end to most findings.
 const busyTimeout = 2 * time.Second
 
 func isBusy(f *model.Frame) bool {
@@ -71,6 +68,8 @@ func (d *diagnosis) update(j *job) {
 		d.moment = j.moment
 		d.monitor.Jump()
 	}
+	d.ofFindings.collect()
+	d.ofExplanation.collect()
 	s := d.worker.snapshot(j.frame)
 	found := d.next(j.frame, &s)
 	d.explained.outdated = d.explained.outdated || found != nil
@@ -82,10 +81,12 @@ func (d *diagnosis) update(j *job) {
 	}
 }
 
-// publishFindings publishes them with their remedies. found is nil if only these are new.
+// publishFindings publishes them, and has their remedies tried. found is nil if only that is left to do.
 func (d *diagnosis) publishFindings(j *job, s *Snapshot, found *model.Attention) {
 	publish := func(a *model.Attention) {
-		d.worker.publish(j, func(newest *job) { newest.answers.Attention = cmp.Or(a, newest.answers.Attention) })
+		if a != nil {
+			d.worker.publish(j, func(newest *job) { newest.answers.Attention = a })
+		}
 	}
 	since := d.untried
 	if d.untried = (time.Time{}); since.IsZero() {
@@ -94,30 +95,18 @@ func (d *diagnosis) publishFindings(j *job, s *Snapshot, found *model.Attention)
 	switch {
 	case s.Err != nil || d.worker.abandoned(j):
 		publish(found)
-	case isBusy(j.frame) && time.Since(since) < busyTimeout:
+	case d.ofFindings.running(), isBusy(j.frame) && time.Since(since) < busyTimeout:
 		d.untried = since
 		publish(found)
 	default:
-		publishTried(j.frame, found, d.monitor.Try, publish)
-	}
-}
-
-// publishTried publishes the result of try. If that takes long, it publishes the untried answer
-// first, unless there is none. A moment of the past has nothing else to show, so it does not wait.
-func publishTried[T any](f *model.Frame, untried *T, try func() *T, publish func(*T)) {
-	timeout := tryTimeout
-	if f.Past != nil {
-		timeout = 0
-	}
-	tried := make(chan *T)
-	go func() { tried <- try() }()
-	select {
-	case answer := <-tried:
-		publish(answer)
-	case <-time.After(timeout):
-		if untried != nil {
-			publish(untried)
+		fork := d.monitor.Fork()
+		adopt := func() {
+			if d.moment == j.moment {
+				publish(d.monitor.Adopt(fork))
+			}
 		}
-		publish(<-tried)
+		if !d.ofFindings.start(j.frame, func() { fork.Try() }, adopt) {
+			publish(found)
+		}
 	}
 }

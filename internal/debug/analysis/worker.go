@@ -53,11 +53,13 @@ type job struct {
 // Worker answers for one series of frames. Its methods never wait for its work.
 type Worker struct {
 	snapshot func(*model.Frame) Snapshot
+	spawn    func(trial func()) // starts a goroutine
 	changed  signal
 	lanes    [2]*lane
 
-	mu  sync.Mutex
-	job job
+	mu     sync.Mutex
+	job    job
+	trials int // that run beside the lanes
 }
 
 // lane is one goroutine of a Worker.
@@ -89,8 +91,12 @@ func (s signal) clear() {
 // Start starts a Worker, which ends with ctx. snapshot returns the cluster of a frame; several
 // goroutines call it.
 func Start(ctx context.Context, snapshot func(*model.Frame) Snapshot) *Worker {
-	w := &Worker{snapshot: snapshot, changed: newSignal()}
-	d := &diagnosis{worker: w}
+	return start(ctx, snapshot, func(trial func()) { go trial() })
+}
+
+func start(ctx context.Context, snapshot func(*model.Frame) Snapshot, spawn func(func())) *Worker {
+	w := &Worker{snapshot: snapshot, spawn: spawn, changed: newSignal()}
+	d := &diagnosis{worker: w, ofFindings: trial{worker: w}, ofExplanation: trial{worker: w}}
 	for i, work := range []func(*job){w.lookUp, d.update} {
 		w.lanes[i] = &lane{due: newSignal(), urgent: newSignal(), done: true}
 		go w.run(ctx, w.lanes[i], work)
@@ -140,7 +146,7 @@ func (w *Worker) Changed() <-chan struct{} { return w.changed }
 func (w *Worker) Answers() (a Answers, complete bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.job.answers, w.lanes[0].done && w.lanes[1].done
+	return w.job.answers, w.lanes[0].done && w.lanes[1].done && w.trials == 0
 }
 
 func sameMoment(a, b *model.Frame) bool {
@@ -162,6 +168,20 @@ func (w *Worker) wake(urgent bool) {
 			l.urgent.raise()
 		}
 	}
+}
+
+// resumeAfter wakes the lanes when a trial has ended. Until then, the answers are not complete.
+func (w *Worker) resumeAfter(ended <-chan struct{}, urgent bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.trials++
+	go func() {
+		<-ended
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.trials--
+		w.wake(urgent)
+	}()
 }
 
 func (w *Worker) run(ctx context.Context, l *lane, work func(*job)) {

@@ -204,3 +204,37 @@ func TestTheBalancerIsOff(t *testing.T) {
 		}
 	})
 }
+
+func TestFindingsDoNotWaitForTrials(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, proceed := newBench(t, model.ObserveMode), make(chan struct{})
+		b.Worker = analysis.StartWith(t.Context(), b.snapshot, func(trial func()) {
+			go func() {
+				<-proceed
+				trial()
+			}()
+		})
+		hasRemedy := func(a analysis.Answers) bool { return len(a.Attention.Find("broker-down 2").Fix) > 0 }
+
+		b.apply(model.Znode{Path: "/brokers/ids/2", Missing: true})
+		if a := b.ask(analysis.Subjects{}); !a.Attention.Trying || hasRemedy(a) {
+			t.Fatalf("during the first trial: %+v", a.Attention)
+		}
+		b.ask(analysis.Subjects{Explain: brokerOne})
+		b.set("/admin/delete_topics/t", "")
+		b.ask(analysis.Subjects{Explain: topicT})
+		if a, complete := b.Answers(); complete || a.Attention.DeletionsWaiting != 1 || a.Explanation.Subject != topicT {
+			t.Fatalf("after a change during the trials: complete %t, %+v, %+v", complete, a.Attention, a.Explanation)
+		}
+
+		proceed <- struct{}{}
+		if a := b.settled(); !a.Attention.Trying || !hasRemedy(a) || a.Attention.DeletionsWaiting != 1 {
+			t.Errorf("after the outdated trial: %+v", a.Attention)
+		}
+		close(proceed)
+		b.settled()
+		if a, complete := b.Answers(); !complete || a.Attention.Trying || !hasRemedy(a) || len(a.Explanation.Causes[0].Fix) == 0 {
+			t.Errorf("at the end: complete %t, %+v, %+v", complete, a.Attention, a.Explanation)
+		}
+	})
+}
