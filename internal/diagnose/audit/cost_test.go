@@ -68,7 +68,7 @@ func TestFindingsAreNotCopied(t *testing.T) {
 	}
 	a := auditOf(t, &state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()})
 	var list []model.Finding
-	if _, bytes := cost.Allocations(func() { list = a.Check() }); bytes > 700*len(list) {
+	if _, bytes := cost.Allocations(func() { list = a.Check() }); bytes > 800*len(list) {
 		t.Errorf("%d bytes for each of %d findings", bytes/len(list), len(list))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/term"
@@ -15,8 +16,8 @@ import (
 	"kstate/model"
 )
 
-// eachTrouble audits clusters that have every kind of finding among them, and random ones.
-func eachTrouble(t *testing.T, test func(t *testing.T, a *Audit, list []model.Finding)) {
+// troubledClusters have every kind of finding among them. Some are random.
+func troubledClusters(t *testing.T) map[string]*state.Snapshot {
 	all := brokenClusters(t)
 	files, _ := filepath.Glob("testdata/advice/*.json")
 	for _, file := range files {
@@ -25,7 +26,12 @@ func eachTrouble(t *testing.T, test func(t *testing.T, a *Audit, list []model.Fi
 	for seed := range uint64(rounds.Of(10, 500)) {
 		all[fmt.Sprint("seed ", seed)] = randomAccident(seed, ascending).truth
 	}
-	for name, snap := range all {
+	return all
+}
+
+// eachTrouble audits the troubledClusters.
+func eachTrouble(t *testing.T, test func(t *testing.T, a *Audit, list []model.Finding)) {
+	for name, snap := range troubledClusters(t) {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			a := auditOf(t, snap)
 			a.Target = rules.Target{Flags: " --zookeeper zk", ZooKeeper: "zk"}
@@ -64,11 +70,16 @@ func TestWhyHasTheRemediesOfAudit(t *testing.T) {
 }
 
 func TestWhatIsStuckHasAdvice(t *testing.T) {
+	loneOr := regexp.MustCompile(`(?m)^\S.*\n +Or:`)
 	eachTrouble(t, func(t *testing.T, a *Audit, _ []model.Finding) {
 		for _, subject := range term.First(subjects(a.Cluster), rounds.Of(12, 0)) {
 			e, err := a.Explain(subject)
 			if err != nil {
 				t.Fatal(err)
+			}
+			var text strings.Builder
+			if err := rules.WriteText(&text, e, 0); err != nil || loneOr.MatchString(text.String()) {
+				t.Errorf("an alternative to nothing (%v):\n%s", err, &text)
 			}
 			stuck := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
 			if stuck && !slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return len(x.Resumes) > 0 }) {

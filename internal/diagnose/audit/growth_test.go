@@ -1,0 +1,121 @@
+package audit
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/rounds"
+	"kstate/model"
+)
+
+// growth is how many times as large the second cluster of a comparison is.
+const growth = 4
+
+// checkGrowth leaves room for lists and maps, which grow in steps. A square would be a factor of 16.
+func checkGrowth(t *testing.T, name string, small, large *state.Snapshot) {
+	t.Helper()
+	fewObjects, fewBytes := cost.Allocations(func() { fullAudit(t, small) })
+	objects, bytes := cost.Allocations(func() { fullAudit(t, large) })
+	if objects > (growth+1)*fewObjects || bytes > (growth+2)*fewBytes {
+		t.Errorf("%s: %d times the cluster takes %.1f times the objects and %.1f times the bytes",
+			name, growth, float64(objects)/float64(fewObjects), float64(bytes)/float64(fewBytes))
+	}
+}
+
+// Each kind of remedy of each rule is measured on the smallest cluster that has it. The quick tier takes each kind
+// of action only once, whatever its rule.
+func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
+	cost.SkipUnderRace(t)
+	const times = 21 // up to 20 findings of a kind get a trial each
+	all := troubledClusters(t)
+	size := map[string]int{}
+	for name, snap := range all {
+		size[name] = state.ClusterOf(snap).View().PartitionCount()
+	}
+	advised, measured := map[rules.Kind]bool{}, map[string]bool{}
+	for _, name := range slices.SortedFunc(maps.Keys(all), func(a, b string) int { return cmp.Or(size[a]-size[b], cmp.Compare(a, b)) }) {
+		snap, isNew := all[name], false
+		list, _ := fullAudit(t, snap)
+		for _, f := range list {
+			for _, advice := range f.Advice {
+				advised[rules.KindOf(&f)] = true
+				kinds := strings.Split(string(advice.Kind), "+")
+				if rounds.All() {
+					kinds = []string{f.Kind + " " + string(advice.Kind)}
+				}
+				for _, kind := range kinds {
+					isNew = isNew || !measured[kind]
+					measured[kind] = true
+				}
+			}
+		}
+		if isNew {
+			t.Run(name, func(t *testing.T) {
+				checkGrowth(t, "by topics", withMoreTopics(snap, times), withMoreTopics(snap, growth*times))
+				checkGrowth(t, "by partitions", withMorePartitions(snap, times), withMorePartitions(snap, growth*times))
+			})
+		}
+	}
+	for _, rule := range rules.All() {
+		if rule.Remedies != nil && !advised[rule.Kind] && beyondTheZnodes[rule.Kind] == "" {
+			t.Errorf("no cluster has a remedy for %s", rule.Kind)
+		}
+	}
+}
+
+// withMoreTopics has each topic so many times, with its configuration and its deletion marker.
+func withMoreTopics(snap *state.Snapshot, times int) *state.Snapshot {
+	out := snap.Fork()
+	for z := range snap.All {
+		ref := model.ParsePath(z.Path)
+		for i := 1; i < times && ref.Topic != ""; i++ {
+			twin, names := z, strings.Split(z.Path, "/")
+			names[3] = fmt.Sprint(ref.Topic, "_", i)
+			twin.Path = strings.Join(names, "/")
+			if topic, ok := assignmentIn(z); ok && !topic.ID.IsZero() {
+				topic.ID[14] ^= byte(i >> 8)
+				topic.ID[13] ^= byte(i)
+				twin.Data = model.EncodeTopic(topic)
+			}
+			out.Apply(twin)
+		}
+	}
+	return out
+}
+
+// withMorePartitions has each partition so many times in its topic.
+func withMorePartitions(snap *state.Snapshot, times int) *state.Snapshot {
+	out := snap.Fork()
+	for z := range snap.All {
+		topic, ok := assignmentIn(z)
+		if !ok || len(topic.Partitions) == 0 {
+			continue
+		}
+		name, originals := model.ChildName(z.Path), topic.Partitions
+		step := originals[len(originals)-1].Partition + 1
+		for i := 1; i < times; i++ {
+			for _, p := range originals {
+				twin := snap.Znodes.Znode(model.TopicPartitionStatePath(model.TP(name, p.Partition)))
+				p.Partition += int32(i) * step
+				twin.Path = model.TopicPartitionStatePath(model.TP(name, p.Partition))
+				topic.Partitions = append(topic.Partitions, p)
+				out.Apply(twin)
+			}
+		}
+		z.Data = model.EncodeTopic(topic)
+		out.Apply(z)
+	}
+	return out
+}
+
+func assignmentIn(z model.Znode) (topic model.TopicAssignment, ok bool) {
+	topic, ok, err := model.DecodeTopic(z.Path, z.Data)
+	return topic, ok && err == nil && model.ParsePath(z.Path).Kind == model.TopicZnode
+}
