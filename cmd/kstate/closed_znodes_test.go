@@ -47,7 +47,7 @@ func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
 		{"20", payments + "/partitions", "check --format prometheus", exitFound, "kstate_check_complete 0", `"error"} 0`},
 		{"20", payments + "/partitions", "check --format nagios", int(nagiosWarning), "offline=U", "=0"},
 		{"20", model.ControllerPath, "why partition payments-0", exitFound, "start broker 2", "Fix:"},
-		{"20", model.ControllerEpochPath, "why partition payments-0", exitFound, "start broker 2", "may not change"},
+		{"20", model.ControllerEpochPath, "why partition payments-0", exitFound, "start broker 2", "cannot change"},
 		{"20", model.ControllerPath, "state --json", exitOK, "unknown", "unparsable"},
 		{"20", model.BrokerIDsPath, "why broker 1", exitUnknown, "not known", "is down"},
 		{"20", model.DeleteTopicsPath, "failover", exitUnknown, "", "no controller"},

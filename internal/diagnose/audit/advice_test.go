@@ -105,8 +105,8 @@ func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
 	snap := incident(t, "way-back-of-a-move-is-down")
 	e, text := why(t, snap, model.PartitionSubject, "orders-0")
 	advises(t, e, rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
-	says(t, text, "start broker 5", "--replicas 3,4,1", "start broker 2 and wait until it is in sync", "2. cancel the move")
-	says(t, auditText(t, snap), "cannot be moved to broker 5", "Fix: start broker 5")
+	says(t, text, "start broker 5", "--replicas 3,4,1", "start broker 2 and wait until it is in sync", "2. cancel the reassignment")
+	says(t, auditText(t, snap), "cannot be reassigned to broker 5", "Fix: start broker 5")
 
 	c := &cluster{snap} // both old replicas are down, so a cancellation would leave no leader
 	c.Znodes.Remove(model.BrokerIDPath(1))

@@ -45,7 +45,7 @@ func TestAMonitorSeesATopicComeBack(t *testing.T) {
 		recreate(c)
 		c.lead("t", 1, 1, "1,2,3")
 		if a := look(); !strings.Contains(concernsText(a.Concerns), oldAndNewID) {
-			t.Errorf("the screen shows %s", concernsText(a.Concerns))
+			t.Errorf("the dashboard shows %s", concernsText(a.Concerns))
 		}
 		if e, err := m.Explain(model.Subject{Kind: model.TopicSubject, Topic: "t"}, true); err != nil || rules.First(e.Problems, rules.TopicRecreated) == nil {
 			t.Errorf("why says %+v, %v", e, err)

@@ -153,7 +153,7 @@ func TestAdviceIsPrintedOnceInShortLines(t *testing.T) {
 func TestWaitingComesBeforeCancelling(t *testing.T) {
 	e, text := why(t, incident(t, "move-that-is-going-well"), model.PartitionSubject, "scans-0")
 	advises(t, e, rules.AwaitMove, rules.CancelMove)
-	says(t, text, "Fix: wait for broker 13", "Or:  cancel the move")
+	says(t, text, "Fix: wait for broker 13", "Or:  cancel the reassignment")
 }
 
 func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {

@@ -24,7 +24,7 @@ func TestAStateThatMayNotBeReadIsNoMissingLeader(t *testing.T) {
 
 func TestAnAnswerThatNeedsPermissionSaysHowToLogIn(t *testing.T) {
 	const state = "/brokers/topics/t/partitions/0/state"
-	login := []string{"log in to ZooKeeper as the brokers do"}
+	login := []string{"authenticate to ZooKeeper as the brokers do"}
 	checkSpoken(t, []spokenCase{
 		{name: "topic", change: refuse(state), why: "topic t", says: login},
 		{name: "partition", change: refuse(state), why: "partition t-0", says: login},

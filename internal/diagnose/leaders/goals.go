@@ -268,7 +268,7 @@ func changedSince(v *model.View, saved *model.SavedPartition) string {
 	case IsMoving(part):
 		return BeingMoved
 	case !SameReplicas(now, saved.Replicas):
-		return "moved to other brokers since"
+		return "reassigned to other brokers since"
 	case !slices.Equal(now, saved.Replicas) && !slices.ContainsFunc(saved.Reordered, func(order []int32) bool { return slices.Equal(order, now) }):
 		return "the order has changed since"
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // BeingMoved is why such partitions are left out.
-const BeingMoved = "being moved to other brokers"
+const BeingMoved = "being reassigned to other brokers"
 
 // untouchable says why a partition must not be in any request; empty if it may be.
 func untouchable(v *model.View, tp model.TopicPartition) string {

@@ -79,7 +79,7 @@ func TestPlans(t *testing.T) {
 		"balance elects the preferred replica where it can":   {balance, nil, []string{"1,2 1 1,2", "2,1 1 1,2"}, "t-1: leader 1 -> 2"},
 		"balance makes a leader that stays the preferred one": {balance, nil, []string{"1,2 1 1", "1,2 2 1,2"}, "t-1: leader 2 stays, replicas 1,2 -> 2,1"},
 		"balance leaves out": {balance, []int32{4}, []string{"4,1,2 1 1,2", "1,2,3 1 1,2 +3", "1,2", "1,4 -1 4"},
-			"1 partition left out (the first replica is on broker 4, which is down): t-0\n1 partition left out (being moved to other brokers): t-1\n" +
+			"1 partition left out (the first replica is on broker 4, which is down): t-0\n1 partition left out (being reassigned to other brokers): t-1\n" +
 				"1 partition left out (never had a leader): t-2\n1 partition left out (offline): t-3"},
 		"balance passes over a broker that does not answer": {model.MoveLeaders{Goal: model.BalanceLeaders, Unfit: map[int32]string{2: "silent"}}, nil, []string{all1, all1},
 			"t-1: leader 1 -> 3, replicas 1,2,3 -> 3,1,2"},
@@ -98,7 +98,7 @@ func TestPlans(t *testing.T) {
 		"the same, while another leads": {leader2, nil, []string{"1,2 1 1"},
 			"refused: 1 partition can't get a new leader (broker 2 is not in sync, and Kafka elects no such replica while broker 1 is up and in sync): t-0"},
 		"each reason is given": {leader2, nil, []string{"1,2,3 1 1,2 +3", "1,2"},
-			"refused: 1 partition can't get a new leader (being moved to other brokers): t-0; 1 partition can't get a new leader (never had a leader): t-1"},
+			"refused: 1 partition can't get a new leader (being reassigned to other brokers): t-0; 1 partition can't get a new leader (never had a leader): t-1"},
 		"a named leader that is down":      {leader2, []int32{2}, []string{"1,2 1 1"}, "refused: 1 partition can't get a new leader (broker 2 is down): t-0"},
 		"a named leader without a replica": {leader2, nil, []string{"1,3 1 1,3"}, "refused: broker 2 has no replica there; kstate reassign gives it one, which copies data"},
 	} {
@@ -122,7 +122,7 @@ func TestRestoreSkipsWhatHasChanged(t *testing.T) {
 	restore := model.MoveLeaders{Goal: model.RestoreLeaders, Order: Remember(before.View, Plan(before, drain1), nil)}
 	now := clusterOf(t, nil, "2,1 2 1,2", was, "2,1 2 2", "2,3 2 2,3", "3,2,1 3 1,2,3")
 	const want = "t-0: leader 2 -> 1, replicas 2,1 -> 1,2\nt-2: leader 2 stays, replicas 2,1 -> 1,2\n" +
-		"1 partition can't get a new leader (broker 1 is not in sync): t-2\n1 partition left out (moved to other brokers since): t-3\n" +
+		"1 partition can't get a new leader (broker 1 is not in sync): t-2\n1 partition left out (reassigned to other brokers since): t-3\n" +
 		"1 partition left out (the order has changed since): t-4\n1 partition left out (deleted): t-5"
 	if have := textOf(Plan(now, restore)); have != want {
 		t.Errorf("%s\nwant\n%s", have, want)

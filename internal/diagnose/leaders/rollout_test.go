@@ -44,7 +44,7 @@ func TestWhatHasChangedSinceThePlanIsNotWritten(t *testing.T) {
 	for _, m := range r.Misses() {
 		reasons = append(reasons, m.Why)
 	}
-	const want = "its replicas have changed since the plan, to 1,3; being moved to other brokers; broker 2 is not in sync; deleted"
+	const want = "its replicas have changed since the plan, to 1,3; being reassigned to other brokers; broker 2 is not in sync; deleted"
 	if have := strings.Join(reasons, "; "); r.Done() != 1 || have != want || r.Batch() != nil {
 		t.Errorf("%d are done, and not: %s", r.Done(), have)
 	}

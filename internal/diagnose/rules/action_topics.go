@@ -36,7 +36,7 @@ func reassignRequest(tp model.TopicPartition, target []int32) model.Change {
 
 func (c *Checker) cancelMove(tp model.TopicPartition) Plan {
 	return planOf(action{kind: CancelMove, verb: model.ActionRun,
-		words:   fmt.Sprintf("cancel the move, which leaves %s on %s", tp, brokers(c.view.Assignment(tp).Origin())),
+		words:   fmt.Sprintf("cancel the reassignment, which leaves %s on %s", tp, brokers(c.view.Assignment(tp).Origin())),
 		command: kstate("reassign --cancel", partitionOptions(tp), c.bootstrapOption()),
 		screen:  []model.Command{model.Reassign{TopicPartition: tp, Cancel: true}},
 		changes: []model.Change{reassignRequest(tp, nil)}}).asRetreat()

@@ -58,7 +58,7 @@ func (b balancer) promise() string {
 		text += " if it is on"
 	}
 	if b.perhapsPaused {
-		text += ", but before Kafka 3.4 not while a partition is being moved"
+		text += ", but before Kafka 3.4 not while a partition is being reassigned"
 	}
 	return text
 }
@@ -76,11 +76,11 @@ func (c *Checker) pausedBalancer(b balancer) model.Cause {
 			}
 		}
 	}
-	moving := fmt.Sprintf("while %s %s being moved", model.FirstOf(moves, FewLines, ", "), is(len(moves)))
+	moving := fmt.Sprintf("while %s %s being reassigned", model.FirstOf(moves, FewLines, ", "), is(len(moves)))
 	x.Subject = fmt.Sprintf("automatic balancing elects nothing %s, as in every Kafka before 3.4", moving)
 	if !b.paused {
 		x.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing elects nothing %s, and these brokers may run any release from %s", moving, c.release())
 	}
-	x.Resumes = append(advise("run the preferred election by hand", "let the move finish"), seePartition(moves[0])...)
+	x.Resumes = append(advise("run the preferred election by hand", "let the reassignment finish"), seePartition(moves[0])...)
 	return x
 }

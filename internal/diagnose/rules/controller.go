@@ -65,7 +65,7 @@ func (e *explainer) laterEpochs() {
 		}
 	}
 	if len(newer) > 0 {
-		e.Causes = append(e.Causes, model.Cause{What: string(StateFromNewerEpoch), Subject: fmt.Sprintf("it may not change %s of a later controller epoch: %s", model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")), Holds: true,
+		e.Causes = append(e.Causes, model.Cause{What: string(StateFromNewerEpoch), Subject: fmt.Sprintf("it cannot change %s of a later controller epoch: %s", model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")), Holds: true,
 			Evidence: append([]model.Evidence{e.epochEvidence()}, e.someStates(newer)...)})
 	}
 }

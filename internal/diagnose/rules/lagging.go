@@ -46,7 +46,7 @@ func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, 
 	if len(limits) == 0 {
 		return nil, nil
 	}
-	x := &model.Cause{What: ReplicationThrottled, Subject: "its copying is throttled: " + limits[0].String(), Evidence: c.limitEvidence(tp, limits)}
+	x := &model.Cause{What: ReplicationThrottled, Subject: "its replication is throttled: " + limits[0].String(), Evidence: c.limitEvidence(tp, limits)}
 	return x, []Plan{c.removeLimits(limits, id)}
 }
 

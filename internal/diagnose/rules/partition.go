@@ -343,7 +343,7 @@ func (c *Checker) returning(p *model.Partition) []int32 {
 }
 
 func (c *Checker) newerEpoch(x *model.Cause, p *model.Partition) {
-	x.Subject = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it", p.Leadership.ControllerEpoch, c.view.Epoch)
+	x.Subject = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d cannot change it", p.Leadership.ControllerEpoch, c.view.Epoch)
 	x.Evidence = append(x.Evidence, c.epochEvidence())
 }
 
@@ -355,7 +355,7 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {
-		x.Subject = fmt.Sprintf("the controller may not write its state: only %s may", strings.Join(writers, ", "))
+		x.Subject = fmt.Sprintf("the controller has no permission to write its state: only %s has", strings.Join(writers, ", "))
 		x.Evidence = append(x.Evidence, c.at(path, "its access control list lets only "+strings.Join(writers, ", ")+" write", ""))
 		return
 	}

@@ -51,7 +51,7 @@ func (c *Checker) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
 
 // explainMove is Rule.Explain for every finding about a move. They all come to the same cause.
 func (c *Checker) explainMove(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-	x.What, x.Subject = string(ReassignmentInProgress), "its move to "+brokers(p.Assignment.Target())
+	x.What, x.Subject = string(ReassignmentInProgress), "its reassignment to "+brokers(p.Assignment.Target())
 	x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p), c.stateEvidence(tp)}
 	switch m := c.moveOf(tp, p); m.stage {
 	case toNobody:
@@ -70,7 +70,7 @@ func (c *Checker) explainMove(tp model.TopicPartition, p *model.Partition, x *mo
 		}
 		if limits := c.throttle(tp, p); limits != nil {
 			x.What = string(ReassignmentThrottled)
-			x.Subject += ", and the copying is throttled"
+			x.Subject += ", and replication is throttled"
 			x.Evidence = append(x.Evidence, limits...)
 		}
 	case copied:

@@ -169,7 +169,7 @@ func (c *Checker) znodeEvidence(path string) model.Evidence {
 			says = model.Plural(t.PartitionCount(), "partition")
 		}
 	case model.ConfigEntityZnode:
-		says = "the settings of " + model.ChildName(path)
+		says = "the configuration of " + model.ChildName(path)
 	case model.PartitionStateZnode:
 		return c.stateEvidence(ref.TopicPartition())
 	}

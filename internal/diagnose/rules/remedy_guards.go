@@ -84,7 +84,7 @@ func (c *Checker) WithPrerequisites(p Plan) Plan {
 	first := then(steps...)
 	if len(steps) > FewLines {
 		first = planOf(action{kind: EditZnode, verb: model.ActionOther, changes: first.Changes(), screen: first.screenCommands(),
-			words: fmt.Sprintf("remove the settings of %d topics with which no broker starts (kstate audit lists them)", len(steps))})
+			words: fmt.Sprintf("fix the configuration of %d topics, which keeps brokers from starting (kstate audit lists them)", len(steps))})
 	}
 	return then(first, p)
 }

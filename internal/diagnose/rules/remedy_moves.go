@@ -63,7 +63,7 @@ func (c *Checker) replaceMove(tp model.TopicPartition, p *model.Partition) []Pla
 	if needed := min(minISR, len(p.Assignment.Target())); len(target) < needed {
 		target = c.filledUp(target, needed)
 	}
-	return []Plan{c.retarget(fmt.Sprintf("replace the move of %s by one to %s", tp, brokers(target)), tp, target)}
+	return []Plan{c.retarget(fmt.Sprintf("replace the reassignment of %s by one to %s", tp, brokers(target)), tp, target)}
 }
 
 func (c *Checker) retarget(words string, tp model.TopicPartition, target []int32) Plan {
@@ -87,7 +87,7 @@ func (c *Checker) usableTarget(tp model.TopicPartition, p *model.Partition) []in
 // abandonMoves is all that Kafka before 2.4 allows.
 func (c *Checker) abandonMoves() Plan {
 	return then(c.remove(model.ReassignPartitionsPath), moveController()).asRetreat().
-		noting("Kafka before 2.4 cannot cancel a move: this abandons all moves, and their partitions keep both their old and their new replicas")
+		noting("Kafka before 2.4 cannot cancel a reassignment: this abandons all of them, and their partitions keep both their old and their new replicas")
 }
 
 // withoutMove makes a new controller forget that the partition is being reassigned.

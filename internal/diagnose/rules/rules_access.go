@@ -17,7 +17,7 @@ const (
 
 const (
 	noPermissionFor = "kstate has no permission to read "
-	logIn           = "log in to ZooKeeper as the brokers do: give their files with --properties and --jaas"
+	logIn           = "authenticate to ZooKeeper as the brokers do: give their files with --properties and --jaas"
 )
 
 var accessRules = []Rule{

@@ -34,7 +34,7 @@ var brokerRules = []Rule{
 			for _, id := range slices.DeleteFunc(r.downBrokers(), r.isZombie) {
 				f := r.add(ofBroker(id), "broker %d is down", id)
 				if moves := r.onlyTargetOf(id); moves != nil {
-					detailed(f, ", or has never run: it is only the target of the move of %s", NamePartitions(moves))
+					detailed(f, ", or has never run: it is only the target of the reassignment of %s", NamePartitions(moves))
 				} else {
 					detailed(f, "; it has %s", model.Plural(r.view.Hosts(id), "replica"))
 				}

@@ -15,7 +15,7 @@ const TopicRecreated Kind = "topic-recreated"
 var comebackRules = []Rule{
 	{
 		Kind: TopicRecreated, Severity: model.SeverityInfo, Needs: state.Znodes | state.States,
-		Means: "a topic was deleted and created again. The screen knows that of the last 1000 deletions that it has seen, and `why topic` also from ZooKeeper's data",
+		Means: "a topic was deleted and created again. The dashboard knows that of the last 1000 deletions that it has seen, and `why topic` also from ZooKeeper's data",
 		Many:  "topics were deleted and created again",
 		Topic: func(r *finder, t *model.Topic) {
 			if c, found := r.znodes.Comeback(t.Name); found {

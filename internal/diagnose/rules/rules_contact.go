@@ -21,7 +21,7 @@ var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadata
 var contactRules = []Rule{
 	{
 		Kind: BrokerSilent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a registered broker accepts a connection, and answers nothing that clients need. On the screen also, as a warning: it has not answered kstate's own controller for 10 s",
+		Means: "asked: a registered broker accepts a connection, and answers nothing that clients need. On the dashboard also, as a warning: it has not answered kstate's own controller for 10 s",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			if r.outOfAction(id) != BrokerSilent {
 				return
@@ -71,7 +71,7 @@ var contactRules = []Rule{
 				return []Plan{byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", *f.Broker, f.Address)}
 			}
 			if c.answer(*f.Broker).Contact == state.Rejected {
-				return []Plan{byHand("check the certificate, the authentication and the connection limits of listener %s on broker %d: other brokers accept the same client settings", f.Listener, *f.Broker)}
+				return []Plan{byHand("check the certificate, the authentication and the connection limits of listener %s on broker %d: other brokers accept the same client configuration", f.Listener, *f.Broker)}
 			}
 			return []Plan{
 				repairNetwork(fmt.Sprintf("open the network path to broker %d, or correct %s in its advertised.listeners", *f.Broker, f.Listener), *f.Broker),

@@ -86,7 +86,7 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerNotAnswering, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "on a live cluster: one controller after another is elected, and none lasts. The screen also sees a controller that does not react",
+		Means: "on a live cluster: one controller after another is elected, and none lasts. The dashboard also sees a controller that does not react",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerNotAnswering {
 				r.add(model.Finding{}, "no controller lasts: one broker after another is elected and resigns")
@@ -171,7 +171,7 @@ var controllerRules = []Rule{
 		Means: "`/controller_epoch` is missing, so the next controller begins again at epoch 1",
 		Cluster: func(r *finder) {
 			if r.EpochMissing() && r.view.TopicCount > 0 {
-				r.add(ofZnode(model.ControllerEpochPath), "/controller_epoch is missing: the next controller begins again at epoch 1, and may not change partitions of a later epoch")
+				r.add(ofZnode(model.ControllerEpochPath), "/controller_epoch is missing: the next controller begins again at epoch 1, and cannot change partitions of a later epoch")
 			}
 		},
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {

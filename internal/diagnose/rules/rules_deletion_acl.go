@@ -13,7 +13,7 @@ const DeleteTopicsNotWritable Kind = "delete-topics-not-writable"
 var deletionACLRules = []Rule{
 	{
 		Kind: DeleteTopicsNotWritable, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "the brokers may not create or remove requests below `/admin/delete_topics` (a warning if ZooKeeper does not show their identity)",
+		Means: "the brokers have no permission to create or remove requests below `/admin/delete_topics` (a warning if ZooKeeper does not show their identity)",
 		Cluster: func(r *finder) {
 			if text, sure := r.markerAccess(); text != "" {
 				if f := r.add(ofZnode(model.DeleteTopicsPath), "%s", text); !sure {
@@ -40,9 +40,9 @@ func (c *Checker) markerAccess() (text string, sure bool) {
 		return "", false
 	}
 	if m.Sure {
-		return "the brokers may not write " + model.DeleteTopicsPath + ", so " + text, true
+		return "the brokers have no permission to write " + model.DeleteTopicsPath + ", so " + text, true
 	}
-	return "only " + model.Printable(strings.Join(m.Owners, ", ")) + " may write " + model.DeleteTopicsPath + "; unless the brokers log in as that, " + text, false
+	return "only " + model.Printable(strings.Join(m.Owners, ", ")) + " may write " + model.DeleteTopicsPath + "; unless the brokers authenticate as that identity, " + text, false
 }
 
 // markerAccessCauses is markerAccess for the explanation of a topic.

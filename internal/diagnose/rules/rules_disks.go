@@ -71,7 +71,7 @@ var diskRules = []Rule{
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, c.largestTopics(*f.Broker, f.Dir))}
 		},
-		Advice: "enlarge the disk, lower the retention of its largest topics, or move partitions away. A directory that fills up fails, and its replicas go offline",
+		Advice: "enlarge the disk, lower the retention of its largest topics, or reassign partitions to other brokers. A directory that fills up fails, and its replicas go offline",
 	},
 	{
 		Kind: StrayReplica, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,

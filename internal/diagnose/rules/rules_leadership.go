@@ -113,7 +113,7 @@ func (c *Checker) skewCause() *model.Cause {
 	most, fewest := c.skewExtremes()
 	if !skew.Reordering {
 		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+c.skewText()
-		x.Resumes = advise(fmt.Sprintf("move replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
+		x.Resumes = advise(fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
 	}
 	for t := range c.topicsPreferring() {
 		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, c.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))

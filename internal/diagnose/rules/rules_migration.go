@@ -62,11 +62,11 @@ var migrationRules = []Rule{
 	},
 	{
 		Kind: CopySkipped, Severity: model.SeverityError,
-		Means: "only on the screen, with `--bootstrap-server`: a migration has copied nothing, and is about to delete all topics",
+		Means: "only on the dashboard, with `--bootstrap-server`: a migration has copied nothing, and is about to delete all topics",
 	},
 	{
 		Kind: BrokerCutOff, Severity: model.SeverityError,
-		Means: "only on the screen, with `--bootstrap-server`: a migration was finalized while a broker ran in ZooKeeper mode",
+		Means: "only on the dashboard, with `--bootstrap-server`: a migration was finalized while a broker ran in ZooKeeper mode",
 	},
 }
 

@@ -101,11 +101,11 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: StateFromNewerEpoch, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.ControllerEpoch | state.States,
-		Means: "a later controller epoch wrote a partition's state, so the controller may not change it",
-		Many:  "partitions were changed by a later controller epoch, so the controller may not change them",
+		Means: "a later controller epoch wrote a partition's state, so the controller cannot change it",
+		Many:  "partitions were changed by a later controller epoch, so the controller cannot change them",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if r.fromLaterEpoch(p) {
-				r.add(ofZnode(model.TopicPartitionStatePath(tp)), "the controller may not change %s: its state is from controller epoch %d, and /controller_epoch is %d", tp, p.Leadership.ControllerEpoch, r.view.Epoch)
+				r.add(ofZnode(model.TopicPartitionStatePath(tp)), "the controller cannot change %s: its state is from controller epoch %d, and /controller_epoch is %d", tp, p.Leadership.ControllerEpoch, r.view.Epoch)
 			}
 		},
 		Explain:  ofItsPartition(func(c *Checker, _ model.TopicPartition, p *model.Partition, x *model.Cause) { c.newerEpoch(x, p) }),

@@ -24,7 +24,7 @@ var rackRules = []Rule{
 			atBest := all - (all+r.rackCount()-1)/r.rackCount() // that the loss of a rack leaves
 			switch needed, _ := r.minISR.Setting(tp.Topic, p.Leader()); {
 			case crowd == all:
-				r.add(ofPartition(tp), "%s has all its replicas in rack %s, and goes offline with it, although there are %d racks; move one to another", tp, model.Printable(rack), r.rackCount())
+				r.add(ofPartition(tp), "%s has all its replicas in rack %s, and goes offline with it, although there are %d racks; reassign one to another rack", tp, model.Printable(rack), r.rackCount())
 			case all-crowd < needed && needed <= atBest:
 				r.add(ofPartition(tp), "%s has %d of its %d replicas in rack %s, and refuses producers with acks=all without it", tp, crowd, all, model.Printable(rack))
 			}
@@ -37,7 +37,7 @@ var rackRules = []Rule{
 		}),
 		Remedies: only(func(c *Checker, f *model.Finding) Plan {
 			rack, _ := c.crowdedRack(c.view.Partition(partitionOf(f)))
-			return byHand("move a replica from rack %s to a broker in another rack (kstate reassign)", model.Printable(rack))
+			return byHand("reassign a replica from rack %s to a broker in another rack (kstate reassign)", model.Printable(rack))
 		}),
 	},
 }

@@ -56,7 +56,7 @@ var recordRules = []Rule{
 	},
 	{
 		Kind: LogEndFell, Severity: model.SeverityError,
-		Means: "asked, on the screen: a log ends below a high watermark that kstate has seen before (info after an hour)", Many: "partitions have lost acknowledged records",
+		Means: "asked, on the dashboard: a log ends below a high watermark that kstate has seen before (info after an hour)", Many: "partitions have lost acknowledged records",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, l := range r.facts.Losses {
 				if l.From > l.To {
@@ -67,7 +67,7 @@ var recordRules = []Rule{
 	},
 	{
 		Kind: UncleanElection, Severity: model.SeverityWarning,
-		Means: "on the screen: kstate has seen a replica become the leader that was not in sync (info after an hour)", Many: "partitions have had an unclean election",
+		Means: "on the dashboard: kstate has seen a replica become the leader that was not in sync (info after an hour)", Many: "partitions have had an unclean election",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, l := range r.facts.Losses {
 				if l.From == l.To && r.view.Leadership(l.TopicPartition).Recovery != model.Recovering { // LeaderRecovering says so

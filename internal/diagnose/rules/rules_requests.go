@@ -49,7 +49,7 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentThrottled, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "a partition is being moved, and the copying is limited", Many: "partitions are being moved, and the copying is throttled",
+		Means: "a partition is being reassigned, and replication is throttled", Many: "partitions are being reassigned, and replication is throttled",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			if limits := r.throttle(tp, p); m.stage == copying && len(limits) > 0 {
 				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says)
@@ -60,20 +60,20 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentInProgress, Severity: model.SeverityInfo, Needs: state.ZooKeeperMode | state.States,
-		Means: "a partition is being moved", Many: "partitions are being moved",
+		Means: "a partition is being reassigned", Many: "partitions are being reassigned",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			switch to := brokers(p.Assignment.Target()); {
 			case r.pasted():
-				r.add(ofPartition(tp), "%s is being moved to %s", tp, to)
+				r.add(ofPartition(tp), "%s is being reassigned to %s", tp, to)
 			case len(m.addedDown) > 0: // ReassignmentTargetMissing says so
 			case m.stage == toNobody:
 				r.add(ofPartition(tp), "%s is being removed from all its brokers", tp)
 			case m.stage == withoutLeader:
-				r.add(ofPartition(tp), "%s is being moved to %s, but needs a leader first", tp, to)
+				r.add(ofPartition(tp), "%s is being reassigned to %s, but needs a leader first", tp, to)
 			case m.stage == targetsOffline:
-				r.add(ofPartition(tp), "%s is being moved to %s, and waits for %s, which %s %s", tp, to, brokers(m.offline), is(len(m.offline)), r.absence(m.offline...)).Because = r.firstOffline(tp, m.offline)
+				r.add(ofPartition(tp), "%s is being reassigned to %s, and waits for %s, which %s %s", tp, to, brokers(m.offline), is(len(m.offline)), r.absence(m.offline...)).Because = r.firstOffline(tp, m.offline)
 			case m.stage == copying:
-				r.addProgress(r.add(ofPartition(tp), "%s is being moved to %s", tp, to), tp, m.lagging)
+				r.addProgress(r.add(ofPartition(tp), "%s is being reassigned to %s", tp, to), tp, m.lagging)
 			}
 		}),
 		Since: sinceAssigned, Explain: ofItsPartition((*Checker).explainMove),
@@ -81,10 +81,10 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentTargetMissing, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "a partition is being moved to a broker that is down", Many: "partitions cannot be moved to a broker that is down",
+		Means: "a partition is being reassigned to a broker that is down", Many: "partitions cannot be reassigned to a broker that is down",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, _ *model.Partition, m move) {
 			for _, id := range m.addedDown {
-				r.add(ofReplica(tp, id), "%s cannot be moved to broker %d, which is %s", tp, id, r.absence(id)).Because = because(id)
+				r.add(ofReplica(tp, id), "%s cannot be reassigned to broker %d, which is %s", tp, id, r.absence(id)).Because = because(id)
 			}
 		}),
 		Explain:  ofItsPartition((*Checker).explainMove),
@@ -92,10 +92,10 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentCompleteInISR, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "a partition has been moved, and the controller has not noticed", Many: "partitions have been moved, and the controller has not noticed",
+		Means: "a partition has been reassigned, and the controller has not noticed", Many: "partitions have been reassigned, and the controller has not noticed",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			if m.stage == copied && len(m.addedDown) == 0 {
-				r.add(ofPartition(tp), "%s has been moved to %s, and the controller has not noticed", tp, brokers(p.Assignment.Target()))
+				r.add(ofPartition(tp), "%s has been reassigned to %s, and the controller has not noticed", tp, brokers(p.Assignment.Target()))
 			}
 		}),
 		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainMove),
@@ -114,7 +114,7 @@ var requestRules = []Rule{
 			case len(waiting) > 0 || len(list) == 0:
 				r.add(f, "a reassignment of %s was requested, but has not started", model.Plural(len(waiting), "partition"))
 			default:
-				r.add(f, "the request to move %s stays in ZooKeeper until that is done", model.Plural(len(list), "partition"))
+				r.add(f, "the request to reassign %s stays in ZooKeeper until that is done", model.Plural(len(list), "partition"))
 			}
 		},
 		Since:  sinceItsZnode,

@@ -20,7 +20,7 @@ const (
 var screenRules = []Rule{
 	{
 		Kind: ControllerPaused, Severity: model.SeverityInfo,
-		Means: "only on the screen: kstate's own controller is paused or slowed down, and something waits for it",
+		Means: "only on the dashboard: kstate's own controller is paused or slowed down, and something waits for it",
 		Frame: func(r *finder, f *model.Frame) {
 			switch {
 			case f.Mode.Beside() || f.Event == nil && f.At == nil && f.QueueLen == 0:
@@ -39,7 +39,7 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: ControllerReplaced, Severity: model.SeverityError,
-		Means: "only on the screen: another broker has taken over, and kstate's own controller has not noticed",
+		Means: "only on the dashboard: another broker has taken over, and kstate's own controller has not noticed",
 		Frame: func(r *finder, f *model.Frame) {
 			if id, ok := r.successor(f.Controller); ok {
 				r.add(model.Finding{}, "%s", replacedBy(id))
@@ -49,7 +49,7 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: ControllerRival, Severity: model.SeverityError,
-		Means: "only on the screen: in the lab, another process is the controller, and does nothing",
+		Means: "only on the dashboard: in the lab, another process is the controller, and does nothing",
 		Frame: func(r *finder, f *model.Frame) {
 			if holder := r.status(); f.Mode == model.LabMode && !f.Controller.Self && holder.ID >= 0 && holder.ID == f.Controller.ID {
 				r.add(model.Finding{}, "another process is the controller, and does nothing").Try = onScreen("stop the other controller", model.RivalLeaves{})
@@ -58,7 +58,7 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: BrokerDrained, Severity: model.SeverityInfo,
-		Means: "only on the screen: kstate has drained a broker, and has not restored it yet",
+		Means: "only on the dashboard: kstate has drained a broker, and has not restored it yet",
 		Frame: func(r *finder, _ *model.Frame) {
 			for _, id := range sorted(r.facts.Drained) {
 				drain := r.facts.Drained[id]
@@ -77,7 +77,7 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: LabFailure, Severity: model.SeverityWarning,
-		Means: "only on the screen: you or a scenario have broken something in the lab",
+		Means: "only on the dashboard: you or a scenario have broken something in the lab",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, b := range f.Brokers {
 				if b.State == model.BrokerKilled && r.view.IsLive(b.ID) {

@@ -44,7 +44,7 @@ var settingRules = []Rule{
 	{
 		Kind: SettingStopsBrokers, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "no broker can start while a topic has this setting, not even one without a replica of it. Running brokers are not affected",
-		Many:  "topics have a setting with which no broker starts",
+		Many:  "topics have a setting that keeps brokers from starting",
 		Topic: func(r *finder, t *model.Topic) {
 			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Certainly {
 				r.add(ofZnode(model.TopicConfigPath(t.Name)), "no broker can start, because of a setting of %s: %s", t.Name, fatal.problems[0].Text)
@@ -81,23 +81,23 @@ var settingRules = []Rule{
 	},
 	{
 		Kind: ConfigUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
-		Means: "settings can't be read", Many: "settings cannot be read",
+		Means: "a configuration can't be read", Many: "configurations cannot be read",
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.ConfigEntityZnode) {
-				r.add(ofZnode(bad.Path), "the settings in %s cannot be read", bad.Path)
+				r.add(ofZnode(bad.Path), "the configuration in %s cannot be read", bad.Path)
 			}
 		},
 		Since: sinceItsZnode,
 		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return c.write("write the settings into "+f.Path+" again", f.Path, nil)
+			return c.write("write the configuration into "+f.Path+" again", f.Path, nil)
 		}),
 	},
 	{
 		Kind: OrphanTopicConfig, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "there are settings for a topic that does not exist; the next topic of that name gets them", Many: "settings belong to topics that do not exist",
+		Means: "there is a configuration for a topic that does not exist; the next topic of that name inherits it", Many: "configurations belong to topics that do not exist",
 		Cluster: func(r *finder) {
 			for _, topic := range r.orphanedSettings() {
-				r.add(ofZnode(model.TopicConfigPath(topic)), "there are settings for %s, but no such topic", topic)
+				r.add(ofZnode(model.TopicConfigPath(topic)), "there is a configuration for %s, but no such topic", topic)
 			}
 		},
 		Remedies: only(func(c *Checker, f *model.Finding) Plan {
@@ -106,11 +106,11 @@ var settingRules = []Rule{
 	},
 	{
 		Kind: OrphanBrokerConfig, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
-		Means: "there are settings for a broker that is down", Many: "settings belong to brokers that are down",
+		Means: "there is a configuration for a broker that is down", Many: "configurations belong to brokers that are down",
 		Cluster: func(r *finder) {
 			for _, z := range r.kept().below[model.ConfigBrokersPath] {
 				if id, ok := model.ParseID(model.ChildName(z.Path)); ok && !r.view.IsLiveOrShuttingDown(id) {
-					r.add(model.Finding{Path: z.Path, Broker: &id}, "there are settings for broker %d, which is %s", id, r.absence(id))
+					r.add(model.Finding{Path: z.Path, Broker: &id}, "there is a configuration for broker %d, which is %s", id, r.absence(id))
 				}
 			}
 		},
@@ -134,10 +134,10 @@ var settingRules = []Rule{
 	},
 	{
 		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: state.Znodes,
-		Means: "there are many notifications about changed settings",
+		Means: "there are many configuration change notifications",
 		Cluster: func(r *finder) {
 			if n := len(r.znodesOf(model.ConfigChangeZnode)); n >= backlog {
-				r.add(model.Finding{Path: model.ConfigChangesPath, Count: n}, "there are %d notifications about changed settings", n)
+				r.add(model.Finding{Path: model.ConfigChangesPath, Count: n}, "there are %d configuration change notifications", n)
 			}
 		},
 	},
@@ -217,7 +217,7 @@ func (c *Checker) removeInvalidSettings(topic string) Plan {
 		return err == nil
 	})
 	if len(invalid) == 0 {
-		return c.write("write the settings into "+path+" again", path, nil)
+		return c.write("write the configuration into "+path+" again", path, nil)
 	}
 	return c.removeSettings(topic, invalid)
 }
