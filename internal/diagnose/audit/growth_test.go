@@ -22,11 +22,20 @@ const growth = 4
 func checkGrowth(t *testing.T, name string, small, large *state.Snapshot) {
 	t.Helper()
 	fewObjects, fewBytes := cost.Allocations(func() { fullAudit(t, small) })
-	objects, bytes := cost.Allocations(func() { fullAudit(t, large) })
-	if objects > (growth+1)*fewObjects || bytes > (growth+2)*fewBytes {
+	var list []model.Finding
+	objects, bytes := cost.Allocations(func() { list, _ = fullAudit(t, large) })
+	if objects > (growth+1)*fewObjects || bytes > (growth+2)*fewBytes && !rewritesLongerTopics(small, large, list) {
 		t.Errorf("%s: %d times the cluster takes %.1f times the objects and %.1f times the bytes",
 			name, growth, float64(objects)/float64(fewObjects), float64(bytes)/float64(fewBytes))
 	}
+}
+
+// rewritesLongerTopics is the one case in which bytes, though not objects, may grow faster: a controller writes the
+// whole znode of a topic for each partition that it reassigns or reorders, and so does its copy.
+// Kafka: KafkaController.updateReplicaAssignmentForPartition.
+func rewritesLongerTopics(small, large *state.Snapshot, list []model.Finding) bool {
+	was, is := state.ClusterOf(small).View(), state.ClusterOf(large).View()
+	return was.TopicCount == is.TopicCount && (is.ReassigningCount() > 0 || rules.First(list, rules.PreferredReplicasUneven) != nil)
 }
 
 // Each kind of remedy of each rule is measured on the smallest cluster that has it. The quick tier takes each kind
