@@ -229,3 +229,11 @@ func TestNoFixReliesOnAFrozenController(t *testing.T) {
 		t.Errorf("%+v", f.Fix)
 	}
 }
+
+func TestADeletionPointsToAFailedLogDirectory(t *testing.T) {
+	c := healthy()
+	c.ask(3).Dirs[0].Failed = true
+	c.put(model.DeleteTopicPath("t"), "")
+	_, text := why(t, c.Snapshot, model.TopicSubject, "t")
+	says(t, text, "which blocks the deletion if it holds a replica", "the failed log directory of broker 3")
+}

@@ -222,7 +222,25 @@ func (e *explainer) deletion(name string) opening {
 	}
 	e.Causes = append(e.Causes, e.blockersIn(name)...)
 	e.Causes = append(e.Causes, e.controllerCauses()...)
+	if !e.held() {
+		e.Causes = append(e.suspectLogDirs(name), e.Causes...)
+	}
 	return e.deletionOpening(name)
+}
+
+// suspectLogDirs has a cause for each broker of a topic that has a failed log directory. It is not certain: brokers
+// no longer say which replicas are offline once their topic is being deleted.
+func (c *Checker) suspectLogDirs(name string) (causes []model.Cause) {
+	if c.view.Topic(name) == nil {
+		return nil
+	}
+	for _, id := range c.hosts(name) {
+		if b := c.answer(id); b != nil && slices.ContainsFunc(b.Dirs, func(dir state.LogDir) bool { return dir.Failed }) {
+			causes = append(causes, model.Cause{What: OfflineLogDir, BlockedBy: []string{logDirRoot(id)}, Evidence: []model.Evidence{c.logDirEvidence(id)},
+				Subject: fmt.Sprintf("a log directory of broker %d has failed, which blocks the deletion if it holds a replica", id)})
+		}
+	}
+	return causes
 }
 
 func (e *explainer) deletionOpening(name string) opening {
