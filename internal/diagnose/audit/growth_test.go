@@ -79,6 +79,29 @@ func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
 	}
 }
 
+// The topic is on the copy because a broker is down, and all its partitions prefer the same broker.
+func TestAVeryLargeTopicIsNotReorderedOnACopy(t *testing.T) {
+	cost.SkipUnderRace(t)
+	c := healthy()
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	c.Znodes.Remove(model.TopicPath("u"))
+	c.lead("t", 1, 1, "1,2")
+	allocated := func(partitions int) int {
+		snap := withMorePartitions(c.Snapshot, partitions)
+		_, bytes := cost.Allocations(func() {
+			list, text := fullAudit(t, snap)
+			advice := rules.First(list, rules.PreferredReplicasUneven).Advice
+			if !slices.ContainsFunc(advice, func(a model.Advice) bool { return a.Kind == rules.BalanceLeaders && !a.Tested }) {
+				t.Errorf("no untested advice to balance the leaders:\n%s", text)
+			}
+		})
+		return bytes
+	}
+	if few, many := allocated(1000), allocated(1000*growth); many > (growth+2)*few {
+		t.Errorf("%d bytes, and %d for %d times the partitions", few, many, growth)
+	}
+}
+
 // withMoreTopics has each topic so many times, with its configuration and its deletion marker.
 func withMoreTopics(snap *state.Snapshot, times int) *state.Snapshot {
 	out := snap.Fork()
