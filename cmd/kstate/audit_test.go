@@ -225,7 +225,7 @@ func TestACertainProblemBeatsWhatCannotBeListed(t *testing.T) {
 	for _, closed := range []string{"/brokers/ids", "/brokers/topics"} {
 		for epoch, want := range map[string]int{"1": exitUnknown, "x": exitFound} {
 			tree := `{"format": 1, "znodes": [{"path": "` + closed + `", "error": "NoAuth"}, {"path": "/controller_epoch", "data": "` + epoch + `"},
-				{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1}", "ephemeral": true},
+				{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1,\"jmx_port\":-1}", "ephemeral": true},
 				{"path": "/controller", "data": "{\"version\":1,\"brokerid\":1}", "ephemeral": true}]}`
 			for _, command := range []string{"audit", "check", "why controller"} {
 				o := kstateWith(t, tree, strings.Fields(command+" --tree -")...)
