@@ -36,8 +36,8 @@ func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
 		code                 int
 		says, never          string
 	}{
-		{"01", orders, "why topic orders", exitUnknown, "log in", "write the znode"},
-		{"09", model.BrokerIDsPath, "audit", exitUnknown, "do not restart it without", "log.dirs"},
+		{"01", orders, "why topic orders", exitUnknown, "authenticate", "write the znode"},
+		{"09", model.BrokerIDsPath, "audit", exitFound, "do not restart it without", "log.dirs"},
 		{"20", "/config/topics/payments", "audit", exitFound, "start broker 2", "write the settings"},
 		{"49", model.BrokerIDPath(7), "state --json", exitOK, `"unknown"`, "unparsable"},
 		{"20", payments, "audit", exitUnknown, payments, "has no replicas"},

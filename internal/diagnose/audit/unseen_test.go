@@ -45,11 +45,11 @@ func TestAStateThatMayNotBeReadIsNotCounted(t *testing.T) {
 		{name: "partition", change: unseen, why: "partition t-0", says: []string{"It is not known whether t-0 is online"}, never: []string{"in sync"}},
 		{name: "replica", change: unseen, why: "replica t-0@1", says: []string{"It is not known whether the replica of t-0 on broker 1 is in sync"}, never: []string{"no leader"}},
 		{name: "replica of a broker that is down", change: down, why: "replica t-0@2", says: []string{"is offline"}, never: []string{"no leader"}},
-		{name: "broker that is down", change: down, why: "broker 2", says: []string{"which partitions are offline without it", "log in"}, never: []string{"reassign"}},
+		{name: "broker that is down", change: down, why: "broker 2", says: []string{"which partitions are offline without it", "authenticate"}, never: []string{"reassign"}},
 		{name: "broker", change: unseen, why: "broker 2", says: []string{"(without the state of 1 partition, which cannot be read)"}},
 		{name: "broker, of a topic", change: refuse("/brokers/topics/t"), why: "broker 2", says: []string{"(without 1 topic, which cannot be read)"}},
 		{name: "leadership, of a topic", change: refuse("/brokers/topics/t"), why: "leadership", says: []string{"It is not known how leaders are spread: 1 topic cannot be read"}},
-		{name: "leadership", change: unseen, why: "leadership", says: []string{"It is not known how leaders are spread", "log in"}, never: []string{"balanced"}},
+		{name: "leadership", change: unseen, why: "leadership", says: []string{"It is not known how leaders are spread", "authenticate"}, never: []string{"balanced"}},
 	})
 }
 
