@@ -43,10 +43,10 @@ func (o *Observer) notTheCluster() string {
 		}
 	}
 	if o.survey.Refused() {
-		return "no permission to read anything, so the screen does not show the cluster"
+		return "no permission to read anything, so the dashboard cannot show the cluster"
 	}
 	if blind := o.survey.Coverage().Paths(state.Listings); len(blind) > 0 {
-		return "no permission to read " + strings.Join(blind, ", ") + ", so the screen does not show the whole cluster"
+		return "no permission to read " + strings.Join(blind, ", ") + ", so the dashboard cannot show the whole cluster"
 	}
 	if _, there := o.survey.Znode(model.BrokerIDsPath); !there {
 		return model.BrokerIDsPath + " does not exist: there is no Kafka cluster here, or the chroot is wrong"
