@@ -260,7 +260,10 @@ func TestRealWrongPlaces(t *testing.T) {
 	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless", "export --out -"} {
 		for _, chroot := range []string{"", "/empty", "/kafka/brokers", "/nowhere"} {
 			o := kstate(t, append(strings.Fields(args), "--zookeeper", addr+chroot)...)
-			if o.check(t, exitError, "", "/kafka"); o.out != "" {
+			o.check(t, exitError, "", "/kafka")
+			if strings.HasSuffix(args, "--json") {
+				o.check(t, exitError, `"code":"wrong-chroot"`, "")
+			} else if o.out != "" {
 				t.Errorf("%s of %q answers:\n%s", args, chroot, o.out)
 			}
 		}
