@@ -122,7 +122,7 @@ type LoginError struct {
 
 // Error says who has tried to log in where.
 func (e *LoginError) Error() string {
-	return fmt.Sprintf("cannot log in to ZooKeeper %s as %s: %v", e.server, e.who, e.why)
+	return fmt.Sprintf("cannot authenticate to ZooKeeper %s as %s: %v", e.server, e.who, e.why)
 }
 
 // Unwrap is the cause.
@@ -286,11 +286,11 @@ var loginStep = step{op: opExists, done: func(answer) {}, body: func(e *encoder)
 	e.bool(false)
 }}
 
-// loginRequired closes the link to a server that serves nobody without a login.
+// loginRequired closes the link to a server that requires authentication.
 func (l *link) loginRequired() error {
-	err := fmt.Errorf("ZooKeeper %s serves only clients that log in by SASL. Give the brokers' JAAS file, or another with a section Client, with --jaas", l.server)
+	err := fmt.Errorf("ZooKeeper %s requires SASL authentication. Give the brokers' JAAS file, or another with a section Client, with --jaas", l.server)
 	if l.anonymous != nil {
-		err = fmt.Errorf("%w. The server serves nobody without a login", l.anonymous)
+		err = fmt.Errorf("%w. The server requires authentication", l.anonymous)
 	}
 	l.close(err)
 	l.s.loginFailed(err, false)

@@ -134,7 +134,7 @@ func TestEveryConnectionLogsIn(t *testing.T) {
 
 func TestALoginThatFails(t *testing.T) {
 	t.Parallel()
-	const wrong = "cannot log in to ZooKeeper lab:2181 as ann (her file): the server "
+	const wrong = "cannot authenticate to ZooKeeper lab:2181 as ann (her file): the server "
 	noTicket := &knock{}
 	noTicket.noTicket.Store(true)
 	for name, x := range map[string]struct {
@@ -150,8 +150,8 @@ func TestALoginThatFails(t *testing.T) {
 		"optional, refused":   {&door{}, &knock{}, true, true, wrong + "refuses it"},
 		"optional, closed":    {&door{silent: true}, &knock{}, true, true, wrong + "closed the connection"},
 		"optional, no ticket": {&door{}, noTicket, true, true, "there is no ticket"},
-		"optional, required":  {&door{required: true}, &knock{}, true, false, "the password is wrong. The server serves nobody without a login"},
-		"none, required":      {&door{required: true}, nil, false, false, "serves only clients that log in by SASL"},
+		"optional, required":  {&door{required: true}, &knock{}, true, false, "the password is wrong. The server requires authentication"},
+		"none, required":      {&door{required: true}, nil, false, false, "requires SASL authentication"},
 		"no SASL":             {nil, &knock{}, false, true, "it has no SASL"},
 	} {
 		l := newLab(t)

@@ -115,7 +115,7 @@ func (a Address) String() string { return strings.Join(a.Servers, ",") + a.Chroo
 func ParseServers(s string) (Address, error) {
 	fail := func(format string, args ...any) (Address, error) {
 		if at := strings.LastIndex(s, "@"); at >= 0 { // what is before it may be a password
-			return Address{}, fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. Write HOST:PORT[,HOST:PORT...][/CHROOT], and give a login with --jaas or --zookeeper-digest", model.Printable(s[at:]))
+			return Address{}, fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. Write HOST:PORT[,HOST:PORT...][/CHROOT], and give credentials with --jaas or --zookeeper-digest", model.Printable(s[at:]))
 		}
 		if before, _, found := strings.Cut(s, "="); found { // zookeeper.connect may have swallowed the next setting
 			return Address{}, fmt.Errorf("ZooKeeper address %q is not valid. Write HOST:PORT[,HOST:PORT...][/CHROOT]", before+"=...")

@@ -239,7 +239,7 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 }
 
 // Two screens outlive their tickets, one with a keytab and one with a cache that nobody fills again. Each
-// server of the ensemble restarts under them, and serves nobody without a login.
+// server of the ensemble restarts under them, and requires authentication.
 func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 	const lifetime = 20 * time.Second
 	s := newSecuredSetup(t, realkafka.Versions[0])
@@ -265,6 +265,6 @@ func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 			p.await(2*time.Minute, topic, holding(topic))
 		}
 	}
-	kstate(t, "topics", "list", "--properties", c.Properties).check(t, exitUnknown, "", "serves nobody without a login") // the cache itself has expired
-	kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").check(t, exitUnknown, "", "serves only clients that log in by SASL")
+	kstate(t, "topics", "list", "--properties", c.Properties).check(t, exitUnknown, "", "requires authentication") // the cache itself has expired
+	kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").check(t, exitUnknown, "", "requires SASL authentication")
 }

@@ -65,7 +65,7 @@ var Partitions = Fields[Partition]{
 		Flag: func(p Partition) bool { n, ok := p.spare(); return ok && n == 0 }},
 	{Name: "not-preferred", About: "the leader is not the first replica", Flag: func(p Partition) bool { return p.IsNotPreferred() && !p.Deleting }},
 	{Name: "online", About: "it serves producers and consumers", Flag: Partition.IsOnline},
-	{Name: "reassigning", About: "it is being moved", Flag: func(p Partition) bool { return p.Reassigning }},
+	{Name: "reassigning", About: "it is being reassigned", Flag: func(p Partition) bool { return p.Reassigning }},
 	{Name: "deleting", About: "its topic is being deleted", Flag: func(p Partition) bool { return p.Deleting }},
 	{Name: "topic", About: "its topic", Text: func(p Partition) string { return p.Name.Topic }},
 	{Name: "partition", About: "its number", Number: func(p Partition) int { return int(p.Name.Partition) }},

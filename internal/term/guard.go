@@ -88,6 +88,6 @@ func (g *Guard) Release() {
 	defer g.mu.Unlock()
 	g.stderr.Write(g.kept.Bytes())
 	if g.dropped > 0 {
-		log.Printf("%d more lines of output were dropped while the screen was shown", g.dropped)
+		log.Printf("%d more lines of output were dropped while the dashboard was open", g.dropped)
 	}
 }

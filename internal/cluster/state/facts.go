@@ -93,7 +93,7 @@ func (l *Lack) Supply() string {
 	case l.Facts == BrokerSettings:
 		return "give --ask-brokers"
 	}
-	return "log in to ZooKeeper with --properties and --jaas"
+	return "authenticate to ZooKeeper with --properties and --jaas"
 }
 
 func (l *Lack) Error() string { return l.Why() + " (" + l.Supply() + ")" }
