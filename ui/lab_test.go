@@ -11,6 +11,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/internal/lab/script"
+	"kstate/internal/testkit/labtest"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -57,7 +58,8 @@ func (o *operator) until(what string, holds func() bool) {
 }
 
 // play presses keys, which are separated by |, and counts them. A text counts as one. After ~ comes a
-// regular expression that the operator waits to see; "in sync" waits for the replicas of orders.
+// regular expression that the operator waits to see; "in sync" waits for the replicas of orders,
+// and "idle" for the controller and the answers of its brokers.
 func (o *operator) play(steps string) (keys int) {
 	o.t.Helper()
 	for step := range strings.SplitSeq(steps, "|") {
@@ -72,6 +74,10 @@ func (o *operator) play(steps string) (keys int) {
 			o.until(step, func() bool {
 				return strings.Contains(o.text(), "\n "+badge+" ") && wanted.MatchString(recordLine(nextRecord(o.frame)).text)
 			})
+			continue
+		}
+		if step == "idle" {
+			o.until(step, func() bool { return labtest.Idle(o.frame) && !awaitsAnswer(o.frame) })
 			continue
 		}
 		if step == "in sync" {
@@ -188,7 +194,7 @@ func TestTheTour(t *testing.T) {
 	}
 	o, _ := openScenario(t, "tour", string(text))
 	o.play("K|'3|enter|~1 offline.* 5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
-	o.play("4|space|~PAUSED|D|'clicks|enter|before PAUSED begin TopicDeletion|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
+	o.play("4|idle|space|~PAUSED|D|'clicks|enter|before PAUSED begin TopicDeletion|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
 	o.play("left|~ PAST |.|~PAUSED|down|~NonExistentPartition: it|esc|w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|esc|esc")
 	o.play("space|~RUNNING|f|y|~clicks is deleted|1")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })

@@ -23,7 +23,7 @@ func nextIs(badge, text string) string { return "before " + badge + " " + text }
 func TestADeletionByPhasesAndBack(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "phases", deadBroker)
-	o.play("space|~PAUSED|D|'orders|enter|before PAUSED begin")
+	o.play("idle|space|~PAUSED|D|'orders|enter|before PAUSED begin")
 	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "-> ReplicaDeletionSuccessful"}
 	for _, phase := range phases {
 		o.play("p|" + nextIs("PAUSED", phase))
