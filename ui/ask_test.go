@@ -27,7 +27,7 @@ start:
 
 func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", "session 40s\nlag 10m\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n wait idle\n")
+	_, live := openScenario(t, "live", "session 40s\nbury 10m\nlag 10m\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n wait idle\n")
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
