@@ -22,11 +22,12 @@ import (
 // An export may hold a znode whose read had failed.
 func TestAFailedReadInATreeFileIsNotALackOfPermission(t *testing.T) {
 	const file = `{"format":1,"znodes":[{"path":"/brokers/ids"},{"path":"/controller_epoch","data":"1"},{"path":"/brokers/topics/a","error":"CODE(-127)"}]}`
-	for _, command := range []string{"check", "audit", "topics list", "state"} {
+	// That there is no controller is certain, whatever the znode holds.
+	for command, code := range map[string]int{"check": exitFound, "audit": exitFound, "topics list": exitUnknown, "state": exitUnknown} {
 		r := kstateWith(t, file, strings.Fields(command+" --tree -")...)
-		r.check(t, exitUnknown, "", "/brokers/topics/a cannot be read: CODE(-127)")
-		if strings.Contains(r.out+r.err, "permission") {
-			t.Errorf("%s speaks of permissions:\n%s%s", command, r.out, r.err)
+		r.check(t, code, "", "")
+		if said := r.out + r.err; strings.Contains(said, "permission") || !strings.Contains(said, "/brokers/topics/a cannot be read: CODE(-127)") {
+			t.Errorf("%s does not name the true cause:\n%s%s", command, r.out, r.err)
 		}
 	}
 }
