@@ -235,5 +235,5 @@ func TestADeletionPointsToAFailedLogDirectory(t *testing.T) {
 	c.ask(3).Dirs[0].Failed = true
 	c.put(model.DeleteTopicPath("t"), "")
 	_, text := why(t, c.Snapshot, model.TopicSubject, "t")
-	says(t, text, "which blocks the deletion if it holds a replica", "the failed log directory of broker 3")
+	says(t, text, "Deletion of t may be stuck: a log directory of broker 3", "which blocks the deletion if it holds a replica", "the failed log directory of broker 3")
 }

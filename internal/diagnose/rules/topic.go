@@ -250,12 +250,15 @@ func (e *explainer) deletionOpening(name string) opening {
 		}
 	}
 	first := slices.IndexFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
+	suspects := e.suspectLogDirs(name)
 	e.State = e.deletionState(name)
 	switch {
 	case e.State == deletionRefused:
 		return unwell("%s will not be deleted: %s", name, e.Causes[first].Subject)
 	case first >= 0:
 		return unwell("Deletion of %s is stuck: %s", name, e.Causes[first].Subject)
+	case len(suspects) > 0 && !e.knows(state.ControllerMemory):
+		return unwell("Deletion of %s may be stuck: %s", name, suspects[0].Subject)
 	case e.State == deletionRunning:
 		return well("Deletion of %s is running: some brokers have not answered yet", name).then(besides)
 	case e.knows(state.ControllerMemory):
