@@ -68,7 +68,7 @@ func TestOneTextInAnyPacking(t *testing.T) {
 		"8 levels":             deep,
 		"gzip data is cut off": long[:len(long)-10],
 		"zip data is cut off":  zipped("x", "a")[:40],
-		"compressed with xz":       "\xfd7zXZ\x00\x00",
+		"compressed with xz":   "\xfd7zXZ\x00\x00",
 		"--zookeeper-data":     tarred("myid", "1", "snapshot.0", "ZKSN\x00\x00\x00\x02"),
 	} {
 		if _, err := Read(stream(data), limit.SmallFile); err == nil || !strings.Contains(err.Error(), why) {

@@ -43,7 +43,9 @@ type LoginError struct {
 	why error
 }
 
-func (e *LoginError) Error() string { return fmt.Sprintf("cannot authenticate with %s: %v", e.who, e.why) }
+func (e *LoginError) Error() string {
+	return fmt.Sprintf("cannot authenticate with %s: %v", e.who, e.why)
+}
 
 // Dial connects to host:port, then encrypts and authenticates as the protocol says. The
 // context limits all of it.
