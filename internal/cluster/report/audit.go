@@ -3,6 +3,7 @@ package report
 import (
 	"bufio"
 	"io"
+	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -49,7 +50,7 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice 
 	o.list("problems", func(next func()) {
 		for i := range findings {
 			next()
-			o.bytes(jsonText(&findings[i]))
+			o.bytes(jsonText(briefFinding(findings[i])))
 		}
 	})
 	o.list("advice", func(next func()) {
@@ -60,6 +61,28 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice 
 	})
 	o.text("}\n")
 	return o.flush()
+}
+
+// briefFinding leaves out the cases that a remedy has for each broker of an outage. The advice has them once;
+// repeated for each partition, they would be nine tenths of the answer.
+func briefFinding(f model.Finding) *model.Finding {
+	f.Fix = slices.Clone(f.Fix)
+	for i := range f.Fix {
+		f.Fix[i].Else = withoutImplied(f.Fix[i].Else)
+	}
+	return &f
+}
+
+func withoutImplied(r *model.Remedy) *model.Remedy {
+	for r != nil && r.Implied {
+		r = r.Else
+	}
+	if r == nil {
+		return nil
+	}
+	kept := *r
+	kept.Else = withoutImplied(r.Else)
+	return &kept
 }
 
 func auditTopicOf(s *state.Cluster, status state.TopicStatus) auditTopic {
