@@ -59,7 +59,7 @@ func (b *concernBlock) details() []line {
 	if b.First != "" {
 		out = wrap(line{margin, {faint, b.First}}, b.w, len(margin.text))
 	}
-	if seen := lastSeen(b.frame, brokerIn(b.About)); seen != "" {
+	if seen := lastSeen(b.frame, brokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
 		out = append(out, wrap(line{margin, {faint, "it " + seen}}, b.w, len(margin.text))...)
 	}
 	l := line{margin, {keyName, "w "}, {faint, "details"}}

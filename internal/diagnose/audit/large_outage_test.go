@@ -1,12 +1,15 @@
 package audit
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
@@ -87,6 +90,41 @@ func TestALargeOutageIsOneCauseWithOneRemedy(t *testing.T) {
 		ordered := strings.Contains(text, "2. start broker")
 		if offline := rules.First(list, rules.OfflinePartition) != nil; ordered != offline {
 			t.Errorf("%s: the order of the start matters: %t\n%s", outage.name, offline, text)
+		}
+	}
+}
+
+// Each topic that allows unclean elections adds steps to the cases of lost disks.
+func TestALargeOutageStaysShortInEveryForm(t *testing.T) {
+	const topics = 12
+	for _, outage := range outages[3:] { // those with offline partitions
+		for _, unclean := range []int{7, topics} {
+			c := &cluster{afterOutage(topics, outage.fails)}
+			for i := range unclean {
+				c.set(fmt.Sprint("topics/t", i), model.UncleanSetting, "true")
+			}
+			a := auditOf(t, c.Snapshot)
+			list := a.Check()
+			a.AddRemedies(list)
+			var short, whole, asJSON strings.Builder
+			err := errors.Join(rules.WriteFindings(&short, a.Cluster, list, 12, a.Target),
+				rules.WriteFindings(&whole, a.Cluster, list, 0, a.Target), report.WriteAudit(&asJSON, a.Cluster, list, nil))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if strings.Count(short.String(), "\n") > 60 || !strings.Contains(short.String(), "lost") {
+				t.Errorf("%s, %d unclean topics:\n%s", outage.name, unclean, &short)
+			}
+			if !strings.Contains(whole.String(), "lost their disks") || regexp.MustCompile(`for each of .* more`).MatchString(whole.String()) {
+				t.Errorf("%s, %d unclean topics: without a limit, a case or a topic is missing", outage.name, unclean)
+			}
+			if cases := strings.Count(asJSON.String(), `"else"`); cases > 3*len(list) {
+				t.Errorf("%s: %d findings have %d cases in JSON", outage.name, len(list), cases)
+			}
+			down := slices.DeleteFunc(rules.Concerns(list), func(c model.Concern) bool { return rules.Kind(c.Kind) != rules.BrokerDown })
+			if len(down) != 1 || len(down[0].Others) != racks*brokersInRack-len(a.Cluster.View().Live()) {
+				t.Errorf("%s: the dashboard has %d causes, or a wrong count of brokers", outage.name, len(down))
+			}
 		}
 	}
 }

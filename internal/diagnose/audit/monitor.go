@@ -176,7 +176,7 @@ func (m *Monitor) attention(trying bool) *model.Attention {
 	for c := range a.All {
 		switch rules.Kind(c.Kind) {
 		case rules.BrokerDown:
-			a.BrokersDown++
+			a.BrokersDown += len(c.Others)
 		case rules.DeletionBlocked:
 			a.DeletionsWaiting += c.Count
 		}

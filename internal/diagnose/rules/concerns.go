@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
@@ -14,7 +15,7 @@ const namesInConcern = 3
 // follows from a cause below it. Since is that of the findings.
 func Concerns(list []model.Finding) []model.Concern {
 	var out []model.Concern
-	for _, p := range paragraphs(list) {
+	for _, p := range asOneOutage(paragraphs(list)) {
 		var lines []model.Concern
 		for _, b := range p.bundles(1) {
 			lines = append(lines, b.concern())
@@ -24,6 +25,12 @@ func Concerns(list []model.Finding) []model.Concern {
 			continue
 		}
 		c := bundle{[]*model.Finding{p.cause}, Of(p.cause)}.concern()
+		if p.outage != nil {
+			c.Key, c.Others = c.Kind, nil
+			for _, id := range p.outage {
+				c.Others = append(c.Others, fmt.Sprint(id))
+			}
+		}
 		for i := range lines {
 			lines[i].Key += " by " + c.Key
 		}

@@ -29,7 +29,7 @@ func asOneOutage(all []*paragraph) []*paragraph {
 	cause := *all[first].cause
 	cause.Text = fmt.Sprintf("%d brokers are down", len(ids))
 	detailed(&cause, ": %s", model.FirstOf(ids, len(ids), ", "))
-	outage := &paragraph{severity: all[first].severity, cause: &cause, effects: slices.Concat(effects...)}
+	outage := &paragraph{severity: all[first].severity, cause: &cause, outage: ids, effects: slices.Concat(effects...)}
 	return slices.Insert(slices.DeleteFunc(all, isDown), first, outage)
 }
 
@@ -57,4 +57,18 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 	}
 	r.Order = slices.Concat(r.Order[:first], joined, r.Order[last:])
 	return &r
+}
+
+// maxRemedyLines leaves room for the findings, so that the text of an outage fits on one page.
+const maxRemedyLines = 42
+
+// withCasesFolded points to the cases of lost disks, in place of giving them, if they make the remedy of an outage too long.
+func withCasesFolded(r *model.Remedy) *model.Remedy {
+	lines := new(model.RemedyWriter).Lines(r.Label(), r)
+	if r.Else == nil || len(lines) <= maxRemedyLines {
+		return r
+	}
+	folded := *r
+	folded.Else = new(look("start no broker yet: kstate audit --limit 0 has the steps for lost disks").Remedy(Target{}))
+	return &folded
 }

@@ -28,6 +28,7 @@ type paragraph struct {
 	severity model.Severity // the worst of all
 	cause    *model.Finding
 	effects  []*model.Finding
+	outage   []int32 // the brokers for which the cause stands, if many are down
 }
 
 func (p *paragraph) add(f *model.Finding) {
@@ -133,7 +134,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 		}
 		bundles := p.bundles(FewLines)
 		block := p.block(bundles, names)
-		block.Notes = p.notes(&choices[i], writer)
+		block.Notes = p.notes(&choices[i], writer, names == 0)
 		block.Print(out)
 		cut = cut || names > 0 && slices.ContainsFunc(bundles, func(b bundle) bool { return len(b.same) > names })
 	}
@@ -174,10 +175,14 @@ func (p *paragraph) block(bundles []bundle, names int) *Block {
 	return out
 }
 
-// notes word what to do. Without a remedy, they point to the explanation.
-func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) {
+// notes word what to do. Without a remedy, they point to the explanation. With whole, no case is left out.
+func (p *paragraph) notes(c *choice, w *model.RemedyWriter, whole bool) (notes []BlockNote) {
 	write := func(label string, r *model.Remedy) {
-		for _, l := range w.Lines(label, withStagesJoined(*r)) {
+		r = withStagesJoined(*r)
+		if p.outage != nil && !whole {
+			r = withCasesFolded(r)
+		}
+		for _, l := range w.Lines(label, r) {
 			notes = append(notes, BlockNote{l.Text[:l.Indent], remedySpans(l.Parts.Remedy)})
 		}
 	}
