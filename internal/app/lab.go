@@ -157,6 +157,7 @@ func (l *Lab) timeOptions() TimeOptions {
 	opt := l.opt.Time
 	opt.like, opt.controller, opt.disk, opt.beforeAsking = l.like, l.Session().Config, l.disk, l.awaitBrokersTold
 	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: labAskPeriod, ContactTimeout: 2 * labAskPeriod, Clock: l.clock}
+	prober.StandIns = len(l.opt.Cluster.Znodes) > 0
 	opt.brokers = analysis.NewPoller(prober, labAskPeriod, l.opt.ForkOf == nil) // a copy's logs are empty, which says nothing of the original's
 	return opt
 }

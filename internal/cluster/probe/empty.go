@@ -14,6 +14,9 @@ const sameEvent = 1000
 // findEmptyStarts finds leaders that may have come back without their data, while a replica is out of sync that may
 // still have it.
 func (r *round) findEmptyStarts(ctx context.Context, s *suspects) []state.Observed {
+	if r.StandIns {
+		return nil
+	}
 	restarted := map[int32][]model.TopicPartition{}
 	for _, tp := range s.underReplicated {
 		leader := r.byID[r.view.Partition(tp).Leader()]

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kstate/internal/app"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
@@ -204,5 +205,21 @@ func TestAHealthyBrokerGetsFiveQuestions(t *testing.T) {
 	})
 	if n := questions.Load(); n != 5 { // its settings, logs and metadata, and ListOffsets twice
 		t.Errorf("it gets %d", n)
+	}
+}
+
+func TestStandInsHaveNotLostTheirRecords(t *testing.T) {
+	original := startAskedLab(t)
+	original.Cut(2)
+	original.Settled()
+	znodes := app.LabZnodes(state.SnapshotOf(original.Cluster().Store().Znodes(), nil))
+	d := &askedLab{labtest.Start(t, lab.Options{Brokers: 1, Znodes: znodes}), original.prober}
+	d.Online(1, 1)
+	d.Settled()
+	for standIns, want := range map[bool]int{false: 1, true: 0} {
+		d.prober.StandIns = standIns
+		if empty := d.ask(func(*model.Broker) {}).BrokerAnswers().Symptoms.EmptyStarts; len(empty) != want {
+			t.Errorf("with StandIns %t, these may have come back empty: %v", standIns, empty)
+		}
 	}
 }

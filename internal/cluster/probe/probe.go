@@ -34,6 +34,8 @@ type Prober struct {
 	Listener string
 	// Everything asks each broker about all topics and groups, also on a large cluster.
 	Everything bool
+	// StandIns tells that the brokers simulate those of a copied cluster. They all began with empty logs.
+	StandIns bool
 
 	Pause          time.Duration // between the two looks; 0 for the default
 	Clock          *clock.Clock  // of a lab, for these and the other timeouts; nil for the wall's
