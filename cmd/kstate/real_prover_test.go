@@ -263,3 +263,13 @@ func (p *prover) holds(w *writer, r model.Remedy) {
 		return err == nil && !there
 	})
 }
+
+// awaitController returns when the controller has started and handled all earlier events: only then does it
+// remove a request for no elections.
+func (p *prover) awaitController() {
+	p.c.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection(nil)))
+	await(p.t, "that the controller has caught up", func() bool {
+		there, _, err := p.c.Conn.Exists(p.c.Chroot + model.PreferredReplicaElectionPath)
+		return err == nil && !there
+	})
+}

@@ -134,6 +134,7 @@ func proveNoSafeOrder(p *prover) {
 	first.succeeds()
 	p.start(1)
 	p.stop(2)
+	p.awaitController()
 	for _, w := range []*writer{first, second} { // without a notification, so that the controller does not act on it yet
 		allowed := model.EncodeConfig(map[string]string{model.UncleanSetting: "true"})
 		await(p.t, "that "+w.topic+" is offline", func() bool {
