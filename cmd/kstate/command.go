@@ -22,13 +22,23 @@ func withFlags(c *cobra.Command, groups ...flags) *cobra.Command {
 	c.Flags().SortFlags = false
 	for _, f := range slices.Concat(groups...) {
 		c.Flags().AddFlag(f)
-		if complete := f.Value.(*value).complete; complete != nil {
-			if err := c.RegisterFlagCompletionFunc(f.Name, complete); err != nil {
+	}
+	return c
+}
+
+// registerCompletions tells cobra how to complete the flags of a command and its subcommands. Cobra keeps
+// them in a global map for good, so call it only when a shell asks.
+func registerCompletions(c *cobra.Command) {
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if v, ok := f.Value.(*value); ok && v.complete != nil {
+			if err := c.RegisterFlagCompletionFunc(f.Name, v.complete); err != nil {
 				panic(err) // the same flag was used for two commands
 			}
 		}
+	})
+	for _, sub := range c.Commands() {
+		registerCompletions(sub)
 	}
-	return c
 }
 
 // running makes a RunE for cobra. The command accepts arguments only if its Use names some.

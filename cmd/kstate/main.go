@@ -54,6 +54,9 @@ type console struct {
 // run runs the command line in args and returns the exit code.
 func run(ctx context.Context, args []string, c console) int {
 	root := commands()
+	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
+		registerCompletions(root)
+	}
 	root.SetIn(c.in)
 	root.SetOut(c.out)
 	root.SetErr(c.err)
