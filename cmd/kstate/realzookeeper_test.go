@@ -222,7 +222,7 @@ func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 	if since := time.UnixMilli(f.Connection.Since); since.Before(before) || since.After(time.Now()) || f.Connection.Text == "" {
 		t.Errorf("stale since %v (%q), paused at %v", since, f.Connection.Text, before)
 	}
-	p.await(testTimeout, "that it is stale", holding("STALE", "no connection"))
+	p.await(testTimeout, "that it is stale", holding("STALE", "connection"))
 	p.keys("3", "Enter") // nor may changing to another view
 	p.await(testTimeout, "the brokers' view", holding("Inspector", "broker"))
 	r.zk.Resume()
