@@ -178,7 +178,11 @@ func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
 	if err != nil && z.Err == "" {
 		s.recordError(z.Path, err)
 	}
-	s.putState(s.topic(tp.Topic), tp.Partition, st, !z.Missing)
+	exists := !z.Missing
+	if z.Missing && s.znodeErrors[model.ParentPath(z.Path)].Refused {
+		st, exists = stray{unreadable: hiddenByPartition, unseen: true}, true
+	}
+	s.putState(s.topic(tp.Topic), tp.Partition, st, exists)
 }
 
 func (s *Cluster) putState(te *topic, n int32, st stray, exists bool) {
@@ -308,15 +312,16 @@ func (s *Cluster) applyPartitionsZnode(name string, z *model.Znode) {
 	}
 }
 
+const hiddenByPartition = "the znode of its partition cannot be read"
+
 // applyPartitionZnode remembers which partitions have a znode. One that can't be read hides the state below it.
 func (s *Cluster) applyPartitionZnode(tp model.TopicPartition, z *model.Znode) {
-	const hidden = "the znode of its partition cannot be read"
 	te := s.topic(tp.Topic)
 	te.znodes = setMember(te.znodes, tp.Partition, !z.Missing)
 	switch p := s.cluster.Partition(tp); {
 	case z.Err != "" && !s.Lookup(model.TopicPartitionStatePath(tp)).Exists:
-		s.putState(te, tp.Partition, stray{unreadable: hidden, unseen: true}, true)
-	case p != nil && p.Unreadable == hidden, te.strays[tp.Partition].unreadable == hidden:
+		s.putState(te, tp.Partition, stray{unreadable: hiddenByPartition, unseen: true}, true)
+	case p != nil && p.Unreadable == hiddenByPartition, te.strays[tp.Partition].unreadable == hiddenByPartition:
 		s.putState(te, tp.Partition, stray{}, false)
 	}
 	s.release(te)
