@@ -153,7 +153,11 @@ func (x accident) follow(t *testing.T, r *model.Remedy, reversed bool) *accident
 		err = c.Change(steps...)
 	} else {
 		first := x.truth.Fork()
-		first.Config.ControllerID = steps[slices.IndexFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" })].Broker
+		started := slices.IndexFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" })
+		if started < 0 {
+			t.Fatalf("all brokers are down, and %q starts none", r.Do)
+		}
+		first.Config.ControllerID = steps[started].Broker
 		c, err = whatif.Successor(first, whole, steps)
 	}
 	if err != nil {
@@ -199,6 +203,15 @@ func TestDoingTheFirstThingAgainAndAgainHeals(t *testing.T) {
 		}
 		t.Errorf("the advice does not end:\n%s", auditText(t, x.truth))
 	})
+}
+
+// All brokers are down, 3 and 5 are in sync for a partition, and 3 has lost its disk.
+func TestTheFirstControllerIsAReplicaThatHasTheRecords(t *testing.T) {
+	x := randomAccident(451, ascending)
+	_, list := x.audit(t)
+	if r := x.applicable(&rules.Advice(list)[0]); !strings.HasPrefix(r.Order[0].Do, "start broker 5 and wait") {
+		t.Error(r.Do)
+	}
 }
 
 func TestEachFixIsSafeAlone(t *testing.T) {

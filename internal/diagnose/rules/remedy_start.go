@@ -203,6 +203,11 @@ func (c *Checker) replaceDisks(group, lost []int32) Plan {
 		case x.overdue:
 			overdue = overdue || overlap(x.holders, lost)
 		case overlap(x.holders, kept):
+			// A starting controller shrinks an ISR that is all down to one replica, which may be the lost one.
+			// Kafka: ReplicaStateMachine.startup.
+			if len(c.view.Live()) == 0 && overlap(x.holders, lost) {
+				x.rivals = model.Without(kept, x.holders)
+			}
 			waiting = append(waiting, x)
 		case !overlap(x.holders, lost):
 			last = false
