@@ -82,8 +82,9 @@ func (m *Mirror) landedOneShot(r read, v *value) {
 	case r.kind == readChildren && data && v.code == model.CodeOK:
 		// Another read gets the znode itself.
 	case r.kind == readChildren && v.dataLength > 0 && v.code == model.CodeOK:
+		// Unexpected data. The read needs its own watch: it may find a new znode of that name.
 		e.reads++
-		m.bulk.add(read{path: r.path}) // unexpected data: read it once, without a watch
+		m.bulk.add(read{path: r.path, watch: true})
 	case v.seq > e.seq:
 		e = m.apply(path, e, v)
 	}

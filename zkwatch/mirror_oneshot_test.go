@@ -19,6 +19,8 @@ type oneShotWorld struct {
 	seq     uint64
 	events  []mirrorNews
 	answers []func()
+
+	strayData bool // znodes that Kafka uses only as parents have data
 }
 
 func (w *oneShotWorld) children(name string) (names []string) {
@@ -69,7 +71,10 @@ func (w *oneShotWorld) serve() {
 		}
 	case r.kind == readChildren:
 		w.watches.child[r.path], v.children = true, w.children(r.path)
-	default:
+		if w.strayData {
+			v.dataLength = 1
+		}
+	case r.watch:
 		w.watches.data[r.path] = true
 	}
 	w.answers = append(w.answers, func() {
@@ -86,7 +91,7 @@ func TestOneShotWatchesInAnyOrder(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		paths := paths[:1+seed/5%5] // with fewer, the root comes and goes more often
 		m := &Mirror{c: &Conn{}, roots: paths[:1], gen: 1, bulk: &bulk{}, link: &link{}, sess: &session{}, patience: &watchdog{}, out: newDelivery(nil)}
-		w := &oneShotWorld{m: m, znodes: map[string]model.Stat{model.BrokersPath: {}}, watches: newWatchTable()}
+		w := &oneShotWorld{m: m, znodes: map[string]model.Stat{model.BrokersPath: {}}, watches: newWatchTable(), strayData: seed%2 == 1}
 		for _, name := range paths[:min(int(seed%5), len(paths))] {
 			w.change(name, true)
 		}
