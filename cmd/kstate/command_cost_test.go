@@ -107,13 +107,7 @@ func serveSick(b *testing.B, topics, partitions int) (addr string, reads *atomic
 	if err := store.Load(append(sickCluster(b, topics, partitions), controller)); err != nil {
 		b.Fatal(err)
 	}
-	zooKeeper := server.NewServer(store, server.ServerOptions{})
-	b.Cleanup(func() { zooKeeper.Close() })
-	address, err := zooKeeper.Listen("127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	return address.String(), reads
+	return serveStore(b, store), reads
 }
 
 // withIDsAndSettings gives each topic what Kafka has written for it since 2.8.

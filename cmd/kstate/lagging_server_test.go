@@ -25,13 +25,7 @@ func serveLagging(t *testing.T) string {
 	if err := store.Load(append(znodes, controller)); err != nil {
 		t.Fatal(err)
 	}
-	zooKeeper := server.NewServer(store, server.ServerOptions{})
-	t.Cleanup(func() { zooKeeper.Close() })
-	address, err := zooKeeper.Listen("127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return address.String()
+	return serveStore(t, store)
 }
 
 func TestDecisionsDoNotTrustALaggingServer(t *testing.T) {

@@ -51,14 +51,9 @@ func TestObserveOfAFreshCluster(t *testing.T) {
 	if err := store.Load([]server.Znode{{Path: "/kafka/brokers/ids"}, {Path: "/kafka/brokers/topics"}}); err != nil {
 		t.Fatal(err)
 	}
-	server := server.NewServer(store, server.ServerOptions{})
-	t.Cleanup(func() { server.Close() })
-	addr, err := server.Listen("127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	observeHeadless(t, 2*time.Second, "--zookeeper", addr.String()+"/kafka").check(t, exitOK, "", "")
-	kstate(t, "state", "--json", "--zookeeper", addr.String()+"/kafka").check(t, exitOK, `"partitions": []`, "")
+	addr := serveStore(t, store)
+	observeHeadless(t, 2*time.Second, "--zookeeper", addr+"/kafka").check(t, exitOK, "", "")
+	kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").check(t, exitOK, `"partitions": []`, "")
 }
 
 func TestADashboardNeedsATerminal(t *testing.T) {
@@ -88,4 +83,16 @@ func TestNullIsNoTerminal(t *testing.T) {
 	if term.IsTerminal(null) {
 		t.Error("a screen would be drawn into it, and a confirmation read from it")
 	}
+}
+
+// serveStore returns the address of a ZooKeeper server that ends with the test.
+func serveStore(t testing.TB, store *server.Store) string {
+	t.Helper()
+	zooKeeper := server.NewServer(store, server.ServerOptions{})
+	t.Cleanup(func() { zooKeeper.Close() })
+	address, err := zooKeeper.Listen("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return address.String()
 }
