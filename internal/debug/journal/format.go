@@ -7,18 +7,9 @@ import (
 	"kstate/model"
 )
 
-// FormatVersion is the newest version that this program can read. Raise it if an old program
-// would misunderstand the new format. New fields alone are no reason.
+// FormatVersion is the version that this program writes, and the newest that it can read. Version 2 adds the
+// inputs SettingsLearned and OperatorTakesOver, and the field Leaders of Remarked.
 const FormatVersion = 2
-
-// formatOf is the version that a mode writes. Version 2 adds the inputs SettingsLearned and OperatorTakesOver,
-// which only control mode has, so older releases still open the journals of the other modes.
-func formatOf(mode model.Mode) int {
-	if mode == model.ControlMode {
-		return 2
-	}
-	return 1
-}
 
 // Header is the first line of every file of a recording.
 type Header struct {

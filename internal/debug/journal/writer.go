@@ -110,7 +110,7 @@ func Create(opt Options) (*Writer, error) {
 	}
 	now := opt.Clock()
 	h := &opt.Header
-	h.Format, h.Part, h.From, h.Oldest, h.Began = formatOf(h.Mode), 1, 1, 1, now.UnixMilli()
+	h.Format, h.Part, h.From, h.Oldest, h.Began = FormatVersion, 1, 1, 1, now.UnixMilli()
 	h.Recording = fmt.Sprintf("%s-%d", now.UTC().Format("20060102T150405.000Z"), os.Getpid())
 	open := opt.Open
 	if open == nil {
