@@ -83,6 +83,8 @@ type Engine struct {
 
 	origins   map[callers]*model.Origin // nil unless they are traced
 	terse     bool                      // see OmitStateRequests
+	coalesces bool                      // see CoalesceWrites
+	held      *heldWrites
 	headStart headStart
 	unclean   int // elections since the process started
 

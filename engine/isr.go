@@ -86,15 +86,17 @@ func (e *Engine) readNotifications(parent string, names []string, read func(path
 // completeReassigned completes the reassignments of these partitions, if they are ready
 // for it.
 func (e *Engine) completeReassigned(tps []model.TopicPartition) error {
-	for _, tp := range tps {
-		if !e.ctx.IsBeingReassigned(tp) {
-			continue
+	return e.inOneRun(func() error {
+		for _, tp := range tps {
+			if !e.ctx.IsBeingReassigned(tp) {
+				continue
+			}
+			if err := e.maybeCompleteReassignment(tp); err != nil {
+				return err
+			}
 		}
-		if err := e.maybeCompleteReassignment(tp); err != nil {
-			return err
-		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // lastOfEach keeps only the last entry for each key. The result is the same as in Kafka,

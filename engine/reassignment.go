@@ -29,14 +29,16 @@ func (e *Engine) initializeReassignments() error {
 // resumeReassignments continues the reassignments in progress for which resume is true.
 // Kafka: KafkaController.maybeResumeReassignments.
 func (e *Engine) resumeReassignments(resume func(model.TopicPartition, model.ReplicaAssignment) bool) error {
-	for _, tp := range e.reassigning() {
-		if a := e.ctx.Assignment(tp); resume(tp, a) {
-			if err := e.onPartitionReassignment(tp, a); err != nil && !e.passOver(err) {
-				return err
+	return e.inOneRun(func() error {
+		for _, tp := range e.reassigning() {
+			if a := e.ctx.Assignment(tp); resume(tp, a) {
+				if err := e.onPartitionReassignment(tp, a); err != nil && !e.passOver(err) {
+					return err
+				}
 			}
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // reassigning lists partitionsBeingReassigned, sorted.
@@ -90,6 +92,7 @@ func (e *Engine) finishReassignment(tp model.TopicPartition, from model.ReplicaA
 		return err
 	}
 	done := model.ReplicaAssignment{Replicas: from.Target()}
+	e.held.keep(tp, from)
 	if err := e.updateAssignment(tp, done); err != nil { // B2
 		return err
 	}
@@ -151,22 +154,36 @@ func assignmentText(a model.ReplicaAssignment) string {
 // writeAssignment changes one partition in the topic znode.
 // Kafka: KafkaController.updateReplicaAssignmentForPartition.
 func (e *Engine) writeAssignment(tp model.TopicPartition, a model.ReplicaAssignment) error {
-	ps := []model.PartitionAssignment{{Partition: tp.Partition, ReplicaAssignment: a}}
-	for n, p := range e.ctx.Topic(tp.Topic).Partitions() {
-		if n != tp.Partition {
+	changed := assignments{tp.Partition: a}
+	if e.held.holds(model.TopicPath(tp.Topic)) {
+		e.held.topics[tp.Topic] = changed
+		return nil
+	}
+	return e.writeTopicWith(tp.Topic, changed)
+}
+
+// writeTopicWith takes the other partitions from memory.
+func (e *Engine) writeTopicWith(topic string, changed assignments) error {
+	var ps []model.PartitionAssignment
+	for _, n := range slices.Sorted(maps.Keys(changed)) {
+		ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: changed[n]})
+	}
+	for n, p := range e.ctx.Topic(topic).Partitions() {
+		if _, isChanged := changed[n]; !isChanged {
 			ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 		}
 	}
-	r, err := e.setTopicAssignment(tp.Topic, ps)
+	r, err := e.setTopicAssignment(topic, ps)
 	switch {
 	case err != nil:
 		return err
 	case r.Code == model.CodeOK:
+		e.held.succeeded(model.TopicPath(topic))
 		return nil
 	case r.Code == model.CodeNoNode:
-		return illegalf("topic %s doesn't exist", tp.Topic)
+		return illegalf("topic %s doesn't exist", topic)
 	}
-	return &keeperError{r.Code, "set " + model.TopicPath(tp.Topic)}
+	return &keeperError{r.Code, "set " + model.TopicPath(topic)}
 }
 
 // reassignmentComplete tells whether all target replicas are in the ISR of the state
@@ -265,14 +282,25 @@ func (e *Engine) endReassignment(tp model.TopicPartition, done model.ReplicaAssi
 		return illegalf("cannot remove a reassigning partition that is not being reassigned: %s", tp)
 	}
 	e.ignoreNode(model.TopicPartitionStatePath(tp))
-	err := e.removeFromReassignZnode(func(r model.PartitionReassignment) bool {
-		return r.TopicPartition == tp && slices.Equal(r.Replicas, done.Replicas)
-	})
-	if err != nil {
+	if err := e.removeRequestFor(tp, done.Replicas); err != nil {
 		return err
 	}
 	e.ctx.SetReassigning(tp, false)
 	return nil
+}
+
+func (e *Engine) removeRequestFor(tp model.TopicPartition, target []int32) error {
+	if e.held.holds(model.ReassignPartitionsPath) {
+		e.held.ended[tp] = target
+		return nil
+	}
+	err := e.removeFromReassignZnode(func(r model.PartitionReassignment) bool {
+		return r.TopicPartition == tp && slices.Equal(r.Replicas, target)
+	})
+	if err == nil {
+		e.held.succeeded(model.ReassignPartitionsPath)
+	}
+	return err
 }
 
 // maybeCompleteReassignment completes a reassignment if all target replicas are in the
@@ -371,11 +399,16 @@ func (e *Engine) buildReassignment(tp model.TopicPartition, replicas []int32, ca
 	return target{tp, a.ReassignTo(replicas)}, true
 }
 
-// triggerReassignments starts the reassignments. The only possible error is
-// ErrControllerMoved.
+// triggerReassignments starts the reassignments. The only possible errors are
+// ErrControllerMoved and that of a held write.
 // Kafka: KafkaController.maybeTriggerPartitionReassignment.
 func (e *Engine) triggerReassignments(targets []target) (map[model.TopicPartition]model.KafkaError, error) {
 	out := map[model.TopicPartition]model.KafkaError{}
+	err := e.inOneRun(func() error { return e.triggerEach(targets, out) })
+	return out, err
+}
+
+func (e *Engine) triggerEach(targets []target, out map[model.TopicPartition]model.KafkaError) error {
 	for _, t := range targets {
 		switch {
 		case e.isQueuedForDeletion(t.tp.Topic):
@@ -387,7 +420,7 @@ func (e *Engine) triggerReassignments(targets []target) (map[model.TopicPartitio
 			e.logf(controllerLogger, model.Info, "handling reassignment of partition %s from %s to %s", t.tp, assignmentText(e.ctx.Assignment(t.tp)), assignmentText(t.to))
 			err := e.onPartitionReassignment(t.tp, t.to)
 			if moved(err) {
-				return nil, err
+				return err
 			}
 			if err != nil {
 				e.logf(controllerLogger, model.Error, "error completing reassignment of partition %s: %v", t.tp, err)
@@ -395,7 +428,7 @@ func (e *Engine) triggerReassignments(targets []target) (map[model.TopicPartitio
 			out[t.tp] = kafkaErrorOf(err)
 		}
 	}
-	return out, nil
+	return nil
 }
 
 // processZkPartitionReassignment starts the reassignments in /admin/reassign_partitions.
