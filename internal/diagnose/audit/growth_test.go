@@ -22,20 +22,11 @@ const growth = 4
 func checkGrowth(t *testing.T, name string, small, large *state.Snapshot) {
 	t.Helper()
 	fewObjects, fewBytes := cost.Allocations(func() { fullAudit(t, small) })
-	var list []model.Finding
-	objects, bytes := cost.Allocations(func() { list, _ = fullAudit(t, large) })
-	if objects > (growth+1)*fewObjects || bytes > (growth+2)*fewBytes && !rewritesLongerTopics(small, large, list) {
+	objects, bytes := cost.Allocations(func() { fullAudit(t, large) })
+	if objects > (growth+1)*fewObjects || bytes > (growth+2)*fewBytes {
 		t.Errorf("%s: %d times the cluster takes %.1f times the objects and %.1f times the bytes",
 			name, growth, float64(objects)/float64(fewObjects), float64(bytes)/float64(fewBytes))
 	}
-}
-
-// rewritesLongerTopics is the one case in which bytes, though not objects, may grow faster: a controller writes the
-// whole znode of a topic for each partition that it reassigns or reorders, and so does its copy.
-// Kafka: KafkaController.updateReplicaAssignmentForPartition.
-func rewritesLongerTopics(small, large *state.Snapshot, list []model.Finding) bool {
-	was, is := state.ClusterOf(small).View(), state.ClusterOf(large).View()
-	return was.TopicCount == is.TopicCount && (is.ReassigningCount() > 0 || rules.First(list, rules.PreferredReplicasUneven) != nil)
 }
 
 // Each kind of remedy of each rule is measured on the smallest cluster that has it. The quick tier takes each kind
@@ -80,9 +71,10 @@ func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
 }
 
 // The topic is on the copy because a broker is down, and all its partitions prefer the same broker.
-func TestAVeryLargeTopicIsNotReorderedOnACopy(t *testing.T) {
+func TestBalancingAVeryLargeTopicIsTested(t *testing.T) {
 	cost.SkipUnderRace(t)
 	c := healthy()
+	c.running(model.LatestIBP, model.LatestIBP)
 	c.Znodes.Remove(model.BrokerIDPath(3))
 	c.Znodes.Remove(model.TopicPath("u"))
 	c.lead("t", 1, 1, "1,2")
@@ -91,8 +83,8 @@ func TestAVeryLargeTopicIsNotReorderedOnACopy(t *testing.T) {
 		_, bytes := cost.Allocations(func() {
 			list, text := fullAudit(t, snap)
 			advice := rules.First(list, rules.PreferredReplicasUneven).Advice
-			if !slices.ContainsFunc(advice, func(a model.Advice) bool { return a.Kind == rules.BalanceLeaders && !a.Tested }) {
-				t.Errorf("no untested advice to balance the leaders:\n%s", text)
+			if !slices.ContainsFunc(advice, func(a model.Advice) bool { return a.Kind == rules.BalanceLeaders && a.Tested }) {
+				t.Errorf("no tested advice to balance the leaders:\n%s", text)
 			}
 		})
 		return bytes
@@ -100,6 +92,27 @@ func TestAVeryLargeTopicIsNotReorderedOnACopy(t *testing.T) {
 	if few, many := allocated(1000), allocated(1000*growth); many > (growth+2)*few {
 		t.Errorf("%d bytes, and %d for %d times the partitions", few, many, growth)
 	}
+}
+
+// All partitions of a topic are being moved to a broker that is down, as kafka-reassign-partitions --zookeeper asks for it.
+func TestALargeReassignmentGrowsLikeItsTopic(t *testing.T) {
+	cost.SkipUnderRace(t)
+	c := healthy()
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	moving := model.ReplicaAssignment{Replicas: []int32{1, 2}}.ReassignTo([]int32{1, 3})
+	c.put(model.TopicPath("t"), string(model.EncodeTopic(model.TopicAssignment{Version: 3, ID: model.Uuid{9},
+		Partitions: []model.PartitionAssignment{{ReplicaAssignment: moving}}})))
+	c.lead("t", 1, 1, "1,2")
+	requested := func(partitions int) *state.Snapshot {
+		var moves []model.PartitionReassignment
+		for n := range int32(partitions) {
+			moves = append(moves, model.PartitionReassignment{TopicPartition: model.TP("t", n), Replicas: moving.Target()})
+		}
+		large := &cluster{withMorePartitions(c.Snapshot, partitions)}
+		large.put(model.ReassignPartitionsPath, string(model.EncodeReassignPartitions(moves)))
+		return large.Snapshot
+	}
+	checkGrowth(t, "by partitions", requested(200), requested(200*growth))
 }
 
 // withMoreTopics has each topic so many times, with its configuration and its deletion marker.

@@ -111,8 +111,3 @@ func LookDrained(v *model.View) (ids []int32) {
 	}
 	return ids
 }
-
-// TooLargeToTry tells that no reorder of a topic is tried on a copy. Like a controller, a copy writes the whole
-// znode of the topic for each partition, so the work grows with the square of their number.
-// Kafka: KafkaController.updateReplicaAssignmentForPartition.
-func TooLargeToTry(t *model.Topic) bool { return t.PartitionCount() >= 1000 }

@@ -32,7 +32,7 @@ var leadershipRules = []Rule{
 			detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; %s", r.skewText(), helps)
 		},
 		Goal:     func(after *Checker, _ *model.Finding) bool { return !after.skew().Reordering },
-		Remedies: []Proposer{each((*Checker).evenOut), evenOutLargeTopics},
+		Remedies: []Proposer{each((*Checker).evenOut)},
 	},
 }
 
@@ -65,26 +65,16 @@ func restoreOrder(drained []int32) Plan {
 	return byHand("put the saved order back when you are done (kstate elect restore FILE)").when("if you have drained " + brokers(drained))
 }
 
-// evenOutLargeTopics is a Proposer of the same plans as not tested, where a copy can't confirm them.
-func evenOutLargeTopics(c *Checker, same []*model.Finding) (out []Proposal) {
-	if !slices.ContainsFunc(slices.Collect(c.topicsPreferring()), leaders.TooLargeToTry) {
-		return nil
-	}
-	for _, plan := range c.evenOut(same[0]) {
-		out = append(out, Proposal{Plan: plan.withoutTrial(), LastResort: true})
-	}
-	return out
-}
-
-// SkewSample lists a few topics that make the preferred replicas uneven, for a copy; none if they are even.
+// SkewSample lists a few topics that make the preferred replicas uneven, for a copy; none if they are even. A copy
+// takes as long for a reorder as a controller does, so large topics are not among them.
 func (c *Checker) SkewSample() (topics []string) {
-	const enough = 200 // partitions
+	const enough, tooLarge = 200, 1000 // partitions
 	if !c.skew().Reordering {
 		return nil
 	}
 	left := enough
 	for t := range c.topicsPreferring() {
-		if left > 0 && !leaders.TooLargeToTry(t) {
+		if left > 0 && t.PartitionCount() < tooLarge {
 			topics, left = append(topics, t.Name), left-t.PartitionCount()
 		}
 	}

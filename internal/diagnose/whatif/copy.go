@@ -44,6 +44,7 @@ func NewFailover(f *state.Snapshot) (*Copy, error) {
 	c, cfg, err := load(f, false)
 	if err == nil {
 		c.engine = engine.New(cfg)
+		c.engine.CoalesceWrites()
 	}
 	return c, err
 }

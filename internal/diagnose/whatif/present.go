@@ -40,6 +40,7 @@ func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy
 		return nil, err
 	}
 	c.engine = a.Engine
+	c.engine.CoalesceWrites()
 	c.world.Adopt(a.Watches, a.Gen)
 	c.connect(brokersOf(f, whole))
 	c.membership = membershipOf(c.engine.View())

@@ -177,7 +177,7 @@ func (c *Copy) electAllPreferred() error {
 	return c.apply(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list), server.Persistent))
 }
 
-// balance does what kstate elect balance does to the topics of the copy, apart from very large ones.
+// balance does what kstate elect balance does to the topics of the copy. Small batches only spare real brokers.
 func (c *Copy) balance() error {
 	now := func() leaders.Cluster { return leaders.OfEngine(c.engine.View()) }
 	cluster := now()
@@ -185,10 +185,7 @@ func (c *Copy) balance() error {
 		cluster.Asked, cluster.Release = c.brokers.past, c.brokers.past.Release()
 	}
 	plan := leaders.Plan(cluster, model.MoveLeaders{Goal: model.BalanceLeaders})
-	if c.brokers != nil { // a trial, and no step that somebody has asked for
-		plan.Changes = slices.DeleteFunc(plan.Changes, func(x model.LeaderChange) bool { return leaders.TooLargeToTry(cluster.View.Topic(x.Topic)) })
-	}
-	for r := leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, 0)); r.Batch() != nil; r.EndBatch(now().View) {
+	for r := leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, len(plan.Changes))); r.Batch() != nil; r.EndBatch(now().View) {
 		if _, err := c.ask(leaders.ReorderRequest(r.ToReorder(now()))); err != nil {
 			return err
 		}
