@@ -17,7 +17,19 @@ type Action struct {
 type Operands struct {
 	Brokers []int32  `json:"brokers,omitempty"`
 	Argv    []string `json:"argv,omitempty"` // runs as given, without a shell
+	// Series has the steps for which the action stands, if they are too many or too long to read.
+	Series []Action `json:"-"`
 }
+
+// Steps are those of its series, or else the action itself.
+func (a Action) Steps() []Action {
+	if a.isSeries() {
+		return a.Series
+	}
+	return []Action{a}
+}
+
+func (a Action) isSeries() bool { return a.Operands != nil && a.Series != nil }
 
 // ActionKind tells a program what an action does.
 type ActionKind string

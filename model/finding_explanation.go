@@ -155,7 +155,7 @@ const UnknownCell = "unknown"
 // was seen. At most max causes and rows of each table are shown (0: all); the rest
 // is counted.
 func (e *Explanation) Lines(max int) []ExplanationLine {
-	l := &explanationLines{max: max, remedies: RemedyWriter{Flags: cmp.Or(e.Flags, " --zookeeper ..."), WhyFlags: e.WhyFlags, Margin: "  "}}
+	l := &explanationLines{max: max, remedies: RemedyWriter{Flags: cmp.Or(e.Flags, " --zookeeper ..."), WhyFlags: e.WhyFlags, Margin: "  ", Whole: max == 0}}
 	l.add(AnswerLine, 2, e.Answer)
 	causes := slices.DeleteFunc(slices.Clone(e.Causes), func(c Cause) bool { return c.Implied })
 	for i := range l.shown(len(causes)) {

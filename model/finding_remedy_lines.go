@@ -13,6 +13,7 @@ type RemedyWriter struct {
 	Flags    string // name the cluster to kstate
 	WhyFlags string // take their place for kstate why; empty if they are the same
 	Margin   string // before each line
+	Whole    bool   // also gives the commands of a series
 
 	said map[string]bool
 }
@@ -89,12 +90,23 @@ func (w *RemedyWriter) body(r *Remedy, worded bool) (lines []ExplanationLine) {
 		if !worded {
 			lines = append(lines, remedyLine(number, RemedyWords, a.Do))
 		}
-		if a.Command != "" {
-			lines = append(lines, remedyLine(strings.Repeat(" ", len(number)), RemedyCommand, w.commandLine(a)))
-		}
+		lines = append(lines, w.commands(strings.Repeat(" ", len(number)), a)...)
 	}
 	for _, caveat := range clauses(r.Caveat) {
 		lines = append(lines, remedyLine("", RemedyWords, "("+caveat+")"))
+	}
+	return lines
+}
+
+// commands has none of a series rather than some, which could be taken for all.
+func (w *RemedyWriter) commands(indent string, a Action) (lines []ExplanationLine) {
+	if a.isSeries() && !w.Whole {
+		return []ExplanationLine{remedyLine(indent, RemedyWords, "(kstate audit and kstate why print the commands with --limit 0)")}
+	}
+	for _, step := range a.Steps() {
+		if step.Command != "" {
+			lines = append(lines, remedyLine(indent, RemedyCommand, w.commandLine(step)))
+		}
 	}
 	return lines
 }
