@@ -36,7 +36,7 @@ A remedy marked "Fix" has worked on an in-memory copy, and its kind is tested on
 		RunE: answering(runAudit),
 	}, sourceFlags(),
 		severityFlag("warning or error: leave out less severe findings, unless they cause a listed one"), jsonFlag(),
-		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))
+		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all, and every command of a remedy)"))
 }
 
 // audited looks for everything that is wrong with the cluster that the flags name.

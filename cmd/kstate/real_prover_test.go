@@ -89,6 +89,24 @@ func (p *prover) follow(kind model.RemedyKind, finding rules.Kind, subject strin
 	return r
 }
 
+// followAdvice carries out the remedy of kstate audit that begins with these words.
+func (p *prover) followAdvice(words string) {
+	p.t.Helper()
+	var report struct{ Advice []model.Remedy }
+	if err := json.Unmarshal([]byte(kstate(p.t, "audit", "--json", "--zookeeper", p.c.Connect()).out), &report); err != nil {
+		p.t.Fatal(err)
+	}
+	printed := kstate(p.t, "audit", "--limit", "0", "--zookeeper", p.c.Connect()).out
+	p.t.Log(printed)
+	i := slices.IndexFunc(report.Advice, func(r model.Remedy) bool { return strings.HasPrefix(r.Do, words) })
+	if i < 0 {
+		p.t.Fatalf("no advice to %s", words)
+	}
+	for _, a := range report.Advice[i].Order {
+		p.carryOut(a, printed)
+	}
+}
+
 // carryOut runs a command as the JSON has it, if that is the one in the text. It only adds the consent.
 func (p *prover) carryOut(a model.Action, printed string) {
 	p.t.Helper()
@@ -108,6 +126,10 @@ func (p *prover) carryOut(a model.Action, printed string) {
 		}
 	case "kafka-configs.sh":
 		p.configs(strings.Join(a.Argv[1:], " "))
+	case "zookeeper-shell.sh":
+		if code, out := p.tools.Run("org.apache.zookeeper.ZooKeeperMain", append([]string{"-server"}, a.Argv[1:]...)...); code != 0 {
+			p.t.Fatalf("%s: exit code %d\n%s", line, code, out)
+		}
 	default:
 		p.t.Fatalf("nobody knows how to run %s", line)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -224,26 +225,24 @@ func proveLastCopy(p *prover) {
 	p.holds(furthest, second)
 }
 
-// proveRemovedState shows why its remedy is not called tested, and that its price is true.
+// proveRemovedState shows why its remedy is not called tested, that its price is true, and that the next audit cures that.
 func proveRemovedState(p *prover) {
 	w := p.topic("meters", nil, 2, 3)
-	for range 4 { // raises the leader epoch above what the restarts reach
+	aged := time.After(11 * time.Second) // a state that is created sooner looks like the first
+	for range 4 {                        // raises the leader epoch above what the restarts reach
 		p.changeLeader(w.topic)
 	}
+	<-aged
 	p.removeTree(model.TopicPartitionPath(model.TP(w.topic, 0)))
 	r := p.follow(moveThenRestart, rules.PartitionNotInitialized, "partition meters-0")
 	for range 10 { // time to catch up
 		w.succeeds()
 	}
-	leader, isr, _ := p.partition0(w.topic)
+	_, isr, _ := p.partition0(w.topic)
 	if len(isr) != 1 || !strings.Contains(r.Price, "followers stay out of sync") {
 		p.t.Fatalf("the ISR is %v, and the price %q", isr, r.Price)
 	}
-	raised := model.LeaderIsrAndControllerEpoch{ControllerEpoch: 1, LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: 100, ISR: isr}}
-	if _, err := p.c.Conn.Set(p.c.Chroot+model.TopicPartitionStatePath(model.TP(w.topic, 0)), model.EncodePartitionState(raised), -1); err != nil {
-		p.t.Fatal(err)
-	}
-	p.removeTree(model.ControllerPath)
+	p.followAdvice("raise the leader epoch")
 	p.holds(w, r)
 }
 

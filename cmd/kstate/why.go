@@ -48,7 +48,7 @@ func whyOne(kind model.SubjectKind, args, example string, names cobra.Completion
 		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
 		RunE:              answering(func(inv *invocation) error { return why(inv, kind) }),
 	}, sourceFlags(), subjectFlags(kind), jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N causes and N rows of a table (default 40; 0: all)"))
+		number("limit", "N", 0, unbounded, "show at most N causes and N rows of a table (default 40; 0: all, and every command of a remedy)"))
 }
 
 // subjectParts are the flags that name a subject in place of the argument, each with what stands

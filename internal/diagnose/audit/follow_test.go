@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
@@ -107,7 +109,7 @@ func (x *accident) changes(t *testing.T, r *model.Remedy, reversed bool) (list [
 				list = append(list, model.Change{Do: "broker_up", Broker: id})
 			}
 		case model.ActionRun:
-			list = append(list, changeOf(t, a.Argv))
+			list = append(list, x.changeOf(t, a.Argv))
 		case model.ActionSaveLogs:
 		case model.ActionLook:
 			if strings.HasPrefix(a.Do, "make sure that "+model.UncleanSetting) {
@@ -120,7 +122,7 @@ func (x *accident) changes(t *testing.T, r *model.Remedy, reversed bool) (list [
 	return list
 }
 
-func changeOf(t *testing.T, argv []string) model.Change {
+func (x *accident) changeOf(t *testing.T, argv []string) model.Change {
 	after := func(flag string) string { return argv[slices.Index(argv, flag)+1] }
 	switch line := strings.Join(argv, " "); {
 	case strings.HasPrefix(line, "kstate controller move "):
@@ -129,6 +131,9 @@ func changeOf(t *testing.T, argv []string) model.Change {
 		return model.Change{Do: "elect_all_preferred"}
 	case strings.HasPrefix(line, "kstate elect run --strategy unclean --topic "):
 		return model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partition: after("--topic") + "-" + after("--partition")}
+	case strings.HasPrefix(line, "kstate elect run --strategy unclean --all "):
+		names, _ := json.Marshal(whatif.Names(engine.PartitionsOf(state.ClusterOf(x.truth).View(), model.Subject{})))
+		return model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: names}
 	case strings.HasPrefix(line, "zookeeper-shell.sh zk set -v "):
 		return model.Change{Do: "set", Path: argv[5], Data: &argv[6]}
 	case argv[0] == "kafka-configs.sh":
@@ -184,6 +189,9 @@ func eachSeed(t *testing.T, few, all int, test func(t *testing.T, seed uint64)) 
 func TestDoingTheFirstThingAgainAndAgainHeals(t *testing.T) {
 	eachSeed(t, 100, 5000, func(t *testing.T, seed uint64) {
 		x := randomAccident(seed, ascending)
+		if seed%3 == 0 { // too many for a step each
+			x.truth = withMoreTopics(x.truth, 9)
+		}
 		for range 8 {
 			_, list := x.audit(t)
 			if !slices.ContainsFunc(list, func(f model.Finding) bool { return f.Severity != model.SeverityInfo && !f.Past }) {

@@ -114,7 +114,7 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	sayOf(h.refusing, model.HarmsWrites, "producers with acks=all are then refused: ", "")
 	sayOf(h.alone, model.HarmsWrites, "only one replica is then in sync, too few if min.insync.replicas is 2: ", "")
 	// These had no leader before, so nothing gets worse.
-	sayOf(h.stranded, model.Harmless, "followers stay out of sync until you raise the state's leader epoch above that of their logs, and move the controller: ", "")
+	sayOf(h.stranded, model.Harmless, "followers stay out of sync until you raise the leader epoch: ", "")
 	r.Price, r.AllLosses = strings.Join(words, "; "), whatif.Names(lost)
 	r.Loses = r.AllLosses[:min(len(lost), maxNamed)]
 	r.More = len(lost) - len(r.Loses)

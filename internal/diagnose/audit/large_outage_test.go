@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -115,8 +114,8 @@ func TestALargeOutageStaysShortInEveryForm(t *testing.T) {
 			if strings.Count(short.String(), "\n") > 60 || !strings.Contains(short.String(), "lost") {
 				t.Errorf("%s, %d unclean topics:\n%s", outage.name, unclean, &short)
 			}
-			if !strings.Contains(whole.String(), "lost their disks") || regexp.MustCompile(`for each of .* more`).MatchString(whole.String()) {
-				t.Errorf("%s, %d unclean topics: without a limit, a case or a topic is missing", outage.name, unclean)
+			if !strings.Contains(whole.String(), "lost their disks") || strings.Contains(whole.String(), "--limit 0") {
+				t.Errorf("%s, %d unclean topics: without a limit, a case or a command is missing", outage.name, unclean)
 			}
 			if cases := strings.Count(asJSON.String(), `"else"`); cases > 3*len(list) {
 				t.Errorf("%s: %d findings have %d cases in JSON", outage.name, len(list), cases)

@@ -38,7 +38,7 @@ func TestLogsAreSavedAfterAnUncleanElection(t *testing.T) {
 }
 
 func TestTheRiskOfALostStateComesBeforeTheSteps(t *testing.T) {
-	says(t, auditText(t, incident(t, "state-removed-by-hand")), "DATA LOSS: records of meters-0", "1. move the controller", "leader-epoch-checkpoint")
+	says(t, auditText(t, incident(t, "state-removed-by-hand")), "DATA LOSS: records of meters-0", "1. move the controller", "the commands that raise the leader epoch")
 }
 
 func TestAllReplicasStartBeforeAnEmptyISRGetsALeader(t *testing.T) {

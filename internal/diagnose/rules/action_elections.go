@@ -9,9 +9,6 @@ import (
 	"kstate/model"
 )
 
-// maxCommands is how many commands one part of a remedy may have.
-const maxCommands = 8
-
 func electionOf(s model.Strategy, subject model.Subject) []model.Command {
 	return []model.Command{model.RunElection{Strategy: s, Scope: model.Scope{Subject: subject}}}
 }
@@ -78,21 +75,19 @@ func (c *Checker) electUnclean(list []model.TopicPartition, last bool) Plan {
 		return then(plan, c.allowUncleanOnce(topicsOf(list)))
 	}
 	plan = then(plan, c.compareLogs(plan.loses))
-	switch {
-	case len(groups) > maxCommands && last:
+	if len(groups) > maxCommands && last {
 		return then(plan, c.requestUnclean(list, []string{"--all"})).noting(widens)
-	case len(groups) > maxCommands:
-		return then(plan, c.requestUnclean(list, option("--path-to-json-file", placeholder))).noting("with --json, advice lists them in loses")
 	}
+	var steps []Plan
 	for _, same := range groups {
 		topic := c.view.Topic(same[0].Topic)
 		if len(same) > maxCommands && (last || len(same) == topic.PartitionCounts[model.OfflinePartition]) {
-			plan = then(plan, c.requestUnclean(same, option("--topic", topic.Name))).noting(widens)
+			steps = append(steps, c.requestUnclean(same, option("--topic", topic.Name)).noting(widens))
 		} else {
-			plan = then(plan, c.requestUnclean(same, partitionOptions(same...)))
+			steps = append(steps, c.requestUnclean(same, partitionOptions(same...)))
 		}
 	}
-	return plan
+	return then(plan, series(steps, "run an unclean election for %s", NamePartitions(list)).triedAtOnce(uncleanRequest(list...)))
 }
 
 // compareLogs is empty unless the brokers' answers could lead to a better election.
@@ -153,16 +148,16 @@ func (c *Checker) inSyncIsUp(tp model.TopicPartition) bool {
 }
 
 // electFurthest makes an unclean election choose the longest log, or the newest if they have diverged.
-// Kafka takes the first replica that is up, whatever it has. needed is false if no better one is known.
+// Kafka takes the first replica that is up, whatever it has. order has that replica first, and is nil if no better one is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, needed bool) {
+func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, order []int32) {
 	assigned := c.view.Assignment(tp)
 	if !c.answers().Asked() || assigned.IsBeingReassigned() || c.mayPredate24() {
-		return plan, false
+		return plan, nil
 	}
 	v := c.elected(tp, model.OfflineUncleanStrategy)
 	if v == nil || !v.Unclean {
-		return plan, false
+		return plan, nil
 	}
 	furthest, known := c.znodes.Furthest(tp, v.Leader)
 	best, because := furthest.Broker, "it has the most records"
@@ -170,31 +165,37 @@ func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, needed bool
 		best, because = furthest.Diverged.Newer, fmt.Sprintf("it has the newest records: the longer log of broker %d has diverged", furthest.Broker)
 	}
 	if !known || best == v.Leader || c.objection(tp, best) != "" {
-		return plan, false
+		return plan, nil
 	}
-	order := append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
+	order = append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
 	plan = c.givingUp([]model.TopicPartition{tp})
 	plan.actions = []action{{kind: InOrder(ReorderReplicas, ElectUnclean), verb: model.ActionRun,
 		words:   fmt.Sprintf("make broker %d the leader of %s by an unclean election, because %s", best, tp, because),
 		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), c.bootstrapOption()),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: best, Unclean: true}},
 		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)}}}
-	return plan, true
+	return plan, order
 }
 
 // electBest is electUnclean, but begins with the partitions whose longest log Kafka would pass over.
 func (c *Checker) electBest(list []model.TopicPartition, last bool) Plan {
 	var steps []Plan
-	var rest []model.TopicPartition
+	var reordered, rest []model.TopicPartition
+	orders := map[string][]int32{}
 	for _, tp := range list {
-		if furthest, needed := c.electFurthest(tp); needed && len(steps) < maxCommands {
-			steps = append(steps, furthest)
-		} else {
+		furthest, order := c.electFurthest(tp)
+		if order == nil {
 			rest = append(rest, tp)
+			continue
 		}
+		steps = append(steps, furthest)
+		reordered = append(reordered, tp)
+		orders[tp.String()] = order
 	}
-	if rest != nil {
-		steps = append(steps, c.electUnclean(rest, last))
+	plan := series(steps, "elect the replica with the most records, by an unclean election, for %s", NamePartitions(reordered)).
+		triedAtOnce(reassignRequests(orders), uncleanRequest(reordered...))
+	if rest == nil {
+		return plan
 	}
-	return then(steps...)
+	return then(plan, c.electUnclean(rest, last))
 }

@@ -80,25 +80,13 @@ func (c *Checker) unconfigure(kind model.RemedyKind, topic string, keys ...strin
 	return c.alterConfig(a, path, "--delete-config", strings.Join(keys, ","))
 }
 
-// maxTopicsNamed is how many topics a step names that must be done for each.
-const maxTopicsNamed = 50
-
-// configureAll is configure for several topics. If they are many, one command stands for all.
+// configureAll is configure for several topics.
 func (c *Checker) configureAll(kind model.RemedyKind, topics []string, key, value string) Plan {
 	var steps []Plan
 	for _, topic := range topics {
 		steps = append(steps, c.configure(kind, topic, key, value))
 	}
-	all := then(steps...)
-	if len(topics) <= maxCommands {
-		return all
-	}
-	a := action{kind: kind, verb: model.ActionOther, screen: all.screenCommands(), changes: all.Changes(),
-		words: fmt.Sprintf("set %s=%s for each of %d topics: %s", key, value, len(topics), model.FirstOf(topics, maxTopicsNamed, ", "))}
-	if len(c.view.Live()) == 0 {
-		return planOf(a).adding(" (in their znodes below %s)", model.ConfigTopicsPath)
-	}
-	return c.alterConfig(a, model.TopicConfigPath(placeholder), "--add-config", key+"="+value)
+	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), model.FirstOf(topics, FewLines, ", "))
 }
 
 // disableUnclean keeps the controller from electing replicas of these topics that are not in sync. For a few topics it
@@ -117,9 +105,6 @@ func (c *Checker) disableUnclean(topics []string) Plan {
 func (c *Checker) ruleOutUnclean(topics []string) Plan {
 	on := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !c.unclean(topic) })
 	plan := c.configureAll(DisableUnclean, on, model.UncleanSetting, "false")
-	if len(on) > maxTopicsNamed {
-		plan = then(plan, look("run kstate audit again, which names the next topics, until it names none"))
-	}
 	ownSetting := func(topic string) bool { return c.topicSettings(topic)[model.UncleanSetting] != "" }
 	if len(on) > FewLines && len(c.view.Live()) == 0 && !slices.ContainsFunc(on, ownSetting) {
 		plan = plan.noting("these topics inherit unclean election, so you can instead disable it in the configuration of every broker")

@@ -30,7 +30,11 @@ func (c *Checker) mayPredate24() bool {
 
 // reassignRequest cancels the move if there is no target.
 func reassignRequest(tp model.TopicPartition, target []int32) model.Change {
-	targets, _ := json.Marshal(map[string][]int32{tp.String(): target})
+	return reassignRequests(map[string][]int32{tp.String(): target})
+}
+
+func reassignRequests(byPartition map[string][]int32) model.Change {
+	targets, _ := json.Marshal(byPartition)
 	return model.Change{Do: "reassign", Partitions: targets}
 }
 

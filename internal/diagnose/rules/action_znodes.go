@@ -15,8 +15,11 @@ const (
 	znodeDeleted = "delete"
 )
 
-// maxDataShown is how many bytes of a znode's new value a command may have. Nobody checks more.
-const maxDataShown = 2000
+// Limits in bytes for a znode's new value in a command.
+const (
+	maxDataShown = 2000    // nobody reads more
+	maxArgument  = 130_000 // Linux runs no command with a longer one (MAX_ARG_STRLEN)
+)
 
 func writing(step, path string, data []byte) model.Change {
 	return model.Change{Do: step, Path: path, Data: new(string(data))}
@@ -55,16 +58,20 @@ func (c *Checker) write(words, path string, data []byte) Plan {
 	if data != nil {
 		a.screen = []model.Command{model.WriteZnode{Path: path, Data: data}}
 		a.changes = []model.Change{c.written(path, data)}
-		if len(data) <= maxDataShown {
+		if len(data) <= maxArgument {
 			shown = string(data)
 		}
 	}
-	if !c.lookup(path).Exists {
-		a.command = command{zookeeperShell, []string{"create", path, shown}}
-		return planOf(a)
+	a.command = command{zookeeperShell, []string{"create", path, shown}}
+	plan := planOf(a)
+	if c.lookup(path).Exists {
+		a.command = c.versioned("set", path, shown)
+		plan = then(saveValue(path), planOf(a))
 	}
-	a.command = c.versioned("set", path, shown)
-	return then(saveValue(path), planOf(a))
+	if len(shown) > maxDataShown {
+		return plan.asOneStep(words)
+	}
+	return plan
 }
 
 // remove deletes znodes with all that is below them.

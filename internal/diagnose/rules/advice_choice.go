@@ -198,8 +198,8 @@ func chooseAll(all []*paragraph) []choice {
 	return choices
 }
 
-// Advice lists the remedies for all errors and warnings, each once and with all its losses: those of the text in
-// its order, and then the others, the least harmful first.
+// Advice lists the remedies for all errors and warnings, each once and with all its losses and steps: those of
+// the text in its order, and then the others, the least harmful first.
 func Advice(list []model.Finding) []model.Remedy {
 	all := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool { return p.severity == model.SeverityInfo })
 	var printed []model.Advice
@@ -212,16 +212,21 @@ func Advice(list []model.Finding) []model.Remedy {
 	for _, a := range append(printed, distinctAdvice(findings)...) {
 		if !seen[a.Do] {
 			seen[a.Do] = true
-			out = append(out, withAllLosses(a.Remedy))
+			out = append(out, inFull(a.Remedy))
 		}
 	}
 	return out
 }
 
-func withAllLosses(r model.Remedy) model.Remedy {
+func inFull(r model.Remedy) model.Remedy {
 	r.Loses, r.More = r.AllLosses, 0
+	var steps []model.Action
+	for _, a := range r.Order {
+		steps = append(steps, a.Steps()...)
+	}
+	r.Order = steps
 	if r.Else != nil {
-		r.Else = new(withAllLosses(*r.Else))
+		r.Else = new(inFull(*r.Else))
 	}
 	return r
 }

@@ -127,14 +127,14 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 		out.Line(term.Faint.Of("Assuming that " + assumed + "."))
 	}
 	cut := false
-	choices, writer := chooseAll(all), &model.RemedyWriter{Flags: to.Flags, WhyFlags: to.WhyFlags}
+	choices, writer := chooseAll(all), &model.RemedyWriter{Flags: to.Flags, WhyFlags: to.WhyFlags, Whole: names == 0}
 	for i, p := range all {
 		if out.OnTerminal() {
 			out.Line()
 		}
 		bundles := p.bundles(FewLines)
 		block := p.block(bundles, names)
-		block.Notes = p.notes(&choices[i], writer, names == 0)
+		block.Notes = p.notes(&choices[i], writer)
 		block.Print(out)
 		cut = cut || names > 0 && slices.ContainsFunc(bundles, func(b bundle) bool { return len(b.same) > names })
 	}
@@ -175,11 +175,11 @@ func (p *paragraph) block(bundles []bundle, names int) *Block {
 	return out
 }
 
-// notes word what to do. Without a remedy, they point to the explanation. With whole, no case is left out.
-func (p *paragraph) notes(c *choice, w *model.RemedyWriter, whole bool) (notes []BlockNote) {
+// notes word what to do. Without a remedy, they point to the explanation.
+func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) {
 	write := func(label string, r *model.Remedy) {
 		r = withStagesJoined(*r)
-		if p.outage != nil && !whole {
+		if p.outage != nil && !w.Whole {
 			r = withCasesFolded(r)
 		}
 		for _, l := range w.Lines(label, r) {

@@ -68,8 +68,6 @@ func (c *Checker) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 		costing(model.LosesRecords, "records of "+NamePartitions(list)+" are lost if the new leader was not in sync, which ZooKeeper no longer shows")
 }
 
-const whereEpochsAre = "the leader epoch of a log is the first number in the last line of its file leader-epoch-checkpoint"
-
 // ifStatesWereLost is for a plan that restarts the brokers of partitions without a state. Those that still serve an
 // earlier topic would stop doing so.
 func (c *Checker) ifStatesWereLost(p Plan) Plan {

@@ -20,6 +20,7 @@ type action struct {
 	command command
 	screen  []model.Command // nil if the dashboard can't do it
 	changes []model.Change  // the same way as the command, by a znode or a request; nil if no copy can try it
+	series  []action        // for which it stands; see Plan.asOneStep
 	// preparatory tells that it belongs to the next action, so that the plan's one sentence leaves it out.
 	preparatory bool
 }
@@ -155,7 +156,9 @@ func (p Plan) Has(kinds ...model.RemedyKind) bool {
 }
 
 func (p Plan) edits(path string) bool {
-	return slices.ContainsFunc(p.actions, func(a action) bool { return a.kind == EditZnode && a.path == path })
+	return slices.ContainsFunc(p.actions, func(a action) bool {
+		return a.kind == EditZnode && a.path == path || Plan{actions: a.series}.edits(path)
+	})
 }
 
 // Brokers are those to which the plan does one of these things.
@@ -240,6 +243,12 @@ func (a *action) step(to Target) model.Action {
 	step := model.Action{Do: a.words, Kind: a.verb, Command: a.command.line(to)}
 	if a.brokers != nil {
 		step.Operands = &model.Operands{Brokers: a.brokers}
+	}
+	if a.series != nil {
+		step.Operands = &model.Operands{}
+		for i := range a.series {
+			step.Series = append(step.Series, a.series[i].step(to).Steps()...)
+		}
 	}
 	if a.verb != model.ActionRun {
 		return step

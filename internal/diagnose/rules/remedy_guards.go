@@ -67,8 +67,8 @@ func (c *Checker) RestartAfter(p Plan, ids []int32) Plan {
 
 func (c *Checker) clearEpochs(ids []int32) Plan {
 	plan := c.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(", to clear the old leader epoch")
-	return c.withUnknownISR(plan, c.stateless()...).noting(whereEpochsAre).
-		noting("to raise a state's epoch, get and set /brokers/topics/TOPIC/partitions/N/state in zookeeper-shell.sh, and change only leader_epoch")
+	return c.withUnknownISR(plan, c.stateless()...).
+		noting("if followers then stay out of sync, kstate audit has the commands that raise the leader epoch")
 }
 
 // WithPrerequisites puts before a plan what a real cluster needs for it, and a copy does not: no broker
@@ -83,8 +83,7 @@ func (c *Checker) WithPrerequisites(p Plan) Plan {
 	}
 	first := then(steps...)
 	if len(steps) > FewLines {
-		first = planOf(action{kind: EditZnode, verb: model.ActionOther, changes: first.Changes(), screen: first.screenCommands(),
-			words: fmt.Sprintf("fix the configuration of %d topics, which keeps brokers from starting (kstate audit lists them)", len(steps))})
+		first = first.asOneStep(fmt.Sprintf("fix the configuration of %d topics, which keeps brokers from starting", len(steps)))
 	}
 	return then(first, p)
 }
@@ -103,7 +102,7 @@ func (c *Checker) WithPrecautions(p Plan) Plan {
 	case ends && slices.ContainsFunc(c.facts.StartupBlockers, func(b state.ZnodeError) bool { return !p.edits(b.Path) }):
 		p = then(byHand("no other broker can become the controller now, so fix that first (see kstate why controller)"), p)
 	case ends && c.harmByController() != nil:
-		p = then(byHand("repair the znode of %s first, or the next controller damages that topic", c.harmByController().Topic), p)
+		p = then(byHand("repair the znode of %s first, or the next controller damages that topic (see kstate why topic %[1]s)", c.harmByController().Topic), p)
 	}
 	if stopped != nil || !p.Has(StartBroker, StartEmptyBroker) { // those have a safe order
 		exposed, interrupted := c.dependingOn(stopped)

@@ -49,7 +49,7 @@ func (c *Checker) createState(tp model.TopicPartition, _ *model.Partition) []Pla
 // letElect is for a partition that the controller could give a leader.
 func (c *Checker) letElect(tp model.TopicPartition) []Plan {
 	if c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil {
-		return []Plan{then(byHand("let all brokers write %s and the znodes below it (setAcl in zookeeper-shell.sh)", model.TopicPath(tp.Topic)), moveController())}
+		return []Plan{then(c.openToBrokers(model.TopicPath(tp.Topic)), moveController())}
 	}
 	other, err := c.failing()
 	if err == nil {
@@ -89,7 +89,7 @@ func (c *Checker) uncleanElections(tp model.TopicPartition, _ *model.Partition) 
 	if plain.loses == nil {
 		plain = plain.noting(fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp))
 	}
-	if furthest, needed := c.electFurthest(tp); needed {
+	if furthest, order := c.electFurthest(tp); order != nil {
 		return []Plan{furthest, plain}
 	}
 	return []Plan{plain}
@@ -144,19 +144,26 @@ func (c *Checker) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan
 	return append([]Plan{waitFor(waiting...)}, cures...)
 }
 
-// restartLaggards is for followers that stay behind without a reason that shows.
-func (c *Checker) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
+// laggards are the followers that stay behind without a reason that shows.
+func (c *Checker) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
 	for _, id := range model.Without(c.catchingUp(tp, p), p.Assignment.Adding) {
 		if why, _ := c.hindrance(tp, p, id); why == nil && !c.comesCloser(tp, id) {
-			plans = append(plans, c.restartStalled(id))
+			ids = append(ids, id)
 		}
+	}
+	return ids
+}
+
+func (c *Checker) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
+	for _, id := range c.laggards(tp, p) {
+		plans = append(plans, c.restartStalled(id))
 	}
 	return plans
 }
 
 // restartStalled is not tried, because on a copy it always helps.
 func (c *Checker) restartStalled(id int32) Plan {
-	return c.restart(id).adding(" if it comes no closer: it may have given up copying after an error (see its server.log)").withoutTrial()
+	return c.restart(id).adding(" if it does not catch up: it may have given up copying after an error (see its server.log)").withoutTrial()
 }
 
 // comesCloser tells that the brokers' answers show these followers catching up.

@@ -61,5 +61,7 @@ func (c *Checker) markerAccessCauses() []model.Cause {
 }
 
 func openMarkers() Plan {
-	return byHand("give %s the access control list of %s (setAcl in zookeeper-shell.sh); if a deletion is waiting, then move the controller to another broker", model.DeleteTopicsPath, model.TopicsPath)
+	return then(showACL("read the access control list of "+model.TopicsPath, model.TopicsPath),
+		setACL("give "+model.DeleteTopicsPath+" the access control list of "+model.TopicsPath, model.DeleteTopicsPath),
+		moveController().adding(" if a deletion is waiting"))
 }

@@ -145,7 +145,8 @@ var partitionRules = []Rule{
 		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {
 			return after.obstacle(tp, p) != state.TooFewInSync
 		}),
-		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), eachPartition((*Checker).restartLaggards), eachPartition((*Checker).meetMinISR)},
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), raiseLowEpochs,
+			eachPartition((*Checker).restartLaggards), eachPartition((*Checker).meetMinISR)},
 	},
 	{
 		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: state.States,
@@ -178,7 +179,8 @@ var partitionRules = []Rule{
 		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return !p.IsUnderReplicated()
 		}),
-		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), eachPartition((*Checker).restartLaggards)},
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), raiseLowEpochs,
+			eachPartition((*Checker).restartLaggards)},
 	},
 	{
 		Kind: MinISRAboveReplicas, Severity: model.SeverityWarning, Needs: state.States | state.Deletions,

@@ -183,7 +183,8 @@ func (c *Checker) logEndEvidence(tp model.TopicPartition) []model.Evidence {
 }
 
 // cureBlockage has the likeliest cure first. None is tried: on a copy, every follower catches up.
-func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
+func (c *Checker) cureBlockage(b *blockage) []Plan {
+	plans := c.raiseLeaderEpochs(b.partitions)
 	if b.kind == ISRNotExpanding && b.leader != c.status().ID {
 		plans = append(plans, repairNetwork(fmt.Sprintf("repair the connection from broker %d to %s", b.leader, c.isrWriter()), b.ends...))
 	}

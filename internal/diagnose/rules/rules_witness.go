@@ -109,30 +109,46 @@ func (c *Checker) mayBeServed(tp model.TopicPartition, log state.Log) bool {
 
 func restoreTopics(topics ...string) Plan {
 	return byHand("create the znodes of %s again in one transaction, with the topic id, replicas, leader and ISR that kafka-topics.sh --describe shows, and a higher leader epoch than the brokers have",
-		model.FirstOf(topics, FewLines, ", "))
+		model.FirstOf(topics, FewLines, ", ")).noting("zookeeper-shell.sh has no transactions: use multi in a ZooKeeper client library")
 }
 
 // rollForward brings the znodes up to what the brokers know. The old ISRs may name replicas that lack records, so it is
 // not enough to restart all brokers.
 func (c *Checker) rollForward(*model.Finding) Plan {
 	plan := look("leave all brokers and the controller running: only their memory has the current state")
-	if ahead := c.rolledBack(); len(ahead) > maxCommands {
-		plan = then(plan, byHand("write the leader and the ISR that the brokers have, with a higher leader epoch, into the state znodes of %d partitions (kstate export --ask-everything lists them as disputes)", len(ahead)))
-	} else {
-		for i := range ahead {
-			plan = then(plan, c.writeBelief(&ahead[i]))
-		}
+	var states []Plan
+	for _, told := range c.rolledBack() {
+		states = append(states, c.writeBelief(&told))
 	}
-	moved := slices.DeleteFunc(slices.Clone(c.rolledBack()), func(told state.Belief) bool {
-		return slices.Equal(told.Replicas, c.view.Assignment(told.TopicPartition()).Replicas)
-	})
-	if len(moved) > 0 {
-		plan = then(plan, byHand("write the replicas that the brokers have for %s into the topic znodes", NamePartitions(partitionsOfBeliefs(moved))))
-	}
+	plan = then(plan, series(states, "write the leader and the ISR that the brokers have into the state znodes of %d partitions", len(states)), c.writeMovedReplicas())
 	if topics := c.missingTopics(); len(topics) > 0 {
 		plan = then(plan, restoreTopics(topics...))
 	}
-	return then(plan, byHand("make sure that %s is at least the highest controller epoch in the brokers' state-change.log", model.ControllerEpochPath), auditAgain())
+	epoch := c.write("if the brokers' state-change.log has a higher controller epoch, write that into "+model.ControllerEpochPath, model.ControllerEpochPath, nil)
+	return then(plan, epoch, auditAgain())
+}
+
+// writeMovedReplicas is for the partitions that were reassigned after the backup.
+func (c *Checker) writeMovedReplicas() Plan {
+	moved := map[string]map[int32][]int32{}
+	for _, told := range c.rolledBack() {
+		if slices.Equal(told.Replicas, c.view.Assignment(told.TopicPartition()).Replicas) {
+			continue
+		}
+		if moved[told.Topic] == nil {
+			moved[told.Topic] = map[int32][]int32{}
+		}
+		moved[told.Topic][told.Partition] = told.Replicas
+	}
+	var steps []Plan
+	for _, topic := range sorted(moved) {
+		steps = append(steps, c.rewrite("write the replicas that the brokers have into "+model.TopicPath(topic), topic, func(n int32, a *model.ReplicaAssignment) {
+			if replicas := moved[topic][n]; replicas != nil {
+				*a = model.ReplicaAssignment{Replicas: replicas}
+			}
+		}))
+	}
+	return series(steps, "write the replicas that the brokers have into the znodes of %d topics", len(steps))
 }
 
 func (c *Checker) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
