@@ -262,3 +262,25 @@ func TestABrokenSettingOfAnotherTopicDoesNotLeaveOnlyAnUncleanElection(t *testin
 		t.Errorf("%s", text)
 	}
 }
+
+func TestADeadBrokerNamesThePartitionsThatRefuseWrites(t *testing.T) {
+	c := healthy()
+	c.withoutBroker3()
+	c.set("topics/t", config.MinISR, "3")
+	_, text := why(t, c.Snapshot, model.BrokerSubject, "3")
+	says(t, text, "Fix: start broker 3", "producers with acks=all are refused: t-0")
+}
+
+func TestAnswersFromBeforeADeletionDoNotShowWhatIsLeft(t *testing.T) {
+	c := healthy()
+	c.withoutBroker3()
+	c.put(model.DeleteTopicPath("t"), "")
+	c.Znodes.Edit(model.DeleteTopicPath("t")).Mtime = 2000
+	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{Bytes: 100}}}, 2: nil})
+	for at, shown := range map[int64]bool{1000: false, 3000: true} {
+		c.Brokers.At = at
+		if text := auditText(t, c.Snapshot); strings.Contains(text, "still on broker 1") != shown {
+			t.Errorf("asked at %d:\n%s", at, text)
+		}
+	}
+}

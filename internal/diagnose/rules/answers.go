@@ -120,6 +120,9 @@ func (e *explainer) addTopicAnswers(t *testimony, topic string) {
 		e.addLeadersOutOfAction(t, topic)
 		return
 	}
+	if e.askedBeforeDeletion(topic) {
+		return
+	}
 	for _, id := range e.answers().IDs() {
 		if e.answer(id) == nil || !e.answers().Knows(id, state.AboutLogs) {
 			continue

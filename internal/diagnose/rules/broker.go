@@ -123,7 +123,9 @@ func (e *explainer) broker(id int32) opening {
 		e.NotKnown = append(e.NotKnown, "which partitions are offline without it: "+w.uncounted.String()+" cannot be read")
 	}
 	if !e.knows(state.ControllerMemory) {
-		e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
+		if see.Exists {
+			e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
+		}
 		e.unlessAsked("whether it answers, and whether a log directory has failed")
 		if !see.Exists && !e.isZombie(id) {
 			e.NotKnown = append(e.NotKnown, "whether it still runs, cut off from ZooKeeper: that shows only if --bootstrap-server lists its address")
@@ -222,6 +224,10 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		}
 		say(x)
 	}
+	if refusing := e.withTooFewInSync(w.lagging); len(refusing) > 0 && b == nil {
+		say(model.Cause{What: string(UnderMinISR), Subject: "without it, producers with acks=all are refused: " + NamePartitions(refusing),
+			Evidence: e.someStates(refusing[:1])})
+	}
 	if n := len(w.moves); n > 0 {
 		say(model.Cause{What: string(ReassignmentInProgress), Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), Examples(w.moves)), Holds: b == nil,
 			Evidence: e.someStates(w.moves), Resumes: catchUp})
@@ -233,6 +239,10 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		say(x)
 	}
 	e.addCauses()
+}
+
+func (c *Checker) withTooFewInSync(list []model.TopicPartition) []model.TopicPartition {
+	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return c.obstacle(tp, c.view.Partition(tp)) != state.TooFewInSync })
 }
 
 // brokerSilent: a broker that does not answer holds up the deletion of its replicas.

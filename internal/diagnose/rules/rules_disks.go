@@ -215,7 +215,7 @@ func (c *Checker) logsOnDisk(topic string) (list []model.LogOnDisk) {
 // addLogsOnDisk tells of a topic that is being deleted what is left of it on the brokers that are up.
 func (c *Checker) addLogsOnDisk(f *model.Finding) {
 	list := c.logsOnDisk(f.Topic)
-	if list == nil {
+	if list == nil || c.askedBeforeDeletion(f.Topic) {
 		return
 	}
 	var ids []int32
@@ -225,4 +225,12 @@ func (c *Checker) addLogsOnDisk(f *model.Finding) {
 	}
 	f.Reported = &model.Reported{OnDisk: list}
 	detailed(f, "; %s (%s) %s still on %s", model.Plural(len(list), "log"), model.ByteSize(bytes), is(len(list)), brokers(slices.Compact(ids)))
+}
+
+// askedBeforeDeletion tells that the answers are too old to show what a deletion has left. The dashboard keeps them for a while.
+func (c *Checker) askedBeforeDeletion(topic string) bool {
+	if c.facts.Snapshot == nil || c.answers().At == 0 {
+		return false
+	}
+	return c.answers().At < c.facts.Snapshot.Znodes.Znode(model.DeleteTopicPath(topic)).Stat.Mtime
 }

@@ -235,7 +235,7 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: ISRMemberDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.States,
-		Means: "a replica counts as in sync, although its broker is down", Many: "partitions still list a dead broker in their ISR",
+		Means: "a replica counts as in sync, although its broker is down", Many: "partitions hold up acks=all for a dead broker in their ISR",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for _, id := range p.ISR() {
 				if id != p.Leader() && p.State == model.OnlinePartition && !r.view.IsLiveOrShuttingDown(id) && slices.Contains(p.Assignment.Replicas, id) {
