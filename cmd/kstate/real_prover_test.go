@@ -22,6 +22,7 @@ import (
 type prover struct {
 	t        *testing.T
 	c        *realkafka.Cluster
+	jars     *realkafka.Jars
 	tools    *realkafka.Toolbox
 	admin    *kadm.Client
 	down     map[int32]bool
@@ -127,8 +128,9 @@ func (p *prover) carryOut(a model.Action, printed string) {
 	case "kafka-configs.sh":
 		p.configs(strings.Join(a.Argv[1:], " "))
 	case "zookeeper-shell.sh":
-		if code, out := p.tools.Run("org.apache.zookeeper.ZooKeeperMain", append([]string{"-server"}, a.Argv[1:]...)...); code != 0 {
-			p.t.Fatalf("%s: exit code %d\n%s", line, code, out)
+		args := append([]string{"-server"}, a.Argv[1:]...)
+		if out, err := p.jars.Tool(p.t, "", "org.apache.zookeeper.ZooKeeperMain", args...); err != nil { // it would end the toolbox
+			p.t.Fatalf("%s: %v\n%s", line, err, out)
 		}
 	default:
 		p.t.Fatalf("nobody knows how to run %s", line)

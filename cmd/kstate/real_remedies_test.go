@@ -69,7 +69,7 @@ func TestRealRemediesHold(t *testing.T) {
 	tools := jars.StartToolbox(t)
 	for _, proof := range proofs {
 		if !t.Run(proof.name, func(t *testing.T) {
-			p := &prover{t: t, c: c, tools: tools, admin: kadm.NewClient(c.Client()), down: map[int32]bool{}}
+			p := &prover{t: t, c: c, jars: jars, tools: tools, admin: kadm.NewClient(c.Client()), down: map[int32]bool{}}
 			proof.run(p)
 			if !slices.Equal(p.followed, proof.kinds) {
 				t.Errorf("followed %q, want %q", p.followed, proof.kinds)
