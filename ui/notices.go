@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"strings"
 
 	"charm.land/bubbles/v2/key"
 
@@ -74,13 +75,17 @@ func (d *dashboard) say(l model.Level, text string) {
 // drawNotice also says where to read the rest of a long notice.
 func (d *dashboard) drawNotice(a area) {
 	more := key.Help{Key: "N", Desc: "shows it all"}
-	if width(d.notice.text) > a.w && len(d.dialogs) == 0 {
+	text := d.notice.text
+	if d.showsSteps() { // the view names the topic, so the room goes to what has happened to it
+		text = strings.ReplaceAll(withoutTopic(line{{plain, text}}, d.following.Topic(), a.w).text(), "topic the topic", "the topic")
+	}
+	if width(text) > a.w && len(d.dialogs) == 0 {
 		w := a.w - helpWidthOf(more) - 1
-		a.putIn(0, 0, w, d.notice.style(), d.notice.text)
+		a.putIn(0, 0, w, d.notice.style(), text)
 		drawKey(a, w+1, more)
 		return
 	}
-	a.put(0, 0, d.notice.style(), d.notice.text)
+	a.put(0, 0, d.notice.style(), text)
 }
 
 const noticeIndent = 9

@@ -130,3 +130,9 @@ func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
 	}
 	holds(t, "its fix", causes[0].Effects[at].Fix[0].Do, "start broker 3")
 }
+
+func TestALongNameLeavesRoomForTheOutcome(t *testing.T) {
+	s := newScreen(productionStage(t).kill(5).deleteTopic(cartTopic).run(nil), 80, 24).typed("4")
+	s.say(model.Info, "delete topic "+cartTopic+": done: the topic is gone")
+	holds(t, "the notice", s.text(), "delete the topic: done: the topic is gone", cartTopic)
+}
