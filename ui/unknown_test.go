@@ -32,3 +32,14 @@ func TestOnStandbyNothingLooksEmpty(t *testing.T) {
 		holds(t, "without a controller", s.text(), "There is no controller; kstate knows nothing")
 	}
 }
+
+// On standby the findings come from the znodes. The header and the graphs show the same numbers, or none.
+func TestOnStandbyTheGraphsAgreeWithTheHeader(t *testing.T) {
+	f, found := emptyFrame(), *troubleFrame().Attention
+	f.Mode, f.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
+	f.Term, f.Attention = &model.Term{}, &found
+	holds(t, "read", newScreen(f, 60, 18).text(), "1 offline + 2 deleting", "Partitions 3 Online  3 Offline")
+
+	found.Unknown = "a znode is unreadable"
+	holds(t, "not read", newScreen(f, 60, 18).text(), "health not known", "Partitions not known")
+}

@@ -134,6 +134,10 @@ func (w *Following) Deletion(f *model.Frame, topic string) (Deletion, bool) {
 
 // Census counts the members of each state, in a topic or with "" in the cluster.
 func (w *Following) Census(f *model.Frame, topic string) Census {
+	if a := f.Attention; f.OnStandby() && topic == "" && a != nil && a.View != nil && a.Unknown == "" {
+		// The controller's memory is empty, but the findings come with what the znodes show.
+		return Census{partitions: a.View.PartitionCounts, replicas: a.View.ReplicaCounts, Known: true}
+	}
 	if f.View == nil || f.Unaware() {
 		return Census{}
 	}
