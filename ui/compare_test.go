@@ -70,7 +70,7 @@ func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 func TestTroubleComesFirstInALongComparison(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
-	o.play("L|~COPY|K|'3|enter|=")
+	o.play("L|~COPY|K|'3|y|=")
 	o.play(`~offline +0 partitions +1 partition.*under-replicated +0 partitions +1200 partitions.*single-0 +leader 3, ISR 3 +offline.*orders-0 |G|~and 200 more like these`)
 }
 
@@ -78,14 +78,14 @@ func TestTroubleComesFirstInALongComparison(t *testing.T) {
 func TestAComparisonShowsTheClusterNotTheMemory(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
-	o.play("L|~COPY|space|~PAUSED|K|'1|enter|=|~offline +0 partitions +1 partition.*broker 1 +up +down.*orders-0 +leader 1, ISR 1 +offline.*This copy is ")
+	o.play("L|~COPY|space|~PAUSED|K|'1|y|=|~offline +0 partitions +1 partition.*broker 1 +up +down.*orders-0 +leader 1, ISR 1 +offline.*This copy is ")
 }
 
 func TestAComparisonKeepsItsColumns(t *testing.T) {
 	t.Parallel()
 	const topic = "payments.eu.orders.settled.and.reconciled.v1"
 	o, _ := openScenario(t, "long", "brokers 12\ntopic "+topic+" assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n")
-	o.play(`L|~COPY|K|'2|enter|=|~│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│\s+│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`)
+	o.play(`L|~COPY|K|'2|y|=|~│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│\s+│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`)
 	o.resize(160, 50)
 	o.play("~" + topic + "-0 +leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12 +leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12")
 }

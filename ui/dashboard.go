@@ -45,6 +45,7 @@ type dashboard struct {
 	inspector  inspector
 
 	dialogs []dialog // the last one has the keyboard
+	entered bool     // enter is being handled in a dialog, where it submits or chooses, but never means yes
 	prompt  *input
 	sent    *sentForm // nil after the next key
 	notice  notice
@@ -208,12 +209,9 @@ func (d *dashboard) interrupt() {
 }
 
 func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
-	g := d.topDialog()
-	o := g.press(d, k)
-	if f, ok := g.(*form); ok && o.command != nil {
-		d.sent = &sentForm{f, d.frame.Present().Now, d.seen}
-	}
-	d.settle(o)
+	d.entered = k.String() == "enter"
+	d.settle(d.topDialog().press(d, k))
+	d.entered = false
 }
 
 func (d *dashboard) pressView(k tea.KeyPressMsg) {
@@ -274,9 +272,16 @@ func (d *dashboard) quitting() bool {
 
 // settle does what a dialog asks for.
 func (d *dashboard) settle(o outcome) {
-	if o.close > 0 {
-		d.dialogs = d.dialogs[:max(0, len(d.dialogs)-o.close)]
+	if d.entered && d.needsYes(o) {
+		o = outcome{open: newChangeQuestion(o)}
 	}
+	kept := max(0, len(d.dialogs)-o.close)
+	for _, g := range d.dialogs[kept:] {
+		if f, ok := g.(*form); ok && o.command != nil {
+			d.sent = &sentForm{f, d.frame.Present().Now, d.seen}
+		}
+	}
+	d.dialogs = d.dialogs[:kept]
 	if planned(d, o.command) {
 		o.open = newConsent(d, o.command)
 	} else if g := guard(d.frame, o.command); g != nil && !o.confirmed {

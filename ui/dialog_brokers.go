@@ -89,8 +89,8 @@ func firstDown(d *dashboard) string {
 func restartBroker(d *dashboard) {
 	restart := func(id int32) model.Command { return model.RestartBroker{Broker: id} }
 	if s := d.row(); s.Kind == model.BrokerSubject {
-		d.say(model.Info, "restarting broker "+itoa(s.Broker)+" …")
-		d.settle(outcome{command: restart(s.Broker)})
+		announce := func(d *dashboard) { d.say(model.Info, "restarting broker "+itoa(s.Broker)+" …") }
+		d.settle(outcome{command: restart(s.Broker), then: announce})
 		return
 	}
 	d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,4 +63,38 @@ func guard(f *model.Frame, c model.Command) dialog {
 		harm += " That is the case for " + model.FirstOf(lossy, 3, ", ") + "."
 	}
 	return newHarm(c, "change the config", name, harm)
+}
+
+// needsYes tells that an outcome changes the cluster, and that neither a plan nor a typed name confirms it.
+func (d *dashboard) needsYes(o outcome) bool {
+	return describeChange(o.command) != nil && !o.confirmed && !planned(d, o.command) && guard(d.frame, o.command) == nil
+}
+
+// newChangeQuestion lies over the dialog that the change comes from, so that esc leads back to what was typed.
+func newChangeQuestion(o outcome) dialog {
+	o.close++
+	return &question{name: "Confirm", yes: "apply", lines: describeChange(o.command), do: o}
+}
+
+// describeChange says what a command does to the cluster; nil if it only looks or steps.
+func describeChange(c model.Command) (lines []string) {
+	switch c := c.(type) {
+	case model.Pause, model.Continue, model.StepBy, model.RunUntil:
+		return nil
+	case model.Sequence:
+		for _, step := range c.Commands {
+			lines = append(lines, describeChange(step)...)
+		}
+		return lines
+	case model.ResetLab:
+		return []string{"replace everything in the lab with " + cmp.Or(c.Scenario, "its initial state")}
+	case model.CreateTopic: // its assignment can fill the screen
+		return []string{fmt.Sprintf("create topic %s: %s, replication factor %d", c.Topic, model.Plural(c.Partitions, "partition"), c.ReplicationFactor)}
+	case model.ClearFault:
+		return []string{"clear the selected faults"}
+	}
+	if text := model.CommandText(c); text != "" {
+		return []string{text}
+	}
+	return nil
 }

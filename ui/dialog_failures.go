@@ -91,10 +91,10 @@ func selectedZnode(d *dashboard) (path, data string) {
 // znodeForm asks for a znode to write or delete.
 func znodeForm(d *dashboard, remove bool) *form {
 	path, data := selectedZnode(d)
-	f := &form{name: "Write a znode", yes: "write", wide: true, fields: []formField{newField("path", path, ""), {label: "data", input: newInput(data)}}}
+	f := &form{name: "Write a znode", yes: toQuestion, wide: true, fields: []formField{newField("path", path, ""), {label: "data", input: newInput(data)}}}
 	f.fields[1].input.field.CursorStart()
 	if remove {
-		f.name, f.yes, f.fields = "Delete a znode", "delete", f.fields[:1]
+		f.name, f.fields = "Delete a znode", f.fields[:1]
 	}
 	f.build = func(_ *dashboard, v []string) (model.Command, error) {
 		if err := model.CheckPath(v[0]); err != nil {

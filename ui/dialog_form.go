@@ -18,7 +18,7 @@ type form struct {
 	name   string
 	about  []string
 	fields []formField
-	yes    string // what enter does
+	yes    string // what enter does, or y once a broker is chosen
 	build  func(d *dashboard, values []string) (model.Command, error)
 	below  func(d *dashboard, values []string) []line // what the values come to; may be nil
 	then   action                                     // after the command; may be nil
@@ -195,6 +195,10 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case "shift+tab", "up":
 		f.at = (f.at + len(f.fields) - 1) % len(f.fields)
 	case "enter":
+		if f.ofBroker && f.values()[0] == "" { // an error would hide the list to choose from
+			f.picker(d).move(0)
+			return outcome{}
+		}
 		c, err := f.build(d, f.values())
 		if err != nil {
 			f.err = err.Error()
@@ -220,8 +224,11 @@ func (f *form) paste(text string) { f.fields[f.at].input.insert(text) }
 
 func (f *form) keys(d *dashboard) []key.Help {
 	keys := []key.Help{{Key: "enter", Desc: f.yes}}
-	if f.takesY(d) {
+	switch {
+	case f.takesY(d):
 		keys[0].Key = "y"
+	case f.ofBroker:
+		keys[0].Desc = toQuestion
 	}
 	if f.fields[f.at].picker != nil {
 		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "choose"})
@@ -251,6 +258,9 @@ func number(what, text string, low int) (int, error) {
 	}
 	return n, nil
 }
+
+// toQuestion is what enter does in a form whose change is then confirmed with y.
+const toQuestion = "continue"
 
 // enterDoes says what enter does in a form. A real cluster gets a plan first.
 func enterDoes(d *dashboard, deed string) string {

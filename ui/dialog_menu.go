@@ -13,7 +13,7 @@ import (
 type menu struct {
 	name  string
 	about []line
-	yes   string // what y or enter does
+	yes   string // what y does; enter does the same, but asks before a change
 	items []menuItem
 	empty string // shown if there are none
 	terse bool   // each item has one row, and its note may be cut

@@ -5,7 +5,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// question asks before something that cannot be undone. Without yes, it only says something.
+// question asks before a change, and only y agrees. Without yes, it only says something.
 type question struct {
 	name  string
 	lines []string
@@ -33,7 +33,7 @@ func (q *question) draw(a area, _ *dashboard) { a.putLines(q.broken(a.w)) }
 
 func (q *question) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
-	case "enter", "y":
+	case "y":
 		return q.do
 	case "esc", "n", "q":
 		return outcome{close: 1}

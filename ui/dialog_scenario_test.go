@@ -81,24 +81,24 @@ func TestTheScreenOfAScenario(t *testing.T) {
 
 // The list of faults arms one for the step that the operator saw.
 func TestAFaultByKey(t *testing.T) {
-	s := newScreen(scenarioFrame(), 80, 24).typed("F", "enter")
+	s := newScreen(scenarioFrame(), 80, 24).typed("F", "y")
 	want := model.InjectFault{Position: s.frame.Position, Fault: model.Fault{
 		Match:  model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/orders/partitions/1/state", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}}}
 	if got := s.given(); got != model.Command(want) {
 		t.Errorf("%#v", got)
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("F", "end", "enter")
+	s = newScreen(scenarioFrame(), 80, 24).typed("F", "end", "y")
 	if got := s.given(); got != model.Command(model.ClearFault{ID: 4}) {
 		t.Errorf("the last choice: %#v", got)
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("F", "end", "up", "enter")
+	s = newScreen(scenarioFrame(), 80, 24).typed("F", "end", "up", "y")
 	if got := s.given(); got != model.Command(model.ReleaseAnswers{Broker: 2}) {
 		t.Errorf("the last but one: %#v", got)
 	}
 	f := scenarioFrame()
 	f.Run = model.Running
-	if got := newScreen(f, 80, 24).typed("F", "enter").given(); got != model.Command(model.InjectFault{Fault: model.Fault{
+	if got := newScreen(f, 80, 24).typed("F", "y").given(); got != model.Command(model.InjectFault{Fault: model.Fault{
 		Match: model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*", Nth: 1}, Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}}}) {
 		t.Errorf("of a controller that runs: %#v", got)
 	}
@@ -114,21 +114,21 @@ func TestAFaultByKey(t *testing.T) {
 }
 
 func TestFailuresAndSettingsByKey(t *testing.T) {
-	if got := newScreen(scenarioFrame(), 80, 24).typed("3", "down", "Z", "enter").given(); got != model.Command(model.HealBroker{Broker: 2}) {
+	if got := newScreen(scenarioFrame(), 80, 24).typed("3", "down", "Z", "y").given(); got != model.Command(model.HealBroker{Broker: 2}) {
 		t.Errorf("%#v", got)
 	}
-	if got := newScreen(scenarioFrame(), 80, 24).typed("1", "Z", "right", "enter").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
+	if got := newScreen(scenarioFrame(), 80, 24).typed("1", "Z", "right", "y").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
 		t.Errorf("%#v", got)
 	}
 	s := newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "enter", "ctrl+u", "'/a/", "tab", "'{}", "enter")
 	if len(s.dialogs) != 1 || s.given() != nil || !strings.Contains(s.text(), "it ends in a slash") {
 		t.Fatalf("a path that ends in /:\n%s", s.text())
 	}
-	s.typed("shift+tab", "backspace", "enter")
+	s.typed("shift+tab", "backspace", "enter", "y")
 	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || string(got.Data) != "{}" || got.Delete {
 		t.Errorf("%#v", s.given())
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "end", "enter", "ctrl+u", "'/a", "enter")
+	s = newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "end", "enter", "ctrl+u", "'/a", "enter", "y")
 	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || !got.Delete {
 		t.Errorf("%#v", s.given())
 	}
@@ -139,7 +139,7 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 	if len(s.dialogs) != 1 || !strings.Contains(s.text(), "orders") {
 		t.Fatalf("no form for another setting:\n%s", s.text())
 	}
-	s.typed("'ret", "tab", "'5", "enter")
+	s.typed("'ret", "tab", "'5", "enter", "y")
 	if got := s.given(); got != model.Command(model.ChangeSetting{Topic: "orders", Name: "ret", Value: "5"}) {
 		t.Errorf("%#v", got)
 	}
@@ -154,7 +154,7 @@ func TestForcedTransitionsByKey(t *testing.T) {
 			t.Errorf("%v:\n%s", keys, text)
 		}
 	}
-	s := newScreen(scenarioFrame(), 160, 50).typed(">Partitions", "Z", "enter")
+	s := newScreen(scenarioFrame(), 160, 50).typed(">Partitions", "Z", "y")
 	if c, ok := s.given().(model.ForceMove); !ok || !c.Illegal(s.frame.View) {
 		t.Errorf("%#v", s.given())
 	}

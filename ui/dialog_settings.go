@@ -41,7 +41,7 @@ func settingsMenu(d *dashboard) *menu {
 }
 
 func settingForm(topic, name, value string) *form {
-	return &form{name: "Change a config", yes: "change",
+	return &form{name: "Change a config", yes: toQuestion,
 		fields: []formField{newField("config", name, ""), newField("value", value, "empty: default"), newField("topic", topic, "empty: all brokers").picking(offerTopics)},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			if v[0] == "" {

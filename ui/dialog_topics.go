@@ -62,7 +62,7 @@ func topicDefaults(f *model.Frame) (partitions, factor string) {
 
 func newCreateTopic(d *dashboard) dialog {
 	partitions, factor := topicDefaults(d.frame)
-	return &form{name: "Create a topic", yes: enterDoes(d, "create"),
+	return &form{name: "Create a topic", yes: enterDoes(d, toQuestion),
 		fields: []formField{{label: "name", input: newInput(""), long: true}, newField("partitions", partitions, ""), newField("replication factor", factor, ""),
 			newField("assignment", "", "or brokers: 1,2;2,3"), newField("config", "", "key=value,...")},
 		build: buildCreateTopic, below: layoutLines}
@@ -184,7 +184,7 @@ func newAddPartitions(d *dashboard) dialog {
 	if t := d.frame.Cluster().Topic(topic); t != nil {
 		total = itoa(t.PartitionCount() + 1)
 	}
-	f := &form{name: "Add partitions", yes: enterDoes(d, "add"),
+	f := &form{name: "Add partitions", yes: enterDoes(d, toQuestion),
 		fields: []formField{newField("topic", topic, "").picking(offerTopics), newField("total partitions", total, "more than now")},
 		build:  buildAddPartitions}
 	if topic != "" {
@@ -230,7 +230,7 @@ func deleteTopic(d *dashboard) {
 func newReassign(d *dashboard) dialog {
 	s := d.row()
 	name, target := "", ""
-	f := &form{name: "Reassign a partition", yes: enterDoes(d, "reassign"), build: buildReassign,
+	f := &form{name: "Reassign a partition", yes: enterDoes(d, toQuestion), build: buildReassign,
 		about: []string{"Leave brokers empty to cancel the reassignment."}}
 	if hasPartition(s) {
 		tp := model.TP(s.Topic, s.Partition)

@@ -51,20 +51,20 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"b", paused(), []string{"b"}, model.StepBy{Grain: model.BatchGrain, Position: 4711}},
 		{"t", paused(), []string{"t"}, model.StepBy{Grain: model.TransitionGrain, Position: 4711}},
 		{"i", paused(), []string{"i"}, model.StepBy{Grain: model.IOGrain, Position: 4711}},
-		{"kill the chosen broker", running, []string{"3", "down", "K", "enter"}, model.KillBroker{Broker: 2}},
-		{"kill a typed broker", running, []string{"K", "'3", "enter"}, model.KillBroker{Broker: 3}},
-		{"start the broker that is down", offlineFrame(), []string{"S", "enter"}, model.StartBroker{Broker: 2}},
-		{"start a new broker", running, []string{"S", "enter"}, model.StartBroker{Broker: -1}},
-		{"shut down", running, []string{"3", "end", "d", "enter"}, model.ShutDownBroker{Broker: 3}},
-		{"create", running, []string{"C", "'pay.ments", "tab", "backspace", "'2", "tab", "backspace", "'3", "enter"}, model.CreateTopic{Topic: "pay.ments", Partitions: 2, ReplicationFactor: 3, Assignment: [][]int32{{3, 2, 1}, {1, 3, 2}}}},
-		{"create with an assignment", running, []string{"C", "'a", "up", "'k=v, x = y", "up", "'1,2;2,3", "enter"}, model.CreateTopic{Topic: "a", Partitions: 2, ReplicationFactor: 2,
+		{"kill the chosen broker", running, []string{"3", "down", "K", "y"}, model.KillBroker{Broker: 2}},
+		{"kill a typed broker", running, []string{"K", "'3", "enter", "y"}, model.KillBroker{Broker: 3}},
+		{"start the broker that is down", offlineFrame(), []string{"S", "y"}, model.StartBroker{Broker: 2}},
+		{"start a new broker", running, []string{"S", "enter", "y"}, model.StartBroker{Broker: -1}},
+		{"shut down", running, []string{"3", "end", "d", "y"}, model.ShutDownBroker{Broker: 3}},
+		{"create", running, []string{"C", "'pay.ments", "tab", "backspace", "'2", "tab", "backspace", "'3", "enter", "y"}, model.CreateTopic{Topic: "pay.ments", Partitions: 2, ReplicationFactor: 3, Assignment: [][]int32{{3, 2, 1}, {1, 3, 2}}}},
+		{"create with an assignment", running, []string{"C", "'a", "up", "'k=v, x = y", "up", "'1,2;2,3", "enter", "y"}, model.CreateTopic{Topic: "a", Partitions: 2, ReplicationFactor: 2,
 			Assignment: [][]int32{{1, 2}, {2, 3}}, Config: map[string]string{"k": "v", "x": "y"}}},
-		{"add partitions", running, []string{"2", "down", "A", "backspace", "'6", "enter"}, model.AddPartitions{Topic: "orders", Total: 6}},
+		{"add partitions", running, []string{"2", "down", "A", "backspace", "'6", "enter", "y"}, model.AddPartitions{Topic: "orders", Total: 6}},
 		{"delete the chosen topic", running, []string{"2", "down", "D", "'orders", "enter"}, model.DeleteTopic{Topic: "orders"}},
 		{"delete a typed topic", running, []string{"D", "'clicks", "enter"}, model.DeleteTopic{Topic: "clicks"}},
 		{"delete a partition's topic", running, []string{">Partitions", "D", "'clicks", "enter"}, model.DeleteTopic{Topic: "clicks"}},
-		{"reassign the chosen partition", running, []string{">Partitions", "down", "R", "ctrl+u", "'3, 1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}}},
-		{"take a move back", offlineFrame(), []string{"R", "'orders-0", "enter"}, model.Reassign{TopicPartition: model.TP("orders", 0), Cancel: true}},
+		{"reassign the chosen partition", running, []string{">Partitions", "down", "R", "ctrl+u", "'3, 1", "enter", "y"}, model.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}}},
+		{"take a move back", offlineFrame(), []string{"R", "'orders-0", "enter", "y"}, model.Reassign{TopicPartition: model.TP("orders", 0), Cancel: true}},
 		{"reset", running, []string{"X", "y"}, model.ResetLab{}},
 		{"inspect a topic", running, []string{"2", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}},
 		{"inspect a partition", running, []string{">Partitions", "j", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "clicks", Partition: 1}}},
@@ -213,8 +213,8 @@ func TestQuitKeys(t *testing.T) {
 			t.Errorf("esc does not stay")
 		}
 		s.press(keyPress(key))
-		if s.press(keyPress("enter")) == nil {
-			t.Errorf("%s and enter do not quit control mode", key)
+		if s.press(keyPress("y")) == nil {
+			t.Errorf("%s and y do not quit control mode", key)
 		}
 	}
 	if s := newScreen(labFrame(), 80, 24); s.press(keyPress("q")) != nil || s.press(keyPress("y")) == nil {
@@ -269,7 +269,7 @@ func TestFormsRefuse(t *testing.T) {
 		{[]string{"R", "'orders-0", "enter"}, "enter the brokers"},
 		{[]string{"R", "'orders-0", "tab", "'1,x", "enter"}, "is not a broker id"},
 		{[]string{"K", "'9", "enter"}, "there is no broker 9"},
-		{[]string{"K", "enter"}, "is not a broker id"},
+		{[]string{"K", "'x", "enter"}, "is not a broker id"},
 		{[]string{"S", "ctrl+u", "'1", "enter"}, "broker 1 is up"},
 	} {
 		s := newScreen(labFrame(), 80, 24).typed(c.keys...)
@@ -312,7 +312,7 @@ func TestKeysWithoutAFrame(t *testing.T) {
 // A form comes back with what was typed if its command is refused, but not over something else.
 func TestARefusedFormComesBack(t *testing.T) {
 	answered := func(l model.Level, at int64, keys ...string) *screen {
-		s := newScreen(labFrame(), 80, 24).typed("C", "'new", "enter")
+		s := newScreen(labFrame(), 80, 24).typed("C", "'new", "enter", "y")
 		s.typed(keys...)
 		f := labFrame()
 		f.Notices = []model.Notice{{Seq: 1, At: at, Level: l, Text: "topic new collides with topic n.w"}}
@@ -321,7 +321,7 @@ func TestARefusedFormComesBack(t *testing.T) {
 	}
 	s := answered(model.Error, testNow+3)
 	holds(t, "refused", dialogText(s), "new", "topic new collides with topic n.w")
-	if s.typed("'er", "enter"); len(s.commands) != 2 || s.commands[1].(model.CreateTopic).Topic != "newer" {
+	if s.typed("'er", "enter", "y"); len(s.commands) != 2 || s.commands[1].(model.CreateTopic).Topic != "newer" {
 		t.Errorf("commands %#v", s.commands)
 	}
 	for name, s := range map[string]*screen{"it worked": answered(model.Info, testNow+3), "another key came": answered(model.Error, testNow+3, "2"),
@@ -346,7 +346,7 @@ func TestYConfirmsAChosenBroker(t *testing.T) {
 	if c := newScreen(labFrame(), 80, 24).typed("K", "2", "y").given(); c != (model.KillBroker{Broker: 2}) {
 		t.Errorf("y after an id gives %#v", c)
 	}
-	holds(t, "y in a filter", newScreen(labFrame(), 80, 24).typed("K", "'sydney").text(), "sydney", "enter kill")
+	holds(t, "y in a filter", newScreen(labFrame(), 80, 24).typed("K", "'sydney").text(), "sydney", "enter continue")
 }
 
 func TestATimeoutIsShownUntilTheOperatorIsBack(t *testing.T) {

@@ -107,25 +107,25 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"deletion-failed-log-dir":      "~f repair or replace|f|y",
 		"deletion-silent-broker":       "~f get broker 2 to answer|f|y",
 		"deletion-during-reassignment": "~f get broker 4 to replicate|f|y",
-		"deletion-failover":            ":|'restart c|enter|~was restarted|space",
+		"deletion-failover":            ":|'restart c|enter|y|~was restarted|space",
 		"deletion-partitions-added":    "~f start broker 3|f|y",
-		"recreation":                   "~f start broker 2|f|y|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter",
+		"recreation":                   "~f start broker 2|f|y|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter|y",
 		"offline-restart":              "~1 offline.*f start broker 1|f|y",
 		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~1 leader changed: broker 2 now leads orders-0",
 		"offline-unclean-setting":      "2|O|enter|~the case for orders-0|'orders|enter",
 		"unclean-loses":                "~f get broker 2 to replicate|f|y|~f save a copy .*then start broker 1|f|y",
 		"preferred-election":           "~f elect the preferred|f|y|~will change|y|~1 leader changed: broker 1 now leads orders-0",
-		"balancer":                     ":|'auto|enter",
-		"reassignment":                 ">Partitions|R|'3,4|enter",
+		"balancer":                     ":|'auto|enter|y",
+		"reassignment":                 ">Partitions|R|'3,4|enter|y",
 		"rolling-restart":              "3|r|" + inSync + "|down|r|" + inSync + "|down|r",
 		"zombie-controller":            "space|~f stop the other|f|y",
-		"badversion-race":              "F|enter|~faults: 1|space",
+		"badversion-race":              "F|y|~faults: 1|space",
 		"lost-reply":                   "~missed that.*f move the controller|f|y",
 		"migration-left-behind":        "~f remove /migration|f|y",
 		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~2. write 9|f|y",
 		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f reconnect broker 3|f|y",
-		"unclean-choice":               ">Partitions|R|'2,1,3|enter|~2,1,3|V|~its log ends at 400|y|'orders-0|enter",
-		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~orders is deleted|C|'orders|tab|'1|tab|'3|enter",
+		"unclean-choice":               ">Partitions|R|'2,1,3|enter|y|~2,1,3|V|~its log ends at 400|y|'orders-0|enter",
+		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~orders is deleted|C|'orders|tab|tab|'3|enter|y",
 		"production":                   "2|~refuse acks=all|1|~f start broker 5|f|y",
 		"session-expires":              "space",
 		"half-deleted-topic":           "~f remove adding|f|y|~set /brokers|space",
@@ -148,14 +148,14 @@ func TestOfflinePartitionsAmongMany(t *testing.T) {
 	o.play("~15 offline.* 270 under-repl.* 3 (brokers )?down|~broker 3 is down.*broker 7 is down.*broker 11 is down")
 	o.play("down|~audit-2 is offline: its only in-sync replica is on broker 3|~f start broker 3")
 	o.play("!|~15 of 700 partitions: offline|~audit-2 .*audit-90")
-	o.play("f|enter|~10 of 700 partitions: offline")
+	o.play("f|y|~10 of 700 partitions: offline")
 }
 
 func TestTheNextScenario(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("delete-topic")
 	o, _ := openScenario(t, "delete-topic", text)
-	o.play("D|'orders|enter|~Goal reached.*x next|5|enter|x|enter|~Goal: Unblock the deletion|esc")
+	o.play("D|'orders|enter|~Goal reached.*x next|5|enter|x|y|~Goal: Unblock the deletion|esc")
 	o.until("the situation", func() bool { return o.frame.Scenario.Ready })
 	o.play("~1 deletion blocked|~f start broker 3|f|y|~Goal reached")
 }
@@ -193,7 +193,7 @@ func TestTheTour(t *testing.T) {
 		t.Fatal(err)
 	}
 	o, _ := openScenario(t, "tour", string(text))
-	o.play("K|'3|enter|~1 offline.* 5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
+	o.play("K|'3|y|~1 offline.* 5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
 	o.play("4|idle|space|~PAUSED|D|'clicks|enter|before PAUSED begin TopicDeletion|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
 	o.play("left|~ PAST |.|~PAUSED|down|~NonExistentPartition: it|esc|w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|esc|esc")
 	o.play("space|~RUNNING|f|y|~clicks is deleted|1")

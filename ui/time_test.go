@@ -40,7 +40,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 	}
 	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "@1 OnlineReplica") + "|]|" + nextIs("PAST", "Started"))
 	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
-	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|enter|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
+	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|y|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s")
 }
 
@@ -61,7 +61,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stops", deadBroker)
-	o.play(`4|down|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
+	o.play(`4|down|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
 	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
 	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
 }
@@ -235,7 +235,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 	}
 	o.give(model.LookAt{Record: n})
 	o.play("~ PAST |L|~COPY.*paused before the same step|F|~BADVERSION")
-	o.play("enter|space|~RUNNING|=|~orders-0")
+	o.play("y|space|~RUNNING|=|~orders-0")
 	o.until("the refusal", func() bool { return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1 })
 	if isr := o.frame.View.Leadership(model.TP("orders", 0)).ISR; len(isr) != 1 {
 		t.Errorf("the ISR is %v", isr)
@@ -282,9 +282,9 @@ func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-silent-broker")
 	o, _ := openScenario(t, "silent", text)
-	o.play("L|~COPY.*f get broker 2|f|enter|~0 topics")
+	o.play("L|~COPY.*f get broker 2|f|y|~0 topics")
 	o.give(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
-	o.play(`~\*1|X|~of the same moment|enter|~COPY.*epoch 1.*f get broker 2.*\*1|f|enter|~0 topics|L|~discarded`)
+	o.play(`~\*1|X|~of the same moment|y|~COPY.*epoch 1.*f get broker 2.*\*1|f|y|~0 topics|L|~discarded`)
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("the original has changed")
 	}
@@ -305,7 +305,7 @@ func TestADialogThatACopyClosesSaysSo(t *testing.T) {
 func TestAShutdownWithoutConsentIsNoRefusal(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "last", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1\n")
-	o.play("d|'1|enter|~broker 1 shut down, but")
+	o.play("d|'1|y|~broker 1 shut down, but")
 	if g := o.topDialog(); g != nil {
 		t.Errorf("%s is open again", g.title())
 	}

@@ -47,7 +47,7 @@ func TestTheFirstScreenShowsAnElection(t *testing.T) {
 
 func TestTheFirstScreenKillsABroker(t *testing.T) {
 	t.Parallel()
-	plainLab(t).play(`down|down|enter|~Needs attention.*broker \d is down.*f start broker|f|enter|~3 brokers.*not led by`)
+	plainLab(t).play(`down|down|enter|~Needs attention.*broker \d is down.*f start broker|f|y|~3 brokers.*not led by`)
 }
 
 // Each step says what it has done and what comes next, with the numbers on the edges, and back again.
@@ -75,7 +75,7 @@ func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	o.play("right|~Next ═  Remove 3 partitions")
 	o.play(`u|~Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]|right|~Removed orders-0.\n Next ═  Remove orders-1.`)
 	o.play(`u|u|u|~Removed orders-0.\n Next ═  Remove 2 partitions.*\[phase\]`)
-	o.play(".|~PAUSED|space|~RUNNING|f|enter|~9 of 9 +deleted +2 retries.*orders is deleted")
+	o.play(".|~PAUSED|space|~RUNNING|f|y|~9 of 9 +deleted +2 retries.*orders is deleted")
 }
 
 // On a live cluster the same view goes through what the controller did, although the znodes show none of it.

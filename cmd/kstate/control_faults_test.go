@@ -31,16 +31,16 @@ func TestFaultsInControlMode(t *testing.T) {
 			t.Fatal(topic, r.Code)
 		}
 	}
-	p.asked("F", "Faults", "Down", "Down", "Down", "Enter") // end the session before the next write
+	p.asked("F", "Faults", "Down", "Down", "Down", "y") // end the session before the next write
 	p.await(testTimeout, "the fault armed", holding("faults: 1"))
 	create("a")
 	p.await(testTimeout, "the next term", holding("controller 1000 (self) epoch 2"))
 	awaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *clusterState) bool { return onlineIn(st, 1, 1) })
-	p.asked("F", "Faults", "Down", "Down", "Down", "Down", "Enter") // hold back the next answer
+	p.asked("F", "Faults", "Down", "Down", "Down", "Down", "y") // hold back the next answer
 	p.await(testTimeout, "the fault armed", holding("faults: 1"))
 	create("b")
 	p.await(testTimeout, "the answer held", holding("held responses: 1"))
-	p.asked("F", "release those of broker 1", "End", "Up", "Up", "Enter") // the last two entries clear the faults
+	p.asked("F", "release those of broker 1", "End", "Up", "Up", "y") // the last two entries clear the faults
 	p.await(testTimeout, "it released", holding("released 1 answer"))
 	p.keys("q")
 }

@@ -132,13 +132,13 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 				return func(st *clusterState) bool { return onlineIn(st, partitions, replicas) }
 			}
 			check("start", online(6, 15))
-			p.asked("K", "Kill a broker", clear, "3", "Enter")
+			p.asked("K", "Kill a broker", clear, "3", "y")
 			check("kill broker 3", online(6, 11))
-			p.asked("S", "Start a broker", clear, "3", "Enter")
+			p.asked("S", "Start a broker", clear, "3", "y")
 			check("start broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3 })
-			p.asked("C", "Create a topic", "fresh", "Tab", clear, "4", "Tab", clear, "2", "Enter")
+			p.asked("C", "Create a topic", "fresh", "Tab", clear, "4", "Tab", clear, "2", "Enter", "y")
 			check("create a topic", online(10, 23))
-			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter")
+			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter", "y")
 			check("add partitions", online(12, 27))
 			p.asked("V", "Elect leaders")
 			p.await(testTimeout, "the preview", holding("[preferred", "will change"))
@@ -146,13 +146,13 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.await(testTimeout, "the election", holding("1 leader changed: broker 3 now leads orders-2"))
 			p.leaveDialogs()
 			check("elect", online(12, 27))
-			p.asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter")
+			p.asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter", "y")
 			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })
-			p.asked("d", "Shut a broker down", clear, "2", "Enter")
+			p.asked("d", "Shut a broker down", clear, "2", "y")
 			check("shut broker 2 down", func(st *clusterState) bool {
 				return len(isrOf(st, "visits", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
 			})
-			p.asked("X", "Reset the lab", "Enter")
+			p.asked("X", "Reset the lab", "y")
 			check("reset the lab", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })
 		})
 	}
@@ -174,7 +174,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
-			p.asked("K", "Kill a broker", clear, "3", "Enter")
+			p.asked("K", "Kill a broker", clear, "3", "y")
 			p.agrees(addr, "kill broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 11) })
 			p.asked("D", "Delete a topic", "orders", "Enter", "1")
 			awaitState(t, addr, "orders is queued", func(st *clusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
@@ -214,7 +214,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
 			})
 			p.keys("1")
-			p.asked("S", "Start a broker", clear, "3", "Enter")
+			p.asked("S", "Start a broker", clear, "3", "y")
 			p.agrees(addr, "the end of the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 		})
 	}
@@ -263,13 +263,13 @@ func TestAnElectionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24)
 	kill := func(id string, replicas int) {
-		p.asked("K", "Kill a broker", clear, id, "Enter")
+		p.asked("K", "Kill a broker", clear, id, "y")
 		awaitState(t, addr, "broker "+id+" is gone", func(st *clusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
 		p.await(testTimeout, "the same on the screen", func(text string) bool { return graphCounts(text)["OnlineReplica"] == replicas })
 	}
 	kill("2", 9) // leaves only broker 1 in the ISR of clicks-0
 	kill("1", 4) // now none of the ISR is alive
-	p.asked("S", "Start a broker", clear, "2", "Enter")
+	p.asked("S", "Start a broker", clear, "2", "y")
 	p.await(testTimeout, "the offline partitions", func(text string) bool {
 		n := graphCounts(text)
 		return n["OfflinePartition"] == 2 && n["OnlineReplica"] == 10

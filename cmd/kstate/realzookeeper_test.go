@@ -298,7 +298,7 @@ func TestRealReadOnly(t *testing.T) {
 	}
 	p.keys("1", "L")
 	p.await(testTimeout, "the copy", holding(" LAB ", "COPY of"))
-	p.asked("C", "Create a topic", "rehearsed", "Enter")
+	p.asked("C", "Create a topic", "rehearsed", "Enter", "y")
 	p.await(testTimeout, "the topic in the copy", holding("topic rehearsed created"))
 	p.keys("L")
 	p.await(testTimeout, "the cluster again", holding("OBSERVE"))

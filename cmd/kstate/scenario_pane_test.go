@@ -18,7 +18,7 @@ func TestAScenarioInATerminal(t *testing.T) {
 		p.asked("H", "Scenario badversion-race", "h")
 		p.await(testTimeout, "a hint", holding("Hint: Inject a fault"))
 		p.leaveDialogs()
-		p.asked("F", "Faults", "Enter") // BADVERSION for the next write
+		p.asked("F", "Faults", "y") // BADVERSION for the next write
 		p.await(testTimeout, "the fault armed", holding("faults: 1"))
 		p.keys("Space")
 		p.await(testTimeout, "the goal reached", holding("✓ Goal reached"))
@@ -39,7 +39,7 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	p.keys("3")
 	p.keys("Enter")
 	p.await(testTimeout, "the disk", holding("log directories", "/lab/broker-1/0", "orders-0"))
-	p.asked("O", "Configuration", "Down", "Enter") // delete.topic.enable
+	p.asked("O", "Configuration", "Down", "y") // delete.topic.enable
 	p.await(testTimeout, "the restart", holding("the controller was restarted, because Kafka"))
 	p.await(testTimeout, "the controller again", holding("(self) epoch 2"))
 	p.keys("2")

@@ -1,0 +1,56 @@
+package ui
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// In forms, menus, questions and the palette alike, enter changes nothing, however often it is pressed.
+func TestOnlyYMeansYes(t *testing.T) {
+	for keys, want := range map[string]model.Command{
+		"C|'yearly":            model.CreateTopic{},
+		"2|A":                  model.AddPartitions{},
+		"R|'orders-0|tab|'3,1": model.Reassign{},
+		"K":                    model.KillBroker{},
+		"K|'1":                 model.KillBroker{},
+		"S|'new":               model.StartBroker{},
+		"F":                    model.InjectFault{},
+		"Z|right":              model.ExpireSession{},
+		"Z|left|y|ctrl+u|'/a":  model.WriteZnode{},
+		"X":                    model.ResetLab{},
+		":|'restart c":         model.RestartController{},
+		"3|:|'restart":         model.RestartBroker{},
+	} {
+		s := newScreen(labFrame(), 80, 24).typed(strings.Split(keys, "|")...).typed("enter", "enter", "enter")
+		if len(s.commands) > 0 {
+			t.Errorf("%s: enter gives %#v", keys, s.commands)
+			continue
+		}
+		holds(t, keys, s.text(), "─ y ")
+		if got := s.typed("y").given(); reflect.TypeOf(got) != reflect.TypeOf(want) || len(s.dialogs) > 0 {
+			t.Errorf("%s: y gives %#v, want a %T and no dialog:\n%s", keys, got, want, s.text())
+		}
+	}
+}
+
+func TestEnterNeitherFixesNorQuits(t *testing.T) {
+	s := newScreen(troubleFrame(), 80, 24).typed("f", "enter", "enter")
+	if len(s.commands) > 0 || s.typed("y").given() == nil {
+		t.Errorf("the fix does not wait for y: %#v", s.commands)
+	}
+	if s.typed("q").press(keyPress("enter")) != nil || !s.quitting() {
+		t.Error("enter answers whether to quit")
+	}
+}
+
+func TestDecliningKeepsWhatWasTyped(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24).typed("C", "'yearly", "enter")
+	holds(t, "the question", s.text(), "create topic yearly: 1 partition, replication factor 1")
+	holds(t, "after esc", s.typed("esc").text(), "Create a topic", "yearly")
+	if len(s.commands) > 0 {
+		t.Errorf("commands %v", s.commands)
+	}
+}
