@@ -160,7 +160,7 @@ func (x accident) follow(t *testing.T, r *model.Remedy, reversed bool) *accident
 		first := x.truth.Fork()
 		started := slices.IndexFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" })
 		if started < 0 {
-			t.Fatalf("all brokers are down, and %q starts none", r.Do)
+			return x.withZnodesSet(steps)
 		}
 		first.Config.ControllerID = steps[started].Broker
 		c, err = whatif.Successor(first, whole, steps)
@@ -177,6 +177,17 @@ func (x accident) follow(t *testing.T, r *model.Remedy, reversed bool) *accident
 	}
 	x.truth = c.Snapshot()
 	x.lost = model.Without(x.lost, state.ClusterOf(x.truth).View().Live())
+	return &x
+}
+
+// withZnodesSet is all that can happen while no broker is up.
+func (x accident) withZnodesSet(steps []model.Change) *accident {
+	x.truth = x.truth.Fork()
+	for _, s := range steps {
+		if s.Do == "set" {
+			x.truth.Znodes.Edit(s.Path).Data = s.Content()
+		}
+	}
 	return &x
 }
 

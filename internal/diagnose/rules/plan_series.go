@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/model"
 )
@@ -27,10 +28,14 @@ func (p Plan) asOneStep(words string) Plan {
 	return p
 }
 
+func (p Plan) hasSeries() bool {
+	return slices.ContainsFunc(p.actions, func(a action) bool { return a.series != nil })
+}
+
 // triedAtOnce gives a series of requests for different partitions the changes that stand for them all. A copy looks
 // at all its partitions after each change.
 func (p Plan) triedAtOnce(changes ...model.Change) Plan {
-	if len(p.actions) == 1 && p.actions[0].series != nil {
+	if len(p.actions) == 1 && p.hasSeries() {
 		a := p.actions[0]
 		a.changes = changes
 		p.actions = []action{a}

@@ -181,6 +181,9 @@ func (c *Checker) startSurvivors(holders []int32) []Plan {
 	}
 	guard := c.disableUnclean(topicsOf(exposed))
 	cases := []Plan{then(guard, byHand("start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
+	if guard.hasSeries() { // it is too long to repeat in each case, and the next audit no longer needs it
+		return append(cases, then(guard, auditAgain(), Plan{implied: true}).withoutTrial())
+	}
 	for _, id := range holders {
 		one := ifDisks(then(guard, start(id)), []int32{id}, nil).withoutTrial()
 		one.implied = true
