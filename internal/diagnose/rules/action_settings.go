@@ -96,15 +96,24 @@ func (c *Checker) disableUnclean(topics []string) Plan {
 		return c.fatalSettings(topic).certainty == engine.Certainly && c.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
 	})
 	if len(topics) <= FewLines && len(c.view.Live()) > 0 {
-		return c.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
+		return c.switchUncleanOff(topics)
 	}
 	return c.ruleOutUnclean(topics)
+}
+
+// switchUncleanOff leaves it to the operator whether to take that risk again.
+func (c *Checker) switchUncleanOff(topics []string) Plan {
+	plan := c.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
+	if !slices.ContainsFunc(topics, c.unclean) {
+		return plan
+	}
+	return plan.noting("unclean election stays off: if you need it, enable it again when all replicas are in sync")
 }
 
 // ruleOutUnclean switches unclean election off where it is known to be on, and asks the operator to check the rest.
 func (c *Checker) ruleOutUnclean(topics []string) Plan {
 	on := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !c.unclean(topic) })
-	plan := c.configureAll(DisableUnclean, on, model.UncleanSetting, "false")
+	plan := c.switchUncleanOff(on)
 	ownSetting := func(topic string) bool { return c.topicSettings(topic)[model.UncleanSetting] != "" }
 	if len(on) > FewLines && len(c.view.Live()) == 0 && !slices.ContainsFunc(on, ownSetting) {
 		plan = plan.noting("these topics inherit unclean election, so you can instead disable it in the configuration of every broker")

@@ -31,6 +31,9 @@ func includes(r, other *model.Remedy) bool {
 	if rest, begins := strings.CutPrefix(r.Do, other.Do); begins && (rest == "" || isCure(r) && strings.HasPrefix(rest, ", then ")) {
 		return true
 	}
+	if len(other.Order) == 1 && other.Order[0].Kind == model.ActionSaveLogs {
+		return r.Actions()[0].Do == other.Do // also behind a condition
+	}
 	if awaited(r) != nil && awaited(other) != nil {
 		return len(model.Without(awaited(other), awaited(r))) == 0
 	}

@@ -53,7 +53,8 @@ func (c *Checker) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
 	if end, known := c.znodes.LogEnd(id, tp); known && end == 0 {
 		return false
 	}
-	return !c.view.IsReplicaOnline(id, tp, false) || c.outOfAction(id) != "" || c.blockageOf(tp, id) != nil
+	leaderless := c.view.PartitionState(tp) == model.OfflinePartition
+	return leaderless || !c.view.IsReplicaOnline(id, tp, false) || c.outOfAction(id) != "" || c.blockageOf(tp, id) != nil
 }
 
 // saveLogs is empty if none of these brokers may have a last copy.
@@ -75,13 +76,16 @@ func (c *Checker) saveLogs(ids []int32) Plan {
 	from := slices.DeleteFunc(sorted(holders), func(id int32) bool { return !slices.Contains(ids, id) })
 	save := action{verb: model.ActionSaveLogs, brokers: from,
 		words: fmt.Sprintf("save a copy of the logs of %s on %s", NamePartitions(list), brokers(from))}
+	if len(list) > FewLines+1 {
+		save.words += " (kstate audit --limit 0 names each)"
+	}
 	return planOf(save).noting("a replica deletes the records that its leader lacks as soon as it follows that leader")
 }
 
 // saveLastCopies is what a plan needs first if it lets such a replica fetch again.
 func (c *Checker) saveLastCopies(p Plan) Plan {
 	ids := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork)
-	if ids != nil || p.Has(MoveController, ElectNamed) { // the cure of a follower that is up may be on another broker
+	if ids != nil || p.Has(MoveController, ElectNamed, ElectUnclean, StartEmptyBroker) { // the cure of a follower that is up may be on another broker
 		ids = append(ids, c.view.Live()...)
 	}
 	save := c.saveLogs(ids)

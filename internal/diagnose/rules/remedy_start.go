@@ -180,7 +180,7 @@ func (c *Checker) startSurvivors(holders []int32) []Plan {
 		}
 	}
 	guard := c.disableUnclean(topicsOf(exposed))
-	cases := []Plan{then(guard, byHand("start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
+	cases := []Plan{then(c.saveLastCopies(start(holders...)), guard, byHand("start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
 	if guard.hasSeries() { // it is too long to repeat in each case, and the next audit no longer needs it
 		return append(cases, then(guard, auditAgain(), Plan{implied: true}).withoutTrial())
 	}
