@@ -100,7 +100,7 @@ func (c *Checker) prepared() *Checker {
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.blockages, c.lastCopies = sync.OnceValue(c.findBlockages), sync.OnceValue(c.findLastCopies)
-	c.rolledBack = sync.OnceValue(c.znodes.AheadOfZnodes)
+	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.protocol = sync.OnceValue(c.parseProtocol)
 	c.subjects = map[Kind]map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)

@@ -37,7 +37,26 @@ func (c *Checker) findLastCopies() map[model.TopicPartition][]int32 {
 			add(tp, model.Without(p.Assignment.Replicas, p.ISR()))
 		}
 	}
+	for _, leader := range c.answers().IDs() {
+		for _, refusal := range c.answers().Brokers[leader].Refusals {
+			tp := refusal.TopicPartition()
+			if ahead := c.withLongerLog(tp, leader); ahead != nil && c.znodes.Holds(refusal.Observed) {
+				holders[tp] = model.Distinct(append(holders[tp], ahead...))
+			}
+		}
+	}
 	return holders
+}
+
+// withLongerLog lists the replicas that are seen to have more records than a leader that does not lead yet.
+func (c *Checker) withLongerLog(tp model.TopicPartition, leader int32) (ids []int32) {
+	own, known := c.znodes.LogEnd(leader, tp)
+	for _, id := range c.view.Assignment(tp).Replicas {
+		if end, seen := c.znodes.LogEnd(id, tp); known && seen && end > own {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // salvage is what is left to do about records that a leader has lost.

@@ -97,6 +97,8 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (x model.Cause, p
 	switch {
 	case c.znodes.IsStale(id):
 		x.Subject, plans = "it has not heard of its election", []Plan{seeBroker(id)}
+	case c.znodes.IsDisputed(tp) && !c.isCredible(c.disputeOf(tp)):
+		x.Subject, plans = "the controller has an outdated ISR", []Plan{moveController().withoutTrial()}
 	case found && log.Unserved:
 		old := c.oldLogCause(id, log)
 		x.Subject, x.Evidence = old.Subject, append(x.Evidence, old.Evidence...)
@@ -165,7 +167,7 @@ func (c *Checker) settleDispute(tp model.TopicPartition, p *model.Partition) []P
 	sameLeader := told.Missing || l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
 	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
 	hasAllRecords := len(model.Without(l.ISR, told.ISR)) == 0 && slices.Contains(told.ISR, l.Leader)
-	if told.Missing || hasAllRecords && (sameLeader || accepted) {
+	if told.Missing || !c.isCredible(told) || hasAllRecords && (sameLeader || accepted) {
 		return []Plan{moveController()}
 	}
 	return []Plan{then(c.writeBelief(told), moveController())}

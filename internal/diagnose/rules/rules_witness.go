@@ -83,6 +83,31 @@ func partitionsOfBeliefs(beliefs []state.Belief) (list []model.TopicPartition) {
 	return list
 }
 
+// findRolledBack is sorted. Once the controller has changed a restored state, the brokers report that instead of their
+// higher epoch. It still shows if its ISR has a replica that a reassignment has deleted since the backup.
+func (c *Checker) findRolledBack() []state.Belief {
+	list := c.znodes.AheadOfZnodes()
+	for _, told := range c.znodes.Disputes() {
+		l := c.view.Leadership(told.TopicPartition())
+		if told.Epoch <= l.LeaderEpoch && c.hasDeletedReplica(&told, l.ISR) && !c.isCredible(&told) {
+			list = append(list, told)
+		}
+	}
+	slices.SortFunc(list, func(a, b state.Belief) int { return a.TopicPartition().Compare(b.TopicPartition()) })
+	return list
+}
+
+// isCredible is false for a leader and an ISR that the controller has derived from a restored state.
+func (c *Checker) isCredible(told *state.Belief) bool { return !c.hasDeletedReplica(told, told.ISR) }
+
+// hasDeletedReplica tells that one of these brokers is no replica to the controller, and is not seen to have a log.
+func (c *Checker) hasDeletedReplica(told *state.Belief, ids []int32) bool {
+	return slices.ContainsFunc(model.Without(ids, told.Replicas), func(id int32) bool {
+		_, found := c.answers().Log(id, told.TopicPartition())
+		return !found
+	})
+}
+
 // ifRolledBack is the field Because of what follows from that.
 func (c *Checker) ifRolledBack() string {
 	if len(c.rolledBack()) == 0 {
@@ -95,7 +120,7 @@ func (c *Checker) ifRolledBack() string {
 func (c *Checker) servedAnyway(tp model.TopicPartition) bool {
 	ahead := c.rolledBack()
 	i, found := slices.BinarySearchFunc(ahead, tp, func(b state.Belief, tp model.TopicPartition) int { return b.TopicPartition().Compare(tp) })
-	return found && ahead[i].Leader != model.NoLeader
+	return found && ahead[i].Leader != model.NoLeader && c.isCredible(&ahead[i])
 }
 
 func (c *Checker) missingTopics() []string {
@@ -105,50 +130,6 @@ func (c *Checker) missingTopics() []string {
 // mayBeServed tells that a log which the znodes don't assign may be in use all the same.
 func (c *Checker) mayBeServed(tp model.TopicPartition, log state.Log) bool {
 	return slices.Contains(c.answers().Symptoms.MissingTopics, tp.Topic) || len(c.rolledBack()) > 0 && !log.Unserved
-}
-
-func restoreTopics(topics ...string) Plan {
-	return byHand("create the znodes of %s again in one transaction, with the topic id, replicas, leader and ISR that kafka-topics.sh --describe shows, and a higher leader epoch than the brokers have",
-		model.FirstOf(topics, FewLines, ", ")).noting("zookeeper-shell.sh has no transactions: use multi in a ZooKeeper client library")
-}
-
-// rollForward brings the znodes up to what the brokers know. The old ISRs may name replicas that lack records, so it is
-// not enough to restart all brokers.
-func (c *Checker) rollForward(*model.Finding) Plan {
-	plan := look("leave all brokers and the controller running: only their memory has the current state")
-	var states []Plan
-	for _, told := range c.rolledBack() {
-		states = append(states, c.writeBelief(&told))
-	}
-	plan = then(plan, series(states, "write the leader and the ISR that the brokers have into the state znodes of %d partitions", len(states)), c.writeMovedReplicas())
-	if topics := c.missingTopics(); len(topics) > 0 {
-		plan = then(plan, restoreTopics(topics...))
-	}
-	epoch := c.write("if the brokers' state-change.log has a higher controller epoch, write that into "+model.ControllerEpochPath, model.ControllerEpochPath, nil)
-	return then(plan, epoch, auditAgain())
-}
-
-// writeMovedReplicas is for the partitions that were reassigned after the backup.
-func (c *Checker) writeMovedReplicas() Plan {
-	moved := map[string]map[int32][]int32{}
-	for _, told := range c.rolledBack() {
-		if slices.Equal(told.Replicas, c.view.Assignment(told.TopicPartition()).Replicas) {
-			continue
-		}
-		if moved[told.Topic] == nil {
-			moved[told.Topic] = map[int32][]int32{}
-		}
-		moved[told.Topic][told.Partition] = told.Replicas
-	}
-	var steps []Plan
-	for _, topic := range sorted(moved) {
-		steps = append(steps, c.rewrite("write the replicas that the brokers have into "+model.TopicPath(topic), topic, func(n int32, a *model.ReplicaAssignment) {
-			if replicas := moved[topic][n]; replicas != nil {
-				*a = model.ReplicaAssignment{Replicas: replicas}
-			}
-		}))
-	}
-	return series(steps, "write the replicas that the brokers have into the znodes of %d topics", len(steps))
 }
 
 func (c *Checker) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
