@@ -41,7 +41,7 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 		brokers.Broker(2).SetBehavior(broker.Behavior{DiskFilled: 60})
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Frozen})
 		// The broker is chosen in its list: on a busy machine, another one may be silent for a moment, and come first on Home.
-		o.play(`~broker 3 accepts connections, but does not answer|3|~2 +up.* yes +60%.*3 +up.* silent +-|G|w|~asked broker 3: no answer`)
+		o.play(`~broker 3 accepts connections, but does not answer|3|~3 +up.* silent +-.*1 +up.*2 +up.* yes +60%|w|~asked broker 3: no answer`)
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Refusing})
 		o.play(`1|~connections to broker 3 fail`)
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})

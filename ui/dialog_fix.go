@@ -181,6 +181,9 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 		x := &c.Fix[i]
 		cost := fixCost(x, c)
 		item := menuItem{text: fixTitle(&x.Remedy), note: cost.text, noteStyle: cost.st}
+		if x.Worst() == model.HarmsWrites { // the next line names the side effect
+			item.note = ""
+		}
 		more := func(st style, text string) {
 			if text != "" {
 				item.more = append(item.more, line{{st, withAskKey(d.frame, text, closeAndAsk)}})

@@ -30,8 +30,8 @@ type rowKind[K, R any] struct {
 	optional []string                                 // fields whose columns appear only once a row has a value
 	spare    []string                                 // fields whose columns go, in this order, before a name is cut
 	short    func(v *model.View, key K, w int) string // the first column, if it is a name that may be too long
-	// rank sets source and all, for a kind whose rows are in the order of their topics.
-	rank func(k *rowKind[K, R], by *model.Services)
+	// rank sets source and all, for a kind whose worst rows come first. Without by, they are in their own order.
+	rank func(k *rowKind[K, R], f *model.Frame, by *model.Services)
 }
 
 func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {

@@ -220,7 +220,7 @@ func TestNobodyWaitsForAKilledBroker(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "killed", "topic orders 3x3\nlag 200ms\nbury 1m\nsession 1m\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1,3\n")
 	o.resize(160, 50)
-	if o.play("~2 under-replicated|3|down|w|~was killed.*start broker 2"); strings.Contains(o.text(), "catch up") {
+	if o.play("~2 under-replicated|3|w|~was killed.*start broker 2"); strings.Contains(o.text(), "catch up") {
 		t.Errorf("it can't catch up:\n%s", o.text())
 	}
 }

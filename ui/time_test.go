@@ -85,7 +85,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 1 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~1 broker down|3|G|*|enter|~\*1`)
+		o.play(`~1 broker down|3|*|enter|~\*1`)
 		live.Session().Do(model.StartBroker{Broker: 3})
 		o.play(nextIs("PAST", "/brokers/ids/3") + "|~1 broker down|i|~3 +up")
 		return nil

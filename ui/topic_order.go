@@ -99,7 +99,7 @@ func (l *finder[K, R]) rank(f *model.Frame) {
 	}
 	if !l.ranked || by != l.ranking {
 		l.kind = new(*l.kind) // a search may be using the old one
-		l.kind.rank(l.kind, by)
+		l.kind.rank(l.kind, f, by)
 	}
 	l.ranked, l.ranking, l.set = true, by, l.set && l.moved
 }

@@ -91,17 +91,39 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		{"RACK", "rack", nil}, {"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ANSWERS", "answers", nil}, {"DISKS", "disks", nil}, {"ENDPOINTS", "endpoints", nil}},
 	optional: []string{"rack", "answers", "disks"},
 	spare:    []string{"replicas"},
-	source: func(f *model.Frame) rowSource[int32] {
-		ids := make([]int32, len(f.Brokers))
-		for i := range ids {
-			ids[i] = f.Brokers[i].ID
+	source:   brokersAfter(nil),
+	rank: func(k *rowKind[int32, *brokerRow], f *model.Frame, by *model.Services) {
+		failed := map[int32]bool{}
+		for i := range f.Brokers {
+			failed[f.Brokers[i].ID] = by != nil && newBrokerRow(f, &f.Brokers[i]).style() == bad
 		}
-		return few[int32]{ids, cmp.Compare[int32]}
+		k.source = brokersAfter(failed)
 	},
 	row: brokerRowOf,
 	bad: func(b *brokerRow) bool {
 		return b.State != model.BrokerLive || b.Behavior != "" || b.reportsTrouble() || b.drained()
 	},
+}
+
+// brokersAfter lists the failed brokers, and then the others.
+func brokersAfter(failed map[int32]bool) func(*model.Frame) rowSource[int32] {
+	order := func(a, b int32) int {
+		switch {
+		case failed[a] == failed[b]:
+			return cmp.Compare(a, b)
+		case failed[a]:
+			return -1
+		}
+		return 1
+	}
+	return func(f *model.Frame) rowSource[int32] {
+		ids := make([]int32, len(f.Brokers))
+		for i := range ids {
+			ids[i] = f.Brokers[i].ID
+		}
+		slices.SortFunc(ids, order)
+		return few[int32]{ids, order}
+	}
 }
 
 func (b *brokerRow) reportsTrouble() bool {

@@ -28,7 +28,7 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
 	spare: []string{"epoch", "state", "notes"},
 	short: shortPartition,
-	rank: func(k *rowKind[model.TopicPartition, query.Partition], by *model.Services) {
+	rank: func(k *rowKind[model.TopicPartition, query.Partition], _ *model.Frame, by *model.Services) {
 		k.source = func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{f.Cluster(), by} }
 		k.all = func(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] { return allPartitions(f, by) }
 	},

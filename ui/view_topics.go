@@ -62,7 +62,7 @@ var topicRows = &rowKind[string, topicRow]{
 		{"REPLICAS", "replicas", nil}, {"DOWN", "down", nil}, {"NOTES", "notes", nil}},
 	spare: []string{"leaderless", "down", "replicas", "partitions"},
 	short: shortName,
-	rank: func(k *rowKind[string, topicRow], by *model.Services) {
+	rank: func(k *rowKind[string, topicRow], _ *model.Frame, by *model.Services) {
 		k.source = func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster(), by} }
 	},
 	row: func(f *model.Frame, name string) topicRow {
