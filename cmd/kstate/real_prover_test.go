@@ -91,13 +91,14 @@ func (p *prover) follow(kind model.RemedyKind, finding rules.Kind, subject strin
 }
 
 // followAdvice carries out the remedy of kstate audit that begins with these words.
-func (p *prover) followAdvice(words string) {
+func (p *prover) followAdvice(words string, flags ...string) {
 	p.t.Helper()
+	audit := slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.c.Connect()}, flags)
 	var report struct{ Advice []model.Remedy }
-	if err := json.Unmarshal([]byte(kstate(p.t, "audit", "--json", "--zookeeper", p.c.Connect()).out), &report); err != nil {
+	if err := json.Unmarshal([]byte(kstate(p.t, append(audit, "--json")...).out), &report); err != nil {
 		p.t.Fatal(err)
 	}
-	printed := kstate(p.t, "audit", "--limit", "0", "--zookeeper", p.c.Connect()).out
+	printed := kstate(p.t, audit...).out
 	p.t.Log(printed)
 	i := slices.IndexFunc(report.Advice, func(r model.Remedy) bool { return strings.HasPrefix(r.Do, words) })
 	if i < 0 {

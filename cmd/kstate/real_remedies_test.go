@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -46,6 +47,7 @@ var proofs = []struct {
 	{"removed-state", []model.RemedyKind{moveThenRestart}, proveRemovedState},
 	{"earlier-topic", []model.RemedyKind{moveThenRecreate, removeThenMove}, proveEarlierTopic},
 	{"offsets-marked", []model.RemedyKind{rules.CancelDeletion, cancelThenStart}, proveOffsetsMarked},
+	{"restored", nil, proveRestored},
 }
 
 func TestEveryTestedRemedyHasAProof(t *testing.T) {
@@ -285,4 +287,23 @@ func proveOffsetsMarked(p *prover) {
 		return err == nil && at.At == 3
 	})
 	p.holds(w, r)
+}
+
+// proveRestored takes the znodes of a topic back to before a reassignment, with the version of its state.
+func proveRestored(p *prover) {
+	w := p.topic("restored", nil, 1, 2)
+	topicPath, statePath := p.c.Chroot+model.TopicPath(w.topic), p.c.Chroot+model.TopicPartitionStatePath(model.TP(w.topic, 0))
+	oldTopic, _, topicErr := p.c.Conn.Get(topicPath)
+	oldState, _, stateErr := p.c.Conn.Get(statePath)
+	p.reassign(w.topic, 3, 2)
+	p.awaitReplicas(w.topic, 3, 2)
+	w.succeeds()
+	_, err := p.c.Conn.Multi(&zk.SetDataRequest{Path: topicPath, Data: oldTopic, Version: -1}, &zk.DeleteRequest{Path: statePath, Version: -1},
+		&zk.CreateRequest{Path: statePath, Data: oldState, Acl: zk.WorldACL(zk.PermAll)})
+	if err = errors.Join(topicErr, stateErr, err); err != nil {
+		p.t.Fatal(err)
+	}
+	p.followAdvice("leave all brokers and the controller running", "--ask-brokers")
+	p.followAdvice("move the controller to another broker, then restart", "--ask-brokers")
+	p.holds(w, model.Remedy{})
 }
