@@ -132,7 +132,9 @@ func TestNoBrokerMayStopWhileAnotherIsInTrouble(t *testing.T) {
 
 // With the same leader epoch, the brokers would ignore a new controller, and send their clients to a follower.
 func TestAnEditedStateIsNotHandedToBrokersThatWouldIgnoreIt(t *testing.T) {
-	e, err := auditOf(t, damaged(rules.StateDiffers)).Explain(model.Subject{Kind: model.PartitionSubject, Topic: "t"})
+	c := &cluster{damaged(rules.StateDiffers)}
+	c.running(model.LatestIBP, model.LatestIBP)
+	e, err := auditOf(t, c.Snapshot).Explain(model.Subject{Kind: model.PartitionSubject, Topic: "t"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,17 +34,26 @@ func (c *Checker) written(path string, data []byte) model.Change {
 }
 
 // versioned is a command that fails if the znode has changed since kstate read it. The shell of Kafka before 2.4
-// takes the version last, and calls deleteall rmr. Up to Kafka 2.8, it still runs such commands.
+// takes the version last, and calls deleteall rmr. Later ones run that form too, without the check, while the old
+// one fails at the new form and exits with 0. So the old form is also for a release that is not known.
 func (c *Checker) versioned(verb, path string, data ...string) command {
 	args := append([]string{verb, path}, data...)
 	switch version := c.lookup(path).Version; {
 	case version == nil:
-	case c.mayPredate24():
+	case !c.release().Has(model.IBP_2_4_IV0):
 		args = append(args, fmt.Sprint(*version))
 	default:
 		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
 	}
 	return command{zookeeperShell, args}
+}
+
+// shellCaveat is empty if the form of a versioned command is certainly right.
+func (c *Checker) shellCaveat() string {
+	if c.release().Has(model.IBP_2_4_IV0) || c.predates24() {
+		return ""
+	}
+	return "from Kafka 2.4 on, zookeeper-shell.sh checks the version at the end only if you give it with -v"
 }
 
 func saveValue(path string) Plan {
@@ -66,7 +75,7 @@ func (c *Checker) write(words, path string, data []byte) Plan {
 	plan := planOf(a)
 	if c.lookup(path).Exists {
 		a.command = c.versioned("set", path, shown)
-		plan = then(saveValue(path), planOf(a))
+		plan = then(saveValue(path), planOf(a)).noting(c.shellCaveat())
 	}
 	if len(shown) > maxDataShown {
 		return plan.asOneStep(words)
@@ -84,18 +93,23 @@ func (c *Checker) remove(paths ...string) Plan {
 		for _, below := range slices.Backward(subtree) {
 			a.screen = append(a.screen, model.WriteZnode{Path: below, Delete: true})
 		}
+		caveat := ""
 		switch {
 		case len(subtree) <= 1:
+			caveat = c.shellCaveat()
 		case c.mayPredate24():
 			a.command.args = []string{"rmr", path}
 		default:
 			a.command.args = []string{"deleteall", path}
+			if !c.release().Has(model.IBP_2_4_IV0) {
+				caveat = "before Kafka 2.4, deleteall is called rmr"
+			}
 		}
 		saved := path
 		if model.ParsePath(path).Kind == model.TopicPartitionZnode && len(subtree) > 1 { // only its state has a value
 			saved = subtree[1]
 		}
-		steps = append(steps, saveValue(saved), planOf(a))
+		steps = append(steps, saveValue(saved), planOf(a).noting(caveat))
 	}
 	return then(steps...)
 }

@@ -176,8 +176,12 @@ func (c *Checker) comesCloser(tp model.TopicPartition, followers ...int32) bool 
 func (c *Checker) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	wanted, _ := c.minISR.Setting(tp.Topic, p.Leader())
 	have := len(p.Assignment.Replicas)
-	if have < wanted && len(c.view.Live()) >= wanted {
+	switch live := len(c.view.Live()); {
+	case have >= wanted:
+	case live >= wanted:
 		plans = append(plans, c.addReplicas(tp.Topic, wanted))
+	case live+len(c.downBrokers()) >= wanted:
+		plans = append(plans, addReplicasByFile(tp.Topic, wanted).adding(", as soon as %d brokers are up", wanted))
 	}
 	if c.obstacle(tp, p) == state.TooFewInSync {
 		have = len(p.ISR())

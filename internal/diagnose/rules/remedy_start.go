@@ -141,6 +141,7 @@ func (c *Checker) bringBack(group []int32) Plan {
 	if len(holders) == len(group) {
 		plan.trailing = byNumber(group, "if it still has its data", "if they still have their data")
 	}
+	group = slices.DeleteFunc(slices.Clone(group), c.canStayDown)
 	cases := []Plan{plan}
 	switch len(holders) {
 	case 1:
@@ -151,6 +152,12 @@ func (c *Checker) bringBack(group []int32) Plan {
 		cases = append(cases, c.startSurvivors(holders)...)
 	}
 	return firstCase(append(cases, ifDisks(c.replaceDisks(group, holders), nil, holders))...)
+}
+
+// canStayDown tells that a broker may never have run, and that no offline partition needs it. No recovery waits for it.
+func (c *Checker) canStayDown(id int32) bool {
+	needs := func(x leaderless) bool { return slices.Contains(x.replicas, id) }
+	return c.onlyTargetOf(id) != nil && !slices.ContainsFunc(c.leaderlessPartitions(), needs)
 }
 
 // holdsLastCopy tells that a broker would lead with whatever is on its disk. If that is empty, the other replicas

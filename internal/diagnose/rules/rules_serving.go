@@ -110,7 +110,7 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (x model.Cause, p
 		plans = []Plan{c.restart(c.liveReplicas(tp)...).withoutTrial()}
 	default:
 		x.Subject = "it has not applied the controller's request"
-		plans = []Plan{then(look("look for %s in the state-change.log of broker %d", tp, id), c.restart(id)).withoutTrial()}
+		plans = []Plan{then(look("look for the reason in the state-change.log of broker %d", id), c.restart(id)).withoutTrial()}
 	}
 	return x, plans
 }
