@@ -86,6 +86,7 @@ func TestTheAdviceForSymptoms(t *testing.T) {
 		rules.LeaderStartedEmpty:  {"save-logs [3]; start [3]", "no data loss"},
 		rules.OffsetBeyondLogEnd:  {"save-logs [3]; ", "no data loss"},
 		rules.ZooKeeperRolledBack: {`"leader_epoch":8`, "is offline|move the controller|start broker"},
+		rules.TopicOnlyOnBrokers:  {"create /brokers/topics/newer/partitions/0/state ...; kstate controller move; restart [1 2 3]", "Fix:"},
 		rules.HangingTransaction:  {"abort --topic t --partition 0 --start-offset 4", "no data loss"},
 	} {
 		a := auditOf(t, damaged(kind))
@@ -237,6 +238,14 @@ func TestBrokersRestartAfterRestoredZnodesWereRepaired(t *testing.T) {
 	text := auditText(t, c.Snapshot)
 	says(t, text, "unavailable until their brokers have restarted: u-0", "kstate controller move", "restart brokers 1 and 3")
 	if strings.Contains(text, "Fix:") {
+		t.Error(text)
+	}
+}
+
+func TestATopicThatIsStillServedKeepsItsConfiguration(t *testing.T) {
+	c := &cluster{damaged(rules.TopicOnlyOnBrokers)}
+	c.set("topics/newer", "retention.ms", "-1")
+	if text := auditText(t, c.Snapshot); strings.Contains(text, " /config/topics/newer") {
 		t.Error(text)
 	}
 }

@@ -10,9 +10,47 @@ import (
 
 // This file brings a ZooKeeper that was restored from a backup up to what the brokers know.
 
-func restoreTopics(topics ...string) Plan {
-	return byHand("create the znodes of %s again in one transaction, with the topic id, replicas, leader and ISR that kafka-topics.sh --describe shows, and a higher leader epoch than the brokers have",
-		model.FirstOf(topics, FewLines, ", ")).noting("zookeeper-shell.sh has no transactions: use multi in a ZooKeeper client library")
+// fenceController keeps the controller from writing until it is moved, so that it does not act on half a repair.
+// Kafka: KafkaZkClient.wrapRequestWithControllerEpochCheck.
+func (c *Checker) fenceController() Plan {
+	epoch := model.EncodeControllerEpoch(c.view.Epoch + electionsSinceBackup)
+	return c.write("raise the controller epoch: no leader is elected from now until another controller takes over", model.ControllerEpochPath, epoch)
+}
+
+// createMissingTopics needs a fenced controller, which would otherwise give the partitions new states.
+func (c *Checker) createMissingTopics() Plan {
+	topics := c.missingTopics()
+	if len(topics) == 0 {
+		return Plan{}
+	}
+	var steps []Plan
+	for _, topic := range topics {
+		steps = append(steps, c.createZnodesOf(topic)...)
+	}
+	return series(steps, "create the znodes of %s again", model.FirstOf(topics, FewLines, ", ")).
+		noting("take the configuration, the topic id, the replicas, the leaders and the ISRs from kafka-topics.sh --describe or the brokers' logs").
+		noting(`a configuration has the form {"version":1,"config":{"retention.ms":"-1"}}, and a topic {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`).
+		noting(fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":%d,"isr":[L,F]}`, c.view.Epoch, safeLeaderEpoch))
+}
+
+// createZnodesOf has the partitions of which a broker has named a log.
+func (c *Checker) createZnodesOf(topic string) (steps []Plan) {
+	create := func(path string) Plan { return c.write("create "+path, path, nil) }
+	if !c.lookup(model.TopicConfigPath(topic)).Exists {
+		steps = append(steps, create(model.TopicConfigPath(topic)))
+	}
+	steps = append(steps, create(model.TopicPath(topic)), createParent(model.TopicPartitionsPath(topic)))
+	numbers := map[int32]bool{0: true}
+	for _, b := range c.answers().Brokers {
+		for _, log := range b.Logs[topic] {
+			numbers[log.Partition] = true
+		}
+	}
+	for _, n := range sorted(numbers) {
+		tp := model.TP(topic, n)
+		steps = append(steps, createParent(model.TopicPartitionPath(tp)), create(model.TopicPartitionStatePath(tp)))
+	}
+	return steps
 }
 
 // rollForward brings the znodes up to what the brokers know. The old ISRs may name replicas that lack records, so it is
@@ -28,9 +66,7 @@ func (c *Checker) rollForward(*model.Finding) Plan {
 		}
 	}
 	plan = then(plan, series(states, "write the leader and the ISR that the brokers have into the state znodes of %d partitions", len(states)), c.writeMovedReplicas())
-	plan = then(plan, c.restoreMissingTopics())
-	epoch := model.EncodeControllerEpoch(c.view.Epoch + electionsSinceBackup)
-	return then(plan, c.write("raise the controller epoch above any that the brokers have seen", model.ControllerEpochPath, epoch), auditAgain().adding(", at once: the controller can write nothing until you follow its advice")).
+	return then(plan, c.fenceController(), c.createMissingTopics(), auditAgain().adding(", and follow its advice at once")).
 		noting("a state that the controller has changed since the restore has the ISR of the backup: compare its logs with kstate why partition")
 }
 
@@ -46,11 +82,11 @@ func (c *Checker) toRollForward() []state.Belief {
 }
 
 // rolledForward lists the partitions whose znodes are repaired, while the brokers remember a higher version of them.
-// Brokers don't tell that version, but it is at least their leader epoch.
+// Brokers don't tell that version, but it is at least their leader epoch, less what a remedy has added to that.
 func (c *Checker) rolledForward() (list []model.TopicPartition) {
 	for _, told := range c.znodes.Disputes() {
 		l := c.view.Leadership(told.TopicPartition())
-		restored := l.PartitionEpoch < told.Epoch || c.view.Epoch-l.ControllerEpoch >= electionsSinceBackup
+		restored := l.PartitionEpoch < told.Epoch%safeLeaderEpoch || c.view.Epoch-l.ControllerEpoch >= electionsSinceBackup
 		if l.LeaderEpoch > told.Epoch && restored {
 			list = append(list, told.TopicPartition())
 		}
@@ -62,15 +98,15 @@ func (c *Checker) rolledForward() (list []model.TopicPartition) {
 // Kafka: Partition.makeLeader.
 func (c *Checker) finishRollForward() Plan {
 	restart := c.restart(c.view.Live()...).adding(" without waiting for them to be in sync, so that they accept the restored znodes")
-	return then(c.restoreMissingTopics(), moveController(), restart).
-		costing(model.HarmsWrites, "unavailable until their brokers have restarted: "+NamePartitions(c.rolledForward())).withoutTrial()
-}
-
-func (c *Checker) restoreMissingTopics() Plan {
-	if topics := c.missingTopics(); len(topics) > 0 {
-		return restoreTopics(topics...)
+	plan := then(moveController(), restart).withoutTrial()
+	if list := c.rolledForward(); list != nil {
+		plan = plan.costing(model.HarmsWrites, "unavailable until their brokers have restarted: "+NamePartitions(list))
 	}
-	return Plan{}
+	if len(c.missingTopics()) > 0 {
+		plan = then(c.fenceController(), c.createMissingTopics(), plan).
+			costing(model.HarmsWrites, "the restored topics are unavailable until their brokers have restarted")
+	}
+	return plan
 }
 
 // electionsSinceBackup is more than any cluster has had. Only the brokers' logs show the real number.

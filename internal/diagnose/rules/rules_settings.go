@@ -101,6 +101,9 @@ var settingRules = []Rule{
 			}
 		},
 		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			if slices.Contains(c.missingTopics(), f.Topic) { // without its configuration, it would get the default retention
+				return look("keep the configuration of %s, because the brokers still serve that topic", f.Topic)
+			}
 			return c.remove(f.Path).when("if the topic is not just being created")
 		}),
 	},

@@ -46,8 +46,8 @@ var witnessRules = []Rule{
 				detailed(f, ": its znodes were deleted, or ZooKeeper was restored from an older backup")
 			}
 		},
-		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
-			return restoreTopics(f.Topic).noting("a broker that restarts before that stops serving it; if nobody needs the topic, delete it afterwards")
+		Remedies: only(func(c *Checker, _ *model.Finding) Plan {
+			return c.finishRollForward().noting("a broker that restarts before the znodes exist stops serving the topic; if nobody needs the topic, delete it afterwards")
 		}),
 		BeyondCopies: true,
 	},
