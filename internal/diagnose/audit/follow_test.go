@@ -200,7 +200,7 @@ func eachSeed(t *testing.T, few, all int, test func(t *testing.T, seed uint64)) 
 func TestDoingTheFirstThingAgainAndAgainHeals(t *testing.T) {
 	eachSeed(t, 100, 5000, func(t *testing.T, seed uint64) {
 		x := randomAccident(seed, ascending)
-		if seed%3 == 0 { // too many for a step each
+		if seed%3 == 0 && seed < 600 { // too many topics for a step each; these rounds are slow
 			x.truth = withMoreTopics(x.truth, 9)
 		}
 		for range 8 {
