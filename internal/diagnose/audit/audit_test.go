@@ -1,10 +1,13 @@
 package audit
 
 import (
+	"maps"
 	"os"
+	"slices"
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/cost"
 )
 
 const reports = "../../cluster/state/testdata/reports/"
@@ -30,4 +33,34 @@ func auditOf(t testing.TB, snap *state.Snapshot) *Audit {
 		t.Fatal(err)
 	}
 	return a
+}
+
+// shortStride is the share of its cases that a test over all clusters takes with -short.
+const shortStride = 8
+
+// fewIfShort is all of the cases, or with -short always the same few.
+func fewIfShort[T any](cases []T) (few []T) {
+	if !testing.Short() {
+		return cases
+	}
+	for group := range slices.Chunk(cases, shortStride) {
+		few = append(few, group[0])
+	}
+	return few
+}
+
+func fewClustersIfShort(all map[string]*state.Snapshot) map[string]*state.Snapshot {
+	few := map[string]*state.Snapshot{}
+	for _, name := range fewIfShort(slices.Sorted(maps.Keys(all))) {
+		few[name] = all[name]
+	}
+	return few
+}
+
+// measuresGrowth marks a test that compares what large clusters allocate.
+func measuresGrowth(t *testing.T) {
+	cost.SkipUnderRace(t)
+	if testing.Short() {
+		t.Skip("-short: it needs large clusters")
+	}
 }

@@ -40,7 +40,7 @@ func gridAfter(disaster string, topics int) *state.Snapshot {
 }
 
 func TestFindingsGrowLikeTheClusterInEveryDisaster(t *testing.T) {
-	cost.SkipUnderRace(t)
+	measuresGrowth(t)
 	for disaster := range disasters {
 		allocated := func(topics int) (objects, bytes int) {
 			a := auditOf(t, gridAfter(disaster, topics))
@@ -58,7 +58,7 @@ func TestFindingsGrowLikeTheClusterInEveryDisaster(t *testing.T) {
 
 // The list of findings is made once. Each of them has 300 bytes.
 func TestFindingsAreNotCopied(t *testing.T) {
-	cost.SkipUnderRace(t)
+	measuresGrowth(t)
 	const topics = 20
 	tree, setISR := grid(topics)
 	for i := range topics {

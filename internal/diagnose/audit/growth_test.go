@@ -32,7 +32,7 @@ func checkGrowth(t *testing.T, name string, small, large *state.Snapshot) {
 // Each kind of remedy of each rule is measured on the smallest cluster that has it. The quick tier takes each kind
 // of action only once, whatever its rule.
 func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
-	cost.SkipUnderRace(t)
+	measuresGrowth(t)
 	const times = 21 // up to 20 findings of a kind get a trial each
 	all := troubledClusters(t)
 	size := map[string]int{}
@@ -72,7 +72,7 @@ func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
 
 // The topic is on the copy because a broker is down, and all its partitions prefer the same broker.
 func TestBalancingAVeryLargeTopicIsTested(t *testing.T) {
-	cost.SkipUnderRace(t)
+	measuresGrowth(t)
 	c := healthy()
 	c.running(model.LatestIBP, model.LatestIBP)
 	c.Znodes.Remove(model.BrokerIDPath(3))
@@ -96,7 +96,7 @@ func TestBalancingAVeryLargeTopicIsTested(t *testing.T) {
 
 // All partitions of a topic are being moved to a broker that is down, as kafka-reassign-partitions --zookeeper asks for it.
 func TestALargeReassignmentGrowsLikeItsTopic(t *testing.T) {
-	cost.SkipUnderRace(t)
+	measuresGrowth(t)
 	c := healthy()
 	c.Znodes.Remove(model.BrokerIDPath(3))
 	moving := model.ReplicaAssignment{Replicas: []int32{1, 2}}.ReassignTo([]int32{1, 3})

@@ -41,7 +41,7 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 	trees, _ := filepath.Glob("testdata/harm/*.json")
 	others, _ := filepath.Glob(reports + "*.json")
 	tried := 0
-	for _, file := range append(trees, others...) {
+	for _, file := range append(trees, fewIfShort(others)...) {
 		f := loadFile(t, file)
 		whole := auditOf(t, f)
 		s := whole.Cluster
@@ -83,7 +83,7 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 			}
 		}
 	}
-	if tried < 50 {
+	if tried == 0 || tried < 50 && !testing.Short() {
 		t.Errorf("only %d advices replace the controller", tried)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/testkit/cost"
 	"kstate/model"
 )
 
@@ -96,7 +95,7 @@ func TestALargeOutageIsOneCauseWithOneRemedy(t *testing.T) {
 // Each topic that allows unclean elections adds steps to the cases of lost disks.
 func TestALargeOutageStaysShortInEveryForm(t *testing.T) {
 	const topics = 12
-	for _, outage := range outages[3:] { // those with offline partitions
+	for _, outage := range fewIfShort(outages[3:]) { // those with offline partitions
 		for _, unclean := range []int{7, topics} {
 			c := &cluster{afterOutage(topics, outage.fails)}
 			for i := range unclean {
@@ -129,14 +128,14 @@ func TestALargeOutageStaysShortInEveryForm(t *testing.T) {
 }
 
 func TestOutagesGrowLikeTheCluster(t *testing.T) {
-	cost.SkipUnderRace(t)
+	measuresGrowth(t)
 	for _, outage := range outages {
 		checkGrowth(t, outage.name, afterOutage(2, outage.fails), afterOutage(2*growth, outage.fails))
 	}
 }
 
 func TestNoTextNeedsAFindingForEachReplica(t *testing.T) {
-	for name, snap := range brokenClusters(t) {
+	for name, snap := range fewClustersIfShort(brokenClusters(t)) {
 		a := auditOf(t, snap)
 		if rules.First(a.Check(), rules.ReplicaOnMissingBroker) == nil {
 			continue

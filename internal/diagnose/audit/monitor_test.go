@@ -33,7 +33,7 @@ func TestAMonitorAgreesWithAnAudit(t *testing.T) {
 		t.Fatal("no reports")
 	}
 	r := rand.New(rand.NewPCG(1, 2))
-	for _, name := range files {
+	for _, name := range fewIfShort(files) {
 		f, now := loadFile(t, name), znodes.New()
 		all := slices.Collect(f.All)[1:] // without the root
 		put := func(z model.Znode, missing bool) {

@@ -28,7 +28,7 @@ func stepsByHand(t *testing.T, snap *state.Snapshot) (steps []model.Action) {
 // kstate chooses the brokers of only a few reassignments: it does not plan the movement of data.
 func TestALargerClusterNeedsNoMoreStepsByHand(t *testing.T) {
 	editsZnode := regexp.MustCompile(`(write|delete|create|set|give) .*(/brokers|/config|/admin|/controller)|zookeeper-shell`)
-	for name, snap := range troubledClusters(t) {
+	for name, snap := range fewClustersIfShort(troubledClusters(t)) {
 		few := stepsByHand(t, snap)
 		many := slices.Concat(stepsByHand(t, withMoreTopics(snap, 9)), stepsByHand(t, withMorePartitions(snap, 9)))
 		for _, step := range many {

@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/lazy", "internal/permute"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -26,7 +26,7 @@ var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
 	"zkwatch": {own: []string{"model", "internal/cow", "internal/progress"}, modules: []string{zookeeper}},
-	"ui": {own: []string{"model", "internal/query", "internal/term", "internal/lazy", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
+	"ui": {own: []string{"model", "internal/query", "internal/term", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
@@ -42,19 +42,18 @@ var packages = map[string]rule{
 	"internal/cow":      {},
 	"internal/progress": {own: []string{"model"}},
 	"internal/limit":    {},
-	"internal/lazy":     {},
 	"internal/filelock": {modules: []string{"golang.org/x/sys"}},
 	"internal/userfile": {own: []string{"internal/filelock", "internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},
-	"internal/query":    {own: []string{"model", "internal/limit", "internal/lazy"}, modules: []string{"github.com/expr-lang/expr"}},
-	"internal/term": {own: []string{"model", "internal/progress", "internal/lazy"}, modules: []string{
+	"internal/query":    {own: []string{"model", "internal/limit"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/term": {own: []string{"model", "internal/progress"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"github.com/muesli/cancelreader", // and reads keys with
 		"golang.org/x/sys/unix",          // dup2, to keep other output off the screen
 	}},
 
-	"internal/debug/journal":  {own: []string{"model", "internal/filelock", "internal/limit", "internal/userfile", "internal/lazy"}, modules: []string{"github.com/klauspost/compress"}},
+	"internal/debug/journal":  {own: []string{"model", "internal/filelock", "internal/limit", "internal/userfile"}, modules: []string{"github.com/klauspost/compress"}},
 	"internal/kafka/client":   {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
 	"internal/cluster/probe":  {modules: []string{kmsg}},
 	"internal/config":         {modules: []string{"go.yaml.in/yaml/v3"}},
