@@ -3,6 +3,8 @@ package leaders
 import (
 	"encoding/binary"
 	"slices"
+
+	"kstate/model"
 )
 
 // choice is a partition whose leader is to be chosen.
@@ -10,6 +12,15 @@ type choice struct {
 	leader     int32   // it costs a change to choose another
 	first      int32   // it costs a reorder to choose another
 	candidates []int32 // sorted; not empty
+}
+
+// Spread picks one broker from each list, so that the loads become as even as they can. No list may be empty.
+func Spread(candidates [][]int32, loads map[int32]int) []int32 {
+	choices := make([]choice, len(candidates))
+	for i, ids := range candidates {
+		choices[i] = choice{leader: model.NoLeader, first: model.NoLeader, candidates: ids}
+	}
+	return choose(choices, loads)
 }
 
 // choose returns a candidate for each choice: the most even spread, with the fewest changes of leader that allow
