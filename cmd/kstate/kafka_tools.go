@@ -25,7 +25,7 @@ func actionAsCommand(args []string) []string {
 
 const (
 	noThrottle = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
-	noPlans    = "kstate does not plan reassignments. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
+	noPlans    = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
 	noSettings = "kafka-configs --alter changes the configuration of a topic"
 	noBrokers  = "topics are read from ZooKeeper: give --zookeeper, or save the output of kafka-topics --describe and give it to --tree"
 	oneAction  = "give one of list, describe, create, alter and delete"

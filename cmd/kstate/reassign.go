@@ -19,13 +19,17 @@ func reassignCommand() *cobra.Command {
 		Short: "Start, list, verify or cancel partition reassignments",
 		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a running reassignment. If only the order of replicas changes, it runs in batches.
 
+With --replace-broker or --replication-factor, kstate chooses the new brokers: across racks, and then those with the fewest replicas. It moves no other replica. Partitions that cannot be reassigned now are named and left out, with exit code 2.
+
 --list and --verify only read; if they ask the brokers, they say how much is copied and how long the rest takes. --verify ends with exit code 2 if some partitions are not where they should be.` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
+  kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
+  kstate reassign --topic orders --replication-factor 3 --out plan.json --zookeeper zk1:2181/kafka
   kstate reassign --list --zookeeper zk1:2181/kafka`,
 		RunE: running(reassign),
 	},
-		topicFlag("topic of the partition"),
+		topicFlag("topic of the partitions"),
 		number("partition", "N", 0, unbounded, "number of the partition"),
 		normalized(text("replicas", "1,2,3", "its new brokers, the preferred leader first"), trimComma),
 		file("reassignment-json-file", "FILE", "reassign the partitions in this file, a plan for kafka-reassign-partitions or the output of its --generate (-: standard input)"),
@@ -33,7 +37,7 @@ func reassignCommand() *cobra.Command {
 		toggle("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
 		toggle("list", "list the running reassignments"),
 		toggle("verify", "show the progress of these partitions"),
-		paceFlags(), requestFlags(), changeFlags())
+		repairFlags(), paceFlags(), requestFlags(), changeFlags())
 }
 
 func reassign(inv *invocation) error {
@@ -45,6 +49,12 @@ func reassign(inv *invocation) error {
 	}
 	if modes > 1 {
 		return inv.misuse("give only one of --execute, --cancel, --list and --verify")
+	}
+	if err := checkRepairFlags(inv); err != nil {
+		return err
+	}
+	if isRepair(inv) {
+		return repairReplicas(inv)
 	}
 	if inv.has("list") {
 		return doUntilInterrupted(inv, func() error { return showMoves(inv, nil) })
@@ -61,10 +71,7 @@ func reassign(inv *invocation) error {
 	case !inv.has("bootstrap-server"):
 		return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(list) })
 	}
-	targets := make([]model.ReassignmentTarget, len(list))
-	for i := range list {
-		targets[i] = model.ReassignmentTarget{TopicPartition: list[i].TopicPartition, Target: list[i].Replicas, Cancel: inv.has("cancel")}
-	}
+	targets := admin.Targets(list, inv.has("cancel"))
 	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.AskReassignment(targets) })
 }
 

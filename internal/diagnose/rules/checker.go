@@ -141,3 +141,6 @@ func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] 
 func brokers(list []int32) string { return state.NameBrokers(list) }
 
 const numbersShown = 12
+
+// Bootstrap is the address of a broker, for a suggested command.
+func (c *Checker) Bootstrap() string { return c.bootstrap() }

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -64,8 +65,8 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 				return nil, err
 			}
 		}
-		if left := leaders.Shortfall(p.Leaders); left != "" {
-			return &Progress{State: "partly", Result: Partly, Text: left}, errors.New(left)
+		if left := cmp.Or(c.plan.shortfall, leaders.Shortfall(p.Leaders)); left != "" {
+			return partlyDone(left)
 		}
 		return nil, nil
 	}
@@ -91,7 +92,15 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	if c.plan.batches != nil {
 		return c.newRun(c.a.Ctx, opt).run()
 	}
-	return c.carryOut(&opt)
+	end, err = c.carryOut(&opt)
+	if err == nil && c.plan.shortfall != "" {
+		return partlyDone(c.plan.shortfall)
+	}
+	return end, err
+}
+
+func partlyDone(left string) (*Progress, error) {
+	return &Progress{State: "partly", Result: Partly, Text: left}, errors.New(left)
 }
 
 func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {

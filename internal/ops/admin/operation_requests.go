@@ -30,10 +30,20 @@ func (a *Administrator) requested(plan PlanFunc) (*Operation, error) {
 
 // AskReassignment plans an AlterPartitionReassignments request.
 func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
-	ch, err := a.requested(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
+	return a.reassigning(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
+}
+
+// reassigning is Prepare for a plan that may have such a request.
+func (a *Administrator) reassigning(plan PlanFunc) (*Operation, error) {
+	ch, err := a.requested(plan)
 	if err != nil || ch.plan.batches != nil {
 		return ch, err
 	}
+	request, asks := ch.plan.Ask.(*model.AlterPartitionReassignments)
+	if !asks {
+		return ch, nil
+	}
+	targets := request.Partitions
 	var refused []client.ReassignResult
 	ch.ask = func(ctx context.Context) (string, error) {
 		results, err := a.reassign(ctx, targets)

@@ -66,6 +66,9 @@ type Plan struct {
 	takeover bool                          // by kstate's own controller
 	copies   []model.PartitionReassignment // the replicas that its moves add
 
+	repair    *Repair // nil unless kstate has chosen those
+	shortfall string  // what the plan leaves undone of its goal
+
 	batches *batches          // nil unless it elects or reorders
 	file    *order.File       // nil if no order is saved
 	order   *model.SavedOrder // for the file
@@ -116,7 +119,8 @@ type draft struct {
 
 	reading *progress.Task // counts the gets; may be nil
 
-	leftOut int // partitions that can have no election
+	resized []string // a warning for each partition whose number of replicas changes
+	leftOut int      // partitions that can have no election
 }
 
 // start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator

@@ -161,7 +161,7 @@ func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment,
 		d.checkPreferred(tp, to, "Put another broker first")
 	}
 	if have := len(now.Origin()); have != len(to) {
-		d.warn("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to))
+		d.resized = append(d.resized, fmt.Sprintf("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to)))
 	}
 }
 
@@ -178,6 +178,11 @@ func (d *draft) promotes(tp model.TopicPartition, to []int32) bool {
 // warnOfLoad says what the copying of these moves does to the brokers. While other moves run,
 // Kafka's tool starts none without --additional.
 func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
+	if len(d.resized) > listed {
+		d.warn("%s, and the replication factor of %d more partitions changes", d.resized[0], len(d.resized)-1)
+	} else {
+		d.plan.Warnings = append(d.plan.Warnings, d.resized...)
+	}
 	own := map[model.TopicPartition]bool{}
 	for i := range moves {
 		own[moves[i].TopicPartition] = true

@@ -32,6 +32,15 @@ func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
 	return fmt.Sprintf("%s: replicas %s -> %s", tp, model.JoinIDs(from), model.JoinIDs(to))
 }
 
+// Targets are the entries of a request that starts or cancels these moves.
+func Targets(moves []model.PartitionReassignment, cancel bool) []model.ReassignmentTarget {
+	targets := make([]model.ReassignmentTarget, len(moves))
+	for i, move := range moves {
+		targets[i] = model.ReassignmentTarget{TopicPartition: move.TopicPartition, Target: move.Replicas, Cancel: cancel}
+	}
+	return targets
+}
+
 // AskReassignment plans an AlterPartitionReassignments request, which starts or cancels
 // reassignments.
 func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (*Plan, error) {
@@ -72,6 +81,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 			}
 		}
 	}
+	d.plan.Checks = slices.Compact(d.plan.Checks) // each partition has checked its brokers
 	if d.refused() {
 		return d.done()
 	}

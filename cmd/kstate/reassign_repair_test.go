@@ -1,0 +1,59 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+)
+
+func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
+	t.Parallel()
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	c := newChanger(t, d.Cluster().Addr())
+	c.json(exitOK, "topics create --topic new --replica-assignment 3:1,2:3")
+	c.json(exitOK, "topics create --topic wide --replica-assignment 3")
+	c.json(exitOK, "reassign --topic wide --replication-factor 3")
+	d.Cut(3)
+	hasReplicas := func(topic, want string) {
+		t.Helper()
+		if have := model.JoinIDs(d.Settled().View.Assignment(model.TP(topic, 0)).Replicas); have != want {
+			t.Fatalf("%s-0 is on %s, want %s", topic, have, want)
+		}
+	}
+
+	file := filepath.Join(t.TempDir(), "plan.json")
+	r := c.json(exitOK, "reassign --replace-broker 3 --topic new --out "+file)
+	notes := strings.Join(r.Plan.Notes, "\n")
+	if r.Written || !strings.Contains(notes, file+"' --execute --throttle") || !strings.Contains(r.Plan.Expect[0], "copies") {
+		t.Errorf("%+v", r.Plan)
+	}
+	c.json(exitOK, "reassign --reassignment-json-file "+file+".first")
+	hasReplicas("new", "1")
+	c.json(exitOK, "reassign --reassignment-json-file "+file)
+	hasReplicas("new", "2,1")
+
+	if o := c.with("", "reassign --replace-broker 3 --topic wide --yes"); o.code != exitError || !strings.Contains(o.err, "too few brokers") {
+		t.Errorf("%+v", o)
+	}
+	r = c.json(exitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
+	if !r.Written || !strings.Contains(r.Outcome.Text, "audit-0: there is no leader") || d.Settled().View.Hosts(3) != 1 {
+		t.Errorf("%+v", r.Outcome)
+	}
+}
+
+func TestTheFlagsOfARepairAreChecked(t *testing.T) {
+	for _, flags := range []string{
+		"--replace-broker 3 --partition 0", "--replace-broker 3 --list", "--replace-broker 3 --replication-factor 2",
+		"--replication-factor 2", "--topic t --replication-factor 2000000000", "--list --allow-fewer-replicas",
+		"--list --out plan.json", "--replace-broker 3 --out -", "--replace-broker 3 --out plan.json --execute",
+	} {
+		if o := kstate(t, strings.Fields("reassign --dry-run --tree testdata/promised/healthy.json "+flags)...); o.code != exitUsage {
+			t.Errorf("%s: %+v", flags, o)
+		}
+	}
+}

@@ -1,0 +1,167 @@
+package admin
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/placement"
+	"kstate/model"
+)
+
+// Repair is a reassignment whose brokers kstate has chosen.
+type Repair struct {
+	placement.Result
+	Cluster *state.Cluster // as it was read for the plan
+}
+
+// Repair plans to replace brokers or to add replicas. It asks the controller if it has the Brokers.
+func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
+	return a.reassigning(func(p *Planner) (*Plan, error) { return p.Repair(goal, a.via()) })
+}
+
+// Repair is nil unless the operation is one, and has something to move.
+func (c *Operation) Repair() *Repair { return c.plan.repair }
+
+// Repair plans the reassignment that reaches a goal, for the partitions that allow it now.
+func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
+	d := p.start(repairTitle(goal), goal.Topic)
+	if goal.Topic != "" {
+		d.existing(goal.Topic)
+	}
+	if d.refused() {
+		return d.done()
+	}
+	// The load of a broker counts all topics.
+	v := d.survey(nil, func(tp model.TopicPartition) bool { return goal.Topic == "" || tp.Topic == goal.Topic }).View
+	unfit := func(id int32) bool { return p.asked != nil && p.asked.MayLead(id).Objection() != "" }
+	repair := &Repair{placement.Plan(v, goal, unfit), d.surveyed}
+	left := repair.reasonsLeftOut(goal)
+	if unknown := d.unparsableTopics(); unknown != nil && goal.Topic == "" {
+		left = append(left, model.FirstOf(unknown, listed, ", ")+": the topic's znode cannot be read. See: kstate audit")
+	}
+	switch {
+	case d.err != nil:
+	case len(repair.Moves) > 0:
+		return d.planRepair(repair, left, via)
+	case left != nil:
+		d.check("the partitions can be reassigned", false, "%s", strings.Join(left, "; "))
+	case goal.Replace == nil:
+		d.plan.Nothing = "every partition already has at least " + model.Plural(goal.Factor, "replica")
+	default:
+		d.plan.Nothing = "no partition is assigned to stay on " + state.NameBrokers(goal.Replace)
+	}
+	return d.done()
+}
+
+func repairTitle(goal placement.Goal) string {
+	switch {
+	case goal.Replace == nil:
+		return fmt.Sprintf("raise the replication factor of %s to %d", goal.Topic, goal.Factor)
+	case goal.Topic != "":
+		return fmt.Sprintf("replace %s in topic %s", state.NameBrokers(goal.Replace), goal.Topic)
+	}
+	return "replace " + state.NameBrokers(goal.Replace)
+}
+
+// unparsableTopics are those of the last survey that may have replicas on any broker.
+func (d *draft) unparsableTopics() (topics []string) {
+	for _, name := range slices.Sorted(maps.Keys(d.topics)) {
+		if _, unparsable := d.surveyed.ZnodeError(model.TopicPath(name)); unparsable {
+			topics = append(topics, name)
+		}
+	}
+	return topics
+}
+
+// planRepair plans the moves like any other reassignment.
+func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Plan, err error) {
+	if via == "" {
+		plan, err = d.p.Reassign(repair.Moves)
+	} else {
+		plan, err = d.p.AskReassignment(Targets(repair.Moves, false), via)
+	}
+	if err != nil {
+		return nil, err
+	}
+	plan.What = d.plan.What
+	plan.repair = repair
+	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.copies))
+	for _, reason := range left {
+		plan.warn("left out: %s", reason)
+	}
+	if left != nil {
+		plan.shortfall = "left out: " + strings.Join(left, "; ")
+	}
+	for _, move := range repair.Moves {
+		surveyed := repair.Cluster.View().Assignment(move.TopicPartition).Replicas
+		if plan.Refused() == "" && !slices.Equal(surveyed, plan.effects.partitions[move.TopicPartition].from) {
+			plan.Check("the cluster has not changed since the plan", false, move.TopicPartition.String()+" has changed: try again")
+		}
+	}
+	return plan, nil
+}
+
+func copySummary(copies []model.PartitionReassignment) string {
+	added := map[int32]int{}
+	for _, move := range copies {
+		for _, id := range move.Replicas {
+			added[id]++
+		}
+	}
+	if len(added) == 0 {
+		return "no data is copied"
+	}
+	var shares []string
+	for _, id := range slices.Sorted(maps.Keys(added)) {
+		shares = append(shares, fmt.Sprintf("%d to broker %d", added[id], id))
+	}
+	return fmt.Sprintf("this copies the data of %s: %s", model.Plural(len(copies), "partition"), strings.Join(shares, ", "))
+}
+
+func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
+	for _, obstacle := range slices.Sorted(maps.Keys(r.LeftOut)) {
+		list := r.LeftOut[obstacle]
+		reasons = append(reasons, model.FirstOf(list, listed, ", ")+": "+r.explain(obstacle, list[0], goal))
+	}
+	return reasons
+}
+
+func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition, goal placement.Goal) string {
+	live := r.Cluster.View().Live()
+	see := "See: kstate why " + model.PartitionAsSubject(first).Arguments()
+	if down := model.Without(goal.Replace, live); len(down) > 0 {
+		see = fmt.Sprintf("See: kstate why broker %d", down[0])
+	}
+	switch obstacle {
+	case placement.Deleting:
+		return "Kafka does not reassign a topic that is being deleted. " + see
+	case placement.NoLeader:
+		return "there is no leader to copy from, so an election must come first. " + see
+	case placement.ReplicaDown:
+		return "the reassignment would wait for another replica, which is offline. " + see
+	}
+	remaining := model.IDsOrNone(model.Without(live, goal.Replace))
+	if goal.Replace == nil || goal.AllowFewer {
+		return fmt.Sprintf("too few brokers can take a replica (up: %s). Add a broker", remaining)
+	}
+	return fmt.Sprintf("too few brokers remain (%s). Add a broker, or give --allow-fewer-replicas", remaining)
+}
+
+// WithoutDeadBrokers only removes the replicas on brokers that are down from the partitions of the repair. That
+// copies nothing.
+func (r *Repair) WithoutDeadBrokers() (moves []model.PartitionReassignment) {
+	v := r.Cluster.View()
+	for _, move := range r.Moves {
+		p := v.Partition(move.TopicPartition)
+		dead := model.Without(p.Assignment.Replicas, v.Live())
+		if len(dead) > 0 {
+			copying := model.Without(p.Assignment.Adding, p.ISR())
+			move.Replicas = model.Without(p.Assignment.Replicas, slices.Concat(dead, copying))
+			moves = append(moves, move)
+		}
+	}
+	return moves
+}
