@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -105,16 +106,20 @@ var (
 	variableLine = regexp.MustCompile(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
 	// variableWord is one among others, as in docker run -e NAME=VALUE.
 	variableWord = regexp.MustCompile(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
+	// otherSource finds the flags of docker run and kafka-server-start.sh that give more settings.
+	otherSource  = regexp.MustCompile(`--(?:env-file|override)\b`)
 	variableName = regexp.MustCompile(`(?:^|[\s"'])(KAFKA_\w+)`)
 )
 
 // containerInLines is nil if no variable stands for a setting.
 func containerInLines(text string) ([]Process, error) {
 	variables := map[string]string{}
+	flag := ""
 	for n, line := range strings.Split(text, "\n") {
 		if line = strings.TrimSpace(strings.ReplaceAll(line, "\u00a0", " ")); strings.HasPrefix(line, "#") {
 			continue
 		}
+		flag = cmp.Or(flag, otherSource.FindString(line))
 		pairs := variableWord.FindAllStringSubmatch(line, -1)
 		if m := variableLine.FindStringSubmatch(line); m != nil && len(pairs) <= 1 {
 			pairs = [][]string{m}
@@ -131,10 +136,23 @@ func containerInLines(text string) ([]Process, error) {
 			variables[name] = value
 		}
 	}
-	if values := settingsOf(variables); values != nil {
-		return []Process{{Values: values}}, nil
+	values := settingsOf(variables)
+	switch {
+	case values == nil:
+		return nil, nil
+	case flag != "":
+		return nil, notFollowed("it", flag)
 	}
-	return nil, nil
+	return []Process{{Values: values}}, nil
+}
+
+// notFollowed refuses a container whose variables are only a part of its settings: the rest would pass for defaults.
+func notFollowed(container, source string) error {
+	err := fmt.Errorf("%s takes more settings from %s, which kstate does not follow", container, source)
+	if source == "--override" {
+		return fmt.Errorf("%w: repeat those with kstate's own --override, because env does not show them", err)
+	}
+	return err
 }
 
 func unquote(value string) string {

@@ -54,6 +54,9 @@ func TestUnclearVariablesAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		compose + "      KAFKA_MIN_INSYNC_REPLICAS: 1":     "a and b differ in min.insync.replicas",
 		compose + "    env_file: more.env":                 "env_file",
+		compose + "    command: start --override a=b":      "--override",
+		compose + "    args: [--override, a=b]":            "--override",
+		"docker run --env-file f -e KAFKA_BROKER_ID=1 i":   "--env-file",
 		"KAFKA_BROKER_ID=1\nKAFKA_BROKER_ID=2":             "several containers",
 		"{{ if .x }}\n- name: KAFKA_BROKER_ID\n  value: 1": "line 2",
 	} {

@@ -2,7 +2,6 @@ package config
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"maps"
 	"slices"
@@ -59,9 +58,20 @@ func (s *yamlSearch) visit(n *yaml.Node, name string) {
 			s.visit(&child, key)
 		}
 	}
+	if len(s.found) == before {
+		return
+	}
 	for _, key := range []string{"env_file", "envFrom", "extends"} {
-		if _, has := members[key]; has && len(s.found) > before {
-			s.err = fmt.Errorf("%s takes more variables from %s, which kstate does not follow", cmp.Or(name, "it"), key)
+		if _, has := members[key]; has {
+			s.err = notFollowed(cmp.Or(name, "it"), key)
+		}
+	}
+	for _, key := range []string{"command", "args", "entrypoint", "Cmd", "Args", "Entrypoint"} {
+		command := members[key]
+		for _, word := range append([]*yaml.Node{&command}, aliased(&command).Content...) {
+			if flag := otherSource.FindString(aliased(word).Value); flag != "" {
+				s.err = notFollowed(cmp.Or(name, "it"), flag)
+			}
 		}
 	}
 }
