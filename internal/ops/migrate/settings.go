@@ -145,6 +145,7 @@ func (c *checker) processes(list []Process) {
 		c.earlyBrokerRole(p)
 		if p.isController() {
 			c.kraftController(p)
+			c.controllerListener(p)
 		} else if p.isKRaftBroker() {
 			c.quorumSettings(p)
 		} else {
@@ -162,6 +163,7 @@ func (c *checker) processes(list []Process) {
 	}
 	c.sameVoters(list)
 	if len(protocols) > 1 {
+		c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == "protocol-below-release" })
 		for _, v := range slices.Sorted(maps.Keys(protocols)) {
 			c.add("protocols-differ", protocols[v]).because(v)
 		}
@@ -182,7 +184,18 @@ func (c *checker) protocol(p *Process) {
 		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.4 is needed")
 	case len(directories) > 1 && version < model.IBP_3_7_IV2:
 		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.7-IV2 is needed with several log directories")
+	case version < model.IBP_3_9_IV0 && !c.begun:
+		c.once("protocol-below-release", releaseVersion(version))
 	}
+}
+
+// releaseVersion is the short name of a version, if that means the same: 3.6 for 3.6-IV2.
+func releaseVersion(v model.InterBrokerProtocol) string {
+	short, _, _ := strings.Cut(v.String(), "-")
+	if meant, err := model.ParseInterBrokerProtocol(short); err == nil && meant == v {
+		return short
+	}
+	return v.String()
 }
 
 // broker checks a broker that still runs in ZooKeeper mode.
@@ -282,6 +295,22 @@ func (c *checker) kraftController(p *Process) {
 		c.once("controller-id-taken", strconv.Itoa(int(id)))
 	} else {
 		c.taken[id] = true
+	}
+}
+
+// controllerListener checks that each broker has the listener on which a KRaft controller wants to reach it.
+// Kafka: ClusterControlManager.registerBroker.
+func (c *checker) controllerListener(p *Process) {
+	expected := strings.ToUpper(strings.TrimSpace(cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol], "PLAINTEXT")))
+	used := strings.ToUpper(c.s.Config().Listener())
+	if expected == used { // registrations reports a broker without it
+		return
+	}
+	for _, z := range c.s.Children(model.BrokerIDsPath) {
+		if names := listeners(&z); len(names) > 0 && !slices.Contains(names, expected) {
+			c.add("controller-expects-other-listener", p.Name).because(fmt.Sprintf("%s. Set %s=%s", expected, config.ListenerName, used))
+			return
+		}
 	}
 }
 

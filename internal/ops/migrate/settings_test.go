@@ -38,7 +38,7 @@ func TestSettings(t *testing.T) {
 		{"the controllers have another secret", broker, with(controller, "password.encoder.secret=t"), "encoded-secret /config/brokers/1"},
 		{"an old protocol", with(broker, "inter.broker.protocol.version=3.3"), controller, "protocol-too-old B"},
 		{"several directories", with(broker, "inter.broker.protocol.version=3.7-IV1", "log.dirs=/a,/b"), controller, "protocol-too-old B"},
-		{"one directory and a comma", with(broker, "inter.broker.protocol.version=3.5", "log.dirs=/a, ,"), controller, ""},
+		{"one directory and a comma", with(broker, "inter.broker.protocol.version=3.5", "log.dirs=/a, ,"), controller, "protocol-below-release 3.5"},
 		{"the broker after the migration", later, controller, "kraft-broker-for-later B"},
 		{"a broker skips a step", with(broker, "process.roles=broker"), controller, "kraft-broker-too-early B"},
 		{"the same, without a quorum", with(later, "controller.quorum.voters="), controller, "migration-settings-wrong B,kraft-broker-for-later B"},
@@ -52,6 +52,8 @@ func TestSettings(t *testing.T) {
 		{"a custom authorizer", with(broker, "authorizer.class.name=com.example.Mine"), controller, "custom-authorizer B"},
 		{"the controller lacks the flag", broker, with(controller, "zookeeper.metadata.migration.enable=false"), "migration-settings-wrong C"},
 		{"the controller has a broker's id", with(broker, "controller.quorum.voters=2@c:9093"), with(controller, "node.id=2", "controller.quorum.voters=2@c:9093"), "controller-id-taken 2"},
+		{"another listener", broker, with(controller, "security.inter.broker.protocol=SSL"), "controller-expects-other-listener C"},
+		{"an early protocol", with(broker, "inter.broker.protocol.version=3.6-IV0"), controller, "protocol-below-release 3.6-IV0"},
 		{"another chroot", broker, with(controller, "zookeeper.connect=zk:2181/kafka"), "controller-other-chroot C"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
