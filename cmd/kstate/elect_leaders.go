@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
 	"kstate/internal/ops/order"
 	"kstate/model"
@@ -79,7 +80,7 @@ func electRestore(inv *invocation) error {
 	}
 	f, err := order.Read(inv.file(inv.args[0]))
 	if err != nil {
-		return err
+		return source.Tag(errBadFile, err)
 	}
 	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Restore(f) })
 }

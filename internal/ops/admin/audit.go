@@ -34,11 +34,11 @@ func OpenAudit(path string) (*Audit, error) {
 		path = filepath.Join(dir, "audit.log")
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, fmt.Errorf("audit log %s: %w", path, err)
+		return nil, fmt.Errorf("audit log %s: %w; choose another file with --audit-log", path, err)
 	}
 	f, err := userfile.OpenLog(path)
 	if err != nil {
-		return nil, fmt.Errorf("audit log %s: %w", path, err)
+		return nil, fmt.Errorf("audit log %s: %w; choose another file with --audit-log", path, err)
 	}
 	return &Audit{file: f, by: whoami()}, nil
 }
