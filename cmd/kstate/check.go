@@ -37,6 +37,7 @@ func checkCommand() *cobra.Command {
 		severityFlag("lowest severity that counts: warning (the default) or error"),
 		duration("timeout", inMilliseconds, 0, maxTimeout, "deadline for the whole command, such as 30s (default: none)"),
 		word("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
+		text("cluster-label", "NAME", "with --format prometheus: give every series the label cluster=NAME"),
 		jsonToggle())
 }
 
@@ -44,7 +45,7 @@ func checkCommand() *cobra.Command {
 type checked struct {
 	Healthy      bool                   `json:"healthy"`
 	Verdict      string                 `json:"verdict"`
-	Assumed      string                 `json:"assumed,omitempty"` // what Healthy rests on, and kstate was not told
+	Assumed      string                 `json:"assumed,omitempty"` // what Healthy and the counts rest on, and kstate was not told
 	Complete     bool                   `json:"complete"`          // otherwise the counts are lower bounds
 	BrokersAsked bool                   `json:"brokers_asked"`
 	NotKnown     []string               `json:"not_known,omitempty"` // what they have not told, or ZooKeeper hides
@@ -102,6 +103,9 @@ func evaluate(inv *invocation) (*checked, error) {
 }
 
 func check(inv *invocation) error {
+	if inv.has("cluster-label") && inv.text("format") != formatPrometheus {
+		return inv.misuse("--cluster-label needs --format prometheus")
+	}
 	spareMemory(answerGrowth)
 	c, err := untilInterrupted(inv, func() (*checked, error) { return evaluate(inv) })
 	if err != nil {
@@ -182,7 +186,7 @@ func (c *checked) write(inv *invocation) error {
 	if c.Healthy && !c.BrokersAsked {
 		verdict += " as far as ZooKeeper shows"
 	}
-	if c.Assumed != "" {
+	if c.Healthy && c.Assumed != "" {
 		verdict += ", assuming that " + c.Assumed
 	}
 	if o := c.IfDown; o != nil {
@@ -205,7 +209,7 @@ func (c *checked) write(inv *invocation) error {
 	case inv.text("format") == formatNagios:
 		return c.writeNagios(out, verdict)
 	case inv.text("format") == formatPrometheus:
-		return c.writeMetrics(out)
+		return c.writeMetrics(out, inv.text("cluster-label"))
 	}
 	p, style := term.NewPrinter(out), [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn, nagiosCritical: term.Bad}[c.nagiosState()]
 	p.Verdict(style, style.Of(verdict))

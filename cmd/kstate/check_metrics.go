@@ -13,8 +13,8 @@ import (
 	"kstate/model"
 )
 
-func (c *checked) writeMetrics(out io.Writer) error {
-	var m metrics
+func (c *checked) writeMetrics(out io.Writer, cluster string) error {
+	m := metrics{cluster: cluster}
 	m.verdict(c)
 	m.findings(c)
 	m.unknown(c.result.Cluster)
@@ -73,7 +73,7 @@ func (m *metrics) findings(c *checked) {
 	for s, n := range counts {
 		m.add(gaugeKinds, n, s.kind, s.severity)
 	}
-	slices.Sort(m[gaugeKinds])
+	slices.Sort(m.lines[gaugeKinds])
 	m.add(gaugeIgnored, c.Ignored)
 }
 

@@ -28,7 +28,7 @@ func tellMonitor(out io.Writer, args []string, err error) error {
 		fmt.Fprintln(out, nagiosUnknown.line(plainly(err)))
 		return nagiosUnknown.exit()
 	case formatPrometheus:
-		var m metrics
+		m := metrics{cluster: rawFlag(args, "cluster-label")}
 		m.add(gaugeUp, 0)
 		given := rawFlag(args, "if-down")
 		if brokers, err := model.ParseIDs(given, ","); given != "" && err == nil {
@@ -95,6 +95,9 @@ func (c *checked) partitionCounts() []count {
 func (c *checked) vouches(x count) bool { return x.n > 0 || c.unread.Lacks(x.needs) == nil }
 
 func (c *checked) writeNagios(out io.Writer, verdict string) error {
+	if c.Assumed != "" && c.nagiosState() == nagiosWarning {
+		verdict += "; it is critical unless " + c.Assumed
+	}
 	line := c.nagiosState().line(verdict) + " |"
 	for _, x := range c.partitionCounts() {
 		value := "U" // undetermined

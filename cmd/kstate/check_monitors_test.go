@@ -122,3 +122,27 @@ func TestTheMonitoringGuideShowsRealOutput(t *testing.T) {
 		}
 	}
 }
+
+func TestMonitorsLearnOfAnAssumedMinISR(t *testing.T) {
+	check := strings.Fields("check --tree testdata/answers/307-all-followers-of-one-partition.json --format")
+	for flags, want := range map[string]string{
+		"prometheus": "\nkstate_assumptions 1\n",
+		"prometheus --override min.insync.replicas=2": "\nkstate_assumptions 0\n",
+		"nagios": "critical unless min.insync.replicas is 1",
+	} {
+		if o := kstate(t, append(check, strings.Fields(flags)...)...); !strings.Contains(o.out, want) {
+			t.Errorf("%s: %+v", flags, o)
+		}
+	}
+}
+
+func TestEverySeriesHasTheClusterLabel(t *testing.T) {
+	for _, tree := range []string{"offline", "missing"} {
+		o := kstate(t, "check", "--tree", "testdata/promised/"+tree+".json", "--format", "prometheus", "--cluster-label", `a"b`)
+		for line := range strings.SplitSeq(strings.TrimSpace(o.out), "\n") {
+			if !strings.HasPrefix(line, "#") && !strings.Contains(line, `{cluster="a\"b"`) {
+				t.Errorf("%s: %q", tree, line)
+			}
+		}
+	}
+}

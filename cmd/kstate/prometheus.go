@@ -44,7 +44,7 @@ var gauges = [...]struct {
 	gaugeHealthy:              {"kstate_healthy", nil, "1 if nothing is wrong; not with --if-down"},
 	gaugeMayStop:              {"kstate_may_stop_broker", []string{"broker"}, "1 if the brokers in --if-down may be stopped together"},
 	gaugeComplete:             {"kstate_check_complete", nil, "1 if all that the check needs could be read"},
-	gaugeAssumptions:          {"kstate_assumptions", nil, "1 if the answer is yes only for an assumed value of a broker config"},
+	gaugeAssumptions:          {"kstate_assumptions", nil, "1 if the answer, or the count of partitions below min.insync.replicas, rests on an assumed value of a broker config"},
 	gaugeFindings:             {"kstate_findings", []string{"severity"}, "errors and warnings that are not ignored; each affected partition counts, also where kstate audit groups them"},
 	gaugeKinds:                {"kstate_findings_by_kind", []string{"kind", "severity"}, "findings that are not ignored; kinds without findings are left out"},
 	gaugeIgnored:              {"kstate_ignored_findings", nil, "findings that --ignore has left out"},
@@ -64,28 +64,38 @@ var gauges = [...]struct {
 }
 
 // metrics collects the lines of each gauge, in the text format of Prometheus.
-type metrics [len(gauges)][]string
+type metrics struct {
+	cluster string // a label of every series, unless it is empty
+	lines   [len(gauges)][]string
+}
 
 var labelEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
+func labelPair(name, value string) string {
+	return name + `="` + labelEscapes.Replace(model.Printable(value)) + `"`
+}
 
 // add takes a value for each label of the gauge.
 func (m *metrics) add(g gauge, n int, values ...string) {
 	var labels []string
+	if m.cluster != "" {
+		labels = append(labels, labelPair("cluster", m.cluster))
+	}
 	for i, label := range gauges[g].labels {
-		labels = append(labels, label+`="`+labelEscapes.Replace(model.Printable(values[i]))+`"`)
+		labels = append(labels, labelPair(label, values[i]))
 	}
 	series := gauges[g].name
 	if labels != nil {
 		series += "{" + strings.Join(labels, ",") + "}"
 	}
-	m[g] = append(m[g], fmt.Sprintf("%s %d\n", series, n))
+	m.lines[g] = append(m.lines[g], fmt.Sprintf("%s %d\n", series, n))
 }
 
 func (m *metrics) String() string {
 	var b strings.Builder
 	for i, g := range gauges {
-		if len(m[i]) > 0 {
-			fmt.Fprintf(&b, "# HELP %s %s\n# TYPE %s gauge\n%s", g.name, g.help, g.name, strings.Join(m[i], ""))
+		if len(m.lines[i]) > 0 {
+			fmt.Fprintf(&b, "# HELP %s %s\n# TYPE %s gauge\n%s", g.name, g.help, g.name, strings.Join(m.lines[i], ""))
 		}
 	}
 	return b.String()

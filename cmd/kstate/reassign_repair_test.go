@@ -18,6 +18,7 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	c.json(exitOK, "topics create --topic new --replica-assignment 3:1,2:3")
 	c.json(exitOK, "topics create --topic wide --replica-assignment 3")
 	c.json(exitOK, "reassign --topic wide --replication-factor 3")
+	c.json(exitOK, "topics create --topic lone --replica-assignment 3")
 	d.Cut(3)
 	hasReplicas := func(topic, want string) {
 		t.Helper()
@@ -41,7 +42,7 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 	r = c.json(exitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
-	if !r.Written || !strings.Contains(r.Outcome.Text, "audit-0: there is no leader") || d.Settled().View.Hosts(3) != 1 {
+	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: there is no leader") || d.Settled().View.Hosts(3) != 1 {
 		t.Errorf("%+v", r.Outcome)
 	}
 }

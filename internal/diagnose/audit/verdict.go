@@ -13,7 +13,7 @@ import (
 type Verdict struct {
 	Healthy state.Verdict
 	Summary string // of the problems that count; or why it is undecided
-	Assumed string // what Yes rests on
+	Assumed string // without it, more partitions would refuse writes
 	// Doubt says why there may be more problems than were found. It is empty if all rules could run.
 	Doubt    string
 	NotKnown []string // what was not looked at, whether that leaves a doubt or not
@@ -24,6 +24,7 @@ type Verdict struct {
 func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 	known := a.Cluster.Coverage()
 	v := Verdict{NotKnown: append(a.Cluster.NotKnown(), known.NotRead(state.AllFacts|state.BrokerSettings)...)}
+	v.Assumed = a.Cluster.Assumed()
 	if lack := known.Lacks(healthNeeds); lack != nil {
 		v.Doubt = lack.Error()
 	} else if len(doubts) > 0 {
@@ -39,7 +40,7 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 	case v.Doubt != "":
 		v.Healthy, v.Summary = state.Undecided, "nothing is wrong in what can be read, but that is not certain: "+v.Doubt
 	default:
-		v.Healthy, v.Summary, v.Assumed = state.Yes, "healthy", a.Cluster.Assumed()
+		v.Healthy, v.Summary = state.Yes, "healthy"
 	}
 	return v
 }
