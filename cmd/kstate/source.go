@@ -147,10 +147,14 @@ func (inv *invocation) readsStaleData(server string) {
 // something worse.
 func (inv *invocation) doubt(why string) {
 	if !slices.Contains(inv.unsure, why) {
-		inv.unsure, inv.doubted = append(inv.unsure, why), true
+		inv.addDoubts(why)
+		inv.doubted = true
 		inv.say(why)
 	}
 }
+
+// addDoubts is doubt without the warning.
+func (inv *invocation) addDoubts(reasons ...string) { inv.unsure = append(inv.unsure, reasons...) }
 
 // uncertain stands in for "nothing is wrong" if that is in doubt.
 // A person has just read the reason; a monitor reads only this.
@@ -221,7 +225,7 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 	for _, doubt := range p.Anomalies {
 		inv.say(doubt.String())
 	}
-	inv.unsure = p.Unsure()
+	inv.addDoubts(p.Unsure()...)
 	return p, nil
 }
 
