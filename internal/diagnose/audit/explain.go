@@ -10,7 +10,7 @@ import (
 // Explain says what is wrong with a subject, with the remedies of its findings. The error is a rules.UnknownError
 // if there is no such subject.
 func (a *Audit) Explain(subject model.Subject) (*model.Explanation, error) {
-	e, err := a.checker.Explain(subject)
+	e, err := a.checker.ExplainWith(subject, a.checker, nil, a.Target)
 	if err == nil {
 		a.addRemediesTo(e, nil)
 	}

@@ -59,7 +59,12 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if changed || f.SavedOrder != m.order {
 		m.order, m.drained = f.SavedOrder, drains(snap, m.cluster.View(), f.SavedOrder)
 	}
-	ofFrame := rules.OfCluster(m.cluster).With(rules.Facts{Drained: m.drained}).WithLosses(m.losses).OfFrame(f)
+	outdated := changed || m.audit == nil
+	if outdated {
+		m.prepareAudit(f)
+	}
+	ofFrame := rules.OfCluster(m.cluster).With(rules.Facts{Drained: m.drained}).WithLosses(m.losses).
+		GuardedBy(m.audit.checker, m.audit.Target).OfFrame(f)
 	was := m.migration
 	if f.Mode.Beside() && f.Past == nil || m.Migration == nil { // an observer knows more than the znodes
 		m.migration = f.Migration
@@ -74,13 +79,8 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 		return nil
 	}
 	m.ofFrame = ofFrame
-	var blockers []state.ZnodeError
-	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
-	m.stopped = m.brokers.stopped(m.cluster, f)
-	m.audit = newAudit(m.snap, m.cluster, blockers, m.stopped...)
-	m.audit.checker.WithLosses(m.losses)
-	if !f.Mode.Replays() {
-		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
+	if !outdated {
+		m.prepareAudit(f)
 	}
 	m.list = m.audit.checker.FindingsExcept(m.sound, rules.ByBroker, nil)
 	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
@@ -92,6 +92,17 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	return m.attention(true)
 }
 
+func (m *Monitor) prepareAudit(f *model.Frame) {
+	var blockers []state.ZnodeError
+	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
+	m.stopped = m.brokers.stopped(m.cluster, f)
+	m.audit = newAudit(m.snap, m.cluster, blockers, m.stopped...)
+	m.audit.checker.WithLosses(m.losses)
+	if !f.Mode.Replays() {
+		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
+	}
+}
+
 // Explain explains a subject by the znodes of the last Look. With try, it gets the remedies too.
 func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, error) {
 	return m.ExplainBy(m.audit.checker, subject, try)
@@ -99,7 +110,7 @@ func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, 
 
 // ExplainBy is Explain with the state that another checker has, such as a controller's memory.
 func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (*model.Explanation, error) {
-	e, err := c.ExplainWith(subject, m.audit.checker, m.ofFrame)
+	e, err := c.ExplainWith(subject, m.audit.checker, m.ofFrame, m.audit.Target)
 	if err == nil && try {
 		m.audit.addRemediesTo(e, m.ofFrame)
 	}

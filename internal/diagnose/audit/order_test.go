@@ -114,6 +114,6 @@ func TestAPasteHasTheCaseOfALostDisk(t *testing.T) {
 	}
 	_, explained := why(t, read.Snapshot, model.BrokerSubject, "3")
 	for _, text := range []string{explained, auditText(t, read.Snapshot)} {
-		says(t, text, "if broker 3 still has its data", "start it", "If broker 3 has lost its disk", "do not start it yet")
+		says(t, text, "if broker 3 still has its data", "start broker 3", "If broker 3 has lost its disk", "do not start it yet")
 	}
 }

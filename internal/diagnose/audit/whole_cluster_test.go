@@ -25,12 +25,22 @@ func withTopicsAtRisk(snap *state.Snapshot, r *rand.Rand) *state.Snapshot {
 	return c.Snapshot
 }
 
-// triedOnASample is the advice of audit, of the monitor, and of why for one subject, with room for one partition.
-func triedOnASample(t *testing.T, snap *state.Snapshot, r *rand.Rand) (all []model.Advice) {
+// allAdvice is that of audit, of the monitor and of why, with room for one partition on a copy, and that for a paste.
+func allAdvice(t *testing.T, snap *state.Snapshot, r *rand.Rand) (all []model.Advice) {
 	a := auditOf(t, snap)
 	a.maxPartitions = 1
 	list := a.Check()
 	a.AddRemedies(list)
+	all = untestedAdvice(a, list)
+	if pasted := pasteOf(snap); pasted != nil {
+		byPaste := auditOf(t, pasted)
+		findings := byPaste.Check()
+		byPaste.AddRemedies(findings)
+		all = append(all, untestedAdvice(byPaste, findings)...)
+	}
+	for i := range all {
+		all[i].Steps = printedChanges(&all[i].Remedy, a.Cluster)
+	}
 	if e, err := a.Explain(list[r.IntN(len(list))].About()); err == nil {
 		list = append(list, e.Problems...)
 	}
@@ -46,11 +56,12 @@ func triedOnASample(t *testing.T, snap *state.Snapshot, r *rand.Rand) (all []mod
 }
 
 // lostOnTheWholeCluster is empty if no controller gets to elect anybody.
-func lostOnTheWholeCluster(t *testing.T, snap *state.Snapshot, steps []model.Change) []string {
+func lostOnTheWholeCluster(t *testing.T, snap *state.Snapshot, a *model.Advice) []string {
+	steps := a.Steps
 	whole := state.ClusterOf(snap)
 	c, err := whatif.Adopt(snap, whole)
 	if err == nil {
-		if err := c.Change(steps...); err != nil {
+		if err := c.Change(steps...); err != nil && a.Tried { // the steps of untested advice lack its repairs
 			t.Errorf("the whole cluster refuses %+v: %v", steps, err)
 		}
 	} else if !slices.ContainsFunc(steps, func(s model.Change) bool { return s.EndsController(whole.Controller().ID) || s.Do == "broker_up" }) {
@@ -75,13 +86,13 @@ func TestNoRemedyLosesMoreOnTheWholeClusterThanItSays(t *testing.T) {
 			}
 			snap = withTopicsAtRisk(snap, r)
 			done := map[string]bool{}
-			for _, a := range triedOnASample(t, snap, r) {
-				if done[a.Do+a.Price] {
+			for _, a := range allAdvice(t, snap, r) {
+				if done[a.Do+a.Price] || a.Steps == nil {
 					continue
 				}
 				done[a.Do+a.Price] = true
 				followed++
-				for _, lost := range lostOnTheWholeCluster(t, snap, a.Steps) {
+				for _, lost := range lostOnTheWholeCluster(t, snap, &a) {
 					if !slices.Contains(a.AllLosses, lost) {
 						t.Errorf("%s, seed %d: %q loses records of %s, and says %q", name, seed, a.Do, lost, a.Price)
 					}

@@ -54,6 +54,12 @@ func (c *Checker) restart(ids ...int32) Plan {
 	return planOf(a)
 }
 
+// startByHand is a start with a change that only a person can make, or a restart of the brokers that are up.
+// ids is nil if the operator chooses the brokers.
+func startByHand(ids []int32, format string, args ...any) Plan {
+	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...), brokers: ids, startsByHand: true})
+}
+
 func stop(id int32) Plan {
 	return planOf(action{verb: model.ActionStop, words: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
 }

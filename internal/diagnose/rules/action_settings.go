@@ -65,7 +65,7 @@ func (c *Checker) removeSettings(topic string, broken []string) Plan {
 func (c *Checker) configure(kind model.RemedyKind, topic, key, value string) Plan {
 	path, data := model.TopicConfigPath(topic), c.changedSettings(topic, nil, map[string]string{key: value})
 	words := fmt.Sprintf("set %s=%s for %s", key, value, topic)
-	if len(c.view.Live()) == 0 && c.lookup(path).Err == "" {
+	if len(c.view.Live()) == 0 && c.lookup(path).Err == "" && !c.pasted() && !c.view.KRaft {
 		return c.write(words, path, data)
 	}
 	a := action{kind: kind, words: words, screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{c.written(path, data)}}

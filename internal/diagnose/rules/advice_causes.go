@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -9,32 +10,73 @@ import (
 // Remedies belong to findings. A cause in the answer of kstate why shows those of the findings behind it, and has
 // advice of its own only for what no finding is about. That is never tried, and never called a fix.
 
+// adviser words the plans that never get to the judge: those of causes, and of findings that only a frame shows.
+type adviser struct {
+	guard *Checker // it has the znodes, which a checker of a controller's memory or of a frame lacks
+	to    Target
+}
+
+// hintKey identifies a worded plan. A guard looks at the whole cluster, which is too slow to repeat for each frame.
+type hintKey struct {
+	words string
+	to    Target
+}
+
+// GuardedBy lets another checker of the same cluster guard the advice of this one.
+func (c *Checker) GuardedBy(guard *Checker, to Target) *Checker {
+	c.adviser = adviser{guard, to}
+	return c
+}
+
 // hints are plans as the advice of a cause.
-func hints(plans ...Plan) (list []model.Advice) {
+func (c *Checker) hints(plans ...Plan) (list []model.Advice) {
 	for _, p := range plans {
-		r := p.Remedy(Target{})
-		if p.Else != nil {
-			r.Else = &hints(*p.Else)[0].Remedy
-		}
-		list = append(list, model.Advice{Remedy: r})
+		list = append(list, model.Advice{Remedy: c.guarded(p)})
 	}
 	return list
 }
 
-// advise is hints for what only a person can do.
+// guarded words a plan with its precautions.
+func (c *Checker) guarded(p Plan) model.Remedy {
+	guard := cmp.Or(c.adviser.guard, c)
+	key := hintKey{p.Words(), c.adviser.to}
+	if r, known := guard.worded[key]; known {
+		return r
+	}
+	p = guard.WithFirstAid(guard.WithPrecautions(p))
+	if p.loses != nil && p.harm < model.LosesRecords {
+		p = then(Plan{}.costing(model.LosesRecords, "records of "+NamePartitions(p.loses)+" may be lost"), p)
+	}
+	r := p.Remedy(key.to)
+	r.AllLosses = partitionNames(p.loses)
+	if p.Else != nil {
+		r.Else = new(c.guarded(*p.Else))
+	}
+	if guard.worded == nil {
+		guard.worded = map[hintKey]model.Remedy{}
+	}
+	guard.worded[key] = r
+	return r
+}
+
+// advise is hints for what only a person can do, and what leaves the brokers and the controller running.
 func advise(texts ...string) (list []model.Advice) {
 	for _, text := range texts {
-		list = append(list, hints(byHand("%s", text))...)
+		list = append(list, model.Advice{Remedy: byHand("%s", text).Remedy(Target{})})
 	}
 	return list
+}
+
+func pointTo(s model.Subject) []model.Advice {
+	return []model.Advice{{Remedy: seeWhy(s).Remedy(Target{})}}
 }
 
 func seePartition(tp model.TopicPartition) []model.Advice {
-	return hints(seeWhy(model.PartitionAsSubject(tp)))
+	return pointTo(model.PartitionAsSubject(tp))
 }
 
 func seeTopic(name string) []model.Advice {
-	return hints(seeWhy(model.Subject{Kind: model.TopicSubject, Topic: name}))
+	return pointTo(model.Subject{Kind: model.TopicSubject, Topic: name})
 }
 
 func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id}) }
@@ -147,3 +189,6 @@ func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject
 		}
 	}
 }
+
+// hints is for addressCause alone.
+func hints(p Plan) []model.Advice { return []model.Advice{{Remedy: p.Remedy(Target{})}} }

@@ -177,9 +177,9 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
 	var fix, catchUp []model.Advice // a broker that is down, or has a failed directory, has a finding with remedies
 	if b != nil && e.view.OnOfflineDirs(id) == 0 {
-		fix, catchUp = hints(e.restart(id)), hints(waitFor(id))
+		fix, catchUp = e.hints(e.restart(id)), e.hints(waitFor(id))
 	}
-	elsewhere := hints(byHand("reassign its partitions to other brokers").when("if it is gone for good").asRetreat())
+	elsewhere := e.hints(byHand("reassign its partitions to other brokers").when("if it is gone for good").asRetreat())
 	switch {
 	case w.uncounted.refused: // some may be offline
 		elsewhere = advise("to see what helps, " + logIn)
@@ -200,7 +200,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 			Evidence: []model.Evidence{own}, Resumes: elsewhere})
 	case !e.view.IsLive(id):
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
-			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: startAgain(id)})
+			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: e.startAgain(id)})
 	}
 	e.addCauses(append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
 	if e.answers().Asked() { // that cause has the replicas in a failed directory
@@ -271,6 +271,6 @@ func (c *Checker) someStates(list []model.TopicPartition) []model.Evidence {
 	return out
 }
 
-func startAgain(id int32) []model.Advice {
-	return hints(start(id).adding(" again when it has stopped"))
+func (c *Checker) startAgain(id int32) []model.Advice {
+	return c.hints(start(id).adding(" again when it has stopped"))
 }

@@ -135,7 +135,7 @@ func (c *Checker) illegible(id int32) bool {
 }
 
 func correctRegistration(id int32) Plan {
-	return byHand("restart broker %d with listeners that each have a security protocol (listener.security.protocol.map); no newer controller can start before that", id)
+	return startByHand([]int32{id}, "restart broker %d with listeners that each have a security protocol (listener.security.protocol.map); no newer controller can start before that", id)
 }
 
 // holder says in words who the controller is.

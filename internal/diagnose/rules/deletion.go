@@ -11,8 +11,9 @@ import (
 // What only a controller's memory shows of a deletion.
 
 // tryAgain makes the controller try a failed deletion again: it has no timer for that.
-func tryAgain(brokers []int32) []model.Advice {
-	return append(advise("restart a broker that has one of its replicas: "+model.IDsOrNone(brokers), "complete a reassignment of one of its partitions"), hints(moveController())...)
+func (c *Checker) tryAgain(brokers []int32) []model.Advice {
+	restart := startByHand(brokers, "restart a broker that has one of its replicas: %s", model.IDsOrNone(brokers))
+	return c.hints(restart, byHand("complete a reassignment of one of its partitions"), moveController())
 }
 
 func (c *Checker) hosts(name string) []int32 {
@@ -42,10 +43,10 @@ func (c *Checker) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) 
 	x := model.Cause{What: string(model.ReplicaDeletionFailed), Subject: fmt.Sprintf("broker %d failed to delete replica %s: %s", r.Broker, rep, r.DeletionError),
 		Holds: true, BlockedBy: []string{because(r.Broker)},
 		Evidence: []model.Evidence{remembers("replica %s is %s; broker %d answered %s", rep, r.State, r.Broker, r.DeletionError), c.brokerEvidence(r.Broker)},
-		Resumes:  tryAgain(c.hosts(tp.Topic))}
+		Resumes:  c.tryAgain(c.hosts(tp.Topic))}
 	if r.DeletionError == model.ErrKafkaStorageError {
 		x.BlockedBy = []string{fmt.Sprintf("log-dir:%d", r.Broker)}
-		x.Resumes = hints(c.repairLogDir(r.Broker))
+		x.Resumes = c.hints(c.repairLogDir(r.Broker))
 	}
 	return x
 }
@@ -60,7 +61,7 @@ func (c *Checker) leftoverMark(name string, found []model.Cause) []model.Cause {
 	if slices.ContainsFunc(found, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
 		return nil
 	}
-	x := model.Cause{What: string(reason), Subject: "the controller does not retry, although the cause is gone", Holds: true, Resumes: tryAgain(c.hosts(name)),
+	x := model.Cause{What: string(reason), Subject: "the controller does not retry, although the cause is gone", Holds: true, Resumes: c.tryAgain(c.hosts(name)),
 		Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion: %s", name, reason)}}
 	if reason == "" {
 		x.What = TopicMarkedIneligible
@@ -87,13 +88,13 @@ func (c *Checker) stalled(name string) []model.Cause {
 				rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
 				out = append(out, model.Cause{What: ReplicaDeletionUnanswered, Subject: fmt.Sprintf("broker %d answered, but did not confirm that it deleted replica %s", r.Broker, rep), Holds: true,
 					Evidence: []model.Evidence{remembers("replica %s is %s, though no request or event is waiting; broker %d probably refused the request because of a stale epoch", rep, r.State, r.Broker)},
-					Resumes:  hints(c.restart(r.Broker), moveController())})
+					Resumes:  c.hints(c.restart(r.Broker), moveController())})
 			}
 		}
 		if c.refusedOffline(name, p) && !c.lookup(model.TopicPartitionStatePath(tp)).Exists && c.lookup(model.TopicPartitionStatePath(tp)).Err == "" {
 			out = append(out, model.Cause{What: state.NoStateZnode, Subject: "the controller needs the state znode of " + tp.String() + ", which is gone", Holds: true,
 				Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"), remembers("replicas of %s: %s", tp, replicaStatesText(p))},
-				Resumes:  hints(moveController())})
+				Resumes:  c.hints(moveController())})
 		}
 	}
 	return out
@@ -128,7 +129,7 @@ func (c *Checker) silence(ch *model.Channel) model.Cause {
 	id := ch.Broker
 	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(c.now)/1000), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), c.brokerEvidence(id)},
-		Resumes: hints(c.restart(id).adding(" if it does not answer soon; the controller repeats the request until then"))}
+		Resumes: c.hints(c.restart(id).adding(" if it does not answer soon; the controller repeats the request until then"))}
 }
 
 func unanswered(ch *model.Channel) model.Evidence {

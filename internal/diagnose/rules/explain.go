@@ -32,15 +32,17 @@ type explainer struct {
 
 // Explain says what is wrong with a subject. The error is an UnknownError if there is no such subject.
 func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
-	return c.ExplainWith(s, c, nil)
+	return c.ExplainWith(s, c, nil, Target{})
 }
 
-// ExplainWith takes the state of the subject from c, and the findings and the brokers' answers from witness: a
-// controller's memory has neither. ofFrame are findings that no znode shows.
-func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model.Finding) (*model.Explanation, error) {
+// ExplainWith takes the state of the subject from c, and the findings, the brokers' answers and the guards of
+// advice from witness: a controller's memory has none of these. ofFrame are findings that no znode shows.
+func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model.Finding, to Target) (*model.Explanation, error) {
 	if s.Kind == model.NoSubject {
 		return nil, errors.New("no subject to explain")
 	}
+	c.GuardedBy(witness, to)
+	witness.GuardedBy(witness, to)
 	e := &explainer{c, &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.knows(state.ControllerMemory), Problems: c.FindingsAbout(s)}}
 	o := e.fromState()
 	if witness != c {

@@ -33,6 +33,9 @@ type input struct {
 	channels []model.Channel
 	now      int64
 	queued   int
+
+	adviser adviser
+	worded  map[hintKey]model.Remedy
 }
 
 // OfCluster checks what the znodes show.

@@ -69,17 +69,6 @@ func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition
 	return well("%s is online, led by broker %d", tp, p.Leader())
 }
 
-// adviseUnderKRaft stands in for Rule.Remedies, which are for a controller in ZooKeeper.
-func (c *Checker) adviseUnderKRaft(f *model.Finding) []Plan {
-	switch p := c.view.Partition(partitionOf(f)); {
-	case f.Is(OfflinePartition) && len(p.ISR()) > 0:
-		return []Plan{ifDisks(start(p.ISR()...), p.ISR(), nil).withoutTrial()}
-	case f.Is(UnderReplicated, UnderMinISR) && len(outOfSync(p)) > 0:
-		return []Plan{start(outOfSync(p)...).adding(", or wait until all replicas have caught up").withoutTrial()}
-	}
-	return nil
-}
-
 // leaderless is the cause that a controller of which nothing more is known finds no leader for a partition. It elects one
 // as soon as a broker that is in sync is up.
 func (c *Checker) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
@@ -116,7 +105,7 @@ func (e *explainer) replicaByState(tp model.TopicPartition, p *model.Partition) 
 		return well("%s is an observer, and need not be in sync", sentence(name))
 	default:
 		x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{e.stateEvidence(tp)},
-			Resumes: advise(fmt.Sprintf("start broker %d if it is down, or wait until it has caught up", id))}
+			Resumes: e.hints(e.regain(p, id)...)}
 		e.Causes = append(e.Causes, x)
 		return unwell("%s is not in sync: %s", sentence(name), x.Subject)
 	}

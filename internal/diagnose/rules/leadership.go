@@ -165,7 +165,7 @@ func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, auto balancer)
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: c.someStates(b.elsewhere),
 		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
 	if promise := auto.promise(); len(row.Elects) > 0 && promise != "" {
-		x.Resumes = hints(wait("wait: " + promise))
+		x.Resumes = c.hints(wait("wait: " + promise))
 	}
 	waiting := map[string][]string{}
 	for _, n := range row.CannotBe {

@@ -42,14 +42,14 @@ func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partitio
 		x.Subject += ", which cannot be elected: " + why
 		x.Resumes = advise(fmt.Sprintf("when broker %d is in sync, run a preferred election", head))
 		if c.outOfAction(head) != "" {
-			x.Resumes = hints(seeBroker(head))
+			x.Resumes = c.hints(seeBroker(head))
 		}
 	} else {
 		switch auto := c.balancer(); {
 		case auto.paused || auto.perhapsPaused:
 			x.Subject += "; " + c.pausedBalancer(auto).Subject
 		case auto.on:
-			x.Resumes = hints(wait("wait for automatic balancing"))
+			x.Resumes = c.hints(wait("wait for automatic balancing"))
 		}
 	}
 }

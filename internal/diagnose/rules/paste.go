@@ -76,37 +76,35 @@ func inPaste(format string, args ...any) model.Evidence {
 	return model.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
 }
 
-// adviseByPaste stands in for Rule.Remedies, which need the znodes.
-func (c *Checker) adviseByPaste(f *model.Finding) []Plan {
-	if f.Is(OfflinePartition, UnderReplicated, UnderMinISR) {
-		return c.lookAt(missing(c.view.Partition(partitionOf(f))))
+// adviseByState stands in for Rule.Remedies, which need the znodes and a controller in ZooKeeper.
+func (c *Checker) adviseByState(f *model.Finding) []Plan {
+	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR) {
+		return nil
 	}
-	return nil
+	p := c.view.Partition(partitionOf(f))
+	return c.regain(p, missing(p)...)
 }
 
-// lookAt is the advice about brokers that a partition misses.
-func (c *Checker) lookAt(ids []int32) (list []Plan) {
-	for _, id := range ids {
-		switch c.view.BrokerStatus(id).State {
-		case model.BrokerDead:
-			list = append(list, c.unlessEmpty(start(id).withoutTrial(), id))
-		case model.BrokerUnknown:
-			list = append(list, c.unlessEmpty(byHand("look at broker %d, and start it if it is down", id), id))
-		default:
-			list = append(list, byHand("look at the log and the disks of broker %d, which seems to be up", id))
-		}
+// regain is lookAt for one partition, whose followers may only need time.
+func (c *Checker) regain(p *model.Partition, ids ...int32) []Plan {
+	list := c.lookAt(ids)
+	if up := model.Without(ids, c.downOf(ids)); len(up) > 0 && p.IsOnline() {
+		list = append(list, waitFor(up...))
 	}
 	return list
 }
 
-// unlessEmpty limits the start of a broker that was last in sync. The way around a lost disk needs the znodes.
-func (c *Checker) unlessEmpty(starting Plan, id int32) Plan {
-	if !c.holdsLastCopy(id) {
-		return starting
+// lookAt is the advice about brokers that a partition misses.
+func (c *Checker) lookAt(ids []int32) (list []Plan) {
+	if group := c.entangled(ids); len(group) > 0 {
+		list = append(list, c.startInOrder(group, c.leaderlessPartitions()).withoutTrial())
 	}
-	ids := []int32{id}
-	postpone := look("do not start it yet, or the other replicas delete their records: give --zookeeper to see what must come first")
-	return firstCase(ifDisks(starting, ids, nil), ifDisks(postpone, nil, ids))
+	for _, id := range ids {
+		if c.view.IsLive(id) {
+			list = append(list, byHand("look at the log and the disks of broker %d, which seems to be up", id))
+		}
+	}
+	return list
 }
 
 // ofPaste explains a subject by a paste.
@@ -192,7 +190,7 @@ func (e *explainer) brokerOfPaste(id int32) opening {
 	o.words += fmt.Sprintf(". In the paste it has %s and leads %d", model.Plural(w.hosts, "replica"), w.leads)
 	cause := func(kind Kind, list []model.TopicPartition, format string) {
 		if len(list) > 0 {
-			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: e.someStates(list), Resumes: hints(e.lookAt([]int32{id})...),
+			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: e.someStates(list), Resumes: e.hints(e.lookAt([]int32{id})...),
 				Subject: fmt.Sprintf(format, model.Plural(len(list), "partition"), model.FirstOf(list, numbersShown, ", "))})
 		}
 	}

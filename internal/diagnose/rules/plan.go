@@ -22,7 +22,13 @@ type action struct {
 	changes []model.Change  // the same way as the command, by a znode or a request; nil if no copy can try it
 	series  []action        // for which it stands; see Plan.asOneStep
 	// preparatory tells that it belongs to the next action, so that the plan's one sentence leaves it out.
-	preparatory bool
+	preparatory  bool
+	startsByHand bool // see startByHand
+}
+
+// startsBrokers also counts a restart.
+func (a *action) startsBrokers() bool {
+	return a.startsByHand || slices.Contains([]model.RemedyKind{StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs}, a.kind)
 }
 
 // onlyLooks tells that the action changes nothing.
@@ -50,7 +56,7 @@ type Plan struct {
 
 func planOf(a action) Plan { return Plan{actions: []action{a}} }
 
-// byHand is for what only a person can do.
+// byHand is for what only a person can do, and what starts no broker.
 func byHand(format string, args ...any) Plan {
 	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...)})
 }
@@ -173,7 +179,7 @@ func (p Plan) Brokers(verbs ...model.ActionKind) (ids []int32) {
 
 // StartsBrokers also counts a restart.
 func (p Plan) StartsBrokers() bool {
-	return p.Has(StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs)
+	return slices.ContainsFunc(p.actions, func(a action) bool { return a.startsBrokers() })
 }
 
 // Loses lists the partitions of which the plan gives up records on purpose.

@@ -34,10 +34,8 @@ func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
 		proposers = []Proposer{fixed(seeWhy(model.Subject{Kind: model.ControllerSubject}).adding(" first: ZooKeeper has gone back in time"))}
 	case len(c.rolledBack()) == 0 && len(c.rolledForward()) > 0: // a new controller alone would stop these partitions
 		proposers = []Proposer{fixed(c.finishRollForward())}
-	case c.pasted():
-		proposers = []Proposer{each((*Checker).adviseByPaste)}
-	case c.view.KRaft && same[0].Partition != "":
-		proposers = []Proposer{each((*Checker).adviseUnderKRaft)}
+	case c.pasted(), c.view.KRaft && same[0].Partition != "":
+		proposers = []Proposer{each((*Checker).adviseByState)}
 	}
 	for _, propose := range proposers {
 		for _, p := range propose(c, same) {

@@ -91,52 +91,6 @@ func (c *Checker) WithPrerequisites(p Plan) Plan {
 // WithFirstAid puts before a plan what only the brokers' answers call for, and no copy would miss.
 func (c *Checker) WithFirstAid(p Plan) Plan { return then(c.saveLastCopies(p), c.stopZombies(p), p) }
 
-// WithPrecautions guards a plan that no copy has tried against the harm that the znodes let one foresee.
-func (c *Checker) WithPrecautions(p Plan) Plan {
-	stopped := p.Brokers(model.ActionStop, model.ActionRestart)
-	if !p.StartsBrokers() && !p.Has(MoveController) && stopped == nil || c.pasted() || c.view.KRaft {
-		return p
-	}
-	ends := p.Has(MoveController) || slices.Contains(stopped, c.status().ID)
-	switch {
-	case ends && slices.ContainsFunc(c.facts.StartupBlockers, func(b state.ZnodeError) bool { return !p.edits(b.Path) }):
-		p = then(byHand("no other broker can become the controller now, so fix that first (see kstate why controller)"), p)
-	case ends && c.harmByController() != nil:
-		p = then(byHand("repair the znode of %s first, or the next controller damages that topic (see kstate why topic %[1]s)", c.harmByController().Topic), p)
-	}
-	if stopped != nil || !p.Has(StartBroker, StartEmptyBroker) { // those have a safe order
-		exposed, interrupted := c.dependingOn(stopped)
-		p = then(c.ruleOutUnclean(c.toProtect(p, exposed)), p)
-		if interrupted != nil {
-			p = p.costing(model.HarmsWrites, "offline while the broker is down: "+NamePartitions(interrupted))
-		}
-	}
-	doomed := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool { return !c.view.IsQueued(topic) || !c.view.KnowsTopic(topic) })
-	if len(doomed) > 0 && c.deleteEnabled() {
-		p = then(c.cancelDeletion(doomed...), p)
-	}
-	return c.WithPrerequisites(p)
-}
-
-// dependingOn looks at the partitions that have no replica in sync while one of these brokers is down, or already now.
-// exposed have one out of sync that could be elected, and interrupted are online now.
-func (c *Checker) dependingOn(stopped []int32) (exposed, interrupted []model.TopicPartition) {
-	for tp, p := range neededPartitions(c.view) {
-		online := func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) }
-		first := slices.IndexFunc(p.ISR(), online)
-		if p.Leadership == nil || first >= 0 && (!slices.Contains(stopped, p.ISR()[first]) || slices.ContainsFunc(p.ISR()[first+1:], online)) {
-			continue
-		}
-		if slices.ContainsFunc(model.Without(p.Assignment.Replicas, p.ISR()), online) {
-			exposed = append(exposed, tp)
-		}
-		if p.IsOnline() {
-			interrupted = append(interrupted, tp)
-		}
-	}
-	return exposed, interrupted
-}
-
 // Postponed stands in for a case whose plan has failed on a copy, so that the conditions still cover every case.
 func Postponed(p Plan) Plan {
 	other := look("fix the other findings first, then run kstate audit again")

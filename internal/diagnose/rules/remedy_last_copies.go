@@ -103,7 +103,7 @@ func (c *Checker) saveLogs(ids []int32) Plan {
 
 // saveLastCopies is what a plan needs first if it lets such a replica fetch again.
 func (c *Checker) saveLastCopies(p Plan) Plan {
-	ids := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork)
+	ids := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork, model.ActionOther)
 	if ids != nil || p.Has(MoveController, ElectNamed, ElectUnclean, StartEmptyBroker) { // the cure of a follower that is up may be on another broker
 		ids = append(ids, c.view.Live()...)
 	}

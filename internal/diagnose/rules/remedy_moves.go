@@ -196,5 +196,6 @@ func (c *Checker) enableDeletion(*model.Finding) Plan {
 	if c.flaggedOff() {
 		return then(c.raiseFlag(), byHand("delete the topic again"))
 	}
-	return byHand("set delete.topic.enable=true in server.properties of the controller, restart it, and delete the topic again")
+	controller := slices.DeleteFunc([]int32{c.status().ID}, func(id int32) bool { return !c.view.IsLive(id) })
+	return startByHand(controller, "set delete.topic.enable=true in server.properties of the controller, restart it, and delete the topic again")
 }

@@ -38,6 +38,8 @@ func (c *Checker) findLeaderless() []leaderless {
 			case !unclean || x.overdue || len(x.replicas) < 2:
 			case len(c.onlineReplicas(tp)) > 0: // the controller looks for leaders whenever any broker starts
 				x.rivals = model.Without(down, x.holders)
+			case !c.view.ShowsWhoIsDown() && len(x.holders) < len(x.replicas): // one of the others may be up
+				x.rivals = model.Without(down, x.holders)
 			default:
 				x.rivals = c.downOf(model.Without(x.replicas, x.holders))
 			}
@@ -119,8 +121,13 @@ func (c *Checker) startInOrder(ids []int32, waiting []leaderless) Plan {
 	plan := c.disableUnclean(topicsOf(exposed))
 	for i, stage := range stages {
 		plan = then(plan, start(stage...))
+		pronoun, and := byNumber(stage, "it is", "they are"), " and"
+		if !c.view.ShowsWhoIsDown() {
+			plan = plan.adding(" if %s down", pronoun)
+			and = ", and"
+		}
 		if i < len(stages)-1 {
-			plan = plan.adding(" and wait until %s up", byNumber(stage, "it is", "they are"))
+			plan = plan.adding("%s wait until %s up", and, pronoun)
 		}
 	}
 	if len(stages) > FewLines {
@@ -187,7 +194,7 @@ func (c *Checker) startSurvivors(holders []int32) []Plan {
 		}
 	}
 	guard := c.disableUnclean(topicsOf(exposed))
-	cases := []Plan{then(c.saveLastCopies(start(holders...)), guard, byHand("start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
+	cases := []Plan{then(c.saveLastCopies(start(holders...)), guard, startByHand(nil, "start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
 	if guard.hasSeries() { // it is too long to repeat in each case, and the next audit no longer needs it
 		return append(cases, then(guard, auditAgain(), Plan{implied: true}).withoutTrial())
 	}

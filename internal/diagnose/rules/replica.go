@@ -114,7 +114,7 @@ func (c *Checker) offline(outage string, id int32) model.Cause {
 	case BrokerShuttingDown:
 		x.Subject = fmt.Sprintf("broker %d is shutting down", id)
 		x.Evidence = append(x.Evidence, remembers("broker %d asked for a controlled shutdown", id))
-		x.Resumes = startAgain(id)
+		x.Resumes = c.startAgain(id)
 	}
 	return x
 }

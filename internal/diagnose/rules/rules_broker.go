@@ -143,7 +143,9 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Advice: "add the listener to its server.properties, and restart it",
+		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+			return startByHand([]int32{*f.Broker}, "add the listener to server.properties of broker %d, and restart it", *f.Broker)
+		}),
 	},
 	{
 		Kind: NoFollowerInSync, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations | state.States,
@@ -196,7 +198,7 @@ var brokerRules = []Rule{
 		},
 		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
 			if down := c.downBefore(*f.Broker); len(down) == 1 {
-				return []Plan{byHand("start it again with broker.id=%d", down[0]).when("if it is the same machine")}
+				return []Plan{startByHand(down, "start it again with broker.id=%d", down[0]).when("if it is the same machine")}
 			}
 			return nil
 		})},
@@ -225,7 +227,9 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Advice: "set broker.rack for each broker that has none, and restart it",
+		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+			return startByHand([]int32{*f.Broker}, "set broker.rack for broker %d, and restart it", *f.Broker)
+		}),
 	},
 	{
 		Kind: LogDirFailureNotified, Severity: model.SeverityWarning, Needs: state.Znodes,

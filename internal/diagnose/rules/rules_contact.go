@@ -37,7 +37,7 @@ var contactRules = []Rule{
 			for i := range f.Channels {
 				if id := f.Channels[i].Broker; f.Controller.Self && f.Channels[i].Silent(f.Now) > 0 {
 					x := r.add(ofBroker(id), "broker %d is up, but does not answer the controller", id)
-					x.Severity, x.Try = model.SeverityWarning, untried(r.restart(id))
+					x.Severity, x.Try = model.SeverityWarning, r.untried(r.restart(id))
 				}
 			}
 		},

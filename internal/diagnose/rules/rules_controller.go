@@ -235,7 +235,7 @@ func (c *Checker) startController([]*model.Finding) []Proposal {
 		out = append(out, Proposal{Plan: restart, LastResort: true})
 	}
 	if out == nil {
-		return []Proposal{{Plan: byHand("start a broker")}}
+		return []Proposal{{Plan: startByHand(nil, "start a broker")}}
 	}
 	return out
 }

@@ -57,7 +57,7 @@ func (c *Checker) markerAccessCauses() []model.Cause {
 	}
 	return []model.Cause{{What: string(DeleteTopicsNotWritable), Subject: text, Holds: sure && m.NoDelete,
 		Evidence: []model.Evidence{c.at(model.DeleteTopicsPath, "its access control list lets "+owners+" do that", "")},
-		Resumes:  hints(openMarkers())}}
+		Resumes:  c.hints(openMarkers())}}
 }
 
 func openMarkers() Plan {

@@ -40,7 +40,7 @@ var diskRules = []Rule{
 			for _, id := range f.View.LiveOrShuttingDown() {
 				if n := f.View.OnOfflineDirs(id); n > 0 {
 					x := detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
-					x.Try = untried(r.repairLogDir(id))
+					x.Try = r.untried(r.repairLogDir(id))
 				}
 			}
 		},
@@ -91,7 +91,7 @@ var diskRules = []Rule{
 			x.Evidence = append(x.Evidence, says(id, "it has a log of %s: %s", tp, c.describeLog(id, log)))
 		},
 		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
-			return byHand("stop broker %d, remove %s, and start it again", *f.Broker, path.Join(f.Dir, f.Partition)).when("if nobody needs its records")
+			return startByHand([]int32{*f.Broker}, "stop broker %d, remove %s, and start it again", *f.Broker, path.Join(f.Dir, f.Partition)).when("if nobody needs its records")
 		}),
 	},
 }

@@ -220,7 +220,10 @@ func (c *Checker) letCreate(f *model.Finding) []Plan {
 	if f.Because != "" { // the cluster has enough brokers
 		return nil
 	}
-	return []Plan{byHand("start more brokers"), byHand("set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(c.view.Live())).asRetreat()}
+	return []Plan{
+		startByHand(nil, "start more brokers"),
+		startByHand(c.view.Live(), "set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(c.view.Live())).asRetreat(),
+	}
 }
 
 // absentInternal explains one of Kafka's own topics that does not exist.

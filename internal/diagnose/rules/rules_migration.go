@@ -121,7 +121,7 @@ func (c *Checker) migrationState() (text string, todo Plan) {
 		return "/migration exists, although no KRaft controller owns the cluster", seeMigration()
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
 		return "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them",
-			byHand("restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
+			startByHand(c.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
 	}
 	return "/migration exists: a migration to KRaft has begun", seeMigration()
 }

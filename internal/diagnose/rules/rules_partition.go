@@ -374,7 +374,7 @@ func checkUntoldLeaders(r *finder, f *model.Frame) {
 	}
 	for tp, p := range neededPartitions(f.View) {
 		if p.State == model.NewPartition && r.view.PartitionState(tp) == model.OnlinePartition {
-			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp).Try = untried(moveController())
+			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp).Try = r.untried(moveController())
 		}
 	}
 }

@@ -27,7 +27,7 @@ var screenRules = []Rule{
 			case f.Past != nil:
 				r.add(model.Finding{}, "the controller has not finished at this moment")
 			case f.Run == model.Paused:
-				r.add(model.Finding{}, "the controller is paused; space continues").Try = onScreen("let the controller continue", model.Continue{})
+				r.add(model.Finding{}, "the controller is paused; space continues").Try = r.onScreen("let the controller continue", model.Continue{})
 			case f.Pace > 0:
 				r.add(model.Finding{}, "the controller runs in slow motion; + speeds it up")
 			}
@@ -52,7 +52,7 @@ var screenRules = []Rule{
 		Means: "only on the dashboard: in the lab, another process is the controller, and does nothing",
 		Frame: func(r *finder, f *model.Frame) {
 			if holder := r.status(); f.Mode == model.LabMode && !f.Controller.Self && holder.ID >= 0 && holder.ID == f.Controller.ID {
-				r.add(model.Finding{}, "another process is the controller, and does nothing").Try = onScreen("stop the other controller", model.RivalLeaves{})
+				r.add(model.Finding{}, "another process is the controller, and does nothing").Try = r.onScreen("stop the other controller", model.RivalLeaves{})
 			}
 		},
 	},
@@ -71,7 +71,7 @@ var screenRules = []Rule{
 				if drain.Later != "" {
 					restore = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", drain.Later, id)
 				}
-				f.Try = onScreen(restore, model.MoveLeaders{Goal: model.RestoreLeaders})
+				f.Try = r.onScreen(restore, model.MoveLeaders{Goal: model.RestoreLeaders})
 			}
 		},
 	},
@@ -82,7 +82,7 @@ var screenRules = []Rule{
 			for _, b := range f.Brokers {
 				if b.State == model.BrokerKilled && r.view.IsLive(b.ID) {
 					x := detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; the controller learns of it when its ZooKeeper session ends")
-					x.Try = untried(start(b.ID))
+					x.Try = r.untried(start(b.ID))
 				} else {
 					r.addBroken(&b)
 				}
@@ -99,7 +99,8 @@ var screenRules = []Rule{
 
 // isKill tells that a finding is about a broker of the lab that is dead, and still registered.
 func isKill(f *model.Finding) bool {
-	return f.Is(LabFailure) && len(f.Try) > 0 && f.Try[0].Kind == StartBroker
+	starts := func(a model.Action) bool { return a.Kind == model.ActionStart }
+	return f.Is(LabFailure) && len(f.Try) > 0 && slices.ContainsFunc(f.Try[0].Order, starts)
 }
 
 // addBroken says what has been done to a broker of the lab, if anything.
@@ -111,7 +112,7 @@ func (r *finder) addBroken(b *model.BrokerStatus) {
 		}
 	}
 	if symptoms != nil {
-		r.add(ofBroker(b.ID), "broker %d %s", b.ID, strings.Join(symptoms, " and ")).Try = onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
+		r.add(ofBroker(b.ID), "broker %d %s", b.ID, strings.Join(symptoms, " and ")).Try = r.onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
 	}
 }
 
@@ -166,11 +167,11 @@ func BehindPause(list []model.Finding) []model.Finding {
 }
 
 // untried is a plan for Finding.Try.
-func untried(p Plan) []model.Remedy { return []model.Remedy{p.Remedy(Target{})} }
+func (c *Checker) untried(p Plan) []model.Remedy { return []model.Remedy{c.guarded(p)} }
 
 // onScreen is untried for what only the dashboard can do.
-func onScreen(words string, act model.Command) []model.Remedy {
-	return untried(planOf(action{verb: model.ActionOther, words: words, screen: []model.Command{act}}))
+func (c *Checker) onScreen(words string, act model.Command) []model.Remedy {
+	return c.untried(planOf(action{verb: model.ActionOther, words: words, screen: []model.Command{act}}))
 }
 
 // MarkOfFrame says of findings that the znodes don't show them. Their remedies are those that they came with.

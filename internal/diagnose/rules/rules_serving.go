@@ -123,7 +123,7 @@ func (c *Checker) oldLogCause(id int32, log state.Log) model.Cause {
 
 func (c *Checker) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
 	return []Plan{
-		byHand("stop broker %d, move %s out of its log directory, and start it again", id, c.logPath(id, tp, log)),
+		startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, c.logPath(id, tp, log)),
 		byHand("delete it, which removes the old log too, and create it again").when("if the new topic has no records yet"),
 	}
 }

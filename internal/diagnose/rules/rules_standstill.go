@@ -200,7 +200,7 @@ func (c *Checker) cureBlockage(b *blockage) []Plan {
 	follower := b.followers[0]
 	return append(plans,
 		then(look("look for %s in the server.log of %s", b.partitions[0], brokers(b.ends)), c.restart(follower)).withoutTrial(),
-		byHand("stop broker %d, move %s out of its log directories, and start it again", follower, NamePartitions(b.partitions)).when("if the follower's own log is damaged"))
+		startByHand([]int32{follower}, "stop broker %d, move %s out of its log directories, and start it again", follower, NamePartitions(b.partitions)).when("if the follower's own log is damaged"))
 }
 
 func repairFetching(follower, leader int32) Plan {

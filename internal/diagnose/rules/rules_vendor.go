@@ -28,7 +28,7 @@ var vendorRules = []Rule{
 			x.Evidence = []model.Evidence{c.registration(*f.Broker, c.view.Broker(*f.Broker))}
 		},
 		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
-			return byHand("before you upgrade to another release, restart broker %d with a protocol of Apache Kafka in its listeners, such as SASL_PLAINTEXT", *f.Broker)
+			return startByHand([]int32{*f.Broker}, "before you upgrade to another release, restart broker %d with a protocol of Apache Kafka in its listeners, such as SASL_PLAINTEXT", *f.Broker)
 		}),
 	},
 	{

@@ -101,7 +101,7 @@ func (e *explainer) notDeleting(name string) opening {
 	}
 	if e.view.TopicsIneligibleForDeletion.Has(name) {
 		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
-			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: hints(moveController())})
+			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: e.hints(moveController())})
 	}
 	return o
 }
@@ -186,7 +186,7 @@ func (e *explainer) staleMarker(name string) opening {
 func (c *Checker) staleMarkerCause(name string) model.Cause {
 	return model.Cause{What: string(StaleDeleteMarker), Subject: "the request to delete it was left behind", Holds: true,
 		Evidence: []model.Evidence{c.markerEvidence(name), c.at(model.TopicPath(name), "", "there is no such topic")},
-		Resumes:  hints(wait("wait until another topic is deleted; the controller then drops this request too"))}
+		Resumes:  c.hints(wait("wait until another topic is deleted; the controller then drops this request too"))}
 }
 
 // deletion explains a topic that is to be deleted.
@@ -303,7 +303,7 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 		}
 	}
 	var out []model.Cause
-	keep := hints(c.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())
+	keep := c.hints(c.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())
 	for _, what := range []string{BrokerNotRegistered, OfflineLogDir, BrokerShuttingDown} {
 		for _, id := range slices.Sorted(maps.Keys(partitions[what])) {
 			list := partitions[what][id]

@@ -1,0 +1,133 @@
+package audit
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/engine"
+	"kstate/internal/cluster/paste"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// pasteOf is what kstate makes of the cluster's kafka-topics --describe; nil if that has no partition.
+func pasteOf(snap *state.Snapshot) *state.Snapshot {
+	var text strings.Builder
+	s := state.ClusterOf(snap)
+	for t := range s.View().Topics() {
+		configs := ""
+		if own := s.Setting(model.UncleanSetting, t.Name, s.Controller().ID); own.Lack == nil {
+			configs = model.UncleanSetting + "=" + own.Value
+		}
+		fmt.Fprintf(&text, "Topic: %s\tPartitionCount: %d\tReplicationFactor: 2\tConfigs: %s\n", t.Name, t.PartitionCount(), configs)
+		for n, p := range t.Partitions() {
+			leader := model.NoLeader
+			if p.IsOnline() {
+				leader = p.Leader()
+			}
+			fmt.Fprintf(&text, "\tTopic: %s\tPartition: %d\tLeader: %d\tReplicas: %s\tIsr: %s\n",
+				t.Name, n, leader, model.JoinIDs(p.Assignment.Replicas), model.JoinIDs(p.ISR()))
+		}
+	}
+	result, err := paste.Read(strings.NewReader(text.String()))
+	if err != nil {
+		return nil
+	}
+	return result.Snapshot
+}
+
+// untestedAdvice is that of all findings, and of the causes of all subjects.
+func untestedAdvice(a *Audit, list []model.Finding) (all []model.Advice) {
+	for _, f := range list {
+		all = append(all, f.Advice...)
+	}
+	for _, subject := range everySubject(a.Cluster) {
+		e, err := a.checker.ExplainWith(subject, a.checker, nil, a.Target)
+		for i := 0; err == nil && i < len(e.Causes); i++ {
+			all = append(all, e.Causes[i].Resumes...)
+		}
+	}
+	return keep(all, func(a model.Advice) bool { return !a.Tried })
+}
+
+var disablesUnclean = regexp.MustCompile(`(?:--entity-name |/config/topics/)(\S+) .*unclean.leader.election.enable(?:=|":")false`)
+
+// printedChanges are the starts, restarts and changes of the controller in a remedy, with what it does against
+// unclean elections.
+func printedChanges(r *model.Remedy, s *state.Cluster) (list []model.Change) {
+	newController := model.Change{Do: "delete", Path: model.ControllerPath}
+	up := setOf(s.View().Live())
+	var steps []model.Action
+	for _, a := range r.Order {
+		steps = append(steps, a.Steps()...)
+	}
+	for _, a := range steps {
+		if topic := disablesUnclean.FindStringSubmatch(a.Command); topic != nil {
+			off := model.Change{Do: "create", Path: model.TopicConfigPath(topic[1]),
+				Data: new(string(model.EncodeConfig(map[string]string{model.UncleanSetting: "false"})))}
+			if s.SettingsData(topic[1]) != nil {
+				off.Do = "set"
+			}
+			list = append(list, off)
+		}
+		if a.Command == "kstate controller move" || strings.HasPrefix(a.Command, "kstate topics delete --cancel") {
+			list = append(list, newController)
+		}
+		if a.Operands == nil {
+			continue
+		}
+		restarts := a.Kind == model.ActionRestart || a.Kind == model.ActionOther
+		for _, id := range a.Brokers {
+			if up[id] && (restarts || a.Kind == model.ActionStop) {
+				up[id] = false
+				list = append(list, model.Change{Do: "broker_down", Broker: id})
+			}
+			if !up[id] && (restarts || a.Kind == model.ActionStart) {
+				up[id] = true
+				list = append(list, model.Change{Do: "broker_up", Broker: id})
+			}
+		}
+	}
+	return list
+}
+
+func TestAPasteStartsBrokersInASafeOrder(t *testing.T) {
+	c := healthy()
+	c.withoutBroker3()
+	_, text := why(t, pasteOf(c.Snapshot), model.BrokerSubject, "3")
+	says(t, text, "Try: start broker 3 if it is down\n")
+
+	c.assign("payments", 3, `"0":[4,3]`)
+	c.lead("payments", model.NoLeader, 1, "4")
+	c.set("topics/payments", model.UncleanSetting, "true")
+	_, text = why(t, pasteOf(c.Snapshot), model.BrokerSubject, "3")
+	says(t, text, "if broker 4 still has its data", "1. start broker 4", "2. start broker 3", "do not start it yet")
+}
+
+func TestCancellingADeletionWarnsOfTheNextController(t *testing.T) {
+	c := healthy()
+	c.withoutBroker3()
+	c.put(model.DeleteTopicPath("t"), "")
+	c.put(model.TopicPath("u"), `{"version":3,"partitions":{"0":[2,`)
+	var m Monitor
+	m.Look(c.Snapshot, &model.Frame{})
+	role := m.cluster.Controller()
+	role.Self = true
+	memory := rules.OfMemory(rules.Memory{View: m.cluster.View(), Controller: role, Config: engine.DefaultConfig(1)})
+	for name, checker := range map[string]*rules.Checker{"znodes": m.audit.checker, "memory": memory} {
+		e, err := m.ExplainBy(checker, model.Subject{Kind: model.TopicSubject, Topic: "t"}, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		warns := func(a model.Advice) bool {
+			return strings.HasPrefix(a.Do, "repair the znode of u first") && strings.Contains(a.Do, "cancel the deletion")
+		}
+		if !slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return slices.ContainsFunc(x.Resumes, warns) }) {
+			t.Errorf("by the %s: %+v", name, e.Causes)
+		}
+	}
+}

@@ -1,0 +1,165 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/model"
+)
+
+// WithPrecautions guards a plan that no copy has tried against the harm that the cluster's state lets one foresee.
+// All such advice passes it, whether it is for a finding or a cause, and from the znodes, a paste or a controller's memory.
+func (c *Checker) WithPrecautions(p Plan) Plan {
+	if !p.StartsBrokers() && c.stoppedBy(p) == nil && !c.replacesController(p) {
+		return p
+	}
+	p = c.keepingInternalTopics(p)
+	p = c.withoutUncleanElections(p)
+	p = then(c.beforeNextController(p), p)
+	return c.WithPrerequisites(c.unlessEmpty(p))
+}
+
+// stoppedBy lists the brokers that are up, and that a plan stops, if only for a while.
+func (c *Checker) stoppedBy(p Plan) (ids []int32) {
+	for _, id := range p.Brokers(model.ActionStop, model.ActionRestart, model.ActionOther) {
+		if c.view.IsLiveOrShuttingDown(id) || c.illegible(id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// replacesController is EndsController, also for the actions that no copy can carry out.
+func (c *Checker) replacesController(p Plan) bool {
+	return !c.view.KRaft && (c.EndsController(p) || slices.Contains(c.stoppedBy(p), c.status().ID))
+}
+
+// keepingInternalTopics cancels the deletion of Kafka's own topics, which a start or a new controller resumes.
+func (c *Checker) keepingInternalTopics(p Plan) Plan {
+	doomed := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool {
+		return !c.view.IsQueued(topic) || !c.view.KnowsTopic(topic)
+	})
+	switch {
+	case len(doomed) == 0 || !c.deleteEnabled() || c.view.KRaft:
+		return p
+	case c.pasted():
+		return then(byHand("%s (give --zookeeper to see how)", c.cancelDeletion(doomed...).Words()), p)
+	}
+	return then(c.cancelDeletion(doomed...), p)
+}
+
+// beforeNextController is what has to be repaired before a plan may replace the controller; empty if nothing.
+func (c *Checker) beforeNextController(p Plan) Plan {
+	if !c.replacesController(p) {
+		return Plan{}
+	}
+	for _, blocker := range c.facts.StartupBlockers {
+		ref := model.ParsePath(blocker.Path)
+		registersAgain := ref.Kind == model.BrokerZnode && slices.Contains(c.stoppedBy(p), ref.Broker)
+		if !p.edits(blocker.Path) && !registersAgain {
+			return byHand("no other broker can become the controller now, so fix that first (see kstate why controller)")
+		}
+	}
+	switch f := c.harmByController(); {
+	case f == nil:
+		return Plan{}
+	case f.Is(ZooKeeperRolledBack):
+		return byHand("bring ZooKeeper up to date first, or the next controller stops writes (see kstate why controller)")
+	default:
+		return byHand("repair the znode of %s first, or the next controller damages that topic (see kstate why topic %[1]s)", f.Topic)
+	}
+}
+
+// withoutUncleanElections rules out those that a plan would cause and does not intend.
+func (c *Checker) withoutUncleanElections(p Plan) Plan {
+	exposed := c.exposedByStarts(p)
+	stopped := c.stoppedBy(p)
+	if stopped != nil || c.replacesController(p) {
+		endangered, interrupted := c.dependingOn(stopped)
+		exposed = append(exposed, endangered...)
+		if interrupted != nil {
+			p = p.costing(model.HarmsWrites, "offline while the broker is down: "+NamePartitions(interrupted))
+		}
+	}
+	slices.SortFunc(exposed, model.TopicPartition.Compare)
+	protected := uncleanDisabledBy(c.WithPrerequisites(p))
+	topics := slices.DeleteFunc(c.toProtect(p, exposed), func(topic string) bool { return protected[topic] })
+	return then(c.ruleOutUnclean(topics), p)
+}
+
+// exposedByStarts lists the partitions for which a plan starts a rival before a broker that was in sync.
+func (c *Checker) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
+	starts := slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return !a.startsBrokers() })
+	for _, x := range c.leaderlessPartitions() {
+		for i := 0; i < len(starts) && !x.overdue; i++ {
+			ids := starts[i].brokers
+			startsHolder := overlap(ids, x.holders)
+			// The controller looks for leaders whenever any broker starts, also one that it has never seen.
+			if overlap(ids, x.rivals) || !startsHolder && len(c.onlineReplicas(x.TopicPartition)) > 0 {
+				exposed = append(exposed, x.TopicPartition)
+				break
+			}
+			if startsHolder {
+				break
+			}
+		}
+	}
+	return exposed
+}
+
+// uncleanDisabledBy has the topics for which a plan switches unclean election off itself.
+func uncleanDisabledBy(p Plan) map[string]bool {
+	topics := map[string]bool{}
+	for _, change := range p.Changes() {
+		if ref := model.ParsePath(change.Path); ref.Kind == model.ConfigEntityZnode {
+			settings, _ := model.DecodeConfig(change.Path, change.Content()) // a deleted znode has none
+			topics[ref.Topic] = settings[model.UncleanSetting] == "false"
+		}
+	}
+	return topics
+}
+
+// dependingOn looks at the partitions that have no replica in sync while one of these brokers is down, or already now.
+// exposed have one out of sync that could be elected, and interrupted are online now.
+func (c *Checker) dependingOn(stopped []int32) (exposed, interrupted []model.TopicPartition) {
+	for tp, p := range neededPartitions(c.view) {
+		online := func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) }
+		first := slices.IndexFunc(p.ISR(), online)
+		if p.Leadership == nil || first >= 0 && (!slices.Contains(stopped, p.ISR()[first]) || slices.ContainsFunc(p.ISR()[first+1:], online)) {
+			continue
+		}
+		if slices.ContainsFunc(model.Without(p.Assignment.Replicas, p.ISR()), online) {
+			exposed = append(exposed, tp)
+		}
+		if p.IsOnline() {
+			interrupted = append(interrupted, tp)
+		}
+	}
+	return exposed, interrupted
+}
+
+// unlessEmpty limits the start of brokers that were last in sync, unless the plan has a case for their disks.
+func (c *Checker) unlessEmpty(p Plan) Plan {
+	holders := slices.DeleteFunc(c.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
+		considered := slices.ContainsFunc(p.facts, func(f model.Condition) bool { return f.Broker != nil && *f.Broker == id })
+		return considered || c.illegible(id) || !c.holdsLastCopy(id)
+	})
+	if len(holders) == 0 {
+		return p
+	}
+	first := "kstate audit says what must come first"
+	switch {
+	case c.pasted():
+		first = "give --zookeeper to see what must come first"
+	case c.view.KRaft:
+		first = "elect other leaders first (kafka-leader-election.sh)"
+	}
+	postpone := look("do not start it yet, or the other replicas delete their records: %s", first)
+	if len(holders) == 1 {
+		postpone = ifDisks(postpone, nil, holders)
+	} else {
+		postpone = postpone.when("if one of them has lost its disk")
+	}
+	p.Else = cmp.Or(p.Else, &postpone)
+	return ifDisks(p, holders, nil)
+}
