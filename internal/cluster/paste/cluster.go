@@ -26,8 +26,8 @@ type cluster struct {
 	brokerCount int              // that the list announces
 	controller  int32
 
-	changed  []model.TopicPartition // those that it shows twice, and differently
-	skipped  []string               // the first few
+	changed  []string // the partitions that it shows twice, and how they differ
+	skipped  []string // the first few
 	nSkipped int
 	znodes   int64 // that its topics and partitions make
 }
@@ -89,13 +89,27 @@ func (c *cluster) putPartition(name string, p partition) bool {
 		return false
 	}
 	t := c.topics[name]
-	if earlier, ok := t.partitions[p.Partition]; !ok {
+	earlier, shown := t.partitions[p.Partition]
+	if !shown {
 		c.znodes += 2
 	} else if !reflect.DeepEqual(earlier, p) {
-		c.changed = append(c.changed, model.TP(name, p.Partition))
+		c.changed = append(c.changed, model.TP(name, p.Partition).String()+difference(&earlier, &p))
+	}
+	if _, listed := c.brokers[p.leader]; shown && p.leader != earlier.leader && p.leader != model.NoLeader && !listed {
+		c.brokerCount = 0 // the list of brokers is as outdated as the earlier leader
 	}
 	t.partitions[p.Partition] = p
 	return true
+}
+
+func difference(earlier, later *partition) string {
+	switch {
+	case earlier.leader != later.leader:
+		return fmt.Sprintf(" (leader %s, then %s)", model.LeaderName(earlier.leader), model.LeaderName(later.leader))
+	case !slices.Equal(earlier.isr, later.isr):
+		return fmt.Sprintf(" (ISR %s, then %s)", model.IDsOrNone(earlier.isr), model.IDsOrNone(later.isr))
+	}
+	return ""
 }
 
 func (c *cluster) beginBrokers(n int) {
@@ -132,7 +146,8 @@ func (c *cluster) result() (*Result, error) {
 	}
 	r := &Result{Snapshot: snap}
 	if c.changed != nil {
-		r.Notes = append(r.Notes, "the paste shows partitions at several moments, and kstate takes the last: "+model.FirstOf(c.changed, named, ", "))
+		r.Notes = append(r.Notes, "the paste shows partitions at several moments, and kstate takes the last: "+model.FirstOf(c.changed, named, ", ")+
+			". If no time has passed between them, a broker that was asked is out of date")
 	}
 	if short != nil {
 		r.Doubts = append(r.Doubts, "the broker says that a replica is not available, and has left it out of the list: "+model.FirstOf(short, named, ", "))

@@ -85,6 +85,7 @@ func (t *text) addDescription(line string) bool {
 		t.noteStray(line)
 		return false
 	}
+	t.endListing()                                                                // it is earlier, and must not replace what follows
 	if before := line[:starts[0][0]]; !t.entry.continues(t.margin.rest(before)) { // it does if all was joined first, and then wrapped
 		t.noteStray(before)
 		t.margin = margin(before)
