@@ -59,7 +59,33 @@ func (k *kafka) readFailure(level model.Level, text, exception string) {
 	k.step(&model.Log{Logger: "kafka", Level: level, Text: f.what})
 }
 
+// startFailures are why a broker exits at its start. Kafka: KafkaZkClient.CheckedEphemeral, KafkaServer.startup,
+// MetaPropertiesEnsemble.verify.
+var startFailures = []struct {
+	logged  *regexp.Regexp
+	meaning string // with the groups of logged
+}{
+	{regexp.MustCompile(`ephemeral at /brokers/ids/(\d+), node already exists`), idInUse},
+	{regexp.MustCompile(`already registered on the path /brokers/ids/(\d+)`), idInUse},
+	{regexp.MustCompile(`Cluster ID ([\w-]+) doesn't match stored clusterId (?:Some\()?([\w-]+)`), otherCluster},
+	{regexp.MustCompile(`Invalid cluster.id in: .* Expected ([\w-]+), but read ([\w-]+)`), otherCluster},
+	{regexp.MustCompile(`Configured broker.?[iI]d (?P<given>\d+) doesn't match stored broker.?[iI]d (?:Some\()?(?P<stored>\d+)`), otherID},
+	{regexp.MustCompile(`Stored node id (?P<stored>\d+) doesn't match previous node id (?P<given>\d+)`), otherID},
+}
+
+const (
+	idInUse      = "broker $1 cannot register: another process has its id, or the session of its last run has not ended yet"
+	otherCluster = "the broker cannot start: its meta.properties is of cluster $2, and ZooKeeper has cluster $1. " +
+		"Either zookeeper.connect has the wrong servers or chroot, or ZooKeeper has lost its data"
+	otherID = "broker $given cannot start: meta.properties in its log directory has the id $stored"
+)
+
 func (k *kafka) meaningOf(logged string) string {
+	for _, known := range startFailures {
+		if groups := known.logged.FindStringSubmatchIndex(logged); groups != nil {
+			return string(known.logged.ExpandString(nil, known.meaning, logged, groups))
+		}
+	}
 	for _, rule := range meaningRules {
 		if !strings.Contains(logged, rule.words) {
 			continue

@@ -45,6 +45,9 @@ var lineRules = newTextRules([]textRule{
 	{"Starting topic deletion for topics ", expression(`^([\w.,-]+)`), (*kafka).deletionsQueued},
 	{"List of topics to be deleted: ", expression(`^([\w.,-]+)`), (*kafka).deletionsQueued},
 	{"Halted deletion of topics ", expression(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted},
+	{"Not retrying deletion of topic ", expression(`^([\w.-]+)`), (*kafka).deletionPutOff},
+	{"List of topics ineligible for deletion: ", expression(`^[\w.-]`), (*kafka).remark},
+	{"Retrying delete topic for topic ", expression(`^[\w.-]`), (*kafka).remark},
 	{"Deletion of topic ", expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
 	{"eleted partition ", format("%p from metadata cache"), (*kafka).uncached},
 	{"Shutting down broker ", expression(`^\d`), (*kafka).remark},
@@ -265,6 +268,14 @@ func (k *kafka) deletionsHalted(text string, m []string) {
 	for topic := range strings.SplitSeq(m[1], ",") {
 		k.MarkIneligible(topic, why)
 	}
+}
+
+// deletionPutOff may be the only sign of a deletion that was requested before the log begins. It has no reason.
+func (k *kafka) deletionPutOff(_ string, m []string) {
+	k.remark("the deletion of "+m[1]+" is put off, because the topic is marked as ineligible: "+
+		"a replica is offline or was not deleted, or a partition is being reassigned", nil)
+	k.AddTopic(m[1])
+	k.QueueTopicDeletion(m[1])
 }
 
 func (k *kafka) deletionDone(text string, m []string) {
