@@ -24,6 +24,12 @@ type Episode struct {
 	Trouble  bool // something failed or went offline, and nobody had asked for that
 	Effects  []Effect
 
+	// Of the partitions that lost their leader in it, Failovers have a new one, and Offline have none.
+	Failovers, Offline int
+	// ISRChanges are in the order in which they first happened. Of kstate's own controller, they are only those
+	// that leaders have asked for.
+	ISRChanges []ISRChange
+
 	otherZnodes   bool  // more than the states of partitions was seen to change
 	beyondLeaders bool  // more than a change of leaders writes
 	ended         int64 // when a change of leaders did
@@ -203,10 +209,14 @@ type episodes struct {
 	recent  []Episode // the last closed ones, which the next may still join
 	open    Episode
 	remarks []Episode // made while an event runs; they follow it
+	outcome outcomeTracker
 }
 
 func (h *episodes) note(r *Record, n int) {
 	fresh := Episode{First: n, Last: n, At: r.At, Input: r.Input, Inferred: r.Inferred, Assumed: r.Inferred}
+	if r.Before != nil && h.open.Event == nil {
+		h.outcome.before = r.Before.View
+	}
 	if begin, ok := r.Step.(*Begin); ok {
 		fresh.Event = begin.Event.Event
 		h.start(fresh)
@@ -235,6 +245,7 @@ func (h *episodes) note(r *Record, n int) {
 		h.open.add(r, k, broker)
 		h.open.Inferred = h.open.Inferred || r.Inferred
 	}
+	h.outcome.note(&h.open, r)
 	if _, end := r.Step.(*End); end {
 		h.start(Episode{})
 	}
@@ -257,6 +268,7 @@ func (h *episodes) start(next Episode) {
 		h.recent = slices.Delete(h.recent, 0, settled)
 	}
 	h.open, h.remarks = next, nil
+	h.outcome = outcomeTracker{before: h.outcome.before}
 }
 
 // dropBefore forgets episodes whose records are gone, except for the newest ones.

@@ -56,6 +56,11 @@ func (e *Episode) join(next *Episode) bool {
 		e.Input = next.Input
 	}
 	e.Inferred, e.Resigned, e.Trouble = e.Inferred || next.Inferred, next.Resigned, next.Trouble
+	e.Failovers += next.Failovers
+	e.Offline += next.Offline
+	for _, change := range next.ISRChanges {
+		e.addISRChange(change)
+	}
 	e.Effects = slices.Clone(e.Effects) // a snapshot may have them
 	for _, more := range next.Effects {
 		x := e.effect(more.Step, more.kind)

@@ -116,3 +116,43 @@ func TestAnInferredEventJoinsWhatWasSeen(t *testing.T) {
 		t.Errorf("the second is %+v", e)
 	}
 }
+
+// One broker returns and another fails in the same event: the counts of the edges would cancel out.
+func TestFailoversAreToldFromPartitionsThatReturn(t *testing.T) {
+	move := func(n int32, from, to PartitionState) Step {
+		return &MovePartition{TopicPartition: TP("orders", n), From: from, To: to}
+	}
+	h := &recorder{History: NewHistory(0)}
+	h.event(&BrokerChange{}, move(0, OfflinePartition, OnlinePartition),
+		move(1, OnlinePartition, OfflinePartition),
+		move(2, OnlinePartition, OfflinePartition), move(2, OfflinePartition, OnlinePartition),
+		move(3, OnlinePartition, OfflinePartition), move(3, OfflinePartition, NonExistentPartition))
+	if e := h.Snapshot().Episodes.At(0); e.Failovers != 1 || e.Offline != 1 {
+		t.Errorf("%d failovers and %d offline, want one of each", e.Failovers, e.Offline)
+	}
+}
+
+func TestISRChangesAreCountedByBroker(t *testing.T) {
+	h := &recorder{History: NewHistory(0)}
+	change := func(n int32, was, is []int32) {
+		path := TopicPartitionStatePath(TP("orders", n))
+		znode := func(isr []int32) Znode {
+			state := LeaderIsrAndControllerEpoch{LeaderAndIsr: LeaderAndIsr{Leader: 1, ISR: isr}}
+			return Znode{Path: path, Data: EncodePartitionState(state)}
+		}
+		r := Record{Input: &ZnodeSeen{Path: path}}
+		r.Keep(znode(was), znode(is))
+		h.add(r)
+		h.event(&AlterPartitionReceived{}, aWrite)
+	}
+	change(0, []int32{1}, []int32{1, 2})
+	early := h.Snapshot().Episodes
+	change(1, []int32{1, 3}, []int32{1, 2})
+	want := []ISRChange{{Broker: 2, Count: 2}, {Broker: 3, Left: true, Count: 1}}
+	if got := h.Snapshot().Episodes.At(0).ISRChanges; !slices.Equal(got, want) {
+		t.Errorf("changes %+v, want %+v", got, want)
+	}
+	if got := early.At(0).ISRChanges; got[0].Count != 1 {
+		t.Errorf("the snapshot has changed: %+v", got)
+	}
+}

@@ -1,0 +1,113 @@
+package model
+
+import "slices"
+
+// ISRChange counts the ISRs that a broker has joined or left.
+type ISRChange struct {
+	Broker int32
+	Left   bool
+	Adding bool // a reassignment is adding its replicas, so they join for the first time
+	Count  int
+}
+
+// outcomeTracker works out what the open episode has done to leaders and ISRs, which no single step tells.
+type outcomeTracker struct {
+	before  *View                   // the last one outside of an event; nil in a history without moments
+	offline map[TopicPartition]bool // that have lost their leader in the episode
+	reread  []TopicPartition        // whose state the controller has read, because their ISR has changed
+}
+
+func (t *outcomeTracker) note(e *Episode, r *Record) {
+	switch s := r.Step.(type) {
+	case nil:
+		if r.Changed != nil && e.Event == nil {
+			t.compareZnodes(e, r.Changed.Changes)
+		}
+	case *MovePartition:
+		t.noteMove(e, s)
+	case *Call:
+		switch e.Event.(type) {
+		case *AlterPartitionReceived, *IsrChangeNotification:
+			t.noteReads(s)
+		}
+	case *End:
+		if t.before != nil && r.Before != nil && r.Before.View != nil {
+			t.compareViews(e, r.Before.View)
+		}
+	}
+}
+
+func (t *outcomeTracker) noteMove(e *Episode, s *MovePartition) {
+	_, deletion := e.Event.(*TopicDeletion)
+	switch {
+	case deletion || s.From == s.To:
+	case s.To == OfflinePartition:
+		if t.offline == nil {
+			t.offline = map[TopicPartition]bool{}
+		}
+		t.offline[s.TopicPartition] = true
+	case t.offline[s.TopicPartition]:
+		delete(t.offline, s.TopicPartition)
+		if s.To == OnlinePartition {
+			e.Failovers++
+		}
+	}
+	e.Offline = len(t.offline)
+}
+
+func (t *outcomeTracker) noteReads(c *Call) {
+	for i := range c.Ops {
+		if ref := ParsePath(c.Ops[i].Path); ref.Kind == PartitionStateZnode && c.Ops[i].Kind == OpGet {
+			t.reread = append(t.reread, ref.TopicPartition())
+		}
+	}
+}
+
+// compareViews finds the ISR changes of kstate's own controller. An inferred event changes no view.
+func (t *outcomeTracker) compareViews(e *Episode, after *View) {
+	slices.SortFunc(t.reread, TopicPartition.Compare)
+	for _, tp := range slices.Compact(t.reread) {
+		if was, is := t.before.Leadership(tp), after.Leadership(tp); was != nil && is != nil {
+			t.compareISRs(e, tp, was.ISR, is.ISR)
+		}
+	}
+}
+
+// compareZnodes finds the ISR changes that were seen from outside.
+func (t *outcomeTracker) compareZnodes(e *Episode, changes []ZnodeChange) {
+	for i := range changes {
+		c := &changes[i]
+		ref := ParsePath(c.Op.Path)
+		if ref.Kind != PartitionStateZnode || c.Op.Kind != OpSet {
+			continue
+		}
+		was, present, err := DecodePartitionState(c.Op.Path, c.Before.Data)
+		if !present || err != nil {
+			continue
+		}
+		if is, present, err := DecodePartitionState(c.Op.Path, c.Op.Data); present && err == nil {
+			t.compareISRs(e, ref.TopicPartition(), was.ISR, is.ISR)
+		}
+	}
+}
+
+func (t *outcomeTracker) compareISRs(e *Episode, tp TopicPartition, was, is []int32) {
+	for _, id := range Without(is, was) {
+		adding := t.before != nil && slices.Contains(t.before.Assignment(tp).Adding, id)
+		e.addISRChange(ISRChange{Broker: id, Adding: adding, Count: 1})
+	}
+	for _, id := range Without(was, is) {
+		e.addISRChange(ISRChange{Broker: id, Left: true, Count: 1})
+	}
+}
+
+func (e *Episode) addISRChange(c ISRChange) {
+	e.ISRChanges = slices.Clone(e.ISRChanges) // a snapshot may have them
+	for i := range e.ISRChanges {
+		if x := &e.ISRChanges[i]; x.Broker == c.Broker && x.Left == c.Left && x.Adding == c.Adding {
+			x.Count += c.Count
+			return
+		}
+	}
+	e.ISRChanges = append(e.ISRChanges, c)
+}
