@@ -27,4 +27,5 @@ type Disk struct {
 type LogEnds struct {
 	ByBroker map[int32]int64
 	Loss     string // what an unclean election loses, in words; empty if that is not known
+	Best     int32  // the replica whose election loses least; only if Loss is known
 }

@@ -17,6 +17,14 @@ type Furthest struct {
 	Diverged *Divergence
 }
 
+// Best is the replica whose election loses least: the one with the longest log, or the newest if they have diverged.
+func (f Furthest) Best() int32 {
+	if f.Diverged != nil {
+		return f.Diverged.Newer
+	}
+	return f.Broker
+}
+
 // Furthest compares the logs of a partition with that of a new leader. known is false if the leader has
 // not said where its log ends.
 func (s *Cluster) Furthest(tp model.TopicPartition, leader int32) (f Furthest, known bool) {

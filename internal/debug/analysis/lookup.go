@@ -104,6 +104,7 @@ func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartitio
 		}
 		if furthest, known := cluster.Furthest(r.TopicPartition, r.Verdict.Leader); known {
 			ends.Loss = furthest.String()
+			ends.Best = furthest.Best()
 		}
 		all[r.TopicPartition] = ends
 	}

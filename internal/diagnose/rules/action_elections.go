@@ -160,9 +160,9 @@ func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, order []int
 		return plan, nil
 	}
 	furthest, known := c.znodes.Furthest(tp, v.Leader)
-	best, because := furthest.Broker, "it has the most records"
+	best, because := furthest.Best(), "it has the most records"
 	if furthest.Diverged != nil {
-		best, because = furthest.Diverged.Newer, fmt.Sprintf("it has the newest records: the longer log of broker %d has diverged", furthest.Broker)
+		because = fmt.Sprintf("it has the newest records: the longer log of broker %d has diverged", furthest.Broker)
 	}
 	if !known || best == v.Leader || c.objection(tp, best) != "" {
 		return plan, nil
